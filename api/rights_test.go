@@ -110,7 +110,7 @@ func TestWhoMayDoWhat(t *testing.T) {
 			return answer.Code < 300 && !strings.Contains(answer.Body.String(), `"status":403`) // of an item
 		}
 		for _, a := range refused {
-			if allowed(a, "") && !(a.name == "another issuer" && r.route == "POST /assertions/lookup") {
+			if allowed(a, "") && (a.name != "another issuer" || r.route != "POST /assertions/lookup") {
 				t.Errorf("%s is allowed for %s", r.route, a.name)
 			}
 		}

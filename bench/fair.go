@@ -113,7 +113,7 @@ func defaultLimits() (flags []string) {
 
 // loopbackAddress returns the address of client i.
 func loopbackAddress(i int) netip.Addr {
-	return netip.AddrFrom4([4]byte{127, 1, byte(i / 250), byte(i%250 + 1)}) //nolint:gosec // there are some thousand
+	return netip.AddrFrom4([4]byte{127, 1, byte(i / 250), byte(i%250 + 1)})
 }
 
 // caller is a connection of one client.

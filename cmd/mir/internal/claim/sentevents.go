@@ -67,7 +67,7 @@ func (s *SentEvents) Next() (*SentEvent, error) {
 	}
 	e := &SentEvent{Lines: listed.lines(), Where: listed.position(), Fault: listed.fault}
 	if e.Fault != nil {
-		return e, nil
+		return e, nil //nolint:nilerr // the node says what is wrong with the time
 	}
 	column, err := s.read(e, listed)
 	if name := s.list.nameOf(column); err != nil && name != "" {
