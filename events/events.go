@@ -127,6 +127,13 @@ func Open(o Options) (*Service, error) {
 	return s, nil
 }
 
+// HasSealed reports whether anything is sealed under the master key.
+func (s *Service) HasSealed() bool {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return len(s.documents) > 0
+}
+
 func (s *Service) formerSealers() []*masterkey.Sealer {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

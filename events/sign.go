@@ -93,7 +93,8 @@ func (s *Service) Use(ctx context.Context, issuer, domain string) error {
 
 // Draft makes an unsigned claim of an event. The error is a *protocol.Error.
 func (s *Signer) Draft(e Event) (*protocol.Draft, error) {
-	if err := checkUser(e.User); err != nil {
+	subject, err := s.Subject(e.User)
+	if err != nil {
 		return nil, err
 	}
 	kind, err := claimType(e.Type, s.Domain)
@@ -106,7 +107,7 @@ func (s *Signer) Draft(e Event) (*protocol.Draft, error) {
 			"2026-12-18T15:30:00Z or 2026-12-18T16:30:00+01:00", "occurredAt is no such time")
 	}
 	return &protocol.Draft{
-		Type: kind, Domain: s.Domain, Subject: protocol.SubjectHMAC(s.secret, s.Domain, e.User),
+		Type: kind, Domain: s.Domain, Subject: subject,
 		Timestamp: at.UTC().Format(time.RFC3339Nano), // one text for each time, so that a repeated event is the same claim
 	}, nil
 }
@@ -114,6 +115,16 @@ func (s *Signer) Draft(e Event) (*protocol.Draft, error) {
 // Sign signs a claim with the key of that place in Keys.
 func (s *Signer) Sign(d *protocol.Draft, key int) (*protocol.Claim, error) {
 	return d.Sign(s.private[key])
+}
+
+// SignLink signs a link with the key of that place in Keys.
+func (s *Signer) SignLink(d protocol.LinkDraft, key int) (*protocol.Link, error) {
+	return d.Sign(s.private[key])
+}
+
+// Subject returns the subject of a user's ID. The error is a *protocol.Error.
+func (s *Signer) Subject(user string) (string, error) {
+	return protocol.SubjectHMAC(s.secret, s.Domain, user), checkUser(user)
 }
 
 func invalid(hint, message string) error {

@@ -15,6 +15,14 @@ const (
 	KindMetadata    Kind = "assertion-metadata"
 )
 
+// Kinds without a record in any log. They are not [Kind.Known].
+const (
+	// KindAuditRoot is an entry with the root of a node's access log in place of a record's hash.
+	KindAuditRoot Kind = "audit-root"
+	// KindLink is that of a [Link], which is never logged.
+	KindLink Kind = "link"
+)
+
 // maxKindBytes bounds a kind's name.
 const maxKindBytes = 32
 

@@ -20,7 +20,7 @@ const (
 )
 
 // Statement is a record that a node signed: an [*Observation], an [*Erasure], a [*Descriptor], an
-// [*Issuer] or a [*MetadataEdit].
+// [*Issuer] or a [*MetadataEdit]. A domain's [*Link] has the same form.
 //
 // It must be a JSON object in canonical form, so that a statement has exactly one encoding. The
 // signature is over the canonical form without sig, as for claims. Each kind has a member that no
