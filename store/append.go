@@ -446,7 +446,8 @@ func (t *transaction) put(i *item, p logPosition) error {
 			return err
 		}
 	}
-	t.effects = append(t.effects, effect{names: n, indexKeys: i.indexKeys})
+	claim, _ := i.parsed.(*protocol.Claim)
+	t.effects = append(t.effects, effect{names: n, indexKeys: i.indexKeys, appended: claim, logged: first.ingested})
 	t.changed = true
 	return t.release(&i.record.RecordHash, i.record.Kind, t.seq, first)
 }
@@ -529,6 +530,7 @@ func (s *Store) apply(t *transaction) {
 	s.logs.quarantined.Add(uint64(t.quarantined))
 	s.logs.tombstones.Add(uint64(t.tombstones))
 	s.counts.lastSeq.Store(t.seq)
+	s.kept.apply(t.effects)
 	s.counts.erased.Add(t.erased)
 	s.counts.statements.Add(t.statements)
 	s.counts.commits.Add(1)
@@ -536,6 +538,7 @@ func (s *Store) apply(t *transaction) {
 	s.counts.batchSizes[batchClass(claims)].Add(1)
 	s.logs.publish(t)
 	s.notifyLearned(t.learned)
+	notify(s.committed)
 }
 
 // reply answers a request, and returns its share of the queue's quota.

@@ -25,22 +25,26 @@ func (s *Store) PutState(ctx context.Context, space, key string, value []byte) e
 	}
 	value = bytes.Clone(value)
 	return s.mirrorWork(ctx, len(value), func(t *transaction) (refused, failed error) {
-		spaces := t.tx.Bucket(stateBucket)
-		bucket := spaces.Bucket([]byte(space))
-		if bucket == nil {
-			if n := spaces.Sequence(); n >= maxSpaces {
-				return fmt.Errorf("%w: %d spaces of state", ErrFull, n), nil
-			} else if err := spaces.SetSequence(n + 1); err != nil {
-				return nil, err
-			}
-			var err error
-			if bucket, err = t.tx.CreateBucket(stateBucket, []byte(space)); err != nil {
-				return nil, err
-			}
-			t.changed = true
-		}
-		return t.setCounted(bucket, []byte(key), value, MaxStateKeys, fmt.Sprintf("keys in the state %q", space))
+		return t.putState(space, key, value)
 	})
+}
+
+func (t *transaction) putState(space, key string, value []byte) (refused, failed error) {
+	spaces := t.tx.Bucket(stateBucket)
+	bucket := spaces.Bucket([]byte(space))
+	if bucket == nil {
+		if n := spaces.Sequence(); n >= maxSpaces {
+			return fmt.Errorf("%w: %d spaces of state", ErrFull, n), nil
+		} else if err := spaces.SetSequence(n + 1); err != nil {
+			return nil, err
+		}
+		var err error
+		if bucket, err = t.tx.CreateBucket(stateBucket, []byte(space)); err != nil {
+			return nil, err
+		}
+		t.changed = true
+	}
+	return t.setCounted(bucket, []byte(key), value, MaxStateKeys, fmt.Sprintf("keys in the state %q", space))
 }
 
 // State returns all keys and values of a space.

@@ -85,7 +85,9 @@ type Store struct {
 	lastIngested atomic.Int64
 	signed       *signedFile // the committer's after Open
 
-	readers readers
+	readers   readers
+	kept      keptCounts
+	committed chan struct{} // see Committed
 
 	fault  faults
 	counts counters
@@ -125,11 +127,13 @@ func Open(dir string, options Options) (*Store, error) {
 		mirrorQuota: semaphore.NewWeighted(options.QueueBytes),
 		flushWanted: make(chan struct{}, 1),
 		flushed:     make(chan struct{}, 1),
+		committed:   make(chan struct{}, 1),
 		quit:        make(chan struct{}),
 		stopped:     make(chan struct{}),
 	}
 	s.fault.changed = make(chan struct{}, 1)
 	s.logs.init(options.Logger)
+	s.kept.init()
 	s.signed = &signedFile{}
 	if err := s.start(dir); err != nil {
 		return nil, errors.Join(advised(path, err), s.signed.close(), s.db.Close())

@@ -53,6 +53,9 @@ type effect struct {
 	indexKeys recordIndexKeys
 	erase     bool
 	end       bool // the assertion has become inactive
+	// appended is a claim that is new, and logged the time of its first log position.
+	appended *protocol.Claim
+	logged   int64
 }
 
 // treeAppend is what a transaction appended to the local log. It does not change any more.
