@@ -50,6 +50,10 @@ type AccountExport struct {
 	Events   []AccountEvent `json:"events"`
 	// Organisations that it is in.
 	Organisations []Organisation `json:"organisations"`
+	Links         []Link         `json:"links"`
+	// Queries are the newest about its links, and Rows its own newest in the access log: 10,000 each.
+	Queries *Queries    `json:"queries"`
+	Rows    []ProvenRow `json:"rows"`
 }
 
 // Account is an account as the node's operator sees it.

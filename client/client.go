@@ -169,7 +169,8 @@ func (c *Client) Do(ctx context.Context, r Request) (*Answer, error) {
 	}
 }
 
-func (c *Client) once(ctx context.Context, r *Request) (*Answer, error) {
+// open sends a request, and returns the answer with its body unread.
+func (c *Client) open(ctx context.Context, sender *http.Client, r *Request) (*http.Response, error) {
 	target := c.base + r.Path
 	if len(r.Query) > 0 {
 		target += "?" + r.Query.Encode()
@@ -188,7 +189,11 @@ func (c *Client) once(ctx context.Context, r *Request) (*Answer, error) {
 	if c.options.Token != "" {
 		request.Header.Set("Authorization", "Bearer "+c.options.Token)
 	}
-	response, err := c.http.Do(request)
+	return sender.Do(request)
+}
+
+func (c *Client) once(ctx context.Context, r *Request) (*Answer, error) {
+	response, err := c.open(ctx, c.http, r)
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,111 @@
+package client
+
+import (
+	"context"
+	"net/http"
+	"time"
+)
+
+// Person names one of a partner's users, by one of the fields.
+type Person struct {
+	Subject string `json:"subject,omitempty"`
+	User    string `json:"userExternalId,omitempty"` // for a partner whose events the node signs
+	Link    string `json:"link,omitempty"`           // for Invite alone: a protocol.Link that the domain signed
+}
+
+// History is how much a subject did. It is no score.
+type History struct {
+	Subject string `json:"subject" answer:"required"`
+	Tier    int    `json:"tier"` // 0 to 3, by volume alone
+	Events  uint64 `json:"events"`
+	Days    int    `json:"days"` // whole days from the first event to the last
+	// Linked reports that it has other subjects that the person shares. Then times are whole days.
+	Linked    bool           `json:"linked"`
+	FirstSeen time.Time      `json:"firstSeen,omitzero"`
+	LastSeen  time.Time      `json:"lastSeen,omitzero"`
+	Counts    []HistoryCount `json:"counts"` // sorted by domain and type
+}
+
+// HistoryCount is the number of events of a domain and a type.
+type HistoryCount struct {
+	Domain string `json:"domain"`
+	Type   string `json:"type"`
+	Events uint64 `json:"events"`
+}
+
+// History returns a person's history. It needs the scope history, and the person can see that it was
+// asked for.
+func (c *Client) History(ctx context.Context, p Person) (*History, error) {
+	return post[History](ctx, c, "/resolve", p)
+}
+
+// LinkStatus is what a partner sees of a link. An invitation that is open, was refused or has ended,
+// and a link that the person ended, all look the same.
+type LinkStatus struct {
+	Subject string    `json:"subject" answer:"required"`
+	Linked  bool      `json:"linked"`
+	ID      string    `json:"id,omitempty"`
+	RenewBy time.Time `json:"renewBy,omitzero"` // when the partner's signature ends
+
+	// Of a new invitation: the person enters Code at URL.
+	Code    string    `json:"code,omitempty"`
+	URL     string    `json:"url,omitempty"`
+	Expires time.Time `json:"expiresAt,omitzero"`
+}
+
+// Invite returns a code with which a person links a subject to their account. If the subject is linked
+// already, the partner's signature is renewed instead.
+func (c *Client) Invite(ctx context.Context, p Person) (*LinkStatus, error) {
+	return post[LinkStatus](ctx, c, "/links", p)
+}
+
+// LinkStatus reports whether one of the partner's subjects is linked.
+func (c *Client) LinkStatus(ctx context.Context, p Person) (*LinkStatus, error) {
+	return get[LinkStatus](ctx, c, "/links/status", query("subject", p.Subject, "userExternalId", p.User))
+}
+
+// EndLink ends a link to one of the partner's subjects.
+func (c *Client) EndLink(ctx context.Context, id string) error {
+	_, err := c.read(ctx, Request{Method: http.MethodDelete, Path: path("links", id)})
+	return err
+}
+
+// Link is a subject that a person linked to their account.
+type Link struct {
+	ID      string    `json:"id"`
+	Domain  string    `json:"domain"`
+	Name    string    `json:"name"` // of the partner
+	Subject string    `json:"subject"`
+	Shared  bool      `json:"shared"` // partners of shared links get the counts of all shared ones
+	Since   time.Time `json:"since,omitzero"`
+	RenewBy time.Time `json:"renewBy"` // other nodes answer about it until then
+}
+
+// Queries is a page of who asked about a person's subjects, newest first.
+type Queries struct {
+	Queries    []Query      `json:"queries"`
+	Nodes      []string     `json:"nodes"`      // that were asked, this one first
+	Unanswered []Unanswered `json:"unanswered"` // whose queries are missing
+	NextCursor *string      `json:"nextCursor"`
+	Note       string       `json:"note"` // what the list cannot show
+}
+
+// Query is a partner's request about a subject.
+type Query struct {
+	Time    time.Time `json:"time"`
+	Node    string    `json:"node"`
+	Issuer  string    `json:"issuer"`
+	Name    string    `json:"name"`             // that the issuer gave itself
+	Domain  string    `json:"domain,omitempty"` // that it had verified
+	About   string    `json:"about"`            // the domain of the subject
+	Subject string    `json:"subject"`
+	Answer  string    `json:"answer"` // claims, history, linked-history, nothing or refused
+	ProvenRow
+}
+
+// Unanswered is a node that did not say who asked there.
+type Unanswered struct {
+	Node  string `json:"node"`
+	About string `json:"about,omitempty"` // the domain of one link; "": all links
+	Why   string `json:"why"`
+}
