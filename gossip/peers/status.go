@@ -131,3 +131,22 @@ func (r *Registry) explain(e *entry, s *Status) {
 // millis converts a time to the form of this node's JSON: UTC, in whole milliseconds. It keeps the
 // zero time.
 func millis(t time.Time) time.Time { return t.UTC().Truncate(time.Millisecond) }
+
+// Named returns the sorted domains of the peers that the operator named and has not blocked, whether
+// they were found or not. For an address whose domain is not known yet it returns the address.
+func (r *Registry) Named() (names []string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, e := range r.entries {
+		if e.seed && r.policy(e.domain) == nil {
+			names = append(names, e.domain)
+		}
+	}
+	for _, s := range r.sources {
+		if s.domain == "" {
+			names = append(names, s.url)
+		}
+	}
+	slices.Sort(names)
+	return names
+}

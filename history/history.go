@@ -1,0 +1,94 @@
+// Package history answers two questions about subjects: a partner's, how much a person did
+// ([Summarise]); and a person's, who asked about them, here and at other nodes ([Queries]).
+package history
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"mirnode/client"
+	"mirnode/store"
+)
+
+const day = 24 * time.Hour
+
+// Counter has the counts of subjects: a *store.Store.
+type Counter interface {
+	Counts(ctx context.Context, subject string) (store.Counts, error)
+}
+
+// Link is a subject that a person linked.
+type Link struct {
+	Domain, Subject string
+	Signed          string // the domain's protocol.Link
+}
+
+// Summarise returns the history of a subject. shared has the links that the person shares with who
+// asks, that of the subject among them. If they are several, the history is of all of them, each with
+// the claims of its own domain alone: else a domain could link a stranger's subject, and lend its history.
+func Summarise(ctx context.Context, counter Counter, subject string, shared []Link) (*client.History, error) {
+	h := &client.History{Subject: subject, Linked: len(shared) > 1}
+	if !h.Linked {
+		shared = []Link{{Subject: subject}}
+	}
+	var all []store.Count
+	for i, link := range shared {
+		if slices.ContainsFunc(shared[:i], func(l Link) bool { return l.Domain == link.Domain && l.Subject == link.Subject }) {
+			continue // two issuers of one domain
+		}
+		counts, err := counter.Counts(ctx, link.Subject)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, slices.DeleteFunc(counts.Counts, func(c store.Count) bool {
+			return h.Linked && c.Domain != link.Domain
+		})...)
+	}
+	domains := sum(h, all)
+	h.Days = int((h.LastSeen.Unix() - h.FirstSeen.Unix()) / int64(day.Seconds())) // a Duration ends at 292 years
+	h.Tier = tier(h, domains)
+	if h.Linked { // an exact time would lead to the public claim, and so to the other subject
+		h.FirstSeen, h.LastSeen = h.FirstSeen.Truncate(day), h.LastSeen.Truncate(day)
+	}
+	return h, nil
+}
+
+// sum adds counts to a history, and returns the number of their domains.
+func sum(h *client.History, counts []store.Count) (domains int) {
+	slices.SortFunc(counts, func(a, b store.Count) int {
+		return cmp.Or(cmp.Compare(a.Domain, b.Domain), cmp.Compare(a.Type, b.Type))
+	})
+	for i, c := range counts {
+		newDomain := i == 0 || c.Domain != counts[i-1].Domain
+		if newDomain {
+			domains++
+		}
+		if newDomain || c.Type != counts[i-1].Type {
+			h.Counts = append(h.Counts, client.HistoryCount{Domain: c.Domain, Type: c.Type})
+		}
+		h.Counts[len(h.Counts)-1].Events += c.Claims
+		h.Events += c.Claims
+		if i == 0 || c.First.Before(h.FirstSeen) {
+			h.FirstSeen = c.First
+		}
+		if i == 0 || c.Last.After(h.LastSeen) {
+			h.LastSeen = c.Last
+		}
+	}
+	return domains
+}
+
+// tier depends on volume alone: a chargeback counts like a purchase.
+func tier(h *client.History, domains int) int {
+	switch {
+	case h.Events >= 200 && h.Days >= 90 && domains >= 3:
+		return 3
+	case h.Events >= 50 && h.Days >= 30 && (domains >= 2 || !h.Linked):
+		return 2
+	case h.Events >= 10 && h.Days >= 14:
+		return 1
+	}
+	return 0
+}
