@@ -1,0 +1,151 @@
+// Package feed tells the issuers of this node what concerns them: claims in their domains' names, keys
+// under their domains, assertions about their files, and forks.
+//
+// # From a record to a reader
+//
+// One goroutine follows the store in order of arrival (follow.go). It writes the events that records
+// cause, and how far it has read, in one transaction of feed.db. So a crash neither loses nor doubles an
+// event. Readers are woken after the commit, and each reads from its own cursor (read.go): a slow one
+// takes no memory, and holds nobody up. A webhook is such a reader (deliver.go).
+//
+// An event's ID is its time in microseconds, or the last ID plus one. It goes on growing after an older
+// copy of the file is restored, so that no reader's cursor hides new events.
+//
+// monitor.go decides which keys are strange. A [Feed] is safe for concurrent use.
+package feed
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"mirnode/protocol"
+	"mirnode/store"
+	"mirnode/store/kv"
+)
+
+// Defaults of Options.
+const (
+	DefaultKeep       = 14 * 24 * time.Hour
+	DefaultWatchEvery = 10 * time.Minute
+)
+
+// HTTP sends requests to public addresses alone, and follows no redirect: a *discovery.PeerClient.
+type HTTP interface {
+	Do(request *http.Request, limit int64) (*http.Response, error)
+}
+
+// Options are the settings of a Feed. Those without a default are required.
+type Options struct {
+	Path    string // of feed.db, which is created if it is missing
+	Store   *store.Store
+	Node    string             // this node's domain
+	Issuers []*protocol.Issuer // the newest records of this node's issuers; later ones come from Store
+
+	// Keys returns what a domain publishes now.
+	Keys func(ctx context.Context, domain string) ([]protocol.DomainKey, error)
+	// Holds reports whether this node itself signs with a key, for the issuer or as a node.
+	Holds func(issuer, domain, fingerprint string) bool
+	// Mail sends a mail to those who manage an issuer, if there are any. It does not wait for the delivery.
+	Mail func(issuer, subject, text string) error
+
+	HTTP    HTTP   // for webhooks
+	KeyFile string // of the master key, under which their addresses and secrets are sealed
+	// MayCreate reports whether nothing is sealed under the master key, so that a missing one can be made.
+	MayCreate func() bool
+
+	Keep       time.Duration    // how long events are kept; default DefaultKeep
+	WatchEvery time.Duration    // between look-ups of a domain's keys; default DefaultWatchEvery
+	Logger     *slog.Logger     // default: none
+	Now        func() time.Time // default time.Now
+}
+
+// Refusal is a decision against a call. The caller may read all of it.
+type Refusal struct{ Message, Hint string }
+
+// Error returns the message without the hint.
+func (r *Refusal) Error() string { return r.Message }
+
+func refuse(hint, format string, args ...any) error {
+	return &Refusal{Message: fmt.Sprintf(format, args...), Hint: hint}
+}
+
+// Feed has the events of all issuers of a node.
+type Feed struct {
+	o       Options
+	db      kv.DB
+	ctx     context.Context // ends with Close
+	stop    context.CancelFunc
+	running sync.WaitGroup
+	look    chan struct{} // there is a domain that was never looked up
+
+	// writing is held during a change, and guards the four below.
+	writing sync.Mutex
+	watches map[string]*watch   // by issuer; one in here is never changed, only replaced
+	domains map[string][]string // the issuers that verified each
+	forks   map[string]bool     // logs whose fork was reported
+	read    uint64              // the last record that was followed
+
+	lastID atomic.Uint64
+	topics sync.Map // issuer → *topic
+
+	hooks hooks
+}
+
+// Open opens or creates a feed, and starts its work. A new one begins with the records to come. Errors:
+// kv.ErrLocked, *kv.CorruptError, kv.ErrFormat, and those of the file.
+func Open(o Options) (*Feed, error) {
+	o.Keep, o.WatchEvery = cmp.Or(o.Keep, DefaultKeep), cmp.Or(o.WatchEvery, DefaultWatchEvery)
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
+	if o.Now == nil {
+		o.Now = time.Now
+	}
+	db, err := kv.OpenFormat(o.Path, format, eventsBucket, expiredBucket, watchesBucket, forksBucket, hooksBucket)
+	if err != nil {
+		return nil, err
+	}
+	f := &Feed{
+		o: o, db: db, look: make(chan struct{}, 1),
+		watches: map[string]*watch{}, domains: map[string][]string{}, forks: map[string]bool{},
+		hooks: hooks{running: map[string]*runningHook{}, slots: make(chan struct{}, maxDeliveries)},
+	}
+	f.ctx, f.stop = context.WithCancel(context.Background())
+	if err = f.load(); err == nil {
+		err = f.loadHooks()
+	}
+	if err != nil {
+		return nil, errors.Join(err, f.Close())
+	}
+	f.running.Go(f.follow)
+	f.running.Go(f.monitor)
+	return f, nil
+}
+
+// Close stops the work and closes the file. Deliveries that it breaks off are repeated at the next start.
+func (f *Feed) Close() error {
+	f.hooks.mu.Lock()
+	f.stop()
+	f.hooks.mu.Unlock()
+	f.running.Wait()
+	return f.db.Close()
+}
+
+func (f *Feed) warn(what string, err error) {
+	if err != nil && f.ctx.Err() == nil {
+		f.o.Logger.Warn(what, "error", err)
+	}
+}
+
+// notify wakes the reader of a channel of capacity one.
+func notify(c chan struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
+}

@@ -1,0 +1,202 @@
+package feed
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/binary"
+	"encoding/json"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"mirnode/client"
+	"mirnode/internal/strictjson"
+	"mirnode/store/kv"
+)
+
+// format is the version of feed.db.
+const format = "1"
+
+var (
+	// events: issuer, ID → client.FeedEvent. The bucket's sequence is the last ID.
+	eventsBucket = []byte("events")
+	// expired: issuer → the last ID that is no longer kept.
+	expiredBucket = []byte("expired")
+	// watches: issuer → watch. The bucket's sequence is the next record to follow; 0 in a new file.
+	watchesBucket = []byte("watches")
+	// forks: name of a log → nothing.
+	forksBucket = []byte("forks")
+	// webhooks: issuer, ID → hook.
+	hooksBucket = []byte("webhooks")
+)
+
+// eventKey needs no separator: all issuers' IDs have one length.
+func eventKey(issuer string, id uint64) []byte {
+	return binary.BigEndian.AppendUint64([]byte(issuer), id)
+}
+
+func idOf(key []byte) uint64 { return binary.BigEndian.Uint64(key[len(key)-8:]) }
+
+func putJSON(b kv.Bucket, key []byte, v any) error {
+	value, err := strictjson.MarshalAnswer(v)
+	if err != nil {
+		return err
+	}
+	return b.Put(key, value)
+}
+
+func (f *Feed) load() error {
+	var next uint64
+	err := f.db.View(func(tx kv.Tx) error {
+		f.lastID.Store(tx.Bucket(eventsBucket).Sequence())
+		next = tx.Bucket(watchesBucket).Sequence()
+		return cmp.Or(
+			kv.Each(tx.Bucket(forksBucket), func(origin, _ []byte) error {
+				f.forks[string(origin)] = true
+				return nil
+			}),
+			kv.Each(tx.Bucket(watchesBucket), func(issuer, value []byte) error {
+				w := new(watch)
+				err := json.Unmarshal(value, w)
+				f.setWatch(string(issuer), w)
+				return err
+			}))
+	})
+	last := f.o.Store.Stats().LastSeq
+	if f.read = next - 1; err != nil || next > 0 && f.read <= last {
+		return err
+	}
+	return f.change(func(c *change) error { // the file is new, or the store is an older copy
+		c.read, c.save = last, true
+		for _, issuer := range f.o.Issuers {
+			c.issuer(issuer)
+		}
+		return nil
+	})
+}
+
+func (f *Feed) setWatch(issuer string, w *watch) {
+	if old := f.watches[issuer]; old != nil {
+		f.domains[old.Domain] = slices.DeleteFunc(f.domains[old.Domain], func(id string) bool { return id == issuer })
+		if len(f.domains[old.Domain]) == 0 {
+			delete(f.domains, old.Domain)
+		}
+	}
+	if f.watches[issuer] = w; w.Domain != "" {
+		f.domains[w.Domain] = append(f.domains[w.Domain], issuer)
+	}
+}
+
+// change is one transaction while it is made. Nothing of it counts before it is on disk.
+type change struct {
+	f       *Feed
+	now     time.Time
+	lastID  uint64
+	read    uint64
+	save    bool // write it even if read is all that changed
+	events  map[string][]numbered
+	watches map[string]*watch
+	forks   []string
+	alerts  map[string][]string // paragraphs of a mail, by issuer
+}
+
+// numbered is an event and its ID.
+type numbered struct {
+	id uint64
+	client.FeedEvent
+}
+
+func (c *change) add(issuer, typ string, alert bool, data client.FeedData) client.FeedEvent {
+	c.lastID = max(c.lastID+1, uint64(c.now.UnixMicro()))
+	e := client.FeedEvent{ID: strconv.FormatUint(c.lastID, 10), Type: typ, Time: c.now, Alert: alert, Data: data}
+	c.events[issuer] = append(c.events[issuer], numbered{c.lastID, e})
+	return e
+}
+
+// change writes what fill makes, wakes the readers, and has the mails sent.
+func (f *Feed) change(fill func(*change) error) error {
+	f.writing.Lock()
+	defer f.writing.Unlock()
+	c := &change{
+		f: f, now: f.o.Now().UTC().Truncate(time.Millisecond), lastID: f.lastID.Load(), read: f.read,
+		events: map[string][]numbered{}, watches: map[string]*watch{}, alerts: map[string][]string{},
+	}
+	if err := fill(c); err != nil {
+		return err
+	}
+	if c.save || len(c.events)+len(c.watches)+len(c.forks) > 0 {
+		if err := f.db.Update(c.write); err != nil {
+			return err
+		}
+	}
+	f.read = c.read
+	f.lastID.Store(c.lastID)
+	for issuer, w := range c.watches {
+		if f.setWatch(issuer, w); w.Domain != "" && !w.Looked {
+			notify(f.look)
+		}
+	}
+	for _, origin := range c.forks {
+		f.forks[origin] = true
+	}
+	for issuer, events := range c.events {
+		f.topic(issuer).publish(events)
+	}
+	for issuer, alerts := range c.alerts {
+		subject := "A key that you have not acknowledged can sign for " + f.watches[issuer].Domain
+		f.warn("an alert is not mailed", f.o.Mail(issuer, subject, strings.Join(alerts, "\n")+advice))
+	}
+	return nil
+}
+
+func (c *change) write(tx kv.Tx) (err error) {
+	events, watches := tx.Bucket(eventsBucket), tx.Bucket(watchesBucket)
+	kv.Ascending(events)
+	for issuer, list := range c.events {
+		for _, e := range list {
+			if e.Type == client.FeedClaim { // read from the store each time, so that an erasure reaches them
+				e.Data.Type, e.Data.Subject = "", ""
+			}
+			err = cmp.Or(err, putJSON(events, eventKey(issuer, e.id), &e.FeedEvent))
+		}
+	}
+	for issuer, w := range c.watches {
+		err = cmp.Or(err, putJSON(watches, []byte(issuer), w))
+	}
+	for _, origin := range c.forks {
+		err = cmp.Or(err, tx.Bucket(forksBucket).Put([]byte(origin), nil))
+	}
+	return cmp.Or(err, events.SetSequence(c.lastID), watches.SetSequence(c.read+1))
+}
+
+// maxExpired bounds the events that one transaction deletes.
+const maxExpired = 10_000
+
+// expire deletes events that are older than Options.Keep, and reports whether there may be more.
+func (f *Feed) expire() (more bool, err error) {
+	oldest := uint64(max(0, f.o.Now().Add(-f.o.Keep).UnixMicro()))
+	var keys [][]byte
+	err = f.db.View(func(tx kv.Tx) error {
+		c := tx.Bucket(eventsBucket).Cursor()
+		for k, _ := c.First(); k != nil && len(keys) < maxExpired; {
+			if idOf(k) < oldest {
+				keys = append(keys, bytes.Clone(k))
+				k, _ = c.Next()
+			} else {
+				k, _ = c.Seek(eventKey(string(k[:len(k)-8]), ^uint64(0))) // the next issuer
+			}
+		}
+		return nil
+	})
+	if err != nil || len(keys) == 0 {
+		return false, err
+	}
+	err = f.db.Update(func(tx kv.Tx) (err error) {
+		for _, k := range keys {
+			err = cmp.Or(err, tx.Bucket(eventsBucket).Delete(k), tx.Bucket(expiredBucket).Put(k[:len(k)-8], k[len(k)-8:]))
+		}
+		return err
+	})
+	return err == nil && len(keys) == maxExpired, err
+}

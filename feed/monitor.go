@@ -1,0 +1,222 @@
+package feed
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"mirnode/client"
+	"mirnode/protocol"
+)
+
+const (
+	// maxKeys bounds the keys that are remembered of a domain. Claims by further ones are alerts.
+	maxKeys = 256
+	// maxHearsay is the part of them for keys that only other nodes saw, or of domains below. Neither can
+	// crowd out what the domain itself publishes.
+	maxHearsay = 128
+	// lookers is how many domains are looked up at a time.
+	lookers = 8
+)
+
+// watch is what the monitor knows of an issuer. A key is known if the domain published it at the first
+// look-up, this node or the issuer signs with it, or it was acknowledged. All others are strange.
+type watch struct {
+	Sequence uint64              `json:"sequence"` // of the issuer's record
+	Own      []string            `json:"own"`      // the fingerprints of its keys for assertions
+	Domain   string              `json:"domain"`   // "" if it has verified none
+	Since    time.Time           `json:"since"`
+	Looked   bool                `json:"looked"` // the domain was looked up
+	Keys     []client.WatchedKey `json:"keys"`
+}
+
+func (w *watch) key(fingerprint string) *client.WatchedKey {
+	for i := range w.Keys {
+		if w.Keys[i].Fingerprint == fingerprint {
+			return &w.Keys[i]
+		}
+	}
+	return nil
+}
+
+// watch returns an issuer's watch as the change has it.
+func (c *change) watch(issuer string) *watch {
+	if w := c.watches[issuer]; w != nil {
+		return w
+	}
+	if w := c.f.watches[issuer]; w != nil {
+		return w
+	}
+	return &watch{}
+}
+
+// edit returns it to be changed.
+func (c *change) edit(issuer string) *watch {
+	if c.watches[issuer] == nil {
+		w := *c.watch(issuer)
+		w.Keys = slices.Clone(w.Keys)
+		c.watches[issuer] = &w
+	}
+	return c.watches[issuer]
+}
+
+// issuer takes a record of an issuer, and reports whether it is a newer one of this node's.
+func (c *change) issuer(record *protocol.Issuer) bool {
+	if record.Home != c.f.o.Node || record.Sequence <= c.watch(record.ID).Sequence {
+		return false
+	}
+	w := c.edit(record.ID)
+	if w.Domain != record.Domain {
+		*w = watch{Domain: record.Domain, Since: c.now}
+	}
+	w.Sequence, w.Own = record.Sequence, nil
+	for _, key := range record.Keys {
+		w.Own = append(w.Own, key.Fingerprint)
+	}
+	return true
+}
+
+// published notes that a node saw a domain publish a key. The first time is an event.
+func (c *change) published(issuer, domain, fingerprint, seenBy string) {
+	w, most := c.watch(issuer), maxHearsay
+	if seenBy == c.f.o.Node && domain == w.Domain {
+		most = maxKeys
+	}
+	if key := w.key(fingerprint); key != nil && !key.Seen.IsZero() || key == nil && len(w.Keys) >= most {
+		return
+	}
+	key := c.editKey(issuer, fingerprint)
+	key.Domain, key.Seen = domain, c.now
+	key.Known = key.Known || !w.Looked && seenBy == c.f.o.Node || slices.Contains(w.Own, fingerprint) ||
+		c.f.o.Holds(issuer, domain, fingerprint)
+	c.add(issuer, client.FeedKey, !key.Known, client.FeedData{Domain: domain, Fingerprint: fingerprint, SeenBy: seenBy})
+	if !key.Known {
+		c.alerts[issuer] = append(c.alerts[issuer],
+			fmt.Sprintf("The node %s saw that %s publishes a new key:\n%s\n", seenBy, domain, fingerprint))
+	}
+}
+
+func (c *change) editKey(issuer, fingerprint string) *client.WatchedKey {
+	w := c.edit(issuer)
+	if w.key(fingerprint) == nil {
+		w.Keys = append(w.Keys, client.WatchedKey{Fingerprint: fingerprint})
+	}
+	return w.key(fingerprint)
+}
+
+// signedBy notes a claim, and reports whether its key is known. The first of a strange key is mailed.
+func (c *change) signedBy(issuer string, claim *protocol.Claim) (known bool) {
+	c.published(issuer, claim.Host(), claim.KeyFingerprint, c.f.o.Node)
+	key := c.watch(issuer).key(claim.KeyFingerprint)
+	if key == nil {
+		return false
+	}
+	if !key.Signed {
+		if c.editKey(issuer, key.Fingerprint).Signed = true; !key.Known {
+			c.alerts[issuer] = append(c.alerts[issuer], fmt.Sprintf("The key\n%s\nhas signed a claim in the name of %s:\n%s\n",
+				key.Fingerprint, claim.Host(), claim.ID()))
+		}
+	}
+	return key.Known
+}
+
+// advice ends each mail.
+const advice = `
+If the key is yours, all is well: "mir watch acknowledge" and the key
+ends the alerts about it.
+
+If not, somebody else can change your DNS or your web server. Remove the key
+from the TXT records at _mir-key and from /.well-known/mir.json, and change
+the passwords there. "mir watch --alerts --cursor 0" lists what it signed.
+`
+
+// observation takes what any node logged: an attacker may show a key to some nodes alone.
+func (c *change) observation(o *protocol.Observation) {
+	for issuer := range c.f.watching(o.Domain) {
+		if w := c.watch(issuer); w.Looked && !o.Gone && o.LastSeen.After(w.Since) {
+			c.published(issuer, o.Domain, o.Key.Fingerprint, o.Observer)
+		}
+	}
+}
+
+// monitor looks up a domain when it is verified, and all of them from time to time.
+func (f *Feed) monitor() {
+	tick := time.NewTicker(f.o.WatchEvery)
+	defer tick.Stop()
+	for all := true; f.ctx.Err() == nil; {
+		var looking errgroup.Group
+		looking.SetLimit(lookers)
+		for _, domain := range f.due(all) {
+			looking.Go(func() error { return f.lookUp(domain) })
+		}
+		f.warn("a domain's keys are not in the feed yet", looking.Wait())
+		select {
+		case <-f.ctx.Done():
+		case <-f.look:
+			all = false
+		case <-tick.C:
+			all = true
+		}
+	}
+}
+
+func (f *Feed) due(all bool) (domains []string) {
+	f.writing.Lock()
+	defer f.writing.Unlock()
+	for domain, issuers := range f.domains {
+		if all || slices.ContainsFunc(issuers, func(issuer string) bool { return !f.watches[issuer].Looked }) {
+			domains = append(domains, domain)
+		}
+	}
+	return domains
+}
+
+// lookUp counts a domain that does not answer as one without keys. At the first look-up that errs on the
+// side of alerts.
+func (f *Feed) lookUp(domain string) error {
+	keys, _ := f.o.Keys(f.ctx, domain)
+	return f.change(func(c *change) error {
+		for _, issuer := range f.domains[domain] {
+			for _, key := range keys {
+				c.published(issuer, domain, key.Fingerprint, f.o.Node)
+			}
+			if !c.watch(issuer).Looked {
+				c.edit(issuer).Looked = true
+			}
+		}
+		return f.ctx.Err()
+	})
+}
+
+// Keys returns what was seen under an issuer's domain, oldest first.
+func (f *Feed) Keys(issuer string) client.WatchedKeys {
+	f.writing.Lock()
+	defer f.writing.Unlock()
+	if w := f.watches[issuer]; w != nil {
+		return client.WatchedKeys{Domain: w.Domain, Keys: slices.Clone(w.Keys)}
+	}
+	return client.WatchedKeys{}
+}
+
+// Acknowledge makes a key known, also before it is published. The fingerprint is in lower case. Errors
+// are a *Refusal, and those of the files.
+func (f *Feed) Acknowledge(ctx context.Context, issuer, fingerprint string) error {
+	record, _, err := f.o.Store.Issuer(ctx, issuer) // it may not have been followed yet
+	if err != nil {
+		return err
+	}
+	return f.change(func(c *change) error {
+		c.issuer(record)
+		switch w := c.watch(issuer); {
+		case w.Domain == "":
+			return refuse("prove that it is yours: mir issuer verify-domain", "the issuer has no domain that is watched")
+		case w.key(fingerprint) == nil && len(w.Keys) >= maxKeys:
+			return refuse("use one of them", "%d keys of the domain are remembered, which is the limit", maxKeys)
+		}
+		c.editKey(issuer, fingerprint).Known = true
+		return nil
+	})
+}
