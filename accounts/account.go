@@ -1,6 +1,7 @@
 package accounts
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/mail"
@@ -79,6 +80,9 @@ func (a *Accounts) mayJoin(tx kv.Tx, email string) (bool, error) {
 
 // join makes an account for an address that has proved to be its owner's.
 func (a *Accounts) join(tx kv.Tx, email string) (id []byte, _ *account, _ error) {
+	if may, err := a.mayJoin(tx, email); err != nil || !may { // it could when its link was mailed
+		return nil, nil, cmp.Or[error](err, refuse(Forbidden, "ask the node's operator", "this address may no longer sign up"))
+	}
 	id = random(accountBytes)
 	owner := &account{Email: email, Created: a.o.Now().UTC()}
 	key := a.keys.addressKey(email)
@@ -104,7 +108,12 @@ func (a *Accounts) Invite(email string) (until time.Time, _ error) {
 	if a.o.Signup == SignupClosed {
 		return until, refuse(Forbidden, "set accounts.signup to invited", "nobody can make an account here")
 	}
-	err = a.db.Update(func(tx kv.Tx) error { return a.invite(tx, email, nil) })
+	err = a.db.Update(func(tx kv.Tx) error {
+		if id, _, err := a.find(tx, email); err != nil || id != nil {
+			return cmp.Or[error](err, refuse(Invalid, "it can log in", "this address has an account already"))
+		}
+		return a.invite(tx, email, nil)
+	})
 	return a.o.Now().UTC().Add(InvitationLifetime), err
 }
 

@@ -38,7 +38,7 @@ type Signup string
 // The values of Signup.
 const (
 	SignupClosed  Signup = "closed"  // nobody; who has an account logs in as ever
-	SignupInvited Signup = "invited" // whom the operator invited
+	SignupInvited Signup = "invited" // whom the operator, or the owner of an organisation, invited
 	SignupOpen    Signup = "open"    // everybody who reads mail at the address
 )
 
@@ -81,6 +81,7 @@ type Accounts struct {
 	clients, codes *pending[*client]
 	wrongCodes     *pending[int] // typed lately, for each account
 	swept          time.Time     // when expired links were last removed
+	offersSwept    time.Time     // and offers of subjects
 }
 
 // Open opens the accounts. Errors: a *KeyError if the master key is missing or another one, and those

@@ -324,3 +324,36 @@ func TestMasterKeyIsReplaced(t *testing.T) {
 		t.Errorf("the invitation is lost: %v, %v", invited, err)
 	}
 }
+
+func TestWithdrawnInvitationEndsItsLink(t *testing.T) {
+	n, nonce := open(t, accounts.SignupInvited), accounts.NewNonce()
+	_, err := n.Invite("ben@example.org")
+	token := n.asks("ben@example.org", nonce, firefox)
+	if err := errors.Join(err, n.WithdrawInvitation("ben@example.org")); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := n.UseLink(token, nonce, accounts.DeviceOf(firefox)); !isRefused(err, accounts.Forbidden) {
+		t.Error(err)
+	}
+}
+
+func TestSubjectsOutlastTheMasterKey(t *testing.T) {
+	n := open(t, accounts.SignupOpen)
+	code, _ := n.OfferSubject(accounts.Subject{Issuer: "shop", Subject: "s"})
+	if _, err := n.AcceptSubject(n.logsIn("anna@example.org", accounts.NewNonce(), firefox), code, false); err != nil {
+		t.Fatal(err)
+	}
+	key, next := filepath.Join(n.dir, "key"), strings.Repeat("ab", 32)+"\n"
+	former, _ := os.ReadFile(key)
+	n.Close()
+	for i, keys := range []string{next, next + string(former)} {
+		os.WriteFile(key, []byte(keys), 0o600)
+		if err := accounts.CheckKey(filepath.Join(n.dir, "accounts.db"), key); (err == nil) != (i == 1) {
+			t.Errorf("check %d: %v", i, err)
+		}
+	}
+	n.start(accounts.SignupOpen)
+	if linked, err := n.LinkedSubjects("shop", "s"); len(linked) != 1 {
+		t.Error(linked, err)
+	}
+}

@@ -2,7 +2,9 @@ package accounts
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"mirnode/internal/masterkey"
@@ -30,20 +32,42 @@ const (
 	organisationsTable table[organisation] = "organisations" // organisation ID
 	passkeysTable      table[passkey]      = "passkeys"      // account ID, passkey ID
 	eventsTable        table[Event]        = "events"        // account ID, time
+	subjectsTable      table[Subject]      = "subjects"      // account ID, 8 random bytes
+	linkedTable        table[[]byte]       = "linked"        // keyed hash of issuer and subject or ID → key in subjects
+	offersTable        table[Subject]      = "offers"        // keyed hash of the code
+	offeredTable       table[[]byte]       = "offered"       // keyed hash of issuer and subject → key in offers
 )
 
 // ofAccounts are the tables with what belongs to an account.
-var ofAccounts = []string{string(accountsTable), string(sessionsTable), string(passkeysTable), string(eventsTable)}
+var ofAccounts = []string{
+	string(accountsTable), string(sessionsTable), string(passkeysTable), string(eventsTable), string(subjectsTable),
+}
 
-var others = []string{
-	string(addressesTable), string(invitationsTable), string(linksTable), string(organisationsTable),
+// byHash are the tables that do not outlast their master key as they are.
+var byHash = []string{
+	string(addressesTable), string(invitationsTable), string(linksTable), string(linkedTable), string(offersTable),
+	string(offeredTable),
 }
 
 var metaBucket = []byte("meta")
 
-// prepare reads or makes the master key, and the buckets. The first value ever sealed tells later
-// whether the key is the right one.
-func (a *Accounts) prepare() error {
+// CheckKey returns a *KeyError unless a master key opens the accounts in a file. It changes nothing. It
+// returns nil for a file that a running node has locked.
+func CheckKey(path, keyFile string) error {
+	db, err := kv.OpenBolt(path, time.Millisecond)
+	if errors.Is(err, kv.ErrLocked) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	_, err = (&Accounts{o: Options{Path: path, KeyFile: keyFile}, db: db}).readKey()
+	return errors.Join(err, db.Close())
+}
+
+// readKey reads or makes the master key, and returns the keys under which all is sealed; nil for a new
+// file. The first value ever sealed tells whether a key is the right one.
+func (a *Accounts) readKey() (sealedUnder *keys, _ error) {
 	var known []byte
 	err := a.db.View(func(tx kv.Tx) error {
 		if meta := tx.Bucket(metaBucket); meta != nil {
@@ -55,33 +79,40 @@ func (a *Accounts) prepare() error {
 		return nil
 	})
 	if err != nil {
-		return err
+		return nil, err
 	}
 	master, err := masterkey.Read(a.o.KeyFile, known == nil)
 	if err != nil && known == nil {
-		return fmt.Errorf("the master key of the accounts cannot be made: create its folder, which the node can write: %w", err)
+		return nil, fmt.Errorf("the master key of the accounts cannot be made: create its folder, which the node can write: %w", err)
 	}
 	if err != nil {
-		return &KeyError{File: a.o.KeyFile, Err: err}
+		return nil, &KeyError{File: a.o.KeyFile, Err: err}
 	}
 	a.keys = deriveKeys(master)
-	former := a.keys // under which all is sealed
-	for known != nil {
+	for former := a.keys; known != nil; former = deriveKeys(master) {
 		if _, err := former.Open(known, metaBucket); err == nil {
-			break
+			return former, nil
 		}
 		if master = master.Former(); master == nil {
-			return &KeyError{File: a.o.KeyFile, Err: fmt.Errorf("it is another key")}
+			return nil, &KeyError{File: a.o.KeyFile, Err: fmt.Errorf("it is another key")}
 		}
-		former = deriveKeys(master)
+	}
+	return nil, nil
+}
+
+// prepare reads the master key, and makes the buckets.
+func (a *Accounts) prepare() error {
+	former, err := a.readKey()
+	if err != nil {
+		return err
 	}
 	return a.db.Update(func(tx kv.Tx) error {
-		for _, name := range append(others, ofAccounts...) {
+		for _, name := range slices.Concat(byHash, ofAccounts, []string{string(organisationsTable)}) {
 			if _, err := tx.CreateBucket([]byte(name)); err != nil {
 				return err
 			}
 		}
-		if known != nil {
+		if former != nil {
 			if former == a.keys {
 				return nil
 			}

@@ -25,6 +25,8 @@ const (
 	EventJoined         EventKind = "organisation-joined"
 	EventLeft           EventKind = "organisation-left" // also by its owner, or because it was deleted
 	EventRole           EventKind = "role-changed"
+	EventLinked         EventKind = "subject-linked"
+	EventUnlinked       EventKind = "subject-unlinked"
 )
 
 const (

@@ -26,11 +26,13 @@ type keys struct {
 	*masterkey.Sealer
 	address []byte // for the hash by which an e-mail address is found
 	device  []byte // for the hash of a device
+	subject []byte // for the hashes by which linked subjects and their codes are found
 }
 
 func deriveKeys(master *masterkey.Key) *keys {
 	return &keys{
-		Sealer: master.Sealer("accounts: seal"), address: master.Derive("accounts: address"), device: master.Derive("accounts: device"),
+		Sealer: master.Sealer("accounts: seal"), address: master.Derive("accounts: address"),
+		device: master.Derive("accounts: device"), subject: master.Derive("accounts: subject"),
 	}
 }
 

@@ -3,6 +3,7 @@ package accounts
 import (
 	"bytes"
 	"encoding/hex"
+	"errors"
 	"strings"
 	"time"
 
@@ -82,17 +83,45 @@ func readAccountID(name string) ([]byte, error) {
 	return id, nil
 }
 
-// Remove deletes the account of an ID or an e-mail address, as its owner could.
-func (a *Accounts) Remove(name string) error {
-	var id []byte
-	err := a.db.View(func(tx kv.Tx) (err error) {
-		id, _, err = a.named(tx, name)
-		return err
+// Remove deletes the account of an ID or an e-mail address, and returns its ID. Where it is the only owner
+// of an organisation, the first admin, or else the first member, becomes owner. Organisations without
+// another member end: the caller releases their issuers.
+func (a *Accounts) Remove(name string) (removed string, ended []string, _ error) {
+	err := a.db.Update(func(tx kv.Tx) error {
+		id, owner, err := a.named(tx, name)
+		if err != nil {
+			return err
+		}
+		for _, raw := range owner.Organisations {
+			o, err := organisationsTable.get(a.keys, tx, raw)
+			switch {
+			case err != nil || o == nil || o.hasOtherOwner(id):
+			case len(o.Members) == 1:
+				ended, err = append(ended, o.shown(raw, "").ID), a.endOrganisation(tx, raw, o)
+			default:
+				err = a.handOver(tx, raw, o)
+			}
+			if err != nil {
+				return err
+			}
+		}
+		removed = accountID(id)
+		return a.remove(tx, id)
 	})
-	if err != nil {
-		return err
+	return removed, ended, err
+}
+
+// handOver gives an organisation with one owner a second one.
+func (a *Accounts) handOver(tx kv.Tx, id []byte, o *organisation) error {
+	var heir *member
+	for i := range o.Members {
+		if m := &o.Members[i]; m.Role != RoleOwner && (heir == nil || m.Role == RoleAdmin && heir.Role != RoleAdmin) {
+			heir = m
+		}
 	}
-	return a.remove(id)
+	heir.Role = RoleOwner
+	return errors.Join(organisationsTable.put(a.keys, tx, id, o),
+		a.record(tx, heir.Account, Event{Kind: EventRole, Device: "the operator", Detail: "owner of " + o.Name}))
 }
 
 // LogOut ends all sessions of the account of an ID or an e-mail address.

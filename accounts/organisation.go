@@ -302,9 +302,13 @@ func (a *Accounts) DeleteOrganisation(s *Session, id string) error {
 			err = errors.Join(err, a.leave(tx, m.Account, raw),
 				a.record(tx, m.Account, Event{Kind: EventLeft, Device: s.deviceFor(m.Account), Detail: o.Name}))
 		}
-		for _, i := range o.Invited {
-			err = errors.Join(err, a.uninvite(tx, i.Email, raw))
-		}
-		return errors.Join(err, organisationsTable.remove(tx, raw))
+		return errors.Join(err, a.endOrganisation(tx, raw, o))
 	})
+}
+
+func (a *Accounts) endOrganisation(tx kv.Tx, id []byte, o *organisation) (err error) {
+	for _, i := range o.Invited {
+		err = errors.Join(err, a.uninvite(tx, i.Email, id))
+	}
+	return errors.Join(err, organisationsTable.remove(tx, id))
 }

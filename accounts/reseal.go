@@ -7,7 +7,7 @@ import (
 )
 
 // reseal seals everything under the present keys, after the master key was replaced. Addresses are
-// found by keyed hashes, so they move. Links that wait are forgotten: people ask for new ones.
+// found by keyed hashes, so they move. Links and codes that wait are forgotten: people ask for new ones.
 func (a *Accounts) reseal(tx kv.Tx, former *keys) error {
 	for _, name := range append([]string{string(organisationsTable)}, ofAccounts...) {
 		b := tx.Bucket([]byte(name))
@@ -29,7 +29,7 @@ func (a *Accounts) reseal(tx kv.Tx, former *keys) error {
 	if err != nil {
 		return err
 	}
-	for _, name := range []string{string(linksTable), string(addressesTable), string(invitationsTable)} {
+	for _, name := range byHash {
 		b := tx.Bucket([]byte(name))
 		for _, key := range keysOf(b, nil) {
 			if err := b.Delete(key); err != nil {
@@ -46,6 +46,9 @@ func (a *Accounts) reseal(tx kv.Tx, former *keys) error {
 		id := bytes.Clone(key)
 		return addressesTable.put(a.keys, tx, a.keys.addressKey(owner.Email), &id)
 	})
+	if err == nil {
+		err = subjectsTable.each(a.keys, tx, nil, func(key []byte, s *Subject) error { return a.indexSubject(tx, key, s) })
+	}
 	if err == nil {
 		err = tx.Bucket(metaBucket).Put([]byte("check"), a.keys.Seal(nil, metaBucket))
 	}

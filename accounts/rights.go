@@ -48,38 +48,40 @@ func (a *Accounts) Delete(s *Session) error {
 	if err := a.Confirmed(s); err != nil {
 		return err
 	}
-	return a.remove(s.account)
+	return a.db.Update(func(tx kv.Tx) error { return a.remove(tx, s.account) })
 }
 
-func (a *Accounts) remove(id []byte) error {
-	return a.db.Update(func(tx kv.Tx) error {
-		owner, err := accountsTable.get(a.keys, tx, id)
-		if err != nil || owner == nil {
-			return err
-		}
-		address := a.keys.addressKey(owner.Email)
-		if err := a.leaveAll(tx, id, owner); err != nil {
-			return err
-		}
-		if err := a.forgetInvitation(tx, a.keys.addressKey(owner.Email)); err != nil {
-			return err
-		}
-		if err := addressesTable.remove(tx, address); err != nil {
-			return err
-		}
-		// A link that waits in the mailbox would make the account anew, whoever may sign up.
-		err = a.removeLinks(tx, func(l *link) bool { return bytes.Equal(a.keys.addressKey(l.Email), address) })
-		if err != nil {
-			return err
-		}
-		for _, name := range ofAccounts {
-			b := tx.Bucket([]byte(name))
-			for _, key := range keysOf(b, id) {
-				if err := b.Delete(key); err != nil {
-					return err
-				}
+func (a *Accounts) remove(tx kv.Tx, id []byte) error {
+	owner, err := accountsTable.get(a.keys, tx, id)
+	if err != nil || owner == nil {
+		return err
+	}
+	address := a.keys.addressKey(owner.Email)
+	if err := a.leaveAll(tx, id, owner); err != nil {
+		return err
+	}
+	if err := a.forgetInvitation(tx, a.keys.addressKey(owner.Email)); err != nil {
+		return err
+	}
+	if err := addressesTable.remove(tx, address); err != nil {
+		return err
+	}
+	// A link that waits in the mailbox would make the account anew, whoever may sign up.
+	err = a.removeLinks(tx, func(l *link) bool { return bytes.Equal(a.keys.addressKey(l.Email), address) })
+	if err != nil {
+		return err
+	}
+	err = subjectsTable.each(a.keys, tx, id, func(_ []byte, s *Subject) error { return a.unindexSubject(tx, s) })
+	if err != nil {
+		return err
+	}
+	for _, name := range ofAccounts {
+		b := tx.Bucket([]byte(name))
+		for _, key := range keysOf(b, id) {
+			if err := b.Delete(key); err != nil {
+				return err
 			}
 		}
-		return nil
-	})
+	}
+	return nil
 }

@@ -68,7 +68,7 @@ func TestTheOperator(t *testing.T) {
 	if _, err := n.Session(s.Token); !isRefused(err, accounts.Unauthenticated) {
 		t.Errorf("the session goes on: %v", err)
 	}
-	if err := n.Remove("anna@example.org"); err != nil {
+	if _, _, err := n.Remove("anna@example.org"); err != nil {
 		t.Error(err)
 	}
 	if list, err := n.List("", 10); err != nil || len(list) != 0 {

@@ -113,6 +113,11 @@ func useAll(n *node) {
 	must(err)
 	must(n.InviteMember(s, shop.ID, "dora@example.org", accounts.RoleMember))
 	<-n.mail
+	_, err = n.OfferSubject(accounts.Subject{Issuer: "shop", Subject: "offered"})
+	must(err)
+	code, _ := n.OfferSubject(accounts.Subject{Issuer: "shop", Subject: "linked"})
+	_, err = n.AcceptSubject(s, code, false)
+	must(err)
 	n.wait(25 * time.Hour)
 	_, err = n.Session(s.Token)
 	must(err)

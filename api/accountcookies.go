@@ -34,8 +34,9 @@ func setCookie(c *gin.Context, name, value string, age time.Duration) {
 
 func dropCookie(c *gin.Context, name string) { setCookie(c, name, "", -time.Second) }
 
-// keepSession gives the browser the session's token, if that is new.
+// keepSession gives the browser the session's token, if that is new, and notes whose request it is.
 func keepSession(c *gin.Context, s *accounts.Session) {
+	rowOf(c).Account = s.Account
 	if s.Token != "" {
 		setCookie(c, sessionCookie, s.Token, accounts.SessionLifetime)
 	}

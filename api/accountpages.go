@@ -30,6 +30,7 @@ const (
 	pageSent    = "sent.html"
 	pageLink    = "link.html"
 	pageAccount = "account.html"
+	pageQueries = "queries.html"
 	pageRefused = "refused.html"
 )
 
@@ -106,6 +107,7 @@ type accountView struct {
 	*accounts.Session
 	Sessions         []accounts.Session
 	Passkeys         []accounts.Passkey
+	Links            []accounts.Subject
 	Events, Warnings []accounts.Event
 	// those that the person is in, and those that invite
 	Organisations, Invitations []accounts.Organisation
@@ -113,27 +115,46 @@ type accountView struct {
 	Old                        bool // a link confirms it, though the account has passkeys
 }
 
-// accountPage is GET /account. Its script fetches it again after each change.
-func (a *API) accountPage(c *gin.Context) error {
-	s, err := a.session(c)
+// logInFirst answers the request for a page that has no session.
+func (a *API) logInFirst(c *gin.Context, err error) error {
 	if refused, ok := errors.AsType[*accounts.Refusal](err); ok && refused.Kind == accounts.Unauthenticated {
 		c.Redirect(http.StatusSeeOther, "/login")
 		return nil
 	}
+	return a.failPage(c, err)
+}
+
+// queriesPage is GET /account/queries. It waits for other nodes, which the page of the account must not.
+func (a *API) queriesPage(c *gin.Context) error {
+	s, err := a.person(c, false)
+	if err != nil {
+		return a.logInFirst(c, err)
+	}
+	page, err := a.queriesAbout(c.Request.Context(), s, c.Query("cursor"), defaultPage)
 	if err != nil {
 		return a.failPage(c, err)
+	}
+	return a.writePageOf(c, http.StatusOK, pageQueries, page)
+}
+
+// accountPage is GET /account. Its script fetches it again after each change.
+func (a *API) accountPage(c *gin.Context) error {
+	s, err := a.person(c, false)
+	if err != nil {
+		return a.logInFirst(c, err)
 	}
 	now := a.Now()
 	view := accountView{
 		Session: s, Fresh: now.Sub(s.Confirmed) < accounts.FreshLifetime,
 		Old: now.Sub(s.Created) >= accounts.LostPasskeyWait,
 	}
-	var failed [5]error
+	var failed [6]error
 	view.Sessions, failed[0] = a.Accounts.Sessions(s)
 	view.Passkeys, failed[1] = a.Accounts.Passkeys(s)
 	view.Events, failed[2] = a.Accounts.Events(s)
 	view.Warnings, failed[3] = a.Accounts.Interceptions(s)
 	view.Organisations, view.Invitations, failed[4] = a.Accounts.Organisations(s)
+	view.Links, failed[5] = a.Accounts.Subjects(s)
 	if err := errors.Join(failed[:]...); err != nil {
 		return a.failPage(c, err)
 	}

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"encoding/json"
 	"net/http"
 	"strings"
@@ -67,18 +68,22 @@ func (a *API) accountRoutes(engine *gin.Engine) {
 	own(http.MethodPost, "/auth/device/decide", a.decideClient)
 }
 
+var errAccountsSealed = unavailable(time.Minute, "its operator finds the reason in the log",
+	"nobody can log in at this node for now: it cannot read its accounts")
+
 // withAccounts refuses the request on a node without accounts. No other origin may read the answers:
 // they are about the person whose cookies the browser sends.
 func (a *API) withAccounts(h handlerFunc) handlerFunc {
 	return func(c *gin.Context) error {
 		if a.AccountsSealed {
-			return unavailable(time.Minute, "its operator finds the reason in the log", "nobody can log in at this node for now")
+			return errAccountsSealed
 		}
 		if a.Accounts == nil {
 			return refuse(http.StatusNotFound, "its operator can switch them on with accounts.url",
 				"this node has no accounts for people")
 		}
 		c.Writer.Header().Del("Access-Control-Allow-Origin")
+		rowOf(c) // changes are logged, and so are attempts
 		return h(c)
 	}
 }
@@ -90,15 +95,16 @@ func (a *API) ofPerson(h accountHandler, programs bool) handlerFunc {
 		if _, err := parameters(c); err != nil {
 			return err
 		}
-		s, err := a.session(c)
+		s, err := a.person(c, programs)
 		if err != nil {
-			c.Writer.Header()["Www-Authenticate"] = []string{"Bearer"}
 			return err
 		}
-		if s.Scopes != nil && !programs {
-			return refuse(http.StatusForbidden, "do it in a browser, at /account", "programs may not do this")
-		}
 		answer, err := h(c, s)
+		if id := c.Param("orgId"); id != "" { // strangers write nothing into an organisation's log
+			if role, _ := a.Accounts.RoleIn(s, id); role != "" || err == nil {
+				rowOf(c).Organisation = id
+			}
+		}
 		if err != nil {
 			return err
 		}
@@ -110,11 +116,23 @@ func (a *API) ofPerson(h accountHandler, programs bool) handlerFunc {
 	}
 }
 
+// person is session, and refuses programs unless they are allowed.
+func (a *API) person(c *gin.Context, programs bool) (*accounts.Session, error) {
+	s, err := a.session(c)
+	if err == nil && s.Scopes != nil && !programs {
+		err = refuse(http.StatusForbidden, "do it in a browser, at /account", "programs may not do this")
+	}
+	return s, err
+}
+
 // session returns the session of a request: of the token that a program sends, or of a browser's
 // cookie. Requests that other sites have a browser send are refused.
 func (a *API) session(c *gin.Context) (*accounts.Session, error) {
 	if scheme, token, ok := strings.Cut(c.GetHeader("Authorization"), " "); ok && strings.EqualFold(scheme, "Bearer") {
 		s, err := a.Accounts.Session(token)
+		if rowOf(c).keyed = true; err == nil {
+			rowOf(c).Account = s.Account
+		}
 		if err == nil && s.Scopes == nil {
 			return nil, refuse(http.StatusUnauthorized, "`mir login` gets one", "this is no program's token")
 		}
@@ -193,7 +211,7 @@ func (a *API) listEvents(_ *gin.Context, s *accounts.Session) (any, error) {
 	return map[string]any{"events": describeEvents(events)}, err
 }
 
-func (a *API) exportAccount(_ *gin.Context, s *accounts.Session) (any, error) {
+func (a *API) exportAccount(c *gin.Context, s *accounts.Session) (any, error) {
 	all, err := a.Accounts.Export(s)
 	if err != nil {
 		return nil, err
@@ -206,7 +224,8 @@ func (a *API) exportAccount(_ *gin.Context, s *accounts.Session) (any, error) {
 	for i := range all.Sessions {
 		export.Sessions[i] = describeSession(&all.Sessions[i])
 	}
-	return export, nil
+	err = a.exportAudit(c.Request.Context(), s, &export)
+	return export, err
 }
 
 func (a *API) deleteAccount(c *gin.Context, s *accounts.Session) (any, error) {
@@ -214,7 +233,15 @@ func (a *API) deleteAccount(c *gin.Context, s *accounts.Session) (any, error) {
 		return nil, err
 	}
 	dropCookie(c, sessionCookie)
-	return map[string]string{"deleted": s.Account}, nil
+	return map[string]string{"deleted": s.Account}, a.forgetAccount(c.Request.Context(), s.Account)
+}
+
+// forgetAccount deletes the rows of an account that is gone. That of its deletion follows.
+func (a *API) forgetAccount(ctx context.Context, id string) error {
+	if a.Audit == nil {
+		return nil
+	}
+	return a.Audit.Forget(context.WithoutCancel(ctx), id)
 }
 
 // accountBody reads a request's members.

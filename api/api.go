@@ -10,6 +10,8 @@
 //	POST /assertions, POST /assertions/{id}/revoke, …/supersede, PATCH /assertions/{id}
 //	                                         write assertions, at the issuer's home node
 //	/issuers/{id}/…                          manage an issuer: keys, domain, API keys
+//	GET  /history, /links…, /audit/…         how much a subject did; whose it is; who asked what
+//	GET  /feed…, /webhooks                   what concerns an issuer, as it happens
 //	POST /verify                             verify a document and store nothing
 //	GET  /domains/{domain}/keys              the keys that a domain publishes
 //	GET  /.well-known/mir.json               the key documents that this node serves, by Host
@@ -39,8 +41,11 @@ import (
 	"golang.org/x/time/rate"
 
 	"mirnode/accounts"
+	"mirnode/audit"
 	"mirnode/discovery"
 	"mirnode/events"
+	"mirnode/feed"
+	"mirnode/history"
 	"mirnode/hosted"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -76,6 +81,7 @@ type Store interface {
 	Logs
 	Observed
 	Proofs
+	history.Counter
 	// Assertion returns the assertion whose ID has this hash, or store.ErrNotFound.
 	Assertion(ctx context.Context, id [32]byte) (store.AssertionState, error)
 	Stats() store.Stats
@@ -165,6 +171,12 @@ type Options struct {
 	AccountsSealed bool
 	// Events signs events for the domains of hosted issuers; nil: the node signs none.
 	Events *events.Service
+	// Audit is the access log; nil: the node keeps none, and answers for no history.
+	Audit *audit.Log
+	// Queries finds who asked about people, and Feed has the events of hosted issuers. Both are nil for a
+	// node without a domain.
+	Queries *history.Queries
+	Feed    *feed.Feed
 	// SignErasure signs the notice to other nodes that a claim was erased. nil: they get none.
 	SignErasure func(protocol.ErasureDraft) (*protocol.Erasure, error)
 
@@ -195,6 +207,8 @@ type Work struct {
 	ClientPages   int64         // the same for one client; 16 MiB
 	PeerReads     int           // reads of logs and records for other nodes; 4
 	Waiting       int           // requests that may wait for each of the above; 1024
+	Streams       int           // feeds and exports that are open; 2048
+	PayerStreams  int           // the same for one organisation; 100
 	Patience      time.Duration // how long they wait before they get 503; 2 s
 	Deadline      time.Duration // for a request, from its header to its answer; 20 s
 	BatchDeadline time.Duration // for a batch; 60 s
@@ -213,6 +227,8 @@ func (w Work) withDefaults() Work {
 	setDefault(&w.ClientPages, 16<<20)
 	setDefault(&w.PeerReads, 4)
 	setDefault(&w.Waiting, 1024)
+	setDefault(&w.Streams, 2048)
+	setDefault(&w.PayerStreams, 100)
 	setDefault(&w.Patience, 2*time.Second)
 	setDefault(&w.Deadline, 20*time.Second)
 	setDefault(&w.BatchDeadline, 60*time.Second)
@@ -248,7 +264,9 @@ type API struct {
 
 	crossOrigin *http.CrossOriginProtection // for requests that a cookie authenticates
 
-	repeats *repeats // of requests with events
+	repeats    *repeats // of requests with events
+	streams    streams
+	routeNames map[string]string // for the access log
 
 	documents *documents
 	checks    *readiness
@@ -303,6 +321,8 @@ func New(o Options) (*API, error) {
 	a.pacer = newPacer(a.Limits)
 	a.unreadable = rate.NewLimiter(rate.Every(unreadableEvery), 1)
 	a.repeats = newRepeats(a.Now)
+	a.streams.of = map[string]int{}
+	a.streams.ending, a.streams.end = context.WithCancel(context.Background())
 	a.checks = newReadiness(a)
 	a.peerList.api = a
 	var err error

@@ -29,13 +29,16 @@ const issuerHeader = "X-Issuer"
 
 // caller returns the issuer whose API key the request has. It is an error to have none, or a wrong
 // one.
-func (a *API) caller(c *gin.Context) (hosted.Caller, error) {
+func (a *API) caller(c *gin.Context) (hosted.Caller, error) { return a.callerConfirming(c, false) }
+
+// callerConfirming is caller. For what is sensitive, a person must have confirmed the session.
+func (a *API) callerConfirming(c *gin.Context, sensitive bool) (hosted.Caller, error) {
 	caller, shown, err := a.maybeCaller(c)
 	if err != nil || shown {
 		return caller, err
 	}
 	if issuer := c.GetHeader(issuerHeader); issuer != "" && a.Hosted != nil {
-		if caller, member, err := a.memberCaller(c, issuer, false); member {
+		if caller, member, err := a.memberCaller(c, issuer, sensitive); member {
 			return caller, err
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"net/http"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/gin-gonic/gin"
@@ -101,18 +100,27 @@ func (a *API) findClaims(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
+	noteSubject(c, query.Subject, answerRefused)
 	fresh, err := a.freshen(c, values)
 	if err != nil {
 		return err
 	}
 	return a.writePage(c, jsonType, pageReserve, func(ctx context.Context, b []byte) ([]byte, error) {
-		return a.appendPage(ctx, b, query, fresh)
+		b, err := a.appendPage(ctx, b, query, fresh)
+		if err == nil && b[len(pageStart)] == ']' {
+			noteSubject(c, query.Subject, answerNothing)
+		} else if err == nil {
+			noteSubject(c, query.Subject, answerClaims)
+		}
+		return b, err
 	})
 }
 
+const pageStart = `{"claims":[`
+
 // appendPage appends one page as the store returns it.
 func (a *API) appendPage(ctx context.Context, b []byte, query store.Query, fresh *mirror.Fresh) ([]byte, error) {
-	b = append(b, `{"claims":[`...)
+	b = append(b, pageStart...)
 	first := len(b)
 	cursor, err := a.Store.Visit(ctx, query, func(r *store.Record) {
 		if len(b) > first {
@@ -134,17 +142,15 @@ func (a *API) appendPage(ctx context.Context, b []byte, query store.Query, fresh
 }
 
 func findQuery(values parameterValues) (query store.Query, err error) {
-	query = store.Query{
-		Subject: strings.ToLower(values.Get("subject")), Type: values.Get("type"), Cursor: values.Get("cursor"),
-		Bytes: pageBytes,
-	}
+	query = store.Query{Type: values.Get("type"), Cursor: values.Get("cursor"), Bytes: pageBytes}
 	if !values.Has("subject") && !values.Has("domain") {
 		return query, badRequest("name whose claims you want: ?subject= or ?domain=",
 			"a node does not list everything that it holds")
 	}
-	if _, ok := parseHash(query.Subject); values.Has("subject") && !ok {
-		return query, badRequest("a subject is 64 hex digits; `mir subject` makes one from your domain and an ID",
-			"the subject is not a hash")
+	if values.Has("subject") {
+		if query.Subject, err = subjectParameter(values.Get("subject")); err != nil {
+			return query, err
+		}
 	}
 	if values.Has("domain") {
 		if query.Domain, err = domainOf(values.Get("domain")); err != nil {

@@ -16,8 +16,11 @@ import (
 
 	"mirnode/accounts"
 	"mirnode/assertions"
+	"mirnode/audit"
 	"mirnode/discovery"
 	"mirnode/events"
+	"mirnode/feed"
+	"mirnode/history"
 	"mirnode/hosted"
 	"mirnode/internal/secret"
 	"mirnode/internal/strictjson"
@@ -82,6 +85,17 @@ var problems = []func(err error) *problem{
 	as(refusedByHome),
 	as(refusedByAccounts),
 	as(refusedByEvents),
+	as(func(e *feed.Refusal) *problem { return refuse(http.StatusBadRequest, e.Hint, "%s", e.Message) }),
+	is(feed.ErrNoWebhook, refuse(http.StatusNotFound, "GET /webhooks lists them", "%v", feed.ErrNoWebhook)),
+	is(feed.ErrSealed, unavailable(time.Minute, "ask the node's operator", "%v", feed.ErrSealed)),
+	as(func(e history.Refusal) *problem {
+		return refuse(http.StatusBadRequest, "a link is for a domain's own subject, and signed with a key that it publishes", "%s", e)
+	}),
+	is(history.ErrCursor, refuse(http.StatusBadRequest, "send the nextCursor of the page before", "%v", history.ErrCursor)),
+	is(history.ErrNotNamed, refuse(http.StatusForbidden, "ask its operator to name your node in peers.domains, and "+
+		"check your clock", "%v", history.ErrNotNamed)),
+	is(audit.ErrNotWritten, unavailable(30*time.Second, "send the same request again later",
+		"the node cannot write its access log now")),
 	as(func(e *protocol.UnreachableError) *problem {
 		wait := max(time.Second, e.RetryAfter)
 		if fault, ok := errors.AsType[*discovery.WebServerError](e); ok {

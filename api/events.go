@@ -147,7 +147,7 @@ func (a *API) eventDomain(ctx context.Context, issuer string) (string, error) {
 	}
 	if state.Record.VerifiedBy != protocol.ByDomain {
 		return "", refuse(http.StatusForbidden, "prove that it is yours: POST /issuers/"+issuer+"/domain",
-			"the issuer has no verified domain, and events are signed for that")
+			"the issuer has no verified domain, which this needs")
 	}
 	return strings.ToLower(state.Record.Domain), nil
 }

@@ -25,6 +25,7 @@ import (
 
 	"mirnode/api"
 	"mirnode/discovery"
+	"mirnode/feed"
 	"mirnode/hosted"
 	"mirnode/issuers"
 	"mirnode/protocol"
@@ -180,6 +181,9 @@ type fixture struct {
 	log     *syncBuffer
 	router  routers.Router
 	dns     *texts
+	// of one that is audited
+	feed     feed.Options
+	receiver *receiver
 }
 
 // unlimited has no budgets, as most tests want it.
@@ -193,6 +197,7 @@ type setup struct {
 	// homeless leaves the hosted issuers out, as on a node without a domain. policy is for hosted
 	// issuers.
 	homeless bool
+	audited  bool
 	policy   hosted.Policy
 }
 
@@ -254,6 +259,9 @@ func newFixture(t testing.TB, change ...func(*setup)) *fixture {
 		}
 	})
 	directory = f.addIssuing(t, &settings)
+	if settings.audited {
+		f.addAudit(t, &settings.api)
+	}
 	settings.api.Store = f.store
 	if settings.wrap != nil {
 		settings.api.Store = settings.wrap(f.store)
@@ -386,6 +394,9 @@ func (f *fixture) check(t testing.TB, r *http.Request, w *httptest.ResponseRecor
 func checkLines(t testing.TB, path, body string) {
 	t.Helper()
 	schema := schemas["Entry"].Value
+	if path == "/audit/events" {
+		schema = openapi3.NewOneOfSchema(schemas["AuditRow"].Value, schemas["ProvenRow"].Value)
+	}
 	if path == "/records/fetch" {
 		schema = schemas["FetchedRecord"].Value
 	}

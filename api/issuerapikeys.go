@@ -51,7 +51,9 @@ func (a *API) createAPIKey(c *gin.Context, id string) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return freshKeyAnswer(a.Hosted.NewAPIKey(c.Request.Context(), id, k.label, k.scopes, k.expires))
+	secret, key, err := a.Hosted.NewAPIKey(c.Request.Context(), id, k.label, k.scopes, k.expires)
+	rowOf(c).Target = key.ID
+	return freshKeyAnswer(secret, key, err)
 }
 
 // decodeRotation returns how long the old key stays good; an empty body is for not at all.

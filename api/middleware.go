@@ -21,7 +21,7 @@ var (
 	noReferrer   = []string{"no-referrer"}
 	anyOrigin    = []string{"*"}
 	exposed      = []string{"ETag, Link, Location, RateLimit, RateLimit-Policy, Retry-After, X-Request-Id"}
-	allowHeaders = []string{"Accept, Content-Type, If-None-Match, X-Api-Key"}
+	allowHeaders = []string{"Accept, Content-Type, If-None-Match, Last-Event-ID, X-Api-Key"}
 	maxAge       = []string{"86400"}
 
 	acceptEncoding = []string{"Accept-Encoding"}
@@ -54,13 +54,17 @@ func (a *API) middleware(c *gin.Context) {
 	}
 	a.metrics.inFlight.Inc()
 	defer func() {
-		if fault := recover(); fault != nil {
-			a.recovered(c, id, fault)
-		}
 		took := time.Since(start)
 		a.metrics.answered(c, took)
 		a.logRequest(c, id, took)
+		a.logAccess(c)
 	}()
+	defer func() {
+		if fault := recover(); fault != nil {
+			a.recovered(c, id, fault)
+		}
+	}()
+	a.noteKey(c)
 	c.Next()
 }
 

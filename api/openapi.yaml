@@ -49,6 +49,9 @@ tags:
       A server uses an API key of an issuer instead, which an admin or owner makes.
 
       An organisation that one is not in answers 404, as if it were not there. One that needs another role answers 403.
+  - {name: history, description: 'How much a subject did, and links between subjects and accounts'}
+  - {name: audit, description: Who asked what}
+  - {name: feed, description: 'What concerns an issuer, as it happens'}
   - {name: verification, description: Verify a document without storing it}
   - {name: keys, description: What keys a domain publishes}
   - {name: log, description: 'The transparency logs: the node''s own, and its mirrors of others'}
@@ -1317,7 +1320,7 @@ paths:
       tags: [events]
       summary: Replace the key that signs your events
       description: |
-        Scope `manage`. Makes a second key. Publish its record beside the old one, which signs until then; afterwards the old record can go. While the new key is not
+        Scope `manage`. Makes a second key. Publish its record beside the old one, which signs until then; keep the old record, which verifies older claims. While the new key is not
         published, another request makes no further one.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
@@ -3468,6 +3471,511 @@ paths:
         '404': {$ref: '#/components/responses/NotFound'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
+  /history:
+    get:
+      operationId: showHistory
+      tags: [history]
+      summary: Get how many events a subject has
+      description: |
+        Scope `history`. Counts by domain and type, and a tier by volume alone. It has the person's other subjects only if you linked this one, and the person shares it and them.
+        The request is in the access log, where the person sees it, before it is answered; if it cannot be written, the answer is 503.
+      security: [{ApiKey: []}, {Session: []}]
+      parameters:
+        - {name: subject, in: query, description: '64 hex digits.', schema: {type: string}}
+        - {name: userExternalId, in: query, description: 'Instead of `subject`, if the node signs your events. A proxy may log queries.', schema: {type: string}}
+      responses:
+        <<: &refusals
+          '400': {$ref: '#/components/responses/BadRequest'}
+          '401': {$ref: '#/components/responses/Unauthorized'}
+          '403': {$ref: '#/components/responses/Forbidden'}
+          '404': {$ref: '#/components/responses/NotFound'}
+          '429': {$ref: '#/components/responses/TooManyRequests'}
+          '500': {$ref: '#/components/responses/ServerFault'}
+          '503': {$ref: '#/components/responses/TryLater'}
+        '200':
+          description: The history.
+          headers: &requestId {X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/History'}
+              examples: {one: {value: {subject: 1c9b26e4f0d84a5b7c3e2f6a8d0b4c7e9f1a3b5c7d9e0f2a4b6c8d0e1f3a5b7c, tier: 0, events: 1, days: 0, linked: false, firstSeen: '2026-12-18T15:30:00.000Z', lastSeen: '2026-12-18T15:30:00.000Z', counts: [{domain: shop.example, type: mir.transaction.completed, events: 1}]}}}
+        '402': {$ref: '#/components/responses/PaymentRequired'}
+  /resolve:
+    post: &resolve
+      operationId: resolve
+      tags: [history]
+      summary: The same as GET /history, with the person in the body
+      security: [{ApiKey: []}, {Session: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Person'}
+            examples: {one: {value: {userExternalId: '4711'}}}
+      responses:
+        <<: *refusals
+        '200':
+          description: The history.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/History'}
+              examples: {one: {value: {subject: 1c9b26e4f0d84a5b7c3e2f6a8d0b4c7e9f1a3b5c7d9e0f2a4b6c8d0e1f3a5b7c, tier: 0, events: 1, days: 0, linked: false, firstSeen: '2026-12-18T15:30:00.000Z', lastSeen: '2026-12-18T15:30:00.000Z', counts: [{domain: shop.example, type: mir.transaction.completed, events: 1}]}}}
+        '402': {$ref: '#/components/responses/PaymentRequired'}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+  /v1/resolve:
+    post:
+      <<: *resolve
+      operationId: resolveToo
+      summary: The same as POST /resolve
+  /links:
+    post: &invite
+      operationId: invite
+      tags: [history]
+      summary: Invite a person to link your subject
+      description: |
+        Scope `history`. Show the code to that person alone. It works once, for seven days, at this node, and ends an earlier one.
+        The node signs the link with the key of your events. If you sign your claims yourself, send `link`.
+      security: [{ApiKey: []}, {Session: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Person'}
+            examples: {one: {value: {userExternalId: '4711'}}}
+      responses:
+        <<: *refusals
+        '201':
+          description: The invitation.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/LinkStatus'}
+              examples: {one: {value: {subject: 1c9b26e4f0d84a5b7c3e2f6a8d0b4c7e9f1a3b5c7d9e0f2a4b6c8d0e1f3a5b7c, linked: false, code: 7QW2-M4KD-0XRA-J9TB, url: 'https://node.example/account#links-title', expiresAt: '2026-12-18T15:30:00.000Z'}}}
+        '200':
+          description: The subject is linked already. Your signature was renewed.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/LinkStatus'}
+              examples: {one: {value: {subject: 1c9b26e4f0d84a5b7c3e2f6a8d0b4c7e9f1a3b5c7d9e0f2a4b6c8d0e1f3a5b7c, linked: true, id: link_5f0c2a9e7b3d4c1a8e6f0b2d4c6a8e0f, renewBy: '2026-12-18T15:30:00.000Z'}}}
+        '402': {$ref: '#/components/responses/PaymentRequired'}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+    get:
+      operationId: listLinks
+      tags: [history]
+      summary: List one's own links
+      security: [{Session: []}]
+      responses:
+        <<: *refusals
+        '200':
+          description: Oldest first.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {type: object, required: [links], additionalProperties: false, properties: {links: {type: array, items: {$ref: '#/components/schemas/Link'}}}}
+              examples: {one: {value: {links: [{id: link_5f0c2a9e7b3d4c1a8e6f0b2d4c6a8e0f, domain: shop.example, name: Example Shop, subject: 1c9b26e4f0d84a5b7c3e2f6a8d0b4c7e9f1a3b5c7d9e0f2a4b6c8d0e1f3a5b7c, shared: false, renewBy: '2026-12-18T15:30:00.000Z'}]}}}
+  /links/status:
+    get: &linkStatus
+      operationId: linkStatus
+      tags: [history]
+      summary: Ask whether your subject is linked
+      description: |
+        Scope `history`. An open invitation, one that was refused and a link that ended look the same.
+      security: [{ApiKey: []}, {Session: []}]
+      parameters:
+        - {name: subject, in: query, description: '64 hex digits.', schema: {type: string}}
+        - {name: userExternalId, in: query, description: 'Instead of `subject`, if the node signs your events. A proxy may log queries.', schema: {type: string}}
+      responses:
+        <<: *refusals
+        '200':
+          description: The status.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/LinkStatus'}
+              examples: {one: {value: {subject: 1c9b26e4f0d84a5b7c3e2f6a8d0b4c7e9f1a3b5c7d9e0f2a4b6c8d0e1f3a5b7c, linked: true, id: link_5f0c2a9e7b3d4c1a8e6f0b2d4c6a8e0f, renewBy: '2026-12-18T15:30:00.000Z'}}}
+  /partners/link/invite:
+    post:
+      <<: *invite
+      operationId: inviteToo
+      summary: The same as POST /links
+  /partners/link/code:
+    post:
+      <<: *invite
+      operationId: inviteByCode
+      summary: The same as POST /links
+  /partners/link/status:
+    get:
+      <<: *linkStatus
+      operationId: linkStatusToo
+      summary: The same as GET /links/status
+  /links/show:
+    post:
+      operationId: showOffer
+      tags: [history]
+      summary: See whose code it is
+      description: |
+        Changes nothing. To refuse an invitation, do nothing more.
+      security: [{Session: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [code], additionalProperties: false, properties: {code: {type: string}}}
+            examples: {one: {value: {code: 7QW2-M4KD-0XRA-J9TB}}}
+      responses:
+        <<: *refusals
+        '200':
+          description: The link.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Link'}
+              examples: {one: {value: {id: link_5f0c2a9e7b3d4c1a8e6f0b2d4c6a8e0f, domain: shop.example, name: Example Shop, subject: 1c9b26e4f0d84a5b7c3e2f6a8d0b4c7e9f1a3b5c7d9e0f2a4b6c8d0e1f3a5b7c, shared: false, renewBy: '2026-12-18T15:30:00.000Z'}}}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+  /links/accept:
+    post:
+      operationId: acceptLink
+      tags: [history]
+      summary: Link the subject of a code to one's account
+      description: |
+        Sharing it needs a confirmation.
+      security: [{Session: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [code], additionalProperties: false, properties: {code: {type: string}, shared: {type: boolean}}}
+            examples: {one: {value: {code: 7QW2-M4KD-0XRA-J9TB}}}
+      responses:
+        <<: *refusals
+        '200':
+          description: The link.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Link'}
+              examples: {one: {value: {id: link_5f0c2a9e7b3d4c1a8e6f0b2d4c6a8e0f, domain: shop.example, name: Example Shop, subject: 1c9b26e4f0d84a5b7c3e2f6a8d0b4c7e9f1a3b5c7d9e0f2a4b6c8d0e1f3a5b7c, shared: false, renewBy: '2026-12-18T15:30:00.000Z'}}}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+  /links/{linkId}:
+    patch:
+      operationId: shareLink
+      tags: [history]
+      summary: Share a link, or stop that
+      description: |
+        Sharing needs a confirmation.
+      security: [{Session: []}]
+      parameters:
+        - {name: linkId, in: path, required: true, description: 'The ID of a link.', schema: {type: string}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [shared], additionalProperties: false, properties: {shared: {type: boolean}}}
+            examples: {one: {value: {shared: true}}}
+      responses:
+        <<: *refusals
+        '200':
+          description: The link.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Link'}
+              examples: {one: {value: {id: link_5f0c2a9e7b3d4c1a8e6f0b2d4c6a8e0f, domain: shop.example, name: Example Shop, subject: 1c9b26e4f0d84a5b7c3e2f6a8d0b4c7e9f1a3b5c7d9e0f2a4b6c8d0e1f3a5b7c, shared: false, renewBy: '2026-12-18T15:30:00.000Z'}}}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+    delete:
+      operationId: endLink
+      tags: [history]
+      summary: End a link
+      description: |
+        For the person, and for the partner with the scope `history`.
+      security: [{ApiKey: []}, {Session: []}]
+      parameters:
+        - {name: linkId, in: path, required: true, description: 'The ID of a link.', schema: {type: string}}
+      responses:
+        <<: *refusals
+        '200':
+          description: Done.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {type: object, required: [ended], additionalProperties: false, properties: {ended: {type: string}}}
+              examples: {one: {value: {ended: link_5f0c2a9e7b3d4c1a8e6f0b2d4c6a8e0f}}}
+  /audit/events:
+    get:
+      operationId: auditEvents
+      tags: [audit]
+      summary: Read an organisation's access log
+      description: |
+        Scope `audit`, or an owner or admin. Rows are in the Elastic Common Schema. `json` has one page; `ndjson` and `csv` have all rows, unless `limit` is set.
+      security: [{ApiKey: []}, {Session: []}]
+      parameters:
+        - {name: organisation, in: query, description: 'Its ID, for a session.', schema: {type: string}}
+        - {name: format, in: query, description: '`json` by default.', schema: {type: string, enum: [json, ndjson, csv]}}
+        - {name: proofs, in: query, description: 'Each row with its proof.', schema: {type: boolean}}
+        - {name: follow, in: query, description: 'With `ndjson`: the answer stays open, with an empty line every 20 seconds.', schema: {type: boolean}}
+        - {name: cursor, in: query, description: 'That of the page before, or a row''s sequence plus one.', schema: {type: string}}
+        - {name: limit, in: query, description: 'How many at most; 50 by default.', schema: {type: integer, minimum: 1, maximum: 200}}
+        - {name: order, in: query, description: '`oldest` first by default.', schema: {type: string, enum: [oldest, newest]}}
+        - {name: after, in: query, description: 'Exclusive.', schema: {type: string, format: date-time}}
+        - {name: before, in: query, description: 'Exclusive.', schema: {type: string, format: date-time}}
+        - {name: action, in: query, description: 'As in `GET /history`.', schema: {type: string}}
+        - {name: outcome, in: query, description: 'A failure has status 400 or above.', schema: {type: string, enum: [success, failure]}}
+        - {name: category, in: query, description: 'ECS''s `event.category`.', schema: {type: string, enum: [api, authentication, configuration]}}
+        - {name: issuer, in: query, description: 'Its ID.', schema: {type: string}}
+        - {name: key, in: query, description: 'The ID of an API key.', schema: {type: string}}
+        - {name: account, in: query, description: 'The ID of a member.', schema: {type: string}}
+        - {name: subject, in: query, description: 'That was asked about.', schema: {type: string}}
+      responses:
+        <<: *refusals
+        '200':
+          description: The rows, byte for byte but in CSV.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {type: object, required: [rows, cursor, more], additionalProperties: false, properties: {rows: {type: array, items: {oneOf: [{$ref: '#/components/schemas/AuditRow'}, {$ref: '#/components/schemas/ProvenRow'}]}}, cursor: {type: string, description: 'Of the next page, or of rows to come.'}, more: {type: boolean, description: 'A page may be short although there is more.'}}}
+              examples: {one: {value: {rows: [{'@timestamp': '2026-12-18T15:30:00.000Z', ecs: {version: 8.11.0}, event: {sequence: 7, category: [api], action: GET /history, outcome: success}}], cursor: '8', more: false}}}
+            application/x-ndjson: {schema: {type: string}}
+            text/csv: {schema: {type: string}}
+  /audit/queries:
+    get:
+      operationId: listQueries
+      tags: [audit]
+      summary: See who asked about one's subjects
+      description: |
+        From this node and its named peers, newest first. Look-ups without a key cannot be attributed, and are in no list.
+      security: [{Session: []}]
+      parameters:
+        - {name: limit, in: query, description: 'How many at most; 50 by default.', schema: {type: integer, minimum: 1, maximum: 200}}
+        - {name: cursor, in: query, description: 'The `nextCursor` of the page before.', schema: {type: string}}
+      responses:
+        <<: *refusals
+        '200':
+          description: A page.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Queries'}
+              examples: {one: {value: {queries: [], nodes: [node.example, other.example], unanswered: [{node: other.example, why: it did not reply}], nextCursor: null, note: This lists look-ups with an API key.}}}
+  /account/queries:
+    get:
+      operationId: queriesPage
+      tags: [audit]
+      summary: The same as a page
+      parameters:
+        - {name: cursor, in: query, description: 'As above.', schema: {type: string}}
+      responses:
+        <<: *refusals
+        '200':
+          description: The page.
+          headers: *requestId
+          content:
+            text/html: {schema: {type: string}}
+        '303':
+          description: 'The browser is not logged in: to `/login`.'
+          headers: *requestId
+  /peers/queries:
+    post:
+      operationId: peerQueries
+      tags: [federation]
+      summary: Ask who looked up a linked subject here
+      description: |
+        For named peers alone. `request` is the JSON of `from`, `to`, `time`, `link`, `before` (a sequence, or 0) and `limit` (1 to 200). `signature` is by the key of the sender's log,
+        over `mir queries 1`, a line feed and `request`. The link must name the sender. The subject is not logged.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [request, signature], additionalProperties: false, properties: {request: {type: string}, signature: {type: string, description: 'base64'}}}
+            examples: {one: {value: {request: '{"from":"other.example",…}', signature: AAAA}}}
+      responses:
+        <<: *refusals
+        '200':
+          description: Newest first.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {type: object, required: [rows, more], additionalProperties: false, properties: {rows: {type: array, items: {$ref: '#/components/schemas/ProvenRow'}}, more: {type: boolean}}}
+              examples: {one: {value: {rows: [], more: false}}}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+  /feed:
+    get:
+      operationId: streamFeed
+      tags: [feed]
+      summary: Get an issuer's events as they happen
+      description: |
+        Scope `audit` or `manage`. Server-Sent Events: `data` is a FeedEvent, and `id` the cursor. Without a cursor it begins now. A message without data only moves the cursor.
+      security: [{ApiKey: []}, {Session: []}]
+      parameters:
+        - {name: cursor, in: query, description: 'The ID of the last event that you have; 0 for the oldest that is kept.', schema: {type: string}}
+        - {name: types, in: query, description: 'Types, with commas between them. Tests and gaps pass every filter.', schema: {type: string}}
+        - {name: subject, in: query, description: 'Your own domain''s claims about this subject alone.', schema: {type: string}}
+        - {name: alerts, in: query, description: 'Alerts alone.', schema: {type: boolean}}
+        - {name: Last-Event-ID, in: header, description: 'Goes before `cursor`.', schema: {type: string}}
+      responses:
+        <<: *refusals
+        '200':
+          description: It stays open, with a comment every 20 seconds.
+          headers: *requestId
+          content:
+            text/event-stream: {schema: {type: string}}
+  /feed/events:
+    get:
+      operationId: pageFeed
+      tags: [feed]
+      summary: Get a page of an issuer's events
+      description: |
+        Scope `audit` or `manage`. Without a cursor it begins with the oldest.
+      security: [{ApiKey: []}, {Session: []}]
+      parameters:
+        - {name: cursor, in: query, description: 'The ID of the last event that you have; 0 for the oldest that is kept.', schema: {type: string}}
+        - {name: types, in: query, description: 'Types, with commas between them. Tests and gaps pass every filter.', schema: {type: string}}
+        - {name: subject, in: query, description: 'Your own domain''s claims about this subject alone.', schema: {type: string}}
+        - {name: alerts, in: query, description: 'Alerts alone.', schema: {type: boolean}}
+      responses:
+        <<: *refusals
+        '200':
+          description: Oldest first.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {type: object, required: [events, cursor, more], additionalProperties: false, properties: {events: {type: array, items: {$ref: '#/components/schemas/FeedEvent'}}, cursor: {type: string}, more: {type: boolean}}}
+              examples: {one: {value: {events: [{id: '1797607800000000', type: feed.test, timestamp: '2026-12-18T15:30:00.000Z', alert: false, data: {}}], cursor: '1797607800000000', more: false}}}
+  /feed/test:
+    post:
+      operationId: testFeed
+      tags: [feed]
+      summary: Ask for a test event
+      description: |
+        Scope `audit` or `manage`. Webhooks that failed are tried again at once.
+      security: [{ApiKey: []}, {Session: []}]
+      responses:
+        <<: *refusals
+        '200':
+          description: The event.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/FeedEvent'}
+              examples: {one: {value: {id: '1797607800000000', type: feed.test, timestamp: '2026-12-18T15:30:00.000Z', alert: false, data: {}}}}
+  /feed/keys:
+    get:
+      operationId: watchedKeys
+      tags: [feed]
+      summary: List the keys that were seen under the issuer's domain
+      description: |
+        Scope `audit` or `manage`.
+      security: [{ApiKey: []}, {Session: []}]
+      responses:
+        <<: *refusals
+        '200':
+          description: The keys.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/WatchedKeys'}
+              examples: {one: {value: {domain: shop.example, keys: [{fingerprint: 1c9b26e4f0d84a5b7c3e2f6a8d0b4c7e9f1a3b5c7d9e0f2a4b6c8d0e1f3a5b7c, domain: shop.example, seenAt: '2026-12-18T15:30:00.000Z', known: true, signed: true}]}}}
+  /feed/acknowledge:
+    post:
+      operationId: acknowledge
+      tags: [feed]
+      summary: Say that a key is yours
+      description: |
+        Scope `manage`. It and its claims are no alerts from now on. It need not be published yet.
+      security: [{ApiKey: []}, {Session: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [fingerprint], additionalProperties: false, properties: {fingerprint: {$ref: '#/components/schemas/AnyCaseHash'}}}
+            examples: {one: {value: {fingerprint: 1c9b26e4f0d84a5b7c3e2f6a8d0b4c7e9f1a3b5c7d9e0f2a4b6c8d0e1f3a5b7c}}}
+      responses:
+        <<: *refusals
+        '200':
+          description: The keys.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/WatchedKeys'}
+              examples: {one: {value: {domain: shop.example, keys: [{fingerprint: 1c9b26e4f0d84a5b7c3e2f6a8d0b4c7e9f1a3b5c7d9e0f2a4b6c8d0e1f3a5b7c, domain: shop.example, seenAt: '2026-12-18T15:30:00.000Z', known: true, signed: true}]}}}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+  /webhooks:
+    get:
+      operationId: listWebhooks
+      tags: [feed]
+      summary: List the issuer's webhooks
+      description: |
+        Scope `manage`.
+      security: [{ApiKey: []}, {Session: []}]
+      responses:
+        <<: *refusals
+        '200':
+          description: Oldest first.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {type: object, required: [webhooks], additionalProperties: false, properties: {webhooks: {type: array, items: {$ref: '#/components/schemas/Webhook'}}}}
+              examples: {one: {value: {webhooks: [{id: hook_K4M7QW2ZRA3J5TBXK4M7QW2ZRA, url: 'https://shop.example/hooks/mir', alerts: false, createdAt: '2026-12-18T15:30:00.000Z', cursor: '1', failures: 0}]}}}
+    post:
+      operationId: addWebhook
+      tags: [feed]
+      summary: Have events sent to an address
+      description: |
+        Scope `manage`. The address must be public, speak HTTPS, and answer an event of the type `webhook.challenge` with the text of its `data.challenge` now.
+        Events have the headers of Standard Webhooks, come in order, and are repeated until the answer is 2xx.
+      security: [{ApiKey: []}, {Session: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [url], additionalProperties: false, properties: {url: {type: string}, types: {type: array, items: {type: string}}, alerts: {type: boolean}}}
+            examples: {one: {value: {url: 'https://shop.example/hooks/mir'}}}
+      responses:
+        <<: *refusals
+        '201':
+          description: The webhook, with its secret this once.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Webhook'}
+              examples: {one: {value: {id: hook_K4M7QW2ZRA3J5TBXK4M7QW2ZRA, url: 'https://shop.example/hooks/mir', alerts: false, createdAt: '2026-12-18T15:30:00.000Z', cursor: '1', failures: 0, secret: whsec_…}}}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+  /webhooks/{webhookId}:
+    delete:
+      operationId: removeWebhook
+      tags: [feed]
+      summary: End a webhook
+      description: |
+        Scope `manage`.
+      security: [{ApiKey: []}, {Session: []}]
+      parameters:
+        - {name: webhookId, in: path, required: true, description: 'Its ID.', schema: {type: string}}
+      responses:
+        <<: *refusals
+        '200':
+          description: Done.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {type: object, required: [removed], additionalProperties: false, properties: {removed: {type: string}}}
+              examples: {one: {value: {removed: hook_K4M7QW2ZRA3J5TBXK4M7QW2ZRA}}}
 components:
   securitySchemes:
     Session:
@@ -3876,6 +4384,140 @@ components:
         sessions: {type: array, items: {$ref: '#/components/schemas/Session'}}
         events: {type: array, items: {$ref: '#/components/schemas/AccountEvent'}}
         organisations: {type: array, items: {$ref: '#/components/schemas/Organisation'}}
+        links: {type: array, items: {$ref: '#/components/schemas/Link'}}
+        queries: {$ref: '#/components/schemas/Queries'}
+        rows: {type: array, items: {$ref: '#/components/schemas/ProvenRow'}, description: 'The account''s own rows of the access log, the newest 10,000.'}
+    Person:
+      type: object
+      additionalProperties: false
+      properties:
+        subject: {$ref: '#/components/schemas/AnyCaseHash'}
+        userExternalId: {type: [string, integer], description: 'Instead of `subject`, if the node signs your events.'}
+        link: {type: string, description: 'Instead of both, for an invitation: a link that your domain signed.'}
+    History:
+      type: object
+      required: [subject, tier, events, days, linked, counts]
+      additionalProperties: false
+      properties:
+        subject: {$ref: '#/components/schemas/Hash'}
+        tier: {type: integer, minimum: 0, maximum: 3, description: '1: 10 events over 14 days. 2: 50 over 30, from 2 domains if `linked`. 3: 200 over 90, from 3 domains. It is no score.'}
+        events: {type: integer, minimum: 0}
+        days: {type: integer, minimum: 0, description: 'Whole days from the first event to the last.'}
+        linked: {type: boolean, description: 'It has other subjects that the person shares. Then times are whole days.'}
+        firstSeen: {type: string, format: date-time}
+        lastSeen: {type: string, format: date-time}
+        counts: {type: array, items: {type: object, required: [domain, type, events], additionalProperties: false, properties: {domain: {type: string}, type: {type: string}, events: {type: integer, minimum: 0}}}}
+    LinkStatus:
+      type: object
+      required: [subject, linked]
+      additionalProperties: false
+      properties:
+        subject: {$ref: '#/components/schemas/Hash'}
+        linked: {type: boolean}
+        id: {type: string}
+        renewBy: {type: string, format: date-time, description: 'When your signature ends. Invite again before.'}
+        code: {type: string}
+        url: {type: string, description: 'Where the person enters the code.'}
+        expiresAt: {type: string, format: date-time, description: 'Of the code.'}
+    Link:
+      type: object
+      required: [id, domain, name, subject, shared, renewBy]
+      additionalProperties: false
+      properties:
+        id: {type: string}
+        domain: {type: string}
+        name: {type: string, description: 'That the partner gave itself.'}
+        subject: {$ref: '#/components/schemas/Hash'}
+        shared: {type: boolean, description: 'Partners of shared links get the counts of all shared ones.'}
+        since: {type: string, format: date-time}
+        renewBy: {type: string, format: date-time, description: 'Other nodes answer about it until then.'}
+    AuditRow:
+      type: object
+      required: ['@timestamp', ecs, event]
+      additionalProperties: false
+      properties:
+        '@timestamp': {type: string, format: date-time}
+        ecs: {type: object, required: [version], additionalProperties: false, properties: {version: {type: string}}}
+        event: {type: object, required: [sequence, category, action, outcome], additionalProperties: false, properties: {sequence: {type: integer, minimum: 0}, category: {type: array, items: {type: string}}, action: {type: string}, outcome: {type: string}}}
+        http: {type: object, required: [request, response], additionalProperties: false, properties: {request: {type: object, required: [method], additionalProperties: false, properties: {id: {type: string}, method: {type: string}}}, response: {type: object, required: [status_code], additionalProperties: false, properties: {status_code: {type: integer, minimum: 0}}}}}
+        observer: {type: object, required: [name], additionalProperties: false, properties: {name: {type: string}}}
+        organization: {type: object, required: [id], additionalProperties: false, properties: {id: {type: string}}}
+        user: {type: object, additionalProperties: false, properties: {id: {type: string}, name: {type: string}}}
+        mir: {type: object, additionalProperties: false, properties: {issuer: {type: string}, name: {type: string}, domain: {type: string}, key: {type: string}, peer: {type: string}, client: {type: string}, target: {type: string}, subject: {$ref: '#/components/schemas/Hash'}, answer: {type: string, enum: [claims, history, linked-history, nothing, refused]}, omitted: {type: integer, minimum: 0}}}
+    ProvenRow:
+      type: object
+      required: [row, proof]
+      additionalProperties: false
+      properties:
+        row: {type: string, description: 'The JSON of an AuditRow, byte for byte.'}
+        proof: {$ref: '#/components/schemas/RowProof'}
+    RowProof:
+      type: [object, 'null']
+      required: [salt, size, hashes, origin, entry]
+      additionalProperties: false
+      properties:
+        salt: {type: string, description: 'base64. The leaf is SHA-256 of a zero byte, the salt and the row.'}
+        size: {type: integer, minimum: 0}
+        hashes: {type: array, items: {type: string}, description: 'The inclusion proof (RFC 6962), in base64.'}
+        origin: {type: string, description: 'The public log.'}
+        entry: {type: integer, minimum: 0, description: 'The index of the root there.'}
+    Query:
+      type: object
+      required: [time, node, issuer, name, about, subject, answer, row, proof]
+      additionalProperties: false
+      properties:
+        time: {type: string, format: date-time}
+        node: {type: string}
+        issuer: {type: string}
+        name: {type: string, description: 'That the issuer gave itself.'}
+        domain: {type: string, description: 'That it had verified.'}
+        about: {type: string, description: 'The domain of the subject.'}
+        subject: {$ref: '#/components/schemas/Hash'}
+        answer: {type: string, enum: [claims, history, linked-history, nothing, refused]}
+        row: {type: string, description: 'The JSON of an AuditRow, byte for byte.'}
+        proof: {$ref: '#/components/schemas/RowProof'}
+    Queries:
+      type: object
+      required: [queries, nodes, unanswered, nextCursor, note]
+      additionalProperties: false
+      properties:
+        queries: {type: array, items: {$ref: '#/components/schemas/Query'}}
+        nodes: {type: array, items: {type: string}, description: 'That were asked.'}
+        unanswered: {type: array, items: {type: object, required: [node, why], additionalProperties: false, properties: {node: {type: string}, about: {type: string}, why: {type: string}}}}
+        nextCursor: {type: [string, 'null']}
+        note: {type: string, description: 'What the list cannot show. Show it to the person.'}
+    FeedEvent:
+      type: object
+      required: [id, type, timestamp, alert, data]
+      additionalProperties: false
+      properties:
+        id: {type: string}
+        type: {type: string, description: '`claim.logged`, `key.published`, `assertion.logged`, `assertion.disputed`, `log.forked`, `feed.test` or `feed.gap`. There may be more.'}
+        timestamp: {type: string, format: date-time}
+        alert: {type: boolean}
+        data: {type: object, additionalProperties: false, properties: {domain: {type: string}, keyFingerprint: {type: string}, seenBy: {type: string}, claimId: {type: string}, type: {type: string}, subject: {type: string}, assertionId: {type: string}, issuerId: {type: string}, artifactHash: {type: string}, yourAssertionId: {type: string}, origin: {type: string}}}
+    WatchedKeys:
+      type: object
+      required: [domain, keys]
+      additionalProperties: false
+      properties:
+        domain: {type: string}
+        keys: {type: array, items: {type: object, required: [fingerprint, known, signed], additionalProperties: false, properties: {fingerprint: {$ref: '#/components/schemas/Hash'}, domain: {type: string}, seenAt: {type: string, format: date-time}, known: {type: boolean}, signed: {type: boolean}}}}
+    Webhook:
+      type: object
+      required: [id, url, alerts, createdAt, cursor, failures]
+      additionalProperties: false
+      properties:
+        id: {type: string}
+        url: {type: string}
+        types: {type: array, items: {type: string}}
+        alerts: {type: boolean}
+        createdAt: {type: string, format: date-time}
+        secret: {type: string}
+        cursor: {type: string, description: 'Up to which events were delivered.'}
+        failures: {type: integer, minimum: 0, description: 'Since the last delivery.'}
+        lastError: {type: string}
+        nextTry: {type: string, format: date-time}
     Role:
       type: string
       description: 'Owners decide on the organisation and its members. Owners and admins make its issuers, and manage their keys, API keys and domains. Members see the organisation, and look up and assert for its issuers'
@@ -4970,8 +5612,8 @@ components:
               resetsAt: {type: string, format: date-time}
     Use:
       type: string
-      enum: [lookups, writes, events, claims]
-      description: '`lookups`: requests that look up many files. `writes`: assertions and edits. `events`. `claims`: that a partner submits.'
+      enum: [lookups, writes, events, claims, history]
+      description: '`lookups`: requests that look up many files. `writes`: assertions and edits. `events`. `claims`: that a partner submits. `history`: requests for one.'
     ApiKey:
       type: object
       required: [id, label, scopes, createdAt]
@@ -4989,7 +5631,7 @@ components:
       enum: [lookup, write, manage, claims, events, history, audit]
       description: |
         `lookup`: look up many. `write`: assert, revoke, supersede, edit. `manage`: keys, domain, API keys. `claims`: submit claims to a node that takes them
-        from partners alone. `events`: send events. `history`: read what was sent. `audit`: read who did what.
+        from partners alone. `events`: send events. `history`: read what was sent, ask for histories, invite people. `audit`: read the access log and the feed.
     ApiKeys:
       type: object
       required: [apiKeys]

@@ -46,6 +46,8 @@ func (a *API) operatorRoutes() http.Handler {
 	mux.HandleFunc("POST /admin/peers/{domain}/retry", a.operatorHandle(a.peerOrder(a.retryPeer)))
 	mux.HandleFunc("POST /admin/peers/{domain}/block", a.operatorHandle(a.peerOrder(a.blockPeer)))
 	mux.HandleFunc("POST /admin/peers/{domain}/unblock", a.operatorHandle(a.peerOrder(a.unblockPeer)))
+	mux.HandleFunc("GET /admin/audit/events", a.adminAuditEvents)
+	mux.HandleFunc("POST /admin/audit/root", a.operatorHandle(a.adminAuditRoot))
 	a.operatorIssuers(mux)
 	a.operatorAccounts(mux)
 	mux.HandleFunc("/", a.operatorHandle(func(*http.Request) (any, error) {
@@ -54,7 +56,7 @@ func (a *API) operatorRoutes() http.Handler {
 			"…/unblock; GET and POST /admin/issuers, GET /admin/issuers/{id}, POST …/status, …/plan, …/api-keys, "+
 			"…/domain/recheck, DELETE …/api-keys/{keyId}; GET "+
 			"/admin/accounts, /admin/accounts/{account}, POST /admin/accounts/invite, …/logout, DELETE "+
-			"/admin/accounts/{account}", "there is no such operator route")
+			"/admin/accounts/{account}; GET /admin/audit/events, POST /admin/audit/root", "there is no such operator route")
 	}))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		h := w.Header()
@@ -138,6 +140,7 @@ func (a *API) operatorHandle(h func(r *http.Request) (any, error)) http.HandlerF
 			a.operatorFail(w, r, err)
 			return
 		}
+		a.logOperator(r, http.StatusOK)
 		w.Header()["Content-Type"] = jsonType
 		_, _ = w.Write(append(body, '\n')) // an error means that the client is gone
 	}
@@ -153,6 +156,7 @@ func operatorBody(r *http.Request) ([]byte, error) {
 
 func (a *API) operatorFail(w http.ResponseWriter, r *http.Request, err error) {
 	p := a.problemOf(r.Context(), newRequestID(), err)
+	a.logOperator(r, p.status)
 	w.Header()["Content-Type"] = jsonType
 	w.WriteHeader(p.status)
 	_, _ = w.Write(append(p.appendTo(nil), '\n'))

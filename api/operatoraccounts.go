@@ -1,6 +1,8 @@
 package api
 
 import (
+	"context"
+	"errors"
 	"net/http"
 
 	"mirnode/accounts"
@@ -19,6 +21,10 @@ func (a *API) operatorAccounts(mux *http.ServeMux) {
 		"POST /admin/accounts/{account}/logout": a.adminLogOut,
 	} {
 		mux.HandleFunc(pattern, a.operatorHandle(func(r *http.Request) (any, error) {
+			if a.AccountsSealed {
+				return nil, refuse(http.StatusConflict, "put the right key into accounts.key_file, which the node's log "+
+					"names, and restart the node", "the accounts cannot be read: the master key is missing, or another one")
+			}
 			if a.Accounts == nil {
 				return nil, refuse(http.StatusNotFound, "set accounts.url to switch them on", "this node has no accounts for people")
 			}
@@ -96,7 +102,15 @@ func (a *API) adminUninvite(r *http.Request) (any, error) {
 
 func (a *API) adminRemoveAccount(r *http.Request) (any, error) {
 	name := r.PathValue("account")
-	return map[string]string{"deleted": name}, a.Accounts.Remove(name)
+	id, ended, err := a.Accounts.Remove(name)
+	if err != nil {
+		return nil, err
+	}
+	r.SetPathValue("account", id) // for the access log, which names no address
+	for _, organisation := range ended {
+		err = errors.Join(err, a.releaseIssuers(context.WithoutCancel(r.Context()), organisation))
+	}
+	return map[string]string{"deleted": name}, errors.Join(err, a.forgetAccount(r.Context(), id))
 }
 
 func (a *API) adminLogOut(r *http.Request) (any, error) {

@@ -91,7 +91,8 @@ func (a *API) adminCreate(r *http.Request, _ string) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return struct { // the issuer comes first: docs/api.md reads the answer with sed
+	r.SetPathValue("issuerId", issuer.Record.ID) // for the access log
+	return struct {                              // the issuer comes first: docs/api.md reads the answer with sed
 		Issuer hostedIssuer `json:"issuer"`
 		APIKey string       `json:"apiKey"`
 	}{describeIssuer(issuer), secret}, nil

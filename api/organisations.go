@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"net/http"
 	"slices"
 
@@ -14,9 +15,13 @@ import (
 // roleScopes lists what the members of an organisation may do with its issuers, as the scopes of API
 // keys say it.
 var roleScopes = map[accounts.Role][]hosted.Scope{
-	accounts.RoleOwner:  {hosted.ScopeLookup, hosted.ScopeWrite, hosted.ScopeEvents, hosted.ScopeManage},
-	accounts.RoleAdmin:  {hosted.ScopeLookup, hosted.ScopeWrite, hosted.ScopeEvents, hosted.ScopeManage},
+	accounts.RoleOwner:  managerScopes,
+	accounts.RoleAdmin:  managerScopes,
 	accounts.RoleMember: {hosted.ScopeLookup, hosted.ScopeWrite, hosted.ScopeEvents},
+}
+
+var managerScopes = []hosted.Scope{
+	hosted.ScopeLookup, hosted.ScopeWrite, hosted.ScopeEvents, hosted.ScopeManage, hosted.ScopeHistory, hosted.ScopeAudit,
 }
 
 // organisationRoutes adds the routes for organisations.
@@ -70,6 +75,7 @@ func (a *API) newOrganisation(c *gin.Context, s *accounts.Session) (any, error) 
 	if err != nil {
 		return nil, err
 	}
+	rowOf(c).Organisation = made.ID
 	return describeOrganisations([]accounts.Organisation{*made})[0], nil
 }
 
@@ -118,12 +124,19 @@ func (a *API) deleteOrganisation(c *gin.Context, s *accounts.Session) (any, erro
 	if err := a.Accounts.Confirmed(s); err != nil {
 		return nil, err
 	}
-	for _, issuer := range a.issuersOf(id) {
-		if err := a.Hosted.SetOrganisation(c.Request.Context(), issuer, ""); err != nil {
-			return nil, err
-		}
+	if err := a.releaseIssuers(c.Request.Context(), id); err != nil {
+		return nil, err
 	}
 	return map[string]string{"deleted": id}, a.Accounts.DeleteOrganisation(s, id)
+}
+
+func (a *API) releaseIssuers(ctx context.Context, organisation string) error {
+	for _, issuer := range a.issuersOf(organisation) {
+		if err := a.Hosted.SetOrganisation(ctx, issuer, ""); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // needRole refuses who has none of the roles in an organisation.
@@ -225,6 +238,7 @@ func (a *API) newIssuer(c *gin.Context) error {
 		if err != nil {
 			return nil, err
 		}
+		rowOf(c).Organisation, rowOf(c).Target = organisation, issuer.Record.ID
 		return client.NewIssuer{
 			ID: issuer.Record.ID, Name: issuer.Record.Name, Status: string(issuer.Record.Status), Organisation: organisation, APIKey: secret,
 		}, nil
@@ -272,7 +286,7 @@ func (a *API) memberCaller(c *gin.Context, issuer string, sensitive bool) (calle
 	if a.Accounts == nil || len(c.Request.Header[apiKeyHeader]) > 0 || readCookie(c, sessionCookie) == "" {
 		return caller, false, nil
 	}
-	s, err := a.session(c)
+	s, err := a.person(c, false)
 	if err != nil {
 		return caller, true, err
 	}
@@ -284,11 +298,9 @@ func (a *API) memberCaller(c *gin.Context, issuer string, sensitive bool) (calle
 	if role == "" {
 		return caller, true, refuse(http.StatusForbidden, "GET /orgs lists your organisations", "the issuer belongs to none of your organisations")
 	}
-	if sensitive {
-		if err := a.Accounts.Confirmed(s); err != nil {
-			return caller, true, err
-		}
-	}
 	caller, err = a.Hosted.CallerFor(c.Request.Context(), issuer, s.ID, roleScopes[role])
+	if rowOf(c).setCaller(&caller); err == nil && sensitive {
+		err = a.Accounts.Confirmed(s)
+	}
 	return caller, true, err
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"mirnode/accounts"
+	"mirnode/api"
 )
 
 // team is an organisation with a person for each role, and one for none.
@@ -64,6 +65,24 @@ func TestMembersActForIssuers(t *testing.T) {
 }
 
 // TestOrganisationsAdoptIssuers brings an issuer of the operator's into an organisation, and lets it go.
+// The operator can delete every account, also the only owner's.
+func TestOperatorDeletesOwners(t *testing.T) {
+	w := newTeam(t)
+	news := w.publisher(t, "News")
+	expect(t, w.members[accounts.RoleOwner].send("POST", "/orgs/"+w.id+"/issuers", "", "x-api-key", news.apiKey), 200, news.id)
+	expect(t, w.operate(t, "POST", "/admin/accounts/invite", `{"email":"anna@example.org"}`), 400, "has an account")
+	w.operated(t, "DELETE", "/admin/accounts/anna@example.org", "", 200)
+	expect(t, w.members[accounts.RoleAdmin].send("GET", "/orgs", ""), 200, `"role":"owner"`)
+	expect(t, w.members[accounts.RoleMember].send("GET", "/orgs", ""), 200, `"role":"member"`)
+	w.operated(t, "DELETE", "/admin/accounts/ben@example.org", "", 200)
+	w.operated(t, "DELETE", "/admin/accounts/cleo@example.org", "", 200)
+	if w.api.Hosted.OrganisationOf(news.id) != "" {
+		t.Error("the issuer belongs to an organisation of nobody")
+	}
+	sealed := newFixture(t, with(func(o *api.Options) { o.AccountsSealed = true }))
+	expect(t, sealed.operate(t, "GET", "/admin/accounts", ""), 409, "the master key is missing")
+}
+
 func TestOrganisationsAdoptIssuers(t *testing.T) {
 	w := newTeam(t)
 	owner := w.members[accounts.RoleOwner]

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"net/http/httptest"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -23,6 +24,9 @@ const (
 	rightsHead = "| people | API keys with | but not while the issuer is | requests |\n|---|---|---|---|\n"
 )
 
+// aboutOneself matches the requests that are about whichever issuer sends them, and need no domain.
+var aboutOneself = regexp.MustCompile(`^(POST /assertions/lookup|GET /feed.*|POST /feed/test|(GET|POST) /webhooks)$`)
+
 // guardedRoute is a request that needs somebody. Each call of request returns a new one, which is valid
 // but for who sends it.
 type guardedRoute struct {
@@ -39,7 +43,7 @@ type asker struct {
 // TestWhoMayDoWhat sends each request that needs somebody as everybody, and compares what was allowed
 // with the table in docs/security.md. All other routes answer without a key or a session.
 func TestWhoMayDoWhat(t *testing.T) {
-	w := newTeam(t, policy(func(p *hosted.Policy) { p.MaxAPIKeys = 1000 }), with(func(o *api.Options) { o.PartnersOnly = true }))
+	w := newTeam(t, audited, policy(func(p *hosted.Policy) { p.MaxAPIKeys = 1000 }), with(func(o *api.Options) { o.PartnersOnly = true }))
 	news, owner := w.publisher(t, "Harbour News"), w.members[accounts.RoleOwner]
 	path := "/orgs/" + w.id
 	expect(t, owner.send("POST", path+"/issuers", "", "x-api-key", news.apiKey), 200, news.id)
@@ -76,7 +80,7 @@ func TestWhoMayDoWhat(t *testing.T) {
 	routes := append([]guardedRoute{
 		{"POST /claims", claim},
 		{"POST /claims/batch", batch},
-	}, guarded...)
+	}, slices.Insert(slices.Clone(guarded), len(guarded)-1, w.auditedRoutes()...)...) // while the node has a key
 	routes = append(routes,
 		guardedRoute{"GET /orgs", fixed("/orgs", "")},
 		guardedRoute{"POST /orgs", fixed("/orgs", `{"name":"x"}`)},
@@ -110,7 +114,7 @@ func TestWhoMayDoWhat(t *testing.T) {
 			return answer.Code < 300 && !strings.Contains(answer.Body.String(), `"status":403`) // of an item
 		}
 		for _, a := range refused {
-			if allowed(a, "") && (a.name != "another issuer" || r.route != "POST /assertions/lookup") {
+			if allowed(a, "") && (a.name != "another issuer" || !aboutOneself.MatchString(r.route)) {
 				t.Errorf("%s is allowed for %s", r.route, a.name)
 			}
 		}
@@ -134,7 +138,7 @@ func TestWhoMayDoWhat(t *testing.T) {
 
 	for _, route := range w.api.Routes() {
 		method, target, _ := strings.Cut(route, " ")
-		if strings.HasPrefix(target, "/auth/") || slices.ContainsFunc(routes, func(r guardedRoute) bool { return r.route == route }) {
+		if strings.HasPrefix(target, "/auth/") || slices.ContainsFunc(routes, func(r guardedRoute) bool { return strings.HasPrefix(r.route+" ", route+" ") }) {
 			continue
 		}
 		answer := httptest.NewRecorder() // without a check against the document
@@ -197,7 +201,7 @@ func (r *rights) add(route string, people, keys, badges []string) {
 		words = "members"
 	case "":
 		if len(people) == 1 {
-			words = "who was invited"
+			words = "whose invitation or link it is"
 		}
 	}
 	if program {

@@ -49,8 +49,11 @@ func (a *API) routes() (http.Handler, error) {
 	a.federationRoutes(engine)
 	a.accountRoutes(engine)
 	a.organisationRoutes(engine)
+	a.auditRoutes(engine)
+	a.linkRoutes(engine)
+	a.feedRoutes(engine)
 
-	a.engine = engine
+	a.engine, a.routeNames = engine, routeNames(engine)
 	compress, err := gzhttp.NewWrapper(gzhttp.MinSize(minCompressed),
 		gzhttp.ContentTypes([]string{"application/json", "application/x-ndjson", "application/octet-stream"}))
 	if err != nil {

@@ -20,6 +20,7 @@ var budgetOfUse = map[hosted.Use]struct{ name, does string }{
 	hosted.UseWrites:  {"assertion-write", "writing with the issuer's API keys"},
 	hosted.UseEvents:  {"events", "events with the issuer's API keys"},
 	hosted.UseClaims:  {"claims", "claims with the issuer's API keys"},
+	hosted.UseHistory: {"history", "histories with the issuer's API keys"},
 }
 
 // tierBudgets returns the budgets of the tiers' limits that refill steadily.

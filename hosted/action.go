@@ -25,6 +25,7 @@ const (
 	ActionVerifyDomain Action = "verify a domain"           // ask for the record to set, and have it checked
 	ActionSendEvents   Action = "send events"               // that this node signs for the issuer's domain
 	ActionSubmitClaims Action = "submit claims"             // to a node that takes them from partners alone
+	ActionHistory      Action = "ask for histories or invite people"
 )
 
 // CreateAction returns the action that [Issuers.May] has to allow before an assertion of the type
@@ -53,11 +54,12 @@ var rules = map[Action][]protocol.IssuerStatus{
 	ActionVerifyDomain: unlessSuspended,
 	ActionSendEvents:   unlessRestricted,
 	ActionSubmitClaims: unlessRestricted,
+	ActionHistory:      unlessRestricted,
 }
 
 // needPlan has the actions for which a plan is needed, if the operator requires one.
 var needPlan = map[Action]bool{
-	ActionCreate: true, ActionDeny: true, ActionSendEvents: true, ActionSubmitClaims: true,
+	ActionCreate: true, ActionDeny: true, ActionSendEvents: true, ActionSubmitClaims: true, ActionHistory: true,
 }
 
 var (

@@ -26,8 +26,8 @@ const (
 	// Keys have those below only if they were asked for.
 	ScopeClaims  Scope = "claims"  // submit claims to a node that takes them from partners alone
 	ScopeEvents  Scope = "events"  // send events, from which the node makes claims
-	ScopeHistory Scope = "history" // read what the issuer sent
-	ScopeAudit   Scope = "audit"   // read who did what
+	ScopeHistory Scope = "history" // read what the issuer sent, ask for histories, invite people to link
+	ScopeAudit   Scope = "audit"   // read the access log and the feed
 )
 
 // Scopes returns all scopes, and UsualScopes those of an API key for which none were named.
@@ -51,6 +51,7 @@ const (
 // Caller is the issuer and the API key of a request.
 type Caller struct {
 	Issuer       string
+	Name, Domain string // the issuer's; Domain is "" unless it is verified
 	Organisation string // that the issuer belongs to, or ""
 	Payer        string // the organisation, or else the issuer: whom budgets, plans and quotas count for
 	Tier         string // whose limits apply: of the payer's plan, or DefaultTier; "" for none
@@ -158,8 +159,9 @@ func (h *Issuers) CallerFor(ctx context.Context, id, by string, scopes []Scope) 
 }
 
 func (h *Issuers) callerOf(issuer *hostedIssuer) Caller {
-	d := issuer.document.Load()
+	d, s := issuer.document.Load(), issuer.summary.Load()
 	return Caller{
+		Name: s.name, Domain: s.domain,
 		Issuer: issuer.id, Organisation: d.Organisation, Payer: cmp.Or(d.Organisation, issuer.id), Tier: h.tierOf(d),
 	}
 }

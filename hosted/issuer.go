@@ -44,6 +44,7 @@ type hostedIssuer struct {
 // summary is what the periodic checks need of a record. The record itself is read from the store
 // when it is needed.
 type summary struct {
+	name       string
 	status     protocol.IssuerStatus
 	verifiedBy string
 	verifiedAt time.Time
@@ -68,6 +69,7 @@ func newHostedIssuer(id string, d *document) *hostedIssuer {
 
 func (issuer *hostedIssuer) setSummary(r *protocol.Issuer) {
 	issuer.summary.Store(&summary{
+		name:   r.Name,
 		status: r.Status, verifiedBy: r.VerifiedBy, verifiedAt: r.VerifiedAt, domain: strings.ToLower(r.Domain),
 	})
 }

@@ -16,11 +16,12 @@ const (
 	UseLookups Use = "lookups" // requests that look up many files
 	UseWrites  Use = "writes"  // assertions, revocations with a successor, and edits
 	UseEvents  Use = "events"
-	UseClaims  Use = "claims" // that partners submit, at a node that takes claims from them alone
+	UseClaims  Use = "claims"  // that partners submit, at a node that takes claims from them alone
+	UseHistory Use = "history" // requests for the history of a subject
 )
 
 // Uses returns all of them.
-func Uses() []Use { return []Use{UseLookups, UseWrites, UseEvents, UseClaims} }
+func Uses() []Use { return []Use{UseLookups, UseWrites, UseEvents, UseClaims, UseHistory} }
 
 // Period is the time in which a number of uses is allowed.
 type Period string
@@ -74,7 +75,7 @@ func ParseTier(text string) (Tier, error) {
 		case n < 1 || n > maxLimit:
 			return nil, fmt.Errorf("%q: write a number from 1 to %d, or leave it out for no limit", word, maxLimit)
 		case !slices.Contains(Uses(), l.Use):
-			return nil, fmt.Errorf("%q: %q is not one of lookups, writes, events, claims", word, use)
+			return nil, fmt.Errorf("%q: %q is not one of lookups, writes, events, claims, history", word, use)
 		case steady[l.Per] == 0 && !slices.Contains(quotas, l.Per):
 			return nil, fmt.Errorf("%q: %q is not one of second, minute, hour, day, month", word, per)
 		}

@@ -55,10 +55,7 @@ func (n *Node) openEvents() error {
 	}
 	n.events, err = events.Open(events.Options{
 		Store: n.store, KeyFile: key, Now: n.now, Logger: n.logger.With("package", "events"),
-		MayCreate: func() bool {
-			_, err := os.Stat(n.config.accountsFile())
-			return errors.Is(err, fs.ErrNotExist)
-		},
+		MayCreate: func() bool { return !n.config.hasAccountsFile() && (n.feed == nil || !n.feed.HasSealed()) },
 	})
 	return err
 }
@@ -72,6 +69,11 @@ func (n *Node) logInDoubt() string {
 }
 
 func (c *Config) accountsFile() string { return filepath.Join(c.DataDir, "accounts.db") }
+
+func (c *Config) hasAccountsFile() bool {
+	_, err := os.Stat(c.accountsFile())
+	return !errors.Is(err, fs.ErrNotExist)
+}
 
 // checkAccountFiles checks the files that accountSettings names.
 func (c *Config) checkAccountFiles() error {
@@ -97,6 +99,9 @@ func (c *Config) checkAccountKey() error {
 	_, missing := os.Stat(key)
 	if missing == nil {
 		_, err := masterkey.Read(key, false)
+		if err == nil && c.Accounts.URL != "" && c.hasAccountsFile() {
+			err = accounts.CheckKey(c.accountsFile(), key)
+		}
 		return err
 	}
 	if !errors.Is(missing, fs.ErrNotExist) {
@@ -115,6 +120,9 @@ func (c *Config) checkAccountKey() error {
 // mailer returns what sends the mails to people who log in.
 func (c *Config) mailer() (accounts.Mailer, error) {
 	a := &c.Accounts
+	if info, err := os.Stat(a.MailDir); err == nil && !info.IsDir() {
+		return nil, fmt.Errorf("accounts.mail_dir: %s is no folder", a.MailDir)
+	}
 	if a.MailDir != "" {
 		return accounts.Mailbox{Folder: a.MailDir}, nil
 	}

@@ -24,8 +24,8 @@ func (c *Config) accountSettings() []Setting {
 	return []Setting{
 		text("accounts.url", "URL", "the address at which people log in, as in https://node.example; passkeys are for "+
 			"this host alone; empty: the node has no accounts", &a.URL),
-		text("accounts.signup", "closed|invited|open", "who may make an account: nobody, whom the operator invited, or "+
-			"everybody", &a.Signup),
+		text("accounts.signup", "closed|invited|open", "who may make an account: nobody, whom the operator or the "+
+			"owner of an organisation invited, or everybody", &a.Signup),
 		path("accounts.key_file", "FILE", "the master key under which accounts, and the keys that sign events, are sealed, "+
 			"outside of data_dir; empty: beside data_dir", &a.KeyFile),
 		text("accounts.smtp", "URL", "the mail server for links: smtps://HOST:465, or smtp://HOST:587 with STARTTLS", &a.SMTP),
@@ -74,6 +74,9 @@ func (c *Config) checkAccounts() error {
 		if a.From == "" {
 			fault("accounts.from: name the sender of the mails, as in node@%s", cmp.Or(c.Domain, "example.org"))
 		}
+		if a.Username == "" && a.PasswordFile != "" {
+			fault("accounts.smtp_username: name whose password is in accounts.smtp_password_file")
+		}
 		if a.Username != "" && a.PasswordFile == "" {
 			fault("accounts.smtp_password_file: name the file with the password of accounts.smtp_username")
 		}
@@ -115,8 +118,11 @@ func (c *Config) accountKeyFile() (string, error) {
 
 // readSMTP returns the host, the port and whether TLS is used from the beginning.
 func readSMTP(text string) (o accounts.SMTPOptions, err error) {
+	if strings.Contains(text, "@") { // the error must not show a password
+		return o, errors.New("leave name and password out: set accounts.smtp_username and accounts.smtp_password_file")
+	}
 	u, err := url.Parse(text)
-	if err != nil || u.Host == "" || u.User != nil || u.Path+u.RawQuery != "" || u.Scheme != "smtp" && u.Scheme != "smtps" {
+	if err != nil || u.Host == "" || u.Path+u.RawQuery != "" || u.Scheme != "smtp" && u.Scheme != "smtps" {
 		return o, fmt.Errorf("%q: write smtps://HOST:465, or smtp://HOST:587", text)
 	}
 	o.Host, o.TLS = u.Hostname(), u.Scheme == "smtps"

@@ -47,7 +47,8 @@ func TestCheckedSettings(t *testing.T) {
 			[]string{"accounts.key_file: ", "the accounts in data_dir are sealed under this key"}},
 		{"no folder for the accounts' key", logIn + "key_file: /none/key}", []string{"accounts.key_file: stat /none: "}},
 		{"no folder for the master key", "accounts: {key_file: /none/key}", []string{"accounts.key_file: stat /none: "}},
-		{"no password for the mail server", logIn + "smtp_password_file: /none}", []string{"accounts.smtp_password_file: "}},
+		{"no password for the mail server", logIn + "smtp_username: x, smtp_password_file: /none}", []string{"accounts.smtp_password_file: "}},
+		{"a file for the mails", "accounts: {url: 'http://localhost', mail_dir: " + text + "}", []string{"is no folder"}},
 		{"several", "tls: {cert: /none, key: /none}\ndiscovery: {resolvers: [x]}",
 			[]string{"tls.cert: ", "discovery.resolvers: "}},
 	} {
@@ -108,6 +109,15 @@ func TestNoKeysInLogs(t *testing.T) {
 			"error", errors.New("open "+key+": no such file"))
 		if log := b.String(); strings.Contains(log, "aB3") || strings.Count(log, "(an API key)") != 4 {
 			t.Error(log)
+		}
+	}
+}
+
+func TestPasswordOfTheMailServer(t *testing.T) {
+	for _, wrong := range []string{"smtp: 'smtp://u:hunter2@mail.example'", "smtp: 'smtp://mail.example', smtp_password_file: /x"} {
+		_, err := node.Load(node.Sources{File: writeFile(t, "c.yaml", "accounts: {url: 'http://localhost', from: a@b.example, "+wrong+"}")})
+		if err == nil || strings.Contains(err.Error(), "hunter2") || !strings.Contains(err.Error(), "accounts.smtp_username") {
+			t.Errorf("%s: %v", wrong, err)
 		}
 	}
 }

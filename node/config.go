@@ -4,7 +4,9 @@ import (
 	"time"
 
 	"mirnode/api"
+	"mirnode/audit"
 	"mirnode/discovery"
+	"mirnode/feed"
 )
 
 // Config has all settings of a node. Settings describes them; docs/settings.md lists them. Default
@@ -31,6 +33,8 @@ type Config struct {
 	Origin              OriginLog
 	Issuers             Issuers
 	Accounts            Accounts
+	Audit               Audit
+	Feed                Feed
 	LookupURL           string
 	Log                 Log
 	Discovery           Discovery
@@ -98,6 +102,8 @@ func Default() Config {
 		Origin:          OriginLog{Epoch: 1},
 		Issuers:         defaultIssuers(),
 		Accounts:        defaultAccounts(),
+		Audit:           Audit{KeepDays: int(audit.DefaultKeep / day), RootEvery: audit.DefaultRootEvery},
+		Feed:            Feed{KeepDays: int(feed.DefaultKeep / day), Streams: 100, WatchEvery: feed.DefaultWatchEvery},
 		Log:             Log{Level: "info", Format: "text", Requests: string(api.LogErrors)},
 		Discovery: Discovery{
 			WellKnownPort: 443,

@@ -95,6 +95,7 @@ func (n *Node) openFederation() (err error) {
 		Store: n.store, Outside: outside, Verifier: n.verifier, Planner: c.Peers.planner(), Clocks: n.clocks,
 		Now: n.now, Logger: logger,
 		Mirror: func(registry *peers.Registry, client *peers.Client) (gossip.Mirror, error) {
+			n.peerClient = client
 			return mirror.New(mirror.Options{
 				Store: n.store, Verifier: n.verifier, Client: client, Registry: registry, Nodes: outside,
 				Own:           mirror.Own{Origin: c.origin(), Key: n.key},

@@ -21,8 +21,10 @@ import (
 
 	"mirnode/accounts"
 	"mirnode/api"
+	"mirnode/audit"
 	"mirnode/discovery"
 	"mirnode/events"
+	"mirnode/feed"
 	"mirnode/gossip"
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
@@ -46,10 +48,14 @@ type Node struct {
 	operator   *server // nil without operator_listen
 	tls        *certificates
 	verifier   *verifier.Verifier
+	audit      *audit.Log
 
 	// Only a node with a domain has these. Others have no log and no peers.
 	key        ed25519.PrivateKey
 	federation *gossip.Federation
+	peerClient *peers.Client
+	feed       *feed.Feed
+	monitor    *discovery.Discoverer // see publishedKeys
 	clocks     *peers.Clocks
 	observer   *observer.Observer // a nil observer observes nothing
 
@@ -122,6 +128,9 @@ func (n *Node) open(ctx context.Context) (err error) {
 	if err := n.openEvents(); err != nil {
 		return err
 	}
+	if err := n.openAudit(ctx); err != nil {
+		return err
+	}
 	handlers, err := n.newAPI()
 	if err != nil {
 		return err
@@ -167,6 +176,7 @@ func (n *Node) newAPI() (*api.API, error) {
 		}
 	}
 	n.addIssuing(&options)
+	n.addAudit(&options)
 	options.Accounts, options.AccountsSealed, options.Events = n.accounts, n.accountsSealed != nil, n.events
 	return api.New(options)
 }
@@ -329,6 +339,7 @@ func (n *Node) Close() error {
 			_ = s.listener.Close() // already closed after a normal stop
 		}
 	}
+	faults = append(faults, n.closeAudit())
 	if n.federation != nil {
 		faults = append(faults, n.federation.Close())
 	}

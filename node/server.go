@@ -73,6 +73,7 @@ func (n *Node) listen(ctx context.Context, handlers *api.API) error {
 		http:     newHTTPServer(n.withNodeTime(handlers.Handler()), n.logger),
 		listener: netutil.LimitListener(listener, n.config.Limits.Connections),
 	}
+	n.public.http.RegisterOnShutdown(handlers.EndStreams)
 	if n.tls != nil {
 		n.public.tls, n.public.http.TLSConfig = true, n.tls.config()
 	}

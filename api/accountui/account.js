@@ -72,6 +72,15 @@ async function decide(allow) {
   return allow ? "Allowed. The program goes on by itself." : "Denied.";
 }
 
+let offered = "";
+
+/** @param {string} message */
+function closeOffer(message) {
+  element("#offer").hidden = true;
+  element("#invitation", HTMLInputElement).value = "";
+  return message;
+}
+
 /**
  * What the buttons and forms do, by their data-do. Each returns what to tell the person.
  * @type {Record<string, (id: string, form: FormData) => Promise<string | void>>}
@@ -100,6 +109,33 @@ const actions = {
   },
   "allow-program": () => decide(true),
   "deny-program": () => decide(false),
+  "find-offer": async (_, form) => {
+    const offer = element("#offer");
+    offer.hidden = true;
+    offered = String(form.get("code"));
+    const { domain, name } = await ask("POST", "/links/show", { code: offered });
+    element("strong", undefined, offer).textContent = domain;
+    element("bdi", undefined, offer).textContent = name;
+    offer.hidden = false;
+    offer.focus();
+  },
+  "accept-offer": async () => {
+    await ask("POST", "/links/accept", { code: offered });
+    return closeOffer("Linked.");
+  },
+  "ignore-offer": async () => closeOffer("Nothing was linked."),
+  share: async (id) => {
+    await ask("PATCH", `/links/${id}`, { shared: true });
+    return "Shared with the others that you share.";
+  },
+  unshare: async (id) => {
+    await ask("PATCH", `/links/${id}`, { shared: false });
+    return "No longer shared.";
+  },
+  unlink: async (id) => {
+    await ask("DELETE", `/links/${id}`);
+    return "Unlinked.";
+  },
   join: async (id) => {
     await ask("POST", `/orgs/${id}/invitations/answer`, { accept: true });
     return "Welcome.";

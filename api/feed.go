@@ -1,0 +1,205 @@
+package api
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/client"
+	"mirnode/feed"
+	"mirnode/hosted"
+)
+
+// feedHandler answers a request about an issuer's feed with a value for JSON.
+type feedHandler func(c *gin.Context, issuer string) (any, error)
+
+// feedRoutes adds the routes by which issuers hear of what concerns them. No status of an issuer and no
+// end of a plan closes them: an issuer under attack needs them most.
+func (a *API) feedRoutes(engine *gin.Engine) {
+	engine.GET("/feed", a.limited(a.readBudget), a.handle(a.streamFeed))
+	a.get(engine, "/feed/events", a.readBudget, a.pageFeed)
+	a.get(engine, "/feed/keys", a.readBudget, a.ofFeed(http.StatusOK, hosted.ScopeAudit, a.watchedKeys))
+	a.write(engine, http.MethodPost, "/feed/test", a.ofFeed(http.StatusOK, hosted.ScopeAudit, a.testFeed))
+	a.write(engine, http.MethodPost, "/feed/acknowledge", a.ofFeed(http.StatusOK, hosted.ScopeManage, a.acknowledge))
+	a.get(engine, "/webhooks", a.readBudget, a.ofFeed(http.StatusOK, hosted.ScopeManage, a.listWebhooks))
+	a.write(engine, http.MethodPost, "/webhooks", a.ofFeed(http.StatusCreated, hosted.ScopeManage, a.addWebhook))
+	a.write(engine, http.MethodDelete, "/webhooks/:webhookId", a.ofFeed(http.StatusOK, hosted.ScopeManage, a.removeWebhook))
+}
+
+// feedCaller returns the issuer of a request. Who may manage it could have all events sent to a webhook,
+// and so may read them too.
+func (a *API) feedCaller(c *gin.Context, scope hosted.Scope) (hosted.Caller, error) {
+	caller, err := a.callerConfirming(c, scope == hosted.ScopeManage && !reads(c.Request.Method))
+	switch {
+	case err != nil:
+	case a.Feed == nil:
+		err = errNoHome
+	case !caller.Has(hosted.ScopeManage) && !caller.Has(scope):
+		err = a.chargeRefused(c, caller.Need(scope))
+	}
+	return caller, err
+}
+
+func (a *API) ofFeed(status int, scope hosted.Scope, h feedHandler) handlerFunc {
+	return func(c *gin.Context) error {
+		if _, err := parameters(c); err != nil {
+			return err
+		}
+		caller, err := a.feedCaller(c, scope)
+		if err == nil && c.Request.Method == http.MethodPost {
+			err = a.chargeWrite(c, &caller)
+		}
+		if err != nil {
+			return err
+		}
+		answer, err := h(c, caller.Issuer)
+		if err != nil {
+			return err
+		}
+		return writeValue(c, status, answer)
+	}
+}
+
+// feedReader returns the reader that a request asks for. Without a cursor it begins with the events to
+// come if fromNow is set, and else with the first that is kept.
+func (a *API) feedReader(c *gin.Context, fromNow bool) (_ *feed.Reader, payer string, _ error) {
+	values, err := parameters(c, "cursor", "types", "subject", "alerts")
+	if err != nil {
+		return nil, "", err
+	}
+	caller, err := a.feedCaller(c, hosted.ScopeAudit)
+	if err != nil {
+		return nil, "", err
+	}
+	filter := feed.Filter{Alerts: values.Get("alerts") == "true"}
+	if values.Has("types") {
+		filter.Types = strings.Split(values.Get("types"), ",")
+	}
+	if values.Has("subject") {
+		filter.Subject, err = subjectParameter(values.Get("subject"))
+	}
+	// A browser that connects again keeps the URL, and says in the header how far it came.
+	text := cmp.Or(c.GetHeader("Last-Event-Id"), values.Get("cursor"))
+	cursor, wrong := cursorNumber(cmp.Or(text, "0"))
+	if end := a.Feed.End(); text == "" && fromNow {
+		cursor = end
+	} else if cursor > max(end, uint64(a.Now().Add(time.Minute).UnixMicro())) { // it would hide all events
+		wrong = badRequest("send the ID of the last event that you have, or 0", "the cursor is not one of this node")
+	}
+	return a.Feed.Reader(caller.Issuer, cursor, filter), caller.Payer,
+		cmp.Or(err, wrong, filter.Check(), values.oneOf("alerts", "true", "false"))
+}
+
+// streamFeed is GET /feed: Server-Sent Events.
+func (a *API) streamFeed(c *gin.Context) error {
+	reader, payer, err := a.feedReader(c, true)
+	if err != nil {
+		return err
+	}
+	s, err := a.openOwnStream(c, payer, "text/event-stream")
+	if err != nil {
+		return err
+	}
+	defer s.close()
+	// A message without data only moves the cursor, so that a client misses nothing before its first event.
+	sent := reader.Cursor
+	for open := s.send(fmt.Appendf(nil, "retry: 1000\nid: %d\n\n", sent)); open && s.await(reader.Ready(), ":\n\n"); {
+		events, err := reader.Read(s.ctx)
+		if err != nil {
+			return err
+		}
+		var piece []byte
+		for _, e := range events {
+			piece, sent = fmt.Appendf(piece, "id: %s\ndata: %s\n\n", e.ID, e.JSON), e.Cursor
+		}
+		if sent != reader.Cursor {
+			piece, sent = fmt.Appendf(piece, "id: %d\n\n", reader.Cursor), reader.Cursor
+		}
+		open = len(piece) == 0 || s.send(piece)
+	}
+	return nil
+}
+
+// maxFeedReads bounds the work for a page whose filter lets few events pass.
+const maxFeedReads = 50
+
+// pageFeed is GET /feed/events.
+func (a *API) pageFeed(c *gin.Context) error {
+	reader, _, err := a.feedReader(c, false)
+	if err != nil {
+		return err
+	}
+	var page client.FeedPage
+	for i := 0; i < maxFeedReads && reader.More() && len(page.Events) < feed.PageEvents; i++ {
+		events, err := reader.Read(c.Request.Context())
+		if err != nil {
+			return err
+		}
+		for _, e := range events {
+			page.Events = append(page.Events, e.FeedEvent)
+		}
+	}
+	page.Cursor, page.More = strconv.FormatUint(reader.Cursor, 10), reader.More()
+	return writeValue(c, http.StatusOK, page)
+}
+
+func (a *API) watchedKeys(_ *gin.Context, issuer string) (any, error) {
+	return a.Feed.Keys(issuer), nil
+}
+
+func (a *API) testFeed(c *gin.Context, issuer string) (any, error) {
+	if err := a.noBody(c); err != nil {
+		return nil, err
+	}
+	return a.Feed.Test(issuer)
+}
+
+func (a *API) acknowledge(c *gin.Context, issuer string) (any, error) {
+	var fingerprint string
+	err := a.accountBody(c, `{"fingerprint":"…"}`, shape{{name: "fingerprint", required: true, take: takeText(&fingerprint)}})
+	if err != nil {
+		return nil, err
+	}
+	fingerprint = strings.ToLower(fingerprint)
+	if _, ok := parseHash(fingerprint); !ok {
+		return nil, badRequest("it is 64 hex digits, as in the alert", "this is not the fingerprint of a key")
+	}
+	if _, err := a.eventDomain(c.Request.Context(), issuer); err != nil {
+		return nil, err
+	}
+	rowOf(c).Target = fingerprint
+	err = a.Feed.Acknowledge(c.Request.Context(), issuer, fingerprint)
+	return a.Feed.Keys(issuer), err
+}
+
+func (a *API) listWebhooks(_ *gin.Context, issuer string) (any, error) {
+	all, err := a.Feed.Webhooks(issuer)
+	return client.Webhooks{Webhooks: all}, err
+}
+
+func (a *API) addWebhook(c *gin.Context, issuer string) (any, error) {
+	var address string
+	var filter feed.Filter
+	err := a.accountBody(c, `{"url":"https://shop.example/hooks/mir"}`, shape{
+		{name: "url", required: true, take: takeText(&address)}, {name: "types", take: takeTexts(&filter.Types, 16)},
+		{name: "alerts", take: takeBool(&filter.Alerts)},
+	})
+	if err != nil {
+		return nil, err
+	}
+	made, err := a.Feed.AddWebhook(c.Request.Context(), issuer, address, filter)
+	if err == nil {
+		rowOf(c).Target = made.ID
+	}
+	return made, err
+}
+
+func (a *API) removeWebhook(c *gin.Context, issuer string) (any, error) {
+	id := c.Param("webhookId")
+	return map[string]string{"removed": id}, a.Feed.RemoveWebhook(issuer, id)
+}
