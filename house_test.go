@@ -44,8 +44,11 @@ var layout = []struct {
 	{"accounts", []string{"internal/masterkey", "internal/strictjson", "store"}},
 	{"assertions", []string{"internal/secret", "internal/strictjson", "internal/nearest", "internal/untrusted", "protocol", "verifier", "translog", "store", "issuers", "hosted"}},
 	{"gossip", []string{"internal/strictjson", "internal/untrusted", "protocol", "discovery", "verifier", "translog", "store"}},
-	{"api", []string{"internal/address", "internal/secret", "internal/strictjson", "internal/nearest", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip"}},
-	{"node", []string{"internal/address", "internal/masterkey", "internal/secret", "internal/strictjson", "internal/nearest", "internal/pemfile", "protocol", "discovery", "verifier", "translog", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "api"}},
+	{"audit", []string{"internal/strictjson", "protocol", "translog", "store", "client"}},
+	{"history", []string{"internal/strictjson", "protocol", "verifier", "store", "client", "gossip", "audit"}},
+	{"feed", []string{"internal/masterkey", "internal/strictjson", "internal/wait", "protocol", "discovery", "store", "client"}},
+	{"api", []string{"internal/address", "internal/secret", "internal/strictjson", "internal/nearest", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed"}},
+	{"node", []string{"internal/address", "internal/masterkey", "internal/secret", "internal/strictjson", "internal/nearest", "internal/pemfile", "protocol", "discovery", "verifier", "translog", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed", "api"}},
 	// a black box to what it tests: no package of the node
 	{"conformance", []string{"internal/strictjson", "internal/nearest", "internal/untrusted", "internal/wait", "internal/testnet", "protocol"}},
 	{"configs", nil},
@@ -55,7 +58,7 @@ var layout = []struct {
 	{"cluster", []string{"internal/strictjson", "internal/nearest", "internal/pemfile", "internal/wait", "internal/testnet", "protocol", "discovery", "verifier", "translog", "node"}},
 	// for tests alone
 	{"internal/clustertest", []string{"protocol", "client", "cluster"}},
-	{"bench", []string{"internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "issuers", "hosted", "events", "assertions", "api", "node", "cluster"}},
+	{"bench", []string{"internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "issuers", "hosted", "events", "assertions", "audit", "feed", "api", "node", "cluster"}},
 
 	// the program: what its commands share, then the commands
 	{"cmd/mir/internal/cli", []string{"internal/address", "internal/nearest", "internal/pemfile", "internal/secret", "internal/strictjson", "internal/untrusted", "internal/wait", "protocol", "discovery", "client", "cluster"}},
@@ -63,7 +66,7 @@ var layout = []struct {
 	{"cmd/mir/internal/keysource", []string{"protocol", "discovery", "verifier", "translog", "cmd/mir/internal/cli", "cmd/mir/internal/keyfile"}},
 	{"cmd/mir/internal/encodingtest", nil},
 	{"cmd/mir/internal/domain", []string{"internal/pemfile", "internal/strictjson", "protocol", "discovery", "verifier", "client", "cmd/mir/internal/cli", "cmd/mir/internal/keyfile"}},
-	{"cmd/mir/internal/log", []string{"protocol", "translog", "client", "cmd/mir/internal/cli", "cmd/mir/internal/keysource"}},
+	{"cmd/mir/internal/log", []string{"protocol", "translog", "store", "client", "cmd/mir/internal/cli", "cmd/mir/internal/keysource"}},
 	{"cmd/mir/internal/issuer", []string{"internal/nearest", "internal/pemfile", "internal/secret", "internal/strictjson", "protocol", "client", "cmd/mir/internal/cli", "cmd/mir/internal/keyfile"}},
 	{"cmd/mir/internal/claim", []string{"internal/nearest", "internal/secret", "internal/strictjson", "internal/userid", "protocol", "verifier", "client", "cmd/mir/internal/cli", "cmd/mir/internal/keyfile", "cmd/mir/internal/keysource", "cmd/mir/internal/issuer"}},
 	{"cmd/mir/internal/event", []string{"internal/nearest", "protocol", "client", "cmd/mir/internal/cli", "cmd/mir/internal/claim", "cmd/mir/internal/issuer"}},
@@ -73,7 +76,10 @@ var layout = []struct {
 	{"cmd/mir/internal/node", []string{"discovery", "node", "client", "cmd/mir/internal/cli"}},
 	{"cmd/mir/internal/account", []string{"client", "cmd/mir/internal/cli"}},
 	{"cmd/mir/internal/bench", []string{"internal/nearest", "gossip", "bench", "cmd/mir/internal/cli"}},
-	{"cmd/mir", []string{"cmd/mir/internal/cli", "cmd/mir/internal/account", "cmd/mir/internal/claim", "cmd/mir/internal/domain", "cmd/mir/internal/log", "cmd/mir/internal/issuer", "cmd/mir/internal/event", "cmd/mir/internal/assertion", "cmd/mir/internal/cluster", "cmd/mir/internal/conformance", "cmd/mir/internal/node", "cmd/mir/internal/bench"}},
+	{"cmd/mir/internal/audit", []string{"client", "audit", "cmd/mir/internal/cli", "cmd/mir/internal/keysource", "cmd/mir/internal/log", "cmd/mir/internal/issuer"}},
+	{"cmd/mir/internal/history", []string{"protocol", "client", "cmd/mir/internal/cli", "cmd/mir/internal/keyfile", "cmd/mir/internal/issuer"}},
+	{"cmd/mir/internal/feed", []string{"client", "cmd/mir/internal/cli", "cmd/mir/internal/issuer"}},
+	{"cmd/mir", []string{"cmd/mir/internal/cli", "cmd/mir/internal/audit", "cmd/mir/internal/history", "cmd/mir/internal/feed", "cmd/mir/internal/account", "cmd/mir/internal/claim", "cmd/mir/internal/domain", "cmd/mir/internal/log", "cmd/mir/internal/issuer", "cmd/mir/internal/event", "cmd/mir/internal/assertion", "cmd/mir/internal/cluster", "cmd/mir/internal/conformance", "cmd/mir/internal/node", "cmd/mir/internal/bench"}},
 }
 
 // libraries lists the packages that may use a library outside tests.

@@ -38,6 +38,8 @@ type Options struct {
 	Missed int
 	// Assertions are made for the look-ups of assertions, by so many Issuers.
 	Assertions, Issuers int
+	// Subscribers is how many connections read one feed.
+	Subscribers int
 	// Interval is how long each side of the verification benchmark runs in a round.
 	Interval time.Duration
 	// Dir is where the data is built; it needs about 3 KiB for each claim and each assertion held.
@@ -56,7 +58,7 @@ type Options struct {
 func DefaultOptions() Options {
 	return Options{
 		Held: 1_000_000, Batch: 300_000, Requests: 60_000, Spread: 1_000, Nodes: []int{3, 10}, Missed: 100_000,
-		Assertions: 1_000_000, Issuers: 1_000,
+		Assertions: 1_000_000, Issuers: 1_000, Subscribers: 10_000,
 		Interval: 300 * time.Millisecond,
 	}
 }
@@ -82,9 +84,11 @@ var benchmarks = []struct {
 	{"submit", benchSubmitEmpty},
 	{"events", benchEvents},
 	{"fair", benchFair},
+	{"feed", benchFeed},
 	{"ingest", benchIngest},
 	{"submit-held", benchSubmitHeld},
 	{"lookup", benchLookup},
+	{"audit", benchAudit},
 	{"start", benchStart},
 	{"assertions", benchAssertions},
 	{"spread", benchSpread},

@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -99,9 +100,9 @@ func gets(count int, path func(i int) string) [][]byte {
 	return requests
 }
 
-// get builds a GET request.
-func get(path string) []byte {
-	return fmt.Appendf(nil, "GET %s HTTP/1.1\r\nHost: localhost\r\n\r\n", path)
+// get builds a GET request, with further header fields.
+func get(path string, fields ...string) []byte {
+	return fmt.Appendf(nil, "GET %s HTTP/1.1\r\n%s\r\n\r\n", path, strings.Join(append(fields, "Host: localhost"), "\r\n"))
 }
 
 // post builds a POST request with a JSON body, and further header fields.

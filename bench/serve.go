@@ -54,9 +54,11 @@ func serve(ctx context.Context, handler http.Handler) (address string, stop func
 }
 
 // serveStore serves the node's API over a store, with keys known and without limits.
-func (w *suite) serveStore(ctx context.Context, o api.Options) (address string, stop func() error, err error) {
+func (w *suite) serveStore(
+	ctx context.Context, o api.Options, keys ...protocol.DomainKey,
+) (address string, stop func() error, err error) {
 	home := benchOrigin()
-	o.Keys, o.Verifier, o.Logger, o.Now = knownKeys{}, w.corpus.verifier(), slog.New(slog.DiscardHandler), time.Now
+	o.Keys, o.Verifier, o.Logger, o.Now = knownKeys{}, w.corpus.verifier(keys...), slog.New(slog.DiscardHandler), time.Now
 	o.Network, o.Domain, o.Origin, o.Requests = string(home.Network), home.Domain, home, api.LogNone
 	node, err := api.New(o)
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 
 	"mirnode/cmd/mir/internal/account"
 	"mirnode/cmd/mir/internal/assertion"
+	"mirnode/cmd/mir/internal/audit"
 	"mirnode/cmd/mir/internal/bench"
 	"mirnode/cmd/mir/internal/claim"
 	"mirnode/cmd/mir/internal/cli"
@@ -14,6 +15,8 @@ import (
 	"mirnode/cmd/mir/internal/conformance"
 	"mirnode/cmd/mir/internal/domain"
 	"mirnode/cmd/mir/internal/event"
+	"mirnode/cmd/mir/internal/feed"
+	"mirnode/cmd/mir/internal/history"
 	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/cmd/mir/internal/log"
 	"mirnode/cmd/mir/internal/node"
@@ -70,9 +73,14 @@ func newRootCommand(s cli.Streams) *cobra.Command {
 		account.NewLogoutCommand(),
 		account.NewOrganisationCommand(),
 		cli.Group("admin", "Run a node: commands for its operator, over the operator listener",
-			issuer.NewAdminIssuerCommand(), account.NewAdminCommand()),
+			issuer.NewAdminIssuerCommand(), account.NewAdminCommand(), audit.NewAdminCommand()),
 		issuer.NewCommand(),
 		event.NewCommand(),
+		history.NewCommand(),
+		history.NewLinkCommand(),
+		audit.NewCommand(),
+		feed.NewWatchCommand(),
+		feed.NewWebhookCommand(),
 		bench.NewCommand(),
 		cli.NewVersionCommand(),
 	)

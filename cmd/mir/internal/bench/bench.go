@@ -55,6 +55,7 @@ func NewCommand() *cobra.Command {
 	cmd.Flags().IntVar(&options.Assertions, "assertions", options.Assertions,
 		"assertions for the look-ups")
 	cmd.Flags().IntVar(&options.Issuers, "issuers", options.Issuers, "issuers of these assertions")
+	cmd.Flags().IntVar(&options.Subscribers, "subscribers", options.Subscribers, "connections that read one feed")
 	cmd.Flags().StringVar(&options.Dir, "dir", "", "where the data is built (default: the system's temporary folder)")
 	cmd.AddCommand(newAppenderCommand(), newSimulateCommand())
 	return cmd

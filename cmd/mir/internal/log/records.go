@@ -39,6 +39,9 @@ type recordsReport struct {
 
 // add queues an entry. Call it for each, in order.
 func (c *recordCheck) add(ctx context.Context, index uint64, e protocol.Entry) error {
+	if e.Kind == protocol.KindAuditRoot { // it has no body
+		return nil
+	}
 	if !e.Kind.Known() {
 		c.report.Unknown++
 		return nil

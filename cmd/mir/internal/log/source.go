@@ -56,10 +56,14 @@ func newSource(cmd *cobra.Command, c *cli.Client) (*source, error) {
 		if err != nil {
 			return nil, cli.AboutFlag(flagMirror, mirror, err)
 		}
-		s.mirror = origin.String()
-		s.log, s.prefix = node.Mirror(s.mirror), fmt.Sprintf("mirror/%x/", origin.Hash())
+		s.useMirror(origin)
 	}
 	return s, nil
+}
+
+func (s *source) useMirror(origin protocol.Origin) {
+	s.mirror = origin.String()
+	s.log, s.prefix = s.node.Mirror(s.mirror), fmt.Sprintf("mirror/%x/", origin.Hash())
 }
 
 // checkpoint reads the checkpoint and verifies it with the log's key.

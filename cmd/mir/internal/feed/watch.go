@@ -1,0 +1,127 @@
+// Package feed has the commands by which an issuer hears of what concerns it: `mir watch` and
+// `mir webhook`.
+package feed
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/client"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/cmd/mir/internal/issuer"
+)
+
+func addFilterFlags(cmd *cobra.Command, q *client.FeedQuery) {
+	cmd.Flags().StringSliceVar(&q.Types, "type", nil, "events of these types: "+strings.Join([]string{
+		client.FeedClaim, client.FeedKey, client.FeedAssertion, client.FeedDispute, client.FeedFork}, ", "))
+	cmd.Flags().BoolVar(&q.Alerts, "alerts", false, "alerts alone: unknown keys, their claims, disputes and forks")
+}
+
+// NewWatchCommand returns `mir watch`.
+func NewWatchCommand() *cobra.Command {
+	var q client.FeedQuery
+	var count uint
+	cmd := issuer.AtHomeOfKey(&cobra.Command{
+		Use:   "watch",
+		Short: "Show claims, keys, assertions and forks that concern your issuer, as they happen",
+		Long: "Prints a line for each event until it is interrupted, each once, also over restarts of the node. A line\n" +
+			"begins with the event's ID, which --cursor takes. The API key needs the scope audit or manage.",
+	}, func(cmd *cobra.Command, home *cli.Client, _ []string) error { return watch(cmd, home, q, count) })
+	addFilterFlags(cmd, &q)
+	cmd.Flags().StringVar(&q.Cursor, "cursor", "", "begin behind the event with this ID; 0: with the oldest that is kept")
+	cmd.Flags().StringVar(&q.Subject, "subject", "", "your domain's claims about this subject alone")
+	cmd.Flags().UintVar(&count, "count", 0, "end after so many events")
+	cmd.AddCommand(
+		issuer.AtHomeOfKey(&cobra.Command{Use: "test", Short: "Send a test event to the feed and to all webhooks"},
+			func(cmd *cobra.Command, home *cli.Client, _ []string) error {
+				return cli.Show(home, http.MethodPost, "/feed/test", nil,
+					func(e *client.FeedEvent) error { return printEvent(cmd, e) })
+			}),
+		issuer.AtHomeOfKey(&cobra.Command{Use: "keys", Short: "List the keys that were seen under your domain"},
+			func(cmd *cobra.Command, home *cli.Client, _ []string) error {
+				return cli.Show(home, http.MethodGet, "/feed/keys", nil, printKeys(cmd))
+			}),
+		issuer.AtHomeOfKey(&cobra.Command{
+			Use: "acknowledge FINGERPRINT", Short: "Say that a key is yours, also before you publish it", Args: cobra.ExactArgs(1),
+		}, func(cmd *cobra.Command, home *cli.Client, args []string) error {
+			return cli.Show(home, http.MethodPost, "/feed/acknowledge", map[string]string{"fingerprint": args[0]}, printKeys(cmd))
+		}))
+	return cmd
+}
+
+func watch(cmd *cobra.Command, home *cli.Client, q client.FeedQuery, count uint) error {
+	// A node that is not there at the start is a wrong address more often than one that will come back.
+	watched, _, err := cli.Get[client.WatchedKeys](home, "/feed/keys")
+	if err != nil {
+		return err
+	}
+	if watched.Domain == "" {
+		cli.Note(cmd, "The issuer has no verified domain, so there are no events of claims and keys.")
+	}
+	node, err := home.Node(0)
+	if err != nil {
+		return err
+	}
+	for event, err := range node.Watch(cmd.Context(), q) {
+		if client.Final(err) {
+			return home.Explain(err)
+		}
+		if err != nil {
+			cli.Note(cmd, "%s: trying again", cli.Printable(home.Explain(err).Error()))
+			continue
+		}
+		if err := printEvent(cmd, event); err != nil || count == 1 {
+			return err
+		}
+		count -= min(count, 1)
+	}
+	return nil
+}
+
+func printEvent(cmd *cobra.Command, e *client.FeedEvent) error {
+	if cli.WantsJSON(cmd) {
+		return cli.PrintJSON(cmd, e)
+	}
+	d, text := &e.Data, ""
+	switch e.Type {
+	case client.FeedClaim:
+		if text = fmt.Sprintf("%s %s %s", d.Domain, cli.OrDash(d.Type), d.ClaimID); e.Alert {
+			text += ", by the unknown key " + d.Fingerprint
+		}
+	case client.FeedKey:
+		text = fmt.Sprintf("%s %s, seen by %s", d.Domain, d.Fingerprint, d.SeenBy)
+	case client.FeedAssertion, client.FeedDispute:
+		text = fmt.Sprintf("%s by %s about the file %s", d.Type, d.Issuer, d.Artifact)
+	case client.FeedFork:
+		text = fmt.Sprintf("%s, found by %s", d.Origin, d.SeenBy)
+	case client.FeedGap:
+		text = "earlier events are no longer kept"
+	}
+	if text = e.Type + "  " + text; e.Alert {
+		text = "ALERT " + text
+	}
+	return cli.Print(cmd, "%s  %s  %s\n", e.ID, cli.FormatTime(e.Time), strings.TrimSpace(text))
+}
+
+func printKeys(cmd *cobra.Command) func(*client.WatchedKeys) error {
+	return func(watched *client.WatchedKeys) error {
+		if len(watched.Keys) == 0 {
+			cli.Note(cmd, "No key was seen under a domain that the issuer verified.")
+		}
+		var rows [][]string
+		for _, k := range watched.Keys {
+			state := "known"
+			if !k.Known {
+				state = "UNKNOWN"
+			}
+			if k.Signed {
+				state += ", has signed"
+			}
+			rows = append(rows, []string{k.Fingerprint, k.Domain, cli.FormatTime(k.Seen), state})
+		}
+		return cli.PrintTable(cmd, "KEY\tDOMAIN\tFIRST SEEN\tSTATE", rows)
+	}
+}

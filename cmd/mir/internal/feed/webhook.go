@@ -1,0 +1,64 @@
+package feed
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/client"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/cmd/mir/internal/issuer"
+)
+
+// NewWebhookCommand returns `mir webhook`.
+func NewWebhookCommand() *cobra.Command {
+	var q client.FeedQuery
+	add := issuer.AtHomeOfKey(&cobra.Command{
+		Use:   "add URL",
+		Short: "Have events sent to an HTTPS address, and print the secret that signs them",
+		Long: "The address gets an event of the type webhook.challenge now, and has to answer with the text of its\n" +
+			"data.challenge. Events are signed as Standard Webhooks says. `mir watch test` sends one.",
+		Args: cobra.ExactArgs(1),
+	}, func(cmd *cobra.Command, home *cli.Client, args []string) error {
+		request := map[string]any{"url": args[0], "types": q.Types, "alerts": q.Alerts}
+		return cli.Show(home, http.MethodPost, "/webhooks", request, func(w *client.Webhook) error {
+			cli.Note(cmd, "Added %s. Its secret is shown this once:", cli.Printable(w.ID))
+			return cli.Print(cmd, "%s\n", w.Secret)
+		})
+	})
+	addFilterFlags(add, &q)
+	return cli.Group("webhook", "Have the events of `mir watch` sent to your server", add,
+		issuer.AtHomeOfKey(&cobra.Command{Use: "list", Short: "List the webhooks, and why one fails"}, listWebhooks),
+		issuer.AtHomeOfKey(&cobra.Command{Use: "remove WEBHOOK-ID", Short: "End a webhook", Args: cobra.ExactArgs(1)},
+			func(cmd *cobra.Command, home *cli.Client, args []string) error {
+				if !strings.HasPrefix(args[0], "hook_") {
+					return cli.WithHint("the ID of a webhook begins with hook_", "`mir webhook list` has them.")
+				}
+				return cli.Show(home, http.MethodDelete, "/webhooks/"+url.PathEscape(args[0]), nil,
+					func(*struct{}) error { return cli.Print(cmd, "removed: %s\n", args[0]) })
+			}))
+}
+
+func listWebhooks(cmd *cobra.Command, home *cli.Client, _ []string) error {
+	return cli.Show(home, http.MethodGet, "/webhooks", nil, func(all *client.Webhooks) error {
+		if len(all.Webhooks) == 0 {
+			cli.Note(cmd, "The issuer has no webhooks.")
+		}
+		var rows [][]string
+		for _, w := range all.Webhooks {
+			events, state := cmp.Or(strings.Join(w.Types, ","), "all"), "ok"
+			if w.Alerts {
+				events += " alerts"
+			}
+			if w.Failures > 0 {
+				state = fmt.Sprintf("%s: %s; again at %s", cli.Plural(w.Failures, "failure"), w.LastError, cli.FormatTime(w.NextTry))
+			}
+			rows = append(rows, []string{w.ID, w.URL, events, state})
+		}
+		return cli.PrintTable(cmd, "WEBHOOK\tURL\tEVENTS\tSTATE", rows)
+	})
+}

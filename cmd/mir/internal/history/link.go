@@ -1,0 +1,105 @@
+package history
+
+import (
+	"errors"
+	"net/http"
+	"net/url"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/client"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/protocol"
+)
+
+// NewLinkCommand returns `mir link`.
+func NewLinkCommand() *cobra.Command {
+	invite := aboutPerson(&cobra.Command{
+		Use:   "invite",
+		Short: "Make a code with which a user links their subject to their account",
+		Long: "Prints a code. Show it to that user alone: who has it sees who asks about the subject. For a subject that\n" +
+			"is linked, it renews your signature instead, which is good for a year.",
+		Example: "  mir link invite --user 4711\n  mir link invite --subject SUBJECT --domain shop.example --key shop.pem",
+	}, invite)
+	invite.Flags().String("key", "", "PEM file of your domain's private key, if you sign your claims yourself")
+	invite.Flags().String("domain", "", "the domain of --key")
+	keyfile.AddPassphraseFileFlag(invite)
+	return cli.Group("link", "Let your users see who asks about them, and share their history", invite,
+		aboutPerson(&cobra.Command{Use: "status", Short: "Show whether a user has linked their subject"}, status),
+		aboutPerson(&cobra.Command{Use: "end", Short: "End the link of a user's subject"}, end))
+}
+
+func invite(cmd *cobra.Command, home *cli.Client, p client.Person) (err error) {
+	if cli.Flag(cmd, "key")+cli.Flag(cmd, "domain") != "" {
+		if p, err = signed(cmd, home, p); err != nil {
+			return err
+		}
+	}
+	return cli.Show(home, http.MethodPost, "/links", p, func(s *client.LinkStatus) error {
+		if s.Linked {
+			return printStatus(cmd, s)
+		}
+		cli.Note(cmd, "The user enters this code at %s, until %s:", cli.Printable(s.URL), cli.FormatDate(s.Expires))
+		return cli.Print(cmd, "%s\n", s.Code)
+	})
+}
+
+// signed returns the person as a link that the domain's own key signed.
+func signed(cmd *cobra.Command, home *cli.Client, p client.Person) (client.Person, error) {
+	if p.Subject == "" || cli.Flag(cmd, "key") == "" || cli.Flag(cmd, "domain") == "" {
+		return p, cli.WithHint("--key, --domain and --subject go together", "`mir subject` derives the subject of a user.")
+	}
+	domain, err := cli.DomainFlag("domain", cli.Flag(cmd, "domain"))
+	if err != nil {
+		return p, err
+	}
+	key, err := keyfile.ReadPrivate(cmd, cli.Flag(cmd, "key"))
+	if err != nil {
+		return p, err
+	}
+	node, _, err := cli.Get[client.Node](home, "/node")
+	if err != nil {
+		return p, err
+	}
+	if node.Domain == nil {
+		return p, errors.New("the node has no domain, and so no issuers")
+	}
+	now := time.Now()
+	link, err := protocol.LinkDraft{
+		Domain: domain, Subject: p.Subject, Node: *node.Domain, Network: protocol.Network(node.Network), Issued: now,
+		Expires: now.Add(protocol.MaxLinkLife),
+	}.Sign(key)
+	if err != nil {
+		return p, cli.WithoutCode(err)
+	}
+	return client.Person{Link: string(link.Raw())}, nil
+}
+
+func statusPath(p client.Person) string {
+	return "/links/status?" + url.Values{"subject": {p.Subject}, "userExternalId": {p.User}}.Encode()
+}
+
+func status(cmd *cobra.Command, home *cli.Client, p client.Person) error {
+	return cli.Show(home, http.MethodGet, statusPath(p), nil, func(s *client.LinkStatus) error { return printStatus(cmd, s) })
+}
+
+func printStatus(cmd *cobra.Command, s *client.LinkStatus) error {
+	if !s.Linked {
+		return cli.Print(cmd, "not linked\n")
+	}
+	return cli.Print(cmd, "linked; invite again by %s to renew your signature\n", cli.FormatDate(s.RenewBy))
+}
+
+func end(cmd *cobra.Command, home *cli.Client, p client.Person) error {
+	s, _, err := cli.Get[client.LinkStatus](home, statusPath(p))
+	if err != nil {
+		return err
+	}
+	if !s.Linked {
+		return cli.Rejected(cli.WithHint("the subject is not linked", "A code that is still open ends when you make another."))
+	}
+	return cli.Show(home, http.MethodDelete, "/links/"+url.PathEscape(s.ID), nil,
+		func(*struct{}) error { return cli.Print(cmd, "ended\n") })
+}
