@@ -43,7 +43,7 @@ func TestSecurityPage(t *testing.T) {
 			}
 		}
 	}
-	if rows < 26 {
+	if rows < 33 {
 		t.Errorf("the page has %d promises", rows)
 	}
 }

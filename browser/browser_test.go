@@ -25,6 +25,8 @@ func TestPages(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := clustertest.Start(t, cluster.Options{Nodes: 1, Accounts: true})
+	program, err := clustertest.Program()
+	c.Must(err)
 	mails := cluster.MailDir(c.State().Dir)
 	if err := os.MkdirAll(mails, 0o700); err != nil {
 		t.Fatal(err)
@@ -33,7 +35,9 @@ func TestPages(t *testing.T) {
 		t.Run(strings.TrimSuffix(script, ".test.mjs"), func(t *testing.T) {
 			t.Parallel()
 			run := exec.CommandContext(t.Context(), "node", "--test", "--test-reporter=spec", script)
-			run.Env = append(os.Environ(), "SITE="+c.Node(0).AccountsURL, "MAILS="+mails, "PICTURES="+pictures)
+			run.Env = append(os.Environ(), "SITE="+c.Node(0).AccountsURL, "MAILS="+mails, "PICTURES="+pictures,
+				"PROGRAM="+program, "CLUSTER="+c.State().Dir, "FILES="+t.TempDir(), "MIR_NODE="+c.Node(0).URL,
+				"MIR_OPERATOR="+c.Node(0).Operator, "MIR_RESOLVERS=udp://"+c.State().DNS)
 			if out, err := run.CombinedOutput(); err != nil {
 				t.Errorf("%v (`make deps` installs what is missing)\n%s", err, out)
 			}

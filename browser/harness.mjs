@@ -21,6 +21,23 @@ export const site = setting("SITE"); // the node's origin
 const mailFolder = setting("MAILS");
 const pictureFolder = setting("PICTURES");
 
+export const files = setting("FILES"); // the script's own folder
+
+/** Runs the program there, against the cluster, and returns what it prints. @param {...string} args */
+export function mir(...args) {
+  if (args[0] === "cluster") args.push("--dir", setting("CLUSTER"));
+  return execFileSync(setting("PROGRAM"), args, { cwd: files, encoding: "utf8", stdio: "pipe" }).trim();
+}
+
+/** Makes an issuer that verified a domain, and returns the flags that name it. @param {string} name @param {string} domain */
+export function newIssuer(name, domain) {
+  const made = mir("admin", "issuer", "new", name, "--api-key-file", `${domain}.key`);
+  const flags = ["--issuer", String(made.match(/issuer_\w+/)), "--api-key-file", `${domain}.key`];
+  mir("cluster", "publish", domain, "--record", mir("issuer", "verify-domain", domain, ...flags));
+  mir("issuer", "verify-domain", domain, "--check", ...flags);
+  return flags;
+}
+
 const browser = await chromium.launch({
   executablePath: process.env.CHROMIUM ??
     execFileSync("sh", ["-c", "command -v chromium"], { encoding: "utf8" }).trim(),

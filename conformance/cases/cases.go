@@ -47,7 +47,7 @@ const (
 func Sections() []string {
 	return []string{
 		"claim-schema", "canonical", "signature", "keys", "time", "registry", "assertions", "auth", "accounts", "events",
-		"limits", "log", "federation", "hostile", "signer",
+		"audit", "limits", "log", "federation", "hostile", "signer",
 	}
 }
 
@@ -176,7 +176,7 @@ const (
 	NeedFaults    Need = "faults"    // nodes that can be killed and isolated
 	NeedAddresses Need = "addresses" // requests from several client addresses
 	NeedAccounts  Need = "accounts"  // nodes at which people log in, and whose mails the suite reads
-	NeedPartners  Need = "partners"  // nodes with organisations, scopes and events, and the plan "conformance"
+	NeedPartners  Need = "partners"  // nodes with organisations, events and audit, and the plan "conformance"
 )
 
 // Needs returns all needs.
