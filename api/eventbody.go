@@ -13,6 +13,7 @@ import (
 	"mirnode/events"
 	"mirnode/internal/nearest"
 	"mirnode/internal/strictjson"
+	"mirnode/internal/userid"
 )
 
 const (
@@ -162,8 +163,8 @@ func (r *eventRow) parse(document []byte) error {
 		if m.Value.Kind() == strictjson.Null {
 			continue
 		}
-		if m.Name.Text == memberUser && m.Value.Literal() == "0" {
-			*to = "0" // a guest's, which is refused as such: quotation marks would not help
+		if m.Name.Text == memberUser && (m.Value.Literal() == "0" || m.Value.Literal() == userid.Nobody) {
+			*to = m.Value.Literal() // a guest's, which is refused as such: quotation marks would not help
 			continue
 		}
 		if m.Value.Kind() != strictjson.String || m.Value.Bad() {
@@ -209,6 +210,11 @@ func readTable(body []byte) ([]eventRow, error) {
 	if isByteOrderMark(body) || !namesColumn(string(first)) {
 		return nil, badRequest(tableHint+"; or send JSON",
 			"the body is neither JSON nor CSV in UTF-8 with the columns of events")
+	}
+	// curl -d @FILE joins the lines. Each row has the digits of a time, and no column's name has any.
+	if !bytes.ContainsAny(body, "\r\n") && bytes.ContainsAny(body, "0123456789") {
+		return nil, badRequest("curl -d removes them: send the file with --data-binary @FILE",
+			"the table has no line breaks")
 	}
 	table := csv.NewReader(bytes.NewReader(body))
 	table.FieldsPerRecord = -1

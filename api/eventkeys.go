@@ -171,7 +171,7 @@ func nextForEvents(id, domain string, keys []events.Key, silent bool) string {
 		return "publish the TXT record " + newest.Name + " with the value " + newest.Value
 	case len(keys) > 1:
 		return "the new key signs. The record with the value " + keys[0].Value +
-			" can go; while it stays, DNS verifies older claims too"
+			" is the old key's: keep it, or nobody can verify the claims that it signed"
 	}
 	return "send events with POST /events, and keep the record"
 }

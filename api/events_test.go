@@ -175,6 +175,7 @@ func TestEventKeyRotation(t *testing.T) {
 	signedBy("1", both[0])
 	shop.publishes(t, both...)
 	signedBy("2", both[1])
+	answered(t, "the advice", shop.send(t, "GET", "/issuers/"+shop.id+"/events/key", ""), 200, "keep it")
 	answered(t, "the first event again", shop.post(t, "/events", first), 200, id)
 	shop.publishes(t, both[1])
 	signedBy("3", both[1])
@@ -241,6 +242,12 @@ func TestEventFaults(t *testing.T) {
 		{"white space", event(user+" ", "transaction.completed", at), 400, "white space"},
 		{"a missing value", event("undefined", "transaction.completed", at), 400, "missing value"},
 		{"a shortened number", event("4.71147E+12", "transaction.completed", at), 400, "a spreadsheet shortened"},
+		{"decimals", event("4711.0", "transaction.completed", at), 400, "a number with decimals"},
+		{"nobody's number", event("-1", "transaction.completed", at), 400, "for a guest"},
+		{"nobody's bare number", strings.Replace(good, `"`+user+`"`, "-1", 1), 400, "for a guest"},
+		{"Unix time 0", event(user, "transaction.completed", "1970-01-01T01:00:00+01:00"), 400, "missing date"},
+		{"the year 1", event(user, "transaction.completed", "0001-01-01T00:00:00Z"), 400, "missing date"},
+		{"curl -d", "userExternalId,eventType,occurredAt" + user + ",account.created," + at, 400, "--data-binary"},
 		{"swapped members", event("transaction.completed", user, at), 400, "eventType is not known"},
 		{"twice", strings.Replace(good, "{", `{"eventType":"`+user+`",`, 1), 400, "a member twice"},
 		{"no JSON", `{"userExternalId":` + user, 400, "not valid JSON"},

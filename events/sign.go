@@ -106,6 +106,10 @@ func (s *Signer) Draft(e Event) (*protocol.Draft, error) {
 		return nil, invalid("it is signed, so write exactly when it happened, with the time zone, as in "+
 			"2026-12-18T15:30:00Z or 2026-12-18T16:30:00+01:00", "occurredAt is no such time")
 	}
+	if userid.NoDate(at) {
+		return nil, invalid("send the time when it happened, or leave the event out",
+			"occurredAt is what programs write for a missing date")
+	}
 	return &protocol.Draft{
 		Type: kind, Domain: s.Domain, Subject: subject,
 		Timestamp: at.UTC().Format(time.RFC3339Nano), // one text for each time, so that a repeated event is the same claim
@@ -143,12 +147,15 @@ func checkUser(id string) error {
 	case userid.Missing(id):
 		return invalid("leave the event out, or send the user's ID: all such users would become one person",
 			"userExternalId is what programs write for a missing value")
-	case userid.Guest(id):
+	case userid.Guest(id), id == userid.Nobody:
 		return invalid("leave guests out: all of them would become one person",
 			"userExternalId is what shops write for a guest")
 	case userid.Shortened(id):
 		return invalid("give its column the format Text, and export the table again: its last digits are lost",
 			"userExternalId is a number that a spreadsheet shortened")
+	case userid.Decimals(id):
+		return invalid("send it without them: the user would get another subject than with the whole number",
+			"userExternalId is a number with decimals, as spreadsheets write it")
 	case !utf8.ValidString(id) || strings.ContainsFunc(id, unicode.IsControl):
 		return invalid("send the ID alone, in UTF-8", "userExternalId has characters that are not text")
 	}

@@ -2,7 +2,10 @@
 // get one subject, and so become one public person. A claim cannot be taken back.
 package userid
 
-import "regexp"
+import (
+	"regexp"
+	"time"
+)
 
 var (
 	null   = regexp.MustCompile(`^(NULL|null|[(<](NULL|null)[)>]|\\N|None|nil|NaN|<NA>|N/A|n/a|undefined)$`)
@@ -10,6 +13,7 @@ var (
 		`\[object Object\])$`)
 	guest = regexp.MustCompile(`(?i)^([-–—_.?0]+|(guest|gast)([ _-]?(user|customer|kunde|order|bestellung))?|` +
 		`invité|invitado|ospite|anonym(ous|e|o)?([ _-]?user)?|unknown|unbekannt)$`)
+	decimals  = regexp.MustCompile(`^[0-9]+([.,][0-9]{3})*[.,]0{1,2}$`)
 	shortened = regexp.MustCompile(`^[0-9]([.,][0-9]+)?[Ee]\+[0-9]{2,3}$`)
 )
 
@@ -27,5 +31,20 @@ func Failed(text string) bool { return failed.MatchString(text) }
 // Guest reports whether a text is what shops write for a customer without an account: 0, guest, -.
 func Guest(id string) bool { return guest.MatchString(id) }
 
+// Nobody is what many programs write for no user. A node signs no events for it. [Guest] leaves it
+// out, since domains that sign themselves may have derived a subject from it.
+const Nobody = "-1"
+
 // Shortened reports whether a text is a long number whose last digits a spreadsheet has cut off.
 func Shortened(id string) bool { return shortened.MatchString(id) }
+
+// Decimals reports whether a text is a whole number to which a spreadsheet has added decimals: 4711.0.
+func Decimals(id string) bool { return decimals.MatchString(id) }
+
+// NoDate reports whether a time is what programs write for a missing date: the beginning of 1970 or
+// of the year 1, in UTC or in the time's own zone.
+func NoDate(at time.Time) bool {
+	_, offset := at.Zone()
+	local := at.Add(time.Duration(offset) * time.Second)
+	return at.IsZero() || local.IsZero() || at.Unix() == 0 || local.Unix() == 0
+}
