@@ -10,6 +10,7 @@ import (
 	_ "time/tzdata" // for machines without a database of time zones
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/userid"
 )
 
 const flagTimeZone = "time-zone"
@@ -45,6 +46,8 @@ var (
 
 	ambiguousDate = regexp.MustCompile(`^[0-9]{1,2}[/-][0-9]{1,2}[/-][0-9]{2,4}\b`)
 	dateAlone     = regexp.MustCompile(`^([0-9]{4}[-/.][0-9]{1,2}[-/.][0-9]{1,2}|[0-9]{1,2}\.[0-9]{1,2}\.[0-9]{4})$`)
+	shortYear     = regexp.MustCompile(`^[0-9]{1,2}\. ?[0-9]{1,2}\. ?[0-9]{2}\b`)
+	zoneLetters   = regexp.MustCompile(` [A-Z]{3,5}$`)
 	dayNumber     = regexp.MustCompile(`^[0-9]{5}([.,][0-9]+)?$`)
 )
 
@@ -64,19 +67,27 @@ func eventTime(text string, zone *time.Location) (string, error) {
 		seconds, _ := strconv.ParseInt(text[:10], 10, 64)
 		at = time.Unix(seconds, int64(number(text[10:]))*int64(time.Millisecond))
 	case parts != nil:
-		at, err := savedMoment(text, parts, zone)
+		at, err = savedMoment(text, parts, zone)
 		if err != nil || at.IsZero() {
 			return text, err
 		}
-		return at.UTC().Format(time.RFC3339Nano), nil
 	case ambiguousDate.MatchString(text):
 		return "", cli.WithHint(fmt.Sprintf("the time %s does not show which number is the month", text), timeFormHint)
 	case dateAlone.MatchString(text):
 		return "", cli.WithHint(fmt.Sprintf("%s is a date without a time of day", text), timeFormHint)
 	case dayNumber.MatchString(text):
 		return "", cli.WithHint(fmt.Sprintf("%s is a spreadsheet's own number for a time", text), timeFormHint)
+	case shortYear.MatchString(text):
+		return "", cli.WithHint(fmt.Sprintf("the time %s has a year of two digits", text), timeFormHint)
+	case savedTime.MatchString(zoneLetters.ReplaceAllString(text, "")):
+		return "", cli.WithHint(fmt.Sprintf("the time %s abbreviates its time zone, which may mean several", text),
+			"Write an offset like +01:00 instead, or remove the letters and give --"+flagTimeZone+".")
 	default:
 		return text, nil
+	}
+	if userid.NoDate(at) {
+		return "", cli.WithHint(text+" is what programs write for a missing date",
+			"Fill in when it happened, or remove the row.")
 	}
 	return at.UTC().Format(time.RFC3339Nano), nil
 }

@@ -35,7 +35,13 @@ func TestEventTime(t *testing.T) {
 		{"18.12.2026", "UTC", "! without a time of day"},
 		{"46374.6458333", "UTC", "! a spreadsheet's own number"},
 		{"2026-13-18 15:30", "UTC", "2026-13-18 15:30"}, // signing refuses it
-		{"2026-12-18 15:30 CET", "UTC", "2026-12-18 15:30 CET"},
+		{"2026-12-18 15:30 CET", "UTC", "! 15:30 CET abbreviates its time zone"},
+		{"01.03.26 10:00", "UTC", "! 01.03.26 10:00 has a year of two digits"},
+		{"1970-01-01T00:00:00Z", "", "! missing date"},
+		{"0001-01-01T00:00:00Z", "", "! missing date"},
+		{"1970-01-01 00:00:00", "Europe/Berlin", "! missing date"},
+		{"1970-01-01 01:00:00", "Europe/Berlin", "! missing date"},
+		{"1970-01-02T00:00:00Z", "", "1970-01-02T00:00:00Z"},
 		{"yesterday", "UTC", "yesterday"},
 	} {
 		zone, err := parseZone(c.zone)

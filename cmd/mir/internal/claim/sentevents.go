@@ -2,9 +2,12 @@ package claim
 
 import (
 	"cmp"
+	"fmt"
 	"io"
+	"time"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/text/unicode/norm"
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/internal/userid"
@@ -15,12 +18,14 @@ import (
 type SentEvents struct {
 	list  eventList
 	rules *eventRules
+
+	decomposed string // the position of the first ID with decomposed letters; "" for none
 }
 
 // SentEvent is an event of such a list.
 type SentEvent struct {
 	User, Type string
-	Time       string // as RFC 3339; a text that is no time stays as it is
+	Time       string // as RFC 3339
 	Lines      cli.Lines
 	Where      string // its position, and the column that the fault is about
 	Fault      error  // why it cannot be sent; nil if it can
@@ -39,7 +44,7 @@ func OpenSentEvents(cmd *cobra.Command, in io.Reader) (*SentEvents, error) {
 		return nil, err
 	}
 	if isJSON(start) {
-		return &SentEvents{&eventDocuments{rules: rules, documents: cli.NewDocuments(text)}, rules}, nil
+		return &SentEvents{list: &eventDocuments{rules: rules, documents: cli.NewDocuments(text)}, rules: rules}, nil
 	}
 	layout, isTable, err := rules.findTable(string(start))
 	if err != nil {
@@ -56,7 +61,7 @@ func OpenSentEvents(cmd *cobra.Command, in io.Reader) (*SentEvents, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &SentEvents{table, rules}, nil
+	return &SentEvents{list: table, rules: rules}, nil
 }
 
 // Next returns the next event, and io.EOF after the last. Any other error ends the list.
@@ -100,14 +105,25 @@ func (s *SentEvents) read(e *SentEvent, listed *listedEvent) (column string, err
 		e.Guest = userid.Guest(e.User)
 		return columnUser, cli.WithHint(cli.FaultOf(err).Message, "Correct the ID, or remove the row.")
 	}
-	e.Time, err = eventTime(values[columnTimestamp], s.rules.zone)
-	return columnTimestamp, err
+	if e.Time, err = eventTime(values[columnTimestamp], s.rules.zone); err != nil {
+		return columnTimestamp, err
+	}
+	if _, err := time.Parse(time.RFC3339, e.Time); err != nil { // the node's errors never name a value
+		return columnTimestamp, cli.WithHint(fmt.Sprintf("%.60q is not a time", e.Time), timeFormHint)
+	}
+	if s.decomposed == "" && !norm.NFC.IsNormalString(e.User) {
+		s.decomposed = e.Where
+	}
+	return "", nil
 }
 
-// Print says what of the list was left out.
+// Print says what of the list was left out, and warns about IDs that may be wrong.
 func (s *SentEvents) Print(cmd *cobra.Command) {
 	if len(s.rules.left) > 0 {
 		cli.Note(cmd, "Not sent: %s", quoted(s.rules.left))
 	}
 	noteTotals(cmd, s.list)
+	if s.decomposed != "" {
+		cli.Note(cmd, "warning: %s: %s", s.decomposed, decomposedWarning)
+	}
 }

@@ -11,7 +11,6 @@ import (
 var (
 	quotedText     = regexp.MustCompile(`^(["“”„«»].*["“”«»]|'.*')$`)
 	punctuated     = regexp.MustCompile(`^'\S*[0-9]\S*$`) // but not 't Hooft
-	wholeDecimals  = regexp.MustCompile(`^[0-9]+([.,][0-9]{3})*[.,]0{1,2}$`)
 	invisibleRunes = regexp.MustCompile(
 		`[\x{ad}\x{200b}\x{200e}\x{200f}\x{202a}-\x{202e}\x{2060}-\x{2064}\x{2066}-\x{2069}\x{feff}]`)
 )
@@ -36,7 +35,7 @@ func CheckListedID(text string) error {
 			"the ID begins with the apostrophe that spreadsheets put before text, and which would be part of it"
 	case user != "" && user[0] == '=':
 		message = "the ID is a formula of a spreadsheet"
-	case wholeDecimals.MatchString(user):
+	case userid.Decimals(user):
 		message = "the ID " + user + " is a number with decimals, as spreadsheets write it"
 		hint = "Give its column the format Text, and export the table again."
 	case invisibleRunes.MatchString(user):

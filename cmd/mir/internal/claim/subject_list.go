@@ -87,11 +87,13 @@ func (s *subjects) clean(text string) (string, error) {
 		s.warn(cli.FaultOf(doubt).Message)
 	}
 	if !norm.NFC.IsNormalString(user) {
-		s.warn("the ID contains decomposed letters (Unicode NFD, as in file names on a Mac): typed elsewhere, it " +
-			"gives another subject")
+		s.warn(decomposedWarning)
 	}
 	return user, nil
 }
+
+const decomposedWarning = "the ID contains decomposed letters (Unicode NFD, as in file names on a Mac): " +
+	"typed elsewhere, it gives another subject"
 
 var errNoUser = errors.New("the user's ID is empty")
 

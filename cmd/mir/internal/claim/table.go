@@ -22,13 +22,20 @@ const (
 	separators     = cli.Separators
 )
 
+// commentedJSON matches JSON below comments or a Markdown fence. Its group is the white space before them.
+var commentedJSON = regexp.MustCompile(`^(\s*)(?:(?:#|//|/\*|--|~~~|\x60{3}).*\n\s*)+\[?\s*\{\s*"`)
+
 // findTable finds the row with the column names at the beginning of a text. A text without one is
 // no table, unless it looks like one: then it returns an error.
 func (e *eventRules) findTable(text string) (layout cli.TableLayout, table bool, err error) {
+	if found := commentedJSON.FindStringSubmatch(text); found != nil {
+		return layout, false, cli.WithHint(fmt.Sprintf("line %d is not JSON", 1+strings.Count(found[1], "\n")),
+			"A list in JSON has neither comments nor Markdown fences: remove them.")
+	}
 	layout, table = cli.FindTable(text, func(cell string) bool { return e.columnOf(cell) != "" })
 	if !table && cli.LooksLikeTable(text) {
 		first, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
-		return layout, true, cli.WithHint("this table has no row with the names of its columns; it begins with "+
+		return layout, true, cli.WithHint("no column of this table has a known name; it begins with "+
 			quoted(cellsOf(first)), e.tableHint())
 	}
 	return layout, table, nil

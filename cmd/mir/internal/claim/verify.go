@@ -107,6 +107,9 @@ func verifyFiles(cmd *cobra.Command, v *verifier.Verifier, policy verifier.Polic
 					"file: mir claim verify FILE"
 		} else if verdict.Code == protocol.InvalidSchema {
 			report.Hint = cmp.Or(hintInside(cli.DecodeText(document), name, "verify"), report.Hint)
+			if cli.IsList(document) {
+				report.Error = "this is a list, not one claim"
+			}
 		}
 		if len(names) > 1 {
 			report.File = name
