@@ -228,8 +228,11 @@ func newAPIKeyRotateCommand() *cobra.Command {
 			}
 			err = printNewKey(cmd, made, raw, out) // first: there may be no other copy
 			if overlap > 0 {
-				cli.Note(cmd, "The old one is good for %s more. Install the new one before: mir issuer api-key use %s",
-					overlap, fileOr(out))
+				next := "Before then, install the new one wherever the old one is used."
+				if isOwnKey(home, issuer, args[0]) {
+					next = "Install the new one before: mir issuer api-key use " + fileOr(out)
+				}
+				cli.Note(cmd, "The old one is good for %s more. %s", overlap, next)
 				return err
 			}
 			warnOfOwnKey(cmd, home, issuer, "Install the new one: mir issuer api-key use "+fileOr(out))
@@ -243,6 +246,28 @@ func newAPIKeyRotateCommand() *cobra.Command {
 	cmd.Flags().BoolVar(&use, "use", false, "write it to the identity's API key file, replacing the old one")
 	cmd.MarkFlagsMutuallyExclusive("use", "out")
 	return cmd
+}
+
+// isOwnKey reports whether an API key is the one in use here; false if in doubt. The node does not
+// say which key a request used, but the key that lists the keys may manage, and was used last.
+func isOwnKey(home *cli.Client, issuer, id string) bool {
+	list, _, err := cli.Get[struct {
+		APIKeys []client.APIKey `json:"apiKeys" answer:"required"`
+	}](home, issuer+"/api-keys")
+	if err != nil {
+		return false
+	}
+	var used, others time.Time
+	for _, key := range list.APIKeys {
+		switch {
+		case !slices.Contains(key.Scopes, "manage"):
+		case key.ID == id:
+			used = key.LastUsedAt
+		case key.LastUsedAt.After(others):
+			others = key.LastUsedAt
+		}
+	}
+	return used.After(others)
 }
 
 // rotation returns the body of a request to replace a key.

@@ -27,7 +27,8 @@ func newEventsCommand() *cobra.Command {
 			"The home asks the domain which of the keys it publishes."),
 		newEventKeysCommand("rotate", http.MethodPost, "/rotate",
 			"Make a new signing key, which replaces the old one once it is published",
-			"The old key signs until the domain publishes the record of the new one beside it. Then the old record can go."),
+			"The old key signs until the domain publishes the record of the new one beside it.\n"+
+				"Keep the old record: without it nobody can verify the claims that the old key signed."),
 		newEventsStopCommand(), newExportKeyCommand(), newExportSecretCommand(), newImportSecretCommand())
 }
 
