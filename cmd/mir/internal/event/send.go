@@ -30,7 +30,10 @@ func newSendCommand() *cobra.Command {
 			"not store the IDs. Sending an event again is harmless: it makes no second claim.\n\n" +
 			"Events of guests, whose ID is 0 or guest, are left out. Refused events are listed at the end. With --json " +
 			"the output has one result a line, in\n" +
-			"order, with the receipt. The exit code is 1 if an event was refused, 3 if the node did not process all.",
+			"order, with the receipt. The exit code is 1 if an event was refused, or the whole request, " +
+			"as with a revoked API key, a missing\n" +
+			"scope or an unpublished signing key: correct that first. It is 3 if the node could not process all " +
+			"now: send the list again.",
 		Example: "  mir events send events.csv\n" +
 			"  mir events send --type transaction.completed --columns user=Kunde,timestamp=Datum --time-zone Europe/Berlin " +
 			"export.csv\n" +
@@ -95,8 +98,7 @@ func (s *sending) run(retryFor time.Duration) error {
 					s.refused++
 				}
 			}
-			s.summarise("Stopped. ")
-			return s.home.Explain(err)
+			return s.stop(s.home.Explain(err))
 		}
 		if err := s.take(result); err != nil {
 			return err
@@ -107,10 +109,13 @@ func (s *sending) run(retryFor time.Duration) error {
 		return err
 	}
 	if s.readErr != nil {
-		s.summarise("Stopped. ")
-		return cli.Rejected(s.readErr)
+		return s.stop(cli.Rejected(s.readErr))
 	}
-	s.summarise("")
+	advice := ""
+	if s.waiting > 0 {
+		advice = sendAgain
+	}
+	s.summarise("", advice)
 	switch {
 	case s.waiting > 0:
 		return cli.Unreachable(nil)
@@ -118,6 +123,18 @@ func (s *sending) run(retryFor time.Duration) error {
 		return cli.Rejected(nil)
 	}
 	return nil
+}
+
+const sendAgain = ". Send the list again: events that are known already make no second claim"
+
+// stop ends the messages of a list that err has ended, and returns err.
+func (s *sending) stop(err error) error {
+	advice := sendAgain
+	if exit, ok := errors.AsType[*cli.Exit](err); ok && exit.Code != cli.ExitUnreachable {
+		advice = ". Correct the following before you send the list again"
+	}
+	s.summarise("Stopped. ", advice)
+	return err
 }
 
 // events yields the list, and keeps the place of each event until its result is there.
@@ -202,7 +219,7 @@ func (s *sending) summary(seconds float64) string {
 }
 
 // summarise ends the messages.
-func (s *sending) summarise(ended string) {
+func (s *sending) summarise(ended, advice string) {
 	s.meter.Clear()
 	s.list.Print(s.cmd)
 	if s.guests > 0 {
@@ -210,9 +227,5 @@ func (s *sending) summarise(ended string) {
 	}
 	s.repeats.Print(s.cmd, "event", "give them different times: export them with seconds, or fractions of them")
 	s.reasons.Print(s.cmd)
-	again := ""
-	if s.waiting > 0 || ended != "" {
-		again = ". Send the list again: events that are known already make no second claim"
-	}
-	cli.Note(s.cmd, "%s%s%s", ended, s.summary(s.meter.Seconds()), again)
+	cli.Note(s.cmd, "%s%s%s", ended, s.summary(s.meter.Seconds()), advice)
 }
