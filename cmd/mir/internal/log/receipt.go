@@ -196,6 +196,9 @@ func receiptText(data []byte) ([]byte, error) {
 		Receipt   string          `json:"receipt"`
 		Assertion json.RawMessage `json:"assertion"`
 		Proof     json.RawMessage `json:"proof"`
+		Error     string          `json:"error"`
+		Hint      string          `json:"hint"`
+		Status    int             `json:"status"`
 	}
 	err := json.Unmarshal(data, &answer)
 	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok && syntax.Offset >= int64(len(data)) {
@@ -208,6 +211,15 @@ func receiptText(data []byte) ([]byte, error) {
 		return nil, &cli.Rejection{
 			Fault: "form", Message: "this is the receipt of an assertion, not of a claim",
 			Hint: "Verify it with: mir assertion verify FILE",
+		}
+	}
+	if answer.Receipt == "" && answer.Error != "" {
+		what := "this is an error, not a receipt: "
+		if answer.Status != 0 { // a result of a list
+			what = "the claim was not accepted, so it has no receipt: "
+		}
+		return nil, &cli.Rejection{
+			Fault: "form", Message: what + answer.Error, Hint: cli.Printable(cli.InCommands(answer.Hint)),
 		}
 	}
 	if err != nil || answer.Receipt == "" {
