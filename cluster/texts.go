@@ -73,6 +73,32 @@ func (d *Domain) RemoveText(name, value string) error {
 	return nil
 }
 
+var (
+	// textRecord matches a TXT record of a zone file: its name, and its strings up to a comment.
+	textRecord = regexp.MustCompile(`(?i)^(\S+)\s+(?:(?:[0-9]\w*|IN)\s+)*TXT\s+((?:"(?:[^"\\]|\\.)*"|[^";])*)`)
+	textString = regexp.MustCompile(`"((?:[^"\\]|\\.)*)"|([^\s"()]+)`)
+)
+
+// RemoveTextRecords withdraws those of Records that are TXT records at name, which is as TextName
+// returns it, and whose value matches. Escapes in a value stay as they were written. It reports
+// whether there were any.
+func (d *Domain) RemoveTextRecords(domain, name string, matches func(value string) bool) bool {
+	before := len(d.Records)
+	d.Records = slices.DeleteFunc(d.Records, func(record string) bool {
+		parts := textRecord.FindStringSubmatch(record)
+		if parts == nil {
+			return false
+		}
+		var value strings.Builder
+		for _, text := range textString.FindAllStringSubmatch(parts[2], -1) {
+			value.WriteString(text[1] + text[2])
+		}
+		owner, err := TextName(domain, parts[1])
+		return err == nil && owner == name && matches(value.String())
+	})
+	return len(d.Records) < before
+}
+
 func (d *Domain) checkTexts(domain string) error {
 	count := 0
 	for name, values := range d.Texts {

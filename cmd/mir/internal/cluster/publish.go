@@ -108,7 +108,8 @@ func newUnpublishCommand() *cobra.Command {
 						delete(p.Domains, domain)
 						return nil
 					}
-					if err := d.RemoveKeys(public, channels); err != nil {
+					removed := slices.Contains(channels, protocol.DNS) && withdrawKeyRecords(d, domain, public)
+					if err := d.RemoveKeys(public, channels); err != nil && !removed {
 						return fmt.Errorf("%s: this key in this channel: %w", domain, err)
 					}
 					return nil
@@ -116,8 +117,8 @@ func newUnpublishCommand() *cobra.Command {
 		},
 	}
 	f.addTo(cmd, "where to remove from: dns, well-known or both")
-	cmd.Flags().StringArrayVar(&f.texts, "txt", nil, "NAME or NAME=VALUE: all TXT records that --txt put at the "+
-		"name, or one; may be repeated")
+	cmd.Flags().StringArrayVar(&f.texts, "txt", nil, "NAME or NAME=VALUE: all TXT records that --txt or --record put "+
+		"at the name, or one; may be repeated")
 	cmd.MarkFlagsMutuallyExclusive("txt", "key")
 	cmd.MarkFlagsMutuallyExclusive("txt", "channel")
 	return cmd

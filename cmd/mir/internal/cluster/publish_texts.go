@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/cluster"
+	"mirnode/protocol"
 )
 
 // publishedTexts parses the values of --txt NAME=VALUE, by full name.
@@ -40,7 +41,8 @@ func (f *clusterPublishFlags) withdrawTexts(cmd *cobra.Command, domain string) e
 			if err != nil {
 				return fmt.Errorf("--txt: %w", err)
 			}
-			if err := withdrawText(d, name, value, one); err != nil {
+			removed := d.RemoveTextRecords(domain, name, func(have string) bool { return !one || have == value })
+			if err := withdrawText(d, name, value, one); err != nil && !removed {
 				return fmt.Errorf("%s: %w", text, err)
 			}
 		}
@@ -57,4 +59,13 @@ func withdrawText(d *cluster.Domain, name, value string, one bool) error {
 	}
 	d.SetText(name)
 	return nil
+}
+
+// withdrawKeyRecords withdraws the key public ("": every key) where --record published it, and
+// reports whether it was there.
+func withdrawKeyRecords(d *cluster.Domain, domain, public string) bool {
+	return d.RemoveTextRecords(domain, "_mir-key."+domain, func(value string) bool {
+		key, isKey, err := protocol.ParseKeyRecord(value)
+		return isKey && err == nil && (public == "" || protocol.EncodePublicKey(key) == public)
+	})
 }
