@@ -51,6 +51,9 @@ func operate(use, short string, args cobra.PositionalArgs, run func(*cobra.Comma
 // order makes a command about one account.
 func order[T any](use, short, method, path string, text func(*cobra.Command, *T) error) *cobra.Command {
 	return operate(use, short, cobra.ExactArgs(1), func(cmd *cobra.Command, operator *cli.Client, args []string) error {
+		if args[0] == "" {
+			return cli.WithHint("ACCOUNT is empty", "Give its ID or e-mail address: mir admin account list")
+		}
 		return cli.Show(operator, method, adminAccounts+"/"+url.PathEscape(args[0])+path, nil,
 			func(answer *T) error { return text(cmd, answer) })
 	})

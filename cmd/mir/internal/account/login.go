@@ -119,7 +119,7 @@ func runLogin(cmd *cobra.Command, _ []string) error {
 	}
 	var c codes
 	if err := sendForm(node, "/auth/device", url.Values{"client_id": {"mir on " + systemName()}}, &c); err != nil {
-		return err
+		return doubtPath(node.Base, err)
 	}
 	if c.Device == "" || c.User == "" || c.Page == "" {
 		return cli.WrongAnswer("it has no codes")
@@ -146,12 +146,37 @@ func runLogin(cmd *cobra.Command, _ []string) error {
 	return cli.WithHint("nobody allowed it in time", "mir login")
 }
 
-// keep writes the log-in down, and says who it is.
+// doubtPath sets the hint of an error that may come from the URL of a page in place of the node's.
+func doubtPath(base *url.URL, err error) error {
+	fault, ok := errors.AsType[*cli.Fault](err)
+	if ok && fault.Refusal != nil && fault.Refusal.Status == http.StatusNotFound && len(base.Path) > 1 {
+		fault.Hint = "Leave the path out: mir login --node " + base.Scheme + "://" + base.Host
+	}
+	return err
+}
+
+// endSession ends the log-in of a client at its node.
+func endSession(node *cli.Client) error {
+	answer, err := node.Ask(http.MethodPost, "/auth/logout", "", []byte("{}"))
+	if err != nil || answer.Status == http.StatusUnauthorized { // it has ended already
+		return err
+	}
+	return answer.Err()
+}
+
+// keep writes the log-in down, ends the one that it replaces, and says who it is.
 func keep(cmd *cobra.Command, node *cli.Client, token string) error {
 	node.Token = token
+	replaced, unread := readLogin(cmd)
 	file, err := (&login{Node: node.Base.String(), Token: token}).save()
 	if err != nil {
 		return err
+	}
+	if unread == nil {
+		if err := endSession(replaced); err != nil {
+			cli.Note(cmd, "warning: the previous log-in at %s was not ended (%s): end it on the page of your account",
+				replaced.Base, cli.FaultOf(err).Message)
+		}
 	}
 	return cli.Show(node, http.MethodGet, "/auth/session", nil, func(l *client.LogIn) error {
 		cli.Note(cmd, "The log-in is in %s.", file)
@@ -205,11 +230,7 @@ func NewLogoutCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			answer, err := node.Ask(http.MethodPost, "/auth/logout", "", []byte("{}"))
-			if err != nil {
-				return err
-			}
-			if err := answer.Err(); err != nil && answer.Status != http.StatusUnauthorized { // it has ended already
+			if err := endSession(node); err != nil {
 				return err
 			}
 			file, err := loginFile()

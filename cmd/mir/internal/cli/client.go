@@ -255,6 +255,9 @@ var routeAtEnd = regexp.MustCompile(`/(claims|assertions|issuers|log|node|peers|
 // doubtNode sets the hint of a refusal that comes from a wrong URL of the node.
 func (c *Client) doubtNode(e *client.Error) {
 	unknown := e.Status == http.StatusNotFound || e.Status == http.StatusMethodNotAllowed
+	if unknown && c.what != "" && strings.Contains(e.Hint, "/openapi.json") { // only the public listener points there
+		e.Message, e.Hint = c.Base.Redacted()+" is the node's public API, not the operator's listener", c.hint
+	}
 	if unknown && e.Hint == "" || e.Status >= 400 && e.Status < 500 && routeAtEnd.MatchString(c.Base.Path) {
 		e.Hint = c.IsNode()
 	}
