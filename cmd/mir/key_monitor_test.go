@@ -28,14 +28,14 @@ import (
 	"mirnode/protocol"
 )
 
-// history is a folder with a fake node's observations of domains' keys: a file for each domain,
+// keyHistory is a folder with a fake node's observations of domains' keys: a file for each domain,
 // with a line of JSON for each observation, newest last. A line with a string is a public key that
 // the node reports as published now.
-type history string
+type keyHistory string
 
 // observe adds an observation. how is "", gone, forged (with an invalid signature) or now
 // (published now, unsigned).
-func (h history) observe(domain string, key ed25519.PublicKey, observer string, signer ed25519.PrivateKey, how string) error {
+func (h keyHistory) observe(domain string, key ed25519.PublicKey, observer string, signer ed25519.PrivateKey, how string) error {
 	if err := os.MkdirAll(string(h), 0o700); err != nil {
 		return err
 	}
@@ -65,7 +65,7 @@ func (h history) observe(domain string, key ed25519.PublicKey, observer string, 
 
 // serve returns pages of two. For the domain old.example.com it answers like an old node without a
 // history.
-func (h history) serve(w http.ResponseWriter, r *http.Request) {
+func (h keyHistory) serve(w http.ResponseWriter, r *http.Request) {
 	domain := r.PathValue("domain")
 	if domain == "old.example.com" {
 		fmt.Fprint(w, `{"keys":[]}`)
@@ -103,7 +103,7 @@ func addObservation(ts *testscript.TestScript, neg bool, args []string) {
 	if len(args) == 5 {
 		how = args[4]
 	}
-	ts.Check(history(ts.MkAbs(".history")).observe(args[0], key, args[2], signer, how))
+	ts.Check(keyHistory(ts.MkAbs(".history")).observe(args[0], key, args[2], signer, how))
 }
 
 func seedKey(seed byte) ed25519.PrivateKey {
@@ -137,7 +137,7 @@ func TestKeyMonitorWebhook(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	past := history(filepath.Join(dir, "history"))
+	past := keyHistory(filepath.Join(dir, "history"))
 	strange := func(seed byte) {
 		if err := past.observe("shop.example.com", seedKey(seed).Public().(ed25519.PublicKey), "node1.test", observer, ""); err != nil {
 			t.Error(err)

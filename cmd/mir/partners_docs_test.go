@@ -20,8 +20,34 @@ func TestPartnersPage(t *testing.T) {
 	}
 	dir := t.TempDir()
 	writePrograms(t, string(page), dir, map[string]string{"php": "send.php", "js": "send.mjs"})
+	runClusterPage(t, dir, string(page),
+		"API key  in owner.key", "shop.test: verified", "Next: publish the TXT record _mir-key.shop.test", "published since", "API key  in server.key",
+		`"duplicate":false`, `"receipt":"c2sp.org`, "ACCEPT", "201 {", `200 {"claimId`, "2 events: 2 new", `"status":200`, "mir.transaction.fulfilled", `Not sent: "E-Mail", "Betrag"`, "Left out line 4", "2 events: 2 new",
+		"secret.txt", "mir.transaction.completed", "API key  in server2.key",
+		"Next: the new key signs. The record with", "key.pem", "stopped", "Keep this record",
+	)
+}
+
+// TestAuditPages does the same for docs/audit.md, and for docs/feeds.md, which goes on from it.
+func TestAuditPages(t *testing.T) {
+	t.Parallel()
+	pages := ""
+	for _, name := range []string{"audit.md", "feeds.md"} {
+		page, err := os.ReadFile(filepath.Join("..", "..", "docs", name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		pages += string(page)
+	}
+	runClusterPage(t, t.TempDir(), pages, "1 event over 0 days", `"events":1`, "enters this code", "not linked", "enters this code",
+		"POST /resolve", "is entry", "ACCEPT", "feed.test", "key.published", "claim.logged", `"type":"claim.logged"`, "known, has signed")
+}
+
+// runClusterPage runs the shell commands of a page, which must print these texts in this order.
+func runClusterPage(t *testing.T, dir, page string, printed ...string) {
+	t.Helper()
 	script := "trap 'kill %1; wait %1' EXIT\n"
-	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(string(page), -1) {
+	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(page, -1) {
 		script += block[1]
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
@@ -36,12 +62,7 @@ func TestPartnersPage(t *testing.T) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	rest := string(out)
-	for _, want := range []string{
-		"API key  in owner.key", "shop.test: verified", "Next: publish the TXT record _mir-key.shop.test", "published since", "API key  in server.key",
-		`"duplicate":false`, `"receipt":"c2sp.org`, "ACCEPT", "201 {", `200 {"claimId`, "2 events: 2 new", `"status":200`, "mir.transaction.fulfilled", `Not sent: "E-Mail", "Betrag"`, "Left out line 4", "2 events: 2 new",
-		"secret.txt", "mir.transaction.completed", "API key  in server2.key",
-		"Next: the new key signs. The record with", "key.pem", "stopped", "Keep this record",
-	} {
+	for _, want := range printed {
 		_, after, found := strings.Cut(rest, want)
 		if !found {
 			t.Fatalf("%q is not printed, or not in its place:\n%s", want, out)
