@@ -2,7 +2,9 @@ package api
 
 import (
 	"context"
+	"fmt"
 	"net/http"
+	"strconv"
 	"strings"
 
 	"github.com/gin-gonic/gin"
@@ -125,7 +127,27 @@ func (a *API) showHistory(c *gin.Context) error {
 		counted.settle(0)
 		return err
 	}
-	return writeValue(c, http.StatusOK, h)
+	return writeBuilt(c, http.StatusOK, func(b []byte) ([]byte, error) { return appendSummary(b, h), nil })
+}
+
+// appendSummary encodes by hand: reflection would take half as long again as finding the history.
+func appendSummary(b []byte, h *client.History) []byte {
+	b = fmt.Appendf(b, `{"subject":"%s","tier":%d,"events":%d,"days":%d,"linked":%t`,
+		h.Subject, h.Tier, h.Events, h.Days, h.Linked)
+	if h.Events > 0 {
+		b = strictjson.AppendTime(append(b, `,"firstSeen":`...), h.FirstSeen)
+		b = strictjson.AppendTime(append(b, `,"lastSeen":`...), h.LastSeen)
+	}
+	b = append(b, `,"counts":[`...)
+	for i, count := range h.Counts {
+		if i > 0 {
+			b = append(b, ',')
+		}
+		b = strictjson.AppendString(append(b, `{"domain":`...), count.Domain)
+		b = strictjson.AppendString(append(b, `,"type":`...), count.Type)
+		b = append(strconv.AppendUint(append(b, `,"events":`...), count.Events, 10), '}')
+	}
+	return append(b, "]}"...)
 }
 
 // loggedHistory returns a history once the person can see that it was asked for.

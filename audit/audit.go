@@ -20,7 +20,6 @@
 package audit
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/rand"
@@ -277,24 +276,21 @@ func (l *Log) flush(last bool) {
 	l.waiting.rows, l.fault = all[:kept], g.err
 }
 
-// append writes rows, their index keys and the tiles of the tree in one transaction.
+// append writes rows, the tiles of the tree, and the index of segments that are full, in one transaction.
 func (l *Log) append(rows []Row) error {
 	first := l.tree.Size()
 	values, leaves := make([][]byte, len(rows)), make([]translog.Hash, len(rows))
-	terms, salts := make([]termKey, 0, 2*len(rows)), make([]byte, saltBytes*len(rows))
+	salts := make([]byte, saltBytes*len(rows))
 	_, _ = rand.Read(salts) // never fails
 	buffer := make([]byte, 0, 768*len(rows))
 	for i := range rows {
 		r, sequence, start := &rows[i], first+uint64(i), len(buffer)
 		r.time = l.root.later(r.time)
-		own := r.terms()
-		buffer = appendHeader(buffer, r.time, own, salts[i*saltBytes:][:saltBytes])
+		buffer = appendHeader(buffer, r.time, r.terms(), salts[i*saltBytes:][:saltBytes])
 		buffer = r.appendJSON(buffer, sequence, l.o.Node, l.addresses.hash(r.Client))
 		values[i] = buffer[start:]
 		leaves[i] = translog.LeafHash(stored(values[i]).leaf())
-		terms = appendTermKeys(terms, own, sequence)
 	}
-	slices.SortFunc(terms, func(a, b termKey) int { return bytes.Compare(a[:], b[:]) })
 	grown := translog.Grow(l.frontier, l.tree, leaves)
 	err := l.db.Update(func(tx kv.Tx) (err error) {
 		bucket := tx.Bucket(rowsBucket)
@@ -302,10 +298,7 @@ func (l *Log) append(rows []Row) error {
 		for i, value := range values {
 			err = cmp.Or(err, bucket.Put(number(first+uint64(i)), value))
 		}
-		index := tx.Bucket(termsBucket)
-		for i := range terms {
-			err = cmp.Or(err, index.Put(terms[i][:], nil))
-		}
+		err = cmp.Or(err, indexRows(tx, indexed(first), indexed(grown.Size())))
 		grown.Tiles(func(t translog.Tile, hashes []byte) {
 			err = cmp.Or(err, tx.Bucket(tilesBucket).Put(tileKey(t), hashes))
 		})

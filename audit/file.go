@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
+	"slices"
 	"time"
 
 	"mirnode/store/kv"
@@ -36,7 +37,8 @@ func termOf(text string) term {
 }
 
 // segmentRows is how many rows share a segment of the index. Terms are random, and each would change a
-// page of its own in one large index. Only the last segment is written to, and it has few pages.
+// page of its own in one large index. A segment is written once, in order, when it is full. Until then
+// queries read its rows.
 const segmentRows = 1 << 13
 
 // termKey is a segment's number (4 bytes), a term, and the place of a row in the segment (2).
@@ -56,6 +58,29 @@ func appendTermKeys(keys []termKey, terms [2]term, sequence uint64) []termKey {
 		}
 	}
 	return keys
+}
+
+// indexed returns how many of so many rows are in full segments.
+func indexed(rows uint64) uint64 { return rows - rows%segmentRows }
+
+// eachRow passes the rows from one sequence up to another to visit.
+func eachRow(tx kv.Tx, from, to uint64, visit func(sequence uint64, row stored)) {
+	c := tx.Bucket(rowsBucket).Cursor()
+	for k, v := c.Seek(number(from)); k != nil && binary.BigEndian.Uint64(k) < to; k, v = c.Next() {
+		visit(binary.BigEndian.Uint64(k), v)
+	}
+}
+
+func indexRows(tx kv.Tx, from, to uint64) (err error) {
+	keys := make([]termKey, 0, 2*(to-from))
+	eachRow(tx, from, to, func(sequence uint64, row stored) { keys = appendTermKeys(keys, row.terms(), sequence) })
+	slices.SortFunc(keys, func(a, b termKey) int { return bytes.Compare(a[:], b[:]) })
+	index := tx.Bucket(termsBucket)
+	kv.Ascending(index)
+	for i := 0; i < len(keys) && err == nil; i++ {
+		err = index.Put(keys[i][:], nil)
+	}
+	return err
 }
 
 // appendSequences appends the rows with a term, from a sequence to the end of its segment.

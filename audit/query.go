@@ -83,6 +83,12 @@ func (q *Query) each(tx kv.Tx, visit func(sequence uint64) bool) {
 	}
 	index := tx.Bucket(termsBucket).Cursor()
 	var found []uint64
+	var terms []term
+	for _, of := range q.Of {
+		if of != "" {
+			terms = append(terms, termOf(of))
+		}
+	}
 	for start < end {
 		from, to := start, end // within one segment
 		if q.Newest {
@@ -93,11 +99,15 @@ func (q *Query) each(tx kv.Tx, visit func(sequence uint64) bool) {
 			start = to
 		}
 		found = found[:0]
-		for sequence := from; q.All && sequence < to; sequence++ {
-			found = append(found, sequence)
+		if q.All || from >= indexed(rows.Sequence()) {
+			eachRow(tx, from, to, func(sequence uint64, row stored) {
+				if own := row.terms(); q.All || slices.Contains(terms, own[0]) || slices.Contains(terms, own[1]) {
+					found = append(found, sequence)
+				}
+			})
 		}
-		for _, of := range q.Of {
-			found = appendSequences(found, index, termOf(of), from)
+		for _, t := range terms {
+			found = appendSequences(found, index, t, from)
 		}
 		if slices.Sort(found); q.Newest {
 			slices.Reverse(found)

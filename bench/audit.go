@@ -5,6 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"time"
+
+	"mirnode/store"
 )
 
 // historyConnections is more than for other look-ups, since each request waits for a sync that all share.
@@ -28,7 +31,12 @@ func benchAudit(ctx context.Context, w *suite) (all []Measurement, err error) {
 	for _, c := range []struct {
 		path        string
 		connections int
-	}{{"/claims?subject=", serveConnections}, {"/history?subject=", historyConnections}} {
+		target      string
+		ratio       float64
+	}{
+		{"/claims?subject=", serveConnections, "≥ 0.8 ×", 0.8},
+		{"/history?subject=", historyConnections, "", 0}, // the disk decides
+	} {
 		var rates [2][]float64
 		for round := range 2 * lookupRounds {
 			requests, keyed := make([][]byte, w.Requests), round%2
@@ -49,7 +57,31 @@ func benchAudit(ctx context.Context, w *suite) (all []Measurement, err error) {
 		}
 		name := fmt.Sprintf("GET %s with a key, %d connections, %d claims held", c.path, c.connections, w.Held)
 		m := Measurement{Name: name, Value: median(rates[1]), Unit: "/s"}
-		all = append(all, against(m, "GET /claims?subject= without", median(rates[0]), "≥ 0.8 ×", 0, 0.8))
+		all = append(all, against(m, "GET /claims?subject= without", median(rates[0]), c.target, 0, c.ratio))
 	}
-	return all, nil
+	counts, err := w.countsBesideLookup(ctx, node.store)
+	return append(all, counts), err
+}
+
+// countsBesideLookup measures the store alone, without the sync that each history waits for. Each subject is
+// asked about once in each round, so that its counts are kept from the second on.
+func (w *suite) countsBesideLookup(ctx context.Context, s *store.Store) (_ Measurement, err error) {
+	subjects := make([]string, min(w.Held, 10_000))
+	for i := range subjects {
+		subjects[i] = w.corpus.subject(i)
+	}
+	var rates [2][]float64
+	for round := range 2 * lookupRounds {
+		began := time.Now()
+		for i := 0; i < len(subjects) && err == nil; i++ {
+			if round%2 == 0 {
+				_, err = s.Visit(ctx, store.Query{Subject: subjects[i]}, func(*store.Record) {})
+			} else {
+				_, err = s.Counts(ctx, subjects[i])
+			}
+		}
+		rates[round%2] = append(rates[round%2], float64(len(subjects))/time.Since(began).Seconds())
+	}
+	m := Measurement{Name: "kept counts of a subject, in the store, one core", Value: median(rates[1]), Unit: "/s"}
+	return against(m, "finding its claims", median(rates[0]), "≥ 1 ×", 0, 1), err
 }
