@@ -65,7 +65,9 @@ func (a *API) submitBatch(c *gin.Context) error {
 		return err
 	}
 	defer position.release()
-	a.pacer.await(ctx, client) // again, since this client's last batch may have been refused meanwhile
+	if err := a.pacer.await(ctx, client); err != nil { // again: its last batch may have been refused meanwhile
+		return err
+	}
 	if err := setWriteDeadline(c, time.Now().Add(a.work.BatchBodyTime+a.work.BatchDeadline+
 		batchAnswerTime)); err != nil {
 		return err
@@ -144,6 +146,7 @@ func (b *batch) read(c *gin.Context) (array bool, err error) {
 			allowed++
 		}
 		if len(b.items) < allowed {
+			b.api.pacer.rest(c.Request.Context(), b.client, len(b.items))
 			b.items = append(b.items, parseItem(item, tooLong))
 		} else {
 			b.items = append(b.items, batchItem{duplicateOf: -1})
@@ -194,7 +197,7 @@ func (b *batch) refuse(c *gin.Context, allowed int) {
 	for i := range refused {
 		refused[i].fail(budget.exhausted(b.client, len(refused)))
 	}
-	b.api.pacer.count(b.client, len(refused))
+	b.api.pacer.refused(b.client, len(refused))
 }
 
 // findKnown answers the claims that are stored already, and marks those that occur twice in the
@@ -206,9 +209,7 @@ func (b *batch) findKnown(ctx context.Context) {
 		if item.done {
 			continue
 		}
-		if i%restItems == restItems-1 {
-			b.api.pacer.rest(ctx)
-		}
+		b.api.pacer.rest(ctx, b.client, i)
 		hash := item.claim.RecordHash()
 		if earlier, ok := seen[hash]; ok {
 			item.duplicateOf, item.done = earlier, true
@@ -343,6 +344,7 @@ func (b *batch) answer(c *gin.Context, array bool) {
 			body = append(body, between...)
 		}
 		body = b.appendItem(body, c, i)
+		b.api.pacer.rest(c.Request.Context(), b.client, i)
 	}
 	(&problem{retryAfter: b.again}).setRetryAfter(c.Writer.Header())
 	writeBody(c, http.StatusOK, contentType, append(body, after...))

@@ -283,7 +283,7 @@ func (a *API) fail(c *gin.Context, err error) {
 		return // the answer has begun
 	}
 	if p.status == http.StatusTooManyRequests {
-		a.pacer.count(a.clientKey(c), refusalCost)
+		a.pacer.refused(a.clientKey(c), refusalCost)
 	}
 	h := c.Writer.Header()
 	h.Del("Etag")

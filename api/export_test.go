@@ -70,5 +70,11 @@ type Pacer = pacer
 var NewPacer = newPacer
 
 // Await and Count are a pacer's methods.
-func (p *pacer) Await(ctx context.Context, client netip.Addr) { p.await(ctx, client) }
+func (p *pacer) Await(ctx context.Context, client netip.Addr) { _ = p.await(ctx, client) }
 func (p *pacer) Count(client netip.Addr, requests int)        { p.count(client, requests) }
+
+// Begin and Refused are too.
+func (p *pacer) Begin(ctx context.Context, client netip.Addr) (func(read, written int), error) {
+	return p.begin(ctx, client)
+}
+func (p *pacer) Refused(client netip.Addr) { p.refused(client, refusalCost) }

@@ -30,10 +30,15 @@ var (
 // middleware surrounds every request with an ID, the common headers, recovery from panics, the log
 // and the metrics. It first has a client wait that sends too many.
 func (a *API) middleware(c *gin.Context) {
+	var refused error
 	if a.pacer != nil {
-		client := a.clientKey(c)
-		a.pacer.await(c.Request.Context(), client)
-		defer func() { a.pacer.count(client, c.Writer.Size()/largeAnswer) }()
+		var end func(read, written int)
+		end, refused = a.pacer.begin(c.Request.Context(), a.clientKey(c))
+		if c.FullPath() == "/feed" { // it stays open, and mostly waits
+			end(0, 0)
+		} else {
+			defer func() { end(int(min(c.Request.ContentLength, maxBatchBytes)), c.Writer.Size()) }()
+		}
 	}
 	start := time.Now()
 	id := newRequestID()
@@ -64,7 +69,9 @@ func (a *API) middleware(c *gin.Context) {
 			a.recovered(c, id, fault)
 		}
 	}()
-	a.noteKey(c)
+	if a.noteKey(c); refused != nil {
+		a.fail(c, refused)
+	}
 	c.Next()
 }
 

@@ -20,12 +20,12 @@ const (
 	// Every largeAnswer bytes of an answer count as a request. A node that catches up reads some 15 MB
 	// and sends 450 requests a second.
 	largeAnswer = 32 << 10
-	// After every restItems claims of a batch there is a rest, in which requests of others are answered.
-	restItems, restTime = 8, time.Millisecond
+	// After every restItems claims of a batch a crowded node rests, and answers the requests of others.
+	restItems, restTime, greedyRest = 8, time.Millisecond, 20 * time.Millisecond
 	// maxPause is the longest time that a request waits.
 	maxPause = time.Second
 	// maxPaused bounds how many requests wait, since each may keep a connection; and
-	// maxPausedOfClient those of one client. Further ones go on at once.
+	// maxPausedOfClient those of one client. Further ones go on at once, or are refused if it is greedy.
 	maxPaused, maxPausedOfClient = 1024, 256
 )
 
@@ -34,8 +34,9 @@ const (
 // then sends few, over however many connections. It is safe for concurrent use. nil has nobody wait.
 type pacer struct {
 	rate    float64 // requests of one client that begin in a second
-	buckets *lru.Cache[netip.Addr, *rate.Limiter]
+	clients *lru.Cache[netip.Addr, *pacedClient]
 	paused  *clientQuota
+	crowd   crowd
 }
 
 // newPacer returns a pacer that lets clients send as many requests a second as the largest of their
@@ -50,51 +51,85 @@ func newPacer(l Limits) *pacer {
 		p.rate = max(p.rate, allowed.PerSecond)
 	}
 	var err error
-	if p.buckets, err = lru.New[netip.Addr, *rate.Limiter](max(1, l.Clients)); err != nil {
+	if p.clients, err = lru.New[netip.Addr, *pacedClient](max(1, l.Clients)); err != nil {
 		panic(err) // only for a size below 1
 	}
 	return p
 }
 
-func (p *pacer) bucket(client netip.Addr) *rate.Limiter {
-	if bucket, ok := p.buckets.Get(client); ok {
-		return bucket
+func (p *pacer) of(client netip.Addr) *pacedClient {
+	if known, ok := p.clients.Get(client); ok {
+		return known
 	}
-	fresh := rate.NewLimiter(rate.Limit(p.rate), paceBurst)
-	if earlier, ok, _ := p.buckets.PeekOrAdd(client, fresh); ok {
+	fresh := &pacedClient{
+		bucket: rate.NewLimiter(rate.Limit(p.rate), paceBurst), refusals: rate.NewLimiter(toleratedRefusals, paceBurst),
+		first: make(chan struct{}, 1),
+	}
+	if earlier, ok, _ := p.clients.PeekOrAdd(client, fresh); ok {
 		return earlier
 	}
 	return fresh
 }
 
-// await waits until the client's next request may begin, or its context ends.
-func (p *pacer) await(ctx context.Context, client netip.Addr) {
+// begin waits until a request may begin. The caller calls end once, also after an error, with the bytes
+// that were read and written.
+func (p *pacer) begin(ctx context.Context, client netip.Addr) (end func(read, written int), err error) {
+	c := p.of(client)
+	c.running.Add(1)
+	p.crowd.note(client, time.Now())
+	return func(read, written int) {
+		p.count(client, written/largeAnswer)
+		p.delay(c, int64((read+written)/greedyBytes))
+		c.running.Add(-1)
+	}, p.await(ctx, client)
+}
+
+// await waits until the client's next request may begin, or its context ends. The error is errGreedy.
+func (p *pacer) await(ctx context.Context, client netip.Addr) error {
 	if p == nil {
-		return
+		return nil
 	}
-	now := time.Now()
-	turn := p.bucket(client).ReserveN(now, 1)
+	now, c := time.Now(), p.of(client)
+	turn := c.bucket.ReserveN(now, 1)
 	pause := turn.DelayFrom(now)
-	if pause == 0 {
-		return
+	if pause == 0 && !p.queues(c) {
+		return nil
 	}
 	if pause > maxPause {
 		turn.CancelAt(now)
 		pause = maxPause
 	}
-	if place := p.paused.tryAcquire(client, 1); place != nil {
+	place := p.paused.tryAcquire(client, 1)
+	if place != nil {
 		defer place.release()
 		wait.For(ctx, pause)
+	}
+	switch {
+	case !p.queues(c):
+		return nil
+	case place == nil:
+		return errGreedy
+	}
+	return p.queue(ctx, c)
+}
+
+// refused notes that a request was refused for a limit, or so many claims of it.
+func (p *pacer) refused(client netip.Addr, cost int) {
+	if p == nil || cost == 0 {
+		return
+	}
+	if p.count(client, cost); !p.of(client).refusals.Allow() {
+		p.of(client).markGreedy()
 	}
 }
 
 // count has the client's next requests wait as if it had sent so many more. What would take longer than
 // maxPause is not counted.
 func (p *pacer) count(client netip.Addr, requests int) {
-	if p == nil {
+	if requests <= 0 {
 		return
 	}
-	now, bucket := time.Now(), p.bucket(client)
+	now, bucket := time.Now(), p.of(client).bucket
 	for requests > 0 && bucket.TokensAt(now) > -p.rate*maxPause.Seconds() {
 		n := min(requests, paceBurst)
 		bucket.ReserveN(now, n)
@@ -102,9 +137,13 @@ func (p *pacer) count(client netip.Addr, requests int) {
 	}
 }
 
-// rest lets time pass in the midst of long work.
-func (p *pacer) rest(ctx context.Context) {
-	if p != nil {
+// rest lets time pass after the item of a batch with an index, from time to time.
+func (p *pacer) rest(ctx context.Context, client netip.Addr, index int) {
+	switch {
+	case p == nil || index%restItems != restItems-1:
+	case p.queues(p.of(client)):
+		wait.For(ctx, greedyRest)
+	case time.Now().UnixNano() < p.crowd.until.Load():
 		wait.For(ctx, restTime)
 	}
 }

@@ -3,6 +3,8 @@ package api_test
 import (
 	"context"
 	"net/netip"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -76,4 +78,49 @@ func TestPaceFollowsLimits(t *testing.T) {
 			}
 		}
 	})
+}
+
+// TestGreedyClient counts what one client gets in five seconds. Each request takes 10 ms.
+func TestGreedyClient(t *testing.T) {
+	for _, c := range []struct {
+		name                       string
+		others, connections, bytes int
+		refused                    bool
+		least, most                int64
+	}{
+		{"many at once, alone", 0, 200, 0, false, 4900, 5300},
+		{"few at once, beside others", 10, 20, 0, false, 4900, 5300},
+		{"many at once, beside others", 10, 200, 0, false, 950, 1100},
+		{"large answers", 10, 200, 18 << 10, false, 50, 160},
+		{"few at once that are refused", 10, 4, 18 << 10, true, 100, 170},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			pace := api.NewPacer(api.DefaultLimits())
+			ctx, cancel := context.WithTimeout(t.Context(), 6*time.Second)
+			defer cancel()
+			var all sync.WaitGroup
+			var got, calm atomic.Int64
+			send := func(host int, count *atomic.Int64) {
+				for client := netip.AddrFrom4([4]byte{192, 0, 2, byte(host)}); ctx.Err() == nil; {
+					end, err := pace.Begin(ctx, client)
+					if time.Sleep(10 * time.Millisecond); err == nil && ctx.Err() == nil {
+						count.Add(1)
+					}
+					if end(0, c.bytes); c.refused && host == 0 {
+						pace.Refused(client)
+					}
+				}
+			}
+			for i := range c.others {
+				all.Go(func() { send(1+i, &calm) })
+			}
+			time.Sleep(time.Second)
+			for range c.connections {
+				all.Go(func() { send(0, &got) })
+			}
+			if all.Wait(); got.Load() < c.least || got.Load() > c.most || calm.Load() < int64(599*c.others) {
+				t.Errorf("%s: %d requests, the others %d", c.name, got.Load(), calm.Load())
+			}
+		})
+	}
 }
