@@ -106,6 +106,21 @@ func TestClaimsAndKeysInTheFeed(t *testing.T) {
 	shop.watches(t, client.FeedQuery{Cursor: first.ID, Alerts: true})(client.FeedGap, false)
 }
 
+func TestStrangeKeyAtTwoDomains(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, audited)
+	shop := f.seller(t, "shop.example")
+	next := shop.watches(t, client.FeedQuery{Cursor: "0", Types: []string{client.FeedKey}})
+	next(client.FeedKey, false)
+	for _, domain := range []string{"shop.example", "eu.shop.example"} {
+		answered(t, "a claim", f.post(t, "/claims", string(f.publish(domain, "thief").claim(t).Raw())), 201)
+		if seen := next(client.FeedKey, true).Data.Domain; seen != domain {
+			t.Errorf("seen at %s, want %s", seen, domain)
+		}
+	}
+	answered(t, "keys", shop.send(t, "GET", "/feed/keys", ""), 200, `"alsoAt":["eu.shop.example"]`)
+}
+
 // until waits for what the node does in the background.
 func until(t *testing.T, done func() bool) {
 	t.Helper()

@@ -4502,7 +4502,7 @@ components:
       additionalProperties: false
       properties:
         domain: {type: string}
-        keys: {type: array, items: {type: object, required: [fingerprint, known, signed], additionalProperties: false, properties: {fingerprint: {$ref: '#/components/schemas/Hash'}, domain: {type: string}, seenAt: {type: string, format: date-time}, known: {type: boolean}, signed: {type: boolean}}}}
+        keys: {type: array, items: {type: object, required: [fingerprint, known, signed], additionalProperties: false, properties: {fingerprint: {$ref: '#/components/schemas/Hash'}, domain: {type: string}, alsoAt: {type: array, items: {type: string}}, seenAt: {type: string, format: date-time}, known: {type: boolean}, signed: {type: boolean}}}}
     Webhook:
       type: object
       required: [id, url, alerts, createdAt, cursor, failures]

@@ -144,6 +144,7 @@ type WatchedKeys struct {
 type WatchedKey struct {
 	Fingerprint string    `json:"fingerprint"`
 	Domain      string    `json:"domain,omitempty"` // that published it; "" if it was acknowledged before
+	Also        []string  `json:"alsoAt,omitempty"` // further domains that published it while it was unknown; at most 8
 	Seen        time.Time `json:"seenAt,omitzero"`
 	Known       bool      `json:"known"`
 	Signed      bool      `json:"signed"` // it signed a claim

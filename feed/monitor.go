@@ -18,6 +18,8 @@ const (
 	// maxHearsay is the part of them for keys that only other nodes saw, or of domains below. Neither can
 	// crowd out what the domain itself publishes.
 	maxHearsay = 128
+	// maxAlso bounds the further domains that are remembered of a strange key.
+	maxAlso = 8
 	// lookers is how many domains are looked up at a time.
 	lookers = 8
 )
@@ -79,17 +81,26 @@ func (c *change) issuer(record *protocol.Issuer) bool {
 	return true
 }
 
-// published notes that a node saw a domain publish a key. The first time is an event.
+// published notes that a node saw a domain publish a key. The first time is an event, and for a strange key
+// so is each further domain: its owner must remove it from all.
 func (c *change) published(issuer, domain, fingerprint, seenBy string) {
 	w, most := c.watch(issuer), maxHearsay
 	if seenBy == c.f.o.Node && domain == w.Domain {
 		most = maxKeys
 	}
-	if key := w.key(fingerprint); key != nil && !key.Seen.IsZero() || key == nil && len(w.Keys) >= most {
+	key := w.key(fingerprint)
+	switch {
+	case key == nil && len(w.Keys) >= most:
 		return
+	case key == nil || key.Seen.IsZero():
+		key = c.editKey(issuer, fingerprint)
+		key.Domain, key.Seen = domain, c.now
+	case key.Known || key.Domain == domain || len(key.Also) >= maxAlso || slices.Contains(key.Also, domain):
+		return
+	default:
+		key = c.editKey(issuer, fingerprint)
+		key.Also = append(slices.Clip(key.Also), domain)
 	}
-	key := c.editKey(issuer, fingerprint)
-	key.Domain, key.Seen = domain, c.now
 	key.Known = key.Known || !w.Looked && seenBy == c.f.o.Node || slices.Contains(w.Own, fingerprint) ||
 		c.f.o.Holds(issuer, domain, fingerprint)
 	c.add(issuer, client.FeedKey, !key.Known, client.FeedData{Domain: domain, Fingerprint: fingerprint, SeenBy: seenBy})

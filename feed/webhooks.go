@@ -169,7 +169,8 @@ func (f *Feed) retryHooks(issuer string) {
 func (f *Feed) AddWebhook(ctx context.Context, issuer, address string, filter Filter) (*client.Webhook, error) {
 	if u, err := url.Parse(address); err != nil || u.Scheme != "https" || u.Host == "" || u.User != nil ||
 		len(address) > maxURLBytes {
-		return nil, refuse("as in https://shop.example/hooks/mir", "url is no https:// address without a password")
+		return nil, refuse("as in https://shop.example/hooks/mir",
+			"url must begin with https://, and have no password and at most %d bytes", maxURLBytes)
 	}
 	if err := filter.Check(); err != nil {
 		return nil, err

@@ -70,7 +70,8 @@ func watch(cmd *cobra.Command, home *cli.Client, q client.FeedQuery, count uint)
 			return home.Explain(err)
 		}
 		if err != nil {
-			cli.Note(cmd, "%s: trying again", cli.Printable(home.Explain(err).Error()))
+			cause, _, _ := strings.Cut(home.Explain(err).Error(), "\n") // without the hint
+			cli.Note(cmd, "%s: trying again", cause)
 			continue
 		}
 		if err := printEvent(cmd, event); err != nil || count == 1 {
@@ -120,7 +121,8 @@ func printKeys(cmd *cobra.Command) func(*client.WatchedKeys) error {
 			if k.Signed {
 				state += ", has signed"
 			}
-			rows = append(rows, []string{k.Fingerprint, k.Domain, cli.FormatTime(k.Seen), state})
+			domains := strings.Join(append([]string{k.Domain}, k.Also...), ", ")
+			rows = append(rows, []string{k.Fingerprint, domains, cli.FormatTime(k.Seen), state})
 		}
 		return cli.PrintTable(cmd, "KEY\tDOMAIN\tFIRST SEEN\tSTATE", rows)
 	}
