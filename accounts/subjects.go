@@ -47,7 +47,7 @@ func (k *keys) subjectKey(issuer, name string) []byte { return keyedHash(k.subje
 // crockford has no letters that look like digits.
 var crockford = base32.NewEncoding("0123456789ABCDEFGHJKMNPQRSTVWXYZ")
 
-var typedCode = strings.NewReplacer("-", "", "O", "0", "I", "1", "L", "1")
+var typedCode = strings.NewReplacer("-", "", "–", "", "—", "", "‑", "", "O", "0", "I", "1", "L", "1")
 
 func (k *keys) offerKey(code string) []byte {
 	return keyedHash(k.subject, typedCode.Replace(strings.ToUpper(strings.Join(strings.Fields(code), ""))))

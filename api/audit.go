@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,20 +25,25 @@ import (
 
 var errNoAudit = refuse(http.StatusNotFound, "ask your home node", "this node keeps no access log")
 
-// rowFilters are the parameters that select rows by a field. Those with values allow no others.
+// rowFilters are the parameters that select rows by a field. A value that no row can have is refused:
+// an empty answer would read as "nothing happened".
 var rowFilters = []struct {
-	name   string
-	field  func(*client.AuditRow) string
-	values []string
+	name  string
+	field func(*client.AuditRow) string
+	form  *regexp.Regexp
+	like  string
 }{
-	{"action", func(r *client.AuditRow) string { return r.Event.Action }, nil},
-	{"outcome", func(r *client.AuditRow) string { return r.Event.Outcome }, []string{"success", "failure"}},
+	{"action", func(r *client.AuditRow) string { return r.Event.Action },
+		regexp.MustCompile(`^(\w+ \S+|omitted)$`), "a method and a route, like POST /resolve"},
+	{"outcome", func(r *client.AuditRow) string { return r.Event.Outcome },
+		regexp.MustCompile(`^(success|failure)$`), "success or failure"},
 	{"category", func(r *client.AuditRow) string { return strings.Join(r.Event.Category, " ") },
-		[]string{string(audit.API), string(audit.Authentication), string(audit.Configuration)}},
-	{"issuer", func(r *client.AuditRow) string { return r.MIR.Issuer }, nil},
-	{"key", func(r *client.AuditRow) string { return r.MIR.Key }, nil},
-	{"account", func(r *client.AuditRow) string { return r.User.ID }, nil},
-	{"subject", func(r *client.AuditRow) string { return r.MIR.Subject }, nil},
+		regexp.MustCompile(`^(api|authentication|configuration)$`), "api, authentication or configuration"},
+	{"issuer", func(r *client.AuditRow) string { return r.MIR.Issuer }, regexp.MustCompile(`^issuer_`), "an ID: issuer_…"},
+	{"key", func(r *client.AuditRow) string { return r.MIR.Key }, regexp.MustCompile(`^key_`), "an ID: key_…"},
+	{"account", func(r *client.AuditRow) string { return r.User.ID }, regexp.MustCompile(`^acc_`), "an ID: acc_…"},
+	{"subject", func(r *client.AuditRow) string { return r.MIR.Subject },
+		regexp.MustCompile(`^[0-9a-fA-F]{64}$`), "64 hex digits, as `mir history` shows them"},
 }
 
 // rowFormats has the content type of each format.
@@ -68,6 +74,8 @@ func readRowRequest(query string) (r rowRequest, err error) {
 	r.From, faults[3] = cursorNumber(cmp.Or(values.Get("cursor"), "0"))
 	r.Match, faults[4] = rowMatcher(values)
 	switch {
+	case !r.Before.IsZero() && r.After.After(r.Before):
+		err = badRequest("swap them", "after is later than before")
 	case r.Proofs && r.format == "csv":
 		err = badRequest("ask for format=ndjson", "CSV has no proofs")
 	case r.follow && (r.format != "ndjson" || r.Newest || r.limited):
@@ -97,9 +105,10 @@ func cursorNumber(text string) (uint64, error) {
 func rowMatcher(values parameterValues) (match func(row []byte) bool, err error) {
 	filtered := false
 	for _, filter := range rowFilters {
-		if filtered = filtered || values.Has(filter.name); filter.values != nil {
-			err = cmp.Or(err, values.oneOf(filter.name, filter.values...))
+		if values.Has(filter.name) && !filter.form.MatchString(values.Get(filter.name)) {
+			return nil, badRequest("it is "+filter.like, "no row can have this %s", filter.name)
 		}
+		filtered = filtered || values.Has(filter.name)
 	}
 	if !filtered {
 		return nil, nil
@@ -113,7 +122,7 @@ func rowMatcher(values parameterValues) (match func(row []byte) bool, err error)
 			}
 		}
 		return true
-	}, err
+	}, nil
 }
 
 // auditEvents is GET /audit/events.
@@ -144,7 +153,11 @@ func (a *API) auditEvents(c *gin.Context) error {
 
 // auditOwner returns the organisation, or else the issuer, whose rows a request may read.
 func (a *API) auditOwner(c *gin.Context, organisation string) (string, error) {
-	if organisation != "" && a.hasSession(c) {
+	if a.hasSession(c) {
+		if organisation == "" {
+			return "", refuse(http.StatusUnauthorized, "add ?organisation=ID (GET /orgs has yours), or send an API key",
+				"the request does not say whose rows it wants")
+		}
 		s, err := a.session(c)
 		if err == nil {
 			err = a.needRole(s, organisation, accounts.RoleOwner, accounts.RoleAdmin)

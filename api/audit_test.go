@@ -196,7 +196,8 @@ func TestFormatsOfRows(t *testing.T) {
 	if err != nil || len(table) != 455 || table[2][10] != `'=SUM(1,"2");'@x` || strings.Join(table[454][10:17], "") != "'\tx'+x'-x'@x" {
 		t.Errorf("%d rows: %q %v", len(table), table[:6], err)
 	}
-	for _, wrong := range []string{"format=xml", "cursor=x", "outcome=ok", "follow=true", "format=csv&proofs=true", "limit=0", "apiKey=x"} {
+	for _, wrong := range []string{"format=xml", "cursor=x", "outcome=ok", "follow=true", "format=csv&proofs=true", "limit=0", "apiKey=x",
+		"subject=4711", "account=a@b.test", "key=server", "action=/history", "after=2027-01-01T00:00:00Z&before=2026-01-01T00:00:00Z"} {
 		answered(t, wrong, p.send(t, "GET", "/audit/events?"+wrong, ""), 400)
 	}
 
@@ -262,7 +263,7 @@ func TestLinkedSubjects(t *testing.T) {
 	for _, s := range []*seller{boots, books, clinic} {
 		s.post(t, "/events", event("4711", "transaction.completed", at))
 		code = invite(s)
-		links[s] = decoded[client.Link](t, anna.send("POST", "/links/accept", strings.ToLower(strings.ReplaceAll(code, "-", " "))))
+		links[s] = decoded[client.Link](t, anna.send("POST", "/links/accept", strings.ToLower(strings.ReplaceAll(code, "-", " – "))))
 		expect(t, ben.send("POST", "/links/accept", code), 404, "not known")
 	}
 	sees := func(what string, s *seller, body string, events uint64) {

@@ -10,6 +10,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -59,7 +60,7 @@ func NewAdminCommand() *cobra.Command {
 var filters = []struct{ flag, parameter, help string }{
 	{"after", "after", "later rows, like 2026-02-16T15:30:00Z or 2026-02-16"},
 	{"before", "before", "earlier rows"},
-	{"action", "action", `rows of this route, like "GET /history"`},
+	{"action", "action", `rows of this route, like "POST /resolve"`},
 	{"outcome", "outcome", "success or failure"},
 	{"category", "category", "api, authentication or configuration"},
 	{"key-id", "key", "rows of the API key with this ID"},
@@ -115,12 +116,15 @@ func (r rows) newExportCommand() *cobra.Command {
 			"  csv     for spreadsheets",
 	}, r.export)
 	cmd.Flags().String("format", "", "proofs, ndjson or csv (default: csv if --out ends with .csv, else proofs)")
-	cmd.Flags().String("out", "", "file to write, whole or not at all (default: standard output)")
+	cmd.Flags().String("out", "", "new file to write, whole or not at all (default: standard output)")
 	return cmd
 }
 
 func (r rows) export(cmd *cobra.Command, node *cli.Client, query url.Values) error {
 	format, path := cli.Flag(cmd, "format"), cli.Flag(cmd, "out")
+	if _, err := os.Lstat(path); err == nil && path != cli.StdinName {
+		return cli.WithHint(path+" exists, and is not overwritten", "Name another file: an earlier export is evidence.")
+	}
 	switch {
 	case format == "csv" || format == "" && strings.HasSuffix(strings.ToLower(path), ".csv"):
 		query.Set("format", "csv")
@@ -144,8 +148,10 @@ func (r rows) export(cmd *cobra.Command, node *cli.Client, query url.Values) err
 		defer file.Cleanup() //nolint:errcheck // it removes what an error left
 		out, finish = file, file.CloseAtomicallyReplace
 	}
-	if _, err := io.Copy(out, body); err != nil {
+	if n, err := io.Copy(out, body); err != nil {
 		return cli.Unreachable(fmt.Errorf("the export is not complete: %w", err))
+	} else if n == 0 {
+		cli.Note(cmd, "No row matches.")
 	}
 	return finish()
 }

@@ -101,6 +101,10 @@ func (v *verification) document(document json.RawMessage, depth int) error {
 			Rows, Queries json.RawMessage
 		}
 		err := json.Unmarshal(document, &object)
+		if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && wrong.Field != "" {
+			return cli.WithHint(fmt.Sprintf("item %d of the input: %s must not be a JSON %s",
+				v.Rows+1, wrong.Field, wrong.Value), "Use the file as it was exported.")
+		}
 		if err == nil && object.Row != "" {
 			return v.row(&object.Query)
 		}

@@ -72,7 +72,7 @@ func (s *SentEvents) Next() (*SentEvent, error) {
 	}
 	e := &SentEvent{Lines: listed.lines(), Where: listed.position(), Fault: listed.fault}
 	if e.Fault != nil {
-		return e, nil //nolint:nilerr // the node says what is wrong with the time
+		return e, nil //nolint:nilerr // the fault is the event's, and the list goes on
 	}
 	column, err := s.read(e, listed)
 	if name := s.list.nameOf(column); err != nil && name != "" {
