@@ -228,7 +228,7 @@ func TestWebhooks(t *testing.T) {
 	defer inside.Close()
 	for address, want := range map[string]string{
 		to.URL + "/echo": "something else", to.URL + "/moved": "redirects", "https://" + inside.Addr().String(): "not public",
-		strings.Replace(to.URL, "https", "http", 1): "no https://",
+		strings.Replace(to.URL, "https", "http", 1): "must begin with https://",
 	} {
 		answered(t, address, news.post(t, "/webhooks", `{"url":"`+address+`"}`), 400, want)
 	}

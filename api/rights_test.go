@@ -56,8 +56,7 @@ func TestWhoMayDoWhat(t *testing.T) {
 	news.apiKey, _ = news.newAPIKey(t, "lookup", "write", "manage", "claims", "events", "history", "audit")
 	shop.verifies(t, shop.domain)
 	shop.publishes(t, shop.eventKeys(t, "POST", "")...)
-	signer := newSigner(shop.domain)
-	w.domains.keys[shop.domain] = append(w.domains.keys[shop.domain], signer.published())
+	signer := w.publish(shop.domain, shop.domain)
 
 	owner.send("POST", path+"/invitations", `{"email":"eve@example.org"}`)
 	eve := w.browser(browserUA)

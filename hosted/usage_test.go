@@ -101,7 +101,7 @@ func TestQuotas(t *testing.T) {
 		h = open()
 		charge("the month's last", firstKey, 1, hosted.TooMany, 30*day)
 		usage, err := h.Usage(t.Context(), second)
-		if err != nil || usage.Payer != shops || usage.Plan != "shop" || usage.Tier != "shop" || len(usage.Counts) != 8 {
+		if err != nil || usage.Payer != shops || usage.Plan != "shop" || usage.Tier != "shop" || len(usage.Counts) != 10 {
 			t.Errorf("%+v, %v", usage, err)
 		}
 		if err := errors.Join(h.SetOrganisation(t.Context(), first, ""), h.SetPlan(t.Context(), first, "shop", time.Time{})); err != nil {
