@@ -166,7 +166,8 @@ type Peer struct {
 	Origin   string `json:"origin"`
 	URL      string `json:"url"`
 	Admitted bool   `json:"admitted"`
-	State    string `json:"state"` // in words
+	State    string `json:"state"`    // in words
+	Software string `json:"software"` // and its version, as it says itself; "" if it does not
 
 	LastContact  time.Time `json:"lastContact"`
 	NextTry      time.Time `json:"nextTry"` // set while the peer is left alone after failures

@@ -7,9 +7,12 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
+
+	lru "github.com/hashicorp/golang-lru/v2"
 
 	"mirnode/discovery"
 	"mirnode/internal/strictjson"
@@ -81,14 +84,27 @@ type Reporter interface {
 type Client struct {
 	Clocks *Clocks // compares the clock of each answer; may be nil. Set it before the first request
 
-	http   HTTP
-	report Reporter
-	agent  string
+	http     HTTP
+	report   Reporter
+	agent    string
+	software *lru.Cache[string, string] // by domain
 }
 
 // NewClient returns a Client. domain is this node's own, for User-Agent.
 func NewClient(h HTTP, report Reporter, domain string) *Client {
-	return &Client{http: h, report: report, agent: "mirnode (" + domain + ")"}
+	software, _ := lru.New[string, string](4096) // it fails only for a size below 1
+	return &Client{http: h, report: report, agent: "mirnode (" + domain + ")", software: software}
+}
+
+// SoftwareHeader is where a node's answer may name its software. Proxies replace the header Server.
+const SoftwareHeader = "Mir-Software"
+
+var softwareForm = regexp.MustCompile(`^[ -~]{1,80}$`)
+
+// Software returns what a peer last said that it runs, or "".
+func (c *Client) Software(domain string) string {
+	name, _ := c.software.Peek(domain)
+	return name
 }
 
 // Get fetches a path and returns the answer's body. Errors: *StatusError for a status other than
@@ -129,6 +145,9 @@ func (c *Client) do(
 	}
 	defer func() { _ = answer.Body.Close() }() // as much as needed was read
 	answered(answer.Header)
+	if name := answer.Header.Get(SoftwareHeader); softwareForm.MatchString(name) {
+		c.software.Add(p.Domain, name)
+	}
 	if refusal := refusalOf(answer, cancel); refusal != nil {
 		c.exchangeDone(p.Domain, refusal, int64(len(refusal.Body)))
 		return nil, refusal

@@ -14,7 +14,8 @@ type Status struct {
 	Origin   string `json:"origin,omitempty"`
 	URL      string `json:"url,omitempty"`
 	Admitted bool   `json:"admitted"`
-	State    string `json:"state"` // readable text
+	State    string `json:"state"`              // readable text
+	Software string `json:"software,omitempty"` // as it says itself
 
 	LastContact time.Time `json:"lastContact,omitzero"`
 	NextTry     time.Time `json:"nextTry,omitzero"` // set while it is avoided after failures
