@@ -43,6 +43,9 @@ type Outcome struct {
 	// in quarantine.
 	Code   protocol.Code
 	Reason string
+	// Unanswered is set if a Record is Quarantined because its domain did not answer. It is due
+	// after QuickRetry.
+	Unanswered bool
 	// Wants is what a Quarantined Record waits for, at most MaxWants bytes: the ID of the issuer
 	// whose record is missing, or of the missing assertion, or another name that the caller
 	// chooses. QuarantinedBy finds the Record by it.
@@ -216,7 +219,7 @@ func (t *transaction) process(c *logChange, st *processing) error {
 	case Quarantined:
 		return t.quarantine(c, st)
 	case Missing:
-		return t.miss(c, st.Index, t.store.options.Now().Add(firstRetry))
+		return t.miss(c, st.Index, t.store.options.Now().Add(QuickRetry))
 	case Refused:
 		c.state.Refused++
 	}

@@ -23,8 +23,12 @@ const (
 	// maxQuarantinePositions bounds the log positions that are kept of one body in quarantine.
 	maxQuarantinePositions = 64
 
-	// firstRetry is when a body in quarantine, or a missing one, is tried for the first time.
+	// firstRetry is when a body in quarantine, or one without room there, is tried for the first
+	// time.
 	firstRetry = 10 * time.Second
+	// QuickRetry is the same for a missing body, and for one whose domain did not answer. Their
+	// causes are often over in a moment: a node that restarts, a lost DNS packet.
+	QuickRetry = time.Second
 )
 
 // QuarantinedRecord is a body that is kept and not served, since its key cannot be found now, or
@@ -157,6 +161,9 @@ func (t *transaction) quarantine(c *logChange, st *processing) error {
 		Kind: st.entry.Kind, Log: c.log.number, Index: st.Index, Since: now.UnixMilli(),
 		Next: now.Add(firstRetry).UnixMilli(),
 		Code: st.Code, Reason: clipped(st.Reason), raw: st.Record.Raw(),
+	}
+	if st.Unanswered {
+		q.Next = now.Add(QuickRetry).UnixMilli()
 	}
 	if q.Wants = st.Wants; q.Wants == "" {
 		q.Wants, q.Fingerprint = waitsFor(st.Record)

@@ -55,7 +55,7 @@ const (
 	DefaultConfirmPatience   = 10 * time.Second
 	DefaultCollectEvery      = 5 * time.Second
 	DefaultQuarantineBackoff = 10 * time.Second
-	DefaultMissingBackoff    = 5 * time.Second
+	DefaultMissingBackoff    = time.Second
 )
 
 // Limits tune a Mirror. Each zero field takes its default.
@@ -63,7 +63,7 @@ type Limits struct {
 	// CallTimeout bounds one request to a peer, with its whole answer.
 	CallTimeout time.Duration
 	// VerifyTimeout bounds the verification of one batch, since some of its domains may not answer.
-	// Records without a verdict by then are quarantined, and tried again ten seconds later with
+	// Records without a verdict by then are quarantined, and tried again a second later with
 	// five times as much time.
 	VerifyTimeout time.Duration
 	// Ahead is how far an entry's ingestedAt may lie in the future.
@@ -78,9 +78,10 @@ type Limits struct {
 	// CollectEvery is the minimum time between two rounds of collecting cosignatures.
 	CollectEvery time.Duration
 	// QuarantineBackoff is the wait before a quarantined record is first tried again. It doubles,
-	// up to six hours.
+	// up to six hours. If the record's domain did not answer, the waits begin with store.QuickRetry.
 	QuarantineBackoff time.Duration
-	// MissingBackoff is the wait before a missing body is asked for again. It triples, up to a day.
+	// MissingBackoff is the wait before a missing body is asked for again. It grows fourfold, up to
+	// a day.
 	MissingBackoff time.Duration
 }
 

@@ -160,7 +160,7 @@ func (m *Mirror) processMissing(
 ) error {
 	resolve := func(i int) error {
 		one := &list[i]
-		next := m.now().Add(backoff(m.limits.MissingBackoff, 3, one.Attempts+1, maxMissingWait))
+		next := m.now().Add(m.missingWait(one.Attempts + 1))
 		err := m.store.ResolveMissing(ctx, one.Origin, one.Index, outcomes[i], next)
 		if errors.Is(err, store.ErrNotFound) {
 			return nil

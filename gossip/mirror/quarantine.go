@@ -18,7 +18,7 @@ const (
 	maxQuarantineWait = 6 * time.Hour
 	maxMissingWait    = 24 * time.Hour
 	// retryEvery is when Retry and RetryMissing ask to be called again if nothing more is due.
-	retryEvery = 5 * time.Second
+	retryEvery = store.QuickRetry
 	// retryBatch bounds the quarantined records of one Retry, and the missing bodies of one
 	// RetryMissing. retryShare bounds those of one log, so that no log delays the others.
 	retryBatch, retryShare = 1_024, 32
@@ -238,8 +238,7 @@ func (m *Mirror) processOne(
 ) (err error) {
 	switch o.State {
 	case store.Quarantined:
-		err = m.store.Postpone(ctx, hash,
-			m.now().Add(backoff(m.limits.QuarantineBackoff, 2, attempts+1, maxQuarantineWait)), o.Wants)
+		err = m.store.Postpone(ctx, hash, m.now().Add(m.quarantineWait(attempts+1, o.Unanswered)), o.Wants)
 	case store.Held:
 		err = m.store.Release(ctx, hash, home, o.Provenance, o.Replaces...)
 	default:
@@ -263,6 +262,20 @@ func inParallelBy(workers, n int, do func(i int) error) error {
 		group.Go(func() error { return do(i) })
 	}
 	return group.Wait()
+}
+
+// quarantineWait returns how long a quarantined record waits after so many attempts.
+func (m *Mirror) quarantineWait(attempts int, unanswered bool) time.Duration {
+	first := m.limits.QuarantineBackoff
+	if unanswered {
+		first = min(first, store.QuickRetry)
+	}
+	return backoff(first, 2, attempts, maxQuarantineWait)
+}
+
+// missingWait is the same for a missing body. All store.MissingAttempts take four days.
+func (m *Mirror) missingWait(attempts int) time.Duration {
+	return backoff(m.limits.MissingBackoff, 4, attempts, maxMissingWait)
 }
 
 // backoff returns the wait after so many attempts. It begins with first and grows by factor, up to

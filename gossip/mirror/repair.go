@@ -16,8 +16,8 @@ const (
 	// maxRepairTries is how often a record stays damaged because its domain does not answer. Then
 	// it is stored without its provenance: the log proves that it was verified once.
 	maxRepairTries = 3
-	// maxRepairWait bounds the pause between two tries.
-	maxRepairWait = time.Hour
+	// The pause between two tries doubles from firstRepairWait to maxRepairWait.
+	firstRepairWait, maxRepairWait = 5 * time.Second, time.Hour
 )
 
 // repairState says when damaged records are fetched next. The zero value is ready.
@@ -50,7 +50,7 @@ func (m *Mirror) repairDamaged(ctx context.Context) error {
 			err = m.repair(ctx, origin, want)
 		}
 	}
-	m.repairs.next = now.Add(backoff(m.limits.MissingBackoff, 2, m.repairs.tries, maxRepairWait))
+	m.repairs.next = now.Add(backoff(firstRepairWait, 2, m.repairs.tries, maxRepairWait))
 	m.repairs.left = m.store.Stats().Damaged
 	m.repairs.tries++
 	return storeFailure("repairing damaged records", err)

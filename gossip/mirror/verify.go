@@ -131,7 +131,9 @@ func (m *Mirror) outcomeOf(
 	if v.Err != nil {
 		reason = v.Err.Error()
 	}
-	return store.Outcome{State: store.Quarantined, Record: record, Code: v.Verdict.Code, Reason: reason}, nil
+	return store.Outcome{
+		State: store.Quarantined, Record: record, Code: v.Verdict.Code, Reason: reason, Unanswered: v.Err != nil,
+	}, nil
 }
 
 // maxAheadOfClock is how far a record's time may lie in the future for it to be quarantined and not

@@ -1,0 +1,74 @@
+package mirror_test
+
+import (
+	"testing"
+	"time"
+
+	"mirnode/gossip/mirror"
+)
+
+// retriesFor lets time pass, and retries only when the mirror asks for it, as a running node does.
+func (n *node) retriesFor(d time.Duration) {
+	n.t.Helper()
+	for end := n.clock.Now().Add(d); !n.clock.Now().After(end); {
+		_, quarantined, err := n.mirror.Retry(n.t.Context())
+		if err != nil {
+			n.t.Fatal(err)
+		}
+		_, missing, err := n.mirror.RetryMissing(n.t.Context())
+		if err != nil {
+			n.t.Fatal(err)
+		}
+		n.clock.move(max(quarantined.Sub(n.clock.Now()), missing.Sub(n.clock.Now())))
+	}
+}
+
+// missesBodies pulls the log of a node that fails after it has returned its entries, and goes on
+// failing. A third node must answer that it lacks the bodies.
+func (n *node) missesBodies(from *node) {
+	n.t.Helper()
+	from.isBusy("/records/fetch")
+	_, err := n.mirror.Pull(n.t.Context(), from.peer, from.origin, 1)
+	if n.logStatus(from.origin).Missing == 0 {
+		n.t.Fatalf("nothing is missing after a pull that ended with %v", err)
+	}
+}
+
+func TestBodiesArriveSoonAfterTheirNodeIsBack(t *testing.T) {
+	w := newWorld(t)
+	one, two, _ := w.node("node1.test"), w.node("node2.test"), w.node("node3.test")
+	one.takes(claim(t, 0))
+	two.missesBodies(one)
+	two.retriesFor(2 * time.Second)
+	one.isBusy("")
+	two.retriesFor(3 * time.Second)
+	two.holds(claim(t, 0))
+}
+
+func TestBodiesAreAskedForOverDays(t *testing.T) {
+	w := newWorld(t)
+	one, two, _ := w.node("node1.test"), w.node("node2.test"), w.node("node3.test")
+	one.takes(claim(t, 0))
+	two.missesBodies(one)
+	for range 3 * 24 * 6 {
+		w.clock.move(10 * time.Minute)
+		two.retry()
+	}
+	one.isBusy("")
+	w.clock.move(24 * time.Hour)
+	two.retry()
+	two.holds(claim(t, 0))
+}
+
+func TestOneSlowLookUpDelaysARecordLittle(t *testing.T) {
+	w := newWorld(t)
+	w.domains.hangs = "shop.test"
+	one := w.node("node1.test")
+	two := w.node("node2.test", func(o *mirror.Options) { o.Limits.VerifyTimeout = 200 * time.Millisecond })
+	one.takes(claim(t, 0))
+	two.pull(one, one.origin)
+	two.lacks(claim(t, 0))
+	w.domains.hangs = ""
+	two.retriesFor(3 * time.Second)
+	two.holds(claim(t, 0))
+}
