@@ -149,6 +149,7 @@ type Mirror struct {
 	notices   notices
 	slow      slowPeers
 	repairs   repairState
+	clock     latestTime
 	ahead     aheadCheckpoints
 }
 

@@ -29,6 +29,9 @@ func (m *Mirror) RetryMissing(ctx context.Context) (done int, next time.Time, er
 	if err := m.repairDamaged(ctx); err != nil {
 		return 0, now.Add(retryEvery), err
 	}
+	if err := m.correctWaits(ctx); err != nil {
+		return 0, now.Add(retryEvery), err
+	}
 	missing, err := m.store.MissingDue(ctx, now, retryBatch, retryShare)
 	if err != nil {
 		return 0, now.Add(retryEvery), storeFailure("reading what is missing", err)

@@ -40,6 +40,9 @@ func (m *Mirror) Retry(ctx context.Context) (done int, next time.Time, err error
 	if err := m.sweep(ctx); err != nil {
 		return 0, now.Add(retryEvery), storeFailure("carrying out erasure notices", err)
 	}
+	if err := m.correctWaits(ctx); err != nil {
+		return 0, now.Add(retryEvery), err
+	}
 	waiting, err := m.store.QuarantineDue(ctx, now, retryBatch, retryShare)
 	if err != nil {
 		return 0, now.Add(retryEvery), storeFailure("reading the quarantine", err)

@@ -72,3 +72,48 @@ func TestOneSlowLookUpDelaysARecordLittle(t *testing.T) {
 	two.retriesFor(3 * time.Second)
 	two.holds(claim(t, 0))
 }
+
+// TestRetriesSurviveAClockThatWasAhead: the time of the next try is stored. One that a wrong clock
+// has set is not waited for, and others are, also after a restart.
+func TestRetriesSurviveAClockThatWasAhead(t *testing.T) {
+	for name, test := range map[string]struct {
+		ahead   time.Duration
+		restart bool
+	}{
+		"an hour":               {time.Hour, false},
+		"a year, and a restart": {365 * 24 * time.Hour, true},
+		"a restart alone":       {0, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			var options mirror.Options
+			one, three := w.node("node1.test"), w.node("node3.test")
+			two := w.node("node2.test", func(o *mirror.Options) { options = *o })
+			lost, waiting := claim(t, 0), claimOf(t, "late.test", "late.test", 1)
+			one.takes(claims(t, 0, 300)...) // more than the store corrects at once
+			three.takes(waiting)
+			two.missesBodies(one)
+			two.pull(three, three.origin)
+
+			w.clock.move(time.Minute + test.ahead)
+			two.retry()
+			w.clock.move(-test.ahead)
+			if test.restart {
+				var err error
+				if two.mirror, err = mirror.New(options); err != nil {
+					t.Fatal(err)
+				}
+			}
+			one.isBusy("")
+			w.domains.publish("late.test", public("late.test"))
+			if test.ahead == 0 && two.retry() != 0 {
+				t.Error("records were tried before their time")
+			}
+			two.retriesFor(time.Minute)
+			if s := two.logStatus(one.origin); s.Missing != 0 {
+				t.Errorf("%d bodies are still missing", s.Missing)
+			}
+			two.holds(waiting, lost)
+		})
+	}
+}

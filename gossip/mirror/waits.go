@@ -1,0 +1,35 @@
+package mirror
+
+import (
+	"context"
+	"sync"
+	"time"
+)
+
+// clockSetBack is how far the clock must go back for the stored waits to be checked.
+const clockSetBack = 10 * time.Second
+
+// latestTime is the latest time that the clock has shown since the stored waits were checked. The
+// zero value means that they were not.
+type latestTime struct {
+	mu sync.Mutex
+	at time.Time // owned by mu
+}
+
+// correctWaits makes the quarantined and missing records due that were postponed while the clock
+// was ahead. It looks for them after a start, and when the clock has gone back.
+func (m *Mirror) correctWaits(ctx context.Context) error {
+	m.clock.mu.Lock()
+	defer m.clock.mu.Unlock()
+	now := m.now().Round(0) // without the monotonic reading, which hides that the clock was set
+	if m.clock.at.IsZero() || m.clock.at.Sub(now) > clockSetBack {
+		longest := func(attempts int) time.Duration { return m.quarantineWait(attempts, false) }
+		if err := m.store.CorrectWaits(ctx, now, longest, m.missingWait); err != nil {
+			return storeFailure("correcting the times of retries", err)
+		}
+		m.clock.at = now
+	} else if now.After(m.clock.at) {
+		m.clock.at = now
+	}
+	return nil
+}
