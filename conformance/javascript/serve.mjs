@@ -17,9 +17,9 @@ const server = createServer((request, response) => {
   const parts = [];
   let size = 0;
   request.on("data", (part) => ((size += part.length) > MAX_BODY ? request.destroy() : parts.push(part)));
-  request.on("end", () => {
+  request.on("end", async () => {
     const keys = readFileSync(decodeURIComponent(request.url ?? ""));
-    response.end(JSON.stringify(verdict(Buffer.concat(parts), keys, options)));
+    response.end(JSON.stringify(await verdict(Buffer.concat(parts), keys, options)));
   });
 });
 server.listen(options.file, () => console.log("listening"));

@@ -1,70 +1,81 @@
 // What a domain publishes: {"keys":[{pub, fingerprint, alg, created, expires}]}. An entry that is not in order is no key.
-import { createHash, createPublicKey } from "node:crypto";
-import { lookup, parse, SyntaxFault } from "./json.mjs";
-import { timestamp } from "./time.mjs";
+import { base64url, bytesOf, hex } from "./bytes.js";
+import { lookup, parse } from "./json.js";
+import { Rejection } from "./rejection.js";
+import { sha256 } from "./sha256.js";
+import { timestamp } from "./time.js";
 
 const MAX_DOCUMENT = 64 * 1024;
 const P = 2n ** 255n - 19n;
 const D = mod(-121665n * inverse(121666n));
+const P256_ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
 
-/** @typedef {{fingerprint: string, public: import("node:crypto").KeyObject, expires: bigint | null}} Key expires: in nanoseconds */
+/** @typedef {import("./bytes.js").Bytes} Bytes */
+/** @typedef {{fingerprint: string, raw: Bytes, expires: bigint | null}} Key expires: in nanoseconds */
+/** @typedef {(domain: string) => string | Bytes | Promise<string | Bytes>} Keys gives a domain's mir.json */
 
-/** readKeys gives the keys of a document by fingerprint. @param {Buffer} bytes @param {Set<string>} loose */
-export function readKeys(bytes, loose) {
+/**
+ * verifies checks a signature in its normal form. It throws where the platform has no such algorithm.
+ * @param {Bytes} raw an Ed25519 key, or the 65 bytes of a P-256 key @param {string} text @param {Bytes | null} signature
+ */
+export async function verifies(raw, text, signature) {
+  if (!globalThis.crypto?.subtle) throw new Error("this browser checks signatures only on HTTPS pages and in files");
+  const ecdsa = raw.length === 65;
+  if (signature?.length !== 64 || (ecdsa && BigInt(`0x${hex(signature.subarray(32))}`) > P256_ORDER / 2n)) return false;
+  const algorithm = ecdsa ? { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } : "Ed25519";
+  const key = await crypto.subtle.importKey("raw", raw, algorithm, false, ["verify"]);
+  return crypto.subtle.verify(algorithm, key, signature, bytesOf(text));
+}
+
+/** readKeys gives the keys of a document by fingerprint. @param {string | Bytes} document */
+export function readKeys(document, usable = isKey) {
   /** @type {Map<string, Key>} */
   const keys = new Map();
-  const mark = bytes.subarray(0, 3).equals(Buffer.from([0xef, 0xbb, 0xbf])) ? 3 : 0;
+  const bytes = bytesOf(document);
+  const mark = hex(bytes.subarray(0, 3)) === "efbbbf" ? 3 : 0;
   let root;
   try {
     root = bytes.length > MAX_DOCUMENT ? null : parse(bytes.subarray(mark), 32);
   } catch (e) {
-    if (!(e instanceof SyntaxFault)) throw e;
+    if (!(e instanceof Rejection)) throw e;
   }
   const list = root?.kind === "object" ? lookup(root, "keys") : null;
   for (const entry of list?.kind === "array" ? list.items : []) {
-    const key = entry.kind === "object" ? readKey(entry, loose) : null;
-    if (key && !keys.has(key.fingerprint)) keys.set(key.fingerprint, key);
+    const key = entry.kind === "object" ? readKey(entry) : null;
+    if (key && !keys.has(key.fingerprint) && usable(key.raw)) keys.set(key.fingerprint, key);
   }
   return keys;
 }
 
-/** @param {import("./json.mjs").JSONObject} entry @param {Set<string>} loose @returns {Key | null} */
-function readKey(entry, loose) {
+/** @param {import("./json.js").JSONObject} entry @returns {Key | null} */
+function readKey(entry) {
   /** @param {string} name */
   const text = (name) => lookup(entry, name)?.text;
   const raw = base64url(text("pub") ?? "", 43);
-  if (text("alg") !== "Ed25519" || !raw || !isKey(raw, loose.has("small-order"))) return null;
-  const fingerprint = createHash("sha256").update(raw).digest("hex");
+  if (text("alg") !== "Ed25519" || !raw) return null;
+  const fingerprint = hex(sha256(raw));
   const [created, expires] = [time(lookup(entry, "created")), time(lookup(entry, "expires"))];
   if (text("fingerprint") !== fingerprint || created === undefined || expires === undefined) return null;
-  const jwk = { kty: "OKP", crv: "Ed25519", x: raw.toString("base64url") };
-  return { fingerprint, public: createPublicKey({ key: jwk, format: "jwk" }), expires };
+  return { fingerprint, raw, expires };
 }
 
 const [FIRST, LAST] = ["0001-01-01T00:00:00Z", "9999-12-31T23:59:59.999999999Z"].map((s) => timestamp(s) ?? 0n);
 
-/** time reads a time that may be absent: null. One that cannot be read must not pass for none: undefined. @param {import("./json.mjs").Value} [value] */
+/** time reads a time that may be absent: null. One that cannot be read must not pass for none: undefined. @param {import("./json.js").Value} [value] */
 function time(value) {
   if (!value || value.kind === "null") return null;
   const at = value.kind === "string" ? timestamp(value.text) : null;
   return at !== null && at > FIRST && at <= LAST ? at : undefined;
 }
 
-/** base64url decodes the one spelling of bytes that has so many characters: no padding, and the bits left over zero. @param {string} s @param {number} characters */
-export function base64url(s, characters) {
-  const bytes = Buffer.from(s, "base64url");
-  return s.length === characters && bytes.toString("base64url") === s ? bytes : null;
-}
-
 /**
  * isKey tells whether 32 bytes are a point of the curve, in its one spelling, and not of small order: under such a point anybody can sign.
- * @param {Buffer} raw @param {boolean} smallOrder
+ * @param {Bytes} raw
  */
-function isKey(raw, smallOrder) {
-  const number = BigInt(`0x${Buffer.from(raw).reverse().toString("hex")}`);
+export function isKey(raw) {
+  const number = BigInt(`0x${hex(raw.toReversed())}`);
   const sign = number >> 255n;
   const y = number & (2n ** 255n - 1n);
-  if (smallOrder) return true; // leave all that to the library, as many do
   if (y >= P) return false;
   let x = root(mod((y * y - 1n) * inverse(D * y * y + 1n)));
   if (x === null || (x === 0n && sign === 1n)) return false;

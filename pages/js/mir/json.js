@@ -2,6 +2,8 @@
 // last of two members with one name, rounds numbers, and hides bytes that are not UTF-8.
 //
 // A literal is a value as it was spelled; bad says that no UTF-8 text holds it.
+import { latin1 } from "./bytes.js";
+import { Rejection } from "./rejection.js";
 
 /** @typedef {{kind: "object", members: Member[], text?: undefined}} JSONObject */
 /** @typedef {{name: string, bad: boolean, literal: string, value: Value}} Member */
@@ -14,19 +16,17 @@ const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 const LONE_SURROGATE = /\p{Surrogate}/u;
 
-export class SyntaxFault extends Error {}
-
 /**
- * parse reads one value of at most depth levels. With lastWins a name may stand twice, and the last one counts.
- * @param {Buffer} bytes @param {number} depth @returns {Value}
+ * parse reads one value of at most depth levels.
+ * @param {Uint8Array} bytes @param {number} depth @returns {Value}
  */
-export function parse(bytes, depth, { lastWins = false } = {}) {
-  const text = bytes.toString("latin1"); // one character a byte, so that places in the two are the same
+export function parse(bytes, depth) {
+  const text = latin1(bytes); // one character a byte, so that places in the two are the same
   let at = 0;
 
   /** @type {(why: string) => never} */
   const fail = (why) => {
-    throw new SyntaxFault(`${why} at byte ${at}`);
+    throw new Rejection("INVALID_SCHEMA", `${why} at byte ${at}`);
   };
   const space = () => {
     while (" \t\r\n".includes(text[at] ?? "x")) at++;
@@ -54,7 +54,7 @@ export function parse(bytes, depth, { lastWins = false } = {}) {
     try {
       source = utf8.decode(literal);
     } catch {
-      [source, bad] = [literal.toString("utf8"), true];
+      [source, bad] = [new TextDecoder().decode(literal), true];
     }
     const decoded = JSON.parse(source);
     return { kind: "string", literal: text.slice(from, at), text: decoded, bad: bad || LONE_SURROGATE.test(decoded) };
@@ -64,6 +64,7 @@ export function parse(bytes, depth, { lastWins = false } = {}) {
   function object(level) {
     /** @type {Member[]} */
     const members = [];
+    const names = new Set();
     take("{");
     for (space(); text[at] !== "}"; space()) {
       if (members.length > 0) take(","), space();
@@ -71,9 +72,8 @@ export function parse(bytes, depth, { lastWins = false } = {}) {
       space();
       take(":");
       const member = { name: name.text, bad: name.bad, literal: name.literal, value: value(level) };
-      const same = members.findIndex((m) => m.bad === member.bad && (m.bad ? m.literal === member.literal : m.name === member.name));
-      if (same >= 0 && !lastWins) fail(`the member ${name.literal} stands twice`);
-      if (same >= 0) members.splice(same, 1);
+      names.add(name.bad ? `!${name.literal}` : `=${name.text}`);
+      if (names.size === members.length) fail(`the member ${name.literal} stands twice`);
       members.push(member);
     }
     at++;

@@ -1,7 +1,8 @@
 // The two canonical forms: that of the protocol's text, which is the one to sign, and that of the reference SDK, in which old signatures exist.
 // Both keep every value exactly; a value that a form cannot hold is a fault, so that two claims never share signed bytes.
+import { bytesOf, latin1 } from "./bytes.js";
 
-/** @typedef {import("./json.mjs").Value} Value */
+/** @typedef {import("./json.js").Value} Value */
 
 /**
  * canonical writes a value. It gives the text, and what cannot be written, if anything.
@@ -60,10 +61,10 @@ function decimal({ sign, digits, point }) {
   return `${sign}0.${"0".repeat(-point)}${digits}`;
 }
 
-/** @typedef {import("./json.mjs").Member} Member */
+/** @typedef {import("./json.js").Member} Member */
 
 /** The bytes of UTF-8 sort as the code points do. @param {Member} a @param {Member} b */
-const byCodePoint = (a, b) => Buffer.compare(Buffer.from(a.name), Buffer.from(b.name));
+const byCodePoint = (a, b) => (latin1(bytesOf(a.name)) < latin1(bytesOf(b.name)) ? -1 : 1);
 
 /** JavaScript sorts by UTF-16 units, and has array indexes before all other names, by their value. @param {Member} a @param {Member} b */
 function asJavaScript(a, b) {

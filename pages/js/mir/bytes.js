@@ -1,0 +1,24 @@
+// Bytes and their spellings.
+
+/** @typedef {Uint8Array<ArrayBuffer>} Bytes */
+
+/** bytesOf encodes text in UTF-8. @param {string | Bytes} data @returns {Bytes} */
+export const bytesOf = (data) => (typeof data === "string" ? new TextEncoder().encode(data) : data);
+
+/** latin1 gives one character for each byte. @param {Uint8Array} bytes */
+export const latin1 = (bytes) => Array.from(bytes, (b) => String.fromCharCode(b)).join("");
+
+/** @param {Uint8Array} bytes */
+export const hex = (bytes) => Array.from(bytes, (b) => b.toString(16).padStart(2, "0")).join("");
+
+/** base64 decodes the one spelling of bytes: with padding, and the bits left over zero. @param {string} s */
+export function base64(s) {
+  if (s.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(s) || btoa(atob(s)) !== s) return null;
+  return Uint8Array.from(atob(s), (c) => c.charCodeAt(0));
+}
+
+/** base64url is the same for so many characters without padding. @param {unknown} s @param {number} characters */
+export function base64url(s, characters) {
+  if (typeof s !== "string" || s.length !== characters || /[^\w-]/.test(s)) return null;
+  return base64(s.replaceAll("-", "+").replaceAll("_", "/").padEnd(Math.ceil(characters / 4) * 4, "="));
+}

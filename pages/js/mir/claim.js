@@ -1,0 +1,119 @@
+// Claims, by the steps of docs/protocol.md.
+import { base64url, bytesOf, hex } from "./bytes.js";
+import { canonical } from "./canonical.js";
+import { lookup, parse } from "./json.js";
+import { readKeys, verifies } from "./keys.js";
+import { need } from "./rejection.js";
+import { sha256 } from "./sha256.js";
+import { timestamp } from "./time.js";
+
+/** @typedef {import("./bytes.js").Bytes} Bytes */
+/** @typedef {{expectDomain?: string, maxAge?: number, noExpiredKeys?: boolean}} Policy maxAge: in seconds */
+
+const MAX_CLAIM = 16 * 1024;
+const MAX_METADATA = 4096;
+const MAX_DEPTH = 32;
+const SKEW = 5n * 60n * 1_000_000_000n;
+
+const REQUIRED = ["mir", "type", "domain", "subject", "timestamp", "keyFingerprint", "sig"];
+const HASH = /^[a-f0-9]{64}$/;
+const LABEL = "[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?";
+const DOMAIN = new RegExp(`^(?:${LABEL}\\.)+${LABEL}$`);
+const LAST_LABEL = /(?:^|\.)(?:[a-zA-Z]{2,}|[xX][nN]--[a-zA-Z0-9-]+)$/;
+const SUFFIX = /^[a-z][a-z0-9]*\.[a-z][a-z0-9_]*$/;
+
+/** @param {string} s */
+export const isDomain = (s) => s.length <= 253 && DOMAIN.test(s) && LAST_LABEL.test(s);
+
+/** @param {string} s */
+function isType(s) {
+  const colon = s.indexOf(":");
+  if (colon >= 0) return isDomain(s.slice(0, colon)) && SUFFIX.test(s.slice(colon + 1));
+  return s.startsWith("mir.") && SUFFIX.test(s.slice(4));
+}
+
+/** readClaim is steps 1 to 3: the JSON, the members, their formats. @param {Bytes} bytes */
+function readClaim(bytes) {
+  const document = trim(bytes);
+  need(document.length <= MAX_CLAIM, "INVALID_SCHEMA", "more than 16 KiB");
+  const root = parse(document, MAX_DEPTH);
+  need(root.kind === "object", "INVALID_SCHEMA", "no object");
+  for (const m of root.members) {
+    need(!m.bad && (REQUIRED.includes(m.name) || m.name === "metadata"), "INVALID_SCHEMA", `an unknown member ${m.literal}`);
+  }
+  const members = REQUIRED.map((name) => {
+    const value = lookup(root, name);
+    need(value && (name === "mir" ? value.kind === "number" : value.kind === "string"), "INVALID_SCHEMA", `${name} is missing, or of another kind`);
+    return name === "mir" ? canonical(value, false).text : value.text ?? "";
+  });
+  const [version, type, domain, subject, time, keyFingerprint, sig] = members;
+  const metadata = lookup(root, "metadata");
+  need(version === "1", "INVALID_SCHEMA", "another version");
+  need(!metadata || metadata.kind === "object", "INVALID_SCHEMA", "metadata is no object");
+  need(isType(type), "INVALID_SCHEMA", "the type is malformed");
+  need(isDomain(domain), "INVALID_SCHEMA", "the domain is malformed");
+  need(HASH.test(subject) && HASH.test(keyFingerprint), "INVALID_SCHEMA", "the subject or the fingerprint is malformed");
+  const at = timestamp(time);
+  need(at !== null, "INVALID_SCHEMA", "the timestamp is malformed");
+  const signature = base64url(sig, 86);
+  need(signature?.length === 64, "INVALID_SCHEMA", "the sig is malformed");
+  return { root, metadata, type, domain: domain.toLowerCase(), subject, time, keyFingerprint, at, sig, signature };
+}
+
+/** trim leaves out the white space around a document. @param {Bytes} bytes */
+function trim(bytes) {
+  let [from, to] = [0, bytes.length];
+  /** @param {number} b */
+  const blank = (b) => b === 0x20 || b === 0x09 || b === 0x0a || b === 0x0d;
+  while (from < to && blank(bytes[from])) from++;
+  while (to > from && blank(bytes[to - 1])) to--;
+  return bytes.subarray(from, to);
+}
+
+/** forms is step 4: what may have been signed. A form that does not exist has a fault. @param {ReturnType<typeof readClaim>} claim */
+function forms(claim) {
+  /** @type {import("./json.js").JSONObject} */
+  const unsigned = { kind: "object", members: claim.root.members.filter((m) => m.name !== "sig").map(plainVersion) };
+  if (claim.metadata) {
+    need(bytesOf(canonical(claim.metadata, false).text).length <= MAX_METADATA, "INVALID_SCHEMA", "the metadata is too large");
+  }
+  const [text, sdk] = [canonical(unsigned, false), canonical(unsigned, true)];
+  need(!text.fault, "CANONICALIZATION_ERROR", text.fault);
+  return [text, sdk];
+}
+
+/** plainVersion writes the version as 1, however it was spelled. @type {(m: import("./json.js").Member) => import("./json.js").Member} */
+const plainVersion = (m) => (m.name === "mir" ? { ...m, value: { kind: "number", literal: "1" } } : m);
+
+/**
+ * verifyClaim gives what a claim says, or throws a Rejection.
+ * @param {string | Bytes} claim as it was received @param {Policy & {keys: import("./keys.js").Keys}} options
+ */
+export const verifyClaim = (claim, options) =>
+  judge(bytesOf(claim), async (domain) => readKeys(await options.keys(domain)), options);
+
+/**
+ * judge goes through the steps in their order. A Rejection is the first that fails.
+ * @param {Bytes} bytes @param {(domain: string) => Promise<ReturnType<typeof readKeys>>} keysOf @param {Policy} policy
+ */
+export async function judge(bytes, keysOf, policy) {
+  const claim = readClaim(bytes);
+  const { type, domain, subject, keyFingerprint } = claim;
+  const [text, sdk] = forms(claim);
+  need(domain === (policy.expectDomain?.toLowerCase() ?? domain), "DOMAIN_MISMATCH", "another domain was expected");
+  const key = (await keysOf(domain)).get(keyFingerprint);
+  need(key, "KEY_NOT_FOUND", `${domain} publishes no such key`);
+  const now = BigInt(Date.now()) * 1_000_000n;
+  /** @param {bigint} at */
+  const expired = (at) => key.expires !== null && at > key.expires + SKEW;
+  need(!expired(claim.at), "KEY_EXPIRED", "the key had expired by then");
+  need(!policy.noExpiredKeys || !expired(now), "KEY_EXPIRED", "the key has expired");
+  need(claim.at <= now + SKEW, "CLAIM_EXPIRED", "the claim is of the future");
+  need(!policy.maxAge || now - claim.at <= policy.maxAge * 1e9, "CLAIM_EXPIRED", "the claim is too old");
+  if (!(await verifies(key.raw, text.text, claim.signature))) {
+    need(!sdk.fault, "CANONICALIZATION_ERROR", sdk.fault);
+    need(await verifies(key.raw, sdk.text, claim.signature), "INVALID_SIGNATURE", "the signature is over something else");
+  }
+  const record = hex(sha256(canonical(claim.root, false).text));
+  return { id: `claim_${hex(sha256(claim.sig))}`, type, domain, subject, timestamp: claim.time, keyFingerprint, record };
+}

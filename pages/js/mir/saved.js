@@ -1,0 +1,61 @@
+// Saved proofs: HTML files with records and receipts. They are read as text, and never run. This code stands in each of
+// them, so it writes the "less than" of a tag as \x3c.
+import { verifyAssertion } from "./assertion.js";
+import { hex } from "./bytes.js";
+import { verifyClaim } from "./claim.js";
+import { verifyReceipt } from "./receipt.js";
+import { need, Rejection } from "./rejection.js";
+import { sha256 } from "./sha256.js";
+
+/** The size of the largest saved proof. */
+export const MAX_SAVED_BYTES = 8 << 20;
+const MAX_SAVED = 50; // assertions
+
+/** @type {Record<string, string>} */
+const ENTITIES = { "&amp;": "&", "&lt;": "<", "&gt;": ">", "&#34;": '"', "&#39;": "'", "&#43;": "+", "&nbsp;": "\xa0" };
+
+/** between gives what follows a mark that stands once. @param {string} page @param {string} mark @param {string} end */
+function between(page, mark, end) {
+  const [, rest, again] = page.split(mark, 3);
+  need(rest?.includes(end) && again === undefined, "INVALID_SCHEMA", "the file is no saved proof, or is cut off");
+  return rest.slice(0, rest.indexOf(end));
+}
+
+/** @param {string} page */
+function readSaved(page) {
+  need(page.length <= MAX_SAVED_BYTES, "INVALID_SCHEMA", "the file is larger than any saved proof");
+  const data = between(page, '\x3cscript type="application/json" id="mir-proof">', "\x3c/script>");
+  const text = between(page, "\x3carticle>", "\x3c/article>").replace(/<[^<>]*>/g, "").replace(/&#?\w{2,4};/g, (e) => ENTITIES[e] ?? e);
+  const intact = hex(sha256((text + data).replace(/[ \t\r\n]/g, ""))) === between(page, '\x3cmeta name="mir-proof" content="', '"');
+  try {
+    return { ...JSON.parse(data), intact };
+  } catch {
+    throw new Rejection("INVALID_SCHEMA", "the records in the file are not JSON");
+  }
+}
+
+/**
+ * savedKeys gives the keys and the network that a saved proof names itself. Whoever forges a file can forge these too.
+ * @param {string} page @returns {import("./receipt.js").Trust}
+ */
+export function savedKeys(page) {
+  const { keys, network } = readSaved(page);
+  return { keys: (domain) => JSON.stringify(keys?.[domain] ?? {}), network };
+}
+
+/**
+ * verifySaved gives what the records of a saved proof prove, or throws a Rejection.
+ * @param {string} page @param {import("./receipt.js").Trust} trust
+ */
+export async function verifySaved(page, trust) {
+  const saved = readSaved(page), answers = saved.assertions ?? [];
+  const one = saved.claim ? answers.length === 0 : answers.length > 0 && answers.length <= MAX_SAVED;
+  need(saved.mirProof === 1 && Array.isArray(answers) && one, "INVALID_SCHEMA", "the file has no records, or a later format");
+  const assertions = [];
+  for (const answer of answers) assertions.push(await verifyAssertion(answer, trust));
+  const claim = saved.claim ? await verifyClaim(String(saved.claim.record), trust) : null;
+  const logged = saved.claim?.receipt ? await verifyReceipt(saved.claim.receipt, trust) : null;
+  need(!logged || (logged.kind === "claim" && logged.record === claim?.record), "INVALID_SCHEMA", "the claim is not the one in the log");
+  need(saved.intact, "INVALID_SCHEMA", "the file was changed after it was saved");
+  return { assertions, claim: claim && { ...claim, logged } };
+}
