@@ -1,0 +1,34 @@
+// The buttons that copy, and those that verify.
+import { element, fetchText, find, say } from "./dom.js";
+import { keysAt, Rejection, verifySaved } from "./mir.js";
+import { showSteps } from "./steps.js";
+
+/** verifyHere verifies a saved proof with the keys that domains publish now. @param {string} page */
+export const verifyHere = (page) => verifySaved(page, { keys: keysAt(location.origin), network: document.body.dataset.network });
+
+/** @param {HTMLElement} reading @param {string} id of a claim, or a file's hash */
+async function verify(reading, id) {
+  const box = find(".check", reading);
+  const verified = await showSteps(box, async () => {
+    const found = await verifyHere(await fetchText(`/proof/${id}`));
+    if (found.claim ? found.claim.id === id : found.assertions.every((a) => a.artifactHash === id)) return found;
+    throw new Rejection("INVALID_SCHEMA", "the node sent the proof of something else");
+  }, "js.limits.node");
+  const checked = new Set([verified?.claim, ...(verified?.assertions ?? [])].map((v) => v?.id));
+  const rest = [...reading.querySelectorAll("[data-id]")].filter((card) => !checked.has(card.getAttribute("data-id") ?? ""));
+  if (verified && rest.length > 0) box.firstChild?.after(element("p", "caution", ...say("js.check.partly", rest.length)));
+}
+
+/** Without HTTPS there is no clipboard: then the text stays selected. @param {HTMLElement} block */
+async function copy(block) {
+  const text = find("pre", block);
+  getSelection()?.selectAllChildren(text);
+  const copied = await navigator.clipboard?.writeText(text.textContent ?? "").then(() => true, () => false);
+  find("[role=status]", block).replaceChildren(...say(copied ? "js.copied" : "js.selected"));
+}
+
+document.addEventListener("click", ({ target }) => {
+  if (!(target instanceof HTMLButtonElement)) return;
+  const block = /** @type {HTMLElement | null} */ (target.closest(".copy, .reading"));
+  if (block) target.dataset.verify ? verify(block, target.dataset.verify) : copy(block);
+});

@@ -1,0 +1,204 @@
+// Puts a badge on each image and video with data-mir-badge about which something is asserted: /manual/pages#the-badge.
+// It is a classic script for other people's pages. It sets no markup and no style attribute, so their policies allow it.
+(() => {
+  /** @typedef {{text: string, name?: boolean}[]} Sentence */
+  /** @typedef {{says: Sentence, since: string, standing: string, context: string, ended: Sentence}} Statement */
+  /**
+   * @typedef {{state: string, colour: string, icon: string, headline: Sentence, cautions: Sentence[], caveat: string,
+   *   statements: Statement[]}} Reading
+   */
+  /** @typedef {{source: string, host?: HTMLElement}} Badge */
+
+  const script = document.currentScript ?? document.querySelector("script[src*='/mir-badge-overlay.js']");
+  if (!(script instanceof HTMLScriptElement) || customElements.get("mir-badge")) return;
+  customElements.define("mir-badge", class extends HTMLElement {});
+  const node = new URL(script.src).origin;
+  const BATCH = 100, MARGIN = 8, CONTROLS = 64; // hashes; pixels; pixels that a video's controls take
+
+  const sheet = new CSSStyleSheet();
+  sheet.replaceSync(`
+:host { all: initial !important; position: absolute !important; z-index: 1 !important; width: 0 !important; height: 0 !important }
+.badge { position: absolute; display: grid; place-items: center; padding: 0; border: 2px solid #fff; border-radius: 50%;
+  background: var(--tone); color: #fff; box-shadow: 0 1px 6px #0008; cursor: pointer }
+.badge[hidden] { display: none }
+.disagree { border-radius: 18% }
+.doubt { border-style: dashed }
+.badge:is(:hover, :focus-visible) { opacity: 1 !important }
+.badge:focus-visible { outline: 3px solid #000; box-shadow: 0 0 0 6px #fff }
+svg { width: 62%; fill: none; stroke: currentColor; stroke-width: 2; stroke-linecap: round; stroke-linejoin: round }
+dialog { color-scheme: light dark; box-sizing: border-box; width: min(440px, 100% - 24px); padding: 20px 24px; border: 0;
+  border-top: 6px solid var(--tone); border-radius: 12px; font: 15px/1.5 system-ui, sans-serif; overflow-wrap: anywhere }
+::backdrop { background: #0008 }
+h2 { margin: 0; outline: 0; font: 22px/1.25 Charter, Georgia, serif }
+bdi { font-weight: 700 }
+p { margin: 12px 0 0; overflow: clip }
+small, q { display: block }
+.said { padding-left: 12px; border-left: 3px solid #8888 }
+.caution { padding: 8px 12px; border-radius: 8px; background: #fff1d0; color: #3d2a00 }
+.end { display: flex; justify-content: space-between; align-items: center; gap: 16px; margin-top: 16px }
+.end button { flex: none; padding: 8px 16px; border: 1px solid #888; border-radius: 8px; background: none; font: inherit }`);
+
+  /** @type {Map<HTMLElement, Badge>} */
+  const badges = new Map();
+  /** @type {Map<string, Promise<{results: Record<string, Reading>, words: Record<string, string>} | void>>} */
+  const answers = new Map();
+
+  /** @param {unknown} why */
+  const warn = (why) => console.warn("MIR badge:", why);
+
+  /**
+   * @template {keyof HTMLElementTagNameMap} T
+   * @param {T} tag @param {Partial<HTMLElementTagNameMap[T]>} properties @param {...(Node | string)} children
+   */
+  function element(tag, properties, ...children) {
+    const made = Object.assign(document.createElement(tag), properties);
+    made.append(...children);
+    return made;
+  }
+
+  /** @param {Sentence} parts */
+  const sentence = (parts) => parts.map((part) => (part.name ? element("bdi", {}, part.text) : part.text));
+
+  /** @param {Reading} reading @param {string} hash @param {Record<string, string>} words @param {boolean} hashed */
+  function build(reading, hash, words, hashed) {
+    const ariaLabel = `MIR: ${[reading.headline, ...reading.cautions].map((s) => s.map((p) => p.text).join("")).join(". ")}`;
+    const shared = { ariaLabel, lang: words["language"], dir: "ltr" };
+    const dialog = element("dialog", shared,
+      element("h2", { tabIndex: -1, autofocus: true }, ...sentence(reading.headline)),
+      ...reading.cautions.map((caution) => element("p", { className: "caution" }, ...sentence(caution))),
+      element("p", {}, reading.caveat),
+      ...reading.statements.map((s) => element("p", { className: "said" }, ...sentence(s.ended.length ? s.ended : s.says),
+        s.context && !s.ended.length ? element("q", { dir: "auto" }, s.context) : "",
+        element("small", {}, `${s.since} · ${s.standing}`))),
+      element("p", {}, element("small", {}, words[hashed ? "badge.hashed" : "badge.named"])),
+      element("div", { className: "end" },
+        element("a", { href: `${node}/a/${hash}`, target: "_blank", rel: "noreferrer" }, words["badge.more"]),
+        element("button", { onclick: () => dialog.close() }, words["badge.close"])));
+    const [icon, path] = ["svg", "path"].map((tag) => document.createElementNS("http://www.w3.org/2000/svg", tag));
+    icon.setAttribute("viewBox", "0 0 24 24");
+    icon.appendChild(path).setAttribute("d", reading.icon);
+    const button = element("button", {
+      ...shared, title: ariaLabel, ariaHasPopup: "dialog", hidden: true, onclick: () => dialog.showModal(),
+      className: `badge ${reading.state} ${reading.cautions.length ? "doubt" : ""}`,
+    }, icon);
+    const host = document.createElement("mir-badge"), shadow = host.attachShadow({ mode: "open" });
+    host.style.setProperty("--tone", reading.colour);
+    host.onclick = (event) => event.stopPropagation(); // galleries open what is clicked
+    shadow.adoptedStyleSheets = [sheet];
+    shadow.append(button, dialog);
+    return host;
+  }
+
+  /**
+   * insert puts a badge behind its picture, where the keyboard expects it. If the page's styles then move something, as
+   * "img + figcaption" would, it goes to the end of the page.
+   * @param {HTMLElement} media @param {HTMLElement} host
+   */
+  function insert(media, host) {
+    const outer = media.closest("a, button, label") ?? media.closest("picture") ?? media;
+    const near = [media, outer.nextElementSibling, outer.parentElement, outer.parentElement?.lastElementChild];
+    const layout = () => JSON.stringify(near.map((e) => e?.getBoundingClientRect()));
+    const before = layout();
+    outer.after(host);
+    if (layout() !== before) document.documentElement.append(host);
+  }
+
+  /** @param {string | undefined} text @param {number} usual @param {number} least @param {number} most */
+  function number(text, usual, least, most) {
+    const n = parseFloat(text ?? "");
+    return Number.isNaN(n) ? usual : Math.min(most, Math.max(least, n));
+  }
+
+  /** place moves each badge to its corner. It measures all before it moves one, so the page is laid out once. */
+  function place() {
+    const moves = [...badges].map(([media, { host }]) => {
+      const button = host?.shadowRoot?.querySelector("button");
+      if (!host || !button) return null;
+      const box = media.getBoundingClientRect(), from = host.getBoundingClientRect();
+      const { mirPosition = "", mirSize, mirOpacity } = media.dataset, size = number(mirSize, 48, 24, 256);
+      const below = media instanceof HTMLVideoElement && media.controls ? CONTROLS : 0;
+      const x = mirPosition.endsWith("left") ? box.left + MARGIN : box.right - MARGIN - size;
+      const y = mirPosition.startsWith("top") ? box.top + MARGIN : Math.max(box.top, box.bottom - MARGIN - size - below);
+      const hidden = box.width < size || box.height < size || isHidden(media, x + size / 2, y + size / 2);
+      const style = {
+        left: 0, translate: `${x - from.left}px ${y - from.top}px`, width: `${size}px`, height: `${size}px`,
+        opacity: number(mirOpacity, 0.9, 0, 1),
+      };
+      return () => Object.assign(Object.assign(button, { hidden }).style, style);
+    });
+    for (const move of moves) move?.();
+  }
+
+  /** isHidden tells whether a point of a picture is out of sight, as in a carousel. @param {Element} media @param {number} x @param {number} y */
+  function isHidden(media, x, y) {
+    for (let outer = media.parentElement; outer && outer !== document.body; outer = outer.parentElement) {
+      const box = outer.getBoundingClientRect(), outside = x < box.left || x > box.right || y < box.top || y > box.bottom;
+      if (outside && getComputedStyle(outer).overflow !== "visible") return true;
+    }
+    return media.checkVisibility?.({ opacityProperty: true, visibilityProperty: true }) === false;
+  }
+
+  /** sourceOf gives the hash that an element names, or else its image's address. @param {HTMLElement} media */
+  const sourceOf = (media) => media.dataset.mirBadge?.trim().toLowerCase().replace(/^sha256:/, "") ||
+    (media instanceof HTMLImageElement && media.complete ? media.currentSrc : "");
+
+  /** @param {HTMLElement} media @param {string} source */
+  async function hashOf(media, source) {
+    if (/^[0-9a-f]{64}$/.test(source)) return source;
+    if (media.dataset.mirBadge?.trim() || media instanceof HTMLVideoElement) throw new Error(`"${source}" is no SHA-256`);
+    if (!source) return; // it is still loading
+    if (new URL(source).origin !== location.origin) throw new Error(`${source} is of another origin: name its SHA-256`);
+    const [mir, image] = await Promise.all([import(`${node}/js/mir.js`), fetch(source, { mode: "same-origin", cache: "force-cache" })]);
+    if (image.ok) return /** @type {typeof import("./mir.js")} */ (mir).hashFile(await image.blob());
+  }
+
+  /** @param {string[]} hashes */
+  async function ask(hashes) {
+    const request = { method: "POST", body: JSON.stringify({ hashes }), referrer: "" }; // as plain text it needs no preflight
+    const answer = await fetch(`${node}/assertions/states`, { ...request, credentials: "omit" });
+    if (!answer.ok) throw new Error(await answer.text());
+    return answer.json();
+  }
+
+  async function scan() {
+    const marked = /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(":is(img, video)[data-mir-badge]"));
+    for (const [media, { source, host }] of badges) {
+      if (media.isConnected && "mirBadge" in media.dataset && sourceOf(media) === source) continue;
+      host?.remove();
+      sizes.unobserve(media);
+      badges.delete(media);
+    }
+    place();
+    const added = await Promise.all([...marked].filter((media) => !badges.has(media)).map(async (media) => {
+      /** @type {Badge} */
+      const badge = { source: sourceOf(media) };
+      badges.set(media, badge);
+      return { media, badge, hash: (await hashOf(media, badge.source).catch(warn)) || "" };
+    }));
+    const unknown = [...new Set(added.map((a) => a.hash))].filter((hash) => hash && !answers.has(hash));
+    while (unknown.length > 0) {
+      const hashes = unknown.splice(0, BATCH), answer = ask(hashes).catch(warn);
+      for (const hash of hashes) answers.set(hash, answer);
+    }
+    for (const { media, badge, hash } of added) {
+      const answer = await answers.get(hash);
+      if (!answer || answer.results[hash].state === "none" || badges.get(media) !== badge) continue;
+      insert(media, (badge.host = build(answer.results[hash], hash, answer.words, hash !== badge.source)));
+      sizes.observe(media);
+    }
+  }
+
+  let due = 0;
+  const soon = () => (due ||= requestAnimationFrame(() => ((due = 0), scan())));
+  const sizes = new ResizeObserver(soon);
+
+  function start() {
+    new MutationObserver(soon).observe(document, { subtree: true, childList: true, attributes: true });
+    for (const type of ["load", "scroll", "transitionend", "animationend"]) document.addEventListener(type, soon, true);
+    sizes.observe(document.documentElement);
+  }
+  // Images that are hashed here must have loaded, so that one request asks for all.
+  const parsed = () => document.readyState !== "complete" && document.querySelector("img[data-mir-badge='']")
+    ? addEventListener("load", start) : start();
+  document.readyState === "loading" ? document.addEventListener("DOMContentLoaded", parsed) : parsed();
+})();

@@ -1,0 +1,64 @@
+// Shows a verification step by step. All that it says is from the verified records.
+import { element, reason, say } from "./dom.js";
+import { Rejection } from "./mir.js";
+
+/** @typedef {Awaited<ReturnType<typeof import("./mir.js").verifySaved>>} Verified */
+
+/** @param {"done" | "open"} state @param {string} key @param {...unknown} values */
+const step = (state, key, ...values) => element("li", state, ...say(`js.step.${key}`, ...values));
+
+/** @param {string} at */
+const minute = (at) => `${at.slice(0, 10)} ${at.slice(11, 16)} UTC`;
+
+/** @param {Verified["assertions"][0]["logged"] | null} logged */
+function logSteps(logged) {
+  if (!logged) return [step("open", "unlogged")];
+  const others = logged.cosigners.map((c) => c.domain).join(", ");
+  return [
+    step("done", "log", logged.index, logged.origin, minute(logged.at)),
+    others ? step("done", "cosigned", others) : step("open", "alone"),
+  ];
+}
+
+/** @param {Verified["assertions"][0]} a */
+function assertionSteps(a) {
+  const { name, home, status, domain } = a.issuer;
+  const steps = element("ul", "steps",
+    step("done", "signature", a.key.algorithm, a.artifactHash),
+    ...[a.payload.scope, a.payload.context].filter(Boolean).map((text) => step("done", "words", text)),
+    step("done", "issuer", home),
+    ...logSteps(a.logged));
+  if (a.revocation) steps.append(step("done", "revoked", minute(a.revocation.logged.at)));
+  if (status !== "VERIFIED") steps.append(element("li", "open", ...say(`caution.${status}`, name)));
+  else steps.append(domain ? step("open", "domain", home, domain) : step("open", "activity", home));
+  if (a.compromised) steps.append(element("li", "open", ...say("caution.compromised", name)));
+  const ended = a.revocation ? say("js.ended") : [];
+  return [element("p", "says", ...ended, element("bdi", "", name), " ", ...say(`type.${a.type}`)), steps];
+}
+
+/**
+ * showSteps fills a box with a verification's outcome, and gives what was verified, or null.
+ * @param {HTMLElement} box @param {() => Promise<Verified>} verify @param {string} limits the key of what stays open
+ */
+export async function showSteps(box, verify, limits) {
+  /** @param {string} outcome @param {...Node} rest */
+  const show = (outcome, ...rest) => {
+    box.dataset.outcome = outcome;
+    box.replaceChildren(element("p", "outcome", ...say(`js.check.${outcome}`)), ...rest);
+  };
+  show("running");
+  try {
+    const verified = await verify(), { claim } = verified;
+    const parts = verified.assertions.flatMap(assertionSteps);
+    if (claim) {
+      const signed = step("done", "claim", claim.domain, claim.type, claim.subject, claim.timestamp);
+      parts.push(element("ul", "steps", signed, ...logSteps(claim.logged)));
+    }
+    show("passed", ...parts, element("p", "quiet", ...say(limits)));
+    return verified;
+  } catch (error) {
+    const outcome = error instanceof Rejection ? "refused" : "unknown";
+    show(outcome, element("p", "", ...say(`js.check.${outcome}.why`, reason(error))));
+    return null;
+  }
+}

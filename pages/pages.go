@@ -1,0 +1,63 @@
+// Package pages makes the pages that need no account: look-up, share, saved proof, badge, status and manual. It turns
+// values into bytes; package api serves them. Templates are in html, scripts in js, and texts in package words. All
+// functions are safe for concurrent use.
+package pages
+
+import (
+	"bytes"
+	"embed"
+	"encoding/json"
+	"html/template"
+	"sync"
+
+	"mirnode/words"
+)
+
+//go:embed html js/*.js js/mir static
+var embedded embed.FS
+
+// Policy is the content security policy of the pages.
+const Policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
+	"base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
+
+// Site is what every page says of its node.
+type Site struct {
+	Name     string
+	URL      string // the base of links to pass on, without a final slash
+	Network  string
+	Contact  string // a mailto: or https: address; "" for none
+	Accounts bool
+}
+
+// Page is one of the types below.
+type Page interface{ template() string }
+
+// Lookup is the front page.
+type Lookup struct {
+	Site
+	Wrong string // what was pasted, if it has no hash
+}
+
+// Refusal says why there is no page.
+type Refusal struct {
+	Site
+	Message, Hint string
+}
+
+func (Lookup) template() string  { return "lookup.html" }
+func (Refusal) template() string { return "refused.html" }
+
+var templates = sync.OnceValue(func() *template.Template {
+	scripts, _ := json.Marshal(words.With("js.", "type.", "caution.")) // texts
+	return template.Must(template.New("").Funcs(template.FuncMap{
+		"t": words.Text, "time": words.Time, "scriptWords": func() string { return string(scripts) },
+		"list": func(values ...any) []any { return values },
+	}).ParseFS(embedded, "html/*.html"))
+})
+
+// Append appends a page's HTML.
+func Append(b []byte, p Page) ([]byte, error) {
+	out := bytes.NewBuffer(b)
+	err := templates().ExecuteTemplate(out, p.template(), p)
+	return out.Bytes(), err
+}

@@ -1,0 +1,121 @@
+package pages
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"html"
+	"image/color"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/boombuler/barcode/qr"
+
+	"mirnode/words"
+)
+
+// Share is the page of a file or a claim.
+type Share struct {
+	Site
+	*words.Reading
+	ID      string // the file's SHA-256, or the claim's ID
+	Cursor  string // leads to more statements; "" for none
+	Damaged bool   // the node cannot read all of them
+}
+
+func (Share) template() string { return "share.html" }
+
+var pastedID = regexp.MustCompile(`(?:^|[^0-9a-z]|%3d|%2f)((?:claim_|assertion_)?[0-9a-f]{64})(?:$|[^0-9a-z])`)
+
+// FindID returns the hash, or the ID of a claim or an assertion, in what somebody pasted; or "".
+func FindID(text string) string {
+	text = strings.ToLower(text)
+	for _, candidate := range []string{text, strings.Join(strings.Fields(text), "")} { // mail programs break lines
+		if found := pastedID.FindStringSubmatch(candidate); found != nil {
+			return found[1]
+		}
+	}
+	return ""
+}
+
+// Link returns the page's address.
+func (s Share) Link() string { return s.URL + "/a/" + s.ID }
+
+// OfFile reports whether the page is about a file.
+func (s Share) OfFile() bool { return s.State != words.Claimed }
+
+// Empty reports whether that file has no bytes.
+func (s Share) Empty() bool { return s.ID == fmt.Sprintf("%x", sha256.Sum256(nil)) }
+
+// Notes returns what a preview must say with the headline: who those in it are.
+func (s Share) Notes() (notes []words.Sentence) {
+	for _, st := range s.Statements[:s.Named] {
+		if notes = append(notes, st.Cautions...); len(st.Cautions) == 0 {
+			notes = append(notes, words.Sentence{st.Says[0], {Text: " · " + st.Standing + "."}})
+		}
+	}
+	return notes
+}
+
+// Metadata returns the HTML for the head of an article.
+func (s Share) Metadata() string {
+	return fmt.Sprintf("<meta name=\"mir:hash\" content=\"%s\">\n<link rel=\"describedby\" href=\"%s\">",
+		s.ID, html.EscapeString(s.Link()))
+}
+
+// AppendQR appends the QR code of the page's address, as SVG.
+func (s Share) AppendQR(b []byte) ([]byte, error) {
+	code, err := qr.Encode(s.Link(), qr.M, qr.Auto)
+	if err != nil {
+		return b, err
+	}
+	const quiet = 4 // modules around the code
+	size := code.Bounds().Dx()
+	b = fmt.Appendf(b, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %[1]d %[1]d" shape-rendering="crispEdges">`+
+		`<path fill="#fff" d="M0 0h%[1]dv%[1]dH0z"/><path d="`, size+2*quiet)
+	for i := range size * size {
+		if color.GrayModel.Convert(code.At(i%size, i/size)) == (color.Gray{}) {
+			b = fmt.Appendf(b, "M%d %dh1v1h-1z", i%size+quiet, i/size+quiet)
+		}
+	}
+	return append(b, `"/></svg>`...), nil
+}
+
+// Badge is the page where one tries the badge.
+type Badge struct {
+	Site
+	Hash, Position string
+	Size, Opacity  float64
+}
+
+func (Badge) template() string { return "badge.html" }
+
+// Positions returns the corners, the usual one first.
+func (Badge) Positions() []string {
+	return []string{"bottom-right", "bottom-left", "top-right", "top-left"}
+}
+
+// NewBadge reads the page's form. What is missing or out of bounds gets its usual value.
+func NewBadge(site Site, form url.Values) Badge {
+	number := func(name string, usual, least, most float64) float64 {
+		if n, err := strconv.ParseFloat(form.Get(name), 64); err == nil && n >= least && n <= most {
+			return n
+		}
+		return usual
+	}
+	b := Badge{Site: site, Size: number("size", 48, 24, 256), Opacity: number("opacity", 0.9, 0, 1)}
+	b.Position = b.Positions()[max(0, slices.Index(b.Positions(), form.Get("position")))]
+	if id := FindID(form.Get("hash")); !strings.Contains(id, "_") {
+		b.Hash = id
+	}
+	return b
+}
+
+// Snippet returns the HTML for another site.
+func (b Badge) Snippet() string {
+	return fmt.Sprintf("<script src=\"%s/js/mir-badge-overlay.js\" defer></script>\n<img src=\"photo.jpg\" alt=\"…\" "+
+		"data-mir-badge=%q data-mir-position=%q data-mir-size=\"%g\" data-mir-opacity=\"%g\">",
+		html.EscapeString(b.URL), b.Hash, b.Position, b.Size, b.Opacity)
+}
