@@ -18,6 +18,7 @@
 //	GET  /log/…, /mirror/{hash}/…            the local log, and mirrors of others (C2SP tlog-tiles)
 //	POST /records/fetch, /hint, GET /peers/…, POST /witness/add-checkpoint
 //	                                         between nodes
+//	GET  /, /a/{id}, /proof/{id}, /status, …  pages for everybody
 //	GET  /node, /peers, /healthz, /readyz, /openapi.json, /docs
 //
 // An error is {"error","hint","code"?}. After a 4xx the request has to be changed; after a 5xx the
@@ -32,9 +33,11 @@ package api
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"log/slog"
 	"net/http"
 	"net/netip"
+	"strings"
 	"time"
 
 	"github.com/gin-gonic/gin"
@@ -148,6 +151,10 @@ type Options struct {
 	Domain  string // the node's own domain; "" for none
 	Network string // production, staging or development
 
+	// LookupURL is the base of the links that pages pass on; "": where the request went. Contact is the operator's
+	// mailto: or https: address; "" for none.
+	LookupURL, Contact string
+
 	// Origin names the node's local log, which the store keeps; zero for a node without one. LogKey
 	// is the verifier key of its checkpoints, and Witness that of the node's cosignatures, both as
 	// name+hash+key (C2SP signed-note); "" for none.
@@ -244,9 +251,10 @@ func setDefault[T comparable](field *T, value T) {
 // API is the HTTP interface of one node. It is safe for concurrent use.
 type API struct {
 	Options
-	work    Work
-	started time.Time
-	origin  string // of the local log; "" for none
+	work     Work
+	started  time.Time
+	software []string // its name and version, as a header
+	origin   string   // of the local log; "" for none
 
 	readBudget, submitBudget, verifyBudget, lookupBudget, peerBudget, logInBudget *budget[netip.Addr] // by client
 	// mailBudget is for the links and invitations that a client has mailed, to any address.
@@ -292,6 +300,7 @@ func New(o Options) (*API, error) {
 	if a.Requests == "" {
 		a.Requests = LogErrors
 	}
+	a.software = []string{strings.TrimSpace(fmt.Sprintf("mirnode/%s %.7s", o.Version.Version, o.Version.Revision))}
 	a.metrics = newMetrics(a)
 	a.readBudget = newBudget[netip.Addr](a, "read", "reading", a.Limits.Read)
 	a.submitBudget = newBudget[netip.Addr](a, "submit", "submissions", a.Limits.Submit)

@@ -74,7 +74,7 @@ func readDocuments() (*documents, error) {
 }
 
 var contentTypes = map[string]string{".js": "text/javascript; charset=utf-8", ".css": "text/css; charset=utf-8",
-	".png": "image/png"}
+	".png": "image/png", ".svg": "image/svg+xml"}
 
 // addSwaggerUI adds a file of Swagger UI, whose module embeds some files compressed.
 func (d *documents) addSwaggerUI(name string) error {

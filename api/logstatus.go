@@ -12,6 +12,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/client"
+	"mirnode/gossip/peers"
 	"mirnode/internal/strictjson"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -40,6 +41,7 @@ func (a *API) listLogs(c *gin.Context) error {
 	if err != nil {
 		since = 0 // no cursor, or another node's: everything
 	}
+	c.Writer.Header()[peers.SoftwareHeader] = a.software // peers ask here often, and show it
 	logs, next := a.Store.LogStatuses(since, maxLogs)
 	return writeBuilt(c, http.StatusOK, func(b []byte) ([]byte, error) {
 		b = append(b, `{"heads":[`...)

@@ -143,13 +143,8 @@ func methodLabel(method string) string {
 	return "other"
 }
 
-// noRoute answers requests for unknown paths. A browser at / is redirected to the documentation.
-func (a *API) noRoute(c *gin.Context) error {
-	if method := c.Request.Method; c.Request.URL.Path == "/" &&
-		(method == http.MethodGet || method == http.MethodHead) {
-		c.Redirect(http.StatusFound, "/docs")
-		return nil
-	}
+// noRoute answers requests for unknown paths.
+func (a *API) noRoute(*gin.Context) error {
 	return refuse(http.StatusNotFound, "the routes are at /openapi.json, and to read at /docs",
 		"there is no such route")
 }

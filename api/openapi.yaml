@@ -28,6 +28,7 @@ tags:
   - {name: events, description: 'Events that the node signs for an issuer''s domain'}
   - {name: assertions, description: 'Assertions about files: look up, write, revoke'}
   - {name: issuers, description: 'The issuers of assertions: keys, domain, API keys'}
+  - {name: pages, description: 'Pages that need no account, the badge, and saved proofs'}
   - name: accounts
     description: |
       People who log in at this node, and programs that act for them. A node without accounts answers 404 to all of these routes, and its hint says so.
@@ -480,7 +481,7 @@ paths:
         The assertions about the file with this SHA-256: the active ones first, then revoked ones, newest first within each. One answer has at most 200, and
         at most 50 by issuers of one home node. Its `cursor` leads to the rest. `conflicts` is about all active ones, shown or not. No key is needed.
         The answer says who asserted what. It does not say whether that is true, and no assertions mean nothing. This node has verified each assertion itself,
-        wherever it was written.
+        wherever it was written. A browser, which names `text/html` first in `Accept`, gets the page of `/a/{id}` instead.
       parameters:
         - {$ref: '#/components/parameters/ArtifactHash'}
         - {$ref: '#/components/parameters/LookupCursor'}
@@ -3785,6 +3786,233 @@ paths:
         '303':
           description: 'The browser is not logged in: to `/login`.'
           headers: *requestId
+  /:
+    get:
+      operationId: lookupPage
+      tags: [pages]
+      summary: The look-up page
+      parameters:
+        - {name: q, in: query, description: 'Text with a hash or an ID.', schema: {type: string}}
+      responses:
+        <<: &pageRefusals
+          '400': &pageRefusal
+            description: Why there is none; for a browser as a page.
+            headers: *requestId
+            content:
+              text/html: {schema: {type: string}}
+              application/json:
+                schema: {type: object, required: [error, hint]}
+                examples:
+                  cut: {value: {"error": "this link has no fingerprint, or is cut off", "hint": "a fingerprint (SHA-256) has 64 characters"}}
+          '404': *pageRefusal
+          '410': *pageRefusal
+          '429': *pageRefusal
+          '500': *pageRefusal
+          '503': *pageRefusal
+        '200':
+          description: The page.
+          headers: *requestId
+          content:
+            text/html: {schema: {type: string}}
+        '302':
+          description: 'To `/a/{id}` if `q` has one. Else to `/docs`, without `Accept: text/html`.'
+          headers: *requestId
+  /a/{id}:
+    get:
+      operationId: sharePage
+      tags: [pages]
+      summary: What is on record, as a page to pass on
+      parameters:
+        - {name: id, in: path, required: true, description: 'The SHA-256 of a file, or the ID of an assertion or a claim.', schema: {type: string}}
+        - {name: cursor, in: query, description: 'Leads to more statements.', schema: {type: string}}
+      responses:
+        <<: *pageRefusals
+        '200':
+          description: The page.
+          headers: *requestId
+          content:
+            text/html: {schema: {type: string}}
+  /a/{id}/qr.svg:
+    get:
+      operationId: qrCode
+      tags: [pages]
+      summary: The QR code of that page
+      parameters:
+        - {name: id, in: path, required: true, description: 'The SHA-256 of a file, or the ID of an assertion or a claim.', schema: {type: string}}
+      responses:
+        <<: *pageRefusals
+        '200':
+          description: The file.
+          headers: *requestId
+          content:
+            image/svg+xml: {schema: {type: string}}
+  /a/{id}/preview.png:
+    get:
+      operationId: preview
+      tags: [pages]
+      summary: Its picture for link previews
+      description: '1200 by 630 pixels. It counts as 25 reads.'
+      parameters:
+        - {name: id, in: path, required: true, description: 'The SHA-256 of a file, or the ID of an assertion or a claim.', schema: {type: string}}
+      responses:
+        <<: *pageRefusals
+        '200':
+          description: The file.
+          headers: *requestId
+          content:
+            image/png: {schema: {type: string}}
+  /proof/{id}:
+    get:
+      operationId: savedProof
+      tags: [pages]
+      summary: Download a proof that verifies itself
+      description: 'One HTML file with up to 50 assertions, or a claim. It counts as 25 reads.'
+      parameters:
+        - {name: id, in: path, required: true, description: 'The SHA-256 of a file, or the ID of an assertion or a claim.', schema: {type: string}}
+      responses:
+        <<: *pageRefusals
+        '200':
+          description: The file.
+          headers: *requestId
+          content:
+            application/octet-stream: {schema: {type: string}}
+  /badge:
+    get:
+      operationId: badgePage
+      tags: [pages]
+      summary: Try the badge
+      parameters:
+        - {name: hash, in: query, description: 'As the attribute of the badge.', schema: {type: string}}
+        - {name: position, in: query, description: 'As the attribute of the badge.', schema: {type: string}}
+        - {name: size, in: query, description: 'As the attribute of the badge.', schema: {type: string}}
+        - {name: opacity, in: query, description: 'As the attribute of the badge.', schema: {type: string}}
+      responses:
+        <<: *pageRefusals
+        '200':
+          description: The page.
+          headers: *requestId
+          content:
+            text/html: {schema: {type: string}}
+  /status:
+    get:
+      operationId: statusPage
+      tags: [pages]
+      summary: The state of the node and its peers
+      responses:
+        <<: *pageRefusals
+        '200':
+          description: The page.
+          headers: *requestId
+          content:
+            text/html: {schema: {type: string}}
+  /manual:
+    get:
+      operationId: manual
+      tags: [pages]
+      summary: The list of the manual
+      responses:
+        <<: *pageRefusals
+        '200':
+          description: The page.
+          headers: *requestId
+          content:
+            text/html: {schema: {type: string}}
+  /manual/{page}:
+    get:
+      operationId: manualPage
+      tags: [pages]
+      summary: A page of the manual
+      parameters:
+        - {name: page, in: path, required: true, description: 'As in `pages`.', schema: {type: string}}
+      responses:
+        <<: *pageRefusals
+        '200':
+          description: The page.
+          headers: *requestId
+          content:
+            text/html: {schema: {type: string}}
+  /js/{file}:
+    get:
+      operationId: script
+      tags: [pages]
+      summary: A script
+      parameters:
+        - {name: file, in: path, required: true, description: '`mir.js` and `mir-badge-overlay.js` are for other sites. The rest may change.', schema: {type: string}}
+      responses:
+        <<: *pageRefusals
+        '200':
+          description: The file.
+          headers: *requestId
+          content:
+            text/javascript: {schema: {type: string}}
+        '304': {$ref: '#/components/responses/NotModified'}
+  /static/{file}:
+    get:
+      operationId: staticFile
+      tags: [pages]
+      summary: A style or a picture of the pages
+      parameters:
+        - {name: file, in: path, required: true, description: 'As in `site.css`.', schema: {type: string}}
+      responses:
+        <<: *pageRefusals
+        '200':
+          description: The file.
+          headers: *requestId
+          content:
+            text/css: {schema: {type: string}}
+            image/svg+xml: {schema: {type: string}}
+        '304': {$ref: '#/components/responses/NotModified'}
+  /.well-known/security.txt:
+    get:
+      operationId: securityText
+      tags: [pages]
+      summary: How to reach the operator (RFC 9116)
+      responses:
+        <<: *pageRefusals
+        '200':
+          description: The file.
+          headers: *requestId
+          content:
+            text/plain: {schema: {type: string}}
+  /assertions/states:
+    post:
+      operationId: states
+      tags: [pages]
+      summary: Look up many files, in words
+      description: What the badge shows, with up to three statements about each file. It needs no key, and each hash counts as a read.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [hashes], properties: {hashes: {type: array, minItems: 1, maxItems: 100, items: {type: string}}}}
+      responses:
+        <<: *refusals
+        '413': *pageRefusal
+        '200':
+          description: The results by hash, in lower case. Texts may change; `state` is for programs.
+          headers: *requestId
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [results, words]
+                properties:
+                  words: {type: object, additionalProperties: {type: string}}
+                  results:
+                    type: object
+                    additionalProperties:
+                      type: object
+                      required: [state, colour, icon, headline, cautions, caveat, statements]
+                      properties:
+                        state: {type: string, enum: [disagree, not-theirs, shared, theirs, version, described, withdrawn, none]}
+                        colour: {type: string}
+                        icon: {type: string, description: 'An SVG path, 24 by 24.'}
+                        headline: &sentence {type: array, items: {type: object, required: [text], properties: {text: {type: string}, name: {type: boolean, description: An issuer chose this text.}}}}
+                        cautions: {type: array, items: *sentence}
+                        caveat: {type: string}
+                        statements: {type: array, items: {type: object, properties: {id: {type: string}, says: *sentence, ended: *sentence, context: {type: string}, since: {type: string}, standing: {type: string}, evidence: {type: string}}}}
+              examples:
+                none: {value: {"words": {"badge.close": "Close"}, "results": {"2d711642b726b04401627ca9fbac32f5c8530fb1903cc4db02258717921a4881": {"state": "none", "colour": "#566072", "icon": "M5 12h1", "headline": [{"text": "Nobody has said anything about this file"}], "cautions": [], "caveat": "That proves nothing.", "statements": []}}}}
   /peers/queries:
     post:
       operationId: peerQueries
@@ -4867,6 +5095,7 @@ components:
         bytesIn: {type: integer, minimum: 0}
         bytesOut: {type: integer, minimum: 0}
         descriptorExpires: {type: string, format: date-time}
+        software: {type: string, description: 'What it says that it runs, in the header Mir-Software of `GET /log/heads`.'}
         descriptorSequence: {type: integer, minimum: 1}
         hints: {type: string, description: 'What the hint channel reports of it, in words. It has no effect'}
         mirroredSize: {type: integer, minimum: 0, description: Entries of its log that are held here}

@@ -52,10 +52,12 @@ func (a *API) routes() (http.Handler, error) {
 	a.auditRoutes(engine)
 	a.linkRoutes(engine)
 	a.feedRoutes(engine)
+	a.pageRoutes(engine)
 
 	a.engine, a.routeNames = engine, routeNames(engine)
 	compress, err := gzhttp.NewWrapper(gzhttp.MinSize(minCompressed),
-		gzhttp.ContentTypes([]string{"application/json", "application/x-ndjson", "application/octet-stream"}))
+		gzhttp.ContentTypes([]string{"application/json", "application/x-ndjson", "application/octet-stream",
+			"text/html", "image/svg+xml"}))
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +89,7 @@ func (a *API) eventRoutes(engine *gin.Engine) {
 // key's budget alone. Writes count against the client's budget too, since the body is read before
 // the key is checked.
 func (a *API) assertionRoutes(engine *gin.Engine) {
-	a.get(engine, "/assertions", a.readBudget, a.lookUp)
+	a.get(engine, "/assertions", a.readBudget, a.lookUpOrShare)
 	a.get(engine, "/assertions/lookup", a.readBudget, a.lookUp)
 	a.get(engine, "/assertions/:assertionId", a.readBudget, a.getAssertion)
 	engine.POST("/assertions/lookup", within(a.work.Deadline), a.handle(a.lookUpMany))
@@ -202,7 +204,10 @@ func compressSome(plain, compressing http.Handler) http.Handler {
 func canBeBig(path string) bool {
 	switch path {
 	case "/claims", "/claims/batch", "/events", "/v1/events", "/assertions/lookup", "/records/fetch", "/log/entries",
-		"/log/heads", "/peers", "/peers/descriptors":
+		"/log/heads", "/peers", "/peers/descriptors", "/", "/badge", "/status", "/assertions/states":
+		return true
+	}
+	if strings.HasPrefix(path, "/a/") || strings.HasPrefix(path, "/proof/") || strings.HasPrefix(path, "/manual") {
 		return true
 	}
 	if strings.HasPrefix(path, "/issuers/") {

@@ -36,6 +36,7 @@ type Config struct {
 	Audit               Audit
 	Feed                Feed
 	LookupURL           string
+	Contact             string // of the operator: an e-mail address or an https:// URL
 	Log                 Log
 	Discovery           Discovery
 	Limits              Limits

@@ -139,6 +139,7 @@ func TestRefusedSettings(t *testing.T) {
 		{"accounts at an address", "accounts: {url: 'https://192.0.2.1', mail_dir: m}", "", "name a host"},
 		{"accounts below a path", "accounts: {url: 'https://node.example/mir', mail_dir: m}", "", "leave the path out"},
 		{"accounts nowhere", "accounts: {signup: open}", "", "nobody can log in without it"},
+		{"a contact that is a script", "contact: 'javascript:alert(1)'", "", "write an e-mail address"},
 		{"a name at the mail server without a password", "accounts: {url: 'https://node.example', smtp: 'smtps://mail.example', from: a@node.example, smtp_username: a}", "",
 			"name the file with the password"},
 		{"accounts without mails", "accounts: {url: 'https://node.example'}", "", "name a mail server"},

@@ -83,6 +83,10 @@ func (i *Issuers) policy() hosted.Policy {
 // addIssuing adds issuers and assertions to the API's options.
 func (n *Node) addIssuing(o *api.Options) {
 	o.Assertions = n.issuing.assertions
+	o.Contact = n.config.contactURL()
+	if n.config.LookupURL != "" || o.Network != "development" { // no browser finds the domains of a local cluster
+		o.LookupURL = n.config.lookupURL()
+	}
 	o.Policy = n.config.Issuers.policy()
 	o.PartnersOnly = n.config.Submission == submissionPartners
 	if n.issuing.hosted != nil { // a nil pointer in an interface would not be nil

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -87,6 +88,8 @@ func (c *Config) issuerSettings() []Setting {
 			example: "press: lookups=30/minute events=1000/day", of: "limits, as in lookups=30/minute events=1000/day"},
 		text("lookup_url", "URL", "the base of public look-up links, as in https://mir.example; empty: public_url",
 			&c.LookupURL),
+		text("contact", "ADDRESS", "the operator's e-mail address or https:// page, public on the pages and in "+
+			"/.well-known/security.txt", &c.Contact),
 	}
 }
 
@@ -118,6 +121,9 @@ func (c *Config) checkIssuers() error {
 		faults = append(faults, fmt.Errorf("lookup_url: %q: write https:// and a host, as in https://mir.example",
 			c.LookupURL))
 	}
+	if c.Contact != "" && !contactForm.MatchString(c.contactURL()) {
+		faults = append(faults, fmt.Errorf("contact: %q: write an e-mail address, or https:// and a page", c.Contact))
+	}
 	if i.DomainRecheck < i.TokenLife {
 		faults = append(faults, fmt.Errorf("issuers.domain_recheck (%s) must not be shorter than "+
 			"issuers.token_life (%s)", shortDuration(i.DomainRecheck), shortDuration(i.TokenLife)))
@@ -131,4 +137,14 @@ func (c *Config) lookupURL() string {
 		return strings.TrimRight(c.LookupURL, "/")
 	}
 	return strings.TrimRight(c.publicURL(), "/")
+}
+
+var contactForm = regexp.MustCompile(`^(mailto:[\w.+'-]+@[\w.-]+|https://[\w.:-]+(/[!-~]*)?)$`)
+
+// contactURL returns the contact as a link, or "".
+func (c *Config) contactURL() string {
+	if c.Contact == "" || strings.Contains(c.Contact, ":") {
+		return c.Contact
+	}
+	return "mailto:" + c.Contact
 }

@@ -1,0 +1,55 @@
+package api_test
+
+import (
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"mirnode/api"
+)
+
+func TestProgramsKeepTheirJSON(t *testing.T) {
+	f := newFixture(t)
+	for accept, want := range map[string]string{
+		"text/html": "text/html", "text/html,application/xhtml+xml,*/*;q=0.8": "text/html",
+		"": "application/json", "*/*": "application/json", "text/html;q=0.1, application/json": "application/json",
+		"text/html, image/gif, image/jpeg, *; q=.2, */*; q=.2": "application/json", // Java's
+	} {
+		w := httptest.NewRecorder()
+		f.api.Handler().ServeHTTP(w, request("GET", "/assertions?hash="+file("x"), "", "Accept", accept))
+		if h := w.Header(); w.Code != 200 || !strings.HasPrefix(h.Get("Content-Type"), want) || h.Get("Vary") != "Accept" {
+			t.Errorf("%q: %d %v", accept, w.Code, h)
+		}
+	}
+}
+
+func TestProofIsNeverAPage(t *testing.T) {
+	f := newFixture(t)
+	answered(t, "nothing", f.get(t, "/proof/"+file("x")), 404, "no evidence")
+	f.publisher(t, "News").asserts(t, "ISSUED_BY", file("x"))
+	w := f.get(t, "/proof/"+file("x"), "Accept", "text/html")
+	if h := w.Header(); h.Get("Content-Type") != "application/octet-stream" || !strings.HasPrefix(h.Get("Content-Disposition"), "attachment") ||
+		!strings.Contains(h.Get("Content-Security-Policy"), "sandbox") {
+		t.Errorf("%v\n%.9000s", h, w.Body)
+	}
+	claim := f.shop.claim(t)
+	f.post(t, "/claims", string(claim.Raw()))
+	answered(t, "a claim", f.get(t, "/a/"+claim.ID()), 200, "says this event happened")
+	f.operated(t, "POST", "/admin/claims/"+claim.ID()+"/erase", `{"reason":"asked for"}`, 200)
+	answered(t, "erased", f.get(t, "/proof/"+claim.ID()), 410)
+}
+
+func TestStatesCountEachFile(t *testing.T) {
+	f := newFixture(t, with(func(o *api.Options) { o.Limits.Read = api.Rate{PerSecond: 1, Burst: 3} }))
+	f.publisher(t, "News").asserts(t, "ISSUED_BY", file("x"))
+	body := encoded(map[string]any{"hashes": []string{file("x"), file("y")}})
+	answered(t, "two", f.post(t, "/assertions/states", body), 200, `"state":"theirs"`, `"state":"none"`)
+	answered(t, "two more", f.post(t, "/assertions/states", body), 429)
+}
+
+func TestContact(t *testing.T) {
+	answered(t, "none", newFixture(t).get(t, "/.well-known/security.txt"), 404)
+	f := newFixture(t, with(func(o *api.Options) { o.Contact = "mailto:ops@node.example" }))
+	answered(t, "the file", f.get(t, "/.well-known/security.txt"), 200, "Contact: mailto:ops@node.example\nExpires: 2026-12-22T00:00:00Z\n")
+	answered(t, "a page", f.get(t, "/status"), 200, `href="mailto:ops@node.example"`)
+}
