@@ -68,6 +68,7 @@ func newRootCommand(s cli.Streams) *cobra.Command {
 		assertion.NewAssertCommand(),
 		assertion.NewCommand(),
 		assertion.NewLookupCommand(),
+		assertion.NewProofCommand(),
 		account.NewLoginCommand(),
 		account.NewWhoamiCommand(),
 		account.NewLogoutCommand(),

@@ -11,6 +11,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/protocol"
+	"mirnode/words"
 )
 
 // checkIDs refuses an answer with invalid IDs, since people copy them into command lines.
@@ -85,20 +86,20 @@ func listed(line []cli.Span, part ...cli.Span) []cli.Span {
 
 // keyLine says who vouches for the signing key.
 func keyLine(a *client.Assertion) string {
-	words := "confirmed by the issuer's home, " + cli.OrDash(a.Issuer.Home)
+	text := "confirmed by the issuer's home, " + cli.OrDash(a.Issuer.Home)
 	if a.Anchor == "domain" {
-		words = "published by the issuer's own domain"
+		text = "published by the issuer's own domain"
 		if v := a.Issuer.Verification; v != nil {
-			words += ", " + v.Domain
+			text += ", " + v.Domain
 		}
 	}
 	if !a.KeyRevokedAt.IsZero() {
-		words += "; revoked " + shortTime(a.KeyRevokedAt)
+		text += "; revoked " + shortTime(a.KeyRevokedAt)
 	}
 	if !a.KeyCompromisedAt.IsZero() {
-		words += "; NOT TRUSTED by its owner since " + shortTime(a.KeyCompromisedAt)
+		text += "; NOT TRUSTED by its owner since " + shortTime(a.KeyCompromisedAt)
 	}
-	return words
+	return text
 }
 
 // endLine says how the assertion ended; nothing for an active one.
@@ -106,17 +107,17 @@ func endLine(a *client.Assertion) []cli.Span {
 	if !a.Revoked {
 		return nil
 	}
-	words := strings.ToLower(cmp.Or(a.Revocation, "revoked"))
+	text := strings.ToLower(cmp.Or(a.Revocation, "revoked"))
 	if !a.RevokedAt.IsZero() {
-		words += " " + shortTime(a.RevokedAt)
+		text += " " + shortTime(a.RevokedAt)
 	}
 	if a.SupersededBy != "" {
-		words += " by " + a.SupersededBy
+		text += " by " + a.SupersededBy
 	}
 	if a.RevocationReason == "" {
-		return []cli.Span{cli.Trusted(words)}
+		return []cli.Span{cli.Trusted(text)}
 	}
-	return []cli.Span{cli.Trusted(words + ": "), cli.Untrusted(a.RevocationReason)}
+	return []cli.Span{cli.Trusted(text + ": "), cli.Untrusted(a.RevocationReason)}
 }
 
 // warnLine warns of an active assertion that was signed after its key was compromised, according to
@@ -148,11 +149,11 @@ func describe(page *cli.Page, a *client.Assertion, node string) {
 	}
 	name := issuer.DisplayName(&a.Issuer)
 	name.Painted = page.Bold
-	page.Headline(cli.Span{Text: string(a.Type), Painted: painted}, name, cli.Trusted(" "+meaning(a.Type)))
+	page.Headline(cli.Span{Text: string(a.Type), Painted: painted}, name, cli.Trusted(" "+words.Meaning(a.Type)))
 	page.Fact("WARNING", cli.Span{Text: warnLine(a), Painted: page.Red})
 	page.Fact("ended", endLine(a)...)
 	page.Add("since", shortTime(a.CreatedAt))
-	page.Add("issuer", issuer.Badge(&a.Issuer, node))
+	page.Add("issuer", words.Standing(&a.Issuer, node))
 	page.Add("seen", a.Issuer.Detail)
 	page.Add("key", keyLine(a))
 	page.Fact("scope", cli.Untrusted(a.Scope))

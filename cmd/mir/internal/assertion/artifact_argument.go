@@ -65,7 +65,11 @@ func linkedArtifact(text string) (*artifact, error) {
 		return nil, errors.New("this is not a look-up link: it has no host, or a user before it")
 	}
 	hash, ok := hashArgument(link.Query().Get("hash"))
-	if inner := link.Query().Get("url"); !ok && strings.Contains(inner, "/assertions") {
+	if prefix, rest, shared := strings.Cut(link.Path, "/a/"); shared && !ok {
+		hash, ok = hashArgument(rest)
+		link.Path = prefix + "/assertions"
+	}
+	if inner := link.Query().Get("url"); !ok && (strings.Contains(inner, "/assertions") || strings.Contains(inner, "/a/")) {
 		return linkedArtifact(inner) // a link that a mail program wrapped in its own
 	}
 	if !ok {

@@ -13,6 +13,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/protocol"
+	"mirnode/words"
 )
 
 // maxRetryFor bounds the wait for a busy node: the assertion's timestamp must be recent when the
@@ -165,35 +166,12 @@ func typeFlag(value string) (protocol.AssertionType, error) {
 		cli.Suggest(name, typeNames(), "The types are "+strings.Join(typeNames(), ", ")+"."))
 }
 
-// meaning completes the sentence that starts with the issuer's name.
-func meaning(t protocol.AssertionType) string {
-	switch t {
-	case protocol.IssuedBy:
-		return "says that it created or published this file"
-	case protocol.NotIssuedBy:
-		return "says that this file is NOT from it"
-	case protocol.Dispute:
-		return "disputes what is said about this file"
-	case protocol.RoleScope:
-		return "says what its relationship to this file is"
-	case protocol.Intent:
-		return "says what this file is for"
-	case protocol.Method:
-		return "says how this file was made"
-	case protocol.LicensedTo:
-		return "says to whom this file is licensed"
-	case protocol.TransformedBy:
-		return "says that it made this file out of another"
-	}
-	return "says something about this file"
-}
-
 // assertionTypesHelp lists the types for a help text.
 func assertionTypesHelp() string {
 	b := new(strings.Builder)
 	b.WriteString("The types, and what each says of the issuer:\n")
 	for _, t := range protocol.AssertionTypes() {
-		fmt.Fprintf(b, "  %-15s %s\n", t, meaning(t))
+		fmt.Fprintf(b, "  %-15s %s\n", t, words.Meaning(t))
 	}
 	return strings.TrimSuffix(b.String(), "\n")
 }

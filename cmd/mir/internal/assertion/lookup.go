@@ -11,6 +11,7 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
+	"mirnode/words"
 )
 
 // NewLookupCommand returns `mir lookup`.
@@ -155,6 +156,12 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 		page.Text(page.Bold(cli.Printable(q.path)))
 	}
 	page.Text(q.hash)
+	reading := words.Read(&l.Lookup, node)
+	page.Line()
+	for _, sentence := range append([]words.Sentence{reading.Headline}, reading.Cautions...) {
+		page.Sentence(spans(sentence)...)
+	}
+	page.Text(reading.Caveat)
 	if l.Conflicts {
 		page.Text("\n" +
 			page.Red("CONFLICT: the assertions about this file contradict each other. Read who says what."))
@@ -178,4 +185,15 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 		page.Line()
 	}
 	return page.Print()
+}
+
+func spans(sentence words.Sentence) (line []cli.Span) {
+	for _, part := range sentence {
+		if part.Name {
+			line = append(line, cli.Untrusted(part.Text))
+		} else {
+			line = append(line, cli.Trusted(part.Text))
+		}
+	}
+	return line
 }

@@ -21,6 +21,7 @@ import (
 	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/strictjson"
 	"mirnode/protocol"
+	"mirnode/words"
 )
 
 // assertionSigner signs statements for an issuer and sends them to its home.
@@ -382,7 +383,7 @@ func (signer *assertionSigner) printCreated(
 ) error {
 	page := cli.NewPage(signer.cmd.OutOrStdout())
 	page.Headline(cli.Span{Text: string(p.Type), Painted: page.Green}, cli.Trusted(file))
-	page.Fact("said", issuer.DisplayName(&created.Assertion.Issuer), cli.Trusted(" "+meaning(p.Type)))
+	page.Fact("said", issuer.DisplayName(&created.Assertion.Issuer), cli.Trusted(" "+words.Meaning(p.Type)))
 	page.Fact("scope", cli.Untrusted(p.Scope))
 	page.Fact("context", contextLine(&created.Assertion)...)
 	page.Add("hash", hex.EncodeToString(p.Artifact[:]))

@@ -14,6 +14,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keysource"
 	"mirnode/protocol"
+	"mirnode/words"
 )
 
 func newVerifyCommand() *cobra.Command {
@@ -26,7 +27,7 @@ func newVerifyCommand() *cobra.Command {
 			"that was valid, that the issuer belongs to its home node, and that the home's log contains it. It only " +
 			"needs the home's key: with --key it makes no requests; else the key\n" +
 			"is looked up in the home's domain. For an ID, the answer is fetched from a node first, which need not " +
-			"be trusted.\n\n" +
+			"be trusted.\nFILE may also be a saved proof (`mir proof`): each record in it is verified, and its script is not run.\n\n" +
 			"The log must belong to the expected network: that of a verifier key, or of --network, or of the node " +
 			"that is asked (--node, MIR_NODE, or for an ID), else production.\n" +
 			"Unless --key is given, that node is also asked for the issuer's newest record: the key may have been " +
@@ -60,6 +61,9 @@ func newVerifyCommand() *cobra.Command {
 				}
 				hash = file.hash
 			}
+			if page := string(answer); isHTML(page) {
+				return verifySaved(cmd, args[0], page, options, domainKeys(cmd, keys), hash)
+			}
 			report, end := verifyAssertion(answer, options, hash)
 			return cli.Finish(cmd, end, report, func(out io.Writer) *cli.Page { return report.page(out, args[0]) })
 		},
@@ -73,6 +77,8 @@ func newVerifyCommand() *cobra.Command {
 		"verifier key (name+hash+key) of a node, or a file of it, that "+
 			"must have cosigned the log; may be repeated")
 	cmd.Flags().String(flagNetwork, "", "the expected network: production, staging or development")
+	cmd.Flags().Bool(flagSavedKeys, false, "trust the keys in a saved proof, and look up none: for when its domains are gone")
+	cmd.MarkFlagsMutuallyExclusive(flagSavedKeys, cli.FlagLogKey)
 	cli.AddDiscoveryFlags(cmd)
 	cmd.Flags().StringVar(&about, "file", "", "also check that the assertion is about this file")
 	return cmd
@@ -91,7 +97,7 @@ func answerToVerify(cmd *cobra.Command, name string) ([]byte, error) {
 		}
 		return proven.Raw, nil
 	}
-	data, err := cli.ReadText(cmd, name, proof.MaxBundleBytes)
+	data, err := cli.ReadText(cmd, name, proof.MaxSavedBytes)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, cli.WithHint(fmt.Sprintf("%q is neither a file nor an assertion ID", name),
 			"Name a receipt of .mir/receipts, or an ID: assertion_ and 64 hex digits.")
@@ -104,6 +110,7 @@ type assertionReport struct {
 	cli.Verdict
 	Code        protocol.Code `json:"code,omitzero"`
 	AssertionID string        `json:"assertionId,omitzero"`
+	ClaimID     string        `json:"claimId,omitzero"` // of a saved proof of a claim
 	Type        string        `json:"type,omitzero"`
 	Artifact    string        `json:"artifactHash,omitzero"`
 	IssuerID    string        `json:"issuerId,omitzero"`
@@ -152,6 +159,11 @@ func verifyAssertion(answer []byte, o proof.Options, hash string) (*assertionRep
 			}
 		}
 	}
+	return r.conclude(err)
+}
+
+// conclude gives the report its verdict.
+func (r *assertionReport) conclude(err error) (*assertionReport, *cli.Exit) {
 	if wrong, ok := errors.AsType[*protocol.Error](err); ok {
 		r.Code = wrong.Code
 		err = &cli.Rejection{Message: wrong.Message, Hint: wrong.Hint}
@@ -166,14 +178,14 @@ func (r *assertionReport) page(out io.Writer, name string) *cli.Page {
 	page := r.Verdict.Page(out, name)
 	if r.payload != nil {
 		page.Add("type", r.Type)
-		page.Fact("says", cli.Untrusted(r.IssuerName), cli.Trusted(" "+meaning(r.payload.Type)))
+		page.Fact("says", cli.Untrusted(r.IssuerName), cli.Trusted(" "+words.Meaning(r.payload.Type)))
 		page.Add("about", r.Artifact)
 		if *r.Revoked {
-			title, words := "REVOKED", "its issuer revoked it"
+			title, text := "REVOKED", "its issuer revoked it"
 			if r.Superseded {
-				title, words = "SUPERSEDED", "its issuer replaced it with "+cmp.Or(r.Successor, "another one")
+				title, text = "SUPERSEDED", "its issuer replaced it with "+cmp.Or(r.Successor, "another one")
 			}
-			ending := []cli.Span{cli.Trusted(words + " at " + cli.FormatTime(r.RevokedAt))}
+			ending := []cli.Span{cli.Trusted(text + " at " + cli.FormatTime(r.RevokedAt))}
 			if r.Reason != "" {
 				ending = append(ending, cli.Trusted(": "), cli.Untrusted(r.Reason))
 			}

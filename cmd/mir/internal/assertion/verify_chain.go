@@ -1,7 +1,6 @@
 package assertion
 
 import (
-	"crypto/ed25519"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -29,14 +28,7 @@ func proofOptions(cmd *cobra.Command, keys *keysource.LogKeys, name string) (o p
 		find := func(c translog.Checkpoint) []translog.Cosignature { return c.Cosigners(given.Verifiers) }
 		o.Cosigners = append(o.Cosigners, proof.Cosigner{Name: given.Verifiers[0].Name(), Find: find})
 	}
-	o.Keys = func(home string) ([]ed25519.PublicKey, error) {
-		candidates, err := keys.Candidates(cmd.Context(), home+"/mir")
-		var list []ed25519.PublicKey
-		for _, c := range candidates {
-			list = append(list, c.Key.Public)
-		}
-		return list, err
-	}
+	o.Keys = domainKeys(cmd, keys).Public
 	if len(keys.Given) == 1 {
 		o.Log = keys.Given[0].Name // "" for a key that does not name the log, and so not the network
 		if log, err := protocol.ParseOrigin(o.Log); err == nil && o.Network != "" && log.Network != o.Network {
@@ -69,4 +61,14 @@ func proofOptions(cmd *cobra.Command, keys *keysource.LogKeys, name string) (o p
 		}
 	}
 	return o, nil
+}
+
+func domainKeys(cmd *cobra.Command, keys *keysource.LogKeys) proof.DomainKeys {
+	return func(domain string) (list []protocol.DomainKey, _ error) {
+		candidates, err := keys.Candidates(cmd.Context(), domain+"/mir")
+		for _, c := range candidates {
+			list = append(list, c.Key)
+		}
+		return list, err
+	}
 }

@@ -75,6 +75,11 @@ func (page *Page) Headline(heading Span, spans ...Span) {
 	w.write(spans)
 }
 
+// Sentence writes a line without a label.
+func (page *Page) Sentence(spans ...Span) {
+	(&lineWriter{Page: page, hang: 2 + page.Cells + hangBy}).write(spans)
+}
+
 // Fact writes a line with a label, unless the first of its spans is empty.
 func (page *Page) Fact(label string, spans ...Span) {
 	if len(spans) == 0 || spans[0].Text == "" {

@@ -46,6 +46,14 @@ func (d *demo) stayUp() {
 	} {
 		d.print("   " + command)
 	}
+	d.print("\n" + d.paint.Bold("In a browser:"))
+	d.line("look up", d.node.URL+"/")
+	if d.result.Passed {
+		d.line("the video", fmt.Sprintf("%s/a/%x", d.node.URL, d.artifact))
+		d.line("its badge", fmt.Sprintf("%s/badge?hash=%x", d.node.URL, d.artifact))
+		d.line("the claim", d.node.URL+"/a/"+d.claim.ID())
+	}
+	d.line("status", d.node.URL+"/status")
 	d.line("the API", d.node.URL+"/docs")
 	d.line("log in", fmt.Sprintf("%s/login; `%s cluster mail --dir %s` prints the mails", d.node.AccountsURL, mir, cli.ShellQuote(d.state.Dir)))
 	if d.run.temporary {

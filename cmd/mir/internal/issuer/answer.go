@@ -8,7 +8,6 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/protocol"
 )
 
 // DisplayName returns the issuer's name, or its ID if the node does not know the name.
@@ -17,26 +16,6 @@ func DisplayName(i *client.Issuer) cli.Span {
 		return cli.Trusted(i.ID)
 	}
 	return cli.Untrusted(cmp.Or(i.Name, i.ID))
-}
-
-// Badge describes how an issuer is verified, and by whom. node is the host of the answering node.
-func Badge(i *client.Issuer, node string) string {
-	words := "not verified"
-	switch v := i.Verification; {
-	case v != nil && v.By == "domain":
-		words = fmt.Sprintf("verified: owns the domain %s (%s checked it in DNS)", v.Domain, node)
-	case v != nil && v.By == "activity":
-		words = fmt.Sprintf("verified by its activity, according to its home %s", v.VouchedBy)
-	case i.Verified:
-		words = "verified"
-	}
-	switch i.Status { // the home's objections come first
-	case protocol.IssuerRestricted:
-		return "RESTRICTED, under review by its home; " + words
-	case protocol.IssuerSuspended:
-		return "SUSPENDED by its home; " + words
-	}
-	return words
 }
 
 // keyState describes whether a key is valid.

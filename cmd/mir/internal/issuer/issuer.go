@@ -18,6 +18,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/protocol"
+	"mirnode/words"
 )
 
 // NewCommand returns `mir issuer`.
@@ -225,7 +226,7 @@ func newShowCommand() *cobra.Command {
 		page.Line(name)
 		page.Add("issuer", i.ID)
 		page.Add("home", i.Home)
-		page.Add("badge", Badge(i, node.Base.Host))
+		page.Add("badge", words.Standing(i, node.Base.Host))
 		page.Add("seen", i.Detail)
 		page.Line()
 		NoteNode(cmd, node)

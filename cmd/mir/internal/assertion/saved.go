@@ -1,0 +1,142 @@
+package assertion
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/google/renameio/v2"
+	"github.com/spf13/cobra"
+
+	"mirnode/assertions/proof"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/protocol"
+)
+
+const flagSavedKeys = "saved-keys"
+
+// NewProofCommand returns `mir proof`.
+func NewProofCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "proof (FILE | SHA-256 | LINK | ASSERTION-ID | CLAIM-ID)",
+		Short: "Save what is on record as one HTML file that verifies itself offline",
+		Long: "Saves the assertions about a file, one of them, or a claim, with keys, receipts and cosignatures, and prints\n" +
+			"the name of the new file. Any browser opens it. `mir assertion verify FILE.html` checks it independently.\n\n" +
+			"Exit code 0: saved. 1: nothing is on record, which is no evidence of anything. 3: the node does not answer.",
+		Example: "  mir proof photo.jpg --out photo-proof.html",
+		Args:    cobra.ExactArgs(1),
+		RunE:    saveProof,
+	}
+	addReadFlags(cmd)
+	cmd.Flags().String("out", "", "new file to write; - is standard output (default: mir-proof-….html)")
+	return cmd
+}
+
+func saveProof(cmd *cobra.Command, args []string) (err error) {
+	about := &artifact{hash: args[0]}
+	_, noClaim := protocol.ParseClaimID(args[0])
+	if _, noAssertion := protocol.ParseAssertionID(args[0]); noClaim != nil && noAssertion != nil {
+		if about, err = lookupArtifact(cmd, args[0]); err != nil {
+			return err
+		}
+	}
+	path := cmp.Or(cli.Flag(cmd, "out"), "mir-proof-"+about.hash[len(about.hash)-64:][:12]+".html")
+	if path != cli.StdinName && cli.Exists(path) {
+		return cli.WithHint(path+" exists, and is not overwritten", "Name another file with --out.")
+	}
+	node, err := lookupClient(cmd, []*artifact{about})
+	if err != nil {
+		return err
+	}
+	answer, err := node.Ask(http.MethodGet, "/proof/"+about.hash, "", nil)
+	if err != nil {
+		return err
+	}
+	if err := answer.Err(); err != nil {
+		return err
+	}
+	if _, err := proof.ReadSaved(string(answer.Body)); err != nil {
+		return cli.WrongAnswer("it is no proof")
+	}
+	if path == cli.StdinName {
+		_, err = cmd.OutOrStdout().Write(answer.Body)
+		return err
+	}
+	if err := renameio.WriteFile(path, answer.Body, 0o644); err != nil {
+		return fmt.Errorf("--out %s: %w", path, cmp.Or(errors.Unwrap(err), err))
+	}
+	if cli.WantsJSON(cmd) {
+		return cli.PrintJSON(cmd, map[string]string{"file": path})
+	}
+	return cli.Print(cmd, "%s\n", path)
+}
+
+func isHTML(text string) bool { return strings.HasPrefix(strings.TrimSpace(text), "<") }
+
+// verifySaved verifies a saved proof. It prints a report for each record, or that of the first that fails.
+func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys proof.DomainKeys, hash string) error {
+	show := func(r *assertionReport, end *cli.Exit) error {
+		if r.Code == protocol.KeyNotFound && cli.Flag(cmd, flagSavedKeys) != "true" {
+			defer cli.Note(cmd, "If the domain no longer publishes the key, --%s takes those in the file.", flagSavedKeys)
+		}
+		return cli.Finish(cmd, end, r, func(out io.Writer) *cli.Page { return r.page(out, name) })
+	}
+	saved, err := proof.ReadSaved(page)
+	if err != nil {
+		return show(new(assertionReport).conclude(err))
+	}
+	open := []string{"that a browser shows the same for this file: what counts is what stands here"}
+	if cli.Flag(cmd, flagSavedKeys) == "true" {
+		keys = func(domain string) ([]protocol.DomainKey, error) {
+			own, err := saved.KeysOf(domain)
+			for _, key := range own {
+				if line := "that " + domain + " had the key " + protocol.EncodePublicKey(key.Public); !slices.Contains(open, line) {
+					open = append(open, line)
+				}
+			}
+			return own, err
+		}
+		o.Keys, o.Latest = keys.Public, nil
+		open = append(open, "WHOSE KEYS THESE ARE: they are from the file, and a forger would put in their own")
+	}
+	var reports []*assertionReport
+	for _, answer := range saved.Assertions {
+		r, end := verifyAssertion(answer, o, hash)
+		if reports = append(reports, r); end != nil {
+			return show(r, end)
+		}
+	}
+	if saved.Claim != nil {
+		if hash != "" || o.Cosigners != nil {
+			return errors.New("this is the proof of a claim: --file and --cosigner are for assertions")
+		}
+		r, end := claimReport(saved.Claim.Verify(cmd.Context(), cmp.Or(o.Network, protocol.Production), keys))
+		if reports = append(reports, r); end != nil {
+			return show(r, end)
+		}
+	}
+	for _, r := range reports {
+		r.Open = append(r.Open, open...)
+		err = cmp.Or(err, show(r, nil))
+	}
+	return err
+}
+
+func claimReport(c *protocol.Claim, logged *proof.Logged, err error) (*assertionReport, *cli.Exit) {
+	r := new(assertionReport)
+	if err != nil {
+		return r.conclude(err)
+	}
+	r.ClaimID, r.Type, r.Key, r.Open = c.ID(), c.Type, c.KeyFingerprint, []string{"that what the domain says is true"}
+	r.Proved = []string{fmt.Sprintf("%s signed %s about the subject %s, dated %s.", c.Host(), c.Type, c.Subject,
+		cli.FormatTime(c.Time()))}
+	if logged != nil {
+		r.Origin, r.Index, r.LoggedAt = logged.Origin, &logged.Index, logged.At
+		r.Proved = append(r.Proved, fmt.Sprintf("It is entry %d in the log %s.", logged.Index, logged.Origin))
+	}
+	return r.conclude(nil)
+}
