@@ -18,8 +18,9 @@ function setting(name) {
 }
 
 export const site = setting("SITE"); // the node's origin
+export const otherNode = setting("OTHER_NODE");
 const mailFolder = setting("MAILS");
-const pictureFolder = setting("PICTURES");
+export const pictureFolder = setting("PICTURES");
 
 export const files = setting("FILES"); // the script's own folder
 
@@ -70,6 +71,20 @@ export async function newBrowser(options) {
 
 /** Presses a button. @param {Page} page @param {string} name */
 export const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
+
+/** Reaches a control by the tab key alone. @param {import("playwright-core").Locator} control */
+export async function tabTo(control) {
+  for (let presses = 0; !(await control.evaluate((e) => e.matches(":focus"))); presses++) {
+    assert(presses < 40, `the keyboard does not reach ${control}`);
+    await control.page().keyboard.press("Tab");
+  }
+}
+
+/** Uses a control by the keyboard alone. @param {import("playwright-core").Locator} control */
+export async function enter(control, key = "Enter") {
+  await tabTo(control);
+  await control.page().keyboard.press(key);
+}
 
 /** Waits for a text. @param {Page} page @param {string | RegExp} text */
 export const see = (page, text) => page.getByText(text).first().waitFor();
@@ -155,6 +170,7 @@ export async function look(page, name) {
     await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
     for (const width of [320, 360, 768, 1280]) {
       await page.setViewportSize({ width, height: 800 });
+      await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done)))));
       const wide = await page.evaluate(() => document.documentElement.scrollWidth);
       assert(wide <= width, `${name} is ${wide} pixels wide on a screen of ${width}`);
       const path = join(pictureFolder, `${name}-${width}-${colorScheme}.png`);

@@ -1,0 +1,73 @@
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { readFileSync, truncateSync } from "node:fs";
+import { test } from "node:test";
+import { gzipSync } from "node:zlib";
+import { enter, files, look, see, tabTo } from "../harness.mjs";
+import { choose, file, open, photo, replaced, showsAsText, strange, unknown } from "./records.mjs";
+
+test("a reader looks up files, and verifies one", async (t) => {
+  const page = await open(t), requests = [];
+  page.on("request", (request) => requests.push(request));
+  await page.goto("/");
+  await look(page, "lookup");
+  await choose(page, photo.path, unknown.path, replaced.path, file("empty\u202egpj.exe", "").path);
+  await see(page, "This file is empty");
+  await see(page, "empty\ufffdgpj.exe");
+  const headlines = await page.locator(".result h2").allTextContents();
+  assert.match(headlines.join("|"), /^Harbour News says this file is theirs\|Nobody has said.*\|Northlight Pictures took back .* on \d+ \w+ \d{4}$/);
+  assert(requests.every((r) => r.method() === "GET" && !r.url().includes("harbour")), "a file or its name was sent");
+
+  let size = 0;
+  for (const url of new Set(requests.map((r) => r.url()).filter((url) => !url.includes("/a/")))) {
+    size += gzipSync(await (await fetch(url, { headers: { Accept: "text/html" } })).arrayBuffer()).length;
+  }
+  t.diagnostic(`the page has ${size} bytes gzipped`);
+  assert(size < 60_000);
+
+  await enter(page.getByRole("button", { name: "Verify in my browser" }).first());
+  await see(page, "The signatures are valid");
+  assert.match(await page.locator(".steps").textContent(), /Ed25519 key signed.*issuer's record.*entry \d+ of the log node1.test/);
+  await look(page, "lookup-results");
+  await choose(page, strange.path);
+  await see(page, "anybody can choose that name");
+  await showsAsText(page.locator(".result").first());
+});
+
+const megabytesOf = (id) => process.platform === "linux"
+  ? Number(/VmRSS:\s*(\d+)/.exec(readFileSync(`/proc/${id}/status`, "utf8"))[1]) / 1024
+  : Number(execFileSync("ps", ["-o", "rss=", "-p", id])) / 1024;
+
+test("a dropped file of 1 GiB does not fill the memory", async (t) => {
+  const page = await open(t, "/"), large = file("film.mp4", "");
+  truncateSync(large.path, 1 << 30);
+  const { processInfo } = await (await page.context().browser().newBrowserCDPSession()).send("SystemInfo.getProcessInfo");
+  const memory = () => processInfo.reduce((sum, { id }) => {
+    try {
+      return sum + megabytesOf(id);
+    } catch {
+      return sum; // that process has ended
+    }
+  }, 0);
+  const samples = [memory()], sampling = setInterval(() => samples.push(memory()), 100);
+  t.after(() => clearInterval(sampling));
+  const session = await page.context().newCDPSession(page), data = { items: [], files: [files, large.path], dragOperationsMask: 1 };
+  for (const type of ["dragEnter", "dragOver", "drop"]) await session.send("Input.dispatchDragEvent", { type, x: 600, y: 400, data });
+  await page.locator("progress:not([value='0'])").waitFor();
+  await page.getByText("49bc20df15e412a64472421e13fe86ff1c5165e18b2afccf160d4dc19fe68a14").waitFor({ timeout: 240_000 });
+  await see(page, "If it is a folder");
+  const grown = Math.max(...samples) - samples[0];
+  t.diagnostic(`the browser grew by ${Math.round(grown)} MB`);
+  assert(samples[0] > 0 && grown < 300);
+});
+
+test("a hash is looked up without JavaScript", async (t) => {
+  const page = await open(t, "/", { javaScriptEnabled: false });
+  await tabTo(page.getByLabel("Paste a fingerprint"));
+  await page.keyboard.type("<b>\n");
+  await see(page, "This has no fingerprint");
+  await page.getByLabel("Paste a fingerprint").fill(`${photo.hash.toUpperCase()}  harbour.svg`);
+  await page.keyboard.press("Enter");
+  await page.getByRole("heading", { name: "Harbour News says this file is theirs" }).waitFor();
+  assert.equal(await page.getByRole("button").count(), 0);
+});
