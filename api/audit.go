@@ -153,11 +153,7 @@ func (a *API) auditEvents(c *gin.Context) error {
 
 // auditOwner returns the organisation, or else the issuer, whose rows a request may read.
 func (a *API) auditOwner(c *gin.Context, organisation string) (string, error) {
-	if a.hasSession(c) {
-		if organisation == "" {
-			return "", refuse(http.StatusUnauthorized, "add ?organisation=ID (GET /orgs has yours), or send an API key",
-				"the request does not say whose rows it wants")
-		}
+	if organisation != "" && a.hasSession(c) {
 		s, err := a.session(c)
 		if err == nil {
 			err = a.needRole(s, organisation, accounts.RoleOwner, accounts.RoleAdmin)
@@ -168,6 +164,9 @@ func (a *API) auditOwner(c *gin.Context, organisation string) (string, error) {
 		return organisation, err
 	}
 	caller, err := a.callerFor(c, hosted.ScopeAudit)
+	if p, ok := errors.AsType[*problem](err); ok && p.status == http.StatusUnauthorized && a.hasSession(c) {
+		err = refuse(p.status, "add ?organisation=ID (GET /orgs has yours), or send an API key", "%s", p.message)
+	}
 	if err == nil && organisation != "" && organisation != caller.Organisation {
 		err = refuse(http.StatusForbidden, "leave organisation out", "the API key belongs to another organisation")
 	}
