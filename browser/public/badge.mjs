@@ -7,6 +7,8 @@ import { enter, look, see, site, tabTo } from "../harness.mjs";
 import { disputed, open, photo, showsAsText, strange, unknown } from "./records.mjs";
 
 const script = `${site}/js/mir-badge-overlay.js`;
+const layouts = `div { position: relative; width: 270px } .scaled { scale: .6 } .cropped { height: 80px; overflow: hidden }
+  .raised img { position: relative; z-index: 2 } .covered .cover { position: absolute; left: 0 }`;
 const image = (attributes) => `<img src="/photo" width="270" height="180" alt="A harbour" ${attributes}>`;
 
 /** Opens a newspaper's page, of another origin and with a strict policy. Its look-ups are held until release. */
@@ -14,7 +16,7 @@ async function newspaper(t, body, connect = "") {
   const server = createServer((request, answer) => {
     answer.setHeader("Content-Security-Policy", `default-src 'none'; img-src 'self'; style-src 'self'; script-src ${site}; ` +
       `connect-src ${site} ${connect}; require-trusted-types-for 'script'`);
-    const [type, text] = { "/photo": ["image/svg+xml", photo.content], "/style": ["text/css", "img + p { margin: 50px } button { display: none }"] }[request.url] ??
+    const [type, text] = { "/photo": ["image/svg+xml", photo.content], "/style": ["text/css", "img + p { margin: 50px } button { display: none }" + layouts] }[request.url] ??
       ["text/html", `<!doctype html><html lang="en"><title>News</title><link rel="stylesheet" href="/style"><script src="${script}"></script><main><h1>News</h1>${body}</main>`];
     answer.setHeader("Content-Type", type).end(text);
   }).listen(0, "127.0.0.1");
@@ -71,6 +73,19 @@ test("an image of the page's own origin is hashed", async (t) => {
   await enter(page.getByRole("button", { name: "is theirs" }));
   await see(page, "computed from this picture");
   assert.deepEqual(asked, [[photo.hash, unknown.hash]]);
+});
+
+test("a badge stays on what is seen of its own picture", async (t) => {
+  const marked = image(`data-mir-badge="${photo.hash}"`), names = ["scaled", "cropped", "raised", "covered"];
+  const { page, release } = await newspaper(t, names.map((name) => `<div class="${name}">${marked}${name === "covered" ? image('class="cover"') : ""}</div>`).join(""));
+  release();
+  await page.getByRole("button").nth(3).waitFor();
+  const inCorner = await page.locator("main > div").evaluateAll((all) => all.map((e) => {
+    e.scrollIntoView();
+    const { right, bottom } = e.getBoundingClientRect();
+    return document.elementFromPoint(right - 32, bottom - 34).localName;
+  }));
+  assert.deepEqual(inCorner, ["mir-badge", "mir-badge", "mir-badge", "img"]);
 });
 
 test("an editor tries the badge", async (t) => {

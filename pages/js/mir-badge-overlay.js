@@ -17,16 +17,17 @@
 
   const sheet = new CSSStyleSheet();
   sheet.replaceSync(`
-:host { all: initial !important; position: absolute !important; z-index: 1 !important; width: 0 !important; height: 0 !important }
-.badge { position: absolute; display: grid; place-items: center; padding: 0; border: 2px solid #fff; border-radius: 50%;
+:host { all: initial !important; position: absolute !important; width: 1px !important; height: 0 !important }
+.badge { position: absolute; display: flex; flex-direction: column; align-items: center; justify-content: center;
+  font: 700 10px/1.1 system-ui, sans-serif; padding: 0; border: 2px solid #fff; border-radius: 50%;
   background: var(--tone); color: #fff; box-shadow: 0 1px 6px #0008; cursor: pointer }
 .badge[hidden] { display: none }
 .disagree { border-radius: 18% }
 .doubt { border-style: dashed }
 .badge:is(:hover, :focus-visible) { opacity: 1 !important }
 .badge:focus-visible { outline: 3px solid #000; box-shadow: 0 0 0 6px #fff }
-svg { width: 62%; fill: none; stroke: currentColor; stroke-width: 2; stroke-linecap: round; stroke-linejoin: round }
-dialog { color-scheme: light dark; box-sizing: border-box; width: min(440px, 100% - 24px); padding: 20px 24px; border: 0;
+svg { width: 50%; fill: none; stroke: currentColor; stroke-width: 2; stroke-linecap: round; stroke-linejoin: round }
+dialog { color-scheme: light dark; box-sizing: border-box; width: min(440px, 100% - 24px); padding: 20px 24px; border: 1px solid #888;
   border-top: 6px solid var(--tone); border-radius: 12px; font: 15px/1.5 system-ui, sans-serif; overflow-wrap: anywhere }
 ::backdrop { background: #0008 }
 h2 { margin: 0; outline: 0; font: 22px/1.25 Charter, Georgia, serif }
@@ -43,8 +44,8 @@ small, q { display: block }
   /** @type {Map<string, Promise<{results: Record<string, Reading>, words: Record<string, string>} | void>>} */
   const answers = new Map();
 
-  /** @param {unknown} why */
-  const warn = (why) => console.warn("MIR badge:", why);
+  /** @param {...unknown} why */
+  const warn = (...why) => console.warn("MIR badge:", ...why);
 
   /**
    * @template {keyof HTMLElementTagNameMap} T
@@ -80,7 +81,7 @@ small, q { display: block }
     const button = element("button", {
       ...shared, title: ariaLabel, ariaHasPopup: "dialog", hidden: true, onclick: () => dialog.showModal(),
       className: `badge ${reading.state} ${reading.cautions.length ? "doubt" : ""}`,
-    }, icon);
+    }, icon, "MIR");
     const host = document.createElement("mir-badge"), shadow = host.attachShadow({ mode: "open" });
     host.style.setProperty("--tone", reading.colour);
     host.onclick = (event) => event.stopPropagation(); // galleries open what is clicked
@@ -114,28 +115,51 @@ small, q { display: block }
     const moves = [...badges].map(([media, { host }]) => {
       const button = host?.shadowRoot?.querySelector("button");
       if (!host || !button) return null;
-      const box = media.getBoundingClientRect(), from = host.getBoundingClientRect();
+      const box = visiblePart(media), from = host.getBoundingClientRect(), scale = from.width || 1;
       const { mirPosition = "", mirSize, mirOpacity } = media.dataset, size = number(mirSize, 48, 24, 256);
       const below = media instanceof HTMLVideoElement && media.controls ? CONTROLS : 0;
       const x = mirPosition.endsWith("left") ? box.left + MARGIN : box.right - MARGIN - size;
       const y = mirPosition.startsWith("top") ? box.top + MARGIN : Math.max(box.top, box.bottom - MARGIN - size - below);
-      const hidden = box.width < size || box.height < size || isHidden(media, x + size / 2, y + size / 2);
+      const hidden = box.width < size || box.height < size ||
+        media.checkVisibility?.({ opacityProperty: true, visibilityProperty: true }) === false;
+      // At its picture's height, so that what covers the picture covers the badge.
+      let zIndex = "auto";
+      for (let e = /** @type {Element | null} */ (media); e && !e.contains(host); e = e.parentElement) {
+        if (getComputedStyle(e).zIndex !== "auto") zIndex = getComputedStyle(e).zIndex;
+      }
       const style = {
-        left: 0, translate: `${x - from.left}px ${y - from.top}px`, width: `${size}px`, height: `${size}px`,
-        opacity: number(mirOpacity, 0.9, 0, 1),
+        left: 0, transformOrigin: "0 0", transform: `scale(${1 / scale}) translate(${x - from.left}px, ${y - from.top}px)`,
+        zIndex, width: `${size}px`, height: `${size}px`,
+        fontSize: `${size / 4.5}px`, opacity: number(mirOpacity, 0.9, 0, 1),
       };
       return () => Object.assign(Object.assign(button, { hidden }).style, style);
     });
     for (const move of moves) move?.();
   }
 
-  /** isHidden tells whether a point of a picture is out of sight, as in a carousel. @param {Element} media @param {number} x @param {number} y */
-  function isHidden(media, x, y) {
-    for (let outer = media.parentElement; outer && outer !== document.body; outer = outer.parentElement) {
-      const box = outer.getBoundingClientRect(), outside = x < box.left || x > box.right || y < box.top || y > box.bottom;
-      if (outside && getComputedStyle(outer).overflow !== "visible") return true;
+  /** visiblePart gives what is painted of a picture, and not cut off as in a teaser or a carousel. @param {HTMLElement} media */
+  function visiblePart(media) {
+    let { left, right, top, bottom, width, height } = media.getBoundingClientRect();
+    if (media instanceof HTMLImageElement && media.naturalHeight && getComputedStyle(media).objectFit === "contain") {
+      const ratio = media.naturalWidth / media.naturalHeight;
+      const x = Math.max(0, width - height * ratio) / 2, y = Math.max(0, height - width / ratio) / 2;
+      left += x, right -= x, top += y, bottom -= y;
     }
-    return media.checkVisibility?.({ opacityProperty: true, visibilityProperty: true }) === false;
+    for (let outer = media.parentElement; outer && outer !== document.body; outer = outer.parentElement) {
+      const { overflow, display } = getComputedStyle(outer), box = outer.getBoundingClientRect();
+      if (overflow === "visible" || display === "inline") continue;
+      left = Math.max(left, box.left), right = Math.min(right, box.right);
+      top = Math.max(top, box.top), bottom = Math.min(bottom, box.bottom);
+    }
+    return new DOMRect(left, top, right - left, bottom - top);
+  }
+
+  /** checkOptions names those that are not taken as they are. @param {HTMLElement} media */
+  function checkOptions(media) {
+    const { mirPosition = "bottom-right", mirSize = "48", mirOpacity = "1" } = media.dataset;
+    if (!/^(top|bottom)-(left|right)$/.test(mirPosition)) warn("data-mir-position is a corner, as in top-left", media);
+    if (number(mirSize, 0, 24, 256) !== parseFloat(mirSize)) warn("data-mir-size is 24 to 256", media);
+    if (number(mirOpacity, 0, 0, 1) !== parseFloat(mirOpacity)) warn("data-mir-opacity is 0 to 1", media);
   }
 
   /** sourceOf gives the hash that an element names, or else its image's address. @param {HTMLElement} media */
@@ -145,9 +169,9 @@ small, q { display: block }
   /** @param {HTMLElement} media @param {string} source */
   async function hashOf(media, source) {
     if (/^[0-9a-f]{64}$/.test(source)) return source;
-    if (media.dataset.mirBadge?.trim() || media instanceof HTMLVideoElement) throw new Error(`"${source}" is no SHA-256`);
-    if (!source) return; // it is still loading
-    if (new URL(source).origin !== location.origin) throw new Error(`${source} is of another origin: name its SHA-256`);
+    if (media.dataset.mirBadge?.trim() || media instanceof HTMLVideoElement) return warn("data-mir-badge needs the file's SHA-256", media);
+    if (!source || source.startsWith("data:")) return; // it is still loading
+    if (new URL(source).origin !== location.origin) return warn("an image of another origin needs its SHA-256", media);
     const [mir, image] = await Promise.all([import(`${node}/js/mir.js`), fetch(source, { mode: "same-origin", cache: "force-cache" })]);
     if (image.ok) return /** @type {typeof import("./mir.js")} */ (mir).hashFile(await image.blob());
   }
@@ -173,6 +197,7 @@ small, q { display: block }
       /** @type {Badge} */
       const badge = { source: sourceOf(media) };
       badges.set(media, badge);
+      checkOptions(media);
       return { media, badge, hash: (await hashOf(media, badge.source).catch(warn)) || "" };
     }));
     const unknown = [...new Set(added.map((a) => a.hash))].filter((hash) => hash && !answers.has(hash));
