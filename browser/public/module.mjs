@@ -4,7 +4,7 @@ import { generateKeyPairSync, randomBytes, sign } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { files, site } from "../harness.mjs";
-import { file, photo, sha256 } from "./records.mjs";
+import { claim, file, photo, sha256 } from "./records.mjs";
 
 const load = async () => import(file("mir.mjs", await (await fetch(`${site}/js/mir.js`)).text()).path);
 
@@ -16,6 +16,15 @@ test("Node.js runs the manual's example, and hashes pieces of any length", async
     const bytes = randomBytes(length), cut = (length * 7) % 131;
     assert.equal(await hashFile([bytes.subarray(0, cut), bytes.subarray(cut)]), sha256(bytes));
   }
+});
+
+test("a caller's mistake is no verdict", async () => {
+  const { verifyAssertion, verifyClaim, verifyReceipt, keysAt } = await load(), keys = keysAt(site);
+  assert.equal((await verifyClaim(claim.content, { keys, maxAge: 3600 })).id, claim.id);
+  for (const maxAge of ["30d", NaN]) await assert.rejects(verifyClaim(claim.content, { keys, maxAge }), /TypeError: maxAge/);
+  await assert.rejects(verifyClaim(JSON.parse(claim.content), { keys }), /TypeError: .*not parsed/);
+  await assert.rejects(verifyReceipt("", { keys, network: "dev" }), /TypeError: network/);
+  await assert.rejects(verifyAssertion({ error: "busy" }, { keys }), /TypeError: busy/);
 });
 
 test("a home cannot log words that its issuer did not sign", async () => {

@@ -82,7 +82,7 @@ const lower = (digits) => String(digits).toLowerCase();
  */
 export async function verifyAssertion(answer, trust) {
   const { proof, assertion: shown } = answer ?? {};
-  need(proof && shown, "INVALID_SCHEMA", "this is not the parsed answer of GET /assertions/{id}");
+  if (!proof || !shown) throw new TypeError(answer?.error ?? "this is not the parsed answer of GET /assertions/{id}");
   const issuer = await byHome({ record: proof.issuer, receipt: proof.issuerReceipt }, "issuer", trust);
   const { id, home, nonce, name } = issuer.value;
   need(id === `issuer_${hex(sha256(`${home}\n${nonce}`)).slice(0, 32)}`, "INVALID_SCHEMA", "the issuer is of another home");

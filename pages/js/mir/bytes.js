@@ -2,8 +2,12 @@
 
 /** @typedef {Uint8Array<ArrayBuffer>} Bytes */
 
-/** bytesOf encodes text in UTF-8. @param {string | Bytes} data @returns {Bytes} */
-export const bytesOf = (data) => (typeof data === "string" ? new TextEncoder().encode(data) : data);
+/** bytesOf encodes text in UTF-8. @param {string | Bytes | ArrayBuffer} data @returns {Bytes} */
+export function bytesOf(data) {
+  if (typeof data === "string") return new TextEncoder().encode(data);
+  if (data instanceof Uint8Array || data instanceof ArrayBuffer) return new Uint8Array(data);
+  throw new TypeError("claims and keys are text or bytes as they were received, and not parsed JSON");
+}
 
 /** latin1 gives one character for each byte. @param {Uint8Array} bytes */
 export const latin1 = (bytes) => Array.from(bytes, (b) => String.fromCharCode(b)).join("");

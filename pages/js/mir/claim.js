@@ -3,7 +3,7 @@ import { base64url, bytesOf, hex } from "./bytes.js";
 import { canonical } from "./canonical.js";
 import { lookup, parse } from "./json.js";
 import { readKeys, verifies } from "./keys.js";
-import { need } from "./rejection.js";
+import { checkOptions, need } from "./rejection.js";
 import { sha256 } from "./sha256.js";
 import { timestamp } from "./time.js";
 
@@ -89,8 +89,10 @@ const plainVersion = (m) => (m.name === "mir" ? { ...m, value: { kind: "number",
  * verifyClaim gives what a claim says, or throws a Rejection.
  * @param {string | Bytes} claim as it was received @param {Policy & {keys: import("./keys.js").Keys}} options
  */
-export const verifyClaim = (claim, options) =>
-  judge(bytesOf(claim), async (domain) => readKeys(await options.keys(domain)), options);
+export async function verifyClaim(claim, options) {
+  checkOptions(options);
+  return judge(bytesOf(claim), async (domain) => readKeys(await options.keys(domain)), options);
+}
 
 /**
  * judge goes through the steps in their order. A Rejection is the first that fails.

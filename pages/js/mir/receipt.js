@@ -2,7 +2,7 @@
 import { base64, hex, latin1 } from "./bytes.js";
 import { isDomain } from "./claim.js";
 import { readKeys, verifies } from "./keys.js";
-import { need } from "./rejection.js";
+import { checkOptions, need } from "./rejection.js";
 import { sha256 } from "./sha256.js";
 
 /** @typedef {import("./bytes.js").Bytes} Bytes */
@@ -45,7 +45,9 @@ const signerOf = (keys, { name, bytes }, type) =>
  * Cosigners whose keys cannot be found are left out.
  * @param {string} receipt @param {Trust} trust
  */
-export async function verifyReceipt(receipt, { keys, network = "production" }) {
+export async function verifyReceipt(receipt, trust) {
+  checkOptions(trust);
+  const { keys, network = "production" } = trust;
   const parts = typeof receipt === "string" && receipt.length <= MAX_RECEIPT && RECEIPT.exec(receipt);
   need(parts, "INVALID_SCHEMA", "a receipt is missing or malformed");
   const [, extra, index, path, checkpoint, origin, size, top, signatures] = parts;

@@ -23,6 +23,7 @@ function between(page, mark, end) {
 
 /** @param {string} page */
 function readSaved(page) {
+  if (typeof page !== "string") throw new TypeError("a saved proof is given as text");
   need(page.length <= MAX_SAVED_BYTES, "INVALID_SCHEMA", "the file is larger than any saved proof");
   const data = between(page, '\x3cscript type="application/json" id="mir-proof">', "\x3c/script>");
   const text = between(page, "\x3carticle>", "\x3c/article>").replace(/<[^<>]*>/g, "").replace(/&#?\w{2,4};/g, (e) => ENTITIES[e] ?? e);
@@ -51,6 +52,7 @@ export async function verifySaved(page, trust) {
   const saved = readSaved(page), answers = saved.assertions ?? [];
   const one = saved.claim ? answers.length === 0 : answers.length > 0 && answers.length <= MAX_SAVED;
   need(saved.mirProof === 1 && Array.isArray(answers) && one, "INVALID_SCHEMA", "the file has no records, or a later format");
+  need(answers.every((a) => a?.proof && a.assertion), "INVALID_SCHEMA", "an assertion has no proof");
   const assertions = [];
   for (const answer of answers) assertions.push(await verifyAssertion(answer, trust));
   const claim = saved.claim ? await verifyClaim(String(saved.claim.record), trust) : null;

@@ -74,9 +74,10 @@ export function sha256(...parts) {
 
 /**
  * hashFile gives a file's SHA-256 in hex. Its memory does not grow with the file. In a page, call it in a worker.
- * @param {Blob | AsyncIterable<Uint8Array>} file @param {(bytes: number) => void} [progress]
+ * @param {Blob | Bytes | ArrayBuffer | AsyncIterable<Uint8Array>} file @param {(bytes: number) => void} [progress]
  */
 export async function hashFile(file, progress) {
+  if (file instanceof ArrayBuffer || file instanceof Uint8Array) file = new Blob([file]);
   if (file instanceof Blob && file.size <= WHOLE && globalThis.crypto?.subtle) {
     return hex(new Uint8Array(await crypto.subtle.digest("SHA-256", await file.arrayBuffer())));
   }
