@@ -28,7 +28,7 @@ func TestUnknownRoutes(t *testing.T) {
 		{"GET", "/claims/", 404, ""},
 		{"GET", "/docs/../etc/passwd", 404, ""},
 		{"GET", "/docs/secret.js", 404, ""},
-		{"POST", "/", 404, ""},
+		{"POST", "/", 405, "GET, HEAD, OPTIONS"},
 		{"GET", "/claims/batch", 405, "POST, OPTIONS"},
 		{"OPTIONS", "/nothing", 404, ""},
 		{"DELETE", "/claims", 405, "GET, HEAD, POST, OPTIONS"},

@@ -91,14 +91,18 @@ func (a *API) lookupPage(c *gin.Context) error {
 
 // badgePage is GET /badge.
 func (a *API) badgePage(c *gin.Context) error {
-	return a.show(c, pages.NewBadge(a.site(c), c.Request.URL.Query()))
+	page := pages.NewBadge(a.site(c), c.Request.URL.Query())
+	if page.Hash == "" && c.Query("hash") != "" {
+		return errNoFingerprint
+	}
+	return a.show(c, page)
 }
 
 // manualPage is GET /manual and GET /manual/{page}.
 func (a *API) manualPage(c *gin.Context) error {
 	page, ok := pages.NewManual(a.site(c), c.Param("page"))
 	if !ok {
-		return refuse(http.StatusNotFound, "/manual lists them", "the manual has no such page")
+		return refuse(http.StatusNotFound, "see the list at /manual", "the manual has no such page")
 	}
 	return a.show(c, page)
 }
@@ -138,7 +142,7 @@ var publicFiles = sync.OnceValue(func() map[string]asset {
 func pageFile(c *gin.Context) error {
 	file, ok := publicFiles()[c.Request.URL.Path]
 	if !ok {
-		return refuse(http.StatusNotFound, "/manual/pages names the scripts", "there is no such file")
+		return refuse(http.StatusNotFound, "see /manual/pages for the scripts", "there is no such file")
 	}
 	c.Writer.Header()["Content-Security-Policy"] = publicCSP // a worker has the policy of its script
 	c.Header("Cross-Origin-Resource-Policy", "cross-origin")

@@ -53,3 +53,10 @@ func TestContact(t *testing.T) {
 	answered(t, "the file", f.get(t, "/.well-known/security.txt"), 200, "Contact: mailto:ops@node.example\nExpires: 2026-12-22T00:00:00Z\n")
 	answered(t, "a page", f.get(t, "/status"), 200, `href="mailto:ops@node.example"`)
 }
+
+func TestBrowsersAreRefusedByAPage(t *testing.T) {
+	f := newFixture(t)
+	for target, status := range map[string]int{"/badge?hash=zz": 400, "/manual/nope": 404, "/status/": 404} {
+		answered(t, target, f.get(t, target, "Accept", "text/html"), status, "That did not work")
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -18,6 +19,9 @@ import (
 	"mirnode/translog"
 	"mirnode/words"
 )
+
+var errNothingToProve = refuse(http.StatusNotFound, "that is no evidence of anything",
+	"nobody has said anything about this file, so there is nothing to prove")
 
 // savedProof is GET /proof/{id}. The file has a script, so it is a download, and never a page of this origin.
 func (a *API) savedProof(c *gin.Context) error {

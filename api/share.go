@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"net/http"
 
 	"github.com/gin-gonic/gin"
 
@@ -22,6 +21,9 @@ const (
 	maxOnBadge = 3
 )
 
+var errNoFingerprint = badRequest("a fingerprint (SHA-256) has 64 characters, of 0 to 9 and a to f",
+	"this link has no fingerprint, or is cut off")
+
 // shared is what a link names: a claim, or what is asserted about a file.
 type shared struct {
 	pages.Share
@@ -35,8 +37,7 @@ func (a *API) findShared(c *gin.Context) (*shared, error) {
 	ctx := c.Request.Context()
 	s := &shared{Share: pages.Share{Site: a.site(c), ID: pages.FindID(cmp.Or(c.Param("id"), c.Query("hash")))}}
 	if s.ID == "" {
-		return nil, badRequest("a fingerprint (SHA-256) has 64 characters, of 0 to 9 and a to f",
-			"this link has no fingerprint, or is cut off")
+		return nil, errNoFingerprint
 	}
 	if sigHash, err := protocol.ParseClaimID(s.ID); err == nil {
 		record, err := a.Store.Claim(ctx, sigHash)
@@ -148,6 +149,3 @@ func (a *API) states(c *gin.Context) error {
 		})
 	})
 }
-
-var errNothingToProve = refuse(http.StatusNotFound, "that is no evidence of anything",
-	"nobody has said anything about this file, so there is nothing to prove")

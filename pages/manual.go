@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 
@@ -44,12 +45,19 @@ func NewManual(site Site, name string) (Manual, bool) {
 	return m, name == "" || m.Chapter != nil
 }
 
+// firstChapters are those for readers, issuers and operators. Those for developers follow.
+var firstChapters = strings.Fields("pages assertions claims partners audit feeds accounts api operators settings federation security")
+
 var chapters = sync.OnceValue(func() (all []Chapter) {
 	for _, pattern := range []string{"*.md", "decisions/*.md"} {
 		names, _ := fs.Glob(docs.Pages, pattern) // the patterns are valid
 		for _, name := range names {
 			all = append(all, readChapter(name))
 		}
+	}
+	for _, name := range slices.Backward(firstChapters) {
+		i := slices.IndexFunc(all, func(c Chapter) bool { return c.Name == name })
+		all = slices.Concat(all[i:i+1], all[:i], all[i+1:])
 	}
 	return all
 })

@@ -52,6 +52,9 @@ func (s Share) Empty() bool { return s.ID == fmt.Sprintf("%x", sha256.Sum256(nil
 // Notes returns what a preview must say with the headline: who those in it are.
 func (s Share) Notes() (notes []words.Sentence) {
 	for _, st := range s.Statements[:s.Named] {
+		if st.Domain != "" {
+			st.Standing = words.Text("preview.domain", st.Domain)
+		}
 		if notes = append(notes, st.Cautions...); len(st.Cautions) == 0 {
 			notes = append(notes, words.Sentence{st.Says[0], {Text: " · " + st.Standing + "."}})
 		}

@@ -57,9 +57,17 @@ func compromised(a *client.Assertion) bool {
 	return !a.KeyCompromisedAt.IsZero() && !a.CreatedAt.Before(a.KeyCompromisedAt)
 }
 
+func domainOf(a *client.Assertion) string {
+	if v := a.Issuer.Verification; v != nil && a.Issuer.Verified {
+		return v.Domain
+	}
+	return ""
+}
+
 func nameOf(a *client.Assertion) Part { return Part{cmp.Or(a.Issuer.Name, a.Issuer.ID), true} }
 
-func cautionsOf(a *client.Assertion) (cautions []Sentence) {
+// Cautions returns what a reader must know about an assertion's issuer and key.
+func Cautions(a *client.Assertion) (cautions []Sentence) {
 	if objected(&a.Issuer) {
 		cautions = append(cautions, say("caution."+string(a.Issuer.Status), nameOf(a)))
 	} else if !a.Issuer.Verified {
@@ -77,13 +85,13 @@ func statementOf(a *client.Assertion, node string) Statement {
 	s := Statement{
 		ID: a.ID, Says: Sentence{nameOf(a), {Text: " " + Meaning(a.Type)}}, Context: a.Signed.Context,
 		Since: Time(a.CreatedAt), Standing: Standing(&a.Issuer, node), Evidence: Text("evidence.home", a.Issuer.Home),
-		Cautions: cautionsOf(a), Facts: []Fact{{Text("fact.scope"), a.Scope}, {Text("fact.reason"), a.RevocationReason}},
+		Cautions: Cautions(a), Domain: domainOf(a), Facts: []Fact{{Text("fact.reason"), a.RevocationReason}},
+	}
+	if a.Scope != "" {
+		s.Says = append(s.Says, Part{Text: ": "}, Part{a.Scope, true})
 	}
 	if a.Anchor == "domain" {
 		s.Evidence = Text("evidence.domain", a.Issuer.Home)
-	}
-	if v := a.Issuer.Verification; v != nil && a.Issuer.Verified {
-		s.Domain = v.Domain
 	}
 	if a.Revocation == "SUPERSEDED" {
 		s.Ended = say("ended.SUPERSEDED", nameOf(a), Time(a.RevokedAt))

@@ -2,7 +2,9 @@ package words
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"strings"
 
 	"mirnode/client"
 	"mirnode/protocol"
@@ -58,19 +60,21 @@ func newReading(state State, headline Sentence) *Reading {
 
 // Read puts a look-up into words. node is the name of the node that answered.
 func Read(l *client.Lookup, node string) *Reading {
-	var all []*client.Assertion
-	for i := range l.Assertions {
-		all = append(all, &l.Assertions[i])
-	}
+	all := tellApart(l.Assertions)
 	// A crowd of made-up names must not push a verified one out of the headline.
-	slices.SortStableFunc(all, func(a, b *client.Assertion) int { return cmp.Compare(rank(a), rank(b)) })
+	slices.SortStableFunc(all, byRank)
 	state, named := stateOf(all, l.Conflicts)
 	key, values := "state."+string(state), []any{}
 	for _, a := range named {
 		values = append(values, nameOf(a))
 	}
-	if state == Disagree {
-		key += []string{".unseen", ".one", ""}[len(named)]
+	switch {
+	case state == Disagree && len(named) < 2:
+		key += []string{".unseen", ".one"}[len(named)]
+	case state == Disagree && named[0].Type == protocol.NotIssuedBy && named[1].Type == protocol.Dispute:
+		key += ".denied"
+	case state == Withdrawn && named[0].Revocation == "SUPERSEDED":
+		key += ".replaced"
 	}
 	if state == Withdrawn {
 		values = append(values, named[0].RevokedAt.UTC().Format(Text("date")))
@@ -78,7 +82,7 @@ func Read(l *client.Lookup, node string) *Reading {
 	r := newReading(state, say(key, values...))
 	r.Named = len(named)
 	for _, a := range named {
-		r.Cautions = append(r.Cautions, cautionsOf(a)...)
+		r.Cautions = append(r.Cautions, Cautions(a)...)
 		r.Statements = append(r.Statements, statementOf(a, node))
 	}
 	for _, a := range all {
@@ -87,6 +91,23 @@ func Read(l *client.Lookup, node string) *Reading {
 		}
 	}
 	return r
+}
+
+// tellApart returns copies in which issuers of the same name have their domain behind it, or a part of their ID.
+func tellApart(assertions []client.Assertion) (all []*client.Assertion) {
+	first, twice := map[string]string{}, map[string]bool{}
+	for _, a := range assertions {
+		name := strings.ToLower(a.Issuer.Name)
+		first[name] = cmp.Or(first[name], a.Issuer.ID)
+		twice[name] = twice[name] || name != "" && first[name] != a.Issuer.ID
+		all = append(all, &a)
+	}
+	for _, a := range all {
+		if twice[strings.ToLower(a.Issuer.Name)] {
+			a.Issuer.Name += " (" + cmp.Or(domainOf(a), fmt.Sprintf("%.11s", a.Issuer.ID)) + ")"
+		}
+	}
+	return all
 }
 
 func rank(a *client.Assertion) (n int) {
@@ -98,6 +119,8 @@ func rank(a *client.Assertion) (n int) {
 	}
 	return n
 }
+
+func byRank(a, b *client.Assertion) int { return cmp.Compare(rank(a), rank(b)) }
 
 // stateOf returns the state, and the assertions of those whom its headline names.
 func stateOf(all []*client.Assertion, conflicts bool) (State, []*client.Assertion) {
@@ -128,7 +151,8 @@ func ofType(all []*client.Assertion, types ...protocol.AssertionType) []*client.
 	return slices.DeleteFunc(slices.Clone(all), func(a *client.Assertion) bool { return !slices.Contains(types, a.Type) })
 }
 
-// opponents returns an assertion and another issuer's objection to it, or else a dispute alone, or nothing.
+// opponents returns an assertion and another issuer's objection to it; or else a dispute, behind a denial
+// if there is one; or nothing.
 func opponents(active []*client.Assertion) []*client.Assertion {
 	for _, objection := range ofType(active, protocol.NotIssuedBy, protocol.Dispute) {
 		for _, a := range active {
@@ -137,11 +161,16 @@ func opponents(active []*client.Assertion) []*client.Assertion {
 				meant = a.ID == objection.Signed.Disputes
 			}
 			if meant && a.Issuer.ID != objection.Issuer.ID {
-				return []*client.Assertion{a, objection}
+				pair := []*client.Assertion{a, objection}
+				slices.SortStableFunc(pair, byRank)
+				return pair
 			}
 		}
 	}
-	disputes := ofType(active, protocol.Dispute)
+	disputes, denials := ofType(active, protocol.Dispute), ofType(active, protocol.NotIssuedBy)
+	if len(disputes) > 0 && len(denials) > 0 {
+		return []*client.Assertion{denials[0], disputes[0]}
+	}
 	return disputes[:min(1, len(disputes))]
 }
 

@@ -25,13 +25,16 @@ func TestStates(t *testing.T) {
 		{"A NOT_ISSUED_BY, A ISSUED_BY", false, words.NotTheirs, "“A” says this file is not theirs"},
 		{"A ISSUED_BY, A NOT_ISSUED_BY", false, words.Theirs, "“A” says this file is theirs"},
 		{"X ISSUED_BY UNVERIFIED, A NOT_ISSUED_BY, B ISSUED_BY", true, words.Disagree, "“B” and “A” disagree about this file []"},
-		{"A DISPUTE, B NOT_ISSUED_BY", true, words.Disagree, "“A” disputes"}, // they may well agree
+		{"A DISPUTE, B NOT_ISSUED_BY", true, words.Disagree, "“B” says this file is not theirs, and “A” disputes"},
+		{"A DISPUTE", true, words.Disagree, "“A” disputes"},
+		{"a ISSUED_BY UNVERIFIED, A NOT_ISSUED_BY", true, words.Disagree, "“A (A)” and “a (a)” disagree"},
+		{"A ISSUED_BY SUPERSEDED", false, words.Withdrawn, "replaced"},
 		{"A DISPUTE C, B ISSUED_BY, C METHOD", true, words.Disagree, "“C” and “A” disagree"},
 		{"A ISSUED_BY", true, words.Disagree, "There is disagreement"}, // the other side is on a later page
 		{"A ISSUED_BY revoked", false, words.Withdrawn, "on 4 March 2026"},
 		{"A INTENT, B ISSUED_BY revoked", false, words.Described, "“A” has said something"},
 		{"A TRANSFORMED_BY", false, words.Version, "another version"},
-		{"{0} ISSUED_BY UNVERIFIED", false, words.Theirs, "“{0}” is not verified"},
+		{"{0}” ISSUED_BY UNVERIFIED", false, words.Theirs, "“{0}’” is not verified"},
 		{"A ISSUED_BY RESTRICTED", false, words.Theirs, "“A” is restricted"},
 		{"A ISSUED_BY SUSPENDED", false, words.Theirs, "“A” is suspended"},
 		{"A ISSUED_BY compromised", false, words.Theirs, "somebody else may have signed"},
@@ -39,10 +42,10 @@ func TestStates(t *testing.T) {
 		l := client.Lookup{Conflicts: c.conflicts}
 		for one := range strings.FieldsFuncSeq(c.said, func(r rune) bool { return r == ',' }) {
 			f := append(strings.Fields(one), "")
-			a := client.Assertion{ID: f[0], Type: protocol.AssertionType(f[1]), CreatedAt: day, Issuer: client.Issuer{ID: f[0], Verified: true}}
+			a := client.Assertion{ID: f[0], Type: protocol.AssertionType(f[1]), CreatedAt: day, Issuer: client.Issuer{ID: f[0], Name: f[0], Verified: true}}
 			switch f[2] {
-			case "revoked":
-				a.Revoked, a.RevokedAt = true, day
+			case "revoked", "SUPERSEDED":
+				a.Revoked, a.RevokedAt, a.Revocation = true, day, f[2]
 			case "compromised":
 				a.KeyCompromisedAt = day
 			case "", "C":

@@ -31,12 +31,15 @@ type Part struct {
 // Sentence is text with names in it.
 type Sentence []Part
 
+// innerQuotes keeps a name from closing its own quotation marks.
+var innerQuotes = strings.NewReplacer("“", "‘", "”", "’")
+
 // String returns the sentence with its names in quotation marks.
 func (s Sentence) String() string {
 	var b strings.Builder
 	for _, part := range s {
 		if part.Name {
-			part.Text = "“" + part.Text + "”"
+			part.Text = "“" + innerQuotes.Replace(part.Text) + "”"
 		}
 		b.WriteString(part.Text)
 	}

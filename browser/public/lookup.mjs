@@ -65,7 +65,7 @@ test("a hash is looked up without JavaScript", async (t) => {
   const page = await open(t, "/", { javaScriptEnabled: false });
   await tabTo(page.getByLabel("Paste a fingerprint"));
   await page.keyboard.type("<b>\n");
-  await see(page, "This has no fingerprint");
+  await see(page, "This has no whole fingerprint");
   await page.getByLabel("Paste a fingerprint").fill(`${photo.hash.toUpperCase()}  harbour.svg`);
   await page.keyboard.press("Enter");
   await page.getByRole("heading", { name: "Harbour News says this file is theirs" }).waitFor();

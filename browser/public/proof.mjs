@@ -69,6 +69,9 @@ test("the file, another node's page and the command agree", async (t) => {
   }
   await showsAsText(offline.locator("article"));
   await showsAsText(lookup.locator(".check").first());
+  assert.match(mir("assertion", "verify", "strange.html"), /CAUTION.*is\s+not\s+verified/s);
+  await choose(lookup, file("one-side.html", saved(disputed.id)).path);
+  await see(lookup, "disagree about this file");
 
   // A forger's own key convinces the file, and nobody else.
   mir("key", "new", "--out", "forger.pem");
@@ -78,6 +81,6 @@ test("the file, another node's page and the command agree", async (t) => {
   const { path } = file("forged.html", forge(ofClaim, (name, value) => own[name] ?? value));
   assert.match(mir("assertion", "verify", path, "--saved-keys"), /^ACCEPT/);
   assert.throws(() => mir("assertion", "verify", path), { status: 1 });
-  await choose(lookup, path);
+  await lookup.locator("input[type=file]").setInputFiles(path);
   await see(lookup, "shop.test publishes no such key");
 });

@@ -33,7 +33,7 @@ export const photo = file("harbour.svg", '<svg xmlns="http://www.w3.org/2000/svg
 export const [disputed, replaced, strange, unknown] = ["storm.jpg", "draft.jpg", "<b onclick=alert(1)>.jpg", "holiday.jpg"].map((name) => file(name));
 
 photo.id = news("assert", photo.path, "--type", "ISSUED_BY", "--context", "The ferry terminal on the morning after the storm.");
-news("assert", disputed.path, "--type", "ISSUED_BY");
+disputed.id = news("assert", disputed.path, "--type", "ISSUED_BY");
 agency("assert", disputed.path, "--type", "DISPUTE", "--context", "This is our picture of 2019, not of this week.");
 const successor = agency("assertion", "supersede", agency("assert", replaced.path, "--type", "ISSUED_BY"), "--context", "A draft");
 agency("assertion", "edit", successor, "--display-name", "Price list");

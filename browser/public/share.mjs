@@ -9,7 +9,7 @@ import { disputed, hostile, open, photo, showsAsText, strange } from "./records.
 test("an editor passes a record on", async (t) => {
   const page = await open(t, `/assertions?hash=${disputed.hash}&fbclid=1`, { permissions: ["clipboard-read", "clipboard-write"] });
   await see(page, "Harbour News and Northlight Pictures disagree");
-  assert.match(mir("lookup", `${site}/a/${disputed.hash}`), /Harbour News. and .Northlight Pictures. disagree/);
+  assert.match(mir("lookup", `${site}/a/${disputed.hash}.`), /Harbour News. and .Northlight Pictures. disagree/);
   await look(page, "share");
   await enter(page.getByRole("button", { name: "Copy: For a video" }));
   await see(page, "Copied");

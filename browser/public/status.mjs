@@ -9,7 +9,7 @@ test("the status page follows while nodes die and come back", async (t) => {
   await page.locator(".tiles").getByText("mirnode/").nth(1).waitFor();
   mir("cluster", "kill", "node3");
   await page.getByRole("heading", { name: "node3.test no contact" }).waitFor();
-  await see(page, "In step: 1 of 2 peers");
+  await see(page, "in step with 1 of 2 peers");
   await enter(page.getByLabel("Keep up to date"), "Space");
   mir("cluster", "start", "node3");
   await look(page, "status");

@@ -37,11 +37,20 @@ async function answer(file, progress) {
   if (page) {
     const box = element("div", "check");
     const verified = await showSteps(box, () => verifyHere(page), "js.limits.dropped");
-    if (verified) box.append(link(`/a/${verified.claim?.id ?? verified.assertions[0].artifactHash}`, "js.today"));
-    return box;
+    if (!verified) return box;
+    const today = await onRecord(verified.claim?.id ?? verified.assertions[0].artifactHash).catch(failed);
+    return element("div", "", box, element("p", "eyebrow", ...say("js.today")), today);
   }
-  const reading = find(".reading", parseHTML(await fetchText(`/a/${sum}`)));
-  reading.querySelector(".actions")?.append(link(`/a/${sum}`, "js.share"));
+  return onRecord(sum);
+}
+
+/** @param {unknown} error */
+const failed = (error) => element("p", "caution", ...say("js.file.failed", reason(error)));
+
+/** @param {string} id of a claim, or a file's hash */
+async function onRecord(id) {
+  const reading = find(".reading", parseHTML(await fetchText(`/a/${id}`)));
+  reading.querySelector(".actions")?.append(link(`/a/${id}`, "js.share"));
   return reading;
 }
 
@@ -52,8 +61,9 @@ function take(files) {
     const name = file.name.replace(/\p{Bidi_Control}/gu, "\ufffd"); // "gpj.exe" must not read "exe.jpg"
     const result = element("section", "result", element("p", "file", element("bdi", "", name)), progress);
     queue = queue.then(async () => {
-      const shown = await answer(file, progress).catch((e) => element("p", "caution", ...say("js.file.failed", reason(e))));
+      const shown = await answer(file, progress).catch(failed);
       progress.replaceWith(shown);
+      if (document.activeElement === result) result.scrollIntoView({ block: "nearest" });
       find("#spoken").textContent = `${name}: ${(shown.querySelector("h2, .outcome") ?? shown).textContent}`;
     });
     return Object.assign(result, { tabIndex: -1 });

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/url"
 	"os"
+	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -58,6 +59,9 @@ func remoteArtifact(hash string) *artifact {
 	return a
 }
 
+// sharePath is that of a file's page or proof, also at the end of a sentence.
+var sharePath = regexp.MustCompile(`^(.*)/(?:a|proof)/([0-9a-fA-F]{64})\b`)
+
 // linkedArtifact parses a public look-up link, as `mir assert` prints it.
 func linkedArtifact(text string) (*artifact, error) {
 	link, err := url.Parse(text)
@@ -65,9 +69,8 @@ func linkedArtifact(text string) (*artifact, error) {
 		return nil, errors.New("this is not a look-up link: it has no host, or a user before it")
 	}
 	hash, ok := hashArgument(link.Query().Get("hash"))
-	if prefix, rest, shared := strings.Cut(link.Path, "/a/"); shared && !ok {
-		hash, ok = hashArgument(rest)
-		link.Path = prefix + "/assertions"
+	if parts := sharePath.FindStringSubmatch(link.Path); parts != nil && !ok {
+		hash, ok, link.Path = strings.ToLower(parts[2]), true, parts[1]+"/assertions"
 	}
 	if inner := link.Query().Get("url"); !ok && (strings.Contains(inner, "/assertions") || strings.Contains(inner, "/a/")) {
 		return linkedArtifact(inner) // a link that a mail program wrapped in its own

@@ -80,7 +80,8 @@ func isHTML(text string) bool { return strings.HasPrefix(strings.TrimSpace(text)
 // verifySaved verifies a saved proof. It prints a report for each record, or that of the first that fails.
 func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys proof.DomainKeys, hash string) error {
 	show := func(r *assertionReport, end *cli.Exit) error {
-		if r.Code == protocol.KeyNotFound && cli.Flag(cmd, flagSavedKeys) != "true" {
+		if keyless := r.Code == protocol.KeyNotFound || end != nil && r.Code == "" && r.payload == nil; keyless &&
+			cli.Flag(cmd, flagSavedKeys) != "true" {
 			defer cli.Note(cmd, "If the domain no longer publishes the key, --%s takes those in the file.", flagSavedKeys)
 		}
 		return cli.Finish(cmd, end, r, func(out io.Writer) *cli.Page { return r.page(out, name) })
@@ -122,6 +123,9 @@ func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys pr
 	for _, r := range reports {
 		r.Open = append(r.Open, open...)
 		err = cmp.Or(err, show(r, nil))
+	}
+	if saved.Claim == nil && !cli.WantsJSON(cmd) {
+		cli.Note(cmd, "More may have been said, or this taken back. For today's record: mir lookup %s", reports[0].Artifact)
 	}
 	return err
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/assertions/proof"
+	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keysource"
 	"mirnode/protocol"
@@ -125,11 +126,13 @@ type assertionReport struct {
 	Successor   string        `json:"supersededBy,omitzero"` // the replacement, if the answer proves it
 	RevokedAt   time.Time     `json:"revokedAt,omitzero"`
 	Reason      string        `json:"revocationReason,omitzero"`
+	Cautions    []string      `json:"cautions,omitzero"` // about the issuer and its key
 	Proved      []string      `json:"proved,omitzero"`
 	Open        []string      `json:"notProved,omitzero"`
 	Changed     []string      `json:"changedSince,omitzero"`
 
-	payload *protocol.AssertionPayload
+	payload  *protocol.AssertionPayload
+	cautions []words.Sentence
 }
 
 // verifyAssertion verifies an answer. If hash is not "", the assertion must be about the file with
@@ -146,6 +149,7 @@ func verifyAssertion(answer []byte, o proof.Options, hash string) (*assertionRep
 			Origin: v.Logged.Origin, Index: &v.Logged.Index, LoggedAt: v.Logged.At, Revoked: &revoked,
 			Proved: v.Proved, Open: v.Open, Changed: v.Changed, payload: payload,
 		}
+		r.caution(v)
 		if revoked {
 			r.RevokedAt, r.Reason = v.Revoked.At, v.Revocation.Reason
 			r.Superseded = v.Revocation.Action == protocol.ActionSupersede
@@ -160,6 +164,25 @@ func verifyAssertion(answer []byte, o proof.Options, hash string) (*assertionRep
 		}
 	}
 	return r.conclude(err)
+}
+
+// caution adds the pages' cautions, by the issuer's newest record.
+func (r *assertionReport) caution(v *proof.Verified) {
+	status := v.Issuer.Status
+	if v.Latest != nil && v.Latest.Sequence > v.Issuer.Sequence {
+		status = v.Latest.Status
+	}
+	a := &client.Assertion{
+		CreatedAt: v.Logged.At,
+		Issuer:    client.Issuer{Name: v.Issuer.Name, Status: status, Verified: status == protocol.IssuerVerified},
+	}
+	if v.Compromised {
+		a.KeyCompromisedAt = a.CreatedAt
+	}
+	r.cautions = words.Cautions(a)
+	for _, caution := range r.cautions {
+		r.Cautions = append(r.Cautions, caution.String())
+	}
 }
 
 // conclude gives the report its verdict.
@@ -179,6 +202,9 @@ func (r *assertionReport) page(out io.Writer, name string) *cli.Page {
 	if r.payload != nil {
 		page.Add("type", r.Type)
 		page.Fact("says", cli.Untrusted(r.IssuerName), cli.Trusted(" "+words.Meaning(r.payload.Type)))
+		for _, caution := range r.cautions {
+			page.Fact("CAUTION", spans(caution)...)
+		}
 		page.Add("about", r.Artifact)
 		if *r.Revoked {
 			title, text := "REVOKED", "its issuer revoked it"
