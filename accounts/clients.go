@@ -77,8 +77,10 @@ const (
 // but without an address that has the code in it. The person types the code, and so notices who asks.
 func (a *Accounts) AskAsClient(name string, scopes []Scope) (*ClientCodes, error) {
 	name = strings.TrimSpace(name)
-	if name == "" || !utf8.ValidString(name) || utf8.RuneCountInString(name) > maxClientName || strings.ContainsFunc(name, notPrintable) {
-		return nil, refuse(Invalid, `as in "mir on a laptop"`, "a program needs a name of at most %d characters", maxClientName)
+	if name == "" || !utf8.ValidString(name) || utf8.RuneCountInString(name) > maxClientName ||
+		strings.ContainsFunc(name, notPrintable) {
+		return nil, refuse(Invalid, `as in "mir on a laptop"`, "a program needs a name of at most %d characters",
+			maxClientName)
 	}
 	for _, s := range scopes {
 		if !slices.Contains(Scopes, s) {
@@ -144,7 +146,8 @@ func (a *Accounts) findClient(s *Session, code string) (*client, error) {
 	c, ok := a.codes.get(readCode(code), now)
 	if !ok {
 		a.wrongCodes.put(string(s.account), wrong+1, now.Add(ClientLifetime))
-		return nil, refuse(NotFound, "look at the program again: codes are good for ten minutes", "no program shows this code")
+		return nil, refuse(NotFound, "look at the program again: codes are good for ten minutes",
+			"no program shows this code")
 	}
 	return c, nil
 }

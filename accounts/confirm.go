@@ -16,7 +16,8 @@ const (
 // fresh refuses a session whose owner has not logged in or confirmed lately.
 func (a *Accounts) fresh(s *Session) error {
 	if a.o.Now().Sub(s.Confirmed) >= FreshLifetime {
-		return refuse(Unconfirmed, "confirm with a passkey, or with a link by mail", "this needs a fresh confirmation that it is you")
+		return refuse(Unconfirmed, "confirm with a passkey, or with a link by mail",
+			"this needs a fresh confirmation that it is you")
 	}
 	return nil
 }

@@ -73,7 +73,8 @@ func (a *Accounts) readKey() (sealedUnder *keys, _ error) {
 		if meta := tx.Bucket(metaBucket); meta != nil {
 			known = bytes.Clone(meta.Get([]byte("check")))
 			if version := string(meta.Get([]byte("format"))); version != format {
-				return fmt.Errorf("%s has format %q, and this version reads %q: use a newer version of mir", a.o.Path, version, format)
+				return fmt.Errorf("%s has format %q, and this version reads %q: use a newer version of mir", a.o.Path,
+					version, format)
 			}
 		}
 		return nil

@@ -68,7 +68,8 @@ func (a *Accounts) makeLink(email string, r LinkRequest) (*Mail, error) {
 // RequestConfirmation mails a link that confirms a session, for sensitive actions.
 func (a *Accounts) RequestConfirmation(s *Session, nonce string, d Device) error {
 	if !a.mails.allow(a.keys.addressKey(s.Email), a.o.Now()) {
-		return &Refusal{Kind: TooMany, Message: "several links were mailed to this address already", RetryAfter: linksPeriod}
+		return &Refusal{Kind: TooMany, Message: "several links were mailed to this address already",
+			RetryAfter: linksPeriod}
 	}
 	return a.queue.add(func() (made *Mail, err error) {
 		err = a.db.Update(func(tx kv.Tx) error {
@@ -138,7 +139,8 @@ func (a *Accounts) UseLink(token, nonce string, d Device) (*Session, error) {
 			return nil
 		}
 		if why := a.elsewhere(l, nonce, d); why != "" {
-			refused = refuse(Forbidden, "it is of no use any more: ask for a new one here", "this link belongs to %s", why)
+			refused = refuse(Forbidden, "it is of no use any more: ask for a new one here", "this link belongs to %s",
+				why)
 			if !l.Refused {
 				warning, err = a.intercepted(tx, l, d, why)
 			}
@@ -208,6 +210,7 @@ func (a *Accounts) intercepted(tx kv.Tx, l *link, d Device, belongs string) (*Ma
 	if l.Account == nil {
 		return nil, nil //nolint:nilnil // there is nobody to tell, which is no error
 	}
-	err := a.record(tx, l.Account, Event{Kind: EventIntercepted, Device: d.String(), Detail: "it belongs to " + belongs})
+	err := a.record(tx, l.Account, Event{Kind: EventIntercepted, Device: d.String(), Detail: "it belongs to " +
+		belongs})
 	return a.interceptionMail(l.Email, d, belongs), err
 }

@@ -38,7 +38,8 @@ func (a *Accounts) InviteMember(s *Session, id, email string, role Role) error {
 	}
 	// Apart from links, or invitations would keep the person from logging in.
 	if !a.mails.allow(append(a.keys.addressKey(email), "invited"...), a.o.Now()) {
-		return &Refusal{Kind: TooMany, Message: "several invitations were mailed to this address already", RetryAfter: linksPeriod}
+		return &Refusal{Kind: TooMany, Message: "several invitations were mailed to this address already",
+			RetryAfter: linksPeriod}
 	}
 	var name string
 	err = a.db.Update(func(tx kv.Tx) error {
@@ -177,7 +178,8 @@ func (a *Accounts) SetRole(s *Session, id, account string, role Role) error {
 			return errLastOwner
 		}
 		o.Members[at].Role = role
-		return a.record(tx, o.Members[at].Account, Event{Kind: EventRole, Device: s.deviceFor(o.Members[at].Account), Detail: string(role) + " of " + o.Name})
+		return a.record(tx, o.Members[at].Account,
+			Event{Kind: EventRole, Device: s.deviceFor(o.Members[at].Account), Detail: string(role) + " of " + o.Name})
 	})
 }
 

@@ -45,7 +45,8 @@ func (a *Accounts) List(after string, limit int) (all []Summary, _ error) {
 func (a *Accounts) summary(tx kv.Tx, id []byte, owner *account) Summary {
 	return Summary{
 		ID: accountID(id), Email: owner.Email, Created: owner.Created,
-		Sessions: len(keysOf(tx.Bucket([]byte(sessionsTable)), id)), Passkeys: len(keysOf(tx.Bucket([]byte(passkeysTable)), id)),
+		Sessions: len(keysOf(tx.Bucket([]byte(sessionsTable)), id)),
+		Passkeys: len(keysOf(tx.Bucket([]byte(passkeysTable)), id)),
 	}
 }
 

@@ -252,7 +252,8 @@ func (a *Accounts) organisationOf(tx kv.Tx, s *Session, id string, need Role) (r
 		return nil, nil, errNoOrganisation
 	}
 	if slices.Index(roles, o.role(s.account)) > slices.Index(roles, need) {
-		return nil, nil, refuse(Forbidden, "ask an owner", "you are %s of %s, and this needs the role %s", o.role(s.account), o.Name, need)
+		return nil, nil, refuse(Forbidden, "ask an owner", "you are %s of %s, and this needs the role %s",
+			o.role(s.account), o.Name, need)
 	}
 	return raw, o, nil
 }

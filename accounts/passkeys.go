@@ -108,7 +108,8 @@ func (a *Accounts) begun(options any, data *webauthn.SessionData) *Ceremony {
 
 var (
 	errLateCeremony = refuse(Invalid, "try again", "this took longer than five minutes, or was answered already")
-	errNoPasskey    = refuse(Unauthenticated, "log in by a link, and add a passkey then", "this passkey is unknown here")
+	errNoPasskey    = refuse(Unauthenticated, "log in by a link, and add a passkey then",
+		"this passkey is unknown here")
 )
 
 // BeginPasskey asks the browser for any of its passkeys, to log in or to confirm a session.
@@ -148,7 +149,8 @@ func (a *Accounts) UsePasskey(ceremony string, answer []byte, current *Session, 
 			return refuse(Unauthenticated, errNoPasskey.Hint, "the passkey is not accepted: %v", err)
 		}
 		if used.Authenticator.CloneWarning {
-			return refuse(Unauthenticated, "log in by a link, and remove this passkey", "somebody has a copy of this passkey")
+			return refuse(Unauthenticated, "log in by a link, and remove this passkey",
+				"somebody has a copy of this passkey")
 		}
 		if err := a.notePasskey(tx, who, used); err != nil {
 			return err

@@ -59,7 +59,8 @@ func (s *session) expires() time.Time {
 func (s *session) shown(owner *account, account, key []byte) *Session {
 	return &Session{
 		ID: hex.EncodeToString(key[len(account):]), Account: accountID(account), Email: owner.Email, Device: s.Device,
-		Created: s.Created, Used: s.Used, Confirmed: s.Fresh, ConfirmedBy: s.By, Scopes: s.Scopes, Expires: s.expires(), account: account, key: key,
+		Created: s.Created, Used: s.Used, Confirmed: s.Fresh, ConfirmedBy: s.By, Scopes: s.Scopes,
+		Expires: s.expires(), account: account, key: key,
 	}
 }
 
@@ -118,7 +119,8 @@ func (a *Accounts) open(tx kv.Tx, token string) (*held, error) {
 	if err != nil {
 		return nil, err
 	}
-	if s == nil || !a.o.Now().Before(s.expires()) || byProgram != (s.Scopes != nil) || !s.isOpenedBy(secret, a.o.Now()) {
+	if s == nil || !a.o.Now().Before(s.expires()) || byProgram != (s.Scopes != nil) ||
+		!s.isOpenedBy(secret, a.o.Now()) {
 		return nil, errNoSession
 	}
 	owner, err := accountsTable.get(a.keys, tx, key[:accountBytes])
@@ -208,7 +210,8 @@ func (a *Accounts) end(tx kv.Tx, by *Session, keys [][]byte) error {
 		if err := sessionsTable.remove(tx, key); err != nil {
 			return err
 		}
-		if err := a.record(tx, by.account, Event{Kind: EventSessionEnded, Device: by.Device, Detail: s.Device}); err != nil {
+		if err := a.record(tx, by.account, Event{Kind: EventSessionEnded, Device: by.Device,
+			Detail: s.Device}); err != nil {
 			return err
 		}
 	}

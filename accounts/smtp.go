@@ -49,7 +49,8 @@ func NewSMTP(o SMTPOptions) (*SMTP, error) {
 		options = append(options, mail.WithTLSConfig(o.Config))
 	}
 	if o.Username != "" {
-		options = append(options, mail.WithSMTPAuth(mail.SMTPAuthAutoDiscover), mail.WithUsername(o.Username), mail.WithPassword(o.Password))
+		options = append(options, mail.WithSMTPAuth(mail.SMTPAuthAutoDiscover), mail.WithUsername(o.Username),
+			mail.WithPassword(o.Password))
 	}
 	client, err := mail.NewClient(o.Host, options...)
 	return &SMTP{client: client, from: o.From}, err

@@ -139,11 +139,13 @@ func (a *Accounts) AcceptSubject(s *Session, code string, shared bool) (linked *
 			return refuse(Unauthenticated, "log in", "the account was deleted")
 		}
 		if len(keysOf(tx.Bucket([]byte(subjectsTable)), s.account)) >= MaxSubjects {
-			return refuse(Forbidden, "end one of them", "you have %d links, as many as an account may have", MaxSubjects)
+			return refuse(Forbidden, "end one of them", "you have %d links, as many as an account may have",
+				MaxSubjects)
 		}
 		linked.Shared, linked.Since = shared, a.o.Now().UTC()
 		key := slices.Concat(s.account, random(sessionBytes))
-		return cmp.Or(a.removeOffer(tx, linked), subjectsTable.put(a.keys, tx, key, linked), a.indexSubject(tx, key, linked),
+		return cmp.Or(a.removeOffer(tx, linked), subjectsTable.put(a.keys, tx, key, linked),
+			a.indexSubject(tx, key, linked),
 			a.record(tx, s.account, Event{Kind: EventLinked, Device: s.Device, Detail: linked.Domain}))
 	})
 	return linked, err

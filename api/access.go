@@ -87,7 +87,8 @@ func categoryOf(method, route string) audit.Category {
 	case first == "auth":
 		return audit.Authentication
 	case reads(method):
-	case first == "orgs", first == "issuers", first == "links", first == "partners", first == "webhooks", first == "feed":
+	case first == "orgs", first == "issuers", first == "links", first == "partners", first == "webhooks",
+		first == "feed":
 		return audit.Configuration
 	}
 	return audit.API
@@ -153,7 +154,8 @@ func (a *API) logOperator(r *http.Request, status int) {
 	row := audit.Row{Category: audit.Configuration, Method: method, Route: route, Status: status, Operator: true}
 	if status < http.StatusBadRequest {
 		row.Target = r.PathValue("domain")
-		if id := cmp.Or(r.PathValue("keyId"), r.PathValue("claimId"), r.PathValue("account")); loggedID.MatchString(id) {
+		if id := cmp.Or(r.PathValue("keyId"), r.PathValue("claimId"),
+			r.PathValue("account")); loggedID.MatchString(id) {
 			row.Target = id
 		}
 		if row.Issuer = r.PathValue("issuerId"); row.Issuer != "" {

@@ -91,12 +91,14 @@ func (a *API) readField(c *gin.Context, name string) (value string, form bool, e
 	if err != nil {
 		return "", false, err
 	}
-	form = strings.HasPrefix(c.GetHeader("Content-Type"), formType) && !bytes.HasPrefix(bytes.TrimSpace(body), []byte("{"))
+	form = strings.HasPrefix(c.GetHeader("Content-Type"), formType) &&
+		!bytes.HasPrefix(bytes.TrimSpace(body), []byte("{"))
 	if form {
 		values, err := readForm(body)
 		return values.Get(name), true, err
 	}
-	err = readShape(body, accountLimits, `{"`+name+`":"…"}`, shape{{name: name, required: true, take: takeText(&value)}})
+	err = readShape(body, accountLimits, `{"`+name+`":"…"}`,
+		shape{{name: name, required: true, take: takeText(&value)}})
 	return value, false, err
 }
 
@@ -110,7 +112,8 @@ func (a *API) loggedIn(c *gin.Context, s *accounts.Session) error {
 
 // requestConfirmation is POST /auth/confirm: a link by mail that confirms this session.
 func (a *API) requestConfirmation(c *gin.Context, s *accounts.Session) (any, error) {
-	return map[string]any{"expiresIn": int(accounts.LinkLifetime / time.Second)}, a.Accounts.RequestConfirmation(s, nonce(c), device(c))
+	return map[string]any{"expiresIn": int(accounts.LinkLifetime / time.Second)},
+		a.Accounts.RequestConfirmation(s, nonce(c), device(c))
 }
 
 func writeCeremony(c *gin.Context, ceremony *accounts.Ceremony, err error) error {
@@ -266,7 +269,8 @@ func (a *API) clientToken(c *gin.Context) error {
 // showClient is POST /auth/device/show: which program shows a code.
 func (a *API) showClient(c *gin.Context, s *accounts.Session) (any, error) {
 	var code string
-	if err := a.accountBody(c, `{"code":"WDJB-MJHT"}`, shape{{name: "code", required: true, take: takeText(&code)}}); err != nil {
+	if err := a.accountBody(c, `{"code":"WDJB-MJHT"}`,
+		shape{{name: "code", required: true, take: takeText(&code)}}); err != nil {
 		return nil, err
 	}
 	program, err := a.Accounts.ClientOf(s, code)

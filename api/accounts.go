@@ -161,7 +161,8 @@ func (a *API) showSession(_ *gin.Context, s *accounts.Session) (any, error) {
 
 func describeSession(s *accounts.Session) client.Session {
 	shown := client.Session{
-		ID: s.ID, Account: s.Account, Email: s.Email, Device: s.Device, Created: s.Created, Used: s.Used, Expires: s.Expires,
+		ID: s.ID, Account: s.Account, Email: s.Email, Device: s.Device, Created: s.Created, Used: s.Used,
+		Expires:   s.Expires,
 		Confirmed: s.Confirmed, ConfirmedBy: s.ConfirmedBy, Current: s.Current,
 	}
 	for _, scope := range s.Scopes {

@@ -65,8 +65,10 @@ func readRowRequest(query string) (r rowRequest, err error) {
 	if err != nil {
 		return r, err
 	}
-	r.organisation, r.format, r.limited = values.Get("organisation"), cmp.Or(values.Get("format"), "json"), values.Has("limit")
-	r.Newest, r.Proofs, r.follow = values.Get("order") == "newest", values.Get("proofs") == "true", values.Get("follow") == "true"
+	r.organisation, r.format, r.limited = values.Get("organisation"), cmp.Or(values.Get("format"), "json"),
+		values.Has("limit")
+	r.Newest, r.Proofs, r.follow = values.Get("order") == "newest", values.Get("proofs") == "true",
+		values.Get("follow") == "true"
 	var faults [5]error
 	r.After, faults[0] = timeParameter(values, "after")
 	r.Before, faults[1] = timeParameter(values, "before")
@@ -79,7 +81,8 @@ func readRowRequest(query string) (r rowRequest, err error) {
 	case r.Proofs && r.format == "csv":
 		err = badRequest("ask for format=ndjson", "CSV has no proofs")
 	case r.follow && (r.format != "ndjson" || r.Newest || r.limited):
-		err = badRequest("send it with format=ndjson, and without order and limit", "follow is for a stream of all rows")
+		err = badRequest("send it with format=ndjson, and without order and limit",
+			"follow is for a stream of all rows")
 	}
 	return r, cmp.Or(cmp.Or(faults[:]...), values.oneOf("format", "json", "ndjson", "csv"),
 		values.oneOf("order", "oldest", "newest"), values.oneOf("proofs", "true", "false"),
@@ -252,7 +255,8 @@ func appendCSV(b []byte, proven client.ProvenRow) ([]byte, error) {
 		strconv.FormatUint(r.Event.Sequence, 10), strings.Trim(string(strictjson.AppendTime(nil, r.Time)), `"`),
 		r.Observer.Name, strings.Join(r.Event.Category, " "), r.Event.Action, r.Event.Outcome,
 		strconv.Itoa(r.HTTP.Response.Status), r.HTTP.Request.ID, r.Organisation.ID, m.Issuer, m.Name, m.Domain, m.Key,
-		cmp.Or(r.User.ID, r.User.Name), m.Peer, m.Client, m.Target, m.Subject, m.Answer, strconv.FormatUint(m.Omitted, 10),
+		cmp.Or(r.User.ID, r.User.Name), m.Peer, m.Client, m.Target, m.Subject, m.Answer,
+		strconv.FormatUint(m.Omitted, 10),
 	}
 	for i, field := range fields {
 		if strings.IndexAny(field, "=+-@\t\r") == 0 {

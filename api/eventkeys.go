@@ -146,7 +146,8 @@ func (a *API) describeEventKeys(c *gin.Context, id, domain string) (*client.Even
 
 func describeEventKey(k *events.Key, published map[string]bool) client.EventKey {
 	described := client.EventKey{
-		Fingerprint: k.Fingerprint, State: "unknown", CreatedAt: k.Created, Name: k.Name, Value: k.Value, Record: k.Record,
+		Fingerprint: k.Fingerprint, State: "unknown", CreatedAt: k.Created, Name: k.Name, Value: k.Value,
+		Record: k.Record,
 	}
 	if on, known := published[k.Fingerprint]; known && on {
 		described.State, described.PublishedSince = "published", k.Seen

@@ -28,7 +28,8 @@ func (a *API) feedRoutes(engine *gin.Engine) {
 	a.write(engine, http.MethodPost, "/feed/acknowledge", a.ofFeed(http.StatusOK, hosted.ScopeManage, a.acknowledge))
 	a.get(engine, "/webhooks", a.readBudget, a.ofFeed(http.StatusOK, hosted.ScopeManage, a.listWebhooks))
 	a.write(engine, http.MethodPost, "/webhooks", a.ofFeed(http.StatusCreated, hosted.ScopeManage, a.addWebhook))
-	a.write(engine, http.MethodDelete, "/webhooks/:webhookId", a.ofFeed(http.StatusOK, hosted.ScopeManage, a.removeWebhook))
+	a.write(engine, http.MethodDelete, "/webhooks/:webhookId",
+		a.ofFeed(http.StatusOK, hosted.ScopeManage, a.removeWebhook))
 }
 
 // feedCaller returns the issuer of a request. Who may manage it could have all events sent to a webhook,
@@ -161,7 +162,8 @@ func (a *API) testFeed(c *gin.Context, issuer string) (any, error) {
 
 func (a *API) acknowledge(c *gin.Context, issuer string) (any, error) {
 	var fingerprint string
-	err := a.accountBody(c, `{"fingerprint":"…"}`, shape{{name: "fingerprint", required: true, take: takeText(&fingerprint)}})
+	err := a.accountBody(c, `{"fingerprint":"…"}`,
+		shape{{name: "fingerprint", required: true, take: takeText(&fingerprint)}})
 	if err != nil {
 		return nil, err
 	}

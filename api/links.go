@@ -50,7 +50,8 @@ func (a *API) invite(c *gin.Context) error {
 		return err
 	}
 	code, err := a.Accounts.OfferSubject(accounts.Subject{
-		Domain: link.Domain, Subject: link.Subject, Issuer: caller.Issuer, Name: caller.Name, Signed: string(link.Raw()),
+		Domain: link.Domain, Subject: link.Subject, Issuer: caller.Issuer, Name: caller.Name,
+		Signed:  string(link.Raw()),
 		Expires: link.Expires,
 	})
 	if err != nil {
@@ -81,7 +82,8 @@ func (a *API) signedLink(c *gin.Context, caller *hosted.Caller) (*protocol.Link,
 	case p.Link != "":
 		link, err := protocol.ParseLink([]byte(p.Link))
 		if err == nil && link.Domain != caller.Domain {
-			err = badRequest("sign it for "+caller.Domain, "the link is of %s, which the issuer has not verified", link.Domain)
+			err = badRequest("sign it for "+caller.Domain, "the link is of %s, which the issuer has not verified",
+				link.Domain)
 		}
 		return link, err
 	case len(a.Events.Keys(caller.Issuer, caller.Domain)) == 0:
@@ -127,7 +129,8 @@ func (a *API) writeLinkStatus(c *gin.Context, caller *hosted.Caller, subject str
 func describeLinks(subjects []accounts.Subject) (links []client.Link) {
 	for _, s := range subjects {
 		links = append(links, client.Link{
-			ID: s.ID, Domain: s.Domain, Name: s.Name, Subject: s.Subject, Shared: s.Shared, Since: s.Since, RenewBy: s.Expires,
+			ID: s.ID, Domain: s.Domain, Name: s.Name, Subject: s.Subject, Shared: s.Shared, Since: s.Since,
+			RenewBy: s.Expires,
 		})
 	}
 	return links

@@ -22,11 +22,14 @@ func (a *API) operatorAccounts(mux *http.ServeMux) {
 	} {
 		mux.HandleFunc(pattern, a.operatorHandle(func(r *http.Request) (any, error) {
 			if a.AccountsSealed {
-				return nil, refuse(http.StatusConflict, "put the right key into accounts.key_file, which the node's log "+
-					"names, and restart the node", "the accounts cannot be read: the master key is missing, or another one")
+				return nil, refuse(http.StatusConflict,
+					"put the right key into accounts.key_file, which the node's log "+
+						"names, and restart the node",
+					"the accounts cannot be read: the master key is missing, or another one")
 			}
 			if a.Accounts == nil {
-				return nil, refuse(http.StatusNotFound, "set accounts.url to switch them on", "this node has no accounts for people")
+				return nil, refuse(http.StatusNotFound, "set accounts.url to switch them on",
+					"this node has no accounts for people")
 			}
 			return order(r)
 		}))

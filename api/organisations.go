@@ -21,7 +21,8 @@ var roleScopes = map[accounts.Role][]hosted.Scope{
 }
 
 var managerScopes = []hosted.Scope{
-	hosted.ScopeLookup, hosted.ScopeWrite, hosted.ScopeEvents, hosted.ScopeManage, hosted.ScopeHistory, hosted.ScopeAudit,
+	hosted.ScopeLookup, hosted.ScopeWrite, hosted.ScopeEvents, hosted.ScopeManage, hosted.ScopeHistory,
+	hosted.ScopeAudit,
 }
 
 // organisationRoutes adds the routes for organisations.
@@ -60,7 +61,8 @@ func describeOrganisations(all []accounts.Organisation) []client.Organisation {
 // listOrganisations is GET /orgs.
 func (a *API) listOrganisations(_ *gin.Context, s *accounts.Session) (any, error) {
 	in, invited, err := a.Accounts.Organisations(s)
-	return client.Organisations{Organisations: describeOrganisations(in), Invitations: describeOrganisations(invited)}, err
+	return client.Organisations{Organisations: describeOrganisations(in), Invitations: describeOrganisations(invited)},
+		err
 }
 
 const organisationHint = `{"name":"Example Shop"}`
@@ -68,7 +70,8 @@ const organisationHint = `{"name":"Example Shop"}`
 // newOrganisation is POST /orgs.
 func (a *API) newOrganisation(c *gin.Context, s *accounts.Session) (any, error) {
 	var name string
-	if err := a.accountBody(c, organisationHint, shape{{name: "name", required: true, take: takeText(&name)}}); err != nil {
+	if err := a.accountBody(c, organisationHint,
+		shape{{name: "name", required: true, take: takeText(&name)}}); err != nil {
 		return nil, err
 	}
 	made, err := a.Accounts.NewOrganisation(s, name)
@@ -86,14 +89,17 @@ func (a *API) showOrganisation(c *gin.Context, s *accounts.Session) (any, error)
 		return nil, err
 	}
 	shown := client.OrganisationDetails{
-		Organisation: describeOrganisations([]accounts.Organisation{*o})[0], Members: make([]client.Member, len(o.Members)),
-		Invitations: make([]client.Invitation, len(o.Invited)), Issuers: a.issuersOf(o.ID),
+		Organisation: describeOrganisations([]accounts.Organisation{*o})[0],
+		Members:      make([]client.Member, len(o.Members)),
+		Invitations:  make([]client.Invitation, len(o.Invited)), Issuers: a.issuersOf(o.ID),
 	}
 	for i, m := range o.Members {
-		shown.Members[i] = client.Member{Account: m.Account, Email: m.Email, Role: string(m.Role), Since: m.Since, You: m.You}
+		shown.Members[i] = client.Member{Account: m.Account, Email: m.Email, Role: string(m.Role), Since: m.Since,
+			You: m.You}
 	}
 	for i, invited := range o.Invited {
-		shown.Invitations[i] = client.Invitation{Email: invited.Email, Role: string(invited.Role), Expires: invited.Expires}
+		shown.Invitations[i] = client.Invitation{Email: invited.Email, Role: string(invited.Role),
+			Expires: invited.Expires}
 	}
 	return shown, nil
 }
@@ -109,7 +115,8 @@ func (a *API) issuersOf(organisation string) []string {
 // renameOrganisation is PATCH /orgs/{orgId}.
 func (a *API) renameOrganisation(c *gin.Context, s *accounts.Session) (any, error) {
 	var name string
-	if err := a.accountBody(c, organisationHint, shape{{name: "name", required: true, take: takeText(&name)}}); err != nil {
+	if err := a.accountBody(c, organisationHint,
+		shape{{name: "name", required: true, take: takeText(&name)}}); err != nil {
 		return nil, err
 	}
 	return map[string]string{"name": name}, a.Accounts.RenameOrganisation(s, c.Param("orgId"), name)
@@ -151,7 +158,8 @@ func (a *API) needRole(s *accounts.Session, organisation string, roles ...accoun
 	if has == "" {
 		return refuse(http.StatusNotFound, "GET /orgs lists yours", "you are in no such organisation")
 	}
-	return refuse(http.StatusForbidden, "ask an owner", "you are %s there, and this needs the role %s", has, roles[len(roles)-1])
+	return refuse(http.StatusForbidden, "ask an owner", "you are %s there, and this needs the role %s", has,
+		roles[len(roles)-1])
 }
 
 const inviteHint = `{"email":"name@example.org","role":"member"}`
@@ -175,7 +183,8 @@ func (a *API) inviteMember(c *gin.Context, s *accounts.Session) (any, error) {
 // are logged on their way.
 func (a *API) uninviteMember(c *gin.Context, s *accounts.Session) (any, error) {
 	var email string
-	if err := a.accountBody(c, `{"email":"name@example.org"}`, shape{{name: "email", required: true, take: takeText(&email)}}); err != nil {
+	if err := a.accountBody(c, `{"email":"name@example.org"}`,
+		shape{{name: "email", required: true, take: takeText(&email)}}); err != nil {
 		return nil, err
 	}
 	return map[string]string{"withdrawn": email}, a.Accounts.Uninvite(s, c.Param("orgId"), email)
@@ -184,7 +193,8 @@ func (a *API) uninviteMember(c *gin.Context, s *accounts.Session) (any, error) {
 // answerInvitation is POST /orgs/{orgId}/invitations/answer, of who was invited.
 func (a *API) answerInvitation(c *gin.Context, s *accounts.Session) (any, error) {
 	var accept bool
-	if err := a.accountBody(c, `{"accept":true}`, shape{{name: "accept", required: true, take: takeBool(&accept)}}); err != nil {
+	if err := a.accountBody(c, `{"accept":true}`,
+		shape{{name: "accept", required: true, take: takeBool(&accept)}}); err != nil {
 		return nil, err
 	}
 	return map[string]bool{"accepted": accept}, a.Accounts.AnswerInvitation(s, c.Param("orgId"), accept)
@@ -193,10 +203,12 @@ func (a *API) answerInvitation(c *gin.Context, s *accounts.Session) (any, error)
 // setRole is PATCH /orgs/{orgId}/members/{account}.
 func (a *API) setRole(c *gin.Context, s *accounts.Session) (any, error) {
 	var role string
-	if err := a.accountBody(c, `{"role":"admin"}`, shape{{name: "role", required: true, take: takeText(&role)}}); err != nil {
+	if err := a.accountBody(c, `{"role":"admin"}`,
+		shape{{name: "role", required: true, take: takeText(&role)}}); err != nil {
 		return nil, err
 	}
-	return map[string]string{"role": role}, a.Accounts.SetRole(s, c.Param("orgId"), c.Param("account"), accounts.Role(role))
+	return map[string]string{"role": role}, a.Accounts.SetRole(s, c.Param("orgId"), c.Param("account"),
+		accounts.Role(role))
 }
 
 // removeMember is DELETE /orgs/{orgId}/members/{account}: also how a person leaves.
@@ -226,7 +238,8 @@ func (a *API) newIssuer(c *gin.Context) error {
 	return a.ofPerson(func(c *gin.Context, s *accounts.Session) (any, error) {
 		var name, organisation string
 		err := a.accountBody(c, `{"name":"Harbour News","organisation":"org_…"}`, shape{
-			{name: "name", required: true, take: takeText(&name)}, {name: "organisation", required: true, take: takeText(&organisation)},
+			{name: "name", required: true, take: takeText(&name)},
+			{name: "organisation", required: true, take: takeText(&organisation)},
 		})
 		if err == nil {
 			err = a.mayManage(s, organisation)
@@ -240,7 +253,8 @@ func (a *API) newIssuer(c *gin.Context) error {
 		}
 		rowOf(c).Organisation, rowOf(c).Target = organisation, issuer.Record.ID
 		return client.NewIssuer{
-			ID: issuer.Record.ID, Name: issuer.Record.Name, Status: string(issuer.Record.Status), Organisation: organisation, APIKey: secret,
+			ID: issuer.Record.ID, Name: issuer.Record.Name, Status: string(issuer.Record.Status),
+			Organisation: organisation, APIKey: secret,
 		}, nil
 	}, false)(c)
 }
@@ -260,7 +274,8 @@ func (a *API) adoptIssuer(c *gin.Context, s *accounts.Session) (any, error) {
 		return nil, refuse(http.StatusForbidden, "an owner there can release it: DELETE /orgs/{orgId} does",
 			"the issuer belongs to another organisation")
 	}
-	return map[string]string{"adopted": caller.Issuer}, a.Hosted.SetOrganisation(c.Request.Context(), caller.Issuer, organisation)
+	return map[string]string{"adopted": caller.Issuer},
+		a.Hosted.SetOrganisation(c.Request.Context(), caller.Issuer, organisation)
 }
 
 // releaseIssuer is DELETE /orgs/{orgId}/issuers/{issuerId}. The issuer stays, with its API keys.
@@ -282,7 +297,9 @@ func (a *API) releaseIssuer(c *gin.Context, s *accounts.Session) (any, error) {
 // memberCaller returns the caller for a request about an issuer that a member of its organisation
 // sends from a browser. member is false where the request has an API key, or no session. What is
 // sensitive needs a confirmation.
-func (a *API) memberCaller(c *gin.Context, issuer string, sensitive bool) (caller hosted.Caller, member bool, err error) {
+func (a *API) memberCaller(
+	c *gin.Context, issuer string, sensitive bool,
+) (caller hosted.Caller, member bool, err error) {
 	if a.Accounts == nil || len(c.Request.Header[apiKeyHeader]) > 0 || readCookie(c, sessionCookie) == "" {
 		return caller, false, nil
 	}
@@ -296,7 +313,8 @@ func (a *API) memberCaller(c *gin.Context, issuer string, sensitive bool) (calle
 		return caller, true, err
 	}
 	if role == "" {
-		return caller, true, refuse(http.StatusForbidden, "GET /orgs lists your organisations", "the issuer belongs to none of your organisations")
+		return caller, true, refuse(http.StatusForbidden, "GET /orgs lists your organisations",
+			"the issuer belongs to none of your organisations")
 	}
 	caller, err = a.Hosted.CallerFor(c.Request.Context(), issuer, s.ID, roleScopes[role])
 	if rowOf(c).setCaller(&caller); err == nil && sensitive {

@@ -36,7 +36,8 @@ func (a *API) savedProof(c *gin.Context) error {
 			err = g.addAssertions(s)
 		}
 		if wrong, ok := errors.AsType[*protocol.Error](err); ok {
-			err = unavailable(time.Minute, "try again later, or at another node", "this node cannot prove it now: "+wrong.Message)
+			err = unavailable(time.Minute, "try again later, or at another node",
+				"this node cannot prove it now: "+wrong.Message)
 		}
 		if err != nil {
 			return b, err
@@ -67,7 +68,8 @@ func (a *API) newGathering(c *gin.Context, s *shared) *gathering {
 	}
 	for _, raw := range a.Federation.Descriptors() {
 		if d, err := protocol.ParseDescriptor(raw); err == nil {
-			g.logKeys[d.Origin.String()] = protocol.DomainKey{Public: d.LogKey, Fingerprint: protocol.Fingerprint(d.LogKey)}
+			g.logKeys[d.Origin.String()] = protocol.DomainKey{Public: d.LogKey,
+				Fingerprint: protocol.Fingerprint(d.LogKey)}
 		}
 	}
 	return g
@@ -107,7 +109,8 @@ func (g *gathering) cosigned(receipt string) string {
 		return receipt // the verification says what is wrong
 	}
 	if log, _ := g.api.Store.LogStatus(originOf(&r)); log.Cosigned.Size > r.Index {
-		path, err := translog.InclusionProof(g.c.Request.Context(), g.api.Store.Tiles(log.Origin), r.Index, log.Cosigned.Size)
+		path, err := translog.InclusionProof(g.c.Request.Context(), g.api.Store.Tiles(log.Origin), r.Index,
+			log.Cosigned.Size)
 		if err == nil {
 			r.Proof, r.Checkpoint = path, log.Cosigned.Note
 		}

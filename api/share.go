@@ -145,7 +145,8 @@ func (a *API) states(c *gin.Context) error {
 			r.Statements, results[hash] = r.Statements[:min(len(r.Statements), maxOnBadge)], r
 		}
 		return strictjson.MarshalAnswer(map[string]any{
-			"results": results, "words": words.With("language", "badge.named", "badge.hashed", "badge.more", "badge.close"),
+			"results": results, "words": words.With("language", "badge.named", "badge.hashed", "badge.more",
+				"badge.close"),
 		})
 	})
 }

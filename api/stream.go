@@ -49,7 +49,8 @@ func (a *API) openStream(w http.ResponseWriter, r *http.Request, payer, contentT
 			message: "the organisation has as many streams open as it may", hint: "close one, or use a webhook"}
 	}
 	if all.open >= a.work.Streams {
-		return nil, unavailable(heartbeat, "try again later, or use a webhook", "the node has as many streams open as it may")
+		return nil, unavailable(heartbeat, "try again later, or use a webhook",
+			"the node has as many streams open as it may")
 	}
 	if err := ignoreUnsupported(http.NewResponseController(w).SetReadDeadline(time.Time{})); err != nil {
 		return nil, err

@@ -98,7 +98,8 @@ func (w *suite) watchedIssuer(
 	if err != nil {
 		return nil, "", err
 	}
-	if home, err = client.New(c.State().Nodes[0].URL, client.Options{APIKey: apiKey, Patience: feedPatience}); err != nil {
+	if home, err = client.New(c.State().Nodes[0].URL,
+		client.Options{APIKey: apiKey, Patience: feedPatience}); err != nil {
 		return nil, "", err
 	}
 	task, err := home.StartDomain(ctx, issuer.ID, w.corpus.domain(0))

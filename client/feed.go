@@ -82,7 +82,8 @@ func (c *Client) Watch(ctx context.Context, q FeedQuery) iter.Seq2[*FeedEvent, e
 			case <-time.After(wait):
 			}
 			body, err := c.Stream(ctx, Request{Path: "/feed", Query: query(
-				"cursor", q.Cursor, "types", strings.Join(q.Types, ","), "subject", q.Subject, "alerts", truth(q.Alerts))})
+				"cursor", q.Cursor, "types", strings.Join(q.Types, ","), "subject", q.Subject, "alerts",
+				truth(q.Alerts))})
 			more := true
 			if err == nil {
 				more, err = readFeed(body, &q.Cursor, yield)
@@ -98,7 +99,8 @@ func (c *Client) Watch(ctx context.Context, q FeedQuery) iter.Seq2[*FeedEvent, e
 // Final reports whether an error is an answer that the same request would get again.
 func Final(err error) bool {
 	refusal, refused := errors.AsType[*Error](err)
-	return refused && refusal.Status < http.StatusInternalServerError && !Busy(refusal.Status) || errors.Is(err, ErrAnswer)
+	return refused && refusal.Status < http.StatusInternalServerError && !Busy(refusal.Status) ||
+		errors.Is(err, ErrAnswer)
 }
 
 // readFeed reads Server-Sent Events. The cursor moves with whole messages alone.

@@ -86,7 +86,8 @@ func (f *Feed) challenge(ctx context.Context, to receiver) error {
 	const hint = `answer the event of the type webhook.challenge with status 200 and the text of its data.challenge`
 	challenge := rand.Text()
 	answer, err := f.post(ctx, to, "evt_"+challenge, fmt.Appendf(nil,
-		`{"type":"webhook.challenge","timestamp":%q,"data":{"challenge":%q}}`, f.o.Now().UTC().Format(time.RFC3339), challenge))
+		`{"type":"webhook.challenge","timestamp":%q,"data":{"challenge":%q}}`, f.o.Now().UTC().Format(time.RFC3339),
+		challenge))
 	if err != nil {
 		return refuse("it has to be public, and to "+hint, "the address did not take the challenge: %v", err)
 	}

@@ -194,7 +194,8 @@ func (f *Feed) expire() (more bool, err error) {
 	}
 	err = f.db.Update(func(tx kv.Tx) (err error) {
 		for _, k := range keys {
-			err = cmp.Or(err, tx.Bucket(eventsBucket).Delete(k), tx.Bucket(expiredBucket).Put(k[:len(k)-8], k[len(k)-8:]))
+			err = cmp.Or(err, tx.Bucket(eventsBucket).Delete(k),
+				tx.Bucket(expiredBucket).Put(k[:len(k)-8], k[len(k)-8:]))
 		}
 		return err
 	})

@@ -127,8 +127,9 @@ func (c *change) signedBy(issuer string, claim *protocol.Claim) (known bool) {
 	}
 	if !key.Signed {
 		if c.editKey(issuer, key.Fingerprint).Signed = true; !key.Known {
-			c.alerts[issuer] = append(c.alerts[issuer], fmt.Sprintf("The key\n%s\nhas signed a claim in the name of %s:\n%s\n",
-				key.Fingerprint, claim.Host(), claim.ID()))
+			c.alerts[issuer] = append(c.alerts[issuer],
+				fmt.Sprintf("The key\n%s\nhas signed a claim in the name of %s:\n%s\n",
+					key.Fingerprint, claim.Host(), claim.ID()))
 		}
 	}
 	return key.Known
@@ -223,7 +224,8 @@ func (f *Feed) Acknowledge(ctx context.Context, issuer, fingerprint string) erro
 		c.issuer(record)
 		switch w := c.watch(issuer); {
 		case w.Domain == "":
-			return refuse("prove that it is yours: mir issuer verify-domain", "the issuer has no domain that is watched")
+			return refuse("prove that it is yours: mir issuer verify-domain",
+				"the issuer has no domain that is watched")
 		case w.key(fingerprint) == nil && len(w.Keys) >= maxKeys:
 			return refuse("use one of them", "%d keys of the domain are remembered, which is the limit", maxKeys)
 		}

@@ -179,7 +179,8 @@ func (r *Reader) readFile(ctx context.Context) ([]*Event, error) {
 	err := r.f.db.View(func(tx kv.Tx) error {
 		if last := tx.Bucket(expiredBucket).Get(issuer); last != nil && r.Cursor > 0 && r.Cursor < idOf(last) {
 			id := idOf(last)
-			gap := client.FeedEvent{ID: strconv.FormatUint(id, 10), Type: client.FeedGap, Time: time.UnixMicro(int64(id))}
+			gap := client.FeedEvent{ID: strconv.FormatUint(id, 10), Type: client.FeedGap,
+				Time: time.UnixMicro(int64(id))}
 			events = append(events, numbered{id, gap})
 		}
 		c := tx.Bucket(eventsBucket).Cursor()

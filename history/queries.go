@@ -179,7 +179,8 @@ func (s *source) read(ctx context.Context, links []Link, before uint64, limit in
 			err = s.add(link, found, limit)
 		}
 		if refusal, refused := errors.AsType[Refusal](err); refused {
-			s.unanswered = append(s.unanswered, client.Unanswered{Node: s.node, About: link.Domain, Why: string(refusal)})
+			s.unanswered = append(s.unanswered,
+				client.Unanswered{Node: s.node, About: link.Domain, Why: string(refusal)})
 		} else if err != nil {
 			s.unanswered = append(s.unanswered, client.Unanswered{Node: s.node, Why: explain(err)})
 			return

@@ -72,7 +72,8 @@ func (c Caller) Need(s Scope) error {
 	}
 	hint := "use another key of the issuer, or make one with this scope: POST /issuers/%s/api-keys " +
 		`with {"label":"…","scopes":["%s"]}`
-	return refuse(Forbidden, fmt.Sprintf(hint, c.Issuer, s), "the API key %s may not do this: it lacks the scope %s", c.KeyID, s)
+	return refuse(Forbidden, fmt.Sprintf(hint, c.Issuer, s), "the API key %s may not do this: it lacks the scope %s",
+		c.KeyID, s)
 }
 
 // APIKey describes an API key. The key itself is returned only when it is made.

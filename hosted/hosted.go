@@ -189,9 +189,10 @@ func New(ctx context.Context, o Options) (*Issuers, error) {
 	}
 	h := &Issuers{
 		options: o, creating: make(chan struct{}, 1), learned: make(chan string, maxLearned),
-		byID: make(map[string]*hostedIssuer), keys: make(map[[32]byte]*activeKey), organisations: make(map[string][]string),
-		plans:  make(map[string]plan),
-		usages: usages{byPayer: make(map[string]*usage), changed: make(map[string]bool)},
+		byID: make(map[string]*hostedIssuer), keys: make(map[[32]byte]*activeKey),
+		organisations: make(map[string][]string),
+		plans:         make(map[string]plan),
+		usages:        usages{byPayer: make(map[string]*usage), changed: make(map[string]bool)},
 	}
 	if err := h.load(ctx); err != nil {
 		return nil, fmt.Errorf("hosted: reading the issuers' documents: %w", err)

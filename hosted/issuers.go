@@ -137,7 +137,8 @@ func (h *Issuers) describe(issuer *hostedIssuer, record *protocol.Issuer) Issuer
 	d := issuer.document.Load()
 	p := h.planOf(d)
 	view := Issuer{
-		Record: record, Created: d.Created, Organisation: d.Organisation, Plan: p.Name, PlanUntil: p.Until, Reason: d.Reason,
+		Record: record, Created: d.Created, Organisation: d.Organisation, Plan: p.Name, PlanUntil: p.Until,
+		Reason:   d.Reason,
 		APIKeys:  h.describeKeys(d),
 		Disputed: d.Active.Disputed,
 	}

@@ -28,7 +28,8 @@ func (c *Config) accountSettings() []Setting {
 			"owner of an organisation invited, or everybody", &a.Signup),
 		path("accounts.key_file", "FILE", "the master key under which accounts, and the keys that sign events, are sealed, "+
 			"outside of data_dir; empty: beside data_dir", &a.KeyFile),
-		text("accounts.smtp", "URL", "the mail server for links: smtps://HOST:465, or smtp://HOST:587 with STARTTLS", &a.SMTP),
+		text("accounts.smtp", "URL", "the mail server for links: smtps://HOST:465, or smtp://HOST:587 with STARTTLS",
+			&a.SMTP),
 		text("accounts.from", "ADDRESS", "the sender of the mails", &a.From),
 		text("accounts.smtp_username", "NAME", "the name at the mail server; empty: it asks for none", &a.Username),
 		path("accounts.smtp_password_file", "FILE", "a file with the password", &a.PasswordFile),
@@ -58,7 +59,8 @@ func (c *Config) checkAccounts() error {
 	if err := checkLogInURL(a.URL); err != nil {
 		fault("accounts.url: %w", err)
 	}
-	faults = append(faults, oneOf("accounts.signup", a.Signup, string(accounts.SignupClosed), string(accounts.SignupInvited),
+	faults = append(faults, oneOf("accounts.signup", a.Signup, string(accounts.SignupClosed),
+		string(accounts.SignupInvited),
 		string(accounts.SignupOpen)))
 	switch {
 	case a.MailDir != "" && a.SMTP != "":

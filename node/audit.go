@@ -38,11 +38,14 @@ type Feed struct {
 func (c *Config) auditSettings() []Setting {
 	return []Setting{
 		number("audit.keep_days", "how many days the rows of the access log are kept", &c.Audit.KeepDays),
-		duration("audit.root_every", "how long a row waits until a root with it is in the node's log", &c.Audit.RootEvery),
-		number("feed.keep_days", "how many days the events of feeds are kept, and webhooks are tried", &c.Feed.KeepDays),
+		duration("audit.root_every", "how long a row waits until a root with it is in the node's log",
+			&c.Audit.RootEvery),
+		number("feed.keep_days", "how many days the events of feeds are kept, and webhooks are tried",
+			&c.Feed.KeepDays),
 		number("feed.streams", "open feeds and exports of one organisation; all of them take at most half of "+
 			"limits.connections", &c.Feed.Streams),
-		duration("feed.watch_every", "how often the keys of this node's issuers' domains are looked up", &c.Feed.WatchEvery),
+		duration("feed.watch_every", "how often the keys of this node's issuers' domains are looked up",
+			&c.Feed.WatchEvery),
 	}
 }
 
@@ -75,9 +78,11 @@ func (n *Node) openFeed(ctx context.Context) error {
 		return err
 	}
 	options := feed.Options{
-		Path: filepath.Join(c.DataDir, "feed.db"), Store: n.store, Node: c.Domain, Keys: n.publishedKeys, Holds: n.holds,
-		Mail: n.mailManagers, MayCreate: func() bool { return !c.hasAccountsFile() && !n.events.HasSealed() },
-		Keep: days(c.Feed.KeepDays), WatchEvery: c.Feed.WatchEvery, Now: n.now, Logger: n.logger.With("package", "feed"),
+		Path: filepath.Join(c.DataDir, "feed.db"), Store: n.store, Node: c.Domain, Keys: n.publishedKeys,
+		Holds: n.holds,
+		Mail:  n.mailManagers, MayCreate: func() bool { return !c.hasAccountsFile() && !n.events.HasSealed() },
+		Keep: days(c.Feed.KeepDays), WatchEvery: c.Feed.WatchEvery, Now: n.now,
+		Logger: n.logger.With("package", "feed"),
 	}
 	var faults [4]error
 	options.HTTP, faults[0] = discovery.NewPeerClient(settings, discovery.PeerOptions{HeaderTimeout: 15 * time.Second})
@@ -139,8 +144,9 @@ func (n *Node) addAudit(o *api.Options) {
 		}})
 	if n.key != nil {
 		o.Queries = &history.Queries{
-			Node: c.Domain, Network: c.origin().Network, Key: n.key, Counter: n.store, Log: n.audit, Verifier: n.verifier,
-			Now: n.now, Peers: struct {
+			Node: c.Domain, Network: c.origin().Network, Key: n.key, Counter: n.store, Log: n.audit,
+			Verifier: n.verifier,
+			Now:      n.now, Peers: struct {
 				*peers.Registry
 				*peers.Client
 			}{n.federation.Registry(), n.peerClient},

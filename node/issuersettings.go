@@ -81,9 +81,10 @@ func (c *Config) issuerSettings() []Setting {
 			"issuers.token_life", &c.Issuers.DomainRecheck),
 		duration("issuers.token_life", "how long the token for verifying a domain is valid", &c.Issuers.TokenLife),
 		number("issuers.per_organisation", "how many issuers an organisation may make", &c.Issuers.PerOrganisation),
-		{Key: "issuers.tiers", Unit: "NAME=LIMITS,…", Help: "the limits of plans, by the plan's name: lookups, writes, " +
-			"events, claims and history, each for a second, minute, hour, day or month, as in press=lookups=30/minute " +
-			"events=1000/day; the tier \"default\" is for those without a plan",
+		{Key: "issuers.tiers", Unit: "NAME=LIMITS,…",
+			Help: "the limits of plans, by the plan's name: lookups, writes, " +
+				"events, claims and history, each for a second, minute, hour, day or month, as in press=lookups=30/minute " +
+				"events=1000/day; the tier \"default\" is for those without a plan",
 			set: c.Issuers.Tiers.set, get: c.Issuers.Tiers.String, list: true, mapping: true,
 			example: "press: lookups=30/minute events=1000/day", of: "limits, as in lookups=30/minute events=1000/day"},
 		text("lookup_url", "URL", "the base of public look-up links, as in https://mir.example; empty: public_url",

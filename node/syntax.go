@@ -134,7 +134,8 @@ func secondDocument(data []byte, first *yaml.Node, fault error) error {
 		case strings.HasPrefix(line, "---") || strings.HasPrefix(line, "..."):
 			return fmt.Errorf("line %d: a second document begins: put all settings into one, without this line", i+1)
 		case indentation(line) < first.Column-1:
-			return fmt.Errorf("line %d: it is indented less than line %d: begin both in the same column", i+1, first.Line)
+			return fmt.Errorf("line %d: it is indented less than line %d: begin both in the same column", i+1,
+				first.Line)
 		}
 	}
 	return syntaxFault(data, fault)

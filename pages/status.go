@@ -40,7 +40,8 @@ type Spoke struct {
 func (s Status) Spokes() (spokes []Spoke) {
 	for i, p := range s.Peers {
 		sin, cos := math.Sincos(2 * math.Pi * float64(i) / float64(len(s.Peers)))
-		spoke := Spoke{Status: p, Name: cmp.Or(p.Domain, p.Address), Health: healthOf(&p), X: int(-150 * cos), Y: int(-100 * sin)}
+		spoke := Spoke{Status: p, Name: cmp.Or(p.Domain, p.Address), Health: healthOf(&p), X: int(-150 * cos),
+			Y: int(-100 * sin)}
 		if spoke.TextY = 34; spoke.Y < 0 {
 			spoke.TextY = -38
 		}

@@ -238,7 +238,8 @@ func (s *Store) restore(ctx context.Context, was *identity, record protocol.Reco
 		names := made.record.names()
 		if erased, yes := t.tombstone(&made.record.RecordHash); yes { // it was erased while it was damaged
 			t.erased++
-			t.effects = append(t.effects, effect{names: names}, effect{names: names, indexKeys: made.indexKeys, erase: true})
+			t.effects = append(t.effects, effect{names: names},
+				effect{names: names, indexKeys: made.indexKeys, erase: true})
 			return nil, t.rewrite(was.Seq, encodeErased(made.envelope, erased.At, erased.Reason))
 		}
 		inactive := false

@@ -179,7 +179,8 @@ func ReadClaim(c *protocol.Claim) *Reading {
 	name := Part{c.Host(), true}
 	r := newReading(Claimed, say("state.claim", name))
 	r.Named, r.Statements = 1, []Statement{{
-		ID: c.ID(), Says: say("type.claim", name, c.Type), Since: Time(c.Time()), Standing: Text("standing.claim", c.Host()),
+		ID: c.ID(), Says: say("type.claim", name, c.Type), Since: Time(c.Time()),
+		Standing: Text("standing.claim", c.Host()),
 		Evidence: Text("evidence.claim", c.Host()), Facts: []Fact{{Text("fact.subject"), c.Subject}},
 	}}
 	return r

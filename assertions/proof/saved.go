@@ -107,7 +107,9 @@ func ReadSaved(page string) (*Saved, error) {
 
 // Verify verifies the claim, and that a log of the network has it. Logged is nil without a receipt. The error is a
 // *[protocol.Error], or one of keys.
-func (s *SavedClaim) Verify(ctx context.Context, network protocol.Network, keys DomainKeys) (*protocol.Claim, *Logged, error) {
+func (s *SavedClaim) Verify(
+	ctx context.Context, network protocol.Network, keys DomainKeys,
+) (*protocol.Claim, *Logged, error) {
 	claim, err := protocol.ParseClaim([]byte(s.Record))
 	if err != nil {
 		return nil, nil, err
@@ -116,7 +118,8 @@ func (s *SavedClaim) Verify(ctx context.Context, network protocol.Network, keys 
 	if err != nil {
 		return nil, nil, err
 	}
-	verdict, err := verifier.New(verifier.StaticKeys(own...), verifier.Options{}).VerifyClaim(ctx, claim, verifier.Policy{})
+	verdict, err := verifier.New(verifier.StaticKeys(own...), verifier.Options{}).VerifyClaim(ctx, claim,
+		verifier.Policy{})
 	if err == nil && !verdict.Accepted() {
 		err = &protocol.Error{Code: verdict.Code, Message: verdict.Reason}
 	}

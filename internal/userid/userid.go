@@ -1,5 +1,5 @@
-// Package userid recognises what programs write in place of a user's ID, or of another value. All users with such an ID would
-// get one subject, and so become one public person. A claim cannot be taken back.
+// Package userid recognises what programs write in place of a user's ID, or of another value. All users with such
+// an ID would get one subject, and so become one public person. A claim cannot be taken back.
 package userid
 
 import (

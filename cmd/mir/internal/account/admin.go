@@ -123,7 +123,8 @@ func printAccounts(cmd *cobra.Command, accounts []client.Account) error {
 	rows := make([][]string, len(accounts))
 	for i, a := range accounts {
 		rows[i] = []string{
-			a.ID, a.Email, a.Created.Format(time.DateOnly), fmt.Sprint(a.Sessions, " sessions"), fmt.Sprint(a.Passkeys, " passkeys"),
+			a.ID, a.Email, a.Created.Format(time.DateOnly), fmt.Sprint(a.Sessions, " sessions"),
+			fmt.Sprint(a.Passkeys, " passkeys"),
 		}
 	}
 	return cli.PrintTable(cmd, "", rows)

@@ -109,7 +109,8 @@ func NewLoginCommand() *cobra.Command {
 
 // systemName names the system and not the computer, which often has its owner's name: the node keeps it.
 func systemName() string {
-	return cmp.Or(map[string]string{"linux": "Linux", "darwin": "macOS", "windows": "Windows"}[runtime.GOOS], runtime.GOOS)
+	return cmp.Or(map[string]string{"linux": "Linux", "darwin": "macOS", "windows": "Windows"}[runtime.GOOS],
+		runtime.GOOS)
 }
 
 func runLogin(cmd *cobra.Command, _ []string) error {
@@ -209,9 +210,11 @@ func NewWhoamiCommand() *cobra.Command {
 			}
 			return cli.Show(node, http.MethodGet, "/auth/session", nil, func(l *client.LogIn) error {
 				for _, w := range l.Warnings {
-					cli.Note(cmd, "warning: a link to log in was opened in %s on %s, and refused", w.Device, w.Time.Local().Format(time.DateTime))
+					cli.Note(cmd, "warning: a link to log in was opened in %s on %s, and refused", w.Device,
+						w.Time.Local().Format(time.DateTime))
 				}
-				return cli.Print(cmd, "%s at %s, until %s\n", l.Session.Email, node.Base, l.Session.Expires.Local().Format(time.DateOnly))
+				return cli.Print(cmd, "%s at %s, until %s\n", l.Session.Email, node.Base,
+					l.Session.Expires.Local().Format(time.DateOnly))
 			})
 		},
 	}

@@ -32,7 +32,8 @@ func NewOrganisationCommand() *cobra.Command {
 					rows = append(rows, []string{m.Role, m.Email + " since " + m.Since.Format(time.DateOnly)})
 				}
 				for _, i := range o.Invitations {
-					rows = append(rows, []string{"invited", i.Email + " as " + i.Role + " until " + i.Expires.Format(time.DateOnly)})
+					rows = append(rows, []string{"invited", i.Email + " as " + i.Role + " until " +
+						i.Expires.Format(time.DateOnly)})
 				}
 				for _, id := range o.Issuers {
 					rows = append(rows, []string{"issuer", id})

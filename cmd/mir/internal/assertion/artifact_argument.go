@@ -72,7 +72,8 @@ func linkedArtifact(text string) (*artifact, error) {
 	if parts := sharePath.FindStringSubmatch(link.Path); parts != nil && !ok {
 		hash, ok, link.Path = strings.ToLower(parts[2]), true, parts[1]+"/assertions"
 	}
-	if inner := link.Query().Get("url"); !ok && (strings.Contains(inner, "/assertions") || strings.Contains(inner, "/a/")) {
+	if inner := link.Query().Get("url"); !ok &&
+		(strings.Contains(inner, "/assertions") || strings.Contains(inner, "/a/")) {
 		return linkedArtifact(inner) // a link that a mail program wrapped in its own
 	}
 	if !ok {

@@ -82,7 +82,8 @@ func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys pr
 	show := func(r *assertionReport, end *cli.Exit) error {
 		if keyless := r.Code == protocol.KeyNotFound || end != nil && r.Code == "" && r.payload == nil; keyless &&
 			cli.Flag(cmd, flagSavedKeys) != "true" {
-			defer cli.Note(cmd, "If the domain no longer publishes the key, --%s takes those in the file.", flagSavedKeys)
+			defer cli.Note(cmd, "If the domain no longer publishes the key, --%s takes those in the file.",
+				flagSavedKeys)
 		}
 		return cli.Finish(cmd, end, r, func(out io.Writer) *cli.Page { return r.page(out, name) })
 	}
@@ -95,7 +96,8 @@ func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys pr
 		keys = func(domain string) ([]protocol.DomainKey, error) {
 			own, err := saved.KeysOf(domain)
 			for _, key := range own {
-				if line := "that " + domain + " had the key " + protocol.EncodePublicKey(key.Public); !slices.Contains(open, line) {
+				if line := "that " + domain + " had the key " +
+					protocol.EncodePublicKey(key.Public); !slices.Contains(open, line) {
 					open = append(open, line)
 				}
 			}
@@ -125,7 +127,8 @@ func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys pr
 		err = cmp.Or(err, show(r, nil))
 	}
 	if saved.Claim == nil && !cli.WantsJSON(cmd) {
-		cli.Note(cmd, "More may have been said, or this taken back. For today's record: mir lookup %s", reports[0].Artifact)
+		cli.Note(cmd, "More may have been said, or this taken back. For today's record: mir lookup %s",
+			reports[0].Artifact)
 	}
 	return err
 }

@@ -290,7 +290,8 @@ func withCommands(err error) error {
 	case got.Code != "" || len(ids) == 0:
 	case strings.Contains(got.Message, "was superseded"):
 		next := ids[len(ids)-1]
-		got.Hint = "To revoke that one: mir assertion revoke " + next + ". To replace it: mir assertion supersede " + next
+		got.Hint = "To revoke that one: mir assertion revoke " + next + ". To replace it: mir assertion supersede " +
+			next
 	case strings.Contains(got.Message, "already"):
 		got.Hint = "Replace it: mir assertion supersede " + ids[0] + ", or revoke it: mir assertion revoke " + ids[0]
 	}

@@ -42,7 +42,8 @@ func NewCommand() *cobra.Command {
 func NewAdminCommand() *cobra.Command {
 	all := rows{"/admin/audit/events", cli.AddOperatorFlag, cli.NewOperatorClient}
 	root := &cobra.Command{
-		Use: "root", Short: "Put the root of all rows so far into the node's log now, and not within a day", Args: cobra.NoArgs,
+		Use: "root", Short: "Put the root of all rows so far into the node's log now, and not within a day",
+		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			operator, err := all.connect(cmd)
 			if err != nil {

@@ -108,7 +108,8 @@ func (v *verification) document(document json.RawMessage, depth int) error {
 		if err == nil && object.Row != "" {
 			return v.row(&object.Query)
 		}
-		if list = []json.RawMessage{object.Rows, object.Queries}; err != nil || object.Rows == nil && object.Queries == nil {
+		if list = []json.RawMessage{object.Rows, object.Queries}; err != nil || object.Rows == nil &&
+			object.Queries == nil {
 			depth = maxDepth
 		}
 	}

@@ -258,7 +258,8 @@ var errNoValue = errors.New("there is no value")
 // with the column that it is about, "" for the whole event. It may be called in parallel.
 func (e *eventRules) draft(values map[string]string, metadata json.RawMessage) (*protocol.Draft, string, error) {
 	d := &protocol.Draft{
-		Type: cmp.Or(values[columnType], e.kind), Domain: values[columnDomain], Subject: values[columnSubject], Metadata: metadata,
+		Type: cmp.Or(values[columnType], e.kind), Domain: values[columnDomain], Subject: values[columnSubject],
+		Metadata: metadata,
 	}
 	if d.Domain == "" {
 		d.Domain = e.domain

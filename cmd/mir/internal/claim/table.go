@@ -65,7 +65,8 @@ func quoted(names []string) string {
 
 // tableHint says how a table names its columns.
 func (e *eventRules) tableHint() string {
-	const mapped = " Or say which column is which: --" + flagColumns + " user=NAME,timestamp=NAME,type=NAME. --" + flagType +
+	const mapped = " Or say which column is which: --" + flagColumns + " user=NAME,timestamp=NAME,type=NAME. --" +
+		flagType +
 		" gives all events one type."
 	if e.sends {
 		return "The first row must name them: userExternalId,eventType,occurredAt." + mapped
@@ -148,7 +149,8 @@ func (t *eventTable) isTotal(r *cli.TableRow) bool {
 		return false
 	}
 	for i, column := range t.columns[:min(len(t.columns), len(r.Cells))] {
-		if i > first && column != "" && !strings.HasPrefix(column, columnMetadata) && strings.TrimSpace(r.Cells[i]) != "" {
+		if i > first && column != "" && !strings.HasPrefix(column, columnMetadata) &&
+			strings.TrimSpace(r.Cells[i]) != "" {
 			return false
 		}
 	}

@@ -78,7 +78,8 @@ func runCluster(cmd *cobra.Command, run clusterOptions) (err error) {
 		defer func() { err = cli.JoinCleanup(err, os.RemoveAll(run.dir)) }()
 	}
 	c, err := cluster.Start(ctx, cluster.Options{
-		Dir: run.dir, Nodes: run.nodes, Demo: demoDomain, Accounts: true, Logger: cli.NewLogger(cmd.ErrOrStderr(), slog.LevelWarn),
+		Dir: run.dir, Nodes: run.nodes, Demo: demoDomain, Accounts: true,
+		Logger: cli.NewLogger(cmd.ErrOrStderr(), slog.LevelWarn),
 	})
 	if err != nil {
 		code := cli.ExitRejected

@@ -55,7 +55,8 @@ func (d *demo) stayUp() {
 	}
 	d.line("status", d.node.URL+"/status")
 	d.line("the API", d.node.URL+"/docs")
-	d.line("log in", fmt.Sprintf("%s/login; `%s cluster mail --dir %s` prints the mails", d.node.AccountsURL, mir, cli.ShellQuote(d.state.Dir)))
+	d.line("log in", fmt.Sprintf("%s/login; `%s cluster mail --dir %s` prints the mails", d.node.AccountsURL, mir,
+		cli.ShellQuote(d.state.Dir)))
 	if d.run.temporary {
 		d.print("   " + d.paint.Dim("The folder is removed at the end; --dir DIR keeps one."))
 	}

@@ -29,7 +29,8 @@ func newMailCommand() *cobra.Command {
 				return cli.PrintJSON(cmd, map[string]any{"mails": mails})
 			}
 			for _, m := range mails {
-				for _, line := range append([]string{"To: " + m.To, "Subject: " + m.Subject, ""}, strings.Split(m.Text, "\n")...) {
+				for _, line := range append([]string{"To: " + m.To, "Subject: " + m.Subject, ""},
+					strings.Split(m.Text, "\n")...) {
 					if err := cli.Print(cmd, "%s\n", line); err != nil {
 						return err
 					}

@@ -58,7 +58,8 @@ func newSendCommand() *cobra.Command {
 			return s.run(retryFor)
 		},
 	}
-	cmd.Flags().DurationVar(&retryFor, "retry-for", time.Minute, "how long to wait for a busy node, for each 1,000 events")
+	cmd.Flags().DurationVar(&retryFor, "retry-for", time.Minute,
+		"how long to wait for a busy node, for each 1,000 events")
 	claim.AddListFlags(cmd)
 	issuer.AddHomeFlags(cmd)
 	return cmd

@@ -31,7 +31,8 @@ func NewWatchCommand() *cobra.Command {
 			"begins with the event's ID, which --cursor takes. The API key needs the scope audit or manage.",
 	}, func(cmd *cobra.Command, home *cli.Client, _ []string) error { return watch(cmd, home, q, count) })
 	addFilterFlags(cmd, &q)
-	cmd.Flags().StringVar(&q.Cursor, "cursor", "", "begin behind the event with this ID; 0: with the oldest that is kept")
+	cmd.Flags().StringVar(&q.Cursor, "cursor", "",
+		"begin behind the event with this ID; 0: with the oldest that is kept")
 	cmd.Flags().StringVar(&q.Subject, "subject", "", "your domain's claims about this subject alone")
 	cmd.Flags().UintVar(&count, "count", 0, "end after so many events")
 	cmd.AddCommand(
@@ -45,9 +46,11 @@ func NewWatchCommand() *cobra.Command {
 				return cli.Show(home, http.MethodGet, "/feed/keys", nil, printKeys(cmd))
 			}),
 		issuer.AtHomeOfKey(&cobra.Command{
-			Use: "acknowledge FINGERPRINT", Short: "Say that a key is yours, also before you publish it", Args: cobra.ExactArgs(1),
+			Use: "acknowledge FINGERPRINT", Short: "Say that a key is yours, also before you publish it",
+			Args: cobra.ExactArgs(1),
 		}, func(cmd *cobra.Command, home *cli.Client, args []string) error {
-			return cli.Show(home, http.MethodPost, "/feed/acknowledge", map[string]string{"fingerprint": args[0]}, printKeys(cmd))
+			return cli.Show(home, http.MethodPost, "/feed/acknowledge", map[string]string{"fingerprint": args[0]},
+				printKeys(cmd))
 		}))
 	return cmd
 }

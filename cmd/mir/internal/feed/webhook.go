@@ -55,7 +55,8 @@ func listWebhooks(cmd *cobra.Command, home *cli.Client, _ []string) error {
 				events += " alerts"
 			}
 			if w.Failures > 0 {
-				state = fmt.Sprintf("%s: %s; again at %s", cli.Plural(w.Failures, "failure"), w.LastError, cli.FormatTime(w.NextTry))
+				state = fmt.Sprintf("%s: %s; again at %s", cli.Plural(w.Failures, "failure"), w.LastError,
+					cli.FormatTime(w.NextTry))
 			}
 			rows = append(rows, []string{w.ID, w.URL, events, state})
 		}

@@ -49,7 +49,8 @@ func invite(cmd *cobra.Command, home *cli.Client, p client.Person) (err error) {
 // signed returns the person as a link that the domain's own key signed.
 func signed(cmd *cobra.Command, home *cli.Client, p client.Person) (client.Person, error) {
 	if p.Subject == "" || cli.Flag(cmd, "key") == "" || cli.Flag(cmd, "domain") == "" {
-		return p, cli.WithHint("--key, --domain and --subject go together", "`mir subject` derives the subject of a user.")
+		return p, cli.WithHint("--key, --domain and --subject go together",
+			"`mir subject` derives the subject of a user.")
 	}
 	domain, err := cli.DomainFlag("domain", cli.Flag(cmd, "domain"))
 	if err != nil {
@@ -98,7 +99,8 @@ func end(cmd *cobra.Command, home *cli.Client, p client.Person) error {
 		return err
 	}
 	if !s.Linked {
-		return cli.Rejected(cli.WithHint("the subject is not linked", "A code that is still open ends when you make another."))
+		return cli.Rejected(cli.WithHint("the subject is not linked",
+			"A code that is still open ends when you make another."))
 	}
 	return cli.Show(home, http.MethodDelete, "/links/"+url.PathEscape(s.ID), nil,
 		func(*struct{}) error { return cli.Print(cmd, "ended\n") })

@@ -107,7 +107,8 @@ func newExportKeyCommand() *cobra.Command {
 	return newExportCommand("export-key", "the newest signing key",
 		"Whoever has it can sign for your domain. `mir claim sign --key FILE` reads it.",
 		func(_ *cobra.Command, home *cli.Client, issuer string) (string, error) {
-			answer, _, err := cli.Send[client.ExportedEventKeys](home, http.MethodPost, issuer+"/events/key/export", nil)
+			answer, _, err := cli.Send[client.ExportedEventKeys](home, http.MethodPost, issuer+"/events/key/export",
+				nil)
 			if err != nil {
 				return "", err
 			}

@@ -77,7 +77,8 @@ func newReceiptVerifyCommand() *cobra.Command {
 				func(out io.Writer) *cli.Page { return report.page(out, name) })
 		},
 	}
-	cmd.Flags().StringVar(&claim, "claim", "", "file of the claim that the receipt should be about, or of the list of claims")
+	cmd.Flags().StringVar(&claim, "claim", "",
+		"file of the claim that the receipt should be about, or of the list of claims")
 	keysource.AddLogKeyFlags(cmd)
 	return cmd
 }

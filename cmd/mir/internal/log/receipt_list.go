@@ -145,7 +145,8 @@ func (l *receiptList) write(reports []listedReceipt) error {
 				return err
 			}
 		} else if !r.Accepted() {
-			l.reasons.Add(r.Error, &cli.Fault{Message: fmt.Sprintf("line %d: %s", r.Line, cli.Printable(r.Error)), Hint: r.Hint},
+			l.reasons.Add(r.Error, &cli.Fault{Message: fmt.Sprintf("line %d: %s", r.Line, cli.Printable(r.Error)),
+				Hint: r.Hint},
 				cli.Lines{From: r.Line, To: r.Line})
 		}
 	}
