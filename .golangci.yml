@@ -29,7 +29,7 @@ linters:
         - G304 # a program that reads the files its user names
     misspell:
       locale: UK
-      ignore-rules: [artifact, artifacts] # the protocol's word
+      ignore-rules: [artifact, artifacts, color] # the protocol's word, and a package of Go
     nolintlint:
       require-explanation: true
       require-specific: true

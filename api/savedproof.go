@@ -37,7 +37,7 @@ func (a *API) savedProof(c *gin.Context) error {
 		}
 		if wrong, ok := errors.AsType[*protocol.Error](err); ok {
 			err = unavailable(time.Minute, "try again later, or at another node",
-				"this node cannot prove it now: "+wrong.Message)
+				"this node cannot prove it now: %s", wrong.Message)
 		}
 		if err != nil {
 			return b, err

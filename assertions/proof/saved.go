@@ -89,7 +89,8 @@ func WithChecksum(page string) string {
 
 // ReadSaved reads a saved proof. It verifies no record. The error is a *[protocol.Error].
 func ReadSaved(page string) (*Saved, error) {
-	s, data, why := new(Saved), between(page, dataMark, "</script>"), ""
+	s, data := new(Saved), between(page, dataMark, "</script>")
+	var why string
 	switch {
 	case len(page) > MaxSavedBytes || data == "":
 		why = "the file is no saved proof, or is cut off"
