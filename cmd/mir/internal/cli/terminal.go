@@ -15,7 +15,7 @@ import (
 type Paint struct{ On bool }
 
 // envNoColour turns colours off (no-color.org).
-const envNoColour = "NO_COLOR" //nolint:misspell // that is its name
+const envNoColour = "NO_COLOR"
 
 // NewPaint colours only output to a terminal that supports it, unless the user turned colours off.
 func NewPaint(out io.Writer) Paint {
