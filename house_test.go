@@ -49,7 +49,7 @@ var layout = []struct {
 	{"feed", []string{"internal/masterkey", "internal/strictjson", "internal/wait", "protocol", "discovery", "store", "client"}},
 	{"words", []string{"protocol", "client"}},
 	{"docs", nil},
-	{"pages", []string{"protocol", "assertions", "gossip", "words", "docs"}},
+	{"pages", []string{"protocol", "client", "hosted", "accounts", "assertions", "gossip", "words", "docs"}},
 	{"api", []string{"words", "pages", "internal/userid", "internal/address", "internal/secret", "internal/strictjson", "internal/nearest", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed"}},
 	{"node", []string{"internal/address", "internal/masterkey", "internal/secret", "internal/strictjson", "internal/nearest", "internal/pemfile", "protocol", "discovery", "verifier", "translog", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed", "api"}},
 	// a black box to what it tests: no package of the node

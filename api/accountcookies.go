@@ -2,6 +2,7 @@ package api
 
 import (
 	"net/http"
+	"regexp"
 	"time"
 
 	"github.com/gin-gonic/gin"
@@ -15,7 +16,21 @@ const (
 	sessionCookie = "__Host-mir-session"
 	// browserCookie has the nonce by which a browser is recognised when it uses a link.
 	browserCookie = "__Host-mir-browser"
+	// returnCookie has the page of the portal that sent the person to the log-in.
+	returnCookie = "__Host-mir-return"
 )
+
+var portalAddress = regexp.MustCompile(`^/(sign|portal(/[a-z-]+)?)(\?[\w=&%+.-]*)?$`)
+
+// returnPage returns where a person goes after the log-in.
+func returnPage(c *gin.Context) string {
+	page := readCookie(c, returnCookie)
+	if !portalAddress.MatchString(page) {
+		return "/account"
+	}
+	dropCookie(c, returnCookie)
+	return page
+}
 
 func readCookie(c *gin.Context, name string) string {
 	cookie, err := c.Request.Cookie(name)

@@ -59,9 +59,9 @@ func (a *API) useLink(c *gin.Context) error {
 	}
 	keepSession(c, s)
 	if form {
-		page := "/account"
+		page := returnPage(c)
 		if s.Confirmed.After(s.Created) {
-			page += "#confirmed" // the page where the person came from goes on
+			page = "/account#confirmed" // the page where the person came from goes on
 		}
 		c.Redirect(http.StatusSeeOther, page)
 		return nil

@@ -1,28 +1,18 @@
 package api
 
 import (
-	"bytes"
-	"embed"
 	"errors"
-	"html/template"
 	"net/http"
-	"net/url"
 	"path"
 	"slices"
-	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/gin-gonic/gin"
 
 	"mirnode/accounts"
+	"mirnode/client"
+	"mirnode/history"
+	"mirnode/pages/portal"
 )
-
-//go:embed accountui
-var accountUI embed.FS
-
-var accountTemplates = template.Must(template.New("").Funcs(template.FuncMap{"sentence": sentence}).
-	ParseFS(accountUI, "accountui/*.html"))
 
 // The pages, by their templates.
 const (
@@ -34,33 +24,11 @@ const (
 	pageRefused = "refused.html"
 )
 
-// accountCSP allows a page its own scripts, styles, forms and requests.
-var accountCSP = []string{"default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; " +
-	"form-action 'self'; base-uri 'none'; frame-ancestors 'none'"}
-
-// sentence makes a text of an error one.
-func sentence(text string) string {
-	first, size := utf8.DecodeRuneInString(text)
-	return string(unicode.ToUpper(first)) + strings.TrimSuffix(text[size:], ".") + "."
-}
-
 // writePageOf answers with a page. data is text that the template escapes.
 func (a *API) writePageOf(c *gin.Context, status int, name string, data any) error {
-	site, err := url.Parse(a.Accounts.URL())
-	if err != nil {
-		return err
-	}
-	var page bytes.Buffer
-	shown := map[string]any{"Site": site.Hostname(), "Origin": a.Accounts.URL(), "Data": data}
-	if err := accountTemplates.ExecuteTemplate(&page, name, shown); err != nil {
-		return err
-	}
-	h := c.Writer.Header()
-	h["Content-Security-Policy"] = accountCSP
-	h["Content-Type"] = []string{"text/html; charset=utf-8"}
-	c.Writer.WriteHeader(status)
-	_, _ = c.Writer.Write(page.Bytes()) // an error means that the client is gone
-	return nil
+	c.Writer.Header()["Content-Security-Policy"] = publicCSP
+	page := portal.Page{Site: a.site(c), Template: name, Origin: a.Accounts.URL(), Data: data}
+	return writeBuiltAs(c, status, pageType, page.Append)
 }
 
 // refusedPage is an error on a page.
@@ -86,10 +54,10 @@ type logInView struct {
 	Refused *refusedPage
 }
 
-// logInPage is GET /login. Who is logged in goes on to the account.
+// logInPage is GET /login. Who is logged in goes on.
 func (a *API) logInPage(c *gin.Context) error {
 	if _, err := a.session(c); err == nil {
-		c.Redirect(http.StatusSeeOther, "/account")
+		c.Redirect(http.StatusSeeOther, returnPage(c))
 		return nil
 	}
 	nonce(c) // two tabs that ask at once have the same then
@@ -102,17 +70,17 @@ func (a *API) logInAgain(c *gin.Context, email string, err error) error {
 	return a.writePageOf(c, status, pageLogIn, logInView{a.Accounts.Signup(), email, refused})
 }
 
-// accountView is what the page of an account shows.
-type accountView struct {
-	*accounts.Session
-	Sessions         []accounts.Session
-	Passkeys         []accounts.Passkey
-	Links            []accounts.Subject
-	Events, Warnings []accounts.Event
-	// those that the person is in, and those that invite
-	Organisations, Invitations []accounts.Organisation
-	Fresh                      bool // it was confirmed lately, by a link or a passkey
-	Old                        bool // a link confirms it, though the account has passkeys
+func (a *API) describePerson(s *accounts.Session) (portal.Person, error) {
+	now := a.Now()
+	p := portal.Person{
+		Session: s, Fresh: now.Sub(s.Confirmed) < accounts.FreshLifetime,
+		Old: now.Sub(s.Created) >= accounts.LostPasskeyWait,
+	}
+	var failed [3]error
+	p.Passkeys, failed[0] = a.Accounts.Passkeys(s)
+	p.Warnings, failed[1] = a.Accounts.Interceptions(s)
+	p.Organisations, p.Invitations, failed[2] = a.Accounts.Organisations(s)
+	return p, errors.Join(failed[:]...)
 }
 
 // logInFirst answers the request for a page that has no session.
@@ -143,20 +111,22 @@ func (a *API) accountPage(c *gin.Context) error {
 	if err != nil {
 		return a.logInFirst(c, err)
 	}
-	now := a.Now()
-	view := accountView{
-		Session: s, Fresh: now.Sub(s.Confirmed) < accounts.FreshLifetime,
-		Old: now.Sub(s.Created) >= accounts.LostPasskeyWait,
-	}
-	var failed [6]error
-	view.Sessions, failed[0] = a.Accounts.Sessions(s)
-	view.Passkeys, failed[1] = a.Accounts.Passkeys(s)
+	view := portal.Account{Histories: map[string][]client.HistoryCount{}}
+	var failed [4]error
+	view.Person, failed[0] = a.describePerson(s)
+	view.Sessions, failed[1] = a.Accounts.Sessions(s)
 	view.Events, failed[2] = a.Accounts.Events(s)
-	view.Warnings, failed[3] = a.Accounts.Interceptions(s)
-	view.Organisations, view.Invitations, failed[4] = a.Accounts.Organisations(s)
-	view.Links, failed[5] = a.Accounts.Subjects(s)
+	view.Links, failed[3] = a.Accounts.Subjects(s)
 	if err := errors.Join(failed[:]...); err != nil {
 		return a.failPage(c, err)
+	}
+	for _, link := range view.Links {
+		h, err := history.Summarise(c.Request.Context(), a.Store, link.Subject, nil)
+		if err != nil {
+			return a.failPage(c, err)
+		}
+		view.Histories[link.ID] = slices.DeleteFunc(h.Counts,
+			func(count client.HistoryCount) bool { return count.Domain != link.Domain })
 	}
 	slices.SortStableFunc(view.Sessions, currentFirst)
 	return a.writePageOf(c, http.StatusOK, pageAccount, view)
@@ -185,11 +155,10 @@ func (a *API) linkPage(c *gin.Context) error {
 // accountFile is GET /auth/ui/{file}: the scripts and styles of the pages.
 func (a *API) accountFile(c *gin.Context) error {
 	name := c.Param("file")
-	kind, known := contentTypes[path.Ext(name)]
-	body, err := accountUI.ReadFile("accountui/" + name)
-	if err != nil || !known {
+	body, known := portal.File(name)
+	if !known {
 		return refuse(http.StatusNotFound, "the page is at /login", "there is no such file")
 	}
-	newAsset(body, kind).serve(c, documentCaching)
+	newAsset(body, contentTypes[path.Ext(name)]).serve(c, documentCaching)
 	return nil
 }

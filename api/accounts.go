@@ -38,8 +38,12 @@ func (a *API) accountRoutes(engine *gin.Engine) {
 	own := func(method, path string, h accountHandler) { add(method, path, a.ofPerson(h, false)) }
 	both := func(method, path string, h accountHandler) { add(method, path, a.ofPerson(h, true)) }
 
-	add(http.MethodGet, "/login", a.logInPage)
-	add(http.MethodGet, "/account", a.accountPage)
+	for path, h := range map[string]handlerFunc{
+		"/login": a.logInPage, "/account": a.accountPage,
+		"/portal": a.portalPage, "/portal/:tab": a.portalPage, "/sign": a.portalPage,
+	} {
+		a.get(engine, path, a.logInBudget, a.forPeople(a.withAccounts(h)), within(a.work.Deadline))
+	}
 	// Each page needs several of them, so they are not counted as requests to log in.
 	engine.Handle(http.MethodGet, "/auth/ui/:file", a.limited(a.readBudget), within(a.work.Deadline),
 		a.handle(a.withAccounts(a.accountFile)))

@@ -41,7 +41,7 @@ const listReserve = 32 << 10
 func (a *API) noSignUp(c *gin.Context) error {
 	c.Writer.Header()["Www-Authenticate"] = authenticate
 	if a.Accounts != nil {
-		return badKey("log in at /login, and make an organisation; or ask the operator, who makes one with `mir admin issuer new`",
+		return badKey("log in at /login, and open /portal; or ask the operator, who makes one with `mir admin issuer new`",
 			"issuers are made by people who are logged in")
 	}
 	return badKey("ask the operator, who makes one with `mir admin issuer new`, and gives you its API key",
@@ -175,6 +175,9 @@ func (a *API) own(
 	}
 }
 
+var errOnlyMember = refuse(http.StatusForbidden, "ask an admin or an owner",
+	"members sign and look up for the issuer, and do not manage it")
+
 func (a *API) ownIssuer(c *gin.Context, spend charge) (id string, err error) {
 	if id, err = issuerParameter(c); err != nil {
 		return "", err
@@ -185,9 +188,11 @@ func (a *API) ownIssuer(c *gin.Context, spend charge) (id string, err error) {
 	if err := a.requireHome(c.Request.Context(), id); err != nil {
 		return "", err
 	}
-	caller, member, err := a.memberCaller(c, id, c.Request.Method == http.MethodPost || c.Request.Method == http.MethodDelete)
+	// DNS can take longer than a confirmation lasts, and the domain was chosen with one.
+	sensitive := !reads(c.Request.Method) && c.FullPath() != "/issuers/:issuerId/domain/check"
+	caller, member, err := a.memberCaller(c, id, sensitive)
 	if member && err == nil && !caller.Has(hosted.ScopeManage) {
-		err = refuse(http.StatusForbidden, "ask an admin or an owner", "members sign and look up for the issuer, and do not manage it")
+		err = errOnlyMember
 	} else if !member {
 		caller, err = a.callerFor(c, hosted.ScopeManage)
 	}

@@ -3876,6 +3876,38 @@ paths:
           headers: *requestId
           content:
             application/octet-stream: {schema: {type: string}}
+  /portal:
+    get: &portalPage
+      operationId: portalPage
+      tags: [pages]
+      summary: The portal of an issuer
+      security: [{Session: []}]
+      parameters:
+        - &portalIssuer {name: issuer, in: query, description: "Its ID. Without it, the person's first.", schema: {type: string}}
+      responses:
+        <<: *pageRefusals
+        '200':
+          description: The page.
+          headers: *requestId
+          content:
+            text/html: {schema: {type: string}}
+        '303':
+          description: 'The browser is not logged in: to `/login`, which leads back here.'
+          headers: *requestId
+        '403': *pageRefusal
+  /portal/{tab}:
+    get:
+      <<: *portalPage
+      operationId: portalTab
+      summary: A further page of the portal
+      parameters:
+        - {name: tab, in: path, required: true, schema: {type: string}, example: assertions}
+        - *portalIssuer
+  /sign:
+    get:
+      <<: *portalPage
+      operationId: signPage
+      summary: The browser signer
   /badge:
     get:
       operationId: badgePage

@@ -3,7 +3,7 @@ package docs
 
 import "embed"
 
-// Pages has the manual in Markdown.
+// Pages has the manual in Markdown, and its pictures.
 //
-//go:embed *.md decisions/*.md
+//go:embed *.md *.png decisions/*.md
 var Pages embed.FS

@@ -5,6 +5,8 @@ import (
 	"path"
 	"regexp"
 	"strings"
+
+	"mirnode/docs"
 )
 
 // Files returns the scripts, styles and pictures by their paths.
@@ -15,6 +17,10 @@ func Files() map[string][]byte {
 		for _, name := range names {
 			files["/"+name] = []byte(read(name))
 		}
+	}
+	pictures, _ := fs.Glob(docs.Pages, "*.png") // as above
+	for _, name := range pictures {
+		files["/static/"+name], _ = docs.Pages.ReadFile(name) // it was listed
 	}
 	files["/js/mir.js"] = []byte(joined("js/mir.js"))
 	return files

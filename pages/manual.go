@@ -46,7 +46,7 @@ func NewManual(site Site, name string) (Manual, bool) {
 }
 
 // firstChapters are those for readers, issuers and operators. Those for developers follow.
-var firstChapters = strings.Fields("pages assertions claims partners audit feeds accounts api operators settings federation security")
+var firstChapters = strings.Fields("pages portal assertions claims partners audit feeds accounts api operators settings federation security")
 
 var chapters = sync.OnceValue(func() (all []Chapter) {
 	for _, pattern := range []string{"*.md", "decisions/*.md"} {
@@ -78,6 +78,9 @@ func readChapter(file string) Chapter {
 	_ = ast.Walk(tree, func(n ast.Node, entering bool) (ast.WalkStatus, error) {
 		if link, ok := n.(*ast.Link); ok && entering {
 			link.Destination = []byte(manualLink(file, string(link.Destination)))
+		}
+		if picture, ok := n.(*ast.Image); ok && entering {
+			picture.Destination = append([]byte("/static/"), picture.Destination...)
 		}
 		if heading, ok := n.(*ast.Heading); ok && entering {
 			title := strings.ReplaceAll(string(heading.Lines().Value(source)), "`", "")

@@ -47,13 +47,16 @@ type Refusal struct {
 func (Lookup) template() string  { return "lookup.html" }
 func (Refusal) template() string { return "refused.html" }
 
-var templates = sync.OnceValue(func() *template.Template {
+var templates = sync.OnceValue(Templates)
+
+// Templates returns a new set of the templates, to which package portal adds its own.
+func Templates() *template.Template {
 	scripts, _ := json.Marshal(words.With("js.", "type.", "caution.")) // texts
 	return template.Must(template.New("").Funcs(template.FuncMap{
 		"t": words.Text, "time": words.Time, "scriptWords": func() string { return string(scripts) },
 		"list": func(values ...any) []any { return values },
 	}).ParseFS(embedded, "html/*.html"))
-})
+}
 
 // Append appends a page's HTML.
 func Append(b []byte, p Page) ([]byte, error) {

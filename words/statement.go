@@ -81,7 +81,8 @@ func Cautions(a *client.Assertion) (cautions []Sentence) {
 
 var hashInText = regexp.MustCompile(`\b[0-9a-fA-F]{64}\b`)
 
-func statementOf(a *client.Assertion, node string) Statement {
+// StatementOf returns an assertion in words. node is the name of the node that shows it.
+func StatementOf(a *client.Assertion, node string) Statement {
 	s := Statement{
 		ID: a.ID, Says: Sentence{nameOf(a), {Text: " " + Meaning(a.Type)}}, Context: a.Signed.Context,
 		Since: Time(a.CreatedAt), Standing: Standing(&a.Issuer, node), Evidence: Text("evidence.home", a.Issuer.Home),

@@ -83,11 +83,11 @@ func Read(l *client.Lookup, node string) *Reading {
 	r.Named = len(named)
 	for _, a := range named {
 		r.Cautions = append(r.Cautions, Cautions(a)...)
-		r.Statements = append(r.Statements, statementOf(a, node))
+		r.Statements = append(r.Statements, StatementOf(a, node))
 	}
 	for _, a := range all {
 		if !slices.Contains(named, a) {
-			r.Statements = append(r.Statements, statementOf(a, node))
+			r.Statements = append(r.Statements, StatementOf(a, node))
 		}
 	}
 	return r

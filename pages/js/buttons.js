@@ -1,4 +1,5 @@
 // The buttons that copy, and those that verify.
+import "./copy.js";
 import { element, fetchText, find, say } from "./dom.js";
 import { keysAt, Rejection, verifySaved } from "./mir.js";
 import { showSteps } from "./steps.js";
@@ -19,16 +20,8 @@ async function verify(reading, id) {
   if (verified && rest.length > 0) box.firstChild?.after(element("p", "caution", ...say("js.check.partly", rest.length)));
 }
 
-/** Without HTTPS there is no clipboard: then the text stays selected. @param {HTMLElement} block */
-async function copy(block) {
-  const text = find("pre", block);
-  getSelection()?.selectAllChildren(text);
-  const copied = await navigator.clipboard?.writeText(text.textContent ?? "").then(() => true, () => false);
-  find("[role=status]", block).replaceChildren(...say(copied ? "js.copied" : "js.selected"));
-}
-
 document.addEventListener("click", ({ target }) => {
   if (!(target instanceof HTMLButtonElement)) return;
-  const block = /** @type {HTMLElement | null} */ (target.closest(".copy, .reading"));
-  if (block) target.dataset.verify ? verify(block, target.dataset.verify) : copy(block);
+  const block = /** @type {HTMLElement | null} */ (target.closest(".reading"));
+  if (block && target.dataset.verify) verify(block, target.dataset.verify);
 });

@@ -55,6 +55,7 @@ func (d *demo) stayUp() {
 	}
 	d.line("status", d.node.URL+"/status")
 	d.line("the API", d.node.URL+"/docs")
+	d.line("sign", d.node.AccountsURL+"/portal")
 	d.line("log in", fmt.Sprintf("%s/login; `%s cluster mail --dir %s` prints the mails", d.node.AccountsURL, mir,
 		cli.ShellQuote(d.state.Dir)))
 	if d.run.temporary {

@@ -6,5 +6,5 @@ section.hidden = !hasPasskeys;
 const button = element("button", HTMLButtonElement, section);
 button.addEventListener("click", () => run(button, async () => {
   await usePasskey();
-  location.assign("/account");
+  location.assign("/login"); // which leads on
 }));

@@ -1,0 +1,51 @@
+package api_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"mirnode/accounts"
+)
+
+func TestWhoSeesThePortal(t *testing.T) {
+	w := newTeam(t, audited)
+	news, owner := w.publisher(t, "Harbour News"), w.members[accounts.RoleOwner]
+	expect(t, owner.send("POST", "/orgs/"+w.id+"/issuers", "", "x-api-key", news.apiKey), 200, news.id)
+	for tabs, member := range map[string]int{"overview sign assertions match events keys team": 200, "domain api-keys webhooks usage audit": 403} {
+		for _, tab := range strings.Fields(tabs) {
+			for role, status := range map[accounts.Role]int{"": 403, accounts.RoleMember: member, accounts.RoleAdmin: 200} {
+				page := w.members[role].send("GET", "/portal/"+tab+"?issuer="+news.id, "", "Accept", "text/html")
+				if page.Code != status || page.Header().Get("Access-Control-Allow-Origin") != "" || page.Header().Get("Cache-Control") != "no-store" {
+					t.Errorf("%s as %q: %d %v", tab, role, page.Code, page.Header())
+				}
+			}
+		}
+	}
+	for badge, next := range map[string]string{"SUSPENDED": "is suspended", "RESTRICTED": "only deny files"} {
+		news.badge(t, badge)
+		expect(t, owner.send("GET", "/portal", ""), 200, next)
+	}
+}
+
+func TestLogInLeadsBackToThePortalAlone(t *testing.T) {
+	b := newPeople(t).browser(browserUA)
+	b.logsIn("anna@example.org")
+	for cookie, want := range map[string]string{"/sign?issuer=x": "/sign?issuer=x", "//other.example/portal": "/account", "/portal/..//other.example": "/account"} {
+		b.cookies["__Host-mir-return"] = cookie
+		if got := b.send("GET", "/login", "").Header().Get("Location"); got != want {
+			t.Errorf("%s leads to %s", cookie, got)
+		}
+	}
+}
+
+func TestDomainCheckOutlastsTheConfirmation(t *testing.T) {
+	w := newTeam(t)
+	owner := w.members[accounts.RoleOwner]
+	path := "/issuers/" + members(t, owner.send("POST", "/issuers", `{"name":"Shop","organisation":"`+w.id+`"}`))["id"].(string) + "/domain"
+	expect(t, owner.send("POST", path, `{"domain":"boots.example"}`), 200, "mir-verify=")
+	w.clock.advance(time.Hour)
+	expect(t, owner.send("GET", "/portal", ""), 200, "<h2>Publish the DNS record")
+	expect(t, owner.send("POST", path+"/check", ""), 200, `"verified":false`)
+	expect(t, owner.send("POST", path, `{"domain":"other.example"}`), 403, `"confirm":true`)
+}

@@ -1,0 +1,45 @@
+// Files that people choose or drop. They are read here, and never sent.
+import { find, say } from "./dom.js";
+
+/** @type {Worker | undefined} */
+let worker;
+
+/**
+ * hash gives a file's SHA-256, or "" for what cannot be read. It takes one file at a time.
+ * @param {File} file @param {HTMLProgressElement} progress @returns {Promise<string>}
+ */
+export const hash = (file, progress) => new Promise((resolve, reject) => {
+  worker ??= new Worker("/js/hasher.js", { type: "module" });
+  worker.onmessage = ({ data }) => ("hash" in data ? resolve(data.hash) : (progress.value = data.bytes));
+  worker.onerror = () => ((worker = undefined), reject(new Error(say("js.unreachable").join(""))));
+  worker.postMessage(file);
+});
+
+/** @param {File} file */
+export const progressOf = (file) =>
+  Object.assign(document.createElement("progress"), { max: file.size || 1, value: 0, ariaLabel: file.name });
+
+/** nameOf gives a name in which "gpj.exe" does not read "exe.jpg". @param {File} file */
+export const nameOf = (file) => file.name.replace(/[\p{Bidi_Control}\p{Cc}\p{Zl}\p{Zp}]/gu, "\ufffd");
+
+/** textOf reads UTF-8, or UTF-16 as editors and PowerShell save it. @param {Blob} file */
+export async function textOf(file) {
+  const bytes = new Uint8Array(await file.arrayBuffer());
+  const encoding = bytes[0] === 0xff || bytes[1] === 0 ? "utf-16le" : bytes[0] === 0xfe || bytes[0] === 0 ? "utf-16be" : "utf-8";
+  return new TextDecoder(encoding).decode(bytes);
+}
+
+/** onFiles passes on what is chosen in #files, or dropped on the page. @param {(files: File[]) => void} take */
+export function onFiles(take) {
+  const chooser = /** @type {HTMLInputElement} */ (find("#files"));
+  chooser.addEventListener("change", () => (take([...(chooser.files ?? [])]), (chooser.value = "")));
+  for (const type of /** @type {const} */ (["dragover", "dragleave", "drop"])) {
+    document.addEventListener(type, (event) => {
+      const ownField = event.target instanceof HTMLInputElement && event.target.type === "file";
+      if (ownField || !event.dataTransfer?.types.includes("Files")) return;
+      event.preventDefault();
+      find(".drop").classList.toggle("over", type === "dragover");
+      if (type === "drop") take([...event.dataTransfer.files]);
+    });
+  }
+}

@@ -1,0 +1,126 @@
+// Runs what buttons and forms name in data-do, asks for confirmations, and shows the page as it is afterwards.
+import { addPasskey, ask, element, Refusal, run, text, usePasskey } from "./common.js";
+
+/**
+ * An action gets the data-id of its button or form, and returns what to tell the person. If the node wants a
+ * confirmation, it is run again after it.
+ * @typedef {(id: string, data: FormData, form: HTMLFormElement) => Promise<string | void>} Action
+ * @type {Record<string, Action>}
+ */
+const actions = {};
+
+/** @param {Record<string, Action>} more */
+export const define = (more) => Object.assign(actions, more);
+
+/** Shows times as they are where the person is. @param {ParentNode} within */
+function localTimes(within) {
+  const format = new Intl.DateTimeFormat(document.documentElement.lang, { dateStyle: "medium", timeStyle: "short" });
+  for (const shown of within.querySelectorAll("time")) shown.textContent = format.format(new Date(shown.dateTime));
+}
+
+/** What the node wrote last. A part that is the same keeps its focus, and what was typed into it. */
+const written = new Map([...document.querySelectorAll("[data-live]")].map((part) => [part, part.innerHTML]));
+
+/** Fetches what the node shows now. */
+export async function refresh() {
+  const answer = await fetch(location.href).catch(() => null);
+  if (answer?.redirected) return location.assign("/login"); // the session has ended
+  if (!answer?.ok) return; // what was done still counts
+  const page = new DOMParser().parseFromString(await answer.text(), "text/html");
+  for (const [part, before] of written) {
+    const now = page.getElementById(part.id);
+    if (!now || now.innerHTML === before) continue;
+    written.set(part, now.innerHTML);
+    localTimes(now);
+    const focused = part.contains(document.activeElement);
+    part.replaceChildren(...now.childNodes);
+    if (focused) part.closest("section")?.querySelector("h2")?.focus();
+  }
+}
+
+/** Opens a dialogue and returns the value of the button that closes it. @param {string} selector */
+export function choice(selector) {
+  const dialog = element(selector, HTMLDialogElement);
+  dialog.returnValue = "";
+  dialog.showModal();
+  return new Promise((resolve) => dialog.addEventListener("close", () => resolve(dialog.returnValue), { once: true }));
+}
+
+// The page behind a link that confirms a session tells the one that waits for it.
+const tabs = new BroadcastChannel("confirmed");
+tabs.onmessage = () => element("#mailed", HTMLDialogElement).close("confirmed");
+if (location.hash === "#confirmed") tabs.postMessage("");
+
+/** Asks the person to confirm. It returns false if they do not want to. */
+async function confirmed() {
+  await refresh(); // which ways are open may have changed
+  switch (await choice("#confirm")) {
+    case "passkey":
+      await usePasskey();
+      return true;
+    case "add":
+      await addPasskey("");
+      return true;
+    case "link":
+      await ask("POST", "/auth/confirm");
+      return await choice("#mailed") === "confirmed";
+  }
+  return false;
+}
+
+/** Goes to another page, for good: nothing else happens on this one. @param {string} path */
+export const leave = (path) => {
+  location.assign(path);
+  return new Promise(() => {});
+};
+
+/**
+ * Does some work, and does it again once the person has confirmed that it is them.
+ * @template T @param {() => Promise<T>} work
+ */
+export async function confirming(work) {
+  for (;;) {
+    try {
+      return await work();
+    } catch (error) {
+      if (error instanceof Refusal && error.status === 401) await refresh(); // the session may have ended
+      if (!(error instanceof Refusal && error.confirm)) throw error;
+      if (!await confirmed()) throw new Error(text("do.nothing"));
+    }
+  }
+}
+
+/** @param {HTMLElement} button @param {string} consequence */
+async function sure(button, consequence) {
+  element("#sure h2").textContent = `${button.ariaLabel ?? button.textContent}?`;
+  element("#sure p").textContent = consequence;
+  return await choice("#sure") === "yes";
+}
+
+/** @param {HTMLElement} asked @param {HTMLElement} button @param {HTMLFormElement} form */
+async function start(asked, button, form) {
+  const { do: name = "", id = "", ask: consequence, dialog } = asked.dataset;
+  const section = button.closest("section"), focused = asked.contains(document.activeElement);
+  await run(button, async () => {
+    if (consequence && !await sure(button, consequence) || dialog && await choice(dialog) !== "yes") return;
+    const message = await confirming(() => actions[name](id, new FormData(form), form));
+    await refresh();
+    return message;
+  });
+  // The focus stays near a button that is gone.
+  if (focused && document.activeElement === document.body) section?.querySelector("h2")?.focus();
+}
+
+document.addEventListener("click", (event) => {
+  const button = event.target instanceof Element && event.target.closest("button[data-do]");
+  if (button instanceof HTMLElement) start(button, button, document.createElement("form"));
+});
+// These forms have method="dialog": before this script runs they send nothing, and so no passphrase either.
+document.addEventListener("submit", (event) => {
+  const form = event.target;
+  if (!(form instanceof HTMLFormElement && form.dataset.do)) return;
+  event.preventDefault();
+  start(form, element("button:not([type])", HTMLButtonElement, form), form);
+});
+
+localTimes(document);

@@ -1,0 +1,35 @@
+// What is captured of a file.
+import { hash, nameOf, textOf } from "../../js/files.js";
+import { text } from "./common.js";
+
+/** @type {Promise<unknown>} */
+let queue = Promise.resolve();
+
+/** Refuses what only stands in for a file: a denial of it would apply to every failed download. @param {File} file */
+async function check(file) {
+  if (file.size === 0) throw new Error(text("js.file.empty"));
+  const start = await textOf(file.slice(0, 512)), media = /^(image\/(?!svg)|video|audio|application\/(pdf|zip))/.test(file.type);
+  if (/^(version https:\/\/git-lfs|\/annex\/objects\/)/.test(start) || /^\._|\.(crdownload|opdownload|icloud|webloc|url)$/.test(file.name) ||
+    media && /^\s*(<(!doctype|html|head|body|\?xml)|\{\s*"|$)/i.test(start)) {
+    throw new Error(text("do.file.standin"));
+  }
+  if (/^\s*-----BEGIN [A-Z ]*PRIVATE KEY/.test(start)) throw new Error(text("do.file.key"));
+}
+
+/** Hashes a file after those before it. Errors are for people. @param {File} file @param {HTMLProgressElement} progress */
+export function capture(file, progress) {
+  const captured = queue.then(async () => {
+    const artifactHash = await hash(file, progress);
+    if (!artifactHash) throw new Error(text("js.file.unreadable"));
+    await check(file);
+    return { artifactHash };
+  }).finally(() => progress.remove());
+  queue = captured.catch(() => {});
+  return captured;
+}
+
+/** The browser goes by a file's name for its type, so none of this is signed. @param {File} file */
+export const metadataOf = (file) => ({
+  displayName: [...nameOf(file)].slice(0, 200).join(""), originalFilename: nameOf(file),
+  artifactMimeType: file.type || "application/octet-stream", artifactByteSize: file.size,
+});

@@ -1,0 +1,35 @@
+// The page of one assertion: edit, supersede, revoke.
+import { define, leave } from "./actions.js";
+import { ask, element, pageOf, text } from "./common.js";
+import { signer } from "./keyring.js";
+import { membersOf } from "./portal.js";
+import { sayingOf, tagsOf } from "./saying.js";
+
+const assertionId = element("#record").dataset.id ?? "", path = `/assertions/${assertionId}`;
+
+define({
+  // Only what was changed is sent: a colleague may have changed the rest.
+  async edit(_, __, form) {
+    const fields = /** @type {NodeListOf<HTMLInputElement>} */ (form.querySelectorAll("[name]")), members = membersOf(form);
+    const changed = [...fields].filter((field) => field.value !== field.defaultValue);
+    members.tags = tagsOf(members.tags);
+    if (changed.length > 0) await ask("PATCH", path, Object.fromEntries(changed.map(({ name }) => [name, members[name] ?? null])));
+    for (const field of changed) field.defaultValue = field.value;
+    return text("do.saved");
+  },
+  async supersede(_, __, form) {
+    const sign = await signer(), saying = sayingOf(form);
+    const { artifactHash, metadata, signed: { artifactMimeType, artifactByteSize } } = (await ask("GET", path)).assertion;
+    const { assertion } = await ask("POST", `${path}/supersede`, {
+      ...metadata, context: saying.context ? undefined : metadata?.context, note: element("[name=note]", HTMLTextAreaElement).defaultValue,
+      ...await sign({ ...saying, artifactHash, artifactMimeType, artifactByteSize, supersedes: assertionId }),
+      revocation: await sign({ action: "SUPERSEDE", assertionId }),
+    });
+    await leave(pageOf(assertion.id));
+  },
+  async revoke(_, __, form) {
+    const sign = await signer();
+    await ask("POST", `${path}/revoke`, await sign({ action: "REVOKE", assertionId, ...membersOf(form) }));
+    await leave(pageOf(assertionId));
+  },
+});

@@ -1,0 +1,139 @@
+// What the pages share: requests to this node, passkeys, and messages beside what they concern.
+import { element as make, say } from "../../js/dom.js";
+
+// Links and passkeys work at the node's own address alone, whatever other names lead here.
+const home = document.querySelector("link[rel=canonical]");
+if (home instanceof HTMLLinkElement && new URL(home.href).origin !== location.origin) {
+  location.replace(new URL(location.pathname + location.search, home.href));
+}
+
+const page = element("main").dataset;
+/** The ID of the issuer that the page acts for, or "". */
+export const issuer = page.issuer ?? "";
+
+const skew = Number(page.now) - Date.now();
+/** Signatures need the node's time, and the device's clock may be wrong. */
+export const nodeTime = () => new Date(Date.now() + skew);
+
+/** Returns a text of package words. @param {string} key @param {...unknown} values */
+export const text = (key, ...values) => make("p", "", ...say(key, ...values)).textContent;
+
+/** An answer that is no success. Its text is for people. */
+export class Refusal extends Error {
+  /** @param {number} status @param {{error?: string, hint?: string, confirm?: boolean}} body @param {Headers} [headers] */
+  constructor(status, body, headers) {
+    super(body.error ? [body.error, body.hint ?? ""].filter(Boolean).map(sentence).join(" ") : text("do.silent"));
+    this.status = status;
+    this.confirm = body.confirm === true;
+    /** After so many seconds it may succeed; 0 if the node does not say. */
+    this.wait = Number(headers?.get("Retry-After") ?? 0);
+  }
+}
+
+/** Names of members and domains keep their small letter. @param {string} words */
+export const sentence = (words) => words.replace(/^[a-z](?=[a-z']*([ :,]|$))/, (first) => first.toUpperCase()).replace(/[^.?]$/, "$&.");
+
+/**
+ * Sends a request to this node, for the page's issuer.
+ * @param {string} method @param {string} path @param {object} [body] @param {Record<string, string>} [headers]
+ */
+export async function request(method, path, body, headers = {}) {
+  if (body) headers["Content-Type"] = "application/json";
+  if (issuer) headers["X-Issuer"] = issuer;
+  const answer = await fetch(path, { method, headers, body: body && JSON.stringify(body) }).catch(() => { throw new Refusal(0, {}); });
+  if (answer.status === 401 && issuer && !(await fetch("/auth/session")).ok) {
+    throw new Refusal(401, { error: text("do.out") });
+  }
+  if (!answer.ok) throw new Refusal(answer.status, await answer.json().catch(() => ({})), answer.headers);
+  return answer;
+}
+
+/** Is request, and returns the JSON. @param {Parameters<typeof request>} asked */
+export const ask = async (...asked) => (await request(...asked)).json();
+
+/** @param {string} name @param {string} content */
+export function download(name, content) {
+  const href = URL.createObjectURL(new Blob([content], { type: "application/octet-stream" }));
+  Object.assign(document.createElement("a"), { href, download: name }).click();
+}
+
+/** @param {string} assertion its ID */
+export const pageOf = (assertion) => `/portal/assertion?issuer=${issuer}&id=${assertion}`;
+
+/** @param {string} href @param {string} label */
+export const linkTo = (href, label) => Object.assign(make("a", "", make("bdi", "", label)), { href });
+
+/** @param {string} action @param {string} id @param {string} label @param {string} about for screen readers */
+export function buttonFor(action, id, label, about) {
+  const button = Object.assign(make("button", "", label), { type: "button", ariaLabel: `${label}: ${about}` });
+  Object.assign(button.dataset, { do: action, id });
+  return button;
+}
+
+export const hasPasskeys = "parseRequestOptionsFromJSON" in (window.PublicKeyCredential ?? {});
+
+/** What browsers' errors mean to people. @type {Record<string, string>} */
+const passkeyErrors = {
+  NotAllowedError: "No passkey was used. Try again, or another way.",
+  InvalidStateError: "This device has a passkey for this account already.",
+};
+
+/**
+ * Has the browser use or make a passkey.
+ * @param {string} path where its answer goes; path/options asks for it
+ * @param {(publicKey: any) => Promise<Credential | null>} use
+ * @param {object} [more] members for path
+ */
+async function ceremony(path, use, more) {
+  const { ceremony, options } = await ask("POST", `${path}/options`);
+  const credential = await use(options.publicKey).catch((error) => {
+    throw new Error(passkeyErrors[error.name] ?? error.message);
+  });
+  const answer = { .../** @type {PublicKeyCredential} */ (credential).toJSON(), clientExtensionResults: {} }; // the PRF stays here
+  return ask("POST", path, { ceremony, credential: answer, ...more });
+}
+
+/** Logs in, or confirms the session, with one of the person's passkeys. */
+export const usePasskey = () => ceremony("/auth/passkey", (options) =>
+  navigator.credentials.get({ publicKey: PublicKeyCredential.parseRequestOptionsFromJSON(options) }));
+
+/** Makes a passkey for the account, which can protect signing keys if the device has a PRF. @param {string} name */
+export const addPasskey = (name) => ceremony("/auth/passkeys", (options) =>
+  navigator.credentials.create({
+    publicKey: { ...PublicKeyCredential.parseCreationOptionsFromJSON(options), extensions: { prf: {} } },
+  }), { name });
+
+/**
+ * Returns an element of the page.
+ * @template {HTMLElement} [T=HTMLElement]
+ * @param {string} selector
+ * @param {{new (): T}} [kind]
+ * @param {ParentNode} [within]
+ * @returns {T}
+ */
+export function element(selector, kind, within = document) {
+  const found = within.querySelector(selector);
+  if (!(found instanceof (kind ?? HTMLElement))) throw new Error(`the page has no ${selector}`);
+  return /** @type {T} */ (found);
+}
+
+/**
+ * Does the work of a button, which does nothing else meanwhile, and says beside it what came of that.
+ * @param {HTMLElement} button
+ * @param {() => Promise<string | void>} work
+ */
+export async function run(button, work) {
+  if (button.ariaBusy === "true") return;
+  const message = element(".message", undefined, button.closest("section") ?? document);
+  message.textContent = "";
+  message.classList.remove("bad");
+  button.ariaBusy = button.ariaDisabled = "true"; // disabled would take the focus away
+  try {
+    message.textContent = await work() ?? "";
+  } catch (error) {
+    message.textContent = error instanceof Error ? error.message : String(error);
+    message.classList.add("bad");
+  } finally {
+    button.ariaBusy = button.ariaDisabled = null;
+  }
+}

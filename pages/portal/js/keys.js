@@ -1,0 +1,99 @@
+// The section in which people make, import and save their signing keys.
+import { element as make, reason } from "../../js/dom.js";
+import { textOf } from "../../js/files.js";
+import { confirming, define } from "./actions.js";
+import { addPasskey, ask, buttonFor, download, element, hasPasskeys, issuer, text } from "./common.js";
+import { readKeyFile, writeKeyFile } from "./keyfile.js";
+import { algorithms, forget, held, heldKeys, keep, labelOf, load, sealWithPasskey, unlock, unseal } from "./keyring.js";
+
+const MIN_PASSPHRASE = 12, MAX_KEY_FILE = 64 << 10;
+
+/** @param {import("./keyring.js").Held} key @param {string} state @param {boolean} signs */
+function row(key, state, signs) {
+  /** @param {string} action @param {string} label */
+  const button = (action, label) => buttonFor(action, key.fingerprint, text(label), labelOf(key));
+  const buttons = make("div", "line", button("save-key", "do.key.save")), remove = button("forget-key", "do.key.forget");
+  if (state === "unregistered") buttons.append(button("register-key", "do.key.register"));
+  if (state === "active" && !signs) buttons.append(button("choose-key", "do.key.choose"));
+  if (state === "active" && hasPasskeys && !key.passkey) buttons.append(button("seal-key", "do.key.seal"));
+  remove.dataset.ask = text("do.key.forget.ask");
+  buttons.append(remove);
+  const mark = signs ? "do.key.signs" : { revoked: "do.key.revoked", unregistered: "do.key.unregistered" }[state];
+  const locks = make("small", "", text(key.passkey ? "do.key.both" : "do.key.one"));
+  const shown = make("li", "", make("div", "", `${labelOf(key)} `, mark ? make("b", "", text(mark)) : "", locks), buttons);
+  if (!key.saved && state === "active") shown.append(make("p", "caution", text("do.key.unsaved")));
+  return shown;
+}
+
+async function show() {
+  const keys = await heldKeys(), signs = keys.find(({ state }) => state === "active")?.key;
+  element("#held").replaceChildren(...keys.map(({ key, state }) => row(key, state, key === signs)));
+  if (!signs) element("#keyring details", HTMLDetailsElement).open = true;
+}
+
+/** Proves possession of a key to the node. @param {string} fingerprint */
+async function register(fingerprint) {
+  const key = held(fingerprint), sign = await unlock(key), { challenge, text: asked } = await ask("POST", `/issuers/${issuer}/keys/challenge`);
+  const signature = await sign(asked);
+  await ask("POST", `/issuers/${issuer}/keys`, { algorithm: key.algorithm, publicKey: key.publicKey, challenge, signature });
+}
+
+/**
+ * Keeps a key, and only then registers it: the node never lists one that was lost on the way.
+ * @param {import("./keyfile.js").Bytes} pkcs8 @param {string} passphrase @param {boolean} saved @param {HTMLFormElement} form
+ */
+async function add(pkcs8, passphrase, saved, form) {
+  const described = await load(pkcs8), { fingerprint } = described;
+  keep({ ...held(fingerprint), ...described, file: await writeKeyFile(pkcs8, passphrase), chosen: Date.now(), saved });
+  navigator.storage?.persist?.();
+  form.reset();
+  const state = (await heldKeys()).find(({ key }) => key.fingerprint === fingerprint)?.state;
+  if (state === "revoked") throw new Error(text("do.key.ended"));
+  if (state === "unregistered") await confirming(() => register(fingerprint));
+  form.parentElement?.removeAttribute("open");
+  return fingerprint;
+}
+
+/** @type {Record<string, import("./actions.js").Action>} */
+const actions = {
+  async "make-key"(_, data, form) {
+    const passphrase = String(data.get("passphrase"));
+    if (passphrase !== data.get("again")) throw new Error(text("do.key.differ"));
+    const pair = await crypto.subtle.generateKey(algorithms[String(data.get("algorithm"))], true, ["sign"]).catch(() => {
+      throw new Error(text("do.key.old"));
+    });
+    const pkcs8 = new Uint8Array(await crypto.subtle.exportKey("pkcs8", /** @type {CryptoKeyPair} */ (pair).privateKey));
+    const fingerprint = await add(pkcs8, passphrase, false, form);
+    const fault = data.has("passkey") ? await sealWithPasskey(fingerprint, pkcs8).catch(reason) : "";
+    return `${text("do.key.ready")} ${fault ?? ""}`;
+  },
+  async "import-key"(_, data, form) {
+    const file = await textOf(/** @type {File} */ (data.get("file")).slice(0, MAX_KEY_FILE)), passphrase = String(data.get("passphrase"));
+    const pkcs8 = await readKeyFile(file, passphrase);
+    if (!file.includes("BEGIN ENCRYPTED") && passphrase.length < MIN_PASSPHRASE) {
+      throw new Error(text("do.key.short"));
+    }
+    await add(pkcs8, passphrase, true, form);
+    return text("do.key.ready");
+  },
+  async "save-key"(fingerprint) {
+    const key = held(fingerprint);
+    download(`mir-key-${fingerprint.slice(0, 8)}.pem`, key.file);
+    keep({ ...key, saved: true });
+    return text("do.key.saved");
+  },
+  async "seal-key"(fingerprint) {
+    if ((await ask("GET", "/auth/passkeys")).passkeys.length === 0) await addPasskey("");
+    await sealWithPasskey(fingerprint, await unseal(held(fingerprint)));
+    return text("do.key.sealed");
+  },
+  "register-key": register,
+  "choose-key": async (fingerprint) => keep({ ...held(fingerprint), chosen: Date.now() }),
+  "forget-key": async (fingerprint) => forget(fingerprint),
+};
+for (const [name, action] of Object.entries(actions)) define({ [name]: (...asked) => action(...asked).finally(show) });
+
+const showOrSay = () => show().catch((error) => (element("#keyring > .message").textContent = reason(error)));
+const registered = document.querySelector("#keys");
+if (registered) new MutationObserver(showOrSay).observe(registered, { childList: true }); // one was revoked
+showOrSay();

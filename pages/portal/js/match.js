@@ -1,0 +1,45 @@
+// Match file: finds the issuer's assertions about files, and fills in what they lack.
+import { element as make, reason } from "../../js/dom.js";
+import { nameOf, onFiles, progressOf } from "../../js/files.js";
+import { capture, metadataOf } from "./artifact.js";
+import { ask, element, issuer, linkTo, pageOf, run, text } from "./common.js";
+import { patiently } from "./many.js";
+
+/** @param {string} hash */
+async function ownAssertions(hash) {
+  const all = [];
+  for (let cursor = ""; ;) {
+    const page = await patiently(() => ask("GET", `/assertions?${new URLSearchParams(cursor ? { hash, cursor } : { hash })}`));
+    all.push(...page.assertions);
+    if (!(cursor = page.cursor)) return all.filter((a) => a.issuer.id === issuer);
+  }
+}
+
+/** @param {File} file @param {HTMLElement} found @param {HTMLProgressElement} progress */
+async function match(file, found, progress) {
+  const { artifactHash } = await capture(file, progress), own = await ownAssertions(artifactHash);
+  if (own.length === 0) return found.append(make("small", "", text("do.match.none")));
+  /** @type {(() => Promise<unknown>)[]} */
+  const mends = [];
+  for (const a of own) {
+    found.append(make("div", "", linkTo(pageOf(a.id), a.type), a.revoked ? ` (${a.revocation})` : ""));
+    const missing = Object.entries(metadataOf(file)).filter(([name]) => !a.metadata?.[name] && !a.signed[name]);
+    if (!a.revoked && missing.length > 0) mends.push(() => ask("PATCH", `/assertions/${a.id}`, Object.fromEntries(missing)));
+  }
+  if (mends.length === 0) return;
+  const button = make("button", "", text("do.match.fill"));
+  button.addEventListener("click", () => run(button, async () => {
+    for (const mend of mends) await patiently(mend);
+    found.querySelector("a")?.focus();
+    button.remove();
+    return text("do.saved");
+  }));
+  found.after(button);
+}
+
+onFiles((files) => files.forEach(async (file) => {
+  const progress = progressOf(file), found = make("div", "", make("bdi", "", nameOf(file)), progress);
+  element("#matches").append(make("li", "", found));
+  await match(file, found, progress).catch((error) => found.append(make("small", "bad", reason(error))));
+  element("section .message").textContent = text("do.match.done", document.querySelectorAll("#matches li:not(:has(progress))").length);
+}));

@@ -1,0 +1,78 @@
+// What all pages of the portal do: send their forms, make issuers, and look for DNS records.
+import "../../js/copy.js";
+import { choice, define, leave } from "./actions.js";
+import { ask, element, issuer, sentence, text } from "./common.js";
+
+/** Returns a form as the members of a request, without the empty ones. @param {HTMLFormElement} form */
+export function membersOf(form) {
+  /** @type {Record<string, unknown>} */
+  const members = {};
+  for (const field of /** @type {NodeListOf<HTMLInputElement>} */ (form.querySelectorAll("[name]:enabled"))) {
+    const { name, type, value } = field;
+    if (type === "checkbox") members[name] = value === "on" ? field.checked : new FormData(form).getAll(name);
+    else if (value.trim() === "") continue;
+    else if (type === "datetime-local") members[name] = new Date(value).toISOString();
+    else members[name] = type === "number" ? Number(value) : value.trim();
+  }
+  return members;
+}
+
+/** Returns the team that a form names. A new one is made once, also if what follows fails. @param {HTMLFormElement} form @param {string} name */
+async function teamOf(form, name) {
+  const option = element("select", HTMLSelectElement, form).selectedOptions[0];
+  return option.value ||= (await ask("POST", "/orgs", { name: [...name].slice(0, 60).join("").trim() })).id;
+}
+
+define({
+  async send(request, _, form) {
+    const [method, path] = request.split(" "), members = membersOf(form);
+    // The node takes none for the usual ones, which can manage.
+    if (String(members.scopes) === "") throw new Error(text("do.scopes"));
+    const answer = await ask(method, path, method === "DELETE" ? undefined : members);
+    form.reset();
+    if (answer.apiKey ?? answer.secret) {
+      element("#secret pre").textContent = answer.apiKey ?? answer.secret;
+      await choice("#secret");
+      element("#secret pre").textContent = element("#secret small").textContent = "";
+    }
+    return form.dataset.done;
+  },
+  async "new-issuer"(_, data, form) {
+    const name = String(data.get("name")).trim();
+    const { id } = await ask("POST", "/issuers", { name, organisation: await teamOf(form, name) });
+    try { // nobody has seen its first API key
+      const { apiKeys: [first] } = await ask("GET", `/issuers/${id}/api-keys`);
+      await ask("DELETE", `/issuers/${id}/api-keys/${first.id}`);
+    } finally {
+      await leave(`${data.get("first")}?issuer=${id}`);
+    }
+  },
+  async "adopt-issuer"(_, data, form) {
+    const team = await teamOf(form, text("do.team"));
+    const { adopted } = await ask("POST", `/orgs/${team}/issuers`, undefined, { "X-Api-Key": String(data.get("key")).trim() });
+    await leave(`/portal?issuer=${adopted}`);
+  },
+  async join(id) {
+    await ask("POST", `/orgs/${id}/invitations/answer`, { accept: true });
+    await leave("/portal");
+  },
+  async "start-domain"(_, data) {
+    const typed = String(data.get("domain")).trim(), pasted = /^https?:\/\//i.test(typed);
+    const { domain } = await ask("POST", `/issuers/${issuer}/domain`, { domain: pasted ? new URL(typed).hostname : typed });
+    history.replaceState(null, "", `?${new URLSearchParams({ issuer, domain })}`);
+  },
+  async "check-domain"() {
+    const { verified, domain, detail, hint } = await ask("POST", `/issuers/${issuer}/domain/check`);
+    if (verified) return text("do.found", domain);
+    return `${text("do.missing")} ${sentence(detail)} ${hint ? sentence(hint) : ""}`;
+  },
+});
+
+// Live checks get rarer, since each is a row of the access log: after 2, 8, 18, … seconds, and anew when the person comes back.
+const awaited = () => /** @type {HTMLElement | null} */ (document.querySelector("[data-repeat]"));
+let ticks = 0, button = awaited();
+document.addEventListener("visibilitychange", () => (ticks = 0));
+setInterval(() => {
+  if (button !== awaited()) [ticks, button] = [0, awaited()];
+  if (!document.hidden && Number.isInteger(Math.sqrt(++ticks))) button?.click();
+}, 2000);

@@ -1,0 +1,67 @@
+// Package portal makes the pages of people who log in: their account, the portal of their issuers, and the browser
+// signer. Like package pages it turns values into bytes. The node writes all that a page shows; the scripts change
+// things through the public API, and alone know the private keys. All functions are safe for concurrent use.
+package portal
+
+import (
+	"bytes"
+	"embed"
+	"encoding/json"
+	"html/template"
+	"path"
+	"strings"
+	"sync"
+	"unicode"
+	"unicode/utf8"
+
+	"mirnode/hosted"
+	"mirnode/pages"
+	"mirnode/protocol"
+	"mirnode/words"
+)
+
+//go:embed html js pages.css
+var embedded embed.FS
+
+// Page is a template with what it shows.
+type Page struct {
+	pages.Site
+	Template string
+	Origin   string // where people log in
+	Data     any
+}
+
+var templates = sync.OnceValue(func() *template.Template {
+	scripts, _ := json.Marshal(words.With("do.", "js.file.", "js.unreachable", "js.copied", "js.selected")) // texts
+	return template.Must(pages.Templates().Funcs(template.FuncMap{
+		"sentence": sentence, "standing": words.Standing, "statement": words.StatementOf, "title": title,
+		"types": protocol.AssertionTypes, "eventTypes": protocol.CoreTypes, "scopes": hosted.Scopes,
+		"trimPrefix": strings.TrimPrefix, "join": strings.Join,
+		"scriptWords": func() string { return string(scripts) },
+	}).ParseFS(embedded, "html/*.html"))
+})
+
+// Append appends the page's HTML.
+func (p *Page) Append(b []byte) ([]byte, error) {
+	out := bytes.NewBuffer(b)
+	err := templates().ExecuteTemplate(out, p.Template, p)
+	return out.Bytes(), err
+}
+
+// File returns a script or the styles, and reports whether there is one of that name.
+func File(name string) ([]byte, bool) {
+	if path.Ext(name) != ".css" {
+		name = "js/" + name
+	}
+	body, err := embedded.ReadFile(name)
+	return body, err == nil
+}
+
+// sentence makes a text of an error one.
+func sentence(text string) string {
+	if text == "" {
+		return ""
+	}
+	first, size := utf8.DecodeRuneInString(text)
+	return string(unicode.ToUpper(first)) + strings.TrimSuffix(text[size:], ".") + "."
+}

@@ -1,0 +1,39 @@
+package portal
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
+
+	"mirnode/client"
+)
+
+// Wants reports whether an assertion has the query's type, its state, and each word of q.
+func (v *View) Wants(a *client.Assertion) bool {
+	kind, state := v.Query.Get("type"), v.Query.Get("state")
+	if kind != "" && kind != string(a.Type) || state != "" && state != cmp.Or(a.Revocation, "ACTIVE") {
+		return false
+	}
+	texts := []string{a.ID, a.ArtifactHash, a.Scope, a.Context, a.Note}
+	if m := a.Metadata; m != nil {
+		texts = append(append(texts, m.DisplayName, m.OriginalFilename, m.Context), m.Tags...)
+	}
+	ids, text := texts[0]+" "+texts[1], fold(strings.Join(texts[2:], " "))
+	return !slices.ContainsFunc(strings.Fields(fold(v.Query.Get("q"))), func(word string) bool {
+		return !strings.Contains(text, word) && (len(word) < minID || !strings.Contains(ids, word))
+	})
+}
+
+// minID is the shortest piece of a hash that is searched for: "2026" is in many.
+const minID = 10
+
+// fold also joins accents with their letters: macOS keeps them apart in file names.
+func fold(text string) string { return strings.ToLower(norm.NFC.String(text)) }
+
+// title returns what an assertion is called in lists.
+func title(a *client.Assertion) string {
+	m := cmp.Or(a.Metadata, new(client.Metadata))
+	return cmp.Or(m.DisplayName, m.OriginalFilename, a.ArtifactHash)
+}

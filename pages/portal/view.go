@@ -1,0 +1,154 @@
+package portal
+
+import (
+	"cmp"
+	"maps"
+	"net/url"
+	"slices"
+	"time"
+
+	"mirnode/accounts"
+	"mirnode/client"
+	"mirnode/hosted"
+	"mirnode/protocol"
+)
+
+// Person is who is logged in, with what decides how they can confirm that.
+type Person struct {
+	*accounts.Session
+	Passkeys []accounts.Passkey
+	Warnings []accounts.Event
+	// those that the person is in, and those that invite
+	Organisations, Invitations []accounts.Organisation
+
+	Fresh bool // the session was confirmed lately, by a link or a passkey
+	Old   bool // a link confirms it, though the account has passkeys
+}
+
+// Account is what the page of an account shows.
+type Account struct {
+	Person
+	Sessions  []accounts.Session
+	Links     []accounts.Subject
+	Histories map[string][]client.HistoryCount // by the ID of a link
+	Events    []accounts.Event
+}
+
+// Choice is an issuer that the person can act for.
+type Choice struct{ ID, Name, Organisation string }
+
+// View is what a page of the portal shows.
+type View struct {
+	Person
+	Tab     string
+	Query   url.Values
+	Now     time.Time // scripts sign with the node's time: the device's may be wrong
+	Choices []Choice
+
+	Issuer       client.Issuer
+	Hosted       hosted.Issuer
+	Organisation *accounts.Organisation
+	Caller       hosted.Caller
+
+	// Each tab has those that it shows.
+	Assertions []client.Assertion
+	Claims     []*protocol.Claim
+	EventKeys  []client.EventKey
+	Watched    []client.WatchedKey
+	Webhooks   []client.Webhook
+	Usage      hosted.Usage
+	Rows       []*client.AuditRow
+	Cursor     string // of the next page; "" for none
+}
+
+var (
+	membersTabs = []string{"overview", "sign", "assertions", "match", "events", "keys", "team"}
+	adminsTabs  = []string{"domain", "api-keys", "webhooks", "usage", "audit"}
+)
+
+// Manages reports whether the person is an admin or an owner.
+func (v *View) Manages() bool { return v.Caller.Has(hosted.ScopeManage) }
+
+// Allowed reports whether the person may see the tab.
+func (v *View) Allowed() bool { return v.Manages() || !slices.Contains(adminsTabs, v.Tab) }
+
+// Tabs returns those of the menu.
+func (v *View) Tabs() []string {
+	if v.Manages() {
+		return slices.Concat(membersTabs, adminsTabs)
+	}
+	return membersTabs
+}
+
+// Link returns the address of a tab. It names the issuer, so that two windows can act for two.
+func (v *View) Link(tab string) string {
+	return cmp.Or(map[string]string{"overview": "/portal", "sign": "/sign"}[tab], "/portal/"+tab) +
+		"?issuer=" + v.Issuer.ID
+}
+
+// Earlier returns the address of the next page.
+func (v *View) Earlier() string {
+	query := maps.Clone(v.Query)
+	query.Set("cursor", v.Cursor)
+	return "?" + query.Encode()
+}
+
+// Pending returns the record of the domain that was last asked for, or nil.
+func (v *View) Pending() *hosted.DomainTask {
+	for _, task := range slices.Backward(v.Hosted.Pending) {
+		if v.Now.Before(task.ExpiresAt) && (v.Caller.Domain == "" || task.Domain == v.Query.Get("domain")) {
+			return &task
+		}
+	}
+	return nil
+}
+
+// Token returns the value of the record that a verified domain has to keep.
+func (v *View) Token() string {
+	return protocol.DomainToken(v.Issuer.ID, v.Hosted.Record.Domain, v.Hosted.Record.DomainNonce)
+}
+
+// SignsEvents reports whether the domain publishes a key with which the node signs.
+func (v *View) SignsEvents() bool {
+	return slices.ContainsFunc(v.EventKeys, func(k client.EventKey) bool { return k.State == "published" })
+}
+
+// Who returns who sent the request of a row: a member's address, an API key's label, or else an ID.
+func (v *View) Who(row *client.AuditRow) string {
+	for _, m := range v.Organisation.Members {
+		if m.Account == row.User.ID {
+			return m.Email
+		}
+	}
+	for _, key := range v.Hosted.APIKeys {
+		if key.ID == row.MIR.Key {
+			return key.ID + " " + key.Label
+		}
+	}
+	return cmp.Or(row.MIR.Key, row.User.ID, row.User.Name)
+}
+
+// Step is something to do: the name of its texts, and where.
+type Step struct{ Name, Tab string }
+
+// Next returns the one thing to do now. What was begun comes before what is new.
+func (v *View) Next() Step {
+	hasKey := slices.ContainsFunc(v.Hosted.Record.Keys, func(k protocol.IssuerKey) bool { return k.RevokedAt.IsZero() })
+	switch {
+	case v.Manages() && slices.ContainsFunc(v.Watched, func(k client.WatchedKey) bool { return !k.Known }):
+		return Step{"alert", "domain"}
+	case v.Issuer.Status == protocol.IssuerSuspended, v.Issuer.Status == protocol.IssuerRestricted:
+		return Step{string(v.Issuer.Status), "assertions"}
+	case v.Manages() && v.Pending() != nil:
+		return Step{"record", "domain"}
+	case v.Manages() && len(v.EventKeys) > 0 && !v.SignsEvents():
+		return Step{"record", "events"}
+	case v.SignsEvents() && (len(v.Claims) == 0 || !hasKey):
+		return Step{"events", "events"}
+	case !hasKey:
+		return Step{"key", "sign"}
+	case v.Manages() && v.Caller.Domain == "" && len(v.Assertions) > 0:
+		return Step{"domain", "domain"}
+	}
+	return Step{"sign", "sign"}
+}
