@@ -4,6 +4,10 @@ package browser_test
 
 import (
 	"cmp"
+	"crypto/tls"
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -25,6 +29,26 @@ func TestPages(t *testing.T) {
 func TestPublicPages(t *testing.T) {
 	t.Parallel()
 	runScripts(t, "public/*.test.mjs", cluster.Options{Nodes: 3})
+}
+
+func TestPortal(t *testing.T) {
+	t.Parallel()
+	runScripts(t, "portal/*.test.mjs", cluster.Options{Nodes: 1, Accounts: true})
+}
+
+// receiver returns the address of a webhook's receiver at boots.test.
+func receiver(t *testing.T, c *clustertest.Cluster) string {
+	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var event struct{ Data struct{ Challenge string } }
+		json.NewDecoder(r.Body).Decode(&event)
+		w.Write([]byte(event.Data.Challenge))
+	}))
+	certificate, err := c.Certificate("boots.test")
+	c.Must(err)
+	server.TLS = &tls.Config{Certificates: []tls.Certificate{*certificate}}
+	server.StartTLS()
+	t.Cleanup(server.Close)
+	return strings.Replace(server.URL, "127.0.0.1", "boots.test", 1)
 }
 
 func runScripts(t *testing.T, pattern string, o cluster.Options) {
@@ -49,7 +73,7 @@ func runScripts(t *testing.T, pattern string, o cluster.Options) {
 			t.Parallel()
 			run := exec.CommandContext(t.Context(), "node", "--test", "--test-reporter=spec", script)
 			run.Env = append(os.Environ(), "SITE="+cmp.Or(c.Node(0).AccountsURL, c.Node(0).URL), "MAILS="+mails, "PICTURES="+pictures,
-				"PROGRAM="+program, "CLUSTER="+c.State().Dir, "FILES="+t.TempDir(), "OTHER_NODE="+c.Node(o.Nodes-1).URL)
+				"RECEIVER="+receiver(t, c), "PROGRAM="+program, "CLUSTER="+c.State().Dir, "FILES="+t.TempDir(), "OTHER_NODE="+c.Node(o.Nodes-1).URL)
 			state := c.State()
 			for _, setting := range state.Environment() {
 				run.Env = append(run.Env, setting[0]+"="+setting[1])

@@ -74,9 +74,12 @@ export const press = (page, name) => page.getByRole("button", { name, exact: tru
 
 /** Reaches a control by the tab key alone. @param {import("playwright-core").Locator} control */
 export async function tabTo(control) {
-  for (let presses = 0; !(await control.evaluate((e) => e.matches(":focus"))); presses++) {
-    assert(presses < 40, `the keyboard does not reach ${control}`);
-    await control.page().keyboard.press("Tab");
+  for (let presses = 0; ; presses++) {
+    const key = await control.evaluate((e) => e.matches(":focus") ? "" :
+      e.compareDocumentPosition(document.activeElement ?? e) === Node.DOCUMENT_POSITION_FOLLOWING ? "Shift+Tab" : "Tab");
+    if (!key) return;
+    assert(presses < 200, `the keyboard does not reach ${control}`);
+    await control.page().keyboard.press(key);
   }
 }
 
@@ -100,7 +103,7 @@ export async function addAuthenticator(page) {
   const { authenticatorId } = await session.send("WebAuthn.addVirtualAuthenticator", {
     options: {
       protocol: "ctap2", transport: "internal", hasResidentKey: true, hasUserVerification: true,
-      isUserVerified: true, automaticPresenceSimulation: true,
+      hasPrf: true, isUserVerified: true, automaticPresenceSimulation: true,
     },
   });
   return () => session.send("WebAuthn.removeVirtualAuthenticator", { authenticatorId });

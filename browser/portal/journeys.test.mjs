@@ -1,0 +1,4 @@
+// The signer and the portal, by the keyboard alone. The journeys share one browser.
+import "./signer.mjs";
+import "./shop.mjs";
+import "./team.mjs";

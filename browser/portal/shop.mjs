@@ -1,0 +1,105 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+import { enter, look, mir, see } from "../harness.mjs";
+import { arrive, choose, copy, file, follow, makeIssuer, pick, publish, push, save, type } from "./steps.mjs";
+
+const orders = Array.from({ length: 100 }, (_, i) => `${4700 + i};16.02.2026 ${i % 24}:30:12;"M\xfcller; A.";49,00\r\n`);
+
+test("a shop from sign-up to its events, and a customer who sees who asked", async (t) => {
+  const began = Date.now(), page = await arrive(t, "/portal", "owner@boots.example"), sent = [];
+  page.on("request", (request) => sent.push(request.postData()));
+  await enter(page.getByLabel("Sign photos"), "ArrowDown");
+  await makeIssuer(page, "Boots & Sons");
+  await type(page, "Your domain", "boots.test");
+  await push(page, "Show the record");
+  await publish(page, "boots.test");
+  await push(page, "Show the second record");
+  await publish(page, "boots.test");
+  await see(page, "You can send events");
+  const list = file("orders.csv", Buffer.from(`Bestellungen;;;\r\nKunde;Bezahlt am;Name;Betrag\r\n${orders.join("")}Summe;;;4900,00\r\n`, "latin1"));
+  await choose(page, "Choose a CSV", list);
+  await pick(page, "Column of the user", "Kunde");
+  await pick(page, "Column of the time", "Bez");
+  await pick(page, "Column of the type", "All: transaction.co");
+  await pick(page, "Time zone of", "Europe/Ber");
+  await see(page, "2026-02-15T23:30:12Z");
+  await push(page, "Send the list");
+  await page.locator("#claims li").nth(99).waitFor();
+  await see(page, /100 new, 0 known already, 1 left out.$/);
+  t.diagnostic(`${Math.round((Date.now() - began) / 1000)} s from sign-up to 100 events`);
+  assert(!sent.join().includes("49,00"), "another column was sent");
+  await see(page, "Lines (1): 103");
+  await look(page, "portal-events");
+
+  const head = "userExternalId,eventType,occurredAt\n", row = "4700,transaction.completed,2026-02-15T23:30:12Z\n";
+  for (const [content, outcome] of [
+    [Buffer.from(`\ufeff${(head + row).replaceAll(",", "\t")}`, "utf16le"), "0 new, 1 known already, 0 left out."],
+    [`\ufeffsep=,\r${head.trim()}\r"4700", transaction.completed,2026/2/16 12:30:12 AM +01`, "0 new, 1 known already, 0 left out."],
+    [head + row + row, "An earlier row has the same"], [head + row.replace("4700", "guest"), "Leave guests out"],
+    [head + row.replace("4700", "'4700"), "a quotation mark, a formula"], [head + row.replace("02-15", "02-30"), "There is no such time"],
+    [`${head}1,account.created,03/04/2026 10:00\n`, "may mean several"], [`${head}1,account.created,2025-10-26 02:30\n`, "showed it twice"],
+  ]) {
+    await choose(page, "Choose a CSV", file("list.csv", content));
+    await push(page, "Send the list");
+    await see(page, /0 new.*left out.$/);
+    await see(page, outcome);
+  }
+  for (const [content, outcome] of [[`${head}"${row}${row}`, "Line 2 has a quotation mark"], [row + row, "names its columns"], ["PK\x03\x04\0", "no CSV"]]) {
+    await choose(page, "Choose a CSV", file("list.csv", content));
+    await see(page, outcome);
+  }
+  await type(page, "Your ID of the user", "4711");
+  await type(page, "What happened", "account.verified");
+  await push(page, "Send the event");
+  await page.locator("#claims li", { hasText: "account.verified" }).waitFor();
+  const secret = await save(page, "secret.txt", page.getByRole("button", { name: "Save the secret" }));
+  const subject = mir("subject", "--domain", "boots.test", "--user", "4711", "--secret-file", secret.path);
+
+  await follow(page, "API keys");
+  await see(page, "There is none yet");
+  await type(page, "What it is for", "server");
+  await push(page, "Make the API key");
+  await see(page, "Choose what the key may do");
+  await enter(page.getByLabel("Ask for histories"), "Space");
+  await push(page, "Make the API key");
+  const apiKey = await copy(page, "API key"), shop = ["--subject", subject, "--api-key-file", file("server.key", apiKey).path];
+  await push(page, "I have copied it");
+  await see(page, "Not used yet");
+  assert(!(await page.content()).includes(apiKey));
+  await look(page, "portal-api-keys");
+
+  const customer = await arrive(t, "/account", "customer@example.org");
+  await type(customer, "Invitation from a platform", mir("link", "invite", ...shop));
+  await push(customer, "Show it");
+  await push(customer, "Accept");
+  await see(customer, "1 × account.verified, 1 × transaction.completed");
+  mir("history", ...shop);
+  await follow(customer, "See who asked about you");
+  await see(customer, "Boots & Sons (boots.test) got the counts of your events");
+
+  await push(page, "Replace server");
+  await push(page, "Yes, do it");
+  await push(page, "I have copied it");
+  await see(page, "Ends");
+  await push(page, "Revoke server");
+  await push(page, "Yes, do it");
+  await see(page, "Revoked.");
+  assert.throws(() => mir("history", ...shop), /API key/);
+
+  await follow(page, "Webhooks");
+  await type(page, "HTTPS address", process.env.RECEIVER);
+  await push(page, "Add the webhook");
+  assert.match(await copy(page, "The webhook's secret"), /^whsec_/);
+  await push(page, "I have copied it");
+  await push(page, "Send a test");
+  await see(page, "A test is on its way");
+  await look(page, "portal-webhooks");
+  await follow(page, "Usage and limits");
+  await page.locator("li", { hasText: /Events, this month\s*101/ }).waitFor();
+  await look(page, "portal-usage");
+  await follow(page, "Audit");
+  await page.locator("li", { hasText: /POST \/webhooks[^]*owner@boots.example/ }).waitFor();
+  await look(page, "portal-audit");
+  assert.match(readFileSync((await save(page, "audit.csv", page.getByRole("link", { name: "Save all" }))).path, "utf8"), /POST \/events/);
+});

@@ -1,0 +1,187 @@
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { createPrivateKey, generateKeyPairSync } from "node:crypto";
+import { mkdirSync, readFileSync } from "node:fs";
+import { test } from "node:test";
+import { addAuthenticator, enter, files, look, mir, see } from "../harness.mjs";
+import {
+  arrive, choose, copy, file, follow, loading, lookUp, makeIssuer, makeKey, passphrase, pick, publish, push, save, type, unfold, unlock,
+} from "./steps.mjs";
+
+async function sign(page, chosen, unlocking = async () => {}) {
+  await choose(page, "Choose files", chosen);
+  await push(page, "Sign and publish");
+  await unlocking(page);
+  await see(page, "Published: 1 of 1.");
+  return lookUp(chosen)[0];
+}
+
+async function importKey(page, key, typed, outcome) {
+  await choose(page, "Key file", key);
+  await type(page, "Its passphrase", typed);
+  await push(page, "Import");
+  await see(page, outcome);
+}
+
+test("from sign-up to the revocation of a first assertion", async (t) => {
+  const page = await arrive(t, "/portal", "desk@harbour.example");
+  await look(page, "portal-new");
+  const issuer = await makeIssuer(page, "Harbour News");
+  await follow(page, "Overview");
+  assert.equal(await copy(page, "Issuer ID"), issuer);
+  await follow(page, "Get a key");
+  await look(page, "sign-first");
+  await makeKey(page, "Ed");
+
+  const ferry = file("ferry terminal.jpg"), storm = file("storm.jpg");
+  await choose(page, "Choose files", ferry, storm, file("failed.mp4", "<!DOCTYPE html><title>404</title>"));
+  await see(page, "the error page of a download");
+  await type(page, "Display name: ferry", "The ferry terminal");
+  await type(page, "Context", "The morning after the storm.");
+  await unfold(page, "Tags and note");
+  await type(page, "Tags", "weather, Q4");
+  await type(page, "Note for your team", "embargoed");
+  await look(page, "sign");
+  await push(page, "Sign and publish");
+  await see(page, "Published: 2 of 3. The list");
+  const [first] = lookUp(ferry);
+  assert.deepEqual(first.metadata, {
+    displayName: "The ferry terminal", originalFilename: "ferry terminal.jpg", artifactMimeType: "image/jpeg",
+    artifactByteSize: ferry.content.length, tags: ["weather", "Q4"],
+  });
+  assert(first.contextSigned && !JSON.stringify(first).includes("embargoed"));
+  await choose(page, "Choose files", storm);
+  await push(page, "Sign and publish");
+  await see(page, "You said this about the file already");
+
+  await follow(page, "Overview");
+  await look(page, "portal");
+  await follow(page, "Verify a domain");
+  await type(page, "Your domain", "https://harbour.test/news");
+  await push(page, "Show the record");
+  await push(page, "Check now");
+  await see(page, "Not seen yet");
+  await look(page, "portal-domain");
+  await publish(page, "harbour.test");
+  await see(page, "harbour.test is verified"); // by the live check
+
+  await follow(page, "My assertions");
+  await type(page, "Name, tag", "EMBARGOED ferry");
+  await loading(page, () => push(page, "Search"));
+  assert.equal(await page.locator("main li").count(), 1);
+  await follow(page, "The ferry terminal");
+  await unfold(page, "Edit the name");
+  await type(page, "Display name", "The terminal");
+  await push(page, "Save");
+  await page.getByRole("heading", { name: "The terminal" }).waitFor();
+  await unfold(page, "Say something else");
+  await pick(page, "What do you say?", "Our");
+  await type(page, "Namely", "publisher");
+  await look(page, "portal-assertion");
+  await push(page, "Sign and supersede");
+  await loading(page, () => unlock(page));
+  assert.equal(await page.locator("[name=note]").inputValue(), "embargoed");
+  await unfold(page, "Take it back");
+  await type(page, "Reason", "Published too early");
+  await push(page, "Sign and revoke");
+  await unlock(page, "wrong");
+  await see(page, "This is not the key's passphrase");
+  await look(page, "unlock");
+  await loading(page, () => unlock(page));
+  await see(page, "Harbour News took this back");
+  assert.deepEqual(lookUp(ferry).map((a) => [a.type, a.scope, a.revocation, a.metadata.displayName]).sort(),
+    [["ISSUED_BY", null, "SUPERSEDED", "The terminal"], ["ROLE_SCOPE", "publisher", "REVOKED", "The terminal"]]);
+  await follow(page, "My assertions");
+  await pick(page, "State", "Active");
+  await loading(page, () => push(page, "Search"));
+  assert.deepEqual(await page.locator("main li a").allTextContents(), ["storm.jpg"]);
+});
+
+for (const algorithm of ["Ed25519", "ES256"]) {
+  test(`a key of ${algorithm} signs, after a reload too, and in a fresh profile`, async (t) => {
+    const email = `${algorithm.toLowerCase()}@example.org`, page = await arrive(t, "/sign", email), sent = [];
+    page.on("request", (request) => sent.push(request.url(), request.postData()));
+    const losePasskey = await addAuthenticator(page), issuer = await makeIssuer(page, algorithm);
+    await makeKey(page, algorithm);
+    const { id, keyFingerprint } = await sign(page, file(`${algorithm}-1.txt`, `${algorithm} stays here`));
+    assert.match(mir("assertion", "verify", id), new RegExp(algorithm));
+    await push(page, /^Unlock by passkey/);
+    await unlock(page);
+    await see(page, "Your passkey unlocks it now");
+    await page.clock.setSystemTime(Date.now() - 3_600_000);
+    await page.reload();
+    await sign(page, file(`${algorithm}-2.jpg`), () => push(page, "Use my passkey"));
+    await losePasskey();
+
+    const backup = await save(page, `${algorithm}.pem`, page.getByRole("button", { name: "Save a backup" }));
+    const secret = createPrivateKey({ key: readFileSync(backup.path), passphrase }), seed = Buffer.from(secret.export({ format: "jwk" }).d, "base64url");
+    const seen = sent.join() + await page.evaluate(() => JSON.stringify(localStorage));
+    const forms = [seed.toString("hex"), seed.toString("base64url"), secret.export({ type: "pkcs8", format: "der" }).toString("base64").slice(0, 64)];
+    for (const hidden of [...forms, passphrase, "stays here"]) assert(!seen.includes(hidden), hidden);
+
+    const fresh = await arrive(t, `/sign?issuer=${issuer}`, email);
+    await unfold(fresh, "Import a key");
+    await importKey(fresh, backup, passphrase, "The key is ready.");
+    await fresh.reload();
+    assert.equal((await sign(fresh, file(`${algorithm}-3.jpg`), unlock)).keyFingerprint, keyFingerprint);
+
+    mkdirSync(`${files}/${algorithm}`);
+    const other = String(mir("admin", "issuer", "new", "CLI", "--api-key-file", `${algorithm}.key`).match(/issuer_\w+/));
+    assert(mir("issuer", "new", "--issuer", other, "--api-key-file", `${algorithm}.key`, "--identity", `${algorithm}/issuer.json`,
+      "--key", backup.path, "--passphrase-file", file("pass", passphrase).path).includes(keyFingerprint));
+  });
+}
+
+test("an issuer of the command line moves in", async (t) => {
+  const issuer = String(mir("admin", "issuer", "new", "Archive", "--api-key-file", "archive.key").match(/issuer_\w+/));
+  const locked = ["--passphrase-file", file("pass", passphrase).path], old = file("1962.jpg");
+  mir("issuer", "new", "--issuer", issuer, "--api-key-file", "archive.key", ...locked);
+  mir("assert", "--hash", old.hash, "--type", "ISSUED_BY", ...locked);
+  const page = await arrive(t, "/portal", "archive@example.org");
+  await unfold(page, "I have an issuer");
+  await type(page, "API key with", readFileSync(`${files}/archive.key`, "utf8").trim());
+  await loading(page, () => push(page, "Bring it in"));
+  await follow(page, "Match file");
+  await choose(page, "Choose files", old, file("other.jpg"));
+  await see(page, "You have said nothing about this very file");
+  await look(page, "portal-match");
+  await push(page, "Publish what is missing");
+  await see(page, "Saved.");
+  assert.equal(lookUp(old)[0].metadata.originalFilename, "1962.jpg");
+
+  await follow(page, "Sign files");
+  await unfold(page, "Import a key");
+  const pem = readFileSync(`${files}/.mir/issuer-key.pem`, "utf8"), { privateKey, publicKey } = generateKeyPairSync("ec", { namedCurve: "P-384" });
+  const plain = execFileSync("openssl", ["ecparam", "-genkey", "-name", "prime256v1"]);
+  for (const [content, typed, outcome] of [
+    [pem, "wrong", "not the key's passphrase"], [pem.slice(0, 150), passphrase, "cut off"],
+    [publicKey.export({ type: "spki", format: "pem" }), passphrase, "has no private key"],
+    [privateKey.export({ type: "pkcs8", format: "pem" }), passphrase, "neither Ed25519 nor ES256"],
+    [plain, "short", "has no passphrase yet"], [plain, passphrase, "The key is ready."],
+  ]) await importKey(page, file("key.pem", content), typed, outcome);
+  await unfold(page, "Import a key");
+  await importKey(page, file("key.pem", Buffer.from(`\ufeff${pem.replaceAll("\n", "\r\n")}`, "utf16le")), passphrase, "The key is ready.");
+
+  // More than the node takes at once.
+  const many = Array.from({ length: 64 }, (_, i) => file(`fake-${i}.mp4`));
+  await choose(page, "Choose files", many[0]);
+  await pick(page, "What do you say?", "This");
+  await enter(page.getByLabel("Publish the file names"), "Space");
+  const session = await page.context().newCDPSession(page), data = { items: [], files: many.slice(1).map((f) => f.path), dragOperationsMask: 1 };
+  for (const type of ["dragEnter", "dragOver", "drop"]) await session.send("Input.dispatchDragEvent", { type, x: 20, y: 400, data });
+  await see(page, many[63].hash);
+  await push(page, "Sign and publish");
+  await see(page, "Published: 64 of 64.");
+  assert(!JSON.stringify(lookUp(many[63])).includes("fake-"));
+  await follow(page, "Share");
+  await see(page, "Archive says this file is not theirs");
+
+  await page.goto("/portal/assertions?q=1962");
+  await see(page, "1962.jpg");
+  await follow(page, "Signing keys");
+  await unfold(page, `Revoke the key ${lookUp(old)[0].keyFingerprint.slice(0, 8)}`);
+  await look(page, "portal-keys");
+  await push(page, "Revoke for good");
+  await page.locator("#held li", { hasText: /ES256.*Signs/ }).waitFor();
+  assert(lookUp(old)[0].keyRevokedAt);
+});

@@ -1,0 +1,46 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { look, newBrowser, nextMail, see } from "../harness.mjs";
+import { arrive, choose, file, follow, hostile, loading, makeIssuer, makeKey, pick, push, showsAsText, type } from "./steps.mjs";
+
+test("a member is invited, promoted and removed, among hostile names", async (t) => {
+  const owner = await arrive(t, "/portal", "chief@example.org"), issuer = await makeIssuer(owner, hostile), email = "editor@example.org";
+  await follow(owner, "Team");
+  await type(owner, "E-mail address", email);
+  await push(owner, "Invite");
+  assert.match(await nextMail(email), /You are invited/);
+  const editor = await arrive(t, "/portal", email), keys = `/portal/api-keys?issuer=${issuer}`;
+  await loading(editor, () => push(editor, "Join"));
+  await follow(editor, "Sign files");
+  await see(editor, "Admins register keys");
+  assert.equal((await editor.goto(keys)).status(), 403);
+
+  await owner.reload();
+  await pick(owner, `Role of ${email}`, "Admin");
+  await push(owner, `Change ${email}`);
+  await see(owner, "The role is changed");
+  await look(owner, "portal-team");
+  assert.equal((await editor.goto(keys)).status(), 200);
+  await follow(editor, "Sign files");
+  await makeKey(editor, "Ed");
+  await choose(editor, "Choose files", file(`${hostile}\u202e.jpg`));
+  await type(editor, "Context", `</textarea>${hostile}`);
+  await push(editor, "Sign and publish");
+  await see(editor, "Published: 1 of 1.");
+  await showsAsText(editor);
+
+  await push(owner, `Remove ${email}`);
+  await push(owner, "Yes, do it");
+  await see(owner, "Removed.");
+  await choose(editor, "Choose files", file("late.jpg"));
+  await push(editor, "Sign and publish");
+  await see(editor, /Published: 0 of 1. Stopped.*none of your organisations/);
+
+  await follow(owner, "My assertions");
+  await look(owner, "portal-assertions");
+  const plain = await (await newBrowser({ javaScriptEnabled: false, storageState: await owner.context().storageState() })).newPage();
+  await plain.goto(`/portal/assertions?q=${encodeURIComponent(hostile)}`);
+  await showsAsText(plain);
+  await follow(plain, `${hostile}\ufffd.jpg`);
+  await showsAsText(plain);
+});
