@@ -35,10 +35,10 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   const head = "userExternalId,eventType,occurredAt\n", row = "4700,transaction.completed,2026-02-15T23:30:12Z\n";
   for (const [content, outcome] of [
     [Buffer.from(`\ufeff${(head + row).replaceAll(",", "\t")}`, "utf16le"), "0 new, 1 known already, 0 left out."],
-    [`\ufeffsep=,\r${head.trim()}\r"4700", transaction.completed,2026/2/16 12:30:12 AM +01`, "0 new, 1 known already, 0 left out."],
-    [head + row + row, "An earlier row has the same"], [head + row.replace("4700", "guest"), "Leave guests out"],
+    [`\ufeffsep=,\r${head.trim()}\r"4700", transaction.completed,"February 16, 2026 12:30:12 AM +01"\r`, "0 new, 1 known already, 0 left out."],
+    [head + row + row, "An earlier row has the same"], [head + row.replace("4700", "NULL"), "for a missing value"],
     [head + row.replace("4700", "'4700"), "a quotation mark, a formula"], [head + row.replace("02-15", "02-30"), "There is no such time"],
-    [`${head}1,account.created,03/04/2026 10:00\n`, "may mean several"], [`${head}1,account.created,2025-10-26 02:30\n`, "showed it twice"],
+    [head + row.replace("4700", "Mu\u0308"), "accents apart"], [`${head}1,account.created,2025-10-26 02:30\n`, "showed it twice"],
   ]) {
     await choose(page, "Choose a CSV", file("list.csv", content));
     await push(page, "Send the list");
@@ -49,6 +49,18 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
     await choose(page, "Choose a CSV", file("list.csv", content));
     await see(page, outcome);
   }
+  await page.reload();
+  await choose(page, "Choose a CSV", list);
+  assert.equal(await page.getByLabel("Time zone of").inputValue(), "Europe/Berlin");
+  await choose(page, "Choose a CSV", file("list.csv", "Order Status,Time,User\nCancelled,02/03/2026 9:30,9\nPaid,02/16/2026 0:30:12,4700"));
+  await pick(page, "Column of the type", "All: transaction.co");
+  assert.deepEqual(await page.locator("#list :invalid").evaluateAll((all) => all.map((e) => e.name)), ["value", "order", "whole"]);
+  await pick(page, "has the value", "Paid");
+  await pick(page, "03/04/2026 means", "March");
+  await enter(page.getByLabel("The last line"), "Space");
+  await push(page, "Send the list");
+  await see(page, "0 new, 1 known already, 0 left out.");
+
   await type(page, "Your ID of the user", "4711");
   await type(page, "What happened", "account.verified");
   await push(page, "Send the event");

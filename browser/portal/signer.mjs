@@ -53,11 +53,14 @@ test("from sign-up to the revocation of a first assertion", async (t) => {
   await choose(page, "Choose files", storm);
   await push(page, "Sign and publish");
   await see(page, "You said this about the file already");
+  await pick(page, "What do you say?", "This");
+  await push(page, "Sign and publish");
+  await see(page, "You said the opposite");
 
   await follow(page, "Overview");
   await look(page, "portal");
   await follow(page, "Verify a domain");
-  await type(page, "Your domain", "https://harbour.test/news");
+  await type(page, "Your domain", "https://www.harbour.test/news");
   await push(page, "Show the record");
   await push(page, "Check now");
   await see(page, "Not seen yet");
@@ -173,7 +176,7 @@ test("an issuer of the command line moves in", async (t) => {
   await push(page, "Sign and publish");
   await see(page, "Published: 64 of 64.");
   assert(!JSON.stringify(lookUp(many[63])).includes("fake-"));
-  await follow(page, "Share");
+  await page.goto(await page.getByRole("link", { name: "Share" }).first().getAttribute("href"));
   await see(page, "Archive says this file is not theirs");
 
   await page.goto("/portal/assertions?q=1962");

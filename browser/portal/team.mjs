@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { look, newBrowser, nextMail, see } from "../harness.mjs";
-import { arrive, choose, file, follow, hostile, loading, makeIssuer, makeKey, pick, push, showsAsText, type } from "./steps.mjs";
+import { arrive, choose, file, follow, hostile, loading, lookUp, makeIssuer, makeKey, pick, push, showsAsText, type } from "./steps.mjs";
 
 test("a member is invited, promoted and removed, among hostile names", async (t) => {
   const owner = await arrive(t, "/portal", "chief@example.org"), issuer = await makeIssuer(owner, hostile), email = "editor@example.org";
@@ -28,6 +28,16 @@ test("a member is invited, promoted and removed, among hostile names", async (t)
   await push(editor, "Sign and publish");
   await see(editor, "Published: 1 of 1.");
   await showsAsText(editor);
+  assert.equal(await editor.getByLabel("Context").inputValue(), "");
+  const drawing = file("drawing.jpg");
+  for (const letters of ["What", "How", "We d"]) {
+    await choose(editor, "Choose files", drawing);
+    await pick(editor, "What do you say?", letters);
+    if (letters !== "We d") await type(editor, "Namely", "satire");
+    await push(editor, "Sign and publish");
+    await see(editor, "Published: 1 of 1.");
+  }
+  assert.deepEqual(lookUp(drawing).map((a) => `${a.type} ${a.scope}`), ["DISPUTE null", "METHOD satire", "INTENT satire"]);
 
   await push(owner, `Remove ${email}`);
   await push(owner, "Yes, do it");

@@ -1,6 +1,7 @@
 // What is captured of a file.
 import { hash, nameOf, textOf } from "../../js/files.js";
-import { text } from "./common.js";
+import { ask, issuer, text } from "./common.js";
+import { patiently } from "./many.js";
 
 /** @type {Promise<unknown>} */
 let queue = Promise.resolve();
@@ -33,3 +34,13 @@ export const metadataOf = (file) => ({
   displayName: [...nameOf(file)].slice(0, 200).join(""), originalFilename: nameOf(file),
   artifactMimeType: file.type || "application/octet-stream", artifactByteSize: file.size,
 });
+
+/** Returns what the issuer has said about a file. @param {string} hash */
+export async function ownAssertions(hash) {
+  const all = [];
+  for (let cursor = ""; ;) {
+    const page = await patiently(() => ask("GET", `/assertions?${new URLSearchParams(cursor ? { hash, cursor } : { hash })}`));
+    all.push(...page.assertions);
+    if (!(cursor = page.cursor)) return all.filter((a) => a.issuer.id === issuer);
+  }
+}

@@ -1,5 +1,5 @@
 // The page of one assertion: edit, supersede, revoke.
-import { define, leave } from "./actions.js";
+import { define, leave, refresh } from "./actions.js";
 import { ask, element, pageOf, text } from "./common.js";
 import { signer } from "./keyring.js";
 import { membersOf } from "./portal.js";
@@ -19,7 +19,8 @@ define({
   },
   async supersede(_, __, form) {
     const sign = await signer(), saying = sayingOf(form);
-    const { artifactHash, metadata, signed: { artifactMimeType, artifactByteSize } } = (await ask("GET", path)).assertion;
+    const { artifactHash, revoked, metadata, signed: { artifactMimeType, artifactByteSize } } = (await ask("GET", path)).assertion;
+    if (revoked) return refresh().then(() => text("do.ended"));
     const { assertion } = await ask("POST", `${path}/supersede`, {
       ...metadata, context: saying.context ? undefined : metadata?.context, note: element("[name=note]", HTMLTextAreaElement).defaultValue,
       ...await sign({ ...saying, artifactHash, artifactMimeType, artifactByteSize, supersedes: assertionId }),

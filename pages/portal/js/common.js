@@ -60,8 +60,8 @@ export function download(name, content) {
 /** @param {string} assertion its ID */
 export const pageOf = (assertion) => `/portal/assertion?issuer=${issuer}&id=${assertion}`;
 
-/** @param {string} href @param {string} label */
-export const linkTo = (href, label) => Object.assign(make("a", "", make("bdi", "", label)), { href });
+/** The link opens beside the page, which keeps its files. @param {string} href @param {string} label */
+export const linkTo = (href, label) => Object.assign(make("a", "", make("bdi", "", label)), { href, target: "_blank" });
 
 /** @param {string} action @param {string} id @param {string} label @param {string} about for screen readers */
 export function buttonFor(action, id, label, about) {

@@ -96,4 +96,5 @@ for (const [name, action] of Object.entries(actions)) define({ [name]: (...asked
 const showOrSay = () => show().catch((error) => (element("#keyring > .message").textContent = reason(error)));
 const registered = document.querySelector("#keys");
 if (registered) new MutationObserver(showOrSay).observe(registered, { childList: true }); // one was revoked
+document.addEventListener("visibilitychange", showOrSay); // or in another tab
 showOrSay();

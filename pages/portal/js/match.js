@@ -1,19 +1,9 @@
 // Match file: finds the issuer's assertions about files, and fills in what they lack.
 import { element as make, reason } from "../../js/dom.js";
 import { nameOf, onFiles, progressOf } from "../../js/files.js";
-import { capture, metadataOf } from "./artifact.js";
-import { ask, element, issuer, linkTo, pageOf, run, text } from "./common.js";
+import { capture, metadataOf, ownAssertions } from "./artifact.js";
+import { ask, element, linkTo, pageOf, run, text } from "./common.js";
 import { patiently } from "./many.js";
-
-/** @param {string} hash */
-async function ownAssertions(hash) {
-  const all = [];
-  for (let cursor = ""; ;) {
-    const page = await patiently(() => ask("GET", `/assertions?${new URLSearchParams(cursor ? { hash, cursor } : { hash })}`));
-    all.push(...page.assertions);
-    if (!(cursor = page.cursor)) return all.filter((a) => a.issuer.id === issuer);
-  }
-}
 
 /** @param {File} file @param {HTMLElement} found @param {HTMLProgressElement} progress */
 async function match(file, found, progress) {

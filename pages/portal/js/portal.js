@@ -58,7 +58,7 @@ define({
   },
   async "start-domain"(_, data) {
     const typed = String(data.get("domain")).trim(), pasted = /^https?:\/\//i.test(typed);
-    const { domain } = await ask("POST", `/issuers/${issuer}/domain`, { domain: pasted ? new URL(typed).hostname : typed });
+    const { domain } = await ask("POST", `/issuers/${issuer}/domain`, { domain: pasted ? new URL(typed).hostname.replace(/^www\./, "") : typed });
     history.replaceState(null, "", `?${new URLSearchParams({ issuer, domain })}`);
   },
   async "check-domain"() {

@@ -3,7 +3,7 @@ import "./keys.js";
 import { element as make, reason } from "../../js/dom.js";
 import { nameOf, onFiles, progressOf } from "../../js/files.js";
 import { define } from "./actions.js";
-import { capture, metadataOf } from "./artifact.js";
+import { capture, metadataOf, ownAssertions } from "./artifact.js";
 import { ask, element, linkTo, pageOf, Refusal, text } from "./common.js";
 import { signer } from "./keyring.js";
 import { patiently, withProgress } from "./many.js";
@@ -30,8 +30,7 @@ class Chosen {
 
   /** @param {unknown} error */
   fail(error) {
-    const active = reason(error).match(/active.*(assertion_[0-9a-f]{64})/)?.[1];
-    this.fault.replaceChildren(active ? linkTo(pageOf(active), text("do.twice")) : reason(error));
+    this.fault.replaceChildren(error instanceof Error && error.cause ? linkTo(pageOf(String(error.cause)), error.message) : reason(error));
   }
 
   remove() {
@@ -43,6 +42,9 @@ class Chosen {
   /** @param {Awaited<ReturnType<typeof signer>>} sign @param {object} saying @param {FormData} data */
   async publish(sign, saying, data) {
     const { artifactHash } = await this.captured, title = this.title.value.trim(), names = data.has("names");
+    const type = String(data.get("type")), excluded = type.endsWith("ISSUED_BY") ? ["ISSUED_BY", "NOT_ISSUED_BY"] : [type];
+    const said = (await ownAssertions(artifactHash)).find((a) => !a.revoked && excluded.includes(a.type));
+    if (said) throw new Error(text(said.type === type ? "do.twice" : "do.opposite"), { cause: said.id });
     const unsigned = {
       ...this.metadata, originalFilename: names ? this.metadata.originalFilename : "",
       displayName: names || title !== this.metadata.displayName.trim() ? title : "", tags: tagsOf(data.get("tags")), note: data.get("note"),
@@ -76,6 +78,7 @@ define({
       });
     });
     if (all.some((one) => chosen.has(one))) throw new Error(`${summary()} ${text("do.rest")}`);
+    for (const field of form.querySelectorAll("textarea")) field.value = ""; // they were about these files
     return summary();
   },
 });

@@ -37,6 +37,13 @@ export function readTable(file) {
 const savedTime = new RegExp(String.raw`^(?:(\d{4})[-/.](\d\d?)[-/.](\d\d?)|(\d\d?)\. ?(\d\d?)\. ?(\d{4}))(?:T|,? +)` +
   String.raw`(\d\d?):(\d\d)(?::(\d\d)(?:[.,](\d+))?)?(?:\s*([AP])\.?M\.?)?\s*(Z|UTC|GMT|[+-]\d\d(?::?\d\d)?)?$`, "i");
 const DAY = 86_400_000;
+/** Dates that do not show which number is the month. */
+export const unorderedDate = /^(\d\d?)[/-](\d\d?)[/-](\d{4})/;
+const months = "jan feb mar apr may jun jul aug sep oct nov dec".split(" ");
+
+/** Writes "November 3, 2026" and "3 Nov 2026" in digits. @param {string} saved */
+const inDigits = (saved) => saved.replace(/^(\d\d?)[ -]([a-z]{3,9})[ -]/i, "$2 $1 ")
+  .replace(/^([a-z]{3})[a-z]* (\d\d?),? (\d{4})/i, (_, month, day, year) => `${year}-${months.indexOf(month.toLowerCase()) + 1}-${day}`);
 
 /** Returns an offset like +01:00 in milliseconds. @param {string} name */
 function offsetOf(name) {
@@ -58,7 +65,7 @@ export function timeReader(timeZone) {
   return (/** @type {string} */ saved) => {
     if (!saved) throw new Error(text("do.time.missing"));
     if (/^\d{10}(\d{3})?$/.test(saved)) return new Date(Number(saved.padEnd(13, "0"))).toISOString();
-    const p = saved.match(savedTime);
+    const p = inDigits(saved).match(savedTime);
     if (!p) throw new Error(text("do.time.form"));
     const hour = p[11] ? Number(p[7]) % 12 + (/p/i.test(p[11]) ? 12 : 0) : p[7];
     const [month, day, ...ofDay] = [p[2] ?? p[5], p[3] ?? p[4], hour, p[8], p[9] ?? 0].map((n) => String(n).padStart(2, "0"));

@@ -279,7 +279,7 @@ func (id *Identity) writer(cmd *cobra.Command) (*cli.Client, error) {
 	}
 	return nil, cli.WithHint("this needs the issuer's API key",
 		"Name its file with --"+cli.FlagAPIKeyFile+", or set "+cli.EnvAPIKey+
-			". The node's operator creates one: mir admin issuer api-key new.")
+			". The node's operator creates one: mir admin issuer api-key new. In the portal: API keys.")
 }
 
 // WithAPIKey adds the API key for the client's node, if one is set up or named.
