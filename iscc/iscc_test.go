@@ -1,0 +1,95 @@
+package iscc_test
+
+import (
+	"encoding/json"
+	"errors"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"mirnode/iscc"
+)
+
+// TestReferenceData reads the conformance data of iscc/iscc-core (Apache-2.0), which are not in this repository.
+func TestReferenceData(t *testing.T) {
+	if os.Getenv("ISCC_DATA") == "" {
+		t.Skip("ISCC_DATA does not name iscc-core's data.json")
+	}
+	type cases map[string]struct {
+		Inputs  []json.RawMessage
+		Outputs struct{ ISCC string }
+	}
+	var data struct {
+		Images cases `json:"gen_image_code_v0"`
+		Videos cases `json:"gen_video_code_v0"`
+	}
+	text, err := os.ReadFile(os.Getenv("ISCC_DATA"))
+	if err = errors.Join(err, json.Unmarshal(text, &data)); err != nil || len(data.Images) < 3 || len(data.Videos) < 3 {
+		t.Fatal("there are too few cases", err)
+	}
+	check := func(all cases, input any, code func() iscc.Code) {
+		for name, c := range all {
+			err := json.Unmarshal(c.Inputs[0], input)
+			got := code()
+			if err = errors.Join(err, json.Unmarshal(c.Inputs[1], &got.Bits)); err != nil || got.String() != c.Outputs.ISCC {
+				t.Errorf("%s: %s, %v", name, got, err)
+			}
+		}
+	}
+	var pixels [1024]byte
+	var frames []iscc.Frame
+	check(data.Images, &pixels, func() iscc.Code { return iscc.OfPixels(pixels) })
+	check(data.Videos, &frames, func() iscc.Code { return iscc.OfFrames(frames) })
+}
+
+func FuzzParse(f *testing.F) {
+	for text, good := range map[string]bool{
+		"ISCC:EEA4GQZQTY6J5DTH": true, "iscc:emav4dud6qorw4x4": true, "EEA4GQZQTY6J5DTH": false, "ISCC:EEA4GQZQ\nTY6J5DTH": false,
+		"ISCC:EIAQAAAAAAAAAAAA": false, "ISCC:EED4GQZQTY6J5DTH": false, "": false,
+	} {
+		if _, err := iscc.Parse(text); (err == nil) != good {
+			f.Errorf("%q: %v", text, err)
+		}
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		c, err := iscc.Parse(text)
+		if again, _ := iscc.Parse(strings.ToLower(c.String())); again != c || err == nil && c.Similar(c) == c.Blank() {
+			t.Error(c, again)
+		}
+	})
+}
+
+func TestIndexFindsWhatAScanFinds(t *testing.T) {
+	var index iscc.Index
+	var all []iscc.Code
+	found := 0
+	rapid.Check(t, func(t *rapid.T) {
+		c := iscc.Code{Medium: rapid.SampledFrom([]iscc.Medium{iscc.Image, iscc.Video}).Draw(t, "medium"), Bits: iscc.MaxBits}
+		for i := range c.Body {
+			c.Body[i] = 0xaaaaaaaaaaaaaaaa
+			for _, bit := range rapid.SliceOfN(rapid.IntRange(0, 63), 0, 9).Draw(t, "flips") {
+				c.Body[i] ^= 1 << (bit * 17 % 64)
+			}
+		}
+		index.Add(c)
+		all, c.Bits = append(all, c), rapid.SampledFrom([]int{256, 64}).Draw(t, "bits")
+		var got, want []int
+		index.Search(c, func(n, _ int) { got = append(got, n) })
+		for n := range all {
+			if c.Similar(all[n]) {
+				want = append(want, n)
+			}
+		}
+		if slices.Sort(got); !slices.Equal(got, want) {
+			t.Fatal(got, want)
+		}
+		found += len(got) - 1
+	})
+	if found == 0 {
+		t.Error("no two codes were similar")
+	}
+}

@@ -1,0 +1,83 @@
+package media
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+
+	"mirnode/iscc"
+)
+
+const (
+	// containers leaves out playlists, which would have ffmpeg open other files and addresses.
+	containers = "mov,matroska,avi,mpegts,mpeg,flv,ogg,asf,mxf"
+	// maxFrames is ten hours.
+	maxFrames = 10 * 60 * 60 * 5
+)
+
+func videoCode(ctx context.Context, path string) (c iscc.Code, err error) {
+	if path, err = filepath.Abs(path); err != nil {
+		return c, err
+	}
+	dir, err := os.MkdirTemp("", "mir-video-")
+	if err != nil {
+		return c, err
+	}
+	defer os.RemoveAll(dir) //nolint:errcheck // a temporary folder
+	//nolint:gosec // the path is one argument, and cannot be taken for a flag or an address
+	ffmpeg := exec.CommandContext(ctx, "ffmpeg", "-nostdin", "-loglevel", "error", "-xerror",
+		"-protocol_whitelist", "file", "-format_whitelist", containers, "-i", "file:"+path, "-an", "-sn", "-vf",
+		fmt.Sprintf("fps=5,trim=end_frame=%d,signature=format=binary:filename=frames", maxFrames+1), "-f", "null", "-")
+	ffmpeg.Dir = dir
+	_, err = ffmpeg.Output()
+	if failed, ok := errors.AsType[*exec.ExitError](err); ok {
+		lines := bytes.TrimSpace(bytes.ReplaceAll(failed.Stderr, []byte("file:"+path+": "), nil))
+		return c, fmt.Errorf("ffmpeg cannot read it as a whole video (%.200s)", lines[bytes.LastIndexByte(lines, '\n')+1:])
+	}
+	if errors.Is(err, exec.ErrNotFound) {
+		return c, errors.New("videos need the program ffmpeg, which is not installed")
+	}
+	if err != nil {
+		return c, err
+	}
+	signature, _ := os.ReadFile(filepath.Join(dir, "frames")) //nolint:gosec // there is none without frames
+	frames, err := ReadSignature(signature)
+	return iscc.OfFrames(frames), err
+}
+
+// The layout of a video signature as ffmpeg writes it (ISO/IEC 15938-3), in bits: a header, the segments, a flag, the
+// frames. A frame ends with its values, five to a byte in base 3.
+const (
+	framesAt, segmentsAt, headerBits = 129, 242, 274
+	segmentBits                      = 1344
+	valuesAt, frameBits              = 81, 689
+)
+
+// ReadSignature returns the frames of a binary MPEG-7 video signature.
+func ReadSignature(b []byte) ([]iscc.Frame, error) {
+	size := 8 * int64(len(b))
+	number := func(at, bits int64) (n int64) {
+		for i := at; i < min(at+bits, size); i++ {
+			n = n<<1 | int64(b[i/8]>>(7-i%8)&1)
+		}
+		return n
+	}
+	count, at := number(framesAt, 32), headerBits+number(segmentsAt, 32)*segmentBits+1
+	if count == 0 || count > maxFrames || at+count*frameBits > size {
+		return nil, errors.New("it has no pictures, or lasts more than ten hours")
+	}
+	frames := make([]iscc.Frame, count)
+	for f := range frames {
+		for i := int64(0); i < int64(len(frames[f])); i += 5 {
+			for digit, five := i+4, number(at+valuesAt+i/5*8, 8); digit >= i; digit, five = digit-1, five/3 {
+				frames[f][digit] = uint16(five % 3)
+			}
+		}
+		at += frameBits
+	}
+	return frames, nil
+}
