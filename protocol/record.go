@@ -13,6 +13,7 @@ const (
 	KindRevocation  Kind = "revocation"
 	KindIssuer      Kind = "issuer"
 	KindMetadata    Kind = "assertion-metadata"
+	KindContentCode Kind = "content-code"
 )
 
 // Kinds without a record in any log. They are not [Kind.Known].
@@ -53,14 +54,14 @@ func validKind(s string) bool {
 func (k Kind) Known() bool {
 	switch k {
 	case KindClaim, KindObservation, KindErasure, KindDescriptor, KindAssertion, KindRevocation, KindIssuer,
-		KindMetadata:
+		KindMetadata, KindContentCode:
 		return true
 	}
 	return false
 }
 
 // Record is what an entry of a log commits to: a [*Claim], an [*Observation], an [*Erasure], a
-// [*Descriptor], an [*Assertion], a [*Revocation], an [*Issuer] or a [*MetadataEdit]. It must not
+// [*Descriptor], an [*Assertion], a [*Revocation], a [*ContentCode], an [*Issuer] or a [*MetadataEdit]. It must not
 // be changed, and is safe for concurrent use.
 type Record interface {
 	Kind() Kind
@@ -87,6 +88,8 @@ func ParseRecord(kind Kind, data []byte) (Record, error) {
 		return recordOf(ParseAssertion(data))
 	case KindRevocation:
 		return recordOf(ParseRevocation(data))
+	case KindContentCode:
+		return recordOf(ParseContentCode(data))
 	case KindIssuer:
 		return recordOf(ParseIssuer(data))
 	case KindMetadata:

@@ -149,6 +149,12 @@ func (s *Store) indexKeysOf(r *logRecord) (indexKeys recordIndexKeys, err error)
 	switch r.Kind {
 	case protocol.KindClaim:
 		return s.indexKeys.of(string(r.subject), strings.ToLower(string(r.domain)), string(r.typ), r.ClaimedAt), nil
+	case protocol.KindContentCode:
+		code, err := protocol.ParseContentCode(r.Raw)
+		if err != nil {
+			return indexKeys, s.db.corrupt(r.Seq, err)
+		}
+		return s.indexKeys.ofCode(&code.ContentCodePayload), nil
 	case protocol.KindObservation:
 		observation, err := protocol.ParseObservation(r.Raw)
 		if err != nil {

@@ -442,7 +442,7 @@ func (t *transaction) put(i *item, p logPosition) error {
 	}
 	if !n.claim {
 		t.statements++
-		if err := t.takeEffect(i, t.seq); err != nil {
+		if err := t.takeEffect(i, first); err != nil {
 			return err
 		}
 	}

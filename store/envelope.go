@@ -82,6 +82,7 @@ var (
 	recordKinds = []protocol.Kind{
 		protocol.KindClaim, protocol.KindObservation, protocol.KindErasure, protocol.KindDescriptor,
 		protocol.KindAssertion, protocol.KindRevocation, protocol.KindIssuer, protocol.KindMetadata,
+		protocol.KindContentCode,
 	}
 )
 

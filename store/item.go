@@ -28,6 +28,8 @@ func (s *Store) item(of protocol.Record, p Provenance) (i item, err error) {
 	case *protocol.Assertion:
 		record.IDHash, record.ClaimedAt = r.IDHash(), r.Payload.Time
 		i.relation, i.indexKeys, err = s.ofAssertion(r)
+	case *protocol.ContentCode:
+		record.ClaimedAt, i.indexKeys = r.Time, s.indexKeys.ofCode(&r.ContentCodePayload)
 	case *protocol.Revocation:
 		record.IDHash, record.ClaimedAt = r.IDHash(), r.Time
 		i.relation, i.indexKeys, err = s.ofRevocation(r)

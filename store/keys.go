@@ -108,6 +108,7 @@ const (
 	byAmended       = 'm' // an issuer's revocations and successors of one of its assertions
 	byEdited        = 'e' // and the edits of its metadata
 	byIssuerRecord  = 'n'
+	byCoded         = 'c' // an issuer's content codes for an artifact
 )
 
 func (h indexKeyHasher) indexKey(kind byte, texts ...string) uint64 {

@@ -65,7 +65,7 @@ var (
 )
 
 // recordFormat is the history of log.db: docs/storage.md names the commit of each version.
-var recordFormat = format{first: 3, steps: []step{createBuckets}}
+var recordFormat = format{first: 3, steps: []step{createBuckets, addCodes}}
 
 func createBuckets(tx kv.Tx) error {
 	for _, name := range [][]byte{
@@ -116,7 +116,7 @@ func openRecordFile(path string, options Options) (*recordFile, error) {
 		}
 		l.identity = [16]byte(identity)
 		for _, name := range [][]byte{logsBucket, entriesBucket, tilesBucket, positionsBucket, quarantineBucket,
-			missingBucket, tombstonesBucket, stateBucket, notesBucket, quarantineIDsBucket} {
+			missingBucket, tombstonesBucket, stateBucket, notesBucket, quarantineIDsBucket, codesBucket} {
 			if tx.Bucket(name) == nil {
 				return &CorruptError{File: path, Reason: fmt.Sprintf("its bucket %s is missing", name)}
 			}

@@ -74,7 +74,8 @@ func hasID(kind protocol.Kind) bool {
 // They are verified by what these logs have before them.
 func HomeLogOnly(kind protocol.Kind) bool {
 	switch kind {
-	case protocol.KindAssertion, protocol.KindRevocation, protocol.KindIssuer, protocol.KindMetadata:
+	case protocol.KindAssertion, protocol.KindRevocation, protocol.KindIssuer, protocol.KindMetadata,
+		protocol.KindContentCode:
 		return true
 	}
 	return false

@@ -103,6 +103,8 @@ func waitsFor(r protocol.Record) (domain, fingerprint string) {
 		return r.Host(), r.KeyFingerprint
 	case *protocol.Assertion:
 		return r.Payload.IssuerID, ""
+	case *protocol.ContentCode:
+		return r.IssuerID, ""
 	case *protocol.Revocation:
 		return r.AssertionID, ""
 	case protocol.Statement:
@@ -557,6 +559,8 @@ func (s *Store) exportQuarantined(tx kv.Tx, hash [32]byte) (r QuarantinedRecord,
 		r.ClaimedAt = record.Time()
 	case *protocol.Assertion:
 		r.ClaimedAt = record.Payload.Time
+	case *protocol.ContentCode:
+		r.ClaimedAt = record.Time
 	case *protocol.Revocation:
 		r.ClaimedAt = record.Time
 	case protocol.Statement:

@@ -15,10 +15,12 @@ const maxDescriptors = 10_000
 
 // takeEffect handles what follows from a record that is no claim: its amendments, the newest descriptor
 // of each domain, and Options.Learned.
-func (t *transaction) takeEffect(i *item, seq uint64) error {
+func (t *transaction) takeEffect(i *item, first logPosition) error {
 	switch of := i.parsed.(type) {
 	case *protocol.Descriptor:
-		return t.noteDescriptor(of, seq)
+		return t.noteDescriptor(of, t.seq)
+	case *protocol.ContentCode:
+		return t.putCode(of, first.log)
 	case *protocol.Issuer:
 		t.learned = append(t.learned, of)
 	}

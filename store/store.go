@@ -87,6 +87,7 @@ type Store struct {
 
 	readers   readers
 	kept      keptCounts
+	codes     codeIndex
 	committed chan struct{} // see Committed
 
 	fault  faults

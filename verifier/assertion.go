@@ -27,7 +27,15 @@ func Revocation(r *protocol.Revocation, issuer *protocol.Issuer, ingestedAt time
 	}, issuer, ingestedAt)
 }
 
-// signedPart holds what assertions and revocations have in common.
+// ContentCode verifies a content code as [Assertion] does. That says nothing about whether it is the file's.
+func ContentCode(c *protocol.ContentCode, issuer *protocol.Issuer, ingestedAt time.Time) *protocol.Error {
+	return signedByIssuer(&signedPart{
+		what: "the content code", issuerID: c.IssuerID, fingerprint: c.KeyFingerprint, timestamp: c.Time,
+		message: c.Signed, signature: c.Signature(),
+	}, issuer, ingestedAt)
+}
+
+// signedPart holds what the records of issuers have in common.
 type signedPart struct {
 	what, issuerID, fingerprint string
 	timestamp                   time.Time

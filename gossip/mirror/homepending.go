@@ -82,6 +82,8 @@ func (r *pendingRecord) check(home string) {
 	switch signed := r.record.(type) {
 	case *protocol.Assertion:
 		r.fault = verifier.Assertion(signed, r.issuer, position.IngestedAt)
+	case *protocol.ContentCode:
+		r.fault = verifier.ContentCode(signed, r.issuer, position.IngestedAt)
 	case *protocol.Revocation:
 		r.fault = verifier.Revocation(signed, r.issuer, position.IngestedAt)
 	}

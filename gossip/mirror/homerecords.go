@@ -233,6 +233,8 @@ func issuerOf(record protocol.Record) string {
 	switch r := record.(type) {
 	case *protocol.Assertion:
 		return r.Payload.IssuerID
+	case *protocol.ContentCode:
+		return r.IssuerID
 	case *protocol.Revocation:
 		return r.IssuerID
 	case *protocol.MetadataEdit:
@@ -252,6 +254,10 @@ func (h *homeRecords) decideOne(ctx context.Context, p *pendingRecord) (err erro
 			err = h.assertion(ctx, p, r)
 		}
 		h.noteWaiting(p, r.ID())
+	case *protocol.ContentCode:
+		if p.open { // it is shown only with an assertion, and so need not wait for one
+			_, err = h.checkIssuer(p, r.IssuerID, r.KeyFingerprint)
+		}
 	case *protocol.Revocation:
 		if p.open {
 			err = h.revocation(ctx, p, r)

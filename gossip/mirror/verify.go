@@ -108,7 +108,7 @@ func (m *Mirror) outcomeOf(
 	ctx context.Context, quorum *quorum, record protocol.Record, v verifier.Outcome,
 ) (store.Outcome, error) {
 	switch record.(type) {
-	case *protocol.Assertion, *protocol.Revocation: // not signed with a domain's key: homeRecords verifies them
+	case *protocol.Assertion, *protocol.Revocation, *protocol.ContentCode: // homeRecords verifies them
 		return store.Outcome{State: store.Held, Record: record}, nil
 	}
 	if v.Err == nil && v.Verdict.Accepted() {

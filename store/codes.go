@@ -1,0 +1,190 @@
+package store
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/binary"
+	"encoding/json"
+	"slices"
+	"sync"
+	"time"
+
+	"mirnode/iscc"
+	"mirnode/protocol"
+	"mirnode/store/kv"
+)
+
+// codesBucket: sequence of a content code's record → number of the log that brought it (4 bytes), 4 bytes of its
+// issuer's index key, medium (1), bits (32). It is what the index in memory is read from.
+var codesBucket = []byte("codes")
+
+const codeBytes = 4 + 4 + 1 + iscc.MaxBits/8
+
+// codeIndex finds similar codes. Each search first adds those that came since the last.
+type codeIndex struct {
+	sync.RWMutex
+	index iscc.Index
+	codes []indexedCode // by their numbers in index
+	upTo  uint64        // the sequence up to which it is complete
+}
+
+type indexedCode struct {
+	seq          uint64
+	home, issuer uint32
+}
+
+func (h indexKeyHasher) ofCode(p *protocol.ContentCodePayload) recordIndexKeys {
+	return recordIndexKeys{indexKeys: [3]uint64{h.hashed(byCoded, &p.Artifact, []byte(p.IssuerID))}, count: 1, at: p.Time}
+}
+
+func (t *transaction) putCode(c *protocol.ContentCode, log uint32) error {
+	value := binary.BigEndian.AppendUint32(make([]byte, 0, codeBytes), log)
+	value = binary.BigEndian.AppendUint32(value, uint32(t.store.indexKeys.indexKey(byIssuer, c.IssuerID)))
+	value = append(value, byte(c.Code.Medium))
+	for _, word := range c.Code.Body {
+		value = binary.BigEndian.AppendUint64(value, word)
+	}
+	bucket := t.tx.Bucket(codesBucket)
+	kv.Ascending(bucket)
+	return bucket.Put(beBytes(t.seq), value)
+}
+
+func (s *Store) catchUpCodes(ctx context.Context) error {
+	x, last := &s.codes, s.counts.lastSeq.Load()
+	x.RLock()
+	complete := x.upTo >= last
+	x.RUnlock()
+	if complete {
+		return nil
+	}
+	x.Lock()
+	defer x.Unlock()
+	return s.view(ctx, func(tx kv.Tx) error {
+		cursor := tx.Bucket(codesBucket).Cursor()
+		for k, v := cursor.Seek(beBytes(x.upTo + 1)); len(k) == 8 && beUint64(k) <= last; k, v = cursor.Next() {
+			if len(v) != codeBytes {
+				return &CorruptError{File: s.db.path, Reason: "what it holds of a content code is invalid"}
+			}
+			code := iscc.Code{Medium: iscc.Medium(v[8]), Bits: iscc.MaxBits}
+			for i := range code.Body {
+				code.Body[i] = beUint64(v[9+8*i:])
+			}
+			x.index.Add(code)
+			x.upTo = beUint64(k)
+			x.codes = append(x.codes, indexedCode{x.upTo, binary.BigEndian.Uint32(v), binary.BigEndian.Uint32(v[4:])})
+		}
+		x.upTo = max(x.upTo, last)
+		return nil
+	})
+}
+
+// nearCode is a code that a search found.
+type nearCode struct {
+	indexedCode
+	distance, turn int
+}
+
+// takeTurns puts the first of each group before the second of any.
+func takeTurns(found []nearCode, group func(*nearCode) uint32) {
+	turns := map[uint32]int{}
+	for i := range found {
+		found[i].turn = turns[group(&found[i])]
+		turns[group(&found[i])]++
+	}
+	slices.SortStableFunc(found, func(a, b nearCode) int { return cmp.Compare(a.turn, b.turn) })
+}
+
+// SimilarCodes returns the content codes that count and are similar to one. It reads at most limit, and reports
+// whether there are more. Homes take turns, and so do their issuers, each with its nearest first: nobody crowds others
+// out. Damaged records are left out.
+func (s *Store) SimilarCodes(
+	ctx context.Context, code iscc.Code, limit int,
+) (similar []*protocol.ContentCode, more bool, err error) {
+	if err := s.catchUpCodes(ctx); err != nil {
+		return nil, false, err
+	}
+	var found []nearCode
+	s.codes.RLock()
+	s.codes.index.Search(code, func(n, distance int) { found = append(found, nearCode{s.codes.codes[n], distance, 0}) })
+	s.codes.RUnlock()
+	slices.SortFunc(found, func(a, b nearCode) int { return cmp.Or(a.distance-b.distance, cmp.Compare(b.seq, a.seq)) })
+	takeTurns(found, func(c *nearCode) uint32 { return c.issuer })
+	takeTurns(found, func(c *nearCode) uint32 { return c.home })
+
+	r, err := s.read(ctx)
+	if err != nil {
+		return nil, false, err
+	}
+	defer r.end(&err)
+	for _, near := range found[:min(limit, len(found))] {
+		c, err := s.codeAt(r, near.seq)
+		if c != nil && s.latestCode(r, &c.ContentCodePayload) == near.seq && code.Similar(c.Code) {
+			similar = append(similar, c)
+		} else if err != nil && s.db.passOver(err) != nil {
+			return nil, false, err
+		}
+	}
+	return similar, len(found) > limit, nil
+}
+
+// ContentCode returns an issuer's code for an artifact that counts, or nil.
+func (s *Store) ContentCode(ctx context.Context, artifact [32]byte, issuer string) (_ *protocol.ContentCode, err error) {
+	r, err := s.read(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer r.end(&err)
+	seq := s.latestCode(r, &protocol.ContentCodePayload{Artifact: artifact, IssuerID: issuer})
+	if seq == 0 {
+		return nil, nil
+	}
+	c, err := s.codeAt(r, seq)
+	if c == nil || c.Artifact != artifact || c.IssuerID != issuer {
+		return nil, err
+	}
+	return c, nil
+}
+
+// latestCode returns the sequence of the latest code with the same artifact and issuer, or 0.
+func (s *Store) latestCode(r *reader, p *protocol.ContentCodePayload) uint64 {
+	r.indexKeys.start(key{indexKey: s.indexKeys.ofCode(p).indexKeys[0]}, false)
+	if e, found := r.indexKeys.next(); found {
+		return e.at.seq()
+	}
+	return 0
+}
+
+func (s *Store) codeAt(r *reader, seq uint64) (*protocol.ContentCode, error) {
+	if err := r.at(seq, &r.record); err != nil || r.record.erased || r.record.Kind != protocol.KindContentCode {
+		return nil, err
+	}
+	return protocol.ParseContentCode(bytes.Clone(r.record.Raw))
+}
+
+// addCodes is the step to version 4 of log.db. Earlier versions skipped the content codes in mirrors: their bodies
+// count as missing now, and so are fetched.
+func addCodes(tx kv.Tx) error {
+	if _, err := tx.CreateBucket(codesBucket); err != nil {
+		return err
+	}
+	logs, t := tx.Bucket(logsBucket), transaction{tx: tx}
+	for number := uint32(1); ; number++ {
+		log := binary.BigEndian.AppendUint32(nil, number)
+		var h header
+		if json.Unmarshal(logs.Get(log), &h) != nil {
+			return nil //nolint:nilerr // there is no further log, or damage that the start reports
+		}
+		err := kv.Each(tx.Bucket(entriesBucket).Bucket(log), func(index, value []byte) error {
+			if e, _ := decodeEntry(value); e.Kind != protocol.KindContentCode || beUint64(index) >= h.Processed {
+				return nil
+			}
+			h.Missing++
+			return t.putMissing(missingKey(log, index), 0, time.UnixMilli(1))
+		})
+		value, _ := json.Marshal(h) // numbers and texts
+		if err = cmp.Or(err, logs.Put(log, value)); err != nil {
+			return err
+		}
+	}
+}

@@ -1,0 +1,72 @@
+package store_test
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"mirnode/iscc"
+	"mirnode/protocol"
+	"mirnode/store"
+)
+
+var looks = iscc.Code{Medium: iscc.Image, Bits: iscc.MaxBits, Body: [4]uint64{0xffff, 1<<64 - 1, 1<<64 - 1}}
+
+func contentCode(t *testing.T, issuer, artifact, second int, flipped uint64) *protocol.ContentCode {
+	p := protocol.ContentCodePayload{Artifact: [32]byte{byte(artifact)}, Code: looks, IssuerID: fmt.Sprintf("issuer_%032x", issuer),
+		Timestamp: noon.Add(time.Duration(second) * time.Second).Format(time.RFC3339)}
+	p.Code.Body[0] ^= flipped
+	c, err := protocol.NewContentCode(p.Encode(), subject(1), make([]byte, 64))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+func TestNobodyCrowdsOutACode(t *testing.T) {
+	dir := t.TempDir()
+	s, flood, honest := open(t, dir, withLog(store.Options{FlushClaims: 16})), newOtherLog("flood.example"), newOtherLog("other.example")
+	honest.add(contentCode(t, 1, 1, 9, 0xff), contentCode(t, 1, 1, 0, 0xfff)) // the later one counts, though it came first
+	for i := range 50 {
+		flood.add(contentCode(t, 10+i, i, 0, 0))
+		honest.add(contentCode(t, 2, i, 0, 0))
+	}
+	for _, log := range []*otherLog{flood, honest} {
+		log.mirror(t, s)
+		log.process(t, s, store.Held)
+	}
+	for range 2 {
+		found, more, err := s.SimilarCodes(t.Context(), looks, 4)
+		if err != nil || !more || len(found) != 4 || found[3].RecordHash() != honest.records[0].RecordHash() {
+			t.Fatal(len(found), more, err)
+		}
+		if err := errors.Join(s.Close(), os.Remove(filepath.Join(dir, "index.db"))); err != nil {
+			t.Fatal(err)
+		}
+		s = open(t, dir, withLog(store.Options{}))
+	}
+}
+
+func TestUpgradeFetchesTheCodesThatWereSkipped(t *testing.T) {
+	dir := t.TempDir()
+	s, other := open(t, dir, withLog(store.Options{})), newOtherLog("other.example")
+	other.add(contentCode(t, 1, 1, 0, 0))
+	other.mirror(t, s)
+	other.process(t, s, store.Skipped)
+	other.add(contentCode(t, 1, 2, 0, 0)) // not processed yet
+	other.mirror(t, s)
+	s.Close()
+	setVersion(t, filepath.Join(dir, "log.db"), 3)
+	s = open(t, dir, withLog(store.Options{}))
+	if due, err := s.MissingDue(t.Context(), noon, 9, 9); err != nil || len(due) != 1 {
+		t.Fatal(due, err)
+	}
+	err := s.ResolveMissing(t.Context(), other.name(), 0, other.outcomes(0, 1, store.Held)[0], noon)
+	found, _, _ := s.SimilarCodes(t.Context(), looks, 9)
+	if status, _ := s.LogStatus(other.name()); err != nil || len(found) != 1 || status.Missing != 0 {
+		t.Error(found, status, err)
+	}
+}
