@@ -27,6 +27,7 @@ var answerTypes = map[string]any{
 	"getAssertion":        client.ProvenAssertion{},
 	"createAssertion":     client.Written{},
 	"editAssertion":       client.Written{},
+	"addContentCode":      client.Written{},
 	"revokeAssertion":     client.Written{},
 	"supersedeAssertion":  client.Written{},
 
@@ -82,6 +83,9 @@ func holdType(t testing.TB, operation string, w *httptest.ResponseRecorder) {
 	of, ok := answerTypes[operation]
 	if !ok || w.Code >= 300 || w.Body.Len() == 0 {
 		return
+	}
+	if bytes.HasPrefix(w.Body.Bytes(), []byte(`{"similarTo"`)) {
+		of = client.Similar{}
 	}
 	value := reflect.New(reflect.TypeOf(of))
 	decoder := json.NewDecoder(bytes.NewReader(w.Body.Bytes()))

@@ -47,7 +47,7 @@ func parseArtifact(s string) (artifact [32]byte, ok bool) {
 	return artifact, err == nil
 }
 
-// decodeLookup parses the body of POST /assertions/lookup. Hashes that are repeated stay so.
+// decodeLookup parses a body with hashes alone. Hashes that are repeated stay so.
 func decodeLookup(document []byte) ([][32]byte, error) {
 	var hashes [][32]byte
 	err := readShape(document, lookupLimits, lookupHint,

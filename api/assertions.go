@@ -11,6 +11,7 @@ import (
 
 	"mirnode/assertions"
 	"mirnode/hosted"
+	"mirnode/iscc"
 	"mirnode/protocol"
 )
 
@@ -21,6 +22,9 @@ type Assertions interface {
 	// truncated answer.
 	AppendLookup(ctx context.Context, dst []byte, artifact [32]byte, cursor string) ([]byte, error)
 	AppendBatch(ctx context.Context, dst []byte, artifacts [][32]byte) ([]byte, error)
+	// AppendSimilar and AppendSimilarBatch append those about content codes.
+	AppendSimilar(ctx context.Context, dst []byte, code iscc.Code) ([]byte, error)
+	AppendSimilarBatch(ctx context.Context, dst []byte, codes []iscc.Code) ([]byte, error)
 	// AppendGet appends an assertion with its proof, and AppendList a page of an issuer's
 	// assertions. They include the notes where caller, which may be nil, is the issuer itself.
 	AppendGet(ctx context.Context, dst []byte, id [32]byte, caller *hosted.Caller) ([]byte, error)
@@ -36,6 +40,7 @@ type Assertions interface {
 	CheckAssertion(ctx context.Context, id [32]byte) error
 	Create(ctx context.Context, caller hosted.Caller, in assertions.Submission) (*assertions.Written, error)
 	Revoke(ctx context.Context, caller hosted.Caller, id [32]byte, in assertions.Signed) (*assertions.Written, error)
+	AddCode(ctx context.Context, caller hosted.Caller, id [32]byte, in assertions.Signed) (*assertions.Written, error)
 	Supersede(ctx context.Context, caller hosted.Caller, id [32]byte, old assertions.Signed,
 		successor assertions.Submission) (*assertions.Written, error)
 	Edit(ctx context.Context, caller hosted.Caller, id [32]byte, patch assertions.Patch) (*assertions.Written, error)
@@ -50,6 +55,9 @@ var errNoAssertions = refuse(http.StatusNotFound, "ask another node", "this node
 func (a *API) lookUp(c *gin.Context) error {
 	if a.Assertions == nil {
 		return errNoAssertions
+	}
+	if asksSimilar(c) {
+		return a.lookUpSimilar(c)
 	}
 	artifact, cursor, err := lookupQuery(c)
 	if err != nil {
@@ -148,7 +156,7 @@ func (a *API) lookUpMany(c *gin.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	artifacts, err := decodeLookup(document)
+	artifacts, codes, err := decodeEitherLookup(document)
 	if err != nil {
 		return err
 	}
@@ -162,7 +170,7 @@ func (a *API) lookUpMany(c *gin.Context) (err error) {
 	}()
 	a.metrics.lookups.batch.Inc()
 	share, err := a.pages.acquire(c.Request.Context(), a.clientKey(c),
-		min(int64(len(artifacts))*foundReserve, manyReserve))
+		min(int64(len(artifacts)+len(codes))*foundReserve, manyReserve))
 	if err != nil {
 		return err
 	}
@@ -171,6 +179,9 @@ func (a *API) lookUpMany(c *gin.Context) (err error) {
 			return b, err
 		}
 		defer a.manyLookups.release()
+		if len(codes) > 0 {
+			return a.Assertions.AppendSimilarBatch(ctx, b, codes)
+		}
 		return a.Assertions.AppendBatch(ctx, b, artifacts)
 	})
 }

@@ -17,6 +17,7 @@ const (
 	writeSuperseded = "superseded"
 	writeRevoked    = "revoked"
 	writeEdited     = "edited"
+	writeCoded      = "coded"
 	writeDuplicate  = "duplicate" // of any of the above
 )
 
@@ -126,7 +127,7 @@ func (a *API) writing(decode func(id [32]byte, document []byte) (assertionWrite,
 // chargedWrite writes, and counts what was written against the payer's quotas. Revocations do not
 // count: they must be possible at any time.
 func (a *API) chargedWrite(c *gin.Context, write *assertionWrite, caller hosted.Caller) (*assertions.Written, error) {
-	counts := write.outcome != writeRevoked
+	counts := write.outcome != writeRevoked && write.outcome != writeCoded
 	if counts {
 		if err := a.chargeQuota(c, &caller, hosted.UseWrites); err != nil {
 			return nil, err

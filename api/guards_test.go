@@ -76,6 +76,7 @@ var guarded = []guardedRoute{
 	{"POST /assertions of a NOT_ISSUED_BY", (*publisher).newDenial},
 	{"POST /assertions/:assertionId/supersede", (*publisher).newSupersession},
 	{"PATCH /assertions/:assertionId", (*publisher).newEdit},
+	{"POST /assertions/:assertionId/content-code", (*publisher).newContentCode},
 	{"POST /assertions/:assertionId/revoke", (*publisher).newRevocation},
 	{"POST /assertions/lookup", fixed("/assertions/lookup", hashes(file("x")))},
 	{"GET /issuers/:issuerId/api-keys", own("/api-keys", "")},

@@ -485,6 +485,7 @@ paths:
       parameters:
         - {$ref: '#/components/parameters/ArtifactHash'}
         - {$ref: '#/components/parameters/LookupCursor'}
+        - {$ref: '#/components/parameters/Similar'}
       responses:
         '200': {$ref: '#/components/responses/Lookup'}
         '400': {$ref: '#/components/responses/NoHash'}
@@ -557,6 +558,7 @@ paths:
       parameters:
         - {$ref: '#/components/parameters/ArtifactHash'}
         - {$ref: '#/components/parameters/LookupCursor'}
+        - {$ref: '#/components/parameters/Similar'}
       responses:
         '200': {$ref: '#/components/responses/Lookup'}
         '400': {$ref: '#/components/responses/NoHash'}
@@ -578,10 +580,12 @@ paths:
           application/json:
             schema:
               type: object
-              required: [hashes]
+              minProperties: 1
+              maxProperties: 1
               additionalProperties: false
               properties:
                 hashes: {type: array, minItems: 1, maxItems: 100, items: {$ref: '#/components/schemas/AnyCaseHash'}, description: 'SHA-256 of the files'}
+                similar: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: 'Or content codes: then `results` is by code, in upper case'}
             examples:
               two: {$ref: '#/components/examples/LookupMany'}
       responses:
@@ -593,7 +597,10 @@ paths:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/ManyAssertions'}
+              schema:
+                anyOf:
+                  - {$ref: '#/components/schemas/ManyAssertions'}
+                  - {type: object, required: [results], properties: {results: {type: object, additionalProperties: {$ref: '#/components/schemas/Similar'}}}}
               examples:
                 two: {$ref: '#/components/examples/ManyAssertions'}
         '400': {$ref: '#/components/responses/NoHash'}
@@ -706,6 +713,64 @@ paths:
               schema: {$ref: '#/components/schemas/WrittenAssertion'}
               examples:
                 revoked: {$ref: '#/components/examples/RevokedAssertion'}
+        '400': {$ref: '#/components/responses/AssertionRejected'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/AssertionNotFound'}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
+  /assertions/{assertionId}/content-code:
+    post:
+      operationId: addContentCode
+      tags: [assertions]
+      summary: Say what an asserted file looks like
+      description: |
+        Scope `write`. The issuer signs the content code of an active assertion's file, so that `GET /assertions?similar=` finds its assertions about that file.
+        A later code replaces an earlier one. Codes have a rate limit of their own, as high as that of assertions, and count against no quota.
+      security: [{ApiKey: []}, {Session: []}]
+      parameters:
+        - {$ref: '#/components/parameters/AssertionId'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [payload, signature]
+              additionalProperties: false
+              properties:
+                payload:
+                  description: An object, or exactly the signed text, as with an assertion.
+                  oneOf:
+                    - type: string
+                    - type: object
+                      required: [version, artifactHash, algorithm, value, issuerId, timestamp]
+                      additionalProperties: false
+                      properties:
+                        version: {type: integer, const: 1}
+                        artifactHash: {$ref: '#/components/schemas/AnyCaseHash'}
+                        algorithm: {type: string, const: io.iscc.v0}
+                        value: {type: string, pattern: '^ISCC:E[EM]D[A-Z2-7]{52}$', description: An Image-Code or Video-Code of 256 bits}
+                        issuerId: {type: string}
+                        timestamp: {type: string}
+                signature: {type: string}
+                keyFingerprint: {type: string}
+                algorithm: {type: string, description: Of the key}
+      responses:
+        '200':
+          description: The assertion, with the receipt of the code. The same code by the same key again is a `duplicate`.
+          headers:
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/WrittenAssertion'}
+              examples:
+                coded: {$ref: '#/components/examples/CreatedAssertion'}
+        '402': {$ref: '#/components/responses/PaymentRequired'}
         '400': {$ref: '#/components/responses/AssertionRejected'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -4258,10 +4323,14 @@ components:
       in: query
       description: The `cursor` of the answer before, for the same hash.
       schema: {type: string, maxLength: 128}
+    Similar:
+      name: similar
+      in: query
+      description: In place of `hash`, an Image-Code or Video-Code of ISO 24138 with 64, 128, 192 or 256 bits. The request counts as ten.
+      schema: {type: string}
     ArtifactHash:
       name: hash
       in: query
-      required: true
       description: The SHA-256 of the file's bytes, 64 hex digits, either case.
       schema: {$ref: '#/components/schemas/AnyCaseHash'}
       example: e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855
@@ -4403,7 +4472,7 @@ components:
         X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
       content:
         application/json:
-          schema: {$ref: '#/components/schemas/Lookup'}
+          schema: {oneOf: [{$ref: '#/components/schemas/Lookup'}, {$ref: '#/components/schemas/Similar'}]}
           examples:
             one: {$ref: '#/components/examples/Lookup'}
             none: {$ref: '#/components/examples/EmptyLookup'}
@@ -5568,6 +5637,32 @@ components:
         supersededBy: {$ref: '#/components/schemas/AssertionId'}
         artifactHash: {allOf: [{$ref: '#/components/schemas/Hash'}], description: Absent in answers about one file}
         note: {type: string, description: To the issuer's own API key alone}
+    Similar:
+      type: object
+      description: What is asserted about files that look alike. Nothing in it is about the file itself.
+      required: [similarTo, bits, threshold, similar, truncated, guidance]
+      additionalProperties: false
+      properties:
+        similarTo: {type: string}
+        bits: {type: integer}
+        threshold: {type: integer, description: The greatest distance}
+        truncated: {type: boolean, description: There may be more}
+        guidance: {type: string}
+        similar:
+          type: array
+          maxItems: 10
+          description: Verified issuers first. Homes and issuers take turns, each with its nearest.
+          items:
+            type: object
+            required: [artifactHash, distance, code, record, receipt, assertions]
+            additionalProperties: false
+            properties:
+              artifactHash: {$ref: '#/components/schemas/Hash'}
+              distance: {type: integer, description: Bits that differ}
+              code: {type: string, description: "The issuer's word"}
+              record: {type: string, description: The code as it was signed}
+              receipt: {type: [string, 'null']}
+              assertions: {type: array, items: {$ref: '#/components/schemas/Assertion'}, description: The active ones of who signed the code}
     Lookup:
       type: object
       required: [artifactHash, assertions, conflicts, guidance]

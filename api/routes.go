@@ -96,6 +96,7 @@ func (a *API) assertionRoutes(engine *gin.Engine) {
 	a.write(engine, http.MethodPost, "/assertions", a.writing(a.createAssertion))
 	a.write(engine, http.MethodPost, "/assertions/:assertionId/revoke", a.writing(a.revokeAssertion))
 	a.write(engine, http.MethodPost, "/assertions/:assertionId/supersede", a.writing(a.supersedeAssertion))
+	a.write(engine, http.MethodPost, "/assertions/:assertionId/content-code", a.writing(a.addContentCode))
 	a.write(engine, http.MethodPatch, "/assertions/:assertionId", a.writing(a.editAssertion))
 }
 

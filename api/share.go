@@ -93,12 +93,21 @@ func (a *API) writeShared(c *gin.Context, contentType string, build func(*shared
 // sharePage is GET /a/{id}, and GET /assertions for a browser.
 func (a *API) sharePage(c *gin.Context) error {
 	c.Writer.Header()["Content-Security-Policy"] = publicCSP
-	return a.writeShared(c, pageType[0], func(s *shared, b []byte) ([]byte, error) { return pages.Append(b, s.Share) })
+	return a.writeShared(c, pageType[0], func(s *shared, b []byte) ([]byte, error) {
+		if s.State == words.None && asksSimilar(c) {
+			found, err := a.findSimilar(c)
+			if err != nil {
+				return b, err
+			}
+			s.Reading, s.Alike = words.ReadSimilar(found, s.Name)
+		}
+		return pages.Append(b, s.Share)
+	})
 }
 
 // lookUpOrShare is GET /assertions.
 func (a *API) lookUpOrShare(c *gin.Context) error {
-	if c.Writer.Header()["Vary"] = byAccept; wantsPage(c) {
+	if c.Writer.Header()["Vary"] = byAccept; wantsPage(c) && !asksSimilar(c) {
 		return a.forPeople(a.sharePage)(c)
 	}
 	return a.lookUp(c)

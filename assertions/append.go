@@ -40,7 +40,11 @@ func (s *Service) append(
 			return nil, err
 		}
 	}
-	appended, err := s.store.AppendRecords(ctx, batch, store.CheckPreconditions)
+	var rules []store.Rule
+	if records[0].Kind() != protocol.KindContentCode { // of these the latest counts, in whatever order they come
+		rules = append(rules, store.CheckPreconditions)
+	}
+	appended, err := s.store.AppendRecords(ctx, batch, rules...)
 	if errors.Is(err, store.ErrConflict) {
 		return nil, invalid("look up the issuer's assertions about the artifact, and send a new request",
 			"another write came first: %v", err)
@@ -73,6 +77,8 @@ func (s *Service) verify(ctx context.Context, issuerID string, record protocol.R
 	switch of := record.(type) {
 	case *protocol.Assertion:
 		refusal = verifier.Assertion(of, issuer, s.now())
+	case *protocol.ContentCode:
+		refusal = verifier.ContentCode(of, issuer, s.now())
 	case *protocol.Revocation:
 		refusal = verifier.Revocation(of, issuer, s.now())
 	}

@@ -23,6 +23,7 @@ type Share struct {
 	ID      string // the file's SHA-256, or the claim's ID
 	Cursor  string // leads to more statements; "" for none
 	Damaged bool   // the node cannot read all of them
+	Alike   []words.Likeness
 }
 
 func (Share) template() string { return "share.html" }

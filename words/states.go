@@ -22,6 +22,7 @@ const (
 	Version   State = "version" // it was made out of another file
 	Described State = "described"
 	Withdrawn State = "withdrawn"
+	Similar   State = "similar" // nothing is said about it, but about one that looks like it
 	None      State = "none"
 	Claimed   State = "claim" // of a claim, and no file
 )
@@ -38,6 +39,7 @@ var looks = map[State]struct{ colour, icon string }{
 	Version:   {"#0f6b76", "M9 9h11v11H9zM5 15H4V4h11v1"},
 	Described: {"#0f6b76", "M4 5h16v11H10l-4 4v-4H4z"},
 	Withdrawn: {"#566072", "M9 4L4 9l5 5M4 9h10a5 5 0 010 11h-3"},
+	Similar:   {"#566072", "M4 10c5-7 11 5 16-2M4 17c5-7 11 5 16-2"},
 	None:      {"#566072", "M5 12h1M11.5 12h1M18 12h1"},
 }
 

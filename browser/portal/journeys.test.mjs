@@ -2,3 +2,4 @@
 import "./signer.mjs";
 import "./shop.mjs";
 import "./team.mjs";
+import "./copies.mjs";

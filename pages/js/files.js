@@ -4,16 +4,25 @@ import { find, say } from "./dom.js";
 /** @type {Worker | undefined} */
 let worker;
 
-/**
- * hash gives a file's SHA-256, or "" for what cannot be read. It takes one file at a time.
- * @param {File} file @param {HTMLProgressElement} progress @returns {Promise<string>}
- */
-export const hash = (file, progress) => new Promise((resolve, reject) => {
+/** @type {Promise<unknown>} */
+let queue = Promise.resolve();
+
+/** The worker takes one file after the other. @param {object} task @param {HTMLProgressElement} [progress] @returns {Promise<string>} */
+const work = (task, progress) => (queue = queue.catch(() => {}).then(() => new Promise((resolve, reject) => {
   worker ??= new Worker("/js/hasher.js", { type: "module" });
-  worker.onmessage = ({ data }) => ("hash" in data ? resolve(data.hash) : (progress.value = data.bytes));
+  worker.onmessage = ({ data }) => ("result" in data ? resolve(data.result) : progress && (progress.value = data.bytes));
   worker.onerror = () => ((worker = undefined), reject(new Error(say("js.unreachable").join(""))));
-  worker.postMessage(file);
-});
+  worker.postMessage(task);
+})));
+
+/** hash gives a file's SHA-256, or "" for what cannot be read. @param {File} file @param {HTMLProgressElement} progress */
+export const hash = (file, progress) => work({ file }, progress);
+
+/** contentCode gives that of a picture, or "". @param {File} file */
+export const contentCode = (file) => work({ file, code: true });
+
+/** whyNoCode gives "" for a file of which nobody expects one. @param {File} file */
+export const whyNoCode = (file) => (/^(image|video)/.test(file.type) ? say(`js.code.${file.type.slice(0, 5)}`).join("") : "");
 
 /** @param {File} file */
 export const progressOf = (file) =>

@@ -1,5 +1,6 @@
-// The worker that hashes the look-up page's files, one for each message.
+// The worker that hashes files, or makes their content codes, one for each message.
+import { imageCode } from "./iscc.js";
 import { hashFile } from "./mir.js";
 
-onmessage = ({ data: file }) =>
-  hashFile(file, (bytes) => postMessage({ bytes })).then((hash) => postMessage({ hash }), () => postMessage({ hash: "" }));
+onmessage = async ({ data: { file, code } }) =>
+  postMessage({ result: await (code ? imageCode(file) : hashFile(file, (bytes) => postMessage({ bytes }))).catch(() => "") });

@@ -1,8 +1,9 @@
-// The look-up page: files are hashed here, and only the hash is sent. The answer is a part of the file's share page.
+// The look-up page: files are hashed here, and never sent.
 import { verifyHere } from "./buttons.js";
-import { element, fetchText, find, parseHTML, reason, say } from "./dom.js";
+import { element, find, say } from "./dom.js";
 import { hash, nameOf, onFiles, progressOf, textOf } from "./files.js";
 import { MAX_SAVED_BYTES } from "./mir.js";
+import { aboutFile, failed, onRecord } from "./record.js";
 import { showSteps } from "./steps.js";
 
 let queue = Promise.resolve();
@@ -13,9 +14,6 @@ async function savedProof(file) {
   const text = await textOf(file);
   return /^\s*</.test(text) && text.includes('="mir-proof"') ? text : null;
 }
-
-/** @param {string} path @param {string} key */
-const link = (path, key) => Object.assign(element("a", "button", ...say(key)), { href: path });
 
 /** @param {File} file @param {HTMLProgressElement} progress */
 async function answer(file, progress) {
@@ -29,17 +27,7 @@ async function answer(file, progress) {
     const today = await onRecord(verified.claim?.id ?? verified.assertions[0].artifactHash).catch(failed);
     return element("div", "", box, element("p", "eyebrow", ...say("js.today")), today);
   }
-  return onRecord(sum);
-}
-
-/** @param {unknown} error */
-const failed = (error) => element("p", "caution", ...say("js.file.failed", reason(error)));
-
-/** @param {string} id of a claim, or a file's hash */
-async function onRecord(id) {
-  const reading = find(".reading", parseHTML(await fetchText(`/a/${id}`)));
-  reading.querySelector(".actions")?.append(link(`/a/${id}`, "js.share"));
-  return reading;
+  return aboutFile(file, sum);
 }
 
 /** @param {File[]} files */

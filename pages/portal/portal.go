@@ -32,7 +32,7 @@ type Page struct {
 }
 
 var templates = sync.OnceValue(func() *template.Template {
-	scripts, _ := json.Marshal(words.With("do.", "js.file.", "js.unreachable", "js.copied", "js.selected")) // texts
+	scripts, _ := json.Marshal(words.With("do.", "js.file.", "js.code.", "js.unreachable", "js.copied", "js.selected"))
 	return template.Must(pages.Templates().Funcs(template.FuncMap{
 		"sentence": sentence, "standing": words.Standing, "statement": words.StatementOf, "title": title,
 		"types": protocol.AssertionTypes, "eventTypes": protocol.CoreTypes, "scopes": hosted.Scopes,

@@ -1,10 +1,7 @@
 // What is captured of a file.
-import { hash, nameOf, textOf } from "../../js/files.js";
+import { contentCode, hash, nameOf, textOf, whyNoCode } from "../../js/files.js";
 import { ask, issuer, text } from "./common.js";
 import { patiently } from "./many.js";
-
-/** @type {Promise<unknown>} */
-let queue = Promise.resolve();
 
 /** Refuses what only stands in for a file: a denial of it would apply to every failed download. @param {File} file */
 async function check(file) {
@@ -17,17 +14,18 @@ async function check(file) {
   if (/^\s*-----BEGIN [A-Z ]*PRIVATE KEY/.test(start)) throw new Error(text("do.file.key"));
 }
 
-/** Hashes a file after those before it. Errors are for people. @param {File} file @param {HTMLProgressElement} progress */
-export function capture(file, progress) {
-  const captured = queue.then(async () => {
-    const artifactHash = await hash(file, progress);
-    if (!artifactHash) throw new Error(text("js.file.unreadable"));
-    await check(file);
-    return { artifactHash };
-  }).finally(() => progress.remove());
-  queue = captured.catch(() => {});
-  return captured;
+/** Errors are for people. @param {File} file @param {HTMLProgressElement} progress */
+export async function capture(file, progress) {
+  const [artifactHash, code] = await Promise.all([hash(file, progress), contentCode(file)]).finally(() => progress.remove());
+  if (!artifactHash) throw new Error(text("js.file.unreadable"));
+  await check(file);
+  const why = code ? "" : whyNoCode(file);
+  return { artifactHash, code, lacks: why && `${why} ${text("do.code.later")}` };
 }
+
+/** @param {(members: object) => Promise<object>} sign @param {string} id of an assertion @param {string} artifactHash @param {string} value */
+export const publishCode = (sign, id, artifactHash, value) =>
+  patiently(async () => ask("POST", `/assertions/${id}/content-code`, await sign({ artifactHash, algorithm: "io.iscc.v0", value })));
 
 /** The browser goes by a file's name for its type, so none of this is signed. @param {File} file */
 export const metadataOf = (file) => ({

@@ -1,13 +1,14 @@
 // Match file: finds the issuer's assertions about files, and fills in what they lack.
 import { element as make, reason } from "../../js/dom.js";
 import { nameOf, onFiles, progressOf } from "../../js/files.js";
-import { capture, metadataOf, ownAssertions } from "./artifact.js";
+import { capture, metadataOf, ownAssertions, publishCode } from "./artifact.js";
 import { ask, element, linkTo, pageOf, run, text } from "./common.js";
+import { signer } from "./keyring.js";
 import { patiently } from "./many.js";
 
 /** @param {File} file @param {HTMLElement} found @param {HTMLProgressElement} progress */
 async function match(file, found, progress) {
-  const { artifactHash } = await capture(file, progress), own = await ownAssertions(artifactHash);
+  const { artifactHash, code, lacks } = await capture(file, progress), own = await ownAssertions(artifactHash);
   if (own.length === 0) return found.append(make("small", "", text("do.match.none")));
   /** @type {(() => Promise<unknown>)[]} */
   const mends = [];
@@ -16,6 +17,12 @@ async function match(file, found, progress) {
     const missing = Object.entries(metadataOf(file)).filter(([name]) => !a.metadata?.[name] && !a.signed[name]);
     if (!a.revoked && missing.length > 0) mends.push(() => ask("PATCH", `/assertions/${a.id}`, Object.fromEntries(missing)));
   }
+  const active = own.find((a) => !a.revoked);
+  /** @type {{similar: {assertions: {id: string}[]}[]}} */
+  const { similar } = active && code ? await patiently(() => ask("GET", `/assertions?similar=${code}`)) : { similar: [] };
+  const uncoded = active && code && !similar.some((m) => m.assertions.some((a) => a.id === active.id));
+  found.append(make("small", "", uncoded ? text("do.code.missing") : lacks));
+  if (uncoded) mends.push(async () => publishCode(await signer(), active.id, artifactHash, code));
   if (mends.length === 0) return;
   const button = make("button", "", text("do.match.fill"));
   button.addEventListener("click", () => run(button, async () => {

@@ -3,7 +3,7 @@ import "./keys.js";
 import { element as make, reason } from "../../js/dom.js";
 import { nameOf, onFiles, progressOf } from "../../js/files.js";
 import { define } from "./actions.js";
-import { capture, metadataOf, ownAssertions } from "./artifact.js";
+import { capture, metadataOf, ownAssertions, publishCode } from "./artifact.js";
 import { ask, element, linkTo, pageOf, Refusal, text } from "./common.js";
 import { signer } from "./keyring.js";
 import { patiently, withProgress } from "./many.js";
@@ -41,7 +41,7 @@ class Chosen {
 
   /** @param {Awaited<ReturnType<typeof signer>>} sign @param {object} saying @param {FormData} data */
   async publish(sign, saying, data) {
-    const { artifactHash } = await this.captured, title = this.title.value.trim(), names = data.has("names");
+    const { artifactHash, code, lacks } = await this.captured, title = this.title.value.trim(), names = data.has("names");
     const type = String(data.get("type")), excluded = type.endsWith("ISSUED_BY") ? ["ISSUED_BY", "NOT_ISSUED_BY"] : [type];
     const said = (await ownAssertions(artifactHash)).find((a) => !a.revoked && excluded.includes(a.type));
     if (said) throw new Error(text(said.type === type ? "do.twice" : "do.opposite"), { cause: said.id });
@@ -50,8 +50,12 @@ class Chosen {
       displayName: names || title !== this.metadata.displayName.trim() ? title : "", tags: tagsOf(data.get("tags")), note: data.get("note"),
     };
     const { assertion } = await patiently(async () => ask("POST", "/assertions", { ...await sign({ ...saying, artifactHash }), ...unsigned }));
+    const copies = !data.has("codes") ? "" : !code ? lacks : await publishCode(sign, assertion.id, artifactHash, code).then(
+      () => text("do.code.done"),
+      (error) => text("do.code.failed", reason(error)));
     const share = Object.assign(linkTo(`/a/${artifactHash}`, text("do.share")), { className: "button" });
-    element("#signed").append(make("li", "", make("div", "", linkTo(pageOf(assertion.id), title || artifactHash), " ", make("b", "", assertion.type)), share));
+    const done = make("div", "", linkTo(pageOf(assertion.id), title || artifactHash), " ", make("b", "", assertion.type), make("small", "", copies));
+    element("#signed").append(make("li", "", done, share));
     this.remove();
   }
 }

@@ -1,0 +1,69 @@
+package assertions
+
+import (
+	"context"
+	"time"
+
+	"mirnode/hosted"
+	"mirnode/protocol"
+)
+
+// AddCode accepts the content code of an active assertion's artifact, which counts for all that the issuer asserts
+// about it. It replaces an earlier one; the same code by the same key is a duplicate. Errors are those of Create.
+func (s *Service) AddCode(ctx context.Context, caller hosted.Caller, id [32]byte, in Signed) (*Written, error) {
+	p, err := protocol.ParseContentCodePayload(in.Payload)
+	if err != nil {
+		return nil, err
+	}
+	release, err := s.locks.acquire(ctx, p.Artifact)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+	state, err := s.held(ctx, id)
+	switch {
+	case err != nil:
+		return nil, err
+	case state == nil:
+		return nil, unknownAssertion(id)
+	case string(state.Issuer) != p.IssuerID:
+		return nil, forbidden("make an assertion of your own about the file first", "the assertion is another issuer's")
+	case state.Artifact != p.Artifact || state.Revocation != nil:
+		return nil, invalid("name an active assertion about the payload's artifactHash",
+			"the assertion is revoked, or about another file")
+	}
+	issuer, err := s.authorize(ctx, caller, p.IssuerID, hosted.CreateAction(protocol.AssertionType(state.Type)))
+	if err != nil {
+		return nil, err
+	}
+	record, err := s.codeRecord(in, p, issuer)
+	if err != nil {
+		return nil, err
+	}
+	switch before, err := s.store.ContentCode(ctx, p.Artifact, p.IssuerID); {
+	case err != nil:
+		return nil, err
+	case before == nil:
+	case before.Code == p.Code && before.KeyFingerprint == record.KeyFingerprint:
+		receipt, err := s.store.LogReceipt(ctx, before.RecordHash())
+		return &Written{State: *state, Duplicate: true, Receipt: &receipt}, err
+	case !p.Time.After(before.Time):
+		return nil, invalid("sign it again with a later timestamp", "the issuer's code of %s is not older, and counts",
+			before.Time.Format(time.RFC3339Nano))
+	}
+	return s.append(ctx, issuer.ID, id, "", record)
+}
+
+// codeRecord returns the content code, if the issuer signed it just now.
+func (s *Service) codeRecord(
+	in Signed, p *protocol.ContentCodePayload, issuer *protocol.Issuer,
+) (*protocol.ContentCode, error) {
+	if err := s.checkTime("payload", p.Timestamp, p.Time); err != nil {
+		return nil, err
+	}
+	proven, err := in.verify(issuer, s.now())
+	if err != nil {
+		return nil, err
+	}
+	return protocol.NewContentCode(proven.signed, proven.key.Fingerprint, proven.signature)
+}

@@ -1,0 +1,49 @@
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { resolve } from "node:path";
+import { test } from "node:test";
+import { enter, files, look, mir, see } from "../harness.mjs";
+import { arrive, choose, file, follow, makeIssuer, makeKey, pick, push, unlock } from "./steps.mjs";
+
+test("a copy of a picture finds what was said about the original", async (t) => {
+  const photos = `${execFileSync("go", ["list", "-m", "-f", "{{.Dir}}", "golang.org/x/image"], { encoding: "utf8" }).trim()}/testdata`;
+  const names = execFileSync("/usr/bin/python3", [resolve("../iscc/media/testdata/pictures.py"), `${photos}/yellow_rose.png`], { cwd: files, encoding: "utf8" })
+    .match(/^\S+/gm).filter((name) => !name.endsWith(".tif"));
+  const page = await arrive(t, "/sign", "garden@example.org"), at = (name) => ({ path: `${files}/${name}` });
+  await makeIssuer(page, "Garden News");
+  await makeKey(page, "Ed");
+
+  await page.evaluate(() => document.body.append(Object.assign(document.createElement("input"), { type: "file", multiple: true, id: "all" })));
+  await page.setInputFiles("#all", names.map((name) => at(name).path));
+  const codes = await page.evaluate(async () => Promise.all([...document.querySelector("#all").files].map((await import("/js/files.js")).contentCode)));
+  mir("code", ...names).match(/^\S+/gm).forEach((code, i) => {
+    const differ = [...code].filter((letter, j) => letter !== codes[i][j]).length;
+    assert(differ <= (/jpg|webp|alpha/.test(names[i]) ? 8 : 0), `${names[i]}: ${codes[i]}, and ${code} in Go`);
+  });
+
+  await choose(page, "Choose files", at("plain.png"), file("film.mp4"));
+  await pick(page, "What do you say?", "This");
+  await push(page, "Sign and publish");
+  await see(page, "With its content code");
+  await see(page, "cannot make the content code of a video");
+  const later = { path: `${photos}/video-001.png` }, copy = () => mir("lookup", `${photos}/video-001.lossy.webp`);
+  await choose(page, "Choose files", later);
+  await enter(page.getByLabel("Publish content codes"), "Space");
+  await push(page, "Sign and publish");
+  await see(page, "Published: 1 of 1.");
+  assert.throws(copy, ({ stdout }) => !stdout.includes("Garden News"));
+  await follow(page, "Match file");
+  await choose(page, "Choose files", later);
+  await push(page, "Publish what is missing");
+  await unlock(page);
+  await see(page, "Saved.");
+  assert.throws(copy, ({ stdout, status }) => stdout.includes("Garden News") && status === 1);
+
+  for (const address of ["/badge", "/"]) {
+    await page.goto(address);
+    await choose(page, "Choose", at("plain.webp"));
+    await see(page, "Garden News says of one that looks like it: not ours");
+    assert.equal(await page.locator("mir-badge").count(), 0);
+  }
+  await look(page, "lookup-similar");
+});

@@ -1,0 +1,32 @@
+package client
+
+import "context"
+
+// Similar is what is asserted about files that look like one. None of it is about that file itself.
+type Similar struct {
+	Code      string  `json:"similarTo"`
+	Bits      int     `json:"bits"`      // of Code
+	Threshold int     `json:"threshold"` // the greatest Distance
+	Matches   []Match `json:"similar" answer:"required"`
+	Truncated bool    `json:"truncated"` // there may be more
+	Guidance  string  `json:"guidance"`
+}
+
+// Match is a file for which an issuer signed a similar code.
+type Match struct {
+	ArtifactHash string      `json:"artifactHash"`
+	Distance     int         `json:"distance"` // bits that differ
+	Code         string      `json:"code"`
+	ProvenRecord             // protocol.ParseContentCode reads it
+	Assertions   []Assertion `json:"assertions"` // that issuer's active ones
+}
+
+// LookUpSimilar finds files by a content code, which package iscc/media makes.
+func (c *Client) LookUpSimilar(ctx context.Context, code string) (*Similar, error) {
+	return get[Similar](ctx, c, "/assertions", query("similar", code))
+}
+
+// AddContentCode adds a protocol.ContentCodePayload to an active assertion. It needs the scope "write".
+func (c *Client) AddContentCode(ctx context.Context, id string, code Signed) (*Written, error) {
+	return post[Written](ctx, c, path("assertions", id, "content-code"), code)
+}
