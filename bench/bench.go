@@ -91,6 +91,7 @@ var benchmarks = []struct {
 	{"audit", benchAudit},
 	{"start", benchStart},
 	{"assertions", benchAssertions},
+	{"similar", benchSimilar},
 	{"spread", benchSpread},
 	{"catchup", benchCatchUp},
 }

@@ -60,7 +60,7 @@ func newRootCommand(s cli.Streams) *cobra.Command {
 		domain.NewCommand(),
 		domain.NewKeyCommand(),
 		claim.NewSubjectCommand(),
-		assertion.NewHashCommand(),
+		assertion.NewHashCommand(), assertion.NewCodeCommand(),
 		log.NewReceiptCommand(),
 		log.NewCommand(),
 		node.NewCommand(),

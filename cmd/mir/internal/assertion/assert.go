@@ -52,6 +52,7 @@ func NewAssertCommand() *cobra.Command {
 	cmd.Flags().StringVar(&a.kind, "type", "", "type of the assertion: "+strings.Join(typeNames(), ", "))
 	cmd.Flags().StringVar(&a.hash, "hash", "", "the SHA-256 of a file that is not here, instead of FILE")
 	cmd.Flags().BoolVar(&a.asIs, flagAsIs, false, "accept an empty file, or one that only stands in for another")
+	cmd.Flags().Bool(flagNoCode, false, "publish no content code: re-encoded copies of pictures and videos are not found")
 	cli.RequireFlags(cmd, "type")
 	return cmd
 }

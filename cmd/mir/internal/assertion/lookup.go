@@ -27,6 +27,7 @@ func NewLookupCommand() *cobra.Command {
 			"openssl, certutil, Get-FileHash, …), also on standard\n" +
 			"input; or give a look-up link: its hash is looked up at the node of --node or MIR_NODE if either names " +
 			"one, else at the link's.\n\n" +
+			"If nothing is said about a picture or a video, its content code is sent, which finds files that look like it.\n\n" +
 			"A node verifies what it returns, but you need not trust it: `mir assertion verify ASSERTION-ID` " +
 			"verifies an assertion here.\n\n" +
 			"Exit code 0: there are assertions about each file. 1: at least one file has none, which is no evidence " +
@@ -51,13 +52,15 @@ func NewLookupCommand() *cobra.Command {
 		},
 	}
 	addReadFlags(cmd)
+	cmd.Flags().Bool(flagNoCode, false, "do not look for similar pictures and videos: send nothing but hashes")
 	return cmd
 }
 
 // lookup is a node's answer about one file.
 type lookup struct {
 	client.Lookup
-	raw json.RawMessage
+	raw     json.RawMessage
+	similar client.Similar
 }
 
 // UnmarshalJSON also keeps the answer as it is.
@@ -85,6 +88,9 @@ func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact) error {
 			sortForDisplay(answer.Assertions, answer.Conflicts)
 			if len(answer.Assertions) == 0 {
 				nothing = true
+				if err := answer.addSimilar(cmd, node, questions[i]); err != nil {
+					return err
+				}
 			} else if first == "" {
 				first = answer.Assertions[0].ID
 			}
@@ -156,12 +162,18 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 		page.Text(page.Bold(cli.Printable(q.path)))
 	}
 	page.Text(q.hash)
-	reading := words.Read(&l.Lookup, node)
+	reading, alike := words.ReadSimilar(&l.similar, node)
+	if alike == nil {
+		reading = words.Read(&l.Lookup, node)
+	}
 	page.Line()
 	for _, sentence := range append([]words.Sentence{reading.Headline}, reading.Cautions...) {
 		page.Sentence(spans(sentence)...)
 	}
 	page.Text(reading.Caveat)
+	for i := range alike {
+		describeLikeness(page, &alike[i])
+	}
 	if l.Conflicts {
 		page.Text("\n" +
 			page.Red("CONFLICT: the assertions about this file contradict each other. Read who says what."))

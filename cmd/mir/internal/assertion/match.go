@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -18,10 +20,10 @@ func newMatchCommand() *cobra.Command {
 	var m matching
 	cmd := &cobra.Command{
 		Use:   "match FILE...",
-		Short: "Find your assertions about local files, and fill in what they lack: name, size, type",
+		Short: "Find your assertions about local files, and fill in what they lack: name, size, type, content code",
 		Long: "Hashes the files here, finds the issuer's own active assertions about them, and adds the file's name, " +
 			"its size, its type and a display name to their metadata if\n" +
-			"these are missing. Signed values are never changed.\n\n" +
+			"these are missing. Signed values are never changed. The content code of a picture or a video is signed and added.\n\n" +
 			"Exit code 0: each file has an assertion. 1: a file has none.",
 		Example: "  mir assertion match press/*.jpg\n  mir assertion match --dry-run photo.jpg",
 		Args:    cobra.MinimumNArgs(1),
@@ -31,10 +33,15 @@ func newMatchCommand() *cobra.Command {
 				return err
 			}
 			m.cmd, m.issuer, m.home = cmd, id.IssuerID, home
+			m.signer = sync.OnceValues(func() (*assertionSigner, error) {
+				return newAssertionSigner(cmd, &assertFlags{retryFor: time.Minute})
+			})
 			return m.files(args)
 		},
 	}
 	issuer.AddIssuerFlags(cmd)
+	issuer.AddSigningFlags(cmd)
+	cmd.Flags().Bool(flagNoCode, false, "publish no content codes")
 	cmd.Flags().BoolVar(&m.overwrite, "overwrite", false, "also replace existing names, sizes and types")
 	cmd.Flags().BoolVar(&m.dryRun, "dry-run", false, "change nothing: print what would be")
 	cmd.Flags().BoolVar(&m.withoutName, "no-filename", false, "do not publish the files' names")
@@ -46,6 +53,7 @@ type matching struct {
 	cmd    *cobra.Command
 	issuer string
 	home   *cli.Client
+	signer func() (*assertionSigner, error) // only content codes need the key
 
 	overwrite, dryRun, withoutName bool
 }
@@ -57,7 +65,8 @@ type matched struct {
 	AssertionID string       `json:"assertionId,omitzero"` // "": the issuer has no assertion about the file
 	Type        string       `json:"type,omitzero"`
 	Changed     bool         `json:"changed"`
-	Set         metadataPart `json:"set,omitzero"` // what was set, or would be with --dry-run
+	Set         metadataPart `json:"set,omitzero"`         // what was set, or would be with --dry-run
+	ContentCode string       `json:"contentCode,omitzero"` // the same
 }
 
 func (m *matching) files(names []string) error {
@@ -95,7 +104,6 @@ func (m *matching) file(a *artifact, got []client.Assertion) (found bool, err er
 		if own.Issuer.ID != m.issuer || own.Revoked {
 			continue
 		}
-		found = true
 		result := matched{
 			File: a.path, Hash: a.hash, AssertionID: own.ID, Type: string(own.Type), Set: m.lacking(a, &own),
 		}
@@ -106,6 +114,10 @@ func (m *matching) file(a *artifact, got []client.Assertion) (found bool, err er
 				return false, err
 			}
 		}
+		if !found {
+			found, result.ContentCode = true, m.addCode(a, own.ID)
+			result.Changed = result.Changed || result.ContentCode != "" && !m.dryRun
+		}
 		if err := m.print(result); err != nil {
 			return false, err
 		}
@@ -114,6 +126,31 @@ func (m *matching) file(a *artifact, got []client.Assertion) (found bool, err er
 		return false, m.print(matched{File: a.path, Hash: a.hash})
 	}
 	return true, nil
+}
+
+// addCode publishes the file's content code unless it finds the assertion already, and returns it then.
+func (m *matching) addCode(a *artifact, id string) string {
+	code, ok := a.wantedCode(m.cmd)
+	if !ok {
+		return ""
+	}
+	found, _, err := cli.Get[client.Similar](m.home, "/assertions?similar="+code.String())
+	if err == nil && slices.ContainsFunc(found.Matches, func(like client.Match) bool {
+		return slices.ContainsFunc(like.Assertions, func(own client.Assertion) bool { return own.ID == id })
+	}) {
+		return ""
+	}
+	if err == nil && !m.dryRun {
+		var signer *assertionSigner
+		if signer, err = m.signer(); err == nil {
+			err = signer.addCode(id, a, code)
+		}
+	}
+	if err != nil {
+		warnOfCode(m.cmd, a, err)
+		return ""
+	}
+	return code.String()
 }
 
 func (m *metadataPart) isZero() bool { return m.words() == "" }
@@ -153,14 +190,18 @@ func (m *matching) print(r matched) error {
 		return cli.PrintJSON(m.cmd, r)
 	case r.AssertionID == "":
 		return cli.Print(m.cmd, "%s: you have no assertion about it\n", r.File)
-	case r.Set.isZero():
+	case r.Set.isZero() && r.ContentCode == "":
 		return cli.Print(m.cmd, "%s: %s %s is complete\n", r.File, r.Type, r.AssertionID)
 	}
 	done := "filled in"
 	if m.dryRun {
 		done = "would be filled in"
 	}
-	return cli.Print(m.cmd, "%s: %s %s %s: %s\n", r.File, r.Type, r.AssertionID, done, r.Set.words())
+	set := r.Set.words()
+	if r.ContentCode != "" {
+		set = strings.TrimPrefix(set+", content code "+r.ContentCode, ", ")
+	}
+	return cli.Print(m.cmd, "%s: %s %s %s: %s\n", r.File, r.Type, r.AssertionID, done, set)
 }
 
 // words lists what is set.

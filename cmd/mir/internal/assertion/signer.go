@@ -194,10 +194,13 @@ func (signer *assertionSigner) assert(kind protocol.AssertionType, a *artifact) 
 	if err != nil {
 		return err
 	}
-	if err := signer.create("/assertions", request, request, payload, a.path); err != nil || signer.flags.dryRun {
+	if err := signer.create("/assertions", request, request, payload, a.path); err != nil {
 		return err
 	}
-	signer.warnOfContradiction(payload)
+	if !signer.flags.dryRun {
+		signer.warnOfContradiction(payload)
+	}
+	signer.publishCode(payload.ID(), a)
 	return nil
 }
 

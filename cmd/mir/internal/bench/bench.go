@@ -57,7 +57,14 @@ func NewCommand() *cobra.Command {
 	cmd.Flags().IntVar(&options.Issuers, "issuers", options.Issuers, "issuers of these assertions")
 	cmd.Flags().IntVar(&options.Subscribers, "subscribers", options.Subscribers, "connections that read one feed")
 	cmd.Flags().StringVar(&options.Dir, "dir", "", "where the data is built (default: the system's temporary folder)")
-	cmd.AddCommand(newAppenderCommand(), newSimulateCommand())
+	cmd.AddCommand(newAppenderCommand(), newSimulateCommand(), &cobra.Command{
+		Use:   "copies DIR",
+		Short: "Re-encode the *.jpg and *.mp4 in a folder with ffmpeg, and count the copies that are found",
+		Args:  cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return bench.Copies(cmd.Context(), cmd.OutOrStdout(), args[0])
+		},
+	})
 	return cmd
 }
 

@@ -1,0 +1,158 @@
+package assertion
+
+import (
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/client"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/iscc"
+	"mirnode/iscc/media"
+	"mirnode/protocol"
+	"mirnode/words"
+)
+
+const flagNoCode = "no-content-code"
+
+// NewCodeCommand returns `mir code`.
+func NewCodeCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "code FILE...",
+		Short: "Print the content code of pictures and videos, by which re-encoded copies are found",
+		Long: "Prints the Image-Code or Video-Code of ISO 24138 (ISCC), with 256 bits. Videos need ffmpeg. The exit " +
+			"code is 1 if a file has none.",
+		Args: cobra.MinimumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) (failed error) {
+			for _, name := range args {
+				if err := printCode(cmd, name); err != nil {
+					printFileError(cmd, name, err)
+					failed = cli.Rejected(nil)
+				}
+			}
+			return failed
+		},
+	}
+}
+
+func printCode(cmd *cobra.Command, name string) error {
+	a, err := readArtifact(cmd, name)
+	if err != nil {
+		return err
+	}
+	code, err := a.code(cmd)
+	if err != nil {
+		return fmt.Errorf("no content code: %w", err)
+	}
+	if cli.WantsJSON(cmd) {
+		return printWith(cmd, []byte("{}"), [2]string{"code", code.String()}, [2]string{"file", name})
+	}
+	return cli.Print(cmd, "%s  %s\n", code.String(), name)
+}
+
+// code reads the file again, which a pipe does not allow.
+func (a *artifact) code(cmd *cobra.Command) (iscc.Code, error) {
+	if a.remote || !media.Has(a.mime) {
+		return iscc.Code{}, media.ErrOther
+	}
+	if info, err := os.Stat(a.path); a.path == cli.StdinName || err != nil || !info.Mode().IsRegular() {
+		return iscc.Code{}, errors.New("it comes from a pipe: name the file instead")
+	}
+	return media.Code(cmd.Context(), a.path, a.mime)
+}
+
+// wantedCode returns the file's code, unless a flag says no. It tells why a picture or a video has none.
+func (a *artifact) wantedCode(cmd *cobra.Command) (_ iscc.Code, ok bool) {
+	if without, _ := cmd.Flags().GetBool(flagNoCode); without {
+		return iscc.Code{}, false
+	}
+	code, err := a.code(cmd)
+	if err != nil && !errors.Is(err, media.ErrOther) {
+		cli.Note(cmd, "%s has no content code, so only this very file counts: %v.", a.path, err)
+	}
+	return code, err == nil
+}
+
+// addCode signs and sends the code of an assertion's file.
+func (signer *assertionSigner) addCode(id string, a *artifact, code iscc.Code) error {
+	p := protocol.ContentCodePayload{Code: code, IssuerID: signer.id.IssuerID, Timestamp: timestampNow()}
+	if _, err := hex.Decode(p.Artifact[:], []byte(a.hash)); err != nil {
+		return err
+	}
+	signed, err := signer.sign(p.Encode())
+	if err != nil {
+		return err
+	}
+	_, _, err = cli.Send[client.Written](signer.home, http.MethodPost, "/assertions/"+id+"/content-code", signed)
+	return err
+}
+
+// publishCode follows the assertion, which must neither wait for a long video nor fail with it.
+func (signer *assertionSigner) publishCode(id string, a *artifact) {
+	code, ok := a.wantedCode(signer.cmd)
+	if !ok {
+		return
+	}
+	done := "would be published too"
+	if !signer.flags.dryRun {
+		if err := signer.addCode(id, a, code); err != nil {
+			warnOfCode(signer.cmd, a, err)
+			return
+		}
+		done = "is published too"
+	}
+	if !cli.WantsJSON(signer.cmd) {
+		cli.Note(signer.cmd, "The content code of %s %s, so that re-encoded copies lead here: %s", a.path, done, code.String())
+	}
+}
+
+func warnOfCode(cmd *cobra.Command, a *artifact, err error) {
+	cli.Note(cmd, "warning: the content code is not published (%v). Later: mir assertion match %s",
+		cli.FaultOf(err).Message, cli.ShellQuote(a.path))
+}
+
+// addSimilar asks by content code about a file without assertions. Older nodes refuse that.
+func (l *lookup) addSimilar(cmd *cobra.Command, node *cli.Client, q *artifact) error {
+	code, ok := q.wantedCode(cmd)
+	if !ok {
+		return nil
+	}
+	found, raw, err := cli.Get[client.Similar](node, "/assertions?similar="+code.String())
+	if err != nil {
+		cli.Note(cmd, "warning: the node did not look for files like %s, as older ones do not: %s", q.path,
+			cli.FaultOf(err).Message)
+		return nil
+	}
+	for _, m := range found.Matches {
+		if _, ok := hashArgument(m.ArtifactHash); !ok {
+			return cli.WrongAnswer("a similar file has no hash")
+		}
+		if err := checkIDs(m.Assertions...); err != nil {
+			return err
+		}
+	}
+	var members struct{ Similar json.RawMessage }
+	err = json.Unmarshal(raw, &members)
+	l.similar = *found
+	l.raw = slices.Concat(l.raw[:len(l.raw)-1], fmt.Appendf(nil, `,"similarTo":"%s","similar":%s}`, code, members.Similar))
+	return err
+}
+
+func describeLikeness(page *cli.Page, like *words.Likeness) {
+	page.Line()
+	for _, sentence := range append([]words.Sentence{like.Says}, like.Cautions...) {
+		page.Sentence(spans(sentence)...)
+	}
+	page.Fact("context", cli.Untrusted(like.Context))
+	page.Add("issuer", like.Standing)
+	page.Add("since", like.Since)
+	page.Add("alike", like.Facts[len(like.Facts)-1].Value)
+	page.Add("that file", like.Hash)
+	page.Add("id", like.ID)
+}
