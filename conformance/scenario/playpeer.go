@@ -78,6 +78,12 @@ func (s *peerSigned) record(kind string) (string, error) {
 			return "", err
 		}
 		return string(made.Raw()), nil
+	case "content-code":
+		made, err := protocol.NewContentCode([]byte(s.Payload), s.Fingerprint, sig)
+		if err != nil {
+			return "", err
+		}
+		return string(made.Raw()), nil
 	case "revocation":
 		made, err := protocol.NewRevocation([]byte(s.Payload), s.Fingerprint, sig)
 		if err != nil {
@@ -85,7 +91,7 @@ func (s *peerSigned) record(kind string) (string, error) {
 		}
 		return string(made.Raw()), nil
 	}
-	return "", fmt.Errorf("issuers sign assertions and revocations, and no %q", kind)
+	return "", fmt.Errorf("issuers sign assertions, revocations and content codes, and no %q", kind)
 }
 
 // playPeer changes one of the suite's peers, and sends hints to all nodes. The object has the parts

@@ -36,6 +36,7 @@ func verbs() map[string]verb {
 		"sign":         verbOf(signText),
 		"issuer":       verbOf(makeIssuer),
 		"assertion":    verbOf(makeAssertion),
+		"contentCode":  verbOf(makeContentCode),
 		"revocation":   verbOf(makeRevocation),
 		"raw":          answeringVerb(raw),
 		"flood":        answeringVerb(flood),
