@@ -94,12 +94,12 @@ func (a *API) writeShared(c *gin.Context, contentType string, build func(*shared
 func (a *API) sharePage(c *gin.Context) error {
 	c.Writer.Header()["Content-Security-Policy"] = publicCSP
 	return a.writeShared(c, pageType[0], func(s *shared, b []byte) ([]byte, error) {
-		if s.State == words.None && asksSimilar(c) {
+		if s.Unsettled = s.OfFile() && words.Unsettled(&s.lookup); s.Unsettled && asksSimilar(c) {
 			found, err := a.findSimilar(c)
 			if err != nil {
 				return b, err
 			}
-			s.Reading, s.Alike = words.ReadSimilar(found, s.Name)
+			s.Reading, s.Alike = words.ReadSimilar(&s.lookup, found, s.Name)
 		}
 		return pages.Append(b, s.Share)
 	})

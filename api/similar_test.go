@@ -30,6 +30,7 @@ func TestSimilar(t *testing.T) {
 		t.Errorf("the verified one is not the first of ten: %s", found.Body)
 	}
 	expect(t, news.post(t, "/assertions/lookup", `{"similar":["`+imageCode+`","`+imageCode+`"]}`), 200, `"distance":0`)
+	stranger.asserts(t, "ISSUED_BY", file("copy")) // which must not hide it
 	expect(t, f.get(t, "/a/"+file("copy")+"?similar="+imageCode), 200, "</bdi> says of one that looks like it: that one is ours")
 
 	since := encoded(map[string]time.Time{"compromisedAt": f.clock.Now()})

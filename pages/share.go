@@ -20,10 +20,11 @@ import (
 type Share struct {
 	Site
 	*words.Reading
-	ID      string // the file's SHA-256, or the claim's ID
-	Cursor  string // leads to more statements; "" for none
-	Damaged bool   // the node cannot read all of them
-	Alike   []words.Likeness
+	ID        string // the file's SHA-256, or the claim's ID
+	Cursor    string // leads to more statements; "" for none
+	Damaged   bool   // the node cannot read all of them
+	Alike     []words.Likeness
+	Unsettled bool // see words.Unsettled
 }
 
 func (Share) template() string { return "share.html" }

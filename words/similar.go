@@ -13,11 +13,19 @@ type Likeness struct {
 	Hash string // of the other file
 }
 
-// ReadSimilar puts into words a look-up by content code, of a file about which nothing is said. The Reading has
-// no Statements, since none is about that file.
-func ReadSimilar(similar *client.Similar, node string) (*Reading, []Likeness) {
+// Unsettled reports whether no verified issuer stands behind a word about the file. Then readers ask by content code
+// too: else anybody could hide a denial by asserting something about its copy.
+func Unsettled(l *client.Lookup) bool {
+	return !slices.ContainsFunc(l.Assertions, func(a client.Assertion) bool { return rank(&a) == 0 })
+}
+
+// ReadSimilar is Read with the answer by content code. What is said of other files is never among the Statements.
+func ReadSimilar(l *client.Lookup, similar *client.Similar, node string) (*Reading, []Likeness) {
 	var all []Likeness
 	for _, m := range similar.Matches {
+		if m.ArtifactHash == l.ArtifactHash {
+			continue
+		}
 		for i := range m.Assertions {
 			a := &m.Assertions[i]
 			s := StatementOf(a, node)
@@ -30,8 +38,14 @@ func ReadSimilar(similar *client.Similar, node string) (*Reading, []Likeness) {
 			all = append(all, Likeness{s, m.ArtifactHash})
 		}
 	}
-	if all == nil {
-		return newReading(None, say("state.none")), nil
+	r := Read(l, node)
+	switch {
+	case all != nil && r.State == None:
+		r = newReading(Similar, say("state.similar"))
+	case all != nil:
+		r.Cautions = append(r.Cautions, say("like.too"))
+	case similar.Code != "" && r.State == None:
+		r.Caveat = Text("like.none")
 	}
-	return newReading(Similar, say("state.similar")), all
+	return r, all
 }

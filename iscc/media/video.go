@@ -36,10 +36,12 @@ func videoCode(ctx context.Context, path string) (c iscc.Code, err error) {
 	_, err = ffmpeg.Output()
 	if failed, ok := errors.AsType[*exec.ExitError](err); ok {
 		lines := bytes.TrimSpace(bytes.ReplaceAll(failed.Stderr, []byte("file:"+path+": "), nil))
-		return c, fmt.Errorf("ffmpeg cannot read it as a whole video (%.200s)", lines[bytes.LastIndexByte(lines, '\n')+1:])
+		return c, fmt.Errorf("ffmpeg cannot read it as a whole video (%.200s). If it is cut off, get it again",
+			lines[bytes.LastIndexByte(lines, '\n')+1:])
 	}
 	if errors.Is(err, exec.ErrNotFound) {
-		return c, errors.New("videos need the program ffmpeg, which is not installed")
+		return c, errors.New("videos need the program ffmpeg, which is not installed. With it, `mir assertion " +
+			"match FILE` adds a missing code")
 	}
 	if err != nil {
 		return c, err

@@ -12,12 +12,12 @@ export async function onRecord(id, query = "") {
   return reading;
 }
 
-/** aboutFile asks by hash, and by content code if that finds nothing. @param {File} file @param {string} hash */
+/** aboutFile asks by hash, and by content code if that finds no verified word. @param {File} file @param {string} hash */
 export async function aboutFile(file, hash) {
   const exact = await onRecord(hash);
-  if (exact.querySelector(".statement")) return exact;
+  if (!("unsettled" in exact.dataset)) return exact;
   const code = await contentCode(file), why = whyNoCode(file);
   if (code) return onRecord(hash, `?similar=${code}`);
-  if (why) exact.append(element("p", "caution", why, " ", ...say("js.code.lookup")));
+  if (why) find(".headline div", exact).append(element("p", "caution", why, " ", ...say("js.code.lookup")));
   return exact;
 }

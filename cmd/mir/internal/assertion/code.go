@@ -117,8 +117,11 @@ func warnOfCode(cmd *cobra.Command, a *artifact, err error) {
 		cli.FaultOf(err).Message, cli.ShellQuote(a.path))
 }
 
-// addSimilar asks by content code about a file without assertions. Older nodes refuse that.
+// addSimilar asks by content code where the hash settles nothing. Older nodes refuse that.
 func (l *lookup) addSimilar(cmd *cobra.Command, node *cli.Client, q *artifact) error {
+	if !words.Unsettled(&l.Lookup) {
+		return nil
+	}
 	code, ok := q.wantedCode(cmd)
 	if !ok {
 		return nil

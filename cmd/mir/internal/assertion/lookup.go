@@ -27,7 +27,7 @@ func NewLookupCommand() *cobra.Command {
 			"openssl, certutil, Get-FileHash, …), also on standard\n" +
 			"input; or give a look-up link: its hash is looked up at the node of --node or MIR_NODE if either names " +
 			"one, else at the link's.\n\n" +
-			"If nothing is said about a picture or a video, its content code is sent, which finds files that look like it.\n\n" +
+			"If no verified issuer speaks of a picture or a video, its content code is sent, which finds similar ones.\n\n" +
 			"A node verifies what it returns, but you need not trust it: `mir assertion verify ASSERTION-ID` " +
 			"verifies an assertion here.\n\n" +
 			"Exit code 0: there are assertions about each file. 1: at least one file has none, which is no evidence " +
@@ -85,12 +85,12 @@ func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact) error {
 			return err
 		}
 		for i, answer := range answers {
+			if err := answer.addSimilar(cmd, node, questions[i]); err != nil {
+				return err
+			}
 			sortForDisplay(answer.Assertions, answer.Conflicts)
 			if len(answer.Assertions) == 0 {
 				nothing = true
-				if err := answer.addSimilar(cmd, node, questions[i]); err != nil {
-					return err
-				}
 			} else if first == "" {
 				first = answer.Assertions[0].ID
 			}
@@ -162,10 +162,7 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 		page.Text(page.Bold(cli.Printable(q.path)))
 	}
 	page.Text(q.hash)
-	reading, alike := words.ReadSimilar(&l.similar, node)
-	if alike == nil {
-		reading = words.Read(&l.Lookup, node)
-	}
+	reading, alike := words.ReadSimilar(&l.Lookup, &l.similar, node)
 	page.Line()
 	for _, sentence := range append([]words.Sentence{reading.Headline}, reading.Cautions...) {
 		page.Sentence(spans(sentence)...)
@@ -191,6 +188,9 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 	if l.Truncated {
 		page.Text("\n" + page.Bold("There are more: these are the newest active assertions, then the newest revoked "+
 			"ones. The cursor in --json continues the list."))
+	}
+	if reading.State == words.Similar {
+		l.Guidance = l.similar.Guidance
 	}
 	page.Text("\n" + cli.Printable(l.Guidance))
 	if more {
