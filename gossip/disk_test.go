@@ -110,6 +110,8 @@ func (d *disk) LogStatus(origin string) (store.LogStatus, bool) {
 	return h, ok
 }
 
+func (*disk) Await(_, _ string) {}
+
 func (*disk) Unheld() error { return nil }
 
 func (d *disk) AppendStatement(_ context.Context, s protocol.Statement) (store.Appended, error) {

@@ -72,6 +72,8 @@ type Store interface {
 	// Unheld returns an error if the local log lacks entries that this node is known to have
 	// signed.
 	Unheld() error
+	// Await tells the store why its log is not open yet, and what to do about it.
+	Await(why, do string)
 }
 
 // Outside sends requests to other machines, within this node's rules about addresses, resolvers and

@@ -3,10 +3,14 @@ package gossip
 import (
 	"context"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"sync"
 	"time"
+
+	"mirnode/gossip/mirror"
 )
 
 // Intervals of periodic work. Each varies at random by up to a fifth.
@@ -209,7 +213,7 @@ func (f *Federation) keepConfirming(ctx context.Context) {
 	named := slices.DeleteFunc(slices.Clone(f.o.Peers.Domains),
 		func(domain string) bool { return domain == f.o.Origin.Domain })
 	alone := f.o.StartAlone || len(named) == 0 && len(f.o.Peers.Addresses) == 0 && len(f.registry.Admitted()) == 0
-	answer, once := "", sync.Once{}
+	answer, once, since := "", sync.Once{}, f.o.Now()
 	if !alone && !f.seek(ctx) {
 		return
 	}
@@ -227,23 +231,33 @@ func (f *Federation) keepConfirming(ctx context.Context) {
 			continue
 		}
 		if text := err.Error(); text != answer && ctx.Err() == nil {
-			about := []any{"error", err}
-			missing := slices.DeleteFunc(slices.Clone(named), func(domain string) bool {
-				_, found := f.registry.Peer(domain)
-				return found
-			})
-			if len(missing) > 0 {
-				about = append(about, "not_found", missing,
-					"hint", "take peers that are gone for good out of the settings; if all are, start once with "+
-						"--origin-start-alone")
-			}
-			f.log.Warn("the local log takes no entries yet", about...)
+			f.explainWait(err, named, since)
 			answer = text
 		}
 		if !sleep(ctx, jitter(confirmPause), f.confirmNow) {
 			return
 		}
 	}
+}
+
+// explainWait says for whom the local log waits, in the log and in the store's errors.
+func (f *Federation) explainWait(err error, named []string, since time.Time) {
+	why := fmt.Sprintf("since %s %v", since.UTC().Format(time.RFC3339), err)
+	missing := slices.DeleteFunc(slices.Clone(named), func(domain string) bool {
+		_, found := f.registry.Peer(domain)
+		return found
+	})
+	if len(missing) > 0 {
+		why += "; not found: " + strings.Join(missing, ", ")
+	}
+	if !errors.Is(err, mirror.ErrUnconfirmed) || f.o.Store.Unheld() != nil { // the store has words of its own
+		f.log.Warn("the local log takes no entries yet", "error", why)
+		return
+	}
+	const do = "It goes on by itself when they answer. Take peers that are gone for good out of peers.domains. If its " +
+		"data was neither lost nor restored, start it once with --origin-start-alone (origin.start_alone: true)"
+	f.o.Store.Await(why, do)
+	f.log.Warn("the local log takes no entries yet", "error", why, "hint", do)
 }
 
 // watchClock logs when this node's clock differs from those of its peers. The store refuses entries

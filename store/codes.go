@@ -35,7 +35,8 @@ type indexedCode struct {
 }
 
 func (h indexKeyHasher) ofCode(p *protocol.ContentCodePayload) recordIndexKeys {
-	return recordIndexKeys{indexKeys: [3]uint64{h.hashed(byCoded, &p.Artifact, []byte(p.IssuerID))}, count: 1, at: p.Time}
+	return recordIndexKeys{indexKeys: [3]uint64{h.hashed(byCoded, &p.Artifact, []byte(p.IssuerID))}, count: 1,
+		at: p.Time}
 }
 
 func (t *transaction) putCode(c *protocol.ContentCode, log uint32) error {
@@ -129,7 +130,9 @@ func (s *Store) SimilarCodes(
 }
 
 // ContentCode returns an issuer's code for an artifact that counts, or nil.
-func (s *Store) ContentCode(ctx context.Context, artifact [32]byte, issuer string) (_ *protocol.ContentCode, err error) {
+func (s *Store) ContentCode(
+	ctx context.Context, artifact [32]byte, issuer string,
+) (_ *protocol.ContentCode, err error) {
 	r, err := s.read(ctx)
 	if err != nil {
 		return nil, err

@@ -16,6 +16,11 @@ import (
 // has asked the peers whether they hold a longer one. It cannot be undone.
 func (s *Store) StartWriting() { s.logs.writing.Store(true) }
 
+// Await says what the local log waits for until StartWriting, and what its operator can do.
+func (s *Store) Await(why, do string) {
+	s.logs.awaited.Store(&StoppedError{Why: why, Do: do, After: 5 * time.Second, Kind: ErrNotConfirmed})
+}
+
 // Receipt proves that the local log has the record with this hash, by its current checkpoint. An
 // erased record still has a receipt. Errors: ErrNotFound; ErrNotConfirmed while the local log is fetched
 // from peers and no checkpoint covers the record yet.
@@ -196,6 +201,9 @@ func (s *Store) localReady() error {
 		return s.unheldError(local, u)
 	}
 	if !s.logs.writing.Load() {
+		if awaited := s.logs.awaited.Load(); awaited != nil {
+			return awaited
+		}
 		return fmt.Errorf("%w: %s waits for its peers' answers", ErrNotConfirmed, local.name)
 	}
 	if err := s.aheadOfTime(local); err != nil {

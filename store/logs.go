@@ -76,6 +76,9 @@ type logs struct {
 	changed chan struct{}             // see Store.LogsChanged
 	rebuilt rebuiltTiles
 
+	unbroken atomic.Bool                  // see Store.Unbroken
+	awaited  atomic.Pointer[StoppedError] // see Store.Await
+
 	latest  int                    // epoch of the newest local log that is known; set before the goroutines start
 	unkept  atomic.Bool            // checkpoints cannot be kept outside of the folder
 	writing atomic.Bool            // the local log is confirmed

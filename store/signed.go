@@ -175,9 +175,25 @@ func (s *Store) recallSigned(ctx context.Context) error {
 		}
 	}
 	if state := s.logs.snapshot(local); !state.Frozen && s.logs.unheld.Load() == nil {
-		s.keepSigned(state.checkpoint)
+		// Until peers have answered, a missing file stays empty: the next start must not take it for a witness.
+		if _, known := s.signed.known[local.name]; known || !s.options.Log.Confirm {
+			s.logs.unbroken.Store(known)
+			s.keepSigned(state.checkpoint)
+		} else {
+			s.keepSigned(translog.Checkpoint{})
+		}
 	}
 	return nil
+}
+
+// Unbroken reports whether, at the start, the local log had all that the file outside of the folder says was signed.
+// It is false without that file, as on a new machine.
+func (s *Store) Unbroken() bool { return s.logs.unbroken.Load() }
+
+// OtherKey reports whether the local log was signed with another key than the node has now.
+func (s *Store) OtherKey() bool {
+	u := s.logs.unheld.Load()
+	return u != nil && u.otherKey
 }
 
 // signedWithOtherKey reports whether a checkpoint of the local log is signed with another key than

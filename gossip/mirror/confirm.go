@@ -4,8 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
 	"time"
 
+	"mirnode/gossip/peers"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -41,7 +45,7 @@ func (m *Mirror) Confirm(ctx context.Context, own protocol.Origin, alone bool) e
 	if logStatus.Frozen {
 		return &ForkError{Origin: name}
 	}
-	if alone {
+	if alone || m.store.OtherKey() { // then honest copies would look forged
 		return m.startWriting(ctx)
 	}
 	needed, err := m.needed(logStatus)
@@ -52,8 +56,8 @@ func (m *Mirror) Confirm(ctx context.Context, own protocol.Origin, alone bool) e
 	if err := m.recoverLog(ctx, name, copies); err != nil {
 		return err
 	}
-	if err := needed.check(copies, m.now()); err != nil {
-		return err
+	if err := needed.check(copies, m.now()); err != nil && !needed.optional {
+		return fmt.Errorf("%w%s", err, needed.silent(m.registry.Admitted(), copies))
 	}
 	return m.startWriting(ctx)
 }
@@ -79,8 +83,9 @@ func (m *Mirror) startWriting(ctx context.Context) error {
 // witnesses must answer, or after ConfirmPatience half of them, one of them with a copy as long as
 // the local log. So a peer that is away for long does not block writes.
 //
-// If nobody has cosigned the log, half of the peers must answer, and may hold nothing. If the log
-// is also empty, one is enough after ConfirmPatience.
+// If nobody has cosigned the log, and it has all that this machine signed, nobody has anything to
+// confirm. Else it may be an old copy on a new machine: half of the peers must answer, and may hold
+// nothing. If the log is empty, one is enough after ConfirmPatience.
 //
 // Only peers that the operator named are required; if none are named, all are. Under open admission
 // one person may run a hundred peers.
@@ -88,8 +93,10 @@ type confirmation struct {
 	size uint64 // of the local log, before anything was recovered
 	// by log key, since one key is one witness: the smallest size that is a valid answer
 	required map[string]uint64
-	witness  bool      // the required peers are witnesses
-	patience time.Time // when fewer answers are enough
+	witness  bool        // the required peers are witnesses
+	optional bool        // nobody has to answer
+	otherKey atomic.Bool // a copy is not signed by the key that this node has
+	patience time.Time   // when fewer answers are enough
 }
 
 // needed returns the peers that must answer.
@@ -105,6 +112,7 @@ func (m *Mirror) needed(logStatus store.LogStatus) (*confirmation, error) {
 	if err != nil {
 		return nil, err
 	}
+	c.optional = len(cosigned) == 0 && m.store.Unbroken()
 	all := m.registry.Admitted()
 	named := false
 	for _, p := range all {
@@ -135,6 +143,26 @@ func (c *confirmation) answered(copies []*ownCopy) int {
 		}
 	}
 	return len(answered)
+}
+
+// silent names the required peers that have not answered, to follow an error.
+func (c *confirmation) silent(all []peers.Peer, copies []*ownCopy) (text string) {
+	var names []string
+	for _, p := range all {
+		least, counts := c.required[string(p.LogKey)]
+		if counts && !slices.ContainsFunc(copies, func(one *ownCopy) bool {
+			return one.logKey() == string(p.LogKey) && one.checkpoint.Size >= least
+		}) {
+			names = append(names, p.Domain)
+		}
+	}
+	if slices.Sort(names); names != nil {
+		text = "; it waits for " + strings.Join(names, ", ")
+	}
+	if c.otherKey.Load() {
+		text += ". A copy is not signed by this node's key: if that was lost, put it back, or raise origin.epoch"
+	}
+	return text
 }
 
 // enough reports whether enough peers have answered for recovery to begin.

@@ -193,7 +193,7 @@ func (m *Mirror) askCosignature(ctx context.Context, a *asking, c translog.Check
 // Only a checkpoint with this node's signature proves it, so the peer is asked to show that.
 func (m *Mirror) cosignedMore(ctx context.Context, a *asking, c translog.Checkpoint) error {
 	refused := fmt.Errorf("it cosigned %d entries of this log, which has %d", a.old, c.Size)
-	shown := m.ownCopy(ctx, a.peer, m.own.Origin)
+	shown := m.ownCopy(ctx, a.peer, m.own.Origin, &confirmation{size: c.Size})
 	if shown == nil || shown.checkpoint.Size == 0 {
 		return refused
 	}

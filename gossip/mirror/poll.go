@@ -91,6 +91,10 @@ func (m *Mirror) checkLog(ctx context.Context, p peers.Peer, h *logAnswer) (plan
 		return planner.Hint{}, false, nil //nolint:nilerr // not mirrored, or a name of a later version
 	}
 	c, err := translog.ParseCheckpoint([]byte(h.Checkpoint), key)
+	if own, _ := m.store.LogStatus(h.Origin); err != nil && origin == m.own.Origin &&
+		(own.Size == 0 || m.store.OtherKey()) {
+		return planner.Hint{}, false, nil // this node may have lost its key, which is not the peer's fault
+	}
 	if err != nil {
 		return planner.Hint{}, false, m.invalid(p.Domain, "its checkpoint of %s: %v", origin, err)
 	}

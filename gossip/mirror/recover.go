@@ -38,7 +38,7 @@ func (m *Mirror) ownCopies(ctx context.Context, own protocol.Origin, needed *con
 	answers := make(chan *ownCopy, len(all))
 	var wait sync.WaitGroup
 	for _, p := range all {
-		wait.Go(func() { answers <- m.ownCopy(ctx, p, own) })
+		wait.Go(func() { answers <- m.ownCopy(ctx, p, own, needed) })
 	}
 	go func() {
 		wait.Wait()
@@ -66,7 +66,7 @@ func (m *Mirror) ownCopies(ctx context.Context, own protocol.Origin, needed *con
 }
 
 // ownCopy asks one peer. nil means no answer.
-func (m *Mirror) ownCopy(ctx context.Context, p peers.Peer, own protocol.Origin) *ownCopy {
+func (m *Mirror) ownCopy(ctx context.Context, p peers.Peer, own protocol.Origin, needed *confirmation) *ownCopy {
 	remote := m.remote(p, own, m.ownKey)
 	c, err := remote.checkpoint(ctx)
 	switch {
@@ -76,6 +76,9 @@ func (m *Mirror) ownCopy(ctx context.Context, p peers.Peer, own protocol.Origin)
 		return &ownCopy{
 			remote: remote, checkpoint: translog.Checkpoint{Origin: own.String(), Root: translog.EmptyRoot()},
 		}
+	case isInvalidData(err) && (needed.size == 0 || m.store.OtherKey()): // this node may have lost the key of its log
+		needed.otherKey.Store(true)
+		return nil
 	case isInvalidData(err): // not signed by this node: it says nothing about the log
 		m.noteInvalid(err)
 		return nil

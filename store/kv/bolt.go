@@ -7,7 +7,6 @@ import (
 	"os"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"go.etcd.io/bbolt"
@@ -244,7 +243,7 @@ func (b *Bolt) Close() error {
 func letGo(file *os.File) error {
 	raw, err := file.SyscallConn()
 	if err == nil {
-		_ = raw.Control(func(fd uintptr) { err = syscall.Flock(int(fd), syscall.LOCK_UN) })
+		_ = raw.Control(func(fd uintptr) { err = unlock(fd) })
 	}
 	return errors.Join(file.Close(), err)
 }

@@ -1,0 +1,51 @@
+package kv
+
+import (
+	"errors"
+	"hash/crc32"
+	"io"
+	"os"
+
+	"go.etcd.io/bbolt"
+)
+
+// Snapshot is a DB's file as a view sees it. The views of a Bolt are one.
+type Snapshot interface {
+	io.WriterTo
+	Size() int64
+}
+
+func (t *boltTx) WriteTo(w io.Writer) (int64, error) { return (*bbolt.Tx)(t).WriteTo(w) }
+func (t *boltTx) Size() int64                        { return (*bbolt.Tx)(t).Size() }
+
+// Walk reads every key and value, and so returns a *CorruptError for any page that cannot be read.
+func (b *Bolt) Walk() error {
+	var walk func(*bbolt.Bucket) error
+	walk = func(bucket *bbolt.Bucket) error {
+		return bucket.ForEach(func(key, value []byte) error {
+			if crc32.ChecksumIEEE(value); value == nil && bucket.Bucket(key) != nil {
+				return walk(bucket.Bucket(key))
+			}
+			return nil
+		})
+	}
+	return b.View(func(tx Tx) error { return walk((*bbolt.Tx)(tx.(*boltTx)).Cursor().Bucket()) })
+}
+
+// Compact replaces the file by one without free pages, in one step. Nothing may write meanwhile, and afterwards b must
+// only be closed.
+func (b *Bolt) Compact() error {
+	unfinished := b.path + ".compact"
+	_ = os.Remove(unfinished)   // of an attempt that was killed
+	defer os.Remove(unfinished) //nolint:errcheck // it is gone after a success
+	to, err := bbolt.Open(unfinished, 0o600, &bbolt.Options{PageSize: pageBytes, NoSync: true})
+	if err != nil {
+		return err
+	}
+	const transactionBytes = 32 << 20
+	err = Guard(b.path, func() error { return bbolt.Compact(to, b.db, transactionBytes) })
+	if err = errors.Join(err, to.Sync(), to.Close()); err != nil {
+		return err
+	}
+	return os.Rename(unfinished, b.path)
+}
