@@ -129,3 +129,6 @@ func (a *Accounts) Close() error {
 	a.queue.close()
 	return a.db.Close()
 }
+
+// DB returns the file, for backups. It must only be read.
+func (a *Accounts) DB() kv.DB { return a.db }

@@ -34,6 +34,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"log/slog"
 	"net/http"
 	"net/netip"
@@ -45,6 +46,7 @@ import (
 
 	"mirnode/accounts"
 	"mirnode/audit"
+	"mirnode/client"
 	"mirnode/discovery"
 	"mirnode/events"
 	"mirnode/feed"
@@ -147,6 +149,9 @@ type Options struct {
 	Logger   *slog.Logger
 	Now      func() time.Time
 	Checks   []Check
+	// Machine and Backup are for the operator's routes; nil leaves them out.
+	Machine func() client.Machine
+	Backup  func(ctx context.Context, w io.Writer, withKey bool) error
 
 	Domain  string // the node's own domain; "" for none
 	Network string // production, staging or development
@@ -250,6 +255,7 @@ func setDefault[T comparable](field *T, value T) {
 
 // API is the HTTP interface of one node. It is safe for concurrent use.
 type API struct {
+	causes causes
 	Options
 	work     Work
 	started  time.Time

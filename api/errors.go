@@ -257,6 +257,9 @@ func (a *API) problemOf(ctx context.Context, requestID string, err error) *probl
 	}
 	for _, rule := range problems {
 		if p := rule(err); p != nil {
+			if p.status == http.StatusServiceUnavailable {
+				a.logUnavailable(p)
+			}
 			return p
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"mirnode/assertions"
 	"mirnode/client"
 	"mirnode/hosted"
+	"mirnode/internal/version"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -33,7 +34,7 @@ func BuildVersion() Version {
 		return v
 	}
 	v.Go = info.GoVersion
-	if m := info.Main.Version; m != "" && m != "(devel)" {
+	if m := version.Or(info.Main.Version); m != "" && m != "(devel)" {
 		v.Version = m
 	}
 	for _, s := range info.Settings {

@@ -72,6 +72,7 @@ func newMetrics(a *API) *metrics {
 		"edited; duplicate for what was written before.", "outcome")
 	m.lookups = newLookupMetrics(counters("mir_assertion_lookups_total",
 		"Look-ups of files, by what was found: none, found, conflict; batch for many at once.", "result"))
+	m.registry.MustRegister(a.machineMetrics()...)
 	m.registry.MustRegister(collectors.NewGoCollector(),
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), newLogMetrics(a))
 

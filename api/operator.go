@@ -48,10 +48,13 @@ func (a *API) operatorRoutes() http.Handler {
 	mux.HandleFunc("POST /admin/peers/{domain}/unblock", a.operatorHandle(a.peerOrder(a.unblockPeer)))
 	mux.HandleFunc("GET /admin/audit/events", a.adminAuditEvents)
 	mux.HandleFunc("POST /admin/audit/root", a.operatorHandle(a.adminAuditRoot))
+	if a.Backup != nil {
+		mux.HandleFunc("GET /admin/backup", a.adminBackup)
+	}
 	a.operatorIssuers(mux)
 	a.operatorAccounts(mux)
 	mux.HandleFunc("/", a.operatorHandle(func(*http.Request) (any, error) {
-		return nil, refuse(http.StatusNotFound, "GET /metrics, /debug/pprof/, /admin/status; POST "+
+		return nil, refuse(http.StatusNotFound, "GET /metrics, /debug/pprof/, /admin/status, /admin/backup; POST "+
 			"/admin/claims/{id}/erase, /admin/domains/{domain}/forget, /admin/peers/{domain}/retry, …/block, "+
 			"…/unblock; GET and POST /admin/issuers, GET /admin/issuers/{id}, POST …/status, …/plan, …/api-keys, "+
 			"…/domain/recheck, DELETE …/api-keys/{keyId}; GET "+
@@ -184,8 +187,9 @@ func (a *API) status(r *http.Request) (any, error) {
 			"queueLength":      stored.QueueLength,
 			"lastMergeSeconds": stored.LastFlush.Seconds(), "slowedSeconds": stored.Slowed.Seconds(),
 		},
-		"logs":  a.logStatuses(),
-		"peers": a.peerStatuses(),
+		"logs":    a.logStatuses(),
+		"peers":   a.peerStatuses(),
+		"machine": a.machine(),
 	}, nil
 }
 

@@ -313,3 +313,6 @@ func (l *Log) append(rows []Row) error {
 	}
 	return nil
 }
+
+// DB returns the file, for backups. It must only be read.
+func (l *Log) DB() kv.DB { return l.db }

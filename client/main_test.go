@@ -20,7 +20,7 @@ import (
 // The examples and tests speak to a node in this process, at these addresses. It finds the keys of
 // the domain shop.test, which signs claims, in a DNS server and a web server of the tests' own.
 var (
-	nodeURL, operatorURL string
+	nodeURL, operatorURL, resolver string
 
 	shopKey = newKey("shop.test")
 )
@@ -76,7 +76,7 @@ func startNode(dir string) (stop func() error, err error) {
 	if err != nil {
 		return nil, errors.Join(err, names.Close())
 	}
-	nodeURL, operatorURL = n.URL(), n.Operator()
+	nodeURL, operatorURL, resolver = n.URL(), n.Operator(), c.Discovery.Resolvers[0]
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() { ended <- n.Run(ctx) }()

@@ -29,10 +29,11 @@ func TestOwnModule(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "main.go"), []byte(program[1]), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	script := "go mod init example.com/shop\n" + strings.ReplaceAll(commands[1], "/src/mirnode", source) + "go run .\n"
+	script := "go mod init example.com/shop\n" + strings.ReplaceAll(commands[1], "/src/mirnode", source) + "go run -mod=vendor . " + resolver
 	run := exec.CommandContext(t.Context(), "sh", "-eu", "-c", script)
 	run.Dir, run.Env = dir, append(os.Environ(), "MIR_NODE="+nodeURL)
-	if out, err := run.CombinedOutput(); err != nil || !strings.HasSuffix(string(out), "\nnode.test\n") {
+	run.Stdin = strings.NewReader(string(signClaim("of another module").Raw()))
+	if out, err := run.CombinedOutput(); err != nil || !strings.Contains(string(out), "\nACCEPT claim_") {
 		t.Errorf("%v\n%s", err, out)
 	}
 }

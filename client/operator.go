@@ -40,6 +40,20 @@ type Status struct {
 	Store         StoreStatus     `json:"store"`
 	Logs          []HeldLog       `json:"logs"`
 	Peers         []Peer          `json:"peers"`
+	Machine       Machine         `json:"machine"`
+}
+
+// Machine is what a node depends on besides its store and peers.
+type Machine struct {
+	Resolvers       []string  `json:"resolvers,omitempty"` // none: the system's
+	DiskFree        uint64    `json:"diskFreeBytes"`       // where the data is
+	DiskBytes       uint64    `json:"diskBytes"`
+	CertificateEnds time.Time `json:"certificateEnds,omitzero"` // zero: it has none
+
+	LastBackup         time.Time `json:"lastBackup,omitzero"`
+	BackupEverySeconds int64     `json:"backupEverySeconds,omitzero"` // 0: none are scheduled
+	BackupRecipients   []string  `json:"backupRecipients,omitempty"`
+	BackupError        string    `json:"backupError,omitzero"` // of the last scheduled one
 }
 
 // KeyLookupStatus counts look-ups of domains' keys since the node's start.

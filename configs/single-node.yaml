@@ -1,4 +1,4 @@
-# A public node of one organisation.
+# A public node of one organisation. `mir setup` writes such a file for you.
 #
 #   mir node --config single-node.yaml --check    checks the settings
 #   mir node --config single-node.yaml            runs it
@@ -8,7 +8,7 @@
 domain: node.example # the DNS domain that the node belongs to
 network: production
 
-# All data of the node. To back it up, stop the node and copy the folder.
+# All data of the node. `mir backup DIR` copies it.
 data_dir: /var/lib/mirnode
 # The last signed checkpoint, outside of data_dir: it reveals a restored older copy of the data.
 origin:
@@ -20,15 +20,15 @@ listen: "[::]:443"
 tls:
   cert: /etc/mirnode/fullchain.pem # read again when it changes, or on SIGHUP
   key: /etc/mirnode/privkey.pem
-# trusted_proxies: [127.0.0.1, ::1]
+# trusted_proxies: [127.0.0.1, "::1"]
 
 # Metrics, profiles and administration, only on this machine.
 operator_listen: unix:/run/mirnode/operator.sock
 
 # A domain's keys, served at https://DOMAIN/.well-known/mir.json if DNS points DOMAIN here. The node's own key belongs
-# to them (docs/operators.md, "The node's key").
-publish:
-  node.example: /etc/mirnode/mir.json
+# to them: `mir setup --config FILE` makes the key and the document.
+# publish:
+#   node.example: /etc/mirnode/mir.json
 
 # People can log in here (docs/accounts.md).
 # accounts:

@@ -149,3 +149,6 @@ func notify(c chan struct{}) {
 	default:
 	}
 }
+
+// DB returns the file, for backups. It must only be read.
+func (f *Feed) DB() kv.DB { return f.db }

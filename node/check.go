@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -8,6 +9,9 @@ import (
 	"os"
 	"path/filepath"
 
+	"golang.org/x/sys/unix"
+
+	"mirnode/backup"
 	"mirnode/discovery"
 )
 
@@ -26,7 +30,7 @@ func (c *Config) Check() error {
 		_, err := loadCertificates(c.TLS.Cert, c.TLS.Key, quiet)
 		faults = append(faults, err)
 	}
-	if c.NodeKey != "" {
+	if _, err := os.Stat(c.nodeKeyPath()); c.NodeKey != "" || err == nil {
 		_, err := c.openNodeKey(quiet)
 		faults = append(faults, err)
 	}
@@ -42,7 +46,13 @@ func (c *Config) Check() error {
 			faults = append(faults, fmt.Errorf("origin.signed_file: %w", err))
 		}
 	}
-	return errors.Join(append(faults, c.checkAccountFiles())...)
+	if c.Backup.Dir != "" {
+		if err := checkDataDir(c.Backup.Dir); err != nil {
+			faults = append(faults, fmt.Errorf("backup.dir: %w", err))
+		}
+	}
+	_, err = c.Metrics.token()
+	return errors.Join(append(faults, err, c.checkOwned(), c.checkAccountFiles())...)
 }
 
 // Warnings returns what does not prevent a start, but may do harm later.
@@ -55,7 +65,38 @@ func (c *Config) Warnings() []string {
 		warnings = append(warnings, "origin.signed_file: the node cannot write beside data_dir, and would not notice "+
 			"an older copy of its data: name a file outside of data_dir that it can write")
 	}
+	if c.Network == Development {
+		return warnings
+	}
+	if c.TLS.Cert == "" && (!onLoopback(c.Listen) || c.Metrics.Listen != "" && !onLoopback(c.Metrics.Listen)) {
+		warnings = append(warnings, "listen: other machines reach the node by plain HTTP, with API keys and tokens in "+
+			"clear: set tls.cert, or listen on 127.0.0.1 behind a proxy")
+	}
+	if !onEncryptedDisk(c.DataDir) {
+		warnings = append(warnings, "data_dir: its disk is not encrypted by dm-crypt. Unless your provider or file "+
+			"system encrypts it, whoever gets the disk has the node's key")
+	}
 	return warnings
+}
+
+// checkOwned finds the files that a start as another user leaves.
+func (c *Config) checkOwned() (faults error) {
+	for _, name := range []string{backup.LogFile, backup.AuditFile, backup.FeedFile, backup.AccountsFile} {
+		if path := filepath.Join(c.DataDir, name); errors.Is(unix.Access(path, unix.R_OK|unix.W_OK), fs.ErrPermission) {
+			faults = errors.Join(faults, fmt.Errorf("data_dir: %s: permission denied: chown -R the folder", path))
+		}
+	}
+	return faults
+}
+
+// LookUpOwn returns what the node's domain publishes now, as the node would find it.
+func (c *Config) LookUpOwn(ctx context.Context) (*discovery.Report, error) {
+	discoverer, err := c.newDiscoverer(slog.New(slog.DiscardHandler), nil)
+	if err != nil {
+		return nil, err
+	}
+	report, err := discoverer.Keys(ctx, c.Domain)
+	return report, errors.Join(err, discoverer.Close())
 }
 
 // checkDataDir checks that the folder, or its nearest parent that exists, is writable. It creates a

@@ -35,6 +35,8 @@ type Config struct {
 	Accounts            Accounts
 	Audit               Audit
 	Feed                Feed
+	Backup              Backup
+	Metrics             Metrics
 	LookupURL           string
 	Contact             string // of the operator: an e-mail address or an https:// URL
 	Log                 Log
@@ -105,6 +107,7 @@ func Default() Config {
 		Accounts:        defaultAccounts(),
 		Audit:           Audit{KeepDays: int(audit.DefaultKeep / day), RootEvery: audit.DefaultRootEvery},
 		Feed:            Feed{KeepDays: int(feed.DefaultKeep / day), Streams: 100, WatchEvery: feed.DefaultWatchEvery},
+		Backup:          Backup{Every: day, Keep: 7},
 		Log:             Log{Level: "info", Format: "text", Requests: string(api.LogErrors)},
 		Discovery: Discovery{
 			WellKnownPort: 443,

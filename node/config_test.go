@@ -217,8 +217,8 @@ func TestExampleConfigurations(t *testing.T) {
 	tiers := 0
 	for _, path := range examples {
 		c, err := node.Load(node.Sources{File: path})
-		if err != nil {
-			t.Error(err)
+		if needsSetup := filepath.Base(path) == "server.yaml"; (err != nil) != needsSetup {
+			t.Error(path, err)
 		}
 		tiers = max(tiers, len(c.Issuers.Tiers))
 	}

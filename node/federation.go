@@ -198,6 +198,7 @@ func (n *Node) watchOwnKey(ctx context.Context) {
 		}
 		_, err := n.discoverer.FindKey(ctx, n.config.Domain, protocol.Fingerprint(public))
 		refusal, missing := errors.AsType[*protocol.Error](err)
+		n.keyMissing.Store(missing)
 		switch {
 		case missing && !warned:
 			warned = true
@@ -215,6 +216,22 @@ func (n *Node) watchOwnKey(ctx context.Context) {
 			wait.Reset(ownKeyFound)
 		}
 	}
+}
+
+// recheckKey notices soon that a missing key was published. It never fails: the node takes claims all the same.
+func (n *Node) recheckKey(ctx context.Context) error {
+	if n.keyMissing.Load() {
+		_, err := n.discoverer.FindKey(ctx, n.config.Domain, protocol.Fingerprint(n.key.Public().(ed25519.PublicKey)))
+		n.keyMissing.Store(err != nil)
+	}
+	return nil
+}
+
+func (n *Node) keyDoubt() string {
+	if !n.keyMissing.Load() {
+		return ""
+	}
+	return "the node has not seen its key at its domain yet: until it is there, nobody can verify its receipts"
 }
 
 // GossipAddress returns the address for hints from other nodes, or "".

@@ -8,6 +8,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"errors"
@@ -17,11 +18,15 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"mirnode/accounts"
 	"mirnode/api"
 	"mirnode/audit"
+	"mirnode/backup"
 	"mirnode/discovery"
 	"mirnode/events"
 	"mirnode/feed"
@@ -46,9 +51,13 @@ type Node struct {
 	discoverer *discovery.Discoverer
 	public     *server
 	operator   *server // nil without operator_listen
+	metrics    *server // nil without metrics.listen
 	tls        *certificates
 	verifier   *verifier.Verifier
 	audit      *audit.Log
+
+	backupFault atomic.Pointer[error] // of the last scheduled backup
+	keyMissing  atomic.Bool           // the domain did not publish the node's key when it was last asked
 
 	// Only a node with a domain has these. Others have no log and no peers.
 	key        ed25519.PrivateKey
@@ -96,6 +105,9 @@ func (n *Node) open(ctx context.Context) (err error) {
 	}
 	if err := os.MkdirAll(n.config.DataDir, 0o700); err != nil {
 		return fmt.Errorf("data_dir: %w", err)
+	}
+	if backup.Interrupted(n.config.DataDir) {
+		return errors.New("data_dir: a restore was interrupted: run `mir restore` again")
 	}
 	if n.config.Domain != "" {
 		if n.key, err = n.config.openNodeKey(n.logger); err != nil {
@@ -164,7 +176,9 @@ func (n *Node) newAPI() (*api.API, error) {
 			{Name: "signed_file", Ready: func(context.Context) error { return nil }, Doubt: n.signedUnkept},
 			{Name: "clock", Ready: func(context.Context) error { return n.clocks.Ready() }, Doubt: n.clocks.Doubt},
 			{Name: "accounts", Ready: func(context.Context) error { return nil }, Doubt: n.logInDoubt},
+			{Name: "key", Ready: n.recheckKey, Doubt: n.keyDoubt},
 		},
+		Machine: n.machine, Backup: n.writeBackup,
 		Domain: c.Domain, Network: c.Network, Version: api.BuildVersion(),
 		Published: c.Publish.readers(n.logger), PublishedMaxAge: c.PublishMaxAge,
 		Limits: c.Limits.budgets(), TrustedProxies: proxies,
@@ -185,18 +199,10 @@ func (n *Node) newAPI() (*api.API, error) {
 // that it does not exist.
 const probeDomain = "mir-node.invalid"
 
-// resolverAnswers is a check of /readyz. Discovery's cache limits how often the resolver is really
-// asked.
+// resolverAnswers is a check of /readyz. It asks past discovery's cache.
 func (n *Node) resolverAnswers(ctx context.Context) error {
-	domain := n.config.Domain
-	if domain == "" {
-		domain = probeDomain
-	}
-	report, err := n.discoverer.Keys(ctx, domain)
-	if err != nil {
-		return errors.New("look-ups fail at the moment")
-	}
-	if report.DNS.Status == discovery.StatusUnreachable {
+	domain := cmp.Or(n.config.Domain, probeDomain)
+	if _, err := n.discoverer.TXT(ctx, domain); err != nil {
 		return fmt.Errorf("the DNS resolver does not answer for %s", domain)
 	}
 	return nil
@@ -279,11 +285,8 @@ func (n *Node) Reload() {
 // waits for running requests until the deadline, and closes the store last. It returns nil after a
 // stop without errors. It must be called once.
 func (n *Node) Run(ctx context.Context) error {
-	failed := make(chan error, 2)
-	servers := []*server{n.public}
-	if n.operator != nil {
-		servers = append(servers, n.operator)
-	}
+	servers := n.servers()
+	failed := make(chan error, len(servers))
 	for _, s := range servers {
 		go func() {
 			if err := s.serve(); !errors.Is(err, http.ErrServerClosed) {
@@ -298,6 +301,8 @@ func (n *Node) Run(ctx context.Context) error {
 	}
 	federating, leave := context.WithCancel(ctx)
 	left, unwatched := n.runFederation(federating), n.watchIssuers(federating)
+	var backups sync.WaitGroup
+	backups.Go(func() { n.keepBackups(federating) })
 	var fault error
 	select {
 	case <-ctx.Done():
@@ -308,7 +313,12 @@ func (n *Node) Run(ctx context.Context) error {
 	leave()
 	left()
 	unwatched()
+	backups.Wait()
 	return errors.Join(fault, n.stop(context.WithoutCancel(ctx), servers))
+}
+
+func (n *Node) servers() []*server {
+	return slices.DeleteFunc([]*server{n.public, n.operator, n.metrics}, func(s *server) bool { return s == nil })
 }
 
 // stop shuts the servers down at the same time, then closes the rest.
@@ -334,10 +344,8 @@ func (n *Node) stop(ctx context.Context, servers []*server) error {
 // Close closes a node whose Run was not called. Run does it itself.
 func (n *Node) Close() error {
 	var faults []error
-	for _, s := range []*server{n.public, n.operator} {
-		if s != nil {
-			_ = s.listener.Close() // already closed after a normal stop
-		}
+	for _, s := range n.servers() {
+		_ = s.listener.Close() // already closed after a normal stop
 	}
 	faults = append(faults, n.closeAudit())
 	if n.federation != nil {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"os"
 	"path/filepath"
 
 	"mirnode/internal/pemfile"
@@ -23,12 +24,27 @@ func (c *Config) nodeKeyPath() string {
 	return filepath.Join(c.DataDir, nodeKeyName)
 }
 
+// LostKeyMend says what to do about a node's key that is gone.
+const LostKeyMend = "Put it back from a backup. If there is none, raise origin.epoch, start the node, and publish the " +
+	"new key that it makes: /manual/runbooks#a-lost-key"
+
+// HasSigned reports whether a node with these settings has signed a checkpoint on this machine.
+func (c *Config) HasSigned() bool {
+	file, _ := c.signedFile()
+	info, err := os.Stat(file)
+	return err == nil && info.Size() > 0
+}
+
 // openNodeKey reads the node's key, which its domain publishes and which signs the log and the
 // node's statements. If node_key is not set, a missing key is created.
 func (c *Config) openNodeKey(logger *slog.Logger) (ed25519.PrivateKey, error) {
 	path := c.nodeKeyPath()
 	key, err := pemfile.ReadPrivateKey(path)
 	if c.NodeKey == "" && errors.Is(err, fs.ErrNotExist) {
+		if c.HasSigned() {
+			logger.Error("the node's key is missing, and it has signed with it. It makes a new one, with which that log "+
+				"cannot go on", "file", path, "mend", LostKeyMend)
+		}
 		return makeNodeKey(path, logger)
 	}
 	if err != nil {

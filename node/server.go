@@ -57,7 +57,7 @@ func (s *server) shutdown(ctx context.Context) error {
 	return err
 }
 
-// listen binds both listeners.
+// listen binds the listeners.
 func (n *Node) listen(ctx context.Context, handlers *api.API) error {
 	proxies, err := prefixes(n.config.TrustedProxies)
 	if err != nil {
@@ -77,8 +77,8 @@ func (n *Node) listen(ctx context.Context, handlers *api.API) error {
 	if n.tls != nil {
 		n.public.tls, n.public.http.TLSConfig = true, n.tls.config()
 	}
-	if n.config.OperatorListen == "" {
-		return nil
+	if err := n.listenMetrics(ctx, handlers); err != nil || n.config.OperatorListen == "" {
+		return err
 	}
 	if listener, err = listenOperator(ctx, n.config.OperatorListen); err != nil {
 		return fmt.Errorf("operator_listen: %w", err)

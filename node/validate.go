@@ -27,7 +27,7 @@ const (
 // that is wrong, and what to write instead.
 func (c *Config) Validate() error {
 	return errors.Join(c.checkIdentity(), c.checkListeners(), c.checkLog(), c.checkDiscovery(), c.checkFederation(),
-		c.checkIssuers(), c.checkAccounts(), c.checkNumbers())
+		c.checkIssuers(), c.checkAccounts(), c.checkBackup(), c.checkNumbers())
 }
 
 func (c *Config) checkIdentity() error {
@@ -42,7 +42,8 @@ func (c *Config) checkIdentity() error {
 	if err := oneOf("network", c.Network, Production, Staging, Development); err != nil {
 		faults = append(faults, err)
 	} else if c.Domain == "" && c.Network != Development {
-		faults = append(faults, fmt.Errorf("domain: a %s node belongs to a domain: set it, or network: development",
+		faults = append(faults, fmt.Errorf("domain: a %s node belongs to a domain: set it, or network: development. "+
+			"On a new server, run `mir setup`",
 			c.Network))
 	}
 	if c.ClockOffset != 0 && c.Network != Development {

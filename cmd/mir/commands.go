@@ -8,18 +8,14 @@ import (
 	"mirnode/cmd/mir/internal/account"
 	"mirnode/cmd/mir/internal/assertion"
 	"mirnode/cmd/mir/internal/audit"
-	"mirnode/cmd/mir/internal/bench"
 	"mirnode/cmd/mir/internal/claim"
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/cmd/mir/internal/cluster"
-	"mirnode/cmd/mir/internal/conformance"
 	"mirnode/cmd/mir/internal/domain"
 	"mirnode/cmd/mir/internal/event"
 	"mirnode/cmd/mir/internal/feed"
 	"mirnode/cmd/mir/internal/history"
 	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/cmd/mir/internal/log"
-	"mirnode/cmd/mir/internal/node"
 )
 
 // newRootCommand builds the whole command tree.
@@ -53,18 +49,17 @@ func newRootCommand(s cli.Streams) *cobra.Command {
 	root.SetErr(s.Err)
 	root.PersistentFlags().Bool("json", false, "print results and errors as JSON")
 	root.Flags().Bool(cli.FlagVersion, false, "print the version of the program")
+	admin := cli.Group("admin", "Run a node: commands for its operator, over the operator listener",
+		issuer.NewAdminIssuerCommand(), account.NewAdminCommand(), audit.NewAdminCommand())
+	addServerCommands(root, admin)
 	root.AddCommand(
 		claim.NewCommand(),
-		cluster.NewCommand(),
-		conformance.NewCommand(),
 		domain.NewCommand(),
 		domain.NewKeyCommand(),
 		claim.NewSubjectCommand(),
 		assertion.NewHashCommand(), assertion.NewCodeCommand(),
 		log.NewReceiptCommand(),
 		log.NewCommand(),
-		node.NewCommand(),
-		node.NewHealthCommand(),
 		assertion.NewAssertCommand(),
 		assertion.NewCommand(),
 		assertion.NewLookupCommand(),
@@ -73,8 +68,7 @@ func newRootCommand(s cli.Streams) *cobra.Command {
 		account.NewWhoamiCommand(),
 		account.NewLogoutCommand(),
 		account.NewOrganisationCommand(),
-		cli.Group("admin", "Run a node: commands for its operator, over the operator listener",
-			issuer.NewAdminIssuerCommand(), account.NewAdminCommand(), audit.NewAdminCommand()),
+		admin,
 		issuer.NewCommand(),
 		event.NewCommand(),
 		history.NewCommand(),
@@ -82,7 +76,6 @@ func newRootCommand(s cli.Streams) *cobra.Command {
 		audit.NewCommand(),
 		feed.NewWatchCommand(),
 		feed.NewWebhookCommand(),
-		bench.NewCommand(),
 		cli.NewVersionCommand(),
 	)
 	root.SetHelpCommand(cli.NewHelpCommand())

@@ -18,6 +18,7 @@ import (
 	"io/fs"
 	"os"
 	"regexp"
+	"runtime"
 	"slices"
 
 	"golang.org/x/crypto/ssh"
@@ -58,7 +59,7 @@ func WriteKey(path string, key ed25519.PrivateKey) error {
 // key's should not allow.
 func ReadableByOthers(path string) bool {
 	info, err := os.Stat(path)
-	return err == nil && info.Mode().Perm()&0o077 != 0
+	return err == nil && info.Mode().Perm()&0o077 != 0 && runtime.GOOS != "windows" // it has no such modes
 }
 
 // ReadCertificates reads all certificates of a PEM file, at least one, and skips other blocks. For

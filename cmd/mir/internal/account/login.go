@@ -14,11 +14,11 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/google/renameio/v2"
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/atomicfile"
 )
 
 const deviceGrant = "urn:ietf:params:oauth:grant-type:device_code"
@@ -48,7 +48,7 @@ func (l *login) save() (string, error) {
 		err = os.MkdirAll(filepath.Dir(file), 0o700)
 	}
 	if err == nil {
-		err = renameio.WriteFile(file, append(data, '\n'), 0o600)
+		err = atomicfile.WriteFile(file, append(data, '\n'), 0o600)
 	}
 	return file, err
 }

@@ -108,7 +108,8 @@ func (signer *assertionSigner) publishCode(id string, a *artifact) {
 		done = "is published too"
 	}
 	if !cli.WantsJSON(signer.cmd) {
-		cli.Note(signer.cmd, "The content code of %s %s, so that re-encoded copies lead here: %s", a.path, done, code.String())
+		cli.Note(signer.cmd, "The content code of %s %s, so that re-encoded copies lead here: %s", a.path, done,
+			code.String())
 	}
 }
 
@@ -143,7 +144,8 @@ func (l *lookup) addSimilar(cmd *cobra.Command, node *cli.Client, q *artifact) e
 	var members struct{ Similar json.RawMessage }
 	err = json.Unmarshal(raw, &members)
 	l.similar = *found
-	l.raw = slices.Concat(l.raw[:len(l.raw)-1], fmt.Appendf(nil, `,"similarTo":"%s","similar":%s}`, code, members.Similar))
+	l.raw = slices.Concat(l.raw[:len(l.raw)-1],
+		fmt.Appendf(nil, `,"similarTo":"%s","similar":%s}`, code, members.Similar))
 	return err
 }
 

@@ -9,11 +9,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/google/renameio/v2"
 	"github.com/spf13/cobra"
 
 	"mirnode/assertions/proof"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/atomicfile"
 	"mirnode/protocol"
 )
 
@@ -66,7 +66,7 @@ func saveProof(cmd *cobra.Command, args []string) (err error) {
 		_, err = cmd.OutOrStdout().Write(answer.Body)
 		return err
 	}
-	if err := renameio.WriteFile(path, answer.Body, 0o644); err != nil {
+	if err := atomicfile.WriteFile(path, answer.Body, 0o644); err != nil {
 		return fmt.Errorf("--out %s: %w", path, cmp.Or(errors.Unwrap(err), err))
 	}
 	if cli.WantsJSON(cmd) {

@@ -12,13 +12,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/renameio/v2"
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/internal/atomicfile"
 	"mirnode/internal/strictjson"
 	"mirnode/protocol"
 	"mirnode/words"
@@ -320,7 +320,7 @@ func (signer *assertionSigner) keepReceipt(id string, answer []byte) string {
 		err = os.MkdirAll(folder, 0o700)
 	}
 	if err == nil {
-		err = renameio.WriteFile(file, answer, 0o600)
+		err = atomicfile.WriteFile(file, answer, 0o600)
 	}
 	if err != nil {
 		cli.Note(signer.cmd, "warning: the receipt could not be saved: %v", err)

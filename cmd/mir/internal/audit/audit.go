@@ -16,12 +16,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/renameio/v2"
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
+	"mirnode/internal/atomicfile"
 )
 
 // rows is where a command reads rows: an organisation's, or as the operator everybody's.
@@ -140,21 +140,18 @@ func (r rows) export(cmd *cobra.Command, node *cli.Client, query url.Values) err
 		return node.Explain(err)
 	}
 	defer body.Close() //nolint:errcheck // it is only read
-	out, finish := cmd.OutOrStdout(), func() error { return nil }
-	if path != "" && path != cli.StdinName {
-		file, err := renameio.NewPendingFile(path, renameio.WithPermissions(0o600))
-		if err != nil {
-			return fmt.Errorf("--out %s: %w", path, cmp.Or(errors.Unwrap(err), err))
+	write := func(out io.Writer) error {
+		if n, err := io.Copy(out, body); err != nil {
+			return cli.Unreachable(fmt.Errorf("the export is not complete: %w", err))
+		} else if n == 0 {
+			cli.Note(cmd, "No row matches.")
 		}
-		defer file.Cleanup() //nolint:errcheck // it removes what an error left
-		out, finish = file, file.CloseAtomicallyReplace
+		return nil
 	}
-	if n, err := io.Copy(out, body); err != nil {
-		return cli.Unreachable(fmt.Errorf("the export is not complete: %w", err))
-	} else if n == 0 {
-		cli.Note(cmd, "No row matches.")
+	if path == "" || path == cli.StdinName {
+		return write(cmd.OutOrStdout())
 	}
-	return finish()
+	return atomicfile.Write(path, 0o600, write)
 }
 
 func (r rows) newTailCommand() *cobra.Command {

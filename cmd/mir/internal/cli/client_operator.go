@@ -15,7 +15,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
-	"mirnode/cluster"
 )
 
 const (
@@ -24,6 +23,8 @@ const (
 	EnvOperator = "MIR_OPERATOR"
 	// defaultOperator is the operator listener in the example configuration for one machine.
 	defaultOperator = "http://127.0.0.1:8081"
+	// serviceSocket is that of the Debian package's service. It comes first, if it is there.
+	serviceSocket = "/run/mirnode/operator.sock"
 
 	// maxReadyBytes bounds a node's ready file.
 	maxReadyBytes = 64 << 10
@@ -32,16 +33,39 @@ const (
 // AddOperatorFlag gives a command the flag that NewOperatorClient reads.
 func AddOperatorFlag(cmd *cobra.Command) {
 	cmd.Flags().String(flagOperator, defaultOperator, "the node's operator listener: its URL, unix:PATH, its "+
-		"ready file, or a cluster's folder for its first node (env "+EnvOperator+")")
+		"ready file, or a cluster's folder for its first node (env "+EnvOperator+"; else "+serviceSocket+", if it is there)")
 }
 
 // NewOperatorClient returns a client of a node's operator listener. It needs no key: whoever can
 // connect is authorised.
 func NewOperatorClient(cmd *cobra.Command) (*Client, error) {
-	value, err := operatorAddress(Setting(cmd, flagOperator, EnvOperator))
+	value := Setting(cmd, flagOperator, EnvOperator)
+	if !cmd.Flags().Changed(flagOperator) && os.Getenv(EnvOperator) == "" && Exists(serviceSocket) {
+		value = serviceSocket
+	}
+	value, err := operatorAddress(value)
 	if err != nil {
 		return nil, err
 	}
+	return operatorClient(cmd, value)
+}
+
+// OperatorAt returns a client of the operator_listen in a file of settings.
+func OperatorAt(cmd *cobra.Command, listen, file string) (*Client, error) {
+	if _, err := orNoOperator(listen, file); err != nil {
+		return nil, err
+	}
+	if !strings.HasPrefix(listen, "unix:") {
+		listen = "http://" + listen
+	}
+	c, err := operatorClient(cmd, listen)
+	if err == nil {
+		c.hint = "Ask as root. If the node does not run, see why: systemctl status mirnode"
+	}
+	return c, err
+}
+
+func operatorClient(cmd *cobra.Command, value string) (_ *Client, err error) {
 	c := &Client{
 		cmd: cmd, what: "the operator listener",
 		hint: "It is where the node's operator_listen says, on the node's own machine: --" + flagOperator +
@@ -82,11 +106,11 @@ func operatorAddress(value string) (string, error) {
 		return "unix:" + value, nil
 	}
 	if info.IsDir() {
-		state, err := cluster.ReadState(value)
+		address, err := clusterOperator(value)
 		if err != nil {
 			return "", Unreachable(fmt.Errorf("--%s: %w", flagOperator, err))
 		}
-		return orNoOperator(state.Nodes[0].Operator, value)
+		return orNoOperator(address, value)
 	}
 	data, err := ReadFile(value, maxReadyBytes)
 	if err != nil {

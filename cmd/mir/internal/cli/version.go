@@ -6,6 +6,8 @@ import (
 	"runtime/debug"
 
 	"github.com/spf13/cobra"
+
+	"mirnode/internal/version"
 )
 
 // FlagVersion is the flag of the root command that prints the version.
@@ -44,7 +46,7 @@ func ReadVersion(info *debug.BuildInfo, ok bool) BuildVersion {
 	if !ok {
 		return BuildVersion{Version: "unknown", Go: "unknown"} // built without modules
 	}
-	v := BuildVersion{Version: info.Main.Version, Go: info.GoVersion}
+	v := BuildVersion{Version: version.Or(info.Main.Version), Go: info.GoVersion}
 	for _, setting := range info.Settings {
 		switch setting.Key {
 		case "vcs.revision":

@@ -212,5 +212,5 @@ func ownName() string {
 	if err != nil || !strings.Contains(filepath.ToSlash(program), "/go-build") {
 		return cli.ShellQuote(os.Args[0])
 	}
-	return "go run ./cmd/mir" // its own executable is a temporary one
+	return "go run -tags nomsgpack ./cmd/mir" // its own executable is a temporary one
 }

@@ -57,12 +57,13 @@ func newKeyPublishCommand() *cobra.Command {
 	f.StringVar(&flags.created, "created", "", "when the key was created, for mir.json (default: now)")
 	f.StringVar(&flags.expires, "expires", "", "when the key's validity ends, for mir.json (default: no end)")
 	f.StringVar(&flags.merge, "merge", "", "keep the keys of this mir.json in the new document")
+	f.StringVar(&flags.remove, "remove", "", "leave this key of --merge out, such as a stolen one: its file, or its \"pub\"")
 	keyfile.AddPassphraseFileFlag(cmd)
 	return cmd
 }
 
 type publishFlags struct {
-	key, domain, format, created, expires, merge string
+	key, domain, format, created, expires, merge, remove string
 }
 
 // publication is what a domain publishes for a key.
@@ -170,6 +171,17 @@ func keyDocument(cmd *cobra.Command, key protocol.DomainKey, flags publishFlags)
 			cli.Note(cmd, "warning: %s: %s; it is left out", flags.merge, problem)
 		}
 		document.Problems = nil
+	}
+	if flags.remove != "" {
+		public, err := keyfile.PublicArgument(cmd, flags.remove)
+		if err != nil {
+			return nil, fmt.Errorf("--remove: %w", err)
+		}
+		gone := func(k protocol.DomainKey) bool { return k.Public.Equal(public) }
+		if !slices.ContainsFunc(document.Keys, gone) || gone(key) {
+			return nil, fmt.Errorf("--remove %s: it must be in the document of --merge, and not --key", flags.remove)
+		}
+		document.Keys = slices.DeleteFunc(document.Keys, gone)
 	}
 	at := slices.IndexFunc(document.Keys, func(k protocol.DomainKey) bool { return k.Fingerprint == key.Fingerprint })
 	if at >= 0 {

@@ -11,12 +11,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/renameio/v2"
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/internal/atomicfile"
 	"mirnode/internal/secret"
 )
 
@@ -217,7 +217,7 @@ func newAPIKeyRotateCommand() *cobra.Command {
 			}
 			if use {
 				file := home.APIKeyFile
-				if err := renameio.WriteFile(filepath.Clean(file), []byte(made.Secret+"\n"), 0o600); err != nil {
+				if err := atomicfile.WriteFile(filepath.Clean(file), []byte(made.Secret+"\n"), 0o600); err != nil {
 					cli.Note(cmd, "warning: the new key could not be written to %s: %v", file, err)
 					file = "" // print it, since there is no other copy
 				}

@@ -11,11 +11,11 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/google/renameio/v2"
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/internal/atomicfile"
 	"mirnode/internal/strictjson"
 )
 
@@ -80,7 +80,7 @@ func markTrusted(path string, content []byte) error {
 	if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
 		return err
 	}
-	return renameio.WriteFile(file, append(data, '\n'), 0o600)
+	return atomicfile.WriteFile(file, append(data, '\n'), 0o600)
 }
 
 // write replaces issuer.json atomically. An identity that was known stays known.
@@ -94,7 +94,7 @@ func (id *Identity) write(cmd *cobra.Command) error {
 		return err
 	}
 	data = append(data, '\n')
-	if err := renameio.WriteFile(id.path, data, 0o600); err != nil || !id.trusted {
+	if err := atomicfile.WriteFile(id.path, data, 0o600); err != nil || !id.trusted {
 		return err
 	}
 	if err := markTrusted(id.path, data); err != nil {

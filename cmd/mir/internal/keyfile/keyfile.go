@@ -9,10 +9,10 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/google/renameio/v2"
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/atomicfile"
 	"mirnode/internal/pemfile"
 )
 
@@ -103,7 +103,7 @@ func ReplaceSecret(path string, data []byte) error {
 	if err := os.Chmod(path, 0o600); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	return renameio.WriteFile(path, data, 0o600) // it keeps the mode of an existing file
+	return atomicfile.WriteFile(path, data, 0o600) // it keeps the mode of an existing file
 }
 
 // RefuseByteOrderMark refuses a secret's file that begins with a byte order mark. An editor added

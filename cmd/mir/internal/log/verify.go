@@ -12,12 +12,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/renameio/v2"
 	"github.com/spf13/cobra"
 	sumdb "golang.org/x/mod/sumdb/note"
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keysource"
+	"mirnode/internal/atomicfile"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
@@ -138,7 +138,7 @@ func (o logVerification) remember(checkpoint []byte) error {
 	if o.remembered == "" {
 		return nil
 	}
-	err := renameio.WriteFile(o.remembered, checkpoint, 0o644)
+	err := atomicfile.WriteFile(o.remembered, checkpoint, 0o644)
 	if folder := filepath.Dir(o.remembered); errors.Is(err, fs.ErrNotExist) {
 		return cli.WithHint(fmt.Sprintf("--checkpoint %s was not written: there is no folder %s", o.remembered, folder),
 			"Make it, and run the command again.")

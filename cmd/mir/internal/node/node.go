@@ -1,5 +1,4 @@
-// Package node has the commands that run a node, `mir node`, and check a server's health, `mir
-// health`.
+// Package node has the commands that set a node up, run it, and look after it.
 package node
 
 import (
@@ -49,13 +48,16 @@ func NewCommand() *cobra.Command {
 				return cli.Misuse(err)
 			}
 			if check {
-				if err := config.Check(); err != nil {
+				if err := checkAsOwner(cli.Flag(cmd, "user"), sources.File, &config); err != nil {
 					return cli.Misuse(err)
 				}
 				for _, warning := range config.Warnings() {
 					cli.Note(cmd, "warning: %s", warning)
 				}
 				return cli.Print(cmd, "the configuration is valid\n")
+			}
+			if cmd.Flags().Changed("user") {
+				return errors.New("--user is for --check: start the node as that user instead")
 			}
 			ctx := cmd.Context()
 			if stopWithStdin {
@@ -66,6 +68,7 @@ func NewCommand() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&file, "config", "", "YAML file with settings (env "+envConfig+")")
 	cmd.Flags().BoolVar(&check, "check", false, "check the configuration and exit")
+	cmd.Flags().String("user", "", "with --check, as root: whose rights count (default: the owner of data_dir)")
 	cmd.Flags().BoolVar(&stopWithStdin, "stop-with-stdin", false, "stop when standard input ends, for programs "+
 		"that start nodes")
 	addSettingFlags(cmd.Flags(), given)

@@ -1,0 +1,147 @@
+package backup
+
+import (
+	"archive/tar"
+	"bufio"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"filippo.io/age"
+	"github.com/klauspost/compress/zstd"
+
+	"mirnode/internal/atomicfile"
+	"mirnode/store/kv"
+)
+
+// ErrEncrypted means that a backup needs an identity of age.
+var ErrEncrypted = errors.New("the backup is encrypted")
+
+// Open returns the archive in a backup's file. identities is the text of age's key file, or "".
+func Open(file io.Reader, identities string) (io.Reader, error) {
+	buffered := bufio.NewReader(file)
+	if start, _ := buffered.Peek(4); string(start) != "age-" {
+		return buffered, nil
+	}
+	if identities == "" {
+		return nil, ErrEncrypted
+	}
+	keys, err := age.ParseIdentities(strings.NewReader(identities))
+	if err != nil {
+		return nil, errors.New("this is no identity of age: that has a line which begins with AGE-SECRET-KEY")
+	}
+	return age.Decrypt(buffered, keys...)
+}
+
+// Unpack writes a backup's files into a new folder, and checks them.
+func Unpack(ctx context.Context, archive io.Reader, dir string, want Expect) (Report, error) {
+	if err := os.MkdirAll(filepath.Join(dir, filepath.Dir(LogFile)), 0o700); err != nil {
+		return Report{}, err
+	}
+	err := unpack(ctx, archive, dir)
+	if _, ofDisk := errors.AsType[*os.PathError](err); err != nil && !ofDisk && ctx.Err() == nil {
+		err = fmt.Errorf("it is cut off, damaged, or no backup: %w", err)
+	}
+	if err != nil {
+		return Report{}, err
+	}
+	if own := filepath.Join(dir, KeyFile); exists(own) {
+		want.KeyPath = own
+	}
+	return Check(ctx, dir, want)
+}
+
+func unpack(ctx context.Context, compressed io.Reader, dir string) error {
+	plain, err := zstd.NewReader(compressed)
+	if err != nil {
+		return err
+	}
+	defer plain.Close()
+	for archive, sums := tar.NewReader(plain), ""; ; {
+		header, err := archive.Next()
+		switch err = cmp.Or(ctx.Err(), err); {
+		case err != nil:
+			return err
+		case header.Name == sumsFile:
+			if listed, err := io.ReadAll(io.LimitReader(archive, 4<<10)); string(listed) != sums {
+				return cmp.Or(err, errors.New("a checksum is wrong"))
+			}
+			return nil
+		case header.Name != KeyFile && !slices.Contains(databases, header.Name):
+			return fmt.Errorf("it has the unknown file %q", header.Name)
+		}
+		sum := sha256.New()
+		err = atomicfile.Write(filepath.Join(dir, header.Name), 0o600, func(w io.Writer) error { //nolint:gosec // a known name
+			_, err := io.CopyN(io.MultiWriter(w, sum), archive, header.Size)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		sums += fmt.Sprintf("%x  %s\n", sum.Sum(nil), header.Name)
+	}
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}
+
+// Both are in the data folder, which may be a mount point, and all that its user can write.
+const stagingDir, swappingFile = ".restore", "restore-unfinished"
+
+// Interrupted reports whether a data folder is half restored. No node may start from it.
+func Interrupted(dir string) bool { return exists(filepath.Join(dir, swappingFile)) }
+
+// Restore checks a backup, and only then puts it in the place of a stopped node's data. It deletes nothing: it returns
+// the folder with what was there, or "". The error is kv.ErrLocked if the node runs.
+func Restore(ctx context.Context, archive io.Reader, dir string, want Expect) (_ Report, replaced string, _ error) {
+	switch lock, err := openIfThere(dir, LogFile); { // a damaged or missing file has no node either
+	case errors.Is(err, kv.ErrLocked):
+		return Report{}, "", err
+	case err == nil:
+		defer lock.Close() //nolint:errcheck // it is not written
+	}
+	staging := filepath.Join(dir, stagingDir)
+	if err := os.RemoveAll(staging); err != nil {
+		return Report{}, "", err
+	}
+	defer os.RemoveAll(staging) //nolint:errcheck // the next restore tries again
+	report, err := Unpack(ctx, archive, staging, want)
+	if err != nil {
+		return report, "", fmt.Errorf("nothing was replaced: %w", err)
+	}
+	replaced = filepath.Join(dir, "replaced-"+time.Now().UTC().Format(stamp))
+	if err = swap(dir, staging, replaced); os.Remove(replaced) == nil {
+		replaced = "" // it was empty
+	}
+	return report, replaced, err
+}
+
+func swap(dir, staging, replaced string) error {
+	mark, names := filepath.Join(dir, swappingFile), []string{AccountsFile, AuditFile, FeedFile, filepath.Dir(LogFile)}
+	if exists(filepath.Join(staging, KeyFile)) {
+		names = append(names, KeyFile)
+	}
+	if err := errors.Join(os.Mkdir(replaced, 0o700), atomicfile.WriteFile(mark, nil, 0o600)); err != nil {
+		return err
+	}
+	for _, move := range [][2]string{{dir, replaced}, {staging, dir}} {
+		for _, name := range names {
+			err := os.Rename(filepath.Join(move[0], name), filepath.Join(move[1], name))
+			if err != nil && !errors.Is(err, os.ErrNotExist) {
+				return err
+			}
+		}
+		atomicfile.SyncDir(move[1])
+	}
+	return os.Remove(mark)
+}

@@ -1,0 +1,46 @@
+package node
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/url"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/cmd/mir/internal/cli"
+)
+
+// NewAdminCommands returns `mir admin erase`, `forget` and `peer`.
+func NewAdminCommands() []*cobra.Command {
+	erase := order("erase CLAIM-ID...", "Erase claims for good, and ask the peers to", "claims/%s/erase", "erased")
+	erase.Flags().String("reason", "", "why; everybody can read it, so name nobody")
+	cli.RequireFlags(erase, "reason")
+	return []*cobra.Command{
+		erase,
+		order("forget DOMAIN...", "Have the node look a domain's keys up again", "domains/%s/forget", "forgotten"),
+		cli.Group("peer", "Look after peers",
+			order("retry DOMAIN...", "Clear a peer's failures, and ask it now", "peers/%s/retry", "is asked again"),
+			order("block DOMAIN...", "Take nothing more from a peer", "peers/%s/block", "blocked"),
+			order("unblock DOMAIN...", "End a block", "peers/%s/unblock", "unblocked")),
+	}
+}
+
+// order returns a command that posts to one route for each argument.
+func order(use, short, route, done string) *cobra.Command {
+	cmd := &cobra.Command{Use: use, Short: short, Args: cobra.MinimumNArgs(1)}
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		body := map[string]string{}
+		if reason := cli.Flag(cmd, "reason"); reason != "" {
+			body["reason"] = reason
+		}
+		operator, err := cli.NewOperatorClient(cmd)
+		for i := 0; i < len(args) && err == nil; i++ {
+			err = cli.Show(operator, http.MethodPost, "/admin/"+fmt.Sprintf(route, url.PathEscape(args[i])), body,
+				func(*json.RawMessage) error { return cli.Print(cmd, "%s: %s\n", args[i], done) })
+		}
+		return err
+	}
+	cli.AddOperatorFlag(cmd)
+	return cmd
+}

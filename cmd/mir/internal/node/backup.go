@@ -1,0 +1,142 @@
+package node
+
+import (
+	"cmp"
+	"errors"
+	"io"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/backup"
+	"mirnode/client"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/store/kv"
+)
+
+// NewBackupCommand returns `mir backup`.
+func NewBackupCommand() *cobra.Command {
+	var folder backup.Folder
+	cmd := &cobra.Command{
+		Use:   "backup DIR",
+		Short: "Write a backup of a node's data into a folder, while it runs or not",
+		Long: "Writes one file, and prints its path. It has the node's private key: protect it like the node, or " +
+			"encrypt it. The settings and the master key are not in it.",
+		Example: "  mir backup /var/backups/mirnode\n  mir backup /mnt/far --recipient age1…",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			folder.Dir = args[0]
+			write, err := backupWriter(cmd, &folder)
+			if err != nil {
+				return err
+			}
+			path, err := folder.Save(time.Now(), write)
+			if errors.Is(err, kv.ErrLocked) {
+				return cli.Unreachable(cli.WithHint("the node runs, and its operator listener does not answer",
+					"Name it with --operator, or stop the node."))
+			}
+			if err != nil {
+				return err
+			}
+			if cli.WantsJSON(cmd) {
+				return cli.PrintJSON(cmd, map[string]string{"file": path})
+			}
+			return cli.Print(cmd, "%s\n", path)
+		},
+	}
+	cmd.Flags().StringArrayVar(&folder.Recipients, "recipient", nil,
+		"a public key of age to encrypt for; may be repeated (default: the node's backup.recipients)")
+	addConfigFlag(cmd)
+	cli.AddOperatorFlag(cmd)
+	return cmd
+}
+
+// backupWriter asks the running node, or else reads its files. It completes the folder by the node's settings.
+func backupWriter(cmd *cobra.Command, folder *backup.Folder) (func(io.Writer) error, error) {
+	complete := func(domain string, recipients []string) {
+		if folder.Name = cmp.Or(domain, "node"); folder.Recipients == nil {
+			folder.Recipients = recipients
+		}
+	}
+	operator, status, _, err := askStatus(cmd)
+	if err != nil {
+		config, wrong := loadConfig(cmd)
+		if namesOperator(cmd) || wrong == nil && !cli.Exists(config.DataDir) {
+			return nil, err
+		}
+		complete(config.Domain, config.Backup.Recipients)
+		return config.BackupSource().Write, wrong
+	}
+	complete(*cmp.Or(status.Node.Domain, new(string)), status.Machine.BackupRecipients)
+	if operator.Base.Port() != "" {
+		cli.Note(cmd, "warning: over TCP the backup lacks the node's key. Keep a copy of node-key.pem.")
+	}
+	node, err := operator.Node(0)
+	return func(w io.Writer) error {
+		body, err := node.Stream(cmd.Context(), client.Request{Path: "/admin/backup"})
+		if err != nil {
+			return operator.Explain(err)
+		}
+		_, err = io.Copy(w, body)
+		return errors.Join(err, body.Close())
+	}, err
+}
+
+// NewRestoreCommand returns `mir restore`.
+func NewRestoreCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "restore FILE",
+		Short: "Check a backup, and put it in the place of a stopped node's data",
+		Long: "Checks the checksums, each record against its log, each log's root, and the signature under the node's " +
+			"receipts. Only then is the data replaced; what was there is kept. The exit code is 1 if the backup is not good.",
+		Args: cobra.ExactArgs(1),
+		RunE: runRestore,
+	}
+	cmd.Flags().String("identity", "", "age's key file, for an encrypted backup")
+	cmd.Flags().Bool("dry-run", false, "only check it, in a temporary folder; the node may run")
+	addCheckFlags(cmd)
+	return cmd
+}
+
+func runRestore(cmd *cobra.Command, args []string) error {
+	file, err := os.Open(args[0])
+	if err != nil {
+		return err
+	}
+	defer file.Close() //nolint:errcheck // it is only read
+	var identities []byte
+	if path := cli.Flag(cmd, "identity"); path != "" {
+		if identities, err = cli.ReadText(cmd, path, 1<<20); err != nil {
+			return err
+		}
+	}
+	archive, err := backup.Open(file, string(identities))
+	if errors.Is(err, backup.ErrEncrypted) {
+		return cli.WithHint(err.Error(), "Name the file that age-keygen made: --identity FILE")
+	}
+	if err != nil {
+		return cli.Rejected(err)
+	}
+	dir, want, err := asOwner(cmd)
+	if err != nil {
+		return err
+	}
+	if cli.Flag(cmd, "dry-run") == "true" {
+		if dir, err = os.MkdirTemp("", "mir-restore-"); err != nil {
+			return err
+		}
+		defer os.RemoveAll(dir) //nolint:errcheck // a temporary folder
+		report, err := backup.Unpack(cmd.Context(), archive, dir, want)
+		return printReport(cmd, "the backup is good", report, err)
+	}
+	report, replaced, err := backup.Restore(cmd.Context(), archive, dir, want)
+	if err = printReport(cmd, "restored into "+dir, report, err); replaced != "" {
+		cli.Note(cmd, "What was there is in %s: remove it when all is well.", replaced)
+	}
+	if err == nil {
+		cli.Note(cmd, "Start the node: its peers return what came after the backup. Without peers, raise origin.epoch "+
+			"first, unless nothing came: else it may sign a second history.")
+	}
+	return err
+}

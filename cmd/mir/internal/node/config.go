@@ -1,0 +1,96 @@
+package node
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"os/user"
+	"strconv"
+	"syscall"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/node"
+)
+
+// Where the Debian package has the settings, and who runs its service.
+const serverConfig, serviceUser = "/etc/mirnode/node.yaml", "mirnode"
+
+func addConfigFlag(cmd *cobra.Command) {
+	cmd.Flags().String("config", "", "the node's settings (env "+envConfig+"; default: "+serverConfig+", if it is there)")
+}
+
+func configFile(cmd *cobra.Command) string {
+	file := orEnvironment(cli.Flag(cmd, "config"), envConfig)
+	if _, err := os.Stat(serverConfig); !errors.Is(err, os.ErrNotExist) {
+		return cmp.Or(file, serverConfig)
+	}
+	return file
+}
+
+func loadConfig(cmd *cobra.Command) (node.Config, error) {
+	return node.Load(node.Sources{File: configFile(cmd), Environ: os.Environ(), Foreign: otherVariables})
+}
+
+// becomeOwner has root go on as the node's user, so that it sees what the node would, and leaves no file that the node
+// cannot open. That is the named one, else the owner of the data folder. It returns the name, or "" if nothing changed.
+func becomeOwner(name, dataDir string) (string, error) {
+	account := new(user.User)
+	info, err := os.Stat(dataDir)
+	switch {
+	case name != "":
+		if account, err = user.Lookup(name); err != nil {
+			return "", err
+		}
+	case os.Geteuid() != 0 || err != nil:
+		return "", nil //nolint:nilerr // whoever starts the node makes the folder
+	default:
+		owner := info.Sys().(*syscall.Stat_t)
+		if account, err = user.LookupId(fmt.Sprint(owner.Uid)); err != nil { // as with a container's volume
+			account = &user.User{Uid: fmt.Sprint(owner.Uid), Gid: fmt.Sprint(owner.Gid), Username: fmt.Sprint(owner.Uid)}
+		}
+	}
+	if number(account.Uid) == os.Geteuid() {
+		return "", nil
+	}
+	ids, _ := account.GroupIds() // none for a user without a name
+	groups := make([]int, len(ids))
+	for i, id := range ids {
+		groups[i] = number(id)
+	}
+	err = cmp.Or(syscall.Setgroups(groups), syscall.Setgid(number(account.Gid)), syscall.Setuid(number(account.Uid)))
+	if err != nil {
+		return "", fmt.Errorf("only root can act as the user %s: %w", account.Username, err)
+	}
+	return account.Username, nil
+}
+
+// serviceOf returns the package's user for the package's settings, if root asks.
+func serviceOf(file string) string {
+	if _, err := user.Lookup(serviceUser); err == nil && file == serverConfig && os.Geteuid() == 0 {
+		return serviceUser
+	}
+	return ""
+}
+
+func number(id string) int {
+	n, _ := strconv.Atoi(id) // as on every Unix
+	return n
+}
+
+// checkAsOwner is Config.Check with the eyes of the node's user, which the process keeps.
+func checkAsOwner(name, file string, c *node.Config) error {
+	name, err := becomeOwner(cmp.Or(name, serviceOf(file)), c.DataDir)
+	if err != nil || name == "" {
+		return cmp.Or(err, c.Check())
+	}
+	if _, err = os.ReadFile(file); !errors.Is(err, os.ErrPermission) {
+		err = nil
+	}
+	if err = errors.Join(err, c.Check()); err != nil {
+		return fmt.Errorf("as the user %s, who runs the node: %w", name, err)
+	}
+	return nil
+}

@@ -1,0 +1,183 @@
+package node
+
+import (
+	"bufio"
+	"cmp"
+	"crypto/ed25519"
+	"errors"
+	"fmt"
+	"net/netip"
+	"os"
+	"os/user"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/configs"
+	"mirnode/internal/atomicfile"
+	"mirnode/internal/pemfile"
+	"mirnode/node"
+)
+
+// NewSetupCommand returns `mir setup`.
+func NewSetupCommand() *cobra.Command {
+	var server configs.Server
+	cmd := &cobra.Command{
+		Use:   "setup",
+		Short: "Set a node up on this server, and say what is still missing",
+		Long: "Writes " + serverConfig + ", the node's key and its mir.json. It asks for what no flag says. Then it " +
+			"checks each step to a live node. Run it again at any time: it overwrites nothing, and its exit code is 1 " +
+			"while something is missing.",
+		Example: "  mir setup\n  mir setup --domain node.example --proxy --resolver 127.0.0.1",
+		Args:    cobra.NoArgs,
+		RunE:    func(cmd *cobra.Command, _ []string) error { return runSetup(cmd, &server) },
+	}
+	f := cmd.Flags()
+	f.StringVar(&server.Domain, "domain", "", "the node's domain, as in node.example")
+	f.BoolVar(&server.Proxy, "proxy", false, "a reverse proxy on this machine does HTTPS")
+	f.StringVar(&server.Cert, "tls-cert", "", "or the node does, with this certificate chain")
+	f.StringVar(&server.Key, "tls-key", "", "and this key")
+	f.StringVar(&server.Resolver, "resolver", "", "a validating DNS resolver: an address, or tls://ADDR:853#NAME "+
+		"(default: the system's)")
+	f.StringVar(&server.Network, "network", node.Production, "production, staging or development")
+	f.StringVar(&server.Dir, "dir", "", "keep everything in this folder, instead of /etc and /var")
+	cmd.MarkFlagsMutuallyExclusive("proxy", "tls-cert")
+	addConfigFlag(cmd)
+	return cmd
+}
+
+func runSetup(cmd *cobra.Command, server *configs.Server) error {
+	file := cmp.Or(configFile(cmd), serverConfig)
+	if server.Dir != "" {
+		file = filepath.Join(server.Dir, "node.yaml")
+	}
+	before, err := os.ReadFile(file)
+	fresh := errors.Is(err, os.ErrNotExist) || string(before) == configs.Unset
+	if fresh {
+		err = writeSettings(cmd, server, file)
+	} else if err == nil && (server.Proxy || server.Domain+server.Cert+server.Resolver != "") {
+		cli.Note(cmd, "warning: %s is there, so the flags do not count. Edit it, or remove it to begin again.", file)
+	}
+	if errors.Is(err, os.ErrPermission) {
+		return cli.WithHint(err.Error(), "Run it as root, or give a folder of your own: --dir DIR")
+	}
+	if err = cmp.Or(err, cmd.Flags().Set("config", file)); err != nil {
+		return err
+	}
+	config, err := loadConfig(cmd)
+	if err == nil {
+		err = makeFiles(serviceOf(file), &config)
+	}
+	if err != nil {
+		return err
+	}
+	missing, err := printSteps(cmd, file, &config)
+	if err == nil && missing && !fresh {
+		return cli.Rejected(nil)
+	}
+	return err
+}
+
+// interview asks for what the flags left open, unless they said all that is needed.
+func interview(cmd *cobra.Command, s *configs.Server) {
+	if s.Domain != "" && (s.Proxy || s.Cert != "") {
+		return
+	}
+	answers := bufio.NewScanner(cli.StandardInput(cmd))
+	ask := func(to *string, question string) bool {
+		if *to != "" {
+			return true
+		}
+		fmt.Fprint(cmd.ErrOrStderr(), question, ": ")
+		answered := answers.Scan()
+		*to = strings.TrimSpace(answers.Text())
+		return answered
+	}
+	ask(&s.Domain, "The node's domain, as in node.example")
+	if !s.Proxy && ask(&s.Cert, "The file of its certificate chain, or nothing if Caddy or nginx does HTTPS") {
+		s.Proxy = s.Cert == ""
+	}
+	if s.Cert != "" {
+		ask(&s.Key, "The file of the certificate's key")
+	}
+	ask(&s.Resolver, "The address of a validating resolver (127.0.0.1 for unbound here), or nothing for the system's")
+}
+
+// writeSettings writes only settings that are valid.
+func writeSettings(cmd *cobra.Command, s *configs.Server, file string) (err error) {
+	if interview(cmd, s); s.Domain == "" || !s.Proxy && (s.Cert == "" || s.Key == "") {
+		return cli.WithHint("an answer is missing", "Give --domain, and --proxy or --tls-cert with --tls-key.")
+	}
+	if s.Domain, err = cli.DomainFlag("domain", s.Domain); err != nil {
+		return err
+	}
+	if address, err := netip.ParseAddr(s.Resolver); err == nil {
+		s.Resolver = netip.AddrPortFrom(address, 53).String()
+	}
+	if s.Resolver != "" && !strings.Contains(s.Resolver, "://") {
+		s.Resolver = "udp://" + s.Resolver
+	}
+	s.Document = filepath.Join(filepath.Dir(file), "mir.json")
+	for _, path := range []*string{&s.Cert, &s.Key, &s.Dir, &s.Document} {
+		if *path != "" && !strings.HasPrefix(*path, "~/") {
+			*path, _ = filepath.Abs(*path) // it fails only without a working directory
+		}
+	}
+	trial := node.Default()
+	trial.Domain, trial.Network, trial.Discovery.Resolvers = s.Domain, s.Network, strings.Fields(s.Resolver)
+	if err := trial.Validate(); err != nil {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil { //nolint:gosec // settings have no secrets
+		return err
+	}
+	return atomicfile.WriteFile(file, []byte(s.Settings()), 0o644)
+}
+
+// giveTo makes a file the user's, if one is named.
+func giveTo(name, path string) error {
+	if name == "" {
+		return nil
+	}
+	account, err := user.Lookup(name)
+	if err != nil {
+		return err
+	}
+	return os.Lchown(path, number(account.Uid), number(account.Gid))
+}
+
+// makeFolders makes those that are missing.
+func makeFolders(owner string, dirs ...string) (err error) {
+	for _, dir := range dirs {
+		if _, missing := os.Stat(dir); dir != "" && errors.Is(missing, os.ErrNotExist) {
+			err = cmp.Or(err, os.MkdirAll(dir, 0o700), giveTo(owner, dir))
+		}
+	}
+	return err
+}
+
+// makeFiles makes the folders, the key and the key's document, as far as they are missing.
+func makeFiles(owner string, c *node.Config) error {
+	if c.Domain == "" {
+		return errors.New("the settings have no domain: enter one, or remove the file to begin again")
+	}
+	err := makeFolders(owner, c.DataDir, c.Backup.Dir, filepath.Dir(c.Origin.SignedFile), filepath.Dir(c.Accounts.KeyFile))
+	path := c.Expect().KeyPath
+	if _, missing := os.Stat(path); err == nil && errors.Is(missing, os.ErrNotExist) {
+		if c.HasSigned() {
+			return cli.WithHint(path+" is missing, and this node has signed with it", node.LostKeyMend)
+		}
+		_, private, _ := ed25519.GenerateKey(nil) // it never fails
+		err = cmp.Or(pemfile.WriteKey(path, private), giveTo(owner, path))
+	}
+	public, unread := pemfile.ReadPublicKey(path)
+	if err = cmp.Or(err, unread); err != nil {
+		return err
+	}
+	if files := c.Publish[c.Domain]; len(files) == 1 && strings.HasSuffix(files[0], ".json") && !cli.Exists(files[0]) {
+		return cmp.Or(atomicfile.WriteFile(files[0], documentOf(public), 0o644), os.Chmod(files[0], 0o644)) //nolint:gosec // it is public
+	}
+	return nil
+}

@@ -1,0 +1,91 @@
+package node
+
+import (
+	"cmp"
+	"crypto/ed25519"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/discovery"
+	"mirnode/internal/pemfile"
+	"mirnode/node"
+	"mirnode/protocol"
+)
+
+// step is one on the way to a live node.
+type step struct {
+	What string `json:"what"`
+	Done bool   `json:"done"`
+	How  string `json:"how,omitzero"` // of one that is not done
+}
+
+func documentOf(key ed25519.PublicKey) []byte {
+	created := time.Now().UTC().Truncate(day)
+	return protocol.KeyDocument{Keys: []protocol.DomainKey{{Public: key, Fingerprint: protocol.Fingerprint(key), Created: created}}}.JSON()
+}
+
+func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.PublicKey) []step {
+	faults := checkAsOwner("", file, c)
+	_, _, _, silent := askStatus(cmd)
+	found, err := c.LookUpOwn(cmd.Context())
+	if err != nil {
+		found = &discovery.Report{DNS: discovery.ChannelReport{Status: discovery.StatusUnreachable, Detail: err.Error()}}
+	}
+	has := func(channel discovery.ChannelReport) bool {
+		return slices.ContainsFunc(channel.Keys, func(k protocol.DomainKey) bool { return key.Equal(k.Public) })
+	}
+	start, reach := "systemctl enable --now mirnode", "Point the domain's A or AAAA record at this server, and open port 443."
+	if file != serverConfig {
+		start = "mir node --config " + cli.ShellQuote(file)
+	}
+	if c.TLS.Cert == "" {
+		reach += "\nHave the proxy pass on to " + c.Listen + ": see Caddyfile and nginx.conf in /usr/share/mirnode."
+	}
+	return []step{
+		{"the node can read and write its files", faults == nil, fmt.Sprint(faults)},
+		{"the resolver answers", found.DNS.Status != discovery.StatusUnreachable,
+			found.DNS.Detail + "\nStart it (apt-get install unbound), or correct discovery.resolvers in " + file},
+		{"the node runs", silent == nil, start},
+		{"DNS has its key", has(found.DNS), "Add this record at your DNS provider. It can take some minutes to be seen:\n" +
+			discovery.TXTRecord(c.Domain, protocol.KeyRecord(key))},
+		{"https://" + c.Domain + "/.well-known/mir.json has its key", has(found.WellKnown),
+			fmt.Sprintf("Now: %s\n%s\nThe node serves %s there, which needs this key:\n%s",
+				cmp.Or(found.WellKnown.Detail, "it lacks the key"), reach,
+				cmp.Or(strings.Join(c.Publish[c.Domain], ", "), "the file of the setting publish"), documentOf(key))},
+	}
+}
+
+// printSteps checks them live, and reports whether any is not done.
+func printSteps(cmd *cobra.Command, file string, c *node.Config) (missing bool, _ error) {
+	key, err := pemfile.ReadPublicKey(c.Expect().KeyPath)
+	if err != nil {
+		return false, err
+	}
+	steps, page := stepsOf(cmd, file, c, key), cli.NewPage(cmd.OutOrStdout())
+	page.Text(fmt.Sprintf("The node of %s has its settings in %s, and its key in %s.\n", c.Domain, file, c.Expect().KeyPath))
+	for i, s := range steps {
+		if s.Done {
+			steps[i].How = ""
+			page.Text(fmt.Sprintf("%d. %s %s", i+1, page.Green("done:"), s.What))
+			continue
+		}
+		missing = true
+		page.Text(fmt.Sprintf("%d. %s %s", i+1, page.Yellow("not yet:"), s.What))
+		for line := range strings.SplitSeq(strings.TrimSpace(s.How), "\n") {
+			page.Text("     " + cli.Printable(line))
+		}
+	}
+	page.Text(map[bool]string{true: "\nThen run this again.", false: "\nThe node is live. From now on: mir status"}[missing])
+	for _, warning := range c.Warnings() {
+		cli.Note(cmd, "warning: %s", warning)
+	}
+	if cli.WantsJSON(cmd) {
+		return missing, cli.PrintJSON(cmd, map[string]any{"config": file, "live": !missing, "steps": steps})
+	}
+	return missing, page.Print()
+}

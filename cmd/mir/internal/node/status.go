@@ -1,0 +1,204 @@
+package node
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/client"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/wait"
+)
+
+// NewStatusCommand returns `mir status`.
+func NewStatusCommand() *cobra.Command {
+	var patience time.Duration
+	cmd := &cobra.Command{
+		Use:   "status",
+		Short: "Show how the node on this machine is, and what needs a hand",
+		Long:  "The exit code is 0 if the node takes claims, 1 if it does not, and 3 if it does not answer.",
+		Args:  cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			end := time.Now().Add(patience)
+			_, s, raw, err := askStatus(cmd)
+			for (err != nil || !s.Ready) && time.Now().Before(end) && wait.For(cmd.Context(), time.Second/4) {
+				_, s, raw, err = askStatus(cmd)
+			}
+			switch {
+			case err != nil:
+			case cli.WantsJSON(cmd):
+				err = cli.PrintRaw(cmd, raw)
+			default:
+				err = printStatus(cmd, s)
+			}
+			if err == nil && !s.Ready {
+				return cli.Rejected(nil)
+			}
+			return err
+		},
+	}
+	cmd.Flags().DurationVar(&patience, "wait", 0, "how long to wait for the node to take claims")
+	addConfigFlag(cmd)
+	cli.AddOperatorFlag(cmd)
+	return cmd
+}
+
+func namesOperator(cmd *cobra.Command) bool {
+	return cmd.Flags().Changed("operator") || os.Getenv(cli.EnvOperator) != "" && !cmd.Flags().Changed("config")
+}
+
+// askStatus asks the operator listener that a flag names, or else the settings.
+func askStatus(cmd *cobra.Command) (operator *cli.Client, _ *client.Status, raw []byte, err error) {
+	if namesOperator(cmd) || configFile(cmd) == "" {
+		operator, err = cli.NewOperatorClient(cmd)
+	} else if config, wrong := loadConfig(cmd); wrong != nil {
+		err = wrong
+	} else {
+		operator, err = cli.OperatorAt(cmd, config.OperatorListen, configFile(cmd))
+	}
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	status, raw, err := cli.Get[client.Status](operator, "/admin/status")
+	return operator, status, raw, err
+}
+
+// screen is a page with a list of things to do at its end.
+type screen struct {
+	*cli.Page
+	*client.Status
+	todo []string
+}
+
+func (s *screen) needs(problem, format string, args ...any) {
+	s.todo = append(s.todo, fmt.Sprintf("  - %s\n    %s", cli.Printable(problem), fmt.Sprintf(format, args...)))
+}
+
+func printStatus(cmd *cobra.Command, status *client.Status) error {
+	s := &screen{Page: cli.NewPage(cmd.OutOrStdout()), Status: status}
+	state := s.Green("takes claims")
+	if !s.Ready {
+		state = s.Red("takes no claims")
+	}
+	s.Text(s.Bold(*cmp.Or(s.Node.Domain, new("A node without a domain"))) + " " + state)
+	s.Addf("version", "%s, running for %s", s.Node.Software.Version, roughly(time.Duration(s.UptimeSeconds)*time.Second))
+	s.Add("network", s.Node.Network)
+	s.checks()
+	s.federation()
+	s.machine()
+	if len(s.todo) == 0 {
+		s.Text("\nNothing needs a hand.")
+	} else {
+		s.Text("\n" + s.Bold("Needs a hand:") + "\n" + strings.Join(s.todo, "\n"))
+	}
+	return s.Print()
+}
+
+// mends has the command for a check that fails.
+var mends = map[string]string{
+	"resolver": "Start it (systemctl restart unbound), or correct discovery.resolvers.",
+	"key":      "See what to publish: mir setup",
+	"clock":    "Synchronise it: timedatectl set-ntp true",
+}
+
+func (s *screen) checks() {
+	for _, check := range s.Checks {
+		if check.Name == "resolver" {
+			s.Addf("resolver", "%s %s", cmp.Or(strings.Join(s.Machine.Resolvers, ", "), "the system's"),
+				map[bool]string{true: "answers", false: "does not answer"}[check.OK])
+		}
+		if check.Detail != "" {
+			s.needs(check.Detail, "%s", cmp.Or(mends[check.Name], "The node's log has more: journalctl -e -u mirnode"))
+		}
+	}
+}
+
+// maxPeerLines is how many peers that are well get a line.
+const maxPeerLines = 8
+
+func (s *screen) federation() {
+	cosigners := 0
+	for _, p := range s.Peers {
+		cosigners += int(min(p.CosignedUpTo, 1))
+	}
+	for _, log := range s.Logs {
+		if log.Own {
+			s.Addf("log", "%s, size %d; %s, up to %d", log.Origin, log.Size, cli.Plural(cosigners, "cosigner"), log.CosignedSize)
+		} else if log.Frozen != "" {
+			s.needs(log.Origin+" is frozen: "+log.Frozen, "Tell its operator. GET /log/forks has the proof.")
+		}
+	}
+	if len(s.Peers) == 0 || len(s.Peers) > maxPeerLines {
+		s.Addf("peers", "%d", len(s.Peers))
+	}
+	for i, p := range s.Peers {
+		state, trouble := "in step", p.Complaint
+		switch {
+		case !p.Admitted || p.Failures > 0:
+			state, trouble = "no contact: "+p.State, cmp.Or(p.LastError, trouble)
+		case p.LagEntries > 0:
+			state = fmt.Sprintf("our mirror is %d behind, for %.0f s", p.LagEntries, p.LagSeconds)
+		case p.CosignedUpTo == 0:
+			state += ", and has not cosigned yet: does it name this node?"
+		}
+		if i < maxPeerLines || state != "in step" {
+			s.Addf("peer", "%s: %s", p.Domain, state)
+		}
+		if trouble != "" {
+			s.needs(p.Domain+": "+trouble, "Ask its operator. Then: mir admin peer retry %s", cli.ShellQuote(p.Domain))
+		}
+	}
+}
+
+const day = 24 * time.Hour
+
+func (s *screen) machine() {
+	m, now := s.Machine, s.Node.Time
+	s.Addf("disk", "%s free of %s; the store has %s", inBytes(m.DiskFree), inBytes(m.DiskBytes),
+		inBytes(uint64(s.Store.LogBytes+s.Store.IndexBytes)))
+	if m.DiskFree < m.DiskBytes/10 {
+		s.needs("less than a tenth of the disk is free", "Make room. See what takes it: du -xsh /var/*/*")
+	}
+	if m.CertificateEnds.IsZero() {
+		s.Add("TLS", "none of its own")
+	} else if s.Addf("TLS", "the certificate ends on %s", m.CertificateEnds.Format(time.DateOnly)); m.CertificateEnds.Sub(now) < 14*day {
+		s.needs("the certificate is near its end, or past it", "Renew it (certbot renew). The node reads it again by itself.")
+	}
+	every, age := time.Duration(m.BackupEverySeconds)*time.Second, now.Sub(m.LastBackup)
+	if m.LastBackup.IsZero() {
+		s.Add("backup", "none yet")
+	} else {
+		s.Addf("backup", "%s ago", roughly(age))
+	}
+	switch {
+	case m.BackupError != "":
+		s.needs("the scheduled backup failed: "+m.BackupError, "Mend backup.dir. Until then: mir backup DIR")
+	case every == 0 && age > 7*day:
+		s.needs("there is no backup of the last week", "Set backup.dir, or make one: mir backup DIR")
+	case every > 0 && age > 2*every && s.UptimeSeconds > 60:
+		s.needs("the scheduled backup is overdue", "Make one: mir backup DIR")
+	}
+}
+
+func roughly(d time.Duration) string {
+	switch {
+	case d >= 2*day:
+		return cli.Plural(int(d/day), "day")
+	case d >= 2*time.Hour:
+		return cli.Plural(int(d.Hours()), "hour")
+	case d >= 2*time.Minute:
+		return cli.Plural(int(d.Minutes()), "minute")
+	}
+	return cli.Plural(int(d.Seconds()), "second")
+}
+
+func inBytes(n uint64) string {
+	if n >= 1e9 {
+		return fmt.Sprintf("%.1f GB", float64(n)/1e9)
+	}
+	return fmt.Sprintf("%.1f MB", float64(n)/1e6)
+}

@@ -1,0 +1,120 @@
+package node
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/backup"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/store/kv"
+	"mirnode/translog"
+)
+
+// NewStoreCommand returns `mir store`.
+func NewStoreCommand() *cobra.Command {
+	check := &cobra.Command{
+		Use:   "check",
+		Short: "Read all data of a stopped node, and recompute its logs; the exit code is 1 for damage",
+		Args:  cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			dir, want, err := asOwner(cmd)
+			if err != nil {
+				return err
+			}
+			report, err := backup.Check(cmd.Context(), dir, want)
+			return printReport(cmd, dir+" is whole", report, err)
+		},
+	}
+	compact := &cobra.Command{
+		Use:   "compact",
+		Short: "Rewrite a stopped node's files without free pages, and so without traces of what was erased",
+		Args:  cobra.NoArgs,
+		RunE:  runCompact,
+	}
+	addCheckFlags(check)
+	addConfigFlag(compact)
+	return cli.Group("store", "Look after a node's data", check, compact)
+}
+
+func runCompact(cmd *cobra.Command, _ []string) error {
+	dir, _, err := asOwner(cmd)
+	if err != nil {
+		return err
+	}
+	before := sizeOf(dir)
+	if err := backup.Compact(dir); err != nil {
+		return storeFailure(err)
+	}
+	if cli.WantsJSON(cmd) {
+		return cli.PrintJSON(cmd, map[string]uint64{"bytesBefore": before, "bytes": sizeOf(dir)})
+	}
+	return cli.Print(cmd, "%s had %s, and has %s\n", dir, inBytes(before), inBytes(sizeOf(dir)))
+}
+
+func sizeOf(dir string) (size uint64) {
+	_ = filepath.Walk(dir+"/", func(_ string, info fs.FileInfo, err error) error {
+		if err == nil {
+			size += uint64(info.Size())
+		}
+		return nil
+	})
+	return size
+}
+
+func addCheckFlags(cmd *cobra.Command) {
+	cmd.Flags().StringArray("receipt", nil, "a receipt, or an answer with one, whose entry must be there; may be repeated")
+	addConfigFlag(cmd)
+}
+
+// asOwner reads the settings and the receipts, and goes on as the node's user.
+func asOwner(cmd *cobra.Command) (dataDir string, want backup.Expect, _ error) {
+	config, err := loadConfig(cmd)
+	if err != nil {
+		return "", want, err
+	}
+	want = config.Expect()
+	files, _ := cmd.Flags().GetStringArray("receipt") // not every command has it
+	for _, file := range files {
+		text, err := cli.ReadText(cmd, file, 1<<20)
+		if err != nil {
+			return "", want, err
+		}
+		if answer := (struct{ Receipt string }{}); json.Unmarshal(text, &answer) == nil {
+			text = []byte(answer.Receipt)
+		}
+		receipt, err := translog.ParseReceipt(translog.ReceiptText(text))
+		if err != nil {
+			return "", want, fmt.Errorf("--receipt %s: %w", file, err)
+		}
+		want.Receipts = append(want.Receipts, receipt)
+	}
+	if err := makeFolders(serviceOf(configFile(cmd)), config.DataDir); err != nil {
+		return "", want, err
+	}
+	_, err = becomeOwner("", config.DataDir)
+	return config.DataDir, want, err
+}
+
+func storeFailure(err error) error {
+	if errors.Is(err, kv.ErrLocked) {
+		return cli.WithHint("the node runs", "Stop it first: systemctl stop mirnode")
+	}
+	return cli.Rejected(err)
+}
+
+func printReport(cmd *cobra.Command, done string, r backup.Report, err error) error {
+	switch {
+	case err != nil:
+		return storeFailure(err)
+	case cli.WantsJSON(cmd):
+		return cli.PrintJSON(cmd, r)
+	case r.Origin != "":
+		done += fmt.Sprintf(": %s up to entry %d", r.Origin, r.Entries)
+	}
+	return cli.Print(cmd, "%s (%s, %s)\n", done, cli.Plural(int(r.Records), "record"), cli.Plural(r.Logs, "log"))
+}

@@ -1,0 +1,8 @@
+package main
+
+import "github.com/spf13/cobra"
+
+// addServerCommands adds none: a node needs Unix's signals, sockets and locks.
+func addServerCommands(root, _ *cobra.Command) {
+	root.Long += "\n\nOn Windows there are the tools alone. For a node or a cluster, use WSL."
+}

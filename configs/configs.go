@@ -1,0 +1,46 @@
+// Package configs has examples of settings, and makes those of a new server.
+package configs
+
+import (
+	_ "embed"
+	"fmt"
+	"strconv"
+	"strings"
+)
+
+// Unset is the file that the Debian package brings. No node starts with it: it has no domain.
+//
+//go:embed server.yaml
+var Unset string
+
+// Server has the answers of `mir setup`. Paths are absolute.
+type Server struct {
+	Domain, Network string
+	Proxy           bool
+	Cert, Key       string // without Proxy
+	Resolver        string // "": the system's
+	Document        string // the domain's mir.json
+	Dir             string // in place of the system's folders; "" for those
+}
+
+// Settings returns Unset with the answers filled in.
+func (s Server) Settings() string {
+	changes := []string{
+		"# domain: node.example", "domain: " + s.Domain, "network: production", "network: " + s.Network,
+		"# publish: {node.example: /etc/mirnode/mir.json}", fmt.Sprintf("publish: {%s: %q}", s.Domain, s.Document),
+	}
+	if s.Proxy {
+		changes = append(changes, "# listen: 127", "listen: 127", "# trusted", "trusted")
+	} else {
+		changes = append(changes, `# listen: "`, `listen: "`, "# tls: {cert: /etc/mirnode/fullchain.pem, key: /etc/mirnode/privkey.pem}",
+			fmt.Sprintf("tls: {cert: %q, key: %q}", s.Cert, s.Key))
+	}
+	if s.Resolver != "" {
+		changes = append(changes, "resolvers: []", fmt.Sprintf("resolvers: [%q]", s.Resolver))
+	}
+	if quoted := strconv.Quote(s.Dir); s.Dir != "" {
+		dir := quoted[1 : len(quoted)-1]
+		changes = append(changes, "/var/lib/mirnode", dir+"/data", "/run/mirnode", dir, "/var/backups/mirnode", dir+"/backups")
+	}
+	return strings.NewReplacer(changes...).Replace(Unset)
+}

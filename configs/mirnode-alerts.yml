@@ -1,0 +1,40 @@
+# Alert rules of Prometheus for a node. `mir status` says what to do.
+groups:
+  - name: mirnode
+    rules:
+      - alert: MirDown
+        expr: up{job="mirnode"} == 0
+        for: 2m
+        annotations: {summary: "The node does not answer"}
+      - alert: MirNotReady
+        expr: mir_ready == 0
+        for: 5m
+        annotations: {summary: "The node takes no claims"}
+      - alert: MirReadOnly
+        expr: mir_store_read_only == 1
+        for: 1m
+        annotations: {summary: "The store cannot write"}
+      - alert: MirLogFrozen
+        expr: mir_log_frozen == 1
+        for: 0m
+        annotations: {summary: "{{ $labels.origin }} showed two histories"}
+      - alert: MirDamage
+        expr: mir_store_damaged_records > 0
+        for: 1h
+        annotations: {summary: "Damaged records are not mended"}
+      - alert: MirDiskLow
+        expr: mir_disk_free_bytes < 0.1 * mir_disk_bytes
+        for: 15m
+        annotations: {summary: "Less than a tenth of the disk is free"}
+      - alert: MirCertificateEnds
+        expr: (mir_certificate_end_timestamp_seconds > 0) - time() < 14 * 86400
+        for: 1h
+        annotations: {summary: "The certificate ends within two weeks"}
+      - alert: MirNoBackup
+        expr: time() - mir_backup_timestamp_seconds > 2 * 86400
+        for: 1h
+        annotations: {summary: "There is no backup of the last two days"}
+      - alert: MirPeerAway
+        expr: mir_peer_failures > 0 or mir_peer_lag_seconds > 600
+        for: 30m
+        annotations: {summary: "The mirror of {{ $labels.peer }} is not kept up"}

@@ -1,0 +1,71 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"os"
+	"regexp"
+	"strings"
+
+	"golang.org/x/net/netutil"
+
+	"mirnode/api"
+	"mirnode/internal/secret"
+)
+
+// Metrics has the settings of the listener for Prometheus.
+type Metrics struct{ Listen, TokenFile string }
+
+func (c *Config) metricsSettings() []Setting {
+	return []Setting{
+		text("metrics.listen", "ADDR:PORT", "an address with GET /metrics alone; with tls.cert it is HTTPS, unless "+
+			"it is on loopback", &c.Metrics.Listen),
+		path("metrics.token_file", "FILE", "the bearer token that it asks for", &c.Metrics.TokenFile),
+	}
+}
+
+var tokenForm = regexp.MustCompile(`^[!-~]{16,512}$`)
+
+// token returns "" without a listener.
+func (m Metrics) token() (string, error) {
+	if m.Listen == "" {
+		return "", nil
+	}
+	if err := checkAddress(m.Listen); err != nil {
+		return "", fmt.Errorf("metrics.listen: %w", err)
+	}
+	text, err := os.ReadFile(m.TokenFile)
+	if err != nil && m.TokenFile != "" {
+		return "", fmt.Errorf("metrics.token_file: %w", secret.File(err))
+	}
+	if token := strings.TrimSpace(string(text)); tokenForm.MatchString(token) {
+		return token, nil
+	}
+	return "", errors.New("metrics.token_file: name a file with one word of at least 16 characters: openssl rand -hex 32")
+}
+
+func onLoopback(address string) bool {
+	at, _ := netip.ParseAddrPort(address)
+	return at.Addr().IsLoopback() || strings.HasPrefix(address, "localhost:")
+}
+
+func (n *Node) listenMetrics(ctx context.Context, handlers *api.API) error {
+	token, err := n.config.Metrics.token()
+	if token == "" {
+		return err
+	}
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", n.config.Metrics.Listen)
+	if err != nil {
+		return fmt.Errorf("metrics.listen: %w", err)
+	}
+	n.metrics = &server{
+		http: newHTTPServer(handlers.Metrics(token), n.logger), listener: netutil.LimitListener(listener, operatorConnections),
+	}
+	if n.tls != nil && !onLoopback(n.config.Metrics.Listen) {
+		n.metrics.tls, n.metrics.http.TLSConfig = true, n.tls.config()
+	}
+	return nil
+}
