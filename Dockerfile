@@ -12,7 +12,7 @@ WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
-RUN CGO_ENABLED=0 go build -trimpath -o /image/mir ./cmd/mir
+RUN CGO_ENABLED=0 go build -trimpath -tags nomsgpack -o /image/mir ./cmd/mir
 # A new volume takes over the owner of the folder that it is mounted on, so the folders must be there.
 RUN mkdir -p /folders/data /folders/signed /folders/keys /folders/identity /folders/names/node1.test /folders/names/node2.test /folders/names/node3.test
 

@@ -3,8 +3,13 @@
 GO            ?= go
 GOLANGCI_LINT := .tools/golangci-lint-v2.15.0
 FUZZTIME      ?= 20s
+PREFIX        ?= /usr/local
+VERSION       ?= $(shell scripts/version)
+# gin's MessagePack, which no route uses, is a quarter of a first build.
+export GOFLAGS := $(shell $(GO) env GOFLAGS) -tags=nomsgpack
+RELEASE       := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "-X mirnode/internal/version.release=$(VERSION)"
 
-.PHONY: help test deps build lint fuzz bench simulate soak mutants clean
+.PHONY: help test deps build install deb dist lint fuzz bench simulate soak mutants clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z]+:.*## / { printf "  %-8s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -17,7 +22,16 @@ deps: ## install the real parts that the tests run: bind9, unbound, Chromium, a 
 	@scripts/test-deps
 
 build: ## build the program into bin/mir
-	$(GO) build -o bin/mir ./cmd/mir
+	$(RELEASE) -v -o bin/mir ./cmd/mir
+
+install: ## put the program into PREFIX/bin (/usr/local)
+	$(RELEASE) -v -o $(DESTDIR)$(PREFIX)/bin/mir ./cmd/mir
+
+deb: build ## make the Debian package for this machine, in dist
+	deploy/deb bin/mir $(VERSION) $$($(GO) env GOARCH) dist
+
+dist: ## make packages for Linux, tarballs also for macOS and Windows, and their checksums, in dist (some ten minutes)
+	deploy/dist $(VERSION) env $(RELEASE)
 
 lint: deps $(GOLANGCI_LINT) ## gofmt, vet, staticcheck and the linters of .golangci.yml; types in JavaScript
 	$(GOLANGCI_LINT) run ./...
@@ -47,4 +61,4 @@ mutants: ## run the whole conformance suite against every mutant and write the m
 	$(GO) run ./conformance/mutants/matrix
 
 clean: ## remove what make built
-	rm -rf bin .tools
+	rm -rf bin dist .tools

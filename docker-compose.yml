@@ -7,7 +7,6 @@
 #   docker compose down --volumes
 #
 # The three are reached from this machine at the ports 8441, 8442 and 8443 of 127.0.0.1. docs/cluster.md says more.
-name: mirnode
 
 # What is common to all: an image without a shell, a user without rights, nothing to write to but the volumes.
 x-service: &service
@@ -74,11 +73,10 @@ services:
       federation: { ipv4_address: 172.30.53.2 }
     healthcheck:
       test: [CMD, /mir, health, "dns://172.30.53.2:5300/node1.test"]
-      interval: 10s
+      interval: 3s
       timeout: 6s
-      retries: 3
+      retries: 10
       start_period: 30s
-      start_interval: 500ms
 
   node1:
     <<: *node
@@ -96,11 +94,10 @@ services:
     ports: ["127.0.0.1:8441:8443"]
     healthcheck: &healthcheck
       test: [CMD, /mir, health, "https://node1.test:8443/readyz"]
-      interval: 10s
+      interval: 3s
       timeout: 6s
-      retries: 3
+      retries: 10
       start_period: 60s
-      start_interval: 500ms
 
   node2:
     <<: *node

@@ -101,7 +101,8 @@ func (s *Service) appendMatch(ctx context.Context, b []byte, m match, room int) 
 	defer s.closePage(p)
 	p.prepare(m.Artifact)
 	p.begin(0, room)
-	q := store.ArtifactQuery{Issuer: m.IssuerID, Limit: len(protocol.AssertionTypes()), Scan: maxScanned, Damaged: p.damaged}
+	q := store.ArtifactQuery{Issuer: m.IssuerID, Limit: len(protocol.AssertionTypes()), Scan: maxScanned,
+		Damaged: p.damaged}
 	_, err := s.store.VisitArtifact(ctx, m.Artifact, q, func(a *store.AssertionState) {
 		if a.Revocation == nil {
 			p.add(a)

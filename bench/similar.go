@@ -63,7 +63,8 @@ func benchSimilar(ctx context.Context, w *suite) (_ []Measurement, err error) {
 	m := Measurement{Name: fmt.Sprintf("similar codes among %d, p99", len(codes)), Value: p99(indexed[1:]), Unit: "ms"}
 	m = against(m, "a plain scan in memory", p99(scanned), "< 20 ms", 0, 0)
 	m.Met = m.Value < 20
-	return []Measurement{m, {Name: "the first look-up, which reads the index", Value: p99(indexed[:1]), Unit: "ms", Met: true}}, nil
+	return []Measurement{m, {Name: "the first look-up, which reads the index", Value: p99(indexed[:1]), Unit: "ms",
+		Met: true}}, nil
 }
 
 // scan looks at the whole of a code only if its first word is near.

@@ -29,10 +29,12 @@ func makeContentCode(_ context.Context, p *play, s *contentCodeStep) error {
 		for i := 0; i < len(body); i += every {
 			body[i] ^= flipped
 		}
-		return "ISCC:" + base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(append([]byte{kind, 7}, body[:]...))
+		return "ISCC:" + base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(append([]byte{kind, 7},
+			body[:]...))
 	}
 	const image, video = 0x21, 0x23
-	d, err := p.buildDocument(&s.signedStep, members{{"version", json.RawMessage("1")}}.text("artifactHash", s.Artifact).
+	d, err := p.buildDocument(&s.signedStep, members{{"version", json.RawMessage("1")}}.text("artifactHash",
+		s.Artifact).
 		text("algorithm", "io.iscc.v0").text("value", code(image, 0, 1)).
 		text("issuerId", who.id).text("timestamp", p.timestamp(s.Timestamp)))
 	if err != nil {

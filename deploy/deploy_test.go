@@ -1,0 +1,86 @@
+// Package deploy_test installs the program as operators do. The tests with a server and with Docker need root, and the
+// programs that .ci/run installs.
+package deploy_test
+
+import (
+	"context"
+	"os"
+	"os/exec"
+	"regexp"
+	"runtime"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"mirnode/internal/clustertest"
+)
+
+func TestMain(m *testing.M) { os.Exit(clustertest.Tests{M: m}.Run()) }
+
+func run(t *testing.T, program string, args ...string) string {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), 9*time.Minute)
+	defer cancel()
+	command := exec.CommandContext(ctx, program, args...)
+	command.Cancel, command.WaitDelay = func() error { return command.Process.Signal(syscall.SIGTERM) }, 20*time.Second
+	out, err := command.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%s: %v\n%s", program, err, out[max(0, len(out)-9000):])
+	}
+	return string(out)
+}
+
+// needs returns the program. DEPLOY_TESTS=required turns a skip into a failure.
+func needs(t *testing.T, programs ...string) string {
+	t.Parallel()
+	root := exec.CommandContext(t.Context(), "unshare", "--mount", "--net", "true").Run() == nil
+	for _, name := range programs {
+		if _, err := exec.LookPath(name); (err != nil || !root) && os.Getenv("DEPLOY_TESTS") != "required" {
+			t.Skip("this needs root, and ", programs, "; `DEPLOY_TESTS=required make test` installs them")
+		}
+	}
+	program, err := clustertest.Program()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return program
+}
+
+func commandsOf(t *testing.T, page string) (script string) {
+	for _, found := range regexp.MustCompile("(?s)```sh\n(.*?)```|<!-- (\\w+) -->").FindAllStringSubmatch(run(t, "cat", page), -1) {
+		script += found[1] + found[2] + "\n"
+	}
+	return script
+}
+
+// TestEmptyServer boots a new Debian without a network, and follows the pages word for word.
+func TestEmptyServer(t *testing.T) {
+	program, root := needs(t, "mmdebstrap", "systemd-nspawn"), t.TempDir()
+	run(t, "mmdebstrap", "--variant=apt", "--dpkgopt=force-unsafe-io",
+		"--include=systemd-sysv,dbus,ca-certificates,curl,unbound,caddy,age,zstd,nginx-light,nftables,iproute2", "bookworm", root)
+	run(t, "systemctl", "--root", root, "disable", "nginx", "caddy", "unbound")
+	run(t, "./deb", program, "1", runtime.GOARCH, root+"/root")
+	run(t, "./deb", program, "2", runtime.GOARCH, root+"/root/new")
+	script := "#!/bin/bash\nexec >/out 2>&1\n" + run(t, "cat", "testdata/world.sh") + commandsOf(t, "../docs/install.md") + "upgraded\n" +
+		commandsOf(t, "../docs/runbooks.md") + "proxies\nmetrics_and_firewall\ncd $(mktemp -d)\nenv -i mir cluster --once\necho all is well\n"
+	if err := os.WriteFile(root+"/pages", []byte(script), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	run(t, "sh", "-c", `unshare --mount systemd-nspawn --directory "$0" --machine mirnode-test --boot --private-network --register=no `+
+		`--keep-unit --link-journal=no --console=passive systemd.run=/pages systemd.show_status=no; cat "$0/out"; grep -qx "all is well" "$0/out"`, root)
+}
+
+func TestCompose(t *testing.T) {
+	run(t, "unshare", "--net", "--mount", "bash", "testdata/compose.sh", needs(t, "dockerd", "busybox"), t.TempDir())
+}
+
+func TestInstall(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	run(t, "make", "-C", "..", "install", "PREFIX="+dir, "VERSION=7.8.9")
+	run(t, "env", "CGO_ENABLED=0", "GOBIN="+dir, "go", "-C", "..", "install", "-trimpath", "./cmd/mir")
+	if out := run(t, dir+"/bin/mir", "--version") + run(t, dir+"/mir", "--version"); !strings.HasPrefix(out, "mir 7.8.9\n") {
+		t.Error(out)
+	}
+}

@@ -1,0 +1,153 @@
+# The world around the server of docs/install.md, all on its own loopback: a DNS provider, a certificate authority, a peer, and
+# accidents. The pages call these functions in comments.
+set -euxo pipefail
+export HOME=/root MIR_ALLOW_RANGES=127.0.0.0/8 DEBIAN_FRONTEND=noninteractive
+cd /root
+trap '[ $? = 0 ] || { mir status || true; journalctl -n 25 -o cat -u mirnode -u peer; }' EXIT
+
+soon() { for _ in $(seq 300); do "$@" >/dev/null 2>&1 && return; sleep 0.2; done; "$@"; }
+says() { grep -- "$1" <<<"$("${@:2}" 2>&1 || true)"; }
+fails() { ! "$@"; }
+claim() { mir claim new --type mir.account.created --domain node.example --user "$1" --secret-file secret.txt | mir claim sign --key "$2"; }
+dropin() { mkdir -p "/etc/systemd/system/$1.service.d" && printf '[Service]\n%b\n' "$2" >"/etc/systemd/system/$1.service.d/test.conf"; }
+
+# The root zone is static, so unbound asks nobody.
+rm -f /etc/unbound/unbound.conf.d/root-auto*
+cat >/etc/unbound/unbound.conf.d/zone.conf <<END
+server:
+  local-zone: . static
+  local-data: ". 1 SOA ns. root. 1 1 1 1 1"
+  local-data: "node.example. 1 A 127.0.0.1"
+  local-data: "peer.example. 1 A 127.0.0.1"
+END
+echo nameserver 127.0.0.1 >/etc/resolv.conf
+certificate() { openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes "$@"; }
+certificate -subj /CN=authority -keyout /opt/ca.key -out /usr/local/share/ca-certificates/test.crt
+chmod 644 /opt/ca.key
+cat /usr/local/share/ca-certificates/test.crt >>/etc/ssl/certs/ca-certificates.crt
+cat >/opt/Caddyfile <<END
+{
+	local_certs
+	skip_install_trust
+	pki {
+		ca {
+			root {
+				cert /usr/local/share/ca-certificates/test.crt
+				key /opt/ca.key
+			}
+		}
+	}
+}
+import /etc/caddy/Caddyfile
+peer.example {
+	reverse_proxy 127.0.0.1:8082
+}
+END
+dropin caddy 'ExecStart=\nExecStart=/usr/bin/caddy run --config /opt/Caddyfile'
+# Nobody types as fast as this script.
+QUICK="MIR_ALLOW_RANGES=$MIR_ALLOW_RANGES MIR_DISCOVERY_REFETCH_AGE=1ms MIR_DISCOVERY_REFETCH_BURST=100"
+dropin mirnode "Environment=$QUICK\n[Unit]\nStartLimitIntervalSec=0"
+systemctl daemon-reload
+systemctl start unbound
+
+publish_node_key() {
+	fails mir setup
+	echo "  local-data: '$(says 'IN TXT' mir setup | sed 's/^ *//')'" >>/etc/unbound/unbound.conf.d/zone.conf
+	systemctl restart unbound
+	soon mir setup
+	test -L /etc/systemd/system/multi-user.target.wants/mirnode.service
+}
+
+start_peer() {
+	cp /usr/bin/mir /opt/mir
+	printf 'peer.example\n\n127.0.0.1\n' | mir setup --dir /opt/peer
+	systemd-run -u peer env $QUICK /opt/mir node --config /opt/peer/node.yaml --listen 127.0.0.1:8082 --peers-domains node.example
+	mir status --config /opt/peer/node.yaml --wait 1m
+	mir admin forget peer.example
+	mir admin peer retry peer.example
+	soon says '1 cosigner' mir status
+	systemctl kill -s STOP peer
+	systemctl restart mirnode
+	soon says 'since 20.* waits for peer.example.*start-alone' curl -s "$MIR_NODE/readyz"
+	systemctl kill -s CONT peer
+}
+
+lose_the_machine() {
+	LATER=$(claim 2 shop.pem | mir claim submit --json | tee later.json | grep -o 'claim_[0-9a-f]*')
+	soon mir claim get "$LATER" --node https://peer.example
+	says 'lacks what a receipt proves' mir restore "$BACKUP" --identity backup.key --dry-run --receipt later.json
+	says 'Stop it first' mir restore "$BACKUP" --identity backup.key
+	systemctl kill -s KILL mirnode
+	dpkg --purge mirnode
+	userdel mirnode
+	useradd --system another # so that the node's user gets another number
+	rm -r /etc/mirnode /etc/caddy/Caddyfile /var/lib/mirnode* /var/backups/mirnode
+}
+
+nothing_is_lost() { mir claim get "$LATER" && says '"forks":\[\]' curl -s https://peer.example/log/forks; }
+a_new_version() { BEFORE=$(systemctl show -P MainPID mirnode); }
+upgraded() { test "$BEFORE" != "$(systemctl show -P MainPID mirnode)"; }
+lose_the_data() { systemctl kill -s KILL mirnode && rm -r /var/lib/mirnode; }
+nothing_is_left() { fails grep -r "$SUBJECT" /var/lib/mirnode; }
+the_thief_is_refused() { claim 3 shop2.pem >thief.json && says KEY_NOT_FOUND mir claim submit thief.json; }
+
+lose_the_key() {
+	rm /var/lib/mirnode/node-key.pem
+	says 'has signed with it' mir setup
+	systemctl restart mirnode
+	soon says 'signed with another key' mir status
+	soon says "ERROR.*key is missing" journalctl -u mirnode
+	fails says 'peer.*invalid' journalctl -u mirnode
+}
+
+the_peer_follows() {
+	mir admin peer retry node.example --operator unix:/opt/peer/operator.sock
+	soon mir claim get "$(claim 4 shop3.pem | mir claim submit --json | grep -o 'claim_[0-9a-f]*')" --node https://peer.example
+}
+
+# What follows is of docs/operators.md.
+large_batch_passes() {
+	for _ in $(seq 150); do printf '%10000s%s\n' '' "$ONE"; done >batch
+	soon says '"index":149,"status":200' curl -s --data-binary @batch "$MIR_NODE/claims/batch"
+}
+
+proxies() {
+	sed -i 's/domains: \[peer.example\]/domains: []/' /etc/mirnode/node.yaml # nginx does not serve it
+	ONE=$(claim 5 shop3.pem)
+	large_batch_passes
+	local live=/etc/letsencrypt/live/node.example
+	mkdir -p $live
+	certificate -subj /CN=node -addext subjectAltName=DNS:node.example -CA /usr/local/share/ca-certificates/test.crt -CAkey /opt/ca.key \
+		-keyout $live/privkey.pem -out $live/fullchain.pem
+	says 'as the user mirnode.*permission denied' mir node --config /etc/mirnode/node.yaml --check --tls-cert $live/fullchain.pem --tls-key $live/privkey.pem
+	says 'plain HTTP' mir node --config /etc/mirnode/node.yaml --check --listen 0.0.0.0:80
+	cp /usr/share/mirnode/nginx.conf /etc/nginx/conf.d/mirnode.conf
+	systemctl stop caddy
+	systemctl start nginx
+	large_batch_passes
+	curl -f "$MIR_NODE/.well-known/mir.json"
+}
+
+metrics_and_firewall() {
+	openssl rand -hex 32 | install -m 640 -g mirnode /dev/stdin /etc/mirnode/metrics-token
+	echo 'metrics: {listen: "0.0.0.0:9464", token_file: /etc/mirnode/metrics-token}' >>/etc/mirnode/node.yaml
+	systemctl restart mirnode
+	mir status --wait 1m
+	systemctl stop unbound
+	soon fails curl -f "127.0.0.1:8080/readyz"
+	says 'restart unbound' mir status
+	for _ in 1 2 3; do says 503 curl -si 127.0.0.1:8080/claims -d "${ONE/node.example/new.example}"; done
+	soon says 'get 503.*new.example' journalctl -u mirnode
+	test "$(journalctl -u mirnode | grep -c 'get 503.*new.example')" = 1
+	curl -fs -H "Authorization: Bearer $(cat /etc/mirnode/metrics-token)" 127.0.0.1:9464/metrics >metrics
+	for name in $(grep -o 'mir_[a-z_]*' /usr/share/mirnode/mirnode-alerts.yml); do grep "^$name[ {]" metrics; done
+
+	ip netns add stranger
+	ip link add near type veth peer name far netns stranger
+	ip address add 192.0.2.1/24 dev near && ip link set near up
+	ip -n stranger address add 192.0.2.2/24 dev far && ip -n stranger link set far up
+	soon says 401 nsenter --net=/run/netns/stranger curl -si 192.0.2.1:9464/metrics
+	nft -f /usr/share/mirnode/nftables.conf
+	fails nsenter --net=/run/netns/stranger curl -m 1 192.0.2.1:9464/metrics
+	nsenter --net=/run/netns/stranger curl -f --connect-to ::192.0.2.1: "$MIR_NODE/healthz"
+}
