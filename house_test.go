@@ -21,10 +21,11 @@ var layout = []struct {
 	{"internal/strictjson", nil},
 	{"internal/nearest", nil},
 	{"internal/userid", nil},
-	{"internal/pemfile", nil},
+	{"internal/textfile", nil},
+	{"internal/pemfile", []string{"internal/textfile"}},
 	{"internal/address", nil},
 	{"internal/secret", nil},
-	{"internal/masterkey", nil},
+	{"internal/masterkey", []string{"internal/textfile"}},
 	// serves the conformance suite too, so it imports no package of the node
 	{"internal/untrusted", nil},
 	{"internal/wait", nil},
@@ -54,10 +55,10 @@ var layout = []struct {
 	{"words", []string{"protocol", "client"}},
 	{"docs", nil},
 	{"pages", []string{"protocol", "client", "hosted", "accounts", "assertions", "gossip", "words", "docs"}},
-	{"api", []string{"internal/version", "iscc", "words", "pages", "internal/userid", "internal/address", "internal/secret", "internal/strictjson", "internal/nearest", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed"}},
-	{"node", []string{"internal/wait", "client", "backup", "internal/address", "internal/masterkey", "internal/secret", "internal/strictjson", "internal/nearest", "internal/pemfile", "protocol", "discovery", "verifier", "translog", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed", "api"}},
+	{"api", []string{"internal/textfile", "internal/version", "iscc", "words", "pages", "internal/userid", "internal/address", "internal/secret", "internal/strictjson", "internal/nearest", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed"}},
+	{"node", []string{"internal/textfile", "internal/wait", "client", "backup", "internal/address", "internal/masterkey", "internal/secret", "internal/strictjson", "internal/nearest", "internal/pemfile", "protocol", "discovery", "verifier", "translog", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed", "api"}},
 	// a black box to what it tests: no package of the node
-	{"conformance", []string{"internal/strictjson", "internal/nearest", "internal/untrusted", "internal/wait", "internal/testnet", "protocol"}},
+	{"conformance", []string{"internal/textfile", "internal/strictjson", "internal/nearest", "internal/untrusted", "internal/wait", "internal/testnet", "protocol"}},
 	{"configs", nil},
 	{"federation", nil},
 	{"clients", nil},
@@ -87,7 +88,7 @@ var layout = []struct {
 	{"cmd/mir/internal/audit", []string{"internal/atomicfile", "client", "audit", "cmd/mir/internal/cli", "cmd/mir/internal/keysource", "cmd/mir/internal/log", "cmd/mir/internal/issuer"}},
 	{"cmd/mir/internal/history", []string{"protocol", "client", "cmd/mir/internal/cli", "cmd/mir/internal/keyfile", "cmd/mir/internal/issuer"}},
 	{"cmd/mir/internal/feed", []string{"client", "cmd/mir/internal/cli", "cmd/mir/internal/issuer"}},
-	{"cmd/mir", []string{"cmd/mir/internal/cli", "cmd/mir/internal/audit", "cmd/mir/internal/history", "cmd/mir/internal/feed", "cmd/mir/internal/account", "cmd/mir/internal/claim", "cmd/mir/internal/domain", "cmd/mir/internal/log", "cmd/mir/internal/issuer", "cmd/mir/internal/event", "cmd/mir/internal/assertion", "cmd/mir/internal/cluster", "cmd/mir/internal/conformance", "cmd/mir/internal/node", "cmd/mir/internal/bench"}},
+	{"cmd/mir", []string{"internal/textfile", "cmd/mir/internal/cli", "cmd/mir/internal/audit", "cmd/mir/internal/history", "cmd/mir/internal/feed", "cmd/mir/internal/account", "cmd/mir/internal/claim", "cmd/mir/internal/domain", "cmd/mir/internal/log", "cmd/mir/internal/issuer", "cmd/mir/internal/event", "cmd/mir/internal/assertion", "cmd/mir/internal/cluster", "cmd/mir/internal/conformance", "cmd/mir/internal/node", "cmd/mir/internal/bench"}},
 }
 
 // libraries lists the packages that may use a library outside tests.

@@ -37,12 +37,12 @@ func (c *Client) Mirror(origin string) *Log {
 
 // Checkpoint returns the newest checkpoint, a signed note that translog.ParseCheckpoint verifies.
 func (l *Log) Checkpoint(ctx context.Context) ([]byte, error) {
-	return l.read(ctx, "checkpoint", nil, translog.MaxCheckpointBytes)
+	return l.read(ctx, "checkpoint", nil, translog.MaxNoteBytes)
 }
 
 // CosignedCheckpoint returns the newest checkpoint that other nodes have cosigned.
 func (l *Log) CosignedCheckpoint(ctx context.Context) ([]byte, error) {
-	return l.read(ctx, "checkpoint", query("cosigned", "true"), translog.MaxCheckpointBytes)
+	return l.read(ctx, "checkpoint", query("cosigned", "true"), translog.MaxNoteBytes)
 }
 
 // ReadTile returns the hashes of a tile.

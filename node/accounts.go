@@ -14,6 +14,7 @@ import (
 	"mirnode/events"
 	"mirnode/internal/masterkey"
 	"mirnode/internal/pemfile"
+	"mirnode/internal/textfile"
 )
 
 // openAccounts opens the accounts of people who log in, if the node has any. Without their master key
@@ -132,7 +133,7 @@ func (c *Config) mailer() (accounts.Mailer, error) {
 	}
 	o.From, o.Username = a.From, a.Username
 	if a.PasswordFile != "" {
-		password, err := os.ReadFile(a.PasswordFile)
+		password, err := textfile.Read(a.PasswordFile, textfile.MaxSmall)
 		if err != nil {
 			return nil, fmt.Errorf("accounts.smtp_password_file: %w", err)
 		}

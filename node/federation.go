@@ -18,6 +18,7 @@ import (
 	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
 	"mirnode/internal/secret"
+	"mirnode/internal/textfile"
 	"mirnode/observer"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -278,7 +279,7 @@ func (g *Gossip) options() (gossip.HintOptions, error) {
 	if err != nil {
 		return o, fmt.Errorf("gossip.keys: %w", secret.File(err))
 	}
-	file, err := os.ReadFile(g.Keys)
+	file, err := textfile.Read(g.Keys, textfile.MaxSmall)
 	if err == nil {
 		o.Keys, err = gossip.ParseKeys(file)
 	}

@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
 	"mirnode/internal/nearest"
+	"mirnode/internal/textfile"
 )
 
 // maxConfigBytes bounds a configuration file.
@@ -106,17 +106,9 @@ func didYouMean(name string, known []string) string {
 
 // loadFile applies a YAML file: one document of nested mappings.
 func (c *Config) loadFile(path string) error {
-	file, err := os.Open(path)
+	data, err := textfile.Read(path, maxConfigBytes)
 	if err != nil {
 		return fmt.Errorf("configuration: %w", err)
-	}
-	defer func() { _ = file.Close() }() // it was only read
-	data, err := io.ReadAll(io.LimitReader(file, maxConfigBytes+1))
-	if err != nil {
-		return fmt.Errorf("configuration: %w", err)
-	}
-	if len(data) > maxConfigBytes {
-		return fmt.Errorf("configuration: %s is larger than %d bytes", path, maxConfigBytes)
 	}
 	if err := c.loadYAML(data); err != nil {
 		return fmt.Errorf("%s: %w", path, err)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
-	"os"
 	"regexp"
 	"strings"
 
@@ -14,6 +13,7 @@ import (
 
 	"mirnode/api"
 	"mirnode/internal/secret"
+	"mirnode/internal/textfile"
 )
 
 // Metrics has the settings of the listener for Prometheus.
@@ -37,7 +37,7 @@ func (m Metrics) token() (string, error) {
 	if err := checkAddress(m.Listen); err != nil {
 		return "", fmt.Errorf("metrics.listen: %w", err)
 	}
-	text, err := os.ReadFile(m.TokenFile)
+	text, err := textfile.Read(m.TokenFile, textfile.MaxSmall)
 	if err != nil && m.TokenFile != "" {
 		return "", fmt.Errorf("metrics.token_file: %w", secret.File(err))
 	}

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 	"sync/atomic"
 
+	"mirnode/internal/textfile"
 	"mirnode/protocol"
 )
 
@@ -104,7 +104,7 @@ func publishedDocument(values []string) (protocol.KeyDocument, error) {
 }
 
 func publishedFile(path string) (protocol.KeyDocument, error) {
-	data, err := os.ReadFile(path)
+	data, err := textfile.Read(path, textfile.MaxSmall)
 	if err != nil {
 		return protocol.KeyDocument{}, fmt.Errorf("neither a public key nor a readable file: %w", err)
 	}

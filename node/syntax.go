@@ -8,18 +8,17 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"mirnode/internal/textfile"
+
 	goyaml "github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/parser"
 	"go.yaml.in/yaml/v3"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
 )
 
 // decodeText converts a file's text to UTF-8. Some editors add a byte order mark or save UTF-16.
 func decodeText(data []byte) ([]byte, error) {
-	data, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), data)
-	if err != nil || utf8.Valid(data) {
-		return data, err
+	if data = textfile.Decode(data); utf8.Valid(data) {
+		return data, nil
 	}
 	line := 1
 	for text := range bytes.Lines(data) {

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"mirnode/internal/textfile"
 )
 
 // certificateCheck is the time between checks of the certificate files.
@@ -42,11 +44,11 @@ func (c *certificates) load() (*loadedCertificate, error) {
 	if err != nil {
 		return nil, err
 	}
-	cert, err := os.ReadFile(c.certFile)
+	cert, err := textfile.Read(c.certFile, textfile.MaxSmall)
 	if err != nil {
 		return nil, fmt.Errorf("tls.cert: %w", err)
 	}
-	key, err := os.ReadFile(c.keyFile)
+	key, err := textfile.Read(c.keyFile, textfile.MaxSmall)
 	if err != nil {
 		return nil, fmt.Errorf("tls.key: %w", err)
 	}

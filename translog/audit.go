@@ -13,7 +13,7 @@ import (
 )
 
 // LogSource reads a log that is served as in c2sp.org/tlog-tiles. Its answers are not trusted. It
-// must bound what it reads: a checkpoint by MaxCheckpointBytes, a bundle by [MaxBundleBytes]. It is
+// must bound what it reads: a checkpoint by MaxNoteBytes, a bundle by [MaxBundleBytes]. It is
 // called from several goroutines.
 type LogSource interface {
 	TileReader

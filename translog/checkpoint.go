@@ -1,6 +1,8 @@
 package translog
 
 import (
+	"bytes"
+	"crypto/ed25519"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -13,8 +15,11 @@ import (
 	"mirnode/internal/untrusted"
 )
 
-// MaxCheckpointBytes bounds a checkpoint with all its signatures.
+// MaxCheckpointBytes bounds a checkpoint as it is kept and passed on.
 const MaxCheckpointBytes = 16 << 10
+
+// MaxNoteBytes bounds a checkpoint as it is read: 16 post-quantum signatures fit, as c2sp.org/signed-note asks.
+const MaxNoteBytes = 128 << 10
 
 // ErrSignature is wrapped by errors for a note that its log did not sign.
 var ErrSignature = errors.New("the signature of the log is missing or wrong")
@@ -51,9 +56,10 @@ func (c Checkpoint) text() string {
 }
 
 // ParseCheckpoint parses a checkpoint and verifies the signature of v's key. It must have at most
-// MaxCheckpointBytes and MaxSignatures signature lines; its origin line must be v's name, and it
+// MaxNoteBytes and MaxSignatures signature lines; its origin line must be v's name, and it
 // must have no extension lines, which could not be audited. Other signatures stay in the note
-// without being verified: see [Checkpoint.Cosigners]. Errors wrap ErrMalformed or ErrSignature.
+// without being verified: see [Checkpoint.Cosigners]. A note above MaxCheckpointBytes loses those that are not
+// Ed25519. Errors wrap ErrMalformed or ErrSignature.
 func ParseCheckpoint(data []byte, v note.Verifier) (Checkpoint, error) {
 	c, err := readCheckpointBody(data)
 	if err != nil {
@@ -72,8 +78,25 @@ func ParseCheckpoint(data []byte, v note.Verifier) (Checkpoint, error) {
 		}
 		return Checkpoint{}, fmt.Errorf("%w checkpoint: %w", ErrMalformed, err)
 	}
-	c.Note = append([]byte(nil), data...)
+	if c.Note = shortened(data); len(c.Note) > MaxCheckpointBytes {
+		return Checkpoint{}, fmt.Errorf("%w checkpoint: more than %d bytes", ErrMalformed, MaxCheckpointBytes)
+	}
 	return c, nil
+}
+
+// shortened returns a copy of a well-formed note.
+func shortened(data []byte) []byte {
+	if len(data) <= MaxCheckpointBytes {
+		return bytes.Clone(data)
+	}
+	text, lines, _ := splitNote(data)
+	short := []byte(text + "\n")
+	for _, line := range lines {
+		if _, cosignature := cosignedAt(line.sig); cosignature || len(line.sig) == ed25519.SignatureSize {
+			short = append(short, line.text...)
+		}
+	}
+	return short
 }
 
 // NoteOrigin returns the origin line of a checkpoint, which determines the key to verify it with.

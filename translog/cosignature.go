@@ -95,8 +95,8 @@ func (v cosignatureVerifier) Verify(msg, sig []byte) bool {
 // a witness's response. It ignores the lines of other keys. It returns only v's line, for
 // [AddSignatures], and the time of the cosignature.
 func VerifyCosignature(c Checkpoint, lines []byte, v note.Verifier) ([]byte, Cosignature, error) {
-	if len(lines) > MaxCheckpointBytes {
-		return nil, Cosignature{}, fmt.Errorf("%w cosignature: more than %d bytes", ErrMalformed, MaxCheckpointBytes)
+	if len(lines) > MaxNoteBytes {
+		return nil, Cosignature{}, fmt.Errorf("%w cosignature: more than %d bytes", ErrMalformed, MaxNoteBytes)
 	}
 	parsed, err := parseSignatures(lines)
 	if err != nil {

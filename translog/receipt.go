@@ -15,7 +15,7 @@ import (
 )
 
 // MaxReceiptBytes bounds a receipt: a checkpoint, MaxProofHashes hashes, an entry.
-const MaxReceiptBytes = 32 << 10
+const MaxReceiptBytes = MaxNoteBytes + 16<<10
 
 // Receipt proves that a log contains an entry, in the format of c2sp.org/tlog-proof. Anybody with
 // the log's public key can verify it offline, at any time. The proof's extra line holds the entry,
@@ -78,7 +78,7 @@ func ParseReceipt(data []byte) (Receipt, error) {
 			ErrMalformed, len(r.Proof), MaxProofHashes)
 	case r.Index >= MaxSize:
 		return Receipt{}, fmt.Errorf("%w receipt: index %d", ErrMalformed, r.Index)
-	case len(r.Checkpoint) == 0 || len(r.Checkpoint) > MaxCheckpointBytes:
+	case len(r.Checkpoint) == 0 || len(r.Checkpoint) > MaxNoteBytes:
 		return Receipt{}, fmt.Errorf("%w receipt: it has no checkpoint, or one that is too large", ErrMalformed)
 	case !bytes.Equal(r.Marshal(), data):
 		return Receipt{}, fmt.Errorf("%w receipt: not in canonical form", ErrMalformed)

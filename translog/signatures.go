@@ -34,9 +34,9 @@ type signatureLine struct {
 
 // splitNote splits a note into its text, with the last newline, and its signature lines.
 func splitNote(data []byte) (string, []signatureLine, error) {
-	if len(data) > MaxCheckpointBytes {
+	if len(data) > MaxNoteBytes {
 		return "", nil, fmt.Errorf("%d bytes are more than the %d that a signed note may have",
-			len(data), MaxCheckpointBytes)
+			len(data), MaxNoteBytes)
 	}
 	if !utf8.Valid(data) || bytes.IndexFunc(data, func(r rune) bool { return r < 0x20 && r != '\n' }) >= 0 {
 		return "", nil, errors.New("a note is UTF-8 text without control characters")

@@ -12,7 +12,7 @@ import (
 
 // MaxAddCheckpointBytes bounds the body of an add-checkpoint request: a checkpoint and
 // MaxProofHashes lines.
-const MaxAddCheckpointBytes = MaxCheckpointBytes + 4<<10
+const MaxAddCheckpointBytes = MaxNoteBytes + 4<<10
 
 // AddCheckpoint is the body of a request for a cosignature (c2sp.org/tlog-witness, add-checkpoint).
 type AddCheckpoint struct {

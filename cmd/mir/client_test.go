@@ -15,6 +15,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"mirnode/cmd/mir/internal/cli"
@@ -172,5 +173,22 @@ func TestNodeTextsAreHarmless(t *testing.T) {
 			}
 			server.Close()
 		}
+	}
+}
+
+func TestLookupWaits(t *testing.T) {
+	var requests atomic.Int32
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if requests.Add(1) == 1 {
+			w.WriteHeader(http.StatusTooManyRequests)
+		}
+		fmt.Fprintf(w, `{"artifactHash":%q,"assertions":[],"claims":[]}`, r.FormValue("hash"))
+	}))
+	defer server.Close()
+	if code, _, said := runHere(t, "lookup", strings.Repeat("ab", 32), "--node", server.URL); code != 1 {
+		t.Error(code, said)
+	}
+	if code, _, said := runHere(t, "claim", "list", "--subject", strings.Repeat("AB", 32), "--node", server.URL); code != 0 {
+		t.Error("a subject in upper case:", code, said)
 	}
 }

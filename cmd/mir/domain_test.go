@@ -232,6 +232,10 @@ func TestDomainCheckOfTimesAndKeys(t *testing.T) {
 		{"an alias", func(d *cluster.Domain) {
 			d.Records = []string{"_mir-key CNAME keys", `keys TXT "` + protocol.KeyRecord(publicOf(seededKey(7))) + `"`}
 		}, nil, 0, []string{"an alias (CNAME)"}},
+		{"an alias without the key", func(d *cluster.Domain) {
+			onlyIn(protocol.WellKnown)(d)
+			d.Records = []string{"_mir-key CNAME keys"}
+		}, nil, 0, []string{"fix: keys.d", "no record beside a CNAME"}},
 		{"a long life", func(d *cluster.Domain) {
 			d.Records = []string{`_mir-key 604800 TXT "` + protocol.KeyRecord(publicOf(seededKey(7))) + `"`}
 		}, nil, 0, []string{"the TTL of the TXT records is 168h0m0s"}},

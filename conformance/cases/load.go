@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"mirnode/internal/strictjson"
+	"mirnode/internal/textfile"
 )
 
 //go:embed */*.json
@@ -61,7 +62,7 @@ func read(fsys fs.FS, name string) (*Case, error) {
 		return nil, err
 	}
 	defer func() { _ = f.Close() }() // it was only read
-	data, err := io.ReadAll(io.LimitReader(f, MaxFile+1))
+	data, err := io.ReadAll(io.LimitReader(textfile.NewReader(f), MaxFile+1))
 	if err != nil {
 		return nil, err
 	}

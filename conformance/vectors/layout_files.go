@@ -14,6 +14,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"mirnode/internal/textfile"
 )
 
 const (
@@ -122,8 +124,10 @@ func (l *layout) read(name string) ([]byte, error) {
 		return nil, fmt.Errorf("%s: %w", printable(name, maxName), errTooMuch)
 	case err != nil:
 		return nil, fmt.Errorf("%s: %s", printable(path.Base(name), maxName), printable(err.Error(), maxNote))
+	case path.Base(name) == "claim.json": // its encoding may be what is tested
+		return data, nil
 	}
-	return data, nil
+	return textfile.Decode(data), nil
 }
 
 var errTooLarge = fmt.Errorf("it has more than %d bytes", maxLayoutFile)

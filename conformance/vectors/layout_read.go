@@ -14,6 +14,8 @@ import (
 	"unicode/utf8"
 
 	"mirnode/conformance/cases"
+	"mirnode/internal/textfile"
+	"mirnode/protocol"
 )
 
 const (
@@ -90,8 +92,11 @@ func (l *layout) vector(folder string) ([]cases.Case, error) {
 	if err != nil {
 		return nil, err
 	}
+	if !slices.ContainsFunc(verdicts, func(e expected) bool { return e.Code != nil && *e.Code == string(protocol.InvalidSchema) }) {
+		claim = textfile.Decode(claim)
+	}
 	in := cases.VerdictInput{
-		Canonical: strings.TrimSuffix(string(form), "\n"), Domain: strings.ToLower(textOf(claim, "domain")),
+		Canonical: strings.TrimRight(string(form), "\r\n"), Domain: strings.ToLower(textOf(claim, "domain")),
 	}
 	if utf8.Valid(claim) {
 		in.Claim = string(claim)

@@ -325,3 +325,20 @@ func TestRemake(t *testing.T) {
 		}
 	}
 }
+
+func TestVectorsSavedOnWindows(t *testing.T) {
+	clean, saved := rotation(t), fstest.MapFS{}
+	_ = fs.WalkDir(clean, ".", func(name string, _ fs.DirEntry, _ error) error {
+		if text, err := fs.ReadFile(clean, name); err == nil {
+			saved[name] = &fstest.MapFile{Data: []byte("\ufeff" + string(text) + "\r\n")}
+		}
+		return nil
+	})
+	read, err := vectors.ReadLayout(saved)
+	if err != nil || len(read) != 2 {
+		t.Fatal(len(read), err)
+	}
+	for i := range read {
+		verifyCase(t, &read[i], vectors.DefaultNow())
+	}
+}

@@ -20,6 +20,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"mirnode/internal/textfile"
 )
 
 // Size is the length of the key and of all that are derived from it, in bytes.
@@ -37,7 +39,7 @@ func (k *Key) Former() *Key { return k.former }
 // Read reads a key file: 64 hex digits a line. A missing one is made if create is set: the caller sets it
 // only if nothing is sealed yet, so that a lost key is never replaced in silence.
 func Read(path string, create bool) (*Key, error) {
-	text, err := os.ReadFile(path)
+	text, err := textfile.Read(path, textfile.MaxSmall)
 	if errors.Is(err, fs.ErrNotExist) && create {
 		return makeKey(path)
 	}

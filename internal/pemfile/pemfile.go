@@ -8,22 +8,19 @@
 package pemfile
 
 import (
-	"bytes"
 	"crypto/ed25519"
 	"crypto/x509"
 	"encoding/pem"
 	"errors"
 	"fmt"
-	"io"
-	"io/fs"
 	"os"
 	"regexp"
 	"runtime"
 	"slices"
 
+	"mirnode/internal/textfile"
+
 	"golang.org/x/crypto/ssh"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
 )
 
 const (
@@ -68,7 +65,7 @@ func ReadCertificates(path string) ([]*x509.Certificate, error) {
 	if path == "" {
 		return nil, nil
 	}
-	data, err := read(path, MaxCertificateBytes)
+	data, err := textfile.Read(path, MaxCertificateBytes)
 	if err != nil {
 		return nil, err
 	}
@@ -92,7 +89,7 @@ func ReadCertificates(path string) ([]*x509.Certificate, error) {
 // ReadBlocks reads the PEM blocks of a key file, which may be none. It converts a public key in the
 // format of ssh-keygen to a block. The error wraps fs.ErrNotExist if there is no such file.
 func ReadBlocks(path string) ([]*pem.Block, error) {
-	data, err := read(path, MaxKeyBytes)
+	data, err := textfile.Read(path, MaxKeyBytes)
 	if err != nil {
 		return nil, err
 	}
@@ -113,9 +110,6 @@ func ReadBlocks(path string) ([]*pem.Block, error) {
 // decode returns the PEM blocks of a text. It restores line breaks that are missing or written as
 // the two characters \n.
 func decode(data []byte) []*pem.Block {
-	if text, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), data); err == nil {
-		data = text
-	}
 	blocks := decodeAll(data)
 	if len(blocks) == 0 {
 		blocks = decodeAll(blockPattern.ReplaceAllFunc(data, func(block []byte) []byte {
@@ -140,23 +134,4 @@ func decodeAll(data []byte) (blocks []*pem.Block) {
 		}
 		blocks, data = append(blocks, block), rest
 	}
-}
-
-func read(path string, most int64) ([]byte, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = f.Close() }() // it was only read
-	if info, err := f.Stat(); err == nil && info.IsDir() {
-		return nil, &fs.PathError{Op: "read", Path: path, Err: errors.New("it is a folder")}
-	}
-	var data bytes.Buffer
-	if _, err := io.Copy(&data, io.LimitReader(f, most+1)); err != nil {
-		return nil, err
-	}
-	if int64(data.Len()) > most {
-		return nil, fmt.Errorf("%s is larger than %d bytes", path, most)
-	}
-	return data.Bytes(), nil
 }

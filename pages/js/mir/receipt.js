@@ -8,7 +8,7 @@ import { sha256 } from "./sha256.js";
 /** @typedef {import("./bytes.js").Bytes} Bytes */
 /** @typedef {{keys: import("./keys.js").Keys, network?: string}} Trust network: whose logs count; "production" if absent */
 
-const MAX_RECEIPT = 32 * 1024;
+const MAX_RECEIPT = 144 * 1024;
 const MAX_COSIGNERS = 16; // whose keys are asked for
 const RECEIPT = /^c2sp\.org\/tlog-proof@v1\nextra (\S+)\nindex (0|[1-9]\d{0,14})\n((?:\S{44}\n)*)\n((\S+)\n([1-9]\d{0,14})\n(\S{44})\n)\n((?:— \S+ \S+\n)+)$/;
 const ENTRY = /^\{"ingestedAt":"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z)","kind":"([a-z][a-z-]{0,31})","record":"([0-9a-f]{64})"\}$/;

@@ -19,6 +19,7 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/internal/atomicfile"
+	"mirnode/internal/textfile"
 )
 
 const deviceGrant = "urn:ietf:params:oauth:grant-type:device_code"
@@ -59,7 +60,7 @@ func readLogin(cmd *cobra.Command) (*cli.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	data, err := os.ReadFile(file)
+	data, err := textfile.Read(file, textfile.MaxSmall)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, cli.WithHint("you are not logged in", "mir login --node URL")
 	}

@@ -2,6 +2,7 @@ package assertion
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -91,7 +92,7 @@ func readArtifact(cmd *cobra.Command, path string) (*artifact, error) {
 // hashStream is readArtifact for an open file. whole is its size, 0 if unknown.
 func hashStream(cmd *cobra.Command, path string, in io.Reader, whole int64) (*artifact, error) {
 	counted := &countedInput{ctx: cmd.Context(), in: in, name: path, whole: whole, meter: cli.NewMeter(cmd)}
-	buffered := bufio.NewReaderSize(counted, hashBufferBytes)
+	buffered := bufio.NewReaderSize(counted, int(min(cmp.Or(whole, hashBufferBytes), hashBufferBytes))+maxDigestText+1)
 	start, err := buffered.Peek(maxDigestText + 1)
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, fmt.Errorf("%s: %w", path, err)

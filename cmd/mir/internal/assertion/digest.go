@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/textfile"
 )
 
 const (
@@ -61,7 +62,7 @@ func findDigest(data []byte) (string, error) {
 	if long { // the beginning shows whether it is a list
 		mostCharacters, data = maxCharactersInLists, data[:bytes.LastIndexByte(data[:maxDigestText], '\n')+1]
 	}
-	text := string(cli.DecodeText(data))
+	text := string(textfile.Decode(data))
 	if strings.ContainsRune(text, 0) {
 		return "", nil
 	}

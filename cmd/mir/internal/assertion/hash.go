@@ -1,10 +1,21 @@
 package assertion
 
 import (
+	"bufio"
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
 	"strings"
+	"syscall"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
@@ -22,47 +33,106 @@ func NewHashCommand() *cobra.Command {
 			if len(args) == 0 {
 				args = []string{cli.StdinName}
 			}
-			failed := false
-			for _, name := range args {
-				a, err := readArtifact(cmd, name)
-				if hash, ok := hashArgument(name); ok && errors.Is(err, fs.ErrNotExist) {
-					err = cli.WithHint("this is a SHA-256 already, and no file has that name",
-						"To look up its file: mir lookup "+hash)
-				}
-				if err != nil {
-					cli.PrintError(cmd.ErrOrStderr(), err, cli.WantsJSON(cmd))
-					failed = true
-					continue
-				}
-				if a.placeholder != "" {
-					cli.Note(cmd, "warning: %s %s", name, a.placeholder)
-				}
-				if err := printHash(cmd, a.hash, name); err != nil {
-					return err
-				}
-			}
-			if failed {
-				return cli.Misuse(nil)
-			}
-			return nil
+			return hashAll(cmd, args)
 		},
 	}
 }
 
+// hashAll hashes small files on all processors, and others one by one, with their progress.
+func hashAll(cmd *cobra.Command, names []string) (failed error) {
+	out, asJSON := bufio.NewWriter(cmd.OutOrStdout()), cli.WantsJSON(cmd)
+	err := cli.InOrder(cmd.Context(), 4*runtime.GOMAXPROCS(0), func(give func(func() []*artifact) error) error {
+		for block := range slices.Chunk(names, 256) {
+			if err := give(func() []*artifact { return hashSmall(block) }); err != nil {
+				return err
+			}
+		}
+		return nil
+	}, func(block []*artifact) error {
+		for _, a := range block {
+			if a.hash == "" {
+				_ = out.Flush() // the last one returns the error
+				if a = hashOrReport(cmd, a.path); a == nil {
+					failed = cli.Misuse(nil)
+					continue
+				}
+			}
+			if a.placeholder != "" {
+				cli.Note(cmd, "warning: %s %s", a.path, a.placeholder)
+			}
+			if !asJSON {
+				printHash(out, a.hash, a.path)
+			} else if err := cli.PrintJSON(cmd, hashed{a.hash, strings.ToValidUTF8(a.path, "\uFFFD")}); err != nil {
+				return err
+			}
+		}
+		return out.Flush()
+	}, out.Flush)
+	return cmp.Or(err, failed)
+}
+
+type hashed struct {
+	SHA256 string `json:"sha256"`
+	File   string `json:"file"`
+}
+
+func hashOrReport(cmd *cobra.Command, name string) *artifact {
+	a, err := readArtifact(cmd, name)
+	if hash, ok := hashArgument(name); ok && errors.Is(err, fs.ErrNotExist) {
+		err = cli.WithHint("this is a SHA-256 already, and no file has that name", "To look up its file: mir lookup "+hash)
+	}
+	if err != nil {
+		cli.PrintError(cmd.ErrOrStderr(), err, cli.WantsJSON(cmd))
+	}
+	return a
+}
+
+// hashSmall leaves those without a hash that are no small regular files.
+func hashSmall(names []string) (block []*artifact) {
+	buffer := make([]byte, hashBufferBytes/4)
+	for _, name := range names {
+		a := &artifact{path: name}
+		block = append(block, a)
+		data := readSmall(name, buffer)
+		if len(data) == 0 {
+			continue
+		}
+		// Detecting the type takes longer than hashing, and only a text contradicts a name.
+		if start := data[:min(len(data), sniffBytes)]; utf8.Valid(start[:min(len(start), 16)]) &&
+			slices.Contains(mediaExtensions(), strings.ToLower(filepath.Ext(name))) {
+			a.mime = mediaType(name, start)
+		}
+		sum := sha256.Sum256(data)
+		a.hash = hex.EncodeToString(sum[:])
+		a.placeholder, _ = placeholder(name, data[:min(len(data), maxDigestText+1)], a.mime)
+	}
+	return block
+}
+
+// readSmall returns nil unless it reads all of a regular file. It avoids os.Open, which makes five more system calls.
+func readSmall(name string, buffer []byte) []byte {
+	info, err := os.Stat(name)
+	if name == cli.StdinName || err != nil || !info.Mode().IsRegular() || info.Size() >= int64(len(buffer)) {
+		return nil
+	}
+	file, err := syscall.Open(name, syscall.O_RDONLY|syscall.O_CLOEXEC, 0)
+	if err != nil {
+		return nil
+	}
+	defer syscall.Close(file) //nolint:errcheck // it is only read
+	if n, err := syscall.Read(file, buffer); err == nil && int64(n) == info.Size() {
+		return buffer[:n]
+	}
+	return nil
+}
+
 // printHash writes a line like sha256sum: a name with a line break or a backslash is escaped and
 // marked.
-func printHash(cmd *cobra.Command, sum, name string) error {
-	if cli.WantsJSON(cmd) {
-		return cli.PrintJSON(cmd, struct {
-			SHA256 string `json:"sha256"`
-			File   string `json:"file"`
-		}{sum, strings.ToValidUTF8(name, "\uFFFD")})
-	}
+func printHash(out io.Writer, sum, name string) {
 	bom := ""
 	if strings.ContainsAny(name, "\\\n\r") {
 		bom = `\`
 		name = strings.NewReplacer(`\`, `\\`, "\n", `\n`, "\r", `\r`).Replace(name)
 	}
-	_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s%s  %s\n", bom, sum, name)
-	return err
+	fmt.Fprintf(out, "%s%s  %s\n", bom, sum, name)
 }

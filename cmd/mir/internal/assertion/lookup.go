@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"io"
 	"net/http"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -16,6 +17,7 @@ import (
 
 // NewLookupCommand returns `mir lookup`.
 func NewLookupCommand() *cobra.Command {
+	var retryFor time.Duration
 	cmd := &cobra.Command{
 		Use:   "lookup (FILE | SHA-256 | LINK | -)...",
 		Short: "Look up who makes which assertions about a file",
@@ -48,10 +50,12 @@ func NewLookupCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			node.Patience = retryFor
 			return lookUp(cmd, node, questions)
 		},
 	}
 	addReadFlags(cmd)
+	cmd.Flags().DurationVar(&retryFor, "retry-for", time.Minute, "how long to wait for a busy node, each time")
 	cmd.Flags().Bool(flagNoCode, false, "do not look for similar pictures and videos: send nothing but hashes")
 	return cmd
 }

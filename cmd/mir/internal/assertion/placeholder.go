@@ -10,6 +10,7 @@ import (
 	"github.com/gabriel-vasile/mimetype"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/textfile"
 )
 
 // emptySHA256 is the hash of an empty file, such as a failed download.
@@ -22,7 +23,7 @@ func placeholder(path string, start []byte, mime string) (what string, pointer b
 	switch {
 	case len(start) == 0:
 		return "is empty: it has the hash of every empty file and of every failed download", false
-	case len(start) <= maxDigestText && len(bytes.TrimSpace(cli.DecodeText(start))) == 0:
+	case len(start) <= maxDigestText && len(bytes.TrimSpace(textfile.Decode(start))) == 0:
 		return "is blank: it contains only line breaks, for example of a variable that is not set", false
 	case bytes.HasPrefix(start, []byte("version https://git-lfs.github.com/spec/")),
 		bytes.HasPrefix(start, []byte("version https://hawser.github.com/spec/")):
@@ -66,7 +67,7 @@ func contradictsExtension(extension string, start []byte, mime string) string {
 // isText reports whether a detected type is one of text for people or programs. Drawings and RTF
 // documents, which are written in text, are none.
 func isText(mime string) bool {
-	if strings.HasPrefix(mime, "image/") || mime == "text/rtf" {
+	if mime == "" || strings.HasPrefix(mime, "image/") || mime == "text/rtf" {
 		return false
 	}
 	for found := mimetype.Lookup(mime); found != nil; found = found.Parent() {
@@ -80,7 +81,7 @@ func isText(mime string) bool {
 // nameOnly describes a text that is only the name of one or several files, as `ls` prints them; ""
 // for all others.
 func nameOnly(start []byte) string {
-	text := strings.TrimSpace(cli.UnixLines(string(cli.DecodeText(start))))
+	text := strings.TrimSpace(cli.UnixLines(string(textfile.Decode(start))))
 	if _, isHash := hashArgument(text); isHash || len(start) > maxDigestText {
 		return ""
 	}

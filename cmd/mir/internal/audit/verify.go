@@ -13,6 +13,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keysource"
 	"mirnode/cmd/mir/internal/log"
+	"mirnode/internal/textfile"
 )
 
 // maxNamed is how many rows a report names.
@@ -46,7 +47,7 @@ func newVerifyCommand() *cobra.Command {
 				return err
 			}
 			defer in.Close() //nolint:errcheck // it is only read
-			if err := v.read(json.NewDecoder(cli.TextReader(in))); err != nil {
+			if err := v.read(json.NewDecoder(textfile.NewReader(in))); err != nil {
 				return err
 			}
 			return v.finish()

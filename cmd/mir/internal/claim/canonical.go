@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/textfile"
 	"mirnode/protocol"
 	"mirnode/verifier"
 )
@@ -82,7 +83,7 @@ func canonicalLines(cmd *cobra.Command, name string, form verifier.Form, details
 	}
 	defer in.Close() //nolint:errcheck // a file that was only read
 	var refusals atomic.Int64
-	err = cli.ProcessLines(cmd.Context(), cli.TextReader(in), cmd.OutOrStdout(), cli.LineWork{PerBlock: 64, Ahead: 8},
+	err = cli.ProcessLines(cmd.Context(), textfile.NewReader(in), cmd.OutOrStdout(), cli.LineWork{PerBlock: 64, Ahead: 8},
 		func(number int, line, answer []byte) []byte {
 			cli.WarnSpansLines(cmd, number, line)
 			canonical, err := canonicalForm(line, form)

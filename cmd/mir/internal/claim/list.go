@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -76,8 +77,8 @@ func listQuery(cmd *cobra.Command) (url.Values, error) {
 }
 
 func subjectFilter(flag, value string) (string, error) {
-	if !cli.SubjectPattern.MatchString(value) {
-		return "", cli.WithHint(fmt.Sprintf("--%s %q is no subject: 64 lower-case hex digits", flag, value),
+	if value = strings.ToLower(value); !cli.SubjectPattern.MatchString(value) {
+		return "", cli.WithHint(fmt.Sprintf("--%s %q is no subject: 64 hex digits", flag, value),
 			"`mir subject` derives one from your own ID of a user.")
 	}
 	return value, nil

@@ -11,6 +11,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/secret"
+	"mirnode/internal/textfile"
 )
 
 const (
@@ -67,7 +68,7 @@ func addedToSecret(secret []byte) string {
 		return ""
 	case strings.HasPrefix(text, `{\rtf`):
 		return "the formatting of a document (RTF) around the secret"
-	case string(cli.DecodeText(secret)) != text:
+	case string(textfile.Decode(secret)) != text:
 		return "a zero after each character of the secret (UTF-16)"
 	case len(strings.TrimSpace(text)) < len(text):
 		return "white space around the secret"

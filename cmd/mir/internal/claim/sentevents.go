@@ -10,6 +10,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/textfile"
 	"mirnode/internal/userid"
 )
 
@@ -39,7 +40,7 @@ func OpenSentEvents(cmd *cobra.Command, in io.Reader) (*SentEvents, error) {
 		return nil, err
 	}
 	rules.sends = true
-	text, start, err := startOf(cli.TextReader(in))
+	text, start, err := startOf(textfile.NewReader(in))
 	if err != nil {
 		return nil, err
 	}

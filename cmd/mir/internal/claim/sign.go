@@ -7,7 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -16,6 +18,7 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/internal/textfile"
 	"mirnode/protocol"
 )
 
@@ -60,8 +63,8 @@ func newClaimSignCommand() *cobra.Command {
 				return err
 			}
 			defer in.Close() //nolint:errcheck // a file that was only read
-			err = signInput(cmd, key, cli.TextReader(in), cli.InputArgument(args), ndjson)
-			if errors.Is(err, cli.ErrTooLarge) {
+			err = signInput(cmd, key, textfile.NewReader(in), cli.InputArgument(args), ndjson)
+			if errors.Is(err, textfile.ErrTooLarge) {
 				return fmt.Errorf("%s: %w", cli.InputArgument(args), err)
 			}
 			return err
@@ -185,7 +188,17 @@ func signDocument(cmd *cobra.Command, key ed25519.PrivateKey, document []byte, n
 	if err != nil {
 		return cli.RejectInvalid(err)
 	}
+	if hasInternationalTop(claim) {
+		cli.Note(cmd, internationalTopWarning)
+	}
 	return printDocument(cmd, claim)
+}
+
+const internationalTopWarning = "warning: the protocol's schema allows no top-level domain that begins with xn--. " +
+	"mirnode accepts it; other verifiers may answer INVALID_SCHEMA"
+
+func hasInternationalTop(claim *protocol.Claim) bool {
+	return strings.HasPrefix(strings.ToLower(path.Ext(claim.Domain)), ".xn--")
 }
 
 // signDraft signs a claim, unless it is from the future.

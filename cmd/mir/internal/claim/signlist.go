@@ -9,6 +9,7 @@ import (
 	"io"
 	"runtime"
 	"strings"
+	"sync/atomic"
 
 	"github.com/spf13/cobra"
 
@@ -90,8 +91,9 @@ type listSigner struct {
 	meter   *cli.Meter
 	refused refusals
 
-	signed  int
-	repeats cli.Repeats
+	signed           int
+	repeats          cli.Repeats
+	internationalTop atomic.Bool // a claim has such a domain
 }
 
 // signList signs each event of a list. Those that cannot be signed are reported at the end, and do
@@ -107,6 +109,9 @@ func signList(cmd *cobra.Command, key ed25519.PrivateKey, in *beforeRead, list e
 		return s.read(in, give)
 	}, s.write, func() error { return nil })
 	s.meter.Clear()
+	if s.internationalTop.Load() {
+		cli.Note(cmd, internationalTopWarning)
+	}
 	return s.finish(err)
 }
 
@@ -168,6 +173,9 @@ func (s *listSigner) signOne(e *listedEvent) (claim *protocol.Claim, column stri
 	}
 	if claim, err = signDraft(s.key, draft); err != nil {
 		return nil, columnIn(err), cli.RejectInvalid(suggestType(draft.Type, err))
+	}
+	if hasInternationalTop(claim) {
+		s.internationalTop.Store(true)
 	}
 	return claim, "", nil
 }

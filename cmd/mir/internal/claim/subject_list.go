@@ -14,6 +14,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/textfile"
 	"mirnode/internal/userid"
 	"mirnode/protocol"
 )
@@ -178,7 +179,7 @@ func eachUser(in io.Reader, asIs bool, do func(text string) error, flush func() 
 		if start, _ := raw.Peek(len(byteOrderMark)); cli.ByteOrderMark(start) != "" {
 			mark = byteOrderMark
 		}
-		in = cli.TextReader(raw)
+		in = textfile.NewReader(raw)
 	}
 	lines := cli.NewLineReader(in)
 	var first cli.InputLine

@@ -17,6 +17,7 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
+	"mirnode/internal/textfile"
 	"mirnode/protocol"
 )
 
@@ -51,7 +52,7 @@ func newClaimSubmitCommand() *cobra.Command {
 				return err
 			}
 			defer in.Close() //nolint:errcheck // a file that was only read
-			text := cli.TextReader(in)
+			text := textfile.NewReader(in)
 			ndjson = ndjson || isListName(name)
 			if !ndjson {
 				buffered := bufio.NewReaderSize(text, listStart)

@@ -12,6 +12,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keysource"
 	"mirnode/internal/strictjson"
+	"mirnode/internal/textfile"
 	"mirnode/protocol"
 	"mirnode/verifier"
 )
@@ -101,12 +102,12 @@ func verifyFiles(cmd *cobra.Command, v *verifier.Verifier, policy verifier.Polic
 		tally.add(verdict, err)
 		report := newVerifyReport(verdict, err)
 		if name == cli.StdinName && err == nil && !verdict.Accepted() &&
-			!bytes.Equal(cli.DecodeText(document), document) {
+			!bytes.Equal(textfile.Decode(document), document) {
 			report.Hint =
 				"It is in UTF-16 or has a byte order mark, and a claim is UTF-8 without one. Convert it, or name its " +
 					"file: mir claim verify FILE"
 		} else if verdict.Code == protocol.InvalidSchema {
-			report.Hint = cmp.Or(hintInside(cli.DecodeText(document), name, "verify"), report.Hint)
+			report.Hint = cmp.Or(hintInside(textfile.Decode(document), name, "verify"), report.Hint)
 			if cli.IsList(document) {
 				report.Error = "this is a list, not one claim"
 			}
@@ -137,7 +138,7 @@ func verifyLines(cmd *cobra.Command, v *verifier.Verifier, policy verifier.Polic
 	}
 	defer in.Close() //nolint:errcheck // a file that was only read
 	var tally outcomes
-	err = cli.ProcessLines(cmd.Context(), cli.TextReader(in), cmd.OutOrStdout(), work,
+	err = cli.ProcessLines(cmd.Context(), textfile.NewReader(in), cmd.OutOrStdout(), work,
 		func(number int, line, answer []byte) []byte {
 			cli.WarnSpansLines(cmd, number, line)
 			verdict, err := v.Verify(cmd.Context(), line, policy)

@@ -62,6 +62,14 @@ func ParseTime(t *time.Time, flag, value string) error {
 	return nil
 }
 
+// ParseEnd is ParseTime for the end of a validity: a date means the last second of that day in UTC.
+func ParseEnd(t *time.Time, flag, value string) error {
+	if _, err := time.Parse(time.DateOnly, value); err == nil {
+		value += "T23:59:59Z"
+	}
+	return ParseTime(t, flag, value)
+}
+
 // TimeFilter checks a flag's time and returns it in RFC 3339. A date means midnight UTC.
 func TimeFilter(flag, value string) (string, error) {
 	var t time.Time

@@ -11,17 +11,13 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
 
+	"mirnode/internal/textfile"
 	"mirnode/protocol"
 )
 
 // StdinName names standard input where a file is expected.
 const StdinName = "-"
-
-// ErrTooLarge is returned for inputs over their limit.
-var ErrTooLarge = errors.New("too large")
 
 // ReadFile reads a file of at most max bytes.
 func ReadFile(path string, max int64) ([]byte, error) {
@@ -30,7 +26,7 @@ func ReadFile(path string, max int64) ([]byte, error) {
 		return nil, err
 	}
 	defer f.Close() //nolint:errcheck // a file that was only read
-	data, err := ReadBounded(f, max)
+	data, err := textfile.ReadBounded(f, max)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
@@ -48,7 +44,7 @@ func readInput(cmd *cobra.Command, name string, max int64, decode func(io.Reader
 		return nil, err
 	}
 	defer in.Close() //nolint:errcheck // a file that was only read
-	data, err := ReadBounded(decode(in), max)
+	data, err := textfile.ReadBounded(decode(in), max)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", InputName(name), err)
 	}
@@ -63,50 +59,10 @@ func InputName(name string) string {
 	return name
 }
 
-// ReadText is ReadInput for text in any usual encoding: see TextReader. The limit counts bytes of
+// ReadText is ReadInput for text in any usual encoding: see textfile.NewReader. The limit counts bytes of
 // UTF-8. Read secrets with ReadInput: there each byte counts.
 func ReadText(cmd *cobra.Command, name string, max int64) ([]byte, error) {
-	return readInput(cmd, name, max, TextReader)
-}
-
-// TextReader converts text to UTF-8 without a byte order mark. UTF-16 is recognised. Line ends stay
-// unchanged: see UnixLines.
-func TextReader(in io.Reader) io.Reader {
-	return transform.NewReader(in, textDecoder())
-}
-
-// DecodeText is TextReader for text in memory.
-func DecodeText(data []byte) []byte {
-	text, _, err := transform.Bytes(textDecoder(), data)
-	if err != nil {
-		return data // these decoders replace invalid bytes and never fail
-	}
-	return text
-}
-
-func textDecoder() transform.Transformer {
-	return unicode.BOMOverride(new(unmarkedText))
-}
-
-// unmarkedText decodes text without a byte order mark. UTF-16 is recognised by its zero bytes:
-// these texts start with an ASCII character and contain no NUL.
-type unmarkedText struct{ transform.Transformer }
-
-// Reset prepares for another text.
-func (u *unmarkedText) Reset() { u.Transformer = nil }
-
-// Transform picks the encoding from the first two bytes.
-func (u *unmarkedText) Transform(dst, src []byte, atEOF bool) (nDst, nSrc int, err error) {
-	if u.Transformer == nil {
-		u.Transformer = transform.Nop
-		switch {
-		case len(src) > 1 && src[0] != 0 && src[1] == 0:
-			u.Transformer = unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM).NewDecoder()
-		case len(src) > 1 && src[0] == 0 && src[1] != 0:
-			u.Transformer = unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM).NewDecoder()
-		}
-	}
-	return u.Transformer.Transform(dst, src, atEOF)
+	return readInput(cmd, name, max, textfile.NewReader)
 }
 
 // ByteOrderMark returns the encoding of a byte order mark at the beginning, "" if there is none.
@@ -175,18 +131,6 @@ func interruptible(ctx context.Context, in io.Reader) io.Reader {
 	return out
 }
 
-// ReadBounded reads all of r, and fails with ErrTooLarge after max bytes.
-func ReadBounded(r io.Reader, max int64) ([]byte, error) {
-	data, err := io.ReadAll(io.LimitReader(r, max+1))
-	if err != nil {
-		return nil, err
-	}
-	if int64(len(data)) > max {
-		return nil, fmt.Errorf("%w: more than %d bytes", ErrTooLarge, max)
-	}
-	return data, nil
-}
-
 // InputArgument returns the single argument of a command that takes one input, or "-".
 func InputArgument(args []string) string {
 	if len(args) == 0 {
@@ -212,7 +156,7 @@ func ReadDocument(cmd *cobra.Command, name string) ([]byte, error) {
 		read = ReadInput
 	}
 	document, err := read(cmd, name, MaxDocumentBytes)
-	if errors.Is(err, ErrTooLarge) {
+	if errors.Is(err, textfile.ErrTooLarge) {
 		return make([]byte, MaxDocumentBytes+1), nil // too large for a claim
 	}
 	return document, err

@@ -10,6 +10,7 @@ import (
 	"testing/iotest"
 
 	"mirnode/cmd/mir/internal/encodingtest"
+	"mirnode/internal/textfile"
 )
 
 // TestTextIsReadAsItWasMeant: whatever a text was saved in, the same comes out, also byte by byte.
@@ -17,14 +18,14 @@ func TestTextIsReadAsItWasMeant(t *testing.T) {
 	for name, encode := range encodingtest.Encodings() {
 		for _, text := range []string{"", "{", "{}", "Wir dementieren. Ö 🦊\r\n", strings.Repeat("line ü\n", 5000)} {
 			saved := encode(text)
-			if got := DecodeText(saved); string(got) != text {
+			if got := textfile.Decode(saved); string(got) != text {
 				t.Errorf("%s: %.40q: %.40q", name, text, got)
 			}
-			read, err := ReadBounded(TextReader(iotest.OneByteReader(bytes.NewReader(saved))), int64(len(text)))
+			read, err := textfile.ReadBounded(textfile.NewReader(iotest.OneByteReader(bytes.NewReader(saved))), int64(len(text)))
 			if err != nil || string(read) != text {
 				t.Errorf("%s: %.40q read byte by byte: %.40q, %v", name, text, read, err)
 			}
-			if _, err := ReadBounded(TextReader(bytes.NewReader(saved)), int64(len(text))-1); !errors.Is(err, ErrTooLarge) {
+			if _, err := textfile.ReadBounded(textfile.NewReader(bytes.NewReader(saved)), int64(len(text))-1); !errors.Is(err, textfile.ErrTooLarge) {
 				t.Errorf("%s: %.40q over the bound: %v", name, text, err)
 			}
 		}

@@ -260,7 +260,8 @@ func (f *clusterPublishFlags) publishedKey(cmd *cobra.Command) (cluster.Key, err
 	for _, flag := range []struct {
 		name, value string
 		time        **time.Time
-	}{{"created", f.created, &key.Created}, {"expires", f.expires, &key.Expires}} {
+		parse       func(*time.Time, string, string) error
+	}{{"created", f.created, &key.Created, cli.ParseTime}, {"expires", f.expires, &key.Expires, cli.ParseEnd}} {
 		if flag.value == "" {
 			continue
 		}
@@ -270,7 +271,7 @@ func (f *clusterPublishFlags) publishedKey(cmd *cobra.Command) (cluster.Key, err
 					"well-known or both", flag.name)
 		}
 		var at time.Time
-		if err := cli.ParseTime(&at, flag.name, flag.value); err != nil {
+		if err := flag.parse(&at, flag.name, flag.value); err != nil {
 			return key, err
 		}
 		*flag.time = &at

@@ -20,6 +20,7 @@ import (
 	"mirnode/conformance/cases"
 	"mirnode/conformance/scenario"
 	"mirnode/internal/testnet"
+	"mirnode/internal/textfile"
 )
 
 // nodesTarget is a set of running nodes.
@@ -54,7 +55,7 @@ func newNodesTarget(r *conformanceRun) (*nodesTarget, error) {
 		t.addresses = clientAddresses()
 	}
 	if r.issuer != "" {
-		key, err := cli.ReadFile(r.apiKeyFile, maxAPIKeyFile)
+		key, err := textfile.Read(r.apiKeyFile, maxAPIKeyFile)
 		if err != nil {
 			return nil, fmt.Errorf("--api-key-file: %s", cli.Printable(err.Error()))
 		}

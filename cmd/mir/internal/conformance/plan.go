@@ -15,6 +15,7 @@ import (
 	"mirnode/conformance"
 	"mirnode/conformance/cases"
 	"mirnode/conformance/scenario"
+	"mirnode/internal/textfile"
 )
 
 // conformancePlan has the cases of a run.
@@ -119,13 +120,13 @@ func readRegular(path string, max int64) ([]byte, error) {
 	}
 	var data []byte
 	if err == nil {
-		data, err = cli.ReadFile(path, max)
+		data, err = textfile.Read(path, max)
 	}
 	if failed, ok := errors.AsType[*fs.PathError](err); ok {
 		err = failed.Err
 	}
-	if errors.Is(err, cli.ErrTooLarge) {
-		err = fmt.Errorf("%w: more than %d bytes", cli.ErrTooLarge, max)
+	if errors.Is(err, textfile.ErrTooLarge) {
+		err = fmt.Errorf("%w: more than %d bytes", textfile.ErrTooLarge, max)
 	}
 	return data, err
 }

@@ -56,7 +56,8 @@ func (c *domainCheck) result(report *discovery.Report, additional []finding) *ch
 		r.Findings = append(r.Findings, f.Finding)
 	}
 	warned, failed, unanswered := false, false, false
-	for _, f := range r.Findings {
+	for i, f := range r.Findings {
+		r.Findings[i].Fix = besideAlias(f.Fix, report)
 		outage := f.Level != discovery.Pass && isOutage(f, report)
 		r.outage = r.outage || outage
 		warned = warned || f.Level == discovery.Warn
@@ -74,6 +75,16 @@ func (c *domainCheck) result(report *discovery.Report, additional []finding) *ch
 		r.Result = checkPassed
 	}
 	return r
+}
+
+// besideAlias moves proposed records to the target of a CNAME: DNS forbids other records beside one.
+func besideAlias(fix string, report *discovery.Report) string {
+	name, chain := keyLabel+"."+report.Domain+". ", report.DNS.Chain
+	if len(chain) == 0 || !strings.Contains(fix, name) {
+		return fix
+	}
+	return strings.ReplaceAll(fix, name, strings.TrimSuffix(chain[len(chain)-1], ".")+". ") +
+		"\nor remove the CNAME at " + name + "and put the record there: DNS allows no record beside a CNAME"
 }
 
 // silentResolver matches the message about a resolver that gives no answer, not even an error.

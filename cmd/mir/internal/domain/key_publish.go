@@ -55,7 +55,7 @@ func newKeyPublishCommand() *cobra.Command {
 	f.StringVar(&flags.domain, "domain", "", "domain of the key, instead of the argument")
 	f.StringVar(&flags.format, "format", formatBoth, "what to print: dns, well-known or both")
 	f.StringVar(&flags.created, "created", "", "when the key was created, for mir.json (default: now)")
-	f.StringVar(&flags.expires, "expires", "", "when the key's validity ends, for mir.json (default: no end)")
+	f.StringVar(&flags.expires, "expires", "", "when the key's validity ends, or its last day, for mir.json (default: no end)")
 	f.StringVar(&flags.merge, "merge", "", "keep the keys of this mir.json in the new document")
 	f.StringVar(&flags.remove, "remove", "", "leave this key of --merge out, such as a stolen one: its file, or its \"pub\"")
 	keyfile.AddPassphraseFileFlag(cmd)
@@ -194,7 +194,7 @@ func keyDocument(cmd *cobra.Command, key protocol.DomainKey, flags publishFlags)
 	if err := cli.ParseTime(&key.Created, "created", flags.created); err != nil {
 		return nil, err
 	}
-	if err := cli.ParseTime(&key.Expires, "expires", flags.expires); err != nil {
+	if err := cli.ParseEnd(&key.Expires, "expires", flags.expires); err != nil {
 		return nil, err
 	}
 	if !key.Expires.IsZero() && !key.Expires.After(key.Created) {

@@ -294,10 +294,10 @@ func newAdminPlanCommand() *cobra.Command {
 		if args[0] == "none" {
 			order.Plan = ""
 		}
-		err := cli.ParseTime(&order.Until, "until", until)
+		err := cli.ParseEnd(&order.Until, "until", until)
 		return http.MethodPost, "/plan", order, err
 	})
-	cmd.Flags().StringVar(&until, "until", "", "when it ends, as a time or a date (default: never)")
+	cmd.Flags().StringVar(&until, "until", "", "when it ends, as a time or its last day (default: never)")
 	return cmd
 }
 

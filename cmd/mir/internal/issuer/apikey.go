@@ -139,7 +139,7 @@ func newAPIKeyNewCommand(cmd *cobra.Command, connect connection, addFlags func(*
 					cli.Suggest(scope, known, "It is "+strings.Join(known, ", ")+"."))
 			}
 		}
-		if err := errors.Join(checkFree(out), cli.ParseTime(&draft.Expires, "expires", expires)); err != nil {
+		if err := errors.Join(checkFree(out), cli.ParseEnd(&draft.Expires, "expires", expires)); err != nil {
 			return err
 		}
 		node, path, _, err := connect(cmd, args)
@@ -160,7 +160,7 @@ func newAPIKeyNewCommand(cmd *cobra.Command, connect connection, addFlags func(*
 	cmd.Flags().StringSliceVar(&draft.Scopes, "scope", nil,
 		"what it may do: lookup (many at once), write (assert, revoke, edit), manage (keys, domain), claims (submit "+
 			"them where only partners may), events, history, audit; may be repeated (default: lookup, write, manage)")
-	cmd.Flags().StringVar(&expires, "expires", "", "when it expires (default: never)")
+	cmd.Flags().StringVar(&expires, "expires", "", "when it expires, or its last day (default: never)")
 	cmd.Flags().StringVar(&out, "out", "", outUsage)
 	cli.RequireFlags(cmd, "label")
 	return cmd

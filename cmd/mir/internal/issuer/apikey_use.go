@@ -14,6 +14,7 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/internal/textfile"
 )
 
 func newAPIKeyUseCommand() *cobra.Command {
@@ -96,11 +97,11 @@ func runAPIKeyUse(cmd *cobra.Command, from string) error {
 // copy. It returns the new file; "" if there is no key to keep, or if it is the same one. A file that
 // cannot be read as a key is what the caller mends.
 func keepReplaced(file, key string) (string, error) {
-	old, err := cli.ReadFile(file, maxAPIKeyBytes)
+	old, err := textfile.Read(file, maxAPIKeyBytes)
 	if err != nil {
 		return "", nil //nolint:nilerr // no key is lost
 	}
-	if text := string(bytes.TrimSpace(cli.DecodeText(old))); text == "" || text == key {
+	if text := string(bytes.TrimSpace(old)); text == "" || text == key {
 		return "", nil
 	}
 	kept := file + ".old"

@@ -15,6 +15,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/strictjson"
+	"mirnode/internal/textfile"
 )
 
 const (
@@ -119,7 +120,7 @@ func ReadIdentity(cmd *cobra.Command) (*Identity, error) {
 // identityIfAny is ReadIdentity where no issuer is required: its ID may be "".
 func identityIfAny(cmd *cobra.Command) (*Identity, error) {
 	id := &Identity{path: cli.Setting(cmd, FlagIdentity, cli.EnvIdentity)}
-	data, err := cli.ReadFile(id.path, maxIdentityBytes)
+	data, err := textfile.Read(id.path, maxIdentityBytes)
 	named := cmd.Flags().Changed(FlagIdentity) || os.Getenv(cli.EnvIdentity) != ""
 	switch {
 	case errors.Is(err, fs.ErrNotExist) && !named: // the flags may say everything
@@ -129,7 +130,7 @@ func identityIfAny(cmd *cobra.Command) (*Identity, error) {
 		id.ignored = true
 	default:
 		id.trusted = isTrusted(id.path, data)
-		err := strictjson.Unmarshal(cli.DecodeText(data), id)
+		err := strictjson.Unmarshal(data, id)
 		if err == nil && (id.Node == "" || id.IssuerID == "") {
 			err = errors.New(`it needs "node" and "issuerId"`)
 		}
@@ -198,7 +199,7 @@ func (id *Identity) fingerprint() string {
 
 // readAPIKey reads the API key of a file.
 func readAPIKey(cmd *cobra.Command, path string) (string, error) {
-	data, err := cli.ReadInput(cmd, path, maxAPIKeyBytes)
+	data, err := cli.ReadText(cmd, path, maxAPIKeyBytes)
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", cli.WithHint("there is no API key at "+path,
 			"Name its file with --"+cli.FlagAPIKeyFile+", or set "+cli.EnvAPIKey+
@@ -208,7 +209,7 @@ func readAPIKey(cmd *cobra.Command, path string) (string, error) {
 		return "", err
 	}
 	keyfile.WarnOfReaders(cmd, path)
-	key := string(bytes.TrimSpace(cli.DecodeText(data)))
+	key := string(bytes.TrimSpace(data))
 	if key == "" {
 		return "", fmt.Errorf("%s contains no API key: it is empty", path)
 	}
@@ -218,6 +219,7 @@ func readAPIKey(cmd *cobra.Command, path string) (string, error) {
 // checkAPIKey refuses characters that are not allowed in a header. The key is never printed: it may
 // be valid but for a typing mistake.
 func checkAPIKey(from, key string) (string, error) {
+	key = strings.TrimSpace(cli.FlagText(key))
 	if strings.IndexFunc(key, func(r rune) bool { return r <= ' ' || r > '~' }) >= 0 {
 		return "", cli.WithHint(from+
 			" contains no API key: it has spaces, line breaks or other characters that no key has",

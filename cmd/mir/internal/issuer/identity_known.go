@@ -17,6 +17,7 @@ import (
 	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/atomicfile"
 	"mirnode/internal/strictjson"
+	"mirnode/internal/textfile"
 )
 
 // An issuer.json in somebody else's folder may name their node and the files of the user's own
@@ -62,7 +63,7 @@ func isTrusted(path string, content []byte) bool {
 	if err != nil {
 		return false
 	}
-	data, err := cli.ReadFile(file, maxTrustedBytes)
+	data, err := textfile.Read(file, maxTrustedBytes)
 	var noted trustedIdentity
 	return err == nil && strictjson.Unmarshal(data, &noted) == nil && noted == want
 }

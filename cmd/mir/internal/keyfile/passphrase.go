@@ -12,6 +12,7 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/internal/secret"
+	"mirnode/internal/textfile"
 )
 
 const (
@@ -104,7 +105,7 @@ func withoutBOM(line []byte) []byte {
 	if cli.ByteOrderMark(line) == "UTF-16" {
 		line = line[:len(line)&^1] // without half a line break
 	}
-	return bytes.TrimSuffix(cli.DecodeText(line), []byte("\r"))
+	return bytes.TrimSuffix(textfile.Decode(line), []byte("\r"))
 }
 
 // errNoTerminal is returned if a passphrase is needed and there is no terminal to ask on.

@@ -13,6 +13,7 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/discovery"
+	"mirnode/internal/textfile"
 	"mirnode/protocol"
 	"mirnode/verifier"
 )
@@ -60,11 +61,10 @@ func ForClaims(cmd *cobra.Command) (closableKeys, error) {
 
 // readKeys reads a file of keys. If name is set, it returns only the key of that name.
 func readKeys(cmd *cobra.Command, path, name string) ([]protocol.DomainKey, error) {
-	data, err := cli.ReadFile(path, protocol.MaxKeyDocumentBytes)
+	data, err := textfile.Read(path, protocol.MaxKeyDocumentBytes)
 	if err != nil {
 		return nil, fmt.Errorf("--keys: %w", err)
 	}
-	data = cli.DecodeText(data)
 	file, err := protocol.ParseKeyFile(data)
 	if err != nil {
 		return nil, cli.AboutFlag("keys", path, err)

@@ -18,6 +18,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/discovery"
+	"mirnode/internal/textfile"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
@@ -156,11 +157,11 @@ func logKeyArgument(cmd *cobra.Command, value string) ([]LogKey, error) {
 		return nil, cli.WithHint(fmt.Sprintf("--%s %q is neither a key nor a file", cli.FlagLogKey, value),
 			"Give the node's verifier key (name+hash+key), the 43 characters of its public key, or a file of either.")
 	}
-	data, err := cli.ReadFile(value, protocol.MaxKeyDocumentBytes)
+	data, err := textfile.Read(value, protocol.MaxKeyDocumentBytes)
 	if err != nil {
 		return nil, fmt.Errorf("--%s: %w", cli.FlagLogKey, err)
 	}
-	switch text := bytes.TrimSpace(cli.DecodeText(data)); {
+	switch text := bytes.TrimSpace(data); {
 	case bytes.HasPrefix(text, []byte("{")):
 		entries, err := readKeys(cmd, value, "")
 		var keys []LogKey
@@ -190,13 +191,13 @@ func cosignerKeyArgument(value string) (string, []byte, error) {
 	if notText == nil {
 		return name, public, nil
 	}
-	data, err := cli.ReadFile(value, protocol.MaxKeyDocumentBytes)
+	data, err := textfile.Read(value, protocol.MaxKeyDocumentBytes)
 	if errors.Is(err, os.ErrNotExist) {
 		return "", nil, fmt.Errorf("%q is neither a verifier key (name+hash+key) nor a file", value)
 	} else if err != nil {
 		return "", nil, err
 	}
-	return translog.ParseCosignerKey(strings.TrimSpace(string(cli.DecodeText(data))))
+	return translog.ParseCosignerKey(strings.TrimSpace(string(data)))
 }
 
 // Verify returns the key that verifies the signed checkpoint of origin, and the checkpoint. The

@@ -14,6 +14,7 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keysource"
+	"mirnode/internal/textfile"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
@@ -54,12 +55,12 @@ func newReceiptVerifyCommand() *cobra.Command {
 				return err
 			}
 			defer in.Close() //nolint:errcheck // a file that was only read
-			text := bufio.NewReaderSize(cli.TextReader(in), maxReceiptInput)
+			text := bufio.NewReaderSize(textfile.NewReader(in), maxReceiptInput)
 			start, _ := text.Peek(maxReceiptInput) // reading it again reports what is wrong with it
 			if cli.IsList(start) {
 				return verifyReceipts(cmd, keys, text, name, claim)
 			}
-			data, err := cli.ReadBounded(text, maxReceiptInput)
+			data, err := textfile.ReadBounded(text, maxReceiptInput)
 			if err != nil {
 				return fmt.Errorf("%s: %w", cli.InputName(name), err)
 			}
@@ -93,7 +94,7 @@ func verifyReceipts(cmd *cobra.Command, keys *keysource.LogKeys, answers io.Read
 			return err
 		}
 		defer in.Close() //nolint:errcheck // a file that was only read
-		l.claims = cli.NewDocuments(cli.TextReader(in))
+		l.claims = cli.NewDocuments(textfile.NewReader(in))
 	}
 	return l.run(name)
 }

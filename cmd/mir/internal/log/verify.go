@@ -18,6 +18,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keysource"
 	"mirnode/internal/atomicfile"
+	"mirnode/internal/textfile"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
@@ -153,13 +154,13 @@ func (o logVerification) readLast(v sumdb.Verifier) (*translog.Checkpoint, error
 	if o.remembered == "" {
 		return nil, nil
 	}
-	data, err := cli.ReadFile(o.remembered, translog.MaxCheckpointBytes)
+	data, err := textfile.Read(o.remembered, translog.MaxNoteBytes)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	} else if err != nil {
 		return nil, fmt.Errorf("--checkpoint: %w", err)
 	}
-	known, err := translog.ParseCheckpoint(data, v)
+	known, err := translog.ParseCheckpoint(translog.ReceiptText(data), v)
 	if err != nil {
 		return nil, cli.WithHint(fmt.Sprintf("--checkpoint %s: it is not a checkpoint of %s: %v", o.remembered,
 			v.Name(), err), "Use one file for each log.")

@@ -18,6 +18,7 @@ import (
 	"mirnode/configs"
 	"mirnode/internal/atomicfile"
 	"mirnode/internal/pemfile"
+	"mirnode/internal/textfile"
 	"mirnode/node"
 )
 
@@ -53,7 +54,7 @@ func runSetup(cmd *cobra.Command, server *configs.Server) error {
 	if server.Dir != "" {
 		file = filepath.Join(server.Dir, "node.yaml")
 	}
-	before, err := os.ReadFile(file)
+	before, err := textfile.Read(file, textfile.MaxSmall)
 	fresh := errors.Is(err, os.ErrNotExist) || string(before) == configs.Unset
 	if fresh {
 		err = writeSettings(cmd, server, file)

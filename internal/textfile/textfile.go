@@ -1,0 +1,91 @@
+// Package textfile reads local files of text as editors and shells save them: with a byte order mark, or in UTF-16.
+// It is not for secrets of which each byte counts.
+package textfile
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+)
+
+// ErrTooLarge is wrapped by the errors for inputs over their limit.
+var ErrTooLarge = errors.New("too large")
+
+// MaxSmall bounds a file of keys, a password or a token, in bytes.
+const MaxSmall = 1 << 20
+
+// Read returns a file's text, at most max bytes of UTF-8. Its errors are of the type *fs.PathError.
+func Read(path string, max int64) ([]byte, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close() //nolint:errcheck // it is only read
+	if info, err := f.Stat(); err == nil && info.IsDir() {
+		return nil, &fs.PathError{Op: "read", Path: path, Err: errors.New("it is a folder")}
+	}
+	text, err := ReadBounded(NewReader(f), max)
+	if errors.Is(err, ErrTooLarge) {
+		err = &fs.PathError{Op: "read", Path: path, Err: err}
+	}
+	return text, err
+}
+
+// ReadBounded reads all of r, and fails with ErrTooLarge after max bytes.
+func ReadBounded(r io.Reader, max int64) ([]byte, error) {
+	data, err := io.ReadAll(io.LimitReader(r, max+1))
+	if err != nil {
+		return nil, err
+	}
+	if int64(len(data)) > max {
+		return nil, fmt.Errorf("%w: more than %d bytes", ErrTooLarge, max)
+	}
+	return data, nil
+}
+
+// NewReader converts text to UTF-8 without a byte order mark. UTF-16 is recognised. Line ends stay.
+func NewReader(in io.Reader) io.Reader {
+	return transform.NewReader(in, textDecoder())
+}
+
+// Decode is NewReader for text in memory. It may return data itself.
+func Decode(data []byte) []byte {
+	if len(data) > 1 && data[0] != 0 && data[1] != 0 && data[0] < 0xef {
+		return data // no mark, no UTF-16
+	}
+	text, _, err := transform.Bytes(textDecoder(), data)
+	if err != nil {
+		return data // these decoders replace invalid bytes and never fail
+	}
+	return text
+}
+
+func textDecoder() transform.Transformer {
+	return unicode.BOMOverride(new(unmarkedText))
+}
+
+// unmarkedText decodes text without a byte order mark. UTF-16 is recognised by its zero bytes:
+// these texts start with an ASCII character and contain no NUL.
+type unmarkedText struct{ transform.Transformer }
+
+// Reset prepares for another text.
+func (u *unmarkedText) Reset() { u.Transformer = nil }
+
+// Transform picks the encoding from the first two bytes.
+func (u *unmarkedText) Transform(dst, src []byte, atEOF bool) (nDst, nSrc int, err error) {
+	if u.Transformer == nil {
+		u.Transformer = transform.Nop
+		switch {
+		case len(src) > 1 && src[0] != 0 && src[1] == 0:
+			u.Transformer = unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM).NewDecoder()
+		case len(src) > 1 && src[0] == 0 && src[1] != 0:
+			u.Transformer = unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM).NewDecoder()
+		}
+	}
+	return u.Transformer.Transform(dst, src, atEOF)
+}
