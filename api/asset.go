@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"io"
+	"mime"
 	"net/http"
 	"strconv"
 	"strings"
@@ -36,7 +37,7 @@ func (s asset) serve(c *gin.Context, cacheControl []string) {
 		return
 	}
 	h["Vary"] = acceptEncoding
-	if strings.Contains(c.Request.Header.Get("Accept-Encoding"), "gzip") {
+	if acceptsGzip(c.Request.Header) {
 		h["Content-Encoding"] = []string{"gzip"}
 		s.write(c, s.gzipped, strings.TrimSuffix(s.etag, `"`)+`-gz"`, cacheControl)
 		return
@@ -61,6 +62,17 @@ func (s asset) write(c *gin.Context, body []byte, etag string, cacheControl []st
 	c.Writer.Header()["Content-Length"] = []string{strconv.Itoa(len(body))}
 	c.Writer.WriteHeader(http.StatusOK)
 	_, _ = c.Writer.Write(body) // an error means that the client is gone
+}
+
+// acceptsGzip reports whether a request names gzip, with a weight above 0 (RFC 9110 section 12.5.3).
+func acceptsGzip(h http.Header) bool {
+	for item := range strings.SplitSeq(strings.Join(h["Accept-Encoding"], ","), ",") {
+		if coding, parameters, _ := mime.ParseMediaType(item); coding == "gzip" {
+			weight, err := strconv.ParseFloat(parameters["q"], 64)
+			return err != nil || weight > 0
+		}
+	}
+	return false
 }
 
 // matches reports whether an If-None-Match header has the entity tag (RFC 9110 section 13.1.2: weak

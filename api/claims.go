@@ -192,8 +192,11 @@ func timeParameter(values parameterValues, name string) (time.Time, error) {
 	}
 	t, err := time.Parse(time.RFC3339, values.Get(name))
 	if err != nil {
+		t, err = time.Parse(time.DateOnly, values.Get(name))
+	}
+	if err != nil {
 		return t, badRequest("as in "+name+"=2026-02-16T15:30:00Z; in a URL + is written %2B",
-			"%s is not a time with a zone (RFC 3339)", name)
+			"%s is not a time with a zone (RFC 3339), nor a date", name)
 	}
 	if t.UTC().Year() <= 1 {
 		return t, badRequest("leave "+name+" out to have no bound", "%s is a time before the year 2", name)

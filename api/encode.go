@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"net/http"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -225,7 +226,7 @@ func notModified(c *gin.Context, etag string, cacheControl []string) bool {
 	h := c.Writer.Header()
 	h["Etag"] = []string{etag}
 	h["Cache-Control"] = cacheControl
-	if match := c.Request.Header.Get("If-None-Match"); match == "" || !matches(match, etag) {
+	if match := strings.Join(c.Request.Header["If-None-Match"], ","); match == "" || !matches(match, etag) {
 		return false
 	}
 	c.Status(http.StatusNotModified)

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/hex"
@@ -19,6 +20,7 @@ import (
 	"mirnode/gossip/planner"
 	"mirnode/internal/strictjson"
 	"mirnode/protocol"
+	"mirnode/translog"
 )
 
 const (
@@ -190,7 +192,7 @@ func (a *API) nodeDescriptor(c *gin.Context) error {
 
 // maxWitnessBody bounds a request for a cosignature, in bytes: a checkpoint, and 63 hashes in
 // base64.
-const maxWitnessBody = 24 << 10
+const maxWitnessBody = translog.MaxAddCheckpointBytes
 
 // sizeType is the content type of the size that was cosigned last (C2SP tlog-witness).
 var sizeType = []string{"text/x.tlog.size"}
@@ -214,6 +216,8 @@ func (a *API) addCheckpoint(c *gin.Context) error {
 	switch {
 	case status == 0 || status == http.StatusOK && err != nil:
 		return errors.Join(err, errors.New("the witness gave no answer"))
+	case status == http.StatusBadRequest && bytes.HasPrefix(body, []byte("old ")) && !bytes.Contains(body, []byte("\n")):
+		answer = []byte("the request has no line ends; " + lostLineEnds + "\n")
 	case len(answer) == 0 && err != nil:
 		answer = append([]byte(err.Error()), '\n') // for the client
 	}

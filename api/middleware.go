@@ -20,7 +20,7 @@ var (
 	noSniff      = []string{"nosniff"}
 	noReferrer   = []string{"no-referrer"}
 	anyOrigin    = []string{"*"}
-	exposed      = []string{"ETag, Link, Location, RateLimit, RateLimit-Policy, Retry-After, X-Request-Id"}
+	exposed      = []string{"Age, ETag, Link, Location, RateLimit, RateLimit-Policy, Retry-After, X-Request-Id"}
 	allowHeaders = []string{"Accept, Content-Type, If-None-Match, Last-Event-ID, X-Api-Key"}
 	maxAge       = []string{"86400"}
 
@@ -54,9 +54,7 @@ func (a *API) middleware(c *gin.Context) {
 		// on the connection cannot be trusted (RFC 9112 section 6.1).
 		h["Connection"] = []string{"close"}
 	}
-	if c.Request.Header.Get("Origin") != "" {
-		h["Access-Control-Expose-Headers"] = exposed
-	}
+	h["Access-Control-Expose-Headers"] = exposed // also without an Origin, so that caches need no Vary
 	a.metrics.inFlight.Inc()
 	defer func() {
 		took := time.Since(start)

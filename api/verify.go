@@ -9,6 +9,7 @@ import (
 
 	"mirnode/assertions"
 	"mirnode/client"
+	"mirnode/internal/textfile"
 	"mirnode/protocol"
 	"mirnode/translog"
 	"mirnode/verifier"
@@ -38,7 +39,7 @@ func (a *API) verifyDocument(c *gin.Context) error {
 
 func (a *API) verdictOn(c *gin.Context, document []byte, policy verifier.Policy) (client.Verdict, error) {
 	if holdsReceipt(document) {
-		document = translog.ReceiptText(document)
+		document = translog.ReceiptText(textfile.Decode(document))
 		if len(document) > translog.MaxReceiptBytes {
 			return client.Verdict{}, tooLarge(translog.MaxReceiptBytes)
 		}

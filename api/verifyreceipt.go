@@ -11,9 +11,12 @@ import (
 
 	"mirnode/client"
 	"mirnode/discovery"
+	"mirnode/internal/textfile"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
+
+const lostLineEnds = "curl -d removes them: use --data-binary @FILE"
 
 // receiptPrefix is the beginning of every receipt (C2SP tlog-proof).
 var receiptPrefix = []byte("c2sp.org/tlog-proof@")
@@ -21,7 +24,7 @@ var receiptPrefix = []byte("c2sp.org/tlog-proof@")
 // holdsReceipt reports whether a document is a receipt. An editor may have added a byte order mark
 // or white space.
 func holdsReceipt(document []byte) bool {
-	document = bytes.TrimPrefix(document, []byte("\ufeff"))
+	document = textfile.Decode(document[:min(len(document), 256)])
 	return bytes.HasPrefix(bytes.TrimSpace(document), receiptPrefix)
 }
 
@@ -29,6 +32,9 @@ func holdsReceipt(document []byte) bool {
 func (a *API) verdictOnReceipt(c *gin.Context, document []byte) (client.Verdict, error) {
 	answer := client.Verdict{Result: "REJECT", Kind: "receipt"}
 	receipt, origin, refusal := readReceipt(document)
+	if bytes.Count(document, []byte("\n")) < 2 {
+		return refused(answer, protocol.InvalidSchema, "the receipt has no line ends", lostLineEnds), nil
+	}
 	if refusal != "" {
 		return refused(answer, protocol.InvalidSchema, refusal,
 			"send the text of the receipt exactly as it was answered"), nil

@@ -494,3 +494,21 @@ func TestRevokedKeysSignNothing(t *testing.T) {
 	one.signer = newEd25519(t, 202)
 	one.mustCreate(protocol.IssuedBy, artifact(0))
 }
+
+func TestNearMisses(t *testing.T) {
+	h := newTestHome(t)
+	one := h.issuer()
+	payload := one.payload(protocol.IssuedBy, artifact(1))
+	payload.Context = "Köln"
+	sent := payload.Encode()
+	for want, signed := range map[string][]byte{
+		`\u00f6`: escaped(sent), "with a line break": append(payload.Encode(), '\n'), "unsorted members: type": reversed(sent),
+	} {
+		_, err := h.service.Create(t.Context(), one.caller(), assertions.Submission{Signed: assertions.Signed{
+			Payload: sent, PayloadIsText: true, Signature: base64.StdEncoding.EncodeToString(one.signer.sign(signed)),
+		}})
+		if wantRefusal(t, err, assertions.Invalid, "INVALID_SIGNATURE"); !strings.Contains(err.Error(), want) {
+			t.Errorf("want %q: %v", want, err)
+		}
+	}
+}

@@ -117,7 +117,7 @@ func (in *Signed) verify(issuer *protocol.Issuer, now time.Time) (*proven, error
 		return nil, unreadable
 	}
 	return nil, &Refusal{Kind: Invalid, Code: protocol.InvalidSignature,
-		Message: "the payload was not signed with " + in.signers(issuer),
+		Message: "the payload was not signed with " + in.signers(issuer) + in.nearMiss(keys),
 		Hint: "sign the payload's canonical JSON (sorted members, no white space), or send the payload as a " +
 			"string holding exactly the bytes that you signed; the signature is base64. " +
 			"GET /issuers/" + issuer.ID + " lists the registered keys"}
