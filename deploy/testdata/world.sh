@@ -112,7 +112,6 @@ large_batch_passes() {
 }
 
 proxies() {
-	sed -i 's/domains: \[peer.example\]/domains: []/' /etc/mirnode/node.yaml # nginx does not serve it
 	ONE=$(claim 5 shop3.pem)
 	large_batch_passes
 	local live=/etc/letsencrypt/live/node.example
@@ -131,6 +130,7 @@ proxies() {
 metrics_and_firewall() {
 	openssl rand -hex 32 | install -m 640 -g mirnode /dev/stdin /etc/mirnode/metrics-token
 	echo 'metrics: {listen: "0.0.0.0:9464", token_file: /etc/mirnode/metrics-token}' >>/etc/mirnode/node.yaml
+	sed -i "s/^origin:/&\n  start_alone: true/" /etc/mirnode/node.yaml # nginx does not serve the peer
 	systemctl restart mirnode
 	mir status --wait 1m
 	systemctl stop unbound

@@ -165,7 +165,7 @@ func (m *Mirror) askCosignature(ctx context.Context, a *asking, c translog.Check
 		}
 		body := translog.AddCheckpoint{OldSize: a.old, Proof: proof, Note: c.Note}.Marshal()
 		answer, err := m.post(ctx, a.peer, "/witness/add-checkpoint", "text/plain; charset=utf-8", body,
-			translog.MaxCheckpointBytes)
+			translog.MaxNoteBytes)
 		status, refused := errors.AsType[*peers.StatusError](err)
 		if refused && status.Code == http.StatusConflict {
 			text := string(status.Body[:min(len(status.Body), maxSizeAnswer)])

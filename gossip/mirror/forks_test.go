@@ -3,6 +3,8 @@ package mirror_test
 import (
 	"bytes"
 	"errors"
+	"fmt"
+	"strings"
 	"testing"
 
 	"mirnode/gossip/mirror"
@@ -226,4 +228,44 @@ func TestAFrozenOriginStartsAgain(t *testing.T) {
 	victim.same(reborn)
 	victim.holds(claims(t, 0, 10)...)
 	victim.holds(claims(t, 50, 60)...)
+}
+
+func TestPartialTilesAreGone(t *testing.T) {
+	w := newWorld(t)
+	a, b := w.forkingNodes(claims(t, 0, 10), claims(t, 1_000, 1_050))
+	victim, earlier := w.node("node1.test"), b.logStatus(b.origin).Checkpoint.Note
+	victim.pull(a, a.origin)
+	b.takes(claims(t, 1_050, 1_260)...)
+	b.away("/log/tile/0/000.p/")
+	b.alters(func(path string, honest []byte) []byte {
+		if path == "/log/checkpoint" {
+			return earlier
+		}
+		return honest
+	})
+	_ = victim.pullsFrom(b)
+	if victim.frozen(a.origin); b.requests("/log/tile/0/000") == 0 {
+		t.Error("the full tile was not read")
+	}
+}
+
+func TestPostQuantumCosignatures(t *testing.T) {
+	w := newWorld(t)
+	one, two := w.node("node1.test"), w.node("node2.test")
+	one.takes(claims(t, 0, 3)...)
+	var lines []byte
+	for i := range 16 {
+		lines = fmt.Appendf(lines, "— w%d.example %s\n", i, strings.Repeat("AAAA", 811)) // ML-DSA-44
+	}
+	one.alters(func(path string, honest []byte) []byte {
+		if path == "/log/checkpoint" {
+			return append(honest, lines...)
+		}
+		return honest
+	})
+	two.pull(one, one.origin)
+	two.holds(claims(t, 0, 3)...)
+	if _, status, err := two.mirror.AddCheckpoint(t.Context(), append(one.request(3), lines...)); err != nil {
+		t.Error(status, err)
+	}
 }

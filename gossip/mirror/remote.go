@@ -64,7 +64,7 @@ func (m *Mirror) checkSize(p peers.Peer, path string, err error) error {
 // checkpoint reads the log's newest checkpoint and checks the origin's signature. The error is
 // ErrBehind if the peer does not mirror the log.
 func (r *remoteLog) checkpoint(ctx context.Context) (translog.Checkpoint, error) {
-	data, err := r.m.get(ctx, r.peer, r.prefix+"/checkpoint", translog.MaxCheckpointBytes)
+	data, err := r.m.get(ctx, r.peer, r.prefix+"/checkpoint", translog.MaxNoteBytes)
 	if status, ok := errors.AsType[*peers.StatusError](err); ok && status.Code == 404 {
 		return translog.Checkpoint{}, ErrBehind
 	}
@@ -109,6 +109,10 @@ func (r *remoteLog) entries(ctx context.Context, start, end uint64) ([]protocol.
 func (r *remoteLog) ReadTile(ctx context.Context, t translog.Tile) ([]byte, error) {
 	want := t.Width * translog.HashSize
 	data, err := r.m.get(ctx, r.peer, r.prefix+"/"+t.Path(), translog.TileWidth*translog.HashSize)
+	if status, ok := errors.AsType[*peers.StatusError](err); ok && status.Code == 404 && t.Width < translog.TileWidth {
+		t.Width = translog.TileWidth // a log may delete a partial tile when it is full (c2sp.org/tlog-tiles)
+		data, err = r.ReadTile(ctx, t)
+	}
 	if err != nil {
 		return nil, err
 	}

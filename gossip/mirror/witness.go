@@ -41,9 +41,8 @@ type signedSize struct {
 
 // AddCheckpoint implements add-checkpoint of c2sp.org/tlog-witness. It takes the request's body,
 // and returns the answer's body and HTTP status. With 200 the body is signature lines. With 409 it
-// is the size that this node cosigned last, of content type text/x.tlog.size; it is empty if the
-// same size was shown with another root. Otherwise the body is empty, and err is an explanation for
-// the sender.
+// is the size that this node cosigned last, of content type text/x.tlog.size. Otherwise the body
+// is empty, and err is an explanation for the sender.
 //
 // This node cosigns a checkpoint only when its mirror durably holds all entries under it, with the
 // same root. A mirror that is behind is pulled first, for up to two seconds; then the answer is
@@ -86,7 +85,7 @@ func (m *Mirror) refuseCheckpoint(
 		return nil, http.StatusForbidden, err
 	case isConflict && conflict.Roots:
 		m.proveFork(ctx, origin, c) // two signed checkpoints of one size prove a fork
-		return nil, http.StatusConflict, err
+		return nil, http.StatusUnprocessableEntity, err
 	case isConflict:
 		return strconv.AppendUint(nil, conflict.Size, 10), http.StatusConflict, err
 	case errors.Is(err, translog.ErrProof):

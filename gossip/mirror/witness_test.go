@@ -106,8 +106,8 @@ func TestAWitnessCatchesAFork(t *testing.T) {
 				t.Fatalf("%d (%v)", status, err)
 			}
 			two.meet(b)
-			if _, status, _ := two.mirror.AddCheckpoint(t.Context(), b.request(10)); status == http.StatusOK {
-				t.Fatal("the other history was cosigned")
+			if _, status, _ := two.mirror.AddCheckpoint(t.Context(), b.request(10)); status != http.StatusUnprocessableEntity {
+				t.Fatalf("the other history gave %d", status)
 			}
 			if second == 10 {
 				two.frozen(a.origin)

@@ -46,7 +46,7 @@ func Lifetime(header http.Header, now time.Time) (lifetime time.Duration, given 
 		}
 		maxAge = untilExpires(header, now)
 	}
-	if age := header.Get("Age"); age != "" {
+	if age, _, _ := strings.Cut(header.Get("Age"), ","); age != "" { // of a list the first (section 5.1)
 		maxAge -= seconds(age)
 	}
 	return time.Duration(max(maxAge, 0)) * time.Second, true

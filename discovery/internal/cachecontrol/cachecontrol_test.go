@@ -63,6 +63,7 @@ func TestLifetime(t *testing.T) {
 		{[]string{"max-age="}, "", 0},
 		{[]string{"max-age"}, "", 0},
 		{[]string{"max-age=99999999999999999999999999"}, "", 1 << 31},
+		{[]string{"max-age=300"}, "90, 360", 210},
 		{[]string{"max-age=300, no-store"}, "", 0},
 		{[]string{"no-cache"}, "", 0},
 		{[]string{`no-cache="Set-Cookie", max-age=9`}, "", 0},

@@ -3,9 +3,12 @@ package dnsclient_test
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"log/slog"
 	"net"
+	"net/http/httptest"
 	"net/netip"
 	"os"
 	"path/filepath"
@@ -394,4 +397,33 @@ func FuzzAnswer(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestTLSConnections(t *testing.T) {
+	web := httptest.NewTLSServer(nil) // for its certificate
+	web.Close()
+	roots := x509.NewCertPool()
+	roots.AddCert(web.Certificate())
+	for answers, want := range map[int]int{1: 3, 100: 1} { // after which the server closes a connection
+		listener, err := tls.Listen("tcp", "127.0.0.1:0", &tls.Config{Certificates: web.TLS.Certificates})
+		if err != nil {
+			t.Fatal(err)
+		}
+		from := make(chan string, 10)
+		server := &dns.Server{Listener: listener, MaxTCPQueries: answers, Handler: dns.HandlerFunc(func(w dns.ResponseWriter, q *dns.Msg) {
+			from <- w.RemoteAddr().String()
+			_ = w.WriteMsg(reply(q, good))
+		})}
+		go func() { _ = server.ActivateAndServe() }()
+		c, seen := client(t, dnsclient.Options{Resolvers: []string{"tls://" + listener.Addr().String()}, Roots: roots}), map[string]bool{}
+		for range 3 {
+			if _, err := c.TXT(t.Context(), "x.example"); err != nil {
+				t.Fatal(err)
+			}
+			seen[<-from] = true
+		}
+		if _ = server.Shutdown(); len(seen) != want {
+			t.Errorf("%d connections, want %d", len(seen), want)
+		}
+	}
 }

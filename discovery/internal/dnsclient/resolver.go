@@ -41,6 +41,7 @@ type resolver struct {
 	network  string // "udp", "tcp" or "tls"
 	address  string // host:port
 	tls      *tls.Config
+	idle     chan idleConn // of TLS; nil for others
 	trustsAD bool
 }
 
@@ -86,6 +87,7 @@ func parseResolver(s string) (resolver, error) {
 			port = "853"
 		}
 		r.trustsAD = true
+		r.idle = make(chan idleConn, maxIdle)
 		r.tls = &tls.Config{MinVersion: tls.VersionTLS12, ServerName: u.Fragment}
 		if u.Fragment == "" {
 			r.tls.ServerName = ip.String()
@@ -169,11 +171,12 @@ func (r resolver) exchange(ctx context.Context, query *dns.Msg) (*dns.Msg, error
 // overUDP sends a datagram from a new port and waits for the reply. Without one it sends the
 // datagram again, doubling the wait each time.
 func (r resolver) overUDP(ctx context.Context, query *dns.Msg, packed []byte) (*dns.Msg, error) {
-	conn, stop, err := r.dial(ctx, "udp")
+	conn, err := r.dial(ctx, "udp")
 	if err != nil {
 		return nil, err
 	}
-	defer stop()
+	defer conn.Close() //nolint:errcheck // nothing is buffered
+	defer endWith(ctx, conn)()
 	buffer := make([]byte, udpBuffer)
 	strays := 0
 	for wait := firstResend; ; wait *= 2 {
@@ -206,13 +209,50 @@ func (r resolver) overUDP(ctx context.Context, query *dns.Msg, packed []byte) (*
 	}
 }
 
-// overStream sends the question over TCP or TLS (RFC 7766 section 8: two octets of length).
+// Connections with TLS are used again for a short time (RFC 7858 section 3.4).
+const maxIdle, idleTime = 4, 5 * time.Second
+
+type idleConn struct {
+	net.Conn
+	closing *time.Timer
+}
+
+// overStream sends the question over TCP or TLS. A server may have closed an idle connection.
 func (r resolver) overStream(ctx context.Context, query *dns.Msg, packed []byte) (*dns.Msg, error) {
-	conn, stop, err := r.dial(ctx, "tcp")
+	select {
+	case idle := <-r.idle:
+		idle.closing.Stop()
+		if reply, err := r.overConn(ctx, idle.Conn, query, packed); err == nil {
+			return reply, nil
+		}
+	default:
+	}
+	conn, err := r.dial(ctx, "tcp")
 	if err != nil {
 		return nil, err
 	}
-	defer stop()
+	return r.overConn(ctx, conn, query, packed)
+}
+
+// overConn asks, and then keeps or closes the connection.
+func (r resolver) overConn(ctx context.Context, conn net.Conn, query *dns.Msg, packed []byte) (*dns.Msg, error) {
+	detach := endWith(ctx, conn)
+	reply, err := askFramed(conn, query, packed)
+	if detach() && err == nil {
+		closing := time.AfterFunc(idleTime, func() { _ = conn.Close() })
+		select {
+		case r.idle <- idleConn{conn, closing}:
+			return reply, nil
+		default:
+			closing.Stop()
+		}
+	}
+	_ = conn.Close()
+	return reply, err
+}
+
+// askFramed has two octets of length before each message (RFC 7766 section 8).
+func askFramed(conn net.Conn, query *dns.Msg, packed []byte) (*dns.Msg, error) {
 	framed := binary.BigEndian.AppendUint16(nil, uint16(len(packed)))
 	if _, err := conn.Write(append(framed, packed...)); err != nil {
 		return nil, err
@@ -228,23 +268,16 @@ func (r resolver) overStream(ctx context.Context, query *dns.Msg, packed []byte)
 	return decode(query, message)
 }
 
-// dial connects. Reads and writes end with ctx. stop closes the connection.
-func (r resolver) dial(ctx context.Context, network string) (conn net.Conn, stop func(), err error) {
+func (r resolver) dial(ctx context.Context, network string) (net.Conn, error) {
 	if r.tls != nil {
-		conn, err = (&tls.Dialer{Config: r.tls}).DialContext(ctx, network, r.address)
-	} else {
-		conn, err = new(net.Dialer).DialContext(ctx, network, r.address)
+		return (&tls.Dialer{Config: r.tls}).DialContext(ctx, network, r.address)
 	}
-	if err != nil {
-		return nil, nil, err
-	}
-	detach := context.AfterFunc(ctx, func() {
-		_ = conn.SetDeadline(time.Unix(1, 0)) // in the past: ends pending reads
-	})
-	return conn, func() {
-		detach()
-		_ = conn.Close() // it is not needed any more
-	}, nil
+	return new(net.Dialer).DialContext(ctx, network, r.address)
+}
+
+// endWith makes reads and writes end with ctx. detach reports whether that has not happened.
+func endWith(ctx context.Context, conn net.Conn) (detach func() bool) {
+	return context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
 }
 
 // describe returns a short text for a resolver's error.
