@@ -98,6 +98,9 @@ func exists(path string) bool {
 // Both are in the data folder, which may be a mount point, and all that its user can write.
 const stagingDir, swappingFile = ".restore", "restore-unfinished"
 
+// RestoredFile, in the data folder, names a log that was restored, until the node has confirmed where that ends.
+const RestoredFile = "restored"
+
 // Interrupted reports whether a data folder is half restored. No node may start from it.
 func Interrupted(dir string) bool { return exists(filepath.Join(dir, swappingFile)) }
 
@@ -118,6 +121,9 @@ func Restore(ctx context.Context, archive io.Reader, dir string, want Expect) (_
 	report, err := Unpack(ctx, archive, staging, want)
 	if err != nil {
 		return report, "", fmt.Errorf("nothing was replaced: %w", err)
+	}
+	if err := atomicfile.WriteFile(filepath.Join(dir, RestoredFile), []byte(report.Origin), 0o600); err != nil {
+		return report, "", err
 	}
 	replaced = filepath.Join(dir, "replaced-"+time.Now().UTC().Format(stamp))
 	if err = swap(dir, staging, replaced); os.Remove(replaced) == nil {

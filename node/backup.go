@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -53,10 +54,27 @@ func (c *Config) Expect() backup.Expect {
 	return backup.Expect{Origin: c.origin(), KeyPath: c.nodeKeyPath()}
 }
 
+// checkRestored refuses to continue a restored log if nothing can tell where it ended.
+func (c *Config) checkRestored() error {
+	if backup.Interrupted(c.DataDir) {
+		return errors.New("a restore was interrupted: run `mir restore` again")
+	}
+	log, _ := os.ReadFile(filepath.Join(c.DataDir, backup.RestoredFile))
+	if c.Domain == "" || string(log) != c.origin().String() || c.HasSigned() || c.Origin.StartAlone ||
+		len(c.Peers.Domains)+len(c.Peers.Addresses) > 0 {
+		return nil
+	}
+	return fmt.Errorf("it was restored, and no peer can tell what the node signed after the backup. Set origin.epoch "+
+		"to %d. Only if the node was stopped before the backup and never ran again: origin.start_alone", c.Origin.Epoch+1)
+}
+
 // lastBackupName is a file in the data folder, whose time is that of the last backup.
 const lastBackupName = "last-backup"
 
 func (n *Node) writeBackup(ctx context.Context, w io.Writer, withKey bool) error {
+	if n.store.OtherKey() {
+		return errors.New("the node has another key than its log, so a restore would refuse this backup")
+	}
 	s := n.config.BackupSource()
 	s.Open = map[string]kv.DB{backup.LogFile: n.store.DB(), backup.AuditFile: n.audit.DB()}
 	if n.feed != nil {

@@ -67,10 +67,14 @@ func TestBackupWhileWriting(t *testing.T) {
 	if _, err := backup.Check(t.Context(), replaced, later); err != nil {
 		t.Errorf("what was there: %v", err)
 	}
+	network.config.Origin.SignedFile = filepath.Join(t.TempDir(), "of a new machine")
+	if _, err := node.New(t.Context(), network.config, slog.New(slog.DiscardHandler)); !strings.Contains(textOf(err), "origin.epoch to 2") {
+		t.Fatalf("a start without peers: %v", err)
+	}
 	if err := os.WriteFile(filepath.Join(dir, "restore-unfinished"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := node.New(t.Context(), network.config, slog.New(slog.DiscardHandler)); !strings.Contains(textOf(err), "restore") {
+	if _, err := node.New(t.Context(), network.config, slog.New(slog.DiscardHandler)); !strings.Contains(textOf(err), "interrupted") {
 		t.Errorf("a start from half a restore: %v", err)
 	}
 }

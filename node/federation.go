@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"mirnode/api"
+	"mirnode/backup"
 	"mirnode/discovery"
 	"mirnode/gossip"
 	"mirnode/gossip/mirror"
@@ -161,6 +162,7 @@ func (n *Node) reenter(ctx context.Context) {
 	case <-ctx.Done():
 		return
 	case <-n.federation.Confirmed():
+		_ = os.Remove(filepath.Join(n.config.DataDir, backup.RestoredFile)) // there is seldom one
 	}
 	for {
 		count, err := n.store.Reenter(ctx)
@@ -229,6 +231,9 @@ func (n *Node) recheckKey(ctx context.Context) error {
 }
 
 func (n *Node) keyDoubt() string {
+	if _, err := n.config.Publish.documents(); err != nil {
+		return "a file of the setting publish is invalid, so its mir.json is answered with 503"
+	}
 	if !n.keyMissing.Load() {
 		return ""
 	}

@@ -26,7 +26,6 @@ import (
 	"mirnode/accounts"
 	"mirnode/api"
 	"mirnode/audit"
-	"mirnode/backup"
 	"mirnode/discovery"
 	"mirnode/events"
 	"mirnode/feed"
@@ -106,8 +105,8 @@ func (n *Node) open(ctx context.Context) (err error) {
 	if err := os.MkdirAll(n.config.DataDir, 0o700); err != nil {
 		return fmt.Errorf("data_dir: %w", err)
 	}
-	if backup.Interrupted(n.config.DataDir) {
-		return errors.New("data_dir: a restore was interrupted: run `mir restore` again")
+	if err := n.config.checkRestored(); err != nil {
+		return fmt.Errorf("data_dir: %w", err)
 	}
 	if n.config.Domain != "" {
 		if n.key, err = n.config.openNodeKey(n.logger); err != nil {

@@ -81,6 +81,7 @@ lose_the_machine() {
 	dpkg --purge mirnode
 	userdel mirnode
 	useradd --system another # so that the node's user gets another number
+	cp "$BACKUP" . && unset BACKUP MIR_NODE
 	rm -r /etc/mirnode /etc/caddy/Caddyfile /var/lib/mirnode* /var/backups/mirnode
 }
 
@@ -97,6 +98,7 @@ lose_the_key() {
 	systemctl restart mirnode
 	soon says 'signed with another key' mir status
 	soon says "ERROR.*key is missing" journalctl -u mirnode
+	says 'another key' mir backup .
 	fails says 'peer.*invalid' journalctl -u mirnode
 }
 

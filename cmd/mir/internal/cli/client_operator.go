@@ -60,7 +60,7 @@ func OperatorAt(cmd *cobra.Command, listen, file string) (*Client, error) {
 	}
 	c, err := operatorClient(cmd, listen)
 	if err == nil {
-		c.hint = "Ask as root. If the node does not run, see why: systemctl status mirnode"
+		c.hint = "Start the node, or ask as root. With the package: systemctl status mirnode"
 	}
 	return c, err
 }

@@ -68,6 +68,9 @@ func backupWriter(cmd *cobra.Command, folder *backup.Folder) (func(io.Writer) er
 		complete(config.Domain, config.Backup.Recipients)
 		return config.BackupSource().Write, wrong
 	}
+	if config, err := loadConfig(cmd); err == nil && !namesOperator(cmd) && len(config.Backup.Recipients) > 0 {
+		complete("", config.Backup.Recipients) // the node may not have read them yet
+	}
 	complete(*cmp.Or(status.Node.Domain, new(string)), status.Machine.BackupRecipients)
 	if operator.Base.Port() != "" {
 		cli.Note(cmd, "warning: over TCP the backup lacks the node's key. Keep a copy of node-key.pem.")

@@ -29,7 +29,7 @@ func NewSetupCommand() *cobra.Command {
 		Use:   "setup",
 		Short: "Set a node up on this server, and say what is still missing",
 		Long: "Writes " + serverConfig + ", the node's key and its mir.json. It asks for what no flag says. Then it " +
-			"checks each step to a live node. Run it again at any time: it overwrites nothing, and its exit code is 1 " +
+			"checks each step to a live node. Run it again at any time: it overwrites nothing, and its exit code is then 1 " +
 			"while something is missing.",
 		Example: "  mir setup\n  mir setup --domain node.example --proxy --resolver 127.0.0.1",
 		Args:    cobra.NoArgs,

@@ -31,7 +31,7 @@ func documentOf(key ed25519.PublicKey) []byte {
 
 func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.PublicKey) []step {
 	faults := checkAsOwner("", file, c)
-	_, _, _, silent := askStatus(cmd)
+	_, status, _, silent := askStatus(cmd)
 	found, err := c.LookUpOwn(cmd.Context())
 	if err != nil {
 		found = &discovery.Report{DNS: discovery.ChannelReport{Status: discovery.StatusUnreachable, Detail: err.Error()}}
@@ -43,14 +43,20 @@ func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.Public
 	if file != serverConfig {
 		start = "mir node --config " + cli.ShellQuote(file)
 	}
+	if silent == nil {
+		start = "It takes no claims. See why, before you go on: mir status"
+	}
 	if c.TLS.Cert == "" {
 		reach += "\nHave the proxy pass on to " + c.Listen + ": see Caddyfile and nginx.conf in /usr/share/mirnode."
+	}
+	if len(found.WellKnown.Keys) > 0 {
+		reach = "Keep those that it has: `mir key publish --merge` adds one."
 	}
 	return []step{
 		{"the node can read and write its files", faults == nil, fmt.Sprint(faults)},
 		{"the resolver answers", found.DNS.Status != discovery.StatusUnreachable,
 			found.DNS.Detail + "\nStart it (apt-get install unbound), or correct discovery.resolvers in " + file},
-		{"the node runs", silent == nil, start},
+		{"the node runs", silent == nil && status.Ready, start},
 		{"DNS has its key", has(found.DNS), "Add this record at your DNS provider. It can take some minutes to be seen:\n" +
 			discovery.TXTRecord(c.Domain, protocol.KeyRecord(key))},
 		{"https://" + c.Domain + "/.well-known/mir.json has its key", has(found.WellKnown),
@@ -68,6 +74,10 @@ func printSteps(cmd *cobra.Command, file string, c *node.Config) (missing bool, 
 	}
 	steps, page := stepsOf(cmd, file, c, key), cli.NewPage(cmd.OutOrStdout())
 	page.Text(fmt.Sprintf("The node of %s has its settings in %s, and its key in %s.\n", c.Domain, file, c.Expect().KeyPath))
+	if file != serverConfig {
+		page.Text(fmt.Sprintf("For mir status, backup and admin: export %s=%s %s=%s\n", envConfig, cli.ShellQuote(file),
+			cli.EnvOperator, cli.ShellQuote(c.OperatorListen)))
+	}
 	for i, s := range steps {
 		if s.Done {
 			steps[i].How = ""

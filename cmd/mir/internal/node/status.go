@@ -48,7 +48,7 @@ func NewStatusCommand() *cobra.Command {
 }
 
 func namesOperator(cmd *cobra.Command) bool {
-	return cmd.Flags().Changed("operator") || os.Getenv(cli.EnvOperator) != "" && !cmd.Flags().Changed("config")
+	return cmd.Flags().Changed("operator") || os.Getenv(cli.EnvOperator) != "" && orEnvironment(cli.Flag(cmd, "config"), envConfig) == ""
 }
 
 // askStatus asks the operator listener that a flag names, or else the settings.
@@ -127,7 +127,7 @@ func (s *screen) federation() {
 	}
 	for _, log := range s.Logs {
 		if log.Own {
-			s.Addf("log", "%s, size %d; %s, up to %d", log.Origin, log.Size, cli.Plural(cosigners, "cosigner"), log.CosignedSize)
+			s.Addf("log", "%s, size %d; %s, cosigned size %d", log.Origin, log.Size, cli.Plural(cosigners, "cosigner"), log.CosignedSize)
 		} else if log.Frozen != "" {
 			s.needs(log.Origin+" is frozen: "+log.Frozen, "Tell its operator. GET /log/forks has the proof.")
 		}

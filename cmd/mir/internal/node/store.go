@@ -114,7 +114,7 @@ func printReport(cmd *cobra.Command, done string, r backup.Report, err error) er
 	case cli.WantsJSON(cmd):
 		return cli.PrintJSON(cmd, r)
 	case r.Origin != "":
-		done += fmt.Sprintf(": %s up to entry %d", r.Origin, r.Entries)
+		done += fmt.Sprintf(": %s with %s", r.Origin, cli.EntryCount(r.Entries))
 	}
 	return cli.Print(cmd, "%s (%s, %s)\n", done, cli.Plural(int(r.Records), "record"), cli.Plural(r.Logs, "log"))
 }
