@@ -191,7 +191,7 @@ func TestWitness(t *testing.T) {
 		{"refused in words", "old 7\n\nnote", "", 403, errors.New("no signature by the log"), 403, "text/plain; charset=utf-8", "no signature by the log\n"},
 		{"behind", "old 7\n\nnote", "", 503, errors.New("the mirror is behind"), 503, "text/plain; charset=utf-8", "the mirror is behind\n"},
 		{"a fault", "old 7\n\nnote", "", 0, errors.New("inside"), 500, "application/json", ""},
-		{"too large", strings.Repeat("x", 25<<10), "", 200, nil, 413, "application/json", ""},
+		{"too large", strings.Repeat("x", 140<<10), "", 200, nil, 413, "application/json", ""},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			var seen string

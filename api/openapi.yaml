@@ -139,11 +139,11 @@ paths:
         - name: after
           in: query
           description: Only claims whose timestamp is later than this, and not at it (RFC 3339, with zone).
-          schema: {type: string, anyOf: [{format: date-time}, {format: date}], description: A date means midnight UTC.}
+          schema: {type: string, anyOf: [{type: string, format: date-time}, {type: string, format: date}], description: A date means midnight UTC.}
         - name: before
           in: query
           description: Only claims whose timestamp is earlier than this, and not at it (RFC 3339, with zone).
-          schema: {type: string, anyOf: [{format: date-time}, {format: date}], description: A date means midnight UTC.}
+          schema: {type: string, anyOf: [{type: string, format: date-time}, {type: string, format: date}], description: A date means midnight UTC.}
         - name: limit
           in: query
           description: Claims a page.
@@ -373,11 +373,11 @@ paths:
         - name: after
           in: query
           description: Only events that happened later than this, and not at it (RFC 3339, with zone).
-          schema: {type: string, anyOf: [{format: date-time}, {format: date}], description: A date means midnight UTC.}
+          schema: {type: string, anyOf: [{type: string, format: date-time}, {type: string, format: date}], description: A date means midnight UTC.}
         - name: before
           in: query
           description: Only events that happened earlier than this, and not at it (RFC 3339, with zone).
-          schema: {type: string, anyOf: [{format: date-time}, {format: date}], description: A date means midnight UTC.}
+          schema: {type: string, anyOf: [{type: string, format: date-time}, {type: string, format: date}], description: A date means midnight UTC.}
         - name: limit
           in: query
           description: Claims a page.
@@ -3794,8 +3794,8 @@ paths:
         - {name: cursor, in: query, description: 'That of the page before, or a row''s sequence plus one.', schema: {type: string}}
         - {name: limit, in: query, description: 'How many at most; 50 by default.', schema: {type: integer, minimum: 1, maximum: 200}}
         - {name: order, in: query, description: '`oldest` first by default.', schema: {type: string, enum: [oldest, newest]}}
-        - {name: after, in: query, description: 'Exclusive.', schema: {type: string, anyOf: [{format: date-time}, {format: date}], description: A date means midnight UTC.}}
-        - {name: before, in: query, description: 'Exclusive.', schema: {type: string, anyOf: [{format: date-time}, {format: date}], description: A date means midnight UTC.}}
+        - {name: after, in: query, description: 'Exclusive.', schema: {type: string, anyOf: [{type: string, format: date-time}, {type: string, format: date}], description: A date means midnight UTC.}}
+        - {name: before, in: query, description: 'Exclusive.', schema: {type: string, anyOf: [{type: string, format: date-time}, {type: string, format: date}], description: A date means midnight UTC.}}
         - {name: action, in: query, description: 'As in `GET /history`.', schema: {type: string}}
         - {name: outcome, in: query, description: 'A failure has status 400 or above.', schema: {type: string, enum: [success, failure]}}
         - {name: category, in: query, description: 'ECS''s `event.category`.', schema: {type: string, enum: [api, authentication, configuration]}}

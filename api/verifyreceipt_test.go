@@ -57,7 +57,7 @@ func TestVerifyReceipts(t *testing.T) {
 		{"with something behind", "/verify", theirs + "x\n", 200, "REJECT", "INVALID_SCHEMA"},
 		{"of no node", "/verify", strings.Replace(theirs, "peer.example/mir-dev\n", "peer.example/log\n", 1), 200, "REJECT", "INVALID_SCHEMA"},
 		{"with an option", "/verify?maxAge=1h", theirs, 400, "", ""},
-		{"too large", "/verify", theirs + strings.Repeat("x", 40<<10), 413, "", "INVALID_SCHEMA"},
+		{"too large", "/verify", theirs + strings.Repeat("x", 150<<10), 413, "", "INVALID_SCHEMA"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			w := f.post(t, test.target, test.body, "Content-Type", "text/plain")

@@ -11,8 +11,9 @@ import (
 	"mirnode/protocol"
 )
 
-// maxGuesses bounds the signature checks that explain a refusal. Only the holder of an API key gets this far.
-const maxGuesses = 200
+// maxGuesses bounds the signature checks that explain a refusal: six members have 720 orders.
+// Only the holder of an API key gets this far.
+const maxGuesses = 750
 
 // nearMiss says which other bytes a wrong signature fits, to follow a message; "" if it finds none.
 func (in *Signed) nearMiss(keys []protocol.IssuerKey) string {
@@ -22,7 +23,8 @@ func (in *Signed) nearMiss(keys []protocol.IssuerKey) string {
 			if left--; left < 0 {
 				return ""
 			}
-			if sig, err := protocol.ParseSignature(key.Algorithm, in.Signature); err == nil && key.Verify([]byte(form), sig) {
+			if sig, err := protocol.ParseSignature(key.Algorithm, in.Signature); err == nil &&
+				key.Verify([]byte(form), sig) {
 				return ": the signature fits the payload " + name
 			}
 		}

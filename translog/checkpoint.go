@@ -92,7 +92,7 @@ func shortened(data []byte) []byte {
 	text, lines, _ := splitNote(data)
 	short := []byte(text + "\n")
 	for _, line := range lines {
-		if _, cosignature := cosignedAt(line.sig); cosignature || len(line.sig) == ed25519.SignatureSize {
+		if len(line.sig) <= 8+ed25519.SignatureSize { // a cosignature begins with its time
 			short = append(short, line.text...)
 		}
 	}

@@ -76,7 +76,7 @@ func (m *Mirror) ownCopy(ctx context.Context, p peers.Peer, own protocol.Origin,
 		return &ownCopy{
 			remote: remote, checkpoint: translog.Checkpoint{Origin: own.String(), Root: translog.EmptyRoot()},
 		}
-	case isInvalidData(err) && (needed.size == 0 || m.store.OtherKey()): // this node may have lost the key of its log
+	case errors.Is(err, translog.ErrSignature) && (needed.size == 0 || m.store.OtherKey()): // this node may have lost the key of its log
 		needed.otherKey.Store(true)
 		return nil
 	case isInvalidData(err): // not signed by this node: it says nothing about the log

@@ -73,7 +73,7 @@ func (r *remoteLog) checkpoint(ctx context.Context) (translog.Checkpoint, error)
 	}
 	c, err := translog.ParseCheckpoint(data, r.key)
 	if err != nil {
-		return translog.Checkpoint{}, r.invalid("its checkpoint of %s: %v", r.origin, err)
+		return translog.Checkpoint{}, fmt.Errorf("%w%.0w", r.invalid("its checkpoint of %s: %v", r.origin, err), err)
 	}
 	return c, nil
 }

@@ -128,7 +128,7 @@ func TestInvalidKeyFiles(t *testing.T) {
 		{"another block", "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n", `holds a "CERTIFICATE"`},
 		{"broken", "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n", "asn1"},
 		{"ECDSA", ecKey(t), "an ECDSA key, but domains and nodes sign only with Ed25519"},
-		{"too large", strings.Repeat("x", pemfile.MaxKeyBytes+1), "larger than"},
+		{"too large", strings.Repeat("x", pemfile.MaxKeyBytes+1), "too large"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			if _, err := pemfile.ReadKey(write(t, test.content)); err == nil || !strings.Contains(err.Error(), test.want) {
