@@ -58,6 +58,7 @@ const (
 // Options are for Open. All are required but for those with a default.
 type Options struct {
 	Path    string // of accounts.db, which is created if it is missing
+	DB      kv.DB  // used in place of that file; may be nil
 	KeyFile string // of the master key, which is created with a new accounts.db
 	Signup  Signup // default SignupClosed
 	// URL is the origin at which people reach the pages, as in https://node.example. Links lead there.
@@ -100,7 +101,10 @@ func Open(o Options) (*Accounts, error) {
 	if err != nil {
 		return nil, fmt.Errorf("passkeys for %s: %w", o.URL, err)
 	}
-	db, err := kv.OpenBolt(o.Path, lockTimeout)
+	db := o.DB
+	if db == nil {
+		db, err = kv.OpenBolt(o.Path, lockTimeout)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("open the accounts: %w", err)
 	}

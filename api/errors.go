@@ -26,6 +26,7 @@ import (
 	"mirnode/internal/strictjson"
 	"mirnode/protocol"
 	"mirnode/store"
+	"mirnode/store/kv"
 )
 
 // problem is an error as it is answered. Clients see its texts; the cause is for the log.
@@ -127,6 +128,7 @@ var problems = []func(err error) *problem{
 	is(store.ErrIndexing, unavailable(5*time.Second,
 		"nothing is lost; send the same request again in a moment, or to another node",
 		"the node is rebuilding its index, which was found damaged")),
+	is(kv.ErrUnavailable, unavailable(time.Second, "send the same request again", "the node's database is not available")),
 	is(store.ErrReadOnly, unavailable(30*time.Second,
 		"look-ups still work; send the same request again later, or to another node", "the node is read-only now")),
 	as(stoppedLog),

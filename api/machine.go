@@ -19,7 +19,8 @@ func (a *API) Metrics(token string) http.Handler {
 	mux, want := http.NewServeMux(), sha256.Sum256([]byte("Bearer "+token))
 	mux.Handle("GET /metrics", promhttp.HandlerFor(a.metrics.registry, promhttp.HandlerOpts{}))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if got := sha256.Sum256([]byte(r.Header.Get("Authorization"))); subtle.ConstantTimeCompare(got[:], want[:]) != 1 {
+		if got := sha256.Sum256([]byte(r.Header.Get("Authorization"))); subtle.ConstantTimeCompare(got[:],
+			want[:]) != 1 {
 			w.Header().Set("WWW-Authenticate", "Bearer")
 			http.Error(w, "send the token of metrics.token_file as Authorization: Bearer", http.StatusUnauthorized)
 			return

@@ -65,6 +65,7 @@ type PublicLog interface {
 // Options are the settings of a Log. Path is required.
 type Options struct {
 	Path      string           // of audit.db, which is created if it is missing
+	DB        kv.DB            // used in place of that file; may be nil
 	Node      string           // the node's domain
 	Public    PublicLog        // nil: the node has no log, and rows get no proofs
 	Keep      time.Duration    // how long rows are kept; default DefaultKeep
@@ -114,7 +115,7 @@ func Open(o Options) (*Log, error) {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	db, err := kv.OpenFormat(o.Path, format, rowsBucket, termsBucket, tilesBucket, rootsBucket)
+	db, err := kv.OpenFormat(o.DB, o.Path, format, rowsBucket, termsBucket, tilesBucket, rootsBucket)
 	if err != nil {
 		return nil, err
 	}

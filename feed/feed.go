@@ -44,6 +44,7 @@ type HTTP interface {
 // Options are the settings of a Feed. Those without a default are required.
 type Options struct {
 	Path    string // of feed.db, which is created if it is missing
+	DB      kv.DB  // used in place of that file; may be nil
 	Store   *store.Store
 	Node    string             // this node's domain
 	Issuers []*protocol.Issuer // the newest records of this node's issuers; later ones come from Store
@@ -106,7 +107,7 @@ func Open(o Options) (*Feed, error) {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	db, err := kv.OpenFormat(o.Path, format, eventsBucket, expiredBucket, watchesBucket, forksBucket, hooksBucket)
+	db, err := kv.OpenFormat(o.DB, o.Path, format, eventsBucket, expiredBucket, watchesBucket, forksBucket, hooksBucket)
 	if err != nil {
 		return nil, err
 	}

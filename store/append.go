@@ -250,18 +250,20 @@ func (s *Store) commitTogether(requests []*request) {
 // write writes requests in one transaction, and fills in their answers. Its error is the answer to
 // all of them.
 func (s *Store) write(requests []*request, answers []answer) error {
-	t := &transaction{
-		store: s, seq: s.lastSeq,
-		fresh:    [2]map[[32]byte]uint64{make(map[[32]byte]uint64), make(map[[32]byte]uint64)},
-		ingested: max(s.options.Now().UnixMilli(), s.lastIngested.Load()),
-	}
-	now := s.indexed()
-	t.index, t.memtables = now.file, now.memtables()
-	if err := t.lookUp(requests); err != nil {
-		return err
+	t := &transaction{store: s}
+	shared := s.options.Shared != nil
+	if !shared {
+		if err := t.begin(requests); err != nil {
+			return err
+		}
 	}
 	err := s.db.update(func(tx kv.Tx) error {
 		t.tx, t.records = tx, tx.Bucket(recordsBucket)
+		if shared {
+			if err := t.beginShared(requests); err != nil {
+				return err
+			}
+		}
 		kv.Ascending(t.records)
 		for i, r := range requests {
 			if err := t.handle(r, &answers[i]); err != nil {
@@ -273,7 +275,7 @@ func (s *Store) write(requests []*request, answers []answer) error {
 	if errors.Is(err, errNothingToDo) {
 		return nil
 	}
-	if _, damaged := damagedRecord(err); damaged {
+	if _, damaged := damagedRecord(err); damaged || errors.Is(err, kv.ErrUnavailable) {
 		return err
 	}
 	if err != nil {
@@ -291,10 +293,20 @@ func (s *Store) write(requests []*request, answers []answer) error {
 		s.keepSigned(t.treeAppend.checkpoint)
 	}
 	s.apply(t)
+	s.sharing.stamp.Store(new(t.stamp))
 	for i := range answers {
 		answers[i].treeAppend = t.treeAppend
 	}
 	return nil
+}
+
+// begin notes where the store ends, and looks up whether the requests' records are held.
+func (t *transaction) begin(requests []*request) error {
+	s, now := t.store, t.store.indexed()
+	t.seq, t.ingested = s.lastSeq, max(s.options.Now().UnixMilli(), s.lastIngested.Load())
+	t.fresh = [2]map[[32]byte]uint64{make(map[[32]byte]uint64), make(map[[32]byte]uint64)}
+	t.index, t.memtables = now.file, now.memtables()
+	return t.lookUp(requests)
 }
 
 // handle does what a request asks for. An error that it returns ends the transaction; the request's

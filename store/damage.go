@@ -274,7 +274,8 @@ func (l *recordFile) remains(tx kv.Tx, seq uint64) (r logRecord) {
 // rawEnvelope returns a copy of a damaged record's bytes; nil if they cannot be read.
 func (l *recordFile) rawEnvelope(tx kv.Tx, seq uint64) (envelope []byte) {
 	defer func() {
-		if recover() != nil {
+		if reason := recover(); reason != nil {
+			kv.PassOutage(reason)
 			envelope = nil
 		}
 	}()

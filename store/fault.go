@@ -83,6 +83,9 @@ func (s *Store) probe() {
 // resync updates the memory by what log.db holds. A commit whose last sync failed may have been
 // written after all, though its callers got an error.
 func (s *Store) resync() error {
+	if s.options.Shared != nil {
+		return s.db.view(s.takeOthers)
+	}
 	end, err := s.db.end()
 	if err != nil {
 		return err

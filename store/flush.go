@@ -78,7 +78,7 @@ func (s *Store) pause(took time.Duration) {
 	s.state.RLock()
 	quota := half - s.state.active.size()
 	s.state.RUnlock()
-	if quota <= 0 {
+	if quota <= 0 || s.options.Shared != nil { // a server shares its disk by itself
 		return
 	}
 	select {
@@ -127,6 +127,9 @@ func notify(c chan struct{}) {
 // mark last. After a crash in between, the next start writes them again, to the same end. The
 // memtable must not change meanwhile. pause is called after each slice with the time that it took.
 func (s *Store) flush(file *indexFile, t *memtable, pause func(time.Duration)) error {
+	if s.options.follower() {
+		return s.awaitFlush(file, t)
+	}
 	began := time.Now()
 	w := sliceWriter{index: file, stop: s.stopping, pause: pause, keys: firstSliceKeys, slices: &s.counts.flushSlice}
 	highWater := max(t.lastSeq, file.highWater)

@@ -55,7 +55,7 @@ func subject(n int) string { return fmt.Sprintf("%064x", n) }
 
 func open(t testing.TB, dir string, options store.Options) *store.Store {
 	t.Helper()
-	s, err := store.Open(dir, options)
+	s, err := openEngine(dir, options)
 	if err != nil {
 		t.Fatalf("Open: %v", err)
 	}

@@ -93,11 +93,11 @@ func openIndex(dir string, db *recordFile, lastSeq uint64, options Options) (*in
 	err := x.open(db, lastSeq, options)
 	corrupt, _ := errors.AsType[*CorruptError](err)
 	if err == nil || errors.Is(err, ErrLocked) || errors.Is(err, ErrNewerFormat) || errors.Is(err, fs.ErrPermission) ||
-		corrupt != nil && corrupt.File == db.path {
+		errors.Is(err, kv.ErrUnavailable) || corrupt != nil && corrupt.File == db.path {
 		return x, err
 	}
 	options.Logger.Warn("rebuilding the index from log.db", "why", err, "records", lastSeq)
-	if err := x.discard(); err != nil {
+	if err := x.discard(options); err != nil {
 		return nil, err
 	}
 	return x, x.open(db, lastSeq, options)
@@ -110,6 +110,16 @@ func newIndexFile(dir string, logger *slog.Logger) *indexFile {
 func (x *indexFile) open(db *recordFile, lastSeq uint64, options Options) error {
 	if _, err := os.Stat(filepath.Join(x.dir, suspectName)); err == nil { // it may still be mapped and locked
 		return fmt.Errorf("%w: it was found damaged while in use", errRebuild)
+	}
+	if options.Shared != nil { // it is restored together with the log, so it proves no loss
+		x.DB, x.path = options.Shared.DB("index"), "index"
+		if err := x.upgrade(indexFormat(db)); err != nil {
+			return err
+		}
+		if err := x.check(db); err != nil || x.highWater <= lastSeq {
+			return err
+		}
+		return errNoLeader // it has just flushed
 	}
 	if _, err := os.Stat(x.path); errors.Is(err, fs.ErrNotExist) && lastSeq > 0 {
 		options.Logger.Warn("the index is missing: building it from log.db", "records", lastSeq)
@@ -181,8 +191,13 @@ func checkBucket(tx kv.Tx, name string, keySize int, filled bool) error {
 }
 
 // discard removes the file, and the mark that it is damaged.
-func (x *indexFile) discard() error {
-	for _, path := range []string{x.path, filepath.Join(x.dir, suspectName)} {
+func (x *indexFile) discard(options Options) error {
+	if options.Shared != nil && !options.follower() {
+		if err := options.Shared.DB("index").Clear(); err != nil {
+			return err
+		}
+	}
+	for _, path := range []string{filepath.Join(x.dir, indexName), filepath.Join(x.dir, suspectName)} {
 		if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("removing a damaged index: %w", err)
 		}
@@ -193,7 +208,7 @@ func (x *indexFile) discard() error {
 
 // view reads the index. After damage the index stays suspect.
 func (x *indexFile) view(fn func(tx kv.Tx) error) error {
-	return x.use(x.View, fn)
+	return x.use(x.glance, fn)
 }
 
 func (x *indexFile) update(fn func(tx kv.Tx) error) error {

@@ -98,6 +98,9 @@ func (s *Store) openLocalLog() error {
 		return fmt.Errorf("%w: the signer of the log is not that of %s", ErrInvalid, name)
 	}
 	local, known := s.logs.find(name)
+	if !known && s.options.follower() {
+		return errNoLeader
+	}
 	if !known {
 		err := s.db.update(func(tx kv.Tx) (err error) {
 			local, err = s.createLog(tx, s.options.Log.Origin, 0)

@@ -94,6 +94,7 @@ type recordFile struct {
 // leaves no half file.
 func openRecordFile(path string, options Options) (*recordFile, error) {
 	switch info, err := os.Stat(path); {
+	case options.Shared != nil:
 	case err == nil && info.Size() == 0:
 		return nil, &CorruptError{File: path, Reason: "it is empty; " + putBack}
 	case errors.Is(err, fs.ErrNotExist):
@@ -141,6 +142,9 @@ const (
 
 // openWhole opens log.db, unless its last commit may be missing.
 func openWhole(path string, options Options) (*file, error) {
+	if options.Shared != nil {
+		return &file{DB: options.Shared.DB("log"), path: "log"}, nil
+	}
 	for {
 		bolt, err := kv.OpenBolt(path, options.LockTimeout)
 		if err != nil {
@@ -211,24 +215,29 @@ type logEnd struct {
 
 func (l *recordFile) end() (end logEnd, err error) {
 	err = l.view(func(tx kv.Tx) error {
-		if erased := tx.Bucket(metaBucket).Get(erasedKey); len(erased) == 8 {
-			end.erased = beUint64(erased)
-		}
-		if statements := tx.Bucket(metaBucket).Get(statementsKey); len(statements) == 8 {
-			end.statements = beUint64(statements)
-		}
-		end.tombstones = tx.Bucket(tombstonesBucket).Sequence()
-		k, _ := tx.Bucket(recordsBucket).Cursor().Last()
-		if k == nil {
-			return nil
-		}
-		if len(k) != 8 {
-			return &CorruptError{File: l.path, Reason: "its last record is invalid"}
-		}
-		end.seq = beUint64(k)
-		return nil
+		end, err = l.endIn(tx)
+		return err
 	})
 	return end, err
+}
+
+func (l *recordFile) endIn(tx kv.Tx) (end logEnd, _ error) {
+	if erased := tx.Bucket(metaBucket).Get(erasedKey); len(erased) == 8 {
+		end.erased = beUint64(erased)
+	}
+	if statements := tx.Bucket(metaBucket).Get(statementsKey); len(statements) == 8 {
+		end.statements = beUint64(statements)
+	}
+	end.tombstones = tx.Bucket(tombstonesBucket).Sequence()
+	k, _ := tx.Bucket(recordsBucket).Cursor().Last()
+	if k == nil {
+		return end, nil
+	}
+	if len(k) != 8 {
+		return end, &CorruptError{File: l.path, Reason: "its last record is invalid"}
+	}
+	end.seq = beUint64(k)
+	return end, nil
 }
 
 func (s *Store) setEnd(end logEnd) {
@@ -265,6 +274,7 @@ func (c *recordCursor) record(seq uint64) (r logRecord, err error) {
 func (c *recordCursor) read(r *logRecord, seq uint64, copyRaw bool) (err error) {
 	defer func() {
 		if reason := recover(); reason != nil {
+			kv.PassOutage(reason)
 			*r, c.last = logRecord{}, 0
 			err = c.db.corrupt(seq, fmt.Errorf("its page cannot be read: %v", reason))
 		}

@@ -113,7 +113,7 @@ func (s *Store) find(l *lookup) (found *logRecord, err error) {
 
 // appendCandidates appends the records that a bucket of hashes has for the first 8 bytes of one.
 func appendCandidates(found []uint64, cursor kv.Cursor, prefix []byte) []uint64 {
-	for k, _ := cursor.Seek(prefix); len(k) == 16 && bytes.HasPrefix(k, prefix); k, _ = cursor.Next() {
+	for k, _ := kv.SeekWithin(cursor, prefix, len(prefix)); len(k) == 16 && bytes.HasPrefix(k, prefix); k, _ = cursor.Next() {
 		found = append(found, beUint64(k[8:]))
 	}
 	return found

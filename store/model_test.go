@@ -37,7 +37,7 @@ func (m *model) options() store.Options {
 }
 
 func (m *model) open(t *rapid.T) {
-	s, err := store.Open(m.dir, m.options())
+	s, err := openEngine(m.dir, m.options())
 	if err != nil {
 		t.Fatalf("Open: %v", err)
 	}

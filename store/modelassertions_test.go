@@ -50,7 +50,7 @@ func (m *assertionModel) open(t *rapid.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	m.store, err = store.Open(m.dir, store.Options{
+	m.store, err = openEngine(m.dir, store.Options{
 		FlushClaims: 16, Now: func() time.Time { return m.now }, Log: &store.LogOptions{Origin: home, Signer: signer},
 	})
 	if err != nil {

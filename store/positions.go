@@ -35,7 +35,8 @@ func decodePosition(log uint32, value []byte) (p logPosition, ok bool) {
 // furtherPositions reads the log positions besides the first.
 func (l *recordFile) furtherPositions(tx kv.Tx, seq uint64) (positions []logPosition, err error) {
 	cursor, prefix := tx.Bucket(positionsBucket).Cursor(), beBytes(seq)
-	for k, v := cursor.Seek(prefix); len(k) == positionKeyBytes && beUint64(k) == seq; k, v = cursor.Next() {
+	for k, v := kv.SeekWithin(cursor, prefix, len(prefix)); len(k) == positionKeyBytes && beUint64(k) == seq; k,
+		v = cursor.Next() {
 		p, ok := decodePosition(binary.BigEndian.Uint32(k[8:]), v)
 		if !ok {
 			return nil, l.corrupt(seq, errors.New("one of its log positions is invalid"))

@@ -70,6 +70,9 @@ type pageReader struct {
 
 // read passes records until the page is full, the range ends, or the bound on the work is reached.
 func (p *pageReader) read(ctx context.Context) (cursor string, err error) {
+	if p.store.options.Shared != nil {
+		p.expect()
+	}
 	last := p.scan.from.at
 	p.indexKeys.start(p.scan.from, p.scan.after)
 	for range p.store.options.ScanKeys {

@@ -89,10 +89,10 @@ func (s *Store) view(ctx context.Context, read func(tx kv.Tx) error) error {
 // open opens the views.
 func (r *reader) open() error {
 	s := r.store
-	return r.file.noted(r.file.Begin(func(index kv.Tx) error {
+	return r.file.noted(r.file.begin(func(index kv.Tx) error {
 		r.index = index
 		r.indexKeys.disk = diskSource{cursor: index.Bucket(indexKeysBucket).Cursor(), file: r.file.path}
-		return s.db.noted(s.db.Begin(func(db kv.Tx) error {
+		return s.db.noted(s.db.begin(func(db kv.Tx) error {
 			r.db, r.records = db, s.db.records(db)
 			return nil
 		}))
@@ -103,7 +103,9 @@ func (r *reader) open() error {
 func (r *reader) end(err *error) {
 	reason, s, file := recover(), r.store, r.file
 	debug.SetPanicOnFault(r.faults)
-	if reason != nil {
+	if outage, ok := reason.(kv.Outage); ok {
+		*err = outage.Err
+	} else if reason != nil {
 		r.close()
 		*err = kv.Damage(s.db.path, reason)
 	}
@@ -404,7 +406,7 @@ type diskSource struct {
 func (s *diskSource) start(from key, after bool) {
 	defer kv.Ascribe(s.file)
 	s.indexKey = from.indexKey
-	s.read(s.cursor.Seek(from.appendTo(s.name[:0])))
+	s.read(kv.SeekWithin(s.cursor, from.appendTo(s.name[:0]), 8))
 	if s.valid && after && s.at.key == from {
 		s.next()
 	}

@@ -26,6 +26,9 @@ func (s *Store) catchUp(file *indexFile) (records uint64, err error) {
 	x := indexed{file: file, active: newMemtable()}
 	from, most := file.highWater+1, uint64(2*s.options.FlushClaims)
 	records = s.lastSeq + 1 - from
+	if s.options.follower() && records > 2*most {
+		return 0, errNoLeader
+	}
 	for next := from; next <= s.lastSeq; {
 		to := min(next+most-1, s.lastSeq)
 		t, err := s.readMemtable(&x, next, to)
@@ -231,7 +234,7 @@ func (s *Store) rebuildIndex() error {
 	lastSeq := s.lastSeq
 	s.writing.Unlock()
 	began, old := time.Now(), s.index()
-	if err := old.discard(); err != nil {
+	if err := old.discard(s.options); err != nil {
 		return err
 	}
 	file := newIndexFile(old.dir, s.logger)

@@ -70,11 +70,15 @@ func (s *Store) RequireCheckpoint(ctx context.Context, c translog.Checkpoint, by
 	if err != nil || !longer {
 		return err
 	}
+	return s.keepRequired(ctx, c)
+}
+
+func (s *Store) keepRequired(ctx context.Context, c translog.Checkpoint) error {
 	value, err := json.Marshal(signedCheckpoint{Size: c.Size, Root: c.Root[:], Checkpoint: string(c.Note)})
 	if err != nil {
 		return err
 	}
-	return s.PutState(ctx, signedSpace, local.name, value)
+	return s.PutState(ctx, signedSpace, c.Origin, value)
 }
 
 // requireCheckpoint is RequireCheckpoint without keeping the checkpoint. It reports whether it is
@@ -173,6 +177,9 @@ func (s *Store) recallSigned(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+	}
+	if u := s.logs.unheld.Load(); u != nil && !u.otherKey && s.options.Shared != nil {
+		return s.keepRequired(ctx, u.checkpoint) // for the other processes
 	}
 	if state := s.logs.snapshot(local); !state.Frozen && s.logs.unheld.Load() == nil {
 		// Until peers have answered, a missing file stays empty: the next start must not take it for a witness.

@@ -1,5 +1,5 @@
 // Package store keeps everything that a node must not lose, in two files of one folder. Below it,
-// package kv is the ordered key-value layer, with bbolt as its engine.
+// package kv is the ordered key-value layer, with bbolt as its engine; shared.go has what changes on a database.
 //
 // log.db is the truth: the records in order of arrival, each under an 8-byte big-endian sequence
 // number, as a small binary envelope (see envelope.go) around the document's bytes as they were
@@ -90,8 +90,9 @@ type Store struct {
 	codes     codeIndex
 	committed chan struct{} // see Committed
 
-	fault  faults
-	counts counters
+	sharing sharing
+	fault   faults
+	counts  counters
 
 	quit     chan struct{} // closed by Close
 	closing  sync.Once
@@ -135,6 +136,9 @@ func Open(dir string, options Options) (*Store, error) {
 	s.fault.changed = make(chan struct{}, 1)
 	s.logs.init(options.Logger)
 	s.kept.init()
+	if options.Shared != nil {
+		s.readers.pause() // others write too
+	}
 	s.signed = &signedFile{}
 	if err := s.start(dir); err != nil {
 		return nil, errors.Join(advised(path, err), s.signed.close(), s.db.Close())
@@ -197,6 +201,8 @@ func (s *Store) Close() error {
 	s.closing.Do(func() {
 		close(s.quit)
 		s.routines.Wait()
+		s.writing.Lock() // for a Refresh
+		defer s.writing.Unlock()
 		s.readers.end()
 		s.noteReach()
 		s.closeErr = errors.Join(s.signed.close(), s.index().Close(), s.db.Close())
@@ -208,7 +214,7 @@ func (s *Store) Close() error {
 // log.db.
 func (s *Store) noteReach() {
 	file := s.index()
-	if s.db.healthy() != nil || file.healthy() != nil || s.lastSeq == 0 {
+	if s.db.healthy() != nil || file.healthy() != nil || s.lastSeq == 0 || s.options.Shared != nil {
 		return
 	}
 	if err := s.setHighWater(file, reachKey, s.lastSeq); err != nil {
@@ -229,6 +235,8 @@ type counters struct {
 type Options struct {
 	// Log is the local log. Nil: there is none, and records get no entries and no receipts.
 	Log *LogOptions
+	// Shared puts the store into a database. Nil: it is in files.
+	Shared *SharedOptions
 	// Logger gets a line for opening, rebuilding, read-only mode and damage. Default: nothing is
 	// logged.
 	Logger *slog.Logger

@@ -23,6 +23,7 @@ type transaction struct {
 	records   kv.Bucket
 	ingested  int64 // the time of new entries; later if entries are recovered
 
+	stamp   []byte  // see SharedOptions
 	changed bool    // it is worth a commit; set by whatever writes
 	key     [8]byte // see numberKey
 
@@ -215,7 +216,7 @@ func (t *transaction) envelope(seq uint64) []byte {
 func (t *transaction) rewrite(seq uint64, envelope []byte) error {
 	seal(seq, envelope)
 	t.changed = true
-	if d := &t.store.db.damage; !d.near(seq) {
+	if d := &t.store.db.damage; !d.near(seq) || t.store.options.Shared != nil && !d.isMended(seq) {
 		return t.records.Put(beBytes(seq), envelope)
 	}
 	bucket, err := t.tx.CreateBucket(mendedBucket)

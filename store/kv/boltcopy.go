@@ -5,6 +5,7 @@ import (
 	"hash/crc32"
 	"io"
 	"os"
+	"slices"
 
 	"go.etcd.io/bbolt"
 )
@@ -48,4 +49,16 @@ func (b *Bolt) Compact() error {
 		return err
 	}
 	return os.Rename(unfinished, b.path)
+}
+
+func (t *boltTx) Paths() (paths [][][]byte) {
+	var walk func(*bbolt.Bucket, [][]byte) error
+	walk = func(b *bbolt.Bucket, above [][]byte) error {
+		return b.ForEachBucket(func(name []byte) error {
+			paths = append(paths, append(slices.Clip(above), name))
+			return walk(b.Bucket(name), paths[len(paths)-1])
+		})
+	}
+	_ = walk((*bbolt.Tx)(t).Cursor().Bucket(), nil) // it fails only after the transaction's end
+	return paths
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -21,6 +22,7 @@ type opener func(t testing.TB, name string) kv.DB
 func testEngine(t *testing.T, open opener) {
 	for name, test := range map[string]func(*testing.T, opener){
 		"keys":          testKeys,
+		"many keys":     testManyKeys,
 		"buckets":       testBuckets,
 		"rollback":      testRollback,
 		"one state":     testOneState,
@@ -376,4 +378,17 @@ func testModel(t *testing.T, open opener) {
 			},
 		})
 	})
+}
+
+func testManyKeys(t *testing.T, open opener) {
+	db := open(t, "many")
+	defer mustClose(t, db)
+	for _, value := range []string{"new", "replaced"} {
+		var pairs []string
+		for i := range 2000 {
+			pairs = append(pairs, strconv.Itoa(10_000+i), value)
+		}
+		mustPut(t, db, pairs...)
+		mustHave(t, db, pairs...)
+	}
 }

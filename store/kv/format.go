@@ -11,11 +11,12 @@ var ErrFormat = errors.New("use a newer version of mir")
 
 // OpenFormat opens a bbolt file that names its format in the bucket "meta", or creates it with these
 // buckets. It writes nothing to one that exists, so that it opens on a full disk. Errors: ErrFormat, and
-// those of OpenBolt.
-func OpenFormat(path, format string, buckets ...[]byte) (DB, error) {
-	db, err := OpenBolt(path, 2*time.Second)
-	if err != nil {
-		return nil, err
+// those of OpenBolt. A db that is not nil is used in place of the file.
+func OpenFormat(db DB, path, format string, buckets ...[]byte) (_ DB, err error) {
+	if db == nil {
+		if db, err = OpenBolt(path, 2*time.Second); err != nil {
+			return nil, err
+		}
 	}
 	meta, key, found := []byte("meta"), []byte("format"), ""
 	err = db.View(func(tx Tx) error {

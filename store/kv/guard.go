@@ -27,7 +27,7 @@ func Guard(file string, fn func() error) (err error) {
 // the panic was one of [Call], it goes on.
 func Damage(file string, recovered any) *CorruptError {
 	switch p := recovered.(type) {
-	case callerPanic:
+	case callerPanic, Outage:
 		panic(p)
 	case filePanic:
 		file, recovered = p.file, p.reason
@@ -49,7 +49,7 @@ type filePanic struct {
 func Ascribe(file string) {
 	switch reason := recover().(type) {
 	case nil:
-	case filePanic:
+	case filePanic, Outage:
 		panic(reason)
 	default:
 		panic(filePanic{file: file, reason: reason})
@@ -67,6 +67,7 @@ func Call(visit func()) {
 		if _, fault := reason.(interface{ Addr() uintptr }); fault {
 			panic(reason)
 		}
+		PassOutage(reason)
 		panic(callerPanic{reason})
 	}()
 	visit()

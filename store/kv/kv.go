@@ -5,8 +5,8 @@
 //		return tx.Bucket([]byte("records")).Put(key, value)
 //	})
 //
-// The store opens a [DB] and works with its interfaces from then on. [OpenBolt] is the engine that
-// there is: one bbolt file. An engine passes the tests that engine_test.go has for all of them.
+// The store opens a [DB] and works with its interfaces from then on. [OpenBolt] is the engine for
+// one file, package postgres that for a server. An engine passes the tests that engine_test.go has for all of them.
 //
 // Reading returns no errors. An engine that cannot read panics, and so does the operating system on
 // a damaged page of a mapped file: View, Update and Begin return that as a *[CorruptError].
@@ -47,6 +47,8 @@ type Tx interface {
 	// CreateBucket returns the last of these buckets, each in the one before, and creates those
 	// that are missing.
 	CreateBucket(path ...[]byte) (Bucket, error)
+	// Paths lists all buckets in ascending order, each before those in it.
+	Paths() [][][]byte
 }
 
 // Bucket holds keys and values, and further buckets. Callers must not change what it returns.

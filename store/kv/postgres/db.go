@@ -1,0 +1,190 @@
+package postgres
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"mirnode/internal/wait"
+	"mirnode/store/kv"
+)
+
+// db is a kv.Shared.
+type db struct {
+	*Server
+	name    string
+	epoch   int64
+	writing sync.Mutex // one writer of a process waits in the database
+	bulk    []byte     // its buffer
+	exists  sync.Map   // paths of buckets that were seen committed
+	written atomic.Int64
+	closed  atomic.Bool
+}
+
+// DB returns one of "log", "index", "accounts", "audit", "feed" and "copy". With an epoch other than 0, its writes fail
+// with ErrDeposed when that has ended.
+func (s *Server) DB(name string, epoch int64) kv.Shared {
+	return &db{Server: s, name: name, epoch: epoch}
+}
+
+// run calls a function, and returns its panics as errors.
+func (d *db) run(t *tx, use func(kv.Tx) error) (err error) {
+	if d.closed.Load() {
+		return kv.ErrClosed
+	}
+	defer func() {
+		if t.fault != nil {
+			_, err = recover(), t.fault
+		}
+	}()
+	return kv.Guard(d.name, func() error { return use(t) })
+}
+
+func (d *db) Glance(use func(kv.Tx) error) error { return d.run(&tx{db: d}, use) }
+
+// View begins its snapshot with the first read, in the same round trip.
+func (d *db) View(read func(kv.Tx) error) error {
+	t := &tx{db: d, snapshot: true}
+	defer d.End(t)
+	return d.run(t, read)
+}
+
+func (d *db) Begin(use func(kv.Tx) error) error {
+	t := &tx{db: d, snapshot: true}
+	return d.run(t, func(kv.Tx) error {
+		t.read(nil)
+		return use(t)
+	})
+}
+
+func (d *db) End(view kv.Tx) {
+	if t, _ := view.(*tx); t != nil && t.conn != nil {
+		d.release(t.conn)
+		t.conn = nil
+	}
+}
+
+// lock begins a transaction that holds the DB's row. That has a random token of each of the last commits, newest first.
+func (d *db) lock(t *tx) (epoch int64, commits []byte, err error) {
+	if t.conn, err = d.acquire(d.writes); err != nil {
+		return 0, nil, err
+	}
+	var batch pgx.Batch
+	batch.Queue("BEGIN")
+	batch.Queue(`SELECT epoch, commits, set_config('idle_in_transaction_session_timeout', '10s', true)
+		FROM locks WHERE name = $1 FOR UPDATE`, d.name).QueryRow(func(row pgx.Row) error {
+		return row.Scan(&epoch, &commits, nil)
+	})
+	err = d.send(t.conn, &batch)
+	return epoch, commits, err
+}
+
+const tokenBytes, keptTokens = 8, 64
+
+func (d *db) Update(write func(kv.Tx) error) error {
+	d.writing.Lock()
+	defer d.writing.Unlock()
+	if d.closed.Load() {
+		return kv.ErrClosed
+	}
+	t := &tx{db: d, writable: true}
+	defer d.End(t)
+	epoch, before, err := d.lock(t)
+	if err != nil {
+		return err
+	}
+	if d.epoch != 0 && (d.epoch != epoch || d.doubted.Load() == epoch) {
+		return ErrDeposed
+	}
+	if err := d.run(t, write); err != nil {
+		return err
+	}
+	if err := d.Unsafe(); err != nil && d.name == "log" {
+		return unavailable(err)
+	}
+	if err := t.copyBulk(); err != nil {
+		return err
+	}
+	token := binary.BigEndian.AppendUint64(nil, rand.Uint64())
+	if err = d.commit(t, slices.Concat(token, before[:min(len(before), tokenBytes*(keptTokens-1))])); err == nil {
+		return nil
+	}
+	d.End(t)
+	return d.outcome(token, before[:min(len(before), tokenBytes)], err)
+}
+
+func (d *db) commit(t *tx, commits []byte) error {
+	var batch pgx.Batch
+	t.queueWrites(&batch)
+	batch.Queue("UPDATE locks SET commits = $2 WHERE name = $1", d.name, commits)
+	batch.Queue("COMMIT")
+	notes := t.conn.Conn().PgConn().CustomData()
+	delete(notes, warned)
+	if err := d.send(t.conn, &batch); err != nil || notes[warned] == nil {
+		return err
+	}
+	return unavailable(fmt.Errorf("%s", notes[warned]))
+}
+
+// outcome asks what became of a commit that gave an error, and returns nil if it is there. The lock waits for its end,
+// and the question's own commit for the standby.
+func (d *db) outcome(token, previous []byte, failure error) error {
+	for end := time.Now().Add(timeout); time.Now().Before(end) && !d.closed.Load() && wait.For(d.ctx, 50*time.Millisecond); {
+		t := &tx{db: d}
+		_, commits, err := d.lock(t)
+		if err == nil {
+			err = d.commit(t, commits)
+		}
+		if d.End(t); err != nil {
+			continue
+		}
+		if bytes.Contains(commits, token) {
+			return nil
+		}
+		if bytes.Contains(commits, previous) {
+			return failure
+		}
+		break
+	}
+	d.doubted.Store(d.epoch)
+	return failure
+}
+
+func (d *db) Clear() error {
+	defer d.exists.Clear()
+	return d.Update(func(all kv.Tx) error {
+		t := all.(*tx)
+		ids := []int64{t.bucket("").id}
+		_ = kv.Each(t.bucket(""), func(path, _ []byte) error {
+			ids = append(ids, t.bucket(string(path)).id)
+			return nil
+		})
+		return d.row(t.conn, nil, "DELETE FROM keys WHERE b = ANY($1)", ids)
+	})
+}
+
+// Size is that of the whole table for the log, and 0 for the others.
+func (d *db) Size() (size int64) {
+	if d.name == "log" {
+		ctx, cancel := context.WithTimeout(d.ctx, time.Second) // metrics matter most in an outage
+		defer cancel()
+		_ = d.views.QueryRow(ctx, "SELECT pg_total_relation_size('keys')").Scan(&size)
+	}
+	return size
+}
+
+func (d *db) Written() int64      { return d.written.Load() }
+func (d *db) WaitsForViews() bool { return false }
+
+func (d *db) Close() error {
+	d.closed.Store(true)
+	return nil
+}

@@ -1,0 +1,75 @@
+package postgres
+
+import (
+	"errors"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+)
+
+// LeaseTime is how long a lease lasts without renewal, by the database's clock. No promise rests on it: writes are
+// fenced by the epoch.
+const LeaseTime = 3 * time.Second
+
+// ErrDeposed means that an epoch has ended.
+var ErrDeposed = unavailable(errors.New("this process no longer holds the lease"))
+
+// Holder is what the holder of the lease tells the other processes.
+type Holder struct {
+	Name     string `json:"name"`     // the same after a restart
+	Address  string `json:"address"`  // where they reach it
+	Settings string `json:"settings"` // those that all must share
+	Closed   string `json:"closed"`   // why the log takes no entries; "": it does
+}
+
+// Lease names the one process that does the work which must not be done twice.
+type Lease struct {
+	Holder
+	Epoch int64
+	Until time.Time
+	Live  bool
+}
+
+// Lease reads the lease.
+func (s *Server) Lease() (l Lease, err error) {
+	err = s.row(s.writes, []any{&l.Holder, &l.Epoch, &l.Until, &l.Live}, "SELECT holder, epoch, until, until > now() FROM lease")
+	return l, err
+}
+
+// Take begins the next epoch, unless the lease has changed since it was read: then it returns 0. It waits for the
+// writes under way. Epochs follow the clock, so that a restored database repeats none.
+func (s *Server) Take(read Lease, h Holder) (epoch int64, err error) {
+	err = s.row(s.writes, []any{&epoch}, `WITH taken AS (
+			UPDATE lease SET epoch = greatest(epoch + 1, (extract(epoch FROM now()) * 1000)::bigint), holder = $2,
+			until = now() + $3::interval WHERE until = $1 RETURNING epoch
+		), fenced AS (UPDATE locks SET epoch = taken.epoch FROM taken)
+		SELECT coalesce(max(epoch), 0) FROM taken`, read.Until, h, LeaseTime)
+	if err != nil {
+		return 0, err
+	}
+	return epoch, nil
+}
+
+// Renew makes the lease last so long from now; 0 gives it up. The error is ErrDeposed if the epoch has ended, or had a
+// commit whose outcome is not known, after which the holder's memory may be wrong.
+func (s *Server) Renew(epoch int64, h Holder, lasts time.Duration) error {
+	if s.doubted.Load() == epoch {
+		return ErrDeposed
+	}
+	err := s.row(s.writes, []any{&epoch},
+		"UPDATE lease SET holder = $2, until = now() + $3::interval WHERE epoch = $1 RETURNING epoch", epoch, h, lasts)
+	if errors.Is(err, pgx.ErrNoRows) {
+		return ErrDeposed
+	}
+	return err
+}
+
+// Holds returns ErrDeposed as Renew does, and writes nothing.
+func (s *Server) Holds(epoch int64) error {
+	var current int64
+	err := s.row(s.glances, []any{&current}, "SELECT epoch FROM lease")
+	if err == nil && (current != epoch || s.doubted.Load() == epoch) {
+		return ErrDeposed
+	}
+	return err
+}

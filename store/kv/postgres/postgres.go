@@ -1,0 +1,168 @@
+// Package postgres is the engine of package kv for PostgreSQL 15 or later. One table has the ordered keys of all of a
+// node's DBs; no rule of the store is written in SQL. It uses row locks, and neither advisory locks nor LISTEN, so that
+// YugabyteDB can run it too. docs/postgres.md has the reasons.
+package postgres
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/url"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"mirnode/store/kv"
+)
+
+// Server is a node's schema in a database. It is safe for concurrent use.
+type Server struct {
+	ctx  context.Context // ends with Close
+	stop context.CancelFunc
+	// Writers read while they hold a connection, and views may glance: with one pool they could wait for each other.
+	views, glances, writes *pgxpool.Pool
+	asked                  chan *glance
+	routines               sync.WaitGroup
+
+	vouched bool
+	unsafe  atomic.Pointer[error] // see CheckReplication
+	doubted atomic.Int64          // an epoch with a commit whose outcome is not known
+	started atomic.Int64          // when the database server started: see settle
+}
+
+const (
+	// timeout bounds a round trip.
+	timeout = 20 * time.Second
+	// The connections of a process, at most.
+	maxViews, maxGlances, maxWrites = 10, 2, 6
+)
+
+// session makes commits wait for the standby, frees the lock of a process that hangs, and leaves the planner the one
+// plan that is right, also before the table has statistics.
+const session = `SET synchronous_commit = on; SET lock_timeout = '15s'; SET default_transaction_isolation = 'read committed';
+	SET enable_seqscan = off; SET enable_bitmapscan = off; SET enable_hashjoin = off; SET enable_mergejoin = off;
+	SET jit = off; SET plan_cache_mode = force_generic_plan`
+
+// CheckURL returns what is wrong with a URL. No error of this package has the password.
+func CheckURL(address string) error {
+	_, err := parse(address)
+	return err
+}
+
+func parse(address string) (*pgxpool.Config, error) {
+	config, err := pgxpool.ParseConfig(address)
+	if file, ok := errors.AsType[*fs.PathError](err); ok {
+		return nil, file
+	}
+	// An @ behind the host is the rest of a password, whose parts would be taken for names.
+	if u, bad := url.Parse(address); err != nil || !IsURL(address) || strings.Count(address, "@") > 1 ||
+		bad == nil && strings.Contains(u.Path+u.RawQuery+u.Fragment, "@") {
+		return nil, errors.New("write it as postgres://USER@HOST/DATABASE?sslmode=verify-full, with %-escapes in a password")
+	}
+	c := config.ConnConfig
+	for _, host := range append(slices.Clone(c.Fallbacks), &pgconn.FallbackConfig{Host: c.Host, TLSConfig: c.TLSConfig}) {
+		if !strings.HasPrefix(host.Host, "/") && (host.TLSConfig == nil || host.TLSConfig.InsecureSkipVerify) {
+			return nil, errors.New("over TCP it needs sslmode=verify-full, and sslrootcert=FILE for an authority of your own")
+		}
+	}
+	c.RuntimeParams["search_path"] = pgx.Identifier{cmp.Or(c.RuntimeParams["search_path"], "mirnode")}.Sanitize()
+	c.ValidateConnect = pgconn.ValidateConnectTargetSessionAttrsReadWrite
+	c.ConnectTimeout = cmp.Or(c.ConnectTimeout, 3*time.Second)
+	c.OnNotice, config.BeforeConnect = noteWarning, forbidCancel
+	return config, nil
+}
+
+// IsURL reports whether a text is meant as the URL of a database.
+func IsURL(text string) bool {
+	return strings.HasPrefix(text, "postgres://") || strings.HasPrefix(text, "postgresql://")
+}
+
+// Open connects, and creates or upgrades the schema that the URL's search_path names, by default "mirnode". vouched is
+// the operator's word that standbys are synchronous; it counts only if the database does not tell.
+func Open(address string, vouched bool) (*Server, error) {
+	config, err := parse(address)
+	if err != nil {
+		return nil, err
+	}
+	s := &Server{vouched: vouched, asked: make(chan *glance, maxGlanced)}
+	s.ctx, s.stop = context.WithCancel(context.Background())
+	if err := s.migrate(config.ConnConfig); err != nil {
+		s.stop()
+		return nil, err
+	}
+	config.AfterConnect = s.settle
+	for pool, size := range map[**pgxpool.Pool]int32{&s.views: maxViews, &s.glances: maxGlances, &s.writes: maxWrites} {
+		config.MaxConns = size
+		*pool, _ = pgxpool.NewWithConfig(s.ctx, config.Copy()) // it fails for sizes below 1
+	}
+	for range maxGlances {
+		s.routines.Go(s.answerGlances)
+	}
+	if err := s.CheckReplication(); err != nil {
+		s.Close()
+		return nil, err
+	}
+	return s, nil
+}
+
+// Close ends all connections.
+func (s *Server) Close() {
+	s.stop()
+	s.routines.Wait()
+	s.views.Close()
+	s.glances.Close()
+	s.writes.Close()
+}
+
+// sender is a pool or one connection.
+type sender interface {
+	SendBatch(context.Context, *pgx.Batch) pgx.BatchResults
+}
+
+// send makes one round trip.
+func (s *Server) send(to sender, batch *pgx.Batch) error {
+	ctx, cancel := context.WithTimeout(s.ctx, timeout)
+	defer cancel()
+	return unavailable(to.SendBatch(ctx, batch).Close())
+}
+
+// row sends one statement, and scans its row if there is something to scan it into.
+func (s *Server) row(to sender, into []any, sql string, arguments ...any) error {
+	var batch pgx.Batch
+	if query := batch.Queue(sql, arguments...); into != nil {
+		query.QueryRow(func(row pgx.Row) error { return row.Scan(into...) })
+	}
+	return s.send(to, &batch)
+}
+
+func (s *Server) acquire(pool *pgxpool.Pool) (*pgxpool.Conn, error) {
+	ctx, cancel := context.WithTimeout(s.ctx, timeout)
+	defer cancel()
+	conn, err := pool.Acquire(ctx)
+	return conn, unavailable(err)
+}
+
+// release rolls back what is open. If that fails, the pool closes the connection.
+func (s *Server) release(conn *pgxpool.Conn) {
+	if raw := conn.Conn().PgConn(); raw.IsClosed() {
+		s.views.Reset() // the others have probably lost their server too
+	} else if raw.TxStatus() != 'I' {
+		_ = s.row(conn, nil, "ROLLBACK")
+	}
+	conn.Release()
+}
+
+func unavailable(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("%w: %w", kv.ErrUnavailable, err)
+}

@@ -1,0 +1,105 @@
+package postgres
+
+import (
+	"context"
+	"errors"
+	"net"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+)
+
+// Nobody may see a commit that the standby lacks: after a failover the log would go on without it, and fork.
+
+const replicationQuery = `SELECT current_setting('fsync') = 'on', current_setting('synchronous_standby_names') <> '',
+	EXISTS (SELECT FROM pg_replication_slots WHERE slot_type = 'physical' AND NOT temporary) OR
+	EXISTS (SELECT FROM pg_stat_replication WHERE application_name NOT IN ('pg_basebackup', 'pg_receivewal') AND
+		NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_type = 'logical' AND active_pid = pid))`
+
+var (
+	errAsynchronous = errors.New("the database has a standby, and none that is synchronous, so a failover could fork " +
+		"the log: set synchronous_standby_names")
+	errNoSync = errors.New("the database runs with fsync = off, so a power cut could fork the log")
+	errHidden = errors.New("the database hides its standbys: if its provider promises that a failover loses no " +
+		"commit, set store.synchronous")
+)
+
+// CheckReplication reads the database's settings for Unsafe. Its error is that they could not be asked for.
+func (s *Server) CheckReplication() error {
+	var fsync, synchronous, standby bool
+	err := s.row(s.writes, []any{&fsync, &synchronous, &standby}, replicationQuery)
+	refusal, _ := errors.AsType[*pgconn.PgError](err)
+	hidden := refusal != nil && (strings.HasPrefix(refusal.Code, "42") || refusal.Code == "0A000") // forbidden, unknown
+	switch {
+	case hidden && s.vouched:
+		s.unsafe.Store(nil)
+	case hidden:
+		s.unsafe.Store(&errHidden)
+	case err != nil:
+		return err
+	case !fsync:
+		s.unsafe.Store(&errNoSync)
+	case !synchronous && (standby || errors.Is(s.Unsafe(), errAsynchronous)): // one that is cut off is not listed
+		s.unsafe.Store(&errAsynchronous)
+	default:
+		s.unsafe.Store(nil)
+	}
+	return nil
+}
+
+// Unsafe returns why the database could lose a commit, or nil. Meanwhile nothing is written to the log's DB.
+func (s *Server) Unsafe() error {
+	if why := s.unsafe.Load(); why != nil {
+		return *why
+	}
+	return nil
+}
+
+// settle prepares a connection. A server that has restarted shows commits that were still waiting for the standby:
+// one more commit waits for them.
+func (s *Server) settle(ctx context.Context, conn *pgx.Conn) error {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	if _, err := conn.Exec(ctx, session); err != nil {
+		return err
+	}
+	var started time.Time
+	err := conn.QueryRow(ctx, "SELECT pg_postmaster_start_time()").Scan(&started)
+	if err != nil || s.started.Load() == started.UnixMicro() {
+		return err
+	}
+	if _, err = conn.Exec(ctx, "UPDATE version SET n = n"); err == nil {
+		s.started.Store(started.UnixMicro())
+	}
+	return err
+}
+
+// forbidCancel keeps pgx from sending a cancel request, as it does when a context ends or a connection breaks. That
+// would end a COMMIT's wait for the standby, and show it to all. The request needs a second connection.
+func forbidCancel(_ context.Context, config *pgx.ConnConfig) error {
+	var connected atomic.Bool
+	dial := config.DialFunc
+	config.AfterConnect = func(context.Context, *pgconn.PgConn) error {
+		connected.Store(true)
+		return nil
+	}
+	config.DialFunc = func(ctx context.Context, network, address string) (net.Conn, error) {
+		if connected.Load() {
+			return nil, errors.ErrUnsupported
+		}
+		return dial(ctx, network, address)
+	}
+	return nil
+}
+
+// warned marks a connection: a COMMIT whose wait somebody else cancelled succeeds, with a warning.
+const warned = "warned"
+
+func noteWarning(conn *pgconn.PgConn, notice *pgconn.Notice) {
+	if notice.SeverityUnlocalized == "WARNING" {
+		conn.CustomData()[warned] = notice.Message
+	}
+}

@@ -1,0 +1,129 @@
+package kv_test
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/url"
+	"strings"
+	"testing"
+
+	"mirnode/internal/pgtest"
+	"mirnode/store/kv"
+	"mirnode/store/kv/postgres"
+)
+
+func connect(t testing.TB, pg *pgtest.Pair, schema string) *postgres.Server {
+	t.Helper()
+	server, err := postgres.Open(pg.URL(url.QueryEscape(schema)), false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(server.Close)
+	return server
+}
+
+// owning closes its server too.
+type owning struct {
+	kv.DB
+	server *postgres.Server
+}
+
+func (o owning) Close() error {
+	defer o.server.Close()
+	return o.DB.Close()
+}
+
+func TestPostgres(t *testing.T) {
+	t.Parallel()
+	pg := pgtest.Start(t)
+	testEngine(t, func(t testing.TB, name string) kv.DB {
+		server := connect(t, pg, name)
+		return owning{server.DB("log", 0), server}
+	})
+}
+
+func put(db kv.DB, value string) error {
+	return db.Update(func(tx kv.Tx) error { return tx.Bucket([]byte("test")).Put([]byte("a"), []byte(value)) })
+}
+
+func TestCommitsWaitForTheStandby(t *testing.T) {
+	t.Parallel()
+	pg := pgtest.Start(t)
+	db := connect(t, pg, "a").DB("log", 0)
+	mustPut(t, db, "a", "1")
+	const waiting = " FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
+	done := make(chan error, 1)
+	for _, interrupt := range []string{"pg_terminate_backend", "pg_cancel_backend"} {
+		pg.KillStandby()
+		go func() { done <- put(db, interrupt) }()
+		pg.Await("count(*) = 1" + waiting)
+		first := pg.Exec("SELECT backend_xid" + waiting)
+		pg.Exec("SELECT " + interrupt + "(pid)" + waiting)
+		pg.Await("backend_xid <> " + first + waiting) // it asks for the outcome
+		if len(done) > 0 {
+			t.Fatal("it was answered without the standby")
+		}
+		if pg.AddStandby(); <-done != nil {
+			t.Fatal("a commit that is there was reported as failed")
+		}
+	}
+	pg.KillStandby()
+	go func() { done <- put(db, "lost") }()
+	pg.Await("count(*) = 1" + waiting)
+	mustHave(t, db, "a", "pg_cancel_backend")
+	if pg.Failover(); !errors.Is(<-done, kv.ErrUnavailable) {
+		t.Fatal("a lost commit was reported as done")
+	}
+	mustHave(t, db, "a", "pg_cancel_backend")
+}
+
+func TestFences(t *testing.T) {
+	t.Parallel()
+	pg := pgtest.Start(t)
+	server := connect(t, pg, "a")
+	free, _ := server.Lease()
+	first, _ := server.Take(free, postgres.Holder{})
+	if second, err := server.Take(free, postgres.Holder{}); first == 0 || second != 0 || err != nil {
+		t.Fatal(first, second, err)
+	}
+	mustPut(t, server.DB("log", first), "a", "1")
+	held, _ := server.Lease()
+	_, _ = server.Take(held, postgres.Holder{})
+	for i, err := range []error{put(server.DB("log", first), "2"), server.Holds(first), server.Renew(first, held.Holder, 1)} {
+		if !errors.Is(err, postgres.ErrDeposed) {
+			t.Error(i, err)
+		}
+	}
+
+	pg.Set("synchronous_standby_names", "")
+	for range 2 { // also when the standby is cut off
+		if err := cmp.Or(server.CheckReplication(), put(server.DB("log", 0), "3")); !strings.Contains(fmt.Sprint(err), "synchronous_standby_names") {
+			t.Error(err)
+		}
+		pg.KillStandby()
+		pg.Await("count(*) = 0 FROM pg_stat_replication")
+	}
+	mustPut(t, connect(t, pg, "a").DB("log", 0), "a", "a single server may")
+
+	pg.Exec("CREATE USER guest; CREATE SCHEMA AUTHORIZATION guest; REVOKE ALL ON pg_stat_replication FROM public")
+	for _, vouched := range []bool{false, true} {
+		hidden, err := postgres.Open(strings.Replace(pg.URL("guest"), "user=mir", "user=guest", 1), vouched)
+		if err != nil || (hidden.Unsafe() == nil) != vouched {
+			t.Fatal(vouched, err)
+		}
+		hidden.Close()
+	}
+}
+
+func TestURLs(t *testing.T) {
+	for address, good := range map[string]bool{
+		"postgres://u:hunter2@db.test/mir?sslmode=verify-full": true, "postgres:///mir?host=/run/postgresql": true,
+		"postgres://u:hunter2@db.test/mir": false, "postgres://u:hunter2@db.test/mir?sslmode=verify-ca": false,
+		"postgres://u:hunter2%@db.test/mir": false, "host=db.test password=hunter2": false,
+	} {
+		if err := postgres.CheckURL(address); (err == nil) != good || strings.Contains(fmt.Sprint(err), "hunter2") {
+			t.Error(address, err)
+		}
+	}
+}

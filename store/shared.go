@@ -1,0 +1,267 @@
+package store
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/rand"
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"mirnode/protocol"
+	"mirnode/store/kv"
+	"mirnode/translog"
+)
+
+// SharedOptions put a store into a database that other processes write too. Each commit leaves a random stamp. A
+// process that finds another stamp than it knows first brings its memory up to date: always under the lock of its own
+// commit, and for readers in Refresh.
+//
+// One process, the leader, may use all of the store, and flushes the index. Followers only append and read claims. A
+// process opens the store again to change its role.
+type SharedOptions struct {
+	// DB returns the DB "log" or "index".
+	DB       func(name string) kv.Shared
+	Follower bool
+	// Appended is called with the domain of each claim that another process appended. It must not block. May be nil.
+	Appended func(domain string)
+}
+
+// ErrBehind means that the database lacks what this process has seen in it. The store must be opened again.
+var ErrBehind = fmt.Errorf("%w: it has lost commits that this process has seen", kv.ErrUnavailable)
+
+var errNoLeader = fmt.Errorf("%w: the leader has not prepared the store yet", kv.ErrUnavailable)
+
+var stampKey = []byte("stamp")
+
+// sharing is what a store knows of its database.
+type sharing struct {
+	stamp  atomic.Pointer[[]byte] // of the commit that memory shows; nil: not known
+	behind atomic.Bool
+	looks  atomic.Uint64 // how often memory was found up to date, or made so
+}
+
+func (s *sharing) knows(stamp []byte) bool {
+	known := s.stamp.Load()
+	return known != nil && bytes.Equal(*known, stamp) && !s.behind.Load()
+}
+
+func (o *Options) follower() bool { return o.Shared != nil && o.Shared.Follower }
+
+// begin opens the view of a reader, which needs no single state.
+func (f *file) begin(use func(kv.Tx) error) error {
+	if shared, ok := f.DB.(kv.Shared); ok {
+		return shared.Glance(use)
+	}
+	return f.Begin(use)
+}
+
+// glance is View for reads that need no single state.
+func (f *file) glance(read func(kv.Tx) error) error {
+	if shared, ok := f.DB.(kv.Shared); ok {
+		return shared.Glance(read)
+	}
+	return f.View(read)
+}
+
+// Refresh makes later reads see all that other processes have committed. Errors wrap kv.ErrUnavailable.
+func (s *Store) Refresh() error {
+	if s.options.Shared == nil {
+		return nil
+	}
+	var stamp []byte
+	err := s.db.glance(func(tx kv.Tx) error {
+		stamp = tx.Bucket(metaBucket).Get(stampKey)
+		return nil
+	})
+	if err != nil || s.sharing.knows(stamp) {
+		return err
+	}
+	before := s.sharing.looks.Load()
+	s.writing.Lock()
+	defer s.writing.Unlock()
+	switch {
+	case s.stopping():
+		return ErrClosed
+	case s.sharing.knows(stamp), s.sharing.looks.Load() > before+1: // the second of them began after the glance
+		return nil
+	}
+	return s.db.view(s.takeOthers)
+}
+
+// takeOthers brings memory to the state of a transaction, wholly or not at all. The caller holds writing.
+func (s *Store) takeOthers(tx kv.Tx) error {
+	meta := tx.Bucket(metaBucket)
+	stamp := meta.Get(stampKey)
+	if s.sharing.knows(stamp) {
+		s.sharing.looks.Add(1)
+		return nil
+	}
+	kv.Expect(meta, erasedKey, statementsKey)
+	t := &transaction{store: s, tx: tx, ingested: s.lastIngested.Load()}
+	end, err := s.db.endIn(tx)
+	if err == nil {
+		err = kv.Each(tx.Bucket(logsBucket), t.readLog)
+	}
+	if errors.Is(err, ErrBehind) || err == nil && end.seq < s.lastSeq || s.sharing.behind.Load() {
+		s.sharing.behind.Store(true)
+		return ErrBehind
+	}
+	if err == nil {
+		err = s.db.readRecords(tx, s.lastSeq+1, end.seq, t.readRecord)
+	}
+	if err != nil {
+		return err
+	}
+	if t.local != nil {
+		t.readRequired()
+		s.keepSigned(t.local.state.checkpoint)
+	}
+	t.seq = end.seq
+	s.apply(t)
+	s.setEnd(end)
+	s.lastIngested.Store(t.ingested)
+	s.sharing.stamp.Store(&stamp)
+	s.sharing.looks.Add(1)
+	notify(s.flushWanted)
+	return nil
+}
+
+func (t *transaction) readRecord(r *logRecord) error {
+	if r.damaged {
+		return nil
+	}
+	indexKeys, err := t.store.indexKeysOf(r)
+	t.effects = append(t.effects, effect{names: r.names(), indexKeys: indexKeys})
+	if tell := t.store.options.Shared.Appended; tell != nil && r.Kind == protocol.KindClaim && !r.erased {
+		tell(strings.ToLower(string(r.domain)))
+	}
+	return err
+}
+
+// readLog grows a log's tree in memory by the entries that are new. The signed root then proves that the database
+// still has the old ones.
+func (t *transaction) readLog(key, value []byte) error {
+	s, number := t.store, binary.BigEndian.Uint32(key)
+	log := s.logs.numbered(number)
+	if log == nil {
+		log, err := s.loadLog(t.tx, number, key, value)
+		if err == nil {
+			t.opened, t.quarantined = append(t.opened, log), t.quarantined+int(log.state.Quarantined)
+		}
+		return err
+	}
+	local := log == s.logs.local.Load()
+	if known, _ := json.Marshal(log.state.header); !local && bytes.Equal(known, value) {
+		return nil
+	}
+	c := t.change(log)
+	state := &c.state
+	state.header = header{}
+	if err := json.Unmarshal(value, &state.header); err != nil {
+		return err
+	}
+	t.quarantined += int(state.Quarantined) - int(log.state.Quarantined)
+	last, err := state.readEntries(c.entries(t))
+	if err != nil {
+		return err
+	}
+	if local {
+		t.local, t.ingested = c, max(t.ingested, last.UnixMilli())
+	}
+	if state.Origin != log.name || state.Processed < log.state.Processed ||
+		state.Checkpoint != nil && state.CheckpointSize == state.size && !bytes.Equal(state.CheckpointRoot, state.root[:]) {
+		return ErrBehind
+	}
+	if state.Checkpoint != nil {
+		state.checkpoint = signedCheckpoint{state.CheckpointSize, state.CheckpointRoot, string(state.Checkpoint)}.of(log.name)
+	}
+	state.cosigned, err = loadCosigned(t.tx, log)
+	return err
+}
+
+// readEntries appends the entries that the tree lacks, and returns the time of the last one.
+func (s *logState) readEntries(entries kv.Bucket) (last time.Time, _ error) {
+	var leaves []translog.Hash
+	cursor := entries.Cursor()
+	for k, v := kv.SeekWithin(cursor, beBytes(s.size), 0); k != nil; k, v = cursor.Next() {
+		entry, ok := decodeEntry(v)
+		if !ok {
+			return last, fmt.Errorf("entry %x of %s is invalid", k, s.Origin)
+		}
+		leaves, last = append(leaves, leafOf(entry)), entry.IngestedAt
+	}
+	if leaves != nil {
+		g := translog.Grow(s.frontier, s.partialTiles, leaves)
+		s.size, s.root, s.frontier, s.partialTiles = g.Size(), g.Root(), g.Frontier(), g.PartialTiles()
+	}
+	return last, nil
+}
+
+// readRequired closes the local log if another process knows of a longer one.
+func (t *transaction) readRequired() {
+	var c signedCheckpoint
+	log, space := t.local.log, t.tx.Bucket(stateBucket).Bucket([]byte(signedSpace))
+	if space != nil && json.Unmarshal(space.Get([]byte(log.name)), &c) == nil && c.Size > t.local.state.size {
+		_, _ = t.store.requireCheckpoint(noContext, log, &unheld{checkpoint: c.of(log.name), by: "another process"})
+	}
+}
+
+// beginShared is begin under the database's lock. It fetches at once what each new record is compared with.
+func (t *transaction) beginShared(requests []*request) error {
+	if err := t.store.takeOthers(t.tx); err != nil {
+		return err
+	}
+	var hashes [][]byte
+	for _, r := range requests {
+		for i := range r.items {
+			hashes = append(hashes, r.items[i].record.RecordHash[:])
+		}
+	}
+	if t.store.logs.tombstones.Load() > 0 {
+		kv.Expect(t.tx.Bucket(tombstonesBucket), hashes...)
+	}
+	if t.store.logs.quarantined.Load() > 0 {
+		kv.Expect(t.tx.Bucket(quarantineBucket), hashes...)
+	}
+	t.stamp = []byte(rand.Text())
+	return cmp.Or(t.begin(requests), t.tx.Bucket(metaBucket).Put(stampKey, t.stamp))
+}
+
+// expect fetches the records of a page in one round trip.
+func (p *pageReader) expect() {
+	var keys [][]byte
+	p.indexKeys.start(p.scan.from, p.scan.after)
+	for left := p.store.options.ScanKeys; left > 0 && len(keys) < p.scan.limit; left-- {
+		e, ok := p.indexKeys.from.next()
+		if !ok || compareKeys(e.key, p.scan.until) >= 0 {
+			break
+		}
+		if e.attribute != removed && e.attribute&p.scan.attributeMask == p.scan.attribute {
+			keys = append(keys, beBytes(e.at.seq()))
+		}
+	}
+	kv.Expect(p.db.Bucket(recordsBucket), keys...)
+}
+
+// awaitFlush is a follower's flush: it waits until the leader has written the same keys.
+func (s *Store) awaitFlush(file *indexFile, t *memtable) error {
+	for file.highWater < t.lastSeq {
+		select {
+		case <-s.quit:
+			return errStopped
+		case <-time.After(50 * time.Millisecond):
+		}
+		_ = file.glance(func(tx kv.Tx) error { // it asks again
+			if mark := tx.Bucket(metaBucket).Get(highWaterKey); len(mark) > 0 {
+				file.highWater = beUint64(mark)
+			}
+			return nil
+		})
+	}
+	return nil
+}
