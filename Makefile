@@ -55,6 +55,7 @@ soak: ## play a thousand faults of machines, disks, clocks and operators (40 min
 	$(GO) test -count=1 -timeout 0 -run '^TestSoak$$' -v ./federation -soak-faults 1000 -soak-state "$(CURDIR)/.soak.json"
 	$(GO) test -count=1 -timeout 0 ./store -thorough -rapid.checks 300
 	$(GO) test -count=1 -timeout 0 -run RandomLogs ./gossip/mirror -rapid.checks 300
+	$(GO) test -count=1 -timeout 0 -run 'UnderFire|OnPostgres' ./node -kills 200 -suite
 	@rm -f .soak.json
 
 mutants: ## run the whole conformance suite against every mutant and write the matrix to bin/mutants.json (takes long: a whole run for each)

@@ -103,7 +103,8 @@ func checkSigned(log *store.LogStatus, keyPath string) error {
 	if err != nil || log.Checkpoint.Size == 0 {
 		return err
 	}
-	if signed, err := translog.ParseCheckpoint(log.Checkpoint.Note, verifier); err != nil || signed.Root != log.Checkpoint.Root {
+	if signed, err := translog.ParseCheckpoint(log.Checkpoint.Note, verifier); err != nil ||
+		signed.Root != log.Checkpoint.Root {
 		return fmt.Errorf("its log %s is not signed by its key: the data is another node's, or the key was replaced",
 			log.Origin)
 	}

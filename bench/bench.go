@@ -45,6 +45,8 @@ type Options struct {
 	// Dir is where the data is built; it needs about 3 KiB for each claim and each assertion held.
 	// Empty: the system's temporary folder.
 	Dir string
+	// Database is the URL of a PostgreSQL without a node's data; "" leaves its benchmark out.
+	Database string
 	// Progress takes a line now and then while data is built.
 	Progress io.Writer
 	// Program is run as the nodes of a cluster. Empty: the program that is running.
@@ -94,6 +96,7 @@ var benchmarks = []struct {
 	{"similar", benchSimilar},
 	{"spread", benchSpread},
 	{"catchup", benchCatchUp},
+	{"postgres", benchPostgres},
 }
 
 // Names lists the benchmarks.

@@ -64,7 +64,12 @@ func (w *suite) serveStore(
 	if err != nil {
 		return "", nil, err
 	}
-	return serve(ctx, node.Handler())
+	return serve(ctx, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if s, ok := o.Store.(*store.Store); ok && r.Method == http.MethodGet {
+			_ = s.Refresh() // as a node on a database does; the look-up fails too
+		}
+		node.Handler().ServeHTTP(w, r)
+	}))
 }
 
 // withNode serves the store in dir while use runs.

@@ -11,14 +11,17 @@ import (
 
 // openStore opens a store as a node does: with a local log, so that each claim gets an entry, a
 // proof and a receipt.
-func openStore(dir string) (*store.Store, error) {
+func openStore(dir string) (*store.Store, error) { return openStoreOn(dir, nil) }
+
+func openStoreOn(dir string, shared *store.SharedOptions) (*store.Store, error) {
 	origin := benchOrigin()
 	signer, err := translog.NewSigner(origin.String(), nodeKey())
 	if err != nil {
 		return nil, err
 	}
 	return store.Open(dir, store.Options{
-		Log: &store.LogOptions{Origin: origin, Signer: signer, SignedFile: dir + ".signed"},
+		Shared: shared,
+		Log:    &store.LogOptions{Origin: origin, Signer: signer, SignedFile: dir + ".signed"},
 	})
 }
 

@@ -32,7 +32,8 @@ func (s Server) Settings() string {
 	if s.Proxy {
 		changes = append(changes, "# listen: 127", "listen: 127", "# trusted", "trusted")
 	} else {
-		changes = append(changes, `# listen: "`, `listen: "`, "# tls: {cert: /etc/mirnode/fullchain.pem, key: /etc/mirnode/privkey.pem}",
+		changes = append(changes, `# listen: "`, `listen: "`,
+			"# tls: {cert: /etc/mirnode/fullchain.pem, key: /etc/mirnode/privkey.pem}",
 			fmt.Sprintf("tls: {cert: %q, key: %q}", s.Cert, s.Key))
 	}
 	if s.Resolver != "" {
@@ -40,7 +41,8 @@ func (s Server) Settings() string {
 	}
 	if quoted := strconv.Quote(s.Dir); s.Dir != "" {
 		dir := quoted[1 : len(quoted)-1]
-		changes = append(changes, "/var/lib/mirnode", dir+"/data", "/run/mirnode", dir, "/var/backups/mirnode", dir+"/backups")
+		changes = append(changes, "/var/lib/mirnode", dir+"/data", "/run/mirnode", dir, "/var/backups/mirnode",
+			dir+"/backups")
 	}
 	return strings.NewReplacer(changes...).Replace(Unset)
 }

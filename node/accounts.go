@@ -33,7 +33,7 @@ func (n *Node) openAccounts() error {
 		return err
 	}
 	n.accounts, err = accounts.Open(accounts.Options{
-		Path: c.accountsFile(), KeyFile: key, Signup: accounts.Signup(c.Accounts.Signup),
+		DB: n.role.open("accounts"), Path: c.accountsFile(), KeyFile: key, Signup: accounts.Signup(c.Accounts.Signup),
 		URL: c.Accounts.URL, Mailer: mailer, Now: n.now, Logger: n.logger.With("package", "accounts"),
 	})
 	if sealed, ok := errors.AsType[*accounts.KeyError](err); ok {

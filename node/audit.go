@@ -56,6 +56,7 @@ func days(n int) time.Duration { return time.Duration(min(n, 36_500)) * day }
 func (n *Node) openAudit(ctx context.Context) (err error) {
 	c := &n.config
 	options := audit.Options{
+		DB:   n.role.open("audit"),
 		Path: filepath.Join(c.DataDir, "audit.db"), Node: c.Domain, Keep: days(c.Audit.KeepDays),
 		RootEvery: c.Audit.RootEvery, Now: n.now, Logger: n.logger.With("package", "audit"),
 	}
@@ -79,8 +80,8 @@ func (n *Node) openFeed(ctx context.Context) error {
 	}
 	options := feed.Options{
 		Path: filepath.Join(c.DataDir, "feed.db"), Store: n.store, Node: c.Domain, Keys: n.publishedKeys,
-		Holds: n.holds,
-		Mail:  n.mailManagers, MayCreate: func() bool { return !c.hasAccountsFile() && !n.events.HasSealed() },
+		Holds: n.holds, DB: n.role.open("feed"),
+		Mail: n.mailManagers, MayCreate: func() bool { return !c.hasAccountsFile() && !n.events.HasSealed() },
 		Keep: days(c.Feed.KeepDays), WatchEvery: c.Feed.WatchEvery, Now: n.now,
 		Logger: n.logger.With("package", "feed"),
 	}

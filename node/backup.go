@@ -56,6 +56,9 @@ func (c *Config) Expect() backup.Expect {
 
 // checkRestored refuses to continue a restored log if nothing can tell where it ended.
 func (c *Config) checkRestored() error {
+	if backup.HalfCopied(c.DataDir) {
+		return backup.ErrHalfCopied
+	}
 	if backup.Interrupted(c.DataDir) {
 		return errors.New("a restore was interrupted: run `mir restore` again")
 	}
@@ -65,13 +68,17 @@ func (c *Config) checkRestored() error {
 		return nil
 	}
 	return fmt.Errorf("it was restored, and no peer can tell what the node signed after the backup. Set origin.epoch "+
-		"to %d. Only if the node was stopped before the backup and never ran again: origin.start_alone", c.Origin.Epoch+1)
+		"to %d. Only if the node was stopped before the backup and never ran again: origin.start_alone",
+		c.Origin.Epoch+1)
 }
 
 // lastBackupName is a file in the data folder, whose time is that of the last backup.
 const lastBackupName = "last-backup"
 
 func (n *Node) writeBackup(ctx context.Context, w io.Writer, withKey bool) error {
+	if n.role != nil {
+		return ErrInDatabase
+	}
 	if n.store.OtherKey() {
 		return errors.New("the node has another key than its log, so a restore would refuse this backup")
 	}

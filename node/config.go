@@ -79,8 +79,12 @@ type Limits struct {
 	Clients, Connections, ConnectionsPerClient                                                                       int
 }
 
-// Store has the sizes of the store's buffers.
-type Store struct{ MergeClaims, QueueRequests int }
+// Store has the sizes of the store's buffers, and its database.
+type Store struct {
+	MergeClaims, QueueRequests int
+	URL, Listen                string
+	Synchronous                bool
+}
 
 // The networks.
 const (
@@ -133,7 +137,7 @@ func Default() Config {
 			AssertionWriteBurst:      budgets.AssertionWrite.Burst,
 			Clients:                  budgets.Clients, Connections: 4096, ConnectionsPerClient: 256,
 		},
-		Store: Store{MergeClaims: 200_000, QueueRequests: 1024},
+		Store: Store{MergeClaims: 200_000, QueueRequests: 1024, Listen: "127.0.0.1:0"},
 	}
 }
 

@@ -242,6 +242,11 @@ func (n *Node) keyDoubt() string {
 
 // GossipAddress returns the address for hints from other nodes, or "".
 func (n *Node) GossipAddress() string {
+	if n.process != nil {
+		if r := n.process.role.Load(); r != nil {
+			return r.GossipAddress()
+		}
+	}
 	if n.federation == nil {
 		return ""
 	}

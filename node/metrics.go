@@ -11,7 +11,6 @@ import (
 
 	"golang.org/x/net/netutil"
 
-	"mirnode/api"
 	"mirnode/internal/secret"
 	"mirnode/internal/textfile"
 )
@@ -52,7 +51,7 @@ func onLoopback(address string) bool {
 	return at.Addr().IsLoopback() || strings.HasPrefix(address, "localhost:")
 }
 
-func (n *Node) listenMetrics(ctx context.Context, handlers *api.API) error {
+func (n *Node) listenMetrics(ctx context.Context, handlers routes) error {
 	token, err := n.config.Metrics.token()
 	if token == "" {
 		return err
@@ -62,7 +61,8 @@ func (n *Node) listenMetrics(ctx context.Context, handlers *api.API) error {
 		return fmt.Errorf("metrics.listen: %w", err)
 	}
 	n.metrics = &server{
-		http: newHTTPServer(handlers.Metrics(token), n.logger), listener: netutil.LimitListener(listener, operatorConnections),
+		http:     newHTTPServer(handlers.Metrics(token), n.logger),
+		listener: netutil.LimitListener(listener, operatorConnections),
 	}
 	if n.tls != nil && !onLoopback(n.config.Metrics.Listen) {
 		n.metrics.tls, n.metrics.http.TLSConfig = true, n.tls.config()

@@ -55,6 +55,11 @@ type Node struct {
 	verifier   *verifier.Verifier
 	audit      *audit.Log
 
+	// With store.url, the Node with the listeners has a process, and each of its roles a Node with the other parts.
+	process  *process
+	role     *role
+	internal *server // for the other processes
+
 	backupFault atomic.Pointer[error] // of the last scheduled backup
 	keyMissing  atomic.Bool           // the domain did not publish the node's key when it was last asked
 
@@ -88,15 +93,6 @@ func (n *Node) open(ctx context.Context) (err error) {
 	if warning := n.config.unexpandedWarning(); warning != "" {
 		n.logger.Warn(warning)
 	}
-	// The observer is set before the first request, when these functions are first called.
-	seen := func(r *discovery.Report) { n.observer.Observe(r) }
-	if n.discoverer, err = n.config.newDiscoverer(n.logger, seen); err != nil {
-		return err
-	}
-	n.clocks = peers.NewClocks(n.config.Domain, mirror.DefaultAhead, n.now, nil)
-	n.verifier = verifier.New(n.discoverer, verifier.Options{
-		Now: n.now, Clock: n.clockWrong, Accepted: func(found *protocol.FoundKey) { n.observer.Accepted(found) },
-	})
 	if n.config.TLS.Cert != "" {
 		if n.tls, err = loadCertificates(n.config.TLS.Cert, n.config.TLS.Key, n.logger); err != nil {
 			return err
@@ -108,6 +104,40 @@ func (n *Node) open(ctx context.Context) (err error) {
 	if err := n.config.checkRestored(); err != nil {
 		return fmt.Errorf("data_dir: %w", err)
 	}
+	if n.config.Store.URL != "" {
+		return n.openProcess(ctx)
+	}
+	handlers, err := n.openParts(ctx)
+	if err != nil {
+		return err
+	}
+	return n.listen(ctx, handlers)
+}
+
+// openParts opens all but the listeners.
+func (n *Node) openParts(ctx context.Context) (*api.API, error) {
+	err := n.openStore()
+	if n.role.follows() {
+		n.key = nil // it has none of the parts that come with a key
+	} else if err == nil {
+		err = n.openServices(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return n.newAPI()
+}
+
+func (n *Node) openStore() (err error) {
+	// The observer is set before the first request, when these functions are first called.
+	seen := func(r *discovery.Report) { n.observer.Observe(r) }
+	if n.discoverer, err = n.config.newDiscoverer(n.logger, seen); err != nil {
+		return err
+	}
+	n.clocks = peers.NewClocks(n.config.Domain, mirror.DefaultAhead, n.now, nil)
+	n.verifier = verifier.New(n.discoverer, verifier.Options{
+		Now: n.now, Clock: n.clockWrong, Accepted: func(found *protocol.FoundKey) { n.observer.Accepted(found) },
+	})
 	if n.config.Domain != "" {
 		if n.key, err = n.config.openNodeKey(n.logger); err != nil {
 			return err
@@ -117,14 +147,22 @@ func (n *Node) open(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	n.store, err = store.Open(filepath.Join(n.config.DataDir, storeName), store.Options{
+	setting, options := "data_dir", store.Options{
 		Log: log, Logger: n.logger.With("package", "store"), Now: n.now, FlushClaims: n.config.Store.MergeClaims,
 		QueueRequests: n.config.Store.QueueRequests,
 		Learned:       n.issuing.learned,
-	})
-	if err != nil {
-		return fmt.Errorf("data_dir: %w", err)
 	}
+	if n.role != nil {
+		setting = "store.url"
+		n.role.share(&options)
+	}
+	if n.store, err = store.Open(filepath.Join(n.config.DataDir, storeName), options); err != nil {
+		return fmt.Errorf("%s: %w", setting, err)
+	}
+	return nil
+}
+
+func (n *Node) openServices(ctx context.Context) error {
 	if n.key != nil {
 		if err := n.openFederation(); err != nil {
 			return err
@@ -139,14 +177,7 @@ func (n *Node) open(ctx context.Context) (err error) {
 	if err := n.openEvents(); err != nil {
 		return err
 	}
-	if err := n.openAudit(ctx); err != nil {
-		return err
-	}
-	handlers, err := n.newAPI()
-	if err != nil {
-		return err
-	}
-	return n.listen(ctx, handlers)
+	return n.openAudit(ctx)
 }
 
 func (n *Node) newAPI() (*api.API, error) {
@@ -182,6 +213,10 @@ func (n *Node) newAPI() (*api.API, error) {
 		Published: c.Publish.readers(n.logger), PublishedMaxAge: c.PublishMaxAge,
 		Limits: c.Limits.budgets(), TrustedProxies: proxies,
 		Requests: api.RequestLog(c.Log.Requests), LogClients: c.Log.Clients,
+	}
+	if n.role.follows() {
+		options.Origin = c.origin()
+		return api.New(options)
 	}
 	if n.key != nil {
 		if err := n.addFederation(&options); err != nil {
@@ -298,10 +333,7 @@ func (n *Node) Run(ctx context.Context) error {
 		defer stop()
 		go n.tls.watch(watching)
 	}
-	federating, leave := context.WithCancel(ctx)
-	left, unwatched := n.runFederation(federating), n.watchIssuers(federating)
-	var backups sync.WaitGroup
-	backups.Go(func() { n.keepBackups(federating) })
+	stopWork := n.work(ctx)
 	var fault error
 	select {
 	case <-ctx.Done():
@@ -309,15 +341,26 @@ func (n *Node) Run(ctx context.Context) error {
 	case fault = <-failed:
 		n.logger.Error("a listener failed", "error", fault)
 	}
-	leave()
-	left()
-	unwatched()
-	backups.Wait()
+	stopWork()
 	return errors.Join(fault, n.stop(context.WithoutCancel(ctx), servers))
 }
 
+// work starts what the node does by itself.
+func (n *Node) work(ctx context.Context) (stop func()) {
+	federating, leave := context.WithCancel(ctx)
+	left, unwatched := n.runFederation(federating), n.watchIssuers(federating)
+	var backups sync.WaitGroup
+	backups.Go(func() { n.keepBackups(federating) })
+	return func() {
+		leave()
+		left()
+		unwatched()
+		backups.Wait()
+	}
+}
+
 func (n *Node) servers() []*server {
-	return slices.DeleteFunc([]*server{n.public, n.operator, n.metrics}, func(s *server) bool { return s == nil })
+	return slices.DeleteFunc([]*server{n.public, n.operator, n.metrics, n.internal}, func(s *server) bool { return s == nil })
 }
 
 // stop shuts the servers down at the same time, then closes the rest.
@@ -345,6 +388,9 @@ func (n *Node) Close() error {
 	var faults []error
 	for _, s := range n.servers() {
 		_ = s.listener.Close() // already closed after a normal stop
+	}
+	if n.process != nil {
+		return n.process.close()
 	}
 	faults = append(faults, n.closeAudit())
 	if n.federation != nil {

@@ -14,8 +14,6 @@ import (
 	"time"
 
 	"golang.org/x/net/netutil"
-
-	"mirnode/api"
 )
 
 // Limits of every connection. The API sets shorter times for bodies, and longer ones for batches.
@@ -58,7 +56,7 @@ func (s *server) shutdown(ctx context.Context) error {
 }
 
 // listen binds the listeners.
-func (n *Node) listen(ctx context.Context, handlers *api.API) error {
+func (n *Node) listen(ctx context.Context, handlers routes) error {
 	proxies, err := prefixes(n.config.TrustedProxies)
 	if err != nil {
 		return fmt.Errorf("trusted_proxies: %w", err)
@@ -152,4 +150,12 @@ func removeStaleSocket(ctx context.Context, path string) error {
 		return fmt.Errorf("another process listens on %s", path)
 	}
 	return os.Remove(path)
+}
+
+// routes is what the listeners serve: an *api.API, or a *process.
+type routes interface {
+	Handler() http.Handler
+	Operator() http.Handler
+	Metrics(token string) http.Handler
+	EndStreams()
 }

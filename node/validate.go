@@ -27,7 +27,7 @@ const (
 // that is wrong, and what to write instead.
 func (c *Config) Validate() error {
 	return errors.Join(c.checkIdentity(), c.checkListeners(), c.checkLog(), c.checkDiscovery(), c.checkFederation(),
-		c.checkIssuers(), c.checkAccounts(), c.checkBackup(), c.checkNumbers())
+		c.checkIssuers(), c.checkAccounts(), c.checkBackup(), c.checkDatabase(), c.checkNumbers())
 }
 
 func (c *Config) checkIdentity() error {

@@ -46,7 +46,7 @@ func NewManual(site Site, name string) (Manual, bool) {
 }
 
 // firstChapters are those for readers, issuers and operators. Those for developers follow.
-var firstChapters = strings.Fields("pages portal assertions claims partners audit feeds accounts api install operators runbooks settings federation security")
+var firstChapters = strings.Fields("pages portal assertions claims partners audit feeds accounts api install operators runbooks postgres settings federation security")
 
 var chapters = sync.OnceValue(func() (all []Chapter) {
 	for _, pattern := range []string{"*.md", "decisions/*.md"} {

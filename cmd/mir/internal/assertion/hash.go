@@ -79,7 +79,8 @@ type hashed struct {
 func hashOrReport(cmd *cobra.Command, name string) *artifact {
 	a, err := readArtifact(cmd, name)
 	if hash, ok := hashArgument(name); ok && errors.Is(err, fs.ErrNotExist) {
-		err = cli.WithHint("this is a SHA-256 already, and no file has that name", "To look up its file: mir lookup "+hash)
+		err = cli.WithHint("this is a SHA-256 already, and no file has that name",
+			"To look up its file: mir lookup "+hash)
 	}
 	if err != nil {
 		cli.PrintError(cmd.ErrOrStderr(), err, cli.WantsJSON(cmd))

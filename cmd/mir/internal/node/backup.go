@@ -12,6 +12,7 @@ import (
 	"mirnode/backup"
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/node"
 	"mirnode/store/kv"
 )
 
@@ -64,6 +65,9 @@ func backupWriter(cmd *cobra.Command, folder *backup.Folder) (func(io.Writer) er
 		config, wrong := loadConfig(cmd)
 		if namesOperator(cmd) || wrong == nil && !cli.Exists(config.DataDir) {
 			return nil, err
+		}
+		if config.Store.URL != "" {
+			return nil, node.ErrInDatabase
 		}
 		complete(config.Domain, config.Backup.Recipients)
 		return config.BackupSource().Write, wrong

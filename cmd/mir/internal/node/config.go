@@ -49,7 +49,8 @@ func becomeOwner(name, dataDir string) (string, error) {
 	default:
 		owner := info.Sys().(*syscall.Stat_t)
 		if account, err = user.LookupId(fmt.Sprint(owner.Uid)); err != nil { // as with a container's volume
-			account = &user.User{Uid: fmt.Sprint(owner.Uid), Gid: fmt.Sprint(owner.Gid), Username: fmt.Sprint(owner.Uid)}
+			account = &user.User{Uid: fmt.Sprint(owner.Uid), Gid: fmt.Sprint(owner.Gid),
+				Username: fmt.Sprint(owner.Uid)}
 		}
 	}
 	if number(account.Uid) == os.Geteuid() {

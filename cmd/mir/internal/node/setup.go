@@ -164,7 +164,8 @@ func makeFiles(owner string, c *node.Config) error {
 	if c.Domain == "" {
 		return errors.New("the settings have no domain: enter one, or remove the file to begin again")
 	}
-	err := makeFolders(owner, c.DataDir, c.Backup.Dir, filepath.Dir(c.Origin.SignedFile), filepath.Dir(c.Accounts.KeyFile))
+	err := makeFolders(owner, c.DataDir, c.Backup.Dir, filepath.Dir(c.Origin.SignedFile),
+		filepath.Dir(c.Accounts.KeyFile))
 	path := c.Expect().KeyPath
 	if _, missing := os.Stat(path); err == nil && errors.Is(missing, os.ErrNotExist) {
 		if c.HasSigned() {

@@ -26,7 +26,8 @@ type step struct {
 
 func documentOf(key ed25519.PublicKey) []byte {
 	created := time.Now().UTC().Truncate(day)
-	return protocol.KeyDocument{Keys: []protocol.DomainKey{{Public: key, Fingerprint: protocol.Fingerprint(key), Created: created}}}.JSON()
+	return protocol.KeyDocument{Keys: []protocol.DomainKey{{Public: key, Fingerprint: protocol.Fingerprint(key),
+		Created: created}}}.JSON()
 }
 
 func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.PublicKey) []step {
@@ -34,12 +35,14 @@ func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.Public
 	_, status, _, silent := askStatus(cmd)
 	found, err := c.LookUpOwn(cmd.Context())
 	if err != nil {
-		found = &discovery.Report{DNS: discovery.ChannelReport{Status: discovery.StatusUnreachable, Detail: err.Error()}}
+		found = &discovery.Report{DNS: discovery.ChannelReport{Status: discovery.StatusUnreachable,
+			Detail: err.Error()}}
 	}
 	has := func(channel discovery.ChannelReport) bool {
 		return slices.ContainsFunc(channel.Keys, func(k protocol.DomainKey) bool { return key.Equal(k.Public) })
 	}
-	start, reach := "systemctl enable --now mirnode", "Point the domain's A or AAAA record at this server, and open port 443."
+	start, reach := "systemctl enable --now mirnode",
+		"Point the domain's A or AAAA record at this server, and open port 443."
 	if file != serverConfig {
 		start = "mir node --config " + cli.ShellQuote(file)
 	}
@@ -73,7 +76,8 @@ func printSteps(cmd *cobra.Command, file string, c *node.Config) (missing bool, 
 		return false, err
 	}
 	steps, page := stepsOf(cmd, file, c, key), cli.NewPage(cmd.OutOrStdout())
-	page.Text(fmt.Sprintf("The node of %s has its settings in %s, and its key in %s.\n", c.Domain, file, c.Expect().KeyPath))
+	page.Text(fmt.Sprintf("The node of %s has its settings in %s, and its key in %s.\n", c.Domain, file,
+		c.Expect().KeyPath))
 	if file != serverConfig {
 		page.Text(fmt.Sprintf("For mir status, backup and admin: export %s=%s %s=%s\n", envConfig, cli.ShellQuote(file),
 			cli.EnvOperator, cli.ShellQuote(c.OperatorListen)))
@@ -90,7 +94,8 @@ func printSteps(cmd *cobra.Command, file string, c *node.Config) (missing bool, 
 			page.Text("     " + cli.Printable(line))
 		}
 	}
-	page.Text(map[bool]string{true: "\nThen run this again.", false: "\nThe node is live. From now on: mir status"}[missing])
+	page.Text(map[bool]string{true: "\nThen run this again.",
+		false: "\nThe node is live. From now on: mir status"}[missing])
 	for _, warning := range c.Warnings() {
 		cli.Note(cmd, "warning: %s", warning)
 	}

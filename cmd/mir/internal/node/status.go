@@ -48,7 +48,8 @@ func NewStatusCommand() *cobra.Command {
 }
 
 func namesOperator(cmd *cobra.Command) bool {
-	return cmd.Flags().Changed("operator") || os.Getenv(cli.EnvOperator) != "" && orEnvironment(cli.Flag(cmd, "config"), envConfig) == ""
+	return cmd.Flags().Changed("operator") || os.Getenv(cli.EnvOperator) != "" &&
+		orEnvironment(cli.Flag(cmd, "config"), envConfig) == ""
 }
 
 // askStatus asks the operator listener that a flag names, or else the settings.
@@ -85,7 +86,8 @@ func printStatus(cmd *cobra.Command, status *client.Status) error {
 		state = s.Red("takes no claims")
 	}
 	s.Text(s.Bold(*cmp.Or(s.Node.Domain, new("A node without a domain"))) + " " + state)
-	s.Addf("version", "%s, running for %s", s.Node.Software.Version, roughly(time.Duration(s.UptimeSeconds)*time.Second))
+	s.Addf("version", "%s, running for %s", s.Node.Software.Version,
+		roughly(time.Duration(s.UptimeSeconds)*time.Second))
 	s.Add("network", s.Node.Network)
 	s.checks()
 	s.federation()
@@ -127,7 +129,8 @@ func (s *screen) federation() {
 	}
 	for _, log := range s.Logs {
 		if log.Own {
-			s.Addf("log", "%s, size %d; %s, cosigned size %d", log.Origin, log.Size, cli.Plural(cosigners, "cosigner"), log.CosignedSize)
+			s.Addf("log", "%s, size %d; %s, cosigned size %d", log.Origin, log.Size, cli.Plural(cosigners, "cosigner"),
+				log.CosignedSize)
 		} else if log.Frozen != "" {
 			s.needs(log.Origin+" is frozen: "+log.Frozen, "Tell its operator. GET /log/forks has the proof.")
 		}
@@ -165,8 +168,10 @@ func (s *screen) machine() {
 	}
 	if m.CertificateEnds.IsZero() {
 		s.Add("TLS", "none of its own")
-	} else if s.Addf("TLS", "the certificate ends on %s", m.CertificateEnds.Format(time.DateOnly)); m.CertificateEnds.Sub(now) < 14*day {
-		s.needs("the certificate is near its end, or past it", "Renew it (certbot renew). The node reads it again by itself.")
+	} else if s.Addf("TLS", "the certificate ends on %s",
+		m.CertificateEnds.Format(time.DateOnly)); m.CertificateEnds.Sub(now) < 14*day {
+		s.needs("the certificate is near its end, or past it",
+			"Renew it (certbot renew). The node reads it again by itself.")
 	}
 	every, age := time.Duration(m.BackupEverySeconds)*time.Second, now.Sub(m.LastBackup)
 	if m.LastBackup.IsZero() {

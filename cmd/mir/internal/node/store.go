@@ -11,6 +11,7 @@ import (
 
 	"mirnode/backup"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/node"
 	"mirnode/store/kv"
 	"mirnode/translog"
 )
@@ -38,7 +39,7 @@ func NewStoreCommand() *cobra.Command {
 	}
 	addCheckFlags(check)
 	addConfigFlag(compact)
-	return cli.Group("store", "Look after a node's data", check, compact)
+	return cli.Group("store", "Look after a node's data", check, compact, newCopyCommand())
 }
 
 func runCompact(cmd *cobra.Command, _ []string) error {
@@ -76,6 +77,9 @@ func asOwner(cmd *cobra.Command) (dataDir string, want backup.Expect, _ error) {
 	config, err := loadConfig(cmd)
 	if err != nil {
 		return "", want, err
+	}
+	if config.Store.URL != "" {
+		return "", want, node.ErrInDatabase
 	}
 	want = config.Expect()
 	files, _ := cmd.Flags().GetStringArray("receipt") // not every command has it

@@ -1,0 +1,186 @@
+package backup
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"mirnode/internal/atomicfile"
+	"mirnode/store/kv"
+	"mirnode/store/kv/postgres"
+)
+
+// copyFile is a DB that has, while a copy is unfinished, a bucket named by the digest of its source.
+const copyFile = "copy.db"
+
+// place is a data folder, or a database.
+type place struct {
+	dir    string
+	server *postgres.Server
+	open   map[string]kv.DB
+}
+
+func (p *place) connect(where string, vouched bool) (err error) {
+	if p.open = map[string]kv.DB{}; !strings.Contains(where, "://") {
+		p.dir = where
+		return nil
+	}
+	if p.server, err = postgres.Open(where, vouched); err != nil {
+		return err
+	}
+	lease, err := p.server.Lease()
+	if lease.Live {
+		return kv.ErrLocked
+	}
+	return err
+}
+
+// db opens a DB by the name of its file. It returns nil for one that is missing or empty, unless create is set.
+func (p *place) db(name string, create bool) (db kv.DB, err error) {
+	switch file := filepath.Join(p.dir, name); {
+	case p.open[name] != nil:
+		db = p.open[name]
+	case p.server != nil:
+		db = p.server.DB(strings.TrimSuffix(filepath.Base(name), ".db"), 0)
+	case !create && !exists(file):
+		return nil, nil
+	default:
+		if err = os.MkdirAll(filepath.Dir(file), 0o700); err == nil {
+			db, err = kv.OpenBolt(file, time.Second)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	p.open[name] = db
+	if first, err := firstBucket(db); err != nil || first == nil && !create {
+		return nil, err
+	}
+	return db, nil
+}
+
+func firstBucket(db kv.DB) (name []byte, err error) {
+	err = db.View(func(tx kv.Tx) error {
+		if paths := tx.Paths(); paths != nil {
+			name = bytes.Clone(paths[0][0])
+		}
+		return nil
+	})
+	return name, err
+}
+
+func (p *place) close() {
+	for _, db := range p.open {
+		_ = db.Close() // all is committed
+	}
+	if p.server != nil {
+		p.server.Close()
+	}
+}
+
+// digest returns the SHA-256 of all keys and values; nil if there are none.
+func (p *place) digest(ctx context.Context) (sum []byte, _ error) {
+	h := sha256.New()
+	for _, name := range databases {
+		db, err := p.db(name, false)
+		if db != nil {
+			fmt.Fprintln(h, name)
+			err, sum = kv.Dump(ctx, db, h), h.Sum(nil)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return sum, nil
+}
+
+// ErrHalfCopied means that no node may start from this data.
+var ErrHalfCopied = errors.New("a copy to it was interrupted: run `mir store copy` again")
+
+// HalfCopied reports whether a copy to a data folder was interrupted.
+func HalfCopied(dir string) bool { return exists(filepath.Join(dir, copyFile)) }
+
+// CheckCopied returns ErrHalfCopied if a copy to a database was interrupted.
+func CheckCopied(server *postgres.Server) error {
+	mark, err := firstBucket(server.DB("copy", 0))
+	if mark != nil {
+		return ErrHalfCopied
+	}
+	return err
+}
+
+// Copy copies a stopped node's data to an empty place, or continues doing so. Each is a data folder or the URL of a
+// database. It compares both, and returns their digest. The index and the keys are left out. The error is kv.ErrLocked
+// if a node runs on either. vouched is that of [postgres.Open].
+func Copy(ctx context.Context, source, target string, vouched bool) ([]byte, error) {
+	var from, to place
+	defer from.close()
+	defer to.close()
+	if err := errors.Join(from.connect(source, vouched), to.connect(target, vouched)); err != nil {
+		return nil, err
+	}
+	if mark, err := from.db(copyFile, false); mark != nil || err != nil {
+		return nil, fmt.Errorf("the source: %w", cmp.Or(err, ErrHalfCopied))
+	}
+	sum, err := from.digest(ctx)
+	if sum == nil {
+		return nil, cmp.Or(err, errors.New("the source has no data: name the node's data_dir, or its store.url"))
+	}
+	if err := to.begin(ctx, sum); err != nil {
+		return nil, err
+	}
+	for _, name := range databases {
+		if err := copyOne(ctx, &from, &to, name); err != nil {
+			return nil, err
+		}
+	}
+	if copied, err := to.digest(ctx); !bytes.Equal(copied, sum) {
+		return nil, cmp.Or(err, errors.New("the copy differs from its source: did a node start? Copy to an empty place"))
+	}
+	if to.server != nil {
+		return sum, to.server.DB("copy", 0).Clear()
+	}
+	defer atomicfile.SyncDir(to.dir)
+	atomicfile.SyncDir(filepath.Join(to.dir, filepath.Dir(LogFile)))
+	return sum, os.Remove(filepath.Join(to.dir, copyFile))
+}
+
+func copyOne(ctx context.Context, from, to *place, name string) error {
+	source, err := from.db(name, false)
+	if source == nil {
+		return err
+	}
+	target, err := to.db(name, true)
+	if err != nil {
+		return err
+	}
+	return kv.Copy(ctx, source, target)
+}
+
+// begin marks the target, which must be empty, or a copy of the same source.
+func (p *place) begin(ctx context.Context, sum []byte) error {
+	var has []byte
+	mark, err := p.db(copyFile, false)
+	if mark != nil {
+		has, err = firstBucket(mark)
+	} else if err == nil {
+		has, err = p.digest(ctx)
+	}
+	if err != nil || has != nil && !bytes.Equal(has, sum) {
+		return cmp.Or(err, errors.New("the target has other data, and nothing is overwritten: name an empty one"))
+	}
+	if mark, err = p.db(copyFile, true); err != nil {
+		return err
+	}
+	return mark.Update(func(tx kv.Tx) error {
+		_, err := tx.CreateBucket(sum)
+		return err
+	})
+}

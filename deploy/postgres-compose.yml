@@ -1,0 +1,39 @@
+# One node as two processes on PostgreSQL, at the ports 8081 and 8082 of 127.0.0.1. docs/postgres.md says more. In this folder:
+#
+#   mkdir keys && mir key new --out keys/node.pem && openssl rand -hex 32 > keys/master && sudo chown -R 65532 keys
+#   DOMAIN=node.example docker compose -f postgres-compose.yml up --build --detach
+x-node: &node
+  build: ..
+  image: mirnode
+  read_only: true
+  cap_drop: [ALL]
+  restart: unless-stopped # also until the database is there
+  depends_on: [postgres]
+  environment:
+    MIR_DOMAIN: ${DOMAIN:?the domain of the node}
+    MIR_LISTEN: 0.0.0.0:8080
+    MIR_DATA_DIR: /data
+    MIR_ORIGIN_SIGNED_FILE: /data/signed
+    MIR_NODE_KEY: /keys/node.pem
+    MIR_ACCOUNTS_KEY_FILE: /keys/master
+    MIR_STORE_URL: postgres:///postgres?host=/socket&user=postgres
+
+services:
+  postgres: # a single server, which only its socket reaches
+    image: postgres:17
+    network_mode: none
+    restart: unless-stopped
+    environment: { POSTGRES_HOST_AUTH_METHOD: trust }
+    volumes: ["database:/var/lib/postgresql/data", "socket:/var/run/postgresql"]
+  one:
+    <<: *node
+    command: [node, "--store-listen=one:7947"]
+    ports: ["127.0.0.1:8081:8080"]
+    volumes: ["one:/data", "socket:/socket", "./keys:/keys:ro"]
+  two:
+    <<: *node
+    command: [node, "--store-listen=two:7947"]
+    ports: ["127.0.0.1:8082:8080"]
+    volumes: ["two:/data", "socket:/socket", "./keys:/keys:ro"]
+
+volumes: { database: {}, socket: {}, one: {}, two: {} }

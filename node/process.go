@@ -1,0 +1,199 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"fmt"
+	"net/http/httputil"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"mirnode/backup"
+	"mirnode/internal/wait"
+	"mirnode/protocol"
+	"mirnode/store"
+	"mirnode/store/kv"
+	"mirnode/store/kv/postgres"
+)
+
+// process is one of the processes of a node on a database. The one with the lease leads. Its listeners stay open while
+// it changes its role.
+type process struct {
+	node  *Node // has the listeners
+	db    *postgres.Server
+	self  postgres.Holder
+	proxy *httputil.ReverseProxy
+
+	epoch atomic.Int64                   // of the lease that it holds; 0: none
+	lease atomic.Pointer[postgres.Lease] // as it was last read
+	role  atomic.Pointer[role]           // nil between two roles
+
+	streams             context.Context // of feeds that it forwards
+	endStreams          context.CancelFunc
+	stopLease, stopRole func()
+}
+
+// beat is how often a process renews or reads the lease, and reads what others wrote.
+const beat = 200 * time.Millisecond
+
+// startPatience is how long a start waits for the leader, or for the database to come back.
+const startPatience = time.Minute
+
+func (n *Node) openProcess(ctx context.Context) (err error) {
+	c := &n.config
+	key, err := c.openNodeKey(n.logger)
+	if err != nil {
+		return err
+	}
+	p := &process{node: n, stopLease: func() {}, stopRole: func() {}}
+	if p.db, err = postgres.Open(c.Store.URL, c.Store.Synchronous); err != nil {
+		return fmt.Errorf("store.url: %w", err)
+	}
+	n.process = p
+	p.streams, p.endStreams = context.WithCancel(context.WithoutCancel(ctx))
+	if err := cmp.Or(p.db.Unsafe(), backup.CheckCopied(p.db)); err != nil {
+		return fmt.Errorf("store.url: %w", err)
+	}
+	if err := errors.Join(n.listen(ctx, p), p.listen(ctx, key)); err != nil {
+		return err
+	}
+	host, _ := os.Hostname()
+	dir, _ := filepath.Abs(c.DataDir)
+	p.self = postgres.Holder{
+		Name: host + ":" + dir, Address: n.internal.listener.Addr().String(), Closed: starting,
+		Settings: fmt.Sprintf("the log %s, the key %.16s and store.merge_claims %d", c.origin(),
+			protocol.Fingerprint(key.Public().(ed25519.PublicKey)), c.Store.MergeClaims),
+	}
+	if err := p.keepLease(ctx); err != nil {
+		return fmt.Errorf("store.url: %w", err)
+	}
+	p.stopLease = p.repeat(ctx, p.keepLease)
+	for end := time.Now().Add(startPatience); ; {
+		if err = p.keepRole(ctx); !errors.Is(err, kv.ErrUnavailable) || time.Now().After(end) || !wait.For(ctx, beat) {
+			break
+		}
+	}
+	if err == nil {
+		p.stopRole = p.repeat(ctx, p.keepRole)
+	}
+	return err
+}
+
+// repeat calls step at each beat, and logs when it begins and ceases to fail.
+func (p *process) repeat(ctx context.Context, step func(context.Context) error) (stop func()) {
+	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	var running sync.WaitGroup
+	running.Go(func() {
+		for said := ""; wait.For(ctx, beat); {
+			if err := step(ctx); err != nil && err.Error() != said {
+				said = err.Error()
+				p.node.logger.Error("the database cannot be used", "error", err)
+			} else if err == nil && said != "" {
+				said = ""
+				p.node.logger.Info("the database can be used again")
+			}
+		}
+	})
+	return func() {
+		cancel()
+		running.Wait()
+	}
+}
+
+// keepLease renews the lease, takes it if it has run out, or reads what its holder says.
+func (p *process) keepLease(context.Context) error {
+	if err := p.db.CheckReplication(); err != nil {
+		return err
+	}
+	if epoch := p.epoch.Load(); epoch != 0 {
+		return p.renew(epoch)
+	}
+	lease, err := p.db.Lease()
+	if err != nil {
+		return err
+	}
+	before, r := p.lease.Swap(&lease), p.role.Load()
+	if !lease.Live || before == nil && lease.Name == p.self.Name { // or it is this process's from before a crash
+		epoch, err := p.db.Take(lease, p.self)
+		p.epoch.Store(epoch)
+		return err
+	}
+	closed := lease.Closed
+	if lease.Settings != p.self.Settings {
+		err = fmt.Errorf("the leader has %s, and this process has %s", lease.Settings, p.self.Settings)
+		closed = err.Error()
+	}
+	if r != nil && !lease.Until.Equal(before.Until) { // a lease that nobody renews may be of a restored database
+		r.closed.Store(&closed)
+	}
+	return err
+}
+
+func (p *process) renew(epoch int64) error {
+	self := p.self
+	if r := p.role.Load(); r != nil && r.epoch == epoch {
+		self.Closed = ""
+		if err := r.store.Ready(); err != nil {
+			self.Closed = err.Error()
+		}
+	}
+	err := p.db.Renew(epoch, self, postgres.LeaseTime)
+	if errors.Is(err, postgres.ErrDeposed) {
+		p.epoch.CompareAndSwap(epoch, 0)
+	}
+	return cmp.Or(err, p.db.Unsafe())
+}
+
+// keepRole opens the parts that the lease asks for. A new leader reads all from the database, so it trusts no memory
+// from before its epoch.
+func (p *process) keepRole(ctx context.Context) error {
+	epoch, logger := p.epoch.Load(), p.node.logger
+	if r := p.role.Load(); r != nil && r.epoch == epoch {
+		err := r.store.Refresh()
+		if err == nil && r.follows() {
+			err = r.store.Relearned(ctx)
+		}
+		if !errors.Is(err, store.ErrBehind) {
+			return err
+		}
+		logger.Error("the database is behind this process: it was restored, or an asynchronous standby was promoted")
+	}
+	if err := p.closeRole(); err != nil {
+		logger.Warn("closing the last role", "error", err)
+	}
+	r, err := p.openRole(ctx, epoch)
+	if err != nil {
+		if !errors.Is(err, kv.ErrUnavailable) {
+			p.epoch.CompareAndSwap(epoch, 0) // another process may do better
+		}
+		return err
+	}
+	p.role.Store(r)
+	logger.Info("this process has its role", "leads", epoch != 0, "epoch", epoch)
+	return nil
+}
+
+func (p *process) closeRole() error {
+	if r := p.role.Swap(nil); r != nil {
+		return r.stop()
+	}
+	return nil
+}
+
+func (p *process) close() error {
+	impatient := time.AfterFunc(p.node.config.ShutdownTimeout, p.db.Close)
+	defer impatient.Stop()
+	p.stopRole()
+	err := p.closeRole()
+	p.stopLease()
+	if epoch := p.epoch.Load(); epoch != 0 {
+		_ = p.db.Renew(epoch, p.self, 0) // else it runs out
+	}
+	p.db.Close()
+	return err
+}
