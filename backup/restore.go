@@ -98,7 +98,7 @@ func exists(path string) bool {
 // Both are in the data folder, which may be a mount point, and all that its user can write.
 const stagingDir, swappingFile = ".restore", "restore-unfinished"
 
-// RestoredFile, in the data folder, names a log that was restored, until the node has confirmed where that ends.
+// RestoredFile is in the data folder. It names a log that was restored, until the node has confirmed where that ends.
 const RestoredFile = "restored"
 
 // Interrupted reports whether a data folder is half restored. No node may start from it.

@@ -111,7 +111,7 @@ func codesOfCopies(ctx context.Context, path, mediaType string) (codes []iscc.Co
 }
 
 func writeJPEG(from, to string) error {
-	data, err := os.ReadFile(from) //nolint:gosec // the caller's file
+	data, err := os.ReadFile(from)
 	if err != nil {
 		return err
 	}

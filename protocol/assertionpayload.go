@@ -85,7 +85,7 @@ func ParsePayload(signed []byte) (*AssertionPayload, error) {
 		return nil, err
 	}
 	p := &AssertionPayload{
-		Type: AssertionType(r.plain("type")), IssuerID: r.issuerID("issuerId"),
+		Type: AssertionType(r.plain("type")), IssuerID: r.issuerID(),
 		Context: r.boundedText("context"), Scope: r.boundedText("scope"),
 		Disputes: r.assertionID("disputes"), Supersedes: r.assertionID("supersedes"),
 		MimeType: r.mediaType("artifactMimeType"), ByteSize: r.size("artifactByteSize"),

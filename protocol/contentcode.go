@@ -32,7 +32,7 @@ func ParseContentCodePayload(signed []byte) (*ContentCodePayload, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &ContentCodePayload{IssuerID: r.issuerID("issuerId")}
+	p := &ContentCodePayload{IssuerID: r.issuerID()}
 	p.Timestamp, p.Time = r.timestamp("timestamp")
 	if !decodeHash(r.plain("artifactHash"), &p.Artifact) {
 		r.fail("hash the file's bytes with SHA-256", "artifactHash is not 64 hex digits")

@@ -37,7 +37,7 @@ func ParseMetadataEdit(data []byte) (*MetadataEdit, error) {
 		return nil, err
 	}
 	e := &MetadataEdit{
-		Home: r.domain("home"), AssertionID: r.assertionID("assertionId"), IssuerID: r.issuerID("issuerId"),
+		Home: r.domain("home"), AssertionID: r.assertionID("assertionId"), IssuerID: r.issuerID(),
 		Sequence: r.count("sequence"), Issued: r.moment("issuedAt"), statement: r.signed(),
 	}
 	v, _ := r.root.Lookup("metadata")

@@ -79,7 +79,8 @@ func (r *memberReader) plain(name string) string {
 	return s
 }
 
-func (r *memberReader) issuerID(name string) string {
+func (r *memberReader) issuerID() string {
+	const name = "issuerId"
 	s := r.plain(name)
 	if !IsIssuerID(s) {
 		r.fail("an issuer's ID is issuer_ and 32 lower-case hex digits", "%s %s is not an issuer ID", name, quote(s))

@@ -44,7 +44,7 @@ func ParseRevocationPayload(signed []byte) (*RevocationPayload, error) {
 	}
 	p := &RevocationPayload{
 		Action: RevocationAction(r.plain("action")), AssertionID: r.assertionID("assertionId"),
-		IssuerID: r.issuerID("issuerId"), Reason: r.boundedText("reason"),
+		IssuerID: r.issuerID(), Reason: r.boundedText("reason"),
 	}
 	p.Timestamp, p.Time = r.timestamp("timestamp")
 	if p.Action != ActionRevoke && p.Action != ActionSupersede {

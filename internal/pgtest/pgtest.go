@@ -119,7 +119,7 @@ func (p *Pair) command(name string, args ...string) *exec.Cmd {
 	if debian, _ := filepath.Glob("/usr/lib/postgresql/*/bin/" + name); debian != nil {
 		name = debian[len(debian)-1]
 	}
-	c := exec.CommandContext(context.Background(), name, args...)
+	c := exec.CommandContext(context.Background(), name, args...) //nolint:gosec // programs of PostgreSQL
 	c.Dir, c.SysProcAttr = p.dir, &syscall.SysProcAttr{Credential: p.user}
 	return c
 }

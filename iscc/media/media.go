@@ -37,7 +37,7 @@ func Code(ctx context.Context, path, mediaType string) (c iscc.Code, err error) 
 }
 
 func fileImageCode(path string) (iscc.Code, error) {
-	file, err := os.Open(path) //nolint:gosec // the caller's own file
+	file, err := os.Open(path)
 	if err != nil {
 		return iscc.Code{}, err
 	}

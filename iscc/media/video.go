@@ -46,7 +46,7 @@ func videoCode(ctx context.Context, path string) (c iscc.Code, err error) {
 	if err != nil {
 		return c, err
 	}
-	signature, _ := os.ReadFile(filepath.Join(dir, "frames")) //nolint:gosec // there is none without frames
+	signature, _ := os.ReadFile(filepath.Join(dir, "frames")) // there is none without frames
 	frames, err := ReadSignature(signature)
 	return iscc.OfFrames(frames), err
 }

@@ -18,7 +18,8 @@ const copyHeader = "PGCOPY\n\xff\r\n\x00" + "\x00\x00\x00\x00" + "\x00\x00\x00\x
 // copyBulk sends large sets of keys by COPY, which costs the server far less than INSERT … ON CONFLICT. They are nearly
 // always new. If one is not, all stay unsent.
 func (t *tx) copyBulk() error {
-	rows, size := append(t.db.bulk[:0], copyHeader...), 0
+	rows, size := t.db.bulk[:0], 0
+	rows = append(rows, copyHeader...)
 	deleted := map[*bucket][]string{}
 	for _, b := range t.buckets {
 		if len(b.unsent) < bulkKeys {

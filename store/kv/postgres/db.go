@@ -113,7 +113,7 @@ func (d *db) Update(write func(kv.Tx) error) error {
 	if err := t.copyBulk(); err != nil {
 		return err
 	}
-	token := binary.BigEndian.AppendUint64(nil, rand.Uint64())
+	token := binary.BigEndian.AppendUint64(nil, rand.Uint64()) //nolint:gosec // unique, and no secret
 	if err = d.commit(t, slices.Concat(token, before[:min(len(before), tokenBytes*(keptTokens-1))])); err == nil {
 		return nil
 	}

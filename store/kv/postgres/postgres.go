@@ -73,7 +73,7 @@ func parse(address string) (*pgxpool.Config, error) {
 			return nil, errors.New("over TCP it needs sslmode=verify-full, and sslrootcert=FILE for an authority of your own")
 		}
 	}
-	c.RuntimeParams["search_path"] = pgx.Identifier{cmp.Or(c.RuntimeParams["search_path"], "mirnode")}.Sanitize()
+	c.RuntimeParams["search_path"] = pgx.Identifier{cmp.Or(c.RuntimeParams["search_path"], "mirnode")}.Sanitize() //nolint:misspell // a name of pgx
 	c.ValidateConnect = pgconn.ValidateConnectTargetSessionAttrsReadWrite
 	c.ConnectTimeout = cmp.Or(c.ConnectTimeout, 3*time.Second)
 	c.OnNotice, config.BeforeConnect = noteWarning, forbidCancel

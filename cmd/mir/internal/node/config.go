@@ -37,7 +37,7 @@ func loadConfig(cmd *cobra.Command) (node.Config, error) {
 // becomeOwner has root go on as the node's user, so that it sees what the node would, and leaves no file that the node
 // cannot open. That is the named one, else the owner of the data folder. It returns the name, or "" if nothing changed.
 func becomeOwner(name, dataDir string) (string, error) {
-	account := new(user.User)
+	var account *user.User
 	info, err := os.Stat(dataDir)
 	switch {
 	case name != "":
