@@ -18,7 +18,8 @@ import (
 )
 
 // copyFile is a DB that has, while a copy is unfinished, a bucket named by the digest of its source.
-const copyFile = "copy.db"
+// Afterwards that of the source has the bucket moved: two places that go on with one log would fork it.
+const copyFile, moved = "copy.db", "moved"
 
 // place is a data folder, or a database.
 type place struct {
@@ -28,7 +29,7 @@ type place struct {
 }
 
 func (p *place) connect(where string, vouched bool) (err error) {
-	if p.open = map[string]kv.DB{}; !strings.Contains(where, "://") {
+	if p.open = map[string]kv.DB{}; !strings.ContainsAny(where, ":=@") || exists(where) {
 		p.dir = where
 		return nil
 	}
@@ -101,17 +102,18 @@ func (p *place) digest(ctx context.Context) (sum []byte, _ error) {
 	return sum, nil
 }
 
-// ErrHalfCopied means that no node may start from this data.
-var ErrHalfCopied = errors.New("a copy to it was interrupted: run `mir store copy` again")
+// ErrNotCurrent means that no node may start from this data.
+var ErrNotCurrent = errors.New("`mir store copy` has moved this data away, or was interrupted while it wrote it: " +
+	"start the node from the target of a finished copy")
 
-// HalfCopied reports whether a copy to a data folder was interrupted.
-func HalfCopied(dir string) bool { return exists(filepath.Join(dir, copyFile)) }
+// NotCurrent reports whether a data folder is the source or the unfinished target of a copy.
+func NotCurrent(dir string) bool { return exists(filepath.Join(dir, copyFile)) }
 
-// CheckCopied returns ErrHalfCopied if a copy to a database was interrupted.
-func CheckCopied(server *postgres.Server) error {
+// CheckCurrent returns ErrNotCurrent if a database is the source or the unfinished target of a copy.
+func CheckCurrent(server *postgres.Server) error {
 	mark, err := firstBucket(server.DB("copy", 0))
 	if mark != nil {
-		return ErrHalfCopied
+		return ErrNotCurrent
 	}
 	return err
 }
@@ -126,8 +128,8 @@ func Copy(ctx context.Context, source, target string, vouched bool) ([]byte, err
 	if err := errors.Join(from.connect(source, vouched), to.connect(target, vouched)); err != nil {
 		return nil, err
 	}
-	if mark, err := from.db(copyFile, false); mark != nil || err != nil {
-		return nil, fmt.Errorf("the source: %w", cmp.Or(err, ErrHalfCopied))
+	if mark, err := from.mark(); mark != nil && string(mark) != moved || err != nil {
+		return nil, fmt.Errorf("the source: %w", cmp.Or(err, ErrNotCurrent))
 	}
 	sum, err := from.digest(ctx)
 	if sum == nil {
@@ -143,6 +145,9 @@ func Copy(ctx context.Context, source, target string, vouched bool) ([]byte, err
 	}
 	if copied, err := to.digest(ctx); !bytes.Equal(copied, sum) {
 		return nil, cmp.Or(err, errors.New("the copy differs from its source: did a node start? Copy to an empty place"))
+	}
+	if err := from.setMark([]byte(moved)); err != nil {
+		return nil, fmt.Errorf("retiring the source: %w", err)
 	}
 	if to.server != nil {
 		return sum, to.server.DB("copy", 0).Clear()
@@ -166,21 +171,31 @@ func copyOne(ctx context.Context, from, to *place, name string) error {
 
 // begin marks the target, which must be empty, or a copy of the same source.
 func (p *place) begin(ctx context.Context, sum []byte) error {
-	var has []byte
-	mark, err := p.db(copyFile, false)
-	if mark != nil {
-		has, err = firstBucket(mark)
-	} else if err == nil {
+	has, err := p.mark()
+	if has == nil && err == nil {
 		has, err = p.digest(ctx)
 	}
 	if err != nil || has != nil && !bytes.Equal(has, sum) {
 		return cmp.Or(err, errors.New("the target has other data, and nothing is overwritten: name an empty one"))
 	}
-	if mark, err = p.db(copyFile, true); err != nil {
+	return p.setMark(sum)
+}
+
+func (p *place) mark() ([]byte, error) {
+	db, err := p.db(copyFile, false)
+	if db == nil {
+		return nil, err
+	}
+	return firstBucket(db)
+}
+
+func (p *place) setMark(name []byte) error {
+	mark, err := p.db(copyFile, true)
+	if err != nil {
 		return err
 	}
 	return mark.Update(func(tx kv.Tx) error {
-		_, err := tx.CreateBucket(sum)
+		_, err := tx.CreateBucket(name)
 		return err
 	})
 }

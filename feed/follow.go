@@ -45,7 +45,7 @@ func (f *Feed) follow() {
 		case <-f.ctx.Done():
 		case <-f.o.Store.Committed():
 		case <-tick.C:
-			f.warn("forks are not in the feed yet", f.change((*change).newForks))
+			f.warn("the feed cannot be brought up to date", f.change((*change).newForks))
 			if now := f.o.Now(); now.Sub(expired).Abs() >= expireEvery {
 				more, err := f.expire()
 				if f.warn("old events are not deleted yet", err); !more {

@@ -56,8 +56,11 @@ func (c *Config) Expect() backup.Expect {
 
 // checkRestored refuses to continue a restored log if nothing can tell where it ended.
 func (c *Config) checkRestored() error {
-	if backup.HalfCopied(c.DataDir) {
-		return backup.ErrHalfCopied
+	if c.Store.URL != "" {
+		return nil
+	}
+	if backup.NotCurrent(c.DataDir) {
+		return backup.ErrNotCurrent
 	}
 	if backup.Interrupted(c.DataDir) {
 		return errors.New("a restore was interrupted: run `mir restore` again")

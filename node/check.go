@@ -65,6 +65,9 @@ func (c *Config) Warnings() []string {
 		warnings = append(warnings, "origin.signed_file: the node cannot write beside data_dir, and would not notice "+
 			"an older copy of its data: name a file outside of data_dir that it can write")
 	}
+	if c.Store.URL != "" {
+		warnings = append(warnings, "store.url: only a start connects to the database, and compares the processes' keys")
+	}
 	if c.Network == Development {
 		return warnings
 	}

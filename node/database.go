@@ -29,7 +29,7 @@ func (c *Config) databaseSettings() []Setting {
 }
 
 // ErrInDatabase is returned for work on the files of a node that has none.
-var ErrInDatabase = errors.New("with store.url the data is in PostgreSQL: use its backups, or `mir store copy`")
+var ErrInDatabase = errors.New("with store.url the data is in PostgreSQL: use its own tools")
 
 func (c *Config) checkDatabase() error {
 	if c.Store.URL == "" {

@@ -1,9 +1,11 @@
 package node
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/ed25519"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"net/http/httputil"
@@ -14,6 +16,7 @@ import (
 	"time"
 
 	"mirnode/backup"
+	"mirnode/internal/textfile"
 	"mirnode/internal/wait"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -56,18 +59,20 @@ func (n *Node) openProcess(ctx context.Context) (err error) {
 	}
 	n.process = p
 	p.streams, p.endStreams = context.WithCancel(context.WithoutCancel(ctx))
-	if err := cmp.Or(p.db.Unsafe(), backup.CheckCopied(p.db)); err != nil {
+	if err := cmp.Or(p.db.Unsafe(), backup.CheckCurrent(p.db)); err != nil {
 		return fmt.Errorf("store.url: %w", err)
 	}
 	if err := errors.Join(n.listen(ctx, p), p.listen(ctx, key)); err != nil {
 		return err
 	}
+	master, _ := textfile.Read(c.Accounts.KeyFile, textfile.MaxSmall) // it was validated
 	host, _ := os.Hostname()
 	dir, _ := filepath.Abs(c.DataDir)
 	p.self = postgres.Holder{
 		Name: host + ":" + dir, Address: n.internal.listener.Addr().String(), Closed: starting,
-		Settings: fmt.Sprintf("the log %s, the key %.16s and store.merge_claims %d", c.origin(),
-			protocol.Fingerprint(key.Public().(ed25519.PublicKey)), c.Store.MergeClaims),
+		Settings: fmt.Sprintf("the log %s, node_key %.16s, master key %.4x and store.merge_claims %d", c.origin(),
+			protocol.Fingerprint(key.Public().(ed25519.PublicKey)),
+			sha256.Sum256(bytes.Join(bytes.Fields(master), nil)), c.Store.MergeClaims),
 	}
 	if err := p.keepLease(ctx); err != nil {
 		return fmt.Errorf("store.url: %w", err)
@@ -125,7 +130,7 @@ func (p *process) keepLease(context.Context) error {
 	}
 	closed := lease.Closed
 	if lease.Settings != p.self.Settings {
-		err = fmt.Errorf("the leader has %s, and this process has %s", lease.Settings, p.self.Settings)
+		err = fmt.Errorf("processes must not differ: the leader has %s, and this process has %s", lease.Settings, p.self.Settings)
 		closed = err.Error()
 	}
 	if r != nil && !lease.Until.Equal(before.Until) { // a lease that nobody renews may be of a restored database

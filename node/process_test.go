@@ -211,6 +211,11 @@ func TestProcessesUnderFire(t *testing.T) {
 func TestProcessesAreOneNode(t *testing.T) {
 	s := newShared(t)
 	leader, follower := s.ready(s.process(0)), s.ready(s.process(1))
+	other := s.config
+	other.DataDir, other.Accounts.KeyFile = t.TempDir(), writeFile(t, "other", strings.Repeat("cd", 32))
+	if _, err := node.New(t.Context(), other, slog.New(slog.DiscardHandler)); !strings.Contains(textOf(err), "must not differ") {
+		t.Fatal("another master key:", err)
+	}
 	erased := claim(t, "shop.test", 1)
 	submit(t, follower, erased)
 	s.mir("admin", "erase", "--reason", "asked for", erased.ID(), "--operator", s.operator(1))
@@ -271,14 +276,26 @@ func TestCopyThereAndBack(t *testing.T) {
 	s.pg.Exec("ALTER TABLE mirnode.keys ADD CONSTRAINT midway CHECK (position('shop.test' IN v) = 0)")
 	_, failed := backup.Copy(t.Context(), dir, database, false)
 	s.config.Store.URL = database
-	if _, err := node.New(t.Context(), s.config, slog.New(slog.DiscardHandler)); failed == nil || !errors.Is(err, backup.ErrHalfCopied) {
+	if _, err := node.New(t.Context(), s.config, slog.New(slog.DiscardHandler)); failed == nil || !errors.Is(err, backup.ErrNotCurrent) {
 		t.Fatal(failed, err)
 	}
 	s.pg.Exec("ALTER TABLE mirnode.keys DROP CONSTRAINT midway")
-	if there, again := s.mir("store", "copy", "--from", dir, "--to", database), s.mir("store", "copy", "--from", database, "--to", t.TempDir()); there != again {
+	first, between := database, t.TempDir()
+	database = s.pg.URL("second")
+	there := s.mir("store", "copy", "--from", dir, "--to", first)
+	s.mir("store", "copy", "--from", first, "--to", between)
+	if again := s.mir("store", "copy", "--from", between, "--to", database); there != again {
 		t.Error(there, again)
 	}
-	serve(database, t.TempDir())
+	for _, s.config.Store.URL = range []string{"", first} {
+		if _, err := node.New(t.Context(), s.config, slog.New(slog.DiscardHandler)); !errors.Is(err, backup.ErrNotCurrent) {
+			t.Fatal("a start from a source:", err)
+		}
+	}
+	if _, err := backup.Copy(t.Context(), dir, "host=db password=x", false); !strings.Contains(textOf(err), "postgres://") {
+		t.Error(err)
+	}
+	serve(database, dir)
 	if _, err := backup.Copy(t.Context(), database, dir, false); !strings.Contains(textOf(err), "nothing is overwritten") {
 		t.Error(err)
 	}
