@@ -502,7 +502,8 @@ func TestNearMisses(t *testing.T) {
 	payload.Context = "Köln"
 	sent := payload.Encode()
 	for want, signed := range map[string][]byte{
-		`\u00f6`: escaped(sent), "with a line break": append(payload.Encode(), '\n'), "unsorted members: type": reversed(sent),
+		`\u00f6`: escaped(sent), "with a line break": append(payload.Encode(), '\n'), "unsorted members: version, type": reversed(sent),
+		"byte order mark": []byte("\ufeff" + string(sent)),
 	} {
 		_, err := h.service.Create(t.Context(), one.caller(), assertions.Submission{Signed: assertions.Signed{
 			Payload: sent, PayloadIsText: true, Signature: base64.StdEncoding.EncodeToString(one.signer.sign(signed)),

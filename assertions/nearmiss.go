@@ -58,6 +58,8 @@ func (in *Signed) guesses() iter.Seq2[string, string] {
 			name, form := base[0], base[1]
 			if !yield(name+", without a line break at its end", form) ||
 				!yield(name+", with a line break at its end, as echo and jq add", form+"\n") ||
+				!yield(name+", after a byte order mark", "\ufeff"+form) ||
+				!yield(name+", after a byte order mark and with CR LF at its end", "\ufeff"+form+"\r\n") ||
 				!yield(name+", with CR LF at its end", form+"\r\n") ||
 				!yield(name+`, with escapes such as \u00f6 for ö`, string(inASCII([]byte(form)))) {
 				return

@@ -84,7 +84,7 @@ func TestAnswersAreBounded(t *testing.T) {
 			fmt.Fprint(w, `{"domain":7}`)
 			return
 		}
-		fmt.Fprint(w, strings.Repeat("x", translog.MaxCheckpointBytes+1))
+		fmt.Fprint(w, strings.Repeat("x", translog.MaxNoteBytes+1))
 	})
 	if _, err := c.Log().Checkpoint(t.Context()); !errors.Is(err, client.ErrAnswer) {
 		t.Errorf("a large checkpoint: %v", err)

@@ -49,6 +49,9 @@ func Parse(data []byte, limits Limits) (Value, error) {
 	if bytes.HasPrefix(data, []byte("\xef\xbb\xbf")) {
 		return Value{}, &Error{Kind: ErrSyntax, Detail: "the document starts with a byte order mark"}
 	}
+	if start := string(data[:min(len(data), 2)]); start == "\xff\xfe" || start == "\xfe\xff" || start == "{\x00" {
+		return Value{}, &Error{Kind: ErrSyntax, Detail: "the document is in UTF-16: save it as UTF-8"}
+	}
 	p := parsers.Get().(*parser)
 	defer p.release()
 	p.buf = *bytes.NewBuffer(data)

@@ -71,7 +71,8 @@ func readKeys(cmd *cobra.Command, path, name string) ([]protocol.DomainKey, erro
 	}
 	if len(file.Keys) == 0 && !holdsEntries(data) {
 		return nil, cli.WithHint(fmt.Sprintf("--keys %s: the file contains no keys", path),
-			"Give a mir.json, as `mir key publish` prints it, or an object that maps names to such entries.")
+			"Give a mir.json, as `mir key publish` prints it, or an object that maps names to such entries. "+
+				"Of the answer to GET /node, give the value of log.key.")
 	}
 	for _, problem := range file.Problems {
 		cli.Note(cmd, "warning: %s: %s", path, problem)

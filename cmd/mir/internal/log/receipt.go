@@ -158,6 +158,11 @@ func (r *receiptReport) verify(
 	if r.Cosigners, err = keys.Cosigners(cmd.Context(), checkpoint); err != nil {
 		return err
 	}
+	for _, given := range keys.GivenCosigners {
+		if len(checkpoint.Cosigners(given.Verifiers)) == 0 {
+			cli.Note(cmd, "warning: this receipt has no cosignature of %s", given.Verifiers[0].Name())
+		}
+	}
 	entry, _, err := receipt.Verify(v)
 	if err != nil {
 		fault := "proof"
