@@ -1,6 +1,7 @@
 package api
 
 import (
+	"bytes"
 	"errors"
 	"net/http"
 	"time"
@@ -56,6 +57,10 @@ func (a *API) verdictOn(c *gin.Context, document []byte, policy verifier.Policy)
 	}
 	claim, err := a.parse(c.Request.Context(), document)
 	if refusal, ok := errors.AsType[*protocol.Error](err); ok {
+		if bytes.Contains(document, receiptPrefix) && bytes.Contains(document, []byte(`"claimId"`)) {
+			refusal = new(*refusal)
+			refusal.Hint = "this is a node's answer: send the text of its member receipt, or the claim"
+		}
 		return a.notAClaim(c, document, policy, refusal)
 	}
 	if err != nil {

@@ -155,7 +155,8 @@ func logKeyArgument(cmd *cobra.Command, value string) ([]LogKey, error) {
 	}
 	if !cli.Exists(value) {
 		return nil, cli.WithHint(fmt.Sprintf("--%s %q is neither a key nor a file", cli.FlagLogKey, value),
-			"Give the node's verifier key (name+hash+key), the 43 characters of its public key, or a file of either.")
+			"Give the node's verifier key (name+hash+key), the 43 characters of its public key, or a file of either. "+
+				"GET /node has it as log.key.")
 	}
 	data, err := textfile.Read(value, protocol.MaxKeyDocumentBytes)
 	if err != nil {
