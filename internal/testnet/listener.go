@@ -90,7 +90,8 @@ func (l *listener) run() {
 func (l *listener) sort(c net.Conn) {
 	first := make([]byte, 1)
 	_ = c.SetReadDeadline(time.Now().Add(firstByteTimeout))
-	stop := context.AfterFunc(l.ctx, func() { _ = c.Close() })
+	raw := c // c is replaced below, while this may run
+	stop := context.AfterFunc(l.ctx, func() { _ = raw.Close() })
 	_, err := io.ReadFull(c, first)
 	stop() // the server closes its connections itself
 	if err != nil {
