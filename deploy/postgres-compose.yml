@@ -12,7 +12,7 @@ x-node: &node
   environment:
     MIR_DOMAIN: ${DOMAIN:?the domain of the node}
     MIR_LISTEN: 0.0.0.0:8080
-    MIR_DATA_DIR: /data
+    MIR_DATA_DIR: /data/node
     MIR_ORIGIN_SIGNED_FILE: /data/signed
     MIR_NODE_KEY: /keys/node.pem
     MIR_ACCOUNTS_KEY_FILE: /keys/master
