@@ -97,19 +97,23 @@ func submitList(cmd *cobra.Command, node *cli.Client, retryFor time.Duration, in
 }
 
 // stream submits a list. Claims are read while others are submitted, and those that have arrived by
-// then make the next batch.
+// then make the next batch. Claims that were read together stay together, as far as a batch has room.
 func (s *submission) stream(list *cli.Documents) error {
 	ctx, cancel := context.WithCancel(s.cmd.Context())
 	defer cancel()
-	arrived := make(chan []byte, submitBatch)
+	type arrival struct {
+		text []byte
+		more bool // the next one is read already
+	}
+	arrived := make(chan arrival, submitBatch)
 	ended := make(chan error, 1)
 	go func() {
 		defer close(arrived)
 		for {
 			claims, err := list.Block(submitBatch)
-			for _, claim := range claims {
+			for i, claim := range claims {
 				select {
-				case arrived <- claim.Text:
+				case arrived <- arrival{claim.Text, i+1 < len(claims)}:
 				case <-ctx.Done():
 					ended <- ctx.Err()
 					return
@@ -122,9 +126,12 @@ func (s *submission) stream(list *cli.Documents) error {
 		}
 	}()
 	for claim := range arrived {
-		batch := [][]byte{claim}
-		for range min(len(arrived), submitBatch-1) {
-			batch = append(batch, <-arrived)
+		batch := [][]byte{claim.text}
+		for len(batch) < submitBatch && (claim.more || len(arrived) > 0) {
+			var open bool
+			if claim, open = <-arrived; open {
+				batch = append(batch, claim.text)
+			}
 		}
 		if err := s.batch(batch); err != nil {
 			return err
