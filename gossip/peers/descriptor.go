@@ -129,13 +129,20 @@ func (r *Registry) acceptable(d *protocol.Descriptor, seed bool) error {
 // maxSequenceAhead is how far in the future a sequence number may lie, read as Unix time.
 const maxSequenceAhead = 10 * time.Minute
 
+func inFuture(sequence uint64, now time.Time) bool {
+	return sequence > uint64(now.Add(maxSequenceAhead).Unix())
+}
+
 // newer reports whether a descriptor follows another one of its domain: by its sequence number,
 // which nodes take from their clock (see Self). A node whose clock once ran ahead, and which lost
 // its disk since, starts below the number that its peers know. So where one of the two numbers
-// lies in the future, the time of issue decides.
+// lies in the future, the time of issue decides; but not against a higher number and a later log,
+// since that time may be wrong too.
 func newer(d, old *protocol.Descriptor, now time.Time) bool {
-	limit := uint64(now.Add(maxSequenceAhead).Unix())
-	if max(d.Sequence, old.Sequence) > limit && !d.Issued.Equal(old.Issued) {
+	if d.Sequence > old.Sequence && d.Origin.Epoch > old.Origin.Epoch {
+		return true
+	}
+	if inFuture(max(d.Sequence, old.Sequence), now) && !d.Issued.Equal(old.Issued) {
 		return d.Issued.After(old.Issued)
 	}
 	return d.Sequence > old.Sequence

@@ -49,7 +49,7 @@ type Self struct {
 	o SelfOptions
 
 	mu      sync.Mutex
-	current *protocol.Descriptor // owned by mu; never nil
+	current *protocol.Descriptor // owned by mu; nil only within NewSelf
 }
 
 // NewSelf reads or makes the descriptor and stores it. The error is that of State, or a
@@ -105,7 +105,10 @@ func (s *Self) Ensure(ctx context.Context) (changed bool, next time.Time, err er
 // renew makes a new descriptor, unless old has the same content and is young enough.
 func (s *Self) renew(ctx context.Context, old *protocol.Descriptor) error {
 	now := s.o.Now()
-	if old != nil && s.content(old) == s.wanted() && old.Valid(now) && now.Before(old.Issued.Add(descriptorRenew)) {
+	// Peers order such a number by its time of issue (see newer), which a clock that was behind may have written.
+	doubted := old != nil && s.Descriptor() == nil && inFuture(old.Sequence, now)
+	if old != nil && !doubted && s.content(old) == s.wanted() && old.Valid(now) &&
+		now.Before(old.Issued.Add(descriptorRenew)) {
 		s.set(old)
 		return nil
 	}

@@ -101,3 +101,31 @@ func TestSelfLogLater(t *testing.T) {
 		t.Errorf("logged %d times", len(log.entries))
 	}
 }
+
+// TestAClockAheadAndThenBehind: the sequence number lies in the future, so that the time of issue
+// decides, and that went back. Peers follow to the next log at once, and to another URL when the clock is right.
+func TestAClockAheadAndThenBehind(t *testing.T) {
+	w := newWorld()
+	w.publish("node1.test")
+	peer := w.registry(t, func(o *peers.Options) { o.Admission, o.Domain = peers.Open, "node2.test" })
+	for i, step := range []struct {
+		clock    time.Duration
+		epoch    int
+		url      string
+		followed bool
+	}{
+		{8760 * time.Hour, 1, "https://node1.test", false},
+		{0, 1, "https://node1.test", true},
+		{-time.Hour, 2, "https://node1.test", true},
+		{-2 * time.Hour, 2, "https://moved.test", false},
+		{0, 2, "https://moved.test", true},
+	} {
+		w.advance(time.Second)
+		self := w.self(t, &ownLog{}, func(o *peers.SelfOptions) {
+			o.Origin.Epoch, o.URL, o.Now = step.epoch, step.url, func() time.Time { return w.Now().Add(step.clock) }
+		})
+		if err := peer.Observe(t.Context(), self.Descriptor().Raw(), "test"); (err == nil) != step.followed {
+			t.Errorf("step %d: %v", i, err)
+		}
+	}
+}
