@@ -1,6 +1,7 @@
 package federation_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"mirnode/client"
@@ -136,4 +138,30 @@ func (w *world) restore() {
 	w.awaitAgreement()
 	w.wantReceipts(0, promised)
 	w.wantNoForks()
+}
+
+// TestPeersFollowTheNextLog does so without memberlist, which would name the new descriptor.
+func TestPeersFollowTheNextLog(t *testing.T) {
+	t.Parallel()
+	flags := []string{"--gossip-listen=", "--gossip-advertise="}
+	w := startWorld(t, cluster.Options{Nodes: 2, Flags: func(int) []string { return flags }})
+	claims := w.claims(4)
+	w.submit(0, claims[0])
+	w.awaitClaims([]int{1}, claims[0])
+	w.submit(1, claims[3])
+	w.Await("the exchange of descriptors after a start is over, as a cosignature shows", func(ctx context.Context) error {
+		logs, err := w.logs(ctx, 1)
+		if err == nil && !strings.Contains(logs[w.origin(1).String()].Checkpoint, "— node1.test") {
+			err = errors.New("no cosignature")
+		}
+		return err
+	})
+	w.Must(w.Stop(0), w.SetFlags(0, append(flags, "--origin-epoch=2")...))
+	w.restart(0)
+	w.submit(0, claims[1])
+	w.submit(1, claims[2])
+	w.awaitClaims([]int{0, 1}, claims...)
+	if log, err := os.ReadFile(w.Node(1).LogFile); err != nil || bytes.Contains(log, []byte("invalid data")) {
+		t.Errorf("the peer is blamed for its next log (%v):\n%s", err, log)
+	}
 }

@@ -103,7 +103,6 @@ lose_the_key() {
 }
 
 the_peer_follows() {
-	mir admin peer retry node.example --operator unix:/opt/peer/operator.sock
 	soon mir claim get "$(claim 4 shop3.pem | mir claim submit --json | grep -o 'claim_[0-9a-f]*')" --node https://peer.example
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"sync"
 
+	"mirnode/gossip/peers"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -73,4 +74,15 @@ func (m *Mirror) noteHeldUp(origin protocol.Origin, err error, behind bool) {
 	case errors.Is(err, ErrFuture):
 		m.registry.HeldUp(origin.Domain, err)
 	}
+}
+
+// noteNextLog reports whether a name is that of a later log than the peer's descriptor has. The
+// descriptor is then read again.
+func (m *Mirror) noteNextLog(p peers.Peer, name string) bool {
+	origin, err := protocol.ParseOrigin(name)
+	next := err == nil && origin.Domain == p.Domain && origin.Epoch > p.Origin.Epoch
+	if next {
+		m.registry.Wake(p.Domain)
+	}
+	return next
 }

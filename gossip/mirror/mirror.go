@@ -77,6 +77,8 @@ type Registry interface {
 	// HeldUp records why a peer's log is not taken although the peer did nothing wrong; nil clears
 	// it.
 	HeldUp(domain string, err error)
+	// Wake has the domain's descriptor read again soon.
+	Wake(domain string)
 }
 
 // Verifier verifies records. An error means that there is no verdict: a *protocol.UnreachableError,

@@ -88,11 +88,13 @@ func (m *Mirror) checkLog(ctx context.Context, p peers.Peer, h *logAnswer) (plan
 	origin, err := protocol.ParseOrigin(h.Origin)
 	key, ok := m.key(h.Origin)
 	if err != nil || !ok {
+		if owner, admitted := m.registry.Peer(origin.Domain); admitted {
+			m.noteNextLog(owner, h.Origin)
+		}
 		return planner.Hint{}, false, nil //nolint:nilerr // not mirrored, or a name of a later version
 	}
 	c, err := translog.ParseCheckpoint([]byte(h.Checkpoint), key)
 	if own, _ := m.store.LogStatus(h.Origin); errors.Is(err, translog.ErrSignature) && origin == m.own.Origin &&
-
 		(own.Size == 0 || m.store.OtherKey()) {
 		return planner.Hint{}, false, nil // this node may have lost its key, which is not the peer's fault
 	}

@@ -73,6 +73,9 @@ func (r *remoteLog) checkpoint(ctx context.Context) (translog.Checkpoint, error)
 	}
 	c, err := translog.ParseCheckpoint(data, r.key)
 	if err != nil {
+		if name, _ := translog.NoteOrigin(data); r.m.noteNextLog(r.peer, name) {
+			return translog.Checkpoint{}, ErrBehind
+		}
 		return translog.Checkpoint{}, fmt.Errorf("%w%.0w", r.invalid("its checkpoint of %s: %v", r.origin, err), err)
 	}
 	return c, nil

@@ -444,3 +444,5 @@ func (n *node) askedRecords() int {
 	defer n.mu.Unlock()
 	return n.records
 }
+
+func (*registry) Wake(string) {}

@@ -32,6 +32,7 @@ type peer struct {
 	silent    bool          // a poll or hint failed since its last answer, and not only pulls
 
 	polling bool
+	rewind  bool // its next poll asks for all logs
 	urgent  bool // is in pollPlan.urgent
 	gone    bool // no longer admitted
 
@@ -89,7 +90,12 @@ func (p *Planner) SetPeers(now time.Time, infos []PeerInfo) {
 		}
 		p.live = append(p.live, i)
 		p.peers[i].registrableDomain = info.RegistrableDomain
+		logs := len(p.peers[i].origins)
 		p.own(i, info.Origins[:min(len(info.Origins), MaxOriginsPerPeer)])
+		if known && len(p.peers[i].origins) > logs { // polls have skipped the new log while it was unknown
+			p.peers[i].rewind = true
+			p.pollSoon(i)
+		}
 	}
 	p.refreshNeighbours()
 	p.planPolls(fresh > 0)

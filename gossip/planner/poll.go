@@ -164,6 +164,9 @@ func (p *Planner) poll(i int32) {
 	if peer.polling {
 		return
 	}
+	if peer.rewind {
+		peer.since, peer.rewind = "", false
+	}
 	peer.polling, peer.asked = true, p.now
 	p.actions = append(p.actions, Poll{Peer: peer.id, Since: peer.since})
 }
