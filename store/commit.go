@@ -1,0 +1,368 @@
+package store
+
+import (
+	"errors"
+	"slices"
+
+	"mirnode/protocol"
+	"mirnode/store/kv"
+	"mirnode/translog"
+)
+
+// The committer's part of an append: steps 3 to 7 of append.go.
+
+// commit writes the requests that the committer took from the queue, and answers each. It uses
+// one transaction, unless several requests with preconditions are about one artifact: the second of
+// them is checked after the first is written.
+func (s *Store) commit(requests []*request) {
+	for len(requests) > 0 {
+		now, later := splitByArtifact(requests)
+		s.commitTogether(now)
+		requests = later
+	}
+}
+
+// commitTogether writes requests in one transaction, and answers each. It drops those whose callers
+// have gone, and refuses those whose preconditions do not hold.
+func (s *Store) commitTogether(requests []*request) {
+	requests = slices.DeleteFunc(requests, func(r *request) bool {
+		refused := r.ctx.Err()
+		if refused == nil && r.about != nil {
+			refused = s.checkPreconditions(r)
+		}
+		if refused != nil {
+			s.reply(r, answer{err: refused})
+		}
+		return refused != nil
+	})
+	if len(requests) == 0 {
+		return
+	}
+	s.writing.Lock()
+	defer s.writing.Unlock()
+	// Whether the local log takes entries is checked for each request: mirrors go on without it.
+	err := s.writable()
+	answers := make([]answer, len(requests))
+	if err == nil {
+		err = s.write(requests, answers)
+	}
+	for i, r := range requests {
+		if err != nil {
+			answers[i] = answer{err: err}
+		}
+		s.reply(r, answers[i])
+	}
+}
+
+// write writes requests in one transaction, and fills in their answers. Its error is the answer to
+// all of them.
+func (s *Store) write(requests []*request, answers []answer) error {
+	t := &transaction{store: s}
+	shared := s.options.Shared != nil
+	if !shared {
+		if err := t.begin(requests); err != nil {
+			return err
+		}
+	}
+	err := s.db.update(func(tx kv.Tx) error {
+		t.tx, t.records = tx, tx.Bucket(recordsBucket)
+		if shared {
+			if err := t.beginShared(requests); err != nil {
+				return err
+			}
+		}
+		kv.Ascending(t.records)
+		for i, r := range requests {
+			if err := t.handle(r, &answers[i]); err != nil {
+				return err
+			}
+		}
+		return t.finish()
+	})
+	if errors.Is(err, errNothingToDo) {
+		return nil
+	}
+	if _, damaged := damagedRecord(err); damaged || errors.Is(err, kv.ErrUnavailable) {
+		return err
+	}
+	if err != nil {
+		if s.db.healthy() == nil { // a damaged file is not probed
+			s.fault.set(faultWrite, err, s.logger)
+		}
+		return s.writable()
+	}
+	// The transaction is on disk, and nobody has seen what it wrote.
+	s.lastSeq = t.seq
+	if len(t.leaves) > 0 || t.relearned {
+		s.lastIngested.Store(t.ingested)
+	}
+	if t.treeAppend != nil {
+		s.keepSigned(t.treeAppend.checkpoint)
+	}
+	s.apply(t)
+	s.sharing.stamp.Store(new(t.stamp))
+	for i := range answers {
+		answers[i].treeAppend = t.treeAppend
+	}
+	return nil
+}
+
+// begin notes where the store ends, and looks up whether the requests' records are held.
+func (t *transaction) begin(requests []*request) error {
+	s, now := t.store, t.store.indexed()
+	t.seq, t.ingested = s.lastSeq, max(s.options.Now().UnixMilli(), s.lastIngested.Load())
+	t.fresh = [2]map[[32]byte]uint64{make(map[[32]byte]uint64), make(map[[32]byte]uint64)}
+	t.index, t.memtables = now.file, now.memtables()
+	return t.lookUp(requests)
+}
+
+// handle does what a request asks for. An error that it returns ends the transaction; the request's
+// own error goes into the answer.
+func (t *transaction) handle(r *request, a *answer) error {
+	if r.work != nil {
+		var failed error
+		a.err, failed = r.work(t)
+		return failed
+	}
+	if a.err = t.store.localReady(); a.err == nil && r.allOrNone {
+		a.err = t.refusal(r.items)
+	}
+	if a.err == nil {
+		a.appended = make([]Appended, len(r.items))
+	}
+	for i := range a.appended {
+		if err := t.append(&r.items[i], &a.appended[i]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// refusal returns the first reason why one of the records cannot be appended.
+func (t *transaction) refusal(items []item) error {
+	for i := range items {
+		held, found, err := t.find(&items[i].known)
+		if err != nil {
+			return err
+		}
+		if found {
+			err = held.erasure()
+		} else if erased, yes := t.tombstone(&items[i].record.RecordHash); yes {
+			err = erased
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// append appends a record, or finds the one that is held. As in handle, the record's own error goes
+// into the answer.
+func (t *transaction) append(i *item, a *Appended) error {
+	held, found, err := t.find(&i.known)
+	switch {
+	case found:
+		return t.appendHeld(i, &held, a)
+	case err == nil:
+		return t.appendNew(i, a)
+	}
+	a.Err = err
+	return nil
+}
+
+// appendNew writes a record that is not held, and its entry in the local log.
+func (t *transaction) appendNew(i *item, a *Appended) error {
+	if erased, yes := t.tombstone(&i.record.RecordHash); yes {
+		a.Err = erased
+		return nil
+	}
+	if seq, lost := t.store.db.damage.lostAs(i.record.RecordHash); lost {
+		a.Err = t.store.db.corrupt(seq, errLost)
+		return nil
+	}
+	p, err := t.appendEntry(i.record.Kind, i.record.RecordHash)
+	if err != nil {
+		return err
+	}
+	if err := t.put(i, p); err != nil {
+		return err
+	}
+	a.Record, a.Index = i.record, p.index
+	a.Record.Seq, a.Record.IngestedAt = t.seq, t.time()
+	if a.Record.Own = p.log != 0; a.Record.Own {
+		a.Record.Positions = []LogPosition{t.store.logs.exportedPosition(p)}
+	}
+	return nil
+}
+
+// appendHeld answers for a record that is held. If the local log lacks it, it gets an entry there,
+// unless the record is another claim with the same ID.
+func (t *transaction) appendHeld(i *item, held *logRecord, a *Appended) error {
+	if held.erased {
+		a.Record, a.Err = held.Record, held.erasure()
+		return nil
+	}
+	local := t.store.logs.localNumber()
+	p, there := t.positionIn(held, local)
+	if a.Duplicate = local == 0 || there || held.RecordHash != i.record.RecordHash; !a.Duplicate {
+		var err error
+		if p, err = t.appendEntry(held.Kind, held.RecordHash); err != nil {
+			return err
+		}
+		if err := t.addPosition(held, p); err != nil {
+			return err
+		}
+	}
+	a.Index = p.index
+	a.Err = t.store.db.noted(t.store.complete(held, t.tx))
+	a.Record = held.Record
+	return nil
+}
+
+// appendEntry appends an entry to the local log, if there is one, and returns its position.
+func (t *transaction) appendEntry(kind protocol.Kind, record [32]byte) (logPosition, error) {
+	local := t.store.logs.local.Load()
+	if local == nil {
+		return logPosition{}, nil
+	}
+	if t.local == nil {
+		t.local = t.change(local)
+	}
+	p := logPosition{log: local.number, index: t.local.state.size + uint64(len(t.leaves)), ingested: t.ingested}
+	entry := protocol.Entry{IngestedAt: t.time(), Kind: kind, Record: record}
+	var buffer [protocol.MaxEntryBytes]byte
+	t.leaves = append(t.leaves, translog.LeafHash(entry.AppendCanonical(buffer[:0])))
+	if t.local.state.Processed == p.index {
+		t.local.state.Processed++
+	}
+	t.changed = true
+	return p, t.local.entries(t).Put(t.numberKey(p.index), encodeEntry(entry))
+}
+
+// put writes a record that is not held, with its first log position.
+func (t *transaction) put(i *item, p logPosition) error {
+	t.seq++
+	setIngested(i.envelope, t.ingested)
+	first := t.firstOf(&i.record.RecordHash, p)
+	setPosition(i.envelope, first)
+	if i.relation != nil {
+		t.completeItem(i, first)
+	}
+	seal(t.seq, i.envelope)
+	if err := t.records.Put(t.numberKey(t.seq), i.envelope); err != nil {
+		return err
+	}
+	i.record.Seq = t.seq
+	n := i.record.names()
+	t.fresh[byRecordHash][n.record] = t.seq
+	if n.hasID {
+		t.fresh[byIDHash][n.idHash] = t.seq
+	}
+	if !n.claim {
+		t.statements++
+		if err := t.takeEffect(i, first); err != nil {
+			return err
+		}
+	}
+	claim, _ := i.parsed.(*protocol.Claim)
+	t.effects = append(t.effects, effect{names: n, indexKeys: i.indexKeys, appended: claim, logged: first.ingested})
+	t.changed = true
+	return t.release(&i.record.RecordHash, i.record.Kind, t.seq, first)
+}
+
+// finish writes what changed besides records and entries: trees, checkpoints, counts. A transaction
+// that changed nothing is not committed.
+func (t *transaction) finish() error {
+	if !t.changed {
+		return errNothingToDo
+	}
+	if err := t.signTree(); err != nil {
+		return err
+	}
+	for _, c := range t.changes {
+		if err := c.save(t); err != nil {
+			return err
+		}
+	}
+	counts, meta := &t.store.counts, t.tx.Bucket(metaBucket)
+	if t.erased > 0 {
+		if err := meta.Put(erasedKey, beBytes(counts.erased.Load()+t.erased)); err != nil {
+			return err
+		}
+	}
+	if t.statements > 0 {
+		return meta.Put(statementsKey, beBytes(counts.statements.Load()+t.statements))
+	}
+	return nil
+}
+
+// signTree appends the new entries to the tree of the local log, and signs its checkpoint. Nobody
+// may see the signature before the transaction is on disk.
+func (t *transaction) signTree() error {
+	if len(t.leaves) == 0 {
+		return nil
+	}
+	c := t.local
+	a := &treeAppend{
+		first: c.state.size, TreeAppend: translog.Grow(c.state.frontier, c.state.partialTiles, t.leaves),
+	}
+	if err := c.appendToTree(t, a.TreeAppend); err != nil {
+		return err
+	}
+	var err error
+	if a.checkpoint, err = translog.SignCheckpoint(t.store.options.Log.Signer, c.state.size, c.state.root); err != nil {
+		return err
+	}
+	c.state.setCheckpoint(a.checkpoint)
+	t.treeAppend = a
+	return nil
+}
+
+// applied is how many effects are applied under one hold of the lock: readers wait for it.
+const applied = 256
+
+// apply updates the memory by what the transaction wrote, before anybody is answered.
+func (s *Store) apply(t *transaction) {
+	claims := uint64(0)
+	for effects := t.effects; len(effects) > 0; {
+		n := min(applied, len(effects))
+		s.state.Lock()
+		for i := range effects[:n] {
+			e := &effects[i]
+			if e.erase {
+				s.state.active.remove(e.seq, e.indexKeys.keys(e.seq))
+				continue
+			}
+			if e.end {
+				s.state.active.end(e.seq, &e.indexKeys)
+				continue
+			}
+			s.state.active.add(&e.names, &e.indexKeys)
+			if e.claim {
+				claims++
+			}
+		}
+		s.state.Unlock()
+		effects = effects[n:]
+	}
+	s.logs.quarantined.Add(uint64(t.quarantined))
+	s.logs.tombstones.Add(uint64(t.tombstones))
+	s.counts.lastSeq.Store(t.seq)
+	s.kept.apply(t.effects)
+	s.counts.erased.Add(t.erased)
+	s.counts.statements.Add(t.statements)
+	s.counts.commits.Add(1)
+	s.counts.committed.Add(claims)
+	s.counts.batchSizes[batchClass(claims)].Add(1)
+	s.logs.publish(t)
+	s.notifyLearned(t.learned)
+	notify(s.committed)
+}
+
+// reply answers a request, and returns its share of the queue's quota.
+func (s *Store) reply(r *request, a answer) {
+	r.answer <- a
+	quota, _ := s.queueFor(r)
+	quota.Release(min(r.bytes, s.options.QueueBytes))
+}
