@@ -51,12 +51,13 @@ bench: ## measure the speeds in docs/performance.md (takes some minutes)
 simulate: ## simulate gossip among a thousand nodes at 5 and 20 records/s (about a minute)
 	$(GO) run ./cmd/mir bench simulate
 
-soak: ## play a thousand faults of machines, disks, clocks and operators (40 minutes; goes on where it was stopped)
+soak: ## play a thousand faults of machines, disks, clocks and operators (over an hour; goes on where it was stopped)
 	$(GO) test -count=1 -timeout 0 -run '^TestSoak$$' -v ./federation -soak-faults 1000 -soak-state "$(CURDIR)/.soak.json"
+	$(GO) test -count=1 -timeout 0 -run SoakOnPostgres -v ./federation -soak-faults 200 -soak-state "$(CURDIR)/.soak-postgres.json"
 	$(GO) test -count=1 -timeout 0 ./store -thorough -rapid.checks 300
 	$(GO) test -count=1 -timeout 0 -run RandomLogs ./gossip/mirror -rapid.checks 300
 	$(GO) test -count=1 -timeout 0 -run 'UnderFire|OnPostgres' ./node -kills 200 -suite
-	@rm -f .soak.json
+	@rm -f .soak.json .soak-postgres.json
 
 mutants: ## run the whole conformance suite against every mutant and write the matrix to bin/mutants.json (takes long: a whole run for each)
 	$(GO) run ./conformance/mutants/matrix

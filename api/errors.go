@@ -260,7 +260,7 @@ func (a *API) problemOf(ctx context.Context, requestID string, err error) *probl
 	for _, rule := range problems {
 		if p := rule(err); p != nil {
 			if p.status == http.StatusServiceUnavailable {
-				a.logUnavailable(p)
+				a.logUnavailable(p, err)
 			}
 			return p
 		}

@@ -1,8 +1,11 @@
 package api
 
 import (
+	"errors"
 	"sync"
 	"time"
+
+	"mirnode/store/kv"
 )
 
 // causes logs why requests get 503: each cause once a minute.
@@ -15,15 +18,19 @@ type causes struct {
 // maxCauses bounds the lines of a minute: some causes name a domain that a client chose.
 const maxCauses = 5
 
-func (a *API) logUnavailable(p *problem) {
+func (a *API) logUnavailable(p *problem, err error) {
+	cause := p.message
+	if errors.Is(err, kv.ErrUnavailable) {
+		cause = err.Error() // the database's own words, which clients do not get
+	}
 	c := &a.causes
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if now := a.Now(); now.Sub(c.since).Abs() >= time.Minute {
 		c.since, c.logged = now, map[string]bool{}
 	}
-	if !c.logged[p.message] && len(c.logged) < maxCauses {
-		c.logged[p.message] = true
-		a.Logger.Warn("requests get 503", "cause", p.message)
+	if !c.logged[cause] && len(c.logged) < maxCauses {
+		c.logged[cause] = true
+		a.Logger.Warn("requests get 503", "cause", cause)
 	}
 }

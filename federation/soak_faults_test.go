@@ -23,7 +23,7 @@ type soakFault struct {
 	play func(s *soak, i int) (named *regexp.Regexp)
 }
 
-// soakFaultKinds are all faults.
+// soakFaultKinds are all faults of a node on bbolt.
 var soakFaultKinds = []soakFault{
 	{"killed under load", (*soak).killUnderLoad},
 	{"an older copy of its data", (*soak).restoreFolder},
@@ -50,6 +50,11 @@ func (s *soak) storeFile(i int, name string) string {
 
 // killUnderLoad kills the node while it takes claims.
 func (s *soak) killUnderLoad(i int) *regexp.Regexp {
+	return s.underLoad(i, func() { s.Must(s.Kill(i)) })
+}
+
+// underLoad lets something happen while the node takes claims.
+func (s *soak) underLoad(i int, happen func()) *regexp.Regexp {
 	claims, first := s.claims(200), make(chan struct{})
 	type outcome struct {
 		claim  *protocol.Claim
@@ -74,7 +79,7 @@ func (s *soak) killUnderLoad(i int) *regexp.Regexp {
 	wait := time.NewTimer(time.Duration(s.random.IntN(60)) * time.Millisecond)
 	defer wait.Stop()
 	<-wait.C
-	s.Must(s.Kill(i))
+	happen()
 	for _, o := range <-taken {
 		s.remember(i, o.claim, o.answer)
 	}
@@ -96,6 +101,12 @@ func (s *soak) restore(i int, why string) {
 	s.Must(os.RemoveAll(data))
 	if b.dir != "" {
 		s.Must(os.CopyFS(data, os.DirFS(b.dir)))
+	}
+	if s.database != nil {
+		s.database.Exec("DROP SCHEMA " + schema(i) + " CASCADE")
+	}
+	if b.restore != nil {
+		b.restore()
 	}
 	s.markGone(i, b.holds, why)
 }
@@ -150,9 +161,9 @@ func (s *soak) loseDisk(i int) *regexp.Regexp {
 	if s.random.IntN(2) == 0 && len(s.epochs) > 1 {
 		s.awaitMirrors()
 	}
-	s.Must(s.Kill(i), os.RemoveAll(s.Node(i).DataDir))
+	s.Must(s.Kill(i))
 	s.backups[i] = backup{}
-	s.markGone(i, nil, "the disk was lost")
+	s.restore(i, "the disk was lost")
 	return nil
 }
 

@@ -23,7 +23,11 @@ const operatorSteps = 6
 
 // flags returns the flags with which the i-th node always runs.
 func (s *soak) flags(i int) []string {
-	return append(slices.Clip(longKeys), fmt.Sprint("--origin-epoch=", s.epochs[i]), "--log-requests=none")
+	flags := append(slices.Clip(longKeys), fmt.Sprint("--origin-epoch=", s.epochs[i]), "--log-requests=none")
+	if s.database != nil {
+		flags = append(flags, "--store-url="+s.database.URL(schema(i)), "--accounts-key-file="+s.database.masterKey)
+	}
+	return flags
 }
 
 // origin names the i-th node's log.

@@ -48,7 +48,15 @@ type soakProgress struct {
 // `make soak` runs it at length. A failed round is run again by its seed and number.
 func TestSoak(t *testing.T) {
 	t.Parallel()
+	soakRounds(t, 0, onFiles)
+}
+
+// soakRounds plays the rounds that the flags ask for; without flags, those from first to 1.
+func soakRounds(t *testing.T, first int, start func(s *soak, t *testing.T) []soakFault) {
 	progress := readProgress(t)
+	if *soakFaults == 0 {
+		progress.Rounds = max(progress.Rounds, first)
+	}
 	for {
 		switch {
 		case *soakFaults > 0 && progress.Faults >= *soakFaults:
@@ -60,7 +68,7 @@ func TestSoak(t *testing.T) {
 		nodes := []int{3, 1}[progress.Rounds%2]
 		faults := 0
 		passed := t.Run(fmt.Sprintf("round %d, %d nodes", progress.Rounds, nodes), func(t *testing.T) {
-			faults = soakRound(t, rand.New(rand.NewPCG(progress.Seed, uint64(progress.Rounds))), nodes)
+			faults = soakRound(t, rand.New(rand.NewPCG(progress.Seed, uint64(progress.Rounds))), nodes, start)
 		})
 		if !passed {
 			t.Fatalf("round %d of seed %d failed", progress.Rounds, progress.Seed)
@@ -111,7 +119,8 @@ func writeProgress(t *testing.T, p soakProgress) {
 // soak is a round: some nodes, what they promised, and who operates them.
 type soak struct {
 	*world
-	random *rand.Rand
+	random   *rand.Rand
+	database *soakDatabase // nil: the nodes have files
 
 	epochs      []int             // of each node's log
 	promises    []*promise        // of all nodes, in order
@@ -128,22 +137,28 @@ type promise struct {
 
 // backup is a copy of a node's data folder.
 type backup struct {
-	dir   string
-	holds map[*promise]bool
+	dir     string
+	restore func() // of its schema, if it has one
+	holds   map[*promise]bool
 }
 
-func soakRound(t *testing.T, random *rand.Rand, nodes int) (faults int) {
-	s := &soak{
-		world: startWorld(t, cluster.Options{Nodes: nodes}), random: random, checkpoints: make(signedCheckpoints),
-	}
+// onFiles starts the nodes of a round on bbolt, and returns the faults to play.
+func onFiles(s *soak, t *testing.T) []soakFault {
+	s.world = startWorld(t, cluster.Options{Nodes: len(s.epochs)})
+	return soakFaultKinds
+}
+
+func soakRound(t *testing.T, random *rand.Rand, nodes int, start func(*soak, *testing.T) []soakFault) (faults int) {
+	s := &soak{random: random, checkpoints: make(signedCheckpoints)}
 	s.epochs, s.backups = slices.Repeat([]int{1}, nodes), make([]backup, nodes)
+	kinds := start(s, t)
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("events:\n%s", strings.Join(s.done, "\n"))
 		}
 	})
 	s.submitSome(20)
-	for _, kind := range s.random.Perm(len(soakFaultKinds)) {
+	for _, kind := range s.random.Perm(len(kinds)) {
 		if slices.Max(s.epochs) > soakEpochs {
 			break
 		}
@@ -151,7 +166,7 @@ func soakRound(t *testing.T, random *rand.Rand, nodes int) (faults int) {
 			s.backUp(s.random.IntN(nodes))
 		}
 		i := s.random.IntN(nodes)
-		f := soakFaultKinds[kind]
+		f := kinds[kind]
 		began := time.Now()
 		s.happened("%s: %s", s.Node(i).Name, f.name)
 		mark := s.logSize(i)
@@ -207,6 +222,9 @@ func (s *soak) backUp(i int) {
 	s.happened("%s: backup", s.Node(i).Name)
 	b := backup{dir: filepath.Join(s.t.TempDir(), "backup"), holds: s.heldBy(i)}
 	s.Must(s.Stop(i), os.CopyFS(b.dir, os.DirFS(s.Node(i).DataDir)))
+	if s.database != nil {
+		b.restore = s.database.Dump(schema(i))
+	}
 	s.backups[i] = b
 	s.operate(i)
 }

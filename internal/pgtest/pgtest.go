@@ -3,6 +3,7 @@ package pgtest
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"os"
 	"os/exec"
@@ -57,6 +58,13 @@ func (p *Pair) URL(schema string) string {
 
 // Exec runs statements on the primary, and returns what they print.
 func (p *Pair) Exec(sql string) string { return p.run("psql", "-qAt", "-c", sql, p.plainURL()) }
+
+// Dump makes a backup of a schema with pg_dump. It returns what restores it where the schema is missing.
+func (p *Pair) Dump(schema string) (restore func()) {
+	file := rand.Text() + ".sql"
+	p.run("pg_dump", "--no-sync", "-n", schema, "-f", file, p.plainURL())
+	return func() { p.run("psql", "-q1", "-v", "ON_ERROR_STOP=1", "-f", file, p.plainURL()) }
+}
 
 func (p *Pair) plainURL() string { return strings.TrimSuffix(p.URL(""), "&search_path=") }
 
