@@ -47,6 +47,9 @@ type Options struct {
 	Dir string
 	// Database is the URL of a PostgreSQL without a node's data; "" leaves its benchmark out.
 	Database string
+	// Profiles is a folder for CPU profiles of submissions, ingestion and look-ups, without the building
+	// of their data; "": none.
+	Profiles string
 	// Progress takes a line now and then while data is built.
 	Progress io.Writer
 	// Program is run as the nodes of a cluster. Empty: the program that is running.
@@ -116,6 +119,11 @@ func Run(ctx context.Context, o Options) (_ []Measurement, err error) {
 			return nil, fmt.Errorf("there is no benchmark %q: choose of %s", name, strings.Join(Names(), ", "))
 		}
 	}
+	if o.Profiles != "" {
+		if err := os.MkdirAll(o.Profiles, 0o750); err != nil {
+			return nil, fmt.Errorf("the folder for profiles: %w", err)
+		}
+	}
 	dir, err := os.MkdirTemp(o.Dir, "mir-bench-")
 	if err != nil {
 		return nil, err
@@ -128,7 +136,7 @@ func Run(ctx context.Context, o Options) (_ []Measurement, err error) {
 			continue
 		}
 		w.print("%s …", b.name)
-		measured, err := b.run(ctx, w)
+		measured, err := b.run(context.WithValue(ctx, profilerKey{}, &profiler{dir: o.Profiles, name: b.name}), w)
 		if err != nil {
 			return all, fmt.Errorf("benchmark %s: %w", b.name, err)
 		}

@@ -61,10 +61,10 @@ func (c comparison) run(ctx context.Context) (_ []Measurement, err error) {
 	for round := range lookupRounds {
 		requests := c.requests[round*each : (round+1)*each]
 		for _, address := range []string{c.address, bare} {
-			result, err := load{
+			result, err := profiled(ctx, load{
 				address: address, connections: serveConnections, total: each, want: http.StatusOK,
 				request: func(i int) []byte { return requests[i] },
-			}.run(ctx)
+			}.run)
 			switch {
 			case err != nil:
 				return nil, err

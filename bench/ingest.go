@@ -93,11 +93,17 @@ func benchIngest(ctx context.Context, w *suite) ([]Measurement, error) {
 	if err != nil {
 		return nil, err
 	}
+	alone, err := w.verifyAlone(ctx, more)
+	if err != nil {
+		return nil, err
+	}
 	held, err := openStore(dir)
 	if err != nil {
 		return nil, err
 	}
-	rate, err := ingest(ctx, held, w.corpus.verifier(), documents(more))
+	rate, err := profiled(ctx, func(ctx context.Context) (float64, error) {
+		return ingest(ctx, held, w.corpus.verifier(), documents(more))
+	})
 	stats := held.Stats()
 	if err = errors.Join(err, held.Close()); err != nil {
 		return nil, err
@@ -110,6 +116,7 @@ func benchIngest(ctx context.Context, w *suite) ([]Measurement, error) {
 	}
 	return []Measurement{
 		against(m, "plain bbolt layout, no verification", plain, "≥ 15,000/s and ≥ 3 ×", 15_000, 3),
+		against(m, "verifying them alone, all cores", alone, "≥ 0.6 ×", 0, 0.6),
 	}, nil
 }
 

@@ -99,10 +99,10 @@ func (w *suite) submit(
 		return result, stats, err
 	}
 	err = w.withNode(ctx, dir, func(over *store.Store, address string) (err error) {
-		result, err = load{
+		result, err = profiled(ctx, load{
 			address: address, connections: serveConnections, total: n, want: http.StatusCreated,
 			request: func(i int) []byte { return post("/claims", claims[i].Raw()) },
-		}.run(ctx)
+		}.run)
 		stats = over.Stats()
 		return err
 	})
