@@ -125,5 +125,5 @@ func TestRecordsDatedAheadReachPeersByTheNextLog(t *testing.T) {
 		}
 	}
 	two.pull(one, next)
-	two.holds(claims(t, 5, 9)...)
+	two.holds(claims(t, 0, 9)...) // also those before them, which only the first log has
 }

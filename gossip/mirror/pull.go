@@ -246,15 +246,18 @@ func (p *activePull) entries(ctx context.Context, grown chan<- uint64) error {
 		if err != nil {
 			return err
 		}
-		if previous, err = p.checkTimes(ctx, entries, next, previous); err != nil {
-			return err
+		// Entries before one of the future are taken: the origin's next log does not repeat them.
+		timely, untimely := p.checkTimes(ctx, entries, next, previous)
+		if timely > 0 {
+			if err := p.keep(ctx, next, entries[:timely]); err != nil {
+				return err
+			}
+			next, previous = next+uint64(timely), entries[timely-1].IngestedAt.UnixMilli()
+			grown <- next
 		}
-		size := next + uint64(len(entries))
-		if err := p.keep(ctx, next, entries); err != nil {
-			return err
+		if untimely != nil {
+			return untimely
 		}
-		next = size
-		grown <- size
 	}
 	return nil
 }
@@ -334,10 +337,11 @@ func (p *activePull) lastTime(ctx context.Context) (int64, error) {
 	return last[0].IngestedAt.UnixMilli(), nil
 }
 
-// checkTimes refuses entries whose times go backwards or lie too far in the future.
+// checkTimes refuses entries whose times go backwards or lie too far in the future. It returns how
+// many may be taken, with ErrFuture too.
 func (p *activePull) checkTimes(
 	ctx context.Context, entries []protocol.Entry, start uint64, previous int64,
-) (int64, error) {
+) (int, error) {
 	latest := p.m.now().Add(p.m.limits.Ahead).UnixMilli()
 	for i := range entries {
 		at := entries[i].IngestedAt.UnixMilli()
@@ -345,11 +349,15 @@ func (p *activePull) checkTimes(
 			return 0, p.remote.invalid("entry %d of %s is older than the one before it", start+uint64(i), p.name)
 		}
 		if at > latest {
-			return 0, p.ahead(ctx, &entries[i], start+uint64(i))
+			err := p.ahead(ctx, &entries[i], start+uint64(i))
+			if errors.Is(err, ErrFuture) {
+				return i, err
+			}
+			return 0, err
 		}
 		previous = at
 	}
-	return previous, nil
+	return len(entries), nil
 }
 
 // ahead returns the error for an entry in the future. Its time is the origin's if the entry is
