@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"context"
 	"crypto/ed25519"
+	"crypto/sha256"
 	"encoding/hex"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -338,5 +340,39 @@ func TestEntries(t *testing.T) {
 	entry, err := protocol.ParseEntry([]byte(line))
 	if err != nil || entry.Kind != protocol.KindClaim || entry.Record != claims[4099].RecordHash() {
 		t.Errorf("%v %q", err, line)
+	}
+}
+
+func TestTail(t *testing.T) {
+	f := newFixture(t, unlimited)
+	claims := f.submitted(t, 40)
+	checkpoint := f.get(t, "/log/checkpoint").Body.String()
+	origin, _, _ := strings.Cut(checkpoint, "\n")
+	path := fmt.Sprintf("/mirror/%x/tail", sha256.Sum256([]byte(origin)))
+	for start, want := range map[int]int{0: 0, 7: 0, 8: 32, 39: 1, 40: 0, 41: 0} {
+		var tail struct {
+			Checkpoint string
+			Entries    []string
+			Records    []struct{ Body string }
+		}
+		w := f.get(t, fmt.Sprint(path, "?start=", start))
+		err := json.Unmarshal(w.Body.Bytes(), &tail)
+		if err != nil || tail.Checkpoint != checkpoint || len(tail.Entries) != want || len(tail.Records) != want {
+			t.Fatalf("from %d: %v %s", start, err, w.Body)
+		}
+		for i, text := range tail.Entries {
+			entry, err := protocol.ParseEntry([]byte(text))
+			if c := claims[start+i]; err != nil || entry.Record != c.RecordHash() || tail.Records[i].Body != string(c.Raw()) {
+				t.Errorf("entry %d: %v %s %s", start+i, err, text, tail.Records[i].Body)
+			}
+		}
+	}
+	if w := f.get(t, "/mirror/"+strings.Repeat("0", 64)+"/tail"); w.Body.String() != `{"checkpoint":"","entries":[],"records":[]}` {
+		t.Errorf("a log that is not held: %d %s", w.Code, w.Body)
+	}
+	for _, bad := range []string{"/mirror/x/tail", path + "?start=-1", path + "?end=3"} {
+		if w := f.get(t, bad); w.Code != 400 {
+			t.Errorf("%s: %d", bad, w.Code)
+		}
 	}
 }

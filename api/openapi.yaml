@@ -3127,6 +3127,54 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
         '503': {$ref: '#/components/responses/TryLater'}
+  /mirror/{origin}/tail:
+    get:
+      operationId: mirrorTail
+      tags: [federation]
+      summary: Get a log's checkpoint with its last entries and their records
+      description: |
+        One round trip for a mirror that is at most 32 entries behind. One that is further behind gets the checkpoint alone. The log may be the node's own.
+      parameters:
+        - name: origin
+          in: path
+          required: true
+          description: The hex SHA-256 of the log's origin line; `GET /log/heads` names the origins.
+          schema: {type: string, pattern: '^[a-f0-9]{64}$'}
+        - name: start
+          in: query
+          description: The number of entries that the client holds.
+          schema: {type: integer, minimum: 0, default: 0}
+      responses:
+        '200':
+          description: The end of the log.
+          headers:
+            RateLimit: {$ref: '#/components/headers/RateLimit'}
+            RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [checkpoint, entries, records]
+                additionalProperties: false
+                properties:
+                  checkpoint: {type: string, description: The newest signed checkpoint; empty if the node holds none of this log.}
+                  entries:
+                    type: array
+                    description: The entries from `start` up to the checkpoint, in the exact bytes that the tree hashes; or none.
+                    maxItems: 32
+                    items: {type: string}
+                  records:
+                    type: array
+                    description: Their records, in order. The list ends early once the answer has 32 KiB.
+                    maxItems: 32
+                    items: {$ref: '#/components/schemas/FetchedRecord'}
+              examples:
+                unknown: {summary: A log that is not held, value: {checkpoint: '', entries: [], records: []}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
   /log/heads:
     get:
       operationId: logHeads

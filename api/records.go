@@ -135,7 +135,7 @@ func (a *API) appendBodies(
 	}
 	defer a.peerReads.release()
 	err = a.Store.Bodies(ctx, piece.hashes, func(i int, body store.Body) bool {
-		b = appendBody(b, piece.hashes[i], &body)
+		b = append(appendBody(b, piece.hashes[i], &body), '\n')
 		shown = i + 1
 		return len(b) < piece.bytes
 	})
@@ -158,7 +158,7 @@ func appendBody(b []byte, record [32]byte, body *store.Body) []byte {
 		b = append(b, `,"body":`...)
 		b = appendDocument(b, body.Raw)
 	}
-	return append(b, "}\n"...)
+	return append(b, '}')
 }
 
 // appendDocument appends a JSON document as a JSON string. The document is valid UTF-8, since it

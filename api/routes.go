@@ -137,6 +137,7 @@ func (a *API) federationRoutes(engine *gin.Engine) {
 		a.get(engine, prefix+"/tile/*tile", a.peerBudget, a.tile, within(a.work.Deadline))
 		a.get(engine, prefix+"/entries", a.peerBudget, a.entries, within(a.work.Deadline))
 	}
+	a.get(engine, "/mirror/:origin/tail", a.peerBudget, a.tail, within(a.work.Deadline))
 	a.get(engine, "/log/heads", a.peerBudget, a.listLogs)
 	a.get(engine, "/log/proof", a.readBudget, a.proof, within(a.work.Deadline))
 	a.get(engine, "/log/forks", a.peerBudget, a.forks, within(a.work.Deadline))
@@ -192,7 +193,7 @@ func compressSome(plain, compressing http.Handler) http.Handler {
 			plain.ServeHTTP(w, r)
 			return
 		}
-		if strings.Contains(r.Header.Get("Accept-Encoding"), "gzip") {
+		if takes := r.Header.Get("Accept-Encoding"); strings.Contains(takes, "gzip") || strings.Contains(takes, "zstd") {
 			compressing.ServeHTTP(w, r) // it sets Vary
 			return
 		}

@@ -27,7 +27,7 @@ const (
 	DefaultPeerIdleTimeout   = 90 * time.Second
 	DefaultPeerConnections   = 8
 
-	peerIdleConnections = 512 // kept open, over all peers: one or two a peer
+	peerIdleConnections = 512 // kept open, over all peers
 	peerDNSTimeout      = 5 * time.Second
 )
 
@@ -105,7 +105,7 @@ func NewPeerClient(cfg Config, o PeerOptions) (*PeerClient, error) {
 		MaxResponseHeaderBytes: maxHeaderBytes,
 		DisableCompression:     true, // a small response must not expand in memory
 		MaxIdleConns:           peerIdleConnections,
-		MaxIdleConnsPerHost:    2,
+		MaxIdleConnsPerHost:    o.Connections,
 		MaxConnsPerHost:        o.Connections,
 		IdleConnTimeout:        o.IdleTimeout,
 	}

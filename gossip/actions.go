@@ -94,7 +94,7 @@ func (f *Federation) pull(ctx context.Context, a planner.Pull) func(*driver) {
 		result := planner.PullResult{Size: held.Processed, Outcome: planner.Unreachable}
 		return func(d *driver) { d.planner.PullEnded(d.now(), a.Peer, a.Origin, result) }
 	}
-	result, err := f.mirror.Pull(ctx, p, origin, a.To)
+	result, err := f.mirror.PullWithin(ctx, p, origin, a.To, a.Patience)
 	if err != nil {
 		f.log.Debug("a pull failed", "peer", p.Domain, "origin", origin.String(), "error", err)
 	}

@@ -90,7 +90,8 @@ type Outside interface {
 // for concurrent use. Each call bounds its own work and ends with its context.
 type Mirror interface {
 	LogStatuses(ctx context.Context, p peers.Peer, since string) (logs []planner.Hint, next string, err error)
-	Pull(ctx context.Context, from peers.Peer, origin protocol.Origin, to uint64) (planner.PullResult, error)
+	PullWithin(ctx context.Context, from peers.Peer, origin protocol.Origin, to uint64,
+		patience time.Duration) (planner.PullResult, error)
 	Retry(ctx context.Context) (done int, next time.Time, err error)
 	RetryMissing(ctx context.Context) (done int, next time.Time, err error)
 	Observed(ctx context.Context, domain, fingerprint string) error

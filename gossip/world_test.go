@@ -290,7 +290,7 @@ func (m *fakeMirror) LogStatuses(ctx context.Context, p peers.Peer, _ string) (h
 	return hints, "next", err
 }
 
-func (m *fakeMirror) Pull(ctx context.Context, p peers.Peer, origin protocol.Origin, to uint64) (planner.PullResult, error) {
+func (m *fakeMirror) PullWithin(ctx context.Context, p peers.Peer, origin protocol.Origin, to uint64, _ time.Duration) (planner.PullResult, error) {
 	m.n.mu.Lock()
 	m.n.pulls[origin.String()]++
 	m.n.mu.Unlock()

@@ -5,12 +5,12 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
 
 	"mirnode/gossip/peers"
+	"mirnode/internal/strictjson"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -129,7 +129,7 @@ func (m *Mirror) fetchOnce(
 func (m *Mirror) readBody(p peers.Peer, origin protocol.Origin, want wanted, line []byte, f *found) error {
 	f.answered = true
 	var got bodyLine
-	if len(line) > maxBodyLine || json.Unmarshal(line, &got) != nil {
+	if len(line) > maxBodyLine || strictjson.UnmarshalKnown(line, &got) != nil {
 		return invalidData(p.Domain, "a line of its bodies is malformed")
 	}
 	if got.Record != hex.EncodeToString(want.hash[:]) {
@@ -238,9 +238,8 @@ func (m *Mirror) sources(first peers.Peer, origin protocol.Origin) []peers.Peer 
 // peers in bad and adds those that fail. The error says that no peer answered for some body; all
 // holds what was found even then.
 func (m *Mirror) gather(
-	ctx context.Context, list []peers.Peer, bad *badPeers, origin protocol.Origin, want []wanted,
-) ([]found, error) {
-	all := make([]found, len(want))
+	ctx context.Context, list []peers.Peer, bad *badPeers, origin protocol.Origin, want []wanted, all []found,
+) error {
 	var failed error
 	for _, p := range list {
 		if err := bad.of(p.Domain); err != nil {
@@ -249,7 +248,7 @@ func (m *Mirror) gather(
 		}
 		err := m.fetch(ctx, p, origin, want, all)
 		if ctx.Err() != nil {
-			return all, ctx.Err()
+			return ctx.Err()
 		}
 		if err != nil {
 			m.noteInvalid(err)
@@ -257,7 +256,7 @@ func (m *Mirror) gather(
 			failed = err
 		}
 		if open := lacking(all); open == 0 {
-			return all, nil
+			return nil
 		}
 	}
 	for i := range all {
@@ -265,10 +264,10 @@ func (m *Mirror) gather(
 			if failed == nil {
 				failed = ErrBehind
 			}
-			return all, failed
+			return failed
 		}
 	}
-	return all, nil
+	return nil
 }
 
 func lacking(all []found) (n int) {

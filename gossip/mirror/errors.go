@@ -19,6 +19,8 @@ var (
 	ErrBudget = errors.New("the origin sends more entries than it may")
 	// ErrBehind means that the peer does not hold what was asked for.
 	ErrBehind = errors.New("the peer does not hold this yet")
+
+	errLate = fmt.Errorf("another peer may answer sooner: %w", context.Canceled)
 )
 
 // InvalidDataError says that a peer sent data that contradicts a signature or a hash, or is

@@ -12,6 +12,6 @@ import (
 func (m *Mirror) PullCheckpoint(
 	ctx context.Context, from peers.Peer, origin protocol.Origin, c translog.Checkpoint,
 ) error {
-	_, err := m.pullTo(ctx, from, origin, c.Size, &c)
+	_, err := m.pullTo(ctx, from, origin, upTo(c))
 	return err
 }

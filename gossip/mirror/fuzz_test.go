@@ -3,6 +3,8 @@ package mirror_test
 import (
 	"bytes"
 	"context"
+	"encoding/json"
+	"fmt"
 	"testing"
 
 	"mirnode/gossip/mirror"
@@ -45,7 +47,11 @@ func FuzzAnswers(f *testing.F) {
 	if err != nil {
 		f.Fatal(err)
 	}
+	alone, _ := json.Marshal(tail{Checkpoint: string(checkpoint)})
+	f.Add(alone)
 	honest := map[string][]byte{
+		fmt.Sprintf("/mirror/%x/tail?start=0", one.origin.Hash()): alone,
+		fmt.Sprintf("/mirror/%x/tail?start=2", one.origin.Hash()): alone,
 		"/log/checkpoint":            checkpoint,
 		"/log/entries?start=0&end=2": append(append(append(entries[0].Canonical(), '\n'), entries[1].Canonical()...), '\n'),
 	}

@@ -46,6 +46,7 @@ import (
 	"sync"
 	"time"
 
+	lru "github.com/hashicorp/golang-lru/v2"
 	"golang.org/x/mod/sumdb/note"
 
 	"mirnode/gossip/peers"
@@ -153,6 +154,7 @@ type Mirror struct {
 	repairs   repairState
 	clock     latestTime
 	ahead     aheadCheckpoints
+	noTail    *lru.Cache[string, time.Time] // by domain: when the peer lacked that route
 }
 
 // New makes a Mirror. It returns an error for invalid options, or when the store cannot be read.
@@ -195,6 +197,7 @@ func New(o Options) (*Mirror, error) {
 	if err := m.notices.load(o.Store); err != nil {
 		return nil, err
 	}
+	m.noTail, _ = lru.New[string, time.Time](store.MaxMirrors) // it fails only for a size below 1
 	m.budgets.init(&m.limits)
 	m.observed = verifier.New(observedSource{}, verifier.Options{ExpandedKeys: 64, Now: o.Now})
 	return m, m.checkCheckpoints(context.Background())

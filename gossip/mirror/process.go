@@ -123,8 +123,8 @@ func (p *activePull) fetchAndVerify(ctx context.Context, b *batch) error {
 	if err != nil || len(want) == 0 {
 		return err
 	}
-	all, err := p.m.gather(ctx, p.m.sources(p.remote.peer, p.origin), &p.bad, p.origin, want)
-	if err != nil {
+	all := p.tailBodies(want)
+	if err := p.m.gather(ctx, p.m.sources(p.remote.peer, p.origin), &p.bad, p.origin, want, all); err != nil {
 		return err
 	}
 	select {

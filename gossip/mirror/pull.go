@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"time"
 
 	"golang.org/x/mod/sumdb/note"
 
@@ -25,12 +26,30 @@ import (
 func (m *Mirror) Pull(
 	ctx context.Context, from peers.Peer, origin protocol.Origin, to uint64,
 ) (planner.PullResult, error) {
-	return m.pullTo(ctx, from, origin, to, nil)
+	return m.PullWithin(ctx, from, origin, to, 0)
 }
 
-// pullTo is Pull up to a checkpoint that the origin signed; nil means the newest that the peer has.
+// PullWithin is Pull, but ends with the outcome Late if the peer's first answer takes longer than
+// patience. 0 is no such bound.
+func (m *Mirror) PullWithin(
+	ctx context.Context, from peers.Peer, origin protocol.Origin, to uint64, patience time.Duration,
+) (planner.PullResult, error) {
+	return m.pullTo(ctx, from, origin, goal{size: to, patience: patience})
+}
+
+// goal says how far a pull goes.
+type goal struct {
+	size       uint64               // that the peer is thought to hold
+	checkpoint *translog.Checkpoint // which the origin signed; nil: the newest that the peer has
+	patience   time.Duration        // for that newest one; 0: CallTimeout
+}
+
+// upTo is the goal of a checkpoint that the origin signed.
+func upTo(c translog.Checkpoint) goal { return goal{size: c.Size, checkpoint: &c} }
+
+// pullTo is Pull with any goal.
 func (m *Mirror) pullTo(
-	ctx context.Context, from peers.Peer, origin protocol.Origin, to uint64, c *translog.Checkpoint,
+	ctx context.Context, from peers.Peer, origin protocol.Origin, to goal,
 ) (planner.PullResult, error) {
 	name := origin.String()
 	release, err := m.origins.lock(ctx, name)
@@ -38,13 +57,13 @@ func (m *Mirror) pullTo(
 		return planner.PullResult{Size: m.processed(name), Outcome: planner.Local}, err
 	}
 	defer release()
-	size, err := m.pullLocked(ctx, from, origin, c)
+	size, err := m.pullLocked(ctx, from, origin, to)
 	if err == nil {
 		err = m.compareAhead(ctx, origin)
 	}
 	m.noteInvalid(err)
 	result := planner.PullResult{Size: m.processed(name), Outcome: outcome(err)}
-	result.Behind = result.Outcome == planner.Pulled && size < to
+	result.Behind = result.Outcome == planner.Pulled && size < to.size
 	m.noteHeldUp(origin, err, result.Behind || result.Size < size)
 	return result, err
 }
@@ -57,7 +76,7 @@ func (m *Mirror) processed(origin string) uint64 {
 
 // pullLocked is pullTo under the origin's lock. It returns the checkpoint's size.
 func (m *Mirror) pullLocked(
-	ctx context.Context, from peers.Peer, origin protocol.Origin, upTo *translog.Checkpoint,
+	ctx context.Context, from peers.Peer, origin protocol.Origin, to goal,
 ) (uint64, error) {
 	key, ok := m.originKey(origin)
 	if !ok {
@@ -68,15 +87,15 @@ func (m *Mirror) pullLocked(
 		return 0, store.ErrFrozen
 	}
 	remote := m.remote(from, origin, key)
-	if upTo == nil {
-		newest, err := m.newestCheckpoint(ctx, remote, held)
+	if to.checkpoint == nil {
+		newest, err := m.newestCheckpoint(ctx, remote, held, to.patience)
 		if errors.Is(err, ErrBehind) {
 			return 0, nil
 		}
 		if err != nil {
 			return 0, err
 		}
-		upTo = &newest
+		to.checkpoint = &newest
 	}
 	if !opened { // only after a signed checkpoint: a log that nobody shows costs nothing
 		if err := m.store.OpenMirror(ctx, origin); err != nil {
@@ -86,7 +105,7 @@ func (m *Mirror) pullLocked(
 			return 0, store.ErrFrozen
 		}
 	}
-	c := m.verifiedSignatures(*upTo, key)
+	c := m.verifiedSignatures(*to.checkpoint, key)
 	if c.Size <= held.Size {
 		if err := m.compare(ctx, remote, held, c); err != nil {
 			return c.Size, err
@@ -98,9 +117,17 @@ func (m *Mirror) pullLocked(
 // newestCheckpoint reads the peer's checkpoint. It notes when an origin shows fewer entries of its
 // own log than before.
 func (m *Mirror) newestCheckpoint(
-	ctx context.Context, remote *remoteLog, held store.LogStatus,
+	ctx context.Context, remote *remoteLog, held store.LogStatus, patience time.Duration,
 ) (translog.Checkpoint, error) {
-	c, err := remote.checkpoint(ctx)
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	if patience > 0 { // cancelled, and no deadline, which would count as a failure of the peer
+		defer time.AfterFunc(patience, func() { cancel(errLate) }).Stop()
+	}
+	c, err := remote.checkpointAndTail(ctx, held.Size)
+	if errors.Is(err, context.Canceled) && errors.Is(context.Cause(ctx), errLate) {
+		return c, errLate
+	}
 	if err == nil && remote.peer.Domain == remote.origin.Domain && c.Size < held.Checkpoint.Size {
 		m.noteRollback(remote.origin, held.Checkpoint.Size, c.Size)
 	}
@@ -388,6 +415,8 @@ func outcome(err error) planner.Outcome {
 		return planner.Frozen
 	case answered && (status.Code == 429 || status.Code == 503):
 		return planner.Busy
+	case errors.Is(err, errLate):
+		return planner.Late
 	case isLocal(err), errors.Is(err, ErrBudget), errors.Is(err, ErrFuture), errors.Is(err, ErrNotAdmitted):
 		return planner.Local
 	case errors.Is(err, peers.ErrSlow):

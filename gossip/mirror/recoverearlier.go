@@ -46,7 +46,7 @@ func (m *Mirror) recoverEarlierFrom(ctx context.Context, p peers.Peer, origin pr
 		if held.Frozen || held.Processed >= c.Size && !unsigned {
 			return nil
 		}
-		if _, err = m.pullTo(ctx, p, origin, c.Size, &c); err != nil {
+		if _, err = m.pullTo(ctx, p, origin, upTo(c)); err != nil {
 			break
 		}
 		now, _ := m.store.LogStatus(origin.String())

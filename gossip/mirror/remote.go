@@ -20,6 +20,7 @@ type remoteLog struct {
 	origin protocol.Origin
 	prefix string // of its paths: "/log" or "/mirror/{hex}"
 	key    note.Verifier
+	tail   tail // set before a pull runs
 }
 
 func (m *Mirror) remote(p peers.Peer, origin protocol.Origin, key note.Verifier) *remoteLog {
@@ -71,6 +72,10 @@ func (r *remoteLog) checkpoint(ctx context.Context) (translog.Checkpoint, error)
 	if err != nil {
 		return translog.Checkpoint{}, fmt.Errorf("reading the checkpoint of %s at %s: %w", r.origin, r.peer.Domain, err)
 	}
+	return r.parseCheckpoint(data)
+}
+
+func (r *remoteLog) parseCheckpoint(data []byte) (translog.Checkpoint, error) {
 	c, err := translog.ParseCheckpoint(data, r.key)
 	if err != nil {
 		if name, _ := translog.NoteOrigin(data); r.m.noteNextLog(r.peer, name) {
@@ -84,6 +89,9 @@ func (r *remoteLog) checkpoint(ctx context.Context) (translog.Checkpoint, error)
 // entries reads entries from start up to end. It returns at least one, or ErrBehind. The peer may
 // return fewer than were asked for.
 func (r *remoteLog) entries(ctx context.Context, start, end uint64) ([]protocol.Entry, error) {
+	if n := uint64(len(r.tail.entries)); n > 0 && start == r.tail.start {
+		return r.tail.entries[:min(n, end-start)], nil
+	}
 	end = min(end, start+rangeEntries)
 	data, err := r.m.get(ctx, r.peer, fmt.Sprintf("%s/entries?start=%d&end=%d", r.prefix, start, end), maxRangeBytes)
 	if err != nil {

@@ -91,6 +91,10 @@ func (n *node) honest(w http.ResponseWriter, r *http.Request) {
 }
 
 func (n *node) serveLog(w http.ResponseWriter, r *http.Request, logStatus store.LogStatus, path string) {
+	if path == "tail" && n.tails {
+		n.serveTail(w, r, logStatus)
+		return
+	}
 	switch path {
 	case "checkpoint":
 		w.Write(logStatus.Checkpoint.Note)

@@ -108,7 +108,7 @@ func (m *Mirror) holds(ctx context.Context, origin protocol.Origin, c translog.C
 			_ = m.fresh.join(bounded, fmt.Sprintf("witness %s %d", c.Origin, c.Size), func() error {
 				call, cancel := context.WithTimeout(context.WithoutCancel(ctx), witnessCatchUp)
 				defer cancel()
-				_, err := m.pullTo(call, p, origin, c.Size, &c)
+				_, err := m.pullTo(call, p, origin, upTo(c))
 				return err
 			})
 		}

@@ -239,6 +239,7 @@ type node struct {
 	mu     sync.Mutex
 	alter  func(path string, honest []byte) []byte // alters answers
 	page   int                                     // bound on the entries of one answer; 0: 4,096
+	tails  bool                                    // it has the route for tails
 	stall  string                                  // a path without an answer
 	busy   string                                  // a path that is answered with 503
 	absent string                                  // paths with this prefix are answered with 404

@@ -108,7 +108,8 @@ func (c *Client) Software(domain string) string {
 }
 
 // Get fetches a path and returns the answer's body. Errors: *StatusError for a status other than
-// 200 and 202, *TooLargeError past limit bytes, *UnreachableError also at ctx's deadline and for an
+// 200 and 202, *TooLargeError past limit bytes (packed or not),
+// *UnreachableError also at ctx's deadline and for an
 // answer slower than LeastRate (ErrSlow), and context.Canceled.
 func (c *Client) Get(ctx context.Context, p Peer, path string, limit int64) ([]byte, error) {
 	return c.do(ctx, p, http.MethodGet, path, "", nil, limit)
@@ -135,6 +136,9 @@ func (c *Client) do(
 	if contentType != "" {
 		request.Header.Set("Content-Type", contentType)
 	}
+	if limit >= compressedFrom {
+		request.Header.Set("Accept-Encoding", "zstd")
+	}
 	c.report.Sent(p.Domain, int64(len(body)))
 	answered := c.Clocks.Ask(p)
 	answer, err := c.http.Do(request, limit)
@@ -148,15 +152,19 @@ func (c *Client) do(
 	if name := answer.Header.Get(SoftwareHeader); softwareForm.MatchString(name) {
 		c.software.Add(p.Domain, name)
 	}
-	if refusal := refusalOf(answer, cancel); refusal != nil {
+	packed := limit >= compressedFrom && answer.Header.Get("Content-Encoding") == "zstd"
+	if refusal := refusalOf(answer, packed, cancel); refusal != nil {
 		c.exchangeDone(p.Domain, refusal, int64(len(refusal.Body)))
 		return nil, refusal
 	}
 	data, err := io.ReadAll(newPace(answer.Body, cancel))
+	received := int64(len(data))
 	if err != nil {
 		err = c.fault(ctx, p, err, limit)
+	} else if packed {
+		data, err = decompress(data, limit)
 	}
-	c.exchangeDone(p.Domain, err, int64(len(data)))
+	c.exchangeDone(p.Domain, err, received)
 	return data, err
 }
 
@@ -187,12 +195,12 @@ func (c *Client) fault(ctx context.Context, p Peer, err error, limit int64) erro
 }
 
 // refusalOf returns the error of an answer that cannot be used: it has an error status or is
-// compressed. nil means none.
-func refusalOf(answer *http.Response, cancel context.CancelFunc) *StatusError {
+// compressed otherwise than was asked for. nil means none.
+func refusalOf(answer *http.Response, packed bool, cancel context.CancelFunc) *StatusError {
 	e := &StatusError{Code: answer.StatusCode}
 	if e.Code == http.StatusOK || e.Code == http.StatusAccepted {
 		encoding := answer.Header.Get("Content-Encoding")
-		if encoding == "" || strings.EqualFold(encoding, "identity") {
+		if packed || encoding == "" || strings.EqualFold(encoding, "identity") {
 			return nil
 		}
 		e.Message = "the answer is compressed, which was not asked for"

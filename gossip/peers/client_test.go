@@ -4,12 +4,15 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/klauspost/compress/zstd"
 
 	"mirnode/gossip/peers"
 )
@@ -157,5 +160,35 @@ func TestClientFaults(t *testing.T) {
 	}
 	if len(r.errs) != 1 || r.errs[0] != nil || r.bytes != 4 {
 		t.Errorf("reported %+v", r)
+	}
+}
+
+func TestLargeAnswersMayBeCompressed(t *testing.T) {
+	const limit = 1 << 20
+	encoder, _ := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1))
+	full := encoder.EncodeAll(make([]byte, limit), nil)
+	for name, c := range map[string]struct {
+		packed []byte
+		limit  int64
+		want   string // in the error
+	}{
+		"up to the bound":    {full, limit, "<nil>"},
+		"a byte more":        {full, limit - 1, "more than"},
+		"a gigabyte":         {bytes.Repeat(full, 1024), limit, "more than"},
+		"cut short":          {full[:len(full)/2], limit, "cannot be read"},
+		"a window of 1 GiB":  {[]byte{0x28, 0xb5, 0x2f, 0xfd, 0, 20 << 3, 1, 0, 0}, limit, "cannot be read"},
+		"for a small answer": {full, 1000, "not asked for"},
+	} {
+		client := peers.NewClient(limited{func(w http.ResponseWriter, r *http.Request) {
+			if asked := r.Header.Get("Accept-Encoding") == "zstd"; asked != (c.limit > 1000) {
+				t.Errorf("%s: zstd is asked for: %v", name, asked)
+			}
+			w.Header().Set("Content-Encoding", "zstd")
+			_, _ = w.Write(c.packed)
+		}}, &reports{}, "node1.test")
+		body, err := client.Get(t.Context(), peer, "/log/entries", c.limit)
+		if !strings.Contains(fmt.Sprint(err), c.want) || err == nil && len(body) != limit {
+			t.Errorf("%s: %d bytes, %v", name, len(body), err)
+		}
 	}
 }

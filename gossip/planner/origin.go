@@ -27,6 +27,7 @@ type origin struct {
 	root              [4]byte           // at checkpointSize
 	tries             uint8             // consecutive failed pulls
 	guesses           uint8             // neighbours asked by guess for the present growth
+	late              uint8             // pulls for the present growth that were Late
 	doubts            uint8             // consecutive pulls that found less than hints had said
 	otherRoots        uint8             // consecutive polls because of a hint with another root
 	hintedBits        uint8             // bit n: only hints say what holders[n] holds

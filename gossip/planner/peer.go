@@ -29,6 +29,7 @@ type peer struct {
 	quick     bool          // its last pull was fast
 	stalls    int           // failed pulls from it; halved by each that succeeds
 	pullAfter time.Duration // no pulls from it before
+	lateUntil time.Duration // see lateFor
 	silent    bool          // a poll or hint failed since its last answer, and not only pulls
 
 	polling bool

@@ -98,6 +98,8 @@ type Pull struct {
 	Peer   PeerID
 	Origin OriginID
 	To     uint64
+	// Patience is how long to wait for the first answer before the pull ends as Late; 0: until it fails.
+	Patience time.Duration
 }
 
 // SendHint sends up to MaxHints hints to a peer over HTTP.
@@ -129,6 +131,7 @@ const (
 	Frozen // the log is frozen: no pulls until Freeze(…, false)
 	Local  // the cause is this node (disk full, shutting down): try again later
 	Slow   // the peer answered too slowly: as Unreachable, but this node's own link works
+	Late   // no answer within the pull's Patience: another peer is asked, and this one is not blamed
 )
 
 // PullResult is the result of a pull.

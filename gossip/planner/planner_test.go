@@ -316,3 +316,35 @@ func TestHintedGrowthThatNobodyHasIsGivenUp(t *testing.T) {
 		t.Errorf("%d pulls in ten minutes for entries that a checkpoint proves, want them to go on, ever slower", looks)
 	}
 }
+
+func TestALateSourceIsLeftWithoutBlame(t *testing.T) {
+	p := newHarness(t, planner.Options{}, "abc")
+	for range 10 {
+		p.Measured(p.now, "a", 100*time.Millisecond)
+	}
+	p.Hinted(p.now, "b", hintOf('a', 5))
+	first := p.pull(p.next())
+	if first.Peer != "b" || first.Patience < 200*time.Millisecond || first.Patience > time.Second {
+		t.Fatalf("the first pull is %+v", first)
+	}
+	p.end(first, planner.PullResult{Outcome: planner.Late})
+	if second := p.pull(p.next()); second.Peer != "a" || second.Patience != 0 {
+		t.Errorf("the second pull is %+v", second)
+	}
+	if b, _ := p.Peer("b"); b.Failures != 0 || !b.Until.IsZero() {
+		t.Errorf("the late peer is %+v", b)
+	}
+}
+
+// TestASlowLineIsWaitedFor: where all sources are late, the cause is not theirs.
+func TestASlowLineIsWaitedFor(t *testing.T) {
+	p := newHarness(t, planner.Options{}, "abcdefghijkl")
+	p.Hinted(p.now, "a", hintOf('a', 5))
+	for i, bounded := range []bool{true, true, false} {
+		pull := p.pull(p.pass(200 * time.Millisecond))
+		if pull.Patience > 0 != bounded {
+			t.Fatalf("pull %d is %+v", i, pull)
+		}
+		p.end(pull, planner.PullResult{Outcome: planner.Late})
+	}
+}

@@ -17,7 +17,7 @@ const (
 	maxUrgent  = 64 // bound on peers that wait to be polled out of turn
 	// consecutive failures, over all peers, from which on this node counts as offline
 	offlineAfter = 3
-	// minimum time between polls that hints cause from backed-off peers or while offline
+	// minimum time between polls that hints cause from backed-off peers
 	probeEvery = time.Second
 )
 
@@ -77,7 +77,9 @@ func (p *Planner) probeSoon(i int32) {
 	if p.now < plan.probeAt || len(p.live) == 0 {
 		return
 	}
-	plan.probeAt = p.now + probeEvery
+	if plan.probeAt = p.now + probeEvery; p.failuresInRow >= offlineAfter {
+		plan.probeAt = p.now + soonStep // all pulls wait for an answer, and a new connection may take seconds
+	}
 	for n := 0; n < 8 && (i == none || p.peers[i].polling); n++ {
 		i = p.live[p.random.IntN(len(p.live))] // a poll in flight may be stuck in the outage
 	}

@@ -7,9 +7,13 @@ import (
 )
 
 const (
-	pullTrips  = 3           // round trips of a pull: checkpoint, entries, bodies
-	maxGuesses = 3           // bound on near neighbours asked without knowing that they hold the growth
-	localPause = time.Second // after Local, and after an answer without new entries
+	pullTrips = 3 // round trips of a large pull: checkpoint, entries, bodies
+	// leastPatience lets TCP send a lost segment again, which it does after 200 ms at the earliest.
+	leastPatience = 300 * time.Millisecond
+	lateFor       = 5 * time.Second // how long other sources are preferred to one that was Late
+	maxLate       = 2               // pulls for one growth that are given up early; the next waits as long as it takes
+	maxGuesses    = 3               // bound on near neighbours asked without knowing that they hold the growth
+	localPause    = time.Second     // after Local, and after an answer without new entries
 	// maximum pause between rounds of tries for entries that a checkpoint proves to exist
 	retryMax = time.Minute
 	// one peer, or one registrable domain, gets this part of the free slots, and as many are kept
@@ -71,7 +75,11 @@ func (p *Planner) cost(i int32) time.Duration {
 	if peer.contact == 0 || p.now-peer.contact > warmFor {
 		trips += 2
 	}
-	return p.trip(i)*trips + time.Duration(peer.stalls)*stallCost
+	stalls := peer.stalls
+	if peer.lateUntil > p.now {
+		stalls++
+	}
+	return p.trip(i)*trips + time.Duration(stalls)*stallCost
 }
 
 // startPulls adds the Pull actions that are due, within the bounds. Logs of one peer are pulled one
@@ -158,7 +166,16 @@ func (p *Planner) pull(o *origin, source int32) {
 	if o.registrableDomain = peer.registrableDomain; o.registrableDomain != "" {
 		p.perDomain[o.registrableDomain]++
 	}
-	p.actions = append(p.actions, Pull{Peer: p.peers[source].id, Origin: o.id, To: to})
+	p.actions = append(p.actions, Pull{Peer: p.peers[source].id, Origin: o.id, To: to, Patience: p.patience(o, source)})
+}
+
+// patience bounds the wait for a source if another may have the entries: the log's own node, or in a
+// large federation a neighbour. Else a peer that has just died would hold the log up until the request times out.
+func (p *Planner) patience(o *origin, source int32) time.Duration {
+	if o.late >= maxLate || source == o.owner && len(p.live) <= p.o.Neighbours {
+		return 0
+	}
+	return leastPatience + p.cost(source)
 }
 
 // guess returns a near neighbour to ask if the known sources are distant or busy: it has probably
@@ -286,6 +303,8 @@ func (p *Planner) ratePull(o *origin, source int32, r PullResult, grew bool) {
 	case Slow:
 		p.backOff(source)
 		p.stall(source)
+	case Late:
+		peer.lateUntil, peer.contact = p.now+lateFor, 0
 	case Busy:
 		peer.until = max(peer.until, p.now+p.between(busyPause/2, busyPause))
 	case Refused:
@@ -338,8 +357,11 @@ func (p *Planner) behind(o *origin, source int32, size uint64) {
 // only hints named are then forgotten.
 func (p *Planner) schedule(o *origin, grew bool, r PullResult) {
 	switch {
+	case r.Outcome == Late:
+		o.late++
+		return
 	case grew:
-		o.tries, o.guesses, o.guessed, o.doubts = 0, 0, none, 0
+		o.tries, o.guesses, o.guessed, o.doubts, o.late = 0, 0, none, 0, 0
 		o.notBefore = p.now
 		if r.Outcome == Pulled && o.want() < o.have+catchUp {
 			o.notBefore += p.o.PullPause

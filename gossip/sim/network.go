@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"math"
 	"math/bits"
 	"time"
@@ -19,6 +20,7 @@ const (
 	checkpointBytes = 400 // of one log in the answer to a poll
 	hashSize        = 67  // of one record in the request for bodies
 	hintJSON        = 130 // of one hint in POST /hint
+	tailEntries     = 32  // mirror.TailEntries
 	segment         = 1400
 	firstWindow     = 10 * segment
 )
@@ -102,7 +104,8 @@ type exchange struct {
 	purpose  purpose
 	kind     traffic
 	failed   bool   // disconnected: it ends with the time-out
-	began    int64  // ns
+	patience int64  // ns; 0: none
+	deadline int64  // ns
 	since    uint32 // forLogs: the cursor; in the answer the next one
 	size     uint32 // entries that the client holds, and at the end those that it gets
 	want     uint32 // the pull's To
@@ -116,10 +119,10 @@ type exchange struct {
 func (w *world) send(x exchange) {
 	ref := w.exchanges.add(x)
 	e := &w.exchanges.all[ref]
-	e.began = w.now
+	e.deadline = w.now + min(cmp.Or(e.patience, requestTimeout), requestTimeout)
 	if w.away(e.from) || w.away(e.to) {
 		e.failed = true
-		w.schedule(e.began+requestTimeout, timedOut, e.from, ref)
+		w.schedule(e.deadline, timedOut, e.from, ref)
 		return
 	}
 	trip := 2 * w.latency(e.from, e.to)
@@ -152,7 +155,7 @@ func (w *world) request(ref int32) {
 
 // arrive schedules a message's arrival, unless the client times out before.
 func (w *world) arrive(at int64, kind eventKind, node, ref int32) {
-	if at > w.exchanges.all[ref].began+requestTimeout {
+	if at > w.exchanges.all[ref].deadline {
 		w.cutOff(ref)
 		return
 	}
@@ -174,7 +177,7 @@ func (w *world) answer(ref int32) {
 func (w *world) cutOff(ref int32) {
 	e := &w.exchanges.all[ref]
 	e.failed = true
-	w.schedule(max(w.now, e.began+requestTimeout), timedOut, e.from, ref)
+	w.schedule(max(w.now, e.deadline), timedOut, e.from, ref)
 }
 
 // places holds values at numbers that do not change. Free places are used again.

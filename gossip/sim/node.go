@@ -131,7 +131,7 @@ func (w *world) act(i int32) {
 			o := originOf(a.Origin)
 			w.send(exchange{
 				from: i, to: nodeOf(a.Peer), purpose: forCheckpoint, kind: pulls, origin: o, size: n.held[o],
-				want: uint32(a.To),
+				want: uint32(a.To), patience: int64(a.Patience),
 			})
 		case planner.Broadcast:
 			for _, h := range a.Hints {
@@ -161,6 +161,9 @@ func (w *world) serve(e *exchange) {
 		e.reply = checkpointSize
 		e.behind = n.held[e.origin] < e.want
 		e.want = n.held[e.origin]
+		if e.want > e.size && e.want-e.size <= tailEntries {
+			e.purpose, e.reply = forBodies, e.reply+(entrySize+recordSize)*int(e.want-e.size)
+		}
 	case forEntries:
 		e.reply = entrySize * int(e.want-e.size)
 	case forBodies:
@@ -204,7 +207,7 @@ func (w *world) answered(ref int32) {
 			break
 		}
 		w.exchanges.take(ref)
-		e.purpose++
+		e.purpose, e.patience = e.purpose+1, 0
 		if e.purpose == forBodies {
 			e.bytes = hashSize * int(e.want-e.size)
 		}
@@ -253,8 +256,11 @@ func (w *world) timeOut(ref int32) {
 	case forLogs:
 		n.planner.PollFailed(w.time(), w.names[e.to])
 	default:
-		e.behind = false
-		w.endPull(&e, planner.Unreachable)
+		outcome := planner.Unreachable
+		if e.behind = false; e.patience > 0 && e.patience < requestTimeout {
+			outcome = planner.Late
+		}
+		w.endPull(&e, outcome)
 	}
 	w.act(e.from)
 }

@@ -21,8 +21,9 @@
 //     doubling; 1 s for a connection's first packets), and in long messages one and a half round
 //     trips. What exceeds the first congestion window costs a round trip for each doubling.
 //     Connections do not delay one another.
-//   - A pull: the checkpoint, the entries and the bodies, one after the other, as package mirror
-//     requests them, then commitTime for verification and disk. A node takes serveTime to answer.
+//   - A pull: the checkpoint, the entries and the bodies, as package mirror requests them: at once up
+//     to tailEntries, else one after the other. Then commitTime for verification and disk. A node
+//     takes serveTime to answer.
 //   - A node that is away keeps running, but sends and receives nothing. Requests that this
 //     interrupts fail after requestTimeout.
 //   - Records are a Poisson process. Each goes to a random node that is not away. Its time begins

@@ -37,6 +37,9 @@ func Unmarshal(data []byte, v any) error {
 	return &Error{Kind: ErrSyntax, Detail: "not valid JSON: " + err.Error()}
 }
 
+// UnmarshalKnown is Unmarshal for answers that later versions may extend: it skips unknown members.
+func UnmarshalKnown(data []byte, v any) error { return json.Unmarshal(data, v) }
+
 func fromSemantic(err *json.SemanticError) *Error {
 	e := &Error{Kind: ErrWrongType, Offset: err.ByteOffset, Path: string(err.JSONPointer)}
 	switch {
