@@ -12,10 +12,10 @@ import (
 )
 
 const (
-	// promoteAfter is the number of uses after which a key gets a table. A table costs about three
-	// plain verifications, so it pays off from about six uses on. Keys that are used only once
+	// promoteAfter is the number of uses after which a key gets a table. A table costs about six
+	// plain verifications, so it pays off from about ten uses on. Keys that are used only once
 	// create no tables and evict none.
-	promoteAfter = 6
+	promoteAfter = 12
 	// seenPerExpanded is the number of keys whose uses are counted, at about 200 bytes each, for
 	// each table.
 	seenPerExpanded = 16

@@ -47,7 +47,7 @@ type KeySource interface {
 
 // Options are the settings of a Verifier. The zero value has the defaults.
 type Options struct {
-	// ExpandedKeys bounds the keys with precomputed tables for fast verification, 25 KB each; 0
+	// ExpandedKeys bounds the keys with precomputed tables for fast verification, 85 KB each; 0
 	// means DefaultExpandedKeys.
 	ExpandedKeys int
 	// Parallel bounds the claims of one batch that are verified concurrently; 0 means twice the
@@ -63,7 +63,7 @@ type Options struct {
 	Clock func() error
 }
 
-// DefaultExpandedKeys limits the tables to 13 MB.
+// DefaultExpandedKeys limits the tables to 43 MB.
 const DefaultExpandedKeys = 512
 
 // Verifier verifies claims. It is safe for concurrent use.

@@ -6,7 +6,7 @@
 //	[s]B - [k]A    with k = SHA-512(R || A || m) mod L, s < L
 //
 // B is constant, and A is the same for all signatures by one key. Both multiplications can
-// therefore use precomputed tables: about 85 additions, where the standard library does 250
+// therefore use precomputed tables: about 70 additions, where the standard library does 250
 // doublings and 80 additions. These details must be as in the standard library:
 //
 //   - k is an integer below L, and the point is negated, not k: the results differ if A has a component of small order;
@@ -35,7 +35,7 @@ type Key struct {
 	minusA keyTable
 }
 
-// New computes the table of a public key, which has Size bytes. That takes about as long as two
+// New computes the table of a public key, which has Size bytes. That takes about as long as six
 // verifications by crypto/ed25519. The error is ErrNotAPoint.
 func New(public []byte) (*Key, error) {
 	if len(public) != ed25519.PublicKeySize {

@@ -1,11 +1,14 @@
 package hotkey
 
 import (
+	"math/big"
+	"slices"
+
 	"filippo.io/edwards25519/field"
 )
 
-// twiceD is 2d of the curve -x² + y² = 1 + dx²y².
-var twiceD = func() field.Element {
+// curveD is d of the curve -x² + y² = 1 + dx²y².
+var curveD = func() field.Element {
 	d, err := new(field.Element).SetBytes([]byte{
 		0xa3, 0x78, 0x59, 0x13, 0xca, 0x4d, 0xeb, 0x75, 0xab, 0xd8, 0x41, 0x41, 0x4d, 0x0a, 0x70, 0x00,
 		0x98, 0xe8, 0x79, 0x77, 0x79, 0x40, 0xc7, 0x8c, 0x73, 0xfe, 0x6f, 0x2b, 0xee, 0x6c, 0x03, 0x52,
@@ -13,19 +16,22 @@ var twiceD = func() field.Element {
 	if err != nil {
 		panic(err)
 	}
-	return *new(field.Element).Add(d, d)
+	return *d
 }()
 
-// affineNiels is a point in the form that additions use: y+x, y-x, 2dxy.
+var oneHalf = invert(new(field.Element).Mult32(new(field.Element).One(), 2))
+
+// affineNiels is a point in the form that additions use: y+x, y-x, 2dxy, each halved, which spares
+// them the doubling of Z.
 type affineNiels struct {
 	yPlusX, yMinusX, xy2d field.Element
 }
 
 func (n *affineNiels) set(x, y *field.Element) {
-	n.yPlusX.Add(y, x)
-	n.yMinusX.Subtract(y, x)
+	n.yPlusX.Multiply(n.yPlusX.Add(y, x), &oneHalf)
+	n.yMinusX.Multiply(n.yMinusX.Subtract(y, x), &oneHalf)
 	n.xy2d.Multiply(x, y)
-	n.xy2d.Multiply(&n.xy2d, &twiceD)
+	n.xy2d.Multiply(&n.xy2d, &curveD)
 }
 
 // accumulator is a point in extended coordinates (x = X/Z, y = Y/Z, T = XY/Z; Hisil, Wong, Carter,
@@ -46,10 +52,14 @@ func newAccumulator() *accumulator {
 // keyStride-th digit; the digits between are added first and scaled by doubling.
 func (p *accumulator) addKeyMultiple(table *keyTable, scalar []byte) {
 	var digits [keyDigits]int16
+	var points [keyDigits]affineNiels
 	signedDigits(digits[:], scalar, keyBits)
+	for i, d := range digits {
+		points[i] = table[i/keyStride*keyMultiples+column(d)]
+	}
 	for offset := keyStride - 1; offset >= 0; offset-- {
 		for i := offset; i < keyDigits; i += keyStride {
-			p.addDigit(table[i/keyStride*keyMultiples:][:keyMultiples], digits[i])
+			p.addDigit(&points[i], digits[i])
 		}
 		if offset > 0 {
 			for range keyBits {
@@ -62,39 +72,46 @@ func (p *accumulator) addKeyMultiple(table *keyTable, scalar []byte) {
 // addBaseMultiple adds [scalar]B.
 func (p *accumulator) addBaseMultiple(table *baseTable, scalar []byte) {
 	var digits [baseDigits]int16
+	var points [baseDigits]affineNiels
 	signedDigits(digits[:], scalar, baseBits)
 	for i, d := range digits {
-		p.addDigit(table[i*basePointsRow:][:basePointsRow], d)
+		points[i] = table[i*basePointsRow+column(d)]
+	}
+	for i, d := range digits {
+		p.addDigit(&points[i], d)
 	}
 }
 
-func (p *accumulator) addDigit(row []affineNiels, digit int16) {
+// column returns where a row has the multiple of a digit, whatever its sign. All points of a scalar are
+// copied out of the table before the first is added, so that their cache misses overlap.
+func column(digit int16) int { return max(int(digit), -int(digit), 1) - 1 }
+
+func (p *accumulator) addDigit(n *affineNiels, digit int16) {
 	switch {
 	case digit > 0:
-		p.add(&row[digit-1].yPlusX, &row[digit-1].yMinusX, &row[digit-1].xy2d, false)
+		p.add(&n.yPlusX, &n.yMinusX, &n.xy2d, false)
 	case digit < 0:
-		p.add(&row[-digit-1].yMinusX, &row[-digit-1].yPlusX, &row[-digit-1].xy2d, true)
+		p.add(&n.yMinusX, &n.yPlusX, &n.xy2d, true)
 	}
 }
 
 // add adds the affine point given by the three values. To subtract it, the caller swaps the first
 // two and sets negative.
 func (p *accumulator) add(yPlusX, yMinusX, xy2d *field.Element, negative bool) {
-	var a, b, c, d, e, f, g, h field.Element
+	var a, b, c, e, f, g, h field.Element
 	a.Subtract(&p.y, &p.x)
 	a.Multiply(&a, yMinusX)
 	b.Add(&p.y, &p.x)
 	b.Multiply(&b, yPlusX)
 	c.Multiply(&p.t, xy2d)
-	d.Add(&p.z, &p.z)
 	e.Subtract(&b, &a)
 	h.Add(&b, &a)
 	if negative {
-		f.Add(&d, &c)
-		g.Subtract(&d, &c)
+		f.Add(&p.z, &c)
+		g.Subtract(&p.z, &c)
 	} else {
-		f.Subtract(&d, &c)
-		g.Add(&d, &c)
+		f.Subtract(&p.z, &c)
+		g.Add(&p.z, &c)
 	}
 	p.x.Multiply(&e, &f)
 	p.y.Multiply(&g, &h)
@@ -123,11 +140,25 @@ func (p *accumulator) double() {
 
 // encode returns the point as RFC 8032 writes it: y, reduced, with the sign of x in the top bit.
 func (p *accumulator) encode() [32]byte {
-	var inverse, x, y field.Element
-	inverse.Invert(&p.z)
+	var x, y field.Element
+	inverse := invert(&p.z)
 	x.Multiply(&p.x, &inverse)
 	y.Multiply(&p.y, &inverse)
 	out := [32]byte(y.Bytes())
 	out[31] |= byte(x.IsNegative() << 7)
 	return out
+}
+
+// prime is 2^255 - 19.
+var prime = new(big.Int).Sub(new(big.Int).Lsh(big.NewInt(1), 255), big.NewInt(19))
+
+// invert returns 1/z. Euclid's algorithm takes half of the time of field.Element.Invert, which is constant.
+func invert(z *field.Element) (inverse field.Element) {
+	var n big.Int
+	b := z.Bytes()
+	slices.Reverse(b)
+	n.ModInverse(n.SetBytes(b), prime) // z is never 0
+	slices.Reverse(n.FillBytes(b))
+	_, _ = inverse.SetBytes(b) // it fails only for another length
+	return inverse
 }

@@ -1,6 +1,7 @@
 package hotkey
 
 import (
+	"encoding/binary"
 	"sync"
 	"unsafe"
 
@@ -10,17 +11,17 @@ import (
 
 // The dimensions of the tables. A scalar below 2^253 is written in signed digits of w bits, the
 // i-th with weight 2^(w·i). A row has the multiples 1 … 2^(w-1) of one weight. A key's table has
-// rows only for every keyStride-th weight, which takes 15 more doublings and a quarter of the
+// rows only for every keyStride-th weight, which takes 6 more doublings and half of the
 // memory. B's table is computed once and has a row for every weight.
 const (
-	keyBits      = 5
-	keyDigits    = 51 // 51·5 = 255 bits hold a scalar below 2^253 and its carry
-	keyStride    = 4
+	keyBits      = 6
+	keyDigits    = 253/keyBits + 1 // they hold a scalar below 2^253 and its carry
+	keyStride    = 2
 	keyRows      = (keyDigits + keyStride - 1) / keyStride
 	keyMultiples = 1 << (keyBits - 1)
 
-	baseBits      = 8
-	baseDigits    = 32
+	baseBits      = 10
+	baseDigits    = 253/baseBits + 1
 	basePointsRow = 1 << (baseBits - 1)
 )
 
@@ -32,8 +33,8 @@ type (
 // Size is the size of a Key in bytes.
 const Size = int(unsafe.Sizeof(Key{}))
 
-// baseMultiples returns the table of B. The first call computes it, which takes about a millisecond
-// and half a megabyte.
+// baseMultiples returns the table of B. The first call computes it, which takes some milliseconds
+// and 1.6 MB.
 var baseMultiples = sync.OnceValue(func() *baseTable {
 	table := new(baseTable)
 	fillTable(table[:], edwards25519.NewGeneratorPoint(), baseDigits, basePointsRow, baseBits)
@@ -80,21 +81,19 @@ func setAffine(table []affineNiels, points []edwards25519.Point) {
 }
 
 // signedDigits writes a little-endian scalar below 2^253 as digits of the given number of bits (at
-// most 8), each from -2^(bits-1) to 2^(bits-1) - 1, except the last one, which keeps the carry.
+// most 14), each from -2^(bits-1) to 2^(bits-1) - 1, except the last one, which keeps the carry.
 func signedDigits(digits []int16, scalar []byte, bits uint) {
-	half, mask := int16(1)<<(bits-1), uint16(1)<<bits-1
+	half, mask := int16(1)<<(bits-1), uint32(1)<<bits-1
+	var padded [32 + 3]byte
+	copy(padded[:], scalar)
 	carry := int16(0)
 	for i := range digits {
 		at := uint(i) * bits
-		word := uint16(scalar[at/8])
-		if at/8+1 < uint(len(scalar)) {
-			word |= uint16(scalar[at/8+1]) << 8
-		}
+		word := binary.LittleEndian.Uint32(padded[at/8:])
 		d := int16(word>>(at%8)&mask) + carry
-		carry = 0
-		if d >= half && i < len(digits)-1 {
-			d -= half << 1
-			carry = 1
+		if i < len(digits)-1 {
+			carry = (d + half) >> bits
+			d -= carry << bits
 		}
 		digits[i] = d
 	}
