@@ -112,16 +112,15 @@ func (c *Claim) CanonicalSDK() (form []byte, err error) {
 // RecordHash returns the SHA-256 of the claim in canonical form, sig included. It identifies the
 // record: documents that differ only in their JSON encoding share it.
 func (c *Claim) RecordHash() [32]byte {
-	h := sha256.New()
-	h.Write(c.text[:c.sigOffset])
-	h.Write([]byte(`,"sig":"` + c.Sig + `"`))
-	h.Write(c.text[c.sigOffset:])
-	return [32]byte(h.Sum(nil))
+	var usual [768]byte
+	return sha256.Sum256(c.appendWithSig(usual[:0]))
 }
 
-// withSig returns the claim in canonical form, sig included.
-func (c *Claim) withSig() []byte {
-	return slices.Concat(c.text[:c.sigOffset], []byte(`,"sig":"`+c.Sig+`"`), c.text[c.sigOffset:])
+// appendWithSig appends the claim in canonical form, sig included.
+func (c *Claim) appendWithSig(b []byte) []byte {
+	b = slices.Grow(b, len(c.text)+len(`,"sig":""`)+len(c.Sig))
+	b = append(append(append(b, c.text[:c.sigOffset]...), `,"sig":"`...), c.Sig...)
+	return append(append(b, '"'), c.text[c.sigOffset:]...)
 }
 
 // ParseClaimID reads "claim_" and 64 hex digits of either case, and returns the sigHash. The error
@@ -180,13 +179,21 @@ func (c *Claim) check() error {
 
 func validHash(s string) bool { return validHex(s, hashDigits) }
 
+// lowerHex is a table, since a processor cannot predict whether a hash goes on with a digit or a letter.
+var lowerHex = func() (is [256]bool) {
+	for _, c := range "0123456789abcdef" {
+		is[c] = true
+	}
+	return is
+}()
+
 // validHex reports whether s is that number of lower-case hex digits.
 func validHex(s string, digits int) bool {
 	if len(s) != digits {
 		return false
 	}
 	for i := range len(s) {
-		if c := s[i]; !isDigit(c) && (c < 'a' || c > 'f') {
+		if !lowerHex[s[i]] {
 			return false
 		}
 	}
@@ -198,7 +205,7 @@ func (c *Claim) checkSig() error {
 	if refusal := decodeSig(c.Sig, &c.signature); refusal != nil {
 		return refusal
 	}
-	c.sigHash = sha256.Sum256([]byte(c.Sig))
+	c.sigHash = sha256.Sum256(append(make([]byte, 0, sigChars), c.Sig...)) // on the stack
 	return nil
 }
 

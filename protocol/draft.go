@@ -125,7 +125,7 @@ func (d *Draft) Sign(key ed25519.PrivateKey) (*Claim, error) {
 		return nil, err
 	}
 	c.Sig = base64url.EncodeToString(ed25519.Sign(key, c.text))
-	return ParseClaim(c.withSig())
+	return ParseClaim(c.appendWithSig(nil))
 }
 
 // signingFingerprint checks the key, and returns its fingerprint.

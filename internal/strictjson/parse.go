@@ -7,6 +7,7 @@ import (
 	"io"
 	"strings"
 	"sync"
+	"unicode/utf8"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
@@ -174,7 +175,7 @@ func (p *parser) checkNames(members []Member) error {
 	if len(members) <= linearNames {
 		for i := range members {
 			for j := range i {
-				if members[i].Name.same(members[j].Name) {
+				if members[i].Name.same(&members[j].Name) {
 					return p.duplicate(members[i].Name)
 				}
 			}
@@ -194,14 +195,16 @@ func (p *parser) checkNames(members []Member) error {
 
 // identity returns equal strings for equal names. Invalid names are equal only if their literals
 // are, because U+FFFD replaces different bytes in their text.
-func (n Name) identity() string {
+func (n *Name) identity() string {
 	if n.Bad {
 		return n.Literal // starts with a quote and is invalid: no valid name's text equals it
 	}
 	return n.Text
 }
 
-func (n Name) same(m Name) bool { return n.Bad == m.Bad && n.identity() == m.identity() }
+func (n *Name) same(m *Name) bool {
+	return n.Text == m.Text && n.Bad == m.Bad && (!n.Bad || n.Literal == m.Literal)
+}
 
 func (p *parser) duplicate(n Name) error {
 	return &Error{
@@ -247,13 +250,6 @@ func unquote(literal string) (text string, bad bool) {
 	return string(decoded), err != nil
 }
 
-// plain reports whether the text between a literal's quotes is ASCII without escapes, so that it
+// plain reports whether the text between a literal's quotes is UTF-8 without escapes, so that it
 // needs no decoding.
-func plain(s string) bool {
-	for i := range len(s) {
-		if s[i] == '\\' || s[i] >= 0x80 {
-			return false
-		}
-	}
-	return true
-}
+func plain(s string) bool { return strings.IndexByte(s, '\\') < 0 && utf8.ValidString(s) }
