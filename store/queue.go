@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"errors"
+	"runtime"
 	"time"
 
 	"golang.org/x/sync/semaphore"
@@ -93,12 +94,28 @@ func (s *Store) commitLoop() {
 		case first = <-mirrored:
 		}
 		if first != nil {
+			if !first.mirror && first.weight <= MaxAppendRecords { // batches fill a commit by themselves
+				s.letArrive()
+			}
 			requests := s.gather(first)
 			s.throttle(requests)
 			s.commit(requests)
 		}
 		if probe == nil && s.fault.get(faultWrite) != nil {
 			probe = time.After(s.options.ProbeInterval)
+		}
+	}
+}
+
+// letArrive lets the goroutines run that are ready to, for as long as they add requests. On a fast disk
+// a commit would else begin after a few claims, and it costs the processor as much as several claims.
+// An idle node loses no time by it.
+func (s *Store) letArrive() {
+	const maxYields = 4
+	for range maxYields {
+		before := len(s.queue)
+		if runtime.Gosched(); len(s.queue) == before {
+			return
 		}
 	}
 }
