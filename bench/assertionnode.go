@@ -94,6 +94,7 @@ func (d *assertionNode) comparisons(requests int) []comparison {
 			name: fmt.Sprintf("POST /assertions/lookup of %d, any artifacts, %s",
 				min(batchHashes, d.corpus.artifacts()), held), address: d.address,
 			whole:    fmt.Sprintf(`"hashesQueried":%d`, min(batchHashes, d.corpus.artifacts())),
+			target:   0.5,
 			requests: d.batches(max(requests/batchesShare, 1)*lookupRounds, d.uniform(3)),
 		},
 	}

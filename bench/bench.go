@@ -47,8 +47,8 @@ type Options struct {
 	Dir string
 	// Database is the URL of a PostgreSQL without a node's data; "" leaves its benchmark out.
 	Database string
-	// Profiles is a folder for CPU profiles of submissions, ingestion and look-ups, without the building
-	// of their data; "": none.
+	// Profiles is a folder for CPU profiles of verification, submissions, ingestion and look-ups, without
+	// the building of their data; "": none.
 	Profiles string
 	// Progress takes a line now and then while data is built.
 	Progress io.Writer

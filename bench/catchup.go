@@ -81,10 +81,12 @@ func benchCatchUp(ctx context.Context, w *suite) (_ []Measurement, err error) {
 	missed := float64(w.Missed)
 	name := fmt.Sprintf("catching up with %d claims, of 3 nodes: ", w.Missed)
 	rate := Measurement{Name: name + "each verified, synced, indexed", Value: missed / took.Seconds(), Unit: "/s"}
+	traffic := Measurement{Name: name + "bytes to and from peers a claim", Value: moved / missed, Unit: "bytes"}
+	traffic = against(traffic, "the claim itself", float64(size)/missed, "≤ 1.25 ×", 0, 0)
+	traffic.Met = traffic.Ratio <= 1.25
 	return []Measurement{
-		against(rate, "verifying them alone, all cores", alone, "≥ 8,000/s", 8_000, 0),
-		against(Measurement{Name: name + "bytes to and from peers a claim", Value: moved / missed, Unit: "bytes"},
-			"the claim itself", float64(size)/missed, "", 0, 0),
+		against(rate, "verifying them alone, all cores", alone, "≥ 8,000/s and ≥ 0.5 ×", 8_000, 0.5),
+		traffic,
 	}, nil
 }
 

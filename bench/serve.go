@@ -104,6 +104,7 @@ func (w *suite) submit(
 			request: func(i int) []byte { return post("/claims", claims[i].Raw()) },
 		}.run)
 		stats = over.Stats()
+		w.print("  %d claims a commit", uint64(n)/max(1, stats.Commits))
 		return err
 	})
 	return result, stats, err
@@ -117,8 +118,8 @@ func benchSubmitEmpty(ctx context.Context, w *suite) ([]Measurement, error) {
 	}
 	w.emptyRate = result.rate
 	m := Measurement{
-		Name: "POST /claims, 64 connections, empty store", Value: result.rate, Unit: "/s", Target: "≥ 5,000/s",
-		Met: result.rate >= 5_000,
+		Name: "POST /claims, 64 connections, empty store", Value: result.rate, Unit: "/s", Target: "≥ 12,000/s",
+		Met: result.rate >= 12_000,
 	}
 	return []Measurement{m, latency("p99 of these", result)}, nil
 }
@@ -175,16 +176,23 @@ func benchLookup(ctx context.Context, w *suite) (all []Measurement, err error) {
 		if err := waitProcessed(ctx, over); err != nil {
 			return err
 		}
-		lookUp := func(name string, path func(c *protocol.Claim) string) comparison {
+		lookUp := func(name string, target float64, path func(c *protocol.Claim) string) comparison {
 			return comparison{
 				name: fmt.Sprintf("%s, %d claims held", name, w.Held), address: address, whole: `"claimId":"claim_`,
-				target:   lookupsTarget,
+				target:   target,
 				requests: gets(w.Requests*lookupRounds, func(i int) string { return path(known[i%len(known)]) }),
 			}
 		}
+		anySubject := comparison{
+			name: "the same for any subject, not those of 5,000 claims", address: address, whole: `"claimId":"claim_`,
+			requests: gets(w.Requests*lookupRounds, func(i int) string {
+				return "/claims?subject=" + w.corpus.subject(i%w.Held)
+			}),
+		}
 		all, err = compare(ctx,
-			lookUp("GET /claims/{id}", func(c *protocol.Claim) string { return "/claims/" + c.ID() }),
-			lookUp("GET /claims?subject=", func(c *protocol.Claim) string { return "/claims?subject=" + c.Subject }))
+			lookUp("GET /claims/{id}", lookupsTarget, func(c *protocol.Claim) string { return "/claims/" + c.ID() }),
+			lookUp("GET /claims?subject=", 0.8, func(c *protocol.Claim) string { return "/claims?subject=" + c.Subject }),
+			anySubject)
 		return err
 	})
 	return all, err

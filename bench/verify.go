@@ -35,8 +35,10 @@ func benchVerify(ctx context.Context, w *suite) ([]Measurement, error) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	var ours, limit []float64
 	for range verifyRounds {
-		rate, err := interval(ctx, w.Interval, func(i int) error {
-			return accepted(check.Verify(ctx, raw[i%verifyClaims], verifier.Policy{}))
+		rate, err := profiled(ctx, func(ctx context.Context) (float64, error) {
+			return interval(ctx, w.Interval, func(i int) error {
+				return accepted(check.Verify(ctx, raw[i%verifyClaims], verifier.Policy{}))
+			})
 		})
 		if err != nil {
 			return nil, err
@@ -56,7 +58,7 @@ func benchVerify(ctx context.Context, w *suite) ([]Measurement, error) {
 	}
 	m := Measurement{Name: "verify a claim, bytes to verdict, key cached, one core", Value: median(ours), Unit: "/s"}
 	return []Measurement{
-		against(m, "crypto/ed25519.Verify alone", median(limit), "≥ 1.3 ×", 0, 1.3),
+		against(m, "crypto/ed25519.Verify alone", median(limit), "≥ 2.5 ×", 0, 2.5),
 		against(m, "the reference JavaScript SDK (fixed)", referenceJavaScript, "≥ 5 ×", 0, 5),
 	}, nil
 }

@@ -57,7 +57,8 @@ func NewCommand() *cobra.Command {
 	cmd.Flags().IntVar(&options.Issuers, "issuers", options.Issuers, "issuers of these assertions")
 	cmd.Flags().IntVar(&options.Subscribers, "subscribers", options.Subscribers, "connections that read one feed")
 	cmd.Flags().StringVar(&options.Dir, "dir", "", "where the data is built (default: the system's temporary folder)")
-	cmd.Flags().StringVar(&options.Profiles, "profiles", "", "write CPU profiles of submissions, ingestion and look-ups into this folder")
+	cmd.Flags().StringVar(&options.Profiles, "profiles", "",
+		"write CPU profiles of verification, submissions, ingestion and look-ups into this folder")
 	cmd.Flags().StringVar(&options.Database, "store-url", "",
 		"an empty PostgreSQL database, for the benchmark postgres")
 	cmd.AddCommand(newAppenderCommand(), newSimulateCommand(), &cobra.Command{
