@@ -25,6 +25,9 @@ func (b *bucket) Bucket(name []byte) kv.Bucket { return b.tx.child(b.path, name)
 func (b *bucket) Cursor() kv.Cursor            { return &cursor{bucket: b} }
 
 func (b *bucket) Get(key []byte) []byte {
+	if b.tx.writable && b.tx.opening.key == "" {
+		b.tx.opening = place{b.path, string(key)}
+	}
 	b.Expect([][]byte{key})
 	return b.known[string(key)]
 }
@@ -33,16 +36,23 @@ func (b *bucket) Expect(keys [][]byte) {
 	var spans []*span
 	for _, key := range keys {
 		if _, known := b.known[string(key)]; !known {
-			spans = append(spans, &span{bucket: b.id, from: key, until: after(key), most: 1})
+			spans = append(spans, b.spanOf(key))
 		}
 	}
 	if spans != nil {
 		b.tx.read(spans)
 	}
 	for _, s := range spans {
-		set(&b.known, string(s.from), append(s.found, pair{})[0].value)
+		b.learn(s)
 	}
 }
+
+// spanOf asks for one key, and learn takes the answer.
+func (b *bucket) spanOf(key []byte) *span {
+	return &span{bucket: b.id, from: key, until: after(key), most: 1}
+}
+
+func (b *bucket) learn(s *span) { set(&b.known, string(s.from), append(s.found, pair{})[0].value) }
 
 func (b *bucket) Put(key, value []byte) error {
 	if len(key) == 0 || bytes.HasPrefix(key, beyond) {

@@ -24,10 +24,14 @@ type db struct {
 	epoch   int64
 	writing sync.Mutex // one writer of a process waits in the database
 	bulk    []byte     // its buffer
+	opening place      // what its last transaction got first; the next reads that with the lock
 	exists  sync.Map   // paths of buckets that were seen committed
 	written atomic.Int64
 	closed  atomic.Bool
 }
+
+// place is a key in the bucket with a path.
+type place struct{ path, key string }
 
 // DB returns one of "log", "index", "accounts", "audit", "feed" and "copy". With an epoch other than 0, its writes fail
 // with ErrDeposed when that has ended.
@@ -83,7 +87,11 @@ func (d *db) lock(t *tx) (epoch int64, commits []byte, err error) {
 		FROM locks WHERE name = $1 FOR UPDATE`, d.name).QueryRow(func(row pgx.Row) error {
 		return row.Scan(&epoch, &commits, nil)
 	})
+	b, key := t.bucket(d.opening.path), []byte(d.opening.key)
+	first := b.spanOf(key)
+	queueRead(&batch, []*span{first}) // a statement of its own, which sees what the lock waited for
 	err = d.send(t.conn, &batch)
+	b.learn(first)
 	return epoch, commits, err
 }
 
@@ -107,6 +115,7 @@ func (d *db) Update(write func(kv.Tx) error) error {
 	if err := d.run(t, write); err != nil {
 		return err
 	}
+	d.opening = t.opening
 	if err := d.Unsafe(); err != nil && d.name == "log" {
 		return unavailable(err)
 	}

@@ -19,6 +19,7 @@ type tx struct {
 	snapshot, writable bool          // neither: it glances
 	conn               *pgxpool.Conn // nil until a snapshot reads
 	buckets            map[string]*bucket
+	opening            place // of its first Get
 	fault              error
 }
 
