@@ -22,7 +22,8 @@ import (
 func (c *Config) databaseSettings() []Setting {
 	return []Setting{
 		text("store.url", "URL", "a PostgreSQL database for all data, which several processes may share", &c.Store.URL),
-		text("store.listen", "ADDR:PORT", "with store.url: where the node's other processes reach this one", &c.Store.Listen),
+		text("store.listen", "ADDR:PORT", "with store.url: where the node's other processes reach this one",
+			&c.Store.Listen),
 		toggle("store.synchronous", "your word that a failover loses no commit, if the database hides its standbys",
 			&c.Store.Synchronous),
 	}

@@ -51,7 +51,8 @@ func (p *process) listen(ctx context.Context, nodeKey ed25519.PrivateKey) error 
 	p.proxy = &httputil.ReverseProxy{
 		Rewrite: func(r *httputil.ProxyRequest) {
 			r.Out.URL.Scheme, r.Out.URL.Host, r.Out.URL.RawQuery = "https", p.lease.Load().Address, r.In.URL.RawQuery
-			for _, name := range []string{"X-Forwarded-For", "X-Forwarded-Proto", clientHeader, schemeHeader, operatorHeader} {
+			for _, name := range []string{"X-Forwarded-For", "X-Forwarded-Proto", clientHeader, schemeHeader,
+				operatorHeader} {
 				r.Out.Header[name] = r.In.Header[name]
 			}
 		},
@@ -100,7 +101,8 @@ func (p *process) Handler() http.Handler {
 		claims := (path == "/claims" || strings.HasPrefix(path, "/claims/")) && r.Header["X-Api-Key"] == nil &&
 			!r.URL.Query().Has("fresh")
 		switch {
-		case path == "/healthz", claims && r.Method == http.MethodPost && p.node.config.Submission != submissionPartners:
+		case path == "/healthz", claims && r.Method == http.MethodPost &&
+			p.node.config.Submission != submissionPartners:
 			p.serve(w, r, (*api.API).Handler, nil) // a commit catches up by itself
 		case path == "/readyz", claims && r.Method == http.MethodGet:
 			p.serve(w, r, (*api.API).Handler, func(r *role) error { return r.store.Refresh() })

@@ -130,7 +130,8 @@ func (p *process) keepLease(context.Context) error {
 	}
 	closed := lease.Closed
 	if lease.Settings != p.self.Settings {
-		err = fmt.Errorf("processes must not differ: the leader has %s, and this process has %s", lease.Settings, p.self.Settings)
+		err = fmt.Errorf("processes must not differ: the leader has %s, and this process has %s", lease.Settings,
+			p.self.Settings)
 		closed = err.Error()
 	}
 	if r != nil && !lease.Until.Equal(before.Until) { // a lease that nobody renews may be of a restored database

@@ -174,11 +174,13 @@ func (t *transaction) readLog(key, value []byte) error {
 		t.local, t.ingested = c, max(t.ingested, last.UnixMilli())
 	}
 	if state.Origin != log.name || state.Processed < log.state.Processed ||
-		state.Checkpoint != nil && state.CheckpointSize == state.size && !bytes.Equal(state.CheckpointRoot, state.root[:]) {
+		state.Checkpoint != nil && state.CheckpointSize == state.size &&
+			!bytes.Equal(state.CheckpointRoot, state.root[:]) {
 		return ErrBehind
 	}
 	if state.Checkpoint != nil {
-		state.checkpoint = signedCheckpoint{state.CheckpointSize, state.CheckpointRoot, string(state.Checkpoint)}.of(log.name)
+		state.checkpoint = signedCheckpoint{state.CheckpointSize, state.CheckpointRoot,
+			string(state.Checkpoint)}.of(log.name)
 	}
 	state.cosigned, err = loadCosigned(t.tx, log)
 	return err

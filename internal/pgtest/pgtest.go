@@ -91,7 +91,8 @@ func (p *Pair) Await(condition string) {
 func (p *Pair) AddStandby() {
 	name := strconv.Itoa(1 - p.primary)
 	p.must(os.RemoveAll(filepath.Join(p.dir, name)))
-	p.run("pg_basebackup", "--no-sync", "-c", "fast", "-R", "-h", p.dir, "-p", strconv.Itoa(5430+p.primary), "-U", "mir", "-D", name)
+	p.run("pg_basebackup", "--no-sync", "-c", "fast", "-R", "-h", p.dir, "-p", strconv.Itoa(5430+p.primary), "-U",
+		"mir", "-D", name)
 	p.start(1 - p.primary)
 	p.Await("EXISTS (SELECT FROM pg_stat_replication WHERE state = 'streaming' AND application_name = 'walreceiver')")
 }
@@ -111,7 +112,8 @@ func (p *Pair) Failover() {
 }
 
 func (p *Pair) start(i int, more ...string) {
-	p.servers[i] = p.command("postgres", append(more, "-D", strconv.Itoa(i), "-k", p.dir, "-h", "", "-p", strconv.Itoa(5430+i),
+	p.servers[i] = p.command("postgres", append(more, "-D", strconv.Itoa(i), "-k", p.dir, "-h", "", "-p",
+		strconv.Itoa(5430+i),
 		"-c", "max_connections=300", "-c", "wal_keep_size=256")...)
 	p.must(p.servers[i].Start())
 }

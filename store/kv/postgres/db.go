@@ -146,7 +146,8 @@ func (d *db) commit(t *tx, commits []byte) error {
 // outcome asks what became of a commit that gave an error, and returns nil if it is there. The lock waits for its end,
 // and the question's own commit for the standby.
 func (d *db) outcome(token, previous []byte, failure error) error {
-	for end := time.Now().Add(timeout); time.Now().Before(end) && !d.closed.Load() && wait.For(d.ctx, 50*time.Millisecond); {
+	for end := time.Now().Add(timeout); time.Now().Before(end) && !d.closed.Load() &&
+		wait.For(d.ctx, 50*time.Millisecond); {
 		t := &tx{db: d}
 		_, commits, err := d.lock(t)
 		if err == nil {

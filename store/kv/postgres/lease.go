@@ -32,7 +32,8 @@ type Lease struct {
 
 // Lease reads the lease.
 func (s *Server) Lease() (l Lease, err error) {
-	err = s.row(s.writes, []any{&l.Holder, &l.Epoch, &l.Until, &l.Live}, "SELECT holder, epoch, until, until > now() FROM lease")
+	err = s.row(s.writes, []any{&l.Holder, &l.Epoch, &l.Until, &l.Live},
+		"SELECT holder, epoch, until, until > now() FROM lease")
 	return l, err
 }
 

@@ -68,7 +68,8 @@ func parse(address string) (*pgxpool.Config, error) {
 		return nil, errors.New("write it as postgres://USER@HOST/DATABASE?sslmode=verify-full, with %-escapes in a password")
 	}
 	c := config.ConnConfig
-	for _, host := range append(slices.Clone(c.Fallbacks), &pgconn.FallbackConfig{Host: c.Host, TLSConfig: c.TLSConfig}) {
+	for _, host := range append(slices.Clone(c.Fallbacks),
+		&pgconn.FallbackConfig{Host: c.Host, TLSConfig: c.TLSConfig}) {
 		if !strings.HasPrefix(host.Host, "/") && (host.TLSConfig == nil || host.TLSConfig.InsecureSkipVerify) {
 			return nil, errors.New("over TCP it needs sslmode=verify-full, and sslrootcert=FILE for an authority of your own")
 		}

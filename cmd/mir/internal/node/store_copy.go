@@ -30,7 +30,8 @@ func newCopyCommand() *cobra.Command {
 			if cli.WantsJSON(cmd) {
 				return cli.PrintJSON(cmd, map[string]string{"sha256": hex.EncodeToString(sum)})
 			}
-			return cli.Print(cmd, "copied; both have the digest %x. From now on the node starts only from the copy\n", sum)
+			return cli.Print(cmd, "copied; both have the digest %x. From now on the node starts only from the copy\n",
+				sum)
 		},
 	}
 	cmd.Flags().StringVar(&from, "from", "", "the node's data_dir, or its store.url")
