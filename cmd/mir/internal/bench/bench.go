@@ -28,7 +28,7 @@ func NewCommand() *cobra.Command {
 		Short: "Measure the documented speeds, each with a limit from the same run",
 		Long: "Measures verification, ingestion, submission, look-ups and start-up on this machine, with temporary " +
 			"data.\nBenchmarks: " + strings.Join(bench.Names(), ", ") +
-			". Without a name: all, which takes some minutes and 3 GB of disk.",
+			". Without a name: all, which takes some fifteen minutes and 4 GB of disk.",
 		Args: benchNames,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			options.Names, options.Progress = args, cmd.ErrOrStderr()
