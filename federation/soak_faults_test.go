@@ -118,7 +118,7 @@ func (s *soak) markGone(i int, left map[*promise]bool, why string) {
 	copies := []map[*promise]bool{left}
 	for other := range s.epochs {
 		if other != i {
-			copies = append(copies, s.heldBy(other))
+			copies = append(copies, s.provenBy(other))
 		}
 	}
 	gone := 0
@@ -133,6 +133,30 @@ func (s *soak) markGone(i int, left map[*promise]bool, why string) {
 		}
 	}
 	s.happened("  %s: %d claims have no copy any more", why, gone)
+}
+
+// provenBy returns the promised claims that the i-th node holds under a checkpoint. It cannot pass on others, such
+// as the last ones before entries of the future.
+func (s *soak) provenBy(i int) map[*promise]bool {
+	s.t.Helper()
+	holds := s.heldBy(i)
+	logs, err := s.logs(s.t.Context(), i)
+	s.Must(err)
+	for p, held := range holds {
+		if !held || p.index < logs[p.origin].Size {
+			continue
+		}
+		claim, err := s.Client(i).Claim(s.t.Context(), p.claim.ID())
+		s.Must(err)
+		holds[p] = false
+		for _, at := range claim.Positions {
+			holds[p] = holds[p] || at.Index < logs[at.Log].Size
+		}
+		if !holds[p] {
+			s.t.Logf("%s has no checkpoint for entry %d of %s", s.Node(i).Name, p.index, p.origin)
+		}
+	}
+	return holds
 }
 
 // needBackup makes sure that there is a backup that is older than the node's data.

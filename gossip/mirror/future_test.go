@@ -127,3 +127,36 @@ func TestRecordsDatedAheadReachPeersByTheNextLog(t *testing.T) {
 	two.pull(one, next)
 	two.holds(claims(t, 0, 9)...) // also those before them, which only the first log has
 }
+
+// TestTheNextLogRepeatsWhatNoTimelyCheckpointProves: peers take the entries before those of the future,
+// but have no checkpoint of them, and so cannot pass them on when the origin has lost them.
+func TestTheNextLogRepeatsWhatNoTimelyCheckpointProves(t *testing.T) {
+	w := newWorld(t)
+	two, dir := w.node("node2.test"), t.TempDir()
+	one := w.nodeAt(ownOrigin, dir, true)
+	one.takes(claim(t, 0))
+	two.pull(one, ownOrigin)
+	if count, err := one.mirror.CollectCosignatures(t.Context()); count != 1 {
+		t.Fatal(count, err)
+	}
+	three := w.node("node3.test")
+	one.takes(claim(t, 1))
+	w.clock.move(time.Hour)
+	one.takes(claim(t, 2))
+	w.clock.move(-time.Hour)
+	_, _ = two.mirror.Pull(t.Context(), one.peer, ownOrigin, 3)
+	two.holds(claim(t, 1))
+	if err := one.store.Close(); err != nil {
+		t.Fatal(err)
+	}
+	next := ownOrigin
+	next.Epoch = 2
+	one = w.nodeAt(next, dir, true)
+	if count, err := one.store.Reenter(t.Context()); count != 2 {
+		t.Errorf("%d records were entered again: %v", count, err)
+	}
+	two.pull(one, next)
+	three.pull(two, ownOrigin)
+	three.pull(two, next)
+	three.holds(claims(t, 0, 3)...)
+}

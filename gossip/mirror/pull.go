@@ -273,7 +273,7 @@ func (p *activePull) entries(ctx context.Context, grown chan<- uint64) error {
 		if err != nil {
 			return err
 		}
-		// Entries before one of the future are taken: the origin's next log does not repeat them.
+		// Entries before one of the future are taken: the origin's next log does not repeat them all.
 		timely, untimely := p.checkTimes(ctx, entries, next, previous)
 		if timely > 0 {
 			if err := p.keep(ctx, next, entries[:timely]); err != nil {
