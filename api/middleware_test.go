@@ -131,6 +131,7 @@ func TestCompression(t *testing.T) {
 		target, accept, want string
 	}{
 		{"/claims?domain=shop.example", "gzip", "gzip"},
+		{"/log/entries", "zstd", "zstd"},
 		{"/claims?domain=shop.example", "", ""},
 		{"/claims?domain=other.example", "gzip", ""}, // too small to be compressed
 		{"/openapi.json", "gzip, br", "gzip"},

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
@@ -12,6 +13,7 @@ import (
 
 	"mirnode/bench"
 	"mirnode/internal/clustertest"
+	"mirnode/internal/pgtest"
 )
 
 // TestMain lets the start benchmark run this test program as the process that it kills.
@@ -52,6 +54,7 @@ func TestEveryBenchmark(t *testing.T) {
 			return err
 		},
 	}
+	options.Database = pgtest.Start(t).URL("bench")
 	measured, err := bench.Run(t.Context(), options)
 	if err != nil {
 		t.Fatal(err)
@@ -79,5 +82,15 @@ func TestUnknownName(t *testing.T) {
 	_, err := bench.Run(t.Context(), bench.Options{Names: []string{"verifi"}})
 	if err == nil || !strings.Contains(err.Error(), "verify") {
 		t.Errorf("got %v, want an error that lists the benchmarks", err)
+	}
+}
+
+func TestProfilesAreWritten(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "new")
+	if _, err := bench.Run(t.Context(), bench.Options{Names: []string{"submit"}, Requests: 50, Profiles: dir}); err != nil {
+		t.Fatal(err)
+	}
+	if info, err := os.Stat(filepath.Join(dir, "submit-01.pprof")); err != nil || info.Size() == 0 {
+		t.Errorf("%v, %v", info, err)
 	}
 }
