@@ -91,7 +91,7 @@ func (m *Mirror) checkLog(ctx context.Context, p peers.Peer, h *logAnswer) (plan
 		if owner, admitted := m.registry.Peer(origin.Domain); admitted {
 			m.noteNextLog(owner, h.Origin)
 		}
-		return planner.Hint{}, false, nil //nolint:nilerr // not mirrored, or a name of a later version
+		return planner.Hint{}, false, nil // not mirrored, or a name of a later version
 	}
 	c, err := translog.ParseCheckpoint([]byte(h.Checkpoint), key)
 	if own, _ := m.store.LogStatus(h.Origin); errors.Is(err, translog.ErrSignature) && origin == m.own.Origin &&
