@@ -176,6 +176,9 @@ func soakRound(t *testing.T, random *rand.Rand, nodes int, start func(*soak, *te
 			t.Errorf("%s does not log what happened to it (%s):\n%s", s.Node(i).Name, f.name, s.logSince(i, mark))
 		}
 		s.submitSome(5 + s.random.IntN(10))
+		for n := range nodes { // a flipped bit may matter only some faults later
+			s.operate(n)
+		}
 		s.happened("  over after %v", time.Since(began).Round(time.Millisecond))
 		faults++
 	}
