@@ -302,8 +302,8 @@ const reenterPage = 1_000
 
 // Reenter appends claims and erasure notices to the local log that an earlier log of this node has
 // at a time which is still in the future: peers take them from there only when that time has come.
-// So it does with those just before them that no peer has cosigned.
-// It returns their number. It leaves out records that the local log has already, and those whose
+// So it does with those just before them that no peer has cosigned. It returns their number.
+// It leaves out records that the local log has already, and those whose
 // own time is in the future. Assertions and their amendments stay: peers take them only at the time
 // at which they were signed. Errors: those of AppendClaims.
 func (s *Store) Reenter(ctx context.Context) (count int, err error) {

@@ -108,9 +108,8 @@ func (c *Client) Software(domain string) string {
 }
 
 // Get fetches a path and returns the answer's body. Errors: *StatusError for a status other than
-// 200 and 202, *TooLargeError past limit bytes (packed or not),
-// *UnreachableError also at ctx's deadline and for an
-// answer slower than LeastRate (ErrSlow), and context.Canceled.
+// 200 and 202, *TooLargeError past limit bytes (packed or not), *UnreachableError also at ctx's
+// deadline and for an answer slower than LeastRate (ErrSlow), and context.Canceled.
 func (c *Client) Get(ctx context.Context, p Peer, path string, limit int64) ([]byte, error) {
 	return c.do(ctx, p, http.MethodGet, path, "", nil, limit)
 }
