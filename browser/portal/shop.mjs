@@ -51,6 +51,7 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   }
   await page.reload();
   await choose(page, "Choose a CSV", list);
+  await page.locator("#list").waitFor(); // the file is read
   assert.equal(await page.getByLabel("Time zone of").inputValue(), "Europe/Berlin");
   await choose(page, "Choose a CSV", file("list.csv", "Order Status,Time,User\nCancelled,02/03/2026 9:30,9\nPaid,02/16/2026 0:30:12,4700"));
   await pick(page, "Column of the type", "All: transaction.co");
