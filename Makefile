@@ -45,7 +45,7 @@ $(GOLANGCI_LINT):
 fuzz: ## run every fuzz target for FUZZTIME (20s)
 	@scripts/fuzz $(FUZZTIME)
 
-bench: ## measure the speeds in docs/performance.md (takes some minutes)
+bench: ## measure the speeds in docs/performance.md (some fifteen minutes)
 	$(GO) run ./cmd/mir bench
 
 simulate: ## simulate gossip among a thousand nodes at 5 and 20 records/s (about a minute)

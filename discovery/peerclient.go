@@ -103,7 +103,7 @@ func NewPeerClient(cfg Config, o PeerOptions) (*PeerClient, error) {
 		TLSHandshakeTimeout:    tlsTimeout,
 		ResponseHeaderTimeout:  o.HeaderTimeout,
 		MaxResponseHeaderBytes: maxHeaderBytes,
-		DisableCompression:     true, // a small response must not expand in memory
+		DisableCompression:     true, // a caller that asks for compression bounds what it unpacks
 		MaxIdleConns:           peerIdleConnections,
 		MaxIdleConnsPerHost:    o.Connections,
 		MaxConnsPerHost:        o.Connections,
