@@ -16,6 +16,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
@@ -33,9 +34,9 @@ type fakeLog struct {
 	claims     []*protocol.Claim // of the entries; nil for unknownEntry
 	tiles      map[translog.Tile][]byte
 	checkpoint translog.Checkpoint
-	fault      string // file that names the fault; it may be missing
-	busy       map[string]bool
-	forks      []byte // answer of GET /log/forks
+	fault      string   // file that names the fault; it may be missing
+	refused    sync.Map // paths that were answered with 429 once
+	forks      []byte   // answer of GET /log/forks
 }
 
 // witnessKey is the key of the cosigner of all fake logs.
@@ -99,7 +100,7 @@ func setFault(ts *testscript.TestScript, neg bool, args []string) {
 }
 
 func newFakeLog(ts *testscript.TestScript, origin string, key ed25519.PrivateKey, n int, salt string) *fakeLog {
-	l := &fakeLog{origin: origin, signer: key, tiles: map[translog.Tile][]byte{}, busy: map[string]bool{}}
+	l := &fakeLog{origin: origin, signer: key, tiles: map[translog.Tile][]byte{}}
 	at := time.Date(2026, 11, 22, 7, 0, 0, 0, time.UTC)
 	leaves := make([]translog.Hash, n)
 	for i := range n {
@@ -176,10 +177,11 @@ func (l *fakeLog) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	hash := sha256.Sum256([]byte(l.origin))
 	path := strings.TrimPrefix(r.URL.Path, "/log/")
 	path = strings.TrimPrefix(path, "/mirror/"+hex.EncodeToString(hash[:])+"/")
-	if string(fault) == "busy" && !l.busy[path] && strings.HasPrefix(path, "tile/0/000") {
-		l.busy[path] = true
-		w.WriteHeader(http.StatusTooManyRequests)
-		return
+	if string(fault) == "busy" && strings.HasPrefix(path, "tile/0/000") {
+		if _, before := l.refused.LoadOrStore(path, true); !before {
+			w.WriteHeader(http.StatusTooManyRequests)
+			return
+		}
 	}
 	switch {
 	case path == "checkpoint" && string(fault) == "cosignature":
