@@ -1,10 +1,13 @@
 package bench
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
+	"os"
 	"path/filepath"
 	"runtime"
 	"time"
@@ -16,7 +19,7 @@ import (
 	"mirnode/store/kv/postgres"
 )
 
-// benchPostgres does the same work on both engines.
+// benchPostgres does the same work on both engines, which take turns.
 func benchPostgres(ctx context.Context, w *suite) (all []Measurement, err error) {
 	if w.Database == "" {
 		w.print("  left out: it needs --store-url")
@@ -38,64 +41,128 @@ func benchPostgres(ctx context.Context, w *suite) (all []Measurement, err error)
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, db("log").Clear(), db("index").Clear()) }()
-	claims, err := w.corpus.claims(ctx, 0, w.Batch+w.Requests)
+	claims, err := w.corpus.claims(ctx, 0, w.Batch+lookupRounds*w.Requests)
 	if err != nil {
 		return nil, err
 	}
-	bolt, err := w.onEngine(ctx, "bolt", nil, claims)
+	err = w.withEngine(ctx, "bolt", nil, func(bolt engine) error {
+		return w.withEngine(ctx, "postgres", &store.SharedOptions{DB: db}, func(pg engine) (err error) {
+			all, err = w.compareEngines(ctx, pg, bolt, claims)
+			return err
+		})
+	})
+	return all, err
+}
+
+// engine is a store on bbolt or PostgreSQL, and the address of its API.
+type engine struct {
+	*store.Store
+	address string
+}
+
+func (w *suite) withEngine(
+	ctx context.Context, name string, shared *store.SharedOptions, use func(engine) error,
+) (err error) {
+	s, err := openStoreOn(filepath.Join(w.dir, name), shared)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	got, err := w.onEngine(ctx, "postgres", &store.SharedOptions{DB: db}, claims)
+	defer func() { err = errors.Join(err, s.Close()) }()
+	address, stop, err := w.serveStore(ctx, api.Options{Store: s})
 	if err != nil {
-		return nil, err
+		return err
 	}
-	for i, m := range []Measurement{
-		{Name: "ingest in batches of 1,000", Unit: "/s", Target: "≥ 0.5 ×", Ratio: 0.5},
-		{Name: "POST /claims, 64 connections", Unit: "/s", Target: "≥ 0.6 ×", Ratio: 0.6},
-		{Name: "GET /claims/{id}, time of all processors", Unit: "µs"},
-		{Name: "GET /claims?subject=, time of all processors", Unit: "µs"},
+	return errors.Join(use(engine{s, address}), stop())
+}
+
+// engineWork is one row of the comparison: count items, of which do takes a range.
+type engineWork struct {
+	name   string
+	count  int
+	target float64 // for the ratio of the rates; 0: processor times are compared
+	do     func(ctx context.Context, e engine, from, to int) error
+}
+
+func (w *suite) compareEngines(
+	ctx context.Context, pg, bolt engine, claims []*protocol.Claim,
+) (all []Measurement, _ error) {
+	requests := func(want int, request func(i int) []byte) func(context.Context, engine, int, int) error {
+		return func(ctx context.Context, e engine, from, to int) error {
+			_, err := load{
+				address: e.address, connections: serveConnections, total: to - from, want: want,
+				request: func(i int) []byte { return request(from + i) },
+			}.run(ctx)
+			return err
+		}
+	}
+	raw, check := documents(claims), w.corpus.verifier()
+	spread := func(i int) *protocol.Claim { return claims[i*(len(claims)/w.Requests)] }
+	for _, work := range []engineWork{
+		{"ingest in batches of 1,000", w.Batch, 0.5, func(ctx context.Context, e engine, from, to int) error {
+			_, err := ingest(ctx, e.Store, check, raw[from:to])
+			return err
+		}},
+		{"POST /claims, 64 connections", len(claims) - w.Batch, 0.6,
+			requests(http.StatusCreated, func(i int) []byte { return post("/claims", raw[w.Batch+i]) })},
+		{"GET /claims/{id}, processor time", w.Requests, 0,
+			requests(http.StatusOK, func(i int) []byte { return get("/claims/" + spread(i).ID()) })},
+		{"GET /claims?subject=, processor time", w.Requests, 0,
+			requests(http.StatusOK, func(i int) []byte { return get("/claims?subject=" + spread(i).Subject) })},
 	} {
-		m.Name, m.Value = "PostgreSQL: "+m.Name, got[i]
-		all = append(all, against(m, "bbolt", bolt[i], m.Target, 0, m.Ratio))
+		var spent [2]cost
+		for round := range lookupRounds {
+			for i, e := range []engine{pg, bolt} {
+				turn, err := work.turn(ctx, e, round)
+				if err != nil {
+					return nil, fmt.Errorf("%s: %w", work.name, err)
+				}
+				spent[i] = cost{spent[i].elapsed + turn.elapsed, spent[i].busy + turn.busy}
+			}
+		}
+		all = append(all, work.result(spent[0], spent[1]))
 	}
 	return all, nil
 }
 
-// onEngine returns the figures of benchPostgres. The look-ups keep all processors busy, those of a database on this
-// machine too.
-func (w *suite) onEngine(
-	ctx context.Context, name string, shared *store.SharedOptions, claims []*protocol.Claim,
-) (figures [4]float64, err error) {
-	s, err := openStoreOn(filepath.Join(w.dir, name), shared)
-	if err != nil {
-		return figures, err
-	}
-	defer func() { err = errors.Join(err, s.Close()) }()
-	raw, began := documents(claims[:w.Batch]), time.Now()
-	_, err = ingest(ctx, s, w.corpus.verifier(), raw)
-	if err = cmp.Or(err, waitProcessed(ctx, s)); err != nil {
-		return figures, err
-	}
-	figures[0] = float64(w.Batch) / time.Since(began).Seconds() // with the end of a flush
-	address, stop, err := w.serveStore(ctx, api.Options{Store: s})
-	if err != nil {
-		return figures, err
-	}
-	defer func() { err = errors.Join(err, stop()) }()
-	for i, l := range []load{
-		{want: http.StatusCreated, request: func(i int) []byte { return post("/claims", claims[w.Batch+i].Raw()) }},
-		{want: http.StatusOK, request: func(i int) []byte { return get("/claims/" + claims[i].ID()) }},
-		{want: http.StatusOK, request: func(i int) []byte { return get("/claims?subject=" + claims[i].Subject) }},
-	} {
-		l.address, l.connections, l.total = address, serveConnections, w.Requests
-		result, err := l.run(ctx)
-		if err = cmp.Or(err, waitProcessed(ctx, s)); err != nil {
-			return figures, err
+// cost is the time that passed, and that of all processors.
+type cost struct{ elapsed, busy time.Duration }
+
+// turn does one round's share of the work, and the merge of the index that it may cause. Turns are
+// added up, since a median would leave the merges out.
+func (work engineWork) turn(ctx context.Context, e engine, round int) (cost, error) {
+	return profiled(ctx, func(ctx context.Context) (cost, error) {
+		began, idle := time.Now(), idleTime()
+		err := work.do(ctx, e, work.count*round/lookupRounds, work.count*(round+1)/lookupRounds)
+		err = cmp.Or(err, waitProcessed(ctx, e.Store))
+		spent := cost{elapsed: time.Since(began)}
+		if spent.busy = spent.elapsed * time.Duration(runtime.NumCPU()); spent.elapsed > 20*tick { // else too coarse
+			spent.busy -= idleTime() - idle
 		}
-		if figures[1+i] = result.rate; i > 0 {
-			figures[1+i] = 1e6 * float64(runtime.NumCPU()) / result.rate
-		}
+		return spent, err
+	})
+}
+
+func (work engineWork) result(pg, bolt cost) Measurement {
+	m, count := Measurement{Name: "PostgreSQL: " + work.name}, float64(work.count)
+	if work.target == 0 {
+		m.Value, m.Unit = 1e6*pg.busy.Seconds()/count, "µs"
+		return against(m, "bbolt", 1e6*bolt.busy.Seconds()/count, "", 0, 0)
 	}
-	return figures, nil
+	m.Value, m.Unit = count/pg.elapsed.Seconds(), "/s"
+	return against(m, "bbolt", count/bolt.elapsed.Seconds(), fmt.Sprintf("≥ %v ×", work.target), 0, work.target)
+}
+
+// tick is the unit of /proc/stat.
+const tick = 10 * time.Millisecond
+
+// idleTime returns for how long this process's processors have had nothing to do, so that the rest
+// includes a database on the same machine. Where Linux's /proc/stat does not tell, they count as busy.
+func idleTime() time.Duration {
+	stat, _ := os.ReadFile("/proc/stat")
+	var user, nice, system, idle, waiting time.Duration
+	_, _ = fmt.Sscanf(string(stat), "cpu %d %d %d %d %d", &user, &nice, &system, &idle, &waiting)
+	if bytes.Count(stat, []byte("\ncpu")) != runtime.NumCPU() {
+		return 0
+	}
+	return (idle + waiting) * tick
 }
