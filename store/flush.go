@@ -127,6 +127,7 @@ func notify(c chan struct{}) {
 // mark last. After a crash in between, the next start writes them again, to the same end. The
 // memtable must not change meanwhile. pause is called after each slice with the time that it took.
 func (s *Store) flush(file *indexFile, t *memtable, pause func(time.Duration)) error {
+	s.ids.addAll(t)
 	if s.options.follower() {
 		return s.awaitFlush(file, t)
 	}

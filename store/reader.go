@@ -157,8 +157,10 @@ func (r *reader) candidates(l *lookup) []uint64 {
 	}
 	r.store.state.RUnlock()
 	defer kv.Ascribe(r.file.path)
-	copy(r.prefix[:], l.hash[:])
-	found = appendCandidates(found, r.cursor(l.by), r.prefix[:])
+	if !r.store.ids.excludes(l) {
+		copy(r.prefix[:], l.hash[:])
+		found = appendCandidates(found, r.cursor(l.by), r.prefix[:])
+	}
 	r.sequences = found
 	return found
 }

@@ -91,6 +91,7 @@ type Store struct {
 	committed chan struct{} // see Committed
 
 	sharing sharing
+	ids     *idFilter // nil in files
 	fault   faults
 	counts  counters
 
@@ -154,6 +155,9 @@ func (s *Store) start(dir string) error {
 		return err
 	}
 	s.setEnd(end)
+	if s.options.Shared != nil && end.seq <= maxFiltered {
+		s.ids = new(idFilter)
+	}
 	// The index comes first: it knows whether log.db is an older copy, which must not be written
 	// to.
 	index, err := openIndex(dir, s.db, end.seq, s.options)
@@ -172,6 +176,9 @@ func (s *Store) start(dir string) error {
 	go s.mendLoop()
 	go s.flushLoop()
 	s.routines.Go(func() { s.signed.syncLoop(s.quit) })
+	if s.ids != nil {
+		s.routines.Go(s.fillFilter)
+	}
 	if err := s.recallSigned(noContext); err != nil {
 		close(s.quit)
 		s.routines.Wait()

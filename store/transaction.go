@@ -74,13 +74,17 @@ const amendmentLookups = byRecordHash + 1
 // chosen before, so that a record that is flushed meanwhile is found in one of the two.
 func (t *transaction) lookUp(requests []*request) error {
 	asked := &t.store.lookups
-	for _, r := range requests {
-		for i := range r.items {
-			l := &r.items[i].known
+	ask := func(l *lookup) {
+		if !t.store.ids.excludes(l) {
 			asked[l.by] = append(asked[l.by], l)
 		}
+	}
+	for _, r := range requests {
+		for i := range r.items {
+			ask(&r.items[i].known)
+		}
 		for _, l := range r.lookups {
-			asked[l.by] = append(asked[l.by], l)
+			ask(l)
 		}
 		for _, relation := range r.relations {
 			for i := range relation.heldAmendments {

@@ -1,0 +1,89 @@
+package store
+
+import (
+	"sync/atomic"
+	"time"
+
+	"mirnode/store/kv"
+)
+
+// idFilter is a Bloom filter of the IDs in the index, for a store on a database. A new claim is looked
+// for twice, before it is verified and under the log's lock, and the filter saves both round trips.
+//
+// It has every ID that this process has no longer in a memtable: fillFilter reads those that the index
+// had at the start, and flush adds those of a memtable before that is dropped. So a caller chooses the
+// memtables first, and asks the filter then. A nil filter, like one that is not filled yet, excludes
+// nothing. It is safe for concurrent use.
+type idFilter struct {
+	words  [1 << filterWordBits]atomic.Uint64
+	filled atomic.Bool
+}
+
+const (
+	// filterWordBits gives 32 MiB. An ID sets four bits of one word.
+	filterWordBits = 22
+	// maxFiltered is the number of records at which about a sixth of new IDs pass the filter. A larger
+	// store does not read them all at each start.
+	maxFiltered = 64_000_000
+	// filterPage is how many IDs fillFilter reads between two pauses.
+	filterPage = 16_384
+)
+
+// place returns the word and the bits of an ID. The first 8 bytes of its hash are random enough.
+func (f *idFilter) place(hash []byte) (*atomic.Uint64, uint64) {
+	n := beUint64(hash)
+	return &f.words[n>>(64-filterWordBits)], 1<<(n&63) | 1<<(n>>6&63) | 1<<(n>>12&63) | 1<<(n>>18&63)
+}
+
+func (f *idFilter) add(hash []byte) {
+	word, bits := f.place(hash)
+	word.Or(bits)
+}
+
+func (f *idFilter) addAll(t *memtable) {
+	if f == nil {
+		return
+	}
+	for hash := range t.ids {
+		f.add(hash[:])
+	}
+}
+
+// excludes reports that the index need not be asked.
+func (f *idFilter) excludes(l *lookup) bool {
+	if f == nil || l.by != byIDHash || !f.filled.Load() {
+		return false
+	}
+	word, bits := f.place(l.hash[:])
+	return word.Load()&bits != bits
+}
+
+// fillFilter reads the IDs of the index while the store is in use. It leaves the database alone for half of
+// the time, and goes on after an outage.
+func (s *Store) fillFilter() {
+	for from := []byte{0}; from != nil; {
+		began := time.Now()
+		err := s.index().view(func(tx kv.Tx) error {
+			cursor := tx.Bucket(idsBucket).Cursor()
+			k, _ := kv.SeekWithin(cursor, from, 0)
+			for n := 0; k != nil && n < filterPage; n++ {
+				if len(k) == 16 {
+					s.ids.add(k)
+				}
+				k, _ = cursor.Next()
+			}
+			from = append([]byte(nil), k...)
+			return nil
+		})
+		pause := time.Since(began)
+		if err != nil {
+			pause = s.options.ProbeInterval
+		}
+		select {
+		case <-s.quit:
+			return
+		case <-time.After(pause):
+		}
+	}
+	s.ids.filled.Store(true)
+}
