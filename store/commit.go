@@ -11,21 +11,30 @@ import (
 
 // The committer's part of an append: steps 3 to 7 of append.go.
 
+// batch has the requests of one transaction.
+type batch struct {
+	requests []*request
+	answers  []answer   // one for each of them
+	later    []*request // for the next transactions
+	open     bool       // requests may join it while it waits for a database's lock
+}
+
 // commit writes the requests that the committer took from the queue, and answers each. It uses
 // one transaction, unless several requests with preconditions are about one artifact: the second of
 // them is checked after the first is written.
 func (s *Store) commit(requests []*request) {
-	for len(requests) > 0 {
+	for first := true; len(requests) > 0; first = false {
 		now, later := splitByArtifact(requests)
-		s.commitTogether(now)
-		requests = later
+		b := batch{requests: now, later: later, open: first}
+		s.commitTogether(&b)
+		requests = b.later
 	}
 }
 
 // commitTogether writes requests in one transaction, and answers each. It drops those whose callers
 // have gone, and refuses those whose preconditions do not hold.
-func (s *Store) commitTogether(requests []*request) {
-	requests = slices.DeleteFunc(requests, func(r *request) bool {
+func (s *Store) commitTogether(b *batch) {
+	b.requests = slices.DeleteFunc(b.requests, func(r *request) bool {
 		refused := r.ctx.Err()
 		if refused == nil && r.about != nil {
 			refused = s.checkPreconditions(r)
@@ -35,45 +44,46 @@ func (s *Store) commitTogether(requests []*request) {
 		}
 		return refused != nil
 	})
-	if len(requests) == 0 {
+	if len(b.requests) == 0 {
 		return
 	}
 	s.writing.Lock()
 	defer s.writing.Unlock()
 	// Whether the local log takes entries is checked for each request: mirrors go on without it.
 	err := s.writable()
-	answers := make([]answer, len(requests))
 	if err == nil {
-		err = s.write(requests, answers)
+		err = s.write(b)
 	}
-	for i, r := range requests {
+	for i, r := range b.requests {
 		if err != nil {
-			answers[i] = answer{err: err}
+			s.reply(r, answer{err: err})
+		} else {
+			s.reply(r, b.answers[i])
 		}
-		s.reply(r, answers[i])
 	}
 }
 
 // write writes requests in one transaction, and fills in their answers. Its error is the answer to
 // all of them.
-func (s *Store) write(requests []*request, answers []answer) error {
+func (s *Store) write(b *batch) error {
 	t := &transaction{store: s}
 	shared := s.options.Shared != nil
 	if !shared {
-		if err := t.begin(requests); err != nil {
+		if err := t.begin(b.requests); err != nil {
 			return err
 		}
 	}
 	err := s.db.update(func(tx kv.Tx) error {
 		t.tx, t.records = tx, tx.Bucket(recordsBucket)
 		if shared {
-			if err := t.beginShared(requests); err != nil {
+			if err := t.beginShared(b); err != nil {
 				return err
 			}
 		}
 		kv.Ascending(t.records)
-		for i, r := range requests {
-			if err := t.handle(r, &answers[i]); err != nil {
+		b.answers = make([]answer, len(b.requests))
+		for i, r := range b.requests {
+			if err := t.handle(r, &b.answers[i]); err != nil {
 				return err
 			}
 		}
@@ -101,8 +111,8 @@ func (s *Store) write(requests []*request, answers []answer) error {
 	}
 	s.apply(t)
 	s.sharing.stamp.Store(new(t.stamp))
-	for i := range answers {
-		answers[i].treeAppend = t.treeAppend
+	for i := range b.answers {
+		b.answers[i].treeAppend = t.treeAppend
 	}
 	return nil
 }
@@ -237,7 +247,7 @@ func (t *transaction) appendEntry(kind protocol.Kind, record [32]byte) (logPosit
 		t.local.state.Processed++
 	}
 	t.changed = true
-	return p, t.local.entries(t).Put(t.numberKey(p.index), encodeEntry(entry))
+	return p, kv.Insert(t.local.entries(t), t.numberKey(p.index), encodeEntry(entry))
 }
 
 // put writes a record that is not held, with its first log position.
@@ -250,7 +260,7 @@ func (t *transaction) put(i *item, p logPosition) error {
 		t.completeItem(i, first)
 	}
 	seal(t.seq, i.envelope)
-	if err := t.records.Put(t.numberKey(t.seq), i.envelope); err != nil {
+	if err := kv.Insert(t.records, t.numberKey(t.seq), i.envelope); err != nil {
 		return err
 	}
 	i.record.Seq = t.seq

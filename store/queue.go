@@ -175,6 +175,24 @@ func (s *Store) gather(first *request) []*request {
 	return requests
 }
 
+// join adds the requests of clients that arrived while a batch waited for the database's lock. That
+// takes a round trip, or the commits of other processes. Preconditions are checked before a
+// transaction, so requests that have some wait for the next.
+func (s *Store) join(b *batch) {
+	claims, bytes := 0, int64(0)
+	for _, r := range b.requests {
+		claims, bytes = claims+r.weight, bytes+r.bytes
+	}
+	for claims < maxCommitClaims && bytes < maxCommitBytes && len(s.queue) > 0 {
+		r := <-s.queue
+		if claims, bytes = claims+r.weight, bytes+r.bytes; r.about == nil && r.ctx.Err() == nil {
+			b.requests = append(b.requests, r)
+		} else {
+			b.later = append(b.later, r)
+		}
+	}
+}
+
 // crowded reports whether a flush lags behind, so that appends must be slowed. While there is a
 // fault they are refused instead.
 func (s *Store) crowded() bool {

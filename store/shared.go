@@ -214,12 +214,15 @@ func (t *transaction) readRequired() {
 }
 
 // beginShared is begin under the database's lock. It fetches at once what each new record is compared with.
-func (t *transaction) beginShared(requests []*request) error {
+func (t *transaction) beginShared(b *batch) error {
 	if err := t.store.takeOthers(t.tx); err != nil {
 		return err
 	}
+	if b.open {
+		t.store.join(b)
+	}
 	var hashes [][]byte
-	for _, r := range requests {
+	for _, r := range b.requests {
 		for i := range r.items {
 			hashes = append(hashes, r.items[i].record.RecordHash[:])
 		}
@@ -231,7 +234,7 @@ func (t *transaction) beginShared(requests []*request) error {
 		kv.Expect(t.tx.Bucket(quarantineBucket), hashes...)
 	}
 	t.stamp = []byte(rand.Text())
-	return cmp.Or(t.begin(requests), t.tx.Bucket(metaBucket).Put(stampKey, t.stamp))
+	return cmp.Or(t.begin(b.requests), t.tx.Bucket(metaBucket).Put(stampKey, t.stamp))
 }
 
 // expect fetches the records of a page in one round trip.

@@ -354,8 +354,12 @@ func testModel(t *testing.T, open opener) {
 							err = errors.Join(err, b.Delete([]byte(key)))
 							continue
 						}
+						put := kv.Bucket.Put
+						if _, there := next[key]; !there && rapid.Bool().Draw(r, "insert") {
+							put = kv.Insert
+						}
 						next[key] = string(binary.AppendUvarint(nil, rapid.Uint64().Draw(r, "value")))
-						err = errors.Join(err, b.Put([]byte(key), []byte(next[key])))
+						err = errors.Join(err, put(b, []byte(key), []byte(next[key])))
 					}
 					if err == nil && fails {
 						err = errTest

@@ -32,6 +32,15 @@ func Expect(b Bucket, keys ...[]byte) {
 	}
 }
 
+// Insert is Put for a key that is not there, which saves a server the look for it. If it is there, the transaction may
+// fail.
+func Insert(b Bucket, key, value []byte) error {
+	if b, can := b.(interface{ Insert(key, value []byte) error }); can {
+		return b.Insert(key, value)
+	}
+	return b.Put(key, value)
+}
+
 // SeekWithin is Seek for a caller who wants only keys that share the first n bytes: the cursor may end after them.
 func SeekWithin(c Cursor, key []byte, n int) (found, value []byte) {
 	if c, can := c.(interface {

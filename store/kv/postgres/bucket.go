@@ -19,6 +19,7 @@ type bucket struct {
 	created bool              // by this transaction
 	known   map[string][]byte // what it has read or written; nil: the key is not there
 	unsent  []string          // keys of these
+	upserts bool              // some of these may be there already
 }
 
 func (b *bucket) Bucket(name []byte) kv.Bucket { return b.tx.child(b.path, name) }
@@ -55,6 +56,11 @@ func (b *bucket) spanOf(key []byte) *span {
 func (b *bucket) learn(s *span) { set(&b.known, string(s.from), append(s.found, pair{})[0].value) }
 
 func (b *bucket) Put(key, value []byte) error {
+	b.upserts = true
+	return b.Insert(key, value)
+}
+
+func (b *bucket) Insert(key, value []byte) error {
 	if len(key) == 0 || bytes.HasPrefix(key, beyond) {
 		return errors.New("the key is empty, or too great")
 	}
@@ -64,7 +70,10 @@ func (b *bucket) Put(key, value []byte) error {
 	return b.write(string(key), value)
 }
 
-func (b *bucket) Delete(key []byte) error { return b.write(string(key), nil) }
+func (b *bucket) Delete(key []byte) error {
+	b.upserts = true // an Insert of the key may follow before the deletion is sent
+	return b.write(string(key), nil)
+}
 
 func (b *bucket) write(key string, value []byte) error {
 	if !b.tx.writable {
@@ -81,7 +90,7 @@ func (b *bucket) Sequence() uint64 {
 }
 
 func (b *bucket) SetSequence(n uint64) error {
-	return b.tx.bucket("").write(b.path, binary.AppendUvarint(nil, n))
+	return b.tx.bucket("").Put([]byte(b.path), binary.AppendUvarint(nil, n))
 }
 
 func (b *bucket) LookUp(lookups []kv.Lookup) {

@@ -117,27 +117,42 @@ func (t *tx) must(err error) {
 // rowBytes is about what a row takes beside its key and value, in the table and its index.
 const rowBytes = 64
 
+// columns are the rows of one INSERT.
+type columns struct {
+	buckets      []int64
+	keys, values byteArray
+}
+
+func (c *columns) add(bucket int64, key string, value []byte) {
+	c.buckets, c.keys, c.values = append(c.buckets, bucket), append(c.keys, []byte(key)), append(c.values, value)
+}
+
+func (c *columns) queue(batch *pgx.Batch, sql string) {
+	if c.keys != nil {
+		batch.Queue(sql, c.buckets, c.keys, c.values)
+	}
+}
+
+const insertQuery = "INSERT INTO keys SELECT unnest($1::bigint[]), unnest($2::bytea[]), unnest($3::bytea[])"
+
 func (t *tx) queueWrites(batch *pgx.Batch) {
-	var buckets []int64
-	var keys, values byteArray
+	var inserts, upserts columns
 	for _, b := range t.buckets {
-		var deleted byteArray
+		rows := &inserts
+		if b.upserts {
+			rows = &upserts
+		}
 		slices.Sort(b.unsent)
 		for _, key := range slices.Compact(b.unsent) {
 			if value := b.known[key]; value == nil {
-				deleted = append(deleted, []byte(key))
+				batch.Queue("DELETE FROM keys WHERE b = $1 AND k = $2", b.id, []byte(key))
 			} else {
-				buckets, keys, values = append(buckets, b.id), append(keys, []byte(key)), append(values, value)
+				rows.add(b.id, key, value)
 				t.db.written.Add(int64(rowBytes + len(key) + len(value)))
 			}
 		}
-		for _, key := range deleted {
-			batch.Queue("DELETE FROM keys WHERE b = $1 AND k = $2", b.id, key)
-		}
-		b.unsent = nil
+		b.unsent, b.upserts = nil, false
 	}
-	if keys != nil {
-		batch.Queue(`INSERT INTO keys SELECT unnest($1::bigint[]), unnest($2::bytea[]), unnest($3::bytea[])
-			ON CONFLICT (b, k) DO UPDATE SET v = excluded.v`, buckets, keys, values)
-	}
+	inserts.queue(batch, insertQuery)
+	upserts.queue(batch, insertQuery+" ON CONFLICT (b, k) DO UPDATE SET v = excluded.v")
 }
