@@ -2,6 +2,7 @@
 package pgtest
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -58,6 +59,15 @@ func (p *Pair) URL(schema string) string {
 
 // Exec runs statements on the primary, and returns what they print.
 func (p *Pair) Exec(sql string) string { return p.run("psql", "-qAt", "-c", sql, p.plainURL()) }
+
+// Stall runs statements whose last is a COPY FROM STDIN, and sends it nothing until the test ends: a client that froze.
+func (p *Pair) Stall(sql string) {
+	psql := p.command("psql", "-c", sql, p.plainURL())
+	input, err := psql.StdinPipe()
+	p.must(cmp.Or(err, psql.Start()))
+	p.t.Cleanup(func() { _, _ = input.Close(), psql.Wait() })
+	p.Await("EXISTS (SELECT FROM pg_stat_progress_copy)")
+}
 
 // Dump makes a backup of a schema with pg_dump. It returns what restores it where the schema is missing.
 func (p *Pair) Dump(schema string) (restore func()) {

@@ -116,6 +116,64 @@ func TestFences(t *testing.T) {
 	}
 }
 
+func TestStalledWriterLosesTheLock(t *testing.T) {
+	t.Parallel()
+	pg := pgtest.Start(t)
+	db := connect(t, pg, "a").DB("log", 0)
+	mustPut(t, db, "a", "1")
+	pg.Stall("BEGIN; SELECT FROM a.locks WHERE name = 'log' FOR UPDATE; COPY a.keys FROM STDIN")
+	if err := put(db, "2"); !errors.Is(err, kv.ErrUnavailable) {
+		t.Fatal("without the lock:", err)
+	}
+	mustPut(t, db, "a", "3")
+}
+
+func TestLeaderNoticesLostCommits(t *testing.T) {
+	t.Parallel()
+	pg := pgtest.Start(t)
+	server := connect(t, pg, "a")
+	free, _ := server.Lease()
+	epoch, _ := server.Take(free, postgres.Holder{})
+	accounts := server.DB("accounts", epoch)
+	mustPut(t, accounts, "a", "a session")
+	restore := pg.Dump("a")
+	if err := cmp.Or(put(accounts, "ended"), server.Renew(epoch, postgres.Holder{}, postgres.LeaseTime), server.Holds(epoch)); err != nil {
+		t.Fatal(err)
+	}
+	pg.Exec("DROP SCHEMA a CASCADE")
+	restore()
+	if err := server.Renew(epoch, postgres.Holder{}, postgres.LeaseTime); !strings.Contains(fmt.Sprint(err), "lost commits") {
+		t.Error(err)
+	}
+	if err := put(accounts, "2"); !errors.Is(err, postgres.ErrDeposed) {
+		t.Error(err)
+	}
+}
+
+func TestRetire(t *testing.T) {
+	t.Parallel()
+	server := connect(t, pgtest.Start(t), "a")
+	log := server.DB("log", 0)
+	early, _ := server.Commits()
+	mustPut(t, log, "a", "1")
+	if err := server.Retire(early); !errors.Is(err, postgres.ErrWritten) {
+		t.Fatal(err)
+	}
+	mustPut(t, log, "a", "2")
+	now, _ := server.Commits()
+	free, _ := server.Lease()
+	if err := cmp.Or(server.Retire(now), server.Retire(now)); err != nil {
+		t.Fatal(err)
+	}
+	epoch, err := server.Take(free, postgres.Holder{})
+	for _, db := range []kv.DB{log, server.DB("log", epoch)} {
+		if refusal := put(db, "3"); err != nil || !errors.Is(refusal, postgres.ErrRetired) {
+			t.Error(err, refusal)
+		}
+	}
+	mustHave(t, log, "a", "2")
+}
+
 func TestURLs(t *testing.T) {
 	for address, good := range map[string]bool{
 		"postgres://u:hunter2@db.test/mir?sslmode=verify-full": true, "postgres:///mir?host=/run/postgresql": true,

@@ -109,6 +109,9 @@ func (d *db) Update(write func(kv.Tx) error) error {
 	if err != nil {
 		return err
 	}
+	if epoch == retired {
+		return unavailable(ErrRetired)
+	}
 	if d.epoch != 0 && (d.epoch != epoch || d.doubted.Load() == epoch) {
 		return ErrDeposed
 	}

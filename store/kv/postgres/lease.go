@@ -1,7 +1,9 @@
 package postgres
 
 import (
+	"cmp"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -14,12 +16,17 @@ const LeaseTime = 3 * time.Second
 // ErrDeposed means that an epoch has ended.
 var ErrDeposed = unavailable(errors.New("this process no longer holds the lease"))
 
+// errRewound ends an epoch too: its holder remembers what the database has lost.
+var errRewound = fmt.Errorf("%w: the database has lost commits, as after a restore", ErrDeposed)
+
 // Holder is what the holder of the lease tells the other processes.
 type Holder struct {
 	Name     string `json:"name"`     // the same after a restart
 	Address  string `json:"address"`  // where they reach it
 	Settings string `json:"settings"` // those that all must share
 	Closed   string `json:"closed"`   // why the log takes no entries; "": it does
+	// Clock is the holder's time when it wrote this; zero if it did not say.
+	Clock time.Time `json:"clock,omitzero"`
 }
 
 // Lease names the one process that does the work which must not be done twice.
@@ -43,34 +50,52 @@ func (s *Server) Take(read Lease, h Holder) (epoch int64, err error) {
 	err = s.row(s.writes, []any{&epoch}, `WITH taken AS (
 			UPDATE lease SET epoch = greatest(epoch + 1, (extract(epoch FROM now()) * 1000)::bigint), holder = $2,
 			until = now() + $3::interval WHERE until = $1 RETURNING epoch
-		), fenced AS (UPDATE locks SET epoch = taken.epoch FROM taken)
-		SELECT coalesce(max(epoch), 0) FROM taken`, read.Until, h, LeaseTime)
+		), fenced AS (UPDATE locks SET epoch = taken.epoch FROM taken WHERE locks.epoch <> $4)
+		SELECT coalesce(max(epoch), 0) FROM taken`, read.Until, h, LeaseTime, retired)
 	if err != nil {
 		return 0, err
 	}
 	return epoch, nil
 }
 
-// Renew makes the lease last so long from now; 0 gives it up. The error is ErrDeposed if the epoch has ended, or had a
-// commit whose outcome is not known, after which the holder's memory may be wrong.
+// Renew makes the lease last so long from now; 0 gives it up. The error wraps ErrDeposed if the epoch has ended, or if
+// the holder's memory may be wrong: after a commit whose outcome is not known, or when the database lacks a renewal.
 func (s *Server) Renew(epoch int64, h Holder, lasts time.Duration) error {
 	if s.doubted.Load() == epoch {
 		return ErrDeposed
 	}
-	err := s.row(s.writes, []any{&epoch},
-		"UPDATE lease SET holder = $2, until = now() + $3::interval WHERE epoch = $1 RETURNING epoch", epoch, h, lasts)
+	renewed := Lease{Epoch: epoch}
+	err := s.row(s.writes, []any{&renewed.Until}, `UPDATE lease SET holder = $2, until = now() + $3::interval
+		WHERE epoch = $1 AND until >= $4 RETURNING until`, epoch, h, lasts, s.renewedUntil(epoch))
 	if errors.Is(err, pgx.ErrNoRows) {
-		return ErrDeposed
+		return cmp.Or(s.Holds(epoch), ErrDeposed)
+	}
+	if err == nil {
+		s.renewed.Store(&renewed)
 	}
 	return err
 }
 
+// renewedUntil returns the end of an epoch's lease as it was last committed; zero before the first renewal.
+func (s *Server) renewedUntil(epoch int64) time.Time {
+	if l := s.renewed.Load(); l != nil && l.Epoch == epoch {
+		return l.Until
+	}
+	return time.Time{}
+}
+
 // Holds returns ErrDeposed as Renew does, and writes nothing.
 func (s *Server) Holds(epoch int64) error {
-	var current int64
-	err := s.row(s.glances, []any{&current}, "SELECT epoch FROM lease")
-	if err == nil && (current != epoch || s.doubted.Load() == epoch) {
+	var l Lease
+	least := s.renewedUntil(epoch)
+	switch err := s.row(s.glances, []any{&l.Epoch, &l.Until}, "SELECT epoch, until FROM lease"); {
+	case err != nil:
+		return err
+	case l.Epoch < epoch, l.Epoch == epoch && l.Until.Before(least):
+		s.doubted.Store(epoch)
+		return errRewound
+	case l.Epoch > epoch, s.doubted.Load() == epoch:
 		return ErrDeposed
 	}
-	return err
+	return nil
 }

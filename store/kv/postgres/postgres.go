@@ -35,6 +35,7 @@ type Server struct {
 	vouched bool
 	unsafe  atomic.Pointer[error] // see CheckReplication
 	doubted atomic.Int64          // an epoch with a commit whose outcome is not known
+	renewed atomic.Pointer[Lease] // the epoch and the end of the lease that it renewed last
 	started atomic.Int64          // when the database server started: see settle
 }
 
@@ -45,9 +46,10 @@ const (
 	maxViews, maxGlances, maxWrites = 10, 2, 6
 )
 
-// session makes commits wait for the standby, frees the lock of a process that hangs, and leaves the planner the one
-// plan that is right, also before the table has statistics.
+// session makes commits wait for the standby, ends the wait for a lock and the connection of a machine that is gone,
+// and leaves the planner the one plan that is right, also before the table has statistics.
 const session = `SET synchronous_commit = on; SET lock_timeout = '15s'; SET default_transaction_isolation = 'read committed';
+	SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 5; SET tcp_keepalives_count = 3;
 	SET enable_seqscan = off; SET enable_bitmapscan = off; SET enable_hashjoin = off; SET enable_mergejoin = off;
 	SET jit = off; SET plan_cache_mode = force_generic_plan`
 
@@ -132,8 +134,19 @@ type sender interface {
 func (s *Server) send(to sender, batch *pgx.Batch) error {
 	ctx, cancel := context.WithTimeout(s.ctx, timeout)
 	defer cancel()
-	return unavailable(to.SendBatch(ctx, batch).Close())
+	err := to.SendBatch(ctx, batch).Close()
+	if refusal, ok := errors.AsType[*pgconn.PgError](err); ok && refusal.Code == "55P03" { // lock_not_available
+		_, _ = s.writes.Exec(ctx, evictQuery) // else the next to wait in vain does
+	}
+	return unavailable(err)
 }
+
+// evictQuery ends the session of a process that stalled in the middle of a statement, with one of the node's locks. No
+// timeout of the server does: that for idle transactions counts only between statements. A COMMIT that waits for the
+// standby does not wait for its client, and is left alone.
+const evictQuery = `SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+	WHERE state = 'active' AND wait_event = 'ClientRead' AND query_start < now() - interval '10s'
+	AND backend_xid IN (SELECT xmax FROM locks UNION ALL SELECT xmax FROM lease)`
 
 // row sends one statement, and scans its row if there is something to scan it into.
 func (s *Server) row(to sender, into []any, sql string, arguments ...any) error {
