@@ -26,6 +26,8 @@ type place struct {
 	dir    string
 	server *postgres.Server
 	open   map[string]kv.DB
+	// commits are those of the database before anything was read. A folder's files are locked instead.
+	commits []byte
 }
 
 func (p *place) connect(where string, vouched bool) (err error) {
@@ -39,6 +41,9 @@ func (p *place) connect(where string, vouched bool) (err error) {
 	lease, err := p.server.Lease()
 	if lease.Live {
 		return kv.ErrLocked
+	}
+	if err == nil {
+		p.commits, err = p.server.Commits()
 	}
 	return err
 }
@@ -118,24 +123,36 @@ func CheckCurrent(server *postgres.Server) error {
 	return err
 }
 
+// CopyOptions are the operator's word for what Copy cannot find out.
+type CopyOptions struct {
+	// Synchronous is vouched of [postgres.Open].
+	Synchronous bool
+	// Again allows a source that was copied before: no node has run on that copy, and none will.
+	Again bool
+}
+
+// ErrMoved means that the source was copied to another place before, where its log may have gone on.
+var ErrMoved = errors.New("the source was copied before, and a second copy could fork its log")
+
 // Copy copies a stopped node's data to an empty place, or continues doing so. Each is a data folder or the URL of a
 // database. It compares both, and returns their digest. The index and the keys are left out. The error is kv.ErrLocked
-// if a node runs on either. vouched is that of [postgres.Open].
-func Copy(ctx context.Context, source, target string, vouched bool) ([]byte, error) {
+// if a node runs on either.
+func Copy(ctx context.Context, source, target string, o CopyOptions) ([]byte, error) {
 	var from, to place
 	defer from.close()
 	defer to.close()
-	if err := errors.Join(from.connect(source, vouched), to.connect(target, vouched)); err != nil {
+	if err := errors.Join(from.connect(source, o.Synchronous), to.connect(target, o.Synchronous)); err != nil {
 		return nil, err
 	}
-	if mark, err := from.mark(); mark != nil && string(mark) != moved || err != nil {
-		return nil, fmt.Errorf("the source: %w", cmp.Or(err, ErrNotCurrent))
+	wasMoved, err := from.checkSource()
+	if err != nil {
+		return nil, fmt.Errorf("the source: %w", err)
 	}
 	sum, err := from.digest(ctx)
 	if sum == nil {
 		return nil, cmp.Or(err, errors.New("the source has no data: name the node's data_dir, or its store.url"))
 	}
-	if err := to.begin(ctx, sum); err != nil {
+	if err := to.begin(ctx, sum, !wasMoved || o.Again); err != nil {
 		return nil, err
 	}
 	for _, name := range databases {
@@ -146,7 +163,7 @@ func Copy(ctx context.Context, source, target string, vouched bool) ([]byte, err
 	if copied, err := to.digest(ctx); !bytes.Equal(copied, sum) {
 		return nil, cmp.Or(err, errors.New("the copy differs from its source: did a node start? Copy to an empty place"))
 	}
-	if err := from.setMark([]byte(moved)); err != nil {
+	if err := from.retire(); err != nil {
 		return nil, fmt.Errorf("retiring the source: %w", err)
 	}
 	if to.server != nil {
@@ -169,14 +186,45 @@ func copyOne(ctx context.Context, from, to *place, name string) error {
 	return kv.Copy(ctx, source, target)
 }
 
-// begin marks the target, which must be empty, or a copy of the same source.
-func (p *place) begin(ctx context.Context, sum []byte) error {
+// checkSource refuses data that no node may go on with as it is, since its copy would lack the mark of that.
+func (p *place) checkSource() (wasMoved bool, _ error) {
+	switch mark, err := p.mark(); {
+	case err != nil:
+		return false, err
+	case mark != nil && string(mark) != moved:
+		return false, ErrNotCurrent
+	case p.server == nil && Interrupted(p.dir):
+		return false, errors.New("a restore was interrupted: run `mir restore` again")
+	case p.server == nil && exists(filepath.Join(p.dir, RestoredFile)):
+		return false, errors.New("it was restored, and may lack the end of its log: run the node until it is ready")
+	default:
+		return mark != nil, nil
+	}
+}
+
+// retire keeps every node from going on with the source.
+func (p *place) retire() error {
+	if p.server != nil {
+		if err := p.server.Retire(p.commits); errors.Is(err, postgres.ErrWritten) {
+			return fmt.Errorf("%w: stop all processes of the node, and copy to an empty place", err)
+		} else if err != nil {
+			return err
+		}
+	}
+	return p.setMark([]byte(moved))
+}
+
+// begin marks the target, which must be a copy of the same source, or else empty if a new copy is allowed.
+func (p *place) begin(ctx context.Context, sum []byte, allowNew bool) error {
 	has, err := p.mark()
 	if has == nil && err == nil {
 		has, err = p.digest(ctx)
 	}
 	if err != nil || has != nil && !bytes.Equal(has, sum) {
 		return cmp.Or(err, errors.New("the target has other data, and nothing is overwritten: name an empty one"))
+	}
+	if has == nil && !allowNew {
+		return ErrMoved
 	}
 	return p.setMark(sum)
 }

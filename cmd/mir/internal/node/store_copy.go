@@ -2,6 +2,7 @@ package node
 
 import (
 	"encoding/hex"
+	"errors"
 
 	"github.com/spf13/cobra"
 
@@ -11,7 +12,7 @@ import (
 
 func newCopyCommand() *cobra.Command {
 	var from, to string
-	var vouched bool
+	var options backup.CopyOptions
 	cmd := &cobra.Command{
 		Use:   "copy --from DIR|URL --to DIR|URL",
 		Short: "Copy a stopped node's data to PostgreSQL, or back",
@@ -23,7 +24,11 @@ func newCopyCommand() *cobra.Command {
 			if from == "" || to == "" || from == to {
 				return cli.WithHint("name two places", "usage: "+cmd.UseLine())
 			}
-			sum, err := backup.Copy(cmd.Context(), from, to, vouched)
+			sum, err := backup.Copy(cmd.Context(), from, to, options)
+			if errors.Is(err, backup.ErrMoved) {
+				return cli.Rejected(cli.WithHint(err.Error(),
+					"Copy from that copy. If no node has ever run on it, remove it and add --again."))
+			}
 			if err != nil {
 				return storeFailure(err)
 			}
@@ -36,6 +41,8 @@ func newCopyCommand() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&from, "from", "", "the node's data_dir, or its store.url")
 	cmd.Flags().StringVar(&to, "to", "", "an empty folder, or the URL of a database")
-	cmd.Flags().BoolVar(&vouched, "synchronous", false, "as the setting store.synchronous")
+	cmd.Flags().BoolVar(&options.Synchronous, "synchronous", false, "as the setting store.synchronous")
+	cmd.Flags().BoolVar(&options.Again, "again", false,
+		"your word that no node has run or will run on an earlier copy of this source")
 	return cmd
 }
