@@ -89,7 +89,7 @@ func (n *Node) openFederation() (err error) {
 	logger := n.logger.With("package", "gossip")
 	n.federation, err = gossip.New(gossip.Options{
 		Origin: c.origin(), Key: n.key, URL: c.publicURL(), Source: source, Hints: hints,
-		StartAlone: c.Origin.StartAlone,
+		StartAlone: c.Origin.StartAlone, Continues: n.role != nil && n.role.continues,
 		Peers: gossip.PeerOptions{
 			Domains: c.Peers.Domains, Addresses: c.Peers.Addresses, Admission: peers.Admission(c.Peers.Admission),
 			Block: c.Peers.Block, Max: c.Peers.Max,

@@ -151,6 +151,10 @@ func (r *role) leads() error {
 
 func (p *process) serve(w http.ResponseWriter, r *http.Request, handler func(*api.API) http.Handler, first func(*role) error) {
 	current := p.role.Load()
+	if current == nil && p.failed.Load() {
+		tryAgain(w, "this process cannot open the node's data; its log says why")
+		return
+	}
 	if current == nil || !current.requests.TryRLock() {
 		tryAgain(w, "this process of the node is changing its role")
 		return

@@ -117,6 +117,9 @@ func (n *Node) open(ctx context.Context) (err error) {
 // openParts opens all but the listeners.
 func (n *Node) openParts(ctx context.Context) (*api.API, error) {
 	err := n.openStore()
+	if err == nil {
+		err = n.role.recall(ctx)
+	}
 	if n.role.follows() {
 		n.key = nil // it has none of the parts that come with a key
 	} else if err == nil {
@@ -275,10 +278,7 @@ func (n *Node) signedUnkept() string {
 // clockWrong returns why the node's clock is wrong, if it is known: its peers have another time, or
 // its local log has later entries.
 func (n *Node) clockWrong() error {
-	if err := n.clocks.Ready(); err != nil {
-		return err
-	}
-	return n.store.ClockWrong()
+	return cmp.Or(n.clocks.Ready(), n.role.clockDiffers(), n.store.ClockWrong())
 }
 
 // now returns the node's time: the machine's, shifted by clock_offset.

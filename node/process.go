@@ -22,6 +22,7 @@ import (
 	"mirnode/store"
 	"mirnode/store/kv"
 	"mirnode/store/kv/postgres"
+	"mirnode/translog"
 )
 
 // process is one of the processes of a node on a database. The one with the lease leads. Its listeners stay open while
@@ -32,9 +33,14 @@ type process struct {
 	self  postgres.Holder
 	proxy *httputil.ReverseProxy
 
-	epoch atomic.Int64                   // of the lease that it holds; 0: none
-	lease atomic.Pointer[postgres.Lease] // as it was last read
-	role  atomic.Pointer[role]           // nil between two roles
+	epoch  atomic.Int64                   // of the lease that it holds; 0: none
+	lease  atomic.Pointer[postgres.Lease] // as it was last read
+	role   atomic.Pointer[role]           // nil between two roles
+	failed atomic.Bool                    // the last role could not be opened
+
+	// What outlasts a role. They are keepRole's.
+	signed translog.Checkpoint // the newest of the local log
+	open   time.Time           // when the log last took entries here
 
 	streams             context.Context // of feeds that it forwards
 	endStreams          context.CancelFunc
@@ -135,6 +141,9 @@ func (p *process) keepLease(context.Context) error {
 		closed = err.Error()
 	}
 	if r != nil && !lease.Until.Equal(before.Until) { // a lease that nobody renews may be of a restored database
+		if !lease.Clock.IsZero() {
+			r.skew.Store(int64(p.node.now().Sub(lease.Clock)))
+		}
 		r.closed.Store(&closed)
 	}
 	return err
@@ -142,6 +151,7 @@ func (p *process) keepLease(context.Context) error {
 
 func (p *process) renew(epoch int64) error {
 	self := p.self
+	self.Clock = p.node.now()
 	if r := p.role.Load(); r != nil && r.epoch == epoch {
 		self.Closed = ""
 		if err := r.store.Ready(); err != nil {
@@ -164,16 +174,22 @@ func (p *process) keepRole(ctx context.Context) error {
 		if err == nil && r.follows() {
 			err = r.store.Relearned(ctx)
 		}
-		if !errors.Is(err, store.ErrBehind) {
+		if r.clockDiffers() != nil {
+			p.open = time.Time{} // as the leader it must hear the peers' clocks first
+		} else if err == nil && r.store.Ready() == nil {
+			p.open = time.Now()
+		}
+		if errors.Is(err, store.ErrBehind) {
+			logger.Error("the database is behind this process: it was restored, or an asynchronous standby was promoted")
+		} else if !errors.Is(err, store.ErrStale) {
 			return err
 		}
-		logger.Error("the database is behind this process: it was restored, or an asynchronous standby was promoted")
 	}
 	if err := p.closeRole(); err != nil {
 		logger.Warn("closing the last role", "error", err)
 	}
 	r, err := p.openRole(ctx, epoch)
-	if err != nil {
+	if p.failed.Store(err != nil); err != nil {
 		if !errors.Is(err, kv.ErrUnavailable) {
 			p.epoch.CompareAndSwap(epoch, 0) // another process may do better
 		}
@@ -185,10 +201,15 @@ func (p *process) keepRole(ctx context.Context) error {
 }
 
 func (p *process) closeRole() error {
-	if r := p.role.Swap(nil); r != nil {
-		return r.stop()
+	r := p.role.Swap(nil)
+	if r == nil {
+		return nil
 	}
-	return nil
+	err := r.stop()
+	if own, _ := r.store.LogStatus(r.config.origin().String()); own.Checkpoint.Size > p.signed.Size {
+		p.signed = own.Checkpoint
+	}
+	return err
 }
 
 func (p *process) close() error {

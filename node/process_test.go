@@ -27,11 +27,13 @@ import (
 
 	"mirnode/backup"
 	"mirnode/client"
+	"mirnode/cluster"
 	"mirnode/internal/clustertest"
 	"mirnode/internal/pemfile"
 	"mirnode/internal/pgtest"
 	"mirnode/internal/wait"
 	"mirnode/node"
+	"mirnode/protocol"
 	"mirnode/store/kv"
 	"mirnode/translog"
 )
@@ -62,11 +64,12 @@ func newShared(t *testing.T) *shared {
 	return s
 }
 
-func (s *shared) process(i int) *child {
+// process starts a process of the node, with further settings as NAME=VALUE.
+func (s *shared) process(i int, settings ...string) *child {
 	s.config.DataDir = filepath.Join(s.dir, fmt.Sprint("data", i))
 	c := &s.config
 	return s.start(s.t, fmt.Sprintf("export MIR_STORE_URL='%s' MIR_NODE_KEY=%s MIR_ACCOUNTS_KEY_FILE=%s MIR_OPERATOR_LISTEN=%s",
-		c.Store.URL, c.NodeKey, c.Accounts.KeyFile, s.operator(i)))
+		c.Store.URL, c.NodeKey, c.Accounts.KeyFile, s.operator(i))+" "+strings.Join(settings, " "))
 }
 
 func (s *shared) operator(i int) string { return fmt.Sprintf("unix:%s/%d", s.dir, i) }
@@ -253,6 +256,60 @@ func TestProcessesAreOneNode(t *testing.T) {
 	s.awaitText(s.process(2).url+"/readyz", "older copy") // which remembers nothing
 }
 
+func TestFollowerWithAWrongClock(t *testing.T) {
+	s := newShared(t)
+	leader, ahead := s.ready(s.process(0)), s.process(1, "MIR_CLOCK_OFFSET=24h")
+	s.awaitText(ahead.url+"/readyz", "differ by 24h")
+	c := claim(t, "shop.test", 1)
+	if status, _, answer := post(t, ahead.url+"/claims", c.Raw()); status != http.StatusServiceUnavailable {
+		t.Fatal(status, answer)
+	}
+	submit(t, leader, c)
+}
+
+func TestKeysThatOnlyAFollowerSawAreObserved(t *testing.T) {
+	s := newShared(t)
+	const soon = "MIR_DISCOVERY_REFETCH_AGE=1ms"
+	s.ready(s.process(0, soon))
+	follower := s.ready(s.process(1, soon))
+	for i, key := range []ed25519.PrivateKey{keyOf("shop.test"), keyOf("its next key")} {
+		s.change(t, func(p *cluster.Published) {
+			p.Domains["shop.test"].Keys[0].Public = protocol.EncodePublicKey(key.Public().(ed25519.PublicKey))
+		})
+		draft, _ := protocol.ParseDraft(fmt.Appendf(nil, `{"mir":1,"type":"mir.account.created","domain":"shop.test","subject":"%064x","timestamp":%q}`,
+			i, time.Now().UTC().Format(time.RFC3339)))
+		signed, _ := draft.Sign(key)
+		submit(t, follower, signed)
+		// Asking the node for the domain's keys would make the leader look them up.
+		s.pg.Await(fmt.Sprintf("EXISTS (SELECT FROM mirnode.keys WHERE position('firstSeen' IN v) > 0 AND position('%s' IN v) > 0)", signed.KeyFingerprint))
+	}
+}
+
+func TestProcessRemembersWithoutItsFile(t *testing.T) {
+	s := newShared(t)
+	only := s.ready(s.process(0, "MIR_ORIGIN_SIGNED_FILE=/dev/null/signed"))
+	submit(t, only, claim(t, "shop.test", 1))
+	s.pg.Exec("CREATE TABLE earlier AS TABLE mirnode.keys")
+	submit(t, only, claim(t, "shop.test", 2))
+	s.pg.Exec("SELECT FROM mirnode.locks FOR UPDATE; DELETE FROM mirnode.keys; INSERT INTO mirnode.keys TABLE earlier")
+	s.awaitText(only.url+"/readyz", "memory shows")
+}
+
+func TestCopyFencesAFrozenProcess(t *testing.T) {
+	s := newShared(t)
+	frozen := s.ready(s.process(0))
+	submit(t, frozen, claim(t, "shop.test", 1))
+	_ = frozen.Process.Signal(syscall.SIGSTOP)
+	s.await("the copy", func() bool { // once the lease has run out
+		return s.command("store", "copy", "--from", s.config.Store.URL, "--to", t.TempDir()).Run() == nil
+	})
+	_ = frozen.Process.Signal(syscall.SIGCONT)
+	if status, _, answer := post(t, frozen.url+"/claims", claim(t, "shop.test", 2).Raw()); status != http.StatusServiceUnavailable {
+		t.Fatal(status, answer)
+	}
+	s.awaitText(frozen.url+"/readyz", "cannot open")
+}
+
 func TestCopyThereAndBack(t *testing.T) {
 	s := newShared(t)
 	database, dir, back := s.config.Store.URL, s.config.DataDir, t.TempDir()
@@ -264,17 +321,17 @@ func TestCopyThereAndBack(t *testing.T) {
 		for range 100 {
 			receipts = append(receipts, submit(t, &child{url: n.URL()}, claim(t, "shop.test", len(receipts))))
 		}
-		if _, err := backup.Copy(t.Context(), cmp.Or(url, dir), t.TempDir(), false); !errors.Is(err, kv.ErrLocked) {
+		if _, err := backup.Copy(t.Context(), cmp.Or(url, dir), t.TempDir(), backup.CopyOptions{}); !errors.Is(err, kv.ErrLocked) {
 			t.Error("a copy of a running node:", err)
 		}
 		_ = n.stop()
 	}
 	serve("", dir)
-	if _, err := backup.Copy(t.Context(), database, back, false); !strings.Contains(textOf(err), "no data") {
+	if _, err := backup.Copy(t.Context(), database, back, backup.CopyOptions{}); !strings.Contains(textOf(err), "no data") {
 		t.Error(err)
 	}
 	s.pg.Exec("ALTER TABLE mirnode.keys ADD CONSTRAINT midway CHECK (position('shop.test' IN v) = 0)")
-	_, failed := backup.Copy(t.Context(), dir, database, false)
+	_, failed := backup.Copy(t.Context(), dir, database, backup.CopyOptions{})
 	s.config.Store.URL = database
 	if _, err := node.New(t.Context(), s.config, slog.New(slog.DiscardHandler)); failed == nil || !errors.Is(err, backup.ErrNotCurrent) {
 		t.Fatal(failed, err)
@@ -292,11 +349,22 @@ func TestCopyThereAndBack(t *testing.T) {
 			t.Fatal("a start from a source:", err)
 		}
 	}
-	if _, err := backup.Copy(t.Context(), dir, "host=db password=x", false); !strings.Contains(textOf(err), "postgres://") {
+	if _, err := backup.Copy(t.Context(), dir, "host=db password=x", backup.CopyOptions{}); !strings.Contains(textOf(err), "postgres://") {
+		t.Error(err)
+	}
+	for _, source := range []string{dir, first} {
+		if _, err := backup.Copy(t.Context(), source, t.TempDir(), backup.CopyOptions{}); !errors.Is(err, backup.ErrMoved) {
+			t.Error("a second copy:", err)
+		}
+	}
+	restored := t.TempDir()
+	s.mir("store", "copy", "--again", "--from", first, "--to", restored)
+	_ = os.WriteFile(filepath.Join(restored, backup.RestoredFile), nil, 0o600)
+	if _, err := backup.Copy(t.Context(), restored, t.TempDir(), backup.CopyOptions{}); !strings.Contains(textOf(err), "restored") {
 		t.Error(err)
 	}
 	serve(database, dir)
-	if _, err := backup.Copy(t.Context(), database, dir, false); !strings.Contains(textOf(err), "nothing is overwritten") {
+	if _, err := backup.Copy(t.Context(), database, dir, backup.CopyOptions{}); !strings.Contains(textOf(err), "nothing is overwritten") {
 		t.Error(err)
 	}
 	s.mir("store", "copy", "--from", database, "--to", back)

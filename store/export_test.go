@@ -67,3 +67,6 @@ func (s *Store) Descriptors(ctx context.Context) (found []*protocol.Descriptor, 
 	})
 	return found, err
 }
+
+// Filtered reports whether the filter of IDs is in use.
+func (s *Store) Filtered() bool { return s.ids.filled.Load() }

@@ -193,7 +193,7 @@ func checkBucket(tx kv.Tx, name string, keySize int, filled bool) error {
 // discard removes the file, and the mark that it is damaged.
 func (x *indexFile) discard(options Options) error {
 	if options.Shared != nil && !options.follower() {
-		if err := options.Shared.DB("index").Clear(); err != nil {
+		if err := options.Shared.clearIndex(); err != nil {
 			return err
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -27,22 +26,35 @@ type SharedOptions struct {
 	// DB returns the DB "log" or "index".
 	DB       func(name string) kv.Shared
 	Follower bool
-	// Appended is called with the domain of each claim that another process appended. It must not block. May be nil.
-	Appended func(domain string)
+	// Appended is called with each claim that another process appended. It must not block. May be nil.
+	Appended func(*protocol.Claim)
 }
 
 // ErrBehind means that the database lacks what this process has seen in it. The store must be opened again.
 var ErrBehind = fmt.Errorf("%w: it has lost commits that this process has seen", kv.ErrUnavailable)
 
+// ErrStale means that a follower has missed too many records, or that the leader rebuilds the index. The store must be
+// opened again.
+var ErrStale = fmt.Errorf("%w: this process must read it again", kv.ErrUnavailable)
+
 var errNoLeader = fmt.Errorf("%w: the leader has not prepared the store yet", kv.ErrUnavailable)
 
-var stampKey = []byte("stamp")
+var (
+	stampKey = []byte("stamp")
+	// clearedKey has a random value, which changes when the index is cleared.
+	clearedKey = []byte("index cleared")
+)
+
+// minMissed is the least number of records that a follower reads at once rather than open the store again.
+const minMissed = MaxBatch
 
 // sharing is what a store knows of its database.
 type sharing struct {
 	stamp  atomic.Pointer[[]byte] // of the commit that memory shows; nil: not known
 	behind atomic.Bool
 	looks  atomic.Uint64 // how often memory was found up to date, or made so
+
+	cleared []byte // the value of clearedKey before the index was opened
 }
 
 func (s *sharing) knows(stamp []byte) bool {
@@ -101,9 +113,14 @@ func (s *Store) takeOthers(tx kv.Tx) error {
 		s.sharing.looks.Add(1)
 		return nil
 	}
-	kv.Expect(meta, erasedKey, statementsKey)
+	kv.Expect(meta, erasedKey, statementsKey, clearedKey)
 	t := &transaction{store: s, tx: tx, ingested: s.lastIngested.Load()}
 	end, err := s.db.endIn(tx)
+	// What it reads goes into memory at once, and other processes may wait for the lock meanwhile.
+	missed := end.seq > s.lastSeq+uint64(max(s.options.FlushClaims/2, minMissed))
+	if s.options.follower() && (missed || !bytes.Equal(meta.Get(clearedKey), s.sharing.cleared)) {
+		return ErrStale
+	}
 	if err == nil {
 		err = kv.Each(tx.Bucket(logsBucket), t.readLog)
 	}
@@ -119,7 +136,9 @@ func (s *Store) takeOthers(tx kv.Tx) error {
 	}
 	if t.local != nil {
 		t.readRequired()
-		s.keepSigned(t.local.state.checkpoint)
+		if s.signed.size > 0 || s.localReady() == nil { // else the file would vouch for a log that nobody confirmed
+			s.keepSigned(t.local.state.checkpoint)
+		}
 	}
 	t.seq = end.seq
 	s.apply(t)
@@ -138,7 +157,9 @@ func (t *transaction) readRecord(r *logRecord) error {
 	indexKeys, err := t.store.indexKeysOf(r)
 	t.effects = append(t.effects, effect{names: r.names(), indexKeys: indexKeys})
 	if tell := t.store.options.Shared.Appended; tell != nil && r.Kind == protocol.KindClaim && !r.erased {
-		tell(strings.ToLower(string(r.domain)))
+		if claim, invalid := protocol.ParseClaim(r.Raw); invalid == nil {
+			tell(claim)
+		}
 	}
 	return err
 }
@@ -251,6 +272,28 @@ func (p *pageReader) expect() {
 		}
 	}
 	kv.Expect(p.db.Bucket(recordsBucket), keys...)
+}
+
+// noteCleared reads which index the store is about to open.
+func (s *Store) noteCleared() error {
+	return s.db.glance(func(tx kv.Tx) error {
+		s.sharing.cleared = bytes.Clone(tx.Bucket(metaBucket).Get(clearedKey))
+		return nil
+	})
+}
+
+// clearIndex empties the index. Followers would take it for whole, so it has them open the store again: before, and
+// afterwards those that opened it in between.
+func (o *SharedOptions) clearIndex() error {
+	announce := func(tx kv.Tx) error {
+		meta, random := tx.Bucket(metaBucket), []byte(rand.Text())
+		return cmp.Or(meta.Put(clearedKey, random), meta.Put(stampKey, random))
+	}
+	log := o.DB("log")
+	if err := log.Update(announce); err != nil {
+		return err
+	}
+	return cmp.Or(o.DB("index").Clear(), log.Update(announce))
 }
 
 // awaitFlush is a follower's flush: it waits until the leader has written the same keys.

@@ -183,7 +183,7 @@ func (s *Store) recallSigned(ctx context.Context) error {
 	}
 	if state := s.logs.snapshot(local); !state.Frozen && s.logs.unheld.Load() == nil {
 		// Until peers have answered, a missing file stays empty: the next start must not take it for a witness.
-		if _, known := s.signed.known[local.name]; known || !s.options.Log.Confirm {
+		if _, known := s.signed.known[local.name]; known || !s.options.Log.Confirm && !s.options.follower() {
 			s.logs.unbroken.Store(known)
 			s.keepSigned(state.checkpoint)
 		} else {

@@ -155,6 +155,9 @@ func (s *Store) start(dir string) error {
 		return err
 	}
 	s.setEnd(end)
+	if err := s.noteCleared(); err != nil {
+		return err
+	}
 	if s.options.Shared != nil && end.seq <= maxFiltered {
 		s.ids = new(idFilter)
 	}
