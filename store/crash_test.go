@@ -33,7 +33,7 @@ func crashClaim(id uint64) made {
 // appendForever is the child: several writers append, one of them also erases, one asserts, and a
 // mirror of another log grows beside them. Each prints what was acknowledged.
 func appendForever(dir string) error {
-	s, err := store.Open(dir, crashing(dir))
+	s, err := openEngine(dir, crashing(dir))
 	if err != nil {
 		return err
 	}
@@ -115,7 +115,7 @@ func TestNothingAcknowledgedIsLostByAKill(t *testing.T) {
 // log positions; mirrored is how far the child reported the mirror to be held and processed.
 func checkAfterCrash(t *testing.T, dir string, have map[uint64]uint64, erased map[uint64]bool, mirrored [2]uint64, asserted *reportedAssertions) {
 	t.Helper()
-	s, err := store.Open(dir, crashing(dir))
+	s, err := openEngine(dir, crashing(dir))
 	if err != nil {
 		t.Fatalf("Open after a kill: %v", err)
 	}

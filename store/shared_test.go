@@ -20,24 +20,54 @@ const databaseEnv = "STORE_TEST_DATABASE"
 // servers are those of the last stores that were opened on a database.
 var servers []*postgres.Server
 
-// openEngine is store.Open; under TestOnPostgres each folder stands for a schema.
+// serverOf connects to the schema that a folder stands for under TestOnPostgres; else it returns nil.
+func serverOf(dir string) (*postgres.Server, error) {
+	url := os.Getenv(databaseEnv)
+	if url == "" {
+		return nil, nil
+	}
+	server, err := postgres.Open(fmt.Sprintf("%s%.8x", url, sha256.Sum256([]byte(dir))), false)
+	if err != nil {
+		return nil, err
+	}
+	servers = append(servers, server)
+	closeServers(12)
+	for _, name := range []string{"log", "index"} { // an empty file stands for each, since tests remove them
+		file := filepath.Join(dir, name+".db")
+		if _, missing := os.Stat(file); missing != nil {
+			err = cmp.Or(err, server.DB(name, 0).Clear(), os.MkdirAll(dir, 0o700), os.WriteFile(file, nil, 0o600))
+		}
+	}
+	return server, err
+}
+
+// openEngine is store.Open on the engine under test.
 func openEngine(dir string, o store.Options) (*store.Store, error) {
-	if url := os.Getenv(databaseEnv); url != "" {
-		server, err := postgres.Open(fmt.Sprintf("%s%.8x", url, sha256.Sum256([]byte(dir))), false)
-		if err != nil {
-			return nil, err
-		}
-		servers = append(servers, server)
-		closeServers(12)
-		index := filepath.Join(dir, "index.db") // tests remove it
-		if _, missing := os.Stat(index); missing != nil {
-			if err := cmp.Or(server.DB("index", 0).Clear(), os.MkdirAll(dir, 0o700), os.WriteFile(index, nil, 0o600)); err != nil {
-				return nil, err
-			}
-		}
+	server, err := serverOf(dir)
+	if err != nil {
+		return nil, err
+	}
+	if server != nil {
 		o.Shared = &store.SharedOptions{DB: func(name string) kv.Shared { return server.DB(name, 0) }}
 	}
 	return store.Open(dir, o)
+}
+
+// copyOf copies a store, which must be closed, to another folder or its schema.
+func copyOf(t *testing.T, dir, to string) {
+	t.Helper()
+	from, err := serverOf(dir)
+	if err = cmp.Or(err, os.RemoveAll(to)); err == nil && from == nil {
+		err = os.CopyFS(to, os.DirFS(dir))
+	} else if err == nil {
+		var target *postgres.Server
+		if target, err = serverOf(to); err == nil {
+			err = kv.Copy(t.Context(), from.DB("log", 0), target.DB("log", 0))
+		}
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
 }
 
 func closeServers(keep int) {
@@ -47,7 +77,7 @@ func closeServers(keep int) {
 }
 
 // aboutFiles are the tests that read, damage, replace or lock bbolt's files.
-const aboutFiles = `Damage[dOF]|Mend|Rebuil|Lost|Older|AnotherLog|File|Folder|Format|Release|Upgrade|FullDisk|View|FromElsewhere|EarlierLogTakes|Postgres`
+const aboutFiles = `Damaged[^S]|Damage[OF]|Mend|Rebuil|ALost|OlderLog|AnotherLog|TheFile|Folder|Format|Release|Upgrade|FullDisk|View|Postgres`
 
 // TestOnPostgres runs all other tests of this package again.
 func TestOnPostgres(t *testing.T) {

@@ -24,21 +24,10 @@ func remembering(dir string) store.Options {
 	return options
 }
 
-// copyOf copies a store's folder, which must be closed, to another name.
-func copyOf(t *testing.T, dir, to string) {
-	t.Helper()
-	if err := os.RemoveAll(to); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.CopyFS(to, os.DirFS(dir)); err != nil {
-		t.Fatal(err)
-	}
-}
-
 // takeClaims makes a store with so many claims, and closes it.
 func takeClaims(t *testing.T, dir string, options store.Options, from, to int) {
 	t.Helper()
-	s, err := store.Open(dir, options)
+	s, err := openEngine(dir, options)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -107,7 +96,7 @@ func TestAnOlderCopyIsNoticed(t *testing.T) {
 				test.options(&options)
 			}
 			for range 2 { // a further start changes nothing
-				s, err := store.Open(dir, options)
+				s, err := openEngine(dir, options)
 				if err != nil {
 					t.Fatal(err)
 				}

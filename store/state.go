@@ -12,7 +12,7 @@ import (
 const (
 	MaxStateBytes = 64 << 10 // of a value
 	MaxStateKeys  = 100_000  // of a space
-	maxStateName  = 256      // bytes of a key or a space
+	maxStateName  = 512      // bytes of a key or a space; the longest name of a log fits
 	maxSpaces     = 64
 )
 
