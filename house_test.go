@@ -40,7 +40,7 @@ var layout = []struct {
 	{"discovery", []string{"internal/untrusted", "protocol"}},
 	{"verifier", []string{"protocol"}},
 	{"translog", []string{"internal/strictjson", "internal/untrusted", "protocol"}},
-	{"store", []string{"internal/wait", "iscc", "protocol", "translog"}},
+	{"store", []string{"internal/secret", "internal/textfile", "internal/wait", "iscc", "protocol", "translog"}},
 	{"backup", []string{"internal/atomicfile", "internal/pemfile", "protocol", "translog", "store"}},
 	{"client", []string{"protocol", "translog"}},
 	{"observer", []string{"protocol", "discovery", "store"}},

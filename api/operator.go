@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"net/http/pprof"
 	"net/netip"
+	"os"
 	"strings"
 	"time"
 
@@ -18,6 +19,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/gossip/peers"
+	"mirnode/internal/secret"
 	"mirnode/internal/strictjson"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -30,13 +32,24 @@ const (
 	maxReason = min(store.MaxReasonBytes, protocol.MaxErasureReason)
 )
 
+// commandLine is pprof.Cmdline without the password of store.url.
+func commandLine(w http.ResponseWriter, _ *http.Request) {
+	arguments := make([]string, len(os.Args))
+	for i, argument := range os.Args {
+		arguments[i] = secret.Blank(argument)
+	}
+	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
+	w.Header().Set("X-Content-Type-Options", "nosniff")
+	_, _ = io.WriteString(w, strings.Join(arguments, "\x00"))
+}
+
 // operatorRoutes builds the handler of the operator's listener. It has no log-in, so web pages in
 // the operator's browser must not be able to use it.
 func (a *API) operatorRoutes() http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", promhttp.HandlerFor(a.metrics.registry, promhttp.HandlerOpts{}))
 	mux.HandleFunc("GET /debug/pprof/", pprof.Index)
-	mux.HandleFunc("GET /debug/pprof/cmdline", pprof.Cmdline)
+	mux.HandleFunc("GET /debug/pprof/cmdline", commandLine)
 	mux.HandleFunc("GET /debug/pprof/profile", pprof.Profile)
 	mux.HandleFunc("GET /debug/pprof/symbol", pprof.Symbol)
 	mux.HandleFunc("GET /debug/pprof/trace", pprof.Trace)

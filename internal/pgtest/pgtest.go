@@ -39,8 +39,7 @@ func Start(t testing.TB) *Pair {
 		p.must(os.Chown(dir, nobody, nobody))
 	}
 	t.Cleanup(func() {
-		p.kill(0)
-		p.kill(1)
+		p.Kill()
 		p.must(os.RemoveAll(dir))
 	})
 	p.run("initdb", "--no-sync", "--no-locale", "-E", "UTF8", "-U", "mir", "0")
@@ -110,10 +109,15 @@ func (p *Pair) AddStandby() {
 // KillStandby leaves commits waiting.
 func (p *Pair) KillStandby() { p.kill(1 - p.primary) }
 
-// Failover kills the primary, promotes the standby with what it had when it was cut off, and gives it a standby.
-func (p *Pair) Failover() {
+// Kill kills the standby, and then the primary.
+func (p *Pair) Kill() {
 	p.KillStandby()
 	p.kill(p.primary)
+}
+
+// Failover kills the primary, promotes the standby with what it had when it was cut off, and gives it a standby.
+func (p *Pair) Failover() {
+	p.Kill()
 	p.primary = 1 - p.primary
 	p.must(os.Remove(filepath.Join(p.dir, strconv.Itoa(p.primary), "standby.signal")))
 	p.start(p.primary, "-c", "synchronous_standby_names=walreceiver")

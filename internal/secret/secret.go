@@ -28,28 +28,38 @@ var (
 	privateKey = regexp.MustCompile(`(?s)-----BEGIN [0-9A-Z ]*PRIVATE KEY-----` +
 		`(?:\s|\\[nr])*(?:Proc-Type|[0-9A-Za-z+/]{16}).*?(?:-----END [0-9A-Z ]*PRIVATE KEY-----|$)|` +
 		privateKeyStart + `[0-9A-Za-z+/=_-]*`)
+	// the URL of a database, if it has a password
+	databaseURL = regexp.MustCompile(`postgres(?:ql)?://(?:[^\s:/@]*:\S*@|\S*[?&]password=)[^\s"]*`)
 )
 
-// Blank returns the text with each API key and private key replaced by a note.
+// Blank returns the text with each API key, private key and database's URL with a password replaced by a note.
 func Blank(text string) string {
+	if strings.Contains(text, "postgres") {
+		text = databaseURL.ReplaceAllLiteralString(text, "(a URL with a password)")
+	}
 	if strings.Contains(text, apiKeyPrefix) {
 		text = session.ReplaceAllLiteralString(text, "(a log-in)")
 		text = apiKey.ReplaceAllLiteralString(text, "(an API key)")
 	}
-	if strings.Contains(text, privateKeyPrefix) || strings.Contains(text, privateKeyStart) {
+	if hasPrivateKey(text) {
 		text = privateKey.ReplaceAllLiteralString(text, "(a private key)")
 	}
 	return text
 }
 
-// In returns the kind of secret that the text contains, or "".
+func hasPrivateKey(text string) bool {
+	return (strings.Contains(text, privateKeyPrefix) || strings.Contains(text, privateKeyStart)) &&
+		privateKey.MatchString(text)
+}
+
+// In returns the kind of key that the text contains, or "".
 func In(text string) string {
 	switch {
 	case HasAPIKey(text):
 		return "an API key"
 	case session.MatchString(text):
 		return "a log-in"
-	case Blank(text) != text:
+	case hasPrivateKey(text):
 		return "a private key"
 	}
 	return ""

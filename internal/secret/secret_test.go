@@ -50,3 +50,15 @@ func TestBlank(t *testing.T) {
 		}
 	}
 }
+
+func TestBlankURLs(t *testing.T) {
+	for text, want := range map[string]string{
+		`argument "postgres://mir:a/b@c@db.test/mir"`:            `argument "(a URL with a password)"`,
+		"--store-url=postgresql:///mir?host=/run&password=a b":   "--store-url=(a URL with a password) b",
+		"postgres://mir@db.test:5432/mir?passfile=/etc/pgpass b": "postgres://mir@db.test:5432/mir?passfile=/etc/pgpass b",
+	} {
+		if got := secret.Blank(text); got != want {
+			t.Errorf("%s: %s", text, got)
+		}
+	}
+}

@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net/url"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -174,11 +177,51 @@ func TestRetire(t *testing.T) {
 	mustHave(t, log, "a", "2")
 }
 
+func TestPassfile(t *testing.T) {
+	t.Parallel()
+	pg := pgtest.Start(t)
+	pg.Exec("CREATE USER guest PASSWORD 'first'; CREATE SCHEMA AUTHORIZATION guest")
+	pg.Exec("COPY (VALUES ('local all guest scram-sha-256'), ('local all,replication all trust')) TO PROGRAM 'cat > pg_hba.conf'")
+	pg.Set("work_mem", "5MB") // which reloads that
+	path := filepath.Join(t.TempDir(), "pgpass")
+	address := strings.Replace(pg.URL("guest"), "user=mir", "user=guest&passfile="+url.QueryEscape(path), 1)
+	write := func(text string) {
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := postgres.CheckPassfile(address); !errors.Is(err, fs.ErrNotExist) {
+		t.Error(err)
+	}
+	for text, want := range map[string]string{
+		"first\n": "no line like localhost:5430:postgres:guest:PASSWORD", "*:*:*:*:wrong": "authentication failed",
+	} {
+		write(text)
+		if _, err := postgres.Open(address, false); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%q: %v", text, err)
+		}
+	}
+	write("\ufefflocalhost:*:postgres:guest:first\r\n")
+	server, err := postgres.Open(address, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer server.Close()
+	write("*:*:*:guest:second")
+	pg.Exec("ALTER USER guest PASSWORD 'second'; SELECT pg_terminate_backend(pid, 9000) FROM pg_stat_activity WHERE usename = 'guest'")
+	_, _ = server.Lease() // on the connection that has ended
+	if _, err := server.Lease(); err != nil {
+		t.Error("after a change of the password:", err)
+	}
+}
+
 func TestURLs(t *testing.T) {
 	for address, good := range map[string]bool{
 		"postgres://u:hunter2@db.test/mir?sslmode=verify-full": true, "postgres:///mir?host=/run/postgresql": true,
 		"postgres://u:hunter2@db.test/mir": false, "postgres://u:hunter2@db.test/mir?sslmode=verify-ca": false,
-		"postgres://u:hunter2%@db.test/mir": false, "host=db.test password=hunter2": false,
+		"postgres://u:a/hunter2@/mir?host=/run/postgresql": false, "postgres://u:hunter2@db.test/mir?sslmode=verify_full": false,
+		"postgres:///mir?host=/run/postgresql&passfile=~/pgpass": false,
+		"postgres://u:hunter2%@db.test/mir":                      false, "host=db.test password=hunter2": false,
 	} {
 		if err := postgres.CheckURL(address); (err == nil) != good || strings.Contains(fmt.Sprint(err), "hunter2") {
 			t.Error(address, err)

@@ -4,14 +4,9 @@
 package postgres
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
-	"net/url"
-	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -32,6 +27,7 @@ type Server struct {
 	asked                  chan *glance
 	routines               sync.WaitGroup
 
+	schema  string // quoted
 	vouched bool
 	unsafe  atomic.Pointer[error] // see CheckReplication
 	doubted atomic.Int64          // an epoch with a commit whose outcome is not known
@@ -53,41 +49,6 @@ const session = `SET synchronous_commit = on; SET lock_timeout = '15s'; SET defa
 	SET enable_seqscan = off; SET enable_bitmapscan = off; SET enable_hashjoin = off; SET enable_mergejoin = off;
 	SET jit = off; SET plan_cache_mode = force_generic_plan`
 
-// CheckURL returns what is wrong with a URL. No error of this package has the password.
-func CheckURL(address string) error {
-	_, err := parse(address)
-	return err
-}
-
-func parse(address string) (*pgxpool.Config, error) {
-	config, err := pgxpool.ParseConfig(address)
-	if file, ok := errors.AsType[*fs.PathError](err); ok {
-		return nil, file
-	}
-	// An @ behind the host is the rest of a password, whose parts would be taken for names.
-	if u, bad := url.Parse(address); err != nil || !IsURL(address) || strings.Count(address, "@") > 1 ||
-		bad == nil && strings.Contains(u.Path+u.RawQuery+u.Fragment, "@") {
-		return nil, errors.New("write it as postgres://USER@HOST/DATABASE?sslmode=verify-full, with %-escapes in a password")
-	}
-	c := config.ConnConfig
-	for _, host := range append(slices.Clone(c.Fallbacks),
-		&pgconn.FallbackConfig{Host: c.Host, TLSConfig: c.TLSConfig}) {
-		if !strings.HasPrefix(host.Host, "/") && (host.TLSConfig == nil || host.TLSConfig.InsecureSkipVerify) {
-			return nil, errors.New("over TCP it needs sslmode=verify-full, and sslrootcert=FILE for an authority of your own")
-		}
-	}
-	c.RuntimeParams["search_path"] = pgx.Identifier{cmp.Or(c.RuntimeParams["search_path"], "mirnode")}.Sanitize() //nolint:misspell // a name of pgx
-	c.ValidateConnect = pgconn.ValidateConnectTargetSessionAttrsReadWrite
-	c.ConnectTimeout = cmp.Or(c.ConnectTimeout, 3*time.Second)
-	c.OnNotice, config.BeforeConnect = noteWarning, forbidCancel
-	return config, nil
-}
-
-// IsURL reports whether a text is meant as the URL of a database.
-func IsURL(text string) bool {
-	return strings.HasPrefix(text, "postgres://") || strings.HasPrefix(text, "postgresql://")
-}
-
 // Open connects, and creates or upgrades the schema that the URL's search_path names, by default "mirnode". vouched is
 // the operator's word that standbys are synchronous; it counts only if the database does not tell.
 func Open(address string, vouched bool) (*Server, error) {
@@ -95,7 +56,11 @@ func Open(address string, vouched bool) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := readPassword(config.ConnConfig); err != nil {
+		return nil, err
+	}
 	s := &Server{vouched: vouched, asked: make(chan *glance, maxGlanced)}
+	s.schema = config.ConnConfig.RuntimeParams["search_path"]
 	s.ctx, s.stop = context.WithCancel(context.Background())
 	if err := s.migrate(config.ConnConfig); err != nil {
 		s.stop()
@@ -111,10 +76,16 @@ func Open(address string, vouched bool) (*Server, error) {
 	}
 	if err := s.CheckReplication(); err != nil {
 		s.Close()
+		if errors.Is(err, context.DeadlineExceeded) { // in settle
+			err = errNoCommit
+		}
 		return nil, err
 	}
 	return s, nil
 }
+
+// Schema returns the name of the schema, quoted for SQL.
+func (s *Server) Schema() string { return s.schema }
 
 // Close ends all connections.
 func (s *Server) Close() {

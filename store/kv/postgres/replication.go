@@ -17,11 +17,14 @@ import (
 const replicationQuery = `SELECT current_setting('fsync') = 'on', current_setting('synchronous_standby_names') <> '',
 	EXISTS (SELECT FROM pg_replication_slots WHERE slot_type = 'physical' AND NOT temporary) OR
 	EXISTS (SELECT FROM pg_stat_replication WHERE application_name NOT IN ('pg_basebackup', 'pg_receivewal') AND
-		NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_type = 'logical' AND active_pid = pid))`
+		NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_type = 'logical' AND active_pid = pid)),
+	EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND query_start < now() - interval '5s')`
 
 var (
 	errAsynchronous = errors.New("the database has a standby, and none that is synchronous, so a failover could fork " +
-		"the log: set synchronous_standby_names")
+		"the log: set synchronous_standby_names. If the standby is gone for good, restart the node's processes instead")
+	errNoStandby = errors.New("the database's synchronous standby does not confirm commits: bring it back, or name " +
+		"another in synchronous_standby_names")
 	errNoSync = errors.New("the database runs with fsync = off, so a power cut could fork the log")
 	errHidden = errors.New("the database hides its standbys: if its provider promises that a failover loses no " +
 		"commit, set store.synchronous")
@@ -29,8 +32,8 @@ var (
 
 // CheckReplication reads the database's settings for Unsafe. Its error is that they could not be asked for.
 func (s *Server) CheckReplication() error {
-	var fsync, synchronous, standby bool
-	err := s.row(s.writes, []any{&fsync, &synchronous, &standby}, replicationQuery)
+	var fsync, synchronous, standby, waiting bool
+	err := s.row(s.views, []any{&fsync, &synchronous, &standby, &waiting}, replicationQuery) // writers may all wait
 	refusal, _ := errors.AsType[*pgconn.PgError](err)
 	hidden := refusal != nil && (strings.HasPrefix(refusal.Code, "42") || refusal.Code == "0A000") // forbidden, unknown
 	switch {
@@ -44,13 +47,15 @@ func (s *Server) CheckReplication() error {
 		s.unsafe.Store(&errNoSync)
 	case !synchronous && (standby || errors.Is(s.Unsafe(), errAsynchronous)): // one that is cut off is not listed
 		s.unsafe.Store(&errAsynchronous)
+	case waiting:
+		s.unsafe.Store(&errNoStandby)
 	default:
 		s.unsafe.Store(nil)
 	}
 	return nil
 }
 
-// Unsafe returns why the database could lose a commit, or nil. Meanwhile nothing is written to the log's DB.
+// Unsafe returns why the database could lose a commit or cannot finish one, or nil. Meanwhile nothing is written to the log's DB.
 func (s *Server) Unsafe() error {
 	if why := s.unsafe.Load(); why != nil {
 		return *why
@@ -79,7 +84,7 @@ func (s *Server) settle(ctx context.Context, conn *pgx.Conn) error {
 
 // forbidCancel keeps pgx from sending a cancel request, as it does when a context ends or a connection breaks. That
 // would end a COMMIT's wait for the standby, and show it to all. The request needs a second connection.
-func forbidCancel(_ context.Context, config *pgx.ConnConfig) error {
+func forbidCancel(config *pgx.ConnConfig) {
 	var connected atomic.Bool
 	dial := config.DialFunc
 	config.AfterConnect = func(context.Context, *pgconn.PgConn) error {
@@ -92,7 +97,6 @@ func forbidCancel(_ context.Context, config *pgx.ConnConfig) error {
 		}
 		return dial(ctx, network, address)
 	}
-	return nil
 }
 
 // warned marks a connection: a COMMIT whose wait somebody else cancelled succeeds, with a warning.

@@ -20,23 +20,25 @@ var migrations = []string{`
 	INSERT INTO lease VALUES (0, '{}', 'epoch')`,
 }
 
+var errNoCommit = unavailable(errors.New("a commit does not end: is its synchronous standby away?"))
+
 func (s *Server) migrate(config *pgx.ConnConfig) error {
 	ctx, cancel := context.WithTimeout(s.ctx, timeout)
 	defer cancel()
 	conn, err := pgx.ConnectConfig(ctx, config)
 	if err != nil {
-		return unavailable(err)
+		return unavailable(advised(err))
 	}
 	defer conn.Close(ctx) //nolint:errcheck // all is committed
 	// Of processes that create the schema at once, all but one fail at first.
 	for range 2 {
-		err = pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error { return upgrade(ctx, tx, config.RuntimeParams["search_path"]) })
+		err = pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error { return upgrade(ctx, tx, s.schema) })
 		if err == nil {
 			return nil
 		}
 	}
 	if ctx.Err() != nil {
-		return unavailable(errors.New("a commit does not end: is its synchronous standby away?"))
+		return errNoCommit
 	}
 	return fmt.Errorf("preparing the schema: %w", err)
 }

@@ -1,0 +1,140 @@
+package postgres
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgpassfile"
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"mirnode/internal/secret"
+	"mirnode/internal/textfile"
+)
+
+// ErrURL is wrapped by the errors of a URL that cannot be used as it is written.
+var ErrURL = errors.New("the database's URL")
+
+var (
+	errForm = fmt.Errorf("%w must look like postgres://USER@HOST/DATABASE?sslmode=verify-full, "+
+		"with %%-escapes in a password", ErrURL)
+	errTLS = fmt.Errorf("%w needs sslmode=verify-full over TCP, and sslrootcert=FILE for an authority of your own", ErrURL)
+)
+
+// IsURL reports whether a text is meant as the URL of a database.
+func IsURL(text string) bool {
+	return strings.HasPrefix(text, "postgres://") || strings.HasPrefix(text, "postgresql://")
+}
+
+// CheckURL returns what is wrong with a URL. No error of this package has the password.
+func CheckURL(address string) error {
+	_, err := parse(address)
+	return err
+}
+
+// CheckPassfile is CheckURL, and reads the passfile that the URL names too.
+func CheckPassfile(address string) error {
+	config, err := parse(address)
+	if err != nil {
+		return err
+	}
+	return readPassword(config.ConnConfig)
+}
+
+func parameters(address string) url.Values {
+	_, query, _ := strings.Cut(address, "?")
+	values, _ := url.ParseQuery(query) // pgx reports what is wrong
+	return values
+}
+
+func parse(address string) (*pgxpool.Config, error) {
+	// An @ behind the host is the end of a password, whose parts would be taken for names, and shown.
+	_, rest, _ := strings.Cut(address, "://")
+	end := strings.IndexAny(rest+"/", "/?#")
+	if !IsURL(address) || strings.Count(rest, "@") > 1 || strings.Contains(rest[end:], "@") {
+		return nil, errForm
+	}
+	given := parameters(address)
+	for _, name := range []string{"passfile", "sslrootcert", "sslcert", "sslkey"} {
+		if strings.HasPrefix(given.Get(name), "~") {
+			return nil, fmt.Errorf("%w needs the whole path for %s, without ~", ErrURL, name)
+		}
+	}
+	config, err := pgxpool.ParseConfig(address)
+	if file, ok := errors.AsType[*fs.PathError](err); ok {
+		return nil, file
+	} else if err != nil && strings.Contains(err.Error(), "sslmode is invalid") {
+		return nil, errTLS
+	} else if err != nil {
+		return nil, errForm
+	}
+	c := config.ConnConfig
+	for _, host := range hosts(c) {
+		if !strings.HasPrefix(host.Host, "/") && (host.TLSConfig == nil || host.TLSConfig.InsecureSkipVerify) {
+			return nil, errTLS
+		}
+	}
+	schema := cmp.Or(c.RuntimeParams["search_path"], "mirnode")
+	c.RuntimeParams["search_path"] = pgx.Identifier{schema}.Sanitize() //nolint:misspell // a name of pgx
+	c.ValidateConnect = pgconn.ValidateConnectTargetSessionAttrsReadWrite
+	c.ConnectTimeout = cmp.Or(c.ConnectTimeout, 3*time.Second)
+	c.OnNotice = noteWarning
+	config.BeforeConnect = func(_ context.Context, c *pgx.ConnConfig) error {
+		forbidCancel(c)
+		return readPassword(c)
+	}
+	return config, nil
+}
+
+func hosts(c *pgx.ConnConfig) []*pgconn.FallbackConfig {
+	return slices.Insert(slices.Clone(c.Fallbacks), 0,
+		&pgconn.FallbackConfig{Host: c.Host, Port: c.Port, TLSConfig: c.TLSConfig})
+}
+
+// readPassword takes the password from the passfile that the URL names, if it names one. pgx would read that only once,
+// so that a changed password needs a restart, and passes over every fault of the file.
+func readPassword(c *pgx.ConnConfig) error {
+	path := parameters(c.ConnString()).Get("passfile")
+	if path == "" {
+		return nil
+	}
+	text, err := textfile.Read(path, textfile.MaxSmall)
+	if err != nil {
+		return fmt.Errorf("passfile: %w", secret.File(err))
+	}
+	file, err := pgpassfile.ParsePassfile(bytes.NewReader(text))
+	if err != nil {
+		return fmt.Errorf("passfile %s: %w", path, err)
+	}
+	database, wanted := cmp.Or(c.Database, c.User), ""
+	for _, h := range hosts(c) {
+		host, port := h.Host, strconv.Itoa(int(h.Port))
+		if strings.HasPrefix(host, "/") {
+			host = "localhost" // as libpq names a socket
+		}
+		if c.Password = file.FindPassword(host, port, database, c.User); c.Password != "" {
+			return nil
+		}
+		wanted = cmp.Or(wanted, strings.Join([]string{host, port, database, c.User, "PASSWORD"}, ":"))
+	}
+	return fmt.Errorf("passfile %s has no line like %s", path, wanted)
+}
+
+// advised adds what to do to the error of a first connection.
+func advised(err error) error {
+	if _, unknown := errors.AsType[x509.UnknownAuthorityError](err); unknown {
+		return fmt.Errorf("%w; name the database's authority with sslrootcert=FILE", err)
+	}
+	return err
+}
