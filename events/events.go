@@ -120,7 +120,7 @@ func Open(o Options) (*Service, error) {
 			return nil, fmt.Errorf("events: the document of %s: %w", issuer, err)
 		}
 	}
-	s.tryKey()
+	_ = s.TryKey() // the log has it
 	if err := s.reseal(); err != nil {
 		return nil, fmt.Errorf("events: %w", err)
 	}
@@ -186,16 +186,28 @@ func (s *Service) resealOne(at place, kept *stored) error {
 	return err
 }
 
-// tryKey opens one signing key, so that the log has the fault of a master key at the start.
-func (s *Service) tryKey() {
+// TryKey opens one of the sealed keys, so that a wrong master key is known before an event needs it. It returns nil if
+// there are none.
+func (s *Service) TryKey() error {
+	at, found := s.anySealed()
+	if !found {
+		return nil
+	}
+	_, err := s.open(at)
+	return err
+}
+
+func (s *Service) anySealed() (at place, found bool) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
 	for issuer, d := range s.documents {
 		for domain, kept := range d.Domains {
 			if len(kept.Keys) > 0 {
-				_, _ = s.open(place{issuer, domain})
-				return
+				return place{issuer, domain}, true
 			}
 		}
 	}
+	return at, false
 }
 
 // sealing is the purpose of the key that seals. It is a stored format.

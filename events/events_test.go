@@ -118,6 +118,7 @@ func TestMasterKey(t *testing.T) {
 	}
 	_, err = s.Signer(issuer, domain)
 	wantKind(t, "without the key", err, events.Sealed)
+	wantKind(t, "a try without the key", s.TryKey(), events.Sealed)
 	wantKind(t, "another domain without the key", s.Begin(t.Context(), issuer, "other.example"), events.Sealed)
 	if _, err := os.Stat(file); err == nil {
 		t.Fatal("a lost key was replaced")
@@ -127,6 +128,9 @@ func TestMasterKey(t *testing.T) {
 	}
 	if again := sign(t, s); again.ID() != first.ID() {
 		t.Error("with the key put back the event is another claim")
+	}
+	if err := s.TryKey(); err != nil {
+		t.Error("a try with the key put back:", err)
 	}
 
 	// The key is replaced: a new one stands above it, and it goes after the next start.

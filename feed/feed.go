@@ -138,7 +138,7 @@ func (f *Feed) Close() error {
 }
 
 func (f *Feed) warn(what string, err error) {
-	if err != nil && f.ctx.Err() == nil {
+	if err != nil && f.ctx.Err() == nil && !errors.Is(err, kv.ErrUnavailable) { // the node logs an outage once
 		f.o.Logger.Warn(what, "error", err)
 	}
 }

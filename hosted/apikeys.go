@@ -408,8 +408,13 @@ func (h *Issuers) RevokeAPIKey(ctx context.Context, id, keyID string) error {
 	h.mu.Lock()
 	delete(h.keys, old.Hash)
 	h.mu.Unlock()
+	if err := h.rewrite(ctx, issuer, func(d *document) { d.APIKeys = slices.Delete(d.APIKeys, at, at+1) }); err != nil {
+		h.options.Logger.Error("the revocation of an API key is not stored, and lasts only until the next start or "+
+			"change of the leader: repeat it", "issuer", id, "key", keyID, "error", err)
+		return err
+	}
 	h.options.Logger.Info("revoked an API key", "issuer", id, "key", keyID)
-	return h.rewrite(ctx, issuer, func(d *document) { d.APIKeys = slices.Delete(d.APIKeys, at, at+1) })
+	return nil
 }
 
 // apiKey finds one of the issuer's keys. The caller holds the issuer's lock.
