@@ -41,7 +41,7 @@ func (a *API) machineMetrics() []prometheus.Collector {
 	gauge := func(name, help string, value func() float64) prometheus.Collector {
 		return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help}, value)
 	}
-	return []prometheus.Collector{
+	all := []prometheus.Collector{
 		gauge("mir_ready", "1 while /readyz answers 200.", func() float64 {
 			return map[bool]float64{true: 1}[a.checks.run(context.Background()).Ready]
 		}),
@@ -50,9 +50,13 @@ func (a *API) machineMetrics() []prometheus.Collector {
 		gauge("mir_disk_bytes", "The size of that disk.", func() float64 { return float64(a.machine().DiskBytes) }),
 		gauge("mir_certificate_end_timestamp_seconds", "When tls.cert ends; 0 without one.",
 			func() float64 { return float64(max(0, a.machine().CertificateEnds.Unix())) }),
-		gauge("mir_backup_timestamp_seconds", "When the last backup was made; 0 for never.",
-			func() float64 { return float64(max(0, a.machine().LastBackup.Unix())) }),
 	}
+	if a.machine().Database {
+		return append(all, gauge("mir_leader", "1 in the process that leads a node on a database.",
+			func() float64 { return boolValue(a.machine().Leads) }))
+	}
+	return append(all, gauge("mir_backup_timestamp_seconds", "When the last backup was made; 0 for never.",
+		func() float64 { return float64(max(0, a.machine().LastBackup.Unix())) }))
 }
 
 // adminBackup is GET /admin/backup. The node's key goes over a Unix socket alone: every user of a machine can reach

@@ -108,17 +108,43 @@ func (p *place) digest(ctx context.Context) (sum []byte, _ error) {
 }
 
 // ErrNotCurrent means that no node may start from this data.
-var ErrNotCurrent = errors.New("`mir store copy` has moved this data away, or was interrupted while it wrote it: " +
-	"start the node from the target of a finished copy")
+var ErrNotCurrent = errors.New("no node starts from this data")
 
-// NotCurrent reports whether a data folder is the source or the unfinished target of a copy.
-func NotCurrent(dir string) bool { return exists(filepath.Join(dir, copyFile)) }
+// notCurrent returns what a mark means for a start; nil if there is none.
+func notCurrent(mark []byte, err error) error {
+	switch {
+	case mark == nil:
+		return err
+	case string(mark) == moved:
+		return fmt.Errorf("%w: `mir store copy` has moved it away. Name the target of that copy", ErrNotCurrent)
+	}
+	return fmt.Errorf("%w: `mir store copy` has not finished writing it. Run that again", ErrNotCurrent)
+}
 
-// CheckCurrent returns ErrNotCurrent if a database is the source or the unfinished target of a copy.
+// CheckFolder returns ErrNotCurrent if a data folder is the source or the unfinished target of a copy.
+func CheckFolder(dir string) error {
+	if !exists(filepath.Join(dir, copyFile)) {
+		return nil
+	}
+	folder := place{dir: dir, open: map[string]kv.DB{}}
+	defer folder.close()
+	mark, _ := folder.mark()
+	return notCurrent(append([]byte{}, mark...), nil) // also if it is empty, or a running copy has locked it
+}
+
+// CheckCurrent is CheckFolder for a database.
 func CheckCurrent(server *postgres.Server) error {
-	mark, err := firstBucket(server.DB("copy", 0))
-	if mark != nil {
-		return ErrNotCurrent
+	return notCurrent(firstBucket(server.DB("copy", 0)))
+}
+
+// CheckCopied refuses an empty database while the data folder has a log: the node would begin that log again.
+func CheckCopied(server *postgres.Server, dir string) error {
+	if !exists(filepath.Join(dir, LogFile)) {
+		return nil
+	}
+	first, err := firstBucket(server.DB("log", 0))
+	if first == nil && err == nil {
+		return errors.New("the database is empty, and data_dir has a log: move that there with `mir store copy`")
 	}
 	return err
 }
@@ -150,7 +176,8 @@ func Copy(ctx context.Context, source, target string, o CopyOptions) ([]byte, er
 	}
 	sum, err := from.digest(ctx)
 	if sum == nil {
-		return nil, cmp.Or(err, errors.New("the source has no data: name the node's data_dir, or its store.url"))
+		return nil, cmp.Or(err, errors.New(
+			"the source has no data: name the node's data_dir, or its store.url. Are --from and --to swapped?"))
 	}
 	if err := to.begin(ctx, sum, !wasMoved || o.Again); err != nil {
 		return nil, err
@@ -192,7 +219,7 @@ func (p *place) checkSource() (wasMoved bool, _ error) {
 	case err != nil:
 		return false, err
 	case mark != nil && string(mark) != moved:
-		return false, ErrNotCurrent
+		return false, errors.New("it is the unfinished target of a copy: are --from and --to swapped?")
 	case p.server == nil && Interrupted(p.dir):
 		return false, errors.New("a restore was interrupted: run `mir restore` again")
 	case p.server == nil && exists(filepath.Join(p.dir, RestoredFile)):
@@ -216,17 +243,37 @@ func (p *place) retire() error {
 
 // begin marks the target, which must be a copy of the same source, or else empty if a new copy is allowed.
 func (p *place) begin(ctx context.Context, sum []byte, allowNew bool) error {
-	has, err := p.mark()
-	if has == nil && err == nil {
+	mark, err := p.mark()
+	has := mark
+	if mark == nil && err == nil {
 		has, err = p.digest(ctx)
 	}
-	if err != nil || has != nil && !bytes.Equal(has, sum) {
-		return cmp.Or(err, errors.New("the target has other data, and nothing is overwritten: name an empty one"))
-	}
-	if has == nil && !allowNew {
+	switch {
+	case err != nil:
+		return err
+	case has == nil && !allowNew:
 		return ErrMoved
+	case has == nil || bytes.Equal(has, sum):
+		return p.setMark(sum)
 	}
-	return p.setMark(sum)
+	return p.occupied(mark)
+}
+
+// occupied says what a target has that is not empty, and whether it is safe to remove.
+func (p *place) occupied(mark []byte) error {
+	other, remove := "name an empty folder", "remove the folder, but keep its keys"
+	if p.server != nil {
+		other = "name another schema with search_path=NAME"
+		remove = "remove it with DROP SCHEMA " + p.server.Schema() + " CASCADE"
+	}
+	const refused = "the target has %s, and nothing is overwritten: %s"
+	switch {
+	case mark == nil:
+		return fmt.Errorf(refused, "other data", other)
+	case string(mark) == moved:
+		return fmt.Errorf(refused, "data that an earlier copy moved away", other+", or "+remove)
+	}
+	return fmt.Errorf(refused, "an unfinished copy of other or older data, on which no node has run", remove)
 }
 
 func (p *place) mark() ([]byte, error) {

@@ -50,6 +50,12 @@ type Machine struct {
 	DiskBytes       uint64    `json:"diskBytes"`
 	CertificateEnds time.Time `json:"certificateEnds,omitzero"` // zero: it has none
 
+	// Database is set if the data is in PostgreSQL, whose backups the node knows nothing of. Process is then the host
+	// and the data folder of the process that answers, and Leads whether it is the leader. A status is the leader's.
+	Database bool   `json:"database,omitzero"`
+	Process  string `json:"process,omitzero"`
+	Leads    bool   `json:"leads,omitzero"`
+
 	LastBackup         time.Time `json:"lastBackup,omitzero"`
 	BackupEverySeconds int64     `json:"backupEverySeconds,omitzero"` // 0: none are scheduled
 	BackupRecipients   []string  `json:"backupRecipients,omitempty"`

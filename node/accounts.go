@@ -61,12 +61,16 @@ func (n *Node) openEvents() error {
 	return err
 }
 
-// logInDoubt returns why nobody can log in although the node has accounts.
-func (n *Node) logInDoubt() string {
-	if n.accountsSealed == nil {
-		return ""
+// masterKeyDoubt returns what does not work for want of the master key, or "".
+func (n *Node) masterKeyDoubt() string {
+	const why = ": the master key is missing, or another one; the node's log names its file"
+	switch {
+	case n.accountsSealed != nil:
+		return "nobody can log in" + why
+	case n.events != nil && n.events.TryKey() != nil:
+		return "no events can be signed" + why
 	}
-	return "nobody can log in: the master key is missing, or another one; the node's log names its file"
+	return ""
 }
 
 func (c *Config) accountsFile() string { return filepath.Join(c.DataDir, "accounts.db") }

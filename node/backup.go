@@ -59,8 +59,8 @@ func (c *Config) checkRestored() error {
 	if c.Store.URL != "" {
 		return nil
 	}
-	if backup.NotCurrent(c.DataDir) {
-		return backup.ErrNotCurrent
+	if err := backup.CheckFolder(c.DataDir); err != nil {
+		return err
 	}
 	if backup.Interrupted(c.DataDir) {
 		return errors.New("a restore was interrupted: run `mir restore` again")

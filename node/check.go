@@ -13,6 +13,7 @@ import (
 
 	"mirnode/backup"
 	"mirnode/discovery"
+	"mirnode/store/kv/postgres"
 )
 
 // Check reads every file that the settings name, like a start, but serves nothing. Its error lists
@@ -39,6 +40,13 @@ func (c *Config) Check() error {
 	_, err = c.Publish.documents()
 	faults = append(faults, err)
 	if err := checkDataDir(c.DataDir); err != nil {
+		faults = append(faults, fmt.Errorf("data_dir: %w", err))
+	}
+	if c.Store.URL != "" {
+		if err := postgres.CheckPassfile(c.Store.URL); err != nil {
+			faults = append(faults, fmt.Errorf("store.url: %w", err))
+		}
+	} else if err := backup.CheckFolder(c.DataDir); err != nil {
 		faults = append(faults, fmt.Errorf("data_dir: %w", err))
 	}
 	if c.Origin.SignedFile != "" {

@@ -63,6 +63,7 @@ func TestRefusedSettings(t *testing.T) {
 		{"no space", "listen: 127.0.0.1:1\ndomain:node.example\nnetwork: staging", "",
 			"line 2: write a space after the colon"},
 		{"no space, in a group", "log:\n  level:info", "", "line 2: write a space after the colon"},
+		{"a database as a group", "store: postgres://db.example/mir", "", "line 1: a database is named by store.url"},
 		{"an equals sign", "domain=node.example", "", "line 1: write a colon and a space in place of ="},
 		{"no setting", "listen: 127.0.0.1:1\ndomain node.example", "", "line 2: write a setting, as in\n  key: value"},
 		{"indented first line", "  domain: node.example\n\nlisten: 127.0.0.1:1", "",

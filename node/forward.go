@@ -167,9 +167,25 @@ func (p *process) serve(w http.ResponseWriter, r *http.Request, handler func(*ap
 	handler(current.handlers).ServeHTTP(w, r)
 }
 
+// term is the time during which one process leads.
+type term struct {
+	ctx context.Context
+	end context.CancelFunc
+}
+
+// endForwarded ends the requests that wait for the last leader, which may be frozen, and begins the next term.
+func (p *process) endForwarded() {
+	next := &term{}
+	next.ctx, next.end = context.WithCancel(context.Background())
+	if last := p.forwarded.Swap(next); last != nil {
+		last.end()
+	}
+}
+
 func (p *process) forward(w http.ResponseWriter, r *http.Request, operator string) {
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
+	defer context.AfterFunc(p.forwarded.Load().ctx, cancel)()
 	if r.URL.Path == "/feed" || r.URL.Query().Has("follow") {
 		defer context.AfterFunc(p.streams, cancel)()
 	}

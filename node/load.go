@@ -13,6 +13,7 @@ import (
 
 	"mirnode/internal/nearest"
 	"mirnode/internal/textfile"
+	"mirnode/store/kv/postgres"
 )
 
 // maxConfigBytes bounds a configuration file.
@@ -154,6 +155,9 @@ const maxFaults = 20
 func (r yamlReader) mapping(prefix string, n *yaml.Node) error {
 	if isNull(n) {
 		return nil // "tls:" with all its lines commented out
+	}
+	if n.Kind == yaml.ScalarNode && postgres.IsURL(n.Value) {
+		return fmt.Errorf("line %d: a database is named by store.url, as in\n  store:\n    url: postgres://…", n.Line)
 	}
 	if n.Kind == yaml.ScalarNode && gluedSetting.MatchString(n.Value) {
 		return fmt.Errorf("line %d: %s", n.Line, notSetting(n.Value))

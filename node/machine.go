@@ -15,6 +15,9 @@ import (
 func (n *Node) machine() client.Machine {
 	c := &n.config
 	m := client.Machine{Resolvers: c.Discovery.Resolvers, BackupRecipients: c.Backup.Recipients}
+	if n.role != nil {
+		m.Database, m.Process, m.Leads = true, n.role.name, !n.role.follows()
+	}
 	var disk unix.Statfs_t
 	if unix.Statfs(c.DataDir, &disk) == nil {
 		m.DiskFree, m.DiskBytes = disk.Bavail*uint64(disk.Bsize), disk.Blocks*uint64(disk.Bsize)

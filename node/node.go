@@ -208,7 +208,7 @@ func (n *Node) newAPI() (*api.API, error) {
 			{Name: "resolver", Ready: n.resolverAnswers},
 			{Name: "signed_file", Ready: func(context.Context) error { return nil }, Doubt: n.signedUnkept},
 			{Name: "clock", Ready: func(context.Context) error { return n.clocks.Ready() }, Doubt: n.clocks.Doubt},
-			{Name: "accounts", Ready: func(context.Context) error { return nil }, Doubt: n.logInDoubt},
+			{Name: "accounts", Ready: func(context.Context) error { return nil }, Doubt: n.masterKeyDoubt},
 			{Name: "key", Ready: n.recheckKey, Doubt: n.keyDoubt},
 		},
 		Machine: n.machine, Backup: n.writeBackup,

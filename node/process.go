@@ -11,9 +11,13 @@ import (
 	"net/http/httputil"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"golang.org/x/sys/unix"
 
 	"mirnode/backup"
 	"mirnode/internal/textfile"
@@ -28,23 +32,26 @@ import (
 // process is one of the processes of a node on a database. The one with the lease leads. Its listeners stay open while
 // it changes its role.
 type process struct {
-	node  *Node // has the listeners
-	db    *postgres.Server
-	self  postgres.Holder
-	proxy *httputil.ReverseProxy
+	node   *Node // has the listeners
+	db     *postgres.Server
+	self   postgres.Holder
+	folder *os.File // data_dir, locked
+	proxy  *httputil.ReverseProxy
 
 	epoch  atomic.Int64                   // of the lease that it holds; 0: none
 	lease  atomic.Pointer[postgres.Lease] // as it was last read
 	role   atomic.Pointer[role]           // nil between two roles
+	away   atomic.Bool                    // the database did not answer the last question
 	failed atomic.Bool                    // the last role could not be opened
 
 	// What outlasts a role. They are keepRole's.
 	signed translog.Checkpoint // the newest of the local log
 	open   time.Time           // when the log last took entries here
 
-	streams             context.Context // of feeds that it forwards
-	endStreams          context.CancelFunc
-	stopLease, stopRole func()
+	forwarded                      atomic.Pointer[term] // see endForwarded
+	streams                        context.Context      // of feeds that it forwards
+	endStreams                     context.CancelFunc
+	stopWatch, stopLease, stopRole func()
 }
 
 // beat is how often a process renews or reads the lease, and reads what others wrote.
@@ -59,14 +66,17 @@ func (n *Node) openProcess(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	p := &process{node: n, stopLease: func() {}, stopRole: func() {}}
+	p := &process{node: n, stopWatch: func() {}, stopLease: func() {}, stopRole: func() {}}
 	if p.db, err = postgres.Open(c.Store.URL, c.Store.Synchronous); err != nil {
 		return fmt.Errorf("store.url: %w", err)
 	}
 	n.process = p
 	p.streams, p.endStreams = context.WithCancel(context.WithoutCancel(ctx))
-	if err := cmp.Or(p.db.Unsafe(), backup.CheckCurrent(p.db)); err != nil {
+	if err := cmp.Or(p.db.Unsafe(), backup.CheckCurrent(p.db), backup.CheckCopied(p.db, c.DataDir)); err != nil {
 		return fmt.Errorf("store.url: %w", err)
+	}
+	if p.folder, err = lockFolder(c.DataDir); err != nil {
+		return fmt.Errorf("data_dir: %w", err)
 	}
 	if err := errors.Join(n.listen(ctx, p), p.listen(ctx, key)); err != nil {
 		return err
@@ -76,14 +86,14 @@ func (n *Node) openProcess(ctx context.Context) (err error) {
 	dir, _ := filepath.Abs(c.DataDir)
 	p.self = postgres.Holder{
 		Name: host + ":" + dir, Address: n.internal.listener.Addr().String(), Closed: starting,
-		Settings: fmt.Sprintf("the log %s, node_key %.16s, master key %.4x and store.merge_claims %d", c.origin(),
-			protocol.Fingerprint(key.Public().(ed25519.PublicKey)),
-			sha256.Sum256(bytes.Join(bytes.Fields(master), nil)), c.Store.MergeClaims),
+		Settings: fmt.Sprintf("the log %s, node_key %.16s, master key %.4x, submission %s, store.merge_claims %d",
+			c.origin(), protocol.Fingerprint(key.Public().(ed25519.PublicKey)),
+			sha256.Sum256(bytes.Join(bytes.Fields(master), nil)), c.Submission, c.Store.MergeClaims),
 	}
 	if err := p.keepLease(ctx); err != nil {
 		return fmt.Errorf("store.url: %w", err)
 	}
-	p.stopLease = p.repeat(ctx, p.keepLease)
+	p.stopWatch, p.stopLease = p.repeat(ctx, p.watch), p.repeat(ctx, p.keepLease)
 	for end := time.Now().Add(startPatience); ; {
 		if err = p.keepRole(ctx); !errors.Is(err, kv.ErrUnavailable) || time.Now().After(end) || !wait.For(ctx, beat) {
 			break
@@ -93,6 +103,15 @@ func (n *Node) openProcess(ctx context.Context) (err error) {
 		p.stopRole = p.repeat(ctx, p.keepRole)
 	}
 	return err
+}
+
+// lockFolder keeps a second process out of a data folder: both would have one name, and one file of signed checkpoints.
+func lockFolder(dir string) (*os.File, error) {
+	folder, err := os.Open(dir)
+	if err == nil && errors.Is(unix.Flock(int(folder.Fd()), unix.LOCK_EX|unix.LOCK_NB), unix.EWOULDBLOCK) {
+		return nil, errors.Join(errors.New("another process uses it: give each its own"), folder.Close())
+	}
+	return folder, err
 }
 
 // repeat calls step at each beat, and logs when it begins and ceases to fail.
@@ -116,11 +135,16 @@ func (p *process) repeat(ctx context.Context, step func(context.Context) error) 
 	}
 }
 
+// watch finds out whether the database can take writes. It has a loop of its own, since a renewal may wait for the
+// standby.
+func (p *process) watch(context.Context) error {
+	err := p.db.CheckReplication()
+	p.away.Store(err != nil)
+	return cmp.Or(err, p.db.Unsafe())
+}
+
 // keepLease renews the lease, takes it if it has run out, or reads what its holder says.
 func (p *process) keepLease(context.Context) error {
-	if err := p.db.CheckReplication(); err != nil {
-		return err
-	}
 	if epoch := p.epoch.Load(); epoch != 0 {
 		return p.renew(epoch)
 	}
@@ -129,16 +153,20 @@ func (p *process) keepLease(context.Context) error {
 		return err
 	}
 	before, r := p.lease.Swap(&lease), p.role.Load()
+	if before == nil || before.Epoch != lease.Epoch {
+		p.endForwarded()
+	}
 	if !lease.Live || before == nil && lease.Name == p.self.Name { // or it is this process's from before a crash
 		epoch, err := p.db.Take(lease, p.self)
-		p.epoch.Store(epoch)
+		if p.epoch.Store(epoch); epoch != 0 {
+			p.endForwarded()
+		}
 		return err
 	}
 	closed := lease.Closed
-	if lease.Settings != p.self.Settings {
-		err = fmt.Errorf("processes must not differ: the leader has %s, and this process has %s", lease.Settings,
-			p.self.Settings)
-		closed = err.Error()
+	if differ := differences(lease.Settings, p.self.Settings); differ != "" {
+		closed = "processes must not differ, and " + differ + ": correct the wrong one. To change this, stop all first"
+		err = fmt.Errorf("%s. The leader is %s", closed, lease.Name)
 	}
 	if r != nil && !lease.Until.Equal(before.Until) { // a lease that nobody renews may be of a restored database
 		if !lease.Clock.IsZero() {
@@ -147,6 +175,28 @@ func (p *process) keepLease(context.Context) error {
 		r.closed.Store(&closed)
 	}
 	return err
+}
+
+// differences names the settings that a process does not share with the leader; "" if there are none.
+func differences(leader, own string) string {
+	// The first version wrote " and " before the last, and had no submission.
+	split := func(settings string) map[string]string {
+		values := map[string]string{}
+		for setting := range strings.SplitSeq(strings.Replace(settings, " and ", ", ", 1), ", ") {
+			name, _, _ := strings.Cut(setting, " ")
+			values[name] = setting
+		}
+		return values
+	}
+	var found []string
+	theirs := split(leader)
+	for name, ours := range split(own) {
+		if theirs[name] != "" && theirs[name] != ours {
+			found = append(found, fmt.Sprintf("the leader has %s where this one has %s", theirs[name], ours))
+		}
+	}
+	slices.Sort(found)
+	return strings.Join(found, "; ")
 }
 
 func (p *process) renew(epoch int64) error {
@@ -162,7 +212,7 @@ func (p *process) renew(epoch int64) error {
 	if errors.Is(err, postgres.ErrDeposed) {
 		p.epoch.CompareAndSwap(epoch, 0)
 	}
-	return cmp.Or(err, p.db.Unsafe())
+	return err
 }
 
 // keepRole opens the parts that the lease asks for. A new leader reads all from the database, so it trusts no memory
@@ -196,7 +246,7 @@ func (p *process) keepRole(ctx context.Context) error {
 		return err
 	}
 	p.role.Store(r)
-	logger.Info("this process has its role", "leads", epoch != 0, "epoch", epoch)
+	logger.Info("this process has its role", "leads", epoch != 0, "lease", epoch)
 	return nil
 }
 
@@ -218,9 +268,11 @@ func (p *process) close() error {
 	p.stopRole()
 	err := p.closeRole()
 	p.stopLease()
+	p.stopWatch()
 	if epoch := p.epoch.Load(); epoch != 0 {
 		_ = p.db.Renew(epoch, p.self, 0) // else it runs out
 	}
 	p.db.Close()
+	_ = p.folder.Close() // nil after a failed start
 	return err
 }

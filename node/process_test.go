@@ -219,6 +219,16 @@ func TestProcessesAreOneNode(t *testing.T) {
 	if _, err := node.New(t.Context(), other, slog.New(slog.DiscardHandler)); !strings.Contains(textOf(err), "must not differ") {
 		t.Fatal("another master key:", err)
 	}
+	other.Accounts.KeyFile, other.Submission, other.Store.MergeClaims = s.config.Accounts.KeyFile, "partners", 1000
+	if _, err := node.New(t.Context(), other, slog.New(slog.DiscardHandler)); !strings.Contains(textOf(err), "and the leader has submission open where this one has submission partners:") {
+		t.Fatal(err)
+	}
+	if _, err := node.New(t.Context(), s.config, slog.New(slog.DiscardHandler)); !strings.Contains(textOf(err), "give each its own") {
+		t.Fatal("the follower's data_dir:", err)
+	}
+	if status := s.mir("status", "--operator", s.operator(1)); !regexp.MustCompile(`leader +\S+data0,`).MatchString(status) || strings.Contains(status, "mir backup") {
+		t.Error(status)
+	}
 	erased := claim(t, "shop.test", 1)
 	submit(t, follower, erased)
 	s.mir("admin", "erase", "--reason", "asked for", erased.ID(), "--operator", s.operator(1))
@@ -236,6 +246,7 @@ func TestProcessesAreOneNode(t *testing.T) {
 	// A leader that was frozen must not accept what its successor revoked.
 	s.pg.Await("count(*) = 0 FROM pg_stat_activity WHERE state = 'idle in transaction'")
 	_ = leader.Process.Signal(syscall.SIGSTOP)
+	get(t, &http.Client{Timeout: 25 * time.Second}, follower.url+"/node") // fails unless it ends with the leader's lease
 	s.pg.Await("holder->>'name' LIKE '%data1' AND holder->>'closed' = '' FROM mirnode.lease")
 	id := regexp.MustCompile(`\b\w*key_\w+`).FindString(s.mir(as(follower, "issuer", "api-key", "list")...))
 	s.mir("admin", "issuer", "api-key", "revoke", issuer, id, "--operator", s.operator(1))
@@ -254,6 +265,33 @@ func TestProcessesAreOneNode(t *testing.T) {
 	s.awaitText(leader.url+"/readyz", "older copy")
 	s.awaitText(follower.url+"/readyz", "older copy")
 	s.awaitText(s.process(2).url+"/readyz", "older copy") // which remembers nothing
+}
+
+func TestOutagesOfTheDatabaseShow(t *testing.T) {
+	s := newShared(t)
+	both := []*child{s.ready(s.process(0)), s.ready(s.process(1))}
+	metrics := func(i int) string {
+		out, _ := exec.CommandContext(t.Context(), "curl", "-s", "--unix-socket", s.operator(i)[len("unix:"):], "http://localhost/metrics").Output()
+		return string(out)
+	}
+	s.pg.KillStandby()
+	for _, p := range both {
+		s.awaitText(p.url+"/readyz", "standby does not confirm")
+	}
+	s.pg.AddStandby()
+	for i, p := range both {
+		s.await("a claim is taken", func() bool {
+			status, _, _ := post(t, p.url+"/claims", claim(t, "shop.test", i).Raw())
+			return status/100 == 2
+		})
+	}
+	s.pg.Kill()
+	for i := range both {
+		s.await("mir_ready 0", func() bool { return strings.Contains(metrics(i), "\nmir_ready 0\n") })
+		if text := metrics(i); !strings.Contains(text, "\nmir_leader ") || strings.Contains(text, "mir_backup") {
+			t.Error(text)
+		}
+	}
 }
 
 func TestFollowerWithAWrongClock(t *testing.T) {
@@ -330,9 +368,17 @@ func TestCopyThereAndBack(t *testing.T) {
 	if _, err := backup.Copy(t.Context(), database, back, backup.CopyOptions{}); !strings.Contains(textOf(err), "no data") {
 		t.Error(err)
 	}
+	s.config.Store.URL = database
+	if _, err := node.New(t.Context(), s.config, slog.New(slog.DiscardHandler)); !strings.Contains(textOf(err), "mir store copy") {
+		t.Fatal("a start before the copy:", err)
+	}
+	for to, code := range map[string]int{"postgres://db.test/mir": 2, "postgres:///mir?host=" + t.TempDir(): 3} {
+		if failing := s.command("store", "copy", "--from", dir, "--to", to); failing.Run() == nil || failing.ProcessState.ExitCode() != code {
+			t.Error(to, failing.ProcessState)
+		}
+	}
 	s.pg.Exec("ALTER TABLE mirnode.keys ADD CONSTRAINT midway CHECK (position('shop.test' IN v) = 0)")
 	_, failed := backup.Copy(t.Context(), dir, database, backup.CopyOptions{})
-	s.config.Store.URL = database
 	if _, err := node.New(t.Context(), s.config, slog.New(slog.DiscardHandler)); failed == nil || !errors.Is(err, backup.ErrNotCurrent) {
 		t.Fatal(failed, err)
 	}
@@ -348,6 +394,9 @@ func TestCopyThereAndBack(t *testing.T) {
 		if _, err := node.New(t.Context(), s.config, slog.New(slog.DiscardHandler)); !errors.Is(err, backup.ErrNotCurrent) {
 			t.Fatal("a start from a source:", err)
 		}
+	}
+	if _, err := backup.Copy(t.Context(), database, first, backup.CopyOptions{}); !strings.Contains(textOf(err), `DROP SCHEMA "mirnode"`) {
+		t.Error("into a source:", err)
 	}
 	if _, err := backup.Copy(t.Context(), dir, "host=db password=x", backup.CopyOptions{}); !strings.Contains(textOf(err), "postgres://") {
 		t.Error(err)

@@ -25,6 +25,8 @@ type role struct {
 	*Node
 	epoch    int64 // of the lease; 0 for a follower
 	db       *postgres.Server
+	name     string       // of the process
+	away     *atomic.Bool // the database does not answer
 	handlers *api.API
 	stop     func() error
 	requests sync.RWMutex           // read-locked by each request
@@ -52,7 +54,8 @@ func (p *process) openRole(ctx context.Context, epoch int64) (_ *role, err error
 	if err := backup.CheckCurrent(p.db); err != nil {
 		return nil, err
 	}
-	r := &role{epoch: epoch, db: p.db, signed: p.signed, continues: time.Since(p.open) < continueWithin}
+	r := &role{epoch: epoch, db: p.db, away: &p.away, name: p.self.Name, signed: p.signed}
+	r.continues = time.Since(p.open) < continueWithin
 	r.Node = &Node{config: p.node.config, logger: p.node.logger, tls: p.node.tls, role: r}
 	r.closed.Store(new(starting))
 	if r.handlers, err = r.openParts(ctx); err != nil {
@@ -88,6 +91,9 @@ func (r *role) share(o *store.Options) {
 	}
 	o.ProbeInterval, o.Log.Confirm = beat, !r.follows()
 	o.Log.Ready = func() error {
+		if r.away.Load() {
+			return &store.StoppedError{Why: "the database does not answer", After: time.Second, Kind: store.ErrNotConfirmed}
+		}
 		if err := r.db.Unsafe(); err != nil {
 			return &store.StoppedError{Why: err.Error(), Kind: store.ErrNotConfirmed}
 		}

@@ -44,7 +44,10 @@ func (s *Store) unheldError(local *originLog, u *unheld) error {
 	}
 	held, what := s.logs.snapshot(local).size, "an older copy of its data was put back"
 	if held == 0 {
-		what = "its data is gone. If it lies on a disk of its own, is that mounted?"
+		what = "its data is gone, or lies on a disk that is not mounted"
+		if s.options.Shared != nil {
+			what = "its data is gone, or store.url names another database or schema"
+		}
 	}
 	e.Why = fmt.Sprintf("this node signed %d entries of its log %s, as %s shows, and holds %d of them: %s",
 		u.checkpoint.Size, local.name, u.by, held, what)

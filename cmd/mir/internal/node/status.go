@@ -161,8 +161,13 @@ const day = 24 * time.Hour
 
 func (s *screen) machine() {
 	m, now := s.Machine, s.Node.Time
-	s.Addf("disk", "%s free of %s; the store has %s", inBytes(m.DiskFree), inBytes(m.DiskBytes),
-		inBytes(uint64(s.Store.LogBytes+s.Store.IndexBytes)))
+	stored := inBytes(uint64(s.Store.LogBytes + s.Store.IndexBytes))
+	if m.Database {
+		s.Addf("database", "PostgreSQL has %s; back it up with its own tools", stored)
+		s.Addf("leader", "%s, whose status this is", m.Process)
+	} else {
+		s.Addf("disk", "%s free of %s; the store has %s", inBytes(m.DiskFree), inBytes(m.DiskBytes), stored)
+	}
 	if m.DiskFree < m.DiskBytes/10 {
 		s.needs("less than a tenth of the disk is free", "Make room. See what takes it: du -xsh /var/*/*")
 	}
@@ -173,7 +178,14 @@ func (s *screen) machine() {
 		s.needs("the certificate is near its end, or past it",
 			"Renew it (certbot renew). The node reads it again by itself.")
 	}
-	every, age := time.Duration(m.BackupEverySeconds)*time.Second, now.Sub(m.LastBackup)
+	if !m.Database {
+		s.backups()
+	}
+}
+
+func (s *screen) backups() {
+	m := s.Machine
+	every, age := time.Duration(m.BackupEverySeconds)*time.Second, s.Node.Time.Sub(m.LastBackup)
 	if m.LastBackup.IsZero() {
 		s.Add("backup", "none yet")
 	} else {

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"encoding/hex"
 	"errors"
 
@@ -8,6 +9,8 @@ import (
 
 	"mirnode/backup"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/store/kv"
+	"mirnode/store/kv/postgres"
 )
 
 func newCopyCommand() *cobra.Command {
@@ -25,12 +28,8 @@ func newCopyCommand() *cobra.Command {
 				return cli.WithHint("name two places", "usage: "+cmd.UseLine())
 			}
 			sum, err := backup.Copy(cmd.Context(), from, to, options)
-			if errors.Is(err, backup.ErrMoved) {
-				return cli.Rejected(cli.WithHint(err.Error(),
-					"Copy from that copy. If no node has ever run on it, remove it and add --again."))
-			}
 			if err != nil {
-				return storeFailure(err)
+				return copyFailure(err)
 			}
 			if cli.WantsJSON(cmd) {
 				return cli.PrintJSON(cmd, map[string]string{"sha256": hex.EncodeToString(sum)})
@@ -45,4 +44,20 @@ func newCopyCommand() *cobra.Command {
 	cmd.Flags().BoolVar(&options.Again, "again", false,
 		"your word that no node has run or will run on an earlier copy of this source")
 	return cmd
+}
+
+func copyFailure(err error) error {
+	const again = "Run the same command again to continue."
+	switch {
+	case errors.Is(err, postgres.ErrURL):
+		return cli.Misuse(err)
+	case errors.Is(err, context.Canceled):
+		return cli.Unreachable(cli.WithHint("interrupted", again))
+	case errors.Is(err, kv.ErrUnavailable):
+		return cli.Unreachable(cli.WithHint(err.Error(), again))
+	case errors.Is(err, backup.ErrMoved):
+		return cli.Rejected(cli.WithHint(err.Error(),
+			"Copy from that copy. If no node has ever run on it, remove it and add --again."))
+	}
+	return storeFailure(err)
 }
