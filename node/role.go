@@ -92,7 +92,9 @@ func (r *role) share(o *store.Options) {
 	o.ProbeInterval, o.Log.Confirm = beat, !r.follows()
 	o.Log.Ready = func() error {
 		if r.away.Load() {
-			return &store.StoppedError{Why: "the database does not answer", After: time.Second, Kind: store.ErrNotConfirmed}
+			return &store.StoppedError{
+				Why: "the database does not answer", After: time.Second, Kind: store.ErrNotConfirmed,
+			}
 		}
 		if err := r.db.Unsafe(); err != nil {
 			return &store.StoppedError{Why: err.Error(), Kind: store.ErrNotConfirmed}
@@ -104,8 +106,8 @@ func (r *role) share(o *store.Options) {
 	}
 }
 
-// recall keeps the log closed if it lacks what this process saw in earlier roles. The file of origin.signed_file does the
-// same, but may not be writable.
+// recall keeps the log closed if it lacks what this process saw in earlier roles. The file of origin.signed_file
+// does the same, but may not be writable.
 func (r *role) recall(ctx context.Context) error {
 	if r == nil || r.signed.Size == 0 {
 		return nil
@@ -123,13 +125,14 @@ func (r *role) clockDiffers() error {
 		return nil
 	}
 	return &store.StoppedError{
-		Why: fmt.Sprintf("the clocks of this process and of the one that leads the node differ by %s", skew.Round(time.Second)),
-		Do:  "Set the wrong one right; the process goes on by itself then", After: 5 * time.Second, Kind: store.ErrNotConfirmed,
+		Why:   fmt.Sprintf("the clocks of this process and of the node's leader differ by %s", skew.Round(time.Second)),
+		Do:    "Set the wrong one right; the process goes on by itself then",
+		After: 5 * time.Second, Kind: store.ErrNotConfirmed,
 	}
 }
 
-// observe has the leader look up the key of a claim that another process accepted, since it alone logs observations. Peers
-// need them to take the claim once that key is withdrawn.
+// observe has the leader look up the key of a claim that another process accepted, since it alone logs observations.
+// Peers need them to take the claim once that key is withdrawn.
 func (r *role) observe(claim *protocol.Claim) {
 	o, domain := r.observer.Load(), claim.Host()
 	if o == nil {

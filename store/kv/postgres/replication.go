@@ -55,7 +55,8 @@ func (s *Server) CheckReplication() error {
 	return nil
 }
 
-// Unsafe returns why the database could lose a commit or cannot finish one, or nil. Meanwhile nothing is written to the log's DB.
+// Unsafe returns why the database could lose a commit or cannot finish one, or nil. Meanwhile nothing is
+// written to the log's DB.
 func (s *Server) Unsafe() error {
 	if why := s.unsafe.Load(); why != nil {
 		return *why

@@ -14,7 +14,8 @@ var (
 
 // Commits returns a value that changes with each commit of a DB other than "copy".
 func (s *Server) Commits() (commits []byte, err error) {
-	err = s.row(s.writes, []any{&commits}, "SELECT string_agg(commits, '' ORDER BY name) FROM locks WHERE name <> 'copy'")
+	err = s.row(s.writes, []any{&commits},
+		"SELECT string_agg(commits, '' ORDER BY name) FROM locks WHERE name <> 'copy'")
 	return commits, err
 }
 
