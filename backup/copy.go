@@ -245,13 +245,13 @@ func (p *place) retire() error {
 func (p *place) begin(ctx context.Context, sum []byte, allowNew bool) error {
 	mark, err := p.mark()
 	has := mark
-	if mark == nil && err == nil {
+	if err == nil && (mark == nil || !allowNew && bytes.Equal(mark, sum)) { // only a whole copy has retired the source
 		has, err = p.digest(ctx)
 	}
 	switch {
 	case err != nil:
 		return err
-	case has == nil && !allowNew:
+	case !allowNew && (has == nil || bytes.Equal(mark, sum) && !bytes.Equal(has, sum)):
 		return ErrMoved
 	case has == nil || bytes.Equal(has, sum):
 		return p.setMark(sum)

@@ -133,9 +133,6 @@ type Options struct {
 	// StartAlone lets the local log take entries before any peer has confirmed its end. It is not
 	// needed if no peers are named.
 	StartAlone bool
-	// Continues says that the local log took entries a moment ago, in this process. Then peers are asked for its end
-	// only if it lacks something that was signed.
-	Continues bool
 
 	// Clocks compares this node's clock with those of its peers. May be nil.
 	Clocks *peers.Clocks

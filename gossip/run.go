@@ -214,12 +214,11 @@ func (f *Federation) keepConfirming(ctx context.Context) {
 		func(domain string) bool { return domain == f.o.Origin.Domain })
 	alone := f.o.StartAlone || len(named) == 0 && len(f.o.Peers.Addresses) == 0 && len(f.registry.Admitted()) == 0
 	answer, once, since := "", sync.Once{}, f.o.Now()
-	continues := f.o.Continues && f.o.Store.Unheld() == nil
-	if !alone && !continues && !f.seek(ctx) {
+	if !alone && !f.seek(ctx) {
 		return
 	}
-	for ; ; continues = false {
-		err := f.mirror.Confirm(ctx, f.o.Origin, alone || continues)
+	for {
+		err := f.mirror.Confirm(ctx, f.o.Origin, alone)
 		if err == nil {
 			f.log.Info("the local log is complete as far as peers know", "origin", f.o.Origin.String())
 			once.Do(func() { close(f.confirmed) })
