@@ -89,7 +89,7 @@ func (n *Node) openFederation() (err error) {
 	logger := n.logger.With("package", "gossip")
 	n.federation, err = gossip.New(gossip.Options{
 		Origin: c.origin(), Key: n.key, URL: c.publicURL(), Source: source, Hints: hints,
-		StartAlone: c.Origin.StartAlone, Continues: n.role != nil && n.role.continues,
+		StartAlone: c.Origin.StartAlone,
 		Peers: gossip.PeerOptions{
 			Domains: c.Peers.Domains, Addresses: c.Peers.Addresses, Admission: peers.Admission(c.Peers.Admission),
 			Block: c.Peers.Block, Max: c.Peers.Max,
@@ -101,6 +101,7 @@ func (n *Node) openFederation() (err error) {
 			return mirror.New(mirror.Options{
 				Store: n.store, Verifier: n.verifier, Client: client, Registry: registry, Nodes: outside,
 				Own:           mirror.Own{Origin: c.origin(), Key: n.key},
+				Continues:     n.role != nil && n.role.continues,
 				TrustErasures: c.Peers.TrustErasures, Quorum: c.Peers.Quorum, Now: n.now, Logger: logger,
 			})
 		},

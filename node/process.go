@@ -44,9 +44,9 @@ type process struct {
 	away   atomic.Bool                    // the database did not answer the last question
 	failed atomic.Bool                    // the last role could not be opened
 
-	// What outlasts a role. They are keepRole's.
-	signed translog.Checkpoint // the newest of the local log
-	open   time.Time           // when the log last took entries here
+	// What outlasts a role.
+	signed translog.Checkpoint       // the newest of the local log; keepRole's
+	open   atomic.Pointer[time.Time] // when a renewal of the lease last said that the log takes entries; nil: never
 
 	forwarded                      atomic.Pointer[term] // see endForwarded
 	streams                        context.Context      // of feeds that it forwards
@@ -172,7 +172,9 @@ func (p *process) keepLease(context.Context) error {
 		if !lease.Clock.IsZero() {
 			r.skew.Store(int64(p.node.now().Sub(lease.Clock)))
 		}
-		r.closed.Store(&closed)
+		if r.closed.Store(&closed); closed == "" {
+			p.open.Store(new(time.Now()))
+		}
 	}
 	return err
 }
@@ -209,6 +211,11 @@ func (p *process) renew(epoch int64) error {
 		}
 	}
 	err := p.db.Renew(epoch, self, postgres.LeaseTime)
+	if err == nil && self.Closed == "" {
+		p.open.Store(new(time.Now()))
+	} else if errors.Is(err, postgres.ErrRewound) {
+		p.open.Store(nil)
+	}
 	if errors.Is(err, postgres.ErrDeposed) {
 		p.epoch.CompareAndSwap(epoch, 0)
 	}
@@ -224,12 +231,8 @@ func (p *process) keepRole(ctx context.Context) error {
 		if err == nil && r.follows() {
 			err = r.store.Relearned(ctx)
 		}
-		if r.clockDiffers() != nil {
-			p.open = time.Time{} // as the leader it must hear the peers' clocks first
-		} else if err == nil && r.store.Ready() == nil {
-			p.open = time.Now()
-		}
 		if errors.Is(err, store.ErrBehind) {
+			p.open.Store(nil)
 			logger.Error("the database is behind this process: it was restored, or an asynchronous standby was promoted")
 		} else if !errors.Is(err, store.ErrStale) {
 			return err

@@ -308,7 +308,7 @@ func TestFollowerWithAWrongClock(t *testing.T) {
 func TestKeysThatOnlyAFollowerSawAreObserved(t *testing.T) {
 	s := newShared(t)
 	const soon = "MIR_DISCOVERY_REFETCH_AGE=1ms"
-	s.ready(s.process(0, soon))
+	s.ready(s.process(0))
 	follower := s.ready(s.process(1, soon))
 	for i, key := range []ed25519.PrivateKey{keyOf("shop.test"), keyOf("its next key")} {
 		s.change(t, func(p *cluster.Published) {
@@ -383,6 +383,14 @@ func TestCopyThereAndBack(t *testing.T) {
 		t.Fatal(failed, err)
 	}
 	s.pg.Exec("ALTER TABLE mirnode.keys DROP CONSTRAINT midway")
+	elsewhere := t.TempDir() // as if the operator had given up, and copied to another place
+	if err := os.CopyFS(elsewhere, os.DirFS(dir)); err != nil {
+		t.Fatal(err)
+	}
+	s.mir("store", "copy", "--from", elsewhere, "--to", t.TempDir())
+	if _, err := backup.Copy(t.Context(), elsewhere, database, backup.CopyOptions{}); !errors.Is(err, backup.ErrMoved) {
+		t.Fatal("a copy that was given up is continued:", err)
+	}
 	first, between := database, t.TempDir()
 	database = s.pg.URL("second")
 	there := s.mir("store", "copy", "--from", dir, "--to", first)

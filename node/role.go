@@ -11,6 +11,7 @@ import (
 
 	"mirnode/api"
 	"mirnode/backup"
+	"mirnode/internal/wait"
 	"mirnode/observer"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -28,22 +29,23 @@ type role struct {
 	name     string       // of the process
 	away     *atomic.Bool // the database does not answer
 	handlers *api.API
+	ctx      context.Context // ends with stop
 	stop     func() error
 	requests sync.RWMutex           // read-locked by each request
 	closed   atomic.Pointer[string] // why the log takes no entries, as the leader said last
 	skew     atomic.Int64           // by how much a follower's clock is ahead of the leader's, as a time.Duration
 
 	signed    translog.Checkpoint // the newest that this process saw in earlier roles
-	continues bool                // the log took entries in this process's last role, within continueWithin
+	continues bool                // it saw the log take entries, within continueWithin
 	observer  atomic.Pointer[observer.Observer]
-	observing sync.Map // domains that observe is looking up
+	observing sync.Map // domains and fingerprints that observe is looking up
 }
 
 const starting = "the process that leads this node is starting"
 
 const (
 	// continueWithin is how long a process trusts that it knows where the log ends: longer than a failover of the
-	// database. After that, as after a start, it asks the peers before it signs.
+	// database. After that, as after a start, enough peers must answer before it signs.
 	continueWithin = 2 * time.Minute
 	// maxSkew bounds the difference between a follower's clock and the leader's, which peers check. One entry from the
 	// future would close the log for all processes until then.
@@ -55,16 +57,21 @@ func (p *process) openRole(ctx context.Context, epoch int64) (_ *role, err error
 		return nil, err
 	}
 	r := &role{epoch: epoch, db: p.db, away: &p.away, name: p.self.Name, signed: p.signed}
-	r.continues = time.Since(p.open) < continueWithin
+	if open := p.open.Load(); open != nil {
+		r.continues = time.Since(*open) < continueWithin
+	}
 	r.Node = &Node{config: p.node.config, logger: p.node.logger, tls: p.node.tls, role: r}
 	r.closed.Store(new(starting))
 	if r.handlers, err = r.openParts(ctx); err != nil {
 		return nil, errors.Join(err, r.Close())
 	}
+	var cancel context.CancelFunc
+	r.ctx, cancel = context.WithCancel(context.WithoutCancel(ctx))
 	r.observer.Store(r.Node.observer)
-	stopWork := r.work(context.WithoutCancel(ctx))
+	stopWork := r.work(r.ctx)
 	r.stop = func() error {
 		r.handlers.EndStreams()
+		cancel()
 		stopWork()
 		for end := time.Now().Add(time.Second); !r.requests.TryLock() && time.Now().Before(end); {
 			time.Sleep(5 * time.Millisecond) // later answers are 503
@@ -139,13 +146,19 @@ func (r *role) observe(claim *protocol.Claim) {
 		return
 	}
 	o.Accepted(&protocol.FoundKey{Domain: domain})
-	if r.discoverer.Known(domain, claim.KeyFingerprint) {
+	key := [2]string{domain, claim.KeyFingerprint}
+	if _, running := r.observing.LoadOrStore(key, true); running {
 		return
 	}
-	if _, running := r.observing.LoadOrStore(domain, true); !running {
-		go func() { // discovery bounds the look-ups and their time, and passes the result to the observer
-			defer r.observing.Delete(domain)
-			_, _ = r.discoverer.FindKey(context.Background(), domain, claim.KeyFingerprint)
-		}()
-	}
+	go func() { // discovery has a cache, bounds the look-ups, and passes their results to the observer
+		defer r.observing.Delete(key)
+		for _, pause := range []time.Duration{0, 2 * time.Second, time.Minute} { // it may have just cached the old keys
+			if pause > 0 && !wait.For(r.ctx, pause) {
+				return
+			}
+			if _, err := r.discoverer.FindKey(r.ctx, key[0], key[1]); err == nil {
+				return
+			}
+		}
+	}()
 }

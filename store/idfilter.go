@@ -41,7 +41,7 @@ func (f *idFilter) add(hash []byte) {
 }
 
 func (f *idFilter) addAll(t *memtable) {
-	if f == nil {
+	if f == nil || t == nil {
 		return
 	}
 	for hash := range t.ids {

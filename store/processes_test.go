@@ -168,4 +168,13 @@ func testUnconfirmedLogGetsNoWitness(t *testing.T, url string) {
 			t.Fatal(follower, p.Unbroken(), err)
 		}
 	}
+	// Once the leader has confirmed it, a follower notes it, also if nothing is written.
+	o, closed := withLog(store.Options{}), store.ErrNotConfirmed
+	o.Log.SignedFile, o.Log.Ready = signed, func() error { return closed }
+	p := openProcess(t, url, t.TempDir(), true, o)
+	err := p.Refresh()
+	closed = nil
+	if err = errors.Join(err, p.Refresh(), p.Close()); err != nil || !openProcess(t, url, t.TempDir(), true, o).Unbroken() {
+		t.Error("the checkpoint is not noted", err)
+	}
 }

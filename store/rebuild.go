@@ -231,7 +231,9 @@ func (s *Store) rebuildIndex() error {
 	// The transaction that was under way when the damage was found ends first. Later ones are
 	// refused.
 	s.writing.Lock()
-	lastSeq := s.lastSeq
+	lastSeq, dropped := s.lastSeq, s.indexed()
+	s.ids.addAll(dropped.active) // a follower goes on with what the leader has flushed of them
+	s.ids.addAll(dropped.flushing)
 	s.writing.Unlock()
 	began, old := time.Now(), s.index()
 	if err := old.discard(s.options); err != nil {

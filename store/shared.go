@@ -134,17 +134,19 @@ func (s *Store) takeOthers(tx kv.Tx) error {
 	if err != nil {
 		return err
 	}
+	known := &stamp
 	if t.local != nil {
-		t.readRequired()
-		if s.signed.size > 0 || s.localReady() == nil { // else the file would vouch for a log that nobody confirmed
+		if t.readRequired(); s.signed.size > 0 || s.localReady() == nil {
 			s.keepSigned(t.local.state.checkpoint)
+		} else {
+			known = nil // the file must not vouch for a log that nobody has confirmed: the next look tries again
 		}
 	}
 	t.seq = end.seq
 	s.apply(t)
 	s.setEnd(end)
 	s.lastIngested.Store(t.ingested)
-	s.sharing.stamp.Store(&stamp)
+	s.sharing.stamp.Store(known)
 	s.sharing.looks.Add(1)
 	notify(s.flushWanted)
 	return nil

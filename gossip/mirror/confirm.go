@@ -87,6 +87,8 @@ func (m *Mirror) startWriting(ctx context.Context) error {
 // confirm. Else it may be an old copy on a new machine: half of the peers must answer, and may hold
 // nothing. If the log is empty, one is enough after ConfirmPatience.
 //
+// Nobody has to answer a process that takes over from another one either (Options.Continues).
+//
 // Only peers that the operator named are required; if none are named, all are. Under open admission
 // one person may run a hundred peers.
 type confirmation struct {
@@ -112,7 +114,8 @@ func (m *Mirror) needed(logStatus store.LogStatus) (*confirmation, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.optional = len(cosigned) == 0 && m.store.Unbroken()
+	c.optional = len(cosigned) == 0 && m.store.Unbroken() || m.continues && m.store.Unheld() == nil
+	m.continues = false
 	all := m.registry.Admitted()
 	named := false
 	for _, p := range all {

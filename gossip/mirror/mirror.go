@@ -116,9 +116,12 @@ type Options struct {
 	// Quorum is how many distinct observers must have seen a key that its domain does not publish
 	// now. Default and minimum: 2.
 	Quorum int
-	Limits Limits
-	Now    func() time.Time // default time.Now
-	Logger *slog.Logger     // default: silent
+	// Continues says that this process saw the local log take entries a moment ago. The first Confirm
+	// then asks all peers, and needs no answer.
+	Continues bool
+	Limits    Limits
+	Now       func() time.Time // default time.Now
+	Logger    *slog.Logger     // default: silent
 }
 
 // Mirror keeps the mirrors of other nodes' logs up to date. It is safe for concurrent use; pulls of
@@ -137,6 +140,8 @@ type Mirror struct {
 	limits   Limits
 	now      func() time.Time
 	log      *slog.Logger
+
+	continues bool // Options.Continues, until it is used; guarded by the lock of the local log
 
 	origins originLocks
 	// homeLocks are by domain. The holder verifies and processes the records of that home's logs
@@ -188,7 +193,8 @@ func New(o Options) (*Mirror, error) {
 	m := &Mirror{
 		store: o.Store, verifier: o.Verifier, client: o.Client, registry: o.Registry, nodes: o.Nodes, own: o.Own,
 		ownKey: ownKey, cosigner: cosigner,
-		trusted: make(map[string]bool), quorum: o.Quorum, limits: o.Limits.withDefaults(), now: o.Now, log: o.Logger,
+		trusted: make(map[string]bool), continues: o.Continues,
+		quorum: o.Quorum, limits: o.Limits.withDefaults(), now: o.Now, log: o.Logger,
 		extra: make(chan struct{}, extraBatches), verifying: make(chan struct{}, maxVerifying),
 	}
 	for _, domain := range o.TrustErasures {

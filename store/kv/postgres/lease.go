@@ -16,8 +16,8 @@ const LeaseTime = 3 * time.Second
 // ErrDeposed means that an epoch has ended.
 var ErrDeposed = unavailable(errors.New("this process no longer holds the lease"))
 
-// errRewound ends an epoch too: its holder remembers what the database has lost.
-var errRewound = fmt.Errorf("%w: the database has lost commits, as after a restore", ErrDeposed)
+// ErrRewound wraps ErrDeposed: the holder remembers what the database has lost.
+var ErrRewound = fmt.Errorf("%w: the database has lost commits, as after a restore", ErrDeposed)
 
 // Holder is what the holder of the lease tells the other processes.
 type Holder struct {
@@ -62,7 +62,7 @@ func (s *Server) Take(read Lease, h Holder) (epoch int64, err error) {
 // the holder's memory may be wrong: after a commit whose outcome is not known, or when the database lacks a renewal.
 func (s *Server) Renew(epoch int64, h Holder, lasts time.Duration) error {
 	if s.doubted.Load() == epoch {
-		return ErrDeposed
+		return s.Holds(epoch) // it says which of the two
 	}
 	renewed := Lease{Epoch: epoch}
 	err := s.row(s.writes, []any{&renewed.Until}, `UPDATE lease SET holder = $2, until = now() + $3::interval
@@ -93,7 +93,7 @@ func (s *Server) Holds(epoch int64) error {
 		return err
 	case l.Epoch < epoch, l.Epoch == epoch && l.Until.Before(least):
 		s.doubted.Store(epoch)
-		return errRewound
+		return ErrRewound
 	case l.Epoch > epoch, s.doubted.Load() == epoch:
 		return ErrDeposed
 	}
