@@ -170,6 +170,9 @@ func Copy(ctx context.Context, source, target string, o CopyOptions) ([]byte, er
 	if err := errors.Join(from.connect(source, o.Synchronous), to.connect(target, o.Synchronous)); err != nil {
 		return nil, err
 	}
+	if to.server != nil && to.server.Unsafe() != nil {
+		return nil, to.server.Unsafe()
+	}
 	wasMoved, err := from.checkSource()
 	if err != nil {
 		return nil, fmt.Errorf("the source: %w", err)

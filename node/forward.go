@@ -101,6 +101,8 @@ func (p *process) Handler() http.Handler {
 		claims := (path == "/claims" || strings.HasPrefix(path, "/claims/")) && r.Header["X-Api-Key"] == nil &&
 			!r.URL.Query().Has("fresh")
 		switch {
+		case path == "/readyz" && (p.db.Silent() || p.db.Unsafe() != nil): // its checks say which
+			p.serve(w, r, (*api.API).Handler, nil)
 		case path == "/healthz", claims && r.Method == http.MethodPost &&
 			p.node.config.Submission != submissionPartners:
 			p.serve(w, r, (*api.API).Handler, nil) // a commit catches up by itself
@@ -161,7 +163,11 @@ func (p *process) serve(w http.ResponseWriter, r *http.Request, handler func(*ap
 	}
 	defer current.requests.RUnlock()
 	if first != nil && first(current) != nil {
-		tryAgain(w, "the node's database does not answer, or another process has taken the lead; its log says which")
+		why := "the node cannot use its database, or another process has taken the lead; its log says which"
+		if err := p.db.Unsafe(); err != nil && !p.db.Silent() {
+			why = err.Error()
+		}
+		tryAgain(w, why)
 		return
 	}
 	handler(current.handlers).ServeHTTP(w, r)

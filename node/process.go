@@ -41,7 +41,6 @@ type process struct {
 	epoch  atomic.Int64                   // of the lease that it holds; 0: none
 	lease  atomic.Pointer[postgres.Lease] // as it was last read
 	role   atomic.Pointer[role]           // nil between two roles
-	away   atomic.Bool                    // the database did not answer the last question
 	failed atomic.Bool                    // the last role could not be opened
 
 	// What outlasts a role.
@@ -67,6 +66,7 @@ func (n *Node) openProcess(ctx context.Context) (err error) {
 		return err
 	}
 	p := &process{node: n, stopWatch: func() {}, stopLease: func() {}, stopRole: func() {}}
+	n.logger.Info("connecting to the database") // it may wait for a standby
 	if p.db, err = postgres.Open(c.Store.URL, c.Store.Synchronous); err != nil {
 		return fmt.Errorf("store.url: %w", err)
 	}
@@ -138,9 +138,7 @@ func (p *process) repeat(ctx context.Context, step func(context.Context) error) 
 // watch finds out whether the database can take writes. It has a loop of its own, since a renewal may wait for the
 // standby.
 func (p *process) watch(context.Context) error {
-	err := p.db.CheckReplication()
-	p.away.Store(err != nil)
-	return cmp.Or(err, p.db.Unsafe())
+	return cmp.Or(p.db.CheckReplication(), p.db.Unsafe())
 }
 
 // keepLease renews the lease, takes it if it has run out, or reads what its holder says.

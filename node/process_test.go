@@ -176,12 +176,14 @@ func TestProcessesUnderFire(t *testing.T) {
 			}
 		})
 	}
+	dead := &child{url: "http://" + clustertest.ClosedAddress(t)} // another listener may get a dead process's port
 	for round := range *kills {
 		enough, i := answered.Load()+200, rand.N(3)
 		if s.await("more claims", func() bool { return answered.Load() >= enough }); round%20 == 3 {
 			s.pg.Failover()
 		}
 		all[i].Load().end(t, os.Kill)
+		all[i].Store(dead)
 		all[i].Store(s.process(rand.N(2)*3 + i)) // half of them on another machine
 	}
 	stop()
@@ -271,19 +273,22 @@ func TestOutagesOfTheDatabaseShow(t *testing.T) {
 	s := newShared(t)
 	both := []*child{s.ready(s.process(0)), s.ready(s.process(1))}
 	metrics := func(i int) string {
-		out, _ := exec.CommandContext(t.Context(), "curl", "-s", "--unix-socket", s.operator(i)[len("unix:"):], "http://localhost/metrics").Output()
+		out, _ := exec.CommandContext(t.Context(), "curl", "-sm5", "--unix-socket", s.operator(i)[len("unix:"):], "http://localhost/metrics").Output()
 		return string(out)
 	}
-	s.pg.KillStandby()
-	for _, p := range both {
-		s.awaitText(p.url+"/readyz", "standby does not confirm")
-	}
-	s.pg.AddStandby()
-	for i, p := range both {
-		s.await("a claim is taken", func() bool {
-			status, _, _ := post(t, p.url+"/claims", claim(t, "shop.test", i).Raw())
-			return status/100 == 2
-		})
+	for round, loseStandby := range []func(){s.pg.KillStandby, s.pg.Promote} {
+		loseStandby()
+		for i, p := range both {
+			s.awaitText(p.url+"/readyz", "standby does not confirm")
+			s.await("mir_ready 0", func() bool { return strings.Contains(metrics(i), "\nmir_ready 0\n") })
+		}
+		s.pg.AddStandby()
+		for i, p := range both {
+			s.await("a claim is taken", func() bool {
+				status, _, _ := post(t, p.url+"/claims", claim(t, "shop.test", 2*round+i).Raw())
+				return status/100 == 2
+			})
+		}
 	}
 	s.pg.Kill()
 	for i := range both {

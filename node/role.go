@@ -26,8 +26,7 @@ type role struct {
 	*Node
 	epoch    int64 // of the lease; 0 for a follower
 	db       *postgres.Server
-	name     string       // of the process
-	away     *atomic.Bool // the database does not answer
+	name     string // of the process
 	handlers *api.API
 	ctx      context.Context // ends with stop
 	stop     func() error
@@ -56,7 +55,7 @@ func (p *process) openRole(ctx context.Context, epoch int64) (_ *role, err error
 	if err := backup.CheckCurrent(p.db); err != nil {
 		return nil, err
 	}
-	r := &role{epoch: epoch, db: p.db, away: &p.away, name: p.self.Name, signed: p.signed}
+	r := &role{epoch: epoch, db: p.db, name: p.self.Name, signed: p.signed}
 	if open := p.open.Load(); open != nil {
 		r.continues = time.Since(*open) < continueWithin
 	}
@@ -98,10 +97,8 @@ func (r *role) share(o *store.Options) {
 	}
 	o.ProbeInterval, o.Log.Confirm = beat, !r.follows()
 	o.Log.Ready = func() error {
-		if r.away.Load() {
-			return &store.StoppedError{
-				Why: "the database does not answer", After: time.Second, Kind: store.ErrNotConfirmed,
-			}
+		if r.db.Silent() {
+			return kv.ErrUnavailable
 		}
 		if err := r.db.Unsafe(); err != nil {
 			return &store.StoppedError{Why: err.Error(), Kind: store.ErrNotConfirmed}

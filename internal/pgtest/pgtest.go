@@ -115,14 +115,19 @@ func (p *Pair) Kill() {
 	p.kill(p.primary)
 }
 
-// Failover kills the primary, promotes the standby with what it had when it was cut off, and gives it a standby.
+// Failover is Promote, and gives the new primary a standby.
 func (p *Pair) Failover() {
+	p.Promote()
+	p.AddStandby()
+}
+
+// Promote kills the primary, and promotes the standby with what it had when it was cut off. Its commits wait.
+func (p *Pair) Promote() {
 	p.Kill()
 	p.primary = 1 - p.primary
 	p.must(os.Remove(filepath.Join(p.dir, strconv.Itoa(p.primary), "standby.signal")))
 	p.start(p.primary, "-c", "synchronous_standby_names=walreceiver")
 	p.Await("true")
-	p.AddStandby()
 }
 
 func (p *Pair) start(i int, more ...string) {

@@ -27,6 +27,7 @@ type db struct {
 	opening place      // what its last transaction got first; the next reads that with the lock
 	exists  sync.Map   // paths of buckets that were seen committed
 	written atomic.Int64
+	size    atomic.Int64
 	closed  atomic.Bool
 }
 
@@ -98,6 +99,9 @@ func (d *db) lock(t *tx) (epoch int64, commits []byte, err error) {
 const tokenBytes, keptTokens = 8, 64
 
 func (d *db) Update(write func(kv.Tx) error) error {
+	if d.stalled() {
+		return unavailable(errNoStandby)
+	}
 	d.writing.Lock()
 	defer d.writing.Unlock()
 	if d.closed.Load() {
@@ -184,14 +188,21 @@ func (d *db) Clear() error {
 	})
 }
 
-// Size is that of the whole table for the log, and 0 for the others.
-func (d *db) Size() (size int64) {
-	if d.name == "log" {
-		ctx, cancel := context.WithTimeout(d.ctx, time.Second) // metrics matter most in an outage
-		defer cancel()
-		_ = d.views.QueryRow(ctx, "SELECT pg_total_relation_size('keys')").Scan(&size)
+// Size is that of the whole table for the log, and 0 for the others. It does not wait for a database that is in trouble,
+// since metrics matter most then, and returns the last known size.
+func (d *db) Size() int64 {
+	if d.name != "log" {
+		return 0
 	}
-	return size
+	if !d.stalled() && !d.silent.Load() {
+		ctx, cancel := context.WithTimeout(d.ctx, time.Second)
+		defer cancel()
+		var size int64
+		if d.views.QueryRow(ctx, "SELECT pg_total_relation_size('keys')").Scan(&size) == nil {
+			d.size.Store(size)
+		}
+	}
+	return d.size.Load()
 }
 
 func (d *db) Written() int64      { return d.written.Load() }

@@ -15,6 +15,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"mirnode/internal/wait"
 	"mirnode/store/kv"
 )
 
@@ -30,6 +31,7 @@ type Server struct {
 	schema  string // quoted
 	vouched bool
 	unsafe  atomic.Pointer[error] // see CheckReplication
+	silent  atomic.Bool           // see Silent
 	doubted atomic.Int64          // an epoch with a commit whose outcome is not known
 	renewed atomic.Pointer[Lease] // the epoch and the end of the lease that it renewed last
 	started atomic.Int64          // when the database server started: see settle
@@ -74,11 +76,13 @@ func Open(address string, vouched bool) (*Server, error) {
 	for range maxGlances {
 		s.routines.Go(s.answerGlances)
 	}
-	if err := s.CheckReplication(); err != nil {
+	err = s.CheckReplication()
+	for end := time.Now().Add(timeout); err == nil && s.stalled() && time.Now().Before(end); { // it may only be slow
+		wait.For(s.ctx, 100*time.Millisecond)
+		err = s.CheckReplication()
+	}
+	if err != nil {
 		s.Close()
-		if errors.Is(err, context.DeadlineExceeded) { // in settle
-			err = errNoCommit
-		}
 		return nil, err
 	}
 	return s, nil
@@ -106,10 +110,15 @@ func (s *Server) send(to sender, batch *pgx.Batch) error {
 	ctx, cancel := context.WithTimeout(s.ctx, timeout)
 	defer cancel()
 	err := to.SendBatch(ctx, batch).Close()
-	if refusal, ok := errors.AsType[*pgconn.PgError](err); ok && refusal.Code == "55P03" { // lock_not_available
+	if lockTimedOut(err) {
 		_, _ = s.writes.Exec(ctx, evictQuery) // else the next to wait in vain does
 	}
 	return unavailable(err)
+}
+
+func lockTimedOut(err error) bool {
+	refusal, ok := errors.AsType[*pgconn.PgError](err)
+	return ok && refusal.Code == "55P03" // lock_not_available
 }
 
 // evictQuery ends the session of a process that stalled in the middle of a statement, with one of the node's locks. No

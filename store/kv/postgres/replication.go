@@ -36,11 +36,14 @@ func (s *Server) CheckReplication() error {
 	err := s.row(s.views, []any{&fsync, &synchronous, &standby, &waiting}, replicationQuery) // writers may all wait
 	refusal, _ := errors.AsType[*pgconn.PgError](err)
 	hidden := refusal != nil && (strings.HasPrefix(refusal.Code, "42") || refusal.Code == "0A000") // forbidden, unknown
+	s.silent.Store(err != nil && !hidden && !errors.Is(err, errNoStandby))
 	switch {
 	case hidden && s.vouched:
 		s.unsafe.Store(nil)
 	case hidden:
 		s.unsafe.Store(&errHidden)
+	case errors.Is(err, errNoStandby): // see settle
+		s.unsafe.Store(&errNoStandby)
 	case err != nil:
 		return err
 	case !fsync:
@@ -64,6 +67,12 @@ func (s *Server) Unsafe() error {
 	return nil
 }
 
+// Silent reports that the last CheckReplication got no answer.
+func (s *Server) Silent() bool { return s.silent.Load() }
+
+// stalled reports that commits wait for the standby in vain.
+func (s *Server) stalled() bool { return errors.Is(s.Unsafe(), errNoStandby) }
+
 // settle prepares a connection. A server that has restarted shows commits that were still waiting for the standby:
 // one more commit waits for them.
 func (s *Server) settle(ctx context.Context, conn *pgx.Conn) error {
@@ -77,8 +86,14 @@ func (s *Server) settle(ctx context.Context, conn *pgx.Conn) error {
 	if err != nil || s.started.Load() == started.UnixMicro() {
 		return err
 	}
-	if _, err = conn.Exec(ctx, "UPDATE version SET n = n"); err == nil {
+	// Its times are short, since all requests wait for connections. After a failover there is often no standby yet.
+	ctx, cancel = context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	_, err = conn.Exec(ctx, "SELECT set_config('lock_timeout', '1s', true); UPDATE version SET n = n")
+	if err == nil {
 		s.started.Store(started.UnixMicro())
+	} else if lockTimedOut(err) || errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return errNoStandby
 	}
 	return err
 }

@@ -2,7 +2,6 @@ package postgres
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
@@ -20,8 +19,6 @@ var migrations = []string{`
 	INSERT INTO lease VALUES (0, '{}', 'epoch')`,
 }
 
-var errNoCommit = unavailable(errors.New("a commit does not end: is its synchronous standby away?"))
-
 func (s *Server) migrate(config *pgx.ConnConfig) error {
 	ctx, cancel := context.WithTimeout(s.ctx, timeout)
 	defer cancel()
@@ -38,7 +35,7 @@ func (s *Server) migrate(config *pgx.ConnConfig) error {
 		}
 	}
 	if ctx.Err() != nil {
-		return errNoCommit
+		return unavailable(errNoStandby)
 	}
 	return fmt.Errorf("preparing the schema: %w", err)
 }

@@ -128,13 +128,14 @@ func readPassword(c *pgx.ConnConfig) error {
 		}
 		wanted = cmp.Or(wanted, strings.Join([]string{host, port, database, c.User, "PASSWORD"}, ":"))
 	}
-	return fmt.Errorf("passfile %s has no line like %s", path, wanted)
+	return fmt.Errorf(`passfile %s has no line like %s, with \ before each : or \ of the password`, path, wanted)
 }
 
 // advised adds what to do to the error of a first connection.
 func advised(err error) error {
+	text := strings.ReplaceAll(err.Error(), "\t", "") // pgx indents a line for each host
 	if _, unknown := errors.AsType[x509.UnknownAuthorityError](err); unknown {
-		return fmt.Errorf("%w; name the database's authority with sslrootcert=FILE", err)
+		text += "; name the database's authority with sslrootcert=FILE"
 	}
-	return err
+	return errors.New(text)
 }

@@ -47,14 +47,13 @@ func newCopyCommand() *cobra.Command {
 }
 
 func copyFailure(err error) error {
-	const again = "Run the same command again to continue."
 	switch {
 	case errors.Is(err, postgres.ErrURL):
 		return cli.Misuse(err)
 	case errors.Is(err, context.Canceled):
-		return cli.Unreachable(cli.WithHint("interrupted", again))
+		return cli.Unreachable(cli.WithHint("interrupted", "Run the same command again to continue."))
 	case errors.Is(err, kv.ErrUnavailable):
-		return cli.Unreachable(cli.WithHint(err.Error(), again))
+		return cli.Unreachable(cli.WithHint(err.Error(), "Mend that, and run the same command again: it continues."))
 	case errors.Is(err, backup.ErrMoved):
 		return cli.Rejected(cli.WithHint(err.Error(),
 			"Copy from that copy. If no node has ever run on it, remove it and add --again."))
