@@ -202,3 +202,45 @@ func TestMend(t *testing.T) {
 		})
 	}
 }
+
+// Records from mirrors that neither their page nor the index names any more are found in the logs.
+func TestMendMirroredRecordsThatNothingNames(t *testing.T) {
+	dir, options := t.TempDir(), withLog(store.Options{}) // nothing is flushed
+	s := open(t, dir, options)
+	first, second, waiting := newOtherLog("first.example"), newOtherLog("second.example"), newOtherLog("third.example")
+	all := claims(t, 0, 60)
+	first.add(all...)
+	for i := 0; i < len(all); i += 2 {
+		second.add(all[i])
+	}
+	waiting.add(claims(t, 100, 103)...)
+	for i, l := range []*otherLog{waiting, first, second} {
+		l.mirror(t, s)
+		l.process(t, s, []store.ProcessedState{store.Missing, store.Held, store.Held}[i])
+	}
+	var before []store.Record
+	for _, record := range all {
+		r, _ := s.Record(t.Context(), record.RecordHash())
+		before = append(before, r)
+	}
+	if err := s.Close(); err != nil {
+		t.Fatal(err)
+	}
+	spoilRecord(t, dir, all[30].(*protocol.Claim), spoilings["zeroed page"])
+	s = open(t, dir, options)
+	known, err := s.Damaged(t.Context(), 100)
+	if lost := s.Stats().Lost; err != nil || lost < 2 || len(known) != lost {
+		t.Fatalf("%d of %d lost records are identified: %v", len(known), lost, err)
+	}
+	for _, one := range known {
+		at := slices.IndexFunc(all, func(r protocol.Record) bool { return r.RecordHash() == one.Hash })
+		if at < 0 || s.Mend(t.Context(), all[at], store.Provenance{}) != nil {
+			t.Fatalf("%+v", one)
+		}
+	}
+	for _, was := range before {
+		if r, err := s.Record(t.Context(), was.RecordHash); err != nil || !slices.Equal(r.Positions, was.Positions) {
+			t.Errorf("%+v, was %+v: %v", r.Positions, was.Positions, err)
+		}
+	}
+}
