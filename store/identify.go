@@ -203,7 +203,7 @@ func (s *Store) searchLog(
 // accountedFor reports whether it is known why the index lacks an entry's record.
 func (s *Store) accountedFor(tx kv.Tx, log *originLog, one *identity) bool {
 	_, identified := s.db.damage.lostAs(one.Hash)
-	return identified || !slices.Contains(recordKinds[:], one.Kind) ||
+	return identified || !slices.Contains(recordKinds, one.Kind) ||
 		tx.Bucket(quarantineBucket).Get(one.Hash[:]) != nil || tx.Bucket(tombstonesBucket).Get(one.Hash[:]) != nil ||
 		tx.Bucket(missingBucket).Get(missingKey(log.key(), beBytes(one.position.index))) != nil
 }
