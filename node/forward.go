@@ -95,6 +95,7 @@ func processTLS(nodeKey ed25519.PrivateKey) (*tls.Config, error) {
 	}, nil
 }
 
+// Handler serves claims and probes in this process, and all else at the leader.
 func (p *process) Handler() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		path := r.URL.Path
@@ -116,6 +117,7 @@ func (p *process) Handler() http.Handler {
 	})
 }
 
+// Operator serves this process's metrics and cached keys, and all else at the leader.
 func (p *process) Operator() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch path := r.URL.Path; {
@@ -130,12 +132,14 @@ func (p *process) Operator() http.Handler {
 	})
 }
 
+// Metrics serves those of this process.
 func (p *process) Metrics(token string) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		p.serve(w, r, func(a *api.API) http.Handler { return a.Metrics(token) }, nil)
 	})
 }
 
+// EndStreams ends the feeds that this process serves or forwards.
 func (p *process) EndStreams() {
 	p.endStreams()
 	if r := p.role.Load(); r != nil {

@@ -72,6 +72,7 @@ func (p *process) openRole(ctx context.Context, epoch int64) (_ *role, err error
 		r.handlers.EndStreams()
 		cancel()
 		stopWork()
+		// It polls, since Lock would wait without a bound for a slow client.
 		for end := time.Now().Add(time.Second); !r.requests.TryLock() && time.Now().Before(end); {
 			time.Sleep(5 * time.Millisecond) // later answers are 503
 		}

@@ -188,8 +188,8 @@ func (d *db) Clear() error {
 	})
 }
 
-// Size is that of the whole table for the log, and 0 for the others. It does not wait for a database that is in trouble,
-// since metrics matter most then, and returns the last known size.
+// Size is that of the whole table for the log, and 0 for the others. It does not wait for a database that is in
+// trouble, since metrics matter most then, and returns the last known size.
 func (d *db) Size() int64 {
 	if d.name != "log" {
 		return 0

@@ -29,7 +29,8 @@ var ErrURL = errors.New("the database's URL")
 var (
 	errForm = fmt.Errorf("%w must look like postgres://USER@HOST/DATABASE?sslmode=verify-full, "+
 		"with %%-escapes in a password", ErrURL)
-	errTLS = fmt.Errorf("%w needs sslmode=verify-full over TCP, and sslrootcert=FILE for an authority of your own", ErrURL)
+	errTLS = fmt.Errorf("%w needs sslmode=verify-full over TCP, and sslrootcert=FILE for an authority of your own",
+		ErrURL)
 )
 
 // IsURL reports whether a text is meant as the URL of a database.
