@@ -16,7 +16,7 @@ import (
 )
 
 // feedHandler answers a request about an issuer's feed with a value for JSON.
-type feedHandler func(c *gin.Context, issuer string) (any, error)
+type feedHandler func(c *gin.Context, caller *hosted.Caller) (any, error)
 
 // feedRoutes adds the routes by which issuers hear of what concerns them. No status of an issuer and no
 // end of a plan closes them: an issuer under attack needs them most.
@@ -58,7 +58,7 @@ func (a *API) ofFeed(status int, scope hosted.Scope, h feedHandler) handlerFunc 
 		if err != nil {
 			return err
 		}
-		answer, err := h(c, caller.Issuer)
+		answer, err := h(c, &caller)
 		if err != nil {
 			return err
 		}
@@ -149,18 +149,18 @@ func (a *API) pageFeed(c *gin.Context) error {
 	return writeValue(c, http.StatusOK, page)
 }
 
-func (a *API) watchedKeys(_ *gin.Context, issuer string) (any, error) {
-	return a.Feed.Keys(issuer), nil
+func (a *API) watchedKeys(_ *gin.Context, caller *hosted.Caller) (any, error) {
+	return a.Feed.Keys(caller.Issuer), nil
 }
 
-func (a *API) testFeed(c *gin.Context, issuer string) (any, error) {
+func (a *API) testFeed(c *gin.Context, caller *hosted.Caller) (any, error) {
 	if err := a.noBody(c); err != nil {
 		return nil, err
 	}
-	return a.Feed.Test(issuer)
+	return a.Feed.Test(caller.Issuer)
 }
 
-func (a *API) acknowledge(c *gin.Context, issuer string) (any, error) {
+func (a *API) acknowledge(c *gin.Context, caller *hosted.Caller) (any, error) {
 	var fingerprint string
 	err := a.accountBody(c, `{"fingerprint":"…"}`,
 		shape{{name: "fingerprint", required: true, take: takeText(&fingerprint)}})
@@ -171,20 +171,20 @@ func (a *API) acknowledge(c *gin.Context, issuer string) (any, error) {
 	if _, ok := parseHash(fingerprint); !ok {
 		return nil, badRequest("it is 64 hex digits, as in the alert", "this is not the fingerprint of a key")
 	}
-	if _, err := a.eventDomain(c.Request.Context(), issuer); err != nil {
+	if _, err := a.eventDomain(c.Request.Context(), caller.Issuer); err != nil {
 		return nil, err
 	}
 	rowOf(c).Target = fingerprint
-	err = a.Feed.Acknowledge(c.Request.Context(), issuer, fingerprint)
-	return a.Feed.Keys(issuer), err
+	err = a.Feed.Acknowledge(c.Request.Context(), caller.Issuer, fingerprint)
+	return a.Feed.Keys(caller.Issuer), err
 }
 
-func (a *API) listWebhooks(_ *gin.Context, issuer string) (any, error) {
-	all, err := a.Feed.Webhooks(issuer)
+func (a *API) listWebhooks(_ *gin.Context, caller *hosted.Caller) (any, error) {
+	all, err := a.Feed.Webhooks(caller.Issuer)
 	return client.Webhooks{Webhooks: all}, err
 }
 
-func (a *API) addWebhook(c *gin.Context, issuer string) (any, error) {
+func (a *API) addWebhook(c *gin.Context, caller *hosted.Caller) (any, error) {
 	var address string
 	var filter feed.Filter
 	err := a.accountBody(c, `{"url":"https://shop.example/hooks/mir"}`, shape{
@@ -194,14 +194,14 @@ func (a *API) addWebhook(c *gin.Context, issuer string) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	made, err := a.Feed.AddWebhook(c.Request.Context(), issuer, address, filter)
+	made, err := a.Feed.AddWebhookBy(c.Request.Context(), caller.Issuer, rowOf(c).Account, address, filter)
 	if err == nil {
 		rowOf(c).Target = made.ID
 	}
 	return made, err
 }
 
-func (a *API) removeWebhook(c *gin.Context, issuer string) (any, error) {
+func (a *API) removeWebhook(c *gin.Context, caller *hosted.Caller) (any, error) {
 	id := c.Param("webhookId")
-	return map[string]string{"removed": id}, a.Feed.RemoveWebhook(issuer, id)
+	return map[string]string{"removed": id}, a.Feed.RemoveWebhook(caller.Issuer, id)
 }

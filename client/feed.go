@@ -170,6 +170,9 @@ type Webhook struct {
 	Alerts  bool      `json:"alerts"`
 	Created time.Time `json:"createdAt"`
 	Secret  string    `json:"secret,omitempty"` // whsec_…, shown when the webhook is made
+	// CreatedBy is the ID of the account that created the webhook, or that created the API key with
+	// which it was added. It is empty if that account is not known.
+	CreatedBy string `json:"createdBy,omitempty"`
 
 	Cursor    string    `json:"cursor"`   // up to which events were delivered
 	Failures  int       `json:"failures"` // since the last delivery

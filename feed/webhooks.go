@@ -45,6 +45,8 @@ type hook struct {
 	Types   []string  `json:"types"`
 	Alerts  bool      `json:"alerts"`
 	Created time.Time `json:"created"`
+	// CreatedBy is the ID of an account, or "" if the creator is not known.
+	CreatedBy string `json:"createdBy,omitempty"`
 
 	Cursor    uint64    `json:"cursor"`
 	Failures  int       `json:"failures"`
@@ -164,9 +166,17 @@ func (f *Feed) retryHooks(issuer string) {
 	}
 }
 
-// AddWebhook has an issuer's events from now on sent to an address, once that has answered a challenge.
-// The result has the secret, this once. Errors: *Refusal, ErrSealed, and those of the file.
+// AddWebhook is [Feed.AddWebhookBy] for a webhook whose creator is not known.
 func (f *Feed) AddWebhook(ctx context.Context, issuer, address string, filter Filter) (*client.Webhook, error) {
+	return f.AddWebhookBy(ctx, issuer, "", address, filter)
+}
+
+// AddWebhookBy sends an issuer's future events to an address, once that address has answered a
+// challenge. It records the ID of the account that creates the webhook, which may be empty. Only
+// this result contains the secret. Errors: *Refusal, ErrSealed, and those of the file.
+func (f *Feed) AddWebhookBy(
+	ctx context.Context, issuer, account, address string, filter Filter,
+) (*client.Webhook, error) {
 	if u, err := url.Parse(address); err != nil || u.Scheme != "https" || u.Host == "" || u.User != nil ||
 		len(address) > maxURLBytes {
 		return nil, refuse("as in https://shop.example/hooks/mir",
@@ -177,7 +187,7 @@ func (f *Feed) AddWebhook(ctx context.Context, issuer, address string, filter Fi
 	}
 	h := hook{
 		Issuer: issuer, ID: "hook_" + rand.Text(), Types: filter.Types, Alerts: filter.Alerts, Created: f.o.Now(),
-		Cursor: f.End(),
+		CreatedBy: account, Cursor: f.End(),
 	}
 	to := receiver{make([]byte, secretBytes), address}
 	_, _ = rand.Read(to.secret) // never fails
@@ -204,7 +214,7 @@ func (f *Feed) AddWebhook(ctx context.Context, issuer, address string, filter Fi
 
 func (h *hook) describe(address string) client.Webhook {
 	return client.Webhook{
-		ID: h.ID, URL: address, Types: h.Types, Alerts: h.Alerts, Created: h.Created,
+		ID: h.ID, URL: address, Types: h.Types, Alerts: h.Alerts, Created: h.Created, CreatedBy: h.CreatedBy,
 		Cursor: strconv.FormatUint(h.Cursor, 10), Failures: h.Failures, LastError: h.LastError, NextTry: h.NextTry,
 	}
 }
@@ -235,4 +245,27 @@ func (f *Feed) RemoveWebhook(issuer, id string) error {
 	delete(f.hooks.running, issuer+id)
 	f.hooks.count.Add(-1)
 	return nil
+}
+
+// WebhooksCreatedBy returns the webhooks of an issuer that an account created, oldest first. An empty
+// account matches none.
+func (f *Feed) WebhooksCreatedBy(issuer, account string) ([]client.Webhook, error) {
+	all, err := f.Webhooks(issuer)
+	return slices.DeleteFunc(all, func(w client.Webhook) bool { return account == "" || w.CreatedBy != account }), err
+}
+
+// RemoveWebhooksCreatedBy ends the webhooks of an issuer that an account created, and returns their
+// IDs. After an error it returns those that it has ended so far, and it can be called again.
+func (f *Feed) RemoveWebhooksCreatedBy(issuer, account string) (removed []string, _ error) {
+	created, err := f.WebhooksCreatedBy(issuer, account)
+	if err != nil {
+		return nil, err
+	}
+	for _, w := range created {
+		if err := f.RemoveWebhook(issuer, w.ID); err != nil && !errors.Is(err, ErrNoWebhook) {
+			return removed, err
+		}
+		removed = append(removed, w.ID)
+	}
+	return removed, nil
 }

@@ -1,0 +1,37 @@
+package api_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"mirnode/accounts"
+	"mirnode/client"
+	"mirnode/feed"
+)
+
+func TestWebhooksRecordTheirCreator(t *testing.T) {
+	t.Parallel()
+	w := newTeam(t, audited)
+	owner, admin := w.members[accounts.RoleOwner], w.members[accounts.RoleAdmin]
+	issuer := members(t, owner.send("POST", "/issuers", `{"name":"Shop","organisation":"`+w.id+`"}`))["id"].(string)
+	add := func(b *browser) client.Webhook {
+		return decoded[client.Webhook](t, b.send("POST", "/webhooks", `{"url":"`+w.receiver.URL+`"}`, "x-issuer", issuer))
+	}
+	owners, admins := add(owner), add(admin)
+	if !strings.HasPrefix(admins.CreatedBy, "acc_") || admins.CreatedBy == owners.CreatedBy {
+		t.Fatalf("the owner created %+v, and the admin %+v", owners, admins)
+	}
+	_, err := w.api.Feed.AddWebhook(t.Context(), issuer, w.receiver.URL, feed.Filter{})
+	must(t, err)
+	for account, want := range map[string][]string{"": nil, admins.CreatedBy: {admins.ID}} {
+		if removed, err := w.api.Feed.RemoveWebhooksCreatedBy(issuer, account); err != nil || !slices.Equal(removed, want) {
+			t.Errorf("removing the webhooks of %q: %v, %v", account, removed, err)
+		}
+	}
+	left := owner.send("GET", "/webhooks", "", "x-issuer", issuer)
+	expect(t, left, 200, `"createdBy":"`+owners.CreatedBy+`"`)
+	if hooks := decoded[client.Webhooks](t, left).Webhooks; len(hooks) != 2 {
+		t.Errorf("left: %+v", hooks)
+	}
+}
