@@ -4890,6 +4890,7 @@ components:
         types: {type: array, items: {type: string}}
         alerts: {type: boolean}
         createdAt: {type: string, format: date-time}
+        createdBy: {$ref: '#/components/schemas/AccountId'}
         secret: {type: string}
         cursor: {type: string, description: 'Up to which events were delivered.'}
         failures: {type: integer, minimum: 0, description: 'Since the last delivery.'}
