@@ -15,6 +15,12 @@
 // for one use within ten minutes, in the browser that asked for it and on the device where it runs.
 // Used elsewhere, it is spent, remembered as an [Event] of the account, and its owner is told by mail.
 //
+// # Mail
+//
+// Links and invitations wait in memory, and are retried for about as long as a link is valid. Security
+// alerts wait in a sealed outbox in the database until the mail server accepts them.
+// [Accounts.MailStatus] reports failures of either kind.
+//
 // # API
 //
 // [Open] returns [Accounts], which is safe for concurrent use. A [*Refusal] is the node's answer to a
@@ -70,12 +76,14 @@ type Options struct {
 
 // Accounts are the accounts of a node.
 type Accounts struct {
-	o     Options
-	keys  *keys
-	db    kv.DB
-	queue *mailQueue
-	mails *throttle // of links, for each address
-	party *webauthn.WebAuthn
+	o       Options
+	keys    *keys
+	db      kv.DB
+	courier *courier
+	queue   *mailQueue
+	outbox  *outbox
+	mails   *throttle // of links, for each address
+	party   *webauthn.WebAuthn
 	// ceremonies of passkeys that wait for the browser's answer
 	ceremonies *pending[*webauthn.SessionData]
 	// programs that wait to be allowed, by the hash of their own code and by the one to type
@@ -115,7 +123,12 @@ func Open(o Options) (*Accounts, error) {
 	if err := a.prepare(); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
-	a.queue = newMailQueue(o.Mailer, o.Logger)
+	if a.outbox, err = openOutbox(db); err != nil {
+		return nil, errors.Join(err, db.Close())
+	}
+	a.courier = newCourier(&a.o)
+	a.queue = newMailQueue(a.courier)
+	a.courier.start(a.runOutbox)
 	return a, nil
 }
 
@@ -128,9 +141,11 @@ func (a *Accounts) host() string { return a.party.Config.RPID }
 // Signup says who may make an account.
 func (a *Accounts) Signup() Signup { return a.o.Signup }
 
-// Close sends the mails that wait, for some seconds at most, and closes the file.
+// Close spends a few seconds at most on the mails that are due, and closes the file. Alerts that were
+// not sent stay in it for the next start.
 func (a *Accounts) Close() error {
 	a.queue.close()
+	a.courier.close()
 	return a.db.Close()
 }
 

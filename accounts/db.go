@@ -36,11 +36,13 @@ const (
 	linkedTable        table[[]byte]       = "linked"        // keyed hash of issuer and subject or ID → key in subjects
 	offersTable        table[Subject]      = "offers"        // keyed hash of the code
 	offeredTable       table[[]byte]       = "offered"       // keyed hash of issuer and subject → key in offers
+	outboxTable        table[storedAlert]  = "outbox"        // account ID, number
 )
 
 // ofAccounts are the tables with what belongs to an account.
 var ofAccounts = []string{
 	string(accountsTable), string(sessionsTable), string(passkeysTable), string(eventsTable), string(subjectsTable),
+	string(outboxTable),
 }
 
 // byHash are the tables that do not outlast their master key as they are.

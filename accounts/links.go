@@ -128,7 +128,6 @@ func (a *Accounts) UseLink(token, nonce string, d Device) (*Session, error) {
 	}
 	var opened *Session
 	var refused error // what happened to the link is kept also then
-	var warning *Mail
 	err := a.db.Update(func(tx kv.Tx) error {
 		l, err := linksTable.get(a.keys, tx, hashOf(secret))
 		if err != nil {
@@ -142,7 +141,7 @@ func (a *Accounts) UseLink(token, nonce string, d Device) (*Session, error) {
 			refused = refuse(Forbidden, "it is of no use any more: ask for a new one here", "this link belongs to %s",
 				why)
 			if !l.Refused {
-				warning, err = a.intercepted(tx, l, d, why)
+				err = a.intercepted(tx, l, d, why)
 			}
 			l.Refused = true
 		} else if l.Used {
@@ -156,9 +155,6 @@ func (a *Accounts) UseLink(token, nonce string, d Device) (*Session, error) {
 		l.Used = true
 		return linksTable.put(a.keys, tx, hashOf(secret), l)
 	})
-	if err == nil && warning != nil {
-		err = a.queue.add(func() (*Mail, error) { return warning, nil })
-	}
 	return opened, errors.Join(refused, err)
 }
 
@@ -204,13 +200,16 @@ func (a *Accounts) useLink(tx kv.Tx, l *link, d Device) (*Session, error) {
 	return a.begin(tx, id, owner, d, byLink)
 }
 
-// intercepted remembers that a link was used elsewhere, and returns the mail that tells its owner. One
-// that was to make an account has no owner yet: nothing was lost.
-func (a *Accounts) intercepted(tx kv.Tx, l *link, d Device, belongs string) (*Mail, error) {
+// intercepted remembers that a link was used elsewhere, and alerts its owner. A link to sign up has no
+// owner yet, so nothing was at risk.
+func (a *Accounts) intercepted(tx kv.Tx, l *link, d Device, belongs string) error {
 	if l.Account == nil {
-		return nil, nil //nolint:nilnil // there is nobody to tell, which is no error
+		return nil
 	}
-	err := a.record(tx, l.Account, Event{Kind: EventIntercepted, Device: d.String(), Detail: "it belongs to " +
-		belongs})
-	return a.interceptionMail(l.Email, d, belongs), err
+	event := Event{Kind: EventIntercepted, Device: d.String(), Detail: "it belongs to " + belongs}
+	if err := a.record(tx, l.Account, event); err != nil {
+		return err
+	}
+	subject, text := a.interceptionAlert(d, belongs)
+	return a.alert(tx, l.Account, subject, text)
 }

@@ -1,23 +1,32 @@
 package accounts
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"net"
+	"net/textproto"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/wneessen/go-mail"
+	"github.com/wneessen/go-mail/smtp"
 )
 
-// SMTP hands mails over to a mail server. The connection is encrypted, from its beginning or by
-// STARTTLS: mails have links to log in.
+// quitDeadline is how long the server has to answer QUIT. The outcome is known by then.
+const quitDeadline = time.Second
+
+// SMTP hands mails over to a mail server. The connection is always encrypted, from its beginning or
+// by STARTTLS, because mails contain log-in links. It is safe for concurrent use.
 type SMTP struct {
-	client *mail.Client
-	from   string
+	o      SMTPOptions
+	worked atomic.Pointer[mechanism] // with which the last log-in succeeded
 }
 
 // SMTPOptions are for NewSMTP.
@@ -29,6 +38,9 @@ type SMTPOptions struct {
 	Username string      // "": the server asks for none
 	Password string      //
 	Config   *tls.Config // default: the system's certificates
+	// Mechanism is one of [Mechanisms]. The default, [AutoMechanism], prefers PLAIN and LOGIN, and tries
+	// the other mechanisms that the server offers if it refuses those.
+	Mechanism string
 }
 
 // NewSMTP returns a Mailer. It does not connect yet.
@@ -36,33 +48,123 @@ func NewSMTP(o SMTPOptions) (*SMTP, error) {
 	if _, err := parseAddress(o.From); err != nil {
 		return nil, fmt.Errorf("the sender's address: %w", err)
 	}
-	options := []mail.Option{mail.WithHELO(domainOf(o.From)), mail.WithTimeout(mailDeadline)}
-	if o.TLS {
-		options = append(options, mail.WithSSLPort(false))
-	} else {
-		options = append(options, mail.WithTLSPortPolicy(mail.TLSMandatory))
+	if o.Mechanism = cmp.Or(o.Mechanism, AutoMechanism); !slices.Contains(Mechanisms(), o.Mechanism) {
+		return nil, fmt.Errorf("%q is not a supported SMTP authentication mechanism", o.Mechanism)
 	}
-	if o.Port != 0 {
-		options = append(options, mail.WithPort(o.Port))
+	if o.Config == nil {
+		o.Config = &tls.Config{ServerName: o.Host, MinVersion: tls.VersionTLS12}
 	}
-	if o.Config != nil {
-		options = append(options, mail.WithTLSConfig(o.Config))
-	}
-	if o.Username != "" {
-		options = append(options, mail.WithSMTPAuth(mail.SMTPAuthAutoDiscover), mail.WithUsername(o.Username),
-			mail.WithPassword(o.Password))
-	}
-	client, err := mail.NewClient(o.Host, options...)
-	return &SMTP{client: client, from: o.From}, err
+	s := &SMTP{o: o}
+	_, err := s.newClient(context.Background())
+	return s, err
 }
 
-// Send implements Mailer.
+// newClient returns a client whose connections are closed when ctx ends. The library alone would leave
+// them open after most errors.
+func (s *SMTP) newClient(ctx context.Context) (*mail.Client, error) {
+	dial := new(net.Dialer).DialContext
+	security := mail.WithTLSPortPolicy(mail.TLSMandatory)
+	if s.o.TLS {
+		dial, security = (&tls.Dialer{Config: s.o.Config}).DialContext, mail.WithSSLPort(false)
+	}
+	options := []mail.Option{
+		security, mail.WithTLSConfig(s.o.Config), mail.WithHELO(domainOf(s.o.From)), mail.WithTimeout(mailDeadline),
+		mail.WithoutNoop(), mail.WithoutRset(), // a connection carries one mail
+		mail.WithDialContextFunc(func(dialling context.Context, network, address string) (net.Conn, error) {
+			conn, err := dial(dialling, network, address)
+			if err == nil {
+				context.AfterFunc(ctx, func() { _ = conn.Close() })
+			}
+			return conn, err
+		}),
+	}
+	if s.o.Port != 0 {
+		options = append(options, mail.WithPort(s.o.Port))
+	}
+	return mail.NewClient(s.o.Host, options...)
+}
+
+// Send implements Mailer. It succeeds once the server has accepted the mail, whatever happens to the
+// connection afterwards.
 func (s *SMTP) Send(ctx context.Context, m *Mail) error {
-	message, err := newMessage(s.from, m)
+	message, err := newMessage(s.o.From, m)
+	if err != nil {
+		return &mailError{error: err, permanent: true, recipient: true}
+	}
+	ctx, hangUp := context.WithCancel(ctx)
+	defer hangUp()
+	client, err := s.newClient(ctx)
 	if err != nil {
 		return err
 	}
-	return s.client.DialAndSendWithContext(ctx, message)
+	conn, err := s.connect(ctx, client)
+	if err != nil {
+		return classify(err)
+	}
+	err = client.SendWithSMTPClient(conn, message)
+	defer time.AfterFunc(quitDeadline, hangUp).Stop()
+	_ = conn.Quit()
+	return classify(err)
+}
+
+// connect returns a connection that is encrypted and logged in. Each mechanism gets a new connection,
+// because the library ends one whose log-in was refused.
+func (s *SMTP) connect(ctx context.Context, client *mail.Client) (*smtp.Client, error) {
+	conn, err := client.DialToSMTPClientWithContext(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("connecting to the mail server: %w", err)
+	}
+	if s.o.Username == "" {
+		return conn, nil
+	}
+	_, offered := conn.Extension("AUTH")
+	var refusal error
+	for i, m := range s.usableMechanisms(offered) {
+		if i > 0 {
+			if conn, err = client.DialToSMTPClientWithContext(ctx); err != nil {
+				break
+			}
+		}
+		if err = conn.Auth(m.auth(&s.o)); err == nil {
+			s.worked.Store(m)
+			return conn, nil
+		}
+		err = fmt.Errorf("logging in to the mail server with %s: %w", strings.ToUpper(m.name), err)
+		if refusal = cmp.Or(refusal, err); isTemporary(classify(err)) {
+			break
+		}
+	}
+	if refusal == nil {
+		refusal = &mailError{permanent: true, error: fmt.Errorf(
+			"the mail server offers the log-in mechanisms %q, and none of them matches %q", offered, s.o.Mechanism)}
+	}
+	return nil, refusal
+}
+
+// classify marks what the server's reply says about an error. Only a 5xx reply is permanent (RFC 5321
+// section 4.2.1): a connection that fails, breaks or times out is worth another attempt.
+func classify(err error) error {
+	if reply, ok := errors.AsType[*textproto.Error](err); ok {
+		return &mailError{error: err, permanent: reply.Code >= 500}
+	}
+	if refused, ok := errors.AsType[*mail.SendError](err); ok {
+		return &mailError{error: err, permanent: refused.ErrorCode() >= 500, recipient: blamesRecipient(refused)}
+	}
+	return err
+}
+
+// blamesRecipient reports whether a reply is about the recipient's address or mailbox (RFC 3463).
+// Servers also answer RCPT with refusals of the sender or of relaying, which the operator can repair.
+func blamesRecipient(e *mail.SendError) bool {
+	if e.Reason != mail.ErrSMTPRcptTo {
+		return false
+	}
+	_, status, enhanced := strings.Cut(e.EnhancedStatusCode(), ".")
+	if !enhanced {
+		return slices.Contains([]int{450, 501, 550, 551, 552, 553}, e.ErrorCode())
+	}
+	aboutSender := status == "1.7" || status == "1.8"
+	return !aboutSender && (strings.HasPrefix(status, "1.") || strings.HasPrefix(status, "2."))
 }
 
 // domainOf returns what stands behind an address's @, so that the machine's name is in no mail.

@@ -1,0 +1,250 @@
+package accounts
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"mirnode/internal/untrusted"
+	"mirnode/store/kv"
+)
+
+// The outbox holds security alerts until the mail server has accepted them. An alert is stored in
+// the transaction that causes it, and removed only after it was sent. A crash between sending and
+// removing therefore repeats a mail, and never loses one.
+
+const (
+	maxAlerts       = 50                 // that wait for one account
+	maxAlertSubject = 200                // bytes
+	maxAlertText    = 16 << 10           // bytes
+	alertLifetime   = 5 * 24 * time.Hour // as RFC 5321 section 4.5.4.1 recommends
+	maxAlertPause   = 10 * time.Minute   // between two attempts for one account
+)
+
+// storedAlert is an alert in the outbox, under its account's ID and a sequence number.
+type storedAlert struct {
+	Time    time.Time `json:"time"`
+	Subject string    `json:"subject"`
+	Text    string    `json:"text"`
+	Omitted int       `json:"omitted"` // alerts that were dropped to make room for this one
+
+	key []byte
+}
+
+// alert stores a security alert for an account in a write transaction, and has it mailed after that
+// transaction is committed. The alert survives restarts and outages of the mail server. Alerts that
+// follow each other closely are sent together as one digest.
+func (a *Accounts) alert(tx kv.Tx, account []byte, subject, text string) error {
+	added := &storedAlert{
+		Time:    a.o.Now().UTC(),
+		Subject: untrusted.Printable(subject, maxAlertSubject),
+		Text:    strings.ToValidUTF8(untrusted.Cut(text, maxAlertText), "?"),
+	}
+	bucket := tx.Bucket([]byte(outboxTable))
+	if len(keysOf(bucket, account)) >= maxAlerts {
+		waiting, err := a.alertsOf(tx, account)
+		if err != nil {
+			return err
+		}
+		dropped := mostRepeated(waiting)
+		added.Omitted = dropped.Omitted + 1
+		if err := outboxTable.remove(tx, dropped.key); err != nil {
+			return err
+		}
+	}
+	number := bucket.Sequence() + 1
+	if err := bucket.SetSequence(number); err != nil {
+		return err
+	}
+	a.outbox.note(account)
+	return outboxTable.put(a.keys, tx, eventKey(account, number), added)
+}
+
+// mostRepeated returns the oldest alert with the most frequent subject, so that a flood of one kind
+// of alert cannot push out another kind.
+func mostRepeated(alerts []*storedAlert) *storedAlert {
+	counts := map[string]int{}
+	for _, alert := range alerts {
+		counts[alert.Subject]++
+	}
+	return slices.MaxFunc(alerts, func(x, y *storedAlert) int { return counts[x.Subject] - counts[y.Subject] })
+}
+
+// alertsOf returns the alerts that wait for an account, the oldest first.
+func (a *Accounts) alertsOf(tx kv.Tx, account []byte) (all []*storedAlert, _ error) {
+	err := outboxTable.each(a.keys, tx, account, func(key []byte, alert *storedAlert) error {
+		alert.key = bytes.Clone(key)
+		all = append(all, alert)
+		return nil
+	})
+	return all, err
+}
+
+// mailAlerts sends everything that waits for an account in one mail. After an error the alerts are
+// still in the outbox.
+func (a *Accounts) mailAlerts(ctx context.Context, id []byte) error {
+	var owner *account
+	var alerts []*storedAlert
+	// Unlike View, Update waits for the transaction that has just stored an alert.
+	err := a.db.Update(func(tx kv.Tx) (err error) {
+		if owner, err = accountsTable.get(a.keys, tx, id); err == nil {
+			alerts, err = a.alertsOf(tx, id)
+		}
+		return err
+	})
+	if err != nil || len(alerts) == 0 {
+		return err
+	}
+	if owner != nil {
+		err = a.courier.send(ctx, a.alertMail(owner.Email, alerts))
+	}
+	if err != nil && !isUndeliverable(err) {
+		// Only expired alerts are given up, and only after an attempt: the node may have been off.
+		alerts = slices.DeleteFunc(alerts, func(s *storedAlert) bool { return a.o.Now().Sub(s.Time) < alertLifetime })
+		if len(alerts) == 0 {
+			return err
+		}
+	}
+	if err != nil {
+		a.courier.giveUp(err)
+	}
+	return errors.Join(err, a.db.Update(func(tx kv.Tx) error {
+		for _, alert := range alerts {
+			if err := outboxTable.remove(tx, alert.key); err != nil {
+				return err
+			}
+		}
+		return nil
+	}))
+}
+
+// alertMail returns a single alert as it is, and several as a digest.
+func (a *Accounts) alertMail(to string, alerts []*storedAlert) *Mail {
+	const layout = "2 January 2006 at 15:04:05 UTC"
+	if only := alerts[0]; len(alerts) == 1 && only.Omitted == 0 {
+		m := &Mail{To: to, Subject: only.Subject, Text: only.Text}
+		if a.o.Now().Sub(only.Time) >= time.Minute {
+			m.Text = fmt.Sprintf("This alert was raised on %s.\n\n%s", only.Time.Format(layout), only.Text)
+		}
+		return m
+	}
+	var list strings.Builder
+	omitted := 0
+	for i, alert := range alerts {
+		omitted += alert.Omitted
+		fmt.Fprintf(&list, "\n%d. %s\n%s\n\n%s\n", i+1, alert.Subject, alert.Time.Format(layout),
+			strings.TrimSpace(alert.Text))
+	}
+	subject := fmt.Sprintf("%d security alerts from %s", len(alerts)+omitted, a.host())
+	opening := "You have " + subject + ". The oldest is listed first.\n"
+	if omitted > 0 {
+		opening += fmt.Sprintf("There were too many to keep, so this list leaves out %d of them.\n", omitted)
+	}
+	return &Mail{To: to, Subject: subject, Text: opening + list.String()}
+}
+
+// outbox decides when each account's alerts are mailed. The pause after an attempt grows whether it
+// failed or not, which gives both the backoff for retries and the digests. The schedule is in memory
+// only: after a restart everything that waits is due at once.
+type outbox struct {
+	wake chan struct{}
+
+	mu       sync.Mutex
+	accounts map[string]*alertTurn // by account ID
+}
+
+// alertTurn is the schedule of an account that has alerts, or had some lately.
+type alertTurn struct {
+	waiting  bool      // the outbox may have alerts for the account
+	attempts int       // since the account last had a quiet period
+	next     time.Time // the earliest time for another attempt
+}
+
+// openOutbox schedules the alerts that were waiting when the node stopped.
+func openOutbox(db kv.DB) (*outbox, error) {
+	o := &outbox{wake: make(chan struct{}, 1), accounts: map[string]*alertTurn{}}
+	return o, db.View(func(tx kv.Tx) error {
+		for _, key := range keysOf(tx.Bucket([]byte(outboxTable)), nil) {
+			o.note(key[:accountBytes])
+		}
+		return nil
+	})
+}
+
+// note records that an account has a new alert.
+func (o *outbox) note(account []byte) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	turn := o.accounts[string(account)]
+	if turn == nil || turn.isOver() {
+		turn = &alertTurn{}
+		o.accounts[string(account)] = turn
+	}
+	turn.waiting = true
+	select {
+	case o.wake <- struct{}{}:
+	default:
+	}
+}
+
+func (t *alertTurn) isOver() bool { return !t.waiting && time.Since(t.next) >= maxAlertPause }
+
+// takeDue returns the accounts whose turn has come, and how long it is until the next turn.
+func (o *outbox) takeDue() (due []string, pause time.Duration) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	pause = maxAlertPause
+	for account, turn := range o.accounts {
+		switch left := time.Until(turn.next); {
+		case turn.isOver():
+			delete(o.accounts, account)
+		case turn.waiting && left <= 0:
+			turn.waiting, turn.next = false, time.Now()
+			due = append(due, account)
+		case turn.waiting:
+			pause = min(pause, left)
+		}
+	}
+	return due, pause
+}
+
+// attempted schedules an account's next turn.
+func (o *outbox) attempted(account string, failed bool) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	turn := o.accounts[account]
+	turn.attempts++
+	turn.waiting = turn.waiting || failed
+	turn.next = time.Now().Add(pauseAfter(turn.attempts, maxAlertPause))
+}
+
+// runOutbox mails alerts until the courier closes and nothing more is due, or until ctx ends.
+func (a *Accounts) runOutbox(ctx context.Context) {
+	for closing := false; ctx.Err() == nil; {
+		due, pause := a.outbox.takeDue()
+		for i := 0; i < len(due) && ctx.Err() == nil; i++ {
+			err := a.mailAlerts(ctx, []byte(due[i]))
+			if err != nil && !isUndeliverable(err) {
+				a.o.Logger.Warn("an alert could not be sent and will be retried", "error", withoutAddresses(err))
+			}
+			a.outbox.attempted(due[i], err != nil)
+		}
+		if closing {
+			return
+		}
+		if len(due) > 0 {
+			continue
+		}
+		select {
+		case <-a.outbox.wake:
+		case <-time.After(pause):
+		case <-a.courier.closing.Done():
+			closing = true
+		}
+	}
+}
