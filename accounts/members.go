@@ -291,22 +291,19 @@ func (a *Accounts) forgetInvitation(tx kv.Tx, address []byte) error {
 	return invitationsTable.remove(tx, address)
 }
 
-// MailManagers queues a mail to each owner and admin of an organisation, if that exists.
+// MailManagers sends a security alert to each owner and admin of an organisation, if that exists. The
+// alerts are stored when it returns, and are mailed afterwards.
 func (a *Accounts) MailManagers(id, subject, text string) error {
-	return a.db.View(func(tx kv.Tx) error {
+	return a.db.Update(func(tx kv.Tx) error {
 		o, err := organisationsTable.get(a.keys, tx, readOrganisationID(id))
 		if o == nil || err != nil {
 			return err
 		}
 		for _, m := range o.Members {
-			person, err := accountsTable.get(a.keys, tx, m.Account)
-			if err == nil && person != nil && m.Role != RoleMember {
-				err = a.queue.add(func() (*Mail, error) { return &Mail{person.Email, subject, text}, nil })
-			}
-			if err != nil {
-				return err
+			if m.Role != RoleMember {
+				err = errors.Join(err, a.alert(tx, m.Account, subject, text))
 			}
 		}
-		return nil
+		return err
 	})
 }
