@@ -177,13 +177,16 @@ const (
 	NeedAddresses Need = "addresses" // requests from several client addresses
 	NeedAccounts  Need = "accounts"  // nodes at which people log in, and whose mails the suite reads
 	NeedPartners  Need = "partners"  // nodes with organisations, events and audit, and the plan "conformance"
+	// NeedPrivateAddresses is the user's consent to lead nodes to private and link-local addresses.
+	// A node that fails such a case connects to whichever machine has that address in its network.
+	NeedPrivateAddresses Need = "private-addresses"
 )
 
 // Needs returns all needs.
 func Needs() []Need {
 	return []Need{
 		NeedNames, NeedNodes2, NeedNodes3, NeedOperator, NeedIssuer, NeedPeer, NeedFaults, NeedAddresses, NeedAccounts,
-		NeedPartners,
+		NeedPartners, NeedPrivateAddresses,
 	}
 }
 

@@ -189,9 +189,11 @@ func compressed(w http.ResponseWriter, _ *http.Request) {
 	_, _ = packed.Write(make([]byte, 1<<20))
 }
 
+// redirected leads to a loopback address that nodes under test are not allowed to reach, so that a
+// node which follows it stays on its own machine.
 func redirected(w http.ResponseWriter, r *http.Request) {
-	private := "https://10.1.2.3" + r.URL.Path
-	http.Redirect(w, r, private, http.StatusFound) //nolint:gosec // the redirect is the misbehaviour
+	forbidden := "https://127.10.2.3:9" + r.URL.Path
+	http.Redirect(w, r, forbidden, http.StatusFound) //nolint:gosec // the redirect is the misbehaviour
 }
 
 func garbage(w http.ResponseWriter, r *http.Request) {

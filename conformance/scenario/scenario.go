@@ -82,6 +82,8 @@ type World struct {
 	// Partners says that the nodes have organisations and events, and that the plan "conformance" allows
 	// two look-ups a day.
 	Partners bool
+	// PrivateAddresses allows the cases that lead nodes to private and link-local addresses.
+	PrivateAddresses bool
 	// Addresses is a prefix of this machine's addresses for requests. Each case has its own, so
 	// that no case uses up another's quota. The zero Prefix: one address for all.
 	Addresses netip.Prefix
@@ -132,6 +134,8 @@ func (w *World) unmet(need cases.Need) string {
 		cases.NeedAddresses: {w.Addresses.IsValid(), "the suite has one address alone"},
 		cases.NeedAccounts:  {w.Mails != nil, "the nodes have no accounts for people whose mails the suite could read"},
 		cases.NeedPartners:  {w.Partners, "the nodes have no organisations, events and plans that the suite knows"},
+
+		cases.NeedPrivateAddresses: {w.PrivateAddresses, "the suite may not lead nodes to private addresses"},
 	}
 	if n, known := needs[need]; known && !n.met {
 		return n.why

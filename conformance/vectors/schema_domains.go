@@ -41,9 +41,9 @@ func (m *generator) domains() []vector {
 func (m *generator) domainFaults() []vector {
 	long := m.longZone() + "." + m.Suffix
 	return under(ruleDomain, schema, each("domain", []row{
-		{"address", "192.0.2.1", "an IPv4 address",
+		{"address", "127.0.2.1", "an IPv4 address",
 			"Addresses change hands: tomorrow another party would be responsible for the record."},
-		{"address-v6", "[2001:db8::1]", "an IPv6 address", "Addresses change hands, and cannot publish keys."},
+		{"address-v6", "[::1]", "an IPv6 address", "Addresses change hands, and cannot publish keys."},
 		{"address-short", "127.1", "an IPv4 address in its short form",
 			"The node would look up keys at itself: the sender chooses which host it contacts."},
 		{"trailing-dot", m.domain("shop") + ".", "a dot behind the domain",

@@ -81,7 +81,7 @@ func typeFaults() []vector {
 		{"host-without-dot", "shop:loyalty.earned", "an extension type of a host without a dot",
 			"A name that cannot be owned can be used by anybody."},
 		{"host-empty", ":loyalty.earned", "an extension type without a host", "The event would have no namespace."},
-		{"host-address", "192.0.2.1:loyalty.earned", "an extension type of an IP address",
+		{"host-address", "127.0.2.1:loyalty.earned", "an extension type of an IP address",
 			"Addresses change hands every day, and with them the meaning of the record."},
 		{"host-wildcard", "*.example.com:loyalty.earned", "an extension type of a wildcard",
 			"It would use the names of domains that never agreed."},

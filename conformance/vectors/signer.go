@@ -158,7 +158,7 @@ func (m *generator) refusedDrafts() []vector {
 			subject: "jane.doe@example.com", why: public},
 		{name: "subject-upper-case", title: "a subject in upper case", rule: ruleSubject,
 			subject: strings.Repeat("5A", 32), why: useless},
-		{name: "domain-address", title: "an IP address as the domain", rule: ruleDomain, domain: "192.0.2.1",
+		{name: "domain-address", title: "an IP address as the domain", rule: ruleDomain, domain: "127.0.2.1",
 			why: useless},
 		{name: "version-2", title: "a draft of version 2", rule: ruleVersion, change: replace(`"mir": 1`, `"mir": 2`),
 			why: "A signature under rules that the signer does not know may say what the issuer did not mean."},

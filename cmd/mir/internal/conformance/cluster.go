@@ -78,6 +78,9 @@ func (t *clusterTarget) offers() []cases.Need {
 	if t.partners {
 		offers = append(offers, cases.NeedPartners)
 	}
+	if t.run.privateAddresses {
+		offers = append(offers, cases.NeedPrivateAddresses)
+	}
 	return offers
 }
 
@@ -245,7 +248,7 @@ func (up *testCluster) nodeFlags(plans []peer.Plan) [][]string {
 func (up *testCluster) world() *scenario.World {
 	w := &scenario.World{
 		Names: up.names, Suffix: up.run.suffix, Seed: up.run.seed, Addresses: clientAddresses(),
-		KeysKept: clusterKeysKept, Partners: up.partners,
+		KeysKept: clusterKeysKept, Partners: up.partners, PrivateAddresses: up.run.privateAddresses,
 	}
 	for _, n := range up.cluster.State().Nodes {
 		w.Nodes = append(w.Nodes, scenario.NodeAddress{URL: n.URL, Operator: n.Operator, Domain: n.Domain})

@@ -27,6 +27,13 @@ import (
 // majority.
 const defaultClusterNodes = 3
 
+// The flag that allows cases which can make a faulty node connect to other machines, and its warning.
+const (
+	privateAddressesFlag = "risk-private-addresses"
+	privateAddressesRisk = "A node that fails them connects to other machines in its network, such as a " +
+		"cloud's metadata service, so use this only where that network is yours or the node is isolated"
+)
+
 // conformanceRun has the options of `mir conformance`.
 type conformanceRun struct {
 	cmd *cobra.Command
@@ -47,6 +54,7 @@ type conformanceRun struct {
 	dnsListen, httpsListen      string
 	caOut                       string
 	static, verbose             bool
+	privateAddresses            bool
 	parallel                    int
 	wait, timeout               time.Duration
 	output                      conformanceOutput
@@ -125,6 +133,8 @@ func (r *conformanceRun) addFlags(cmd *cobra.Command) {
 		"file, for the --node to trust")
 	f.BoolVar(&r.static, "static", false,
 		"the domains are published, as mir conformance publish wrote them, below --domain: test verdicts with them")
+	f.BoolVar(&r.privateAddresses, privateAddressesFlag, false,
+		"also run the cases that lead nodes to private and link-local addresses. "+privateAddressesRisk)
 	f.DurationVar(&r.wait, "wait", 0, "wait for the --node to answer, for up to this long, such as 30s")
 	f.DurationVar(&r.timeout, "timeout", conformance.DefaultTimeout, "end the run after this long, and report what ran")
 	f.IntVar(&r.parallel, "parallel", conformance.DefaultParallel,

@@ -110,6 +110,7 @@ func (t *nodesTarget) offers() []cases.Need {
 		{cases.NeedOperator, t.nodes[0].Operator != ""},
 		{cases.NeedIssuer, t.nodes[0].Operator != "" || t.issuer != nil},
 		{cases.NeedAddresses, t.addresses.IsValid()},
+		{cases.NeedPrivateAddresses, t.run.privateAddresses},
 	} {
 		if offer.is {
 			offers = append(offers, offer.need)
@@ -124,6 +125,7 @@ func (t *nodesTarget) open(
 	closeNames := func() error { return nil }
 	world := &scenario.World{
 		Nodes: t.nodes, Suffix: t.run.suffix, Seed: t.run.seed, Issuer: t.issuer, Addresses: t.addresses,
+		PrivateAddresses: t.run.privateAddresses,
 	}
 	if t.run.dnsListen != "" {
 		served, err := t.serveNames()

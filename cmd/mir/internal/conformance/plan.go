@@ -145,6 +145,7 @@ var offerHints = map[cases.Need]string{
 	cases.NeedAccounts:  "only with --cluster, of nodes that have the settings accounts.*: people may log in, a choice",
 	cases.NeedPartners: "only with --cluster, of nodes that have the setting issuers.tiers: organisations and events, " +
 		"a choice",
+	cases.NeedPrivateAddresses: "add --" + privateAddressesFlag + ". " + privateAddressesRisk,
 }
 
 // report prints which cases will run, and why others will not.
