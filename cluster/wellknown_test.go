@@ -77,7 +77,7 @@ func TestWellKnownAnswers(t *testing.T) {
 	names, dir := startNames(t, time.Now)
 	publish(t, dir, "bare.test", func(d *cluster.Domain) { d.Records = []string{"www CNAME bare.test."} })
 	publish(t, dir, "odd.test", func(d *cluster.Domain) {
-		d.Document = &cluster.Document{Status: 302, ContentType: "text/html", Location: "http://10.0.0.1/", Body: "elsewhere"}
+		d.Document = &cluster.Document{Status: 302, ContentType: "text/html", Location: "http://127.10.0.1/", Body: "elsewhere"}
 	})
 	client := browser(t, names, nil)
 	for url, want := range map[string]string{
@@ -92,7 +92,7 @@ func TestWellKnownAnswers(t *testing.T) {
 		}
 	}
 	answer, _ := get(t, client, "https://odd.test/.well-known/mir.json")
-	if answer.Header.Get("Location") != "http://10.0.0.1/" || answer.Header.Get("Content-Type") != "text/html" {
+	if answer.Header.Get("Location") != "http://127.10.0.1/" || answer.Header.Get("Content-Type") != "text/html" {
 		t.Errorf("headers %v", answer.Header)
 	}
 	if _, err := client.Get("https://nobody.test/.well-known/mir.json"); err == nil {

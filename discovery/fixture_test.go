@@ -27,7 +27,7 @@ import (
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 var (
-	loopback4 = netip.MustParsePrefix("127.0.0.0/8")
+	loopback4 = netip.MustParsePrefix("127.0.0.0/9") // the upper half stands for forbidden addresses
 	loopback6 = netip.MustParsePrefix("::1/128")
 )
 

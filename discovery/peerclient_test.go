@@ -61,7 +61,7 @@ func TestPeerClient(t *testing.T) {
 	w.web.handle("moved.example", func(rw http.ResponseWriter, r *http.Request) {
 		http.Redirect(rw, r, fmt.Sprintf("https://node.example:%d/", w.web.port), http.StatusFound)
 	})
-	w.Set("inside.example", "60 IN A 10.0.0.1")
+	w.Set("inside.example", "60 IN A 127.200.0.1")
 
 	c := w.peerClient(t, nil, discovery.PeerOptions{})
 	for range 3 {

@@ -24,7 +24,7 @@ func TestChannels(t *testing.T) {
 	w.publishDocument("differ.example", b)
 	w.Set("none.example", "300 IN A 127.0.0.1")
 	w.publishDNS("refused.example", a)
-	w.Set("refused.example", "300 IN A 10.0.0.1")
+	w.Set("refused.example", "300 IN A 127.200.0.1")
 	dnsOnly, webOnly := []protocol.Channel{protocol.DNS}, []protocol.Channel{protocol.WellKnown}
 	for _, c := range []struct {
 		domain    string

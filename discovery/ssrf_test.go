@@ -15,24 +15,19 @@ import (
 	"mirnode/internal/tlstest"
 )
 
-// inward has private addresses to which a domain may point. reached: with the ranges allowed, the
-// address leads to the test's listeners on loopback, so that the test would notice a connection.
+// inward has forbidden addresses to which a domain may point, and the ranges that allow them. Each
+// leads to the test's own listeners, so a broken guard is noticed and reaches no other machine. The
+// tests of package guard check all other ranges without opening a socket.
 var inward = []struct {
 	name, record, literal string
 	allow                 []string
-	reached               bool
 }{
-	{"loopback", "A 127.0.0.1", "127.0.0.1", []string{"127.0.0.0/8"}, true},
-	{"loopback-far", "A 127.8.8.8", "127.8.8.8", []string{"127.0.0.0/8"}, true},
-	{"unspecified", "A 0.0.0.0", "0.0.0.0", []string{"0.0.0.0/8"}, true},
-	{"loopback6", "AAAA ::1", "[::1]", []string{"::1/128"}, true},
-	{"unspecified6", "AAAA ::", "[::]", []string{"::/128"}, true},
-	{"mapped", "AAAA ::ffff:127.0.0.1", "[::ffff:127.0.0.1]", []string{"::ffff:127.0.0.0/104", "127.0.0.0/8"}, true},
-	{"compatible", "AAAA ::127.0.0.1", "[::127.0.0.1]", nil, false},
-	{"private", "A 10.0.0.1", "10.0.0.1", nil, false},
-	{"metadata", "A 169.254.169.254", "169.254.169.254", nil, false},
-	{"nat64", "AAAA 64:ff9b::7f00:1", "[64:ff9b::7f00:1]", nil, false},
-	{"6to4", "AAAA 2002:7f00:1::", "[2002:7f00:1::]", nil, false},
+	{"loopback", "A 127.0.0.1", "127.0.0.1", []string{"127.0.0.0/8"}},
+	{"loopback-far", "A 127.8.8.8", "127.8.8.8", []string{"127.0.0.0/8"}},
+	{"unspecified", "A 0.0.0.0", "0.0.0.0", []string{"0.0.0.0/8"}},
+	{"loopback6", "AAAA ::1", "[::1]", []string{"::1/128"}},
+	{"unspecified6", "AAAA ::", "[::]", []string{"::/128"}},
+	{"mapped", "AAAA ::ffff:127.0.0.1", "[::ffff:127.0.0.1]", []string{"::ffff:127.0.0.0/104", "127.0.0.0/8"}},
 }
 
 // inside listens on one port of all loopback addresses, IPv4 and IPv6.
@@ -80,9 +75,6 @@ func TestInwardDomains(t *testing.T) {
 		t.Fatalf("%d connections to private addresses", n)
 	}
 	for _, c := range inward {
-		if !c.reached {
-			continue
-		}
 		open := w.discoverer(t, func(cfg *discovery.Config) { cfg.AllowRanges, cfg.WellKnownPort = prefixes(c.allow), inside.port })
 		report, err := open.Keys(t.Context(), c.name+".example")
 		if err != nil || report.WellKnown.Status != discovery.StatusOK {
@@ -137,7 +129,7 @@ func TestInwardRedirects(t *testing.T) {
 func TestMixedAddresses(t *testing.T) {
 	w := newFixture(t)
 	inside := newInside(t, w)
-	w.Set("mixed.example", "60 IN A 10.0.0.1", "60 IN A 127.0.0.1", "60 IN A 127.7.7.7", "60 IN AAAA ::1")
+	w.Set("mixed.example", "60 IN A 127.10.0.1", "60 IN A 127.0.0.1", "60 IN A 127.7.7.7", "60 IN AAAA ::1")
 	inside.handle("mixed.example", func(rw http.ResponseWriter, r *http.Request) {
 		if at := r.Context().Value(http.LocalAddrContextKey).(net.Addr).String(); !strings.Contains(at, "127.7.7.7") {
 			t.Errorf("connected to %s", at)

@@ -41,7 +41,7 @@ func listenLoopback(t *testing.T, source netip.Addr) *transport {
 // from the given address.
 func TestTransportRules(t *testing.T) {
 	a, b := listenLoopback(t, netip.MustParseAddr("127.0.3.3")), listenLoopback(t, netip.Addr{})
-	for _, to := range []string{"127.9.0.1:1", "10.0.0.1:1", "169.254.169.254:80", "[::1]:1", "localhost:1", "nonsense"} {
+	for _, to := range []string{"127.9.0.1:1", "127.200.0.1:1", "[::1]:1", "localhost:1", "nonsense"} {
 		if _, err := a.WriteToAddress([]byte("x"), memberlist.Address{Addr: to}); !errors.Is(err, errForbidden) {
 			t.Errorf("a packet to %s: %v", to, err)
 		}
@@ -133,13 +133,13 @@ func TestDelegate(t *testing.T) {
 		taken bool
 		wakes bool
 	}{
-		"ourselves":          {member("node1.test", "10.0.0.1"), true, false},
+		"ourselves":          {member("node1.test", "127.200.0.1"), true, false},
 		"a peer":             {member("node2.test", "127.0.0.1", good...), true, false},
 		"a peer's other one": {member("node2.test", "127.0.0.1", other...), false, true},
 		"no metadata":        {member("node2.test", "127.0.0.1"), false, true},
 		"too much of it":     {member("node2.test", "127.0.0.1", append(good, 0)...), false, true},
 		"an unknown node":    {member("node3.test", "127.0.0.1", good...), false, true},
-		"inside":             {member("node2.test", "10.0.0.1", good...), false, false},
+		"inside":             {member("node2.test", "127.200.0.1", good...), false, false},
 		"no address":         {&memberlist.Node{Name: "node2.test", Meta: good}, false, false},
 	} {
 		known.woken = nil

@@ -44,7 +44,7 @@ func newNames(t *testing.T) *names {
 		}
 	})
 	return &names{t: t, dir: dir, args: []string{"--resolver", "udp://" + served.DNS().String(), "--ca-file", served.CAFile(),
-		"--allow-range", "127.0.0.0/8", "--well-known-port", fmt.Sprint(served.WellKnown().Port())}}
+		"--allow-range", "127.0.0.0/9", "--well-known-port", fmt.Sprint(served.WellKnown().Port())}}
 }
 
 func (n *names) publish(domain string, change func(*cluster.Domain)) {
@@ -259,7 +259,7 @@ func TestDomainCheckOfTimesAndKeys(t *testing.T) {
 		}, []string{"--key", path}, 1, []string{"fail  https://", "your key is not in DNS"}},
 		{"a private address", func(d *cluster.Domain) {
 			onlyIn(protocol.DNS)(d)
-			d.Addresses = []netip.Addr{netip.MustParseAddr("10.0.0.1")}
+			d.Addresses = []netip.Addr{netip.MustParseAddr("127.200.0.1")} // outside the allowed range
 		}, nil, 1, []string{"--allow-range 10.0.0.0/8"}},
 		{"a short life", func(d *cluster.Domain) {
 			d.Records = []string{`_mir-key 1 TXT "` + protocol.KeyRecord(publicOf(seededKey(7))) + `"`}

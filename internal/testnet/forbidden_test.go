@@ -15,7 +15,7 @@ import (
 // A node that connects to a forbidden address gets a valid certificate and the domain's document,
 // and every connection is counted, even a silent one.
 func TestForbidden(t *testing.T) {
-	n, err := testnet.Start(testnet.Options{Suffix: "conformance.test", Address: netip.MustParseAddr("192.0.2.1")})
+	n, err := testnet.Start(testnet.Options{Suffix: "conformance.test", Address: netip.MustParseAddr("127.0.2.1")})
 	if err != nil {
 		t.Fatal(err)
 	}
