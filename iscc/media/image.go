@@ -29,9 +29,8 @@ func ImageCode(file io.ReaderAt) (iscc.Code, error) {
 	if err != nil {
 		return iscc.Code{}, err
 	}
-	if size.Width < 1 || size.Height < 1 || size.Width > MaxPixels/size.Height || max(size.Width, size.Height) > 1<<16 {
-		return iscc.Code{}, fmt.Errorf("it has %d by %d pixels, and at most %d million are read, 65,536 a side",
-			size.Width, size.Height, MaxPixels/1_000_000)
+	if err := checkSize(file, size.Width, size.Height); err != nil {
+		return iscc.Code{}, err
 	}
 	picture, _, err := image.Decode(whole())
 	if err != nil {

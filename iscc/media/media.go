@@ -43,6 +43,9 @@ func fileImageCode(path string) (iscc.Code, error) {
 	}
 	defer file.Close() //nolint:errcheck // it was only read
 	c, err := ImageCode(file)
+	if errors.Is(err, errTooLarge) {
+		return c, err
+	}
 	if err != nil {
 		return c, fmt.Errorf("it is no whole, plain JPEG, PNG, WebP, GIF, TIFF or BMP (%w). If it is cut off, get it "+
 			"again; other pictures may work in a browser", err)

@@ -1,0 +1,43 @@
+package media
+
+import (
+	"errors"
+	"fmt"
+	"io"
+)
+
+// A decoder allocates the whole picture as soon as it has read the header, so a header alone can
+// exhaust the memory. Large pictures are therefore checked first.
+const (
+	// uncheckedPixels is the size up to which a picture is simply decoded.
+	uncheckedPixels = 16_000_000
+	// bytesPerPixel is the most memory that decoding takes: that of a progressive JPEG.
+	bytesPerPixel = 16
+	// maxPixelsPerByte is the best compression of a picture that shows anything. A blank
+	// black-and-white PNG reaches about twice as much.
+	maxPixelsPerByte = 4096
+)
+
+// errTooLarge is wrapped by the errors about pictures that are not decoded because of their size.
+var errTooLarge = errors.New("the picture is too large to read")
+
+// checkSize returns an error that wraps errTooLarge if a picture of this size must not be decoded.
+func checkSize(file io.ReaderAt, width, height int) error {
+	refuse := func(format string, args ...any) error {
+		return fmt.Errorf("%w: it declares %d by %d pixels, %s", errTooLarge, width, height, fmt.Sprintf(format, args...))
+	}
+	if width < 1 || height < 1 || width > MaxPixels/height || max(width, height) > 1<<16 {
+		return refuse("and the limit is %d million pixels and 65,536 on each side", MaxPixels/1_000_000)
+	}
+	pixels := int64(width) * int64(height)
+	if pixels <= uncheckedPixels {
+		return nil
+	}
+	if n, _ := file.ReadAt(make([]byte, 1), pixels/maxPixelsPerByte); n == 0 {
+		return refuse("but the file is far too short to hold them")
+	}
+	if needed := pixels * bytesPerPixel; !mayAllocate(needed) {
+		return refuse("which can take %d MB of memory, more than this process is allowed to use", needed/1_000_000)
+	}
+	return nil
+}
