@@ -41,6 +41,7 @@ func NewHashCommand() *cobra.Command {
 // hashAll hashes small files on all processors, and others one by one, with their progress.
 func hashAll(cmd *cobra.Command, names []string) (failed error) {
 	out, asJSON := bufio.NewWriter(cmd.OutOrStdout()), cli.WantsJSON(cmd)
+	_, onTerminal := cli.Terminal(cmd.OutOrStdout())
 	err := cli.InOrder(cmd.Context(), 4*runtime.GOMAXPROCS(0), func(give func(func() []*artifact) error) error {
 		for block := range slices.Chunk(names, 256) {
 			if err := give(func() []*artifact { return hashSmall(block) }); err != nil {
@@ -61,7 +62,7 @@ func hashAll(cmd *cobra.Command, names []string) (failed error) {
 				cli.Note(cmd, "warning: %s %s", a.path, a.placeholder)
 			}
 			if !asJSON {
-				printHash(out, a.hash, a.path)
+				printHash(out, a.hash, a.path, onTerminal)
 			} else if err := cli.PrintJSON(cmd, hashed{a.hash, strings.ToValidUTF8(a.path, "\uFFFD")}); err != nil {
 				return err
 			}
@@ -128,12 +129,16 @@ func readSmall(name string, buffer []byte) []byte {
 }
 
 // printHash writes a line like sha256sum: a name with a line break or a backslash is escaped and
-// marked.
-func printHash(out io.Writer, sum, name string) {
+// marked. On a terminal, the other control characters are escaped too; a pipe gets them unchanged, so
+// that `sha256sum --check` finds the file.
+func printHash(out io.Writer, sum, name string, onTerminal bool) {
 	bom := ""
 	if strings.ContainsAny(name, "\\\n\r") {
 		bom = `\`
 		name = strings.NewReplacer(`\`, `\\`, "\n", `\n`, "\r", `\r`).Replace(name)
+	}
+	if onTerminal {
+		name = cli.Printable(name)
 	}
 	fmt.Fprintf(out, "%s%s  %s\n", bom, sum, name)
 }

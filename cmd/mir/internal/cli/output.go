@@ -17,14 +17,14 @@ import (
 // PrintJSON prints a command's result as one line of JSON.
 func PrintJSON(cmd *cobra.Command, v any) error { return WriteJSON(cmd.OutOrStdout(), v) }
 
-// WriteJSON writes a value as one line of JSON.
+// WriteJSON writes a value as one line of JSON. On a terminal, characters that would control it
+// are written as JSON escapes.
 func WriteJSON(w io.Writer, v any) error {
 	line, err := strictjson.Marshal(v)
 	if err != nil {
 		return err
 	}
-	_, err = w.Write(append(line, '\n'))
-	return err
+	return WriteData(w, append(line, '\n'))
 }
 
 // Print prints a command's result as text. Arguments that are text are made printable.
