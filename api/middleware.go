@@ -21,7 +21,7 @@ var (
 	noReferrer   = []string{"no-referrer"}
 	anyOrigin    = []string{"*"}
 	exposed      = []string{"Age, ETag, Link, Location, RateLimit, RateLimit-Policy, Retry-After, X-Request-Id"}
-	allowHeaders = []string{"Accept, Content-Type, If-None-Match, Last-Event-ID, X-Api-Key"}
+	allowHeaders = []string{"Accept, Content-Type, Idempotency-Key, If-None-Match, Last-Event-ID, X-Api-Key"}
 	maxAge       = []string{"86400"}
 
 	acceptEncoding = []string{"Accept-Encoding"}

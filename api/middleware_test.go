@@ -75,6 +75,25 @@ func TestPreflight(t *testing.T) {
 	}
 }
 
+// A page on another site can send every request header that the OpenAPI document describes.
+func TestPreflightAllowsDocumentedHeaders(t *testing.T) {
+	f := newFixture(t)
+	for path, item := range loadDocument(t, f.api).Paths.Map() {
+		for _, operation := range item.Operations() {
+			for _, parameter := range operation.Parameters {
+				if parameter.Value.In != "header" {
+					continue
+				}
+				w := f.do(t, request("OPTIONS", "/events", "", "Origin", "https://app.example",
+					"Access-Control-Request-Method", "POST", "Access-Control-Request-Headers", parameter.Value.Name))
+				if allowed := w.Header().Get("Access-Control-Allow-Headers"); !strings.Contains(allowed, parameter.Value.Name) {
+					t.Errorf("%s takes %s, but browsers may send only %s", path, parameter.Value.Name, allowed)
+				}
+			}
+		}
+	}
+}
+
 func TestHead(t *testing.T) {
 	f := newFixture(t)
 	server := httptest.NewServer(f.api.Handler())

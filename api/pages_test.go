@@ -47,6 +47,16 @@ func TestStatesCountEachFile(t *testing.T) {
 	answered(t, "two more", f.post(t, "/assertions/states", body), 429)
 }
 
+// A file's QR code holds only a link, so it is drawn even when nothing can be looked up.
+func TestQRCodeNeedsNoLookUp(t *testing.T) {
+	f := newFixture(t)
+	id := f.publisher(t, "News").asserts(t, "ISSUED_BY", file("x"))
+	byID := f.get(t, "/a/"+id+"/qr.svg").Body.String()
+	must(t, f.store.Close())
+	answered(t, "the page", f.get(t, "/a/"+file("x")), 503)
+	answered(t, "the code", f.get(t, "/a/"+file("x")+"/qr.svg"), 200, "<svg", byID)
+}
+
 func TestContact(t *testing.T) {
 	answered(t, "none", newFixture(t).get(t, "/.well-known/security.txt"), 404)
 	f := newFixture(t, with(func(o *api.Options) { o.Contact = "mailto:ops@node.example" }))

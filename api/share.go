@@ -32,8 +32,9 @@ type shared struct {
 	only   string // the ID of the assertion by which the file was named; "" for none
 }
 
-// findShared ignores unknown parameters: social networks add their own to links.
-func (a *API) findShared(c *gin.Context) (*shared, error) {
+// findNamed finds the claim or the file that a link names, without looking the file up. It ignores
+// unknown parameters, because social networks add their own to links.
+func (a *API) findNamed(c *gin.Context) (*shared, error) {
 	ctx := c.Request.Context()
 	s := &shared{Share: pages.Share{Site: a.site(c), ID: pages.FindID(cmp.Or(c.Param("id"), c.Query("hash")))}}
 	if s.ID == "" {
@@ -59,8 +60,17 @@ func (a *API) findShared(c *gin.Context) (*shared, error) {
 		}
 		s.only, s.ID = s.ID, one.Assertion.ArtifactHash
 	}
+	return s, nil
+}
+
+// findShared finds what a link names and, for a file, what is asserted about it.
+func (a *API) findShared(c *gin.Context) (*shared, error) {
+	s, err := a.findNamed(c)
+	if err != nil || s.claim != nil {
+		return s, err
+	}
 	artifact, _ := parseHash(s.ID)
-	answer, err := a.Assertions.AppendLookup(ctx, nil, artifact, c.Query("cursor"))
+	answer, err := a.Assertions.AppendLookup(c.Request.Context(), nil, artifact, c.Query("cursor"))
 	if err == nil {
 		err = json.Unmarshal(answer, &s.lookup)
 	}
@@ -115,7 +125,13 @@ func (a *API) lookUpOrShare(c *gin.Context) error {
 
 // qrCode is GET /a/{id}/qr.svg.
 func (a *API) qrCode(c *gin.Context) error {
-	return a.writeShared(c, "image/svg+xml", (*shared).AppendQR)
+	return a.writePage(c, []string{"image/svg+xml"}, manyReserve, func(_ context.Context, b []byte) ([]byte, error) {
+		s, err := a.findNamed(c)
+		if err != nil {
+			return b, err
+		}
+		return s.AppendQR(b)
+	})
 }
 
 // preview is GET /a/{id}/preview.png.
