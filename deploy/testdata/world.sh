@@ -25,8 +25,7 @@ certificate() { openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -n
 certificate -subj /CN=authority -keyout /opt/ca.key -out /usr/local/share/ca-certificates/test.crt
 chmod 644 /opt/ca.key
 cat /usr/local/share/ca-certificates/test.crt >>/etc/ssl/certs/ca-certificates.crt
-cat >/opt/Caddyfile <<END
-{
+cat >/opt/caddy-options <<END
 	local_certs
 	skip_install_trust
 	pki {
@@ -37,13 +36,14 @@ cat >/opt/Caddyfile <<END
 			}
 		}
 	}
-}
-import /etc/caddy/Caddyfile
-peer.example {
-	reverse_proxy 127.0.0.1:8082
-}
 END
-dropin caddy 'ExecStart=\nExecStart=/usr/bin/caddy run --config /opt/Caddyfile'
+# Caddy runs the operator's file, with those options added to its global ones, and with the peer's site.
+cat >/opt/caddy <<'END'
+sed '/^{$/r /opt/caddy-options' /etc/caddy/Caddyfile >/tmp/Caddyfile
+printf 'peer.example {\nreverse_proxy 127.0.0.1:8082\n}\n' >>/tmp/Caddyfile
+exec caddy run --config /tmp/Caddyfile
+END
+dropin caddy 'ExecStart=\nExecStart=/bin/sh /opt/caddy'
 # Nobody types as fast as this script.
 QUICK="MIR_ALLOW_RANGES=$MIR_ALLOW_RANGES MIR_DISCOVERY_REFETCH_AGE=1ms MIR_DISCOVERY_REFETCH_BURST=100"
 dropin mirnode "Environment=$QUICK\n[Unit]\nStartLimitIntervalSec=0"
