@@ -8,6 +8,8 @@ VERSION       ?= $(shell scripts/version)
 # gin's MessagePack, which no route uses, is a quarter of a first build.
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -tags=nomsgpack
 RELEASE       := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "-X mirnode/internal/version.release=$(VERSION)"
+# Tests run without any network but loopback. Only those that install packages stay outside.
+ISOLATED      := scripts/loopback-only
 
 .PHONY: help test deps build install deb dist lint fuzz bench simulate soak mutants clean
 
@@ -16,7 +18,8 @@ help: ## list the targets
 
 test: deps ## install what the tests need, then run them all with the race detector; `make lint` runs vet
 	CGO_ENABLED=0 $(GO) build -trimpath -o bin/test/mir ./cmd/mir
-	TEST_PROGRAM=$(CURDIR)/bin/test/mir $(GO) test -race -vet=off -p 3 -timeout 12m ./...
+	TEST_PROGRAM=$(CURDIR)/bin/test/mir $(ISOLATED) $(GO) test -race -vet=off -p 3 -timeout 12m $$($(GO) list ./... | grep -v /deploy$$)
+	TEST_PROGRAM=$(CURDIR)/bin/test/mir $(GO) test -vet=off -timeout 12m ./deploy
 
 deps: ## install the real parts that the tests run: bind9, unbound, Chromium, a C compiler for the race detector
 	@scripts/test-deps
@@ -51,16 +54,16 @@ bench: ## measure the speeds in docs/performance.md (some fifteen minutes)
 simulate: ## simulate gossip among a thousand nodes at 5 and 20 records/s (about a minute)
 	$(GO) run ./cmd/mir bench simulate
 
-soak: ## play a thousand faults of machines, disks, clocks and operators (over an hour; goes on where it was stopped)
-	$(GO) test -count=1 -timeout 0 -run '^TestSoak$$' -v ./federation -soak-faults 1000 -soak-state "$(CURDIR)/.soak.json"
-	$(GO) test -count=1 -timeout 0 -run SoakOnPostgres -v ./federation -soak-faults 200 -soak-state "$(CURDIR)/.soak-postgres.json"
-	$(GO) test -count=1 -timeout 0 ./store -thorough -rapid.checks 300
-	$(GO) test -count=1 -timeout 0 -run RandomLogs ./gossip/mirror -rapid.checks 300
-	$(GO) test -count=1 -timeout 0 -run 'UnderFire|OnPostgres' ./node -kills 200 -suite
+soak: deps ## play a thousand faults of machines, disks, clocks and operators (over an hour; goes on where it was stopped)
+	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run '^TestSoak$$' -v ./federation -soak-faults 1000 -soak-state "$(CURDIR)/.soak.json"
+	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run SoakOnPostgres -v ./federation -soak-faults 200 -soak-state "$(CURDIR)/.soak-postgres.json"
+	$(ISOLATED) $(GO) test -count=1 -timeout 0 ./store -thorough -rapid.checks 300
+	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run RandomLogs ./gossip/mirror -rapid.checks 300
+	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run 'UnderFire|OnPostgres' ./node -kills 200 -suite
 	@rm -f .soak.json .soak-postgres.json
 
-mutants: ## run the whole conformance suite against every mutant and write the matrix to bin/mutants.json (takes long: a whole run for each)
-	$(GO) run ./conformance/mutants/matrix
+mutants: deps ## run the whole conformance suite against every mutant and write the matrix to bin/mutants.json (takes long: a whole run for each)
+	$(ISOLATED) $(GO) run ./conformance/mutants/matrix
 
 clean: ## remove what make built
 	rm -rf bin dist .tools

@@ -31,7 +31,8 @@ func TestOwnModule(t *testing.T) {
 	}
 	script := "go mod init example.com/shop\n" + strings.ReplaceAll(commands[1], "/src/mirnode", source) + "go run -mod=vendor . " + resolver
 	run := exec.CommandContext(t.Context(), "sh", "-eu", "-c", script)
-	run.Dir, run.Env = dir, append(os.Environ(), "MIR_NODE="+nodeURL)
+	// The modules come from the cache that this module has filled and verified, so no network is needed.
+	run.Dir, run.Env = dir, append(os.Environ(), "MIR_NODE="+nodeURL, "GOSUMDB=off", "GOPROXY=off")
 	run.Stdin = strings.NewReader(string(signClaim("of another module").Raw()))
 	if out, err := run.CombinedOutput(); err != nil || !strings.Contains(string(out), "\nACCEPT claim_") {
 		t.Errorf("%v\n%s", err, out)
