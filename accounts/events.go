@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"mirnode/internal/untrusted"
 	"mirnode/store/kv"
 )
 
@@ -72,6 +73,7 @@ func eventKey(id []byte, number uint64) []byte {
 func (a *Accounts) Events(s *Session) (all []Event, _ error) {
 	err := a.db.View(func(tx kv.Tx) error {
 		return eventsTable.each(a.keys, tx, s.account, func(_ []byte, e *Event) error {
+			e.Detail = untrusted.Name(e.Detail) // it may quote a name that an earlier version accepted
 			all = append(all, *e)
 			return nil
 		})

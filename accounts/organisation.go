@@ -7,9 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
+	"mirnode/internal/untrusted"
 	"mirnode/store/kv"
 )
 
@@ -51,13 +50,6 @@ type member struct {
 	Since   time.Time `json:"since"`
 }
 
-// invitedTo is an invitation by mail. The invitation of the address names the organisation too.
-type invitedTo struct {
-	Email   string    `json:"email"`
-	Role    Role      `json:"role"`
-	Expires time.Time `json:"expires"`
-}
-
 // Organisation is a group of people who share issuers.
 type Organisation struct {
 	ID      string // org_ and 32 hex digits
@@ -86,7 +78,9 @@ type Invitation struct {
 }
 
 func (o *organisation) shown(id []byte, role Role) *Organisation {
-	return &Organisation{ID: organisationPrefix + hex.EncodeToString(id), Name: o.Name, Created: o.Created, Role: role}
+	return &Organisation{
+		ID: organisationPrefix + hex.EncodeToString(id), Name: untrusted.Name(o.Name), Created: o.Created, Role: role,
+	}
 }
 
 // role returns the role of an account; "" if it is no member.
@@ -104,19 +98,6 @@ func (o *organisation) member(account []byte) int {
 // hasOtherOwner reports whether somebody else than an account owns the organisation.
 func (o *organisation) hasOtherOwner(account []byte) bool {
 	return slices.ContainsFunc(o.Members, func(m member) bool { return m.Role == RoleOwner && !bytes.Equal(m.Account, account) })
-}
-
-func checkOrganisationName(name string) (string, error) {
-	name = strings.TrimSpace(name)
-	switch {
-	case name == "":
-		return "", refuse(Invalid, "", "the organisation needs a name")
-	case !utf8.ValidString(name) || strings.ContainsFunc(name, unicode.IsControl):
-		return "", refuse(Invalid, "write it in one line", "the name has control characters")
-	case utf8.RuneCountInString(name) > MaxOrganisationName:
-		return "", refuse(Invalid, "", "the name has more than %d characters", MaxOrganisationName)
-	}
-	return name, nil
 }
 
 // readOrganisationID returns nil for what is no ID.
@@ -188,7 +169,10 @@ func (a *Accounts) Organisations(s *Session) (in, invited []Organisation, _ erro
 		if err == nil && asked != nil {
 			ids = slices.Concat(ids, asked.Organisations)
 		}
-		for _, id := range ids {
+		for at, id := range ids {
+			if slices.ContainsFunc(ids[:at], func(earlier []byte) bool { return bytes.Equal(earlier, id) }) {
+				continue // a member still has an invitation to another form of the address
+			}
 			o, err := organisationsTable.get(a.keys, tx, id)
 			if err != nil {
 				return err
@@ -198,7 +182,7 @@ func (a *Accounts) Organisations(s *Session) (in, invited []Organisation, _ erro
 			}
 			if role := o.role(s.account); role != "" {
 				in = append(in, *o.shown(id, role))
-			} else if o.invitation(a.keys, owner.Email, a.o.Now()) >= 0 {
+			} else if o.invitation(owner.Email, a.o.Now()) >= 0 {
 				invited = append(invited, *o.shown(id, ""))
 			}
 		}
@@ -230,7 +214,7 @@ func (a *Accounts) Organisation(s *Session, id string) (shown *Organisation, _ e
 		}
 		for _, i := range o.Invited {
 			if a.o.Now().Before(i.Expires) {
-				shown.Invited = append(shown.Invited, Invitation(i))
+				shown.Invited = append(shown.Invited, Invitation{i.Email, i.grants(), i.Expires})
 			}
 		}
 		return nil
@@ -253,7 +237,7 @@ func (a *Accounts) organisationOf(tx kv.Tx, s *Session, id string, need Role) (r
 	}
 	if slices.Index(roles, o.role(s.account)) > slices.Index(roles, need) {
 		return nil, nil, refuse(Forbidden, "ask an owner", "you are %s of %s, and this needs the role %s",
-			o.role(s.account), o.Name, need)
+			o.role(s.account), untrusted.Name(o.Name), need)
 	}
 	return raw, o, nil
 }

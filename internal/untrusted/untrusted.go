@@ -5,6 +5,8 @@ package untrusted
 import (
 	"strconv"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 )
 
 // Cut returns at most so many bytes of a text, and marks the cut. It cuts between characters.
@@ -32,4 +34,22 @@ func Quote(s string) string {
 		s = s[:most] + "..."
 	}
 	return strconv.QuoteToASCII(s)
+}
+
+// IsPlain reports whether a text is valid UTF-8 without control characters, line separators and
+// bidirectional controls. It allows the joiners that some scripts and emoji need.
+func IsPlain(s string) bool { return utf8.ValidString(s) && !strings.ContainsFunc(s, isControl) }
+
+// Name returns a stored name for display, with U+FFFD for each character that [IsPlain] refuses.
+func Name(s string) string {
+	return strings.Map(func(r rune) rune {
+		if isControl(r) {
+			return utf8.RuneError
+		}
+		return r
+	}, s)
+}
+
+func isControl(r rune) bool {
+	return unicode.IsControl(r) || unicode.In(r, unicode.Bidi_Control, unicode.Zl, unicode.Zp)
 }
