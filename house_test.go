@@ -47,7 +47,7 @@ var layout = []struct {
 	{"issuers", []string{"internal/strictjson", "protocol", "store"}},
 	{"hosted", []string{"internal/secret", "internal/strictjson", "internal/untrusted", "protocol", "store", "issuers"}},
 	{"events", []string{"internal/masterkey", "internal/nearest", "internal/userid", "protocol"}},
-	{"accounts", []string{"internal/masterkey", "internal/strictjson", "store"}},
+	{"accounts", []string{"internal/masterkey", "internal/strictjson", "internal/untrusted", "store"}},
 	{"assertions", []string{"iscc", "internal/secret", "internal/strictjson", "internal/nearest", "internal/untrusted", "protocol", "verifier", "translog", "store", "issuers", "hosted"}},
 	{"gossip", []string{"internal/strictjson", "internal/untrusted", "protocol", "discovery", "verifier", "translog", "store"}},
 	{"audit", []string{"internal/strictjson", "protocol", "translog", "store", "client"}},

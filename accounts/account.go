@@ -44,21 +44,9 @@ func parseAddress(text string) (string, error) {
 	return text, nil
 }
 
-// addressKey is the keyed hash by which an account is found. Of the letters only the case of ASCII is
-// folded: other foldings make different people's addresses equal.
-func (k *keys) addressKey(email string) []byte {
-	folded := strings.Map(func(r rune) rune {
-		if 'A' <= r && r <= 'Z' {
-			return r + 'a' - 'A'
-		}
-		return r
-	}, email)
-	return keyedHash(k.address, folded)
-}
-
 // find returns the ID of the address's account, and the account; nil if it has none.
 func (a *Accounts) find(tx kv.Tx, email string) (id []byte, _ *account, _ error) {
-	known, err := addressesTable.get(a.keys, tx, a.keys.addressKey(email))
+	known, err := addressesTable.get(a.keys, tx, a.accountKey(tx, email))
 	if known == nil || err != nil {
 		return nil, nil, err
 	}

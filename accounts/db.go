@@ -117,7 +117,7 @@ func (a *Accounts) prepare() error {
 		}
 		if former != nil {
 			if former == a.keys {
-				return nil
+				return a.migrateAddresses(tx)
 			}
 			return a.reseal(tx, former)
 		}

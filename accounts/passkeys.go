@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	webauthnprotocol "github.com/go-webauthn/webauthn/protocol"
 	"github.com/go-webauthn/webauthn/webauthn"
 
+	"mirnode/internal/untrusted"
 	"mirnode/store/kv"
 )
 
@@ -213,8 +213,8 @@ func (a *Accounts) AddPasskey(s *Session, ceremony, name string, answer []byte) 
 	if name = strings.TrimSpace(name); name == "" {
 		name = s.Device
 	}
-	if !utf8.ValidString(name) || utf8.RuneCountInString(name) > MaxPasskeyName {
-		return nil, refuse(Invalid, "", "a passkey's name has at most %d characters", MaxPasskeyName)
+	if err := checkName(name, MaxPasskeyName); err != nil {
+		return nil, err
 	}
 	data, ok := a.ceremonies.take(ceremony, a.o.Now())
 	if !ok {
@@ -252,7 +252,9 @@ func (a *Accounts) AddPasskey(s *Session, ceremony, name string, answer []byte) 
 }
 
 func (k *passkey) shown(key []byte) *Passkey {
-	return &Passkey{ID: hex.EncodeToString(key[accountBytes:]), Name: k.Name, Created: k.Created, Used: k.Used}
+	return &Passkey{
+		ID: hex.EncodeToString(key[accountBytes:]), Name: untrusted.Name(k.Name), Created: k.Created, Used: k.Used,
+	}
 }
 
 // Passkeys returns the passkeys of a session's account, the oldest first.

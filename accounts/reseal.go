@@ -38,14 +38,17 @@ func (a *Accounts) reseal(tx kv.Tx, former *keys) error {
 		}
 	}
 	for _, i := range invitations {
-		if err := invitationsTable.put(a.keys, tx, a.keys.addressKey(i.Email), i); err != nil {
+		if err := a.mergeInvitation(tx, i); err != nil {
 			return err
 		}
 	}
 	err = accountsTable.each(a.keys, tx, nil, func(key []byte, owner *account) error {
 		id := bytes.Clone(key)
-		return addressesTable.put(a.keys, tx, a.keys.addressKey(owner.Email), &id)
+		return addressesTable.put(a.keys, tx, a.keys.spellingKey(owner.Email), &id)
 	})
+	if err == nil {
+		err = a.reindexAccounts(tx)
+	}
 	if err == nil {
 		err = subjectsTable.each(a.keys, tx, nil, func(key []byte, s *Subject) error { return a.indexSubject(tx, key, s) })
 	}

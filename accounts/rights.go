@@ -63,7 +63,7 @@ func (a *Accounts) remove(tx kv.Tx, id []byte) error {
 	if err := a.forgetInvitation(tx, a.keys.addressKey(owner.Email)); err != nil {
 		return err
 	}
-	if err := addressesTable.remove(tx, address); err != nil {
+	if err := addressesTable.remove(tx, a.accountKey(tx, owner.Email)); err != nil {
 		return err
 	}
 	// A link that waits in the mailbox would make the account anew, whoever may sign up.

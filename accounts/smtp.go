@@ -168,11 +168,14 @@ func blamesRecipient(e *mail.SendError) bool {
 }
 
 // domainOf returns what stands behind an address's @, so that the machine's name is in no mail.
-func domainOf(address string) string { return address[strings.LastIndexByte(address, '@')+1:] }
+func domainOf(address string) string {
+	address = asciiDomain(address)
+	return address[strings.LastIndexByte(address, '@')+1:]
+}
 
 func newMessage(from string, m *Mail) (*mail.Msg, error) {
 	message := mail.NewMsg(mail.WithNoDefaultUserAgent())
-	if err := errors.Join(message.From(from), message.To(m.To)); err != nil {
+	if err := errors.Join(message.From(asciiDomain(from)), message.To(asciiDomain(m.To))); err != nil {
 		return nil, err
 	}
 	message.Subject(m.Subject)
