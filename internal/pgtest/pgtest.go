@@ -30,6 +30,16 @@ type Pair struct {
 // Start returns when both run. They end with the test.
 func Start(t testing.TB) *Pair {
 	t.Helper()
+	p := StartSingle(t)
+	p.AddStandby()
+	p.Set("synchronous_standby_names", "walreceiver")
+	p.Await("EXISTS (SELECT FROM pg_stat_replication WHERE sync_state = 'sync')")
+	return p
+}
+
+// StartSingle starts only the primary, with further arguments for the program postgres.
+func StartSingle(t testing.TB, args ...string) *Pair {
+	t.Helper()
 	dir, err := os.MkdirTemp("/tmp", "mir-pg-") //nolint:usetesting // a socket's path must be short
 	p := &Pair{t: t, dir: dir}
 	p.must(err)
@@ -43,11 +53,8 @@ func Start(t testing.TB) *Pair {
 		p.must(os.RemoveAll(dir))
 	})
 	p.run("initdb", "--no-sync", "--no-locale", "-E", "UTF8", "-U", "mir", "0")
-	p.start(0)
+	p.start(0, args...)
 	p.Await("true")
-	p.AddStandby()
-	p.Set("synchronous_standby_names", "walreceiver")
-	p.Await("EXISTS (SELECT FROM pg_stat_replication WHERE sync_state = 'sync')")
 	return p
 }
 
