@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -28,13 +29,15 @@ type Server struct {
 	asked                  chan *glance
 	routines               sync.WaitGroup
 
-	schema  string // quoted
-	vouched bool
-	unsafe  atomic.Pointer[error] // see CheckReplication
-	silent  atomic.Bool           // see Silent
-	doubted atomic.Int64          // an epoch with a commit whose outcome is not known
-	renewed atomic.Pointer[Lease] // the epoch and the end of the lease that it renewed last
-	started atomic.Int64          // when the database server started: see settle
+	schemaName string
+	schema     string // quoted
+	vouched    bool
+	standbys   standbys
+	settled    settledSessions
+	unsafe     atomic.Pointer[error] // see CheckReplication
+	silent     atomic.Bool           // see Silent
+	doubted    atomic.Int64          // an epoch with a commit whose outcome is not known
+	renewed    atomic.Pointer[Lease] // the epoch and the end of the lease that it renewed last
 }
 
 const (
@@ -44,16 +47,28 @@ const (
 	maxViews, maxGlances, maxWrites = 10, 2, 6
 )
 
-// session makes commits wait for the standby, ends the wait for a lock and the connection of a machine that is gone,
-// and leaves the planner the one plan that is right, also before the table has statistics.
-const session = `SET synchronous_commit = on; SET lock_timeout = '15s'; SET default_transaction_isolation = 'read committed';
-	SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 5; SET tcp_keepalives_count = 3;
-	SET enable_seqscan = off; SET enable_bitmapscan = off; SET enable_hashjoin = off; SET enable_mergejoin = off;
-	SET jit = off; SET plan_cache_mode = force_generic_plan`
+// Options are what the caller knows about a database and the database cannot tell.
+type Options struct {
+	// Synchronous confirms that a failover loses no commit. It counts only if the database hides its
+	// replication settings.
+	Synchronous bool
+	// NeverPromoted has the application names and slot names of backups and read replicas, which do
+	// not count as standbys.
+	NeverPromoted []string
+	// SameLog reports whether the holder of a lease signs the same log as the caller. If it is set,
+	// OpenWith fails when it finds that log in another schema on the user's default search path.
+	SameLog func(Holder) bool
+}
 
-// Open connects, and creates or upgrades the schema that the URL's search_path names, by default "mirnode". vouched is
-// the operator's word that standbys are synchronous; it counts only if the database does not tell.
+// Open is OpenWith with only the option Synchronous.
 func Open(address string, vouched bool) (*Server, error) {
+	return OpenWith(address, Options{Synchronous: vouched})
+}
+
+// OpenWith connects, and creates or upgrades the schema that the URL's search_path names, by default
+// "mirnode". It refuses a connection pooler that is not in session mode. The error wraps
+// kv.ErrUnavailable if a later attempt may succeed.
+func OpenWith(address string, o Options) (*Server, error) {
 	config, err := parse(address)
 	if err != nil {
 		return nil, err
@@ -61,10 +76,12 @@ func Open(address string, vouched bool) (*Server, error) {
 	if err := readPassword(config.ConnConfig); err != nil {
 		return nil, err
 	}
-	s := &Server{vouched: vouched, asked: make(chan *glance, maxGlanced)}
-	s.schema = config.ConnConfig.RuntimeParams["search_path"]
+	s := &Server{vouched: o.Synchronous, asked: make(chan *glance, maxGlanced)}
+	s.standbys.neverPromoted = slices.Clone(o.NeverPromoted)
+	s.schemaName = takeSchema(config.ConnConfig)
+	s.schema = quote(s.schemaName)
 	s.ctx, s.stop = context.WithCancel(context.Background())
-	if err := s.migrate(config.ConnConfig); err != nil {
+	if err := s.migrate(config.ConnConfig, o.SameLog); err != nil {
 		s.stop()
 		return nil, err
 	}
@@ -77,7 +94,8 @@ func Open(address string, vouched bool) (*Server, error) {
 		s.routines.Go(s.answerGlances)
 	}
 	err = s.CheckReplication()
-	for end := time.Now().Add(timeout); err == nil && s.stalled() && time.Now().Before(end); { // it may only be slow
+	// The standby may only be slow, and a new replication connection may turn out to be a backup.
+	for end := time.Now().Add(timeout); err == nil && (s.stalled() || s.standbys.pending()) && time.Now().Before(end); {
 		wait.For(s.ctx, 100*time.Millisecond)
 		err = s.CheckReplication()
 	}

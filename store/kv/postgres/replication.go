@@ -3,6 +3,7 @@ package postgres
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"strings"
 	"sync/atomic"
@@ -15,14 +16,12 @@ import (
 // Nobody may see a commit that the standby lacks: after a failover the log would go on without it, and fork.
 
 const replicationQuery = `SELECT current_setting('fsync') = 'on', current_setting('synchronous_standby_names') <> '',
-	EXISTS (SELECT FROM pg_replication_slots WHERE slot_type = 'physical' AND NOT temporary) OR
-	EXISTS (SELECT FROM pg_stat_replication WHERE application_name NOT IN ('pg_basebackup', 'pg_receivewal') AND
-		NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_type = 'logical' AND active_pid = pid)),
-	EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND query_start < now() - interval '5s')`
+	EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND query_start < now() - interval '5s'),
+	` + streamsQuery
 
 var (
-	errAsynchronous = errors.New("the database has a standby, and none that is synchronous, so a failover could fork " +
-		"the log: set synchronous_standby_names. If the standby is gone for good, restart the node's processes instead")
+	errAsynchronous = errors.New("the database has a standby but no synchronous one, so a failover could fork the " +
+		"log: set synchronous_standby_names")
 	errNoStandby = errors.New("the database's synchronous standby does not confirm commits: bring it back, or name " +
 		"another in synchronous_standby_names")
 	errNoSync = errors.New("the database runs with fsync = off, so a power cut could fork the log")
@@ -32,10 +31,15 @@ var (
 
 // CheckReplication reads the database's settings for Unsafe. Its error is that they could not be asked for.
 func (s *Server) CheckReplication() error {
-	var fsync, synchronous, standby, waiting bool
-	err := s.row(s.views, []any{&fsync, &synchronous, &standby, &waiting}, replicationQuery) // writers may all wait
-	refusal, _ := errors.AsType[*pgconn.PgError](err)
-	hidden := refusal != nil && (strings.HasPrefix(refusal.Code, "42") || refusal.Code == "0A000") // forbidden, unknown
+	var fsync, synchronous, waiting bool
+	var streams []stream
+	var slots []slot
+	// It asks through the views, since all writers may be waiting.
+	err := s.row(s.views, []any{&fsync, &synchronous, &waiting, &streams, &slots}, replicationQuery)
+	if err == nil {
+		s.standbys.observe(time.Now(), synchronous, streams, slots)
+	}
+	hidden := withheld(err)
 	s.silent.Store(err != nil && !hidden && !errors.Is(err, errNoStandby))
 	switch {
 	case hidden && s.vouched:
@@ -48,7 +52,7 @@ func (s *Server) CheckReplication() error {
 		return err
 	case !fsync:
 		s.unsafe.Store(&errNoSync)
-	case !synchronous && (standby || errors.Is(s.Unsafe(), errAsynchronous)): // one that is cut off is not listed
+	case !synchronous && s.standbys.found() != nil:
 		s.unsafe.Store(&errAsynchronous)
 	case waiting:
 		s.unsafe.Store(&errNoStandby)
@@ -56,6 +60,12 @@ func (s *Server) CheckReplication() error {
 		s.unsafe.Store(nil)
 	}
 	return nil
+}
+
+// withheld reports whether the database refused a statement as forbidden, unknown or unsupported.
+func withheld(err error) bool {
+	refusal, ok := errors.AsType[*pgconn.PgError](err)
+	return ok && (strings.HasPrefix(refusal.Code, "42") || refusal.Code == "0A000")
 }
 
 // Unsafe returns why the database could lose a commit or cannot finish one, or nil. Meanwhile nothing is
@@ -67,36 +77,23 @@ func (s *Server) Unsafe() error {
 	return nil
 }
 
+// Diagnose is like Unsafe, but its error also names the asynchronous standbys and says what to do
+// about them. It is for the operator, whereas the error of Unsafe may be shown to anybody.
+func (s *Server) Diagnose() error {
+	err := s.Unsafe()
+	if !errors.Is(err, errAsynchronous) {
+		return err
+	}
+	return fmt.Errorf("%w. The node has seen %s. Add the name of a backup or of a replica that is never promoted to "+
+		"store.never_promoted. If a standby is gone for good, drop its slot or, if it had none, restart the node's "+
+		"processes", err, strings.Join(s.standbys.found(), " and "))
+}
+
 // Silent reports that the last CheckReplication got no answer.
 func (s *Server) Silent() bool { return s.silent.Load() }
 
 // stalled reports that commits wait for the standby in vain.
 func (s *Server) stalled() bool { return errors.Is(s.Unsafe(), errNoStandby) }
-
-// settle prepares a connection. A server that has restarted shows commits that were still waiting for the standby:
-// one more commit waits for them.
-func (s *Server) settle(ctx context.Context, conn *pgx.Conn) error {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	if _, err := conn.Exec(ctx, session); err != nil {
-		return err
-	}
-	var started time.Time
-	err := conn.QueryRow(ctx, "SELECT pg_postmaster_start_time()").Scan(&started)
-	if err != nil || s.started.Load() == started.UnixMicro() {
-		return err
-	}
-	// Its times are short, since all requests wait for connections. After a failover there is often no standby yet.
-	ctx, cancel = context.WithTimeout(ctx, 5*time.Second)
-	defer cancel()
-	_, err = conn.Exec(ctx, "SELECT set_config('lock_timeout', '1s', true); UPDATE version SET n = n")
-	if err == nil {
-		s.started.Store(started.UnixMicro())
-	} else if lockTimedOut(err) || errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return errNoStandby
-	}
-	return err
-}
 
 // forbidCancel keeps pgx from sending a cancel request, as it does when a context ends or a connection breaks. That
 // would end a COMMIT's wait for the standby, and show it to all. The request needs a second connection.

@@ -2,7 +2,9 @@ package postgres
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"net/url"
 
 	"github.com/jackc/pgx/v5"
 
@@ -12,14 +14,22 @@ import (
 // migrations lead from each version of the schema to the next; docs/storage.md describes the tables.
 var migrations = []string{`
 	CREATE TABLE keys (b bigint, k bytea, v bytea NOT NULL, PRIMARY KEY (b, k));
-	ALTER TABLE keys ALTER v SET STORAGE EXTERNAL;
 	CREATE TABLE locks (name text PRIMARY KEY, epoch bigint NOT NULL DEFAULT 0, commits bytea NOT NULL DEFAULT '');
 	INSERT INTO locks (name) VALUES ('log'), ('index'), ('accounts'), ('audit'), ('feed'), ('copy');
 	CREATE TABLE lease (epoch bigint NOT NULL, holder jsonb NOT NULL, until timestamptz NOT NULL);
 	INSERT INTO lease VALUES (0, '{}', 'epoch')`,
 }
 
-func (s *Server) migrate(config *pgx.ConnConfig) error {
+// uncompressed saves the server from trying to compress values. It is only an optimisation, and
+// YugabyteDB rejects it, so it runs outside the migrations.
+const uncompressed = "ALTER TABLE keys ALTER v SET STORAGE EXTERNAL"
+
+func quote(name string) string {
+	return pgx.Identifier{name}.Sanitize() //nolint:misspell // a name of pgx
+}
+
+// migrate checks the way to the database, and creates or upgrades the schema.
+func (s *Server) migrate(config *pgx.ConnConfig, sameLog func(Holder) bool) error {
 	ctx, cancel := context.WithTimeout(s.ctx, timeout)
 	defer cancel()
 	conn, err := pgx.ConnectConfig(ctx, config)
@@ -27,12 +37,31 @@ func (s *Server) migrate(config *pgx.ConnConfig) error {
 		return unavailable(advised(err))
 	}
 	defer conn.Close(ctx) //nolint:errcheck // all is committed
+	if err := requireOwnSessions(ctx, conn); err != nil {
+		return err
+	}
+	if sameLog != nil {
+		if err := s.refuseStrayLog(ctx, conn, sameLog); err != nil {
+			return err
+		}
+	}
+	if err := s.configure(ctx, conn); err != nil {
+		return unavailable(err)
+	}
 	// Of processes that create the schema at once, all but one fail at first.
 	for range 2 {
-		err = pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error { return upgrade(ctx, tx, s.schema) })
-		if err == nil {
-			return nil
+		var created bool
+		err = pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) (err error) {
+			created, err = s.upgrade(ctx, tx)
+			return err
+		})
+		if err != nil {
+			continue
 		}
+		if created {
+			_, _ = conn.Exec(ctx, uncompressed) // optional
+		}
+		return nil
 	}
 	if ctx.Err() != nil {
 		return unavailable(errNoStandby)
@@ -40,11 +69,42 @@ func (s *Server) migrate(config *pgx.ConnConfig) error {
 	return fmt.Errorf("preparing the schema: %w", err)
 }
 
-func upgrade(ctx context.Context, tx pgx.Tx, schema string) error {
+// refuseStrayLog looks for the caller's log on the default search path, so it must run before
+// configure. The first release put its tables there if a pooler dropped the parameter search_path.
+// Starting in another schema would sign a second history.
+func (s *Server) refuseStrayLog(ctx context.Context, conn *pgx.Conn, sameLog func(Holder) bool) error {
+	var others []string
+	err := conn.QueryRow(ctx, `SELECT array_agg(other::text) FROM unnest(current_schemas(false)) other
+		WHERE other <> $1::name AND to_regclass(quote_ident(other) || '.lease') IS NOT NULL`, s.schemaName).Scan(&others)
+	if err != nil {
+		return unavailable(err)
+	}
+	for _, other := range others {
+		var holder Holder
+		query := fmt.Sprintf("SELECT holder FROM %s.lease WHERE NOT EXISTS (SELECT FROM %[1]s.locks WHERE epoch = $1)",
+			quote(other))
+		switch err := conn.QueryRow(ctx, query, retired).Scan(&holder); {
+		case errors.Is(err, pgx.ErrNoRows), withheld(err): // the data has moved away, or belongs to somebody else
+		case err != nil:
+			return unavailable(err)
+		case sameLog(holder):
+			return fmt.Errorf("this node's log is in the schema %s, so using the schema %s could fork it: set "+
+				"search_path=%s in the URL of every process. If both schemas have tables, see \"Tables in the "+
+				"wrong schema\" in the manual's page on PostgreSQL", quote(other), s.schema, url.QueryEscape(other))
+		}
+	}
+	return nil
+}
+
+// upgrade runs the migrations that are missing, and reports whether it began with the first.
+func (s *Server) upgrade(ctx context.Context, tx pgx.Tx) (created bool, err error) {
 	var noSchema, noTable bool
-	err := tx.QueryRow(ctx, "SELECT current_schema() IS NULL, to_regclass('version') IS NULL").Scan(&noSchema, &noTable)
+	err = tx.QueryRow(ctx, "SELECT current_schema() IS NULL, to_regclass('version') IS NULL").Scan(&noSchema, &noTable)
 	if err == nil && noSchema {
-		_, err = tx.Exec(ctx, "CREATE SCHEMA "+schema)
+		_, err = tx.Exec(ctx, "CREATE SCHEMA "+s.schema)
+	}
+	if err == nil {
+		err = s.verifySchema(ctx, tx.Conn())
 	}
 	if err == nil && noTable {
 		_, err = tx.Exec(ctx, "CREATE TABLE version (n int NOT NULL); INSERT INTO version VALUES (0)")
@@ -54,10 +114,11 @@ func upgrade(ctx context.Context, tx pgx.Tx, schema string) error {
 		err = tx.QueryRow(ctx, "SELECT n FROM version FOR UPDATE").Scan(&version)
 	}
 	if version > len(migrations) {
-		return fmt.Errorf("it has version %d: %w", version, kv.ErrFormat)
+		return false, fmt.Errorf("it has version %d: %w", version, kv.ErrFormat)
 	}
+	created = version == 0
 	for ; err == nil && version < len(migrations); version++ {
 		_, err = tx.Exec(ctx, migrations[version]+"; UPDATE version SET n = n + 1")
 	}
-	return err
+	return created, err
 }

@@ -86,8 +86,6 @@ func parse(address string) (*pgxpool.Config, error) {
 			return nil, errTLS
 		}
 	}
-	schema := cmp.Or(c.RuntimeParams["search_path"], "mirnode")
-	c.RuntimeParams["search_path"] = pgx.Identifier{schema}.Sanitize() //nolint:misspell // a name of pgx
 	c.ValidateConnect = pgconn.ValidateConnectTargetSessionAttrsReadWrite
 	c.ConnectTimeout = cmp.Or(c.ConnectTimeout, 3*time.Second)
 	c.OnNotice = noteWarning
@@ -96,6 +94,12 @@ func parse(address string) (*pgxpool.Config, error) {
 		return readPassword(c)
 	}
 	return config, nil
+}
+
+// takeSchema returns the name of the schema, and removes it from the start-up parameters.
+func takeSchema(c *pgx.ConnConfig) string {
+	defer delete(c.RuntimeParams, "search_path")
+	return cmp.Or(c.RuntimeParams["search_path"], "mirnode")
 }
 
 func hosts(c *pgx.ConnConfig) []*pgconn.FallbackConfig {
