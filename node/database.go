@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"strings"
 
 	"mirnode/internal/masterkey"
 	"mirnode/internal/secret"
@@ -15,10 +16,28 @@ func (c *Config) databaseSettings() []Setting {
 		text("store.url", "URL", "a PostgreSQL database for all data, which several processes may share", &c.Store.URL),
 		text("store.listen", "ADDR:PORT", "with store.url: where the node's other processes reach this one",
 			&c.Store.Listen),
-		toggle("store.synchronous", "your word that a failover loses no commit, if the database hides its standbys",
+		toggle("store.synchronous", "confirms that a failover loses no commit, if the database hides its standbys",
 			&c.Store.Synchronous),
+		{
+			Key: "store.never_promoted", Unit: "NAME", list: true,
+			Help: "application names or slot names of the database's backups and read replicas that are never promoted",
+			get:  func() string { return c.Store.NeverPromoted },
+			set:  func(v []string) error { c.Store.NeverPromoted = strings.Join(v, ","); return nil },
+		},
 	}
 }
+
+// openDatabase connects to store.url.
+func (c *Config) openDatabase() (*postgres.Server, error) {
+	return postgres.OpenWith(c.Store.URL, postgres.Options{
+		Synchronous:   c.Store.Synchronous,
+		NeverPromoted: postgres.SplitNames(c.Store.NeverPromoted),
+		SameLog:       func(h postgres.Holder) bool { return strings.HasPrefix(h.Settings, c.logSetting()) },
+	})
+}
+
+// logSetting is the beginning of the settings that the holder of the lease announces.
+func (c *Config) logSetting() string { return fmt.Sprintf("the log %s, ", c.origin()) }
 
 // ErrInDatabase is returned for work on the files of a node that has none.
 var ErrInDatabase = errors.New("with store.url the data is in PostgreSQL: use its own tools")

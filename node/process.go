@@ -67,12 +67,12 @@ func (n *Node) openProcess(ctx context.Context) (err error) {
 	}
 	p := &process{node: n, stopWatch: func() {}, stopLease: func() {}, stopRole: func() {}}
 	n.logger.Info("connecting to the database") // it may wait for a standby
-	if p.db, err = postgres.Open(c.Store.URL, c.Store.Synchronous); err != nil {
+	if p.db, err = c.openDatabase(); err != nil {
 		return fmt.Errorf("store.url: %w", err)
 	}
 	n.process = p
 	p.streams, p.endStreams = context.WithCancel(context.WithoutCancel(ctx))
-	if err := cmp.Or(p.db.Unsafe(), backup.CheckCurrent(p.db), backup.CheckCopied(p.db, c.DataDir)); err != nil {
+	if err := cmp.Or(p.db.Diagnose(), backup.CheckCurrent(p.db), backup.CheckCopied(p.db, c.DataDir)); err != nil {
 		return fmt.Errorf("store.url: %w", err)
 	}
 	if p.folder, err = lockFolder(c.DataDir); err != nil {
@@ -86,8 +86,8 @@ func (n *Node) openProcess(ctx context.Context) (err error) {
 	dir, _ := filepath.Abs(c.DataDir)
 	p.self = postgres.Holder{
 		Name: host + ":" + dir, Address: n.internal.listener.Addr().String(), Closed: starting,
-		Settings: fmt.Sprintf("the log %s, node_key %.16s, master key %.4x, submission %s, store.merge_claims %d",
-			c.origin(), protocol.Fingerprint(key.Public().(ed25519.PublicKey)),
+		Settings: c.logSetting() + fmt.Sprintf("node_key %.16s, master key %.4x, submission %s, store.merge_claims %d",
+			protocol.Fingerprint(key.Public().(ed25519.PublicKey)),
 			sha256.Sum256(bytes.Join(bytes.Fields(master), nil)), c.Submission, c.Store.MergeClaims),
 	}
 	if err := p.keepLease(ctx); err != nil {
@@ -138,7 +138,7 @@ func (p *process) repeat(ctx context.Context, step func(context.Context) error) 
 // watch finds out whether the database can take writes. It has a loop of its own, since a renewal may wait for the
 // standby.
 func (p *process) watch(context.Context) error {
-	return cmp.Or(p.db.CheckReplication(), p.db.Unsafe())
+	return cmp.Or(p.db.CheckReplication(), p.db.Diagnose())
 }
 
 // keepLease renews the lease, takes it if it has run out, or reads what its holder says.

@@ -41,6 +41,8 @@ func newCopyCommand() *cobra.Command {
 	cmd.Flags().StringVar(&from, "from", "", "the node's data_dir, or its store.url")
 	cmd.Flags().StringVar(&to, "to", "", "an empty folder, or the URL of a database")
 	cmd.Flags().BoolVar(&options.Synchronous, "synchronous", false, "as the setting store.synchronous")
+	cmd.Flags().StringVar(&options.NeverPromoted, "never-promoted", "",
+		"the names of the setting store.never_promoted, separated by commas")
 	cmd.Flags().BoolVar(&options.Again, "again", false,
 		"your word that no node has run or will run on an earlier copy of this source")
 	return cmd

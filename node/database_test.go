@@ -1,0 +1,65 @@
+package node_test
+
+import (
+	"log/slog"
+	"strings"
+	"testing"
+
+	"mirnode/node"
+	"mirnode/translog"
+)
+
+// refused returns why a node with the current settings does not start.
+func (s *shared) refused() string {
+	s.t.Helper()
+	_, err := node.New(s.t.Context(), s.config, slog.New(slog.DiscardHandler))
+	if err == nil {
+		s.t.Fatal("the node started")
+	}
+	return err.Error()
+}
+
+// Behind a PgBouncer that ignored search_path, the first release created its tables in "public".
+func TestTablesInPublicAreNotAbandoned(t *testing.T) {
+	s := newShared(t)
+	pooler := s.pg.Pooler("pool_mode = session\nignore_startup_parameters = search_path")
+	var receipts []translog.Receipt
+	serve := func(url string) {
+		s.config.Store.URL = url
+		n := s.run(t)
+		running := s.ready(&child{url: n.URL()})
+		receipts = append(receipts, submit(t, running, claim(t, "shop.test", len(receipts))))
+		s.holds(running.url, receipts)
+		_ = n.stop()
+	}
+	serve(pooler + "&search_path=public")
+	for _, url := range []string{pooler, s.pg.URL("mirnode")} {
+		s.config.Store.URL = url
+		if why := s.refused(); !strings.Contains(why, "search_path=public") {
+			t.Error(why)
+		}
+	}
+
+	// Another node may have its own schema in the same database.
+	own := s.config
+	s.config.Domain, s.config.DataDir, s.config.Store.URL = "shop.test", t.TempDir(), s.pg.URL("other")
+	_ = s.run(t).stop()
+	s.config = own
+
+	s.pg.Exec(`CREATE SCHEMA mirnode; ALTER TABLE public.keys SET SCHEMA mirnode;
+		ALTER TABLE public.locks SET SCHEMA mirnode; ALTER TABLE public.lease SET SCHEMA mirnode;
+		ALTER TABLE public.version SET SCHEMA mirnode`)
+	serve(pooler)
+}
+
+func TestNamedReplicaDoesNotPreventTheStart(t *testing.T) {
+	s := newShared(t)
+	s.pg.Set("synchronous_standby_names", "")
+	s.pg.Exec("SELECT pg_create_physical_replication_slot('archive', true)")
+	s.config.Store.NeverPromoted = "walreceiver"
+	if why := s.refused(); !strings.Contains(why, `the slot "archive"`) || strings.Contains(why, "walreceiver") {
+		t.Error(why)
+	}
+	p := s.ready(s.process(0, "MIR_STORE_NEVER_PROMOTED=walreceiver,archive"))
+	submit(t, p, claim(t, "shop.test", 0))
+}
