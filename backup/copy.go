@@ -30,12 +30,13 @@ type place struct {
 	commits []byte
 }
 
-func (p *place) connect(where string, vouched bool) (err error) {
+func (p *place) connect(where string, o CopyOptions) (err error) {
 	if p.open = map[string]kv.DB{}; !strings.ContainsAny(where, ":=@") || exists(where) {
 		p.dir = where
 		return nil
 	}
-	if p.server, err = postgres.Open(where, vouched); err != nil {
+	options := postgres.Options{Synchronous: o.Synchronous, NeverPromoted: postgres.SplitNames(o.NeverPromoted)}
+	if p.server, err = postgres.OpenWith(where, options); err != nil {
 		return err
 	}
 	lease, err := p.server.Lease()
@@ -153,6 +154,8 @@ func CheckCopied(server *postgres.Server, dir string) error {
 type CopyOptions struct {
 	// Synchronous is vouched of [postgres.Open].
 	Synchronous bool
+	// NeverPromoted is that of [postgres.Options], separated by commas.
+	NeverPromoted string
 	// Again allows a source that was copied before: no node has run on that copy, and none will.
 	Again bool
 }
@@ -167,11 +170,11 @@ func Copy(ctx context.Context, source, target string, o CopyOptions) ([]byte, er
 	var from, to place
 	defer from.close()
 	defer to.close()
-	if err := errors.Join(from.connect(source, o.Synchronous), to.connect(target, o.Synchronous)); err != nil {
+	if err := errors.Join(from.connect(source, o), to.connect(target, o)); err != nil {
 		return nil, err
 	}
 	if to.server != nil && to.server.Unsafe() != nil {
-		return nil, to.server.Unsafe()
+		return nil, to.server.Diagnose()
 	}
 	wasMoved, err := from.checkSource()
 	if err != nil {

@@ -84,6 +84,9 @@ type Store struct {
 	MergeClaims, QueueRequests int
 	URL, Listen                string
 	Synchronous                bool
+	// NeverPromoted has the application names and slot names of the database's backups and read
+	// replicas, separated by commas.
+	NeverPromoted string
 }
 
 // The networks.
