@@ -65,6 +65,7 @@ var layout = []struct {
 	{"clients", nil},
 	{"browser", nil},
 	{"deploy", nil},
+	{"test", nil},
 	{"cluster", []string{"internal/strictjson", "internal/nearest", "internal/pemfile", "internal/wait", "internal/testnet", "protocol", "discovery", "verifier", "translog", "node"}},
 	// for tests alone
 	{"internal/clustertest", []string{"protocol", "client", "cluster"}},
@@ -102,6 +103,7 @@ var libraries = map[string][]string{
 	"github.com/wneessen/go-mail":        {"accounts"},
 	"github.com/go-json-experiment/json": {"internal/strictjson"},
 	"filippo.io/edwards25519":            {"protocol", "verifier", "conformance"},
+	"github.com/evanw/esbuild":           {"pages/internal/bundle"},
 	"github.com/spf13/cobra":             {"cmd/mir"},
 	"github.com/hashicorp/memberlist":    {"gossip"},
 	"github.com/transparency-dev":        {"translog"},

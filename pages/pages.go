@@ -13,7 +13,9 @@ import (
 	"mirnode/words"
 )
 
-//go:embed html js/*.js js/mir static
+//go:generate go run ./internal/bundle
+
+//go:embed html js/*.js bundles static
 var embedded embed.FS
 
 // Policy is the content security policy of the pages.

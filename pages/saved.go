@@ -29,7 +29,7 @@ type inline struct {
 }
 
 var savedInline = sync.OnceValue(func() inline {
-	script, style := joined("js/saved.js"), read("static/site.css")+read("html/saved.css")
+	script, style := read("bundles/saved.js"), read("static/site.css")+read("html/saved.css")
 	hash := func(text string) string {
 		sum := sha256.Sum256([]byte(text))
 		return base64.StdEncoding.EncodeToString(sum[:])

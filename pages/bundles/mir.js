@@ -1,0 +1,645 @@
+// Generated from mirnode's pages/js by `go generate ./pages`. Do not edit.
+// Every node serves the manual for this code at /manual/pages.
+
+// js/mir/bytes.js
+function bytesOf(data) {
+  if (typeof data === "string") return new TextEncoder().encode(data);
+  if (data instanceof Uint8Array || data instanceof ArrayBuffer) return new Uint8Array(data);
+  throw new TypeError("claims and keys are text or bytes as they were received, and not parsed JSON");
+}
+var latin1 = (bytes) => Array.from(bytes, (b) => String.fromCharCode(b)).join("");
+var hex = (bytes) => Array.from(bytes, (b) => b.toString(16).padStart(2, "0")).join("");
+function base64(s) {
+  if (s.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(s) || btoa(atob(s)) !== s) return null;
+  return Uint8Array.from(atob(s), (c) => c.charCodeAt(0));
+}
+function base64url(s, characters) {
+  if (typeof s !== "string" || s.length !== characters || /[^\w-]/.test(s)) return null;
+  return base64(s.replaceAll("-", "+").replaceAll("_", "/").padEnd(Math.ceil(characters / 4) * 4, "="));
+}
+
+// js/mir/canonical.js
+function canonical(value, sdk) {
+  let fault = "";
+  const number = (literal) => {
+    const n = exact(literal);
+    const float = Number(literal);
+    const shortest = exact(String(float));
+    const kept = shortest.digits === n.digits && shortest.point === n.point;
+    if (n.digits === "") return "0";
+    if (!Number.isFinite(float) || float === 0) return fault ||= "a number out of range", "";
+    if (!kept && (sdk || n.point < n.digits.length)) return fault ||= "a number with more digits than a float holds", "";
+    return sdk ? String(float) : decimal(n);
+  };
+  const text = (s, bad) => {
+    if (bad) fault ||= "text that is not UTF-8";
+    return JSON.stringify(s);
+  };
+  const write = (v) => {
+    switch (v.kind) {
+      case "object":
+        return `{${[...v.members].sort(sdk ? asJavaScript : byCodePoint).map((m) => `${text(m.name, m.bad)}:${write(m.value)}`).join(",")}}`;
+      case "array":
+        return `[${v.items.map(write).join(",")}]`;
+      case "string":
+        return text(v.text, v.bad);
+      case "number":
+        return number(v.literal);
+    }
+    return v.literal;
+  };
+  return { text: write(value), fault };
+}
+function exact(literal) {
+  const [, sign, whole, fraction = "", exponent = "0"] = /^(-?)([0-9]+)(?:\.([0-9]+))?(?:[eE]([+-]?[0-9]+))?$/.exec(literal) ?? [null, "", "0"];
+  const all = whole + fraction;
+  const significant = all.replace(/^0+/, "");
+  const digits = significant.replace(/0+$/, "");
+  const point = whole.length + Math.max(-1e6, Math.min(1e6, Number(exponent))) - (all.length - significant.length);
+  return { sign, digits, point: digits === "" ? 0 : point };
+}
+function decimal({ sign, digits, point }) {
+  if (point >= digits.length) return sign + digits.padEnd(point, "0");
+  if (point > 0) return `${sign}${digits.slice(0, point)}.${digits.slice(point)}`;
+  return `${sign}0.${"0".repeat(-point)}${digits}`;
+}
+var byCodePoint = (a, b) => latin1(bytesOf(a.name)) < latin1(bytesOf(b.name)) ? -1 : 1;
+function asJavaScript(a, b) {
+  const [i, j] = [arrayIndex(a.name), arrayIndex(b.name)];
+  if (i !== null && j !== null) return i - j;
+  if (i !== null || j !== null) return i !== null ? -1 : 1;
+  return a.name < b.name ? -1 : a.name > b.name ? 1 : 0;
+}
+var arrayIndex = (name) => /^(0|[1-9][0-9]{0,9})$/.test(name) && Number(name) <= 2 ** 32 - 2 ? Number(name) : null;
+
+// js/mir/rejection.js
+var Rejection = class extends Error {
+  /** @param {string} code @param {string} why */
+  constructor(code, why) {
+    super(why);
+    this.name = "Rejection";
+    this.code = code;
+  }
+};
+function need(condition, code, why) {
+  if (!condition) throw new Rejection(code, why);
+}
+function checkOptions({ keys, network = "production", maxAge = 0 } = {}) {
+  if (typeof keys !== "function") throw new TypeError("the option keys is a function, such as keysAt(node)");
+  if (!["production", "staging", "development"].includes(network)) throw new TypeError("network is production, staging or development");
+  if (!(maxAge >= 0)) throw new TypeError("maxAge is a number of seconds");
+}
+
+// js/mir/json.js
+var utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+var LONE_SURROGATE = /\p{Surrogate}/u;
+function parse(bytes, depth) {
+  const text = latin1(bytes);
+  let at = 0;
+  const fail = (why) => {
+    throw new Rejection("INVALID_SCHEMA", `${why} at byte ${at}`);
+  };
+  const space = () => {
+    while (" 	\r\n".includes(text[at] ?? "x")) at++;
+  };
+  const take = (word) => {
+    if (!text.startsWith(word, at)) fail(`no ${word}`);
+    at += word.length;
+  };
+  const match = (pattern) => {
+    pattern.lastIndex = at;
+    const found = pattern.exec(text);
+    if (!found) return fail("no JSON value");
+    at += found[0].length;
+    return found[0];
+  };
+  function string() {
+    const from = at;
+    match(/"(?:[^"\\\x00-\x1f]|\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))*"/y);
+    const literal = bytes.subarray(from, at);
+    let [source, bad] = ["", false];
+    try {
+      source = utf8.decode(literal);
+    } catch {
+      [source, bad] = [new TextDecoder().decode(literal), true];
+    }
+    const decoded = JSON.parse(source);
+    return { kind: "string", literal: text.slice(from, at), text: decoded, bad: bad || LONE_SURROGATE.test(decoded) };
+  }
+  function object(level) {
+    const members = [];
+    const names = /* @__PURE__ */ new Set();
+    take("{");
+    for (space(); text[at] !== "}"; space()) {
+      if (members.length > 0) take(","), space();
+      const name = string();
+      space();
+      take(":");
+      const member = { name: name.text, bad: name.bad, literal: name.literal, value: value(level) };
+      names.add(name.bad ? `!${name.literal}` : `=${name.text}`);
+      if (names.size === members.length) fail(`the member ${name.literal} stands twice`);
+      members.push(member);
+    }
+    at++;
+    return { kind: "object", members };
+  }
+  function array(level) {
+    const items = [];
+    take("[");
+    for (space(); text[at] !== "]"; space()) {
+      if (items.length > 0) take(",");
+      items.push(value(level));
+    }
+    at++;
+    return { kind: "array", items };
+  }
+  function value(level) {
+    space();
+    switch (text[at]) {
+      case "{":
+      case "[":
+        if (level === depth) fail("nested too deep");
+        return text[at] === "{" ? object(level + 1) : array(level + 1);
+      case '"':
+        return string();
+      case "t":
+      case "f":
+      case "n":
+        return { kind: text[at] === "n" ? "null" : "boolean", literal: match(/true|false|null/y) };
+    }
+    return { kind: "number", literal: match(/-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?/y) };
+  }
+  const root2 = value(0);
+  space();
+  if (at !== text.length) fail("something stands behind the value");
+  return root2;
+}
+var lookup = (object, name) => object.members.find((m) => !m.bad && m.name === name)?.value;
+
+// js/mir/sha256.js
+var WHOLE = 32 << 20;
+var PIECE = 4 << 20;
+function fractionOfRoot(n, degree) {
+  let found = 0n;
+  for (let bit = 1n << 36n; bit > 0n; bit >>= 1n) {
+    if ((found | bit) ** degree <= BigInt(n) << 32n * degree) found |= bit;
+  }
+  return Number(BigInt.asIntN(32, found));
+}
+var PRIMES = [2];
+for (let n = 3; PRIMES.length < 64; n++) if (PRIMES.every((p) => n % p)) PRIMES.push(n);
+var ROUND = Int32Array.from(PRIMES, (p) => fractionOfRoot(p, 3n));
+var INITIAL = Int32Array.from(PRIMES.slice(0, 8), (p) => fractionOfRoot(p, 2n));
+var W = new Int32Array(64);
+function compress(state, view, at) {
+  for (let i = 0; i < 16; i++) W[i] = view.getInt32(at + 4 * i);
+  for (let i = 16; i < 64; i++) {
+    const x = W[i - 15], y = W[i - 2];
+    W[i] = W[i - 16] + ((x >>> 7 | x << 25) ^ (x >>> 18 | x << 14) ^ x >>> 3) + W[i - 7] + ((y >>> 17 | y << 15) ^ (y >>> 19 | y << 13) ^ y >>> 10) | 0;
+  }
+  let a = state[0], b = state[1], c = state[2], d = state[3], e = state[4], f = state[5], g = state[6], h = state[7];
+  for (let i = 0; i < 64; i++) {
+    const t = h + ((e >>> 6 | e << 26) ^ (e >>> 11 | e << 21) ^ (e >>> 25 | e << 7)) + (g ^ e & (f ^ g)) + ROUND[i] + W[i] | 0;
+    const u = ((a >>> 2 | a << 30) ^ (a >>> 13 | a << 19) ^ (a >>> 22 | a << 10)) + (a & b | c & (a | b)) | 0;
+    h = g, g = f, f = e, e = d + t | 0, d = c, c = b, b = a, a = t + u | 0;
+  }
+  state[0] += a, state[1] += b, state[2] += c, state[3] += d, state[4] += e, state[5] += f, state[6] += g, state[7] += h;
+}
+var Hash = class {
+  length = 0;
+  #state = INITIAL.slice();
+  #block = new Uint8Array(64);
+  /** @param {Uint8Array} bytes */
+  add(bytes) {
+    const held = this.length % 64, view = new DataView(bytes.buffer, bytes.byteOffset);
+    let at = Math.min(64 - held, bytes.length);
+    this.length += bytes.length;
+    this.#block.set(bytes.subarray(0, at), held);
+    if (held + at < 64) return;
+    compress(this.#state, new DataView(this.#block.buffer), 0);
+    for (; at + 64 <= bytes.length; at += 64) compress(this.#state, view, at);
+    this.#block.set(bytes.subarray(at));
+  }
+  finish() {
+    const padding = new Uint8Array(72 - (this.length + 8) % 64), sum = new DataView(new ArrayBuffer(32));
+    padding[0] = 128;
+    new DataView(padding.buffer).setBigUint64(padding.length - 8, BigInt(this.length) * 8n);
+    this.add(padding);
+    this.#state.forEach((word, i) => sum.setInt32(4 * i, word));
+    return new Uint8Array(sum.buffer);
+  }
+};
+function sha256(...parts) {
+  const hash = new Hash();
+  for (const part of parts) hash.add(bytesOf(part));
+  return hash.finish();
+}
+async function hashFile(file, progress) {
+  if (file instanceof ArrayBuffer || file instanceof Uint8Array) file = new Blob([file]);
+  if (file instanceof Blob && file.size <= WHOLE && globalThis.crypto?.subtle) {
+    return hex(new Uint8Array(await crypto.subtle.digest("SHA-256", await file.arrayBuffer())));
+  }
+  const hash = new Hash();
+  for await (const piece of file instanceof Blob ? pieces(file) : file) {
+    if (!(piece instanceof Uint8Array)) throw new TypeError("hashFile takes a Blob, or a stream of bytes");
+    hash.add(piece);
+    progress?.(hash.length);
+  }
+  return hex(hash.finish());
+}
+async function* pieces(file) {
+  let reader;
+  try {
+    reader = file.stream().getReader({ mode: "byob" });
+  } catch {
+    for (let at = 0; at < file.size; at += PIECE) yield new Uint8Array(await file.slice(at, at + PIECE).arrayBuffer());
+    return;
+  }
+  for (let got = await reader.read(new Uint8Array(PIECE)); !got.done; got = await reader.read(new Uint8Array(got.value.buffer))) {
+    yield got.value;
+  }
+}
+
+// js/mir/time.js
+var FORM = /^(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)(?:\.(\d+))?(?:Z|([+-])(\d\d):(\d\d))$/;
+function timestamp(s) {
+  const found = FORM.exec(s);
+  if (!found || s.endsWith("\n")) return null;
+  const [year, month, day, hour, minute, second] = found.slice(1, 7).map(Number);
+  const [fraction = "", sign = "+", offsetHour = "0", offsetMinute = "0"] = found.slice(7);
+  if (month < 1 || month > 12 || day < 1 || day > daysIn(year, month) || hour > 23 || minute > 59 || second > 60) return null;
+  if (Number(offsetHour) > 23 || Number(offsetMinute) > 59) return null;
+  const date = /* @__PURE__ */ new Date(0);
+  date.setUTCFullYear(year, month - 1, day);
+  date.setUTCHours(hour, minute, second);
+  const offset = (sign === "-" ? -1 : 1) * (Number(offsetHour) * 60 + Number(offsetMinute));
+  const seconds = date.getTime() / 1e3 - offset * 60;
+  if (second === 60 && (seconds % 86400 + 86400) % 86400 !== 0) return null;
+  return BigInt(seconds) * 1000000000n + BigInt(fraction.slice(0, 9).padEnd(9, "0"));
+}
+function daysIn(year, month) {
+  const leap = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
+  return [31, leap ? 29 : 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31][month - 1];
+}
+
+// js/mir/keys.js
+var MAX_DOCUMENT = 64 * 1024;
+var P = 2n ** 255n - 19n;
+var D = mod(-121665n * inverse(121666n));
+var P256_ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
+async function verifies(raw, text, signature) {
+  if (!globalThis.crypto?.subtle) throw new Error("this browser checks signatures only on HTTPS pages and in files");
+  const ecdsa = raw.length === 65;
+  if (signature?.length !== 64 || ecdsa && BigInt(`0x${hex(signature.subarray(32))}`) > P256_ORDER / 2n) return false;
+  const algorithm = ecdsa ? { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } : "Ed25519";
+  const key = await crypto.subtle.importKey("raw", raw, algorithm, false, ["verify"]);
+  return crypto.subtle.verify(algorithm, key, signature, bytesOf(text));
+}
+function readKeys(document, usable = isKey) {
+  const keys = /* @__PURE__ */ new Map();
+  const bytes = bytesOf(document);
+  const mark = hex(bytes.subarray(0, 3)) === "efbbbf" ? 3 : 0;
+  let root2;
+  try {
+    root2 = bytes.length > MAX_DOCUMENT ? null : parse(bytes.subarray(mark), 32);
+  } catch (e) {
+    if (!(e instanceof Rejection)) throw e;
+  }
+  const list = root2?.kind === "object" ? lookup(root2, "keys") : null;
+  for (const entry of list?.kind === "array" ? list.items : []) {
+    const key = entry.kind === "object" ? readKey(entry) : null;
+    if (key && !keys.has(key.fingerprint) && usable(key.raw)) keys.set(key.fingerprint, key);
+  }
+  return keys;
+}
+function readKey(entry) {
+  const text = (name) => lookup(entry, name)?.text;
+  const raw = base64url(text("pub") ?? "", 43);
+  if (text("alg") !== "Ed25519" || !raw) return null;
+  const fingerprint = hex(sha256(raw));
+  const [created, expires] = [time(lookup(entry, "created")), time(lookup(entry, "expires"))];
+  if (text("fingerprint") !== fingerprint || created === void 0 || expires === void 0) return null;
+  return { fingerprint, raw, expires };
+}
+var [FIRST, LAST] = ["0001-01-01T00:00:00Z", "9999-12-31T23:59:59.999999999Z"].map((s) => timestamp(s) ?? 0n);
+function time(value) {
+  if (!value || value.kind === "null") return null;
+  const at = value.kind === "string" ? timestamp(value.text) : null;
+  return at !== null && at > FIRST && at <= LAST ? at : void 0;
+}
+function isKey(raw) {
+  const number = BigInt(`0x${hex(raw.toReversed())}`);
+  const sign = number >> 255n;
+  const y = number & 2n ** 255n - 1n;
+  if (y >= P) return false;
+  let x = root(mod((y * y - 1n) * inverse(D * y * y + 1n)));
+  if (x === null || x === 0n && sign === 1n) return false;
+  if ((x & 1n) !== sign) x = P - x;
+  let point = [x, y];
+  for (let i = 0; i < 3; i++) point = double(point);
+  return !(point[0] === 0n && point[1] === 1n);
+}
+function double([x, y]) {
+  const k = mod(D * x * x * y * y);
+  return [mod(2n * x * y * inverse(1n + k)), mod((y * y + x * x) * inverse(1n - k))];
+}
+function root(square) {
+  let x = power(square, (P + 3n) / 8n);
+  if (mod(x * x - square) !== 0n) x = mod(x * power(2n, (P - 1n) / 4n));
+  return mod(x * x - square) === 0n ? x : null;
+}
+function power(base, exponent) {
+  let result = 1n;
+  for (base = mod(base); exponent > 0n; exponent >>= 1n, base = mod(base * base)) {
+    if (exponent & 1n) result = mod(result * base);
+  }
+  return result;
+}
+function inverse(n) {
+  return power(n, P - 2n);
+}
+function mod(n) {
+  return (n % P + P) % P;
+}
+
+// js/mir/claim.js
+var MAX_CLAIM = 16 * 1024;
+var MAX_METADATA = 4096;
+var MAX_DEPTH = 32;
+var SKEW = 5n * 60n * 1000000000n;
+var REQUIRED = ["mir", "type", "domain", "subject", "timestamp", "keyFingerprint", "sig"];
+var HASH = /^[a-f0-9]{64}$/;
+var LABEL = "[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?";
+var DOMAIN = new RegExp(`^(?:${LABEL}\\.)+${LABEL}$`);
+var LAST_LABEL = /(?:^|\.)(?:[a-zA-Z]{2,}|[xX][nN]--[a-zA-Z0-9-]+)$/;
+var SUFFIX = /^[a-z][a-z0-9]*\.[a-z][a-z0-9_]*$/;
+var isDomain = (s) => s.length <= 253 && DOMAIN.test(s) && LAST_LABEL.test(s);
+function isType(s) {
+  const colon = s.indexOf(":");
+  if (colon >= 0) return isDomain(s.slice(0, colon)) && SUFFIX.test(s.slice(colon + 1));
+  return s.startsWith("mir.") && SUFFIX.test(s.slice(4));
+}
+function readClaim(bytes) {
+  const document = trim(bytes);
+  need(document.length <= MAX_CLAIM, "INVALID_SCHEMA", "more than 16 KiB");
+  const root2 = parse(document, MAX_DEPTH);
+  need(root2.kind === "object", "INVALID_SCHEMA", "no object");
+  for (const m of root2.members) {
+    need(!m.bad && (REQUIRED.includes(m.name) || m.name === "metadata"), "INVALID_SCHEMA", `an unknown member ${m.literal}`);
+  }
+  const members = REQUIRED.map((name) => {
+    const value = lookup(root2, name);
+    need(value && (name === "mir" ? value.kind === "number" : value.kind === "string"), "INVALID_SCHEMA", `${name} is missing, or of another kind`);
+    return name === "mir" ? canonical(value, false).text : value.text ?? "";
+  });
+  const [version, type, domain, subject, time2, keyFingerprint, sig] = members;
+  const metadata = lookup(root2, "metadata");
+  need(version === "1", "INVALID_SCHEMA", "another version");
+  need(!metadata || metadata.kind === "object", "INVALID_SCHEMA", "metadata is no object");
+  need(isType(type), "INVALID_SCHEMA", "the type is malformed");
+  need(isDomain(domain), "INVALID_SCHEMA", "the domain is malformed");
+  need(HASH.test(subject) && HASH.test(keyFingerprint), "INVALID_SCHEMA", "the subject or the fingerprint is malformed");
+  const at = timestamp(time2);
+  need(at !== null, "INVALID_SCHEMA", "the timestamp is malformed");
+  const signature = base64url(sig, 86);
+  need(signature?.length === 64, "INVALID_SCHEMA", "the sig is malformed");
+  return { root: root2, metadata, type, domain: domain.toLowerCase(), subject, time: time2, keyFingerprint, at, sig, signature };
+}
+function trim(bytes) {
+  let [from, to] = [0, bytes.length];
+  const blank = (b) => b === 32 || b === 9 || b === 10 || b === 13;
+  while (from < to && blank(bytes[from])) from++;
+  while (to > from && blank(bytes[to - 1])) to--;
+  return bytes.subarray(from, to);
+}
+function forms(claim) {
+  const unsigned = { kind: "object", members: claim.root.members.filter((m) => m.name !== "sig").map(plainVersion) };
+  if (claim.metadata) {
+    need(bytesOf(canonical(claim.metadata, false).text).length <= MAX_METADATA, "INVALID_SCHEMA", "the metadata is too large");
+  }
+  const [text, sdk] = [canonical(unsigned, false), canonical(unsigned, true)];
+  need(!text.fault, "CANONICALIZATION_ERROR", text.fault);
+  return [text, sdk];
+}
+var plainVersion = (m) => m.name === "mir" ? { ...m, value: { kind: "number", literal: "1" } } : m;
+async function verifyClaim(claim, options) {
+  checkOptions(options);
+  return judge(bytesOf(claim), async (domain) => readKeys(await options.keys(domain)), options);
+}
+async function judge(bytes, keysOf, policy) {
+  const claim = readClaim(bytes);
+  const { type, domain, subject, keyFingerprint } = claim;
+  const [text, sdk] = forms(claim);
+  need(domain === (policy.expectDomain?.toLowerCase() ?? domain), "DOMAIN_MISMATCH", "another domain was expected");
+  const key = (await keysOf(domain)).get(keyFingerprint);
+  need(key, "KEY_NOT_FOUND", `${domain} publishes no such key`);
+  const now = BigInt(Date.now()) * 1000000n;
+  const expired = (at) => key.expires !== null && at > key.expires + SKEW;
+  need(!expired(claim.at), "KEY_EXPIRED", "the key had expired by then");
+  need(!policy.noExpiredKeys || !expired(now), "KEY_EXPIRED", "the key has expired");
+  need(claim.at <= now + SKEW, "CLAIM_EXPIRED", "the claim is of the future");
+  need(!policy.maxAge || now - claim.at <= policy.maxAge * 1e9, "CLAIM_EXPIRED", "the claim is too old");
+  if (!await verifies(key.raw, text.text, claim.signature)) {
+    need(!sdk.fault, "CANONICALIZATION_ERROR", sdk.fault);
+    need(await verifies(key.raw, sdk.text, claim.signature), "INVALID_SIGNATURE", "the signature is over something else");
+  }
+  const record = hex(sha256(canonical(claim.root, false).text));
+  return { id: `claim_${hex(sha256(claim.sig))}`, type, domain, subject, timestamp: claim.time, keyFingerprint, record };
+}
+
+// js/mir/receipt.js
+var MAX_RECEIPT = 144 * 1024;
+var MAX_COSIGNERS = 16;
+var RECEIPT = /^c2sp\.org\/tlog-proof@v1\nextra (\S+)\nindex (0|[1-9]\d{0,14})\n((?:\S{44}\n)*)\n((\S+)\n([1-9]\d{0,14})\n(\S{44})\n)\n((?:— \S+ \S+\n)+)$/;
+var ENTRY = /^\{"ingestedAt":"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z)","kind":"([a-z][a-z-]{0,31})","record":"([0-9a-f]{64})"\}$/;
+function readOrigin(name) {
+  const [, domain = "", suffix] = /^([a-z0-9.-]+)\/mir(-staging|-dev)?(?:\/[1-9]\d*)?$/.exec(name) ?? [];
+  return isDomain(domain) ? { domain, network: suffix === "-dev" ? "development" : suffix ? "staging" : "production" } : null;
+}
+function rootOf(entry, index, last, path) {
+  let hash = sha256("\0", entry);
+  if (index > last) return null;
+  for (const sibling of path.map(base64)) {
+    if (last === 0n || sibling?.length !== 32) return null;
+    const right = index % 2n === 1n || index === last;
+    hash = right ? sha256("", sibling, hash) : sha256("", hash, sibling);
+    while (right && index % 2n === 0n) index >>= 1n, last >>= 1n;
+    index >>= 1n, last >>= 1n;
+  }
+  return last === 0n ? btoa(latin1(hash)) : null;
+}
+var signerOf = (keys, { name, bytes }, type) => [...readKeys(keys).values()].find((key) => hex(sha256(name, "\n", type, key.raw)).slice(0, 8) === hex(bytes.subarray(0, 4)));
+async function verifyReceipt(receipt, trust) {
+  checkOptions(trust);
+  const { keys, network = "production" } = trust;
+  const parts = typeof receipt === "string" && receipt.length <= MAX_RECEIPT && RECEIPT.exec(receipt);
+  need(parts, "INVALID_SCHEMA", "a receipt is missing or malformed");
+  const [, extra, index, path, checkpoint, origin, size, top, signatures] = parts;
+  const log = readOrigin(origin), entry = base64(extra), fields = entry && ENTRY.exec(latin1(entry));
+  need(log && entry && fields, "INVALID_SCHEMA", "the receipt is not of a MIR log");
+  need(log.network === network, "INVALID_SCHEMA", `this is of the ${log.network} network, not of ${network}`);
+  const lines = [...signatures.matchAll(/— (\S+) (\S+)/g)].map(([, name, s]) => ({ name, bytes: base64(s) ?? new Uint8Array() }));
+  const own = lines.find((line) => line.name === origin);
+  const key = own && signerOf(await keys(log.domain), own, "");
+  need(own && key, "KEY_NOT_FOUND", `the log is not signed by a known key of ${log.domain}`);
+  need(await verifies(key.raw, checkpoint, own.bytes.subarray(4)), "INVALID_SIGNATURE", "the log's signature is wrong");
+  const reached = rootOf(entry, BigInt(index), BigInt(size) - 1n, path.split("\n").slice(0, -1));
+  need(reached === top, "INVALID_SIGNATURE", "the log does not have this entry");
+  const cosigners = [], counted = /* @__PURE__ */ new Set([key.fingerprint, log.domain]);
+  for (const line of lines.filter((l) => l.bytes.length === 76).slice(0, MAX_COSIGNERS)) {
+    const domain = readOrigin(line.name)?.domain;
+    if (!domain || counted.has(domain)) continue;
+    const other = signerOf(await Promise.resolve(domain).then(keys).catch(() => ""), line, "");
+    if (!other || counted.has(other.fingerprint)) continue;
+    const seconds = new DataView(line.bytes.buffer).getBigUint64(4);
+    const valid = await verifies(other.raw, `cosignature/v1
+time ${seconds}
+${checkpoint}`, line.bytes.subarray(12));
+    need(valid, "INVALID_SIGNATURE", `the cosignature of ${domain} is wrong`);
+    counted.add(domain).add(other.fingerprint);
+    cosigners.push({ domain, at: new Date(Number(seconds) * 1e3) });
+  }
+  const [, at, kind, record] = fields;
+  return { origin, domain: log.domain, index: Number(index), size: Number(size), at, kind, record, cosigners };
+}
+
+// js/mir/assertion.js
+var MAX_RECORD = 16 * 1024;
+var [CLOCKS_DIFFER, WRITE_WAITS] = [3e5, 3e4];
+var TYPES = ["ISSUED_BY", "NOT_ISSUED_BY", "DISPUTE", "ROLE_SCOPE", "INTENT", "METHOD", "LICENSED_TO", "TRANSFORMED_BY"];
+var MARKS = { issuer: "mirIssuer", assertion: "mirAssertion", revocation: "mirRevocation", "assertion-metadata": "mirAssertionMetadata" };
+function readObject(text, what) {
+  need(typeof text === "string" && text.length <= MAX_RECORD, "INVALID_SCHEMA", `${what} is missing or too long`);
+  const tree = parse(bytesOf(text), 8);
+  need(tree.kind === "object", "INVALID_SCHEMA", `${what} is no object`);
+  const form = canonical({ kind: "object", members: tree.members.filter((m) => m.name !== "sig") }, false);
+  need(!form.fault, "CANONICALIZATION_ERROR", form.fault);
+  return { value: JSON.parse(text), form: form.text };
+}
+async function inLog({ record, receipt }, kind, trust) {
+  const { value, form } = readObject(record, `the ${kind} record`);
+  const logged = await verifyReceipt(receipt, trust);
+  const same = value[MARKS[kind]] === 1 && logged.kind === kind && logged.record === hex(sha256(record));
+  need(same, "INVALID_SCHEMA", `the ${kind} record is not the one in the log`);
+  return { value, form, logged };
+}
+async function byHome(proven, kind, trust) {
+  const { value, form, logged } = await inLog(proven, kind, trust);
+  const here = value.home === logged.domain && value.network === (trust.network ?? "production");
+  need(here, "INVALID_SCHEMA", `the ${kind} record is in another log than its home's`);
+  const key = readKeys(await trust.keys(value.home)).get(value.keyFingerprint);
+  const valid = key && await verifies(key.raw, form, base64url(value.sig, 86));
+  need(valid, "INVALID_SIGNATURE", `the ${kind} record is not signed by a known key of ${value.home}`);
+  return { value, logged };
+}
+async function byIssuer(proven, kind, issuer, trust) {
+  const { value, logged } = await inLog(proven, kind, trust);
+  const { value: payload, form } = readObject(value.payload, "the payload");
+  const own = payload.version === 1 && payload.issuerId === issuer.value.id && logged.domain === issuer.value.home;
+  need(own, "INVALID_SCHEMA", `the ${kind} is of another issuer, or in another log than its home's`);
+  const key = issuer.value.keys?.find((k) => k.fingerprint === value.keyFingerprint);
+  const raw = base64url(key?.pub, key?.algorithm === "ES256" ? 87 : 43);
+  const listed = raw && hex(sha256(raw)) === key.fingerprint && (raw.length === 65 || isKey(raw));
+  need(listed, "KEY_NOT_FOUND", `the issuer's record does not list the key of the ${kind}`);
+  const at = Date.parse(logged.at), revoked = Date.parse(key.revokedAt);
+  const earlier = logged.origin === issuer.logged.origin && logged.index < issuer.logged.index && at <= revoked + WRITE_WAITS;
+  const current = at >= Date.parse(key.created) - CLOCKS_DIFFER && (!key.revokedAt || at < revoked || earlier);
+  need(current, "KEY_EXPIRED", `the key was not valid when the home received the ${kind}`);
+  const apart = Math.abs(Number(timestamp(String(payload.timestamp)) ?? NaN) / 1e6 - at);
+  need(apart <= CLOCKS_DIFFER + WRITE_WAITS, "CLAIM_EXPIRED", `the time of the ${kind} is not that of the log`);
+  const valid = await verifies(raw, value.payload, base64url(value.sig, 86));
+  need(valid, "INVALID_SIGNATURE", `the signature of the ${kind} is wrong`);
+  const compromised = at >= Date.parse(key.compromisedAt);
+  return { id: `${kind}_${hex(sha256(form))}`, payload, metadata: value.metadata, key, compromised, logged };
+}
+var lower = (digits) => String(digits).toLowerCase();
+async function verifyAssertion(answer, trust) {
+  const { proof, assertion: shown } = answer ?? {};
+  if (!proof || !shown) throw new TypeError(answer?.error ?? "this is not the parsed answer of GET /assertions/{id}");
+  const issuer = await byHome({ record: proof.issuer, receipt: proof.issuerReceipt }, "issuer", trust);
+  const { id, home, nonce, name } = issuer.value;
+  need(id === `issuer_${hex(sha256(`${home}
+${nonce}`)).slice(0, 32)}`, "INVALID_SCHEMA", "the issuer is of another home");
+  const signed = await byIssuer(proof, "assertion", issuer, trust);
+  const { type, scope } = signed.payload, artifactHash = lower(signed.payload.artifactHash);
+  need(TYPES.includes(type) && /^[0-9a-f]{64}$/.test(artifactHash), "INVALID_SCHEMA", "the payload is no assertion");
+  const revocation = proof.revocation ? await byIssuer(proof.revocation, "revocation", issuer, trust) : null;
+  need(!revocation || lower(revocation.payload.assertionId) === signed.id, "INVALID_SCHEMA", "another assertion was revoked");
+  const successor = proof.successor ? await byIssuer(proof.successor, "assertion", issuer, trust) : null;
+  const follows = lower(successor?.payload.supersedes) === signed.id && lower(successor?.payload.artifactHash) === artifactHash;
+  need(!successor || follows, "INVALID_SCHEMA", "the successor replaces another assertion");
+  if (proof.metadata) {
+    const { value: edit } = await byHome(proof.metadata, "assertion-metadata", trust);
+    need(edit.assertionId === signed.id && edit.issuerId === id && edit.home === home, "INVALID_SCHEMA", "another assertion was edited");
+    signed.metadata = edit.metadata;
+  }
+  const context = signed.payload.context ?? signed.metadata?.context;
+  const proved = { id: signed.id, type, artifactHash, scope, context, createdAt: signed.logged.at, revoked: !!revocation };
+  for (const [member, value] of Object.entries(proved)) {
+    need((shown[member] ?? void 0) === value, "INVALID_SCHEMA", `the answer has another ${member} than its records`);
+  }
+  need(shown.issuer?.id === id && shown.issuer.name === name, "INVALID_SCHEMA", "the answer has another issuer than its records");
+  return { ...signed, type, artifactHash, issuer: issuer.value, revocation, successor };
+}
+
+// js/mir/node.js
+function keysAt(node) {
+  const found = /* @__PURE__ */ new Map();
+  async function ask(domain) {
+    const answer = await fetch(new URL(`/domains/${encodeURIComponent(domain)}/keys`, node));
+    const { keys, agreement, error = "the domain does not answer" } = await answer.json();
+    if (!answer.ok || agreement === "unknown" && keys.length === 0) throw new Error(`the keys of ${domain}: ${error}`);
+    return JSON.stringify({ keys });
+  }
+  return async (domain) => found.get(domain) ?? found.set(domain, await ask(domain)).get(domain);
+}
+
+// js/mir/saved.js
+var MAX_SAVED_BYTES = 8 << 20;
+var MAX_SAVED = 50;
+var ENTITIES = { "&amp;": "&", "&lt;": "<", "&gt;": ">", "&#34;": '"', "&#39;": "'", "&#43;": "+", "&nbsp;": "\xA0" };
+function between(page, mark, end) {
+  const [, rest, again] = page.split(mark, 3);
+  need(rest?.includes(end) && again === void 0, "INVALID_SCHEMA", "the file is no saved proof, or is cut off");
+  return rest.slice(0, rest.indexOf(end));
+}
+function readSaved(page) {
+  if (typeof page !== "string") throw new TypeError("a saved proof is given as text");
+  need(page.length <= MAX_SAVED_BYTES, "INVALID_SCHEMA", "the file is larger than any saved proof");
+  const data = between(page, '<script type="application/json" id="mir-proof">', "<\/script>");
+  const text = between(page, "<article>", "</article>").replace(/<[^<>]*>/g, "").replace(/&#?\w{2,4};/g, (e) => ENTITIES[e] ?? e);
+  const intact = hex(sha256((text + data).replace(/[ \t\r\n]/g, ""))) === between(page, '<meta name="mir-proof" content="', '"');
+  try {
+    return { ...JSON.parse(data), intact };
+  } catch {
+    throw new Rejection("INVALID_SCHEMA", "the records in the file are not JSON");
+  }
+}
+function savedKeys(page) {
+  const { keys, network } = readSaved(page);
+  return { keys: (domain) => JSON.stringify(keys?.[domain] ?? {}), network };
+}
+async function verifySaved(page, trust) {
+  const saved = readSaved(page), answers = saved.assertions ?? [];
+  const one = saved.claim ? answers.length === 0 : answers.length > 0 && answers.length <= MAX_SAVED;
+  need(saved.mirProof === 1 && Array.isArray(answers) && one, "INVALID_SCHEMA", "the file has no records, or a later format");
+  need(answers.every((a) => a?.proof && a.assertion), "INVALID_SCHEMA", "an assertion has no proof");
+  const assertions = [];
+  for (const answer of answers) assertions.push(await verifyAssertion(answer, trust));
+  const claim = saved.claim ? await verifyClaim(String(saved.claim.record), trust) : null;
+  const logged = saved.claim?.receipt ? await verifyReceipt(saved.claim.receipt, trust) : null;
+  need(!logged || logged.kind === "claim" && logged.record === claim?.record, "INVALID_SCHEMA", "the claim is not the one in the log");
+  need(saved.intact, "INVALID_SCHEMA", "the file was changed after it was saved");
+  return { assertions, claim: claim && { ...claim, logged } };
+}
+export {
+  MAX_SAVED_BYTES,
+  Rejection,
+  hashFile,
+  keysAt,
+  savedKeys,
+  verifyAssertion,
+  verifyClaim,
+  verifyReceipt,
+  verifySaved
+};
