@@ -36,8 +36,9 @@ deb: build ## make the Debian package for this machine, in dist
 dist: ## make packages for Linux, tarballs also for macOS and Windows, and their checksums, in dist (some ten minutes)
 	deploy/dist $(VERSION) env $(RELEASE)
 
-lint: deps $(GOLANGCI_LINT) ## gofmt, vet, staticcheck and the linters of .golangci.yml; types in JavaScript
+lint: deps $(GOLANGCI_LINT) ## gofmt, vet, staticcheck and the linters of .golangci.yml; Biome and tsc for JavaScript
 	$(GOLANGCI_LINT) run ./...
+	browser/node_modules/.bin/biome ci --colors=off --error-on-warnings --no-errors-on-unmatched
 	browser/node_modules/.bin/tsc -p browser
 
 $(GOLANGCI_LINT):
