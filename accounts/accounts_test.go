@@ -21,10 +21,18 @@ const (
 	phone      = "Mozilla/5.0 (iPhone; CPU iPhone OS 19_1 like Mac OS X) AppleWebKit/605.1.15 (KHTML, like Gecko) Version/19.1 Mobile/15E148 Safari/604.1"
 )
 
-// mailbox is a Mailer that keeps the mails.
+// mailbox is a Mailer that keeps the mails. It fails for those with the subject neverSent.
 type mailbox chan *accounts.Mail
 
-func (b mailbox) Send(_ context.Context, m *accounts.Mail) error { b <- m; return nil }
+const neverSent = "This mail is never sent"
+
+func (b mailbox) Send(_ context.Context, m *accounts.Mail) error {
+	if m.Subject == neverSent {
+		return errors.New("the mail server is away")
+	}
+	b <- m
+	return nil
+}
 
 var linkIn = regexp.MustCompile(`https://node\.test/auth/link\?token=(\S+)`)
 

@@ -75,15 +75,17 @@ type MailStatus struct {
 }
 
 // MailStatus reports whether mail is being sent.
-func (a *Accounts) MailStatus() (MailStatus, error) {
+func (a *Accounts) MailStatus() MailStatus {
 	a.courier.mu.Lock()
 	status := a.courier.status
 	a.courier.mu.Unlock()
-	err := a.db.View(func(tx kv.Tx) error {
-		status.Waiting = len(a.queue.retrying) + len(keysOf(tx.Bucket([]byte(outboxTable)), nil))
+	status.Waiting = len(a.queue.retrying)
+	// The rest of the status is still useful if the database is away, and the store reports that.
+	_ = a.db.View(func(tx kv.Tx) error {
+		status.Waiting += len(keysOf(tx.Bucket([]byte(outboxTable)), nil))
 		return nil
 	})
-	return status, err
+	return status
 }
 
 // courier hands mails to the Mailer for both the queue and the outbox, keeps the status, and owns

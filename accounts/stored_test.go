@@ -130,6 +130,7 @@ func useAll(n *node) {
 	n.asks("ben@example.org", nonce, firefox)
 	_, err = n.Invite("cleo@example.org")
 	must(err)
+	must(n.MailManagers(shop.ID, neverSent, "This alert stays in the outbox."))
 }
 
 // documents passes every document of a closed accounts.db to visit, opened with the master key.

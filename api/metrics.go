@@ -74,7 +74,7 @@ func newMetrics(a *API) *metrics {
 		"Look-ups of files, by what was found: none, found, conflict; batch for many at once.", "result"))
 	m.registry.MustRegister(a.machineMetrics()...)
 	m.registry.MustRegister(collectors.NewGoCollector(),
-		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), newLogMetrics(a))
+		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), newLogMetrics(a), newMailMetrics(a))
 
 	gauge := func(name, help string, value func() float64) {
 		to.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help}, value)

@@ -19,6 +19,7 @@ func (a *API) operatorAccounts(mux *http.ServeMux) {
 		"GET /admin/accounts/{account}":         a.adminAccount,
 		"DELETE /admin/accounts/{account}":      a.adminRemoveAccount,
 		"POST /admin/accounts/{account}/logout": a.adminLogOut,
+		"POST /admin/mail/test":                 a.adminTestMail,
 	} {
 		mux.HandleFunc(pattern, a.operatorHandle(func(r *http.Request) (any, error) {
 			if a.AccountsSealed {

@@ -135,7 +135,7 @@ func (c *Config) mailer() (accounts.Mailer, error) {
 	if err != nil {
 		return nil, fmt.Errorf("accounts.smtp: %w", err)
 	}
-	o.From, o.Username = a.From, a.Username
+	o.From, o.Username, o.Mechanism = a.From, a.Username, a.Mechanism
 	if a.PasswordFile != "" {
 		password, err := textfile.Read(a.PasswordFile, textfile.MaxSmall)
 		if err != nil {

@@ -16,6 +16,8 @@ type Accounts struct {
 	URL, Signup, KeyFile               string
 	SMTP, From, Username, PasswordFile string
 	MailDir                            string
+	// Mechanism is how the node logs in at the mail server. Empty means "auto".
+	Mechanism string
 }
 
 // accountSettings returns the settings of accounts.
@@ -33,12 +35,17 @@ func (c *Config) accountSettings() []Setting {
 		text("accounts.from", "ADDRESS", "the sender of the mails", &a.From),
 		text("accounts.smtp_username", "NAME", "the name at the mail server; empty: it asks for none", &a.Username),
 		path("accounts.smtp_password_file", "FILE", "a file with the password", &a.PasswordFile),
+		text("accounts.smtp_auth", "MECHANISM", "how the node logs in at the mail server: "+
+			strings.Join(accounts.Mechanisms(), ", ")+"; auto tries those that the server offers, in this order",
+			&a.Mechanism),
 		path("accounts.mail_dir", "DIR", "a folder in which mails are written instead of being sent, for development",
 			&a.MailDir),
 	}
 }
 
-func defaultAccounts() Accounts { return Accounts{Signup: string(accounts.SignupClosed)} }
+func defaultAccounts() Accounts {
+	return Accounts{Signup: string(accounts.SignupClosed), Mechanism: accounts.AutoMechanism}
+}
 
 // checkAccounts checks the settings of accountSettings.
 func (c *Config) checkAccounts() error {
@@ -49,6 +56,12 @@ func (c *Config) checkAccounts() error {
 		faults = append(faults, err)
 	} else if a.KeyFile != "" && inside {
 		fault("accounts.key_file: it is in data_dir, and a copy of that would open the accounts: name a file elsewhere")
+	}
+	if a.Mechanism != "" && a.Mechanism != accounts.AutoMechanism {
+		faults = append(faults, oneOf("accounts.smtp_auth", a.Mechanism, accounts.Mechanisms()...))
+		if a.Username == "" {
+			fault("accounts.smtp_auth: the node logs in at the mail server only if accounts.smtp_username is set")
+		}
 	}
 	if a.URL == "" {
 		if a.SMTP+a.From+a.Username+a.PasswordFile+a.MailDir != "" || a.Signup != string(accounts.SignupClosed) {

@@ -141,6 +141,8 @@ func TestRefusedSettings(t *testing.T) {
 		{"accounts below a path", "accounts: {url: 'https://node.example/mir', mail_dir: m}", "", "leave the path out"},
 		{"accounts nowhere", "accounts: {signup: open}", "", "nobody can log in without it"},
 		{"a contact that is a script", "contact: 'javascript:alert(1)'", "", "write an e-mail address"},
+		{"an unknown SMTP mechanism", "accounts: {url: 'https://node.example', smtp: 'smtps://mail.example', from: a@node.example, " +
+			"smtp_username: a, smtp_password_file: p, smtp_auth: md5}", "", "cram-md5"},
 		{"a name at the mail server without a password", "accounts: {url: 'https://node.example', smtp: 'smtps://mail.example', from: a@node.example, smtp_username: a}", "",
 			"name the file with the password"},
 		{"accounts without mails", "accounts: {url: 'https://node.example'}", "", "name a mail server"},

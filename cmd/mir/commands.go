@@ -50,7 +50,8 @@ func newRootCommand(s cli.Streams) *cobra.Command {
 	root.PersistentFlags().Bool("json", false, "print results and errors as JSON")
 	root.Flags().Bool(cli.FlagVersion, false, "print the version of the program")
 	admin := cli.Group("admin", "Run a node: commands for its operator, over the operator listener",
-		issuer.NewAdminIssuerCommand(), account.NewAdminCommand(), audit.NewAdminCommand())
+		issuer.NewAdminIssuerCommand(), account.NewAdminCommand(), account.NewAdminMailCommand(),
+		audit.NewAdminCommand())
 	addServerCommands(root, admin)
 	root.AddCommand(
 		claim.NewCommand(),
