@@ -58,6 +58,17 @@ func (p *person) WebAuthnCredentials() (all []webauthn.Credential) {
 	return all
 }
 
+// followBackupFlag gives the passkey of an answer the answer's Backup Eligible flag, because the library
+// refuses a flag that has changed. Providers do change it when they begin to synchronise a passkey, and
+// no rule of this node depends on it. The change is stored only if the answer's signature is valid.
+func (p *person) followBackupFlag(answer *webauthnprotocol.ParsedCredentialAssertionData) {
+	for _, k := range p.passkeys {
+		if bytes.Equal(k.Credential.ID, answer.RawID) {
+			k.Credential.Flags.BackupEligible = answer.Response.AuthenticatorData.Flags.HasBackupEligible()
+		}
+	}
+}
+
 func (a *Accounts) person(tx kv.Tx, id []byte) (*person, error) {
 	owner, err := accountsTable.get(a.keys, tx, id)
 	if err == nil && owner == nil {
@@ -141,7 +152,9 @@ func (a *Accounts) UsePasskey(ceremony string, answer []byte, current *Session, 
 				return nil, errNoPasskey
 			}
 			var err error
-			who, err = a.person(tx, handle)
+			if who, err = a.person(tx, handle); err == nil {
+				who.followBackupFlag(parsed)
+			}
 			return who, err
 		}
 		_, used, err := a.party.ValidatePasskeyLogin(find, *data, parsed)

@@ -218,3 +218,20 @@ func TestConfirmations(t *testing.T) {
 		t.Errorf("a month later: %v, %v", recent, err)
 	}
 }
+
+// TestPasskeyWhoseBackupFlagChanges has a provider begin to synchronise a passkey, and stop again.
+func TestPasskeyWhoseBackupFlagChanges(t *testing.T) {
+	n := open(t, accounts.SignupOpen)
+	d := newDevice(n)
+	if _, err := d.adds(n.logsIn("anna@example.org", accounts.NewNonce(), firefox), ""); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct{ eligible, backedUp, accepted bool }{
+		{true, true, true}, {false, false, true}, {false, true, false}, // WebAuthn forbids the last
+	} {
+		d.keeper.Options.BackupEligible, d.keeper.Options.BackupState = c.eligible, c.backedUp
+		if _, err := d.uses(nil); (err == nil) != c.accepted {
+			t.Errorf("%+v: %v", c, err)
+		}
+	}
+}

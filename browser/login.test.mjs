@@ -51,6 +51,35 @@ test("by keyboard alone, from a link to a passkey", async () => {
   await page.locator("#events").getByText("Added the passkey My laptop").waitFor();
 });
 
+test("with a password manager whose credentials have no working toJSON()", async () => {
+  const page = await (await newBrowser()).newPage();
+  await addAuthenticator(page);
+  // Such extensions copy the data into plain objects and give those the browser's prototypes, whose
+  // methods then throw "Illegal invocation".
+  await page.addInitScript(() => {
+    /** @param {any} real @param {string[]} names @param {object} [more] */
+    const imitate = (real, names, more) => Object.setPrototypeOf(
+      { ...Object.fromEntries(names.filter((name) => name in real).map((name) => [name, real[name]])), ...more },
+      Object.getPrototypeOf(real));
+    const parts = ["clientDataJSON", "attestationObject", "authenticatorData", "signature", "userHandle"];
+    const credentials = /** @type {any} */ (navigator.credentials);
+    for (const method of ["create", "get"]) {
+      const original = credentials[method].bind(credentials);
+      credentials[method] = async (/** @type {object} */ options) => {
+        const real = await original(options);
+        return imitate(real, ["id", "rawId", "type"], { response: imitate(real.response, parts) });
+      };
+    }
+  });
+  await logIn(page, "manager@example.org");
+  await page.getByLabel("Name, to tell it apart later").press("Enter");
+  await see(page, "Added. Next time, log in with it.");
+  await page.goto("/account");
+  await press(page, "Log out");
+  await press(page, "Log in with a passkey");
+  await page.waitForURL("/account");
+});
+
 test("without JavaScript", async () => {
   const page = await (await newBrowser({ javaScriptEnabled: false })).newPage();
   await logIn(page, "plain@example.org");

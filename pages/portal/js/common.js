@@ -78,6 +78,46 @@ const passkeyErrors = {
   InvalidStateError: "This device has a passkey for this account already.",
 };
 
+/** @param {ArrayBuffer} bytes */
+function toBase64URL(bytes) {
+  const base64 = btoa(String.fromCharCode(...new Uint8Array(bytes)));
+  return base64.replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+}
+
+/**
+ * Returns how the browser can reach a new passkey. That is only a hint, and not every password manager has it.
+ * @param {AuthenticatorAttestationResponse} response
+ */
+function transportsOf(response) {
+  try {
+    return response.getTransports();
+  } catch {
+    return [];
+  }
+}
+
+/**
+ * Returns what the node needs of a credential. It does not call toJSON(), because password managers return
+ * imitations of credentials on which that method is missing or throws "Illegal invocation". The results of
+ * extensions are left out, so that the secret of the PRF stays in the browser.
+ * @param {PublicKeyCredential} credential
+ */
+function credentialAsJSON({ id, rawId, type, response }) {
+  /** @type {Record<string, string | string[]>} */
+  const encoded = { clientDataJSON: toBase64URL(response.clientDataJSON) };
+  if ("attestationObject" in response) {
+    const made = /** @type {AuthenticatorAttestationResponse} */ (response);
+    encoded.attestationObject = toBase64URL(made.attestationObject);
+    encoded.transports = transportsOf(made);
+  } else {
+    const used = /** @type {AuthenticatorAssertionResponse} */ (response);
+    encoded.authenticatorData = toBase64URL(used.authenticatorData);
+    encoded.signature = toBase64URL(used.signature);
+    if (used.userHandle) encoded.userHandle = toBase64URL(used.userHandle);
+  }
+  return { id, rawId: toBase64URL(rawId), type, response: encoded, clientExtensionResults: {} };
+}
+
 /**
  * Has the browser use or make a passkey.
  * @param {string} path where its answer goes; path/options asks for it
@@ -89,7 +129,8 @@ async function ceremony(path, use, more) {
   const credential = await use(options.publicKey).catch((error) => {
     throw new Error(passkeyErrors[error.name] ?? error.message);
   });
-  const answer = { .../** @type {PublicKeyCredential} */ (credential).toJSON(), clientExtensionResults: {} }; // the PRF stays here
+  if (!credential) throw new Error(passkeyErrors.NotAllowedError);
+  const answer = credentialAsJSON(/** @type {PublicKeyCredential} */ (credential));
   return ask("POST", path, { ceremony, credential: answer, ...more });
 }
 
