@@ -82,7 +82,7 @@ type Accounts struct {
 	courier *courier
 	queue   *mailQueue
 	outbox  *outbox
-	mails   *throttle // of links, for each address
+	mails   *mailBudgets
 	party   *webauthn.WebAuthn
 	// ceremonies of passkeys that wait for the browser's answer
 	ceremonies *pending[*webauthn.SessionData]
@@ -117,7 +117,7 @@ func Open(o Options) (*Accounts, error) {
 		return nil, fmt.Errorf("open the accounts: %w", err)
 	}
 	a := &Accounts{
-		o: o, db: db, party: party, mails: newThrottle(), ceremonies: newPending[*webauthn.SessionData](),
+		o: o, db: db, party: party, mails: newMailBudgets(), ceremonies: newPending[*webauthn.SessionData](),
 		clients: newPending[*client](), codes: newPending[*client](), wrongCodes: newPending[int](),
 	}
 	if err := a.prepare(); err != nil {

@@ -26,6 +26,7 @@ type keys struct {
 	*masterkey.Sealer
 	address []byte // for the hash by which an e-mail address is found
 	device  []byte // for the hash of a device
+	mark    []byte // for the marks of browsers that have logged in
 	subject []byte // for the hashes by which linked subjects and their codes are found
 }
 
@@ -33,6 +34,7 @@ func deriveKeys(master *masterkey.Key) *keys {
 	return &keys{
 		Sealer: master.Sealer("accounts: seal"), address: master.Derive("accounts: address"),
 		device: master.Derive("accounts: device"), subject: master.Derive("accounts: subject"),
+		mark: master.Derive("accounts: mark"),
 	}
 }
 

@@ -3,6 +3,7 @@ package accounts
 import (
 	"bytes"
 	"errors"
+	"net/netip"
 	"strings"
 	"time"
 
@@ -27,10 +28,15 @@ type LinkRequest struct {
 	Email  string // as it was typed
 	Nonce  string // of the browser's cookie: see NewNonce
 	Device Device
+	// Requester is the network address of the client. Each has its own share of an address's links.
+	Requester netip.Addr
+	// Mark is what [Accounts.MarkBrowser] gave the browser when it last logged in. It may be empty.
+	Mark string
 }
 
 // RequestLink has a link mailed to an address, if it may log in or sign up here. The answer is the
-// same whether it may or not, and so is the time that it takes: all else happens afterwards.
+// same whether it may or not, and so is the time that it takes: all else happens afterwards. A refusal
+// of kind TooMany means that too many links were requested for the address, with or without an account.
 func (a *Accounts) RequestLink(r LinkRequest) error {
 	email, err := parseAddress(r.Email)
 	if err != nil {
@@ -39,15 +45,23 @@ func (a *Accounts) RequestLink(r LinkRequest) error {
 	if decode(r.Nonce, secretBytes) == nil {
 		return refuse(Invalid, "allow cookies for this site", "the browser sent no nonce")
 	}
+	if err := a.spendLink(email, r); err != nil {
+		return err
+	}
 	return a.queue.add(func() (*Mail, error) { return a.makeLink(email, r) })
+}
+
+// spendLink takes a link from the address's reserve if the browser has logged in before, and otherwise
+// from the pool that everybody shares.
+func (a *Accounts) spendLink(email string, r LinkRequest) error {
+	if browser, known := a.markedBrowser(r.Mark, email); known && a.spendMail(email, reservePool, browser) == nil {
+		return nil
+	}
+	return a.spendMail(email, publicPool, r.Requester.String())
 }
 
 // makeLink returns the mail with a link; nil if there is none to send.
 func (a *Accounts) makeLink(email string, r LinkRequest) (*Mail, error) {
-	if !a.mails.allow(a.keys.addressKey(email), a.o.Now()) {
-		a.o.Logger.Info("no link is sent: the address was sent several already")
-		return nil, nil //nolint:nilnil // there is nothing to send, which is no error
-	}
 	var made *Mail
 	err := a.db.Update(func(tx kv.Tx) error {
 		id, owner, err := a.find(tx, email)
@@ -65,11 +79,11 @@ func (a *Accounts) makeLink(email string, r LinkRequest) (*Mail, error) {
 	return made, err
 }
 
-// RequestConfirmation mails a link that confirms a session, for sensitive actions.
+// RequestConfirmation mails a link that confirms a session, for sensitive actions. Confirmations have
+// their own budget, which requests for log-in links do not touch.
 func (a *Accounts) RequestConfirmation(s *Session, nonce string, d Device) error {
-	if !a.mails.allow(a.keys.addressKey(s.Email), a.o.Now()) {
-		return &Refusal{Kind: TooMany, Message: "several links were mailed to this address already",
-			RetryAfter: linksPeriod}
+	if err := a.spendMail(s.Email, confirmationPool, s.ID); err != nil {
+		return err
 	}
 	return a.queue.add(func() (made *Mail, err error) {
 		err = a.db.Update(func(tx kv.Tx) error {

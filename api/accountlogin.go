@@ -24,11 +24,13 @@ var mailRate = Rate{PerSecond: 1.0 / 60, Burst: 20}
 // not.
 func (a *API) requestLink(c *gin.Context) error {
 	email, form, err := a.readField(c, "email")
-	if err == nil {
-		err = a.mailBudget.spend(a.clientKey(c), 1)
+	r := accounts.LinkRequest{Email: email, Device: device(c), Requester: a.clientKey(c), Mark: readCookie(c, markCookie)}
+	if err == nil && !a.Accounts.KnowsBrowser(r) { // whose network address a stranger may share
+		err = a.mailBudget.spend(r.Requester, 1)
 	}
 	if err == nil {
-		err = a.Accounts.RequestLink(accounts.LinkRequest{Email: email, Nonce: nonce(c), Device: device(c)})
+		r.Nonce = nonce(c)
+		err = a.Accounts.RequestLink(r)
 	}
 	switch {
 	case form && err != nil:
@@ -57,7 +59,7 @@ func (a *API) useLink(c *gin.Context) error {
 	if err := a.endReplaced(c, s); err != nil {
 		return err
 	}
-	keepSession(c, s)
+	a.keepSession(c, s)
 	if form {
 		page := returnPage(c)
 		if s.Confirmed.After(s.Created) {
@@ -154,7 +156,7 @@ func (a *API) usePasskey(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	keepSession(c, s)
+	a.keepSession(c, s)
 	return a.loggedIn(c, s)
 }
 
@@ -183,7 +185,7 @@ func (a *API) addPasskey(c *gin.Context, s *accounts.Session) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	keepSession(c, s)
+	a.keepSession(c, s)
 	return describePasskeys([]accounts.Passkey{*k})[0], nil
 }
 

@@ -152,7 +152,7 @@ func (a *API) session(c *gin.Context) (*accounts.Session, error) {
 	if s.Scopes != nil {
 		return nil, refuse(http.StatusUnauthorized, "log in", "this is a program's token")
 	}
-	keepSession(c, s)
+	a.keepSession(c, s)
 	return s, nil
 }
 
