@@ -55,10 +55,8 @@ func (a *Accounts) InviteMember(s *Session, id, email string, role Role) error {
 	if err := a.Confirmed(s); err != nil {
 		return err
 	}
-	// Apart from links, or invitations would keep the person from logging in.
-	if !a.mails.allow(append(a.keys.addressKey(email), "invited"...), a.o.Now()) {
-		return &Refusal{Kind: TooMany, Message: "several invitations were mailed to this address already",
-			RetryAfter: linksPeriod}
+	if err := a.spendMail(email, invitationPool, s.Account); err != nil {
+		return err
 	}
 	var name string
 	err = a.db.Update(func(tx kv.Tx) error {

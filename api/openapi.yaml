@@ -2026,8 +2026,10 @@ paths:
         The answer is the same whether the address has an account, may make one, or neither. If it may log in, the link goes to the address as it was typed when the account
         was made. Upper and lower case of A to Z are one in an address.
 
-        The link is good for ten minutes and for one use, in the browser that asked (the answer gives it a cookie with a nonce, for eleven minutes) and on the device where that runs. An
-        address gets at most 5 links in 15 minutes; more are not sent, and the answer stays the same.
+        The link is good for ten minutes and for one use, in the browser that asked (the answer gives it a cookie with a nonce, for eleven minutes) and on the device where that runs.
+
+        In 15 minutes, one client can ask for 5 links to an address, and all clients together for 20. Further requests get status 429, whether or not the
+        address has an account. A browser that has logged in with the address before has a separate reserve, which its cookie `__Host-mir-known` unlocks.
 
         A form gets pages as answers, also for errors.
       requestBody:
@@ -2495,7 +2497,7 @@ paths:
       tags: [accounts]
       summary: Ask for a link by mail that confirms the session
       description: |
-        For actions that need a fresh confirmation, if the person has no passkey at hand. `POST /auth/magic-link/consume` uses the link. It counts among the 5 links that an address gets in 15 minutes.
+        For actions that need a fresh confirmation, if the person has no passkey at hand. `POST /auth/magic-link/consume` uses the link. A session can ask for 5 of these links in 15 minutes, and an account for 20. Log-in links are counted separately.
       security: [{Session: []}]
       responses:
         '200':

@@ -72,7 +72,8 @@ func (a *API) operatorRoutes() http.Handler {
 			"…/unblock; GET and POST /admin/issuers, GET /admin/issuers/{id}, POST …/status, …/plan, …/api-keys, "+
 			"…/domain/recheck, DELETE …/api-keys/{keyId}; GET "+
 			"/admin/accounts, /admin/accounts/{account}, POST /admin/accounts/invite, …/logout, DELETE "+
-			"/admin/accounts/{account}; GET /admin/audit/events, POST /admin/audit/root", "there is no such operator route")
+			"/admin/accounts/{account}; GET /admin/audit/events, POST /admin/audit/root, /admin/mail/test",
+			"there is no such operator route")
 	}))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		h := w.Header()
@@ -203,6 +204,7 @@ func (a *API) status(r *http.Request) (any, error) {
 		"logs":    a.logStatuses(),
 		"peers":   a.peerStatuses(),
 		"machine": a.machine(),
+		"mail":    a.mailStatus(),
 	}, nil
 }
 

@@ -25,6 +25,7 @@ func (a *API) routes() (http.Handler, error) {
 	engine.HandleMethodNotAllowed = true
 	// %2F is not a slash (RFC 3986 section 2.2), so that a proxy and this node agree on the route
 	engine.UseRawPath = true
+	a.allowSafariOnLocalhost(engine)
 	engine.Use(a.middleware)
 	engine.NoRoute(a.handle(a.forPeople(a.noRoute)))
 	engine.NoMethod(a.handle(a.noMethod))

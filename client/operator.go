@@ -41,6 +41,7 @@ type Status struct {
 	Logs          []HeldLog       `json:"logs"`
 	Peers         []Peer          `json:"peers"`
 	Machine       Machine         `json:"machine"`
+	Mail          *MailStatus     `json:"mail"` // nil: the node has no accounts
 }
 
 // Machine is what a node depends on besides its store and peers.

@@ -38,3 +38,7 @@ groups:
         expr: mir_peer_failures > 0 or mir_peer_lag_seconds > 600
         for: 30m
         annotations: {summary: "The mirror of {{ $labels.peer }} is not kept up"}
+      - alert: MirMailFailing
+        expr: mir_mail_failing == 1
+        for: 15m
+        annotations: {summary: "Log-in links and security alerts cannot be sent"}

@@ -92,6 +92,7 @@ func printStatus(cmd *cobra.Command, status *client.Status) error {
 	s.checks()
 	s.federation()
 	s.machine()
+	s.mail()
 	if len(s.todo) == 0 {
 		s.Text("\nNothing needs a hand.")
 	} else {
