@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"regexp"
+	"strings"
 	"sync"
 	"time"
 
@@ -57,7 +58,8 @@ func pauseAfter(attempts int, longest time.Duration) time.Duration {
 var anAddress = regexp.MustCompile(`[^\s<>"(),:;]+@[^\s<>"(),:;]+`)
 
 func withoutAddresses(err error) string {
-	return untrusted.Printable(anAddress.ReplaceAllLiteralString(err.Error(), "(an address)"), maxMailError)
+	text, _, _ := strings.Cut(err.Error(), ", affected ") // the library lists recipients and IDs after that
+	return untrusted.Printable(anAddress.ReplaceAllLiteralString(text, "(an address)"), maxMailError)
 }
 
 // MailStatus describes how sending mail has gone since the accounts were opened.
