@@ -137,11 +137,14 @@ func (a *API) auditEvents(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	owner, err := a.auditOwner(c, r.organisation)
+	owner, onlyIssuer, err := a.auditOwner(c, r.organisation)
 	if err != nil {
 		return err
 	}
 	r.Of = append(a.issuersOf(owner), owner)
+	if onlyIssuer != "" {
+		r.Match = narrowedTo(onlyIssuer, r.Match)
+	}
 	if r.format == "json" {
 		return a.writePage(c, jsonType, pageReserve, func(ctx context.Context, b []byte) ([]byte, error) {
 			return a.appendRowPage(ctx, b, &r)
@@ -154,8 +157,17 @@ func (a *API) auditEvents(c *gin.Context) error {
 	return err
 }
 
-// auditOwner returns the organisation, or else the issuer, whose rows a request may read.
-func (a *API) auditOwner(c *gin.Context, organisation string) (string, error) {
+// narrowedTo restricts a matcher, which may be nil, to the rows about one issuer.
+func narrowedTo(issuer string, match func(row []byte) bool) func(row []byte) bool {
+	return func(text []byte) bool {
+		var row client.AuditRow
+		return json.Unmarshal(text, &row) == nil && row.MIR.Issuer == issuer && (match == nil || match(text))
+	}
+}
+
+// auditOwner returns the organisation, or else the issuer, whose rows a request may read. For an API key
+// from before its issuer joined the organisation, it also returns that issuer: the key reads no other rows.
+func (a *API) auditOwner(c *gin.Context, organisation string) (owner, onlyIssuer string, _ error) {
 	if organisation != "" && a.hasSession(c) {
 		s, err := a.session(c)
 		if err == nil {
@@ -164,7 +176,7 @@ func (a *API) auditOwner(c *gin.Context, organisation string) (string, error) {
 		if row := rowOf(c); err == nil {
 			row.keyed, row.Organisation = true, organisation
 		}
-		return organisation, err
+		return organisation, "", err
 	}
 	caller, err := a.callerFor(c, hosted.ScopeAudit)
 	if p, ok := errors.AsType[*problem](err); ok && p.status == http.StatusUnauthorized && a.hasSession(c) {
@@ -173,7 +185,10 @@ func (a *API) auditOwner(c *gin.Context, organisation string) (string, error) {
 	if err == nil && organisation != "" && organisation != caller.Organisation {
 		err = refuse(http.StatusForbidden, "leave organisation out", "the API key belongs to another organisation")
 	}
-	return caller.Payer, err
+	if caller.IssuerOnly {
+		onlyIssuer = caller.Issuer
+	}
+	return caller.Payer, onlyIssuer, err
 }
 
 // hasSession reports whether a browser's session is all that a request has to say who sends it.

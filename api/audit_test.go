@@ -88,7 +88,7 @@ func TestEveryRowAndNoMore(t *testing.T) {
 	w := newTeam(t, audited)
 	shop, rival := w.partner(t, "boots.example"), w.publisher(t, "Rival")
 	owner, member, stranger := w.members[accounts.RoleOwner], w.members[accounts.RoleMember], w.members[""]
-	owner.send("POST", "/orgs/"+w.id+"/issuers", "", "x-api-key", shop.apiKey)
+	w.adopt(shop.publisher)
 	spare, spareID := shop.newAPIKey(t, "manage")
 	claim := w.shop.claim(t)
 	cursor := decoded[rowPage](t, w.operate(t, "GET", "/admin/audit/events?limit=200", "")).Cursor

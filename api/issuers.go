@@ -203,6 +203,7 @@ func (a *API) ownIssuer(c *gin.Context, spend charge) (id string, err error) {
 		hint := "use a key of " + id + ", or name your own issuer in the path: " + caller.Issuer
 		return "", refuse(http.StatusForbidden, hint, "the API key belongs to another issuer")
 	}
+	c.Request = c.Request.WithContext(hosted.WithCaller(c.Request.Context(), caller))
 	return id, spend(c, &caller)
 }
 

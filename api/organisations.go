@@ -1,7 +1,6 @@
 package api
 
 import (
-	"context"
 	"net/http"
 	"slices"
 
@@ -42,6 +41,8 @@ func (a *API) organisationRoutes(engine *gin.Engine) {
 		{http.MethodPost, "/:orgId/invitations/answer", a.answerInvitation, false},
 		{http.MethodPatch, "/:orgId/members/:account", a.setRole, false},
 		{http.MethodDelete, "/:orgId/members/:account", a.removeMember, false},
+		{http.MethodGet, "/:orgId/members/:account/credentials", a.listCredentials, false},
+		{http.MethodDelete, "/:orgId/members/:account/credentials", a.revokeCredentials, false},
 		{http.MethodPost, "/:orgId/issuers", a.adoptIssuer, false},
 		{http.MethodDelete, "/:orgId/issuers/:issuerId", a.releaseIssuer, false},
 	} {
@@ -131,19 +132,12 @@ func (a *API) deleteOrganisation(c *gin.Context, s *accounts.Session) (any, erro
 	if err := a.Accounts.Confirmed(s); err != nil {
 		return nil, err
 	}
-	if err := a.releaseIssuers(c.Request.Context(), id); err != nil {
-		return nil, err
-	}
-	return map[string]string{"deleted": id}, a.Accounts.DeleteOrganisation(s, id)
-}
-
-func (a *API) releaseIssuers(ctx context.Context, organisation string) error {
-	for _, issuer := range a.issuersOf(organisation) {
-		if err := a.Hosted.SetOrganisation(ctx, issuer, ""); err != nil {
-			return err
+	for _, issuer := range a.issuersOf(id) {
+		if err := a.moveIssuer(c.Request.Context(), s, id, issuer, ""); err != nil {
+			return nil, err
 		}
 	}
-	return nil
+	return map[string]string{"deleted": id}, a.Accounts.DeleteOrganisation(s, id)
 }
 
 // needRole refuses who has none of the roles in an organisation.
@@ -211,10 +205,15 @@ func (a *API) setRole(c *gin.Context, s *accounts.Session) (any, error) {
 		accounts.Role(role))
 }
 
-// removeMember is DELETE /orgs/{orgId}/members/{account}: also how a person leaves.
+// removeMember is DELETE /orgs/{orgId}/members/{account}: also how a person leaves. The answer to an
+// owner lists the API keys and webhooks that the member created, so that the owner can end them.
 func (a *API) removeMember(c *gin.Context, s *accounts.Session) (any, error) {
-	who := c.Param("account")
-	return map[string]string{"removed": who}, a.Accounts.RemoveMember(s, c.Param("orgId"), who)
+	organisation, removed := c.Param("orgId"), client.RemovedMember{Account: c.Param("account")}
+	err := a.Accounts.RemoveMember(s, organisation, removed.Account)
+	if err == nil && removed.Account != s.Account {
+		removed.Credentials, err = a.credentialsBy(c.Request.Context(), organisation, removed.Account)
+	}
+	return removed, err
 }
 
 // mayManage refuses who may not manage an organisation's issuers, or has not confirmed lately to be
@@ -247,7 +246,8 @@ func (a *API) newIssuer(c *gin.Context) error {
 		if err != nil {
 			return nil, err
 		}
-		issuer, secret, err := a.Hosted.CreateFor(c.Request.Context(), organisation, name)
+		ctx := hosted.WithCaller(c.Request.Context(), hosted.Caller{Account: s.Account})
+		issuer, secret, err := a.Hosted.CreateFor(ctx, organisation, name)
 		if err != nil {
 			return nil, err
 		}
@@ -259,40 +259,8 @@ func (a *API) newIssuer(c *gin.Context) error {
 	}, false)(c)
 }
 
-// adoptIssuer is POST /orgs/{orgId}/issuers: an issuer that the operator made joins the organisation
-// of a person who has its API key.
-func (a *API) adoptIssuer(c *gin.Context, s *accounts.Session) (any, error) {
-	organisation := c.Param("orgId")
-	if err := a.mayManage(s, organisation); err != nil {
-		return nil, err
-	}
-	caller, err := a.callerFor(c, hosted.ScopeManage)
-	if err != nil {
-		return nil, err
-	}
-	if has := a.Hosted.OrganisationOf(caller.Issuer); has != "" && has != organisation {
-		return nil, refuse(http.StatusForbidden, "an owner there can release it: DELETE /orgs/{orgId} does",
-			"the issuer belongs to another organisation")
-	}
-	return map[string]string{"adopted": caller.Issuer},
-		a.Hosted.SetOrganisation(c.Request.Context(), caller.Issuer, organisation)
-}
-
-// releaseIssuer is DELETE /orgs/{orgId}/issuers/{issuerId}. The issuer stays, with its API keys.
-func (a *API) releaseIssuer(c *gin.Context, s *accounts.Session) (any, error) {
-	organisation := c.Param("orgId")
-	if err := a.mayManage(s, organisation); err != nil {
-		return nil, err
-	}
-	id, err := issuerParameter(c)
-	if err != nil {
-		return nil, err
-	}
-	if a.Hosted.OrganisationOf(id) != organisation {
-		return nil, refuse(http.StatusNotFound, "GET /orgs/{orgId} lists them", "the organisation has no such issuer")
-	}
-	return map[string]string{"released": id}, a.Hosted.SetOrganisation(c.Request.Context(), id, "")
-}
+var errForeignIssuer = refuse(http.StatusForbidden, "GET /orgs lists your organisations",
+	"the issuer belongs to none of your organisations")
 
 // memberCaller returns the caller for a request about an issuer that a member of its organisation
 // sends from a browser. member is false where the request has an API key, or no session. What is
@@ -313,10 +281,13 @@ func (a *API) memberCaller(
 		return caller, true, err
 	}
 	if role == "" {
-		return caller, true, refuse(http.StatusForbidden, "GET /orgs lists your organisations",
-			"the issuer belongs to none of your organisations")
+		return caller, true, errForeignIssuer
 	}
 	caller, err = a.Hosted.CallerFor(c.Request.Context(), issuer, s.ID, roleScopes[role])
+	if err == nil && caller.Organisation != organisation {
+		return hosted.Caller{}, true, errForeignIssuer // it has moved since the role was read
+	}
+	caller.Account = s.Account
 	if rowOf(c).setCaller(&caller); err == nil && sensitive {
 		err = a.Accounts.Confirmed(s)
 	}

@@ -64,7 +64,6 @@ func TestMembersActForIssuers(t *testing.T) {
 	}
 }
 
-// TestOrganisationsAdoptIssuers brings an issuer of the operator's into an organisation, and lets it go.
 // The operator can delete every account, also the only owner's.
 func TestOperatorDeletesOwners(t *testing.T) {
 	w := newTeam(t)
@@ -83,6 +82,7 @@ func TestOperatorDeletesOwners(t *testing.T) {
 	expect(t, sealed.operate(t, "GET", "/admin/accounts", ""), 409, "the master key is missing")
 }
 
+// TestOrganisationsAdoptIssuers brings an issuer of the operator's into an organisation, and lets it go.
 func TestOrganisationsAdoptIssuers(t *testing.T) {
 	w := newTeam(t)
 	owner := w.members[accounts.RoleOwner]

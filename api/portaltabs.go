@@ -23,12 +23,13 @@ type portalPart func(*API, *gin.Context, *portal.View) error
 
 // portalTabs lists what each tab shows besides its issuer and organisation.
 var portalTabs = map[string][]portalPart{
-	"new": nil, "sign": nil, "match": nil, "keys": nil, "api-keys": nil, "team": nil,
+	"new": nil, "sign": nil, "match": nil, "keys": nil, "api-keys": nil,
 
 	"overview":   {portalAssertions(5), portalEvents(5), portalWatched},
 	"assertions": {portalAssertions(defaultPage)},
 	"assertion":  {portalAssertion},
 	"events":     {portalEvents(100)},
+	"team":       {portalCredentials},
 	"domain":     {portalWatched},
 	"webhooks":   {portalWebhooks},
 	"usage":      {portalUsage},
@@ -101,6 +102,14 @@ func portalWatched(a *API, _ *gin.Context, v *portal.View) error {
 		v.Watched = a.Feed.Keys(v.Issuer.ID).Keys
 	}
 	return nil
+}
+
+// portalCredentials reads what the team's people created, for those who may end it.
+func portalCredentials(a *API, c *gin.Context, v *portal.View) (err error) {
+	if v.Manages() {
+		v.Credentials, err = a.credentialsOf(c.Request.Context(), v.Organisation.ID)
+	}
+	return err
 }
 
 func portalWebhooks(a *API, _ *gin.Context, v *portal.View) (err error) {

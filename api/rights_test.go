@@ -46,7 +46,7 @@ func TestWhoMayDoWhat(t *testing.T) {
 	w := newTeam(t, audited, policy(func(p *hosted.Policy) { p.MaxAPIKeys = 1000 }), with(func(o *api.Options) { o.PartnersOnly = true }))
 	news, owner := w.publisher(t, "Harbour News"), w.members[accounts.RoleOwner]
 	path := "/orgs/" + w.id
-	expect(t, owner.send("POST", path+"/issuers", "", "x-api-key", news.apiKey), 200, news.id)
+	w.adopt(news)
 	shop := &seller{news, "boots.example"}
 	refused, scopes := w.refusedKeys(t, news), []asker{}
 	for _, scope := range hosted.Scopes() {
@@ -90,6 +90,8 @@ func TestWhoMayDoWhat(t *testing.T) {
 		guardedRoute{"POST /orgs/:orgId/invitations", fixed(path+"/invitations", `{"email":"fay@example.org"}`)},
 		guardedRoute{"POST /orgs/:orgId/invitations/withdraw", fixed(path+"/invitations/withdraw", `{"email":"fay@example.org"}`)},
 		guardedRoute{"PATCH /orgs/:orgId/members/:account", fixed(path+"/members/"+account, `{"role":"admin"}`)},
+		guardedRoute{"GET /orgs/:orgId/members/:account/credentials", fixed(path+"/members/"+account+"/credentials", "")},
+		guardedRoute{"DELETE /orgs/:orgId/members/:account/credentials", fixed(path+"/members/"+account+"/credentials", "")},
 		guardedRoute{"DELETE /orgs/:orgId/members/:account", fixed(path+"/members/"+account, "")},
 		guardedRoute{"POST /orgs/:orgId/invitations/answer", invited},
 		guardedRoute{"DELETE /orgs/:orgId/issuers/:issuerId", joined},

@@ -102,6 +102,35 @@ type Member struct {
 	You     bool      `json:"you"`
 }
 
+// The kinds of a [Credential].
+const (
+	CredentialAPIKey  = "api-key"
+	CredentialWebhook = "webhook"
+)
+
+// Credential is an API key or a webhook that a person created for an issuer. It keeps working after
+// that person has left the organisation.
+type Credential struct {
+	Kind      string `json:"kind"` // CredentialAPIKey or CredentialWebhook
+	ID        string `json:"id"`
+	Issuer    string `json:"issuer"`
+	Name      string `json:"name"`      // the key's label, or the webhook's URL
+	CreatedBy string `json:"createdBy"` // the ID of an account
+}
+
+// Credentials is the answer of GET and DELETE /orgs/{orgId}/members/{account}/credentials.
+type Credentials struct {
+	Credentials []Credential `json:"credentials"`
+}
+
+// RemovedMember is the answer of DELETE /orgs/{orgId}/members/{account}.
+type RemovedMember struct {
+	Account string `json:"removed"`
+	// Credentials are those that the member created and that still work. A member who leaves is not
+	// shown them.
+	Credentials []Credential `json:"credentials,omitempty"`
+}
+
 // Invitation is one that waits for its answer.
 type Invitation struct {
 	Email   string    `json:"email"`

@@ -57,6 +57,14 @@ type Caller struct {
 	Tier         string // whose limits apply: of the payer's plan, or DefaultTier; "" for none
 	KeyID        string
 	Scopes       []Scope // read-only
+	// Account is the ID of the person behind the request: who is logged in, or who created the API key.
+	// It is "" if that person is not known.
+	Account string
+	// IssuerOnly is set for an API key from before the issuer joined its organisation. Such a key shares
+	// the organisation's plan, but must not read or act for the organisation's other issuers.
+	IssuerOnly bool
+
+	moves int // see storedKey.Moves
 }
 
 // Has reports whether the key has the scope.
@@ -86,6 +94,10 @@ type APIKey struct {
 	LastUsed time.Time `json:"lastUsedAt,omitzero"` // zero for never; after a restart exact to the hour
 	// ReplacedBy is the ID of the key that replaced this one, which is good until Expires.
 	ReplacedBy string `json:"replacedBy,omitzero"`
+	// CreatedBy is the ID of the account that created the key, directly or with another key. It is "" for
+	// keys of the operator, and for those that an earlier version stored.
+	CreatedBy  string `json:"createdBy,omitzero"`
+	IssuerOnly bool   `json:"issuerOnly,omitzero"` // see [Caller]
 }
 
 // activeKey is an API key that can be used. Only lastUse changes.
@@ -142,7 +154,9 @@ func (h *Issuers) Authenticate(key string) (Caller, error) {
 	}
 	active.lastUse.Store(now.Unix())
 	caller := h.callerOf(active.issuer)
-	caller.KeyID, caller.Scopes = active.ID, active.Scopes
+	caller.KeyID, caller.Scopes, caller.Account = active.ID, active.Scopes, active.CreatedBy
+	caller.IssuerOnly = active.predates(caller.Organisation, caller.moves)
+	caller.moves = active.Moves
 	return caller, nil
 }
 
@@ -162,7 +176,7 @@ func (h *Issuers) CallerFor(ctx context.Context, id, by string, scopes []Scope) 
 func (h *Issuers) callerOf(issuer *hostedIssuer) Caller {
 	d, s := issuer.document.Load(), issuer.summary.Load()
 	return Caller{
-		Name: s.name, Domain: s.domain,
+		Name: s.name, Domain: s.domain, moves: d.Moves,
 		Issuer: issuer.id, Organisation: d.Organisation, Payer: cmp.Or(d.Organisation, issuer.id), Tier: h.tierOf(d),
 	}
 }
@@ -196,15 +210,16 @@ func (h *Issuers) APIKeys(ctx context.Context, id string) ([]APIKey, error) {
 func (h *Issuers) describeKeys(d *document) []APIKey {
 	views := make([]APIKey, 0, len(d.APIKeys))
 	for i := range d.APIKeys {
-		views = append(views, h.describeKey(&d.APIKeys[i]))
+		views = append(views, h.describeKey(d, &d.APIKeys[i]))
 	}
 	return views
 }
 
-func (h *Issuers) describeKey(k *storedKey) APIKey {
+func (h *Issuers) describeKey(d *document, k *storedKey) APIKey {
 	return APIKey{
-		ID: k.ID, Label: k.Label, Scopes: slices.Clone(k.Scopes), Created: k.Created, Expires: k.Expires,
-		LastUsed: h.lastUsed(k), ReplacedBy: k.ReplacedBy,
+		ID: k.ID, Label: untrusted.Name(k.Label), Scopes: slices.Clone(k.Scopes), Created: k.Created,
+		Expires: k.Expires, LastUsed: h.lastUsed(k), ReplacedBy: k.ReplacedBy, CreatedBy: k.CreatedBy,
+		IssuerOnly: k.predates(d.Organisation, d.Moves),
 	}
 }
 
@@ -225,7 +240,7 @@ func (h *Issuers) updateLastUses(d *document) {
 
 // NewAPIKey makes an API key with at least one scope at the issuer's request, at most MaxKeysADay.
 // A zero expires means never. The caller has to ask May first (ActionNewAPIKey). Errors are a
-// Refusal (Invalid, TooMany) and those of the store.
+// Refusal (Invalid, TooMany, and see [WithCaller]) and those of the store.
 func (h *Issuers) NewAPIKey(
 	ctx context.Context, id, label string, scopes []Scope, expires time.Time,
 ) (secret string, key APIKey, err error) {
@@ -275,6 +290,9 @@ func (h *Issuers) makeAPIKey(
 		return "", APIKey{}, err
 	}
 	secret, fresh := h.newKey(label, scopes, expires.UTC(), now)
+	if err := attribute(ctx, &fresh, made); err != nil {
+		return "", APIKey{}, err
+	}
 	made.APIKeys = append(made.APIKeys, fresh)
 	err = h.rewrite(ctx, issuer, func(d *document) { d.APIKeys, d.Made = made.APIKeys, made.Made })
 	if err != nil {
@@ -284,7 +302,7 @@ func (h *Issuers) makeAPIKey(
 	h.activate(issuer, &fresh)
 	h.mu.Unlock()
 	h.options.Logger.Info("made an API key", "issuer", id, "key", fresh.ID, "scopes", scopes)
-	return secret, h.describeKey(&fresh), nil
+	return secret, h.describeKey(issuer.document.Load(), &fresh), nil
 }
 
 // makeRoom refuses one API key too many. It removes replaced ones that have ended if there is no
@@ -311,7 +329,8 @@ func checkKey(label string, scopes []Scope, expires, now time.Time) ([]Scope, er
 	}
 	switch {
 	case !plain(label, maxLabel):
-		return nil, refuse(Invalid, "", "a label has at most %d characters, and no control characters", maxLabel)
+		return nil, refuse(Invalid, "", "a label has at most %d characters, and no control or bidirectional "+
+			"characters", maxLabel)
 	case !expires.IsZero() && expires.Before(now.Add(shortestLife)):
 		return nil, refuse(Invalid, "leave it out for a key that does not expire", "expires %s is not in the future",
 			expires.UTC().Format(time.RFC3339))
@@ -338,7 +357,7 @@ func scopeNames() string {
 // RotateAPIKey replaces an API key by another with the same label, scopes and expiry. The old one
 // is refused from then on, or is good for the overlap, of at most MaxOverlap, and is listed with its
 // end. Errors are a Refusal (NotFound; Invalid for the overlap, for a key that was replaced before,
-// and for one key too many) and those of the store.
+// and for one key too many; see also [WithCaller]) and those of the store.
 func (h *Issuers) RotateAPIKey(
 	ctx context.Context, id, keyID string, overlap time.Duration,
 ) (secret string, key APIKey, err error) {
@@ -362,6 +381,10 @@ func (h *Issuers) RotateAPIKey(
 	}
 	now := h.options.Now().UTC().Truncate(time.Millisecond)
 	secret, fresh := h.newKey(old.Label, old.Scopes, old.Expires, now)
+	if err := attribute(ctx, &fresh, issuer.document.Load()); err != nil {
+		return "", APIKey{}, err
+	}
+	fresh.Moves = min(fresh.Moves, old.Moves) // whoever held the old key will be given the new one
 	ending := old
 	ending.ReplacedBy, ending.LastUsed = fresh.ID, h.lastUsed(&old)
 	if end := now.Add(overlap); old.Expires.IsZero() || end.Before(old.Expires) {
@@ -389,7 +412,7 @@ func (h *Issuers) RotateAPIKey(
 	h.activate(issuer, &fresh)
 	h.mu.Unlock()
 	h.options.Logger.Info("replaced an API key", "issuer", id, "key", keyID, "by", fresh.ID, "overlap", overlap)
-	return secret, h.describeKey(&fresh), nil
+	return secret, h.describeKey(issuer.document.Load(), &fresh), nil
 }
 
 // RevokeAPIKey revokes an API key at once. If the disk cannot store that, the key stays revoked

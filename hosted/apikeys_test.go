@@ -116,13 +116,14 @@ func TestKeyBounds(t *testing.T) {
 		"unknown scope": {"", []hosted.Scope{"root"}, time.Time{}},
 		"long label":    {strings.Repeat("x", 101), scopes, time.Time{}},
 		"key as label":  {"mir_" + strings.Repeat("a", 43), scopes, time.Time{}},
+		"bidi label":    {"a\u202eb", scopes, time.Time{}},
 		"past":          {"", scopes, now().Add(-time.Hour)},
 	} {
 		_, _, err := h.NewAPIKey(t.Context(), id, c.label, c.scopes, c.expires)
 		wantKind(t, name, err, hosted.Invalid)
 	}
 	for i := range hosted.DefaultMaxAPIKeys - 1 {
-		if _, _, err := h.GiveAPIKey(t.Context(), id, strings.Repeat("\u2028", 100), scopes, time.Time{}); err != nil {
+		if _, _, err := h.GiveAPIKey(t.Context(), id, strings.Repeat("<", 100), scopes, time.Time{}); err != nil {
 			t.Fatalf("key %d: %v", i+2, err)
 		}
 	}

@@ -24,11 +24,13 @@ type document struct {
 	Version int       `json:"version"`
 	Created time.Time `json:"created,omitzero"` // zero if the document was lost and recreated
 	// the organisation that the issuer belongs to: org_ and 32 hex digits, or ""
-	Organisation string      `json:"organisation,omitempty"`
-	Plan         string      `json:"plan,omitempty"`
-	PlanUntil    time.Time   `json:"planUntil,omitzero"` // when the plan ends; zero: never
-	Reason       string      `json:"reason,omitempty"`   // the operator's reason for the status
-	APIKeys      []storedKey `json:"apiKeys,omitempty"`
+	Organisation string `json:"organisation,omitempty"`
+	// how often the issuer has joined or left an organisation
+	Moves     int         `json:"moves,omitempty"`
+	Plan      string      `json:"plan,omitempty"`
+	PlanUntil time.Time   `json:"planUntil,omitzero"` // when the plan ends; zero: never
+	Reason    string      `json:"reason,omitempty"`   // the operator's reason for the status
+	APIKeys   []storedKey `json:"apiKeys,omitempty"`
 	// when the issuer made API keys itself within the last day; at most MaxKeysADay
 	Made    []time.Time `json:"keysMade,omitempty"`
 	Pending []pending   `json:"pending,omitempty"` // oldest first
@@ -47,6 +49,10 @@ type storedKey struct {
 	LastUsed time.Time `json:"lastUsed,omitzero"`
 	// the ID of the key that replaced this one, which is good until Expires
 	ReplacedBy string `json:"replacedBy,omitempty"`
+	// the ID of the account that created the key, directly or with another key; "" if it is not known
+	CreatedBy string `json:"createdBy,omitempty"`
+	// the document's Moves when the key was created, or the lower Moves of the key that it came from
+	Moves int `json:"moves,omitempty"`
 }
 
 // pending is a domain that is being verified.

@@ -6,11 +6,10 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
-	"unicode"
 	"unicode/utf8"
 
+	"mirnode/internal/untrusted"
 	"mirnode/protocol"
 )
 
@@ -70,6 +69,7 @@ func (h *Issuers) create(ctx context.Context, organisation, name string) (Issuer
 		return Issuer{}, "", asRefusal(err)
 	}
 	secret, key := h.newKey("first", UsualScopes(), time.Time{}, now)
+	key.CreatedBy = creatorOf(ctx)
 	issuer := newHostedIssuer(record.ID, &document{Created: now, Organisation: organisation, APIKeys: []storedKey{key}})
 	issuer.setSummary(record)
 	if err := h.write(context.WithoutCancel(ctx), issuer, record); err != nil {
@@ -203,10 +203,10 @@ func unverify(d *protocol.IssuerDraft) {
 	}
 }
 
-// plain reports whether outside text is UTF-8 without control characters, and at most this long in
-// characters.
+// plain reports whether outside text is UTF-8 without control or bidirectional characters, and at
+// most this long in characters.
 func plain(s string, limit int) bool {
-	return utf8.ValidString(s) && utf8.RuneCountInString(s) <= limit && !strings.ContainsFunc(s, unicode.IsControl)
+	return untrusted.IsPlain(s) && utf8.RuneCountInString(s) <= limit
 }
 
 func randomHex(bytes int) string {

@@ -53,8 +53,9 @@ func (h *Issuers) checkRoom(organisation string) error {
 }
 
 // SetOrganisation gives an issuer to an organisation, or releases it for "". An issuer of another
-// organisation has to be released first. PerOrganisation does not apply. Errors are a Refusal
-// (Invalid, NotFound, Forbidden) and those of the store.
+// organisation has to be released first. PerOrganisation does not apply. The issuer's API keys
+// keep working, but for the issuer alone (see [Caller]). Errors are a Refusal (Invalid, NotFound,
+// Forbidden) and those of the store.
 func (h *Issuers) SetOrganisation(ctx context.Context, id, organisation string) error {
 	if organisation != "" {
 		if err := checkOrganisation(organisation); err != nil {
@@ -74,7 +75,8 @@ func (h *Issuers) SetOrganisation(ctx context.Context, id, organisation string) 
 		return refuse(Invalid, "its organisation has to release it first", "the issuer %s belongs to another "+
 			"organisation", id)
 	}
-	if err := h.rewrite(ctx, issuer, func(d *document) { d.Organisation = organisation }); err != nil {
+	err = h.rewrite(ctx, issuer, func(d *document) { d.Organisation, d.Moves = organisation, d.Moves+1 })
+	if err != nil {
 		return err
 	}
 	h.usages.inherit(cmp.Or(organisation, id), cmp.Or(before, id), h.options.Now().UTC())
@@ -128,12 +130,13 @@ func (h *Issuers) leave(organisation, id string) {
 }
 
 // HasDomain returns nil if a VERIFIED issuer of the caller's payer has verified the domain, which is in
-// lower case, or a Refusal of kind Forbidden. It reads memory only.
+// lower case, or a Refusal of kind Forbidden. For a caller that is IssuerOnly, no other issuer
+// counts. It reads memory only.
 func (h *Issuers) HasDomain(caller Caller, domain string) error {
 	h.mu.RLock()
 	defer h.mu.RUnlock()
 	ids := []string{caller.Issuer}
-	if caller.Organisation != "" {
+	if caller.Organisation != "" && !caller.IssuerOnly {
 		ids = h.organisations[caller.Organisation]
 	}
 	for _, id := range ids {

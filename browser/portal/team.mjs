@@ -39,9 +39,39 @@ test("a member is invited, promoted and removed, among hostile names", async (t)
   }
   assert.deepEqual(lookUp(drawing).map((a) => `${a.type} ${a.scope}`), ["DISPUTE null", "METHOD satire", "INTENT satire"]);
 
+  /** Creates an API key as the editor, and returns a function that tells whether the key still works. */
+  const createKey = async (/** @type {string} */ label) => {
+    const path = `/issuers/${issuer}/api-keys`;
+    const { apiKey } = await editor.evaluate(async ([path, label]) => {
+      const headers = { "Content-Type": "application/json" };
+      return (await fetch(path, { method: "POST", headers, body: JSON.stringify({ label }) })).json();
+    }, [path, label]);
+    await owner.reload();
+    return () => owner.evaluate(async ([path, key]) => (await fetch(path, { headers: { "X-Api-Key": key } })).ok, [path, apiKey]);
+  };
+  const changeRole = async (/** @type {string} */ role) => {
+    await pick(owner, `Role of ${email}`, role);
+    await push(owner, `Change ${email}`);
+    await see(owner, "The role is changed");
+  };
+  const firstWorks = await createKey(hostile.slice(0, 100));
+  await changeRole("Member");
+  await see(owner, "API keys and webhooks to review");
+  await showsAsText(owner);
+  await look(owner, "portal-team-keys");
+  assert.equal(await firstWorks(), true);
+  await push(owner, `End them all: ${email}`);
+  await push(owner, "Yes, do it");
+  await see(owner, "The API keys are revoked");
+  assert.equal(await firstWorks(), false);
+
+  await changeRole("Admin");
+  const secondWorks = await createKey("build server");
+  await owner.getByLabel("Also end their API keys and webhooks").check();
   await push(owner, `Remove ${email}`);
   await push(owner, "Yes, do it");
   await see(owner, "Removed.");
+  assert.equal(await secondWorks(), false);
   await choose(editor, "Choose files", file("late.jpg"));
   await push(editor, "Sign and publish");
   await see(editor, /Published: 0 of 1. Stopped.*none of your organisations/);

@@ -51,14 +51,15 @@ type View struct {
 	Caller       hosted.Caller
 
 	// Each tab has those that it shows.
-	Assertions []client.Assertion
-	Claims     []*protocol.Claim
-	EventKeys  []client.EventKey
-	Watched    []client.WatchedKey
-	Webhooks   []client.Webhook
-	Usage      hosted.Usage
-	Rows       []*client.AuditRow
-	Cursor     string // of the next page; "" for none
+	Assertions  []client.Assertion
+	Claims      []*protocol.Claim
+	EventKeys   []client.EventKey
+	Watched     []client.WatchedKey
+	Webhooks    []client.Webhook
+	Credentials []client.Credential // of all issuers of the organisation
+	Usage       hosted.Usage
+	Rows        []*client.AuditRow
+	Cursor      string // of the next page; "" for none
 }
 
 var (
@@ -115,10 +116,8 @@ func (v *View) SignsEvents() bool {
 
 // Who returns who sent the request of a row: a member's address, an API key's label, or else an ID.
 func (v *View) Who(row *client.AuditRow) string {
-	for _, m := range v.Organisation.Members {
-		if m.Account == row.User.ID {
-			return m.Email
-		}
+	if m := v.Member(row.User.ID); m != nil {
+		return m.Email
 	}
 	for _, key := range v.Hosted.APIKeys {
 		if key.ID == row.MIR.Key {
@@ -126,6 +125,44 @@ func (v *View) Who(row *client.AuditRow) string {
 		}
 	}
 	return cmp.Or(row.MIR.Key, row.User.ID, row.User.Name)
+}
+
+// Member returns the member with an account's ID, or nil if that account is not in the organisation.
+func (v *View) Member(account string) *accounts.Member {
+	for _, m := range v.Organisation.Members {
+		if m.Account == account {
+			return &m
+		}
+	}
+	return nil
+}
+
+// CreatedBy returns the API keys and webhooks that an account created.
+func (v *View) CreatedBy(account string) []client.Credential {
+	byOthers := func(c client.Credential) bool { return c.CreatedBy != account }
+	return slices.DeleteFunc(slices.Clone(v.Credentials), byOthers)
+}
+
+// FormerManagers returns the IDs of the accounts that created API keys or webhooks which still work,
+// although those accounts are not admins or owners of the organisation.
+func (v *View) FormerManagers() (ids []string) {
+	for _, c := range v.Credentials {
+		m := v.Member(c.CreatedBy)
+		if (m == nil || m.Role == accounts.RoleMember) && !slices.Contains(ids, c.CreatedBy) {
+			ids = append(ids, c.CreatedBy)
+		}
+	}
+	return ids
+}
+
+// IssuerName returns the name of one of the person's issuers.
+func (v *View) IssuerName(id string) string {
+	for _, choice := range v.Choices {
+		if choice.ID == id {
+			return choice.Name
+		}
+	}
+	return id
 }
 
 // Step is something to do: the name of its texts, and where.

@@ -1,6 +1,6 @@
 // What all pages of the portal do: send their forms, make issuers, and look for DNS records.
 import "../../js/copy.js";
-import { choice, define, leave } from "./actions.js";
+import { choice, confirming, define, leave } from "./actions.js";
 import { ask, element, issuer, sentence, text } from "./common.js";
 
 /** Returns a form as the members of a request, without the empty ones. @param {HTMLFormElement} form */
@@ -51,6 +51,12 @@ define({
     const team = await teamOf(form, text("do.team"));
     const { adopted } = await ask("POST", `/orgs/${team}/issuers`, undefined, { "X-Api-Key": String(data.get("key")).trim() });
     await leave(`/portal?issuer=${adopted}`);
+  },
+  async "remove-member"(path, data, form) {
+    await ask("DELETE", path);
+    // The member is gone, so a confirmation must repeat the second request alone.
+    if (data.has("revoke")) await confirming(() => ask("DELETE", `${path}/credentials`));
+    return form.dataset.done;
   },
   async join(id) {
     await ask("POST", `/orgs/${id}/invitations/answer`, { accept: true });

@@ -29,7 +29,8 @@ func NewOrganisationCommand() *cobra.Command {
 			func(cmd *cobra.Command, o *client.OrganisationDetails) error {
 				rows := [][]string{{"organisation", o.ID}, {"name", o.Name}, {"you are", o.Role}}
 				for _, m := range o.Members {
-					rows = append(rows, []string{m.Role, m.Email + " since " + m.Since.Format(time.DateOnly)})
+					rows = append(rows, []string{m.Role, m.Email + " since " + m.Since.Format(time.DateOnly) +
+						" (" + m.Account + ")"})
 				}
 				for _, i := range o.Invitations {
 					rows = append(rows, []string{"invited", i.Email + " as " + i.Role + " until " +

@@ -111,9 +111,9 @@ func printAPIKeys(cmd *cobra.Command, keys []client.APIKey) error {
 	var rows [][]string
 	for _, k := range keys {
 		rows = append(rows, []string{k.ID, strings.Join(k.Scopes, ","), cli.FormatTime(k.CreatedAt),
-			cli.FormatTime(k.ExpiresAt), cli.FormatTime(k.LastUsedAt), k.Label})
+			cli.FormatTime(k.ExpiresAt), cli.FormatTime(k.LastUsedAt), k.CreatedBy, k.Label})
 	}
-	return cli.PrintTable(cmd, "API KEY\tSCOPES\tSINCE\tUNTIL\tLAST USED\tLABEL", rows)
+	return cli.PrintTable(cmd, "API KEY\tSCOPES\tSINCE\tUNTIL\tLAST USED\tCREATED BY\tLABEL", rows)
 }
 
 // apiKeyPath returns the path of an API key. The key itself is refused, so that it gets into no

@@ -1,0 +1,54 @@
+package accounts
+
+import "fmt"
+
+// IssuerMove describes an issuer that has joined or left an organisation.
+type IssuerMove struct {
+	Issuer string // its ID
+	Name   string // its public name
+	Joined bool   // false: it was released
+	// APIKeys and Webhooks count what the issuer has, all of which keeps working after the move.
+	APIKeys, Webhooks int
+}
+
+// ReportMove tells every owner of an organisation by mail that the session's account has moved an
+// issuer into or out of it.
+func (a *Accounts) ReportMove(s *Session, id string, move IssuerMove) error {
+	o, err := a.Organisation(s, id)
+	if err != nil {
+		return err
+	}
+	moved, done, advice := "left", "released an issuer from", releasedAdvice
+	if move.Joined {
+		moved, done, advice = "joined", "brought an issuer into", joinedAdvice
+	}
+	subject := fmt.Sprintf("An issuer has %s your organisation at %s", moved, a.host())
+	return a.MailOwners(id, subject, fmt.Sprintf(`%s has %s your organisation at %s.
+
+Organisation: %s
+Issuer: %s
+API keys: %d
+Webhooks: %d
+
+%s
+
+%s/portal
+`, s.Email, done, a.host(), mailedName(o.Name, o.ID), mailedName(move.Name, move.Issuer),
+		move.APIKeys, move.Webhooks, advice, a.o.URL))
+}
+
+const (
+	joinedAdvice = `The issuer's API keys and webhooks keep working, for this issuer alone.
+People outside your organisation may hold them, so review them in the portal:`
+	releasedAdvice = `Your members can no longer act for the issuer. Its API keys and webhooks keep
+working, and anybody who has a key with the scope "manage" can bring it into
+another organisation. If you did not expect this, review your team in the portal:`
+)
+
+// mailedName returns an ID, preceded by its name if that is safe to mail.
+func mailedName(name, id string) string {
+	if safeToMail(name) {
+		return name + " (" + id + ")"
+	}
+	return id
+}

@@ -1,0 +1,97 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"net/http"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/accounts"
+	"mirnode/hosted"
+)
+
+// This file moves issuers into and out of organisations.
+
+// mayMove refuses everybody but an owner of the organisation who has confirmed the session lately.
+func (a *API) mayMove(s *accounts.Session, organisation string) error {
+	if a.Hosted == nil {
+		return errNoHome
+	}
+	if err := a.needRole(s, organisation, accounts.RoleOwner); err != nil {
+		return err
+	}
+	return a.Accounts.Confirmed(s)
+}
+
+// adoptIssuer is POST /orgs/{orgId}/issuers: an issuer without an organisation joins that of an owner
+// who has its API key.
+func (a *API) adoptIssuer(c *gin.Context, s *accounts.Session) (any, error) {
+	organisation := c.Param("orgId")
+	if err := a.mayMove(s, organisation); err != nil {
+		return nil, err
+	}
+	caller, err := a.callerFor(c, hosted.ScopeManage)
+	if err != nil {
+		return nil, err
+	}
+	switch caller.Organisation {
+	case organisation: // a repeated request
+	case "":
+		err = a.moveIssuer(c.Request.Context(), s, organisation, caller.Issuer, organisation)
+	default:
+		err = refuse(http.StatusForbidden, "an owner there can release it: DELETE /orgs/{orgId}/issuers/{issuerId}",
+			"the issuer belongs to another organisation")
+	}
+	return map[string]string{"adopted": caller.Issuer}, err
+}
+
+// releaseIssuer is DELETE /orgs/{orgId}/issuers/{issuerId}. The issuer stays, with its API keys.
+func (a *API) releaseIssuer(c *gin.Context, s *accounts.Session) (any, error) {
+	organisation := c.Param("orgId")
+	if err := a.mayMove(s, organisation); err != nil {
+		return nil, err
+	}
+	id, err := issuerParameter(c)
+	if err != nil {
+		return nil, err
+	}
+	if a.Hosted.OrganisationOf(id) != organisation {
+		return nil, refuse(http.StatusNotFound, "GET /orgs/{orgId} lists them", "the organisation has no such issuer")
+	}
+	return map[string]string{"released": id}, a.moveIssuer(c.Request.Context(), s, organisation, id, "")
+}
+
+// moveIssuer gives an issuer to the destination, which is the session's organisation or "" for none, and
+// tells the owners of that organisation. The move stands even if the mail cannot be stored.
+func (a *API) moveIssuer(ctx context.Context, s *accounts.Session, organisation, id, destination string) error {
+	issuer, err := a.Hosted.Issuer(ctx, id)
+	if err != nil {
+		return err
+	}
+	webhooks, err := a.webhooksOf(id)
+	if err != nil {
+		return err
+	}
+	if err := a.Hosted.SetOrganisation(ctx, id, destination); err != nil {
+		return err
+	}
+	err = a.Accounts.ReportMove(s, organisation, accounts.IssuerMove{
+		Issuer: id, Name: issuer.Record.Name, Joined: destination != "",
+		APIKeys: len(issuer.APIKeys), Webhooks: len(webhooks),
+	})
+	if err != nil {
+		a.Logger.Error("the owners of an organisation could not be told that an issuer has moved",
+			"organisation", organisation, "issuer", id, "error", err)
+	}
+	return nil
+}
+
+// releaseIssuers releases the issuers of an organisation that has ended with its last member, so there
+// is nobody left to tell.
+func (a *API) releaseIssuers(ctx context.Context, organisation string) (err error) {
+	for _, issuer := range a.issuersOf(organisation) {
+		err = errors.Join(err, a.Hosted.SetOrganisation(ctx, issuer, ""))
+	}
+	return err
+}
