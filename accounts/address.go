@@ -14,15 +14,16 @@ import (
 )
 
 // An address is stored and shown as it was typed, but it is compared in one canonical form. Some
-// browsers submit an international domain in Unicode and others in Punycode, and both must lead to the
-// same account and the same invitations.
+// browsers submit an international domain in Unicode and others in Punycode, and both must lead to
+// the same account and the same invitations.
 
-// domainProfile converts domains as UTS #46 specifies. Transitional processing would make straße.example
-// equal to strasse.example, which can belong to somebody else.
+// domainProfile converts domains as UTS #46 specifies. Transitional processing would make
+// straße.example equal to strasse.example, which can belong to somebody else.
 var domainProfile = idna.New(idna.MapForLookup(), idna.Transitional(false), idna.BidiRule())
 
-// asciiDomain returns an address with its domain in Punycode. A domain that cannot be converted stays as
-// it is. Mails go to this form, so a link proves the very mailbox by which invitations are found.
+// asciiDomain returns an address with its domain in Punycode. A domain that cannot be converted
+// stays as it is. Mails go to this form, so a link proves the very mailbox by which invitations are
+// found.
 func asciiDomain(email string) string {
 	start := strings.LastIndexByte(email, '@') + 1
 	local, domain := email[:start], email[start:]
@@ -36,8 +37,8 @@ func asciiDomain(email string) string {
 	return local + converted
 }
 
-// spelling returns an address with its accents composed and its ASCII letters in lower case. Folding the
-// case of other letters would make the addresses of different people equal.
+// spelling returns an address with its accents composed and its ASCII letters in lower case.
+// Folding the case of other letters would make the addresses of different people equal.
 func spelling(email string) string {
 	return strings.Map(func(r rune) rune {
 		if 'A' <= r && r <= 'Z' {
@@ -56,8 +57,9 @@ func (k *keys) addressKey(email string) []byte { return keyedHash(k.address, can
 // spellingKey is the keyed hash of one form of an address. Earlier versions used it for everything.
 func (k *keys) spellingKey(email string) []byte { return keyedHash(k.address, spelling(email)) }
 
-// accountKey returns the key of an address in addressesTable. That is the addressKey, unless an earlier
-// version created one account for each form of the address: then each form still finds its own account.
+// accountKey returns the key of an address in addressesTable. That is the addressKey, unless an
+// earlier version created one account for each form of the address: then each form still finds its
+// own account.
 func (a *Accounts) accountKey(tx kv.Tx, email string) []byte {
 	if key := a.keys.spellingKey(email); tx.Bucket([]byte(addressesTable)).Get(key) != nil {
 		return key
@@ -68,8 +70,8 @@ func (a *Accounts) accountKey(tx kv.Tx, email string) []byte {
 // canonicalMark is the key in metaBucket which records that migrateAddresses has run.
 var canonicalMark = []byte("canonical-addresses")
 
-// migrateAddresses moves the accounts and invitations that an earlier version stored under a Unicode
-// domain to their addressKey.
+// migrateAddresses moves the accounts and invitations that an earlier version stored under a
+// Unicode domain to their addressKey.
 func (a *Accounts) migrateAddresses(tx kv.Tx) error {
 	if tx.Bucket(metaBucket).Get(canonicalMark) != nil {
 		return nil
@@ -87,8 +89,8 @@ func (a *Accounts) migrateAddresses(tx kv.Tx) error {
 	return errors.Join(err, a.reindexAccounts(tx), tx.Bucket(metaBucket).Put(canonicalMark, []byte("1")))
 }
 
-// mergeInvitation stores an invitation under its addressKey, together with any that another form of the
-// address has there.
+// mergeInvitation stores an invitation under its addressKey, together with any that another form of
+// the address has there.
 func (a *Accounts) mergeInvitation(tx kv.Tx, i *invitation) error {
 	key := a.keys.addressKey(i.Email)
 	other, err := invitationsTable.get(a.keys, tx, key)
@@ -107,8 +109,8 @@ func (a *Accounts) mergeInvitation(tx kv.Tx, i *invitation) error {
 	return invitationsTable.put(a.keys, tx, key, i)
 }
 
-// reindexAccounts moves each account from its spellingKey to its addressKey, unless another account is
-// there already.
+// reindexAccounts moves each account from its spellingKey to its addressKey, unless another account
+// is there already.
 func (a *Accounts) reindexAccounts(tx kv.Tx) error {
 	return accountsTable.each(a.keys, tx, nil, func(key []byte, owner *account) error {
 		from, to := a.keys.spellingKey(owner.Email), a.keys.addressKey(owner.Email)

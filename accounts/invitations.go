@@ -20,8 +20,8 @@ type invitedTo struct {
 	By []byte `json:"by,omitempty"`
 }
 
-// grants returns the role that accepting the invitation gives. An invitation without a sender may come
-// from an owner who has been removed since, so it gives no control over the organisation.
+// grants returns the role that accepting the invitation gives. An invitation without a sender may
+// come from an owner who has been removed since, so it gives no control over the organisation.
 func (i *invitedTo) grants() Role {
 	if i.By == nil {
 		return RoleMember
@@ -41,9 +41,9 @@ func (o *organisation) invitation(email string, now time.Time) int {
 	return slices.IndexFunc(o.Invited, func(i invitedTo) bool { return now.Before(i.Expires) && matches(i) })
 }
 
-// InviteMember lets a person into an organisation within InvitationLifetime, and mails that to the address.
-// The person may make an account for it, unless the node's sign-up is closed. A second invitation
-// replaces the first. The invitation is cancelled if its sender stops being an owner.
+// InviteMember lets a person into an organisation within InvitationLifetime, and mails that to the
+// address. The person may make an account for it, unless the node's sign-up is closed. A second
+// invitation replaces the first. The invitation is cancelled if its sender stops being an owner.
 func (a *Accounts) InviteMember(s *Session, id, email string, role Role) error {
 	email, err := parseAddress(email)
 	if err != nil {
@@ -87,7 +87,8 @@ func (a *Accounts) InviteMember(s *Session, id, email string, role Role) error {
 	return a.queue.add(func() (*Mail, error) { return a.invitationMail(email, name), nil })
 }
 
-// invite notes in an address's invitation that it is invited to an organisation; nil: to the node alone.
+// invite notes in an address's invitation that it is invited to an organisation; nil: to the node
+// alone.
 func (a *Accounts) invite(tx kv.Tx, email string, organisation []byte) error {
 	key := a.keys.addressKey(email)
 	i, err := invitationsTable.get(a.keys, tx, key)
@@ -99,7 +100,8 @@ func (a *Accounts) invite(tx kv.Tx, email string, organisation []byte) error {
 	}
 	i.Expires = a.o.Now().UTC().Add(InvitationLifetime)
 	i.Operator = i.Operator || organisation == nil
-	if organisation != nil && !slices.ContainsFunc(i.Organisations, func(o []byte) bool { return bytes.Equal(o, organisation) }) {
+	listed := slices.ContainsFunc(i.Organisations, func(o []byte) bool { return bytes.Equal(o, organisation) })
+	if organisation != nil && !listed {
 		i.Organisations = append(i.Organisations, organisation)
 		i.Organisations = i.Organisations[max(0, len(i.Organisations)-MaxOrganisations):]
 	}
@@ -154,7 +156,8 @@ func (a *Accounts) Uninvite(s *Session, id, email string) error {
 	})
 }
 
-// AnswerInvitation accepts the invitation of a session's account to an organisation, or declines it.
+// AnswerInvitation accepts the invitation of a session's account to an organisation, or declines
+// it.
 func (a *Accounts) AnswerInvitation(s *Session, id string, accept bool) error {
 	return a.db.Update(func(tx kv.Tx) error {
 		raw, now := readOrganisationID(id), a.o.Now().UTC()

@@ -38,8 +38,8 @@ func (a *Accounts) SetRole(s *Session, id, account string, role Role) error {
 	})
 }
 
-// RemoveMember removes a member, or lets the session's own account leave. It cancels the invitations
-// that the member sent.
+// RemoveMember removes a member, or lets the session's own account leave. It cancels the
+// invitations that the member sent.
 func (a *Accounts) RemoveMember(s *Session, id, account string) error {
 	need := RoleOwner
 	if account == s.Account {
@@ -129,8 +129,8 @@ func (a *Accounts) leaveAll(tx kv.Tx, id []byte, owner *account) error {
 	return nil
 }
 
-// MailManagers sends a security alert to each owner and admin of an organisation, if that exists. The
-// alerts are stored when it returns, and are mailed afterwards.
+// MailManagers sends a security alert to each owner and admin of an organisation, if that exists.
+// The alerts are stored when it returns, and are mailed afterwards.
 func (a *Accounts) MailManagers(id, subject, text string) error {
 	return a.mailMembers(id, subject, text, RoleOwner, RoleAdmin)
 }

@@ -30,15 +30,15 @@ func checkOrganisationName(name string) (string, error) {
 	return name, checkName(name, MaxOrganisationName)
 }
 
-// ordinaryName matches words and harmless punctuation. A full stop has to end a word, so that no mail
-// program can take the name for a domain.
+// ordinaryName matches words and harmless punctuation. A full stop has to end a word, so that no
+// mail program can take the name for a domain.
 var ordinaryName = regexp.MustCompile(`^(?:[\p{L}\p{M}\p{Nd} &'’,()-]|\.(?: |$))+$`)
 
 // maxMailedDigits allows a year in a name, but no telephone number.
 const maxMailedDigits = 4
 
-// safeToMail reports whether a mail from the node may quote a name that a stranger chose. The name must
-// not contain anything that the reader could follow, write to or call.
+// safeToMail reports whether a mail from the node may quote a name that a stranger chose. The name
+// must not contain anything that the reader could follow, write to or call.
 func safeToMail(name string) bool {
 	digits := 0
 	for _, r := range name {

@@ -165,8 +165,9 @@ func narrowedTo(issuer string, match func(row []byte) bool) func(row []byte) boo
 	}
 }
 
-// auditOwner returns the organisation, or else the issuer, whose rows a request may read. For an API key
-// from before its issuer joined the organisation, it also returns that issuer: the key reads no other rows.
+// auditOwner returns the organisation, or else the issuer, whose rows a request may read. For an
+// API key from before its issuer joined the organisation, it also returns that issuer: the key
+// reads no other rows.
 func (a *API) auditOwner(c *gin.Context, organisation string) (owner, onlyIssuer string, _ error) {
 	if organisation != "" && a.hasSession(c) {
 		s, err := a.session(c)

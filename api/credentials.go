@@ -40,8 +40,9 @@ func (a *API) listCredentials(c *gin.Context, s *accounts.Session) (any, error) 
 	return client.Credentials{Credentials: created}, err
 }
 
-// revokeCredentials is DELETE /orgs/{orgId}/members/{account}/credentials. It lists them again until
-// none is left, because a key can create or replace another one while the first are being revoked.
+// revokeCredentials is DELETE /orgs/{orgId}/members/{account}/credentials. It lists them again
+// until none is left, because a key can create or replace another one while the first are being
+// revoked.
 func (a *API) revokeCredentials(c *gin.Context, s *accounts.Session) (any, error) {
 	ctx, organisation := c.Request.Context(), c.Param("orgId")
 	if err := a.mayManage(s, organisation); err != nil {
@@ -87,8 +88,8 @@ func (a *API) credentialsBy(ctx context.Context, organisation, account string) (
 	return slices.DeleteFunc(all, func(c client.Credential) bool { return c.CreatedBy != account }), err
 }
 
-// credentialsOf returns the webhooks and the unexpired API keys of an organisation's issuers, as far as
-// their creators are known.
+// credentialsOf returns the webhooks and the unexpired API keys of an organisation's issuers, as
+// far as their creators are known.
 func (a *API) credentialsOf(ctx context.Context, organisation string) (all []client.Credential, _ error) {
 	for _, issuer := range a.issuersOf(organisation) {
 		add := func(kind, id, name, creator string) {

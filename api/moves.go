@@ -24,8 +24,8 @@ func (a *API) mayMove(s *accounts.Session, organisation string) error {
 	return a.Accounts.Confirmed(s)
 }
 
-// adoptIssuer is POST /orgs/{orgId}/issuers: an issuer without an organisation joins that of an owner
-// who has its API key.
+// adoptIssuer is POST /orgs/{orgId}/issuers: an issuer without an organisation joins that of an
+// owner who has its API key.
 func (a *API) adoptIssuer(c *gin.Context, s *accounts.Session) (any, error) {
 	organisation := c.Param("orgId")
 	if err := a.mayMove(s, organisation); err != nil {
@@ -62,8 +62,9 @@ func (a *API) releaseIssuer(c *gin.Context, s *accounts.Session) (any, error) {
 	return map[string]string{"released": id}, a.moveIssuer(c.Request.Context(), s, organisation, id, "")
 }
 
-// moveIssuer gives an issuer to the destination, which is the session's organisation or "" for none, and
-// tells the owners of that organisation. The move stands even if the mail cannot be stored.
+// moveIssuer gives an issuer to the destination, which is the session's organisation or "" for
+// none, and tells the owners of that organisation. The move stands even if the mail cannot be
+// stored.
 func (a *API) moveIssuer(ctx context.Context, s *accounts.Session, organisation, id, destination string) error {
 	issuer, err := a.Hosted.Issuer(ctx, id)
 	if err != nil {
@@ -87,8 +88,8 @@ func (a *API) moveIssuer(ctx context.Context, s *accounts.Session, organisation,
 	return nil
 }
 
-// releaseIssuers releases the issuers of an organisation that has ended with its last member, so there
-// is nobody left to tell.
+// releaseIssuers releases the issuers of an organisation that has ended with its last member, so
+// there is nobody left to tell.
 func (a *API) releaseIssuers(ctx context.Context, organisation string) (err error) {
 	for _, issuer := range a.issuersOf(organisation) {
 		err = errors.Join(err, a.Hosted.SetOrganisation(ctx, issuer, ""))

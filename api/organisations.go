@@ -205,8 +205,8 @@ func (a *API) setRole(c *gin.Context, s *accounts.Session) (any, error) {
 		accounts.Role(role))
 }
 
-// removeMember is DELETE /orgs/{orgId}/members/{account}: also how a person leaves. The answer to an
-// owner lists the API keys and webhooks that the member created, so that the owner can end them.
+// removeMember is DELETE /orgs/{orgId}/members/{account}: also how a person leaves. The answer to
+// an owner lists the API keys and webhooks that the member created, so that the owner can end them.
 func (a *API) removeMember(c *gin.Context, s *accounts.Session) (any, error) {
 	organisation, removed := c.Param("orgId"), client.RemovedMember{Account: c.Param("account")}
 	err := a.Accounts.RemoveMember(s, organisation, removed.Account)

@@ -176,11 +176,12 @@ type APIKey struct {
 	ExpiresAt  time.Time `json:"expiresAt,omitzero"`
 	LastUsedAt time.Time `json:"lastUsedAt,omitzero"`
 	ReplacedBy string    `json:"replacedBy,omitzero"` // the ID of the key that replaced this one
-	// CreatedBy is the ID of the account that created the key, directly or with another key. It is empty
-	// if that account is not known.
+	// CreatedBy is the ID of the account that created the key, directly or with another key. It is
+	// empty if that account is not known.
 	CreatedBy string `json:"createdBy,omitzero"`
-	// IssuerOnly is set for a key from before its issuer joined its organisation. Such a key reaches
-	// neither the rest of the organisation's access log nor the domains of its other issuers.
+	// IssuerOnly is set for a key from before its issuer joined its organisation. Such a key
+	// reaches neither the rest of the organisation's access log nor the domains of its other
+	// issuers.
 	IssuerOnly bool `json:"issuerOnly,omitzero"`
 }
 

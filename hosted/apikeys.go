@@ -57,11 +57,12 @@ type Caller struct {
 	Tier         string // whose limits apply: of the payer's plan, or DefaultTier; "" for none
 	KeyID        string
 	Scopes       []Scope // read-only
-	// Account is the ID of the person behind the request: who is logged in, or who created the API key.
-	// It is "" if that person is not known.
+	// Account is the ID of the person behind the request: who is logged in, or who created the API
+	// key. It is "" if that person is not known.
 	Account string
-	// IssuerOnly is set for an API key from before the issuer joined its organisation. Such a key shares
-	// the organisation's plan, but must not read or act for the organisation's other issuers.
+	// IssuerOnly is set for an API key from before the issuer joined its organisation. Such a key
+	// shares the organisation's plan, but must not read or act for the organisation's other
+	// issuers.
 	IssuerOnly bool
 
 	moves int // see storedKey.Moves
@@ -94,8 +95,8 @@ type APIKey struct {
 	LastUsed time.Time `json:"lastUsedAt,omitzero"` // zero for never; after a restart exact to the hour
 	// ReplacedBy is the ID of the key that replaced this one, which is good until Expires.
 	ReplacedBy string `json:"replacedBy,omitzero"`
-	// CreatedBy is the ID of the account that created the key, directly or with another key. It is "" for
-	// keys of the operator, and for those that an earlier version stored.
+	// CreatedBy is the ID of the account that created the key, directly or with another key. It is
+	// "" for keys of the operator, and for those that an earlier version stored.
 	CreatedBy  string `json:"createdBy,omitzero"`
 	IssuerOnly bool   `json:"issuerOnly,omitzero"` // see [Caller]
 }

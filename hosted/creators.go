@@ -8,10 +8,10 @@ import (
 
 type callerKey struct{}
 
-// WithCaller returns a context that tells CreateFor, NewAPIKey and RotateAPIKey who is asking. The key
-// that they create records the caller's account, and reaches no further than the caller did when it was
-// authenticated. If the caller's own API key has been revoked since, they return a Refusal of kind
-// Unauthenticated. A context without a caller stands for the operator.
+// WithCaller returns a context that tells CreateFor, NewAPIKey and RotateAPIKey who is asking. The
+// key that they create records the caller's account, and reaches no further than the caller did
+// when it was authenticated. If the caller's own API key has been revoked since, they return a
+// Refusal of kind Unauthenticated. A context without a caller stands for the operator.
 func WithCaller(ctx context.Context, caller Caller) context.Context {
 	return context.WithValue(ctx, callerKey{}, caller)
 }
@@ -22,8 +22,8 @@ func creatorOf(ctx context.Context) string {
 	return caller.Account
 }
 
-// attribute records in a new key who asked for it. It runs under the issuer's lock, because a client
-// can delay the body of its request until its key is revoked or its issuer has moved.
+// attribute records in a new key who asked for it. It runs under the issuer's lock, because a
+// client can delay the body of its request until its key is revoked or its issuer has moved.
 func attribute(ctx context.Context, key *storedKey, d *document) error {
 	caller, known := ctx.Value(callerKey{}).(Caller)
 	if !known {
@@ -39,8 +39,8 @@ func attribute(ctx context.Context, key *storedKey, d *document) error {
 	return nil
 }
 
-// predates reports whether a key is from before its issuer joined the organisation that it is in after
-// so many moves.
+// predates reports whether a key is from before its issuer joined the organisation that it is in
+// after so many moves.
 func (k *storedKey) predates(organisation string, moves int) bool {
 	return organisation != "" && k.Moves != moves
 }

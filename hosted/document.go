@@ -49,9 +49,11 @@ type storedKey struct {
 	LastUsed time.Time `json:"lastUsed,omitzero"`
 	// the ID of the key that replaced this one, which is good until Expires
 	ReplacedBy string `json:"replacedBy,omitempty"`
-	// the ID of the account that created the key, directly or with another key; "" if it is not known
+	// the ID of the account that created the key, directly or with another key; "" if it is not
+	// known
 	CreatedBy string `json:"createdBy,omitempty"`
-	// the document's Moves when the key was created, or the lower Moves of the key that it came from
+	// the document's Moves when the key was created, or the lower Moves of the key that it came
+	// from
 	Moves int `json:"moves,omitempty"`
 }
 

@@ -127,7 +127,8 @@ func (v *View) Who(row *client.AuditRow) string {
 	return cmp.Or(row.MIR.Key, row.User.ID, row.User.Name)
 }
 
-// Member returns the member with an account's ID, or nil if that account is not in the organisation.
+// Member returns the member with an account's ID, or nil if that account is not in the
+// organisation.
 func (v *View) Member(account string) *accounts.Member {
 	for _, m := range v.Organisation.Members {
 		if m.Account == account {
@@ -143,8 +144,8 @@ func (v *View) CreatedBy(account string) []client.Credential {
 	return slices.DeleteFunc(slices.Clone(v.Credentials), byOthers)
 }
 
-// FormerManagers returns the IDs of the accounts that created API keys or webhooks which still work,
-// although those accounts are not admins or owners of the organisation.
+// FormerManagers returns the IDs of the accounts that created API keys or webhooks which still
+// work, although those accounts are not admins or owners of the organisation.
 func (v *View) FormerManagers() (ids []string) {
 	for _, c := range v.Credentials {
 		m := v.Member(c.CreatedBy)
