@@ -1653,7 +1653,7 @@ paths:
       tags: [organisations]
       summary: Delete an organisation
       description: |
-        For owners. Its issuers stay, with their API keys, and belong to no organisation then.
+        For owners. Its issuers stay, with their API keys, and belong to no organisation then. All owners get a mail that names them.
         Needs a confirmation of the last ten minutes (`POST /auth/confirm`, `POST /auth/passkey`).
       security: [{Session: []}]
       parameters:
@@ -1793,7 +1793,7 @@ paths:
       tags: [organisations]
       summary: Give a member another role
       description: |
-        For owners. The last owner stays one: make another one first.
+        For owners. The last owner stays one: make another one first. Demoting an owner cancels the invitations that they sent.
         Needs a confirmation of the last ten minutes (`POST /auth/confirm`, `POST /auth/passkey`).
       security: [{Session: []}]
       parameters:
@@ -1832,6 +1832,8 @@ paths:
       summary: Remove a member, or leave
       description: |
         Owners remove others, and everybody may remove the own account. The last owner stays: make another one first, or delete the organisation.
+        The invitations that the member sent are cancelled. The API keys and webhooks that the member created keep working: the answer to an owner lists
+        them in `credentials`, and `DELETE /orgs/{orgId}/members/{account}/credentials` ends them.
         Needs a confirmation of the last ten minutes (`POST /auth/confirm`, `POST /auth/passkey`).
       security: [{Session: []}]
       parameters:
@@ -1844,9 +1846,79 @@ paths:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
             application/json:
-              schema: {type: object, required: [removed], additionalProperties: false, properties: {removed: {type: string}}}
+              schema:
+                type: object
+                required: [removed]
+                additionalProperties: false
+                properties:
+                  removed: {type: string}
+                  credentials: {type: array, items: {$ref: '#/components/schemas/Credential'}}
               examples:
                 one: {value: {removed: acc_0123456789abcdef0123456789abcdef}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
+  /orgs/{orgId}/members/{account}/credentials:
+    get:
+      operationId: listCredentials
+      tags: [organisations]
+      summary: List the API keys and webhooks that a person created
+      description: |
+        For admins and owners. The list covers all issuers of the organisation, and includes what was created with the person's API keys. It leaves out
+        expired keys. Keys and webhooks without a recorded creator are in nobody's list.
+      security: [{Session: []}]
+      parameters:
+        - {$ref: '#/components/parameters/OrgId'}
+        - {name: account, in: path, required: true, description: 'The account of a present or former member', schema: {$ref: '#/components/schemas/AccountId'}}
+      responses:
+        '200':
+          description: What the person created.
+          headers:
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Credentials'}
+              examples:
+                one:
+                  value:
+                    credentials:
+                      - {kind: api-key, id: key_Ww4oPDIB9OXO, issuer: issuer_0123456789abcdef0123456789abcdef, name: build server, createdBy: acc_0123456789abcdef0123456789abcdef}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
+    delete:
+      operationId: revokeCredentials
+      tags: [organisations]
+      summary: End the API keys and webhooks that a person created
+      description: |
+        For admins and owners. Revokes the keys and removes the webhooks that `GET` lists, also after the person has left or deleted their account.
+        The request is safe to repeat.
+        Needs a confirmation of the last ten minutes (`POST /auth/confirm`, `POST /auth/passkey`).
+      security: [{Session: []}]
+      parameters:
+        - {$ref: '#/components/parameters/OrgId'}
+        - {name: account, in: path, required: true, description: 'The account of a present or former member', schema: {$ref: '#/components/schemas/AccountId'}}
+      responses:
+        '200':
+          description: What this request ended.
+          headers:
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Credentials'}
+              examples:
+                one:
+                  value:
+                    credentials:
+                      - {kind: api-key, id: key_Ww4oPDIB9OXO, issuer: issuer_0123456789abcdef0123456789abcdef, name: build server, createdBy: acc_0123456789abcdef0123456789abcdef}
         '400': {$ref: '#/components/responses/BadRequest'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -1860,8 +1932,8 @@ paths:
       tags: [organisations]
       summary: Bring an issuer into an organisation
       description: |
-        For admins and owners who have an API key of the issuer with the scope `manage`: one that the operator made, for example. Send it in `x-api-key`, beside the session. An issuer of
-        another organisation gets 403.
+        For owners who have an API key of the issuer with the scope `manage`: one that the operator made, for example. Send it in `x-api-key`, beside the session. An issuer of
+        another organisation gets 403. All owners get a mail. The issuer's API keys keep working, but reach none of the organisation's other issuers (`issuerOnly`).
         Needs a confirmation of the last ten minutes (`POST /auth/confirm`, `POST /auth/passkey`).
       security: [{Session: [], ApiKey: []}]
       parameters:
@@ -1889,7 +1961,8 @@ paths:
       tags: [organisations]
       summary: Release an issuer from an organisation
       description: |
-        The issuer stays, with its API keys, and is managed with them alone. Needs a confirmation of the last ten minutes (`POST /auth/confirm`, `POST /auth/passkey`).
+        For owners, all of whom get a mail. The issuer stays, with its API keys, and is managed with them alone.
+        Needs a confirmation of the last ten minutes (`POST /auth/confirm`, `POST /auth/passkey`).
       security: [{Session: []}]
       parameters:
         - {$ref: '#/components/parameters/OrgId'}
@@ -4900,7 +4973,7 @@ components:
         nextTry: {type: string, format: date-time}
     Role:
       type: string
-      description: 'Owners decide on the organisation and its members. Owners and admins make its issuers, and manage their keys, API keys and domains. Members see the organisation, and look up and assert for its issuers'
+      description: 'Owners decide on the organisation and its members, and move issuers into and out of it. Owners and admins make its issuers, and manage their keys, API keys and domains. Members see the organisation, and look up and assert for its issuers'
       enum: [owner, admin, member]
     OrgId: {type: string, pattern: '^org_[a-f0-9]{32}$'}
     AccountId: {type: string, pattern: '^acc_[a-f0-9]{32}$', description: A person's account}
@@ -6033,6 +6106,30 @@ components:
         expiresAt: {type: string, format: date-time}
         lastUsedAt: {type: string, format: date-time}
         replacedBy: {type: string, description: The ID of the key that replaced this one}
+        createdBy: {$ref: '#/components/schemas/AccountId'}
+        issuerOnly:
+          type: boolean
+          description: |
+            The key is from before the issuer joined its organisation, or was obtained with such a key.
+            It reads only its own issuer's rows of the access log, and submits claims only for its own
+            issuer's domain.
+    Credential:
+      type: object
+      description: An API key or a webhook that a person created, directly or with one of their API keys.
+      required: [kind, id, issuer, name, createdBy]
+      additionalProperties: false
+      properties:
+        kind: {type: string, enum: [api-key, webhook]}
+        id: {type: string}
+        issuer: {type: string}
+        name: {type: string, description: "The key's label, or the webhook's URL"}
+        createdBy: {$ref: '#/components/schemas/AccountId'}
+    Credentials:
+      type: object
+      required: [credentials]
+      additionalProperties: false
+      properties:
+        credentials: {type: array, items: {$ref: '#/components/schemas/Credential'}}
     Scope:
       type: string
       enum: [lookup, write, manage, claims, events, history, audit]

@@ -1,7 +1,6 @@
 package api_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
@@ -24,11 +23,7 @@ func TestWebhooksRecordTheirCreator(t *testing.T) {
 	}
 	_, err := w.api.Feed.AddWebhook(t.Context(), issuer, w.receiver.URL, feed.Filter{})
 	must(t, err)
-	for account, want := range map[string][]string{"": nil, admins.CreatedBy: {admins.ID}} {
-		if removed, err := w.api.Feed.RemoveWebhooksCreatedBy(issuer, account); err != nil || !slices.Equal(removed, want) {
-			t.Errorf("removing the webhooks of %q: %v, %v", account, removed, err)
-		}
-	}
+	expect(t, owner.send("DELETE", "/orgs/"+w.id+"/members/"+admins.CreatedBy+"/credentials", ""), 200, admins.ID)
 	left := owner.send("GET", "/webhooks", "", "x-issuer", issuer)
 	expect(t, left, 200, `"createdBy":"`+owners.CreatedBy+`"`)
 	if hooks := decoded[client.Webhooks](t, left).Webhooks; len(hooks) != 2 {

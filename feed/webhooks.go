@@ -18,6 +18,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/masterkey"
+	"mirnode/internal/untrusted"
 	"mirnode/store/kv"
 )
 
@@ -182,6 +183,9 @@ func (f *Feed) AddWebhookBy(
 		return nil, refuse("as in https://shop.example/hooks/mir",
 			"url must begin with https://, and have no password and at most %d bytes", maxURLBytes)
 	}
+	if !untrusted.IsPlain(address) {
+		return nil, refuse("percent-encode them", "url contains control or bidirectional characters")
+	}
 	if err := filter.Check(); err != nil {
 		return nil, err
 	}
@@ -214,8 +218,9 @@ func (f *Feed) AddWebhookBy(
 
 func (h *hook) describe(address string) client.Webhook {
 	return client.Webhook{
-		ID: h.ID, URL: address, Types: h.Types, Alerts: h.Alerts, Created: h.Created, CreatedBy: h.CreatedBy,
-		Cursor: strconv.FormatUint(h.Cursor, 10), Failures: h.Failures, LastError: h.LastError, NextTry: h.NextTry,
+		ID: h.ID, URL: untrusted.Name(address), Types: h.Types, Alerts: h.Alerts, Created: h.Created,
+		CreatedBy: h.CreatedBy,
+		Cursor:    strconv.FormatUint(h.Cursor, 10), Failures: h.Failures, LastError: h.LastError, NextTry: h.NextTry,
 	}
 }
 
@@ -245,27 +250,4 @@ func (f *Feed) RemoveWebhook(issuer, id string) error {
 	delete(f.hooks.running, issuer+id)
 	f.hooks.count.Add(-1)
 	return nil
-}
-
-// WebhooksCreatedBy returns the webhooks of an issuer that an account created, oldest first. An empty
-// account matches none.
-func (f *Feed) WebhooksCreatedBy(issuer, account string) ([]client.Webhook, error) {
-	all, err := f.Webhooks(issuer)
-	return slices.DeleteFunc(all, func(w client.Webhook) bool { return account == "" || w.CreatedBy != account }), err
-}
-
-// RemoveWebhooksCreatedBy ends the webhooks of an issuer that an account created, and returns their
-// IDs. After an error it returns those that it has ended so far, and it can be called again.
-func (f *Feed) RemoveWebhooksCreatedBy(issuer, account string) (removed []string, _ error) {
-	created, err := f.WebhooksCreatedBy(issuer, account)
-	if err != nil {
-		return nil, err
-	}
-	for _, w := range created {
-		if err := f.RemoveWebhook(issuer, w.ID); err != nil && !errors.Is(err, ErrNoWebhook) {
-			return removed, err
-		}
-		removed = append(removed, w.ID)
-	}
-	return removed, nil
 }
