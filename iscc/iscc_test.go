@@ -13,11 +13,16 @@ import (
 	"mirnode/iscc"
 )
 
-// TestReferenceData reads the conformance data of iscc/iscc-core (Apache-2.0), which are not in this repository.
-func TestReferenceData(t *testing.T) {
-	if os.Getenv("ISCC_DATA") == "" {
-		t.Skip("ISCC_DATA does not name iscc-core's data.json")
+// TestKnownCodes runs the project's own cases. If ISCC_DATA names the conformance data of
+// iscc/iscc-core (Apache-2.0), which are not in this repository, it runs those too.
+func TestKnownCodes(t *testing.T) {
+	checkCases(t, "testdata/cases.json")
+	if reference := os.Getenv("ISCC_DATA"); reference != "" {
+		checkCases(t, reference)
 	}
+}
+
+func checkCases(t *testing.T, path string) {
 	type cases map[string]struct {
 		Inputs  []json.RawMessage
 		Outputs struct{ ISCC string }
@@ -26,7 +31,7 @@ func TestReferenceData(t *testing.T) {
 		Images cases `json:"gen_image_code_v0"`
 		Videos cases `json:"gen_video_code_v0"`
 	}
-	text, err := os.ReadFile(os.Getenv("ISCC_DATA"))
+	text, err := os.ReadFile(path)
 	if err = errors.Join(err, json.Unmarshal(text, &data)); err != nil || len(data.Images) < 3 || len(data.Videos) < 3 {
 		t.Fatal("there are too few cases", err)
 	}
