@@ -108,6 +108,7 @@ func (b *batch) verifyAndStore(ctx context.Context) {
 	ctx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
 	b.findKnown(ctx)
+	b.findErased(ctx)
 	verifyCtx, cancelVerify := context.WithDeadline(ctx, deadline.Add(-limit/appendShare))
 	defer cancelVerify()
 	b.verify(verifyCtx)

@@ -1,12 +1,12 @@
 package api
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/gin-gonic/gin"
@@ -14,7 +14,6 @@ import (
 	"mirnode/events"
 	"mirnode/hosted"
 	"mirnode/protocol"
-	"mirnode/store"
 )
 
 // eventSigner is what signs the events of a request.
@@ -80,11 +79,14 @@ func (a *API) signEvents(
 	}
 	ctx, cancel := context.WithTimeout(c.Request.Context(), a.work.Deadline)
 	defer cancel()
+	release := a.holdKey(caller.Issuer, signer)
+	defer release()
 	var k keptClaim
 	claim, err := a.eventClaim(ctx, signer, &rows[0])
 	if err == nil {
 		k, err = a.verifyAndStoreClaim(ctx, claim, a.clientKey(c), p)
 	}
+	release() // a client that reads its answer slowly must not hold up the next key
 	if err != nil {
 		return signer.explain(err)
 	}
@@ -102,6 +104,8 @@ func (a *API) signBatch(
 	b := &batch{
 		api: a, client: a.clientKey(c), withoutReceipt: !receipts, plan: p, items: make([]batchItem, len(rows)),
 	}
+	release := a.holdKey(p.caller.Issuer, signer)
+	defer release()
 	for i := range rows {
 		item := &b.items[i]
 		item.duplicateOf = -1
@@ -111,6 +115,7 @@ func (a *API) signBatch(
 		}
 	}
 	b.verifyAndStore(ctx)
+	release()
 	for i := range b.items {
 		b.items[i].fault = signer.explain(b.items[i].fault)
 	}
@@ -251,34 +256,12 @@ func (a *API) eventClaim(ctx context.Context, signer *eventSigner, row *eventRow
 	if row.fault != nil {
 		return nil, row.fault
 	}
-	draft, err := signer.Draft(row.event)
-	if err != nil {
-		return nil, err
-	}
-	if signer.Replaced { // the same key signs the same claim, and another one does not
-		if before, err := a.signedBefore(ctx, draft); err != nil || before != nil {
-			return before, err
-		}
-	}
-	return signer.Sign(draft, signer.key)
+	return signer.Claim(ctx, a.eventClaims(), row.event, signer.key)
 }
 
-// signedBefore returns a stored claim with the content of a draft, or nil.
-func (a *API) signedBefore(ctx context.Context, d *protocol.Draft) (found *protocol.Claim, err error) {
-	at, err := time.Parse(time.RFC3339, d.Timestamp)
-	if err != nil {
-		return nil, err
-	}
-	_, err = a.Store.Visit(ctx, store.Query{
-		Subject: d.Subject, Domain: d.Domain, Type: d.Type, After: at.Add(-time.Second), Before: at.Add(time.Second),
-		Limit: maxPage,
-	}, func(r *store.Record) {
-		claim, err := protocol.ParseClaim(bytes.Clone(r.Raw))
-		if err == nil && claim.Time().Equal(at) && claim.Metadata() == nil {
-			found = claim
-		}
-	})
-	return found, err
+// holdKey keeps the domain's other keys from signing until release is called.
+func (a *API) holdKey(issuer string, signer *eventSigner) (release func()) {
+	return sync.OnceFunc(a.Events.Hold(issuer, signer.Domain, signer.Keys[signer.key].Fingerprint))
 }
 
 // findEvents is GET /events: the claims of the issuer's domain, as GET /claims has them.

@@ -93,6 +93,11 @@ func (a *API) verifyAndStoreClaim(
 		_, _ = p.charge(0) // it shows what is left
 		return known, err
 	}
+	if p != nil { // an erased event is erased even when the quota is used up
+		if err := a.checkErased(ctx, claim); err != nil {
+			return keptClaim{}, err
+		}
+	}
 	verdict, err := a.verifyClaim(ctx, claim, verifier.Policy{}, client)
 	if err != nil {
 		return keptClaim{}, err
@@ -132,6 +137,9 @@ func (a *API) parse(ctx context.Context, document []byte) (*protocol.Claim, erro
 // it is verified, and gets an entry in the local log. An erased claim is an error.
 func (a *API) known(ctx context.Context, claim *protocol.Claim) (keptClaim, error) {
 	record, err := a.Store.Claim(ctx, claim.SigHash())
+	if _, erased := errors.AsType[*store.ErasedError](err); erased {
+		_ = a.checkErased(ctx, claim) // the store may know this erasure only by the claim's hashes so far
+	}
 	switch {
 	case errors.Is(err, store.ErrNotFound), store.RecordDamaged(err): // this claim repairs a damaged record
 		return keptClaim{}, nil

@@ -15,6 +15,8 @@ const (
 	// maxDomains bounds the domains of an issuer over time. Its document stays far below the store's
 	// limit for a value.
 	maxDomains = 32
+	// maxRetired bounds the keys of a domain that are kept after they were replaced.
+	maxRetired = 4
 )
 
 // document is what the node keeps for an issuer. Private keys and secrets are sealed; the rest is
@@ -28,6 +30,9 @@ type document struct {
 type stored struct {
 	Keys   []storedKey `json:"keys,omitempty"`   // oldest first; two while one is being replaced
 	Secret []byte      `json:"secret,omitempty"` // sealed
+	// Retired has the sealed seeds of keys that were replaced, oldest first. They publish nothing and
+	// are never exported; they only recognise the erased claims that they once signed.
+	Retired [][]byte `json:"retired,omitempty"`
 	// Used is set before the first event is signed. The secret stays from then on.
 	Used bool `json:"used,omitempty"`
 	// Replaced is set once another key may sign an event that was signed before.
@@ -64,8 +69,20 @@ func (d *document) encode() ([]byte, error) {
 
 func (s *stored) clone() *stored {
 	c := *s
-	c.Keys = slices.Clone(s.Keys)
+	c.Keys, c.Retired = slices.Clone(s.Keys), slices.Clone(s.Retired)
 	return &c
+}
+
+// retire leaves only the newest key.
+func (s *stored) retire() {
+	newest := len(s.Keys) - 1
+	if s.Used && newest > 0 {
+		for _, k := range s.Keys[:newest] {
+			s.Retired = append(s.Retired, k.Sealed)
+		}
+		s.Retired, s.Replaced = s.Retired[max(0, len(s.Retired)-maxRetired):], true
+	}
+	s.Keys = s.Keys[newest:]
 }
 
 func (s *stored) empty() bool { return len(s.Keys) == 0 && len(s.Secret) == 0 }

@@ -16,6 +16,7 @@
 //
 // A key can be replaced: the old one signs until the domain publishes the new one. The secret is
 // never replaced once an event was signed, since every user of the domain would get another subject.
+// An event keeps its one claim when the key changes, and stays erased if it was erased (repeat.go).
 //
 // # API
 //
@@ -86,6 +87,7 @@ type Service struct {
 	options Options
 
 	changing sync.Mutex // held while a document is changed
+	turns    sync.Map   // place → *turn
 
 	mu        sync.RWMutex
 	documents map[string]*document // by issuer; one in use is never changed, only replaced
@@ -181,6 +183,11 @@ func (s *Service) resealOne(at place, kept *stored) error {
 	for i := range kept.Keys {
 		if err == nil {
 			err = move(&kept.Keys[i].Sealed, "key")
+		}
+	}
+	for i := range kept.Retired {
+		if err == nil {
+			err = move(&kept.Retired[i], "key")
 		}
 	}
 	return err

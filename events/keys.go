@@ -126,7 +126,7 @@ func (s *Service) Rotate(ctx context.Context, issuer, domain string) error {
 		case kept.Keys[n-1].Seen.IsZero():
 			return nil
 		}
-		kept.Keys = slices.Clone(kept.Keys[len(kept.Keys)-1:])
+		kept.retire()
 		return s.addKey(kept, at)
 	})
 }
@@ -137,7 +137,7 @@ func noKey(issuer, domain string) *Refusal {
 }
 
 // Noted takes down which of the keys the domain publishes now, by fingerprint. An old key that is no
-// longer published, beside a new one that is, is removed.
+// longer published, beside a new one that is, is retired.
 func (s *Service) Noted(ctx context.Context, issuer, domain string, published map[string]bool) error {
 	edit := func(kept *stored) (changed bool) {
 		for i := range kept.Keys {
@@ -151,7 +151,8 @@ func (s *Service) Noted(ctx context.Context, issuer, domain string, published ma
 			}
 		}
 		if len(kept.Keys) == 2 && kept.Keys[0].Seen.IsZero() && !kept.Keys[1].Seen.IsZero() {
-			kept.Keys, changed = slices.Clone(kept.Keys[1:]), true
+			kept.retire()
+			changed = true
 		}
 		return changed
 	}
@@ -176,7 +177,7 @@ func (s *Service) Withdraw(ctx context.Context, issuer string) error {
 	s.mu.RUnlock()
 	for _, domain := range domains {
 		err := s.change(ctx, place{issuer, domain}, func(kept *stored) error {
-			if kept.Keys = nil; !kept.Used {
+			if kept.Keys, kept.Retired = nil, nil; !kept.Used {
 				kept.Secret = nil
 			}
 			return nil
@@ -239,6 +240,7 @@ func (s *Service) ImportSecret(ctx context.Context, issuer, domain, secret strin
 				return nil
 			}
 		}
+		kept.Replaced = true // the domain may have signed events of these subjects itself
 		return s.sealSecret(kept, at, secret)
 	})
 }

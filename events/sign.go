@@ -35,6 +35,7 @@ type Signer struct {
 	Replaced bool
 
 	private []ed25519.PrivateKey // of Keys
+	retired []ed25519.PrivateKey // see stored.Retired
 	secret  []byte
 }
 
@@ -59,7 +60,7 @@ func (s *Service) open(at place) (*Signer, error) {
 		refusal.Kind = Forbidden
 		return nil, refusal
 	}
-	signer := &Signer{Domain: at.domain, Used: kept.Used, Replaced: kept.Replaced}
+	signer := &Signer{Domain: at.domain, Used: kept.Used, Replaced: kept.Replaced || len(kept.Keys) > 1}
 	var err error
 	if signer.secret, err = s.unseal(kept.Secret, at, "secret"); err != nil {
 		return nil, err
@@ -71,6 +72,13 @@ func (s *Service) open(at place) (*Signer, error) {
 		}
 		signer.Keys = append(signer.Keys, describe(at.domain, &kept.Keys[i]))
 		signer.private = append(signer.private, ed25519.NewKeyFromSeed(seed))
+	}
+	for _, sealed := range kept.Retired {
+		seed, err := s.unseal(sealed, at, "key")
+		if err != nil {
+			return nil, err
+		}
+		signer.retired = append(signer.retired, ed25519.NewKeyFromSeed(seed))
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

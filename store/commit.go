@@ -159,6 +159,8 @@ func (t *transaction) refusal(items []item) error {
 			err = held.erasure()
 		} else if erased, yes := t.tombstone(&items[i].record.RecordHash); yes {
 			err = erased
+		} else if erased := t.erasedEvent(items[i].parsed); erased != nil {
+			err = erased
 		}
 		if err != nil {
 			return err
@@ -184,6 +186,10 @@ func (t *transaction) append(i *item, a *Appended) error {
 // appendNew writes a record that is not held, and its entry in the local log.
 func (t *transaction) appendNew(i *item, a *Appended) error {
 	if erased, yes := t.tombstone(&i.record.RecordHash); yes {
+		a.Err = erased
+		return t.rememberUnheld(i.parsed, erased)
+	}
+	if erased := t.erasedEvent(i.parsed); erased != nil {
 		a.Err = erased
 		return nil
 	}
@@ -359,7 +365,7 @@ func (s *Store) apply(t *transaction) {
 	s.logs.quarantined.Add(uint64(t.quarantined))
 	s.logs.tombstones.Add(uint64(t.tombstones))
 	s.counts.lastSeq.Store(t.seq)
-	s.kept.apply(t.effects)
+	s.kept.apply(t.effects, t.recount)
 	s.counts.erased.Add(t.erased)
 	s.counts.statements.Add(t.statements)
 	s.counts.commits.Add(1)

@@ -38,7 +38,8 @@ type Counts struct {
 	Counts []Count // sorted by domain and type
 	// Owner is the domain that derived the subject. Any domain can sign claims about a subject once it
 	// is public, so it is the domain of the first claim, both by arrival here and by the times in the
-	// logs. It is "" if the two differ, or there is no claim.
+	// logs. It is "" if the two differ, or there never was a claim. Erased claims count here, so an
+	// erasure does not hand the subject to another domain.
 	Owner string
 }
 
@@ -58,18 +59,12 @@ type subjectCounts struct {
 	upTo    uint64         // the last record that reading saw
 	waiting []countedClaim // committed while the records were read
 
-	counts                    []Count
-	firstArrived, firstLogged countedClaim
+	counts []Count
+	first  firstClaims
 }
 
 func (c *subjectCounts) add(claim countedClaim) {
-	if len(c.counts) == 0 || claim.seq < c.firstArrived.seq {
-		c.firstArrived = claim
-	}
-	if first := &c.firstLogged; len(c.counts) == 0 ||
-		claim.logged < first.logged || claim.logged == first.logged && claim.seq < first.seq {
-		*first = claim
-	}
+	c.first.add(arrival{Domain: claim.domain, Seq: claim.seq, Logged: claim.logged})
 	n := c.of(claim.domain, claim.typ)
 	if n.Claims == 0 || claim.at.Before(n.First) {
 		n.First = claim.at
@@ -98,11 +93,7 @@ func (c *subjectCounts) of(domain, typ string) *Count {
 }
 
 func (c *subjectCounts) exported() Counts {
-	counts := Counts{Counts: slices.Clone(c.counts)}
-	if c.firstArrived.domain == c.firstLogged.domain {
-		counts.Owner = c.firstArrived.domain
-	}
-	return counts
+	return Counts{Counts: slices.Clone(c.counts), Owner: c.first.owner()}
 }
 
 // keptCounts has the counts of the subjects that were asked about lately, by their index keys.
@@ -126,10 +117,14 @@ func (k *keptCounts) grown(by int) {
 }
 
 // apply updates the counts by a commit that readers see already. After an erasure or a mend the
-// subject's records are read again, since its first or last claim may be another one.
-func (k *keptCounts) apply(effects []effect) {
+// subject's records are read again, since its first or last claim may be another one. So are
+// those of the subjects with the index keys in recount.
+func (k *keptCounts) apply(effects []effect, recount []uint64) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
+	for _, subject := range recount {
+		k.subjects.Remove(subject)
+	}
 	for i := range effects {
 		e := &effects[i]
 		c, kept := k.subjects.Peek(e.indexKeys.indexKeys[0])
@@ -188,6 +183,9 @@ func (s *Store) Counts(ctx context.Context, subject string) (Counts, error) {
 func (s *Store) keepCounts(ctx context.Context, query *scan, c *subjectCounts) (Counts, error) {
 	defer close(c.read)
 	read, err := s.readCounts(ctx, query)
+	if err == nil {
+		err = s.addErased(ctx, query.subject, &read.first)
+	}
 	k := &s.kept
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -202,7 +200,7 @@ func (s *Store) keepCounts(ctx context.Context, query *scan, c *subjectCounts) (
 			}
 		}
 		c.ready, c.waiting, c.upTo = true, nil, read.upTo
-		c.counts, c.firstArrived, c.firstLogged = read.counts, read.firstArrived, read.firstLogged
+		c.counts, c.first = read.counts, read.first
 		k.grown(len(c.counts))
 	}
 	return read.exported(), err

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -22,6 +23,9 @@ const (
 // transaction appends the notice, if there is one, to the local log. Without a notice, a claim can
 // be erased while the local log takes no entries. Errors: ErrNotFound; *ErasedError if it was
 // erased before (the first reason stays); and those of AppendClaim.
+//
+// The event cannot come back under another key either (see Erasures), and the subject keeps its
+// owner (see Counts).
 //
 // The bytes stay in freed pages of the file until these are used again; docs/storage.md says how to
 // remove them at once.
@@ -110,6 +114,13 @@ func (s *Store) erasable(reason string) error {
 }
 
 func (t *transaction) erase(claim *logRecord, reason string) error {
+	parsed, err := protocol.ParseClaim(bytes.Clone(claim.Raw))
+	if err == nil { // it was parsed when it came; whatever else it is, it must still be erased
+		erased := &ErasedError{At: t.store.options.Now(), Reason: reason}
+		if err := t.remember(parsed, erased, claim.Seq, claim.first.ingested); err != nil {
+			return err
+		}
+	}
 	t.erased++
 	return t.replaceByStub(claim, false, reason)
 }
@@ -147,8 +158,12 @@ func (t *transaction) addTombstone(hash [32]byte, reason string) (refused, faile
 		return nil, err
 	}
 	t.tombstones++
-	value := append(beBytes(uint64(t.store.options.Now().UnixMilli())), reason...)
+	value := encodeTombstone(&ErasedError{At: t.store.options.Now(), Reason: reason})
 	return nil, t.putCounted(t.tx.Bucket(tombstonesBucket), hash[:], value)
+}
+
+func encodeTombstone(e *ErasedError) []byte {
+	return append(beBytes(uint64(e.At.UnixMilli())), e.Reason...)
 }
 
 func decodeTombstone(value []byte) *ErasedError {

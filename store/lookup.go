@@ -191,7 +191,11 @@ func (s *Store) erasedByNotice(hashes [][32]byte) (map[[32]byte]*ErasedError, er
 	}
 	erased := make(map[[32]byte]*ErasedError)
 	return erased, s.db.view(func(tx kv.Tx) error {
-		tombstones := tx.Bucket(tombstonesBucket)
+		tombstones, keys := tx.Bucket(tombstonesBucket), make([][]byte, len(hashes))
+		for i := range hashes {
+			keys[i] = hashes[i][:]
+		}
+		kv.Expect(tombstones, keys...)
 		for _, hash := range hashes {
 			if e := decodeTombstone(tombstones.Get(hash[:])); e != nil {
 				erased[hash] = e

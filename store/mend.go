@@ -237,6 +237,9 @@ func (s *Store) restore(ctx context.Context, was *identity, record protocol.Reco
 		made.record.Seq = was.Seq
 		names := made.record.names()
 		if erased, yes := t.tombstone(&made.record.RecordHash); yes { // it was erased while it was damaged
+			if err := t.remember(record, erased, was.Seq, was.position.ingested); err != nil {
+				return nil, err
+			}
 			t.erased++
 			t.effects = append(t.effects, effect{names: names},
 				effect{names: names, indexKeys: made.indexKeys, erase: true})

@@ -169,6 +169,9 @@ func (s *Store) prepareOutcome(st *processing, o Outcome, log *originLog, entry 
 		st.sameID = lookup{by: byIDHash, kind: made.record.Kind, hash: made.record.IDHash}
 		r.lookups = append(r.lookups, &st.sameID)
 	}
+	if claim, is := made.parsed.(*protocol.Claim); is {
+		r.mirrored = append(r.mirrored, claim)
+	}
 	r.relate(st.item)
 	st.replaced, err = s.replaced(&o, r)
 	return err
@@ -242,8 +245,11 @@ func (t *transaction) storeBody(c *logChange, st *processing) error {
 	if found {
 		return t.addPosition(&held, st.position)
 	}
-	if _, yes := t.tombstone(&st.known.hash); yes || st.item == nil {
+	if st.item == nil {
 		return nil
+	}
+	if erased, yes := t.tombstone(&st.known.hash); yes {
+		return t.rememberUnheld(st.item.parsed, erased)
 	}
 	if hasID(st.item.record.Kind) {
 		_, found, err := t.find(&st.sameID)
@@ -259,6 +265,9 @@ func (t *transaction) storeBody(c *logChange, st *processing) error {
 		}
 	}
 	if err := t.put(st.item, st.position); err != nil {
+		return err
+	}
+	if err := t.eraseRepeated(st.item); err != nil {
 		return err
 	}
 	return t.addMovedPositions(moved, st.position)

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"golang.org/x/sync/semaphore"
+
+	"mirnode/protocol"
 )
 
 // request is work for the committer: records of this node to append, or anything else.
@@ -18,6 +20,8 @@ type request struct {
 	// the index: lookups and relations name before what it looks up there.
 	work    func(t *transaction) (refused, failed error)
 	lookups []*lookup
+	// mirrored are the claims that work may store: see expectEvents.
+	mirrored []*protocol.Claim
 	// relations are those of items, or of the items that work appends: see relate.
 	relations []*relation
 	allOrNone bool // all items are appended, or none

@@ -256,6 +256,7 @@ func (t *transaction) beginShared(b *batch) error {
 	if t.store.logs.quarantined.Load() > 0 {
 		kv.Expect(t.tx.Bucket(quarantineBucket), hashes...)
 	}
+	t.expectEvents(b.requests)
 	t.stamp = []byte(rand.Text())
 	return cmp.Or(t.begin(b.requests), t.tx.Bucket(metaBucket).Put(stampKey, t.stamp))
 }

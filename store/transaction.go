@@ -36,6 +36,7 @@ type transaction struct {
 
 	// For apply: what changes in memory after the commit. Whatever appends, erases or mends fills it.
 	effects                 []effect
+	recount                 []uint64 // index keys of subjects whose owner may have changed
 	erased, statements      uint64
 	quarantined, tombstones int // changes of these numbers
 

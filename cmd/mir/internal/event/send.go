@@ -28,7 +28,8 @@ func newSendCommand() *cobra.Command {
 			"the other. --columns says what the list calls them; other columns are not sent. Times are read as " +
 			"`mir claim sign` reads them. The node does\n" +
 			"not store the IDs. Sending an event again is harmless: it makes no second claim.\n\n" +
-			"Events of guests, whose ID is 0 or guest, are left out. Refused events are listed at the end. With --json " +
+			"Events of guests, whose ID is 0 or guest, are left out, and so are events that the node has erased.\n" +
+			"Refused events are listed at the end. With --json " +
 			"the output has one result a line, in\n" +
 			"order, with the receipt. The exit code is 1 if an event was refused, or the whole request, " +
 			"as with a revoked API key, a missing\n" +
@@ -79,6 +80,9 @@ type sending struct {
 	seed    maphash.Seed // for the IDs of events
 
 	done, made, known, refused, waiting, guests int
+
+	erased cli.Reasons // the events that were left out because they were erased
+	left   int         // their number
 }
 
 func (s *sending) run(retryFor time.Duration) error {
@@ -197,6 +201,10 @@ func (s *sending) report(r *client.BatchResult) error {
 		s.known++
 	case r.Err() == nil:
 		s.made++
+	case r.Status == http.StatusGone:
+		s.left++
+		s.erased.Add("", &cli.Fault{Message: event.Where + ": this event was erased",
+			Hint: "Delete the customer's data from your own system too, so that it is no longer exported."}, event.Lines)
 	case client.Busy(r.Status):
 		s.waiting++
 		s.explain(event, r)
@@ -216,7 +224,7 @@ func (s *sending) explain(event *claim.SentEvent, r *client.BatchResult) {
 
 func (s *sending) summary(seconds float64) string {
 	return fmt.Sprintf("%s: %d new, %d known already, %d refused, %d not processed (%.0f/s)",
-		cli.Plural(s.done-s.guests, "event"), s.made, s.known, s.refused, s.waiting, float64(s.done)/seconds)
+		cli.Plural(s.done-s.guests-s.left, "event"), s.made, s.known, s.refused, s.waiting, float64(s.done)/seconds)
 }
 
 // summarise ends the messages.
@@ -225,6 +233,10 @@ func (s *sending) summarise(ended, advice string) {
 	s.list.Print(s.cmd)
 	if s.guests > 0 {
 		cli.Note(s.cmd, "Left out %s of guests: all guests would become one person.", cli.Plural(s.guests, "event"))
+	}
+	if s.left > 0 {
+		cli.Note(s.cmd, "Left out %s: an erased event is never published again.", cli.Plural(s.left, "erased event"))
+		s.erased.Print(s.cmd)
 	}
 	s.repeats.Print(s.cmd, "event", "give them different times: export them with seconds, or fractions of them")
 	s.reasons.Print(s.cmd)
