@@ -28,6 +28,8 @@ func (a *API) feedRoutes(engine *gin.Engine) {
 	a.write(engine, http.MethodPost, "/feed/acknowledge", a.ofFeed(http.StatusOK, hosted.ScopeManage, a.acknowledge))
 	a.get(engine, "/webhooks", a.readBudget, a.ofFeed(http.StatusOK, hosted.ScopeManage, a.listWebhooks))
 	a.write(engine, http.MethodPost, "/webhooks", a.ofFeed(http.StatusCreated, hosted.ScopeManage, a.addWebhook))
+	a.write(engine, http.MethodPost, "/webhooks/:webhookId/enable",
+		a.ofFeed(http.StatusOK, hosted.ScopeManage, a.enableWebhook))
 	a.write(engine, http.MethodDelete, "/webhooks/:webhookId",
 		a.ofFeed(http.StatusOK, hosted.ScopeManage, a.removeWebhook))
 }
@@ -204,4 +206,11 @@ func (a *API) addWebhook(c *gin.Context, caller *hosted.Caller) (any, error) {
 func (a *API) removeWebhook(c *gin.Context, caller *hosted.Caller) (any, error) {
 	id := c.Param("webhookId")
 	return map[string]string{"removed": id}, a.Feed.RemoveWebhook(caller.Issuer, id)
+}
+
+func (a *API) enableWebhook(c *gin.Context, caller *hosted.Caller) (any, error) {
+	if err := a.noBody(c); err != nil {
+		return nil, err
+	}
+	return a.Feed.EnableWebhook(c.Request.Context(), caller.Issuer, c.Param("webhookId"))
 }

@@ -188,8 +188,15 @@ func TestStreamsEnd(t *testing.T) {
 // receiver is a server for webhooks.
 type receiver struct {
 	*httptest.Server
-	down atomic.Bool
-	got  chan delivery
+	down    atomic.Bool
+	closed  atomic.Bool             // it refuses challenges too
+	refusal atomic.Pointer[refusal] // its answer to events; nil: it takes them
+	got     chan delivery
+}
+
+type refusal struct {
+	status     int
+	retryAfter string
 }
 
 type delivery struct {
@@ -202,13 +209,19 @@ func newReceiver(t testing.TB) *receiver {
 	r.Server = httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 		var event struct{ Data struct{ Challenge string } }
 		body, _ := io.ReadAll(request.Body)
+		refused := r.refusal.Load()
 		switch _ = json.Unmarshal(body, &event); {
 		case request.URL.Path == "/echo":
 			w.Write(body)
 		case request.URL.Path == "/moved":
 			http.Redirect(w, request, "/", http.StatusTemporaryRedirect)
+		case r.closed.Load():
+			w.WriteHeader(http.StatusGone)
 		case event.Data.Challenge != "":
 			fmt.Fprintln(w, event.Data.Challenge)
+		case refused != nil:
+			w.Header().Set("Retry-After", refused.retryAfter)
+			w.WriteHeader(refused.status)
 		case r.down.Load():
 			w.WriteHeader(http.StatusBadGateway)
 		default:

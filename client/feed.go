@@ -23,6 +23,9 @@ const (
 	FeedFork      = "log.forked"         // a node showed two versions of its log
 	FeedTest      = "feed.test"          // was asked for
 	FeedGap       = "feed.gap"           // events behind the cursor are no longer kept
+
+	FeedWebhookFailing  = "webhook.failing"  // deliveries to a webhook have failed for an hour or more
+	FeedWebhookDisabled = "webhook.disabled" // its receiver answered 410, or failed for as long as events are kept
 )
 
 // FeedEvent is something that an issuer hears of. It is also the body of a webhook.
@@ -50,6 +53,9 @@ type FeedData struct {
 	Yours       string `json:"yourAssertionId,omitempty"`
 
 	Origin string `json:"origin,omitempty"` // the log that forked
+
+	Webhook string `json:"webhookId,omitempty"` // that is failing, or was disabled
+	Error   string `json:"error,omitempty"`     // why its last delivery failed
 }
 
 // FeedPage is a page of GET /feed/events.
@@ -178,6 +184,10 @@ type Webhook struct {
 	Failures  int       `json:"failures"` // since the last delivery
 	LastError string    `json:"lastError,omitempty"`
 	NextTry   time.Time `json:"nextTry,omitzero"`
+	// FailingSince is the time of the first of the Failures.
+	FailingSince time.Time `json:"failingSince,omitzero"`
+	// Disabled is when the node stopped sending events to the webhook, and zero while it sends them.
+	Disabled time.Time `json:"disabledAt,omitzero"`
 }
 
 // Webhooks is the answer to GET /webhooks.
@@ -193,6 +203,11 @@ func (c *Client) AddWebhook(ctx context.Context, address string, types []string,
 // Webhooks returns those of the API key's issuer.
 func (c *Client) Webhooks(ctx context.Context) (*Webhooks, error) {
 	return get[Webhooks](ctx, c, "/webhooks", nil)
+}
+
+// EnableWebhook resumes a disabled webhook, whose address must answer a challenge now.
+func (c *Client) EnableWebhook(ctx context.Context, id string) (*Webhook, error) {
+	return post[Webhook](ctx, c, path("webhooks", id, "enable"), nil)
 }
 
 // RemoveWebhook ends a webhook.

@@ -17,6 +17,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -298,7 +299,15 @@ func TestPrintedWebhook(t *testing.T) {
 	var first, second string
 	_, err = fmt.Fscanln(printed, &first, &second)
 	c.Must(err)
-	proxy := httptest.NewUnstartedServer(httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: "127.0.0.1:" + second}))
+	var gone atomic.Bool
+	forward := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: "127.0.0.1:" + second})
+	proxy := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if gone.Swap(false) {
+			w.WriteHeader(http.StatusGone)
+			return
+		}
+		forward.ServeHTTP(w, r)
+	}))
 	certificate, err := c.Certificate(shop.domain)
 	c.Must(err)
 	proxy.TLS = &tls.Config{Certificates: []tls.Certificate{*certificate}}
@@ -316,7 +325,14 @@ func TestPrintedWebhook(t *testing.T) {
 	if _, err := fmt.Fscanln(printed, &first, &second); first != "evt_"+sent.ID || second != "feed.test" {
 		t.Errorf("%s %s: %v", first, second, err)
 	}
-	for _, step := range [][]string{{"all alerts  ok", "list"}, {"removed", "remove", hook.ID}, {"no webhooks", "list"}} {
+	gone.Store(true)
+	_, err = shop.home.TestFeed(ctx)
+	c.Must(err)
+	out, _ = mirAt(t, c, 0, shop.apiKey, "", "watch", "--type", "webhook.disabled", "--cursor", sent.ID, "--count", "2")
+	if !strings.Contains(out, "ALERT webhook.disabled  "+hook.ID+": it answered 410 Gone") {
+		t.Errorf("the feed has: %s", out)
+	}
+	for _, step := range [][]string{{"disabled since", "list"}, {"enabled", "enable", hook.ID}, {"all alerts  ok", "list"}, {"removed", "remove", hook.ID}, {"no webhooks", "list"}} {
 		if out, _ := mirAt(t, c, 0, shop.apiKey, "", append([]string{"webhook"}, step[1:]...)...); !strings.Contains(out, step[0]) {
 			t.Errorf("%v: %s", step, out)
 		}

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"mirnode/discovery"
+	"mirnode/internal/wait"
 )
 
 const (
@@ -23,13 +24,14 @@ const (
 	maxAnswerBytes = 4 << 10          // that are read of an answer
 )
 
-// pauses are those after the first failures of a webhook. The last one is repeated.
-var pauses = []time.Duration{5 * time.Second, 30 * time.Second, 5 * time.Minute, 30 * time.Minute, 2 * time.Hour}
-
-// deliver sends a webhook's events in order, each until it is taken or no longer kept.
+// deliver sends a webhook's events in order, each until it is taken or no longer kept. It returns when
+// the webhook is removed or disabled.
 func (f *Feed) deliver(ctx context.Context, h *hook, retry <-chan struct{}) {
+	if h.Asked {
+		f.awaitRetry(ctx, h, retry)
+	}
 	filter := Filter{Types: h.Types, Alerts: h.Alerts}
-	for reader := f.Reader(h.Issuer, h.Cursor, filter); ; {
+	for reader := f.Reader(h.Issuer, h.Cursor, filter); h.Disabled.IsZero(); {
 		select {
 		case <-ctx.Done():
 			return
@@ -39,24 +41,42 @@ func (f *Feed) deliver(ctx context.Context, h *hook, retry <-chan struct{}) {
 		case <-retry: // this is the try that was asked for
 		default:
 		}
-		before := h.Cursor
+		cursor, failures := h.Cursor, h.Failures
 		err := f.deliverPage(ctx, h, reader)
-		var pause time.Duration
 		if err != nil && ctx.Err() == nil {
-			pause = pauses[min(h.Failures, len(pauses)-1)]
-			h.Failures, h.LastError, h.NextTry = h.Failures+1, err.Error(), f.o.Now().Add(pause)
-		}
-		if h.Cursor != before || pause > 0 {
-			f.warn("the progress of a webhook is not saved", f.saveHook(h))
+			f.failed(ctx, h, err)
+		} else if h.Cursor != cursor || h.Failures != failures {
+			f.warn("the progress of a webhook is not saved", f.db.Update(h.save))
 		}
 		if err != nil {
 			reader = f.Reader(h.Issuer, h.Cursor, filter)
-			select {
-			case <-ctx.Done():
-			case <-retry:
-			case <-time.After(pause):
-			}
+			f.awaitRetry(ctx, h, retry)
 		}
+	}
+}
+
+// failed records a failed delivery, and tells the issuer if that is due.
+func (f *Feed) failed(ctx context.Context, h *hook, cause error) {
+	event := h.fail(cause, f.o.Now(), f.o.Keep)
+	if event == "" {
+		f.warn("the failure of a webhook is not saved", f.db.Update(h.save))
+		return
+	}
+	// The alert is due only once, and a disabled webhook can be enabled only when the file says so.
+	for {
+		err := f.report(h, event)
+		if f.warn("the failure of a webhook is not reported yet", err); err == nil || !wait.For(ctx, retryPause) {
+			return
+		}
+	}
+}
+
+// awaitRetry waits for a hook's next try, or until the issuer asks for one.
+func (f *Feed) awaitRetry(ctx context.Context, h *hook, retry <-chan struct{}) {
+	select {
+	case <-ctx.Done():
+	case <-retry:
+	case <-time.After(min(h.NextTry.Sub(f.o.Now()), MaxRetryAfter)): // the clock may have been set back
 	}
 }
 
@@ -64,7 +84,7 @@ func (f *Feed) deliver(ctx context.Context, h *hook, retry <-chan struct{}) {
 func (f *Feed) deliverPage(ctx context.Context, h *hook, reader *Reader) error {
 	events, err := reader.Read(ctx)
 	if err != nil {
-		return errors.New("the node could not read the events")
+		return errUnread
 	}
 	to, _, err := f.unseal(h)
 	if err != nil {
@@ -74,9 +94,9 @@ func (f *Feed) deliverPage(ctx context.Context, h *hook, reader *Reader) error {
 		if _, err := f.post(ctx, to, "evt_"+e.ID, e.JSON); err != nil {
 			return err
 		}
-		h.Cursor, h.Failures, h.LastError, h.NextTry = e.Cursor, 0, "", time.Time{}
+		h.Cursor, h.health = e.Cursor, health{}
 	}
-	h.Cursor = reader.Cursor
+	h.Cursor, h.health = reader.Cursor, health{}
 	return nil
 }
 
@@ -124,12 +144,8 @@ func (f *Feed) post(ctx context.Context, to receiver, id string, body []byte) ([
 	}
 	defer response.Body.Close()                                            //nolint:errcheck // it is only read
 	answer, _ := io.ReadAll(io.LimitReader(response.Body, maxAnswerBytes)) // the status decides
-	switch status := response.StatusCode; status / 100 {
-	case 2:
-		return answer, nil
-	case 3:
-		return nil, fmt.Errorf("it answered %d, and redirects are not followed", status)
-	default:
-		return nil, fmt.Errorf("it answered %d %s", status, http.StatusText(status))
+	if response.StatusCode/100 != 2 {
+		return nil, &statusError{response.StatusCode, retryAfter(response.Header.Get("Retry-After"), f.o.Now())}
 	}
+	return answer, nil
 }

@@ -6,7 +6,8 @@
 // One goroutine follows the store in order of arrival (follow.go). It writes the events that records
 // cause, and how far it has read, in one transaction of feed.db. So a crash neither loses nor doubles an
 // event. Readers are woken after the commit, and each reads from its own cursor (read.go): a slow one
-// takes no memory, and holds nobody up. A webhook is such a reader (deliver.go).
+// takes no memory, and holds nobody up. A webhook is such a reader (deliver.go); failure.go
+// decides when one that fails is tried again, reported and disabled.
 //
 // An event's ID is its time in microseconds, or the last ID plus one. It goes on growing after an older
 // copy of the file is restored, so that no reader's cursor hides new events.

@@ -99,7 +99,12 @@ type change struct {
 	watches map[string]*watch
 	forks   []string
 	alerts  map[string][]string // paragraphs of a mail, by issuer
+	hook    *hook               // to be saved; may be nil
+	mails   []mail
 }
+
+// mail is a message to the managers of an issuer.
+type mail struct{ issuer, subject, text string }
 
 // numbered is an event and its ID.
 type numbered struct {
@@ -145,7 +150,10 @@ func (f *Feed) change(fill func(*change) error) error {
 	}
 	for issuer, alerts := range c.alerts {
 		subject := "A key that you have not acknowledged can sign for " + f.watches[issuer].Domain
-		f.warn("an alert is not mailed", f.o.Mail(issuer, subject, strings.Join(alerts, "\n")+advice))
+		c.mails = append(c.mails, mail{issuer, subject, strings.Join(alerts, "\n") + advice})
+	}
+	for _, m := range c.mails {
+		f.warn("an alert is not mailed", f.o.Mail(m.issuer, m.subject, m.text))
 	}
 	return nil
 }
@@ -166,6 +174,9 @@ func (c *change) write(tx kv.Tx) (err error) {
 	}
 	for _, origin := range c.forks {
 		err = cmp.Or(err, tx.Bucket(forksBucket).Put([]byte(origin), nil))
+	}
+	if c.hook != nil {
+		err = cmp.Or(err, c.hook.save(tx))
 	}
 	return cmp.Or(err, events.SetSequence(c.lastID), watches.SetSequence(c.read+1))
 }

@@ -166,10 +166,10 @@ func (c *change) newForks() error {
 
 // Test adds a test event to an issuer's feed, and has its webhooks that failed tried again at once.
 func (f *Feed) Test(issuer string) (event client.FeedEvent, err error) {
+	f.retryHooks(issuer) // first, or a webhook that the event wakes would take this for a second try
 	err = f.change(func(c *change) error {
 		event = c.add(issuer, client.FeedTest, false, client.FeedData{})
 		return nil
 	})
-	f.retryHooks(issuer)
 	return event, err
 }

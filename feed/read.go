@@ -22,7 +22,10 @@ import (
 const PageEvents = 100
 
 // types are those that a Filter can choose from.
-var types = []string{client.FeedClaim, client.FeedAssertion, client.FeedDispute, client.FeedKey, client.FeedFork}
+var types = []string{
+	client.FeedClaim, client.FeedAssertion, client.FeedDispute, client.FeedKey, client.FeedFork,
+	client.FeedWebhookFailing, client.FeedWebhookDisabled,
+}
 
 // Filter selects events. Tests and gaps pass every filter.
 type Filter struct {

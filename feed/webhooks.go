@@ -49,10 +49,8 @@ type hook struct {
 	// CreatedBy is the ID of an account, or "" if the creator is not known.
 	CreatedBy string `json:"createdBy,omitempty"`
 
-	Cursor    uint64    `json:"cursor"`
-	Failures  int       `json:"failures"`
-	LastError string    `json:"lastError"`
-	NextTry   time.Time `json:"nextTry"`
+	Cursor uint64 `json:"cursor"`
+	health
 }
 
 func (h *hook) key() []byte { return []byte(h.Issuer + h.ID) }
@@ -118,13 +116,25 @@ func (f *Feed) hooksOf(issuer string) (all []hook, err error) {
 	return all, err
 }
 
+// hookOf returns one hook, or ErrNoWebhook.
+func (f *Feed) hookOf(issuer, id string) (h hook, err error) {
+	err = f.db.View(func(tx kv.Tx) error {
+		value := tx.Bucket(hooksBucket).Get([]byte(issuer + id))
+		if value == nil {
+			return ErrNoWebhook
+		}
+		return json.Unmarshal(value, &h)
+	})
+	return h, err
+}
+
 // loadHooks starts all webhooks, and seals them under the present master key.
 func (f *Feed) loadHooks() error {
 	all, err := f.hooksOf("")
 	for _, h := range all {
 		to, former, sealed := f.unseal(&h)
 		if f.warn("a webhook is not delivered", sealed); former {
-			err = errors.Join(err, f.seal(&h, to), f.saveHook(&h))
+			err = errors.Join(err, f.seal(&h, to), f.db.Update(h.save))
 		}
 		f.startHook(h)
 	}
@@ -134,27 +144,31 @@ func (f *Feed) loadHooks() error {
 func (f *Feed) startHook(h hook) {
 	f.hooks.mu.Lock()
 	defer f.hooks.mu.Unlock()
+	f.launch(h)
+}
+
+// launch starts the goroutine of a hook, which ends at once if the hook is disabled. The caller holds
+// hooks.mu.
+func (f *Feed) launch(h hook) {
 	if f.ctx.Err() != nil {
 		return
 	}
 	ctx, stop := context.WithCancel(f.ctx)
 	running := &runningHook{stop, make(chan struct{}, 1)}
 	f.hooks.running[string(h.key())] = running
-	f.hooks.count.Add(1)
+	f.hooks.count.Store(int64(len(f.hooks.running)))
 	f.running.Go(func() {
 		defer stop()
 		f.deliver(ctx, &h, running.retry)
 	})
 }
 
-// saveHook writes a hook, unless it was removed.
-func (f *Feed) saveHook(h *hook) error {
-	return f.db.Update(func(tx kv.Tx) error {
-		if tx.Bucket(hooksBucket).Get(h.key()) == nil {
-			return nil
-		}
-		return putJSON(tx.Bucket(hooksBucket), h.key(), h)
-	})
+// save writes a hook, unless it was removed.
+func (h *hook) save(tx kv.Tx) error {
+	if tx.Bucket(hooksBucket).Get(h.key()) == nil {
+		return nil
+	}
+	return putJSON(tx.Bucket(hooksBucket), h.key(), h)
 }
 
 func (f *Feed) retryHooks(issuer string) {
@@ -219,8 +233,8 @@ func (f *Feed) AddWebhookBy(
 func (h *hook) describe(address string) client.Webhook {
 	return client.Webhook{
 		ID: h.ID, URL: untrusted.Name(address), Types: h.Types, Alerts: h.Alerts, Created: h.Created,
-		CreatedBy: h.CreatedBy,
-		Cursor:    strconv.FormatUint(h.Cursor, 10), Failures: h.Failures, LastError: h.LastError, NextTry: h.NextTry,
+		CreatedBy: h.CreatedBy, FailingSince: h.FailingSince, Disabled: h.Disabled,
+		Cursor: strconv.FormatUint(h.Cursor, 10), Failures: h.Failures, LastError: h.LastError, NextTry: h.NextTry,
 	}
 }
 

@@ -16,8 +16,10 @@ import (
 
 func addFilterFlags(cmd *cobra.Command, q *client.FeedQuery) {
 	cmd.Flags().StringSliceVar(&q.Types, "type", nil, "events of these types: "+strings.Join([]string{
-		client.FeedClaim, client.FeedKey, client.FeedAssertion, client.FeedDispute, client.FeedFork}, ", "))
-	cmd.Flags().BoolVar(&q.Alerts, "alerts", false, "alerts alone: unknown keys, their claims, disputes and forks")
+		client.FeedClaim, client.FeedKey, client.FeedAssertion, client.FeedDispute, client.FeedFork,
+		client.FeedWebhookFailing, client.FeedWebhookDisabled}, ", "))
+	cmd.Flags().BoolVar(&q.Alerts, "alerts", false,
+		"only alerts: unknown keys, their claims, disputes, forks and failing webhooks")
 }
 
 // NewWatchCommand returns `mir watch`.
@@ -101,6 +103,8 @@ func printEvent(cmd *cobra.Command, e *client.FeedEvent) error {
 		text = fmt.Sprintf("%s by %s about the file %s", d.Type, d.Issuer, d.Artifact)
 	case client.FeedFork:
 		text = fmt.Sprintf("%s, found by %s", d.Origin, d.SeenBy)
+	case client.FeedWebhookFailing, client.FeedWebhookDisabled:
+		text = d.Webhook + ": " + d.Error
 	case client.FeedGap:
 		text = "earlier events are no longer kept"
 	}

@@ -33,14 +33,24 @@ func NewWebhookCommand() *cobra.Command {
 	addFilterFlags(add, &q)
 	return cli.Group("webhook", "Have the events of `mir watch` sent to your server", add,
 		issuer.AtHomeOfKey(&cobra.Command{Use: "list", Short: "List the webhooks, and why one fails"}, listWebhooks),
+		issuer.AtHomeOfKey(&cobra.Command{
+			Use: "enable WEBHOOK-ID", Short: "Resume a webhook that the node has disabled", Args: cobra.ExactArgs(1),
+			Long: "The address has to answer a new challenge. The node then delivers the events that the\n" +
+				"webhook missed, as far as it still has them. The secret stays the same.",
+		}, changeWebhook(http.MethodPost, "/enable", "enabled")),
 		issuer.AtHomeOfKey(&cobra.Command{Use: "remove WEBHOOK-ID", Short: "End a webhook", Args: cobra.ExactArgs(1)},
-			func(cmd *cobra.Command, home *cli.Client, args []string) error {
-				if !strings.HasPrefix(args[0], "hook_") {
-					return cli.WithHint("the ID of a webhook begins with hook_", "`mir webhook list` has them.")
-				}
-				return cli.Show(home, http.MethodDelete, "/webhooks/"+url.PathEscape(args[0]), nil,
-					func(*struct{}) error { return cli.Print(cmd, "removed: %s\n", args[0]) })
-			}))
+			changeWebhook(http.MethodDelete, "", "removed")))
+}
+
+// changeWebhook returns a command's action that sends a request about the webhook in its argument.
+func changeWebhook(method, suffix, done string) func(*cobra.Command, *cli.Client, []string) error {
+	return func(cmd *cobra.Command, home *cli.Client, args []string) error {
+		if !strings.HasPrefix(args[0], "hook_") {
+			return cli.WithHint("the ID of a webhook begins with hook_", "`mir webhook list` has them.")
+		}
+		return cli.Show(home, method, "/webhooks/"+url.PathEscape(args[0])+suffix, nil,
+			func(*struct{}) error { return cli.Print(cmd, "%s: %s\n", done, args[0]) })
+	}
 }
 
 func listWebhooks(cmd *cobra.Command, home *cli.Client, _ []string) error {
@@ -54,7 +64,11 @@ func listWebhooks(cmd *cobra.Command, home *cli.Client, _ []string) error {
 			if w.Alerts {
 				events += " alerts"
 			}
-			if w.Failures > 0 {
+			if !w.Disabled.IsZero() {
+				state = fmt.Sprintf("disabled since %s: %s", cli.FormatTime(w.Disabled), w.LastError)
+				cli.Note(cmd, "To resume a disabled webhook, fix its receiver and run `mir webhook enable %s`.",
+					cli.Printable(w.ID))
+			} else if w.Failures > 0 {
 				state = fmt.Sprintf("%s: %s; again at %s", cli.Plural(w.Failures, "failure"), w.LastError,
 					cli.FormatTime(w.NextTry))
 			}
