@@ -46,7 +46,7 @@ var layout = []struct {
 	{"observer", []string{"protocol", "discovery", "store"}},
 	{"issuers", []string{"internal/strictjson", "protocol", "store"}},
 	{"hosted", []string{"internal/secret", "internal/strictjson", "internal/untrusted", "protocol", "store", "issuers"}},
-	{"events", []string{"internal/masterkey", "internal/nearest", "internal/userid", "protocol"}},
+	{"events", []string{"internal/masterkey", "internal/nearest", "internal/userid", "protocol", "store"}},
 	{"accounts", []string{"internal/masterkey", "internal/strictjson", "internal/untrusted", "internal/wait", "store"}},
 	{"assertions", []string{"iscc", "internal/secret", "internal/strictjson", "internal/nearest", "internal/untrusted", "protocol", "verifier", "translog", "store", "issuers", "hosted"}},
 	{"gossip", []string{"internal/strictjson", "internal/untrusted", "protocol", "discovery", "verifier", "translog", "store"}},

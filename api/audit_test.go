@@ -352,6 +352,10 @@ func (w *team) auditedRoutes() []guardedRoute {
 		{"POST /feed/test", fixed("/feed/test", "")},
 		{"POST /feed/acknowledge", fixed("/feed/acknowledge", `{"fingerprint":"`+file("key")+`"}`)},
 		{"POST /webhooks", newHook},
+		{"POST /webhooks/:webhookId/enable", func(p *publisher, t *testing.T) (string, string) {
+			path, body := newHook(p, t)
+			return path + "/" + decoded[client.Webhook](t, p.post(t, path, body)).ID + "/enable", ""
+		}},
 		{"DELETE /webhooks/:webhookId", func(p *publisher, t *testing.T) (string, string) {
 			path, body := newHook(p, t)
 			return path + "/" + decoded[client.Webhook](t, p.post(t, path, body)).ID, ""

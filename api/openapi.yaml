@@ -4386,6 +4386,7 @@ paths:
       description: |
         Scope `manage`. The address must be public, speak HTTPS, and answer an event of the type `webhook.challenge` with the text of its `data.challenge` now.
         Events have the headers of Standard Webhooks, come in order, and are repeated until the answer is 2xx.
+        The node honours `Retry-After` up to six hours, and disables the webhook if the answer is 410.
       security: [{ApiKey: []}, {Session: []}]
       requestBody:
         required: true
@@ -4405,6 +4406,26 @@ paths:
         '408': {$ref: '#/components/responses/SlowBody'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+  /webhooks/{webhookId}/enable:
+    post:
+      operationId: enableWebhook
+      tags: [feed]
+      summary: Resume a disabled webhook
+      description: |
+        Scope `manage`. The address must answer a new challenge. The node then delivers the events that the webhook missed and that are still kept.
+        The secret stays the same. A webhook that is not disabled is returned unchanged.
+      security: [{ApiKey: []}, {Session: []}]
+      parameters:
+        - {name: webhookId, in: path, required: true, description: 'Its ID.', schema: {type: string}}
+      responses:
+        <<: *refusals
+        '200':
+          description: The webhook.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Webhook'}
+              examples: {one: {value: {id: hook_K4M7QW2ZRA3J5TBXK4M7QW2ZRA, url: 'https://shop.example/hooks/mir', alerts: false, createdAt: '2026-12-18T15:30:00.000Z', cursor: '1', failures: 0}}}
   /webhooks/{webhookId}:
     delete:
       operationId: removeWebhook
@@ -4944,10 +4965,10 @@ components:
       additionalProperties: false
       properties:
         id: {type: string}
-        type: {type: string, description: '`claim.logged`, `key.published`, `assertion.logged`, `assertion.disputed`, `log.forked`, `feed.test` or `feed.gap`. There may be more.'}
+        type: {type: string, description: '`claim.logged`, `key.published`, `assertion.logged`, `assertion.disputed`, `log.forked`, `webhook.failing`, `webhook.disabled`, `feed.test` or `feed.gap`. There may be more.'}
         timestamp: {type: string, format: date-time}
         alert: {type: boolean}
-        data: {type: object, additionalProperties: false, properties: {domain: {type: string}, keyFingerprint: {type: string}, seenBy: {type: string}, claimId: {type: string}, type: {type: string}, subject: {type: string}, assertionId: {type: string}, issuerId: {type: string}, artifactHash: {type: string}, yourAssertionId: {type: string}, origin: {type: string}}}
+        data: {type: object, additionalProperties: false, properties: {domain: {type: string}, keyFingerprint: {type: string}, seenBy: {type: string}, claimId: {type: string}, type: {type: string}, subject: {type: string}, assertionId: {type: string}, issuerId: {type: string}, artifactHash: {type: string}, yourAssertionId: {type: string}, origin: {type: string}, webhookId: {type: string}, error: {type: string}}}
     WatchedKeys:
       type: object
       required: [domain, keys]
@@ -4971,6 +4992,8 @@ components:
         failures: {type: integer, minimum: 0, description: 'Since the last delivery.'}
         lastError: {type: string}
         nextTry: {type: string, format: date-time}
+        failingSince: {type: string, format: date-time, description: 'The time of the first of these failures.'}
+        disabledAt: {type: string, format: date-time, description: 'When the node stopped sending events to the webhook. It is absent while the webhook is enabled.'}
     Role:
       type: string
       description: 'Owners decide on the organisation and its members, and move issuers into and out of it. Owners and admins make its issuers, and manage their keys, API keys and domains. Members see the organisation, and look up and assert for its issuers'
