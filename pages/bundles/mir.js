@@ -597,6 +597,7 @@ function keysAt(node) {
 // js/mir/saved.js
 var MAX_SAVED_BYTES = 8 << 20;
 var MAX_SAVED = 50;
+var LT = "<";
 var ENTITIES = { "&amp;": "&", "&lt;": "<", "&gt;": ">", "&#34;": '"', "&#39;": "'", "&#43;": "+", "&nbsp;": "\xA0" };
 function between(page, mark, end) {
   const [, rest, again] = page.split(mark, 3);
@@ -606,9 +607,9 @@ function between(page, mark, end) {
 function readSaved(page) {
   if (typeof page !== "string") throw new TypeError("a saved proof is given as text");
   need(page.length <= MAX_SAVED_BYTES, "INVALID_SCHEMA", "the file is larger than any saved proof");
-  const data = between(page, '<script type="application/json" id="mir-proof">', "<\/script>");
-  const text = between(page, "<article>", "</article>").replace(/<[^<>]*>/g, "").replace(/&#?\w{2,4};/g, (e) => ENTITIES[e] ?? e);
-  const intact = hex(sha256((text + data).replace(/[ \t\r\n]/g, ""))) === between(page, '<meta name="mir-proof" content="', '"');
+  const data = between(page, `${LT}script type="application/json" id="mir-proof">`, `${LT}/script>`);
+  const text = between(page, `${LT}article>`, `${LT}/article>`).replace(/<[^<>]*>/g, "").replace(/&#?\w{2,4};/g, (e) => ENTITIES[e] ?? e);
+  const intact = hex(sha256((text + data).replace(/[ \t\r\n]/g, ""))) === between(page, `${LT}meta name="mir-proof" content="`, '"');
   try {
     return { ...JSON.parse(data), intact };
   } catch {

@@ -1,5 +1,5 @@
 // Saved proofs: HTML files with records and receipts. They are read as text, and never run. This code stands in each of
-// them, so it writes the "less than" of a tag as \x3c.
+// them, and a proof must contain each of its marks only once, so the tags below begin with LT instead of the character.
 import { verifyAssertion } from "./assertion.js";
 import { hex } from "./bytes.js";
 import { verifyClaim } from "./claim.js";
@@ -12,6 +12,7 @@ export const MAX_SAVED_BYTES = 8 << 20;
 const MAX_SAVED = 50; // assertions
 
 /** @type {Record<string, string>} */
+const LT = "<";
 const ENTITIES = { "&amp;": "&", "&lt;": "<", "&gt;": ">", "&#34;": '"', "&#39;": "'", "&#43;": "+", "&nbsp;": "\xa0" };
 
 /** between gives what follows a mark that stands once. @param {string} page @param {string} mark @param {string} end */
@@ -25,9 +26,9 @@ function between(page, mark, end) {
 function readSaved(page) {
   if (typeof page !== "string") throw new TypeError("a saved proof is given as text");
   need(page.length <= MAX_SAVED_BYTES, "INVALID_SCHEMA", "the file is larger than any saved proof");
-  const data = between(page, '\x3cscript type="application/json" id="mir-proof">', "\x3c/script>");
-  const text = between(page, "\x3carticle>", "\x3c/article>").replace(/<[^<>]*>/g, "").replace(/&#?\w{2,4};/g, (e) => ENTITIES[e] ?? e);
-  const intact = hex(sha256((text + data).replace(/[ \t\r\n]/g, ""))) === between(page, '\x3cmeta name="mir-proof" content="', '"');
+  const data = between(page, `${LT}script type="application/json" id="mir-proof">`, `${LT}/script>`);
+  const text = between(page, `${LT}article>`, `${LT}/article>`).replace(/<[^<>]*>/g, "").replace(/&#?\w{2,4};/g, (e) => ENTITIES[e] ?? e);
+  const intact = hex(sha256((text + data).replace(/[ \t\r\n]/g, ""))) === between(page, `${LT}meta name="mir-proof" content="`, '"');
   try {
     return { ...JSON.parse(data), intact };
   } catch {
