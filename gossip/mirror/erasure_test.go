@@ -164,3 +164,26 @@ func TestNoticesOfOneDomainLeaveRoomForOthers(t *testing.T) {
 		t.Errorf("%d notices are kept after three months (%v)", len(kept), err)
 	}
 }
+
+func TestARestoredNodeHonoursItsOwnNotice(t *testing.T) {
+	w := newWorld(t)
+	two, dir, gone, kept := w.node("node2.test"), t.TempDir(), claim(t, 1), claim(t, 2)
+	before := w.nodeAt(ownOrigin, dir, true)
+	before.takes(gone, kept)
+	if err := before.store.Close(); err != nil {
+		t.Fatal(err)
+	}
+	old := backup(t, dir)
+	before = w.nodeAt(ownOrigin, dir, true)
+	before.logsErasure(gone, gone.Host())
+	two.pull(before, ownOrigin)
+
+	restored := w.nodeAt(ownOrigin, old, false)
+	if err := restored.mirror.Confirm(t.Context(), ownOrigin, false); err != nil {
+		t.Fatal(err)
+	}
+	if !restored.erased(gone) || restored.erased(kept) || two.erased(gone) {
+		t.Errorf("erased here: %v; another claim: %v; at a peer that does not trust the notice: %v",
+			restored.erased(gone), restored.erased(kept), two.erased(gone))
+	}
+}

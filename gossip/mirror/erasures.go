@@ -140,10 +140,11 @@ func (n *notices) due(now time.Time) map[noticeID]notice {
 }
 
 // honour applies a notice if its node is that of the claim's own domain, or one that the operator
-// trusts with erasures. The domain in a notice is not trusted: apply compares it with the claim.
+// trusts with erasures, or this node itself, whose notices peers return after a restore. The domain
+// in a notice is not trusted: apply compares it with the claim.
 func (m *Mirror) honour(ctx context.Context, e *protocol.Erasure) error {
 	switch {
-	case m.trusted[e.Node]:
+	case m.trusted[e.Node], e.Node == m.own.Origin.Domain:
 		return m.erase(ctx, e.Record, e.Reason)
 	case e.Node == e.ClaimDomain:
 		return m.apply(ctx, noticeID{e.Record, e.ClaimDomain}, e.Reason)
