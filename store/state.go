@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"slices"
 
 	"mirnode/store/kv"
 )
@@ -20,12 +21,33 @@ const (
 // removes the key. It is for small values that seldom change: peers' backoff, or checkpoints that
 // were witnessed. Errors: ErrInvalid past a bound, ErrFull, and those of writing.
 func (s *Store) PutState(ctx context.Context, space, key string, value []byte) error {
-	if space == "" || key == "" || len(space) > maxStateName || len(key) > maxStateName || len(value) > MaxStateBytes {
-		return fmt.Errorf("%w: state %q, %q of %d bytes", ErrInvalid, space, key, len(value))
+	return s.PutStates(ctx, []StateValue{{space, key, value}})
+}
+
+// StateValue is the value of a key in a space. An empty value removes the key.
+type StateValue struct {
+	Space, Key string
+	Value      []byte
+}
+
+// PutStates is PutState for several values, which it writes in order and with one sync. After
+// ErrFull, the values before the one that had no room are written.
+func (s *Store) PutStates(ctx context.Context, values []StateValue) error {
+	values, size := slices.Clone(values), 0
+	for i, v := range values {
+		if v.Space == "" || v.Key == "" || max(len(v.Space), len(v.Key)) > maxStateName || len(v.Value) > MaxStateBytes {
+			return fmt.Errorf("%w: state %q, %q of %d bytes", ErrInvalid, v.Space, v.Key, len(v.Value))
+		}
+		values[i].Value = bytes.Clone(v.Value)
+		size += len(v.Value)
 	}
-	value = bytes.Clone(value)
-	return s.mirrorWork(ctx, len(value), func(t *transaction) (refused, failed error) {
-		return t.putState(space, key, value)
+	return s.mirrorWork(ctx, size, func(t *transaction) (refused, failed error) {
+		for _, v := range values {
+			if refused, failed = t.putState(v.Space, v.Key, v.Value); refused != nil || failed != nil {
+				break
+			}
+		}
+		return refused, failed
 	})
 }
 
