@@ -64,6 +64,9 @@ func (a *API) operatorRoutes() http.Handler {
 	if a.Backup != nil {
 		mux.HandleFunc("GET /admin/backup", a.adminBackup)
 	}
+	if a.AcknowledgeRestore != nil {
+		mux.HandleFunc("POST /admin/restore/acknowledge", a.operatorHandle(a.acknowledgeRestore))
+	}
 	a.operatorIssuers(mux)
 	a.operatorAccounts(mux)
 	mux.HandleFunc("/", a.operatorHandle(func(*http.Request) (any, error) {
@@ -72,8 +75,8 @@ func (a *API) operatorRoutes() http.Handler {
 			"…/unblock; GET and POST /admin/issuers, GET /admin/issuers/{id}, POST …/status, …/plan, …/api-keys, "+
 			"…/domain/recheck, DELETE …/api-keys/{keyId}; GET "+
 			"/admin/accounts, /admin/accounts/{account}, POST /admin/accounts/invite, …/logout, DELETE "+
-			"/admin/accounts/{account}; GET /admin/audit/events, POST /admin/audit/root, /admin/mail/test",
-			"there is no such operator route")
+			"/admin/accounts/{account}; GET /admin/audit/events, POST /admin/audit/root, /admin/mail/test, "+
+			"/admin/restore/acknowledge", "there is no such operator route")
 	}))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		h := w.Header()

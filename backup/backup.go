@@ -2,7 +2,8 @@
 //
 // A backup is a tar archive, compressed by Zstandard and perhaps encrypted by age, so the usual tools open it. It has
 // the files under their names in the data folder, and at its end SHA256SUMS. index.db is left out, since it follows
-// from log.db; so are the master key and the last signed checkpoint, which must not be where the data is.
+// from log.db; so are the master key, the last signed checkpoint and the file of revocations, which
+// must not be where the data is.
 package backup
 
 import (

@@ -36,7 +36,7 @@ func Open(file io.Reader, identities string) (io.Reader, error) {
 	}
 	keys, err := age.ParseIdentities(strings.NewReader(identities))
 	if err != nil {
-		return nil, errors.New("this is no identity of age: that has a line which begins with AGE-SECRET-KEY")
+		return nil, errors.New("this file is not an age private key, which has a line that begins with AGE-SECRET-KEY")
 	}
 	return age.Decrypt(buffered, keys...)
 }
@@ -101,6 +101,10 @@ const stagingDir, swappingFile = ".restore", "restore-unfinished"
 // RestoredFile is in the data folder. It names a log that was restored, until the node has confirmed where that ends.
 const RestoredFile = "restored"
 
+// UnseenFile is in the data folder from a restore until the node has recorded that restore in its
+// journal of revocations.
+const UnseenFile = "restore-unseen"
+
 // Interrupted reports whether a data folder is half restored. No node may start from it.
 func Interrupted(dir string) bool { return exists(filepath.Join(dir, swappingFile)) }
 
@@ -123,6 +127,9 @@ func Restore(ctx context.Context, archive io.Reader, dir string, want Expect) (_
 		return report, "", fmt.Errorf("nothing was replaced: %w", err)
 	}
 	if err := atomicfile.WriteFile(filepath.Join(dir, RestoredFile), []byte(report.Origin), 0o600); err != nil {
+		return report, "", err
+	}
+	if err := atomicfile.WriteFile(filepath.Join(dir, UnseenFile), nil, 0o600); err != nil {
 		return report, "", err
 	}
 	replaced = filepath.Join(dir, "replaced-"+time.Now().UTC().Format(stamp))

@@ -61,6 +61,27 @@ type Machine struct {
 	BackupEverySeconds int64     `json:"backupEverySeconds,omitzero"` // 0: none are scheduled
 	BackupRecipients   []string  `json:"backupRecipients,omitempty"`
 	BackupError        string    `json:"backupError,omitzero"` // of the last scheduled one
+
+	// RevocationsError is why the file of revocations cannot be read or written, or "".
+	RevocationsError string `json:"revocationsError,omitzero"`
+	// Restore is set from a restore until the operator acknowledges it.
+	Restore *Restore `json:"restore,omitzero"`
+}
+
+// Restore describes a restore that the operator has yet to review.
+type Restore struct {
+	// Noticed is when the node noticed the restore.
+	Noticed time.Time `json:"noticed"`
+	// Since is a time shortly before the restored copy was made. It is zero if that is not known.
+	Since time.Time `json:"since,omitzero"`
+	// Incomplete means that the node may not know of everything that was revoked since then.
+	Incomplete bool `json:"incomplete,omitzero"`
+}
+
+// Acknowledgement is the answer of POST /admin/restore/acknowledge.
+type Acknowledgement struct {
+	// Acknowledged is false if no restore was waiting for a review.
+	Acknowledged bool `json:"acknowledged"`
 }
 
 // KeyLookupStatus counts look-ups of domains' keys since the node's start.

@@ -89,7 +89,7 @@ func (h *Issuers) May(id string, action Action) error {
 }
 
 func (h *Issuers) may(issuer *hostedIssuer, status protocol.IssuerStatus, action Action) error {
-	d := issuer.document.Load()
+	d, status := issuer.document.Load(), h.strictestStatus(issuer.id, status)
 	if !slices.Contains(rules[action], status) {
 		hint := "only the operator of " + h.options.Home + " can lift this"
 		if d.Reason != "" {

@@ -56,6 +56,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirnode/internal/revocation"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -127,7 +128,7 @@ type Policy struct {
 	Tiers map[string]Tier
 }
 
-// Options are the settings of Issuers. Only Logger, Now and Policy may be left out.
+// Options are the settings of Issuers. Only Logger, Now, Policy and Revocations may be left out.
 type Options struct {
 	Store     Store
 	Directory Directory
@@ -139,6 +140,8 @@ type Options struct {
 	Policy  Policy
 	Logger  *slog.Logger     // nil: silent
 	Now     func() time.Time // nil: time.Now
+	// Revocations records what is revoked, so that a restore cannot undo it.
+	Revocations *revocation.Journal
 }
 
 // Issuers has the issuers whose home is this node. It may be used from several goroutines.

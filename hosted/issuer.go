@@ -202,7 +202,8 @@ var errUnchanged = errors.New("nothing to change")
 
 // change makes the issuer's next record by an edit of the last one, and appends it. The caller
 // holds the issuer's lock. now is not before the last record's time, so that the new record is
-// valid even if the clock was set back. If the edit returns errUnchanged, nothing is written.
+// valid even if the clock was set back. If the edit returns errUnchanged, nothing is written,
+// unless the last record lacks a revocation that the journal has.
 //
 // An append that has begun is finished even if the caller cancels: while it is unknown whether a
 // record was written, no other may be made.
@@ -222,9 +223,12 @@ func (h *Issuers) change(
 	if now.Before(previous.Issued) {
 		now = previous.Issued
 	}
-	if err := edit(&draft, now); errors.Is(err, errUnchanged) {
+	reapplied := h.reapplyToDraft(issuer.id, &draft, now)
+	before := recordAccess(issuer.id, &draft)
+	switch err := edit(&draft, now); {
+	case errors.Is(err, errUnchanged) && !reapplied:
 		return previous, nil
-	} else if err != nil {
+	case err != nil && !errors.Is(err, errUnchanged):
 		return nil, err
 	}
 	draft.Sequence, draft.Issued = previous.Sequence+1, now
@@ -235,6 +239,9 @@ func (h *Issuers) change(
 	if err := next.Follows(previous); err != nil {
 		// not a Refusal: the caller cannot correct it
 		return nil, fmt.Errorf("this node's own record would be rejected: %w", err)
+	}
+	if err := h.options.Revocations.Change(ctx, before, recordAccess(issuer.id, &draft)); err != nil {
+		return nil, err
 	}
 	if _, err := h.options.Store.AppendStatement(context.WithoutCancel(ctx), next); err != nil {
 		return nil, fmt.Errorf("appending the issuer's record: %w", err)
@@ -253,6 +260,9 @@ func (h *Issuers) LockRecord(ctx context.Context, id string) (release func(), er
 	if err != nil {
 		return nil, err
 	}
+	if _, err := h.reapplyToRecord(ctx, issuer); err != nil {
+		return nil, err
+	}
 	issuer.appending.RLock()
 	return issuer.appending.RUnlock, nil
 }
@@ -264,6 +274,9 @@ func (h *Issuers) rewrite(ctx context.Context, issuer *hostedIssuer, edit func(d
 	edit(d)
 	h.updateLastUses(d)
 	value, err := d.encode()
+	if err == nil {
+		err = h.options.Revocations.Change(ctx, issuer.document.Load().access(issuer.id), d.access(issuer.id))
+	}
 	if err == nil {
 		err = h.options.Store.PutState(context.WithoutCancel(ctx), stateSpace, issuer.id, value)
 	}

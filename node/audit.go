@@ -83,7 +83,7 @@ func (n *Node) openFeed(ctx context.Context) error {
 		Holds: n.holds, DB: n.role.open("feed"),
 		Mail: n.mailManagers, MayCreate: func() bool { return !c.hasAccountsFile() && !n.events.HasSealed() },
 		Keep: days(c.Feed.KeepDays), WatchEvery: c.Feed.WatchEvery, Now: n.now,
-		Logger: n.logger.With("package", "feed"),
+		Logger: n.logger.With("package", "feed"), Revocations: n.revoking.journal,
 	}
 	var faults [4]error
 	options.HTTP, faults[0] = discovery.NewPeerClient(settings, discovery.PeerOptions{HeaderTimeout: 15 * time.Second})

@@ -68,6 +68,7 @@ func (n *Node) openHosted(ctx context.Context) (err error) {
 		Network: protocol.Network(c.Network),
 		Sign:    func(draft protocol.IssuerDraft) (*protocol.Issuer, error) { return draft.Sign(n.key) },
 		Policy:  c.Issuers.policy(), Now: n.now, Logger: n.logger.With("package", "hosted"),
+		Revocations: n.revoking.journal,
 	})
 	return err
 }

@@ -34,6 +34,7 @@ func (n *Node) machine() client.Machine {
 	if fault := n.backupFault.Load(); fault != nil && *fault != nil {
 		m.BackupError = (*fault).Error()
 	}
+	n.describeRevocations(&m)
 	return m
 }
 

@@ -88,6 +88,11 @@ func (s *Store) RelearnEntries(
 	if local == nil || s.logs.writing.Load() && s.logs.unheld.Load() == nil {
 		return fmt.Errorf("%w: the local log is being written, or there is none", ErrInvalid)
 	}
+	if s.options.Relearning != nil && len(entries) > 0 {
+		if err := s.options.Relearning(ctx); err != nil {
+			return err
+		}
+	}
 	return s.extend(ctx, local, start, entries, root, checkpoint)
 }
 

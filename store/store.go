@@ -31,6 +31,7 @@ package store
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -256,6 +257,12 @@ type Options struct {
 	// order of arrival, when it is safe on disk and readable. It must neither block nor call the
 	// store. Nil: nothing is called.
 	Learned func(protocol.Record)
+	// Erased is called after a claim was erased, with its record hash. Its error becomes
+	// that of the erasure, which stays. It may call the store. Nil: nothing is called.
+	Erased func(ctx context.Context, record [32]byte, trace ErasureTrace) error
+	// Relearning is called before entries that peers return are added to the local log. An error
+	// keeps them out. It may call the store. Nil: nothing is called.
+	Relearning func(ctx context.Context) error
 	// FlushClaims is how many claims gather in memory before their index keys are written to disk.
 	// At worst four times as many are there, of about 215 bytes each (docs/storage.md). More is
 	// faster at many millions of claims. Default 200,000; at least 16.

@@ -141,9 +141,10 @@ func runRestore(cmd *cobra.Command, args []string) error {
 	if err = printReport(cmd, "restored into "+dir, report, err); replaced != "" {
 		cli.Note(cmd, "What was there is in %s: remove it when all is well.", replaced)
 	}
-	if err == nil {
-		cli.Note(cmd, "Start the node: its peers return what came after the backup. Without peers, raise origin.epoch "+
-			"first, unless nothing came: else it may sign a second history.")
+	if err != nil {
+		return err
 	}
-	return err
+	cli.Note(cmd, "Start the node: its peers return what came after the backup. If it has no peers and signed anything "+
+		"after the backup, raise origin.epoch first, or it may sign a second history.")
+	return noteReview(cmd)
 }

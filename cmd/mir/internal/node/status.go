@@ -89,6 +89,7 @@ func printStatus(cmd *cobra.Command, status *client.Status) error {
 	s.Addf("version", "%s, running for %s", s.Node.Software.Version,
 		roughly(time.Duration(s.UptimeSeconds)*time.Second))
 	s.Add("network", s.Node.Network)
+	s.revocations()
 	s.checks()
 	s.federation()
 	s.machine()

@@ -1,0 +1,172 @@
+package accounts
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"maps"
+	"time"
+
+	"mirnode/internal/revocation"
+	"mirnode/store/kv"
+)
+
+// Every write to the accounts passes through journalledDB, which compares the access that the changed
+// documents gave before and after, and records the difference. No operation has to remember to do that.
+
+// The states of a linked subject in the journal.
+const subjectShared, subjectPrivate = "shared", "private"
+
+// accessReader returns the access that a sealed document gives.
+type accessReader func(k *keys, key, sealed []byte, now time.Time) (revocation.States, error)
+
+// accessReaders has the tables whose documents give access.
+var accessReaders = map[string]accessReader{
+	string(accountsTable): byExistence(revocation.Account),
+	string(passkeysTable): byExistence(revocation.Passkey),
+	string(sessionsTable): byContent(sessionsTable, func(key []byte, s *session, now time.Time) revocation.States {
+		if !now.Before(s.expires()) {
+			return nil
+		}
+		return revocation.States{revocation.Session.Key(string(key)): revocation.Active}
+	}),
+	string(subjectsTable): byContent(subjectsTable, func(key []byte, s *Subject, _ time.Time) revocation.States {
+		state := subjectPrivate
+		if s.Shared {
+			state = subjectShared
+		}
+		return revocation.States{revocation.Subject.Key(string(key)): state}
+	}),
+	string(invitationsTable): byContent(invitationsTable, func(_ []byte, i *invitation, now time.Time) revocation.States {
+		if !i.Operator || !now.Before(i.Expires) {
+			return nil
+		}
+		return revocation.States{invitationKey(nil, i.Expires): revocation.Active}
+	}),
+	string(organisationsTable): byContent(organisationsTable, organisationAccess),
+}
+
+func byExistence(kind revocation.Kind) accessReader {
+	return func(_ *keys, key, _ []byte, _ time.Time) (revocation.States, error) {
+		return revocation.States{kind.Key(string(key)): revocation.Active}, nil
+	}
+}
+
+func byContent[T any](t table[T], access func(key []byte, value *T, now time.Time) revocation.States) accessReader {
+	return func(k *keys, key, sealed []byte, now time.Time) (revocation.States, error) {
+		value, err := t.open(k, key, sealed)
+		if err != nil {
+			return nil, err
+		}
+		return access(key, value, now), nil
+	}
+}
+
+func organisationAccess(id []byte, o *organisation, now time.Time) revocation.States {
+	access := revocation.States{revocation.Organisation.Key(string(id)): revocation.Active}
+	for _, m := range o.Members {
+		access[memberKey(id, m.Account)] = string(m.Role)
+	}
+	for _, i := range o.Invited {
+		if now.Before(i.Expires) {
+			access[invitationKey(id, i.Expires)] = revocation.Active
+		}
+	}
+	return access
+}
+
+func memberKey(organisation, account []byte) revocation.Key {
+	return revocation.Member.Key(string(organisation), string(account))
+}
+
+// invitationKey names an invitation to an organisation, or to the node for nil. It uses the exact
+// time of expiry, because a hash of the address could be guessed.
+func invitationKey(organisation []byte, expires time.Time) revocation.Key {
+	return revocation.Invitation.Key(string(organisation), expires.UTC().Format(time.RFC3339Nano))
+}
+
+// journalledDB records what a transaction revokes just before the transaction is committed.
+type journalledDB struct {
+	kv.DB
+	a *Accounts
+}
+
+// journalled returns the DB through which all writes must go once the master key is settled.
+func (a *Accounts) journalled(db kv.DB) kv.DB {
+	if a.o.Revocations == nil {
+		return db
+	}
+	return journalledDB{db, a}
+}
+
+// Update implements kv.DB.
+func (db journalledDB) Update(write func(kv.Tx) error) error {
+	return db.DB.Update(func(tx kv.Tx) error {
+		watched := watchedTx{tx, map[documentID][]byte{}}
+		if err := write(watched); err != nil {
+			return err
+		}
+		before, after, now := revocation.States{}, revocation.States{}, db.a.o.Now()
+		for id, was := range watched.originals {
+			is := tx.Bucket([]byte(id.table)).Get([]byte(id.key))
+			if err := errors.Join(db.addAccess(before, id, was, now), db.addAccess(after, id, is, now)); err != nil {
+				return err
+			}
+		}
+		return db.a.o.Revocations.Change(context.Background(), before, after)
+	})
+}
+
+func (db journalledDB) addAccess(to revocation.States, id documentID, sealed []byte, now time.Time) error {
+	if sealed == nil {
+		return nil
+	}
+	access, err := accessReaders[id.table](db.a.keys, []byte(id.key), sealed, now)
+	maps.Copy(to, access)
+	return err
+}
+
+type documentID struct{ table, key string }
+
+// watchedTx keeps the original of each document that gives access and is changed; nil for a new one.
+type watchedTx struct {
+	kv.Tx
+	originals map[documentID][]byte
+}
+
+// Bucket implements kv.Tx.
+func (tx watchedTx) Bucket(name []byte) kv.Bucket {
+	b := tx.Tx.Bucket(name)
+	if b == nil || accessReaders[string(name)] == nil {
+		return b
+	}
+	return watchedBucket{b, string(name), tx.originals}
+}
+
+// bucket has another name than kv.Bucket's method Bucket, so that it can be embedded.
+type bucket = kv.Bucket
+
+type watchedBucket struct {
+	bucket
+	table     string
+	originals map[documentID][]byte
+}
+
+func (b watchedBucket) keepOriginal(key []byte) {
+	id := documentID{b.table, string(key)}
+	if _, kept := b.originals[id]; !kept {
+		b.originals[id] = bytes.Clone(b.Get(key))
+	}
+}
+
+// Put implements kv.Bucket.
+func (b watchedBucket) Put(key, value []byte) error {
+	b.keepOriginal(key)
+	return b.bucket.Put(key, value)
+}
+
+// Delete implements kv.Bucket.
+func (b watchedBucket) Delete(key []byte) error {
+	b.keepOriginal(key)
+	return b.bucket.Delete(key)
+}

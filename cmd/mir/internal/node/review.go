@@ -1,0 +1,113 @@
+package node
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/client"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/revocation"
+)
+
+// notJournalled lists what the node cannot repeat after any restore.
+var notJournalled = []string{
+	"Plans that you ended or changed: mir admin issuer list",
+	"Peers that you blocked: mir admin peer block DOMAIN",
+	"Organisations whose owners all joined after the backup. The node's log names those with a new owner.",
+	"Accounts, API keys and webhooks that were created later are gone. Tell their owners.",
+}
+
+// journalled lists what the node repeats by itself if it has its file of revocations.
+var journalled = []string{
+	"API keys that were revoked or rotated: mir admin issuer show ID",
+	"Accounts that were deleted: mir admin account list",
+	"Invitations that were withdrawn: mir admin account invitations",
+	"Members who were removed or demoted, deleted organisations and moved issuers. Ask the owners.",
+	"Removed passkeys, unlinked subjects, removed webhooks and withdrawn event keys. Ask their owners.",
+	"Unless peers return them: erased claims, suspended issuers and revoked signing keys.",
+}
+
+// reviewList returns what the operator has to review after a restore, one item on each line.
+func reviewList(incomplete bool, indent string) string {
+	items := notJournalled
+	if incomplete {
+		items = slices.Concat(journalled, notJournalled)
+	}
+	return indent + "* " + strings.Join(items, "\n"+indent+"* ")
+}
+
+const acknowledgeHint = "When you have finished, run: mir admin acknowledge-restore"
+
+// noteReview tells the operator after `mir restore` what the node will repeat, and what it will not.
+func noteReview(cmd *cobra.Command) error {
+	config, err := loadConfig(cmd)
+	if err != nil {
+		return err
+	}
+	file, err := config.RevocationsFile()
+	if err != nil {
+		return err
+	}
+	intact := revocation.Intact(file)
+	if intact {
+		cli.Note(cmd, "When it starts, the node ends all sessions and repeats the revocations, deletions and erasures "+
+			"in %s. Review what else changed after the backup:", file)
+	} else {
+		cli.Note(cmd, "warning: %s is missing or damaged, so the node cannot repeat what was revoked after the backup. "+
+			"If you still have that file, put it there before you start the node. Otherwise the node only ends all "+
+			"sessions, and you must review these:", file)
+	}
+	for line := range strings.SplitSeq(reviewList(!intact, "  ")+"\n"+acknowledgeHint, "\n") {
+		cli.Note(cmd, "%s", line)
+	}
+	return nil
+}
+
+// revocations adds a restore that waits for its review, and a fault of the file of revocations.
+func (s *screen) revocations() {
+	if fault := s.Machine.RevocationsError; fault != "" {
+		s.needs("a restore could undo revocations, because their file cannot be used: "+fault,
+			"Let the node write to that folder, or set origin.signed_file to a file in another one.")
+	}
+	r := s.Machine.Restore
+	if r == nil {
+		return
+	}
+	problem := "the data was restored, and the node has repeated later revocations, deletions and erasures"
+	if r.Incomplete {
+		problem = "revoked access may work again: the data was restored or moved without an up-to-date file of revocations"
+	}
+	since := "the backup was made"
+	if !r.Since.IsZero() {
+		since = r.Since.UTC().Format(time.DateTime) + " UTC"
+	}
+	s.needs(problem, "Review what changed after %s:\n%s\n    %s", since, reviewList(r.Incomplete, "      "), acknowledgeHint)
+}
+
+func newAcknowledgeCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "acknowledge-restore",
+		Short: "Confirm that you have reviewed what a restore may have undone",
+		Long:  "After a restore, `mir status` lists what you have to review. This command removes that list.",
+		Args:  cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			operator, err := cli.NewOperatorClient(cmd)
+			if err != nil {
+				return err
+			}
+			return cli.Show(operator, http.MethodPost, "/admin/restore/acknowledge", struct{}{},
+				func(answer *client.Acknowledgement) error {
+					if !answer.Acknowledged {
+						return cli.Print(cmd, "No restore was waiting for a review.\n")
+					}
+					return cli.Print(cmd, "The restore is acknowledged.\n")
+				})
+		},
+	}
+	cli.AddOperatorFlag(cmd)
+	return cmd
+}

@@ -1,0 +1,120 @@
+package hosted_test
+
+import (
+	"errors"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"mirnode/hosted"
+	"mirnode/internal/revocation/revocationtest"
+	"mirnode/protocol"
+)
+
+// restorable opens hosted issuers with a journal. backUp copies their data, and returns a function
+// that starts them from that copy, without peers.
+func restorable(t *testing.T) (f *fakes, h *hosted.Issuers, backUp func() (restore func() *hosted.Issuers)) {
+	file := filepath.Join(t.TempDir(), "revocations")
+	journal := func(o *hosted.Options) { o.Revocations = revocationtest.Open(t, file) }
+	f = newFakes(t)
+	return f, f.open(t, journal), func() func() *hosted.Issuers {
+		copied := newFakes(t)
+		copied.log, copied.state = slices.Clone(f.log), maps.Clone(f.state)
+		return func() *hosted.Issuers {
+			restored := copied.open(t, journal)
+			_, err := restored.ReapplyRevocations(t.Context())
+			succeed(t, err)
+			return restored
+		}
+	}
+}
+
+func succeed(t *testing.T, errs ...error) {
+	t.Helper()
+	if err := errors.Join(errs...); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestARestoreBringsBackNoAPIKey(t *testing.T) {
+	_, h, backUp := restorable(t)
+	ctx, organisation := t.Context(), "org_"+strings.Repeat("a", 32)
+	id, kept := create(t, h, "Harbour News")
+	moved, _ := create(t, h, "Harbour Sport")
+	secrets, ids := map[string]string{}, map[string]string{}
+	for _, label := range []string{"revoked", "rotated", "overlapping"} {
+		secret, key, err := h.GiveAPIKey(ctx, id, label, hosted.UsualScopes(), time.Time{})
+		succeed(t, err)
+		secrets[label], ids[label] = secret, key.ID
+	}
+	succeed(t, h.SetOrganisation(ctx, moved, organisation))
+	restore := backUp()
+	_, _, atOnce := h.RotateAPIKey(ctx, id, ids["rotated"], 0)
+	_, successor, later := h.RotateAPIKey(ctx, id, ids["overlapping"], time.Hour)
+	succeed(t, atOnce, later, h.RevokeAPIKey(ctx, id, ids["revoked"]), h.SetOrganisation(ctx, moved, ""))
+
+	h = restore()
+	for label, want := range map[string]hosted.Kind{
+		"revoked": hosted.Unauthenticated, "rotated": hosted.Unauthenticated, "overlapping": 0,
+	} {
+		_, err := h.Authenticate(secrets[label])
+		wantKind(t, label, err, want)
+	}
+	_, err := h.Authenticate(kept)
+	wantKind(t, "the key that was left alone", err, 0)
+	if keys := issuerOf(t, h, id).APIKeys; len(keys) != 2 || !keys[1].Expires.Equal(successor.Created.Add(time.Hour)) {
+		t.Errorf("the overlap does not end: %+v", keys)
+	}
+	if h.OrganisationOf(moved) != "" || len(h.OfOrganisation(organisation)) != 0 {
+		t.Error("the issuer is back in its organisation")
+	}
+}
+
+func TestARestoreWithoutPeersLiftsNoRestriction(t *testing.T) {
+	f, h, backUp := restorable(t)
+	ctx := t.Context()
+	suspended, _ := create(t, h, "Suspended")
+	pardoned, _ := create(t, h, "Pardoned")
+	unverified, _ := create(t, h, "Unverified")
+	robbed, _ := create(t, h, "Robbed")
+	f.verify(t, h, unverified, "harbour.example")
+	challenge, _, err := h.Challenge(ctx, robbed)
+	stolen := ed25519Pair(1)
+	key, added := h.AddKey(ctx, robbed, "", stolen.public, challenge, stolen.sign(protocol.PossessionText(robbed, challenge)))
+	succeed(t, err, added)
+	restore := backUp()
+	set := func(id string, status protocol.IssuerStatus) {
+		_, err := h.SetStatus(ctx, id, status, "")
+		succeed(t, err)
+	}
+	set(suspended, protocol.IssuerSuspended)
+	set(pardoned, protocol.IssuerSuspended)
+	set(pardoned, protocol.IssuerUnverified)
+	set(unverified, protocol.IssuerUnverified)
+	_, err = h.RevokeKey(ctx, robbed, key.Fingerprint, key.Created)
+	succeed(t, err)
+
+	h = restore()
+	wantKind(t, "suspended, before its record is corrected", h.May(suspended, hosted.ActionCreate), hosted.Forbidden)
+	wantKind(t, "pardoned", h.May(pardoned, hosted.ActionCreate), 0)
+	release, err := h.LockRecord(ctx, robbed) // as before an assertion is verified
+	succeed(t, err)
+	release()
+	if k := issuerOf(t, h, robbed).Record.Keys[0]; k.RevokedAt.IsZero() || !k.CompromisedAt.Equal(key.Created) {
+		t.Errorf("the stolen key: %+v", k)
+	}
+	for _, want := range []int{2, 0} {
+		if changed, err := h.ReapplyToRecords(ctx); changed != want || err != nil {
+			t.Errorf("%d records were appended, want %d: %v", changed, want, err)
+		}
+	}
+	if a, b := issuerOf(t, h, suspended).Record, issuerOf(t, h, unverified).Record; a.Status != protocol.IssuerSuspended ||
+		b.Status != protocol.IssuerUnverified || b.Domain != "" {
+		t.Errorf("%+v\n%+v", a, b)
+	}
+	set(suspended, protocol.IssuerUnverified)
+	wantKind(t, "after the operator has lifted the suspension", h.May(suspended, hosted.ActionCreate), 0)
+}
