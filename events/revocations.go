@@ -1,6 +1,7 @@
 package events
 
 import (
+	"bytes"
 	"context"
 	"maps"
 	"slices"
@@ -10,16 +11,28 @@ import (
 
 func (k storedKey) name() revocation.Key { return revocation.EventKey.Key(string(k.Public)) }
 
-// access returns the signing keys as the journal knows them. s may be nil.
-func (s *stored) access() revocation.States {
-	access := revocation.States{}
-	if s != nil {
-		for _, k := range s.Keys {
-			access[k.name()] = revocation.Active
+// retiredState is the state in the journal of a key that another one replaced.
+const retiredState = "retired"
+
+// recordRemovedKeys records the signing keys that a change is about to remove. before may be nil.
+func (s *Service) recordRemovedKeys(ctx context.Context, before, after *stored) error {
+	if before == nil {
+		return nil
+	}
+	removed, state := revocation.States{}, revocation.Ended
+	if len(after.Keys) > 0 {
+		state = retiredState
+	}
+	for _, k := range before.Keys {
+		stays := slices.ContainsFunc(after.Keys, func(other storedKey) bool { return bytes.Equal(other.Public, k.Public) })
+		if !stays && !s.removed(k) {
+			removed[k.name()] = state
 		}
 	}
-	return access
+	return s.options.Revocations.Record(ctx, removed)
 }
+
+func (s *Service) removed(k storedKey) bool { return s.options.Revocations.State(k.name()) != "" }
 
 // ReapplyRevocations removes the signing keys that Options.Revocations says were withdrawn or
 // replaced, and returns for how many domains it did that. The errors are those of the store.
@@ -27,21 +40,31 @@ func (s *Service) ReapplyRevocations(ctx context.Context) (changed int, _ error)
 	s.mu.RLock()
 	documents := maps.Clone(s.documents)
 	s.mu.RUnlock()
-	ended := func(k storedKey) bool { return s.options.Revocations.Ended(k.name()) }
 	for issuer, d := range documents {
 		for domain, kept := range d.Domains {
-			if !slices.ContainsFunc(kept.Keys, ended) {
+			if !slices.ContainsFunc(kept.Keys, s.removed) {
 				continue
 			}
-			err := s.change(ctx, place{issuer, domain}, func(kept *stored) error {
-				kept.Keys = slices.DeleteFunc(kept.Keys, ended)
-				return nil
-			})
-			if err != nil {
+			if err := s.change(ctx, place{issuer, domain}, s.removeKeys); err != nil {
 				return changed, err
 			}
 			changed++
 		}
 	}
 	return changed, nil
+}
+
+func (s *Service) removeKeys(kept *stored) error {
+	for _, k := range kept.Keys {
+		switch s.options.Revocations.State(k.name()) {
+		case retiredState:
+			kept.Retired = append(kept.Retired, k.Sealed)
+		case revocation.Ended: // as in Withdraw
+			kept.Retired = nil
+		}
+	}
+	kept.Keys = slices.DeleteFunc(kept.Keys, s.removed)
+	kept.Retired = kept.Retired[max(0, len(kept.Retired)-maxRetired):]
+	kept.Replaced = true // the key may have signed events after the copy was made
+	return nil
 }

@@ -30,9 +30,16 @@ func TestARestoreBringsBackNoSigningKey(t *testing.T) {
 	s := start(kept)
 	check(s.Begin(t.Context(), issuer, domain))
 	check(s.Begin(t.Context(), "issuer_2", domain))
+	check(s.Begin(t.Context(), "issuer_3", domain))
+	old := s.Keys("issuer_3", domain)[0].Fingerprint
+	check(s.Noted(t.Context(), "issuer_3", domain, map[string]bool{old: true}))
 	copied := maps.Clone(kept)
+	check(s.Rotate(t.Context(), "issuer_3", domain))
+	check(s.Noted(t.Context(), "issuer_3", domain, map[string]bool{old: false, s.Keys("issuer_3", domain)[1].Fingerprint: true}))
 	check(s.Withdraw(t.Context(), issuer))
-	if s = start(copied); len(s.Keys(issuer, domain)) != 0 || len(s.Keys("issuer_2", domain)) != 1 {
-		t.Errorf("withdrawn: %v; left alone: %v", s.Keys(issuer, domain), s.Keys("issuer_2", domain))
+	s = start(copied)
+	withdrawn, untouched, replaced := s.Keys(issuer, domain), s.Keys("issuer_2", domain), s.Keys("issuer_3", domain)
+	if len(withdrawn) != 0 || len(untouched) != 1 || len(replaced) != 0 {
+		t.Errorf("withdrawn: %v; left alone: %v; replaced: %v", withdrawn, untouched, replaced)
 	}
 }

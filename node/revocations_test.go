@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"context"
+	"crypto/ed25519"
 	"encoding/json"
 	"errors"
 	"io"
@@ -16,8 +17,10 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/cluster"
 	"mirnode/internal/clustertest"
 	"mirnode/internal/wait"
+	"mirnode/protocol"
 )
 
 // operated is a node as its operator and its users reach it.
@@ -147,6 +150,10 @@ func TestARestoreBringsNothingBack(t *testing.T) {
 			t.Parallel()
 			network, o := newTestNetwork(t), &operated{t: t, mail: t.TempDir()}
 			network.publish(t, "shop.test")
+			network.change(t, func(p *cluster.Published) {
+				next := protocol.EncodePublicKey(keyOf("the next key").Public().(ed25519.PublicKey))
+				p.Domain("shop.test").SetKey(cluster.Key{Public: next, Channels: []protocol.Channel{protocol.DNS}})
+			})
 			config := &network.config
 			config.Accounts.URL, config.Accounts.Signup, config.Accounts.MailDir = "https://node.test", "open", o.mail
 			var n running
@@ -193,6 +200,18 @@ func TestARestoreBringsNothingBack(t *testing.T) {
 				o.want("after the restore", 200, 401)
 			} else {
 				o.want("after the restore", 401, 401)
+				// These come first, because the erased claim itself would show the node its event.
+				for _, erased := range []*protocol.Claim{early, late} {
+					draft := protocol.Draft{
+						Type: erased.Type, Domain: erased.Domain, Subject: erased.Subject, Timestamp: erased.Timestamp,
+						Metadata: erased.Metadata(),
+					}
+					resigned, err := draft.Sign(keyOf("the next key"))
+					o.must(err)
+					if status, why, _ := o.send("POST", "/claims", string(resigned.Raw())); status != 410 {
+						t.Errorf("an erased event under another key: %d %s", status, why)
+					}
+				}
 				gone, _, _ := o.send("GET", "/claims/"+early.ID(), "")
 				again, why, _ := o.send("POST", "/claims", string(late.Raw()))
 				other, _, _ := o.send("GET", "/claims/"+kept.ID(), "")

@@ -50,7 +50,7 @@ const (
 	Status       Kind = "status"       // the issuer's status
 	Verification Kind = "verification" // of an issuer
 	SigningKey   Kind = "signing-key"  // that it is revoked, and when it was compromised
-	EventKey     Kind = "event-key"
+	EventKey     Kind = "event-key"    // that it is retired
 	Webhook      Kind = "webhook"
 	Erasure      Kind = "erasure" // a store.ErasureTrace in JSON; the hash is the record's own
 
