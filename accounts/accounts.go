@@ -35,6 +35,7 @@ import (
 
 	"github.com/go-webauthn/webauthn/webauthn"
 
+	"mirnode/internal/revocation"
 	"mirnode/store/kv"
 )
 
@@ -72,6 +73,8 @@ type Options struct {
 	Mailer Mailer
 	Logger *slog.Logger     // default: none
 	Now    func() time.Time // default time.Now
+	// Revocations records what is revoked or deleted, so that a restore cannot undo it; may be nil.
+	Revocations *revocation.Journal
 }
 
 // Accounts are the accounts of a node.
@@ -126,6 +129,7 @@ func Open(o Options) (*Accounts, error) {
 	if a.outbox, err = openOutbox(db); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
+	a.db = a.journalled(db)
 	a.courier = newCourier(&a.o)
 	a.queue = newMailQueue(a.courier)
 	a.courier.start(a.runOutbox)

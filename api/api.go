@@ -152,6 +152,9 @@ type Options struct {
 	// Machine and Backup are for the operator's routes; nil leaves them out.
 	Machine func() client.Machine
 	Backup  func(ctx context.Context, w io.Writer, withKey bool) error
+	// AcknowledgeRestore closes the review of a restore, and reports whether one was open; nil leaves
+	// its route out.
+	AcknowledgeRestore func(ctx context.Context) (bool, error)
 
 	Domain  string // the node's own domain; "" for none
 	Network string // production, staging or development

@@ -36,6 +36,7 @@ import (
 	"time"
 
 	"mirnode/internal/masterkey"
+	"mirnode/internal/revocation"
 )
 
 // Store is the part of a *store.Store that a Service uses.
@@ -53,6 +54,8 @@ type Options struct {
 	MayCreate func() bool
 	Logger    *slog.Logger     // nil: silent
 	Now       func() time.Time // nil: time.Now
+	// Revocations records removed keys, so that a restore cannot bring them back; may be nil.
+	Revocations *revocation.Journal
 }
 
 // Kind is the kind of a [Refusal].
@@ -313,6 +316,9 @@ func (s *Service) change(ctx context.Context, at place, edit func(*stored) error
 	}
 	value, err := fresh.encode()
 	if err != nil {
+		return err
+	}
+	if err := s.recordRemovedKeys(ctx, s.stored(at), kept); err != nil {
 		return err
 	}
 	if err := s.options.Store.PutState(ctx, stateSpace, at.issuer, value); err != nil {

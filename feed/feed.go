@@ -26,6 +26,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirnode/internal/revocation"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/store/kv"
@@ -66,6 +67,9 @@ type Options struct {
 	WatchEvery time.Duration    // between look-ups of a domain's keys; default DefaultWatchEvery
 	Logger     *slog.Logger     // default: none
 	Now        func() time.Time // default time.Now
+
+	// Revocations records removed webhooks, so that a restore cannot bring them back; may be nil.
+	Revocations *revocation.Journal
 }
 
 // Refusal is a decision against a call. The caller may read all of it.
@@ -119,6 +123,9 @@ func Open(o Options) (*Feed, error) {
 	}
 	f.ctx, f.stop = context.WithCancel(context.Background())
 	if err = f.load(); err == nil {
+		_, err = f.ReapplyRevocations()
+	}
+	if err == nil {
 		err = f.loadHooks()
 	}
 	if err != nil {

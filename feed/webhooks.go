@@ -257,6 +257,9 @@ func (f *Feed) RemoveWebhook(issuer, id string) error {
 	if running == nil {
 		return ErrNoWebhook
 	}
+	if err := f.recordRemoval(issuer, id); err != nil {
+		return err
+	}
 	if err := f.db.Update(func(tx kv.Tx) error { return tx.Bucket(hooksBucket).Delete([]byte(issuer + id)) }); err != nil {
 		return err
 	}

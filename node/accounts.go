@@ -35,6 +35,7 @@ func (n *Node) openAccounts() error {
 	n.accounts, err = accounts.Open(accounts.Options{
 		DB: n.role.open("accounts"), Path: c.accountsFile(), KeyFile: key, Signup: accounts.Signup(c.Accounts.Signup),
 		URL: c.Accounts.URL, Mailer: mailer, Now: n.now, Logger: n.logger.With("package", "accounts"),
+		Revocations: n.revoking.journal,
 	})
 	if sealed, ok := errors.AsType[*accounts.KeyError](err); ok {
 		n.logger.Error("nobody can log in", "why", sealed)
@@ -56,7 +57,8 @@ func (n *Node) openEvents() error {
 	}
 	n.events, err = events.Open(events.Options{
 		Store: n.store, KeyFile: key, Now: n.now, Logger: n.logger.With("package", "events"),
-		MayCreate: func() bool { return !n.config.hasAccountsFile() && (n.feed == nil || !n.feed.HasSealed()) },
+		Revocations: n.revoking.journal,
+		MayCreate:   func() bool { return !n.config.hasAccountsFile() && (n.feed == nil || !n.feed.HasSealed()) },
 	})
 	return err
 }

@@ -72,6 +72,7 @@ type Node struct {
 	clocks     *peers.Clocks
 	observer   *observer.Observer // a nil observer observes nothing
 
+	revoking revoking
 	issuing  issuing
 	accounts *accounts.Accounts // nil: people cannot log in here
 	// accountsSealed is why the accounts cannot be read; nil: they can, or there are none.
@@ -120,6 +121,9 @@ func (n *Node) openParts(ctx context.Context) (*api.API, error) {
 	if err == nil {
 		err = n.role.recall(ctx)
 	}
+	if err == nil {
+		err = n.openRevocations(ctx)
+	}
 	if n.role.follows() {
 		n.key = nil // it has none of the parts that come with a key
 	} else if err == nil {
@@ -153,7 +157,7 @@ func (n *Node) openStore() (err error) {
 	setting, options := "data_dir", store.Options{
 		Log: log, Logger: n.logger.With("package", "store"), Now: n.now, FlushClaims: n.config.Store.MergeClaims,
 		QueueRequests: n.config.Store.QueueRequests,
-		Learned:       n.issuing.learned,
+		Learned:       n.issuing.learned, Erased: n.recordErasure, Relearning: n.rolledBack,
 	}
 	if n.role != nil {
 		setting = "store.url"
@@ -180,7 +184,10 @@ func (n *Node) openServices(ctx context.Context) error {
 	if err := n.openEvents(); err != nil {
 		return err
 	}
-	return n.openAudit(ctx)
+	if err := n.openAudit(ctx); err != nil {
+		return err
+	}
+	return n.reapplyRevocations(ctx)
 }
 
 func (n *Node) newAPI() (*api.API, error) {
@@ -211,7 +218,7 @@ func (n *Node) newAPI() (*api.API, error) {
 			{Name: "accounts", Ready: func(context.Context) error { return nil }, Doubt: n.masterKeyDoubt},
 			{Name: "key", Ready: n.recheckKey, Doubt: n.keyDoubt},
 		},
-		Machine: n.machine, Backup: n.writeBackup,
+		Machine: n.machine, Backup: n.writeBackup, AcknowledgeRestore: n.revoking.journal.Acknowledge,
 		Domain: c.Domain, Network: c.Network, Version: api.BuildVersion(),
 		Published: c.Publish.readers(n.logger), PublishedMaxAge: c.PublishMaxAge,
 		Limits: c.Limits.budgets(), TrustedProxies: proxies,
@@ -349,13 +356,14 @@ func (n *Node) Run(ctx context.Context) error {
 func (n *Node) work(ctx context.Context) (stop func()) {
 	federating, leave := context.WithCancel(ctx)
 	left, unwatched := n.runFederation(federating), n.watchIssuers(federating)
-	var backups sync.WaitGroup
-	backups.Go(func() { n.keepBackups(federating) })
+	var keeping sync.WaitGroup
+	keeping.Go(func() { n.keepBackups(federating) })
+	keeping.Go(func() { n.keepRevocations(federating) })
 	return func() {
 		leave()
 		left()
 		unwatched()
-		backups.Wait()
+		keeping.Wait()
 	}
 }
 

@@ -36,6 +36,7 @@ func (s *Store) EraseClaim(ctx context.Context, sigHash [32]byte, reason string,
 	claim := &lookup{by: byIDHash, kind: protocol.KindClaim, hash: sigHash}
 	r := &request{lookups: []*lookup{claim}, weight: 1, bytes: fixedBytes + int64(len(reason))}
 	var logged item
+	e := &erasing{trace: ErasureTrace{Reason: reason}}
 	if notice != nil {
 		if err := s.localReady(); err != nil {
 			return err
@@ -70,9 +71,9 @@ func (s *Store) EraseClaim(ctx context.Context, sigHash [32]byte, reason string,
 				return seen.Err, err
 			}
 		}
-		return nil, t.erase(&record, reason)
+		return nil, e.erase(t, &record)
 	}
-	return s.submit(ctx, r).err
+	return s.submitErasure(ctx, r, e)
 }
 
 // EraseMirrored is EraseClaim for a claim that an accepted notice of another node names. A claim
@@ -83,6 +84,7 @@ func (s *Store) EraseMirrored(ctx context.Context, recordHash [32]byte, reason s
 		return err
 	}
 	l := &lookup{by: byRecordHash, hash: recordHash}
+	e := &erasing{record: recordHash, trace: ErasureTrace{Reason: reason}}
 	r := &request{mirror: true, lookups: []*lookup{l}, weight: 1, bytes: fixedBytes + int64(len(reason))}
 	r.work = func(t *transaction) (refused, failed error) {
 		record, found, err := t.find(l)
@@ -100,9 +102,9 @@ func (s *Store) EraseMirrored(ctx context.Context, recordHash [32]byte, reason s
 		if err := record.erasure(); err != nil {
 			return err, nil
 		}
-		return nil, t.erase(&record, reason)
+		return nil, e.erase(t, &record)
 	}
-	return s.submit(ctx, r).err
+	return s.submitErasure(ctx, r, e)
 }
 
 func (s *Store) erasable(reason string) error {

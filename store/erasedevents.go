@@ -160,17 +160,22 @@ func (t *transaction) remember(record protocol.Record, erased *ErasedError, seq 
 	if !is {
 		return nil
 	}
-	bucket, err := t.tx.CreateBucket(erasedEventsBucket)
-	if err != nil {
+	s := t.store
+	if err := t.markErased(s.eventMark(claim), erased); err != nil {
 		return err
 	}
-	if mark := t.store.eventMark(claim); bucket.Get(mark) == nil { // the first reason stays
-		t.changed = true
-		if err := bucket.Put(mark, encodeTombstone(erased)); err != nil {
-			return err
-		}
+	return t.keepOwner(s.subjectMark(claim.Subject), s.indexKeys.indexKey(bySubject, claim.Subject),
+		arrival{Domain: claim.Host(), Seq: seq, Logged: logged})
+}
+
+// markErased stores the mark of an erased event. The first reason stays.
+func (t *transaction) markErased(mark []byte, erased *ErasedError) error {
+	bucket, err := t.tx.CreateBucket(erasedEventsBucket)
+	if err != nil || bucket.Get(mark) != nil {
+		return err
 	}
-	return t.keepOwner(claim.Subject, arrival{Domain: claim.Host(), Seq: seq, Logged: logged})
+	t.changed = true
+	return bucket.Put(mark, encodeTombstone(erased))
 }
 
 // rememberUnheld is remember for a claim that has a tombstone. It counts as arriving now, and it was

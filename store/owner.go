@@ -48,12 +48,12 @@ func (f *firstClaims) owner() string {
 func (s *Store) subjectMark(subject string) []byte { return s.mark("subject %s", subject) }
 
 // erasedFirst returns the first of a subject's erased claims.
-func (s *Store) erasedFirst(tx kv.Tx, subject string) (first firstClaims, _ error) {
+func (s *Store) erasedFirst(tx kv.Tx, mark []byte) (first firstClaims, _ error) {
 	bucket := tx.Bucket(erasedSubjectsBucket)
 	if bucket == nil {
 		return first, nil
 	}
-	if value := bucket.Get(s.subjectMark(subject)); value != nil {
+	if value := bucket.Get(mark); value != nil {
 		if err := json.Unmarshal(value, &first); err != nil {
 			return first, fmt.Errorf("the owner of an erased subject cannot be read: %w", err)
 		}
@@ -65,7 +65,7 @@ func (s *Store) erasedFirst(tx kv.Tx, subject string) (first firstClaims, _ erro
 // read, so that a claim that is erased meanwhile is seen at least once.
 func (s *Store) addErased(ctx context.Context, subject string, first *firstClaims) error {
 	return s.view(ctx, func(tx kv.Tx) error {
-		erased, err := s.erasedFirst(tx, subject)
+		erased, err := s.erasedFirst(tx, s.subjectMark(subject))
 		first.add(erased.Arrived)
 		first.add(erased.Logged)
 		return err
@@ -73,8 +73,8 @@ func (s *Store) addErased(ctx context.Context, subject string, first *firstClaim
 }
 
 // keepOwner has an erased claim go on counting for the owner of its subject.
-func (t *transaction) keepOwner(subject string, claim arrival) error {
-	first, err := t.store.erasedFirst(t.tx, subject)
+func (t *transaction) keepOwner(mark []byte, indexKey uint64, claim arrival) error {
+	first, err := t.store.erasedFirst(t.tx, mark)
 	if err != nil {
 		first = firstClaims{} // a damaged value must not stand in the way of an erasure
 	}
@@ -91,6 +91,6 @@ func (t *transaction) keepOwner(subject string, claim arrival) error {
 		return err
 	}
 	t.changed = true
-	t.recount = append(t.recount, t.store.indexKeys.indexKey(bySubject, subject))
-	return bucket.Put(t.store.subjectMark(subject), value)
+	t.recount = append(t.recount, indexKey)
+	return bucket.Put(mark, value)
 }

@@ -18,6 +18,7 @@ func NewAdminCommands() []*cobra.Command {
 	cli.RequireFlags(erase, "reason")
 	return []*cobra.Command{
 		erase,
+		newAcknowledgeCommand(),
 		order("forget DOMAIN...", "Have the node look a domain's keys up again", "domains/%s/forget", "forgotten"),
 		cli.Group("peer", "Look after peers",
 			order("retry DOMAIN...", "Clear a peer's failures, and ask it now", "peers/%s/retry", "is asked again"),
