@@ -11,8 +11,9 @@ import { sha256 } from "./sha256.js";
 export const MAX_SAVED_BYTES = 8 << 20;
 const MAX_SAVED = 50; // assertions
 
-/** @type {Record<string, string>} */
 const LT = "<";
+
+/** @type {Record<string, string>} */
 const ENTITIES = { "&amp;": "&", "&lt;": "<", "&gt;": ">", "&#34;": '"', "&#39;": "'", "&#43;": "+", "&nbsp;": "\xa0" };
 
 /** between gives what follows a mark that stands once. @param {string} page @param {string} mark @param {string} end */
