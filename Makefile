@@ -19,7 +19,7 @@ help: ## list the targets
 test: deps ## install what the tests need, then run them all with the race detector; `make lint` runs vet
 	CGO_ENABLED=0 $(GO) build -trimpath -o bin/test/mir ./cmd/mir
 	TEST_PROGRAM=$(CURDIR)/bin/test/mir $(ISOLATED) $(GO) test -race -vet=off -p 3 -timeout 12m $$($(GO) list ./... | grep -v /deploy$$)
-	TEST_PROGRAM=$(CURDIR)/bin/test/mir $(GO) test -vet=off -timeout 12m ./deploy
+	TEST_PROGRAM=$(CURDIR)/bin/test/mir $(GO) test -vet=off -timeout 12m ./test/deploy
 
 deps: ## install the real parts that the tests run: bind9, unbound, Chromium, a C compiler for the race detector
 	@scripts/test-deps
@@ -38,8 +38,8 @@ dist: ## make packages for Linux, tarballs also for macOS and Windows, and their
 
 lint: deps $(GOLANGCI_LINT) ## gofmt, vet, staticcheck and the linters of .golangci.yml; Biome and tsc for JavaScript
 	$(GOLANGCI_LINT) run ./...
-	browser/node_modules/.bin/biome ci --colors=off --error-on-warnings --no-errors-on-unmatched
-	browser/node_modules/.bin/tsc -p browser
+	test/browser/node_modules/.bin/biome ci --colors=off --error-on-warnings --no-errors-on-unmatched
+	test/browser/node_modules/.bin/tsc -p test/browser
 
 $(GOLANGCI_LINT):
 	@mkdir -p .tools
@@ -56,8 +56,8 @@ simulate: ## simulate gossip among a thousand nodes at 5 and 20 records/s (about
 	$(GO) run ./cmd/mir bench simulate
 
 soak: deps ## play a thousand faults of machines, disks, clocks and operators (over an hour; goes on where it was stopped)
-	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run '^TestSoak$$' -v ./federation -soak-faults 1000 -soak-state "$(CURDIR)/.soak.json"
-	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run SoakOnPostgres -v ./federation -soak-faults 200 -soak-state "$(CURDIR)/.soak-postgres.json"
+	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run '^TestSoak$$' -v ./test/federation -soak-faults 1000 -soak-state "$(CURDIR)/.soak.json"
+	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run SoakOnPostgres -v ./test/federation -soak-faults 200 -soak-state "$(CURDIR)/.soak-postgres.json"
 	$(ISOLATED) $(GO) test -count=1 -timeout 0 ./store -thorough -rapid.checks 300
 	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run RandomLogs ./gossip/mirror -rapid.checks 300
 	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run 'UnderFire|OnPostgres' ./node -kills 200 -suite

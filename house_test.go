@@ -62,10 +62,6 @@ var layout = []struct {
 	// a black box to what it tests: no package of the node
 	{"conformance", []string{"internal/textfile", "internal/strictjson", "internal/nearest", "internal/untrusted", "internal/wait", "internal/testnet", "protocol"}},
 	{"configs", nil},
-	{"federation", nil},
-	{"clients", nil},
-	{"browser", nil},
-	{"deploy", nil},
 	{"test", nil},
 	{"cluster", []string{"internal/strictjson", "internal/nearest", "internal/pemfile", "internal/wait", "internal/testnet", "protocol", "discovery", "verifier", "translog", "node"}},
 	// for tests alone

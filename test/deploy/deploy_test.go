@@ -60,10 +60,10 @@ func TestEmptyServer(t *testing.T) {
 	run(t, "mmdebstrap", "--variant=apt", "--dpkgopt=force-unsafe-io",
 		"--include=systemd-sysv,dbus,ca-certificates,curl,unbound,caddy,age,zstd,nginx-light,nftables,iproute2", "bookworm", root)
 	run(t, "systemctl", "--root", root, "disable", "nginx", "caddy", "unbound")
-	run(t, "./deb", program, "1", runtime.GOARCH, root+"/root")
-	run(t, "./deb", program, "2", runtime.GOARCH, root+"/root/new")
-	script := "#!/bin/bash\nexec >/out 2>&1\n" + run(t, "cat", "testdata/world.sh") + commandsOf(t, "../docs/install.md") + "upgraded\n" +
-		commandsOf(t, "../docs/runbooks.md") + "proxies\nmetrics_and_firewall\ncd $(mktemp -d)\nenv -i mir cluster --once\necho all is well\n"
+	run(t, "../../deploy/deb", program, "1", runtime.GOARCH, root+"/root")
+	run(t, "../../deploy/deb", program, "2", runtime.GOARCH, root+"/root/new")
+	script := "#!/bin/bash\nexec >/out 2>&1\n" + run(t, "cat", "testdata/world.sh") + commandsOf(t, "../../docs/install.md") + "upgraded\n" +
+		commandsOf(t, "../../docs/runbooks.md") + "proxies\nmetrics_and_firewall\ncd $(mktemp -d)\nenv -i mir cluster --once\necho all is well\n"
 	if err := os.WriteFile(root+"/pages", []byte(script), 0o700); err != nil {
 		t.Fatal(err)
 	}
@@ -78,8 +78,8 @@ func TestCompose(t *testing.T) {
 func TestInstall(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	run(t, "make", "-C", "..", "install", "PREFIX="+dir, "VERSION=7.8.9")
-	run(t, "env", "CGO_ENABLED=0", "GOBIN="+dir, "go", "-C", "..", "install", "-trimpath", "./cmd/mir")
+	run(t, "make", "-C", "../..", "install", "PREFIX="+dir, "VERSION=7.8.9")
+	run(t, "env", "CGO_ENABLED=0", "GOBIN="+dir, "go", "-C", "../..", "install", "-trimpath", "./cmd/mir")
 	if out := run(t, dir+"/bin/mir", "--version") + run(t, dir+"/mir", "--version"); !strings.HasPrefix(out, "mir 7.8.9\n") {
 		t.Error(out)
 	}

@@ -56,7 +56,7 @@ func runScripts(t *testing.T, pattern string, o cluster.Options) {
 	if err != nil || len(scripts) == 0 {
 		t.Fatal("there are no scripts", err)
 	}
-	pictures, err := filepath.Abs("../bin/pictures")
+	pictures, err := filepath.Abs("../../bin/pictures")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -286,7 +286,7 @@ func TestPrintedWebhook(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Start(t, cluster.Options{Nodes: 1})
 	shop := newPlatform(t, c, 0, "boots.test")
-	page, err := os.ReadFile("../docs/feeds.md")
+	page, err := os.ReadFile("../../docs/feeds.md")
 	c.Must(err)
 	_, source, _ := strings.Cut(string(page), "```js\n")
 	source, _, _ = strings.Cut(source, "```")

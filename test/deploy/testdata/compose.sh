@@ -1,7 +1,7 @@
 # Runs docker-compose.yml with an engine of its own, in namespaces of its own: compose.sh PROGRAM FOLDER.
 # There is no registry there, so Go's image is a stand-in whose `go build` copies the program. TestImage of cmd/mir runs the real one.
 set -euxo pipefail
-source=$PWD/..
+source=$PWD/../..
 cd "$2"
 mount -t tmpfs run /run
 ip link set lo up
