@@ -29,12 +29,13 @@ var layout = []struct {
 	// serves the conformance suite too, so it imports no package of the node
 	{"internal/untrusted", nil},
 	{"internal/wait", nil},
+	{"internal/patience", nil},
 	{"internal/version", nil},
 	{"internal/atomicfile", nil},
 	{"internal/testnet", []string{"internal/wait"}},
-	{"internal/pgtest", []string{"internal/wait"}},
+	{"internal/pgtest", []string{"internal/patience", "internal/wait"}},
 	{"internal/tlstest", nil},
-	{"internal/dnstest", []string{"internal/tlstest"}},
+	{"internal/dnstest", []string{"internal/patience", "internal/tlstest"}},
 	{"iscc", nil},
 	{"protocol", []string{"iscc", "internal/strictjson", "internal/nearest", "internal/untrusted"}},
 	{"discovery", []string{"internal/untrusted", "protocol"}},
@@ -60,12 +61,12 @@ var layout = []struct {
 	{"api", []string{"internal/textfile", "internal/version", "iscc", "words", "pages", "internal/userid", "internal/address", "internal/secret", "internal/strictjson", "internal/nearest", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed"}},
 	{"node", []string{"internal/revocation", "internal/textfile", "internal/wait", "client", "backup", "internal/address", "internal/masterkey", "internal/secret", "internal/strictjson", "internal/nearest", "internal/pemfile", "protocol", "discovery", "verifier", "translog", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed", "api"}},
 	// a black box to what it tests: no package of the node
-	{"conformance", []string{"internal/textfile", "internal/strictjson", "internal/nearest", "internal/untrusted", "internal/wait", "internal/testnet", "protocol"}},
+	{"conformance", []string{"internal/patience", "internal/textfile", "internal/strictjson", "internal/nearest", "internal/untrusted", "internal/wait", "internal/testnet", "protocol"}},
 	{"configs", nil},
 	{"test", nil},
 	{"cluster", []string{"internal/strictjson", "internal/nearest", "internal/pemfile", "internal/wait", "internal/testnet", "protocol", "discovery", "verifier", "translog", "node"}},
 	// for tests alone
-	{"internal/clustertest", []string{"protocol", "client", "cluster"}},
+	{"internal/clustertest", []string{"internal/patience", "protocol", "client", "cluster"}},
 	{"bench", []string{"iscc", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "issuers", "hosted", "events", "assertions", "audit", "feed", "api", "node", "cluster"}},
 
 	// the program: what its commands share, then the commands
@@ -80,7 +81,7 @@ var layout = []struct {
 	{"cmd/mir/internal/event", []string{"internal/nearest", "protocol", "client", "cmd/mir/internal/cli", "cmd/mir/internal/claim", "cmd/mir/internal/issuer"}},
 	{"cmd/mir/internal/assertion", []string{"internal/textfile", "internal/atomicfile", "iscc", "words", "internal/nearest", "internal/strictjson", "protocol", "discovery", "translog", "assertions", "client", "cmd/mir/internal/cli", "cmd/mir/internal/keyfile", "cmd/mir/internal/keysource", "cmd/mir/internal/issuer"}},
 	{"cmd/mir/internal/cluster", []string{"protocol", "discovery", "verifier", "translog", "assertions", "gossip", "cluster", "client", "cmd/mir/internal/cli", "cmd/mir/internal/keyfile", "cmd/mir/internal/keysource"}},
-	{"cmd/mir/internal/conformance", []string{"internal/textfile", "internal/nearest", "internal/testnet", "protocol", "node", "cluster", "conformance", "cmd/mir/internal/cli"}},
+	{"cmd/mir/internal/conformance", []string{"internal/patience", "internal/textfile", "internal/nearest", "internal/testnet", "protocol", "node", "cluster", "conformance", "cmd/mir/internal/cli"}},
 	{"cmd/mir/internal/node", []string{"internal/revocation", "internal/textfile", "internal/pemfile", "internal/wait", "protocol", "translog", "store", "backup", "configs", "internal/atomicfile", "discovery", "node", "client", "cmd/mir/internal/cli"}},
 	{"cmd/mir/internal/account", []string{"internal/textfile", "internal/atomicfile", "client", "cmd/mir/internal/cli"}},
 	{"cmd/mir/internal/bench", []string{"internal/nearest", "gossip", "bench", "cmd/mir/internal/cli"}},

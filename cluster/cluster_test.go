@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mirnode/cluster"
+	"mirnode/internal/patience"
 )
 
 // standIn is a program that a cluster runs instead of a node: it reports that it is ready, and does
@@ -34,7 +35,7 @@ const untilStdinEnds = "cat > /dev/null; echo stopped"
 
 func start(t *testing.T, dir, program string, nodes int) (*cluster.Cluster, error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), patience.Scale(time.Minute))
 	defer cancel()
 	return cluster.Start(ctx, cluster.Options{Dir: dir, Nodes: nodes, Demo: "demo.test", Program: program})
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/miekg/dns"
 
 	"mirnode/cluster"
+	"mirnode/internal/patience"
 	"mirnode/protocol"
 )
 
@@ -21,7 +22,7 @@ func ask(t *testing.T, names *cluster.Names, network, name, rrtype string) *dns.
 
 func exchange(t *testing.T, names *cluster.Names, network string, question *dns.Msg) *dns.Msg {
 	t.Helper()
-	client := &dns.Client{Net: network, Timeout: 5 * time.Second}
+	client := &dns.Client{Net: network, Timeout: patience.Scale(5 * time.Second)}
 	answer, _, err := client.Exchange(question, names.DNS().String())
 	if err != nil {
 		t.Fatalf("%s: %v", question.Question[0].Name, err)

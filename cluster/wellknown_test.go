@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"mirnode/cluster"
+	"mirnode/internal/patience"
 	"mirnode/protocol"
 )
 
@@ -36,7 +37,7 @@ func browser(t *testing.T, names *cluster.Names, now func() time.Time) *http.Cli
 		},
 	}
 	stay := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
-	return &http.Client{Transport: transport, Timeout: 5 * time.Second, CheckRedirect: stay}
+	return &http.Client{Transport: transport, Timeout: patience.Scale(5 * time.Second), CheckRedirect: stay}
 }
 
 func get(t *testing.T, client *http.Client, url string) (*http.Response, string) {

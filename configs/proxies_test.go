@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/patience"
 	"mirnode/internal/wait"
 )
 
@@ -44,7 +45,7 @@ func logOfAnOutage(t *testing.T, dir, settings, program string, args ...string) 
 	if err := os.WriteFile(filepath.Join(dir, "settings"), []byte(settings), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+	ctx, stop := context.WithTimeout(t.Context(), patience.Scale(time.Minute))
 	defer stop()
 	var output bytes.Buffer
 	t.Setenv("PATH", os.Getenv("PATH")+":/usr/sbin")

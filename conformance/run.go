@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"mirnode/conformance/cases"
+	"mirnode/internal/patience"
 )
 
 // The bounds of a run.
@@ -68,7 +69,7 @@ func Run(ctx context.Context, o Options) (*Result, error) {
 		return nil, errors.New("conformance: neither a case nor a run can have less than no time")
 	}
 	o.Parallel = cmp.Or(o.Parallel, DefaultParallel)
-	o.CaseTimeout = cmp.Or(o.CaseTimeout, DefaultCaseTimeout)
+	o.CaseTimeout = cmp.Or(o.CaseTimeout, patience.Scale(DefaultCaseTimeout))
 	o.Timeout = cmp.Or(o.Timeout, DefaultTimeout)
 	if o.Now == nil {
 		o.Now = time.Now

@@ -11,6 +11,7 @@ import (
 
 	"mirnode/discovery"
 	"mirnode/internal/dnstest"
+	"mirnode/internal/patience"
 	"mirnode/protocol"
 )
 
@@ -33,7 +34,7 @@ func TestRealServers(t *testing.T) {
 	for _, resolver := range []string{"udp://" + unbound.Address(), "tcp://" + unbound.Address(), "tls://" + unbound.TLSAddress() + "#" + unbound.ServerName} {
 		d := w.discoverer(t, func(c *discovery.Config) {
 			c.Resolvers = []string{resolver}
-			c.DNSTryTimeout, c.DNSTimeout, c.Timeout = 10*time.Second, 20*time.Second, 20*time.Second
+			c.DNSTryTimeout, c.DNSTimeout, c.Timeout = patience.Scale(10*time.Second), patience.Scale(20*time.Second), patience.Scale(20*time.Second)
 		})
 		for _, c := range []struct {
 			domain, want string

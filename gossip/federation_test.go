@@ -10,6 +10,7 @@ import (
 	"mirnode/gossip"
 	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
+	"mirnode/internal/patience"
 )
 
 var three = []string{"node1.test", "node2.test", "node3.test"}
@@ -169,7 +170,7 @@ func TestOwnObservations(t *testing.T) {
 		if got != "shop.test 00" {
 			t.Errorf("verified %s", got)
 		}
-	case <-time.After(10 * time.Second):
+	case <-time.After(patience.Scale(10 * time.Second)):
 		t.Error("nothing was verified")
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"mirnode/gossip"
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
+	"mirnode/internal/patience"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"
@@ -158,7 +159,7 @@ func TestFullNodes(t *testing.T) {
 // holds waits until the node serves a claim.
 func (r *fullNode) holds(t *testing.T, c *protocol.Claim) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), patience.Scale(30*time.Second))
 	defer cancel()
 	look := time.NewTicker(2 * time.Millisecond)
 	defer look.Stop()

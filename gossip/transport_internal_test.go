@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/memberlist"
+
+	"mirnode/internal/patience"
 )
 
 var loopback = netip.MustParsePrefix("127.0.0.0/16")
@@ -204,7 +206,7 @@ func TestShutdownWithNobodyListening(t *testing.T) {
 			if err != nil {
 				t.Error(err)
 			}
-		case <-time.After(10 * time.Second):
+		case <-time.After(patience.Scale(10 * time.Second)):
 			t.Fatal("the transport does not shut down while a packet waits")
 		}
 		_ = packets.Close()

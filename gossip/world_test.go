@@ -33,6 +33,7 @@ import (
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
+	"mirnode/internal/patience"
 	"mirnode/internal/strictjson"
 	"mirnode/protocol"
 	"mirnode/verifier"
@@ -334,7 +335,7 @@ func (m *fakeMirror) Confirm(_ context.Context, _ protocol.Origin, alone bool) e
 // await fails the test if done is not closed in time.
 func await(t *testing.T, what string, done <-chan struct{}) {
 	t.Helper()
-	timer := time.NewTimer(30 * time.Second)
+	timer := time.NewTimer(patience.Scale(30 * time.Second))
 	defer timer.Stop()
 	select {
 	case <-done:

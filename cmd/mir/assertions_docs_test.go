@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"mirnode/internal/patience"
 )
 
 // TestAssertionsPage runs docs/assertions.md from top to bottom: its shell commands in one shell,
@@ -34,7 +36,7 @@ func TestAssertionsPage(t *testing.T) {
 		script.WriteString(block[1])
 	}
 	// a look-up that never succeeds is asked for again and again
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), patience.Scale(2*time.Minute))
 	defer cancel()
 	shell := exec.CommandContext(ctx, "bash", "-eu", "-c", "trap 'kill %1; wait %1' EXIT\n"+script.String())
 	shell.Dir = dir

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"mirnode/internal/patience"
 )
 
 // claimsPage returns docs/claims.md, and a folder with its programs under the names that the page
@@ -60,7 +62,7 @@ func TestClaimsPage(t *testing.T) {
 // runPage runs the commands of a page that starts a cluster first, and returns their output.
 func runPage(t *testing.T, dir, script string) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), patience.Scale(2*time.Minute))
 	defer cancel()
 	shell := exec.CommandContext(ctx, "bash", "-eu", "-o", "pipefail", "-c", "trap 'kill %1; wait %1' EXIT\n"+script)
 	shell.Dir, shell.Env = dir, asUser(t, dir)

@@ -23,6 +23,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 
 	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/internal/patience"
 	"mirnode/protocol"
 )
 
@@ -118,7 +119,7 @@ func (c *composed) mount(volumes []types.ServiceVolumeConfig) {
 func (c *composed) awaitHealth(service string) {
 	c.t.Helper()
 	check := c.project.Services[service].HealthCheck.Test[2:]
-	deadline := time.Now().Add(30 * time.Second)
+	deadline := time.Now().Add(patience.Scale(30 * time.Second))
 	for {
 		out, err := c.command(service, check...).CombinedOutput()
 		if err == nil {
@@ -143,7 +144,7 @@ func (c *composed) client() *http.Client {
 		return new(net.Dialer).DialContext(ctx, network, c.prefix+"1"+address[len("node"):len("node1")]+":8443")
 	}}
 	c.t.Cleanup(transport.CloseIdleConnections)
-	return &http.Client{Transport: transport, Timeout: 10 * time.Second}
+	return &http.Client{Transport: transport, Timeout: patience.Scale(10 * time.Second)}
 }
 
 func (c *composed) get(client *http.Client, url string) (int, []byte) {
@@ -221,7 +222,7 @@ func composeRuns(t *testing.T, program string) {
 		t.Fatalf("%s %+v %v", answer.Status, accepted, err)
 	}
 	for _, name := range []string{"node2", "node3"} {
-		deadline := time.Now().Add(30 * time.Second)
+		deadline := time.Now().Add(patience.Scale(30 * time.Second))
 		for {
 			status, body := c.get(client, "https://"+name+".test:8443/claims/"+accepted.ClaimID)
 			if status == http.StatusOK {

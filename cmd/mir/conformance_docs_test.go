@@ -13,6 +13,7 @@ import (
 
 	"mirnode/conformance/cases"
 	"mirnode/conformance/scenario"
+	"mirnode/internal/patience"
 )
 
 // TestConformancePage runs the shell commands of docs/conformance.md in one shell, from top to
@@ -45,7 +46,7 @@ func TestConformancePage(t *testing.T) {
 		script.WriteString(block[1])
 	}
 	// a node that never comes up is waited for again and again
-	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), patience.Scale(3*time.Minute))
 	defer cancel()
 	shell := exec.CommandContext(ctx, "bash", "-eu", "-o", "pipefail", "-c", script.String())
 	shell.Dir, shell.Env, shell.WaitDelay = dir, asUser(t, dir), time.Minute

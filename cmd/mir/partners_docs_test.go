@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"mirnode/internal/patience"
 )
 
 // TestPartnersPage runs the commands of docs/partners.md from top to bottom in one shell.
@@ -52,7 +54,7 @@ func runClusterPage(t *testing.T, dir, page string, printed ...string) {
 	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(page, -1) {
 		script += block[1]
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), patience.Scale(3*time.Minute))
 	defer cancel()
 	shell := exec.CommandContext(ctx, "bash", "-eu", "-c", script)
 	shell.Dir = dir

@@ -21,6 +21,7 @@ import (
 	"mirnode/cmd/mir/internal/encodingtest"
 	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/clustertest"
+	"mirnode/internal/patience"
 	"mirnode/protocol"
 )
 
@@ -63,6 +64,7 @@ func TestScripts(t *testing.T) {
 			docs, failed := filepath.Abs(filepath.Join("..", "..", "docs"))
 			err = errors.Join(err, failed)
 			env.Setenv("DOCS", docs)
+			env.Setenv(patience.Variable, os.Getenv(patience.Variable))
 			// the program notes there which identities are the user's own
 			home := filepath.Join(env.WorkDir, ".home")
 			for _, name := range []string{"HOME", "AppData"} {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirnode/conformance/logread"
+	"mirnode/internal/patience"
 	"mirnode/internal/wait"
 )
 
@@ -43,7 +44,7 @@ func (r *run) ask(ctx context.Context, method, url string, body []byte) (int, []
 // get requests a path from a node, and waits and repeats after a 429.
 func (r *run) get(ctx context.Context, i int, path string) (int, []byte, error) {
 	for {
-		asking, cancel := context.WithTimeout(ctx, requestTimeout)
+		asking, cancel := context.WithTimeout(ctx, patience.Scale(requestTimeout))
 		status, answer, header, err := r.ask(asking, http.MethodGet, r.Nodes[i].URL+path, nil)
 		cancel()
 		if err != nil || status != http.StatusTooManyRequests {

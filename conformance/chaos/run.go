@@ -10,6 +10,7 @@ import (
 
 	"mirnode/conformance"
 	"mirnode/conformance/logread"
+	"mirnode/internal/patience"
 	"mirnode/internal/wait"
 )
 
@@ -73,7 +74,7 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 		o.Now = time.Now
 	}
 	if o.Quiet == 0 {
-		o.Quiet = DefaultQuiet
+		o.Quiet = patience.Scale(DefaultQuiet)
 	}
 	r := &run{Options: o, nodes: make([]node, len(o.Nodes))}
 	if err := r.begin(ctx); err != nil {
@@ -226,7 +227,7 @@ func (r *run) events(ctx context.Context) {
 
 // do executes one event.
 func (r *run) do(ctx context.Context, e Event) error {
-	ctx, cancel := context.WithTimeout(ctx, faultTimeout)
+	ctx, cancel := context.WithTimeout(ctx, patience.Scale(faultTimeout))
 	defer cancel()
 	switch e.Do {
 	case Kill, Stop:
@@ -287,7 +288,7 @@ func (r *run) misbehave(ctx context.Context, e Event) error {
 // restore undoes all faults, also if an event failed or the run was interrupted. It has a timeout
 // of its own.
 func (r *run) restore() {
-	ctx, cancel := context.WithTimeout(context.Background(), faultTimeout*time.Duration(1+len(r.Nodes)))
+	ctx, cancel := context.WithTimeout(context.Background(), patience.Scale(faultTimeout)*time.Duration(1+len(r.Nodes)))
 	defer cancel()
 	r.reportf("all faults are ended")
 	failed := []error{r.Faults.Heal(ctx)}

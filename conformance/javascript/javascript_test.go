@@ -18,6 +18,7 @@ import (
 	"mirnode/conformance/cases"
 	"mirnode/conformance/program"
 	"mirnode/conformance/vectors"
+	"mirnode/internal/patience"
 )
 
 // traps are the mistakes that verifier.mjs makes on request, with the cases that reveal them.
@@ -115,7 +116,7 @@ func run(t *testing.T, command string, chosen func(*cases.Case) bool) []string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	target, err := program.NewVerifier(command, program.Options{Timeout: time.Minute}) // the machine may be busy
+	target, err := program.NewVerifier(command, program.Options{Timeout: patience.Scale(time.Minute)}) // the machine may be busy
 	if err != nil {
 		t.Fatal(err)
 	}

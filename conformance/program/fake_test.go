@@ -22,6 +22,7 @@ import (
 
 	"mirnode/conformance/cases"
 	"mirnode/conformance/program"
+	"mirnode/internal/patience"
 	"mirnode/protocol"
 )
 
@@ -154,7 +155,7 @@ func suite(pipe string) error {
 	if err != nil {
 		return err
 	}
-	v, err := program.NewVerifier("'"+self+"' fake hold '"+pipe+"'", program.Options{Timeout: time.Minute})
+	v, err := program.NewVerifier("'"+self+"' fake hold '"+pipe+"'", program.Options{Timeout: patience.Scale(time.Minute)})
 	if err != nil {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"mirnode/conformance/program"
+	"mirnode/internal/patience"
 )
 
 // aPipe makes and opens a named pipe. Reading from it ends once keep is closed and no other process
@@ -29,7 +30,7 @@ func aPipe(t *testing.T) (path string, pipe, keep *os.File) {
 	t.Cleanup(func() { _ = pipe.Close() })
 	keep, keepErr := os.OpenFile(path, os.O_WRONLY, 0)
 	// otherwise a failure takes a minute
-	if err := errors.Join(keepErr, pipe.SetReadDeadline(time.Now().Add(20*time.Second))); err != nil {
+	if err := errors.Join(keepErr, pipe.SetReadDeadline(time.Now().Add(patience.Scale(20*time.Second)))); err != nil {
 		t.Fatal(err)
 	}
 	return path, pipe, keep

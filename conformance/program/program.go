@@ -57,6 +57,7 @@ import (
 	"time"
 
 	"mirnode/conformance/cases"
+	"mirnode/internal/patience"
 )
 
 const (
@@ -95,7 +96,7 @@ func newCommand(line, placeholder string, o Options) (*command, error) {
 		placeholder != "" {
 		words = append(words, placeholder)
 	}
-	return &command{words, placeholder, cmp.Or(o.Timeout, DefaultTimeout)}, findProgram(words[0])
+	return &command{words, placeholder, cmp.Or(o.Timeout, patience.Scale(DefaultTimeout))}, findProgram(words[0])
 }
 
 // result is the result of one run.

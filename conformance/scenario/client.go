@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"mirnode/conformance/cases"
+	"mirnode/internal/patience"
 	"mirnode/internal/wait"
 )
 
@@ -65,12 +66,12 @@ func (c *clients) from(address netip.Addr) *http.Client {
 			break
 		}
 	}
-	dialer := &net.Dialer{Timeout: requestTimeout}
+	dialer := &net.Dialer{Timeout: patience.Scale(requestTimeout)}
 	if address.IsValid() {
 		dialer.LocalAddr = net.TCPAddrFromAddrPort(netip.AddrPortFrom(address, 0))
 	}
 	made := &http.Client{
-		Timeout:       requestTimeout,
+		Timeout:       patience.Scale(requestTimeout),
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		Transport: &http.Transport{
 			DialContext:            dialer.DialContext,

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"mirnode/internal/patience"
 )
 
 // restoreTimeout bounds the time to undo a case's faults.
@@ -93,7 +95,7 @@ func (p *play) noteRestored(err error, node int, how string) error {
 // restoreAll undoes the case's remaining faults, so that the next case finds working nodes.
 func (p *play) restoreAll() {
 	// the case's own context may have ended
-	ctx, cancel := context.WithTimeout(context.Background(), restoreTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), patience.Scale(restoreTimeout))
 	defer cancel()
 	var failed error
 	for _, b := range slices.Backward(p.broken) {

@@ -19,6 +19,7 @@ import (
 
 	"mirnode/conformance/cases"
 	"mirnode/conformance/scenario"
+	"mirnode/internal/patience"
 )
 
 // issuerServer is the part of a node that creates issuers, and records other requests. Each challenge is
@@ -114,7 +115,7 @@ func play(t *testing.T, w *scenario.World, steps ...string) cases.Finding {
 	if err := scenario.Check(c); err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second) // far more than any of these needs
+	ctx, cancel := context.WithTimeout(t.Context(), patience.Scale(20*time.Second)) // far more than any of these needs
 	defer cancel()
 	return w.Play(ctx, c)
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mirnode/conformance/cases"
+	"mirnode/internal/patience"
 	"mirnode/internal/wait"
 )
 
@@ -78,6 +79,7 @@ func (p *play) within(ctx context.Context, s step) error {
 	if err != nil {
 		return err
 	}
+	limit = patience.Scale(limit)
 	started := time.Now() // real time, whatever the World's clock is
 	offset := p.exchanges.offset()
 	for tries, pause := 1, firstPause; ; tries, pause = tries+1, min(2*pause, maxPause) {

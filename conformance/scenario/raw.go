@@ -15,6 +15,7 @@ import (
 	"sync"
 	"time"
 
+	"mirnode/internal/patience"
 	"mirnode/internal/wait"
 )
 
@@ -185,7 +186,7 @@ func (p *play) askOnce(ctx context.Context, from, at string, within time.Duratio
 // alive sends the node a plain request. The client may be limited by now, so a 429 counts as an
 // answer.
 func (p *play) alive(ctx context.Context, node NodeAddress, from string) error {
-	ctx, cancel := context.WithTimeout(ctx, aliveTime)
+	ctx, cancel := context.WithTimeout(ctx, patience.Scale(aliveTime))
 	defer cancel()
 	for {
 		offset := p.exchanges.offset()

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"net"
 	"time"
+
+	"mirnode/internal/patience"
 )
 
 // lookUpTime bounds one DNS question.
@@ -22,7 +24,7 @@ func lookUpTexts(ctx context.Context, p *play, args *textsArgs) error {
 	if p.world.Names == nil {
 		return fmt.Errorf("%w: the case lacks \"names\" under needs", errSteps)
 	}
-	ctx, cancel := context.WithTimeout(ctx, lookUpTime)
+	ctx, cancel := context.WithTimeout(ctx, patience.Scale(lookUpTime))
 	defer cancel()
 	resolver := net.Resolver{PreferGo: true, Dial: func(ctx context.Context, network, _ string) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, network, p.world.Names.DNS().String())

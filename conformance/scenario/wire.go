@@ -16,6 +16,7 @@ import (
 	"strings"
 	"time"
 
+	"mirnode/internal/patience"
 	"mirnode/internal/wait"
 )
 
@@ -101,7 +102,7 @@ type wireResult struct {
 func (w *wire) run(ctx context.Context) (*wireResult, error) {
 	ctx, cancel := context.WithTimeout(ctx, w.limit)
 	defer cancel()
-	dialer := net.Dialer{Timeout: dialTime}
+	dialer := net.Dialer{Timeout: patience.Scale(dialTime)}
 	if w.from.IsValid() {
 		dialer.LocalAddr = &net.TCPAddr{IP: w.from.AsSlice()}
 	}

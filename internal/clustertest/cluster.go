@@ -15,13 +15,14 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/patience"
 	"mirnode/protocol"
 )
 
-const (
-	// Patience is how long a test waits for what must come. It measures nothing: machines are slow.
-	Patience = time.Minute
+// Patience is how long a test waits for what must come. It measures nothing: machines are slow.
+var Patience = patience.Scale(time.Minute)
 
+const (
 	pollEvery = 30 * time.Millisecond // the pause between two looks of Await
 	logTail   = 4 << 10               // bytes of a node's log that a failed test prints
 )

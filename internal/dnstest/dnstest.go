@@ -16,6 +16,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"mirnode/internal/patience"
 )
 
 const (
@@ -131,7 +133,7 @@ func launch(ready, path string, arguments ...string) (*daemon, error) {
 		}
 		_ = cmd.Wait() // it was stopped, or its log has the error
 	}()
-	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), patience.Scale(startTimeout))
 	defer cancel()
 	select {
 	case <-up:
@@ -152,7 +154,7 @@ func (d *daemon) text() string {
 
 func (d *daemon) stop(t testing.TB) {
 	_ = d.cmd.Process.Signal(syscall.SIGTERM) // it may have exited already
-	timer := time.NewTimer(stopTimeout)
+	timer := time.NewTimer(patience.Scale(stopTimeout))
 	defer timer.Stop()
 	select {
 	case <-d.exited:

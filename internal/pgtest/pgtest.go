@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/patience"
 	"mirnode/internal/wait"
 )
 
@@ -95,7 +96,7 @@ func (p *Pair) Set(name, value string) {
 func (p *Pair) Await(condition string) {
 	p.t.Helper()
 	var out []byte
-	for end := time.Now().Add(time.Minute); string(out) != "t\n"; {
+	for end := time.Now().Add(patience.Scale(time.Minute)); string(out) != "t\n"; {
 		if !wait.For(p.t.Context(), 20*time.Millisecond) || time.Now().After(end) {
 			p.t.Fatalf("%s: %s", condition, out)
 		}

@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"mirnode/internal/patience"
 	"mirnode/internal/wait"
 )
 
@@ -79,7 +80,7 @@ default_pool_size = 60
 		program = "/usr/sbin/pgbouncer" // not in the PATH of Debian's ordinary users
 	}
 	p.background(p.command(program, file))
-	for end := time.Now().Add(time.Minute); ; {
+	for end := time.Now().Add(patience.Scale(time.Minute)); ; {
 		conn, err := new(net.Dialer).DialContext(p.t.Context(), "unix", filepath.Join(dir, ".s.PGSQL.6432"))
 		if err == nil {
 			p.must(conn.Close())

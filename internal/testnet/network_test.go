@@ -18,6 +18,7 @@ import (
 
 	"github.com/miekg/dns"
 
+	"mirnode/internal/patience"
 	"mirnode/internal/testnet"
 )
 
@@ -46,7 +47,7 @@ func publish(t *testing.T, n *testnet.Network, name string, d testnet.Domain) {
 func ask(t *testing.T, n *testnet.Network, network, name string, rrtype uint16) (*dns.Msg, error) {
 	t.Helper()
 	question := new(dns.Msg).SetQuestion(dns.Fqdn(name), rrtype)
-	answer, _, err := (&dns.Client{Net: network, Timeout: 2 * time.Second}).ExchangeContext(t.Context(), question, n.DNS().String())
+	answer, _, err := (&dns.Client{Net: network, Timeout: patience.Scale(2 * time.Second)}).ExchangeContext(t.Context(), question, n.DNS().String())
 	return answer, err
 }
 
@@ -73,7 +74,7 @@ func browser(t *testing.T, n *testnet.Network, trusted ...*testnet.Network) *htt
 			return new(net.Dialer).DialContext(ctx, network, n.HTTPS().String())
 		}}
 	t.Cleanup(transport.CloseIdleConnections)
-	return &http.Client{Transport: transport, Timeout: 5 * time.Second, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	return &http.Client{Transport: transport, Timeout: patience.Scale(5 * time.Second), CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 }
 
 func get(t *testing.T, client *http.Client, url string) (*http.Response, string, error) {

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"crypto/tls"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -74,6 +75,7 @@ func runScripts(t *testing.T, pattern string, o cluster.Options) {
 			run := exec.CommandContext(t.Context(), "node", "--test", "--test-reporter=spec", script)
 			run.Env = append(os.Environ(), "SITE="+cmp.Or(c.Node(0).AccountsURL, c.Node(0).URL), "MAILS="+mails, "PICTURES="+pictures,
 				"RECEIVER="+receiver(t, c), "PROGRAM="+program, "CLUSTER="+c.State().Dir, "FILES="+t.TempDir(), "OTHER_NODE="+c.Node(o.Nodes-1).URL)
+			run.Env = append(run.Env, fmt.Sprint("PATIENCE_MS=", clustertest.Patience.Milliseconds()))
 			state := c.State()
 			for _, setting := range state.Environment() {
 				run.Env = append(run.Env, setting[0]+"="+setting[1])

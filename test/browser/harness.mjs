@@ -22,6 +22,8 @@ export const otherNode = setting("OTHER_NODE");
 const mailFolder = setting("MAILS");
 export const pictureFolder = setting("PICTURES");
 
+export const patience = Number(setting("PATIENCE_MS")); // how long to wait for what must come
+
 export const files = setting("FILES"); // the script's own folder
 
 /** Runs the program there, against the cluster, and returns what it prints. @param {...string} args */
@@ -59,7 +61,7 @@ after(() => assert.deepEqual(faults, []));
  */
 export async function newBrowser(options) {
   const context = await browser.newContext({ baseURL: site, ...options });
-  context.setDefaultTimeout(60_000);
+  context.setDefaultTimeout(patience);
   context.on("weberror", (error) => faults.push(String(error.error())));
   context.on("console", (message) => {
     // The browser notes each answer that is a refusal, which are what some tests want.
@@ -115,7 +117,7 @@ const read = new Set();
 /** Waits for the next mail to an address, and returns its text. @param {string} to */
 export async function nextMail(to) {
   const changes = new AbortController();
-  const timeout = setTimeout(() => changes.abort(new Error(`no mail came to ${to}`)), 60_000);
+  const timeout = setTimeout(() => changes.abort(new Error(`no mail came to ${to}`)), patience);
   const watcher = watch(mailFolder);
   try {
     for (;;) {

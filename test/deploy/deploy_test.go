@@ -14,13 +14,14 @@ import (
 	"time"
 
 	"mirnode/internal/clustertest"
+	"mirnode/internal/patience"
 )
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Tests{M: m}.Run()) }
 
 func run(t *testing.T, program string, args ...string) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 9*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), patience.Scale(9*time.Minute))
 	defer cancel()
 	command := exec.CommandContext(ctx, program, args...)
 	command.Cancel, command.WaitDelay = func() error { return command.Process.Signal(syscall.SIGTERM) }, 20*time.Second

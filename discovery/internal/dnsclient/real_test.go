@@ -14,6 +14,7 @@ import (
 
 	"mirnode/discovery/internal/dnsclient"
 	"mirnode/internal/dnstest"
+	"mirnode/internal/patience"
 	"mirnode/internal/tlstest"
 )
 
@@ -74,7 +75,7 @@ func startServers(t *testing.T) servers {
 
 func (w servers) client(t *testing.T, resolvers ...string) *dnsclient.Client {
 	t.Helper()
-	c, err := dnsclient.New(dnsclient.Options{Resolvers: resolvers, Roots: w.ca.Pool(), TryTimeout: 10 * time.Second, Timeout: 20 * time.Second})
+	c, err := dnsclient.New(dnsclient.Options{Resolvers: resolvers, Roots: w.ca.Pool(), TryTimeout: patience.Scale(10 * time.Second), Timeout: patience.Scale(20 * time.Second)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync, truncateSync } from "node:fs";
 import { test } from "node:test";
 import { gzipSync } from "node:zlib";
-import { enter, files, look, see, tabTo } from "../harness.mjs";
+import { enter, files, look, patience, see, tabTo } from "../harness.mjs";
 import { choose, file, open, photo, replaced, showsAsText, strange, unknown } from "./records.mjs";
 
 test("a reader looks up files, and verifies one", async (t) => {
@@ -54,7 +54,7 @@ test("a dropped file of 1 GiB does not fill the memory", async (t) => {
   const session = await page.context().newCDPSession(page), data = { items: [], files: [files, large.path], dragOperationsMask: 1 };
   for (const type of ["dragEnter", "dragOver", "drop"]) await session.send("Input.dispatchDragEvent", { type, x: 600, y: 400, data });
   await page.locator("progress:not([value='0'])").waitFor();
-  await page.getByText("49bc20df15e412a64472421e13fe86ff1c5165e18b2afccf160d4dc19fe68a14").waitFor({ timeout: 240_000 });
+  await page.getByText("49bc20df15e412a64472421e13fe86ff1c5165e18b2afccf160d4dc19fe68a14").waitFor({ timeout: 4 * patience });
   await see(page, "If it is a folder");
   const grown = Math.max(...samples) - samples[0];
   t.diagnostic(`the browser grew by ${Math.round(grown)} MB`);

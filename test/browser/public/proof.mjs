@@ -4,12 +4,12 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { enter, files, look, mir, otherNode, pictureFolder, see } from "../harness.mjs";
+import { enter, files, look, mir, otherNode, patience, pictureFolder, see } from "../harness.mjs";
 import { choose, claim, disputed, file, open, photo, replaced, sha256, showsAsText, strange } from "./records.mjs";
 
 test("a saved proof verifies itself without a network", async (t) => {
   const page = await open(t, "/status"), path = join(files, "saved.html");
-  await page.locator(".tiles li").filter({ hasText: /cosigned\s*(\d+) of \1\b/ }).nth(1).waitFor({ timeout: 120_000 });
+  await page.locator(".tiles li").filter({ hasText: /cosigned\s*(\d+) of \1\b/ }).nth(1).waitFor({ timeout: 2 * patience });
   await page.goto(`/a/${photo.hash}`);
   const download = page.waitForEvent("download");
   await enter(page.getByRole("link", { name: "Save the proof" }));

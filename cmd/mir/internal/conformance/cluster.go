@@ -21,6 +21,7 @@ import (
 	"mirnode/conformance/cases"
 	"mirnode/conformance/peer"
 	"mirnode/conformance/scenario"
+	"mirnode/internal/patience"
 	"mirnode/internal/testnet"
 	"mirnode/node"
 )
@@ -197,7 +198,7 @@ const (
 )
 
 func awaitReady(ctx context.Context, at string) error {
-	err := await(ctx, at+"/readyz", readyTimeout, readyEvery, func(status int) bool { return status == http.StatusOK })
+	err := await(ctx, at+"/readyz", patience.Scale(readyTimeout), readyEvery, func(status int) bool { return status == http.StatusOK })
 	if err != nil {
 		return fmt.Errorf("it accepts no claims: %w", errors.Join(context.Cause(ctx), err))
 	}
