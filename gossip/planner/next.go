@@ -59,6 +59,9 @@ func (p *Planner) wake() time.Duration {
 	if len(p.polling.slots) > 0 {
 		next = min(next, p.polling.at)
 	}
+	if len(p.polling.suspects) > 0 {
+		next = min(next, p.polling.suspectAt)
+	}
 	if len(p.polling.urgent) > 0 || len(p.hintReady) > 0 {
 		next = p.now
 	}

@@ -18,22 +18,23 @@ type origin struct {
 	verified          uint64 // the largest size in a signed checkpoint that a poll returned
 	anonymousSize     uint64 // the largest size in an anonymous hint
 	sizes             [maxHolders]uint64
-	holders           [maxHolders]int32 // peers that hold sizes[n], as they said or as a pull showed; none: free
-	owner             int32             // the peer whose log it is; none: not admitted, or this node
-	source            int32             // of the pull in flight
-	puller            int32             // the owner when the pull in flight began
-	registrableDomain string            // of the source of the pull in flight
-	guessed           int32             // the neighbour that was asked last by guess
-	root              [4]byte           // at checkpointSize
-	tries             uint8             // consecutive failed pulls
-	guesses           uint8             // neighbours asked by guess for the present growth
-	late              uint8             // pulls for the present growth that were Late
-	doubts            uint8             // consecutive pulls that found less than hints had said
-	otherRoots        uint8             // consecutive polls because of a hint with another root
-	hintedBits        uint8             // bit n: only hints say what holders[n] holds
+	hintedRoots       [maxHolders][4]byte // at sizes[n], where only hints say what holders[n] holds
+	holders           [maxHolders]int32   // peers that hold sizes[n], as they said or as a pull showed; none: free
+	owner             int32               // the peer whose log it is; none: not admitted, or this node
+	source            int32               // of the pull in flight
+	puller            int32               // the owner when the pull in flight began
+	registrableDomain string              // of the source of the pull in flight
+	guessed           int32               // the peer that was asked last by guess
+	root              [4]byte             // at checkpointSize
+	tries             uint8               // consecutive failed pulls
+	guesses           uint8               // peers asked by guess since the log grew or a known source failed
+	late              uint8               // pulls for the present growth that were Late
+	doubts            uint8               // consecutive pulls that found less than hints had said
+	hintedBits        uint8               // bit n: only hints say what holders[n] holds
 	own               bool
 	frozen            bool
 	pulling           bool
+	guessing          bool          // the source of the latest pull was a guess
 	queued            bool          // is in ready
 	growing           bool          // is in grown
 	due               time.Duration // when to consider a pull; 0: none is needed
@@ -41,8 +42,6 @@ type origin struct {
 	notBefore         time.Duration // no pull before
 	spreadAt          time.Duration // when to repeat the hints about the local log because one failed; 0: never
 	lookAt            time.Duration // while hints are doubted: no pull for them before
-	otherRootAt       time.Duration // no poll for another root in a peer's hint before
-	anonymousRootAt   time.Duration // the same for anonymous hints
 }
 
 // origin returns a log's index. It adds the log if there is room.
@@ -87,18 +86,18 @@ func (p *Planner) idleOrigin() int32 {
 }
 
 // addShown records that a peer has shown that it holds so many entries.
-func (o *origin) addShown(peer int32, size uint64) { o.note(peer, size, 0) }
+func (o *origin) addShown(peer int32, size uint64) { o.note(peer, size, [4]byte{}, 0) }
 
 // addHinted records that a hint in a peer's name says so.
-func (o *origin) addHinted(peer int32, size uint64) { o.note(peer, size, 1) }
+func (o *origin) addHinted(peer int32, h Hint) { o.note(peer, h.Size, h.Root, 1) }
 
 // note implements addShown and addHinted. If all places are taken, the smallest size is replaced.
-func (o *origin) note(peer int32, size uint64, hinted uint8) {
+func (o *origin) note(peer int32, size uint64, root [4]byte, hinted uint8) {
 	slot, smallest := -1, uint64(0)
 	for i, holder := range o.holders {
 		if holder == peer {
 			if size > o.sizes[i] || size == o.sizes[i] && hinted == 0 {
-				o.set(i, peer, size, hinted)
+				o.set(i, peer, size, root, hinted)
 			}
 			return
 		}
@@ -111,12 +110,12 @@ func (o *origin) note(peer int32, size uint64, hinted uint8) {
 		}
 	}
 	if o.holders[slot] == none || smallest < size {
-		o.set(slot, peer, size, hinted)
+		o.set(slot, peer, size, root, hinted)
 	}
 }
 
-func (o *origin) set(slot int, peer int32, size uint64, hinted uint8) {
-	o.holders[slot], o.sizes[slot] = peer, size
+func (o *origin) set(slot int, peer int32, size uint64, root [4]byte, hinted uint8) {
+	o.holders[slot], o.sizes[slot], o.hintedRoots[slot] = peer, size, root
 	o.hintedBits = o.hintedBits&^(1<<slot) | hinted<<slot
 }
 
@@ -189,9 +188,6 @@ func (o *origin) want() uint64 {
 // checkpoint records a held checkpoint.
 func (o *origin) checkpoint(size uint64, root [4]byte) {
 	o.have = max(o.have, size)
-	if size > o.checkpointSize {
-		o.otherRoots = 0
-	}
 	if size >= o.checkpointSize {
 		o.checkpointSize, o.root = size, root
 	}
@@ -222,6 +218,7 @@ func (p *Planner) Grew(now time.Time, id OriginID, size uint64, root [4]byte, ow
 		return
 	}
 	o.announced = size
+	p.checkHintedRoots(o)
 	if !o.growing {
 		o.growing = true
 		p.grown = append(p.grown, i)

@@ -15,7 +15,8 @@ type peer struct {
 
 	roundTrip time.Duration // 0: unknown
 	contact   time.Duration // time of its last answer; 0: never
-	asked     time.Duration // when the poll in flight was sent
+	asked     time.Duration // when its latest poll was sent; before the first, when it was admitted
+	listed    time.Duration // when it was last asked for all logs
 
 	failures       int           // consecutive
 	until          time.Duration // backed off until then
@@ -108,10 +109,10 @@ func (p *Planner) newPeer(id PeerID) int32 {
 	if n := len(p.freePeers); n > 0 {
 		i, p.freePeers = p.freePeers[n-1], p.freePeers[:n-1]
 		queued, urgent := p.peers[i].queued, p.peers[i].urgent // its index may still be in these queues
-		p.peers[i] = peer{id: id, queued: queued, urgent: urgent}
+		p.peers[i] = peer{id: id, asked: p.now, queued: queued, urgent: urgent}
 	} else {
 		i = int32(len(p.peers))
-		p.peers = append(p.peers, peer{id: id})
+		p.peers = append(p.peers, peer{id: id, asked: p.now})
 	}
 	p.peerIndex[id] = i
 	return i
@@ -187,9 +188,15 @@ func (p *Planner) measure(i int32, took time.Duration) {
 // answered records that a peer answered.
 func (p *Planner) answered(i int32) {
 	peer := &p.peers[i]
+	back := peer.failures > 0
 	peer.failures, peer.until, peer.contact = 0, 0, p.now
 	if peer.silent {
 		peer.silent, peer.pullAfter = false, 0
+	}
+	if back { // its logs may be waiting for the end of its backoff
+		for _, o := range peer.origins {
+			p.consider(o)
+		}
 	}
 	if p.failuresInRow >= offlineAfter {
 		p.reconnected()

@@ -27,6 +27,12 @@
 // round trips, others are random. Polls alone suffice for all nodes to converge. Once all logs are
 // equal, only polls remain.
 //
+// # Forks
+//
+// Two nodes compare their mirrors when one polls the other. Neither hints nor chance decide whether
+// that happens: polls go round all peers, and from time to time a poll asks for all checkpoints
+// again. A hint with another root than the mirror's only makes the poll of its sender come sooner.
+//
 // A Planner is not safe for concurrent use.
 package planner
 

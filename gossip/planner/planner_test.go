@@ -67,7 +67,10 @@ func (p *harness) pass(d time.Duration) (all []planner.Action) {
 	p.t.Helper()
 	end := p.now.Add(d)
 	for range 10_000 {
-		all = append(all, p.next()...)
+		if actions := p.next(); len(actions) > 0 {
+			all = append(all, actions...)
+			continue // the answers may have made more actions due
+		}
 		_, wake := p.Next(p.now)
 		if wake.After(end) {
 			p.now = end

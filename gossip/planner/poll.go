@@ -12,9 +12,14 @@ const LogsPage = 256
 const (
 	soonWithin = 200 * time.Millisecond // bound on the time to the first poll after a start or an outage
 	soonStep   = 250 * time.Millisecond // interval of the other polls of that round
-	// polls after which one of the polled peers is replaced by a random one
-	rotateMost = 24
-	maxUrgent  = 64 // bound on peers that wait to be polled out of turn
+	// The round moves on by one peer after one poll for every rotateShare peers, and after rotateMost
+	// polls at the latest: in a large network, the first answer of a peer is long.
+	rotateShare, rotateMost = 48, 16
+	// a peer is asked for all logs again after this many times Options.PollEvery
+	relistAfter = 60
+	// minimum time between polls of peers whose hints had another root
+	suspectEvery = 500 * time.Millisecond
+	maxUrgent    = 64 // bound on peers that wait to be polled out of turn
 	// consecutive failures, over all peers, from which on this node counts as offline
 	offlineAfter = 3
 	// minimum time between polls that hints cause from backed-off peers
@@ -22,8 +27,9 @@ const (
 )
 
 // pollPlan says who is polled next and when. Few peers are polled regularly, so that their cursors
-// stay fresh and answers short. They are replaced from time to time, so that no peer that hides
-// data is polled for good.
+// stay fresh and answers short. The first of them stays while it answers, so that news arrives
+// even if most peers are down. The other slots go round all peers, so that no peer can hide data
+// or a fork by never being asked.
 type pollPlan struct {
 	at      time.Duration
 	slots   []int32 // the peers that are polled in turn
@@ -32,12 +38,16 @@ type pollPlan struct {
 	quick   int // polls that still follow at soonStep
 	urgent  []int32
 	probeAt time.Duration
+
+	suspects  []int32       // peers whose hints had another root, each once, oldest first
+	suspectAt time.Duration // none of them is polled before
 }
 
 // planPolls updates the polled peers to the admitted ones. With new peers, polls follow soon.
 func (p *Planner) planPolls(fresh bool) {
 	plan := &p.polling
-	plan.slots = slices.DeleteFunc(plan.slots, func(i int32) bool { return p.peers[i].gone || !p.isLive(i) })
+	gone := func(i int32) bool { return p.peers[i].gone || !p.isLive(i) }
+	plan.slots, plan.suspects = slices.DeleteFunc(plan.slots, gone), slices.DeleteFunc(plan.suspects, gone)
 	for len(plan.slots) < min(p.o.PollPeers, len(p.live)) {
 		if i := p.live[p.random.IntN(len(p.live))]; !slices.Contains(plan.slots, i) {
 			plan.slots = append(plan.slots, i)
@@ -69,6 +79,32 @@ func (p *Planner) pollSoon(i int32) {
 		p.polling.urgent = append(p.polling.urgent, i)
 	}
 }
+
+// suspect queues a poll of a peer after a hint with another root than ours at the same size: the
+// hint is false, or there is a fork. Its sender is not authenticated, so that no peer is distrusted
+// for it, and all such polls share a rate.
+func (p *Planner) suspect(i int32) {
+	if plan := &p.polling; !slices.Contains(plan.suspects, i) {
+		plan.suspects = append(plan.suspects, i)
+	}
+}
+
+// pollSuspect polls the first suspect that can be asked, if the rate allows. A poll that is in
+// flight does not count, since its answer may be older than the hint.
+func (p *Planner) pollSuspect() {
+	plan := &p.polling
+	if len(plan.suspects) == 0 || p.now < plan.suspectAt {
+		return
+	}
+	plan.suspectAt = p.now + suspectEvery
+	if n := slices.IndexFunc(plan.suspects, p.pollable); n >= 0 {
+		p.poll(plan.suspects[n])
+		plan.suspects = slices.Delete(plan.suspects, n, n+1)
+	}
+}
+
+// pollable reports whether a peer is neither backed off nor being polled.
+func (p *Planner) pollable(i int32) bool { return p.peers[i].until <= p.now && !p.peers[i].polling }
 
 // probeSoon is called when a backed-off peer sends hints, or with none when anybody does while this
 // node counts as offline. It polls that peer, or a random one, to learn whether it can be reached.
@@ -115,6 +151,7 @@ func (p *Planner) startPolls() {
 		}
 	}
 	plan.urgent = plan.urgent[:0]
+	p.pollSuspect()
 	if len(plan.slots) == 0 || p.now < plan.at {
 		return
 	}
@@ -134,10 +171,11 @@ func (p *Planner) startPolls() {
 func (p *Planner) pollTarget() int32 {
 	plan := &p.polling
 	slot := &plan.slots[plan.next]
-	// rarely in large networks, where a new peer's first answer is long
-	if plan.count++; plan.count >= min(rotateMost, max(len(plan.slots), len(p.live)/32)) {
-		plan.count = 0
-		p.replacePolled(slot)
+	if steady := plan.next == 0 && len(plan.slots) > 1; !steady {
+		if plan.count++; plan.count >= min(rotateMost, len(p.live)/rotateShare) {
+			plan.count = 0
+			p.replacePolled(slot)
+		}
 	}
 	if p.peers[*slot].until > p.now {
 		p.replacePolled(slot)
@@ -148,26 +186,32 @@ func (p *Planner) pollTarget() int32 {
 	return *slot
 }
 
-// replacePolled replaces a polled peer by a random one that is neither polled nor backed off, if a
-// few draws find one.
+// replacePolled replaces a polled peer by the one that has waited longest for a poll, of those that
+// can be asked. The search begins at a random peer, so that nodes go round in different orders.
 func (p *Planner) replacePolled(slot *int32) {
-	for range 8 {
-		i := p.live[p.random.IntN(len(p.live))]
-		if p.peers[i].until <= p.now && !slices.Contains(p.polling.slots, i) {
-			*slot = i
-			return
+	next, from := none, p.random.IntN(len(p.live))
+	for n := range p.live {
+		i := p.live[(from+n)%len(p.live)]
+		if (next == none || p.peers[i].asked < p.peers[next].asked) && p.pollable(i) &&
+			!slices.Contains(p.polling.slots, i) {
+			next = i
 		}
+	}
+	if next != none {
+		*slot = next
 	}
 }
 
-// poll adds a Poll, unless one of that peer is in flight.
+// poll adds a Poll, unless one of that peer is in flight. From time to time it drops the cursor,
+// behind which a peer shows a checkpoint only once: the checkpoint may have come when its log was
+// not admitted yet, or when the mirror was too short to compare it.
 func (p *Planner) poll(i int32) {
 	peer := &p.peers[i]
 	if peer.polling {
 		return
 	}
-	if peer.rewind {
-		peer.since, peer.rewind = "", false
+	if peer.rewind || peer.since == "" || (p.now-peer.listed)/relistAfter >= p.o.PollEvery {
+		peer.since, peer.rewind, peer.listed = "", false, p.now
 	}
 	peer.polling, peer.asked = true, p.now
 	p.actions = append(p.actions, Poll{Peer: peer.id, Since: peer.since})

@@ -12,7 +12,7 @@ const (
 	leastPatience = 300 * time.Millisecond
 	lateFor       = 5 * time.Second // how long other sources are preferred to one that was Late
 	maxLate       = 2               // pulls for one growth that are given up early; the next waits as long as it takes
-	maxGuesses    = 3               // bound on near neighbours asked without knowing that they hold the growth
+	maxGuesses    = 3               // bound on peers asked in a row without knowing that they hold the growth
 	localPause    = time.Second     // after Local, and after an answer without new entries
 	// maximum pause between rounds of tries for entries that a checkpoint proves to exist
 	retryMax = time.Minute
@@ -109,10 +109,10 @@ func (p *Planner) startPulls() {
 		}
 		looks++
 		source, later := p.pick(o)
-		if len(p.live) > p.o.Neighbours && (source == none || p.cost(source) > p.reach()) {
-			if likely := p.guess(o); likely != none {
-				source = likely
-			}
+		likely := p.guess(o, source, later == 0)
+		if o.guessing = likely != none; o.guessing {
+			source, o.guessed = likely, likely
+			o.guesses++
 		}
 		switch {
 		case source != none:
@@ -178,20 +178,30 @@ func (p *Planner) patience(o *origin, source int32) time.Duration {
 	return leastPatience + p.cost(source)
 }
 
-// guess returns a near neighbour to ask if the known sources are distant or busy: it has probably
-// received the same hints.
-func (p *Planner) guess(o *origin) int32 {
+// guess returns a peer to ask although it is not known to hold more, or none. known is the best
+// known source; if there is none, busy says whether the known sources only lack a free slot. After
+// maxGuesses the log waits for a known source.
+func (p *Planner) guess(o *origin, known int32, busy bool) int32 {
 	if o.guesses >= maxGuesses {
 		return none
 	}
-	n := &p.neighbours
-	for _, some := range [][]int32{n.near, n.senders} {
-		for range some {
-			i := some[p.random.IntN(len(some))]
-			if p.peers[i].until <= p.now && p.peers[i].pullAfter <= p.now && p.cost(i) <= p.reach() && p.hasSlot(i) &&
-				i != o.guessed {
-				o.guesses++
-				o.guessed = i
+	usable := func(i int32) bool {
+		return max(p.peers[i].until, p.peers[i].pullAfter) <= p.now && p.hasSlot(i) && i != o.guessed
+	}
+	if len(p.live) > p.o.Neighbours && (known == none || p.cost(known) > p.reach()) {
+		// A near neighbour has probably received the same hints.
+		for _, some := range [][]int32{p.neighbours.near, p.neighbours.senders} {
+			for range some {
+				if i := some[p.random.IntN(len(some))]; usable(i) && p.cost(i) <= p.reach() {
+					return i
+				}
+			}
+		}
+	}
+	if known == none && !busy { // all known sources are backed off, and any peer may have the entries
+		from := p.random.IntN(len(p.live))
+		for n := range p.live {
+			if i := p.live[(from+n)%len(p.live)]; usable(i) {
 				return i
 			}
 		}
@@ -200,8 +210,7 @@ func (p *Planner) guess(o *origin) int32 {
 }
 
 // pick returns the fastest source among the log's own node and the peers that are known to hold
-// more. If none can be asked it returns another peer. Without any source it returns when to try
-// again, or 0 if sources are only busy.
+// more. If none can be asked, it returns when to try again, or 0 if sources are only busy.
 func (p *Planner) pick(o *origin) (source int32, later time.Duration) {
 	best, bestCost, full := none, time.Duration(0), false
 	later = p.now + p.o.BackoffMax
@@ -225,14 +234,6 @@ func (p *Planner) pick(o *origin) (source int32, later time.Duration) {
 	for n, holder := range o.holders {
 		if holder != none && holder != o.owner && o.sizes[n] > o.have {
 			try(holder)
-		}
-	}
-	if best == none && !full {
-		for range 4 { // any peer may have it
-			i := p.live[p.random.IntN(len(p.live))]
-			if i != o.owner && o.holds(i) <= o.have {
-				try(i)
-			}
 		}
 	}
 	if full {
@@ -377,8 +378,11 @@ func (p *Planner) schedule(o *origin, grew bool, r PullResult) {
 		o.tries, o.guesses, o.guessed = 0, 0, none
 		return
 	}
-	if o.guessed != none && r.Outcome == Pulled && r.Behind {
+	if o.guessing && r.Outcome == Pulled && r.Behind {
 		return // it was only a guess
+	}
+	if !o.guessing && r.Outcome != Pulled {
+		o.guesses = 0 // others may have got the entries meanwhile
 	}
 	if o.tries = min(o.tries+1, maxDoublings); o.tries < maxTries {
 		return

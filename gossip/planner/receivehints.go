@@ -36,12 +36,15 @@ func (p *Planner) addHint(sender int32, h Hint) {
 		return
 	}
 	if h.Size == o.checkpointSize && h.Root != o.root && h.Size > 0 {
-		p.checkOtherRoot(i, sender)
+		if sender == none {
+			sender = o.owner
+		}
+		p.suspect(sender)
 		return
 	}
 	switch {
 	case sender != none:
-		o.addHinted(sender, h.Size)
+		o.addHinted(sender, h)
 	case h.Size == o.have:
 		return
 	default:
@@ -52,22 +55,14 @@ func (p *Planner) addHint(sender int32, h Hint) {
 	}
 }
 
-// checkOtherRoot polls a node after a hint with another root than ours at the same size: it is
-// false, or there is a fork. The sender is not authenticated, so that no peer is distrusted for it,
-// but such polls get rarer.
-func (p *Planner) checkOtherRoot(i, sender int32) {
-	o := &p.origins[i]
-	again := &o.otherRootAt
-	if sender == none {
-		again, sender = &o.anonymousRootAt, o.owner
+// checkHintedRoots is called when a log has grown. It checks the roots of the hints that named the
+// new size before it was reached, since their senders do not repeat them.
+func (p *Planner) checkHintedRoots(o *origin) {
+	for n, holder := range o.holders {
+		if holder != none && o.onlyHinted(n) && o.sizes[n] == o.checkpointSize && o.hintedRoots[n] != o.root {
+			p.suspect(holder)
+		}
 	}
-	if *again > p.now || p.peers[sender].until > p.now {
-		return
-	}
-	pause := min(p.o.DistrustFirst<<min(o.otherRoots, maxDoublings), p.o.DistrustMax)
-	o.otherRoots = min(o.otherRoots+1, maxDoublings)
-	*again = p.now + p.between(pause/2, pause)
-	p.pollSoon(sender)
 }
 
 // doubt is called when a pull found less than hints had said. Since senders are not authenticated,

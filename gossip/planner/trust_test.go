@@ -106,6 +106,7 @@ func TestAnotherRootIsChecked(t *testing.T) {
 	if polls := only[planner.Poll](p.next()); len(polls) != 0 {
 		t.Errorf("polled %v again at once", polls)
 	}
+	p.pass(2 * time.Second)
 	p.Hinted(p.now, "", other)
 	if polls := only[planner.Poll](p.next()); len(polls) != 1 || polls[0].Peer != "a" {
 		t.Errorf("polled %v, want the origin's own node", polls)
