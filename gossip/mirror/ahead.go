@@ -23,8 +23,9 @@ const (
 )
 
 // aheadCheckpoints are signed checkpoints that peers showed before the mirror reached their size.
-// They are compared when it does: a node that shows two peers two histories at once is otherwise
-// found out only by chance, since a peer shows a checkpoint once. The zero value is ready.
+// They are compared when it does, so that a node that shows two peers two histories at once is
+// found out at once. A checkpoint that is dropped here is compared later, when the planner asks its
+// peer for all logs again. The zero value is ready.
 type aheadCheckpoints struct {
 	mu   sync.Mutex
 	logs map[string][]aheadCheckpoint // owned by mu; by origin, newest last

@@ -3,6 +3,7 @@ package mirror
 import (
 	"errors"
 	"fmt"
+	"net/http"
 	"sync"
 
 	"mirnode/gossip/peers"
@@ -62,7 +63,8 @@ func (m *Mirror) noteRollback(origin protocol.Origin, from, to uint64) {
 
 // noteHeldUp records why an origin's log is not taken although nobody sent invalid data. A pull
 // that took all there was clears it.
-func (m *Mirror) noteHeldUp(origin protocol.Origin, err error, behind bool) {
+func (m *Mirror) noteHeldUp(from peers.Peer, origin protocol.Origin, err error, behind bool) {
+	status, answered := errors.AsType[*peers.StatusError](err)
 	switch {
 	case err == nil && !behind:
 		m.registry.HeldUp(origin.Domain, nil)
@@ -73,6 +75,10 @@ func (m *Mirror) noteHeldUp(origin protocol.Origin, err error, behind bool) {
 		m.registry.HeldUp(origin.Domain, fmt.Errorf("its log %s is taken no further: %w", origin, err))
 	case errors.Is(err, ErrFuture):
 		m.registry.HeldUp(origin.Domain, err)
+	case answered && status.Code < http.StatusBadRequest && from.Domain == origin.Domain:
+		// A redirect or an unwanted encoding, usually from a proxy. The peer may still answer
+		// hints, which clears the error of this request.
+		m.registry.HeldUp(origin.Domain, fmt.Errorf("its log cannot be read: %w", status))
 	}
 }
 

@@ -36,11 +36,16 @@ type logAnswer struct {
 //
 // A checkpoint of the local log that is ahead of it closes that log until Confirm has recovered the
 // rest.
+//
+// A checkpoint that is invalid or cannot be compared fails the poll, but only after all others have
+// been compared, so that one log cannot hide the fork of another. After an error the cursor is since.
 func (m *Mirror) LogStatuses(ctx context.Context, p peers.Peer, since string) ([]planner.Hint, string, error) {
 	var hints []planner.Hint
+	var failed error // the first
+	next := since
 	before, _ := m.store.LogStatus(p.Origin.String())
 	for range maxLogPages {
-		data, err := m.get(ctx, p, "/log/heads?since="+url.QueryEscape(since), maxLogsBytes)
+		data, err := m.get(ctx, p, "/log/heads?since="+url.QueryEscape(next), maxLogsBytes)
 		if err != nil {
 			return hints, since, fmt.Errorf("reading the checkpoints that %s holds: %w", p.Domain, err)
 		}
@@ -52,8 +57,9 @@ func (m *Mirror) LogStatuses(ctx context.Context, p peers.Peer, since string) ([
 		frozen := false // the peer has a frozen log that is not frozen here
 		for i := range answer.Logs {
 			hint, ok, err := m.checkLog(ctx, p, &answer.Logs[i])
-			if err != nil {
-				return hints, since, err
+			if err != nil && failed == nil {
+				failed = err
+				m.noteInvalid(err)
 			}
 			if ok {
 				if hint.Origin == planner.OriginID(before.Hash) && hint.Size < before.Checkpoint.Size {
@@ -68,12 +74,15 @@ func (m *Mirror) LogStatuses(ctx context.Context, p peers.Peer, since string) ([
 				return hints, since, err
 			}
 		}
-		if answer.Next == since || len(answer.Logs) == 0 {
-			return hints, answer.Next, nil
+		last := answer.Next == next || len(answer.Logs) == 0
+		if next = answer.Next; last {
+			break
 		}
-		since = answer.Next
 	}
-	return hints, since, nil
+	if failed != nil {
+		return hints, since, failed
+	}
+	return hints, next, nil
 }
 
 // invalid makes an InvalidDataError and records it.
@@ -99,7 +108,7 @@ func (m *Mirror) checkLog(ctx context.Context, p peers.Peer, h *logAnswer) (plan
 		return planner.Hint{}, false, nil // this node may have lost its key, which is not the peer's fault
 	}
 	if err != nil {
-		return planner.Hint{}, false, m.invalid(p.Domain, "its checkpoint of %s: %v", origin, err)
+		return planner.Hint{}, false, invalidData(p.Domain, "its checkpoint of %s: %v", origin, err)
 	}
 	hint := planner.Hint{Origin: planner.OriginID(origin.Hash()), Size: c.Size, Root: [4]byte(c.Root[:4])}
 	held, ok := m.store.LogStatus(h.Origin)

@@ -64,7 +64,7 @@ func (m *Mirror) pullTo(
 	m.noteInvalid(err)
 	result := planner.PullResult{Size: m.processed(name), Outcome: outcome(err)}
 	result.Behind = result.Outcome == planner.Pulled && size < to.size
-	m.noteHeldUp(origin, err, result.Behind || result.Size < size)
+	m.noteHeldUp(from, origin, err, result.Behind || result.Size < size)
 	return result, err
 }
 
