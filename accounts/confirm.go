@@ -13,9 +13,16 @@ const (
 	byPasskey = "passkey"
 )
 
+// IsFresh reports whether the owner of a session has logged in or confirmed within FreshLifetime.
+// That alone may not be enough for a sensitive action: see [Accounts.Confirmed].
+func (a *Accounts) IsFresh(s *Session) bool { return a.o.Now().Sub(s.Confirmed) < FreshLifetime }
+
+// IsOld reports whether a session has lasted LostPasskeyWait, so that a link is enough to confirm it.
+func (a *Accounts) IsOld(s *Session) bool { return a.o.Now().Sub(s.Created) >= LostPasskeyWait }
+
 // fresh refuses a session whose owner has not logged in or confirmed lately.
 func (a *Accounts) fresh(s *Session) error {
-	if a.o.Now().Sub(s.Confirmed) >= FreshLifetime {
+	if !a.IsFresh(s) {
 		return refuse(Unconfirmed, "confirm with a passkey, or with a link by mail",
 			"this needs a fresh confirmation that it is you")
 	}
@@ -33,7 +40,7 @@ func (a *Accounts) Confirmed(s *Session) error {
 	if err := a.fresh(s); err != nil {
 		return err
 	}
-	if s.ConfirmedBy == byPasskey || a.o.Now().Sub(s.Created) >= LostPasskeyWait {
+	if s.ConfirmedBy == byPasskey || a.IsOld(s) {
 		return nil
 	}
 	passkeys, err := a.Passkeys(s)

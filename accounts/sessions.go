@@ -194,6 +194,16 @@ func (a *Accounts) EndSession(current *Session, id string) error {
 	})
 }
 
+// EndReplaced ends the session of a token that a browser gives up for the session s. It does nothing
+// if the token opens no session, or opens s itself.
+func (a *Accounts) EndReplaced(token string, s *Session) error {
+	old, err := a.Session(token)
+	if err != nil || old.ID == s.ID {
+		return nil //nolint:nilerr // there was none, or it goes on
+	}
+	return a.EndSession(old, old.ID)
+}
+
 // EndAllSessions logs the account out everywhere.
 func (a *Accounts) EndAllSessions(current *Session) error {
 	return a.db.Update(func(tx kv.Tx) error {

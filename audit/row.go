@@ -24,6 +24,15 @@ const (
 	Configuration  Category = "configuration"  // members, keys, domains, and what the operator does
 )
 
+// The values of [Row.Answer]: what a partner learned about a subject.
+const (
+	AnswerRefused       = "refused"        // nothing, because the request failed
+	AnswerNothing       = "nothing"        // that there are no claims
+	AnswerClaims        = "claims"         // a page of claims
+	AnswerHistory       = "history"        // the subject's history
+	AnswerLinkedHistory = "linked-history" // the history of all subjects that the person shares
+)
+
 // Row is a request as it is logged. It has no secret, no e-mail address and no user's ID. Empty fields
 // are left out. client.AuditRow reads its JSON.
 type Row struct {

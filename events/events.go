@@ -20,9 +20,9 @@
 //
 // # API
 //
-// [Open] returns a [Service]. [Service.Signer] returns what makes claims of events. A [*Refusal] is a
-// decision on a call; other errors are faults of the store. A missing or wrong master key is a
-// Refusal of kind [Sealed], and keeps nothing else from working.
+// [Open] returns a [Service]. [Service.Choose] returns what makes claims of events, and the key to
+// sign them with. A [*Refusal] is a decision on a call; other errors are faults of the store. A
+// missing or wrong master key is a Refusal of kind [Sealed], and keeps nothing else from working.
 package events
 
 import (
@@ -37,6 +37,7 @@ import (
 
 	"mirnode/internal/masterkey"
 	"mirnode/internal/revocation"
+	"mirnode/protocol"
 )
 
 // Store is the part of a *store.Store that a Service uses.
@@ -73,6 +74,7 @@ const (
 type Refusal struct {
 	Kind          Kind
 	Message, Hint string
+	Code          protocol.Code // "" where the protocol has no code for it
 }
 
 // Error returns the message without the hint.
