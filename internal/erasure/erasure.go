@@ -1,0 +1,78 @@
+// Package erasure carries out an operator's order to erase a claim.
+//
+// The claim disappears from every answer, and the reason stays in its place. A node with a local log
+// also logs a signed notice, from which other nodes learn of the erasure.
+package erasure
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"log/slog"
+	"time"
+
+	"mirnode/internal/refusal"
+	"mirnode/protocol"
+	"mirnode/store"
+)
+
+// MaxReason bounds the reason for an erasure, in bytes.
+const MaxReason = min(store.MaxReasonBytes, protocol.MaxErasureReason)
+
+// Store keeps claims: a *store.Store.
+type Store interface {
+	Claim(ctx context.Context, sigHash [32]byte) (store.Record, error)
+	EraseClaim(ctx context.Context, sigHash [32]byte, reason string, notice *protocol.Erasure) error
+}
+
+// Eraser erases claims. It is safe for concurrent use.
+type Eraser struct {
+	Store   Store
+	Node    string // this node's domain
+	Network protocol.Network
+	// Sign signs the notice. It is nil at a node without a local log, which tells no other node.
+	Sign   func(protocol.ErasureDraft) (*protocol.Erasure, error)
+	Logger *slog.Logger
+	Now    func() time.Time
+}
+
+// Erase erases a claim, and returns its ID. Errors are a refusal of the reason, store.ErrNotFound,
+// a *store.ErasedError if the claim was erased before, and faults of the store.
+func (e *Eraser) Erase(ctx context.Context, sigHash [32]byte, reason string) (id string, err error) {
+	if reason == "" || len(reason) > MaxReason {
+		return "", refusal.New(refusal.Invalid, "the reason stays, and everybody who asks for the claim sees it",
+			"reason must have 1 to %d bytes", MaxReason)
+	}
+	var notice *protocol.Erasure
+	if e.Sign != nil {
+		if notice, err = e.notice(ctx, sigHash, reason); err != nil {
+			return "", err
+		}
+	}
+	if err := e.Store.EraseClaim(ctx, sigHash, reason, notice); err != nil {
+		return "", err
+	}
+	id = "claim_" + hex.EncodeToString(sigHash[:])
+	e.Logger.WarnContext(ctx, "claim erased", "claim", id, "reason", reason)
+	return id, nil
+}
+
+func (e *Eraser) notice(ctx context.Context, sigHash [32]byte, reason string) (*protocol.Erasure, error) {
+	record, err := e.Store.Claim(ctx, sigHash)
+	if err != nil {
+		return nil, err
+	}
+	claim, err := protocol.ParseClaim(record.Raw)
+	if err != nil {
+		return nil, err
+	}
+	notice, err := e.Sign(protocol.ErasureDraft{
+		Node: e.Node, Network: e.Network, Record: record.RecordHash, ClaimDomain: claim.Host(),
+		Reason: reason, ErasedAt: e.Now(),
+	})
+	if invalid, ok := errors.AsType[*protocol.Error](err); ok {
+		return nil, refusal.New(refusal.Invalid, "the notice to other nodes holds the reason: plain text on one line",
+			"the reason cannot be sent to other nodes: %s", invalid.Message)
+	}
+	return notice, err
+}

@@ -1,0 +1,142 @@
+package partner
+
+import (
+	"context"
+	"net/netip"
+
+	"mirnode/client"
+	"mirnode/events"
+	"mirnode/internal/refusal"
+)
+
+// ShowKeys describes the keys that sign an issuer's events. The asker pays for the look-ups.
+func (e *Events) ShowKeys(ctx context.Context, asker netip.Addr, issuer string) (*client.EventKeys, error) {
+	domain, err := e.Domain(ctx, issuer)
+	if err != nil {
+		return nil, err
+	}
+	return e.CheckKeys(ctx, asker, issuer, domain)
+}
+
+// Begin creates an issuer's first key and its subject secret, unless it has them already.
+func (e *Events) Begin(ctx context.Context, asker netip.Addr, issuer string) (*client.EventKeys, error) {
+	domain, err := e.Domain(ctx, issuer)
+	if err != nil {
+		return nil, err
+	}
+	if err := e.Service.Begin(ctx, issuer, domain); err != nil {
+		return nil, err
+	}
+	return e.CheckKeys(ctx, asker, issuer, domain)
+}
+
+// RotateKey creates the key that replaces the present one. It asks the domain first, because only a
+// key that is known to be published gets a successor.
+func (e *Events) RotateKey(ctx context.Context, asker netip.Addr, issuer string) (*client.EventKeys, error) {
+	domain, err := e.Domain(ctx, issuer)
+	if err != nil {
+		return nil, err
+	}
+	if _, _, err := e.Service.Check(ctx, issuer, domain, e.lookUpFor(asker)); err != nil {
+		return nil, err
+	}
+	if err := e.Service.Rotate(ctx, issuer, domain); err != nil {
+		return nil, err
+	}
+	return e.CheckKeys(ctx, asker, issuer, domain)
+}
+
+// WithdrawKeys removes all keys of an issuer. The issuer does not need a verified domain for that.
+func (e *Events) WithdrawKeys(ctx context.Context, issuer string) (client.WithdrawnEvents, error) {
+	if e.Service == nil {
+		return client.WithdrawnEvents{}, refusal.ErrNoHome
+	}
+	return client.WithdrawnEvents{IssuerID: issuer, Withdrawn: true}, e.Service.Withdraw(ctx, issuer)
+}
+
+// ExportKeys returns the private keys of the issuer's domain.
+func (e *Events) ExportKeys(ctx context.Context, issuer string) (client.ExportedEventKeys, error) {
+	domain, err := e.Domain(ctx, issuer)
+	if err != nil {
+		return client.ExportedEventKeys{}, err
+	}
+	keys, err := e.Service.Export(issuer, domain)
+	return client.ExportedEventKeys{Domain: domain, PrivateKeys: keys}, err
+}
+
+// ImportSecret sets the subject secret of the issuer's domain.
+func (e *Events) ImportSecret(ctx context.Context, issuer, secret string) (client.ImportedSecret, error) {
+	domain, err := e.Domain(ctx, issuer)
+	if err != nil {
+		return client.ImportedSecret{}, err
+	}
+	return client.ImportedSecret{Domain: domain, Imported: true}, e.Service.ImportSecret(ctx, issuer, domain, secret)
+}
+
+// ExportSecret returns the subject secret of a domain, or of the issuer's present one for "". An
+// issuer that has moved to another domain can still get the secret of the former one, which is its own.
+func (e *Events) ExportSecret(ctx context.Context, issuer, domain string) (_ client.SubjectSecret, err error) {
+	if e.Service == nil {
+		return client.SubjectSecret{}, refusal.ErrNoHome
+	}
+	if domain == "" {
+		if domain, err = e.Domain(ctx, issuer); err != nil {
+			return client.SubjectSecret{}, err
+		}
+	}
+	secret, err := e.Service.ExportSecret(issuer, domain)
+	return client.SubjectSecret{Domain: domain, Secret: secret}, err
+}
+
+// CheckKeys asks an issuer's verified domain which of the keys it publishes, and says what the
+// issuer should do next.
+func (e *Events) CheckKeys(ctx context.Context, asker netip.Addr, issuer, domain string) (*client.EventKeys, error) {
+	published, silent, err := e.Service.Check(ctx, issuer, domain, e.lookUpFor(asker))
+	if err != nil {
+		return nil, err
+	}
+	keys := e.Service.Keys(issuer, domain)
+	answer := &client.EventKeys{
+		IssuerID: issuer, Domain: domain, Keys: make([]client.EventKey, len(keys)),
+		Next: nextStep(issuer, domain, keys, silent),
+	}
+	for i := range keys {
+		answer.Keys[i] = describeKey(&keys[i], published)
+	}
+	if _, sealed := e.Service.Signer(issuer, domain); sealed != nil && len(keys) > 0 {
+		answer.Next = sealed.Error() // nothing helps until the master key is back
+	}
+	return answer, nil
+}
+
+func describeKey(k *events.Key, published map[string]bool) client.EventKey {
+	described := client.EventKey{
+		Fingerprint: k.Fingerprint, State: "unknown", CreatedAt: k.Created, Name: k.Name, Value: k.Value,
+		Record: k.Record,
+	}
+	if on, known := published[k.Fingerprint]; on {
+		described.State, described.PublishedSince = "published", k.Seen
+	} else if known {
+		described.State = "missing"
+	}
+	return described
+}
+
+func nextStep(issuer, domain string, keys []events.Key, silent bool) string {
+	if len(keys) == 0 {
+		return "begin with POST /issuers/" + issuer + "/events/key, which returns the TXT record to publish"
+	}
+	newest := &keys[len(keys)-1]
+	switch {
+	case silent:
+		return "the name servers of " + domain + " do not answer now: ask again in some minutes"
+	case newest.Seen.IsZero() && len(keys) > 1:
+		return "publish the TXT record " + newest.Name + " of the new key beside the old one, which signs until then"
+	case newest.Seen.IsZero():
+		return "publish the TXT record " + newest.Name + " with the value " + newest.Value
+	case len(keys) > 1:
+		return "the new key signs. The record with the value " + keys[0].Value +
+			" is the old key's: keep it, or nobody can verify the claims that it signed"
+	}
+	return "send events with POST /events, and keep the record"
+}

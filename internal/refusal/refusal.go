@@ -1,0 +1,56 @@
+// Package refusal has the error with which the rules under internal/ decide against a request.
+//
+// A refusal is not a fault of the node, and whoever sent the request may read all of it. Its kind
+// says what went wrong without naming a status; the HTTP layer has the table from kinds to statuses.
+package refusal
+
+import (
+	"fmt"
+	"time"
+)
+
+// Kind is the kind of an [Error].
+type Kind int
+
+// The kinds of refusals.
+const (
+	Invalid     Kind = iota + 1 // the request has to be corrected
+	Forbidden                   // this caller may not do this, or not at this node
+	NotFound                    // there is no such thing, as far as the caller may know
+	Unavailable                 // the same request may succeed after RetryAfter
+)
+
+// Error is a decision against a request.
+type Error struct {
+	Kind       Kind
+	Message    string        // what is wrong
+	Hint       string        // what to do about it
+	RetryAfter time.Duration // set for Unavailable only
+}
+
+// Error returns the message without the hint.
+func (e *Error) Error() string { return e.Message }
+
+// New returns a refusal with a hint and a formatted message.
+func New(kind Kind, hint, format string, args ...any) error {
+	return &Error{Kind: kind, Message: fmt.Sprintf(format, args...), Hint: hint}
+}
+
+// The refusals of a node that lacks the part which a request needs.
+var (
+	ErrNoHome = New(Forbidden, "send the request to the issuer's home node; GET /issuers/{id} names it",
+		"this node has no domain, and no issuer belongs to it")
+	ErrNoAssertions = New(NotFound, "ask another node", "this node keeps no assertions")
+	ErrNoAccessLog  = New(NotFound, "ask your home node", "this node keeps no access log")
+
+	ErrAccountsSealed error = &Error{
+		Kind: Unavailable, RetryAfter: time.Minute, Hint: "its operator finds the reason in the log",
+		Message: "nobody can log in at this node for now: it cannot read its accounts",
+	}
+)
+
+// UnknownIssuer returns the refusal for an issuer whose record this node does not hold.
+func UnknownIssuer(id string) error {
+	return New(NotFound, "check the ID; a new issuer reaches other nodes within about a second",
+		"no issuer %s is known here", id)
+}
