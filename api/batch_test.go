@@ -3,15 +3,12 @@ package api_test
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"net/http/httptest"
 	"strings"
 	"testing"
 
 	"mirnode/api"
-	"mirnode/protocol"
 )
 
 type item struct {
@@ -174,37 +171,4 @@ func TestBatchBudgets(t *testing.T) {
 	if got := fmt.Sprint(statuses(f.post(t, "/claims/batch", cold))); got != "[400 429]" || f.domains.lookups != 1 {
 		t.Errorf("%s after %d look-ups", got, f.domains.lookups)
 	}
-}
-
-func FuzzSplitBatch(f *testing.F) {
-	for _, seed := range []string{`[]`, `[1,2]`, `[{"a":"]\\\"}"},[[]]] `, "{}\n{}\n\n", `[,]`, `[1]]`, " [\"\xff\"]"} {
-		f.Add([]byte(seed))
-	}
-	f.Fuzz(func(t *testing.T, body []byte) {
-		split, err := api.SplitBatch(bytes.NewReader(body))
-		if err != nil {
-			return
-		}
-		var parts []json.RawMessage
-		for {
-			part, tooLong, err := split.Next()
-			if errors.Is(err, io.EOF) {
-				break
-			}
-			if err != nil {
-				if json.Valid(body) && bytes.HasPrefix(bytes.TrimSpace(body), []byte("[")) {
-					t.Fatalf("a JSON array was refused: %v", err)
-				}
-				return
-			}
-			if len(part) == 0 || len(part) > protocol.MaxClaimBytes+1025 || tooLong && len(part) <= protocol.MaxClaimBytes {
-				t.Fatalf("a part of %d bytes, too long: %v", len(part), tooLong)
-			}
-			parts = append(parts, bytes.Clone(part))
-		}
-		var want []json.RawMessage
-		if len(body) < 1000 && json.Unmarshal(body, &want) == nil && fmt.Sprintf("%q", parts) != fmt.Sprintf("%q", want) {
-			t.Fatalf("parts %q, want %q", parts, want)
-		}
-	})
 }

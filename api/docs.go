@@ -1,8 +1,6 @@
 package api
 
 import (
-	"bytes"
-	"compress/gzip"
 	"embed"
 	"fmt"
 	"net/http"
@@ -13,6 +11,7 @@ import (
 	swaggerui "github.com/swaggest/swgui/v5/static"
 	"go.yaml.in/yaml/v3"
 
+	"mirnode/api/internal/wire"
 	"mirnode/internal/strictjson"
 )
 
@@ -22,21 +21,16 @@ var openAPISource []byte
 //go:embed docsui
 var docsUI embed.FS
 
-var (
-	// docsCSP allows the page its own scripts and requests to this node. Swagger UI sets style
-	// attributes and has inline images.
-	docsCSP = []string{"default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' " +
-		"data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"}
-	// documentCaching has clients revalidate with the entity tag, so that they notice a new version
-	// at once.
-	documentCaching = []string{"public, no-cache"}
-)
+// docsCSP allows the page its own scripts and requests to this node. Swagger UI sets style
+// attributes and has inline images.
+var docsCSP = []string{"default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' " +
+	"data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"}
 
 // documents are the description of the API and the page that shows it.
 type documents struct {
-	openAPI asset
-	page    asset
-	files   map[string]asset // by name under /docs/
+	openAPI wire.Asset
+	page    wire.Asset
+	files   map[string]wire.Asset // by name under /docs/
 }
 
 // loadDocuments reads what is embedded, once a process: converting the description takes longer than
@@ -48,21 +42,21 @@ func readDocuments() (*documents, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &documents{openAPI: newAsset(description, "application/json"), files: make(map[string]asset)}
-	if d.openAPI.gzipped, err = compressed(description); err != nil {
+	d := &documents{openAPI: wire.NewAsset(description, "application/json"), files: make(map[string]wire.Asset)}
+	if d.openAPI.Gzipped, err = wire.Compressed(description); err != nil {
 		return nil, err
 	}
 	page, err := docsUI.ReadFile("docsui/index.html")
 	if err != nil {
 		return nil, err
 	}
-	d.page = newAsset(page, "text/html; charset=utf-8")
+	d.page = wire.NewAsset(page, "text/html; charset=utf-8")
 	for _, name := range []string{"docs.js", "docs.css"} {
 		body, err := docsUI.ReadFile("docsui/" + name)
 		if err != nil {
 			return nil, err
 		}
-		d.files[name] = newAsset(body, contentTypes[path.Ext(name)])
+		d.files[name] = wire.NewAsset(body, wire.ContentTypes[path.Ext(name)])
 	}
 	for _, name := range []string{"swagger-ui-bundle.js.gz", "swagger-ui.css.gz", "favicon-16x16.png",
 		"favicon-32x32.png"} {
@@ -73,9 +67,6 @@ func readDocuments() (*documents, error) {
 	return d, nil
 }
 
-var contentTypes = map[string]string{".js": "text/javascript; charset=utf-8", ".css": "text/css; charset=utf-8",
-	".png": "image/png", ".svg": "image/svg+xml"}
-
 // addSwaggerUI adds a file of Swagger UI, whose module embeds some files compressed.
 func (d *documents) addSwaggerUI(name string) error {
 	stored, err := swaggerui.FS.ReadFile(name)
@@ -83,24 +74,14 @@ func (d *documents) addSwaggerUI(name string) error {
 		return fmt.Errorf("reading Swagger UI: %w", err)
 	}
 	if path.Ext(name) != ".gz" {
-		d.files[name] = newAsset(stored, contentTypes[path.Ext(name)])
+		d.files[name] = wire.NewAsset(stored, wire.ContentTypes[path.Ext(name)])
 		return nil
 	}
 	name = name[:len(name)-len(".gz")]
-	file := newAsset(stored, contentTypes[path.Ext(name)])
-	file.body, file.gzipped = nil, stored // nearly all clients accept gzip; it is unpacked for the others
+	file := wire.NewAsset(stored, wire.ContentTypes[path.Ext(name)])
+	file.Body, file.Gzipped = nil, stored // nearly all clients accept gzip; it is unpacked for the others
 	d.files[name] = file
 	return nil
-}
-
-func compressed(body []byte) ([]byte, error) {
-	var out bytes.Buffer
-	w := gzip.NewWriter(&out)
-	if _, err := w.Write(body); err != nil {
-		return nil, err
-	}
-	err := w.Close()
-	return out.Bytes(), err
 }
 
 // openAPIJSON converts the document from YAML to the JSON that is served.
@@ -118,14 +99,14 @@ func openAPIJSON(source []byte) ([]byte, error) {
 
 // openAPI is GET /openapi.json.
 func (a *API) openAPI(c *gin.Context) error {
-	a.documents.openAPI.serve(c, documentCaching)
+	a.documents.openAPI.Serve(c, wire.DocumentCaching)
 	return nil
 }
 
 // docsPage is GET /docs.
 func (a *API) docsPage(c *gin.Context) error {
 	c.Writer.Header()["Content-Security-Policy"] = docsCSP
-	a.documents.page.serve(c, documentCaching)
+	a.documents.page.Serve(c, wire.DocumentCaching)
 	return nil
 }
 
@@ -133,8 +114,17 @@ func (a *API) docsPage(c *gin.Context) error {
 func (a *API) docsFile(c *gin.Context) error {
 	file, ok := a.documents.files[c.Param("file")]
 	if !ok {
-		return refuse(http.StatusNotFound, "the page is at /docs", "there is no such file")
+		return wire.Refuse(http.StatusNotFound, "the page is at /docs", "there is no such file")
 	}
-	file.serve(c, documentCaching)
+	file.Serve(c, wire.DocumentCaching)
 	return nil
+}
+
+// documentRoutes returns the routes that describe the API.
+func (a *API) documentRoutes() []wire.Route {
+	return wire.Group(wire.Route{Budget: a.limit.Read}, []wire.Route{
+		{Pattern: "GET /openapi.json", Handle: a.openAPI},
+		{Pattern: "GET /docs", Handle: a.docsPage},
+		{Pattern: "GET /docs/:file", Handle: a.docsFile},
+	})
 }

@@ -282,8 +282,7 @@ func TestWebhooks(t *testing.T) {
 		must(t, f.api.Feed.Close())
 		must(t, os.WriteFile(f.feed.KeyFile, []byte(keys), 0o600))
 		to.down.Store(i == 0)
-		f.api.Feed, err = feed.Open(f.feed)
-		must(t, err)
+		f.reopenFeed(t)
 	}
 	arrive(missed)
 	stored, _ := os.ReadFile(f.feed.Path)
@@ -300,4 +299,12 @@ func TestWebhooks(t *testing.T) {
 	answered(t, "removed", news.send(t, "DELETE", "/webhooks/"+hook.ID, ""), 200)
 	must(t, os.Remove(f.feed.KeyFile))
 	answered(t, "a lost master key is not replaced", news.post(t, "/webhooks", `{"url":"`+to.URL+`"}`), 503)
+}
+
+// reopenFeed opens the feed again after it was closed.
+func (f *fixture) reopenFeed(t *testing.T) {
+	t.Helper()
+	reopened, err := feed.Open(f.feed)
+	must(t, err)
+	f.rebuild(t, func(o *api.Options) { o.Feed = reopened })
 }

@@ -224,6 +224,17 @@ func ownLog(t testing.TB, origin protocol.Origin) *store.LogOptions {
 	return &store.LogOptions{Origin: origin, Signer: signer}
 }
 
+// rebuild replaces the API by one with changed options, over the same store.
+func (f *fixture) rebuild(t testing.TB, change func(*api.Options)) {
+	t.Helper()
+	options := f.api.Options
+	change(&options)
+	var err error
+	if f.api, err = api.New(options); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func newFixture(t testing.TB, change ...func(*setup)) *fixture {
 	t.Helper()
 	f := &fixture{clock: &clock{now: start}, shop: newSigner("shop.example"), log: &syncBuffer{}, dir: t.TempDir()}

@@ -42,7 +42,7 @@ func (full) Create(context.Context, hosted.Caller, assertions.Submission) (*asse
 func TestNoRoomForNotes(t *testing.T) {
 	f := newFixture(t, unlimited)
 	news := f.publisher(t, "Harbour News")
-	f.api.Assertions = full{f.api.Assertions}
+	f.rebuild(t, func(o *api.Options) { o.Assertions = full{o.Assertions} })
 	w := news.post(t, "/assertions", encoded(news.signed(news.payload("ISSUED_BY", file("a picture")), "note", "x")))
 	if w.Code != 503 || w.Header().Get("Retry-After") != "3600" || !strings.Contains(w.Body.String(), "note") {
 		t.Errorf("%d %v %s", w.Code, w.Header(), w.Body)

@@ -33,9 +33,7 @@ func newHooked(t *testing.T, f *fixture) *hooked {
 
 func (h *hooked) restart() {
 	must(h.t, h.f.api.Feed.Close())
-	var err error
-	h.f.api.Feed, err = feed.Open(h.f.feed)
-	must(h.t, err)
+	h.f.reopenFeed(h.t)
 }
 
 // test adds an event, which also has a failing webhook tried at once, and returns the event's ID.

@@ -200,9 +200,7 @@ type NewAPIKey struct {
 
 // APIKeys returns the issuer's API keys.
 func (c *Client) APIKeys(ctx context.Context, issuer string) ([]APIKey, error) {
-	answer, err := get[struct {
-		APIKeys []APIKey `json:"apiKeys" answer:"required"`
-	}](ctx, c, path("issuers", issuer, "api-keys"), nil)
+	answer, err := get[APIKeys](ctx, c, path("issuers", issuer, "api-keys"), nil)
 	if err != nil {
 		return nil, err
 	}

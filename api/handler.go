@@ -1,0 +1,53 @@
+package api
+
+import (
+	"net/http"
+	"strings"
+
+	"github.com/gin-gonic/gin"
+	"github.com/klauspost/compress/gzhttp"
+
+	"mirnode/api/internal/wire"
+)
+
+// minCompressed is the smallest answer that is compressed, in bytes.
+const minCompressed = 2048
+
+// publicHandler builds the handler of the public routes.
+func (a *API) publicHandler(routes []wire.Route) (http.Handler, error) {
+	gin.SetMode(gin.ReleaseMode)
+	a.engine = gin.New()
+	a.engine.RedirectTrailingSlash = false
+	a.engine.HandleMethodNotAllowed = true
+	// %2F is not a slash (RFC 3986 section 2.2), so that a proxy and this node agree on the route
+	a.engine.UseRawPath = true
+	a.auth.AllowSafariOnLocalhost(a.engine)
+	a.engine.Use(a.middleware)
+	a.engine.NoRoute(a.wire.Serve(&wire.Route{Handle: a.wire.ForPeople(a.noRoute)}))
+	a.engine.NoMethod(a.wire.Serve(&wire.Route{Handle: wire.NoMethod}))
+	a.wire.Mount(a.engine, routes)
+
+	compress, err := gzhttp.NewWrapper(gzhttp.MinSize(minCompressed),
+		gzhttp.ContentTypes([]string{"application/json", "application/x-ndjson", "application/octet-stream",
+			"text/html", "image/svg+xml"}))
+	if err != nil {
+		return nil, err
+	}
+	compressing := compress(a.engine)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if a.compresses(r) {
+			compressing.ServeHTTP(w, r) // it sets Vary
+		} else {
+			a.engine.ServeHTTP(w, r) // without Vary: these answers are not cached
+		}
+	}), nil
+}
+
+// compresses reports whether the client accepts a compressed answer, and the route's can be large.
+func (a *API) compresses(r *http.Request) bool {
+	if takes := r.Header.Get("Accept-Encoding"); !strings.Contains(takes, "gzip") && !strings.Contains(takes, "zstd") {
+		return false
+	}
+	route := a.wire.Find(r)
+	return route.Compress != nil && route.Compress(r)
+}

@@ -1,0 +1,127 @@
+package accountapi
+
+import (
+	"bytes"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/accounts"
+	"mirnode/api/internal/auth"
+	"mirnode/api/internal/wire"
+	"mirnode/client"
+)
+
+// requestLink is POST /auth/magic-link. The answer is the same whether the address has an account or
+// not.
+func (a *API) requestLink(c *gin.Context) error {
+	email, form, err := a.readField(c, "email")
+	r := accounts.LinkRequest{Email: email, Device: auth.Device(c), Requester: a.Wire.ClientKey(c),
+		Mark: auth.ReadCookie(c, auth.MarkCookie)}
+	if err == nil && !a.Accounts.KnowsBrowser(r) { // whose network address a stranger may share
+		err = a.Limit.Mail.Spend(r.Requester, 1)
+	}
+	if err == nil {
+		r.Nonce = auth.Nonce(c)
+		err = a.Accounts.RequestLink(r)
+	}
+	switch {
+	case form && err != nil:
+		return a.logInAgain(c, email, err)
+	case form:
+		return a.WritePage(c, http.StatusOK, pageSent, email)
+	case err != nil:
+		return err
+	}
+	return wire.WriteValue(c, http.StatusAccepted,
+		client.LinkSent{ExpiresInSeconds: int(accounts.LinkLifetime / time.Second)})
+}
+
+// useLink is POST /auth/magic-link/consume.
+func (a *API) useLink(c *gin.Context) error {
+	token, form, err := a.readField(c, "token")
+	var s *accounts.Session
+	if err == nil {
+		s, err = a.Accounts.UseLink(token, auth.ReadCookie(c, auth.BrowserCookie), auth.Device(c))
+	}
+	switch {
+	case form && err != nil:
+		return a.failPage(c, err)
+	case err != nil:
+		return err
+	}
+	if err := a.endReplaced(c, s); err != nil {
+		return err
+	}
+	a.Auth.KeepSession(c, s)
+	if form {
+		page := auth.ReturnPage(c)
+		if s.Confirmed.After(s.Created) {
+			page = "/account#confirmed" // the page where the person came from goes on
+		}
+		c.Redirect(http.StatusSeeOther, page)
+		return nil
+	}
+	return a.loggedIn(c, s)
+}
+
+// endReplaced ends the session that the browser had: its cookie gives way to that of s.
+func (a *API) endReplaced(c *gin.Context, s *accounts.Session) error {
+	old, err := a.Accounts.Session(auth.ReadCookie(c, auth.SessionCookie))
+	if err != nil || old.ID == s.ID {
+		return nil //nolint:nilerr // there was none, or it goes on
+	}
+	return a.Accounts.EndSession(old, old.ID)
+}
+
+// readField reads the only member of a request: JSON, or the form of a page, which wants a page as the
+// answer. curl labels JSON as a form. Requests that other sites have a browser send are refused.
+func (a *API) readField(c *gin.Context, name string) (value string, form bool, err error) {
+	if err := a.Auth.CrossOrigin.Check(c.Request); err != nil {
+		return "", false, wire.Refuse(http.StatusForbidden, "open /login on this node",
+			"another site sent this request")
+	}
+	if _, err := wire.Parameters(c); err != nil {
+		return "", false, err
+	}
+	body, err := a.Wire.ReadBody(c)
+	if err != nil {
+		return "", false, err
+	}
+	form = strings.HasPrefix(c.GetHeader("Content-Type"), formType) &&
+		!bytes.HasPrefix(bytes.TrimSpace(body), []byte("{"))
+	if form {
+		values, err := readForm(body)
+		return values.Get(name), true, err
+	}
+	err = wire.ReadShape(body, wire.AccountLimits, `{"`+name+`":"…"}`,
+		wire.Shape{{Name: name, Required: true, Take: wire.TakeText(&value)}})
+	return value, false, err
+}
+
+func (a *API) loggedIn(c *gin.Context, s *accounts.Session) error {
+	answer, err := a.showSession(c, s)
+	if err != nil {
+		return err
+	}
+	return wire.WriteValue(c, http.StatusOK, answer)
+}
+
+// requestConfirmation is POST /auth/confirm: a link by mail that confirms this session.
+func (a *API) requestConfirmation(c *gin.Context, s *accounts.Session) (any, error) {
+	return client.LinkSent{ExpiresInSeconds: int(accounts.LinkLifetime / time.Second)},
+		a.Accounts.RequestConfirmation(s, auth.Nonce(c), auth.Device(c))
+}
+
+const formType = "application/x-www-form-urlencoded"
+
+func readForm(body []byte) (url.Values, error) {
+	values, err := url.ParseQuery(string(body))
+	if err != nil {
+		return nil, wire.BadRequest("send "+formType, "the form cannot be read")
+	}
+	return values, nil
+}

@@ -1,0 +1,167 @@
+package accountapi
+
+import (
+	"errors"
+	"net/http"
+	"path"
+	"slices"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/accounts"
+	"mirnode/api/internal/auth"
+	"mirnode/api/internal/wire"
+	"mirnode/client"
+	"mirnode/history"
+	"mirnode/pages/portal"
+)
+
+// The pages, by their templates.
+const (
+	pageLogIn   = "login.html"
+	pageSent    = "sent.html"
+	pageLink    = "link.html"
+	pageAccount = "account.html"
+	pageQueries = "queries.html"
+	pageRefused = "refused.html"
+)
+
+// WritePage answers with a page. data is text that the template escapes.
+func (a *API) WritePage(c *gin.Context, status int, name string, data any) error {
+	c.Writer.Header()["Content-Security-Policy"] = wire.PublicCSP
+	page := portal.Page{Site: a.Wire.Site(c), Template: name, Origin: a.Accounts.URL(), Data: data}
+	return wire.WriteBuiltAs(c, status, wire.PageType, page.Append)
+}
+
+// refusedPage is an error on a page.
+type refusedPage struct{ Message, Hint string }
+
+// refusal returns an error as pages show it, and its status.
+func (a *API) refusal(c *gin.Context, err error) (int, *refusedPage) {
+	p := a.Wire.ProblemOf(c.Request.Context(), wire.RequestID(c), err)
+	p.SetRetryAfter(c.Writer.Header())
+	return p.Status, &refusedPage{p.Message, p.Hint}
+}
+
+// failPage answers the request of a form with a page that says what is wrong.
+func (a *API) failPage(c *gin.Context, err error) error {
+	status, refused := a.refusal(c, err)
+	return a.WritePage(c, status, pageRefused, refused)
+}
+
+// logInView is what the page to log in shows.
+type logInView struct {
+	Signup  accounts.Signup
+	Email   string // as it was typed
+	Refused *refusedPage
+}
+
+// logInPage is GET /login. Who is logged in goes on.
+func (a *API) logInPage(c *gin.Context) error {
+	if _, err := a.Auth.Session(c); err == nil {
+		c.Redirect(http.StatusSeeOther, auth.ReturnPage(c))
+		return nil
+	}
+	auth.Nonce(c) // two tabs that ask at once have the same then
+	return a.WritePage(c, http.StatusOK, pageLogIn, logInView{Signup: a.Accounts.Signup()})
+}
+
+// logInAgain shows what is wrong beside the address that was typed.
+func (a *API) logInAgain(c *gin.Context, email string, err error) error {
+	status, refused := a.refusal(c, err)
+	return a.WritePage(c, status, pageLogIn, logInView{a.Accounts.Signup(), email, refused})
+}
+
+// DescribePerson returns what every page shows of the person who is logged in.
+func (a *API) DescribePerson(s *accounts.Session) (portal.Person, error) {
+	now := a.Now()
+	p := portal.Person{
+		Session: s, Fresh: now.Sub(s.Confirmed) < accounts.FreshLifetime,
+		Old: now.Sub(s.Created) >= accounts.LostPasskeyWait,
+	}
+	var failed [3]error
+	p.Passkeys, failed[0] = a.Accounts.Passkeys(s)
+	p.Warnings, failed[1] = a.Accounts.Interceptions(s)
+	p.Organisations, p.Invitations, failed[2] = a.Accounts.Organisations(s)
+	return p, errors.Join(failed[:]...)
+}
+
+// LogInFirst answers the request for a page that has no session.
+func (a *API) LogInFirst(c *gin.Context, err error) error {
+	if refused, ok := errors.AsType[*accounts.Refusal](err); ok && refused.Kind == accounts.Unauthenticated {
+		c.Redirect(http.StatusSeeOther, "/login")
+		return nil
+	}
+	return a.failPage(c, err)
+}
+
+// queriesPage is GET /account/queries. It waits for other nodes, which the page of the account must not.
+func (a *API) queriesPage(c *gin.Context) error {
+	s, err := a.Auth.Person(c, false)
+	if err != nil {
+		return a.LogInFirst(c, err)
+	}
+	page, err := a.Queries.QueriesAbout(c.Request.Context(), s, c.Query("cursor"), wire.DefaultPage)
+	if err != nil {
+		return a.failPage(c, err)
+	}
+	return a.WritePage(c, http.StatusOK, pageQueries, page)
+}
+
+// accountPage is GET /account. Its script fetches it again after each change.
+func (a *API) accountPage(c *gin.Context) error {
+	s, err := a.Auth.Person(c, false)
+	if err != nil {
+		return a.LogInFirst(c, err)
+	}
+	view := portal.Account{Histories: map[string][]client.HistoryCount{}}
+	var failed [4]error
+	view.Person, failed[0] = a.DescribePerson(s)
+	view.Sessions, failed[1] = a.Accounts.Sessions(s)
+	view.Events, failed[2] = a.Accounts.Events(s)
+	view.Links, failed[3] = a.Accounts.Subjects(s)
+	if err := errors.Join(failed[:]...); err != nil {
+		return a.failPage(c, err)
+	}
+	for _, link := range view.Links {
+		h, err := history.Summarise(c.Request.Context(), a.Store, link.Subject, nil)
+		if err != nil {
+			return a.failPage(c, err)
+		}
+		view.Histories[link.ID] = slices.DeleteFunc(h.Counts,
+			func(count client.HistoryCount) bool { return count.Domain != link.Domain })
+	}
+	slices.SortStableFunc(view.Sessions, currentFirst)
+	return a.WritePage(c, http.StatusOK, pageAccount, view)
+}
+
+func currentFirst(a, b accounts.Session) int {
+	switch {
+	case a.Current == b.Current:
+		return 0
+	case a.Current:
+		return -1
+	}
+	return 1
+}
+
+// linkPage is GET /auth/link?token=: the page of a link in a mail. It uses no link: programs that scan
+// mails open every link in them. Its button does.
+func (a *API) linkPage(c *gin.Context) error {
+	view := struct {
+		Token string
+		Known bool // the browser asked for a link lately
+	}{c.Query("token"), auth.ReadCookie(c, auth.BrowserCookie) != ""}
+	return a.WritePage(c, http.StatusOK, pageLink, view)
+}
+
+// accountFile is GET /auth/ui/{file}: the scripts and styles of the pages.
+func (a *API) accountFile(c *gin.Context) error {
+	name := c.Param("file")
+	body, known := portal.File(name)
+	if !known {
+		return wire.Refuse(http.StatusNotFound, "the page is at /login", "there is no such file")
+	}
+	wire.NewAsset(body, wire.ContentTypes[path.Ext(name)]).Serve(c, wire.DocumentCaching)
+	return nil
+}

@@ -1,0 +1,102 @@
+package accountapi
+
+import (
+	"encoding/json"
+	"net/http"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/accounts"
+	"mirnode/api/internal/auth"
+	"mirnode/api/internal/wire"
+	"mirnode/client"
+)
+
+func writeCeremony(c *gin.Context, ceremony *accounts.Ceremony, err error) error {
+	if err != nil {
+		return err
+	}
+	return wire.WriteValue(c, http.StatusOK, describeCeremony(ceremony))
+}
+
+func describeCeremony(ceremony *accounts.Ceremony) client.Ceremony {
+	return client.Ceremony{ID: ceremony.ID, Options: ceremony.Options}
+}
+
+// beginPasskey is POST /auth/passkey/options.
+func (a *API) beginPasskey(c *gin.Context) error {
+	ceremony, err := a.Accounts.BeginPasskey()
+	return writeCeremony(c, ceremony, err)
+}
+
+const passkeyHint = `{"ceremony":"…","credential":{…}}, with what navigator.credentials returned` //nolint:gosec // names of members
+
+// usePasskey is POST /auth/passkey. It logs in, or confirms the session of a person who is logged in.
+func (a *API) usePasskey(c *gin.Context) error {
+	var ceremony string
+	var credential json.RawMessage
+	err := a.Wire.ReadMembers(c, passkeyHint, wire.Shape{
+		{Name: "ceremony", Required: true, Take: wire.TakeText(&ceremony)},
+		{Name: "credential", Required: true, Take: wire.TakeObject(&credential)},
+	})
+	if err != nil {
+		return err
+	}
+	var current *accounts.Session
+	if auth.ReadCookie(c, auth.SessionCookie) != "" {
+		current, _ = a.Auth.Session(c) // one that has ended is replaced
+	}
+	s, err := a.Accounts.UsePasskey(ceremony, credential, current, auth.Device(c))
+	if err != nil {
+		return err
+	}
+	a.Auth.KeepSession(c, s)
+	return a.loggedIn(c, s)
+}
+
+// beginNewPasskey is POST /auth/passkeys/options.
+func (a *API) beginNewPasskey(_ *gin.Context, s *accounts.Session) (any, error) {
+	ceremony, err := a.Accounts.BeginNewPasskey(s)
+	if err != nil {
+		return nil, err
+	}
+	return describeCeremony(ceremony), nil
+}
+
+// addPasskey is POST /auth/passkeys.
+func (a *API) addPasskey(c *gin.Context, s *accounts.Session) (any, error) {
+	var ceremony, name string
+	var credential json.RawMessage
+	err := a.Wire.ReadMembers(c, passkeyHint, wire.Shape{
+		{Name: "ceremony", Required: true, Take: wire.TakeText(&ceremony)},
+		{Name: "name", Take: wire.TakeText(&name)},
+		{Name: "credential", Required: true, Take: wire.TakeObject(&credential)},
+	})
+	if err != nil {
+		return nil, err
+	}
+	k, err := a.Accounts.AddPasskey(s, ceremony, name, credential)
+	if err != nil {
+		return nil, err
+	}
+	a.Auth.KeepSession(c, s)
+	return describePasskeys([]accounts.Passkey{*k})[0], nil
+}
+
+func describePasskeys(passkeys []accounts.Passkey) []client.Passkey {
+	shown := make([]client.Passkey, len(passkeys))
+	for i, k := range passkeys {
+		shown[i] = client.Passkey(k)
+	}
+	return shown
+}
+
+func (a *API) listPasskeys(_ *gin.Context, s *accounts.Session) (any, error) {
+	all, err := a.Accounts.Passkeys(s)
+	return client.Passkeys{Passkeys: describePasskeys(all)}, err
+}
+
+func (a *API) removePasskey(c *gin.Context, s *accounts.Session) (any, error) {
+	id := c.Param("passkeyId")
+	return client.Removed{ID: id}, a.Accounts.RemovePasskey(s, id)
+}

@@ -1,0 +1,29 @@
+package assertionapi
+
+import (
+	"slices"
+
+	"mirnode/api/internal/wire"
+)
+
+// Routes returns the routes for assertions. A look-up of many files counts against its API key's
+// budget alone. Writes count against the client's budget too, since the body is read before the key
+// is checked.
+func (a *API) Routes() []wire.Route {
+	read, deadline := a.Limit.Read, a.Limit.Work.Deadline
+	return slices.Concat([]wire.Route{
+		{Pattern: "GET /assertions", Handle: a.lookUpOrShare, Budget: read},
+		{Pattern: "GET /assertions/lookup", Handle: a.lookUp, Budget: read, Compress: wire.Always},
+		{Pattern: "GET /assertions/:assertionId", Handle: a.getAssertion, Budget: read},
+		{Pattern: "GET /issuers/:issuerId/assertions", Handle: a.listAssertions, Budget: read, Deadline: deadline,
+			Compress: wire.Always},
+		{Pattern: "POST /assertions/lookup", Handle: a.lookUpMany, Deadline: deadline, Body: MaxLookupBody,
+			Compress: wire.Always},
+	}, wire.Group(wire.Route{Budget: a.Limit.Submit, Deadline: deadline, Body: maxAssertionBody}, []wire.Route{
+		{Pattern: "POST /assertions", Handle: a.writing(a.createAssertion)},
+		{Pattern: "POST /assertions/:assertionId/revoke", Handle: a.writing(a.revokeAssertion)},
+		{Pattern: "POST /assertions/:assertionId/supersede", Handle: a.writing(a.supersedeAssertion)},
+		{Pattern: "POST /assertions/:assertionId/content-code", Handle: a.writing(a.addContentCode)},
+		{Pattern: "PATCH /assertions/:assertionId", Handle: a.writing(a.editAssertion)},
+	}))
+}

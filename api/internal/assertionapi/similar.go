@@ -1,0 +1,103 @@
+package assertionapi
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/api/internal/wire"
+	"mirnode/assertions"
+	"mirnode/hosted"
+	"mirnode/internal/strictjson"
+	"mirnode/iscc"
+)
+
+// similarRead is how many reads a look-up by content code counts as.
+const similarRead = 10
+
+func parseCode(text string) (iscc.Code, error) {
+	code, err := iscc.Parse(text)
+	if err != nil {
+		err = wire.BadRequest("`mir code FILE` prints one, which begins with ISCC:EE or ISCC:EM", "%v", err)
+	}
+	return code, err
+}
+
+func takeCodes(to *[]iscc.Code) func(strictjson.Value, string) error {
+	return func(v strictjson.Value, where string) error {
+		var texts []string
+		err := wire.TakeTexts(&texts, MaxHashes)(v, where)
+		*to = make([]iscc.Code, len(texts))
+		for i := 0; i < len(texts) && err == nil; i++ {
+			(*to)[i], err = parseCode(texts[i])
+		}
+		return err
+	}
+}
+
+// decodeEitherLookup parses the body of POST /assertions/lookup, which has hashes or content codes.
+func decodeEitherLookup(document []byte) (hashes [][32]byte, codes []iscc.Code, err error) {
+	err = wire.ReadShape(document, lookupLimits, lookupHint,
+		wire.Shape{{Name: "hashes", Take: takeHashes(&hashes)}, {Name: "similar", Take: takeCodes(&codes)}})
+	switch {
+	case errors.Is(err, strictjson.ErrTooMany):
+		err = tooManyHashes()
+	case err != nil:
+	case hashes != nil && codes != nil:
+		err = errHashAndCode
+	case len(hashes)+len(codes) == 0:
+		err = wire.BadRequest(lookupHint+`; or {"similar":["ISCC:…",…]}`, "hashes is missing")
+	}
+	return hashes, codes, err
+}
+
+var errHashAndCode = wire.BadRequest("ask by hash first, and by code if that finds nothing",
+	"the request has both hashes and content codes")
+
+// AsksSimilar does not parse the query: most look-ups are by hash.
+func AsksSimilar(c *gin.Context) bool { return strings.Contains(c.Request.URL.RawQuery, "similar=") }
+
+// AskedCode returns the query's content code, and charges for its look-up.
+func (a *API) AskedCode(c *gin.Context) (iscc.Code, error) {
+	code, err := parseCode(c.Query("similar"))
+	if err != nil {
+		return code, err
+	}
+	return code, a.Wire.Charge(c, a.Limit.Read, similarRead-1)
+}
+
+// lookUpSimilar is GET /assertions?similar=.
+func (a *API) lookUpSimilar(c *gin.Context) error {
+	if c.Query("hash") != "" {
+		return errHashAndCode
+	}
+	if _, err := wire.Parameters(c, "similar"); err != nil {
+		return err
+	}
+	code, err := a.AskedCode(c)
+	if err != nil {
+		return err
+	}
+	return a.Wire.WriteFound(c, nil, func(ctx context.Context, b []byte) ([]byte, error) {
+		return a.Lookups.AppendSimilar(ctx, b, code)
+	})
+}
+
+// addContentCode is POST /assertions/{assertionId}/content-code. Codes have a budget of their own, as large as that
+// of assertions, and no quota: else each picture would count twice.
+func (a *API) addContentCode(id [32]byte, document []byte) (assertionWrite, error) {
+	var code assertions.Signed
+	err := wire.ReadShape(document, AssertionLimits, submissionHint, signedShape(&code))
+	return assertionWrite{
+		outcome: writeCoded,
+		spend: func(c *gin.Context, caller *hosted.Caller) error {
+			return a.Limit.BudgetFor(caller, hosted.UseWrites).Charge(c.Writer.Header(), caller.Payer+" codes", 1)
+		},
+		check: func(ctx context.Context) error { return a.Homes.CheckAssertion(ctx, id) },
+		do: func(ctx context.Context, caller hosted.Caller) (*assertions.Written, error) {
+			return a.Writer.AddCode(ctx, caller, id, code)
+		},
+	}, err
+}

@@ -1,0 +1,165 @@
+package assertionapi
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/api/internal/auth"
+	"mirnode/api/internal/wire"
+	"mirnode/assertions"
+	"mirnode/hosted"
+	"mirnode/protocol"
+)
+
+// The outcomes of writes, for the metrics.
+const (
+	writeCreated    = "created"
+	writeSuperseded = "superseded"
+	writeRevoked    = "revoked"
+	writeEdited     = "edited"
+	writeCoded      = "coded"
+	writeDuplicate  = "duplicate" // of any of the above
+)
+
+// assertionWrite is a decoded request to write assertions.
+type assertionWrite struct {
+	outcome string // if it is no duplicate
+	spend   auth.Charge
+	check   func(context.Context) error // refuses what belongs to another node
+	do      func(context.Context, hosted.Caller) (*assertions.Written, error)
+}
+
+// createAssertion is POST /assertions.
+func (a *API) createAssertion(_ [32]byte, document []byte) (assertionWrite, error) {
+	submission, err := DecodeSubmission(document)
+	return assertionWrite{
+		outcome: writeCreated, spend: a.Auth.ChargeWrite, check: a.checkPayload(submission.Payload),
+		do: func(ctx context.Context, caller hosted.Caller) (*assertions.Written, error) {
+			return a.Writer.Create(ctx, caller, submission)
+		},
+	}, err
+}
+
+// revokeAssertion is POST /assertions/{assertionId}/revoke.
+func (a *API) revokeAssertion(id [32]byte, document []byte) (assertionWrite, error) {
+	revocation, err := decodeRevocation(document)
+	return assertionWrite{
+		outcome: writeRevoked, spend: a.Auth.ChargeRevocation, check: a.checkPayload(revocation.Payload),
+		do: func(ctx context.Context, caller hosted.Caller) (*assertions.Written, error) {
+			return a.Writer.Revoke(ctx, caller, id, revocation)
+		},
+	}, err
+}
+
+// supersedeAssertion is POST /assertions/{assertionId}/supersede.
+func (a *API) supersedeAssertion(id [32]byte, document []byte) (assertionWrite, error) {
+	revocation, successor, err := decodeSupersession(document)
+	return assertionWrite{
+		outcome: writeSuperseded, spend: a.Auth.ChargeWrite, check: a.checkPayload(successor.Payload),
+		do: func(ctx context.Context, caller hosted.Caller) (*assertions.Written, error) {
+			return a.Writer.Supersede(ctx, caller, id, revocation, successor)
+		},
+	}, err
+}
+
+// editAssertion is PATCH /assertions/{assertionId}.
+func (a *API) editAssertion(id [32]byte, document []byte) (assertionWrite, error) {
+	patch, err := assertions.ParsePatch(document)
+	return assertionWrite{
+		outcome: writeEdited, spend: a.Auth.ChargeWrite,
+		check: func(ctx context.Context) error { return a.Homes.CheckAssertion(ctx, id) },
+		do: func(ctx context.Context, caller hosted.Caller) (*assertions.Written, error) {
+			return a.Editor.Edit(ctx, caller, id, patch)
+		},
+	}, err
+}
+
+func (a *API) checkPayload(payload []byte) func(context.Context) error {
+	return func(ctx context.Context) error { return a.Homes.CheckPayload(ctx, payload) }
+}
+
+// writing makes the handler of a request to write assertions. decode gets the assertion in the path,
+// if there is one, and the body. The API key is checked after that, so that mistakes in the body,
+// and requests to the wrong node, get the more helpful error.
+func (a *API) writing(decode func(id [32]byte, document []byte) (assertionWrite, error)) wire.Handler {
+	return func(c *gin.Context) (err error) {
+		if a.Lookups == nil {
+			return wire.ErrNoAssertions
+		}
+		var id [32]byte
+		if c.Param("assertionId") != "" {
+			if id, err = assertionParameter(c); err != nil {
+				return err
+			}
+		}
+		if _, err := wire.Parameters(c); err != nil {
+			return err
+		}
+		document, err := a.Wire.ReadBody(c)
+		if err != nil {
+			return err
+		}
+		write, err := decode(id, document)
+		if err != nil {
+			return err
+		}
+		if err := write.check(c.Request.Context()); err != nil {
+			return err
+		}
+		if !a.IsHome {
+			return wire.ErrNoHome
+		}
+		caller, err := a.Auth.CallerFor(c, hosted.ScopeWrite)
+		if err != nil {
+			return err
+		}
+		if err := write.spend(c, &caller); err != nil {
+			return err
+		}
+		return a.carryOut(c, &write, caller)
+	}
+}
+
+// chargedWrite writes, and counts what was written against the payer's quotas. Revocations do not
+// count: they must be possible at any time.
+func (a *API) chargedWrite(c *gin.Context, write *assertionWrite, caller hosted.Caller) (*assertions.Written, error) {
+	counts := write.outcome != writeRevoked && write.outcome != writeCoded
+	if counts {
+		if err := a.Limit.ChargeQuota(c.Writer.Header(), &caller, hosted.UseWrites); err != nil {
+			return nil, err
+		}
+	}
+	written, err := write.do(c.Request.Context(), caller)
+	if counts && (err != nil || written.Duplicate) {
+		a.Limit.GiveBack(c.Writer.Header(), &caller, hosted.UseWrites, 1)
+	}
+	return written, err
+}
+
+// carryOut writes and answers with the result. A semaphore bounds the signatures that are verified
+// at one time.
+func (a *API) carryOut(c *gin.Context, write *assertionWrite, caller hosted.Caller) error {
+	ctx := c.Request.Context()
+	if err := a.Limit.Writes.Acquire(ctx); err != nil {
+		return err
+	}
+	written, err := a.chargedWrite(c, write, caller)
+	a.Limit.Writes.Release()
+	if err != nil {
+		return err
+	}
+	status, outcome := http.StatusOK, write.outcome
+	if outcome == writeCreated || outcome == writeSuperseded {
+		c.Writer.Header()["Location"] = []string{"/assertions/" + protocol.AssertionID(written.State.IDHash)}
+		if !written.Duplicate {
+			status = http.StatusCreated
+		}
+	}
+	if written.Duplicate {
+		outcome = writeDuplicate
+	}
+	a.Metrics.Written.WithLabelValues(outcome).Inc()
+	return wire.WriteBuilt(c, status, func(b []byte) ([]byte, error) { return a.Reader.AppendWritten(ctx, b, written) })
+}

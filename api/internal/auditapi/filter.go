@@ -1,0 +1,109 @@
+package auditapi
+
+import (
+	"cmp"
+	"encoding/json"
+	"regexp"
+	"strings"
+
+	"mirnode/api/internal/wire"
+	"mirnode/audit"
+	"mirnode/client"
+)
+
+// rowFilters are the parameters that select rows by a field. A value that no row can have is refused:
+// an empty answer would read as "nothing happened".
+var rowFilters = []struct {
+	name  string
+	field func(*client.AuditRow) string
+	form  *regexp.Regexp
+	like  string
+}{
+	{"action", func(r *client.AuditRow) string { return r.Event.Action },
+		regexp.MustCompile(`^(\w+ \S+|omitted)$`), "a method and a route, like POST /resolve"},
+	{"outcome", func(r *client.AuditRow) string { return r.Event.Outcome },
+		regexp.MustCompile(`^(success|failure)$`), "success or failure"},
+	{"category", func(r *client.AuditRow) string { return strings.Join(r.Event.Category, " ") },
+		regexp.MustCompile(`^(api|authentication|configuration)$`), "api, authentication or configuration"},
+	{"issuer", func(r *client.AuditRow) string { return r.MIR.Issuer }, regexp.MustCompile(`^issuer_`), "an ID: issuer_…"},
+	{"key", func(r *client.AuditRow) string { return r.MIR.Key }, regexp.MustCompile(`^key_`), "an ID: key_…"},
+	{"account", func(r *client.AuditRow) string { return r.User.ID }, regexp.MustCompile(`^acc_`), "an ID: acc_…"},
+	{"subject", func(r *client.AuditRow) string { return r.MIR.Subject },
+		regexp.MustCompile(`^[0-9a-fA-F]{64}$`), "64 hex digits, as `mir history` shows them"},
+}
+
+// RowFormats has the content type of each format.
+var RowFormats = map[string]string{"json": "", "ndjson": "application/x-ndjson", "csv": "text/csv; charset=utf-8"}
+
+// RowRequest is a request for rows.
+type RowRequest struct {
+	audit.Query
+	Organisation, Format string
+	limited, follow      bool
+}
+
+// ReadRowRequest parses the query of a request for rows.
+func ReadRowRequest(query string) (r RowRequest, err error) {
+	known := []string{"organisation", "after", "before", "limit", "cursor", "order", "format", "proofs", "follow"}
+	for _, filter := range rowFilters {
+		known = append(known, filter.name)
+	}
+	values, err := wire.ParametersOf(query, known...)
+	if err != nil {
+		return r, err
+	}
+	r.Organisation, r.Format, r.limited = values.Get("organisation"), cmp.Or(values.Get("format"), "json"),
+		values.Has("limit")
+	r.Newest, r.Proofs, r.follow = values.Get("order") == "newest", values.Get("proofs") == "true",
+		values.Get("follow") == "true"
+	var faults [5]error
+	r.After, faults[0] = wire.TimeParameter(values, "after")
+	r.Before, faults[1] = wire.TimeParameter(values, "before")
+	r.Limit, faults[2] = wire.PageSize(values)
+	r.From, faults[3] = wire.CursorNumber(cmp.Or(values.Get("cursor"), "0"))
+	r.Match, faults[4] = RowMatcher(values)
+	switch {
+	case !r.Before.IsZero() && r.After.After(r.Before):
+		err = wire.BadRequest("swap them", "after is later than before")
+	case r.Proofs && r.Format == "csv":
+		err = wire.BadRequest("ask for format=ndjson", "CSV has no proofs")
+	case r.follow && (r.Format != "ndjson" || r.Newest || r.limited):
+		err = wire.BadRequest("send it with format=ndjson, and without order and limit",
+			"follow is for a stream of all rows")
+	}
+	return r, cmp.Or(cmp.Or(faults[:]...), values.OneOf("format", "json", "ndjson", "csv"),
+		values.OneOf("order", "oldest", "newest"), values.OneOf("proofs", "true", "false"),
+		values.OneOf("follow", "true", "false"), err)
+}
+
+// RowMatcher returns what selects the rows that the parameters name, or nil for all rows.
+func RowMatcher(values wire.ParameterValues) (match func(row []byte) bool, err error) {
+	filtered := false
+	for _, filter := range rowFilters {
+		if values.Has(filter.name) && !filter.form.MatchString(values.Get(filter.name)) {
+			return nil, wire.BadRequest("it is "+filter.like, "no row can have this %s", filter.name)
+		}
+		filtered = filtered || values.Has(filter.name)
+	}
+	if !filtered {
+		return nil, nil
+	}
+	return func(text []byte) bool {
+		var row client.AuditRow
+		_ = json.Unmarshal(text, &row) // a damaged one matches nothing
+		for _, filter := range rowFilters {
+			if values.Has(filter.name) && !strings.EqualFold(filter.field(&row), values.Get(filter.name)) {
+				return false
+			}
+		}
+		return true
+	}, nil
+}
+
+// narrowedTo restricts a matcher, which may be nil, to the rows about one issuer.
+func narrowedTo(issuer string, match func(row []byte) bool) func(row []byte) bool {
+	return func(text []byte) bool {
+		var row client.AuditRow
+		return json.Unmarshal(text, &row) == nil && row.MIR.Issuer == issuer && (match == nil || match(text))
+	}
+}

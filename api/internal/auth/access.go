@@ -1,0 +1,118 @@
+package auth
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"regexp"
+	"time"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/api/internal/wire"
+	"mirnode/audit"
+	"mirnode/hosted"
+)
+
+// This file writes the access log. The middleware and the handlers fill a request's row, and the
+// middleware logs it at the end, unless the handler had to do so before its answer.
+
+// Row is a request's row while it is made.
+type Row struct {
+	audit.Row
+	Keyed  bool // it has an API key or a program's token, right or wrong
+	logged bool
+}
+
+type accessKey struct{}
+
+// accessOf returns the row of a request, or nil: most have none.
+func accessOf(c *gin.Context) *Row {
+	row, _ := c.Get(accessKey{})
+	found, _ := row.(*Row)
+	return found
+}
+
+// RowOf returns the row of a request, to be filled.
+func RowOf(c *gin.Context) *Row {
+	row := accessOf(c)
+	if row == nil {
+		row = new(Row)
+		c.Set(accessKey{}, row)
+	}
+	return row
+}
+
+func (r *Row) setCaller(caller *hosted.Caller) {
+	r.Organisation, r.Issuer, r.Name, r.Domain = caller.Organisation, caller.Issuer, caller.Name, caller.Domain
+}
+
+// NoteKey notes whose API key a request has, also on routes that need none. It comes first, since
+// the request may be refused before its key is looked at, or may revoke that key.
+func (a *Authenticator) NoteKey(c *gin.Context) {
+	keys := c.Request.Header[APIKeyHeader]
+	if a.Audit == nil || len(keys) == 0 || keys[0] == "" {
+		return
+	}
+	row := RowOf(c)
+	if row.Keyed = true; a.Callers == nil || len(keys[0]) > maxAPIKey {
+		return
+	}
+	if caller, err := a.Callers.Authenticate(keys[0]); err == nil {
+		row.setCaller(&caller)
+		row.Key = caller.KeyID
+	}
+}
+
+// The kinds of answers about a subject.
+const (
+	AnswerRefused, AnswerNothing, AnswerClaims = "refused", "nothing", "claims"
+	AnswerHistory, AnswerLinked                = "history", "linked-history"
+)
+
+// NoteSubject notes what a partner learns about a subject, for the person behind it.
+func NoteSubject(c *gin.Context, subject, answer string) {
+	if row := accessOf(c); row != nil && row.Issuer != "" && subject != "" {
+		row.Subject, row.Answer = subject, answer
+	}
+}
+
+// LoggedID matches the IDs that a row may name. Those of links would join an account to a subject.
+var LoggedID = regexp.MustCompile(`^((issuer|key|org|acc|claim|assertion|hook)_[0-9A-Za-z]{1,64}|[0-9a-f]{64})$`)
+
+// FinishRow returns the row of a request that is answered with a status.
+func (a *Authenticator) FinishRow(c *gin.Context, status int) audit.Row {
+	row := RowOf(c)
+	row.logged, row.Status, row.Request, row.Client = true, status, wire.RequestID(c), a.Wire.ClientKey(c)
+	route := a.Wire.RouteOf(c)
+	row.Method, row.Route = wire.MethodLabel(c.Request.Method), route.Name()
+	row.Category = cmp.Or(route.Category, audit.API)
+	// What a refused request has in its path may be anything, such as a secret.
+	if n := len(c.Params); n > 0 && status < http.StatusBadRequest && LoggedID.MatchString(c.Params[n-1].Value) {
+		row.Target = cmp.Or(row.Target, c.Params[n-1].Value)
+	}
+	return row.Row
+}
+
+// LogAccess logs a request with a key, for an issuer or an organisation's log, or of a peer; and
+// one by which a person changes something, or tries to.
+func (a *Authenticator) LogAccess(c *gin.Context) {
+	r := accessOf(c)
+	if a.Audit == nil || r == nil || r.logged || !r.Keyed && r.Issuer == "" && wire.Reads(c.Request.Method) {
+		return
+	}
+	row := a.FinishRow(c, c.Writer.Status())
+	if row.Category == audit.API || row.Status >= http.StatusBadRequest || row.Issuer+row.Account == "" {
+		a.Audit.Add(row)
+		return
+	}
+	a.WriteRow(c.Request.Context(), row)
+}
+
+// WriteRow holds the answer to a change back until its row is on disk. If the disk fails, the
+// change stands all the same, as the revocation of a key must, and the row waits in memory.
+func (a *Authenticator) WriteRow(ctx context.Context, row audit.Row) {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	_ = a.Audit.Write(ctx, row)
+}

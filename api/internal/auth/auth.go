@@ -1,0 +1,63 @@
+// Package auth finds out who sent a request, and notes it in the access log.
+//
+// A program of an issuer sends an API key (apikey.go). A person's browser sends the cookie of a
+// session, and a person's program a token (session.go, cookies.go). A person acts for an issuer as
+// a member of its organisation (roles.go). issuer.go admits requests that manage an issuer, and
+// access.go decides which requests get a row in the access log.
+package auth
+
+import (
+	"context"
+	"net/http"
+
+	"mirnode/accounts"
+	"mirnode/api/internal/limit"
+	"mirnode/api/internal/wire"
+	"mirnode/audit"
+	"mirnode/gossip/peers"
+	"mirnode/hosted"
+	"mirnode/issuers"
+)
+
+// Callers finds the hosted issuer behind a request, and says what its status allows.
+type Callers interface {
+	Authenticate(key string) (hosted.Caller, error)
+	CallerFor(ctx context.Context, id, by string, scopes []hosted.Scope) (hosted.Caller, error)
+	May(id string, action hosted.Action) error
+}
+
+// Owners knows which organisation has which issuers.
+type Owners interface {
+	OfOrganisation(organisation string) []string
+	OrganisationOf(id string) string
+}
+
+// Issuers returns what the node knows of any issuer, or store.ErrNotFound.
+type Issuers interface {
+	Issuer(ctx context.Context, id string) (*issuers.State, error)
+}
+
+// Peers lists the node's peers.
+type Peers interface {
+	List() []peers.Status
+}
+
+// Authenticator identifies the senders of one node's requests. It is safe for concurrent use.
+type Authenticator struct {
+	Wire  *wire.Server
+	Limit *limit.Set
+
+	Callers Callers // nil for a node without issuers of its own, like Owners
+	Owners  Owners
+	Issuers Issuers // nil for a node that keeps no assertions
+	Peers   Peers
+
+	Accounts       *accounts.Accounts // nil for a node without accounts
+	AccountsSealed bool               // there are accounts, and their master key is missing
+	Audit          *audit.Log         // nil for a node without an access log
+	SignsEvents    bool
+	Domain         string // the node's own
+
+	// CrossOrigin checks the requests that a cookie authenticates. Its zero value is ready for use.
+	CrossOrigin http.CrossOriginProtection
+}

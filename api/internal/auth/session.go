@@ -1,0 +1,105 @@
+package auth
+
+import (
+	"net/http"
+	"strings"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/accounts"
+	"mirnode/api/internal/wire"
+)
+
+// PersonHandler answers a request of a person who is logged in: with a value for JSON, or a
+// redirection.
+type PersonHandler func(c *gin.Context, s *accounts.Session) (any, error)
+
+// Redirection leads a browser that sent a form to a page.
+type Redirection string
+
+// WithAccounts refuses the request on a node without accounts. No other origin may read the
+// answers: they are about the person whose cookies the browser sends.
+func (a *Authenticator) WithAccounts(h wire.Handler) wire.Handler {
+	return func(c *gin.Context) error {
+		if a.AccountsSealed {
+			return wire.ErrAccountsSealed
+		}
+		if a.Accounts == nil {
+			return wire.Refuse(http.StatusNotFound, "its operator can switch them on with accounts.url",
+				"this node has no accounts for people")
+		}
+		c.Writer.Header().Del("Access-Control-Allow-Origin")
+		RowOf(c) // changes are logged, and so are attempts
+		return h(c)
+	}
+}
+
+// OfPerson makes the handler of a request that needs a session. Programs may send it if they have
+// the scope "account" and programs is set.
+func (a *Authenticator) OfPerson(h PersonHandler, programs bool) wire.Handler {
+	return func(c *gin.Context) error {
+		if _, err := wire.Parameters(c); err != nil {
+			return err
+		}
+		s, err := a.Person(c, programs)
+		if err != nil {
+			return err
+		}
+		answer, err := h(c, s)
+		if id := c.Param("orgId"); id != "" { // strangers write nothing into an organisation's log
+			if role, _ := a.Accounts.RoleIn(s, id); role != "" || err == nil {
+				RowOf(c).Organisation = id
+			}
+		}
+		if err != nil {
+			return err
+		}
+		if page, ok := answer.(Redirection); ok {
+			c.Redirect(http.StatusSeeOther, string(page))
+			return nil
+		}
+		return wire.WriteValue(c, http.StatusOK, answer)
+	}
+}
+
+// Person is session, and refuses programs unless they are allowed.
+func (a *Authenticator) Person(c *gin.Context, programs bool) (*accounts.Session, error) {
+	s, err := a.Session(c)
+	if err == nil && s.Scopes != nil && !programs {
+		err = wire.Refuse(http.StatusForbidden, "do it in a browser, at /account", "programs may not do this")
+	}
+	return s, err
+}
+
+// Session returns the session of a request: of the token that a program sends, or of a browser's
+// cookie. Requests that other sites have a browser send are refused.
+func (a *Authenticator) Session(c *gin.Context) (*accounts.Session, error) {
+	if scheme, token, ok := strings.Cut(c.GetHeader("Authorization"), " "); ok && strings.EqualFold(scheme, "Bearer") {
+		s, err := a.Accounts.Session(token)
+		if RowOf(c).Keyed = true; err == nil {
+			RowOf(c).Account = s.Account
+		}
+		if err == nil && s.Scopes == nil {
+			return nil, wire.Refuse(http.StatusUnauthorized, "`mir login` gets one", "this is no program's token")
+		}
+		return s, err
+	}
+	if err := a.CrossOrigin.Check(c.Request); err != nil {
+		return nil, wire.Refuse(http.StatusForbidden, "open /account on this node", "another site sent this request")
+	}
+	s, err := a.Accounts.Session(ReadCookie(c, SessionCookie))
+	if err != nil {
+		return nil, err
+	}
+	if s.Scopes != nil {
+		return nil, wire.Refuse(http.StatusUnauthorized, "log in", "this is a program's token")
+	}
+	a.KeepSession(c, s)
+	return s, nil
+}
+
+// HasSession reports whether a browser's session is all that a request has to say who sends it.
+func (a *Authenticator) HasSession(c *gin.Context) bool {
+	return a.Accounts != nil && c.GetHeader(APIKeyHeader)+c.GetHeader("Authorization") == "" &&
+		ReadCookie(c, SessionCookie) != ""
+}

@@ -1,0 +1,174 @@
+package claimapi
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+	"errors"
+	"net/http"
+	"strconv"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/api/internal/auth"
+	"mirnode/api/internal/limit"
+	"mirnode/api/internal/wire"
+	"mirnode/gossip/mirror"
+	"mirnode/internal/strictjson"
+	"mirnode/protocol"
+	"mirnode/store"
+)
+
+const (
+	// pageBytes ends a page early, after this many bytes of claims.
+	pageBytes = 256 << 10
+	// maxTypeBytes is longer than any type that occurs in practice.
+	maxTypeBytes = 512
+)
+
+// claimCaching lets caches keep a claim for a short time only: it never changes, but it may be
+// erased.
+var claimCaching = []string{"public, max-age=60, must-revalidate"}
+
+// getClaim is GET /claims/{claimId}.
+func (a *API) getClaim(c *gin.Context) error {
+	if c.Param("claimId") == "batch" {
+		c.Writer.Header()["Allow"] = []string{"POST"}
+		return wire.NoMethod(c)
+	}
+	sigHash, err := protocol.ParseClaimID(c.Param("claimId"))
+	if err != nil {
+		return wire.BadRequest("a claim ID is claim_ and 64 hex digits", "this is not a claim ID")
+	}
+	values, err := wire.Parameters(c, "fresh", "domain")
+	if err != nil {
+		return err
+	}
+	if values.Has("domain") && !values.Has("fresh") {
+		return wire.BadRequest("send it with fresh=true, or leave it out: a claim ID is enough", "domain without fresh")
+	}
+	fresh, err := a.freshen(c, values)
+	if err != nil {
+		return err
+	}
+	record, err := a.Reader.Claim(c.Request.Context(), sigHash)
+	if errors.Is(err, store.ErrNotFound) && a.Reader.Stats().Lost > 0 {
+		return wire.ErrMayBeDamaged
+	}
+	if errors.Is(err, store.ErrNotFound) {
+		hint := "check the ID; the claim may be kept by another node"
+		if fresh != nil {
+			hint = "the domain's home node was asked too: " + cmp.Or(fresh.Detail, "no more is known")
+		}
+		return wire.Refuse(http.StatusNotFound, hint, "no claim with this ID is kept here")
+	}
+	if err != nil {
+		return err
+	}
+	if fresh != nil { // a 304 would not say what came of it
+		h := c.Writer.Header()
+		h["Etag"], h["Cache-Control"] = []string{recordETag(&record)}, wire.NoStore
+	} else if wire.NotModified(c, recordETag(&record), claimCaching) {
+		return nil
+	}
+	return wire.WriteBuilt(c, http.StatusOK,
+		func(b []byte) ([]byte, error) { return appendStored(b, &record, fresh), nil })
+}
+
+// recordETag returns the entity tag of this node's answer about a claim. The answer has the time at
+// which the claim was ingested and the logs that have it.
+func recordETag(r *store.Record) string {
+	etag := make([]byte, 0, 48)
+	etag = append(etag, '"')
+	etag = hex.AppendEncode(etag, r.RecordHash[:8])
+	etag = append(etag, '-')
+	etag = strconv.AppendInt(etag, r.IngestedAt.UnixMilli(), 36)
+	etag = append(etag, '-')
+	etag = strconv.AppendInt(etag, int64(len(r.Positions)), 36)
+	return string(append(etag, '"'))
+}
+
+// findClaims is GET /claims.
+func (a *API) findClaims(c *gin.Context) error {
+	values, err := wire.Parameters(c, "subject", "domain", "type", "after", "before", "limit", "cursor", "fresh")
+	if err != nil {
+		return err
+	}
+	query, err := findQuery(values)
+	if err != nil {
+		return err
+	}
+	auth.NoteSubject(c, query.Subject, auth.AnswerRefused)
+	fresh, err := a.freshen(c, values)
+	if err != nil {
+		return err
+	}
+	return a.Wire.WritePage(c, wire.JSONType, limit.PageReserve, func(ctx context.Context, b []byte) ([]byte, error) {
+		b, err := a.appendPage(ctx, b, query, fresh)
+		if err == nil && b[len(pageStart)] == ']' {
+			auth.NoteSubject(c, query.Subject, auth.AnswerNothing)
+		} else if err == nil {
+			auth.NoteSubject(c, query.Subject, auth.AnswerClaims)
+		}
+		return b, err
+	})
+}
+
+const pageStart = `{"claims":[`
+
+// appendPage appends one page as the store returns it.
+func (a *API) appendPage(ctx context.Context, b []byte, query store.Query, fresh *mirror.Fresh) ([]byte, error) {
+	b = append(b, pageStart...)
+	first := len(b)
+	cursor, err := a.Reader.Visit(ctx, query, func(r *store.Record) {
+		if len(b) > first {
+			b = append(b, ',')
+		}
+		b = appendStored(b, r, nil)
+	})
+	if errors.Is(err, store.ErrInvalid) {
+		err = wire.BadRequest("send the nextCursor of the page before, with the same filters",
+			"the cursor does not belong to this query")
+	}
+	b = append(b, `],"nextCursor":`...)
+	if cursor == "" {
+		b = append(b, "null"...)
+	} else {
+		b = strictjson.AppendString(b, cursor)
+	}
+	return append(appendFresh(b, fresh), '}'), err
+}
+
+func findQuery(values wire.ParameterValues) (query store.Query, err error) {
+	query = store.Query{Type: values.Get("type"), Cursor: values.Get("cursor"), Bytes: pageBytes}
+	if !values.Has("subject") && !values.Has("domain") {
+		return query, wire.BadRequest("name whose claims you want: ?subject= or ?domain=",
+			"a node does not list everything that it holds")
+	}
+	if values.Has("subject") {
+		if query.Subject, err = wire.SubjectParameter(values.Get("subject")); err != nil {
+			return query, err
+		}
+	}
+	if values.Has("domain") {
+		if query.Domain, err = wire.DomainOf(values.Get("domain")); err != nil {
+			return query, err
+		}
+	}
+	if values.Has("type") && (len(query.Type) > maxTypeBytes || !protocol.IsType(query.Type)) {
+		return query, wire.BadRequest("as in mir.transaction.completed, or shop.example:review.submitted",
+			"this is not a claim type")
+	}
+	if query.After, err = wire.TimeParameter(values, "after"); err != nil {
+		return query, err
+	}
+	if query.Before, err = wire.TimeParameter(values, "before"); err != nil {
+		return query, err
+	}
+	if values.Has("after") && values.Has("before") && !query.After.Before(query.Before) {
+		return query, wire.BadRequest("after is the earlier bound, before the later one",
+			"no time is after %s and before %s", values.Get("after"), values.Get("before"))
+	}
+	query.Limit, err = wire.PageSize(values)
+	return query, err
+}

@@ -1,0 +1,287 @@
+package claimapi
+
+import (
+	"bytes"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"io"
+	"mime"
+	"net/http"
+	"strings"
+
+	"mirnode/api/internal/wire"
+	"mirnode/events"
+	"mirnode/internal/nearest"
+	"mirnode/internal/strictjson"
+	"mirnode/internal/userid"
+)
+
+const (
+	// maxEventBytes bounds one event, in bytes.
+	maxEventBytes = 4 << 10
+	// maxEventsBytes bounds a request with events.
+	maxEventsBytes = wire.MaxBatch * (2 << 10)
+)
+
+// eventForm is the form of a request with events.
+type eventForm int
+
+const (
+	oneEvent   eventForm = iota // a JSON object
+	eventArray                  // a JSON array
+	eventLines                  // NDJSON
+	eventTable                  // CSV
+)
+
+// eventRow is one event of a request, or why it is none.
+type eventRow struct {
+	event events.Event
+	fault error
+}
+
+// The members of an event, and the columns of a table.
+const (
+	memberUser = "userExternalId"
+	memberType = "eventType"
+	memberAt   = "occurredAt"
+)
+
+var eventMembers = []string{memberUser, memberType, memberAt}
+
+const eventHint = `send {"userExternalId":"4711","eventType":"transaction.completed",` +
+	`"occurredAt":"2026-12-18T15:30:00Z"}`
+
+// memberOfEvent returns where an event has a member, or nil for an unknown one.
+func memberOfEvent(e *events.Event, name string) *string {
+	switch name {
+	case memberUser:
+		return &e.User
+	case memberType:
+		return &e.Type
+	case memberAt:
+		return &e.At
+	}
+	return nil
+}
+
+// unknownEventMember is the error for a member or a column that an event does not have.
+func unknownEventMember(name string) error {
+	if near := nearest.Name(name, eventMembers); near != "" {
+		return wire.BadRequest("did you mean "+near+"?", "unknown member %.60q", name)
+	}
+	return wire.BadRequest("an event has "+strings.Join(eventMembers, ", ")+
+		" alone: there is no place for free text or other data", "unknown member %.60q", name)
+}
+
+func missingEventMember(name string) error {
+	hint := eventHint
+	if name == memberAt {
+		hint = "the time is signed, so say when it happened, with the time zone, as in 2026-12-18T15:30:00Z"
+	}
+	return wire.BadRequest(hint, "%s is missing", name)
+}
+
+// readEvents finds the form of a body by its label and its first character. curl labels everything as
+// a form, so the character counts where they differ.
+func readEvents(body []byte, label string) ([]eventRow, eventForm, error) {
+	body = bytes.TrimSpace(bytes.TrimPrefix(body, []byte("\xef\xbb\xbf")))
+	switch {
+	case len(body) == 0:
+		return nil, oneEvent, wire.BadRequest(eventHint, "the body is empty")
+	case body[0] == '[':
+		rows, err := splitEvents(body)
+		return rows, eventArray, err
+	case body[0] != '{':
+		rows, err := readTable(body)
+		return rows, eventTable, err
+	}
+	kind, _, _ := mime.ParseMediaType(label)
+	if kind != "application/x-ndjson" && kind != "application/jsonl" {
+		row := readEvent(body)
+		if !errors.Is(row.fault, strictjson.ErrTrailingData) {
+			return []eventRow{row}, oneEvent, nil
+		}
+	}
+	rows, err := splitEvents(body)
+	return rows, eventLines, err
+}
+
+// splitEvents reads a JSON array or NDJSON.
+func splitEvents(body []byte) (rows []eventRow, err error) {
+	split, err := newSplitter(bytes.NewReader(body))
+	for err == nil {
+		var item []byte
+		if item, _, err = split.next(); err == nil {
+			rows = append(rows, readEvent(item))
+		}
+		if len(rows) > wire.MaxBatch {
+			err = errTooManyItems
+		}
+	}
+	return rows, eventsError(err, len(rows))
+}
+
+// eventsError returns the answer to the error that ended a list of events.
+func eventsError(err error, rows int) error {
+	switch {
+	case errors.Is(err, errTooManyItems):
+		return wire.BadRequest(fmt.Sprintf("send at most %d events at a time", wire.MaxBatch),
+			"too many events in one request")
+	case !errors.Is(err, io.EOF):
+		return wire.BadRequest("send [event, event, …], or one event a line",
+			"the body is neither a JSON array nor NDJSON")
+	case rows == 0:
+		return wire.BadRequest(eventHint, "there is no event")
+	}
+	return nil
+}
+
+var eventLimits = strictjson.Limits{Depth: 2, Values: 16}
+
+func readEvent(document []byte) (row eventRow) {
+	if len(document) > maxEventBytes {
+		row.fault = wire.BadRequest(eventHint, "the event is larger than %d bytes", maxEventBytes)
+		return row
+	}
+	row.fault = row.parse(document)
+	return row
+}
+
+func (r *eventRow) parse(document []byte) error {
+	v, err := strictjson.Parse(document, eventLimits)
+	if err != nil {
+		return &wire.Problem{Status: http.StatusBadRequest, Hint: eventHint, Cause: err,
+			Message: "the event is not valid JSON, or has a member twice"}
+	}
+	if v.Kind() != strictjson.Object {
+		return wire.BadRequest(eventHint, "the event is %s, must be an object", v.Kind())
+	}
+	for i := range v.Len() {
+		m := v.Member(i)
+		to := memberOfEvent(&r.event, m.Name.Text)
+		if to == nil {
+			return unknownEventMember(m.Name.Text)
+		}
+		if m.Value.Kind() == strictjson.Null {
+			continue
+		}
+		if m.Name.Text == memberUser && (m.Value.Literal() == "0" || m.Value.Literal() == userid.Nobody) {
+			*to = m.Value.Literal() // a guest's, which is refused as such: quotation marks would not help
+			continue
+		}
+		if m.Value.Kind() != strictjson.String || m.Value.Bad() {
+			return notText(m.Name.Text, m.Value.Kind())
+		}
+		*to = m.Value.Text()
+	}
+	return r.complete()
+}
+
+// notText is the error for a member whose value is no text.
+func notText(name string, kind strictjson.Kind) error {
+	hint := "write it in quotation marks"
+	switch {
+	case kind != strictjson.Object && kind != strictjson.Array:
+	case name == memberAt:
+		hint = `write it as text, as in "2026-12-18T15:30:00Z"; in PHP: $time->format(DATE_ATOM)`
+	default:
+		hint = "send the text alone: " + eventHint
+	}
+	return wire.BadRequest(hint, "%s is %s, must be a string", name, kind)
+}
+
+// complete returns the error for a member that is missing.
+func (r *eventRow) complete() error {
+	for _, name := range eventMembers {
+		if *memberOfEvent(&r.event, name) == "" {
+			return missingEventMember(name)
+		}
+	}
+	return nil
+}
+
+const tableHint = "the first line names the columns: userExternalId,eventType,occurredAt"
+
+// readTable reads CSV with the separator that the line of column names has. An error never quotes a
+// cell, which may be a user's ID.
+func readTable(body []byte) ([]eventRow, error) {
+	first, _, _ := bytes.Cut(body, []byte("\n"))
+	if bytes.Contains(first, []byte("=")) && !bytes.ContainsAny(first, ",;\t") || bytes.HasPrefix(first, []byte("--")) {
+		return nil, wire.BadRequest("send JSON instead: "+eventHint, "the body is a form")
+	}
+	if isByteOrderMark(body) || !namesColumn(string(first)) {
+		return nil, wire.BadRequest(tableHint+"; or send JSON",
+			"the body is neither JSON nor CSV in UTF-8 with the columns of events")
+	}
+	// curl -d @FILE joins the lines. Each row has the digits of a time, and no column's name has any.
+	if !bytes.ContainsAny(body, "\r\n") && bytes.ContainsAny(body, "0123456789") {
+		return nil, wire.BadRequest("curl -d removes them: send the file with --data-binary @FILE",
+			"the table has no line breaks")
+	}
+	table := csv.NewReader(bytes.NewReader(body))
+	table.FieldsPerRecord = -1
+	for _, separator := range ";\t" {
+		if strings.ContainsRune(string(first), separator) {
+			table.Comma = separator
+		}
+	}
+	names, err := table.Read()
+	if err != nil {
+		return nil, wire.BadRequest(tableHint, "the line with the column names cannot be read")
+	}
+	seen := map[string]bool{}
+	for i := range names {
+		names[i] = strings.TrimSpace(names[i])
+		if memberOfEvent(new(events.Event), names[i]) == nil {
+			return nil, unknownEventMember(names[i])
+		}
+		if seen[names[i]] {
+			return nil, wire.BadRequest(tableHint, "the column %s is there twice", names[i])
+		}
+		seen[names[i]] = true
+	}
+	for _, name := range eventMembers {
+		if !seen[name] {
+			return nil, wire.BadRequest(tableHint, "the column %s is missing", name)
+		}
+	}
+	var rows []eventRow
+	for {
+		cells, err := table.Read()
+		if errors.Is(err, io.EOF) {
+			return rows, eventsError(err, len(rows))
+		}
+		if len(rows) == wire.MaxBatch {
+			return nil, eventsError(errTooManyItems, 0)
+		}
+		rows = append(rows, eventOfCells(names, cells, err))
+	}
+}
+
+// namesColumn reports whether a line has the name of a column.
+func namesColumn(line string) bool {
+	for _, name := range eventMembers {
+		if strings.Contains(line, name) {
+			return true
+		}
+	}
+	return false
+}
+
+func eventOfCells(names, cells []string, err error) (row eventRow) {
+	switch {
+	case err != nil:
+		row.fault = wire.BadRequest("put text with a quotation mark in quotation marks, and double its own",
+			"the row has a quotation mark in the wrong place")
+	case len(cells) != len(names):
+		row.fault = wire.BadRequest("put text with a separator in quotation marks",
+			"the row has %d cells, and there are %d columns", len(cells), len(names))
+	default:
+		for i, name := range names {
+			*memberOfEvent(&row.event, name) = cells[i]
+		}
+		row.fault = row.complete()
+	}
+	return row
+}

@@ -1,0 +1,63 @@
+package claimapi
+
+import (
+	"net/http"
+	"slices"
+
+	"mirnode/api/internal/auth"
+	"mirnode/api/internal/wire"
+	"mirnode/audit"
+	"mirnode/hosted"
+)
+
+// Routes returns the routes for claims and events.
+func (a *API) Routes() []wire.Route {
+	read, submit, work, own := a.Limit.Read, a.Limit.Submit, a.Limit.Work, a.Auth.Own
+	lookUp, take := unlessKeyed(wire.AfterRefresh), unlessKeyed(wire.AtOnce) // a commit catches up by itself
+	if a.PartnersOnly {
+		take = wire.Served(wire.ByLeader)
+	}
+	write, revoke := a.Auth.ChargeWrite, a.Auth.ChargeRevocation
+	return slices.Concat([]wire.Route{
+		{Pattern: "GET /claims/:claimId", Handle: a.getClaim, Budget: read, Follower: lookUp},
+		{Pattern: "GET /claims", Handle: a.findClaims, Budget: read, Compress: wire.Always, Follower: lookUp},
+		{Pattern: "POST /claims", Handle: a.submitClaim, Budget: submit, Deadline: work.Deadline,
+			Body: wire.MaxClaimBody, Compress: wire.Always, Follower: take},
+		{Pattern: "POST /claims/batch", Handle: a.submitBatch, Budget: submit, Body: wire.MaxBatchBytes,
+			Deadline: work.BatchDeadline + work.BatchBodyTime, Compress: wire.Always, Follower: take},
+		{Pattern: "GET /events", Handle: a.findEvents, Budget: read, Compress: wire.Always},
+		{Pattern: "GET /issuers/:issuerId/events/key", Budget: read, Deadline: work.Deadline,
+			Handle: own(http.StatusOK, hosted.ActionManageKeys, a.Auth.ShowWrite, a.showEventKeys)},
+	}, wire.Group(wire.Route{
+		Budget: submit, Deadline: work.BatchDeadline + work.BodyTime, Body: maxEventsBytes,
+	}, []wire.Route{
+		{Pattern: "POST /events", Handle: a.sendEvents, Compress: wire.Always},
+		{Pattern: "POST /v1/events", Handle: a.sendEvents, Compress: wire.Always},
+	}), wire.Group(wire.Route{
+		Budget: submit, Deadline: work.Deadline, Body: wire.MaxIssuerBody, Category: audit.Configuration,
+	}, []wire.Route{
+		{Pattern: "POST /issuers/:issuerId/events/key",
+			Handle: own(http.StatusOK, hosted.ActionAddKey, write, a.beginEvents)},
+		{Pattern: "POST /issuers/:issuerId/events/key/rotate",
+			Handle: own(http.StatusOK, hosted.ActionAddKey, write, a.rotateEventKey)},
+		{Pattern: "POST /issuers/:issuerId/events/key/export",
+			Handle: own(http.StatusOK, hosted.ActionManageKeys, write, a.exportEventKeys)},
+		{Pattern: "DELETE /issuers/:issuerId/events/key",
+			Handle: own(http.StatusOK, hosted.ActionRevokeKey, revoke, a.withdrawEventKeys)},
+		{Pattern: "POST /issuers/:issuerId/events/subject-secret/import",
+			Handle: own(http.StatusOK, hosted.ActionAddKey, write, a.importSubjectSecret)},
+		{Pattern: "POST /issuers/:issuerId/events/subject-secret/export",
+			Handle: own(http.StatusOK, hosted.ActionManageKeys, write, a.exportSubjectSecret)},
+	}))
+}
+
+// unlessKeyed lets any process serve a request, unless it needs what only the leader has: the API
+// keys and the access log, or the peers that a fresh look-up asks.
+func unlessKeyed(how wire.Serving) func(*http.Request) wire.Serving {
+	return func(r *http.Request) wire.Serving {
+		if r.Header[auth.APIKeyHeader] != nil || r.URL.Query().Has("fresh") {
+			return wire.ByLeader
+		}
+		return how
+	}
+}

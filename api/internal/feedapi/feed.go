@@ -1,0 +1,204 @@
+package feedapi
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/api/internal/auth"
+	"mirnode/api/internal/wire"
+	"mirnode/client"
+	"mirnode/feed"
+	"mirnode/hosted"
+)
+
+// feedHandler answers a request about an issuer's feed with a value for JSON.
+type feedHandler func(c *gin.Context, caller *hosted.Caller) (any, error)
+
+// feedCaller returns the issuer of a request. Who may manage it could have all events sent to a webhook,
+// and so may read them too.
+func (a *API) feedCaller(c *gin.Context, scope hosted.Scope) (hosted.Caller, error) {
+	caller, err := a.Auth.CallerConfirming(c, scope == hosted.ScopeManage && !wire.Reads(c.Request.Method))
+	switch {
+	case err != nil:
+	case a.Feed == nil:
+		err = wire.ErrNoHome
+	case !caller.Has(hosted.ScopeManage) && !caller.Has(scope):
+		err = a.Auth.ChargeRefused(c, caller.Need(scope))
+	}
+	return caller, err
+}
+
+func (a *API) ofFeed(status int, scope hosted.Scope, h feedHandler) wire.Handler {
+	return func(c *gin.Context) error {
+		if _, err := wire.Parameters(c); err != nil {
+			return err
+		}
+		caller, err := a.feedCaller(c, scope)
+		if err == nil && c.Request.Method == http.MethodPost {
+			err = a.Auth.ChargeWrite(c, &caller)
+		}
+		if err != nil {
+			return err
+		}
+		answer, err := h(c, &caller)
+		if err != nil {
+			return err
+		}
+		return wire.WriteValue(c, status, answer)
+	}
+}
+
+// feedReader returns the reader that a request asks for. Without a cursor it begins with the events to
+// come if fromNow is set, and else with the first that is kept.
+func (a *API) feedReader(c *gin.Context, fromNow bool) (_ *feed.Reader, payer string, _ error) {
+	values, err := wire.Parameters(c, "cursor", "types", "subject", "alerts")
+	if err != nil {
+		return nil, "", err
+	}
+	caller, err := a.feedCaller(c, hosted.ScopeAudit)
+	if err != nil {
+		return nil, "", err
+	}
+	filter := feed.Filter{Alerts: values.Get("alerts") == "true"}
+	if values.Has("types") {
+		filter.Types = strings.Split(values.Get("types"), ",")
+	}
+	if values.Has("subject") {
+		filter.Subject, err = wire.SubjectParameter(values.Get("subject"))
+	}
+	// A browser that connects again keeps the URL, and says in the header how far it came.
+	text := cmp.Or(c.GetHeader("Last-Event-Id"), values.Get("cursor"))
+	cursor, wrong := wire.CursorNumber(cmp.Or(text, "0"))
+	if end := a.Feed.End(); text == "" && fromNow {
+		cursor = end
+	} else if cursor > max(end, uint64(a.Now().Add(time.Minute).UnixMicro())) { // it would hide all events
+		wrong = wire.BadRequest("send the ID of the last event that you have, or 0",
+			"the cursor is not one of this node")
+	}
+	return a.Feed.Reader(caller.Issuer, cursor, filter), caller.Payer,
+		cmp.Or(err, wrong, filter.Check(), values.OneOf("alerts", "true", "false"))
+}
+
+// streamFeed is GET /feed: Server-Sent Events.
+func (a *API) streamFeed(c *gin.Context) error {
+	reader, payer, err := a.feedReader(c, true)
+	if err != nil {
+		return err
+	}
+	s, err := a.Auth.OpenStream(c, payer, "text/event-stream")
+	if err != nil {
+		return err
+	}
+	defer s.Close()
+	// A message without data only moves the cursor, so that a client misses nothing before its first event.
+	sent := reader.Cursor
+	for open := s.Send(fmt.Appendf(nil, "retry: 1000\nid: %d\n\n", sent)); open && s.Await(reader.Ready(), ":\n\n"); {
+		events, err := reader.Read(s.Ctx)
+		if err != nil {
+			return err
+		}
+		var piece []byte
+		for _, e := range events {
+			piece, sent = fmt.Appendf(piece, "id: %s\ndata: %s\n\n", e.ID, e.JSON), e.Cursor
+		}
+		if sent != reader.Cursor {
+			piece, sent = fmt.Appendf(piece, "id: %d\n\n", reader.Cursor), reader.Cursor
+		}
+		open = len(piece) == 0 || s.Send(piece)
+	}
+	return nil
+}
+
+// maxFeedReads bounds the work for a page whose filter lets few events pass.
+const maxFeedReads = 50
+
+// pageFeed is GET /feed/events.
+func (a *API) pageFeed(c *gin.Context) error {
+	reader, _, err := a.feedReader(c, false)
+	if err != nil {
+		return err
+	}
+	var page client.FeedPage
+	for i := 0; i < maxFeedReads && reader.More() && len(page.Events) < feed.PageEvents; i++ {
+		events, err := reader.Read(c.Request.Context())
+		if err != nil {
+			return err
+		}
+		for _, e := range events {
+			page.Events = append(page.Events, e.FeedEvent)
+		}
+	}
+	page.Cursor, page.More = strconv.FormatUint(reader.Cursor, 10), reader.More()
+	return wire.WriteValue(c, http.StatusOK, page)
+}
+
+func (a *API) watchedKeys(_ *gin.Context, caller *hosted.Caller) (any, error) {
+	return a.Feed.Keys(caller.Issuer), nil
+}
+
+func (a *API) testFeed(c *gin.Context, caller *hosted.Caller) (any, error) {
+	if err := a.Wire.NoBody(c); err != nil {
+		return nil, err
+	}
+	return a.Feed.Test(caller.Issuer)
+}
+
+func (a *API) acknowledge(c *gin.Context, caller *hosted.Caller) (any, error) {
+	var fingerprint string
+	err := a.Wire.ReadMembers(c, `{"fingerprint":"…"}`,
+		wire.Shape{{Name: "fingerprint", Required: true, Take: wire.TakeText(&fingerprint)}})
+	if err != nil {
+		return nil, err
+	}
+	fingerprint = strings.ToLower(fingerprint)
+	if _, ok := wire.ParseHash(fingerprint); !ok {
+		return nil, wire.BadRequest("it is 64 hex digits, as in the alert", "this is not the fingerprint of a key")
+	}
+	if _, err := a.Auth.VerifiedDomain(c.Request.Context(), caller.Issuer); err != nil {
+		return nil, err
+	}
+	auth.RowOf(c).Target = fingerprint
+	err = a.Feed.Acknowledge(c.Request.Context(), caller.Issuer, fingerprint)
+	return a.Feed.Keys(caller.Issuer), err
+}
+
+func (a *API) listWebhooks(_ *gin.Context, caller *hosted.Caller) (any, error) {
+	all, err := a.Feed.Webhooks(caller.Issuer)
+	return client.Webhooks{Webhooks: all}, err
+}
+
+func (a *API) addWebhook(c *gin.Context, caller *hosted.Caller) (any, error) {
+	var address string
+	var filter feed.Filter
+	err := a.Wire.ReadMembers(c, `{"url":"https://shop.example/hooks/mir"}`, wire.Shape{
+		{Name: "url", Required: true, Take: wire.TakeText(&address)},
+		{Name: "types", Take: wire.TakeTexts(&filter.Types, 16)},
+		{Name: "alerts", Take: wire.TakeBool(&filter.Alerts)},
+	})
+	if err != nil {
+		return nil, err
+	}
+	made, err := a.Feed.AddWebhookBy(c.Request.Context(), caller.Issuer, caller.Account, address, filter)
+	if err == nil {
+		auth.RowOf(c).Target = made.ID
+	}
+	return made, err
+}
+
+func (a *API) removeWebhook(c *gin.Context, caller *hosted.Caller) (any, error) {
+	id := c.Param("webhookId")
+	return client.Removed{ID: id}, a.Feed.RemoveWebhook(caller.Issuer, id)
+}
+
+func (a *API) enableWebhook(c *gin.Context, caller *hosted.Caller) (any, error) {
+	if err := a.Wire.NoBody(c); err != nil {
+		return nil, err
+	}
+	return a.Feed.EnableWebhook(c.Request.Context(), caller.Issuer, c.Param("webhookId"))
+}

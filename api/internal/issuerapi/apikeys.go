@@ -1,0 +1,97 @@
+package issuerapi
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/api/internal/auth"
+	"mirnode/api/internal/wire"
+	"mirnode/client"
+	"mirnode/hosted"
+)
+
+const (
+	maxScopes = 8
+	// labelHint is an example of a request for an API key.
+	labelHint  = `send {"label":"…"}, and "scopes" and "expires" where you want them`
+	rotateHint = `send nothing, or {"overlapSeconds":86400} to have the old key refused a day later`
+)
+
+// listAPIKeys is GET /issuers/{issuerId}/api-keys.
+func (a *API) listAPIKeys(c *gin.Context, id string) (any, error) {
+	keys, err := a.APIKeys.APIKeys(c.Request.Context(), id)
+	var answer client.APIKeys
+	for i := range keys {
+		answer.APIKeys = append(answer.APIKeys, describeAPIKey(&keys[i]))
+	}
+	return answer, err
+}
+
+// NewAPIKey is a request for an API key.
+type NewAPIKey struct {
+	Label   string
+	Scopes  []hosted.Scope
+	Expires time.Time
+}
+
+// DecodeNewAPIKey parses a request for an API key. Without scopes it has the usual ones.
+func DecodeNewAPIKey(document []byte) (k NewAPIKey, err error) {
+	var scopes []string
+	err = wire.ReadShape(document, wire.IssuerLimits, labelHint, wire.Shape{
+		{Name: "label", Required: true, Take: wire.TakeText(&k.Label)},
+		{Name: "scopes", Take: wire.TakeTexts(&scopes, maxScopes)},
+		{Name: "expires", Take: wire.TakeTime(&k.Expires)},
+	})
+	for _, scope := range scopes {
+		k.Scopes = append(k.Scopes, hosted.Scope(scope))
+	}
+	if scopes == nil {
+		k.Scopes = hosted.UsualScopes()
+	}
+	return k, err
+}
+
+// createAPIKey is POST /issuers/{issuerId}/api-keys.
+func (a *API) createAPIKey(c *gin.Context, id string) (any, error) {
+	k, err := wire.DecodeBody(a.Wire, c, DecodeNewAPIKey)
+	if err != nil {
+		return nil, err
+	}
+	secret, key, err := a.APIKeys.NewAPIKey(c.Request.Context(), id, k.Label, k.Scopes, k.Expires)
+	auth.RowOf(c).Target = key.ID
+	return FreshKeyAnswer(secret, key, err)
+}
+
+// decodeRotation returns how long the old key stays good; an empty body is for not at all.
+func decodeRotation(document []byte) (overlap time.Duration, err error) {
+	var seconds *uint64
+	if len(document) > 0 {
+		err = wire.ReadShape(document, wire.IssuerLimits, rotateHint,
+			wire.Shape{{Name: "overlapSeconds", Take: wire.TakeSize(&seconds)}})
+	}
+	if err != nil || seconds == nil {
+		return 0, err
+	}
+	if most := uint64(hosted.MaxOverlap / time.Second); *seconds > most {
+		return 0, wire.BadRequest(fmt.Sprintf("both keys are good for at most %d seconds", most),
+			"overlapSeconds is %d", *seconds)
+	}
+	return time.Duration(*seconds) * time.Second, nil
+}
+
+// rotateAPIKey is POST /issuers/{issuerId}/api-keys/{keyId}/rotate.
+func (a *API) rotateAPIKey(c *gin.Context, id string) (any, error) {
+	overlap, err := wire.DecodeBody(a.Wire, c, decodeRotation)
+	if err != nil {
+		return nil, err
+	}
+	return FreshKeyAnswer(a.APIKeys.RotateAPIKey(c.Request.Context(), id, c.Param("keyId"), overlap))
+}
+
+// revokeAPIKey is DELETE /issuers/{issuerId}/api-keys/{keyId}.
+func (a *API) revokeAPIKey(c *gin.Context, id string) (any, error) {
+	key := c.Param("keyId")
+	return client.Revoked{ID: key}, a.APIKeys.RevokeAPIKey(c.Request.Context(), id, key)
+}

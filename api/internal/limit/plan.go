@@ -1,0 +1,156 @@
+package limit
+
+import (
+	"fmt"
+	"math"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"mirnode/hosted"
+)
+
+// budgetOfUse names the budget of each use, in headers and metrics, and says what it is for.
+var budgetOfUse = map[hosted.Use]struct{ name, does string }{
+	hosted.UseLookups: {"assertion-lookup", "look-ups of many files with the issuer's API keys"},
+	hosted.UseWrites:  {"assertion-write", "writing with the issuer's API keys"},
+	hosted.UseEvents:  {"events", "events with the issuer's API keys"},
+	hosted.UseClaims:  {"claims", "claims with the issuer's API keys"},
+	hosted.UseHistory: {"history", "histories with the issuer's API keys"},
+}
+
+// tierBudgets returns the budgets of the tiers' limits that refill steadily.
+func tierBudgets(s *Set) map[string]map[hosted.Use]*Budget[string] {
+	tiers := make(map[string]map[hosted.Use]*Budget[string])
+	for name, tier := range s.Policy.Tiers {
+		tiers[name] = make(map[hosted.Use]*Budget[string])
+		for _, l := range tier {
+			if l.Per.Steady() == 0 {
+				continue
+			}
+			about := budgetOfUse[l.Use]
+			b := newBudget[string](s, about.name, about.does,
+				Rate{PerSecond: float64(l.Count) / l.Per.Steady().Seconds(), Burst: l.Count})
+			b.listed = "GET /issuers/{issuerId}/usage"
+			tiers[name][l.Use] = b
+		}
+	}
+	return tiers
+}
+
+// BudgetFor returns the budget of a use that applies to a caller: that of its tier, or else the one
+// for all issuers. nil is no limit.
+func (s *Set) BudgetFor(caller *hosted.Caller, use hosted.Use) *Budget[string] {
+	if b := s.tiers[caller.Tier][use]; b != nil {
+		return b
+	}
+	switch use {
+	case hosted.UseLookups:
+		return s.assertionLookup
+	case hosted.UseWrites:
+		return s.assertionWrite
+	}
+	return nil
+}
+
+// Plan counts the claims that a request makes against the plan of the partner who sent it. nil
+// counts nothing.
+type Plan struct {
+	set     *Set
+	header  http.Header // of the answer
+	caller  *hosted.Caller
+	use     hosted.Use
+	counted int
+}
+
+// NewPlan returns the plan of one request. h is the header of its answer.
+func (s *Set) NewPlan(h http.Header, caller *hosted.Caller, use hosted.Use) *Plan {
+	return &Plan{set: s, header: h, caller: caller, use: use}
+}
+
+// Charge counts n claims, or as many as the plan's budget and quotas still allow, and shows both in
+// the answer's headers. It returns how many it counted, and why not all. It comes when the claims
+// are known to be good and new.
+func (p *Plan) Charge(n int) (allowed int, err error) {
+	if p == nil {
+		return n, nil
+	}
+	allowed, err = p.set.Quotas.Charge(*p.caller, p.use, n)
+	if b := p.set.BudgetFor(p.caller, p.use); b != nil {
+		if taken := b.TakeUpTo(p.caller.Payer, allowed); taken < allowed {
+			p.set.Quotas.GiveBack(*p.caller, p.use, allowed-taken)
+			err = b.Exhausted(p.caller.Payer, allowed-taken)
+			allowed = taken
+		}
+		b.Show(p.header, p.caller.Payer, 0)
+	}
+	p.counted = allowed
+	p.set.showQuotas(p.header, p.caller, p.use)
+	return allowed, err
+}
+
+// Settle returns what was counted for claims that came to nothing: all but the stored ones.
+func (p *Plan) Settle(stored int) {
+	if p != nil {
+		p.set.GiveBack(p.header, p.caller, p.use, p.counted-stored)
+	}
+}
+
+// ChargeQuota counts one use against the quotas of the caller's payer, and shows them in the
+// answer's headers. One that comes to nothing is returned with GiveBack.
+func (s *Set) ChargeQuota(h http.Header, caller *hosted.Caller, use hosted.Use) error {
+	_, err := s.Quotas.Charge(*caller, use, 1)
+	s.showQuotas(h, caller, use)
+	return err
+}
+
+// GiveBack returns uses that were charged and came to nothing, and corrects the answer's headers.
+func (s *Set) GiveBack(h http.Header, caller *hosted.Caller, use hosted.Use, n int) {
+	if n > 0 {
+		s.Quotas.GiveBack(*caller, use, n)
+		s.showQuotas(h, caller, use)
+	}
+}
+
+// showQuotas states the quotas of a use in the RateLimit headers, behind the budget.
+func (s *Set) showQuotas(h http.Header, caller *hosted.Caller, use hosted.Use) {
+	if caller.Tier == "" {
+		return
+	}
+	var policy, state []string
+	for _, q := range s.Quotas.Quotas(*caller, use) {
+		if q.Limit == 0 {
+			continue
+		}
+		window := 24 * time.Hour
+		if q.Per == hosted.Month {
+			window = q.Resets.Sub(q.Resets.AddDate(0, -1, 0))
+		}
+		policy = append(policy, fmt.Sprintf("%q;q=%d;w=%.0f", quotaName(use, q.Per), q.Limit, window.Seconds()))
+		state = append(state, fmt.Sprintf("%q;r=%d;t=%.0f", quotaName(use, q.Per), max(0, q.Limit-q.Used),
+			math.Ceil(q.Resets.Sub(s.Now()).Seconds())))
+	}
+	setItems(h, "Ratelimit-Policy", use, policy)
+	setItems(h, "Ratelimit", use, state)
+}
+
+func quotaName(use hosted.Use, per hosted.Period) string { return string(use) + "-" + string(per) }
+
+// setItems replaces the items of a use's quotas in a header that is a list.
+func setItems(h http.Header, name string, use hosted.Use, items []string) {
+	var list []string
+	if before := h[name]; before != nil {
+		list = slices.DeleteFunc(strings.Split(before[0], ", "), func(item string) bool {
+			return strings.HasPrefix(item, strconv.Quote(quotaName(use, hosted.Day))) ||
+				strings.HasPrefix(item, strconv.Quote(quotaName(use, hosted.Month)))
+		})
+	}
+	if list = append(list, items...); len(list) > 0 {
+		h[name] = []string{strings.Join(list, ", ")} // the earlier slice may be shared by requests
+	}
+}
+
+// Caller returns the partner whose plan it is.
+func (p *Plan) Caller() *hosted.Caller { return p.caller }

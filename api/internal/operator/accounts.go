@@ -1,0 +1,114 @@
+package operator
+
+import (
+	"context"
+	"errors"
+	"net/http"
+
+	"mirnode/accounts"
+	"mirnode/api/internal/wire"
+	"mirnode/client"
+)
+
+// withAccounts refuses the request on a node without accounts.
+func (a *API) withAccounts(order orderHandler) orderHandler {
+	return func(r *http.Request) (any, error) {
+		if a.AccountsSealed {
+			return nil, wire.Refuse(http.StatusConflict,
+				"put the right key into accounts.key_file, which the node's log "+
+					"names, and restart the node",
+				"the accounts cannot be read: the master key is missing, or another one")
+		}
+		if a.Accounts == nil {
+			return nil, wire.Refuse(http.StatusNotFound, "set accounts.url to switch them on",
+				"this node has no accounts for people")
+		}
+		return order(r)
+	}
+}
+
+func describeAccount(s *accounts.Summary) client.Account {
+	return client.Account{ID: s.ID, Email: s.Email, Created: s.Created, Sessions: s.Sessions, Passkeys: s.Passkeys}
+}
+
+// adminAccounts is GET /admin/accounts?after=&limit=.
+func (a *API) adminAccounts(r *http.Request) (any, error) {
+	query, err := wire.ParametersOf(r.URL.RawQuery, "after", "limit")
+	if err != nil {
+		return nil, err
+	}
+	limit, err := wire.PageSize(query)
+	if err != nil {
+		return nil, err
+	}
+	list, err := a.Accounts.List(query.Get("after"), limit)
+	if err != nil {
+		return nil, err
+	}
+	page := client.AccountPage{Accounts: make([]client.Account, len(list))}
+	for i := range list {
+		page.Accounts[i] = describeAccount(&list[i])
+	}
+	if len(list) == limit {
+		page.NextAfter = &list[limit-1].ID
+	}
+	return page, nil
+}
+
+func (a *API) adminAccount(r *http.Request) (any, error) {
+	found, err := a.Accounts.Find(r.PathValue("account"))
+	if err != nil {
+		return nil, err
+	}
+	return describeAccount(found), nil
+}
+
+func readEmail(r *http.Request) (email string, err error) {
+	err = readOrder(r, `{"email":"name@example.org"}`,
+		wire.Shape{{Name: "email", Required: true, Take: wire.TakeText(&email)}})
+	return email, err
+}
+
+func (a *API) adminInvite(r *http.Request) (any, error) {
+	email, err := readEmail(r)
+	if err != nil {
+		return nil, err
+	}
+	until, err := a.Accounts.Invite(email)
+	return client.Invited{Email: email, Expires: until, URL: a.Accounts.URL() + "/login"}, err
+}
+
+func (a *API) adminInvitations(*http.Request) (any, error) {
+	all, err := a.Accounts.Invitations()
+	shown := make([]client.Invitation, len(all))
+	for i, invited := range all {
+		shown[i] = client.Invitation{Email: invited.Email, Expires: invited.Expires}
+	}
+	return client.Invitations{Invitations: shown}, err
+}
+
+func (a *API) adminUninvite(r *http.Request) (any, error) {
+	email, err := readEmail(r)
+	if err != nil {
+		return nil, err
+	}
+	return client.WithdrawnInvitation{Email: email}, a.Accounts.WithdrawInvitation(email)
+}
+
+func (a *API) adminRemoveAccount(r *http.Request) (any, error) {
+	name := r.PathValue("account")
+	id, ended, err := a.Accounts.Remove(name)
+	if err != nil {
+		return nil, err
+	}
+	r.SetPathValue("account", id) // for the access log, which names no address
+	for _, organisation := range ended {
+		err = errors.Join(err, a.People.ReleaseIssuers(context.WithoutCancel(r.Context()), organisation))
+	}
+	return client.Deleted{ID: name}, errors.Join(err, a.People.ForgetAccount(r.Context(), id))
+}
+
+func (a *API) adminLogOut(r *http.Request) (any, error) {
+	name := r.PathValue("account")
+	return client.LoggedOut{Account: name}, a.Accounts.LogOut(name)
+}

@@ -1,0 +1,53 @@
+package operator
+
+import (
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"net/http"
+
+	"mirnode/api/internal/auditapi"
+	"mirnode/api/internal/wire"
+	"mirnode/audit"
+	"mirnode/client"
+)
+
+// adminAuditEvents is GET /admin/audit/events: everybody's rows.
+func (a *API) adminAuditEvents(w http.ResponseWriter, request *http.Request) {
+	r, err := auditapi.ReadRowRequest(request.URL.RawQuery)
+	if r.All = r.Organisation == ""; !r.All {
+		r.Of = append(a.Auth.IssuersOf(r.Organisation), r.Organisation)
+	}
+	if a.Audit == nil {
+		err = wire.ErrNoAudit
+	}
+	if err == nil && r.Format != "json" {
+		var s *wire.Stream
+		if s, err = a.Wire.OpenStream(w, request, "", auditapi.RowFormats[r.Format]); err == nil {
+			a.logOperator(request, http.StatusOK)
+			a.Rows.StreamRows(s, &r)
+			return
+		}
+	}
+	a.operatorHandle(func(*http.Request) (any, error) {
+		if err != nil {
+			return nil, err
+		}
+		page, err := a.Rows.AppendRowPage(request.Context(), nil, &r)
+		return json.RawMessage(page), err
+	})(w, request)
+}
+
+// adminAuditRoot is POST /admin/audit/root.
+func (a *API) adminAuditRoot(r *http.Request) (any, error) {
+	if a.Audit == nil {
+		return nil, wire.ErrNoAudit
+	}
+	root, err := a.Audit.Publish(r.Context())
+	if errors.Is(err, audit.ErrNoRoot) {
+		return nil, wire.BadRequest("a node needs a domain for a log of its own", "%v", err)
+	}
+	return client.AuditRoot{
+		Root: hex.EncodeToString(root.Root[:]), Origin: root.Origin, Entry: root.Index, LoggedAt: root.IngestedAt,
+	}, err
+}

@@ -1,0 +1,40 @@
+package operator
+
+import (
+	"net"
+	"net/http"
+	"time"
+
+	"mirnode/api/internal/wire"
+)
+
+// adminBackup is GET /admin/backup. The node's key goes over a Unix socket alone: every user of a machine can reach
+// its loopback addresses.
+func (a *API) adminBackup(w http.ResponseWriter, r *http.Request) {
+	local, _ := r.Context().Value(http.LocalAddrContextKey).(net.Addr)
+	w.Header().Set("Content-Type", "application/zstd")
+	out := &patientWriter{w: w}
+	err := a.Backup(r.Context(), out, local != nil && local.Network() == "unix")
+	switch {
+	case err == nil:
+		a.logOperator(r, http.StatusOK)
+	case !out.begun:
+		a.operatorFail(w, r, wire.Refuse(http.StatusInternalServerError, "`mir status` may say more", "no backup: %v",
+			err))
+	default:
+		a.Logger.Error("a backup was cut off", "error", err)
+		panic(http.ErrAbortHandler) // the client must not take it for all
+	}
+}
+
+// patientWriter gives each write a minute, however long all of them take.
+type patientWriter struct {
+	w     http.ResponseWriter
+	begun bool
+}
+
+func (p *patientWriter) Write(b []byte) (int, error) {
+	p.begun = true
+	_ = http.NewResponseController(p.w).SetWriteDeadline(time.Now().Add(time.Minute)) // else the server's counts
+	return p.w.Write(b)
+}

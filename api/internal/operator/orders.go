@@ -1,0 +1,125 @@
+package operator
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"net/http"
+
+	"mirnode/api/internal/wire"
+	"mirnode/client"
+	"mirnode/gossip/peers"
+	"mirnode/internal/strictjson"
+	"mirnode/protocol"
+	"mirnode/store"
+)
+
+// maxReason bounds the reason of an erasure, in bytes.
+const maxReason = min(store.MaxReasonBytes, protocol.MaxErasureReason)
+
+type erasure struct {
+	Reason string `json:"reason"`
+}
+
+// erase is POST /admin/claims/{id}/erase.
+func (a *API) erase(r *http.Request) (any, error) {
+	sigHash, err := protocol.ParseClaimID(r.PathValue("claimId"))
+	if err != nil {
+		return nil, wire.BadRequest("a claim ID is claim_ and 64 hex digits", "this is not a claim ID")
+	}
+	body, err := operatorBody(r)
+	if err != nil {
+		return nil, err
+	}
+	var order erasure
+	if err := strictjson.Unmarshal(body, &order); err != nil {
+		return nil, wire.BadRequest(`send {"reason":"…"}`, "%v", err)
+	}
+	if order.Reason == "" || len(order.Reason) > maxReason {
+		return nil, wire.BadRequest("the reason stays, and everybody who asks for the claim sees it",
+			"reason must have 1 to %d bytes", maxReason)
+	}
+	notice, err := a.erasureNotice(r.Context(), sigHash, order.Reason)
+	if err != nil {
+		return nil, err
+	}
+	if err := a.Claims.EraseClaim(r.Context(), sigHash, order.Reason, notice); err != nil {
+		return nil, err
+	}
+	id := "claim_" + hex.EncodeToString(sigHash[:])
+	a.Logger.WarnContext(r.Context(), "claim erased", "claim", id, "reason", order.Reason)
+	return client.Erased{ID: id}, nil
+}
+
+// erasureNotice signs the notice of an erasure for other nodes, or returns nil for a node without a
+// log.
+func (a *API) erasureNotice(ctx context.Context, sigHash [32]byte, reason string) (*protocol.Erasure, error) {
+	if a.SignErasure == nil || a.Origin == (protocol.Origin{}) {
+		return nil, nil
+	}
+	record, err := a.Claims.Claim(ctx, sigHash)
+	if err != nil {
+		return nil, err
+	}
+	claim, err := protocol.ParseClaim(record.Raw)
+	if err != nil {
+		return nil, err
+	}
+	notice, err := a.SignErasure(protocol.ErasureDraft{
+		Node: a.Domain, Network: a.Origin.Network, Record: record.RecordHash, ClaimDomain: claim.Host(),
+		Reason: reason, ErasedAt: a.Now(),
+	})
+	if refusal, ok := errors.AsType[*protocol.Error](err); ok {
+		return nil, wire.BadRequest("the notice to other nodes holds the reason: plain text on one line",
+			"the reason cannot be sent to other nodes: %s", refusal.Message)
+	}
+	return notice, err
+}
+
+// forget is POST /admin/domains/{domain}/forget. The domain's keys are looked up again the next
+// time.
+func (a *API) forget(r *http.Request) (any, error) {
+	domain, err := wire.DomainOf(r.PathValue("domain"))
+	if err != nil {
+		return nil, err
+	}
+	a.Keys.Forget(domain)
+	return client.Forgotten{Domain: domain}, nil
+}
+
+// peerOrder handles POST /admin/peers/{domain}/…. what names the order in the log.
+func (a *API) peerOrder(
+	what string, carryOut func(r *http.Request, domain string) (client.PeerOrder, error),
+) orderHandler {
+	return func(r *http.Request) (any, error) {
+		domain, err := wire.DomainOf(r.PathValue("domain"))
+		if err != nil {
+			return nil, err
+		}
+		if a.Federation == nil {
+			return nil, wire.Refuse(http.StatusNotFound, "give it a domain, and peers in its settings",
+				"this node has no peers")
+		}
+		done, err := carryOut(r, domain)
+		if errors.Is(err, peers.ErrUnknown) {
+			return nil, wire.Refuse(http.StatusNotFound, "GET /peers lists them", "there is no such peer")
+		}
+		if err != nil {
+			return nil, err
+		}
+		a.Logger.WarnContext(r.Context(), "operator request about a peer", "peer", domain, "done", what)
+		return done, nil
+	}
+}
+
+func (a *API) retryPeer(_ *http.Request, domain string) (client.PeerOrder, error) {
+	return client.PeerOrder{Asked: domain}, a.Federation.Retry(domain)
+}
+
+func (a *API) blockPeer(r *http.Request, domain string) (client.PeerOrder, error) {
+	return client.PeerOrder{Blocked: domain}, a.Federation.Block(r.Context(), domain)
+}
+
+func (a *API) unblockPeer(r *http.Request, domain string) (client.PeerOrder, error) {
+	return client.PeerOrder{Unblocked: domain}, a.Federation.Unblock(r.Context(), domain)
+}

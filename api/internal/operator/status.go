@@ -1,0 +1,57 @@
+package operator
+
+import (
+	"cmp"
+	"net/http"
+	"time"
+
+	"mirnode/api/internal/statusapi"
+	"mirnode/client"
+	"mirnode/gossip/peers"
+)
+
+// status is a [client.Status] whose peers leave out what is not known, as in GET /peers.
+type status struct {
+	client.Status
+	Peers []peers.Status `json:"peers"`
+}
+
+func (a *API) machine() (m client.Machine) {
+	if a.Machine != nil {
+		m = a.Machine()
+	}
+	return m
+}
+
+// status is GET /admin/status.
+func (a *API) status(r *http.Request) (any, error) {
+	ready, stored := a.Status.Readiness(r.Context()), a.Store.Stats()
+	return status{Peers: a.Peers.List(), Status: client.Status{
+		Node: a.Status.Describe(), Ready: ready.Ready, Checks: ready.Checks,
+		UptimeSeconds: int64(a.Now().Sub(a.Started) / time.Second),
+		Keys:          client.KeyLookupStatus(a.Keys.Stats()),
+		Store: client.StoreStatus{
+			LastSequence: stored.LastSeq, LogBytes: stored.LogBytes, IndexBytes: stored.IndexBytes,
+			ClaimsToIndex: int64(stored.ActiveClaims + stored.FlushingClaims),
+			Commits:       stored.Commits, CommittedClaims: stored.CommittedClaims, QueueLength: stored.QueueLength,
+			LastFlushSeconds: stored.LastFlush.Seconds(), SlowedSeconds: stored.Slowed.Seconds(),
+		},
+		Logs: a.logStatuses(), Machine: a.machine(), Mail: a.mailStatus(),
+	}}, nil
+}
+
+func (a *API) logStatuses() []client.HeldLog {
+	logs, _ := a.Store.LogStatuses(0, statusapi.MaxLogSeries)
+	list := make([]client.HeldLog, len(logs))
+	for i, h := range logs {
+		list[i] = client.HeldLog{
+			Origin: h.Origin, Own: h.Own, Size: h.Size, CheckpointSize: h.Checkpoint.Size,
+			CosignedSize: h.Cosigned.Size, Processed: h.Processed,
+			Quarantined: h.Quarantined, Missing: h.Missing, Refused: h.Refused, GivenUp: h.GivenUp,
+		}
+		if h.Frozen {
+			list[i].Frozen = cmp.Or(h.FrozenWhy, "frozen")
+		}
+	}
+	return list
+}

@@ -1,0 +1,37 @@
+package peerapi
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+
+	"mirnode/api/internal/wire"
+)
+
+// Routes returns the logs, which anybody can read, and what nodes ask each other.
+func (a *API) Routes() []wire.Route {
+	deadline := a.Limit.Work.Deadline
+	return slices.Concat(wire.Group(wire.Route{Budget: a.Limit.Peer}, []wire.Route{
+		{Pattern: "GET /log/checkpoint", Handle: a.checkpoint},
+		{Pattern: "GET /log/tile/*tile", Handle: a.tile, Deadline: deadline, Compress: hasEntries},
+		{Pattern: "GET /log/entries", Handle: a.entries, Deadline: deadline, Compress: wire.Always},
+		{Pattern: "GET /mirror/:origin/checkpoint", Handle: a.checkpoint},
+		{Pattern: "GET /mirror/:origin/tile/*tile", Handle: a.tile, Deadline: deadline, Compress: hasEntries},
+		{Pattern: "GET /mirror/:origin/entries", Handle: a.entries, Deadline: deadline, Compress: wire.Always},
+		{Pattern: "GET /mirror/:origin/tail", Handle: a.tail, Deadline: deadline},
+		{Pattern: "GET /log/heads", Handle: a.listLogs, Compress: wire.Always},
+		{Pattern: "GET /log/forks", Handle: a.forks, Deadline: deadline},
+		{Pattern: "GET /peers/descriptors", Handle: a.descriptors, Compress: wire.Always},
+		{Pattern: "GET /.well-known/mir-node.json", Handle: a.nodeDescriptor},
+		{Pattern: "POST /records/fetch", Handle: a.fetchRecords, Deadline: fetchTime, Body: maxFetchBody,
+			Compress: wire.Always},
+		{Pattern: "POST /hint", Handle: a.hint, Deadline: deadline, Body: maxHintBody},
+		{Pattern: "POST /witness/add-checkpoint", Handle: a.addCheckpoint, Deadline: deadline, Body: maxWitnessBody},
+	}), []wire.Route{
+		{Pattern: "GET /log/proof", Handle: a.proof, Budget: a.Limit.Read, Deadline: deadline},
+	})
+}
+
+// hasEntries reports whether a request for a tile asks for a bundle of entries. The other tiles
+// have hashes, which do not compress.
+func hasEntries(r *http.Request) bool { return strings.Contains(r.URL.Path, "/tile/entries/") }

@@ -1,0 +1,50 @@
+// Package statusapi has the routes that describe the node itself: its settings and limits
+// (node.go), its peers (peers.go), and whether it can take claims (readiness.go). The status page
+// and the operator's listener show the same facts.
+package statusapi
+
+import (
+	"time"
+
+	"mirnode/api/internal/limit"
+	"mirnode/api/internal/wire"
+	"mirnode/client"
+	"mirnode/gossip/peers"
+	"mirnode/hosted"
+	"mirnode/store"
+)
+
+// Store reports the state of the store and of its logs.
+type Store interface {
+	Stats() store.Stats
+	Ready() error
+	LogStatus(origin string) (store.LogStatus, bool)
+	LogStatuses(since uint64, limit int) (logs []store.LogStatus, next uint64)
+}
+
+// Peers lists the node's peers.
+type Peers interface {
+	List() []peers.Status
+}
+
+// API has the handlers that describe the node. It is safe for concurrent use. The fields that
+// api.Options has too mean the same.
+type API struct {
+	Wire  *wire.Server
+	Limit *limit.Set
+	Now   func() time.Time
+
+	Store  Store
+	Peers  Peers
+	Checks []Check
+
+	Software                   client.Software
+	Started                    time.Time
+	Domain, Network            string
+	LogOrigin, LogKey, Witness string
+	Policy                     hosted.Policy
+	Publishes                  []string // the domains whose key documents the node serves, sorted
+	Federated, PartnersOnly    bool
+
+	checked checkResults
+}

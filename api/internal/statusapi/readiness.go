@@ -1,0 +1,147 @@
+package statusapi
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/api/internal/wire"
+	"mirnode/client"
+	"mirnode/store"
+)
+
+// readyz is GET /readyz. It says whether the node can take claims now.
+func (a *API) readyz(c *gin.Context) error {
+	answer := a.Readiness(c.Request.Context())
+	if answer.Ready {
+		return wire.WriteValue(c, http.StatusOK, answer)
+	}
+	c.Writer.Header()["Retry-After"] = []string{"10"}
+	answer.Error, answer.Hint = "the node cannot take claims now", "reads may still work; try submissions again later"
+	return wire.WriteValue(c, http.StatusServiceUnavailable, answer)
+}
+
+// checkResults caches the results of the checks that cost something.
+type checkResults struct {
+	mu      sync.Mutex // guards the fields below; held during the checks, which one request runs for all
+	checked time.Time
+	results []client.Check
+}
+
+const (
+	// readinessAge is how long the result of a check is kept.
+	readinessAge = 10 * time.Second
+	// readinessTime bounds all checks together.
+	readinessTime = 5 * time.Second
+)
+
+// Readiness runs the checks of /readyz.
+func (a *API) Readiness(ctx context.Context) client.Readiness {
+	check := storeCheck(errors.Join(a.StoreFault(), a.Wire.Damage.Found()))
+	if n := a.Store.Stats().Damaged; check.OK && n > 0 { // other records are readable, and new ones are taken
+		check.Detail = fmt.Sprintf("damaged records that are not repaired yet: %d", n)
+	}
+	answer := client.Readiness{Ready: true, Checks: []client.Check{check}}
+	if status, ok := a.LogStatus(); ok {
+		answer.Checks = append(answer.Checks, logCheck(a.logState(status), a.Store.Ready()))
+	}
+	answer.Checks = append(answer.Checks, a.otherChecks(ctx)...)
+	for _, check := range answer.Checks {
+		answer.Ready = answer.Ready && check.OK
+	}
+	return answer
+}
+
+// otherChecks returns the results of the configured checks, and runs them if the last results are
+// too old. A request that is cancelled does not cancel the checks.
+func (a *API) otherChecks(ctx context.Context) []client.Check {
+	r := &a.checked
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if now := a.Now(); !r.checked.IsZero() && now.Sub(r.checked) < readinessAge {
+		return r.results
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), readinessTime)
+	defer cancel()
+	r.results = nil
+	for _, check := range a.Checks {
+		result := client.Check{Name: check.Name, OK: true}
+		if err := check.Ready(ctx); err != nil {
+			result.OK, result.Detail = false, err.Error()
+		} else if check.Doubt != nil {
+			result.Detail = check.Doubt()
+		}
+		r.results = append(r.results, result)
+	}
+	r.checked = a.Now()
+	return r.results
+}
+
+// StoreFault returns why the store takes nothing, or nil if only the local log is at fault.
+func (a *API) StoreFault() error {
+	err := a.Store.Ready()
+	if errors.Is(err, store.ErrReadOnly) || errors.Is(err, store.ErrClosed) {
+		return err
+	}
+	if errors.Is(err, store.ErrNotConfirmed) || errors.Is(err, store.ErrFrozen) {
+		return nil
+	}
+	return err
+}
+
+// logCheck describes the state of the node's local log.
+func logCheck(state string, why error) client.Check {
+	if stopped, ok := errors.AsType[*store.StoppedError](why); ok {
+		return client.Check{Name: "log", Detail: stopped.Error()}
+	}
+	switch state {
+	case client.LogFrozen:
+		return client.Check{Name: "log", Detail: "the node's local log is frozen: GET /log/forks has the proof"}
+	case client.LogUnconfirmed:
+		return client.Check{Name: "log", Detail: "no peer has confirmed yet where the node's local log ends"}
+	}
+	return client.Check{Name: "log", OK: true}
+}
+
+// storeCheck describes the state of the store without the store's errors, which may contain paths
+// and are logged.
+func storeCheck(err error) client.Check {
+	_, damaged := errors.AsType[*store.CorruptError](err)
+	switch {
+	case err == nil:
+		return client.Check{Name: "store", OK: true}
+	case errors.Is(err, store.ErrIndexing):
+		return client.Check{Name: "store", Detail: "the index is being rebuilt"}
+	case damaged:
+		return client.Check{Name: "store", Detail: "the store has found damage"}
+	case errors.Is(err, store.ErrReadOnly):
+		return client.Check{Name: "store", Detail: "the store is read-only"}
+	default:
+		return client.Check{Name: "store", Detail: "the store is not available"}
+	}
+}
+
+// Check is one condition of /readyz besides the store's own.
+type Check struct {
+	Name string
+	// Ready returns why the node cannot take claims, in words that anybody may read, or nil. The
+	// result is kept for some seconds.
+	Ready func(ctx context.Context) error
+	// Doubt returns what may be wrong although claims can be taken; "" for nothing. It may be nil.
+	Doubt func() string
+}
+
+// Stopped says why the node's local log takes nothing. It is "" if the log is open, or there is
+// none.
+func (a *API) Stopped() string {
+	status, ok := a.LogStatus()
+	if !ok {
+		return ""
+	}
+	return logCheck(a.logState(status), a.Store.Ready()).Detail
+}

@@ -1,0 +1,92 @@
+// Package web serves the pages that need no account: the look-up, the manual and the status
+// (pages.go), the page of a claim or a file with its preview and badge (share.go), and the proof
+// that a reader can save (savedproof.go). Package pages has the templates, and package words the
+// wording.
+package web
+
+import (
+	"context"
+	"time"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/api/internal/limit"
+	"mirnode/api/internal/wire"
+	"mirnode/discovery"
+	"mirnode/gossip/peers"
+	"mirnode/hosted"
+	"mirnode/iscc"
+	"mirnode/store"
+	"mirnode/translog"
+)
+
+// Store has the claims that links name, and the state of the store.
+type Store interface {
+	Claim(ctx context.Context, sigHash [32]byte) (store.Record, error)
+	Stats() store.Stats
+	Ready() error
+}
+
+// Logs has what proves that a record is in a log.
+type Logs interface {
+	LogReceipt(ctx context.Context, recordHash [32]byte) (translog.Receipt, error)
+	LogStatus(origin string) (store.LogStatus, bool)
+	LogStatuses(since uint64, limit int) (logs []store.LogStatus, next uint64)
+	Tiles(origin string) translog.TileReader
+}
+
+// Assertions finds what is asserted about files.
+type Assertions interface {
+	AppendLookup(ctx context.Context, dst []byte, artifact [32]byte, cursor string) ([]byte, error)
+	AppendBatch(ctx context.Context, dst []byte, artifacts [][32]byte) ([]byte, error)
+	AppendGet(ctx context.Context, dst []byte, id [32]byte, caller *hosted.Caller) ([]byte, error)
+	AppendSimilar(ctx context.Context, dst []byte, code iscc.Code) ([]byte, error)
+}
+
+// Codes reads the content code that a request asks about, and charges for its look-up.
+type Codes interface {
+	AskedCode(c *gin.Context) (iscc.Code, error)
+}
+
+// Keys reports on the keys that a domain publishes, within the client's budget.
+type Keys interface {
+	ReportOn(c *gin.Context, domain string) (*discovery.Report, error)
+}
+
+// Nodes returns the descriptors of all known nodes.
+type Nodes interface {
+	Descriptors() [][]byte
+}
+
+// LocalLog reports the state of the node's local log.
+type LocalLog interface {
+	Stopped() string
+
+	LogStatus() (store.LogStatus, bool)
+}
+
+// Peers lists the node's peers.
+type Peers interface {
+	List() []peers.Status
+}
+
+// API has the handlers for the public pages. It is safe for concurrent use.
+type API struct {
+	Wire  *wire.Server
+	Limit *limit.Set
+	Now   func() time.Time
+
+	Store      Store
+	Logs       Logs
+	Assertions Assertions // nil for a node that keeps no assertions
+	Codes      Codes
+	Keys       Keys
+	Nodes      Nodes // nil for a node without peers
+	LocalLog   LocalLog
+	Peers      Peers
+
+	LogOrigin, LogKey string // of the local log; "" for none
+	Contact           string // the operator's address; "" for none
+	Software          string // the node's name and version
+	Started           time.Time
+}

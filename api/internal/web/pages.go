@@ -1,0 +1,109 @@
+package web
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"path"
+	"sync"
+	"time"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/api/internal/peerapi"
+	"mirnode/api/internal/wire"
+	"mirnode/pages"
+)
+
+func (a *API) show(c *gin.Context, p pages.Page) error {
+	c.Writer.Header()["Content-Security-Policy"] = wire.PublicCSP
+	return a.Wire.WritePage(c, wire.PageType, wire.FoundReserve, func(_ context.Context, b []byte) ([]byte, error) {
+		return pages.Append(b, p)
+	})
+}
+
+// lookupPage is GET /.
+func (a *API) lookupPage(c *gin.Context) error {
+	c.Writer.Header().Add("Vary", "Accept")
+	switch id := pages.FindID(c.Query("q")); {
+	case id != "":
+		c.Redirect(http.StatusFound, "/a/"+id)
+	case !wire.WantsPage(c):
+		c.Redirect(http.StatusFound, "/docs")
+	default:
+		return a.show(c, pages.Lookup{Site: a.Wire.Site(c), Wrong: c.Query("q")})
+	}
+	return nil
+}
+
+// badgePage is GET /badge.
+func (a *API) badgePage(c *gin.Context) error {
+	page := pages.NewBadge(a.Wire.Site(c), c.Request.URL.Query())
+	if page.Hash == "" && c.Query("hash") != "" {
+		return errNoFingerprint
+	}
+	return a.show(c, page)
+}
+
+// manualPage is GET /manual and GET /manual/{page}.
+func (a *API) manualPage(c *gin.Context) error {
+	page, ok := pages.NewManual(a.Wire.Site(c), c.Param("page"))
+	if !ok {
+		return wire.Refuse(http.StatusNotFound, "see the list at /manual", "the manual has no such page")
+	}
+	return a.show(c, page)
+}
+
+// statusPage is GET /status. It shows nothing but what /node, /peers and /log/heads do.
+func (a *API) statusPage(c *gin.Context) error {
+	page := pages.Status{
+		Site: a.Wire.Site(c), Version: a.Software, Started: a.Started, Origin: a.LogOrigin, LogKey: a.LogKey,
+		Claims: a.Store.Stats().Claims, Peers: a.Peers.List(),
+	}
+	if status, ok := a.LocalLog.LogStatus(); ok {
+		page.Entries, page.Stopped = status.Size, a.LocalLog.Stopped()
+	}
+	if page.Stopped == "" && a.Store.Ready() != nil {
+		page.Stopped = "the store is read-only"
+	}
+	logs, _ := a.Logs.LogStatuses(0, 16*peerapi.MaxLogs)
+	for i := range logs {
+		if logs[i].Frozen {
+			page.Forks = append(page.Forks, logs[i].Origin)
+		}
+	}
+	return a.show(c, page)
+}
+
+var publicFiles = sync.OnceValue(func() map[string]wire.Asset {
+	files := map[string]wire.Asset{}
+	for name, body := range pages.Files() {
+		file := wire.NewAsset(body, wire.ContentTypes[path.Ext(name)])
+		file.Gzipped, _ = wire.Compressed(body) // a buffer takes everything
+		files[name] = file
+	}
+	return files
+})
+
+// pageFile is GET /js/{file} and GET /static/{file}.
+func pageFile(c *gin.Context) error {
+	file, ok := publicFiles()[c.Request.URL.Path]
+	if !ok {
+		return wire.Refuse(http.StatusNotFound, "see /manual/pages for the scripts", "there is no such file")
+	}
+	c.Writer.Header()["Content-Security-Policy"] = wire.PublicCSP // a worker has the policy of its script
+	c.Header("Cross-Origin-Resource-Policy", "cross-origin")
+	file.Serve(c, wire.DocumentCaching)
+	return nil
+}
+
+// securityText is GET /.well-known/security.txt (RFC 9116).
+func (a *API) securityText(c *gin.Context) error {
+	if a.Contact == "" {
+		return wire.Refuse(http.StatusNotFound, "the setting is contact", "the operator of this node names no contact")
+	}
+	expires := a.Now().UTC().Truncate(24*time.Hour).AddDate(0, 0, 30).Format(time.RFC3339)
+	wire.WriteBody(c, http.StatusOK, []string{"text/plain; charset=utf-8"},
+		fmt.Appendf(nil, "Contact: %s\nExpires: %s\n", a.Contact, expires))
+	return nil
+}

@@ -1,0 +1,26 @@
+package web
+
+import (
+	"mirnode/api/internal/assertionapi"
+	"mirnode/api/internal/wire"
+)
+
+// Routes returns the pages that need no account, and what they load.
+func (a *API) Routes() []wire.Route {
+	page := a.Wire.ForPeople
+	return wire.Group(wire.Route{Budget: a.Limit.Read, Deadline: a.Limit.Work.Deadline}, []wire.Route{
+		{Pattern: "GET /", Handle: page(a.lookupPage), Compress: wire.Always},
+		{Pattern: "GET /a/:id", Handle: page(a.SharePage), Compress: wire.Always},
+		{Pattern: "GET /a/:id/qr.svg", Handle: page(a.qrCode), Compress: wire.Always},
+		{Pattern: "GET /a/:id/preview.png", Handle: page(a.preview), Compress: wire.Always},
+		{Pattern: "GET /proof/:id", Handle: page(a.savedProof), Compress: wire.Always},
+		{Pattern: "GET /badge", Handle: page(a.badgePage), Compress: wire.Always},
+		{Pattern: "GET /status", Handle: page(a.statusPage), Compress: wire.Always},
+		{Pattern: "GET /manual", Handle: page(a.manualPage), Compress: wire.Always},
+		{Pattern: "GET /manual/:page", Handle: page(a.manualPage), Compress: wire.Always},
+		{Pattern: "GET /js/:file", Handle: page(pageFile)},
+		{Pattern: "GET /static/:file", Handle: page(pageFile)},
+		{Pattern: "GET /.well-known/security.txt", Handle: page(a.securityText)},
+		{Pattern: "POST /assertions/states", Handle: a.states, Body: assertionapi.MaxLookupBody, Compress: wire.Always},
+	})
+}

@@ -1,0 +1,191 @@
+package web
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/api/internal/assertionapi"
+	"mirnode/api/internal/wire"
+	"mirnode/client"
+	"mirnode/internal/strictjson"
+	"mirnode/pages"
+	"mirnode/protocol"
+	"mirnode/words"
+)
+
+const (
+	// costlyRead is how many reads a preview or a saved proof counts as.
+	costlyRead = 25
+	// maxOnBadge is how many statements about a file a badge gets.
+	maxOnBadge = 3
+)
+
+var errNoFingerprint = wire.BadRequest("a fingerprint (SHA-256) has 64 characters, of 0 to 9 and a to f",
+	"this link has no fingerprint, or is cut off")
+
+// shared is what a link names: a claim, or what is asserted about a file.
+type shared struct {
+	pages.Share
+	claim  *protocol.Claim
+	lookup client.Lookup
+	only   string // the ID of the assertion by which the file was named; "" for none
+}
+
+// findNamed finds the claim or the file that a link names, without looking the file up. It ignores
+// unknown parameters, because social networks add their own to links.
+func (a *API) findNamed(c *gin.Context) (*shared, error) {
+	ctx := c.Request.Context()
+	s := &shared{Share: pages.Share{Site: a.Wire.Site(c), ID: pages.FindID(cmp.Or(c.Param("id"), c.Query("hash")))}}
+	if s.ID == "" {
+		return nil, errNoFingerprint
+	}
+	if sigHash, err := protocol.ParseClaimID(s.ID); err == nil {
+		record, err := a.Store.Claim(ctx, sigHash)
+		if err != nil {
+			return nil, err
+		}
+		if s.claim, err = protocol.ParseClaim(record.Raw); err == nil {
+			s.Reading = words.ReadClaim(s.claim)
+		}
+		return s, err
+	}
+	if a.Assertions == nil {
+		return nil, wire.ErrNoAssertions
+	}
+	if _, isHash := wire.ParseHash(s.ID); !isHash {
+		one, err := a.proven(ctx, s.ID)
+		if err != nil {
+			return nil, err
+		}
+		s.only, s.ID = s.ID, one.Assertion.ArtifactHash
+	}
+	return s, nil
+}
+
+// findShared finds what a link names and, for a file, what is asserted about it.
+func (a *API) findShared(c *gin.Context) (*shared, error) {
+	s, err := a.findNamed(c)
+	if err != nil || s.claim != nil {
+		return s, err
+	}
+	artifact, _ := wire.ParseHash(s.ID)
+	answer, err := a.Assertions.AppendLookup(c.Request.Context(), nil, artifact, c.Query("cursor"))
+	if err == nil {
+		err = json.Unmarshal(answer, &s.lookup)
+	}
+	s.Reading, s.Cursor, s.Damaged = words.Read(&s.lookup, s.Name), s.lookup.Cursor, s.lookup.Damaged > 0
+	return s, err
+}
+
+func (a *API) proven(ctx context.Context, id string) (p client.ProvenAssertion, _ error) {
+	hash, err := protocol.ParseAssertionID(id)
+	if err == nil {
+		p.Raw, err = a.Assertions.AppendGet(ctx, nil, hash, nil)
+	}
+	if err == nil {
+		err = json.Unmarshal(p.Raw, &p)
+	}
+	return p, err
+}
+
+// writeShared answers with something that is made of what a link names.
+func (a *API) writeShared(c *gin.Context, contentType string, build func(*shared, []byte) ([]byte, error)) error {
+	return a.Wire.WritePage(c, []string{contentType}, wire.ManyReserve,
+		func(_ context.Context, b []byte) ([]byte, error) {
+			s, err := a.findShared(c)
+			if err != nil {
+				return b, err
+			}
+			return build(s, b)
+		})
+}
+
+// SharePage is GET /a/{id}, and GET /assertions for a browser.
+func (a *API) SharePage(c *gin.Context) error {
+	c.Writer.Header()["Content-Security-Policy"] = wire.PublicCSP
+	return a.writeShared(c, wire.PageType[0], func(s *shared, b []byte) ([]byte, error) {
+		if s.Unsettled = s.OfFile() && words.Unsettled(&s.lookup); s.Unsettled && assertionapi.AsksSimilar(c) {
+			found, err := a.findSimilar(c)
+			if err != nil {
+				return b, err
+			}
+			s.Reading, s.Alike = words.ReadSimilar(&s.lookup, found, s.Name)
+		}
+		return pages.Append(b, s.Share)
+	})
+}
+
+// qrCode is GET /a/{id}/qr.svg.
+func (a *API) qrCode(c *gin.Context) error {
+	return a.Wire.WritePage(c, []string{"image/svg+xml"}, wire.ManyReserve,
+		func(_ context.Context, b []byte) ([]byte, error) {
+			s, err := a.findNamed(c)
+			if err != nil {
+				return b, err
+			}
+			return s.AppendQR(b)
+		})
+}
+
+// preview is GET /a/{id}/preview.png.
+func (a *API) preview(c *gin.Context) error {
+	if err := a.Wire.Charge(c, a.Limit.Read, costlyRead-1); err != nil {
+		return err
+	}
+	return a.writeShared(c, "image/png", (*shared).AppendPreview)
+}
+
+// readings is the answer that a badge's script gets.
+type readings struct {
+	Results map[string]*words.Reading `json:"results"` // by hash
+	Words   map[string]string         `json:"words"`   // the texts of the badge itself
+}
+
+// states is POST /assertions/states: the look-up of many files in words, without a key. Each file counts as a read.
+func (a *API) states(c *gin.Context) error {
+	if a.Assertions == nil {
+		return wire.ErrNoAssertions
+	}
+	document, err := a.Wire.ReadBody(c)
+	if err != nil {
+		return err
+	}
+	artifacts, err := assertionapi.DecodeLookup(document)
+	if err != nil {
+		return err
+	}
+	if err := a.Wire.Charge(c, a.Limit.Read, max(0, len(artifacts)-1)); err != nil {
+		return err
+	}
+	return a.Wire.WritePage(c, wire.JSONType, wire.ManyReserve, func(ctx context.Context, b []byte) ([]byte, error) {
+		var batch struct{ Results map[string]*client.Lookup }
+		b, err := a.Assertions.AppendBatch(ctx, b, artifacts)
+		if err = cmp.Or(err, json.Unmarshal(b, &batch)); err != nil {
+			return b, err
+		}
+		results := map[string]*words.Reading{}
+		for hash, lookup := range batch.Results {
+			r := words.Read(lookup, a.Wire.Site(c).Name)
+			r.Statements, results[hash] = r.Statements[:min(len(r.Statements), maxOnBadge)], r
+		}
+		return strictjson.MarshalAnswer(readings{
+			Results: results,
+			Words: words.With("language", "badge.named", "badge.hashed", "badge.more",
+				"badge.close"),
+		})
+	})
+}
+
+// findSimilar is the same for a page.
+func (a *API) findSimilar(c *gin.Context) (*client.Similar, error) {
+	found := new(client.Similar)
+	code, err := a.Codes.AskedCode(c)
+	if err != nil {
+		return found, err
+	}
+	answer, err := a.Assertions.AppendSimilar(c.Request.Context(), nil, code)
+	return found, cmp.Or(err, json.Unmarshal(answer, found))
+}

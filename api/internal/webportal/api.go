@@ -1,0 +1,80 @@
+// Package webportal serves the portal, where the people of an organisation manage its issuers.
+// portal.go finds the person and the issuer, and tabs.go reads what each tab shows. The pages only
+// read: their scripts make changes through the routes of the other parts.
+package webportal
+
+import (
+	"context"
+	"time"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/accounts"
+	"mirnode/api/internal/auth"
+	"mirnode/api/internal/limit"
+	"mirnode/api/internal/wire"
+	"mirnode/audit"
+	"mirnode/client"
+	"mirnode/feed"
+	"mirnode/hosted"
+	"mirnode/issuers"
+	"mirnode/pages/portal"
+	"mirnode/store"
+)
+
+// People describes the person who is logged in, and writes that person's pages.
+type People interface {
+	DescribePerson(s *accounts.Session) (portal.Person, error)
+	CredentialsOf(ctx context.Context, organisation string) (all []client.Credential, _ error)
+	LogInFirst(c *gin.Context, err error) error
+	WritePage(c *gin.Context, status int, name string, data any) error
+}
+
+// Hosted has the issuers whose home the node is.
+type Hosted interface {
+	CallerFor(ctx context.Context, id, by string, scopes []hosted.Scope) (hosted.Caller, error)
+	Issuer(ctx context.Context, id string) (hosted.Issuer, error)
+	Usage(ctx context.Context, id string) (hosted.Usage, error)
+}
+
+// Issuers returns what the node knows of an issuer.
+type Issuers interface {
+	IssuerState(ctx context.Context, id string) (*issuers.State, error)
+}
+
+// Assertions reads an issuer's assertions.
+type Assertions interface {
+	AppendGet(ctx context.Context, dst []byte, id [32]byte, caller *hosted.Caller) ([]byte, error)
+	AppendList(ctx context.Context, dst []byte, issuerID string, limit int, cursor string,
+		caller *hosted.Caller) ([]byte, error)
+}
+
+// EventKeys describes the keys with which the node signs an issuer's events.
+type EventKeys interface {
+	DescribeEventKeys(c *gin.Context, id, domain string) (*client.EventKeys, error)
+}
+
+// Claims finds stored claims.
+type Claims interface {
+	Visit(ctx context.Context, q store.Query, visit func(*store.Record)) (cursor string, err error)
+}
+
+// API has the handlers for the portal. It is safe for concurrent use.
+type API struct {
+	Wire  *wire.Server
+	Auth  *auth.Authenticator
+	Limit *limit.Set
+	Now   func() time.Time
+
+	People     People
+	Hosted     Hosted // nil for a node without issuers of its own
+	Issuers    Issuers
+	Assertions Assertions // nil for a node that keeps no assertions
+	EventKeys  EventKeys  // nil for a node that signs no events
+	Claims     Claims
+
+	// Each of these is nil for a node that lacks it.
+	Accounts *accounts.Accounts
+	Audit    *audit.Log
+	Feed     *feed.Feed
+}

@@ -1,0 +1,24 @@
+package webportal
+
+import (
+	"cmp"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/api/internal/wire"
+)
+
+// Routes returns the pages of the portal.
+func (a *API) Routes() []wire.Route {
+	// page shows the tab that the path names, or else the usual one.
+	page := func(usual string) wire.Handler {
+		return a.Wire.ForPeople(a.Auth.WithAccounts(func(c *gin.Context) error {
+			return a.portalPage(c, cmp.Or(c.Param("tab"), usual))
+		}))
+	}
+	return wire.Group(wire.Route{Budget: a.Limit.LogIn, Deadline: a.Limit.Work.Deadline}, []wire.Route{
+		{Pattern: "GET /portal", Handle: page("overview")},
+		{Pattern: "GET /portal/:tab", Handle: page("overview")},
+		{Pattern: "GET /sign", Handle: page("sign")},
+	})
+}

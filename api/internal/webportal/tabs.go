@@ -1,0 +1,171 @@
+package webportal
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"strconv"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/api/internal/auditapi"
+	"mirnode/api/internal/auth"
+	"mirnode/api/internal/wire"
+	"mirnode/audit"
+	"mirnode/client"
+	"mirnode/hosted"
+	"mirnode/pages/portal"
+	"mirnode/protocol"
+	"mirnode/store"
+)
+
+// portalPart reads something that a tab shows.
+type portalPart func(*API, *gin.Context, *portal.View) error
+
+// portalTabs lists what each tab shows besides its issuer and organisation.
+var portalTabs = map[string][]portalPart{
+	"new": nil, "sign": nil, "match": nil, "keys": nil, "api-keys": nil,
+
+	"overview":   {portalAssertions(5), portalEvents(5), portalWatched},
+	"assertions": {portalAssertions(wire.DefaultPage)},
+	"assertion":  {portalAssertion},
+	"events":     {portalEvents(100)},
+	"team":       {portalCredentials},
+	"domain":     {portalWatched},
+	"webhooks":   {portalWebhooks},
+	"usage":      {portalUsage},
+	"audit":      {portalRows},
+}
+
+// maxSearched bounds the assertions that one request searches. The page links to the rest.
+const maxSearched = 5000
+
+func portalAssertions(limit int) portalPart {
+	return func(a *API, c *gin.Context, v *portal.View) (err error) {
+		var list []byte
+		v.Cursor = v.Query.Get("cursor")
+		for range maxSearched / limit {
+			list, err = a.Assertions.AppendList(c.Request.Context(), list[:0], v.Issuer.ID, limit, v.Cursor, &v.Caller)
+			var page client.AssertionPage
+			if err = cmp.Or(err, json.Unmarshal(list, &page)); err != nil {
+				return err
+			}
+			v.Assertions = append(v.Assertions,
+				slices.DeleteFunc(page.Assertions, func(one client.Assertion) bool { return !v.Wants(&one) })...)
+			if v.Cursor = page.NextCursor; v.Cursor == "" || len(v.Assertions) >= limit {
+				break
+			}
+		}
+		return nil
+	}
+}
+
+func portalAssertion(a *API, c *gin.Context, v *portal.View) error {
+	id, err := protocol.ParseAssertionID(v.Query.Get("id"))
+	if err != nil {
+		return err
+	}
+	answer, err := a.Assertions.AppendGet(c.Request.Context(), nil, id, &v.Caller)
+	var one client.ProvenAssertion
+	if err = cmp.Or(err, json.Unmarshal(answer, &one)); err != nil {
+		return err
+	}
+	if one.Assertion.Issuer.ID != v.Issuer.ID {
+		return wire.Refuse(http.StatusNotFound, "see /a/"+one.Assertion.ID, "the assertion is another issuer's")
+	}
+	one.Assertion.Note = one.Note
+	v.Assertions = []client.Assertion{one.Assertion}
+	return nil
+}
+
+func portalEvents(limit int) portalPart {
+	return func(a *API, c *gin.Context, v *portal.View) error {
+		if a.EventKeys == nil || v.Caller.Domain == "" {
+			return nil
+		}
+		keys, err := a.EventKeys.DescribeEventKeys(c, v.Issuer.ID, v.Caller.Domain)
+		if err != nil {
+			return err
+		}
+		v.EventKeys = keys.Keys
+		query := store.Query{Domain: v.Caller.Domain, Limit: limit}
+		_, err = a.Claims.Visit(c.Request.Context(), query, func(r *store.Record) {
+			if claim, err := protocol.ParseClaim(bytes.Clone(r.Raw)); err == nil {
+				v.Claims = append(v.Claims, claim)
+			}
+		})
+		return err
+	}
+}
+
+func portalWatched(a *API, _ *gin.Context, v *portal.View) error {
+	if a.Feed != nil {
+		v.Watched = a.Feed.Keys(v.Issuer.ID).Keys
+	}
+	return nil
+}
+
+// portalCredentials reads what the team's people created, for those who may end it.
+func portalCredentials(a *API, c *gin.Context, v *portal.View) (err error) {
+	if v.Manages() {
+		v.Credentials, err = a.People.CredentialsOf(c.Request.Context(), v.Organisation.ID)
+	}
+	return err
+}
+
+func portalWebhooks(a *API, _ *gin.Context, v *portal.View) (err error) {
+	if a.Feed == nil {
+		return wire.ErrNoHome
+	}
+	v.Webhooks, err = a.Feed.Webhooks(v.Issuer.ID)
+	return err
+}
+
+// portalUsage adds the node's own rates where the tier has none.
+func portalUsage(a *API, c *gin.Context, v *portal.View) (err error) {
+	v.Usage, err = a.Hosted.Usage(c.Request.Context(), v.Issuer.ID)
+	for _, use := range []hosted.Use{hosted.UseLookups, hosted.UseWrites} {
+		b := a.Limit.BudgetFor(&v.Caller, use)
+		if b != nil && !slices.ContainsFunc(v.Usage.Rates, func(l hosted.Limit) bool { return l.Use == use }) {
+			v.Usage.Rates = append(slices.Clip(v.Usage.Rates),
+				hosted.Limit{Use: use, Count: int(b.Rate().PerSecond*60 + 0.5), Per: hosted.Minute})
+		}
+	}
+	return err
+}
+
+func portalRows(a *API, c *gin.Context, v *portal.View) (err error) {
+	if a.Audit == nil {
+		return wire.ErrNoAudit
+	}
+	row := auth.RowOf(c) // reading the log is logged
+	row.Keyed, row.Organisation = true, v.Organisation.ID
+	q := audit.Query{Of: append(a.Auth.IssuersOf(v.Organisation.ID), v.Organisation.ID), Newest: true,
+		Limit: wire.DefaultPage}
+	if q.From, err = wire.CursorNumber(cmp.Or(v.Query.Get("cursor"), "0")); err != nil {
+		return err
+	}
+	if only := v.Query.Get("only"); only == "failure" {
+		q.Match, err = auditapi.RowMatcher(wire.ParameterValues{{Name: "outcome", Value: only}})
+	} else if only != "" {
+		q.Match, err = auditapi.RowMatcher(wire.ParameterValues{{Name: "category", Value: only}})
+	}
+	if err != nil {
+		return err
+	}
+	_ = a.Audit.Sync(c.Request.Context()) // while the disk is full, what it has is still shown
+	page, err := a.Audit.Read(c.Request.Context(), q)
+	for _, proven := range page.Rows {
+		parsed, err := proven.Parse()
+		if err != nil {
+			return err
+		}
+		v.Rows = append(v.Rows, parsed)
+	}
+	if page.More {
+		v.Cursor = strconv.FormatUint(page.Next, 10)
+	}
+	return err
+}

@@ -1,0 +1,237 @@
+package wire
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"strings"
+	"time"
+
+	"mirnode/accounts"
+	"mirnode/api/internal/limit"
+	"mirnode/assertions"
+	"mirnode/audit"
+	"mirnode/discovery"
+	"mirnode/events"
+	"mirnode/feed"
+	"mirnode/history"
+	"mirnode/hosted"
+	"mirnode/protocol"
+	"mirnode/store"
+	"mirnode/store/kv"
+)
+
+// errDamaged is the error for one record that is stored and cannot be read.
+var errDamaged = Unavailable(time.Minute,
+	"ask another node for it; this one fetches it again from its peers, and takes it from you as well",
+	"this record is damaged on this node's disk")
+
+// ErrMayBeDamaged is the error for an ID that is not found while there are damaged records whose
+// IDs are unknown.
+var ErrMayBeDamaged = Unavailable(time.Minute, "ask another node; this one fetches them again from its peers",
+	"this node cannot tell whether it has this: records on its disk are damaged")
+
+// problems map errors to answers. The first that matches counts.
+var problems = []func(err error) *Problem{
+	as(func(e *Problem) *Problem { return e }),
+	as(func(e *protocol.Error) *Problem {
+		return &Problem{
+			Status: http.StatusBadRequest, Code: e.Code, Message: e.Message,
+			Hint: cmp.Or(e.Hint, "correct the document, sign it again, and submit it again"),
+		}
+	}),
+	as(func(e *limit.Exceeded) *Problem {
+		return &Problem{Status: http.StatusTooManyRequests, Message: e.Message, Hint: e.Hint, RetryAfter: e.RetryAfter}
+	}),
+	as(refusedByAssertions),
+	as(refusedByHome),
+	as(refusedByAccounts),
+	as(refusedByEvents),
+	as(func(e *feed.Refusal) *Problem { return Refuse(http.StatusBadRequest, e.Hint, "%s", e.Message) }),
+	is(feed.ErrNoWebhook, Refuse(http.StatusNotFound, "GET /webhooks lists them", "%v", feed.ErrNoWebhook)),
+	is(feed.ErrSealed, Unavailable(time.Minute, "ask the node's operator", "%v", feed.ErrSealed)),
+	as(func(e history.Refusal) *Problem {
+		return Refuse(http.StatusBadRequest,
+			"a link is for a domain's own subject, and signed with a key that it publishes", "%s", e)
+	}),
+	is(history.ErrCursor, Refuse(http.StatusBadRequest, "send the nextCursor of the page before", "%v",
+		history.ErrCursor)),
+	is(history.ErrNotNamed, Refuse(http.StatusForbidden, "ask its operator to name your node in peers.domains, and "+
+		"check your clock", "%v", history.ErrNotNamed)),
+	is(audit.ErrNotWritten, Unavailable(30*time.Second, "send the same request again later",
+		"the node cannot write its access log now")),
+	as(func(e *protocol.UnreachableError) *Problem {
+		wait := max(time.Second, e.RetryAfter)
+		if fault, ok := errors.AsType[*discovery.WebServerError](e); ok {
+			cause, advice, advised := strings.Cut(fault.Cause, "; ")
+			hint := fmt.Sprintf("`mir domain check %s` shows more; this is no verdict: "+
+				"send the same request again when that is fixed", e.Domain)
+			if advised {
+				hint = advice + "; " + hint
+			}
+			return Unavailable(wait, hint, "the keys of %s cannot be looked up now: %s", e.Domain, cause)
+		}
+		return Unavailable(wait, "this is temporary and no verdict; send the same request again later",
+			"the keys of %s cannot be looked up now", e.Domain)
+	}),
+	as(func(e *store.ErasedError) *Problem {
+		return &Problem{
+			Status: http.StatusGone, Message: "this claim was erased",
+			Hint: "it will not come back; the reason says why", reason: e.Reason, erasedAt: e.At,
+		}
+	}),
+	func(err error) *Problem {
+		if store.RecordDamaged(err) {
+			return errDamaged
+		}
+		return nil
+	},
+	is(store.ErrNotFound, Refuse(http.StatusNotFound, "check the ID; another node may have it",
+		"nothing with this ID is kept here")),
+	is(store.ErrIndexing, Unavailable(5*time.Second,
+		"nothing is lost; send the same request again in a moment, or to another node",
+		"the node is rebuilding its index, which was found damaged")),
+	is(kv.ErrUnavailable, Unavailable(time.Second, "send the same request again",
+		"the node's database is not available")),
+	is(store.ErrReadOnly, Unavailable(30*time.Second,
+		"look-ups still work; send the same request again later, or to another node", "the node is read-only now")),
+	as(stoppedLog),
+	is(store.ErrNotConfirmed, Unavailable(5*time.Second,
+		"look-ups work; send the same request again, or to another node. "+
+			"It goes on by itself as soon as a peer answers",
+		"the node takes nothing new yet: it asks its peers where its local log ends")),
+	is(store.ErrFull, Unavailable(time.Hour,
+		"look-ups work; leave out what is the node's alone, such as a note, or ask its operator",
+		"the node has reached its limit for this")),
+	is(store.ErrClosed, Unavailable(5*time.Second, "send the same request again later, or to another node",
+		"the node is stopping")),
+	as(func(e *http.MaxBytesError) *Problem {
+		return Refuse(http.StatusRequestEntityTooLarge, "send less at a time", "the body is larger than %d bytes",
+			e.Limit)
+	}),
+	is(os.ErrDeadlineExceeded, Refuse(http.StatusRequestTimeout, "send the whole body at once",
+		"the body did not arrive in time")),
+	is(limit.ErrBusy, Unavailable(time.Second, "send the same request again", "the node is busy")),
+	is(context.DeadlineExceeded, Unavailable(5*time.Second, "send the same request again",
+		"the node did not finish in time")),
+	is(context.Canceled, Unavailable(5*time.Second, "send the same request again",
+		"the node is stopping, or you went away")),
+}
+
+// stoppedLog says why the node's local log takes nothing, and what its operator can do.
+func stoppedLog(e *store.StoppedError) *Problem {
+	p := Unavailable(cmp.Or(e.After, 5*time.Minute), "look-ups work; send the same request to another node", "%s",
+		"the node takes nothing new: "+e.Why)
+	if e.Do != "" {
+		p.Hint += ". For the node's operator: " + e.Do
+	}
+	return p
+}
+
+// refusedByAssertions returns the answer to a refusal of package assertions.
+func refusedByAssertions(e *assertions.Refusal) *Problem {
+	p := &Problem{Message: e.Message, Hint: cmp.Or(e.Hint, "correct the request, and send it again"), Code: e.Code}
+	switch e.Kind {
+	case assertions.Forbidden:
+		p.Status = http.StatusForbidden
+	case assertions.NotFound:
+		p.Status = http.StatusNotFound
+	default:
+		p.Status = http.StatusBadRequest
+	}
+	return p
+}
+
+// policyStatuses are the statuses for the refusals of package hosted.
+var policyStatuses = map[hosted.Kind]int{
+	hosted.Invalid: http.StatusBadRequest, hosted.Unauthenticated: http.StatusUnauthorized,
+	hosted.PaymentRequired: http.StatusPaymentRequired,
+	hosted.Forbidden:       http.StatusForbidden, hosted.NotFound: http.StatusNotFound,
+	hosted.TooMany: http.StatusTooManyRequests,
+}
+
+// refusedByHome returns the answer to a refusal of package hosted: the issuer's status, plan or API
+// key does not allow the request.
+func refusedByHome(e *hosted.Refusal) *Problem {
+	status, ok := policyStatuses[e.Kind]
+	if !ok {
+		status = http.StatusBadRequest
+	}
+	return &Problem{
+		Status: status, Message: e.Message, Hint: cmp.Or(e.Hint, "correct the request, and send it again"),
+		RetryAfter: e.RetryAfter,
+	}
+}
+
+// accountStatuses are the statuses for the refusals of package accounts.
+var accountStatuses = map[accounts.Kind]int{
+	accounts.Invalid: http.StatusBadRequest, accounts.Unauthenticated: http.StatusUnauthorized,
+	accounts.Unconfirmed: http.StatusForbidden, accounts.Forbidden: http.StatusForbidden,
+	accounts.NotFound: http.StatusNotFound, accounts.TooMany: http.StatusTooManyRequests,
+}
+
+func refusedByAccounts(e *accounts.Refusal) *Problem {
+	hint := "correct the request, and send it again"
+	if e.Kind == accounts.TooMany {
+		hint = "try again in " + e.RetryAfter.Round(time.Second).String()
+	}
+	return &Problem{Status: accountStatuses[e.Kind], Message: e.Message, confirm: e.Kind == accounts.Unconfirmed,
+		Hint: cmp.Or(e.Hint, hint), RetryAfter: e.RetryAfter}
+}
+
+// eventStatuses are the statuses for the refusals of package events.
+var eventStatuses = map[events.Kind]int{
+	events.Invalid: http.StatusBadRequest, events.Forbidden: http.StatusForbidden, events.NotFound: http.StatusNotFound,
+	events.Sealed: http.StatusServiceUnavailable,
+}
+
+func refusedByEvents(e *events.Refusal) *Problem {
+	p := &Problem{Status: eventStatuses[e.Kind], Message: e.Message, Hint: e.Hint}
+	if e.Kind == events.Sealed {
+		p.RetryAfter = time.Minute
+	}
+	return p
+}
+
+// as matches an error type.
+func as[E error](answer func(E) *Problem) func(error) *Problem {
+	return func(err error) *Problem {
+		var e E
+		if errors.As(err, &e) {
+			return answer(e)
+		}
+		return nil
+	}
+}
+
+// is matches an error value.
+func is(target error, p *Problem) func(error) *Problem {
+	return func(err error) *Problem {
+		if errors.Is(err, target) {
+			return p
+		}
+		return nil
+	}
+}
+
+// ProblemOf returns the answer to an error. An error that nothing matches is a fault of the node:
+// it is logged, and the client gets the ID of the request.
+func (srv *Server) ProblemOf(ctx context.Context, requestID string, err error) *Problem {
+	damage, damaged := errors.AsType[*store.CorruptError](err)
+	if damaged && !errors.Is(err, store.ErrIndexing) && !errors.Is(err, store.ErrReadOnly) {
+		srv.Damage.note(damage)
+	}
+	for _, rule := range problems {
+		if p := rule(err); p != nil {
+			if p.Status == http.StatusServiceUnavailable {
+				srv.logUnavailable(p, err)
+			}
+			return p
+		}
+	}
+	srv.Logger.ErrorContext(ctx, "request failed", "request", requestID, "error", err)
+	return ServerFault(requestID)
+}

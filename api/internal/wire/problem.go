@@ -1,0 +1,110 @@
+package wire
+
+import (
+	"fmt"
+	"math"
+	"net/http"
+	"strconv"
+	"time"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/api/internal/limit"
+	"mirnode/internal/secret"
+	"mirnode/internal/strictjson"
+	"mirnode/protocol"
+)
+
+// Problem is an error as it is answered. Clients see its texts; the cause is for the log.
+type Problem struct {
+	Status     int
+	Message    string
+	Hint       string
+	Code       protocol.Code // "" where the protocol has none
+	RetryAfter time.Duration // 0: no Retry-After
+	reason     string        // of an erasure
+	erasedAt   time.Time
+	confirm    bool  // the request succeeds once the person has confirmed the session
+	Cause      error // for the handlers; not answered
+}
+
+func (p *Problem) Error() string { return p.Message }
+
+func (p *Problem) Unwrap() error { return p.Cause }
+
+// Refuse returns an error with a status and a hint.
+func Refuse(status int, hint, format string, args ...any) *Problem {
+	return &Problem{Status: status, Message: fmt.Sprintf(format, args...), Hint: hint}
+}
+
+// Unavailable returns an error with status 503: the same request may succeed after a while.
+func Unavailable(after time.Duration, hint, format string, args ...any) *Problem {
+	return &Problem{
+		Status: http.StatusServiceUnavailable, Message: fmt.Sprintf(format, args...), Hint: hint, RetryAfter: after,
+	}
+}
+
+// BadRequest returns an error with status 400.
+func BadRequest(hint, format string, args ...any) error {
+	return Refuse(http.StatusBadRequest, hint, format, args...)
+}
+
+// ServerFault returns the answer to a fault of the node, which tells the client nothing of the
+// cause.
+func ServerFault(requestID string) *Problem {
+	return Refuse(http.StatusInternalServerError, "try again; if it stays, tell the operator the request ID "+
+		requestID, "the node failed")
+}
+
+// SetRetryAfter sets the header Retry-After, if waiting helps.
+func (p *Problem) SetRetryAfter(h http.Header) {
+	if p.RetryAfter > 0 {
+		h["Retry-After"] = []string{strconv.FormatInt(seconds(p.RetryAfter), 10)}
+	}
+}
+
+// Fail answers with an error and ends the chain of handlers.
+func (srv *Server) Fail(c *gin.Context, err error) {
+	p := srv.ProblemOf(c.Request.Context(), RequestID(c), err)
+	c.Abort()
+	if c.Writer.Written() {
+		return // the answer has begun
+	}
+	if p.Status == http.StatusTooManyRequests {
+		srv.Limit.Pacer.Refused(srv.ClientKey(c), limit.RefusalCost)
+	}
+	h := c.Writer.Header()
+	h.Del("Etag")
+	h["Cache-Control"] = NoStore
+	p.SetRetryAfter(h)
+	if p.Status == http.StatusUnauthorized && h["Www-Authenticate"] == nil { // RFC 9110 section 15.5.2
+		h["Www-Authenticate"] = []string{"Bearer"}
+	}
+	WriteJSON(c, p.Status, p.AppendTo(nil))
+}
+
+// AppendTo appends the error as a JSON object.
+func (p *Problem) AppendTo(b []byte) []byte {
+	return append(p.AppendMembers(append(b, '{')), '}')
+}
+
+// AppendMembers appends the members of that object. Texts from the request may contain a key that
+// was put in the wrong place, and clients log errors: keys are blanked.
+func (p *Problem) AppendMembers(b []byte) []byte {
+	b = strictjson.AppendString(append(b, `"error":`...), secret.Blank(p.Message))
+	b = strictjson.AppendString(append(b, `,"hint":`...), secret.Blank(p.Hint))
+	if p.Code != "" {
+		b = strictjson.AppendString(append(b, `,"code":`...), string(p.Code))
+	}
+	if p.confirm {
+		b = append(b, `,"confirm":true`...)
+	}
+	if !p.erasedAt.IsZero() {
+		b = strictjson.AppendString(append(b, `,"reason":`...), p.reason)
+		b = strictjson.AppendTime(append(b, `,"erasedAt":`...), p.erasedAt)
+	}
+	return b
+}
+
+// seconds returns a duration in seconds, rounded up.
+func seconds(d time.Duration) int64 { return int64(math.Ceil(d.Seconds())) }

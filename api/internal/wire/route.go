@@ -1,0 +1,123 @@
+package wire
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"net/netip"
+	"time"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/api/internal/limit"
+	"mirnode/audit"
+)
+
+// Handler answers a request, or returns the error to answer with.
+type Handler func(c *gin.Context) error
+
+// Route is a public route with everything that the node has to know about it. Each part lists its
+// routes in its file routes.go.
+type Route struct {
+	// Pattern is the method and the path in gin's syntax, as in "GET /claims/:claimId".
+	Pattern string
+	Handle  Handler
+
+	// Budget is the client's budget that each request counts against; nil for none.
+	Budget *limit.Budget[netip.Addr]
+	// Deadline bounds the request. A route that waits for something needs one, and a route that
+	// only reads the store has 0.
+	Deadline time.Duration
+	// Body is the largest body that the handler can read, in bytes.
+	Body int64
+	// Compress reports whether the answer can be large enough to be worth compressing; nil for
+	// never.
+	Compress func(*http.Request) bool
+	// Follower says how a process that does not lead serves the request; nil for [ByLeader].
+	Follower func(*http.Request) Serving
+	// Category is that of the request's row in the access log; "" for audit.API.
+	Category audit.Category
+
+	NoHead  bool // a route for GET answers HEAD too, unless this is set
+	Stream  bool // the answer stays open, and mostly waits
+	Routine bool // a person may send this change to an issuer without having confirmed the session
+
+	method, path, name string // set by Mount
+}
+
+// Name returns the path as the OpenAPI document writes it, or "none" where no route matched.
+func (r *Route) Name() string { return cmp.Or(r.name, "none") }
+
+// Always is the value of [Route.Compress] for a route whose answers are all worth compressing.
+func Always(*http.Request) bool { return true }
+
+// Serving says which process of a node on a shared database serves a request, and what that process
+// does first.
+type Serving int
+
+// The values of Serving.
+const (
+	ByLeader     Serving = iota // a follower forwards the request
+	AtOnce                      // any process serves it, and needs nothing first
+	AfterRefresh                // any process serves it, once it has read what the others wrote
+	AsProbe                     // like AfterRefresh, but at once while the database is at fault
+)
+
+// Served is the value of [Route.Follower] for a route whose requests are all served alike.
+func Served(how Serving) func(*http.Request) Serving {
+	return func(*http.Request) Serving { return how }
+}
+
+// Group gives routes the Budget, Deadline, Body and Category of shared where they have none of
+// their own, and its NoHead.
+func Group(shared Route, routes []Route) []Route {
+	for i := range routes {
+		r := &routes[i]
+		r.Budget, r.Deadline = cmp.Or(r.Budget, shared.Budget), cmp.Or(r.Deadline, shared.Deadline)
+		r.Body, r.Category = cmp.Or(r.Body, shared.Body), cmp.Or(r.Category, shared.Category)
+		r.NoHead = r.NoHead || shared.NoHead
+	}
+	return routes
+}
+
+// Mount adds all of the node's routes to the engine. It is called once, before the first request.
+func (srv *Server) Mount(engine *gin.Engine, routes []Route) {
+	srv.routes = newTable(routes)
+	for _, method := range methods {
+		for i := range routes {
+			if r := &routes[i]; r.answers(method) {
+				engine.Handle(method, r.path, srv.Serve(r))
+			}
+		}
+	}
+}
+
+// methods are those that routes can have, in the order in which the header Allow lists them.
+var methods = []string{http.MethodGet, http.MethodHead, http.MethodPost, http.MethodDelete, http.MethodPatch,
+	http.MethodPut}
+
+// answers reports whether the route is for a method. net/http drops the body of an answer to HEAD.
+func (r *Route) answers(method string) bool {
+	return method == r.method || method == http.MethodHead && r.method == http.MethodGet && !r.NoHead
+}
+
+// Serve returns the handler that counts a request against the route's budget, sets its deadline,
+// and answers with the error of the route's handler if there is one.
+func (srv *Server) Serve(r *Route) gin.HandlerFunc {
+	return func(c *gin.Context) {
+		if r.Budget != nil {
+			if err := srv.Charge(c, r.Budget, 1); err != nil {
+				srv.Fail(c, err)
+				return
+			}
+		}
+		if r.Deadline > 0 {
+			ctx, cancel := context.WithTimeout(c.Request.Context(), r.Deadline)
+			defer cancel()
+			c.Request = c.Request.WithContext(ctx)
+		}
+		if err := r.Handle(c); err != nil {
+			srv.Fail(c, err)
+		}
+	}
+}

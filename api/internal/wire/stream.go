@@ -1,0 +1,101 @@
+package wire
+
+import (
+	"context"
+	"net/http"
+	"sync"
+	"time"
+)
+
+// heartbeat is the longest silence of a stream. Proxies end idle connections after a minute.
+const heartbeat = 20 * time.Second
+
+// streams counts the answers that stay open.
+type streams struct {
+	ending context.Context
+	end    context.CancelFunc
+
+	mu   sync.Mutex
+	open int
+	of   map[string]int // by payer
+}
+
+// EndStreams ends the answers that stay open, so that a server can shut down.
+func (srv *Server) EndStreams() { srv.streams.end() }
+
+// Stream is an answer that is sent piece by piece.
+type Stream struct {
+	w       http.ResponseWriter
+	Ctx     context.Context
+	ending  <-chan struct{}
+	Allowed func() bool // the client may still read
+	beat    *time.Ticker
+	Close   func()
+}
+
+// OpenStream begins an answer, unless the payer or the node has too many open. The caller calls
+// close.
+func (srv *Server) OpenStream(w http.ResponseWriter, r *http.Request, payer, contentType string) (*Stream, error) {
+	all := &srv.streams
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	if all.of[payer] >= srv.Limit.Work.PayerStreams {
+		return nil, &Problem{Status: http.StatusTooManyRequests, RetryAfter: heartbeat,
+			Message: "the organisation has as many streams open as it may", Hint: "close one, or use a webhook"}
+	}
+	if all.open >= srv.Limit.Work.Streams {
+		return nil, Unavailable(heartbeat, "try again later, or use a webhook",
+			"the node has as many streams open as it may")
+	}
+	if err := ignoreUnsupported(http.NewResponseController(w).SetReadDeadline(time.Time{})); err != nil {
+		return nil, err
+	}
+	all.open++
+	all.of[payer]++
+	s := &Stream{
+		w: w, Ctx: r.Context(), ending: all.ending.Done(), Allowed: func() bool { return true },
+		beat: time.NewTicker(heartbeat),
+	}
+	s.Close = func() {
+		s.beat.Stop()
+		all.mu.Lock()
+		defer all.mu.Unlock()
+		all.open--
+		if all.of[payer]--; all.of[payer] == 0 {
+			delete(all.of, payer)
+		}
+	}
+	w.Header().Set("Content-Type", contentType)
+	w.Header().Set("X-Accel-Buffering", "no") // for nginx
+	return s, nil
+}
+
+// Send reports whether the client took a piece in time.
+func (s *Stream) Send(piece []byte) bool {
+	control := http.NewResponseController(s.w)
+	_ = control.SetWriteDeadline(time.Now().Add(chunkTime * time.Duration(1+len(piece)/answerChunk)))
+	_, err := s.w.Write(piece)
+	if err == nil {
+		err = control.Flush()
+	}
+	_ = control.SetWriteDeadline(time.Time{}) // HTTP/2 would end an idle stream
+	return err == nil
+}
+
+// Await waits for ready, and sends idle from time to time. It reports whether the stream goes on.
+func (s *Stream) Await(ready <-chan struct{}, idle string) bool {
+	for {
+		select {
+		case <-ready:
+			return s.Allowed()
+		case <-s.beat.C:
+			if !s.Allowed() || !s.Send([]byte(idle)) {
+				return false
+			}
+		case <-s.Ctx.Done():
+			return false
+		case <-s.ending:
+			return false
+		}
+	}
+}

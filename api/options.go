@@ -1,0 +1,118 @@
+package api
+
+import (
+	"context"
+	"io"
+	"log/slog"
+	"net/netip"
+	"time"
+
+	"mirnode/accounts"
+	"mirnode/api/internal/limit"
+	"mirnode/api/internal/statusapi"
+	"mirnode/audit"
+	"mirnode/client"
+	"mirnode/events"
+	"mirnode/feed"
+	"mirnode/history"
+	"mirnode/hosted"
+	"mirnode/protocol"
+)
+
+// RequestLog says which requests are logged.
+type RequestLog string
+
+// The values of RequestLog. A log line never has a body, a query (subjects are pseudonymous data)
+// or the values of path parameters.
+const (
+	LogAll RequestLog = "all" // every request
+	// answers with status 500 and above: a line for each look-up would make it half as slow again
+	LogErrors RequestLog = "errors"
+	LogNone   RequestLog = "none" // no requests; faults of the node are logged all the same
+)
+
+// Options are the parts that an API needs. Store, Keys, Verifier, Logger and Now must be set. Other
+// fields may be zero, with the meaning that their comments give.
+type Options struct {
+	Store    Store
+	Keys     Keys
+	Verifier Verifier
+	Logger   *slog.Logger
+	Now      func() time.Time
+	Checks   []Check
+	// Machine and Backup are for the operator's routes; nil leaves them out.
+	Machine func() client.Machine
+	Backup  func(ctx context.Context, w io.Writer, withKey bool) error
+	// AcknowledgeRestore closes the review of a restore, and reports whether one was open; nil leaves
+	// its route out.
+	AcknowledgeRestore func(ctx context.Context) (bool, error)
+
+	Domain  string // the node's own domain; "" for none
+	Network string // production, staging or development
+
+	// LookupURL is the base of the links that pages pass on; "": where the request went. Contact is the operator's
+	// mailto: or https: address; "" for none.
+	LookupURL, Contact string
+
+	// Origin names the node's local log, which the store keeps; zero for a node without one. LogKey
+	// is the verifier key of its checkpoints, and Witness that of the node's cosignatures, both as
+	// name+hash+key (C2SP signed-note); "" for none.
+	Origin          protocol.Origin
+	LogKey, Witness string
+	Federation      Federation // nil: a node without peers
+	// Assertions and Issuers are nil for a node that keeps no assertions. Hosted are the issuers
+	// whose home this node is; it is nil for a node without a domain, which answers look-ups and
+	// takes no assertions.
+	Assertions Assertions
+	Issuers    Issuers
+	Hosted     HostedIssuers
+	// Policy has the terms for hosted issuers that GET /node shows, and the limits of their plans.
+	Policy hosted.Policy
+	// PartnersOnly has claims submitted only with an API key of a hosted issuer, and only those of its
+	// verified domains. Records of other nodes are not concerned.
+	PartnersOnly bool
+	// Accounts are those of people who log in; nil: the node has none.
+	Accounts *accounts.Accounts
+	// AccountsSealed reports that there are accounts which cannot be read without their master key.
+	AccountsSealed bool
+	// Events signs events for the domains of hosted issuers; nil: the node signs none.
+	Events *events.Service
+	// Audit is the access log; nil: the node keeps none, and answers for no history.
+	Audit *audit.Log
+	// Queries finds who asked about people, and Feed has the events of hosted issuers. Both are nil for a
+	// node without a domain.
+	Queries *history.Queries
+	Feed    *feed.Feed
+	// SignErasure signs the notice to other nodes that a claim was erased. nil: they get none.
+	SignErasure func(protocol.ErasureDraft) (*protocol.Erasure, error)
+
+	Version Version
+	// Published are the key documents for /.well-known/mir.json, by domain in lower case. Each
+	// function is called for each request, so that a key can be withdrawn at once; its error is
+	// answered with 503. PublishedMaxAge is how long clients may keep a document.
+	Published       map[string]func() (protocol.KeyDocument, error)
+	PublishedMaxAge time.Duration
+
+	Limits         Limits
+	Work           Work
+	TrustedProxies []netip.Prefix // whose X-Forwarded-For counts
+	Requests       RequestLog     // "" is LogErrors
+	LogClients     bool           // log the client's address too
+}
+
+// Rate is a token bucket that gains PerSecond tokens a second and holds at most Burst. PerSecond 0
+// is no limit.
+type Rate = limit.Rate
+
+// Limits are the budgets of each client (an IPv4 address or an IPv6 /64), of each domain that signs
+// claims, and of each issuer that uses its API keys. See [limit.Limits] for the fields.
+type Limits = limit.Limits
+
+// DefaultLimits returns the limits of a node whose operator has set none.
+func DefaultLimits() Limits { return limit.DefaultLimits() }
+
+// Work bounds the work under way at one time. See [limit.Work] for the fields and their defaults.
+type Work = limit.Work
+
+// Check is one condition of /readyz besides the store's own. See [statusapi.Check] for the fields.
+type Check = statusapi.Check

@@ -1,0 +1,115 @@
+package client
+
+// This file has the answers that only confirm a change, or only wrap a list.
+
+// Ended is the answer to ending a session or a link.
+type Ended struct {
+	ID string `json:"ended"` // "all" for all sessions
+}
+
+// Removed is the answer to removing a passkey or a webhook.
+type Removed struct {
+	ID string `json:"removed"`
+}
+
+// Deleted is the answer to deleting an account or an organisation.
+type Deleted struct {
+	ID string `json:"deleted"` // as the request named it: an operator may name an account by its address
+}
+
+// Revoked is the answer to revoking an API key.
+type Revoked struct {
+	ID string `json:"revoked"`
+}
+
+// Erased is the answer to an operator who erased a claim.
+type Erased struct {
+	ID string `json:"erased"`
+}
+
+// Forgotten is the answer to an operator who removed a domain's keys from the cache.
+type Forgotten struct {
+	Domain string `json:"forgotten"`
+}
+
+// LoggedOut is the answer to an operator who ended all sessions of an account.
+type LoggedOut struct {
+	Account string `json:"loggedOut"` // its ID or its address, as the request named it
+}
+
+// PeerOrder is the answer to an operator's order about a peer. One field has the peer's domain.
+type PeerOrder struct {
+	Asked     string `json:"asked,omitzero"`
+	Blocked   string `json:"blocked,omitzero"`
+	Unblocked string `json:"unblocked,omitzero"`
+}
+
+// Renamed is the answer to renaming an organisation.
+type Renamed struct {
+	Name string `json:"name"`
+}
+
+// InvitedMember is the answer to inviting a person to an organisation.
+type InvitedMember struct {
+	Email string `json:"invited"`
+}
+
+// WithdrawnInvitation is the answer to withdrawing an invitation.
+type WithdrawnInvitation struct {
+	Email string `json:"withdrawn"`
+}
+
+// AnsweredInvitation is the answer to a person who accepted or declined an invitation.
+type AnsweredInvitation struct {
+	Accepted bool `json:"accepted"`
+}
+
+// ChangedRole is the answer to giving a member another role.
+type ChangedRole struct {
+	Role string `json:"role"`
+}
+
+// AdoptedIssuer is the answer to moving an issuer into an organisation.
+type AdoptedIssuer struct {
+	ID string `json:"adopted"`
+}
+
+// ReleasedIssuer is the answer to moving an issuer out of its organisation.
+type ReleasedIssuer struct {
+	ID string `json:"released"`
+}
+
+// APIKeys is the answer of GET /issuers/{issuerId}/api-keys.
+type APIKeys struct {
+	APIKeys []APIKey `json:"apiKeys" answer:"required"`
+}
+
+// Descriptors is the answer of GET /peers/descriptors.
+type Descriptors struct {
+	Descriptors []string `json:"descriptors" answer:"required"` // as signed: protocol.ParseDescriptor
+}
+
+// Sessions is the answer of GET /auth/sessions.
+type Sessions struct {
+	Sessions []Session `json:"sessions"`
+}
+
+// Passkeys is the answer of GET /auth/passkeys.
+type Passkeys struct {
+	Passkeys []Passkey `json:"passkeys"`
+}
+
+// AccountEvents is the answer of GET /auth/events.
+type AccountEvents struct {
+	Events []AccountEvent `json:"events"`
+}
+
+// Links is the answer of GET /links.
+type Links struct {
+	Links []Link `json:"links"`
+}
+
+// Invitations is the answer of GET /admin/accounts/invitations.
+type Invitations struct {
+	Invitations []Invitation `json:"invitations"`
+}
