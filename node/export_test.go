@@ -3,4 +3,4 @@ package node
 import "net/http"
 
 // PublicServer returns the public listener's server, for a test's own listener.
-func (n *Node) PublicServer() *http.Server { return n.public.http }
+func (n *Node) PublicServer() *http.Server { return n.listeners.Public() }

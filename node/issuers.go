@@ -34,79 +34,71 @@ func (i *issuing) learned(r protocol.Record) {
 }
 
 // openIssuing makes the services for issuers and their assertions. Nothing is sent yet.
-func (n *Node) openIssuing(ctx context.Context) (err error) {
-	c := &n.config
+func (p *parts) openIssuing(ctx context.Context) (err error) {
+	c := p.config
 	options := assertions.Options{
-		Store: n.store, Issuers: noIssuers{}, Home: c.Domain, Network: protocol.Network(c.Network),
-		LookupURL: c.lookupURL(),
-		Now:       n.now, Clock: n.clockWrong, Logger: n.logger.With("package", "assertions"),
+		Store: p.store, Issuers: noIssuers{}, Home: c.Domain, Network: protocol.Network(c.Network),
+		LookupURL: c.LookupBase(),
+		Now:       p.now, Clock: p.clockWrong, Logger: p.logger.With("package", "assertions"),
 	}
-	if n.key != nil {
-		if err := n.openHosted(ctx); err != nil {
+	if p.key != nil {
+		if err := p.openHosted(ctx); err != nil {
 			return err
 		}
-		options.Issuers, options.Hosted, options.NodeURL = n.issuing.directory, n.issuing.hosted, n.peerURL
+		options.Issuers, options.Hosted, options.NodeURL = p.issuing.directory, p.issuing.hosted, p.peerURL
 		options.Sign = func(draft protocol.MetadataEditDraft) (*protocol.MetadataEdit, error) {
-			return draft.Sign(n.key)
+			return draft.Sign(p.key)
 		}
 	}
-	n.issuing.assertions, err = assertions.New(options)
+	p.issuing.assertions, err = assertions.New(options)
 	return err
 }
 
-func (n *Node) openHosted(ctx context.Context) (err error) {
-	c, texts := &n.config, txtResolver{n.discoverer}
-	n.issuing.directory, err = issuers.New(issuers.Options{
-		Store: n.store, DNS: texts, Keys: n.discoverer, Home: c.Domain, Now: n.now,
-		Logger: n.logger.With("package", "issuers"),
+func (p *parts) openHosted(ctx context.Context) (err error) {
+	c, texts := p.config, txtResolver{p.discoverer}
+	p.issuing.directory, err = issuers.New(issuers.Options{
+		Store: p.store, DNS: texts, Keys: p.discoverer, Home: c.Domain, Now: p.now,
+		Logger: p.logger.With("package", "issuers"),
 	})
 	if err != nil {
 		return err
 	}
-	n.issuing.hosted, err = hosted.New(ctx, hosted.Options{
-		Store: n.store, Directory: n.issuing.directory, DNS: texts, Home: c.Domain,
+	p.issuing.hosted, err = hosted.New(ctx, hosted.Options{
+		Store: p.store, Directory: p.issuing.directory, DNS: texts, Home: c.Domain,
 		Network: protocol.Network(c.Network),
-		Sign:    func(draft protocol.IssuerDraft) (*protocol.Issuer, error) { return draft.Sign(n.key) },
-		Policy:  c.Issuers.policy(), Now: n.now, Logger: n.logger.With("package", "hosted"),
-		Revocations: n.revoking.journal,
+		Sign:    func(draft protocol.IssuerDraft) (*protocol.Issuer, error) { return draft.Sign(p.key) },
+		Policy:  c.Policy(), Now: p.now, Logger: p.logger.With("package", "hosted"),
+		Revocations: p.revoking.journal,
 	})
 	return err
 }
 
-func (i *Issuers) policy() hosted.Policy {
-	return hosted.Policy{
-		RequirePlan: i.RequirePlan, ActivityAssertions: i.ActivityAssertions, ActivityDays: i.ActivityDays,
-		TokenLife: i.TokenLife, Recheck: i.DomainRecheck, PerOrganisation: i.PerOrganisation,
-		Tiers: i.Tiers,
-	}
-}
-
 // addIssuing adds issuers and assertions to the API's options.
-func (n *Node) addIssuing(o *api.Options) {
-	o.Assertions = n.issuing.assertions
-	o.Contact = n.config.contactURL()
-	if n.config.LookupURL != "" || o.Network != "development" { // no browser finds the domains of a local cluster
-		o.LookupURL = n.config.lookupURL()
+func (p *parts) addIssuing(o *api.Options) {
+	o.Assertions = p.issuing.assertions
+	o.Contact = p.config.ContactURL()
+	if p.config.LookupURL != "" || o.Network != "development" { // no browser finds the domains of a local cluster
+		o.LookupURL = p.config.LookupBase()
 	}
-	o.Policy = n.config.Issuers.policy()
-	o.PartnersOnly = n.config.Submission == submissionPartners
-	if n.issuing.hosted != nil { // a nil pointer in an interface would not be nil
-		o.Issuers, o.Hosted = n.issuing.directory, n.issuing.hosted
+	o.Policy = p.config.Policy()
+	o.PartnersOnly = p.config.PartnersOnly()
+	if p.issuing.hosted != nil { // a nil pointer in an interface would not be nil
+		o.Issuers, o.Hosted = p.issuing.directory, p.issuing.hosted
 	}
 }
 
 // watchIssuers runs the periodic checks of issuers until ctx ends. The returned function waits for
 // them.
-func (n *Node) watchIssuers(ctx context.Context) (wait func()) {
+func (p *parts) watchIssuers(ctx context.Context) (wait func()) {
 	var running sync.WaitGroup
-	if n.issuing.hosted != nil {
+	if p.issuing.hosted != nil {
 		for what, run := range map[string]func(context.Context) error{
-			"the checks of issuers' domains": n.issuing.directory.Run,
-			"the checks of hosted issuers":   n.issuing.hosted.Run,
+			"the checks of issuers' domains": p.issuing.directory.Run,
+			"the checks of hosted issuers":   p.issuing.hosted.Run,
 		} {
 			running.Go(func() {
 				if err := run(ctx); err != nil && ctx.Err() == nil {
-					n.logger.Error(what+" have stopped", "error", err)
+					p.logger.Error(what+" have stopped", "error", err)
 				}
 			})
 		}
@@ -115,8 +107,8 @@ func (n *Node) watchIssuers(ctx context.Context) (wait func()) {
 }
 
 // peerURL returns the URL of a peer's API, or "" if it is not known.
-func (n *Node) peerURL(domain string) string {
-	peer, known := n.federation.Registry().Peer(domain)
+func (p *parts) peerURL(domain string) string {
+	peer, known := p.federation.Registry().Peer(domain)
 	if !known {
 		return ""
 	}

@@ -1,237 +1,77 @@
 package node
 
-import (
-	"fmt"
-	"slices"
-	"strconv"
-	"strings"
-	"time"
+import "mirnode/node/internal/settings"
+
+// Config has all settings of a node, and docs/settings.md lists them. [Default] and [Load] return
+// one. Its method Settings describes each setting, Validate checks the values, and Check also reads
+// the files that they name.
+type Config = settings.Config
+
+// Setting describes one setting, with its key in the file, its MIR_* variable and its flag.
+type Setting = settings.Setting
+
+// Sources names the file, the variables and the flags that [Load] reads.
+type Sources = settings.Sources
+
+// The groups of settings in a [Config].
+type (
+	// Accounts has the settings for people who log in.
+	Accounts = settings.Accounts
+	// Audit has the settings of the access log.
+	Audit = settings.Audit
+	// Backup has the settings of scheduled backups.
+	Backup = settings.Backup
+	// Discovery has the settings of key look-ups.
+	Discovery = settings.Discovery
+	// Feed has the settings of issuers' feeds.
+	Feed = settings.Feed
+	// Gossip has the settings of hints between nodes.
+	Gossip = settings.Gossip
+	// Issuers has the rules for issuers whose home is this node.
+	Issuers = settings.Issuers
+	// Limits has the rate limits and the limits of connections.
+	Limits = settings.Limits
+	// Log has the settings of the log output.
+	Log = settings.Log
+	// Metrics has the settings of the listener for Prometheus.
+	Metrics = settings.Metrics
+	// OriginLog has the settings of the node's local log.
+	OriginLog = settings.OriginLog
+	// Peers has the settings of the nodes whose logs are mirrored.
+	Peers = settings.Peers
+	// Published has, for each domain, the keys that are served at its /.well-known/mir.json.
+	Published = settings.Published
+	// Store has the sizes of the store's buffers, and its database.
+	Store = settings.Store
+	// Tiers are the limits of plans, by the plan's name.
+	Tiers = settings.Tiers
+	// TLS names the certificate's files.
+	TLS = settings.TLS
 )
 
-// Setting describes one setting. Keys in the file, MIR_* variables, flags, help and documentation
-// all come from it.
-type Setting struct {
-	Key  string // in the file: "tls.cert"
-	Help string // a phrase without a full stop
-	Unit string // the form of a value, such as "ADDR:PORT" or "DURATION"
-	flag string // if it does not follow from Key
-	env  string
-	// set parses values; get returns the current value in the form of a variable.
-	set func(values []string) error
-	get func() string
-	// A list setting has several values: a YAML list, a comma-separated variable, or a repeated
-	// flag.
-	list bool
-	// A mapping setting has name=value pairs. In the file it may be a YAML mapping. example is a line
-	// of it, and of describes a value, both for errors.
-	mapping     bool
-	example, of string
-}
+// The values of Config.Network.
+const (
+	Production  = settings.Production
+	Staging     = settings.Staging
+	Development = settings.Development
+)
 
-// Flag returns the flag's name without dashes.
-func (s Setting) Flag() string {
-	if s.flag != "" {
-		return s.flag
-	}
-	return strings.NewReplacer(".", "-", "_", "-").Replace(s.Key)
-}
+// The values of Peers.Admission.
+const (
+	AdmitListed = settings.AdmitListed // the nodes of peers.domains
+	AdmitOpen   = settings.AdmitOpen   // every node of the network that becomes known
+)
 
-// Env returns the environment variable's name.
-func (s Setting) Env() string {
-	if s.env != "" {
-		return s.env
-	}
-	return "MIR_" + strings.ToUpper(strings.ReplaceAll(s.Key, ".", "_"))
-}
+// LostKeyMend says what to do if a node's key is lost.
+const LostKeyMend = settings.LostKeyMend
 
-// Value returns the current value in the form of a variable.
-func (s Setting) Value() string { return s.get() }
+// ErrInDatabase is returned for work on the files of a node that keeps its data in PostgreSQL.
+var ErrInDatabase = settings.ErrInDatabase
 
-// IsSwitch reports whether the setting is true or false, so that its flag needs no value.
-func (s Setting) IsSwitch() bool { return s.Unit == "true|false" }
+// Default returns the settings of a development node that only this machine can reach.
+func Default() Config { return settings.Default() }
 
-// Settings returns all settings, bound to the fields of c.
-func (c *Config) Settings() []Setting {
-	return slices.Concat(c.ownSettings(), c.federationSettings(), c.issuerSettings(), c.accountSettings(),
-		c.auditSettings(), c.backupSettings(), c.databaseSettings(), c.metricsSettings(), c.discoverySettings())
-}
-
-// ownSettings returns the settings of the node itself.
-func (c *Config) ownSettings() []Setting {
-	return []Setting{
-		text("domain", "NAME", "the DNS domain that the node belongs to", &c.Domain),
-		text("network", "production|staging|development", "the network that the node is part of: production, "+
-			"staging or development", &c.Network),
-		c.dataDir(),
-		text("listen", "ADDR:PORT", "the address of the public API; port 0 takes any free port", &c.Listen),
-		path("tls.cert", "FILE", "certificate chain in PEM; with it, the API is served over HTTPS", &c.TLS.Cert),
-		path("tls.key", "FILE", "the certificate's private key in PEM", &c.TLS.Key),
-		list("trusted_proxies", "PREFIX,…",
-			"address ranges of reverse proxies whose X-Forwarded-For names the client", &c.TrustedProxies),
-		path("operator_listen", "ADDR:PORT|unix:PATH",
-			"the address for metrics, profiles and administration; empty: none", &c.OperatorListen),
-		toggle("operator_allow_remote",
-			"allow operator_listen on an address that other machines can reach; there is no log-in",
-			&c.OperatorAllowRemote),
-		path("ready_file", "FILE",
-			"written as JSON (url, operator, gossip, pid) when the node answers, and removed when it stops",
-			&c.ReadyFile),
-		duration("shutdown_timeout", "how long running requests may take when the node stops", &c.ShutdownTimeout),
-		{Key: "publish", Unit: "DOMAIN=FILE,…", Help: "domains whose keys are served at /.well-known/mir.json, " +
-			"each with its mir.json file or, in the YAML file, with its public keys",
-			set: c.Publish.set, get: c.Publish.String, list: true, mapping: true, example: "shop.example: mir.json",
-			of: "a file's path, or a list of public keys"},
-		text("submission", "open|partners", "whose claims the node takes over HTTP: open, of everybody; partners, "+
-			"those of domains that an issuer of this node verified, with its API key", &c.Submission),
-		duration("publish_max_age", "how long others may cache the documents of publish; a stolen key can be used "+
-			"that long after it was withdrawn", &c.PublishMaxAge),
-		duration("clock_offset", "shifts the node's clock, to test a wrong one; only on a development network",
-			&c.ClockOffset),
-		text("log.level", "debug|info|warn|error", "the lowest level that is logged: debug, info, warn or error",
-			&c.Log.Level),
-		text("log.format", "text|json", "the format of log lines: text or json", &c.Log.Format),
-		text("log.requests", "all|errors|none", "which requests are logged: all, errors (answers of 500 and "+
-			"above) or none", &c.Log.Requests),
-		toggle("log.clients", "log clients' addresses too", &c.Log.Clients),
-	}
-}
-
-// discoverySettings returns the settings of key look-ups, limits and buffers.
-func (c *Config) discoverySettings() []Setting {
-	return []Setting{
-		named(list("discovery.resolvers", "URL,…", "DNS resolvers, asked in order: udp://ADDR:53, tcp://ADDR:53 "+
-			"or tls://ADDR:853#NAME; ADDR alone is udp://ADDR:53; empty: the system's", &c.Discovery.Resolvers),
-			"resolver", "MIR_RESOLVERS"),
-		named(list("discovery.allow_ranges", "PREFIX,…", "address ranges that look-ups may connect to although "+
-			"they are not public", &c.Discovery.AllowRanges), "allow-range", "MIR_ALLOW_RANGES"),
-		named(path("discovery.extra_ca_file", "FILE",
-			"certificate authorities in PEM that are trusted in addition to the system's",
-			&c.Discovery.ExtraCAFile), "ca-file", "MIR_CA_FILE"),
-		named(number("discovery.well_known_port", "the port of other domains' HTTPS servers, for closed networks",
-			&c.Discovery.WellKnownPort), "well-known-port", "MIR_WELL_KNOWN_PORT"),
-		duration("discovery.min_ttl", "the shortest time that found keys are cached", &c.Discovery.MinTTL),
-		duration("discovery.max_ttl", "the longest time that found keys are cached", &c.Discovery.MaxTTL),
-		duration("discovery.default_ttl", "how long found keys are cached if the domain sets no time",
-			&c.Discovery.DefaultTTL),
-		duration("discovery.negative_ttl", "the longest time that the absence of keys is cached",
-			&c.Discovery.NegativeTTL),
-		duration("discovery.failure_ttl", "how long it is cached that a domain did not answer",
-			&c.Discovery.FailureTTL),
-		duration("discovery.timeout", "the time limit of a look-up", &c.Discovery.Timeout),
-		duration("discovery.refetch_age", "keys that are older than this in the cache are looked up again before a "+
-			"fingerprint counts as unknown", &c.Discovery.RefetchAge),
-		duration("discovery.refetch_every", "the time between such look-ups of one domain",
-			&c.Discovery.RefetchEvery),
-		number("discovery.refetch_burst", "how many of them are possible at once", &c.Discovery.RefetchBurst),
-		number("discovery.cache_domains", "domains whose keys are cached", &c.Discovery.CacheDomains),
-		number("discovery.max_lookups", "look-ups that run at a time", &c.Discovery.MaxLookups),
-		number("discovery.max_waiting", "look-ups that may wait to run", &c.Discovery.MaxWaiting),
-		decimal("limits.read_per_second", "requests that read, per client; 0 for no limit", &c.Limits.ReadPerSecond),
-		number("limits.read_burst", "the same, at once", &c.Limits.ReadBurst),
-		decimal("limits.submit_per_second", "claims submitted, per client; 0 for no limit", &c.Limits.SubmitPerSecond),
-		number("limits.submit_burst", "the same, at once; each claim of a batch counts", &c.Limits.SubmitBurst),
-		decimal("limits.verify_per_second", "claims verified without being stored, per client; 0 for no limit",
-			&c.Limits.VerifyPerSecond),
-		number("limits.verify_burst", "the same, at once", &c.Limits.VerifyBurst),
-		decimal("limits.lookup_per_second", "key look-ups of domains that are not cached, per client; 0 for no limit",
-			&c.Limits.LookupPerSecond),
-		number("limits.lookup_burst", "the same, at once", &c.Limits.LookupBurst),
-		decimal("limits.log_in_per_second", "requests to log in and about accounts, per client; 0 for no limit",
-			&c.Limits.LogInPerSecond),
-		number("limits.log_in_burst", "the same, at once", &c.Limits.LogInBurst),
-		decimal("limits.domain_per_second", "claims stored, per issuing domain; 0 for no limit",
-			&c.Limits.DomainPerSecond),
-		number("limits.domain_burst", "the same, at once", &c.Limits.DomainBurst),
-		decimal("limits.peer_per_second", "reads of logs and records by other nodes, per client: one for a request, "+
-			"and one more for every 50 records or 1,024 entries; 0 for no limit", &c.Limits.PeerPerSecond),
-		number("limits.peer_burst", "the same, at once", &c.Limits.PeerBurst),
-		decimal("limits.assertion_lookup_per_second", "look-ups of many files in one request, per issuer, with all "+
-			"its API keys together; 0 for no limit", &c.Limits.AssertionLookupPerSecond),
-		number("limits.assertion_lookup_burst", "the same, at once", &c.Limits.AssertionLookupBurst),
-		decimal("limits.assertion_write_per_second", "assertions, edits and changes of an issuer, per issuer, with "+
-			"all its API keys together; and revocations, per API key; 0 for no limit",
-			&c.Limits.AssertionWritePerSecond),
-		number("limits.assertion_write_burst", "the same, at once", &c.Limits.AssertionWriteBurst),
-		number("limits.clients", "clients and domains whose limits are kept in memory", &c.Limits.Clients),
-		number("limits.connections", "open connections", &c.Limits.Connections),
-		number("limits.connections_per_client", "the same, per client; 0 for no limit; trusted proxies do not count",
-			&c.Limits.ConnectionsPerClient),
-		number("store.merge_claims", "claims whose index entries are collected in memory before they are written; "+
-			"each takes up to about 860 bytes", &c.Store.MergeClaims),
-		number("store.queue_requests", "submissions that may wait to be written", &c.Store.QueueRequests),
-	}
-}
-
-// named sets the flag and the variable that other commands have for the same setting.
-func named(s Setting, flag, env string) Setting {
-	s.flag, s.env = flag, env
-	return s
-}
-
-func text(key, unit, help string, field *string) Setting {
-	return Setting{Key: key, Unit: unit, Help: help, get: func() string { return *field },
-		set: func(v []string) error { *field = v[0]; return nil }}
-}
-
-func list(key, unit, help string, field *[]string) Setting {
-	return Setting{Key: key, Unit: unit, Help: help, list: true,
-		get: func() string { return strings.Join(*field, ",") },
-		set: func(v []string) error { *field = v; return nil }}
-}
-
-func toggle(key, help string, field *bool) Setting {
-	return Setting{Key: key, Unit: "true|false", Help: help, get: func() string { return strconv.FormatBool(*field) },
-		set: func(v []string) error {
-			if v[0] != "true" && v[0] != "false" {
-				return fmt.Errorf("%q is neither true nor false", v[0])
-			}
-			*field = v[0] == "true"
-			return nil
-		}}
-}
-
-func duration(key, help string, field *time.Duration) Setting {
-	return Setting{Key: key, Unit: "DURATION", Help: help, get: func() string { return shortDuration(*field) },
-		set: func(v []string) error {
-			d, err := time.ParseDuration(v[0])
-			if err != nil {
-				return fmt.Errorf("%q is not a duration: write a number with its unit, as in 500ms, 10s, 15m or 24h",
-					v[0])
-			}
-			*field = d
-			return nil
-		}}
-}
-
-func number(key, help string, field *int) Setting {
-	return Setting{Key: key, Unit: "NUMBER", Help: help, get: func() string { return strconv.Itoa(*field) },
-		set: func(v []string) (err error) {
-			if *field, err = strconv.Atoi(v[0]); err != nil {
-				return fmt.Errorf("%q is not a whole number", v[0])
-			}
-			return nil
-		}}
-}
-
-func decimal(key, help string, field *float64) Setting {
-	return Setting{Key: key, Unit: "NUMBER", Help: help,
-		get: func() string { return strconv.FormatFloat(*field, 'f', -1, 64) },
-		set: func(v []string) (err error) {
-			if *field, err = strconv.ParseFloat(v[0], 64); err != nil {
-				return fmt.Errorf("%q is not a number", v[0])
-			}
-			return nil
-		}}
-}
-
-// shortDuration formats a duration without zero units: 24h, not 24h0m0s.
-func shortDuration(d time.Duration) string {
-	s := d.String()
-	if strings.HasSuffix(s, "m0s") {
-		s = s[:len(s)-2]
-	}
-	if strings.HasSuffix(s, "h0m") {
-		s = s[:len(s)-2]
-	}
-	return s
-}
+// Load reads and validates the settings. Later sources override earlier ones: defaults, the file,
+// variables, flags. The error for an unknown setting suggests a similar one. Paths are relative to
+// the working directory.
+func Load(s Sources) (Config, error) { return settings.Load(s) }

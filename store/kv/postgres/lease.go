@@ -23,10 +23,22 @@ var ErrRewound = fmt.Errorf("%w: the database has lost commits, as after a resto
 type Holder struct {
 	Name     string `json:"name"`     // the same after a restart
 	Address  string `json:"address"`  // where they reach it
-	Settings string `json:"settings"` // those that all must share
+	Settings string `json:"settings"` // Shared as a sentence, for processes of the first release
 	Closed   string `json:"closed"`   // why the log takes no entries; "": it does
 	// Clock is the holder's time when it wrote this; zero if it did not say.
 	Clock time.Time `json:"clock,omitzero"`
+	// Shared is zero if the holder is a process of the first release, which writes only Settings.
+	Shared Shared `json:"shared,omitzero"`
+}
+
+// Shared has the settings in which the processes of a node must not differ. They are compared as
+// text, and an empty one was not announced.
+type Shared struct {
+	Log         string `json:"log"`       // the name of the node's log
+	NodeKey     string `json:"nodeKey"`   // the beginning of the key's fingerprint
+	MasterKey   string `json:"masterKey"` // the beginning of the key's hash
+	Submission  string `json:"submission"`
+	MergeClaims string `json:"mergeClaims"`
 }
 
 // Lease names the one process that does the work which must not be done twice.

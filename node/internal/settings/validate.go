@@ -1,4 +1,4 @@
-package node
+package settings
 
 import (
 	"errors"
@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"mirnode/internal/address"
+	"mirnode/node/internal/server"
 	"mirnode/protocol"
 )
 
@@ -74,7 +75,7 @@ func (c *Config) checkListeners() error {
 }
 
 func (c *Config) checkOperator() error {
-	if path, ok := strings.CutPrefix(c.OperatorListen, unixPrefix); ok {
+	if path, ok := strings.CutPrefix(c.OperatorListen, server.UnixPrefix); ok {
 		if path == "" {
 			return errors.New("name the socket, as in unix:/run/mirnode/operator.sock")
 		}

@@ -1,4 +1,4 @@
-package node
+package settings
 
 import (
 	"crypto/ed25519"
@@ -30,14 +30,14 @@ const LostKeyMend = "Put it back from a backup. If there is none, raise origin.e
 
 // HasSigned reports whether a node with these settings has signed a checkpoint on this machine.
 func (c *Config) HasSigned() bool {
-	file, _ := c.signedFile()
+	file, _ := c.effective().SignedFile()
 	info, err := os.Stat(file)
 	return err == nil && info.Size() > 0
 }
 
-// openNodeKey reads the node's key, which its domain publishes and which signs the log and the
+// OpenNodeKey reads the node's key, which its domain publishes and which signs the log and the
 // node's statements. If node_key is not set, a missing key is created.
-func (c *Config) openNodeKey(logger *slog.Logger) (ed25519.PrivateKey, error) {
+func (c Effective) OpenNodeKey(logger *slog.Logger) (ed25519.PrivateKey, error) {
 	path := c.nodeKeyPath()
 	key, err := pemfile.ReadPrivateKey(path)
 	if c.NodeKey == "" && errors.Is(err, fs.ErrNotExist) {

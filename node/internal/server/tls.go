@@ -1,4 +1,4 @@
-package node
+package server
 
 import (
 	"context"
@@ -16,9 +16,9 @@ import (
 // certificateCheck is the time between checks of the certificate files.
 const certificateCheck = time.Minute
 
-// certificates provides the current certificate, and reads it again when its files change. It is
+// Certificates provides the current certificate, and reads it again when its files change. It is
 // safe for concurrent use.
-type certificates struct {
+type Certificates struct {
 	certFile, keyFile string
 	logger            *slog.Logger
 	current           atomic.Pointer[loadedCertificate]
@@ -29,8 +29,9 @@ type loadedCertificate struct {
 	changed [2]time.Time // modification times of the two files
 }
 
-func loadCertificates(certFile, keyFile string, logger *slog.Logger) (*certificates, error) {
-	c := &certificates{certFile: certFile, keyFile: keyFile, logger: logger}
+// LoadCertificates reads a certificate chain and its key from PEM files.
+func LoadCertificates(certFile, keyFile string, logger *slog.Logger) (*Certificates, error) {
+	c := &Certificates{certFile: certFile, keyFile: keyFile, logger: logger}
 	loaded, err := c.load()
 	if err != nil {
 		return nil, err
@@ -39,7 +40,7 @@ func loadCertificates(certFile, keyFile string, logger *slog.Logger) (*certifica
 	return c, nil
 }
 
-func (c *certificates) load() (*loadedCertificate, error) {
+func (c *Certificates) load() (*loadedCertificate, error) {
 	changed, err := c.changed() // before the files are read, so that a later change is noticed
 	if err != nil {
 		return nil, err
@@ -59,7 +60,7 @@ func (c *certificates) load() (*loadedCertificate, error) {
 	return &loadedCertificate{pair: pair, changed: changed}, nil
 }
 
-func (c *certificates) changed() (times [2]time.Time, err error) {
+func (c *Certificates) changed() (times [2]time.Time, err error) {
 	settings := [2]string{"tls.cert", "tls.key"}
 	for i, path := range []string{c.certFile, c.keyFile} {
 		info, err := os.Stat(path)
@@ -71,8 +72,8 @@ func (c *certificates) changed() (times [2]time.Time, err error) {
 	return times, nil
 }
 
-// reload reads the files. If that fails, the current certificate stays.
-func (c *certificates) reload() {
+// Reload reads the files. If that fails, the current certificate stays.
+func (c *Certificates) Reload() {
 	loaded, err := c.load()
 	if err != nil {
 		c.logger.Error("cannot read the certificate; the previous one stays", "error", err)
@@ -82,8 +83,8 @@ func (c *certificates) reload() {
 	c.logger.Info("certificate loaded", "names", loaded.pair.Leaf.DNSNames, "until", loaded.pair.Leaf.NotAfter)
 }
 
-// watch reloads the certificate when its files change, until ctx ends.
-func (c *certificates) watch(ctx context.Context) {
+// Watch reloads the certificate when its files change, until ctx ends.
+func (c *Certificates) Watch(ctx context.Context) {
 	tick := time.NewTicker(certificateCheck)
 	defer tick.Stop()
 	for {
@@ -92,13 +93,16 @@ func (c *certificates) watch(ctx context.Context) {
 			return
 		case <-tick.C:
 			if changed, err := c.changed(); err == nil && changed != c.current.Load().changed {
-				c.reload()
+				c.Reload()
 			}
 		}
 	}
 }
 
-func (c *certificates) config() *tls.Config {
+// Expires returns the end of the current certificate's validity.
+func (c *Certificates) Expires() time.Time { return c.current.Load().pair.Leaf.NotAfter }
+
+func (c *Certificates) config() *tls.Config {
 	return &tls.Config{
 		MinVersion: tls.VersionTLS12,
 		NextProtos: []string{"h2", "http/1.1"},

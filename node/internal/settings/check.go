@@ -1,7 +1,6 @@
-package node
+package settings
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,7 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"mirnode/backup"
-	"mirnode/discovery"
+	"mirnode/node/internal/server"
 	"mirnode/store/kv/postgres"
 )
 
@@ -22,22 +21,22 @@ import (
 func (c *Config) Check() error {
 	quiet := slog.New(slog.DiscardHandler)
 	var faults []error
-	if discoverer, err := c.newDiscoverer(quiet, nil); err != nil {
+	if discoverer, err := c.effective().NewDiscoverer(quiet, nil); err != nil {
 		faults = append(faults, err)
 	} else {
 		faults = append(faults, discoverer.Close())
 	}
 	if c.TLS.Cert != "" {
-		_, err := loadCertificates(c.TLS.Cert, c.TLS.Key, quiet)
+		_, err := server.LoadCertificates(c.TLS.Cert, c.TLS.Key, quiet)
 		faults = append(faults, err)
 	}
 	if _, err := os.Stat(c.nodeKeyPath()); c.NodeKey != "" || err == nil {
-		_, err := c.openNodeKey(quiet)
+		_, err := c.effective().OpenNodeKey(quiet)
 		faults = append(faults, err)
 	}
-	_, err := c.Gossip.options()
+	_, err := c.effective().Hints()
 	faults = append(faults, err)
-	_, err = c.Publish.documents()
+	_, err = c.effective().PublishedDocuments()
 	faults = append(faults, err)
 	if err := checkDataDir(c.DataDir); err != nil {
 		faults = append(faults, fmt.Errorf("data_dir: %w", err))
@@ -66,7 +65,7 @@ func (c *Config) Check() error {
 // Warnings returns what does not prevent a start, but may do harm later.
 func (c *Config) Warnings() []string {
 	var warnings []string
-	if warning := c.unexpandedWarning(); warning != "" {
+	if warning := c.effective().UnexpandedWarning(); warning != "" {
 		warnings = append(warnings, warning)
 	}
 	if c.Domain != "" && c.Origin.SignedFile == "" && checkDataDir(filepath.Dir(filepath.Clean(c.DataDir))) != nil {
@@ -100,16 +99,6 @@ func (c *Config) checkOwned() (faults error) {
 	return faults
 }
 
-// LookUpOwn returns what the node's domain publishes now, as the node would find it.
-func (c *Config) LookUpOwn(ctx context.Context) (*discovery.Report, error) {
-	discoverer, err := c.newDiscoverer(slog.New(slog.DiscardHandler), nil)
-	if err != nil {
-		return nil, err
-	}
-	report, err := discoverer.Keys(ctx, c.Domain)
-	return report, errors.Join(err, discoverer.Close())
-}
-
 // checkDataDir checks that the folder, or its nearest parent that exists, is writable. It creates a
 // folder there and removes it, because permissions alone do not tell.
 func checkDataDir(dir string) error {
@@ -136,22 +125,4 @@ func checkDataDir(dir string) error {
 		return fmt.Errorf("%s cannot be written by this user: %w", at, errors.Unwrap(err))
 	}
 	return os.Remove(tried)
-}
-
-// newDiscoverer opens discovery. observed gets the report of each look-up; it may be nil. All
-// settings but the resolvers are checked already.
-func (c *Config) newDiscoverer(logger *slog.Logger, observed func(*discovery.Report)) (*discovery.Discoverer, error) {
-	settings, err := c.discovery(logger)
-	if err != nil {
-		return nil, err
-	}
-	settings.Observed = observed
-	discoverer, err := discovery.New(settings)
-	if err == nil {
-		return discoverer, nil
-	}
-	if cause := errors.Unwrap(err); cause != nil {
-		err = cause // without the package's name, since the setting's name is added
-	}
-	return nil, fmt.Errorf("discovery.resolvers: %w", err)
 }

@@ -1,14 +1,16 @@
-package node
+package settings
 
 import (
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
+
+	"mirnode/node/internal/server"
 )
 
-// unixPrefix marks the path of a socket where an address is possible too.
-const unixPrefix = "unix:"
+// StoreFolder is the name of the store's folder in the data folder.
+const StoreFolder = "store"
 
 // path is text for the name of a file or folder.
 func path(key, unit, help string, field *string) Setting {
@@ -31,7 +33,7 @@ func (c *Config) dataDir() Setting {
 		if !strings.HasPrefix(written, "~") && !strings.HasPrefix(written, "$") {
 			return expand(values)
 		}
-		if _, err := os.Stat(filepath.Join(written, storeName, "log.db")); err != nil {
+		if _, err := os.Stat(filepath.Join(written, StoreFolder, "log.db")); err != nil {
 			return expand(values)
 		}
 		c.DataDir, c.unexpanded = "."+string(filepath.Separator)+written, written
@@ -40,9 +42,9 @@ func (c *Config) dataDir() Setting {
 	return s
 }
 
-// unexpandedWarning returns how to move the data out of a folder that is named ~ or $HOME, or "" if
+// UnexpandedWarning returns how to move the data out of a folder that is named ~ or $HOME, or "" if
 // it is not in one.
-func (c *Config) unexpandedWarning() string {
+func (c Effective) UnexpandedWarning() string {
 	if c.unexpanded == "" {
 		return ""
 	}
@@ -62,9 +64,9 @@ func (c *Config) unexpandedWarning() string {
 // expandHome replaces a leading ~ by the home folder, also in the address of a socket. No shell
 // does that for a file.
 func expandHome(path string) (string, error) {
-	if socket, ok := strings.CutPrefix(path, unixPrefix); ok {
+	if socket, ok := strings.CutPrefix(path, server.UnixPrefix); ok {
 		socket, err := expandHome(socket)
-		return unixPrefix + socket, err
+		return server.UnixPrefix + socket, err
 	}
 	if strings.HasPrefix(path, "$") {
 		return "", fmt.Errorf("%q: write the whole path, or ~/ for your home folder; variables are not expanded here",

@@ -1,4 +1,4 @@
-package node
+package settings
 
 import (
 	"errors"
@@ -122,7 +122,7 @@ func (c *Config) checkIssuers() error {
 		faults = append(faults, fmt.Errorf("lookup_url: %q: write https:// and a host, as in https://mir.example",
 			c.LookupURL))
 	}
-	if c.Contact != "" && !contactForm.MatchString(c.contactURL()) {
+	if c.Contact != "" && !contactForm.MatchString(c.effective().ContactURL()) {
 		faults = append(faults, fmt.Errorf("contact: %q: write an e-mail address, or https:// and a page", c.Contact))
 	}
 	if i.DomainRecheck < i.TokenLife {
@@ -132,20 +132,33 @@ func (c *Config) checkIssuers() error {
 	return errors.Join(faults...)
 }
 
-// lookupURL returns the base of public look-up links, without a final slash.
-func (c *Config) lookupURL() string {
+// LookupBase returns the base of public look-up links, without a final slash.
+func (c Effective) LookupBase() string {
 	if c.LookupURL != "" {
 		return strings.TrimRight(c.LookupURL, "/")
 	}
-	return strings.TrimRight(c.publicURL(), "/")
+	return strings.TrimRight(c.OwnURL(), "/")
 }
 
 var contactForm = regexp.MustCompile(`^(mailto:[\w.+'-]+@[\w.-]+|https://[\w.:-]+(/[!-~]*)?)$`)
 
-// contactURL returns the contact as a link, or "".
-func (c *Config) contactURL() string {
+// ContactURL returns the contact as a link, or "".
+func (c Effective) ContactURL() string {
 	if c.Contact == "" || strings.Contains(c.Contact, ":") {
 		return c.Contact
 	}
 	return "mailto:" + c.Contact
+}
+
+// PartnersOnly reports whether the node takes claims only from its own issuers.
+func (c Effective) PartnersOnly() bool { return c.Submission == submissionPartners }
+
+// Policy returns the rules for hosted issuers.
+func (c Effective) Policy() hosted.Policy {
+	i := &c.Issuers
+	return hosted.Policy{
+		RequirePlan: i.RequirePlan, ActivityAssertions: i.ActivityAssertions, ActivityDays: i.ActivityDays,
+		TokenLife: i.TokenLife, Recheck: i.DomainRecheck, PerOrganisation: i.PerOrganisation,
+		Tiers: i.Tiers,
+	}
 }

@@ -1,4 +1,4 @@
-package node
+package settings
 
 import (
 	"errors"
@@ -26,18 +26,6 @@ func (c *Config) databaseSettings() []Setting {
 		},
 	}
 }
-
-// openDatabase connects to store.url.
-func (c *Config) openDatabase() (*postgres.Server, error) {
-	return postgres.OpenWith(c.Store.URL, postgres.Options{
-		Synchronous:   c.Store.Synchronous,
-		NeverPromoted: postgres.SplitNames(c.Store.NeverPromoted),
-		SameLog:       func(h postgres.Holder) bool { return strings.HasPrefix(h.Settings, c.logSetting()) },
-	})
-}
-
-// logSetting is the beginning of the settings that the holder of the lease announces.
-func (c *Config) logSetting() string { return fmt.Sprintf("the log %s, ", c.origin()) }
 
 // ErrInDatabase is returned for work on the files of a node that has none.
 var ErrInDatabase = errors.New("with store.url the data is in PostgreSQL: use its own tools")

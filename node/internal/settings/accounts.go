@@ -1,4 +1,4 @@
-package node
+package settings
 
 import (
 	"cmp"
@@ -122,8 +122,8 @@ func checkPasskeyHost(host string) error {
 	return nil
 }
 
-// accountKeyFile returns the file with the master key of the accounts.
-func (c *Config) accountKeyFile() (string, error) {
+// MasterKeyFile returns the file with the master key of the accounts.
+func (c Effective) MasterKeyFile() (string, error) {
 	if c.Accounts.KeyFile != "" {
 		return filepath.Abs(c.Accounts.KeyFile)
 	}

@@ -1,4 +1,4 @@
-package node
+package settings
 
 import (
 	"errors"
@@ -47,8 +47,9 @@ func (p Published) set(entries []string) error {
 	return nil
 }
 
-// documents reads the files and parses the keys.
-func (p Published) documents() (map[string]protocol.KeyDocument, error) {
+// PublishedDocuments reads the files of the setting publish and parses its keys.
+func (c Effective) PublishedDocuments() (map[string]protocol.KeyDocument, error) {
+	p := c.Publish
 	documents := make(map[string]protocol.KeyDocument, len(p))
 	var faults []error
 	for _, domain := range slices.Sorted(maps.Keys(p)) {
@@ -61,10 +62,11 @@ func (p Published) documents() (map[string]protocol.KeyDocument, error) {
 	return documents, errors.Join(faults...)
 }
 
-// readers returns the functions by which the API reads the documents. Each reads its file for every
-// request, so that a removed key disappears at once. If the file is invalid, the result is an error
-// and not the previous document, which may have a stolen key.
-func (p Published) readers(logger *slog.Logger) map[string]func() (protocol.KeyDocument, error) {
+// PublishedReaders returns the functions by which the API reads the documents. Each reads its file
+// for every request, so that a removed key disappears at once. If the file is invalid, the result
+// is an error and not the previous document, which may have a stolen key.
+func (c Effective) PublishedReaders(logger *slog.Logger) map[string]func() (protocol.KeyDocument, error) {
+	p := c.Publish
 	readers := make(map[string]func() (protocol.KeyDocument, error), len(p))
 	for domain, values := range p {
 		var last atomic.Value // the last error that was logged, or ""

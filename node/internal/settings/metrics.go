@@ -1,15 +1,11 @@
-package node
+package settings
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"net"
 	"net/netip"
 	"regexp"
 	"strings"
-
-	"golang.org/x/net/netutil"
 
 	"mirnode/internal/secret"
 	"mirnode/internal/textfile"
@@ -49,23 +45,4 @@ func (m Metrics) token() (string, error) {
 func onLoopback(address string) bool {
 	at, _ := netip.ParseAddrPort(address)
 	return at.Addr().IsLoopback() || strings.HasPrefix(address, "localhost:")
-}
-
-func (n *Node) listenMetrics(ctx context.Context, handlers routes) error {
-	token, err := n.config.Metrics.token()
-	if token == "" {
-		return err
-	}
-	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", n.config.Metrics.Listen)
-	if err != nil {
-		return fmt.Errorf("metrics.listen: %w", err)
-	}
-	n.metrics = &server{
-		http:     newHTTPServer(handlers.Metrics(token), n.logger),
-		listener: netutil.LimitListener(listener, operatorConnections),
-	}
-	if n.tls != nil && !onLoopback(n.config.Metrics.Listen) {
-		n.metrics.tls, n.metrics.http.TLSConfig = true, n.tls.config()
-	}
-	return nil
 }

@@ -1,4 +1,13 @@
-package node
+// Package settings reads and checks the settings of a node.
+//
+// [Config.Settings] describes each setting once. The keys of the YAML file, the MIR_* variables, the
+// flags, the help and docs/settings.md all come from that description. [Load] applies the sources,
+// [Config.Validate] checks the values, and [Config.Check] also reads the files that they name.
+// [Effective] turns the result into options for the parts of a node.
+//
+// Package node exports Config and the types of its fields as aliases. Their exported fields and
+// methods are therefore public, although this package is internal.
+package settings
 
 import (
 	"time"
@@ -144,7 +153,9 @@ func Default() Config {
 	}
 }
 
-func (l Limits) budgets() api.Limits {
+// Budgets returns the rate limits of the API.
+func (c Effective) Budgets() api.Limits {
+	l := &c.Limits
 	return api.Limits{
 		Read:   api.Rate{PerSecond: l.ReadPerSecond, Burst: l.ReadBurst},
 		Submit: api.Rate{PerSecond: l.SubmitPerSecond, Burst: l.SubmitBurst},

@@ -1,0 +1,103 @@
+package node
+
+import (
+	"bytes"
+	"context"
+	"crypto/ed25519"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+
+	"golang.org/x/sys/unix"
+
+	"mirnode/backup"
+	"mirnode/internal/textfile"
+	"mirnode/node/internal/lease"
+	"mirnode/node/internal/server"
+	"mirnode/node/internal/settings"
+	"mirnode/protocol"
+	"mirnode/store/kv/postgres"
+)
+
+// connect checks that a process may use the database and its data folder, and returns the process
+// in the state opening. After an error, nothing is left open.
+func connect(e environment) (*process, error) {
+	c := e.config
+	key, err := c.OpenNodeKey(e.logger)
+	if err != nil {
+		return nil, err
+	}
+	relay, err := server.NewRelay(key, e.logger)
+	if err != nil {
+		return nil, err
+	}
+	e.logger.Info("connecting to the database") // it may wait for a standby
+	db, err := openDatabase(c)
+	if err != nil {
+		return nil, fmt.Errorf("store.url: %w", err)
+	}
+	folder, err := lockFolder(c.DataDir)
+	if err != nil {
+		db.Close()
+		return nil, fmt.Errorf("data_dir: %w", err)
+	}
+	host, _ := os.Hostname()
+	dir, _ := filepath.Abs(c.DataDir)
+	p := &process{environment: e, name: host + ":" + dir, db: db, folder: folder, relay: relay}
+	p.lease = lease.NewKeeper(db, p, lease.Options{Name: p.name, Shared: sharedSettings(c, key), Now: c.Now})
+	p.streams, p.endStreams = context.WithCancel(context.Background())
+	return p, nil
+}
+
+// openDatabase connects to store.url, and refuses a database on which the log could fork.
+func openDatabase(c settings.Effective) (*postgres.Server, error) {
+	db, err := postgres.OpenWith(c.Store.URL, postgres.Options{
+		Synchronous:   c.Store.Synchronous,
+		NeverPromoted: postgres.SplitNames(c.Store.NeverPromoted),
+		SameLog:       func(h postgres.Holder) bool { return lease.SharedBy(h).Log == c.LogOrigin().String() },
+	})
+	if err != nil {
+		return nil, err
+	}
+	if err := checkDatabase(db, c.DataDir); err != nil {
+		db.Close()
+		return nil, err
+	}
+	return db, nil
+}
+
+func checkDatabase(db *postgres.Server, dataDir string) error {
+	if err := db.Diagnose(); err != nil {
+		return err
+	}
+	if err := backup.CheckCurrent(db); err != nil {
+		return err
+	}
+	return backup.CheckCopied(db, dataDir)
+}
+
+// lockFolder keeps a second process out of a data folder. The two would have the same name in the
+// lease, and the same file of signed checkpoints.
+func lockFolder(dir string) (*os.File, error) {
+	folder, err := os.Open(dir)
+	if err == nil && errors.Is(unix.Flock(int(folder.Fd()), unix.LOCK_EX|unix.LOCK_NB), unix.EWOULDBLOCK) {
+		return nil, errors.Join(errors.New("another process uses it: give each its own"), folder.Close())
+	}
+	return folder, err
+}
+
+// sharedSettings returns the settings in which the processes must not differ. The keys are
+// abbreviated exactly as in the first release, whose processes compare them too.
+func sharedSettings(c settings.Effective, nodeKey ed25519.PrivateKey) postgres.Shared {
+	master, _ := textfile.Read(c.Accounts.KeyFile, textfile.MaxSmall) // it was validated
+	return postgres.Shared{
+		Log:         c.LogOrigin().String(),
+		NodeKey:     fmt.Sprintf("%.16s", protocol.Fingerprint(nodeKey.Public().(ed25519.PublicKey))),
+		MasterKey:   fmt.Sprintf("%.4x", sha256.Sum256(bytes.Join(bytes.Fields(master), nil))),
+		Submission:  c.Submission,
+		MergeClaims: strconv.Itoa(c.Store.MergeClaims),
+	}
+}

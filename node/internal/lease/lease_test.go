@@ -1,0 +1,192 @@
+package lease_test
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"mirnode/internal/pgtest"
+	"mirnode/node/internal/lease"
+	"mirnode/store/kv/postgres"
+)
+
+var same = postgres.Shared{
+	Log: "node.test/mir", NodeKey: "5b1c", MasterKey: "271a", Submission: "open", MergeClaims: "1000",
+}
+
+// process is a keeper whose steps the test takes, and what that keeper has heard.
+type process struct {
+	*lease.Keeper
+	closed string
+	heard  []string
+}
+
+func (p *process) Closed(int64) string { return p.closed }
+
+func (p *process) Hear(news lease.News) bool {
+	p.heard = append(p.heard, news.Closed)
+	return true
+}
+
+// world is a database for one test. Its leases expire only when the test says so.
+type world struct {
+	*testing.T
+	pg     *pgtest.Pair
+	schema string
+}
+
+func (w world) connect(name string) *process {
+	w.Helper()
+	db, err := postgres.Open(w.pg.URL(w.schema), false)
+	w.must(err)
+	w.Cleanup(db.Close)
+	p := &process{}
+	p.Keeper = lease.NewKeeper(db, p, lease.Options{Name: name, Shared: same, Now: time.Now})
+	return p
+}
+
+// join starts a process, whose address is its name.
+func (w world) join(name string) *process {
+	w.Helper()
+	p := w.connect(name)
+	w.must(p.Join(name))
+	w.prolong()
+	return p
+}
+
+func (w world) set(assignments string) { w.pg.Exec("UPDATE " + w.schema + ".lease SET " + assignments) }
+
+// prolong keeps a new lease from expiring on a slow machine. To a follower, it looks like a renewal.
+func (w world) prolong() {
+	w.set("until = until + interval '1 hour' WHERE until < now() + interval '1 minute'")
+}
+
+func (w world) renew(leader *process) {
+	w.Helper()
+	w.must(leader.Step())
+	w.prolong()
+}
+
+func (w world) must(err error) {
+	w.Helper()
+	if err != nil {
+		w.Fatal(err)
+	}
+}
+
+func TestKeeper(t *testing.T) {
+	pg := pgtest.StartSingle(t)
+	for name, test := range map[string]func(world){
+		"a_follower_takes_an_expired_lease":       takeover,
+		"a_restarted_leader_does_not_wait":        restart,
+		"only_a_renewal_is_news":                  renewalsAreNews,
+		"a_leader_forgets_what_the_database_lost": rewound,
+		"other_settings_close_the_log":            otherSettings,
+	} {
+		t.Run(name, func(t *testing.T) { test(world{t, pg, name}) })
+	}
+}
+
+func takeover(w world) {
+	first, second, third := w.join("first"), w.join("second"), w.join("third")
+	old := third.Leader()
+	w.must(second.Step())
+	if first.Epoch() == 0 || second.Epoch() != 0 || old.Address != "first" || old.Term.Err() != nil {
+		w.Fatal("before the lease expires:", first.Epoch(), second.Epoch(), old)
+	}
+	waiting := second.Leader()
+	w.set("until = now()")
+	w.must(second.Step())
+	w.prolong()
+	w.must(third.Step())
+	if second.Epoch() <= first.Epoch() || third.Epoch() != 0 || third.Leader().Address != "second" {
+		w.Fatal("after it has expired:", first.Epoch(), second.Epoch(), third.Epoch(), third.Leader())
+	}
+	if old.Term.Err() == nil || waiting.Term.Err() == nil || third.Leader().Term.Err() != nil {
+		w.Error("requests must stop waiting for the old leader, and only for the old leader")
+	}
+	if err := first.Step(); !errors.Is(err, postgres.ErrDeposed) || first.Epoch() != 0 {
+		w.Error("the old leader:", err, first.Epoch())
+	}
+	second.Release()
+	if w.must(third.Step()); third.Epoch() == 0 {
+		w.Error("a released lease was not taken")
+	}
+}
+
+func restart(w world) {
+	crashed, restarted := w.join("first"), w.join("first")
+	if restarted.Epoch() <= crashed.Epoch() {
+		w.Fatal(crashed.Epoch(), restarted.Epoch())
+	}
+	if restarted.Resign(crashed.Epoch()); restarted.Epoch() == 0 {
+		w.Error("resigning an earlier epoch ended the current one")
+	}
+	restarted.Resign(restarted.Epoch())
+	if w.must(restarted.Step()); restarted.Epoch() != 0 {
+		w.Error("a process that resigned took its lease back before it expired")
+	}
+}
+
+func renewalsAreNews(w world) {
+	leader := w.join("leader")
+	w.renew(leader)
+	follower := w.join("follower")
+	w.must(follower.Step())
+	if len(follower.heard) > 0 || follower.SawLogOpen(time.Hour) {
+		w.Fatalf("a lease that nobody renews was trusted: %q", follower.heard)
+	}
+	for _, closed := range []string{"the disk is full", ""} {
+		leader.closed, follower.heard = closed, nil
+		w.renew(leader)
+		w.must(follower.Step())
+		if len(follower.heard) != 1 || follower.heard[0] != closed || follower.SawLogOpen(time.Hour) != (closed == "") {
+			w.Errorf("the leader said %q, and the follower heard %q", closed, follower.heard)
+		}
+	}
+	if follower.SawLogOpen(0) {
+		w.Error("the news never becomes too old")
+	}
+}
+
+func rewound(w world) {
+	leader := w.join("leader")
+	if w.renew(leader); !leader.SawLogOpen(time.Hour) {
+		w.Fatal("the leader did not see its own log open")
+	}
+	w.set("until = now() - interval '1 day'")
+	err := leader.Step()
+	if !errors.Is(err, postgres.ErrRewound) || leader.Epoch() != 0 || leader.SawLogOpen(time.Hour) {
+		w.Error(err, leader.Epoch(), leader.SawLogOpen(time.Hour))
+	}
+}
+
+func otherSettings(w world) {
+	const sentence = "the log node.test/mir, node_key 5b1c, master key 271a, submission %s, store.merge_claims 1000"
+	w.join("leader")
+	follower := w.join("follower")
+	for _, test := range []struct {
+		settings, shared string
+		refused          bool
+	}{
+		{fmt.Sprintf(sentence, "open"), `null`, false},
+		{fmt.Sprintf(sentence, "partners"), `null`, true},
+		{"the log node.test/mir, node_key 5b1c, master key 271a and store.merge_claims 1000", `null`, false},
+		{"the log node.test/mir, node_key 5b1c, master key 271a and store.merge_claims 2000", `null`, true},
+		// The data decides if there is any, and a setting of a later version is ignored.
+		{fmt.Sprintf(sentence, "partners"), `{"log": "node.test/mir", "submission": "open", "later": "x"}`, false},
+		{fmt.Sprintf(sentence, "open"), `{"log": "node.test/mir", "submission": "partners"}`, true},
+	} {
+		w.set(fmt.Sprintf(`until = until + interval '1 second', holder = '{"settings": %q, "shared": %s}'`,
+			test.settings, test.shared))
+		follower.heard = nil
+		follower.ForgetLog()
+		err := follower.Step()
+		told := len(follower.heard) == 1 && strings.HasPrefix(follower.heard[0], "processes must not differ")
+		if (err != nil) != test.refused || told != test.refused || follower.SawLogOpen(time.Hour) == test.refused {
+			w.Errorf("%+v: %v, heard %q", test, err, follower.heard)
+		}
+	}
+}

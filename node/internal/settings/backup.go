@@ -1,0 +1,72 @@
+package settings
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"mirnode/backup"
+)
+
+// Backup has the settings of scheduled backups.
+type Backup struct {
+	Dir        string
+	Every      time.Duration
+	Keep       int
+	Recipients []string
+}
+
+func (c *Config) backupSettings() []Setting {
+	return []Setting{
+		path("backup.dir", "DIR", "where the node writes backups by itself; without it, it writes none", &c.Backup.Dir),
+		duration("backup.every", "the time between two of them", &c.Backup.Every),
+		number("backup.keep", "how many of them are kept", &c.Backup.Keep),
+		list("backup.recipients", "KEY", "public keys of age (age1…), for which backups are encrypted",
+			&c.Backup.Recipients),
+	}
+}
+
+func (c *Config) checkBackup() error {
+	if _, err := backup.ParseRecipients(c.Backup.Recipients); err != nil {
+		return fmt.Errorf("backup.recipients: %w", err)
+	}
+	return nil
+}
+
+// BackupSource returns what a backup of the stopped node is made of. A key outside of data_dir is
+// not in it.
+func (c *Config) BackupSource() backup.Source {
+	s := backup.Source{Dir: c.DataDir}
+	if c.Domain != "" && c.NodeKey == "" {
+		s.KeyPath = c.nodeKeyPath()
+	}
+	return s
+}
+
+// Expect returns what the node's data must fit.
+func (c *Config) Expect() backup.Expect {
+	return backup.Expect{Origin: c.effective().LogOrigin(), KeyPath: c.nodeKeyPath()}
+}
+
+// CheckRestored refuses to continue a restored log if nothing can tell where it ended.
+func (c Effective) CheckRestored() error {
+	if c.Store.URL != "" {
+		return nil
+	}
+	if err := backup.CheckFolder(c.DataDir); err != nil {
+		return err
+	}
+	if backup.Interrupted(c.DataDir) {
+		return errors.New("a restore was interrupted: run `mir restore` again")
+	}
+	log, _ := os.ReadFile(filepath.Join(c.DataDir, backup.RestoredFile))
+	if c.Domain == "" || string(log) != c.LogOrigin().String() || c.HasSigned() || c.Origin.StartAlone ||
+		len(c.Peers.Domains)+len(c.Peers.Addresses) > 0 {
+		return nil
+	}
+	return fmt.Errorf("it was restored, and no peer can tell what the node signed after the backup. Set origin.epoch "+
+		"to %d. Only if the node was stopped before the backup and never ran again: origin.start_alone",
+		c.Origin.Epoch+1)
+}

@@ -1,0 +1,60 @@
+package settings
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+
+	"mirnode/discovery"
+	"mirnode/internal/pemfile"
+)
+
+// DiscoveryConfig returns the settings of key look-ups, with the authorities of extra_ca_file.
+func (c Effective) DiscoveryConfig(logger *slog.Logger) (discovery.Config, error) {
+	d := &c.Discovery
+	ranges, err := prefixes(d.AllowRanges)
+	if err != nil {
+		return discovery.Config{}, fmt.Errorf("discovery.allow_ranges: %w", err)
+	}
+	authorities, err := pemfile.ReadCertificates(d.ExtraCAFile)
+	if err != nil {
+		return discovery.Config{}, fmt.Errorf("discovery.extra_ca_file: %w", err)
+	}
+	return discovery.Config{
+		Resolvers: d.Resolvers, AllowRanges: ranges, ExtraCAs: authorities, WellKnownPort: d.WellKnownPort,
+		MinTTL: d.MinTTL, MaxTTL: d.MaxTTL, DefaultTTL: d.DefaultTTL, NegativeTTL: d.NegativeTTL,
+		FailureTTL: d.FailureTTL, Timeout: d.Timeout,
+		RefetchAge: d.RefetchAge, RefetchEvery: d.RefetchEvery, RefetchBurst: d.RefetchBurst,
+		CacheDomains: d.CacheDomains, MaxLookups: d.MaxLookups, MaxWaiting: d.MaxWaiting,
+		Now: c.Now, Logger: logger.With("package", "discovery"),
+	}, nil
+}
+
+// NewDiscoverer opens discovery. observed gets the report of each look-up; it may be nil. All
+// settings but the resolvers are checked already.
+func (c Effective) NewDiscoverer(logger *slog.Logger, observed func(*discovery.Report)) (*discovery.Discoverer, error) {
+	config, err := c.DiscoveryConfig(logger)
+	if err != nil {
+		return nil, err
+	}
+	config.Observed = observed
+	discoverer, err := discovery.New(config)
+	if err == nil {
+		return discoverer, nil
+	}
+	if cause := errors.Unwrap(err); cause != nil {
+		err = cause // without the package's name, since the setting's name is added
+	}
+	return nil, fmt.Errorf("discovery.resolvers: %w", err)
+}
+
+// LookUpOwn returns what the node's domain publishes now, as the node would find it.
+func (c *Config) LookUpOwn(ctx context.Context) (*discovery.Report, error) {
+	discoverer, err := c.effective().NewDiscoverer(slog.New(slog.DiscardHandler), nil)
+	if err != nil {
+		return nil, err
+	}
+	report, err := discoverer.Keys(ctx, c.Domain)
+	return report, errors.Join(err, discoverer.Close())
+}

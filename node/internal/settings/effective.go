@@ -1,0 +1,48 @@
+package settings
+
+import (
+	"fmt"
+	"net/netip"
+	"time"
+
+	"mirnode/node/internal/server"
+)
+
+// Effective derives from a validated Config what the parts of a node need. Its methods fill in the
+// defaults that depend on other settings, and read the files that settings name.
+//
+// They are not methods of Config because package node exports that type, so every method of Config
+// is a promise to other programs.
+type Effective struct{ *Config }
+
+func (c *Config) effective() Effective { return Effective{c} }
+
+// Now returns the node's time, which is the machine's time shifted by clock_offset.
+func (c Effective) Now() time.Time { return time.Now().Add(c.ClockOffset) }
+
+// Proxies returns the address ranges of trusted_proxies.
+func (c Effective) Proxies() ([]netip.Prefix, error) {
+	proxies, err := prefixes(c.TrustedProxies)
+	if err != nil {
+		return nil, fmt.Errorf("trusted_proxies: %w", err)
+	}
+	return proxies, nil
+}
+
+// Listeners returns the addresses and limits of the listeners, with the token for metrics.
+func (c Effective) Listeners() (server.Options, error) {
+	proxies, err := c.Proxies()
+	if err != nil {
+		return server.Options{}, err
+	}
+	token, err := c.Metrics.token()
+	if err != nil {
+		return server.Options{}, err
+	}
+	return server.Options{
+		Public: c.Listen, Operator: c.OperatorListen,
+		Metrics: c.Metrics.Listen, MetricsToken: token, MetricsInClear: onLoopback(c.Metrics.Listen),
+		Connections: c.Limits.Connections, ConnectionsPerClient: c.Limits.ConnectionsPerClient, Proxies: proxies,
+		ClockOffset: c.ClockOffset,
+	}, nil
+}

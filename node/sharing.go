@@ -1,0 +1,124 @@
+package node
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"mirnode/node/internal/lease"
+	"mirnode/protocol"
+	"mirnode/store"
+	"mirnode/store/kv"
+	"mirnode/store/kv/postgres"
+	"mirnode/translog"
+)
+
+// maxSkew bounds the difference between a follower's clock and the leader's, which peers check. One
+// entry from the future would close the log for all processes until that time.
+const maxSkew = time.Minute
+
+// sharing says how a set of parts shares a database with other processes. The zero value is for a
+// node on files.
+type sharing struct {
+	db      *postgres.Server
+	epoch   int64  // of the lease under which the parts lead; 0 for a follower
+	process string // the name of the process
+
+	signed    translog.Checkpoint   // the newest that the process saw in earlier roles
+	continues bool                  // the process saw the log take entries within continueWithin
+	appended  func(*protocol.Claim) // is told of the claims that other processes append; may be nil
+}
+
+func (s sharing) onDatabase() bool { return s.db != nil }
+
+func (s sharing) follows() bool { return s.onDatabase() && s.epoch == 0 }
+
+// open returns one of the node's DBs. On files it returns nil, and the caller opens its file.
+func (s sharing) open(name string) kv.Shared {
+	if !s.onDatabase() {
+		return nil
+	}
+	return s.db.DB(name, s.epoch)
+}
+
+// shareStore changes the options of the store for a database. Only the leader has the peers confirm
+// where the log ends; a follower waits for the leader instead.
+func (p *parts) shareStore(o *store.Options) {
+	s := p.sharing
+	o.Shared = &store.SharedOptions{DB: s.open, Follower: s.follows(), Appended: s.appended}
+	o.ProbeInterval = beat
+	o.Log.Confirm, o.Log.Ready = !s.follows(), p.mayAppend
+}
+
+// mayAppend returns why a process on a database must not append to the log now, or nil.
+func (p *parts) mayAppend() error {
+	if p.sharing.db.Silent() {
+		return kv.ErrUnavailable
+	}
+	if err := p.sharing.db.Unsafe(); err != nil {
+		return &store.StoppedError{Why: err.Error(), Kind: store.ErrNotConfirmed}
+	}
+	if why := p.leader.closed(); p.sharing.follows() && why != "" {
+		return &store.StoppedError{Why: why, After: time.Second, Kind: store.ErrNotConfirmed}
+	}
+	if err := p.leader.clockDiffers(); err != nil {
+		return err
+	}
+	return p.clocks.Ready()
+}
+
+// recallSigned keeps the log closed if it lacks what the process saw in earlier roles. The file of
+// origin.signed_file does the same, but may not be writable.
+func (p *parts) recallSigned(ctx context.Context) error {
+	if p.sharing.signed.Size == 0 {
+		return nil
+	}
+	return p.store.RequireCheckpoint(ctx, p.sharing.signed, "this process's memory")
+}
+
+// leaderNews is what a follower last heard from the leader. The zero value has heard nothing. It is
+// safe for concurrent use.
+type leaderNews struct {
+	mu    sync.Mutex
+	heard bool
+	why   string        // the log takes no entries; "" if it does
+	skew  time.Duration // by how much this process's clock is ahead of the leader's
+}
+
+func (l *leaderNews) hear(news lease.News, now time.Time) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.heard, l.why = true, news.Closed
+	if !news.Clock.IsZero() {
+		l.skew = now.Sub(news.Clock)
+	}
+}
+
+// closed returns why the log takes no entries, or "" if the leader said that it does.
+func (l *leaderNews) closed() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !l.heard {
+		return lease.Starting
+	}
+	return l.why
+}
+
+// hasStarted reports whether the leader was heard after it had opened its parts.
+func (l *leaderNews) hasStarted() bool { return l.closed() != lease.Starting }
+
+// clockDiffers returns an error while this process's clock is too far from the leader's.
+func (l *leaderNews) clockDiffers() error {
+	l.mu.Lock()
+	skew := l.skew.Abs()
+	l.mu.Unlock()
+	if skew <= maxSkew {
+		return nil
+	}
+	return &store.StoppedError{
+		Why:   fmt.Sprintf("the clocks of this process and of the node's leader differ by %s", skew.Round(time.Second)),
+		Do:    "Set the wrong one right; the process goes on by itself then",
+		After: 5 * time.Second, Kind: store.ErrNotConfirmed,
+	}
+}
