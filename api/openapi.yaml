@@ -4129,7 +4129,7 @@ paths:
     get:
       operationId: manual
       tags: [pages]
-      summary: The list of the manual
+      summary: The index of the manual
       responses:
         <<: *pageRefusals
         '200':

@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"path"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 
@@ -18,10 +17,10 @@ import (
 	"mirnode/docs"
 )
 
-// Manual is a chapter of the manual, or the list of them.
+// Manual is a page that shows one chapter of the manual.
 type Manual struct {
 	Site
-	Chapter  *Chapter // nil for the list
+	Chapter  *Chapter
 	Chapters []Chapter
 }
 
@@ -34,19 +33,21 @@ type Chapter struct {
 	HTML        template.HTML
 }
 
-// NewManual returns the chapter with a file's name, or for "" the list. It reports whether there is one.
+// NewManual returns the chapter with the given name, which may end in ".md", and reports whether it
+// exists. The empty name is the index.
 func NewManual(site Site, name string) (Manual, bool) {
+	name = strings.TrimSuffix(name, ".md")
+	if name == "README" { // the earlier address of the list of decisions
+		name = "decisions"
+	}
 	m := Manual{Site: site, Chapters: chapters()}
 	for i := range m.Chapters {
-		if m.Chapters[i].Name == strings.TrimSuffix(name, ".md") {
+		if m.Chapters[i].Name == name {
 			m.Chapter = &m.Chapters[i]
 		}
 	}
-	return m, name == "" || m.Chapter != nil
+	return m, m.Chapter != nil
 }
-
-// firstChapters are those for readers, issuers and operators. Those for developers follow.
-var firstChapters = strings.Fields("pages portal assertions claims partners audit feeds accounts api install operators runbooks postgres settings federation security")
 
 var chapters = sync.OnceValue(func() (all []Chapter) {
 	for _, pattern := range []string{"*.md", "decisions/*.md"} {
@@ -55,12 +56,20 @@ var chapters = sync.OnceValue(func() (all []Chapter) {
 			all = append(all, readChapter(name))
 		}
 	}
-	for _, name := range slices.Backward(firstChapters) {
-		i := slices.IndexFunc(all, func(c Chapter) bool { return c.Name == name })
-		all = slices.Concat(all[i:i+1], all[:i], all[i+1:])
-	}
 	return all
 })
+
+// chapterName returns the name under which a file or folder of docs is served. A README.md takes the
+// name of its folder, so the index has the empty name.
+func chapterName(file string) string {
+	if path.Base(file) == "README.md" {
+		file = path.Dir(file)
+	}
+	if file == "." {
+		return ""
+	}
+	return strings.TrimSuffix(path.Base(file), ".md")
+}
 
 var (
 	notInAnchor = regexp.MustCompile(`[^\pL\pN _-]`)
@@ -71,7 +80,7 @@ var (
 
 func readChapter(file string) Chapter {
 	source, _ := docs.Pages.ReadFile(file) // it was listed
-	c := Chapter{Name: strings.TrimSuffix(path.Base(file), ".md"), Decision: path.Dir(file) != "."}
+	c := Chapter{Name: chapterName(file), Decision: path.Dir(file) != "."}
 	markdown := goldmark.New(goldmark.WithExtensions(
 		extension.NewTable(extension.WithTableCellAlignMethod(extension.TableCellAlignAttribute))))
 	tree := markdown.Parser().Parse(text.NewReader(source))
@@ -104,11 +113,9 @@ func manualLink(from, link string) string {
 	if file == "" || strings.Contains(file, ":") {
 		return link
 	}
-	switch info, err := fs.Stat(docs.Pages, path.Join(path.Dir(from), file)); {
-	case err != nil:
+	target := path.Join(path.Dir(from), file)
+	if _, err := fs.Stat(docs.Pages, target); err != nil {
 		return ""
-	case info.IsDir():
-		return "/manual"
 	}
-	return "/manual/" + strings.TrimSuffix(path.Base(file), ".md") + link[len(file):]
+	return path.Join("/manual", chapterName(target)) + link[len(file):]
 }

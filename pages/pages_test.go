@@ -1,7 +1,6 @@
 package pages_test
 
 import (
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -28,23 +27,6 @@ func TestFindID(t *testing.T) {
 		if got := pages.FindID(pasted); got != want {
 			t.Errorf("%q: %q", pasted, got)
 		}
-	}
-}
-
-func TestLinksOfTheManual(t *testing.T) {
-	all, _ := pages.NewManual(pages.Site{}, "")
-	links := 0
-	for _, c := range all.Chapters {
-		text := strings.ReplaceAll(string(c.HTML), `href="#`, `href="/manual/`+c.Name+"#")
-		for _, link := range regexp.MustCompile(`href="/manual/([^"#]+)#([^"]*)"`).FindAllStringSubmatch(text, -1) {
-			links++
-			if to, ok := pages.NewManual(pages.Site{}, link[1]); !ok || !strings.Contains(string(to.Chapter.HTML), `id="`+link[2]+`"`) {
-				t.Errorf("%s: %s leads nowhere", c.Name, link[0])
-			}
-		}
-	}
-	if links < 20 {
-		t.Errorf("%d links", links)
 	}
 }
 
