@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"net/http"
-	"strings"
 
 	"mirnode/api"
 	"mirnode/node/internal/server"
@@ -13,37 +12,42 @@ import (
 // that API keys, sessions, quotas and the access log are in one memory, and a revocation counts from
 // the next request on.
 
-// Handler serves claims and probes in this process, and all else at the leader.
+// handlerOf picks one of the handlers of a role's API.
+type handlerOf func(*api.API) http.Handler
+
+// Handler serves a public request where its route says.
 func (p *process) Handler() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		path := r.URL.Path
-		claims := (path == "/claims" || strings.HasPrefix(path, "/claims/")) && r.Header["X-Api-Key"] == nil &&
-			!r.URL.Query().Has("fresh")
-		switch {
-		case path == "/readyz" && (p.db.Silent() || p.db.Unsafe() != nil): // its checks say which
+		switch p.routes().FollowerServes(r) {
+		case api.AtOnce:
 			p.serve(w, r, (*api.API).Handler, nil)
-		case path == "/healthz", claims && r.Method == http.MethodPost && !p.config.PartnersOnly():
-			p.serve(w, r, (*api.API).Handler, nil) // a commit catches up by itself
-		case path == "/readyz", claims && r.Method == http.MethodGet:
+		case api.AfterRefresh:
 			p.serve(w, r, (*api.API).Handler, (*role).refresh)
-		case p.lease.Epoch() != 0:
-			p.serve(w, r, (*api.API).Handler, (*role).confirmLead)
+		case api.AsProbe:
+			p.serve(w, r, (*api.API).Handler, p.refreshIfUsable)
 		default:
-			p.forward(w, r, server.PublicListener)
+			p.serveAtLeader(w, r, (*api.API).Handler, server.PublicListener)
 		}
 	})
 }
 
-// Operator serves this process's metrics and cached keys, and all else at the leader.
+// refreshIfUsable does not wait for a database that is known to be at fault, so that a probe can
+// report the fault.
+func (p *process) refreshIfUsable(r *role) error {
+	if usable := !p.db.Silent() && p.db.Unsafe() == nil; usable {
+		return r.refresh()
+	}
+	return nil
+}
+
+// Operator serves the requests that are about this process, such as its metrics, and leaves all
+// others to the leader.
 func (p *process) Operator() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch path := r.URL.Path; {
-		case !strings.HasPrefix(path, "/admin/"), strings.HasPrefix(path, "/admin/domains/"): // metrics, cached keys
+		if p.routes().FollowerServesOperator(r) {
 			p.serve(w, r, (*api.API).Operator, nil)
-		case p.lease.Epoch() != 0:
-			p.serve(w, r, (*api.API).Operator, (*role).confirmLead)
-		default:
-			p.forward(w, r, server.OperatorListener)
+		} else {
+			p.serveAtLeader(w, r, (*api.API).Operator, server.OperatorListener)
 		}
 	})
 }
@@ -65,7 +69,7 @@ func (p *process) EndStreams() {
 
 // receiver serves the requests that other processes forward to this one. It never forwards them again.
 func (p *process) receiver() server.Receiver {
-	asLeader := func(handler func(*api.API) http.Handler) http.HandlerFunc {
+	asLeader := func(handler handlerOf) http.HandlerFunc {
 		return func(w http.ResponseWriter, r *http.Request) { p.serve(w, r, handler, (*role).confirmLead) }
 	}
 	return server.Receiver{
@@ -74,11 +78,18 @@ func (p *process) receiver() server.Receiver {
 	}
 }
 
+// serveAtLeader serves a request here if this process holds the lease, and otherwise forwards it.
+func (p *process) serveAtLeader(w http.ResponseWriter, r *http.Request, handler handlerOf, from server.Listener) {
+	if p.lease.Epoch() != 0 {
+		p.serve(w, r, handler, (*role).confirmLead)
+	} else {
+		p.forward(w, r, from)
+	}
+}
+
 // serve answers a request with a handler of the open role. If first is not nil, it must succeed
 // before the handler runs.
-func (p *process) serve(
-	w http.ResponseWriter, r *http.Request, handler func(*api.API) http.Handler, first func(*role) error,
-) {
+func (p *process) serve(w http.ResponseWriter, r *http.Request, handler handlerOf, first func(*role) error) {
 	s, open := p.current()
 	if s == failed {
 		server.TryAgain(w, "this process cannot open the node's data; its log says why")
@@ -106,7 +117,7 @@ func (p *process) forward(w http.ResponseWriter, r *http.Request, from server.Li
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
 	defer context.AfterFunc(leader.Term, cancel)()
-	if r.URL.Path == "/feed" || r.URL.Query().Has("follow") {
+	if p.routes().StaysOpen(r) {
 		defer context.AfterFunc(p.streams, cancel)()
 	}
 	p.relay.Forward(w, r.WithContext(ctx), from, leader.Address)

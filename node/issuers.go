@@ -81,7 +81,6 @@ func (p *parts) addIssuing(o *api.Options) {
 		o.LookupURL = p.config.LookupBase()
 	}
 	o.Policy = p.config.Policy()
-	o.PartnersOnly = p.config.PartnersOnly()
 	if p.issuing.hosted != nil { // a nil pointer in an interface would not be nil
 		o.Issuers, o.Hosted = p.issuing.directory, p.issuing.hosted
 	}

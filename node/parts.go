@@ -174,6 +174,7 @@ func (p *parts) newAPI() (*api.API, error) {
 		Published: c.PublishedReaders(p.logger), PublishedMaxAge: c.PublishMaxAge,
 		Limits: c.Budgets(), TrustedProxies: proxies,
 		Requests: api.RequestLog(c.Log.Requests), LogClients: c.Log.Clients,
+		PartnersOnly: c.PartnersOnly(), // a follower needs it too, in order to forward claims
 	}
 	if p.sharing.follows() {
 		options.Origin = c.LogOrigin()

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"mirnode/api"
 	"mirnode/internal/wait"
 	"mirnode/node/internal/lease"
 	"mirnode/node/internal/server"
@@ -46,10 +47,11 @@ type process struct {
 	// signed is the newest checkpoint of the local log in any earlier role. Only the role loop uses it.
 	signed translog.Checkpoint
 
-	// Only the role loop changes these, in enter. Everything else reads them through current.
-	mu    sync.Mutex
-	state state
-	role  *role
+	// Only the role loop changes these, in enter. Others read them through current and routes.
+	mu      sync.Mutex
+	state   state
+	role    *role
+	lastAPI *api.API // of the role that was opened last
 }
 
 // state is one of the states in the package comment.
@@ -74,10 +76,21 @@ func (p *process) current() (state, *role) {
 	return s, r
 }
 
+// routes returns an API that can say who serves a request. Its role may have been closed, so it must
+// not serve the request itself. There is one as soon as start has succeeded.
+func (p *process) routes() *api.API {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.lastAPI
+}
+
 func (p *process) enter(s state, r *role) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.state, p.role = s, r
+	if r != nil {
+		p.lastAPI = r.parts.api
+	}
 }
 
 // start joins the other processes, which reach this one at address, and opens the first role. The
