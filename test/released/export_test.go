@@ -18,6 +18,7 @@ import (
 type exporter struct {
 	files   map[string]*exportedFile // by the package's path
 	written map[types.Object]bool
+	moved   moves
 }
 
 type exportedFile struct {
@@ -26,9 +27,36 @@ type exportedFile struct {
 	declarations []string
 }
 
+// moves has, for each type that has moved to another package, the alias that it left behind.
+type moves map[types.Object]*types.TypeName
+
+// movedSince finds the types that a release defined, and whose names are now aliases for types in
+// the module's internal packages.
+func movedSince(released, current []*types.Package) moves {
+	moved := moves{}
+	for _, p := range current {
+		at := slices.IndexFunc(released, func(r *types.Package) bool { return r.Path() == p.Path() })
+		if at < 0 {
+			continue
+		}
+		for _, name := range p.Scope().Names() {
+			before, wasType := released[at].Scope().Lookup(name).(*types.TypeName)
+			alias, isType := p.Scope().Lookup(name).(*types.TypeName)
+			if !wasType || !isType || before.IsAlias() || !alias.IsAlias() {
+				continue
+			}
+			if target, ok := types.Unalias(alias.Type()).(*types.Named); ok && isInternal(target.Obj().Pkg()) {
+				moved[target.Obj()] = alias
+			}
+		}
+	}
+	return moved
+}
+
 // export returns one file for each package, with its exported names and the types that they refer to.
-func export(public []*types.Package) *txtar.Archive {
-	e := &exporter{files: map[string]*exportedFile{}, written: map[types.Object]bool{}}
+// A type that has moved is declared in the place of its alias.
+func export(public []*types.Package, moved moves) *txtar.Archive {
+	e := &exporter{files: map[string]*exportedFile{}, written: map[types.Object]bool{}, moved: moved}
 	for _, p := range public {
 		for _, name := range p.Scope().Names() {
 			if token.IsExported(name) {
@@ -72,8 +100,8 @@ func (e *exporter) declare(object types.Object) {
 	case *types.Func:
 		add("func %s%s", name, e.signature(file, object))
 	case *types.TypeName:
-		named, ok := object.Type().(*types.Named)
-		if !ok {
+		named, ok := types.Unalias(object.Type()).(*types.Named)
+		if !ok || object.IsAlias() && e.moved[named.Obj()] != object {
 			add("type %s = %s", name, e.text(file, types.Unalias(object.Type())))
 			return
 		}
@@ -148,6 +176,9 @@ func (e *exporter) text(file *exportedFile, t types.Type) string {
 	return qualified.ReplaceAllStringFunc(text, func(match string) string {
 		parts := qualified.FindStringSubmatch(match)
 		p, name := mentioned[parts[qualified.SubexpIndex("path")]], parts[qualified.SubexpIndex("name")]
+		if alias := e.moved[p.Scope().Lookup(name)]; alias != nil {
+			p, name = alias.Pkg(), alias.Name()
+		}
 		if isOurs(p) {
 			e.declare(p.Scope().Lookup(name))
 		}

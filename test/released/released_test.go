@@ -34,7 +34,7 @@ var (
 
 func TestReleasedPackagesStayCompatible(t *testing.T) {
 	if *exportFrom != "" {
-		exported := txtar.Format(export(importable(load(t, *exportFrom))))
+		exported := txtar.Format(export(importable(load(t, *exportFrom)), nil))
 		if err := os.WriteFile(filepath.Join("testdata", *exportAs+".txtar"), exported, 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -50,7 +50,7 @@ func TestReleasedPackagesStayCompatible(t *testing.T) {
 			t.Fatal(err)
 		}
 		released := importable(check(t, archive, current))
-		for _, change := range incompatible(released, importable(current)) {
+		for _, change := range incompatible(t, released, current) {
 			t.Errorf("since %s: %s", filepath.Base(name), change)
 		}
 		for _, p := range importable(current) {
@@ -62,8 +62,8 @@ func TestReleasedPackagesStayCompatible(t *testing.T) {
 }
 
 func TestABreakIsNoticed(t *testing.T) {
-	release := func(declarations string) []*types.Package {
-		return importable(check(t, txtar.Parse([]byte("-- mirnode/p --\npackage p\n"+declarations)), nil))
+	release := func(declarations string) map[string]*types.Package {
+		return check(t, txtar.Parse([]byte("-- mirnode/p --\npackage p\n"+declarations)), nil)
 	}
 	const before = "type T struct{ A int }\nfunc F(T)\n"
 	for after, breaks := range map[string]bool{
@@ -72,14 +72,43 @@ func TestABreakIsNoticed(t *testing.T) {
 		"type T struct{ A int }\n":                        true,
 		"type T struct{ A string }\nfunc F(T)\n":          true,
 	} {
-		if changes := incompatible(release(before), release(after)); breaks != (len(changes) > 0) {
+		if changes := incompatible(t, importable(release(before)), release(after)); breaks != (len(changes) > 0) {
 			t.Errorf("%s: got %q", after, changes)
 		}
 	}
 }
 
+func TestABreakInAMovedTypeIsNoticed(t *testing.T) {
+	parse := func(files string) map[string]*types.Package { return check(t, txtar.Parse([]byte(files)), nil) }
+	before := importable(parse("-- mirnode/p --\npackage p\ntype T struct{ A int }\nfunc (T) M()\nfunc F(T)\n"))
+	const alias = `-- mirnode/p --
+package p
+import "mirnode/p/internal/q"
+type T = q.U
+func F(q.U)
+-- mirnode/p/internal/q --
+package q
+`
+	for moved, breaks := range map[string]bool{
+		"type U struct{ A int }\nfunc (U) M()":           false,
+		"type U struct{ A string }\nfunc (U) M()":        true,
+		"type U struct{ A int }":                         true,
+		"type U struct{ A int; b []byte }\nfunc (U) M()": true, // it is no longer comparable
+	} {
+		if changes := incompatible(t, before, parse(alias+moved)); breaks != (len(changes) > 0) {
+			t.Errorf("%s: got %q", moved, changes)
+		}
+	}
+}
+
 // incompatible describes the changes that could stop a program from compiling.
-func incompatible(before, after []*types.Package) (changes []string) {
+//
+// apidiff does not follow an alias into another package, and reports such a type as changed. So the
+// current packages are exported like a release, with each moved type back in its old place, where
+// apidiff compares its fields and methods.
+func incompatible(t *testing.T, before []*types.Package, current map[string]*types.Package) (changes []string) {
+	public := importable(current)
+	after := importable(check(t, export(public, movedSince(before, public)), current))
 	report := apidiff.ModuleChanges(
 		&apidiff.Module{Path: module, Packages: before}, &apidiff.Module{Path: module, Packages: after})
 	for _, change := range report.Changes {
@@ -109,8 +138,8 @@ func load(t *testing.T, dir string) map[string]*types.Package {
 
 // importable returns the packages that another module can import a name from, sorted by path.
 func importable(all map[string]*types.Package) (found []*types.Package) {
-	for path, p := range all {
-		if isOurs(p) && p.Name() != "main" && !strings.Contains(path+"/", "/internal/") &&
+	for _, p := range all {
+		if isOurs(p) && p.Name() != "main" && !isInternal(p) &&
 			slices.ContainsFunc(p.Scope().Names(), token.IsExported) {
 			found = append(found, p)
 		}
@@ -120,6 +149,10 @@ func importable(all map[string]*types.Package) (found []*types.Package) {
 }
 
 func isOurs(p *types.Package) bool { return p != nil && strings.HasPrefix(p.Path(), module+"/") }
+
+func isInternal(p *types.Package) bool {
+	return isOurs(p) && strings.Contains(p.Path()+"/", "/internal/")
+}
 
 type importerFunc func(path string) (*types.Package, error)
 
