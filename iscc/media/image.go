@@ -18,7 +18,7 @@ import (
 	"mirnode/iscc"
 )
 
-// MaxPixels bounds a picture. One of that size takes up to 2 GB while it is read.
+// MaxPixels bounds a picture. One of that size takes up to 2.3 GB while it is read.
 const MaxPixels = 128_000_000
 
 // ImageCode returns the code of a picture: upright, on white, without an empty border, grey, and 32 by 32.

@@ -10,9 +10,12 @@ import (
 // exhaust the memory. Large pictures are therefore checked first.
 const (
 	// uncheckedPixels is the size up to which a picture is simply decoded.
-	uncheckedPixels = 16_000_000
-	// bytesPerPixel is the most memory that decoding takes: that of a progressive JPEG.
-	bytesPerPixel = 16
+	uncheckedPixels = 1_000_000
+	// bytesPerPixel is the most memory that decoding takes, for a progressive JPEG or an interlaced
+	// PNG with 16 bits a channel.
+	bytesPerPixel = 18
+	// heapStep is how many bytes more than it needs the Go runtime may reserve.
+	heapStep = 64 << 20
 	// maxPixelsPerByte is the best compression of a picture that shows anything. A blank
 	// black-and-white PNG reaches about twice as much.
 	maxPixelsPerByte = 4096
@@ -36,7 +39,7 @@ func checkSize(file io.ReaderAt, width, height int) error {
 	if n, _ := file.ReadAt(make([]byte, 1), pixels/maxPixelsPerByte); n == 0 {
 		return refuse("but the file is far too short to hold them")
 	}
-	if needed := pixels * bytesPerPixel; !mayAllocate(needed) {
+	if needed := pixels*bytesPerPixel + heapStep; !mayAllocate(needed) {
 		return refuse("which can take %d MB of memory, more than this process is allowed to use", needed/1_000_000)
 	}
 	return nil

@@ -15,11 +15,12 @@ import (
 	"mirnode/iscc/media"
 )
 
-// declaredPNG writes a PNG that declares 11,300 by 11,300 pixels of 8 bytes, and holds none of them.
-func declaredPNG(t *testing.T, padding int) string {
+// declaredPNG writes a PNG that declares a square of pixels of 8 bytes each, and holds none of them.
+func declaredPNG(t *testing.T, side uint32, padding int) string {
+	size := string(binary.BigEndian.AppendUint32(nil, side))
 	file := []byte("\x89PNG\r\n\x1a\n")
 	for _, chunk := range []string{
-		"IHDR\x00\x00\x2c\x24\x00\x00\x2c\x24\x10\x06\x00\x00\x00",
+		"IHDR" + size + size + "\x10\x06\x00\x00\x00",
 		"IDAT\x78\x9c\x63\x60\x00\x00\x00\x02\x00\x01" + strings.Repeat("\x00", padding),
 		"IEND",
 	} {
@@ -36,7 +37,7 @@ func declaredPNG(t *testing.T, padding int) string {
 func TestAHeaderAloneTakesNoMemory(t *testing.T) {
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	_, err := media.Code(t.Context(), declaredPNG(t, 0), "image/png")
+	_, err := media.Code(t.Context(), declaredPNG(t, 11_300, 0), "image/png")
 	runtime.ReadMemStats(&after)
 	if err == nil || !strings.Contains(err.Error(), "11300 by 11300 pixels, but the file is far too short") {
 		t.Errorf("got %v", err)
@@ -47,7 +48,7 @@ func TestAHeaderAloneTakesNoMemory(t *testing.T) {
 }
 
 func TestAPictureBeyondTheMemoryLimitIsRefused(t *testing.T) {
-	path := declaredPNG(t, 100_000)
+	path := declaredPNG(t, 4000, 100_000)
 	status, err := os.ReadFile("/proc/self/status")
 	if err != nil {
 		t.Fatal(err)
@@ -57,7 +58,7 @@ func TestAPictureBeyondTheMemoryLimitIsRefused(t *testing.T) {
 	if err := syscall.Getrlimit(syscall.RLIMIT_AS, &former); err != nil {
 		t.Fatal(err)
 	}
-	limited := syscall.Rlimit{Cur: kilobytes<<10 + 900<<20, Max: former.Max}
+	limited := syscall.Rlimit{Cur: kilobytes<<10 + 300<<20, Max: former.Max}
 	if err := syscall.Setrlimit(syscall.RLIMIT_AS, &limited); err != nil {
 		t.Fatal(err)
 	}
