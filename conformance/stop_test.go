@@ -11,6 +11,7 @@ import (
 
 	"mirnode/conformance"
 	"mirnode/conformance/cases"
+	"mirnode/internal/patience"
 )
 
 func silent(context.Context) cases.Finding {
@@ -69,7 +70,7 @@ func TestTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		all, target := series(100, func(i int) func(context.Context) cases.Finding {
 			return func(ctx context.Context) cases.Finding {
-				if at, _ := ctx.Deadline(); time.Until(at) != conformance.DefaultCaseTimeout {
+				if at, _ := ctx.Deadline(); time.Until(at) != patience.Scale(conformance.DefaultCaseTimeout) {
 					t.Errorf("case %d has %v, not the time of a case", i, time.Until(at))
 				}
 				select {
