@@ -120,7 +120,7 @@ func TestFailures(t *testing.T) {
 		"there is no node 3":         `{"request":{"node":3}}`,
 		"has nothing at":             `{"request":{"path":"/"},"save":{"x":"no.such"}}`,
 		"no header":                  `{"request":{"path":"/"},"save":{"x":"header:no"}}`,
-		"not within 50ms, ":          `{"request":{"path":"/"},"expect":{"status":1},"within":"50ms"}`,
+		"not within ":                `{"request":{"path":"/"},"expect":{"status":1},"within":"50ms"}`,
 		"one of body, base64, json":  `{"request":{"body":"x","json":1}}`,
 		"no answer":                  `{"request":{"url":"http://127.0.0.1:1/"}}`,
 		"does not stand in":          `{"claim":{"as":"c","replace":[["nowhere","x"]]}}`,
