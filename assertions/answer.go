@@ -45,9 +45,6 @@ func (s *Service) AppendWritten(ctx context.Context, dst []byte, w *Written) ([]
 func (s *Service) appendOne(ctx context.Context, b []byte, state *store.AssertionState) ([]byte, error) {
 	p := s.openPage()
 	defer s.closePage(p)
-	p.withArtifact = true
-	p.prepare(state.Artifact)
-	p.begin(0, maxEntryBytes)
-	p.add(state)
+	p.addOnly(state)
 	return s.appendPieces(ctx, b, p, p.pieces)
 }

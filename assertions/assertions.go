@@ -15,7 +15,8 @@
 // has no other active assertion of the type; the limits for one artifact hold.
 //
 // Answers are the same on every node, since they come from records that the node verified itself.
-// The package writes JSON; HTTP, rate limits and API keys are left to its caller.
+// The package writes them as JSON, or returns them as the types of package client for pages. HTTP,
+// rate limits and API keys are left to its caller.
 package assertions
 
 import (

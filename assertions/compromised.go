@@ -64,15 +64,23 @@ func (v *Verified) Compromised() bool { return compromised(&v.Key, v.VerifiedAt)
 // so its quotes are escaped.
 var reasonMember = []byte(`\"reason\"`)
 
-// appendReason writes the reason of a revocation, if there is one. Other revocations are not
-// parsed.
-func appendReason(b []byte, a *store.AssertionState) ([]byte, error) {
+// reasonOf returns the reason of a revocation, or "". Revocations without one are not parsed.
+func reasonOf(a *store.AssertionState) (string, error) {
 	if a.Revocation == nil || !bytes.Contains(a.Revocation.Raw, reasonMember) {
-		return b, nil
+		return "", nil
 	}
 	r, err := protocol.ParseRevocation(a.Revocation.Raw)
-	if err != nil || r.Reason == "" {
+	if err != nil {
+		return "", err
+	}
+	return r.Reason, nil
+}
+
+// appendReason writes the reason of a revocation, if there is one.
+func appendReason(b []byte, a *store.AssertionState) ([]byte, error) {
+	reason, err := reasonOf(a)
+	if err != nil || reason == "" {
 		return b, err
 	}
-	return strictjson.AppendString(append(b, `,"revocationReason":`...), r.Reason), nil
+	return strictjson.AppendString(append(b, `,"revocationReason":`...), reason), nil
 }

@@ -328,6 +328,7 @@ func (h *testHome) lookup(artifact [32]byte) answer {
 	h.t.Helper()
 	b, err := h.service.AppendLookup(context.Background(), nil, artifact, "")
 	must(h.t, err)
+	h.compareValues(artifact)
 	a := decode[answer](h.t, b)
 	if a.ArtifactHash != hex.EncodeToString(artifact[:]) {
 		h.t.Fatalf("the answer is about %s", a.ArtifactHash)

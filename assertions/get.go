@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"mirnode/client"
 	"mirnode/hosted"
 	"mirnode/internal/strictjson"
 	"mirnode/store"
@@ -14,21 +15,19 @@ import (
 // issuer and this node is its home, the answer has the note. For an unknown assertion the error is
 // a *Refusal.
 func (s *Service) AppendGet(ctx context.Context, dst []byte, id [32]byte, caller *hosted.Caller) ([]byte, error) {
-	state, err := s.held(ctx, id)
+	state, err := s.known(ctx, id)
 	if err != nil {
 		return dst, err
-	}
-	if state == nil {
-		return dst, unknownAssertion(id)
 	}
 	b, err := s.appendOne(ctx, append(dst, `{"assertion":`...), state)
 	if err != nil {
 		return dst, err
 	}
-	if b, err = s.appendProof(ctx, append(b, `,"proof":{`...), state); err != nil {
+	proof, err := s.proofOf(ctx, state)
+	if err != nil {
 		return dst, err
 	}
-	b = append(b, '}')
+	b = appendProof(append(b, `,"proof":`...), &proof)
 	if caller != nil && caller.Issuer == string(state.Issuer) {
 		note, err := s.store.Note(ctx, id)
 		if err != nil {
@@ -39,68 +38,94 @@ func (s *Service) AppendGet(ctx context.Context, dst []byte, id [32]byte, caller
 	return append(b, '}'), nil
 }
 
-// appendProof writes the members of the proof.
-func (s *Service) appendProof(ctx context.Context, b []byte, state *store.AssertionState) ([]byte, error) {
-	b, err := s.appendProved(ctx, b, "record", "receipt", state.Raw, state.RecordHash)
-	if err != nil {
-		return b, err
+// known returns an assertion, or the *Refusal for one that is not held.
+func (s *Service) known(ctx context.Context, id [32]byte) (*store.AssertionState, error) {
+	state, err := s.held(ctx, id)
+	if err == nil && state == nil {
+		return nil, unknownAssertion(id)
 	}
+	return state, err
+}
+
+// proofOf collects the records that prove an assertion, with their receipts.
+func (s *Service) proofOf(ctx context.Context, state *store.AssertionState) (proof client.Proof, err error) {
+	own, err := s.proved(ctx, state.Raw, state.RecordHash)
+	if err != nil {
+		return proof, err
+	}
+	proof.Record, proof.Receipt = own.Record, own.Receipt
 	issuer, _, err := s.store.Issuer(ctx, string(state.Issuer))
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
-		return b, err
+		return proof, err
 	}
 	if err == nil {
-		if b, err = s.appendProved(ctx, append(b, ','), "issuer", "issuerReceipt", issuer.Raw(),
-			issuer.RecordHash()); err != nil {
-			return b, err
+		of, err := s.proved(ctx, issuer.Raw(), issuer.RecordHash())
+		if err != nil {
+			return proof, err
 		}
+		proof.Issuer, proof.IssuerReceipt = of.Record, of.Receipt
 	}
 	if r := state.Revocation; r != nil {
-		if b, err = s.appendFurther(ctx, b, "revocation", r.Raw, r.RecordHash); err != nil {
-			return b, err
+		if proof.Revocation, err = s.proved(ctx, r.Raw, r.RecordHash); err != nil {
+			return proof, err
 		}
 	}
 	if state.Revocation != nil && state.SupersededBy != nil {
 		successor, err := s.held(ctx, *state.SupersededBy)
-		if err != nil {
-			return b, err
+		if err == nil && successor != nil {
+			proof.Successor, err = s.proved(ctx, successor.Raw, successor.RecordHash)
 		}
-		if successor != nil {
-			if b, err = s.appendFurther(ctx, b, "successor", successor.Raw, successor.RecordHash); err != nil {
-				return b, err
-			}
+		if err != nil {
+			return proof, err
 		}
 	}
 	if state.MetadataSequence == 0 {
-		return b, nil
+		return proof, nil
 	}
 	edit, err := s.store.Record(ctx, state.MetadataRecord)
-	if err != nil {
-		return b, err
+	if err == nil {
+		proof.Metadata, err = s.proved(ctx, edit.Raw, edit.RecordHash)
 	}
-	return s.appendFurther(ctx, b, "metadata", edit.Raw, edit.RecordHash)
+	return proof, err
 }
 
-// appendFurther writes a record and its receipt as an object.
-func (s *Service) appendFurther(ctx context.Context, b []byte, name string, raw []byte, hash [32]byte) ([]byte, error) {
-	b = append(append(append(b, `,"`...), name...), `":{`...)
-	b, err := s.appendProved(ctx, b, "record", "receipt", raw, hash)
-	return append(b, '}'), err
-}
-
-// appendProved writes a record and its receipt. The receipt is null while the mirror that has the
-// record is incomplete.
-func (s *Service) appendProved(
-	ctx context.Context, b []byte, record, proof string, raw []byte, hash [32]byte,
-) ([]byte, error) {
-	b = strictjson.AppendString(append(append(append(b, '"'), record...), `":`...), string(raw))
-	b = append(append(append(b, `,"`...), proof...), `":`...)
+// proved returns a record with its receipt. The receipt is "" while the mirror that has the record
+// is incomplete.
+func (s *Service) proved(ctx context.Context, raw []byte, hash [32]byte) (*client.ProvenRecord, error) {
 	receipt, err := s.store.LogReceipt(ctx, hash)
 	if errors.Is(err, store.ErrNotFound) {
-		return append(b, "null"...), nil
+		return &client.ProvenRecord{Record: string(raw)}, nil
 	}
 	if err != nil {
-		return b, err
+		return nil, err
 	}
-	return strictjson.AppendString(b, string(receipt.Marshal())), nil
+	return &client.ProvenRecord{Record: string(raw), Receipt: string(receipt.Marshal())}, nil
+}
+
+// appendProof writes a proof as an object, without the members that it lacks.
+func appendProof(b []byte, p *client.Proof) []byte {
+	b = appendProved(append(b, '{'), p.Record, p.Receipt)
+	if p.Issuer != "" {
+		b = strictjson.AppendString(append(b, `,"issuer":`...), p.Issuer)
+		b = appendTextOrNull(append(b, `,"issuerReceipt":`...), p.IssuerReceipt)
+	}
+	b = appendFurther(b, "revocation", p.Revocation)
+	b = appendFurther(b, "successor", p.Successor)
+	b = appendFurther(b, "metadata", p.Metadata)
+	return append(b, '}')
+}
+
+// appendFurther writes a record and its receipt as a member, and nothing for nil.
+func appendFurther(b []byte, name string, r *client.ProvenRecord) []byte {
+	if r == nil {
+		return b
+	}
+	b = append(append(append(b, `,"`...), name...), `":{`...)
+	return append(appendProved(b, r.Record, r.Receipt), '}')
+}
+
+// appendProved writes the members "record" and "receipt".
+func appendProved(b []byte, record, receipt string) []byte {
+	b = strictjson.AppendString(append(b, `"record":`...), record)
+	return appendTextOrNull(append(b, `,"receipt":`...), receipt)
 }

@@ -23,8 +23,7 @@ const (
 // has a notice.
 var emptyArtifact = sha256.Sum256(nil)
 
-const emptyNotice = `,"notice":"This is the SHA-256 of an empty file, such as a failed download leaves: hash ` +
-	`the file again."`
+const emptyNotice = "This is the SHA-256 of an empty file, such as a failed download leaves: hash the file again."
 
 // summary has what the assertions about one artifact are together. Revoked ones only count as seen.
 type summary struct {

@@ -19,27 +19,9 @@ const MaxListed = 200
 func (s *Service) AppendList(
 	ctx context.Context, dst []byte, issuerID string, limit int, cursor string, caller *hosted.Caller,
 ) ([]byte, error) {
-	if limit < 1 || limit > MaxListed {
-		return dst, invalid("ask for less at a time, and follow nextCursor", "limit is %d, and must be 1 to %d",
-			limit, MaxListed)
-	}
-	issuer, err := s.issuerState(ctx, issuerID)
-	if err != nil {
-		return dst, err
-	}
-	if issuer == nil {
-		return dst, unknownIssuer(issuerID)
-	}
 	p := s.openPage()
 	defer s.closePage(p)
-	p.withArtifact = true
-	p.prepare([32]byte{}) // one entry for all, so that a page is never cut short
-	p.begin(0, limit*maxEntryBytes)
-	next, err := s.store.VisitIssuer(ctx, issuerID, limit, cursor, p.visit)
-	if errors.Is(err, store.ErrInvalid) {
-		return dst, invalid("send the nextCursor of the page before, for the same issuer",
-			"the cursor does not belong to this list")
-	}
+	next, err := s.findListed(ctx, p, issuerID, limit, cursor)
 	if err != nil {
 		return dst, err
 	}
@@ -60,14 +42,45 @@ func (s *Service) AppendList(
 	return append(appendTextOrNull(b, next), '}'), nil
 }
 
+// findListed fills a page with some of an issuer's assertions, and returns the cursor of the next.
+func (s *Service) findListed(
+	ctx context.Context, p *page, issuerID string, limit int, cursor string,
+) (next string, err error) {
+	if limit < 1 || limit > MaxListed {
+		return "", invalid("ask for less at a time, and follow nextCursor", "limit is %d, and must be 1 to %d",
+			limit, MaxListed)
+	}
+	issuer, err := s.issuerState(ctx, issuerID)
+	if err != nil {
+		return "", err
+	}
+	if issuer == nil {
+		return "", unknownIssuer(issuerID)
+	}
+	p.withArtifact = true
+	p.prepare([32]byte{}) // one entry for all, so that a page is never cut short
+	p.begin(0, limit*maxEntryBytes)
+	next, err = s.store.VisitIssuer(ctx, issuerID, limit, cursor, p.visit)
+	if errors.Is(err, store.ErrInvalid) {
+		return "", invalid("send the nextCursor of the page before, for the same issuer",
+			"the cursor does not belong to this list")
+	}
+	return next, err
+}
+
+// noteFor returns an assertion's note if the caller is its issuer, and "" for everybody else.
+func (s *Service) noteFor(ctx context.Context, id [32]byte, issuerID string, caller *hosted.Caller) (string, error) {
+	if caller == nil || caller.Issuer != issuerID {
+		return "", nil
+	}
+	return s.store.Note(ctx, id)
+}
+
 // appendNote adds the note to the assertion at the end of b, if the caller is the issuer.
 func (s *Service) appendNote(
 	ctx context.Context, b []byte, id [32]byte, issuerID string, caller *hosted.Caller,
 ) ([]byte, error) {
-	if caller == nil || caller.Issuer != issuerID {
-		return b, nil
-	}
-	note, err := s.store.Note(ctx, id)
+	note, err := s.noteFor(ctx, id, issuerID, caller)
 	if err != nil || note == "" {
 		return b, err
 	}

@@ -47,25 +47,31 @@ var lookupQuery = store.ArtifactQuery{Limit: MaxShown, PerHome: MaxShownOfHome, 
 func (s *Service) AppendLookup(ctx context.Context, dst []byte, artifact [32]byte, cursor string) ([]byte, error) {
 	p := s.openPage()
 	defer s.closePage(p)
+	if err := s.find(ctx, p, artifact, cursor); err != nil {
+		return dst, err
+	}
+	return s.appendEntry(ctx, dst, p, p.entry(), false)
+}
+
+// find fills a page with the entry about one artifact.
+func (s *Service) find(ctx context.Context, p *page, artifact [32]byte, cursor string) error {
 	p.prepare(artifact)
 	p.begin(0, maxEntryBytes)
 	q := lookupQuery
 	q.Cursor, q.Damaged = cursor, p.damaged
 	truncated, err := s.store.VisitArtifact(ctx, artifact, q, p.visit)
 	if errors.Is(err, store.ErrCursor) {
-		return dst, invalid("send the cursor of the answer before, for the same hash, or none to begin",
+		return invalid("send the cursor of the answer before, for the same hash, or none to begin",
 			"the cursor does not belong to this look-up")
 	}
 	if err != nil {
-		return dst, err
+		return err
 	}
 	e := p.entry()
 	if e.truncated = e.truncated || truncated; e.truncated || cursor != "" || len(e.damaged) > 0 {
-		if err := s.survey(ctx, p, e, cursor); err != nil {
-			return dst, err
-		}
+		return s.survey(ctx, p, e, cursor)
 	}
-	return s.appendEntry(ctx, dst, p, e, false)
+	return nil
 }
 
 // survey summarises all assertions about an artifact when not all are shown, so that no conflict is
@@ -94,14 +100,37 @@ func (s *Service) survey(ctx context.Context, p *page, e *entry, cursor string) 
 // answer has an object of results by hash, each artifact once, and the number of hashes that were
 // requested. Zero or more than MaxBatch hashes are a *Refusal.
 func (s *Service) AppendBatch(ctx context.Context, dst []byte, artifacts [][32]byte) ([]byte, error) {
+	p := s.openPage()
+	defer s.closePage(p)
+	err := s.findAll(ctx, p, artifacts)
+	if err != nil {
+		return dst, err
+	}
+	// usually a single allocation
+	dst = append(slices.Grow(dst, len(p.text)+batchOverhead*(len(p.pieces)+len(p.entries))), `{"results":{`...)
+	for i := range p.entries {
+		e := &p.entries[i]
+		if i > 0 {
+			dst = append(dst, ',')
+		}
+		dst = append(hex.AppendEncode(append(dst, '"'), e.artifact[:]), `":`...)
+		if dst, err = s.appendEntry(ctx, dst, p, e, true); err != nil {
+			return dst, err
+		}
+	}
+	dst = strconv.AppendInt(append(dst, `},"meta":{"hashesRequested":`...), int64(len(artifacts)), 10)
+	dst = strconv.AppendInt(append(dst, `,"hashesQueried":`...), int64(len(p.entries)), 10)
+	return append(dst, "}}"...), nil
+}
+
+// findAll fills a page with an entry for each artifact, once.
+func (s *Service) findAll(ctx context.Context, p *page, artifacts [][32]byte) error {
 	requested := len(artifacts)
 	if requested == 0 || requested > MaxBatch {
-		return dst, invalid(fmt.Sprintf("send 1 to %d hashes, and the rest with further requests", MaxBatch),
+		return invalid(fmt.Sprintf("send 1 to %d hashes, and the rest with further requests", MaxBatch),
 			"the request has %d hashes", requested)
 	}
 	artifacts = distinct(artifacts)
-	p := s.openPage()
-	defer s.closePage(p)
 	limit := min(maxEntryBytes, maxBatchBytes/len(artifacts))
 	q := lookupQuery
 	q.Damaged = p.damaged
@@ -111,28 +140,17 @@ func (s *Service) AppendBatch(ctx context.Context, dst []byte, artifacts [][32]b
 		p.entries[i].truncated = p.entries[i].truncated || truncated
 	})
 	if err != nil {
-		return dst, err
+		return err
 	}
-	// usually a single allocation
-	dst = append(slices.Grow(dst, len(p.text)+batchOverhead*(len(p.pieces)+len(p.entries))), `{"results":{`...)
 	for i := range p.entries {
 		e := &p.entries[i]
 		if e.truncated || len(e.damaged) > 0 {
 			if err := s.survey(ctx, p, e, ""); err != nil {
-				return dst, err
+				return err
 			}
 		}
-		if i > 0 {
-			dst = append(dst, ',')
-		}
-		dst = append(hex.AppendEncode(append(dst, '"'), e.artifact[:]), `":`...)
-		if dst, err = s.appendEntry(ctx, dst, p, e, true); err != nil {
-			return dst, err
-		}
 	}
-	dst = strconv.AppendInt(append(dst, `},"meta":{"hashesRequested":`...), int64(requested), 10)
-	dst = strconv.AppendInt(append(dst, `,"hashesQueried":`...), int64(len(artifacts)), 10)
-	return append(dst, "}}"...), nil
+	return nil
 }
 
 // distinct removes duplicates.
@@ -163,7 +181,7 @@ func (s *Service) appendEntry(ctx context.Context, b []byte, p *page, e *entry, 
 	b = appendGuidance(append(b, `,"guidance":"`...), &e.summary, p.compromised)
 	b = append(b, '"')
 	if e.artifact == emptyArtifact {
-		b = append(b, emptyNotice...)
+		b = append(b, `,"notice":"`+emptyNotice+`"`...)
 	}
 	if e.truncated {
 		b = append(append(b, `,"truncated":true,"cursor":"`...), e.cursor...)
@@ -230,8 +248,12 @@ func appendIssuer(b []byte, issuer *issuers.State, id []byte) []byte {
 // appendAnchor writes who confirms the key: the issuer's own domain, if this node saw it there, or
 // the home node.
 func appendAnchor(b []byte, issuer *issuers.State, fingerprint []byte) []byte {
-	if issuer != nil && issuer.Domain != "" && issuer.Anchored(string(fingerprint)) {
+	if anchored(issuer, fingerprint) {
 		return append(b, `,"anchor":"domain"`...)
 	}
 	return append(b, `,"anchor":"home"`...)
+}
+
+func anchored(issuer *issuers.State, fingerprint []byte) bool {
+	return issuer != nil && issuer.Domain != "" && issuer.Anchored(string(fingerprint))
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/hex"
 	"time"
 
+	"mirnode/client"
 	"mirnode/store"
 )
 
@@ -20,6 +21,9 @@ type page struct {
 	limit        int  // the length of text at which it is full
 	withArtifact bool // each assertion includes its artifact
 	err          error
+
+	typed  bool               // values has each piece too; see values.go
+	values []client.Assertion // they are handed to the caller, and so are not reused
 
 	compromised bool // the key of an active assertion was compromised; see appendPieces
 
@@ -65,7 +69,7 @@ func (s *Service) closePage(p *page) {
 		return
 	}
 	p.text, p.pieces, p.entries = p.text[:0], p.pieces[:0], p.entries[:0]
-	p.withArtifact, p.err = false, nil
+	p.withArtifact, p.err, p.typed, p.values = false, nil, false, nil
 	s.pages.Put(p)
 }
 
@@ -121,6 +125,17 @@ func (p *page) add(a *store.AssertionState) {
 	written.end = len(b)
 	p.text, p.pieces = b, append(p.pieces, written)
 	e.last = len(p.pieces)
+	if p.typed && p.err == nil {
+		p.err = p.addValue(a)
+	}
+}
+
+// addOnly fills the page with a single assertion, including its artifact.
+func (p *page) addOnly(a *store.AssertionState) {
+	p.withArtifact = true
+	p.prepare(a.Artifact)
+	p.begin(0, maxEntryBytes)
+	p.add(a)
 }
 
 func (p *page) issuerID(at *piece) []byte { return p.text[at.issuer:at.issuerEnd] }

@@ -99,6 +99,22 @@ func (s *Service) matches(ctx context.Context, code iscc.Code) (all []match, mor
 func (s *Service) appendMatch(ctx context.Context, b []byte, m match, room int) ([]byte, error) {
 	p := s.openPage()
 	defer s.closePage(p)
+	err := s.findMatch(ctx, p, m, room)
+	if err != nil || len(p.pieces) == 0 {
+		return b, err
+	}
+	b = fmt.Appendf(b, `{"artifactHash":"%x","distance":%d,"code":"%s",`, m.Artifact, m.distance, m.Code)
+	code, err := s.proved(ctx, m.Raw(), m.RecordHash())
+	if err != nil {
+		return b, err
+	}
+	b = appendProved(b, code.Record, code.Receipt)
+	b, err = s.appendPieces(ctx, append(b, `,"assertions":[`...), p, p.pieces)
+	return append(b, "]}"...), err
+}
+
+// findMatch fills a page with the active assertions of who signed a code, up to room bytes.
+func (s *Service) findMatch(ctx context.Context, p *page, m match, room int) error {
 	p.prepare(m.Artifact)
 	p.begin(0, room)
 	q := store.ArtifactQuery{Issuer: m.IssuerID, Limit: len(protocol.AssertionTypes()), Scan: maxScanned,
@@ -108,13 +124,5 @@ func (s *Service) appendMatch(ctx context.Context, b []byte, m match, room int) 
 			p.add(a)
 		}
 	})
-	if err != nil || len(p.pieces) == 0 {
-		return b, err
-	}
-	b = fmt.Appendf(b, `{"artifactHash":"%x","distance":%d,"code":"%s",`, m.Artifact, m.distance, m.Code)
-	if b, err = s.appendProved(ctx, b, "record", "receipt", m.Raw(), m.RecordHash()); err != nil {
-		return b, err
-	}
-	b, err = s.appendPieces(ctx, append(b, `,"assertions":[`...), p, p.pieces)
-	return append(b, "]}"...), err
+	return err
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"mirnode/client"
 	"mirnode/protocol"
 )
 
@@ -23,6 +24,7 @@ type State struct {
 	// change it.
 	By     string
 	Domain string    // the issuer's domain if this node found its token in DNS, else ""
+	Since  time.Time // since when it is shown as verified, in whole milliseconds; zero where By is ""
 	SeenAt time.Time // when this node last found the token; zero where Domain is ""
 	// Detail explains who made the statement, and what the last domain check found; it may be
 	// "".
@@ -38,21 +40,28 @@ type State struct {
 // anchored.
 func (s *State) Anchored(fingerprint string) bool { return slices.Contains(s.anchors, fingerprint) }
 
-// issuerObject is the issuer object of answers. The first four members are the specified ones.
+// Describe returns the issuer object of answers, which JSON has in encoded form.
+func (s *State) Describe() client.Issuer {
+	r := s.Record
+	issuer := client.Issuer{ID: r.ID, Name: r.Name, Status: s.Status, Verified: s.Verified, Home: r.Home}
+	switch s.By {
+	case protocol.ByDomain:
+		issuer.Verification = &client.Verification{By: s.By, Domain: s.Domain, Since: s.Since}
+	case protocol.ByActivity:
+		issuer.Verification = &client.Verification{By: s.By, VouchedBy: r.Home, Since: s.Since}
+	}
+	return issuer
+}
+
+// issuerObject encodes an issuer with the time of its verification in timeFormat.
 type issuerObject struct {
-	ID           string                `json:"id"`
-	Name         string                `json:"name"`
-	Status       protocol.IssuerStatus `json:"status"`
-	Verified     bool                  `json:"verified"`
-	Home         string                `json:"home"`
-	Verification *verification         `json:"verification"`
+	client.Issuer
+	Verification *verification `json:"verification"`
 }
 
 type verification struct {
-	By        string `json:"by"`
-	Domain    string `json:"domain,omitempty"`
-	VouchedBy string `json:"vouchedBy,omitempty"`
-	Since     string `json:"since"`
+	client.Verification
+	Since string `json:"since"`
 }
 
 // sinceTolerance is how much later than the home this node may have confirmed the domain before it
@@ -65,28 +74,29 @@ const sinceTolerance = 24 * time.Hour
 // domain more than a day later, it shows that time.
 func render(record *protocol.Issuer, seen *domainCheck, now time.Time) *State {
 	s := &State{Record: record, Status: record.Status, renderedAt: now}
-	o := issuerObject{ID: record.ID, Name: record.Name, Home: record.Home}
-	switch since := record.VerifiedAt.UTC().Format(timeFormat); {
+	switch {
 	case record.VerifiedBy == protocol.ByDomain && seen.confirms(record):
 		s.By, s.Domain, s.SeenAt = protocol.ByDomain, record.Domain, seen.lastSeen
 		s.anchors = slices.Clone(seen.anchors)
-		if seen.firstSeen.Sub(record.VerifiedAt) > sinceTolerance {
-			since = seen.firstSeen.UTC().Format(timeFormat)
+		if s.Since = record.VerifiedAt; seen.firstSeen.Sub(record.VerifiedAt) > sinceTolerance {
+			s.Since = seen.firstSeen
 		}
-		o.Verification = &verification{By: protocol.ByDomain, Domain: record.Domain, Since: since}
 	case record.VerifiedBy == protocol.ByDomain:
 		s.Detail = seen.unconfirmedDetail(record)
 		if s.Status == protocol.IssuerVerified {
 			s.Status = protocol.IssuerUnverified
 		}
 	case record.VerifiedBy == protocol.ByActivity:
-		s.By = protocol.ByActivity
+		s.By, s.Since = protocol.ByActivity, record.VerifiedAt
 		s.Detail = fmt.Sprintf("%s vouches that this issuer was active and undisputed; no domain was shown",
 			record.Home)
-		o.Verification = &verification{By: protocol.ByActivity, VouchedBy: record.Home, Since: since}
 	}
 	s.Verified = s.Status == protocol.IssuerVerified
-	o.Status, o.Verified = s.Status, s.Verified
+	s.Since = s.Since.UTC().Truncate(time.Millisecond)
+	o := issuerObject{Issuer: s.Describe()}
+	if v := o.Issuer.Verification; v != nil {
+		o.Verification = &verification{Verification: *v, Since: v.Since.Format(timeFormat)}
+	}
 	var err error
 	if s.JSON, err = json.Marshal(&o); err != nil {
 		panic(err) // strings and booleans

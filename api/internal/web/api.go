@@ -12,6 +12,8 @@ import (
 
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
+	"mirnode/assertions"
+	"mirnode/client"
 	"mirnode/discovery"
 	"mirnode/gossip/peers"
 	"mirnode/hosted"
@@ -37,10 +39,10 @@ type Logs interface {
 
 // Assertions finds what is asserted about files.
 type Assertions interface {
-	AppendLookup(ctx context.Context, dst []byte, artifact [32]byte, cursor string) ([]byte, error)
-	AppendBatch(ctx context.Context, dst []byte, artifacts [][32]byte) ([]byte, error)
-	AppendGet(ctx context.Context, dst []byte, id [32]byte, caller *hosted.Caller) ([]byte, error)
-	AppendSimilar(ctx context.Context, dst []byte, code iscc.Code) ([]byte, error)
+	Lookup(ctx context.Context, artifact [32]byte, cursor string) (*client.Lookup, error)
+	LookupBatch(ctx context.Context, artifacts [][32]byte) (map[string]*client.Lookup, error)
+	Similar(ctx context.Context, code iscc.Code) (*client.Similar, error)
+	Get(ctx context.Context, id [32]byte, caller *hosted.Caller) (*assertions.Proven, error)
 }
 
 // Codes reads the content code that a request asks about, and charges for its look-up.

@@ -168,21 +168,23 @@ func (g *gathering) addAssertions(s *shared) (fault error) {
 // prove returns an assertion, and the answer about it with cosigned receipts.
 func (g *gathering) prove(id string) (client.Assertion, []byte, error) {
 	p, err := g.api.proven(g.c.Request.Context(), id)
-	var answer struct {
-		Assertion json.RawMessage `json:"assertion"`
-		Proof     client.Proof    `json:"proof"`
+	if err != nil {
+		return client.Assertion{}, nil, err
 	}
-	if err = cmp.Or(err, json.Unmarshal(p.Raw, &answer)); err != nil {
-		return p.Assertion, nil, err
-	}
-	r := &answer.Proof
+	r := &p.Proof
 	r.Receipt, r.IssuerReceipt = g.cosigned(r.Receipt), g.cosigned(r.IssuerReceipt)
 	for _, further := range []*client.ProvenRecord{r.Revocation, r.Successor, r.Metadata} {
 		if further != nil {
 			further.Receipt = g.cosigned(further.Receipt)
 		}
 	}
-	encoded, _ := json.Marshal(answer) // it was just decoded
+	encoded, err := json.Marshal(struct {
+		Assertion json.RawMessage `json:"assertion"`
+		Proof     client.Proof    `json:"proof"`
+	}{p.JSON, p.Proof})
+	if err != nil {
+		return p.Assertion, nil, err
+	}
 	return p.Assertion, encoded, g.verify(func(keys proof.DomainKeys) error {
 		_, err := proof.VerifyProof(encoded, proof.Options{Keys: keys.Public, Network: g.page.Data.Network})
 		return err

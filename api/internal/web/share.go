@@ -3,12 +3,12 @@ package web
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/assertionapi"
 	"mirnode/api/internal/wire"
+	"mirnode/assertions"
 	"mirnode/client"
 	"mirnode/internal/strictjson"
 	"mirnode/pages"
@@ -72,23 +72,21 @@ func (a *API) findShared(c *gin.Context) (*shared, error) {
 		return s, err
 	}
 	artifact, _ := wire.ParseHash(s.ID)
-	answer, err := a.Assertions.AppendLookup(c.Request.Context(), nil, artifact, c.Query("cursor"))
-	if err == nil {
-		err = json.Unmarshal(answer, &s.lookup)
+	lookup, err := a.Assertions.Lookup(c.Request.Context(), artifact, c.Query("cursor"))
+	if err != nil {
+		return nil, err
 	}
+	s.lookup = *lookup
 	s.Reading, s.Cursor, s.Damaged = words.Read(&s.lookup, s.Name), s.lookup.Cursor, s.lookup.Damaged > 0
-	return s, err
+	return s, nil
 }
 
-func (a *API) proven(ctx context.Context, id string) (p client.ProvenAssertion, _ error) {
+func (a *API) proven(ctx context.Context, id string) (*assertions.Proven, error) {
 	hash, err := protocol.ParseAssertionID(id)
-	if err == nil {
-		p.Raw, err = a.Assertions.AppendGet(ctx, nil, hash, nil)
+	if err != nil {
+		return nil, err
 	}
-	if err == nil {
-		err = json.Unmarshal(p.Raw, &p)
-	}
-	return p, err
+	return a.Assertions.Get(ctx, hash, nil)
 }
 
 // writeShared answers with something that is made of what a link names.
@@ -161,13 +159,12 @@ func (a *API) states(c *gin.Context) error {
 		return err
 	}
 	return a.Wire.WritePage(c, wire.JSONType, wire.ManyReserve, func(ctx context.Context, b []byte) ([]byte, error) {
-		var batch struct{ Results map[string]*client.Lookup }
-		b, err := a.Assertions.AppendBatch(ctx, b, artifacts)
-		if err = cmp.Or(err, json.Unmarshal(b, &batch)); err != nil {
+		lookups, err := a.Assertions.LookupBatch(ctx, artifacts)
+		if err != nil {
 			return b, err
 		}
 		results := map[string]*words.Reading{}
-		for hash, lookup := range batch.Results {
+		for hash, lookup := range lookups {
 			r := words.Read(lookup, a.Wire.Site(c).Name)
 			r.Statements, results[hash] = r.Statements[:min(len(r.Statements), maxOnBadge)], r
 		}
@@ -179,13 +176,11 @@ func (a *API) states(c *gin.Context) error {
 	})
 }
 
-// findSimilar is the same for a page.
+// findSimilar finds the files that look like the one whose content code the query has.
 func (a *API) findSimilar(c *gin.Context) (*client.Similar, error) {
-	found := new(client.Similar)
 	code, err := a.Codes.AskedCode(c)
 	if err != nil {
-		return found, err
+		return nil, err
 	}
-	answer, err := a.Assertions.AppendSimilar(c.Request.Context(), nil, code)
-	return found, cmp.Or(err, json.Unmarshal(answer, found))
+	return a.Assertions.Similar(c.Request.Context(), code)
 }

@@ -13,6 +13,7 @@ import (
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
+	"mirnode/assertions"
 	"mirnode/audit"
 	"mirnode/client"
 	"mirnode/feed"
@@ -44,9 +45,9 @@ type Issuers interface {
 
 // Assertions reads an issuer's assertions.
 type Assertions interface {
-	AppendGet(ctx context.Context, dst []byte, id [32]byte, caller *hosted.Caller) ([]byte, error)
-	AppendList(ctx context.Context, dst []byte, issuerID string, limit int, cursor string,
-		caller *hosted.Caller) ([]byte, error)
+	Get(ctx context.Context, id [32]byte, caller *hosted.Caller) (*assertions.Proven, error)
+	List(ctx context.Context, issuerID string, limit int, cursor string,
+		caller *hosted.Caller) (*client.AssertionPage, error)
 }
 
 // EventKeys describes the keys with which the node signs an issuer's events.

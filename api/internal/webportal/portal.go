@@ -2,7 +2,6 @@ package webportal
 
 import (
 	"cmp"
-	"encoding/json"
 	"net/http"
 	"slices"
 
@@ -89,5 +88,6 @@ func (a *API) chooseIssuer(c *gin.Context, v *portal.View) (err error) {
 	if err != nil {
 		return err
 	}
-	return json.Unmarshal(state.JSON, &v.Issuer)
+	v.Issuer = state.Describe()
+	return nil
 }

@@ -3,7 +3,6 @@ package webportal
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"net/http"
 	"slices"
 	"strconv"
@@ -43,13 +42,11 @@ var portalTabs = map[string][]portalPart{
 const maxSearched = 5000
 
 func portalAssertions(limit int) portalPart {
-	return func(a *API, c *gin.Context, v *portal.View) (err error) {
-		var list []byte
+	return func(a *API, c *gin.Context, v *portal.View) error {
 		v.Cursor = v.Query.Get("cursor")
 		for range maxSearched / limit {
-			list, err = a.Assertions.AppendList(c.Request.Context(), list[:0], v.Issuer.ID, limit, v.Cursor, &v.Caller)
-			var page client.AssertionPage
-			if err = cmp.Or(err, json.Unmarshal(list, &page)); err != nil {
+			page, err := a.Assertions.List(c.Request.Context(), v.Issuer.ID, limit, v.Cursor, &v.Caller)
+			if err != nil {
 				return err
 			}
 			v.Assertions = append(v.Assertions,
@@ -67,15 +64,13 @@ func portalAssertion(a *API, c *gin.Context, v *portal.View) error {
 	if err != nil {
 		return err
 	}
-	answer, err := a.Assertions.AppendGet(c.Request.Context(), nil, id, &v.Caller)
-	var one client.ProvenAssertion
-	if err = cmp.Or(err, json.Unmarshal(answer, &one)); err != nil {
+	one, err := a.Assertions.Get(c.Request.Context(), id, &v.Caller)
+	if err != nil {
 		return err
 	}
 	if one.Assertion.Issuer.ID != v.Issuer.ID {
 		return wire.Refuse(http.StatusNotFound, "see /a/"+one.Assertion.ID, "the assertion is another issuer's")
 	}
-	one.Assertion.Note = one.Note
 	v.Assertions = []client.Assertion{one.Assertion}
 	return nil
 }

@@ -1,0 +1,78 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+
+	"mirnode/api/internal/web"
+	"mirnode/api/internal/webportal"
+	"mirnode/assertions"
+	"mirnode/client"
+	"mirnode/hosted"
+	"mirnode/iscc"
+)
+
+// typedAssertions are the look-ups that pages need. *assertions.Service has them, and the interface
+// Assertions, which cannot gain methods, does not ask for them.
+type typedAssertions interface {
+	web.Assertions
+	webportal.Assertions
+}
+
+var _ typedAssertions = (*assertions.Service)(nil)
+
+// typed returns the look-ups for pages, or nil for a node that keeps no assertions.
+func typed(a Assertions) typedAssertions {
+	if direct, can := a.(typedAssertions); can || a == nil {
+		return direct
+	}
+	return decoding{a}
+}
+
+// decoding gives another implementation of Assertions the typed look-ups, by decoding its answers.
+type decoding struct{ from Assertions }
+
+func decode[T any](answer []byte, err error) (*T, error) {
+	if err != nil {
+		return nil, err
+	}
+	value := new(T)
+	return value, json.Unmarshal(answer, value)
+}
+
+func (d decoding) Lookup(ctx context.Context, artifact [32]byte, cursor string) (*client.Lookup, error) {
+	return decode[client.Lookup](d.from.AppendLookup(ctx, nil, artifact, cursor))
+}
+
+func (d decoding) LookupBatch(ctx context.Context, artifacts [][32]byte) (map[string]*client.Lookup, error) {
+	batch, err := decode[struct{ Results map[string]*client.Lookup }](d.from.AppendBatch(ctx, nil, artifacts))
+	if err != nil {
+		return nil, err
+	}
+	return batch.Results, nil
+}
+
+func (d decoding) Similar(ctx context.Context, code iscc.Code) (*client.Similar, error) {
+	return decode[client.Similar](d.from.AppendSimilar(ctx, nil, code))
+}
+
+func (d decoding) List(
+	ctx context.Context, issuerID string, limit int, cursor string, caller *hosted.Caller,
+) (*client.AssertionPage, error) {
+	return decode[client.AssertionPage](d.from.AppendList(ctx, nil, issuerID, limit, cursor, caller))
+}
+
+func (d decoding) Get(ctx context.Context, id [32]byte, caller *hosted.Caller) (*assertions.Proven, error) {
+	answer, err := decode[struct {
+		Assertion json.RawMessage
+		Proof     client.Proof
+		Note      string
+	}](d.from.AppendGet(ctx, nil, id, caller))
+	if err != nil {
+		return nil, err
+	}
+	proven := &assertions.Proven{
+		Assertion: client.Assertion{Note: answer.Note}, JSON: answer.Assertion, Proof: answer.Proof,
+	}
+	return proven, json.Unmarshal(answer.Assertion, &proven.Assertion)
+}

@@ -1,0 +1,241 @@
+package assertions
+
+import (
+	"context"
+	"encoding/hex"
+	"encoding/json"
+	"time"
+
+	"mirnode/client"
+	"mirnode/hosted"
+	"mirnode/iscc"
+	"mirnode/protocol"
+	"mirnode/store"
+)
+
+// This file returns the answers as the values that a client would decode from them. Both forms
+// select their assertions with the same code and the same page, whose text decides where an answer
+// is cut. TestValuesEqualTheAnswers keeps their members equal.
+
+// Lookup is [Service.AppendLookup] with a value as its result.
+func (s *Service) Lookup(ctx context.Context, artifact [32]byte, cursor string) (*client.Lookup, error) {
+	p := s.openTypedPage()
+	defer s.closePage(p)
+	if err := s.find(ctx, p, artifact, cursor); err != nil {
+		return nil, err
+	}
+	return s.lookupOf(ctx, p, p.entry())
+}
+
+// LookupBatch is [Service.AppendBatch] with the results as values, by their hashes in lower-case hex.
+func (s *Service) LookupBatch(ctx context.Context, artifacts [][32]byte) (map[string]*client.Lookup, error) {
+	p := s.openTypedPage()
+	defer s.closePage(p)
+	if err := s.findAll(ctx, p, artifacts); err != nil {
+		return nil, err
+	}
+	results := make(map[string]*client.Lookup, len(p.entries))
+	for i := range p.entries {
+		lookup, err := s.lookupOf(ctx, p, &p.entries[i])
+		if err != nil {
+			return nil, err
+		}
+		results[lookup.ArtifactHash] = lookup
+	}
+	return results, nil
+}
+
+// Similar is [Service.AppendSimilar] with a value as its result. Only MaxSimilar bounds the matches,
+// so it may have more of them where the JSON would exceed half a megabyte.
+func (s *Service) Similar(ctx context.Context, code iscc.Code) (*client.Similar, error) {
+	matches, truncated, err := s.matches(ctx, code)
+	if err != nil {
+		return nil, err
+	}
+	found := &client.Similar{
+		Code: code.String(), Bits: code.Bits, Threshold: code.Threshold(), Matches: []client.Match{},
+		Truncated: truncated, Guidance: similarGuidance,
+	}
+	for _, m := range matches {
+		if len(found.Matches) == MaxSimilar {
+			found.Truncated = true
+			break
+		}
+		if err := s.addMatch(ctx, found, m); err != nil {
+			return nil, err
+		}
+	}
+	return found, nil
+}
+
+// addMatch adds nothing if the issuer has no active assertion about the artifact.
+func (s *Service) addMatch(ctx context.Context, found *client.Similar, m match) error {
+	p := s.openTypedPage()
+	defer s.closePage(p)
+	if err := s.findMatch(ctx, p, m, maxEntryBytes); err != nil || len(p.pieces) == 0 {
+		return err
+	}
+	code, err := s.proved(ctx, m.Raw(), m.RecordHash())
+	if err != nil {
+		return err
+	}
+	assertions, err := s.valuesOf(ctx, p, p.entry())
+	found.Matches = append(found.Matches, client.Match{
+		ArtifactHash: hex.EncodeToString(m.Artifact[:]), Distance: m.distance, Code: m.Code.String(),
+		ProvenRecord: *code, Assertions: assertions,
+	})
+	return err
+}
+
+// List is [Service.AppendList] with a value as its result.
+func (s *Service) List(
+	ctx context.Context, issuerID string, limit int, cursor string, caller *hosted.Caller,
+) (*client.AssertionPage, error) {
+	p := s.openTypedPage()
+	defer s.closePage(p)
+	next, err := s.findListed(ctx, p, issuerID, limit, cursor)
+	if err != nil {
+		return nil, err
+	}
+	assertions, err := s.valuesOf(ctx, p, p.entry())
+	if err != nil {
+		return nil, err
+	}
+	for i := range assertions {
+		if assertions[i].Note, err = s.noteFor(ctx, p.pieces[i].id, issuerID, caller); err != nil {
+			return nil, err
+		}
+	}
+	return &client.AssertionPage{IssuerID: issuerID, Assertions: assertions, NextCursor: next}, nil
+}
+
+// Proven is an assertion with the records and receipts that prove it.
+type Proven struct {
+	Assertion client.Assertion // with its note, if the caller is the issuer
+	JSON      json.RawMessage  // the assertion as answers have it, without the note
+	Proof     client.Proof
+}
+
+// Get is [Service.AppendGet] with a value as its result.
+func (s *Service) Get(ctx context.Context, id [32]byte, caller *hosted.Caller) (*Proven, error) {
+	state, err := s.known(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	p := s.openTypedPage()
+	defer s.closePage(p)
+	p.addOnly(state)
+	assertions, err := s.valuesOf(ctx, p, p.entry())
+	if err != nil {
+		return nil, err
+	}
+	proven := &Proven{Assertion: assertions[0]}
+	if proven.JSON, err = s.appendPieces(ctx, nil, p, p.pieces); err != nil {
+		return nil, err
+	}
+	if proven.Proof, err = s.proofOf(ctx, state); err != nil {
+		return nil, err
+	}
+	proven.Assertion.Note, err = s.noteFor(ctx, id, string(state.Issuer), caller)
+	return proven, err
+}
+
+func (s *Service) openTypedPage() *page {
+	p := s.openPage()
+	p.typed = true
+	return p
+}
+
+// lookupOf is appendEntry for values.
+func (s *Service) lookupOf(ctx context.Context, p *page, e *entry) (*client.Lookup, error) {
+	assertions, err := s.valuesOf(ctx, p, e)
+	if err != nil {
+		return nil, err
+	}
+	lookup := &client.Lookup{
+		ArtifactHash: hex.EncodeToString(e.artifact[:]), Assertions: assertions, Conflicts: e.summary.conflicts(),
+		Guidance:  string(appendGuidance(nil, &e.summary, p.compromised)),
+		Truncated: e.truncated, Cursor: e.cursor, Damaged: len(e.damaged),
+	}
+	if e.artifact == emptyArtifact {
+		lookup.Notice = emptyNotice
+	}
+	return lookup, nil
+}
+
+// valuesOf is appendPieces for values: it returns the assertions of an entry with their issuers.
+func (s *Service) valuesOf(ctx context.Context, p *page, e *entry) ([]client.Assertion, error) {
+	if p.err != nil {
+		return nil, p.err
+	}
+	p.compromised = false
+	values := append([]client.Assertion{}, p.values[e.first:e.last]...)
+	for i := range values {
+		v, at := &values[i], &p.pieces[e.first+i]
+		issuer, err := s.issuerState(ctx, v.Issuer.ID)
+		if err != nil && !store.RecordDamaged(err) { // a damaged issuer record counts as unknown
+			return nil, err
+		}
+		if issuer != nil {
+			v.Issuer = issuer.Describe()
+		}
+		if anchored(issuer, p.fingerprint(at)) {
+			v.Anchor = "domain"
+		}
+		if key := revokedKey(issuer, p.fingerprint(at)); key != nil {
+			v.KeyRevokedAt, v.KeyCompromisedAt = asAnswered(key.RevokedAt), asAnswered(key.CompromisedAt)
+			p.compromised = p.compromised || at.active && compromised(key, at.ingestedAt)
+		}
+	}
+	return values, nil
+}
+
+// addValue adds an assertion as it is shown while its issuer is unknown.
+func (p *page) addValue(a *store.AssertionState) error {
+	record, err := protocol.ParseAssertion(a.Raw)
+	if err != nil {
+		return err
+	}
+	signed := &record.Payload
+	v := client.Assertion{
+		ID: protocol.AssertionID(a.IDHash), Type: signed.Type, Scope: signed.Scope,
+		Issuer:    client.Issuer{ID: string(a.Issuer), Status: protocol.IssuerUnverified},
+		CreatedAt: asAnswered(a.HomeIngestedAt), KeyFingerprint: string(a.KeyFingerprint), Anchor: "home",
+		Signed: client.SignedMembers{
+			Scope: signed.Scope, Context: signed.Context, Disputes: signed.Disputes, Supersedes: signed.Supersedes,
+			ArtifactMimeType: signed.MimeType, ArtifactByteSize: signed.ByteSize,
+		},
+	}
+	if err := v.Signed.Timestamp.UnmarshalText(a.Timestamp); err != nil {
+		return err
+	}
+	if a.Metadata != nil { // the store has them as JSON
+		if err := json.Unmarshal(a.Metadata, &v.Metadata); err != nil {
+			return err
+		}
+	}
+	switch {
+	case signed.Context != "":
+		v.Context, v.ContextSigned = signed.Context, new(true)
+	case v.Metadata != nil && v.Metadata.Context != "":
+		v.Context, v.ContextSigned = v.Metadata.Context, new(false)
+	}
+	if a.IngestedAt.Sub(a.HomeIngestedAt) > seenLate {
+		v.SeenAt = asAnswered(a.IngestedAt)
+	}
+	if p.withArtifact {
+		v.ArtifactHash = hex.EncodeToString(a.Artifact[:])
+	}
+	if a.Revocation != nil {
+		v.Revoked, v.RevokedAt, v.Revocation = true, asAnswered(a.Revocation.At), revocationKind(a)
+		if a.SupersededBy != nil {
+			v.SupersededBy = protocol.AssertionID(*a.SupersededBy)
+		}
+		v.RevocationReason, err = reasonOf(a)
+	}
+	p.values = append(p.values, v)
+	return err
+}
+
+// asAnswered returns a time as answers have it: in UTC, and in whole milliseconds.
+func asAnswered(t time.Time) time.Time { return t.UTC().Truncate(time.Millisecond) }
