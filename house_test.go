@@ -46,11 +46,11 @@ var layout = []struct {
 	{"backup", []string{"internal/atomicfile", "internal/pemfile", "protocol", "translog", "store"}},
 	{"client", []string{"protocol", "translog"}},
 	{"observer", []string{"protocol", "discovery", "store"}},
-	{"issuers", []string{"internal/strictjson", "protocol", "store"}},
+	{"issuers", []string{"internal/strictjson", "protocol", "store", "client"}},
 	{"hosted", []string{"internal/nearest", "internal/revocation", "internal/secret", "internal/strictjson", "internal/untrusted", "protocol", "store", "issuers"}},
 	{"events", []string{"internal/revocation", "internal/masterkey", "internal/nearest", "internal/userid", "protocol", "store"}},
 	{"accounts", []string{"internal/revocation", "internal/masterkey", "internal/strictjson", "internal/untrusted", "internal/wait", "store"}},
-	{"assertions", []string{"iscc", "internal/secret", "internal/strictjson", "internal/nearest", "internal/untrusted", "protocol", "verifier", "translog", "store", "issuers", "hosted"}},
+	{"assertions", []string{"iscc", "internal/secret", "internal/strictjson", "internal/nearest", "internal/untrusted", "protocol", "verifier", "translog", "store", "client", "issuers", "hosted"}},
 	{"gossip", []string{"internal/strictjson", "internal/untrusted", "protocol", "discovery", "verifier", "translog", "store"}},
 	{"audit", []string{"internal/strictjson", "protocol", "translog", "store", "client"}},
 	{"history", []string{"internal/strictjson", "protocol", "verifier", "store", "client", "gossip", "audit"}},
@@ -152,6 +152,42 @@ func TestImportsRunOneWay(t *testing.T) {
 					!slices.ContainsFunc(allowed, func(name string) bool { return within(p.ImportPath, name) }) {
 					t.Errorf("%s imports %s, which belongs to %q", p.ImportPath, imported, allowed)
 				}
+			}
+		}
+	}
+}
+
+// apiFoundations are the packages under api/internal that every part may import. Each may import those
+// before it.
+var apiFoundations = []string{"limit", "metrics", "wire", "auth"}
+
+// apiParts lists the few parts that import other parts, for their types and constants.
+var apiParts = map[string][]string{
+	"historyapi": {"claimapi"},
+	"operator":   {"auditapi", "issuerapi", "statusapi"},
+	"statusapi":  {"assertionapi", "peerapi"},
+	"verifyapi":  {"assertionapi"},
+	"web":        {"assertionapi", "peerapi"},
+	"webportal":  {"auditapi"},
+}
+
+func TestPartsOfTheAPIKeepApart(t *testing.T) {
+	const prefix = "mirnode/api/internal/"
+	for _, p := range listPackages(t) {
+		from, isPart := strings.CutPrefix(p.ImportPath, prefix)
+		if !isPart {
+			continue
+		}
+		may := slices.Concat(apiFoundations, apiParts[from])
+		if at := slices.Index(apiFoundations, from); at >= 0 {
+			may = apiFoundations[:at]
+		}
+		for _, imported := range p.Imports {
+			if to, ok := strings.CutPrefix(imported, prefix); ok && !slices.Contains(may, to) {
+				t.Errorf("%s imports %s, and may import only %q: declare an interface instead", from, to, may)
+			}
+			if from == "limit" && strings.HasPrefix(imported, "github.com/gin-gonic/gin") {
+				t.Error("limit imports gin, which the rules that use it must not need")
 			}
 		}
 	}

@@ -93,14 +93,14 @@ func (a *API) build() []wire.Route {
 
 	// The pages and the operator's listener show what the other parts know.
 	pages := &web.API{
-		Wire: a.wire, Limit: a.limit, Now: o.Now, Store: o.Store, Logs: o.Store, Assertions: o.Assertions,
+		Wire: a.wire, Limit: a.limit, Now: o.Now, Store: o.Store, Logs: o.Store, Assertions: typed(o.Assertions),
 		Codes: assertions, Keys: verify, Nodes: o.Federation, LocalLog: status, Peers: peers,
 		LogOrigin: logOrigin, LogKey: o.LogKey, Contact: o.Contact, Software: software, Started: started,
 	}
 	assertions.SharePage = pages.SharePage
 	portal := &webportal.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Now: o.Now,
-		People: people, Hosted: o.Hosted, Issuers: issuers, Assertions: o.Assertions, Claims: o.Store,
+		People: people, Hosted: o.Hosted, Issuers: issuers, Assertions: typed(o.Assertions), Claims: o.Store,
 		Accounts: o.Accounts, Audit: o.Audit, Feed: o.Feed,
 	}
 	if o.Events != nil {
