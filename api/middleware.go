@@ -47,7 +47,10 @@ func (a *API) middleware(c *gin.Context) {
 	}
 	h["Access-Control-Expose-Headers"] = exposed // also without an Origin, so that caches need no Vary
 	a.metrics.InFlight.Inc()
+	request := c.Request
 	defer func() {
+		// The context of the route's deadline has ended, and could not wait for the row of a change.
+		c.Request = request
 		took := time.Since(start)
 		a.metrics.Answered(wire.MethodLabel(c.Request.Method), wire.RouteLabel(c), c.Writer.Status(), took)
 		a.logRequest(c, id, took)
