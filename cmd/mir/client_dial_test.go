@@ -1,7 +1,9 @@
 package main
 
 import (
+	"context"
 	"log/slog"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
@@ -11,6 +13,7 @@ import (
 
 	"mirnode/cluster"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/clustertest"
 )
 
 // TestNodeOfAClosedNetwork connects to a node by a name that only the resolvers of MIR_RESOLVERS
@@ -34,6 +37,13 @@ func TestNodeOfAClosedNetwork(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
+	// The system's resolver knows no names, and this machine's real one is never asked.
+	closed, system := clustertest.ClosedAddress(t), net.DefaultResolver
+	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: func(ctx context.Context, network, _ string) (net.Conn, error) {
+		return new(net.Dialer).DialContext(ctx, network, closed)
+	}}
+	defer func() { net.DefaultResolver = system }()
+
 	_, port, _ := strings.Cut(strings.TrimPrefix(node.URL, "http://"), ":")
 	get := func(host string) (int, string) {
 		code, _, errors := runHere(t, "claim", "get", noClaim, "--node", "http://"+host+":"+port)
