@@ -108,11 +108,11 @@ func TestAddressesOfTheRelease(t *testing.T) {
 	}
 
 	// Ben joined when he was invited a second time. The first invitation must not bring him back.
-	ben := n.person("ben" + punycode)
+	ben, dora := n.person("ben"+punycode), n.person("dora"+punycode)
 	if in, invited, err := n.Organisations(ben); err != nil || len(in) != 1 || len(invited) != 0 {
 		t.Errorf("Ben is in %v and invited to %v: %v", in, invited, err)
 	}
-	n.succeeds(n.RemoveMember(pia, id, ben.Account), n.AnswerInvitation(n.person("dora"+punycode), id, true),
+	n.succeeds(n.RemoveMember(pia, id, ben.Account), n.AnswerInvitation(dora, id, true),
 		n.Uninvite(pia, id, "emil"+unicode))
 	if got := n.invited(pia, id); got != "heir@example.org" {
 		t.Errorf("the invitations are %s", got)

@@ -137,7 +137,7 @@ func TestInvitationsEndWithTheirSender(t *testing.T) {
 // owner who was removed before the upgrade, or from the one who is removed next.
 func TestInvitationsWithoutASender(t *testing.T) {
 	n, pia, id := openReleased(t)
-	heir := n.person("heir@example.org")
+	heir, olga := n.person("heir@example.org"), n.person("olga@example.org")
 	n.succeeds(n.AnswerInvitation(heir, id, true))
 	if role, err := n.RoleIn(heir, id); err != nil || role != accounts.RoleMember {
 		t.Errorf("the invitation gave the role %q, %v", role, err)
@@ -147,7 +147,7 @@ func TestInvitationsWithoutASender(t *testing.T) {
 		t.Errorf("after the removal of a member, who cannot invite, the invitations are %q", got)
 	}
 	n.invites(pia, id, "new@example.org", accounts.RoleOwner)
-	n.succeeds(n.RemoveMember(pia, id, n.person("olga@example.org").Account))
+	n.succeeds(n.RemoveMember(pia, id, olga.Account))
 	if got := n.invited(pia, id); got != "new@example.org" {
 		t.Errorf("after the removal of an owner, the invitations are %q", got)
 	}

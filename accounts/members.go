@@ -15,7 +15,8 @@ var (
 	errNoMember = refuse(NotFound, "GET /orgs/{orgId} lists them", "there is no such member")
 )
 
-// SetRole gives a member another role. Demoting an owner cancels the invitations that they sent.
+// SetRole gives a member another role. A demotion raises a security alert for the member. Demoting
+// an owner also alerts the other owners, and cancels the invitations that the owner sent.
 func (a *Accounts) SetRole(s *Session, id, account string, role Role) error {
 	if !slices.Contains(roles, role) {
 		return refuse(Invalid, "name owner, admin or member", "there is no role %q", string(role))
@@ -32,6 +33,9 @@ func (a *Accounts) SetRole(s *Session, id, account string, role Role) error {
 				return err
 			}
 		}
+		if err := a.alertDemotion(tx, s, id, o, o.Members[at], role); err != nil {
+			return err
+		}
 		o.Members[at].Role = role
 		return a.record(tx, o.Members[at].Account,
 			Event{Kind: EventRole, Device: s.deviceFor(o.Members[at].Account), Detail: string(role) + " of " + o.Name})
@@ -39,7 +43,7 @@ func (a *Accounts) SetRole(s *Session, id, account string, role Role) error {
 }
 
 // RemoveMember removes a member, or lets the session's own account leave. It cancels the
-// invitations that the member sent.
+// invitations that the member sent, and raises the same alerts as a demotion by [Accounts.SetRole].
 func (a *Accounts) RemoveMember(s *Session, id, account string) error {
 	need := RoleOwner
 	if account == s.Account {
@@ -51,6 +55,9 @@ func (a *Accounts) RemoveMember(s *Session, id, account string) error {
 		gone := o.Members[at].Account
 		if !o.hasOtherOwner(gone) {
 			return errLastOwner
+		}
+		if err := a.alertDemotion(tx, s, id, o, o.Members[at], ""); err != nil {
+			return err
 		}
 		raw := readOrganisationID(id)
 		return errors.Join(a.dropMember(tx, raw, o, gone), a.leave(tx, gone, raw),
