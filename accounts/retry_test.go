@@ -190,7 +190,7 @@ func TestWhichFailuresAreRetried(t *testing.T) {
 
 // TestAServerThatRejectsEverybodyIsFailing covers servers whose refusal to relay looks like an unknown mailbox.
 func TestAServerThatRejectsEverybodyIsFailing(t *testing.T) {
-	server := &scriptedServer{script: map[string]string{"RCPT": "550 <anna@example.org>: no relaying"}, offered: "PLAIN"}
+	server := &scriptedServer{script: map[string]string{"RCPT": "550 <anna@example.org>: no such user"}, offered: "PLAIN"}
 	fault := sendOne(t.Context(), server.start(t, ""))
 	inOffice(t, func(t *testing.T, o *office) {
 		o.failWith(fault)
@@ -199,7 +199,7 @@ func TestAServerThatRejectsEverybodyIsFailing(t *testing.T) {
 				t.Fatal("the test mail was sent")
 			}
 		}
-		if s := o.MailStatus(); !strings.Contains(s.Error, "no relaying") || strings.Contains(s.Error, "anna") {
+		if s := o.MailStatus(); !strings.Contains(s.Error, "no such user") || strings.Contains(s.Error, "anna") {
 			t.Errorf("%+v", s)
 		}
 	})

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"net/textproto"
 	"os"
 	"path/filepath"
 	"slices"
@@ -139,32 +138,6 @@ func (s *SMTP) connect(ctx context.Context, client *mail.Client) (*smtp.Client, 
 			"the mail server offers the log-in mechanisms %q, and none of them matches %q", offered, s.o.Mechanism)}
 	}
 	return nil, refusal
-}
-
-// classify marks what the server's reply says about an error. Only a 5xx reply is permanent (RFC 5321
-// section 4.2.1): a connection that fails, breaks or times out is worth another attempt.
-func classify(err error) error {
-	if reply, ok := errors.AsType[*textproto.Error](err); ok {
-		return &mailError{error: err, permanent: reply.Code >= 500}
-	}
-	if refused, ok := errors.AsType[*mail.SendError](err); ok {
-		return &mailError{error: err, permanent: refused.ErrorCode() >= 500, recipient: blamesRecipient(refused)}
-	}
-	return err
-}
-
-// blamesRecipient reports whether a reply is about the recipient's address or mailbox (RFC 3463).
-// Servers also answer RCPT with refusals of the sender or of relaying, which the operator can repair.
-func blamesRecipient(e *mail.SendError) bool {
-	if e.Reason != mail.ErrSMTPRcptTo {
-		return false
-	}
-	_, status, enhanced := strings.Cut(e.EnhancedStatusCode(), ".")
-	if !enhanced {
-		return slices.Contains([]int{450, 501, 550, 551, 552, 553}, e.ErrorCode())
-	}
-	aboutSender := status == "1.7" || status == "1.8"
-	return !aboutSender && (strings.HasPrefix(status, "1.") || strings.HasPrefix(status, "2."))
 }
 
 // domainOf returns what stands behind an address's @, so that the machine's name is in no mail.
