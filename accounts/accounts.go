@@ -130,7 +130,9 @@ func Open(o Options) (*Accounts, error) {
 		return nil, errors.Join(err, db.Close())
 	}
 	a.db = a.journalled(db)
-	a.courier = newCourier(&a.o)
+	if a.courier, err = openCourier(&a.o, a.db, a.keys); err != nil {
+		return nil, errors.Join(err, db.Close())
+	}
 	a.queue = newMailQueue(a.courier)
 	a.courier.start(a.runOutbox)
 	return a, nil

@@ -71,7 +71,8 @@ type MailStatus struct {
 
 	LastSent time.Time // zero: nothing has been sent
 	// FailingSince is when the current run of failures began, and Error is the latest of them, without
-	// addresses. Both are zero while mail works. The next mail that is accepted resets them.
+	// addresses. Both are zero while mail works. They outlast a restart, and the next mail that is
+	// accepted resets them.
 	FailingSince time.Time
 	Error        string
 }
@@ -96,6 +97,8 @@ type courier struct {
 	mailer Mailer
 	log    *slog.Logger
 	now    func() time.Time
+	db     kv.DB
+	keys   *keys
 
 	closing    context.Context // ends when close is called
 	sending    context.Context // ends closeDeadline later
@@ -106,13 +109,19 @@ type courier struct {
 	mu            sync.Mutex
 	status        MailStatus
 	undeliverable int // mails in a row
+
+	saving sync.Mutex  // keeps writes in order without making MailStatus wait for them; taken before mu
+	saved  mailFailure // what the database holds
 }
 
-func newCourier(o *Options) *courier {
-	c := &courier{mailer: o.Mailer, log: o.Logger, now: o.Now}
+func openCourier(o *Options, db kv.DB, k *keys) (*courier, error) {
+	c := &courier{mailer: o.Mailer, log: o.Logger, now: o.Now, db: db, keys: k}
+	if err := c.loadFailure(); err != nil {
+		return nil, err
+	}
 	c.closing, c.beginClose = context.WithCancel(context.Background())
 	c.sending, c.abort = context.WithCancel(context.Background())
-	return c
+	return c, nil
 }
 
 // start runs work in a goroutine for which close waits.
@@ -132,26 +141,34 @@ func (c *courier) send(ctx context.Context, m *Mail) error {
 	attempt, cancel := context.WithTimeout(ctx, mailDeadline)
 	defer cancel()
 	err := c.mailer.Send(attempt, m)
+	if err != nil && c.sending.Err() != nil {
+		return err // the node is stopping and broke the attempt off, which says nothing about the server
+	}
+	c.count(err)
+	c.saveFailure()
+	return err
+}
 
+// count adds the outcome of an attempt to the status.
+func (c *courier) count(err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	s := &c.status
 	if err == nil {
 		s.Sent++
 		s.LastSent, s.FailingSince, s.Error, c.undeliverable = c.now().UTC(), time.Time{}, "", 0
-		return nil
+		return
 	}
 	s.Failed++
 	if isUndeliverable(err) {
 		c.undeliverable++
 	}
 	if known, ok := errors.AsType[*mailError](err); ok && known.recipient && c.undeliverable < maxUndeliverable {
-		return err
+		return
 	}
 	if s.Error = withoutAddresses(err); s.FailingSince.IsZero() {
 		s.FailingSince = c.now().UTC()
 	}
-	return err
 }
 
 // giveUp records that a mail will not be tried again.

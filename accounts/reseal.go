@@ -21,8 +21,15 @@ func (a *Accounts) reseal(tx kv.Tx, former *keys) error {
 			}
 		}
 	}
+	failure, err := readMailFailure(former, tx)
+	if err != nil {
+		return err
+	}
+	if err := writeMailFailure(a.keys, tx, failure); err != nil {
+		return err
+	}
 	var invitations []*invitation
-	err := invitationsTable.each(former, tx, nil, func(_ []byte, i *invitation) error {
+	err = invitationsTable.each(former, tx, nil, func(_ []byte, i *invitation) error {
 		invitations = append(invitations, i)
 		return nil
 	})
