@@ -77,10 +77,12 @@ const (
 // but without an address that has the code in it. The person types the code, and so notices who asks.
 func (a *Accounts) AskAsClient(name string, scopes []Scope) (*ClientCodes, error) {
 	name = strings.TrimSpace(name)
-	if name == "" || !utf8.ValidString(name) || utf8.RuneCountInString(name) > maxClientName ||
-		strings.ContainsFunc(name, notPrintable) {
+	if name == "" || utf8.RuneCountInString(name) > maxClientName {
 		return nil, refuse(Invalid, `as in "mir on a laptop"`, "a program needs a name of at most %d characters",
 			maxClientName)
+	}
+	if err := checkName(name, maxClientName); err != nil {
+		return nil, err
 	}
 	for _, s := range scopes {
 		if !slices.Contains(Scopes, s) {

@@ -9,13 +9,13 @@ import (
 	"mirnode/internal/untrusted"
 )
 
-// checkName refuses a name that is longer than limit characters, or that could act on a terminal or
-// disguise the text around it.
+// checkName refuses a name that is longer than limit characters, or that could act on a terminal,
+// pass for another name, or disguise the text around it.
 func checkName(name string, limit int) error {
 	switch {
-	case !untrusted.IsPlain(name):
+	case !untrusted.IsName(name):
 		return refuse(Invalid, "type the name on one line instead of pasting it",
-			"the name contains control characters, or invisible characters that change the direction of text")
+			"the name contains control characters or invisible characters")
 	case utf8.RuneCountInString(name) > limit:
 		return refuse(Invalid, "choose a shorter name", "a name can have at most %d characters", limit)
 	}

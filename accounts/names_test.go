@@ -55,7 +55,7 @@ func TestInvitationsMailNoLinks(t *testing.T) {
 	}{
 		{"Boots & Sons, Ltd.", true}, {"St. Mary's (Studio 54)", true}, {"Bücher-Stube", true}, {"新闻", true},
 		{"https://evil.example/login", false}, {"Log in at evil.example", false}, {"evil。example", false},
-		{"evil\u200b.\u200bexample", false}, {"help@evil", false}, {"Call 0800 123 456", false},
+		{"evil\u2009.\u2009example", false}, {"help@evil", false}, {"Call 0800 123 456", false},
 		{`\\evil\share`, false}, {"x” is locked, so “y", false},
 	} {
 		o, err := n.NewOrganisation(anna, c.name)

@@ -329,9 +329,9 @@ func checkKey(label string, scopes []Scope, expires, now time.Time) ([]Scope, er
 		return nil, err
 	}
 	switch {
-	case !plain(label, maxLabel):
-		return nil, refuse(Invalid, "", "a label has at most %d characters, and no control or bidirectional "+
-			"characters", maxLabel)
+	case !plain(label, maxLabel) || !untrusted.IsName(label):
+		return nil, refuse(Invalid, "", "a label has at most %d characters, and no control, invisible or "+
+			"bidirectional characters", maxLabel)
 	case !expires.IsZero() && expires.Before(now.Add(shortestLife)):
 		return nil, refuse(Invalid, "leave it out for a key that does not expire", "expires %s is not in the future",
 			expires.UTC().Format(time.RFC3339))

@@ -1,5 +1,5 @@
 // Package untrusted prepares text from outside for error messages, reports and logs, so that it stays
-// short and cannot act on a terminal.
+// short and cannot act on a terminal. It also has the rule for the characters that names may contain.
 package untrusted
 
 import (
@@ -37,18 +37,8 @@ func Quote(s string) string {
 }
 
 // IsPlain reports whether a text is valid UTF-8 without control characters, line separators and
-// bidirectional controls. It allows the joiners that some scripts and emoji need.
+// bidirectional controls. It allows invisible characters, so use [IsName] for names.
 func IsPlain(s string) bool { return utf8.ValidString(s) && !strings.ContainsFunc(s, isControl) }
-
-// Name returns a stored name for display, with U+FFFD for each character that [IsPlain] refuses.
-func Name(s string) string {
-	return strings.Map(func(r rune) rune {
-		if isControl(r) {
-			return utf8.RuneError
-		}
-		return r
-	}, s)
-}
 
 func isControl(r rune) bool {
 	return unicode.IsControl(r) || unicode.In(r, unicode.Bidi_Control, unicode.Zl, unicode.Zp)

@@ -78,7 +78,7 @@ test("hostile names are text", async () => {
   const email = `${"w".repeat(60)}@${"long-name.".repeat(15)}example`;
   await logIn(page, email);
   const names = ["<img src=x onerror=alert(1)><script>alert(2)</script>",
-    "javascript:alert(1)//\u202e evil \u202d", "w".repeat(60)];
+    "javascript:alert(1)// שלום evil", "w".repeat(60)];
   for (const name of names) {
     const remove = await addAuthenticator(page); // a device keeps one passkey for an account
     await page.getByLabel("Name, to tell it apart later").fill(name);

@@ -20,7 +20,8 @@ export function membersOf(form) {
 /** Returns the team that a form names. A new one is made once, also if what follows fails. @param {HTMLFormElement} form @param {string} name */
 async function teamOf(form, name) {
   const option = element("select", HTMLSelectElement, form).selectedOptions[0];
-  return option.value ||= (await ask("POST", "/orgs", { name: [...name].slice(0, 60).join("").trim() })).id;
+  const shortened = [...name].slice(0, 60).join("").replace(/\p{Join_Control}$/u, "").trim(); // a cut may strand a joiner
+  return option.value ||= (await ask("POST", "/orgs", { name: shortened })).id;
 }
 
 define({
