@@ -10,10 +10,11 @@ import (
 	"golang.org/x/net/idna"
 	"golang.org/x/text/unicode/norm"
 
+	"mirnode/internal/untrusted"
 	"mirnode/store/kv"
 )
 
-// An address is stored and shown as it was typed, but it is compared in one canonical form. Some
+// An address is stored as it was typed, but it is compared in one canonical form. Some
 // browsers submit an international domain in Unicode and others in Punycode, and both must lead to
 // the same account and the same invitations.
 
@@ -35,6 +36,25 @@ func asciiDomain(email string) string {
 		return email
 	}
 	return local + converted
+}
+
+// AddressForms is an email address as it should be shown to other people.
+type AddressForms struct {
+	// ASCII has the domain in Punycode. Always show it, because it exposes a look-alike domain.
+	ASCII string
+	// Unicode has an international domain in its own script. It is empty for any other domain.
+	Unicode string
+}
+
+// FormsOf returns the forms of an email address, in whichever of them it was typed.
+func FormsOf(email string) AddressForms {
+	forms := AddressForms{ASCII: asciiDomain(email)}
+	domain := domainOf(email)
+	readable, err := domainProfile.ToUnicode(domain)
+	if err == nil && !strings.EqualFold(readable, domain) && untrusted.IsName(readable) {
+		forms.Unicode = strings.TrimSuffix(forms.ASCII, domain) + readable
+	}
+	return forms
 }
 
 // spelling returns an address with its accents composed and its ASCII letters in lower case.

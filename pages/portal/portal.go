@@ -14,6 +14,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"mirnode/accounts"
 	"mirnode/hosted"
 	"mirnode/pages"
 	"mirnode/protocol"
@@ -36,7 +37,7 @@ var templates = sync.OnceValue(func() *template.Template {
 	return template.Must(pages.Templates().Funcs(template.FuncMap{
 		"sentence": sentence, "standing": words.Standing, "statement": words.StatementOf, "title": title,
 		"types": protocol.AssertionTypes, "eventTypes": protocol.CoreTypes, "scopes": hosted.Scopes,
-		"trimPrefix": strings.TrimPrefix, "join": strings.Join,
+		"trimPrefix": strings.TrimPrefix, "join": strings.Join, "addressForms": accounts.FormsOf,
 		"scriptWords": func() string { return string(scripts) },
 	}).ParseFS(embedded, "html/*.html"))
 })
