@@ -90,6 +90,14 @@ export async function confirming(work) {
   }
 }
 
+/**
+ * Returns what a button or form says before ("ask") or after ("done") its action. A ticked box in the form
+ * that changes the action can have a text of its own, which takes precedence.
+ * @param {HTMLElement} asked @param {"ask" | "done"} kind
+ */
+export const wording = (asked, kind) =>
+  asked.querySelector(`:checked[data-${kind}]`)?.getAttribute(`data-${kind}`) ?? asked.dataset[kind];
+
 /** @param {HTMLElement} button @param {string} consequence */
 async function sure(button, consequence) {
   element("#sure h2").textContent = `${button.ariaLabel ?? button.textContent}?`;
@@ -99,7 +107,7 @@ async function sure(button, consequence) {
 
 /** @param {HTMLElement} asked @param {HTMLElement} button @param {HTMLFormElement} form */
 async function start(asked, button, form) {
-  const { do: name = "", id = "", ask: consequence, dialog } = asked.dataset;
+  const { do: name = "", id = "", dialog } = asked.dataset, consequence = wording(asked, "ask");
   const section = button.closest("section"), focused = asked.contains(document.activeElement);
   await run(button, async () => {
     if (consequence && !await sure(button, consequence) || dialog && await choice(dialog) !== "yes") return;

@@ -1,6 +1,6 @@
 // What all pages of the portal do: send their forms, make issuers, and look for DNS records.
 import "../../js/copy.js";
-import { choice, confirming, define, leave } from "./actions.js";
+import { choice, confirming, define, leave, wording } from "./actions.js";
 import { ask, element, issuer, sentence, text } from "./common.js";
 
 /** Returns a form as the members of a request, without the empty ones. @param {HTMLFormElement} form */
@@ -54,10 +54,11 @@ define({
     await leave(`/portal?issuer=${adopted}`);
   },
   async "remove-member"(path, data, form) {
+    const done = wording(form, "done");
     await ask("DELETE", path);
     // The member is gone, so a confirmation must repeat the second request alone.
     if (data.has("revoke")) await confirming(() => ask("DELETE", `${path}/credentials`));
-    return form.dataset.done;
+    return done;
   },
   async join(id) {
     await ask("POST", `/orgs/${id}/invitations/answer`, { accept: true });

@@ -1,0 +1,64 @@
+// What the Team page tells an owner about the people in it.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { logIn, newBrowser, nextMail, press, see } from "./harness.mjs";
+
+/** @param {import("playwright-core").Page} page @param {string} path @param {object} body */
+async function post(page, path, body) {
+  const { ok, answer } = await page.evaluate(
+    async ({ path, body }) => {
+      const headers = { "Content-Type": "application/json" };
+      const response = await fetch(path, { method: "POST", headers, body: JSON.stringify(body) });
+      return { ok: response.ok, answer: await response.json() };
+    },
+    { path, body },
+  );
+  assert(ok, JSON.stringify(answer));
+  return answer;
+}
+
+/** Logs in as the owner of a new team, and opens its page. @param {string} email */
+async function newTeam(email) {
+  const owner = await (await newBrowser()).newPage();
+  await logIn(owner, email);
+  const { id: team } = await post(owner, "/orgs", { name: "Books" });
+  const { id: issuer } = await post(owner, "/issuers", { name: "Books", organisation: team });
+  await owner.goto(`/portal/team?issuer=${issuer}`);
+  return { owner, team, issuer };
+}
+
+test("an international address is shown in both forms", async () => {
+  const { owner, team } = await newTeam("bookseller@example.org");
+  // Browsers send either form. The second domain begins with a Cyrillic letter.
+  for (const email of ["eva@xn--bcher-kva.example", "mal@\u0430pple.example"]) {
+    await post(owner, `/orgs/${team}/invitations`, { email });
+  }
+  await owner.reload();
+  const listed = await owner.locator("#members").innerText();
+  assert.match(listed, /eva@xn--bcher-kva\.example \(eva@bücher\.example\)/);
+  assert.match(listed, /mal@xn--pple-43d\.example \(mal@\u0430pple\.example\)/);
+  assert.match(listed, /bookseller@example\.org You/);
+});
+
+test("removing a member says whether their API keys and webhooks end", async () => {
+  const { owner, team, issuer } = await newTeam("publisher@example.org");
+  const email = "printer@example.org";
+  await post(owner, `/orgs/${team}/invitations`, { email, role: "admin" });
+  await nextMail(email);
+  const admin = await (await newBrowser()).newPage();
+  await logIn(admin, email);
+  await post(admin, `/orgs/${team}/invitations/answer`, { accept: true });
+  await post(admin, `/issuers/${issuer}/api-keys`, { label: "press" });
+  await owner.reload();
+
+  await press(owner, `Remove ${email}`);
+  assert.doesNotMatch(await owner.getByRole("dialog").innerText(), /will be revoked/);
+  await press(owner, "Cancel");
+  await owner.locator("[aria-busy=true]").waitFor({ state: "detached" });
+  await owner.getByLabel("Also end their API keys and webhooks").check();
+  await press(owner, `Remove ${email}`);
+  assert.match(await owner.getByRole("dialog").innerText(), /API keys will be revoked.*webhooks will be removed/);
+  await press(owner, "Yes, do it");
+  await see(owner, /Removed\. Their API keys are revoked, and their webhooks are removed\./);
+  assert.match(await nextMail(email), /publisher@example\.org/);
+});
