@@ -10,16 +10,29 @@ export GOFLAGS := $(shell $(GO) env GOFLAGS) -tags=nomsgpack
 RELEASE       := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "-X mirnode/internal/version.release=$(VERSION)"
 # Tests run without any network but loopback. Only those that install packages stay outside.
 ISOLATED      := scripts/loopback-only
+WITH_PROGRAM  := TEST_PROGRAM=$(CURDIR)/bin/test/mir
 
-.PHONY: help test deps build install deb dist lint fuzz bench simulate soak mutants clean
+.PHONY: help check test test-program test-mutants test-deploy deps build install deb dist lint fuzz bench simulate soak mutants clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z]+:.*## / { printf "  %-8s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-test: deps ## install what the tests need, then run them all with the race detector; `make lint` runs vet
+check: lint ## run the linters and the quick tests (under two minutes with a warm cache)
+	$(ISOLATED) $(GO) test -short -vet=off ./...
+
+# The mutants keep every processor busy, so they run after the tests that wait for real time.
+test: test-program ## install what the tests need, then run them all, with the race detector where it helps
+	$(WITH_PROGRAM) $(ISOLATED) $(GO) test -race -vet=off -p 3 -timeout 20m $$($(GO) list ./... | grep -Ev '/(mutants|test/deploy)$$')
+	@$(MAKE) --no-print-directory --jobs 2 --keep-going --old-file test-program test-mutants test-deploy
+
+test-program: deps
 	CGO_ENABLED=0 $(GO) build -trimpath -o bin/test/mir ./cmd/mir
-	TEST_PROGRAM=$(CURDIR)/bin/test/mir $(ISOLATED) $(GO) test -race -vet=off -p 3 -timeout 12m $$($(GO) list ./... | grep -v /deploy$$)
-	TEST_PROGRAM=$(CURDIR)/bin/test/mir $(GO) test -vet=off -timeout 12m ./test/deploy
+
+test-mutants: test-program
+	$(WITH_PROGRAM) $(ISOLATED) $(GO) test -vet=off -timeout 20m ./conformance/mutants
+
+test-deploy: test-program
+	$(WITH_PROGRAM) $(GO) test -vet=off -timeout 20m ./test/deploy
 
 deps: ## install the real parts that the tests run: bind9, unbound, Chromium, a C compiler for the race detector
 	@scripts/test-deps

@@ -30,10 +30,11 @@ var layout = []struct {
 	{"internal/untrusted", nil},
 	{"internal/wait", nil},
 	{"internal/patience", nil},
+	{"internal/testtier", nil},
 	{"internal/version", nil},
 	{"internal/atomicfile", nil},
 	{"internal/testnet", []string{"internal/wait"}},
-	{"internal/pgtest", []string{"internal/patience", "internal/wait"}},
+	{"internal/pgtest", []string{"internal/testtier", "internal/patience", "internal/wait"}},
 	{"internal/tlstest", nil},
 	{"internal/dnstest", []string{"internal/patience", "internal/tlstest"}},
 	{"iscc", nil},
@@ -76,7 +77,7 @@ var layout = []struct {
 	{"test", nil},
 	{"cluster", []string{"internal/strictjson", "internal/nearest", "internal/pemfile", "internal/wait", "internal/testnet", "protocol", "discovery", "verifier", "translog", "node"}},
 	// for tests alone
-	{"internal/clustertest", []string{"internal/patience", "protocol", "client", "cluster"}},
+	{"internal/clustertest", []string{"internal/testtier", "internal/patience", "protocol", "client", "cluster"}},
 	{"bench", []string{"iscc", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "issuers", "hosted", "events", "assertions", "audit", "feed", "api", "node", "cluster"}},
 
 	// the program: what its commands share, then the commands

@@ -14,6 +14,7 @@ import (
 	"mirnode/bench"
 	"mirnode/internal/clustertest"
 	"mirnode/internal/pgtest"
+	"mirnode/internal/testtier"
 )
 
 // TestMain lets the start benchmark run this test program as the process that it kills.
@@ -29,6 +30,7 @@ func TestMain(m *testing.M) {
 
 // TestEveryBenchmark runs all benchmarks on little data. They check the answers that they count.
 func TestEveryBenchmark(t *testing.T) {
+	testtier.Long(t)
 	killed := false
 	program, err := clustertest.Program()
 	if err != nil {

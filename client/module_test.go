@@ -7,10 +7,13 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"mirnode/internal/testtier"
 )
 
 // TestOwnModule builds the program of docs/api.md in a module of its own, with the commands there.
 func TestOwnModule(t *testing.T) {
+	testtier.Long(t)
 	page, err := os.ReadFile(filepath.Join("..", "docs", "api.md"))
 	if err != nil {
 		t.Fatal(err)

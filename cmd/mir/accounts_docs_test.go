@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"mirnode/internal/testtier"
 )
 
 // atHome has systemctl start and stop a node, and a person sign up there.
@@ -37,6 +39,7 @@ const invited = "mir admin account invite anna@example.org\nsigns_up anna@exampl
 // TestAccountsPage runs the operator's commands of docs/accounts.md with a node that has the page's
 // settings but for the mail server. The master key is replaced as the page says, lost, and put back.
 func TestAccountsPage(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	data, err := os.ReadFile(filepath.Join("..", "..", "docs", "accounts.md"))
 	if err != nil {

@@ -11,11 +11,13 @@ import (
 	"time"
 
 	"mirnode/internal/patience"
+	"mirnode/internal/testtier"
 )
 
 // TestAssertionsPage runs docs/assertions.md from top to bottom: its shell commands in one shell,
 // its programs under the names that the page gives them.
 func TestAssertionsPage(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	data, err := os.ReadFile(filepath.Join("..", "..", "docs", "assertions.md"))
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirnode/internal/patience"
+	"mirnode/internal/testtier"
 )
 
 // claimsPage returns docs/claims.md, and a folder with its programs under the names that the page
@@ -42,6 +43,7 @@ func writePrograms(t *testing.T, page, dir string, files map[string]string) {
 
 // TestClaimsPage runs the shell commands of docs/claims.md from top to bottom, in one shell.
 func TestClaimsPage(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	page, dir := claimsPage(t)
 	var script strings.Builder
@@ -77,6 +79,7 @@ func runPage(t *testing.T, dir, script string) string {
 
 // TestClaimPrograms signs events with the page's programs, and expects what `mir` signs.
 func TestClaimPrograms(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	_, dir := claimsPage(t)
 	run := func(program string, args ...string) string {

@@ -11,6 +11,7 @@ import (
 
 	"mirnode/cluster"
 	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/internal/testtier"
 	"mirnode/protocol"
 )
 
@@ -18,6 +19,7 @@ import (
 // published after each line of the block on publishing keys to what the line's comment says; of the
 // block on TXT records the end counts.
 func TestClusterPage(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "cluster.md"))
 	if err != nil {

@@ -13,6 +13,8 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/loader"
 	"github.com/compose-spec/compose-go/v2/types"
+
+	"mirnode/internal/testtier"
 )
 
 // root is the top of the source tree.
@@ -126,6 +128,7 @@ func TestDockerfile(t *testing.T) {
 
 // TestImage builds the program like the Dockerfile, and runs it like docker-compose.yml.
 func TestImage(t *testing.T) {
+	testtier.Long(t)
 	program := buildImage(t)
 	t.Run("is static", func(t *testing.T) { // an image from scratch has no dynamic loader
 		file, err := elf.Open(program)

@@ -14,11 +14,13 @@ import (
 	"mirnode/conformance/cases"
 	"mirnode/conformance/scenario"
 	"mirnode/internal/patience"
+	"mirnode/internal/testtier"
 )
 
 // TestConformancePage runs the shell commands of docs/conformance.md in one shell, from top to
 // bottom, and checks the case that it shows.
 func TestConformancePage(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	data, err := os.ReadFile(filepath.Join("..", "..", "docs", "conformance.md"))
 	if err != nil {

@@ -11,10 +11,12 @@ import (
 	"time"
 
 	"mirnode/internal/patience"
+	"mirnode/internal/testtier"
 )
 
 // TestPartnersPage runs the commands of docs/partners.md from top to bottom in one shell.
 func TestPartnersPage(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "partners.md"))
 	if err != nil {
@@ -32,6 +34,7 @@ func TestPartnersPage(t *testing.T) {
 
 // TestAuditPages does the same for docs/audit.md, and for docs/feeds.md, which goes on from it.
 func TestAuditPages(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	pages := ""
 	for _, name := range []string{"audit.md", "feeds.md"} {

@@ -10,12 +10,14 @@ import (
 	"testing"
 
 	"mirnode/internal/clustertest"
+	"mirnode/internal/testtier"
 )
 
 // TestReadme runs the README's commands as a newcomer would, in the order of the page, against a
 // cluster in a folder of the test's own. The commands that need the source (go run, make) and those
 // that run until they are interrupted are run elsewhere: CI and the scripts.
 func TestReadme(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	page, err := os.ReadFile(filepath.Join("..", "..", "README.md"))
 	if err != nil {

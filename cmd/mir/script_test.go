@@ -22,6 +22,7 @@ import (
 	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/clustertest"
 	"mirnode/internal/patience"
+	"mirnode/internal/testtier"
 	"mirnode/protocol"
 )
 
@@ -48,6 +49,7 @@ func TestMain(m *testing.M) {
 //	alter WHAT RECEIPT NEW       alter a receipt: its entry, proof, signature or cosignature; or add the witness's cosignature of its next epoch
 //	resave FORM FILE NEW         write a text in another encoding (a name of encodings) or with other line ends (CRLF)
 func TestScripts(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	closed := clustertest.ClosedAddress(t)
 	program, err := clustertest.Program()

@@ -19,6 +19,7 @@ import (
 	"mirnode/conformance/program"
 	"mirnode/conformance/vectors"
 	"mirnode/internal/patience"
+	"mirnode/internal/testtier"
 )
 
 // traps are the mistakes that verifier.mjs makes on request, with the cases that reveal them.
@@ -44,6 +45,7 @@ var traps = map[string][]string{
 // TestVerifiers: the correct verifier passes all verdicts, and the other one fails
 // exactly the expected ones.
 func TestVerifiers(t *testing.T) {
+	testtier.Long(t)
 	t.Run("right", func(t *testing.T) {
 		if failed := run(t, serve(t), all); len(failed) > 0 {
 			t.Errorf("the right verifier fails %q", failed)

@@ -11,6 +11,7 @@ import (
 
 	"mirnode/conformance/mutants"
 	"mirnode/internal/clustertest"
+	"mirnode/internal/testtier"
 )
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Tests{M: m}.Run()) }
@@ -79,6 +80,7 @@ func TestThePageHasTheTable(t *testing.T) {
 // TestEachMutantIsCaught runs each mutant against the cases in its row of the table: it must fail
 // all of them. The same program without a mutant must pass them.
 func TestEachMutantIsCaught(t *testing.T) {
+	testtier.Long(t)
 	patches, rows := load(t)
 	suite := build(t, patches)
 	// t.Parallel is not used: its bound is the number of processors.

@@ -16,6 +16,7 @@ import (
 	"mirnode/client"
 	"mirnode/cluster"
 	"mirnode/internal/patience"
+	"mirnode/internal/testtier"
 	"mirnode/protocol"
 )
 
@@ -39,6 +40,7 @@ type Cluster struct {
 // that run take claims. It sets o.Dir and o.Program.
 func Start(t testing.TB, o cluster.Options) *Cluster {
 	t.Helper()
+	testtier.Long(t)
 	program, err := Program()
 	if err != nil {
 		t.Fatal(err)

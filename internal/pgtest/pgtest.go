@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"mirnode/internal/patience"
+	"mirnode/internal/testtier"
 	"mirnode/internal/wait"
 )
 
@@ -41,6 +42,7 @@ func Start(t testing.TB) *Pair {
 // StartSingle starts only the primary, with further arguments for the program postgres.
 func StartSingle(t testing.TB, args ...string) *Pair {
 	t.Helper()
+	testtier.Long(t)
 	dir, err := os.MkdirTemp("/tmp", "mir-pg-") //nolint:usetesting // a socket's path must be short
 	p := &Pair{t: t, dir: dir}
 	p.must(err)

@@ -15,6 +15,7 @@ import (
 
 	"mirnode/internal/clustertest"
 	"mirnode/internal/patience"
+	"mirnode/internal/testtier"
 )
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Tests{M: m}.Run()) }
@@ -57,6 +58,7 @@ func commandsOf(t *testing.T, page string) (script string) {
 
 // TestEmptyServer boots a new Debian without a network, and follows the pages word for word.
 func TestEmptyServer(t *testing.T) {
+	testtier.Long(t)
 	program, root := needs(t, "mmdebstrap", "systemd-nspawn"), t.TempDir()
 	run(t, "mmdebstrap", "--variant=apt", "--dpkgopt=force-unsafe-io",
 		"--include=systemd-sysv,dbus,ca-certificates,curl,unbound,caddy,age,zstd,nginx-light,nftables,iproute2", "bookworm", root)
@@ -73,10 +75,12 @@ func TestEmptyServer(t *testing.T) {
 }
 
 func TestCompose(t *testing.T) {
+	testtier.Long(t)
 	run(t, "unshare", "--net", "--mount", "bash", "testdata/compose.sh", needs(t, "dockerd", "busybox"), t.TempDir())
 }
 
 func TestInstall(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	dir := t.TempDir()
 	run(t, "make", "-C", "../..", "install", "PREFIX="+dir, "VERSION=7.8.9")
