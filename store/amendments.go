@@ -6,6 +6,10 @@ import (
 	"time"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/envelope"
+	"mirnode/store/internal/index"
+	"mirnode/store/internal/indexkey"
+	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
 )
 
@@ -16,119 +20,63 @@ import (
 
 // relation is what the committer must look up and change besides an item itself.
 type relation struct {
-	target         lookup        // the assertion that the item amends; the zero hash: none
-	issuer         string        // of the item; the target must have the same
-	heldAmendments [2]amendments // what amends the item itself, and came before it
+	target         index.Lookup        // the assertion that the item amends; the zero hash: none
+	issuer         string              // of the item; the target must have the same
+	heldAmendments [2]index.Amendments // what amends the item itself, and came before it
 }
 
-// amendments are what the index on disk has for an index key of amendments.
-type amendments struct {
-	indexKey uint64 // 0: nothing is looked up
-	prefix   [8]byte
-	read     int
-	found    bool
-	inactive bool // a revocation is among them
-}
+func (r *relation) amends() bool { return r.target.Hash != [32]byte{} }
 
-// Prefix and Found make it a look-up in the index on disk.
-func (a *amendments) Prefix() []byte {
-	a.read = 0
-	binary.BigEndian.PutUint64(a.prefix[:], a.indexKey)
-	return a.prefix[:]
-}
-
-// Found takes one of the amendments.
-func (a *amendments) Found(_, value []byte) (more bool) {
-	a.read++
-	a.found, a.inactive = true, a.inactive || len(value) == 8 && beUint64(value) == revocationAttribute
-	return a.read < maxAmendments
-}
-
-func (r *relation) amends() bool { return r.target.hash != [32]byte{} }
-
-func targeting(id [32]byte) lookup {
-	return lookup{by: byIDHash, kind: protocol.KindAssertion, hash: id}
-}
-
-func (h indexKeyHasher) amendedBy(id *[32]byte, issuer []byte) uint64 {
-	return h.hashed(byAmended, id, issuer)
-}
-
-func (h indexKeyHasher) editedBy(id *[32]byte, issuer []byte) uint64 {
-	return h.hashed(byEdited, id, issuer)
+func targeting(id [32]byte) index.Lookup {
+	return index.Lookup{By: index.ByIDHash, Kind: protocol.KindAssertion, Hash: id}
 }
 
 // ofAssertion returns an assertion's relation, and its index keys without the time and the home,
 // which follow from log.db.
-func (s *Store) ofAssertion(a *protocol.Assertion) (*relation, recordIndexKeys, error) {
+func (s *Store) ofAssertion(a *protocol.Assertion) (*relation, indexkey.Set, error) {
 	p, id := &a.Payload, a.IDHash()
-	f := assertionFacts{artifact: p.Artifact, typ: []byte(p.Type), issuer: []byte(p.IssuerID)}
+	f := envelope.AssertionFacts{Artifact: p.Artifact, Type: []byte(p.Type), Issuer: []byte(p.IssuerID)}
 	r := &relation{
-		issuer: p.IssuerID, heldAmendments: [2]amendments{
-			{indexKey: s.indexKeys.amendedBy(&id, f.issuer)}, {indexKey: s.indexKeys.editedBy(&id, f.issuer)},
+		issuer: p.IssuerID, heldAmendments: [2]index.Amendments{
+			{IndexKey: s.indexKeys.AmendedBy(&id, f.Issuer)}, {IndexKey: s.indexKeys.EditedBy(&id, f.Issuer)},
 		},
 	}
 	if p.Supersedes != "" {
 		superseded, err := protocol.ParseAssertionID(p.Supersedes)
 		if err != nil {
-			return nil, recordIndexKeys{}, err
+			return nil, indexkey.Set{}, err
 		}
-		f.successor, f.supersedes, r.target = true, superseded, targeting(superseded)
+		f.Successor, f.Supersedes, r.target = true, superseded, targeting(superseded)
 	}
-	return r, s.indexKeys.ofAssertion(&f), nil
+	return r, s.indexKeys.OfAssertion(&f), nil
 }
 
-func (h indexKeyHasher) ofAssertion(f *assertionFacts) recordIndexKeys {
-	t := recordIndexKeys{
-		indexKeys: [3]uint64{h.hashed(byArtifact, &f.artifact, nil), h.indexKey(byIssuer, string(f.issuer))}, count: 2,
-		attribute: h.issuerAttributes(f.issuer, f.typ), active: true,
-	}
-	if f.successor {
-		t.indexKeys[2], t.count = h.amendedBy(&f.supersedes, f.issuer), 3
-	}
-	return t
-}
-
-func (s *Store) ofRevocation(r *protocol.Revocation) (*relation, recordIndexKeys, error) {
+func (s *Store) ofRevocation(r *protocol.Revocation) (*relation, indexkey.Set, error) {
 	id, err := protocol.ParseAssertionID(r.AssertionID)
-	indexKeys := recordIndexKeys{
-		indexKeys: [3]uint64{s.indexKeys.amendedBy(&id, []byte(r.IssuerID))}, count: 1, attribute: revocationAttribute,
-	}
+	indexKeys := s.indexKeys.OfRevocation(&id, []byte(r.IssuerID))
 	return &relation{issuer: r.IssuerID, target: targeting(id)}, indexKeys, err
 }
 
-func (s *Store) ofEdit(e *protocol.MetadataEdit) (*relation, recordIndexKeys, error) {
+func (s *Store) ofEdit(e *protocol.MetadataEdit) (*relation, indexkey.Set, error) {
 	id, err := protocol.ParseAssertionID(e.AssertionID)
-	indexKeys := s.indexKeys.ofEdit(&id, []byte(e.IssuerID), e.Sequence)
+	indexKeys := s.indexKeys.OfEdit(&id, []byte(e.IssuerID), e.Sequence)
 	return &relation{issuer: e.IssuerID, target: targeting(id)}, indexKeys, err
-}
-
-// bySequence returns a time for the keys of what is ordered by sequence numbers, which are below
-// 2^53.
-func bySequence(n uint64) time.Time { return time.Unix(0, int64(n)) }
-
-func (h indexKeyHasher) ofIssuer(id string, sequence uint64) recordIndexKeys {
-	return recordIndexKeys{indexKeys: [3]uint64{h.indexKey(byIssuerRecord, id)}, count: 1, at: bySequence(sequence)}
-}
-
-func (h indexKeyHasher) ofEdit(id *[32]byte, issuer []byte, sequence uint64) recordIndexKeys {
-	return recordIndexKeys{indexKeys: [3]uint64{h.editedBy(id, issuer)}, count: 1, at: bySequence(sequence)}
 }
 
 // locate completes the index keys of an assertion or a revocation by its first log position: the
 // time in the home's log, by which answers are ordered, and the home.
-func (s *Store) locate(indexKeys *recordIndexKeys, kind protocol.Kind, first logPosition, ingested int64) {
-	if first.log != 0 {
-		ingested = first.ingested
+func (s *Store) locate(indexKeys *indexkey.Set, kind protocol.Kind, first envelope.Position, ingested int64) {
+	if first.Log != 0 {
+		ingested = first.Ingested
 	}
-	indexKeys.at = time.UnixMilli(ingested)
-	log := s.logs.numbered(first.log)
+	indexKeys.At = time.UnixMilli(ingested)
+	log := s.logs.numbered(first.Log)
 	if log == nil {
 		return
 	}
-	indexKeys.at = indexKeys.at.Add(withinMilli(log, first.index))
+	indexKeys.At = indexKeys.At.Add(withinMilli(log, first.Index))
 	if kind == protocol.KindAssertion {
-		indexKeys.attribute |= s.indexKeys.indexKey(byDomain, log.origin.Domain) & domainAttribute
+		s.indexKeys.AddHome(indexKeys, log.origin.Domain)
 	}
 }
 
@@ -142,52 +90,51 @@ func withinMilli(log *originLog, index uint64) time.Duration {
 }
 
 // indexKeysOf returns the index keys of a record that is held.
-func (s *Store) indexKeysOf(r *logRecord) (indexKeys recordIndexKeys, err error) {
-	if r.erased {
-		return recordIndexKeys{}, nil
+func (s *Store) indexKeysOf(r *envelope.Decoded) (indexKeys indexkey.Set, err error) {
+	if r.Erased {
+		return indexkey.Set{}, nil
 	}
 	switch r.Kind {
 	case protocol.KindClaim:
-		return s.indexKeys.of(string(r.subject), strings.ToLower(string(r.domain)), string(r.typ), r.ClaimedAt), nil
+		host := strings.ToLower(string(r.Domain))
+		return s.indexKeys.OfClaimTexts(string(r.Subject), host, string(r.Type), r.ClaimedAt), nil
 	case protocol.KindContentCode:
 		code, err := protocol.ParseContentCode(r.Raw)
 		if err != nil {
-			return indexKeys, s.db.corrupt(r.Seq, err)
+			return indexKeys, s.db.Corrupt(r.Seq, err)
 		}
-		return s.indexKeys.ofCode(&code.ContentCodePayload), nil
+		return s.indexKeys.OfCode(&code.ContentCodePayload), nil
 	case protocol.KindObservation:
 		observation, err := protocol.ParseObservation(r.Raw)
 		if err != nil {
-			return indexKeys, s.db.corrupt(r.Seq, err)
+			return indexKeys, s.db.Corrupt(r.Seq, err)
 		}
-		return s.indexKeys.ofObservation(observation), nil
+		return s.indexKeys.OfObservation(observation), nil
 	case protocol.KindAssertion:
-		var f assertionFacts
-		if err := f.read(r); err != nil {
-			return indexKeys, s.db.corrupt(r.Seq, err)
+		var f envelope.AssertionFacts
+		if err := f.Read(r); err != nil {
+			return indexKeys, s.db.Corrupt(r.Seq, err)
 		}
-		indexKeys = s.indexKeys.ofAssertion(&f)
+		indexKeys = s.indexKeys.OfAssertion(&f)
 	case protocol.KindRevocation, protocol.KindMetadata:
-		var f amendmentFacts
-		if err := f.read(r); err != nil {
-			return indexKeys, s.db.corrupt(r.Seq, err)
+		var f envelope.AmendmentFacts
+		if err := f.Read(r); err != nil {
+			return indexKeys, s.db.Corrupt(r.Seq, err)
 		}
 		if r.Kind == protocol.KindMetadata {
-			return s.indexKeys.ofEdit(&f.target, f.issuer, f.sequence), nil
+			return s.indexKeys.OfEdit(&f.Target, f.Issuer, f.Sequence), nil
 		}
-		indexKeys = recordIndexKeys{
-			indexKeys: [3]uint64{s.indexKeys.amendedBy(&f.target, f.issuer)}, count: 1, attribute: revocationAttribute,
-		}
+		indexKeys = s.indexKeys.OfRevocation(&f.Target, f.Issuer)
 	case protocol.KindIssuer:
-		id, sequence, err := r.issuerFacts()
+		id, sequence, err := r.IssuerFacts()
 		if err != nil {
-			return indexKeys, s.db.corrupt(r.Seq, err)
+			return indexKeys, s.db.Corrupt(r.Seq, err)
 		}
-		return s.indexKeys.ofIssuer(string(id), sequence), nil
+		return s.indexKeys.OfIssuer(string(id), sequence), nil
 	default:
 		return indexKeys, nil
 	}
-	s.locate(&indexKeys, r.Kind, r.first, r.IngestedAt.UnixMilli())
+	s.locate(&indexKeys, r.Kind, r.First, r.IngestedAt.UnixMilli())
 	return indexKeys, nil
 }
 
@@ -207,14 +154,14 @@ func (r *request) relate(i *item) {
 func (t *transaction) amended(r *relation) (found, inactive bool) {
 	for i := range r.heldAmendments {
 		a := &r.heldAmendments[i]
-		if a.indexKey == 0 {
+		if a.IndexKey == 0 {
 			continue
 		}
-		revoked, here := t.amending[a.indexKey]
-		found, inactive = found || here || a.found, inactive || revoked || a.inactive
+		revoked, here := t.amending[a.IndexKey]
+		found, inactive = found || here || a.Any, inactive || revoked || a.Inactive
 		for _, memtable := range t.memtables {
 			if memtable != nil {
-				has, revoked := memtable.amends(a.indexKey)
+				has, revoked := memtable.Amends(a.IndexKey)
 				found, inactive = found || has, inactive || revoked
 			}
 		}
@@ -223,16 +170,16 @@ func (t *transaction) amended(r *relation) (found, inactive bool) {
 }
 
 // completeItem completes an item that has a relation, before it is written.
-func (t *transaction) completeItem(i *item, first logPosition) {
+func (t *transaction) completeItem(i *item, first envelope.Position) {
 	switch i.record.Kind {
 	case protocol.KindAssertion, protocol.KindRevocation:
 		t.store.locate(&i.indexKeys, i.record.Kind, first, t.ingested)
 	}
 	found, inactive := t.amended(i.relation)
 	if found {
-		i.envelope[stateOffset] |= stateAmended
+		envelope.MarkAmended(i.envelope)
 	}
-	i.indexKeys.active = i.indexKeys.active && !inactive
+	i.indexKeys.Active = i.indexKeys.Active && !inactive
 }
 
 // amend marks the assertion that the item amends as amended, if it is held and has the same issuer,
@@ -245,87 +192,41 @@ func (t *transaction) amend(i *item) error {
 	if t.amending == nil {
 		t.amending = make(map[uint64]bool)
 	}
-	revokes, indexKey := i.record.Kind == protocol.KindRevocation, i.indexKeys.indexKeys[i.indexKeys.count-1]
+	revokes, indexKey := i.record.Kind == protocol.KindRevocation, i.indexKeys.IndexKeys[i.indexKeys.Count-1]
 	t.amending[indexKey] = t.amending[indexKey] || revokes
 	held, found, err := t.find(&r.target)
-	if _, damaged := damagedRecord(err); damaged { // it is marked when it is mended
+	if _, damaged := logdb.DamagedSeq(err); damaged { // it is marked when it is mended
 		return nil
 	}
-	if err != nil || !found || held.erased || held.amended && !revokes {
+	if err != nil || !found || held.Erased || held.Amended && !revokes {
 		return err
 	}
-	var f assertionFacts
-	if err := f.read(&held); err != nil {
-		return t.store.db.corrupt(held.Seq, err)
+	var f envelope.AssertionFacts
+	if err := f.Read(&held); err != nil {
+		return t.store.db.Corrupt(held.Seq, err)
 	}
-	if string(f.issuer) != r.issuer {
+	if string(f.Issuer) != r.issuer {
 		return nil
 	}
 	if revokes {
-		if err := t.end(&held); err != nil || held.amended {
+		if err := t.end(&held); err != nil || held.Amended {
 			return err
 		}
 	}
-	envelope := t.envelope(held.Seq)
-	envelope[stateOffset] |= stateAmended
-	return t.rewrite(held.Seq, envelope)
-}
-
-// Among the entries of an artifact the active assertions come first, newest first, and then the
-// inactive ones. So however many are revoked or superseded, they come after all that are in force,
-// and one index key finds both. The transaction with the revocation of an assertion moves its
-// entry; so does the start of the store for records that the index lacks. An inactive assertion
-// never becomes active again.
-
-// revocationAttribute is the attribute of a revocation's entry. That of a successor has another
-// one.
-const revocationAttribute = 2
-
-// The attribute of an artifact's entry is the hash of the home's domain (domainAttribute), that of
-// the issuer, and the type's number. The lowest bit stays 0: see removed.
-const (
-	issuerAttribute = 0xffff_ff00
-	kindAttribute   = 0xfe
-)
-
-// typeNumbers are the types of assertions. A type's number in attributes is its index plus one. The
-// list must only grow at its end.
-var typeNumbers = [...]protocol.AssertionType{
-	protocol.IssuedBy, protocol.NotIssuedBy, protocol.Dispute, protocol.RoleScope, protocol.Intent, protocol.Method,
-	protocol.LicensedTo, protocol.TransformedBy,
-}
-
-func attributeOfType(typ string) uint64 {
-	for i := range typeNumbers {
-		if string(typeNumbers[i]) == typ {
-			return uint64(i+1) << 1
-		}
-	}
-	return 0
-}
-
-// typeIn returns the type in an attribute; "" for one that this program does not know.
-func typeIn(attribute uint64) protocol.AssertionType {
-	if n := attribute & kindAttribute >> 1; n > 0 && n <= uint64(len(typeNumbers)) {
-		return typeNumbers[n-1]
-	}
-	return ""
-}
-
-// issuerAttributes returns the part of an assertion's attribute that follows from its document.
-func (h indexKeyHasher) issuerAttributes(issuer, typ []byte) uint64 {
-	return h.indexKey(byIssuer, string(issuer))&issuerAttribute | attributeOfType(string(typ))
+	encoded := t.envelope(held.Seq)
+	envelope.MarkAmended(encoded)
+	return t.rewrite(held.Seq, encoded)
 }
 
 // end notes that a revocation of the assertion is held. It precedes the revocation itself among the
 // effects. If a crash loses them, deactivateAgain repeats them for each revocation that the index
 // lacks.
-func (t *transaction) end(held *logRecord) error {
+func (t *transaction) end(held *envelope.Decoded) error {
 	indexKeys, err := t.store.indexKeysOf(held)
 	if err != nil {
 		return err
 	}
-	t.effects = append(t.effects, effect{names: names{seq: held.Seq}, indexKeys: indexKeys, end: true})
+	t.effects = append(t.effects, effect{Names: index.Names{Seq: held.Seq}, indexKeys: indexKeys, end: true})
 	return nil
 }
 
@@ -339,19 +240,19 @@ type deactivation struct {
 
 // noteDeactivation notes a record that may make an assertion inactive. Its facts are valid:
 // indexKeysOf has read them.
-func (p *part) noteDeactivation(r *logRecord) {
+func (p *part) noteDeactivation(r *envelope.Decoded) {
 	switch {
-	case r.erased:
+	case r.Erased:
 	case r.Kind == protocol.KindRevocation:
-		var f amendmentFacts
-		if f.read(r) == nil {
-			p.deactivations = append(p.deactivations, deactivation{target: f.target, issuer: string(f.issuer)})
+		var f envelope.AmendmentFacts
+		if f.Read(r) == nil {
+			p.deactivations = append(p.deactivations, deactivation{target: f.Target, issuer: string(f.Issuer)})
 		}
-	case r.Kind == protocol.KindAssertion && r.amended:
-		var f assertionFacts
-		if f.read(r) == nil {
+	case r.Kind == protocol.KindAssertion && r.Amended:
+		var f envelope.AssertionFacts
+		if f.Read(r) == nil {
 			p.deactivations = append(p.deactivations,
-				deactivation{target: r.IDHash, issuer: string(f.issuer), seq: r.Seq})
+				deactivation{target: r.IDHash, issuer: string(f.Issuer), seq: r.Seq})
 		}
 	}
 }
@@ -359,20 +260,22 @@ func (p *part) noteDeactivation(r *logRecord) {
 // deactivateAgain moves, in a memtable that was read from log.db, the entries of inactive
 // assertions: of those that a revocation in the memtable names, wherever they are, and of those in
 // the memtable that were revoked before.
-func (s *Store) deactivateAgain(x *indexed, t *memtable, parts []part) error {
-	memtables := [...]*memtable{t, x.active, x.flushing}
-	return x.file.view(func(index kv.Tx) error {
-		return s.db.view(func(tx kv.Tx) error {
-			ids, indexKeys := index.Bucket(idsBucket).Cursor(), index.Bucket(indexKeysBucket)
-			records := s.db.records(tx)
+func (s *Store) deactivateAgain(x *index.Index, t *index.Memtable, parts []part) error {
+	memtables := [...]*index.Memtable{t, x.Active, x.Flushing}
+	return x.File.Read(func(view kv.Tx) error {
+		return s.db.Read(func(tx kv.Tx) error {
+			ids, indexKeys := view.Bucket(index.ByIDHash.Bucket()).Cursor(), view.Bucket(index.KeysBucket)
+			records := s.db.Records(tx)
 			for i := range parts {
 				for _, e := range parts[i].deactivations {
 					seqs := []uint64{e.seq}
 					if e.seq == 0 {
-						seqs = appendCandidates(nil, ids, e.target[:8])
+						seqs = index.AppendCandidates(nil, ids, e.target[:8])
+						target := targeting(e.target)
 						for _, memtable := range memtables {
 							if memtable != nil {
-								seqs = append(seqs, memtable.ids[short(e.target)])
+								seq, _ := memtable.Sequence(&target)
+								seqs = append(seqs, seq)
 							}
 						}
 					} else if !s.inactiveBefore(&e, memtables[1:], indexKeys) {
@@ -390,77 +293,50 @@ func (s *Store) deactivateAgain(x *indexed, t *memtable, parts []part) error {
 
 // inactiveBefore reports whether the memtables and the index on disk have a revocation of the
 // assertion.
-func (s *Store) inactiveBefore(e *deactivation, memtables []*memtable, indexKeys kv.Bucket) bool {
-	indexKey := s.indexKeys.amendedBy(&e.target, []byte(e.issuer))
+func (s *Store) inactiveBefore(e *deactivation, memtables []*index.Memtable, indexKeys kv.Bucket) bool {
+	indexKey := s.indexKeys.AmendedBy(&e.target, []byte(e.issuer))
 	for _, memtable := range memtables {
 		if memtable == nil {
 			continue
 		}
-		if _, inactive := memtable.amends(indexKey); inactive {
+		if _, inactive := memtable.Amends(indexKey); inactive {
 			return true
 		}
 	}
-	held := amendments{indexKey: indexKey}
+	held := index.Amendments{IndexKey: indexKey}
 	kv.LookUp(indexKeys, []kv.Lookup{&held})
-	return held.inactive
+	return held.Inactive
 }
 
 // deactivateIn moves the entry of the assertion, if it is one of these records.
-func (s *Store) deactivateIn(t *memtable, e *deactivation, seqs []uint64, records *recordCursor) error {
+func (s *Store) deactivateIn(t *index.Memtable, e *deactivation, seqs []uint64, records *logdb.Cursor) error {
 	for _, seq := range seqs {
 		if seq == 0 || seq > s.lastSeq {
 			continue
 		}
-		r, err := records.record(seq)
+		r, err := records.Record(seq)
 		if err != nil {
-			if err := s.db.passOver(err); err != nil {
+			if err := s.db.PassOver(err); err != nil {
 				return err
 			}
 			continue
 		}
-		if r.erased || r.Kind != protocol.KindAssertion || r.IDHash != e.target {
+		if r.Erased || r.Kind != protocol.KindAssertion || r.IDHash != e.target {
 			continue
 		}
-		var f assertionFacts
-		if err := f.read(&r); err != nil {
-			return s.db.corrupt(seq, err)
+		var f envelope.AssertionFacts
+		if err := f.Read(&r); err != nil {
+			return s.db.Corrupt(seq, err)
 		}
-		if string(f.issuer) != e.issuer {
+		if string(f.Issuer) != e.issuer {
 			return nil
 		}
 		indexKeys, err := s.indexKeysOf(&r)
 		if err != nil {
 			return err
 		}
-		t.end(seq, &indexKeys)
+		t.End(seq, &indexKeys)
 		return nil
 	}
 	return nil
 }
-
-// logOrder is the order in which records were taken in by the home of their subject. Of two records
-// that exclude each other the first counts, on every node alike.
-type logOrder struct {
-	at         time.Time
-	log        uint32
-	index, seq uint64
-}
-
-func (r *logRecord) logOrder() logOrder {
-	return logOrder{r.homeIngestedAt(), r.first.log, r.first.index, r.Seq}
-}
-
-// before reports whether t is earlier: by the time in the home's log, then by the position there,
-// in whatever order the bodies came.
-func (t logOrder) before(u logOrder) bool {
-	if c := t.at.Compare(u.at); c != 0 {
-		return c < 0
-	}
-	if t.log != 0 && t.log == u.log {
-		return t.index < u.index
-	}
-	return t.seq < u.seq
-}
-
-// sameTime reports whether two sort keys have the same time.
-func (p sortKey) sameTime(q sortKey) bool { return p.high == q.high && p.low>>56 == q.low>>56 }

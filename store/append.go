@@ -6,13 +6,17 @@ import (
 	"slices"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/envelope"
+	"mirnode/store/internal/index"
+	"mirnode/store/internal/indexkey"
+	"mirnode/store/internal/logdb"
 	"mirnode/translog"
 )
 
 // This file and commit.go have the path of an append. Each step says what is on disk after a
 // crash:
 //
-//  1. The caller's goroutine encodes the record (append* and appendRequest). After a crash: nothing.
+//  1. The caller's goroutine encodes the record (item and appendRequest). After a crash: nothing.
 //  2. The request waits in the queue for the committer (submit; queue.go). After a crash: nothing.
 //  3. The committer takes all requests that wait, and looks up whether their records are held
 //     (commit, write). After a crash: nothing.
@@ -96,7 +100,7 @@ func (s *Store) AppendRecords(ctx context.Context, records []RecordToAppend, rul
 	}
 	preconditions := slices.Contains(rules, CheckPreconditions)
 	appended, err := s.appendTogether(ctx, items, preconditions)
-	if seq, damaged := damagedRecord(err); damaged {
+	if seq, damaged := logdb.DamagedSeq(err); damaged {
 		if mended, failed := s.mendWith(ctx, seq, items); mended && failed == nil {
 			return s.appendTogether(ctx, items, preconditions)
 		}
@@ -121,7 +125,7 @@ func (s *Store) appendTogether(
 func (s *Store) appendEach(ctx context.Context, items []item) ([]Appended, error) {
 	appended, err := s.appendRequest(ctx, &request{items: items})
 	for i := range appended {
-		seq, damaged := damagedRecord(appended[i].Err)
+		seq, damaged := logdb.DamagedSeq(appended[i].Err)
 		if !damaged {
 			continue
 		}
@@ -229,4 +233,53 @@ func (s *Store) prove(ctx context.Context, appended []Appended, added *treeAppen
 		a.Receipt = &receipt
 	}
 	return nil
+}
+
+// item is a record that is ready to be written but for its log position and time, so that the
+// committer has little left to do.
+type item struct {
+	envelope  []byte
+	record    Record
+	indexKeys indexkey.Set
+	known     index.Lookup // finds the record if it is held
+	parsed    protocol.Record
+	relation  *relation // of assertions, revocations and edits; nil for others
+}
+
+// item prepares a verified record, in the caller's goroutine: all callers wait for the committer.
+func (s *Store) item(of protocol.Record, p Provenance) (i item, err error) {
+	record := Record{Kind: of.Kind(), RecordHash: of.RecordHash(), Raw: of.Raw(), Provenance: p}
+	if statement, ok := of.(protocol.Statement); ok {
+		record.ClaimedAt = statement.IssuedAt()
+	}
+	switch r := of.(type) {
+	case *protocol.Claim:
+		record.IDHash, record.ClaimedAt = r.SigHash(), r.Time()
+		i.indexKeys = s.indexKeys.OfClaim(r)
+	case *protocol.Assertion:
+		record.IDHash, record.ClaimedAt = r.IDHash(), r.Payload.Time
+		i.relation, i.indexKeys, err = s.ofAssertion(r)
+	case *protocol.ContentCode:
+		record.ClaimedAt, i.indexKeys = r.Time, s.indexKeys.OfCode(&r.ContentCodePayload)
+	case *protocol.Revocation:
+		record.IDHash, record.ClaimedAt = r.IDHash(), r.Time
+		i.relation, i.indexKeys, err = s.ofRevocation(r)
+	case *protocol.MetadataEdit:
+		i.relation, i.indexKeys, err = s.ofEdit(r)
+	case *protocol.Issuer:
+		i.indexKeys = s.indexKeys.OfIssuer(r.ID, r.Sequence)
+	case *protocol.Observation:
+		i.indexKeys = s.indexKeys.OfObservation(r)
+	}
+	if err != nil {
+		return item{}, err
+	}
+	i.parsed, i.record, i.known = of, record, index.Lookup{By: index.ByRecordHash, Hash: record.RecordHash}
+	if envelope.HasID(record.Kind) {
+		i.known = index.Lookup{By: index.ByIDHash, Kind: record.Kind, Hash: record.IDHash}
+	}
+	if i.envelope, err = envelope.Encode(record, of); err != nil {
+		return i, fmt.Errorf("%w: %w", ErrInvalid, err)
+	}
+	return i, nil
 }

@@ -8,6 +8,8 @@ import (
 	"slices"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/indexkey"
+	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
 )
 
@@ -55,20 +57,6 @@ func (q ArtifactQuery) withDefaults(s *Store) (ArtifactQuery, error) {
 	return q, nil
 }
 
-// attribute returns the bits, within the mask, that the attributes of the selected assertions have.
-func (q *ArtifactQuery) attribute(h indexKeyHasher) (attribute, mask uint64) {
-	if q.Home != "" {
-		attribute, mask = h.indexKey(byDomain, q.Home)&domainAttribute, domainAttribute
-	}
-	if q.Issuer != "" {
-		attribute, mask = attribute|h.indexKey(byIssuer, q.Issuer)&issuerAttribute, mask|issuerAttribute
-	}
-	if q.Type != "" {
-		attribute, mask = attribute|attributeOfType(string(q.Type)), mask|kindAttribute
-	}
-	return attribute, mask
-}
-
 // VisitArtifact passes the assertions about an artifact to visit: first the active ones, by the
 // time in their homes' logs, newest first, and then the inactive ones, likewise. truncated means
 // that there are more than the query's bounds allow. Nothing is copied: a state is good until visit
@@ -85,7 +73,7 @@ func (s *Store) VisitArtifact(
 		return false, err
 	}
 	defer r.end(&err)
-	return r.visitArtifact(ctx, &artifact, s.indexKeys.hashed(byArtifact, &artifact, nil), &q, visit)
+	return r.visitArtifact(ctx, &artifact, s.indexKeys.Artifact(&artifact), &q, visit)
 }
 
 // VisitArtifacts is VisitArtifact for up to MaxArtifacts artifacts, in one view of the files. For
@@ -107,7 +95,7 @@ func (s *Store) VisitArtifacts(
 	}
 	order := make([]wanted, len(artifacts))
 	for i := range artifacts {
-		order[i] = wanted{s.indexKeys.hashed(byArtifact, &artifacts[i], nil), i}
+		order[i] = wanted{s.indexKeys.Artifact(&artifacts[i]), i}
 	}
 	slices.SortFunc(order, func(a, b wanted) int {
 		return cmp.Or(cmp.Compare(a.indexKey, b.indexKey), cmp.Compare(a.position, b.position))
@@ -138,10 +126,10 @@ func (r *reader) visitArtifact(
 		if err := ctx.Err(); err != nil {
 			return false, err
 		}
-		held, err := r.load(e.at.seq())
-		if _, damaged := damagedRecord(err); damaged && q.Damaged != nil {
-			_ = r.store.db.noted(err)
-			q.Damaged(e.at.seq())
+		held, err := r.load(e.At.Seq())
+		if _, damaged := logdb.DamagedSeq(err); damaged && q.Damaged != nil {
+			_ = r.store.db.Noted(err)
+			q.Damaged(e.At.Seq())
 			continue
 		}
 		if err != nil {
@@ -168,20 +156,19 @@ const MaxOfHome = 1_000
 // active and inactive, up to most. It reads the index only, and the newest 100,000 assertions of
 // all homes: a bound on those of one home holds as long as the homes together have no more.
 func (s *Store) CountArtifact(ctx context.Context, artifact [32]byte, home string, most int) (n int, err error) {
-	q := ArtifactQuery{Home: home}
-	attribute, mask := q.attribute(s.indexKeys)
+	attribute, mask := s.indexKeys.AssertionMask(home, "", "")
 	r, err := s.read(ctx)
 	if err != nil {
 		return 0, err
 	}
 	defer r.end(&err)
-	r.indexKeys.start(key{indexKey: s.indexKeys.hashed(byArtifact, &artifact, nil)}, false)
+	r.indexKeys.Start(indexkey.Key{IndexKey: s.indexKeys.Artifact(&artifact)}, false)
 	for range maxPreconditionScan {
-		e, found := r.indexKeys.next()
+		e, found := r.indexKeys.Next()
 		if !found || n >= most {
 			break
 		}
-		if e.attribute&mask == attribute {
+		if e.Attribute&mask == attribute {
 			n++
 		}
 	}
@@ -192,27 +179,27 @@ func (s *Store) CountArtifact(ctx context.Context, artifact [32]byte, home strin
 // read, so that one cursor of the index serves the amendments too. Errors wrap ErrCursor.
 func (r *reader) collect(indexKey uint64, q *ArtifactQuery) (truncated bool, err error) {
 	r.found = r.found[:0]
-	from, most := key{indexKey: indexKey}, q.Scan
+	from, most := indexkey.Key{IndexKey: indexKey}, q.Scan
 	if q.Cursor != "" {
-		if from.at, err = r.store.openCursor(q.Cursor, digestOf(indexKey)); err != nil {
+		if from.At, err = r.store.openCursor(q.Cursor, digestOf(indexKey)); err != nil {
 			return false, err
 		}
 	}
-	attribute, mask := q.attribute(r.store.indexKeys)
-	r.indexKeys.start(from, q.Cursor != "")
+	attribute, mask := r.store.indexKeys.AssertionMask(q.Home, q.Issuer, q.Type)
+	r.indexKeys.Start(from, q.Cursor != "")
 	for active := 0; ; most-- {
-		e, found := r.indexKeys.next()
+		e, found := r.indexKeys.Next()
 		switch {
 		case !found:
 			return r.share(q), nil
 		case most == 0 || q.Cursor != "" && len(r.found) == q.Limit:
 			r.share(q)
 			return true, nil
-		case e.attribute&mask != attribute || r.moved(active, &e):
+		case e.Attribute&mask != attribute || r.moved(active, &e):
 			continue
 		}
 		r.found = append(r.found, e)
-		if !e.at.isInactive() {
+		if !e.At.IsInactive() {
 			active = len(r.found)
 		}
 	}
@@ -220,18 +207,18 @@ func (r *reader) collect(indexKey uint64, q *ArtifactQuery) (truncated bool, err
 
 // moved reports whether an inactive assertion's entry was found among the active ones, before it
 // moved: memory is read some entries at a time.
-func (r *reader) moved(active int, e *indexEntry) bool {
-	if !e.at.isInactive() {
+func (r *reader) moved(active int, e *indexkey.Entry) bool {
+	if !e.At.IsInactive() {
 		return false
 	}
-	_, before := slices.BinarySearchFunc(r.found[:active], e.at.activeKey(),
-		func(f indexEntry, at sortKey) int { return f.at.compare(at) })
+	_, before := slices.BinarySearchFunc(r.found[:active], e.At.ActiveKey(),
+		func(f indexkey.Entry, at indexkey.Sort) int { return f.At.Compare(at) })
 	return before
 }
 
 // ranked is an entry, with how many of the same issuer or home come before it.
 type ranked struct {
-	indexEntry
+	indexkey.Entry
 	rank int
 }
 
@@ -244,35 +231,43 @@ func (r *reader) share(q *ArtifactQuery) (truncated bool) {
 	}
 	order := make([]ranked, len(r.found))
 	for i, e := range r.found {
-		order[i].indexEntry = e
+		order[i].Entry = e
 	}
-	r.rank(order, func(e *indexEntry) uint64 { return e.attribute&(domainAttribute|issuerAttribute) | e.at.high>>63 })
-	r.rank(order, func(e *indexEntry) uint64 { return e.attribute & domainAttribute })
+	r.rank(order, func(e *indexkey.Entry) uint64 { return e.Issuer() | standing(e.At) })
+	r.rank(order, func(e *indexkey.Entry) uint64 { return e.Home() })
 	r.found = r.found[:0]
 	for i := range order {
 		if len(r.found) == q.Limit {
 			break
 		}
 		if order[i].rank < q.PerHome {
-			r.found = append(r.found, order[i].indexEntry)
+			r.found = append(r.found, order[i].Entry)
 		}
 	}
-	slices.SortFunc(r.found, func(a, b indexEntry) int { return a.at.compare(b.at) })
+	slices.SortFunc(r.found, func(a, b indexkey.Entry) int { return a.At.Compare(b.At) })
 	return len(r.found) < len(order)
 }
 
 // rank counts entries by what of returns, and orders them by that count: all active ones before all
 // inactive ones, then the first of each before the second of any.
-func (r *reader) rank(order []ranked, of func(*indexEntry) uint64) {
+func (r *reader) rank(order []ranked, of func(*indexkey.Entry) uint64) {
 	clear(r.shares)
 	for i := range order {
-		whose := of(&order[i].indexEntry)
+		whose := of(&order[i].Entry)
 		order[i].rank = r.shares[whose]
 		r.shares[whose]++
 	}
 	slices.SortStableFunc(order, func(a, b ranked) int {
-		return cmp.Or(cmp.Compare(a.at.high>>63, b.at.high>>63), cmp.Compare(a.rank, b.rank), a.at.compare(b.at))
+		return cmp.Or(cmp.Compare(standing(a.At), standing(b.At)), cmp.Compare(a.rank, b.rank), a.At.Compare(b.At))
 	})
+}
+
+// standing is 0 for an active assertion's entry, and 1 for an inactive one's.
+func standing(at indexkey.Sort) uint64 {
+	if at.IsInactive() {
+		return 1
+	}
+	return 0
 }
 
 // digestOf identifies an artifact, for its cursors.
@@ -309,9 +304,9 @@ func (s *Store) SurveyArtifact(
 	if scan < 0 || len(shown) > MaxLimit {
 		return survey, fmt.Errorf("%w: a survey of %d keys, %d of them shown", ErrInvalid, scan, len(shown))
 	}
-	from := key{indexKey: s.indexKeys.hashed(byArtifact, &artifact, nil)}
+	from := indexkey.Key{IndexKey: s.indexKeys.Artifact(&artifact)}
 	if cursor != "" {
-		if from.at, err = s.openCursor(cursor, digestOf(from.indexKey)); err != nil {
+		if from.At, err = s.openCursor(cursor, digestOf(from.IndexKey)); err != nil {
 			return survey, err
 		}
 	}
@@ -324,31 +319,31 @@ func (s *Store) SurveyArtifact(
 		return survey, err
 	}
 	defer r.end(&err)
-	survey.Active = r.active(from.indexKey, scan)
-	r.indexKeys.start(from, cursor != "")
-	for last := from.at; ; {
-		e, found := r.indexKeys.next()
+	survey.Active = r.active(from.IndexKey, scan)
+	r.indexKeys.Start(from, cursor != "")
+	for last := from.At; ; {
+		e, found := r.indexKeys.Next()
 		if !found {
 			return survey, nil
 		}
-		if _, was := seen[e.at.seq()]; !was {
-			survey.Cursor = s.makeCursor(last, digestOf(from.indexKey))
+		if _, was := seen[e.At.Seq()]; !was {
+			survey.Cursor = s.indexKeys.Cursor(last, digestOf(from.IndexKey))
 			return survey, nil
 		}
-		last = e.at
+		last = e.At
 	}
 }
 
 // active sums up the active assertions of an artifact.
 func (r *reader) active(indexKey uint64, scan int) map[protocol.AssertionType]DistinctIssuers {
-	seen := make(map[protocol.AssertionType]DistinctIssuers, len(typeNumbers))
-	r.indexKeys.start(key{indexKey: indexKey}, false)
+	seen := make(map[protocol.AssertionType]DistinctIssuers)
+	r.indexKeys.Start(indexkey.Key{IndexKey: indexKey}, false)
 	for range scan {
-		e, found := r.indexKeys.next()
-		if !found || e.at.isInactive() {
+		e, found := r.indexKeys.Next()
+		if !found || e.At.IsInactive() {
 			break
 		}
-		typ, issuer := typeIn(e.attribute), e.attribute&(domainAttribute|issuerAttribute)|1
+		typ, issuer := e.Type(), e.Issuer()|1
 		issuers := seen[typ]
 		issuers.More = issuers.More || issuers.One != 0 && issuers.One != issuer
 		issuers.One = issuer

@@ -6,6 +6,9 @@ import (
 	"time"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/envelope"
+	"mirnode/store/internal/index"
+	"mirnode/store/internal/indexkey"
 )
 
 // AssertionState is an assertion with what became of it: what the issuer signed, and its
@@ -50,7 +53,7 @@ type RevocationState struct {
 // keep returns a copy that is good for longer than the transaction.
 func (a *AssertionState) keep() AssertionState {
 	kept := *a
-	kept.Record = a.Record.keep()
+	kept.Record = keep(&a.Record)
 	for _, text := range []*[]byte{&kept.KeyFingerprint, &kept.Issuer, &kept.Type, &kept.Timestamp, &kept.Metadata} {
 		*text = bytes.Clone(*text)
 	}
@@ -86,13 +89,8 @@ func (s *Store) Assertion(ctx context.Context, id [32]byte) (state AssertionStat
 	return state, ErrNotFound
 }
 
-// maxAmendments and maxEdits bound what is read of the revocations and successors, and of the
-// edits, of one assertion. All of them are its own issuer's. A home accepts one revocation, so
-// there are more only if a home breaks the rules for its own issuers.
-const (
-	maxAmendments = 32
-	maxEdits      = 32
-)
+// maxEdits bounds what is read of the edits of one assertion.
+const maxEdits = 32
 
 // load reads the assertion with this sequence, and its amendments, into the reader's state. False:
 // the record is no assertion.
@@ -101,37 +99,28 @@ func (r *reader) load(seq uint64) (held bool, err error) {
 		return false, err
 	}
 	record := &r.record
-	if record.erased || record.Kind != protocol.KindAssertion {
+	if record.Erased || record.Kind != protocol.KindAssertion {
 		return false, nil
 	}
-	if err := r.facts.read(record); err != nil {
-		return false, r.store.db.corrupt(seq, err)
+	if err := r.facts.Read(record); err != nil {
+		return false, r.store.db.Corrupt(seq, err)
 	}
 	if err := r.store.complete(record, r.db); err != nil {
 		return false, err
 	}
 	r.state = AssertionState{
-		Record: record.Record, HomeIngestedAt: record.homeIngestedAt(), Artifact: r.facts.artifact,
+		Record: record.Record, HomeIngestedAt: record.HomeIngestedAt(), Artifact: r.facts.Artifact,
 		KeyFingerprint: fingerprintIn(record.Raw),
-		Issuer:         r.facts.issuer, Type: r.facts.typ, Timestamp: r.facts.timestamp, Metadata: r.facts.metadata,
-		HasTexts: record.texts,
+		Issuer:         r.facts.Issuer, Type: r.facts.Type, Timestamp: r.facts.Timestamp, Metadata: r.facts.Metadata,
+		HasTexts: record.HasTexts,
 	}
-	if !record.amended {
+	if !record.Amended {
 		return true, nil
 	}
 	if err := r.amendments(); err != nil {
 		return false, err
 	}
 	return true, r.edits()
-}
-
-// homeIngestedAt returns when the record's home took it in. Only an entry in the home's log makes a
-// record of these kinds held, so that its first log position is there.
-func (r *logRecord) homeIngestedAt() time.Time {
-	if r.first.log == 0 {
-		return r.IngestedAt
-	}
-	return time.UnixMilli(r.first.ingested).UTC()
 }
 
 // fingerprintIn returns the key fingerprint of an assertion's document, which is its first member.
@@ -145,46 +134,46 @@ func fingerprintIn(raw []byte) []byte {
 
 // amendments finds the revocation and the successor of the assertion that is loaded.
 func (r *reader) amendments() error {
-	var revoked, succeeded logOrder
-	r.indexKeys.start(key{indexKey: r.store.indexKeys.amendedBy(&r.record.IDHash, r.facts.issuer)}, false)
-	for range maxAmendments {
-		e, found := r.indexKeys.next()
+	var revoked, succeeded envelope.Order
+	r.indexKeys.Start(indexkey.Key{IndexKey: r.store.indexKeys.AmendedBy(&r.record.IDHash, r.facts.Issuer)}, false)
+	for range index.MaxAmendments {
+		e, found := r.indexKeys.Next()
 		if !found {
 			break
 		}
-		if err := r.at(e.at.seq(), &r.other); err != nil {
+		if err := r.at(e.At.Seq(), &r.other); err != nil {
 			return err
 		}
 		other := &r.other
-		if other.erased {
+		if other.Erased {
 			continue
 		}
 		switch other.Kind {
 		case protocol.KindRevocation:
-			var f amendmentFacts
-			if err := f.read(other); err != nil {
-				return r.store.db.corrupt(other.Seq, err)
+			var f envelope.AmendmentFacts
+			if err := f.Read(other); err != nil {
+				return r.store.db.Corrupt(other.Seq, err)
 			}
-			if f.target != r.record.IDHash || !bytes.Equal(f.issuer, r.facts.issuer) ||
-				r.state.Revocation != nil && !other.logOrder().before(revoked) {
+			if f.Target != r.record.IDHash || !bytes.Equal(f.Issuer, r.facts.Issuer) ||
+				r.state.Revocation != nil && !other.Order().Before(revoked) {
 				continue
 			}
-			revoked = other.logOrder()
+			revoked = other.Order()
 			r.revocation = RevocationState{
-				Raw: other.Raw, At: other.homeIngestedAt(), Action: actionNames[f.action], RecordHash: other.RecordHash,
+				Raw: other.Raw, At: other.HomeIngestedAt(), Action: f.Action(), RecordHash: other.RecordHash,
 			}
 			r.state.Revocation = &r.revocation
 		case protocol.KindAssertion:
-			var f assertionFacts
-			if err := f.read(other); err != nil {
-				return r.store.db.corrupt(other.Seq, err)
+			var f envelope.AssertionFacts
+			if err := f.Read(other); err != nil {
+				return r.store.db.Corrupt(other.Seq, err)
 			}
-			if !f.successor || f.supersedes != r.record.IDHash || !bytes.Equal(f.issuer, r.facts.issuer) ||
-				f.artifact != r.facts.artifact ||
-				r.state.SupersededBy != nil && !other.logOrder().before(succeeded) {
+			if !f.Successor || f.Supersedes != r.record.IDHash || !bytes.Equal(f.Issuer, r.facts.Issuer) ||
+				f.Artifact != r.facts.Artifact ||
+				r.state.SupersededBy != nil && !other.Order().Before(succeeded) {
 				continue
 			}
-			succeeded = other.logOrder()
+			succeeded = other.Order()
 			r.successor = other.IDHash
 			r.state.SupersededBy = &r.successor
 		}
@@ -195,31 +184,31 @@ func (r *reader) amendments() error {
 // edits finds the metadata in force: those of the edit with the highest sequence number. Of several
 // with that number the first in the home's log counts.
 func (r *reader) edits() error {
-	var best indexEntry
-	var first logOrder
-	r.indexKeys.start(key{indexKey: r.store.indexKeys.editedBy(&r.record.IDHash, r.facts.issuer)}, false)
+	var best indexkey.Entry
+	var first envelope.Order
+	r.indexKeys.Start(indexkey.Key{IndexKey: r.store.indexKeys.EditedBy(&r.record.IDHash, r.facts.Issuer)}, false)
 	for range maxEdits {
-		e, found := r.indexKeys.next()
-		if !found || r.state.MetadataSequence != 0 && !e.at.sameTime(best.at) {
+		e, found := r.indexKeys.Next()
+		if !found || r.state.MetadataSequence != 0 && !e.At.SameTime(best.At) {
 			break
 		}
-		if err := r.at(e.at.seq(), &r.other); err != nil {
+		if err := r.at(e.At.Seq(), &r.other); err != nil {
 			return err
 		}
 		other := &r.other
-		if other.erased || other.Kind != protocol.KindMetadata {
+		if other.Erased || other.Kind != protocol.KindMetadata {
 			continue
 		}
-		var f amendmentFacts
-		if err := f.read(other); err != nil {
-			return r.store.db.corrupt(other.Seq, err)
+		var f envelope.AmendmentFacts
+		if err := f.Read(other); err != nil {
+			return r.store.db.Corrupt(other.Seq, err)
 		}
-		if f.target != r.record.IDHash || !bytes.Equal(f.issuer, r.facts.issuer) ||
-			r.state.MetadataSequence != 0 && !other.logOrder().before(first) {
+		if f.Target != r.record.IDHash || !bytes.Equal(f.Issuer, r.facts.Issuer) ||
+			r.state.MetadataSequence != 0 && !other.Order().Before(first) {
 			continue
 		}
-		best, first = e, other.logOrder()
-		r.state.Metadata, r.state.MetadataSequence, r.state.MetadataRecord = f.metadata, f.sequence, other.RecordHash
+		best, first = e, other.Order()
+		r.state.Metadata, r.state.MetadataSequence, r.state.MetadataRecord = f.Metadata, f.Sequence, other.RecordHash
 	}
 	return nil
 }

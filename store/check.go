@@ -5,6 +5,9 @@ import (
 	"fmt"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/dbfile"
+	"mirnode/store/internal/envelope"
+	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
 	"mirnode/translog"
 )
@@ -22,8 +25,8 @@ func (s *Store) Check(ctx context.Context) error {
 				return fmt.Errorf("the log %s: %w", logs[i].Origin, err)
 			}
 		}
-		return s.db.readRecords(tx, 1, s.counts.lastSeq.Load(), func(r *logRecord) error {
-			if r.damaged || !r.erased && !s.isLogged(tx, r) {
+		return s.db.EachRecord(tx, 1, s.counts.lastSeq.Load(), func(r *envelope.Decoded) error {
+			if r.Damaged || !r.Erased && !s.isLogged(tx, r) {
 				return fmt.Errorf("record %d is damaged", r.Seq)
 			}
 			return ctx.Err()
@@ -34,7 +37,7 @@ func (s *Store) Check(ctx context.Context) error {
 func (s *Store) checkRoot(ctx context.Context, tx kv.Tx, signed *translog.Checkpoint, origin string) error {
 	log, _ := s.logs.find(origin)
 	var tree translog.Frontier
-	err := readEntries(tx.Bucket(entriesBucket).Bucket(log.key()), 0, signed.Size, func(e protocol.Entry) error {
+	err := logdb.ReadEntries(log.entries(tx), 0, signed.Size, func(e protocol.Entry) error {
 		tree.Append(translog.LeafHash(e.Canonical()))
 		return ctx.Err()
 	})
@@ -44,10 +47,10 @@ func (s *Store) checkRoot(ctx context.Context, tx kv.Tx, signed *translog.Checkp
 	return err
 }
 
-func (s *Store) isLogged(tx kv.Tx, r *logRecord) bool {
+func (s *Store) isLogged(tx kv.Tx, r *envelope.Decoded) bool {
 	entry := protocol.Entry{Record: r.RecordHash} // of a node without a log
-	if log := s.logs.numbered(r.first.log); log != nil {
-		entry, _ = decodeEntry(tx.Bucket(entriesBucket).Bucket(log.key()).Get(beBytes(r.first.index)))
+	if log := s.logs.numbered(r.First.Log); log != nil {
+		entry, _ = logdb.DecodeEntry(log.entries(tx).Get(dbfile.Number(r.First.Index)))
 	}
 	parsed, err := protocol.ParseRecord(r.Kind, r.Raw)
 	return err == nil && parsed.RecordHash() == entry.Record

@@ -5,19 +5,16 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
-	"encoding/json"
 	"slices"
 	"sync"
-	"time"
 
 	"mirnode/iscc"
 	"mirnode/protocol"
+	"mirnode/store/internal/dbfile"
+	"mirnode/store/internal/indexkey"
+	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
 )
-
-// codesBucket: sequence of a content code's record → number of the log that brought it (4 bytes), 4 bytes of its
-// issuer's index key, medium (1), bits (32). It is what the index in memory is read from.
-var codesBucket = []byte("codes")
 
 const codeBytes = 4 + 4 + 1 + iscc.MaxBits/8
 
@@ -34,21 +31,16 @@ type indexedCode struct {
 	home, issuer uint32
 }
 
-func (h indexKeyHasher) ofCode(p *protocol.ContentCodePayload) recordIndexKeys {
-	return recordIndexKeys{indexKeys: [3]uint64{h.hashed(byCoded, &p.Artifact, []byte(p.IssuerID))}, count: 1,
-		at: p.Time}
-}
-
 func (t *transaction) putCode(c *protocol.ContentCode, log uint32) error {
 	value := binary.BigEndian.AppendUint32(make([]byte, 0, codeBytes), log)
-	value = binary.BigEndian.AppendUint32(value, uint32(t.store.indexKeys.indexKey(byIssuer, c.IssuerID)))
+	value = binary.BigEndian.AppendUint32(value, uint32(t.store.indexKeys.Issuer(c.IssuerID)))
 	value = append(value, byte(c.Code.Medium))
 	for _, word := range c.Code.Body {
 		value = binary.BigEndian.AppendUint64(value, word)
 	}
-	bucket := t.tx.Bucket(codesBucket)
+	bucket := t.tx.Bucket(logdb.CodesBucket)
 	kv.Ascending(bucket)
-	return bucket.Put(beBytes(t.seq), value)
+	return bucket.Put(dbfile.Number(t.seq), value)
 }
 
 func (s *Store) catchUpCodes(ctx context.Context) error {
@@ -62,10 +54,10 @@ func (s *Store) catchUpCodes(ctx context.Context) error {
 	x.Lock()
 	defer x.Unlock()
 	return s.view(ctx, func(tx kv.Tx) error {
-		cursor := tx.Bucket(codesBucket).Cursor()
-		for k, v := cursor.Seek(beBytes(x.upTo + 1)); len(k) == 8 && beUint64(k) <= last; k, v = cursor.Next() {
+		cursor := tx.Bucket(logdb.CodesBucket).Cursor()
+		for k, v := cursor.Seek(dbfile.Number(x.upTo + 1)); len(k) == 8 && beUint64(k) <= last; k, v = cursor.Next() {
 			if len(v) != codeBytes {
-				return &CorruptError{File: s.db.path, Reason: "what it holds of a content code is invalid"}
+				return &CorruptError{File: s.db.Path, Reason: "what it holds of a content code is invalid"}
 			}
 			code := iscc.Code{Medium: iscc.Medium(v[8]), Bits: iscc.MaxBits}
 			for i := range code.Body {
@@ -122,7 +114,7 @@ func (s *Store) SimilarCodes(
 		c, err := s.codeAt(r, near.seq)
 		if c != nil && s.latestCode(r, &c.ContentCodePayload) == near.seq && code.Similar(c.Code) {
 			similar = append(similar, c)
-		} else if err != nil && s.db.passOver(err) != nil {
+		} else if err != nil && s.db.PassOver(err) != nil {
 			return nil, false, err
 		}
 	}
@@ -151,43 +143,16 @@ func (s *Store) ContentCode(
 
 // latestCode returns the sequence of the latest code with the same artifact and issuer, or 0.
 func (s *Store) latestCode(r *reader, p *protocol.ContentCodePayload) uint64 {
-	r.indexKeys.start(key{indexKey: s.indexKeys.ofCode(p).indexKeys[0]}, false)
-	if e, found := r.indexKeys.next(); found {
-		return e.at.seq()
+	r.indexKeys.Start(indexkey.Key{IndexKey: s.indexKeys.OfCode(p).IndexKeys[0]}, false)
+	if e, found := r.indexKeys.Next(); found {
+		return e.At.Seq()
 	}
 	return 0
 }
 
 func (s *Store) codeAt(r *reader, seq uint64) (*protocol.ContentCode, error) {
-	if err := r.at(seq, &r.record); err != nil || r.record.erased || r.record.Kind != protocol.KindContentCode {
+	if err := r.at(seq, &r.record); err != nil || r.record.Erased || r.record.Kind != protocol.KindContentCode {
 		return nil, err
 	}
 	return protocol.ParseContentCode(bytes.Clone(r.record.Raw))
-}
-
-// addCodes is the step to version 4 of log.db. Earlier versions skipped the content codes in mirrors: their bodies
-// count as missing now, and so are fetched.
-func addCodes(tx kv.Tx) error {
-	if _, err := tx.CreateBucket(codesBucket); err != nil {
-		return err
-	}
-	logs, t := tx.Bucket(logsBucket), transaction{tx: tx}
-	for number := uint32(1); ; number++ {
-		log := binary.BigEndian.AppendUint32(nil, number)
-		var h header
-		if json.Unmarshal(logs.Get(log), &h) != nil {
-			return nil //nolint:nilerr // there is no further log, or damage that the start reports
-		}
-		err := kv.Each(tx.Bucket(entriesBucket).Bucket(log), func(index, value []byte) error {
-			if e, _ := decodeEntry(value); e.Kind != protocol.KindContentCode || beUint64(index) >= h.Processed {
-				return nil
-			}
-			h.Missing++
-			return t.putMissing(missingKey(log, index), 0, time.UnixMilli(1))
-		})
-		value, _ := json.Marshal(h) // numbers and texts
-		if err = cmp.Or(err, logs.Put(log, value)); err != nil {
-			return err
-		}
-	}
 }

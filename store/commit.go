@@ -5,6 +5,10 @@ import (
 	"slices"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/dbfile"
+	"mirnode/store/internal/envelope"
+	"mirnode/store/internal/index"
+	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
 	"mirnode/translog"
 )
@@ -73,8 +77,8 @@ func (s *Store) write(b *batch) error {
 			return err
 		}
 	}
-	err := s.db.update(func(tx kv.Tx) error {
-		t.tx, t.records = tx, tx.Bucket(recordsBucket)
+	err := s.db.Write(func(tx kv.Tx) error {
+		t.tx, t.records = tx, tx.Bucket(logdb.RecordsBucket)
 		if shared {
 			if err := t.beginShared(b); err != nil {
 				return err
@@ -89,14 +93,14 @@ func (s *Store) write(b *batch) error {
 		}
 		return t.finish()
 	})
-	if errors.Is(err, errNothingToDo) {
+	if errors.Is(err, dbfile.ErrNothingToDo) {
 		return nil
 	}
-	if _, damaged := damagedRecord(err); damaged || errors.Is(err, kv.ErrUnavailable) {
+	if _, damaged := logdb.DamagedSeq(err); damaged || errors.Is(err, kv.ErrUnavailable) {
 		return err
 	}
 	if err != nil {
-		if s.db.healthy() == nil { // a damaged file is not probed
+		if s.db.Healthy() == nil { // a damaged file is not probed
 			s.fault.set(faultWrite, err, s.logger)
 		}
 		return s.writable()
@@ -122,7 +126,7 @@ func (t *transaction) begin(requests []*request) error {
 	s, now := t.store, t.store.indexed()
 	t.seq, t.ingested = s.lastSeq, max(s.options.Now().UnixMilli(), s.lastIngested.Load())
 	t.fresh = [2]map[[32]byte]uint64{make(map[[32]byte]uint64), make(map[[32]byte]uint64)}
-	t.index, t.memtables = now.file, now.memtables()
+	t.index, t.memtables = now.File, now.Memtables()
 	return t.lookUp(requests)
 }
 
@@ -156,7 +160,7 @@ func (t *transaction) refusal(items []item) error {
 			return err
 		}
 		if found {
-			err = held.erasure()
+			err = held.Erasure()
 		} else if erased, yes := t.tombstone(&items[i].record.RecordHash); yes {
 			err = erased
 		} else if erased := t.erasedEvent(items[i].parsed); erased != nil {
@@ -193,8 +197,8 @@ func (t *transaction) appendNew(i *item, a *Appended) error {
 		a.Err = erased
 		return nil
 	}
-	if seq, lost := t.store.db.damage.lostAs(i.record.RecordHash); lost {
-		a.Err = t.store.db.corrupt(seq, errLost)
+	if seq, lost := t.store.db.Damage.LostAs(i.record.RecordHash); lost {
+		a.Err = t.store.db.Corrupt(seq, logdb.ErrLost)
 		return nil
 	}
 	p, err := t.appendEntry(i.record.Kind, i.record.RecordHash)
@@ -204,9 +208,9 @@ func (t *transaction) appendNew(i *item, a *Appended) error {
 	if err := t.put(i, p); err != nil {
 		return err
 	}
-	a.Record, a.Index = i.record, p.index
+	a.Record, a.Index = i.record, p.Index
 	a.Record.Seq, a.Record.IngestedAt = t.seq, t.time()
-	if a.Record.Own = p.log != 0; a.Record.Own {
+	if a.Record.Own = p.Log != 0; a.Record.Own {
 		a.Record.Positions = []LogPosition{t.store.logs.exportedPosition(p)}
 	}
 	return nil
@@ -214,9 +218,9 @@ func (t *transaction) appendNew(i *item, a *Appended) error {
 
 // appendHeld answers for a record that is held. If the local log lacks it, it gets an entry there,
 // unless the record is another claim with the same ID.
-func (t *transaction) appendHeld(i *item, held *logRecord, a *Appended) error {
-	if held.erased {
-		a.Record, a.Err = held.Record, held.erasure()
+func (t *transaction) appendHeld(i *item, held *envelope.Decoded, a *Appended) error {
+	if held.Erased {
+		a.Record, a.Err = held.Record, held.Erasure()
 		return nil
 	}
 	local := t.store.logs.localNumber()
@@ -230,59 +234,59 @@ func (t *transaction) appendHeld(i *item, held *logRecord, a *Appended) error {
 			return err
 		}
 	}
-	a.Index = p.index
-	a.Err = t.store.db.noted(t.store.complete(held, t.tx))
+	a.Index = p.Index
+	a.Err = t.store.db.Noted(t.store.complete(held, t.tx))
 	a.Record = held.Record
 	return nil
 }
 
 // appendEntry appends an entry to the local log, if there is one, and returns its position.
-func (t *transaction) appendEntry(kind protocol.Kind, record [32]byte) (logPosition, error) {
+func (t *transaction) appendEntry(kind protocol.Kind, record [32]byte) (envelope.Position, error) {
 	local := t.store.logs.local.Load()
 	if local == nil {
-		return logPosition{}, nil
+		return envelope.Position{}, nil
 	}
 	if t.local == nil {
 		t.local = t.change(local)
 	}
-	p := logPosition{log: local.number, index: t.local.state.size + uint64(len(t.leaves)), ingested: t.ingested}
+	p := envelope.Position{Log: local.number, Index: t.local.state.size + uint64(len(t.leaves)), Ingested: t.ingested}
 	entry := protocol.Entry{IngestedAt: t.time(), Kind: kind, Record: record}
 	var buffer [protocol.MaxEntryBytes]byte
 	t.leaves = append(t.leaves, translog.LeafHash(entry.AppendCanonical(buffer[:0])))
-	if t.local.state.Processed == p.index {
+	if t.local.state.Processed == p.Index {
 		t.local.state.Processed++
 	}
 	t.changed = true
-	return p, kv.Insert(t.local.entries(t), t.numberKey(p.index), encodeEntry(entry))
+	return p, kv.Insert(t.local.entries(t), t.numberKey(p.Index), logdb.EncodeEntry(entry))
 }
 
 // put writes a record that is not held, with its first log position.
-func (t *transaction) put(i *item, p logPosition) error {
+func (t *transaction) put(i *item, p envelope.Position) error {
 	t.seq++
-	setIngested(i.envelope, t.ingested)
+	envelope.SetIngested(i.envelope, t.ingested)
 	first := t.firstOf(&i.record.RecordHash, p)
-	setPosition(i.envelope, first)
+	envelope.SetPosition(i.envelope, first)
 	if i.relation != nil {
 		t.completeItem(i, first)
 	}
-	seal(t.seq, i.envelope)
+	envelope.Seal(t.seq, i.envelope)
 	if err := kv.Insert(t.records, t.numberKey(t.seq), i.envelope); err != nil {
 		return err
 	}
 	i.record.Seq = t.seq
-	n := i.record.names()
-	t.fresh[byRecordHash][n.record] = t.seq
-	if n.hasID {
-		t.fresh[byIDHash][n.idHash] = t.seq
+	n := index.NamesOf(&i.record)
+	t.fresh[index.ByRecordHash][n.Record] = t.seq
+	if n.HasID {
+		t.fresh[index.ByIDHash][n.IDHash] = t.seq
 	}
-	if !n.claim {
+	if !n.Claim {
 		t.statements++
 		if err := t.takeEffect(i, first); err != nil {
 			return err
 		}
 	}
 	claim, _ := i.parsed.(*protocol.Claim)
-	t.effects = append(t.effects, effect{names: n, indexKeys: i.indexKeys, appended: claim, logged: first.ingested})
+	t.effects = append(t.effects, effect{Names: n, indexKeys: i.indexKeys, appended: claim, logged: first.Ingested})
 	t.changed = true
 	return t.release(&i.record.RecordHash, i.record.Kind, t.seq, first)
 }
@@ -291,7 +295,7 @@ func (t *transaction) put(i *item, p logPosition) error {
 // that changed nothing is not committed.
 func (t *transaction) finish() error {
 	if !t.changed {
-		return errNothingToDo
+		return dbfile.ErrNothingToDo
 	}
 	if err := t.signTree(); err != nil {
 		return err
@@ -301,14 +305,14 @@ func (t *transaction) finish() error {
 			return err
 		}
 	}
-	counts, meta := &t.store.counts, t.tx.Bucket(metaBucket)
+	counts, meta := &t.store.counts, t.tx.Bucket(dbfile.MetaBucket)
 	if t.erased > 0 {
-		if err := meta.Put(erasedKey, beBytes(counts.erased.Load()+t.erased)); err != nil {
+		if err := meta.Put(logdb.ErasedKey, dbfile.Number(counts.erased.Load()+t.erased)); err != nil {
 			return err
 		}
 	}
 	if t.statements > 0 {
-		return meta.Put(statementsKey, beBytes(counts.statements.Load()+t.statements))
+		return meta.Put(logdb.StatementsKey, dbfile.Number(counts.statements.Load()+t.statements))
 	}
 	return nil
 }
@@ -347,15 +351,15 @@ func (s *Store) apply(t *transaction) {
 		for i := range effects[:n] {
 			e := &effects[i]
 			if e.erase {
-				s.state.active.remove(e.seq, e.indexKeys.keys(e.seq))
+				s.state.Active.Remove(e.Seq, e.indexKeys.Keys(e.Seq))
 				continue
 			}
 			if e.end {
-				s.state.active.end(e.seq, &e.indexKeys)
+				s.state.Active.End(e.Seq, &e.indexKeys)
 				continue
 			}
-			s.state.active.add(&e.names, &e.indexKeys)
-			if e.claim {
+			s.state.Active.Add(&e.Names, &e.indexKeys)
+			if e.Claim {
 				claims++
 			}
 		}
@@ -365,7 +369,7 @@ func (s *Store) apply(t *transaction) {
 	s.logs.quarantined.Add(uint64(t.quarantined))
 	s.logs.tombstones.Add(uint64(t.tombstones))
 	s.counts.lastSeq.Store(t.seq)
-	s.kept.apply(t.effects, t.recount)
+	s.updateCounts(t)
 	s.counts.erased.Add(t.erased)
 	s.counts.statements.Add(t.statements)
 	s.counts.commits.Add(1)

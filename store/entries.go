@@ -3,12 +3,11 @@ package store
 import (
 	"bytes"
 	"context"
-	"encoding/binary"
+	"encoding/hex"
 	"fmt"
-	"slices"
-	"time"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/logtree"
 	"mirnode/store/kv"
 	"mirnode/translog"
 )
@@ -18,66 +17,6 @@ const MaxEntries = 4_096
 
 // noContext is for reads that neither wait nor can be cancelled.
 var noContext = context.Background()
-
-// tileKey returns the key of a tile. The tiles of the lowest level, which are most of them, come
-// last.
-func tileKey(level int, index uint64) []byte {
-	return binary.BigEndian.AppendUint64([]byte{0xff - byte(level)}, index)
-}
-
-// The value of an entry is its time, Unix milliseconds (8 bytes), kind (1 byte: as in envelopes; 0:
-// another one), record hash (32), and the name of a kind that has no number.
-const entryBytes = 8 + 1 + 32
-
-func encodeEntry(e protocol.Entry) []byte {
-	kind := slices.Index(recordKinds, e.Kind) + 1
-	b := make([]byte, 0, entryBytes)
-	b = binary.BigEndian.AppendUint64(b, uint64(e.IngestedAt.UnixMilli()))
-	b = append(append(b, byte(kind)), e.Record[:]...)
-	if kind == 0 {
-		b = append(b, e.Kind...)
-	}
-	return b
-}
-
-func decodeEntry(b []byte) (e protocol.Entry, ok bool) {
-	if len(b) < entryBytes || int(b[8]) > len(recordKinds) || (b[8] == 0) != (len(b) > entryBytes) {
-		return e, false
-	}
-	e = protocol.Entry{IngestedAt: time.UnixMilli(int64(beUint64(b))).UTC(), Record: [32]byte(b[9:entryBytes])}
-	if b[8] == 0 {
-		e.Kind = protocol.Kind(b[entryBytes:])
-	} else {
-		e.Kind = recordKinds[b[8]-1]
-	}
-	return e, true
-}
-
-// readEntries passes the entries from start to end, exclusive, to visit.
-func readEntries(bucket kv.Bucket, start, end uint64, visit func(protocol.Entry) error) error {
-	return eachEntry(bucket, start, end, func(index uint64, value []byte) error {
-		entry, ok := decodeEntry(value)
-		if !ok {
-			return fmt.Errorf("entry %d is damaged", index)
-		}
-		return visit(entry)
-	})
-}
-
-// eachEntry is readEntries for entries as they are in the file.
-func eachEntry(bucket kv.Bucket, start, end uint64, visit func(index uint64, value []byte) error) error {
-	cursor, next := bucket.Cursor(), start
-	for k, v := cursor.Seek(beBytes(start)); next < end; k, v = cursor.Next() {
-		if len(k) != 8 || beUint64(k) != next {
-			return fmt.Errorf("entry %d is missing", next)
-		}
-		if err := visit(next, v); err != nil {
-			return err
-		}
-		next++
-	}
-	return nil
-}
 
 // Entries returns the entries of a log from index start to end, exclusive: at most MaxEntries, and
 // none past the log's size. Errors: ErrNotFound for a log that is not held.
@@ -98,8 +37,8 @@ func (s *Store) Entries(ctx context.Context, origin string, start, end uint64) (
 
 // entries reads entries that the log has.
 func (s *Store) entries(log *originLog, start, end uint64) (entries []protocol.Entry, err error) {
-	err = s.readTree(log, func(t *tree) error {
-		entries, err = t.list(start, end)
+	err = s.readTree(log, func(t *logtree.Tree) error {
+		entries, err = t.Entries(start, end)
 		return err
 	})
 	return entries, err
@@ -153,12 +92,12 @@ func (t tiles) ReadTile(ctx context.Context, tile translog.Tile) (hashes []byte,
 	if whole.Width < translog.TileWidth { // it is in memory, and nearly all proofs need it
 		return bytes.Clone(state.partialTiles.Tile(tile.Level)[:tile.Width*translog.HashSize]), nil
 	}
-	err = t.store.readTree(t.log, func(tree *tree) error {
+	err = t.store.readTree(t.log, func(tree *logtree.Tree) error {
 		if t.unchecked {
-			hashes = tree.read(tile.Level, tile.Index)
+			hashes = tree.UncheckedTile(tile.Level, tile.Index)
 		}
 		if len(hashes) != translog.TileWidth*translog.HashSize {
-			hashes, err = tree.whole(tile.Level, tile.Index)
+			hashes, err = tree.Tile(tile.Level, tile.Index)
 		}
 		return err
 	})
@@ -168,19 +107,48 @@ func (t tiles) ReadTile(ctx context.Context, tile translog.Tile) (hashes []byte,
 	return hashes[:tile.Width*translog.HashSize], nil
 }
 
-// tilesIn reads the tiles of a log of that size within a transaction, as they are in the file.
-type tilesIn struct {
-	entries, tiles kv.Bucket
-	size           uint64
+// readTree lets read use a log's tree, and then writes what was mended.
+func (s *Store) readTree(log *originLog, read func(*logtree.Tree) error) error {
+	state := s.logs.snapshot(log)
+	var t *logtree.Tree
+	err := s.db.Read(func(tx kv.Tx) error {
+		trusted := logtree.Log{Number: log.number, Name: log.name, Size: state.size, Edge: &state.partialTiles}
+		t = logtree.New(tx, s.db.Path, trusted, s.logs.rebuilt)
+		if err := read(t); err != nil {
+			return &CorruptError{File: s.db.Path, Reason: fmt.Sprintf("the log %s: %v", log.name, err)}
+		}
+		return nil
+	})
+	if t != nil {
+		s.writeMended(log, t.Mended())
+	}
+	return err
 }
 
-func (t tilesIn) ReadTile(ctx context.Context, tile translog.Tile) ([]byte, error) {
-	if tile.Level == 0 && (tile.Index+1)*translog.TileWidth > t.size {
-		return entryTiles{t.entries}.ReadTile(ctx, tile)
+// writeMended has the committer write what was mended, and logs it. It does not wait: what cannot
+// be written now is found again.
+func (s *Store) writeMended(log *originLog, found []logtree.Mended) {
+	if len(found) == 0 {
+		return
 	}
-	hashes := t.tiles.Get(tileKey(tile.Level, tile.Index))
-	if len(hashes) < tile.Width*translog.HashSize {
-		return nil, fmt.Errorf("%s is missing", tile.Path())
+	r := &request{ctx: noContext, answer: make(chan answer, 1), mirror: true, weight: 1}
+	r.work = func(t *transaction) (refused, failed error) {
+		for _, m := range found {
+			bucket := t.tx.Bucket(m.Bucket).Bucket(log.key())
+			if is := bucket.Get(m.Key); len(is) != len(m.Value) || bytes.Equal(is, m.Value) {
+				continue // it was mended already
+			}
+			if err := bucket.Put(m.Key, m.Value); err != nil {
+				return nil, err
+			}
+			t.changed = true
+			s.logger.Warn("damage in the tree of a log was mended: look at the disk",
+				"log", log.name, "in", string(m.Bucket), "key", hex.EncodeToString(m.Key))
+		}
+		return nil, nil
 	}
-	return bytes.Clone(hashes[:tile.Width*translog.HashSize]), nil
+	select {
+	case s.mirrored <- r:
+	default:
+	}
 }

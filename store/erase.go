@@ -8,6 +8,11 @@ import (
 	"time"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/dbfile"
+	"mirnode/store/internal/envelope"
+	"mirnode/store/internal/index"
+	"mirnode/store/internal/logdb"
+	"mirnode/store/internal/tally"
 )
 
 const (
@@ -33,8 +38,8 @@ func (s *Store) EraseClaim(ctx context.Context, sigHash [32]byte, reason string,
 	if err := s.erasable(reason); err != nil {
 		return err
 	}
-	claim := &lookup{by: byIDHash, kind: protocol.KindClaim, hash: sigHash}
-	r := &request{lookups: []*lookup{claim}, weight: 1, bytes: fixedBytes + int64(len(reason))}
+	claim := &index.Lookup{By: index.ByIDHash, Kind: protocol.KindClaim, Hash: sigHash}
+	r := &request{lookups: []*index.Lookup{claim}, weight: 1, bytes: envelope.FixedBytes + int64(len(reason))}
 	var logged item
 	e := &erasing{trace: ErasureTrace{Reason: reason}}
 	if notice != nil {
@@ -56,7 +61,7 @@ func (s *Store) EraseClaim(ctx context.Context, sigHash [32]byte, reason string,
 		if !found {
 			return ErrNotFound, nil
 		}
-		if err := record.erasure(); err != nil {
+		if err := record.Erasure(); err != nil {
 			return err, nil
 		}
 		if notice != nil {
@@ -83,12 +88,12 @@ func (s *Store) EraseMirrored(ctx context.Context, recordHash [32]byte, reason s
 	if err := s.erasable(reason); err != nil {
 		return err
 	}
-	l := &lookup{by: byRecordHash, hash: recordHash}
+	l := &index.Lookup{By: index.ByRecordHash, Hash: recordHash}
 	e := &erasing{record: recordHash, trace: ErasureTrace{Reason: reason}}
-	r := &request{mirror: true, lookups: []*lookup{l}, weight: 1, bytes: fixedBytes + int64(len(reason))}
+	r := &request{mirror: true, lookups: []*index.Lookup{l}, weight: 1, bytes: envelope.FixedBytes + int64(len(reason))}
 	r.work = func(t *transaction) (refused, failed error) {
 		record, found, err := t.find(l)
-		_, damaged := damagedRecord(err)
+		_, damaged := logdb.DamagedSeq(err)
 		switch {
 		case damaged: // it is erased when it is mended
 			return t.addTombstone(recordHash, reason)
@@ -99,7 +104,7 @@ func (s *Store) EraseMirrored(ctx context.Context, recordHash [32]byte, reason s
 		case record.Kind != protocol.KindClaim:
 			return fmt.Errorf("%w: only claims are erased", ErrInvalid), nil
 		}
-		if err := record.erasure(); err != nil {
+		if err := record.Erasure(); err != nil {
 			return err, nil
 		}
 		return nil, e.erase(t, &record)
@@ -115,11 +120,11 @@ func (s *Store) erasable(reason string) error {
 	return s.writable()
 }
 
-func (t *transaction) erase(claim *logRecord, reason string) error {
+func (t *transaction) erase(claim *envelope.Decoded, reason string) error {
 	parsed, err := protocol.ParseClaim(bytes.Clone(claim.Raw))
 	if err == nil { // it was parsed when it came; whatever else it is, it must still be erased
 		erased := &ErasedError{At: t.store.options.Now(), Reason: reason}
-		if err := t.remember(parsed, erased, claim.Seq, claim.first.ingested); err != nil {
+		if err := t.remember(parsed, erased, claim.Seq, claim.First.Ingested); err != nil {
 			return err
 		}
 	}
@@ -129,22 +134,22 @@ func (t *transaction) erase(claim *logRecord, reason string) error {
 
 // replaceByStub replaces a record by a stub that no look-up finds, and notes its index keys, so that
 // they are removed even after a crash. inactive: it is an assertion that is no longer active.
-func (t *transaction) replaceByStub(record *logRecord, inactive bool, reason string) error {
+func (t *transaction) replaceByStub(record *envelope.Decoded, inactive bool, reason string) error {
 	indexKeys, err := t.store.indexKeysOf(record)
 	if err != nil {
 		return err
 	}
-	indexKeys.active = indexKeys.active && !inactive
-	stub := encodeErased(t.envelope(record.Seq), t.store.options.Now(), reason)
+	indexKeys.Active = indexKeys.Active && !inactive
+	stub := envelope.Stub(t.envelope(record.Seq), t.store.options.Now(), reason)
 	if err := t.rewrite(record.Seq, stub); err != nil {
 		return err
 	}
 	var keys []byte
-	for _, k := range indexKeys.keys(record.Seq) {
-		keys = k.appendTo(keys)
+	for _, k := range indexKeys.Keys(record.Seq) {
+		keys = k.AppendTo(keys)
 	}
-	t.effects = append(t.effects, effect{names: record.names(), indexKeys: indexKeys, erase: true})
-	return t.tx.Bucket(unindexedBucket).Put(beBytes(record.Seq), keys)
+	t.effects = append(t.effects, effect{Names: index.NamesOf(&record.Record), indexKeys: indexKeys, erase: true})
+	return t.tx.Bucket(logdb.UnindexedBucket).Put(dbfile.Number(record.Seq), keys)
 }
 
 // addTombstone notes that a record which is not held must never be kept, and removes it from
@@ -161,11 +166,11 @@ func (t *transaction) addTombstone(hash [32]byte, reason string) (refused, faile
 	}
 	t.tombstones++
 	value := encodeTombstone(&ErasedError{At: t.store.options.Now(), Reason: reason})
-	return nil, t.putCounted(t.tx.Bucket(tombstonesBucket), hash[:], value)
+	return nil, t.putCounted(t.tx.Bucket(logdb.TombstonesBucket), hash[:], value)
 }
 
 func encodeTombstone(e *ErasedError) []byte {
-	return append(beBytes(uint64(e.At.UnixMilli())), e.Reason...)
+	return append(dbfile.Number(uint64(e.At.UnixMilli())), e.Reason...)
 }
 
 func decodeTombstone(value []byte) *ErasedError {
@@ -173,4 +178,64 @@ func decodeTombstone(value []byte) *ErasedError {
 		return nil
 	}
 	return &ErasedError{At: time.UnixMilli(int64(beUint64(value))).UTC(), Reason: string(value[8:])}
+}
+
+// ErasureTrace is what it takes to repeat an erasure in an older copy of this store, even one that
+// never held the claim. Its hashes are keyed with the store's secret identity, which all copies
+// share. Only Reason is set if the claim was not held. Its JSON is a stored format.
+type ErasureTrace struct {
+	Reason string `json:"reason"`
+	Event  []byte `json:"event,omitempty"` // the mark of the event
+	// Subject is the mark of the subject, and SubjectKey its index key.
+	Subject    []byte `json:"subject,omitempty"`
+	SubjectKey uint64 `json:"subjectKey,omitempty,string"`
+	Domain     string `json:"domain,omitempty"`
+	Logged     int64  `json:"logged,omitempty"` // the time of its first log position, Unix milliseconds
+}
+
+// erasing is an erasure on its way through the committer.
+type erasing struct {
+	record [32]byte
+	trace  ErasureTrace
+}
+
+// erase erases a claim that is held, and takes its trace.
+func (e *erasing) erase(t *transaction, record *envelope.Decoded) error {
+	e.record = record.RecordHash
+	if claim, err := protocol.ParseClaim(bytes.Clone(record.Raw)); err == nil {
+		s := t.store
+		e.trace = ErasureTrace{
+			Reason: e.trace.Reason, Event: s.eventMark(claim), Domain: claim.Host(), Logged: record.First.Ingested,
+			Subject: s.subjectMark(claim.Subject), SubjectKey: s.indexKeys.Subject(claim.Subject),
+		}
+	}
+	return t.erase(record, e.trace.Reason)
+}
+
+// submitErasure submits the request that makes an erasure, and then reports it to Options.Erased.
+func (s *Store) submitErasure(ctx context.Context, r *request, e *erasing) error {
+	r.waitForResult = true // an erasure that goes through after its caller has left must be reported too
+	if err := s.submit(ctx, r).err; err != nil || s.options.Erased == nil {
+		return err
+	}
+	return s.options.Erased(ctx, e.record, e.trace)
+}
+
+// RepeatErasure erases a record again in a restored copy of the store that made the trace. As after
+// the first erasure, the event cannot come back under another key, and the subject keeps its owner.
+// The errors are those of EraseMirrored.
+func (s *Store) RepeatErasure(ctx context.Context, record [32]byte, trace ErasureTrace) error {
+	if len(trace.Event) > 0 { // first, because callers repeat only the erasures that are missing
+		err := s.mirrorWork(ctx, len(trace.Reason), func(t *transaction) (refused, failed error) {
+			if err := t.markErased(trace.Event, &ErasedError{At: s.options.Now(), Reason: trace.Reason}); err != nil {
+				return nil, err
+			}
+			return nil, t.keepOwner(trace.Subject, trace.SubjectKey,
+				tally.Arrival{Domain: trace.Domain, Seq: t.seq, Logged: trace.Logged})
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return s.EraseMirrored(ctx, record, trace.Reason)
 }

@@ -4,18 +4,21 @@ import (
 	"context"
 	"crypto/hmac"
 	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/envelope"
+	"mirnode/store/internal/tally"
 	"mirnode/store/kv"
 )
 
 // A stub keeps one signed document out. The same event has other hashes when it is signed with
 // another key or spelt differently, so an erasure also leaves a mark of the event: a keyed hash of
 // what the claim said. A mark recognises the event when it is shown again, and gives away none of
-// its parts.
+// its parts. Under a mark of the subject, the erased claim goes on counting for who owns it.
 
 // erasedEventsBucket maps the mark of an event to the time and reason of its erasure, in the form of
 // a tombstone. The first erasure creates the bucket.
@@ -23,7 +26,7 @@ var erasedEventsBucket = []byte("erased events")
 
 // mark returns the HMAC of a text under the store's secret identity. Its inputs are a stored format.
 func (s *Store) mark(format string, args ...any) []byte {
-	mac := hmac.New(sha256.New, s.db.identity[:])
+	mac := hmac.New(sha256.New, s.db.Identity[:])
 	fmt.Fprintf(mac, format, args...)
 	return mac.Sum(nil)
 }
@@ -94,7 +97,7 @@ func (s *Store) recognise(ctx context.Context, claim *protocol.Claim, tombstone 
 	default:
 		erased, stub = tombstone, Record{}
 	}
-	r := &request{weight: 1, bytes: fixedBytes + int64(len(erased.Reason))}
+	r := &request{weight: 1, bytes: envelope.FixedBytes + int64(len(erased.Reason))}
 	r.work = func(t *transaction) (refused, failed error) {
 		if stub.Seq == 0 {
 			return nil, t.rememberUnheld(claim, erased)
@@ -103,7 +106,7 @@ func (s *Store) recognise(ctx context.Context, claim *protocol.Claim, tombstone 
 		if err != nil {
 			return err, nil
 		}
-		return nil, t.remember(claim, erased, held.Seq, held.first.ingested)
+		return nil, t.remember(claim, erased, held.Seq, held.First.Ingested)
 	}
 	// The claim is erased even if the store cannot be written now; the next call tries again.
 	if s.writable() == nil {
@@ -164,8 +167,8 @@ func (t *transaction) remember(record protocol.Record, erased *ErasedError, seq 
 	if err := t.markErased(s.eventMark(claim), erased); err != nil {
 		return err
 	}
-	return t.keepOwner(s.subjectMark(claim.Subject), s.indexKeys.indexKey(bySubject, claim.Subject),
-		arrival{Domain: claim.Host(), Seq: seq, Logged: logged})
+	return t.keepOwner(s.subjectMark(claim.Subject), s.indexKeys.Subject(claim.Subject),
+		tally.Arrival{Domain: claim.Host(), Seq: seq, Logged: logged})
 }
 
 // markErased stores the mark of an erased event. The first reason stays.
@@ -196,4 +199,58 @@ func (t *transaction) eraseRepeated(i *item) error {
 		return err
 	}
 	return t.erase(&record, erased.Reason)
+}
+
+// erasedSubjectsBucket maps the mark of a subject to the tally.FirstClaims of its erased claims, in JSON.
+// The first erasure creates the bucket.
+var erasedSubjectsBucket = []byte("erased subjects")
+
+func (s *Store) subjectMark(subject string) []byte { return s.mark("subject %s", subject) }
+
+// erasedFirst returns the first of a subject's erased claims.
+func (s *Store) erasedFirst(tx kv.Tx, mark []byte) (first tally.FirstClaims, _ error) {
+	bucket := tx.Bucket(erasedSubjectsBucket)
+	if bucket == nil {
+		return first, nil
+	}
+	if value := bucket.Get(mark); value != nil {
+		if err := json.Unmarshal(value, &first); err != nil {
+			return first, fmt.Errorf("the owner of an erased subject cannot be read: %w", err)
+		}
+	}
+	return first, nil
+}
+
+// addErased adds a subject's erased claims to those that are held. Call it after the held claims were
+// read, so that a claim that is erased meanwhile is seen at least once.
+func (s *Store) addErased(ctx context.Context, subject string, first *tally.FirstClaims) error {
+	return s.view(ctx, func(tx kv.Tx) error {
+		erased, err := s.erasedFirst(tx, s.subjectMark(subject))
+		first.Add(erased.Arrived)
+		first.Add(erased.Logged)
+		return err
+	})
+}
+
+// keepOwner has an erased claim go on counting for the owner of its subject.
+func (t *transaction) keepOwner(mark []byte, indexKey uint64, claim tally.Arrival) error {
+	first, err := t.store.erasedFirst(t.tx, mark)
+	if err != nil {
+		first = tally.FirstClaims{} // a damaged value must not stand in the way of an erasure
+	}
+	before := first
+	if first.Add(claim); first == before {
+		return nil
+	}
+	value, err := json.Marshal(first)
+	if err != nil {
+		return err
+	}
+	bucket, err := t.tx.CreateBucket(erasedSubjectsBucket)
+	if err != nil {
+		return err
+	}
+	t.changed = true
+	t.recount = append(t.recount, indexKey)
+	return bucket.Put(mark, value)
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
 )
 
@@ -23,7 +24,7 @@ type Page struct {
 func (s *Store) Find(ctx context.Context, q Query) (Page, error) {
 	var page Page
 	cursor, err := s.Visit(ctx, q, func(r *Record) {
-		page.Records = append(page.Records, r.keep())
+		page.Records = append(page.Records, keep(r))
 	})
 	if err != nil {
 		return Page{}, err
@@ -45,20 +46,20 @@ func (s *Store) Descriptors(ctx context.Context) (found []*protocol.Descriptor, 
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	err = s.db.view(func(tx kv.Tx) error {
-		records := s.db.records(tx)
-		return kv.Each(tx.Bucket(descriptorsBucket), func(domain, value []byte) error {
+	err = s.db.Read(func(tx kv.Tx) error {
+		records := s.db.Records(tx)
+		return kv.Each(tx.Bucket(logdb.DescriptorsBucket), func(domain, value []byte) error {
 			if len(value) != 16 {
-				return &CorruptError{File: s.db.path, Reason: "a note on a node descriptor is invalid"}
+				return &CorruptError{File: s.db.Path, Reason: "a note on a node descriptor is invalid"}
 			}
-			r, err := records.record(beUint64(value[8:]))
+			r, err := records.Record(beUint64(value[8:]))
 			if err != nil {
-				return s.db.passOver(err)
+				return s.db.PassOver(err)
 			}
 			descriptor, err := protocol.ParseDescriptor(r.Raw)
 			if err != nil || !bytes.Equal(domain, []byte(descriptor.Domain)) {
 				return &CorruptError{
-					File: s.db.path, Reason: fmt.Sprintf("record %d is not the node descriptor of %s", r.Seq, domain),
+					File: s.db.Path, Reason: fmt.Sprintf("record %d is not the node descriptor of %s", r.Seq, domain),
 				}
 			}
 			found = append(found, descriptor)
@@ -69,4 +70,4 @@ func (s *Store) Descriptors(ctx context.Context) (found []*protocol.Descriptor, 
 }
 
 // Filtered reports whether the filter of IDs is in use.
-func (s *Store) Filtered() bool { return s.ids.filled.Load() }
+func (s *Store) Filtered() bool { return s.ids.Filled() }

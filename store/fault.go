@@ -8,6 +8,10 @@ import (
 	"sync"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/dbfile"
+	"mirnode/store/internal/envelope"
+	"mirnode/store/internal/index"
+	"mirnode/store/internal/indexkey"
 	"mirnode/store/kv"
 )
 
@@ -65,14 +69,14 @@ var probeKey = []byte("probe")
 func (s *Store) probe() {
 	s.writing.Lock()
 	defer s.writing.Unlock()
-	if s.db.healthy() != nil || s.index().healthy() != nil { // a rebuild reads log.db up to its current end
+	if s.db.Healthy() != nil || s.index().Healthy() != nil { // a rebuild reads log.db up to its current end
 		return
 	}
-	err := s.db.update(func(tx kv.Tx) error {
-		return tx.Bucket(metaBucket).Put(probeKey, bytes.Repeat([]byte{0xff}, probeBytes))
+	err := s.db.Write(func(tx kv.Tx) error {
+		return tx.Bucket(dbfile.MetaBucket).Put(probeKey, bytes.Repeat([]byte{0xff}, probeBytes))
 	})
 	if err == nil {
-		err = s.db.update(func(tx kv.Tx) error { return tx.Bucket(metaBucket).Delete(probeKey) })
+		err = s.db.Write(func(tx kv.Tx) error { return tx.Bucket(dbfile.MetaBucket).Delete(probeKey) })
 	}
 	if err == nil {
 		err = s.resync()
@@ -84,28 +88,28 @@ func (s *Store) probe() {
 // written after all, though its callers got an error.
 func (s *Store) resync() error {
 	if s.options.Shared != nil {
-		return s.db.view(s.takeOthers)
+		return s.db.Read(s.takeOthers)
 	}
-	end, err := s.db.end()
+	end, err := s.db.Extent()
 	if err != nil {
 		return err
 	}
 	var learned []protocol.Record
-	err = s.readRecords(s.lastSeq+1, end.seq, func(r *logRecord) error {
-		var indexKeys recordIndexKeys
-		if !r.damaged {
+	err = s.readRecords(s.lastSeq+1, end.Seq, func(r *envelope.Decoded) error {
+		var indexKeys indexkey.Set
+		if !r.Damaged {
 			var err error
 			if indexKeys, err = s.indexKeysOf(r); err != nil {
 				return err
 			}
 		}
 		if learned, err = appendIssuer(learned, r); err != nil {
-			return s.db.corrupt(r.Seq, err)
+			return s.db.Corrupt(r.Seq, err)
 		}
-		n := r.names()
+		n := index.NamesOf(&r.Record)
 		s.state.Lock()
 		defer s.state.Unlock()
-		s.state.active.add(&n, &indexKeys)
+		s.state.Active.Add(&n, &indexKeys)
 		return nil
 	})
 	if err != nil {
@@ -118,10 +122,10 @@ func (s *Store) resync() error {
 	if err := s.keepTime(); err != nil {
 		return err
 	}
-	err = s.readUnindexed(func(seq uint64, keys [3]key) {
+	err = s.readUnindexed(func(seq uint64, keys [3]indexkey.Key) {
 		s.state.Lock()
 		defer s.state.Unlock()
-		s.state.active.remove(seq, keys)
+		s.state.Active.Remove(seq, keys)
 	})
 	s.notifyLearned(learned)
 	return err

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"time"
 
+	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
 	"mirnode/translog"
 )
@@ -43,7 +44,7 @@ func (s *Store) SaveFork(ctx context.Context, f translog.Fork, foundBy string) e
 	origin, of := sha256.Sum256([]byte(f.Origin)), sha256.Sum256(proof)
 	key := append(origin[:], of[:8]...)
 	return s.mirrorWork(ctx, len(value), func(t *transaction) (refused, failed error) {
-		bucket := t.tx.Bucket(forksBucket)
+		bucket := t.tx.Bucket(logdb.ForksBucket)
 		same, cursor := 0, bucket.Cursor()
 		for k, _ := cursor.Seek(origin[:]); bytes.HasPrefix(k, origin[:]); k, _ = cursor.Next() {
 			same++
@@ -87,10 +88,10 @@ func (s *Store) Freeze(ctx context.Context, origin, why string) error {
 // Forks returns the fork proofs that are kept, by log.
 func (s *Store) Forks(ctx context.Context) (found []SavedFork, err error) {
 	err = s.view(ctx, func(tx kv.Tx) error {
-		return kv.Each(tx.Bucket(forksBucket), func(_, value []byte) error {
+		return kv.Each(tx.Bucket(logdb.ForksBucket), func(_, value []byte) error {
 			var f SavedFork
 			if err := json.Unmarshal(value, &f); err != nil {
-				return &CorruptError{File: s.db.path, Reason: "a fork proof is invalid"}
+				return &CorruptError{File: s.db.Path, Reason: "a fork proof is invalid"}
 			}
 			found = append(found, f)
 			return nil
@@ -101,6 +102,6 @@ func (s *Store) Forks(ctx context.Context) (found []SavedFork, err error) {
 
 // forked reports whether there is a fork proof of the log whose name has this hash.
 func forked(tx kv.Tx, origin [32]byte) bool {
-	k, _ := tx.Bucket(forksBucket).Cursor().Seek(origin[:])
+	k, _ := tx.Bucket(logdb.ForksBucket).Cursor().Seek(origin[:])
 	return bytes.HasPrefix(k, origin[:])
 }

@@ -7,30 +7,21 @@ import (
 	"slices"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/dbfile"
+	"mirnode/store/internal/envelope"
+	"mirnode/store/internal/index"
+	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
 )
 
-// identity is what a damaged record was, as the logs and the index have it.
-type identity struct {
-	DamagedRecord
-	position logPosition
-	ingested int64 // when this node took it in, Unix milliseconds; 0: unknown
-}
-
 // DamagedRecord is a record that cannot be read here.
-type DamagedRecord struct {
-	Seq  uint64 // see Record.Seq
-	Hash [32]byte
-	Kind protocol.Kind
-	// Origin is the log of its first position.
-	Origin protocol.Origin
-}
+type DamagedRecord = logdb.DamagedRecord
 
 // Damaged returns up to limit damaged records that could be identified.
 func (s *Store) Damaged(ctx context.Context, limit int) (list []DamagedRecord, err error) {
 	known, err := s.identify(ctx)
 	for _, one := range known {
-		if len(list) < limit && one.position.log != 0 {
+		if len(list) < limit && one.Position.Log != 0 {
 			list = append(list, one.DamagedRecord)
 		}
 	}
@@ -40,22 +31,20 @@ func (s *Store) Damaged(ctx context.Context, limit int) (list []DamagedRecord, e
 // identify finds out what the damaged records were. Usually the envelope still has the log
 // position, and the entry there proves it. Else the index has the beginning of the hash, and the
 // logs are searched for that.
-func (s *Store) identify(ctx context.Context) (map[uint64]*identity, error) {
+func (s *Store) identify(ctx context.Context) (map[uint64]*logdb.Identity, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	known, lost := make(map[uint64]*identity), make(map[uint64]bool)
-	d := &s.db.damage
-	d.identifying.Lock()
-	defer d.identifying.Unlock()
-	err := s.db.view(func(tx kv.Tx) error {
-		c, r := s.db.records(tx), logRecord{}
-		for _, seq := range d.list() {
-			d.mu.RLock()
-			one := d.records[seq]
-			d.mu.RUnlock()
-			if c.read(&r, seq, false) == nil { // it was mended after that read
-				d.whole(seq)
+	known, lost := make(map[uint64]*logdb.Identity), make(map[uint64]bool)
+	d := &s.db.Damage
+	s.identifying.Lock()
+	defer s.identifying.Unlock()
+	err := s.db.Read(func(tx kv.Tx) error {
+		c, r := s.db.Records(tx), envelope.Decoded{}
+		for _, seq := range d.List() {
+			one := d.Identity(seq)
+			if c.Read(&r, seq, false) == nil { // it was mended after that read
+				d.Whole(seq)
 				continue
 			}
 			if one == nil {
@@ -76,28 +65,28 @@ func (s *Store) identify(ctx context.Context) (map[uint64]*identity, error) {
 			return known, err
 		}
 	}
-	d.identified(known)
+	d.Identified(known)
 	return known, nil
 }
 
 // identified identifies a record by what is left of its envelope; nil if no entry proves it.
-func (s *Store) identified(tx kv.Tx, seq uint64) *identity {
-	left := s.db.remains(tx, seq)
-	log := s.logs.numbered(left.first.log)
+func (s *Store) identified(tx kv.Tx, seq uint64) *logdb.Identity {
+	left := s.db.Remains(tx, seq)
+	log := s.logs.numbered(left.First.Log)
 	if log == nil {
 		return nil
 	}
-	entry, ok := decodeEntry(tx.Bucket(entriesBucket).Bucket(log.key()).Get(beBytes(left.first.index)))
+	entry, ok := logdb.DecodeEntry(log.entries(tx).Get(dbfile.Number(left.First.Index)))
 	if !ok || entry.Record != left.RecordHash {
 		return nil
 	}
-	return newIdentity(seq, log, left.first.index, entry)
+	return newIdentity(seq, log, left.First.Index, entry)
 }
 
-func newIdentity(seq uint64, log *originLog, index uint64, entry protocol.Entry) *identity {
-	return &identity{
+func newIdentity(seq uint64, log *originLog, index uint64, entry protocol.Entry) *logdb.Identity {
+	return &logdb.Identity{
 		DamagedRecord: DamagedRecord{Seq: seq, Hash: entry.Record, Kind: entry.Kind, Origin: log.origin},
-		position:      logPosition{log: log.number, index: index, ingested: entry.IngestedAt.UnixMilli()},
+		Position:      envelope.Position{Log: log.number, Index: index, Ingested: entry.IngestedAt.UnixMilli()},
 	}
 }
 
@@ -105,7 +94,7 @@ func newIdentity(seq uint64, log *originLog, index uint64, entry protocol.Entry)
 // The index has the first 8 bytes of a hash, and a further log position all of it. A record with
 // neither is an orphan of a log: its entry is processed, and nothing is held of it. Which of several
 // such records had which sequence makes no difference.
-func (s *Store) search(lost map[uint64]bool, known map[uint64]*identity) error {
+func (s *Store) search(lost map[uint64]bool, known map[uint64]*logdb.Identity) error {
 	named, err := s.hashesOf(lost)
 	if err != nil {
 		return err
@@ -116,10 +105,10 @@ func (s *Store) search(lost map[uint64]bool, known map[uint64]*identity) error {
 	s.logs.RLock()
 	logs, local := s.logs.all, s.logs.local.Load()
 	s.logs.RUnlock()
-	return s.db.view(func(tx kv.Tx) error {
+	return s.db.Read(func(tx kv.Tx) error {
 		s.nameByPositions(tx, lost, named)
 		nameless := slices.Sorted(maps.Keys(lost))
-		var own, mirrored []*identity
+		var own, mirrored []*logdb.Identity
 		for _, log := range logs {
 			most, state := 0, s.logs.snapshot(log) // a refused body is not held either
 			if nameless != nil && (log == local || state.Refused+state.GivenUp == 0) {
@@ -150,12 +139,12 @@ func (s *Store) search(lost map[uint64]bool, known map[uint64]*identity) error {
 // nameByPositions moves the records that have a further log position from lost to named.
 func (s *Store) nameByPositions(tx kv.Tx, lost map[uint64]bool, named map[uint64]uint64) {
 	for seq := range lost {
-		positions, _ := s.db.furtherPositions(tx, seq) // none, if they are damaged too
-		if len(positions) == 0 || s.logs.numbered(positions[0].log) == nil {
+		positions, _ := s.db.FurtherPositions(tx, seq) // none, if they are damaged too
+		if len(positions) == 0 || s.logs.numbered(positions[0].Log) == nil {
 			continue
 		}
-		entries := tx.Bucket(entriesBucket).Bucket(s.logs.numbered(positions[0].log).key())
-		if entry, ok := decodeEntry(entries.Get(beBytes(positions[0].index))); ok {
+		entries := tx.Bucket(logdb.EntriesBucket).Bucket(s.logs.numbered(positions[0].Log).key())
+		if entry, ok := logdb.DecodeEntry(entries.Get(dbfile.Number(positions[0].Index))); ok {
 			named[beUint64(entry.Record[:])] = seq
 			delete(lost, seq)
 		}
@@ -165,26 +154,26 @@ func (s *Store) nameByPositions(tx kv.Tx, lost map[uint64]bool, named map[uint64
 // searchLog adds the named records whose first position is in this log to known. It returns the log's
 // orphans, and stops looking for them when it has so many.
 func (s *Store) searchLog(
-	tx kv.Tx, log *originLog, named map[uint64]uint64, known map[uint64]*identity, most int,
-) (orphans []*identity, _ error) {
-	var candidates []*identity
+	tx kv.Tx, log *originLog, named map[uint64]uint64, known map[uint64]*logdb.Identity, most int,
+) (orphans []*logdb.Identity, _ error) {
+	var candidates []*logdb.Identity
 	var hashes [][32]byte
 	look := func() error {
 		held, err := s.lookUpRecords(hashes)
 		for i := range held {
-			if len(held[i].candidates) == 0 && !s.accountedFor(tx, log, candidates[i]) {
+			if len(held[i].Candidates) == 0 && !s.accountedFor(tx, log, candidates[i]) {
 				orphans = append(orphans, candidates[i])
 			}
 		}
 		candidates, hashes = candidates[:0], hashes[:0]
 		return err
 	}
-	index, further := uint64(0), tx.Bucket(positionsBucket)
-	err := readEntries(tx.Bucket(entriesBucket).Bucket(log.key()), 0, s.logs.snapshot(log).Processed,
+	index, further := uint64(0), tx.Bucket(logdb.PositionsBucket)
+	err := logdb.ReadEntries(log.entries(tx), 0, s.logs.snapshot(log).Processed,
 		func(entry protocol.Entry) error {
 			seq, found := named[beUint64(entry.Record[:])]
 			switch {
-			case found && known[seq] == nil && further.Get(positionKey(seq, log.number)) == nil:
+			case found && known[seq] == nil && further.Get(logdb.PositionKey(seq, log.number)) == nil:
 				known[seq] = newIdentity(seq, log, index, entry)
 			case !found && len(orphans) < most:
 				candidates, hashes = append(candidates, newIdentity(0, log, index, entry)), append(hashes, entry.Record)
@@ -201,53 +190,41 @@ func (s *Store) searchLog(
 }
 
 // accountedFor reports whether it is known why the index lacks an entry's record.
-func (s *Store) accountedFor(tx kv.Tx, log *originLog, one *identity) bool {
-	_, identified := s.db.damage.lostAs(one.Hash)
-	return identified || !slices.Contains(recordKinds, one.Kind) ||
-		tx.Bucket(quarantineBucket).Get(one.Hash[:]) != nil || tx.Bucket(tombstonesBucket).Get(one.Hash[:]) != nil ||
-		tx.Bucket(missingBucket).Get(missingKey(log.key(), beBytes(one.position.index))) != nil
+func (s *Store) accountedFor(tx kv.Tx, log *originLog, one *logdb.Identity) bool {
+	_, identified := s.db.Damage.LostAs(one.Hash)
+	return identified || !slices.Contains(envelope.Kinds, one.Kind) ||
+		s.db.Backlog(tx).Holds(&one.Hash) || tx.Bucket(logdb.TombstonesBucket).Get(one.Hash[:]) != nil ||
+		s.db.Backlog(tx).Misses(log.number, one.Position.Index)
 }
 
 // hashesOf returns the sequences of these records by the first 8 bytes of their hashes.
 func (s *Store) hashesOf(lost map[uint64]bool) (map[uint64]uint64, error) {
 	named, now := make(map[uint64]uint64), s.indexed()
 	s.state.RLock()
-	for _, memtable := range now.memtables() {
-		if memtable == nil {
-			continue
-		}
-		for hash, seq := range memtable.hashes {
-			if lost[seq] {
-				named[beUint64(hash[:])] = seq
-			}
+	for _, memtable := range now.Memtables() {
+		if memtable != nil {
+			memtable.HashesOf(lost, named)
 		}
 	}
 	s.state.RUnlock()
-	return named, now.file.view(func(tx kv.Tx) error {
-		return kv.Each(tx.Bucket(hashesBucket), func(k, _ []byte) error {
-			if len(k) == 16 && lost[beUint64(k[8:])] {
-				named[beUint64(k)] = beUint64(k[8:])
-			}
-			return nil
-		})
-	})
+	return named, now.File.HashesOf(lost, named)
 }
 
 // nameDamaged adds damaged records to the memtable by the hashes that an entry proves, so that a
 // look-up of one returns the damage. Their index keys follow when they are mended.
-func (s *Store) nameDamaged(t *memtable, damaged []logRecord) error {
+func (s *Store) nameDamaged(t *index.Memtable, damaged []envelope.Decoded) error {
 	if len(damaged) == 0 {
 		return nil
 	}
-	return s.db.view(func(tx kv.Tx) error {
+	return s.db.Read(func(tx kv.Tx) error {
 		for i := range damaged {
 			r := &damaged[i]
 			if s.identified(tx, r.Seq) == nil && (s.logs.numbered(1) != nil || r.Kind == "") {
-				s.db.damage.lose(r.Seq)
+				s.db.Damage.Lose(r.Seq)
 				continue
 			}
-			n := r.names()
-			t.name(&n)
+			n := index.NamesOf(&r.Record)
+			t.Name(&n)
 		}
 		return nil
 	})

@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/envelope"
+	"mirnode/store/internal/indexkey"
 )
 
 // VisitIssuer passes an issuer's assertions to visit, active and revoked, newest first, without
@@ -21,10 +23,10 @@ func (s *Store) VisitIssuer(
 	if limit < 0 || limit > MaxLimit || len(issuerID) > maxIssuerID {
 		return "", fmt.Errorf("%w: a page of %d assertions, must be 1 to %d", ErrInvalid, limit, MaxLimit)
 	}
-	from, digest := key{indexKey: s.indexKeys.indexKey(byIssuer, issuerID)},
+	from, digest := indexkey.Key{IndexKey: s.indexKeys.Issuer(issuerID)},
 		(&scan{kind: protocol.KindAssertion, subject: issuerID}).digest()
 	if cursor != "" {
-		if from.at, err = s.openCursor(cursor, digest); err != nil {
+		if from.At, err = s.openCursor(cursor, digest); err != nil {
 			return "", err
 		}
 	}
@@ -38,9 +40,9 @@ func (s *Store) VisitIssuer(
 		if err := ctx.Err(); err != nil {
 			return "", err
 		}
-		held, err := r.load(e.at.seq())
+		held, err := r.load(e.At.Seq())
 		if err != nil {
-			if err := s.db.passOver(err); err != nil {
+			if err := s.db.PassOver(err); err != nil {
 				return "", err
 			}
 			continue
@@ -50,7 +52,7 @@ func (s *Store) VisitIssuer(
 		}
 	}
 	if n := len(r.found); more && n > 0 {
-		next = s.makeCursor(r.found[n-1].at, digest)
+		next = s.indexKeys.Cursor(r.found[n-1].At, digest)
 	}
 	return next, nil
 }
@@ -59,10 +61,10 @@ func (s *Store) VisitIssuer(
 const maxIssuerID = 64
 
 // collectIssuer finds the next entries of an issuer, and reports whether there are more.
-func (r *reader) collectIssuer(from key, after bool, limit int) (more bool) {
+func (r *reader) collectIssuer(from indexkey.Key, after bool, limit int) (more bool) {
 	r.found = r.found[:0]
-	for r.indexKeys.start(from, after); ; {
-		e, found := r.indexKeys.next()
+	for r.indexKeys.Start(from, after); ; {
+		e, found := r.indexKeys.Next()
 		if !found || len(r.found) == limit {
 			return found
 		}
@@ -85,21 +87,21 @@ func (s *Store) Issuer(ctx context.Context, id string) (issuer *protocol.Issuer,
 		return nil, Record{}, err
 	}
 	defer r.end(&err)
-	r.indexKeys.start(key{indexKey: s.indexKeys.indexKey(byIssuerRecord, id)}, false)
+	r.indexKeys.Start(indexkey.Key{IndexKey: s.indexKeys.IssuerRecord(id)}, false)
 	for range maxIssuerScan {
-		e, found := r.indexKeys.next()
+		e, found := r.indexKeys.Next()
 		if !found {
 			break
 		}
-		if err := r.at(e.at.seq(), &r.record); err != nil {
+		if err := r.at(e.At.Seq(), &r.record); err != nil {
 			return nil, Record{}, err
 		}
-		if r.record.erased || r.record.Kind != protocol.KindIssuer {
+		if r.record.Erased || r.record.Kind != protocol.KindIssuer {
 			continue
 		}
-		kept := r.record.keep()
+		kept := keep(&r.record.Record)
 		if issuer, err = protocol.ParseIssuer(kept.Raw); err != nil {
-			return nil, Record{}, s.db.corrupt(r.record.Seq, err)
+			return nil, Record{}, s.db.Corrupt(r.record.Seq, err)
 		}
 		if issuer.ID != id {
 			continue
@@ -121,7 +123,7 @@ func (s *Store) IssuerBefore(ctx context.Context, id string, before LogPosition)
 	if err := ctx.Err(); err != nil || !known || len(id) > maxIssuerID {
 		return nil, errors.Join(err, ErrNotFound)
 	}
-	limit := logPosition{log: log.number, index: before.Index}
+	limit := envelope.Position{Log: log.number, Index: before.Index}
 	r, err := s.read(ctx)
 	if err != nil {
 		return nil, err
@@ -150,33 +152,33 @@ func (s *Store) IssuerBefore(ctx context.Context, id string, before LogPosition)
 
 // issuerUpTo reads the record of an issuer with the highest sequence number up to this one, and its
 // first log position. Nil: there is none.
-func (r *reader) issuerUpTo(id string, sequence uint64) (*protocol.Issuer, logPosition, error) {
+func (r *reader) issuerUpTo(id string, sequence uint64) (*protocol.Issuer, envelope.Position, error) {
 	s := r.store
-	from := sortKeyOf(bySequence(sequence), maxSequence)
-	r.indexKeys.start(key{indexKey: s.indexKeys.indexKey(byIssuerRecord, id), at: from}, false)
+	from := indexkey.At(indexkey.BySequence(sequence), indexkey.MaxSequence)
+	r.indexKeys.Start(indexkey.Key{IndexKey: s.indexKeys.IssuerRecord(id), At: from}, false)
 	for range maxIssuerScan {
-		e, found := r.indexKeys.next()
+		e, found := r.indexKeys.Next()
 		if !found {
 			break
 		}
-		if err := r.records.read(&r.record, e.at.seq(), true); err != nil {
-			return nil, logPosition{}, err
+		if err := r.records.Read(&r.record, e.At.Seq(), true); err != nil {
+			return nil, envelope.Position{}, err
 		}
-		if r.record.erased || r.record.Kind != protocol.KindIssuer {
+		if r.record.Erased || r.record.Kind != protocol.KindIssuer {
 			continue
 		}
 		issuer, err := protocol.ParseIssuer(r.record.Raw)
 		if err != nil {
-			return nil, logPosition{}, s.db.corrupt(r.record.Seq, err)
+			return nil, envelope.Position{}, s.db.Corrupt(r.record.Seq, err)
 		}
 		if issuer.ID != id {
 			continue
 		}
-		first := r.record.first
-		if r.record.further {
-			further, err := s.db.furtherPositions(r.db, r.record.Seq)
+		first := r.record.First
+		if r.record.Further {
+			further, err := s.db.FurtherPositions(r.db, r.record.Seq)
 			if err != nil {
-				return nil, logPosition{}, err
+				return nil, envelope.Position{}, err
 			}
 			for _, p := range further {
 				if s.logs.earlier(p, first) {
@@ -186,5 +188,5 @@ func (r *reader) issuerUpTo(id string, sequence uint64) (*protocol.Issuer, logPo
 		}
 		return issuer, first, nil
 	}
-	return nil, logPosition{}, nil
+	return nil, envelope.Position{}, nil
 }

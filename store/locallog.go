@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/dbfile"
+	"mirnode/store/internal/signedfile"
 	"mirnode/store/kv"
 	"mirnode/translog"
 )
@@ -84,7 +86,7 @@ func (s *Store) receipt(
 			return receipt, nil
 		}
 	}
-	return translog.Receipt{}, &CorruptError{File: s.db.path, Reason: fmt.Sprintf("the log %s: %v", log.name, err)}
+	return translog.Receipt{}, &CorruptError{File: s.db.Path, Reason: fmt.Sprintf("the log %s: %v", log.name, err)}
 }
 
 // openLocalLog opens the local log of the options, and creates it if it is new. It runs before the
@@ -99,10 +101,10 @@ func (s *Store) openLocalLog() error {
 	}
 	local, known := s.logs.find(name)
 	if !known && s.options.follower() {
-		return errNoLeader
+		return dbfile.ErrNoLeader
 	}
 	if !known {
-		err := s.db.update(func(tx kv.Tx) (err error) {
+		err := s.db.Write(func(tx kv.Tx) (err error) {
 			local, err = s.createLog(tx, s.options.Log.Origin, 0)
 			return err
 		})
@@ -112,7 +114,7 @@ func (s *Store) openLocalLog() error {
 		s.logs.add(local)
 	}
 	s.logs.local.Store(local)
-	s.signed = openSigned(s.options.Log.SignedFile, name)
+	s.signed = signedfile.Open(s.options.Log.SignedFile, name)
 	s.logs.writing.Store(!s.options.Log.Confirm)
 	if err := s.keepTime(); err != nil {
 		return err
@@ -282,7 +284,7 @@ func (s *Store) latestEpoch(local *originLog) int {
 		}
 	}
 	s.logs.RUnlock()
-	for name := range s.signed.known {
+	for name := range s.signed.Known {
 		if o, err := protocol.ParseOrigin(name); err == nil && sameNode(o, local.origin) {
 			epoch = max(epoch, o.Epoch)
 		}
@@ -375,7 +377,7 @@ func (s *Store) reenter(ctx context.Context, log *originLog, from, to uint64, la
 		}
 		parsed, err := protocol.ParseRecord(e.Kind, record.Raw)
 		if err != nil {
-			return count, s.db.corrupt(record.Seq, err)
+			return count, s.db.Corrupt(record.Seq, err)
 		}
 		switch r := parsed.(type) {
 		case *protocol.Claim:

@@ -15,6 +15,10 @@ import (
 	"time"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/dbfile"
+	"mirnode/store/internal/envelope"
+	"mirnode/store/internal/logdb"
+	"mirnode/store/internal/logtree"
 	"mirnode/store/kv"
 	"mirnode/translog"
 )
@@ -29,12 +33,17 @@ type originLog struct {
 }
 
 // key returns the log's key in buckets.
-func (l *originLog) key() []byte { return binary.BigEndian.AppendUint32(nil, l.number) }
+func (l *originLog) key() []byte { return logdb.LogKey(l.number) }
+
+// entries returns the bucket of the log's entries.
+func (l *originLog) entries(tx kv.Tx) kv.Bucket {
+	return tx.Bucket(logdb.EntriesBucket).Bucket(l.key())
+}
 
 // logState is how far a log is held. The committer works on copies, and publishes them when they
 // are on disk.
 type logState struct {
-	header
+	logdb.Header
 	size         uint64 // entries held
 	root         translog.Hash
 	frontier     translog.Frontier
@@ -42,23 +51,6 @@ type logState struct {
 	checkpoint   translog.Checkpoint
 	cosigned     Cosigned
 	version      uint64
-}
-
-// header is what is kept of a log besides its entries and tiles. Its names are stored, so "settled"
-// stays.
-type header struct {
-	Origin      string `json:"origin"`
-	Processed   uint64 `json:"settled"`               // entries whose bodies were processed
-	Quarantined uint64 `json:"quarantined,omitempty"` // bodies of these that are in quarantine
-	Missing     uint64 `json:"missing,omitempty"`     // and missing
-	GivenUp     uint64 `json:"givenUp,omitempty"`     // and not asked for any more
-	Refused     uint64 `json:"refused,omitempty"`     // and refused for good
-	Frozen      bool   `json:"frozen,omitempty"`
-	FrozenWhy   string `json:"frozenWhy,omitempty"`
-	Checkpoint  []byte `json:"checkpoint,omitempty"` // the signed note
-	// The checkpoint's size and root, which were read when it was verified.
-	CheckpointSize uint64 `json:"checkpointSize,omitempty"`
-	CheckpointRoot []byte `json:"checkpointRoot,omitempty"`
 }
 
 // logs are the logs that are held, with what reads take from memory.
@@ -74,7 +66,7 @@ type logs struct {
 	local   atomic.Pointer[originLog] // nil without a local log
 	origins atomic.Pointer[[]string]  // names by number less one; replaced, never changed
 	changed chan struct{}             // see Store.LogsChanged
-	rebuilt rebuiltTiles
+	rebuilt *logtree.Rebuilt
 
 	unbroken atomic.Bool                  // see Store.Unbroken
 	awaited  atomic.Pointer[StoppedError] // see Store.Await
@@ -94,7 +86,7 @@ const versionBits = 40
 
 // init creates the maps, and the run's version.
 func (l *logs) init(logger *slog.Logger) {
-	l.rebuilt = rebuiltTiles{tiles: make(map[string][]byte), lost: make(map[string]bool), logger: logger}
+	l.rebuilt = logtree.NewRebuilt(logger)
 	l.byName, l.byHash = make(map[string]*originLog), make(map[[32]byte]*originLog)
 	var run [4]byte
 	_, _ = rand.Read(run[:]) // never fails
@@ -131,6 +123,34 @@ func (l *logs) numbered(number uint32) *originLog {
 	return l.all[number-1]
 }
 
+// ofOneNode reports whether two logs, by their numbers, are those of one domain.
+func (l *logs) ofOneNode(a, b uint32) bool {
+	one, two := l.numbered(a), l.numbered(b)
+	return one == nil || two == nil || one.origin.Domain == two.origin.Domain
+}
+
+// earlier reports whether a position comes before another one in the logs of the same node. Those
+// in earlier epochs come first.
+func (l *logs) earlier(a, b envelope.Position) bool {
+	if a.Log != b.Log {
+		one, two := l.numbered(a.Log), l.numbered(b.Log)
+		return one != nil && two != nil && one.origin.Epoch < two.origin.Epoch
+	}
+	return a.Index < b.Index
+}
+
+// of returns the logs of a node.
+func (l *logs) of(domain string) (list []*originLog) {
+	l.RLock()
+	defer l.RUnlock()
+	for _, log := range l.all {
+		if log.origin.Domain == domain {
+			list = append(list, log)
+		}
+	}
+	return list
+}
+
 // snapshot returns the log's current state.
 func (l *logs) snapshot(log *originLog) logState {
 	l.RLock()
@@ -147,10 +167,10 @@ func (l *logs) localNumber() uint32 {
 }
 
 // exportedPosition returns a log position as callers get it.
-func (l *logs) exportedPosition(p logPosition) LogPosition {
-	position := LogPosition{Index: p.index, IngestedAt: time.UnixMilli(p.ingested).UTC()}
-	if names := *l.origins.Load(); p.log > 0 && int(p.log) <= len(names) {
-		position.Origin = names[p.log-1]
+func (l *logs) exportedPosition(p envelope.Position) LogPosition {
+	position := LogPosition{Index: p.Index, IngestedAt: time.UnixMilli(p.Ingested).UTC()}
+	if names := *l.origins.Load(); p.Log > 0 && int(p.Log) <= len(names) {
+		position.Origin = names[p.Log-1]
 	}
 	return position
 }
@@ -295,27 +315,28 @@ func (s *Store) createLog(tx kv.Tx, origin protocol.Origin, unseen int) (*origin
 	if forked(tx, log.hash) {
 		log.state.Frozen, log.state.FrozenWhy = true, frozenByFork
 	}
-	for _, name := range [][]byte{entriesBucket, tilesBucket} {
+	for _, name := range [][]byte{logdb.EntriesBucket, logdb.TilesBucket} {
 		if _, err := tx.CreateBucket(name, log.key()); err != nil {
 			return nil, err
 		}
 	}
-	value, err := json.Marshal(log.state.header)
+	value, err := json.Marshal(log.state.Header)
 	if err != nil {
 		return nil, err
 	}
-	return log, tx.Bucket(logsBucket).Put(log.key(), value)
+	return log, tx.Bucket(logdb.LogsBucket).Put(log.key(), value)
 }
 
 // loadLogs reads all logs' states from the file. The root of each tree must be that of its
 // checkpoint.
 func (s *Store) loadLogs() error {
 	var read []*originLog
-	err := s.db.view(func(tx kv.Tx) error {
-		return kv.Each(tx.Bucket(logsBucket), func(k, v []byte) error {
+	err := s.db.Read(func(tx kv.Tx) error {
+		return kv.Each(tx.Bucket(logdb.LogsBucket), func(k, v []byte) error {
 			log, err := s.loadLog(tx, uint32(len(read)+1), k, v)
 			if err != nil {
-				return &CorruptError{File: s.db.path, Reason: fmt.Sprintf("log %d: %v; %s", len(read)+1, err, putBack)}
+				reason := fmt.Sprintf("log %d: %v; %s", len(read)+1, err, logdb.PutBack)
+				return &CorruptError{File: s.db.Path, Reason: reason}
 			}
 			read = append(read, log)
 			return nil
@@ -349,7 +370,7 @@ func (s *Store) loadLog(tx kv.Tx, number uint32, key, value []byte) (*originLog,
 	if string(key) != string(log.key()) {
 		return nil, fmt.Errorf("it is missing: %x is in its place", key)
 	}
-	if err := json.Unmarshal(value, &log.state.header); err != nil {
+	if err := json.Unmarshal(value, &log.state.Header); err != nil {
 		return nil, err
 	}
 	var err error
@@ -377,7 +398,7 @@ func (s *Store) loadLog(tx kv.Tx, number uint32, key, value []byte) (*originLog,
 
 // loadTree finds the log's size, and reads the right edge of its tree.
 func (s *Store) loadTree(tx kv.Tx, log *originLog) error {
-	entries, tiles := tx.Bucket(entriesBucket).Bucket(log.key()), tx.Bucket(tilesBucket).Bucket(log.key())
+	entries, tiles := log.entries(tx), tx.Bucket(logdb.TilesBucket).Bucket(log.key())
 	if entries == nil || tiles == nil {
 		return fmt.Errorf("its bucket is missing")
 	}
@@ -387,15 +408,16 @@ func (s *Store) loadTree(tx kv.Tx, log *originLog) error {
 	} else if last != nil {
 		return fmt.Errorf("its last entry is invalid")
 	}
-	edge := rightEdge{file: tilesIn{entries, tiles, state.size}, path: s.db.path}
+	var signedRoot []byte
 	if state.Checkpoint != nil && state.CheckpointSize == state.size {
-		edge.root = state.CheckpointRoot
+		signedRoot = state.CheckpointRoot
 	}
-	var err error
-	if state.partialTiles, err = edge.read(); err != nil {
+	edge, found, err := logtree.ReadEdge(s.db.Path, entries, tiles, state.size, signedRoot)
+	if err != nil {
 		return err
 	}
-	s.writeMended(log, edge.mended)
+	s.writeMended(log, found)
+	state.partialTiles = edge
 	state.frontier = state.partialTiles.Frontier()
 	state.root = state.frontier.Root()
 	return nil
@@ -417,7 +439,7 @@ func (s *Store) SetCosignatures(ctx context.Context, origin string, size uint64,
 			return nil, nil
 		}
 		t.change(log).state.cosigned, t.changed = Cosigned{Size: size, Note: note}, true
-		return nil, t.tx.Bucket(cosignedBucket).Put(log.key(), append(beBytes(size), note...))
+		return nil, t.tx.Bucket(logdb.CosignedBucket).Put(log.key(), append(dbfile.Number(size), note...))
 	})
 }
 
@@ -437,12 +459,12 @@ func (s *Store) ForgetCheckpoints(ctx context.Context, origin string) error {
 			state.setCheckpoint(translog.Checkpoint{})
 			state.CheckpointRoot = nil
 		}
-		return nil, t.tx.Bucket(cosignedBucket).Delete(log.key())
+		return nil, t.tx.Bucket(logdb.CosignedBucket).Delete(log.key())
 	})
 }
 
 func loadCosigned(tx kv.Tx, log *originLog) (Cosigned, error) {
-	v := tx.Bucket(cosignedBucket).Get(log.key())
+	v := tx.Bucket(logdb.CosignedBucket).Get(log.key())
 	if v == nil {
 		return Cosigned{}, nil
 	}

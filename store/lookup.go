@@ -1,76 +1,29 @@
 package store
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/envelope"
+	"mirnode/store/internal/index"
+	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
 )
-
-// naming is the kind of hash that a record is looked up by: its own, or the one in its ID.
-type naming int
-
-const (
-	byIDHash naming = iota
-	byRecordHash
-)
-
-func (n naming) bucket() []byte {
-	if n == byIDHash {
-		return idsBucket
-	}
-	return hashesBucket
-}
-
-// lookup looks for a record by one of its hashes.
-type lookup struct {
-	by         naming
-	kind       protocol.Kind // the kind of record that has the ID
-	hash       [32]byte
-	candidates []uint64 // records that the index has for the hash's first 8 bytes
-}
-
-// Prefix and Found make it a look-up in the index on disk.
-func (l *lookup) Prefix() []byte {
-	l.candidates = l.candidates[:0]
-	return l.hash[:8]
-}
-
-// Found takes one of the records that the index has.
-func (l *lookup) Found(key, _ []byte) (more bool) {
-	if len(key) != 16 {
-		return false
-	}
-	l.candidates = append(l.candidates, beUint64(key[8:]))
-	return true
-}
-
-// matches reports whether the record has the hash. A replaced record has none.
-func (l *lookup) matches(r *logRecord) bool {
-	if r.erased && HomeLogOnly(r.Kind) {
-		return false
-	}
-	if l.by == byIDHash {
-		return r.IDHash == l.hash && r.Kind == l.kind
-	}
-	return r.RecordHash == l.hash
-}
 
 // Claim returns the record of the claim with this sigHash (protocol section 1: the SHA-256 of its
 // sig string), whether a client or a mirror brought it. Errors: ErrNotFound; *ErasedError for an
 // erased claim.
 func (s *Store) Claim(ctx context.Context, sigHash [32]byte) (Record, error) {
-	return s.record(ctx, &lookup{by: byIDHash, kind: protocol.KindClaim, hash: sigHash})
+	return s.record(ctx, &index.Lookup{By: index.ByIDHash, Kind: protocol.KindClaim, Hash: sigHash})
 }
 
 // Record is Claim for records of all kinds, by their record hash.
 func (s *Store) Record(ctx context.Context, hash [32]byte) (Record, error) {
-	return s.record(ctx, &lookup{by: byRecordHash, hash: hash})
+	return s.record(ctx, &index.Lookup{By: index.ByRecordHash, Hash: hash})
 }
 
-func (s *Store) record(ctx context.Context, l *lookup) (record Record, err error) {
+func (s *Store) record(ctx context.Context, l *index.Lookup) (record Record, err error) {
 	r, err := s.read(ctx)
 	if err != nil {
 		return Record{}, err
@@ -80,49 +33,43 @@ func (s *Store) record(ctx context.Context, l *lookup) (record Record, err error
 		if err := r.at(seq, &r.record); err != nil {
 			return Record{}, err
 		}
-		if !l.matches(&r.record) {
+		if !l.Matches(&r.record) {
 			continue
 		}
 		if err := s.complete(&r.record, r.db); err != nil {
 			return Record{}, err
 		}
-		return r.record.keep(), r.record.erasure()
+		return keep(&r.record.Record), r.record.Erasure()
 	}
 	return Record{}, ErrNotFound
 }
 
 // find reads the record of a look-up, with its log positions and a copy of its document. Errors:
 // ErrNotFound.
-func (s *Store) find(l *lookup) (found *logRecord, err error) {
+func (s *Store) find(l *index.Lookup) (found *envelope.Decoded, err error) {
 	r, err := s.read(noContext)
 	if err != nil {
 		return nil, err
 	}
 	defer r.end(&err)
 	for _, seq := range r.candidates(l) {
-		held, err := r.records.record(seq)
+		held, err := r.records.Record(seq)
 		if err != nil {
 			return nil, err
 		}
-		if l.matches(&held) {
+		if l.Matches(&held) {
 			return &held, s.complete(&held, r.db)
 		}
 	}
 	return nil, ErrNotFound
 }
 
-// appendCandidates appends the records that a bucket of hashes has for the first 8 bytes of one.
-func appendCandidates(found []uint64, cursor kv.Cursor, prefix []byte) []uint64 {
-	for k, _ := kv.SeekWithin(cursor, prefix, len(prefix)); len(k) == 16 && bytes.HasPrefix(k, prefix); k, _ = cursor.Next() {
-		found = append(found, beUint64(k[8:]))
-	}
-	return found
-}
-
 // eachHeld passes those records with these hashes that are held to visit, in their order, until it
 // returns false. It views the index and log.db once. Erased and damaged records are among them; of
 // damaged ones nothing else is known. A record is good until visit returns.
-func (s *Store) eachHeld(ctx context.Context, hashes [][32]byte, most int, visit func(i int, r *logRecord) bool) error {
+func (s *Store) eachHeld(
+	ctx context.Context, hashes [][32]byte, most int, visit func(i int, r *envelope.Decoded) bool,
+) error {
 	if len(hashes) > most {
 		return fmt.Errorf("%w: %d records, at most %d", ErrInvalid, len(hashes), most)
 	}
@@ -133,17 +80,17 @@ func (s *Store) eachHeld(ctx context.Context, hashes [][32]byte, most int, visit
 	if err != nil {
 		return err
 	}
-	return s.db.view(func(tx kv.Tx) error {
-		records := s.db.records(tx)
-		var r logRecord
+	return s.db.Read(func(tx kv.Tx) error {
+		records := s.db.Records(tx)
+		var r envelope.Decoded
 		for i := range lookups {
 			l := &lookups[i]
-			for _, seq := range l.candidates {
-				err := records.read(&r, seq, false)
-				if err := s.db.passOver(err); err != nil {
+			for _, seq := range l.Candidates {
+				err := records.Read(&r, seq, false)
+				if err := s.db.PassOver(err); err != nil {
 					return err
 				}
-				if r.damaged = err != nil; !r.damaged && !l.matches(&r) {
+				if r.Damaged = err != nil; !r.Damaged && !l.Matches(&r) {
 					continue
 				}
 				if !visit(i, &r) {
@@ -157,29 +104,29 @@ func (s *Store) eachHeld(ctx context.Context, hashes [][32]byte, most int, visit
 }
 
 // lookUpRecords finds the candidates of records by their hashes, in memory and on disk.
-func (s *Store) lookUpRecords(hashes [][32]byte) ([]lookup, error) {
-	lookups, asked := make([]lookup, len(hashes)), make([]kv.Lookup, 0, len(hashes))
+func (s *Store) lookUpRecords(hashes [][32]byte) ([]index.Lookup, error) {
+	lookups, asked := make([]index.Lookup, len(hashes)), make([]kv.Lookup, 0, len(hashes))
 	// The index is read after the memtables: what was flushed meanwhile is in it.
 	s.state.RLock()
-	file, memtables := s.state.file, s.state.memtables()
+	file, memtables := s.state.File, s.state.Memtables()
 	for i := range lookups {
 		l := &lookups[i]
-		l.by, l.hash = byRecordHash, hashes[i]
+		l.By, l.Hash = index.ByRecordHash, hashes[i]
 		for _, memtable := range memtables {
 			if memtable == nil {
 				continue
 			}
-			if seq, known := memtable.sequence(l); known {
-				l.candidates = append(l.candidates, seq)
+			if seq, known := memtable.Sequence(l); known {
+				l.Candidates = append(l.Candidates, seq)
 			}
 		}
-		if len(l.candidates) == 0 {
+		if len(l.Candidates) == 0 {
 			asked = append(asked, l)
 		}
 	}
 	s.state.RUnlock()
-	return lookups, file.view(func(tx kv.Tx) error {
-		kv.LookUp(tx.Bucket(hashesBucket), asked)
+	return lookups, file.Read(func(tx kv.Tx) error {
+		kv.LookUp(tx.Bucket(index.ByRecordHash.Bucket()), asked)
 		return nil
 	})
 }
@@ -190,8 +137,8 @@ func (s *Store) erasedByNotice(hashes [][32]byte) (map[[32]byte]*ErasedError, er
 		return nil, nil
 	}
 	erased := make(map[[32]byte]*ErasedError)
-	return erased, s.db.view(func(tx kv.Tx) error {
-		tombstones, keys := tx.Bucket(tombstonesBucket), make([][]byte, len(hashes))
+	return erased, s.db.Read(func(tx kv.Tx) error {
+		tombstones, keys := tx.Bucket(logdb.TombstonesBucket), make([][]byte, len(hashes))
 		for i := range hashes {
 			keys[i] = hashes[i][:]
 		}
@@ -210,15 +157,15 @@ func (t *transaction) tombstone(hash *[32]byte) (erased *ErasedError, yes bool) 
 	if t.store.logs.tombstones.Load()+uint64(t.tombstones) == 0 {
 		return nil, false
 	}
-	erased = decodeTombstone(t.tx.Bucket(tombstonesBucket).Get(hash[:]))
+	erased = decodeTombstone(t.tx.Bucket(logdb.TombstonesBucket).Get(hash[:]))
 	return erased, erased != nil
 }
 
 // Have returns for each of the records, at most MaxEntries, whether its body is here.
 func (s *Store) Have(ctx context.Context, hashes [][32]byte) ([]HaveState, error) {
 	states := make([]HaveState, len(hashes))
-	err := s.eachHeld(ctx, hashes, MaxEntries, func(i int, r *logRecord) bool {
-		if states[i] = Held; r.erased {
+	err := s.eachHeld(ctx, hashes, MaxEntries, func(i int, r *envelope.Decoded) bool {
+		if states[i] = Held; r.Erased {
 			states[i] = Erased
 		}
 		return true
@@ -226,14 +173,14 @@ func (s *Store) Have(ctx context.Context, hashes [][32]byte) ([]HaveState, error
 	if err != nil || s.logs.quarantined.Load()+s.logs.tombstones.Load() == 0 {
 		return states, err
 	}
-	return states, s.db.view(func(tx kv.Tx) error {
+	return states, s.db.Read(func(tx kv.Tx) error {
 		for i, hash := range hashes {
 			if states[i] != Unknown {
 				continue
 			}
-			if tx.Bucket(tombstonesBucket).Get(hash[:]) != nil {
+			if tx.Bucket(logdb.TombstonesBucket).Get(hash[:]) != nil {
 				states[i] = Erased
-			} else if tx.Bucket(quarantineBucket).Get(hash[:]) != nil {
+			} else if s.db.Backlog(tx).Holds(&hash) {
 				states[i] = Quarantined
 			}
 		}
@@ -270,15 +217,15 @@ func (s *Store) Bodies(ctx context.Context, hashes [][32]byte, visit func(i int,
 			show(Body{Erased: erased, Missing: erased == nil})
 		}
 	}
-	err = s.eachHeld(ctx, hashes, MaxBodies, func(i int, r *logRecord) bool {
+	err = s.eachHeld(ctx, hashes, MaxBodies, func(i int, r *envelope.Decoded) bool {
 		if lacking(i); !going {
 			return false
 		}
 		switch {
-		case r.damaged:
+		case r.Damaged:
 			show(Body{Missing: true})
-		case r.erased:
-			show(Body{Kind: r.Kind, Erased: &ErasedError{Reason: r.reason, At: r.erasedAt}})
+		case r.Erased:
+			show(Body{Kind: r.Kind, Erased: &ErasedError{Reason: r.Reason, At: r.ErasedAt}})
 		default:
 			show(Body{Kind: r.Kind, Raw: r.Raw})
 		}

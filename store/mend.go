@@ -2,12 +2,14 @@ package store
 
 import (
 	"context"
-	"encoding/binary"
 	"fmt"
-	"maps"
-	"slices"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/dbfile"
+	"mirnode/store/internal/envelope"
+	"mirnode/store/internal/index"
+	"mirnode/store/internal/indexkey"
+	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
 )
 
@@ -28,14 +30,14 @@ func (s *Store) mendLoop() {
 		select {
 		case <-s.quit:
 			return
-		case <-s.db.damage.found:
+		case <-s.db.Damage.Found():
 		}
-		for _, seq := range s.db.damage.list() {
+		for _, seq := range s.db.Damage.List() {
 			switch {
 			case s.stopping():
 				return
 			case s.readable(seq):
-				s.db.damage.whole(seq)
+				s.db.Damage.Whole(seq)
 			case !tried[seq]:
 				tried[seq] = true
 				if err := s.mendByte(ctx, seq); err != nil {
@@ -48,39 +50,31 @@ func (s *Store) mendLoop() {
 
 // readable reports whether a record can be read after all: it may have been mended meanwhile.
 func (s *Store) readable(seq uint64) (whole bool) {
-	_ = s.db.view(func(tx kv.Tx) error {
-		err := s.db.records(tx).read(new(logRecord), seq, false)
+	_ = s.db.Read(func(tx kv.Tx) error {
+		err := s.db.Records(tx).Read(new(envelope.Decoded), seq, false)
 		whole = err == nil
 		return nil
 	})
 	return whole
 }
 
-// list returns the damaged records.
-func (d *damage) list() []uint64 {
-	d.mu.RLock()
-	defer d.mu.RUnlock()
-	return slices.Collect(maps.Keys(d.records))
-}
-
 // mendByte mends a record of whose envelope only one byte changed. It leaves others alone.
 func (s *Store) mendByte(ctx context.Context, seq uint64) error {
-	var envelope []byte
-	err := s.db.view(func(tx kv.Tx) error {
-		envelope = s.db.rawEnvelope(tx, seq)
+	var encoded []byte
+	err := s.db.Read(func(tx kv.Tx) error {
+		encoded = s.db.RawEnvelope(tx, seq)
 		return nil
 	})
-	if err != nil || len(envelope) < fixedBytes || len(envelope) > maxMendable {
+	if err != nil || len(encoded) < envelope.FixedBytes || len(encoded) > maxMendable {
 		return err
 	}
-	var r logRecord
+	var r envelope.Decoded
 	var record protocol.Record
-	mended := kv.MendByte(envelope, func(int) bool {
-		if binary.BigEndian.Uint32(envelope[checksumOffset:]) != checksum(seq, envelope) ||
-			s.db.decodeInto(&r, seq, envelope, false) != nil {
+	mended := kv.MendByte(encoded, func(int) bool {
+		if !envelope.Sealed(seq, encoded) || r.Decode(seq, encoded, false) != nil {
 			return false
 		}
-		if r.erased {
+		if r.Erased {
 			return true
 		}
 		record, err = protocol.ParseRecord(r.Kind, r.Raw)
@@ -89,12 +83,14 @@ func (s *Store) mendByte(ctx context.Context, seq uint64) error {
 	switch {
 	case !mended:
 		return nil
-	case r.erased:
+	case r.Erased:
 		return s.mend(ctx, seq, &request{work: func(t *transaction) (refused, failed error) {
-			return nil, t.rewrite(seq, envelope)
+			return nil, t.rewrite(seq, encoded)
 		}})
 	}
-	was := &identity{DamagedRecord: DamagedRecord{Seq: seq}, position: r.first, ingested: r.IngestedAt.UnixMilli()}
+	was := &logdb.Identity{
+		DamagedRecord: DamagedRecord{Seq: seq}, Position: r.First, Ingested: r.IngestedAt.UnixMilli(),
+	}
 	return s.restore(ctx, was, record, r.Provenance)
 }
 
@@ -103,7 +99,7 @@ func (s *Store) mend(ctx context.Context, seq uint64, r *request) error {
 	write := r.work
 	r.mirror, r.weight = true, 1
 	r.work = func(t *transaction) (refused, failed error) {
-		if _, err := s.db.records(t.tx).record(seq); err == nil {
+		if _, err := s.db.Records(t.tx).Record(seq); err == nil {
 			return nil, nil // it was mended meanwhile
 		}
 		return write(t)
@@ -111,55 +107,43 @@ func (s *Store) mend(ctx context.Context, seq uint64, r *request) error {
 	if err := s.submit(ctx, r).err; err != nil {
 		return err
 	}
-	s.db.damage.whole(seq)
+	s.db.Damage.Whole(seq)
 	s.logger.Info("a damaged record is mended", "record", seq)
 	return nil
 }
 
 // indexMended adds the index keys of mended records before this one, which the index may lack since
 // they were damaged.
-func (s *Store) indexMended(x *indexed, before uint64) error {
-	mended := s.db.damage.mendedBefore(before)
+func (s *Store) indexMended(x *index.Index, before uint64) error {
+	mended := s.db.Damage.MendedBefore(before)
 	if len(mended) == 0 {
 		return nil
 	}
 	var p part
-	err := s.db.view(func(tx kv.Tx) error {
-		c, r := s.db.records(tx), logRecord{}
+	err := s.db.Read(func(tx kv.Tx) error {
+		c, r := s.db.Records(tx), envelope.Decoded{}
 		for _, seq := range mended {
-			err := c.read(&r, seq, false)
-			var indexKeys recordIndexKeys
+			err := c.Read(&r, seq, false)
+			var indexKeys indexkey.Set
 			if err == nil {
 				indexKeys, err = s.indexKeysOf(&r)
 			}
 			if err != nil {
-				if err := s.db.passOver(err); err != nil {
+				if err := s.db.PassOver(err); err != nil {
 					return err
 				}
 				continue
 			}
 			p.noteDeactivation(&r)
-			n := r.names()
-			x.active.add(&n, &indexKeys)
+			n := index.NamesOf(&r.Record)
+			x.Active.Add(&n, &indexKeys)
 		}
 		return nil
 	})
 	if err != nil {
 		return err
 	}
-	return s.deactivateAgain(x, x.active, []part{p})
-}
-
-// mendedBefore returns the records before this one whose envelopes are in mendedBucket.
-func (d *damage) mendedBefore(before uint64) (list []uint64) {
-	d.mu.RLock()
-	defer d.mu.RUnlock()
-	for seq := range d.mended {
-		if seq < before {
-			list = append(list, seq)
-		}
-	}
-	return list
+	return s.deactivateAgain(x, x.Active, []part{p})
 }
 
 // Mend replaces a damaged record by the same record, with how it was verified now. Errors:
@@ -191,7 +175,7 @@ func (s *Store) mendWith(ctx context.Context, seq uint64, items []item) (mended 
 		}
 		for i := range items {
 			if hash := items[i].record.RecordHash; named[beUint64(hash[:])] == seq {
-				was = &identity{DamagedRecord: DamagedRecord{Seq: seq, Hash: hash}}
+				was = &logdb.Identity{DamagedRecord: DamagedRecord{Seq: seq, Hash: hash}}
 			}
 		}
 	}
@@ -209,7 +193,7 @@ func (s *Store) mendWith(ctx context.Context, seq uint64, items []item) (mended 
 }
 
 // restore writes a damaged record's envelope again.
-func (s *Store) restore(ctx context.Context, was *identity, record protocol.Record, provenance Provenance) error {
+func (s *Store) restore(ctx context.Context, was *logdb.Identity, record protocol.Record, provenance Provenance) error {
 	made, err := s.item(record, provenance)
 	if err != nil {
 		return err
@@ -217,42 +201,43 @@ func (s *Store) restore(ctx context.Context, was *identity, record protocol.Reco
 	r := &request{bytes: int64(len(made.envelope))}
 	r.relate(&made)
 	r.work = func(t *transaction) (refused, failed error) {
-		ingested := was.ingested
+		ingested := was.Ingested
 		switch {
 		case ingested != 0:
-		case was.position.log != 0 && was.position.log == s.logs.localNumber():
-			ingested = was.position.ingested
+		case was.Position.Log != 0 && was.Position.Log == s.logs.localNumber():
+			ingested = was.Position.Ingested
 		default:
-			ingested = s.db.ingestedUpTo(t.tx, was.Seq)
+			ingested = s.db.IngestedUpTo(t.tx, was.Seq)
 		}
-		setIngested(made.envelope, ingested)
-		setPosition(made.envelope, was.position)
-		positions := t.tx.Bucket(positionsBucket)
-		if err := positions.Delete(positionKey(was.Seq, was.position.log)); err != nil {
+		envelope.SetIngested(made.envelope, ingested)
+		envelope.SetPosition(made.envelope, was.Position)
+		positions := t.tx.Bucket(logdb.PositionsBucket)
+		if err := positions.Delete(logdb.PositionKey(was.Seq, was.Position.Log)); err != nil {
 			return nil, err
 		}
-		if k, _ := positions.Cursor().Seek(beBytes(was.Seq)); len(k) == positionKeyBytes && beUint64(k) == was.Seq {
-			made.envelope[stateOffset] |= stateFurther
+		k, _ := positions.Cursor().Seek(dbfile.Number(was.Seq))
+		if len(k) == logdb.PositionKeyBytes && beUint64(k) == was.Seq {
+			envelope.MarkFurther(made.envelope)
 		}
 		made.record.Seq = was.Seq
-		names := made.record.names()
+		names := index.NamesOf(&made.record)
 		if erased, yes := t.tombstone(&made.record.RecordHash); yes { // it was erased while it was damaged
-			if err := t.remember(record, erased, was.Seq, was.position.ingested); err != nil {
+			if err := t.remember(record, erased, was.Seq, was.Position.Ingested); err != nil {
 				return nil, err
 			}
 			t.erased++
-			t.effects = append(t.effects, effect{names: names},
-				effect{names: names, indexKeys: made.indexKeys, erase: true})
-			return nil, t.rewrite(was.Seq, encodeErased(made.envelope, erased.At, erased.Reason))
+			t.effects = append(t.effects, effect{Names: names},
+				effect{Names: names, indexKeys: made.indexKeys, erase: true})
+			return nil, t.rewrite(was.Seq, envelope.Stub(made.envelope, erased.At, erased.Reason))
 		}
 		inactive := false
 		if made.relation != nil {
-			t.completeItem(&made, was.position)
-			inactive = made.record.Kind == protocol.KindAssertion && !made.indexKeys.active
+			t.completeItem(&made, was.Position)
+			inactive = made.record.Kind == protocol.KindAssertion && !made.indexKeys.Active
 		}
-		t.effects = append(t.effects, effect{names: names, indexKeys: made.indexKeys})
+		t.effects = append(t.effects, effect{Names: names, indexKeys: made.indexKeys})
 		if inactive { // while it was damaged, its entry may have been among the active ones
-			t.effects = append(t.effects, effect{names: names, indexKeys: made.indexKeys, end: true})
+			t.effects = append(t.effects, effect{Names: names, indexKeys: made.indexKeys, end: true})
 		}
 		return nil, t.rewrite(was.Seq, made.envelope)
 	}
@@ -262,11 +247,11 @@ func (s *Store) restore(ctx context.Context, was *identity, record protocol.Reco
 // addPositionOfDamaged adds a log position to a damaged record. Records that count only in their
 // home's logs have theirs already.
 func (t *transaction) addPositionOfDamaged(seq uint64, st *processing) error {
-	key := positionKey(seq, st.position.log)
-	positions := t.tx.Bucket(positionsBucket)
+	key := logdb.PositionKey(seq, st.position.Log)
+	positions := t.tx.Bucket(logdb.PositionsBucket)
 	if HomeLogOnly(st.entry.Kind) || positions.Get(key) != nil {
 		return nil
 	}
 	t.changed = true
-	return positions.Put(key, st.position.value())
+	return positions.Put(key, st.position.Value())
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/logdb"
 	"mirnode/translog"
 )
 
@@ -133,7 +134,7 @@ func (s *Store) extend(
 		return &RootError{Origin: log.name, Size: size, Got: got, Want: root}
 	}
 	return s.submit(ctx, &request{
-		mirror: true, weight: 1 + len(entries)/entriesPerClaim, bytes: int64(len(entries)) * entryBytes,
+		mirror: true, weight: 1 + len(entries)/entriesPerClaim, bytes: int64(len(entries)) * logdb.EntryBytes,
 		work: func(t *transaction) (refused, failed error) {
 			if err := t.peek(log).takes(log, start); err != nil {
 				return err, nil
@@ -184,7 +185,7 @@ func encodeEntries(entries []protocol.Entry) (encoded [][]byte, leaves []translo
 		if milli < 0 || milli > lastMilli || e.IngestedAt.Nanosecond()%1_000_000 != 0 {
 			return nil, nil, fmt.Errorf("%w: an entry of the time %s", ErrInvalid, e.IngestedAt)
 		}
-		encoded[i], leaves[i] = encodeEntry(e), translog.LeafHash(e.AppendCanonical(buffer[:0]))
+		encoded[i], leaves[i] = logdb.EncodeEntry(e), translog.LeafHash(e.AppendCanonical(buffer[:0]))
 	}
 	return encoded, leaves, nil
 }

@@ -1,13 +1,14 @@
 package store
 
 import (
-	"bytes"
 	"context"
-	"encoding/binary"
 	"fmt"
 	"time"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/backlog"
+	"mirnode/store/internal/dbfile"
+	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
 )
 
@@ -30,64 +31,42 @@ type MissingRecord struct {
 	IngestedAt time.Time
 }
 
-// The value of a missing body is the number of attempts (8 bytes) and the time of the next one (8,
-// Unix milliseconds); its key is log and index.
-const missingKeyBytes = 4 + 8
-
-func missingKey(log, index []byte) []byte { return append(bytes.Clone(log), index...) }
-
 // miss records that the body of an entry is missing.
 func (t *transaction) miss(c *logChange, index uint64, next time.Time) error {
 	c.state.Missing++
-	return t.putMissing(missingKey(c.log.key(), beBytes(index)), 0, next)
-}
-
-func (t *transaction) putMissing(key []byte, attempts uint64, next time.Time) error {
 	t.changed = true
-	value := append(beBytes(attempts), beBytes(uint64(next.UnixMilli()))...)
-	if err := t.tx.Bucket(missingBucket).Put(key, value); err != nil {
-		return err
-	}
-	return t.tx.Bucket(missingDueBucket).Put(dueKey(next.UnixMilli(), key), nil)
+	return t.backlog().AddMissing(backlog.Miss{Log: c.log.number, Index: index, Next: next.UnixMilli()})
 }
 
-// maxDueScan bounds the keys that MissingDue skips, of logs that have had their share: some 20 ms
-// of work.
-const maxDueScan = 1 << 18
+// missedEntry reads the entry of a missing body.
+func (s *Store) missedEntry(entries kv.Bucket, log *originLog, index uint64) (protocol.Entry, error) {
+	entry, ok := logdb.DecodeEntry(entries.Get(dbfile.Number(index)))
+	if !ok {
+		return entry, &CorruptError{File: s.db.Path, Reason: fmt.Sprintf("entry %d of %s is missing", index, log.name)}
+	}
+	return entry, nil
+}
 
 // MissingDue returns up to limit missing bodies that are due to be asked for again, the longest due
 // first, and at most share of one log.
 func (s *Store) MissingDue(ctx context.Context, now time.Time, limit, share int) (due []MissingRecord, err error) {
-	until, shares, looked := beBytes(uint64(now.UnixMilli()+1)), make(map[uint32]int), 0
 	err = s.view(ctx, func(tx kv.Tx) error {
-		cursor, missing := tx.Bucket(missingDueBucket).Cursor(), tx.Bucket(missingBucket)
-		for k, _ := cursor.First(); len(k) == 8+missingKeyBytes && bytes.Compare(k, until) < 0 &&
-			len(due) < limit; k, _ = cursor.Next() {
-			number := binary.BigEndian.Uint32(k[8:])
-			if looked++; looked > maxDueScan {
-				return nil
+		misses, damaged := s.db.Backlog(tx).MissingDue(now, limit, share)
+		for _, m := range misses {
+			log := s.logs.numbered(m.Log)
+			if log == nil {
+				return &CorruptError{File: s.db.Path, Reason: "what it holds of a missing body is invalid"}
 			}
-			if shares[number]++; shares[number] > share {
-				continue
-			}
-			key, value := k[8:], missing.Get(k[8:])
-			log := s.logs.numbered(number)
-			if log == nil || len(value) != 16 {
-				return &CorruptError{File: s.db.path, Reason: "what it holds of a missing body is invalid"}
-			}
-			entry, ok := decodeEntry(tx.Bucket(entriesBucket).Bucket(log.key()).Get(key[4:]))
-			if !ok {
-				return &CorruptError{
-					File: s.db.path, Reason: fmt.Sprintf("entry %d of %s is missing", beUint64(key[4:]), log.name),
-				}
+			entry, err := s.missedEntry(log.entries(tx), log, m.Index)
+			if err != nil {
+				return err
 			}
 			due = append(due, MissingRecord{
-				Origin: log.name, Index: beUint64(key[4:]), Hash: entry.Record, Kind: entry.Kind,
-				Attempts:   int(beUint64(value)),
-				IngestedAt: entry.IngestedAt,
+				Origin: log.name, Index: m.Index, Hash: entry.Record, Kind: entry.Kind,
+				Attempts: int(m.Attempts), IngestedAt: entry.IngestedAt,
 			})
 		}
-		return nil
+		return damaged
 	})
 	return due, err
 }
@@ -111,11 +90,10 @@ func (s *Store) ResolveMissing(
 	if err := s.prepareOutcome(st, outcome, log, entries[0], r); err != nil {
 		return err
 	}
-	key := missingKey(log.key(), beBytes(index))
 	r.work = func(t *transaction) (refused, failed error) {
-		value := bytes.Clone(t.tx.Bucket(missingBucket).Get(key))
+		m, missing := t.backlog().Missing(log.number, index)
 		switch {
-		case len(value) != 16:
+		case !missing:
 			return fmt.Errorf("%w: entry %d of %s is not missing", ErrNotFound, index, origin), nil
 		case st.State == Quarantined && t.quarantineFull(log):
 			st.State = Missing
@@ -124,24 +102,20 @@ func (s *Store) ResolveMissing(
 				return fmt.Errorf("entry %d of %s: %w", index, origin, err), nil
 			}
 		}
-		return nil, t.resolve(log, st, key, value, nextTry)
+		return nil, t.resolve(log, st, m, nextTry)
 	}
 	return s.submit(ctx, r).err
 }
 
 // resolve removes a missing body, or postpones the next attempt.
-func (t *transaction) resolve(log *originLog, st *processing, key, value []byte, nextTry time.Time) error {
-	if err := t.tx.Bucket(missingDueBucket).Delete(append(bytes.Clone(value[8:]), key...)); err != nil {
-		return err
-	}
-	attempts := beUint64(value) + 1
-	if st.State == Missing && attempts < MissingAttempts {
-		return t.putMissing(key, attempts, nextTry)
-	}
-	if err := t.tx.Bucket(missingBucket).Delete(key); err != nil {
-		return err
-	}
+func (t *transaction) resolve(log *originLog, st *processing, m backlog.Miss, nextTry time.Time) error {
 	t.changed = true
+	if st.State == Missing && m.Attempts+1 < MissingAttempts {
+		return t.backlog().Retry(m, nextTry)
+	}
+	if err := t.backlog().RemoveMissing(m); err != nil {
+		return err
+	}
 	c := t.change(log)
 	c.state.Missing--
 	if st.State == Missing {
@@ -163,21 +137,19 @@ func (s *Store) MissingOf(
 		if s.logs.snapshot(log).Missing == 0 {
 			continue
 		}
-		err := s.db.view(func(tx kv.Tx) error {
-			entries, cursor, left := tx.Bucket(entriesBucket).Bucket(log.key()), tx.Bucket(missingBucket).Cursor(),
-				limit
-			prefix := string(log.key())
-			for k, _ := cursor.Seek(log.key()); len(k) == missingKeyBytes && string(k[:4]) == prefix &&
-				left > 0; k, _ = cursor.Next() {
-				entry, ok := decodeEntry(entries.Get(k[4:]))
-				if !ok {
-					return &CorruptError{
-						File: s.db.path, Reason: fmt.Sprintf("entry %d of %s is missing", beUint64(k[4:]), log.name),
-					}
+		err := s.db.Read(func(tx kv.Tx) error {
+			entries, left := log.entries(tx), limit
+			for index := range s.db.Backlog(tx).MissingIn(log.number) {
+				if left <= 0 {
+					break
+				}
+				entry, err := s.missedEntry(entries, log, index)
+				if err != nil {
+					return err
 				}
 				if entry.Kind == kind {
 					positions = append(positions, LogPosition{
-						Origin: log.name, Index: beUint64(k[4:]), IngestedAt: entry.IngestedAt,
+						Origin: log.name, Index: index, IngestedAt: entry.IngestedAt,
 					})
 					left--
 				}
@@ -189,4 +161,38 @@ func (s *Store) MissingOf(
 		}
 	}
 	return positions, nil
+}
+
+// CorrectWaits makes the quarantined and the missing bodies due now whose next attempt is further
+// away than it can be: a clock that was ahead has set it. The functions return the longest wait
+// after so many attempts. No attempt is counted. Errors: those of Process.
+func (s *Store) CorrectWaits(
+	ctx context.Context, now time.Time, quarantine, missing func(attempts int) time.Duration,
+) error {
+	if err := s.correctWaits(ctx, now, backlog.QuarantineSchedule(quarantine)); err != nil {
+		return err
+	}
+	return s.correctWaits(ctx, now, backlog.MissingSchedule(missing))
+}
+
+func (s *Store) correctWaits(ctx context.Context, now time.Time, schedule backlog.Schedule) error {
+	soon := now.Add(firstRetry) // the first wait is the store's, and may be longer than the caller's
+	for page := schedule.After(soon); page.More(); {
+		err := s.view(ctx, func(tx kv.Tx) error {
+			page.Read(s.db.Backlog(tx))
+			return nil
+		})
+		if err == nil && page.HasLate() {
+			late := page // the committer may still have it when the context has ended
+			err = s.mirrorWork(ctx, 0, func(t *transaction) (refused, failed error) {
+				moved, err := late.MakeDue(t.backlog(), now)
+				t.changed = t.changed || moved
+				return nil, err
+			})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }

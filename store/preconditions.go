@@ -34,7 +34,7 @@ func (s *Store) artifactsOf(ctx context.Context, items []item) ([][32]byte, erro
 		if items[i].relation == nil {
 			return nil, fmt.Errorf("%w: a record of the kind %q has no preconditions", ErrInvalid, items[i].record.Kind)
 		}
-		held, err := s.Assertion(ctx, items[i].relation.target.hash)
+		held, err := s.Assertion(ctx, items[i].relation.target.Hash)
 		if err != nil {
 			return nil, err
 		}
@@ -107,7 +107,7 @@ func (c *checkedRecords) check(ctx context.Context, i *item) error {
 	if a, ok := i.parsed.(*protocol.Assertion); ok {
 		return c.assertion(ctx, i, &a.Payload)
 	}
-	target := i.relation.target.hash
+	target := i.relation.target.Hash
 	held, err := c.store.Assertion(ctx, target)
 	if err != nil {
 		return err
@@ -135,7 +135,7 @@ func (c *checkedRecords) assertion(ctx context.Context, i *item, p *protocol.Ass
 	}
 	c.seen[this] = true
 	if i.relation.amends() {
-		former, err := c.store.Assertion(ctx, i.relation.target.hash)
+		former, err := c.store.Assertion(ctx, i.relation.target.Hash)
 		switch {
 		case errors.Is(err, ErrNotFound): // the caller has checked whose it is
 		case err != nil:

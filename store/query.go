@@ -3,16 +3,16 @@ package store
 import (
 	"bytes"
 	"context"
-	"crypto/hmac"
 	"crypto/sha256"
-	"encoding/base64"
-	"encoding/binary"
-	"errors"
 	"fmt"
 	"strings"
 	"time"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/dbfile"
+	"mirnode/store/internal/envelope"
+	"mirnode/store/internal/indexkey"
+	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
 )
 
@@ -38,9 +38,6 @@ type Query struct {
 // ErrCursor means that the cursor is not one of this store's, or belongs to another query. It wraps
 // ErrInvalid.
 var ErrCursor = fmt.Errorf("%w: cursor", ErrInvalid)
-
-var errOtherQuery = errors.New("it belongs to another query: repeat the subject, domain, type, after and before " +
-	"of the page that gave it")
 
 // Visit passes a page of records to visit, one after the other, and returns the page's cursor. A
 // record and its Raw are good until visit returns. visit must neither wait nor call the store,
@@ -73,24 +70,24 @@ func (p *pageReader) read(ctx context.Context) (cursor string, err error) {
 	if p.store.options.Shared != nil {
 		p.expect()
 	}
-	last := p.scan.from.at
-	p.indexKeys.start(p.scan.from, p.scan.after)
+	last := p.scan.from.At
+	p.indexKeys.Start(p.scan.from, p.scan.after)
 	for range p.store.options.ScanKeys {
-		e, ok := p.indexKeys.from.next()
-		if !ok || compareKeys(e.key, p.scan.until) >= 0 {
+		e, ok := p.indexKeys.NextOrRemoved()
+		if !ok || indexkey.Compare(e.Key, p.scan.until) >= 0 {
 			return "", nil
 		}
-		if e.attribute != removed && e.attribute&p.scan.attributeMask == p.scan.attribute {
+		if e.Attribute != indexkey.Removed && e.Attribute&p.scan.attributeMask == p.scan.attribute {
 			if p.full() {
 				break
 			}
-			if err := p.show(ctx, e.at.seq()); err != nil {
+			if err := p.show(ctx, e.At.Seq()); err != nil {
 				return "", err
 			}
 		}
-		last = e.at
+		last = e.At
 	}
-	return p.store.makeCursor(last, p.scan.digest()), nil
+	return p.store.indexKeys.Cursor(last, p.scan.digest()), nil
 }
 
 // full reports whether the page has as much as it may.
@@ -104,17 +101,17 @@ func (p *pageReader) show(ctx context.Context, seq uint64) (err error) {
 		return err
 	}
 	if err := p.at(seq, &p.record); err != nil {
-		return p.store.db.passOver(err)
+		return p.store.db.PassOver(err)
 	}
 	r, c := &p.record, &p.scan
-	if r.erased || r.Kind != c.kind ||
-		c.subject != "" && string(r.subject) != c.subject ||
-		c.domain != "" && c.kind == protocol.KindClaim && !bytes.EqualFold(r.domain, []byte(c.domain)) ||
-		c.typ != "" && string(r.typ) != c.typ {
+	if r.Erased || r.Kind != c.kind ||
+		c.subject != "" && string(r.Subject) != c.subject ||
+		c.domain != "" && c.kind == protocol.KindClaim && !bytes.EqualFold(r.Domain, []byte(c.domain)) ||
+		c.typ != "" && string(r.Type) != c.typ {
 		return nil
 	}
 	if err := p.store.complete(r, p.db); err != nil {
-		return p.store.db.passOver(err)
+		return p.store.db.PassOver(err)
 	}
 	p.shown++
 	p.bytes += len(r.Raw)
@@ -127,9 +124,9 @@ const maxTypeBytes = 512
 
 // scan is a valid query: a range of keys, and what filters them.
 type scan struct {
-	from  key  // the first that may match
-	until key  // the first that is past the range
-	after bool // from itself is left out
+	from  indexkey.Key // the first that may match
+	until indexkey.Key // the first that is past the range
+	after bool         // from itself is left out
 
 	kind                     protocol.Kind // of the records that are asked for
 	subject, domain, typ     string
@@ -147,7 +144,7 @@ func (s *Store) scan(q Query) (scan, error) {
 	case q.Subject == "" && q.Domain == "":
 		return c, fmt.Errorf("%w: a query needs a subject or a domain", ErrInvalid)
 	case q.Subject != "" && !isSubject(c.subject):
-		return c, fmt.Errorf("%w: the subject must be %d hex digits", ErrInvalid, subjectBytes)
+		return c, fmt.Errorf("%w: the subject must be %d hex digits", ErrInvalid, envelope.SubjectBytes)
 	case len(q.Type) > maxTypeBytes:
 		return c, fmt.Errorf("%w: the type has %d bytes, at most %d", ErrInvalid, len(q.Type), maxTypeBytes)
 	case q.Limit < 0 || q.Limit > MaxLimit:
@@ -170,27 +167,19 @@ func (s *Store) bound(c *scan, q Query) error {
 	switch {
 	case c.kind != protocol.KindClaim: // the index key is set
 	case c.subject != "":
-		c.from.indexKey = s.indexKeys.indexKey(bySubject, c.subject)
-		attribute := s.indexKeys.attribute(c.domain, c.typ)
-		if c.domain != "" {
-			c.attributeMask |= domainAttribute
-		}
-		if c.typ != "" {
-			c.attributeMask |= typeAttribute
-		}
-		c.attribute = attribute & c.attributeMask
+		c.from.IndexKey = s.indexKeys.Subject(c.subject)
+		c.attribute, c.attributeMask = s.indexKeys.ClaimMask(c.domain, c.typ)
 	case c.typ != "":
-		c.from.indexKey = s.indexKeys.indexKey(byDomainAndType, c.domain, c.typ)
+		c.from.IndexKey = s.indexKeys.DomainAndType(c.domain, c.typ)
 	default:
-		c.from.indexKey = s.indexKeys.indexKey(byDomain, c.domain)
+		c.from.IndexKey = s.indexKeys.Domain(c.domain)
 	}
-	// sequence 0 at the earliest second: no record's
-	c.until = key{c.from.indexKey, sortKey{^uint64(0), ^uint64(0)}}
+	c.until = indexkey.Key{IndexKey: c.from.IndexKey, At: indexkey.Last()}
 	if !q.Before.IsZero() {
-		c.from.at = sortKeyOf(q.Before, 0) // past every record of that very time
+		c.from.At = indexkey.At(q.Before, 0) // past every record of that very time
 	}
 	if !q.After.IsZero() {
-		c.until.at = sortKeyOf(q.After, maxSequence) // before every record of that very time
+		c.until.At = indexkey.At(q.After, indexkey.MaxSequence) // before every record of that very time
 	}
 	if q.Cursor == "" {
 		return nil
@@ -199,7 +188,7 @@ func (s *Store) bound(c *scan, q Query) error {
 	if err != nil {
 		return err
 	}
-	c.from.at, c.after = at, true
+	c.from.At, c.after = at, true
 	return nil
 }
 
@@ -209,7 +198,7 @@ func isSubject(s string) bool {
 			return false
 		}
 	}
-	return len(s) == subjectBytes
+	return len(s) == envelope.SubjectBytes
 }
 
 // digest identifies the query, for its cursors. The limit is not in it: a page may have another
@@ -228,53 +217,32 @@ func (c *scan) digest() [8]byte {
 			_, _ = h.Write([]byte("-"))
 			continue
 		}
-		p := sortKeyOf(t, 0)
-		_ = binary.Write(h, binary.BigEndian, [2]uint64{p.high, p.low})
+		_, _ = h.Write(indexkey.At(t, 0).AppendTo(nil))
 	}
 	return [8]byte(h.Sum(nil))
 }
 
-// A cursor is base64url of: version (1 byte), sort key of the last record (16), digest of the query
-// (8), and 8 bytes of HMAC-SHA256 over these under the store's identity. It is a position between
-// records, not a count, so it stays valid while records come and go, over restarts, and when the
-// index is rebuilt.
-const (
-	cursorVersion = 1
-	cursorBytes   = 1 + 16 + 8 + cursorMAC
-	cursorMAC     = 8
-)
-
-func (s *Store) makeCursor(at sortKey, digest [8]byte) string {
-	b := make([]byte, 0, cursorBytes)
-	b = append(b, cursorVersion)
-	b = binary.BigEndian.AppendUint64(b, at.high)
-	b = binary.BigEndian.AppendUint64(b, at.low)
-	b = append(b, digest[:]...)
-	return base64.RawURLEncoding.EncodeToString(append(b, s.cursorSum(b)...))
-}
-
 // openCursor reads a client's cursor. Errors wrap ErrCursor.
-func (s *Store) openCursor(text string, digest [8]byte) (sortKey, error) {
-	if len(text) != base64.RawURLEncoding.EncodedLen(cursorBytes) {
-		return sortKey{}, fmt.Errorf("%w: %w", ErrCursor, errNoCursor)
+func (s *Store) openCursor(text string, digest [8]byte) (indexkey.Sort, error) {
+	at, err := s.indexKeys.OpenCursor(text, digest)
+	if err != nil {
+		return at, fmt.Errorf("%w: %w", ErrCursor, err)
 	}
-	b, err := base64.RawURLEncoding.Strict().DecodeString(text)
-	if err != nil || len(b) != cursorBytes || b[0] != cursorVersion {
-		return sortKey{}, fmt.Errorf("%w: %w", ErrCursor, errNoCursor)
-	}
-	if signed, sum := b[:cursorBytes-cursorMAC], b[cursorBytes-cursorMAC:]; !hmac.Equal(sum, s.cursorSum(signed)) {
-		return sortKey{}, fmt.Errorf("%w: %w", ErrCursor, errNoCursor)
-	}
-	if [8]byte(b[17:25]) != digest {
-		return sortKey{}, fmt.Errorf("%w: %w", ErrCursor, errOtherQuery)
-	}
-	return sortKey{high: binary.BigEndian.Uint64(b[1:]), low: binary.BigEndian.Uint64(b[9:])}, nil
+	return at, nil
 }
 
-var errNoCursor = errors.New("it was not made by this node, or was changed: start again without one")
-
-func (s *Store) cursorSum(b []byte) []byte {
-	mac := hmac.New(sha256.New, append([]byte("mirnode cursor\n"), s.indexKeys.salt[:]...))
-	_, _ = mac.Write(b) // never fails
-	return mac.Sum(nil)[:cursorMAC]
+// expect fetches the records of a page in one round trip.
+func (p *pageReader) expect() {
+	var keys [][]byte
+	p.indexKeys.Start(p.scan.from, p.scan.after)
+	for left := p.store.options.ScanKeys; left > 0 && len(keys) < p.scan.limit; left-- {
+		e, ok := p.indexKeys.NextOrRemoved()
+		if !ok || indexkey.Compare(e.Key, p.scan.until) >= 0 {
+			break
+		}
+		if e.Attribute != indexkey.Removed && e.Attribute&p.scan.attributeMask == p.scan.attribute {
+			keys = append(keys, dbfile.Number(e.At.Seq()))
+		}
+	}
+	kv.Expect(p.db.Bucket(logdb.RecordsBucket), keys...)
 }

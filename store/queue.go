@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/index"
 )
 
 // request is work for the committer: records of this node to append, or anything else.
@@ -19,7 +20,7 @@ type request struct {
 	// nothing, and the caller gets that error. If it fails, the transaction ends. It must not read
 	// the index: lookups and relations name before what it looks up there.
 	work    func(t *transaction) (refused, failed error)
-	lookups []*lookup
+	lookups []*index.Lookup
 	// mirrored are the claims that work may store: see expectEvents.
 	mirrored []*protocol.Claim
 	// relations are those of items, or of the items that work appends: see relate.
@@ -68,7 +69,7 @@ func (s *Store) writable() error {
 	if s.stopping() {
 		return ErrClosed
 	}
-	return errors.Join(s.index().healthy(), s.db.healthy(), s.fault.err())
+	return errors.Join(s.index().Healthy(), s.db.Healthy(), s.fault.err())
 }
 
 // commitLoop is the committer: it takes the requests that wait, writes them in one transaction,
@@ -201,7 +202,7 @@ func (s *Store) join(b *batch) {
 // fault they are refused instead.
 func (s *Store) crowded() bool {
 	s.state.RLock()
-	full := s.state.active.size() >= s.options.FlushClaims
+	full := s.state.Active.Size() >= s.options.FlushClaims
 	s.state.RUnlock()
 	return full && s.writable() == nil
 }
@@ -220,7 +221,7 @@ func (s *Store) throttle(requests []*request) {
 	began := time.Now()
 	for {
 		s.state.RLock()
-		over := s.state.active.size() - s.options.FlushClaims
+		over := s.state.Active.Size() - s.options.FlushClaims
 		s.state.RUnlock()
 		if over < 0 || s.writable() != nil { // commit refuses the requests
 			break

@@ -4,9 +4,12 @@ import (
 	"context"
 	"errors"
 	"runtime/debug"
-	"slices"
 	"sync"
 
+	"mirnode/store/internal/envelope"
+	"mirnode/store/internal/index"
+	"mirnode/store/internal/indexkey"
+	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
 )
 
@@ -23,25 +26,25 @@ const maxKeptEntries = 4096
 // nothing: see readers. What it has of a record is good until the next one is loaded.
 type reader struct {
 	store     *Store
-	memtables [2]*memtable
-	upTo      uint64 // see memtableSource
+	memtables [2]*index.Memtable
+	upTo      uint64 // the last record that the view of log.db is sure to have
 
-	file      *indexFile // that the view is of
-	writes    uint64     // readers.writes before the view was opened
-	index, db kv.Tx      // of index.db and log.db; nil: not open
-	records   *recordCursor
+	file      *index.File // that the view is of
+	writes    uint64      // readers.writes before the view was opened
+	index, db kv.Tx       // of index.db and log.db; nil: not open
+	records   *logdb.Cursor
 	names     [2]kv.Cursor // of the buckets of hashes; nil until needed
-	indexKeys indexReader
+	indexKeys index.Reader
 	faults    bool // the earlier value of debug.SetPanicOnFault
 
-	record, other logRecord // the record, and what amends it
-	prefix        [8]byte   // of the hash that is looked up
-	sequences     []uint64  // see candidates
-	facts         assertionFacts
+	record, other envelope.Decoded // the record, and what amends it
+	prefix        [8]byte          // of the hash that is looked up
+	sequences     []uint64         // see candidates
+	facts         envelope.AssertionFacts
 	state         AssertionState
 	revocation    RevocationState
 	successor     [32]byte
-	found         []indexEntry
+	found         []indexkey.Entry
 	shares        map[uint64]int // see share
 }
 
@@ -58,22 +61,22 @@ func (s *Store) read(ctx context.Context) (*reader, error) {
 	}
 	now := s.indexed()
 	upTo := s.counts.lastSeq.Load() // the view of log.db has at least these; memtables go on growing
-	if err := now.file.healthy(); err != nil {
+	if err := now.File.Healthy(); err != nil {
 		return nil, err
 	}
 	r := s.readers.take(s)
-	if r.index != nil && r.file != now.file { // the index was rebuilt since
+	if r.index != nil && r.file != now.File { // the index was rebuilt since
 		r.close()
 	}
 	if r.index == nil {
-		r.file = now.file
+		r.file = now.File
 		if err := r.open(); err != nil {
 			r.close()
 			return nil, err
 		}
 	}
-	r.memtables, r.upTo = now.memtables(), upTo
-	r.indexKeys.choose(r)
+	r.memtables, r.upTo = now.Memtables(), upTo
+	r.indexKeys.Choose(&s.state.RWMutex, r.memtables, upTo)
 	r.faults = debug.SetPanicOnFault(true)
 	return r, nil
 }
@@ -83,17 +86,17 @@ func (s *Store) view(ctx context.Context, read func(tx kv.Tx) error) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	return s.db.view(read)
+	return s.db.Read(read)
 }
 
 // open opens the views.
 func (r *reader) open() error {
 	s := r.store
-	return r.file.noted(r.file.begin(func(index kv.Tx) error {
-		r.index = index
-		r.indexKeys.disk = diskSource{cursor: index.Bucket(indexKeysBucket).Cursor(), file: r.file.path}
-		return s.db.noted(s.db.begin(func(db kv.Tx) error {
-			r.db, r.records = db, s.db.records(db)
+	return r.file.Noted(r.file.Hold(func(view kv.Tx) error {
+		r.index = view
+		r.indexKeys.Open(r.file, view)
+		return s.db.Noted(s.db.Hold(func(db kv.Tx) error {
+			r.db, r.records = db, s.db.Records(db)
 			return nil
 		}))
 	}))
@@ -107,12 +110,12 @@ func (r *reader) end(err *error) {
 		*err = outage.Err
 	} else if reason != nil {
 		r.close()
-		*err = kv.Damage(s.db.path, reason)
+		*err = kv.Damage(s.db.Path, reason)
 	}
 	if *err != nil {
 		if _, corrupt := errors.AsType[*CorruptError](*err); corrupt {
 			r.close()
-			*err = file.noted(s.db.noted(*err))
+			*err = file.Noted(s.db.Noted(*err))
 			return
 		}
 	}
@@ -127,39 +130,39 @@ func (r *reader) close() {
 		r.file.End(r.index)
 	}
 	*r = reader{store: s, indexKeys: r.indexKeys, found: r.found[:0], sequences: r.sequences[:0], shares: r.shares}
-	r.indexKeys.close()
+	r.indexKeys.Close()
 }
 
 // cursor returns the cursor of a bucket of hashes.
-func (r *reader) cursor(by naming) kv.Cursor {
+func (r *reader) cursor(by index.Naming) kv.Cursor {
 	if r.names[by] == nil {
-		r.names[by] = r.index.Bucket(by.bucket()).Cursor()
+		r.names[by] = r.index.Bucket(by.Bucket()).Cursor()
 	}
 	return r.names[by]
 }
 
 // at reads a record. Its document stays in the file's pages.
-func (r *reader) at(seq uint64, into *logRecord) error {
-	return r.records.read(into, seq, false)
+func (r *reader) at(seq uint64, into *envelope.Decoded) error {
+	return r.records.Read(into, seq, false)
 }
 
 // candidates returns the records that may have the hash, those in memory first.
-func (r *reader) candidates(l *lookup) []uint64 {
+func (r *reader) candidates(l *index.Lookup) []uint64 {
 	found := r.sequences[:0]
 	r.store.state.RLock()
 	for _, memtable := range r.memtables {
 		if memtable == nil {
 			continue
 		}
-		if seq, known := memtable.sequence(l); known && seq <= r.upTo {
+		if seq, known := memtable.Sequence(l); known && seq <= r.upTo {
 			found = append(found, seq)
 		}
 	}
 	r.store.state.RUnlock()
-	defer kv.Ascribe(r.file.path)
-	if !r.store.ids.excludes(l) {
-		copy(r.prefix[:], l.hash[:])
-		found = appendCandidates(found, r.cursor(l.by), r.prefix[:])
+	defer kv.Ascribe(r.file.Path)
+	if !r.store.ids.Excludes(l) {
+		copy(r.prefix[:], l.Hash[:])
+		found = index.AppendCandidates(found, r.cursor(l.By), r.prefix[:])
 	}
 	r.sequences = found
 	return found
@@ -174,7 +177,7 @@ type readers struct {
 	idle   [maxIdleReaders]*reader
 	count  int // of idle
 	writes uint64
-	paused int // number of writes under way during which no view may stay open: see pause
+	paused int // number of writes under way during which no view may stay open: see Pause
 	closed bool
 
 	spare sync.Pool // of *reader whose views are closed
@@ -218,8 +221,8 @@ func (p *readers) give(r *reader) {
 	}
 }
 
-// renew closes all readers that are kept. Those in use are closed when they come back.
-func (p *readers) renew() {
+// Renew closes all readers that are kept. Those in use are closed when they come back.
+func (p *readers) Renew() {
 	p.mu.Lock()
 	p.writes++
 	idle := p.idle
@@ -233,16 +236,17 @@ func (p *readers) renew() {
 	}
 }
 
-// pause keeps all views closed but those in use, until resume: bbolt waits for all of them before
+// Pause keeps all views closed but those in use, until Resume: bbolt waits for all of them before
 // it maps a file again that has outgrown its map.
-func (p *readers) pause() {
+func (p *readers) Pause() {
 	p.mu.Lock()
 	p.paused++
 	p.mu.Unlock()
-	p.renew()
+	p.Renew()
 }
 
-func (p *readers) resume() {
+// Resume ends a Pause.
+func (p *readers) Resume() {
 	p.mu.Lock()
 	p.paused--
 	p.mu.Unlock()
@@ -253,181 +257,24 @@ func (p *readers) end() {
 	p.mu.Lock()
 	p.closed = true
 	p.mu.Unlock()
-	p.renew()
-}
-
-// indexReader returns the entries with one index key after another, newest first, each once, from
-// memory and disk. It allocates nothing once it has been used.
-type indexReader struct {
-	memory   [2]memtableSource
-	disk     diskSource
-	sources  [3]source
-	from     mergedSources
-	indexKey uint64
+	p.Renew()
 }
 
 // newIndexReader returns a reader of the index besides r.indexKeys.
-func (r *reader) newIndexReader() *indexReader {
-	defer kv.Ascribe(r.file.path) // log.db is being read too
-	t := &indexReader{disk: diskSource{cursor: r.index.Bucket(indexKeysBucket).Cursor(), file: r.file.path}}
-	t.choose(r)
+func (r *reader) newIndexReader() *index.Reader {
+	defer kv.Ascribe(r.file.Path) // log.db is being read too
+	t := new(index.Reader)
+	t.Open(r.file, r.index)
+	t.Choose(&r.store.state.RWMutex, r.memtables, r.upTo)
 	return t
 }
 
-// choose sets the memtables and the view of the index to read.
-func (r *indexReader) choose(view *reader) {
-	r.from.sources = r.sources[:0]
-	for i, memtable := range view.memtables {
-		if memtable != nil {
-			r.memory[i].store, r.memory[i].memtable, r.memory[i].upTo = view.store, memtable, view.upTo
-			r.from.sources = append(r.from.sources, &r.memory[i])
-		}
-	}
-	r.from.sources = append(r.from.sources, &r.disk)
+// indexed returns the current index. Its memtables go on changing.
+func (s *Store) indexed() index.Index {
+	s.state.RLock()
+	defer s.state.RUnlock()
+	return s.state.Index
 }
 
-// close drops all references to the files and the memtables.
-func (r *indexReader) close() {
-	for i := range r.memory {
-		r.memory[i].store, r.memory[i].memtable = nil, nil
-	}
-	r.disk.cursor = nil
-}
-
-// start goes to a key, or, with after, past it.
-func (r *indexReader) start(from key, after bool) {
-	r.indexKey = from.indexKey
-	for _, s := range r.from.sources {
-		s.start(from, after)
-	}
-}
-
-// next returns the next entry with the index key, without those that are removed.
-func (r *indexReader) next() (indexEntry, bool) {
-	for {
-		e, found := r.from.next()
-		if !found || e.indexKey != r.indexKey {
-			return indexEntry{}, false
-		}
-		if e.attribute != removed {
-			return e, true
-		}
-	}
-}
-
-// source is a place that has entries, in ascending order.
-type source interface {
-	// start goes to a key, or, with after, past it.
-	start(from key, after bool)
-	// peek returns the entry that next skips.
-	peek() (indexEntry, bool)
-	next()
-}
-
-// mergedSources returns the entries of several sources in ascending order, each once. Of entries
-// with the same key that of the first source counts: it is the newest, and has erasures that the
-// others lack.
-type mergedSources struct{ sources []source }
-
-func (m *mergedSources) next() (best indexEntry, found bool) {
-	for _, s := range m.sources {
-		if e, ok := s.peek(); ok && (!found || compareKeys(e.key, best.key) < 0) {
-			best, found = e, true
-		}
-	}
-	for _, s := range m.sources {
-		if e, ok := s.peek(); ok && e.key == best.key {
-			s.next()
-		}
-	}
-	return best, found
-}
-
-// chunk is how many entries a memtableSource takes under one hold of the lock. Most answers are
-// small: with 64, a page of ten took a third longer.
-const chunk = 16
-
-// memtableSource reads a memtable some entries at a time, so that the committer need not wait for a
-// whole scan. It leaves out records after upTo, which a view of log.db may lack that began before
-// them.
-type memtableSource struct {
-	store    *Store
-	memtable *memtable
-	upTo     uint64
-	have     []indexEntry
-	done     bool
-
-	buffer [chunk]indexEntry // backs have
-}
-
-func (s *memtableSource) start(from key, after bool) {
-	s.done = false
-	s.fill(from, after)
-}
-
-func (s *memtableSource) fill(from key, after bool) {
-	s.store.state.RLock()
-	defer s.store.state.RUnlock()
-	for {
-		s.have = s.memtable.next(from, after, s.buffer[:0])
-		if s.done = len(s.have) < chunk; !s.done {
-			from, after = s.have[chunk-1].key, true
-		}
-		s.have = slices.DeleteFunc(s.have, func(e indexEntry) bool { return e.at.seq() > s.upTo })
-		if len(s.have) > 0 || s.done {
-			return
-		}
-	}
-}
-
-func (s *memtableSource) peek() (indexEntry, bool) {
-	if len(s.have) == 0 {
-		return indexEntry{}, false
-	}
-	return s.have[0], true
-}
-
-func (s *memtableSource) next() {
-	last := s.have[0].key
-	s.have = s.have[1:]
-	if len(s.have) == 0 && !s.done {
-		s.fill(last, true)
-	}
-}
-
-// diskSource reads index.db.
-type diskSource struct {
-	cursor   kv.Cursor
-	file     string
-	indexKey uint64
-	at       indexEntry
-	valid    bool
-	name     [keyBytes]byte // of the key that it starts at
-}
-
-func (s *diskSource) start(from key, after bool) {
-	defer kv.Ascribe(s.file)
-	s.indexKey = from.indexKey
-	s.read(kv.SeekWithin(s.cursor, from.appendTo(s.name[:0]), 8))
-	if s.valid && after && s.at.key == from {
-		s.next()
-	}
-}
-
-func (s *diskSource) read(k, v []byte) {
-	if s.valid = len(k) == keyBytes; !s.valid {
-		return
-	}
-	s.at = indexEntry{key: parseKey(k)}
-	s.valid = s.at.indexKey == s.indexKey
-	if len(v) == 8 {
-		s.at.attribute = beUint64(v)
-	}
-}
-
-func (s *diskSource) peek() (indexEntry, bool) { return s.at, s.valid }
-
-func (s *diskSource) next() {
-	defer kv.Ascribe(s.file)
-	s.read(s.cursor.Next())
-}
+// index returns the index file that is in use.
+func (s *Store) index() *index.File { return s.indexed().File }

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/dbfile"
 	"mirnode/store/kv"
 )
 
@@ -118,7 +119,7 @@ func TestViewsThatEndBadlyAreClosed(t *testing.T) {
 	s := openForReading(t)
 	mustAdd(t, s, numbered(t, 1))
 	bad := func() { panic("bad page") }
-	for _, read := range []func(){bad, func() { defer kv.Ascribe(s.db.path); bad() }} {
+	for _, read := range []func(){bad, func() { defer kv.Ascribe(s.db.Path); bad() }} {
 		err := func() (err error) {
 			r, err := s.read(t.Context())
 			if err != nil {
@@ -128,7 +129,7 @@ func TestViewsThatEndBadlyAreClosed(t *testing.T) {
 			read()
 			return nil
 		}()
-		if corrupt, ok := errors.AsType[*CorruptError](err); !ok || corrupt.File != s.db.path || s.readers.kept() != 0 {
+		if corrupt, ok := errors.AsType[*CorruptError](err); !ok || corrupt.File != s.db.Path || s.readers.kept() != 0 {
 			t.Errorf("%v, %d kept", err, s.readers.kept())
 		}
 	}
@@ -157,7 +158,7 @@ func TestNoViewIsKeptWhileAFileMayBeMappedAnew(t *testing.T) {
 	s := openForReading(t)
 	mustAdd(t, s, numbered(t, 1))
 	kept := func() (n int) {
-		if err := s.db.update(func(kv.Tx) error {
+		if err := s.db.Write(func(kv.Tx) error {
 			mustFind(t, s, numbered(t, 1))
 			n = s.readers.kept()
 			return nil
@@ -237,7 +238,7 @@ func TestKeptViewsLetPagesBeUsedAgain(t *testing.T) {
 	s := openForReading(t)
 	grow := func(look bool) int64 {
 		for range 50 {
-			if err := s.db.update(func(tx kv.Tx) error { return tx.Bucket(metaBucket).Put(probeKey, make([]byte, 64<<10)) }); err != nil {
+			if err := s.db.Write(func(tx kv.Tx) error { return tx.Bucket(dbfile.MetaBucket).Put(probeKey, make([]byte, 64<<10)) }); err != nil {
 				t.Fatal(err)
 			}
 			if look {

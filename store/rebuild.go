@@ -4,11 +4,15 @@ import (
 	"context"
 	"errors"
 	"runtime"
-	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	"mirnode/store/internal/dbfile"
+	"mirnode/store/internal/envelope"
+	"mirnode/store/internal/index"
+	"mirnode/store/internal/indexkey"
+	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
 )
 
@@ -21,13 +25,13 @@ const stopEvery = 4_096
 
 // catchUp reads the records that the index file lacks into a memtable, flushes what is too much for
 // memory, and puts the index into use. It returns the number of records. Nothing is appended
-// meanwhile. It stops early, with errStopped, when the store is closed.
-func (s *Store) catchUp(file *indexFile) (records uint64, err error) {
-	x := indexed{file: file, active: newMemtable()}
-	from, most := file.highWater+1, uint64(2*s.options.FlushClaims)
+// meanwhile. It stops early, with index.ErrStopped, when the store is closed.
+func (s *Store) catchUp(file *index.File) (records uint64, err error) {
+	x := index.Index{File: file, Active: index.NewMemtable()}
+	from, most := file.HighWater+1, uint64(2*s.options.FlushClaims)
 	records = s.lastSeq + 1 - from
 	if s.options.follower() && records > 2*most {
-		return 0, errNoLeader
+		return 0, dbfile.ErrNoLeader
 	}
 	for next := from; next <= s.lastSeq; {
 		to := min(next+most-1, s.lastSeq)
@@ -45,14 +49,14 @@ func (s *Store) catchUp(file *indexFile) (records uint64, err error) {
 	if err := s.indexMended(&x, from); err != nil {
 		return 0, err
 	}
-	if err := s.readUnindexed(x.active.remove); err != nil {
+	if err := s.readUnindexed(x.Active.Remove); err != nil {
 		return 0, err
 	}
-	file.readers, file.found = &s.readers, s.indexDamaged
+	file.Views, file.Found = &s.readers, s.indexDamaged
 	s.state.Lock()
-	s.state.indexed = x
+	s.state.Index = x
 	s.state.Unlock()
-	if _, lost := s.db.damage.count(); lost > 0 { // before one of them can be appended again
+	if _, lost := s.db.Damage.Count(); lost > 0 { // before one of them can be appended again
 		_, err = s.identify(context.Background())
 	}
 	return records, err
@@ -60,31 +64,30 @@ func (s *Store) catchUp(file *indexFile) (records uint64, err error) {
 
 // shift makes t the active memtable, and the active one that which is being flushed. It flushes an
 // earlier one itself.
-func (s *Store) shift(x *indexed, t *memtable) error {
-	if x.flushing != nil {
-		if err := s.flush(x.file, x.flushing, func(time.Duration) {}); err != nil {
+func (s *Store) shift(x *index.Index, t *index.Memtable) error {
+	if x.Flushing != nil {
+		if err := s.flush(x.File, x.Flushing, func(time.Duration) {}); err != nil {
 			return err
 		}
-		x.flushing = nil
+		x.Flushing = nil
 	}
-	if x.active.size() > 0 {
-		x.flushing = x.active
+	if x.Active.Size() > 0 {
+		x.Flushing = x.Active
 	}
-	x.active = t
+	x.Active = t
 	return nil
 }
 
 // part is what one goroutine read of log.db.
 type part struct {
-	names         []names
-	entries       []indexEntry // sorted
+	index.Part
 	deactivations []deactivation
-	damaged       []logRecord // what is left of them
+	damaged       []envelope.Decoded // what is left of them
 }
 
 // readMemtable makes a memtable of the records with these sequences. Several goroutines read a part
 // each and sort its keys: a memtable is built much faster from sorted keys.
-func (s *Store) readMemtable(x *indexed, from, to uint64) (*memtable, error) {
+func (s *Store) readMemtable(x *index.Index, from, to uint64) (*index.Memtable, error) {
 	count := to + 1 - from
 	parts := make([]part, min(runtime.GOMAXPROCS(0), maxReaders))
 	var group errgroup.Group
@@ -92,32 +95,25 @@ func (s *Store) readMemtable(x *indexed, from, to uint64) (*memtable, error) {
 		first, end := from+count*uint64(i)/uint64(len(parts)), from+count*uint64(i+1)/uint64(len(parts))
 		group.Go(func() error {
 			p := &parts[i]
-			p.names, p.entries = make([]names, 0, end-first), make([]indexEntry, 0, 3*(end-first))
-			err := s.readRecords(first, end-1, func(r *logRecord) error {
+			p.Part = index.NewPart(end - first)
+			err := s.readRecords(first, end-1, func(r *envelope.Decoded) error {
 				if r.Seq%stopEvery == 0 && s.stopping() {
-					return errStopped
+					return index.ErrStopped
 				}
 				return p.add(r, s.indexKeysOf)
 			})
-			slices.SortFunc(p.entries, func(a, b indexEntry) int { return compareKeys(a.key, b.key) })
+			p.Sort()
 			return err
 		})
 	}
 	if err := group.Wait(); err != nil {
 		return nil, err
 	}
-	t := newMemtable()
-	t.ids, t.hashes = make(map[shortHash]uint64, count), make(map[shortHash]uint64, count)
-	for _, p := range parts {
-		for i := range p.names {
-			t.name(&p.names[i])
-		}
+	sorted := make([]index.Part, len(parts))
+	for i := range parts {
+		sorted[i] = parts[i].Part
 	}
-	for e, ok := takeLeast(parts); ok; e, ok = takeLeast(parts) {
-		t.addToFilter(e.indexKey)
-		t.indexKeys.Load(e)
-	}
-	t.lastSeq = to
+	t := index.Build(sorted, count, to)
 	for _, p := range parts {
 		if err := s.nameDamaged(t, p.damaged); err != nil {
 			return nil, err
@@ -126,8 +122,8 @@ func (s *Store) readMemtable(x *indexed, from, to uint64) (*memtable, error) {
 	return t, s.deactivateAgain(x, t, parts)
 }
 
-func (p *part) add(r *logRecord, indexKeysOf func(*logRecord) (recordIndexKeys, error)) error {
-	if r.damaged { // so that a look-up of it returns the damage; its index keys follow when it is mended
+func (p *part) add(r *envelope.Decoded, indexKeysOf func(*envelope.Decoded) (indexkey.Set, error)) error {
+	if r.Damaged { // so that a look-up of it returns the damage; its index keys follow when it is mended
 		p.damaged = append(p.damaged, *r)
 		return nil
 	}
@@ -135,44 +131,27 @@ func (p *part) add(r *logRecord, indexKeysOf func(*logRecord) (recordIndexKeys, 
 	if err != nil {
 		return err
 	}
-	p.names = append(p.names, r.names())
-	entries := indexKeys.entries(r.Seq)
-	p.entries = append(p.entries, entries[:indexKeys.count]...)
+	p.Add(index.NamesOf(&r.Record), &indexKeys)
 	p.noteDeactivation(r)
 	return nil
 }
 
-// takeLeast takes the least entry of all parts.
-func takeLeast(parts []part) (indexEntry, bool) {
-	least := -1
-	for i := range parts {
-		if len(parts[i].entries) > 0 && (least < 0 ||
-			compareKeys(parts[i].entries[0].key, parts[least].entries[0].key) < 0) {
-			least = i
-		}
-	}
-	if least < 0 {
-		return indexEntry{}, false
-	}
-	e := parts[least].entries[0]
-	parts[least].entries = parts[least].entries[1:]
-	return e, true
-}
-
 // readRecords passes the records with these sequences to add, in order. Their bytes are good until
 // add returns. Of a damaged one it passes what is left.
-func (s *Store) readRecords(from, to uint64, add func(*logRecord) error) error {
-	return s.db.view(func(tx kv.Tx) error { return s.db.readRecords(tx, from, to, add) })
+func (s *Store) readRecords(from, to uint64, add func(*envelope.Decoded) error) error {
+	return s.db.Read(func(tx kv.Tx) error { return s.db.EachRecord(tx, from, to, add) })
 }
 
 // readUnindexed passes the keys of erased records that may still be in the index to remove.
-func (s *Store) readUnindexed(remove func(seq uint64, keys [3]key)) error {
-	return s.db.view(func(tx kv.Tx) error {
-		return kv.Each(tx.Bucket(unindexedBucket), func(k, v []byte) error {
-			if len(k) != 8 || len(v) != 3*keyBytes {
-				return &CorruptError{File: s.db.path, Reason: "the index keys of an erased record are invalid"}
+func (s *Store) readUnindexed(remove func(seq uint64, keys [3]indexkey.Key)) error {
+	return s.db.Read(func(tx kv.Tx) error {
+		return kv.Each(tx.Bucket(logdb.UnindexedBucket), func(k, v []byte) error {
+			if len(k) != 8 || len(v) != 3*indexkey.Bytes {
+				return &CorruptError{File: s.db.Path, Reason: "the index keys of an erased record are invalid"}
 			}
-			remove(beUint64(k), [3]key{parseKey(v), parseKey(v[keyBytes:]), parseKey(v[2*keyBytes:])})
+			remove(beUint64(k), [3]indexkey.Key{
+				indexkey.Parse(v), indexkey.Parse(v[indexkey.Bytes:]), indexkey.Parse(v[2*indexkey.Bytes:]),
+			})
 			return nil
 		})
 	})
@@ -207,7 +186,7 @@ func (r *rebuilds) next() (wait time.Duration) {
 		return r.wait - since
 	}
 	err := s.rebuildIndex()
-	if errors.Is(err, errStopped) {
+	if errors.Is(err, index.ErrStopped) {
 		return longest // the loop ends
 	}
 	r.last, r.wait = time.Now(), min(max(2*r.wait, s.options.ProbeInterval), longest)
@@ -232,22 +211,19 @@ func (s *Store) rebuildIndex() error {
 	// refused.
 	s.writing.Lock()
 	lastSeq, dropped := s.lastSeq, s.indexed()
-	s.ids.addAll(dropped.active) // a follower goes on with what the leader has flushed of them
-	s.ids.addAll(dropped.flushing)
+	s.ids.AddAll(dropped.Active) // a follower goes on with what the leader has flushed of them
+	s.ids.AddAll(dropped.Flushing)
 	s.writing.Unlock()
 	began, old := time.Now(), s.index()
-	if err := old.discard(s.options); err != nil {
-		return err
-	}
-	file := newIndexFile(old.dir, s.logger)
-	if err := file.open(s.db, lastSeq, s.options); err != nil {
+	file, err := old.Replace(lastSeq)
+	if err != nil {
 		return err
 	}
 	records, err := s.catchUp(file)
 	if err != nil {
 		return errors.Join(err, file.Close())
 	}
-	s.readers.renew()
+	s.readers.Renew()
 	notify(s.flushed)
 	s.fault.set(faultFlush, nil, s.logger)
 	s.logger.Info("the index is rebuilt", "records", records, "took", time.Since(began).Round(time.Millisecond))

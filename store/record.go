@@ -3,73 +3,33 @@ package store
 import (
 	"errors"
 	"fmt"
-	"strings"
-	"time"
+	"slices"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/dbfile"
+	"mirnode/store/internal/envelope"
+	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
 	"mirnode/translog"
 )
 
+// Record is a claim, a record that an issuer signed, or a node's statement, as the store has it: the
+// document exactly as it was received (Raw, which callers must not change), its hashes and times, how
+// it was verified, and its positions in logs.
+type Record = envelope.Record
+
 // Provenance is how a claim was verified. It is kept beside the claim in a few bytes.
-type Provenance struct {
-	// Channels are where the key was found; any of the protocol's three. Those of a record that was
-	// read must not be changed.
-	Channels []protocol.Channel
-	// DNSSEC: the DNS answer was validated.
-	DNSSEC bool
-	// Form is the canonical form whose signature verified: "text", "sdk", or "" if unknown.
-	Form string
-	// Flags are the verifier's remarks: at most MaxFlags, each of 1 to MaxFlagBytes bytes.
-	Flags []string
-	// Quorum are the observers whose logged observations vouched for the key, if discovery did not
-	// find it; at most MaxQuorum domains.
-	Quorum []string
-}
+type Provenance = envelope.Provenance
 
 // Bounds of Provenance.
 const (
-	MaxFlags     = 16
-	MaxFlagBytes = 64
-	MaxQuorum    = 8
-
-	maxObserverBytes = 253 // of a domain
+	MaxFlags     = envelope.MaxFlags
+	MaxFlagBytes = envelope.MaxFlagBytes
+	MaxQuorum    = envelope.MaxQuorum
 )
 
 // LogPosition is where a record stands in a node's log.
-type LogPosition struct {
-	Origin     string // the log's name
-	Index      uint64
-	IngestedAt time.Time // as that node's entry has it: UTC, whole milliseconds
-}
-
-// Record is a claim, a record that an issuer signed, or a node's statement, as the store has it.
-type Record struct {
-	// Seq is the record's number in this store, in order of arrival, from 1. It means nothing to
-	// other nodes.
-	Seq  uint64
-	Kind protocol.Kind
-	// IngestedAt is when this node took the record in: UTC, whole milliseconds. If the local log
-	// has the record, it is the time of its entry there.
-	IngestedAt time.Time
-	// ClaimedAt is the record's own timestamp, UTC; of a statement, the time at which it was
-	// issued.
-	ClaimedAt time.Time
-	// RecordHash is the record's identity: SHA-256 of its canonical bytes with the signature.
-	RecordHash [32]byte
-	// IDHash is the hash in the record's ID: of a claim the SHA-256 of its sig string (sigHash), of
-	// an assertion and a revocation that of the canonical payload. Zero for a statement.
-	IDHash [32]byte
-	// Raw is the document exactly as it was received. Callers must not change it.
-	Raw        []byte
-	Provenance Provenance
-	// Positions are the record's positions in logs: that of the log that brought it here first,
-	// then the others in the order in which their mirrors were opened. Empty only in a store
-	// without logs.
-	Positions []LogPosition
-	// Own: the current local log has the record, and so a receipt for it.
-	Own bool
-}
+type LogPosition = envelope.LogPosition
 
 // ClaimToAppend is a verified claim to append.
 type ClaimToAppend struct {
@@ -107,14 +67,14 @@ var (
 	ErrClosed = kv.ErrClosed
 	// ErrReadOnly means that the disk takes no writes at the moment. Reads go on, and so do writes
 	// as soon as the disk takes them. Errors that wrap it have the cause.
-	ErrReadOnly = errors.New("the store is read-only")
+	ErrReadOnly = dbfile.ErrReadOnly
 	// ErrIndexing means that the index was damaged and is being rebuilt from log.db. Calls that
 	// need it work again when that is done.
-	ErrIndexing = errors.New("the index is being rebuilt")
+	ErrIndexing = dbfile.ErrIndexing
 	// ErrLocked means that another process has the store open.
 	ErrLocked = kv.ErrLocked
 	// ErrNewerFormat means that the files were written by a later version of this program.
-	ErrNewerFormat = errors.New("the store has a newer format than this program knows")
+	ErrNewerFormat = dbfile.ErrNewerFormat
 	// ErrNotConfirmed means that the local log takes no entries now: either it is not known whether
 	// peers hold a longer one (see Store.StartWriting), or a *StoppedError has another reason.
 	ErrNotConfirmed = errors.New("the local log is not confirmed yet")
@@ -139,14 +99,7 @@ var (
 
 // ErasedError means that the claim was erased. Its body is gone; its log positions and its IDHash
 // stay.
-type ErasedError struct {
-	Reason string
-	At     time.Time
-}
-
-func (e *ErasedError) Error() string {
-	return fmt.Sprintf("the claim was erased at %s: %s", e.At.Format(time.RFC3339), e.Reason)
-}
+type ErasedError = envelope.ErasedError
 
 // RootError means that entries do not make the tree that they should: they, or the log itself, are
 // wrong.
@@ -165,11 +118,19 @@ func (e *RootError) Error() string {
 // damaged: that is mended as soon as somebody submits it again or a peer has it.
 type CorruptError = kv.CorruptError
 
-// advised adds advice to an error of opening log.db that has none.
-func advised(path string, err error) error {
-	corrupt, ok := errors.AsType[*CorruptError](err)
-	if !ok || corrupt.File != path || strings.Contains(corrupt.Reason, putBack) {
-		return err
-	}
-	return fmt.Errorf("%w; %s", err, putBack)
+// HomeLogOnly reports whether records of the kind count only in the logs of their issuer's home.
+// They are verified by what these logs have before them.
+func HomeLogOnly(kind protocol.Kind) bool { return envelope.HomeLogOnly(kind) }
+
+// RecordDamaged reports whether an error means that one record is damaged here, and no more.
+func RecordDamaged(err error) bool {
+	_, yes := logdb.DamagedSeq(err)
+	return yes
+}
+
+// keep returns a copy that is good for longer than the transaction.
+func keep(r *Record) Record {
+	kept := *r
+	kept.Raw, kept.Positions = slices.Clone(r.Raw), slices.Clone(r.Positions)
+	return kept
 }

@@ -6,14 +6,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"hash/crc32"
-	"io"
-	"io/fs"
-	"os"
-	"path/filepath"
-	"strings"
-	"time"
 
+	"mirnode/store/internal/signedfile"
 	"mirnode/translog"
 )
 
@@ -77,7 +71,7 @@ func (s *Store) RequireCheckpoint(ctx context.Context, c translog.Checkpoint, by
 }
 
 func (s *Store) keepRequired(ctx context.Context, c translog.Checkpoint) error {
-	value, err := json.Marshal(signedCheckpoint{Size: c.Size, Root: c.Root[:], Checkpoint: string(c.Note)})
+	value, err := json.Marshal(signedfile.Checkpoint{Size: c.Size, Root: c.Root[:], Note: string(c.Note)})
 	if err != nil {
 		return err
 	}
@@ -162,16 +156,16 @@ func (s *Store) recallSigned(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var elsewhere signedCheckpoint
+	var elsewhere signedfile.Checkpoint
 	if value := kept[local.name]; value != nil && json.Unmarshal(value, &elsewhere) == nil {
-		shown := &unheld{checkpoint: elsewhere.of(local.name), by: "a signature that was shown to it"}
+		shown := &unheld{checkpoint: elsewhere.Of(local.name), by: "a signature that was shown to it"}
 		if _, err := s.requireCheckpoint(ctx, local, shown); err != nil {
 			return err
 		}
 	}
 	list := []*unheld{{checkpoint: s.logs.snapshot(local).checkpoint}}
-	if c, ok := s.signed.known[local.name]; ok {
-		list = append(list, &unheld{checkpoint: c.of(local.name), by: "the file of origin.signed_file"})
+	if c, ok := s.signed.Known[local.name]; ok {
+		list = append(list, &unheld{checkpoint: c.Of(local.name), by: "the file of origin.signed_file"})
 	}
 	for _, u := range list {
 		if u.otherKey, err = s.signedWithOtherKey(u.checkpoint); err == nil {
@@ -186,7 +180,7 @@ func (s *Store) recallSigned(ctx context.Context) error {
 	}
 	if state := s.logs.snapshot(local); !state.Frozen && s.logs.unheld.Load() == nil {
 		// Until peers have answered, a missing file stays empty: the next start must not take it for a witness.
-		if _, known := s.signed.known[local.name]; known || !s.options.Log.Confirm && !s.options.follower() {
+		if _, known := s.signed.Known[local.name]; known || !s.options.Log.Confirm && !s.options.follower() {
 			s.logs.unbroken.Store(known)
 			s.keepSigned(state.checkpoint)
 		} else {
@@ -227,175 +221,10 @@ func (s *Store) SignedUnkept() bool { return s.logs.unkept.Load() }
 // keepSigned keeps a checkpoint outside of the folder, before anybody sees it. It logs the first
 // failure.
 func (s *Store) keepSigned(c translog.Checkpoint) {
-	err := s.signed.keep(c)
-	if err == nil || s.signed.warned {
+	err := s.signed.Keep(c)
+	if err == nil || s.logs.unkept.Swap(true) {
 		return
 	}
-	s.signed.warned = true
-	s.logs.unkept.Store(true)
 	s.logger.Warn("what this node signs cannot be kept outside of its data folder, so that it may not notice when "+
 		"an older copy of that is put back: set origin.signed_file to a file that it can write", "error", err)
-}
-
-const (
-	// signedSlotBytes is the size of a slot of the file. A checkpoint with the longest possible log
-	// name needs some 850 bytes.
-	signedSlotBytes = 1 << 10
-	// maxSignedBytes bounds what is read of the file: two slots for each of a thousand logs.
-	maxSignedBytes = 2_000 * signedSlotBytes
-	// signedSyncEvery is the least time between two syncs.
-	signedSyncEvery = time.Second
-
-	signedHeader = "mir-signed "
-)
-
-// signedFile keeps, outside of the store's folder, the last checkpoint that this node signed of
-// each local log. So it is known when the folder is restored from an older copy, or lost.
-//
-// Each log has two slots, which are written in turn, in place: "mir-signed ", a CRC-32C of the rest
-// in hex, a space, and a signedCheckpoint in JSON, filled up with spaces to a newline. A torn write
-// destroys only the older of the two. Nothing is synced before an answer: after a power cut the
-// file may be a second behind the log, and it is never ahead of it.
-type signedFile struct {
-	path  string
-	file  *os.File // nil: there is none, or it cannot be written
-	known map[string]signedCheckpoint
-	at    int64 // the local log's two slots
-	slot  int64 // the one to write next
-	size  uint64
-	fault error // why it cannot be written at all
-
-	warned bool // the fault was logged
-
-	written chan struct{} // capacity 1: there is something to sync
-}
-
-// signedCheckpoint is the content of a slot.
-type signedCheckpoint struct {
-	Size       uint64 `json:"size"`
-	Root       []byte `json:"root"`
-	Checkpoint string `json:"checkpoint"`
-}
-
-// openSigned opens the file, and creates it if there is none. If it cannot be written, that is its
-// fault, and no error: the store works without it.
-func openSigned(path, origin string) *signedFile {
-	f := &signedFile{path: path, known: make(map[string]signedCheckpoint), written: make(chan struct{}, 1)}
-	if path == "" {
-		return f
-	}
-	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
-	if errors.Is(err, fs.ErrNotExist) && os.MkdirAll(filepath.Dir(path), 0o700) == nil {
-		file, err = os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
-	}
-	f.fault = err
-	if err != nil {
-		if file, err = os.Open(path); err != nil {
-			return f
-		}
-	}
-	if err := f.read(file, origin); err != nil && f.fault == nil {
-		f.fault = err
-	}
-	if f.fault != nil {
-		_ = file.Close() // it was only read
-		return f
-	}
-	f.file = file
-	return f
-}
-
-// read reads all slots, and finds those of the local log.
-func (f *signedFile) read(file io.Reader, origin string) error {
-	data, err := io.ReadAll(io.LimitReader(file, maxSignedBytes+1))
-	if err != nil {
-		return err
-	}
-	if len(data) > maxSignedBytes || len(bytes.Trim(data, "\x00")) > 0 && !bytes.Contains(data, []byte(signedHeader)) {
-		return fmt.Errorf("%s is a file of another kind", f.path)
-	}
-	f.at = -1
-	for at := 0; at < len(data); at += signedSlotBytes {
-		name, c, ok := readSlot(data[at:min(at+signedSlotBytes, len(data))])
-		if !ok {
-			continue
-		}
-		if held, known := f.known[name]; !known || c.Size >= held.Size {
-			f.known[name] = c
-			if name == origin {
-				pair := int64(at) &^ (2*signedSlotBytes - 1)
-				f.at, f.slot, f.size = pair, 1-(int64(at)-pair)/signedSlotBytes, c.Size
-			}
-		}
-	}
-	if f.at < 0 {
-		f.at = (int64(len(data)) + 2*signedSlotBytes - 1) &^ (2*signedSlotBytes - 1)
-	}
-	return nil
-}
-
-// of returns the checkpoint of that log. Its signature was not verified.
-func (c signedCheckpoint) of(origin string) translog.Checkpoint {
-	return translog.Checkpoint{Origin: origin, Size: c.Size, Root: translog.Hash(c.Root), Note: []byte(c.Checkpoint)}
-}
-
-// readSlot reads one slot; false for one that is empty or torn.
-func readSlot(slot []byte) (origin string, c signedCheckpoint, ok bool) {
-	rest, ours := bytes.CutPrefix(slot, []byte(signedHeader))
-	sum, text, _ := bytes.Cut(rest, []byte(" "))
-	text = bytes.TrimRight(text, " \n")
-	if !ours || string(sum) != fmt.Sprintf("%08x", crc32.Checksum(text, castagnoli)) ||
-		json.Unmarshal(text, &c) != nil || len(c.Root) != translog.HashSize {
-		return "", c, false
-	}
-	origin, err := translog.NoteOrigin([]byte(c.Checkpoint))
-	return origin, c, err == nil
-}
-
-// keep writes a checkpoint of the local log. The committer calls it between the sync of the log and
-// the first answer with the checkpoint.
-func (f *signedFile) keep(c translog.Checkpoint) error {
-	if f.file == nil || c.Size <= f.size {
-		return f.fault
-	}
-	text, err := json.Marshal(signedCheckpoint{Size: c.Size, Root: c.Root[:], Checkpoint: string(c.Note)})
-	if err != nil {
-		return err
-	}
-	slot := make([]byte, 0, signedSlotBytes)
-	slot = fmt.Appendf(slot, "%s%08x %s", signedHeader, crc32.Checksum(text, castagnoli), text)
-	if len(slot) >= signedSlotBytes {
-		return fmt.Errorf("a checkpoint of %d bytes has no room in %s", len(c.Note), f.path)
-	}
-	slot = append(slot, strings.Repeat(" ", signedSlotBytes-1-len(slot))...)
-	if _, err := f.file.WriteAt(append(slot, '\n'), f.at+f.slot*signedSlotBytes); err != nil {
-		return err
-	}
-	f.slot, f.size = 1-f.slot, c.Size
-	notify(f.written)
-	return nil
-}
-
-// syncLoop syncs what was written, until quit is closed.
-func (f *signedFile) syncLoop(quit <-chan struct{}) {
-	for {
-		select {
-		case <-quit:
-			return
-		case <-f.written:
-		}
-		_ = f.file.Sync() // a failure is no error: the next sync may succeed
-		select {
-		case <-quit:
-			return
-		case <-time.After(signedSyncEvery):
-		}
-	}
-}
-
-func (f *signedFile) close() error {
-	if f.file == nil {
-		return nil
-	}
-	return errors.Join(f.file.Sync(), f.file.Close())
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
 )
 
@@ -35,7 +36,8 @@ type StateValue struct {
 func (s *Store) PutStates(ctx context.Context, values []StateValue) error {
 	values, size := slices.Clone(values), 0
 	for i, v := range values {
-		if v.Space == "" || v.Key == "" || max(len(v.Space), len(v.Key)) > maxStateName || len(v.Value) > MaxStateBytes {
+		if v.Space == "" || v.Key == "" || max(len(v.Space), len(v.Key)) > maxStateName ||
+			len(v.Value) > MaxStateBytes {
 			return fmt.Errorf("%w: state %q, %q of %d bytes", ErrInvalid, v.Space, v.Key, len(v.Value))
 		}
 		values[i].Value = bytes.Clone(v.Value)
@@ -52,7 +54,7 @@ func (s *Store) PutStates(ctx context.Context, values []StateValue) error {
 }
 
 func (t *transaction) putState(space, key string, value []byte) (refused, failed error) {
-	spaces := t.tx.Bucket(stateBucket)
+	spaces := t.tx.Bucket(logdb.StateBucket)
 	bucket := spaces.Bucket([]byte(space))
 	if bucket == nil {
 		if n := spaces.Sequence(); n >= maxSpaces {
@@ -61,7 +63,7 @@ func (t *transaction) putState(space, key string, value []byte) (refused, failed
 			return nil, err
 		}
 		var err error
-		if bucket, err = t.tx.CreateBucket(stateBucket, []byte(space)); err != nil {
+		if bucket, err = t.tx.CreateBucket(logdb.StateBucket, []byte(space)); err != nil {
 			return nil, err
 		}
 		t.changed = true
@@ -72,8 +74,8 @@ func (t *transaction) putState(space, key string, value []byte) (refused, failed
 // State returns all keys and values of a space.
 func (s *Store) State(space string) (map[string][]byte, error) {
 	values := make(map[string][]byte)
-	err := s.db.view(func(tx kv.Tx) error {
-		bucket := tx.Bucket(stateBucket).Bucket([]byte(space))
+	err := s.db.Read(func(tx kv.Tx) error {
+		bucket := tx.Bucket(logdb.StateBucket).Bucket([]byte(space))
 		if bucket == nil {
 			return nil
 		}
@@ -102,14 +104,14 @@ func (s *Store) PutNote(ctx context.Context, id [32]byte, note string) error {
 	}
 	return s.submit(ctx, &request{weight: 1, bytes: int64(len(note)),
 		work: func(t *transaction) (refused, failed error) {
-			return t.setCounted(t.tx.Bucket(notesBucket), id[:], []byte(note), MaxNotes, "notes")
+			return t.setCounted(t.tx.Bucket(logdb.NotesBucket), id[:], []byte(note), MaxNotes, "notes")
 		}}).err
 }
 
 // Note returns the note on the assertion whose ID has this hash, "" if there is none.
 func (s *Store) Note(ctx context.Context, id [32]byte) (note string, err error) {
 	err = s.view(ctx, func(tx kv.Tx) error {
-		note = string(tx.Bucket(notesBucket).Get(id[:]))
+		note = string(tx.Bucket(logdb.NotesBucket).Get(id[:]))
 		return nil
 	})
 	return note, err

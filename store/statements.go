@@ -7,6 +7,11 @@ import (
 	"time"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/dbfile"
+	"mirnode/store/internal/envelope"
+	"mirnode/store/internal/index"
+	"mirnode/store/internal/indexkey"
+	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
 )
 
@@ -15,12 +20,12 @@ const maxDescriptors = 10_000
 
 // takeEffect handles what follows from a record that is no claim: its amendments, the newest descriptor
 // of each domain, and Options.Learned.
-func (t *transaction) takeEffect(i *item, first logPosition) error {
+func (t *transaction) takeEffect(i *item, first envelope.Position) error {
 	switch of := i.parsed.(type) {
 	case *protocol.Descriptor:
 		return t.noteDescriptor(of, t.seq)
 	case *protocol.ContentCode:
-		return t.putCode(of, first.log)
+		return t.putCode(of, first.Log)
 	case *protocol.Issuer:
 		t.learned = append(t.learned, of)
 	}
@@ -31,7 +36,7 @@ func (t *transaction) takeEffect(i *item, first logPosition) error {
 }
 
 func (t *transaction) noteDescriptor(descriptor *protocol.Descriptor, seq uint64) error {
-	bucket, domain := t.tx.Bucket(descriptorsBucket), []byte(descriptor.Domain)
+	bucket, domain := t.tx.Bucket(logdb.DescriptorsBucket), []byte(descriptor.Domain)
 	value := bucket.Get(domain)
 	if len(value) == 16 && beUint64(value) >= descriptor.Sequence {
 		return nil
@@ -41,7 +46,7 @@ func (t *transaction) noteDescriptor(descriptor *protocol.Descriptor, seq uint64
 			return nil
 		}
 	}
-	return t.putCounted(bucket, domain, append(beBytes(descriptor.Sequence), beBytes(seq)...))
+	return t.putCounted(bucket, domain, append(dbfile.Number(descriptor.Sequence), dbfile.Number(seq)...))
 }
 
 // notifyLearned passes issuer records that are safe on disk to Options.Learned.
@@ -55,8 +60,8 @@ func (s *Store) notifyLearned(learned []protocol.Record) {
 }
 
 // appendIssuer appends a record that was read from the log, if it is an issuer record.
-func appendIssuer(learned []protocol.Record, r *logRecord) ([]protocol.Record, error) {
-	if r.Kind != protocol.KindIssuer || r.erased || r.damaged {
+func appendIssuer(learned []protocol.Record, r *envelope.Decoded) ([]protocol.Record, error) {
+	if r.Kind != protocol.KindIssuer || r.Erased || r.Damaged {
 		return learned, nil
 	}
 	issuer, err := protocol.ParseIssuer(r.Raw)
@@ -103,7 +108,7 @@ func (s *Store) Observations(
 	}
 	defer r.end(&err)
 	for _, observer := range observers {
-		h.open(r.newIndexReader(), s.indexKeys.observedBy(observer, h.domain))
+		h.open(r.newIndexReader(), s.indexKeys.ObservedBy(observer, h.domain))
 	}
 	return h.page(ctx, r)
 }
@@ -129,13 +134,13 @@ func (s *Store) Observed(
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		r.indexKeys.start(key{indexKey: s.indexKeys.observedBy(observer, domain, one...)}, false)
+		r.indexKeys.Start(indexkey.Key{IndexKey: s.indexKeys.ObservedBy(observer, domain, one...)}, false)
 		for range most {
-			e, found := r.indexKeys.next()
+			e, found := r.indexKeys.Next()
 			if !found {
 				break
 			}
-			o, err := r.observation(e.at.seq())
+			o, err := r.observation(e.At.Seq())
 			if err != nil {
 				return err
 			}
@@ -168,12 +173,12 @@ func (s *Store) observers() (domains []string) {
 // observation reads an observation into r.record; nil for another record, and for a damaged one.
 func (r *reader) observation(seq uint64) (*protocol.Observation, error) {
 	err := r.at(seq, &r.record)
-	if err != nil || r.record.erased || r.record.Kind != protocol.KindObservation {
-		return nil, r.store.db.passOver(err)
+	if err != nil || r.record.Erased || r.record.Kind != protocol.KindObservation {
+		return nil, r.store.db.PassOver(err)
 	}
 	o, err := protocol.ParseObservation(r.record.Raw)
 	if err != nil {
-		return nil, r.store.db.passOver(r.store.db.corrupt(seq, err))
+		return nil, r.store.db.PassOver(r.store.db.Corrupt(seq, err))
 	}
 	return o, nil
 }
@@ -183,7 +188,7 @@ type history struct {
 	store   *Store
 	domain  string
 	limit   int
-	after   sortKey // the last one of the page before; zero: none
+	after   indexkey.Sort // the last one of the page before; zero: none
 	digest  [8]byte
 	streams []*fairStream
 }
@@ -208,22 +213,22 @@ func (s *Store) history(domain string, limit int, cursor string) (h history, err
 
 // fairStream returns the observations of one observer that count: so many of each day.
 type fairStream struct {
-	*indexReader
-	at      sortKey   // the next one
-	day     time.Time // that of the next one
-	counted int       // on that day, with the next one
+	*index.Reader
+	at      indexkey.Sort // the next one
+	day     time.Time     // that of the next one
+	counted int           // on that day, with the next one
 }
 
 // open begins with an observer's observations at the start of the page. Those of the same day that
 // earlier pages had are counted too.
-func (h *history) open(from *indexReader, indexKey uint64) {
-	f, first := &fairStream{indexReader: from}, key{indexKey: indexKey}
-	if h.after != (sortKey{}) {
-		first.at = sortKeyOf(h.after.time().UTC().Truncate(day).Add(day), 0) // after all of the next day and later
+func (h *history) open(from *index.Reader, indexKey uint64) {
+	f, first := &fairStream{Reader: from}, indexkey.Key{IndexKey: indexKey}
+	if h.after != (indexkey.Sort{}) {
+		first.At = indexkey.At(h.after.Time().UTC().Truncate(day).Add(day), 0) // after all of the next day and later
 	}
-	f.start(first, false)
+	f.Start(first, false)
 	for f.advance() {
-		if h.after == (sortKey{}) || f.at.compare(h.after) > 0 {
+		if h.after == (indexkey.Sort{}) || f.at.Compare(h.after) > 0 {
 			h.streams = append(h.streams, f)
 			return
 		}
@@ -234,19 +239,19 @@ func (h *history) open(from *indexReader, indexKey uint64) {
 // before.
 func (f *fairStream) advance() bool {
 	for {
-		e, found := f.next()
+		e, found := f.Next()
 		if !found {
 			return false
 		}
-		today := e.at.time().Truncate(day)
+		today := e.At.Time().Truncate(day)
 		if !today.Equal(f.day) {
 			f.day, f.counted = today, 0
 		}
 		if f.counted == MaxObservedDay {
-			f.start(key{f.indexKey, sortKeyOf(today, 0)}, false)
+			f.Start(indexkey.Key{IndexKey: e.IndexKey, At: indexkey.At(today, 0)}, false)
 			continue
 		}
-		f.at = e.at
+		f.at = e.At
 		f.counted++
 		return true
 	}
@@ -261,7 +266,7 @@ func (h *history) page(ctx context.Context, r *reader) (found []LoggedObservatio
 		}
 		best := -1
 		for i, f := range h.streams {
-			if best < 0 || f.at.compare(h.streams[best].at) < 0 {
+			if best < 0 || f.at.Compare(h.streams[best].at) < 0 {
 				best = i
 			}
 		}
@@ -273,7 +278,7 @@ func (h *history) page(ctx context.Context, r *reader) (found []LoggedObservatio
 		}
 		f := h.streams[best]
 		last = f.at
-		o, err := r.observation(f.at.seq())
+		o, err := r.observation(f.at.Seq())
 		if err != nil {
 			return nil, "", err
 		}
@@ -291,5 +296,5 @@ func (h *history) page(ctx context.Context, r *reader) (found []LoggedObservatio
 			h.streams = slices.Delete(h.streams, best, best+1)
 		}
 	}
-	return found, h.store.makeCursor(last, h.digest), nil
+	return found, h.store.indexKeys.Cursor(last, h.digest), nil
 }

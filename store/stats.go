@@ -50,9 +50,9 @@ func (s *Store) Stats() Stats {
 		LastFlush: time.Duration(c.lastFlush.Load()),
 		Commits:   c.commits.Load(), CommittedClaims: c.committed.Load(),
 		Slowed: time.Duration(c.slowed.Load()), QueueLength: len(s.queue), MirrorQueueLength: len(s.mirrored),
-		ReadOnly: s.fault.err() != nil || s.db.healthy() != nil, Damage: s.db.damage.times.Load(),
+		ReadOnly: s.fault.err() != nil || s.db.Healthy() != nil, Damage: s.db.Damage.Times(),
 	}
-	stats.Damaged, stats.Lost = s.db.damage.count()
+	stats.Damaged, stats.Lost = s.db.Damage.Count()
 	stats.Claims = stats.LastSeq - min(stats.Erased+stats.Statements, stats.LastSeq)
 	for i := range stats.BatchSizes {
 		stats.BatchSizes[i] = c.batchSizes[i].Load()
@@ -67,9 +67,9 @@ func (s *Store) Stats() Stats {
 	s.logs.RUnlock()
 	s.state.RLock()
 	defer s.state.RUnlock()
-	stats.ActiveClaims = s.state.active.size()
-	if s.state.flushing != nil {
-		stats.FlushingClaims = s.state.flushing.size()
+	stats.ActiveClaims = s.state.Active.Size()
+	if s.state.Flushing != nil {
+		stats.FlushingClaims = s.state.Flushing.Size()
 	}
 	return stats
 }

@@ -1,8 +1,8 @@
 // Package store keeps everything that a node must not lose, in two files of one folder. Below it,
-// package kv is the ordered key-value layer, with bbolt as its engine; shared.go has what changes on a database.
+// package kv is the ordered key-value layer, with bbolt as its engine; processes.go has what changes on a database.
 //
 // log.db is the truth: the records in order of arrival, each under an 8-byte big-endian sequence
-// number, as a small binary envelope (see envelope.go) around the document's bytes as they were
+// number, as a small binary envelope (package envelope) around the document's bytes as they were
 // received. It only grows at its end, which a B+tree of whole pages does fast. index.db is derived
 // from it, and may be deleted at any time: it leads from a record's hash, and from a claim's ID,
 // subject, domain and type, to sequence numbers. Its keys are random, which a B+tree of whole pages
@@ -26,12 +26,17 @@
 // for a timer. Clients' requests come before those of mirrors. append.go has the path of an append
 // from top to bottom, and docs/storage.md the formats, the bounds and the reasons.
 //
+// The formats have packages of their own under internal, each of which explains its bytes: envelope
+// for a record, logdb for log.db, logtree for a log's tree, backlog for quarantined and missing
+// bodies, indexkey and index for index.db, and signedfile for the checkpoints outside of the folder.
+//
 // A [Store] is safe for concurrent use.
 package store
 
 import (
 	"cmp"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -45,6 +50,11 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/index"
+	"mirnode/store/internal/indexkey"
+	"mirnode/store/internal/logdb"
+	"mirnode/store/internal/signedfile"
+	"mirnode/store/internal/tally"
 	"mirnode/store/kv"
 )
 
@@ -52,8 +62,8 @@ import (
 type Store struct {
 	options   Options
 	logger    *slog.Logger
-	db        *recordFile // log.db
-	indexKeys indexKeyHasher
+	db        *logdb.File // log.db
+	indexKeys indexkey.Hasher
 
 	// queue has the requests for the committer, which is the only goroutine that appends to log.db
 	// and to the active memtable.
@@ -70,7 +80,7 @@ type Store struct {
 	// with them.
 	state struct {
 		sync.RWMutex
-		indexed
+		index.Index
 	}
 	// writing is held during each transaction of the committer, and by the flush loop to wait for
 	// its end.
@@ -84,15 +94,17 @@ type Store struct {
 
 	// time of the local log's last entry, Unix milliseconds: time never steps back in the log
 	lastIngested atomic.Int64
-	signed       *signedFile // the committer's after Open
+	signed       *signedfile.File // the committer's after Open
+
+	identifying sync.Mutex // held while damaged records are identified
 
 	readers   readers
-	kept      keptCounts
+	kept      *tally.Cache
 	codes     codeIndex
 	committed chan struct{} // see Committed
 
 	sharing sharing
-	ids     *idFilter // nil in files
+	ids     *index.Filter // nil in files
 	fault   faults
 	counts  counters
 
@@ -115,35 +127,35 @@ func Open(dir string, options Options) (*Store, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("creating the store's folder: %w", err)
 	}
-	path := filepath.Join(dir, recordFileName)
-	db, err := openRecordFile(path, options)
+	path := filepath.Join(dir, logdb.Name)
+	db, err := logdb.Open(path, options.logOptions())
 	if err != nil {
-		return nil, advised(path, err)
+		return nil, logdb.Advised(path, err)
 	}
 	s := &Store{
 		options:     options,
 		logger:      options.Logger,
 		db:          db,
-		indexKeys:   indexKeyHasher{salt: db.identity},
+		indexKeys:   indexkey.NewHasher(db.Identity),
 		queue:       make(chan *request, options.QueueRequests),
 		queued:      semaphore.NewWeighted(options.QueueBytes),
 		mirrored:    make(chan *request, mirrorRequests),
 		mirrorQuota: semaphore.NewWeighted(options.QueueBytes),
 		flushWanted: make(chan struct{}, 1),
 		flushed:     make(chan struct{}, 1),
+		kept:        tally.NewCache(),
 		committed:   make(chan struct{}, 1),
 		quit:        make(chan struct{}),
 		stopped:     make(chan struct{}),
 	}
 	s.fault.changed = make(chan struct{}, 1)
 	s.logs.init(options.Logger)
-	s.kept.init()
 	if options.Shared != nil {
-		s.readers.pause() // others write too
+		s.readers.Pause() // others write too
 	}
-	s.signed = &signedFile{}
+	s.signed = &signedfile.File{}
 	if err := s.start(dir); err != nil {
-		return nil, errors.Join(advised(path, err), s.signed.close(), s.db.Close())
+		return nil, errors.Join(logdb.Advised(path, err), s.signed.Close(), s.db.Close())
 	}
 	return s, nil
 }
@@ -151,7 +163,7 @@ func Open(dir string, options Options) (*Store, error) {
 // start reads where log.db ends, opens the index, brings it up to date, and starts the goroutines.
 func (s *Store) start(dir string) error {
 	began := time.Now()
-	end, err := s.db.end()
+	end, err := s.db.Extent()
 	if err != nil {
 		return err
 	}
@@ -159,29 +171,29 @@ func (s *Store) start(dir string) error {
 	if err := s.noteCleared(); err != nil {
 		return err
 	}
-	if s.options.Shared != nil && end.seq <= maxFiltered {
-		s.ids = new(idFilter)
+	if s.options.Shared != nil && end.Seq <= index.MaxFiltered {
+		s.ids = new(index.Filter)
 	}
 	// The index comes first: it knows whether log.db is an older copy, which must not be written
 	// to.
-	index, err := openIndex(dir, s.db, end.seq, s.options)
+	file, err := index.Open(s.db, end.Seq, s.indexOptions(dir))
 	if err != nil {
 		return err
 	}
-	caughtUp, err := s.load(index)
+	caughtUp, err := s.load(file)
 	if err != nil {
-		return errors.Join(err, index.Close())
+		return errors.Join(err, file.Close())
 	}
-	s.db.readers = &s.readers
-	s.logger.Info("store open", "records", end.seq, "erased", end.erased, "caught_up", caughtUp, "took",
+	s.db.Views = &s.readers
+	s.logger.Info("store open", "records", end.Seq, "erased", end.Erased, "caught_up", caughtUp, "took",
 		time.Since(began).Round(time.Millisecond))
 	s.routines.Add(3)
 	go s.commitLoop()
 	go s.mendLoop()
 	go s.flushLoop()
-	s.routines.Go(func() { s.signed.syncLoop(s.quit) })
+	s.routines.Go(func() { s.signed.SyncLoop(s.quit) })
 	if s.ids != nil {
-		s.routines.Go(s.fillFilter)
+		s.routines.Go(func() { s.ids.Fill(s.index, s.options.ProbeInterval, s.quit) })
 	}
 	if err := s.recallSigned(noContext); err != nil {
 		close(s.quit)
@@ -191,8 +203,27 @@ func (s *Store) start(dir string) error {
 	return nil
 }
 
+func (o *Options) logOptions() logdb.Options {
+	options := logdb.Options{Logger: o.Logger, LockTimeout: o.LockTimeout}
+	if o.Shared != nil {
+		options.Shared = o.Shared.DB("log")
+	}
+	return options
+}
+
+func (s *Store) indexOptions(dir string) index.Options {
+	options := index.Options{Dir: dir, Logger: s.logger, LockTimeout: s.options.LockTimeout}
+	if shared := s.options.Shared; shared != nil {
+		options.Shared = func() kv.DB { return shared.DB("index") }
+		if !shared.Follower {
+			options.Clear = shared.clearIndex
+		}
+	}
+	return options
+}
+
 // load reads the logs, and the records that the index lacks. It returns the number of these.
-func (s *Store) load(index *indexFile) (caughtUp uint64, err error) {
+func (s *Store) load(file *index.File) (caughtUp uint64, err error) {
 	if err := s.loadLogs(); err != nil {
 		return 0, err
 	}
@@ -202,7 +233,7 @@ func (s *Store) load(index *indexFile) (caughtUp uint64, err error) {
 	if local := s.logs.local.Load(); local != nil {
 		s.logs.latest = s.latestEpoch(local)
 	}
-	return s.catchUp(index)
+	return s.catchUp(file)
 }
 
 // Close closes the store. It finishes and answers requests that are being written, and answers
@@ -216,7 +247,7 @@ func (s *Store) Close() error {
 		defer s.writing.Unlock()
 		s.readers.end()
 		s.noteReach()
-		s.closeErr = errors.Join(s.signed.close(), s.index().Close(), s.db.Close())
+		s.closeErr = errors.Join(s.signed.Close(), s.index().Close(), s.db.Close())
 	})
 	return s.closeErr
 }
@@ -225,10 +256,10 @@ func (s *Store) Close() error {
 // log.db.
 func (s *Store) noteReach() {
 	file := s.index()
-	if s.db.healthy() != nil || file.healthy() != nil || s.lastSeq == 0 || s.options.Shared != nil {
+	if s.db.Healthy() != nil || file.Healthy() != nil || s.lastSeq == 0 || s.options.Shared != nil {
 		return
 	}
-	if err := s.setHighWater(file, reachKey, s.lastSeq); err != nil {
+	if err := file.SetReach(s.lastSeq); err != nil {
 		s.logger.Warn("the high-water mark of the index could not be written", "error", err)
 	}
 }
@@ -343,6 +374,16 @@ func (o Options) withDefaults() (Options, error) {
 	return o, nil
 }
 
+func beUint64(b []byte) uint64 { return binary.BigEndian.Uint64(b) }
+
 func setDefault[T comparable](field *T, value T) {
 	*field = cmp.Or(*field, value)
+}
+
+func (s *Store) setEnd(end logdb.Extent) {
+	s.lastSeq = end.Seq
+	s.counts.lastSeq.Store(end.Seq)
+	s.counts.erased.Store(end.Erased)
+	s.counts.statements.Store(end.Statements)
+	s.logs.tombstones.Store(end.Tombstones)
 }

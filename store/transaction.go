@@ -1,13 +1,17 @@
 package store
 
 import (
-	"bytes"
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"time"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/backlog"
+	"mirnode/store/internal/envelope"
+	"mirnode/store/internal/index"
+	"mirnode/store/internal/indexkey"
+	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
 	"mirnode/translog"
 )
@@ -17,8 +21,8 @@ import (
 type transaction struct {
 	// Set by write, before any request is handled.
 	store     *Store
-	index     *indexFile
-	memtables [2]*memtable // active and flushing (or nil) as they were before the index was read
+	index     *index.File
+	memtables [2]*index.Memtable // active and flushing (or nil) as they were before the index was read
 	tx        kv.Tx
 	records   kv.Bucket
 	ingested  int64 // the time of new entries; later if entries are recovered
@@ -51,8 +55,8 @@ type transaction struct {
 
 // effect is a change of the active memtable, which is made when the transaction is safe on disk.
 type effect struct {
-	names
-	indexKeys recordIndexKeys
+	index.Names
+	indexKeys indexkey.Set
 	erase     bool
 	end       bool // the assertion has become inactive
 	// appended is a claim that is new, and logged the time of its first log position.
@@ -69,15 +73,15 @@ type treeAppend struct {
 
 // amendmentLookups is the index in Store.lookups of those of amendments, after those by each
 // naming.
-const amendmentLookups = byRecordHash + 1
+const amendmentLookups = index.ByRecordHash + 1
 
 // lookUp finds for each look-up what the index on disk has, in one view of it. The memtables were
 // chosen before, so that a record that is flushed meanwhile is found in one of the two.
 func (t *transaction) lookUp(requests []*request) error {
 	asked := &t.store.lookups
-	ask := func(l *lookup) {
-		if !t.store.ids.excludes(l) {
-			asked[l.by] = append(asked[l.by], l)
+	ask := func(l *index.Lookup) {
+		if !t.store.ids.Excludes(l) {
+			asked[l.By] = append(asked[l.By], l)
 		}
 	}
 	for _, r := range requests {
@@ -89,14 +93,15 @@ func (t *transaction) lookUp(requests []*request) error {
 		}
 		for _, relation := range r.relations {
 			for i := range relation.heldAmendments {
-				if a := &relation.heldAmendments[i]; a.indexKey != 0 {
+				if a := &relation.heldAmendments[i]; a.IndexKey != 0 {
 					asked[amendmentLookups] = append(asked[amendmentLookups], a)
 				}
 			}
 		}
 	}
-	err := t.index.view(func(tx kv.Tx) error {
-		for i, bucket := range [len(asked)][]byte{idsBucket, hashesBucket, indexKeysBucket} {
+	err := t.index.Read(func(tx kv.Tx) error {
+		buckets := [len(asked)][]byte{index.ByIDHash.Bucket(), index.ByRecordHash.Bucket(), index.KeysBucket}
+		for i, bucket := range buckets {
 			if len(asked[i]) > 0 {
 				kv.LookUp(tx.Bucket(bucket), asked[i])
 			}
@@ -112,8 +117,8 @@ func (t *transaction) lookUp(requests []*request) error {
 
 // find looks for a record in this transaction, in the memtables, and among the candidates from the
 // index on disk.
-func (t *transaction) find(l *lookup) (r logRecord, found bool, err error) {
-	if seq, known := t.fresh[l.by][l.hash]; known {
+func (t *transaction) find(l *index.Lookup) (r envelope.Decoded, found bool, err error) {
+	if seq, known := t.fresh[l.By][l.Hash]; known {
 		r, err = t.read(seq)
 		return r, err == nil, err
 	}
@@ -121,26 +126,29 @@ func (t *transaction) find(l *lookup) (r logRecord, found bool, err error) {
 		if memtable == nil {
 			continue
 		}
-		if seq, known := memtable.sequence(l); known {
-			if r, err := t.read(seq); err != nil || l.matches(&r) {
+		if seq, known := memtable.Sequence(l); known {
+			if r, err := t.read(seq); err != nil || l.Matches(&r) {
 				return r, err == nil, err
 			}
 		}
 	}
-	for _, seq := range l.candidates {
-		if r, err := t.read(seq); err != nil || l.matches(&r) {
+	for _, seq := range l.Candidates {
+		if r, err := t.read(seq); err != nil || l.Matches(&r) {
 			return r, err == nil, err
 		}
 	}
-	return logRecord{}, false, nil
+	return envelope.Decoded{}, false, nil
 }
 
 // read reads a record. It notes damage itself: that is the error of one request, and not of the
 // transaction.
-func (t *transaction) read(seq uint64) (logRecord, error) {
-	r, err := t.store.db.records(t.tx).record(seq)
-	return r, t.store.db.noted(err)
+func (t *transaction) read(seq uint64) (envelope.Decoded, error) {
+	r, err := t.store.db.Records(t.tx).Record(seq)
+	return r, t.store.db.Noted(err)
 }
+
+// backlog returns the quarantined and the missing bodies. Whoever writes to it sets changed.
+func (t *transaction) backlog() backlog.Backlog { return t.store.db.Backlog(t.tx) }
 
 // logChange is a log while a transaction changes it.
 type logChange struct {
@@ -175,7 +183,7 @@ func (t *transaction) change(log *originLog) *logChange {
 // entries returns the bucket of the log's entries: index → entry.
 func (c *logChange) entries(t *transaction) kv.Bucket {
 	if c.entryBucket == nil {
-		c.entryBucket = t.tx.Bucket(entriesBucket).Bucket(c.log.key())
+		c.entryBucket = t.tx.Bucket(logdb.EntriesBucket).Bucket(c.log.key())
 		kv.Ascending(c.entryBucket)
 	}
 	return c.entryBucket
@@ -185,12 +193,12 @@ func (c *logChange) entries(t *transaction) kv.Bucket {
 // ones only, since the last one follows from the entries. The caller writes the entries.
 func (c *logChange) appendToTree(t *transaction, g *translog.TreeAppend) (err error) {
 	if c.tiles == nil {
-		c.tiles = t.tx.Bucket(tilesBucket).Bucket(c.log.key())
+		c.tiles = t.tx.Bucket(logdb.TilesBucket).Bucket(c.log.key())
 		kv.Ascending(c.tiles)
 	}
 	g.Tiles(func(tile translog.Tile, hashes []byte) {
 		if err == nil && (tile.Level > 0 || tile.Width == translog.TileWidth) {
-			err = c.tiles.Put(tileKey(tile.Level, tile.Index), hashes)
+			err = c.tiles.Put(logdb.TileKey(tile.Level, tile.Index), hashes)
 		}
 	})
 	c.state.size, c.state.root, c.state.frontier, c.state.partialTiles = g.Size(), g.Root(), g.Frontier(),
@@ -201,35 +209,20 @@ func (c *logChange) appendToTree(t *transaction, g *translog.TreeAppend) (err er
 
 // save writes the log's header.
 func (c *logChange) save(t *transaction) error {
-	value, err := json.Marshal(c.state.header)
+	value, err := json.Marshal(c.state.Header)
 	if err != nil {
 		return err
 	}
-	return t.tx.Bucket(logsBucket).Put(c.log.key(), value)
+	return t.tx.Bucket(logdb.LogsBucket).Put(c.log.key(), value)
 }
 
 // envelope returns a copy of the envelope of a record that was just read.
-func (t *transaction) envelope(seq uint64) []byte {
-	if v := t.store.db.mendedEnvelope(t.tx, seq); v != nil {
-		return bytes.Clone(v)
-	}
-	return bytes.Clone(t.records.Get(beBytes(seq)))
-}
+func (t *transaction) envelope(seq uint64) []byte { return t.store.db.Envelope(t.tx, t.records, seq) }
 
-// rewrite replaces a record's envelope by a finished one, which goes into mendedBucket if the page
-// is damaged.
-func (t *transaction) rewrite(seq uint64, envelope []byte) error {
-	seal(seq, envelope)
+// rewrite replaces a record's envelope by a finished one.
+func (t *transaction) rewrite(seq uint64, encoded []byte) error {
 	t.changed = true
-	if d := &t.store.db.damage; !d.near(seq) || t.store.options.Shared != nil && !d.isMended(seq) {
-		return t.records.Put(beBytes(seq), envelope)
-	}
-	bucket, err := t.tx.CreateBucket(mendedBucket)
-	if err != nil {
-		return err
-	}
-	t.store.db.damage.put(seq, false) // readers that do not see the new envelope yet read the old one
-	return bucket.Put(beBytes(seq), envelope)
+	return t.store.db.Rewrite(t.tx, t.records, seq, encoded)
 }
 
 // setCounted sets a key in a bucket whose sequence is the number of its keys, or removes it with an

@@ -1,7 +1,7 @@
 package kv_test
 
 import (
-	"cmp"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -91,7 +91,10 @@ func (s single) awaitSenders(n int) {
 }
 
 func verdict(server *postgres.Server) error {
-	return cmp.Or(server.CheckReplication(), server.Diagnose())
+	if err := server.CheckReplication(); err != nil {
+		return err
+	}
+	return server.Diagnose()
 }
 
 func TestBackupsAreNotStandbys(t *testing.T) {
@@ -101,7 +104,7 @@ func TestBackupsAreNotStandbys(t *testing.T) {
 		t.Helper()
 		started := pg.open() // which waits until it has judged every connection
 		defer started.Close()
-		if err := cmp.Or(started.Unsafe(), verdict(running)); err != nil {
+		if err := errors.Join(started.Unsafe(), verdict(running)); err != nil {
 			t.Fatalf("%s: %v", what, err)
 		}
 	}
@@ -130,7 +133,7 @@ func TestBackupsAreNotStandbys(t *testing.T) {
 		stop()
 		pg.Await("NOT active FROM pg_replication_slots WHERE slot_name = 'archive'")
 	}
-	if err := cmp.Or(verdict(running), pg.open("archive").Unsafe()); err != nil {
+	if err := errors.Join(verdict(running), pg.open("archive").Unsafe()); err != nil {
 		t.Error("after pg_receivewal has stopped:", err)
 	}
 	// To a new process, an idle slot looks like that of a standby that is cut off.
@@ -181,7 +184,7 @@ func TestReplicaStopsWritesUnlessNamed(t *testing.T) {
 		t.Error("at the start:", err)
 	}
 	eventually(t, "the replica is noticed", func() bool { return mentions(verdict(running), `"walreceiver"`) })
-	if err := cmp.Or(verdict(told), pg.open("walreceiver").Unsafe()); err != nil {
+	if err := errors.Join(verdict(told), pg.open("walreceiver").Unsafe()); err != nil {
 		t.Error("although it is named:", err)
 	}
 	pg.KillStandby()

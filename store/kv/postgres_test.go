@@ -101,7 +101,9 @@ func TestFences(t *testing.T) {
 
 	pg.Set("synchronous_standby_names", "")
 	for range 2 { // also when the standby is cut off
-		if err := cmp.Or(server.CheckReplication(), put(server.DB("log", 0), "3")); !strings.Contains(fmt.Sprint(err), "synchronous_standby_names") {
+		checked := server.CheckReplication()
+		written := put(server.DB("log", 0), "3")
+		if err := cmp.Or(checked, written); !strings.Contains(fmt.Sprint(err), "synchronous_standby_names") {
 			t.Error(err)
 		}
 		pg.KillStandby()
@@ -140,7 +142,7 @@ func TestLeaderNoticesLostCommits(t *testing.T) {
 	accounts := server.DB("accounts", epoch)
 	mustPut(t, accounts, "a", "a session")
 	restore := pg.Dump("a")
-	if err := cmp.Or(put(accounts, "ended"), server.Renew(epoch, postgres.Holder{}, postgres.LeaseTime), server.Holds(epoch)); err != nil {
+	if err := errors.Join(put(accounts, "ended"), server.Renew(epoch, postgres.Holder{}, postgres.LeaseTime), server.Holds(epoch)); err != nil {
 		t.Fatal(err)
 	}
 	pg.Exec("DROP SCHEMA a CASCADE")
@@ -165,7 +167,7 @@ func TestRetire(t *testing.T) {
 	mustPut(t, log, "a", "2")
 	now, _ := server.Commits()
 	free, _ := server.Lease()
-	if err := cmp.Or(server.Retire(now), server.Retire(now)); err != nil {
+	if err := errors.Join(server.Retire(now), server.Retire(now)); err != nil {
 		t.Fatal(err)
 	}
 	epoch, err := server.Take(free, postgres.Holder{})

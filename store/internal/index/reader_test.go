@@ -1,0 +1,62 @@
+package index_test
+
+import (
+	"log/slog"
+	"path/filepath"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"mirnode/store/internal/index"
+	"mirnode/store/internal/indexkey"
+	"mirnode/store/internal/logdb"
+	"mirnode/store/kv"
+)
+
+// The newest of the three places decides: an entry that is removed in memory hides the one on disk.
+func TestReaderMergesMemtablesAndFile(t *testing.T) {
+	dir, logger := t.TempDir(), slog.New(slog.DiscardHandler)
+	log, err := logdb.Open(filepath.Join(dir, logdb.Name), logdb.Options{Logger: logger, LockTimeout: time.Second})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer log.Close()
+	file, err := index.Open(log, 0, index.Options{Dir: dir, Logger: logger, LockTimeout: time.Second})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+
+	hasher := indexkey.NewHasher(log.Identity)
+	keys := hasher.OfClaimTexts("subject", "shop.example", "type", time.Unix(1_700_000_000, 0))
+	memtableOf := func(seqs ...uint64) *index.Memtable {
+		m := index.NewMemtable()
+		for _, seq := range seqs {
+			m.Add(&index.Names{Seq: seq, Record: [32]byte{byte(seq)}}, &keys)
+		}
+		return m
+	}
+	pace := index.Pace{Stop: func() bool { return false }, Pause: func(time.Duration) {}, Slices: new(atomic.Uint64)}
+	if err := file.Flush(memtableOf(1, 2, 3), pace); err != nil {
+		t.Fatal(err)
+	}
+	active, flushing := memtableOf(5, 6), memtableOf(3, 4)
+	active.Remove(2, keys.Keys(2))
+
+	var found []uint64
+	err = file.Read(func(tx kv.Tx) error {
+		var r index.Reader
+		r.Open(file, tx)
+		r.Choose(new(sync.RWMutex), [2]*index.Memtable{active, flushing}, 5)
+		r.Start(indexkey.Key{IndexKey: hasher.Subject("subject")}, false)
+		for e, more := r.Next(); more; e, more = r.Next() {
+			found = append(found, e.At.Seq())
+		}
+		return nil
+	})
+	if want := []uint64{5, 4, 3, 1}; err != nil || !slices.Equal(found, want) {
+		t.Errorf("found %v (%v), want %v", found, err, want)
+	}
+}

@@ -1,0 +1,247 @@
+package logdb
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"mirnode/store/internal/backlog"
+	"mirnode/store/internal/dbfile"
+	"mirnode/store/internal/envelope"
+	"mirnode/store/kv"
+)
+
+// The names of the files in the store's folder.
+const (
+	Name      = "log.db"
+	IndexName = "index.db"
+)
+
+// Options say how log.db is opened.
+type Options struct {
+	Logger *slog.Logger
+	// LockTimeout is how long Open waits for another process to close the file.
+	LockTimeout time.Duration
+	// Shared is the DB to use in place of a file, or nil.
+	Shared kv.DB
+}
+
+// File is log.db: the records, in order of arrival.
+type File struct {
+	*dbfile.File
+	Identity [16]byte // random, and kept secret: it keys the index, cursors and marks of erasures
+	Damage   Damage
+	shared   bool // it is in a database
+}
+
+// Open opens log.db. It creates a missing one under another name first, so that a crash
+// leaves no half file.
+func Open(path string, options Options) (*File, error) {
+	switch info, err := os.Stat(path); {
+	case options.Shared != nil:
+	case err == nil && info.Size() == 0:
+		return nil, &kv.CorruptError{File: path, Reason: "it is empty; " + PutBack}
+	case errors.Is(err, fs.ErrNotExist):
+		if err := create(path, options); err != nil {
+			return nil, err
+		}
+	}
+	opened, err := openWhole(path, options)
+	if err != nil {
+		return nil, err
+	}
+	l := &File{File: opened, Damage: newDamage(options.Logger), shared: options.Shared != nil}
+	if err := l.Upgrade(format); err != nil {
+		return nil, errors.Join(err, l.Close())
+	}
+	err = l.Read(func(tx kv.Tx) error {
+		identity := tx.Bucket(dbfile.MetaBucket).Get(identityKey)
+		if len(identity) != 16 || tx.Bucket(RecordsBucket) == nil || tx.Bucket(UnindexedBucket) == nil {
+			return &kv.CorruptError{File: path, Reason: "its identity or one of its buckets is missing"}
+		}
+		l.Identity = [16]byte(identity)
+		for _, name := range append(backlog.Required(), LogsBucket, EntriesBucket, TilesBucket, PositionsBucket,
+			TombstonesBucket, StateBucket, NotesBucket, CodesBucket) {
+			if tx.Bucket(name) == nil {
+				return &kv.CorruptError{File: path, Reason: fmt.Sprintf("its bucket %s is missing", name)}
+			}
+		}
+		return nil
+	})
+	if err == nil {
+		err = l.loadMended()
+	}
+	if err != nil {
+		return nil, errors.Join(err, l.Close())
+	}
+	return l, nil
+}
+
+// Advice for the operator whose log.db lacks records which were answered. Only index.db knows of them.
+const (
+	PutBack    = "stop here and put back the newest whole copy of the folder"
+	acceptLoss = PutBack + ", log.db and " + IndexName + " together. If there is none, remove " + IndexName +
+		" and start again: "
+)
+
+// openWhole opens log.db, unless its last commit may be missing.
+func openWhole(path string, options Options) (*dbfile.File, error) {
+	if options.Shared != nil {
+		return &dbfile.File{DB: options.Shared, Path: "log"}, nil
+	}
+	for {
+		bolt, err := kv.OpenBolt(path, options.LockTimeout)
+		if err != nil {
+			return nil, err
+		}
+		reopen, err := bolt.MendHeader(options.Logger)
+		if errors.Is(err, kv.ErrHeader) {
+			if hasIndex(path) {
+				err = &kv.CorruptError{File: path, Reason: fmt.Sprintf(
+					"%v, so that what was answered last may be missing; %sthen the node goes on without it",
+					err, acceptLoss)}
+			} else {
+				options.Logger.Warn("log.db has lost a header, and maybe its last commit: going on from what is there",
+					"file", path)
+				err = bolt.RewriteHeader()
+			}
+		}
+		if err == nil && !reopen {
+			return &dbfile.File{DB: bolt, Path: path}, nil
+		}
+		if err := errors.Join(err, bolt.Close()); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// hasIndex reports whether index.db is beside the log.db with this path.
+func hasIndex(path string) bool {
+	_, err := os.Stat(filepath.Join(filepath.Dir(path), IndexName))
+	return err == nil
+}
+
+func create(path string, options Options) error {
+	if hasIndex(path) {
+		return &kv.CorruptError{File: path, Reason: "the file is missing, though " + IndexName +
+			", which was made from it, is here; " +
+			acceptLoss + "then the node begins anew, with no records"}
+	}
+	unfinished := path + ".new"
+	bolt, err := kv.OpenBolt(unfinished, options.LockTimeout)
+	if err != nil {
+		return err
+	}
+	created := dbfile.File{DB: bolt, Path: unfinished}
+	if err := errors.Join(created.Upgrade(format), bolt.Close()); err != nil {
+		return err
+	}
+	if err := os.Rename(unfinished, path); err != nil {
+		return fmt.Errorf("creating log.db: %w", err)
+	}
+	return dbfile.SyncDir(filepath.Dir(path))
+}
+
+// Read reads the file in a transaction, and remembers damage.
+func (l *File) Read(fn func(tx kv.Tx) error) error {
+	return l.Noted(l.View(fn))
+}
+
+// Write writes the file in a transaction, and remembers damage.
+func (l *File) Write(fn func(tx kv.Tx) error) error {
+	return l.Noted(l.File.Write(fn))
+}
+
+// Extent is where log.db ends, and its counts.
+type Extent struct {
+	Seq                    uint64 // of the last record; 0 when there is none
+	Erased                 uint64
+	Statements, Tombstones uint64
+}
+
+// Extent returns where the file ends now.
+func (l *File) Extent() (end Extent, err error) {
+	err = l.Read(func(tx kv.Tx) error {
+		end, err = l.ExtentIn(tx)
+		return err
+	})
+	return end, err
+}
+
+// ExtentIn returns where the file ends in a transaction.
+func (l *File) ExtentIn(tx kv.Tx) (end Extent, _ error) {
+	if erased := tx.Bucket(dbfile.MetaBucket).Get(ErasedKey); len(erased) == 8 {
+		end.Erased = binary.BigEndian.Uint64(erased)
+	}
+	if statements := tx.Bucket(dbfile.MetaBucket).Get(StatementsKey); len(statements) == 8 {
+		end.Statements = binary.BigEndian.Uint64(statements)
+	}
+	end.Tombstones = tx.Bucket(TombstonesBucket).Sequence()
+	k, _ := tx.Bucket(RecordsBucket).Cursor().Last()
+	if k == nil {
+		return end, nil
+	}
+	if len(k) != 8 {
+		return end, &kv.CorruptError{File: l.Path, Reason: "its last record is invalid"}
+	}
+	end.Seq = binary.BigEndian.Uint64(k)
+	return end, nil
+}
+
+// Loss returns the error for a log.db that lacks records which its index has, with advice for the
+// operator. lacks describes what is missing.
+func (l *File) Loss(lacks string) error {
+	return &kv.CorruptError{File: l.Path, Reason: lacks + "; " + acceptLoss +
+		"then the node goes on from this log.db, and what it lacks is lost here"}
+}
+
+// Fingerprint identifies this log without revealing its identity.
+func (l *File) Fingerprint() []byte {
+	sum := sha256.Sum256(append([]byte("mirnode index of log\n"), l.Identity[:]...))
+	return sum[:]
+}
+
+// Backlog returns the quarantined and the missing bodies, as a transaction of this file has them.
+func (l *File) Backlog(tx kv.Tx) backlog.Backlog { return backlog.In(tx, l.Path) }
+
+// Advised adds advice to an error of opening log.db that has none.
+func Advised(path string, err error) error {
+	corrupt, ok := errors.AsType[*kv.CorruptError](err)
+	if !ok || corrupt.File != path || strings.Contains(corrupt.Reason, PutBack) {
+		return err
+	}
+	return fmt.Errorf("%w; %s", err, PutBack)
+}
+
+// Lacks describes what log.db lacks if it does not have the record with this sequence and hash; ""
+// if it has it.
+func (l *File) Lacks(seq uint64, hash [32]byte, lastSeq uint64) (how string, err error) {
+	err = l.Read(func(tx kv.Tx) error {
+		records := tx.Bucket(RecordsBucket)
+		if seq > lastSeq {
+			last := ""
+			if v := records.Get(dbfile.Number(lastSeq)); len(v) >= envelope.FixedBytes {
+				last = " of " + envelope.IngestedIn(v).Format(time.RFC3339)
+			}
+			how = fmt.Sprintf("%d or more records are missing: it ends with record %d%s, and record %d stands in %s",
+				seq-lastSeq, lastSeq, last, seq, IndexName)
+			return nil
+		}
+		// A damaged record says nothing about log.db as a whole. The next reader of it finds the
+		// damage.
+		var r envelope.Decoded
+		if err := l.Records(tx).Read(&r, seq, false); err == nil && r.RecordHash != hash {
+			how = fmt.Sprintf("it is an older copy that has gone on by itself: record %d is another one than in %s",
+				seq, IndexName)
+		}
+		return nil
+	})
+	return how, err
+}

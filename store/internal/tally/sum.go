@@ -1,0 +1,85 @@
+package tally
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+)
+
+const (
+	// MaxCounts bounds the pairs of domain and type that a subject's claims are counted by. Further
+	// types of a domain are counted as Other; from twice as many on, further domains too.
+	MaxCounts = 1_000
+	// Other is no type and no domain: see MaxCounts.
+	Other = "other"
+
+	// maxKeptCounts bounds the counts in memory, of some 250 bytes each. A subject takes one more.
+	maxKeptCounts = 250_000
+)
+
+// Count is the number of a subject's claims of one domain and type.
+type Count struct {
+	Domain, Type string // the domain in lower case
+	Claims       uint64
+	First, Last  time.Time // the earliest and the latest of the claims' own timestamps
+}
+
+// Counts are those of a subject, without erased claims.
+type Counts struct {
+	Counts []Count // sorted by domain and type
+	// Owner is the domain that derived the subject. Any domain can sign claims about a subject once it
+	// is public, so it is the domain of the first claim, both by arrival here and by the times in the
+	// logs. It is "" if the two differ, or there never was a claim. Erased claims count here, so an
+	// erasure does not hand the subject to another domain.
+	Owner string
+}
+
+// Claim is what counts need of a claim.
+type Claim struct {
+	Seq          uint64
+	Domain, Type string
+	At           time.Time
+	Logged       int64 // the time of its first log position, Unix milliseconds
+}
+
+// Sum adds up the claims of one subject. The zero value has none.
+type Sum struct {
+	UpTo   uint64 // the last record that reading saw
+	First  FirstClaims
+	counts []Count
+}
+
+// Add counts a claim.
+func (c *Sum) Add(claim Claim) {
+	c.First.Add(Arrival{Domain: claim.Domain, Seq: claim.Seq, Logged: claim.Logged})
+	n := c.of(claim.Domain, claim.Type)
+	if n.Claims == 0 || claim.At.Before(n.First) {
+		n.First = claim.At
+	}
+	if n.Claims == 0 || claim.At.After(n.Last) {
+		n.Last = claim.At
+	}
+	n.Claims++
+}
+
+// of returns the count that a claim belongs to.
+func (c *Sum) of(domain, typ string) *Count {
+	i, found := slices.BinarySearchFunc(c.counts, Count{Domain: domain, Type: typ}, func(a, b Count) int {
+		return cmp.Or(strings.Compare(a.Domain, b.Domain), strings.Compare(a.Type, b.Type))
+	})
+	switch {
+	case found:
+	case len(c.counts) >= MaxCounts && typ != Other:
+		return c.of(domain, Other)
+	case len(c.counts) >= 2*MaxCounts && domain != Other:
+		return c.of(Other, Other)
+	default:
+		c.counts = slices.Insert(c.counts, i, Count{Domain: domain, Type: typ})
+	}
+	return &c.counts[i]
+}
+
+func (c *Sum) exported() Counts {
+	return Counts{Counts: slices.Clone(c.counts), Owner: c.First.owner()}
+}

@@ -1,0 +1,297 @@
+package store
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/rand"
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"mirnode/protocol"
+	"mirnode/store/internal/dbfile"
+	"mirnode/store/internal/envelope"
+	"mirnode/store/internal/index"
+	"mirnode/store/internal/logdb"
+	"mirnode/store/internal/logtree"
+	"mirnode/store/internal/signedfile"
+	"mirnode/store/kv"
+	"mirnode/translog"
+)
+
+// This file has what changes when several processes, a leader and its followers, share one database.
+
+// SharedOptions put a store into a database that other processes write too. Each commit leaves a random stamp. A
+// process that finds another stamp than it knows first brings its memory up to date: always under the lock of its own
+// commit, and for readers in Refresh.
+//
+// One process, the leader, may use all of the store, and flushes the index. Followers only append and read claims. A
+// process opens the store again to change its role.
+type SharedOptions struct {
+	// DB returns the DB "log" or "index".
+	DB       func(name string) kv.Shared
+	Follower bool
+	// Appended is called with each claim that another process appended. It must not block. May be nil.
+	Appended func(*protocol.Claim)
+}
+
+// ErrBehind means that the database lacks what this process has seen in it. The store must be opened again.
+var ErrBehind = fmt.Errorf("%w: it has lost commits that this process has seen", kv.ErrUnavailable)
+
+// ErrStale means that a follower has missed too many records, or that the leader rebuilds the index. The store must be
+// opened again.
+var ErrStale = fmt.Errorf("%w: this process must read it again", kv.ErrUnavailable)
+
+var (
+	stampKey = []byte("stamp")
+	// clearedKey has a random value, which changes when the index is cleared.
+	clearedKey = []byte("index cleared")
+)
+
+// minMissed is the least number of records that a follower reads at once rather than open the store again.
+const minMissed = MaxBatch
+
+// sharing is what a store knows of its database.
+type sharing struct {
+	stamp  atomic.Pointer[[]byte] // of the commit that memory shows; nil: not known
+	behind atomic.Bool
+	looks  atomic.Uint64 // how often memory was found up to date, or made so
+
+	cleared []byte // the value of clearedKey before the index was opened
+}
+
+func (s *sharing) knows(stamp []byte) bool {
+	known := s.stamp.Load()
+	return known != nil && bytes.Equal(*known, stamp) && !s.behind.Load()
+}
+
+func (o *Options) follower() bool { return o.Shared != nil && o.Shared.Follower }
+
+// Refresh makes later reads see all that other processes have committed. Errors wrap kv.ErrUnavailable.
+func (s *Store) Refresh() error {
+	if s.options.Shared == nil {
+		return nil
+	}
+	var stamp []byte
+	err := s.db.Glance(func(tx kv.Tx) error {
+		stamp = tx.Bucket(dbfile.MetaBucket).Get(stampKey)
+		return nil
+	})
+	if err != nil || s.sharing.knows(stamp) {
+		return err
+	}
+	before := s.sharing.looks.Load()
+	s.writing.Lock()
+	defer s.writing.Unlock()
+	switch {
+	case s.stopping():
+		return ErrClosed
+	case s.sharing.knows(stamp), s.sharing.looks.Load() > before+1: // the second of them began after the glance
+		return nil
+	}
+	return s.db.Read(s.takeOthers)
+}
+
+// takeOthers brings memory to the state of a transaction, wholly or not at all. The caller holds writing.
+func (s *Store) takeOthers(tx kv.Tx) error {
+	meta := tx.Bucket(dbfile.MetaBucket)
+	stamp := meta.Get(stampKey)
+	if s.sharing.knows(stamp) {
+		s.sharing.looks.Add(1)
+		return nil
+	}
+	kv.Expect(meta, logdb.ErasedKey, logdb.StatementsKey, clearedKey)
+	t := &transaction{store: s, tx: tx, ingested: s.lastIngested.Load()}
+	end, err := s.db.ExtentIn(tx)
+	// What it reads goes into memory at once, and other processes may wait for the lock meanwhile.
+	missed := end.Seq > s.lastSeq+uint64(max(s.options.FlushClaims/2, minMissed))
+	if s.options.follower() && (missed || !bytes.Equal(meta.Get(clearedKey), s.sharing.cleared)) {
+		return ErrStale
+	}
+	if err == nil {
+		err = kv.Each(tx.Bucket(logdb.LogsBucket), t.readLog)
+	}
+	if errors.Is(err, ErrBehind) || err == nil && end.Seq < s.lastSeq || s.sharing.behind.Load() {
+		s.sharing.behind.Store(true)
+		return ErrBehind
+	}
+	if err == nil {
+		err = s.db.EachRecord(tx, s.lastSeq+1, end.Seq, t.readRecord)
+	}
+	if err != nil {
+		return err
+	}
+	known := &stamp
+	if t.local != nil {
+		if t.readRequired(); s.signed.Size > 0 || s.localReady() == nil {
+			s.keepSigned(t.local.state.checkpoint)
+		} else {
+			known = nil // the file must not vouch for a log that nobody has confirmed: the next look tries again
+		}
+	}
+	t.seq = end.Seq
+	s.apply(t)
+	s.setEnd(end)
+	s.lastIngested.Store(t.ingested)
+	s.sharing.stamp.Store(known)
+	s.sharing.looks.Add(1)
+	notify(s.flushWanted)
+	return nil
+}
+
+func (t *transaction) readRecord(r *envelope.Decoded) error {
+	if r.Damaged {
+		return nil
+	}
+	indexKeys, err := t.store.indexKeysOf(r)
+	t.effects = append(t.effects, effect{Names: index.NamesOf(&r.Record), indexKeys: indexKeys})
+	if tell := t.store.options.Shared.Appended; tell != nil && r.Kind == protocol.KindClaim && !r.Erased {
+		if claim, invalid := protocol.ParseClaim(r.Raw); invalid == nil {
+			tell(claim)
+		}
+	}
+	return err
+}
+
+// readLog grows a log's tree in memory by the entries that are new. The signed root then proves that the database
+// still has the old ones.
+func (t *transaction) readLog(key, value []byte) error {
+	s, number := t.store, binary.BigEndian.Uint32(key)
+	log := s.logs.numbered(number)
+	if log == nil {
+		log, err := s.loadLog(t.tx, number, key, value)
+		if err == nil {
+			t.opened, t.quarantined = append(t.opened, log), t.quarantined+int(log.state.Quarantined)
+		}
+		return err
+	}
+	local := log == s.logs.local.Load()
+	if known, _ := json.Marshal(log.state.Header); !local && bytes.Equal(known, value) {
+		return nil
+	}
+	c := t.change(log)
+	state := &c.state
+	state.Header = logdb.Header{}
+	if err := json.Unmarshal(value, &state.Header); err != nil {
+		return err
+	}
+	t.quarantined += int(state.Quarantined) - int(log.state.Quarantined)
+	last, err := state.readEntries(c.entries(t))
+	if err != nil {
+		return err
+	}
+	if local {
+		t.local, t.ingested = c, max(t.ingested, last.UnixMilli())
+	}
+	if state.Origin != log.name || state.Processed < log.state.Processed ||
+		state.Checkpoint != nil && state.CheckpointSize == state.size &&
+			!bytes.Equal(state.CheckpointRoot, state.root[:]) {
+		return ErrBehind
+	}
+	if state.Checkpoint != nil {
+		state.checkpoint = signedfile.Checkpoint{
+			Size: state.CheckpointSize, Root: state.CheckpointRoot, Note: string(state.Checkpoint),
+		}.Of(log.name)
+	}
+	state.cosigned, err = loadCosigned(t.tx, log)
+	return err
+}
+
+// readEntries appends the entries that the tree lacks, and returns the time of the last one.
+func (s *logState) readEntries(entries kv.Bucket) (last time.Time, _ error) {
+	var leaves []translog.Hash
+	cursor := entries.Cursor()
+	for k, v := kv.SeekWithin(cursor, dbfile.Number(s.size), 0); k != nil; k, v = cursor.Next() {
+		entry, ok := logdb.DecodeEntry(v)
+		if !ok {
+			return last, fmt.Errorf("entry %x of %s is invalid", k, s.Origin)
+		}
+		leaves, last = append(leaves, logtree.Leaf(entry)), entry.IngestedAt
+	}
+	if leaves != nil {
+		g := translog.Grow(s.frontier, s.partialTiles, leaves)
+		s.size, s.root, s.frontier, s.partialTiles = g.Size(), g.Root(), g.Frontier(), g.PartialTiles()
+	}
+	return last, nil
+}
+
+// readRequired closes the local log if another process knows of a longer one.
+func (t *transaction) readRequired() {
+	var c signedfile.Checkpoint
+	log, space := t.local.log, t.tx.Bucket(logdb.StateBucket).Bucket([]byte(signedSpace))
+	if space != nil && json.Unmarshal(space.Get([]byte(log.name)), &c) == nil && c.Size > t.local.state.size {
+		_, _ = t.store.requireCheckpoint(noContext, log, &unheld{checkpoint: c.Of(log.name), by: "another process"})
+	}
+}
+
+// beginShared is begin under the database's lock. It fetches at once what each new record is compared with.
+func (t *transaction) beginShared(b *batch) error {
+	if err := t.store.takeOthers(t.tx); err != nil {
+		return err
+	}
+	if b.open {
+		t.store.join(b)
+	}
+	var hashes [][]byte
+	for _, r := range b.requests {
+		for i := range r.items {
+			hashes = append(hashes, r.items[i].record.RecordHash[:])
+		}
+	}
+	if t.store.logs.tombstones.Load() > 0 {
+		kv.Expect(t.tx.Bucket(logdb.TombstonesBucket), hashes...)
+	}
+	if t.store.logs.quarantined.Load() > 0 {
+		t.backlog().Expect(hashes)
+	}
+	t.expectEvents(b.requests)
+	t.stamp = []byte(rand.Text())
+	if err := t.begin(b.requests); err != nil {
+		return err
+	}
+	return t.tx.Bucket(dbfile.MetaBucket).Put(stampKey, t.stamp)
+}
+
+// noteCleared reads which index the store is about to open.
+func (s *Store) noteCleared() error {
+	return s.db.Glance(func(tx kv.Tx) error {
+		s.sharing.cleared = bytes.Clone(tx.Bucket(dbfile.MetaBucket).Get(clearedKey))
+		return nil
+	})
+}
+
+// clearIndex empties the index. Followers would take it for whole, so it has them open the store again: before, and
+// afterwards those that opened it in between.
+func (o *SharedOptions) clearIndex() error {
+	announce := func(tx kv.Tx) error {
+		meta, random := tx.Bucket(dbfile.MetaBucket), []byte(rand.Text())
+		if err := meta.Put(clearedKey, random); err != nil {
+			return err
+		}
+		return meta.Put(stampKey, random)
+	}
+	log := o.DB("log")
+	if err := log.Update(announce); err != nil {
+		return err
+	}
+	// Both steps run: a Clear that reports an error may have taken effect all the same.
+	cleared := o.DB("index").Clear()
+	announced := log.Update(announce)
+	return cmp.Or(cleared, announced)
+}
+
+// awaitFlush is a follower's flush: it waits until the leader has written the same keys.
+func (s *Store) awaitFlush(file *index.File, t *index.Memtable) error {
+	for file.HighWater < t.LastSeq {
+		select {
+		case <-s.quit:
+			return index.ErrStopped
+		case <-time.After(50 * time.Millisecond):
+		}
+		_ = file.ReloadHighWater() // after an error it asks again
+	}
+	return nil
+}
