@@ -2,7 +2,6 @@ package bench
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -133,7 +132,9 @@ func (work engineWork) turn(ctx context.Context, e engine, round int) (cost, err
 	return profiled(ctx, func(ctx context.Context) (cost, error) {
 		began, idle := time.Now(), idleTime()
 		err := work.do(ctx, e, work.count*round/lookupRounds, work.count*(round+1)/lookupRounds)
-		err = cmp.Or(err, waitProcessed(ctx, e.Store))
+		if err == nil {
+			err = waitProcessed(ctx, e.Store)
+		}
 		spent := cost{elapsed: time.Since(began)}
 		if spent.busy = spent.elapsed * time.Duration(runtime.NumCPU()); spent.elapsed > 20*tick { // else too coarse
 			spent.busy -= idleTime() - idle

@@ -2,7 +2,6 @@
 package pgtest
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -73,7 +72,8 @@ func (p *Pair) Exec(sql string) string { return p.run("psql", "-qAt", "-c", sql,
 func (p *Pair) Stall(sql string) {
 	psql := p.command("psql", "-c", sql, p.plainURL())
 	input, err := psql.StdinPipe()
-	p.must(cmp.Or(err, psql.Start()))
+	p.must(err)
+	p.must(psql.Start())
 	p.t.Cleanup(func() { _, _ = input.Close(), psql.Wait() })
 	p.Await("EXISTS (SELECT FROM pg_stat_progress_copy)")
 }

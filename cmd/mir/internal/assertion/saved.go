@@ -124,7 +124,8 @@ func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys pr
 	}
 	for _, r := range reports {
 		r.Open = append(r.Open, open...)
-		err = cmp.Or(err, show(r, nil))
+		shown := show(r, nil) // every report is shown, also after an error
+		err = cmp.Or(err, shown)
 	}
 	if saved.Claim == nil && !cli.WantsJSON(cmd) {
 		cli.Note(cmd, "More may have been said, or this taken back. For today's record: mir lookup %s",

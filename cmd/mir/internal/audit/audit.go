@@ -81,9 +81,11 @@ func (r rows) command(cmd *cobra.Command, run func(*cobra.Command, *cli.Client, 
 		for _, f := range filters {
 			value := cli.Flag(cmd, f.flag)
 			if value != "" && (f.flag == "after" || f.flag == "before") {
-				value, err = cli.TimeFilter(f.flag, value)
+				if value, err = cli.TimeFilter(f.flag, value); err != nil {
+					return err
+				}
 			}
-			if err = cmp.Or(err, cli.RefuseSecret("--"+f.flag, value)); err != nil {
+			if err := cli.RefuseSecret("--"+f.flag, value); err != nil {
 				return err
 			}
 			if value != "" {

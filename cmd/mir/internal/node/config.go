@@ -61,11 +61,22 @@ func becomeOwner(name, dataDir string) (string, error) {
 	for i, id := range ids {
 		groups[i] = number(id)
 	}
-	err = cmp.Or(syscall.Setgroups(groups), syscall.Setgid(number(account.Gid)), syscall.Setuid(number(account.Uid)))
-	if err != nil {
+	if err := setIDs(number(account.Uid), number(account.Gid), groups); err != nil {
 		return "", fmt.Errorf("only root can act as the user %s: %w", account.Username, err)
 	}
 	return account.Username, nil
+}
+
+// setIDs changes the user last, since only root can change the groups. It stops at the first error,
+// so that the process never becomes the user while it keeps root's groups.
+func setIDs(uid, gid int, groups []int) error {
+	if err := syscall.Setgroups(groups); err != nil {
+		return err
+	}
+	if err := syscall.Setgid(gid); err != nil {
+		return err
+	}
+	return syscall.Setuid(uid)
 }
 
 // serviceOf returns the package's user for the package's settings, if root asks.
@@ -84,8 +95,11 @@ func number(id string) int {
 // checkAsOwner is Config.Check with the eyes of the node's user, which the process keeps.
 func checkAsOwner(name, file string, c *node.Config) error {
 	name, err := becomeOwner(cmp.Or(name, serviceOf(file)), c.DataDir)
-	if err != nil || name == "" {
-		return cmp.Or(err, c.Check())
+	if err != nil {
+		return err
+	}
+	if name == "" {
+		return c.Check()
 	}
 	if _, err = os.ReadFile(file); !errors.Is(err, os.ErrPermission) {
 		err = nil

@@ -64,7 +64,10 @@ func runSetup(cmd *cobra.Command, server *configs.Server) error {
 	if errors.Is(err, os.ErrPermission) {
 		return cli.WithHint(err.Error(), "Run it as root, or give a folder of your own: --dir DIR")
 	}
-	if err = cmp.Or(err, cmd.Flags().Set("config", file)); err != nil {
+	if err != nil {
+		return err
+	}
+	if err := cmd.Flags().Set("config", file); err != nil {
 		return err
 	}
 	config, err := loadConfig(cmd)
@@ -149,14 +152,20 @@ func giveTo(name, path string) error {
 	return os.Lchown(path, number(account.Uid), number(account.Gid))
 }
 
-// makeFolders makes those that are missing.
-func makeFolders(owner string, dirs ...string) (err error) {
+// makeFolders makes those that are missing. It gives the owner only what it has made.
+func makeFolders(owner string, dirs ...string) error {
 	for _, dir := range dirs {
-		if _, missing := os.Stat(dir); dir != "" && errors.Is(missing, os.ErrNotExist) {
-			err = cmp.Or(err, os.MkdirAll(dir, 0o700), giveTo(owner, dir))
+		if _, err := os.Stat(dir); dir == "" || !errors.Is(err, os.ErrNotExist) {
+			continue
+		}
+		if err := os.MkdirAll(dir, 0o700); err != nil {
+			return err
+		}
+		if err := giveTo(owner, dir); err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // makeFiles makes the folders, the key and the key's document, as far as they are missing.
@@ -166,20 +175,31 @@ func makeFiles(owner string, c *node.Config) error {
 	}
 	err := makeFolders(owner, c.DataDir, c.Backup.Dir, filepath.Dir(c.Origin.SignedFile),
 		filepath.Dir(c.Accounts.KeyFile))
+	if err != nil {
+		return err
+	}
 	path := c.Expect().KeyPath
-	if _, missing := os.Stat(path); err == nil && errors.Is(missing, os.ErrNotExist) {
+	if _, err := os.Stat(path); errors.Is(err, os.ErrNotExist) {
 		if c.HasSigned() {
 			return cli.WithHint(path+" is missing, and this node has signed with it", node.LostKeyMend)
 		}
 		_, private, _ := ed25519.GenerateKey(nil) // it never fails
-		err = cmp.Or(pemfile.WriteKey(path, private), giveTo(owner, path))
+		if err := pemfile.WriteKey(path, private); err != nil {
+			return err
+		}
+		if err := giveTo(owner, path); err != nil {
+			return err
+		}
 	}
-	public, unread := pemfile.ReadPublicKey(path)
-	if err = cmp.Or(err, unread); err != nil {
+	public, err := pemfile.ReadPublicKey(path)
+	if err != nil {
 		return err
 	}
 	if files := c.Publish[c.Domain]; len(files) == 1 && strings.HasSuffix(files[0], ".json") && !cli.Exists(files[0]) {
-		return cmp.Or(atomicfile.WriteFile(files[0], documentOf(public), 0o644), os.Chmod(files[0], 0o644)) //nolint:gosec // it is public
+		if err := atomicfile.WriteFile(files[0], documentOf(public), 0o644); err != nil {
+			return err
+		}
+		return os.Chmod(files[0], 0o644) //nolint:gosec // it is public
 	}
 	return nil
 }
