@@ -110,18 +110,16 @@ func (t tiles) ReadTile(ctx context.Context, tile translog.Tile) (hashes []byte,
 // readTree lets read use a log's tree, and then writes what was mended.
 func (s *Store) readTree(log *originLog, read func(*logtree.Tree) error) error {
 	state := s.logs.snapshot(log)
-	var t *logtree.Tree
+	trusted := logtree.Log{Number: log.number, Name: log.name, Size: state.size, Edge: &state.partialTiles}
+	t := logtree.New(s.db.Path, trusted, s.logs.rebuilt)
 	err := s.db.Read(func(tx kv.Tx) error {
-		trusted := logtree.Log{Number: log.number, Name: log.name, Size: state.size, Edge: &state.partialTiles}
-		t = logtree.New(tx, s.db.Path, trusted, s.logs.rebuilt)
+		t.Use(tx)
 		if err := read(t); err != nil {
 			return &CorruptError{File: s.db.Path, Reason: fmt.Sprintf("the log %s: %v", log.name, err)}
 		}
 		return nil
 	})
-	if t != nil {
-		s.writeMended(log, t.Mended())
-	}
+	s.writeMended(log, t.Mended())
 	return err
 }
 

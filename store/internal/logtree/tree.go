@@ -41,15 +41,16 @@ type Log struct {
 
 func (l *Log) key() []byte { return logdb.LogKey(l.Number) }
 
-// New returns the tree of a log, which is good until the transaction of log.db ends. path names the
-// file in errors.
-func New(tx kv.Tx, path string, log Log, rebuilt *Rebuilt) *Tree {
-	return &Tree{
-		path: path, log: log, rebuilt: rebuilt,
-		entries: tx.Bucket(logdb.EntriesBucket).Bucket(log.key()),
-		tiles:   tx.Bucket(logdb.TilesBucket).Bucket(log.key()),
-		records: tx.Bucket(logdb.RecordsBucket), positionsBucket: tx.Bucket(logdb.PositionsBucket),
-	}
+// New returns the tree of a log. path names log.db in errors.
+func New(path string, log Log, rebuilt *Rebuilt) *Tree {
+	return &Tree{path: path, log: log, rebuilt: rebuilt}
+}
+
+// Use sets the transaction of log.db that the tree is read in. It must be called before any read.
+func (t *Tree) Use(tx kv.Tx) {
+	t.entries = tx.Bucket(logdb.EntriesBucket).Bucket(t.log.key())
+	t.tiles = tx.Bucket(logdb.TilesBucket).Bucket(t.log.key())
+	t.records, t.positionsBucket = tx.Bucket(logdb.RecordsBucket), tx.Bucket(logdb.PositionsBucket)
 }
 
 // Mended returns the damaged values that reading has found and corrected so far.
