@@ -105,6 +105,7 @@ var layout = []struct {
 // libraries lists the packages that may use a library outside tests.
 var libraries = map[string][]string{
 	"github.com/jackc/pgx/v5":            {"store/kv/postgres"},
+	"github.com/tidwall/btree":           {"store/internal/index"},
 	"go.etcd.io/bbolt":                   {"store/kv"},
 	"github.com/miekg/dns":               {"discovery", "internal/testnet", "internal/dnstest"},
 	"github.com/gin-gonic/gin":           {"api", "bench"},
@@ -123,6 +124,7 @@ var libraries = map[string][]string{
 type listed struct {
 	ImportPath string
 	Imports    []string
+	GoFiles    []string
 }
 
 func TestImportsRunOneWay(t *testing.T) {
@@ -172,6 +174,16 @@ var apiParts = map[string][]string{
 	"webportal":  {"auditapi"},
 }
 
+// A folder with more files than this has more than one job: move one of them into a package of its own.
+func TestPackagesStaySmall(t *testing.T) {
+	const most = 40
+	for _, p := range listPackages(t) {
+		if len(p.GoFiles) > most {
+			t.Errorf("%s has %d files besides its tests, and may have %d", p.ImportPath, len(p.GoFiles), most)
+		}
+	}
+}
+
 func TestPartsOfTheAPIKeepApart(t *testing.T) {
 	const prefix = "mirnode/api/internal/"
 	for _, p := range listPackages(t) {
@@ -219,7 +231,7 @@ func folderOf(importPath string) string {
 
 func listPackages(t *testing.T) []listed {
 	t.Helper()
-	out, err := exec.CommandContext(t.Context(), "go", "list", "-json=ImportPath,Imports", "./...").Output()
+	out, err := exec.CommandContext(t.Context(), "go", "list", "-json=ImportPath,Imports,GoFiles", "./...").Output()
 	if err != nil {
 		t.Fatalf("go list: %v", err)
 	}
