@@ -31,7 +31,8 @@
 // # Where the code is
 //
 // This package has the options, the middleware around every request, and wiring.go, which builds
-// the packages under internal. Four of them are foundations, each of which may use those before it:
+// the packages under api/internal. Four of them are foundations, each of which may use those before
+// it:
 //
 //	limit    budgets, semaphores and the pacing of clients
 //	metrics  the counters of requests
@@ -57,7 +58,8 @@
 //
 // A part may import only parts above it in this list, for their types and constants. It calls
 // another part through an interface of its own. A handler reads the request, calls the node, and
-// writes the answer.
+// writes the answer. It decides nothing: each rule is in the package that owns its subject, or in
+// one of those that rules.go builds.
 package api
 
 import (

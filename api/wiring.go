@@ -27,12 +27,18 @@ import (
 	"mirnode/protocol"
 )
 
-// build makes the foundations and the parts, and gives each part what it needs of the options and
-// of the other parts. It returns the public routes.
+// build makes the foundations, the rules and the parts, and gives each part what it needs of the
+// options, the rules and the other parts. It returns the public routes.
 func (a *API) build() []wire.Route {
 	o := &a.Options
 	peers := &peerapi.PeerList{Federation: o.Federation, Now: o.Now}
-	a.buildFoundations(peers)
+	a.buildFoundations()
+	rules := a.buildRules()
+	a.auth = &auth.Authenticator{
+		Wire: a.wire, Limit: a.limit, Callers: o.Hosted, Issuers: o.Issuers, Peers: peers,
+		Organisations: rules.organisations, Accounts: o.Accounts, AccountsSealed: o.AccountsSealed, Audit: o.Audit,
+		Domain: o.Domain,
+	}
 
 	started, logOrigin := o.Now(), ""
 	if o.Origin != (protocol.Origin{}) {
@@ -40,12 +46,10 @@ func (a *API) build() []wire.Route {
 	}
 	software := strings.TrimSpace(fmt.Sprintf("mirnode/%s %.7s", o.Version.Version, o.Version.Revision))
 
-	// The parts that need no other part.
 	claims := &claimapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Metrics: a.metrics,
-		Reader: o.Store, Writer: o.Store, Verifier: o.Verifier, Keys: o.Keys, Partners: o.Hosted, Homes: o.Federation,
-		Events: o.Events, EventClaims: a.eventClaims(), Repeats: claimapi.NewRepeats(o.Now),
-		LogOrigin: logOrigin, PartnersOnly: o.PartnersOnly,
+		Parser: rules.verifier, Intake: rules.intake, Events: rules.events, Repeats: claimapi.NewRepeats(o.Now),
+		Reader: o.Store, Domains: o.Hosted, Homes: o.Federation, PartnersOnly: o.PartnersOnly,
 	}
 	issuers := &issuerapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Issuers: o.Issuers, Proofs: o.Store,
@@ -55,15 +59,16 @@ func (a *API) build() []wire.Route {
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Metrics: a.metrics, IsHome: o.Hosted != nil,
 		Lookups: o.Assertions, Reader: o.Assertions, Homes: o.Assertions, Writer: o.Assertions, Editor: o.Assertions,
 	}
-	feeds := &feedapi.API{Wire: a.wire, Auth: a.auth, Limit: a.limit, Now: o.Now, Feed: o.Feed}
-	rows := &auditapi.API{Wire: a.wire, Auth: a.auth, Limit: a.limit, Logger: o.Logger, Audit: o.Audit}
+	feeds := &feedapi.API{Wire: a.wire, Auth: a.auth, Limit: a.limit, Feed: o.Feed, Domains: rules.events}
+	rows := &auditapi.API{
+		Wire: a.wire, Auth: a.auth, Limit: a.limit, Logger: o.Logger,
+		Audit: o.Audit, Organisations: rules.organisations,
+	}
 	logs := &peerapi.API{
 		Wire: a.wire, Limit: a.limit, Metrics: a.metrics,
 		Logs: o.Store, Contents: o.Store, Records: o.Store, Federation: o.Federation,
 		LogOrigin: logOrigin, Software: []string{software},
 	}
-
-	// The parts that build on those.
 	status := &statusapi.API{
 		Wire: a.wire, Limit: a.limit, Now: o.Now, Store: o.Store, Peers: peers, Checks: o.Checks,
 		Software: client.Software{Name: "mirnode", Version: o.Version.Version, Revision: o.Version.Revision,
@@ -74,45 +79,42 @@ func (a *API) build() []wire.Route {
 		Federated: o.Federation != nil, PartnersOnly: o.PartnersOnly,
 	}
 	verify := &verifyapi.API{
-		Wire: a.wire, Limit: a.limit, Metrics: a.metrics, Logger: o.Logger, Now: o.Now,
-		Claims: claims, Statements: o.Verifier, Assertions: o.Assertions, Issuers: issuers,
-		Keys: o.Keys, Store: o.Store, Nodes: o.Federation,
-		Origin: o.Origin, LogOrigin: logOrigin, LogKey: o.LogKey,
+		Wire: a.wire, Limit: a.limit, Now: o.Now,
+		Parser: rules.verifier, Judge: rules.judge, Keys: rules.keys, Store: o.Store,
 		Published: o.Published, PublishedMaxAge: o.PublishedMaxAge,
 	}
 	histories := &historyapi.API{
-		Wire: a.wire, Auth: a.auth, Limit: a.limit, Now: o.Now, Store: o.Store, Partners: o.Hosted, Signers: claims,
-		Accounts: o.Accounts, Audit: o.Audit, Events: o.Events, Queries: o.Queries,
-		AccountsSealed: o.AccountsSealed, Domain: o.Domain, Origin: o.Origin,
+		Wire: a.wire, Auth: a.auth, Limit: a.limit,
+		Histories: rules.histories, Links: rules.links, People: rules.people, Accounts: o.Accounts, Queries: o.Queries,
 	}
 	people := &accountapi.API{
-		Wire: a.wire, Auth: a.auth, Limit: a.limit, Logger: o.Logger, Now: o.Now,
-		Issuers: o.Hosted, APIKeys: o.Hosted, Queries: histories, Store: o.Store,
-		Accounts: o.Accounts, Audit: o.Audit, Feed: o.Feed,
+		Wire: a.wire, Auth: a.auth, Limit: a.limit,
+		Accounts: o.Accounts, People: rules.people, Organisations: rules.organisations,
 	}
 
 	// The pages and the operator's listener show what the other parts know.
 	pages := &web.API{
-		Wire: a.wire, Limit: a.limit, Now: o.Now, Store: o.Store, Logs: o.Store, Assertions: typed(o.Assertions),
-		Codes: assertions, Keys: verify, Nodes: o.Federation, LocalLog: status, Peers: peers,
+		Wire: a.wire, Limit: a.limit, Now: o.Now, Store: o.Store, Assertions: typed(o.Assertions),
+		Codes: assertions, Prover: rules.prover, LocalLog: status, Peers: peers,
 		LogOrigin: logOrigin, LogKey: o.LogKey, Contact: o.Contact, Software: software, Started: started,
 	}
 	assertions.SharePage = pages.SharePage
 	portal := &webportal.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Now: o.Now,
 		People: people, Hosted: o.Hosted, Issuers: issuers, Assertions: typed(o.Assertions), Claims: o.Store,
-		Accounts: o.Accounts, Audit: o.Audit, Feed: o.Feed,
+		Organisations: rules.organisations, Accounts: o.Accounts, Audit: o.Audit, Feed: o.Feed,
 	}
 	if o.Events != nil {
-		portal.EventKeys = claims
+		portal.Events = rules.events
 	}
 	a.operator = &operator.API{
 		Wire: a.wire, Auth: a.auth, Metrics: a.metrics, Logger: o.Logger, Now: o.Now,
-		Claims: o.Store, Store: o.Store, Keys: o.Keys, Federation: o.Federation, Peers: peers,
-		Status: status, Rows: rows, People: people, Issuers: o.Hosted, Standing: o.Hosted, APIKeys: o.Hosted,
+		Store: o.Store, Keys: o.Keys, Federation: o.Federation, Peers: peers,
+		Status: status, Rows: rows, Issuers: o.Hosted, Standing: o.Hosted, APIKeys: o.Hosted,
+		Eraser: rules.eraser, People: rules.people, Organisations: rules.organisations,
 		Accounts: o.Accounts, AccountsSealed: o.AccountsSealed, Audit: o.Audit,
-		Machine: o.Machine, Backup: o.Backup, AcknowledgeRestore: o.AcknowledgeRestore, SignErasure: o.SignErasure,
-		Domain: o.Domain, Origin: o.Origin, Policy: o.Policy, Started: started,
+		Machine: o.Machine, Backup: o.Backup, AcknowledgeRestore: o.AcknowledgeRestore,
+		Policy: o.Policy, Started: started,
 	}
 
 	return slices.Concat(claims.Routes(), issuers.Routes(), assertions.Routes(), feeds.Routes(), rows.Routes(),
@@ -120,7 +122,7 @@ func (a *API) build() []wire.Route {
 		portal.Routes(), a.documentRoutes())
 }
 
-func (a *API) buildFoundations(peers auth.Peers) {
+func (a *API) buildFoundations() {
 	o := &a.Options
 	a.metrics = metrics.New()
 	a.limit = limit.NewSet(limit.Options{
@@ -131,9 +133,4 @@ func (a *API) buildFoundations(peers auth.Peers) {
 		Domain: o.Domain, Network: o.Network, LookupURL: o.LookupURL, Contact: o.Contact,
 		HasAccounts: o.Accounts != nil,
 	})
-	a.auth = &auth.Authenticator{
-		Wire: a.wire, Limit: a.limit, Callers: o.Hosted, Owners: o.Hosted, Issuers: o.Issuers, Peers: peers,
-		Accounts: o.Accounts, AccountsSealed: o.AccountsSealed, Audit: o.Audit,
-		SignsEvents: o.Events != nil, Domain: o.Domain,
-	}
 }

@@ -43,8 +43,12 @@ import (
 type Store interface {
 	Claim(ctx context.Context, sigHash [32]byte) (store.Record, error)
 	Receipt(ctx context.Context, record [32]byte) (translog.Receipt, error)
-	Erasures(ctx context.Context, claims ...*protocol.Claim) ([]*store.ErasedError, error)
 	AppendClaims(ctx context.Context, claims []store.ClaimToAppend) ([]store.Appended, error)
+}
+
+// Erased knows which events were erased, whatever key signs them now: a *store.Store.
+type Erased interface {
+	Erasures(ctx context.Context, claims ...*protocol.Claim) ([]*store.ErasedError, error)
 }
 
 // Verifier verifies claims at a client's expense: a *metered.Verifier.
@@ -77,6 +81,7 @@ type Plan interface {
 // Intake accepts claims. All fields must be set. It is safe for concurrent use.
 type Intake struct {
 	Store    Store
+	Erased   Erased
 	Verifier Verifier
 	Domains  Budget
 	Pacer    Pacer
@@ -205,7 +210,7 @@ func (r *request) recognise(ctx context.Context, item *Item) error {
 	record, err := r.Store.Claim(ctx, item.Claim.SigHash())
 	if _, erased := errors.AsType[*store.ErasedError](err); erased {
 		// The store may know this erasure only by the claim's hashes, and now learns its event.
-		_, _ = r.Store.Erasures(ctx, item.Claim)
+		_, _ = r.Erased.Erasures(ctx, item.Claim)
 	}
 	switch {
 	case errors.Is(err, store.ErrNotFound):
@@ -236,7 +241,7 @@ func (r *request) findErased(ctx context.Context) {
 	if r.from.Plan == nil || len(items) == 0 {
 		return
 	}
-	erasures, err := r.Store.Erasures(ctx, claimsOf(items)...)
+	erasures, err := r.Erased.Erasures(ctx, claimsOf(items)...)
 	for i, item := range items {
 		if err != nil {
 			item.Err = err
@@ -311,7 +316,8 @@ func (r *request) append(ctx context.Context) (stored int) {
 			continue
 		}
 		result := &results[i]
-		item.Err, item.Record, item.Duplicate, item.Receipt = result.Err, result.Record, result.Duplicate, result.Receipt
+		item.Err, item.Duplicate = result.Err, result.Duplicate
+		item.Record, item.Receipt = result.Record, result.Receipt
 		if result.Err == nil && !result.Duplicate {
 			stored++
 		}

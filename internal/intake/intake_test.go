@@ -57,7 +57,9 @@ func newNode(t testing.TB, hasLog bool) *node {
 		Public: public, Fingerprint: protocol.Fingerprint(public), Channels: []protocol.Channel{protocol.WellKnown},
 	})
 	n := &node{Store: s, algorithm: verifier.New(keys, verifier.Options{}), budget: 100}
-	n.Intake = &intake.Intake{Store: n, Verifier: n, Domains: n, Pacer: n, HasLog: hasLog, BatchTime: time.Hour}
+	n.Intake = &intake.Intake{
+		Store: n, Erased: s, Verifier: n, Domains: n, Pacer: n, HasLog: hasLog, BatchTime: time.Hour,
+	}
 	return n
 }
 
@@ -213,7 +215,9 @@ func TestEachStepCostsWhatItShould(t *testing.T) {
 		{name: "beyond the plan", claim: claim, want: errPlan.Error(), used: used{1, 1, 0},
 			prepare: func(_ *testing.T, _ *node, p *plan) { p.left = 0 }},
 		{name: "the append fails", claim: claim, want: store.ErrReadOnly.Error(), used: used{1, 1, 0},
-			prepare: func(_ *testing.T, n *node, _ *plan) { n.beforeAppend = func() error { return store.ErrReadOnly } }},
+			prepare: func(_ *testing.T, n *node, _ *plan) {
+				n.beforeAppend = func() error { return store.ErrReadOnly }
+			}},
 		{name: "stored meanwhile", claim: claim, want: "duplicate", used: used{1, 1, 0},
 			prepare: func(t *testing.T, n *node, _ *plan) {
 				n.beforeAppend = func() error { keep(t, n, claim); return nil }

@@ -127,7 +127,8 @@ func TestABatchPaysOnceForEachKey(t *testing.T) {
 		claims = append(claims, claimOf(t, domain))
 	}
 	for i, outcome := range f.VerifyBatch(t.Context(), asker, claims) {
-		if refused := i == 1; errors.Is(outcome.Err, errBudget) != refused || !refused && outcome.Verdict.Claim != claims[i] {
+		refused := i == 1
+		if errors.Is(outcome.Err, errBudget) != refused || !refused && outcome.Verdict.Claim != claims[i] {
 			t.Errorf("claim %d: %+v", i, outcome)
 		}
 	}

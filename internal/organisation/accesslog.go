@@ -18,7 +18,8 @@ func (r *Rules) RowsOf(q *audit.Query, owner string) {
 	q.Of = append(r.IssuersOf(owner), owner)
 }
 
-// RowsForMember narrows a query to the rows of an organisation, which its admins and owners may read.
+// RowsForMember narrows a query to the rows of an organisation, which its admins and owners may
+// read.
 func (r *Rules) RowsForMember(q *audit.Query, s *accounts.Session, organisation string) error {
 	if err := r.needRole(s, organisation, managers); err != nil {
 		return err

@@ -59,7 +59,7 @@ func (r *Rules) Release(ctx context.Context, s *accounts.Session, organisation, 
 		return err
 	}
 	if !protocol.IsIssuerID(issuer) {
-		return refusal.New(refusal.Invalid, "an issuer ID is issuer_ and 32 hex digits", "this is not an issuer ID")
+		return refusal.ErrNoIssuerID
 	}
 	if r.Hosted.OrganisationOf(issuer) != organisation {
 		return refusal.New(refusal.NotFound, "GET /orgs/{orgId} lists them", "the organisation has no such issuer")

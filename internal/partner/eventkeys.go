@@ -74,7 +74,8 @@ func (e *Events) ImportSecret(ctx context.Context, issuer, secret string) (clien
 }
 
 // ExportSecret returns the subject secret of a domain, or of the issuer's present one for "". An
-// issuer that has moved to another domain can still get the secret of the former one, which is its own.
+// issuer that has moved to another domain can still get the secret of the former one, which is its
+// own.
 func (e *Events) ExportSecret(ctx context.Context, issuer, domain string) (_ client.SubjectSecret, err error) {
 	if e.Service == nil {
 		return client.SubjectSecret{}, refusal.ErrNoHome

@@ -88,8 +88,8 @@ type Sender struct {
 	key    int // the place in the signer's Keys of the key that signs
 }
 
-// Sender checks that an issuer can send events now, and chooses the key that signs them. It is a call
-// of its own so that a request can be refused before its events are read.
+// Sender checks that an issuer can send events now, and chooses the key that signs them. It is a
+// call of its own so that a request can be refused before its events are read.
 func (e *Events) Sender(ctx context.Context, client netip.Addr, issuer string, plan intake.Plan) (*Sender, error) {
 	domain, err := e.DomainFor(ctx, issuer, hosted.ActionSendEvents)
 	if err != nil {

@@ -63,7 +63,9 @@ func (h *Histories) Ask(
 
 // summarise returns the history of a subject, together with the subjects that its person shares
 // with the caller's domain.
-func (h *Histories) summarise(ctx context.Context, caller *hosted.Caller, subject string) (_ *client.History, err error) {
+func (h *Histories) summarise(
+	ctx context.Context, caller *hosted.Caller, subject string,
+) (_ *client.History, err error) {
 	var shared []accounts.Subject
 	switch {
 	case h.Audit == nil:

@@ -52,7 +52,8 @@ func (l *Links) Invite(
 	}, nil
 }
 
-// signedLink returns the link that the partner signed itself, or else one that the node signs for it.
+// signedLink returns the link that the partner signed itself, or else one that the node signs for
+// it.
 func (l *Links) signedLink(
 	ctx context.Context, asker netip.Addr, caller *hosted.Caller, p client.Person,
 ) (*protocol.Link, error) {

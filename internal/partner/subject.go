@@ -13,12 +13,11 @@ import (
 // PersonHint tells a partner how to name a person.
 const PersonHint = `name one of subject and userExternalId, as in {"userExternalId":"4711"}`
 
-// ParseSubject returns a subject in lower case, or refuses a text that is not 64 hex digits.
-func ParseSubject(text string) (string, error) {
+// parseSubject returns a subject in lower case.
+func parseSubject(text string) (string, error) {
 	subject := strings.ToLower(text)
 	if raw, err := hex.DecodeString(subject); err != nil || len(raw) != sha256.Size {
-		return "", refusal.New(refusal.Invalid,
-			"a subject is 64 hex digits; `mir subject` makes one from your domain and an ID", "the subject is not a hash")
+		return "", refusal.ErrNoSubject
 	}
 	return subject, nil
 }
@@ -30,7 +29,7 @@ func (e *Events) subjectOf(caller *hosted.Caller, p client.Person) (string, erro
 	case (p.Subject == "") == (p.User == ""):
 		return "", refusal.New(refusal.Invalid, PersonHint, "the request does not name one person")
 	case p.User == "":
-		return ParseSubject(p.Subject)
+		return parseSubject(p.Subject)
 	case !e.signsFor(caller):
 		return "", refusal.New(refusal.Invalid, "send the subject, which `mir subject` derives with your secret",
 			"this node signs no events for the issuer, so it cannot derive the subject of a userExternalId")

@@ -41,6 +41,17 @@ func LinksOf(subjects []accounts.Subject) (links []history.Link) {
 	return links
 }
 
+// DescribeLinks returns linked subjects as their person sees them.
+func DescribeLinks(subjects []accounts.Subject) (links []client.Link) {
+	for _, s := range subjects {
+		links = append(links, client.Link{
+			ID: s.ID, Domain: s.Domain, Name: s.Name, Subject: s.Subject, Shared: s.Shared, Since: s.Since,
+			RenewBy: s.Expires,
+		})
+	}
+	return links
+}
+
 // WhoAsked returns a page of the queries about a person's subjects. The cursor and the limit are
 // those of [history.Queries.About].
 func (d *Data) WhoAsked(ctx context.Context, s *accounts.Session, cursor string, limit int) (*client.Queries, error) {
@@ -60,7 +71,8 @@ func (d *Data) Recorded(ctx context.Context, links []accounts.Subject) (map[stri
 		if err != nil {
 			return nil, err
 		}
-		recorded[link.ID] = slices.DeleteFunc(h.Counts, func(c client.HistoryCount) bool { return c.Domain != link.Domain })
+		recorded[link.ID] = slices.DeleteFunc(h.Counts,
+			func(c client.HistoryCount) bool { return c.Domain != link.Domain })
 	}
 	return recorded, nil
 }
@@ -119,7 +131,8 @@ func (d *Data) Delete(ctx context.Context, s *accounts.Session) (deleted bool, e
 }
 
 // Remove is [Data.Delete] for the operator, who names the account by its ID or its address.
-// Organisations that end with the account release their issuers. The ID is "" if nothing was removed.
+// Organisations that end with the account release their issuers. The ID is "" if nothing was
+// removed.
 func (d *Data) Remove(ctx context.Context, name string) (id string, err error) {
 	id, ended, err := d.Accounts.Remove(name)
 	if err != nil {

@@ -54,3 +54,13 @@ func UnknownIssuer(id string) error {
 	return New(NotFound, "check the ID; a new issuer reaches other nodes within about a second",
 		"no issuer %s is known here", id)
 }
+
+// The refusals of a text that is not what it should be.
+var (
+	ErrNoSubject = New(Invalid, "a subject is 64 hex digits; `mir subject` makes one from your domain and an ID",
+		"the subject is not a hash")
+	ErrNoIssuerID = New(Invalid, "an issuer ID is issuer_ and 32 hex digits", "this is not an issuer ID")
+)
+
+// LostLineEnds is the hint for a text that should have several lines and has arrived as one.
+const LostLineEnds = "curl -d removes them: use --data-binary @FILE"

@@ -12,12 +12,10 @@ import (
 
 	"mirnode/client"
 	"mirnode/discovery"
+	"mirnode/internal/refusal"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
-
-// LostLineEnds is the hint for a text that has arrived as one line.
-const LostLineEnds = "curl -d removes them: use --data-binary @FILE"
 
 func rejectedReceipt(code protocol.Code, reason, hint string) client.Verdict {
 	return rejected(client.Verdict{Kind: "receipt"}, code, reason, hint)
@@ -26,7 +24,7 @@ func rejectedReceipt(code protocol.Code, reason, hint string) client.Verdict {
 // receipt verifies a receipt with each key that may have signed its log.
 func (j *Judge) receipt(ctx context.Context, asker netip.Addr, document []byte) (client.Verdict, error) {
 	if bytes.Count(document, []byte("\n")) < 2 {
-		return rejectedReceipt(protocol.InvalidSchema, "the receipt has no line ends", LostLineEnds), nil
+		return rejectedReceipt(protocol.InvalidSchema, "the receipt has no line ends", refusal.LostLineEnds), nil
 	}
 	receipt, origin, wrong := parseReceipt(document)
 	if wrong != nil {
@@ -118,7 +116,8 @@ func foundKey(report *discovery.Report, domain string, key protocol.DomainKey) *
 // provenReceipt returns the verdict on a receipt whose proof holds, which now depends on its
 // cosignatures. A receipt of the local log also shows whether that log has lost entries.
 func (j *Judge) provenReceipt(
-	ctx context.Context, r *translog.Receipt, entry protocol.Entry, checkpoint translog.Checkpoint, key *client.FoundKey,
+	ctx context.Context, r *translog.Receipt, entry protocol.Entry, checkpoint translog.Checkpoint,
+	key *client.FoundKey,
 ) client.Verdict {
 	cosigners, _, err := checkpoint.CheckCosigners(checkpoint.CosignerVerifiers(j.cosignerKeys()))
 	if err != nil {

@@ -54,7 +54,8 @@ type Judge struct {
 	// Assertions and Directory are nil at a node that keeps no assertions.
 	Assertions Assertions
 	Directory  Directory
-	// Origin names the local log, and LogKey is its verifier key. Both are zero at a node without one.
+	// Origin names the local log, and LogKey is its verifier key. Both are zero at a node without
+	// one.
 	Origin protocol.Origin
 	LogKey string
 	Log    Log

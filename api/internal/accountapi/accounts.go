@@ -1,7 +1,6 @@
 package accountapi
 
 import (
-	"context"
 	"strings"
 
 	"github.com/gin-gonic/gin"
@@ -10,6 +9,7 @@ import (
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
+	"mirnode/internal/personal"
 )
 
 func (a *API) showSession(_ *gin.Context, s *accounts.Session) (any, error) {
@@ -71,7 +71,7 @@ func (a *API) listEvents(_ *gin.Context, s *accounts.Session) (any, error) {
 }
 
 func (a *API) exportAccount(c *gin.Context, s *accounts.Session) (any, error) {
-	all, err := a.Accounts.Export(s)
+	all, err := a.People.Export(c.Request.Context(), s)
 	if err != nil {
 		return nil, err
 	}
@@ -79,26 +79,18 @@ func (a *API) exportAccount(c *gin.Context, s *accounts.Session) (any, error) {
 		Account: all.Account, Email: all.Email, Created: all.Created, Passkeys: describePasskeys(all.Passkeys),
 		Sessions: make([]client.Session, len(all.Sessions)), Events: describeEvents(all.Events),
 		Organisations: describeOrganisations(all.Organisations),
+		Links:         personal.DescribeLinks(all.Links), Queries: all.Queries, Rows: all.Rows,
 	}
 	for i := range all.Sessions {
 		export.Sessions[i] = describeSession(&all.Sessions[i])
 	}
-	err = a.Queries.ExportAudit(c.Request.Context(), s, &export)
-	return export, err
+	return export, nil
 }
 
 func (a *API) deleteAccount(c *gin.Context, s *accounts.Session) (any, error) {
-	if err := a.Accounts.Delete(s); err != nil {
-		return nil, err
+	deleted, err := a.People.Delete(c.Request.Context(), s)
+	if deleted {
+		auth.DropCookie(c, auth.SessionCookie)
 	}
-	auth.DropCookie(c, auth.SessionCookie)
-	return client.Deleted{ID: s.Account}, a.ForgetAccount(c.Request.Context(), s.Account)
-}
-
-// ForgetAccount deletes the rows of an account that is gone. That of its deletion follows.
-func (a *API) ForgetAccount(ctx context.Context, id string) error {
-	if a.Audit == nil {
-		return nil
-	}
-	return a.Audit.Forget(context.WithoutCancel(ctx), id)
+	return client.Deleted{ID: s.Account}, err
 }

@@ -53,7 +53,7 @@ func (a *API) useLink(c *gin.Context) error {
 	case err != nil:
 		return err
 	}
-	if err := a.endReplaced(c, s); err != nil {
+	if err := a.Accounts.EndReplaced(auth.ReadCookie(c, auth.SessionCookie), s); err != nil {
 		return err
 	}
 	a.Auth.KeepSession(c, s)
@@ -66,15 +66,6 @@ func (a *API) useLink(c *gin.Context) error {
 		return nil
 	}
 	return a.loggedIn(c, s)
-}
-
-// endReplaced ends the session that the browser had: its cookie gives way to that of s.
-func (a *API) endReplaced(c *gin.Context, s *accounts.Session) error {
-	old, err := a.Accounts.Session(auth.ReadCookie(c, auth.SessionCookie))
-	if err != nil || old.ID == s.ID {
-		return nil //nolint:nilerr // there was none, or it goes on
-	}
-	return a.Accounts.EndSession(old, old.ID)
 }
 
 // readField reads the only member of a request: JSON, or the form of a page, which wants a page as the

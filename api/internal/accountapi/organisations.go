@@ -7,7 +7,6 @@ import (
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/hosted"
 )
 
 func describeOrganisations(all []accounts.Organisation) []client.Organisation {
@@ -51,7 +50,7 @@ func (a *API) showOrganisation(c *gin.Context, s *accounts.Session) (any, error)
 	shown := client.OrganisationDetails{
 		Organisation: describeOrganisations([]accounts.Organisation{*o})[0],
 		Members:      make([]client.Member, len(o.Members)),
-		Invitations:  make([]client.Invitation, len(o.Invited)), Issuers: a.Auth.IssuersOf(o.ID),
+		Invitations:  make([]client.Invitation, len(o.Invited)), Issuers: a.Organisations.IssuersOf(o.ID),
 	}
 	for i, m := range o.Members {
 		shown.Members[i] = client.Member{Account: m.Account, Email: m.Email, Role: string(m.Role), Since: m.Since,
@@ -77,18 +76,7 @@ func (a *API) renameOrganisation(c *gin.Context, s *accounts.Session) (any, erro
 // deleteOrganisation is DELETE /orgs/{orgId}. Its issuers stay, with their API keys.
 func (a *API) deleteOrganisation(c *gin.Context, s *accounts.Session) (any, error) {
 	id := c.Param("orgId")
-	if err := a.Auth.NeedRole(s, id, accounts.RoleOwner); err != nil {
-		return nil, err
-	}
-	if err := a.Accounts.Confirmed(s); err != nil {
-		return nil, err
-	}
-	for _, issuer := range a.Auth.IssuersOf(id) {
-		if err := a.moveIssuer(c.Request.Context(), s, id, issuer, ""); err != nil {
-			return nil, err
-		}
-	}
-	return client.Deleted{ID: id}, a.Accounts.DeleteOrganisation(s, id)
+	return client.Deleted{ID: id}, a.Organisations.Delete(c.Request.Context(), s, id)
 }
 
 const inviteHint = `{"email":"name@example.org","role":"member"}`
@@ -140,68 +128,19 @@ func (a *API) setRole(c *gin.Context, s *accounts.Session) (any, error) {
 		accounts.Role(role))
 }
 
-// removeMember is DELETE /orgs/{orgId}/members/{account}: also how a person leaves. The answer to
-// an owner lists the API keys and webhooks that the member created, so that the owner can end them.
+// removeMember is DELETE /orgs/{orgId}/members/{account}: also how a person leaves.
 func (a *API) removeMember(c *gin.Context, s *accounts.Session) (any, error) {
-	organisation, removed := c.Param("orgId"), client.RemovedMember{Account: c.Param("account")}
-	err := a.Accounts.RemoveMember(s, organisation, removed.Account)
-	if err == nil && removed.Account != s.Account {
-		removed.Credentials, err = a.credentialsBy(c.Request.Context(), organisation, removed.Account)
-	}
-	return removed, err
+	return a.Organisations.RemoveMember(c.Request.Context(), s, c.Param("orgId"), c.Param("account"))
 }
 
-// mayManage refuses who may not manage an organisation's issuers, or has not confirmed lately to be
-// there.
-func (a *API) mayManage(s *accounts.Session, organisation string) error {
-	if a.Issuers == nil {
-		return wire.ErrNoHome
-	}
-	if err := a.Auth.NeedRole(s, organisation, accounts.RoleOwner, accounts.RoleAdmin); err != nil {
-		return err
-	}
-	return a.Accounts.Confirmed(s)
+// listCredentials is GET /orgs/{orgId}/members/{account}/credentials.
+func (a *API) listCredentials(c *gin.Context, s *accounts.Session) (any, error) {
+	created, err := a.Organisations.CredentialsBy(c.Request.Context(), s, c.Param("orgId"), c.Param("account"))
+	return client.Credentials{Credentials: created}, err
 }
 
-// newIssuer is POST /issuers: people make issuers for their organisations. The answer shows the
-// issuer's first API key, this once.
-func (a *API) newIssuer(c *gin.Context) error {
-	if a.Accounts == nil || auth.ReadCookie(c, auth.SessionCookie) == "" {
-		return a.noSignUp(c)
-	}
-	return a.Auth.OfPerson(func(c *gin.Context, s *accounts.Session) (any, error) {
-		var name, organisation string
-		err := a.Wire.ReadMembers(c, `{"name":"Harbour News","organisation":"org_…"}`, wire.Shape{
-			{Name: "name", Required: true, Take: wire.TakeText(&name)},
-			{Name: "organisation", Required: true, Take: wire.TakeText(&organisation)},
-		})
-		if err == nil {
-			err = a.mayManage(s, organisation)
-		}
-		if err != nil {
-			return nil, err
-		}
-		ctx := hosted.WithCaller(c.Request.Context(), hosted.Caller{Account: s.Account})
-		issuer, secret, err := a.Issuers.CreateFor(ctx, organisation, name)
-		if err != nil {
-			return nil, err
-		}
-		auth.RowOf(c).Organisation, auth.RowOf(c).Target = organisation, issuer.Record.ID
-		return client.NewIssuer{
-			ID: issuer.Record.ID, Name: issuer.Record.Name, Status: string(issuer.Record.Status),
-			Organisation: organisation, APIKey: secret,
-		}, nil
-	}, false)(c)
-}
-
-// noSignUp is POST /issuers of nobody who is logged in.
-func (a *API) noSignUp(c *gin.Context) error {
-	c.Writer.Header()["Www-Authenticate"] = auth.KeyChallenge
-	if a.Accounts != nil {
-		return auth.BadKey(
-			"log in at /login, and open /portal; or ask the operator, who makes one with `mir admin issuer new`",
-			"issuers are made by people who are logged in")
-	}
-	return auth.BadKey("ask the operator, who makes one with `mir admin issuer new`, and gives you its API key",
-		"issuers are made by the node's operator")
+// revokeCredentials is DELETE /orgs/{orgId}/members/{account}/credentials.
+func (a *API) revokeCredentials(c *gin.Context, s *accounts.Session) (any, error) {
+	ended, err := a.Organisations.RevokeCredentials(c.Request.Context(), s, c.Param("orgId"), c.Param("account"))
+	return client.Credentials{Credentials: ended}, err
 }

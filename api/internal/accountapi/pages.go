@@ -11,8 +11,6 @@ import (
 	"mirnode/accounts"
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
-	"mirnode/client"
-	"mirnode/history"
 	"mirnode/pages/portal"
 )
 
@@ -74,11 +72,7 @@ func (a *API) logInAgain(c *gin.Context, email string, err error) error {
 
 // DescribePerson returns what every page shows of the person who is logged in.
 func (a *API) DescribePerson(s *accounts.Session) (portal.Person, error) {
-	now := a.Now()
-	p := portal.Person{
-		Session: s, Fresh: now.Sub(s.Confirmed) < accounts.FreshLifetime,
-		Old: now.Sub(s.Created) >= accounts.LostPasskeyWait,
-	}
+	p := portal.Person{Session: s, Fresh: a.Accounts.IsFresh(s), Old: a.Accounts.IsOld(s)}
 	var failed [3]error
 	p.Passkeys, failed[0] = a.Accounts.Passkeys(s)
 	p.Warnings, failed[1] = a.Accounts.Interceptions(s)
@@ -101,7 +95,7 @@ func (a *API) queriesPage(c *gin.Context) error {
 	if err != nil {
 		return a.LogInFirst(c, err)
 	}
-	page, err := a.Queries.QueriesAbout(c.Request.Context(), s, c.Query("cursor"), wire.DefaultPage)
+	page, err := a.People.WhoAsked(c.Request.Context(), s, c.Query("cursor"), wire.DefaultPage)
 	if err != nil {
 		return a.failPage(c, err)
 	}
@@ -114,7 +108,7 @@ func (a *API) accountPage(c *gin.Context) error {
 	if err != nil {
 		return a.LogInFirst(c, err)
 	}
-	view := portal.Account{Histories: map[string][]client.HistoryCount{}}
+	var view portal.Account
 	var failed [4]error
 	view.Person, failed[0] = a.DescribePerson(s)
 	view.Sessions, failed[1] = a.Accounts.Sessions(s)
@@ -123,13 +117,8 @@ func (a *API) accountPage(c *gin.Context) error {
 	if err := errors.Join(failed[:]...); err != nil {
 		return a.failPage(c, err)
 	}
-	for _, link := range view.Links {
-		h, err := history.Summarise(c.Request.Context(), a.Store, link.Subject, nil)
-		if err != nil {
-			return a.failPage(c, err)
-		}
-		view.Histories[link.ID] = slices.DeleteFunc(h.Counts,
-			func(count client.HistoryCount) bool { return count.Domain != link.Domain })
+	if view.Histories, err = a.People.Recorded(c.Request.Context(), view.Links); err != nil {
+		return a.failPage(c, err)
 	}
 	slices.SortStableFunc(view.Sessions, currentFirst)
 	return a.WritePage(c, http.StatusOK, pageAccount, view)

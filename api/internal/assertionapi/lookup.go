@@ -10,13 +10,15 @@ import (
 	"mirnode/api/internal/metrics"
 	"mirnode/api/internal/wire"
 	"mirnode/hosted"
+	"mirnode/internal/refusal"
+	"mirnode/iscc"
 	"mirnode/protocol"
 )
 
 // lookUp is GET /assertions and GET /assertions/lookup.
 func (a *API) lookUp(c *gin.Context) error {
 	if a.Lookups == nil {
-		return wire.ErrNoAssertions
+		return refusal.ErrNoAssertions
 	}
 	if AsksSimilar(c) {
 		return a.lookUpSimilar(c)
@@ -62,7 +64,7 @@ func lookupQuery(c *gin.Context) (artifact [32]byte, cursor string, err error) {
 // getAssertion is GET /assertions/{assertionId}.
 func (a *API) getAssertion(c *gin.Context) error {
 	if a.Lookups == nil {
-		return wire.ErrNoAssertions
+		return refusal.ErrNoAssertions
 	}
 	id, err := assertionParameter(c)
 	if err != nil {
@@ -80,12 +82,10 @@ func (a *API) getAssertion(c *gin.Context) error {
 	})
 }
 
-// noteReader returns whose notes an answer may have: nil where the request has no API key, or one
-// that can neither write nor manage. Keys for look-ups are given to machines that need not know an
-// issuer's notes.
+// noteReader returns the issuer whose private notes an answer may have, or nil.
 func (a *API) noteReader(c *gin.Context) (*hosted.Caller, error) {
 	caller, shown, err := a.Auth.MaybeCaller(c)
-	if err != nil || !shown || !caller.Has(hosted.ScopeWrite) && !caller.Has(hosted.ScopeManage) {
+	if err != nil || !shown || !caller.ReadsNotes() {
 		return nil, err
 	}
 	return &caller, nil
@@ -100,9 +100,9 @@ func assertionParameter(c *gin.Context) ([32]byte, error) {
 }
 
 // lookUpMany is POST /assertions/lookup.
-func (a *API) lookUpMany(c *gin.Context) (err error) {
+func (a *API) lookUpMany(c *gin.Context) error {
 	if a.Lookups == nil {
-		return wire.ErrNoAssertions
+		return refusal.ErrNoAssertions
 	}
 	if _, err := wire.Parameters(c); err != nil {
 		return err
@@ -122,14 +122,12 @@ func (a *API) lookUpMany(c *gin.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := a.Limit.ChargeQuota(c.Writer.Header(), &caller, hosted.UseLookups); err != nil {
-		return err
-	}
-	defer func() {
-		if err != nil {
-			a.Limit.GiveBack(c.Writer.Header(), &caller, hosted.UseLookups, 1)
-		}
-	}()
+	plan := a.Limit.NewPlan(c.Writer.Header(), &caller, hosted.UseLookups)
+	return plan.WithinQuota(func() (bool, error) { return true, a.writeMany(c, artifacts, codes) })
+}
+
+// writeMany answers a look-up of many files, by their hashes or by their content codes.
+func (a *API) writeMany(c *gin.Context, artifacts [][32]byte, codes []iscc.Code) error {
 	a.Metrics.Lookups.Batch.Inc()
 	share, err := a.Limit.Pages.Acquire(c.Request.Context(), a.Wire.ClientKey(c),
 		min(int64(len(artifacts)+len(codes))*wire.FoundReserve, wire.ManyReserve))
@@ -177,7 +175,7 @@ const listReserve = 32 << 10
 // listAssertions is GET /issuers/{issuerId}/assertions.
 func (a *API) listAssertions(c *gin.Context) error {
 	if a.Lookups == nil {
-		return wire.ErrNoAssertions
+		return refusal.ErrNoAssertions
 	}
 	id, err := wire.IssuerParameter(c)
 	if err != nil {

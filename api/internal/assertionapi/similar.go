@@ -91,7 +91,7 @@ func (a *API) addContentCode(id [32]byte, document []byte) (assertionWrite, erro
 	var code assertions.Signed
 	err := wire.ReadShape(document, AssertionLimits, submissionHint, signedShape(&code))
 	return assertionWrite{
-		outcome: writeCoded,
+		outcome: writeCoded, free: true,
 		spend: func(c *gin.Context, caller *hosted.Caller) error {
 			return a.Limit.BudgetFor(caller, hosted.UseWrites).Charge(c.Writer.Header(), caller.Payer+" codes", 1)
 		},

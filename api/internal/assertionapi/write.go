@@ -10,6 +10,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/assertions"
 	"mirnode/hosted"
+	"mirnode/internal/refusal"
 	"mirnode/protocol"
 )
 
@@ -27,6 +28,7 @@ const (
 type assertionWrite struct {
 	outcome string // if it is no duplicate
 	spend   auth.Charge
+	free    bool                        // it counts against no quota
 	check   func(context.Context) error // refuses what belongs to another node
 	do      func(context.Context, hosted.Caller) (*assertions.Written, error)
 }
@@ -42,11 +44,12 @@ func (a *API) createAssertion(_ [32]byte, document []byte) (assertionWrite, erro
 	}, err
 }
 
-// revokeAssertion is POST /assertions/{assertionId}/revoke.
+// revokeAssertion is POST /assertions/{assertionId}/revoke. It needs no quota, because a revocation
+// must be possible at any time.
 func (a *API) revokeAssertion(id [32]byte, document []byte) (assertionWrite, error) {
 	revocation, err := decodeRevocation(document)
 	return assertionWrite{
-		outcome: writeRevoked, spend: a.Auth.ChargeRevocation, check: a.checkPayload(revocation.Payload),
+		outcome: writeRevoked, free: true, spend: a.Auth.ChargeRevocation, check: a.checkPayload(revocation.Payload),
 		do: func(ctx context.Context, caller hosted.Caller) (*assertions.Written, error) {
 			return a.Writer.Revoke(ctx, caller, id, revocation)
 		},
@@ -86,7 +89,7 @@ func (a *API) checkPayload(payload []byte) func(context.Context) error {
 func (a *API) writing(decode func(id [32]byte, document []byte) (assertionWrite, error)) wire.Handler {
 	return func(c *gin.Context) (err error) {
 		if a.Lookups == nil {
-			return wire.ErrNoAssertions
+			return refusal.ErrNoAssertions
 		}
 		var id [32]byte
 		if c.Param("assertionId") != "" {
@@ -109,7 +112,7 @@ func (a *API) writing(decode func(id [32]byte, document []byte) (assertionWrite,
 			return err
 		}
 		if !a.IsHome {
-			return wire.ErrNoHome
+			return refusal.ErrNoHome
 		}
 		caller, err := a.Auth.CallerFor(c, hosted.ScopeWrite)
 		if err != nil {
@@ -122,19 +125,17 @@ func (a *API) writing(decode func(id [32]byte, document []byte) (assertionWrite,
 	}
 }
 
-// chargedWrite writes, and counts what was written against the payer's quotas. Revocations do not
-// count: they must be possible at any time.
-func (a *API) chargedWrite(c *gin.Context, write *assertionWrite, caller hosted.Caller) (*assertions.Written, error) {
-	counts := write.outcome != writeRevoked && write.outcome != writeCoded
-	if counts {
-		if err := a.Limit.ChargeQuota(c.Writer.Header(), &caller, hosted.UseWrites); err != nil {
-			return nil, err
-		}
+// chargedWrite writes within the payer's quotas. A duplicate does not count against them.
+func (a *API) chargedWrite(
+	c *gin.Context, write *assertionWrite, caller hosted.Caller,
+) (written *assertions.Written, err error) {
+	if write.free {
+		return write.do(c.Request.Context(), caller)
 	}
-	written, err := write.do(c.Request.Context(), caller)
-	if counts && (err != nil || written.Duplicate) {
-		a.Limit.GiveBack(c.Writer.Header(), &caller, hosted.UseWrites, 1)
-	}
+	err = a.Limit.NewPlan(c.Writer.Header(), &caller, hosted.UseWrites).WithinQuota(func() (_ bool, err error) {
+		written, err = write.do(c.Request.Context(), caller)
+		return err == nil && !written.Duplicate, err
+	})
 	return written, err
 }
 

@@ -10,6 +10,7 @@ import (
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
 	"mirnode/audit"
+	"mirnode/internal/organisation"
 )
 
 // API has the handlers for the access log. It is safe for concurrent use.
@@ -19,5 +20,6 @@ type API struct {
 	Limit  *limit.Set
 	Logger *slog.Logger
 
-	Audit *audit.Log // nil for a node without an access log
+	Audit         *audit.Log // nil for a node without an access log
+	Organisations *organisation.Rules
 }

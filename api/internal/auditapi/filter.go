@@ -99,11 +99,3 @@ func RowMatcher(values wire.ParameterValues) (match func(row []byte) bool, err e
 		return true
 	}, nil
 }
-
-// narrowedTo restricts a matcher, which may be nil, to the rows about one issuer.
-func narrowedTo(issuer string, match func(row []byte) bool) func(row []byte) bool {
-	return func(text []byte) bool {
-		var row client.AuditRow
-		return json.Unmarshal(text, &row) == nil && row.MIR.Issuer == issuer && (match == nil || match(text))
-	}
-}

@@ -8,31 +8,27 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"mirnode/accounts"
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 	"mirnode/hosted"
+	"mirnode/internal/refusal"
 	"mirnode/internal/strictjson"
 )
 
 // auditEvents is GET /audit/events.
 func (a *API) auditEvents(c *gin.Context) error {
 	if a.Audit == nil {
-		return wire.ErrNoAudit
+		return refusal.ErrNoAccessLog
 	}
 	r, err := ReadRowRequest(c.Request.URL.RawQuery)
 	if err != nil {
 		return err
 	}
-	owner, onlyIssuer, err := a.auditOwner(c, r.Organisation)
+	owner, err := a.narrowToReader(c, &r)
 	if err != nil {
 		return err
-	}
-	r.Of = append(a.Auth.IssuersOf(owner), owner)
-	if onlyIssuer != "" {
-		r.Match = narrowedTo(onlyIssuer, r.Match)
 	}
 	if r.Format == "json" {
 		return a.Wire.WritePage(c, wire.JSONType, limit.PageReserve,
@@ -47,31 +43,29 @@ func (a *API) auditEvents(c *gin.Context) error {
 	return err
 }
 
-// auditOwner returns the organisation, or else the issuer, whose rows a request may read. For an
-// API key from before its issuer joined the organisation, it also returns that issuer: the key
-// reads no other rows.
-func (a *API) auditOwner(c *gin.Context, organisation string) (owner, onlyIssuer string, _ error) {
-	if organisation != "" && a.Auth.HasSession(c) {
+// narrowToReader finds out who sends a request, and narrows it to the rows that they may read. It
+// returns the organisation, or else the issuer, whose rows those are.
+func (a *API) narrowToReader(c *gin.Context, r *RowRequest) (owner string, _ error) {
+	if r.Organisation != "" && a.Auth.HasSession(c) {
 		s, err := a.Auth.Session(c)
-		if err == nil {
-			err = a.Auth.NeedRole(s, organisation, accounts.RoleOwner, accounts.RoleAdmin)
+		if err != nil {
+			return "", err
 		}
-		if row := auth.RowOf(c); err == nil {
-			row.Keyed, row.Organisation = true, organisation
+		if err := a.Organisations.RowsForMember(&r.Query, s, r.Organisation); err != nil {
+			return "", err
 		}
-		return organisation, "", err
+		row := auth.RowOf(c) // reading the log is logged
+		row.Keyed, row.Organisation = true, r.Organisation
+		return r.Organisation, nil
 	}
 	caller, err := a.Auth.CallerFor(c, hosted.ScopeAudit)
 	if p, ok := errors.AsType[*wire.Problem](err); ok && p.Status == http.StatusUnauthorized && a.Auth.HasSession(c) {
 		err = wire.Refuse(p.Status, "add ?organisation=ID (GET /orgs has yours), or send an API key", "%s", p.Message)
 	}
-	if err == nil && organisation != "" && organisation != caller.Organisation {
-		err = wire.Refuse(http.StatusForbidden, "leave organisation out", "the API key belongs to another organisation")
+	if err != nil {
+		return "", err
 	}
-	if caller.IssuerOnly {
-		onlyIssuer = caller.Issuer
-	}
-	return caller.Payer, onlyIssuer, err
+	return caller.Payer, a.Organisations.RowsForKey(&r.Query, &caller, r.Organisation)
 }
 
 // AppendRowPage appends a client.AuditPage, with the rows byte for byte.

@@ -64,12 +64,6 @@ func (a *Authenticator) NoteKey(c *gin.Context) {
 	}
 }
 
-// The kinds of answers about a subject.
-const (
-	AnswerRefused, AnswerNothing, AnswerClaims = "refused", "nothing", "claims"
-	AnswerHistory, AnswerLinked                = "history", "linked-history"
-)
-
 // NoteSubject notes what a partner learns about a subject, for the person behind it.
 func NoteSubject(c *gin.Context, subject, answer string) {
 	if row := accessOf(c); row != nil && row.Issuer != "" && subject != "" {

@@ -92,16 +92,29 @@ func (a *Authenticator) ChargeRefused(c *gin.Context, err error) error {
 	return cmp.Or(refused, err)
 }
 
-// CallerFor is caller for requests that need a scope. It comes before the issuer's budgets.
-func (a *Authenticator) CallerFor(c *gin.Context, scope hosted.Scope) (hosted.Caller, error) {
+// CallerFor is [Authenticator.Caller] for requests that need a scope, or one of its alternatives. It
+// comes before the issuer's budgets.
+func (a *Authenticator) CallerFor(
+	c *gin.Context, scope hosted.Scope, alternatives ...hosted.Scope,
+) (hosted.Caller, error) {
 	caller, err := a.Caller(c)
 	if err != nil {
 		return caller, err
 	}
-	if err := caller.Need(scope); err != nil {
+	if err := caller.NeedAny(scope, alternatives...); err != nil {
 		return caller, a.ChargeRefused(c, err)
 	}
 	return caller, nil
+}
+
+// CallerWhoMay is [Authenticator.CallerFor] for an action that the issuer's status and plan must
+// allow too.
+func (a *Authenticator) CallerWhoMay(c *gin.Context, scope hosted.Scope, action hosted.Action) (hosted.Caller, error) {
+	caller, err := a.CallerFor(c, scope)
+	if err != nil {
+		return caller, err
+	}
+	return caller, a.Callers.May(caller.Issuer, action)
 }
 
 // Charge counts a request against the budget that applies to its API key.

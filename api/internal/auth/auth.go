@@ -2,7 +2,7 @@
 //
 // A program of an issuer sends an API key (apikey.go). A person's browser sends the cookie of a
 // session, and a person's program a token (session.go, cookies.go). A person acts for an issuer as
-// a member of its organisation (roles.go). issuer.go admits requests that manage an issuer, and
+// a member of its organisation (member.go). issuer.go admits requests that manage an issuer, and
 // access.go decides which requests get a row in the access log.
 package auth
 
@@ -16,20 +16,14 @@ import (
 	"mirnode/audit"
 	"mirnode/gossip/peers"
 	"mirnode/hosted"
+	"mirnode/internal/organisation"
 	"mirnode/issuers"
 )
 
 // Callers finds the hosted issuer behind a request, and says what its status allows.
 type Callers interface {
 	Authenticate(key string) (hosted.Caller, error)
-	CallerFor(ctx context.Context, id, by string, scopes []hosted.Scope) (hosted.Caller, error)
 	May(id string, action hosted.Action) error
-}
-
-// Owners knows which organisation has which issuers.
-type Owners interface {
-	OfOrganisation(organisation string) []string
-	OrganisationOf(id string) string
 }
 
 // Issuers returns what the node knows of any issuer, or store.ErrNotFound.
@@ -47,16 +41,16 @@ type Authenticator struct {
 	Wire  *wire.Server
 	Limit *limit.Set
 
-	Callers Callers // nil for a node without issuers of its own, like Owners
-	Owners  Owners
+	Callers Callers // nil for a node without issuers of its own
 	Issuers Issuers // nil for a node that keeps no assertions
 	Peers   Peers
+
+	Organisations *organisation.Rules
 
 	Accounts       *accounts.Accounts // nil for a node without accounts
 	AccountsSealed bool               // there are accounts, and their master key is missing
 	Audit          *audit.Log         // nil for a node without an access log
-	SignsEvents    bool
-	Domain         string // the node's own
+	Domain         string             // the node's own
 
 	// CrossOrigin checks the requests that a cookie authenticates. Its zero value is ready for use.
 	CrossOrigin http.CrossOriginProtection

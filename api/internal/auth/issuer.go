@@ -4,31 +4,15 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"strings"
 
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
 	"mirnode/hosted"
-	"mirnode/protocol"
+	"mirnode/internal/organisation"
+	"mirnode/internal/refusal"
 	"mirnode/store"
 )
-
-// VerifiedDomain returns the domain that an issuer of this node verified.
-func (a *Authenticator) VerifiedDomain(ctx context.Context, issuer string) (string, error) {
-	if !a.SignsEvents || a.Issuers == nil {
-		return "", wire.ErrNoHome
-	}
-	state, err := a.Issuers.Issuer(ctx, issuer)
-	if err != nil {
-		return "", err
-	}
-	if state.Record.VerifiedBy != protocol.ByDomain {
-		return "", wire.Refuse(http.StatusForbidden, "prove that it is yours: POST /issuers/"+issuer+"/domain",
-			"the issuer has no verified domain, which this needs")
-	}
-	return strings.ToLower(state.Record.Domain), nil
-}
 
 // Own makes the handler of a request about an issuer that the request's API key belongs to. The
 // path must name an issuer whose home is this node, the API key must be that issuer's and have the
@@ -65,17 +49,14 @@ func (a *Authenticator) ownIssuer(c *gin.Context, spend Charge) (id string, err 
 	}
 	sensitive := !wire.Reads(c.Request.Method) && !a.Wire.RouteOf(c).Routine
 	caller, member, err := a.memberCaller(c, id, sensitive)
-	if member && err == nil && !caller.Has(hosted.ScopeManage) {
-		err = ErrOnlyMember
-	} else if !member {
+	if !member {
 		caller, err = a.CallerFor(c, hosted.ScopeManage)
 	}
 	if err != nil {
 		return "", err
 	}
-	if caller.Issuer != id {
-		hint := "use a key of " + id + ", or name your own issuer in the path: " + caller.Issuer
-		return "", wire.Refuse(http.StatusForbidden, hint, "the API key belongs to another issuer")
+	if err := organisation.MayManage(&caller, id); err != nil {
+		return "", err
 	}
 	c.Request = c.Request.WithContext(hosted.WithCaller(c.Request.Context(), caller))
 	return id, spend(c, &caller)
@@ -94,7 +75,7 @@ func (a *Authenticator) requireHome(ctx context.Context, id string) error {
 		}
 	}
 	if a.Callers == nil {
-		return wire.ErrNoHome
+		return refusal.ErrNoHome
 	}
 	return nil
 }

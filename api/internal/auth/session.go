@@ -8,6 +8,7 @@ import (
 
 	"mirnode/accounts"
 	"mirnode/api/internal/wire"
+	"mirnode/internal/refusal"
 )
 
 // PersonHandler answers a request of a person who is logged in: with a value for JSON, or a
@@ -22,7 +23,7 @@ type Redirection string
 func (a *Authenticator) WithAccounts(h wire.Handler) wire.Handler {
 	return func(c *gin.Context) error {
 		if a.AccountsSealed {
-			return wire.ErrAccountsSealed
+			return refusal.ErrAccountsSealed
 		}
 		if a.Accounts == nil {
 			return wire.Refuse(http.StatusNotFound, "its operator can switch them on with accounts.url",

@@ -13,6 +13,7 @@ import (
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
+	"mirnode/audit"
 	"mirnode/gossip/mirror"
 	"mirnode/internal/strictjson"
 	"mirnode/protocol"
@@ -98,7 +99,7 @@ func (a *API) findClaims(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	auth.NoteSubject(c, query.Subject, auth.AnswerRefused)
+	auth.NoteSubject(c, query.Subject, audit.AnswerRefused)
 	fresh, err := a.freshen(c, values)
 	if err != nil {
 		return err
@@ -106,9 +107,9 @@ func (a *API) findClaims(c *gin.Context) error {
 	return a.Wire.WritePage(c, wire.JSONType, limit.PageReserve, func(ctx context.Context, b []byte) ([]byte, error) {
 		b, err := a.appendPage(ctx, b, query, fresh)
 		if err == nil && b[len(pageStart)] == ']' {
-			auth.NoteSubject(c, query.Subject, auth.AnswerNothing)
+			auth.NoteSubject(c, query.Subject, audit.AnswerNothing)
 		} else if err == nil {
-			auth.NoteSubject(c, query.Subject, auth.AnswerClaims)
+			auth.NoteSubject(c, query.Subject, audit.AnswerClaims)
 		}
 		return b, err
 	})

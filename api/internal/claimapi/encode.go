@@ -8,6 +8,7 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/gossip/mirror"
+	"mirnode/internal/intake"
 	"mirnode/internal/strictjson"
 	"mirnode/store"
 )
@@ -63,20 +64,20 @@ func appendPositions(b []byte, positions []store.LogPosition) []byte {
 
 // appendSubmitted appends the members of an answer to a submission. index is the name of the member
 // for the position in the log.
-func appendSubmitted(b []byte, k *keptClaim, index string) []byte {
-	b = appendIdentity(b, &k.record)
+func appendSubmitted(b []byte, item *intake.Item, index string, withReceipt bool) []byte {
+	b = appendIdentity(b, &item.Record)
 	b = append(b, `,"duplicate":`...)
-	b = strconv.AppendBool(b, k.duplicate)
+	b = strconv.AppendBool(b, item.Duplicate)
 	b = append(b, ',')
-	b = appendVerified(b, &k.record.Provenance)
-	if k.receipt == nil {
+	b = appendVerified(b, &item.Record.Provenance)
+	if item.Receipt == nil {
 		return b
 	}
-	b = strictjson.AppendString(append(b, `,"origin":`...), wire.OriginOf(k.receipt))
+	b = strictjson.AppendString(append(b, `,"origin":`...), wire.OriginOf(item.Receipt))
 	b = append(append(append(b, `,"`...), index...), `":`...)
-	b = strconv.AppendUint(b, k.receipt.Index, 10)
-	if !k.withoutReceipt {
-		b = wire.AppendDocument(append(b, `,"receipt":`...), k.receipt.Marshal())
+	b = strconv.AppendUint(b, item.Receipt.Index, 10)
+	if withReceipt {
+		b = wire.AppendDocument(append(b, `,"receipt":`...), item.Receipt.Marshal())
 	}
 	return b
 }

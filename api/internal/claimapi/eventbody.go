@@ -13,6 +13,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/events"
 	"mirnode/internal/nearest"
+	"mirnode/internal/partner"
 	"mirnode/internal/strictjson"
 	"mirnode/internal/userid"
 )
@@ -33,12 +34,6 @@ const (
 	eventLines                  // NDJSON
 	eventTable                  // CSV
 )
-
-// eventRow is one event of a request, or why it is none.
-type eventRow struct {
-	event events.Event
-	fault error
-}
 
 // The members of an event, and the columns of a table.
 const (
@@ -84,7 +79,7 @@ func missingEventMember(name string) error {
 
 // readEvents finds the form of a body by its label and its first character. curl labels everything as
 // a form, so the character counts where they differ.
-func readEvents(body []byte, label string) ([]eventRow, eventForm, error) {
+func readEvents(body []byte, label string) ([]partner.Row, eventForm, error) {
 	body = bytes.TrimSpace(bytes.TrimPrefix(body, []byte("\xef\xbb\xbf")))
 	switch {
 	case len(body) == 0:
@@ -99,8 +94,8 @@ func readEvents(body []byte, label string) ([]eventRow, eventForm, error) {
 	kind, _, _ := mime.ParseMediaType(label)
 	if kind != "application/x-ndjson" && kind != "application/jsonl" {
 		row := readEvent(body)
-		if !errors.Is(row.fault, strictjson.ErrTrailingData) {
-			return []eventRow{row}, oneEvent, nil
+		if !errors.Is(row.Err, strictjson.ErrTrailingData) {
+			return []partner.Row{row}, oneEvent, nil
 		}
 	}
 	rows, err := splitEvents(body)
@@ -108,7 +103,7 @@ func readEvents(body []byte, label string) ([]eventRow, eventForm, error) {
 }
 
 // splitEvents reads a JSON array or NDJSON.
-func splitEvents(body []byte) (rows []eventRow, err error) {
+func splitEvents(body []byte) (rows []partner.Row, err error) {
 	split, err := newSplitter(bytes.NewReader(body))
 	for err == nil {
 		var item []byte
@@ -139,16 +134,16 @@ func eventsError(err error, rows int) error {
 
 var eventLimits = strictjson.Limits{Depth: 2, Values: 16}
 
-func readEvent(document []byte) (row eventRow) {
+func readEvent(document []byte) (row partner.Row) {
 	if len(document) > maxEventBytes {
-		row.fault = wire.BadRequest(eventHint, "the event is larger than %d bytes", maxEventBytes)
+		row.Err = wire.BadRequest(eventHint, "the event is larger than %d bytes", maxEventBytes)
 		return row
 	}
-	row.fault = row.parse(document)
+	row.Err = parseEvent(&row.Event, document)
 	return row
 }
 
-func (r *eventRow) parse(document []byte) error {
+func parseEvent(event *events.Event, document []byte) error {
 	v, err := strictjson.Parse(document, eventLimits)
 	if err != nil {
 		return &wire.Problem{Status: http.StatusBadRequest, Hint: eventHint, Cause: err,
@@ -159,7 +154,7 @@ func (r *eventRow) parse(document []byte) error {
 	}
 	for i := range v.Len() {
 		m := v.Member(i)
-		to := memberOfEvent(&r.event, m.Name.Text)
+		to := memberOfEvent(event, m.Name.Text)
 		if to == nil {
 			return unknownEventMember(m.Name.Text)
 		}
@@ -175,7 +170,7 @@ func (r *eventRow) parse(document []byte) error {
 		}
 		*to = m.Value.Text()
 	}
-	return r.complete()
+	return complete(event)
 }
 
 // notText is the error for a member whose value is no text.
@@ -192,9 +187,9 @@ func notText(name string, kind strictjson.Kind) error {
 }
 
 // complete returns the error for a member that is missing.
-func (r *eventRow) complete() error {
+func complete(event *events.Event) error {
 	for _, name := range eventMembers {
-		if *memberOfEvent(&r.event, name) == "" {
+		if *memberOfEvent(event, name) == "" {
 			return missingEventMember(name)
 		}
 	}
@@ -205,7 +200,7 @@ const tableHint = "the first line names the columns: userExternalId,eventType,oc
 
 // readTable reads CSV with the separator that the line of column names has. An error never quotes a
 // cell, which may be a user's ID.
-func readTable(body []byte) ([]eventRow, error) {
+func readTable(body []byte) ([]partner.Row, error) {
 	first, _, _ := bytes.Cut(body, []byte("\n"))
 	if bytes.Contains(first, []byte("=")) && !bytes.ContainsAny(first, ",;\t") || bytes.HasPrefix(first, []byte("--")) {
 		return nil, wire.BadRequest("send JSON instead: "+eventHint, "the body is a form")
@@ -246,7 +241,7 @@ func readTable(body []byte) ([]eventRow, error) {
 			return nil, wire.BadRequest(tableHint, "the column %s is missing", name)
 		}
 	}
-	var rows []eventRow
+	var rows []partner.Row
 	for {
 		cells, err := table.Read()
 		if errors.Is(err, io.EOF) {
@@ -269,19 +264,19 @@ func namesColumn(line string) bool {
 	return false
 }
 
-func eventOfCells(names, cells []string, err error) (row eventRow) {
+func eventOfCells(names, cells []string, err error) (row partner.Row) {
 	switch {
 	case err != nil:
-		row.fault = wire.BadRequest("put text with a quotation mark in quotation marks, and double its own",
+		row.Err = wire.BadRequest("put text with a quotation mark in quotation marks, and double its own",
 			"the row has a quotation mark in the wrong place")
 	case len(cells) != len(names):
-		row.fault = wire.BadRequest("put text with a separator in quotation marks",
+		row.Err = wire.BadRequest("put text with a separator in quotation marks",
 			"the row has %d cells, and there are %d columns", len(cells), len(names))
 	default:
 		for i, name := range names {
-			*memberOfEvent(&row.event, name) = cells[i]
+			*memberOfEvent(&row.Event, name) = cells[i]
 		}
-		row.fault = row.complete()
+		row.Err = complete(&row.Event)
 	}
 	return row
 }

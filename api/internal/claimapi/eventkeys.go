@@ -6,71 +6,41 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
-	"mirnode/client"
-	"mirnode/events"
 )
-
-// ownEvents returns the verified domain of an issuer, for a request without a body.
-func (a *API) ownEvents(c *gin.Context, id string) (string, error) {
-	if err := a.Wire.NoBody(c); err != nil {
-		return "", err
-	}
-	return a.Auth.VerifiedDomain(c.Request.Context(), id)
-}
 
 // showEventKeys is GET /issuers/{issuerId}/events/key.
 func (a *API) showEventKeys(c *gin.Context, id string) (any, error) {
-	domain, err := a.Auth.VerifiedDomain(c.Request.Context(), id)
-	if err != nil {
-		return nil, err
-	}
-	return a.DescribeEventKeys(c, id, domain)
+	return a.Events.ShowKeys(c.Request.Context(), a.Wire.ClientKey(c), id)
 }
 
 // beginEvents is POST /issuers/{issuerId}/events/key.
 func (a *API) beginEvents(c *gin.Context, id string) (any, error) {
-	domain, err := a.ownEvents(c, id)
-	if err != nil {
+	if err := a.Wire.NoBody(c); err != nil {
 		return nil, err
 	}
-	if err := a.Events.Begin(c.Request.Context(), id, domain); err != nil {
-		return nil, err
-	}
-	return a.DescribeEventKeys(c, id, domain)
+	return a.Events.Begin(c.Request.Context(), a.Wire.ClientKey(c), id)
 }
 
 // rotateEventKey is POST /issuers/{issuerId}/events/key/rotate.
 func (a *API) rotateEventKey(c *gin.Context, id string) (any, error) {
-	domain, err := a.ownEvents(c, id)
-	if err != nil {
+	if err := a.Wire.NoBody(c); err != nil {
 		return nil, err
 	}
-	if _, err := a.DescribeEventKeys(c, id, domain); err != nil { // it takes down what is published
-		return nil, err
-	}
-	if err := a.Events.Rotate(c.Request.Context(), id, domain); err != nil {
-		return nil, err
-	}
-	return a.DescribeEventKeys(c, id, domain)
+	return a.Events.RotateKey(c.Request.Context(), a.Wire.ClientKey(c), id)
 }
 
 // withdrawEventKeys is DELETE /issuers/{issuerId}/events/key.
 func (a *API) withdrawEventKeys(c *gin.Context, id string) (any, error) {
-	if a.Events == nil {
-		return nil, wire.ErrNoHome
-	}
-	return client.WithdrawnEvents{IssuerID: id, Withdrawn: true}, a.Events.Withdraw(c.Request.Context(), id)
+	return a.Events.WithdrawKeys(c.Request.Context(), id)
 }
 
 // exportEventKeys is POST /issuers/{issuerId}/events/key/export.
 func (a *API) exportEventKeys(c *gin.Context, id string) (any, error) {
-	domain, err := a.ownEvents(c, id)
-	if err != nil {
+	if err := a.Wire.NoBody(c); err != nil {
 		return nil, err
 	}
-	keys, err := a.Events.Export(id, domain)
 	c.Writer.Header()["Cache-Control"] = wire.NoStore
-	return client.ExportedEventKeys{Domain: domain, PrivateKeys: keys}, err
+	return a.Events.ExportKeys(c.Request.Context(), id)
 }
 
 // importSubjectSecret is POST /issuers/{issuerId}/events/subject-secret/import.
@@ -79,12 +49,7 @@ func (a *API) importSubjectSecret(c *gin.Context, id string) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	domain, err := a.Auth.VerifiedDomain(c.Request.Context(), id)
-	if err != nil {
-		return nil, err
-	}
-	return client.ImportedSecret{Domain: domain, Imported: true},
-		a.Events.ImportSecret(c.Request.Context(), id, domain, secret)
+	return a.Events.ImportSecret(c.Request.Context(), id, secret)
 }
 
 func decodeSubjectSecret(document []byte) (secret string, err error) {
@@ -93,24 +58,14 @@ func decodeSubjectSecret(document []byte) (secret string, err error) {
 	return secret, err
 }
 
-// exportSubjectSecret is POST /issuers/{issuerId}/events/subject-secret/export. An issuer that moved to
-// another domain can still get the secret of the former one, which is its own.
+// exportSubjectSecret is POST /issuers/{issuerId}/events/subject-secret/export.
 func (a *API) exportSubjectSecret(c *gin.Context, id string) (any, error) {
 	domain, err := wire.DecodeBody(a.Wire, c, decodeFormerDomain)
 	if err != nil {
 		return nil, err
 	}
-	if a.Events == nil {
-		return nil, wire.ErrNoHome
-	}
-	if domain == "" {
-		if domain, err = a.Auth.VerifiedDomain(c.Request.Context(), id); err != nil {
-			return nil, err
-		}
-	}
-	secret, err := a.Events.ExportSecret(id, domain)
 	c.Writer.Header()["Cache-Control"] = wire.NoStore
-	return client.SubjectSecret{Domain: domain, Secret: secret}, err
+	return a.Events.ExportSecret(c.Request.Context(), id, domain)
 }
 
 func decodeFormerDomain(document []byte) (domain string, err error) {
@@ -119,61 +74,4 @@ func decodeFormerDomain(document []byte) (domain string, err error) {
 			wire.Shape{{Name: "domain", Take: wire.TakeText(&domain)}})
 	}
 	return strings.ToLower(domain), err
-}
-
-// DescribeEventKeys asks the domain which of its event keys it publishes, and says what to do next.
-func (a *API) DescribeEventKeys(c *gin.Context, id, domain string) (*client.EventKeys, error) {
-	published, silent := map[string]bool{}, false
-	for _, key := range a.Events.Keys(id, domain) {
-		found, err := a.publishes(c, domain, key.Fingerprint)
-		if silent = silent || err != nil; err == nil {
-			published[key.Fingerprint] = found
-		}
-	}
-	if err := a.Events.Noted(c.Request.Context(), id, domain, published); err != nil {
-		return nil, err
-	}
-	keys := a.Events.Keys(id, domain)
-	answer := &client.EventKeys{IssuerID: id, Domain: domain, Keys: make([]client.EventKey, len(keys))}
-	for i := range keys {
-		answer.Keys[i] = describeEventKey(&keys[i], published)
-	}
-	answer.Next = nextForEvents(id, domain, keys, silent)
-	if _, err := a.Events.Signer(id, domain); err != nil && len(keys) > 0 {
-		answer.Next = a.Wire.ProblemOf(c.Request.Context(), wire.RequestID(c), err).Message // the master key
-	}
-	return answer, nil
-}
-
-func describeEventKey(k *events.Key, published map[string]bool) client.EventKey {
-	described := client.EventKey{
-		Fingerprint: k.Fingerprint, State: "unknown", CreatedAt: k.Created, Name: k.Name, Value: k.Value,
-		Record: k.Record,
-	}
-	if on, known := published[k.Fingerprint]; known && on {
-		described.State, described.PublishedSince = "published", k.Seen
-	} else if known {
-		described.State = "missing"
-	}
-	return described
-}
-
-// nextForEvents says what an issuer does next for its events.
-func nextForEvents(id, domain string, keys []events.Key, silent bool) string {
-	if len(keys) == 0 {
-		return "begin with POST /issuers/" + id + "/events/key, which returns the TXT record to publish"
-	}
-	newest := &keys[len(keys)-1]
-	switch {
-	case silent:
-		return "the name servers of " + domain + " do not answer now: ask again in some minutes"
-	case newest.Seen.IsZero() && len(keys) > 1:
-		return "publish the TXT record " + newest.Name + " of the new key beside the old one, which signs until then"
-	case newest.Seen.IsZero():
-		return "publish the TXT record " + newest.Name + " with the value " + newest.Value
-	case len(keys) > 1:
-		return "the new key signs. The record with the value " + keys[0].Value +
-			" is the old key's: keep it, or nobody can verify the claims that it signed"
-	}
-	return "send events with POST /events, and keep the record"
 }

@@ -3,7 +3,7 @@
 package feedapi
 
 import (
-	"time"
+	"context"
 
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/limit"
@@ -11,12 +11,17 @@ import (
 	"mirnode/feed"
 )
 
+// Domains returns the domain that an issuer has verified, or refuses an issuer without one.
+type Domains interface {
+	Domain(ctx context.Context, issuer string) (string, error)
+}
+
 // API has the handlers for feeds and webhooks. It is safe for concurrent use.
 type API struct {
 	Wire  *wire.Server
 	Auth  *auth.Authenticator
 	Limit *limit.Set
-	Now   func() time.Time
 
-	Feed *feed.Feed // nil for a node without a domain
+	Feed    *feed.Feed // nil for a node without a domain
+	Domains Domains
 }

@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
-	"strconv"
 	"strings"
-	"time"
 
 	"github.com/gin-gonic/gin"
 
@@ -15,6 +13,7 @@ import (
 	"mirnode/client"
 	"mirnode/feed"
 	"mirnode/hosted"
+	"mirnode/internal/refusal"
 )
 
 // feedHandler answers a request about an issuer's feed with a value for JSON.
@@ -24,14 +23,16 @@ type feedHandler func(c *gin.Context, caller *hosted.Caller) (any, error)
 // and so may read them too.
 func (a *API) feedCaller(c *gin.Context, scope hosted.Scope) (hosted.Caller, error) {
 	caller, err := a.Auth.CallerConfirming(c, scope == hosted.ScopeManage && !wire.Reads(c.Request.Method))
-	switch {
-	case err != nil:
-	case a.Feed == nil:
-		err = wire.ErrNoHome
-	case !caller.Has(hosted.ScopeManage) && !caller.Has(scope):
-		err = a.Auth.ChargeRefused(c, caller.Need(scope))
+	if err != nil {
+		return caller, err
 	}
-	return caller, err
+	if a.Feed == nil {
+		return caller, refusal.ErrNoHome
+	}
+	if err := caller.NeedAny(scope, hosted.ScopeManage); err != nil {
+		return caller, a.Auth.ChargeRefused(c, err)
+	}
+	return caller, nil
 }
 
 func (a *API) ofFeed(status int, scope hosted.Scope, h feedHandler) wire.Handler {
@@ -75,14 +76,11 @@ func (a *API) feedReader(c *gin.Context, fromNow bool) (_ *feed.Reader, payer st
 	// A browser that connects again keeps the URL, and says in the header how far it came.
 	text := cmp.Or(c.GetHeader("Last-Event-Id"), values.Get("cursor"))
 	cursor, wrong := wire.CursorNumber(cmp.Or(text, "0"))
-	if end := a.Feed.End(); text == "" && fromNow {
-		cursor = end
-	} else if cursor > max(end, uint64(a.Now().Add(time.Minute).UnixMicro())) { // it would hide all events
-		wrong = wire.BadRequest("send the ID of the last event that you have, or 0",
-			"the cursor is not one of this node")
+	if text == "" && fromNow {
+		cursor = a.Feed.End()
 	}
 	return a.Feed.Reader(caller.Issuer, cursor, filter), caller.Payer,
-		cmp.Or(err, wrong, filter.Check(), values.OneOf("alerts", "true", "false"))
+		cmp.Or(err, wrong, a.Feed.CheckCursor(cursor), filter.Check(), values.OneOf("alerts", "true", "false"))
 }
 
 // streamFeed is GET /feed: Server-Sent Events.
@@ -115,26 +113,16 @@ func (a *API) streamFeed(c *gin.Context) error {
 	return nil
 }
 
-// maxFeedReads bounds the work for a page whose filter lets few events pass.
-const maxFeedReads = 50
-
 // pageFeed is GET /feed/events.
 func (a *API) pageFeed(c *gin.Context) error {
 	reader, _, err := a.feedReader(c, false)
 	if err != nil {
 		return err
 	}
-	var page client.FeedPage
-	for i := 0; i < maxFeedReads && reader.More() && len(page.Events) < feed.PageEvents; i++ {
-		events, err := reader.Read(c.Request.Context())
-		if err != nil {
-			return err
-		}
-		for _, e := range events {
-			page.Events = append(page.Events, e.FeedEvent)
-		}
+	page, err := reader.Page(c.Request.Context())
+	if err != nil {
+		return err
 	}
-	page.Cursor, page.More = strconv.FormatUint(reader.Cursor, 10), reader.More()
 	return wire.WriteValue(c, http.StatusOK, page)
 }
 
@@ -160,7 +148,7 @@ func (a *API) acknowledge(c *gin.Context, caller *hosted.Caller) (any, error) {
 	if _, ok := wire.ParseHash(fingerprint); !ok {
 		return nil, wire.BadRequest("it is 64 hex digits, as in the alert", "this is not the fingerprint of a key")
 	}
-	if _, err := a.Auth.VerifiedDomain(c.Request.Context(), caller.Issuer); err != nil {
+	if _, err := a.Domains.Domain(c.Request.Context(), caller.Issuer); err != nil {
 		return nil, err
 	}
 	auth.RowOf(c).Target = fingerprint

@@ -13,6 +13,7 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/client"
+	"mirnode/internal/refusal"
 	"mirnode/issuers"
 	"mirnode/store"
 )
@@ -71,18 +72,13 @@ type issuerAnswer struct {
 // IssuerState returns what this node knows of an issuer.
 func (a *API) IssuerState(ctx context.Context, id string) (*issuers.State, error) {
 	if a.Issuers == nil {
-		return nil, unknownIssuer(id)
+		return nil, refusal.UnknownIssuer(id)
 	}
 	state, err := a.Issuers.Issuer(ctx, id)
 	if errors.Is(err, store.ErrNotFound) {
-		return nil, unknownIssuer(id)
+		return nil, refusal.UnknownIssuer(id)
 	}
 	return state, err
-}
-
-func unknownIssuer(id string) error {
-	return wire.Refuse(http.StatusNotFound, "check the ID; a new issuer reaches other nodes within about a second",
-		"no issuer %s is known here", id)
 }
 
 // fingerprintParameter parses the fingerprint in the path, in upper or lower case.

@@ -55,14 +55,13 @@ func (s *Set) BudgetFor(caller *hosted.Caller, use hosted.Use) *Budget[string] {
 	return nil
 }
 
-// Plan counts the claims that a request makes against the plan of the partner who sent it. nil
-// counts nothing.
+// Plan counts what one request uses against the plan of the partner who sent it, and shows what is
+// left in the headers of the answer.
 type Plan struct {
-	set     *Set
-	header  http.Header // of the answer
-	caller  *hosted.Caller
-	use     hosted.Use
-	counted int
+	set    *Set
+	header http.Header // of the answer
+	caller *hosted.Caller
+	use    hosted.Use
 }
 
 // NewPlan returns the plan of one request. h is the header of its answer.
@@ -70,13 +69,9 @@ func (s *Set) NewPlan(h http.Header, caller *hosted.Caller, use hosted.Use) *Pla
 	return &Plan{set: s, header: h, caller: caller, use: use}
 }
 
-// Charge counts n claims, or as many as the plan's budget and quotas still allow, and shows both in
-// the answer's headers. It returns how many it counted, and why not all. It comes when the claims
-// are known to be good and new.
+// Charge counts n uses, or as many as the plan's budget and quotas still allow. It returns how many
+// it counted, and why not all.
 func (p *Plan) Charge(n int) (allowed int, err error) {
-	if p == nil {
-		return n, nil
-	}
 	allowed, err = p.set.Quotas.Charge(*p.caller, p.use, n)
 	if b := p.set.BudgetFor(p.caller, p.use); b != nil {
 		if taken := b.TakeUpTo(p.caller.Payer, allowed); taken < allowed {
@@ -86,32 +81,29 @@ func (p *Plan) Charge(n int) (allowed int, err error) {
 		}
 		b.Show(p.header, p.caller.Payer, 0)
 	}
-	p.counted = allowed
 	p.set.showQuotas(p.header, p.caller, p.use)
 	return allowed, err
 }
 
-// Settle returns what was counted for claims that came to nothing: all but the stored ones.
-func (p *Plan) Settle(stored int) {
-	if p != nil {
-		p.set.GiveBack(p.header, p.caller, p.use, p.counted-stored)
-	}
+// Refund returns n uses that came to nothing to the quotas. The budget refills by itself.
+func (p *Plan) Refund(n int) {
+	p.set.Quotas.GiveBack(*p.caller, p.use, n)
+	p.set.showQuotas(p.header, p.caller, p.use)
 }
 
-// ChargeQuota counts one use against the quotas of the caller's payer, and shows them in the
-// answer's headers. One that comes to nothing is returned with GiveBack.
-func (s *Set) ChargeQuota(h http.Header, caller *hosted.Caller, use hosted.Use) error {
-	_, err := s.Quotas.Charge(*caller, use, 1)
-	s.showQuotas(h, caller, use)
+// WithinQuota runs do if the quotas allow one more use, which only counts if do succeeds and reports
+// that it has done something. It is for requests that have been counted against the budget already.
+func (p *Plan) WithinQuota(do func() (done bool, err error)) error {
+	_, err := p.set.Quotas.Charge(*p.caller, p.use, 1)
+	p.set.showQuotas(p.header, p.caller, p.use)
+	if err != nil {
+		return err
+	}
+	done, err := do()
+	if err != nil || !done {
+		p.Refund(1)
+	}
 	return err
-}
-
-// GiveBack returns uses that were charged and came to nothing, and corrects the answer's headers.
-func (s *Set) GiveBack(h http.Header, caller *hosted.Caller, use hosted.Use, n int) {
-	if n > 0 {
-		s.Quotas.GiveBack(*caller, use, n)
-		s.showQuotas(h, caller, use)
-	}
 }
 
 // showQuotas states the quotas of a use in the RateLimit headers, behind the budget.
@@ -151,6 +143,3 @@ func setItems(h http.Header, name string, use hosted.Use, items []string) {
 		h[name] = []string{strings.Join(list, ", ")} // the earlier slice may be shared by requests
 	}
 }
-
-// Caller returns the partner whose plan it is.
-func (p *Plan) Caller() *hosted.Caller { return p.caller }

@@ -10,8 +10,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
-
-	"mirnode/verifier"
 )
 
 // Counters are those of one node. They are safe for concurrent use.
@@ -107,18 +105,6 @@ func (m *Counters) of(key seriesKey) series {
 
 // Verdict counts a verdict: ACCEPT, a code of the protocol, or "none" if there was no verdict.
 func (m *Counters) Verdict(result string) { m.verdicts.WithLabelValues(result).Inc() }
-
-// CountVerdict counts what a verifier returned.
-func (m *Counters) CountVerdict(v verifier.Verdict, err error) {
-	switch {
-	case err != nil:
-		m.Verdict("none")
-	case v.Accepted():
-		m.Verdict(v.Result())
-	default:
-		m.Verdict(string(v.Code))
-	}
-}
 
 // Submitted counts an answer to a submission.
 func (m *Counters) Submitted(status int) {

@@ -1,8 +1,6 @@
 package operator
 
 import (
-	"context"
-	"errors"
 	"net/http"
 
 	"mirnode/accounts"
@@ -97,15 +95,9 @@ func (a *API) adminUninvite(r *http.Request) (any, error) {
 
 func (a *API) adminRemoveAccount(r *http.Request) (any, error) {
 	name := r.PathValue("account")
-	id, ended, err := a.Accounts.Remove(name)
-	if err != nil {
-		return nil, err
-	}
+	id, err := a.People.Remove(r.Context(), name)
 	r.SetPathValue("account", id) // for the access log, which names no address
-	for _, organisation := range ended {
-		err = errors.Join(err, a.People.ReleaseIssuers(context.WithoutCancel(r.Context()), organisation))
-	}
-	return client.Deleted{ID: name}, errors.Join(err, a.People.ForgetAccount(r.Context(), id))
+	return client.Deleted{ID: name}, err
 }
 
 func (a *API) adminLogOut(r *http.Request) (any, error) {

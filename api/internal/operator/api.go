@@ -22,15 +22,12 @@ import (
 	"mirnode/discovery"
 	"mirnode/gossip/peers"
 	"mirnode/hosted"
+	"mirnode/internal/erasure"
+	"mirnode/internal/organisation"
+	"mirnode/internal/personal"
 	"mirnode/protocol"
 	"mirnode/store"
 )
-
-// Claims erases claims.
-type Claims interface {
-	Claim(ctx context.Context, sigHash [32]byte) (store.Record, error)
-	EraseClaim(ctx context.Context, sigHash [32]byte, reason string, notice *protocol.Erasure) error
-}
 
 // Store reports the state of the store and of its logs.
 type Store interface {
@@ -94,12 +91,6 @@ type Rows interface {
 	StreamRows(s *wire.Stream, r *auditapi.RowRequest)
 }
 
-// People removes what a deleted account leaves behind.
-type People interface {
-	ForgetAccount(ctx context.Context, id string) error
-	ReleaseIssuers(ctx context.Context, organisation string) (err error)
-}
-
 // API has the operator's handlers. It is safe for concurrent use. The fields that api.Options has
 // too mean the same.
 type API struct {
@@ -109,14 +100,16 @@ type API struct {
 	Logger  *slog.Logger
 	Now     func() time.Time
 
-	Claims     Claims
 	Store      Store
 	Keys       Keys
 	Federation Federation // nil for a node without peers
 	Peers      Peers
 	Status     Status
 	Rows       Rows
-	People     People
+
+	Eraser        *erasure.Eraser
+	People        *personal.Data
+	Organisations *organisation.Rules
 
 	// These are nil for a node without issuers of its own.
 	Issuers  Issuers
@@ -130,10 +123,7 @@ type API struct {
 	Machine            func() client.Machine
 	Backup             func(ctx context.Context, w io.Writer, withKey bool) error
 	AcknowledgeRestore func(ctx context.Context) (bool, error)
-	SignErasure        func(protocol.ErasureDraft) (*protocol.Erasure, error)
 
-	Domain  string
-	Origin  protocol.Origin
 	Policy  hosted.Policy
 	Started time.Time
 

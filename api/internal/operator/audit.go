@@ -10,16 +10,17 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/audit"
 	"mirnode/client"
+	"mirnode/internal/refusal"
 )
 
 // adminAuditEvents is GET /admin/audit/events: everybody's rows.
 func (a *API) adminAuditEvents(w http.ResponseWriter, request *http.Request) {
 	r, err := auditapi.ReadRowRequest(request.URL.RawQuery)
 	if r.All = r.Organisation == ""; !r.All {
-		r.Of = append(a.Auth.IssuersOf(r.Organisation), r.Organisation)
+		a.Organisations.RowsOf(&r.Query, r.Organisation)
 	}
 	if a.Audit == nil {
-		err = wire.ErrNoAudit
+		err = refusal.ErrNoAccessLog
 	}
 	if err == nil && r.Format != "json" {
 		var s *wire.Stream
@@ -41,7 +42,7 @@ func (a *API) adminAuditEvents(w http.ResponseWriter, request *http.Request) {
 // adminAuditRoot is POST /admin/audit/root.
 func (a *API) adminAuditRoot(r *http.Request) (any, error) {
 	if a.Audit == nil {
-		return nil, wire.ErrNoAudit
+		return nil, refusal.ErrNoAccessLog
 	}
 	root, err := a.Audit.Publish(r.Context())
 	if errors.Is(err, audit.ErrNoRoot) {

@@ -2,17 +2,14 @@ package operator
 
 import (
 	"fmt"
-	"maps"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"mirnode/api/internal/issuerapi"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 	"mirnode/hosted"
-	"mirnode/internal/nearest"
 	"mirnode/protocol"
 )
 
@@ -84,22 +81,7 @@ func (a *API) adminGet(r *http.Request, id string) (any, error) {
 		return nil, err
 	}
 	usage, err := a.Standing.Usage(r.Context(), id)
-	return issuerAnswer{Issuer: describeIssuer(issuer), Usage: &usage, Warning: a.warnOfPlan(usage.Plan)}, err
-}
-
-// warnOfPlan says that a plan has no limits of its own, which may be due to a typo; "" if it has, or if
-// the node has no tiers.
-func (a *API) warnOfPlan(plan string) string {
-	if _, known := a.Policy.Tiers[plan]; known || plan == "" || len(a.Policy.Tiers) == 0 {
-		return ""
-	}
-	tiers := slices.Sorted(maps.Keys(a.Policy.Tiers))
-	text := fmt.Sprintf("the plan %q is no tier, and so has no limits of its own; the tiers are %s", plan,
-		strings.Join(tiers, ", "))
-	if near := nearest.Name(plan, tiers); near != "" {
-		text += fmt.Sprintf(": did you mean %s?", near)
-	}
-	return text
+	return issuerAnswer{Issuer: describeIssuer(issuer), Usage: &usage, Warning: a.Policy.WarnOfPlan(usage.Plan)}, err
 }
 
 // badges are the statuses that an operator can set.

@@ -1,8 +1,6 @@
 package operator
 
 import (
-	"context"
-	"encoding/hex"
 	"errors"
 	"net/http"
 
@@ -11,13 +9,9 @@ import (
 	"mirnode/gossip/peers"
 	"mirnode/internal/strictjson"
 	"mirnode/protocol"
-	"mirnode/store"
 )
 
-// maxReason bounds the reason of an erasure, in bytes.
-const maxReason = min(store.MaxReasonBytes, protocol.MaxErasureReason)
-
-type erasure struct {
+type erasureOrder struct {
 	Reason string `json:"reason"`
 }
 
@@ -31,49 +25,12 @@ func (a *API) erase(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	var order erasure
+	var order erasureOrder
 	if err := strictjson.Unmarshal(body, &order); err != nil {
 		return nil, wire.BadRequest(`send {"reason":"…"}`, "%v", err)
 	}
-	if order.Reason == "" || len(order.Reason) > maxReason {
-		return nil, wire.BadRequest("the reason stays, and everybody who asks for the claim sees it",
-			"reason must have 1 to %d bytes", maxReason)
-	}
-	notice, err := a.erasureNotice(r.Context(), sigHash, order.Reason)
-	if err != nil {
-		return nil, err
-	}
-	if err := a.Claims.EraseClaim(r.Context(), sigHash, order.Reason, notice); err != nil {
-		return nil, err
-	}
-	id := "claim_" + hex.EncodeToString(sigHash[:])
-	a.Logger.WarnContext(r.Context(), "claim erased", "claim", id, "reason", order.Reason)
-	return client.Erased{ID: id}, nil
-}
-
-// erasureNotice signs the notice of an erasure for other nodes, or returns nil for a node without a
-// log.
-func (a *API) erasureNotice(ctx context.Context, sigHash [32]byte, reason string) (*protocol.Erasure, error) {
-	if a.SignErasure == nil || a.Origin == (protocol.Origin{}) {
-		return nil, nil
-	}
-	record, err := a.Claims.Claim(ctx, sigHash)
-	if err != nil {
-		return nil, err
-	}
-	claim, err := protocol.ParseClaim(record.Raw)
-	if err != nil {
-		return nil, err
-	}
-	notice, err := a.SignErasure(protocol.ErasureDraft{
-		Node: a.Domain, Network: a.Origin.Network, Record: record.RecordHash, ClaimDomain: claim.Host(),
-		Reason: reason, ErasedAt: a.Now(),
-	})
-	if refusal, ok := errors.AsType[*protocol.Error](err); ok {
-		return nil, wire.BadRequest("the notice to other nodes holds the reason: plain text on one line",
-			"the reason cannot be sent to other nodes: %s", refusal.Message)
-	}
-	return notice, err
+	id, err := a.Eraser.Erase(r.Context(), sigHash, order.Reason)
+	return client.Erased{ID: id}, err
 }
 
 // forget is POST /admin/domains/{domain}/forget. The domain's keys are looked up again the next

@@ -13,6 +13,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 	"mirnode/gossip/planner"
+	"mirnode/internal/refusal"
 	"mirnode/internal/strictjson"
 	"mirnode/protocol"
 	"mirnode/translog"
@@ -128,7 +129,7 @@ func (a *API) addCheckpoint(c *gin.Context) error {
 	case status == 0 || status == http.StatusOK && err != nil:
 		return errors.Join(err, errors.New("the witness gave no answer"))
 	case status == http.StatusBadRequest && bytes.HasPrefix(body, []byte("old ")) && !bytes.Contains(body, []byte("\n")):
-		answer = []byte("the request has no line ends; " + wire.LostLineEnds + "\n")
+		answer = []byte("the request has no line ends; " + refusal.LostLineEnds + "\n")
 	case len(answer) == 0 && err != nil:
 		answer = append([]byte(err.Error()), '\n') // for the client
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
-	"mirnode/discovery"
 	"mirnode/internal/strictjson"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -37,7 +36,7 @@ func (a *API) domainKeys(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	report, err := a.ReportOn(c, domain)
+	report, err := a.Keys.Report(c.Request.Context(), a.Wire.ClientKey(c), domain)
 	if err != nil {
 		return err
 	}
@@ -49,25 +48,6 @@ func (a *API) domainKeys(c *gin.Context) error {
 	body = appendHistory(body[:len(body)-1], history, next) // as members of the report's object
 	wire.WriteJSON(c, http.StatusOK, append(body, '}'))
 	return nil
-}
-
-// ReportOn returns a report on a domain's keys. It counts as a look-up unless the report is in the
-// cache.
-func (a *API) ReportOn(c *gin.Context, domain string) (*discovery.Report, error) {
-	now, ctx := a.Now(), c.Request.Context()
-	giveBack, err := a.Limit.Lookup.Borrow(a.Wire.ClientKey(c))
-	if err != nil {
-		return nil, err
-	}
-	if err := a.Limit.Lookups.Acquire(ctx); err != nil {
-		return nil, err
-	}
-	defer a.Limit.Lookups.Release()
-	report, err := a.Keys.Keys(ctx, domain)
-	if err == nil && report.FetchedAt.Before(now) {
-		giveBack()
-	}
-	return report, err
 }
 
 // publishedKeys is GET /.well-known/mir.json. The Host header says which domain's key document is

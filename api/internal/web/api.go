@@ -14,12 +14,11 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/assertions"
 	"mirnode/client"
-	"mirnode/discovery"
 	"mirnode/gossip/peers"
 	"mirnode/hosted"
+	"mirnode/internal/savedproof"
 	"mirnode/iscc"
 	"mirnode/store"
-	"mirnode/translog"
 )
 
 // Store has the claims that links name, and the state of the store.
@@ -27,14 +26,7 @@ type Store interface {
 	Claim(ctx context.Context, sigHash [32]byte) (store.Record, error)
 	Stats() store.Stats
 	Ready() error
-}
-
-// Logs has what proves that a record is in a log.
-type Logs interface {
-	LogReceipt(ctx context.Context, recordHash [32]byte) (translog.Receipt, error)
-	LogStatus(origin string) (store.LogStatus, bool)
 	LogStatuses(since uint64, limit int) (logs []store.LogStatus, next uint64)
-	Tiles(origin string) translog.TileReader
 }
 
 // Assertions finds what is asserted about files.
@@ -48,16 +40,6 @@ type Assertions interface {
 // Codes reads the content code that a request asks about, and charges for its look-up.
 type Codes interface {
 	AskedCode(c *gin.Context) (iscc.Code, error)
-}
-
-// Keys reports on the keys that a domain publishes, within the client's budget.
-type Keys interface {
-	ReportOn(c *gin.Context, domain string) (*discovery.Report, error)
-}
-
-// Nodes returns the descriptors of all known nodes.
-type Nodes interface {
-	Descriptors() [][]byte
 }
 
 // LocalLog reports the state of the node's local log.
@@ -79,11 +61,9 @@ type API struct {
 	Now   func() time.Time
 
 	Store      Store
-	Logs       Logs
 	Assertions Assertions // nil for a node that keeps no assertions
 	Codes      Codes
-	Keys       Keys
-	Nodes      Nodes // nil for a node without peers
+	Prover     *savedproof.Prover
 	LocalLog   LocalLog
 	Peers      Peers
 

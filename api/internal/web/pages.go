@@ -66,7 +66,7 @@ func (a *API) statusPage(c *gin.Context) error {
 	if page.Stopped == "" && a.Store.Ready() != nil {
 		page.Stopped = "the store is read-only"
 	}
-	logs, _ := a.Logs.LogStatuses(0, 16*peerapi.MaxLogs)
+	logs, _ := a.Store.LogStatuses(0, 16*peerapi.MaxLogs)
 	for i := range logs {
 		if logs[i].Frozen {
 			page.Forks = append(page.Forks, logs[i].Origin)

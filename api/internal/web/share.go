@@ -10,6 +10,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/assertions"
 	"mirnode/client"
+	"mirnode/internal/refusal"
 	"mirnode/internal/strictjson"
 	"mirnode/pages"
 	"mirnode/protocol"
@@ -53,7 +54,7 @@ func (a *API) findNamed(c *gin.Context) (*shared, error) {
 		return s, err
 	}
 	if a.Assertions == nil {
-		return nil, wire.ErrNoAssertions
+		return nil, refusal.ErrNoAssertions
 	}
 	if _, isHash := wire.ParseHash(s.ID); !isHash {
 		one, err := a.proven(ctx, s.ID)
@@ -145,7 +146,7 @@ type readings struct {
 // states is POST /assertions/states: the look-up of many files in words, without a key. Each file counts as a read.
 func (a *API) states(c *gin.Context) error {
 	if a.Assertions == nil {
-		return wire.ErrNoAssertions
+		return refusal.ErrNoAssertions
 	}
 	document, err := a.Wire.ReadBody(c)
 	if err != nil {

@@ -18,6 +18,8 @@ import (
 	"mirnode/client"
 	"mirnode/feed"
 	"mirnode/hosted"
+	"mirnode/internal/organisation"
+	"mirnode/internal/partner"
 	"mirnode/issuers"
 	"mirnode/pages/portal"
 	"mirnode/store"
@@ -26,14 +28,12 @@ import (
 // People describes the person who is logged in, and writes that person's pages.
 type People interface {
 	DescribePerson(s *accounts.Session) (portal.Person, error)
-	CredentialsOf(ctx context.Context, organisation string) (all []client.Credential, _ error)
 	LogInFirst(c *gin.Context, err error) error
 	WritePage(c *gin.Context, status int, name string, data any) error
 }
 
 // Hosted has the issuers whose home the node is.
 type Hosted interface {
-	CallerFor(ctx context.Context, id, by string, scopes []hosted.Scope) (hosted.Caller, error)
 	Issuer(ctx context.Context, id string) (hosted.Issuer, error)
 	Usage(ctx context.Context, id string) (hosted.Usage, error)
 }
@@ -48,11 +48,6 @@ type Assertions interface {
 	Get(ctx context.Context, id [32]byte, caller *hosted.Caller) (*assertions.Proven, error)
 	List(ctx context.Context, issuerID string, limit int, cursor string,
 		caller *hosted.Caller) (*client.AssertionPage, error)
-}
-
-// EventKeys describes the keys with which the node signs an issuer's events.
-type EventKeys interface {
-	DescribeEventKeys(c *gin.Context, id, domain string) (*client.EventKeys, error)
 }
 
 // Claims finds stored claims.
@@ -71,8 +66,10 @@ type API struct {
 	Hosted     Hosted // nil for a node without issuers of its own
 	Issuers    Issuers
 	Assertions Assertions // nil for a node that keeps no assertions
-	EventKeys  EventKeys  // nil for a node that signs no events
 	Claims     Claims
+
+	Organisations *organisation.Rules
+	Events        *partner.Events // nil for a node that signs no events
 
 	// Each of these is nil for a node that lacks it.
 	Accounts *accounts.Accounts

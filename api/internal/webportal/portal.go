@@ -10,6 +10,8 @@ import (
 	"mirnode/accounts"
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
+	"mirnode/internal/organisation"
+	"mirnode/internal/refusal"
 	"mirnode/pages/portal"
 )
 
@@ -20,7 +22,7 @@ func (a *API) portalPage(c *gin.Context, tab string) error {
 		return wire.Refuse(http.StatusNotFound, "see /portal", "the portal has no such page")
 	}
 	if a.Hosted == nil || a.Assertions == nil {
-		return wire.ErrNoHome
+		return refusal.ErrNoHome
 	}
 	s, err := a.Auth.Person(c, false)
 	if err != nil {
@@ -51,7 +53,7 @@ func (a *API) portalPage(c *gin.Context, tab string) error {
 // findChoices finds the issuers of the person's organisations.
 func (a *API) findChoices(c *gin.Context, v *portal.View) error {
 	for _, o := range v.Organisations {
-		for _, id := range a.Auth.IssuersOf(o.ID) {
+		for _, id := range a.Organisations.IssuersOf(o.ID) {
 			state, err := a.Issuers.IssuerState(c.Request.Context(), id)
 			if err != nil {
 				return err
@@ -75,11 +77,11 @@ func (a *API) chooseIssuer(c *gin.Context, v *portal.View) (err error) {
 	if v.Organisation, err = a.Accounts.Organisation(v.Session, v.Choices[at].Organisation); err != nil {
 		return err
 	}
-	if v.Caller, err = a.Hosted.CallerFor(ctx, id, v.ID, auth.RoleScopes[v.Organisation.Role]); err != nil {
+	if v.Caller, err = a.Organisations.ActFor(ctx, v.Session, id); err != nil {
 		return err
 	}
 	if !v.Allowed() {
-		return auth.ErrOnlyMember
+		return organisation.ErrOnlyMember
 	}
 	if v.Hosted, err = a.Hosted.Issuer(ctx, id); err != nil {
 		return err

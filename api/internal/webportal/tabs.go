@@ -15,6 +15,7 @@ import (
 	"mirnode/audit"
 	"mirnode/client"
 	"mirnode/hosted"
+	"mirnode/internal/refusal"
 	"mirnode/pages/portal"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -77,10 +78,10 @@ func portalAssertion(a *API, c *gin.Context, v *portal.View) error {
 
 func portalEvents(limit int) portalPart {
 	return func(a *API, c *gin.Context, v *portal.View) error {
-		if a.EventKeys == nil || v.Caller.Domain == "" {
+		if a.Events == nil || v.Caller.Domain == "" {
 			return nil
 		}
-		keys, err := a.EventKeys.DescribeEventKeys(c, v.Issuer.ID, v.Caller.Domain)
+		keys, err := a.Events.CheckKeys(c.Request.Context(), a.Wire.ClientKey(c), v.Issuer.ID, v.Caller.Domain)
 		if err != nil {
 			return err
 		}
@@ -105,14 +106,14 @@ func portalWatched(a *API, _ *gin.Context, v *portal.View) error {
 // portalCredentials reads what the team's people created, for those who may end it.
 func portalCredentials(a *API, c *gin.Context, v *portal.View) (err error) {
 	if v.Manages() {
-		v.Credentials, err = a.People.CredentialsOf(c.Request.Context(), v.Organisation.ID)
+		v.Credentials, err = a.Organisations.Credentials(c.Request.Context(), v.Organisation.ID)
 	}
 	return err
 }
 
 func portalWebhooks(a *API, _ *gin.Context, v *portal.View) (err error) {
 	if a.Feed == nil {
-		return wire.ErrNoHome
+		return refusal.ErrNoHome
 	}
 	v.Webhooks, err = a.Feed.Webhooks(v.Issuer.ID)
 	return err
@@ -133,12 +134,12 @@ func portalUsage(a *API, c *gin.Context, v *portal.View) (err error) {
 
 func portalRows(a *API, c *gin.Context, v *portal.View) (err error) {
 	if a.Audit == nil {
-		return wire.ErrNoAudit
+		return refusal.ErrNoAccessLog
 	}
 	row := auth.RowOf(c) // reading the log is logged
 	row.Keyed, row.Organisation = true, v.Organisation.ID
-	q := audit.Query{Of: append(a.Auth.IssuersOf(v.Organisation.ID), v.Organisation.ID), Newest: true,
-		Limit: wire.DefaultPage}
+	q := audit.Query{Newest: true, Limit: wire.DefaultPage}
+	a.Organisations.RowsOf(&q, v.Organisation.ID)
 	if q.From, err = wire.CursorNumber(cmp.Or(v.Query.Get("cursor"), "0")); err != nil {
 		return err
 	}

@@ -233,6 +233,3 @@ func (srv *Server) NoBody(c *gin.Context) error {
 	}
 	return ReadShape(document, IssuerLimits, "send an empty body", nil)
 }
-
-// LostLineEnds is the hint for a body that should have several lines and has one.
-const LostLineEnds = "curl -d removes them: use --data-binary @FILE"

@@ -19,6 +19,7 @@ import (
 	"mirnode/feed"
 	"mirnode/history"
 	"mirnode/hosted"
+	"mirnode/internal/refusal"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/store/kv"
@@ -45,6 +46,9 @@ var problems = []func(err error) *Problem{
 	}),
 	as(func(e *limit.Exceeded) *Problem {
 		return &Problem{Status: http.StatusTooManyRequests, Message: e.Message, Hint: e.Hint, RetryAfter: e.RetryAfter}
+	}),
+	as(func(e *refusal.Error) *Problem {
+		return &Problem{Status: refusalStatuses[e.Kind], Message: e.Message, Hint: e.Hint, RetryAfter: e.RetryAfter}
 	}),
 	as(refusedByAssertions),
 	as(refusedByHome),
@@ -121,6 +125,12 @@ var problems = []func(err error) *Problem{
 		"the node is stopping, or you went away")),
 }
 
+// refusalStatuses are the statuses for the refusals of the rules under internal/.
+var refusalStatuses = map[refusal.Kind]int{
+	refusal.Invalid: http.StatusBadRequest, refusal.Forbidden: http.StatusForbidden,
+	refusal.NotFound: http.StatusNotFound, refusal.Unavailable: http.StatusServiceUnavailable,
+}
+
 // stoppedLog says why the node's local log takes nothing, and what its operator can do.
 func stoppedLog(e *store.StoppedError) *Problem {
 	p := Unavailable(cmp.Or(e.After, 5*time.Minute), "look-ups work; send the same request to another node", "%s",
@@ -189,7 +199,7 @@ var eventStatuses = map[events.Kind]int{
 }
 
 func refusedByEvents(e *events.Refusal) *Problem {
-	p := &Problem{Status: eventStatuses[e.Kind], Message: e.Message, Hint: e.Hint}
+	p := &Problem{Status: eventStatuses[e.Kind], Code: e.Code, Message: e.Message, Hint: e.Hint}
 	if e.Kind == events.Sealed {
 		p.RetryAfter = time.Minute
 	}

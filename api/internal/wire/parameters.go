@@ -12,6 +12,7 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"mirnode/internal/refusal"
 	"mirnode/protocol"
 )
 
@@ -86,8 +87,8 @@ func DomainOf(s string) (string, error) {
 	}
 	message := "this is not a domain"
 	hint := "as in shop.example: letters, digits and hyphens, no IP address, no dot at the end"
-	if refusal, ok := errors.AsType[*protocol.Error](err); ok {
-		message, hint = refusal.Message, cmp.Or(refusal.Hint, hint)
+	if invalid, ok := errors.AsType[*protocol.Error](err); ok {
+		message, hint = invalid.Message, cmp.Or(invalid.Hint, hint)
 	}
 	return "", Refuse(http.StatusBadRequest, hint, "%s", message)
 }
@@ -112,8 +113,7 @@ func BoolParameter(values ParameterValues, name string, fallback bool) (bool, er
 func SubjectParameter(text string) (string, error) {
 	subject := strings.ToLower(text)
 	if _, ok := ParseHash(subject); !ok {
-		return "", BadRequest("a subject is 64 hex digits; `mir subject` makes one from your domain and an ID",
-			"the subject is not a hash")
+		return "", refusal.ErrNoSubject
 	}
 	return subject, nil
 }
@@ -124,7 +124,7 @@ func IssuerParameter(c *gin.Context) (string, error) { return IssuerID(c.Param("
 // IssuerID parses an issuer's ID from a request.
 func IssuerID(id string) (string, error) {
 	if !protocol.IsIssuerID(id) {
-		return "", BadRequest("an issuer ID is issuer_ and 32 hex digits", "this is not an issuer ID")
+		return "", refusal.ErrNoIssuerID
 	}
 	return id, nil
 }

@@ -1,0 +1,169 @@
+package verifyapi
+
+import (
+	"bytes"
+	"context"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"strings"
+
+	"mirnode/api/internal/assertionapi"
+	"mirnode/api/internal/wire"
+	"mirnode/assertions"
+	"mirnode/internal/strictjson"
+	"mirnode/internal/textfile"
+	"mirnode/internal/verdict"
+	"mirnode/protocol"
+	"mirnode/translog"
+)
+
+// parseDocument finds out what kind of document a body is, and parses it. A malformed document gets
+// a verdict too, so that is no error.
+func (a *API) parseDocument(ctx context.Context, body []byte) (verdict.Document, error) {
+	if holdsReceipt(body) {
+		receipt := translog.ReceiptText(textfile.Decode(body))
+		if len(receipt) > translog.MaxReceiptBytes {
+			return verdict.Document{}, wire.TooLarge(translog.MaxReceiptBytes)
+		}
+		return verdict.Document{Receipt: receipt}, nil
+	}
+	if record, ok := provenRecord(body); ok {
+		body = record
+	}
+	if len(body) > wire.MaxClaimBody {
+		return verdict.Document{}, wire.TooLarge(wire.MaxClaimBody)
+	}
+	claim, err := a.Parser.Parse(ctx, body)
+	notAClaim, ok := errors.AsType[*protocol.Error](err)
+	if !ok {
+		return verdict.Document{Claim: claim}, err
+	}
+	document, err := parseOther(body, notAClaim)
+	if malformed, ok := errors.AsType[*protocol.Error](err); ok {
+		return verdict.Document{Malformed: malformed}, nil
+	}
+	return document, err
+}
+
+// parseOther parses a node's statement, or what an issuer signed. For any other body it returns why
+// that is not a claim.
+func parseOther(body []byte, notAClaim *protocol.Error) (verdict.Document, error) {
+	if statement, err := asStatement(body); statement != nil || err != nil {
+		return verdict.Document{Statement: statement}, err
+	}
+	if signed, ok, err := asSigned(body); ok {
+		return verdict.Document{Signed: &signed}, err
+	}
+	if bytes.Contains(body, receiptPrefix) && bytes.Contains(body, []byte(`"claimId"`)) {
+		notAClaim = new(*notAClaim)
+		notAClaim.Hint = "this is a node's answer: send the text of its member receipt, or the claim"
+	}
+	return verdict.Document{}, notAClaim
+}
+
+// receiptPrefix is the beginning of every receipt (C2SP tlog-proof).
+var receiptPrefix = []byte("c2sp.org/tlog-proof@")
+
+// holdsReceipt reports whether a document is a receipt. An editor may have added a byte order mark
+// or white space.
+func holdsReceipt(document []byte) bool {
+	document = textfile.Decode(document[:min(len(document), 256)])
+	return bytes.HasPrefix(bytes.TrimSpace(document), receiptPrefix)
+}
+
+// statementKinds are the kinds of nodes' statements, each with a text that only it contains.
+// Statements are canonical JSON, so that the text is always written like this.
+var statementKinds = []struct {
+	kind   protocol.Kind
+	prefix []byte
+}{
+	{protocol.KindObservation, []byte(`"mirObservation":1`)},
+	{protocol.KindErasure, []byte(`"mirErasure":1`)},
+	{protocol.KindDescriptor, []byte(`"mirNode":1`)},
+	{protocol.KindIssuer, []byte(`"mirIssuer":1`)},
+	{protocol.KindMetadata, []byte(`"mirAssertionMetadata":1`)},
+}
+
+// asStatement parses a node's statement. It returns nil for other documents.
+func asStatement(document []byte) (protocol.Statement, error) {
+	for _, s := range statementKinds {
+		if !bytes.Contains(document, s.prefix) {
+			continue
+		}
+		record, err := protocol.ParseRecord(s.kind, document)
+		if err != nil {
+			return nil, err
+		}
+		statement, ok := record.(protocol.Statement)
+		if !ok {
+			return nil, fmt.Errorf("a record of the kind %s is no statement", s.kind)
+		}
+		return statement, nil
+	}
+	return nil, nil
+}
+
+// assertionMember is in the record of every assertion.
+const assertionMember = `"mirAssertion":1`
+
+// asSigned parses what an issuer signed: as it is submitted ({"payload","signature",…}), or as a
+// record. ok is false for other documents.
+func asSigned(document []byte) (in assertions.Signed, ok bool, err error) {
+	switch {
+	case bytes.Contains(document, []byte(assertionMember)):
+		record, err := protocol.ParseAssertion(document)
+		if err != nil {
+			return in, true, err
+		}
+		return recorded(record.Signed, record.Signature(), record.KeyFingerprint), true, nil
+	case bytes.Contains(document, []byte(`"mirRevocation":1`)):
+		record, err := protocol.ParseRevocation(document)
+		if err != nil {
+			return in, true, err
+		}
+		return recorded(record.Signed, record.Signature(), record.KeyFingerprint), true, nil
+	}
+	if !hasPayload(document) {
+		return in, false, nil
+	}
+	submission, err := assertionapi.DecodeSubmission(document)
+	return submission.Signed, true, err
+}
+
+// provenLimits are enough for an answer of GET /assertions/{id}.
+var provenLimits = strictjson.Limits{Depth: 6, Values: 128}
+
+// provenRecord returns the record in an answer of GET /assertions/{id}, the only part of it that
+// has a signature to verify.
+func provenRecord(document []byte) (record []byte, ok bool) {
+	if !bytes.Contains(document, []byte(`"proof"`)) {
+		return nil, false // the fast path: claims hardly ever contain this
+	}
+	root, err := strictjson.Parse(document, provenLimits)
+	if err != nil {
+		return nil, false
+	}
+	proof, _ := root.Lookup("proof")
+	text, ok := proof.Lookup("record")
+	if !ok || text.Kind() != strictjson.String || text.Bad() || !strings.Contains(text.Text(), assertionMember) {
+		return nil, false
+	}
+	return []byte(text.Text()), true
+}
+
+// hasPayload reports whether a document has the member "payload", which a submitted assertion has
+// and a claim has not.
+func hasPayload(document []byte) bool {
+	root, err := strictjson.Parse(document, assertionapi.AssertionLimits)
+	_, ok := root.Lookup("payload")
+	return ok && err == nil
+}
+
+// recorded returns the contents of a record as they would be submitted.
+func recorded(signed, signature []byte, fingerprint string) assertions.Signed {
+	return assertions.Signed{
+		Payload: signed, PayloadIsText: true, Signature: base64.StdEncoding.EncodeToString(signature),
+		KeyFingerprint: fingerprint,
+	}
+}

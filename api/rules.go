@@ -1,0 +1,81 @@
+package api
+
+import (
+	"cmp"
+
+	"mirnode/internal/erasure"
+	"mirnode/internal/intake"
+	"mirnode/internal/metered"
+	"mirnode/internal/organisation"
+	"mirnode/internal/partner"
+	"mirnode/internal/personal"
+	"mirnode/internal/savedproof"
+	"mirnode/internal/verdict"
+	"mirnode/protocol"
+)
+
+// rules are what the handlers call. They know nothing of HTTP.
+type rules struct {
+	keys     *metered.Keys
+	verifier *metered.Verifier
+	intake   *intake.Intake
+	judge    *verdict.Judge
+	prover   *savedproof.Prover
+	eraser   *erasure.Eraser
+
+	events    *partner.Events
+	links     *partner.Links
+	histories *partner.Histories
+
+	organisations *organisation.Rules
+	people        *personal.Data
+}
+
+// buildRules gives each of the rules what it needs of the options, and of the budgets.
+func (a *API) buildRules() (r rules) {
+	o, limit := &a.Options, a.limit
+	hasLog := o.Origin != protocol.Origin{}
+
+	r.keys = &metered.Keys{Discovery: o.Keys, Budget: limit.Lookup, Slots: limit.Lookups, Now: o.Now}
+	r.verifier = &metered.Verifier{
+		Algorithm: o.Verifier, Keys: r.keys, Slots: limit.Verifications, Count: a.metrics.Verdict,
+	}
+	r.intake = &intake.Intake{
+		Store: o.Store, Erased: a.eventClaims(), Verifier: r.verifier, Domains: limit.Domain, Pacer: limit.Pacer,
+		HasLog: hasLog, BatchTime: limit.Work.BatchDeadline,
+	}
+	r.judge = &verdict.Judge{
+		Verifier: r.verifier, Logger: o.Logger, Assertions: o.Assertions, Directory: o.Issuers,
+		Origin: o.Origin, LogKey: o.LogKey, Log: o.Store, Peers: o.Federation,
+	}
+	r.prover = &savedproof.Prover{
+		Logs: o.Store, Assertions: typed(o.Assertions), Keys: r.keys, Peers: o.Federation, LogKey: o.LogKey,
+		Network: cmp.Or(protocol.Network(o.Network), protocol.Production),
+	}
+	r.eraser = &erasure.Eraser{Store: o.Store, Node: o.Domain, Network: o.Origin.Network, Logger: o.Logger, Now: o.Now}
+	if hasLog {
+		r.eraser.Sign = o.SignErasure
+	}
+
+	r.events = &partner.Events{
+		Service: o.Events, Directory: o.Issuers, Standing: o.Hosted, Keys: r.keys, Claims: a.eventClaims(),
+		Intake: r.intake,
+	}
+	r.links = &partner.Links{
+		Node: o.Domain, Network: o.Origin.Network, Accounts: o.Accounts, Queries: o.Queries, Events: r.events,
+		Now: o.Now,
+	}
+	r.histories = &partner.Histories{
+		Counter: o.Store, Standing: o.Hosted, Events: r.events, Audit: o.Audit,
+		Accounts: o.Accounts, AccountsSealed: o.AccountsSealed,
+	}
+
+	r.organisations = &organisation.Rules{Accounts: o.Accounts, Hosted: o.Hosted, Logger: o.Logger, Now: o.Now}
+	if o.Feed != nil {
+		r.organisations.Webhooks = o.Feed
+	}
+	r.people = &personal.Data{
+		Accounts: o.Accounts, Counter: o.Store, Organisations: r.organisations, Audit: o.Audit, Queries: o.Queries,
+	}
+	return r
+}
