@@ -62,6 +62,7 @@ var layout = []struct {
 	{"internal/intake", []string{"protocol", "verifier", "translog", "store"}},
 	{"internal/erasure", []string{"internal/refusal", "protocol", "store"}},
 	{"internal/verdict", []string{"internal/refusal", "internal/metered", "protocol", "discovery", "verifier", "translog", "store", "client", "issuers", "assertions"}},
+	{"internal/savedproof", []string{"internal/refusal", "protocol", "discovery", "translog", "store", "client", "hosted", "assertions"}},
 	{"internal/organisation", []string{"internal/refusal", "protocol", "client", "hosted", "accounts", "audit", "feed"}},
 	{"internal/personal", []string{"client", "accounts", "audit", "history"}},
 	{"internal/partner", []string{"internal/refusal", "internal/intake", "internal/personal", "protocol", "client", "issuers", "hosted", "events", "accounts", "audit", "history"}},
@@ -69,7 +70,7 @@ var layout = []struct {
 	{"words", []string{"protocol", "client"}},
 	{"docs", nil},
 	{"pages", []string{"protocol", "client", "hosted", "accounts", "assertions", "gossip", "words", "docs"}},
-	{"api", []string{"internal/refusal", "internal/metered", "internal/intake", "internal/erasure", "internal/verdict", "internal/organisation", "internal/personal", "internal/partner", "internal/textfile", "internal/version", "iscc", "words", "pages", "internal/userid", "internal/address", "internal/secret", "internal/strictjson", "internal/nearest", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed"}},
+	{"api", []string{"internal/refusal", "internal/metered", "internal/intake", "internal/erasure", "internal/verdict", "internal/savedproof", "internal/organisation", "internal/personal", "internal/partner", "internal/textfile", "internal/version", "iscc", "words", "pages", "internal/userid", "internal/address", "internal/secret", "internal/strictjson", "internal/nearest", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed"}},
 	{"node", []string{"internal/revocation", "internal/textfile", "internal/wait", "client", "backup", "internal/address", "internal/masterkey", "internal/secret", "internal/strictjson", "internal/nearest", "internal/pemfile", "protocol", "discovery", "verifier", "translog", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed", "api"}},
 	// a black box to what it tests: no package of the node
 	{"conformance", []string{"internal/patience", "internal/textfile", "internal/strictjson", "internal/nearest", "internal/untrusted", "internal/wait", "internal/testnet", "protocol"}},
@@ -166,12 +167,11 @@ var apiFoundations = []string{"limit", "metrics", "wire", "auth"}
 
 // apiParts lists the few parts that import other parts, for their types and constants.
 var apiParts = map[string][]string{
-	"historyapi": {"claimapi"},
-	"operator":   {"auditapi", "issuerapi", "statusapi"},
-	"statusapi":  {"assertionapi", "peerapi"},
-	"verifyapi":  {"assertionapi"},
-	"web":        {"assertionapi", "peerapi"},
-	"webportal":  {"auditapi"},
+	"operator":  {"auditapi", "issuerapi", "statusapi"},
+	"statusapi": {"assertionapi", "peerapi"},
+	"verifyapi": {"assertionapi"},
+	"web":       {"assertionapi", "peerapi"},
+	"webportal": {"auditapi"},
 }
 
 // A folder with more files than this has more than one job: move one of them into a package of its own.
