@@ -220,13 +220,17 @@ func (a *Accounts) BeginNewPasskey(s *Session) (*Ceremony, error) {
 	return a.begun(options, data), nil
 }
 
+// CheckPasskeyName returns the [*Refusal] that [Accounts.AddPasskey] would return for a name, or nil.
+// Call it before [Accounts.BeginNewPasskey]: a device keeps a new passkey even if the node refuses it.
+func CheckPasskeyName(name string) error { return checkName(strings.TrimSpace(name), MaxPasskeyName) }
+
 // AddPasskey keeps the passkey that a browser made, under a name for its owner. That confirms the
 // session, which has a new token then.
 func (a *Accounts) AddPasskey(s *Session, ceremony, name string, answer []byte) (*Passkey, error) {
 	if name = strings.TrimSpace(name); name == "" {
 		name = s.Device
 	}
-	if err := checkName(name, MaxPasskeyName); err != nil {
+	if err := CheckPasskeyName(name); err != nil {
 		return nil, err
 	}
 	data, ok := a.ceremonies.take(ceremony, a.o.Now())

@@ -122,10 +122,10 @@ function credentialAsJSON({ id, rawId, type, response }) {
  * Has the browser use or make a passkey.
  * @param {string} path where its answer goes; path/options asks for it
  * @param {(publicKey: any) => Promise<Credential | null>} use
- * @param {object} [more] members for path
+ * @param {object} [more] members for both requests, so that the node can refuse them before a passkey is made
  */
 async function ceremony(path, use, more) {
-  const { ceremony, options } = await ask("POST", `${path}/options`);
+  const { ceremony, options } = await ask("POST", `${path}/options`, more);
   const credential = await use(options.publicKey).catch((error) => {
     throw new Error(passkeyErrors[error.name] ?? error.message);
   });
