@@ -54,8 +54,20 @@ func (a *API) usePasskey(c *gin.Context) error {
 	return a.loggedIn(c, s)
 }
 
-// beginNewPasskey is POST /auth/passkeys/options.
-func (a *API) beginNewPasskey(_ *gin.Context, s *accounts.Session) (any, error) {
+// beginNewPasskey is POST /auth/passkeys/options. The body is optional.
+func (a *API) beginNewPasskey(c *gin.Context, s *accounts.Session) (any, error) {
+	var name string
+	document, err := a.Wire.ReadBody(c)
+	if err == nil && len(document) > 0 {
+		err = wire.ReadShape(document, wire.AccountLimits, `send {"name":"my phone"}, or an empty body`,
+			wire.Shape{{Name: "name", Take: wire.TakeText(&name)}})
+	}
+	if err != nil {
+		return nil, err
+	}
+	if err := accounts.CheckPasskeyName(name); err != nil {
+		return nil, err
+	}
 	ceremony, err := a.Accounts.BeginNewPasskey(s)
 	if err != nil {
 		return nil, err
