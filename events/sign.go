@@ -31,7 +31,7 @@ type Signer struct {
 	Keys   []Key // oldest first
 	// Used reports that events were signed before. Else call [Service.Use] first.
 	Used bool
-	// Replaced reports that an event may have been signed with an earlier key, in another claim.
+	// Replaced reports that an event may have been signed with another key, in another claim.
 	Replaced bool
 
 	private []ed25519.PrivateKey // of Keys
@@ -46,7 +46,7 @@ func (s *Service) Signer(issuer, domain string) (*Signer, error) {
 	s.mu.RLock()
 	signer := s.signers[at]
 	s.mu.RUnlock()
-	if signer != nil {
+	if signer != nil && (signer.Replaced || !s.restored()) {
 		return signer, nil
 	}
 	return s.open(at)
@@ -60,7 +60,7 @@ func (s *Service) open(at place) (*Signer, error) {
 		refusal.Kind = Forbidden
 		return nil, refusal
 	}
-	signer := &Signer{Domain: at.domain, Used: kept.Used, Replaced: kept.Replaced || len(kept.Keys) > 1}
+	signer := &Signer{Domain: at.domain, Used: kept.Used, Replaced: kept.Replaced || len(kept.Keys) > 1 || s.restored()}
 	var err error
 	if signer.secret, err = s.unseal(kept.Secret, at, "secret"); err != nil {
 		return nil, err
