@@ -76,6 +76,9 @@ type Restore struct {
 	Since time.Time `json:"since,omitzero"`
 	// Incomplete means that the node may not know of everything that was revoked since then.
 	Incomplete bool `json:"incomplete,omitzero"`
+	// Until is the time up to which the node knows of every revocation. It is zero if the node cannot
+	// show that for any time after the copy was made.
+	Until time.Time `json:"until,omitzero"`
 }
 
 // Acknowledgement is the answer of POST /admin/restore/acknowledge.

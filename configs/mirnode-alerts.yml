@@ -42,3 +42,11 @@ groups:
         expr: mir_mail_failing == 1
         for: 15m
         annotations: {summary: "Log-in links and security alerts cannot be sent"}
+      - alert: MirRevocationsFileFailing
+        expr: mir_revocations_file_failing == 1
+        for: 5m
+        annotations: {summary: "The file of revocations cannot be written, so a restore could undo them"}
+      - alert: MirRestoreUnreviewed
+        expr: mir_restore_unreviewed == 1
+        for: 15m
+        annotations: {summary: "The data was restored, and nobody has reviewed what that undid"}

@@ -33,10 +33,11 @@ type file struct {
 	unreadable error
 }
 
-// Intact reports whether a file has entries and no damage. It changes nothing.
-func Intact(path string) bool {
-	f := file{path: path}
-	return len(f.read()) > 0 && !f.damaged && f.unreadable == nil
+// current reports whether a file with these entries has missed no write, as far as it can show: it is
+// whole, it ends with a clean stop, and a later run could have added to it.
+func (f *file) current(found entries) bool {
+	stop := found[stopKey].State
+	return !f.damaged && stop != "" && stop == found[markKey].State && f.replaceable()
 }
 
 // read returns all entries that can be read. A last line without its newline is the remains of a

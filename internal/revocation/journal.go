@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"mirnode/store"
@@ -40,6 +41,10 @@ type Store interface {
 type Options struct {
 	Store Store
 	Path  string // of the file, which is created if it is missing
+	// Folder is the data folder of a node on files, and Untouched is what its method of that name
+	// reported before the store was opened.
+	Folder    Folder
+	Untouched bool
 	// Restored means that the caller already knows that the data is an older copy.
 	Restored bool
 	// Follower is set in a process that does not lead. It only keeps its file, and returns entries
@@ -67,7 +72,7 @@ type Journal struct {
 	synced  time.Time         // when the copies were last compared
 	marked  time.Time         // when the last mark was written
 	opened  time.Time         // the last mark that the store had at Open
-	waiting bool              // for Options.Led
+	waiting atomic.Bool       // for Options.Led; Ready reads it without the lock
 	settled bool              // RolledBack has nothing to add
 
 	// mu guards the fields below. They change only while writing is held too.
@@ -78,7 +83,8 @@ type Journal struct {
 }
 
 // Open merges the file with the store's copy, and records a restore if it finds one. A file that
-// cannot be used is not an error: see [Journal.Fault]. The errors are those of the store.
+// cannot be used is not an error: see [Journal.Fault]. The errors are those of the store and of
+// the data folder.
 func Open(ctx context.Context, o Options) (*Journal, error) {
 	o.Limit = max(100, cmp.Or(o.Limit, DefaultLimit))
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
@@ -89,8 +95,8 @@ func Open(ctx context.Context, o Options) (*Journal, error) {
 	if err := j.sync(ctx, true); err != nil {
 		return nil, fmt.Errorf("reading the journal of revocations: %w", err)
 	}
-	j.Mark(ctx)
-	return j, nil
+	j.mark(ctx)
+	return j, o.Folder.forgetReplaced()
 }
 
 // State returns the latest recorded state of a thing, or "" if there is none.
@@ -260,14 +266,12 @@ func (k Key) storeKey() string { return string(k.Kind) + " " + hex.EncodeToStrin
 
 // writeFile adds entries to the file, and logs when that begins or ceases to fail.
 func (j *Journal) writeFile(fresh entries) {
-	if j.waiting {
-		return
-	}
 	err := j.file.write(fresh, j.entries)
 	switch {
 	case err != nil && j.fault == nil:
 		j.o.Logger.Warn("revocations cannot be kept outside the data folder, so a restore could undo them: set "+
-			"origin.signed_file to a file in a folder that the node can write", "error", err)
+			"origin.signed_file to a file in a folder that the node can write, and copy this file along with it",
+			"file", j.o.Path, "error", err)
 	case err == nil && j.fault != nil:
 		j.o.Logger.Info("revocations are kept outside the data folder again", "file", j.o.Path)
 	}

@@ -2,6 +2,7 @@ package revocation_test
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"os"
 	"path/filepath"
@@ -28,6 +29,7 @@ func newMachine(t *testing.T) *machine {
 	dir := t.TempDir()
 	m := &machine{t: t, data: filepath.Join(dir, "data"), now: time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC)}
 	m.options = revocation.Options{Path: filepath.Join(dir, "kept", "file"), Now: func() time.Time { return m.now }}
+	m.options.Folder = revocation.Folder(m.data)
 	m.start()
 	t.Cleanup(m.stop)
 	return m
@@ -43,14 +45,18 @@ func (m *machine) must(errs ...error) {
 func (m *machine) start() {
 	m.t.Helper()
 	var err error
-	m.store, err = store.Open(m.data, store.Options{})
+	m.options.Untouched = m.options.Folder.Untouched()
+	m.store, err = store.Open(filepath.Join(m.data, "store"), store.Options{})
 	m.must(err)
 	m.options.Store, m.now = m.store, m.now.Add(time.Minute)
 	m.Journal, err = revocation.Open(m.t.Context(), m.options)
 	m.must(err)
 }
 
-func (m *machine) stop() { m.must(m.store.Close()) }
+func (m *machine) stop() {
+	m.Stop(context.Background())
+	m.must(m.store.Close(), m.options.Folder.Seal())
+}
 
 // backUp copies the data. The returned function puts the copy back while the machine is stopped.
 func (m *machine) backUp() (restore func()) {
@@ -137,7 +143,7 @@ func TestWhatAStartConcludes(t *testing.T) {
 			id := m.LastRestore()
 			m.options.Restored = false
 			m.backUp()
-			if verdict(m.Journal) != c.want || m.LastRestore() != id || !revocation.Intact(m.options.Path) {
+			if verdict(m.Journal) != c.want || m.LastRestore() != id {
 				t.Errorf("after a restart: %s, and the restore %q after %q", verdict(m.Journal), m.LastRestore(), id)
 			}
 			open, err := m.Acknowledge(t.Context())
@@ -156,6 +162,47 @@ func TestACopyIsNoticedWithoutAnyRevocation(t *testing.T) {
 	restore()
 	if m.start(); verdict(m.Journal) != "complete" {
 		t.Error(verdict(m.Journal))
+	}
+}
+
+func TestWhenAFileCannotShowThatItIsComplete(t *testing.T) {
+	for name, end := range map[string]func(*machine){
+		"a crash": func(m *machine) { m.must(m.store.Close()) },
+		"a database": func(m *machine) {
+			m.stop()
+			m.options.Folder = ""
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newMachine(t)
+			restore := m.backUp()
+			started := m.now
+			m.end(late)
+			end(m)
+			restore()
+			if m.start(); verdict(m.Journal) != "incomplete" || !m.Review().Until.Equal(started) || !m.Ended(late) {
+				t.Errorf("%+v; ended: %v", m.Review(), m.Ended(late))
+			}
+		})
+	}
+}
+
+func TestAFollowerThatIsPromotedAtOnceSeesNoRestore(t *testing.T) {
+	m := newMachine(t)
+	led := false
+	o := revocation.Options{
+		Store: m.store, Path: filepath.Join(t.TempDir(), "follower"), Follower: true, Led: func() bool { return led },
+	}
+	follower, err := revocation.Open(t.Context(), o)
+	if m.must(err); follower.Ready(t.Context()) == nil {
+		t.Error("it is ready without its file")
+	}
+	led = true
+	follower.Stop(t.Context())
+	o.Follower = false
+	leader, err := revocation.Open(t.Context(), o)
+	if m.must(err); leader.Review() != nil {
+		t.Errorf("%+v", leader.Review())
 	}
 }
 

@@ -18,6 +18,13 @@
 // the data was put back, however that was done. The processes of a node on PostgreSQL each have a
 // file, and fill it from the store. sync.go has the rules.
 //
+// # Completeness
+//
+// After a restore, the journal counts as complete only if it can show that it reaches the end of the
+// node's last run without a gap. The file shows that by ending with a clean stop, and the data that
+// `mir restore` replaced by being untouched since its stop. A start that finds the data changed
+// records a gap, since a version without a journal may have run. evidence.go has the rules.
+//
 // # Adding a kind
 //
 // Add a [Kind] below. Where the thing is stored, call [Journal.Change] or [Journal.Record] before
@@ -106,4 +113,7 @@ type Review struct {
 	Since time.Time `json:"since,omitzero"`
 	// Incomplete means that the journal may lack what was revoked after the copy was made.
 	Incomplete bool `json:"incomplete,omitzero"`
+	// Until is the time up to which the journal has every revocation. It is zero if that cannot be
+	// shown for any time after the copy was made.
+	Until time.Time `json:"until,omitzero"`
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/json"
+	"errors"
 	"maps"
 	"time"
 )
@@ -21,6 +22,8 @@ var (
 	markKey    = own.Key("mark")    // the time of the last mark
 	restoreKey = own.Key("restore") // a random ID of the last restore
 	reviewKey  = own.Key("review")  // a Review in JSON, or Ended once it is acknowledged
+	stopKey    = own.Key("stop")    // the time of the last mark that a clean stop wrote
+	gapKey     = own.Key("gap")     // the latest time after which revocations may be missing
 )
 
 // sync makes the file, the store and the memory agree. It concludes that the data was restored:
@@ -42,8 +45,11 @@ func (j *Journal) sync(ctx context.Context, starting bool) error {
 		j.opened = stored.lastMark()
 	}
 	kept := j.file.read()
-	all := maps.Clone(stored)
-	all.merge(kept)
+	known := evidence{stored: stored, kept: kept, untouched: j.o.Untouched, watched: !starting && !j.o.Follower}
+	if starting {
+		known.replaced = j.o.Folder.replaced()
+	}
+	all := known.merged()
 	all.merge(j.entries)
 	var outdated []Key
 	for _, key := range all.forget() {
@@ -55,13 +61,27 @@ func (j *Journal) sync(ctx context.Context, starting bool) error {
 
 	ahead := len(all.beyond(stored)) > 0
 	lost := len(kept) == 0 || j.file.damaged
-	j.waiting = lost && j.o.Follower && j.o.Led != nil && !j.o.Led()
+	waiting := lost && j.o.Follower && j.o.Led != nil && !j.o.Led()
 	lost = lost && starting && !j.o.Follower
+	// The node cannot tell what was done to its files after a crash, or while it was stopped.
+	gap := starting && j.o.Folder != "" && len(stored) > 0 && !j.o.Untouched && !known.replacedIsLatest()
+	gapFrom := all.lastMark()
 	// A file that could never be written proves nothing, and must not log everybody out at each start.
 	if ahead || starting && j.o.Restored || lost && len(stored) > 0 && j.file.replaceable() {
-		incomplete := lost || len(stored) == 0 || starting && kept.newest() < stored.newest() || all.forgotSince(stored)
-		all.merge(j.stamped(j.restore(all, stored.lastMark(), incomplete), all))
-		j.settled = j.settled || incomplete || ahead
+		// On a database, another process may have led after this one wrote its file.
+		known.current = j.o.Folder != "" && j.file.current(kept)
+		review := known.review(all)
+		if j.file.damaged && !known.replacedIsLatest() {
+			review.Until = time.Time{} // any line may be missing
+		}
+		all.merge(j.stamped(j.restore(all, review), all))
+		j.settled = j.settled || review.Incomplete || ahead
+		if review.Incomplete {
+			gap, gapFrom = true, review.Until
+		}
+	}
+	if gap {
+		all.merge(j.stamped(all.gap(gapFrom), all))
 	}
 	before := j.heads
 	j.heads = heads
@@ -70,13 +90,21 @@ func (j *Journal) sync(ctx context.Context, starting bool) error {
 		return err
 	}
 	j.replace(all)
-	j.writeFile(all.beyond(kept))
+	if !waiting {
+		j.writeFile(all.beyond(kept))
+	}
+	j.waiting.Store(waiting)
 	j.synced = j.o.Now()
 	return nil
 }
 
 func (j *Journal) readStore() (entries, error) {
 	values, err := j.o.Store.State(entrySpace)
+	return decode(values), err
+}
+
+// decode returns the entries in the store's values.
+func decode(values map[string][]byte) entries {
 	stored := make(entries, len(values))
 	for _, value := range values {
 		var e entry
@@ -84,7 +112,7 @@ func (j *Journal) readStore() (entries, error) {
 			stored.add(e)
 		}
 	}
-	return stored, err
+	return stored
 }
 
 // lastMark returns the time of the last mark, or zero.
@@ -105,16 +133,19 @@ func (all entries) forgotSince(restored entries) bool {
 }
 
 // restore returns the states that record a restore. A review that is still open is extended.
-func (j *Journal) restore(all entries, since time.Time, incomplete bool) States {
-	review := Review{Noticed: j.o.Now().UTC().Truncate(time.Second), Since: since, Incomplete: incomplete}
+func (j *Journal) restore(all entries, review Review) States {
+	incomplete := review.Incomplete
+	review.Noticed = j.o.Now().UTC().Truncate(time.Second)
 	if open := parseReview(all[reviewKey].State); open != nil {
-		review.Incomplete = review.Incomplete || open.Incomplete
+		if open.Incomplete && (!review.Incomplete || open.Until.Before(review.Until)) {
+			review.Incomplete, review.Until = true, open.Until
+		}
 		if open.Since.Before(review.Since) {
 			review.Since = open.Since
 		}
 	}
 	if incomplete {
-		j.o.Logger.Error("the data may be an older copy, and the file of revocations is missing or out of date, so "+
+		j.o.Logger.Error("the data may be an older copy, and the file of revocations may be out of date, so "+
 			"revoked access may work again. All sessions end. Run `mir status` to see what to review", "file", j.o.Path)
 	} else {
 		j.o.Logger.Warn("the data is an older copy. The node repeats later revocations, deletions and erasures, and " +
@@ -142,7 +173,7 @@ func (j *Journal) Refresh(ctx context.Context) error {
 		return err
 	}
 	now := j.o.Now()
-	fileDue := j.waiting && j.o.Led() || j.fault != nil && now.Sub(j.synced).Abs() >= retryEvery
+	fileDue := j.waiting.Load() && j.o.Led() || j.fault != nil && now.Sub(j.synced).Abs() >= retryEvery
 	if fileDue || !maps.EqualFunc(heads, j.heads, bytes.Equal) {
 		if err := j.sync(ctx, false); err != nil {
 			return err
@@ -154,14 +185,41 @@ func (j *Journal) Refresh(ctx context.Context) error {
 	return nil
 }
 
-// Mark records the present time, so that a copy of the data from before is recognised even if
-// nothing has been revoked since. A mark that cannot be stored is left out.
-func (j *Journal) Mark(ctx context.Context) {
+// Ready returns an error while a follower has yet to write its file, without which it would take its
+// own promotion for a restore. It writes the file as soon as it may. A fault of the file is no error.
+func (j *Journal) Ready(context.Context) error {
+	if !j.waiting.Load() {
+		return nil
+	}
+	if !j.o.Led() {
+		return errors.New("this process is waiting for the leader, so that it can write its file of revocations")
+	}
 	j.writing.Lock()
 	defer j.writing.Unlock()
-	j.mark(ctx)
+	if j.waiting.Load() {
+		j.writeFile(j.entries)
+		j.waiting.Store(false)
+	}
+	return nil
 }
 
+// Stop records a clean stop, which shows a later restore that the file is complete. Call it when
+// nothing more can be revoked. A follower that has no file yet writes one, since it may be about to
+// lead. What cannot be stored is left out.
+func (j *Journal) Stop(ctx context.Context) {
+	j.writing.Lock()
+	defer j.writing.Unlock()
+	switch {
+	case !j.o.Follower:
+		now := j.o.Now().UTC().Format(time.RFC3339Nano)
+		_ = j.record(ctx, States{markKey: now, stopKey: now}) // the store logs its faults
+	case j.file.lines == 0:
+		_ = j.sync(ctx, false)
+	}
+}
+
+// mark records the present time, so that a copy of the data from before is recognised even if
+// nothing has been revoked since. A mark that cannot be stored is left out.
 func (j *Journal) mark(ctx context.Context) {
 	if j.marked = j.o.Now(); !j.o.Follower {
 		_ = j.record(ctx, States{markKey: j.marked.UTC().Format(time.RFC3339Nano)}) // the store logs its faults
@@ -177,7 +235,9 @@ func (j *Journal) RolledBack(ctx context.Context) error {
 	if j.settled {
 		return nil
 	}
-	err := j.record(ctx, j.restore(j.entries, j.opened, true))
+	states := j.restore(j.entries, Review{Since: j.opened, Incomplete: true})
+	maps.Copy(states, j.entries.gap(j.opened))
+	err := j.record(ctx, states)
 	j.settled = err == nil
 	return err
 }

@@ -12,6 +12,7 @@ import (
 	"mirnode/backup"
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/revocation"
 	"mirnode/node"
 	"mirnode/store/kv"
 )
@@ -137,6 +138,8 @@ func runRestore(cmd *cobra.Command, args []string) error {
 		report, err := backup.Unpack(cmd.Context(), archive, dir, want)
 		return printReport(cmd, "the backup is good", report, err)
 	}
+	folder := revocation.Folder(dir)
+	untouched := folder.Untouched()
 	report, replaced, err := backup.Restore(cmd.Context(), archive, dir, want)
 	if err = printReport(cmd, "restored into "+dir, report, err); replaced != "" {
 		cli.Note(cmd, "What was there is in %s: remove it when all is well.", replaced)
@@ -144,7 +147,12 @@ func runRestore(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
+	if replaced != "" {
+		if err := folder.Salvage(revocation.Folder(replaced), untouched); err != nil {
+			cli.Note(cmd, "warning: the revocations in the replaced data could not be kept: %v", err)
+		}
+	}
 	cli.Note(cmd, "Start the node: its peers return what came after the backup. If it has no peers and signed anything "+
 		"after the backup, raise origin.epoch first, or it may sign a second history.")
-	return noteReview(cmd)
+	return noteReview(cmd, folder)
 }

@@ -43,7 +43,7 @@ func reviewList(incomplete bool, indent string) string {
 const acknowledgeHint = "When you have finished, run: mir admin acknowledge-restore"
 
 // noteReview tells the operator after `mir restore` what the node will repeat, and what it will not.
-func noteReview(cmd *cobra.Command) error {
+func noteReview(cmd *cobra.Command, folder revocation.Folder) error {
 	config, err := loadConfig(cmd)
 	if err != nil {
 		return err
@@ -52,38 +52,58 @@ func noteReview(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	intact := revocation.Intact(file)
-	if intact {
+	review, err := folder.Forecast(file)
+	switch {
+	case err != nil:
+		return err
+	case !review.Incomplete:
 		cli.Note(cmd, "When it starts, the node ends all sessions and repeats the revocations, deletions and erasures "+
-			"in %s. Review what else changed after the backup:", file)
-	} else {
-		cli.Note(cmd, "warning: %s is missing or damaged, so the node cannot repeat what was revoked after the backup. "+
-			"If you still have that file, put it there before you start the node. Otherwise the node only ends all "+
-			"sessions, and you must review these:", file)
+			"that it recorded until it stopped at %s. Leave %s in place, and review what else changed after the "+
+			"backup:", inUTC(review.Until), file)
+	case review.Since.IsZero():
+		cli.Note(cmd, "warning: this backup was made by an earlier version, which did not record revocations. The node "+
+			"ends all sessions and repeats what is in %s, but it cannot repeat anything that was revoked before the "+
+			"upgrade. You must review these:", file)
+	case review.Until.IsZero():
+		cli.Note(cmd, "warning: %s is missing, damaged or incomplete, so the node may not repeat what was revoked after "+
+			"the backup. If you have a newer copy of that file, put it there before you start the node. Otherwise "+
+			"you must review these:", file)
+	default:
+		cli.Note(cmd, "warning: the node ends all sessions and repeats the revocations in %s, but it can show that they "+
+			"are complete only up to %s. You must review these:", file, inUTC(review.Until))
 	}
-	for line := range strings.SplitSeq(reviewList(!intact, "  ")+"\n"+acknowledgeHint, "\n") {
+	for line := range strings.SplitSeq(reviewList(review.Incomplete, "  ")+"\n"+acknowledgeHint, "\n") {
 		cli.Note(cmd, "%s", line)
 	}
 	return nil
 }
 
+func inUTC(t time.Time) string { return t.UTC().Format(time.DateTime) + " UTC" }
+
 // revocations adds a restore that waits for its review, and a fault of the file of revocations.
 func (s *screen) revocations() {
 	if fault := s.Machine.RevocationsError; fault != "" {
 		s.needs("a restore could undo revocations, because their file cannot be used: "+fault,
-			"Let the node write to that folder, or set origin.signed_file to a file in another one.")
+			"Let the node write to that folder, or stop it and set origin.signed_file to a file in another one. "+
+				"Copy that file and the one that ends in .revocations there before you start the node.")
 	}
 	r := s.Machine.Restore
 	if r == nil {
 		return
 	}
 	problem := "the data was restored, and the node has repeated later revocations, deletions and erasures"
-	if r.Incomplete {
-		problem = "revoked access may work again: the data was restored or moved without an up-to-date file of revocations"
+	switch {
+	case r.Incomplete && r.Until.IsZero():
+		problem = "revoked access may work again: the data was restored or moved without a complete file of revocations"
+	case r.Incomplete:
+		problem = "revoked access may work again: the data was restored, and the node can show that it has repeated " +
+			"all revocations only up to " + inUTC(r.Until)
+	case !r.Until.IsZero():
+		problem += " up to " + inUTC(r.Until)
 	}
 	since := "the backup was made"
 	if !r.Since.IsZero() {
-		since = r.Since.UTC().Format(time.DateTime) + " UTC"
+		since = inUTC(r.Since)
 	}
 	s.needs(problem, "Review what changed after %s:\n%s\n    %s", since, reviewList(r.Incomplete, "      "), acknowledgeHint)
 }
