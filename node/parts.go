@@ -72,6 +72,7 @@ func openParts(ctx context.Context, e environment, s sharing) (*parts, error) {
 }
 
 func (p *parts) open(ctx context.Context) (err error) {
+	p.revoking.untouched = p.dataFolder().Untouched()
 	if err := p.openStore(); err != nil {
 		return err
 	}
@@ -164,7 +165,7 @@ func (p *parts) newAPI() (*api.API, error) {
 		Now:      p.now,
 		Checks: []api.Check{
 			{Name: "resolver", Ready: p.resolverAnswers},
-			{Name: "signed_file", Ready: func(context.Context) error { return nil }, Doubt: p.signedUnkept},
+			{Name: "signed_file", Ready: p.revoking.journal.Ready, Doubt: p.signedUnkept},
 			{Name: "clock", Ready: func(context.Context) error { return p.clocks.Ready() }, Doubt: p.clocks.Doubt},
 			{Name: "accounts", Ready: func(context.Context) error { return nil }, Doubt: p.masterKeyDoubt},
 			{Name: "key", Ready: p.recheckKey, Doubt: p.keyDoubt},
@@ -261,7 +262,7 @@ func (p *parts) close() error {
 		}
 	}
 	if p.store != nil {
-		faults = append(faults, p.store.Close())
+		faults = append(faults, p.closeStore())
 	}
 	return errors.Join(faults...)
 }

@@ -29,7 +29,9 @@ type revoking struct {
 	// knewEnd is set if the file of origin.signed_file showed that the log lacks entries. That file
 	// is then newer than the data, so it was not put back together with it.
 	knewEnd bool
-	applied string // the last restore whose revocations were applied
+	// untouched is set if nothing wrote to the data while the node was stopped.
+	untouched bool
+	applied   string // the last restore whose revocations were applied
 }
 
 // openRevocations opens the journal, which finds out whether the data is an older copy.
@@ -43,6 +45,7 @@ func (p *parts) openRevocations(ctx context.Context) error {
 	p.revoking.knewEnd = p.lacksEntries()
 	p.revoking.journal, err = revocation.Open(ctx, revocation.Options{
 		Store: p.store, Path: path, Follower: p.sharing.follows(),
+		Folder: p.dataFolder(), Untouched: p.revoking.untouched,
 		Led:      p.leader.hasStarted,
 		Restored: missing == nil || p.revoking.knewEnd && !p.sharing.follows(),
 		Now:      p.now, Logger: p.logger.With("package", "revocation"),
@@ -52,6 +55,31 @@ func (p *parts) openRevocations(ctx context.Context) error {
 	}
 	if err := os.Remove(marker); missing == nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
+	}
+	return nil
+}
+
+// dataFolder returns the folder with the node's data, or "" if the data is in a database.
+func (p *parts) dataFolder() revocation.Folder {
+	if p.sharing.onDatabase() {
+		return ""
+	}
+	return revocation.Folder(p.config.DataDir)
+}
+
+// closeStore records a clean stop in the journal, and closes the store. All other parts are closed.
+func (p *parts) closeStore() error {
+	if p.revoking.journal == nil {
+		return p.store.Close()
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	p.revoking.journal.Stop(ctx)
+	if err := p.store.Close(); err != nil {
+		return err
+	}
+	if err := p.dataFolder().Seal(); err != nil {
+		p.logger.Warn("the clean stop cannot be recorded, so a restore would ask for a full review", "error", err)
 	}
 	return nil
 }
@@ -198,9 +226,6 @@ func (p *parts) keepRevocations(ctx context.Context) {
 			p.logger.Warn("the journal of revocations cannot be brought up to date", "error", err)
 		}
 	}
-	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
-	defer cancel()
-	journal.Mark(last)
 }
 
 // describeRevocations adds what the operator has to know about the journal.

@@ -181,7 +181,7 @@ func TestARestoreBringsNothingBack(t *testing.T) {
 			file, err := config.RevocationsFile()
 			o.must(err, n.stop())
 			if c.fileLost {
-				o.must(os.Remove(file))
+				o.must(os.Remove(file), os.RemoveAll(filepath.Join(config.DataDir, "store")))
 			}
 			list := "!API keys that were revoked"
 			if c.fileLost {

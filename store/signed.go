@@ -63,6 +63,9 @@ func (s *Store) RequireCheckpoint(ctx context.Context, c translog.Checkpoint, by
 	if local == nil || c.Origin != local.name {
 		return fmt.Errorf("%w: a checkpoint of %s, which is not the local log", ErrInvalid, c.Origin)
 	}
+	if c.Size > s.logs.snapshot(local).size {
+		_ = s.Refresh() // another process may just have signed it; if that cannot be read, the log closes
+	}
 	longer, err := s.requireCheckpoint(ctx, local, &unheld{checkpoint: c, by: by})
 	if err != nil || !longer {
 		return err

@@ -178,6 +178,10 @@ func (a *API) machineMetrics() []prometheus.Collector {
 		gauge("mir_disk_bytes", "The size of that disk.", func() float64 { return float64(a.machine().DiskBytes) }),
 		gauge("mir_certificate_end_timestamp_seconds", "When tls.cert ends; 0 without one.",
 			func() float64 { return float64(max(0, a.machine().CertificateEnds.Unix())) }),
+		gauge("mir_revocations_file_failing", "1 while the file of revocations cannot be read or written.",
+			func() float64 { return boolValue(a.machine().RevocationsError != "") }),
+		gauge("mir_restore_unreviewed", "1 from a restore until the operator acknowledges it.",
+			func() float64 { return boolValue(a.machine().Restore != nil) }),
 	}
 	if a.machine().Database {
 		return append(all, gauge("mir_leader", "1 in the process that leads a node on a database.",
