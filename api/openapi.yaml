@@ -2668,6 +2668,13 @@ paths:
       description: |
         Needs a log-in or a confirmation within the last ten minutes. The answer is good for five minutes, once.
       security: [{Session: []}]
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema: {type: object, additionalProperties: false, properties: {name: {type: string, maxLength: 60, description: 'The name that the passkey will have. Send it here too, so that the node can refuse it before the device creates a passkey.'}}}
+            examples:
+              one: {value: {name: my phone}}
       responses:
         '200':
           description: For `navigator.credentials.create`.
@@ -2681,7 +2688,7 @@ paths:
               examples:
                 one: {value: {ceremony: KquF-BNUKBy60D8NGxrL1TXf5DjxxsfomymCMEEEKmo, options: {publicKey: {rp: {name: node.example, id: node.example}, user: {name: name@example.org, displayName: name@example.org, id: BnZVDXZcinCtdNvFQe4RKg}, challenge: '8rIVleqM-YsCcCVwQlQYFJ7qjnQ4iLKjK-UoS5uNW4g', pubKeyCredParams: [{type: public-key, alg: -7}, {type: public-key, alg: -8}], timeout: 300000, authenticatorSelection: {requireResidentKey: true, residentKey: required, userVerification: required}, attestation: none}}}}
         '400':
-          description: The account has 20 passkeys already.
+          description: The name is not allowed, or the account already has 20 passkeys.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
