@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"mirnode/internal/untrusted"
+
 	"mirnode/internal/strictjson"
 )
 
@@ -111,7 +113,7 @@ func (i *Issuer) check(r *memberReader) {
 	if i.ID != IssuerID(i.Home, i.Nonce) {
 		r.fail("", "id does not match home and nonce")
 	}
-	if !validLine(i.Name, MaxIssuerName) || strings.TrimSpace(i.Name) != i.Name || hidesText(i.Name) {
+	if !validLine(i.Name, MaxIssuerName) || strings.TrimSpace(i.Name) != i.Name || !untrusted.IsName(i.Name) {
 		r.fail("", "name is not 1 to %d characters without control characters, invisible ones, ones that change "+
 			"the direction of text, and space around it", MaxIssuerName)
 	}
