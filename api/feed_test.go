@@ -21,6 +21,7 @@ import (
 	"mirnode/api"
 	"mirnode/client"
 	"mirnode/feed"
+	"mirnode/internal/patience"
 	"mirnode/translog"
 )
 
@@ -35,7 +36,7 @@ func (p *publisher) overHTTP(t *testing.T) *client.Client {
 
 // watches returns a function that wants the next event of the issuer to be of a type.
 func (p *publisher) watches(t *testing.T, q client.FeedQuery) func(typ string, alert bool) client.FeedEvent {
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), patience.Scale(time.Minute))
 	next, stop := iter.Pull2(p.overHTTP(t).Watch(ctx, q))
 	t.Cleanup(func() { cancel(); stop() })
 	return func(typ string, alert bool) client.FeedEvent {
@@ -124,7 +125,7 @@ func TestStrangeKeyAtTwoDomains(t *testing.T) {
 // until waits for what the node does in the background.
 func until(t *testing.T, done func() bool) {
 	t.Helper()
-	for tick, late := time.Tick(20*time.Millisecond), time.After(time.Minute); !done(); {
+	for tick, late := time.Tick(20*time.Millisecond), time.After(patience.Scale(time.Minute)); !done(); {
 		select {
 		case <-tick:
 		case <-late:

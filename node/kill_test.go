@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"mirnode/internal/clustertest"
+	"mirnode/internal/patience"
 )
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Tests{M: m}.Run()) }
@@ -101,7 +102,7 @@ func TestKilledUnderLoad(t *testing.T) {
 		}
 		select {
 		case <-enough:
-		case <-time.After(time.Minute):
+		case <-time.After(patience.Scale(time.Minute)):
 			t.Fatal("too few claims were taken")
 		}
 		if err := n.Process.Kill(); err != nil {

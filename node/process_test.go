@@ -29,6 +29,7 @@ import (
 	"mirnode/client"
 	"mirnode/cluster"
 	"mirnode/internal/clustertest"
+	"mirnode/internal/patience"
 	"mirnode/internal/pemfile"
 	"mirnode/internal/pgtest"
 	"mirnode/internal/wait"
@@ -90,7 +91,7 @@ func (s *shared) mir(args ...string) string {
 
 func (s *shared) await(what string, done func() bool) {
 	s.t.Helper()
-	for end := time.Now().Add(90 * time.Second); !done(); {
+	for end := time.Now().Add(patience.Scale(90 * time.Second)); !done(); {
 		if !wait.For(s.t.Context(), 20*time.Millisecond) || time.Now().After(end) {
 			s.t.Fatal("in vain: ", what)
 		}

@@ -19,6 +19,7 @@ import (
 	"mirnode/client"
 	"mirnode/cluster"
 	"mirnode/internal/clustertest"
+	"mirnode/internal/patience"
 	"mirnode/internal/wait"
 	"mirnode/protocol"
 )
@@ -72,7 +73,7 @@ func (o *operated) send(method, path, body string, header ...string) (status int
 
 func (o *operated) until(what string, done func() bool) {
 	o.t.Helper()
-	ctx, cancel := context.WithTimeout(o.t.Context(), 90*time.Second)
+	ctx, cancel := context.WithTimeout(o.t.Context(), patience.Scale(90*time.Second))
 	defer cancel()
 	for !done() {
 		if !wait.For(ctx, 20*time.Millisecond) {

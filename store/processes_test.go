@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/patience"
 	"mirnode/internal/pgtest"
 	"mirnode/internal/wait"
 	"mirnode/protocol"
@@ -49,7 +50,7 @@ func claimsFrom(t *testing.T, from, n int) (claims []*protocol.Claim) {
 // until calls done until it reports true.
 func until(t *testing.T, what string, done func() bool) {
 	t.Helper()
-	for end := time.Now().Add(time.Minute); !done(); {
+	for end := time.Now().Add(patience.Scale(time.Minute)); !done(); {
 		if !wait.For(t.Context(), 10*time.Millisecond) || time.Now().After(end) {
 			t.Fatal("in vain:", what)
 		}

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/patience"
 	"mirnode/internal/pgtest"
 	"mirnode/internal/wait"
 	"mirnode/store/kv"
@@ -15,7 +16,7 @@ import (
 
 func eventually(t *testing.T, what string, done func() bool) {
 	t.Helper()
-	for end := time.Now().Add(time.Minute); !done(); {
+	for end := time.Now().Add(patience.Scale(time.Minute)); !done(); {
 		if !wait.For(t.Context(), 20*time.Millisecond) || time.Now().After(end) {
 			t.Fatal("timed out waiting until ", what)
 		}
