@@ -3,8 +3,12 @@ package store
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
+	"time"
 
 	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
@@ -115,4 +119,30 @@ func (s *Store) Note(ctx context.Context, id [32]byte) (note string, err error) 
 		return nil
 	})
 	return note, err
+}
+
+// ReadState is [Store.State] for the folder of a store that is not open. It changes nothing and
+// reads nothing else, so it may succeed where Open fails. Errors: fs.ErrNotExist if the folder has
+// no store, and those of kv.OpenBolt.
+func ReadState(dir, space string) (map[string][]byte, error) {
+	path := filepath.Join(dir, logdb.Name)
+	if _, err := os.Stat(path); err != nil {
+		return nil, err
+	}
+	db, err := kv.OpenBolt(path, time.Second)
+	if err != nil {
+		return nil, err
+	}
+	values := make(map[string][]byte)
+	err = db.View(func(tx kv.Tx) error {
+		spaces := tx.Bucket(logdb.StateBucket)
+		if spaces == nil || spaces.Bucket([]byte(space)) == nil {
+			return nil
+		}
+		return kv.Each(spaces.Bucket([]byte(space)), func(k, v []byte) error {
+			values[string(k)] = bytes.Clone(v)
+			return nil
+		})
+	})
+	return values, errors.Join(err, db.Close())
 }
