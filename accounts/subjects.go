@@ -72,8 +72,16 @@ func (a *Accounts) OfferSubject(s Subject) (code string, _ error) {
 		code = crockford.EncodeToString(random(offerBytes))
 		code = code[:4] + "-" + code[4:8] + "-" + code[8:12] + "-" + code[12:]
 		key = a.keys.offerKey(code)
-		return cmp.Or(a.forgetOffers(tx), a.removeOffer(tx, &s), offersTable.put(a.keys, tx, key, &s),
-			offeredTable.put(a.keys, tx, a.keys.subjectKey(s.Issuer, s.Subject), &key))
+		if err := a.forgetOffers(tx); err != nil {
+			return err
+		}
+		if err := a.removeOffer(tx, &s); err != nil {
+			return err
+		}
+		if err := offersTable.put(a.keys, tx, key, &s); err != nil {
+			return err
+		}
+		return offeredTable.put(a.keys, tx, a.keys.subjectKey(s.Issuer, s.Subject), &key)
 	})
 	return code, err
 }
@@ -84,7 +92,10 @@ func (a *Accounts) removeOffer(tx kv.Tx, s *Subject) error {
 	if key == nil || err != nil {
 		return err
 	}
-	return cmp.Or(offersTable.remove(tx, *key), offeredTable.remove(tx, name))
+	if err := offersTable.remove(tx, *key); err != nil {
+		return err
+	}
+	return offeredTable.remove(tx, name)
 }
 
 // forgetOffers removes those that have ended, once a day.
@@ -101,10 +112,15 @@ func (a *Accounts) forgetOffers(tx kv.Tx) error {
 		}
 		return nil
 	})
-	for _, s := range ended {
-		err = cmp.Or(err, a.removeOffer(tx, s))
+	if err != nil {
+		return err
 	}
-	return err
+	for _, s := range ended {
+		if err := a.removeOffer(tx, s); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Offer returns the subject that a code would link. It changes nothing, and there is no call to refuse
@@ -144,9 +160,16 @@ func (a *Accounts) AcceptSubject(s *Session, code string, shared bool) (linked *
 		}
 		linked.Shared, linked.Since = shared, a.o.Now().UTC()
 		key := slices.Concat(s.account, random(sessionBytes))
-		return cmp.Or(a.removeOffer(tx, linked), subjectsTable.put(a.keys, tx, key, linked),
-			a.indexSubject(tx, key, linked),
-			a.record(tx, s.account, Event{Kind: EventLinked, Device: s.Device, Detail: linked.Domain}))
+		if err := a.removeOffer(tx, linked); err != nil {
+			return err
+		}
+		if err := subjectsTable.put(a.keys, tx, key, linked); err != nil {
+			return err
+		}
+		if err := a.indexSubject(tx, key, linked); err != nil {
+			return err
+		}
+		return a.record(tx, s.account, Event{Kind: EventLinked, Device: s.Device, Detail: linked.Domain})
 	})
 	return linked, err
 }
@@ -158,16 +181,21 @@ func (a *Accounts) mayShare(s *Session, shared bool) error {
 	return a.Confirmed(s)
 }
 
-func (a *Accounts) indexSubject(tx kv.Tx, key []byte, s *Subject) (err error) {
+func (a *Accounts) indexSubject(tx kv.Tx, key []byte, s *Subject) error {
 	for _, name := range a.keys.subjectKeys(s) {
-		err = cmp.Or(err, linkedTable.put(a.keys, tx, name, &key))
+		if err := linkedTable.put(a.keys, tx, name, &key); err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }
 
 func (a *Accounts) unindexSubject(tx kv.Tx, s *Subject) error {
 	names := a.keys.subjectKeys(s)
-	return cmp.Or(linkedTable.remove(tx, names[0]), linkedTable.remove(tx, names[1]))
+	if err := linkedTable.remove(tx, names[0]); err != nil {
+		return err
+	}
+	return linkedTable.remove(tx, names[1])
 }
 
 // findSubject returns an issuer's linked subject by its text or its ID; nil if there is none.
@@ -263,6 +291,11 @@ func (a *Accounts) WithdrawSubject(issuer, id string) error {
 }
 
 func (a *Accounts) unlink(tx kv.Tx, key []byte, s *Subject, by string) error {
-	return cmp.Or(a.unindexSubject(tx, s), subjectsTable.remove(tx, key),
-		a.record(tx, bytes.Clone(key[:accountBytes]), Event{Kind: EventUnlinked, Device: by, Detail: s.Domain}))
+	if err := a.unindexSubject(tx, s); err != nil {
+		return err
+	}
+	if err := subjectsTable.remove(tx, key); err != nil {
+		return err
+	}
+	return a.record(tx, bytes.Clone(key[:accountBytes]), Event{Kind: EventUnlinked, Device: by, Detail: s.Domain})
 }

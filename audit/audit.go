@@ -297,13 +297,25 @@ func (l *Log) append(rows []Row) error {
 		bucket := tx.Bucket(rowsBucket)
 		kv.Ascending(bucket)
 		for i, value := range values {
-			err = cmp.Or(err, bucket.Put(number(first+uint64(i)), value))
+			if err := bucket.Put(number(first+uint64(i)), value); err != nil {
+				return err
+			}
 		}
-		err = cmp.Or(err, indexRows(tx, indexed(first), indexed(grown.Size())))
+		if err := indexRows(tx, indexed(first), indexed(grown.Size())); err != nil {
+			return err
+		}
 		grown.Tiles(func(t translog.Tile, hashes []byte) {
-			err = cmp.Or(err, tx.Bucket(tilesBucket).Put(tileKey(t), hashes))
+			if err == nil {
+				err = tx.Bucket(tilesBucket).Put(tileKey(t), hashes)
+			}
 		})
-		return cmp.Or(err, bucket.SetSequence(grown.Size()), l.keepRoot(tx))
+		if err != nil {
+			return err
+		}
+		if err := bucket.SetSequence(grown.Size()); err != nil {
+			return err
+		}
+		return l.keepRoot(tx)
 	})
 	if err != nil {
 		return err

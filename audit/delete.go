@@ -2,7 +2,6 @@ package audit
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/binary"
 
@@ -58,7 +57,7 @@ func (l *Log) expire() (more bool, err error) {
 	})
 }
 
-func remove(tx kv.Tx, sequences []uint64) (err error) {
+func remove(tx kv.Tx, sequences []uint64) error {
 	rows, index := tx.Bucket(rowsBucket), tx.Bucket(termsBucket)
 	for _, sequence := range sequences {
 		value := stored(rows.Get(number(sequence)))
@@ -66,9 +65,13 @@ func remove(tx kv.Tx, sequences []uint64) (err error) {
 			continue
 		}
 		for _, key := range appendTermKeys(nil, value.terms(), sequence) {
-			err = cmp.Or(err, index.Delete(key[:]))
+			if err := index.Delete(key[:]); err != nil {
+				return err
+			}
 		}
-		err = cmp.Or(err, rows.Delete(number(sequence)))
+		if err := rows.Delete(number(sequence)); err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }

@@ -2,7 +2,6 @@ package feed
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/binary"
 	"encoding/json"
 	"slices"
@@ -51,17 +50,18 @@ func (f *Feed) load() error {
 	err := f.db.View(func(tx kv.Tx) error {
 		f.lastID.Store(tx.Bucket(eventsBucket).Sequence())
 		next = tx.Bucket(watchesBucket).Sequence()
-		return cmp.Or(
-			kv.Each(tx.Bucket(forksBucket), func(origin, _ []byte) error {
-				f.forks[string(origin)] = true
-				return nil
-			}),
-			kv.Each(tx.Bucket(watchesBucket), func(issuer, value []byte) error {
-				w := new(watch)
-				err := json.Unmarshal(value, w)
-				f.setWatch(string(issuer), w)
-				return err
-			}))
+		if err := kv.Each(tx.Bucket(forksBucket), func(origin, _ []byte) error {
+			f.forks[string(origin)] = true
+			return nil
+		}); err != nil {
+			return err
+		}
+		return kv.Each(tx.Bucket(watchesBucket), func(issuer, value []byte) error {
+			w := new(watch)
+			err := json.Unmarshal(value, w)
+			f.setWatch(string(issuer), w)
+			return err
+		})
 	})
 	last := f.o.Store.Stats().LastSeq
 	if f.read = next - 1; err != nil || next > 0 && f.read <= last {
@@ -158,7 +158,7 @@ func (f *Feed) change(fill func(*change) error) error {
 	return nil
 }
 
-func (c *change) write(tx kv.Tx) (err error) {
+func (c *change) write(tx kv.Tx) error {
 	events, watches := tx.Bucket(eventsBucket), tx.Bucket(watchesBucket)
 	kv.Ascending(events)
 	for issuer, list := range c.events {
@@ -166,19 +166,30 @@ func (c *change) write(tx kv.Tx) (err error) {
 			if e.Type == client.FeedClaim { // read from the store each time, so that an erasure reaches them
 				e.Data.Type, e.Data.Subject = "", ""
 			}
-			err = cmp.Or(err, putJSON(events, eventKey(issuer, e.id), &e.FeedEvent))
+			if err := putJSON(events, eventKey(issuer, e.id), &e.FeedEvent); err != nil {
+				return err
+			}
 		}
 	}
 	for issuer, w := range c.watches {
-		err = cmp.Or(err, putJSON(watches, []byte(issuer), w))
+		if err := putJSON(watches, []byte(issuer), w); err != nil {
+			return err
+		}
 	}
 	for _, origin := range c.forks {
-		err = cmp.Or(err, tx.Bucket(forksBucket).Put([]byte(origin), nil))
+		if err := tx.Bucket(forksBucket).Put([]byte(origin), nil); err != nil {
+			return err
+		}
 	}
 	if c.hook != nil {
-		err = cmp.Or(err, c.hook.save(tx))
+		if err := c.hook.save(tx); err != nil {
+			return err
+		}
 	}
-	return cmp.Or(err, events.SetSequence(c.lastID), watches.SetSequence(c.read+1))
+	if err := events.SetSequence(c.lastID); err != nil {
+		return err
+	}
+	return watches.SetSequence(c.read + 1)
 }
 
 // maxExpired bounds the events that one transaction deletes.
@@ -203,12 +214,16 @@ func (f *Feed) expire() (more bool, err error) {
 	if err != nil || len(keys) == 0 {
 		return false, err
 	}
-	err = f.db.Update(func(tx kv.Tx) (err error) {
+	err = f.db.Update(func(tx kv.Tx) error {
 		for _, k := range keys {
-			err = cmp.Or(err, tx.Bucket(eventsBucket).Delete(k),
-				tx.Bucket(expiredBucket).Put(k[:len(k)-8], k[len(k)-8:]))
+			if err := tx.Bucket(eventsBucket).Delete(k); err != nil {
+				return err
+			}
+			if err := tx.Bucket(expiredBucket).Put(k[:len(k)-8], k[len(k)-8:]); err != nil {
+				return err
+			}
 		}
-		return err
+		return nil
 	})
 	return err == nil && len(keys) == maxExpired, err
 }
