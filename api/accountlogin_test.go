@@ -13,11 +13,13 @@ import (
 
 	"mirnode/accounts"
 	"mirnode/api"
+	"mirnode/internal/testtier"
 )
 
 // TestABrowserThatLoggedInBeforeGetsItsLink has strangers use up both the links of an address and the
 // budget of the network that one of them shares with its owner.
 func TestABrowserThatLoggedInBeforeGetsItsLink(t *testing.T) {
+	testtier.Long(t)
 	p := newPeople(t, func(s *setup) {
 		s.api.Limits = api.DefaultLimits()
 		s.api.Limits.LogIn = api.Rate{}

@@ -20,6 +20,7 @@ import (
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
 	"mirnode/internal/patience"
+	"mirnode/internal/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"
@@ -112,6 +113,7 @@ func (w *world) claim(number int) *protocol.Claim {
 // TestFullNodes: with the real store, mirror and API, a claim that one node accepts can be read at
 // the others, whichever way they learn of it.
 func TestFullNodes(t *testing.T) {
+	testtier.Long(t)
 	for name, change := range map[string]func(*gossip.Options){
 		"hints": quiet, "polls": polling, "hints that one node passes on": func(o *gossip.Options) {
 			quiet(o)

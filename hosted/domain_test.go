@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"mirnode/hosted"
+	"mirnode/internal/testtier"
 	"mirnode/protocol"
 )
 
@@ -185,6 +186,7 @@ func TestDomainUnderReview(t *testing.T) {
 
 // TestRecheck follows a verified domain over months.
 func TestRecheck(t *testing.T) {
+	testtier.Long(t)
 	const day = 24 * time.Hour
 	gone := func(f *fakes, name string) { delete(f.txt, name) }
 	silent := func(f *fakes, _ string) { f.silent = true }

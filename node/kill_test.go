@@ -15,6 +15,7 @@ import (
 
 	"mirnode/internal/clustertest"
 	"mirnode/internal/patience"
+	"mirnode/internal/testtier"
 )
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Tests{M: m}.Run()) }
@@ -70,6 +71,7 @@ func (network *testNetwork) start(t *testing.T, limits ...string) *child {
 // TestKilledUnderLoad kills a node under load several times. Everything that it confirmed must be
 // there afterwards.
 func TestKilledUnderLoad(t *testing.T) {
+	testtier.Long(t)
 	network := newTestNetwork(t)
 	network.publish(t, "shop.test")
 	var mu sync.Mutex
@@ -136,6 +138,7 @@ func TestKilledUnderLoad(t *testing.T) {
 // TestFileSizeLimit expects that a limit on file sizes makes the node read-only, like a full disk,
 // and does not end it.
 func TestFileSizeLimit(t *testing.T) {
+	testtier.Long(t)
 	network := newTestNetwork(t)
 	network.publish(t, "shop.test")
 	n := network.start(t, "ulimit -f 17000") // KiB: more than an empty store has, and less than twice that

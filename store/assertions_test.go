@@ -18,6 +18,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"mirnode/internal/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -354,6 +355,7 @@ func TestABodyOfAnotherKindThanItsEntrySaysIsRefused(t *testing.T) {
 
 // Readers beside a writer see pairs whole or not at all, and everything that was answered before.
 func TestReadersSeeWholePairs(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	s := open(t, t.TempDir(), withLog(store.Options{FlushClaims: 16}))
 	const pairs = 150

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -67,6 +68,7 @@ func recount(t *testing.T, s *store.Store) map[string][]store.Count {
 }
 
 func TestCountsEqualARecount(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	const subjects = 12
 	dir, other, random := t.TempDir(), newOtherLog("other.example"), rand.New(rand.NewPCG(15, 4))
@@ -111,6 +113,7 @@ func TestCountsEqualARecount(t *testing.T) {
 
 // A claim that is committed while its subject's records are read counts once.
 func TestCountsBesideAppends(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	const before, writers, each = 300, 4, 5
 	s := open(t, t.TempDir(), store.Options{})

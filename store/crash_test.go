@@ -12,6 +12,7 @@ import (
 	"sync"
 	"testing"
 
+	"mirnode/internal/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -77,6 +78,7 @@ func appendForever(dir string) error {
 }
 
 func TestNothingAcknowledgedIsLostByAKill(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	dir := t.TempDir()
 	allHave, allErased, asserted := map[uint64]uint64{}, map[uint64]bool{}, &reportedAssertions{map[uint64]uint64{}, map[uint64]bool{}}

@@ -14,6 +14,7 @@ import (
 
 	"go.etcd.io/bbolt"
 
+	"mirnode/internal/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -85,6 +86,7 @@ func damagedStore(t *testing.T, file string, damage func([]byte) []byte) (dir st
 }
 
 func TestDamagedIndexIsRebuilt(t *testing.T) {
+	testtier.Long(t)
 	for name, damage := range damages {
 		t.Run(name, func(t *testing.T) {
 			dir, claims := damagedStore(t, "index.db", damage)

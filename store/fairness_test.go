@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"mirnode/internal/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"
@@ -16,6 +17,7 @@ import (
 // flood of clients shut mirrors out. Merges are of few claims, so that the memtables are crowded
 // nearly all the time.
 func TestMirrorsComeAfterClientsAndStill(t *testing.T) {
+	testtier.Long(t)
 	s := open(t, t.TempDir(), withLog(store.Options{FlushClaims: 16}))
 	ctx, stop := context.WithCancel(t.Context())
 	var mirrored atomic.Int64

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"testing"
 
+	"mirnode/internal/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -68,6 +69,7 @@ func damagedIn(t *testing.T, s *store.Store, claims []*protocol.Claim) (damaged 
 // A damaged record is missing from lists, and nothing else is; a look-up of it returns the damage.
 // It stops neither writes nor a start, and submitting it again mends it.
 func TestAnswersLeaveOutADamagedRecord(t *testing.T) {
+	testtier.Long(t)
 	for name, how := range spoilings {
 		for seed := range rounds(4, 20) {
 			t.Run(fmt.Sprint(name, seed), func(t *testing.T) {

@@ -5,12 +5,14 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/testtier"
 	"mirnode/store"
 )
 
 // A page that is read while claims arrive does not take those for damage which came after its view
 // of the log began.
 func TestPagesWhileClaimsArrive(t *testing.T) {
+	testtier.Long(t)
 	const batches, batch = 150, 20
 	s := open(t, t.TempDir(), store.Options{})
 	arrived := make(chan error, 1)

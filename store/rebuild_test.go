@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -46,6 +47,7 @@ func spoilPages(t *testing.T, dir string, random *rand.Rand, oneIn int) {
 // A damaged index is rebuilt while the store is in use. Meanwhile each answer is right, or an error
 // that the index is being rebuilt. What is appended is there afterwards.
 func TestAnIndexIsRebuiltInUse(t *testing.T) {
+	testtier.Long(t)
 	for seed := range rounds(4, 50) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			dir, random := t.TempDir(), rand.New(rand.NewPCG(seed, 1))

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"
@@ -50,6 +51,7 @@ func stopped(t *testing.T, s *store.Store, kind error, why string) {
 }
 
 func TestAnOlderCopyIsNoticed(t *testing.T) {
+	testtier.Long(t)
 	other := home
 	other.Domain = "other.example"
 	strange, err := translog.NewSigner(home.String(), nodeKey(other.Domain))

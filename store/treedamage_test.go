@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"
@@ -129,6 +130,7 @@ func forest(t *testing.T) (dir string, trees []signedTree, held []*protocol.Clai
 // Whatever byte of a tree changes on the disk: what leaves the store is what was signed, now and
 // after a restart, and the operator learns of it once.
 func TestADamagedTreeIsMended(t *testing.T) {
+	testtier.Long(t)
 	dir, trees, held := forest(t)
 	log := filepath.Join(dir, "log.db")
 	random := rand.New(rand.NewPCG(3, 7))
@@ -200,6 +202,7 @@ func TestADamagedTreeIsMended(t *testing.T) {
 
 // A lost page takes keys and whole tiles with it. The answers are right all the same.
 func TestALostPageOfTiles(t *testing.T) {
+	testtier.Long(t)
 	dir, trees, _ := forest(t)
 	mirror := &trees[1]
 	var lost int

@@ -11,6 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"mirnode/internal/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -176,6 +177,7 @@ func (n *node) processesAll(home *node) {
 
 // TestNodesAnswerTheSame: a node answers the same whichever bodies arrive late.
 func TestNodesAnswerTheSame(t *testing.T) {
+	testtier.Long(t)
 	for name, scene := range hostileLogs {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t)
