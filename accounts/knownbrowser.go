@@ -20,7 +20,7 @@ const markHeadBytes = sessionBytes + 8
 // MarkBrowser returns a value for a long-lived cookie in the browser of a session. When it is passed as
 // [LinkRequest.Mark], the browser gets log-in links however many have been requested by strangers.
 func (a *Accounts) MarkBrowser(s *Session) string {
-	expires := uint64(a.o.Now().Add(MarkLifetime).Unix()) //nolint:gosec // the time is after 1970
+	expires := uint64(a.o.Now().Add(MarkLifetime).Unix())
 	head := binary.BigEndian.AppendUint64(slices.Clone(s.key[accountBytes:]), expires)
 	return encode(slices.Concat(head, a.keys.signMark(head, s.Email)))
 }
@@ -35,7 +35,7 @@ func (a *Accounts) markedBrowser(mark, email string) (browser string, ok bool) {
 	if raw == nil || !hmac.Equal(raw[markHeadBytes:], a.keys.signMark(raw[:markHeadBytes], email)) {
 		return "", false
 	}
-	expires := int64(binary.BigEndian.Uint64(raw[sessionBytes:])) //nolint:gosec // MarkBrowser wrote it
+	expires := int64(binary.BigEndian.Uint64(raw[sessionBytes:]))
 	return string(raw[:sessionBytes]), a.o.Now().Unix() < expires
 }
 

@@ -211,7 +211,7 @@ func (p *parts) keepRevocations(ctx context.Context) {
 			}
 		}
 		if p.issuing.hosted == nil || corrected != nil && *corrected == p.revoking.applied || p.store.Ready() != nil {
-			return nil
+			return nil //nolint:nilerr // the next step tries again, once the log is open
 		}
 		changed, err := p.issuing.hosted.ReapplyToRecords(ctx)
 		if p.logReapplied("issuers' records", changed); err == nil {

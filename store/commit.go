@@ -195,7 +195,7 @@ func (t *transaction) appendNew(i *item, a *Appended) error {
 	}
 	if erased := t.erasedEvent(i.parsed); erased != nil {
 		a.Err = erased
-		return nil
+		return nil //nolint:nilerr // the record is refused, and the transaction goes on
 	}
 	if seq, lost := t.store.db.Damage.LostAs(i.record.RecordHash); lost {
 		a.Err = t.store.db.Corrupt(seq, logdb.ErrLost)

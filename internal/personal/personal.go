@@ -113,7 +113,7 @@ func (d *Data) allQueries(ctx context.Context, s *accounts.Session) (*client.Que
 		if err != nil {
 			return nil, err
 		}
-		page.Queries = append(earlier, page.Queries...) //nolint:gocritic // the last page carries them all
+		page.Queries = append(earlier, page.Queries...) // the last page carries them all
 		if page.NextCursor == nil || len(page.Queries) >= maxExported || len(page.Unanswered) > 0 {
 			return page, nil
 		}

@@ -82,6 +82,7 @@ func (j *Judge) Verify(
 		return describe(verdict), err
 	case d.Malformed != nil:
 		j.Verifier.Count(string(d.Malformed.Code))
+		//nolint:nilerr // a malformed document gets a verdict
 		return rejected(client.Verdict{}, d.Malformed.Code, d.Malformed.Message, d.Malformed.Hint), nil
 	case policy != verifier.Policy{}:
 		return client.Verdict{}, refusal.New(refusal.Invalid, "leave maxAge, expectDomain and noExpiredKeys out",

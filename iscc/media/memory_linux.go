@@ -28,6 +28,7 @@ func controlGroupLimit() int64 {
 	groups, _ := os.ReadFile("/proc/self/cgroup") // without the file, no limit is known
 	_, group, _ := strings.Cut(string(groups), "0::")
 	for group = path.Join("/", strings.TrimSpace(group)); ; group = path.Dir(group) {
+		//nolint:gosec // the kernel names the group
 		text, _ := os.ReadFile(path.Join("/sys/fs/cgroup", group, "memory.max"))
 		if own, err := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64); err == nil {
 			limit = min(limit, own)

@@ -14,8 +14,8 @@ import (
 const (
 	// paceBurst is how many requests of one client begin at once.
 	paceBurst = 50
-	// A refused request counts for RefusalCost: a client that goes on although its budget is used
-	// up is slowed down to some 100 requests a second.
+	// RefusalCost is what a refused request counts for: a client that goes on although its budget is
+	// used up is slowed down to some 100 requests a second.
 	RefusalCost = 10
 	// Every largeAnswer bytes of an answer count as a request. A node that catches up reads some 15 MB
 	// and sends 450 requests a second.

@@ -198,6 +198,7 @@ func TooLarge(limit int64) error {
 // MaxAccountBody bounds a body about accounts, in bytes. A new passkey takes the most.
 const MaxAccountBody = 64 << 10
 
+// AccountLimits bound the JSON of a request about an account.
 var AccountLimits = strictjson.Limits{Depth: 8, Values: 200}
 
 // ReadMembers reads a request's members.

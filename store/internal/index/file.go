@@ -27,8 +27,8 @@ var (
 	idsBucket = []byte("ids")
 	// hashes: first 8 bytes of record hash, sequence → nothing.
 	hashesBucket = []byte("hashes")
-	// KeysBucket: index key → attribute for subjects and artifacts, nothing for others. The name is
-	// stored, so it stays.
+	// KeysBucket maps an index key to its attribute for subjects and artifacts, and to nothing for
+	// others. The name is stored, so it stays.
 	KeysBucket = []byte("terms")
 
 	// mark: the high-water mark, which is the last sequence whose keys, and those of all before it,

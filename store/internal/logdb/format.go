@@ -49,8 +49,9 @@ var (
 	StatementsKey = []byte("statements") // number of records that are no claims
 )
 
-// CodesBucket: sequence of a content code's record → number of the log that brought it (4 bytes), 4 bytes of its
-// issuer's index key, medium (1), bits (32). It is what the index in memory is read from.
+// CodesBucket maps the sequence of a content code's record to the number of the log that brought it
+// (4 bytes), 4 bytes of its issuer's index key, the medium (1) and the bits (32). The index in memory
+// is read from it.
 var CodesBucket = []byte("codes")
 
 // Header is what is kept of a log besides its entries and tiles. Its names are stored, so "settled"

@@ -44,7 +44,7 @@ type File struct {
 	written chan struct{} // capacity 1: there is something to sync
 }
 
-// Note is the content of a slot.
+// Checkpoint is the content of a slot.
 type Checkpoint struct {
 	Size uint64 `json:"size"`
 	Root []byte `json:"root"`
