@@ -47,6 +47,8 @@ const browser = await chromium.launch({
   args: [
     "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update",
     "--disable-sync",
+    // Chromium looks up its maker's hosts all the same, so only names of this machine resolve.
+    "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE localhost, EXCLUDE *.localhost, EXCLUDE 127.0.0.1",
   ],
 });
 after(() => browser.close());
