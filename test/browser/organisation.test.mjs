@@ -13,7 +13,8 @@ test("an organisation and its second member", async () => {
   await owner.evaluate((id) => fetch(`/orgs/${id}/invitations`, {
     method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ email: "editor@example.org" }),
   }), id);
-  assert.match(await nextMail("editor@example.org"), /to the organisation .*Harbour <b>News/);
+  // A name with a slash could become a link in a mail program, so only the page shows it.
+  assert.match(await nextMail("editor@example.org"), /You are invited to an organisation at/);
 
   const editor = await (await newBrowser()).newPage();
   await logIn(editor, "editor@example.org");
