@@ -122,7 +122,10 @@ func incompatible(t *testing.T, before []*types.Package, current map[string]*typ
 // load returns the packages of the module in a folder and everything that they import, by path.
 func load(t *testing.T, dir string) map[string]*types.Package {
 	mode := packages.NeedName | packages.NeedTypes | packages.NeedImports
-	loaded, err := packages.Load(&packages.Config{Dir: dir, Mode: mode}, "./...")
+	// These are the program's flags, so that the packages that it compiled are used again.
+	loaded, err := packages.Load(&packages.Config{
+		Dir: dir, Mode: mode, Env: append(os.Environ(), "CGO_ENABLED=0"), BuildFlags: []string{"-trimpath"},
+	}, "./...")
 	if err != nil || packages.PrintErrors(loaded) > 0 {
 		t.Fatalf("the packages in %s cannot be loaded: %v", dir, err)
 	}
