@@ -26,6 +26,7 @@ import (
 	"mirnode/cluster"
 	"mirnode/internal/clustertest"
 	"mirnode/internal/testnet"
+	"mirnode/internal/testtier"
 )
 
 const (
@@ -77,6 +78,7 @@ func startMailServer(t *testing.T, certificate *tls.Certificate) *mailServer {
 // startWithPeople starts a cluster whose nodes have accounts, send real mails, and log all that they may.
 func startWithPeople(t *testing.T, nodes int, flags func(*testnet.Network) []string) (*clustertest.Cluster, *mailServer) {
 	t.Helper()
+	testtier.Long(t) // before the mail server starts: closing it at once can hang
 	authority, err := testnet.NewAuthority("clients", time.Now)
 	if err != nil {
 		t.Fatal(err)

@@ -25,7 +25,6 @@ import (
 	"mirnode/cluster"
 	"mirnode/internal/clustertest"
 	"mirnode/internal/testnet"
-	"mirnode/internal/testtier"
 	"mirnode/protocol"
 	"mirnode/store/kv"
 	"mirnode/translog"
@@ -93,7 +92,6 @@ func publishRoot(t *testing.T, c *clustertest.Cluster, node, mirror int) {
 // TestRewrittenRowIsExposed plays an operator who changes a row, recomputes the tree, and has the node sign
 // and log the new root. The auditor has the new export and a peer's mirror, and nothing from before.
 func TestRewrittenRowIsExposed(t *testing.T) {
-	testtier.Long(t)
 	t.Parallel()
 	c := clustertest.Start(t, cluster.Options{Nodes: 2})
 	shop, asked, innocent := newPlatform(t, c, 0, "boots.test"), artifactOf("a minister"), artifactOf("nobody")
@@ -136,7 +134,6 @@ func TestRewrittenRowIsExposed(t *testing.T) {
 }
 
 func TestWhoAskedAboutMe(t *testing.T) {
-	testtier.Long(t)
 	t.Parallel()
 	c, mails := startWithPeople(t, 3, func(*testnet.Network) []string { return nil })
 	var secrets []string
@@ -214,7 +211,6 @@ func TestWhoAskedAboutMe(t *testing.T) {
 
 // TestMonitorByDefault: nothing is set up but the domain. The thief goes to another node.
 func TestMonitorByDefault(t *testing.T) {
-	testtier.Long(t)
 	t.Parallel()
 	c, mails := startWithPeople(t, 2, func(*testnet.Network) []string { return nil })
 	anna := &person{t: t, node: c.Node(0).URL, agent: laptop, cookies: map[string]string{}, secrets: new([]string)}
