@@ -34,6 +34,14 @@ type Assertion struct {
 	RevocationReason string    `json:"revocationReason"`
 	SupersededBy     string    `json:"supersededBy"` // the ID of the assertion in its place
 
+	// EndorsedBy is the fingerprint of the anchored key that endorsed the signing key. It is "" if the
+	// domain publishes the signing key itself, or if the key is not anchored.
+	EndorsedBy string `json:"endorsedBy,omitzero"`
+	// RevocationAnchor says who vouches for the key that signed the revocation, as Anchor does.
+	RevocationAnchor   string              `json:"revocationAnchor,omitzero"`
+	ReportedRevocation *ReportedRevocation `json:"reportedRevocation,omitzero"`
+	DomainWhenLogged   *LoggedDomain       `json:"domainWhenLogged,omitzero"`
+
 	ArtifactHash string `json:"artifactHash"` // not in a Lookup, which has it once
 	Note         string `json:"note"`         // in lists, for the issuer itself
 }
@@ -67,8 +75,9 @@ type Lookup struct {
 	Guidance     string      `json:"guidance"`                     // for the reader
 	Notice       string      `json:"notice"`                       // about the file; "" for none
 	Truncated    bool        `json:"truncated"`
-	Cursor       string      `json:"cursor"`  // leads to the rest, where Truncated is set
-	Damaged      int         `json:"damaged"` // assertions that this node cannot read now
+	Cursor       string      `json:"cursor"`        // leads to the rest, where Truncated is set
+	Damaged      int         `json:"damaged"`       // assertions that this node cannot read now
+	More         int         `json:"more,omitzero"` // how many further assertions the cursor leads to
 }
 
 // LookUp returns what is asserted about the file with this SHA-256 (64 hex digits). cursor is "" or

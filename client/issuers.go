@@ -19,6 +19,10 @@ type Issuer struct {
 	Home         string                `json:"home"`     // the domain of its home node
 	Verification *Verification         `json:"verification"`
 	Detail       string                `json:"detail,omitzero"` // of the verification, in words
+
+	// HasAnchoredKey means that the issuer's domain vouches, or has vouched, for at least one of its keys.
+	HasAnchoredKey bool       `json:"hasAnchoredKey,omitzero"`
+	Namesakes      *Namesakes `json:"namesakes,omitzero"` // nil if there are none
 }
 
 // Verification is how an issuer was verified.

@@ -1,0 +1,51 @@
+package client
+
+import "time"
+
+// This file has the facts that answers state about an issuer's identity and authority. A node states
+// them without judging; older nodes leave them out.
+
+// Namesakes lists the other domain-verified issuers that a reader could take for an issuer.
+type Namesakes struct {
+	Issuers []Namesake `json:"issuers"`       // those that have been verified longest come first
+	More    int        `json:"more,omitzero"` // how many further ones the node knows
+}
+
+// Namesake is an issuer of another registrable domain with the same name or a similar domain.
+type Namesake struct {
+	IssuerID      string    `json:"issuerId"`
+	Domain        string    `json:"domain"`
+	Name          string    `json:"name"`
+	Since         time.Time `json:"since"`                  // since when its domain has been verified
+	SameName      bool      `json:"sameName,omitzero"`      // the two names look the same
+	SimilarDomain bool      `json:"similarDomain,omitzero"` // the two domains look alike
+}
+
+// The changes that [LoggedDomain] reports.
+const (
+	DomainLapsed    = "lapsed"    // the domain no longer publishes the issuer's token
+	DomainReplaced  = "replaced"  // the issuer has verified another domain
+	DomainSucceeded = "succeeded" // another issuer has verified the domain
+	DomainAdded     = "added"     // the issuer had no verified domain then, and has one now
+)
+
+// LoggedDomain is the domain that an issuer held when an assertion was logged. An answer has it only
+// if that differs from the issuer's present verification.
+type LoggedDomain struct {
+	Domain    string    `json:"domain,omitzero"`    // "" if the issuer had none
+	Since     time.Time `json:"since,omitzero"`     // since when it had been verified
+	Change    string    `json:"change"`             // what has happened since, such as [DomainLapsed]
+	ChangedAt time.Time `json:"changedAt,omitzero"` // when the answering node learned of the change
+	// Unconfirmed means that the answering node never saw the domain vouch for the issuer, so only the
+	// issuer's home says that it did.
+	Unconfirmed bool `json:"unconfirmed,omitzero"`
+}
+
+// ReportedRevocation is a revocation that an issuer's home has logged, but that none of the issuer's
+// anchored keys signed. It does not end an assertion that an anchored key signed.
+type ReportedRevocation struct {
+	At             time.Time `json:"at"`         // when the home logged it
+	Revocation     string    `json:"revocation"` // REVOKED or SUPERSEDED
+	Reason         string    `json:"reason,omitzero"`
+	KeyFingerprint string    `json:"keyFingerprint"`
+}
