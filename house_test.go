@@ -58,7 +58,7 @@ var layout = []struct {
 	{"feed", []string{"internal/revocation", "internal/masterkey", "internal/strictjson", "internal/untrusted", "internal/wait", "protocol", "discovery", "store", "client"}},
 	// the rules that join several of the packages above, free of HTTP
 	{"internal/refusal", nil},
-	{"internal/metered", []string{"protocol", "discovery", "verifier"}},
+	{"internal/metered", []string{"protocol", "discovery", "verifier", "gossip"}},
 	{"internal/intake", []string{"protocol", "verifier", "translog", "store"}},
 	{"internal/erasure", []string{"internal/refusal", "protocol", "store"}},
 	{"internal/verdict", []string{"internal/refusal", "internal/metered", "protocol", "discovery", "verifier", "translog", "store", "client", "issuers", "assertions"}},

@@ -24,6 +24,8 @@ import (
 	"mirnode/api/internal/webportal"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
+	"mirnode/internal/metered"
+	"mirnode/internal/partner"
 	"mirnode/protocol"
 )
 
@@ -48,8 +50,9 @@ func (a *API) build() []wire.Route {
 
 	claims := &claimapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Metrics: a.metrics,
-		Parser: rules.verifier, Intake: rules.intake, Events: rules.events, Repeats: claimapi.NewRepeats(o.Now),
-		Reader: o.Store, Domains: o.Hosted, Homes: o.Federation, PartnersOnly: o.PartnersOnly,
+		Parser: rules.verifier, Intake: rules.intake, Events: rules.events, Repeats: partner.NewRepeats(o.Now),
+		Reader: o.Store, Domains: o.Hosted, PartnersOnly: o.PartnersOnly,
+		Homes: &metered.Homes{Federation: o.Federation, Budget: a.limit.Lookup, Slots: a.limit.Lookups},
 	}
 	issuers := &issuerapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Issuers: o.Issuers, Proofs: o.Store,

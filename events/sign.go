@@ -172,6 +172,15 @@ func checkUser(id string) error {
 
 const corePrefix = "mir."
 
+// FullType returns the core type that a short name such as "transaction.completed" stands for. It
+// returns any other text unchanged.
+func FullType(text string) string {
+	if protocol.IsCoreType(corePrefix + text) {
+		return corePrefix + text
+	}
+	return text
+}
+
 // claimType returns the claim type that an event's type means.
 func claimType(text, domain string) (string, error) {
 	if host, _, extension := strings.Cut(text, ":"); extension {
@@ -184,9 +193,8 @@ func claimType(text, domain string) (string, error) {
 		}
 		return domain + text[len(host):], nil
 	}
-	short := strings.TrimPrefix(text, corePrefix)
-	if protocol.IsCoreType(corePrefix + short) {
-		return corePrefix + short, nil
+	if full := FullType(text); protocol.IsCoreType(full) {
+		return full, nil
 	}
 	if text == "" {
 		return "", invalid("as in transaction.completed", "eventType is empty")
@@ -196,7 +204,7 @@ func claimType(text, domain string) (string, error) {
 		known[i] = strings.TrimPrefix(known[i], corePrefix)
 	}
 	hint := "the types are " + strings.Join(known, ", ") + "; your own ones begin with " + domain + ":"
-	if near := nearest.Name(short, known); near != "" {
+	if near := nearest.Name(strings.TrimPrefix(text, corePrefix), known); near != "" {
 		hint = "did you mean " + near + "? Your own types begin with " + domain + ":"
 	}
 	return "", invalid(hint, "eventType is not known")

@@ -14,10 +14,11 @@ type Kind int
 
 // The kinds of refusals.
 const (
-	Invalid     Kind = iota + 1 // the request has to be corrected
-	Forbidden                   // this caller may not do this, or not at this node
-	NotFound                    // there is no such thing, as far as the caller may know
-	Unavailable                 // the same request may succeed after RetryAfter
+	Invalid       Kind = iota + 1 // the request has to be corrected
+	Forbidden                     // this caller may not do this, or not at this node
+	NotFound                      // there is no such thing, as far as the caller may know
+	Unavailable                   // the same request may succeed after RetryAfter
+	Unprocessable                 // the request is well-formed, but contradicts an earlier one
 )
 
 // Error is a decision against a request.

@@ -14,9 +14,9 @@ import (
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/metrics"
 	"mirnode/api/internal/wire"
-	"mirnode/gossip/mirror"
 	"mirnode/hosted"
 	"mirnode/internal/intake"
+	"mirnode/internal/metered"
 	"mirnode/internal/partner"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -27,11 +27,6 @@ type Reader interface {
 	Claim(ctx context.Context, sigHash [32]byte) (store.Record, error)
 	Visit(ctx context.Context, q store.Query, visit func(*store.Record)) (cursor string, err error)
 	Stats() store.Stats
-}
-
-// Homes fetches what is new from a domain's home node.
-type Homes interface {
-	Fresh(ctx context.Context, domain string) (mirror.Fresh, error)
 }
 
 // Domains says whose claims a hosted issuer may submit.
@@ -54,11 +49,11 @@ type API struct {
 	Parser  Parser
 	Intake  *intake.Intake
 	Events  *partner.Events
-	Repeats *Repeats
+	Repeats *partner.Repeats
 
 	Reader  Reader
 	Domains Domains // nil for a node without issuers of its own
-	Homes   Homes   // nil for a node without peers
+	Homes   *metered.Homes
 
 	PartnersOnly bool // claims need the API key of a hosted issuer
 }

@@ -8,9 +8,9 @@ import (
 
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
+	"mirnode/events"
 	"mirnode/hosted"
 	"mirnode/internal/partner"
-	"mirnode/protocol"
 )
 
 // sendEvents is POST /events and POST /v1/events: one event, or up to wire.MaxBatch. Each becomes a
@@ -41,15 +41,9 @@ func (a *API) sendEvents(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	forget, err := a.Repeats.check(caller.Issuer, c.Request.Header, body)
-	if err != nil {
-		return err
-	}
-	if err := a.answerEvents(c, sender, body, receipts); err != nil {
-		forget() // nothing came of the request, so it can be corrected
-		return err
-	}
-	return nil
+	return a.Repeats.Do(caller.Issuer, c.GetHeader("Idempotency-Key"), body, func() error {
+		return a.answerEvents(c, sender, body, receipts)
+	})
 }
 
 // answerEvents parses the events of a body, sends them, and answers in the form of the request.
@@ -94,8 +88,8 @@ func (a *API) findEvents(c *gin.Context) error {
 		return err
 	}
 	for i := range values {
-		if v := &values[i]; v.Name == "type" && protocol.IsCoreType("mir."+v.Value) {
-			v.Value = "mir." + v.Value
+		if v := &values[i]; v.Name == "type" {
+			v.Value = events.FullType(v.Value)
 		}
 	}
 	query, err := findQuery(append(values, wire.Parameter{Name: "domain", Value: domain}))

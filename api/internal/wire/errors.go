@@ -129,6 +129,7 @@ var problems = []func(err error) *Problem{
 var refusalStatuses = map[refusal.Kind]int{
 	refusal.Invalid: http.StatusBadRequest, refusal.Forbidden: http.StatusForbidden,
 	refusal.NotFound: http.StatusNotFound, refusal.Unavailable: http.StatusServiceUnavailable,
+	refusal.Unprocessable: http.StatusUnprocessableEntity,
 }
 
 // stoppedLog says why the node's local log takes nothing, and what its operator can do.
