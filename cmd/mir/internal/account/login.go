@@ -78,20 +78,10 @@ func readLogin(cmd *cobra.Command) (*cli.Client, error) {
 	return node, err
 }
 
-// codes are the answer of POST /auth/device (RFC 8628 section 3.2).
-type codes struct {
-	Device   string `json:"device_code"`
-	User     string `json:"user_code"`
-	Page     string `json:"verification_uri"`
-	Lifetime int    `json:"expires_in"`
-	Interval int    `json:"interval"`
-}
-
-// granted is the answer of POST /auth/token.
-type granted struct {
-	Token string `json:"access_token"`
-	Error string `json:"error"`
-	Hint  string `json:"hint"`
+// tokenAnswer is the answer of POST /auth/token: a token, or the reason why there is none yet.
+type tokenAnswer struct {
+	client.AccessToken
+	client.OAuthError
 }
 
 // NewLoginCommand returns `mir login`.
@@ -119,26 +109,27 @@ func runLogin(cmd *cobra.Command, _ []string) error {
 	if err != nil {
 		return err
 	}
-	var c codes
+	var c client.DeviceCodes
 	if err := sendForm(node, "/auth/device", url.Values{"client_id": {"mir on " + systemName()}}, &c); err != nil {
 		return doubtPath(node.Base, err)
 	}
-	if c.Device == "" || c.User == "" || c.Page == "" {
+	if c.DeviceCode == "" || c.UserCode == "" || c.VerificationURI == "" {
 		return cli.WrongAnswer("it has no codes")
 	}
-	cli.Note(cmd, "Open %s and type this code there, within %d minutes:", c.Page, c.Lifetime/60)
-	cli.Note(cmd, "    %s", c.User)
-	pause := time.Duration(max(c.Interval, 1)) * time.Second
-	for until := time.Now().Add(time.Duration(c.Lifetime) * time.Second); time.Now().Before(until); {
+	cli.Note(cmd, "Open %s and type this code there, within %d minutes:", c.VerificationURI, c.ExpiresInSeconds/60)
+	cli.Note(cmd, "    %s", c.UserCode)
+	pause := time.Duration(max(c.IntervalSeconds, 1)) * time.Second
+	for until := time.Now().Add(time.Duration(c.ExpiresInSeconds) * time.Second); time.Now().Before(until); {
 		if !cli.Sleep(cmd.Context(), pause) {
 			return cmd.Context().Err()
 		}
-		var g granted
-		err := sendForm(node, "/auth/token", url.Values{"grant_type": {deviceGrant}, "device_code": {c.Device}}, &g)
+		var g tokenAnswer
+		form := url.Values{"grant_type": {deviceGrant}, "device_code": {c.DeviceCode}}
+		err := sendForm(node, "/auth/token", form, &g)
 		switch {
-		case g.Error == "slow_down":
+		case g.Code == "slow_down":
 			pause += 5 * time.Second
-		case g.Error == "authorization_pending":
+		case g.Code == "authorization_pending":
 		case err != nil:
 			return err
 		default:
