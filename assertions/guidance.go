@@ -1,11 +1,6 @@
 package assertions
 
-import (
-	"crypto/sha256"
-	"encoding/binary"
-
-	"mirnode/store"
-)
+import "crypto/sha256"
 
 // The texts of guidance explain an answer to readers.
 const (
@@ -74,21 +69,6 @@ func (s *summary) add(issuer, typ []byte, revoked bool) {
 		s.issued.add(issuer)
 	case "NOT_ISSUED_BY":
 		s.denied.add(issuer)
-	case "DISPUTE":
-		s.disputed = true
-	}
-}
-
-// addAll adds the issuers of all active assertions of a type.
-func (s *summary) addAll(typ string, who store.DistinctIssuers) {
-	s.active++
-	those := issuerSet{more: who.More, bytes: 8}
-	binary.BigEndian.PutUint64(those.first[:], who.One)
-	switch typ {
-	case "ISSUED_BY":
-		s.issued = those
-	case "NOT_ISSUED_BY":
-		s.denied = those
 	case "DISPUTE":
 		s.disputed = true
 	}

@@ -40,12 +40,12 @@ func TestLimitsAboutOneFile(t *testing.T) {
 	_, err = last.revoke(method)
 	must(t, err)
 
-	for range 15 {
+	for range 3 {
 		h.issuer().logged(assertions.MaxOfIssuer, artifact(0))
 	}
 	latest := h.issuer()
 	_, err = latest.create(latest.payload(protocol.NotIssuedBy, artifact(0)))
-	wantRefusal(t, err, assertions.Invalid, "1000", "this node")
+	wantRefusal(t, err, assertions.Invalid, "616", "reserved for issuers that have verified a domain", "verify-domain")
 	if a := h.lookup(artifact(0)); len(a.Assertions) != assertions.MaxShownOfHome || !a.Truncated {
 		t.Errorf("%d shown", len(a.Assertions))
 	}
@@ -63,8 +63,8 @@ func TestOneIssuerDoesNotHideAnother(t *testing.T) {
 		h.issuer().logged(10, artifact(0))
 	}
 	a := h.lookup(artifact(0))
-	if len(a.Assertions) != assertions.MaxShownOfHome || a.Assertions[0].Issuer.ID != attacker.id ||
-		a.Assertions[1].Issuer.ID != victim.id || !a.Conflicts || !a.Truncated || a.Cursor == "" {
+	if len(a.Assertions) != assertions.MaxShownOfHome || a.Assertions[0].Issuer.ID != victim.id ||
+		a.Assertions[1].Issuer.ID != attacker.id || !a.Conflicts || !a.Truncated || a.Cursor == "" {
 		t.Fatalf("%d shown, conflicts %t, cursor %q, first %+v", len(a.Assertions), a.Conflicts, a.Cursor,
 			a.Assertions[:2])
 	}
@@ -98,10 +98,10 @@ func TestOneIssuerDoesNotHideAnother(t *testing.T) {
 func TestManyIssuersDoNotHideAConflict(t *testing.T) {
 	h := newTestHome(t)
 	victim := h.issuer()
-	victim.mustCreate(protocol.NotIssuedBy, artifact(0))
+	victim.mustCreate(protocol.IssuedBy, artifact(0))
 	for range 60 {
 		h.clock.advance(time.Second)
-		h.issuer().mustCreate(protocol.IssuedBy, artifact(0))
+		h.issuer().mustCreate(protocol.NotIssuedBy, artifact(0))
 	}
 	if a := h.lookup(artifact(0)); !a.Conflicts || !a.Truncated || len(a.Assertions) != assertions.MaxShownOfHome {
 		t.Errorf("conflicts %t, %d shown", a.Conflicts, len(a.Assertions))
@@ -109,7 +109,7 @@ func TestManyIssuersDoNotHideAConflict(t *testing.T) {
 	_, err := victim.revoke(mustID(t, h, victim, artifact(0)))
 	must(t, err)
 	if a := h.lookup(artifact(0)); a.Conflicts {
-		t.Error("a denial that is revoked conflicts")
+		t.Error("an assertion that is revoked conflicts")
 	}
 }
 

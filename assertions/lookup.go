@@ -8,26 +8,21 @@ import (
 	"slices"
 	"strconv"
 
+	"mirnode/client"
 	"mirnode/issuers"
 	"mirnode/store"
 )
 
 // Bounds of an answer about one artifact, and of a batch of them.
 const (
-	// MaxShown bounds the assertions in one answer about an artifact: the active ones, newest
-	// first, and then the inactive ones.
+	// MaxShown bounds the assertions in one answer about an artifact. rank.go decides which come first.
 	MaxShown = 200
-	// MaxShownOfHome bounds how many of them may come from issuers of one home, so that no node can
-	// hide what others assert. The issuers of a home share that number: each shows its newest
-	// before any shows two.
+	// MaxShownOfHome bounds how many in the first answer may come from issuers of one home, so that no
+	// node can hide what others assert. The first turn of a verified domain is exempt.
 	MaxShownOfHome = 50
 	// MaxBatch bounds the hashes in one batch.
 	MaxBatch = 100
 
-	// maxScanned bounds the index keys that are read to select the assertions to show and to find
-	// conflicts. It allows for 64 homes, the default for peers.max. Reading that many takes a few
-	// milliseconds.
-	maxScanned = 64 * store.MaxOfHome
 	// maxEntryBytes bounds the assertions about one artifact in bytes, and maxBatchBytes those of a
 	// batch, in equal parts: 200 of the largest would have 3 MB. The cursor leads to the rest.
 	maxEntryBytes = 512 << 10
@@ -37,61 +32,113 @@ const (
 	batchOverhead = 320
 )
 
-var lookupQuery = store.ArtifactQuery{Limit: MaxShown, PerHome: MaxShownOfHome, Scan: maxScanned}
+// lookupQuery reads the assertions about an artifact if they are few, which is the usual case.
+var lookupQuery = store.ArtifactQuery{Limit: MaxShown, PerHome: MaxShownOfHome, Scan: MaxShown, Whole: true}
 
 // AppendLookup appends the answer about one artifact to dst: the assertions, their issuers, whether
-// they conflict, and guidance for readers. It is no error if there are none. The cursor of a
-// truncated answer, which may be empty, continues it: the following pages have everything that was
-// left out, and may repeat some of the first page. An invalid cursor is a *Refusal; other errors
-// are those of the store and the context. After an error, what was appended is not valid.
+// they conflict, and guidance for readers. It is no error if there are none. An answer that has all
+// of them has the active ones first, and the newest first. Otherwise they are ranked, and the cursor
+// leads to everything that was left out. An invalid cursor is a *Refusal; other errors are those of
+// the store and the context. After an error, what was appended is not valid.
 func (s *Service) AppendLookup(ctx context.Context, dst []byte, artifact [32]byte, cursor string) ([]byte, error) {
+	return s.AppendLookupFiltered(ctx, dst, artifact, client.Filter{}, cursor)
+}
+
+// AppendLookupFiltered is [Service.AppendLookup] for the assertions that a filter selects. Conflicts
+// and guidance are still about all assertions. An invalid filter is a *Refusal.
+func (s *Service) AppendLookupFiltered(
+	ctx context.Context, dst []byte, artifact [32]byte, f client.Filter, cursor string,
+) ([]byte, error) {
 	p := s.openPage()
 	defer s.closePage(p)
-	if err := s.find(ctx, p, artifact, cursor); err != nil {
+	if err := s.find(ctx, p, artifact, f, cursor); err != nil {
 		return dst, err
 	}
 	return s.appendEntry(ctx, dst, p, p.entry(), false)
 }
 
 // find fills a page with the entry about one artifact.
-func (s *Service) find(ctx context.Context, p *page, artifact [32]byte, cursor string) error {
+func (s *Service) find(ctx context.Context, p *page, artifact [32]byte, f client.Filter, cursor string) error {
 	p.prepare(artifact)
+	if f != (client.Filter{}) || cursor != "" {
+		return s.findRanked(ctx, p, 0, maxEntryBytes, f, cursor)
+	}
 	p.begin(0, maxEntryBytes)
 	q := lookupQuery
-	q.Cursor, q.Damaged = cursor, p.damaged
+	q.Damaged = p.damaged
 	truncated, err := s.store.VisitArtifact(ctx, artifact, q, p.visit)
-	if errors.Is(err, store.ErrCursor) {
-		return invalid("send the cursor of the answer before, for the same hash, or none to begin",
-			"the cursor does not belong to this look-up")
-	}
 	if err != nil {
 		return err
 	}
 	e := p.entry()
-	if e.truncated = e.truncated || truncated; e.truncated || cursor != "" || len(e.damaged) > 0 {
-		return s.survey(ctx, p, e, cursor)
+	e.truncated = e.truncated || truncated
+	return s.settle(ctx, p, 0, maxEntryBytes)
+}
+
+// settle finishes the i-th entry after a visit with lookupQuery. If that did not give all
+// assertions, they are ranked, and the entry is written again.
+func (s *Service) settle(ctx context.Context, p *page, i, room int) error {
+	e := &p.entries[i]
+	if e.truncated || len(e.damaged) > 0 {
+		return s.findRanked(ctx, p, i, room, client.Filter{}, "")
+	}
+	p.sortNewestFirst(e)
+	if !e.summary.issued.contradicts(&e.summary.denied) {
+		return nil
+	}
+	// Two IDs may be one issuer that has moved, and an issuer does not contradict itself.
+	e.summary = summary{}
+	for j := e.first; j < e.last; j++ {
+		at := &p.pieces[j]
+		id := string(p.issuerID(at))
+		issuer, err := s.knownIssuer(ctx, id)
+		if err != nil {
+			return err
+		}
+		e.summary.add([]byte(partyOf(issuer, id)), p.typeOf(at), !at.active)
 	}
 	return nil
 }
 
-// survey summarises all assertions about an artifact when not all are shown, so that no conflict is
-// hidden, and finds where the rest begins. The index has the damaged ones too.
-func (s *Service) survey(ctx context.Context, p *page, e *entry, cursor string) error {
-	var buffer [MaxShown]uint64
-	seqs := append(buffer[:0], e.damaged...)
-	for i := range p.pieces[e.first:e.last] {
-		seqs = append(seqs, p.pieces[e.first+i].seq)
-	}
-	found, err := s.store.SurveyArtifact(ctx, e.artifact, maxScanned, cursor, seqs)
+// findRanked fills the i-th entry with as many assertions as fit, in the order of their rank.
+func (s *Service) findRanked(ctx context.Context, p *page, i, room int, f client.Filter, cursor string) error {
+	artifact := p.entries[i].artifact
+	r, err := s.newRanking(ctx, hex.EncodeToString(artifact[:]), f, cursor)
 	if err != nil {
 		return err
 	}
-	e.summary = summary{seen: 1}
-	for typ, who := range found.Active {
-		e.summary.addAll(string(typ), who)
+	all, err := r.candidatesOf(ctx, artifact)
+	if err != nil {
+		return err
 	}
-	if e.truncated = found.Cursor != "" && found.Cursor != cursor; e.truncated {
-		e.cursor = found.Cursor
+	var whole summary
+	for _, c := range all {
+		whole.add([]byte(c.party), []byte(c.Type), c.Revoked)
+	}
+	selected := r.selected(all)
+	rank(selected)
+	size := shareAmongHomes(selected)
+	if cursor != "" {
+		size = MaxShown
+	}
+	rest := r.resume(selected)
+	seqs := sequencesOf(rest[:min(size, MaxShown, len(rest))])
+
+	e := &p.entries[i]
+	*e = entry{artifact: artifact}
+	p.begin(i, room)
+	if err := s.store.VisitHeadings(ctx, seqs, p.visit, p.damaged); err != nil {
+		return err
+	}
+	shown := len(seqs)
+	if e.truncated { // by its bytes
+		shown = 1 + slices.Index(seqs, p.pieces[e.last-1].seq)
+	}
+	e.summary, e.more = whole, len(rest)-shown
+	if e.truncated = e.more > 0; e.truncated {
+		e.cursor = r.cursorAfter(selected, len(selected)-e.more)
+	} else if cursor == "" {
+		p.sortNewestFirst(e)
 	}
 	return nil
 }
@@ -100,9 +147,16 @@ func (s *Service) survey(ctx context.Context, p *page, e *entry, cursor string) 
 // answer has an object of results by hash, each artifact once, and the number of hashes that were
 // requested. Zero or more than MaxBatch hashes are a *Refusal.
 func (s *Service) AppendBatch(ctx context.Context, dst []byte, artifacts [][32]byte) ([]byte, error) {
+	return s.AppendBatchFiltered(ctx, dst, artifacts, client.Filter{})
+}
+
+// AppendBatchFiltered is [Service.AppendBatch] with the filter of [Service.AppendLookupFiltered].
+func (s *Service) AppendBatchFiltered(
+	ctx context.Context, dst []byte, artifacts [][32]byte, f client.Filter,
+) ([]byte, error) {
 	p := s.openPage()
 	defer s.closePage(p)
-	err := s.findAll(ctx, p, artifacts)
+	err := s.findAll(ctx, p, artifacts, f)
 	if err != nil {
 		return dst, err
 	}
@@ -124,7 +178,7 @@ func (s *Service) AppendBatch(ctx context.Context, dst []byte, artifacts [][32]b
 }
 
 // findAll fills a page with an entry for each artifact, once.
-func (s *Service) findAll(ctx context.Context, p *page, artifacts [][32]byte) error {
+func (s *Service) findAll(ctx context.Context, p *page, artifacts [][32]byte, f client.Filter) error {
 	requested := len(artifacts)
 	if requested == 0 || requested > MaxBatch {
 		return invalid(fmt.Sprintf("send 1 to %d hashes, and the rest with further requests", MaxBatch),
@@ -132,9 +186,17 @@ func (s *Service) findAll(ctx context.Context, p *page, artifacts [][32]byte) er
 	}
 	artifacts = distinct(artifacts)
 	limit := min(maxEntryBytes, maxBatchBytes/len(artifacts))
+	p.prepare(artifacts...)
+	if f != (client.Filter{}) {
+		for i := range artifacts {
+			if err := s.findRanked(ctx, p, i, limit, f, ""); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
 	q := lookupQuery
 	q.Damaged = p.damaged
-	p.prepare(artifacts...)
 	begin := func(i int) { p.begin(i, limit) }
 	err := s.store.VisitArtifacts(ctx, artifacts, q, begin, p.visit, func(i int, truncated bool) {
 		p.entries[i].truncated = p.entries[i].truncated || truncated
@@ -143,11 +205,8 @@ func (s *Service) findAll(ctx context.Context, p *page, artifacts [][32]byte) er
 		return err
 	}
 	for i := range p.entries {
-		e := &p.entries[i]
-		if e.truncated || len(e.damaged) > 0 {
-			if err := s.survey(ctx, p, e, ""); err != nil {
-				return err
-			}
+		if err := s.settle(ctx, p, i, limit); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -185,7 +244,7 @@ func (s *Service) appendEntry(ctx context.Context, b []byte, p *page, e *entry, 
 	}
 	if e.truncated {
 		b = append(append(b, `,"truncated":true,"cursor":"`...), e.cursor...)
-		b = append(b, '"')
+		b = strconv.AppendInt(append(b, `","more":`...), int64(e.more), 10)
 	}
 	if n := len(e.damaged); n > 0 {
 		b = strconv.AppendInt(append(b, `,"damaged":`...), int64(n), 10)

@@ -190,8 +190,9 @@ func TestCrowdedArtifact(t *testing.T) {
 	if len(a.Assertions) != assertions.MaxShownOfHome || !a.Truncated || !a.Conflicts {
 		t.Errorf("%d shown, truncated %t, conflicts %t", len(a.Assertions), a.Truncated, a.Conflicts)
 	}
-	if slices.ContainsFunc(a.Assertions, func(s shown) bool { return s.Type != string(protocol.Method) }) {
-		t.Error("older ones are shown before newer ones")
+	if a.Assertions[0].Issuer.ID != second.id ||
+		slices.ContainsFunc(a.Assertions[1:], func(s shown) bool { return s.Type != string(protocol.Method) }) {
+		t.Error("the answer does not have the denial and then the newest")
 	}
 	_, err := second.revoke(denial)
 	must(t, err)

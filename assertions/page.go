@@ -1,7 +1,10 @@
 package assertions
 
 import (
+	"cmp"
 	"encoding/hex"
+	"slices"
+	"sort"
 	"time"
 
 	"mirnode/client"
@@ -40,6 +43,7 @@ type piece struct {
 	active                                     bool
 	ingestedAt                                 time.Time // by the home
 	start, issuer, issuerEnd, key, keyEnd, end int
+	typ                                        int // where the type begins
 }
 
 // entry has the assertions about one artifact.
@@ -49,6 +53,7 @@ type entry struct {
 	summary     summary
 	truncated   bool
 	cursor      string   // where the rest begins, if truncated
+	more        int      // how many the rest is
 	damaged     []uint64 // unreadable records that are left out, by sequence in the store
 }
 
@@ -106,8 +111,9 @@ func (p *page) add(a *store.AssertionState) {
 		id: a.IDHash, seq: a.Seq, active: a.Revocation == nil, ingestedAt: a.HomeIngestedAt, start: len(p.text),
 	}
 	b := appendID(append(p.text, `{"id":`...), a.IDHash)
-	b = append(append(b, `,"type":"`...), a.Type...)
-	b = append(b, `","issuer":`...)
+	b = append(b, `,"type":"`...)
+	written.typ = len(b)
+	b = append(append(b, a.Type...), `","issuer":`...)
 	written.issuer = len(b)
 	b = append(b, a.Issuer...)
 	written.issuerEnd = len(b)
@@ -137,6 +143,39 @@ func (p *page) addOnly(a *store.AssertionState) {
 	p.begin(0, maxEntryBytes)
 	p.add(a)
 }
+
+// sortNewestFirst puts an entry's active assertions first, and the newest of them first.
+func (p *page) sortNewestFirst(e *entry) {
+	pieces := p.pieces[e.first:e.last]
+	if len(pieces) < 2 || p.err != nil || slices.IsSortedFunc(pieces, newestFirst) {
+		return
+	}
+	if p.typed {
+		sort.Sort(withValues{pieces, p.values[e.first:e.last]})
+		return
+	}
+	slices.SortFunc(pieces, newestFirst)
+}
+
+func newestFirst(a, b piece) int {
+	return cmp.Or(trueFirst(a.active, b.active), b.ingestedAt.Compare(a.ingestedAt), cmp.Compare(b.seq, a.seq))
+}
+
+// withValues sorts pieces together with their values.
+type withValues struct {
+	pieces []piece
+	values []client.Assertion
+}
+
+func (w withValues) Len() int           { return len(w.pieces) }
+func (w withValues) Less(i, j int) bool { return newestFirst(w.pieces[i], w.pieces[j]) < 0 }
+
+func (w withValues) Swap(i, j int) {
+	w.pieces[i], w.pieces[j] = w.pieces[j], w.pieces[i]
+	w.values[i], w.values[j] = w.values[j], w.values[i]
+}
+
+func (p *page) typeOf(at *piece) []byte { return p.text[at.typ : at.issuer-len(`","issuer":`)] }
 
 func (p *page) issuerID(at *piece) []byte { return p.text[at.issuer:at.issuerEnd] }
 

@@ -2,6 +2,8 @@ package assertions
 
 import (
 	"context"
+	"fmt"
+	"math"
 
 	"mirnode/protocol"
 	"mirnode/store"
@@ -9,18 +11,16 @@ import (
 
 const (
 	// MaxOfIssuer bounds an issuer's assertions about one artifact, revoked ones included: one of
-	// each type, and earlier versions. All issuers of a home have store.MaxOfHome.
+	// each type, and earlier versions.
 	MaxOfIssuer = 32
 
-	// The upper half of a home's limit is reserved for issuers with fewer than fewOfIssuer
-	// assertions, so that a new issuer can always make its first ones.
-	fewOfIssuer  = 8
-	sharedOfHome = store.MaxOfHome / 2
-
-	// maxOwnScanned bounds the index keys that are read to count this home's assertions about an
-	// artifact. It allows for a hundred homes. What is beyond is not counted, so that assertions
-	// from other homes never block a write here.
-	maxOwnScanned = 100 * store.MaxOfHome
+	// The places of a home for one artifact get dearer as they fill. Below openToAll anybody gets
+	// one, and below openToNewcomers any issuer with fewer than fewOfIssuer assertions. The rest is
+	// for verified domains: see checkReserved.
+	fewOfIssuer     = 8
+	openToAll       = store.MaxOfHome / 2
+	openToNewcomers = openToAll + 100
+	openToDomains   = store.MaxKeptOfHome / 2
 )
 
 // checkReferences checks the assertions that a payload refers to.
@@ -80,7 +80,7 @@ func (s *Service) checkActiveAndLimits(ctx context.Context, p *protocol.Assertio
 	ofIssuer := 0
 	var active *[32]byte
 	of := store.ArtifactQuery{
-		Home: s.home, Issuer: p.IssuerID, Limit: store.MaxOfHome, PerHome: store.MaxOfHome, Scan: maxOwnScanned,
+		Home: s.home, Issuer: p.IssuerID, Limit: store.MaxOfHome, PerHome: store.MaxOfHome, Scan: math.MaxInt,
 	}
 	_, err := s.store.VisitArtifact(ctx, p.Artifact, of, func(a *store.AssertionState) {
 		ofIssuer++
@@ -92,7 +92,7 @@ func (s *Service) checkActiveAndLimits(ctx context.Context, p *protocol.Assertio
 	if err != nil {
 		return err
 	}
-	ofHome, err := s.store.CountArtifact(ctx, p.Artifact, s.home, store.MaxOfHome)
+	ofHome, err := s.store.CountArtifact(ctx, p.Artifact, s.home, store.MaxKeptOfHome)
 	switch {
 	case err != nil:
 		return err
@@ -106,15 +106,56 @@ func (s *Service) checkActiveAndLimits(ctx context.Context, p *protocol.Assertio
 			"those that are there can be edited with PATCH",
 			"the issuer has %d assertions about this artifact, revoked ones included, and at most %d are kept",
 			ofIssuer, MaxOfIssuer)
-	case ofHome >= sharedOfHome && ofHome < store.MaxOfHome && ofIssuer >= fewOfIssuer:
-		return invalid("nothing is ever deleted; the metadata of existing ones can be edited with PATCH",
-			"the issuers of this node have %d assertions about this artifact, and the remaining room is reserved "+
-				"for issuers with fewer than %d: this one has %d", ofHome, fewOfIssuer, ofIssuer)
-	case ofHome >= store.MaxOfHome:
+	case ofHome < openToAll, ofHome < openToNewcomers && ofIssuer < fewOfIssuer:
+		return nil
+	case ofHome >= store.MaxKeptOfHome:
 		return invalid("this node accepts no more about this artifact; revoking does not help, since nothing is "+
 			"ever deleted",
 			"the issuers of this node have %d assertions about this artifact, and at most %d are kept",
-			ofHome, store.MaxOfHome)
+			ofHome, store.MaxKeptOfHome)
+	}
+	return s.checkReserved(ctx, p, ofHome, ofIssuer)
+}
+
+// checkReserved checks that the issuer may take one of the places that are reserved for verified
+// domains. Each registrable domain has an allowance of its own, and all its subdomains share a second
+// one, since they cost nothing. The last places are only for a first denial, so that it takes
+// thousands of registrable domains to fill them.
+func (s *Service) checkReserved(ctx context.Context, p *protocol.AssertionPayload, ofHome, ofIssuer int) error {
+	issuer, err := s.issuerState(ctx, p.IssuerID)
+	if err != nil {
+		return err
+	}
+	own := presentDomain(issuer)
+	if own.name == "" {
+		room := "issuers that have verified a domain"
+		if ofHome < openToNewcomers {
+			room = fmt.Sprintf("issuers with fewer than %d (this one has %d), and for %s", fewOfIssuer, ofIssuer, room)
+		}
+		return invalid("verify a domain with POST /issuers/"+p.IssuerID+"/domain or `mir issuer verify-domain`, and "+
+			"send the assertion again",
+			"the issuers of this node have %d assertions about this artifact, and the remaining room is reserved for %s",
+			ofHome, room)
+	}
+	all, err := s.newSurvey().candidatesOf(ctx, p.Artifact)
+	if err != nil {
+		return err
+	}
+	used, denied := 0, false
+	for _, c := range all {
+		if c.domain.share() == own.share() && c.issuer.Record.Home == s.home {
+			used, denied = used+1, denied || c.Type == protocol.NotIssuedBy
+		}
+	}
+	const hint = "nothing is ever deleted; the metadata of existing assertions can be edited with PATCH"
+	switch {
+	case p.Type == protocol.NotIssuedBy && !denied:
+	case ofHome >= openToDomains:
+		return invalid(hint, "the issuers of this node have %d assertions about this artifact, and the remaining "+
+			"room is reserved for each domain's first NOT_ISSUED_BY", ofHome)
+	case used >= MaxOfIssuer:
+		return invalid(hint, "the issuers of this node have %d assertions about this artifact, and those that "+
+			"verified %s have used their share of %d", ofHome, own.share(), MaxOfIssuer)
 	}
 	return nil
 }

@@ -4,44 +4,76 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"encoding/hex"
 	"fmt"
 	"slices"
 
+	"mirnode/client"
 	"mirnode/iscc"
 	"mirnode/protocol"
 	"mirnode/store"
 )
 
 const (
-	// MaxSimilar bounds the matches in an answer, and maxCandidates those that they are chosen from.
-	MaxSimilar    = 10
-	maxCandidates = 200
+	// MaxSimilar bounds the matches in an answer.
+	MaxSimilar = 10
+	// maxExamined bounds the codes whose assertions are read in order to rank them. It applies to each
+	// registrable domain, to its subdomains together, and to all other issuers together, so none of
+	// these can use up another's part. Further codes come last.
+	maxExamined = 1_000
 
 	similarGuidance = "Similar is not the same: an altered or an unrelated file can have a similar code. Each code is " +
 		"its issuer's word, which nobody can check without the file. Finding none is not evidence of anything."
 )
 
-// match is a content code whose key is not known to be stolen.
+// match is a file in an answer about similar files.
 type match struct {
-	*protocol.ContentCode
-	unverified, distance int
+	client.Match      // without its assertions
+	entry        int  // of the page, which has the assertions
+	verified     bool // its issuer is VERIFIED
+	order        int  // among the codes that the store found
 }
 
-// AppendSimilar appends the files that look like one with this code: those of verified issuers first, each issuer's
-// nearest before its others. A match has only the active assertions of who signed its code; else anybody could tie
-// a fake to what others say of a genuine file. Errors are those of AppendLookup.
+// similarFiles is one answer about similar files.
+type similarFiles struct {
+	matches   []match
+	truncated bool
+	cursor    string
+	more      int
+}
+
+// AppendSimilar appends the files that look like one with this code. An answer that has all of them
+// has those of verified issuers first, each issuer's nearest before its others. Otherwise they are
+// ranked like assertions. A match has only the active assertions of who signed its code; else anybody
+// could tie a fake to what others say of a genuine file. Errors are those of AppendLookup.
 func (s *Service) AppendSimilar(ctx context.Context, dst []byte, code iscc.Code) ([]byte, error) {
-	return s.appendSimilar(ctx, dst, code, maxEntryBytes)
+	return s.AppendSimilarFiltered(ctx, dst, code, client.Filter{}, "")
+}
+
+// AppendSimilarFiltered is [Service.AppendSimilar] with the filter and the cursor of
+// [Service.AppendLookupFiltered].
+func (s *Service) AppendSimilarFiltered(
+	ctx context.Context, dst []byte, code iscc.Code, f client.Filter, cursor string,
+) ([]byte, error) {
+	return s.appendSimilar(ctx, dst, code, maxEntryBytes, f, cursor)
 }
 
 // AppendSimilarBatch appends the answers about up to MaxBatch codes, by their canonical forms.
 func (s *Service) AppendSimilarBatch(ctx context.Context, b []byte, codes []iscc.Code) (_ []byte, err error) {
+	return s.AppendSimilarBatchFiltered(ctx, b, codes, client.Filter{})
+}
+
+// AppendSimilarBatchFiltered is [Service.AppendSimilarBatch] for the issuers that a filter selects.
+func (s *Service) AppendSimilarBatchFiltered(
+	ctx context.Context, b []byte, codes []iscc.Code, f client.Filter,
+) (_ []byte, err error) {
 	b = append(b, `{"results":{`...)
 	for i, code := range codes {
 		if slices.Contains(codes[:i], code) {
 			continue
 		}
-		if b, err = s.appendSimilar(ctx, fmt.Appendf(b, `"%s":`, code), code, maxBatchBytes/2/len(codes)); err != nil {
+		b, err = s.appendSimilar(ctx, fmt.Appendf(b, `"%s":`, code), code, maxBatchBytes/2/len(codes), f, "")
+		if err != nil {
 			return b, err
 		}
 		b = append(b, ',')
@@ -49,80 +81,171 @@ func (s *Service) AppendSimilarBatch(ctx context.Context, b []byte, codes []iscc
 	return append(bytes.TrimSuffix(b, []byte(",")), "}}"...), nil
 }
 
-func (s *Service) appendSimilar(ctx context.Context, b []byte, code iscc.Code, room int) ([]byte, error) {
-	matches, truncated, err := s.matches(ctx, code)
+func (s *Service) appendSimilar(
+	ctx context.Context, b []byte, code iscc.Code, room int, f client.Filter, cursor string,
+) ([]byte, error) {
+	p := s.openPage()
+	defer s.closePage(p)
+	found, err := s.findSimilar(ctx, p, code, room, f, cursor)
 	if err != nil {
 		return b, err
 	}
 	b = fmt.Appendf(b, `{"similarTo":"%s","bits":%d,"threshold":%d,"similar":[`, code, code.Bits, code.Threshold())
-	end, shown := len(b)+room, 0
-	for _, m := range matches {
-		before := len(b)
-		if shown == MaxSimilar || before >= end {
-			truncated = true
-			break
-		}
-		if b, err = s.appendMatch(ctx, b, m, end-before); err != nil {
+	for _, m := range found.matches {
+		b = fmt.Appendf(b, `{"artifactHash":"%s","distance":%d,"code":"%s",`, m.ArtifactHash, m.Distance, m.Code)
+		b = append(appendProved(b, m.Record, m.Receipt), `,"assertions":[`...)
+		e := &p.entries[m.entry]
+		if b, err = s.appendPieces(ctx, b, p, p.pieces[e.first:e.last]); err != nil {
 			return b, err
 		}
-		if len(b) > before {
-			b, shown = append(b, ','), shown+1
-		}
+		b = append(b, "]},"...)
 	}
-	return fmt.Appendf(bytes.TrimSuffix(b, []byte(",")), `],"truncated":%t,"guidance":"%s"}`,
-		truncated || len(b) >= end, similarGuidance), nil
+	b = fmt.Appendf(bytes.TrimSuffix(b, []byte(",")), `],"truncated":%t`, found.truncated)
+	if found.more > 0 {
+		b = fmt.Appendf(b, `,"cursor":"%s","more":%d`, found.cursor, found.more)
+	}
+	return fmt.Appendf(b, `,"guidance":"%s"}`, similarGuidance), nil
 }
 
-func (s *Service) matches(ctx context.Context, code iscc.Code) (all []match, more bool, err error) {
-	found, more, err := s.store.SimilarCodes(ctx, code, maxCandidates)
-	for _, c := range found {
-		issuer, err := s.issuerState(ctx, c.IssuerID)
-		if err != nil && !store.RecordDamaged(err) {
-			return nil, false, err
+// findSimilar fills a page with an entry for each match, up to about room bytes.
+func (s *Service) findSimilar(
+	ctx context.Context, p *page, code iscc.Code, room int, f client.Filter, cursor string,
+) (found similarFiles, err error) {
+	r, err := s.newRanking(ctx, code.String(), f, cursor)
+	if err != nil {
+		return found, err
+	}
+	all, err := r.rankCodes(ctx, code)
+	if err != nil {
+		return found, err
+	}
+	rest := r.resume(all)
+	for ; len(rest) > 0 && len(found.matches) < MaxSimilar && room > 0; rest = rest[1:] {
+		before := len(p.text)
+		m, err := r.findMatch(ctx, p, code, rest[0], room)
+		if err != nil {
+			return found, err
 		}
-		// A thief can date a code back as far as the home allows.
-		latest := c.Time.Add(protocol.AssertionSkew + protocol.AssertionSlack)
-		if key := revokedKey(issuer, []byte(c.KeyFingerprint)); key != nil && compromised(key, latest) {
+		if m == nil {
 			continue
 		}
-		m := match{ContentCode: c, distance: code.Distance(c.Code)}
-		if issuer == nil || issuer.Status != protocol.IssuerVerified {
-			m.unverified = 1
+		e := p.entry()
+		if found.truncated = e.truncated; e.truncated && len(found.matches) > 0 {
+			break // the next page has room for all its assertions
 		}
-		all = append(all, m)
+		found.matches = append(found.matches, *m)
+		room -= len(p.text) - before + len(m.Record) + len(m.Receipt) + batchOverhead*(1+e.last-e.first)
 	}
-	slices.SortStableFunc(all, func(a, b match) int { return cmp.Compare(a.unverified, b.unverified) })
-	return all, more, err
+	if found.more = len(rest); found.more > 0 {
+		found.truncated, found.cursor = true, r.cursorAfter(all, len(all)-found.more)
+	} else if cursor == "" {
+		slices.SortFunc(found.matches, func(a, b match) int {
+			return cmp.Or(trueFirst(a.verified, b.verified), cmp.Compare(a.order, b.order))
+		})
+	}
+	return found, nil
 }
 
-// appendMatch appends nothing if the issuer has no active assertion about the artifact.
-func (s *Service) appendMatch(ctx context.Context, b []byte, m match, room int) ([]byte, error) {
-	p := s.openPage()
-	defer s.closePage(p)
-	err := s.findMatch(ctx, p, m, room)
-	if err != nil || len(p.pieces) == 0 {
-		return b, err
-	}
-	b = fmt.Appendf(b, `{"artifactHash":"%x","distance":%d,"code":"%s",`, m.Artifact, m.distance, m.Code)
-	code, err := s.proved(ctx, m.Raw(), m.RecordHash())
+// rankCodes returns a candidate for each similar code that the ranking selects. A code has the rank
+// of the best assertion that its issuer has about the file.
+func (r *ranking) rankCodes(ctx context.Context, code iscc.Code) ([]*candidate, error) {
+	near, err := r.service.store.NearCodes(ctx, code)
 	if err != nil {
-		return b, err
+		return nil, err
 	}
-	b = appendProved(b, code.Record, code.Receipt)
-	b, err = s.appendPieces(ctx, append(b, `,"assertions":[`...), p, p.pieces)
-	return append(b, "]}"...), err
+	var ranked, rest []*candidate
+	examined := map[string]int{}
+	for i := range near {
+		n := &near[i]
+		issuer, err := r.issuer(ctx, n.Issuer)
+		if err != nil {
+			return nil, err
+		}
+		// A thief can date a code back as far as the home allows.
+		latest := n.Time.Add(protocol.AssertionSkew + protocol.AssertionSlack)
+		if key := revokedKey(issuer, []byte(n.KeyFingerprint)); key != nil && compromised(key, latest) {
+			continue
+		}
+		c := newCandidate(store.Heading{Seq: n.Seq, Issuer: n.Issuer, LoggedAt: n.Time}, issuer)
+		if !r.reaches(c) || r.party != "" && c.party != r.party {
+			continue
+		}
+		share := c.domain.share()
+		if examined[share]++; examined[share] > maxExamined {
+			c.code, c.order = n, i
+			rest = append(rest, c)
+			continue
+		}
+		own, err := r.activeOf(ctx, n)
+		if err != nil {
+			return nil, err
+		}
+		if len(own) > 0 {
+			*c = *own[0]
+			c.Seq, c.code, c.order = n.Seq, n, i
+			ranked = append(ranked, c)
+		}
+	}
+	rank(ranked)
+	return append(ranked, r.selected(rest)...), nil
 }
 
-// findMatch fills a page with the active assertions of who signed a code, up to room bytes.
-func (s *Service) findMatch(ctx context.Context, p *page, m match, room int) error {
-	p.prepare(m.Artifact)
-	p.begin(0, room)
-	q := store.ArtifactQuery{Issuer: m.IssuerID, Limit: len(protocol.AssertionTypes()), Scan: maxScanned,
-		Damaged: p.damaged}
-	_, err := s.store.VisitArtifact(ctx, m.Artifact, q, func(a *store.AssertionState) {
+// activeOf returns the active assertions that the signer of a code has about its file, best first.
+func (r *ranking) activeOf(ctx context.Context, code *store.NearCode) ([]*candidate, error) {
+	byIssuer, known := r.active[code.Artifact]
+	if !known {
+		all, err := r.candidatesOf(ctx, code.Artifact)
+		if err != nil {
+			return nil, err
+		}
+		slices.SortFunc(all, byMerit)
+		byIssuer = map[string][]*candidate{}
+		for _, c := range all {
+			if !c.Revoked && !c.Damaged && r.selects(c) {
+				byIssuer[c.Issuer] = append(byIssuer[c.Issuer], c)
+			}
+		}
+		r.active[code.Artifact] = byIssuer
+	}
+	own := byIssuer[code.Issuer]
+	return own[:min(len(own), len(protocol.AssertionTypes()))], nil
+}
+
+// findMatch adds an entry with the active assertions of who signed a code, up to room bytes. It
+// returns nil if there are none, or if the code no longer counts.
+func (r *ranking) findMatch(ctx context.Context, p *page, asked iscc.Code, c *candidate, room int) (*match, error) {
+	s := r.service
+	own, err := r.activeOf(ctx, c.code)
+	if err != nil || len(own) == 0 {
+		return nil, err
+	}
+	code, err := s.store.ContentCode(ctx, c.code.Artifact, c.Issuer)
+	if err != nil && !store.RecordDamaged(err) {
+		return nil, err
+	}
+	if code == nil || !code.Time.Equal(c.code.Time) || !asked.Similar(code.Code) {
+		return nil, nil
+	}
+	p.prepare(code.Artifact)
+	p.begin(len(p.entries)-1, room)
+	err = s.store.VisitHeadings(ctx, sequencesOf(own), func(a *store.AssertionState) {
 		if a.Revocation == nil {
 			p.add(a)
 		}
-	})
-	return err
+	}, p.damaged)
+	if e := p.entry(); err != nil || e.first == e.last {
+		return nil, err
+	}
+	p.sortNewestFirst(p.entry())
+	proved, err := s.proved(ctx, code.Raw(), code.RecordHash())
+	if err != nil {
+		return nil, err
+	}
+	return &match{
+		Match: client.Match{
+			ArtifactHash: hex.EncodeToString(code.Artifact[:]), Distance: asked.Distance(code.Code),
+			Code: code.Code.String(), ProvenRecord: *proved,
+		},
+		entry: p.current, verified: c.issuer != nil && c.issuer.Verified, order: c.order,
+	}, nil
 }

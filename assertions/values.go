@@ -21,7 +21,7 @@ import (
 func (s *Service) Lookup(ctx context.Context, artifact [32]byte, cursor string) (*client.Lookup, error) {
 	p := s.openTypedPage()
 	defer s.closePage(p)
-	if err := s.find(ctx, p, artifact, cursor); err != nil {
+	if err := s.find(ctx, p, artifact, client.Filter{}, cursor); err != nil {
 		return nil, err
 	}
 	return s.lookupOf(ctx, p, p.entry())
@@ -31,7 +31,7 @@ func (s *Service) Lookup(ctx context.Context, artifact [32]byte, cursor string) 
 func (s *Service) LookupBatch(ctx context.Context, artifacts [][32]byte) (map[string]*client.Lookup, error) {
 	p := s.openTypedPage()
 	defer s.closePage(p)
-	if err := s.findAll(ctx, p, artifacts); err != nil {
+	if err := s.findAll(ctx, p, artifacts, client.Filter{}); err != nil {
 		return nil, err
 	}
 	results := make(map[string]*client.Lookup, len(p.entries))
@@ -45,46 +45,25 @@ func (s *Service) LookupBatch(ctx context.Context, artifacts [][32]byte) (map[st
 	return results, nil
 }
 
-// Similar is [Service.AppendSimilar] with a value as its result. Only MaxSimilar bounds the matches,
-// so it may have more of them where the JSON would exceed half a megabyte.
+// Similar is [Service.AppendSimilar] with a value as its result.
 func (s *Service) Similar(ctx context.Context, code iscc.Code) (*client.Similar, error) {
-	matches, truncated, err := s.matches(ctx, code)
+	p := s.openTypedPage()
+	defer s.closePage(p)
+	found, err := s.findSimilar(ctx, p, code, maxEntryBytes, client.Filter{}, "")
 	if err != nil {
 		return nil, err
 	}
-	found := &client.Similar{
+	similar := &client.Similar{
 		Code: code.String(), Bits: code.Bits, Threshold: code.Threshold(), Matches: []client.Match{},
-		Truncated: truncated, Guidance: similarGuidance,
+		Truncated: found.truncated, Cursor: found.cursor, More: found.more, Guidance: similarGuidance,
 	}
-	for _, m := range matches {
-		if len(found.Matches) == MaxSimilar {
-			found.Truncated = true
-			break
-		}
-		if err := s.addMatch(ctx, found, m); err != nil {
+	for _, m := range found.matches {
+		if m.Assertions, err = s.valuesOf(ctx, p, &p.entries[m.entry]); err != nil {
 			return nil, err
 		}
+		similar.Matches = append(similar.Matches, m.Match)
 	}
-	return found, nil
-}
-
-// addMatch adds nothing if the issuer has no active assertion about the artifact.
-func (s *Service) addMatch(ctx context.Context, found *client.Similar, m match) error {
-	p := s.openTypedPage()
-	defer s.closePage(p)
-	if err := s.findMatch(ctx, p, m, maxEntryBytes); err != nil || len(p.pieces) == 0 {
-		return err
-	}
-	code, err := s.proved(ctx, m.Raw(), m.RecordHash())
-	if err != nil {
-		return err
-	}
-	assertions, err := s.valuesOf(ctx, p, p.entry())
-	found.Matches = append(found.Matches, client.Match{
-		ArtifactHash: hex.EncodeToString(m.Artifact[:]), Distance: m.distance, Code: m.Code.String(),
-		ProvenRecord: *code, Assertions: assertions,
-	})
-	return err
+	return similar, nil
 }
 
 // List is [Service.AppendList] with a value as its result.
@@ -155,7 +134,7 @@ func (s *Service) lookupOf(ctx context.Context, p *page, e *entry) (*client.Look
 	lookup := &client.Lookup{
 		ArtifactHash: hex.EncodeToString(e.artifact[:]), Assertions: assertions, Conflicts: e.summary.conflicts(),
 		Guidance:  string(appendGuidance(nil, &e.summary, p.compromised)),
-		Truncated: e.truncated, Cursor: e.cursor, Damaged: len(e.damaged),
+		Truncated: e.truncated, Cursor: e.cursor, More: e.more, Damaged: len(e.damaged),
 	}
 	if e.artifact == emptyArtifact {
 		lookup.Notice = emptyNotice

@@ -10,6 +10,10 @@ type Similar struct {
 	Matches   []Match `json:"similar" answer:"required"`
 	Truncated bool    `json:"truncated"` // there may be more
 	Guidance  string  `json:"guidance"`
+	Cursor    string  `json:"cursor,omitzero"` // leads to the rest
+	// More is how many further matches the cursor leads to. Among thousands of similar codes it also
+	// counts some whose assertions were revoked.
+	More int `json:"more,omitzero"`
 }
 
 // Match is a file for which an issuer signed a similar code.
@@ -23,7 +27,14 @@ type Match struct {
 
 // LookUpSimilar finds files by a content code, which package iscc/media makes.
 func (c *Client) LookUpSimilar(ctx context.Context, code string) (*Similar, error) {
-	return get[Similar](ctx, c, "/assertions", query("similar", code))
+	return c.LookUpSimilarFiltered(ctx, code, Filter{}, "")
+}
+
+// LookUpSimilarFiltered is [Client.LookUpSimilar] for the issuers that the filter selects. cursor is
+// "" or that of an answer that was truncated.
+func (c *Client) LookUpSimilarFiltered(ctx context.Context, code string, f Filter, cursor string) (*Similar, error) {
+	return get[Similar](ctx, c, "/assertions",
+		query("similar", code, "domain", f.Domain, "issuer", f.Issuer, "cursor", cursor))
 }
 
 // AddContentCode adds a protocol.ContentCodePayload to an active assertion. It needs the scope "write".

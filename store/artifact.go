@@ -5,9 +5,13 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
+	"math"
 	"slices"
+	"sync"
+	"time"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/dbfile"
 	"mirnode/store/internal/indexkey"
 	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
@@ -23,10 +27,10 @@ const (
 
 // ArtifactQuery narrows and bounds the look-up of an artifact's assertions.
 type ArtifactQuery struct {
-	// Limit is the most assertions of one artifact: 1 to MaxLimit, or 0 for 200.
+	// Limit is the most assertions of one artifact: 1 to MaxKeptOfHome, or 0 for 200.
 	Limit int
-	// PerHome is the most assertions of one home among these: 1 to MaxLimit, or 0 for 50, so that
-	// no home crowds out others. If there are more than these bounds allow, active ones come before
+	// PerHome is the most assertions of one home among these: 1 to MaxKeptOfHome, or 0 for 50, so
+	// that no home crowds out others. If there are more than these bounds allow, active ones come before
 	// inactive ones, and room is shared: among the issuers of a home, then among the homes, each
 	// with its newest first.
 	PerHome int
@@ -43,6 +47,9 @@ type ArtifactQuery struct {
 	// amends it, is damaged here. Nil: damage is an error, which is right for decisions that depend
 	// on what is held.
 	Damaged func(seq uint64)
+	// Whole visits nothing if the bounds would leave something out. The caller can then make its own
+	// choice from OutlineArtifact.
+	Whole bool
 }
 
 // withDefaults sets defaults. Errors: ErrInvalid.
@@ -50,7 +57,7 @@ func (q ArtifactQuery) withDefaults(s *Store) (ArtifactQuery, error) {
 	setDefault(&q.Limit, defaultArtifactLimit)
 	setDefault(&q.PerHome, defaultArtifactHome)
 	setDefault(&q.Scan, s.options.ScanKeys)
-	if q.Limit < 0 || q.Limit > MaxLimit || q.PerHome < 0 || q.PerHome > MaxLimit || q.Scan < 0 {
+	if q.Limit < 0 || q.Limit > MaxKeptOfHome || q.PerHome < 0 || q.PerHome > MaxKeptOfHome || q.Scan < 0 {
 		return q, fmt.Errorf("%w: the bounds %d, %d of a home, %d keys of a look-up by artifact",
 			ErrInvalid, q.Limit, q.PerHome, q.Scan)
 	}
@@ -119,8 +126,8 @@ func (s *Store) VisitArtifacts(
 func (r *reader) visitArtifact(
 	ctx context.Context, artifact *[32]byte, indexKey uint64, q *ArtifactQuery, visit func(*AssertionState),
 ) (truncated bool, err error) {
-	if truncated, err = r.collect(indexKey, q); err != nil {
-		return false, err
+	if truncated, err = r.collect(indexKey, q); err != nil || truncated && q.Whole {
+		return truncated, err
 	}
 	for _, e := range r.found {
 		if err := ctx.Err(); err != nil {
@@ -148,13 +155,17 @@ func (r *reader) show(visit func(*AssertionState)) {
 	kv.Call(func() { visit(&r.state) })
 }
 
-// MaxOfHome bounds the assertions of one home's issuers about one artifact, revoked ones included. A
-// home accepts no more, and its mirrors refuse more.
-const MaxOfHome = 1_000
+// These bound the assertions of one home's issuers about one artifact, revoked ones included.
+const (
+	// MaxOfHome is how many of them every mirror keeps, whatever its version. A home exceeds it only
+	// for issuers that have verified a domain.
+	MaxOfHome = 1_000
+	// MaxKeptOfHome is the limit: a home accepts no more, and its mirrors refuse more.
+	MaxKeptOfHome = 10_000
+)
 
 // CountArtifact counts the assertions of a home (its domain, in lower case) about an artifact,
-// active and inactive, up to most. It reads the index only, and the newest 100,000 assertions of
-// all homes: a bound on those of one home holds as long as the homes together have no more.
+// active and inactive, up to most. It reads the index only.
 func (s *Store) CountArtifact(ctx context.Context, artifact [32]byte, home string, most int) (n int, err error) {
 	attribute, mask := s.indexKeys.AssertionMask(home, "", "")
 	r, err := s.read(ctx)
@@ -163,9 +174,9 @@ func (s *Store) CountArtifact(ctx context.Context, artifact [32]byte, home strin
 	}
 	defer r.end(&err)
 	r.indexKeys.Start(indexkey.Key{IndexKey: s.indexKeys.Artifact(&artifact)}, false)
-	for range maxPreconditionScan {
+	for n < most {
 		e, found := r.indexKeys.Next()
-		if !found || n >= most {
+		if !found {
 			break
 		}
 		if e.Attribute&mask == attribute {
@@ -350,4 +361,179 @@ func (r *reader) active(indexKey uint64, scan int) map[protocol.AssertionType]Di
 		seen[typ] = issuers
 	}
 	return seen
+}
+
+// Heading is what a caller needs to know of an assertion to decide whether to read it.
+type Heading struct {
+	Seq  uint64 // see Record.Seq
+	Home uint64 // a number that tells homes apart
+	// Issuer is the issuer's ID. If the record is damaged and no other record reveals the ID, it is a
+	// text that tells the issuer from others.
+	Issuer   string
+	Type     protocol.AssertionType
+	LoggedAt time.Time // see AssertionState.HomeIngestedAt
+	SeenAt   time.Time // see Record.IngestedAt
+	Revoked  bool      // a revocation is held; AssertionState says whether it counts
+	Damaged  bool      // the record cannot be read
+}
+
+// OutlineArtifact returns the headings of all assertions about an artifact, in the order of
+// VisitArtifact. There are at most MaxKeptOfHome for each home. The index has only a short hash of
+// each issuer, so the IDs come from the records, and are remembered for the next call.
+func (s *Store) OutlineArtifact(ctx context.Context, artifact [32]byte) (outline []Heading, err error) {
+	r, err := s.read(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer r.end(&err)
+	all := ArtifactQuery{Limit: math.MaxInt, PerHome: math.MaxInt, Scan: math.MaxInt}
+	if _, err := r.collect(s.indexKeys.Artifact(&artifact), &all); err != nil {
+		return nil, err
+	}
+	outline = make([]Heading, len(r.found))
+	var unread []uint64
+	for i, e := range r.found {
+		outline[i] = Heading{
+			Seq: e.At.Seq(), Home: e.Home(), Type: e.Type(), LoggedAt: e.At.InactiveKey().Time(),
+			Revoked: e.At.IsInactive(),
+		}
+		if !s.headings.recall(&outline[i], &artifact) {
+			unread = append(unread, e.At.Seq())
+		}
+	}
+	r.expect(unread)
+	for i := range outline {
+		if outline[i].Issuer != "" {
+			continue
+		}
+		if err := cmp.Or(ctx.Err(), r.readHeading(&outline[i], &artifact)); err != nil {
+			return nil, err
+		}
+	}
+	r.nameDamaged(outline)
+	return slices.DeleteFunc(outline, func(h Heading) bool { return h.Issuer == "" }), nil
+}
+
+// readHeading completes a heading from its record. The issuer stays empty if the record is damaged,
+// or is not an assertion about the artifact.
+func (r *reader) readHeading(h *Heading, artifact *[32]byte) error {
+	held, err := r.load(h.Seq)
+	if err != nil {
+		h.Damaged = true
+		return r.store.db.PassOver(err)
+	}
+	if held && r.state.Artifact == *artifact {
+		h.Issuer, h.SeenAt = string(r.state.Issuer), r.state.IngestedAt
+		r.store.headings.remember(h, artifact)
+	}
+	return nil
+}
+
+// nameDamaged tells the issuers of damaged records by their hashes in r.found, so that damage
+// neither hides a conflict nor invents one.
+func (r *reader) nameDamaged(outline []Heading) {
+	if !slices.ContainsFunc(outline, func(h Heading) bool { return h.Damaged }) {
+		return
+	}
+	known := map[uint64]string{}
+	for i := range outline {
+		if outline[i].Issuer != "" {
+			known[r.found[i].Issuer()] = outline[i].Issuer
+		}
+	}
+	for i := range outline {
+		if hash := r.found[i].Issuer(); outline[i].Damaged {
+			outline[i].Issuer = cmp.Or(known[hash], fmt.Sprintf("unknown_%016x", hash))
+		}
+	}
+}
+
+// expect fetches the records that are about to be read with few round trips.
+func (r *reader) expect(seqs []uint64) {
+	keys := make([][]byte, len(seqs))
+	for i, seq := range seqs {
+		keys[i] = dbfile.Number(seq)
+	}
+	if len(keys) > 1 {
+		kv.Expect(r.db.Bucket(logdb.RecordsBucket), keys...)
+	}
+}
+
+// maxRemembered bounds a headingCache, at about 200 bytes for each assertion.
+const maxRemembered = 1 << 16
+
+// headingCache has the parts of headings that only records have, by sequence. They never change. The
+// zero value is an empty cache.
+type headingCache struct {
+	mu    sync.RWMutex
+	bySeq map[uint64]remembered
+}
+
+type remembered struct {
+	artifact [32]byte
+	issuer   string
+	seenAt   time.Time
+}
+
+func (c *headingCache) recall(h *Heading, artifact *[32]byte) bool {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	known, found := c.bySeq[h.Seq]
+	if !found || known.artifact != *artifact {
+		return false
+	}
+	h.Issuer, h.SeenAt = known.issuer, known.seenAt
+	return true
+}
+
+func (c *headingCache) remember(h *Heading, artifact *[32]byte) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.bySeq == nil || len(c.bySeq) >= maxRemembered {
+		c.bySeq = map[uint64]remembered{}
+	}
+	c.bySeq[h.Seq] = remembered{*artifact, h.Issuer, h.SeenAt}
+}
+
+// VisitHeadings passes the assertions with these sequences, which are from OutlineArtifact, to visit
+// in the same order. It calls damaged for those that cannot be read, and skips those that are no
+// longer held. Both functions are bound as in VisitArtifact.
+func (s *Store) VisitHeadings(
+	ctx context.Context, seqs []uint64, visit func(*AssertionState), damaged func(seq uint64),
+) (err error) {
+	r, err := s.read(ctx)
+	if err != nil {
+		return err
+	}
+	defer r.end(&err)
+	r.expect(seqs)
+	for _, seq := range seqs {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		held, err := r.load(seq)
+		switch {
+		case err == nil && held:
+			r.show(visit)
+		case err == nil:
+		case s.db.PassOver(err) != nil:
+			return err
+		default:
+			damaged(seq)
+		}
+	}
+	return nil
+}
+
+// SealCursor returns a cursor that has a position in an order of the caller's own. OpenCursor accepts
+// it only at this store, and only for the same query, which is any text.
+func (s *Store) SealCursor(position [16]byte, query string) string {
+	key := indexkey.Parse(append(make([]byte, 8, indexkey.Bytes), position[:]...))
+	return s.indexKeys.Cursor(key.At, digestOf(s.indexKeys.Subject(query)))
+}
+
+// OpenCursor returns the position in a cursor from SealCursor. Errors wrap ErrCursor.
+func (s *Store) OpenCursor(cursor, query string) (position [16]byte, err error) {
+	at, err := s.openCursor(cursor, digestOf(s.indexKeys.Subject(query)))
+	return [16]byte(at.AppendTo(nil)), err
 }

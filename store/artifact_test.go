@@ -104,7 +104,7 @@ func TestManyArtifactsAreReadAtOnce(t *testing.T) {
 	if !errors.Is(err, store.ErrInvalid) {
 		t.Error(err)
 	}
-	for _, q := range []store.ArtifactQuery{{Limit: -1}, {Limit: store.MaxLimit + 1}, {PerHome: -1}, {Scan: -1}} {
+	for _, q := range []store.ArtifactQuery{{Limit: -1}, {Limit: store.MaxKeptOfHome + 1}, {PerHome: -1}, {Scan: -1}} {
 		if _, err := s.VisitArtifact(t.Context(), [32]byte{}, q, nil); !errors.Is(err, store.ErrInvalid) {
 			t.Errorf("%+v: %v", q, err)
 		}

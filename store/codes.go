@@ -6,7 +6,9 @@ import (
 	"context"
 	"encoding/binary"
 	"slices"
+	"strings"
 	"sync"
+	"time"
 
 	"mirnode/iscc"
 	"mirnode/protocol"
@@ -24,6 +26,8 @@ type codeIndex struct {
 	index iscc.Index
 	codes []indexedCode // by their numbers in index
 	upTo  uint64        // the sequence up to which it is complete
+	// signed has a *SignedCode, by sequence, for each code that NearCodes has found.
+	signed sync.Map
 }
 
 type indexedCode struct {
@@ -88,14 +92,11 @@ func takeTurns(found []nearCode, group func(*nearCode) uint32) {
 	slices.SortStableFunc(found, func(a, b nearCode) int { return cmp.Compare(a.turn, b.turn) })
 }
 
-// SimilarCodes returns the content codes that count and are similar to one. It reads at most limit, and reports
-// whether there are more. Homes take turns, and so do their issuers, each with its nearest first: nobody crowds others
-// out. Damaged records are left out.
-func (s *Store) SimilarCodes(
-	ctx context.Context, code iscc.Code, limit int,
-) (similar []*protocol.ContentCode, more bool, err error) {
+// searchCodes finds all codes that are similar to one. Homes take turns, and so do their issuers,
+// each with its nearest first.
+func (s *Store) searchCodes(ctx context.Context, code iscc.Code) ([]nearCode, error) {
 	if err := s.catchUpCodes(ctx); err != nil {
-		return nil, false, err
+		return nil, err
 	}
 	var found []nearCode
 	s.codes.RLock()
@@ -104,7 +105,85 @@ func (s *Store) SimilarCodes(
 	slices.SortFunc(found, func(a, b nearCode) int { return cmp.Or(a.distance-b.distance, cmp.Compare(b.seq, a.seq)) })
 	takeTurns(found, func(c *nearCode) uint32 { return c.issuer })
 	takeTurns(found, func(c *nearCode) uint32 { return c.home })
+	return found, nil
+}
 
+// SignedCode says who signed a content code for which artifact. It must not be changed.
+type SignedCode struct {
+	Seq                    uint64 // see Record.Seq
+	Artifact               [32]byte
+	Issuer, KeyFingerprint string
+	Time                   time.Time // as signed
+}
+
+// NearCode is a content code that is similar to another.
+type NearCode struct {
+	*SignedCode
+	Distance int // in bits
+}
+
+// NearCodes returns all content codes that count and are similar to one, in the order of
+// SimilarCodes, so that the caller can rank them. Damaged records are left out.
+func (s *Store) NearCodes(ctx context.Context, code iscc.Code) (near []NearCode, err error) {
+	found, err := s.searchCodes(ctx, code)
+	if err != nil || len(found) == 0 {
+		return nil, err
+	}
+	r, err := s.read(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer r.end(&err)
+	var unread []uint64
+	for _, one := range found {
+		if _, known := s.codes.signed.Load(one.seq); !known {
+			unread = append(unread, one.seq)
+		}
+	}
+	r.expect(unread)
+	for _, one := range found {
+		c, err := s.signedCode(r, one.seq)
+		if err := cmp.Or(err, ctx.Err()); err != nil {
+			return nil, err
+		}
+		if c != nil && s.latestCode(r, &protocol.ContentCodePayload{Artifact: c.Artifact, IssuerID: c.Issuer}) == c.Seq {
+			near = append(near, NearCode{c, one.distance})
+		}
+	}
+	return near, nil
+}
+
+// signedCode returns nil if the record is damaged or gone. It reads each record once.
+func (s *Store) signedCode(r *reader, seq uint64) (*SignedCode, error) {
+	cached, _ := s.codes.signed.Load(seq)
+	if signed, known := cached.(*SignedCode); known {
+		return signed, nil
+	}
+	c, err := s.codeAt(r, seq)
+	if err != nil {
+		return nil, s.db.PassOver(err)
+	}
+	if c == nil {
+		return nil, nil
+	}
+	signed := &SignedCode{
+		Seq: seq, Artifact: c.Artifact, Issuer: strings.Clone(c.IssuerID),
+		KeyFingerprint: strings.Clone(c.KeyFingerprint), Time: c.Time,
+	}
+	s.codes.signed.Store(seq, signed)
+	return signed, nil
+}
+
+// SimilarCodes returns the content codes that count and are similar to one. It reads at most limit, and reports
+// whether there are more. Homes take turns, and so do their issuers, each with its nearest first. Damaged records are
+// left out.
+func (s *Store) SimilarCodes(
+	ctx context.Context, code iscc.Code, limit int,
+) (similar []*protocol.ContentCode, more bool, err error) {
+	found, err := s.searchCodes(ctx, code)
+	if err != nil {
+		return nil, false, err
+	}
 	r, err := s.read(ctx)
 	if err != nil {
 		return nil, false, err

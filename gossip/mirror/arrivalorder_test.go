@@ -11,6 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"mirnode/gossip/mirror"
 	"mirnode/internal/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -336,7 +337,8 @@ func TestARecordReplacedDuringAPullIsFetchedAgain(t *testing.T) {
 func TestALateAssertionReplacesTheLastOfAThousand(t *testing.T) {
 	const most = 1_000
 	w := newWorld(t)
-	home, replica := w.node("home.test"), w.node("node1.test")
+	home := w.node("home.test")
+	replica := w.node("node1.test", func(o *mirror.Options) { o.Limits.AssertionsOfHome = most })
 	replica.knowsOnly(home)
 	i := home.issuer("one")
 	home.writesNow(i.record())

@@ -2,6 +2,7 @@ package mirror
 
 import (
 	"context"
+	"math"
 	"slices"
 
 	"mirnode/protocol"
@@ -117,13 +118,13 @@ func (h *homeRecords) positionOf(
 }
 
 // slotsOf returns the positions of the home's assertions about an artifact in log order. It is
-// called when there are store.MaxOfHome of them.
+// called when there are Limits.AssertionsOfHome of them.
 func (h *homeRecords) slotsOf(ctx context.Context, artifact [32]byte) ([]slot, error) {
 	if slots, known := h.slots[artifact]; known {
 		return slots, nil
 	}
 	var slots []slot
-	all := store.ArtifactQuery{Home: h.home, Limit: store.MaxOfHome, PerHome: store.MaxOfHome, Scan: maxSlotScan}
+	all := store.ArtifactQuery{Home: h.home, Limit: store.MaxKeptOfHome, PerHome: store.MaxKeptOfHome, Scan: math.MaxInt}
 	_, err := h.m.store.VisitArtifact(ctx, artifact, all, func(a *store.AssertionState) {
 		if first, here := firstIn(a.Positions, h.home); here && !h.heldLater[a.RecordHash] {
 			slots = append(slots, slot{first, a.RecordHash, a.IDHash})
@@ -136,6 +137,3 @@ func (h *homeRecords) slotsOf(ctx context.Context, artifact [32]byte) ([]slot, e
 	h.slots[artifact] = slots
 	return slots, nil
 }
-
-// maxSlotScan bounds the index keys that slotsOf reads: those of a hundred homes.
-const maxSlotScan = 100 * store.MaxOfHome

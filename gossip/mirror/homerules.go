@@ -133,8 +133,10 @@ func (h *homeRecords) assertion(ctx context.Context, p *pendingRecord, a *protoc
 	return nil
 }
 
-// hasSlot keeps the assertions of the home about an artifact to the first store.MaxOfHome in the log.
-// It returns false if the outcome is decided.
+// hasSlot keeps the assertions of the home about an artifact to the first in the log. The limit is
+// the same for all issuers, because the log has only the home's word about their domains. It is the
+// home that keeps room for those that have verified one. hasSlot returns false if the outcome is
+// decided.
 func (h *homeRecords) hasSlot(
 	ctx context.Context, p *pendingRecord, a *protocol.Assertion, position store.LogPosition,
 ) (bool, error) {
@@ -143,7 +145,7 @@ func (h *homeRecords) hasSlot(
 	if err != nil {
 		return false, err
 	}
-	if count < store.MaxOfHome {
+	if count < h.m.limits.AssertionsOfHome {
 		h.counts[artifact] = count + 1
 		return true, nil
 	}

@@ -1,6 +1,10 @@
 package mirror
 
-import "time"
+import (
+	"time"
+
+	"mirnode/store"
+)
 
 // Bounds of what is taken from a peer. They hold for every peer, far above what an honest one
 // sends.
@@ -83,6 +87,9 @@ type Limits struct {
 	// MissingBackoff is the wait before a missing body is asked for again. It grows fourfold, up to
 	// a day.
 	MissingBackoff time.Duration
+	// AssertionsOfHome bounds the assertions of one home about one artifact. The default and the
+	// maximum is store.MaxKeptOfHome. Only tests lower it, since all nodes have to agree.
+	AssertionsOfHome int
 }
 
 func (l Limits) withDefaults() Limits {
@@ -96,6 +103,7 @@ func (l Limits) withDefaults() Limits {
 	setDefault(&l.CollectEvery, DefaultCollectEvery)
 	setDefault(&l.QuarantineBackoff, DefaultQuarantineBackoff)
 	setDefault(&l.MissingBackoff, DefaultMissingBackoff)
+	setDefault(&l.AssertionsOfHome, store.MaxKeptOfHome)
 	return l
 }
 

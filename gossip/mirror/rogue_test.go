@@ -281,11 +281,13 @@ func TestTimestampsAreComparedWithTheHomesLog(t *testing.T) {
 	s.node.active(list...)
 }
 
-// TestAssertionsOfOneHomeAboutAnArtifactAreLimited to a thousand. Other homes' assertions are not
-// affected.
+// TestAssertionsOfOneHomeAboutAnArtifactAreLimited to the first in its log. Other homes' assertions
+// are not affected.
 func TestAssertionsOfOneHomeAboutAnArtifactAreLimited(t *testing.T) {
 	const most = 1_000
 	s := newScene(t)
+	s.node = s.world.node("limited.test", func(o *mirror.Options) { o.Limits.AssertionsOfHome = most })
+	s.node.pull(s.honest, s.honest.origin)
 	var list []*protocol.Assertion
 	for i := range most + 20 {
 		p := s.own.payload("a crowded photo")

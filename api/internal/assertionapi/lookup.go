@@ -9,6 +9,7 @@ import (
 
 	"mirnode/api/internal/metrics"
 	"mirnode/api/internal/wire"
+	"mirnode/client"
 	"mirnode/hosted"
 	"mirnode/internal/refusal"
 	"mirnode/iscc"
@@ -23,12 +24,12 @@ func (a *API) lookUp(c *gin.Context) error {
 	if AsksSimilar(c) {
 		return a.lookUpSimilar(c)
 	}
-	artifact, cursor, err := lookupQuery(c)
+	artifact, narrow, err := lookupQuery(c)
 	if err != nil {
 		return err
 	}
 	return a.Wire.WriteFound(c, nil, func(ctx context.Context, b []byte) ([]byte, error) {
-		b, err := a.Lookups.AppendLookup(ctx, b, artifact, cursor)
+		b, err := a.appendLookup(ctx, b, artifact, narrow)
 		if err == nil {
 			countLookup(&a.Metrics.Lookups, b)
 		}
@@ -38,27 +39,28 @@ func (a *API) lookUp(c *gin.Context) error {
 
 // lookupQuery parses the parameters of a look-up. The usual query, which is a hash alone, has a
 // fast path.
-func lookupQuery(c *gin.Context) (artifact [32]byte, cursor string, err error) {
+func lookupQuery(c *gin.Context) (artifact [32]byte, narrow narrowing, err error) {
 	if hash, plain := strings.CutPrefix(c.Request.URL.RawQuery, "hash="); plain {
 		if artifact, plain = wire.ParseArtifact(hash); plain {
-			return artifact, "", nil
+			return artifact, narrow, nil
 		}
 	}
-	values, err := wire.Parameters(c, "hash", "cursor")
+	values, err := wire.Parameters(c, "hash", "cursor", "domain", "issuer")
 	if err != nil {
-		return artifact, "", err
+		return artifact, narrow, err
 	}
 	hash := values.Get("hash")
 	if hash == "" {
-		return artifact, "", wire.BadRequest("send ?hash= and the SHA-256 of the file's bytes, 64 hex digits; `mir "+
+		return artifact, narrow, wire.BadRequest("send ?hash= and the SHA-256 of the file's bytes, 64 hex digits; `mir "+
 			"hash FILE`, or `shasum -a 256 FILE`, prints it", "the query parameter hash is missing")
 	}
 	artifact, ok := wire.ParseArtifact(hash)
 	if !ok {
-		return artifact, "", wire.BadRequest("a hash is the SHA-256 of the file's bytes, 64 hex digits; `mir hash "+
+		return artifact, narrow, wire.BadRequest("a hash is the SHA-256 of the file's bytes, 64 hex digits; `mir hash "+
 			"FILE`, or `shasum -a 256 FILE`, prints it", "hash is not a SHA-256 in hex")
 	}
-	return artifact, values.Get("cursor"), nil
+	narrow, err = narrowingOf(values)
+	return artifact, narrow, err
 }
 
 // getAssertion is GET /assertions/{assertionId}.
@@ -118,16 +120,16 @@ func (a *API) lookUpMany(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	artifacts, codes, err := decodeEitherLookup(document)
+	artifacts, codes, filter, err := decodeEitherLookup(document)
 	if err != nil {
 		return err
 	}
 	plan := a.Limit.NewPlan(c.Writer.Header(), &caller, hosted.UseLookups)
-	return plan.WithinQuota(func() (bool, error) { return true, a.writeMany(c, artifacts, codes) })
+	return plan.WithinQuota(func() (bool, error) { return true, a.writeMany(c, artifacts, codes, filter) })
 }
 
 // writeMany answers a look-up of many files, by their hashes or by their content codes.
-func (a *API) writeMany(c *gin.Context, artifacts [][32]byte, codes []iscc.Code) error {
+func (a *API) writeMany(c *gin.Context, artifacts [][32]byte, codes []iscc.Code, filter client.Filter) error {
 	a.Metrics.Lookups.Batch.Inc()
 	share, err := a.Limit.Pages.Acquire(c.Request.Context(), a.Wire.ClientKey(c),
 		min(int64(len(artifacts)+len(codes))*wire.FoundReserve, wire.ManyReserve))
@@ -139,10 +141,7 @@ func (a *API) writeMany(c *gin.Context, artifacts [][32]byte, codes []iscc.Code)
 			return b, err
 		}
 		defer a.Limit.ManyLookups.Release()
-		if len(codes) > 0 {
-			return a.Lookups.AppendSimilarBatch(ctx, b, codes)
-		}
-		return a.Lookups.AppendBatch(ctx, b, artifacts)
+		return a.appendMany(ctx, b, artifacts, codes, filter)
 	})
 }
 

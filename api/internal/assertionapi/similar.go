@@ -9,6 +9,7 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/assertions"
+	"mirnode/client"
 	"mirnode/hosted"
 	"mirnode/internal/strictjson"
 	"mirnode/iscc"
@@ -38,9 +39,11 @@ func takeCodes(to *[]iscc.Code) func(strictjson.Value, string) error {
 }
 
 // decodeEitherLookup parses the body of POST /assertions/lookup, which has hashes or content codes.
-func decodeEitherLookup(document []byte) (hashes [][32]byte, codes []iscc.Code, err error) {
-	err = wire.ReadShape(document, lookupLimits, lookupHint,
-		wire.Shape{{Name: "hashes", Take: takeHashes(&hashes)}, {Name: "similar", Take: takeCodes(&codes)}})
+func decodeEitherLookup(document []byte) (hashes [][32]byte, codes []iscc.Code, f client.Filter, err error) {
+	err = wire.ReadShape(document, lookupLimits, lookupHint, wire.Shape{
+		{Name: "hashes", Take: takeHashes(&hashes)}, {Name: "similar", Take: takeCodes(&codes)},
+		{Name: "domain", Take: takeFilter(&f.Domain)}, {Name: "issuer", Take: takeFilter(&f.Issuer)},
+	})
 	switch {
 	case errors.Is(err, strictjson.ErrTooMany):
 		err = tooManyHashes()
@@ -50,7 +53,7 @@ func decodeEitherLookup(document []byte) (hashes [][32]byte, codes []iscc.Code, 
 	case len(hashes)+len(codes) == 0:
 		err = wire.BadRequest(lookupHint+`; or {"similar":["ISCC:…",…]}`, "hashes is missing")
 	}
-	return hashes, codes, err
+	return hashes, codes, f, err
 }
 
 var errHashAndCode = wire.BadRequest("ask by hash first, and by code if that finds nothing",
@@ -73,7 +76,12 @@ func (a *API) lookUpSimilar(c *gin.Context) error {
 	if c.Query("hash") != "" {
 		return errHashAndCode
 	}
-	if _, err := wire.Parameters(c, "similar"); err != nil {
+	values, err := wire.Parameters(c, "similar", "cursor", "domain", "issuer")
+	if err != nil {
+		return err
+	}
+	narrow, err := narrowingOf(values)
+	if err != nil {
 		return err
 	}
 	code, err := a.AskedCode(c)
@@ -81,7 +89,7 @@ func (a *API) lookUpSimilar(c *gin.Context) error {
 		return err
 	}
 	return a.Wire.WriteFound(c, nil, func(ctx context.Context, b []byte) ([]byte, error) {
-		return a.Lookups.AppendSimilar(ctx, b, code)
+		return a.appendSimilar(ctx, b, code, narrow)
 	})
 }
 

@@ -1,0 +1,96 @@
+package assertionapi
+
+import (
+	"context"
+
+	"mirnode/api/internal/wire"
+	"mirnode/assertions"
+	"mirnode/client"
+	"mirnode/internal/strictjson"
+	"mirnode/iscc"
+)
+
+// filteredLookups are the look-ups with a filter. They are not among Lookups, because the interface
+// api.Assertions, which other programs may implement, cannot gain methods.
+type filteredLookups interface {
+	AppendLookupFiltered(ctx context.Context, dst []byte, artifact [32]byte, f client.Filter,
+		cursor string) ([]byte, error)
+	AppendBatchFiltered(ctx context.Context, dst []byte, artifacts [][32]byte, f client.Filter) ([]byte, error)
+	AppendSimilarFiltered(ctx context.Context, dst []byte, code iscc.Code, f client.Filter,
+		cursor string) ([]byte, error)
+	AppendSimilarBatchFiltered(ctx context.Context, dst []byte, codes []iscc.Code, f client.Filter) ([]byte, error)
+}
+
+var _ filteredLookups = (*assertions.Service)(nil)
+
+var errNoFilters = wire.BadRequest("leave out domain and issuer, and the cursor of a search by content code",
+	"this node cannot narrow a look-up")
+
+// narrowing is the part of a query that selects among the answers.
+type narrowing struct {
+	filter client.Filter
+	cursor string
+}
+
+// emptyFilter refuses a filter without a value. A caller whose variable is unset would otherwise
+// take anybody's assertions for those of the domain that it trusts.
+func emptyFilter(name string) error {
+	return wire.BadRequest("give the filter a value, or leave it out to see all issuers", "%s is empty", name)
+}
+
+func narrowingOf(values wire.ParameterValues) (narrowing, error) {
+	for _, name := range []string{"domain", "issuer"} {
+		if values.Has(name) && values.Get(name) == "" {
+			return narrowing{}, emptyFilter(name)
+		}
+	}
+	filter := client.Filter{Domain: values.Get("domain"), Issuer: values.Get("issuer")}
+	return narrowing{filter, values.Get("cursor")}, nil
+}
+
+func takeFilter(to *string) func(strictjson.Value, string) error {
+	return func(v strictjson.Value, where string) error {
+		if err := wire.TakeText(to)(v, where); err != nil || *to != "" {
+			return err
+		}
+		return emptyFilter(where)
+	}
+}
+
+func (a *API) appendLookup(ctx context.Context, b []byte, artifact [32]byte, n narrowing) ([]byte, error) {
+	if n.filter == (client.Filter{}) {
+		return a.Lookups.AppendLookup(ctx, b, artifact, n.cursor)
+	}
+	if lookups, can := a.Lookups.(filteredLookups); can {
+		return lookups.AppendLookupFiltered(ctx, b, artifact, n.filter, n.cursor)
+	}
+	return b, errNoFilters
+}
+
+func (a *API) appendSimilar(ctx context.Context, b []byte, code iscc.Code, n narrowing) ([]byte, error) {
+	if n == (narrowing{}) {
+		return a.Lookups.AppendSimilar(ctx, b, code)
+	}
+	if lookups, can := a.Lookups.(filteredLookups); can {
+		return lookups.AppendSimilarFiltered(ctx, b, code, n.filter, n.cursor)
+	}
+	return b, errNoFilters
+}
+
+// appendMany answers about the codes if there are any, and otherwise about the artifacts.
+func (a *API) appendMany(
+	ctx context.Context, b []byte, artifacts [][32]byte, codes []iscc.Code, f client.Filter,
+) ([]byte, error) {
+	lookups, can := a.Lookups.(filteredLookups)
+	switch all := f == (client.Filter{}); {
+	case all && len(codes) > 0:
+		return a.Lookups.AppendSimilarBatch(ctx, b, codes)
+	case all:
+		return a.Lookups.AppendBatch(ctx, b, artifacts)
+	case !can:
+		return b, errNoFilters
+	case len(codes) > 0:
+		return lookups.AppendSimilarBatchFiltered(ctx, b, codes, f)
+	}
+	return lookups.AppendBatchFiltered(ctx, b, artifacts, f)
+}

@@ -1,0 +1,163 @@
+package assertions
+
+import (
+	"cmp"
+	"slices"
+
+	"mirnode/issuers"
+	"mirnode/protocol"
+	"mirnode/store"
+)
+
+// This file decides what comes first when not everything fits into one answer. The rule is that what
+// is cheap never displaces what is costly: accounts, issuers and subdomains are free, and a
+// registrable domain with a history is not. docs/decisions/0035-rank-before-cutting.md has the reasons.
+
+// class is the first criterion of the ranking. Lower classes come first.
+type class int
+
+const (
+	unreadable    class = iota // takes no room, and the reader must learn that something is missing
+	ofDomain                   // active, and its issuer held a domain when it was logged
+	ofLaterDomain              // active, and its issuer has verified a domain since
+	ofAnybody                  // active
+	revokedOfDomain
+	revokedOfAnybody
+	ofSuspended
+	revokedOfSuspended
+)
+
+// candidate is an assertion, or a content code, that competes for a place in an answer.
+type candidate struct {
+	store.Heading
+	issuer *issuers.State // nil if it is unknown
+	party  string         // see partyOf
+	domain domain         // the one that it speaks for; zero if there is none
+	later  bool           // the domain was verified only after the assertion was logged
+	turn   int            // see rank
+
+	code  *store.NearCode // nil for an assertion
+	order int             // of the code, among those that the store found
+}
+
+func newCandidate(h store.Heading, issuer *issuers.State) *candidate {
+	c := &candidate{Heading: h, issuer: issuer, party: partyOf(issuer, h.Issuer), domain: heldDomain(issuer, &h)}
+	if c.domain.name == "" {
+		c.domain, c.later = presentDomain(issuer), true
+	}
+	return c
+}
+
+func (c *candidate) class() class {
+	suspended := c.issuer != nil && c.issuer.Status == protocol.IssuerSuspended
+	switch {
+	case c.Damaged:
+		return unreadable
+	case suspended && c.Revoked:
+		return revokedOfSuspended
+	case suspended:
+		return ofSuspended
+	case c.Revoked && c.domain.name != "":
+		return revokedOfDomain
+	case c.Revoked:
+		return revokedOfAnybody
+	case c.domain.name == "":
+		return ofAnybody
+	case c.later:
+		return ofLaterDomain
+	}
+	return ofDomain
+}
+
+func (c *candidate) denies() bool { return c.Type == protocol.NotIssuedBy }
+
+func (c *candidate) distance() int {
+	if c.code == nil {
+		return 0
+	}
+	return c.code.Distance
+}
+
+// byMerit orders candidates without regard to turns.
+func byMerit(a, b *candidate) int {
+	if order := cmp.Or(cmp.Compare(a.class(), b.class()), trueFirst(a.denies(), b.denies())); order != 0 {
+		return order
+	}
+	if a.domain.name != "" && b.domain.name != "" {
+		return cmp.Or(a.domain.since.Compare(b.domain.since), cmp.Compare(a.distance(), b.distance()),
+			a.LoggedAt.Compare(b.LoggedAt), cmp.Compare(a.Seq, b.Seq))
+	}
+	return cmp.Or(
+		trueFirst(a.domain.name != "", b.domain.name != ""),
+		trueFirst(a.issuer != nil && a.issuer.Verified, b.issuer != nil && b.issuer.Verified),
+		cmp.Compare(a.distance(), b.distance()), b.LoggedAt.Compare(a.LoggedAt), cmp.Compare(b.Seq, a.Seq))
+}
+
+func trueFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return -1
+	}
+	return 1
+}
+
+// rank sorts candidates by class, within a class by turn, and within a turn by merit. Each
+// registrable domain has one candidate in each turn. So has each issuer without a domain, and then
+// their homes take turns too.
+func rank(all []*candidate) {
+	type group struct {
+		class class
+		name  string
+		home  uint64
+	}
+	slices.SortFunc(all, byMerit)
+	turns, denied := map[group]int{}, map[group]bool{}
+	for _, c := range all {
+		g := group{class: c.class(), name: cmp.Or(c.domain.zone, c.party)}
+		c.turn = turns[g]
+		turns[g]++
+		// A registrable domain's own denial does not wait behind one from a subdomain.
+		if c.denies() && c.domain.name == g.name && !denied[g] {
+			c.turn, denied[g] = 0, true
+		}
+	}
+	byTurn := func(a, b *candidate) int {
+		return cmp.Or(cmp.Compare(a.class(), b.class()), cmp.Compare(a.turn, b.turn))
+	}
+	slices.SortStableFunc(all, byTurn)
+	for _, c := range all {
+		if c.domain.name == "" {
+			g := group{class: c.class(), home: c.Home}
+			c.turn = turns[g]
+			turns[g]++
+		}
+	}
+	slices.SortStableFunc(all, byTurn)
+}
+
+// shareAmongHomes moves what exceeds MaxShownOfHome behind everything else, and returns how many
+// candidates come before that. They must be ranked.
+func shareAmongHomes(ranked []*candidate) (within int) {
+	var beyond []*candidate
+	ofHome := map[uint64]int{}
+	for _, c := range ranked {
+		if ofHome[c.Home]++; ofHome[c.Home] > MaxShownOfHome && (c.class() != ofDomain || c.turn > 0) {
+			beyond = append(beyond, c)
+			continue
+		}
+		ranked[within] = c
+		within++
+	}
+	copy(ranked[within:], beyond)
+	return within
+}
+
+func sequencesOf(candidates []*candidate) []uint64 {
+	seqs := make([]uint64, len(candidates))
+	for i, c := range candidates {
+		seqs[i] = c.Seq
+	}
+	return seqs
+}

@@ -1,0 +1,106 @@
+package assertions
+
+import (
+	"context"
+	"time"
+
+	"golang.org/x/net/publicsuffix"
+
+	"mirnode/issuers"
+	"mirnode/store"
+)
+
+// This file finds out who stands behind each assertion about an artifact.
+
+// domain is a domain that this node saw vouch for an issuer. The zero value means none.
+type domain struct {
+	name  string
+	zone  string // its registrable domain, which is the part that costs money
+	since time.Time
+}
+
+// share names the allowance that the domain uses: a registrable domain has its own, and its
+// subdomains share one. It is "" for no domain.
+func (d domain) share() string {
+	if d.name == d.zone {
+		return d.zone
+	}
+	return "a subdomain of " + d.zone
+}
+
+// presentDomain returns the domain that an issuer holds now. The issuer may be nil.
+func presentDomain(issuer *issuers.State) domain {
+	if issuer == nil || issuer.Domain == "" {
+		return domain{}
+	}
+	zone, err := publicsuffix.EffectiveTLDPlusOne(issuer.Domain)
+	if err != nil {
+		zone = issuer.Domain
+	}
+	return domain{issuer.Domain, zone, issuer.Since}
+}
+
+// heldDomain returns the domain that an issuer held when an assertion was logged. The issuer may be nil.
+func heldDomain(issuer *issuers.State, _ *store.Heading) domain { return presentDomain(issuer) }
+
+// partyOf returns a text that is the same for all IDs of one issuer. The issuer may be nil.
+func partyOf(_ *issuers.State, id string) string { return id }
+
+// knownIssuer is issuerState for answers, in which a damaged issuer record counts as unknown.
+func (s *Service) knownIssuer(ctx context.Context, id string) (*issuers.State, error) {
+	issuer, err := s.issuerState(ctx, id)
+	if store.RecordDamaged(err) {
+		return nil, nil
+	}
+	return issuer, err
+}
+
+// survey reads each issuer once, so that one answer has one view of it.
+type survey struct {
+	service *Service
+	issuers map[string]*issuers.State
+}
+
+func (s *Service) newSurvey() *survey { return &survey{s, map[string]*issuers.State{}} }
+
+func (v *survey) issuer(ctx context.Context, id string) (_ *issuers.State, err error) {
+	if _, known := v.issuers[id]; !known {
+		v.issuers[id], err = v.service.knownIssuer(ctx, id)
+	}
+	return v.issuers[id], err
+}
+
+// candidatesOf returns all assertions about an artifact.
+func (v *survey) candidatesOf(ctx context.Context, artifact [32]byte) ([]*candidate, error) {
+	outline, err := v.service.store.OutlineArtifact(ctx, artifact)
+	if err != nil {
+		return nil, err
+	}
+	all := make([]*candidate, len(outline))
+	for i, h := range outline {
+		issuer, err := v.issuer(ctx, h.Issuer)
+		if err != nil {
+			return nil, err
+		}
+		all[i] = newCandidate(h, issuer)
+	}
+	return all, v.reviveOverruled(ctx, all)
+}
+
+// reviveOverruled marks as active the assertions whose revocations do not count. The index does not
+// know that, and it can only happen to an issuer with a domain.
+func (v *survey) reviveOverruled(ctx context.Context, all []*candidate) error {
+	var seqs []uint64
+	bySeq := map[uint64]*candidate{}
+	for _, c := range all {
+		if c.Revoked && c.domain.name != "" {
+			seqs, bySeq[c.Seq] = append(seqs, c.Seq), c
+		}
+	}
+	if len(seqs) == 0 {
+		return nil
+	}
+	return v.service.store.VisitHeadings(ctx, seqs,
+		func(a *store.AssertionState) { bySeq[a.Seq].Revoked = a.Revocation != nil },
+		func(seq uint64) { bySeq[seq].Damaged = true })
+}
