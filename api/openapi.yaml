@@ -478,14 +478,18 @@ paths:
       tags: [assertions]
       summary: Look up what is asserted about a file
       description: |
-        The assertions about the file with this SHA-256: the active ones first, then revoked ones, newest first within each. One answer has at most 200, and
-        at most 50 by issuers of one home node. Its `cursor` leads to the rest. `conflicts` is about all active ones, shown or not. No key is needed.
+        The assertions about the file with this SHA-256: the active ones first, then revoked ones, newest first within each. If they do not all fit, they are
+        ranked instead: domain-verified issuers first, one turn for each registrable domain, denials before the rest, longer-verified domains first, and suspended
+        issuers last. One answer has at most 200. Its `cursor` leads to the rest, and `more` says how many those are. `conflicts` is about all active
+        assertions, whether or not they are shown or selected by a filter. No key is needed.
         The answer says who asserted what. It does not say whether that is true, and no assertions mean nothing. This node has verified each assertion itself,
         wherever it was written. A browser, which names `text/html` first in `Accept`, gets the page of `/a/{id}` instead.
       parameters:
         - {$ref: '#/components/parameters/ArtifactHash'}
         - {$ref: '#/components/parameters/LookupCursor'}
         - {$ref: '#/components/parameters/Similar'}
+        - {$ref: '#/components/parameters/LookupDomain'}
+        - {$ref: '#/components/parameters/LookupIssuer'}
       responses:
         '200': {$ref: '#/components/responses/Lookup'}
         '400': {$ref: '#/components/responses/NoHash'}
@@ -559,6 +563,8 @@ paths:
         - {$ref: '#/components/parameters/ArtifactHash'}
         - {$ref: '#/components/parameters/LookupCursor'}
         - {$ref: '#/components/parameters/Similar'}
+        - {$ref: '#/components/parameters/LookupDomain'}
+        - {$ref: '#/components/parameters/LookupIssuer'}
       responses:
         '200': {$ref: '#/components/responses/Lookup'}
         '400': {$ref: '#/components/responses/NoHash'}
@@ -581,9 +587,11 @@ paths:
             schema:
               type: object
               minProperties: 1
-              maxProperties: 1
+              maxProperties: 3
               additionalProperties: false
               properties:
+                domain: {type: string, description: 'As in `GET /assertions`'}
+                issuer: {type: string, description: 'As in `GET /assertions`'}
                 hashes: {type: array, minItems: 1, maxItems: 100, items: {$ref: '#/components/schemas/AnyCaseHash'}, description: 'SHA-256 of the files'}
                 similar: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: 'Or content codes: then `results` is by code, in upper case'}
             examples:
@@ -4472,8 +4480,18 @@ components:
     LookupCursor:
       name: cursor
       in: query
-      description: The `cursor` of the answer before, for the same hash.
+      description: The `cursor` of the previous answer, for the same hash or content code and the same filters.
       schema: {type: string, maxLength: 128}
+    LookupDomain:
+      name: domain
+      in: query
+      description: Selects the issuers that held exactly this domain when the assertion was logged, or that held none then and hold this one now.
+      schema: {type: string}
+    LookupIssuer:
+      name: issuer
+      in: query
+      description: Selects the issuer with this ID, also under the IDs that it has at other homes.
+      schema: {type: string}
     Similar:
       name: similar
       in: query
@@ -5801,11 +5819,13 @@ components:
         bits: {type: integer}
         threshold: {type: integer, description: The greatest distance}
         truncated: {type: boolean, description: There may be more}
+        cursor: {type: string, description: 'Send it with the same code and filters to GET /assertions for more'}
+        more: {type: integer, minimum: 1, description: 'How many further matches the cursor leads to. Among thousands of similar codes it also counts some whose assertions were revoked'}
         guidance: {type: string}
         similar:
           type: array
           maxItems: 10
-          description: Verified issuers first. Homes and issuers take turns, each with its nearest.
+          description: Verified issuers first. Homes and issuers take turns, each with its nearest. If the matches do not all fit, they are ranked like assertions.
           items:
             type: object
             required: [artifactHash, distance, code, record, receipt, assertions]
@@ -5823,12 +5843,13 @@ components:
       additionalProperties: false
       properties:
         artifactHash: {$ref: '#/components/schemas/Hash'}
-        assertions: {type: array, maxItems: 200, items: {$ref: '#/components/schemas/Assertion'}, description: 'Active ones first, then revoked ones; newest first within each'}
+        assertions: {type: array, maxItems: 200, items: {$ref: '#/components/schemas/Assertion'}, description: 'Active ones first, then revoked ones; newest first within each. A truncated answer and its further pages are ranked instead'}
         conflicts: {type: boolean, description: 'Active assertions contradict each other: ISSUED_BY against NOT_ISSUED_BY of different issuers, or any DISPUTE'}
         guidance: {type: string, description: 'How to read the answer, for people'}
         notice: {type: string, description: 'Only for the hash of an empty file: says so'}
         truncated: {type: boolean, const: true, description: There are more than are shown}
-        cursor: {type: string, description: 'Together with `truncated`: send it with the same hash to GET /assertions for more. A page may repeat what the first answer showed'}
+        cursor: {type: string, description: 'Together with `truncated`: send it with the same hash to GET /assertions for more. If the ranking changes meanwhile, later pages repeat earlier ones, so that nothing is missed'}
+        more: {type: integer, minimum: 1, description: 'Together with `truncated`: how many further assertions the cursor leads to'}
         damaged: {type: integer, minimum: 1, description: 'The number of assertions that are left out because this node cannot read them now: ask another node. `conflicts` includes them'}
     LookupEntry:
       type: object
@@ -5843,6 +5864,7 @@ components:
         notice: {type: string, description: 'As in the answer about one file'}
         truncated: {type: boolean, const: true}
         cursor: {type: string, description: 'As in the answer about one file: for GET /assertions'}
+        more: {type: integer, minimum: 1, description: 'As in the answer about one file'}
         damaged: {type: integer, minimum: 1, description: 'As in the answer about one file'}
     ManyAssertions:
       type: object

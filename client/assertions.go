@@ -70,7 +70,7 @@ type Metadata struct {
 // Lookup is what is asserted about one file.
 type Lookup struct {
 	ArtifactHash string      `json:"artifactHash"`
-	Assertions   []Assertion `json:"assertions" answer:"required"` // the active ones first, newest first
+	Assertions   []Assertion `json:"assertions" answer:"required"` // active, then newest first; ranked if cut
 	Conflicts    bool        `json:"conflicts"`                    // active assertions contradict, shown here or not
 	Guidance     string      `json:"guidance"`                     // for the reader
 	Notice       string      `json:"notice"`                       // about the file; "" for none
@@ -83,7 +83,24 @@ type Lookup struct {
 // LookUp returns what is asserted about the file with this SHA-256 (64 hex digits). cursor is "" or
 // that of an answer that was truncated.
 func (c *Client) LookUp(ctx context.Context, hash, cursor string) (*Lookup, error) {
-	return get[Lookup](ctx, c, "/assertions", query("hash", hash, "cursor", cursor))
+	return c.LookUpFiltered(ctx, hash, Filter{}, cursor)
+}
+
+// Filter narrows a look-up to some issuers, however many others there are. The zero value selects
+// all. A node that is too old for filters refuses the request.
+type Filter struct {
+	// Domain selects the issuers that held exactly this domain when the assertion was logged, or
+	// that held none then and hold this one now. It does not select subdomains.
+	Domain string
+	// Issuer selects the issuer with this ID, also under the IDs that it has at other homes.
+	Issuer string
+}
+
+// LookUpFiltered is [Client.LookUp] for the assertions that the filter selects. Conflicts and
+// Guidance are still about all assertions.
+func (c *Client) LookUpFiltered(ctx context.Context, hash string, f Filter, cursor string) (*Lookup, error) {
+	return get[Lookup](ctx, c, "/assertions",
+		query("hash", hash, "domain", f.Domain, "issuer", f.Issuer, "cursor", cursor))
 }
 
 // MaxHashes is the number of files in one LookUpMany.
@@ -92,9 +109,18 @@ const MaxHashes = 100
 // LookUpMany returns the answers about up to MaxHashes files, by their hashes in lower case. It
 // needs an API key with the scope "lookup".
 func (c *Client) LookUpMany(ctx context.Context, hashes []string) (map[string]Lookup, error) {
+	return c.LookUpManyFiltered(ctx, hashes, Filter{})
+}
+
+// LookUpManyFiltered is [Client.LookUpMany] for the assertions that the filter selects.
+func (c *Client) LookUpManyFiltered(ctx context.Context, hashes []string, f Filter) (map[string]Lookup, error) {
 	answer, err := post[struct {
 		Results map[string]Lookup `json:"results" answer:"required"`
-	}](ctx, c, "/assertions/lookup", map[string][]string{"hashes": hashes})
+	}](ctx, c, "/assertions/lookup", struct {
+		Hashes []string `json:"hashes"`
+		Domain string   `json:"domain,omitzero"`
+		Issuer string   `json:"issuer,omitzero"`
+	}{hashes, f.Domain, f.Issuer})
 	if err != nil {
 		return nil, err
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 
 	"mirnode/protocol"
 )
@@ -18,10 +19,6 @@ type Rule uint8
 // that is held already is a duplicate, and conflicts with nothing. Revocations and edits need an
 // assertion that is held: else ErrNotFound.
 const CheckPreconditions Rule = 1
-
-// maxPreconditionScan bounds the index keys that are read for the assertions of an issuer, or a
-// home, about one artifact: as many as a hundred homes may log.
-const maxPreconditionScan = 100_000
 
 // artifactsOf returns the artifacts that the records are about.
 func (s *Store) artifactsOf(ctx context.Context, items []item) ([][32]byte, error) {
@@ -144,7 +141,7 @@ func (c *checkedRecords) assertion(ctx context.Context, i *item, p *protocol.Ass
 			return fmt.Errorf("%w: %s has a successor already", ErrConflict, p.Supersedes)
 		}
 	}
-	q := ArtifactQuery{Type: p.Type, Issuer: p.IssuerID, Limit: MaxLimit, PerHome: MaxLimit, Scan: maxPreconditionScan}
+	q := ArtifactQuery{Type: p.Type, Issuer: p.IssuerID, Limit: MaxLimit, PerHome: MaxLimit, Scan: math.MaxInt}
 	if local := c.store.logs.local.Load(); local != nil {
 		q.Home = local.origin.Domain
 	}

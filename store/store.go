@@ -101,6 +101,7 @@ type Store struct {
 	readers   readers
 	kept      *tally.Cache
 	codes     codeIndex
+	headings  headingCache
 	committed chan struct{} // see Committed
 
 	sharing sharing

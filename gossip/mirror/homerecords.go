@@ -21,7 +21,7 @@ import (
 //     with the issuer record in force at its position, and waits while an earlier issuer record may
 //     still arrive.
 //   - Where one record excludes others (assertions with one payload, revocations of one assertion,
-//     edits with one sequence number, and the thousand assertions about an artifact) the first in
+//     edits with one sequence number, and the limited assertions about an artifact) the first in
 //     the log counts. If its body arrives late, it replaces the one that is held.
 type homeRecords struct {
 	m    *Mirror
@@ -31,7 +31,7 @@ type homeRecords struct {
 	issuers    map[string]*knownIssuer
 	assertions map[[32]byte]*heldAssertion // by ID; nil: not held
 	counts     map[[32]byte]int            // held assertions of this home, by artifact
-	// slots are the assertions of this home in log order, of artifacts with store.MaxOfHome of them.
+	// slots are the assertions of this home in log order, of artifacts that have reached the limit.
 	slots map[[32]byte][]slot
 
 	// What the store has, without the batch.
@@ -343,7 +343,7 @@ func (h *homeRecords) count(ctx context.Context, artifact [32]byte) (int, error)
 	if n, ok := h.counts[artifact]; ok {
 		return n, nil
 	}
-	count, err := h.m.store.CountArtifact(ctx, artifact, h.home, store.MaxOfHome)
+	count, err := h.m.store.CountArtifact(ctx, artifact, h.home, h.m.limits.AssertionsOfHome)
 	if err != nil {
 		return 0, storeFailure("counting assertions", err)
 	}
