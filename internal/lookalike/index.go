@@ -1,0 +1,198 @@
+package lookalike
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// minTypoLabel is the length from which labels that are one typing error apart look alike. Most
+// shorter labels are that close to some unrelated one.
+const minTypoLabel = 5
+
+// maxOfDomain bounds the holders of one registrable domain that one key yields. Subdomains are
+// free, so the work of a search must not grow with their number.
+const maxOfDomain = 20
+
+// Holder is somebody who has a domain and uses a name.
+type Holder struct {
+	ID     string
+	Domain string // in lower case, with punycode
+	Name   string
+	Since  time.Time // since when it has had the domain
+}
+
+// Match is a holder that could be taken for the one that was searched for.
+type Match struct {
+	Holder
+	Zone          string // see [Zone]
+	SameName      bool
+	SimilarDomain bool
+}
+
+// Index has holders by their names and domains. The zero value is empty and ready to use. It is not
+// safe for concurrent use.
+type Index struct {
+	byID   map[string]*entry
+	groups map[key][]*group
+}
+
+// entry is a holder with the forms in which it is compared.
+type entry struct {
+	Holder
+	registrable, zone  string
+	name, label, whole string // skeletons
+	letters            []rune // of label
+}
+
+// group has the entries of one registrable domain under one key, earliest first.
+type group struct{ entries []*entry }
+
+// key is a skeleton, or one end of a label's skeleton of a certain length.
+type key struct {
+	kind   keyKind
+	length int
+	text   string
+}
+
+type keyKind uint8
+
+const (
+	byName keyKind = iota
+	byLabel
+	byWhole
+	byHead
+	byTail
+)
+
+func newEntry(h Holder) *entry {
+	e := &entry{Holder: h, name: cmp.Or(Skeleton(h.Name), h.Name)}
+	if h.Domain != "" {
+		e.registrable, e.zone = Registrable(h.Domain), Zone(h.Domain)
+		e.label, e.whole = skeletons(e.registrable)
+		e.letters = []rune(e.label)
+	}
+	return e
+}
+
+// keys returns the keys under which the entry is kept.
+func (e *entry) keys() []key {
+	keys := []key{{kind: byName, text: e.name}, {kind: byLabel, text: e.label}, {kind: byWhole, text: e.whole}}
+	return append(keys, e.ends(len(e.letters))...)
+}
+
+// ends returns the keys for the head and the tail that the entry's label would share with a label
+// of the given length. One character lies between the two, so a single typing error leaves at least
+// one of them intact, even if it swaps two characters.
+func (e *entry) ends(length int) []key {
+	if min(length, len(e.letters)) < minTypoLabel {
+		return nil
+	}
+	head := (length - 1) / 2
+	tail := length - 1 - head
+	return []key{
+		{byHead, length, string(e.letters[:head])},
+		{byTail, length, string(e.letters[len(e.letters)-tail:])},
+	}
+}
+
+func compareHolders(a, b *Holder) int {
+	return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.ID, b.ID))
+}
+
+func compareEntries(a, b *entry) int { return compareHolders(&a.Holder, &b.Holder) }
+
+// Put adds a holder, or replaces the one with its ID. It reports whether the index has changed.
+func (x *Index) Put(h Holder) bool {
+	if old := x.byID[h.ID]; old != nil && old.Domain == h.Domain && old.Name == h.Name && old.Since.Equal(h.Since) {
+		return false
+	}
+	x.Delete(h.ID)
+	if x.byID == nil {
+		x.byID, x.groups = make(map[string]*entry), make(map[key][]*group)
+	}
+	e := newEntry(h)
+	x.byID[h.ID] = e
+	for _, k := range e.keys() {
+		i, found := x.groupOf(k, e)
+		if !found {
+			x.groups[k] = slices.Insert(x.groups[k], i, new(group))
+		}
+		g := x.groups[k][i]
+		at, _ := slices.BinarySearchFunc(g.entries, e, compareEntries)
+		g.entries = slices.Insert(g.entries, at, e)
+	}
+	return true
+}
+
+// Delete removes the holder with an ID, and reports whether there was one.
+func (x *Index) Delete(id string) bool {
+	e := x.byID[id]
+	if e == nil {
+		return false
+	}
+	delete(x.byID, id)
+	for _, k := range e.keys() {
+		i, _ := x.groupOf(k, e)
+		g := x.groups[k][i]
+		at, _ := slices.BinarySearchFunc(g.entries, e, compareEntries)
+		if g.entries = slices.Delete(g.entries, at, at+1); len(g.entries) > 0 {
+			continue
+		}
+		if x.groups[k] = slices.Delete(x.groups[k], i, i+1); len(x.groups[k]) == 0 {
+			delete(x.groups, k)
+		}
+	}
+	return true
+}
+
+// groupOf returns the position of the entry's group among those of a key, which are sorted.
+func (x *Index) groupOf(k key, e *entry) (i int, found bool) {
+	return slices.BinarySearchFunc(x.groups[k], e.registrable, func(g *group, registrable string) int {
+		return cmp.Compare(g.entries[0].registrable, registrable)
+	})
+}
+
+// Find returns the holders of other registrable domains that have the same name or a similar
+// domain, earliest first. Of a registrable domain with many holders it returns only the earliest
+// few. The domain may be empty, and then only names are compared.
+func (x *Index) Find(name, domain string) []Match {
+	sought := newEntry(Holder{Name: name, Domain: domain})
+	keys := []key{{kind: byName, text: sought.name}}
+	if sought.label != "" {
+		keys = append(keys,
+			key{kind: byLabel, text: sought.label},
+			key{kind: byLabel, text: sought.whole},
+			key{kind: byWhole, text: sought.label})
+		for length := len(sought.letters) - 1; length <= len(sought.letters)+1; length++ {
+			keys = append(keys, sought.ends(length)...)
+		}
+	}
+	var matches []Match
+	for _, k := range keys {
+		for _, g := range x.groups[k] {
+			first := g.entries[0]
+			similar := sought.resembles(first)
+			if first.registrable == sought.registrable || k.kind != byName && !similar {
+				continue
+			}
+			for _, e := range g.entries[:min(len(g.entries), maxOfDomain)] {
+				matches = append(matches,
+					Match{Holder: e.Holder, Zone: e.zone, SameName: e.name == sought.name, SimilarDomain: similar})
+			}
+		}
+	}
+	slices.SortFunc(matches, func(a, b Match) int { return compareHolders(&a.Holder, &b.Holder) })
+	return slices.CompactFunc(matches, func(a, b Match) bool { return a.ID == b.ID })
+}
+
+// resembles reports whether the domains of two entries look alike.
+func (e *entry) resembles(other *entry) bool {
+	switch {
+	case e.label == "" || other.label == "":
+		return false
+	case e.label == other.label || e.label == other.whole || e.whole == other.label:
+		return true
+	}
+	return min(len(e.letters), len(other.letters)) >= minTypoLabel && oneTypoApart(e.letters, other.letters)
+}
