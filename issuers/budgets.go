@@ -2,12 +2,10 @@ package issuers
 
 import (
 	"fmt"
-	"strings"
 	"sync"
 	"time"
 
 	lru "github.com/hashicorp/golang-lru/v2"
-	"golang.org/x/net/publicsuffix"
 	"golang.org/x/time/rate"
 )
 
@@ -138,20 +136,4 @@ func limiterOf(cache *lru.Cache[string, *rate.Limiter], key string, perSecond ra
 		cache.Add(key, limiter)
 	}
 	return limiter
-}
-
-// targetOf returns the registrable domain whose servers answer for the domain: one label below a
-// suffix of ICANN's. Suffixes of companies, such as github.io, count as registrable domains
-// themselves: anybody can have names there, and one company's servers answer for all.
-func targetOf(domain string) string {
-	suffix, icann := publicsuffix.PublicSuffix(domain)
-	for !icann && strings.Contains(suffix, ".") {
-		_, parent, _ := strings.Cut(suffix, ".")
-		suffix, icann = publicsuffix.PublicSuffix(parent)
-	}
-	before := len(domain) - len(suffix) - 1
-	if before <= 0 {
-		return domain // a public suffix
-	}
-	return domain[1+strings.LastIndexByte(domain[:before], '.'):]
 }

@@ -1,11 +1,15 @@
 package issuers
 
 import (
+	"cmp"
 	"container/heap"
+	"sync/atomic"
 	"time"
+
+	"mirnode/internal/lookalike"
 )
 
-// Bounds of the domain checks that are remembered, about 500 bytes each. Only confirmed ones are
+// Bounds of the domain checks that are remembered, about 1 KiB each. Only confirmed ones are
 // kept over a restart.
 const (
 	// MaxConfirmed bounds the issuers whose token was found. It is below the number of keys that
@@ -23,6 +27,13 @@ const (
 // due. Directory.mu guards it.
 type domainCheck struct {
 	id, home, domain, nonce string
+	former                  bool // the issuer has left the domain; see Directory.lookBack
+
+	// These come from the latest record that was seen, which has the sequence number latest.
+	latest     uint64
+	name       string
+	verifiedAt time.Time
+	renamed    time.Time // when this node saw the name change, or zero
 
 	// The token was first and last found at these times; both are zero while the domain is not
 	// confirmed.
@@ -34,12 +45,24 @@ type domainCheck struct {
 	everSeen            bool      // the token was found at some time
 	anchors             []string  // fingerprints of the issuer's keys that the domain publishes
 	sequence            uint64    // of the record whose keys were last checked
+	doubted             bool      // another issuer has verified the domain since the token was last found
+	missingSince        time.Time // the first answer without the token while the domain is not confirmed
+	absent              time.Time // see Sighting.Absent
 
 	due       time.Time  // when the next check is due
 	number    uint64     // orders checks that are due at the same time
 	homeQueue *homeQueue // where it waits for budget, or nil
 	index     int        // in homeQueue, or else in scheduled; -1 while it is running or dropped
 	group     *group     // the group that counts it, or nil
+	zone      string     // its key in byZone; "" while it is not there
+}
+
+// key returns the check's key in byIssuer.
+func (c *domainCheck) key() string {
+	if c.former {
+		return c.id + " " + c.domain
+	}
+	return c.id
 }
 
 func (c *domainCheck) isConfirmed() bool { return !c.firstSeen.IsZero() }
@@ -50,6 +73,7 @@ func (c *domainCheck) tokenFound(at time.Time) {
 		c.firstSeen = at
 	}
 	c.lastSeen, c.lastAsked, c.unreachable, c.failures, c.misses, c.everSeen = at, at, false, 0, 0, true
+	c.doubted, c.missingSince = false, time.Time{}
 }
 
 // group has the checks that are confirmed, or those that are not, by home.
@@ -109,14 +133,18 @@ func (g *group) evictFrom(home, own string) string {
 	return biggest
 }
 
-// evictee returns one of the home's checks that matters little: in a sample, the one that failed
-// most often, or was confirmed longest ago.
-func (g *group) evictee(home string) *domainCheck {
+// evictee returns one of the home's checks that matters little: in a sample, one of the zone with
+// most confirmed domains, since subdomains are free, and then the one that failed most often or was
+// confirmed longest ago.
+func (d *domainChecks) evictee(g *group, home string) *domainCheck {
 	var worst *domainCheck
 	looked := 0
 	for c := range g.homes[home] {
-		if worst == nil || c.failures > worst.failures ||
-			c.failures == worst.failures && c.lastSeen.Before(worst.lastSeen) {
+		if worst == nil || cmp.Or(
+			cmp.Compare(len(d.byZone[c.zone]), len(d.byZone[worst.zone])),
+			cmp.Compare(c.failures, worst.failures),
+			worst.lastSeen.Compare(c.lastSeen),
+		) > 0 {
 			worst = c
 		}
 		if looked++; looked == sampledChecks {
@@ -136,6 +164,12 @@ type domainChecks struct {
 
 	confirmed, unconfirmed *group
 
+	// The confirmed checks are also indexed by zone and domain, and by what they look like.
+	byZone     map[string]map[string][]*domainCheck
+	lookalikes lookalike.Index
+	// generation grows with each change that may show in the states of other issuers.
+	generation atomic.Uint64
+
 	dirty map[string]bool // issuers whose state on disk differs from byIssuer
 }
 
@@ -145,15 +179,16 @@ func newDomainChecks(own string) domainChecks {
 		confirmed:   newGroup(MaxConfirmed, MaxConfirmedPerHome),
 		unconfirmed: newGroup(MaxUnconfirmed, MaxUnconfirmedPerHome),
 		scheduler:   newScheduler(),
+		byZone:      make(map[string]map[string][]*domainCheck),
 	}
 }
 
 // add adds a check, which replaces an earlier one of the same issuer.
 func (d *domainChecks) add(c *domainCheck) {
-	if earlier := d.byIssuer[c.id]; earlier != nil {
+	if earlier := d.byIssuer[c.key()]; earlier != nil {
 		d.drop(earlier)
 	}
-	d.byIssuer[c.id] = c
+	d.byIssuer[c.key()] = c
 	d.schedule(c)
 	d.regroup(c)
 }
@@ -169,10 +204,12 @@ func (d *domainChecks) regroup(c *domainCheck) {
 	}
 	d.ungroup(c)
 	if home := in.evictFrom(c.home, d.own); home != "" {
-		d.drop(in.evictee(home))
+		d.drop(d.evictee(in, home))
 	}
 	in.add(c)
-	c.group = in
+	if c.group = in; c.isConfirmed() {
+		d.list(c)
+	}
 }
 
 func (d *domainChecks) ungroup(c *domainCheck) {
@@ -180,6 +217,7 @@ func (d *domainChecks) ungroup(c *domainCheck) {
 		c.group.remove(c)
 		c.group = nil
 	}
+	d.unlist(c)
 }
 
 // drop removes a check.
@@ -194,7 +232,7 @@ func (d *domainChecks) drop(c *domainCheck) {
 		d.dirty[c.id] = true
 	}
 	d.ungroup(c)
-	delete(d.byIssuer, c.id)
+	delete(d.byIssuer, c.key())
 }
 
 func (d *domainChecks) schedule(c *domainCheck) {

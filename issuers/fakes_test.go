@@ -26,8 +26,9 @@ var nodeKey = ed25519.NewKeyFromSeed(bytes.Repeat([]byte{7}, ed25519.SeedSize))
 type fakes struct {
 	mu      sync.Mutex
 	records map[string]*protocol.Issuer
-	state   map[string][]byte
-	broken  bool // PutState fails
+	state   map[string][]byte    // the space of the checks
+	spaces  map[[2]string][]byte // the other spaces, by space and key
+	broken  bool                 // PutState fails
 	txt     map[string][]string
 	silent  map[string]bool // names without an answer
 	once    map[string]int  // names that answer without records this many times
@@ -42,7 +43,8 @@ func newFakes() *fakes {
 	return &fakes{
 		records: make(map[string]*protocol.Issuer), state: make(map[string][]byte), txt: make(map[string][]string),
 		silent: make(map[string]bool), once: make(map[string]int), mute: make(map[string]bool),
-		asked: make(map[string]int), keys: make(map[string]map[string]protocol.DomainKey),
+		spaces: make(map[[2]string][]byte),
+		asked:  make(map[string]int), keys: make(map[string]map[string]protocol.DomainKey),
 	}
 }
 
@@ -55,13 +57,15 @@ func (f *fakes) Issuer(_ context.Context, id string) (*protocol.Issuer, store.Re
 	return nil, store.Record{}, store.ErrNotFound
 }
 
-func (f *fakes) PutState(_ context.Context, _, key string, value []byte) error {
+func (f *fakes) PutState(_ context.Context, space, key string, value []byte) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.broken {
 		return store.ErrReadOnly
 	}
-	if len(value) == 0 {
+	if space != "issuers" {
+		f.spaces[[2]string{space, key}] = bytes.Clone(value)
+	} else if len(value) == 0 {
 		delete(f.state, key)
 	} else {
 		f.state[key] = bytes.Clone(value)
@@ -69,10 +73,19 @@ func (f *fakes) PutState(_ context.Context, _, key string, value []byte) error {
 	return nil
 }
 
-func (f *fakes) State(string) (map[string][]byte, error) {
+func (f *fakes) State(space string) (map[string][]byte, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return maps.Clone(f.state), nil
+	if space == "issuers" {
+		return maps.Clone(f.state), nil
+	}
+	values := make(map[string][]byte)
+	for key, value := range f.spaces {
+		if key[0] == space && len(value) > 0 {
+			values[key[1]] = value
+		}
+	}
+	return values, nil
 }
 
 func (f *fakes) TXT(ctx context.Context, name string) ([]string, error) {

@@ -10,6 +10,14 @@
 // that the domain publishes it. Verification by activity cannot be checked by others; it is shown
 // as the home's statement. docs/decisions/0014 has the reasons.
 //
+// # The past, and namesakes
+//
+// An issuer's records say which domain it claimed at each position of its home's log. This node's
+// sightings say when a domain really published the issuer's token, and they are kept after the
+// token has gone. [State.HeldAt] combines the two. When an issuer verifies a domain, its other
+// holders are checked again at once, because the domain may have been sold. Only confirmed issuers
+// count as namesakes of others, since a name alone is free. docs/decisions/0034 has the reasons.
+//
 // # Protection against floods
 //
 // An issuer record can name any domain and any key, and a hostile home can log as many records as
@@ -36,6 +44,7 @@ import (
 
 	lru "github.com/hashicorp/golang-lru/v2"
 
+	"mirnode/client"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -85,6 +94,14 @@ type Options struct {
 	// Cache bounds the issuer states that are kept in memory, about 2 KiB each.
 	Cache int
 
+	// Lost is called when a domain no longer confirms one of this node's own issuers. It must not
+	// wait, and may be nil.
+	Lost func(id string)
+	// Namesake is called with one of this node's own issuers and a domain-verified namesake that came
+	// later. It is called again after each check of the namesake's domain, from several goroutines,
+	// and may be nil.
+	Namesake func(id string, later client.Namesake)
+
 	Logger *slog.Logger     // nil: silent
 	Now    func() time.Time // nil: time.Now
 }
@@ -98,6 +115,7 @@ type Directory struct {
 
 	mu    sync.Mutex // guards all below, except reads of the cache; never held during I/O
 	cache *lru.Cache[string, *State]
+	past  pastSightings
 	domainChecks
 }
 
@@ -121,7 +139,7 @@ func New(o Options) (*Directory, error) {
 	}
 	d := &Directory{
 		options: o, wake: make(chan struct{}, 1), unsaved: make(chan struct{}, 1),
-		domainChecks: newDomainChecks(o.Home),
+		domainChecks: newDomainChecks(o.Home), past: newPastSightings(),
 	}
 	var err error
 	if d.cache, err = lru.New[string, *State](o.Cache); err != nil {
@@ -130,7 +148,7 @@ func New(o Options) (*Directory, error) {
 	if d.budgets, err = newBudgets(); err != nil {
 		return nil, fmt.Errorf("issuers: making the budgets: %w", err)
 	}
-	if err := d.load(); err != nil {
+	if err := errors.Join(d.load(), d.loadPast()); err != nil {
 		return nil, fmt.Errorf("issuers: loading domain checks: %w", err)
 	}
 	return d, nil
@@ -145,12 +163,21 @@ const maxCacheAge = time.Minute
 // result. Errors are store.ErrNotFound and those of reading.
 func (d *Directory) Issuer(ctx context.Context, id string) (*State, error) {
 	now := d.options.Now()
-	if s, ok := d.cache.Get(id); ok && now.Sub(s.renderedAt) < maxCacheAge {
-		return s, nil
+	cached, ok := d.cache.Get(id)
+	fresh := ok && now.Sub(cached.readAt) < maxCacheAge
+	if fresh && cached.generation == d.generation.Load() {
+		return cached, nil
 	}
-	record, _, err := d.options.Store.Issuer(ctx, id)
-	if err != nil {
-		return nil, err
+	var record *protocol.Issuer
+	var periods []period
+	readAt := now
+	if fresh {
+		record, periods, readAt = cached.Record, cached.periods, cached.readAt
+	} else {
+		var err error
+		if record, periods, err = d.read(ctx, id, cached); err != nil {
+			return nil, err
+		}
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -158,9 +185,23 @@ func (d *Directory) Issuer(ctx context.Context, id string) (*State, error) {
 		return s, nil // arrived while the store was read
 	}
 	d.updateCheck(record, now)
-	s := render(record, d.byIssuer[id], now)
+	s := d.render(record, periods, readAt)
 	d.cache.Add(id, s)
 	return s, nil
+}
+
+// read returns an issuer's latest record and its periods. It takes the periods from the cached
+// state, which may be nil, if no record has arrived since.
+func (d *Directory) read(ctx context.Context, id string, cached *State) (*protocol.Issuer, []period, error) {
+	record, kept, err := d.options.Store.Issuer(ctx, id)
+	if err != nil {
+		return nil, nil, err
+	}
+	if cached != nil && !cached.readAt.IsZero() && cached.Record.Sequence == record.Sequence {
+		return record, cached.periods, nil
+	}
+	periods, err := d.readPeriods(ctx, record, kept.Seq)
+	return record, periods, err
 }
 
 // Learned takes a record that the store newly holds, verified and in log order, and ignores all but
@@ -177,7 +218,10 @@ func (d *Directory) Learned(r protocol.Record) {
 	// A record that nobody asked for is not cached: a flood of records must not evict what is in
 	// use.
 	if s, ok := d.cache.Peek(record.ID); ok && s.Record.Sequence < record.Sequence {
-		d.cache.Add(record.ID, render(record, d.byIssuer[record.ID], now))
+		// The record's place in the store is not known here, so the next call of Issuer reads it.
+		d.cache.Add(record.ID, d.render(record, extend(s.periods, record, 0), time.Time{}))
+	} else if ok && s.Record.Sequence > record.Sequence {
+		d.cache.Add(record.ID, d.render(s.Record, s.periods, time.Time{})) // from an earlier log
 	}
 }
 
@@ -189,10 +233,13 @@ func (d *Directory) Confirmed(id, domain, nonce string, at time.Time) {
 	defer d.mu.Unlock()
 	check := d.byIssuer[id]
 	if check == nil || check.domain != domain || check.nonce != nonce {
-		check = &domainCheck{id: id, home: d.options.Home, domain: domain, nonce: nonce}
+		if check != nil {
+			d.endSighting(check, at)
+		}
+		check = &domainCheck{id: id, home: d.options.Home, domain: domain, nonce: nonce, verifiedAt: at}
 		d.add(check)
 	}
-	check.tokenFound(at)
+	d.tokenFound(check, at)
 	check.due = at // the published keys are still to be checked
 	d.reorder(check)
 	d.applyChange(check)
@@ -203,21 +250,37 @@ func (d *Directory) Confirmed(id, domain, nonce string, at time.Time) {
 // needs. The caller holds mu.
 func (d *Directory) updateCheck(record *protocol.Issuer, now time.Time) {
 	check := d.byIssuer[record.ID]
+	if check != nil && record.Sequence < check.latest {
+		return
+	}
+	everSeen := check != nil && check.everSeen && check.domain == record.Domain
+	if check != nil && (check.domain != record.Domain || check.nonce != record.DomainNonce) {
+		d.endSighting(check, now)
+		d.drop(check)
+		if record.Domain != "" {
+			d.lookBack(record, period{domain: check.domain, nonce: check.nonce, verifiedAt: check.verifiedAt}, now)
+		}
+		check = nil
+	}
 	switch {
 	case record.VerifiedBy != protocol.ByDomain:
-		if check != nil {
-			d.drop(check)
-		}
 		return
-	case check == nil || check.domain != record.Domain || check.nonce != record.DomainNonce:
-		everSeen := check != nil && check.everSeen && check.domain == record.Domain
-		d.add(&domainCheck{
+	case check == nil:
+		check = &domainCheck{
 			id: record.ID, home: record.Home, domain: record.Domain, nonce: record.DomainNonce,
 			everSeen: everSeen, due: now,
-		})
+		}
+		d.add(check)
 	case record.Sequence > check.sequence && check.due.After(now) && check.isConfirmed():
 		check.due = now // its keys may have changed
 		d.reorder(check)
+	}
+	if check.name != "" && check.name != record.Name {
+		check.renamed = now
+	}
+	check.latest, check.name, check.verifiedAt = record.Sequence, record.Name, record.VerifiedAt
+	if check.isConfirmed() {
+		d.list(check)
 	}
 	d.wakeRun()
 }

@@ -11,6 +11,9 @@ import (
 // stateSpace is the space of the store's state that has the confirmed checks, one key an issuer.
 const stateSpace = "issuers"
 
+// pastSpace is the space that has the sightings that have ended, one key an issuer.
+const pastSpace = "issuer-domains"
+
 // maxAnchors is the most keys that an issuer record has.
 const maxAnchors = 32
 
@@ -30,6 +33,13 @@ type savedCheck struct {
 	Misses      int       `json:"misses,omitempty"`
 	Anchors     []string  `json:"anchors,omitempty"`
 	Sequence    uint64    `json:"sequence,omitempty"`
+
+	// Older versions did not save these.
+	Name       string    `json:"name,omitempty"`
+	VerifiedAt time.Time `json:"verifiedAt,omitzero"`
+	Renamed    time.Time `json:"renamed,omitzero"`
+	Absent     time.Time `json:"absent,omitzero"`
+	Doubted    bool      `json:"doubted,omitempty"`
 }
 
 // load reads the checks that were saved. One that cannot be read is left out, so its domain is
@@ -52,14 +62,49 @@ func (d *Directory) load() error {
 			firstSeen: saved.Since, lastSeen: saved.Seen, lastAsked: saved.Asked,
 			unreachable: saved.Unreachable, failures: saved.Failures, misses: saved.Misses, everSeen: true,
 			anchors: saved.Anchors, sequence: saved.Sequence,
+			name: saved.Name, verifiedAt: saved.VerifiedAt, renamed: saved.Renamed, absent: saved.Absent,
+			doubted: saved.Doubted,
+		}
+		if c.name == "" {
+			// If the record cannot be read now, the next check or look-up fills these in.
+			if record, _, err := d.options.Store.Issuer(context.Background(), id); err == nil && c.confirms(record) {
+				c.name, c.verifiedAt = record.Name, record.VerifiedAt
+			}
 		}
 		c.due = saved.Asked.Add(d.options.RecheckEvery)
-		if c.failures > 0 || c.misses > 0 || c.due.After(now.Add(2*d.options.RecheckEvery)) {
+		if c.failures > 0 || c.misses > 0 || c.doubted || c.due.After(now.Add(2*d.options.RecheckEvery)) {
 			c.due = now
 		}
 		d.add(c)
 	}
 	return nil
+}
+
+// loadPast reads the sightings that have ended.
+func (d *Directory) loadPast() error {
+	all, err := d.options.Store.State(pastSpace)
+	if err != nil {
+		return err
+	}
+	for id, value := range all {
+		var saved pastOfIssuer
+		if err := json.Unmarshal(value, &saved); err != nil {
+			d.options.Logger.Warn("cannot read an issuer's earlier domains", "issuer", id, "error", err)
+			continue
+		}
+		for _, s := range saved.Sightings {
+			d.past.add(id, saved.Home, s)
+		}
+	}
+	return nil
+}
+
+// wakeSave makes saveLoop save what is dirty.
+func (d *Directory) wakeSave() {
+	select {
+	case d.unsaved <- struct{}{}:
+	default:
+	}
 }
 
 // saveLoop saves changed checks until the context ends.
@@ -80,19 +125,28 @@ func (d *Directory) saveLoop(ctx context.Context) {
 	}
 }
 
-// save writes all that is dirty now, and reports whether it succeeded.
+// save writes all that is dirty now, and reports whether it succeeded. Ended sightings go first, so
+// that a crash cannot lose one together with the check that it came from.
 func (d *Directory) save(ctx context.Context) bool {
+	return d.saveSpace(ctx, pastSpace, d.past.dirty, d.past.encode) &&
+		d.saveSpace(ctx, stateSpace, d.dirty, func(id string) []byte { return d.byIssuer[id].encode() })
+}
+
+// saveSpace writes the values of the dirty issuers. It calls encode while it holds mu.
+func (d *Directory) saveSpace(
+	ctx context.Context, space string, dirty map[string]bool, encode func(id string) []byte,
+) bool {
 	d.mu.Lock()
-	ids := slices.Collect(maps.Keys(d.dirty))
+	ids := slices.Collect(maps.Keys(dirty))
 	d.mu.Unlock()
 	for _, id := range ids {
 		d.mu.Lock()
-		value := d.byIssuer[id].encode()
-		delete(d.dirty, id)
+		value := encode(id)
+		delete(dirty, id)
 		d.mu.Unlock()
-		if err := d.options.Store.PutState(ctx, stateSpace, id, value); err != nil {
+		if err := d.options.Store.PutState(ctx, space, id, value); err != nil {
 			d.mu.Lock()
-			d.dirty[id] = true
+			dirty[id] = true
 			d.mu.Unlock()
 			if ctx.Err() == nil {
 				d.options.Logger.Warn("cannot save a domain check", "issuer", id, "error", err)
@@ -103,6 +157,15 @@ func (d *Directory) save(ctx context.Context) bool {
 	return true
 }
 
+// encode returns the form on disk of an issuer's sightings.
+func (p *pastSightings) encode(id string) []byte {
+	value, err := json.Marshal(p.byIssuer[id])
+	if err != nil {
+		panic(err) // strings and times
+	}
+	return value
+}
+
 // encode returns the check's form on disk, which is empty while the domain is not confirmed.
 func (c *domainCheck) encode() []byte {
 	if c == nil || !c.isConfirmed() {
@@ -111,6 +174,7 @@ func (c *domainCheck) encode() []byte {
 	value, err := json.Marshal(&savedCheck{
 		Home: c.home, Domain: c.domain, Nonce: c.nonce, Since: c.firstSeen, Seen: c.lastSeen, Asked: c.lastAsked,
 		Unreachable: c.unreachable, Failures: c.failures, Misses: c.misses, Anchors: c.anchors, Sequence: c.sequence,
+		Name: c.name, VerifiedAt: c.verifiedAt, Renamed: c.renamed, Absent: c.absent, Doubted: c.doubted,
 	})
 	if err != nil {
 		panic(err) // strings, numbers and times

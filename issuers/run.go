@@ -29,6 +29,8 @@ const (
 	tokenTimeout = 10 * time.Second
 	// idle is how long Run sleeps where nothing is due.
 	idle = time.Hour
+	// never is the wait of a check that is not to run again.
+	never = 100 * 365 * 24 * time.Hour
 )
 
 // Run checks domains until the context ends, and then returns nil. It must be called once.
@@ -102,6 +104,10 @@ func (d *Directory) next() (check *domainCheck, done func(), wait time.Duration)
 func (d *Directory) checkDomain(ctx context.Context, check *domainCheck) {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
+	if check.former {
+		d.checkFormer(ctx, check)
+		return
+	}
 	record, _, err := d.options.Store.Issuer(ctx, check.id)
 	switch {
 	case errors.Is(err, store.ErrNotFound):
@@ -110,34 +116,57 @@ func (d *Directory) checkDomain(ctx context.Context, check *domainCheck) {
 		d.options.Logger.Warn("cannot read the issuer's record", "issuer", check.id, "error", err)
 		d.finishCheck(check, func(now time.Time) { check.due = now.Add(firstRetry) })
 	case record.VerifiedBy != protocol.ByDomain || record.Domain != check.domain || record.DomainNonce != check.nonce:
+		d.Learned(record)
 		d.forget(check)
-		d.mu.Lock()
-		d.updateCheck(record, d.options.Now())
-		d.mu.Unlock()
 	default:
 		if d.checkToken(ctx, check) {
 			d.checkKeys(ctx, check, record)
+			d.announce(check)
 		}
 	}
 }
+
+// checkFormer looks for the token at a domain that the issuer has left. A check that got an answer
+// stays in place but is never due again, so that the domain is asked only once.
+func (d *Directory) checkFormer(ctx context.Context, check *domainCheck) {
+	values, err := d.askForToken(ctx, check)
+	d.finishCheck(check, func(now time.Time) {
+		check.due = now.Add(never)
+		switch {
+		case err != nil:
+			check.due = now.Add(d.backoff(check.failures))
+		case Published(values, check.token()):
+			found := *check
+			found.tokenFound(now)
+			d.endSighting(&found, now)
+		}
+		check.failures++
+	})
+}
+
+func (d *Directory) askForToken(ctx context.Context, check *domainCheck) ([]string, error) {
+	ctx, cancel := context.WithTimeout(ctx, tokenTimeout)
+	defer cancel()
+	return d.options.DNS.TXT(ctx, protocol.VerifyLabel+check.domain)
+}
+
+func (c *domainCheck) token() string { return protocol.DomainToken(c.id, c.domain, c.nonce) }
 
 // checkToken looks for the token, unless it was found recently and only the keys may have changed,
 // and reports whether it is there.
 func (d *Directory) checkToken(ctx context.Context, check *domainCheck) bool {
 	d.mu.Lock()
-	recent := check.isConfirmed() && d.options.Now().Sub(check.lastSeen) < d.options.RecheckEvery/2
+	recent := check.isConfirmed() && !check.doubted && d.options.Now().Sub(check.lastSeen) < d.options.RecheckEvery/2
 	d.mu.Unlock()
 	if recent {
 		return true
 	}
-	asking, cancel := context.WithTimeout(ctx, tokenTimeout)
-	defer cancel()
-	values, err := d.options.DNS.TXT(asking, protocol.VerifyLabel+check.domain)
+	values, err := d.askForToken(ctx, check)
 	if ctx.Err() != nil && errors.Is(ctx.Err(), context.Canceled) {
 		d.finishCheck(check, func(now time.Time) { check.due = now })
 		return false
 	}
-	if err == nil && Published(values, protocol.DomainToken(check.id, check.domain, check.nonce)) {
+	if err == nil && Published(values, check.token()) {
 		d.mu.Lock()
 		defer d.mu.Unlock()
 		if d.byIssuer[check.id] != check {
@@ -147,23 +176,27 @@ func (d *Directory) checkToken(ctx context.Context, check *domainCheck) bool {
 			d.options.Logger.Info("confirmed the issuer's domain", "issuer", check.id, "home", check.home,
 				"domain", check.domain)
 		}
-		check.tokenFound(d.options.Now())
+		d.tokenFound(check, d.options.Now())
 		return true
 	}
-	d.tokenMissing(check, err)
+	d.tokenMissing(check, values, err)
 	return false
 }
 
-// tokenMissing records that the domain answered without the token (err is nil), or did not answer.
-func (d *Directory) tokenMissing(check *domainCheck, err error) {
+// tokenMissing records that the domain answered with other values (err is nil), or did not answer.
+func (d *Directory) tokenMissing(check *domainCheck, values []string, err error) {
+	lost := false
 	d.finishCheck(check, func(now time.Time) {
 		check.lastAsked, check.unreachable = now, err != nil
 		check.due = now.Add(d.backoff(check.failures))
 		check.failures++
+		if !check.isConfirmed() && !check.unreachable {
+			check.stillMissing(now)
+		}
 		if !check.isConfirmed() || check.unreachable && now.Sub(check.lastSeen) < keepUnreachable {
 			return
 		}
-		if !check.unreachable {
+		if !check.unreachable && !d.hasLaterToken(check, values) {
 			if check.misses++; check.misses < maxMisses {
 				check.due, check.failures = now.Add(retryMissing), 0
 				d.dirty[check.id] = true
@@ -172,10 +205,34 @@ func (d *Directory) tokenMissing(check *domainCheck, err error) {
 		}
 		d.options.Logger.Info("the issuer's domain is no longer confirmed", "issuer", check.id, "home", check.home,
 			"domain", check.domain, "answered", !check.unreachable)
-		check.firstSeen, check.lastSeen = time.Time{}, time.Time{}
+		d.endSighting(check, now)
+		lost = true
+		check.firstSeen, check.lastSeen, check.missingSince, check.absent = time.Time{}, time.Time{}, now, time.Time{}
 		check.anchors, check.sequence, check.misses = nil, 0, 0
 		check.due, check.failures = now.Add(d.backoff(0)), 1
 		d.dirty[check.id] = true
+	})
+	if lost && check.home == d.own && d.options.Lost != nil {
+		d.options.Lost(check.id)
+	}
+}
+
+// stillMissing records an answer without the token while the domain is not confirmed.
+func (c *domainCheck) stillMissing(now time.Time) {
+	if c.missingSince.IsZero() {
+		c.missingSince = now
+	}
+	if now.Sub(c.missingSince) > sinceTolerance {
+		c.absent = now
+	}
+}
+
+// hasLaterToken reports whether an answer has the token of an issuer that verified the domain after
+// the check last found its own. Such an answer is not from a server that is out of date, so one is
+// enough. The caller holds mu.
+func (d *Directory) hasLaterToken(check *domainCheck, values []string) bool {
+	return slices.ContainsFunc(d.byZone[check.zone][check.domain], func(other *domainCheck) bool {
+		return !other.firstSeen.Before(check.lastSeen) && Published(values, other.token())
 	})
 }
 
@@ -209,6 +266,9 @@ func (d *Directory) checkKeys(ctx context.Context, check *domainCheck, record *p
 		if unreachable {
 			check.due, check.sequence = now.Add(min(time.Hour, every)), 0
 		}
+		if check.doubted { // since the token was found
+			check.due = now
+		}
 		d.dirty[check.id] = true
 	})
 }
@@ -232,7 +292,7 @@ func (d *Directory) publishes(ctx context.Context, domain, fingerprint string) (
 func (d *Directory) finishCheck(check *domainCheck, change func(now time.Time)) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.byIssuer[check.id] != check {
+	if d.byIssuer[check.key()] != check {
 		return
 	}
 	change(d.options.Now())
@@ -259,10 +319,7 @@ func (d *Directory) applyChange(check *domainCheck) {
 	}
 	d.cache.Remove(check.id)
 	if len(d.dirty) > 0 {
-		select {
-		case d.unsaved <- struct{}{}:
-		default:
-		}
+		d.wakeSave()
 	}
 }
 

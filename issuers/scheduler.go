@@ -3,6 +3,8 @@ package issuers
 import (
 	"container/heap"
 	"time"
+
+	"mirnode/internal/lookalike"
 )
 
 // budgetClass tells apart the checks at one target that have separate budgets.
@@ -97,7 +99,7 @@ func newScheduler() scheduler {
 
 // enqueue adds a check that is due, and in no queue, to the queue of its home and target.
 func (s *scheduler) enqueue(check *domainCheck) {
-	key := targetKey{target: targetOf(check.domain), class: classSubdomain}
+	key := targetKey{target: lookalike.Zone(check.domain), class: classSubdomain}
 	switch {
 	case check.everSeen:
 		key.class = classConfirmed

@@ -31,8 +31,14 @@ type State struct {
 	Detail string
 	JSON   []byte // the issuer object of answers
 
-	anchors    []string // fingerprints of keys that the domain publishes
-	renderedAt time.Time
+	Namesakes *client.Namesakes // nil if there are none
+	Past      []Sighting        // this node's sightings of the issuer that have ended, oldest first
+
+	anchors    []string  // fingerprints of keys that the domain publishes
+	periods    []period  // from the issuer's records
+	tenures    []tenure  // one for each period
+	readAt     time.Time // when Record and periods were read; zero if they must be read again
+	generation uint64    // the directory's when the state was rendered
 }
 
 // Anchored reports whether this node saw that the issuer's own domain publishes the key, so that
@@ -44,6 +50,7 @@ func (s *State) Anchored(fingerprint string) bool { return slices.Contains(s.anc
 func (s *State) Describe() client.Issuer {
 	r := s.Record
 	issuer := client.Issuer{ID: r.ID, Name: r.Name, Status: s.Status, Verified: s.Verified, Home: r.Home}
+	issuer.Namesakes = s.Namesakes
 	switch s.By {
 	case protocol.ByDomain:
 		issuer.Verification = &client.Verification{By: s.By, Domain: s.Domain, Since: s.Since}
@@ -53,10 +60,21 @@ func (s *State) Describe() client.Issuer {
 	return issuer
 }
 
-// issuerObject encodes an issuer with the time of its verification in timeFormat.
+// issuerObject encodes an issuer with its times in timeFormat.
 type issuerObject struct {
 	client.Issuer
 	Verification *verification `json:"verification"`
+	Namesakes    *namesakes    `json:"namesakes,omitzero"`
+}
+
+type namesakes struct {
+	Issuers []namesake `json:"issuers"`
+	More    int        `json:"more,omitzero"`
+}
+
+type namesake struct {
+	client.Namesake
+	Since string `json:"since"`
 }
 
 type verification struct {
@@ -68,19 +86,18 @@ type verification struct {
 // shows its own time.
 const sinceTolerance = 24 * time.Hour
 
-// render combines the record with this node's check of the domain, which may be nil. It changes
-// neither. The time since which an issuer is verified is the record's, so that all nodes give the
-// same answer. But a home can write any time into a new log: where this node first confirmed the
-// domain more than a day later, it shows that time.
-func render(record *protocol.Issuer, seen *domainCheck, now time.Time) *State {
-	s := &State{Record: record, Status: record.Status, renderedAt: now}
-	switch {
+// render combines an issuer's record and periods, which were read at readAt, with what this node
+// has seen in DNS. The caller holds mu.
+func (d *Directory) render(record *protocol.Issuer, periods []period, readAt time.Time) *State {
+	s := &State{
+		Record: record, Status: record.Status, Past: d.past.byIssuer[record.ID].Sightings,
+		periods: periods, readAt: readAt, generation: d.generation.Load(),
+	}
+	switch seen := d.byIssuer[record.ID]; {
 	case record.VerifiedBy == protocol.ByDomain && seen.confirms(record):
-		s.By, s.Domain, s.SeenAt = protocol.ByDomain, record.Domain, seen.lastSeen
+		sighting := seen.sighting()
+		s.By, s.Domain, s.Since, s.SeenAt = protocol.ByDomain, record.Domain, sighting.since(), seen.lastSeen
 		s.anchors = slices.Clone(seen.anchors)
-		if s.Since = record.VerifiedAt; seen.firstSeen.Sub(record.VerifiedAt) > sinceTolerance {
-			s.Since = seen.firstSeen
-		}
 	case record.VerifiedBy == protocol.ByDomain:
 		s.Detail = seen.unconfirmedDetail(record)
 		if s.Status == protocol.IssuerVerified {
@@ -92,16 +109,29 @@ func render(record *protocol.Issuer, seen *domainCheck, now time.Time) *State {
 			record.Home)
 	}
 	s.Verified = s.Status == protocol.IssuerVerified
-	s.Since = s.Since.UTC().Truncate(time.Millisecond)
+	s.Since = asAnswered(s.Since)
+	s.tenures = d.tenures(record, periods, d.options.Now())
+	s.Namesakes = d.namesakes(s)
+	s.encode()
+	return s
+}
+
+// encode sets JSON from the other fields.
+func (s *State) encode() {
 	o := issuerObject{Issuer: s.Describe()}
 	if v := o.Issuer.Verification; v != nil {
 		o.Verification = &verification{Verification: *v, Since: v.Since.Format(timeFormat)}
+	}
+	if found := o.Issuer.Namesakes; found != nil {
+		o.Namesakes = &namesakes{More: found.More}
+		for _, n := range found.Issuers {
+			o.Namesakes.Issuers = append(o.Namesakes.Issuers, namesake{Namesake: n, Since: n.Since.Format(timeFormat)})
+		}
 	}
 	var err error
 	if s.JSON, err = json.Marshal(&o); err != nil {
 		panic(err) // strings and booleans
 	}
-	return s
 }
 
 // confirms reports whether the check found what the record claims. A nil check confirms nothing.

@@ -9,6 +9,7 @@ import (
 	"mirnode/protocol"
 	"mirnode/store/internal/envelope"
 	"mirnode/store/internal/indexkey"
+	"mirnode/store/kv"
 )
 
 // VisitIssuer passes an issuer's assertions to visit, active and revoked, newest first, without
@@ -189,4 +190,39 @@ func (r *reader) issuerUpTo(id string, sequence uint64) (*protocol.Issuer, envel
 		return issuer, first, nil
 	}
 	return nil, envelope.Position{}, nil
+}
+
+// VisitIssuerRecords passes an issuer's records to visit, from the highest sequence number down,
+// each with its Seq in the store. It reads at most limit of them, leaves out damaged ones, and
+// reports whether there are more. visit must neither wait nor call the store.
+func (s *Store) VisitIssuerRecords(
+	ctx context.Context, id string, limit int, visit func(issuer *protocol.Issuer, seq uint64),
+) (more bool, err error) {
+	if len(id) > maxIssuerID {
+		return false, nil
+	}
+	r, err := s.read(ctx)
+	if err != nil {
+		return false, err
+	}
+	defer r.end(&err)
+	r.indexKeys.Start(indexkey.Key{IndexKey: s.indexKeys.IssuerRecord(id)}, false)
+	for read := 0; ; read++ {
+		e, found := r.indexKeys.Next()
+		if !found || read == limit {
+			return found, nil
+		}
+		if err := r.at(e.At.Seq(), &r.record); err != nil {
+			if err := s.db.PassOver(err); err != nil {
+				return false, err
+			}
+			continue
+		}
+		if r.record.Erased || r.record.Kind != protocol.KindIssuer {
+			continue
+		}
+		if issuer, err := protocol.ParseIssuer(slices.Clone(r.record.Raw)); err == nil && issuer.ID == id {
+			kv.Call(func() { visit(issuer, r.record.Seq) })
+		}
+	}
 }

@@ -1,0 +1,38 @@
+package assertions
+
+import (
+	"mirnode/client"
+	"mirnode/internal/strictjson"
+	"mirnode/issuers"
+)
+
+// domainWhenLogged returns the domain that an assertion's issuer held when the assertion was
+// logged. It returns nil if the issuer is unknown, or if its present verification says the same.
+func domainWhenLogged(issuer *issuers.State, at *piece) *client.LoggedDomain {
+	if issuer == nil {
+		return nil
+	}
+	return issuer.DomainWhenLogged(issuers.Logged{Seq: at.seq, At: at.ingestedAt, SeenAt: at.seenAt})
+}
+
+// appendLoggedDomain writes the member domainWhenLogged, and nothing for nil.
+func appendLoggedDomain(b []byte, d *client.LoggedDomain) []byte {
+	if d == nil {
+		return b
+	}
+	b = append(b, `,"domainWhenLogged":{`...)
+	if d.Domain != "" {
+		b = append(strictjson.AppendString(append(b, `"domain":`...), d.Domain), ',')
+	}
+	if !d.Since.IsZero() {
+		b = append(strictjson.AppendTime(append(b, `"since":`...), d.Since), ',')
+	}
+	b = strictjson.AppendString(append(b, `"change":`...), d.Change)
+	if !d.ChangedAt.IsZero() {
+		b = strictjson.AppendTime(append(b, `,"changedAt":`...), d.ChangedAt)
+	}
+	if d.Unconfirmed {
+		b = append(b, `,"unconfirmed":true`...)
+	}
+	return append(b, '}')
+}

@@ -1,0 +1,164 @@
+package issuers
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"mirnode/internal/lookalike"
+	"mirnode/protocol"
+)
+
+// Bounds of the sightings that have ended. Where one is reached, the node keeps the sightings that
+// it already has, because an old history is harder to come by than a new one.
+const (
+	maxPastOfIssuer = 16
+	maxPastOfZone   = 256 // subdomains and issuers are free
+	maxPastOfHome   = 20_000
+	maxPast         = 100_000 // the number of keys that one space of the store's state holds
+)
+
+// Sighting is a span of time in which this node saw a domain publish an issuer's token. The names
+// of its members are stored.
+type Sighting struct {
+	Domain     string    `json:"domain"`
+	Nonce      string    `json:"nonce"`
+	VerifiedAt time.Time `json:"verifiedAt"` // according to the issuer's home
+	FirstSeen  time.Time `json:"firstSeen"`
+	LastSeen   time.Time `json:"lastSeen"`
+	// End is when this node stopped showing the issuer with the domain. It is zero until then.
+	End time.Time `json:"end"`
+	// Absent is when the domain last answered without the token before FirstSeen. It is zero unless
+	// the token had then been missing for more than a day.
+	Absent time.Time `json:"absent,omitzero"`
+	// Anchors are the fingerprints of the issuer's keys that the domain published last.
+	Anchors []string `json:"anchors,omitempty"`
+}
+
+// since returns the time since which the issuer is shown as verified. That is the home's time, so
+// that all nodes give the same answer. But a home can write any time into a new log, so this node
+// shows its own time if it first confirmed the domain more than a day later.
+func (s *Sighting) since() time.Time {
+	if s.FirstSeen.Sub(s.VerifiedAt) > sinceTolerance {
+		return asAnswered(s.FirstSeen)
+	}
+	return asAnswered(s.VerifiedAt)
+}
+
+// sighting returns what a confirmed check has seen so far.
+func (c *domainCheck) sighting() Sighting {
+	return Sighting{
+		Domain: c.domain, Nonce: c.nonce, VerifiedAt: c.verifiedAt, FirstSeen: c.firstSeen, LastSeen: c.lastSeen,
+		Absent: c.absent, Anchors: c.anchors,
+	}
+}
+
+// pastSightings has the sightings that have ended.
+type pastSightings struct {
+	byIssuer       map[string]pastOfIssuer
+	byDomain       map[string][]string // the issuers that have one of the domain
+	ofZone, ofHome map[string]int
+	dirty          map[string]bool // issuers whose sightings are not on disk yet
+}
+
+// pastOfIssuer is stored as it is. Sightings is replaced and never changed, since states share it.
+type pastOfIssuer struct {
+	Home      string     `json:"home"`
+	Sightings []Sighting `json:"sightings"` // in the order in which they ended
+}
+
+func newPastSightings() pastSightings {
+	return pastSightings{
+		byIssuer: make(map[string]pastOfIssuer), byDomain: make(map[string][]string),
+		ofZone: make(map[string]int), ofHome: make(map[string]int), dirty: make(map[string]bool),
+	}
+}
+
+// add keeps a sighting, unless a bound is reached, and reports whether it did.
+func (p *pastSightings) add(id, home string, s Sighting) bool {
+	earlier, zone := p.byIssuer[id].Sightings, lookalike.Zone(s.Domain)
+	if len(earlier) >= maxPastOfIssuer || p.ofZone[zone] >= maxPastOfZone || p.ofHome[home] >= maxPastOfHome ||
+		len(earlier) == 0 && len(p.byIssuer) >= maxPast {
+		return false
+	}
+	p.byIssuer[id] = pastOfIssuer{Home: home, Sightings: append(slices.Clip(earlier), s)}
+	if !slices.Contains(p.byDomain[s.Domain], id) {
+		p.byDomain[s.Domain] = append(p.byDomain[s.Domain], id)
+	}
+	p.ofZone[zone]++
+	p.ofHome[home]++
+	return true
+}
+
+// endSighting remembers what a check has seen, if it is confirmed. The caller holds mu, and then
+// drops or resets the check.
+func (d *Directory) endSighting(check *domainCheck, now time.Time) {
+	if !check.isConfirmed() {
+		return
+	}
+	s := check.sighting()
+	s.End = now
+	if d.past.add(check.id, check.home, s) {
+		d.past.dirty[check.id] = true
+		d.generation.Add(1)
+		d.wakeSave()
+	}
+}
+
+// sightings returns all that this node has seen of an issuer at a domain. The caller holds mu.
+func (d *Directory) sightings(id, domain string) (found []Sighting) {
+	for _, s := range d.past.byIssuer[id].Sightings {
+		if s.Domain == domain {
+			found = append(found, s)
+		}
+	}
+	if c := d.byIssuer[id]; c != nil && c.isConfirmed() && c.domain == domain {
+		found = append(found, c.sighting())
+	}
+	return found
+}
+
+// lookBack schedules one look for the token at a domain that an issuer has replaced and that this
+// node never confirmed. A node that joins late can thus confirm the issuer's past, as long as the
+// old domain keeps the token. The caller holds mu.
+func (d *Directory) lookBack(record *protocol.Issuer, p period, now time.Time) {
+	check := &domainCheck{
+		id: record.ID, home: record.Home, domain: p.domain, nonce: p.nonce, verifiedAt: p.verifiedAt,
+		former: true, due: now,
+	}
+	if record.Home == d.own || p.domain == record.Domain || d.byIssuer[check.key()] != nil ||
+		len(d.sightings(record.ID, p.domain)) > 0 {
+		return
+	}
+	d.add(check)
+	d.wakeRun()
+}
+
+// Holders returns the IDs of the issuers that this node has seen hold exactly this domain, now or
+// earlier. Those that verified it first come first.
+func (d *Directory) Holders(domain string) []string {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	ids := d.holders(domain)
+	since := make(map[string]time.Time, len(ids))
+	for _, id := range ids {
+		since[id] = d.sightings(id, domain)[0].since()
+	}
+	slices.SortFunc(ids, func(a, b string) int { return cmp.Or(since[a].Compare(since[b]), cmp.Compare(a, b)) })
+	return ids
+}
+
+// holders is Holders in no particular order. The caller holds mu.
+func (d *Directory) holders(domain string) []string {
+	former := d.past.byDomain[domain]
+	ids := slices.Clone(former)
+	for _, c := range d.byZone[lookalike.Zone(domain)][domain] {
+		if !slices.Contains(former, c.id) {
+			ids = append(ids, c.id)
+		}
+	}
+	return ids
+}
+
+// asAnswered returns a time as answers have it: in UTC, and in whole milliseconds.
+func asAnswered(t time.Time) time.Time { return t.UTC().Truncate(time.Millisecond) }

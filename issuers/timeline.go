@@ -1,0 +1,271 @@
+package issuers
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"mirnode/client"
+	"mirnode/internal/lookalike"
+	"mirnode/protocol"
+)
+
+const (
+	// maxRecordsRead bounds the records of one issuer that are read to learn its earlier domains.
+	// For the time before them, only this node's own sightings count.
+	maxRecordsRead = 256
+	// maxLookBacks bounds the earlier domains of one issuer that are asked for their token.
+	maxLookBacks = 4
+)
+
+// History reads an issuer's earlier records. A *store.Store is one. If Options.Store is not, an
+// issuer's latest record stands for its whole past.
+type History interface {
+	// VisitIssuerRecords visits at most limit records, the latest first, each with its Seq in the
+	// store, and reports whether there are more.
+	VisitIssuerRecords(ctx context.Context, id string, limit int,
+		visit func(issuer *protocol.Issuer, seq uint64)) (more bool, err error)
+}
+
+// Logged says when a record of an issuer, such as an assertion, was logged.
+type Logged struct {
+	Seq    uint64    // the record's in this node's store
+	At     time.Time // when the issuer's home says that it logged the record
+	SeenAt time.Time // when this node received it; may be zero
+}
+
+// Holding is the domain that an issuer held at some time. The zero value means that it had none.
+type Holding struct {
+	Domain string
+	// Confirmed means that this node has seen the domain vouch for the issuer, and knows of nothing
+	// that contradicts the time. Otherwise only the home says so, and the fields below are zero.
+	Confirmed bool
+	// Registrable is the part of Domain that has one owner. Zone is the same, except that all free
+	// names below a company's suffix, such as github.io, have one zone.
+	Registrable, Zone string
+	Since             time.Time // as in State
+}
+
+// period is a run of an issuer's records that name the same domain, or none. It is the home's
+// statement.
+type period struct {
+	seq           uint64    // in the store, of its first record
+	from          time.Time // when that record was issued
+	domain, nonce string
+	verifiedAt    time.Time
+}
+
+// extend returns the periods with a later record added. It leaves its argument unchanged.
+func extend(periods []period, r *protocol.Issuer, seq uint64) []period {
+	return appendPeriod(slices.Clone(periods), periodOf(r, seq))
+}
+
+func periodOf(r *protocol.Issuer, seq uint64) period {
+	return period{seq: seq, from: r.Issued, domain: r.Domain, nonce: r.DomainNonce, verifiedAt: r.VerifiedAt}
+}
+
+func appendPeriod(periods []period, p period) []period {
+	if len(periods) == 0 || periods[len(periods)-1].domain != p.domain {
+		return append(periods, p)
+	}
+	last := &periods[len(periods)-1]
+	last.seq, last.nonce = min(last.seq, p.seq), p.nonce // a late node may get a home's logs in any order
+	return periods
+}
+
+// readPeriods returns an issuer's periods up to a record, oldest first. There is at least one.
+func (d *Directory) readPeriods(ctx context.Context, record *protocol.Issuer, seq uint64) ([]period, error) {
+	history, ok := d.options.Store.(History)
+	if !ok || record.Sequence == 1 {
+		return extend(nil, record, seq), nil
+	}
+	read := []period{periodOf(record, seq)}
+	more, err := history.VisitIssuerRecords(ctx, record.ID, maxRecordsRead, func(r *protocol.Issuer, seq uint64) {
+		if r.Sequence < record.Sequence {
+			read = append(read, periodOf(r, seq))
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
+	var periods []period
+	if more {
+		periods = d.periodsBefore(record.ID, read[len(read)-1])
+	}
+	for _, p := range slices.Backward(read) {
+		periods = appendPeriod(periods, p)
+	}
+	return periods, nil
+}
+
+// periodsBefore stands in for the records that are too many to read, so that a home cannot hide an
+// issuer's past behind new records.
+func (d *Directory) periodsBefore(id string, oldest period) []period {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	periods := []period{{}}
+	for _, s := range d.past.byIssuer[id].Sightings {
+		if s.End.Before(oldest.from) {
+			periods = append(periods,
+				period{from: s.VerifiedAt, domain: s.Domain, nonce: s.Nonce, verifiedAt: s.VerifiedAt},
+				period{from: s.End})
+		}
+	}
+	if oldest.domain != "" {
+		oldest.seq, oldest.from = 0, oldest.verifiedAt
+		periods = append(periods, oldest)
+	}
+	return periods
+}
+
+// tenure is a period together with this node's evidence for it.
+type tenure struct {
+	period
+	windows   []window
+	change    string // what has happened since, if the issuer no longer holds the domain
+	changedAt time.Time
+}
+
+// window is the time for which a sighting confirms a holding. A zero time is no bound.
+type window struct {
+	Holding
+	start, end time.Time
+}
+
+// covers compares the start with the home's time, which a home could move back into an earlier
+// owner's years, and the end also with this node's own, which no home can move.
+func (w *window) covers(l Logged) bool {
+	return !l.At.Before(w.start) && (w.end.IsZero() || !l.At.After(w.end) && !l.SeenAt.After(w.end))
+}
+
+// tenures combines an issuer's periods with what this node has seen. The caller holds mu.
+func (d *Directory) tenures(record *protocol.Issuer, periods []period, now time.Time) []tenure {
+	list := make([]tenure, len(periods))
+	lookBacks := 0
+	for i, p := range slices.Backward(periods) {
+		list[i].period = p
+		if p.domain == "" {
+			continue
+		}
+		var next *period
+		if i+1 < len(periods) {
+			if next = &periods[i+1]; next.domain != "" && lookBacks < maxLookBacks {
+				d.lookBack(record, p, now)
+				lookBacks++
+			}
+		}
+		d.weigh(&list[i], record, next)
+	}
+	return list
+}
+
+// weigh fills in the evidence for a tenure with a domain. next is the period after it, or nil.
+func (d *Directory) weigh(t *tenure, record *protocol.Issuer, next *period) {
+	var others []Sighting
+	for _, id := range d.holders(t.domain) {
+		if !d.sameParty(id, record.ID) {
+			others = append(others, d.sightings(id, t.domain)...)
+		}
+	}
+	held := Holding{
+		Domain: t.domain, Confirmed: true,
+		Registrable: lookalike.Registrable(t.domain), Zone: lookalike.Zone(t.domain),
+	}
+	var last Sighting
+	for _, last = range d.sightings(record.ID, t.domain) {
+		held.Since = last.since()
+		t.windows = append(t.windows, window{Holding: held, start: windowStart(last, others), end: last.End})
+	}
+	if next != nil && record.Home == d.own {
+		// This node signed the period's records itself, after it had found the token.
+		held.Since = asAnswered(t.verifiedAt)
+		t.windows = slices.Insert(t.windows, 0, window{Holding: held, start: t.from, end: next.from})
+	}
+
+	// As with Since, all nodes show the home's time unless they know that it is a day off.
+	t.changedAt = last.End
+	if next != nil && (last.End.IsZero() || next.from.Sub(last.End) <= sinceTolerance) {
+		t.changedAt = next.from
+	}
+	succeeds := func(other Sighting) bool {
+		later := other.VerifiedAt.After(t.verifiedAt) || !last.End.IsZero() && other.FirstSeen.After(last.LastSeen)
+		return later && (other.End.IsZero() || other.End.After(t.changedAt))
+	}
+	switch {
+	case slices.ContainsFunc(others, succeeds):
+		t.change = client.DomainSucceeded
+	case record.Domain != "" && record.Domain != t.domain:
+		t.change = client.DomainReplaced
+	default:
+		t.change = client.DomainLapsed
+	}
+}
+
+// windowStart returns the earliest time for which a sighting counts. A token that is there now also
+// vouches for what the issuer logged before this node looked, unless the node knows that the token
+// was missing then, or that the domain had an earlier owner.
+func windowStart(s Sighting, others []Sighting) time.Time {
+	start := s.Absent
+	for _, other := range others {
+		watched := other.End.After(other.FirstSeen) // it has ended, and was more than one look back
+		if watched && other.LastSeen.Before(s.FirstSeen) && other.LastSeen.After(start) {
+			start = other.LastSeen
+		}
+	}
+	if start.IsZero() {
+		return start
+	}
+	return start.Add(-sinceTolerance)
+}
+
+// tenureAt returns the tenure in which a record was logged. Both the order in the store and the
+// home's times must put the record after the tenure's start: the order keeps a home from dating a
+// new domain back, and the times place a record that arrived late.
+func (s *State) tenureAt(l Logged) *tenure {
+	i := len(s.tenures) - 1
+	for i > 0 && (s.tenures[i].seq > l.Seq || s.tenures[i].from.After(l.At)) {
+		i--
+	}
+	return &s.tenures[i]
+}
+
+func (t *tenure) holding(l Logged) Holding {
+	for i := range t.windows {
+		if t.windows[i].covers(l) {
+			return t.windows[i].Holding
+		}
+	}
+	return Holding{Domain: t.domain}
+}
+
+// HeldAt returns the domain that the issuer held when one of its records was logged.
+func (s *State) HeldAt(l Logged) Holding {
+	if len(s.tenures) == 0 {
+		return Holding{}
+	}
+	return s.tenureAt(l).holding(l)
+}
+
+// DomainWhenLogged returns the domain that the issuer held when one of its records was logged, and
+// what has changed since. It returns nil if the issuer's present verification says the same.
+func (s *State) DomainWhenLogged(l Logged) *client.LoggedDomain {
+	if len(s.tenures) == 0 {
+		return nil
+	}
+	t := s.tenureAt(l)
+	held := t.holding(l)
+	switch {
+	case held.Domain == s.Domain && (held.Confirmed || s.Domain == ""):
+		return nil
+	case held.Domain == s.Domain || held.Domain == "":
+		return &client.LoggedDomain{
+			Domain: held.Domain, Unconfirmed: held.Domain != "", Change: client.DomainAdded, ChangedAt: s.Since,
+		}
+	case !held.Confirmed && s.Domain == "" && held.Domain == s.Record.Domain:
+		return nil // the issuer's detail already reports what the home says
+	}
+	return &client.LoggedDomain{
+		Domain: held.Domain, Since: held.Since, Unconfirmed: !held.Confirmed,
+		Change: t.change, ChangedAt: asAnswered(t.changedAt),
+	}
+}
