@@ -181,6 +181,7 @@ func (h *Issuers) saveVerified(
 	if err != nil {
 		return DomainCheck{}, err
 	}
+	issuer.tokenMissed.Store(false)
 	h.options.Directory.Confirmed(issuer.id, p.Domain, p.Nonce, check.At)
 	err = h.rewrite(ctx, issuer, func(d *document) {
 		d.Pending = slices.DeleteFunc(d.Pending, func(other pending) bool { return other.Domain == p.Domain })
@@ -228,6 +229,12 @@ func verifiedTask(r *protocol.Issuer) DomainTask {
 // Errors are a Refusal (NotFound, Forbidden, or Invalid if no domain is verified) and those of the
 // store.
 func (h *Issuers) RecheckDomain(ctx context.Context, id string) (DomainCheck, error) {
+	return h.recheck(ctx, id, false)
+}
+
+// recheck is RecheckDomain. If it is lenient, the first answer without the token changes nothing,
+// and the check stays due: one server that is out of date must not cost an issuer its domain.
+func (h *Issuers) recheck(ctx context.Context, id string, lenient bool) (DomainCheck, error) {
 	issuer, err := h.issuer(ctx, id)
 	if err != nil {
 		return DomainCheck{}, err
@@ -245,7 +252,11 @@ func (h *Issuers) RecheckDomain(ctx context.Context, id string) (DomainCheck, er
 	if ctx.Err() != nil {
 		return DomainCheck{}, ctx.Err() // the node is stopping, and the domain may well answer
 	}
-	if check.Answered && !found {
+	missing := check.Answered && !found
+	if again := issuer.tokenMissed.Swap(missing); missing && lenient && !again {
+		return check, nil
+	}
+	if missing {
 		h.explain(looking, &check)
 	}
 	if err := issuer.acquire(ctx); err != nil {

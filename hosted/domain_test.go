@@ -36,7 +36,7 @@ func TestDomain(t *testing.T) {
 	}
 	f.set(func() { f.txt[task.Name] = []string{"v=spf1", task.Value} })
 	check, err := h.CheckDomain(t.Context(), id)
-	if err != nil || !check.Verified || check.Hint != "" || !strings.Contains(check.Detail, "90 days") {
+	if err != nil || !check.Verified || check.Hint != "" || !strings.Contains(check.Detail, "every day") {
 		t.Fatalf("%+v, %v", check, err)
 	}
 	view := issuerOf(t, h, id)
@@ -45,7 +45,7 @@ func TestDomain(t *testing.T) {
 		protocol.DomainToken(id, r.Domain, r.DomainNonce) != task.Value {
 		t.Errorf("the record says %+v", r)
 	}
-	if len(view.Pending) != 0 || view.NextCheck.Sub(now()) < 89*24*time.Hour {
+	if len(view.Pending) != 0 || view.NextCheck.Sub(now()).Round(time.Hour) != 24*time.Hour {
 		t.Errorf("afterwards: %+v", view)
 	}
 	if s, err := f.directory.Issuer(t.Context(), id); err != nil || !s.Verified || s.Domain != "news.example" {
@@ -199,15 +199,15 @@ func TestRecheck(t *testing.T) {
 		want   protocol.IssuerStatus
 		by     string
 	}{
-		{"stays", "", 0, func(*fakes, string) {}, 400 * day, protocol.IssuerVerified, "domain"},
-		{"gone, not yet looked for", "", day, gone, 89 * day, protocol.IssuerVerified, "domain"},
-		{"gone", "", day, gone, 91 * day, protocol.IssuerUnverified, ""},
-		{"gone after the first recheck", "", 100 * day, gone, 179 * day, protocol.IssuerVerified, "domain"},
-		{"gone, found out by the second recheck", "", 100 * day, gone, 181 * day, protocol.IssuerUnverified, ""},
-		{"silent for six days", "", 89 * day, silent, 96 * day, protocol.IssuerVerified, "domain"},
-		{"silent for more than seven days", "", 89 * day, silent, 98 * day, protocol.IssuerUnverified, ""},
-		{"gone under review", protocol.IssuerRestricted, day, gone, 91 * day, protocol.IssuerRestricted, ""},
-		{"gone while suspended", protocol.IssuerSuspended, day, gone, 91 * day, protocol.IssuerSuspended, ""},
+		{"stays", "", 0, func(*fakes, string) {}, 30 * day, protocol.IssuerVerified, "domain"},
+		{"gone, not yet looked for", "", time.Hour, gone, 23 * time.Hour, protocol.IssuerVerified, "domain"},
+		{"gone", "", time.Hour, gone, day + time.Hour, protocol.IssuerUnverified, ""},
+		{"gone after the first recheck", "", 30 * time.Hour, gone, 47 * time.Hour, protocol.IssuerVerified, "domain"},
+		{"gone, found out by the second recheck", "", 30 * time.Hour, gone, 49 * time.Hour, protocol.IssuerUnverified, ""},
+		{"silent for six days", "", time.Hour, silent, 7 * day, protocol.IssuerVerified, "domain"},
+		{"silent for more than seven days", "", time.Hour, silent, 9 * day, protocol.IssuerUnverified, ""},
+		{"gone under review", protocol.IssuerRestricted, time.Hour, gone, 2 * day, protocol.IssuerRestricted, ""},
+		{"gone while suspended", protocol.IssuerSuspended, time.Hour, gone, 2 * day, protocol.IssuerSuspended, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -235,8 +235,31 @@ func TestRecheck(t *testing.T) {
 	}
 }
 
-// TestUnreachableDomainRecovers lets a domain answer again on the fourth day, so that the next check is due after
-// 90 days. The operator can check at any time.
+// TestOneMissedTokenDoesNotUnverify lets the daily check meet a server that is out of date.
+func TestOneMissedTokenDoesNotUnverify(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFakes(t)
+		h := f.open(t)
+		id, _ := create(t, h, "News")
+		name := f.verify(t, h, id, "news.example")
+		records := f.txt[name]
+		f.set(func() { f.txt[name], f.asked = nil, 0 })
+		run(t, h)
+		time.Sleep(24*time.Hour + 5*time.Minute)
+		f.set(func() {
+			if f.txt[name] = records; f.asked == 0 {
+				t.Error("the domain was not asked within a day")
+			}
+		})
+		time.Sleep(time.Hour)
+		if r := issuerOf(t, h, id).Record; r.Status != protocol.IssuerVerified {
+			t.Errorf("the issuer is %s after one answer without its token", r.Status)
+		}
+	})
+}
+
+// TestUnreachableDomainRecovers lets a domain answer again on the fourth day. The operator can check
+// at any time.
 func TestUnreachableDomainRecovers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFakes(t)
@@ -247,12 +270,12 @@ func TestUnreachableDomainRecovers(t *testing.T) {
 		name := f.verify(t, h, id, "news.example")
 		run(t, h)
 		f.set(func() { f.silent = true })
-		time.Sleep(93 * 24 * time.Hour)
+		time.Sleep(84 * time.Hour)
 		if view := issuerOf(t, h, id); view.SilentSince.IsZero() || time.Until(view.NextCheck) > 24*time.Hour {
 			t.Errorf("silent since %v, next at %v", view.SilentSince, view.NextCheck)
 		}
 		f.set(func() { f.silent, f.asked = false, 0 })
-		time.Sleep(60 * 24 * time.Hour)
+		time.Sleep(24 * time.Hour)
 		if view := issuerOf(t, h, id); !view.SilentSince.IsZero() || f.asked != 1 ||
 			view.Record.Status != protocol.IssuerVerified {
 			t.Errorf("silent since %v, asked %d times, %s", view.SilentSince, f.asked, view.Record.Status)

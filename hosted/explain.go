@@ -133,6 +133,9 @@ func take(limiter *rate.Limiter, now time.Time, what string) error {
 // formatDays formats whole days as people write them.
 func formatDays(d time.Duration) string {
 	const day = 24 * time.Hour
+	if d == day {
+		return "day"
+	}
 	if d >= day && d%day == 0 {
 		return fmt.Sprintf("%d days", d/day)
 	}

@@ -25,11 +25,11 @@
 // # Verification
 //
 // By domain: the issuer sets a TXT record at _mir-verify.{domain} and asks this node to check it,
-// past all caches. The node checks it again every 90 days. If the domain then answers without the
-// record, the issuer becomes UNVERIFIED. If the domain does not answer, it is asked daily for seven
-// days first. Several issuers may verify one domain, for example the departments of a publisher:
-// each has a token of its own, and who controls the DNS decides. An issuer has one domain; a new
-// one replaces it.
+// past all caches. The node checks it again every day. If the domain then answers twice without the
+// record, the issuer becomes UNVERIFIED. If the domain does not answer, it is asked for seven days
+// first. Several issuers may verify one domain, for example the departments of a publisher: each
+// has a token of its own, and who controls the DNS decides. An issuer has one domain; a new one
+// replaces it.
 //
 // By activity: see [Issuers.CheckActivity].
 //
@@ -100,8 +100,8 @@ type Directory interface {
 // Defaults and bounds.
 const (
 	DefaultTokenLife  = 7 * 24 * time.Hour
-	DefaultRecheck    = 90 * 24 * time.Hour
-	DefaultMaxIssuers = 100_000 // the limit of one space of the store's state
+	DailyRecheck      = 24 * time.Hour // the default of Policy.Recheck
+	DefaultMaxIssuers = 100_000        // the limit of one space of the store's state
 	DefaultMaxAPIKeys = 32
 	// DefaultPerOrganisation is how many issuers an organisation may make.
 	DefaultPerOrganisation = 20
@@ -112,6 +112,11 @@ const (
 	// rotation does not count, and the operator has no such limit.
 	MaxKeysADay = 20
 )
+
+// DefaultRecheck is the time that earlier versions let pass between checks of a verified domain.
+//
+// Deprecated: The default is [DailyRecheck].
+const DefaultRecheck = 90 * 24 * time.Hour
 
 // Policy has the operator's rules for issuers. Zero fields mean the defaults, except the first
 // three.
@@ -152,6 +157,8 @@ type Issuers struct {
 	// learned has the issuers that Learned reported; missed reports that there were more than fit.
 	learned chan string
 	missed  atomic.Bool
+	// doubted has the issuers whose domains are to be checked at once; see RecheckSoon.
+	doubted chan string
 
 	mu    sync.RWMutex
 	byID  map[string]*hostedIssuer
@@ -176,7 +183,7 @@ func New(ctx context.Context, o Options) (*Issuers, error) {
 	}
 	p := &o.Policy
 	setDefault(&p.TokenLife, DefaultTokenLife)
-	setDefault(&p.Recheck, DefaultRecheck)
+	setDefault(&p.Recheck, DailyRecheck)
 	setDefault(&p.MaxIssuers, DefaultMaxIssuers)
 	setDefault(&p.MaxAPIKeys, DefaultMaxAPIKeys)
 	setDefault(&p.PerOrganisation, DefaultPerOrganisation)
@@ -192,7 +199,8 @@ func New(ctx context.Context, o Options) (*Issuers, error) {
 	}
 	h := &Issuers{
 		options: o, creating: make(chan struct{}, 1), learned: make(chan string, maxLearned),
-		byID: make(map[string]*hostedIssuer), keys: make(map[[32]byte]*activeKey),
+		doubted: make(chan string, maxDoubted),
+		byID:    make(map[string]*hostedIssuer), keys: make(map[[32]byte]*activeKey),
 		organisations: make(map[string][]string),
 		plans:         make(map[string]plan),
 		usages:        usages{byPayer: make(map[string]*usage), changed: make(map[string]bool)},

@@ -18,6 +18,8 @@ const (
 	// maxRechecks bounds the domains that are checked at a time. One that does not answer takes
 	// checkTimeout.
 	maxRechecks = 4
+	// maxDoubted bounds the issuers that wait after RecheckSoon. Others get their daily check.
+	maxDoubted = 1_024
 	// saveUsesEvery bounds how old the stored last use of a key may be.
 	saveUsesEvery = time.Hour
 )
@@ -30,6 +32,7 @@ func (h *Issuers) Run(ctx context.Context) error {
 	defer running.Wait()
 	// One goroutine for each kind of work, so that domains that do not answer delay nothing else.
 	running.Go(func() { each(ctx, h.recheckDue) })
+	running.Go(func() { h.recheckDoubted(ctx) })
 	running.Go(func() { each(ctx, h.checkActivities) })
 	running.Go(func() { each(ctx, h.saveUses) })
 	running.Go(func() { h.saveUsage(ctx) })
@@ -83,10 +86,34 @@ func (h *Issuers) recheckDue(ctx context.Context) {
 		}
 		running.Go(func() {
 			defer func() { <-slots }()
-			if _, err := h.RecheckDomain(ctx, issuer.id); err != nil && ctx.Err() == nil {
+			if _, err := h.recheck(ctx, issuer.id, true); err != nil && ctx.Err() == nil {
 				h.warn("cannot check an issuer's domain", issuer, err)
 			}
 		})
+	}
+}
+
+// RecheckSoon has Run check an issuer's domain at once, as [Issuers.RecheckDomain] does. It is for
+// a caller that has already missed the token, and it does not wait.
+func (h *Issuers) RecheckSoon(id string) {
+	select {
+	case h.doubted <- id:
+	default:
+	}
+}
+
+// recheckDoubted serves RecheckSoon until the context ends.
+func (h *Issuers) recheckDoubted(ctx context.Context) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case id := <-h.doubted:
+			_, err := h.RecheckDomain(ctx, id)
+			if _, refused := errors.AsType[*Refusal](err); err != nil && !refused && ctx.Err() == nil {
+				h.options.Logger.Warn("cannot check an issuer's domain", "issuer", id, "error", err)
+			}
+		}
 	}
 }
 

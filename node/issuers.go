@@ -59,6 +59,8 @@ func (p *parts) openHosted(ctx context.Context) (err error) {
 	p.issuing.directory, err = issuers.New(issuers.Options{
 		Store: p.store, DNS: texts, Keys: p.discoverer, Home: c.Domain, Now: p.now,
 		Logger: p.logger.With("package", "issuers"),
+		// The directory calls this only while it runs, when all parts are open.
+		Lost: func(id string) { p.issuing.hosted.RecheckSoon(id) },
 	})
 	if err != nil {
 		return err

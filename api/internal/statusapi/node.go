@@ -128,7 +128,7 @@ func (a *API) describePeers() client.Federation {
 func describePolicy(p hosted.Policy) client.IssuerPolicy {
 	return client.IssuerPolicy{
 		RequirePlan: p.RequirePlan, ActivityAssertions: p.ActivityAssertions, ActivityDays: p.ActivityDays,
-		DomainRecheckSeconds: int(cmp.Or(p.Recheck, hosted.DefaultRecheck) / time.Second),
+		DomainRecheckSeconds: int(cmp.Or(p.Recheck, hosted.DailyRecheck) / time.Second),
 		TokenLifeSeconds:     int(cmp.Or(p.TokenLife, hosted.DefaultTokenLife) / time.Second),
 		AssertionSkewSeconds: int(protocol.AssertionSkew / time.Second),
 	}
