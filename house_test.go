@@ -20,6 +20,7 @@ var layout = []struct {
 }{
 	{"internal/strictjson", nil},
 	{"internal/nearest", nil},
+	{"internal/lookalike", nil},
 	{"internal/userid", nil},
 	{"internal/textfile", nil},
 	{"internal/pemfile", []string{"internal/textfile"}},
@@ -47,7 +48,7 @@ var layout = []struct {
 	{"backup", []string{"internal/atomicfile", "internal/pemfile", "protocol", "translog", "store"}},
 	{"client", []string{"protocol", "translog"}},
 	{"observer", []string{"protocol", "discovery", "store"}},
-	{"issuers", []string{"internal/strictjson", "protocol", "store", "client"}},
+	{"issuers", []string{"internal/lookalike", "internal/strictjson", "protocol", "store", "client"}},
 	{"hosted", []string{"internal/nearest", "internal/revocation", "internal/secret", "internal/strictjson", "internal/untrusted", "protocol", "store", "issuers"}},
 	{"events", []string{"internal/revocation", "internal/masterkey", "internal/nearest", "internal/userid", "protocol", "store"}},
 	{"accounts", []string{"internal/revocation", "internal/masterkey", "internal/strictjson", "internal/untrusted", "internal/wait", "store"}},
@@ -55,7 +56,7 @@ var layout = []struct {
 	{"gossip", []string{"internal/strictjson", "internal/untrusted", "protocol", "discovery", "verifier", "translog", "store"}},
 	{"audit", []string{"internal/strictjson", "protocol", "translog", "store", "client"}},
 	{"history", []string{"internal/strictjson", "protocol", "verifier", "store", "client", "gossip", "audit"}},
-	{"feed", []string{"internal/revocation", "internal/masterkey", "internal/strictjson", "internal/untrusted", "internal/wait", "protocol", "discovery", "store", "client"}},
+	{"feed", []string{"internal/lookalike", "internal/revocation", "internal/masterkey", "internal/strictjson", "internal/untrusted", "internal/wait", "protocol", "discovery", "store", "client"}},
 	// the rules that join several of the packages above, free of HTTP
 	{"internal/refusal", nil},
 	{"internal/metered", []string{"protocol", "discovery", "verifier", "gossip"}},

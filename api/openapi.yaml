@@ -1102,7 +1102,7 @@ paths:
       tags: [issuers]
       summary: Check the record that verifies the domain
       description: |
-        Scope `manage`. The node looks the record up in DNS, without a cache. It looks again every 90 days, so leave the record there.
+        Scope `manage`. The node looks the record up in DNS, without a cache. It looks again every day, so leave the record there.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
@@ -5748,6 +5748,28 @@ components:
         status: {$ref: '#/components/schemas/Badge'}
         verified: {type: boolean}
         home: {type: [string, 'null'], description: 'The domain of the issuer''s home node, which vouches for its name and keys'}
+        namesakes:
+          type: object
+          description: 'Domain-verified issuers of other registrable domains that have the same name or a similar domain, one for each registrable domain. Absent if there are none.'
+          required: [issuers]
+          additionalProperties: false
+          properties:
+            issuers:
+              type: array
+              description: Those that have been verified longest come first.
+              maxItems: 3
+              items:
+                type: object
+                required: [issuerId, domain, name, since]
+                additionalProperties: false
+                properties:
+                  issuerId: {$ref: '#/components/schemas/IssuerId'}
+                  domain: {type: string}
+                  name: {type: string}
+                  since: {type: string, format: date-time, description: Since when its domain has been verified}
+                  sameName: {type: boolean, description: The two names look the same}
+                  similarDomain: {type: boolean, description: The two domains look alike}
+            more: {type: integer, minimum: 1, description: How many further ones the node knows}
         verification:
           type: [object, 'null']
           description: 'How it was verified. `domain`: this node itself found the issuer''s token in that domain''s DNS. `activity`: the home node states that the issuer was active for long without disputes.'
@@ -5804,6 +5826,17 @@ components:
         revokedAt: {type: string, format: date-time}
         keyRevokedAt: {type: string, format: date-time, description: When the key was revoked; absent for a valid key}
         keyCompromisedAt: {type: string, format: date-time, description: 'Since when others may have had the key, by the issuer''s report. What was signed since may not be the issuer''s'}
+        domainWhenLogged:
+          type: object
+          description: 'The domain that the issuer held when the assertion was logged. It is present only if that differs from `issuer.verification`, and then it takes precedence.'
+          required: [change]
+          additionalProperties: false
+          properties:
+            domain: {type: string, description: Absent if the issuer had no verified domain}
+            since: {type: string, format: date-time, description: Since when the domain had been verified}
+            change: {type: string, enum: [lapsed, replaced, succeeded, added], description: 'What has happened since: the token has gone, the issuer has verified another domain, another issuer has verified this domain, or the issuer has verified its domain only later'}
+            changedAt: {type: string, format: date-time}
+            unconfirmed: {type: boolean, description: 'Only the issuer''s home says that the issuer held the domain at that time'}
         revocation: {type: string, enum: [REVOKED, SUPERSEDED]}
         revocationReason: {type: string, maxLength: 500, description: 'Signed; absent if the issuer gave none'}
         supersededBy: {$ref: '#/components/schemas/AssertionId'}

@@ -42,6 +42,7 @@ type piece struct {
 	seq                                        uint64 // in the store
 	active                                     bool
 	ingestedAt                                 time.Time // by the home
+	seenAt                                     time.Time // by this node
 	start, issuer, issuerEnd, key, keyEnd, end int
 	typ                                        int // where the type begins
 }
@@ -110,6 +111,7 @@ func (p *page) add(a *store.AssertionState) {
 	written := piece{
 		id: a.IDHash, seq: a.Seq, active: a.Revocation == nil, ingestedAt: a.HomeIngestedAt, start: len(p.text),
 	}
+	written.seenAt = a.IngestedAt
 	b := appendID(append(p.text, `{"id":`...), a.IDHash)
 	b = append(b, `,"type":"`...)
 	written.typ = len(b)

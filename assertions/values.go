@@ -156,7 +156,7 @@ func (s *Service) valuesOf(ctx context.Context, p *page, e *entry) ([]client.Ass
 			return nil, err
 		}
 		if issuer != nil {
-			v.Issuer = issuer.Describe()
+			v.Issuer, v.DomainWhenLogged = issuer.Describe(), domainWhenLogged(issuer, at)
 		}
 		if anchored(issuer, p.fingerprint(at)) {
 			v.Anchor = "domain"

@@ -19,7 +19,7 @@ func newVerifyDomainCommand() *cobra.Command {
 		Short: "Prove that a domain is the issuer's: print the TXT record to set, or check it",
 		Long: "Without a flag, prints the TXT record to set in the domain's DNS; its token is valid for 7 days. " +
 			"--check makes the node check it now; --wait prints the\n" +
-			"record and repeats the check. Keep the record: the node checks it every 90 days, and so do other " +
+			"record and repeats the check. Keep the record: the node checks it every day, and so do other " +
 			"nodes.\n" +
 			"An issuer has one domain: another one replaces it, also on earlier assertions.\n\n" +
 			"Exit code 0: the record was printed, or the domain is verified. 1: it is not verified. 3: the node does " +
