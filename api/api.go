@@ -14,6 +14,7 @@
 //	GET  /feed…, /webhooks                   what concerns an issuer, as it happens
 //	POST /verify                             verify a document and store nothing
 //	GET  /domains/{domain}/keys              the keys that a domain publishes
+//	POST /declarations/{kind}, GET …         revocations of keys, and other declarations
 //	GET  /.well-known/mir.json               the key documents that this node serves, by Host
 //	GET  /log/…, /mirror/{hash}/…            the local log, and mirrors of others (C2SP tlog-tiles)
 //	POST /records/fetch, /hint, GET /peers/…, POST /witness/add-checkpoint
@@ -50,6 +51,8 @@
 //	peerapi       logs, records, hints and cosignatures, for other nodes
 //	statusapi     the description of the node, and its probes
 //	verifyapi     verdicts on documents, and the keys of domains
+//	declarationapi
+//	              revocations of keys, and other declarations
 //	historyapi    histories of subjects, and links to accounts
 //	accountapi    log-in, accounts and organisations
 //	web           the public pages

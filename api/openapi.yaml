@@ -2977,6 +2977,81 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
         '503': {$ref: '#/components/responses/TryLater'}
+  /declarations/{kind}:
+    post:
+      operationId: declare
+      tags: [keys]
+      summary: Submit a declaration, such as the revocation of a key
+      description: |
+        The body is the signed record in its canonical form. Anybody can submit it to any node, without an API key. The node checks it by the rules of
+        its kind, logs it, and passes it on to its peers. The answer is 404 if the node does not accept the kind, or lacks a record that this one depends on.
+      parameters:
+        - {name: kind, in: path, required: true, schema: {$ref: '#/components/schemas/Kind'}, example: key-revocation}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object}
+            examples:
+              revocation: {$ref: '#/components/examples/KeyRevocationRecord'}
+      responses:
+        '201':
+          description: The declaration is logged.
+          headers:
+            RateLimit: {$ref: '#/components/headers/RateLimit'}
+            RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Declaration'}
+              examples:
+                revocation: {$ref: '#/components/examples/Declaration'}
+        '200':
+          description: The node had logged this declaration already.
+          headers:
+            RateLimit: {$ref: '#/components/headers/RateLimit'}
+            RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Declaration'}
+              examples:
+                revocation: {$ref: '#/components/examples/Declaration'}
+        '400': {$ref: '#/components/responses/Rejected'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
+    get:
+      operationId: declarations
+      tags: [keys]
+      summary: List the declarations of a kind
+      description: They are listed in the order in which this node received them, 100 to a page.
+      parameters:
+        - {name: kind, in: path, required: true, schema: {$ref: '#/components/schemas/Kind'}, example: key-revocation}
+        - {name: term, in: query, description: 'Lists only those that name this domain, fingerprint or ID.', schema: {type: string, maxLength: 253}}
+        - {name: cursor, in: query, description: The `next` of the previous page., schema: {type: string, maxLength: 20}}
+      responses:
+        '200':
+          description: One page.
+          headers:
+            RateLimit: {$ref: '#/components/headers/RateLimit'}
+            RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/DeclarationPage'}
+              examples:
+                revocation: {$ref: '#/components/examples/DeclarationPage'}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
   /.well-known/mir.json:
     get:
       operationId: publishedKeys
@@ -5578,6 +5653,48 @@ components:
         expiresAt: {type: string, format: date-time, description: When the node looks again}
         history: {type: array, maxItems: 100, items: {$ref: '#/components/schemas/KeyObservation'}, description: 'What nodes have logged about keys of this domain, newest first'}
         historyNext: {type: string, description: 'There is more: ask again with `history` set to this'}
+        keyFacts: {type: array, maxItems: 256, items: {$ref: '#/components/schemas/KeyFacts'}, description: 'The keys that the domain publishes, and then those that declarations name'}
+    KeyFacts:
+      type: object
+      description: What this node knows about the life of one key of a domain.
+      required: [fingerprint]
+      additionalProperties: false
+      properties:
+        fingerprint: {$ref: '#/components/schemas/Hash'}
+        firstSeen: {type: string, format: date-time, description: 'When this node, or a peer that its operator named, first saw the domain publish the key'}
+        revokedAt: {type: string, format: date-time, description: When the key's revocation was first logged}
+        continues: {type: array, items: {$ref: '#/components/schemas/Hash'}, description: The domain's earlier keys that signed a link to this one. Absent if there is no link}
+        linkedSince: {type: string, format: date-time, description: 'The earliest `firstSeen` of the keys that this one continues, directly or not'}
+        compromises:
+          type: array
+          description: Notices that somebody else may have had the key. They are labels, and make no claim invalid.
+          items:
+            type: object
+            required: [since, loggedAt, signedBy, linked]
+            additionalProperties: false
+            properties:
+              since: {type: string, format: date-time}
+              loggedAt: {type: string, format: date-time}
+              signedBy: {$ref: '#/components/schemas/Hash'}
+              linked: {type: boolean, description: 'The signing key is this key or continues it. Otherwise the notice may come from a later owner of the domain'}
+              signerRevoked: {type: boolean, description: 'The signing key is revoked, so the notice may come from a thief'}
+    Declaration:
+      type: object
+      required: [kind, recordHash, body, logs]
+      additionalProperties: false
+      properties:
+        kind: {$ref: '#/components/schemas/Kind'}
+        recordHash: {$ref: '#/components/schemas/Hash'}
+        body: {type: string, description: The signed record}
+        duplicate: {type: boolean, description: The node had logged it before this submission}
+        logs: {type: array, items: {$ref: '#/components/schemas/Place'}}
+    DeclarationPage:
+      type: object
+      required: [declarations]
+      additionalProperties: false
+      properties:
+        declarations: {type: array, maxItems: 100, items: {$ref: '#/components/schemas/Declaration'}}
+        next: {type: string, description: 'The cursor of the next page, if there is one'}
     KeyObservation:
       type: object
       description: A node's signed statement that it saw a key published, from its log.
@@ -6305,6 +6422,12 @@ components:
       value: {"mirNode": 1, "domain": "node.example", "network": "production", "url": "https://node.example", "gossip": "192.0.2.7:7946", "origin": "node.example/mir", "logKey": "nDCfp4jp9ApqzOqLkMu4iaNyefVyEJZcJSdD6Ys2P5Y", "sequence": 7, "issuedAt": "2026-11-22T09:00:00Z", "expires": "2026-12-22T09:00:00Z", "keyFingerprint": "acdf3f5ebb0aa26dd0eabbd5881e35a1010d13d6834b0cc64f06ee1ca9ca75b6", "sig": "scBiJypC1J7BU4QSpeB06R315YcPlfEk6o2Ajgq6-lKJ0lOmwsPPqeBT7CJbfnm8i5RL5Xqw94ZQLuJSsivzDw"}
     Lookup:
       value: {"artifactHash": "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855", "assertions": [{"id": "assertion_5d2c0f6a5c1f3e1b6d0c4a0f9f0e2b7a3d4c5b6a79881726354453627180918a", "type": "ISSUED_BY", "issuer": {"id": "issuer_0f5cb7a2d7b7e2b44b7fb2c6a1c6ad4e", "name": "News Organization", "status": "VERIFIED", "verified": true, "home": "node.example", "verification": {"by": "domain", "domain": "news.example", "since": "2026-11-01T09:00:00Z"}}, "scope": null, "context": null, "createdAt": "2026-11-22T12:00:00.418Z", "revoked": false, "contextSigned": null, "signed": {"timestamp": "2026-11-22T12:00:00.000Z"}, "metadata": {"artifactByteSize": 48213, "artifactMimeType": "image/jpeg", "displayName": "The harbour"}, "keyFingerprint": "acdf3f5ebb0aa26dd0eabbd5881e35a1010d13d6834b0cc64f06ee1ca9ca75b6", "anchor": "home"}], "conflicts": false, "guidance": "MIR records who made each assertion. MIR does not verify content accuracy."}
+    KeyRevocationRecord:
+      value: {"domain": "shop.example", "key": "…", "keyFingerprint": "…", "mirKeyRevocation": 1, "network": "production", "sig": "…"}
+    Declaration:
+      value: {"kind": "key-revocation", "recordHash": "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855", "body": "{\"domain\":\"shop.example\",…}", "logs": [{"log": "node.example/mir", "index": 1204510, "ingestedAt": "2026-11-22T12:00:00.418Z"}]}
+    DeclarationPage:
+      value: {"declarations": [{"kind": "key-revocation", "recordHash": "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855", "body": "{\"domain\":\"shop.example\",…}", "logs": [{"log": "node.example/mir", "index": 1204510, "ingestedAt": "2026-11-22T12:00:00.418Z"}]}]}
     EmptyLookup:
       value: {"artifactHash": "a1b2c3d4e5f6a1b2c3d4e5f6a1b2c3d4e5f6a1b2c3d4e5f6a1b2c3d4e5f6a1b2", "assertions": [], "conflicts": false, "guidance": "No assertions found for this artifact. Absence of assertions is not evidence of anything."}
     LookupMany:

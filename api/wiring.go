@@ -11,6 +11,7 @@ import (
 	"mirnode/api/internal/auditapi"
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/claimapi"
+	"mirnode/api/internal/declarationapi"
 	"mirnode/api/internal/feedapi"
 	"mirnode/api/internal/historyapi"
 	"mirnode/api/internal/issuerapi"
@@ -86,6 +87,7 @@ func (a *API) build() []wire.Route {
 		Parser: rules.verifier, Judge: rules.judge, Keys: rules.keys, Store: o.Store,
 		Published: o.Published, PublishedMaxAge: o.PublishedMaxAge,
 	}
+	declarations := &declarationapi.API{Wire: a.wire, Limit: a.limit, Declarations: o.Declarations}
 	histories := &historyapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit,
 		Histories: rules.histories, Links: rules.links, People: rules.people, Accounts: o.Accounts, Queries: o.Queries,
@@ -122,7 +124,7 @@ func (a *API) build() []wire.Route {
 
 	return slices.Concat(claims.Routes(), issuers.Routes(), assertions.Routes(), feeds.Routes(), rows.Routes(),
 		logs.Routes(), status.Routes(), verify.Routes(), histories.Routes(), people.Routes(), pages.Routes(),
-		portal.Routes(), a.documentRoutes())
+		portal.Routes(), declarations.Routes(), a.documentRoutes())
 }
 
 func (a *API) buildFoundations() {

@@ -210,6 +210,8 @@ type KeyReport struct {
 
 	History     []KeyObservation `json:"history"`     // newest first
 	HistoryNext string           `json:"historyNext"` // the cursor of the next page; "" for none
+	// KeyFacts has the keys that the domain publishes, and then those that declarations name.
+	KeyFacts []KeyFacts `json:"keyFacts,omitempty"`
 }
 
 // DomainKey is a key that a domain publishes.

@@ -20,6 +20,7 @@ import (
 	"mirnode/gossip"
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
+	"mirnode/internal/declaration"
 	"mirnode/node/internal/settings"
 	"mirnode/observer"
 	"mirnode/store"
@@ -41,6 +42,8 @@ type parts struct {
 	clocks     *peers.Clocks
 	revoking   revoking
 	api        *api.API
+
+	declarations *declaration.Service
 
 	// A follower has none of the following parts.
 	audit    *audit.Log
@@ -102,6 +105,7 @@ func (p *parts) openStore() (err error) {
 			return err
 		}
 	}
+	p.declarations = p.newDeclarations()
 	log, err := p.logOptions()
 	if err != nil {
 		return err
@@ -109,7 +113,7 @@ func (p *parts) openStore() (err error) {
 	setting, options := "data_dir", store.Options{
 		Log: log, Logger: p.logger.With("package", "store"), Now: p.now, FlushClaims: p.config.Store.MergeClaims,
 		QueueRequests: p.config.Store.QueueRequests,
-		Learned:       p.issuing.learned, Erased: p.recordErasure, Relearning: p.rolledBack,
+		Learned:       p.learned, Erased: p.recordErasure, Relearning: p.rolledBack,
 	}
 	if p.sharing.onDatabase() {
 		setting = "store.url"
@@ -118,6 +122,7 @@ func (p *parts) openStore() (err error) {
 	if p.store, err = store.Open(filepath.Join(p.config.DataDir, settings.StoreFolder), options); err != nil {
 		return fmt.Errorf("%s: %w", setting, err)
 	}
+	p.declarations.Store = p.store
 	return nil
 }
 
@@ -170,6 +175,8 @@ func (p *parts) newAPI() (*api.API, error) {
 			{Name: "accounts", Ready: func(context.Context) error { return nil }, Doubt: p.masterKeyDoubt},
 			{Name: "key", Ready: p.recheckKey, Doubt: p.keyDoubt},
 		},
+		Declarations: p.declarations,
+
 		Machine: p.machine, Backup: p.writeBackup, AcknowledgeRestore: p.revoking.journal.Acknowledge,
 		Domain: c.Domain, Network: c.Network, Version: api.BuildVersion(),
 		Published: c.PublishedReaders(p.logger), PublishedMaxAge: c.PublishMaxAge,

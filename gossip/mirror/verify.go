@@ -189,7 +189,7 @@ func (m *Mirror) checkStatement(owner string, s protocol.Statement) *protocol.Er
 			Code: protocol.InvalidSchema, Message: fmt.Sprintf("a statement of the network %s in a log of %s",
 				s.Network(), m.own.Origin.Network),
 		}
-	case domain != owner:
+	case domain != owner && !s.Kind().Declared(): // the rule of a declaration says which logs may have it
 		return &protocol.Error{
 			Code: protocol.InvalidSchema, Message: fmt.Sprintf("a statement of %s in the log of %s", domain, owner),
 		}
