@@ -16,6 +16,7 @@ import (
 	"mirnode/feed"
 	"mirnode/history"
 	"mirnode/hosted"
+	"mirnode/internal/declaration"
 	"mirnode/protocol"
 )
 
@@ -83,6 +84,8 @@ type Options struct {
 	// node without a domain.
 	Queries *history.Queries
 	Feed    *feed.Feed
+	// Declarations checks and keeps declarations; nil: the node accepts and lists none.
+	Declarations *declaration.Service
 	// SignErasure signs the notice to other nodes that a claim was erased. nil: they get none.
 	SignErasure func(protocol.ErasureDraft) (*protocol.Erasure, error)
 

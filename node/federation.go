@@ -75,6 +75,7 @@ func (p *parts) openFederation() (err error) {
 			return mirror.New(mirror.Options{
 				Store: p.store, Verifier: p.verifier, Client: client, Registry: registry, Nodes: outside,
 				Own:           mirror.Own{Origin: c.LogOrigin(), Key: p.key},
+				Declarations:  p.declarations,
 				Continues:     p.sharing.continues,
 				TrustErasures: c.Peers.TrustErasures, Quorum: c.Peers.Quorum, Now: p.now, Logger: logger,
 			})

@@ -1,5 +1,10 @@
 package protocol
 
+import (
+	"maps"
+	"slices"
+)
+
 // Kind is the type of a record.
 type Kind string
 
@@ -51,18 +56,17 @@ func validKind(s string) bool {
 }
 
 // Known reports whether [ParseRecord] can parse records of this kind.
-func (k Kind) Known() bool {
-	switch k {
-	case KindClaim, KindObservation, KindErasure, KindDescriptor, KindAssertion, KindRevocation, KindIssuer,
-		KindMetadata, KindContentCode:
-		return true
-	}
-	return false
-}
+func (k Kind) Known() bool { return parsers[k] != nil || k.Declared() }
+
+// Declared reports whether records of this kind are a [Declaration] that this version knows.
+func (k Kind) Declared() bool { return declarations[k] != nil }
+
+// DeclaredKinds returns the kinds of declarations that this version knows, sorted.
+func DeclaredKinds() []Kind { return slices.Sorted(maps.Keys(declarations)) }
 
 // Record is what an entry of a log commits to: a [*Claim], an [*Observation], an [*Erasure], a
-// [*Descriptor], an [*Assertion], a [*Revocation], a [*ContentCode], an [*Issuer] or a [*MetadataEdit]. It must not
-// be changed, and is safe for concurrent use.
+// [*Descriptor], an [*Assertion], a [*Revocation], a [*ContentCode], an [*Issuer], a
+// [*MetadataEdit] or a [Declaration]. It must not be changed, and is safe for concurrent use.
 type Record interface {
 	Kind() Kind
 	// Raw returns the document as it was received, without the white space around it.
@@ -72,37 +76,72 @@ type Record interface {
 	RecordHash() [32]byte
 }
 
+// Declaration is a record that says something about a key, an issuer, a node or another record.
+// All kinds of declarations are stored, found, submitted and mirrored in the same way, and a node
+// that does not know a kind skips it.
+type Declaration interface {
+	Record
+	// Terms returns the names by which the declaration is found, such as a domain, a fingerprint or
+	// an issuer's ID: at least one, and at most eight. The first is what it is mainly about.
+	Terms() []string
+}
+
+// parser parses the records of one kind.
+type parser func(data []byte) (Record, error)
+
+// parsers has the kinds that are not declarations.
+var parsers = map[Kind]parser{
+	KindClaim:       parserOf(ParseClaim),
+	KindObservation: parserOf(ParseObservation),
+	KindErasure:     parserOf(ParseErasure),
+	KindDescriptor:  parserOf(ParseDescriptor),
+	KindAssertion:   parserOf(ParseAssertion),
+	KindRevocation:  parserOf(ParseRevocation),
+	KindContentCode: parserOf(ParseContentCode),
+	KindIssuer:      parserOf(ParseIssuer),
+	KindMetadata:    parserOf(ParseMetadataEdit),
+}
+
+// declarations has the kinds of declarations. CONTRIBUTING.md explains how to add one.
+var declarations = map[Kind]parser{
+	KindKeyRevocation: parserOf(ParseKeyRevocation),
+	KindKeyCompromise: parserOf(ParseKeyCompromise),
+	KindKeySuccession: parserOf(ParseKeySuccession),
+}
+
 // ParseRecord parses a record of a kind. The error is an [*Error]: that of the kind's parser, or
 // one with [InvalidSchema] for an unknown kind.
 func ParseRecord(kind Kind, data []byte) (Record, error) {
-	switch kind {
-	case KindClaim:
-		return recordOf(ParseClaim(data))
-	case KindObservation:
-		return recordOf(ParseObservation(data))
-	case KindErasure:
-		return recordOf(ParseErasure(data))
-	case KindDescriptor:
-		return recordOf(ParseDescriptor(data))
-	case KindAssertion:
-		return recordOf(ParseAssertion(data))
-	case KindRevocation:
-		return recordOf(ParseRevocation(data))
-	case KindContentCode:
-		return recordOf(ParseContentCode(data))
-	case KindIssuer:
-		return recordOf(ParseIssuer(data))
-	case KindMetadata:
-		return recordOf(ParseMetadataEdit(data))
+	if parse := parsers[kind]; parse != nil {
+		return parse(data)
+	}
+	if parse := declarations[kind]; parse != nil {
+		return parse(data)
 	}
 	return nil, refuse(InvalidSchema, "a newer version of this program may support it",
 		"records of the kind %s are not known", quote(string(kind)))
 }
 
-// recordOf keeps a nil pointer from becoming a non-nil Record.
-func recordOf[T Record](record T, err error) (Record, error) {
+// ParseDeclaration is [ParseRecord] for a declaration. It refuses records of other kinds.
+func ParseDeclaration(kind Kind, data []byte) (Declaration, error) {
+	record, err := ParseRecord(kind, data)
 	if err != nil {
 		return nil, err
 	}
-	return record, nil
+	declaration, ok := record.(Declaration)
+	if !ok {
+		return nil, refuse(InvalidSchema, "", "records of the kind %s are not declarations", quote(string(kind)))
+	}
+	return declaration, nil
+}
+
+// parserOf adapts a kind's parser, and keeps a nil pointer from becoming a non-nil Record.
+func parserOf[T Record](parse func([]byte) (T, error)) parser {
+	return func(data []byte) (Record, error) {
+		record, err := parse(data)
+		if err != nil {
+			return nil, err
+		}
+		return record, nil
+	}
 }

@@ -103,7 +103,7 @@ func (s *Store) resync() error {
 				return err
 			}
 		}
-		if learned, err = appendIssuer(learned, r); err != nil {
+		if learned, err = appendLearned(learned, r); err != nil {
 			return s.db.Corrupt(r.Seq, err)
 		}
 		n := index.NamesOf(&r.Record)

@@ -192,7 +192,7 @@ func (s *Store) searchLog(
 // accountedFor reports whether it is known why the index lacks an entry's record.
 func (s *Store) accountedFor(tx kv.Tx, log *originLog, one *logdb.Identity) bool {
 	_, identified := s.db.Damage.LostAs(one.Hash)
-	return identified || !slices.Contains(envelope.Kinds, one.Kind) ||
+	return identified || !one.Kind.Known() ||
 		s.db.Backlog(tx).Holds(&one.Hash) || tx.Bucket(logdb.TombstonesBucket).Get(one.Hash[:]) != nil ||
 		s.db.Backlog(tx).Misses(log.number, one.Position.Index)
 }

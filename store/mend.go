@@ -230,6 +230,9 @@ func (s *Store) restore(ctx context.Context, was *logdb.Identity, record protoco
 				effect{Names: names, indexKeys: made.indexKeys, erase: true})
 			return nil, t.rewrite(was.Seq, envelope.Stub(made.envelope, erased.At, erased.Reason))
 		}
+		if record.Kind().Declared() {
+			t.learned = append(t.learned, record)
+		}
 		inactive := false
 		if made.relation != nil {
 			t.completeItem(&made, was.Position)

@@ -146,6 +146,7 @@ func (t *transaction) readRecord(r *envelope.Decoded) error {
 	if r.Damaged {
 		return nil
 	}
+	t.learnDeclaration(r)
 	indexKeys, err := t.store.indexKeysOf(r)
 	t.effects = append(t.effects, effect{Names: index.NamesOf(&r.Record), indexKeys: indexKeys})
 	if tell := t.store.options.Shared.Appended; tell != nil && r.Kind == protocol.KindClaim && !r.Erased {

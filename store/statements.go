@@ -1,6 +1,7 @@
 package store
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"slices"
@@ -19,7 +20,7 @@ import (
 const maxDescriptors = 10_000
 
 // takeEffect handles what follows from a record that is no claim: its amendments, the newest descriptor
-// of each domain, and Options.Learned.
+// of each domain, the terms of a declaration, and Options.Learned.
 func (t *transaction) takeEffect(i *item, first envelope.Position) error {
 	switch of := i.parsed.(type) {
 	case *protocol.Descriptor:
@@ -28,6 +29,10 @@ func (t *transaction) takeEffect(i *item, first envelope.Position) error {
 		return t.putCode(of, first.Log)
 	case *protocol.Issuer:
 		t.learned = append(t.learned, of)
+	case protocol.Declaration:
+		if err := t.putDeclaration(of); err != nil {
+			return err
+		}
 	}
 	if i.relation != nil {
 		return t.amend(i)
@@ -49,7 +54,7 @@ func (t *transaction) noteDescriptor(descriptor *protocol.Descriptor, seq uint64
 	return t.putCounted(bucket, domain, append(dbfile.Number(descriptor.Sequence), dbfile.Number(seq)...))
 }
 
-// notifyLearned passes issuer records that are safe on disk to Options.Learned.
+// notifyLearned passes issuer records and declarations that are safe on disk to Options.Learned.
 func (s *Store) notifyLearned(learned []protocol.Record) {
 	if s.options.Learned == nil {
 		return
@@ -59,16 +64,16 @@ func (s *Store) notifyLearned(learned []protocol.Record) {
 	}
 }
 
-// appendIssuer appends a record that was read from the log, if it is an issuer record.
-func appendIssuer(learned []protocol.Record, r *envelope.Decoded) ([]protocol.Record, error) {
-	if r.Kind != protocol.KindIssuer || r.Erased || r.Damaged {
+// appendLearned appends a record that was read from the log, if Options.Learned is called for its kind.
+func appendLearned(learned []protocol.Record, r *envelope.Decoded) ([]protocol.Record, error) {
+	if r.Kind != protocol.KindIssuer && !r.Kind.Declared() || r.Erased || r.Damaged {
 		return learned, nil
 	}
-	issuer, err := protocol.ParseIssuer(r.Raw)
+	record, err := protocol.ParseRecord(r.Kind, bytes.Clone(r.Raw))
 	if err != nil {
 		return learned, err
 	}
-	return append(learned, issuer), nil
+	return append(learned, record), nil
 }
 
 const (

@@ -286,8 +286,9 @@ type Options struct {
 	// Now is the clock that ingestedAt is read from. Default: time.Now.
 	Now func() time.Time
 	// Learned is called with each issuer record that is newly held, from this node or a mirror, in
-	// order of arrival, when it is safe on disk and readable. It must neither block nor call the
-	// store. Nil: nothing is called.
+	// order of arrival, when it is safe on disk and readable. It is called with declarations too,
+	// also with those of other processes, and again when one is mended or a further log names it.
+	// It must neither block nor call the store. Nil: nothing is called.
 	Learned func(protocol.Record)
 	// Erased is called after a claim was erased, with its record hash. Its error becomes
 	// that of the erasure, which stays. It may call the store. Nil: nothing is called.

@@ -36,6 +36,9 @@ func (e *effects) note(outcomes []store.Outcome) {
 		if o.State != store.Held {
 			continue
 		}
+		if names := awaitedAs(o.Record); names != nil {
+			e.unblock(names)
+		}
 		switch r := o.Record.(type) {
 		case *protocol.Observation:
 			if e.keys == nil {

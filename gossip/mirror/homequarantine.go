@@ -91,8 +91,8 @@ func (m *Mirror) processOfHome(
 }
 
 // retryBlocked verifies the quarantined records again that wait for a blocker: an assertion's ID,
-// an issuerBlocker or a homeBlocker. The quarantine of a log or two bounds their number. They are
-// verified in log order, one page at a time.
+// an issuerBlocker, a homeBlocker, or what a declaration waits for. The quarantine of a log or two
+// bounds their number. They are verified in log order, one page at a time.
 func (m *Mirror) retryBlocked(ctx context.Context, want string) error {
 	type placed struct {
 		hash     [32]byte
@@ -105,7 +105,8 @@ func (m *Mirror) retryBlocked(ctx context.Context, want string) error {
 			return storeFailure("reading the quarantine", err)
 		}
 		for i := range page {
-			if q := &page[i]; q.Wants == want && store.HomeLogOnly(q.Kind) && len(q.Positions) > 0 {
+			if q := &page[i]; q.Wants == want && len(q.Positions) > 0 &&
+				(store.HomeLogOnly(q.Kind) || q.Kind.Declared()) {
 				all = append(all, placed{q.Hash, q.Positions[0]})
 			}
 		}
@@ -116,7 +117,7 @@ func (m *Mirror) retryBlocked(ctx context.Context, want string) error {
 	}
 	slices.SortFunc(all, func(a, b placed) int { return inLogOrder(a.position, b.position) })
 	for some := range slices.Chunk(all, observedPage) {
-		var waiting []store.QuarantinedRecord
+		var waiting, declared []store.QuarantinedRecord
 		for _, one := range some {
 			q, err := m.store.Waiting(ctx, one.hash)
 			if errors.Is(err, store.ErrNotFound) {
@@ -125,13 +126,19 @@ func (m *Mirror) retryBlocked(ctx context.Context, want string) error {
 			if err != nil {
 				return storeFailure("reading the quarantine", err)
 			}
-			waiting = append(waiting, q)
+			if q.Kind.Declared() { // any log may have it, so it says nothing about the home of the others
+				declared = append(declared, q)
+			} else {
+				waiting = append(waiting, q)
+			}
 		}
-		if len(waiting) == 0 {
-			continue
-		}
-		if _, err := m.verifyQuarantined(ctx, domainOf(waiting[0].Positions[0].Origin), waiting); err != nil {
-			return err
+		for _, list := range [][]store.QuarantinedRecord{waiting, declared} {
+			if len(list) == 0 {
+				continue
+			}
+			if _, err := m.verifyQuarantined(ctx, domainOf(list[0].Positions[0].Origin), list); err != nil {
+				return err
+			}
 		}
 	}
 	return nil

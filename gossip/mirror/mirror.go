@@ -23,7 +23,8 @@
 //
 // Issuer records, assertions, revocations and metadata edits count only in the logs of the issuer's
 // home node, and each depends on records before it in these logs. The files home*.go verify them
-// when they are processed; homeRecords has the rules.
+// when they are processed; homeRecords has the rules. Declarations have the rules that the owners of
+// their kinds supply, which declarations.go applies in log order.
 //
 // # Peers that send invalid data
 //
@@ -111,6 +112,8 @@ type Options struct {
 	Own      Own
 	// Nodes finds a domain's nodes by SRV for Fresh. nil: only a peer of the very domain counts.
 	Nodes NodeFinder
+	// Declarations checks the declarations in mirrored logs. nil: they stay in quarantine.
+	Declarations DeclarationChecker
 	// TrustErasures are the domains of nodes whose erasure notices count for any domain's records.
 	TrustErasures []string
 	// Quorum is how many distinct observers must have seen a key that its domain does not publish
@@ -140,6 +143,8 @@ type Mirror struct {
 	limits   Limits
 	now      func() time.Time
 	log      *slog.Logger
+
+	declarations DeclarationChecker
 
 	continues bool // Options.Continues, until it is used; guarded by the lock of the local log
 
@@ -192,7 +197,7 @@ func New(o Options) (*Mirror, error) {
 	}
 	m := &Mirror{
 		store: o.Store, verifier: o.Verifier, client: o.Client, registry: o.Registry, nodes: o.Nodes, own: o.Own,
-		ownKey: ownKey, cosigner: cosigner,
+		ownKey: ownKey, cosigner: cosigner, declarations: o.Declarations,
 		trusted: make(map[string]bool), continues: o.Continues,
 		quorum: o.Quorum, limits: o.Limits.withDefaults(), now: o.Now, log: o.Logger,
 		extra: make(chan struct{}, extraBatches), verifying: make(chan struct{}, maxVerifying),

@@ -71,6 +71,9 @@ func (m *Mirror) retryMissing(ctx context.Context, log string, list []store.Miss
 	}
 	var effects effects
 	err = m.processMissing(ctx, origin.Domain, list, outcomes, &effects)
+	if err == nil {
+		err = m.processMissingDeclarations(ctx, list, outcomes)
+	}
 	for i := range outcomes {
 		if outcomes[i].State != store.Missing {
 			resolved++
@@ -161,20 +164,15 @@ func (s *slowPeers) note(domain string, until time.Time) {
 func (m *Mirror) processMissing(
 	ctx context.Context, home string, list []store.MissingRecord, outcomes []store.Outcome, effects *effects,
 ) error {
-	resolve := func(i int) error {
-		one := &list[i]
-		next := m.now().Add(m.missingWait(one.Attempts + 1))
-		err := m.store.ResolveMissing(ctx, one.Origin, one.Index, outcomes[i], next)
-		if errors.Is(err, store.ErrNotFound) {
-			return nil
-		}
-		return err
-	}
+	resolve := func(i int) error { return m.resolveMissing(ctx, &list[i], outcomes[i]) }
 	var plain []int
 	var pending []pendingRecord
 	var indexes []int // indexes in list of the pending records
 	for i := range list {
 		one := &list[i]
+		if one.Kind.Declared() {
+			continue // see processMissingDeclarations
+		}
 		if !store.HomeLogOnly(one.Kind) {
 			plain = append(plain, i)
 			continue
@@ -203,6 +201,37 @@ func (m *Mirror) processMissing(
 	}
 	records.finish(pending, effects)
 	return m.unblockAfterMissing(ctx, home, pending, effects)
+}
+
+// processMissingDeclarations checks and stores the declarations among one log's missing bodies, in
+// log order.
+func (m *Mirror) processMissingDeclarations(
+	ctx context.Context, list []store.MissingRecord, outcomes []store.Outcome,
+) error {
+	for i := range list {
+		one := &list[i]
+		if !one.Kind.Declared() {
+			continue
+		}
+		position := store.LogPosition{Origin: one.Origin, Index: one.Index, IngestedAt: one.IngestedAt}
+		if _, err := m.checkDeclaration(ctx, &outcomes[i], position); err != nil {
+			return err
+		}
+		if err := m.resolveMissing(ctx, one, outcomes[i]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// resolveMissing stores the outcome of one missing body, unless it was resolved meanwhile.
+func (m *Mirror) resolveMissing(ctx context.Context, one *store.MissingRecord, outcome store.Outcome) error {
+	next := m.now().Add(m.missingWait(one.Attempts + 1))
+	err := m.store.ResolveMissing(ctx, one.Origin, one.Index, outcome, next)
+	if errors.Is(err, store.ErrNotFound) {
+		return nil
+	}
+	return err
 }
 
 // unblockAfterMissing unblocks the records that waited for the last missing issuer record of the

@@ -38,7 +38,7 @@ func (p *activePull) process(ctx context.Context, grown <-chan uint64) error {
 	for next := range ahead {
 		done := <-next
 		if failed = done.err; failed == nil {
-			failed = p.processBatch(ctx, &done, &effects)
+			failed = p.processParts(ctx, &done, &effects)
 		}
 		if failed != nil {
 			break
@@ -197,6 +197,20 @@ func (p *activePull) charge(outcomes []store.Outcome) {
 	if !p.unlimited {
 		p.m.budgets.charge(p.name, refusedCost*refused, p.m.now())
 	}
+}
+
+// processParts checks the declarations of a batch in their turn, and stores all outcomes.
+func (p *activePull) processParts(ctx context.Context, b *batch, effects *effects) error {
+	for _, part := range b.split() {
+		first := store.LogPosition{Origin: p.name, Index: part.start, IngestedAt: part.entries[0].IngestedAt}
+		if _, err := p.m.checkDeclaration(ctx, &part.outcomes[0], first); err != nil {
+			return err
+		}
+		if err := p.processBatch(ctx, &part, effects); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // processBatch stores the outcomes of a batch. Records that depend on earlier ones are verified

@@ -212,12 +212,15 @@ func (m *Mirror) verifyQuarantined(
 func (m *Mirror) processQuarantined(
 	ctx context.Context, waiting []store.QuarantinedRecord, outcomes []store.Outcome,
 ) error {
-	var plain []int
+	var plain, declared []int
 	var quarantined []quarantinedOutcome
 	for i := range waiting {
-		if store.HomeLogOnly(waiting[i].Kind) {
+		switch kind := waiting[i].Kind; {
+		case store.HomeLogOnly(kind):
 			quarantined = append(quarantined, quarantinedOutcome{&waiting[i], &outcomes[i]})
-		} else {
+		case kind.Declared():
+			declared = append(declared, i)
+		default:
 			plain = append(plain, i)
 		}
 	}
@@ -228,6 +231,18 @@ func (m *Mirror) processQuarantined(
 	})
 	if err == nil {
 		err = m.processHomeLogOnly(ctx, quarantined, &effects)
+	}
+	for _, i := range declared {
+		q, node := &waiting[i], ""
+		if err == nil {
+			node, err = m.checkDeclaration(ctx, &outcomes[i], q.Positions...)
+		}
+		if err == nil {
+			err = m.processOne(ctx, q.Hash, q.Attempts, &outcomes[i], node)
+		}
+		if err != nil {
+			outcomes[i].State = store.Quarantined // it was not stored, so it has no effects
+		}
 	}
 	effects.note(outcomes)
 	m.carryOut(ctx, effects)

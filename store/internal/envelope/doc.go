@@ -7,14 +7,16 @@
 //
 //	 0  1  envelope version (2)
 //	 1  1  kind: 1 claim, 2 key observation, 3 erasure notice, 4 node descriptor,
-//	       5 assertion, 6 revocation, 7 issuer record, 8 edit of metadata, 9 content code
+//	       5 assertion, 6 revocation, 7 issuer record, 8 edit of metadata, 9 content code,
+//	       255 a declaration
 //	 2  1  state: bit 0 erased, bit 1 no locators, bit 2 further log positions; of an assertion
 //	       bit 3 amended, bit 4 its payload has more than the required members
 //	 3  1  provenance: bit 0 well-known, 1 dns, 2 file, 3 DNSSEC,
 //	       bits 4-5 form (0 unknown, 1 text, 2 sdk), bit 6 a quorum vouched for the key
 //	 4  8  ingestedAt, Unix milliseconds: when this node took the record in
 //	12 32  record hash
-//	44 32  the hash in its ID (Record.IDHash); of a statement zeros
+//	44 32  the hash in its ID (Record.IDHash); of a statement zeros; of a declaration the
+//	       name of its kind, padded with zeros
 //	76  4  checksum: CRC-32C of the record's sequence (8 bytes) and of all other bytes
 //	80  4  the log of the record's first log position, by its number here; 0: none
 //	84  8  its index there
@@ -57,8 +59,8 @@
 //	edit        32 the hash in the assertion's ID, 8 sequence number, 2+1 the issuer's ID
 //	            2+2 the metadata
 //
-// Offsets count from the document's first byte. An observation, an erasure notice and a node
-// descriptor have no facts.
+// Offsets count from the document's first byte. An observation, an erasure notice, a node
+// descriptor and a declaration have no facts.
 //
 // # Use
 //

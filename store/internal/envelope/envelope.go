@@ -30,7 +30,11 @@ const (
 	stateTexts      = 1 << 4
 	stateKnown      = 0b1_1111
 
+	// namedKind stands for the kind of a declaration, whose name takes the place of the ID's hash.
+	namedKind = 0xff
+
 	stateOffset    = 2
+	idOffset       = 44
 	ingestedOffset = 4
 	checksumOffset = 76
 	positionOffset = 80
@@ -44,8 +48,8 @@ const (
 var (
 	channelBits = []protocol.Channel{"well-known", "dns", "file"}
 	formNames   = []string{"", "text", "sdk"}
-	// Kinds are the kinds of records that are kept. A kind's number in envelopes and entries
-	// is its index plus one. The list must only grow at its end.
+	// Kinds are the kinds that have a number in envelopes and entries, which is the index plus one.
+	// Declarations are stored with the names of their kinds, so the list need not grow.
 	Kinds = []protocol.Kind{
 		protocol.KindClaim, protocol.KindObservation, protocol.KindErasure, protocol.KindDescriptor,
 		protocol.KindAssertion, protocol.KindRevocation, protocol.KindIssuer, protocol.KindMetadata,
@@ -61,8 +65,12 @@ func Encode(r Record, of protocol.Record) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	kind := slices.Index(Kinds, r.Kind)
-	if kind < 0 || of.Kind() != r.Kind {
+	kind, id := byte(slices.Index(Kinds, r.Kind)+1), r.IDHash
+	if r.Kind.Declared() {
+		kind, id = namedKind, [32]byte{}
+		copy(id[:], r.Kind)
+	}
+	if kind == 0 || of.Kind() != r.Kind {
 		return nil, fmt.Errorf("records of the kind %q are not kept", r.Kind)
 	}
 	raw := r.Raw
@@ -73,10 +81,10 @@ func Encode(r Record, of protocol.Record) ([]byte, error) {
 	}
 	b := make([]byte, 0, FixedBytes+2+len(r.Provenance.Flags)*(1+MaxFlagBytes)+
 		len(r.Provenance.Quorum)*(1+maxObserverBytes)+12+len(facts)+len(raw))
-	b = append(b, envelopeVersion, byte(kind+1), state, bits)
+	b = append(b, envelopeVersion, kind, state, bits)
 	b = binary.BigEndian.AppendUint64(b, 0)
 	b = append(b, r.RecordHash[:]...)
-	b = append(b, r.IDHash[:]...)
+	b = append(b, id[:]...)
 	b = append(b, make([]byte, FixedBytes-checksumOffset)...)
 	b = appendTexts(b, r.Provenance.Flags)
 	if len(r.Provenance.Quorum) > 0 {
@@ -249,17 +257,15 @@ func Decode(seq uint64, b []byte, copyRaw bool) (r Decoded, err error) {
 // Decode is Decode in place. After an error the record is invalid.
 func (r *Decoded) Decode(seq uint64, b []byte, copyRaw bool) error {
 	*r = Decoded{}
-	if len(b) < FixedBytes || b[0] != envelopeVersion || b[1] == 0 || int(b[1]) > len(Kinds) ||
-		b[stateOffset]&^stateKnown != 0 {
+	if len(b) < FixedBytes || b[0] != envelopeVersion || b[stateOffset]&^stateKnown != 0 || !r.decodeKind(b) {
 		return errEnvelope
 	}
 	if !Sealed(seq, b) {
 		return errChecksum
 	}
-	r.Seq, r.Kind = seq, Kinds[b[1]-1]
+	r.Seq = seq
 	r.IngestedAt = IngestedIn(b)
-	copy(r.RecordHash[:], b[12:44])
-	copy(r.IDHash[:], b[44:checksumOffset])
+	copy(r.RecordHash[:], b[12:idOffset])
 	r.Further = b[stateOffset]&stateFurther != 0
 	r.Amended, r.HasTexts = b[stateOffset]&stateAmended != 0, b[stateOffset]&stateTexts != 0
 	r.First = PositionIn(b)
@@ -285,6 +291,20 @@ func (r *Decoded) Decode(seq uint64, b []byte, copyRaw bool) error {
 	}
 	r.ClaimedAt = time.Unix(int64(binary.BigEndian.Uint64(rest)), int64(binary.BigEndian.Uint32(rest[8:]))).UTC()
 	return r.decodeBody(rest[12:], b[stateOffset]&stateNoLocators == 0, copyRaw)
+}
+
+// decodeKind reads the kind and the ID's hash from an envelope of at least FixedBytes.
+func (r *Decoded) decodeKind(b []byte) (ok bool) {
+	id := b[idOffset:checksumOffset]
+	switch number := b[1]; {
+	case number == namedKind:
+		r.Kind = protocol.Kind(bytes.TrimRight(id, "\x00"))
+	case number == 0 || int(number) > len(Kinds):
+		return false
+	default:
+		r.Kind, r.IDHash = Kinds[number-1], [32]byte(id)
+	}
+	return true
 }
 
 func decodeProvenance(bits byte) (Provenance, bool) {
@@ -386,10 +406,10 @@ func PositionIn(envelope []byte) Position {
 // Remains reads what is left of a damaged envelope. Nothing of it is certain.
 func Remains(seq uint64, envelope []byte) (r Decoded) {
 	r.Seq, r.Damaged = seq, true
-	if len(envelope) < FixedBytes || envelope[1] == 0 || int(envelope[1]) > len(Kinds) {
+	if len(envelope) < FixedBytes || !r.decodeKind(envelope) {
 		return r
 	}
-	r.Kind, r.RecordHash, r.IDHash = Kinds[envelope[1]-1], [32]byte(envelope[12:]), [32]byte(envelope[44:])
+	r.RecordHash = [32]byte(envelope[12:])
 	r.IngestedAt = IngestedIn(envelope)
 	first := PositionIn(envelope)
 	r.First = Position{Log: first.Log, Index: first.Index}

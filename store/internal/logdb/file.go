@@ -68,13 +68,16 @@ func Open(path string, options Options) (*File, error) {
 		}
 		l.Identity = [16]byte(identity)
 		for _, name := range append(backlog.Required(), LogsBucket, EntriesBucket, TilesBucket, PositionsBucket,
-			TombstonesBucket, StateBucket, NotesBucket, CodesBucket) {
+			TombstonesBucket, StateBucket, NotesBucket, CodesBucket, DeclarationsBucket) {
 			if tx.Bucket(name) == nil {
 				return &kv.CorruptError{File: path, Reason: fmt.Sprintf("its bucket %s is missing", name)}
 			}
 		}
 		return nil
 	})
+	if err == nil {
+		err = l.learnKinds()
+	}
 	if err == nil {
 		err = l.loadMended()
 	}

@@ -75,7 +75,7 @@ type Header struct {
 func LogKey(number uint32) []byte { return binary.BigEndian.AppendUint32(nil, number) }
 
 // format is the history of log.db: docs/storage.md names the commit of each version.
-var format = dbfile.Format{First: 3, Steps: []dbfile.Step{createBuckets, addCodes}}
+var format = dbfile.Format{First: 3, Steps: []dbfile.Step{createBuckets, addCodes, addDeclarations}}
 
 func createBuckets(tx kv.Tx) error {
 	for _, name := range slices.Concat(
@@ -99,6 +99,12 @@ func addCodes(tx kv.Tx) error {
 	if _, err := tx.CreateBucket(CodesBucket); err != nil {
 		return err
 	}
+	return missSkipped(tx, protocol.KindContentCode)
+}
+
+// missSkipped makes the bodies of these kinds missing, for all entries that an earlier version has
+// processed without knowing the kinds.
+func missSkipped(tx kv.Tx, kinds ...protocol.Kind) error {
 	logs := tx.Bucket(LogsBucket)
 	for number := uint32(1); ; number++ {
 		log := LogKey(number)
@@ -107,7 +113,7 @@ func addCodes(tx kv.Tx) error {
 			return nil //nolint:nilerr // there is no further log, or damage that the start reports
 		}
 		err := kv.Each(tx.Bucket(EntriesBucket).Bucket(log), func(key, value []byte) error {
-			if e, _ := DecodeEntry(value); e.Kind != protocol.KindContentCode {
+			if e, _ := DecodeEntry(value); !slices.Contains(kinds, e.Kind) {
 				return nil
 			}
 			index := binary.BigEndian.Uint64(key)

@@ -1,0 +1,106 @@
+package store
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"time"
+
+	"mirnode/protocol"
+	"mirnode/store/internal/dbfile"
+	"mirnode/store/internal/envelope"
+	"mirnode/store/internal/logdb"
+	"mirnode/store/kv"
+)
+
+// Declarations are rare, so their terms are written to log.db with the record itself. They need
+// neither the index nor a flush, and every process on a database can read them at once.
+
+// LoggedDeclaration is a declaration that is held, with its positions in logs.
+type LoggedDeclaration struct {
+	protocol.Declaration
+	Seq        uint64    // see Record
+	IngestedAt time.Time // when this node took it in
+	Positions  []LogPosition
+}
+
+// putDeclaration writes the terms of the declaration that was just appended.
+func (t *transaction) putDeclaration(d protocol.Declaration) error {
+	bucket := t.tx.Bucket(logdb.DeclarationsBucket)
+	for _, term := range append([]string{""}, d.Terms()...) {
+		if err := bucket.Put(append(logdb.TermPrefix(d.Kind(), term), dbfile.Number(t.seq)...), nil); err != nil {
+			return err
+		}
+	}
+	t.learned = append(t.learned, d)
+	return nil
+}
+
+// learnDeclaration has Options.Learned called with a record that was read, if it is a declaration.
+func (t *transaction) learnDeclaration(r *envelope.Decoded) {
+	if r.Kind.Declared() {
+		t.learned, _ = appendLearned(t.learned, r) // it was parsed before it was stored
+	}
+}
+
+// Declarations returns the declarations of a kind that have a term, in order of arrival: up to limit
+// (1 to MaxLimit) of those after the Seq after, which is 0 for the first page. The term "" finds all
+// of the kind. Damaged records are left out. Errors wrap ErrInvalid.
+func (s *Store) Declarations(
+	ctx context.Context, kind protocol.Kind, term string, after uint64, limit int,
+) (found []LoggedDeclaration, err error) {
+	if limit < 1 || limit > MaxLimit {
+		return nil, fmt.Errorf("%w: the limit is %d, must be 1 to %d", ErrInvalid, limit, MaxLimit)
+	}
+	prefix := logdb.TermPrefix(kind, term)
+	err = s.view(ctx, func(tx kv.Tx) error {
+		records, cursor := s.db.Records(tx), tx.Bucket(logdb.DeclarationsBucket).Cursor()
+		k, _ := cursor.Seek(append(prefix, dbfile.Number(after+1)...))
+		for ; len(found) < limit && len(k) == len(prefix)+8 && bytes.HasPrefix(k, prefix); k, _ = cursor.Next() {
+			d, err := s.declarationAt(tx, records, beUint64(k[len(prefix):]))
+			if d != nil {
+				found = append(found, *d)
+			} else if err != nil && s.db.PassOver(err) != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	return found, err
+}
+
+// declarationAt reads a declaration. It returns nil for one that was erased.
+func (s *Store) declarationAt(tx kv.Tx, records *logdb.Cursor, seq uint64) (*LoggedDeclaration, error) {
+	r, err := records.Record(seq)
+	if err != nil || r.Erased {
+		return nil, err
+	}
+	d, err := protocol.ParseDeclaration(r.Kind, r.Raw)
+	if err != nil {
+		return nil, s.db.Corrupt(seq, err)
+	}
+	if err := s.complete(&r, tx); err != nil {
+		return nil, err
+	}
+	return &LoggedDeclaration{Declaration: d, Seq: seq, IngestedAt: r.IngestedAt, Positions: r.Positions}, nil
+}
+
+// EachDeclaration passes all declarations of a kind to visit, in order of arrival, until visit
+// returns an error. visit may call the store.
+func (s *Store) EachDeclaration(ctx context.Context, kind protocol.Kind, visit func(LoggedDeclaration) error) error {
+	for after := uint64(0); ; {
+		page, err := s.Declarations(ctx, kind, "", after, MaxLimit)
+		if err != nil {
+			return err
+		}
+		for _, d := range page {
+			if err := visit(d); err != nil {
+				return err
+			}
+			after = d.Seq
+		}
+		if len(page) < MaxLimit {
+			return nil
+		}
+	}
+}

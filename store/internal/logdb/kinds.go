@@ -1,0 +1,65 @@
+package logdb
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"mirnode/protocol"
+	"mirnode/store/internal/dbfile"
+	"mirnode/store/kv"
+)
+
+// DeclarationsBucket has a key for each term of each declaration, and one for the empty term: the
+// [TermPrefix], and then the record's sequence. The values are empty.
+var DeclarationsBucket = []byte("declarations")
+
+// kindsKey has the kinds of declarations that the entries were processed with, separated by spaces.
+var kindsKey = []byte("kinds")
+
+// TermPrefix returns the 16 bytes with which the keys of a kind's declarations with this term begin.
+func TermPrefix(kind protocol.Kind, term string) []byte {
+	sum := sha256.Sum256([]byte(string(kind) + " " + term))
+	return sum[:16:16]
+}
+
+// addDeclarations is the step to version 5 of log.db. Further kinds of declarations need no step.
+func addDeclarations(tx kv.Tx) error {
+	_, err := tx.CreateBucket(DeclarationsBucket)
+	return err
+}
+
+// learnKinds has the bodies fetched whose kinds this program knows and the last one skipped. It
+// refuses a file that was used with kinds which this program does not know, because it would ignore
+// such records, and some of them are revocations.
+func (l *File) learnKinds() error {
+	err := l.Write(func(tx kv.Tx) error {
+		meta := tx.Bucket(dbfile.MetaBucket)
+		names := strings.Fields(string(meta.Get(kindsKey)))
+		for _, name := range names {
+			if !protocol.Kind(name).Declared() {
+				return fmt.Errorf("%w: %s was used with records of the kind %.32q, which this program does not know",
+					dbfile.ErrNewerFormat, l.Path, name)
+			}
+		}
+		var added []protocol.Kind
+		for _, kind := range protocol.DeclaredKinds() {
+			if !slices.Contains(names, string(kind)) {
+				added, names = append(added, kind), append(names, string(kind))
+			}
+		}
+		if added == nil {
+			return dbfile.ErrNothingToDo
+		}
+		if err := missSkipped(tx, added...); err != nil {
+			return err
+		}
+		return meta.Put(kindsKey, []byte(strings.Join(names, " ")))
+	})
+	if errors.Is(err, dbfile.ErrNothingToDo) {
+		return nil
+	}
+	return err
+}
