@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 	"strings"
+
+	"mirnode/protocol"
 )
 
 type callerKey struct{}
@@ -43,4 +45,78 @@ func attribute(ctx context.Context, key *storedKey, d *document) error {
 // after so many moves.
 func (k *storedKey) predates(organisation string, moves int) bool {
 	return organisation != "" && k.Moves != moves
+}
+
+// organisationsWorth is how many organisations an account can fill with issuers in all its life. An
+// issuer is never deleted, so it counts against its creator whichever organisation it is in.
+const organisationsWorth = 5
+
+// restoreCreator fills in the creator of a document from before creators were recorded. The first API
+// key has it too, unless that key was revoked.
+func (d *document) restoreCreator() {
+	if d.CreatedBy == "" && len(d.APIKeys) > 0 && d.APIKeys[0].Created.Equal(d.Created) {
+		d.CreatedBy = d.APIKeys[0].CreatedBy
+	}
+}
+
+// createdBy returns the issuers that an account created, in the order of their IDs.
+func (h *Issuers) createdBy(account string) (created []*hostedIssuer) {
+	if account == "" {
+		return nil
+	}
+	h.mu.RLock()
+	defer h.mu.RUnlock()
+	for _, id := range h.order {
+		if issuer := h.byID[id]; issuer.document.Load().CreatedBy == account {
+			created = append(created, issuer)
+		}
+	}
+	return created
+}
+
+// checkCreator refuses a new issuer to an account that has created too many, or whose issuers the
+// operator has suspended with SuspendCreatedBy.
+func (h *Issuers) checkCreator(account string) error {
+	created := h.createdBy(account)
+	marked := func(i *hostedIssuer) bool { return i.document.Load().CreatorSuspended }
+	inUse := func(i *hostedIssuer) bool { return i.summary.Load().status != protocol.IssuerSuspended }
+	switch {
+	case slices.ContainsFunc(created, marked) && !slices.ContainsFunc(created, inUse):
+		return refuse(Forbidden, "ask the operator of "+h.options.Home,
+			"the operator has suspended all issuers that your account created, so it cannot create another")
+	case len(created) >= organisationsWorth*h.options.Policy.PerOrganisation:
+		return refuse(Forbidden, "use one of them, or ask the operator of "+h.options.Home+" for more",
+			"your account has created %d issuers, which is as many as it may, including those of deleted "+
+				"organisations", len(created))
+	}
+	return nil
+}
+
+// SuspendCreatedBy suspends every issuer that an account created, whichever organisation has it now,
+// and returns their IDs. The account may have been deleted. It cannot create issuers until one of
+// these has another status again. The reason and the errors are those of SetStatus. After an error,
+// the call can be repeated.
+func (h *Issuers) SuspendCreatedBy(ctx context.Context, account, reason string) ([]string, error) {
+	select {
+	case h.creating <- struct{}{}: // so that the account does not create one meanwhile
+		defer func() { <-h.creating }()
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	ids := []string{}
+	for _, issuer := range h.createdBy(account) {
+		if _, err := h.SetStatus(ctx, issuer.id, protocol.IssuerSuspended, reason); err != nil {
+			return nil, err
+		}
+		if err := issuer.acquire(ctx); err != nil {
+			return nil, err
+		}
+		err := h.rewrite(ctx, issuer, func(d *document) { d.CreatorSuspended = true })
+		issuer.release()
+		if err != nil {
+			return nil, err
+		}
+		ids = append(ids, issuer.id)
+	}
+	return ids, nil
 }

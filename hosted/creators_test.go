@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"mirnode/hosted"
+	"mirnode/protocol"
 )
 
 // TestCreatorsAndLimitsOutlastARestart also moves an issuer back into its former organisation, which
@@ -40,5 +41,63 @@ func TestStoredLabelsAreShownHarmlessly(t *testing.T) {
 	f.set(func() { f.state[id] = bytes.Replace(f.state[id], []byte(`"first"`), []byte(`"a\u202eb"`), 1) })
 	if keys, err := f.open(t).APIKeys(t.Context(), id); err != nil || keys[0].Label != "a\ufffdb" {
 		t.Errorf("%+v, %v", keys, err)
+	}
+}
+
+func TestIssuersCountAgainstTheirCreator(t *testing.T) {
+	f := newFakes(t)
+	small := func(o *hosted.Options) { o.Policy.PerOrganisation = 1 }
+	h := f.open(t, small)
+	createAs := func(account string) (string, error) {
+		issuer, _, err := h.CreateFor(hosted.WithCaller(t.Context(), hosted.Caller{Account: account}), press, "News")
+		if err != nil {
+			return "", err
+		}
+		return issuer.Record.ID, h.SetOrganisation(t.Context(), issuer.Record.ID, "") // as deleting it does
+	}
+	for range 5 {
+		if _, err := createAs("acc_flood"); err != nil {
+			t.Fatal(err)
+		}
+	}
+	h = f.open(t, small)
+	_, err := createAs("acc_flood")
+	wantKind(t, "a sixth issuer, after a restart", err, hosted.Forbidden)
+	other, err := createAs("acc_other")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	status := func(id string) protocol.IssuerStatus {
+		issuer, err := h.Issuer(t.Context(), id)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return issuer.Record.Status
+	}
+	create(t, h, "The operator's")
+	if ids, err := h.SuspendCreatedBy(t.Context(), "", "flood"); err != nil || len(ids) > 0 {
+		t.Errorf("no account has created %v: %v", ids, err)
+	}
+	ids, err := h.SuspendCreatedBy(t.Context(), "acc_flood", "flood")
+	if err != nil || len(ids) != 5 || status(other) != protocol.IssuerUnverified {
+		t.Fatalf("suspended %v: %v", ids, err)
+	}
+	for _, id := range ids {
+		if got := status(id); got != protocol.IssuerSuspended {
+			t.Errorf("%s is %s", id, got)
+		}
+	}
+
+	if _, err := h.SuspendCreatedBy(t.Context(), "acc_other", ""); err != nil {
+		t.Fatal(err)
+	}
+	_, err = createAs("acc_other")
+	wantKind(t, "an issuer of a suspended account", err, hosted.Forbidden)
+	if _, err := h.SetStatus(t.Context(), other, protocol.IssuerUnverified, ""); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := createAs("acc_other"); err != nil {
+		t.Errorf("after its issuer was reinstated: %v", err)
 	}
 }

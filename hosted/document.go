@@ -25,6 +25,10 @@ type document struct {
 	Created time.Time `json:"created,omitzero"` // zero if the document was lost and recreated
 	// the organisation that the issuer belongs to: org_ and 32 hex digits, or ""
 	Organisation string `json:"organisation,omitempty"`
+	// the ID of the account that created the issuer, or "" if the operator did
+	CreatedBy string `json:"createdBy,omitempty"`
+	// the operator has suspended all issuers of that account
+	CreatorSuspended bool `json:"creatorSuspended,omitempty"`
 	// how often the issuer has joined or left an organisation
 	Moves     int         `json:"moves,omitempty"`
 	Plan      string      `json:"plan,omitempty"`
@@ -98,6 +102,7 @@ func parseDocument(value []byte) (*document, error) {
 		return nil, fmt.Errorf("the document has version %d, and this program knows %d: a later version wrote it",
 			d.Version, documentVersion)
 	}
+	d.restoreCreator()
 	return d, nil
 }
 

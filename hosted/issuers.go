@@ -22,6 +22,8 @@ const (
 type Issuer struct {
 	Record  *protocol.Issuer `json:"-"`
 	Created time.Time        `json:"created,omitzero"` // zero if the document was lost
+	// CreatedBy is the ID of the account that created the issuer. It is "" if the operator did.
+	CreatedBy string `json:"createdBy,omitzero"`
 	// Organisation is the ID of the organisation of people that the issuer belongs to, or "".
 	Organisation string       `json:"organisation,omitzero"`
 	Plan         string       `json:"plan,omitzero"`      // the organisation's, or else its own
@@ -60,6 +62,9 @@ func (h *Issuers) create(ctx context.Context, organisation, name string) (Issuer
 	if err := h.checkRoom(organisation); err != nil {
 		return Issuer{}, "", err
 	}
+	if err := h.checkCreator(creatorOf(ctx)); err != nil {
+		return Issuer{}, "", err
+	}
 	now := h.options.Now().UTC().Truncate(time.Millisecond)
 	record, err := h.options.Sign(protocol.IssuerDraft{
 		Home: h.options.Home, Nonce: randomHex(16), Network: h.options.Network, Name: name,
@@ -70,7 +75,9 @@ func (h *Issuers) create(ctx context.Context, organisation, name string) (Issuer
 	}
 	secret, key := h.newKey("first", UsualScopes(), time.Time{}, now)
 	key.CreatedBy = creatorOf(ctx)
-	issuer := newHostedIssuer(record.ID, &document{Created: now, Organisation: organisation, APIKeys: []storedKey{key}})
+	issuer := newHostedIssuer(record.ID, &document{
+		Created: now, CreatedBy: key.CreatedBy, Organisation: organisation, APIKeys: []storedKey{key},
+	})
 	issuer.setSummary(record)
 	if err := h.write(context.WithoutCancel(ctx), issuer, record); err != nil {
 		return Issuer{}, "", err
@@ -138,9 +145,10 @@ func (h *Issuers) describe(issuer *hostedIssuer, record *protocol.Issuer) Issuer
 	p := h.planOf(d)
 	view := Issuer{
 		Record: record, Created: d.Created, Organisation: d.Organisation, Plan: p.Name, PlanUntil: p.Until,
-		Reason:   d.Reason,
-		APIKeys:  h.describeKeys(d),
-		Disputed: d.Active.Disputed,
+		CreatedBy: d.CreatedBy,
+		Reason:    d.Reason,
+		APIKeys:   h.describeKeys(d),
+		Disputed:  d.Active.Disputed,
 	}
 	now := h.options.Now()
 	for _, p := range d.Pending {

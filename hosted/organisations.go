@@ -29,6 +29,7 @@ func checkOrganisation(id string) error {
 }
 
 // CreateFor is Create for an organisation, which may have at most Policy.PerOrganisation issuers.
+// The account of the context's caller may create five times as many in all its organisations.
 // Further errors are a Refusal for the organisation's ID (Invalid) and for one issuer too many
 // (Forbidden).
 func (h *Issuers) CreateFor(ctx context.Context, organisation, name string) (Issuer, string, error) {

@@ -1,11 +1,14 @@
 package operator
 
 import (
+	"context"
 	"net/http"
 
 	"mirnode/accounts"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
+	"mirnode/hosted"
+	"mirnode/internal/refusal"
 )
 
 // withAccounts refuses the request on a node without accounts.
@@ -103,4 +106,35 @@ func (a *API) adminRemoveAccount(r *http.Request) (any, error) {
 func (a *API) adminLogOut(r *http.Request) (any, error) {
 	name := r.PathValue("account")
 	return client.LoggedOut{Account: name}, a.Accounts.LogOut(name)
+}
+
+// accountSuspender is apart from Standing because the interface api.Hosted cannot gain methods.
+type accountSuspender interface {
+	SuspendCreatedBy(ctx context.Context, account, reason string) ([]string, error)
+}
+
+var _ accountSuspender = (*hosted.Issuers)(nil)
+
+// adminSuspend is POST /admin/accounts/{account}/suspend.
+func (a *API) adminSuspend(r *http.Request) (any, error) {
+	issuers, can := a.Standing.(accountSuspender)
+	if !can {
+		return nil, refusal.ErrNoHome
+	}
+	var reason string
+	err := readOrder(r, `send {"reason":"…"}, or {}`, wire.Shape{{Name: "reason", Take: wire.TakeText(&reason)}})
+	if err != nil {
+		return nil, err
+	}
+	id := r.PathValue("account")
+	found, unknown := a.Accounts.Find(id)
+	if unknown == nil {
+		id = found.ID
+		r.SetPathValue("account", id) // for the access log, which names no address
+	}
+	suspended, err := issuers.SuspendCreatedBy(r.Context(), id, reason)
+	if err == nil && len(suspended) == 0 { // a deleted account is known only by its issuers
+		err = unknown
+	}
+	return client.SuspendedIssuers{Account: id, Issuers: suspended}, err
 }

@@ -52,6 +52,7 @@ func (a *API) table() []route {
 		{pattern: "GET /admin/accounts/{account}", handle: account(a.adminAccount)},
 		{pattern: "DELETE /admin/accounts/{account}", handle: account(a.adminRemoveAccount)},
 		{pattern: "POST /admin/accounts/{account}/logout", handle: account(a.adminLogOut)},
+		{pattern: "POST /admin/accounts/{account}/suspend", handle: account(a.adminSuspend)},
 		{pattern: "POST /admin/mail/test", handle: account(a.adminTestMail)},
 
 		{pattern: "/", handle: order(noRoute), quiet: true},
@@ -70,7 +71,7 @@ func noRoute(*http.Request) (any, error) {
 		"/admin/claims/{id}/erase, /admin/domains/{domain}/forget, /admin/peers/{domain}/retry, …/block, "+
 		"…/unblock; GET and POST /admin/issuers, GET /admin/issuers/{id}, POST …/status, …/plan, …/api-keys, "+
 		"…/domain/recheck, DELETE …/api-keys/{keyId}; GET "+
-		"/admin/accounts, /admin/accounts/{account}, POST /admin/accounts/invite, …/logout, DELETE "+
+		"/admin/accounts, /admin/accounts/{account}, POST /admin/accounts/invite, …/logout, …/suspend, DELETE "+
 		"/admin/accounts/{account}; GET /admin/audit/events, POST /admin/audit/root, /admin/mail/test, "+
 		"/admin/restore/acknowledge", "there is no such operator route")
 }

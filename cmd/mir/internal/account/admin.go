@@ -21,7 +21,7 @@ func NewAdminCommand() *cobra.Command {
 		newListCommand(),
 		order("show ACCOUNT", "Show an account, by its ID or e-mail address", http.MethodGet, "",
 			func(cmd *cobra.Command, a *client.Account) error { return printAccounts(cmd, []client.Account{*a}) }),
-		newInviteCommand(), newUninviteCommand(), newInvitationsCommand(),
+		newInviteCommand(), newUninviteCommand(), newInvitationsCommand(), newSuspendCommand(),
 		order("logout ACCOUNT", "End all sessions of an account", http.MethodPost, "/logout",
 			func(cmd *cobra.Command, done *struct{ LoggedOut string }) error {
 				return cli.Print(cmd, "logged out everywhere: %s\n", done.LoggedOut)
@@ -52,7 +52,7 @@ func operate(use, short string, args cobra.PositionalArgs, run func(*cobra.Comma
 func order[T any](use, short, method, path string, text func(*cobra.Command, *T) error) *cobra.Command {
 	return operate(use, short, cobra.ExactArgs(1), func(cmd *cobra.Command, operator *cli.Client, args []string) error {
 		if args[0] == "" {
-			return cli.WithHint("ACCOUNT is empty", "Give its ID or e-mail address: mir admin account list")
+			return errNoAccount()
 		}
 		return cli.Show(operator, method, adminAccounts+"/"+url.PathEscape(args[0])+path, nil,
 			func(answer *T) error { return text(cmd, answer) })
@@ -65,6 +65,34 @@ func orderEmail[T any](use, short, path string, text func(*cobra.Command, *T) er
 		return cli.Show(operator, http.MethodPost, adminAccounts+path, map[string]string{"email": args[0]},
 			func(answer *T) error { return text(cmd, answer) })
 	})
+}
+
+func newSuspendCommand() *cobra.Command {
+	var reason string
+	cmd := operate("suspend ACCOUNT", "Suspend every issuer that an account created", cobra.ExactArgs(1),
+		func(cmd *cobra.Command, operator *cli.Client, args []string) error {
+			if args[0] == "" {
+				return errNoAccount()
+			}
+			return cli.Show(operator, http.MethodPost, adminAccounts+"/"+url.PathEscape(args[0])+"/suspend",
+				map[string]string{"reason": reason}, func(done *client.SuspendedIssuers) error {
+					if len(done.Issuers) == 0 {
+						cli.Note(cmd, "The account %s has not created any issuers.", done.Account)
+					}
+					for _, id := range done.Issuers {
+						if err := cli.Print(cmd, "suspended: %s\n", id); err != nil {
+							return err
+						}
+					}
+					return nil
+				})
+		})
+	cmd.Flags().StringVar(&reason, "reason", "", "the reason, which the issuers see and the public does not")
+	return cmd
+}
+
+func errNoAccount() error {
+	return cli.WithHint("ACCOUNT is empty", "Give its ID or e-mail address: mir admin account list")
 }
 
 func newInviteCommand() *cobra.Command {

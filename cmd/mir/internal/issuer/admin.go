@@ -223,7 +223,7 @@ func printIssuer(cmd *cobra.Command, i *client.HostedIssuer) error {
 	page.Line(cli.Span{Text: i.Name, Painted: page.Bold})
 	for _, fact := range [][2]string{
 		{"issuer", i.ID}, {"badge", hostedBadge(i)}, {"reason", i.Reason},
-		{"organisation", i.Organisation}, {"plan", shownPlan(i)},
+		{"organisation", i.Organisation}, {"created by", i.CreatedBy}, {"plan", shownPlan(i)},
 		{"made", cli.FormatTime(i.Created)}, {"domain seen", cli.FormatTime(i.DomainChecked)},
 		{"silent since", cli.FormatTime(i.SilentSince)}, {"next look", cli.FormatTime(i.NextCheck)},
 		{"disputed", cli.FormatTime(i.Disputed)},
