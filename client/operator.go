@@ -149,6 +149,7 @@ type HostedIssuer struct {
 	VerifiedAt     time.Time             `json:"verifiedAt"`
 	Domain         string                `json:"domain"`
 	Created        time.Time             `json:"created"`
+	CreatedBy      string                `json:"createdBy"`    // the ID of an account; "": the operator
 	Organisation   string                `json:"organisation"` // of people that it belongs to, or ""
 	Plan           string                `json:"plan"`
 	PlanUntil      time.Time             `json:"planUntil"`     // when it ends; zero: never
@@ -185,4 +186,17 @@ func (o *Operator) CreateIssuer(ctx context.Context, name string) (issuer *Hoste
 		return nil, "", err
 	}
 	return &answer.Issuer, answer.APIKey, nil
+}
+
+// SuspendedIssuers is the answer of [Operator.SuspendAccount].
+type SuspendedIssuers struct {
+	Account string   `json:"account"` // its ID
+	Issuers []string `json:"suspended" answer:"required"`
+}
+
+// SuspendAccount suspends every issuer that an account created. The account is named by its e-mail
+// address or its ID, and only by its ID if it was deleted. The reason is shown to the issuers.
+func (o *Operator) SuspendAccount(ctx context.Context, account, reason string) (*SuspendedIssuers, error) {
+	return post[SuspendedIssuers](ctx, o.client, path("admin", "accounts", account, "suspend"),
+		map[string]string{"reason": reason})
 }

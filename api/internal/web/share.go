@@ -32,7 +32,8 @@ type shared struct {
 	pages.Share
 	claim  *protocol.Claim
 	lookup client.Lookup
-	only   string // the ID of the assertion by which the file was named; "" for none
+	only   string           // the ID of the assertion by which the file was named; "" for none
+	named  client.Assertion // that assertion
 }
 
 // findNamed finds the claim or the file that a link names, without looking the file up. It ignores
@@ -61,7 +62,7 @@ func (a *API) findNamed(c *gin.Context) (*shared, error) {
 		if err != nil {
 			return nil, err
 		}
-		s.only, s.ID = s.ID, one.Assertion.ArtifactHash
+		s.only, s.named, s.ID = s.ID, one.Assertion, one.Assertion.ArtifactHash
 	}
 	return s, nil
 }
@@ -78,6 +79,7 @@ func (a *API) findShared(c *gin.Context) (*shared, error) {
 		return nil, err
 	}
 	s.lookup = *lookup
+	s.includeNamed(c.Query("cursor") == "")
 	s.Reading, s.Cursor, s.Damaged = words.Read(&s.lookup, s.Name), s.lookup.Cursor, s.lookup.Damaged > 0
 	return s, nil
 }
