@@ -20,9 +20,13 @@ import (
 // issuerWithDomain returns a new issuer that has verified a domain, a second later than the last one.
 func (h *testHome) issuerWithDomain(domain string) *issuer {
 	h.t.Helper()
+	return h.issuer().verifies(domain)
+}
+
+func (i *issuer) verifies(domain string) *issuer {
+	h, d := i.home, &i.draft
+	h.t.Helper()
 	h.clock.advance(time.Second)
-	i := h.issuer()
-	d := &i.draft
 	d.Status, d.VerifiedBy, d.VerifiedAt = protocol.IssuerVerified, protocol.ByDomain, h.clock.Now()
 	d.Domain, d.DomainNonce = domain, d.Nonce
 	i.publish()
@@ -186,6 +190,28 @@ func TestTheOrderOfACrowdedAnswer(t *testing.T) {
 	rest := h.filtered(file, client.Filter{}, first.Cursor)
 	if got := idsOf(rest.Assertions); len(got) != 16 || got[15] != last || rest.Truncated || !rest.Conflicts {
 		t.Errorf("the second page has %v, and should end with %s", got, last)
+	}
+}
+
+func TestAssertionsRankByTheDomainOfTheirTime(t *testing.T) {
+	h := newTestHome(t)
+	file, late, moved := artifact(0), h.issuer(), h.issuerWithDomain("first.test")
+	early := late.says(protocol.NotIssuedBy, file, "")
+	ofFirst := moved.says(protocol.IssuedBy, file, "")
+	h.flush()
+	late.verifies("late.test")
+	moved.verifies("second.test")
+	for _, i := range h.crowd(55, "") {
+		i.says(protocol.NotIssuedBy, file, "")
+	}
+	h.flush()
+	if got := idsOf(h.filtered(file, client.Filter{}, "").Assertions)[:2]; !slices.Equal(got, []string{ofFirst, early}) {
+		t.Errorf("the answer begins with %v, want %s and %s", got, ofFirst, early)
+	}
+	for domain, want := range map[string][]string{"first.test": {ofFirst}, "second.test": nil, "late.test": {early}} {
+		if got := idsOf(h.filtered(file, client.Filter{Domain: domain}, "").Assertions); !slices.Equal(got, want) {
+			t.Errorf("%s selects %v, want %v", domain, got, want)
+		}
 	}
 }
 

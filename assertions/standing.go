@@ -4,8 +4,7 @@ import (
 	"context"
 	"time"
 
-	"golang.org/x/net/publicsuffix"
-
+	"mirnode/internal/lookalike"
 	"mirnode/issuers"
 	"mirnode/store"
 )
@@ -33,15 +32,21 @@ func presentDomain(issuer *issuers.State) domain {
 	if issuer == nil || issuer.Domain == "" {
 		return domain{}
 	}
-	zone, err := publicsuffix.EffectiveTLDPlusOne(issuer.Domain)
-	if err != nil {
-		zone = issuer.Domain
-	}
-	return domain{issuer.Domain, zone, issuer.Since}
+	return domain{issuer.Domain, lookalike.Zone(issuer.Domain), issuer.Since}
 }
 
-// heldDomain returns the domain that an issuer held when an assertion was logged. The issuer may be nil.
-func heldDomain(issuer *issuers.State, _ *store.Heading) domain { return presentDomain(issuer) }
+// heldDomain returns the domain that an issuer held when an assertion was logged, unless only its home
+// says so. The issuer may be nil.
+func heldDomain(issuer *issuers.State, h *store.Heading) domain {
+	if issuer == nil {
+		return domain{}
+	}
+	held := issuer.HeldAt(issuers.Logged{Seq: h.Seq, At: h.LoggedAt, SeenAt: h.SeenAt})
+	if !held.Confirmed {
+		return domain{}
+	}
+	return domain{held.Domain, held.Zone, held.Since}
+}
 
 // partyOf returns a text that is the same for all IDs of one issuer. The issuer may be nil.
 func partyOf(_ *issuers.State, id string) string { return id }

@@ -304,6 +304,9 @@ func TestAssertionsOfOneHomeAboutAnArtifactAreLimited(t *testing.T) {
 	if s.node.registry.reported("rogue.test") == nil {
 		t.Error("nothing is reported")
 	}
+	usual := s.world.node("usual.test") // it has room for what a home reserves for verified domains
+	usual.pull(s.rogue, s.rogue.origin)
+	usual.active(list[most:]...)
 	other := s.theirs.asserts("a crowded photo")
 	s.honest.writesNow(other)
 	s.node.pull(s.honest, s.honest.origin)

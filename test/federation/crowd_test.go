@@ -97,7 +97,7 @@ func TestAFloodDoesNotBuryADenial(t *testing.T) {
 	far.Body[0] ^= 0xff
 	denials := map[[32]byte]string{before: herald.deny(before, far)}
 
-	var buried string // the ID of an assertion that is not on the first page
+	var buried string // the ID of the assertion by "Crowd 10", which is not on the first page
 	totals := map[[32]byte]int{before: 1, after: 1}
 	var refusal error
 	for n := 0; refusal == nil; n++ {
@@ -128,7 +128,9 @@ func TestAFloodDoesNotBuryADenial(t *testing.T) {
 		reader := w.Client(node)
 		fetch := func(r client.Request) string {
 			answer, err := reader.Do(ctx, r)
-			w.Must(err)
+			if w.Must(err); answer.Status != http.StatusOK {
+				t.Errorf("node %d: %s is answered with %d", node, r.Path, answer.Status)
+			}
 			return string(answer.Body)
 		}
 		for file, denial := range denials {
@@ -157,7 +159,7 @@ func TestAFloodDoesNotBuryADenial(t *testing.T) {
 			}
 		}
 		for _, path := range []string{"/a/", "/proof/"} {
-			if !strings.Contains(fetch(client.Request{Path: path + buried}), buried) {
+			if !strings.Contains(fetch(client.Request{Path: path + buried}), "Crowd 10") {
 				t.Errorf("node %d: %s lacks the assertion that it names", node, path)
 			}
 		}
@@ -182,9 +184,9 @@ func TestAFloodDoesNotBuryADenial(t *testing.T) {
 		}
 	}
 	for _, query := range []string{"domain=", "issuer=", "domain=https://herald.test"} {
-		_, err := w.Client(0).Do(ctx, client.Request{Path: "/assertions?hash=" + hash + "&" + query})
-		if status(err) != http.StatusBadRequest {
-			t.Errorf("%s: %v", query, err)
+		answer, err := w.Client(0).Do(ctx, client.Request{Path: "/assertions?hash=" + hash + "&" + query})
+		if w.Must(err); answer.Status != http.StatusBadRequest {
+			t.Errorf("%s: %d %s", query, answer.Status, answer.Body)
 		}
 	}
 }
