@@ -55,7 +55,7 @@ var layout = []struct {
 	{"hosted", []string{"internal/nearest", "internal/revocation", "internal/secret", "internal/strictjson", "internal/untrusted", "protocol", "store", "issuers"}},
 	{"events", []string{"internal/revocation", "internal/masterkey", "internal/nearest", "internal/userid", "protocol", "store"}},
 	{"accounts", []string{"internal/revocation", "internal/masterkey", "internal/strictjson", "internal/untrusted", "internal/wait", "store"}},
-	{"assertions", []string{"iscc", "internal/secret", "internal/strictjson", "internal/nearest", "internal/untrusted", "protocol", "verifier", "translog", "store", "client", "issuers", "hosted"}},
+	{"assertions", []string{"iscc", "internal/lookalike", "internal/secret", "internal/strictjson", "internal/nearest", "internal/untrusted", "protocol", "verifier", "translog", "store", "client", "issuers", "hosted"}},
 	{"gossip", []string{"internal/declaration", "internal/strictjson", "internal/untrusted", "protocol", "discovery", "verifier", "translog", "store"}},
 	{"audit", []string{"internal/strictjson", "protocol", "translog", "store", "client"}},
 	{"history", []string{"internal/strictjson", "protocol", "verifier", "store", "client", "gossip", "audit"}},
