@@ -17,6 +17,7 @@ import (
 	"mirnode/history"
 	"mirnode/hosted"
 	"mirnode/internal/declaration"
+	"mirnode/internal/keystatus"
 	"mirnode/protocol"
 )
 
@@ -86,6 +87,8 @@ type Options struct {
 	Feed    *feed.Feed
 	// Declarations checks and keeps declarations; nil: the node accepts and lists none.
 	Declarations *declaration.Service
+	// KeyStatus knows which keys of domains are revoked or linked; nil: nothing is known.
+	KeyStatus *keystatus.Index
 	// SignErasure signs the notice to other nodes that a claim was erased. nil: they get none.
 	SignErasure func(protocol.ErasureDraft) (*protocol.Erasure, error)
 

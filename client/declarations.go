@@ -56,14 +56,14 @@ type KeyFacts struct {
 	Compromises []CompromiseNotice `json:"compromises,omitempty"`
 }
 
-// CompromiseNotice is a domain's statement that somebody else may have had one of its keys. It is
-// a label: it makes no claim invalid.
+// CompromiseNotice is a domain's statement that somebody else may have had one of its keys. It
+// removes no claim. Unless it is Linked and its signer is not revoked, it is only a label.
 type CompromiseNotice struct {
 	Since    time.Time `json:"since"`
 	LoggedAt time.Time `json:"loggedAt"`
 	SignedBy string    `json:"signedBy"` // the fingerprint of a key that the domain published then
-	// Linked reports that the signing key is the compromised key or continues it. Otherwise the
-	// notice may come from a later owner of the domain.
+	// Linked reports that the signing key continues the compromised key. Otherwise the notice may
+	// come from the thief, or from a later owner of the domain.
 	Linked bool `json:"linked"`
 	// SignerRevoked reports that the signing key is revoked, so the notice may come from a thief.
 	SignerRevoked bool `json:"signerRevoked,omitempty"`

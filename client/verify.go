@@ -23,6 +23,10 @@ type Verdict struct {
 	Record  string        `json:"record,omitzero"` // its hash, or that of the record that the receipt is about
 	Receipt *ReceiptFacts `json:"receipt,omitzero"`
 
+	// KeyRevoked reports that the signing key is revoked. A claim or a statement is then rejected with
+	// KEY_NOT_FOUND. A receipt is still accepted, but it may have been forged with the key.
+	KeyRevoked bool `json:"keyRevoked,omitzero"`
+
 	// Of what an issuer signed.
 	AssertionID    string          `json:"assertionId,omitzero"`
 	KeyFingerprint string          `json:"keyFingerprint,omitzero"`

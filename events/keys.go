@@ -131,6 +131,17 @@ func (s *Service) Rotate(ctx context.Context, issuer, domain string) error {
 	})
 }
 
+// Succession returns the link from a domain's old key to the one that replaces it, signed by both,
+// or nil unless a key is being replaced. Each call returns the same record.
+func (s *Service) Succession(issuer, domain string, network protocol.Network) (*protocol.KeySuccession, error) {
+	signer, err := s.Signer(issuer, domain)
+	if err != nil || len(signer.Keys) < 2 {
+		return nil, err
+	}
+	draft := protocol.KeySuccessionDraft{Domain: domain, Network: network, Issued: signer.Keys[1].Created}
+	return draft.Sign(signer.private[0], signer.private[1])
+}
+
 func noKey(issuer, domain string) *Refusal {
 	return refuse(NotFound, "begin with POST /issuers/"+issuer+"/events/key, which returns the TXT record to publish",
 		"the node keeps no signing key for %s", domain)

@@ -1,7 +1,12 @@
 package node
 
 import (
+	"context"
+	"crypto/ed25519"
+
+	"mirnode/gossip/peers"
 	"mirnode/internal/declaration"
+	"mirnode/internal/keystatus"
 	"mirnode/protocol"
 )
 
@@ -17,4 +22,39 @@ func (p *parts) newDeclarations() *declaration.Service {
 func (p *parts) learned(r protocol.Record) {
 	p.issuing.learned(r)
 	p.declarations.Learned(r)
+}
+
+// newKeyStatus returns an empty index of what is declared about keys. The verifier needs it before
+// the store is open.
+func (p *parts) newKeyStatus() *keystatus.Index {
+	return keystatus.New(keystatus.Options{
+		Keys: p.discoverer, Observers: p.keyObservers, Owner: peers.RegistrableDomain, Now: p.now,
+	})
+}
+
+// loadKeyStatus reads the declarations about keys, and has new ones checked and indexed.
+func (p *parts) loadKeyStatus(ctx context.Context) error {
+	for _, kind := range keystatus.Kinds() {
+		p.declarations.Register(kind, p.keyStatus.Rule())
+	}
+	return p.keyStatus.Load(ctx, p.store)
+}
+
+// keyObservers returns this node and the admitted peers that its operator named.
+func (p *parts) keyObservers() []string {
+	observers := []string{p.config.Domain}
+	if p.federation == nil {
+		return observers
+	}
+	for _, peer := range p.federation.Registry().Admitted() {
+		if peer.Configured {
+			observers = append(observers, peer.Domain)
+		}
+	}
+	return observers
+}
+
+// ownKeyRevoked reports whether the node's own key is revoked.
+func (p *parts) ownKeyRevoked() bool {
+	return p.key != nil && p.keyStatus.Revoked(p.config.Domain, protocol.Fingerprint(p.key.Public().(ed25519.PublicKey)))
 }

@@ -73,7 +73,8 @@ func (p *parts) openFederation() (err error) {
 		Mirror: func(registry *peers.Registry, client *peers.Client) (gossip.Mirror, error) {
 			p.peerClient = client
 			return mirror.New(mirror.Options{
-				Store: p.store, Verifier: p.verifier, Client: client, Registry: registry, Nodes: outside,
+				Store: p.store, Client: client, Registry: registry, Nodes: outside,
+				Verifier:      p.verifier.IgnoringRevocations(), // a log may have records from before a revocation
 				Own:           mirror.Own{Origin: c.LogOrigin(), Key: p.key},
 				Declarations:  p.declarations,
 				Continues:     p.sharing.continues,
@@ -224,6 +225,9 @@ func (p *parts) recheckKey(ctx context.Context) error {
 func (p *parts) keyDoubt() string {
 	if _, err := p.config.PublishedDocuments(); err != nil {
 		return "a file of the setting publish is invalid, so its mir.json is answered with 503"
+	}
+	if p.ownKeyRevoked() {
+		return "the node's key has been revoked, so peers no longer accept it: /manual/runbooks#a-stolen-key"
 	}
 	if !p.keyMissing.Load() {
 		return ""

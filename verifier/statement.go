@@ -13,6 +13,9 @@ import (
 // statement. The rejection codes and the error are those of VerifyClaim.
 func (v *Verifier) VerifyStatement(ctx context.Context, s protocol.Statement) (Verdict, error) {
 	domain, fingerprint := s.Signer()
+	if verdict, revoked := v.revokedVerdict(domain, fingerprint); revoked {
+		return verdict, nil
+	}
 	found, key, err := v.find(ctx, domain, fingerprint)
 	if err != nil {
 		return rejectedBy(err)

@@ -42,6 +42,8 @@ type Verdict struct {
 	Key    *protocol.FoundKey // the key, if it was found
 	Form   Form               // the form that was signed, if accepted
 	Flags  []string           // the Flag constants that apply
+	// KeyRevoked reports that the code is KEY_NOT_FOUND because the key is revoked.
+	KeyRevoked bool
 }
 
 // Accepted reports whether the claim or statement is to be accepted.

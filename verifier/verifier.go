@@ -61,6 +61,9 @@ type Options struct {
 	// Clock, if set, returns an error if the clock is known to be wrong. That error then replaces a
 	// rejection for reasons of time.
 	Clock func() error
+	// Revoked, if set, reports whether a domain's key has signed its own revocation. Such a key
+	// counts as not published, whatever the source says. It must not block.
+	Revoked func(domain, fingerprint string) bool
 }
 
 // DefaultExpandedKeys limits the tables to 43 MB.
@@ -74,6 +77,7 @@ type Verifier struct {
 	accepted func(*protocol.FoundKey)
 	now      func() time.Time
 	clock    func() error
+	revoked  func(domain, fingerprint string) bool // may be nil
 }
 
 // New returns a Verifier over the source.
@@ -95,8 +99,32 @@ func New(source KeySource, opts Options) *Verifier {
 	}
 	return &Verifier{
 		source: source, keys: newPreparedKeys(opts.ExpandedKeys), parallel: opts.Parallel,
-		accepted: opts.Accepted, now: opts.Now, clock: opts.Clock,
+		accepted: opts.Accepted, now: opts.Now, clock: opts.Clock, revoked: opts.Revoked,
 	}
+}
+
+// IgnoringRevocations returns a Verifier that shares v's source and caches and has no
+// Options.Revoked. It is for records that may have been logged before their key was revoked.
+func (v *Verifier) IgnoringRevocations() *Verifier {
+	ignoring := *v
+	ignoring.revoked = nil
+	return &ignoring
+}
+
+// RevokedKey returns the rejection of whatever a revoked key of the domain has signed.
+func RevokedKey(domain string) *protocol.Error {
+	return &protocol.Error{
+		Code: protocol.KeyNotFound, Message: "this key of " + domain + " has been revoked",
+		Hint: "A revocation is permanent. Publish a new key, and sign with it.",
+	}
+}
+
+// revokedVerdict returns the rejection if the key is revoked.
+func (v *Verifier) revokedVerdict(domain, fingerprint string) (verdict Verdict, revoked bool) {
+	if v.revoked == nil || !v.revoked(domain, fingerprint) {
+		return Verdict{}, false
+	}
+	return Verdict{KeyRevoked: true}.rejected(RevokedKey(domain)), true
 }
 
 // Verify parses and verifies a claim document. An invalid document gives a rejection. The error is
@@ -120,6 +148,9 @@ func (v *Verifier) VerifyClaim(ctx context.Context, c *protocol.Claim, p Policy)
 func (v *Verifier) verify(ctx context.Context, c *protocol.Claim, p Policy) (Verdict, error) {
 	if refusal := p.checkDomain(c); refusal != nil {
 		return rejectedBy(refusal)
+	}
+	if verdict, revoked := v.revokedVerdict(c.Host(), c.KeyFingerprint); revoked {
+		return verdict, nil
 	}
 	found, key, err := v.find(ctx, c.Host(), c.KeyFingerprint)
 	if err != nil {

@@ -2,11 +2,13 @@ package partner
 
 import (
 	"context"
+	"errors"
 	"net/netip"
 
 	"mirnode/client"
 	"mirnode/events"
 	"mirnode/internal/refusal"
+	"mirnode/protocol"
 )
 
 // ShowKeys describes the keys that sign an issuer's events. The asker pays for the look-ups.
@@ -43,7 +45,33 @@ func (e *Events) RotateKey(ctx context.Context, asker netip.Addr, issuer string)
 	if err := e.Service.Rotate(ctx, issuer, domain); err != nil {
 		return nil, err
 	}
+	if err := e.linkKeys(ctx, issuer, domain); err != nil {
+		return nil, err // another call keeps the new key, and logs the link
+	}
 	return e.CheckKeys(ctx, asker, issuer, domain)
+}
+
+// linkKeys logs that the new key continues the old one. A link that is refused, for example because
+// the old key is revoked, does not stop the rotation.
+func (e *Events) linkKeys(ctx context.Context, issuer, domain string) error {
+	if e.Declarations == nil {
+		return nil
+	}
+	link, err := e.Service.Succession(issuer, domain, e.Declarations.Network)
+	if link == nil {
+		return err
+	}
+	_, err = e.Declarations.Submit(ctx, link)
+	if _, refused := errors.AsType[*protocol.Error](err); refused {
+		return nil
+	}
+	return err
+}
+
+// replaceRevoked tells an issuer how to replace a revoked key.
+func replaceRevoked(issuer string) string {
+	return "delete the revoked key with DELETE /issuers/" + issuer + "/events/key, and create a new one with POST " +
+		"/issuers/" + issuer + "/events/key. Your users keep their subjects"
 }
 
 // WithdrawKeys removes all keys of an issuer. The issuer does not need a verified domain for that.
@@ -103,6 +131,9 @@ func (e *Events) CheckKeys(ctx context.Context, asker netip.Addr, issuer, domain
 	}
 	for i := range keys {
 		answer.Keys[i] = describeKey(&keys[i], published)
+	}
+	if len(keys) > 0 && e.KeyStatus.Revoked(domain, keys[len(keys)-1].Fingerprint) {
+		answer.Next = replaceRevoked(issuer)
 	}
 	if _, sealed := e.Service.Signer(issuer, domain); sealed != nil && len(keys) > 0 {
 		answer.Next = sealed.Error() // nothing helps until the master key is back

@@ -16,7 +16,9 @@ import (
 
 	"mirnode/events"
 	"mirnode/hosted"
+	"mirnode/internal/declaration"
 	"mirnode/internal/intake"
+	"mirnode/internal/keystatus"
 	"mirnode/internal/refusal"
 	"mirnode/issuers"
 	"mirnode/protocol"
@@ -46,6 +48,9 @@ type Events struct {
 	Keys      Keys
 	Claims    events.Claims
 	Intake    *intake.Intake
+	// Declarations logs the link to a new key, and KeyStatus knows revoked keys. Both may be nil.
+	Declarations *declaration.Service
+	KeyStatus    *keystatus.Index
 }
 
 // Domain returns the domain that an issuer has verified, in lower case.
@@ -98,6 +103,10 @@ func (e *Events) Sender(ctx context.Context, client netip.Addr, issuer string, p
 	signer, key, err := e.Service.Choose(ctx, issuer, domain, e.lookUpFor(client))
 	if err != nil {
 		return nil, err
+	}
+	if e.KeyStatus.Revoked(domain, signer.Keys[key].Fingerprint) {
+		return nil, refusal.New(refusal.Forbidden, replaceRevoked(issuer),
+			"the key that signs the events of %s has been revoked", domain)
 	}
 	from := intake.Sender{Client: client, Plan: plan}
 	return &Sender{events: e, issuer: issuer, from: from, signer: signer, key: key}, nil

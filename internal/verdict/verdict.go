@@ -60,6 +60,8 @@ type Judge struct {
 	LogKey string
 	Log    Log
 	Peers  Peers // nil: the node has none
+	// Revoked reports whether a domain's key is revoked.
+	Revoked func(domain, fingerprint string) bool
 }
 
 // Document is something to verify. Exactly one field is set.
@@ -92,7 +94,11 @@ func (j *Judge) Verify(
 	case d.Signed != nil:
 		return j.signed(ctx, *d.Signed)
 	}
-	return j.receipt(ctx, asker, d.Receipt)
+	answer, err := j.receipt(ctx, asker, d.Receipt)
+	if key := answer.Key; key != nil && j.Revoked != nil {
+		answer.KeyRevoked = j.Revoked(key.Domain, key.Fingerprint)
+	}
+	return answer, err
 }
 
 func (j *Judge) statement(ctx context.Context, asker netip.Addr, s protocol.Statement) (client.Verdict, error) {
@@ -107,6 +113,7 @@ func (j *Judge) statement(ctx context.Context, asker netip.Addr, s protocol.Stat
 
 func describe(v verifier.Verdict) client.Verdict {
 	answer := client.Verdict{Result: v.Result(), Code: v.Code, Error: v.Reason, Hint: v.Hint, Form: string(v.Form)}
+	answer.KeyRevoked = v.KeyRevoked
 	if v.Claim != nil {
 		answer.ClaimID = v.Claim.ID()
 	}

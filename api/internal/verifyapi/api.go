@@ -12,6 +12,7 @@ import (
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
 	"mirnode/discovery"
+	"mirnode/internal/keystatus"
 	"mirnode/internal/verdict"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -43,6 +44,8 @@ type API struct {
 	Judge  *verdict.Judge
 	Keys   Keys
 	Store  Store
+
+	KeyStatus *keystatus.Index // may be nil
 
 	Published       map[string]func() (protocol.KeyDocument, error) // by domain
 	PublishedMaxAge time.Duration

@@ -40,12 +40,23 @@ func (a *API) domainKeys(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
+	facts, err := a.KeyStatus.Facts(c.Request.Context(), domain, report.Keys)
+	if err != nil {
+		return err
+	}
 	body, err := json.Marshal(report) // as `mir domain check --json` prints it
 	if err != nil {
 		return err
 	}
 	c.Writer.Header()["Age"] = []string{strconv.FormatInt(max(0, int64(a.Now().Sub(report.FetchedAt)/time.Second)), 10)}
 	body = appendHistory(body[:len(body)-1], history, next) // as members of the report's object
+	if len(facts) > 0 {
+		list, err := json.Marshal(facts)
+		if err != nil {
+			return err
+		}
+		body = append(append(body, `,"keyFacts":`...), list...)
+	}
 	wire.WriteJSON(c, http.StatusOK, append(body, '}'))
 	return nil
 }
