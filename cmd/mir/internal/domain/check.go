@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/discovery"
@@ -45,6 +46,10 @@ func newDomainCheckCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if result.nodeSilent != nil {
+				cli.Note(cmd, "warning: the node could not say which keys are revoked: %s",
+					cli.Printable(result.nodeSilent.Error()))
+			}
 			var end *cli.Exit
 			switch result.Result {
 			case checkFailed:
@@ -59,6 +64,8 @@ func newDomainCheckCommand() *cobra.Command {
 	keyfile.AddPassphraseFileFlag(cmd)
 	cmd.Flags().DurationVar(&wait, "wait", 0,
 		"repeat until both channels answer and nothing is wrong, for up to this long, such as 10m")
+	cmd.Flags().String(cli.FlagNode, "",
+		"URL of a node to ask which keys are revoked or linked (env "+cli.EnvNode+"; default: ask none)")
 	cli.AddDiscoveryFlags(cmd)
 	return cmd
 }
@@ -70,6 +77,7 @@ type domainCheck struct {
 	public   ed25519.PublicKey  // the key to look for; nil: none
 	private  ed25519.PrivateKey // its private key, if that was given
 	now      func() time.Time
+	node     *client.Client // knows revocations and links; nil: none is named
 }
 
 func newDomainCheck(cmd *cobra.Command, name, key string) (*domainCheck, error) {
@@ -80,6 +88,15 @@ func newDomainCheck(cmd *cobra.Command, name, key string) (*domainCheck, error) 
 	c := &domainCheck{domain: domain, now: time.Now}
 	if c.settings, err = cli.DiscoveryConfig(cmd); err != nil {
 		return nil, err
+	}
+	if cli.Setting(cmd, cli.FlagNode, cli.EnvNode) != "" {
+		named, err := cli.NewClient(cmd)
+		if err != nil {
+			return nil, err
+		}
+		if c.node, err = named.Node(0); err != nil {
+			return nil, err
+		}
 	}
 	if key == "" {
 		return c, nil
@@ -133,5 +150,8 @@ func (c *domainCheck) checkOnce(ctx context.Context) (_ *checkResult, err error)
 	findings = append(findings, c.lifetimes(report)...)
 	findings = append(findings, c.ownKey(report)...)
 	findings = append(findings, c.closedNetwork(report)...)
-	return c.result(report, findings), nil
+	facts, silent := c.askNode(ctx)
+	result := c.result(report, append(findings, c.keyFacts(report, facts)...))
+	result.KeyFacts, result.nodeSilent = facts, silent
+	return result, nil
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/discovery"
 	"mirnode/protocol"
@@ -26,8 +27,11 @@ type checkResult struct {
 	Result   string              `json:"result"` // pass, warn, fail or unreachable: that of the worst finding
 	Findings []discovery.Finding `json:"findings"`
 	Report   *discovery.Report   `json:"report"` // without its findings, which are in Findings
+	// KeyFacts are what the node knows about the keys, if one was asked.
+	KeyFacts []client.KeyFacts `json:"keyFacts,omitempty"`
 
-	outage bool // a channel did not answer
+	outage     bool  // a channel did not answer
+	nodeSilent error // why the node gave no KeyFacts
 }
 
 // complete reports whether waiting can improve nothing more.

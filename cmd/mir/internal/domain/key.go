@@ -15,8 +15,10 @@ import (
 
 // NewKeyCommand returns `mir key`.
 func NewKeyCommand() *cobra.Command {
-	return cli.Group("key", "Create signing keys, protect and publish them, and watch what is published",
-		newKeyNewCommand(), newKeyPassphraseCommand(), newKeyPublishCommand(), newKeyMonitorCommand())
+	return cli.Group("key", "Create, publish, rotate and revoke signing keys, and watch what is published",
+		newKeyNewCommand(), newKeyPassphraseCommand(), newKeyPublishCommand(), newKeyMonitorCommand(),
+		newKeyRotateCommand(), newKeyLinkCommand(), newKeyRevokeCommand(), newKeyCompromisedCommand(),
+		newKeySubmitCommand())
 }
 
 func newKeyNewCommand() *cobra.Command {
