@@ -32,6 +32,7 @@ func keyObject(key *keypair) *object {
 type signStep struct {
 	As       string   `json:"as"`
 	With     string   `json:"with"` // a key, or an issuer: its first key
+	Key      string   `json:"key"`  // instead of "with": the name of a key that a domain publishes
 	Text     string   `json:"text"`
 	Encoding []string `json:"spelling"` // see "Encodings of signatures"
 }
@@ -39,6 +40,9 @@ type signStep struct {
 // signText signs a text with a key of the case.
 func signText(_ context.Context, p *play, s *signStep) error {
 	key, err := p.keypair(s.With)
+	if s.Key != "" {
+		key, err = &keypair{algorithm: algorithmEd25519, private: p.key(s.Key)}, nil
+	}
 	if err != nil {
 		return err
 	}

@@ -31,6 +31,7 @@ func verbs() map[string]verb {
 		"inside":       verbOf(inside),
 		"expectInside": verbOf(expectInside),
 		"choice":       expandingVerb(choose),
+		"feature":      verbOf(requireFeature),
 		"note":         verbOf(note),
 		"keypair":      verbOf(makeKeypair),
 		"sign":         verbOf(signText),
