@@ -103,3 +103,19 @@ func TestUpgradeFetchesTheDeclarationsThatWereSkipped(t *testing.T) {
 		t.Errorf("a file with an unknown kind: %v", err)
 	}
 }
+
+func testFollowerLearnsDeclarations(t *testing.T, url string) {
+	var learned []protocol.Record
+	leader := openProcess(t, url, t.TempDir(), false, withLog(store.Options{}))
+	follower := openProcess(t, url, t.TempDir(), true,
+		withLog(store.Options{Learned: func(r protocol.Record) { learned = append(learned, r) }}))
+	r := keyRevocation(t, "a.example", 1)
+	_, err := leader.AppendRecords(t.Context(), []store.RecordToAppend{{Record: r}})
+	if err := errors.Join(err, follower.Refresh()); err != nil {
+		t.Fatal(err)
+	}
+	found, err := follower.Declarations(t.Context(), r.Kind(), r.Fingerprint, 0, 9)
+	if err != nil || len(found) != 1 || len(learned) != 1 || learned[0].RecordHash() != r.RecordHash() {
+		t.Error(found, learned, err)
+	}
+}

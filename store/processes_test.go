@@ -65,6 +65,7 @@ func TestProcessesOnPostgres(t *testing.T) {
 		"filter":  testNewClaimsNeedNoRoundTrip,
 		"missed":  testFollowerMissesTooMuch,
 		"rebuilt": testFollowerNoticesRebuiltIndex,
+		"declare": testFollowerLearnsDeclarations,
 		"witness": testUnconfirmedLogGetsNoWitness,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, pg.URL(name)) })
