@@ -5555,6 +5555,7 @@ components:
         error: {type: string, minLength: 1}
         hint: {type: string}
         claimId: {$ref: '#/components/schemas/ClaimId'}
+        keyRevoked: {type: boolean, description: 'The signing key is revoked. A claim or a statement is then rejected with `KEY_NOT_FOUND`. A receipt is still accepted, but it may have been forged with the key'}
         key:
           type: object
           description: The key that was used, and how it was found.
@@ -5667,7 +5668,7 @@ components:
         linkedSince: {type: string, format: date-time, description: 'The earliest `firstSeen` of the keys that this one continues, directly or not'}
         compromises:
           type: array
-          description: Notices that somebody else may have had the key. They are labels, and make no claim invalid.
+          description: Notices that somebody else may have had the key. They remove no claim. Unless a notice is linked and its signer is not revoked, it is only a label.
           items:
             type: object
             required: [since, loggedAt, signedBy, linked]
@@ -5676,7 +5677,7 @@ components:
               since: {type: string, format: date-time}
               loggedAt: {type: string, format: date-time}
               signedBy: {$ref: '#/components/schemas/Hash'}
-              linked: {type: boolean, description: 'The signing key is this key or continues it. Otherwise the notice may come from a later owner of the domain'}
+              linked: {type: boolean, description: 'The signing key continues this key. Otherwise the notice may come from the thief, or from a later owner of the domain'}
               signerRevoked: {type: boolean, description: 'The signing key is revoked, so the notice may come from a thief'}
     Declaration:
       type: object

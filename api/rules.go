@@ -46,7 +46,7 @@ func (a *API) buildRules() (r rules) {
 	}
 	r.judge = &verdict.Judge{
 		Verifier: r.verifier, Logger: o.Logger, Assertions: o.Assertions, Directory: o.Issuers,
-		Origin: o.Origin, LogKey: o.LogKey, Log: o.Store, Peers: o.Federation,
+		Origin: o.Origin, LogKey: o.LogKey, Log: o.Store, Peers: o.Federation, Revoked: o.KeyStatus.Revoked,
 	}
 	r.prover = &savedproof.Prover{
 		Logs: o.Store, Assertions: typed(o.Assertions), Keys: r.keys, Peers: o.Federation, LogKey: o.LogKey,
@@ -59,7 +59,7 @@ func (a *API) buildRules() (r rules) {
 
 	r.events = &partner.Events{
 		Service: o.Events, Directory: o.Issuers, Standing: o.Hosted, Keys: r.keys, Claims: a.eventClaims(),
-		Intake: r.intake,
+		Intake: r.intake, Declarations: o.Declarations, KeyStatus: o.KeyStatus,
 	}
 	r.links = &partner.Links{
 		Node: o.Domain, Network: o.Origin.Network, Accounts: o.Accounts, Queries: o.Queries, Events: r.events,

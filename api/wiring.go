@@ -84,7 +84,7 @@ func (a *API) build() []wire.Route {
 	}
 	verify := &verifyapi.API{
 		Wire: a.wire, Limit: a.limit, Now: o.Now,
-		Parser: rules.verifier, Judge: rules.judge, Keys: rules.keys, Store: o.Store,
+		Parser: rules.verifier, Judge: rules.judge, Keys: rules.keys, KeyStatus: o.KeyStatus, Store: o.Store,
 		Published: o.Published, PublishedMaxAge: o.PublishedMaxAge,
 	}
 	declarations := &declarationapi.API{Wire: a.wire, Limit: a.limit, Declarations: o.Declarations}

@@ -57,7 +57,7 @@ func (p *parts) openIssuing(ctx context.Context) (err error) {
 func (p *parts) openHosted(ctx context.Context) (err error) {
 	c, texts := p.config, txtResolver{p.discoverer}
 	p.issuing.directory, err = issuers.New(issuers.Options{
-		Store: p.store, DNS: texts, Keys: p.discoverer, Home: c.Domain, Now: p.now,
+		Store: p.store, DNS: texts, Keys: p.keyStatus, Home: c.Domain, Now: p.now,
 		Logger: p.logger.With("package", "issuers"),
 		// The directory calls this only while it runs, when all parts are open.
 		Lost: func(id string) { p.issuing.hosted.RecheckSoon(id) },

@@ -21,6 +21,7 @@ import (
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
 	"mirnode/internal/declaration"
+	"mirnode/internal/keystatus"
 	"mirnode/node/internal/settings"
 	"mirnode/observer"
 	"mirnode/store"
@@ -44,6 +45,7 @@ type parts struct {
 	api        *api.API
 
 	declarations *declaration.Service
+	keyStatus    *keystatus.Index
 
 	// A follower has none of the following parts.
 	audit    *audit.Log
@@ -79,6 +81,9 @@ func (p *parts) open(ctx context.Context) (err error) {
 	if err := p.openStore(); err != nil {
 		return err
 	}
+	if err := p.loadKeyStatus(ctx); err != nil {
+		return err
+	}
 	if err := p.recallSigned(ctx); err != nil {
 		return err
 	}
@@ -99,7 +104,10 @@ func (p *parts) openStore() (err error) {
 		return err
 	}
 	p.clocks = peers.NewClocks(p.config.Domain, mirror.DefaultAhead, p.now, nil)
-	p.verifier = verifier.New(p.discoverer, verifier.Options{Now: p.now, Clock: p.clockWrong, Accepted: p.keyUsed})
+	p.keyStatus = p.newKeyStatus()
+	p.verifier = verifier.New(p.discoverer, verifier.Options{
+		Now: p.now, Clock: p.clockWrong, Accepted: p.keyUsed, Revoked: p.keyStatus.Revoked,
+	})
 	if p.config.Domain != "" {
 		if p.key, err = p.config.OpenNodeKey(p.logger); err != nil {
 			return err
@@ -175,7 +183,7 @@ func (p *parts) newAPI() (*api.API, error) {
 			{Name: "accounts", Ready: func(context.Context) error { return nil }, Doubt: p.masterKeyDoubt},
 			{Name: "key", Ready: p.recheckKey, Doubt: p.keyDoubt},
 		},
-		Declarations: p.declarations,
+		Declarations: p.declarations, KeyStatus: p.keyStatus,
 
 		Machine: p.machine, Backup: p.writeBackup, AcknowledgeRestore: p.revoking.journal.Acknowledge,
 		Domain: c.Domain, Network: c.Network, Version: api.BuildVersion(),
@@ -241,6 +249,7 @@ func (p *parts) work(ctx context.Context) (stop func()) {
 	federating, leave := context.WithCancel(ctx)
 	left, unwatched := p.runFederation(federating), p.watchIssuers(federating)
 	var keeping sync.WaitGroup
+	keeping.Go(func() { p.keyStatus.Run(federating) })
 	keeping.Go(func() { p.keepBackups(federating) })
 	keeping.Go(func() { p.keepRevocations(federating) })
 	return func() {

@@ -90,7 +90,12 @@ a_new_version() { BEFORE=$(systemctl show -P MainPID mirnode); }
 upgraded() { test "$BEFORE" != "$(systemctl show -P MainPID mirnode)"; }
 lose_the_data() { systemctl kill -s KILL mirnode && rm -r /var/lib/mirnode; }
 nothing_is_left() { fails grep -r "$SUBJECT" /var/lib/mirnode; }
-the_thief_is_refused() { claim 3 shop2.pem >thief.json && says KEY_NOT_FOUND mir claim submit thief.json; }
+five_minutes_pass() { mir admin forget "$DOMAIN" && claim 5 shop2.pem >new.json && mir claim submit new.json && soon mir claim submit new.json --node https://peer.example; }
+the_thief_is_refused() {
+	claim 3 shop2.pem >thief.json
+	says 'has been revoked' mir claim submit thief.json
+	says 'has been revoked' mir claim submit thief.json --node https://peer.example
+}
 
 lose_the_key() {
 	rm /var/lib/mirnode/node-key.pem
