@@ -100,8 +100,10 @@ func appendRevocation(b []byte, a *store.AssertionState) []byte {
 }
 
 // revocationKind returns the name that answers use for the end of an assertion.
-func revocationKind(a *store.AssertionState) string {
-	if a.Revocation.Action == protocol.ActionSupersede {
+func revocationKind(a *store.AssertionState) string { return endingName(a.Revocation.Action) }
+
+func endingName(action protocol.RevocationAction) string {
+	if action == protocol.ActionSupersede {
 		return "SUPERSEDED"
 	}
 	return "REVOKED"

@@ -70,6 +70,11 @@ func (s *Service) proofOf(ctx context.Context, state *store.AssertionState) (pro
 			return proof, err
 		}
 	}
+	if r := state.Reported; r != nil {
+		if proof.ReportedRevocation, err = s.proved(ctx, r.Raw, r.RecordHash); err != nil {
+			return proof, err
+		}
+	}
 	if state.Revocation != nil && state.SupersededBy != nil {
 		successor, err := s.held(ctx, *state.SupersededBy)
 		if err == nil && successor != nil {
@@ -110,6 +115,7 @@ func appendProof(b []byte, p *client.Proof) []byte {
 		b = appendTextOrNull(append(b, `,"issuerReceipt":`...), p.IssuerReceipt)
 	}
 	b = appendFurther(b, "revocation", p.Revocation)
+	b = appendFurther(b, "reportedRevocation", p.ReportedRevocation)
 	b = appendFurther(b, "successor", p.Successor)
 	b = appendFurther(b, "metadata", p.Metadata)
 	return append(b, '}')

@@ -11,8 +11,9 @@ import (
 
 // Revoke accepts an issuer's revocation of its own assertion. If the assertion is already revoked,
 // the first revocation is the answer, and no second one is written. If a successor is active, the
-// revocation is refused, since the issuer would believe that nothing is active any more. Errors are
-// those of Create.
+// revocation is refused, since the issuer would believe that nothing is active any more. A revocation
+// by an unanchored key is logged, but leaves an anchored assertion active; each key can sign one.
+// Errors are those of Create.
 func (s *Service) Revoke(ctx context.Context, caller hosted.Caller, id [32]byte, in Signed) (*Written, error) {
 	payload, err := readRevocation(id, in, protocol.ActionRevoke)
 	if err != nil {
@@ -36,6 +37,9 @@ func (s *Service) Revoke(ctx context.Context, caller hosted.Caller, id [32]byte,
 	}
 	if state.Revocation != nil {
 		return s.revokedBefore(ctx, state, revocation)
+	}
+	if earlier := state.RevocationBy(revocation.KeyFingerprint); earlier != nil {
+		return s.answerWith(ctx, state, earlier)
 	}
 	return s.append(ctx, issuer.ID, id, "", revocation)
 }
@@ -118,7 +122,14 @@ func (s *Service) revokedBefore(
 				"%s was superseded, and %s is active in its place", protocol.AssertionID(state.IDHash), inForce)
 		}
 	}
-	receipt, err := s.store.LogReceipt(ctx, state.Revocation.RecordHash)
+	return s.answerWith(ctx, state, state.Revocation)
+}
+
+// answerWith answers a revocation with one that is held.
+func (s *Service) answerWith(
+	ctx context.Context, state *store.AssertionState, held *store.RevocationState,
+) (*Written, error) {
+	receipt, err := s.store.LogReceipt(ctx, held.RecordHash)
 	if err != nil {
 		return nil, err
 	}
@@ -235,6 +246,11 @@ func (s *Service) replace(
 		return nil, invalid(hint,
 			"%s is no longer active: it was %s%s at %s", protocol.AssertionID(id),
 			strings.ToLower(revocationKind(old)), by, old.Revocation.At.UTC().Format(timeFormat))
+	}
+	if old.RevocationBy(revocation.KeyFingerprint) != nil {
+		return nil, invalid("sign with a key that your domain publishes, or have such a key endorse this one",
+			"this key has revoked %s already, and the assertion is still active because the key is not anchored",
+			protocol.AssertionID(id))
 	}
 	if d.payload.Disputes != "" {
 		if _, err := s.reference(ctx, d.payload, "disputes", d.payload.Disputes); err != nil {

@@ -23,7 +23,7 @@ type Assertion struct {
 	Metadata      *Metadata     `json:"metadata"` // not signed; nil for none
 
 	KeyFingerprint string `json:"keyFingerprint"` // of the key that signed it
-	// who vouches for the key: "domain" (the issuer's own) or "home"
+	// who vouched for the key when the assertion was logged: [AnchorDomain], [AnchorEndorsement] or [AnchorHome]
 	Anchor           string    `json:"anchor"`
 	KeyRevokedAt     time.Time `json:"keyRevokedAt"`
 	KeyCompromisedAt time.Time `json:"keyCompromisedAt"` // others may have had the key from then on
@@ -145,6 +145,8 @@ type Proof struct {
 	Revocation    *ProvenRecord `json:"revocation"`
 	Successor     *ProvenRecord `json:"successor"`
 	Metadata      *ProvenRecord `json:"metadata"` // the last edit
+	// ReportedRevocation is the record behind [Assertion.ReportedRevocation].
+	ReportedRevocation *ProvenRecord `json:"reportedRevocation,omitzero"`
 }
 
 // ProvenRecord is a record with its receipt.

@@ -52,6 +52,8 @@ type FeedData struct {
 	Artifact    string `json:"artifactHash,omitempty"`
 	Yours       string `json:"yourAssertionId,omitempty"`
 
+	EndorsedBy string `json:"endorsedBy,omitempty"` // the key that endorsed the one in Fingerprint
+
 	Origin string `json:"origin,omitempty"` // the log that forked
 
 	Webhook string `json:"webhookId,omitempty"` // that is failing, or was disabled

@@ -54,7 +54,8 @@ type IssuerKey struct {
 	Public        string             `json:"pub"` // raw, in base64url
 	RevokedAt     time.Time          `json:"revokedAt,omitzero"`
 	CompromisedAt time.Time          `json:"compromisedAt,omitzero"`
-	Anchor        string             `json:"anchor,omitzero"` // who vouches for the key: see [Assertion]
+	Anchor        string             `json:"anchor,omitzero"`     // who vouches for the key: see [Assertion]
+	EndorsedBy    string             `json:"endorsedBy,omitzero"` // the fingerprint of the key that endorsed it
 }
 
 // Issuer returns an issuer by its ID ("issuer_" and 32 hex digits).

@@ -105,7 +105,8 @@ func (f *Feed) report(h *hook, event string) error {
 	return f.change(func(c *change) error {
 		c.add(h.Issuer, event, true, client.FeedData{Webhook: h.ID, Error: h.LastError})
 		c.hook = h
-		c.mails = append(c.mails, f.mailAbout(h))
+		subject, text := f.mailAbout(h)
+		c.mail(h.Issuer, subject, text, "")
 		return nil
 	})
 }
@@ -136,7 +137,7 @@ events that it still has.
 If you no longer need the webhook, you can remove it.
 `
 
-func (f *Feed) mailAbout(h *hook) mail {
+func (f *Feed) mailAbout(h *hook) (subject, text string) {
 	const layout = "2 January 2006, 15:04 UTC"
 	facts := fmt.Sprintf("  Issuer:      %s\n  Webhook:     %s\n", h.Issuer, h.ID)
 	if to, _, err := f.unseal(h); err == nil {
@@ -146,11 +147,11 @@ func (f *Feed) mailAbout(h *hook) mail {
 	}
 	facts += fmt.Sprintf("  Last error:  %s\n", h.LastError)
 	if !h.Disabled.IsZero() {
-		return mail{h.Issuer, "One of your webhooks has been disabled", fmt.Sprintf(disabledMail, f.o.Node, facts, h.ID)}
+		return "One of your webhooks has been disabled", fmt.Sprintf(disabledMail, f.o.Node, facts, h.ID)
 	}
 	since := h.FailingSince.UTC()
-	return mail{h.Issuer, "One of your webhooks keeps failing",
-		fmt.Sprintf(failingMail, f.o.Node, since.Format(layout), facts, since.Add(f.o.Keep).Format(layout))}
+	return "One of your webhooks keeps failing",
+		fmt.Sprintf(failingMail, f.o.Node, since.Format(layout), facts, since.Add(f.o.Keep).Format(layout))
 }
 
 // EnableWebhook resumes a disabled webhook, once its address has answered a challenge again. Delivery

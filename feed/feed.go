@@ -12,7 +12,8 @@
 // An event's ID is its time in microseconds, or the last ID plus one. It goes on growing after an older
 // copy of the file is restored, so that no reader's cursor hides new events.
 //
-// monitor.go decides which keys are strange. A [Feed] is safe for concurrent use.
+// monitor.go decides which keys are strange, own.go reports what is done in an issuer's own name, and
+// alert.go sends the mails. A [Feed] is safe for concurrent use.
 package feed
 
 import (

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"mirnode/client"
@@ -98,13 +97,9 @@ type change struct {
 	events  map[string][]numbered
 	watches map[string]*watch
 	forks   []string
-	alerts  map[string][]string // paragraphs of a mail, by issuer
-	hook    *hook               // to be saved; may be nil
+	hook    *hook // to be saved; may be nil
 	mails   []mail
 }
-
-// mail is a message to the managers of an issuer.
-type mail struct{ issuer, subject, text string }
 
 // numbered is an event and its ID.
 type numbered struct {
@@ -125,7 +120,7 @@ func (f *Feed) change(fill func(*change) error) error {
 	defer f.writing.Unlock()
 	c := &change{
 		f: f, now: f.o.Now().UTC().Truncate(time.Millisecond), lastID: f.lastID.Load(), read: f.read,
-		events: map[string][]numbered{}, watches: map[string]*watch{}, alerts: map[string][]string{},
+		events: map[string][]numbered{}, watches: map[string]*watch{},
 	}
 	if err := fill(c); err != nil {
 		return err
@@ -146,14 +141,12 @@ func (f *Feed) change(fill func(*change) error) error {
 		f.forks[origin] = true
 	}
 	for issuer, events := range c.events {
-		f.topic(issuer).publish(events)
-	}
-	for issuer, alerts := range c.alerts {
-		subject := "A key that you have not acknowledged can sign for " + f.watches[issuer].Domain
-		c.mails = append(c.mails, mail{issuer, subject, strings.Join(alerts, "\n") + advice})
+		if t, read := f.topics.Load(issuer); read {
+			t.(*topic).publish(events)
+		}
 	}
 	for _, m := range c.mails {
-		f.warn("an alert is not mailed", f.o.Mail(m.issuer, m.subject, m.text))
+		f.warn("an alert is not mailed", f.o.Mail(m.issuer, m.subject, m.text()))
 	}
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"iter"
+	"slices"
 	"strings"
 	"time"
 
@@ -60,8 +61,8 @@ func (f *Feed) follow() {
 func (c *change) follow() (more bool, err error) {
 	f := c.f
 	records, last, err := f.o.Store.Follow(f.ctx, c.read, followRecords, func(kind protocol.Kind, domain []byte) bool {
-		if kind == protocol.KindIssuer || len(f.watches) == 0 {
-			return kind == protocol.KindIssuer
+		if own := slices.Contains(ownKinds, kind); own || len(f.watches) == 0 {
+			return own
 		}
 		for range f.watching(strings.ToLower(string(domain))) {
 			return true
@@ -81,6 +82,11 @@ func (c *change) follow() (more bool, err error) {
 			if c.issuer(of) {
 				last = r.Seq // later records were chosen for the domains before
 			}
+			err = c.keyChanges(of, r)
+		case *protocol.Endorsement:
+			c.endorsement(of)
+		case *protocol.Revocation:
+			err = c.revocation(of)
 		}
 	}
 	c.save, c.read = last/saveEvery != c.read/saveEvery, last

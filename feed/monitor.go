@@ -105,7 +105,7 @@ func (c *change) published(issuer, domain, fingerprint, seenBy string) {
 		c.f.o.Holds(issuer, domain, fingerprint)
 	c.add(issuer, client.FeedKey, !key.Known, client.FeedData{Domain: domain, Fingerprint: fingerprint, SeenBy: seenBy})
 	if !key.Known {
-		c.alerts[issuer] = append(c.alerts[issuer],
+		c.mailStrangeKey(issuer,
 			fmt.Sprintf("The node %s saw that %s publishes a new key:\n%s\n", seenBy, domain, fingerprint))
 	}
 }
@@ -127,7 +127,7 @@ func (c *change) signedBy(issuer string, claim *protocol.Claim) (known bool) {
 	}
 	if !key.Signed {
 		if c.editKey(issuer, key.Fingerprint).Signed = true; !key.Known {
-			c.alerts[issuer] = append(c.alerts[issuer],
+			c.mailStrangeKey(issuer,
 				fmt.Sprintf("The key\n%s\nhas signed a claim in the name of %s:\n%s\n",
 					key.Fingerprint, claim.Host(), claim.ID()))
 		}
@@ -135,7 +135,11 @@ func (c *change) signedBy(issuer string, claim *protocol.Claim) (known bool) {
 	return key.Known
 }
 
-// advice ends each mail.
+func (c *change) mailStrangeKey(issuer, text string) {
+	c.mail(issuer, "A key that you have not acknowledged can sign for "+c.watch(issuer).Domain, text, advice)
+}
+
+// advice ends each mail about a strange key.
 const advice = `
 If the key is yours, all is well: "mir watch acknowledge" and the key
 ends the alerts about it.

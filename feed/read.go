@@ -25,6 +25,7 @@ const PageEvents = 100
 var types = []string{
 	client.FeedClaim, client.FeedAssertion, client.FeedDispute, client.FeedKey, client.FeedFork,
 	client.FeedWebhookFailing, client.FeedWebhookDisabled,
+	client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyEndorsed, client.FeedAssertionRevoked,
 }
 
 // Filter selects events. Tests and gaps pass every filter.

@@ -3,11 +3,11 @@ package store
 import (
 	"bytes"
 	"context"
+	"slices"
 	"time"
 
 	"mirnode/protocol"
 	"mirnode/store/internal/envelope"
-	"mirnode/store/internal/index"
 	"mirnode/store/internal/indexkey"
 )
 
@@ -34,9 +34,14 @@ type AssertionState struct {
 	// HasTexts: the payload has more members than the five that all have: scope, context, disputes,
 	// supersedes, media type or size.
 	HasTexts bool
-	// Revocation is nil while the assertion is active. Of several the first in the home's log
-	// counts.
+	// Revocation is nil while the assertion is active. Of several that Options.MayEnd accepts, the
+	// first in the home's log counts.
 	Revocation *RevocationState
+	// Reported is the first revocation of an assertion that is still active, because Options.MayEnd
+	// accepts none. The index lists such an assertion among the inactive ones.
+	Reported *RevocationState
+	// Revocations are all that are held, in the order of the home's log.
+	Revocations []RevocationState
 	// SupersededBy is the hash in the ID of the assertion that supersedes this one. It has the same
 	// issuer and artifact. Nil: there is none.
 	SupersededBy *[32]byte
@@ -48,6 +53,42 @@ type RevocationState struct {
 	At         time.Time // the time of its entry in the log of the issuer's home: UTC, whole milliseconds
 	Action     protocol.RevocationAction
 	RecordHash [32]byte
+	// KeyFingerprint names the key that signed it. It is usually a part of Raw.
+	KeyFingerprint []byte
+
+	order  envelope.Order
+	counts bool // Options.MayEnd accepts it
+}
+
+// Ending is a revocation of an assertion, or a successor.
+type Ending struct {
+	KeyFingerprint []byte    // of the key that signed it
+	At             time.Time // when the home logged it
+	Seen           time.Time // when this node received it
+}
+
+// chooseRevocation sets Revocation and Reported from Revocations.
+func (a *AssertionState) chooseRevocation() {
+	a.Revocation, a.Reported = nil, nil
+	for i := range a.Revocations {
+		if a.Revocations[i].counts {
+			a.Revocation = &a.Revocations[i]
+			return
+		}
+	}
+	if len(a.Revocations) > 0 {
+		a.Reported = &a.Revocations[0]
+	}
+}
+
+// RevocationBy returns the revocation that a key has signed, whether or not it counts, or nil.
+func (a *AssertionState) RevocationBy(fingerprint string) *RevocationState {
+	for i := range a.Revocations {
+		if string(a.Revocations[i].KeyFingerprint) == fingerprint {
+			return &a.Revocations[i]
+		}
+	}
+	return nil
 }
 
 // keep returns a copy that is good for longer than the transaction.
@@ -57,11 +98,12 @@ func (a *AssertionState) keep() AssertionState {
 	for _, text := range []*[]byte{&kept.KeyFingerprint, &kept.Issuer, &kept.Type, &kept.Timestamp, &kept.Metadata} {
 		*text = bytes.Clone(*text)
 	}
-	if a.Revocation != nil {
-		revocation := *a.Revocation
-		revocation.Raw = bytes.Clone(revocation.Raw)
-		kept.Revocation = &revocation
+	kept.Revocations = slices.Clone(a.Revocations)
+	for i := range kept.Revocations {
+		r := &kept.Revocations[i]
+		r.Raw, r.KeyFingerprint = bytes.Clone(r.Raw), bytes.Clone(r.KeyFingerprint)
 	}
+	kept.chooseRevocation()
 	if a.SupersededBy != nil {
 		successor := *a.SupersededBy
 		kept.SupersededBy = &successor
@@ -123,7 +165,7 @@ func (r *reader) load(seq uint64) (held bool, err error) {
 	return true, r.edits()
 }
 
-// fingerprintIn returns the key fingerprint of an assertion's document, which is its first member.
+// fingerprintIn returns the key fingerprint of an assertion or a revocation, which is its first member.
 func fingerprintIn(raw []byte) []byte {
 	const prefix, digits = `{"keyFingerprint":"`, 64
 	if len(raw) < len(prefix)+digits || !bytes.HasPrefix(raw, []byte(prefix)) {
@@ -132,11 +174,23 @@ func fingerprintIn(raw []byte) []byte {
 	return raw[len(prefix) : len(prefix)+digits : len(prefix)+digits]
 }
 
-// amendments finds the revocation and the successor of the assertion that is loaded.
+// maxEndings bounds what is read of the revocations and successors of one assertion. It exceeds what
+// mirrors accept from a home, so that a home cannot bury the revocation that counts under others.
+const maxEndings = MaxOfHome + 4*protocol.MaxIssuerKeys
+
+// mayEnd reports whether a revocation or a successor ends the assertion that is loaded.
+func (r *reader) mayEnd(other *envelope.Decoded) bool {
+	judge := r.store.options.MayEnd
+	return judge == nil ||
+		judge(&r.state, Ending{KeyFingerprint: fingerprintIn(other.Raw), At: other.HomeIngestedAt(), Seen: other.IngestedAt})
+}
+
+// amendments finds the revocations and the successor of the assertion that is loaded.
 func (r *reader) amendments() error {
-	var revoked, succeeded envelope.Order
+	var succeeded envelope.Order
+	r.revocations = r.revocations[:0]
 	r.indexKeys.Start(indexkey.Key{IndexKey: r.store.indexKeys.AmendedBy(&r.record.IDHash, r.facts.Issuer)}, false)
-	for range index.MaxAmendments {
+	for range maxEndings {
 		e, found := r.indexKeys.Next()
 		if !found {
 			break
@@ -154,15 +208,13 @@ func (r *reader) amendments() error {
 			if err := f.Read(other); err != nil {
 				return r.store.db.Corrupt(other.Seq, err)
 			}
-			if f.Target != r.record.IDHash || !bytes.Equal(f.Issuer, r.facts.Issuer) ||
-				r.state.Revocation != nil && !other.Order().Before(revoked) {
+			if f.Target != r.record.IDHash || !bytes.Equal(f.Issuer, r.facts.Issuer) {
 				continue
 			}
-			revoked = other.Order()
-			r.revocation = RevocationState{
+			r.addRevocation(RevocationState{
 				Raw: other.Raw, At: other.HomeIngestedAt(), Action: f.Action(), RecordHash: other.RecordHash,
-			}
-			r.state.Revocation = &r.revocation
+				KeyFingerprint: fingerprintIn(other.Raw), order: other.Order(), counts: r.mayEnd(other),
+			})
 		case protocol.KindAssertion:
 			var f envelope.AssertionFacts
 			if err := f.Read(other); err != nil {
@@ -170,7 +222,7 @@ func (r *reader) amendments() error {
 			}
 			if !f.Successor || f.Supersedes != r.record.IDHash || !bytes.Equal(f.Issuer, r.facts.Issuer) ||
 				f.Artifact != r.facts.Artifact ||
-				r.state.SupersededBy != nil && !other.Order().Before(succeeded) {
+				r.state.SupersededBy != nil && !other.Order().Before(succeeded) || !r.mayEnd(other) {
 				continue
 			}
 			succeeded = other.Order()
@@ -178,7 +230,20 @@ func (r *reader) amendments() error {
 			r.state.SupersededBy = &r.successor
 		}
 	}
+	r.state.Revocations = r.revocations
+	if r.state.chooseRevocation(); r.state.Reported != nil {
+		r.state.SupersededBy = nil
+	}
 	return nil
+}
+
+// addRevocation inserts a revocation in the order of the home's log.
+func (r *reader) addRevocation(revocation RevocationState) {
+	i := len(r.revocations)
+	for i > 0 && revocation.order.Before(r.revocations[i-1].order) {
+		i--
+	}
+	r.revocations = slices.Insert(r.revocations, i, revocation)
 }
 
 // edits finds the metadata in force: those of the edit with the highest sequence number. Of several

@@ -121,6 +121,11 @@ func (c *checkedRecords) check(ctx context.Context, i *item) error {
 	if held.Revocation != nil && held.Revocation.RecordHash != i.record.RecordHash || c.revoked[target] {
 		return fmt.Errorf("%w: %s is revoked already", ErrConflict, protocol.AssertionID(target))
 	}
+	if r, ok := i.parsed.(*protocol.Revocation); ok {
+		if earlier := held.RevocationBy(r.KeyFingerprint); earlier != nil && earlier.RecordHash != i.record.RecordHash {
+			return fmt.Errorf("%w: this key has revoked %s already", ErrConflict, protocol.AssertionID(target))
+		}
+	}
 	c.revoked[target] = true
 	return nil
 }

@@ -42,7 +42,7 @@ type reader struct {
 	sequences     []uint64         // see candidates
 	facts         envelope.AssertionFacts
 	state         AssertionState
-	revocation    RevocationState
+	revocations   []RevocationState
 	successor     [32]byte
 	found         []indexkey.Entry
 	shares        map[uint64]int // see share

@@ -13,6 +13,7 @@ type bundle struct {
 	record, receipt                 string
 	issuer, issuerReceipt           string
 	revocation, successor, metadata *loggedRecord
+	reported                        *loggedRecord // a revocation that does not count
 }
 
 // loggedRecord is a record with its receipt.
@@ -45,7 +46,10 @@ func parse(data []byte) (*bundle, error) {
 	for _, m := range []struct {
 		name string
 		into **loggedRecord
-	}{{"revocation", &b.revocation}, {"successor", &b.successor}, {"metadata", &b.metadata}} {
+	}{
+		{"revocation", &b.revocation}, {"reportedRevocation", &b.reported}, {"successor", &b.successor},
+		{"metadata", &b.metadata},
+	} {
 		v, ok := proof.Lookup(m.name)
 		if !ok || v.Kind() == strictjson.Null {
 			continue

@@ -175,20 +175,32 @@ func (c *check) revocation() error {
 	if f == nil {
 		return nil
 	}
-	r, err := protocol.ParseRevocation([]byte(f.record))
+	r, logged, err := c.loggedRevocation(f)
 	if err != nil {
 		return err
 	}
-	if r.AssertionID != v.Assertion.ID() {
-		return fault(protocol.InvalidSchema, "the revocation is for %s", r.AssertionID)
+	v.Revocation, v.Revoked = r, logged
+	if r.KeyFingerprint != v.Assertion.KeyFingerprint {
+		c.prove("It was revoked (%s) with another key that the home lists for the issuer, %s: that is signed too, "+
+			"and is entry %d in the log.", r.Action, r.KeyFingerprint, v.Revoked.Index)
+		return nil
 	}
-	if v.Revoked, err = c.signed("the revocation", f.receipt, r); err != nil {
-		return err
-	}
-	v.Revocation = r
 	c.prove("The issuer revoked it (%s): that is signed too, and is entry %d in the log.",
 		r.Action, v.Revoked.Index)
 	return nil
+}
+
+// loggedRevocation checks that a revocation is for the assertion, signed and logged.
+func (c *check) loggedRevocation(f *loggedRecord) (*protocol.Revocation, Logged, error) {
+	r, err := protocol.ParseRevocation([]byte(f.record))
+	if err != nil {
+		return nil, Logged{}, err
+	}
+	if r.AssertionID != c.verified.Assertion.ID() {
+		return nil, Logged{}, fault(protocol.InvalidSchema, "the revocation is for %s", r.AssertionID)
+	}
+	logged, err := c.signed("the revocation", f.receipt, r)
+	return r, logged, err
 }
 
 // successor checks the assertion that replaced this one.

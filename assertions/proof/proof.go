@@ -56,6 +56,10 @@ type Verified struct {
 
 	Revocation *protocol.Revocation // nil if the answer has none
 	Revoked    Logged
+	// Reported is a revocation that the home has logged, but that does not end the assertion because
+	// its key is not anchored. It is nil if the answer has none.
+	Reported   *protocol.Revocation
+	ReportedAt Logged
 	Successor  *protocol.Assertion // nil if the answer has none
 	Succeeded  Logged
 	// Metadata are the assertion's unsigned metadata, edited or not; nil if there are none.
@@ -90,11 +94,12 @@ func VerifyProof(bundle []byte, o Options) (*Verified, error) {
 	if err := c.issuer(); err != nil {
 		return nil, err
 	}
-	for _, step := range []func() error{c.assertion, c.revocation, c.successor, c.metadata, c.shown} {
+	for _, step := range []func() error{c.assertion, c.revocation, c.reported, c.successor, c.metadata, c.shown} {
 		if err := step(); err != nil {
 			return nil, err
 		}
 	}
+	c.leaveAnchorsOpen()
 	c.leaveOpen(c.compareLatest())
 	return &c.verified, nil
 }

@@ -45,7 +45,7 @@ func (c *check) shown() error {
 		{of: shown, name: "revoked", want: strconv.FormatBool(v.Revocation != nil), bare: true},
 		{of: shown, name: "keyFingerprint", want: v.Assertion.KeyFingerprint},
 		{of: shown, name: "revokedAt", want: c.revokedAt()},
-		{of: shown, name: "revocation", want: c.ending()},
+		{of: shown, name: "revocation", want: ending(v.Revocation)},
 		{of: shown, name: "supersededBy", want: c.successorID()},
 		{of: issuer, name: "id", want: v.Issuer.ID},
 		{of: issuer, name: "name", want: v.Issuer.Name},
@@ -166,8 +166,8 @@ func (c *check) revokedAt() string {
 }
 
 // ending returns the name that answers use for the end of an assertion.
-func (c *check) ending() string {
-	switch r := c.verified.Revocation; {
+func ending(r *protocol.Revocation) string {
+	switch {
 	case r == nil:
 		return ""
 	case r.Action == protocol.ActionSupersede:

@@ -20,9 +20,9 @@ import (
 //   - An issuer's records are verified in log order. All else that the issuer signs is verified
 //     with the issuer record in force at its position, and waits while an earlier issuer record may
 //     still arrive.
-//   - Where one record excludes others (assertions with one payload, revocations of one assertion,
-//     edits with one sequence number, and the limited assertions about an artifact) the first in
-//     the log counts. If its body arrives late, it replaces the one that is held.
+//   - Where one record excludes others (assertions with one payload, revocations of one assertion
+//     by one key, edits with one sequence number, and the limited assertions about an artifact) the
+//     first in the log counts. If its body arrives late, it replaces the one that is held.
 type homeRecords struct {
 	m    *Mirror
 	home string // domain
@@ -56,14 +56,27 @@ type knownIssuer struct {
 
 // heldAssertion is what homeRecords knows of an assertion.
 type heldAssertion struct {
-	record     [32]byte
-	issuer     string
-	position   store.LogPosition
-	revocation [32]byte // record hash; zero: none
-	edit       [32]byte // record hash of the newest metadata edit
-	sequence   uint64   // of that edit; 0: none
-	// Positions of the revocation and the edit; nil until they are needed.
-	revoked, edited *store.LogPosition
+	record   [32]byte
+	issuer   string
+	position store.LogPosition
+	// revocations has the first revocation by each key, under its fingerprint.
+	revocations map[string]heldRevocation
+	edit        [32]byte           // record hash of the newest metadata edit
+	sequence    uint64             // of that edit; 0: none
+	edited      *store.LogPosition // position of that edit; nil until it is needed
+}
+
+// heldRevocation is what homeRecords knows of a revocation.
+type heldRevocation struct {
+	record   [32]byte
+	position *store.LogPosition // nil until it is needed
+}
+
+func (a *heldAssertion) setRevocation(fingerprint string, r heldRevocation) {
+	if a.revocations == nil {
+		a.revocations = make(map[string]heldRevocation)
+	}
+	a.revocations[fingerprint] = r
 }
 
 // positionName is a log position as a map key.
@@ -331,8 +344,9 @@ func (h *homeRecords) heldAssertion(ctx context.Context, id [32]byte) (*heldAsse
 		edit: held.MetadataRecord,
 	}
 	s.position, _ = firstIn(held.Positions, h.home)
-	if held.Revocation != nil {
-		s.revocation = held.Revocation.RecordHash
+	for i := range held.Revocations {
+		r := &held.Revocations[i]
+		s.setRevocation(string(r.KeyFingerprint), heldRevocation{record: r.RecordHash})
 	}
 	h.assertions[id] = s
 	return s, nil

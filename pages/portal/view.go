@@ -109,6 +109,26 @@ func (v *View) Token() string {
 	return protocol.DomainToken(v.Issuer.ID, v.Hosted.Record.Domain, v.Hosted.Record.DomainNonce)
 }
 
+// KeyRecord is the DNS record with which a domain anchors a signing key.
+type KeyRecord struct{ Name, Value, Fingerprint string }
+
+// KeyRecord returns the record for the first key that a domain can publish, or nil if there is no
+// such key, no domain, or nothing left to do.
+func (v *View) KeyRecord() *KeyRecord {
+	domain := v.Caller.Domain
+	if task := v.Pending(); task != nil {
+		domain = task.Domain
+	} else if domain == "" || v.Issuer.HasAnchoredKey {
+		return nil
+	}
+	for _, key := range v.Hosted.Record.Keys {
+		if key.Algorithm == protocol.Ed25519 && key.RevokedAt.IsZero() {
+			return &KeyRecord{"_mir-key." + domain, protocol.KeyRecord(key.Public), key.Fingerprint}
+		}
+	}
+	return nil
+}
+
 // SignsEvents reports whether the domain publishes a key with which the node signs.
 func (v *View) SignsEvents() bool {
 	return slices.ContainsFunc(v.EventKeys, func(k client.EventKey) bool { return k.State == "published" })

@@ -126,6 +126,33 @@ func (a *API) pageFeed(c *gin.Context) error {
 	return wire.WriteValue(c, http.StatusOK, page)
 }
 
+// pageAlerts is GET /issuers/{issuerId}/alerts, which anybody may read.
+func (a *API) pageAlerts(c *gin.Context) error {
+	issuer, err := wire.IssuerParameter(c)
+	if err != nil {
+		return err
+	}
+	values, err := wire.Parameters(c, "cursor")
+	if err != nil {
+		return err
+	}
+	if a.Feed == nil {
+		return refusal.UnknownIssuer(issuer)
+	}
+	cursor := a.Feed.End()
+	if text := values.Get("cursor"); text != "now" {
+		cursor, err = wire.CursorNumber(cmp.Or(text, "0"))
+	}
+	if err := cmp.Or(err, a.Feed.CheckCursor(cursor)); err != nil {
+		return err
+	}
+	page, err := a.Feed.PublicPage(c.Request.Context(), issuer, cursor)
+	if err != nil {
+		return err
+	}
+	return wire.WriteValue(c, http.StatusOK, page)
+}
+
 func (a *API) watchedKeys(_ *gin.Context, caller *hosted.Caller) (any, error) {
 	return a.Feed.Keys(caller.Issuer), nil
 }

@@ -16,6 +16,7 @@ func (a *API) Routes() []wire.Route {
 	return slices.Concat(wire.Group(wire.Route{Budget: a.Limit.Read}, []wire.Route{
 		{Pattern: "GET /feed", Handle: a.streamFeed, Stream: true, NoHead: true},
 		{Pattern: "GET /feed/events", Handle: a.pageFeed},
+		{Pattern: "GET /issuers/:issuerId/alerts", Handle: a.pageAlerts},
 		{Pattern: "GET /feed/keys", Handle: a.ofFeed(ok, read, a.watchedKeys)},
 		{Pattern: "GET /webhooks", Handle: a.ofFeed(ok, manage, a.listWebhooks)},
 	}), wire.Group(wire.Route{

@@ -45,10 +45,8 @@ func (a *API) getIssuer(c *gin.Context) error {
 		answer.Issuer = slices.Concat(state.JSON[:len(state.JSON)-1], detail, []byte{'}'})
 	}
 	for i := range answer.Keys {
-		answer.Keys[i].Anchor = "home"
-		if state.Anchored(answer.Keys[i].Fingerprint) {
-			answer.Keys[i].Anchor = "domain"
-		}
+		anchor := state.KeyAnchor(answer.Keys[i].Fingerprint)
+		answer.Keys[i].Anchor, answer.Keys[i].EndorsedBy = anchor.By, anchor.EndorsedBy
 	}
 	if err == nil {
 		answer.Origin, answer.Index, answer.Receipt = wire.OriginOf(&receipt), &receipt.Index, string(receipt.Marshal())

@@ -30,7 +30,8 @@ define({
   },
   async revoke(_, __, form) {
     const sign = await signer();
-    await ask("POST", `${path}/revoke`, await sign({ action: "REVOKE", assertionId, ...membersOf(form) }));
+    const { assertion } = await ask("POST", `${path}/revoke`, await sign({ action: "REVOKE", assertionId, ...membersOf(form) }));
+    if (!assertion.revoked) throw new Error(text("do.unanchored"));
     await leave(pageOf(assertionId));
   },
 });

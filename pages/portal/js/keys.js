@@ -3,6 +3,7 @@ import { element as make, reason } from "../../js/dom.js";
 import { textOf } from "../../js/files.js";
 import { confirming, define } from "./actions.js";
 import { addPasskey, ask, buttonFor, download, element, hasPasskeys, issuer, text } from "./common.js";
+import { endorse, endorseNewKey, showAnchors } from "./endorse.js";
 import { readKeyFile, writeKeyFile } from "./keyfile.js";
 import { algorithms, forget, held, heldKeys, keep, labelOf, load, sealWithPasskey, unlock, unseal } from "./keyring.js";
 
@@ -29,6 +30,7 @@ async function show() {
   const keys = await heldKeys(), signs = keys.find(({ state }) => state === "active")?.key;
   element("#held").replaceChildren(...keys.map(({ key, state }) => row(key, state, key === signs)));
   if (!signs) element("#keyring details", HTMLDetailsElement).open = true;
+  await showAnchors();
 }
 
 /** Proves possession of a key to the node. @param {string} fingerprint */
@@ -36,6 +38,7 @@ async function register(fingerprint) {
   const key = held(fingerprint), sign = await unlock(key), { challenge, text: asked } = await ask("POST", `/issuers/${issuer}/keys/challenge`);
   const signature = await sign(asked);
   await ask("POST", `/issuers/${issuer}/keys`, { algorithm: key.algorithm, publicKey: key.publicKey, challenge, signature });
+  await endorseNewKey(fingerprint);
 }
 
 /**
@@ -88,6 +91,7 @@ const actions = {
     return text("do.key.sealed");
   },
   "register-key": register,
+  "endorse-key": endorse,
   "choose-key": async (fingerprint) => keep({ ...held(fingerprint), chosen: Date.now() }),
   "forget-key": async (fingerprint) => forget(fingerprint),
 };

@@ -17,9 +17,10 @@ import (
 func addFilterFlags(cmd *cobra.Command, q *client.FeedQuery) {
 	cmd.Flags().StringSliceVar(&q.Types, "type", nil, "events of these types: "+strings.Join([]string{
 		client.FeedClaim, client.FeedKey, client.FeedAssertion, client.FeedDispute, client.FeedFork,
-		client.FeedWebhookFailing, client.FeedWebhookDisabled}, ", "))
+		client.FeedWebhookFailing, client.FeedWebhookDisabled,
+		client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyEndorsed, client.FeedAssertionRevoked}, ", "))
 	cmd.Flags().BoolVar(&q.Alerts, "alerts", false,
-		"only alerts: unknown keys, their claims, disputes, forks and failing webhooks")
+		"only alerts: new keys, claims by unknown keys, revocations, disputes, forks and failing webhooks")
 }
 
 // NewWatchCommand returns `mir watch`.
@@ -30,13 +31,26 @@ func NewWatchCommand() *cobra.Command {
 		Use:   "watch",
 		Short: "Show claims, keys, assertions and forks that concern your issuer, as they happen",
 		Long: "Prints a line for each event until it is interrupted, each once, also over restarts of the node. A line\n" +
-			"begins with the event's ID, which --cursor takes. The API key needs the scope audit or manage.",
+			"begins with the event's ID, which --cursor takes. The API key needs the scope audit or manage.\n\n" +
+			"With --issuer, it follows that issuer's new signing keys and revocations at any node, and needs no API key.\n" +
+			"Name a node other than the home with --node, so that the alerts do not depend on the home.",
+		Example: "  mir watch --alerts\n  mir watch --issuer issuer_0f5c… --node https://other-node.example",
 	}, func(cmd *cobra.Command, home *cli.Client, _ []string) error { return watch(cmd, home, q, count) })
+	atHome := cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if cmd.Flags().Changed(issuer.FlagIssuer) {
+			return follow(cmd, cli.Flag(cmd, issuer.FlagIssuer), q, count)
+		}
+		return atHome(cmd, args)
+	}
+	cmd.Flags().String(issuer.FlagIssuer, "", "follow the signing keys and revocations of the issuer with this ID, at any node")
 	addFilterFlags(cmd, &q)
 	cmd.Flags().StringVar(&q.Cursor, "cursor", "",
 		"begin behind the event with this ID; 0: with the oldest that is kept")
 	cmd.Flags().StringVar(&q.Subject, "subject", "", "your domain's claims about this subject alone")
 	cmd.Flags().UintVar(&count, "count", 0, "end after so many events")
+	cmd.MarkFlagsMutuallyExclusive(issuer.FlagIssuer, "subject")
+	cmd.MarkFlagsMutuallyExclusive(issuer.FlagIssuer, cli.FlagAPIKeyFile)
 	cmd.AddCommand(
 		issuer.AtHomeOfKey(&cobra.Command{Use: "test", Short: "Send a test event to the feed and to all webhooks"},
 			func(cmd *cobra.Command, home *cli.Client, _ []string) error {
@@ -101,6 +115,12 @@ func printEvent(cmd *cobra.Command, e *client.FeedEvent) error {
 		text = fmt.Sprintf("%s %s, seen by %s", d.Domain, d.Fingerprint, d.SeenBy)
 	case client.FeedAssertion, client.FeedDispute:
 		text = fmt.Sprintf("%s by %s about the file %s", d.Type, d.Issuer, d.Artifact)
+	case client.FeedKeyAdded, client.FeedKeyRevoked:
+		text = d.Fingerprint
+	case client.FeedKeyEndorsed:
+		text = d.Fingerprint + ", by the key " + d.EndorsedBy
+	case client.FeedAssertionRevoked:
+		text = d.AssertionID + ", by the key " + d.Fingerprint
 	case client.FeedFork:
 		text = fmt.Sprintf("%s, found by %s", d.Origin, d.SeenBy)
 	case client.FeedWebhookFailing, client.FeedWebhookDisabled:

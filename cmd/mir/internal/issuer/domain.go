@@ -12,7 +12,7 @@ import (
 )
 
 func newVerifyDomainCommand() *cobra.Command {
-	var check bool
+	var check, anchor bool
 	var wait time.Duration
 	cmd := &cobra.Command{
 		Use:   "verify-domain DOMAIN [--check | --wait DURATION]",
@@ -38,7 +38,10 @@ func newVerifyDomainCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			v := &domainVerification{cmd: cmd, home: home, issuer: path, domain: domain}
+			v := &domainVerification{cmd: cmd, home: home, issuer: path, domain: domain, anchor: anchor}
+			if id, err := ReadIdentity(cmd); err == nil {
+				v.signingKey = id.fingerprint()
+			}
 			v.replaced = v.otherDomain()
 			if wait > 0 && !check {
 				found, _, err := v.look()
@@ -54,6 +57,7 @@ func newVerifyDomainCommand() *cobra.Command {
 	}
 	AddIssuerFlags(cmd)
 	cmd.Flags().BoolVar(&check, "check", false, "look now")
+	cmd.Flags().BoolVar(&anchor, "anchor", true, "also show the DNS record that anchors the signing key in the domain")
 	cmd.Flags().DurationVar(&wait, "wait", 0, "repeat the check for up to this long")
 	cmd.MarkFlagsMutuallyExclusive("check", "wait")
 	return cmd
@@ -67,6 +71,9 @@ type domainVerification struct {
 
 	domain   string
 	replaced string // the domain that is verified until now; "" for none, and for the same
+
+	anchor     bool   // the record for the signing key is shown too
+	signingKey string // the fingerprint of the key that signs here; "" if it is not known
 }
 
 // otherDomain returns another domain by which the issuer is verified now; "" if there is none, or
@@ -102,6 +109,9 @@ func (v *domainVerification) start(last bool) error {
 	cli.Note(v.cmd, "  value  %s", task.Value)
 	cli.Note(v.cmd, "The node must see it by %s.", cli.FormatTime(task.ExpiresAt))
 	err = cli.Print(v.cmd, "%s\n", task.Record)
+	if v.anchor {
+		v.noteKeyRecord()
+	}
 	if last {
 		cli.Note(v.cmd, "Then: mir issuer verify-domain %s --check%s", v.domain, sameFlags(v.cmd))
 	}

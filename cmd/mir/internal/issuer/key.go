@@ -18,13 +18,13 @@ import (
 
 func newKeyNewCommand() *cobra.Command {
 	var making keyFlags
-	var use bool
+	var use, endorse bool
 	cmd := &cobra.Command{
 		Use:   "new",
 		Short: "Create another signing key, register it, and sign with it from now on",
 		Long: "Creates a signing key and registers it with the issuer's home. An issuer may have several: one for\n" +
 			"each machine, or the next before the last is revoked. The identity signs with the new one from now on,\n" +
-			"unless --use=false.",
+			"unless --use=false. If the key that has signed here until now is anchored, it endorses the new one.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			id, home, err := Home(cmd, true)
@@ -34,6 +34,9 @@ func newKeyNewCommand() *cobra.Command {
 			registered, path, err := making.register(cmd, id, home, nextKeyName(id))
 			if err != nil {
 				return err
+			}
+			if endorse {
+				endorseNewKey(cmd, id, home, registered.Fingerprint)
 			}
 			before := id.KeyFile
 			previous := id.fingerprint()
@@ -60,6 +63,7 @@ func newKeyNewCommand() *cobra.Command {
 	}
 	AddIssuerFlags(cmd)
 	making.addFlags(cmd)
+	cmd.Flags().BoolVar(&endorse, "endorse", true, "endorse it with the key that signs here, if that key is anchored")
 	cmd.Flags().BoolVar(&use, "use", true, "sign with it from now on")
 	return cmd
 }

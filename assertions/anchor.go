@@ -1,0 +1,94 @@
+package assertions
+
+import (
+	"cmp"
+	"time"
+
+	"mirnode/client"
+	"mirnode/internal/strictjson"
+	"mirnode/issuers"
+	"mirnode/protocol"
+	"mirnode/store"
+)
+
+// This file states who vouches for the keys that signed an assertion and its revocation. Whether a
+// revocation counts is decided when the store reads it (store.Options.MayEnd).
+
+// anchorOf returns the anchor of a signature on an assertion, or on its revocation. Only the domain
+// that the issuer held when the assertion was logged counts, or the present one if it held none.
+func anchorOf(issuer *issuers.State, at *piece, fingerprint []byte, logged time.Time) issuers.Anchor {
+	if issuer == nil || !issuer.HasAnchoredKey() {
+		return issuers.Anchor{By: client.AnchorHome}
+	}
+	held := issuer.HeldAt(issuers.Logged{Seq: at.seq, At: at.ingestedAt, SeenAt: at.seenAt})
+	return issuer.AnchorIn(cmp.Or(held.Domain, issuer.Domain), string(fingerprint), logged)
+}
+
+// appendAnchors writes the anchors of an assertion and of its revocation.
+func (p *page) appendAnchors(b []byte, issuer *issuers.State, at *piece) []byte {
+	anchor := anchorOf(issuer, at, p.fingerprint(at), at.ingestedAt)
+	b = append(append(append(b, `,"anchor":"`...), anchor.By...), '"')
+	if anchor.EndorsedBy != "" {
+		b = strictjson.AppendString(append(b, `,"endorsedBy":`...), anchor.EndorsedBy)
+	}
+	if at.revoker != nil {
+		anchor = anchorOf(issuer, at, at.revoker.key[:], at.revoker.logged)
+		b = strictjson.AppendString(append(b, `,"revocationAnchor":`...), anchor.By)
+	}
+	return b
+}
+
+// setAnchors is appendAnchors for values.
+func (p *page) setAnchors(v *client.Assertion, issuer *issuers.State, at *piece) {
+	anchor := anchorOf(issuer, at, p.fingerprint(at), at.ingestedAt)
+	v.Anchor, v.EndorsedBy = anchor.By, anchor.EndorsedBy
+	if at.revoker != nil {
+		v.RevocationAnchor = anchorOf(issuer, at, at.revoker.key[:], at.revoker.logged).By
+	}
+}
+
+// revoker is the signature on a revocation, copied so that it outlasts the store's visit.
+type revoker struct {
+	key    [64]byte // the fingerprint
+	logged time.Time
+}
+
+// revokerOf returns nil for an active assertion.
+func revokerOf(a *store.AssertionState) *revoker {
+	if a.Revocation == nil {
+		return nil
+	}
+	r := &revoker{logged: a.Revocation.At}
+	copy(r.key[:], a.Revocation.KeyFingerprint)
+	return r
+}
+
+// reportedOf returns the revocation that the home reports of an active assertion, or nil.
+func reportedOf(a *store.AssertionState) (*client.ReportedRevocation, error) {
+	if a.Reported == nil {
+		return nil, nil
+	}
+	r, err := protocol.ParseRevocation(a.Reported.Raw)
+	if err != nil {
+		return nil, err
+	}
+	return &client.ReportedRevocation{
+		At: asAnswered(a.Reported.At), Revocation: endingName(r.Action), Reason: r.Reason,
+		KeyFingerprint: r.KeyFingerprint,
+	}, nil
+}
+
+// appendReported writes the revocation that the home reports of an active assertion, if there is one.
+func appendReported(b []byte, a *store.AssertionState) ([]byte, error) {
+	r, err := reportedOf(a)
+	if r == nil {
+		return b, err
+	}
+	b = strictjson.AppendTime(append(b, `,"reportedRevocation":{"at":`...), r.At)
+	b = strictjson.AppendString(append(b, `,"revocation":`...), r.Revocation)
+	if r.Reason != "" {
+		b = strictjson.AppendString(append(b, `,"reason":`...), r.Reason)
+	}
+	b = strictjson.AppendString(append(b, `,"keyFingerprint":`...), r.KeyFingerprint)
+	return append(b, '}'), nil
+}

@@ -1,0 +1,72 @@
+package feed
+
+import (
+	"slices"
+	"strings"
+
+	"mirnode/client"
+)
+
+// Alert is something that an issuer should look at. It becomes an event in the issuer's feed, which
+// its webhooks deliver, and a mail to those who manage it.
+type Alert struct {
+	Type string // of the event
+	Data client.FeedData
+	// Subject and Text make the mail. Alerts that are raised together and have the same Subject
+	// share one mail, which has each Text as a paragraph and ends with the Advice.
+	Subject, Text, Advice string
+}
+
+// Alert alerts an issuer, unless its home is another node. The event is on disk when it returns.
+func (f *Feed) Alert(issuer string, a Alert) error {
+	record, _, err := f.o.Store.Issuer(f.ctx, issuer) // it may not have been followed yet
+	if err != nil || record.Home != f.o.Node {
+		return err
+	}
+	return f.change(func(c *change) error {
+		c.issuer(record)
+		c.alert(issuer, a)
+		return nil
+	})
+}
+
+// alert is [Feed.Alert] within a change.
+func (c *change) alert(issuer string, a Alert) {
+	if c.watch(issuer).Sequence == 0 {
+		return
+	}
+	c.add(issuer, a.Type, true, a.Data)
+	c.mail(issuer, a.Subject, a.Text, a.Advice)
+}
+
+// mail is a message to the managers of an issuer.
+type mail struct {
+	issuer, subject string
+	paragraphs      []string
+	omitted         bool // there were more than maxParagraphs
+	advice          string
+}
+
+// maxParagraphs keeps a mail short enough for its advice to be read.
+const maxParagraphs = 10
+
+// mail adds a paragraph to the change's mail with this subject.
+func (c *change) mail(issuer, subject, text, advice string) {
+	i := slices.IndexFunc(c.mails, func(m mail) bool { return m.issuer == issuer && m.subject == subject })
+	if i < 0 {
+		i, c.mails = len(c.mails), append(c.mails, mail{issuer: issuer, subject: subject, advice: advice})
+	}
+	if m := &c.mails[i]; len(m.paragraphs) < maxParagraphs {
+		m.paragraphs = append(m.paragraphs, text)
+	} else {
+		m.omitted = true
+	}
+}
+
+func (m *mail) text() string {
+	text := strings.Join(m.paragraphs, "\n")
+	if m.omitted {
+		text += "\nThere are more. \"mir watch --alerts --cursor 0\" lists all of them.\n"
+	}
+	return text + m.advice
+}

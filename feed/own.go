@@ -1,0 +1,118 @@
+package feed
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"strings"
+
+	"mirnode/client"
+	"mirnode/protocol"
+	"mirnode/store"
+)
+
+// This file reports what is done in an issuer's own name: new and revoked keys, and revoked
+// assertions. A dishonest home would not report what it did itself. So every node keeps these events
+// for all issuers, in a second feed that anybody may read. They only repeat public records.
+
+// ownKinds are the kinds of records that cause these events.
+var ownKinds = []protocol.Kind{protocol.KindIssuer, protocol.KindRevocation, protocol.KindEndorsement}
+
+// publicFeed returns the name under which an issuer's public events are kept. It has the length of
+// an issuer's ID, as eventKey requires.
+func publicFeed(issuer string) string { return "public_" + strings.TrimPrefix(issuer, "issuer_") }
+
+// PublicPage returns the events about an issuer's keys and revocations that follow a cursor, whatever
+// the issuer's home is. The cursor 0 leads to all that are kept.
+func (f *Feed) PublicPage(ctx context.Context, issuer string, cursor uint64) (client.FeedPage, error) {
+	// Nobody waits for this topic, so the feed need not remember it.
+	r := &Reader{Cursor: cursor, f: f, issuer: publicFeed(issuer), topic: new(topic)}
+	return r.Page(ctx)
+}
+
+// announce adds an alert to an issuer's public feed, and to its own if this node is its home.
+func (c *change) announce(issuer string, a Alert) {
+	a.Data.Issuer = issuer
+	a.Text = fmt.Sprintf("%s\nIssuer: %s\n", a.Text, issuer)
+	c.add(publicFeed(issuer), a.Type, true, a.Data)
+	c.alert(issuer, a)
+}
+
+const (
+	keyAdvice = `
+If you or a colleague did this, there is nothing to do.
+
+If not, somebody else can act for your issuer. Check its keys with
+"mir issuer key list", revoke those that you do not know, and replace
+your API keys.
+`
+	revocationAdvice = `
+If you or a colleague did this, there is nothing to do.
+
+If not, revoke the key with "mir issuer key revoke" and replace your API keys.
+Then check with "mir assertion get" whether the assertion is still active.
+`
+)
+
+// keyChanges reports how the keys in an issuer's record differ from those in the one before it.
+func (c *change) keyChanges(record *protocol.Issuer, held *store.Record) error {
+	if len(record.Keys) == 0 || len(held.Positions) == 0 {
+		return nil
+	}
+	before, err := c.f.o.Store.IssuerBefore(c.f.ctx, record.ID, held.Positions[0])
+	if errors.Is(err, store.ErrNotFound) || store.RecordDamaged(err) {
+		before, err = new(protocol.Issuer), nil
+	}
+	if err != nil {
+		return err
+	}
+	for i := range record.Keys {
+		key := &record.Keys[i]
+		earlier, listed := before.Key(key.Fingerprint)
+		if !listed {
+			c.announce(record.ID, Alert{
+				Type: client.FeedKeyAdded, Data: client.FeedData{Fingerprint: key.Fingerprint},
+				Subject: "A signing key was added to your issuer", Advice: keyAdvice,
+				Text: "This key can now sign assertions in your name:\n" + key.Fingerprint,
+			})
+		}
+		if !key.RevokedAt.IsZero() && (!listed || earlier.RevokedAt.IsZero()) {
+			c.keyRevoked(record.ID, key.Fingerprint)
+		}
+	}
+	return nil
+}
+
+func (c *change) keyRevoked(issuer, fingerprint string) {
+	c.announce(issuer, Alert{
+		Type: client.FeedKeyRevoked, Data: client.FeedData{Fingerprint: fingerprint},
+		Subject: "A signing key of your issuer was revoked", Advice: keyAdvice,
+		Text: "This key can no longer sign assertions:\n" + fingerprint,
+	})
+}
+
+func (c *change) endorsement(e *protocol.Endorsement) {
+	c.announce(e.IssuerID, Alert{
+		Type: client.FeedKeyEndorsed, Data: client.FeedData{Fingerprint: e.Endorsed, EndorsedBy: e.KeyFingerprint},
+		Subject: "A signing key of your issuer was endorsed", Advice: keyAdvice,
+		Text: fmt.Sprintf("The key\n%s\nhas endorsed the key\n%s", e.KeyFingerprint, e.Endorsed),
+	})
+}
+
+// revocation reports a revocation, whether or not it ends the assertion.
+func (c *change) revocation(r *protocol.Revocation) error {
+	data := client.FeedData{AssertionID: r.AssertionID, Fingerprint: r.KeyFingerprint}
+	switch a, err := c.f.o.Store.Assertion(c.f.ctx, r.AssertionHash()); {
+	case err == nil:
+		data.Type, data.Artifact = string(a.Type), hex.EncodeToString(a.Artifact[:])
+	case !errors.Is(err, store.ErrNotFound) && !store.RecordDamaged(err):
+		return err
+	}
+	c.announce(r.IssuerID, Alert{
+		Type: client.FeedAssertionRevoked, Data: data,
+		Subject: "A revocation was signed for one of your assertions", Advice: revocationAdvice,
+		Text: fmt.Sprintf("The key\n%s\nhas signed a revocation of\n%s", r.KeyFingerprint, r.AssertionID),
+	})
+	return nil
+}

@@ -1,0 +1,282 @@
+// Package anchors remembers which signing keys an issuer's domain vouches for.
+//
+// An issuer's home decides which keys its record lists, so a listed key alone proves only what the
+// home says. A key is anchored if the issuer's domain publishes it, or if an anchored key has
+// endorsed it. An assertion that an anchored key signed can only be ended by an anchored key.
+//
+// The protection must hold against the home. So a [Registry] keeps what it has seen apart from the
+// issuer's record, and never forgets it: it does not matter if the home later revokes the key, drops
+// the domain, or logs thousands of other issuers. Only the domain ends an anchor, by removing the
+// key, and then only for later signatures. docs/decisions/0033 has the reasons.
+//
+// set.go has the rules. This file keeps the facts, endorsements.go accepts endorsements, and
+// inquiry.go asks the domains that an issuer's record no longer names.
+package anchors
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"reflect"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/golang-lru/v2/simplelru"
+
+	"mirnode/protocol"
+	"mirnode/store"
+)
+
+// Bounds of what is remembered. When one is reached, nothing old makes room for something new.
+const (
+	maxIssuers        = 50_000
+	maxIssuersPerHome = 10_000 // of one other home
+	maxDomains        = 8      // of one issuer
+	maxEndorsements   = 96     // of one issuer; with these, its facts fit into store.MaxStateBytes
+)
+
+// stateSpace is the space of the store's state that has the facts, under each issuer's ID.
+const stateSpace = "anchors"
+
+// Keys finds the keys that domains publish. A *discovery.Discoverer is one.
+type Keys interface {
+	// FindKey returns a *protocol.Error if the domain answers that it has no such key. Any other
+	// error means that it did not answer.
+	FindKey(ctx context.Context, domain, fingerprint string) (protocol.FoundKey, error)
+}
+
+// Options are the settings of a Registry.
+type Options struct {
+	Store *store.Store // nil: the facts are kept in memory only, and Run must not be called
+	Keys  Keys
+	Home  string // this node's domain
+	// LoggedAt returns when an entry was logged. Nil: when its log says so.
+	LoggedAt func(store.LogPosition) time.Time
+	Logger   *slog.Logger     // nil: silent
+	Now      func() time.Time // nil: time.Now
+}
+
+// Registry has the anchors of all issuers. It is safe for concurrent use. Only [Open] and
+// [Registry.Run] read the store or the network.
+type Registry struct {
+	o         Options
+	wake      chan struct{}
+	inquiries chan inquiry
+
+	mu       sync.RWMutex
+	sets     map[string]*Set
+	ofHome   map[string]int
+	checked  map[issuerDomain]time.Time // when each remembered domain last answered
+	unsaved  map[string]bool
+	unread   map[string]bool // issuers that may have endorsements which their Set lacks
+	inquired *simplelru.LRU[inquiryName, time.Time]
+}
+
+type issuerDomain struct{ issuer, domain string }
+
+// Open loads what earlier runs have learned.
+func Open(o Options) (*Registry, error) {
+	if o.Logger == nil {
+		o.Logger = slog.New(slog.DiscardHandler)
+	}
+	if o.Now == nil {
+		o.Now = time.Now
+	}
+	if o.LoggedAt == nil {
+		o.LoggedAt = func(p store.LogPosition) time.Time { return p.IngestedAt }
+	}
+	inquired, err := simplelru.NewLRU[inquiryName, time.Time](maxInquired, nil)
+	if err != nil {
+		return nil, err
+	}
+	r := &Registry{
+		o: o, wake: make(chan struct{}, 1), inquiries: make(chan inquiry, maxInquiries), inquired: inquired,
+		sets: map[string]*Set{}, ofHome: map[string]int{}, checked: map[issuerDomain]time.Time{},
+		unsaved: map[string]bool{}, unread: map[string]bool{},
+	}
+	if o.Store == nil {
+		return r, nil
+	}
+	saved, err := o.Store.State(stateSpace)
+	if err != nil {
+		return nil, fmt.Errorf("loading the anchors of issuers' keys: %w", err)
+	}
+	for id, value := range saved {
+		var f facts
+		if err := json.Unmarshal(value, &f); err != nil {
+			o.Logger.Warn("cannot read an issuer's saved anchors", "issuer", id, "error", err)
+			continue
+		}
+		r.sets[id] = newSet(f)
+		r.ofHome[f.Home]++
+		r.unread[id] = true // a crash may have come between an endorsement and the saving of its effect
+	}
+	return r, nil
+}
+
+// Of returns an issuer's anchors, which are nil if no domain has published one of its keys.
+func (r *Registry) Of(issuer string) *Set {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return r.sets[issuer]
+}
+
+// Published records keys of an issuer that a domain publishes now. If the domain has answered about
+// all keys, complete is set, and the others that it has published before are gone from now on.
+func (r *Registry) Published(issuer, home, domain string, keys []string, complete bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	now := r.o.Now()
+	if r.sets[issuer] == nil {
+		if len(keys) == 0 {
+			return
+		}
+		if home != r.o.Home && (len(r.sets) >= maxIssuers || r.ofHome[home] >= maxIssuersPerHome) {
+			r.o.Logger.Warn("there is no room for another issuer's anchors", "issuer", issuer, "home", home)
+			return
+		}
+		r.sets[issuer] = newSet(facts{Home: home})
+		r.ofHome[home]++
+	}
+	r.unread[issuer] = true
+	r.change(issuer, func(f *facts) {
+		i := slices.IndexFunc(f.Domains, func(p publisher) bool { return p.Domain == domain })
+		if i < 0 {
+			if len(keys) == 0 || len(f.Domains) == maxDomains {
+				return
+			}
+			i, f.Domains = len(f.Domains), append(f.Domains, publisher{Domain: domain, Keys: map[string]int64{}})
+		}
+		if complete {
+			r.checked[issuerDomain{issuer, domain}] = now
+		}
+		for key, gone := range f.Domains[i].Keys {
+			if gone == 0 && complete {
+				f.Domains[i].Keys[key] = now.UnixMilli()
+			}
+		}
+		for _, key := range keys {
+			f.Domains[i].Keys[key] = 0
+		}
+	})
+	r.wakeRun()
+}
+
+// Revocations takes note of the revoked keys in an issuer's record. A revocation is never undone.
+func (r *Registry) Revocations(record *protocol.Issuer) {
+	if r.Of(record.ID) == nil {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.change(record.ID, func(f *facts) {
+		for i := range record.Keys {
+			key := &record.Keys[i]
+			if key.RevokedAt.IsZero() {
+				continue
+			}
+			revoked := revocation{At: key.RevokedAt.UnixMilli()}
+			if !key.CompromisedAt.IsZero() {
+				revoked.Compromised = key.CompromisedAt.UnixMilli()
+			}
+			if known, ok := f.Revoked[key.Fingerprint]; ok {
+				revoked.At = min(revoked.At, known.At)
+				if known.Compromised != 0 && (revoked.Compromised == 0 || known.Compromised < revoked.Compromised) {
+					revoked.Compromised = known.Compromised
+				}
+			}
+			if f.Revoked == nil {
+				f.Revoked = map[string]revocation{}
+			}
+			f.Revoked[key.Fingerprint] = revoked
+		}
+	})
+}
+
+// change replaces an issuer's Set if edit changes its facts. The caller holds mu.
+func (r *Registry) change(issuer string, edit func(*facts)) {
+	before := r.sets[issuer]
+	after := before.facts.clone()
+	edit(&after)
+	if reflect.DeepEqual(before.facts, after) {
+		return
+	}
+	r.sets[issuer], r.unsaved[issuer] = newSet(after), true
+	r.wakeRun()
+}
+
+func (r *Registry) wakeRun() {
+	select {
+	case r.wake <- struct{}{}:
+	default:
+	}
+}
+
+// retryPause is the wait after the store has failed.
+const retryPause = 30 * time.Second
+
+// Run saves what is learned, and asks the domains that nobody else asks, until the context ends.
+// It then returns nil. It must be called once.
+func (r *Registry) Run(ctx context.Context) error {
+	var running sync.WaitGroup
+	defer running.Wait()
+	running.Go(func() { r.inquire(ctx) })
+	for {
+		err := r.drain(r.unread, func(issuer string) error { return r.read(ctx, issuer) })
+		err = errors.Join(err, r.drain(r.unsaved, func(issuer string) error { return r.save(ctx, issuer) }))
+		wake, retry := r.wake, (<-chan time.Time)(nil)
+		if err != nil && ctx.Err() == nil {
+			r.o.Logger.Warn("cannot bring the anchors of issuers' keys up to date", "error", err)
+			wake, retry = nil, time.After(retryPause)
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-wake:
+		case <-retry:
+		}
+	}
+}
+
+// drain does the work for each issuer in a set that mu guards. An issuer whose work fails stays in
+// the set, and does not hold up the others.
+func (r *Registry) drain(issuers map[string]bool, work func(issuer string) error) (failure error) {
+	r.mu.Lock()
+	taken := slices.Collect(maps.Keys(issuers))
+	clear(issuers)
+	r.mu.Unlock()
+	for _, issuer := range taken {
+		if err := work(issuer); err != nil {
+			failure = err
+			r.mu.Lock()
+			issuers[issuer] = true
+			r.mu.Unlock()
+		}
+	}
+	return failure
+}
+
+func (r *Registry) save(ctx context.Context, issuer string) error {
+	value, err := json.Marshal(&r.Of(issuer).facts)
+	if err != nil {
+		return err
+	}
+	return r.o.Store.PutState(ctx, stateSpace, issuer, value)
+}
+
+// read brings an issuer's facts up to date with the records that the store holds.
+func (r *Registry) read(ctx context.Context, issuer string) error {
+	record, _, err := r.o.Store.Issuer(ctx, issuer)
+	if errors.Is(err, store.ErrNotFound) { // after a restore, until the record is mirrored again
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	r.Revocations(record)
+	return r.readEndorsements(ctx, issuer)
+}

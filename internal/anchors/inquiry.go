@@ -1,0 +1,161 @@
+package anchors
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"mirnode/protocol"
+	"mirnode/store"
+)
+
+// Package issuers checks the domain that an issuer's record names now. That is not enough, because
+// a home can drop the domain before this node has ever asked it. So when another key ends an
+// assertion, the registry asks the domain that the record named when the assertion was logged. It
+// also goes on asking the domains that it remembers.
+
+const (
+	maxInquiries = 256    // that wait; further ones are dropped, and the next look-up repeats them
+	maxInquired  = 10_000 // that are remembered, so that they are not repeated at once
+	// inquireEvery is the least time between two inquiries about the same two keys.
+	inquireEvery = time.Hour
+	// staleAfter is how long a remembered domain goes unasked. It is longer than the time between
+	// the checks of package issuers, so that a present domain is not asked twice.
+	staleAfter = 30 * time.Hour
+
+	inquiriesPerSecond, inquiryBurst = 1, 10
+	inquiryTimeout                   = 15 * time.Second
+)
+
+// inquiryName identifies the inquiries that would have the same result.
+type inquiryName struct{ issuer, signer, ender string }
+
+// inquiry is about an assertion that another key has ended.
+type inquiry struct {
+	issuer    string
+	assertion [32]byte
+}
+
+// MayEnd is [Set.MayEnd] in the form that the store calls while it reads. It does not wait.
+func (r *Registry) MayEnd(a *store.AssertionState, e store.Ending) bool {
+	name := inquiryName{string(a.Issuer), string(a.KeyFingerprint), string(e.KeyFingerprint)}
+	if name.signer != name.ender {
+		r.queue(name, inquiry{name.issuer, a.IDHash})
+	}
+	return r.Of(name.issuer).MayEnd(
+		Signature{Key: name.signer, Logged: a.HomeIngestedAt}, Signature{Key: name.ender, Logged: e.At, Seen: e.Seen})
+}
+
+func (r *Registry) queue(name inquiryName, i inquiry) {
+	now := r.o.Now()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if last, ok := r.inquired.Get(name); ok && now.Sub(last) < inquireEvery {
+		return
+	}
+	select {
+	case r.inquiries <- i:
+		r.inquired.Add(name, now)
+	default:
+	}
+}
+
+// inquire asks domains, one at a time, until the context ends.
+func (r *Registry) inquire(ctx context.Context) {
+	budget := rate.NewLimiter(inquiriesPerSecond, inquiryBurst)
+	tick := time.NewTicker(staleAfter / 4)
+	defer tick.Stop()
+	var stale chan issuerDomain
+	for budget.Wait(ctx) == nil {
+		var err error
+		select {
+		case <-ctx.Done():
+		case i := <-r.inquiries:
+			err = r.askAbout(ctx, i)
+		case <-tick.C:
+			stale = r.stale()
+		case of := <-nonEmpty(stale):
+			err = r.ask(ctx, of)
+		}
+		if err != nil && !errors.Is(err, store.ErrNotFound) && ctx.Err() == nil {
+			r.o.Logger.Warn("cannot check the anchors of an issuer's keys", "error", err)
+		}
+	}
+}
+
+// nonEmpty returns a channel if it has a value, and otherwise one that never has any.
+func nonEmpty[T any](c chan T) chan T {
+	if len(c) == 0 {
+		return nil
+	}
+	return c
+}
+
+// stale returns the remembered domains that have not answered for a long time.
+func (r *Registry) stale() chan issuerDomain {
+	now := r.o.Now()
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	var due []issuerDomain
+	for issuer, set := range r.sets {
+		for _, p := range set.facts.Domains {
+			if of := (issuerDomain{issuer, p.Domain}); now.Sub(r.checked[of]) > staleAfter {
+				due = append(due, of)
+			}
+		}
+	}
+	stale := make(chan issuerDomain, len(due))
+	for _, of := range due {
+		stale <- of
+	}
+	return stale
+}
+
+// askAbout asks the domain that the issuer's record named when an assertion was logged.
+func (r *Registry) askAbout(ctx context.Context, i inquiry) error {
+	a, err := r.o.Store.Assertion(ctx, i.assertion)
+	if err != nil || len(a.Positions) == 0 {
+		return err
+	}
+	record, err := r.o.Store.IssuerBefore(ctx, i.issuer, a.Positions[0])
+	if err != nil || record.Domain == "" {
+		return err
+	}
+	return r.ask(ctx, issuerDomain{i.issuer, record.Domain})
+}
+
+// ask records which of an issuer's keys a domain publishes.
+func (r *Registry) ask(ctx context.Context, of issuerDomain) error {
+	ctx, cancel := context.WithTimeout(ctx, inquiryTimeout)
+	defer cancel()
+	record, _, err := r.o.Store.Issuer(ctx, of.issuer)
+	if err != nil {
+		return err
+	}
+	published, complete := r.published(ctx, of.domain, record)
+	r.Published(record.ID, record.Home, of.domain, published, complete)
+	return nil
+}
+
+func (r *Registry) published(ctx context.Context, domain string, record *protocol.Issuer) (_ []string, complete bool) {
+	var published []string
+	for i := range record.Keys {
+		key := &record.Keys[i]
+		if key.Algorithm != protocol.Ed25519 {
+			continue
+		}
+		found, err := r.o.Keys.FindKey(ctx, domain, key.Fingerprint)
+		if _, absent := errors.AsType[*protocol.Error](err); absent {
+			continue
+		}
+		if err != nil {
+			return published, false
+		}
+		if found.Key.Expires.IsZero() || found.Key.Expires.After(r.o.Now()) {
+			published = append(published, key.Fingerprint)
+		}
+	}
+	return published, true
+}

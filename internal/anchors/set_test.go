@@ -1,0 +1,94 @@
+package anchors
+
+import (
+	"strconv"
+	"testing"
+	"time"
+)
+
+// day returns a day of January in the form that facts have.
+func day(n int) int64    { return at(n).UnixMilli() }
+func at(n int) time.Time { return time.Date(2026, 1, n, 0, 0, 0, 0, time.UTC) }
+
+func news(keys map[string]int64) []publisher { return []publisher{{Domain: "news.test", Keys: keys}} }
+
+// TestWhoMayEndAnAssertion has the key "signer" sign an assertion on day 10, and another key revoke
+// it on day 20.
+func TestWhoMayEndAnAssertion(t *testing.T) {
+	published := news(map[string]int64{"signer": 0})
+	endorsed := []endorsement{{By: "signer", Key: "other", Logged: day(12)}}
+	evil := publisher{Domain: "evil.test", Keys: map[string]int64{"signer": day(15), "other": 0}}
+	for _, c := range []struct {
+		name    string
+		facts   facts
+		revoker string
+		seen    int // the day on which this node received the revocation, if it was late
+		want    bool
+	}{
+		{name: "the same key", facts: facts{Domains: published}, revoker: "signer", want: true},
+		{name: "an unanchored key", facts: facts{Domains: published}, revoker: "other"},
+		{name: "the assertion is not anchored", facts: facts{Domains: news(map[string]int64{"third": 0})},
+			revoker: "other", want: true},
+		{name: "another published key", facts: facts{Domains: news(map[string]int64{"signer": day(15), "other": 0})},
+			revoker: "other", want: true},
+		{name: "the signer was removed afterwards", facts: facts{Domains: news(map[string]int64{"signer": day(15)})},
+			revoker: "other"},
+		{name: "a removed key", facts: facts{Domains: news(map[string]int64{"signer": day(15), "other": 0})},
+			revoker: "signer"},
+		{name: "the domain is gone", facts: facts{Domains: news(map[string]int64{"signer": day(15)})},
+			revoker: "signer", want: true},
+		{name: "a key that was removed later", facts: facts{Domains: news(map[string]int64{"signer": 0, "other": day(21)})},
+			revoker: "other", want: true},
+		{name: "backdated to before its removal", facts: facts{Domains: news(map[string]int64{"signer": 0, "other": day(21)})},
+			revoker: "other", seen: 25},
+		{name: "an endorsed key", facts: facts{Domains: published, Endorsements: endorsed}, revoker: "other", want: true},
+		{name: "a chain with a cycle", revoker: "third", want: true, facts: facts{Domains: published, Endorsements: []endorsement{
+			{By: "other", Key: "third"}, {By: "third", Key: "other"}, {By: "signer", Key: "other"}}}},
+		{name: "the endorser was removed", revoker: "other", facts: facts{
+			Domains: news(map[string]int64{"signer": day(15), "third": 0}), Endorsements: endorsed}},
+		{name: "the endorser was revoked afterwards", revoker: "other", want: true, facts: facts{
+			Domains: published, Endorsements: endorsed, Revoked: map[string]revocation{"signer": {At: day(13)}}}},
+		{name: "the endorser was revoked before", revoker: "other", facts: facts{
+			Domains: published, Endorsements: endorsed, Revoked: map[string]revocation{"signer": {At: day(11)}}}},
+		{name: "the endorser was compromised", revoker: "other", facts: facts{Domains: published, Endorsements: endorsed,
+			Revoked: map[string]revocation{"signer": {At: day(13), Compromised: day(11)}}}},
+		{name: "a later report undoes no revocation", revoker: "other", want: true, facts: facts{
+			Domains: published, Endorsements: endorsed, Revoked: map[string]revocation{"signer": {At: day(21), Compromised: day(1)}}}},
+		{name: "the home calls the signer's endorser compromised", revoker: "other", facts: facts{
+			Domains: news(map[string]int64{"root": 0}), Endorsements: []endorsement{{By: "root", Key: "signer", Logged: day(5)}},
+			Revoked: map[string]revocation{"root": {At: day(6), Compromised: day(1)}}}},
+		{name: "the home's own domain", facts: facts{Domains: []publisher{evil, published[0]}}, revoker: "other"},
+		{name: "the home's own domain blocks nothing", facts: facts{Domains: []publisher{evil, published[0]}},
+			revoker: "signer", want: true},
+	} {
+		ending := Signature{Key: c.revoker, Logged: at(20), Seen: at(max(20, c.seen))}
+		if got := newSet(c.facts).MayEnd(Signature{Key: "signer", Logged: at(10)}, ending); got != c.want {
+			t.Errorf("%s: the revocation counts: %v, want %v", c.name, got, c.want)
+		}
+	}
+}
+
+// TestFloodDisplacesNoAnchor has a home fill its share of the registry, and an issuer's domains.
+func TestFloodDisplacesNoAnchor(t *testing.T) {
+	r, err := Open(Options{Home: "own.test"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.Published("victim", "home.test", "news.test", []string{"signer"}, true)
+	for n := range maxIssuersPerHome + 10 {
+		name := strconv.Itoa(n)
+		r.Published(name, "home.test", "evil.test", []string{"key"}, true)
+		r.Published("victim", "home.test", name+".evil.test", []string{"signer", "rogue"}, true)
+	}
+	r.Published("victim", "home.test", "news.test", nil, false) // the domain did not answer
+	now := time.Now().Add(time.Hour)
+	if r.Of("victim").MayEnd(Signature{Key: "signer", Logged: now}, Signature{Key: "rogue", Logged: now}) {
+		t.Error("the flood has switched the protection off")
+	}
+	if len(r.sets) != maxIssuersPerHome || len(r.Of("victim").Domains()) != maxDomains {
+		t.Errorf("the registry has %d issuers, and %d domains of one", len(r.sets), len(r.Of("victim").Domains()))
+	}
+	if r.Published("other", "other.test", "paper.test", []string{"key"}, true); r.Of("other") == nil {
+		t.Error("another home's issuer found no room")
+	}
+}

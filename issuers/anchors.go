@@ -1,0 +1,68 @@
+package issuers
+
+import (
+	"slices"
+	"time"
+
+	"mirnode/internal/anchors"
+	"mirnode/protocol"
+)
+
+// Anchor says who vouches for a signing key: By is "domain", "endorsement" or "home", Domain is the
+// domain that vouches, and EndorsedBy is the fingerprint of the endorsing key.
+type Anchor = anchors.Anchor
+
+// Anchored reports whether the issuer's verified domain vouches for a key that is not revoked. It
+// does so by publishing the key, or a key that has endorsed it, and this node has seen that itself.
+func (s *State) Anchored(fingerprint string) bool {
+	if !s.KeyAnchor(fingerprint).Anchored() {
+		return false
+	}
+	key, listed := s.Record.Key(fingerprint)
+	return listed && key.RevokedAt.IsZero()
+}
+
+// KeyAnchor returns who vouches for a key now, whether or not it is revoked.
+func (s *State) KeyAnchor(fingerprint string) Anchor {
+	return s.AnchorAt(fingerprint, anchors.FromNowOn)
+}
+
+// AnchorAt returns how the issuer's verified domain vouches for a signature that was logged at a time.
+func (s *State) AnchorAt(fingerprint string, logged time.Time) Anchor {
+	return s.AnchorIn(s.Domain, fingerprint, logged)
+}
+
+// AnchorIn is AnchorAt for any domain, such as one that the issuer held earlier.
+func (s *State) AnchorIn(domain, fingerprint string, logged time.Time) Anchor {
+	return s.anchors.Anchor(domain, anchors.Signature{Key: fingerprint, Logged: logged})
+}
+
+// VouchedFor reports whether a domain vouched for a key at a time, even if the home has revoked the
+// key or dropped the domain.
+func (s *State) VouchedFor(fingerprint, domain string, at time.Time) bool {
+	return s.anchors.Vouched(domain, fingerprint, at)
+}
+
+// MayEnd reports whether a revocation by one key ends an assertion by another. It does not if a
+// domain vouches for the assertion and not for the revocation. The times are those of their logging.
+func (s *State) MayEnd(signer string, signedAt time.Time, revoker string, revokedAt time.Time) bool {
+	return s.anchors.MayEnd(
+		anchors.Signature{Key: signer, Logged: signedAt}, anchors.Signature{Key: revoker, Logged: revokedAt})
+}
+
+// HasAnchoredKey reports whether this node has ever seen a domain of the issuer publish one of its keys.
+func (s *State) HasAnchoredKey() bool { return s.anchors != nil }
+
+// AnchorDomains returns the domains that this node has seen publish one of the issuer's keys, oldest
+// first. It includes those that the issuer no longer holds.
+func (s *State) AnchorDomains() []string { return s.anchors.Domains() }
+
+// awaitKey returns when to look again for a key that the domain could publish and does not. People
+// often publish a key shortly after they have added it or verified the domain, so the wait starts
+// short and grows with the age of the record.
+func awaitKey(record *protocol.Issuer, published []string, now time.Time) (wait time.Duration, awaited bool) {
+	awaited = slices.ContainsFunc(record.Keys, func(k protocol.IssuerKey) bool {
+		return k.Algorithm == protocol.Ed25519 && k.RevokedAt.IsZero() && !slices.Contains(published, k.Fingerprint)
+	})
+	return max(firstRetry, now.Sub(record.Issued)), awaited
+}

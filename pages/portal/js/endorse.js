@@ -1,0 +1,75 @@
+// Shows which of the issuer's keys are anchored, and endorses the others with one that is.
+import { element as make } from "../../js/dom.js";
+import { ask, buttonFor, issuer, text } from "./common.js";
+import { fromHex, toBase64, toHex } from "./keyfile.js";
+import { held, unlock } from "./keyring.js";
+
+/** @typedef {{fingerprint: string, algorithm: string, anchor: string, endorsedBy?: string, revokedAt?: string}} Listed */
+
+/** The order of the curve P-256. */
+const ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
+
+/** Returns the issuer's keys that are not revoked, and an anchored one that this browser has. */
+async function listKeys() {
+  /** @type {{keys: Listed[]}} */
+  const record = await ask("GET", `/issuers/${issuer}`);
+  const keys = record.keys.filter((key) => !key.revokedAt);
+  const anchored = keys.find((key) => key.anchor !== "home" && held(key.fingerprint));
+  return { keys, endorser: anchored && held(anchored.fingerprint) };
+}
+
+/**
+ * Returns a signature as records have it: in base64url, and for ES256 with the lower of the two valid values of s.
+ * @param {string} algorithm @param {string} signature in base64
+ */
+function normalise(algorithm, signature) {
+  const bytes = Uint8Array.from(atob(signature), (character) => character.charCodeAt(0));
+  const s = BigInt(`0x${toHex(bytes.slice(32))}`);
+  if (algorithm === "ES256" && s > ORDER / 2n) bytes.set(fromHex((ORDER - s).toString(16).padStart(64, "0")), 32);
+  return toBase64(bytes).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+}
+
+/** Endorses a key with an anchored one of this browser. @param {string} endorsed its fingerprint */
+export async function endorse(endorsed) {
+  const { endorser } = await listKeys();
+  if (!endorser) throw new Error(text("do.key.endorse.needed"));
+  const sign = await unlock(endorser);
+  const sig = normalise(endorser.algorithm, await sign(`mir-key-endorsement:1:${issuer}:${endorsed}`));
+  // The members are in the order that the record requires.
+  const record = {
+    endorsedKey: endorsed,
+    issuerId: issuer,
+    keyFingerprint: endorser.fingerprint,
+    mirEndorsement: 1,
+    sig,
+  };
+  await ask("POST", "/declarations/endorsement", record);
+  return text("do.key.endorsed");
+}
+
+/** Endorses a key that was just registered, if this browser has an anchored one. @param {string} fingerprint */
+export async function endorseNewKey(fingerprint) {
+  // The key works without an endorsement, and the list of anchors offers another try.
+  await endorse(fingerprint).catch(() => {});
+}
+
+/** @param {Listed} key @param {boolean} canEndorse */
+function row(key, canEndorse) {
+  const state = make("small", "", text(`do.key.anchor.${key.anchor}`, key.endorsedBy?.slice(0, 8)));
+  const label = `${key.algorithm} ${key.fingerprint.slice(0, 8)}`;
+  const shown = make("li", "", make("div", "", label, state));
+  if (key.anchor === "home" && canEndorse) {
+    const button = buttonFor("endorse-key", key.fingerprint, text("do.key.endorse"), label);
+    button.dataset.ask = text("do.key.endorse.ask", key.fingerprint.replace(/.{8}(?!$)/g, "$& "));
+    shown.append(button);
+  }
+  return shown;
+}
+
+/** Fills the list of anchors, if the page has one. */
+export async function showAnchors() {
+  const list = document.querySelector("#anchors");
+  if (!list) return;
+  const { keys, endorser } = await listKeys();
+  list.replaceChildren(...keys.map((key) => row(key, Boolean(endorser))));
+}
