@@ -4392,6 +4392,27 @@ paths:
             application/json:
               schema: {type: object, required: [events, cursor, more], additionalProperties: false, properties: {events: {type: array, items: {$ref: '#/components/schemas/FeedEvent'}}, cursor: {type: string}, more: {type: boolean}}}
               examples: {one: {value: {events: [{id: '1797607800000000', type: feed.test, timestamp: '2026-12-18T15:30:00.000Z', alert: false, data: {}}], cursor: '1797607800000000', more: false}}}
+  /issuers/{issuerId}/alerts:
+    get:
+      operationId: pageIssuerAlerts
+      tags: [feed]
+      summary: Get a page of an issuer's new keys and revocations
+      description: |
+        Any node answers, and no API key is needed, so an issuer can find out what its own home has done. The events are `signing-key.added`,
+        `signing-key.endorsed`, `signing-key.revoked`, `assertion.revoked` and `feed.gap`. An unknown issuer has no events.
+      security: [{}]
+      parameters:
+        - {$ref: '#/components/parameters/IssuerId'}
+        - {name: cursor, in: query, description: 'The `cursor` of the page before; 0 for the oldest event that is kept (the default); `now` for the events to come.', schema: {type: string}}
+      responses:
+        <<: *refusals
+        '200':
+          description: Oldest first.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {type: object, required: [events, cursor, more], additionalProperties: false, properties: {events: {type: array, items: {$ref: '#/components/schemas/FeedEvent'}}, cursor: {type: string}, more: {type: boolean}}}
+              examples: {one: {value: {events: [{id: '1797607800000000', type: signing-key.added, timestamp: '2026-12-18T15:30:00.000Z', alert: true, data: {issuerId: issuer_0f5cb7a2d7b7e2b44b7fb2c6a1c6ad4e, keyFingerprint: acdf3f5ebb0aa26dd0eabbd5881e35a1010d13d6834b0cc64f06ee1ca9ca75b6}}], cursor: '1797607800000000', more: false}}}
   /feed/test:
     post:
       operationId: testFeed
@@ -5065,10 +5086,10 @@ components:
       additionalProperties: false
       properties:
         id: {type: string}
-        type: {type: string, description: '`claim.logged`, `key.published`, `assertion.logged`, `assertion.disputed`, `log.forked`, `webhook.failing`, `webhook.disabled`, `feed.test` or `feed.gap`. There may be more.'}
+        type: {type: string, description: '`claim.logged`, `key.published`, `assertion.logged`, `assertion.disputed`, `assertion.revoked`, `signing-key.added`, `signing-key.endorsed`, `signing-key.revoked`, `log.forked`, `webhook.failing`, `webhook.disabled`, `feed.test` or `feed.gap`. There may be more.'}
         timestamp: {type: string, format: date-time}
         alert: {type: boolean}
-        data: {type: object, additionalProperties: false, properties: {domain: {type: string}, keyFingerprint: {type: string}, seenBy: {type: string}, claimId: {type: string}, type: {type: string}, subject: {type: string}, assertionId: {type: string}, issuerId: {type: string}, artifactHash: {type: string}, yourAssertionId: {type: string}, origin: {type: string}, webhookId: {type: string}, error: {type: string}}}
+        data: {type: object, additionalProperties: false, properties: {domain: {type: string}, keyFingerprint: {type: string}, seenBy: {type: string}, claimId: {type: string}, type: {type: string}, subject: {type: string}, assertionId: {type: string}, issuerId: {type: string}, artifactHash: {type: string}, yourAssertionId: {type: string}, endorsedBy: {type: string}, origin: {type: string}, webhookId: {type: string}, error: {type: string}}}
     WatchedKeys:
       type: object
       required: [domain, keys]
@@ -5865,6 +5886,7 @@ components:
         name: {type: [string, 'null'], minLength: 1, maxLength: 200}
         status: {$ref: '#/components/schemas/Badge'}
         verified: {type: boolean}
+        hasAnchoredKey: {type: boolean, description: 'This node has seen a domain of the issuer publish one of its keys; absent if not'}
         home: {type: [string, 'null'], description: 'The domain of the issuer''s home node, which vouches for its name and keys'}
         namesakes:
           type: object
@@ -5940,7 +5962,19 @@ components:
         signed: {$ref: '#/components/schemas/SignedMembers'}
         metadata: {$ref: '#/components/schemas/PublicMetadata'}
         keyFingerprint: {$ref: '#/components/schemas/Hash'}
-        anchor: {type: string, enum: [domain, home], description: '`domain`: the issuer''s own domain publishes the key, seen by this node. `home`: the home node vouches for it'}
+        anchor: {$ref: '#/components/schemas/Anchor'}
+        endorsedBy: {allOf: [{$ref: '#/components/schemas/Hash'}], description: The anchored key that endorsed the signing key}
+        revocationAnchor: {$ref: '#/components/schemas/Anchor'}
+        reportedRevocation:
+          type: object
+          description: A revocation that the home has logged, but that no anchored key signed. The assertion is still active.
+          required: [at, revocation, keyFingerprint]
+          additionalProperties: false
+          properties:
+            at: {type: string, format: date-time, description: When the home logged it}
+            revocation: {type: string, enum: [REVOKED, SUPERSEDED]}
+            reason: {type: string, maxLength: 500}
+            keyFingerprint: {$ref: '#/components/schemas/Hash'}
         revokedAt: {type: string, format: date-time}
         keyRevokedAt: {type: string, format: date-time, description: When the key was revoked; absent for a valid key}
         keyCompromisedAt: {type: string, format: date-time, description: 'Since when others may have had the key, by the issuer''s report. What was signed since may not be the issuer''s'}
@@ -6166,6 +6200,7 @@ components:
             issuer: {type: string, maxLength: 16384, description: 'The issuer''s record, signed by the home node'}
             issuerReceipt: {$ref: '#/components/schemas/MaybeReceipt'}
             revocation: {$ref: '#/components/schemas/ProvenRecord'}
+            reportedRevocation: {$ref: '#/components/schemas/ProvenRecord'}
             successor: {$ref: '#/components/schemas/ProvenRecord'}
             metadata: {$ref: '#/components/schemas/ProvenRecord'}
         note: {type: [string, 'null'], description: To the issuer's own API key alone}
@@ -6188,7 +6223,12 @@ components:
         pub: {type: string, description: 'The public key, base64url: 32 bytes (Ed25519), or the 65 of an uncompressed point on P-256'}
         revokedAt: {type: string, format: date-time, description: The home node takes nothing that it signed since}
         compromisedAt: {type: string, format: date-time, description: Since when others may have had it by the issuer's report}
-        anchor: {type: string, enum: [domain, home], description: '`domain`: the issuer''s own domain publishes this key, seen by this node'}
+        anchor: {$ref: '#/components/schemas/Anchor'}
+        endorsedBy: {allOf: [{$ref: '#/components/schemas/Hash'}], description: The anchored key that endorsed this key}
+    Anchor:
+      type: string
+      enum: [domain, endorsement, home]
+      description: 'Who vouches for a key, as this node has seen it. `domain`: the issuer''s domain publishes it. `endorsement`: an anchored key has endorsed it. `home`: only the issuer''s home node lists it'
     Issuer:
       type: object
       required: [issuer, keys, sequence, issuedAt, record]

@@ -276,7 +276,7 @@ func (s *Service) appendPieces(ctx context.Context, b []byte, p *page, pieces []
 		}
 		b = appendIssuer(b, issuer, id)
 		b = append(b, p.text[at.issuerEnd:at.keyEnd]...)
-		b = appendAnchor(b, issuer, p.fingerprint(at))
+		b = p.appendAnchors(b, issuer, at)
 		if key := revokedKey(issuer, p.fingerprint(at)); key != nil {
 			b = appendKey(b, key)
 			p.compromised = p.compromised || at.active && compromised(key, at.ingestedAt)
@@ -303,17 +303,4 @@ func appendIssuer(b []byte, issuer *issuers.State, id []byte) []byte {
 	}
 	b = append(append(b, `{"id":"`...), id...)
 	return append(b, `","name":null,"status":"UNVERIFIED","verified":false,"home":null,"verification":null}`...)
-}
-
-// appendAnchor writes who confirms the key: the issuer's own domain, if this node saw it there, or
-// the home node.
-func appendAnchor(b []byte, issuer *issuers.State, fingerprint []byte) []byte {
-	if anchored(issuer, fingerprint) {
-		return append(b, `,"anchor":"domain"`...)
-	}
-	return append(b, `,"anchor":"home"`...)
-}
-
-func anchored(issuer *issuers.State, fingerprint []byte) bool {
-	return issuer != nil && issuer.Domain != "" && issuer.Anchored(string(fingerprint))
 }

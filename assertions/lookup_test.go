@@ -56,7 +56,7 @@ func TestAnswer(t *testing.T) {
 		`,"scope":null,"context":"un\nsigned","createdAt":"2026-11-22T12:00:00.000Z","revoked":true,` +
 		`"contextSigned":false,"signed":{"timestamp":"2026-11-22T12:00:00.000Z"},"metadata":{"artifactByteSize":12,"artifactMimeType":"image/jpeg","context":"un\nsigned",` +
 		`"displayName":"A \"photo\"","tags":["Q4"]},"keyFingerprint":"` + key +
-		`","anchor":"home","revokedAt":"2026-11-22T12:00:02.000Z","revocation":"REVOKED"}` +
+		`","anchor":"home","revocationAnchor":"home","revokedAt":"2026-11-22T12:00:02.000Z","revocation":"REVOKED"}` +
 		`],"conflicts":false,"guidance":"` + guidancePlain + `"}`
 	got, err := h.service.AppendLookup(context.Background(), []byte("before"), artifact(0), "")
 	must(t, err)

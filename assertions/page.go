@@ -43,6 +43,7 @@ type piece struct {
 	active                                     bool
 	ingestedAt                                 time.Time // by the home
 	seenAt                                     time.Time // by this node
+	revoker                                    *revoker  // nil while it is active
 	start, issuer, issuerEnd, key, keyEnd, end int
 	typ                                        int // where the type begins
 }
@@ -110,6 +111,7 @@ func (p *page) add(a *store.AssertionState) {
 	}
 	written := piece{
 		id: a.IDHash, seq: a.Seq, active: a.Revocation == nil, ingestedAt: a.HomeIngestedAt, start: len(p.text),
+		revoker: revokerOf(a),
 	}
 	written.seenAt = a.IngestedAt
 	b := appendID(append(p.text, `{"id":`...), a.IDHash)
@@ -125,6 +127,9 @@ func (p *page) add(a *store.AssertionState) {
 	written.keyEnd = len(b)
 	if b = appendRevocation(b, a); p.err == nil {
 		b, p.err = appendReason(b, a)
+	}
+	if p.err == nil {
+		b, p.err = appendReported(b, a)
 	}
 	if p.withArtifact {
 		b = append(hex.AppendEncode(append(b, `,"artifactHash":"`...), a.Artifact[:]), '"')

@@ -158,9 +158,7 @@ func (s *Service) valuesOf(ctx context.Context, p *page, e *entry) ([]client.Ass
 		if issuer != nil {
 			v.Issuer, v.DomainWhenLogged = issuer.Describe(), domainWhenLogged(issuer, at)
 		}
-		if anchored(issuer, p.fingerprint(at)) {
-			v.Anchor = "domain"
-		}
+		p.setAnchors(v, issuer, at)
 		if key := revokedKey(issuer, p.fingerprint(at)); key != nil {
 			v.KeyRevokedAt, v.KeyCompromisedAt = asAnswered(key.RevokedAt), asAnswered(key.CompromisedAt)
 			p.compromised = p.compromised || at.active && compromised(key, at.ingestedAt)
@@ -179,7 +177,7 @@ func (p *page) addValue(a *store.AssertionState) error {
 	v := client.Assertion{
 		ID: protocol.AssertionID(a.IDHash), Type: signed.Type, Scope: signed.Scope,
 		Issuer:    client.Issuer{ID: string(a.Issuer), Status: protocol.IssuerUnverified},
-		CreatedAt: asAnswered(a.HomeIngestedAt), KeyFingerprint: string(a.KeyFingerprint), Anchor: "home",
+		CreatedAt: asAnswered(a.HomeIngestedAt), KeyFingerprint: string(a.KeyFingerprint),
 		Signed: client.SignedMembers{
 			Scope: signed.Scope, Context: signed.Context, Disputes: signed.Disputes, Supersedes: signed.Supersedes,
 			ArtifactMimeType: signed.MimeType, ArtifactByteSize: signed.ByteSize,
@@ -204,6 +202,9 @@ func (p *page) addValue(a *store.AssertionState) error {
 	}
 	if p.withArtifact {
 		v.ArtifactHash = hex.EncodeToString(a.Artifact[:])
+	}
+	if v.ReportedRevocation, err = reportedOf(a); err != nil {
+		return err
 	}
 	if a.Revocation != nil {
 		v.Revoked, v.RevokedAt, v.Revocation = true, asAnswered(a.Revocation.At), revocationKind(a)

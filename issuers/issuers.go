@@ -45,6 +45,7 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"mirnode/client"
+	"mirnode/internal/anchors"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -88,6 +89,8 @@ type Options struct {
 	// Home is this node's domain. Its issuers have no limit per home, since this node makes them.
 	Home string
 
+	// Anchors is told which keys the domains publish. Default: a registry that is kept in memory only.
+	Anchors *anchors.Registry
 	// RecheckEvery is the time between checks of a confirmed domain. It varies by a tenth, so that
 	// nodes do not all ask at once.
 	RecheckEvery time.Duration
@@ -137,11 +140,16 @@ func New(o Options) (*Directory, error) {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
+	var err error
+	if o.Anchors == nil {
+		if o.Anchors, err = anchors.Open(anchors.Options{Home: o.Home, Now: o.Now}); err != nil {
+			return nil, err
+		}
+	}
 	d := &Directory{
 		options: o, wake: make(chan struct{}, 1), unsaved: make(chan struct{}, 1),
 		domainChecks: newDomainChecks(o.Home), past: newPastSightings(),
 	}
-	var err error
 	if d.cache, err = lru.New[string, *State](o.Cache); err != nil {
 		return nil, fmt.Errorf("issuers: making the cache: %w", err)
 	}
@@ -165,7 +173,7 @@ func (d *Directory) Issuer(ctx context.Context, id string) (*State, error) {
 	now := d.options.Now()
 	cached, ok := d.cache.Get(id)
 	fresh := ok && now.Sub(cached.readAt) < maxCacheAge
-	if fresh && cached.generation == d.generation.Load() {
+	if fresh && cached.generation == d.generation.Load() && cached.anchors == d.options.Anchors.Of(id) {
 		return cached, nil
 	}
 	var record *protocol.Issuer
@@ -211,6 +219,7 @@ func (d *Directory) Learned(r protocol.Record) {
 	if !ok {
 		return
 	}
+	d.options.Anchors.Revocations(record)
 	now := d.options.Now()
 	d.mu.Lock()
 	defer d.mu.Unlock()

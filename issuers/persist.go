@@ -76,6 +76,9 @@ func (d *Directory) load() error {
 			c.due = now
 		}
 		d.add(c)
+		if d.options.Anchors.Of(id) == nil { // an earlier version kept anchors only here
+			d.options.Anchors.Published(id, saved.Home, saved.Domain, saved.Anchors, false)
+		}
 	}
 	return nil
 }

@@ -260,11 +260,15 @@ func (d *Directory) checkKeys(ctx context.Context, check *domainCheck, record *p
 	}
 	d.finishCheck(check, func(now time.Time) {
 		check.anchors, check.sequence = anchors, record.Sequence
+		d.options.Anchors.Published(check.id, check.home, check.domain, anchors, !unreachable)
 		every := d.options.RecheckEvery
 		spread := rand.N(every / 5) //nolint:gosec // G404: it only spreads look-ups
 		check.due = check.lastSeen.Add(every - every/10 + spread)
 		if unreachable {
 			check.due, check.sequence = now.Add(min(time.Hour, every)), 0
+		}
+		if wait, awaited := awaitKey(record, anchors, now); awaited && now.Add(wait).Before(check.due) {
+			check.due = now.Add(wait)
 		}
 		if check.doubted { // since the token was found
 			check.due = now

@@ -3,10 +3,10 @@ package issuers
 import (
 	"encoding/json"
 	"fmt"
-	"slices"
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/anchors"
 	"mirnode/protocol"
 )
 
@@ -34,23 +34,18 @@ type State struct {
 	Namesakes *client.Namesakes // nil if there are none
 	Past      []Sighting        // this node's sightings of the issuer that have ended, oldest first
 
-	anchors    []string  // fingerprints of keys that the domain publishes
-	periods    []period  // from the issuer's records
-	tenures    []tenure  // one for each period
-	readAt     time.Time // when Record and periods were read; zero if they must be read again
-	generation uint64    // the directory's when the state was rendered
+	anchors    *anchors.Set // nil if no domain has published one of its keys
+	periods    []period     // from the issuer's records
+	tenures    []tenure     // one for each period
+	readAt     time.Time    // when Record and periods were read; zero if they must be read again
+	generation uint64       // the directory's when the state was rendered
 }
-
-// Anchored reports whether this node saw that the issuer's own domain publishes the key, so that
-// the home's statement is not needed. Only Ed25519 keys can be published, so others are never
-// anchored.
-func (s *State) Anchored(fingerprint string) bool { return slices.Contains(s.anchors, fingerprint) }
 
 // Describe returns the issuer object of answers, which JSON has in encoded form.
 func (s *State) Describe() client.Issuer {
 	r := s.Record
 	issuer := client.Issuer{ID: r.ID, Name: r.Name, Status: s.Status, Verified: s.Verified, Home: r.Home}
-	issuer.Namesakes = s.Namesakes
+	issuer.Namesakes, issuer.HasAnchoredKey = s.Namesakes, s.HasAnchoredKey()
 	switch s.By {
 	case protocol.ByDomain:
 		issuer.Verification = &client.Verification{By: s.By, Domain: s.Domain, Since: s.Since}
@@ -91,13 +86,12 @@ const sinceTolerance = 24 * time.Hour
 func (d *Directory) render(record *protocol.Issuer, periods []period, readAt time.Time) *State {
 	s := &State{
 		Record: record, Status: record.Status, Past: d.past.byIssuer[record.ID].Sightings,
-		periods: periods, readAt: readAt, generation: d.generation.Load(),
+		periods: periods, readAt: readAt, generation: d.generation.Load(), anchors: d.options.Anchors.Of(record.ID),
 	}
 	switch seen := d.byIssuer[record.ID]; {
 	case record.VerifiedBy == protocol.ByDomain && seen.confirms(record):
 		sighting := seen.sighting()
 		s.By, s.Domain, s.Since, s.SeenAt = protocol.ByDomain, record.Domain, sighting.since(), seen.lastSeen
-		s.anchors = slices.Clone(seen.anchors)
 	case record.VerifiedBy == protocol.ByDomain:
 		s.Detail = seen.unconfirmedDetail(record)
 		if s.Status == protocol.IssuerVerified {

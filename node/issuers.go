@@ -10,6 +10,7 @@ import (
 	"mirnode/assertions"
 	"mirnode/discovery"
 	"mirnode/hosted"
+	"mirnode/internal/anchors"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -19,6 +20,7 @@ import (
 type issuing struct {
 	directory  *issuers.Directory // nil without a domain, like hosted
 	hosted     *hosted.Issuers
+	anchors    *anchors.Registry
 	assertions *assertions.Service
 }
 
@@ -31,6 +33,12 @@ func (i *issuing) learned(r protocol.Record) {
 	if i.hosted != nil {
 		i.hosted.Learned(r)
 	}
+}
+
+// mayEnd is the store's hook that decides whether a revocation counts. A node without a domain
+// checks no issuer's domain, so it knows no anchors.
+func (i *issuing) mayEnd(a *store.AssertionState, e store.Ending) bool {
+	return i.anchors == nil || i.anchors.MayEnd(a, e)
 }
 
 // openIssuing makes the services for issuers and their assertions. Nothing is sent yet.
@@ -56,9 +64,16 @@ func (p *parts) openIssuing(ctx context.Context) (err error) {
 
 func (p *parts) openHosted(ctx context.Context) (err error) {
 	c, texts := p.config, txtResolver{p.discoverer}
+	p.issuing.anchors, err = anchors.Open(anchors.Options{
+		Store: p.store, Keys: p.discoverer, Home: c.Domain, Now: p.now, Logger: p.logger.With("package", "anchors"),
+	})
+	if err != nil {
+		return err
+	}
+	p.declarations.Register(protocol.KindEndorsement, p.issuing.anchors.Rule())
 	p.issuing.directory, err = issuers.New(issuers.Options{
 		Store: p.store, DNS: texts, Keys: p.keyStatus, Home: c.Domain, Now: p.now,
-		Logger: p.logger.With("package", "issuers"),
+		Anchors: p.issuing.anchors, Logger: p.logger.With("package", "issuers"),
 		// The directory calls this only while it runs, when all parts are open.
 		Lost: func(id string) { p.issuing.hosted.RecheckSoon(id) },
 	})
@@ -95,6 +110,7 @@ func (p *parts) watchIssuers(ctx context.Context) (wait func()) {
 	if p.issuing.hosted != nil {
 		for what, run := range map[string]func(context.Context) error{
 			"the checks of issuers' domains": p.issuing.directory.Run,
+			"the checks of anchored keys":    p.issuing.anchors.Run,
 			"the checks of hosted issuers":   p.issuing.hosted.Run,
 		} {
 			running.Go(func() {

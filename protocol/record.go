@@ -104,6 +104,7 @@ var parsers = map[Kind]parser{
 
 // declarations has the kinds of declarations. CONTRIBUTING.md explains how to add one.
 var declarations = map[Kind]parser{
+	KindEndorsement:   parserOf(ParseEndorsement),
 	KindKeyRevocation: parserOf(ParseKeyRevocation),
 	KindKeyCompromise: parserOf(ParseKeyCompromise),
 	KindKeySuccession: parserOf(ParseKeySuccession),

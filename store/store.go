@@ -290,6 +290,10 @@ type Options struct {
 	// also with those of other processes, and again when one is mended or a further log names it.
 	// It must neither block nor call the store. Nil: nothing is called.
 	Learned func(protocol.Record)
+	// MayEnd decides whether a revocation or a successor ends an assertion. It is called while the
+	// assertion is read, so it must neither wait nor call the store, and must not keep its arguments.
+	// Nil: all of them do.
+	MayEnd func(*AssertionState, Ending) bool
 	// Erased is called after a claim was erased, with its record hash. Its error becomes
 	// that of the erasure, which stays. It may call the store. Nil: nothing is called.
 	Erased func(ctx context.Context, record [32]byte, trace ErasureTrace) error

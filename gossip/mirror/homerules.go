@@ -164,7 +164,8 @@ func (h *homeRecords) hasSlot(
 	return true, nil
 }
 
-// revocation verifies a revocation. The first in the log counts, even if its body arrives late.
+// revocation verifies a revocation. The first by each key is kept, even if its body arrives late. One
+// by an unanchored key may not end the assertion, and must not stand in the way of one that does.
 func (h *homeRecords) revocation(ctx context.Context, p *pendingRecord, r *protocol.Revocation) error {
 	if good, err := h.checkIssuer(p, r.IssuerID, r.KeyFingerprint); !good || err != nil {
 		return err
@@ -174,17 +175,17 @@ func (h *homeRecords) revocation(ctx context.Context, p *pendingRecord, r *proto
 		return err
 	}
 	position, _ := p.positionIn(h.home)
-	if held.revocation != ([32]byte{}) {
-		if held.revoked, err = h.positionOf(ctx, held.revocation, held.revoked); err != nil {
+	if other, revoked := held.revocations[r.KeyFingerprint]; revoked {
+		if other.position, err = h.positionOf(ctx, other.record, other.position); err != nil {
 			return err
 		}
-		if inLogOrder(*held.revoked, position) < 0 {
+		if inLogOrder(*other.position, position) < 0 {
 			p.refuse("the assertion is revoked already")
 			return nil
 		}
-		h.replace(p, held.revocation)
+		h.replace(p, other.record)
 	}
-	held.revocation, held.revoked = p.hash, &position
+	held.setRevocation(r.KeyFingerprint, heldRevocation{record: p.hash, position: &position})
 	return nil
 }
 

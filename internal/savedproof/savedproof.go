@@ -157,7 +157,7 @@ func (g *gathering) prove(ctx context.Context, id string) (client.Assertion, []b
 	}
 	r := &proven.Proof
 	r.Receipt, r.IssuerReceipt = g.cosigned(ctx, r.Receipt), g.cosigned(ctx, r.IssuerReceipt)
-	for _, further := range []*client.ProvenRecord{r.Revocation, r.Successor, r.Metadata} {
+	for _, further := range []*client.ProvenRecord{r.Revocation, r.ReportedRevocation, r.Successor, r.Metadata} {
 		if further != nil {
 			further.Receipt = g.cosigned(ctx, further.Receipt)
 		}

@@ -185,6 +185,13 @@ func (signer *assertionSigner) revocation(action protocol.RevocationAction, id, 
 	return signer.sign(payload)
 }
 
+// stillActive is the error for a revocation that the home has logged, but that does not count.
+func stillActive(id string) error {
+	return cli.Rejected(cli.WithHint(
+		"the revocation was logged, but "+id+" is still active: an anchored key signed it, and this key is not anchored",
+		"Revoke it with an anchored key, or have one endorse this key: mir issuer key endorse FINGERPRINT"))
+}
+
 func newRevokeCommand() *cobra.Command {
 	var a assertFlags
 	var reason string
@@ -215,6 +222,9 @@ func newRevokeCommand() *cobra.Command {
 			written, body, kept, err := signer.submit(path, request, id)
 			if err != nil {
 				return err
+			}
+			if written.Assertion.ReportedRevocation != nil {
+				return stillActive(id)
 			}
 			if !written.Assertion.Revoked {
 				return cli.WrongAnswer("it does not say that the assertion is revoked")

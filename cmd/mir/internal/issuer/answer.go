@@ -40,8 +40,10 @@ func printKeys(cmd *cobra.Command, keys []client.IssuerKey, anchors bool) error 
 	for _, k := range keys {
 		row := []string{k.Fingerprint, string(k.Algorithm), cli.FormatTime(k.Created), keyState(&k)}
 		switch {
-		case anchors && k.Anchor == "domain":
+		case anchors && k.Anchor == client.AnchorDomain:
 			row = append(row, "its own domain")
+		case anchors && k.Anchor == client.AnchorEndorsement:
+			row = append(row, fmt.Sprintf("its own domain, through the key %.8s", k.EndorsedBy))
 		case anchors:
 			row = append(row, "its home")
 		}

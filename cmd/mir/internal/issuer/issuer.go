@@ -25,8 +25,8 @@ import (
 func NewCommand() *cobra.Command {
 	return cli.Group("issuer", "Manage an issuer: its keys, its domain, its API keys",
 		newNewCommand(), newShowCommand(), newUsageCommand(), newMoveCommand(), newVerifyDomainCommand(),
-		cli.Group("key", "Create, list and revoke the issuer's signing keys",
-			newKeyNewCommand(), newKeyListCommand(), newKeyRevokeCommand()),
+		cli.Group("key", "Create, list, endorse and revoke the issuer's signing keys",
+			newKeyNewCommand(), newKeyListCommand(), newKeyEndorseCommand(), newKeyRevokeCommand()),
 		newAPIKeyCommand(), newEventsCommand())
 }
 
