@@ -26,6 +26,7 @@ var nodeKey = ed25519.NewKeyFromSeed(bytes.Repeat([]byte{7}, ed25519.SeedSize))
 type fakes struct {
 	mu      sync.Mutex
 	records map[string]*protocol.Issuer
+	seqs    map[string]uint64    // of the records
 	state   map[string][]byte    // the space of the checks
 	spaces  map[[2]string][]byte // the other spaces, by space and key
 	broken  bool                 // PutState fails
@@ -43,8 +44,8 @@ func newFakes() *fakes {
 	return &fakes{
 		records: make(map[string]*protocol.Issuer), state: make(map[string][]byte), txt: make(map[string][]string),
 		silent: make(map[string]bool), once: make(map[string]int), mute: make(map[string]bool),
-		spaces: make(map[[2]string][]byte),
-		asked:  make(map[string]int), keys: make(map[string]map[string]protocol.DomainKey),
+		spaces: make(map[[2]string][]byte), seqs: make(map[string]uint64),
+		asked: make(map[string]int), keys: make(map[string]map[string]protocol.DomainKey),
 	}
 }
 
@@ -52,7 +53,7 @@ func (f *fakes) Issuer(_ context.Context, id string) (*protocol.Issuer, store.Re
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if r := f.records[id]; r != nil {
-		return r, store.Record{}, nil
+		return r, store.Record{Seq: f.seqs[id]}, nil
 	}
 	return nil, store.Record{}, store.ErrNotFound
 }
