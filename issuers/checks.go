@@ -48,6 +48,8 @@ type domainCheck struct {
 	doubted             bool      // another issuer has verified the domain since the token was last found
 	missingSince        time.Time // the first answer without the token while the domain is not confirmed
 	absent              time.Time // see Sighting.Absent
+	attested            time.Time // see Sighting.Attested
+	logged              bool      // this node has logged the sighting, or is about to
 
 	due       time.Time  // when the next check is due
 	number    uint64     // orders checks that are due at the same time

@@ -104,6 +104,8 @@ type Options struct {
 	// later. It is called again after each check of the namesake's domain, from several goroutines,
 	// and may be nil.
 	Namesake func(id string, later client.Namesake)
+	// Attestations may be nil. The node then relies on its own sightings alone.
+	Attestations *Attestations
 
 	Logger *slog.Logger     // nil: silent
 	Now    func() time.Time // nil: time.Now
@@ -115,6 +117,8 @@ type Directory struct {
 	budgets *budgets
 	wake    chan struct{} // signals Run that a check may be due earlier
 	unsaved chan struct{} // signals saveLoop that dirty is not empty
+
+	unattested chan protocol.DomainSightingDraft // for attestLoop
 
 	mu    sync.Mutex // guards all below, except reads of the cache; never held during I/O
 	cache *lru.Cache[string, *State]
@@ -149,6 +153,7 @@ func New(o Options) (*Directory, error) {
 	d := &Directory{
 		options: o, wake: make(chan struct{}, 1), unsaved: make(chan struct{}, 1),
 		domainChecks: newDomainChecks(o.Home), past: newPastSightings(),
+		unattested: make(chan protocol.DomainSightingDraft, maxUnattested),
 	}
 	if d.cache, err = lru.New[string, *State](o.Cache); err != nil {
 		return nil, fmt.Errorf("issuers: making the cache: %w", err)
@@ -193,6 +198,7 @@ func (d *Directory) Issuer(ctx context.Context, id string) (*State, error) {
 		return s, nil // arrived while the store was read
 	}
 	d.updateCheck(record, now)
+	d.adoptAttestation(id, periods)
 	s := d.render(record, periods, readAt)
 	d.cache.Add(id, s)
 	return s, nil
@@ -205,16 +211,22 @@ func (d *Directory) read(ctx context.Context, id string, cached *State) (*protoc
 	if err != nil {
 		return nil, nil, err
 	}
+	var periods []period
 	if cached != nil && !cached.readAt.IsZero() && cached.Record.Sequence == record.Sequence {
-		return record, cached.periods, nil
+		periods = cached.periods
+	} else if periods, err = d.readPeriods(ctx, record, kept.Seq); err != nil {
+		return nil, nil, err
 	}
-	periods, err := d.readPeriods(ctx, record, kept.Seq)
+	periods, err = d.withAttestations(ctx, id, periods)
 	return record, periods, err
 }
 
 // Learned takes a record that the store newly holds, verified and in log order, and ignores all but
-// issuer records. It is the store's hook, so it does no I/O and does not wait.
+// issuer records and sightings. It is the store's hook, so it does no I/O and does not wait.
 func (d *Directory) Learned(r protocol.Record) {
+	if sighting, ok := r.(*protocol.DomainSighting); ok {
+		d.reread(sighting.IssuerID)
+	}
 	record, ok := r.(*protocol.Issuer)
 	if !ok {
 		return
@@ -230,7 +242,16 @@ func (d *Directory) Learned(r protocol.Record) {
 		// The record's place in the store is not known here, so the next call of Issuer reads it.
 		d.cache.Add(record.ID, d.render(record, extend(s.periods, record, 0), time.Time{}))
 	} else if ok && s.Record.Sequence > record.Sequence {
-		d.cache.Add(record.ID, d.render(s.Record, s.periods, time.Time{})) // from an earlier log
+		d.cache.Add(record.ID, s.outdated()) // the record is from an earlier log
+	}
+}
+
+// reread makes the next call of Issuer read an issuer's records and their attestations again.
+func (d *Directory) reread(id string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if s, ok := d.cache.Peek(id); ok {
+		d.cache.Add(id, s.outdated())
 	}
 }
 

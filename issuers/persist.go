@@ -40,6 +40,8 @@ type savedCheck struct {
 	Renamed    time.Time `json:"renamed,omitzero"`
 	Absent     time.Time `json:"absent,omitzero"`
 	Doubted    bool      `json:"doubted,omitempty"`
+	Attested   time.Time `json:"attested,omitzero"`
+	Logged     bool      `json:"logged,omitempty"`
 }
 
 // load reads the checks that were saved. One that cannot be read is left out, so its domain is
@@ -63,7 +65,7 @@ func (d *Directory) load() error {
 			unreachable: saved.Unreachable, failures: saved.Failures, misses: saved.Misses, everSeen: true,
 			anchors: saved.Anchors, sequence: saved.Sequence,
 			name: saved.Name, verifiedAt: saved.VerifiedAt, renamed: saved.Renamed, absent: saved.Absent,
-			doubted: saved.Doubted,
+			doubted: saved.Doubted, attested: saved.Attested, logged: saved.Logged,
 		}
 		if c.name == "" {
 			// If the record cannot be read now, the next check or look-up fills these in.
@@ -178,6 +180,7 @@ func (c *domainCheck) encode() []byte {
 		Home: c.home, Domain: c.domain, Nonce: c.nonce, Since: c.firstSeen, Seen: c.lastSeen, Asked: c.lastAsked,
 		Unreachable: c.unreachable, Failures: c.failures, Misses: c.misses, Anchors: c.anchors, Sequence: c.sequence,
 		Name: c.name, VerifiedAt: c.verifiedAt, Renamed: c.renamed, Absent: c.absent, Doubted: c.doubted,
+		Attested: c.attested, Logged: c.logged,
 	})
 	if err != nil {
 		panic(err) // strings, numbers and times

@@ -38,6 +38,7 @@ func (d *Directory) Run(ctx context.Context) error {
 	var running sync.WaitGroup
 	defer running.Wait()
 	running.Go(func() { d.saveLoop(ctx) })
+	running.Go(func() { d.attestLoop(ctx) })
 	slots := make(chan struct{}, maxRunning)
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -121,6 +122,7 @@ func (d *Directory) checkDomain(ctx context.Context, check *domainCheck) {
 	default:
 		if d.checkToken(ctx, check) {
 			d.checkKeys(ctx, check, record)
+			d.refreshAttestation(ctx, record)
 			d.announce(check)
 		}
 	}
@@ -209,6 +211,7 @@ func (d *Directory) tokenMissing(check *domainCheck, values []string, err error)
 		lost = true
 		check.firstSeen, check.lastSeen, check.missingSince, check.absent = time.Time{}, time.Time{}, now, time.Time{}
 		check.anchors, check.sequence, check.misses = nil, 0, 0
+		check.attested, check.logged = time.Time{}, false
 		check.due, check.failures = now.Add(d.backoff(0)), 1
 		d.dirty[check.id] = true
 	})
@@ -270,6 +273,7 @@ func (d *Directory) checkKeys(ctx context.Context, check *domainCheck, record *p
 		if wait, awaited := awaitKey(record, anchors, now); awaited && now.Add(wait).Before(check.due) {
 			check.due = now.Add(wait)
 		}
+		d.attestLasting(check)
 		if check.doubted { // since the token was found
 			check.due = now
 		}

@@ -31,25 +31,39 @@ type Sighting struct {
 	// Absent is when the domain last answered without the token before FirstSeen. It is zero unless
 	// the token had then been missing for more than a day.
 	Absent time.Time `json:"absent,omitzero"`
+	// Attested is when a quorum of other nodes first saw the domain vouch for the issuer. It is zero
+	// unless this node came late.
+	Attested time.Time `json:"attested,omitzero"`
 	// Anchors are the fingerprints of the issuer's keys that the domain published last.
 	Anchors []string `json:"anchors,omitempty"`
 }
 
 // since returns the time since which the issuer is shown as verified. That is the home's time, so
 // that all nodes give the same answer. But a home can write any time into a new log, so this node
-// shows its own time if it first confirmed the domain more than a day later.
+// shows when the token was first seen if that was more than a day later.
 func (s *Sighting) since() time.Time {
-	if s.FirstSeen.Sub(s.VerifiedAt) > sinceTolerance {
-		return asAnswered(s.FirstSeen)
+	if known := s.known(); known.Sub(s.VerifiedAt) > sinceTolerance {
+		return asAnswered(known)
 	}
 	return asAnswered(s.VerifiedAt)
 }
+
+// known returns when this node, or a quorum of others, first saw the token.
+func (s *Sighting) known() time.Time {
+	if !s.Attested.IsZero() && s.Attested.Before(s.FirstSeen) {
+		return s.Attested
+	}
+	return s.FirstSeen
+}
+
+// watched reports whether the sighting has ended, and was more than one look back.
+func (s *Sighting) watched() bool { return s.End.After(s.FirstSeen) }
 
 // sighting returns what a confirmed check has seen so far.
 func (c *domainCheck) sighting() Sighting {
 	return Sighting{
 		Domain: c.domain, Nonce: c.nonce, VerifiedAt: c.verifiedAt, FirstSeen: c.firstSeen, LastSeen: c.lastSeen,
-		Absent: c.absent, Anchors: c.anchors,
+		Absent: c.absent, Attested: c.attested, Anchors: c.anchors,
 	}
 }
 
@@ -102,6 +116,9 @@ func (d *Directory) endSighting(check *domainCheck, now time.Time) {
 		d.past.dirty[check.id] = true
 		d.generation.Add(1)
 		d.wakeSave()
+		if s.watched() {
+			d.attest(check.id, s, now)
+		}
 	}
 }
 

@@ -110,6 +110,13 @@ func (d *Directory) render(record *protocol.Issuer, periods []period, readAt tim
 	return s
 }
 
+// outdated returns a copy of the state that the cache does not answer with.
+func (s *State) outdated() *State {
+	old := *s
+	old.readAt = time.Time{}
+	return &old
+}
+
 // encode sets JSON from the other fields.
 func (s *State) encode() {
 	o := issuerObject{Issuer: s.Describe()}

@@ -53,6 +53,8 @@ type period struct {
 	from          time.Time // when that record was issued
 	domain, nonce string
 	verifiedAt    time.Time
+
+	attested *attestation // not the home's: what other nodes have seen, or nil
 }
 
 // extend returns the periods with a later record added. It leaves its argument unchanged.
@@ -130,12 +132,13 @@ type tenure struct {
 type window struct {
 	Holding
 	start, end time.Time
+	seenBy     time.Time // by when this node must have received a record; set if end is
 }
 
 // covers compares the start with the home's time, which a home could move back into an earlier
 // owner's years, and the end also with this node's own, which no home can move.
 func (w *window) covers(l Logged) bool {
-	return !l.At.Before(w.start) && (w.end.IsZero() || !l.At.After(w.end) && !l.SeenAt.After(w.end))
+	return !l.At.Before(w.start) && (w.end.IsZero() || !l.At.After(w.end) && !l.SeenAt.After(w.seenBy))
 }
 
 // tenures combines an issuer's periods with what this node has seen. The caller holds mu.
@@ -174,12 +177,24 @@ func (d *Directory) weigh(t *tenure, record *protocol.Issuer, next *period) {
 	var last Sighting
 	for _, last = range d.sightings(record.ID, t.domain) {
 		held.Since = last.since()
-		t.windows = append(t.windows, window{Holding: held, start: windowStart(last, others), end: last.End})
+		t.windows = append(t.windows,
+			window{Holding: held, start: windowStart(last, others), end: last.End, seenBy: last.End})
+	}
+	if a := t.attested; a != nil {
+		// This node gets the home's log about as soon as the observers', unless it saw the end itself.
+		w := window{Holding: held, start: a.since.Add(-sinceTolerance), end: a.until}
+		if w.seenBy = a.received.Add(sinceTolerance); last.watched() {
+			w.seenBy = last.End
+		} else if next == nil {
+			last = Sighting{LastSeen: a.until, End: a.until}
+		}
+		w.Since = (&Sighting{VerifiedAt: t.verifiedAt, FirstSeen: a.since}).since()
+		t.windows = slices.Insert(t.windows, 0, w)
 	}
 	if next != nil && record.Home == d.own {
 		// This node signed the period's records itself, after it had found the token.
 		held.Since = asAnswered(t.verifiedAt)
-		t.windows = slices.Insert(t.windows, 0, window{Holding: held, start: t.from, end: next.from})
+		t.windows = slices.Insert(t.windows, 0, window{Holding: held, start: t.from, end: next.from, seenBy: next.from})
 	}
 
 	// As with Since, all nodes show the home's time unless they know that it is a day off.
@@ -207,8 +222,7 @@ func (d *Directory) weigh(t *tenure, record *protocol.Issuer, next *period) {
 func windowStart(s Sighting, others []Sighting) time.Time {
 	start := s.Absent
 	for _, other := range others {
-		watched := other.End.After(other.FirstSeen) // it has ended, and was more than one look back
-		if watched && other.LastSeen.Before(s.FirstSeen) && other.LastSeen.After(start) {
+		if other.watched() && other.LastSeen.Before(s.FirstSeen) && other.LastSeen.After(start) {
 			start = other.LastSeen
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"mirnode/client"
 	"mirnode/issuers"
 	"mirnode/protocol"
+	"mirnode/store"
 )
 
 const aDay = 24 * time.Hour
@@ -20,12 +21,13 @@ const aDay = 24 * time.Hour
 // chronicle is a node whose store keeps all records of an issuer, in the order of their arrival.
 type chronicle struct {
 	*fakes
-	t        *testing.T
-	d        *issuers.Directory
-	stop     func()
-	arrivals []*protocol.Issuer // by Seq; nil stands for an assertion
-	lost     []string
-	warned   []string // "issuer ← domain"
+	t         *testing.T
+	d         *issuers.Directory
+	stop      func()
+	arrivals  []*protocol.Issuer // by Seq; nil stands for an assertion
+	lost      []string
+	sightings []store.LoggedDeclaration // of all nodes
+	warned    []string                  // "issuer ← domain"
 }
 
 func newChronicle(t *testing.T) *chronicle {
@@ -40,6 +42,10 @@ func (c *chronicle) restart() {
 	c.stop()
 	d, err := issuers.New(issuers.Options{
 		Store: c, DNS: c, Keys: c, Home: ownDomain,
+		Attestations: &issuers.Attestations{
+			Log:  func(_ context.Context, d protocol.DomainSightingDraft) error { return c.attest(ownDomain, d) },
+			Read: c.declarations, Observers: func() []string { return []string{"a.test", "www.a.test", "b.test"} },
+		},
 		Lost: func(id string) { c.set(func() { c.lost = append(c.lost, id) }) },
 		Namesake: func(id string, later client.Namesake) {
 			c.set(func() { c.warned = append(c.warned, c.records[id].Domain+" ← "+later.Domain) })
@@ -66,6 +72,30 @@ func (c *chronicle) VisitIssuerRecords(
 		}
 	}
 	return false, nil
+}
+
+// attest lets an observer's sighting arrive.
+func (c *chronicle) attest(observer string, d protocol.DomainSightingDraft) error {
+	d.Observer, d.Network, d.Issued = observer, protocol.Development, time.Now()
+	sighting, err := d.Sign(nodeKey)
+	if err == nil {
+		c.set(func() {
+			c.sightings = append(c.sightings, store.LoggedDeclaration{Declaration: sighting, IngestedAt: time.Now()})
+		})
+		c.d.Learned(sighting)
+	}
+	return err
+}
+
+func (c *chronicle) declarations(
+	_ context.Context, _ protocol.Kind, term string, _ uint64, _ int,
+) (found []store.LoggedDeclaration, err error) {
+	c.set(func() {
+		found = slices.DeleteFunc(slices.Clone(c.sightings), func(d store.LoggedDeclaration) bool {
+			return !slices.Contains(d.Terms(), term)
+		})
+	})
+	return found, nil
 }
 
 // log lets a record arrive, and a minute pass.
@@ -235,6 +265,52 @@ func TestALateNodeConfirmsWhatDNSStillShows(t *testing.T) {
 		time.Sleep(3 * aDay)
 		if asked := c.count(protocol.VerifyLabel + "old.test"); asked != 1 {
 			t.Errorf("the earlier domain was asked %d times, want once", asked)
+		}
+	})
+}
+
+func TestALateNodeBelievesAQuorumOfNamedPeers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newChronicle(t)
+		start := time.Now()
+		lapsed, lasting := draft("home.test", 1, "lapsed.test"), draft("home.test", 2, "herald.test")
+		time.Sleep(400 * aDay) // before this node joined
+		attest := func(r *protocol.Issuer, since time.Time, observers ...string) {
+			for _, observer := range observers {
+				seen := protocol.DomainSightingDraft{
+					IssuerID: r.ID, Domain: r.Domain, Since: since, Until: start.Add(100 * aDay),
+				}
+				if err := c.attest(observer, seen); err != nil {
+					t.Fatal(err)
+				}
+			}
+		}
+		first := c.log(lapsed)
+		genuine, tooLate := c.assertion(start.Add(aDay)), c.assertion(start.Add(101*aDay))
+		r := c.log(withDomain(first, ""))
+		attest(first, start.AddDate(-10, 0, 0), "a.test", "www.a.test", "stranger.test")
+		c.want(r, genuine, "lapsed.test lapsed unconfirmed")
+		attest(first, start, "b.test")
+		c.want(r, genuine, "lapsed.test lapsed")
+		c.want(r, tooLate, "lapsed.test lapsed unconfirmed")
+		time.Sleep(2 * aDay)
+		c.want(r, c.assertion(genuine.At), "lapsed.test lapsed unconfirmed")
+
+		lasting.VerifiedAt = start.AddDate(-10, 0, 0) // the home and one observer lie
+		herald := c.verify(lasting)
+		attest(herald, lasting.VerifiedAt, "a.test")
+		attest(herald, start, "b.test")
+		if since := stateOf(t, c.d, herald.ID).Since; !since.Equal(start) {
+			t.Errorf("the issuer is verified since %v, want %v", since, start)
+		}
+
+		time.Sleep(3 * aDay)
+		c.restart()
+		time.Sleep(3 * aDay)
+		c.log(withDomain(herald, ""))
+		own, _ := c.declarations(t.Context(), "", protocol.SightingTerm(ownDomain, herald.ID), 0, 0)
+		if len(own) != 2 {
+			t.Errorf("this node logged %d sightings, want one after a day and one at the end", len(own))
 		}
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"slices"
 	"sync"
 
 	"mirnode/api"
@@ -11,6 +12,7 @@ import (
 	"mirnode/discovery"
 	"mirnode/hosted"
 	"mirnode/internal/anchors"
+	"mirnode/internal/declaration"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -74,12 +76,16 @@ func (p *parts) openHosted(ctx context.Context) (err error) {
 	p.issuing.directory, err = issuers.New(issuers.Options{
 		Store: p.store, DNS: texts, Keys: p.keyStatus, Home: c.Domain, Now: p.now,
 		Anchors: p.issuing.anchors, Logger: p.logger.With("package", "issuers"),
-		// The directory calls this only while it runs, when all parts are open.
+		// The directory calls these only while it runs, when all parts are open.
 		Lost: func(id string) { p.issuing.hosted.RecheckSoon(id) },
+		Attestations: &issuers.Attestations{
+			Log: p.logSighting, Read: p.store.Declarations, Observers: p.namedPeers, Quorum: c.Peers.Quorum,
+		},
 	})
 	if err != nil {
 		return err
 	}
+	p.declarations.Register(protocol.KindDomainSighting, declaration.Rule{})
 	p.issuing.hosted, err = hosted.New(ctx, hosted.Options{
 		Store: p.store, Directory: p.issuing.directory, DNS: texts, Home: c.Domain,
 		Network: protocol.Network(c.Network),
@@ -88,6 +94,29 @@ func (p *parts) openHosted(ctx context.Context) (err error) {
 		Revocations: p.revoking.journal,
 	})
 	return err
+}
+
+// logSighting signs a sighting of an issuer's domain and appends it to the local log.
+func (p *parts) logSighting(ctx context.Context, draft protocol.DomainSightingDraft) error {
+	draft.Observer, draft.Network, draft.Issued = p.config.Domain, protocol.Network(p.config.Network), p.now()
+	sighting, err := draft.Sign(p.key)
+	if err == nil {
+		_, err = p.store.AppendStatement(ctx, sighting)
+	}
+	return err
+}
+
+// namedPeers returns the domains of the peers that the operator has named, including those that are
+// gone, but not those that have signed two histories.
+func (p *parts) namedPeers() []string {
+	named := slices.Clone(p.config.Peers.Domains)
+	for _, peer := range p.federation.Registry().Admitted() {
+		named = slices.DeleteFunc(named, func(domain string) bool { return domain == peer.Domain })
+		if status, _ := p.store.LogStatus(peer.Origin.String()); peer.Configured && !status.Frozen {
+			named = append(named, peer.Domain)
+		}
+	}
+	return named
 }
 
 // addIssuing adds issuers and assertions to the API's options.

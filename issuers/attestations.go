@@ -1,0 +1,193 @@
+package issuers
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"mirnode/internal/lookalike"
+	"mirnode/internal/wait"
+	"mirnode/protocol"
+	"mirnode/store"
+)
+
+const (
+	// maxUnattested bounds this node's sightings that wait for its log.
+	maxUnattested = 1_024
+	// maxAttestations bounds the logged sightings of one issuer by one observer that are read. An
+	// honest observer logs two for each sighting that it keeps.
+	maxAttestations = 2 * (maxPastOfIssuer + 1)
+)
+
+// Attestations is how nodes share their sightings. DNS has no memory, so a node that joins late
+// cannot see that an issuer once held a domain, or since when. Each node therefore logs a sighting
+// when it has lasted for a day, and again when it ends. A node that missed that time believes what
+// a quorum of observers has logged.
+type Attestations struct {
+	// Log signs a sighting, which lacks the observer, the network and the time of issue, and appends it
+	// to this node's log.
+	Log func(ctx context.Context, draft protocol.DomainSightingDraft) error
+	// Read is (*store.Store).Declarations.
+	Read func(ctx context.Context, kind protocol.Kind, term string, after uint64, limit int) (
+		[]store.LoggedDeclaration, error)
+	// Observers returns the domains of the nodes whose word counts.
+	Observers func() []string
+	// Quorum is how many observers of different registrable domains must agree. At least 2 must.
+	Quorum int
+}
+
+// attestation is the time for which a quorum of observers has seen a domain vouch for an issuer.
+type attestation struct {
+	since, until time.Time
+	received     time.Time // when the latest of their statements reached this node
+}
+
+// attest queues a sighting for this node's log, and reports whether there was room.
+func (d *Directory) attest(id string, s Sighting, until time.Time) bool {
+	if d.options.Attestations == nil {
+		return false
+	}
+	select {
+	case d.unattested <- protocol.DomainSightingDraft{IssuerID: id, Domain: s.Domain, Since: s.known(), Until: until}:
+		return true
+	default:
+		return false
+	}
+}
+
+// attestLasting queues a confirmed check's sighting once, when it has lasted long enough for other
+// nodes to doubt the home's time. The caller holds mu.
+func (d *Directory) attestLasting(check *domainCheck) {
+	lasted := check.lastSeen.Sub(check.firstSeen) >= sinceTolerance/2
+	if lasted && !check.logged && len(d.byZone[check.zone]) <= maxPastOfZone {
+		check.logged = d.attest(check.id, check.sighting(), check.lastSeen)
+	}
+}
+
+// attestLoop logs the queued sightings until the context ends.
+func (d *Directory) attestLoop(ctx context.Context) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case draft := <-d.unattested:
+			d.logSighting(ctx, draft)
+		}
+	}
+}
+
+// logSighting tries again while the log takes no entries, for example on a full disk.
+func (d *Directory) logSighting(ctx context.Context, draft protocol.DomainSightingDraft) {
+	for {
+		err := d.options.Attestations.Log(ctx, draft)
+		if err == nil || ctx.Err() != nil {
+			return
+		}
+		d.options.Logger.Warn("cannot log a sighting of a domain", "issuer", draft.IssuerID, "error", err)
+		if _, invalid := errors.AsType[*protocol.Error](err); invalid || !wait.For(ctx, saveRetry) {
+			return
+		}
+	}
+}
+
+// withAttestations returns a copy of the periods with what observers say about those whose start
+// this node has not seen itself.
+func (d *Directory) withAttestations(ctx context.Context, id string, periods []period) ([]period, error) {
+	if d.options.Attestations == nil || !d.missedAny(id, periods) {
+		return periods, nil
+	}
+	votes, err := d.readVotes(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	periods = slices.Clone(periods)
+	for i := range periods {
+		periods[i].attested = agreed(votes[periods[i].domain], max(d.options.Attestations.Quorum, 2))
+	}
+	return periods, nil
+}
+
+// missedAny reports whether a period has a domain that this node did not confirm in good time.
+func (d *Directory) missedAny(id string, periods []period) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return slices.ContainsFunc(periods, func(p period) bool {
+		return p.domain != "" && !slices.ContainsFunc(d.sightings(id, p.domain), func(s Sighting) bool {
+			return s.FirstSeen.Sub(p.verifiedAt) <= sinceTolerance
+		})
+	})
+}
+
+// readVotes returns what observers have logged about an issuer, by the issuer's domain and then by
+// the observer's zone.
+func (d *Directory) readVotes(ctx context.Context, id string) (map[string]map[string]attestation, error) {
+	votes := make(map[string]map[string]attestation)
+	for _, observer := range d.options.Attestations.Observers() {
+		term, zone := protocol.SightingTerm(observer, id), lookalike.Zone(observer)
+		found, err := d.options.Attestations.Read(ctx, protocol.KindDomainSighting, term, 0, maxAttestations)
+		if err != nil {
+			return nil, err
+		}
+		for _, logged := range found {
+			s, ok := logged.Declaration.(*protocol.DomainSighting)
+			if !ok || s.Observer != observer || s.IssuerID != id {
+				continue
+			}
+			if votes[s.Domain] == nil {
+				votes[s.Domain] = make(map[string]attestation)
+			}
+			vote, voted := votes[s.Domain][zone]
+			if !voted || s.Since.Before(vote.since) {
+				vote.since = s.Since
+			}
+			if !voted || s.Until.After(vote.until) {
+				vote.until, vote.received = s.Until, logged.IngestedAt
+			}
+			votes[s.Domain][zone] = vote
+		}
+	}
+	return votes, nil
+}
+
+// agreed returns the widest span whose start and end a quorum of the votes supports, or nil.
+func agreed(votes map[string]attestation, quorum int) *attestation {
+	if len(votes) < quorum {
+		return nil
+	}
+	byStart := slices.SortedFunc(maps.Values(votes), func(a, b attestation) int { return a.since.Compare(b.since) })
+	byEnd := slices.SortedFunc(maps.Values(votes), func(a, b attestation) int { return b.until.Compare(a.until) })
+	span := byEnd[quorum-1]
+	if span.since = byStart[quorum-1].since; span.until.Before(span.since) {
+		return nil
+	}
+	return &span
+}
+
+// adoptAttestation dates a confirmed check back to when observers first saw the domain vouch for
+// the issuer. The caller holds mu.
+func (d *Directory) adoptAttestation(id string, periods []period) {
+	check, present := d.byIssuer[id], periods[len(periods)-1]
+	if check == nil || !check.isConfirmed() || check.domain != present.domain || present.attested == nil ||
+		check.attested.Equal(present.attested.since) {
+		return
+	}
+	check.attested = present.attested.since
+	d.list(check)
+	d.dirty[id] = true
+	d.wakeSave()
+}
+
+// refreshAttestation is adoptAttestation for an issuer that nobody has looked up, whose age still
+// shows in the namesakes of others.
+func (d *Directory) refreshAttestation(ctx context.Context, record *protocol.Issuer) {
+	periods, err := d.withAttestations(ctx, record.ID, extend(nil, record, 0))
+	if err != nil {
+		d.options.Logger.Warn("cannot read the sightings of an issuer's domain", "issuer", record.ID, "error", err)
+		return
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.adoptAttestation(record.ID, periods)
+}
