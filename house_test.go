@@ -53,7 +53,7 @@ var layout = []struct {
 	{"internal/keystatus", []string{"internal/declaration", "internal/refusal", "protocol", "verifier", "store", "client"}},
 	{"observer", []string{"protocol", "discovery", "store"}},
 	{"internal/anchors", []string{"internal/declaration", "protocol", "store", "client"}},
-	{"issuers", []string{"internal/anchors", "internal/lookalike", "internal/strictjson", "protocol", "store", "client"}},
+	{"issuers", []string{"internal/wait", "internal/anchors", "internal/lookalike", "internal/strictjson", "protocol", "store", "client"}},
 	{"hosted", []string{"internal/nearest", "internal/revocation", "internal/secret", "internal/strictjson", "internal/untrusted", "protocol", "store", "issuers"}},
 	{"events", []string{"internal/revocation", "internal/masterkey", "internal/nearest", "internal/userid", "protocol", "store"}},
 	{"accounts", []string{"internal/revocation", "internal/masterkey", "internal/strictjson", "internal/untrusted", "internal/wait", "store"}},

@@ -108,6 +108,8 @@ var declarations = map[Kind]parser{
 	KindKeyRevocation: parserOf(ParseKeyRevocation),
 	KindKeyCompromise: parserOf(ParseKeyCompromise),
 	KindKeySuccession: parserOf(ParseKeySuccession),
+
+	KindDomainSighting: parserOf(ParseDomainSighting),
 }
 
 // ParseRecord parses a record of a kind. The error is an [*Error]: that of the kind's parser, or
