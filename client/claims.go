@@ -23,6 +23,7 @@ type Kept struct {
 	Verified   *Verified `json:"verified,omitempty"`
 	Origin     string    `json:"origin,omitempty"`  // the node's log that has the claim; "" for a node without one
 	Receipt    string    `json:"receipt,omitempty"` // proves that; "" where none was wanted
+	Key        *ClaimKey `json:"key,omitempty"`     // of a duplicate, which is not verified again
 }
 
 // Submitted is the answer to a claim.
@@ -52,6 +53,10 @@ type StoredClaim struct {
 	Verified           Verified      `json:"verified"`
 	Positions          []LogPosition `json:"places"` // one for each node that took the claim from a client
 	Fresh              *Fresh        `json:"fresh,omitempty"`
+	// LoggedAt is when the claim was first logged anywhere: the earliest time of its positions, unless
+	// a log is known to have backdated its entry. Older nodes leave out LoggedAt and Key.
+	LoggedAt time.Time `json:"loggedAt,omitzero"`
+	Key      *ClaimKey `json:"key,omitempty"`
 	// Claim is the document byte for byte as it was signed and submitted.
 	Claim json.RawMessage `json:"claim" answer:"required"`
 }

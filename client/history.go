@@ -24,6 +24,13 @@ type History struct {
 	FirstSeen time.Time      `json:"firstSeen,omitzero"`
 	LastSeen  time.Time      `json:"lastSeen,omitzero"`
 	Counts    []HistoryCount `json:"counts"` // sorted by domain and type
+	// FirstLogged and LastLogged are when the first and the last of the events were logged. Unlike
+	// FirstSeen and LastSeen, the signer does not choose them.
+	FirstLogged time.Time `json:"firstLogged,omitzero"`
+	LastLogged  time.Time `json:"lastLogged,omitzero"`
+	// Excluded is the number of claims that do not count, because they were logged after their key had
+	// been withdrawn, revoked or compromised.
+	Excluded uint64 `json:"excluded,omitzero"`
 }
 
 // HistoryCount is the number of events of a domain and a type.

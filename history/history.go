@@ -14,7 +14,8 @@ import (
 
 const day = 24 * time.Hour
 
-// Counter has the counts of subjects: a *store.Store.
+// Counter has the counts of subjects. A node passes one that leaves out the claims which were logged
+// after their key had ended; a *store.Store counts all.
 type Counter interface {
 	Counts(ctx context.Context, subject string) (store.Counts, error)
 }
@@ -45,14 +46,31 @@ func Summarise(ctx context.Context, counter Counter, subject string, shared []Li
 		all = append(all, slices.DeleteFunc(counts.Counts, func(c store.Count) bool {
 			return h.Linked && c.Domain != link.Domain
 		})...)
+		for _, signer := range counts.Signers {
+			if !h.Linked || signer.Domain == link.Domain {
+				addLogged(h, signer)
+			}
+		}
 	}
 	domains := sum(h, all)
 	h.Days = int((h.LastSeen.Unix() - h.FirstSeen.Unix()) / int64(day.Seconds())) // a Duration ends at 292 years
 	h.Tier = tier(h, domains)
 	if h.Linked { // an exact time would lead to the public claim, and so to the other subject
 		h.FirstSeen, h.LastSeen = h.FirstSeen.Truncate(day), h.LastSeen.Truncate(day)
+		h.FirstLogged, h.LastLogged = h.FirstLogged.Truncate(day), h.LastLogged.Truncate(day)
 	}
 	return h, nil
+}
+
+// addLogged adds the times at which a signer's claims were logged to a history.
+func addLogged(h *client.History, s store.Signer) {
+	h.Excluded += s.Excluded
+	if first := s.First.IngestedAt; !first.IsZero() && (h.FirstLogged.IsZero() || first.Before(h.FirstLogged)) {
+		h.FirstLogged = first
+	}
+	if s.Last.IngestedAt.After(h.LastLogged) {
+		h.LastLogged = s.Last.IngestedAt
+	}
 }
 
 // sum adds counts to a history, and returns the number of their domains.

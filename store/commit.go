@@ -286,7 +286,10 @@ func (t *transaction) put(i *item, p envelope.Position) error {
 		}
 	}
 	claim, _ := i.parsed.(*protocol.Claim)
-	t.effects = append(t.effects, effect{Names: n, indexKeys: i.indexKeys, appended: claim, logged: first.Ingested})
+	if first.Log == 0 { // a store without logs
+		first.Ingested = t.ingested
+	}
+	t.effects = append(t.effects, effect{Names: n, indexKeys: i.indexKeys, appended: claim, first: first})
 	t.changed = true
 	return t.release(&i.record.RecordHash, i.record.Kind, t.seq, first)
 }

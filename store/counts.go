@@ -4,7 +4,9 @@ import (
 	"context"
 	"strings"
 
+	"mirnode/store/internal/envelope"
 	"mirnode/store/internal/tally"
+	"mirnode/store/kv"
 )
 
 const (
@@ -22,6 +24,9 @@ type Count = tally.Count
 // Counts are those of a subject, without erased claims, and the domain that owns the subject.
 type Counts = tally.Counts
 
+// Signer says where one log has a subject's claims under one key.
+type Signer = tally.Signer
+
 // updateCounts updates the counts by a commit that readers see already. After an erasure or a mend the
 // subject's records are read again, since its first or last claim may be another one.
 func (s *Store) updateCounts(t *transaction) {
@@ -36,8 +41,16 @@ func (s *Store) updateCounts(t *transaction) {
 		case e.appended == nil:
 			update.Forget(e.indexKeys.IndexKeys[0])
 		default:
-			update.Add(e.indexKeys.IndexKeys[0], e.Seq, e.appended, e.logged)
+			update.Add(e.indexKeys.IndexKeys[0], e.Seq, e.appended, s.logs.exportedPosition(e.first))
 		}
+	}
+}
+
+// recountIfEarlier has a subject counted again if a log gives one of its claims an earlier time than the
+// first log did.
+func (t *transaction) recountIfEarlier(r *envelope.Decoded, p envelope.Position) {
+	if len(r.Subject) > 0 && p.Ingested < r.First.Ingested {
+		t.recount = append(t.recount, t.store.indexKeys.Subject(string(r.Subject)))
 	}
 }
 
@@ -49,15 +62,31 @@ func (s *Store) Counts(ctx context.Context, subject string) (Counts, error) {
 		return Counts{}, err
 	}
 	return s.kept.Counts(ctx, query.from.IndexKey, query.subject, func() (tally.Sum, error) {
-		sum, err := s.readCounts(ctx, &query)
-		if err == nil {
-			err = s.addErased(ctx, query.subject, &sum.First)
-		}
-		return sum, err
+		return s.sum(ctx, &query, nil)
 	})
 }
 
-func (s *Store) readCounts(ctx context.Context, query *scan) (c tally.Sum, err error) {
+// CountsWhere is Counts for the claims that counts accepts. It reads all claims of the subject at each
+// call. A record is good until counts returns, which must neither wait nor call the store.
+func (s *Store) CountsWhere(ctx context.Context, subject string, counts func(*Record) bool) (Counts, error) {
+	query, err := s.scan(Query{Subject: subject})
+	if err != nil {
+		return Counts{}, err
+	}
+	sum, err := s.sum(ctx, &query, counts)
+	return sum.Counts(), err
+}
+
+// sum adds up a subject's claims: all of them if counts is nil.
+func (s *Store) sum(ctx context.Context, query *scan, counts func(*Record) bool) (tally.Sum, error) {
+	sum, err := s.readCounts(ctx, query, counts)
+	if err == nil {
+		err = s.addErased(ctx, query.subject, &sum.First)
+	}
+	return sum, err
+}
+
+func (s *Store) readCounts(ctx context.Context, query *scan, counts func(*Record) bool) (c tally.Sum, err error) {
 	r, err := s.read(ctx)
 	if err != nil {
 		return c, err
@@ -72,11 +101,32 @@ func (s *Store) readCounts(ctx context.Context, query *scan) (c tally.Sum, err e
 				return c, err
 			}
 		} else if !held.Erased && held.Seq <= c.UpTo && string(held.Subject) == query.subject {
-			domain := strings.ToLower(string(held.Domain))
-			c.Add(tally.Claim{
-				Seq: held.Seq, Domain: domain, Type: string(held.Type), At: held.ClaimedAt, Logged: held.First.Ingested,
-			})
+			if err := s.db.PassOver(s.complete(held, r.db)); err != nil {
+				return c, err
+			}
+			accepted := true
+			if counts != nil {
+				kv.Call(func() { accepted = counts(&held.Record) })
+			}
+			if accepted {
+				c.Add(countedClaim(held))
+			}
 		}
 	}
 	return c, ctx.Err()
+}
+
+// countedClaim returns what counts need of a claim whose positions are complete.
+func countedClaim(r *envelope.Decoded) tally.Claim {
+	_, fingerprint := r.ClaimSigner()
+	claim := tally.Claim{
+		Seq: r.Seq, Domain: strings.ToLower(string(r.Domain)), Type: string(r.Type), At: r.ClaimedAt,
+		Logged: r.HomeIngestedAt().UnixMilli(), Fingerprint: string(fingerprint), Position: LogPosition{IngestedAt: r.IngestedAt},
+	}
+	for i, p := range r.Positions {
+		if i == 0 || p.IngestedAt.Before(claim.Position.IngestedAt) {
+			claim.Position = p
+		}
+	}
+	return claim
 }

@@ -40,7 +40,7 @@ type transaction struct {
 
 	// For apply: what changes in memory after the commit. Whatever appends, erases or mends fills it.
 	effects                 []effect
-	recount                 []uint64 // index keys of subjects whose owner may have changed
+	recount                 []uint64 // index keys of subjects whose owner or signers may have changed
 	erased, statements      uint64
 	quarantined, tombstones int // changes of these numbers
 
@@ -59,9 +59,9 @@ type effect struct {
 	indexKeys indexkey.Set
 	erase     bool
 	end       bool // the assertion has become inactive
-	// appended is a claim that is new, and logged the time of its first log position.
+	// appended is a claim that is new, and first its first log position.
 	appended *protocol.Claim
-	logged   int64
+	first    envelope.Position
 }
 
 // treeAppend is what a transaction appended to the local log. It does not change any more.

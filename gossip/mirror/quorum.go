@@ -38,12 +38,12 @@ func (m *Mirror) newQuorum() *quorum {
 	return &quorum{m: m, seen: make(map[signedKey][]*protocol.Observation)}
 }
 
-// verify verifies a record with the key that a quorum of distinct observers saw its domain publish,
-// at a time that covers the record's. Observers below one registrable domain count as one, since
+// verify verifies a record with the key that a quorum of distinct observers saw its domain publish
+// when the record was logged, or later. Observers below one registrable domain count as one, since
 // its owner has all names below it. Without a quorum observers is nil and there is no verdict. The
 // error is the store's or the context's.
 func (q *quorum) verify(
-	ctx context.Context, record protocol.Record,
+	ctx context.Context, record protocol.Record, logged time.Time,
 ) (v verifier.Verdict, observers []string, err error) {
 	signer, err := signerOf(record)
 	if err != nil {
@@ -56,7 +56,7 @@ func (q *quorum) verify(
 	var key *protocol.DomainKey
 	domains := make(map[string]bool)
 	for _, o := range observations {
-		if domain := q.domains[o.Observer]; !domains[domain] && covers(o, signer.at) {
+		if domain := q.domains[o.Observer]; !domains[domain] && covers(o, signer.at, logged) {
 			domains[domain] = true
 			observers = append(observers, o.Observer)
 			key = &protocol.DomainKey{Public: o.Key.Public, Fingerprint: o.Key.Fingerprint}
@@ -64,6 +64,9 @@ func (q *quorum) verify(
 	}
 	if len(observers) < q.m.quorum {
 		return v, nil, nil
+	}
+	if late, err := q.m.declaredAfterWithdrawal(ctx, record, signer, logged); late || err != nil {
+		return v, nil, err
 	}
 	observers = observers[:min(len(observers), store.MaxQuorum)] // no more are stored with the record
 	slices.Sort(observers)
@@ -77,10 +80,16 @@ func (q *quorum) verify(
 	return v, observers, err
 }
 
-// covers reports whether an observation vouches for a key at a time: the key was seen around it,
-// and had not expired.
-func covers(o *protocol.Observation, at time.Time) bool {
-	return o.Covers(at) && (o.Key.Expires.IsZero() || !at.After(o.Key.Expires.Add(protocol.ClockSkew)))
+// sightLasts is how long after its last logged sight of a key an observer may still have been accepting
+// records under it: it logs the key again only after ObservationRefresh, and keeps it in a cache.
+const sightLasts = 2 * protocol.ObservationRefresh
+
+// covers reports whether an observation vouches for a record: the key had not expired at the time that
+// the record claims, and was still published when the record was logged. A sight of the key after that
+// is as good as finding it published now, so there is no earliest time.
+func covers(o *protocol.Observation, claimed, logged time.Time) bool {
+	expired := !o.Key.Expires.IsZero() && claimed.After(o.Key.Expires.Add(protocol.ClockSkew))
+	return !expired && !logged.After(o.LastSeen.Add(sightLasts))
 }
 
 // observations returns what the observers saw of a key, by observer and newest first. Each
@@ -120,6 +129,14 @@ func (q *quorum) loadObservers() {
 			q.domains[p.Domain] = peers.RegistrableDomain(p.Domain)
 		}
 	}
+}
+
+// Observers returns the nodes whose observations count, each with its registrable domain: this node, and
+// the named peers whose logs are not frozen. It answers from memory.
+func (m *Mirror) Observers() map[string]string {
+	q := quorum{m: m}
+	q.loadObservers()
+	return q.domains
 }
 
 // isObserver reports whether a domain's observations count in a quorum.

@@ -77,9 +77,9 @@ func TestAnUnpublishedKeyNeedsAQuorum(t *testing.T) {
 	late.pull(one, one.origin)
 	late.lacks(old) // nor is one observer twice
 
-	two.observes("old.test", "old.test", start.Add(30*24*time.Hour), start.Add(31*24*time.Hour))
+	two.observes("old.test", "old.test", start.Add(-31*24*time.Hour), start.Add(-30*24*time.Hour))
 	late.pull(two, two.origin)
-	late.lacks(old) // nor one that saw it at another time
+	late.lacks(old) // nor one that last saw it long before the claim was logged
 
 	two.observes("old.test", "another key", start.Add(-48*time.Hour), start)
 	late.pull(two, two.origin)

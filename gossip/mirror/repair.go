@@ -68,7 +68,8 @@ func (m *Mirror) repair(ctx context.Context, origin protocol.Origin, want []want
 			records = append(records, all[i].record)
 		}
 	}
-	verified, err := m.verifyRecords(ctx, origin.Domain, retryPatience*m.limits.VerifyTimeout, records)
+	logged := make([]time.Time, len(records)) // they were accepted before, so their times are not judged again
+	verified, err := m.verifyRecords(ctx, origin.Domain, retryPatience*m.limits.VerifyTimeout, records, logged)
 	if err != nil {
 		return err
 	}

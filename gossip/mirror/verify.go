@@ -13,18 +13,19 @@ import (
 
 // verifyBodies verifies what peers returned for wanted records. owner is the domain whose log names
 // them: a node logs only its own statements. patience bounds the look-ups of the records' domains,
-// together. The error is the context's.
+// together. logged has the time at which each was logged. The error is the context's.
 func (m *Mirror) verifyBodies(
-	ctx context.Context, owner string, patience time.Duration, all []found,
+	ctx context.Context, owner string, patience time.Duration, all []found, logged []time.Time,
 ) ([]store.Outcome, error) {
 	outcomes := make([]store.Outcome, len(all))
 	var records []protocol.Record
+	var times []time.Time
 	var indexes []int
 	for i := range all {
 		f := &all[i]
 		switch {
 		case f.record != nil:
-			records = append(records, f.record)
+			records, times = append(records, f.record), append(times, logged[i])
 			indexes = append(indexes, i)
 		case f.refusal != nil:
 			outcomes[i] = store.Outcome{State: store.Refused, Code: f.refusal.Code, Reason: f.refusal.Message}
@@ -34,7 +35,7 @@ func (m *Mirror) verifyBodies(
 			outcomes[i] = store.Outcome{State: store.Missing, Reason: "no peer that was asked has it"}
 		}
 	}
-	verified, err := m.verifyRecords(ctx, owner, patience, records)
+	verified, err := m.verifyRecords(ctx, owner, patience, records, times)
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +49,7 @@ func (m *Mirror) verifyBodies(
 // all of an outcome but Index. For kinds that depend on earlier records, Held is provisional; see
 // homeRecords. The error is the context's: a domain that does not answer is an outcome.
 func (m *Mirror) verifyRecords(
-	ctx context.Context, owner string, patience time.Duration, records []protocol.Record,
+	ctx context.Context, owner string, patience time.Duration, records []protocol.Record, logged []time.Time,
 ) ([]store.Outcome, error) {
 	outcomes := make([]store.Outcome, len(records))
 	verdicts, err := m.verdicts(ctx, owner, patience, records)
@@ -60,7 +61,7 @@ func (m *Mirror) verifyRecords(
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
-		if outcomes[i], err = m.outcomeOf(ctx, quorum, record, verdicts[i]); err != nil {
+		if outcomes[i], err = m.outcomeOf(ctx, quorum, record, logged[i], verdicts[i]); err != nil {
 			return nil, err
 		}
 	}
@@ -105,14 +106,14 @@ func (m *Mirror) verdicts(
 // outcomeOf turns a verdict into an outcome. If the key cannot be found now, a quorum of observers
 // may vouch for it.
 func (m *Mirror) outcomeOf(
-	ctx context.Context, quorum *quorum, record protocol.Record, v verifier.Outcome,
+	ctx context.Context, quorum *quorum, record protocol.Record, logged time.Time, v verifier.Outcome,
 ) (store.Outcome, error) {
 	switch record.(type) {
 	case *protocol.Assertion, *protocol.Revocation, *protocol.ContentCode: // homeRecords verifies them
 		return store.Outcome{State: store.Held, Record: record}, nil
 	}
 	if v.Err == nil && v.Verdict.Accepted() {
-		return m.accepted(record, provenance(v.Verdict)), nil
+		return m.unlessRevoked(m.accepted(record, provenance(v.Verdict)), logged), nil
 	}
 	if v.Err == nil && v.Verdict.Code != protocol.KeyNotFound {
 		return m.notAccepted(record, v.Verdict), nil
@@ -120,12 +121,12 @@ func (m *Mirror) outcomeOf(
 	if v.Err != nil && !unanswered(v.Err) {
 		return store.Outcome{}, v.Err
 	}
-	verdict, observers, err := quorum.verify(ctx, record)
+	verdict, observers, err := quorum.verify(ctx, record, logged)
 	switch {
 	case err != nil:
 		return store.Outcome{}, err
 	case observers != nil:
-		return m.observedOutcome(record, verdict, observers), nil
+		return m.observedOutcome(record, logged, verdict, observers), nil
 	}
 	reason := v.Verdict.Reason
 	if v.Err != nil {
@@ -159,13 +160,15 @@ func (m *Mirror) notAccepted(record protocol.Record, v verifier.Verdict) store.O
 }
 
 // observedOutcome is the outcome of a record that was verified with a key that a quorum observed.
-func (m *Mirror) observedOutcome(record protocol.Record, v verifier.Verdict, observers []string) store.Outcome {
+func (m *Mirror) observedOutcome(
+	record protocol.Record, logged time.Time, v verifier.Verdict, observers []string,
+) store.Outcome {
 	if !v.Accepted() {
 		return m.notAccepted(record, v)
 	}
 	p := provenance(v)
 	p.Channels, p.DNSSEC, p.Quorum = nil, false, observers
-	return m.accepted(record, p)
+	return m.unlessRevoked(m.accepted(record, p), logged)
 }
 
 // accepted is the outcome of a verified record: held, unless an erasure notice for it was applied

@@ -33,6 +33,8 @@ import (
 	"slices"
 	"time"
 
+	"mirnode/client"
+	"mirnode/internal/keyhistory"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"
@@ -78,13 +80,15 @@ type Plan interface {
 	Refund(n int)
 }
 
-// Intake accepts claims. All fields must be set. It is safe for concurrent use.
+// Intake accepts claims. All fields but KeyHistory must be set. It is safe for concurrent use.
 type Intake struct {
 	Store    Store
 	Erased   Erased
 	Verifier Verifier
 	Domains  Budget
 	Pacer    Pacer
+	// KeyHistory says what has become of the keys of known claims; nil leaves that out.
+	KeyHistory *keyhistory.History
 	// HasLog reports that the store has a local log, and therefore gives receipts.
 	HasLog bool
 	// BatchTime bounds the work on one batch. The last quarter is kept for the append, so that
@@ -112,6 +116,8 @@ type Item struct {
 	Record    store.Record
 	Duplicate bool              // the claim had been stored before
 	Receipt   *translog.Receipt // nil at a node without a local log
+	// Key is set for a claim that was already known, since its key may have ended after it was verified.
+	Key client.ClaimKey
 
 	provenance store.Provenance // how it was verified
 	repeats    *Item            // the earlier item of the batch that has the same claim
@@ -138,6 +144,7 @@ func (in *Intake) AcceptBatch(ctx context.Context, from Sender, items []Item) {
 	for i := range items {
 		if item, first := &items[i], items[i].repeats; first != nil {
 			item.Err, item.Record, item.Receipt, item.Duplicate = first.Err, first.Record, first.Receipt, true
+			item.Key = first.Key
 		}
 	}
 }
@@ -230,7 +237,11 @@ func (r *request) recognise(ctx context.Context, item *Item) error {
 		}
 		item.Receipt = &receipt
 	}
-	item.Record, item.Duplicate = record, true
+	facts, err := r.KeyHistory.Claim(ctx, &record)
+	if err != nil {
+		return err
+	}
+	item.Record, item.Duplicate, item.Key = record, true, facts.Key
 	return nil
 }
 

@@ -5,8 +5,10 @@ import (
 	"context"
 	"encoding/hex"
 	"errors"
+	"hash/crc32"
 	"net/http"
 	"strconv"
+	"time"
 
 	"github.com/gin-gonic/gin"
 
@@ -14,7 +16,9 @@ import (
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
 	"mirnode/audit"
+	"mirnode/client"
 	"mirnode/gossip/mirror"
+	"mirnode/internal/keyhistory"
 	"mirnode/internal/strictjson"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -28,7 +32,7 @@ const (
 )
 
 // claimCaching lets caches keep a claim for a short time only: it never changes, but it may be
-// erased.
+// erased, and its key may end.
 var claimCaching = []string{"public, max-age=60, must-revalidate"}
 
 // getClaim is GET /claims/{claimId}.
@@ -66,26 +70,36 @@ func (a *API) getClaim(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
+	facts, err := a.KeyHistory.Claim(c.Request.Context(), &record)
+	if err != nil {
+		return err
+	}
 	if fresh != nil { // a 304 would not say what came of it
 		h := c.Writer.Header()
-		h["Etag"], h["Cache-Control"] = []string{recordETag(&record)}, wire.NoStore
-	} else if wire.NotModified(c, recordETag(&record), claimCaching) {
+		h["Etag"], h["Cache-Control"] = []string{recordETag(&record, &facts)}, wire.NoStore
+	} else if wire.NotModified(c, recordETag(&record, &facts), claimCaching) {
 		return nil
 	}
 	return wire.WriteBuilt(c, http.StatusOK,
-		func(b []byte) ([]byte, error) { return appendStored(b, &record, fresh), nil })
+		func(b []byte) ([]byte, error) { return appendStored(b, &record, &facts, fresh), nil })
 }
 
 // recordETag returns the entity tag of this node's answer about a claim. The answer has the time at
-// which the claim was ingested and the logs that have it.
-func recordETag(r *store.Record) string {
-	etag := make([]byte, 0, 48)
+// which the claim was ingested, the logs that have it, and what has become of its key. The tag ignores
+// when the key was first seen, which moves by moments as the observations of other nodes arrive.
+func recordETag(r *store.Record, facts *keyhistory.Claim) string {
+	etag := make([]byte, 0, 64)
 	etag = append(etag, '"')
 	etag = hex.AppendEncode(etag, r.RecordHash[:8])
 	etag = append(etag, '-')
 	etag = strconv.AppendInt(etag, r.IngestedAt.UnixMilli(), 36)
 	etag = append(etag, '-')
 	etag = strconv.AppendInt(etag, int64(len(r.Positions)), 36)
+	key := facts.Key
+	key.FirstSeenAt = time.Time{}
+	if key.Status != "" && key != (client.ClaimKey{Status: client.KeyPublished}) {
+		etag = strconv.AppendUint(append(etag, '-'), uint64(crc32.ChecksumIEEE(appendKey(nil, &key))), 36)
+	}
 	return string(append(etag, '"'))
 }
 
@@ -121,11 +135,17 @@ const pageStart = `{"claims":[`
 func (a *API) appendPage(ctx context.Context, b []byte, query store.Query, fresh *mirror.Fresh) ([]byte, error) {
 	b = append(b, pageStart...)
 	first := len(b)
-	cursor, err := a.Reader.Visit(ctx, query, func(r *store.Record) {
-		if len(b) > first {
-			b = append(b, ',')
-		}
-		b = appendStored(b, r, nil)
+	var cursor string
+	err := a.KeyHistory.Read(ctx, func(keys *keyhistory.Reader) (err error) {
+		b = b[:first]
+		cursor, err = a.Reader.Visit(ctx, query, func(r *store.Record) {
+			if len(b) > first {
+				b = append(b, ',')
+			}
+			facts := keys.Claim(r)
+			b = appendStored(b, r, &facts, nil)
+		})
+		return err
 	})
 	if errors.Is(err, store.ErrInvalid) {
 		err = wire.BadRequest("send the nextCursor of the page before, with the same filters",

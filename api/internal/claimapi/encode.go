@@ -3,12 +3,15 @@ package claimapi
 import (
 	"cmp"
 	"encoding/hex"
+	"slices"
 	"strconv"
 	"time"
 
 	"mirnode/api/internal/wire"
+	"mirnode/client"
 	"mirnode/gossip/mirror"
 	"mirnode/internal/intake"
+	"mirnode/internal/keyhistory"
 	"mirnode/internal/strictjson"
 	"mirnode/store"
 )
@@ -20,18 +23,47 @@ import (
 const formText = "text"
 
 // appendStored appends a record with its claim.
-func appendStored(b []byte, r *store.Record, fresh *mirror.Fresh) []byte {
+func appendStored(b []byte, r *store.Record, facts *keyhistory.Claim, fresh *mirror.Fresh) []byte {
 	b = append(b, '{')
 	b = appendIdentity(b, r)
 	b = append(b, `,"ageAtIngestSeconds":`...)
 	b = strconv.AppendInt(b, secondsBetween(r.ClaimedAt, r.IngestedAt), 10)
 	b = append(b, ',')
-	b = appendVerified(b, &r.Provenance)
+	b = appendVerified(b, &r.Provenance, &facts.Key)
+	b = appendTime(b, `,"loggedAt":`, facts.LoggedAt)
+	b = appendKey(b, &facts.Key)
 	b = appendPositions(b, r.Positions)
 	b = appendFresh(b, fresh)
 	b = append(b, `,"claim":`...)
 	b = append(b, r.Raw...)
 	return append(b, '}')
+}
+
+// appendKey appends what has become of a claim's key, if the node knows.
+func appendKey(b []byte, k *client.ClaimKey) []byte {
+	if k.Status == "" {
+		return b
+	}
+	b = strictjson.AppendString(append(b, `,"key":{"status":`...), k.Status)
+	b = appendTime(b, `,"since":`, k.Since)
+	b = appendTime(b, `,"compromisedSince":`, k.CompromisedSince)
+	b = appendTime(b, `,"firstSeenAt":`, k.FirstSeenAt)
+	b = appendTime(b, `,"continuesSince":`, k.ContinuesSince)
+	if k.LoggedAfterEnd {
+		b = append(b, `,"loggedAfterEnd":true`...)
+	}
+	if k.PredatesKey {
+		b = append(b, `,"predatesKey":true`...)
+	}
+	return append(b, '}')
+}
+
+// appendTime appends a member, given with its comma and colon, unless its time is zero.
+func appendTime(b []byte, member string, t time.Time) []byte {
+	if t.IsZero() {
+		return b
+	}
+	return strictjson.AppendTime(append(b, member...), t)
 }
 
 // secondsBetween returns the time from a to b in whole seconds, rounded toward zero. A
@@ -69,7 +101,8 @@ func appendSubmitted(b []byte, item *intake.Item, index string, withReceipt bool
 	b = append(b, `,"duplicate":`...)
 	b = strconv.AppendBool(b, item.Duplicate)
 	b = append(b, ',')
-	b = appendVerified(b, &item.Record.Provenance)
+	b = appendVerified(b, &item.Record.Provenance, &item.Key)
+	b = appendKey(b, &item.Key)
 	if item.Receipt == nil {
 		return b
 	}
@@ -92,7 +125,7 @@ func appendIdentity(b []byte, r *store.Record) []byte {
 	return strictjson.AppendTime(b, r.IngestedAt)
 }
 
-func appendVerified(b []byte, p *store.Provenance) []byte {
+func appendVerified(b []byte, p *store.Provenance, key *client.ClaimKey) []byte {
 	if len(p.Quorum) == 0 {
 		b = append(b, `"verified":{"by":"discovery","channels":[`...)
 	} else {
@@ -106,6 +139,10 @@ func appendVerified(b []byte, p *store.Provenance) []byte {
 	b = append(b, `,"form":`...)
 	b = strictjson.AppendString(b, cmp.Or(p.Form, formText))
 	b = append(b, `,"flags":[`...)
-	b = wire.AppendStrings(b, p.Flags)
+	flags := p.Flags
+	if key.LoggedAfterEnd { // a client that does not know the member key still shows the flags
+		flags = append(slices.Clip(flags), client.FlagLoggedAfterKeyEnded)
+	}
+	b = wire.AppendStrings(b, flags)
 	return append(b, "]}"...)
 }

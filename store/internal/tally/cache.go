@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/golang-lru/v2/simplelru"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/envelope"
 )
 
 // subjectCounts are the kept counts of a subject. Cache.mu guards them.
@@ -31,7 +32,7 @@ type Cache struct {
 func NewCache() *Cache {
 	k := new(Cache)
 	k.subjects, _ = simplelru.NewLRU(maxKeptCounts, func(_ uint64, c *subjectCounts) { // fails for sizes below 1
-		k.size -= 1 + len(c.counts)
+		k.size -= 1 + c.size()
 	})
 	return k
 }
@@ -60,7 +61,7 @@ func (k *Cache) Counts(
 			return k.fill(indexKey, c, sum)
 		}
 		if c.ready {
-			counts := c.exported()
+			counts := c.Counts()
 			k.mu.Unlock()
 			return counts, nil
 		}
@@ -90,9 +91,9 @@ func (k *Cache) fill(indexKey uint64, c *subjectCounts, sum func() (Sum, error))
 			}
 		}
 		c.ready, c.waiting, c.Sum = true, nil, read
-		k.grown(len(c.counts))
+		k.grown(c.size())
 	}
-	return read.exported(), err
+	return read.Counts(), err
 }
 
 // Update applies one commit to the cache, after readers can see it. The cache is locked until End.
@@ -110,9 +111,8 @@ func (u Update) End() { u.cache.mu.Unlock() }
 // Forget has the records of the subject with this index key read again when it is next asked about.
 func (u Update) Forget(indexKey uint64) { u.cache.subjects.Remove(indexKey) }
 
-// Add counts a new claim, if the counts of its subject are kept. logged is the time of its first log
-// position, in Unix milliseconds.
-func (u Update) Add(indexKey, seq uint64, added *protocol.Claim, logged int64) {
+// Add counts a new claim, if the counts of its subject are kept. first is its first log position.
+func (u Update) Add(indexKey, seq uint64, added *protocol.Claim, first envelope.LogPosition) {
 	c, kept := u.cache.subjects.Peek(indexKey)
 	if !kept {
 		return
@@ -122,12 +122,13 @@ func (u Update) Add(indexKey, seq uint64, added *protocol.Claim, logged int64) {
 		return
 	}
 	claim := Claim{ // the texts are parts of the whole document
-		seq, strings.Clone(added.Host()), strings.Clone(added.Type), added.Time().UTC(), logged,
+		Seq: seq, Domain: strings.Clone(added.Host()), Type: strings.Clone(added.Type), At: added.Time().UTC(),
+		Logged: first.IngestedAt.UnixMilli(), Fingerprint: added.KeyFingerprint, Position: first,
 	}
 	if !c.ready {
 		c.waiting = append(c.waiting, claim)
-	} else if before := len(c.counts); seq > c.UpTo {
+	} else if before := c.size(); seq > c.UpTo {
 		c.Add(claim)
-		u.cache.grown(len(c.counts) - before)
+		u.cache.grown(c.size() - before)
 	}
 }

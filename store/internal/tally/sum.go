@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"mirnode/store/internal/envelope"
 )
 
 const (
@@ -14,7 +16,8 @@ const (
 	// Other is no type and no domain: see MaxCounts.
 	Other = "other"
 
-	// maxKeptCounts bounds the counts in memory, of some 250 bytes each. A subject takes one more.
+	// maxKeptCounts bounds the counts and signers in memory, of some 250 bytes each. A subject takes
+	// one more.
 	maxKeptCounts = 250_000
 )
 
@@ -33,6 +36,9 @@ type Counts struct {
 	// logs. It is "" if the two differ, or there never was a claim. Erased claims count here, so an
 	// erasure does not hand the subject to another domain.
 	Owner string
+	// Signers has the keys and logs of the claims, and MoreSigners is set if some found no room.
+	Signers     []Signer
+	MoreSigners bool
 }
 
 // Claim is what counts need of a claim.
@@ -41,6 +47,8 @@ type Claim struct {
 	Domain, Type string
 	At           time.Time
 	Logged       int64 // the time of its first log position, Unix milliseconds
+	Fingerprint  string
+	Position     envelope.LogPosition // the one with the earliest time
 }
 
 // Sum adds up the claims of one subject. The zero value has none.
@@ -48,6 +56,9 @@ type Sum struct {
 	UpTo   uint64 // the last record that reading saw
 	First  FirstClaims
 	counts []Count
+
+	signers     []Signer
+	moreSigners bool
 }
 
 // Add counts a claim.
@@ -61,7 +72,11 @@ func (c *Sum) Add(claim Claim) {
 		n.Last = claim.At
 	}
 	n.Claims++
+	c.sign(&claim)
 }
+
+// size returns the number of counts and signers, each of which takes about the same memory.
+func (c *Sum) size() int { return len(c.counts) + len(c.signers) }
 
 // of returns the count that a claim belongs to.
 func (c *Sum) of(domain, typ string) *Count {
@@ -80,6 +95,10 @@ func (c *Sum) of(domain, typ string) *Count {
 	return &c.counts[i]
 }
 
-func (c *Sum) exported() Counts {
-	return Counts{Counts: slices.Clone(c.counts), Owner: c.First.owner()}
+// Counts returns a copy of the result.
+func (c *Sum) Counts() Counts {
+	return Counts{
+		Counts: slices.Clone(c.counts), Owner: c.First.owner(),
+		Signers: slices.Clone(c.signers), MoreSigners: c.moreSigners,
+	}
 }

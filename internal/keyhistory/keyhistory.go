@@ -1,0 +1,265 @@
+// Package keyhistory says what has become of the key of a claim, and whether the claim was logged while
+// the key was still good.
+//
+// # When a key ends
+//
+// A key ends at the earliest of three times: when it was found to be withdrawn, when its revocation was
+// logged, and the time since which its domain has declared it compromised. A claim that was first logged
+// after that is flagged, and no history counts it. The claim's own timestamp plays no part, since a
+// thief writes that too.
+//
+// Claims are judged when they are read, not when they arrive. The answer therefore does not depend on
+// the order in which a node got the records, and it changes if a domain publishes a key again.
+//
+// # Memory
+//
+// The facts about a key are read from the logged observations once, and kept until another observation
+// of the key arrives. Reading a claim never waits for DNS. It only has the key's domain looked up in the
+// background, through discovery's cache, so that a withdrawal is noticed even if no new claim arrives.
+//
+// observed.go has the rules for withdrawals, reader.go the facts about a claim, and counts.go those about
+// a subject.
+package keyhistory
+
+import (
+	"context"
+	"maps"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"mirnode/discovery"
+	"mirnode/protocol"
+	"mirnode/store"
+)
+
+const (
+	// maxKeys bounds the keys in memory, at about 400 bytes each.
+	maxKeys = 50_000
+	// recheckEvery is how often a domain whose claims are being read is looked up in discovery's cache.
+	recheckEvery = 2 * time.Second
+	// maxWaiting bounds the domains that wait for that, and workers the look-ups that run at a time.
+	maxWaiting, workers = 256, 4
+)
+
+// Declared is what has been declared about a key. The zero value means nothing.
+type Declared struct {
+	RevokedAt        time.Time // when the key's revocation was first logged
+	CompromisedSince time.Time
+	Continues        []string // the fingerprints of the keys that have signed this one
+}
+
+// Options configure a [History]. All fields are required, but a node without a log has no Node. The
+// functions without a context must not wait or read from the store's files.
+type Options struct {
+	Node    string // this node's domain
+	Network protocol.Network
+	// Observers returns the nodes whose observations count, each with its registrable domain.
+	Observers func() map[string]string
+	// Quorum is how many observers of different registrable domains outweigh another one; at least 2.
+	Quorum   int
+	Declared func(domain, fingerprint string) Declared
+	LoggedAt func(store.LogPosition) time.Time
+	// LookUp returns what a domain publishes, from a cache while that is fresh.
+	LookUp func(ctx context.Context, domain string) (*discovery.Report, error)
+	Now    func() time.Time
+}
+
+// History has the facts about the keys whose claims were read lately. It is safe for concurrent use.
+type History struct {
+	// Store must be set before any call but those of the hooks, which the store needs when it opens.
+	Store *store.Store
+
+	options Options
+	waiting chan string // domains to look up
+
+	mu        sync.RWMutex
+	domains   map[string]*domainKeys // owned by mu
+	keys      int                    // owned by mu; of all domains
+	observers map[string]string      // owned by mu; those that the facts were read with
+}
+
+// domainKeys is what is known about one domain. History.mu guards all but asked.
+type domainKeys struct {
+	name  string
+	keys  map[string]*knownKey // by fingerprint
+	look  look                 // this node's latest
+	asked atomic.Int64         // when it last joined the queue, in Unix nanoseconds
+}
+
+// knownKey is what is known about one key.
+type knownKey struct {
+	observed observed
+	loaded   bool      // observed is up to date
+	changes  int       // counts the reasons to read it again
+	missedAt time.Time // since when this node's look-ups have lacked the key
+}
+
+// New returns a History. Without [History.Run] it learns of withdrawals only from its hooks.
+func New(o Options) *History {
+	o.Quorum = max(o.Quorum, 2)
+	return &History{options: o, waiting: make(chan string, maxWaiting), domains: make(map[string]*domainKeys)}
+}
+
+// Learned is the store's hook for new records. It does not block.
+func (h *History) Learned(r protocol.Record) {
+	switch r := r.(type) {
+	case *protocol.Observation:
+		h.mu.Lock()
+		defer h.mu.Unlock()
+		if d := h.domains[r.Domain]; d != nil && d.keys[r.Key.Fingerprint] != nil {
+			d.keys[r.Key.Fingerprint].outdate()
+		}
+	case *protocol.LateEntries: // an observer may have backdated a withdrawal
+		h.mu.Lock()
+		defer h.mu.Unlock()
+		if _, counts := h.observers[r.Log.Domain]; counts {
+			h.outdateAll()
+		}
+	}
+}
+
+func (k *knownKey) outdate() {
+	k.loaded = false
+	k.changes++
+}
+
+// outdateAll has all keys read again. The caller holds mu.
+func (h *History) outdateAll() {
+	for _, d := range h.domains {
+		for _, k := range d.keys {
+			k.outdate()
+		}
+	}
+}
+
+// LookedUp is discovery's hook for the result of each look-up. It does not block.
+func (h *History) LookedUp(r *discovery.Report) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	d := h.domains[r.Domain]
+	if d == nil || !r.FetchedAt.After(d.look.at) {
+		return
+	}
+	d.look = lookOf(r)
+	for fingerprint, k := range d.keys {
+		k.compare(d.look, fingerprint)
+	}
+}
+
+// Run looks up the domains whose claims are being read, until ctx ends.
+func (h *History) Run(ctx context.Context) {
+	var running sync.WaitGroup
+	defer running.Wait()
+	for range workers {
+		running.Go(func() {
+			for {
+				select {
+				case <-ctx.Done():
+					return
+				case domain := <-h.waiting:
+					h.currentObservers()
+					if report, err := h.options.LookUp(ctx, domain); err == nil {
+						h.LookedUp(report)
+					}
+				}
+			}
+		})
+	}
+}
+
+// currentObservers returns the observers. If they have changed, all keys are read again.
+func (h *History) currentObservers() map[string]string {
+	observers := h.options.Observers()
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if !maps.Equal(observers, h.observers) {
+		h.observers = observers
+		h.outdateAll()
+	}
+	return observers
+}
+
+// cached returns the publication of a key if it is in memory.
+func (h *History) cached(domain, fingerprint string) (p publication, ok bool) {
+	now := h.options.Now()
+	h.mu.RLock()
+	defer h.mu.RUnlock()
+	d := h.domains[domain]
+	if d == nil {
+		return p, false
+	}
+	k := d.keys[fingerprint]
+	if k == nil || !k.loaded {
+		return p, false
+	}
+	h.recheck(d, now)
+	return k.publication(d.look, fingerprint, now), true
+}
+
+// recheck has a domain looked up soon, unless that was asked for a moment ago or the queue is full.
+func (h *History) recheck(d *domainKeys, now time.Time) {
+	asked := d.asked.Load()
+	if time.Duration(now.UnixNano()-asked).Abs() < recheckEvery || !d.asked.CompareAndSwap(asked, now.UnixNano()) {
+		return
+	}
+	select {
+	case h.waiting <- d.name:
+	default:
+	}
+}
+
+// load returns the publication of a key, from memory or from the store.
+func (h *History) load(ctx context.Context, domain, fingerprint string) (publication, error) {
+	if p, ok := h.cached(domain, fingerprint); ok {
+		return p, nil
+	}
+	observers := h.currentObservers()
+	d, k, changes := h.reserve(domain, fingerprint)
+	read, err := h.readObserved(ctx, domain, fingerprint, observers)
+	if err != nil {
+		return publication{}, err
+	}
+	now := h.options.Now()
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	k.observed, k.loaded = read, k.changes == changes
+	h.recheck(d, now)
+	return k.publication(d.look, fingerprint, now), nil
+}
+
+// reserve makes room for a key before it is read, so that no observation is missed meanwhile.
+func (h *History) reserve(domain, fingerprint string) (d *domainKeys, k *knownKey, changes int) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for name, other := range h.domains { // in random order
+		if h.keys < maxKeys {
+			break
+		}
+		h.keys -= len(other.keys)
+		delete(h.domains, name)
+	}
+	if d = h.domains[domain]; d == nil {
+		d = &domainKeys{name: strings.Clone(domain), keys: make(map[string]*knownKey)}
+		h.domains[d.name] = d
+	}
+	if k = d.keys[fingerprint]; k == nil {
+		k = new(knownKey)
+		k.compare(d.look, fingerprint)
+		d.keys[strings.Clone(fingerprint)] = k
+		h.keys++
+	}
+	return d, k, k.changes
+}
+
+// WithdrawnAt returns when a key was first found to be gone, or zero. The error is the store's.
+func (h *History) WithdrawnAt(ctx context.Context, domain, fingerprint string) (time.Time, error) {
+	p, err := h.load(ctx, domain, fingerprint)
+	return p.withdrawnAt, err
+}
+
+// RevokedAt returns when a key's revocation was first logged, or zero.
+func (h *History) RevokedAt(domain, fingerprint string) time.Time {
+	return h.options.Declared(domain, fingerprint).RevokedAt
+}

@@ -1,0 +1,179 @@
+package keyhistory
+
+import (
+	"bytes"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"mirnode/client"
+	"mirnode/protocol"
+	"mirnode/store"
+)
+
+const (
+	// maxLineage bounds the earlier keys that are followed from one key.
+	maxLineage = 128
+	// maxPasses bounds how often Read calls its function. More than two passes are needed only if claims
+	// under further keys arrive meanwhile.
+	maxPasses = 4
+)
+
+// Claim has the facts about one claim. The zero value means that the node knows none.
+type Claim struct {
+	LoggedAt time.Time // when it was first logged anywhere
+	Key      client.ClaimKey
+}
+
+// key has the facts about a key, apart from any claim.
+type key struct {
+	facts client.ClaimKey
+	ended time.Time // zero if it has not
+	began time.Time // when it or the first key that it continues was first seen; zero if unknown
+}
+
+// keyName is a domain in lower case, and a fingerprint.
+type keyName struct{ domain, fingerprint string }
+
+// source returns the publication of one of a domain's keys, or false if it is not at hand.
+type source func(domain, fingerprint string) (publication, bool)
+
+// key combines what was observed and what was declared. It reports whether the source had everything.
+func (h *History) key(name keyName, from source) (k key, complete bool) {
+	p, complete := from(name.domain, name.fingerprint)
+	declared := h.options.Declared(name.domain, name.fingerprint)
+	k.facts = client.ClaimKey{
+		Status: client.KeyPublished, CompromisedSince: declared.CompromisedSince, FirstSeenAt: p.firstSeen,
+	}
+	if !declared.RevokedAt.IsZero() {
+		k.facts.Status, k.facts.Since = client.KeyRevoked, declared.RevokedAt
+	} else if !p.withdrawnAt.IsZero() {
+		k.facts.Status, k.facts.Since = client.KeyWithdrawn, p.withdrawnAt
+	}
+	k.ended = earliest(earliest(p.withdrawnAt, declared.RevokedAt), declared.CompromisedSince)
+
+	// Anybody can make up an earlier key, so only those count that an observer saw the domain publish.
+	earlier := slices.Clone(declared.Continues)
+	for i := 0; i < min(len(earlier), maxLineage); i++ {
+		previous, found := from(name.domain, earlier[i])
+		complete = complete && found
+		k.facts.ContinuesSince = earliest(k.facts.ContinuesSince, previous.firstSeen)
+		for _, fingerprint := range h.options.Declared(name.domain, earlier[i]).Continues {
+			if fingerprint != name.fingerprint && !slices.Contains(earlier, fingerprint) {
+				earlier = append(earlier, fingerprint)
+			}
+		}
+	}
+	k.began = earliest(p.firstSeen, k.facts.ContinuesSince)
+	return k, complete
+}
+
+// loadKey is key, with whatever it needs from the store.
+func (h *History) loadKey(ctx context.Context, name keyName) (k key, err error) {
+	k, _ = h.key(name, func(domain, fingerprint string) (p publication, ok bool) {
+		if err == nil {
+			p, err = h.load(ctx, domain, fingerprint)
+		}
+		return p, err == nil
+	})
+	return k, err
+}
+
+// endedBefore reports whether the key had ended when something was logged.
+func (k *key) endedBefore(logged time.Time) bool { return !k.ended.IsZero() && logged.After(k.ended) }
+
+// loggedAt returns when a record was first logged. In a store without logs, that is when it arrived.
+func (h *History) loggedAt(r *store.Record) (first time.Time) {
+	if len(r.Positions) == 0 {
+		return r.IngestedAt
+	}
+	for i, p := range r.Positions {
+		if at := h.options.LoggedAt(p); i == 0 || at.Before(first) {
+			first = at
+		}
+	}
+	return first
+}
+
+// Reader states the facts about the claims of one answer. It works from memory, so it may be used while
+// the store is passing records. It is for one goroutine. A nil Reader knows no facts.
+type Reader struct {
+	history *History
+	keys    map[keyName]key // made for the second key, since most answers have only one
+	lacking []keyName
+
+	lastName keyName
+	last     key
+}
+
+// Read calls read, which may ask the reader about any claims. If the facts about some keys were not in
+// memory, Read loads them and calls read again, so read must discard its earlier results. A nil History
+// passes a nil Reader. The error is that of read or of the store.
+func (h *History) Read(ctx context.Context, read func(*Reader) error) error {
+	if h == nil {
+		return read(nil)
+	}
+	r := &Reader{history: h}
+	for pass := 1; ; pass++ {
+		if err := read(r); err != nil || len(r.lacking) == 0 || pass == maxPasses {
+			return err
+		}
+		for _, name := range r.lacking {
+			k, err := h.loadKey(ctx, name)
+			if err != nil {
+				return err
+			}
+			r.keep(name, k)
+		}
+		r.lacking, r.lastName = nil, keyName{}
+	}
+}
+
+// Claim returns the facts about one claim. A nil History knows none. The error is the store's.
+func (h *History) Claim(ctx context.Context, record *store.Record) (c Claim, err error) {
+	err = h.Read(ctx, func(r *Reader) error {
+		c = r.Claim(record)
+		return nil
+	})
+	return c, err
+}
+
+// Claim returns the facts about a claim.
+func (r *Reader) Claim(record *store.Record) Claim {
+	if r == nil {
+		return Claim{}
+	}
+	k := r.keyOf(record)
+	c := Claim{LoggedAt: r.history.loggedAt(record), Key: k.facts}
+	c.Key.LoggedAfterEnd = k.endedBefore(c.LoggedAt)
+	c.Key.PredatesKey = !k.began.IsZero() && record.ClaimedAt.Add(protocol.ClockSkew).Before(k.began)
+	return c
+}
+
+// keyOf returns the key of a claim, which is valid until the next call.
+func (r *Reader) keyOf(record *store.Record) *key {
+	domain, fingerprint := record.ClaimSigner()
+	if string(fingerprint) == r.lastName.fingerprint && bytes.EqualFold(domain, []byte(r.lastName.domain)) {
+		return &r.last
+	}
+	name := keyName{strings.ToLower(string(domain)), strings.ToLower(string(fingerprint))}
+	if r.lastName != (keyName{}) {
+		r.keep(r.lastName, r.last)
+	}
+	k, known := r.keys[name]
+	if !known {
+		if k, known = r.history.key(name, r.history.cached); !known {
+			r.lacking = append(r.lacking, name)
+		}
+	}
+	r.lastName, r.last = name, k
+	return &r.last
+}
+
+func (r *Reader) keep(name keyName, k key) {
+	if r.keys == nil {
+		r.keys = make(map[keyName]key)
+	}
+	r.keys[name] = k
+}

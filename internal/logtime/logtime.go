@@ -1,0 +1,189 @@
+// Package logtime answers the question "when was this entry logged?".
+//
+// A log writes the time of each entry itself, so a dishonest log could date a forged record into a
+// time at which its key was still good. The log's time therefore counts only as far as no evidence
+// contradicts it.
+//
+// # Evidence
+//
+// Whenever this node polls a peer, it notes how many entries the peer's own log has. If the next
+// entry turns out to be dated before that poll, the log has backdated it. That entry and all later
+// ones then count as logged no earlier than the poll. An unreachable peer shows nothing, so an
+// outage never makes honest entries look late.
+//
+// A log that nobody named can appear at any time with a made-up past. If this node has been polling
+// for an hour when it first sees such a log, the entries count as logged no earlier than that.
+//
+// The node logs each finding as a [protocol.LateEntries]. Its own findings count at once. Those of
+// other nodes count when a quorum of observers agrees, which is how a node that joins later learns
+// of them. Honest logs cause no findings, so there is usually nothing to keep or to look up.
+package logtime
+
+import (
+	"cmp"
+	"crypto/ed25519"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"mirnode/protocol"
+	"mirnode/store"
+)
+
+const (
+	// maxFloors bounds the findings of one observer about one log. Further ones raise the last.
+	maxFloors = 16
+	// maxStrangersLogs bounds the logs about which findings are kept of a node that is no observer. It
+	// may become one later.
+	maxStrangersLogs = 32
+)
+
+// Options configure [Times]. Observers, Now and Logger are required. A node without a log of its own
+// leaves out Node, Key and Append.
+type Options struct {
+	Node string             // this node's domain
+	Key  ed25519.PrivateKey // this node's key, which signs its findings
+	// Observers returns the nodes whose word counts, each with its registrable domain. It must not
+	// wait or read from the store's files.
+	Observers func() map[string]string
+	// Quorum is how many observers of different registrable domains must agree; at least 2.
+	Quorum int
+	// Append adds a finding to the local log.
+	Append AppendFunc
+	// Clock, if set, returns an error while this node's clock is known to be wrong.
+	Clock  func() error
+	Now    func() time.Time
+	Logger *slog.Logger
+}
+
+// floor says that the entries from an index on were not logged before a time.
+type floor struct {
+	from      uint64
+	notBefore time.Time
+}
+
+// Times has the evidence about all logs, in memory. It is safe for concurrent use.
+type Times struct {
+	options Options
+
+	mu     sync.RWMutex
+	floors map[string]map[string][]floor // owned by mu; by log and observer, sorted by index
+	logs   map[string]int                // owned by mu; by observer, the logs that it has findings about
+
+	polls polls
+}
+
+// New returns Times without any evidence. Pass it the stored findings with [Times.Learned].
+func New(o Options) *Times {
+	o.Quorum = max(o.Quorum, 2)
+	return &Times{
+		options: o, floors: make(map[string]map[string][]floor), logs: make(map[string]int),
+		polls: polls{nodes: make(map[string]*followed)},
+	}
+}
+
+// LoggedAt returns when the entry at a position was logged: the time that its log gives it, or a later
+// one if the log is known to have backdated it. The result can move later when evidence arrives.
+func (t *Times) LoggedAt(p store.LogPosition) time.Time {
+	t.mu.RLock()
+	suspect := t.floors[p.Origin] != nil
+	t.mu.RUnlock()
+	if !suspect {
+		return p.IngestedAt
+	}
+	observers := t.options.Observers()
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	logged, votes := p.IngestedAt, make(map[string]time.Time)
+	for observer, floors := range t.floors[p.Origin] {
+		at := notBefore(floors, p.Index)
+		if observer == t.options.Node {
+			logged = later(logged, at)
+		}
+		if domain, counts := observers[observer]; counts {
+			votes[domain] = later(votes[domain], at)
+		}
+	}
+	return later(logged, Latest(votes, t.options.Quorum))
+}
+
+// FirstLogged returns the earliest [Times.LoggedAt] of a record's positions, or zero without any.
+func (t *Times) FirstLogged(positions []store.LogPosition) (first time.Time) {
+	for i, p := range positions {
+		if at := t.LoggedAt(p); i == 0 || at.Before(first) {
+			first = at
+		}
+	}
+	return first
+}
+
+// Latest returns the latest time that so many of the votes reach, or zero if there are fewer votes.
+func Latest(votes map[string]time.Time, quorum int) time.Time {
+	if len(votes) < quorum {
+		return time.Time{}
+	}
+	times := make([]time.Time, 0, len(votes))
+	for _, at := range votes {
+		times = append(times, at)
+	}
+	slices.SortFunc(times, time.Time.Compare)
+	return times[len(times)-quorum]
+}
+
+// Learned takes a verified finding of any node into account, and ignores other records. It does not
+// block.
+func (t *Times) Learned(r protocol.Record) {
+	late, ok := r.(*protocol.LateEntries)
+	if !ok {
+		return
+	}
+	most := maxStrangersLogs
+	if _, counts := t.options.Observers()[late.Observer]; counts || late.Observer == t.options.Node {
+		most = store.MaxMirrors
+	}
+	log := late.Log.String()
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.floors[log][late.Observer] == nil {
+		if t.logs[late.Observer] >= most {
+			return
+		}
+		t.logs[late.Observer]++
+	}
+	if t.floors[log] == nil {
+		t.floors[log] = make(map[string][]floor)
+	}
+	t.floors[log][late.Observer] = raise(t.floors[log][late.Observer], floor{late.From, late.NotBefore})
+}
+
+// raise adds a floor. If there is no room, the nearest one before it gets its time, so that a log
+// gains nothing by using the room up.
+func raise(floors []floor, f floor) []floor {
+	i, found := slices.BinarySearchFunc(floors, f, func(a, b floor) int { return cmp.Compare(a.from, b.from) })
+	if !found && len(floors) < maxFloors {
+		return slices.Insert(floors, i, f)
+	}
+	if !found {
+		i = max(i-1, 0)
+	}
+	floors[i] = floor{min(floors[i].from, f.from), later(floors[i].notBefore, f.notBefore)}
+	return floors
+}
+
+// notBefore returns the latest of the floors that apply to an index, or zero.
+func notBefore(floors []floor, index uint64) (at time.Time) {
+	for _, f := range floors {
+		if f.from <= index {
+			at = later(at, f.notBefore)
+		}
+	}
+	return at
+}
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}

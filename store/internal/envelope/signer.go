@@ -1,0 +1,38 @@
+package envelope
+
+import (
+	"bytes"
+
+	"mirnode/protocol"
+)
+
+// ClaimSigner returns the domain of a claim, as the claim has it, and the fingerprint of its key. They
+// are usually parts of Raw, so that a list of claims costs no parsing. Both are nil for another record.
+func (r *Record) ClaimSigner() (domain, fingerprint []byte) {
+	if r.Kind != protocol.KindClaim {
+		return nil, nil
+	}
+	if bytes.IndexByte(r.Raw, '\\') < 0 {
+		domain, fingerprint = onlyText(r.Raw, `domain"`), onlyText(r.Raw, `keyFingerprint"`)
+	}
+	if domain != nil && fingerprint != nil {
+		return domain, fingerprint
+	}
+	claim, err := protocol.ParseClaim(r.Raw)
+	if err != nil {
+		return nil, nil
+	}
+	return []byte(claim.Domain), []byte(claim.KeyFingerprint)
+}
+
+// onlyText returns the value of a required member of a valid claim without escapes. name ends with its
+// closing quote. The result is nil if the name occurs twice, since metadata may have it too.
+func onlyText(claim []byte, name string) []byte {
+	_, rest, _ := bytes.Cut(claim, []byte(name))
+	if bytes.Contains(rest, []byte(name)) {
+		return nil
+	}
+	_, rest, _ = bytes.Cut(rest, []byte(`"`))
+	value, _, _ := bytes.Cut(rest, []byte(`"`))
+	return value
+}
