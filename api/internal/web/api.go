@@ -16,6 +16,7 @@ import (
 	"mirnode/client"
 	"mirnode/gossip/peers"
 	"mirnode/hosted"
+	"mirnode/internal/keyhistory"
 	"mirnode/internal/savedproof"
 	"mirnode/iscc"
 	"mirnode/store"
@@ -56,6 +57,8 @@ type Peers interface {
 
 // API has the handlers for the public pages. It is safe for concurrent use.
 type API struct {
+	KeyHistory *keyhistory.History // nil: a claim's page does not say what has become of its key
+
 	Wire  *wire.Server
 	Limit *limit.Set
 	Now   func() time.Time

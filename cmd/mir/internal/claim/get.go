@@ -11,6 +11,7 @@ import (
 	"mirnode/cmd/mir/internal/keysource"
 	"mirnode/protocol"
 	"mirnode/verifier"
+	"mirnode/words"
 )
 
 func newClaimGetCommand() *cobra.Command {
@@ -60,13 +61,30 @@ func runClaimGet(cmd *cobra.Command, id string, verify bool) error {
 		err = cli.PrintRaw(cmd, raw)
 	} else {
 		err = printDocument(cmd, claim)
-		cli.Note(cmd, "Kept by %s since %s; the node found the key in %s.", node.Base.Host,
-			stored.IngestedAt.Format(cli.AnswerTime), cli.JoinChannels(stored.Verified.Channels))
+		noteStored(cmd, node.Base.Host, stored)
 	}
 	if err != nil || !verify {
 		return err
 	}
 	return verifyHere(cmd, claim)
+}
+
+// noteStored prints what a node says about a claim on the error stream.
+func noteStored(cmd *cobra.Command, node string, stored *client.StoredClaim) {
+	how := "the node found the key in " + cli.JoinChannels(stored.Verified.Channels)
+	if observers := len(stored.Verified.Observers); observers > 0 {
+		how = cli.Plural(observers, "node") + " had seen the domain publish the key"
+	}
+	cli.Note(cmd, "Kept by %s since %s; %s.", node, stored.IngestedAt.Format(cli.AnswerTime), how)
+	if stored.Key == nil {
+		return
+	}
+	for _, fact := range words.ClaimKeyFacts(stored.LoggedAt, stored.Key) {
+		cli.Note(cmd, "%s: %s.", fact.Label, fact.Value)
+	}
+	for _, warning := range words.ClaimWarnings(stored.Key) {
+		cli.Note(cmd, "%s", warning)
+	}
 }
 
 // verifyHere verifies a claim that a node returned, and prints the result on the error stream.

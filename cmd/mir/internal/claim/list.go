@@ -26,7 +26,7 @@ var listFilters = []struct {
 }
 
 func newClaimListCommand() *cobra.Command {
-	list := cli.List{Noun: "claim", Header: "TIMESTAMP\tTYPE\tDOMAIN\tSUBJECT\tCLAIM"}
+	list := cli.List{Noun: "claim", Header: "TIMESTAMP\tTYPE\tDOMAIN\tSUBJECT\tCLAIM\tKEY"}
 	cmd := &cobra.Command{
 		Use:   "list (--subject HEX | --domain DOMAIN)",
 		Short: "List a node's claims about a subject or of a domain",
@@ -91,7 +91,30 @@ func rows(page *client.ClaimPage) (rows [][]string, next string, err error) {
 		if err != nil {
 			return nil, "", cli.WrongAnswer("%q is no claim: %w", stored.ClaimID, err)
 		}
-		rows = append(rows, []string{claim.Timestamp, claim.Type, claim.Domain, claim.Subject[:12] + "…", claim.ID()})
+		rows = append(rows, []string{
+			claim.Timestamp, claim.Type, claim.Domain, claim.Subject[:12] + "…", claim.ID(), keyColumn(stored.Key),
+		})
 	}
 	return rows, page.NextCursor, nil
+}
+
+// keyColumn says in a few words what has become of a claim's key. Older nodes do not tell.
+func keyColumn(k *client.ClaimKey) string {
+	if k == nil {
+		return "-"
+	}
+	text := k.Status
+	if !k.Since.IsZero() {
+		text += " " + cli.FormatDate(k.Since)
+	}
+	if !k.CompromisedSince.IsZero() {
+		text += ", compromised " + cli.FormatDate(k.CompromisedSince)
+	}
+	if k.LoggedAfterEnd {
+		return text + ", LOGGED AFTER THAT"
+	}
+	if k.PredatesKey {
+		return text + ", newer than the claim"
+	}
+	return text
 }

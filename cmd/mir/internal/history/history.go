@@ -3,6 +3,7 @@ package history
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
 	"strconv"
 
@@ -38,9 +39,22 @@ func NewCommand() *cobra.Command {
 	})
 }
 
+// loggedLines says when the events were logged, and how many claims were logged too late to count.
+func loggedLines(h *client.History) (lines string) {
+	if !h.FirstLogged.IsZero() {
+		lines = fmt.Sprintf("They were logged from %s to %s.\n", cli.FormatDate(h.FirstLogged),
+			cli.FormatDate(h.LastLogged))
+	}
+	if h.Excluded > 0 {
+		lines += fmt.Sprintf("This leaves out %s logged after the key was withdrawn, revoked or compromised.\n",
+			cli.Plural(int(h.Excluded), "claim"))
+	}
+	return lines
+}
+
 func printHistory(cmd *cobra.Command, h *client.History) error {
 	if h.Events == 0 {
-		return cli.Print(cmd, "no events: tier 0\n")
+		return cli.Print(cmd, "no events: tier 0\n%s", loggedLines(h))
 	}
 	var rows [][]string
 	for _, c := range h.Counts {
@@ -51,7 +65,8 @@ func printHistory(cmd *cobra.Command, h *client.History) error {
 		shared = ", at the platforms that the person shares"
 	}
 	return errors.Join(
-		cli.Print(cmd, "%s over %s, from %s to %s%s: tier %d\n\n", cli.Plural(int(h.Events), "event"),
-			cli.Plural(h.Days, "day"), cli.FormatDate(h.FirstSeen), cli.FormatDate(h.LastSeen), shared, h.Tier),
+		cli.Print(cmd, "%s over %s, from %s to %s%s: tier %d\n%s\n", cli.Plural(int(h.Events), "event"),
+			cli.Plural(h.Days, "day"), cli.FormatDate(h.FirstSeen), cli.FormatDate(h.LastSeen), shared, h.Tier,
+			loggedLines(h)),
 		cli.PrintTable(cmd, "DOMAIN\tTYPE\tEVENTS", rows))
 }
