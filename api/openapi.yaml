@@ -5000,6 +5000,9 @@ components:
         linked: {type: boolean, description: 'It has other subjects that the person shares. Then times are whole days.'}
         firstSeen: {type: string, format: date-time}
         lastSeen: {type: string, format: date-time}
+        firstLogged: {type: string, format: date-time, description: 'When the first of the events was logged. Unlike `firstSeen`, the signer does not choose it.'}
+        lastLogged: {type: string, format: date-time, description: 'When the last of the events was logged.'}
+        excluded: {type: integer, minimum: 1, description: 'The number of claims that do not count, because they were logged after their key had ended.'}
         counts: {type: array, items: {type: object, required: [domain, type, events], additionalProperties: false, properties: {domain: {type: string}, type: {type: string}, events: {type: integer, minimum: 0}}}}
     LinkStatus:
       type: object
@@ -5233,7 +5236,7 @@ components:
     Flags:
       type: array
       items: {type: string}
-      description: Remarks about how the claim was verified. They are not errors.
+      description: Remarks about how the claim was verified. They are not errors. A stored claim has `logged-after-key-ended` while its `key.loggedAfterEnd` is true.
     Channels:
       type: array
       items: {type: string, enum: [well-known, dns, file]}
@@ -5249,7 +5252,7 @@ components:
           enum: [discovery, quorum]
           description: |
             `discovery`: the node found the key at the claim's domain. `quorum`: the domain no longer publishes the key, and several nodes (`observers`) had
-            logged that it did at the time of the claim.
+            logged that it still did when the claim was logged.
         observers: {type: array, maxItems: 8, items: {$ref: '#/components/schemas/Domain'}, description: 'With `quorum`: the nodes that had logged the key'}
         channels: {$ref: '#/components/schemas/Channels'}
         dnssec: {type: boolean, description: The node's resolver said that it had validated the DNS answer}
@@ -5265,9 +5268,23 @@ components:
         ingestedAt: {type: string, format: date-time, description: When this node first stored the claim}
         duplicate: {type: boolean, description: The node had the claim already}
         verified: {$ref: '#/components/schemas/Verified'}
+        key: {$ref: '#/components/schemas/ClaimKey'}
         origin: {$ref: '#/components/schemas/Origin'}
         index: {type: integer, minimum: 0, description: The claim's index in that log}
         receipt: {$ref: '#/components/schemas/Receipt'}
+    ClaimKey:
+      type: object
+      description: What the node knows now about the key that signed a claim. The answer to a submission has it only for a duplicate.
+      required: [status]
+      additionalProperties: false
+      properties:
+        status: {type: string, enum: [published, withdrawn, revoked]}
+        since: {type: string, format: date-time, description: 'When the key was first found to be gone, or when its revocation was first logged'}
+        compromisedSince: {type: string, format: date-time, description: The domain has declared that somebody else has had the key since then}
+        firstSeenAt: {type: string, format: date-time, description: When an observer first saw the domain publish the key}
+        continuesSince: {type: string, format: date-time, description: Earlier keys of the domain have signed this one. The first of them was first seen at this time}
+        loggedAfterEnd: {type: boolean, description: 'The claim was first logged after the key had been withdrawn, revoked or compromised. No history counts it'}
+        predatesKey: {type: boolean, description: "The claim's timestamp lies before the key, and any key that it continues, was first seen"}
     StoredClaim:
       type: object
       required: [claimId, sigHash, ingestedAt, ageAtIngestSeconds, verified, places, claim]
@@ -5278,6 +5295,8 @@ components:
         ingestedAt: {type: string, format: date-time, description: When this node first stored the claim}
         ageAtIngestSeconds: {type: integer, description: "ingestedAt less the claim's own timestamp; negative when the issuer's clock runs ahead"}
         verified: {$ref: '#/components/schemas/Verified'}
+        loggedAt: {type: string, format: date-time, description: 'When the claim was first logged anywhere: the earliest time of `places`, unless a log is known to have backdated its entry'}
+        key: {$ref: '#/components/schemas/ClaimKey'}
         places: {type: array, items: {$ref: '#/components/schemas/Place'}, description: 'The logs that have the claim: one for each node that a client submitted it to'}
         fresh: {$ref: '#/components/schemas/Fresh'}
         claim: {$ref: '#/components/schemas/Claim'}
@@ -5554,6 +5573,7 @@ components:
         index: {type: integer, minimum: 0, maximum: 999, description: 'The index of the claim in the request, from 0'}
         origin: {$ref: '#/components/schemas/Origin'}
         logIndex: {type: integer, minimum: 0, description: The claim's index in that log}
+        key: {$ref: '#/components/schemas/ClaimKey'}
         receipt: {$ref: '#/components/schemas/Receipt'}
         status: {type: integer, enum: [200, 201, 400, 403, 410, 429, 500, 503], description: The status that the claim would have had alone}
         claimId: {$ref: '#/components/schemas/ClaimId'}

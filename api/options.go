@@ -17,6 +17,7 @@ import (
 	"mirnode/history"
 	"mirnode/hosted"
 	"mirnode/internal/declaration"
+	"mirnode/internal/keyhistory"
 	"mirnode/internal/keystatus"
 	"mirnode/protocol"
 )
@@ -89,6 +90,8 @@ type Options struct {
 	Declarations *declaration.Service
 	// KeyStatus knows which keys of domains are revoked or linked; nil: nothing is known.
 	KeyStatus *keystatus.Index
+	// KeyHistory says what has become of the keys of claims. nil: answers do not, and histories count all.
+	KeyHistory *keyhistory.History
 	// SignErasure signs the notice to other nodes that a claim was erased. nil: they get none.
 	SignErasure func(protocol.ErasureDraft) (*protocol.Erasure, error)
 

@@ -3,6 +3,7 @@ package api
 import (
 	"cmp"
 
+	"mirnode/history"
 	"mirnode/internal/erasure"
 	"mirnode/internal/intake"
 	"mirnode/internal/metered"
@@ -42,7 +43,7 @@ func (a *API) buildRules() (r rules) {
 	}
 	r.intake = &intake.Intake{
 		Store: o.Store, Erased: a.eventClaims(), Verifier: r.verifier, Domains: limit.Domain, Pacer: limit.Pacer,
-		HasLog: hasLog, BatchTime: limit.Work.BatchDeadline,
+		KeyHistory: o.KeyHistory, HasLog: hasLog, BatchTime: limit.Work.BatchDeadline,
 	}
 	r.judge = &verdict.Judge{
 		Verifier: r.verifier, Logger: o.Logger, Assertions: o.Assertions, Directory: o.Issuers,
@@ -65,8 +66,12 @@ func (a *API) buildRules() (r rules) {
 		Node: o.Domain, Network: o.Origin.Network, Accounts: o.Accounts, Queries: o.Queries, Events: r.events,
 		Now: o.Now,
 	}
+	var counter history.Counter = o.Store
+	if o.KeyHistory != nil {
+		counter = o.KeyHistory
+	}
 	r.histories = &partner.Histories{
-		Counter: o.Store, Standing: o.Hosted, Events: r.events, Audit: o.Audit,
+		Counter: counter, Standing: o.Hosted, Events: r.events, Audit: o.Audit,
 		Accounts: o.Accounts, AccountsSealed: o.AccountsSealed,
 	}
 
@@ -75,7 +80,7 @@ func (a *API) buildRules() (r rules) {
 		r.organisations.Webhooks = o.Feed
 	}
 	r.people = &personal.Data{
-		Accounts: o.Accounts, Counter: o.Store, Organisations: r.organisations, Audit: o.Audit, Queries: o.Queries,
+		Accounts: o.Accounts, Counter: counter, Organisations: r.organisations, Audit: o.Audit, Queries: o.Queries,
 	}
 	return r
 }

@@ -53,7 +53,8 @@ func (a *API) build() []wire.Route {
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Metrics: a.metrics,
 		Parser: rules.verifier, Intake: rules.intake, Events: rules.events, Repeats: partner.NewRepeats(o.Now),
 		Reader: o.Store, Domains: o.Hosted, PartnersOnly: o.PartnersOnly,
-		Homes: &metered.Homes{Federation: o.Federation, Budget: a.limit.Lookup, Slots: a.limit.Lookups},
+		Homes:      &metered.Homes{Federation: o.Federation, Budget: a.limit.Lookup, Slots: a.limit.Lookups},
+		KeyHistory: o.KeyHistory,
 	}
 	issuers := &issuerapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Issuers: o.Issuers, Proofs: o.Store,
@@ -100,7 +101,7 @@ func (a *API) build() []wire.Route {
 	// The pages and the operator's listener show what the other parts know.
 	pages := &web.API{
 		Wire: a.wire, Limit: a.limit, Now: o.Now, Store: o.Store, Assertions: typed(o.Assertions),
-		Codes: assertions, Prover: rules.prover, LocalLog: status, Peers: peers,
+		Codes: assertions, Prover: rules.prover, LocalLog: status, Peers: peers, KeyHistory: o.KeyHistory,
 		LogOrigin: logOrigin, LogKey: o.LogKey, Contact: o.Contact, Software: software, Started: started,
 	}
 	assertions.SharePage = pages.SharePage

@@ -22,6 +22,7 @@ func (p *parts) newDeclarations() *declaration.Service {
 func (p *parts) learned(r protocol.Record) {
 	p.issuing.learned(r)
 	p.declarations.Learned(r)
+	p.keyHistory.Learned(r)
 }
 
 // newKeyStatus returns an empty index of what is declared about keys. The verifier needs it before

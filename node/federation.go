@@ -72,14 +72,17 @@ func (p *parts) openFederation() (err error) {
 		Planner: planner.Options{PollEvery: c.Peers.PollEvery}, Now: p.now, Logger: logger,
 		Mirror: func(registry *peers.Registry, client *peers.Client) (gossip.Mirror, error) {
 			p.peerClient = client
-			return mirror.New(mirror.Options{
+			m, err := mirror.New(mirror.Options{
 				Store: p.store, Client: client, Registry: registry, Nodes: outside,
-				Verifier:      p.verifier.IgnoringRevocations(), // a log may have records from before a revocation
-				Own:           mirror.Own{Origin: c.LogOrigin(), Key: p.key},
-				Declarations:  p.declarations,
+				Verifier:     p.verifier.IgnoringRevocations(), // a log may have records from before a revocation
+				Own:          mirror.Own{Origin: c.LogOrigin(), Key: p.key},
+				Declarations: p.declarations,
+				Times:        p.logTimes, KeyEnds: p.keyHistory,
 				Continues:     p.sharing.continues,
 				TrustErasures: c.Peers.TrustErasures, Quorum: c.Peers.Quorum, Now: p.now, Logger: logger,
 			})
+			p.observers.mirror = m
+			return m, err
 		},
 	})
 	if err != nil {
@@ -96,6 +99,7 @@ func (p *parts) openFederation() (err error) {
 // keysSeen is discovery's hook for the result of each look-up. If there is an observer, it is set
 // before the first look-up.
 func (p *parts) keysSeen(report *discovery.Report) {
+	p.keyHistory.LookedUp(report)
 	if p.observer != nil {
 		p.observer.Observe(report)
 	}

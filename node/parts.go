@@ -21,7 +21,9 @@ import (
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
 	"mirnode/internal/declaration"
+	"mirnode/internal/keyhistory"
 	"mirnode/internal/keystatus"
+	"mirnode/internal/logtime"
 	"mirnode/node/internal/settings"
 	"mirnode/observer"
 	"mirnode/store"
@@ -46,6 +48,9 @@ type parts struct {
 
 	declarations *declaration.Service
 	keyStatus    *keystatus.Index
+	observers    observerList
+	logTimes     *logtime.Times
+	keyHistory   *keyhistory.History
 
 	// A follower has none of the following parts.
 	audit    *audit.Log
@@ -84,6 +89,9 @@ func (p *parts) open(ctx context.Context) (err error) {
 	if err := p.loadKeyStatus(ctx); err != nil {
 		return err
 	}
+	if err := p.openKeyHistory(ctx); err != nil {
+		return err
+	}
 	if err := p.recallSigned(ctx); err != nil {
 		return err
 	}
@@ -114,6 +122,7 @@ func (p *parts) openStore() (err error) {
 		}
 	}
 	p.declarations = p.newDeclarations()
+	p.prepareKeyHistory()
 	log, err := p.logOptions()
 	if err != nil {
 		return err
@@ -184,7 +193,7 @@ func (p *parts) newAPI() (*api.API, error) {
 			{Name: "accounts", Ready: func(context.Context) error { return nil }, Doubt: p.masterKeyDoubt},
 			{Name: "key", Ready: p.recheckKey, Doubt: p.keyDoubt},
 		},
-		Declarations: p.declarations, KeyStatus: p.keyStatus,
+		Declarations: p.declarations, KeyStatus: p.keyStatus, KeyHistory: p.keyHistory,
 
 		Machine: p.machine, Backup: p.writeBackup, AcknowledgeRestore: p.revoking.journal.Acknowledge,
 		Domain: c.Domain, Network: c.Network, Version: api.BuildVersion(),
@@ -251,6 +260,8 @@ func (p *parts) work(ctx context.Context) (stop func()) {
 	left, unwatched := p.runFederation(federating), p.watchIssuers(federating)
 	var keeping sync.WaitGroup
 	keeping.Go(func() { p.keyStatus.Run(federating) })
+	keeping.Go(func() { p.observers.follow(federating) })
+	keeping.Go(func() { p.keyHistory.Run(federating) })
 	keeping.Go(func() { p.keepBackups(federating) })
 	keeping.Go(func() { p.keepRevocations(federating) })
 	return func() {

@@ -110,6 +110,7 @@ var declarations = map[Kind]parser{
 	KindKeySuccession: parserOf(ParseKeySuccession),
 
 	KindDomainSighting: parserOf(ParseDomainSighting),
+	KindLateEntries:    parserOf(ParseLateEntries),
 }
 
 // ParseRecord parses a record of a kind. The error is an [*Error]: that of the kind's parser, or

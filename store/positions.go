@@ -57,6 +57,7 @@ func (t *transaction) addPosition(r *envelope.Decoded, p envelope.Position) erro
 	}
 	t.changed = true
 	t.learnDeclaration(r)
+	t.recountIfEarlier(r, p)
 	if r.First.Log != 0 {
 		err := t.tx.Bucket(logdb.PositionsBucket).Put(logdb.PositionKey(r.Seq, p.Log), p.Value())
 		if err != nil || r.Further {

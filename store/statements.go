@@ -27,7 +27,7 @@ func (t *transaction) takeEffect(i *item, first envelope.Position) error {
 		return t.noteDescriptor(of, t.seq)
 	case *protocol.ContentCode:
 		return t.putCode(of, first.Log)
-	case *protocol.Issuer:
+	case *protocol.Issuer, *protocol.Observation:
 		t.learned = append(t.learned, of)
 	case protocol.Declaration:
 		if err := t.putDeclaration(of); err != nil {
@@ -54,7 +54,8 @@ func (t *transaction) noteDescriptor(descriptor *protocol.Descriptor, seq uint64
 	return t.putCounted(bucket, domain, append(dbfile.Number(descriptor.Sequence), dbfile.Number(seq)...))
 }
 
-// notifyLearned passes issuer records and declarations that are safe on disk to Options.Learned.
+// notifyLearned passes issuer records, observations and declarations that are safe on disk to
+// Options.Learned.
 func (s *Store) notifyLearned(learned []protocol.Record) {
 	if s.options.Learned == nil {
 		return
@@ -66,7 +67,8 @@ func (s *Store) notifyLearned(learned []protocol.Record) {
 
 // appendLearned appends a record that was read from the log, if Options.Learned is called for its kind.
 func appendLearned(learned []protocol.Record, r *envelope.Decoded) ([]protocol.Record, error) {
-	if r.Kind != protocol.KindIssuer && !r.Kind.Declared() || r.Erased || r.Damaged {
+	wanted := r.Kind == protocol.KindIssuer || r.Kind == protocol.KindObservation || r.Kind.Declared()
+	if !wanted || r.Erased || r.Damaged {
 		return learned, nil
 	}
 	record, err := protocol.ParseRecord(r.Kind, bytes.Clone(r.Raw))

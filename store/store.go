@@ -286,9 +286,10 @@ type Options struct {
 	// Now is the clock that ingestedAt is read from. Default: time.Now.
 	Now func() time.Time
 	// Learned is called with each issuer record that is newly held, from this node or a mirror, in
-	// order of arrival, when it is safe on disk and readable. It is called with declarations too,
-	// also with those of other processes, and again when one is mended or a further log names it.
-	// It must neither block nor call the store. Nil: nothing is called.
+	// order of arrival, when it is safe on disk and readable. It is called with observations and
+	// declarations too, also with those of other processes, and again when a declaration is mended or
+	// a further log names it. It must neither block nor call the store. Nil: nothing is
+	// called.
 	Learned func(protocol.Record)
 	// MayEnd decides whether a revocation or a successor ends an assertion. It is called while the
 	// assertion is read, so it must neither wait nor call the store, and must not keep its arguments.

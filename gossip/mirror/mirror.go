@@ -114,6 +114,10 @@ type Options struct {
 	Nodes NodeFinder
 	// Declarations checks the declarations in mirrored logs. nil: they stay in quarantine.
 	Declarations DeclarationChecker
+	// Times decides when entries were logged. nil: every log's own times count.
+	Times LogTimes
+	// KeyEnds says when keys were revoked or withdrawn. nil: none is known to be.
+	KeyEnds KeyEnds
 	// TrustErasures are the domains of nodes whose erasure notices count for any domain's records.
 	TrustErasures []string
 	// Quorum is how many distinct observers must have seen a key that its domain does not publish
@@ -145,6 +149,8 @@ type Mirror struct {
 	log      *slog.Logger
 
 	declarations DeclarationChecker
+	times        LogTimes
+	keyEnds      KeyEnds
 
 	continues bool // Options.Continues, until it is used; guarded by the lock of the local log
 
@@ -197,7 +203,7 @@ func New(o Options) (*Mirror, error) {
 	}
 	m := &Mirror{
 		store: o.Store, verifier: o.Verifier, client: o.Client, registry: o.Registry, nodes: o.Nodes, own: o.Own,
-		ownKey: ownKey, cosigner: cosigner, declarations: o.Declarations,
+		ownKey: ownKey, cosigner: cosigner, declarations: o.Declarations, times: o.Times, keyEnds: o.KeyEnds,
 		trusted: make(map[string]bool), continues: o.Continues,
 		quorum: o.Quorum, limits: o.Limits.withDefaults(), now: o.Now, log: o.Logger,
 		extra: make(chan struct{}, extraBatches), verifying: make(chan struct{}, maxVerifying),

@@ -62,7 +62,7 @@ func (m *Mirror) retryMissing(ctx context.Context, log string, list []store.Miss
 	if err != nil {
 		return 0, err
 	}
-	verified, err := m.verifyMissing(ctx, origin, want)
+	verified, err := m.verifyMissing(ctx, origin, want, m.missingLoggedAt(list, indexes))
 	if err != nil {
 		return 0, err
 	}
@@ -86,7 +86,9 @@ func (m *Mirror) retryMissing(ctx context.Context, log string, list []store.Miss
 
 // verifyMissing fetches bodies and verifies them. Those that there was no time to verify stay
 // missing. The error is the context's.
-func (m *Mirror) verifyMissing(ctx context.Context, origin protocol.Origin, want []wanted) ([]store.Outcome, error) {
+func (m *Mirror) verifyMissing(
+	ctx context.Context, origin protocol.Origin, want []wanted, logged []time.Time,
+) ([]store.Outcome, error) {
 	all := make([]found, len(want))
 	if len(want) > 0 {
 		bounded, cancel := context.WithTimeout(ctx, retryLogTime)
@@ -95,7 +97,7 @@ func (m *Mirror) verifyMissing(ctx context.Context, origin protocol.Origin, want
 	}
 	bounded, cancel := context.WithTimeout(ctx, retryLogTime)
 	defer cancel()
-	verified, err := m.verifyBodies(bounded, origin.Domain, retryPatience*m.limits.VerifyTimeout, all)
+	verified, err := m.verifyBodies(bounded, origin.Domain, retryPatience*m.limits.VerifyTimeout, all, logged)
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()

@@ -42,7 +42,7 @@ type logAnswer struct {
 func (m *Mirror) LogStatuses(ctx context.Context, p peers.Peer, since string) ([]planner.Hint, string, error) {
 	var hints []planner.Hint
 	var failed error // the first
-	next := since
+	next, began := since, m.now()
 	before, _ := m.store.LogStatus(p.Origin.String())
 	for range maxLogPages {
 		data, err := m.get(ctx, p, "/log/heads?since="+url.QueryEscape(next), maxLogsBytes)
@@ -82,6 +82,7 @@ func (m *Mirror) LogStatuses(ctx context.Context, p peers.Peer, since string) ([
 	if failed != nil {
 		return hints, since, failed
 	}
+	m.polled(ctx, p, hints, since == "", before.Size, began)
 	return hints, next, nil
 }
 

@@ -133,7 +133,7 @@ func (p *activePull) fetchAndVerify(ctx context.Context, b *batch) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	verified, err := p.m.verifyBodies(ctx, p.origin.Domain, p.m.limits.VerifyTimeout, all)
+	verified, err := p.m.verifyBodies(ctx, p.origin.Domain, p.m.limits.VerifyTimeout, all, p.loggedAtEach(b, indexes))
 	if err != nil {
 		return err
 	}

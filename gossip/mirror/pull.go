@@ -308,6 +308,7 @@ func (p *activePull) keep(ctx context.Context, start uint64, entries []protocol.
 	if err != nil {
 		return storeFailure("keeping entries", err)
 	}
+	p.arrived(ctx, start, entries)
 	if checkpoint == nil && !p.pinned {
 		p.pinned = true
 		return p.m.pin(ctx, p.checkpoint)

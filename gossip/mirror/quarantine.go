@@ -112,7 +112,8 @@ func (m *Mirror) releaseObserved(ctx context.Context, quorum *quorum, waiting []
 		if _, err := signerOf(record); err != nil {
 			continue // not signed with a domain's key
 		}
-		verdict, observers, err := quorum.verify(ctx, record)
+		logged := m.loggedAt(waiting[i].Positions...)
+		verdict, observers, err := quorum.verify(ctx, record, logged)
 		if err != nil {
 			return err
 		}
@@ -120,7 +121,7 @@ func (m *Mirror) releaseObserved(ctx context.Context, quorum *quorum, waiting []
 			continue // another record of the key may be covered
 		}
 		// else it is ahead of the clock
-		if o := m.observedOutcome(record, verdict, observers); o.State != store.Quarantined {
+		if o := m.observedOutcome(record, logged, verdict, observers); o.State != store.Quarantined {
 			out = append(out, waiting[i])
 			outcomes = append(outcomes, o)
 		}
@@ -184,15 +185,16 @@ func (m *Mirror) retryKey(ctx context.Context, home string, key signedKey) (rele
 func (m *Mirror) verifyQuarantined(
 	ctx context.Context, owner string, list []store.QuarantinedRecord,
 ) (outcomes []store.Outcome, err error) {
-	records := make([]protocol.Record, len(list))
+	records, logged := make([]protocol.Record, len(list)), make([]time.Time, len(list))
 	for i := range list {
+		logged[i] = m.loggedAt(list[i].Positions...)
 		if records[i], err = protocol.ParseRecord(list[i].Kind, list[i].Raw); err != nil {
 			return nil, storeFailure("reading the quarantine", err)
 		}
 	}
 	bounded, cancel := context.WithTimeout(ctx, retryLogTime)
 	defer cancel()
-	outcomes, err = m.verifyRecords(bounded, owner, retryPatience*m.limits.VerifyTimeout, records)
+	outcomes, err = m.verifyRecords(bounded, owner, retryPatience*m.limits.VerifyTimeout, records, logged)
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()

@@ -16,6 +16,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/hosted"
 	"mirnode/internal/intake"
+	"mirnode/internal/keyhistory"
 	"mirnode/internal/metered"
 	"mirnode/internal/partner"
 	"mirnode/protocol"
@@ -54,6 +55,8 @@ type API struct {
 	Reader  Reader
 	Domains Domains // nil for a node without issuers of its own
 	Homes   *metered.Homes
+
+	KeyHistory *keyhistory.History // nil: answers do not say what has become of a claim's key
 
 	PartnersOnly bool // claims need the API key of a hosted issuer
 }

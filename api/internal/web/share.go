@@ -49,9 +49,12 @@ func (a *API) findNamed(c *gin.Context) (*shared, error) {
 		if err != nil {
 			return nil, err
 		}
-		if s.claim, err = protocol.ParseClaim(record.Raw); err == nil {
-			s.Reading = words.ReadClaim(s.claim)
+		if s.claim, err = protocol.ParseClaim(record.Raw); err != nil {
+			return nil, err
 		}
+		facts, err := a.KeyHistory.Claim(ctx, &record)
+		s.Reading = words.ReadClaim(s.claim)
+		s.Reading.AddClaimKey(facts.LoggedAt, &facts.Key)
 		return s, err
 	}
 	if a.Assertions == nil {
