@@ -42,6 +42,20 @@ type Status struct {
 	Peers         []Peer          `json:"peers"`
 	Machine       Machine         `json:"machine"`
 	Mail          *MailStatus     `json:"mail"` // nil: the node has no accounts
+
+	MissingLogs []MissingLog `json:"missingLogs,omitempty"`
+	Quarantined uint64       `json:"quarantined"` // records of all logs that cannot be verified yet
+}
+
+// MissingLog is a log that a node knows of and does not hold, or holds only in part.
+type MissingLog struct {
+	Origin string `json:"origin"`
+	Size   uint64 `json:"size"` // the most entries that a peer lists; 0 if no peer lists the log
+	Held   uint64 `json:"held"`
+	// Wanted is false for the log of a running node that is not a peer.
+	Wanted bool     `json:"wanted"`
+	Reason string   `json:"reason"`
+	Peers  []string `json:"peers,omitempty"` // the domains of the peers that list the log or wrote it
 }
 
 // Machine is what a node depends on besides its store and peers.

@@ -21,6 +21,7 @@
 //	peers    finds and admits peers, and sends them requests
 //	planner  decides on hints, polls and pulls; a state machine that one goroutine here drives
 //	mirror   copies and verifies logs
+//	past     fetches the logs of earlier keys, and of nodes that are gone
 //	sim      runs the planner in a simulated network of a thousand nodes
 //
 // A [Federation] connects them with the store.
@@ -54,6 +55,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"mirnode/gossip/mirror"
+	"mirnode/gossip/past"
 	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
 	"mirnode/protocol"
@@ -130,6 +132,10 @@ type Options struct {
 	//	}
 	Mirror func(b *peers.Registry, c *peers.Client) (Mirror, error)
 
+	// Past lets the node publish its log list, and fetch logs that their nodes no longer write. nil
+	// turns both off.
+	Past *past.Evidence
+
 	// StartAlone lets the local log take entries before any peer has confirmed its end. It is not
 	// needed if no peers are named.
 	StartAlone bool
@@ -162,6 +168,7 @@ type Federation struct {
 	self     *peers.Self
 	mirror   Mirror
 	intake   *intake
+	past     *past.Keeper // nil without Options.Past
 
 	hintsAt netip.AddrPort // where memberlist listens
 	// opened but not used by channel yet; owned by New, then keepChannel, then Close
@@ -209,6 +216,12 @@ func New(o Options) (*Federation, error) {
 	f.client.Clocks = o.Clocks
 	if f.mirror, err = o.Mirror(f.registry, f.client); err != nil {
 		return nil, err
+	}
+	if o.Past != nil {
+		f.past = past.New(past.Options{
+			Evidence: *o.Past, Origin: o.Origin, Key: o.Key, Registry: f.registry, Client: f.client, Mirror: f.mirror,
+			Now: o.Now, Logger: o.Logger,
+		})
 	}
 	if err := f.open(); err != nil {
 		return nil, err

@@ -45,6 +45,7 @@ func (f *Federation) Run(ctx context.Context) error {
 	for _, loop := range []func(context.Context){
 		f.keepSelf, f.keepRegistry, f.keepExchange, f.keepRetrying, f.keepMissing, f.keepObserved, f.keepForks,
 		f.keepCosignatures, f.keepFlushing, f.keepConfirming, f.keepChannel, f.keepJoining, f.watchClock, f.keepEarlier,
+		f.keepPast,
 	} {
 		running.Go(func() { loop(ctx) })
 	}

@@ -40,6 +40,7 @@ func (f *Federation) Peers() []peers.Status {
 			s.NextTry = v.peer.Until.UTC().Truncate(time.Millisecond)
 		}
 		f.logStatus(s, v, now)
+		s.MissingLogs = f.missingFrom(s.Domain)
 		s.Software = f.client.Software(s.Domain)
 		s.CosignedUpTo, s.CosignedAt = cosigned[s.Domain].size, cosigned[s.Domain].at
 		switch {

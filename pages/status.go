@@ -63,7 +63,7 @@ func healthOf(p *peers.Status) string {
 		return "down"
 	case p.LastContact.IsZero():
 		return "new"
-	case p.LagEntries > 0 && p.LagSeconds > usualLag:
+	case p.LagEntries > 0 && p.LagSeconds > usualLag, p.MissingLogs > 0:
 		return "behind"
 	}
 	return "well"

@@ -12,8 +12,10 @@ import (
 const (
 	// MaxMirrors bounds the logs that are held.
 	MaxMirrors = 1_024
-	// MaxMirrorsPerDomain bounds the logs of one domain: its epochs.
+	// MaxMirrorsPerDomain is how many logs of one domain (its epochs) may use any free place. Its
+	// further logs leave the last reservedMirrors places to other domains.
 	MaxMirrorsPerDomain = 8
+	reservedMirrors     = MaxMirrors / 4
 	// MaxAppendEntries is the most entries that one AppendEntries takes.
 	MaxAppendEntries = 16_384
 
@@ -22,7 +24,8 @@ const (
 )
 
 // OpenMirror creates an empty mirror of another node's log, if it is not held already. A log with a
-// known fork is frozen from the start. Errors: ErrFull at MaxMirrors, and at MaxMirrorsPerDomain.
+// known fork is frozen from the start. Errors: ErrFull at MaxMirrors, and earlier for a
+// domain that has MaxMirrorsPerDomain logs.
 func (s *Store) OpenMirror(ctx context.Context, origin protocol.Origin) error {
 	if _, err := protocol.ParseOrigin(origin.String()); err != nil {
 		return fmt.Errorf("%w: %w", ErrInvalid, err)
@@ -43,7 +46,7 @@ func (s *Store) OpenMirror(ctx context.Context, origin protocol.Origin) error {
 				of++
 			}
 		}
-		if of >= MaxMirrorsPerDomain {
+		if of >= MaxMirrorsPerDomain && len(s.logs.all)+len(t.opened) >= MaxMirrors-reservedMirrors {
 			return fmt.Errorf("%w: %d logs of %s are held", ErrFull, of, origin.Domain), nil
 		}
 		if len(s.logs.all)+len(t.opened) >= MaxMirrors {

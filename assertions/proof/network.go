@@ -11,6 +11,8 @@ import (
 // Options are the requirements for an answer. Only Keys is required.
 type Options struct {
 	Keys Keys
+	// Retired is asked about signatures by keys that Keys does not return. It may be nil.
+	Retired RetiredKeys
 	// Network is the network whose logs count; "" means production. A home signs the logs of all
 	// its networks with one key, and assertions in a test network must not count elsewhere.
 	Network protocol.Network

@@ -111,6 +111,13 @@ func ReadSaved(page string) (*Saved, error) {
 func (s *SavedClaim) Verify(
 	ctx context.Context, network protocol.Network, keys DomainKeys,
 ) (*protocol.Claim, *Logged, error) {
+	return s.VerifyRetired(ctx, network, keys, nil)
+}
+
+// VerifyRetired is Verify, but also accepts a receipt under a key that retired vouches for.
+func (s *SavedClaim) VerifyRetired(
+	ctx context.Context, network protocol.Network, keys DomainKeys, retired RetiredKeys,
+) (*protocol.Claim, *Logged, error) {
 	claim, err := protocol.ParseClaim([]byte(s.Record))
 	if err != nil {
 		return nil, nil, err
@@ -134,13 +141,13 @@ func (s *SavedClaim) Verify(
 		return nil, nil, &protocol.Error{Code: protocol.InvalidSchema, Hint: "If another network is meant: --network.",
 			Message: fmt.Sprintf("the claim's receipt is of %q, which is no log of the %s network", name, network)}
 	}
-	c := new(check)
-	if c.keys, err = keys.Public(origin.Domain); err != nil {
+	c := &check{options: Options{Keys: keys.Public, Retired: retired}}
+	if err := c.findKeys(origin.Domain); err != nil {
 		return nil, nil, err
 	}
 	entry, checkpoint, err := c.entry(name, receipt)
 	if err != nil {
-		return nil, nil, fault(protocol.InvalidSignature, "the claim's receipt: %v", err)
+		return nil, nil, receiptFault("the claim's receipt", err)
 	}
 	if entry.Kind != claim.Kind() || entry.Record != claim.RecordHash() {
 		return nil, nil, fault(protocol.InvalidSchema, "the receipt is for another record")

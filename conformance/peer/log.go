@@ -68,20 +68,27 @@ func line(at time.Time, kind string, record [32]byte) []byte {
 }
 
 // sign computes the tree and the signed checkpoint of the entries.
-func (p *Peer) sign(l *log) (*log, error) {
+func (p *Peer) sign(l *log) (*log, error) { return l.signedBy(p.Origin(), p.key) }
+
+// signedBy is sign for any origin and key.
+func (l *log) signedBy(origin string, key ed25519.PrivateKey) (*log, error) {
 	l.tree = &logread.LeafTree{}
 	for _, line := range l.lines {
 		l.tree.Add(line)
 	}
 	var err error
-	l.note, err = checkpointNote(p.Origin(), p.key, l.tree.Size(), l.tree.Root())
+	l.note, err = checkpointNote(origin, key, l.tree.Size(), l.tree.Root())
 	return l, err
 }
 
 // checkpointNote is a signed checkpoint (C2SP tlog-checkpoint).
 func checkpointNote(origin string, key ed25519.PrivateKey, size int64, root logread.Hash) ([]byte, error) {
+	return signNote(origin, key, fmt.Sprintf("%s\n%d\n%s\n", origin, size, base64.StdEncoding.EncodeToString(root[:])))
+}
+
+// signNote signs a text with the key of a log (C2SP signed-note).
+func signNote(origin string, key ed25519.PrivateKey, text string) ([]byte, error) {
 	public := logread.Key{Origin: origin, Public: key.Public().(ed25519.PublicKey)}.String()
-	text := fmt.Sprintf("%s\n%d\n%s\n", origin, size, base64.StdEncoding.EncodeToString(root[:]))
 	seed := base64.StdEncoding.EncodeToString(append([]byte{1}, key.Seed()...)) // 1: Ed25519
 	hash := public[len(origin)+1:][:8]
 	signer, err := note.NewSigner("PRIVATE+KEY+" + origin + "+" + hash + "+" + seed)

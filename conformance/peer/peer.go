@@ -90,6 +90,12 @@ func Start(n Names, plans []Plan, o Options) (*Peers, error) {
 			return nil, fmt.Errorf("the peer %s: %w", plan.Domain, err)
 		}
 		all.byDomain[plan.Domain] = p
+		if kept := all.byDomain[plan.Keeps]; kept != nil {
+			p.keep(kept.earlier)
+		}
+		if plan.Gone {
+			continue
+		}
 		n.Handle(plan.Domain, p)
 		if err := p.Publish(); err != nil {
 			return nil, fmt.Errorf("the peer %s: %w", plan.Domain, err)
@@ -109,6 +115,8 @@ type Peer struct {
 	key    ed25519.PrivateKey
 	now    func() time.Time
 	logger *slog.Logger
+	// earlier are its own earlier logs, and kept those that it lists and serves; never changed.
+	earlier, kept []EarlierLog
 
 	mu    sync.Mutex
 	log   *log // what is served; guarded by mu
@@ -125,7 +133,7 @@ func newPeer(n Names, plan Plan, o Options) (*Peer, error) {
 	p := &Peer{
 		names: n, domain: plan.Domain, key: vectors.Key(o.Seed, "peer "+plan.Domain), now: o.Now, logger: o.Logger,
 		requests: make(map[string]int),
-		origin:   protocol.Origin{Domain: plan.Domain, Network: o.Network, Epoch: 1},
+		origin:   protocol.Origin{Domain: plan.Domain, Network: o.Network, Epoch: 1 + plan.Earlier},
 		sequence: uint64(o.Now().UnixMilli()),
 	}
 	empty, err := p.sign(&log{})
@@ -133,6 +141,9 @@ func newPeer(n Names, plan Plan, o Options) (*Peer, error) {
 		return nil, err
 	}
 	p.log = empty
+	if err := p.writePast(o.Seed, plan.Earlier); err != nil {
+		return nil, err
+	}
 	return p, p.SetDescriptor(plan.Descriptor)
 }
 

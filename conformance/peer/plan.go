@@ -14,6 +14,12 @@ type Plan struct {
 	Descriptor string
 	// Stranger: the nodes under test are not configured with it as a peer.
 	Stranger bool
+	// Earlier is the number of its earlier logs, whose keys are lost.
+	Earlier int
+	// Gone: its domain does not exist any more, and only its earlier logs are left. It is a stranger.
+	Gone bool
+	// Keeps is the domain of an earlier peer of the run whose earlier logs it mirrors; "": none.
+	Keeps string
 }
 
 // planned are the members of a step "peer" that define the peer.
@@ -21,6 +27,9 @@ type planned struct {
 	Name       string `json:"name"`
 	Descriptor string `json:"descriptor"`
 	Stranger   bool   `json:"stranger"`
+	Earlier    int    `json:"earlier"`
+	Gone       bool   `json:"gone"`
+	Keeps      string `json:"keeps"`
 }
 
 // Plans returns the peers that the cases need, in the order of the cases. The first step that names
@@ -38,20 +47,29 @@ func Plans(all []cases.Case, suffix string) (list []Plan) {
 			domain := Domain(all[i].ID, step.Peer.Name, suffix)
 			if !known[domain] {
 				known[domain] = true
-				list = append(list, Plan{
-					Domain: domain, Descriptor: step.Peer.Descriptor, Stranger: step.Peer.Stranger,
-				})
+				plan := Plan{
+					Domain: domain, Descriptor: step.Peer.Descriptor, Stranger: step.Peer.Stranger || step.Peer.Gone,
+					Earlier: step.Peer.Earlier, Gone: step.Peer.Gone,
+				}
+				if step.Peer.Keeps != "" {
+					plan.Keeps = Domain(all[i].ID, step.Peer.Keeps, suffix)
+				}
+				list = append(list, plan)
 			}
 		}
 	}
 	return list
 }
 
-// Domain is the domain of a case's peer; the name is "" if the case has one peer.
+// Domain is the domain of a case's peer; the name is "" if the case has one peer. A peer whose name
+// begins with "site" has a registrable domain of its own, below .test like the nodes of a cluster.
 func Domain(id, name, suffix string) string {
 	_, label, _ := strings.Cut(id, "/")
 	if name != "" {
 		label += "-" + name
+	}
+	if strings.HasPrefix(name, "site") {
+		suffix = "test"
 	}
 	return "peer-" + label + "." + suffix
 }

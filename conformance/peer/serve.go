@@ -35,7 +35,13 @@ func (p *Peer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if told != nil && told.log != nil {
 		shown = told.log
 	}
+	kept, r := p.mirrorOf(r)
+	if kept != nil {
+		shown = kept
+	}
 	switch r.URL.Path {
+	case listPath:
+		p.serveList(w)
 	case wellKnown:
 		w.Header().Set("Content-Type", "application/json")
 		_, _ = w.Write(descriptor)

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"strconv"
 	"time"
 
@@ -34,6 +35,15 @@ type peerArgs struct {
 	Lie    *string           `json:"lie,omitzero"`    // the name of a misbehaviour; "": it ends
 	Quiet  bool              `json:"quiet,omitzero"`  // sends no hints to the nodes
 	Hinted int64             `json:"hinted,omitzero"` // the size in hints; 0: the log's
+	// in the first step with this peer: the number of its earlier logs, whose keys are lost. Each has
+	// a claim and an issuer, whose IDs are the parts claim1, issuer1 and so on. The case is skipped
+	// for nodes that have no log list
+	Earlier int `json:"earlier,omitzero"`
+	// in the first step with this peer: its domain does not exist, and only its earlier logs are left
+	Gone bool `json:"gone,omitzero"`
+	// in the first step with this peer: the name of a peer of an earlier step, whose earlier logs it
+	// lists and mirrors. Only peers whose names begin with "site" count as independent of each other
+	Keeps string `json:"keeps,omitzero"`
 }
 
 // peerFork are two continuations of the log.
@@ -104,16 +114,25 @@ func playPeer(ctx context.Context, p *play, args *peerArgs) error {
 	if played == nil {
 		return fmt.Errorf("%w: the run has no peer %s", errSteps, peer.Domain(p.c.ID, args.Name, p.world.Suffix))
 	}
+	if args.Earlier > 0 {
+		if err := p.needLogList(ctx); err != nil {
+			return err
+		}
+	}
 	_, known := p.vars[args.As]
 	if err := p.changePeer(played, args, known); err != nil {
 		return fmt.Errorf("%w: the peer %s: %w", errSteps, played.Domain(), err)
 	}
 	hash := hashOf(played.Origin())
-	if err := p.make(args.As, &object{text: played.Domain(), parts: map[string]string{
+	parts := map[string]string{
 		"domain": played.Domain(), "origin": played.Origin(), "hash": hash, "size": strconv.FormatInt(played.Size(),
 			10), "key": played.LogKey().String(),
 		"mirror": "/mirror/" + hash,
-	}}); err != nil {
+	}
+	for i, earlier := range played.Earlier() {
+		parts[fmt.Sprint("claim", i+1)], parts[fmt.Sprint("issuer", i+1)] = earlier.ClaimID, earlier.IssuerID
+	}
+	if err := p.make(args.As, &object{text: played.Domain(), parts: parts}); err != nil {
 		return err
 	}
 	if args.Quiet {
@@ -123,6 +142,23 @@ func playPeer(ctx context.Context, p *play, args *peerArgs) error {
 		if err := played.Hint(ctx, recorder{p}, node.URL, args.Hinted); err != nil {
 			return fmt.Errorf("a hint: %w", err)
 		}
+	}
+	return nil
+}
+
+// needLogList skips the case if the first node has no log list, and so fetches no retired logs.
+func (p *play) needLogList(ctx context.Context) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, p.world.Nodes[0].URL+"/log/list", nil)
+	if err != nil {
+		return err
+	}
+	response, err := recorder{p}.Do(request)
+	if err != nil {
+		return err
+	}
+	_ = response.Body.Close() // only the status counts
+	if response.StatusCode == http.StatusNotFound {
+		return skipError("the node has no log list (GET /log/list), so it fetches no logs under retired keys")
 	}
 	return nil
 }

@@ -40,6 +40,9 @@ func (m *Mirror) pinned(origin string) (translog.Checkpoint, bool) {
 // origin; the error is then a *ForkError. Without a proof the error is the peer's: it went away, or
 // has no tree for the checkpoint.
 func (m *Mirror) fork(ctx context.Context, remote *remoteLog, c translog.Checkpoint) error {
+	if m.isRetired(c.Origin) {
+		return errOtherHistory
+	}
 	held, _ := m.store.LogStatus(c.Origin)
 	var checkpoints []translog.Checkpoint
 	if pin, ok := m.pinned(c.Origin); ok && pin.Size > held.Checkpoint.Size {
@@ -134,7 +137,7 @@ func (m *Mirror) LearnForks(ctx context.Context, p peers.Peer) (int, error) {
 		}
 		key, ok := m.key(item.Origin)
 		held, known := m.store.LogStatus(item.Origin)
-		if !ok || known && held.Frozen {
+		if !ok || known && held.Frozen || m.isRetired(item.Origin) {
 			continue
 		}
 		var proof translog.Fork

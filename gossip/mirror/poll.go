@@ -103,7 +103,13 @@ func (m *Mirror) checkLog(ctx context.Context, p peers.Peer, h *logAnswer) (plan
 		}
 		return planner.Hint{}, false, nil // not mirrored, or a name of a later version
 	}
+	if m.isRetired(h.Origin) {
+		return planner.Hint{}, false, nil // its key no longer says how long it is
+	}
 	c, err := translog.ParseCheckpoint([]byte(h.Checkpoint), key)
+	if err != nil && origin != m.own.Origin && underOtherKey(p, []byte(h.Checkpoint), key) {
+		return planner.Hint{}, false, nil
+	}
 	if own, _ := m.store.LogStatus(h.Origin); errors.Is(err, translog.ErrSignature) && origin == m.own.Origin &&
 		(own.Size == 0 || m.store.OtherKey()) {
 		return planner.Hint{}, false, nil // this node may have lost its key, which is not the peer's fault

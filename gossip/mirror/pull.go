@@ -87,6 +87,13 @@ func (m *Mirror) pullLocked(
 		return 0, store.ErrFrozen
 	}
 	remote := m.remote(from, origin, key)
+	if retired, ok := m.retired(origin.String()); ok {
+		end, err := retiredEnd(ctx, remote, held, retired.Checkpoint)
+		if err != nil {
+			return 0, err
+		}
+		to.checkpoint = &end
+	}
 	if to.checkpoint == nil {
 		newest, err := m.newestCheckpoint(ctx, remote, held, to.patience)
 		if errors.Is(err, ErrBehind) {

@@ -21,6 +21,9 @@ func (m *Mirror) RecoverEarlier(ctx context.Context) error {
 	for epoch := m.own.Origin.Epoch - 1; epoch >= 1; epoch-- {
 		origin := m.own.Origin
 		origin.Epoch = epoch
+		if m.isRetired(origin.String()) {
+			continue // it has another key, and package past fetches it
+		}
 		for _, p := range m.registry.Admitted() {
 			if err := m.recoverEarlierFrom(ctx, p, origin); err != nil && failed == nil {
 				failed = fmt.Errorf("this node's earlier log %s at %s: %w", origin, p.Domain, err)
@@ -58,10 +61,10 @@ func (m *Mirror) recoverEarlierFrom(ctx context.Context, p peers.Peer, origin pr
 }
 
 // originKey returns the verifier for the checkpoints of a log that may be mirrored: a peer's log,
-// or an earlier one of this node.
+// a retired log, or an earlier one of this node.
 func (m *Mirror) originKey(origin protocol.Origin) (note.Verifier, bool) {
 	own := m.own
-	if origin.Domain != own.Origin.Domain {
+	if origin.Domain != own.Origin.Domain || m.isRetired(origin.String()) {
 		return m.registry.OriginKey(origin.String())
 	}
 	if origin.Network != own.Origin.Network || origin.Epoch >= own.Origin.Epoch {

@@ -78,7 +78,8 @@ func (r *remoteLog) checkpoint(ctx context.Context) (translog.Checkpoint, error)
 func (r *remoteLog) parseCheckpoint(data []byte) (translog.Checkpoint, error) {
 	c, err := translog.ParseCheckpoint(data, r.key)
 	if err != nil {
-		if name, _ := translog.NoteOrigin(data); r.m.noteNextLog(r.peer, name) {
+		if name, _ := translog.NoteOrigin(data); r.m.noteNextLog(r.peer, name) ||
+			r.origin != r.m.own.Origin && underOtherKey(r.peer, data, r.key) {
 			return translog.Checkpoint{}, ErrBehind
 		}
 		return translog.Checkpoint{}, fmt.Errorf("%w%.0w", r.invalid("its checkpoint of %s: %v", r.origin, err), err)

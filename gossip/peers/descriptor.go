@@ -110,6 +110,9 @@ func (r *Registry) acceptable(d *protocol.Descriptor, seed bool) error {
 			return ErrStale
 		case d.Origin.Epoch < old.Origin.Epoch:
 			return refuse("it went back from the log %s to %s", old.Origin, d.Origin)
+		case d.Origin == old.Origin && !d.LogKey.Equal(old.LogKey):
+			// Two histories under two keys would make no fork proof.
+			return refuse("it names another key for the log %s: a node with a new key must begin its next log", d.Origin)
 		}
 		if err := e.checkNextLog(d.Origin, r.o.Now()); err != nil {
 			return err
@@ -159,7 +162,7 @@ func (r *Registry) take(d *protocol.Descriptor, seed bool) error {
 	e.seed = e.seed || seed
 	if e.descriptor != nil {
 		e.previous = e.descriptor.RecordHash()
-		for range d.Origin.Epoch - e.descriptor.Origin.Epoch { // at most MaxRaises
+		for range min(d.Origin.Epoch-e.descriptor.Origin.Epoch, MaxRaises) {
 			e.raises = append(e.raises, r.o.Now())
 		}
 		e.raises = e.raises[max(0, len(e.raises)-MaxRaises):]
@@ -173,17 +176,16 @@ func (r *Registry) take(d *protocol.Descriptor, seed bool) error {
 	return nil
 }
 
-// checkNextLog returns why a peer's next log is refused. Each log needs a mirror for good, so that
-// their number is bounded, and their number a day. Logs that were begun unseen count too.
+// checkNextLog returns why a peer's next log is refused. Each log needs a mirror for good, so their
+// number a day is bounded. Logs that were begun unseen count too, spread over the days since the known
+// descriptor was issued.
 func (e *entry) checkNextLog(to protocol.Origin, now time.Time) error {
 	from := e.descriptor.Origin
 	if to.Epoch == from.Epoch {
 		return nil
 	}
-	if n := to.Epoch - e.firstEpoch() + 1; n > MaxEpochs {
-		return refuse("with %s its domain would have %d logs, and this node takes %d of one", to, n, MaxEpochs)
-	}
-	raises := to.Epoch - from.Epoch
+	days := max(1, int(now.Sub(e.descriptor.Issued)/RaiseWindow))
+	raises := (to.Epoch - from.Epoch + days - 1) / days
 	for _, at := range e.raises {
 		if now.Sub(at) < RaiseWindow {
 			raises++
@@ -205,7 +207,7 @@ func (e *entry) firstEpoch() int {
 }
 
 // allLogs returns the peer's logs, the current one first. Earlier epochs without a known descriptor
-// are assumed to have the current key; a checkpoint that does not verify shows if not.
+// are assumed to have the current key; if they have another, package past finds it.
 func (e *entry) allLogs() []logKey {
 	list := slices.Clone(e.logs)
 	present := e.descriptor.Origin

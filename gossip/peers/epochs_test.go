@@ -1,6 +1,7 @@
 package peers_test
 
 import (
+	"crypto/ed25519"
 	"strings"
 	"testing"
 	"time"
@@ -8,7 +9,7 @@ import (
 	"mirnode/gossip/peers"
 )
 
-// TestNextLogsAreLimited: a peer may have few logs, and few new ones a day, also over restarts. A
+// TestNextLogsAreLimited: a peer may begin few logs a day, but any number in all, also over restarts. A
 // refused one shows in the status, and the peer stays admitted.
 func TestNextLogsAreLimited(t *testing.T) {
 	w := newWorld()
@@ -28,7 +29,7 @@ func TestNextLogsAreLimited(t *testing.T) {
 		pause time.Duration // before
 	}{
 		{1, "", 1, 0},
-		{1000, "would have 1000 logs", 1, 0},
+		{1000, "begun 999 logs within a day", 1, 0},
 		{6, "begun 5 logs within a day", 1, 0},
 		{2, "", 2, 0},
 		{4, "", 4, 0}, // one was not seen
@@ -36,7 +37,8 @@ func TestNextLogsAreLimited(t *testing.T) {
 		{5, "", 5, 24 * time.Hour},
 		{8, "begun 4 logs within a day", 5, time.Hour},
 		{8, "", 8, 24 * time.Hour},
-		{9, "would have 9 logs", 8, time.Hour},
+		{9, "", 8, 24 * time.Hour},
+		{20, "", 8, 5 * 24 * time.Hour}, // this node was away
 	} {
 		w.advance(step.pause)
 		b = w.registry(t, open)
@@ -50,6 +52,28 @@ func TestNextLogsAreLimited(t *testing.T) {
 		if s := status(t, b, "node2.test"); step.want != "" && !strings.Contains(s.LastError, step.want) {
 			t.Errorf("epoch %d: the status says %+v", step.epoch, s)
 		}
+	}
+}
+
+// TestALogKeepsItsKey: two histories under two keys would make no fork proof, so a new key needs a
+// new log.
+func TestALogKeepsItsKey(t *testing.T) {
+	w := newWorld()
+	w.publish("node2.test")
+	b := w.registry(t, open)
+	observe := func(sequence uint64, epoch int, keyOf string) error {
+		d := w.draft("node2.test", sequence)
+		d.Origin.Epoch, d.LogKey = epoch, w.key(keyOf).Public().(ed25519.PublicKey)
+		return b.Observe(t.Context(), sign(t, d, w.key("node2.test")), "test")
+	}
+	if err := observe(1, 1, "node2.test"); err != nil {
+		t.Fatal(err)
+	}
+	if err := observe(2, 1, "other.test"); err == nil || !strings.Contains(err.Error(), "must begin its next log") {
+		t.Errorf("another key for the same log: %v", err)
+	}
+	if err := observe(3, 2, "other.test"); err != nil {
+		t.Errorf("another key for the next log: %v", err)
 	}
 }
 

@@ -49,7 +49,8 @@ const (
 	// DefaultPerRegistrableDomain bounds the admitted peers below one registrable domain. Peers
 	// that the operator named do not count.
 	DefaultPerRegistrableDomain = 4
-	// MaxEpochs bounds the logs of one peer.
+	// MaxEpochs bounds the newest logs of one peer that are followed by its descriptors. A peer may
+	// have any number of older ones, which are taken as retired logs.
 	MaxEpochs = 8
 	// MaxEarlier bounds those of them that are older than the first known descriptor.
 	MaxEarlier = 3

@@ -57,7 +57,8 @@ type Registry struct {
 	admitted []Peer             // owned by mu; replaced, never changed
 	origins  map[string]known   // owned by mu; all logs of admitted peers, by origin; replaced, never changed
 	byHash   map[[32]byte]protocol.Origin
-	checking map[string]bool // owned by mu; domains whose descriptor is being verified
+	retired  map[string]retired // owned by mu; by origin
+	checking map[string]bool    // owned by mu; domains whose descriptor is being verified
 }
 
 // known is a log that may be mirrored.
@@ -92,6 +93,9 @@ func NewRegistry(o Options) (*Registry, error) {
 		entries: make(map[string]*entry), sources: make(map[string]*source), checking: make(map[string]bool),
 	}
 	if err := r.load(); err != nil {
+		return nil, err
+	}
+	if err := r.loadRetired(); err != nil {
 		return nil, err
 	}
 	for _, domain := range o.Domains {
@@ -201,10 +205,13 @@ func (r *Registry) Peer(domain string) (Peer, bool) {
 }
 
 // OriginKey returns the verifier for the checkpoints of a peer's log, the current or an earlier
-// one. It also finds the logs of peers whose descriptor has expired.
+// one. It also finds the logs of peers whose descriptor has expired, and retired logs.
 func (r *Registry) OriginKey(origin string) (note.Verifier, bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if l, ok := r.retiredLog(origin); ok {
+		return l.verifier, true
+	}
 	k, ok := r.origins[origin]
 	return k.verifier, ok
 }
@@ -217,7 +224,7 @@ func (r *Registry) OriginByHash(h [32]byte) (protocol.Origin, bool) {
 	return o, ok
 }
 
-// Origins returns the logs of an admitted peer, the current one first.
+// Origins returns the logs of an admitted peer, the current one first. It leaves out retired logs.
 func (r *Registry) Origins(domain string) []protocol.Origin {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -227,7 +234,8 @@ func (r *Registry) Origins(domain string) []protocol.Origin {
 	}
 	var list []protocol.Origin
 	for _, l := range e.allLogs() {
-		if k, ok := r.origins[l.origin.String()]; ok {
+		_, retired := r.retiredLog(l.origin.String())
+		if k, ok := r.origins[l.origin.String()]; ok && !retired {
 			list = append(list, k.origin)
 		}
 	}

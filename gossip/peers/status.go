@@ -42,6 +42,8 @@ type Status struct {
 	Frozen         string    `json:"frozen,omitempty"` // why
 	CosignedUpTo   uint64    `json:"cosignedUpTo"`     // the size of the local log that it cosigned
 	CosignedAt     time.Time `json:"cosignedAt,omitzero"`
+	// MissingLogs counts the wanted logs that the peer lists or wrote, and that are not held here.
+	MissingLogs int `json:"missingLogs,omitempty"`
 }
 
 // Status lists all entries by domain: peers, named peers that were not found yet, and blocks.

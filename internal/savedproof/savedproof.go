@@ -9,6 +9,7 @@ package savedproof
 import (
 	"cmp"
 	"context"
+	"crypto/ed25519"
 	"encoding/json"
 	"errors"
 	"net/netip"
@@ -206,12 +207,31 @@ func (g *gathering) verify(ctx context.Context, with func(proof.DomainKeys) erro
 		return nil
 	}
 	return with(func(domain string) ([]protocol.DomainKey, error) {
+		keys := g.heldKeys(ctx, domain)
 		report, err := g.Keys.Report(ctx, g.asker, domain)
-		if err != nil {
+		switch {
+		case err == nil:
+			keys = append(slices.Clone(report.Keys), keys...)
+		case len(keys) == 0:
 			return nil, err
 		}
-		return g.addKeys(domain, report.Keys...), nil
+		return g.addKeys(domain, keys...), nil
 	})
+}
+
+// logHolder is a Peers that knows the keys of the logs that the node holds: a *gossip.Federation.
+type logHolder interface {
+	LogKeys(ctx context.Context, domain string) []ed25519.PublicKey
+}
+
+// heldKeys returns the keys of a domain's logs, which the domain may no longer publish.
+func (g *gathering) heldKeys(ctx context.Context, domain string) (keys []protocol.DomainKey) {
+	if holder, ok := g.Peers.(logHolder); ok {
+		for _, key := range holder.LogKeys(ctx, domain) {
+			keys = append(keys, protocol.DomainKey{Public: key, Fingerprint: protocol.Fingerprint(key)})
+		}
+	}
+	return keys
 }
 
 // addKeys puts keys of a domain into the proof, and returns all that it has of that domain.

@@ -49,6 +49,9 @@ func (j *Judge) receipt(ctx context.Context, asker netip.Addr, document []byte) 
 			broken = err
 		}
 	}
+	if verdict, held := j.heldReceipt(ctx, &receipt, origin); held {
+		return verdict, nil
+	}
 	switch {
 	case broken != nil:
 		return rejectedReceipt(protocol.InvalidSignature, fmt.Sprintf("the proof does not hold: %v", broken),

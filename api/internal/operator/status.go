@@ -7,6 +7,7 @@ import (
 
 	"mirnode/api/internal/statusapi"
 	"mirnode/client"
+	"mirnode/gossip/past"
 	"mirnode/gossip/peers"
 )
 
@@ -37,7 +38,18 @@ func (a *API) status(r *http.Request) (any, error) {
 			LastFlushSeconds: stored.LastFlush.Seconds(), SlowedSeconds: stored.Slowed.Seconds(),
 		},
 		Logs: a.logStatuses(), Machine: a.machine(), Mail: a.mailStatus(),
+		MissingLogs: a.missingLogs(), Quarantined: stored.Quarantined,
 	}}, nil
+}
+
+// missingLogs returns the logs that the node knows of and does not hold.
+func (a *API) missingLogs() (list []client.MissingLog) {
+	if federation, ok := a.Federation.(interface{ MissingLogs() []past.MissingLog }); ok {
+		for _, m := range federation.MissingLogs() {
+			list = append(list, client.MissingLog(m))
+		}
+	}
+	return list
 }
 
 func (a *API) logStatuses() []client.HeldLog {

@@ -20,6 +20,7 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "GET /mirror/:origin/entries", Handle: a.entries, Deadline: deadline, Compress: wire.Always},
 		{Pattern: "GET /mirror/:origin/tail", Handle: a.tail, Deadline: deadline},
 		{Pattern: "GET /log/heads", Handle: a.listLogs, Compress: wire.Always},
+		{Pattern: "GET /log/list", Handle: a.logList, Deadline: deadline, Compress: wire.Always},
 		{Pattern: "GET /log/forks", Handle: a.forks, Deadline: deadline},
 		{Pattern: "GET /peers/descriptors", Handle: a.descriptors, Compress: wire.Always},
 		{Pattern: "GET /.well-known/mir-node.json", Handle: a.nodeDescriptor},

@@ -103,7 +103,7 @@ func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys pr
 			}
 			return own, err
 		}
-		o.Keys, o.Latest = keys.Public, nil
+		o.Keys, o.Latest, o.Retired = keys.Public, nil, nil
 		open = append(open, "WHOSE KEYS THESE ARE: they are from the file, and a forger would put in their own")
 	}
 	var reports []*assertionReport
@@ -117,7 +117,8 @@ func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys pr
 		if hash != "" || o.Cosigners != nil {
 			return errors.New("this is the proof of a claim: --file and --cosigner are for assertions")
 		}
-		r, end := claimReport(saved.Claim.Verify(cmd.Context(), cmp.Or(o.Network, protocol.Production), keys))
+		network := cmp.Or(o.Network, protocol.Production)
+		r, end := claimReport(saved.Claim.VerifyRetired(cmd.Context(), network, keys, o.Retired))
 		if reports = append(reports, r); end != nil {
 			return show(r, end)
 		}

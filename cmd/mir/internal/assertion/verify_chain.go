@@ -1,6 +1,7 @@
 package assertion
 
 import (
+	"crypto/ed25519"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -29,6 +30,9 @@ func proofOptions(cmd *cobra.Command, keys *keysource.LogKeys, name string) (o p
 		o.Cosigners = append(o.Cosigners, proof.Cosigner{Name: given.Verifiers[0].Name(), Find: find})
 	}
 	o.Keys = domainKeys(cmd, keys).Public
+	if keys.Vouchers != nil {
+		o.Retired = retiredKeys{cmd, keys.Vouchers}
+	}
 	if len(keys.Given) == 1 {
 		o.Log = keys.Given[0].Name // "" for a key that does not name the log, and so not the network
 		if log, err := protocol.ParseOrigin(o.Log); err == nil && o.Network != "" && log.Network != o.Network {
@@ -61,6 +65,20 @@ func proofOptions(cmd *cobra.Command, keys *keysource.LogKeys, name string) (o p
 		}
 	}
 	return o, nil
+}
+
+// retiredKeys is a proof.RetiredKeys that asks nodes within a command's context.
+type retiredKeys struct {
+	cmd      *cobra.Command
+	vouchers *keysource.Vouchers
+}
+
+func (r retiredKeys) Keys(domain string) ([]ed25519.PublicKey, error) {
+	return r.vouchers.Keys(r.cmd.Context(), domain)
+}
+
+func (r retiredKeys) Vouchers(key ed25519.PublicKey, c translog.Checkpoint) ([]string, error) {
+	return r.vouchers.Vouchers(r.cmd.Context(), key, c)
 }
 
 func domainKeys(cmd *cobra.Command, keys *keysource.LogKeys) proof.DomainKeys {

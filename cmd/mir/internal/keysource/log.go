@@ -28,6 +28,9 @@ const (
 	FlagCosigner      = "cosigner"
 	flagFindCosigners = "find-cosigners"
 
+	retiredHint = "If the node has changed its key or closed, name nodes that you trust and that mirror its log with --" +
+		flagVouchedBy + ", or give the old key with --" + cli.FlagLogKey + "."
+
 	// maxFoundCosigners bounds how many cosigners' keys are looked up for one checkpoint. Anyone
 	// can add names to a note.
 	maxFoundCosigners = 16
@@ -42,6 +45,7 @@ func AddLogKeyFlags(cmd *cobra.Command) {
 		"check its cosignature with; may be repeated")
 	cmd.Flags().Bool(flagFindCosigners, false,
 		"also look up the cosigners' keys, in the domains that their names give")
+	AddVoucherFlag(cmd)
 	cli.AddDiscoveryFlags(cmd)
 }
 
@@ -50,12 +54,20 @@ type LogKey struct {
 	Name   string // the only origin that it is valid for; "" for any
 	Key    protocol.DomainKey
 	domain string // the domain that publishes it; "" if the user gave the key
+	// VouchedBy are the nodes that vouch for a key which the domain no longer publishes.
+	VouchedBy []string
 }
 
 // Reported returns the key for a report on the log with this origin.
 func (k LogKey) Reported(origin string) *ReportedLogKey {
-	r := &ReportedLogKey{k.Key.Fingerprint, translog.VerifierKey(origin, k.Key.Public), k.domain, k.Key.Channels}
-	if len(r.Channels) == 0 {
+	r := &ReportedLogKey{
+		Fingerprint: k.Key.Fingerprint, VerifierKey: translog.VerifierKey(origin, k.Key.Public), Domain: k.domain,
+		Channels: k.Key.Channels, VouchedBy: k.VouchedBy,
+	}
+	switch {
+	case k.VouchedBy != nil:
+		r.Channels = []protocol.Channel{}
+	case len(r.Channels) == 0:
 		r.Channels = []protocol.Channel{protocol.File}
 	}
 	return r
@@ -67,10 +79,14 @@ type ReportedLogKey struct {
 	VerifierKey string             `json:"verifierKey,omitzero"`
 	Domain      string             `json:"domain,omitzero"` // the domain that publishes it
 	Channels    []protocol.Channel `json:"channels"`
+	VouchedBy   []string           `json:"vouchedBy,omitzero"` // set if the domain no longer publishes it
 }
 
 // Found says where the key was found.
 func (k *ReportedLogKey) Found() string {
+	if k.VouchedBy != nil {
+		return "in the log list of " + strings.Join(k.VouchedBy, " and ") + "; this key is no longer published"
+	}
 	if k.Domain == "" {
 		return "as given"
 	}
@@ -83,6 +99,7 @@ type LogKeys struct {
 	GivenCosigners []cosigner
 	find           bool                  // look up the keys of further cosigners
 	Live           *discovery.Discoverer // nil: no look-ups
+	Vouchers       *Vouchers             // nil: keys that are no longer published do not count
 }
 
 // NewLogKeys reads the flags. Invalid ones are misuse. Close the result after use.
@@ -97,7 +114,12 @@ func NewLogKeys(cmd *cobra.Command) (*LogKeys, error) {
 			return keys, err
 		}
 	}
-	keys.Live, err = cli.NewDiscoverer(cmd)
+	if keys.Live, err = cli.NewDiscoverer(cmd); err != nil || keys.Given != nil {
+		return keys, err
+	}
+	if keys.Vouchers, err = newVouchers(cmd, keys.Live); err != nil {
+		keys.Close()
+	}
 	return keys, err
 }
 
@@ -137,6 +159,9 @@ func cosignerArguments(cmd *cobra.Command) ([]cosigner, error) {
 func (k *LogKeys) Close() {
 	if k.Live != nil {
 		k.Live.Close() //nolint:errcheck,gosec // nothing was written
+	}
+	if k.Vouchers != nil && k.Vouchers.client != nil {
+		k.Vouchers.client.CloseIdleConnections()
 	}
 }
 
@@ -211,7 +236,7 @@ func (k *LogKeys) Verify(
 	}
 	candidates, err := k.Candidates(ctx, origin)
 	if err != nil {
-		return none(err)
+		return k.verifyRetired(ctx, origin, signed, err)
 	}
 	reason := &cli.Rejection{
 		Fault: "key", Message: fmt.Sprintf("the given key is not for %s", origin),
@@ -234,10 +259,13 @@ func (k *LogKeys) Verify(
 			return none(&cli.Rejection{Fault: "form", Message: err.Error()})
 		}
 		reason = &cli.Rejection{Fault: "signature", Message: fmt.Sprintf("no known key of %s signed this", origin),
-			Hint: "It was altered, or signed with a key that is not the log's, or no longer is: give the old one " +
-				"with --" + cli.FlagLogKey + "."}
+			Hint: "Its key is no longer published, or never was. " + retiredHint}
+		if translog.NamesKey(signed, v) {
+			reason.Hint = "It names a key of the log, but was altered after it was signed."
+			return none(reason)
+		}
 	}
-	return none(reason)
+	return k.verifyRetired(ctx, origin, signed, reason)
 }
 
 // Candidates returns the keys that may be the log's.
@@ -273,7 +301,7 @@ func (k *LogKeys) published(ctx context.Context, origin string) ([]LogKey, error
 		}
 	}
 	return nil, &cli.Rejection{Fault: "key", Message: fmt.Sprintf("the domain %s publishes no key", parsed.Domain),
-		Hint: "See `mir domain check " + parsed.Domain + "`, or give the key with --" + cli.FlagLogKey + "."}
+		Hint: "The key is no longer published, or never was: see `mir domain check " + parsed.Domain + "`. " + retiredHint}
 }
 
 // ReportedCosigner is a cosignature in a report.

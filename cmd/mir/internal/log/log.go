@@ -204,7 +204,9 @@ func (f *reportedFork) prove(ctx context.Context, keys *keysource.LogKeys) ([]ui
 	if proof.Origin != f.Origin {
 		return falsehood("it is about " + proof.Origin)
 	}
-	_, v, first, err := keys.Verify(ctx, proof.Origin, proof.First)
+	published := *keys
+	published.Vouchers = nil // whoever has stolen a retired key can sign two histories with it
+	_, v, first, err := published.Verify(ctx, proof.Origin, proof.First)
 	if err != nil {
 		return nil, err
 	}

@@ -92,6 +92,7 @@ func printStatus(cmd *cobra.Command, status *client.Status) error {
 	s.revocations()
 	s.checks()
 	s.federation()
+	s.missing()
 	s.machine()
 	s.mail()
 	if len(s.todo) == 0 {
@@ -147,6 +148,8 @@ func (s *screen) federation() {
 			state, trouble = "no contact: "+p.State, cmp.Or(p.LastError, trouble)
 		case p.LagEntries > 0:
 			state = fmt.Sprintf("our mirror is %d behind, for %.0f s", p.LagEntries, p.LagSeconds)
+		case p.MissingLogs > 0:
+			state = "in contact, but this node lacks " + cli.Plural(p.MissingLogs, "log") + " that the peer knows of"
 		case p.CosignedUpTo == 0:
 			state += ", and has not cosigned yet: does it name this node?"
 		}
@@ -156,6 +159,29 @@ func (s *screen) federation() {
 		if trouble != "" {
 			s.needs(p.Domain+": "+trouble, "Ask its operator. Then: mir admin peer retry %s", cli.ShellQuote(p.Domain))
 		}
+	}
+}
+
+// missing shows what the node knows of and does not serve: whole logs, and quarantined records.
+func (s *screen) missing() {
+	for _, log := range s.MissingLogs {
+		switch {
+		case !log.Wanted:
+			s.Addf("not mirrored", "%s, whose node is not a peer", log.Origin)
+			continue
+		case log.Size == 0:
+			s.Add("missing log", log.Origin)
+		default:
+			s.Addf("missing log", "%s: this node holds %d of its %d entries", log.Origin, log.Held, log.Size)
+		}
+		s.needs("the log "+log.Origin+" is missing, so answers may be incomplete", "%s", cli.Printable(log.Reason))
+	}
+	switch {
+	case s.Quarantined > 0:
+		s.Addf("quarantine", "%s that cannot be verified yet, and that the node does not serve",
+			cli.Plural(int(s.Quarantined), "record"))
+	case len(s.Peers) > 0:
+		s.Add("quarantine", "empty")
 	}
 }
 

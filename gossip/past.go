@@ -1,0 +1,59 @@
+package gossip
+
+import (
+	"context"
+	"crypto/ed25519"
+	"slices"
+
+	"mirnode/gossip/past"
+)
+
+// keepPast fetches the logs that their nodes no longer write.
+func (f *Federation) keepPast(ctx context.Context) {
+	if f.past != nil {
+		f.past.Run(ctx)
+	}
+}
+
+// LogList returns this node's signed list of the logs that it holds, or nil without Options.Past.
+func (f *Federation) LogList(ctx context.Context) ([]byte, error) {
+	if f.past == nil {
+		return nil, nil
+	}
+	return f.past.List(ctx)
+}
+
+// LogKeys returns the keys of a domain's logs that this node holds, published or not.
+func (f *Federation) LogKeys(ctx context.Context, domain string) []ed25519.PublicKey {
+	if f.past == nil {
+		return nil
+	}
+	return f.past.Keys(ctx, domain)
+}
+
+// HoldsCheckpoint returns the key of a signed checkpoint if it is part of a log that this node holds.
+func (f *Federation) HoldsCheckpoint(ctx context.Context, signed []byte) (ed25519.PublicKey, bool) {
+	if f.past == nil {
+		return nil, false
+	}
+	return f.past.Holds(ctx, signed)
+}
+
+// MissingLogs returns the logs that this node knows of and does not hold, sorted by origin. The
+// caller must not change the slice.
+func (f *Federation) MissingLogs() []past.MissingLog {
+	if f.past == nil {
+		return nil
+	}
+	return f.past.Missing()
+}
+
+// missingFrom counts the wanted logs that a peer lists or wrote, and that this node does not hold.
+func (f *Federation) missingFrom(domain string) (n int) {
+	for _, m := range f.MissingLogs() {
+		if m.Wanted && slices.Contains(m.Peers, domain) {
+			n++
+		}
+	}
+	return n
+}

@@ -1,0 +1,43 @@
+package verdict
+
+import (
+	"context"
+	"crypto/ed25519"
+
+	"mirnode/client"
+	"mirnode/protocol"
+	"mirnode/translog"
+)
+
+// logHolder is a Peers that can compare a checkpoint with the logs that the node holds: a
+// *gossip.Federation.
+type logHolder interface {
+	HoldsCheckpoint(ctx context.Context, signed []byte) (ed25519.PublicKey, bool)
+}
+
+// heldReceipt accepts a receipt whose key is no longer published, if the node holds the history that
+// the receipt's checkpoint commits to.
+func (j *Judge) heldReceipt(ctx context.Context, r *translog.Receipt, origin protocol.Origin) (client.Verdict, bool) {
+	holder, ok := j.Peers.(logHolder)
+	if !ok {
+		return client.Verdict{}, false
+	}
+	key, ok := holder.HoldsCheckpoint(ctx, r.Checkpoint)
+	if !ok {
+		return client.Verdict{}, false
+	}
+	signer, err := translog.NewVerifier(origin.String(), key)
+	if err != nil {
+		return client.Verdict{}, false
+	}
+	entry, checkpoint, err := r.Verify(signer)
+	if err != nil {
+		return client.Verdict{}, false
+	}
+	verdict := j.provenReceipt(ctx, r, entry, checkpoint, nil)
+	if verdict.Receipt != nil {
+		verdict.Receipt.Checked = append(verdict.Receipt.Checked,
+			"this key is no longer published, but the checkpoint is part of the log as this node holds it")
+	}
+	return verdict, true
+}
