@@ -3,7 +3,6 @@ package gossip
 import (
 	"context"
 	"crypto/ed25519"
-	"slices"
 
 	"mirnode/gossip/past"
 )
@@ -39,8 +38,7 @@ func (f *Federation) HoldsCheckpoint(ctx context.Context, signed []byte) (ed2551
 	return f.past.Holds(ctx, signed)
 }
 
-// MissingLogs returns the logs that this node knows of and does not hold, sorted by origin. The
-// caller must not change the slice.
+// MissingLogs returns the logs that this node knows of and does not hold, sorted by origin.
 func (f *Federation) MissingLogs() []past.MissingLog {
 	if f.past == nil {
 		return nil
@@ -48,12 +46,15 @@ func (f *Federation) MissingLogs() []past.MissingLog {
 	return f.past.Missing()
 }
 
-// missingFrom counts the wanted logs that a peer lists or wrote, and that this node does not hold.
-func (f *Federation) missingFrom(domain string) (n int) {
+// missingByPeer counts the wanted logs that each peer lists or wrote, and that this node does not hold.
+func (f *Federation) missingByPeer() map[string]int {
+	counts := make(map[string]int)
 	for _, m := range f.MissingLogs() {
-		if m.Wanted && slices.Contains(m.Peers, domain) {
-			n++
+		for _, domain := range m.Peers {
+			if m.Wanted {
+				counts[domain]++
+			}
 		}
 	}
-	return n
+	return counts
 }

@@ -27,7 +27,7 @@ type view struct {
 func (f *Federation) Peers() []peers.Status {
 	list := f.registry.Status()
 	views := f.views(list)
-	cosigned := f.cosigned()
+	cosigned, missing := f.cosigned(), f.missingByPeer()
 	var there map[string]bool
 	if c := f.channel.Load(); c != nil {
 		there = c.members()
@@ -40,7 +40,7 @@ func (f *Federation) Peers() []peers.Status {
 			s.NextTry = v.peer.Until.UTC().Truncate(time.Millisecond)
 		}
 		f.logStatus(s, v, now)
-		s.MissingLogs = f.missingFrom(s.Domain)
+		s.MissingLogs = missing[s.Domain]
 		s.Software = f.client.Software(s.Domain)
 		s.CosignedUpTo, s.CosignedAt = cosigned[s.Domain].size, cosigned[s.Domain].at
 		switch {

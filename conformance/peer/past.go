@@ -64,10 +64,11 @@ func (p *Peer) writePast(seed string, logs int) error {
 // write makes the log's records and signs it.
 func (e *EarlierLog) write(at time.Time, shop string, shopKey ed25519.PrivateKey) error {
 	name := e.origin.String()
-	claim, err := protocol.Draft{
+	draft := protocol.Draft{
 		Type: "mir.transaction.completed", Domain: shop, Subject: protocol.Subject(shop, name),
 		Timestamp: at.UTC().Format(time.RFC3339),
-	}.Sign(shopKey)
+	}
+	claim, err := draft.Sign(shopKey)
 	if err != nil {
 		return err
 	}

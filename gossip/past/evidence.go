@@ -114,11 +114,15 @@ func (k *Keeper) succeeded(ctx context.Context, c copyOf) bool {
 }
 
 // lookUp returns nil if the log's domain publishes the key of a copy. The error is a *protocol.Error
-// if the domain answers that it does not.
+// if the domain answers that it does not, or if the key was revoked.
 func (k *Keeper) lookUp(ctx context.Context, c copyOf) error {
+	fingerprint := protocol.Fingerprint(c.Key)
+	if k.o.Revoked != nil && k.o.Revoked(c.Origin.Domain, fingerprint) {
+		return &protocol.Error{Code: protocol.KeyExpired, Message: "the key was revoked"}
+	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	_, err := k.o.Keys.FindKey(ctx, c.Origin.Domain, protocol.Fingerprint(c.Key))
+	_, err := k.o.Keys.FindKey(ctx, c.Origin.Domain, fingerprint)
 	return err
 }
 

@@ -44,6 +44,8 @@ type Evidence struct {
 	Keys  verifier.KeySource
 	// Quorum is how many named peers must vouch for a log. Default and minimum: 2.
 	Quorum int
+	// Revoked reports whether a key was revoked, which overrides what its domain publishes. It may be nil.
+	Revoked func(domain, fingerprint string) bool
 }
 
 // Puller updates a mirror from a peer. [*mirror.Mirror] implements it.
@@ -118,10 +120,17 @@ func (k *Keeper) Run(ctx context.Context) {
 	}
 }
 
-// Missing returns the logs that this node knows of and does not hold, as of the last survey. The
-// caller must not change the slice.
-func (k *Keeper) Missing() []MissingLog {
+// Missing returns the logs that the last survey found missing, and that have not arrived since.
+func (k *Keeper) Missing() (list []MissingLog) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	return k.missing
+	for _, m := range k.missing {
+		if status, held := k.o.Store.LogStatus(m.Origin); held && m.Reason != otherKey {
+			if m.Held = status.Processed; m.Held >= m.Size {
+				continue
+			}
+		}
+		list = append(list, m)
+	}
+	return list
 }

@@ -25,6 +25,10 @@ const (
 	maxUnlisted = 16
 )
 
+// otherKey is the reason for a log that this node holds under another key than its named peers do.
+const otherKey = "Named peers hold another log of this name, signed with another key. Its node has replaced its key " +
+	"without beginning its next log."
+
 // job is a retired log that this node does not hold completely.
 type job struct {
 	origin protocol.Origin
@@ -97,8 +101,7 @@ func (r *round) considerCurrent(p peers.Peer, origin protocol.Origin, copies []c
 	}
 	m := describe(origin, others)
 	m.Wanted, m.Peers = true, []string{p.Domain}
-	m.Reason = "Named peers hold another log of this name, signed with another key. Its node has replaced its key " +
-		"without beginning its next log."
+	m.Reason = otherKey
 	r.missing[m.Origin] = m
 }
 

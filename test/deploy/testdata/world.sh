@@ -108,7 +108,21 @@ lose_the_key() {
 }
 
 the_peer_follows() {
-	soon mir claim get "$(claim 4 shop3.pem | mir claim submit --json | grep -o 'claim_[0-9a-f]*')" --node https://peer.example
+	NEWEST=$(claim "$(date +%s%N)" shop3.pem | mir claim submit --json | grep -o 'claim_[0-9a-f]*')
+	soon mir claim get "$NEWEST" --node https://peer.example
+}
+
+the_peer_catches_up() {
+	cp final.checkpoint seen.checkpoint
+	soon mir log verify https://peer.example --mirror "$(head -1 seen.checkpoint)" --records --checkpoint seen.checkpoint
+}
+
+# The node starts again afterwards, for the steps that follow.
+the_history_stays() {
+	mir claim get "$NEWEST" --node https://peer.example
+	says "$LOG" curl -s https://peer.example/log/list
+	systemctl enable --now mirnode
+	mir status --wait 1m
 }
 
 # What follows is of docs/operators.md.

@@ -167,21 +167,21 @@ func (s *screen) missing() {
 	for _, log := range s.MissingLogs {
 		switch {
 		case !log.Wanted:
-			s.Addf("not mirrored", "%s, whose node is not a peer", log.Origin)
+			s.Addf("left out", "the log %s, whose node is not a peer", log.Origin)
 			continue
 		case log.Size == 0:
-			s.Add("missing log", log.Origin)
+			s.Add("missing", "the log "+log.Origin)
 		default:
-			s.Addf("missing log", "%s: this node holds %d of its %d entries", log.Origin, log.Held, log.Size)
+			s.Addf("missing", "the log %s: this node holds %d of its %d entries", log.Origin, log.Held, log.Size)
 		}
 		s.needs("the log "+log.Origin+" is missing, so answers may be incomplete", "%s", cli.Printable(log.Reason))
 	}
 	switch {
 	case s.Quarantined > 0:
-		s.Addf("quarantine", "%s that cannot be verified yet, and that the node does not serve",
+		s.Addf("waiting", "%s in quarantine, which the node cannot verify yet and does not serve",
 			cli.Plural(int(s.Quarantined), "record"))
 	case len(s.Peers) > 0:
-		s.Add("quarantine", "empty")
+		s.Add("waiting", "the quarantine is empty")
 	}
 }
 
