@@ -40,11 +40,11 @@ var descriptors = map[string]struct { // never changed
 	"other-log-key": {change: func(p *Peer, d *protocol.DescriptorDraft) {
 		d.LogKey = vectors.Key("1", "log key "+p.domain).Public().(ed25519.PublicKey)
 	}},
-	// An earlier one than the first that the peer served, with another log key, as if from before
-	// the key was replaced.
+	// An earlier one than the first that the peer served, with another URL, as if from before the node
+	// moved. Nodes would refuse another log key for a different reason.
 	"older": {change: func(p *Peer, d *protocol.DescriptorDraft) {
 		d.Sequence, d.Issued = 1, p.now().Add(-descriptorAge)
-		d.LogKey = vectors.Key("1", "log key "+p.domain).Public().(ed25519.PublicKey)
+		d.URL = "https://old-" + p.domain
 	}},
 	"garbage":  {raw: `{"mirNode":1,"domain":`},
 	"unsigned": {raw: `{"mirNode":1}`},

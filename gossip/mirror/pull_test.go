@@ -137,7 +137,8 @@ func invalidAnswers(t *testing.T) []invalidAnswer {
 		{"an altered entry", on("/entries", replace(`"record":"`, `"record":"00`)), planner.Refused},
 		{"another record in an entry", on("/entries", swapDigits), planner.Refused},
 		{"an entry left out", on("/entries", func(b []byte) []byte { _, rest, _ := bytes.Cut(b, []byte("\n")); return rest }), planner.Refused},
-		{"a checkpoint that another node signed", on("/checkpoint", constant(fake.Note)), planner.Refused},
+		// Nothing is taken, but the relay is not blamed: the log's node may have shown it that key.
+		{"a checkpoint under another key", on("/checkpoint", constant(fake.Note)), planner.Pulled},
 		{"a checkpoint that is none", on("/checkpoint", constant([]byte("hello\n"))), planner.Refused},
 		{"an endless checkpoint", on("/checkpoint", constant(bytes.Repeat([]byte("x"), 1<<20))), planner.Refused},
 		{"endless entries", on("/entries", func(b []byte) []byte { return bytes.Repeat(b, 10_000) }), planner.Refused},
