@@ -3400,6 +3400,25 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
         '503': {$ref: '#/components/responses/TryLater'}
+  /log/list:
+    get:
+      operationId: logList
+      tags: [log]
+      summary: Get the node's signed list of the logs that it holds
+      description: A signed note that names each log with its key and checkpoint, including the node's own earlier logs. Peers use it to fetch logs whose key is no longer published. 404 for a node without a domain.
+      responses:
+        '200':
+          description: The signed list.
+          headers:
+            RateLimit: {$ref: '#/components/headers/RateLimit'}
+            RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            text/plain: {schema: {type: string}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
   /log/forks:
     get:
       operationId: logForks
@@ -5494,6 +5513,7 @@ components:
         quarantined: {type: integer, minimum: 0, description: Records whose key cannot be found now; they are not served}
         missing: {type: integer, minimum: 0, description: Records that no node has sent so far}
         frozen: {type: string, description: 'Why its log is frozen; absent if it is not'}
+        missingLogs: {type: integer, minimum: 1, description: How many logs the peer lists or wrote that this node wants and does not hold}
         cosignedUpTo: {type: integer, minimum: 0, description: The size of this node's log that the peer has cosigned}
         cosignedAt: {type: string, format: date-time}
     Event:

@@ -14,6 +14,7 @@ import (
 	"mirnode/discovery"
 	"mirnode/gossip"
 	"mirnode/gossip/mirror"
+	"mirnode/gossip/past"
 	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
 	"mirnode/observer"
@@ -64,6 +65,7 @@ func (p *parts) openFederation() (err error) {
 	p.federation, err = gossip.New(gossip.Options{
 		Origin: c.LogOrigin(), Key: p.key, URL: c.OwnURL(), Source: source, Hints: hints,
 		StartAlone: c.Origin.StartAlone,
+		Past:       &past.Evidence{Store: p.store, Keys: p.discoverer, Quorum: c.Peers.Quorum},
 		Peers: gossip.PeerOptions{
 			Domains: c.Peers.Domains, Addresses: c.Peers.Addresses, Admission: peers.Admission(c.Peers.Admission),
 			Block: c.Peers.Block, Max: c.Peers.Max,

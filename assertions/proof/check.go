@@ -15,6 +15,7 @@ import (
 type check struct {
 	bundle       *bundle
 	options      Options
+	domain       string // of the node whose keys these are
 	keys         []ed25519.PublicKey
 	epoch        int                  // expected epoch of the home's log
 	witnessed    map[string]time.Time // by cosigner: when it last saw a checkpoint that is used here, by its clock
@@ -32,10 +33,10 @@ func (c *check) issuer() error {
 	if err := c.log(); err != nil {
 		return err
 	}
-	if c.keys, err = c.options.Keys(issuer.Home); err != nil {
+	if err := c.findKeys(issuer.Home); err != nil {
 		return err
 	}
-	if len(c.keys) == 0 {
+	if c.keyless() {
 		return &protocol.Error{Code: protocol.KeyNotFound, Message: "no key of the issuer's home, " + issuer.Home +
 			", is known",
 			Hint: "Give that node's key; another node's key does not work."}
@@ -47,17 +48,6 @@ func (c *check) issuer() error {
 		"issuer's record, which has its name.", issuer.ID, issuer.Home)
 	c.issuerLogged, err = c.logged("the issuer's record", c.bundle.issuerReceipt, issuer)
 	return err
-}
-
-// statement checks that the home signed.
-func (c *check) statement(what string, s protocol.Statement) error {
-	domain, fingerprint := s.Signer()
-	for _, key := range c.keys {
-		if protocol.Fingerprint(key) == fingerprint && ed25519.Verify(key, s.Canonical(), s.Signature()) {
-			return nil
-		}
-	}
-	return fault(protocol.InvalidSignature, "%s is not signed by a known key of %s", what, domain)
 }
 
 // logged checks the receipt of a record: it must be in the home's log, under a checkpoint that the
@@ -79,7 +69,7 @@ func (c *check) logged(what, receipt string, record protocol.Record) (Logged, er
 	}
 	entry, checkpoint, err := c.entry(name, r)
 	if err != nil {
-		return Logged{}, fault(protocol.InvalidSignature, "the receipt of %s: %v", what, err)
+		return Logged{}, receiptFault("the receipt of "+what, err)
 	}
 	if entry.Kind != record.Kind() || entry.Record != record.RecordHash() {
 		return Logged{}, fault(protocol.InvalidSchema, "the receipt of %s is for another record", what)
@@ -94,17 +84,16 @@ func (c *check) logged(what, receipt string, record protocol.Record) (Logged, er
 func (c *check) entry(
 	origin string, r translog.Receipt,
 ) (entry protocol.Entry, checkpoint translog.Checkpoint, err error) {
-	err = translog.ErrSignature
 	for _, key := range c.keys {
 		log, keyErr := translog.NewVerifier(origin, key)
 		if keyErr != nil {
 			return entry, checkpoint, keyErr
 		}
 		if entry, checkpoint, err = r.Verify(log); err == nil || !errors.Is(err, translog.ErrSignature) {
-			break
+			return entry, checkpoint, err
 		}
 	}
-	return entry, checkpoint, err
+	return c.retiredEntry(origin, r)
 }
 
 // assertion checks the assertion itself.

@@ -94,7 +94,7 @@ func (m *Mirror) verdicts(
 				verdicts[i].Verdict = verifier.Verdict{Code: refusal.Code, Reason: refusal.Message}
 				continue
 			}
-			verdicts[i].Verdict, verdicts[i].Err = m.verifier.VerifyStatement(bounded, r)
+			verdicts[i].Verdict, verdicts[i].Err = m.verifyStatement(bounded, r)
 		}
 	}
 	for n, outcome := range m.verifier.VerifyBatch(bounded, claims, verifier.Policy{}) {
