@@ -5916,6 +5916,15 @@ components:
     Algorithm:
       type: string
       enum: [Ed25519, ES256]
+    Move:
+      type: object
+      description: Another ID of an issuer that has moved. `movedTo` names the present ID, whose name, status and verification the old one shows, and `movedFrom` names the previous ID.
+      required: [issuerId, home, at]
+      additionalProperties: false
+      properties:
+        issuerId: {$ref: '#/components/schemas/IssuerId'}
+        home: {type: string}
+        at: {type: string, format: date-time, description: When the issuer signed the move}
     IssuerStanding:
       type: object
       description: Who an issuer is, as this node sees it.
@@ -5928,6 +5937,9 @@ components:
         verified: {type: boolean}
         hasAnchoredKey: {type: boolean, description: 'This node has seen a domain of the issuer publish one of its keys; absent if not'}
         home: {type: [string, 'null'], description: 'The domain of the issuer''s home node, which vouches for its name and keys'}
+        movedTo: {$ref: '#/components/schemas/Move'}
+        movedFrom: {$ref: '#/components/schemas/Move'}
+        afterMove: {type: boolean, description: 'The old home logged the assertion after the issuer had left, so it does not speak for the issuer'}
         namesakes:
           type: object
           description: 'Domain-verified issuers of other registrable domains that have the same name or a similar domain, one for each registrable domain. Absent if there are none.'

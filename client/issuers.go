@@ -23,6 +23,14 @@ type Issuer struct {
 	// HasAnchoredKey means that the issuer's domain vouches, or has vouched, for at least one of its keys.
 	HasAnchoredKey bool       `json:"hasAnchoredKey,omitzero"`
 	Namesakes      *Namesakes `json:"namesakes,omitzero"` // nil if there are none
+
+	// MovedTo is the present ID of an issuer that has left this one. Name, Status and Verification are
+	// then those of the present ID, unless AfterMove is set. See [Issuer.Party].
+	MovedTo   *Move `json:"movedTo,omitzero"`
+	MovedFrom *Move `json:"movedFrom,omitzero"` // the ID that the issuer had before this one
+	// AfterMove means that the old home logged the assertion after the issuer had left. It does not
+	// speak for the issuer.
+	AfterMove bool `json:"afterMove,omitzero"`
 }
 
 // Verification is how an issuer was verified.
