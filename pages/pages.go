@@ -53,7 +53,7 @@ var templates = sync.OnceValue(Templates)
 
 // Templates returns a new set of the templates, to which package portal adds its own.
 func Templates() *template.Template {
-	scripts, _ := json.Marshal(words.With("js.", "type.", "caution.")) // texts
+	scripts, _ := json.Marshal(words.With("js.", "type.", "caution.", "speaker.")) // texts
 	return template.Must(template.New("").Funcs(template.FuncMap{
 		"t": words.Text, "time": words.Time, "scriptWords": func() string { return string(scripts) },
 		"list": func(values ...any) []any { return values },

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/image/font"
 	"golang.org/x/image/font/gofont/gomedium"
+	"golang.org/x/image/font/gofont/gomonobold"
 	"golang.org/x/image/font/opentype"
 	"golang.org/x/image/math/fixed"
 
@@ -19,70 +20,160 @@ import (
 )
 
 // The picture of a link preview, in pixels.
-const previewWidth, previewHeight, previewMargin = 1200, 630, 72
+const (
+	previewWidth, previewHeight, previewMargin = 1200, 630, 72
+	previewLine                                = previewWidth - 2*previewMargin
+)
+
+// maxPreviewName is how many characters of an issuer's name a preview shows.
+const maxPreviewName = 40
+
+// The colours of a caution.
+var cautionPaper, cautionInk = color.RGBA{0xff, 0xe3, 0xa3, 0xff}, color.RGBA{0x2b, 0x1d, 0x00, 0xff}
 
 // AppendPreview appends the picture for link previews, as PNG: white text on the colour of the state.
+// The headline's registrable domains stand on white, and cautions on yellow.
 func (s Share) AppendPreview(b []byte) ([]byte, error) {
-	typeface, err := opentype.Parse(gomedium.TTF)
+	p, err := newPreview(s.Colour)
 	if err != nil {
 		return b, err
 	}
-	ink := image.NewRGBA(image.Rect(0, 0, previewWidth, previewHeight))
-	tone, _ := hex.DecodeString(s.Colour[1:]) // from the table of states
-	draw.Draw(ink, ink.Rect, image.NewUniform(color.RGBA{tone[0], tone[1], tone[2], 0xff}), image.Point{}, draw.Src)
-	y := previewMargin - 24
-	write := func(size, gap int, sentence words.Sentence) {
-		face, _ := opentype.NewFace(typeface, &opentype.FaceOptions{Size: float64(size), DPI: 72}) // it never fails
-		for _, line := range wrap(face, s.drawable(face, sentence, size).String()) {
-			y += size * 5 / 4
-			(&font.Drawer{Dst: ink, Src: image.White, Face: face, Dot: fixed.P(previewMargin, y)}).DrawString(line)
-		}
-		y += gap
-	}
-	top := "MIR  ·  " + s.Name
+	top := "MIR · " + s.Name
 	if s.Network != "production" {
-		top += "  ·  " + s.Network
+		top += " · " + s.Network
 	}
-	write(28, 36, words.Sentence{{Text: top}})
-	write(76-12*s.Named, 32, s.Headline)
-	for _, note := range append(s.Notes(), words.Sentence{{Text: s.Caveat}}) {
-		write(34-4*s.Named, 12, note)
+	p.write(words.Sentence{{Text: top}}, textStyle{size: 28, gap: 28})
+	headline := textStyle{size: 68, gap: 28, marked: !s.Doubtful}
+	for headline.size > 36 && len(p.wrap(s.Headline, headline.size))*headline.size > 170 {
+		headline.size -= 4
+	}
+	p.write(s.Headline, headline)
+	for _, caution := range s.Cautions {
+		p.write(caution, textStyle{size: 32, gap: 20, caution: true})
+	}
+	for _, note := range append(slices.Clone(s.Bylines), words.Sentence{{Text: s.Caveat}}) {
+		p.write(note, textStyle{size: 28, gap: 12})
 	}
 	out := bytes.NewBuffer(b)
-	err = (&png.Encoder{CompressionLevel: png.BestSpeed}).Encode(out, ink)
+	err = (&png.Encoder{CompressionLevel: png.BestSpeed}).Encode(out, p.picture)
 	return out.Bytes(), err
 }
 
-// drawable shortens names, so that they cannot push the verb out of the picture. The font has Latin, Greek and Cyrillic
-// letters: a name with others is replaced, by the issuer's domain if it has one.
-func (s Share) drawable(face font.Face, sentence words.Sentence, size int) words.Sentence {
-	sentence = slices.Clone(sentence)
-	for i, part := range sentence {
-		if !part.Name {
-			continue
-		}
-		if strings.ContainsFunc(part.Text, func(r rune) bool { _, has := face.GlyphAdvance(r); return !has }) {
-			sentence[i] = words.Part{Text: words.Text("preview.somebody")}
-			if s.Named == 1 && s.Statements[0].Domain != "" {
-				sentence[i].Text = s.Statements[0].Domain
-			}
-		}
-		for name := []rune(sentence[i].Text); font.MeasureString(face, sentence[i].Text).Ceil() > 15*size; {
-			name = name[:min(60, len(name)-1)]
-			sentence[i].Text = string(name) + "…"
-		}
-	}
-	return sentence
+// preview is a picture that is filled from the top.
+type preview struct {
+	picture    *image.RGBA
+	tone       color.Color
+	text, mono *opentype.Font
+	y          int // where the next paragraph begins
 }
 
-func wrap(face font.Face, text string) (lines []string) {
-	for word := range strings.FieldsSeq(text) {
-		last := len(lines) - 1
-		if last < 0 || font.MeasureString(face, lines[last]+" "+word).Ceil() > previewWidth-2*previewMargin {
-			lines = append(lines, word)
-		} else {
-			lines[last] += " " + word
+// textStyle describes a paragraph. Sizes are in pixels.
+type textStyle struct {
+	size, gap int
+	marked    bool // registrable domains stand on white
+	caution   bool
+}
+
+// piece is a word, or a part of one, at its place in a line.
+type piece struct {
+	text     string
+	face     font.Face
+	x, width int
+	domain   bool // it is a registrable domain
+}
+
+func newPreview(colour string) (*preview, error) {
+	tone, _ := hex.DecodeString(colour[1:]) // from the table of states
+	p := &preview{
+		picture: image.NewRGBA(image.Rect(0, 0, previewWidth, previewHeight)),
+		tone:    color.RGBA{tone[0], tone[1], tone[2], 0xff}, y: previewMargin - 24,
+	}
+	p.fill(p.picture.Rect, p.tone)
+	var err error
+	if p.text, err = opentype.Parse(gomedium.TTF); err != nil {
+		return nil, err
+	}
+	p.mono, err = opentype.Parse(gomonobold.TTF)
+	return p, err
+}
+
+func (p *preview) fill(area image.Rectangle, with color.Color) {
+	draw.Draw(p.picture, area, image.NewUniform(with), image.Point{}, draw.Src)
+}
+
+// write draws a paragraph. If there is no room for it, it is left out, and so is all that follows.
+func (p *preview) write(sentence words.Sentence, style textStyle) {
+	const padding = 16
+	lines, leading := p.wrap(sentence, style.size), style.size*4/3
+	top, ink := p.y, color.Color(color.White)
+	if p.y += len(lines) * leading; p.y > previewHeight-2*padding {
+		return
+	}
+	if style.caution {
+		p.y += padding
+		p.fill(image.Rect(previewMargin-padding, top, previewWidth-previewMargin+padding, p.y), cautionPaper)
+		top, ink = top+padding/2, cautionInk
+	}
+	p.y += style.gap
+	for _, line := range lines {
+		for _, piece := range line {
+			x, pen := previewMargin+piece.x, ink
+			if piece.domain && style.marked {
+				p.fill(image.Rect(x-style.size/10, top+2, x+piece.width+style.size/10, top+leading-2), color.White)
+				pen = p.tone
+			}
+			drawer := font.Drawer{Dst: p.picture, Src: image.NewUniform(pen), Face: piece.face}
+			drawer.Dot = fixed.P(x, top+style.size)
+			drawer.DrawString(piece.text)
 		}
+		top += leading
+	}
+}
+
+// wrap breaks a sentence into lines. A registrable domain is never broken or cut off: it shrinks to fit.
+func (p *preview) wrap(sentence words.Sentence, size int) [][]piece {
+	lines, x := [][]piece{nil}, 0
+	add := func(text string, face font.Face, domain bool) {
+		width := font.MeasureString(face, text).Ceil()
+		if x > 0 && x+width > previewLine && strings.TrimRight(text, " .,") != "" {
+			lines, x = append(lines, nil), 0
+		}
+		lines[len(lines)-1] = append(lines[len(lines)-1], piece{text, face, x, width, domain})
+		x += width
+	}
+	plain := faceOf(p.text, size)
+	for _, part := range sentence {
+		if part.Domain == "" {
+			for word := range strings.SplitAfterSeq(drawable(plain, part), " ") {
+				add(word, plain, false)
+			}
+			continue
+		}
+		if subdomain := part.Subdomain(); subdomain != "" {
+			add(subdomain+" ", faceOf(p.text, size*2/3), false)
+		}
+		fitting := previewLine * 8 / 5 / len(part.Domain) // a letter is just under 5/8 of the size wide
+		add(part.Domain, faceOf(p.mono, min(size, fitting)), true)
 	}
 	return lines
+}
+
+func faceOf(typeface *opentype.Font, size int) font.Face {
+	face, _ := opentype.NewFace(typeface, &opentype.FaceOptions{Size: float64(size), DPI: 72}) // it never fails
+	return face
+}
+
+// drawable returns the text of a part. A name is shortened and quoted. The font has only Latin, Greek
+// and Cyrillic letters, so a name ends before the first letter of another script.
+func drawable(face font.Face, part words.Part) string {
+	if name := []rune(part.Text); part.Name {
+		end := slices.IndexFunc(name, func(r rune) bool { _, has := face.GlyphAdvance(r); return !has })
+		if end < 0 {
+			end = len(name)
+		}
+		if end = min(end, maxPreviewName); end < len(name) {
+			part.Text = string(name[:end]) + "…"
+		}
+	}
+	return words.Sentence{part}.String()
 }

@@ -20,11 +20,13 @@ import (
 type Share struct {
 	Site
 	*words.Reading
-	ID        string // the file's SHA-256, or the claim's ID
-	Cursor    string // leads to more statements; "" for none
-	Damaged   bool   // the node cannot read all of them
-	Alike     []words.Likeness
-	Unsettled bool // see words.Unsettled
+	ID      string // the file's SHA-256, or the claim's ID
+	Cursor  string // leads to more statements; "" for none
+	Damaged bool   // the node cannot read all of them
+	Alike   []words.Likeness
+	More    int // how many statements Cursor leads to; 0 if that is not known
+	// Deprecated: Unsettled has no effect, because pages always search by content code too.
+	Unsettled bool
 }
 
 func (Share) template() string { return "share.html" }
@@ -51,17 +53,15 @@ func (s Share) OfFile() bool { return s.State != words.Claimed }
 // Empty reports whether that file has no bytes.
 func (s Share) Empty() bool { return s.ID == fmt.Sprintf("%x", sha256.Sum256(nil)) }
 
-// Notes returns what a preview must say with the headline: who those in it are.
-func (s Share) Notes() (notes []words.Sentence) {
-	for _, st := range s.Statements[:s.Named] {
-		if st.Domain != "" {
-			st.Standing = words.Text("preview.domain", st.Domain)
-		}
-		if notes = append(notes, st.Cautions...); len(st.Cautions) == 0 {
-			notes = append(notes, words.Sentence{st.Says[0], {Text: " · " + st.Standing + "."}})
-		}
+// Notes returns what a preview must say with the headline: the cautions, and then the issuers' names.
+func (s Share) Notes() []words.Sentence { return slices.Concat(s.Cautions, s.Bylines) }
+
+// MoreLabel returns the text of the link to further statements.
+func (s Share) MoreLabel() string {
+	if s.More == 0 {
+		return words.Text("share.more")
 	}
-	return notes
+	return words.Count("share.more.count", s.More)
 }
 
 // Metadata returns the HTML for the head of an article.

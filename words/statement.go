@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"strings"
 
 	"mirnode/client"
 	"mirnode/protocol"
@@ -13,6 +14,7 @@ import (
 type Statement struct {
 	ID       string     `json:"id"`
 	Says     Sentence   `json:"says"`
+	Name     string     `json:"-"`       // the name that the issuer chose
 	Context  string     `json:"context"` // the issuer's own words, if it signed them
 	Since    string     `json:"since"`
 	Standing string     `json:"standing"` // who the issuer is known to be
@@ -20,14 +22,14 @@ type Statement struct {
 	Ended    Sentence   `json:"ended"`    // empty while it is active
 	Cautions []Sentence `json:"-"`
 	Facts    []Fact     `json:"-"`
-	Domain   string     `json:"-"` // that the issuer verified; "" for none
+	Domain   string     `json:"-"` // the checked domain that the issuer held; "" for none
 	Source   string     `json:"-"` // the SHA-256 of the file that this one was made of; "" if it names none
 }
 
 // Fact is a further line of a statement. Its value may be the issuer's text.
 type Fact struct{ Label, Value string }
 
-// Meaning returns what an issuer says by a type, to follow its name.
+// Meaning returns what an issuer says by a type, to follow the issuer in a sentence.
 func Meaning(t protocol.AssertionType) string {
 	return cmp.Or(texts()["type."+string(t)], Text("type.other"))
 }
@@ -49,55 +51,29 @@ func Standing(i *client.Issuer, node string) string {
 	return text
 }
 
-func objected(i *client.Issuer) bool {
-	return i.Status == protocol.IssuerRestricted || i.Status == protocol.IssuerSuspended
-}
-
-func compromised(a *client.Assertion) bool {
-	return !a.KeyCompromisedAt.IsZero() && !a.CreatedAt.Before(a.KeyCompromisedAt)
-}
-
-func domainOf(a *client.Assertion) string {
-	if v := a.Issuer.Verification; v != nil && a.Issuer.Verified {
-		return v.Domain
-	}
-	return ""
-}
-
-func nameOf(a *client.Assertion) Part { return Part{cmp.Or(a.Issuer.Name, a.Issuer.ID), true} }
-
-// Cautions returns what a reader must know about an assertion's issuer and key.
-func Cautions(a *client.Assertion) (cautions []Sentence) {
-	if objected(&a.Issuer) {
-		cautions = append(cautions, say("caution."+string(a.Issuer.Status), nameOf(a)))
-	} else if !a.Issuer.Verified {
-		cautions = append(cautions, say("caution.UNVERIFIED", nameOf(a)))
-	}
-	if compromised(a) {
-		cautions = append(cautions, say("caution.compromised", nameOf(a)))
-	}
-	return cautions
-}
-
 var hashInText = regexp.MustCompile(`\b[0-9a-fA-F]{64}\b`)
 
 // StatementOf returns an assertion in words. node is the name of the node that shows it.
 func StatementOf(a *client.Assertion, node string) Statement {
 	s := Statement{
-		ID: a.ID, Says: Sentence{nameOf(a), {Text: " " + Meaning(a.Type)}}, Context: a.Signed.Context,
-		Since: Time(a.CreatedAt), Standing: Standing(&a.Issuer, node), Evidence: Text("evidence.home", a.Issuer.Home),
-		Cautions: Cautions(a), Domain: domainOf(a), Facts: []Fact{{Text("fact.reason"), a.RevocationReason}},
+		ID: a.ID, Says: Says(a), Name: Name(&a.Issuer), Context: a.Signed.Context, Since: Time(a.CreatedAt),
+		Standing: Standing(&a.Issuer, node), Evidence: evidence(a), Cautions: Cautions(a), Domain: domainOf(a),
+		Facts: append(IssuerFacts(a), Fact{Text("fact.reason"), a.RevocationReason}),
+	}
+	if a.DomainWhenLogged != nil {
+		s.Standing = Text("standing.today", s.Standing)
 	}
 	if a.Scope != "" {
-		s.Says = append(s.Says, Part{Text: ": "}, Part{a.Scope, true})
+		s.Says = append(s.Says, Part{Text: ": "}, Part{Text: a.Scope, Name: true})
 	}
-	if a.Anchor == "domain" {
-		s.Evidence = Text("evidence.domain", a.Issuer.Home)
+	if a.Revoked {
+		s.Ended = sentence("ended."+ending(a.Revocation), speaker(a, ""), Time(a.RevokedAt))
 	}
-	if a.Revocation == "SUPERSEDED" {
-		s.Ended = say("ended.SUPERSEDED", nameOf(a), Time(a.RevokedAt))
-	} else if a.Revoked {
-		s.Ended = say("ended.REVOKED", nameOf(a), Time(a.RevokedAt))
+	if anchor := a.RevocationAnchor; anchor != "" {
+		s.Facts = append(s.Facts, Fact{Text("fact.ending"), Text("signed."+anchorKey(anchor), a.Issuer.Home)})
+	}
+	if reported := a.ReportedRevocation; reported != nil {
+		s.Facts = append(s.Facts, Fact{Text("fact.reported"), reported.Reason})
 	}
 	if a.Type == protocol.TransformedBy {
 		s.Source = hashInText.FindString(a.Scope + " " + a.Signed.Context)
@@ -113,4 +89,29 @@ func StatementOf(a *client.Assertion, node string) Statement {
 	}
 	s.Facts = slices.DeleteFunc(s.Facts, func(f Fact) bool { return f.Value == "" })
 	return s
+}
+
+// IssuerFacts returns what else a node knows about who made an assertion: the whole of a domain that
+// sentences shorten, whether it is in punycode, and the namesakes that Cautions leaves out.
+func IssuerFacts(a *client.Assertion) (facts []Fact) {
+	domain := domainOf(a)
+	if domainPart(domain).Text != domain {
+		facts = append(facts, Fact{Text("fact.domain"), domain})
+	}
+	if strings.Contains("."+domain, ".xn--") {
+		facts = append(facts, Fact{Text("fact.spelling"), Text("punycode")})
+	}
+	return append(facts, namesakeFacts(a)...)
+}
+
+func evidence(a *client.Assertion) string {
+	return Text("evidence", Text("signed."+anchorKey(a.Anchor), a.Issuer.Home), a.Issuer.Home)
+}
+
+// anchorKey returns the end of the key of an anchor's text. An unknown anchor counts as the weakest.
+func anchorKey(anchor string) string {
+	if anchor == "domain" || anchor == "endorsement" {
+		return anchor
+	}
+	return "home"
 }

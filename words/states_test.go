@@ -1,7 +1,9 @@
 package words_test
 
 import (
+	"encoding/json"
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -11,53 +13,212 @@ import (
 	"mirnode/words"
 )
 
-func TestStates(t *testing.T) {
-	day := time.Date(2026, 3, 4, 0, 0, 0, 0, time.UTC)
-	for _, c := range []struct {
-		said      string // newest first: issuer, type, and what is special
-		conflicts bool
-		state     words.State
-		want      string
-	}{
-		{"", false, words.None, "Nobody has said anything about this file []"},
-		{"A METHOD, B ISSUED_BY", false, words.Theirs, "“B” says this file is theirs []"},
-		{"A ISSUED_BY, B ISSUED_BY", false, words.Shared, "“A” and “B” each"},
-		{"A NOT_ISSUED_BY, A ISSUED_BY", false, words.NotTheirs, "“A” says this file is not theirs"},
-		{"A ISSUED_BY, A NOT_ISSUED_BY", false, words.Theirs, "“A” says this file is theirs"},
-		{"X ISSUED_BY UNVERIFIED, A NOT_ISSUED_BY, B ISSUED_BY", true, words.Disagree, "“B” and “A” disagree about this file []"},
-		{"A DISPUTE, B NOT_ISSUED_BY", true, words.Disagree, "“B” says this file is not theirs, and “A” disputes"},
-		{"A DISPUTE", true, words.Disagree, "“A” disputes"},
-		{"a ISSUED_BY UNVERIFIED, A NOT_ISSUED_BY", true, words.Disagree, "“A (A)” and “a (a)” disagree"},
-		{"A ISSUED_BY SUPERSEDED", false, words.Withdrawn, "replaced"},
-		{"A DISPUTE C, B ISSUED_BY, C METHOD", true, words.Disagree, "“C” and “A” disagree"},
-		{"A ISSUED_BY", true, words.Disagree, "There is disagreement"}, // the other side is on a later page
-		{"A ISSUED_BY revoked", false, words.Withdrawn, "on 4 March 2026"},
-		{"A INTENT, B ISSUED_BY revoked", false, words.Described, "“A” has said something"},
-		{"A TRANSFORMED_BY", false, words.Version, "another version"},
-		{"{0}” ISSUED_BY UNVERIFIED", false, words.Theirs, "“{0}’” is not verified"},
-		{"A ISSUED_BY RESTRICTED", false, words.Theirs, "“A” is restricted"},
-		{"A ISSUED_BY SUSPENDED", false, words.Theirs, "“A” is suspended"},
-		{"A ISSUED_BY compromised", false, words.Theirs, "somebody else may have signed"},
-	} {
-		l := client.Lookup{Conflicts: c.conflicts}
-		for one := range strings.FieldsFuncSeq(c.said, func(r rune) bool { return r == ',' }) {
-			f := append(strings.Fields(one), "")
-			a := client.Assertion{ID: f[0], Type: protocol.AssertionType(f[1]), CreatedAt: day, Issuer: client.Issuer{ID: f[0], Name: f[0], Verified: true}}
-			switch f[2] {
-			case "revoked", "SUPERSEDED":
-				a.Revoked, a.RevokedAt, a.Revocation = true, day, f[2]
-			case "compromised":
-				a.KeyCompromisedAt = day
-			case "", "C":
-				a.Signed.Disputes = f[2]
-			default:
-				a.Issuer.Status, a.Issuer.Verified = protocol.IssuerStatus(f[2]), false
-			}
-			l.Assertions = append(l.Assertions, a)
+var day = time.Date(2026, 3, 4, 0, 0, 0, 0, time.UTC)
+
+// traits change an assertion whose issuer has verified its domain.
+var traits = map[string]func(*client.Assertion){
+	"unverified": func(a *client.Assertion) {
+		a.Issuer.Status, a.Issuer.Verified, a.Issuer.Verification = protocol.IssuerUnverified, false, nil
+	},
+	"active":      func(a *client.Assertion) { a.Issuer.Verification = &client.Verification{By: protocol.ByActivity} },
+	"restricted":  func(a *client.Assertion) { a.Issuer.Status, a.Issuer.Verified = protocol.IssuerRestricted, false },
+	"suspended":   func(a *client.Assertion) { a.Issuer.Status, a.Issuer.Verified = protocol.IssuerSuspended, false },
+	"revoked":     func(a *client.Assertion) { a.Revoked, a.RevokedAt = true, day },
+	"superseded":  func(a *client.Assertion) { a.Revoked, a.RevokedAt, a.Revocation = true, day, "SUPERSEDED" },
+	"compromised": func(a *client.Assertion) { a.KeyCompromisedAt = day },
+	"unanchored":  func(a *client.Assertion) { a.Issuer.HasAnchoredKey, a.Anchor = true, "home" },
+	"newer":       func(a *client.Assertion) { a.CreatedAt = day.Add(time.Hour) },
+	"older":       func(a *client.Assertion) { a.Issuer.Verification.Since = day.AddDate(-2, 0, 0) },
+	"second":      func(a *client.Assertion) { a.Issuer.ID += "2" },
+	"against-c":   func(a *client.Assertion) { a.Signed.Disputes = "c.test METHOD" },
+	"reported":    func(a *client.Assertion) { a.ReportedRevocation = &client.ReportedRevocation{At: day} },
+	"replaced": func(a *client.Assertion) {
+		a.DomainWhenLogged = &client.LoggedDomain{Domain: "old.test", Change: client.DomainReplaced, ChangedAt: day}
+	},
+	"lapsed": func(a *client.Assertion) {
+		a.DomainWhenLogged = &client.LoggedDomain{Domain: "old.test", Change: client.DomainLapsed}
+	},
+	"unconfirmed": func(a *client.Assertion) {
+		a.DomainWhenLogged = &client.LoggedDomain{Domain: "old.test", Change: client.DomainLapsed, Unconfirmed: true}
+	},
+	"added": func(a *client.Assertion) { a.DomainWhenLogged = &client.LoggedDomain{Change: client.DomainAdded} },
+	"namesake": func(a *client.Assertion) {
+		a.Issuer.Namesakes = &client.Namesakes{
+			Issuers: []client.Namesake{{Domain: "other.test", Since: day.AddDate(-1, 0, 0), SameName: true}},
 		}
+	},
+}
+
+// said reads assertions that are separated by commas. Each has a domain, a type and any traits.
+func said(text string) (all []client.Assertion) {
+	for one := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ',' }) {
+		f := strings.Fields(one)
+		a := client.Assertion{
+			ID: f[0] + " " + f[1], Type: protocol.AssertionType(f[1]), CreatedAt: day, Anchor: "domain",
+			Issuer: client.Issuer{
+				ID: f[0], Name: "Chosen", Status: protocol.IssuerVerified, Verified: true, Home: "home.test",
+				Verification: &client.Verification{By: protocol.ByDomain, Domain: f[0], Since: day},
+			},
+		}
+		for _, trait := range f[2:] {
+			traits[trait](&a)
+		}
+		all = append(all, a)
+	}
+	return all
+}
+
+func TestStates(t *testing.T) {
+	const nobody = "An issuer with no verified domain "
+	for _, c := range []struct {
+		said  string
+		state words.State
+		want  string // the start of the headline and the cautions
+	}{
+		{"", words.None, "Nobody has said anything about this file []"},
+		{"a.test METHOD, b.test ISSUED_BY", words.Theirs, "b.test says this file is theirs []"},
+		{"a.test ISSUED_BY, b.test ISSUED_BY older", words.Shared, "b.test and a.test each"},
+		{"a.test ISSUED_BY, a.test NOT_ISSUED_BY newer", words.NotTheirs, "a.test says this file is not theirs"},
+		{"a.test NOT_ISSUED_BY, a.test ISSUED_BY newer", words.Theirs, "a.test says this file is theirs"},
+		{"a.test NOT_ISSUED_BY older, b.test ISSUED_BY", words.Disagree, "a.test and b.test disagree about this file []"},
+		{"a.test DISPUTE, b.test NOT_ISSUED_BY", words.Disagree, "b.test says this file is not theirs, and a.test disputes"},
+		{"a.test DISPUTE", words.Disagree, "a.test disputes"},
+		{"a.test DISPUTE against-c, b.test ISSUED_BY, c.test METHOD", words.Disagree, "c.test and a.test disagree"},
+		{"a.test ISSUED_BY superseded", words.Withdrawn, "a.test replaced"},
+		{"a.test ISSUED_BY revoked", words.Withdrawn, "a.test withdrew its statement on 4 March 2026"},
+		{"a.test INTENT, b.test ISSUED_BY revoked", words.Described, "a.test has said something"},
+		{"a.test TRANSFORMED_BY", words.Version, "a.test says there is another version"},
+
+		// The registrable domain cannot be hidden.
+		{"herald.test.evil.test ISSUED_BY", words.Theirs, "herald.test.evil.test (a subdomain of evil.test) says"},
+		{"herald.test." + strings.Repeat("w", 60) + ".evil.co.uk ISSUED_BY", words.Theirs, "….evil.co.uk (a subdomain of evil.co.uk)"},
+		{"xn--hrald-zwe.test ISSUED_BY", words.Theirs, "xn--hrald-zwe.test says"},
+
+		// Two issuers never read the same.
+		{"a.test ISSUED_BY, a.test NOT_ISSUED_BY second", words.Disagree, "Two issuers of a.test disagree"},
+		{"a.test NOT_ISSUED_BY, a.test DISPUTE second", words.Disagree, "a.test says this file is not theirs, and another issuer of a.test"},
+		{"a ISSUED_BY unverified, b DISPUTE unverified", words.Disagree, "Two issuers with no verified domain disagree"},
+
+		// What is cheap does not take the headline.
+		{"x DISPUTE unverified, a.test ISSUED_BY", words.Theirs, "a.test says this file is theirs []"},
+		{"x DISPUTE active, a.test ISSUED_BY", words.Theirs, "a.test says this file is theirs []"},
+		{"x.test DISPUTE suspended, a.test ISSUED_BY", words.Theirs, "a.test says this file is theirs []"},
+		{"x ISSUED_BY unverified, a.test NOT_ISSUED_BY, a.test DISPUTE", words.NotTheirs, "a.test says this file is not theirs []"},
+		{"x DISPUTE unverified, a.test ISSUED_BY revoked", words.Withdrawn, "a.test withdrew"},
+		{"a.test ISSUED_BY unanchored newer, a.test NOT_ISSUED_BY", words.NotTheirs, "a.test says this file is not theirs []"},
+		{"a.test NOT_ISSUED_BY unanchored, b.test ISSUED_BY", words.Disagree, "b.test and someone using a key that a.test has not"},
+
+		// Cautions stand with the headline.
+		{"a ISSUED_BY unverified", words.Theirs, nobody + "says this file is theirs [This issuer is not verified"},
+		{"a ISSUED_BY active", words.Theirs, nobody + "says this file is theirs [This issuer has not proved who it is"},
+		{"a.test ISSUED_BY restricted", words.Theirs, "a.test says this file is theirs [a.test is restricted"},
+		{"a.test ISSUED_BY suspended", words.Theirs, "a.test says this file is theirs [a.test is suspended"},
+		{"a.test ISSUED_BY compromised", words.Theirs, "a.test says this file is theirs [a.test reports that its key"},
+		{"a.test ISSUED_BY unanchored", words.Theirs, "Someone using a key that a.test has not confirmed says this file is theirs [a.test has"},
+		{"a.test ISSUED_BY reported", words.Theirs, "a.test says this file is theirs [The node home.test reports that this statement was withdrawn"},
+		{"a.test ISSUED_BY namesake", words.Theirs, "a.test says this file is theirs [a.test is not other.test, which was verified earlier"},
+		{"a.test ISSUED_BY namesake older", words.Theirs, "a.test says this file is theirs []"},
+
+		// The domain that the issuer held at the time counts.
+		{"a.test ISSUED_BY replaced", words.Theirs, "old.test says this file is theirs [This issuer held old.test when the statement was recorded, but it has since moved to a.test"},
+		{"a ISSUED_BY unverified lapsed", words.Theirs, "old.test says this file is theirs [This issuer held old.test"},
+		{"a ISSUED_BY unverified unconfirmed", words.Theirs, nobody + "says this file is theirs [The node home.test says"},
+		{"a.test ISSUED_BY added", words.Theirs, nobody + "says this file is theirs [This issuer had no verified domain"},
+	} {
+		l := client.Lookup{Assertions: said(c.said)}
 		r := words.Read(&l, "node.example")
-		if got := fmt.Sprint(r.Headline, r.Cautions); r.State != c.state || !strings.Contains(got, c.want) || r.Icon == "" || len(r.Statements) != len(l.Assertions) {
-			t.Errorf("%s: %+v, want %s with %q", c.said, r, c.state, c.want)
+		got := fmt.Sprint(r.Headline, r.Cautions)
+		if r.State != c.state || !strings.HasPrefix(got, c.want) || r.Icon == "" || len(r.Statements) != len(l.Assertions) {
+			t.Errorf("%s: got %s with %q, want %s with %q", c.said, r.State, got, c.state, c.want)
+		}
+		if strings.Contains(got, "Chosen") {
+			t.Errorf("%s: the issuer's name is in %q", c.said, got)
+		}
+	}
+}
+
+func TestAConflictThatTheHeadlineLeavesOutIsMentioned(t *testing.T) {
+	listed := words.Read(&client.Lookup{Conflicts: true, Assertions: said("a.test ISSUED_BY, x DISPUTE unverified")}, "")
+	if !strings.Contains(listed.Others, "conflicting statements") || listed.Cautions != nil {
+		t.Errorf("a stranger's objection: %+v", listed)
+	}
+	unseen := words.Read(&client.Lookup{Conflicts: true, Assertions: said("a.test ISSUED_BY")}, "")
+	if !strings.Contains(fmt.Sprint(unseen.Cautions), "not shown here") {
+		t.Errorf("one side of a conflict: %+v", unseen)
+	}
+}
+
+func TestMisleadingNames(t *testing.T) {
+	const domain, mark, scripts = "contains a domain", "imitates a mark", "mixes letters"
+	for name, want := range map[string]string{
+		"The Daily Herald (herald.test)": domain, "HERALD．ＣＯＭ": domain, "herald。co。uk": domain, "notcheap.test": domain,
+		"Herald ✓": mark, "Herald ✅": mark, "Herald (𝐕erified)": mark, "Le Héraut vérifié": mark,
+		"The Daily Hеrald":   scripts,
+		"Cheap (cheap.test)": "", "www.cheap.test": "", "Node.js Weekly": "", "St.Louis Post": "", "Новая Газета Europe": "",
+		"Unverified Rumours": "",
+	} {
+		a := &said("cheap.test ISSUED_BY")[0]
+		a.Issuer.Name = name
+		got := words.Cautions(a)
+		if (want == "") != (got == nil) || !strings.Contains(fmt.Sprint(got), want) {
+			t.Errorf("%q: got %v, want %q", name, got, want)
+		}
+		if shown := words.Name(&a.Issuer); strings.ContainsAny(shown, "✓✅") {
+			t.Errorf("%q is shown with its check mark", shown)
+		}
+	}
+}
+
+func TestABadgeHasOnlyTheNameOfTheSitesOwnIssuer(t *testing.T) {
+	l := client.Lookup{Assertions: said("a.test ISSUED_BY, b.test DISPUTE, x DISPUTE unverified")}
+	l.Assertions[0].Issuer.Name, l.Assertions[2].Scope, l.Assertions[2].Signed.Context = "Own", "Chosen", "Chosen"
+	for site, own := range map[string]bool{"a.test": true, "www.a.test": true, "nota.test": false, "": false} {
+		badge, _ := json.Marshal(words.ReadBadge(&l, "node.example", site))
+		if got := string(badge); strings.Contains(got, "Chosen") || strings.Contains(got, "Own") != own {
+			t.Errorf("on %q: %s", site, got)
+		}
+	}
+}
+
+func TestAVerifiedDenialOfASimilarFileStandsWithTheHeadline(t *testing.T) {
+	for _, c := range []struct{ exact, similar, want string }{
+		{"", "b.test ISSUED_BY, a.test NOT_ISSUED_BY", "a.test has denied a picture that looks like this one"},
+		{"b.test METHOD", "a.test NOT_ISSUED_BY", "b.test has said something about this file|a.test has denied a picture that looks like this one"},
+		{"a.test NOT_ISSUED_BY", "a.test NOT_ISSUED_BY", "a.test says this file is not theirs"},
+		{"b.test ISSUED_BY", "x NOT_ISSUED_BY unverified, y.test NOT_ISSUED_BY suspended", "b.test says this file is theirs"},
+		{"", "x NOT_ISSUED_BY active", "A similar file is on record, but this exact file is not"},
+		{"", "1.x.test NOT_ISSUED_BY, 2.x.test NOT_ISSUED_BY, a.test NOT_ISSUED_BY older",
+			"a.test has denied a picture that looks like this one|1.x.test (a subdomain of x.test) has denied a picture that looks like this one"},
+	} {
+		similar := client.Similar{Code: "ISCC:EE", Matches: []client.Match{{ArtifactHash: "other", Assertions: said(c.similar)}}}
+		r, _ := words.ReadSimilar(&client.Lookup{Assertions: said(c.exact)}, &similar, "node.example")
+		got := r.Headline.String()
+		for _, denial := range r.Denials {
+			got += "|" + denial.Says.String()
+		}
+		if got != c.want {
+			t.Errorf("%s and %s: got %q", c.exact, c.similar, got)
+		}
+	}
+}
+
+// The browser tests run the same cases through pages/js/signer.js.
+func TestSignersOfProofs(t *testing.T) {
+	data, err := os.ReadFile("testdata/signers.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var cases []struct {
+		Case, Listed, Key string
+		Shown             client.Assertion
+	}
+	if err := json.Unmarshal(data, &cases); err != nil || len(cases) == 0 {
+		t.Fatal("there are no cases", err)
+	}
+	for _, c := range cases {
+		says, _ := words.Proved(&c.Shown, c.Listed)
+		if want := words.Text(c.Key, c.Listed, "") + " says"; !strings.HasPrefix(strings.ToLower(says.String()), want) {
+			t.Errorf("%s: got %q, want %q", c.Case, says, want)
 		}
 	}
 }

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+	"unicode"
+	"unicode/utf8"
 )
 
 //go:embed en.json
@@ -26,22 +28,37 @@ var texts = sync.OnceValue(func() (all map[string]string) {
 type Part struct {
 	Text string `json:"text"`
 	Name bool   `json:"name,omitzero"` // somebody chose it: set it apart from the words around it
+	// Domain is set if Text is a checked domain. It is the registrable part, with which Text ends: make
+	// that part stand out, because its owner controls whatever comes before it.
+	Domain string `json:"domain,omitzero"`
 }
 
-// Sentence is text with names in it.
+// Subdomain returns what comes before the registrable part of a checked domain, with its final dot.
+func (p Part) Subdomain() string { return strings.TrimSuffix(p.Text, p.Domain) }
+
+// Remark returns what plain text adds to a subdomain, where the registrable part cannot stand out. It
+// is "" for every other part.
+func (p Part) Remark() string {
+	if p.Domain == "" || p.Domain == p.Text {
+		return ""
+	}
+	return Text("subdomain", p.Domain)
+}
+
+// Sentence is text with names and domains in it.
 type Sentence []Part
 
 // innerQuotes keeps a name from closing its own quotation marks.
 var innerQuotes = strings.NewReplacer("“", "‘", "”", "’")
 
-// String returns the sentence with its names in quotation marks.
+// String returns the sentence with its names in quotation marks, and a Remark after each subdomain.
 func (s Sentence) String() string {
 	var b strings.Builder
 	for _, part := range s {
 		if part.Name {
 			part.Text = "“" + innerQuotes.Replace(part.Text) + "”"
 		}
-		b.WriteString(part.Text)
+		b.WriteString(part.Text + part.Remark())
 	}
 	return b.String()
 }
@@ -62,14 +79,39 @@ func say(key string, values ...any) (s Sentence) {
 		if !found {
 			return s
 		}
-		value := values[after[0]-'0']
-		part, ok := value.(Part)
-		if !ok {
-			part.Text = fmt.Sprint(value)
+		switch value := values[after[0]-'0'].(type) {
+		case Sentence:
+			s = append(s, value...)
+		case Part:
+			s = append(s, value)
+		default:
+			s = append(s, Part{Text: fmt.Sprint(value)})
 		}
-		s, rest = append(s, part), after[len("0}"):]
+		rest = after[len("0}"):]
 	}
 }
+
+// sentence is say for a text that may begin with a value, such as "this issuer".
+func sentence(key string, values ...any) Sentence { return say(key, values...).capitalised() }
+
+// capitalised gives our own words a capital letter at the start. Names and domains stay as they are.
+func (s Sentence) capitalised() Sentence {
+	if first := &s[0]; !first.Name && first.Domain == "" {
+		letter, size := utf8.DecodeRuneInString(first.Text)
+		first.Text = string(unicode.ToUpper(letter)) + first.Text[size:]
+	}
+	return s
+}
+
+// Count returns a text about a number of things. The key of the text for one thing ends in ".1".
+func Count(key string, n int) string {
+	if n == 1 {
+		key += ".1"
+	}
+	return Text(key, n)
+}
+
+func date(t time.Time) string { return t.UTC().Format(Text("date")) }
 
 // Time returns a time to the minute, in UTC.
 func Time(t time.Time) string { return t.UTC().Format(Text("time")) }

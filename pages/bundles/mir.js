@@ -626,7 +626,7 @@ async function verifySaved(page, trust) {
   need(saved.mirProof === 1 && Array.isArray(answers) && one, "INVALID_SCHEMA", "the file has no records, or a later format");
   need(answers.every((a) => a?.proof && a.assertion), "INVALID_SCHEMA", "an assertion has no proof");
   const assertions = [];
-  for (const answer of answers) assertions.push(await verifyAssertion(answer, trust));
+  for (const answer of answers) assertions.push({ ...await verifyAssertion(answer, trust), shown: answer.assertion });
   const claim = saved.claim ? await verifyClaim(String(saved.claim.record), trust) : null;
   const logged = saved.claim?.receipt ? await verifyReceipt(saved.claim.receipt, trust) : null;
   need(!logged || logged.kind === "claim" && logged.record === claim?.record, "INVALID_SCHEMA", "the claim is not the one in the log");

@@ -628,12 +628,21 @@ async function verifySaved(page, trust) {
   need(saved.mirProof === 1 && Array.isArray(answers) && one, "INVALID_SCHEMA", "the file has no records, or a later format");
   need(answers.every((a) => a?.proof && a.assertion), "INVALID_SCHEMA", "an assertion has no proof");
   const assertions = [];
-  for (const answer of answers) assertions.push(await verifyAssertion(answer, trust));
+  for (const answer of answers) assertions.push({ ...await verifyAssertion(answer, trust), shown: answer.assertion });
   const claim = saved.claim ? await verifyClaim(String(saved.claim.record), trust) : null;
   const logged = saved.claim?.receipt ? await verifyReceipt(saved.claim.receipt, trust) : null;
   need(!logged || logged.kind === "claim" && logged.record === claim?.record, "INVALID_SCHEMA", "the claim is not the one in the log");
   need(saved.intact, "INVALID_SCHEMA", "the file was changed after it was saved");
   return { assertions, claim: claim && { ...claim, logged } };
+}
+
+// js/signer.js
+function signerOf2(shown, record) {
+  const then = shown.domainWhenLogged, now = shown.issuer.verification;
+  const checked = then ? !then.unconfirmed && then.domain : now?.by === "domain" && now.domain;
+  if (!checked || checked !== record.domain) return { key: "speaker.none", domain: "" };
+  const unanchored = shown.issuer.hasAnchoredKey && shown.anchor === "home";
+  return { key: unanchored ? "speaker.unanchored" : "speaker.listed", domain: String(checked) };
 }
 
 // js/steps.js
@@ -654,15 +663,22 @@ function assertionSteps(a) {
     "steps",
     step("done", "signature", a.key.algorithm, a.artifactHash),
     ...[a.payload.scope, a.payload.context].filter(Boolean).map((text) => step("done", "words", text)),
-    step("done", "issuer", home),
+    step("done", "issuer", home, name),
     ...logSteps(a.logged)
   );
   if (a.revocation) steps.append(step("done", "revoked", minute(a.revocation.logged.at)));
-  if (status !== "VERIFIED") steps.append(element("li", "open", ...say(`caution.${status}`, name)));
-  else steps.append(domain ? step("open", "domain", home, domain) : step("open", "activity", home));
-  if (a.compromised) steps.append(element("li", "open", ...say("caution.compromised", name)));
-  const ended = a.revocation ? say("js.ended") : [];
-  return [element("p", "says", ...ended, element("bdi", "", name), " ", ...say(`type.${a.type}`)), steps];
+  const signer = signerOf2(a.shown, a.issuer), [who] = say("speaker.this");
+  if (signer.domain) steps.append(step("open", "domain", home, signer.domain));
+  if (status === "VERIFIED" && !domain) steps.append(step("open", "activity", home));
+  const cautions = [status === "VERIFIED" ? "" : status, a.compromised ? "compromised" : ""].filter(Boolean);
+  steps.append(...cautions.map((key) => element("li", "open", ...capitalised(say(`caution.${key}`, who)))));
+  const ended = a.revocation ? say("js.ended") : [], speaker = say(signer.key, signer.domain, home);
+  const subject = signer.key === "speaker.listed" ? speaker : capitalised(speaker);
+  return [element("p", "says", ...ended, ...subject, " ", ...say(`type.${a.type}`)), steps];
+}
+function capitalised(parts) {
+  const { textContent } = element("span", "", ...parts);
+  return [String(textContent).replace(/^./, (first) => first.toUpperCase())];
 }
 async function showSteps(box, verify, limits) {
   const show = (outcome, ...rest) => {

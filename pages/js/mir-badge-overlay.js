@@ -1,11 +1,11 @@
 // Puts a badge on each image and video with data-mir-badge about which something is asserted: /manual/pages#the-badge.
 // It is a classic script for other people's pages. It sets no markup and no style attribute, so their policies allow it.
 (() => {
-  /** @typedef {{text: string, name?: boolean}[]} Sentence */
+  /** @typedef {{text: string, name?: boolean, domain?: string}[]} Sentence */
   /** @typedef {{says: Sentence, since: string, standing: string, context: string, ended: Sentence}} Statement */
   /**
    * @typedef {{state: string, colour: string, icon: string, headline: Sentence, cautions: Sentence[], caveat: string,
-   *   statements: Statement[]}} Reading
+   *   bylines: Sentence[], others?: string, statements: Statement[]}} Reading
    */
   /** @typedef {{source: string, host?: HTMLElement}} Badge */
 
@@ -31,9 +31,12 @@ dialog { color-scheme: light dark; box-sizing: border-box; width: min(440px, 100
   border-top: 6px solid var(--tone); border-radius: 12px; font: 15px/1.5 system-ui, sans-serif; overflow-wrap: anywhere }
 ::backdrop { background: #0008 }
 h2 { margin: 0; outline: 0; font: 22px/1.25 Charter, Georgia, serif }
-bdi { font-weight: 700 }
+code { font: .85em ui-monospace, Menlo, Consolas, monospace }
+code b { display: inline-block; font-size: 1.1em }
+h2 code { font-size: .6em }
+h2 code b { padding: 0 .25em; border-radius: .25em; background: #8883; font-size: 1.5em }
 p { margin: 12px 0 0; overflow: clip }
-small, q { display: block }
+small, .said > q[dir] { display: block }
 .said { padding-left: 12px; border-left: 3px solid #8888 }
 .caution { padding: 8px 12px; border-radius: 8px; background: #fff1d0; color: #3d2a00 }
 .end { display: flex; justify-content: space-between; align-items: center; gap: 16px; margin-top: 16px }
@@ -57,8 +60,11 @@ small, q { display: block }
     return made;
   }
 
-  /** @param {Sentence} parts */
-  const sentence = (parts) => parts.map((part) => (part.name ? element("bdi", {}, part.text) : part.text));
+  /** The registrable part of a domain stands out. @param {Sentence} parts */
+  const sentence = (parts) => parts.map(({ text, name, domain }) => {
+    if (domain) return element("code", { translate: false }, text.slice(0, -domain.length), element("b", {}, domain));
+    return name ? element("q", {}, element("bdi", {}, text)) : text;
+  });
 
   /** @param {Reading} reading @param {string} hash @param {Record<string, string>} words @param {boolean} hashed */
   function build(reading, hash, words, hashed) {
@@ -67,7 +73,8 @@ small, q { display: block }
     const dialog = element("dialog", shared,
       element("h2", { tabIndex: -1, autofocus: true }, ...sentence(reading.headline)),
       ...reading.cautions.map((caution) => element("p", { className: "caution" }, ...sentence(caution))),
-      element("p", {}, reading.caveat),
+      ...reading.bylines.map((byline) => element("p", {}, ...sentence(byline))),
+      element("p", {}, reading.caveat, " ", reading.others ?? ""),
       ...reading.statements.map((s) => element("p", { className: "said" }, ...sentence(s.ended.length ? s.ended : s.says),
         s.context && !s.ended.length ? element("q", { dir: "auto" }, s.context) : "",
         element("small", {}, `${s.since} · ${s.standing}`))),

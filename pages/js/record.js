@@ -12,12 +12,18 @@ export async function onRecord(id, query = "") {
   return reading;
 }
 
-/** aboutFile asks by hash, and by content code if that finds no verified word. @param {File} file @param {string} hash */
+/** aboutFile asks by hash, and by content code too if the file has one. @param {File} file @param {string} hash */
 export async function aboutFile(file, hash) {
+  const code = await contentCode(file);
+  let missing = [whyNoCode(file)].filter(Boolean).flatMap((why) => [why, " ", ...say("js.code.lookup")]);
+  if (code) {
+    try {
+      return await onRecord(hash, `?similar=${code}`);
+    } catch (error) {
+      missing = say("js.code.failed", reason(error));
+    }
+  }
   const exact = await onRecord(hash);
-  if (!("unsettled" in exact.dataset)) return exact;
-  const code = await contentCode(file), why = whyNoCode(file);
-  if (code) return onRecord(hash, `?similar=${code}`);
-  if (why) find(".headline div", exact).append(element("p", "caution", why, " ", ...say("js.code.lookup")));
+  if (missing.length > 0) find(".headline div", exact).append(element("p", "caution", ...missing));
   return exact;
 }

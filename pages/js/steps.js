@@ -1,6 +1,7 @@
 // Shows a verification step by step. All that it says is from the verified records.
 import { element, reason, say } from "./dom.js";
 import { Rejection } from "./mir.js";
+import { signerOf } from "./signer.js";
 
 /** @typedef {Awaited<ReturnType<typeof import("./mir.js").verifySaved>>} Verified */
 
@@ -26,14 +27,23 @@ function assertionSteps(a) {
   const steps = element("ul", "steps",
     step("done", "signature", a.key.algorithm, a.artifactHash),
     ...[a.payload.scope, a.payload.context].filter(Boolean).map((text) => step("done", "words", text)),
-    step("done", "issuer", home),
+    step("done", "issuer", home, name),
     ...logSteps(a.logged));
   if (a.revocation) steps.append(step("done", "revoked", minute(a.revocation.logged.at)));
-  if (status !== "VERIFIED") steps.append(element("li", "open", ...say(`caution.${status}`, name)));
-  else steps.append(domain ? step("open", "domain", home, domain) : step("open", "activity", home));
-  if (a.compromised) steps.append(element("li", "open", ...say("caution.compromised", name)));
-  const ended = a.revocation ? say("js.ended") : [];
-  return [element("p", "says", ...ended, element("bdi", "", name), " ", ...say(`type.${a.type}`)), steps];
+  const signer = signerOf(a.shown, a.issuer), [who] = say("speaker.this");
+  if (signer.domain) steps.append(step("open", "domain", home, signer.domain));
+  if (status === "VERIFIED" && !domain) steps.append(step("open", "activity", home));
+  const cautions = [status === "VERIFIED" ? "" : status, a.compromised ? "compromised" : ""].filter(Boolean);
+  steps.append(...cautions.map((key) => element("li", "open", ...capitalised(say(`caution.${key}`, who)))));
+  const ended = a.revocation ? say("js.ended") : [], speaker = say(signer.key, signer.domain, home);
+  const subject = signer.key === "speaker.listed" ? speaker : capitalised(speaker);
+  return [element("p", "says", ...ended, ...subject, " ", ...say(`type.${a.type}`)), steps];
+}
+
+/** capitalised joins the parts of a sentence that begins with our own words. @param {(Node | string)[]} parts */
+function capitalised(parts) {
+  const { textContent } = element("span", "", ...parts);
+  return [String(textContent).replace(/^./, (first) => first.toUpperCase())];
 }
 
 /**

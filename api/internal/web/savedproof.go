@@ -37,7 +37,7 @@ func (a *API) proofPage(c *gin.Context, s *shared) (page pages.Saved, err error)
 		page.Data, err = a.Prover.ProveClaim(ctx, asker, s.claim)
 		return page, err
 	}
-	proved := client.Lookup{Conflicts: s.lookup.Conflicts}
+	proved := client.Lookup{Conflicts: s.State == words.Disagree}
 	if page.Data, proved.Assertions, err = a.Prover.ProveAssertions(ctx, asker, s.assertionIDs()); err != nil {
 		return page, err
 	}

@@ -3,6 +3,7 @@ package web
 import (
 	"cmp"
 	"context"
+	"net/url"
 
 	"github.com/gin-gonic/gin"
 
@@ -17,12 +18,8 @@ import (
 	"mirnode/words"
 )
 
-const (
-	// costlyRead is how many reads a preview or a saved proof counts as.
-	costlyRead = 25
-	// maxOnBadge is how many statements about a file a badge gets.
-	maxOnBadge = 3
-)
+// costlyRead is how many reads a preview or a saved proof counts as.
+const costlyRead = 25
 
 var errNoFingerprint = wire.BadRequest("a fingerprint (SHA-256) has 64 characters, of 0 to 9 and a to f",
 	"this link has no fingerprint, or is cut off")
@@ -84,6 +81,7 @@ func (a *API) findShared(c *gin.Context) (*shared, error) {
 	s.lookup = *lookup
 	s.includeNamed(c.Query("cursor") == "")
 	s.Reading, s.Cursor, s.Damaged = words.Read(&s.lookup, s.Name), s.lookup.Cursor, s.lookup.Damaged > 0
+	s.More = s.lookup.More
 	return s, nil
 }
 
@@ -111,7 +109,7 @@ func (a *API) writeShared(c *gin.Context, contentType string, build func(*shared
 func (a *API) SharePage(c *gin.Context) error {
 	c.Writer.Header()["Content-Security-Policy"] = wire.PublicCSP
 	return a.writeShared(c, wire.PageType[0], func(s *shared, b []byte) ([]byte, error) {
-		if s.Unsettled = s.OfFile() && words.Unsettled(&s.lookup); s.Unsettled && assertionapi.AsksSimilar(c) {
+		if s.OfFile() && assertionapi.AsksSimilar(c) {
 			found, err := a.findSimilar(c)
 			if err != nil {
 				return b, err
@@ -171,8 +169,7 @@ func (a *API) states(c *gin.Context) error {
 		}
 		results := map[string]*words.Reading{}
 		for hash, lookup := range lookups {
-			r := words.Read(lookup, a.Wire.Site(c).Name)
-			r.Statements, results[hash] = r.Statements[:min(len(r.Statements), maxOnBadge)], r
+			results[hash] = words.ReadBadge(lookup, a.Wire.Site(c).Name, embeddingSite(c))
 		}
 		return strictjson.MarshalAnswer(readings{
 			Results: results,
@@ -180,6 +177,15 @@ func (a *API) states(c *gin.Context) error {
 				"badge.close"),
 		})
 	})
+}
+
+// embeddingSite returns the host name of the page that shows a badge, or "".
+func embeddingSite(c *gin.Context) string {
+	origin, err := url.Parse(c.GetHeader("Origin"))
+	if err != nil {
+		return ""
+	}
+	return origin.Hostname()
 }
 
 // findSimilar finds the files that look like the one whose content code the query has.

@@ -47,7 +47,8 @@ export function savedKeys(page) {
 }
 
 /**
- * verifySaved gives what the records of a saved proof prove, or throws a Rejection.
+ * verifySaved gives what the records of a saved proof prove, or throws a Rejection. Each assertion also has
+ * `shown`, which is what the saving node said about it. That part is not proved.
  * @param {string} page @param {import("./receipt.js").Trust} trust
  */
 export async function verifySaved(page, trust) {
@@ -56,7 +57,7 @@ export async function verifySaved(page, trust) {
   need(saved.mirProof === 1 && Array.isArray(answers) && one, "INVALID_SCHEMA", "the file has no records, or a later format");
   need(answers.every((a) => a?.proof && a.assertion), "INVALID_SCHEMA", "an assertion has no proof");
   const assertions = [];
-  for (const answer of answers) assertions.push(await verifyAssertion(answer, trust));
+  for (const answer of answers) assertions.push({ ...(await verifyAssertion(answer, trust)), shown: answer.assertion });
   const claim = saved.claim ? await verifyClaim(String(saved.claim.record), trust) : null;
   const logged = saved.claim?.receipt ? await verifyReceipt(saved.claim.receipt, trust) : null;
   need(!logged || (logged.kind === "claim" && logged.record === claim?.record), "INVALID_SCHEMA", "the claim is not the one in the log");

@@ -42,7 +42,7 @@ test("a copy of a picture finds what was said about the original", async (t) => 
   for (const address of ["/badge", "/"]) {
     await page.goto(address);
     await choose(page, "Choose", at("plain.webp"));
-    await see(page, "Garden News says of one that looks like it: not ours");
+    await see(page, "has denied a picture that looks like this one");
     assert.equal(await page.locator("mir-badge").count(), 0);
   }
   await look(page, "lookup-similar");

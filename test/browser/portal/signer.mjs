@@ -177,7 +177,7 @@ test("an issuer of the command line moves in", async (t) => {
   await see(page, "Published: 64 of 64.");
   assert(!JSON.stringify(lookUp(many[63])).includes("fake-"));
   await page.goto(await page.getByRole("link", { name: "Share" }).first().getAttribute("href"));
-  await see(page, "Archive says this file is not theirs");
+  await see(page, "says this file is not theirs");
 
   await page.goto("/portal/assertions?q=1962");
   await see(page, "1962.jpg");

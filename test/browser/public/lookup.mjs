@@ -15,7 +15,7 @@ test("a reader looks up files, and verifies one", async (t) => {
   await see(page, "This file is empty");
   await see(page, "empty\ufffdgpj.exe");
   const headlines = await page.locator(".result h2").allTextContents();
-  assert.match(headlines.join("|"), /^Harbour News says this file is theirs\|Nobody has said.*\|Northlight Pictures took back .* on \d+ \w+ \d{4}$/);
+  assert.match(headlines.join("|"), /^harbour.test says this file is theirs\|Nobody has said.*\|northlight.test withdrew .* on \d+ \w+ \d{4}$/);
   assert(requests.every((r) => r.method() === "GET" && !r.url().includes("harbour")), "a file or its name was sent");
 
   let size = 0;
@@ -30,7 +30,7 @@ test("a reader looks up files, and verifies one", async (t) => {
   assert.match(await page.locator(".steps").textContent(), /Ed25519 key signed.*issuer's record.*entry \d+ of the log node1.test/);
   await look(page, "lookup-results");
   await choose(page, strange.path);
-  await see(page, "anybody can choose that name");
+  await see(page, "anybody can choose any name");
   await showsAsText(page.locator(".result").first());
 });
 
@@ -68,6 +68,6 @@ test("a hash is looked up without JavaScript", async (t) => {
   await see(page, "This has no whole fingerprint");
   await page.getByLabel("Paste a fingerprint").fill(`${photo.hash.toUpperCase()}  harbour.svg`);
   await page.keyboard.press("Enter");
-  await page.getByRole("heading", { name: "Harbour News says this file is theirs" }).waitFor();
+  await page.getByRole("heading", { name: "harbour.test says this file is theirs" }).waitFor();
   assert.equal(await page.getByRole("button").count(), 0);
 });

@@ -4,12 +4,12 @@ import { join } from "node:path";
 import { test } from "node:test";
 import readQR from "jsqr";
 import { enter, look, mir, pictureFolder, see, site } from "../harness.mjs";
-import { disputed, hostile, open, photo, showsAsText, strange } from "./records.mjs";
+import { disputed, open, photo, showsAsText, strange } from "./records.mjs";
 
 test("an editor passes a record on", async (t) => {
   const page = await open(t, `/assertions?hash=${disputed.hash}&fbclid=1`, { permissions: ["clipboard-read", "clipboard-write"] });
-  await see(page, "Harbour News and Northlight Pictures disagree");
-  assert.match(mir("lookup", `${site}/a/${disputed.hash}.`), /Harbour News. and .Northlight Pictures. disagree/);
+  await see(page, "harbour.test and northlight.test disagree");
+  assert.match(mir("lookup", `${site}/a/${disputed.hash}.`), /harbour.test and northlight.test disagree/);
   await look(page, "share");
   await enter(page.getByRole("button", { name: "Copy: For a video" }));
   await see(page, "Copied");
@@ -29,7 +29,7 @@ test("an editor passes a record on", async (t) => {
     assert.deepEqual([picture.readUint32BE(16), picture.readUint32BE(20)], [1200, 630]);
     writeFileSync(join(pictureFolder, `preview-${name}.png`), picture);
   }
-  assert.equal(await preview("title"), `“${hostile.name}” says this file is not theirs`);
+  assert.equal(await preview("title"), "An issuer with no verified domain says this file is not theirs");
   assert.match(await preview("description"), /is not verified/);
   await showsAsText(page.locator("main"));
   await page.goto(`/a/${photo.hash.slice(1)}`);

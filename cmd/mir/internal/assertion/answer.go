@@ -89,9 +89,12 @@ func keyLine(a *client.Assertion) string {
 	text := "confirmed by the issuer's home, " + cli.OrDash(a.Issuer.Home)
 	if a.Anchor == "domain" {
 		text = "published by the issuer's own domain"
-		if v := a.Issuer.Verification; v != nil {
+		if v := a.Issuer.Verification; v != nil && a.DomainWhenLogged == nil {
 			text += ", " + v.Domain
 		}
+	}
+	if a.EndorsedBy != "" {
+		text = "endorsed by the key " + a.EndorsedBy + ", for which the issuer's own domain vouches"
 	}
 	if !a.KeyRevokedAt.IsZero() {
 		text += "; revoked " + shortTime(a.KeyRevokedAt)
@@ -147,14 +150,18 @@ func describe(page *cli.Page, a *client.Assertion, node string) {
 	case a.Type == protocol.NotIssuedBy || a.Type == protocol.Dispute:
 		painted = page.Red
 	}
-	name := issuer.DisplayName(&a.Issuer)
-	name.Painted = page.Bold
-	page.Headline(cli.Span{Text: string(a.Type), Painted: painted}, name, cli.Trusted(" "+words.Meaning(a.Type)))
+	page.Headline(cli.Span{Text: string(a.Type), Painted: painted}, issuer.Spans(page, words.Says(a))...)
 	page.Fact("WARNING", cli.Span{Text: warnLine(a), Painted: page.Red})
+	issuer.AddCautions(page, words.Cautions(a))
+	page.Fact("name", issuer.ChosenName(words.Name(&a.Issuer))...)
+	if a.Issuer.Name == "" {
+		page.Add("name", "unknown to this node; the ID is "+a.Issuer.ID)
+	}
 	page.Fact("ended", endLine(a)...)
 	page.Add("since", shortTime(a.CreatedAt))
 	page.Add("issuer", words.Standing(&a.Issuer, node))
 	page.Add("seen", a.Issuer.Detail)
+	issuer.AddFacts(page, a)
 	page.Add("key", keyLine(a))
 	page.Fact("scope", cli.Untrusted(a.Scope))
 	page.Fact("context", contextLine(a)...)
@@ -190,7 +197,14 @@ func rank(a *client.Assertion, conflicts bool) int {
 	return 3
 }
 
-// sortForDisplay sorts assertions by rank. Within a rank the node's order stays, newest first.
+// sortForDisplay puts active assertions first, and among them those of verified domains. Then rank
+// decides, and then the node's order.
 func sortForDisplay(list []client.Assertion, conflicts bool) {
-	slices.SortStableFunc(list, func(a, b client.Assertion) int { return rank(&a, conflicts) - rank(&b, conflicts) })
+	slices.SortStableFunc(list, func(a, b client.Assertion) int {
+		byRank := rank(&a, conflicts) - rank(&b, conflicts)
+		if a.Revoked != b.Revoked {
+			return byRank
+		}
+		return cmp.Or(words.Rank(&a)-words.Rank(&b), byRank)
+	})
 }

@@ -13,6 +13,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/iscc"
 	"mirnode/iscc/media"
 	"mirnode/protocol"
@@ -118,11 +119,8 @@ func warnOfCode(cmd *cobra.Command, a *artifact, err error) {
 		cli.FaultOf(err).Message, cli.ShellQuote(a.path))
 }
 
-// addSimilar asks by content code where the hash settles nothing. Older nodes refuse that.
+// addSimilar asks by content code too, whatever the hash found. Older nodes refuse that.
 func (l *lookup) addSimilar(cmd *cobra.Command, node *cli.Client, q *artifact) error {
-	if !words.Unsettled(&l.Lookup) {
-		return nil
-	}
 	code, ok := q.wantedCode(cmd)
 	if !ok {
 		return nil
@@ -152,8 +150,9 @@ func (l *lookup) addSimilar(cmd *cobra.Command, node *cli.Client, q *artifact) e
 func describeLikeness(page *cli.Page, like *words.Likeness) {
 	page.Line()
 	for _, sentence := range append([]words.Sentence{like.Says}, like.Cautions...) {
-		page.Sentence(spans(sentence)...)
+		page.Sentence(issuer.Spans(page, sentence)...)
 	}
+	page.Fact("name", issuer.ChosenName(like.Name)...)
 	page.Fact("context", cli.Untrusted(like.Context))
 	page.Add("issuer", like.Standing)
 	page.Add("since", like.Since)

@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"io"
 	"net/http"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -22,14 +24,14 @@ func NewLookupCommand() *cobra.Command {
 		Use:   "lookup (FILE | SHA-256 | LINK | -)...",
 		Short: "Look up who makes which assertions about a file",
 		Long: "Hashes the file here, and asks a node for assertions about it: the issuer, the date, how the issuer " +
-			"is verified, and who confirms its key. Contradictions come\n" +
-			"first, revoked assertions last. The file does not leave this machine. Several files are looked up in " +
+			"is verified, and who confirms its key. Issuers with a verified\n" +
+			"domain come first, and revoked assertions last. The file does not leave this machine. Several files are looked up in " +
 			"one request if an API key of this node is set up here.\n\n" +
 			"Instead of a file, give its SHA-256: by itself, as sha256:…, or as a tool printed it (sha256sum, " +
 			"openssl, certutil, Get-FileHash, …), also on standard\n" +
 			"input; or give a look-up link: its hash is looked up at the node of --node or MIR_NODE if either names " +
 			"one, else at the link's.\n\n" +
-			"If no verified issuer speaks of a picture or a video, its content code is sent, which finds similar ones.\n\n" +
+			"For a picture or a video, the content code is sent too, which finds similar files.\n\n" +
 			"A node verifies what it returns, but you need not trust it: `mir assertion verify ASSERTION-ID` " +
 			"verifies an assertion here.\n\n" +
 			"Exit code 0: there are assertions about each file. 1: at least one file has none, which is no evidence " +
@@ -168,14 +170,11 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 	page.Text(q.hash)
 	reading, alike := words.ReadSimilar(&l.Lookup, &l.similar, node)
 	page.Line()
-	for _, sentence := range append([]words.Sentence{reading.Headline}, reading.Cautions...) {
-		page.Sentence(spans(sentence)...)
-	}
-	page.Text(reading.Caveat)
+	describeReading(page, reading)
 	for i := range alike {
 		describeLikeness(page, &alike[i])
 	}
-	if l.Conflicts {
+	if reading.State == words.Disagree {
 		page.Text("\n" +
 			page.Red("CONFLICT: the assertions about this file contradict each other. Read who says what."))
 	}
@@ -190,8 +189,11 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 		describe(page, a, node)
 	}
 	if l.Truncated {
-		page.Text("\n" + page.Bold("There are more: these are the newest active assertions, then the newest revoked "+
-			"ones. The cursor in --json continues the list."))
+		rest := "There are more assertions."
+		if l.More > 0 {
+			rest = words.Count("lookup.more", l.More)
+		}
+		page.Text("\n" + page.Bold(rest+" The cursor in --json continues the list."))
 	}
 	if reading.State == words.Similar {
 		l.Guidance = l.similar.Guidance
@@ -203,13 +205,14 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 	return page.Print()
 }
 
-func spans(sentence words.Sentence) (line []cli.Span) {
-	for _, part := range sentence {
-		if part.Name {
-			line = append(line, cli.Untrusted(part.Text))
-		} else {
-			line = append(line, cli.Trusted(part.Text))
-		}
+// describeReading writes the headline, and what must be read with it.
+func describeReading(page *cli.Page, r *words.Reading) {
+	lines := []words.Sentence{r.Headline}
+	for _, denial := range r.Denials {
+		lines = append(append(lines, denial.Says), denial.Cautions...)
 	}
-	return line
+	for _, line := range slices.Concat(lines, r.Cautions, r.Bylines) {
+		page.Sentence(issuer.Spans(page, line)...)
+	}
+	page.Text(strings.TrimSpace(r.Caveat + " " + r.Others))
 }

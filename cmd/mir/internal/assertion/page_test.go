@@ -3,6 +3,7 @@ package assertion
 import (
 	"bytes"
 	"encoding/json"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -82,11 +83,12 @@ func shownAt80(t interface {
 	if err := page.Print(); err != nil {
 		t.Fatalf("%v", err)
 	}
-	labels := map[string]bool{"ended": true, "since": true, "issuer": true, "key": true, "scope": true, "context": true, "title": true, "file": true, "tags": true, "id": true}
+	labels := map[string]bool{"name": true, "ended": true, "since": true, "issuer": true, "key": true, "scope": true, "context": true, "title": true, "file": true, "tags": true, "id": true}
 	seen := map[string]bool{}
-	for i, row := range onTerminal(out.String(), 80) {
+	// The headline and the cautions are the program's own sentences, which only a terminal wraps.
+	own := regexp.MustCompile(`(?m)^(ISSUED_BY  An issuer|  CAUTION   )[^“”\n]*\n`)
+	for _, row := range onTerminal(own.ReplaceAllString(out.String(), ""), 80) {
 		switch label := strings.TrimSpace(row[:min(len(row), 12)]); {
-		case i == 0 && strings.HasPrefix(row, "ISSUED_BY  “"):
 		case strings.HasPrefix(row, strings.Repeat(" ", 12)):
 			if !strings.HasPrefix(row, strings.Repeat(" ", 14)) || strings.HasPrefix(row, strings.Repeat(" ", 15)) {
 				t.Fatalf("%s: a row that goes on is indented otherwise: %q", test, row)

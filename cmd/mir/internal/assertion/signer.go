@@ -387,7 +387,8 @@ func (signer *assertionSigner) printCreated(
 ) error {
 	page := cli.NewPage(signer.cmd.OutOrStdout())
 	page.Headline(cli.Span{Text: string(p.Type), Painted: page.Green}, cli.Trusted(file))
-	page.Fact("said", issuer.DisplayName(&created.Assertion.Issuer), cli.Trusted(" "+words.Meaning(p.Type)))
+	page.Fact("said", issuer.Spans(page, words.Says(&created.Assertion))...)
+	issuer.AddCautions(page, words.Cautions(&created.Assertion))
 	page.Fact("scope", cli.Untrusted(p.Scope))
 	page.Fact("context", contextLine(&created.Assertion)...)
 	page.Add("hash", hex.EncodeToString(p.Artifact[:]))

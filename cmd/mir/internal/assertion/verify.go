@@ -2,6 +2,7 @@ package assertion
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -13,6 +14,7 @@ import (
 	"mirnode/assertions/proof"
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/cmd/mir/internal/keysource"
 	"mirnode/protocol"
 	"mirnode/words"
@@ -133,6 +135,7 @@ type assertionReport struct {
 	Changed     []string      `json:"changedSince,omitzero"`
 
 	payload  *protocol.AssertionPayload
+	says     words.Sentence
 	cautions []words.Sentence
 }
 
@@ -150,7 +153,7 @@ func verifyAssertion(answer []byte, o proof.Options, hash string) (*assertionRep
 			Origin: v.Logged.Origin, Index: &v.Logged.Index, LoggedAt: v.Logged.At, Revoked: &revoked,
 			Proved: v.Proved, Open: v.Open, Changed: v.Changed, payload: payload,
 		}
-		r.caution(v)
+		r.introduce(v, answer)
 		if revoked {
 			r.RevokedAt, r.Reason = v.Revoked.At, v.Revocation.Reason
 			r.Superseded = v.Revocation.Action == protocol.ActionSupersede
@@ -167,20 +170,20 @@ func verifyAssertion(answer []byte, o proof.Options, hash string) (*assertionRep
 	return r.conclude(err)
 }
 
-// caution adds the pages' cautions, by the issuer's newest record.
-func (r *assertionReport) caution(v *proof.Verified) {
-	status := v.Issuer.Status
-	if v.Latest != nil && v.Latest.Sequence > v.Issuer.Sequence {
-		status = v.Latest.Status
+// introduce says who signed, by the issuer's newest record, and adds the pages' cautions.
+func (r *assertionReport) introduce(v *proof.Verified, answer []byte) {
+	var shown client.ProvenAssertion
+	if json.Unmarshal(answer, &shown) != nil {
+		shown.Assertion = client.Assertion{Type: v.Assertion.Payload.Type} // it then has no verified domain
 	}
-	a := &client.Assertion{
-		CreatedAt: v.Logged.At,
-		Issuer:    client.Issuer{Name: v.Issuer.Name, Status: status, Verified: status == protocol.IssuerVerified},
+	a := &shown.Assertion
+	if v.Latest != nil && v.Latest.Sequence > v.Issuer.Sequence {
+		a.Issuer.Status = v.Latest.Status
 	}
 	if v.Compromised {
-		a.KeyCompromisedAt = a.CreatedAt
+		a.CreatedAt, a.KeyCompromisedAt = v.Logged.At, v.Logged.At
 	}
-	r.cautions = words.Cautions(a)
+	r.says, r.cautions = words.Proved(a, v.Issuer.Domain)
 	for _, caution := range r.cautions {
 		r.Cautions = append(r.Cautions, caution.String())
 	}
@@ -202,10 +205,9 @@ func (r *assertionReport) page(out io.Writer, name string) *cli.Page {
 	page := r.Verdict.Page(out, name)
 	if r.payload != nil {
 		page.Add("type", r.Type)
-		page.Fact("says", cli.Untrusted(r.IssuerName), cli.Trusted(" "+words.Meaning(r.payload.Type)))
-		for _, caution := range r.cautions {
-			page.Fact("CAUTION", spans(caution)...)
-		}
+		page.Fact("says", issuer.Spans(page, r.says)...)
+		issuer.AddCautions(page, r.cautions)
+		page.Fact("name", issuer.ChosenName(words.Name(&client.Issuer{Name: r.IssuerName}))...)
 		page.Add("about", r.Artifact)
 		if *r.Revoked {
 			title, text := "REVOKED", "its issuer revoked it"

@@ -179,8 +179,8 @@ func (d *demo) lookUpFile(ctx context.Context) error {
 		return err
 	}
 	got := answer.Assertions[0]
-	d.line("who", fmt.Sprintf("%s, %s: %s found the token of %s itself", got.Issuer.Name, got.Issuer.Status,
-		node.Domain, got.Issuer.Verification.Domain))
+	d.line("who", fmt.Sprintf("%s, which calls itself %q (%s: %s found the domain's token itself)",
+		got.Issuer.Verification.Domain, got.Issuer.Name, got.Issuer.Status, node.Domain))
 	d.line("says what", fmt.Sprintf("%s, %q", got.Type, got.Context))
 	d.line("guidance", answer.Guidance)
 	proven, err := d.at(node).Assertion(ctx, d.assertion)

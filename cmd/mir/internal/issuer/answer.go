@@ -1,21 +1,53 @@
 package issuer
 
 import (
-	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/words"
 )
 
-// DisplayName returns the issuer's name, or its ID if the node does not know the name.
-func DisplayName(i *client.Issuer) cli.Span {
-	if _, err := cli.IssuerArgument(i.ID); i.Name == "" && err == nil {
-		return cli.Trusted(i.ID)
+// Spans returns a sentence for a page: names are quoted, and registrable domains are bold.
+func Spans(page *cli.Page, sentence words.Sentence) (line []cli.Span) {
+	for _, part := range sentence {
+		switch {
+		case part.Name:
+			line = append(line, cli.Untrusted(part.Text))
+		case part.Domain != "":
+			line = append(line, cli.Span{Text: part.Text, Painted: func(text string) string {
+				if subdomain, found := strings.CutSuffix(text, part.Domain); found {
+					return subdomain + page.Bold(part.Domain)
+				}
+				return text
+			}}, cli.Trusted(part.Remark()))
+		default:
+			line = append(line, cli.Trusted(part.Text))
+		}
 	}
-	return cli.Untrusted(cmp.Or(i.Name, i.ID))
+	return line
+}
+
+// ChosenName returns a name as the issuer's own choice, or nothing if the node does not know the name.
+func ChosenName(name string) []cli.Span {
+	return []cli.Span{cli.Untrusted(name), cli.Trusted(" (chosen by the issuer)")}
+}
+
+// AddCautions writes cautions to a page.
+func AddCautions(page *cli.Page, cautions []words.Sentence) {
+	for _, caution := range cautions {
+		page.Fact("CAUTION", Spans(page, caution)...)
+	}
+}
+
+// AddFacts writes what else the node knows about the issuer of an assertion, such as its namesakes.
+func AddFacts(page *cli.Page, a *client.Assertion) {
+	for _, fact := range words.IssuerFacts(a) {
+		page.Add("also", fact.Label+": "+fact.Value)
+	}
 }
 
 // keyState describes whether a key is valid.

@@ -221,13 +221,14 @@ func newShowCommand() *cobra.Command {
 		Short: "Show an issuer as a node sees it: badge, how it was verified, keys",
 	}, func(cmd *cobra.Command, node *cli.Client, record *client.IssuerRecord) error {
 		i, page := &record.Issuer, cli.NewPage(cmd.OutOrStdout())
-		name := DisplayName(i)
-		name.Painted = page.Bold
-		page.Line(name)
+		page.Line(Spans(page, words.Identity(i))...)
+		AddCautions(page, words.IssuerCautions(i))
+		page.Fact("name", ChosenName(words.Name(i))...)
 		page.Add("issuer", i.ID)
 		page.Add("home", i.Home)
 		page.Add("badge", words.Standing(i, node.Base.Host))
 		page.Add("seen", i.Detail)
+		AddFacts(page, &client.Assertion{Issuer: *i})
 		page.Line()
 		NoteNode(cmd, node)
 		return errors.Join(page.Print(), printKeys(cmd, record.Keys, true))

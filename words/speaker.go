@@ -1,0 +1,131 @@
+package words
+
+import (
+	"strings"
+	"time"
+
+	"mirnode/client"
+	"mirnode/internal/lookalike"
+	"mirnode/protocol"
+)
+
+// The domain is an issuer's identity, and its name is only a label. So the subject of a sentence is
+// always a checked domain or a description of ours, and never a text that an issuer chose.
+
+// maxSubdomain is how many bytes before the registrable domain a sentence shows, so that a long
+// subdomain cannot push the registrable domain off a phone's screen or out of a link preview.
+const maxSubdomain = 24
+
+// domainPart returns a checked domain for a sentence. It drops whole labels from the left of a long
+// domain. Punycode is never decoded, because letters of other scripts can look like Latin ones.
+func domainPart(domain string) Part {
+	part := Part{Text: domain, Domain: lookalike.Registrable(domain)}
+	subdomain := part.Subdomain()
+	for len(subdomain) > maxSubdomain {
+		_, subdomain, _ = strings.Cut(subdomain, ".")
+		part.Text = "…." + subdomain + part.Domain
+	}
+	return part
+}
+
+// held returns the domain that the answering node saw the issuer hold when the assertion was logged,
+// and since when it had been verified. The domain is "" if there was none.
+func held(a *client.Assertion) (domain string, since time.Time) {
+	switch then, now := a.DomainWhenLogged, a.Issuer.Verification; {
+	case then != nil && !then.Unconfirmed:
+		return then.Domain, then.Since
+	case then == nil && now != nil && now.By == protocol.ByDomain:
+		return now.Domain, now.Since
+	}
+	return "", time.Time{}
+}
+
+func domainOf(a *client.Assertion) string {
+	domain, _ := held(a)
+	return domain
+}
+
+// party identifies the issuer of an assertion.
+func party(a *client.Assertion) string { return a.Issuer.ID }
+
+// unanchored reports whether only the home vouches for the signing key, although the issuer's domain
+// vouches for other keys. A home that forges a statement leaves this trace.
+func unanchored(a *client.Assertion) bool { return a.Issuer.HasAnchoredKey && a.Anchor == "home" }
+
+func compromised(a *client.Assertion) bool {
+	return !a.KeyCompromisedAt.IsZero() && !a.CreatedAt.Before(a.KeyCompromisedAt)
+}
+
+// speakerKey returns the key of the text that describes who made an assertion.
+func speakerKey(a *client.Assertion) string {
+	switch {
+	case domainOf(a) == "":
+		return "speaker.none"
+	case unanchored(a):
+		return "speaker.unanchored"
+	}
+	return "speaker.domain"
+}
+
+// speaker returns who made an assertion, for the middle of a sentence. form is "", ".another" or ".two".
+func speaker(a *client.Assertion, form string) Sentence {
+	return say(speakerKey(a)+form, domainPart(domainOf(a)))
+}
+
+// shortly refers to an issuer that a sentence before has introduced.
+func shortly(a *client.Assertion) Part {
+	if domain := domainOf(a); domain != "" {
+		return domainPart(domain)
+	}
+	return Part{Text: Text("speaker.this")}
+}
+
+// Says returns who made an assertion, and what its type means: "herald.test says that this file is
+// not theirs".
+func Says(a *client.Assertion) Sentence {
+	return sentence("says", speaker(a, ""), Meaning(a.Type))
+}
+
+// Identity returns an issuer's checked domain, or says that it has none.
+func Identity(i *client.Issuer) Sentence {
+	return speaker(&client.Assertion{Issuer: *i}, "").capitalised()
+}
+
+// byline returns the line below a headline: how long the domain has been verified, and the name that
+// the issuer chose. It is empty if the node does not know the name.
+func byline(a *client.Assertion) Sentence {
+	_, since := held(a)
+	switch {
+	case a.Issuer.Name == "":
+		return nil
+	case domainOf(a) == "" || since.IsZero() || a.DomainWhenLogged != nil || unanchored(a):
+		return sentence("byline", shortly(a), nameOf(a))
+	}
+	return sentence("byline.since", shortly(a), nameOf(a), date(since))
+}
+
+// The ranks of assertions. Accounts and issuers cost nothing, and a domain does.
+const (
+	byDomain   = iota
+	byDoubtful // the issuer has a domain, but somebody else may have signed
+	byActivity
+	byUnverified
+	bySuspended
+)
+
+// Rank orders assertions by what stands behind them, smallest first: a checked domain, a domain with a
+// key that is in doubt, verification by activity, nothing, and a suspended issuer. It does not
+// consider whether an assertion is still active.
+func Rank(a *client.Assertion) int {
+	switch hasDomain := domainOf(a) != ""; {
+	case a.Issuer.Status == protocol.IssuerSuspended:
+		return bySuspended
+	case hasDomain && (unanchored(a) || compromised(a)):
+		return byDoubtful
+	case hasDomain:
+		return byDomain
+	case a.Issuer.Verified && a.DomainWhenLogged == nil:
+		return byActivity
+	}
+	return byUnverified
+}
