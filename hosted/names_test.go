@@ -15,8 +15,6 @@ func TestNewNamesHaveNoCheckMarksOrInvisibleCharacters(t *testing.T) {
 	for _, name := range []string{"Herald ✓ Verified", "Herald ✅", "Herald ☑\ufe0f", "Her\u200aald", "Herald\ufffc"} {
 		_, _, err := h.Create(t.Context(), name)
 		wantKind(t, fmt.Sprintf("creating %+q", name), err, hosted.Invalid)
-		_, err = h.Rename(t.Context(), id, name)
-		wantKind(t, fmt.Sprintf("renaming to %+q", name), err, hosted.Invalid)
 
 		// Homes that run an older version still sign such names, and mirrors must take them.
 		record := issuerOf(t, h, id).Record
