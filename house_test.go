@@ -75,7 +75,7 @@ var layout = []struct {
 	{"internal/personal", []string{"client", "accounts", "audit", "history"}},
 	{"internal/partner", []string{"internal/declaration", "internal/keystatus", "internal/refusal", "internal/intake", "internal/personal", "protocol", "client", "issuers", "hosted", "events", "accounts", "audit", "history"}},
 
-	{"words", []string{"protocol", "client"}},
+	{"words", []string{"internal/lookalike", "internal/untrusted", "protocol", "client"}},
 	{"docs", nil},
 	{"pages", []string{"protocol", "client", "hosted", "accounts", "assertions", "gossip", "words", "docs"}},
 	{"api", []string{"internal/keyhistory", "internal/keystatus", "internal/declaration", "internal/refusal", "internal/metered", "internal/intake", "internal/erasure", "internal/verdict", "internal/savedproof", "internal/organisation", "internal/personal", "internal/partner", "internal/textfile", "internal/version", "iscc", "words", "pages", "internal/userid", "internal/address", "internal/secret", "internal/strictjson", "internal/nearest", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed"}},

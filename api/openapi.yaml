@@ -4336,7 +4336,9 @@ paths:
                         state: {type: string, enum: [disagree, not-theirs, shared, theirs, version, described, withdrawn, none]}
                         colour: {type: string}
                         icon: {type: string, description: 'An SVG path, 24 by 24.'}
-                        headline: &sentence {type: array, items: {type: object, required: [text], properties: {text: {type: string}, name: {type: boolean, description: An issuer chose this text.}}}}
+                        headline: &sentence {type: array, items: {type: object, required: [text], properties: {text: {type: string}, name: {type: boolean, description: An issuer chose this text.}, domain: {type: string, description: 'The text is a checked domain, and this is its registrable part.'}}}}
+                        bylines: {type: array, items: *sentence, description: 'The name that an issuer chose, only if the request''s `Origin` is that issuer''s own domain.'}
+                        others: {type: string, description: Tells of conflicting statements that the headline leaves out.}
                         cautions: {type: array, items: *sentence}
                         caveat: {type: string}
                         statements: {type: array, items: {type: object, properties: {id: {type: string}, says: *sentence, ended: *sentence, context: {type: string}, since: {type: string}, standing: {type: string}, evidence: {type: string}}}}

@@ -50,7 +50,7 @@ func (h *Issuers) Create(ctx context.Context, name string) (Issuer, string, erro
 }
 
 func (h *Issuers) create(ctx context.Context, organisation, name string) (Issuer, string, error) {
-	if err := checkPublic(name); err != nil {
+	if err := checkName(name); err != nil {
 		return Issuer{}, "", err
 	}
 	select {
