@@ -57,5 +57,8 @@ func (p *parts) keyObservers() []string {
 
 // ownKeyRevoked reports whether the node's own key is revoked.
 func (p *parts) ownKeyRevoked() bool {
-	return p.key != nil && p.keyStatus.Revoked(p.config.Domain, protocol.Fingerprint(p.key.Public().(ed25519.PublicKey)))
+	if p.key == nil {
+		return false
+	}
+	return p.keyStatus.Revoked(p.config.Domain, protocol.Fingerprint(p.key.Public().(ed25519.PublicKey)))
 }

@@ -119,7 +119,8 @@ func (s *Service) Check(ctx context.Context, c Candidate) error {
 	if statement, ok := c.Record.(protocol.Statement); ok && !rule.Public {
 		if signer, _ := statement.Signer(); signer != c.Node {
 			return &protocol.Error{
-				Code: protocol.InvalidSchema, Message: fmt.Sprintf("a statement of %s in the log of %s", signer, c.Node),
+				Code:    protocol.InvalidSchema,
+				Message: fmt.Sprintf("a statement of %s in the log of %s", signer, c.Node),
 			}
 		}
 	}

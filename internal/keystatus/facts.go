@@ -88,7 +88,8 @@ func (x *Index) declaredFacts(
 func (x *Index) notices(k keys, fingerprint string) (notices []client.CompromiseNotice) {
 	for _, d := range k[fingerprint] {
 		if d.kind == protocol.KindKeyCompromise {
-			notices = append(notices, client.CompromiseNotice{Since: d.since, LoggedAt: x.loggedAt(d), SignedBy: d.other})
+			n := client.CompromiseNotice{Since: d.since, LoggedAt: x.loggedAt(d), SignedBy: d.other}
+			notices = append(notices, n)
 		}
 	}
 	slices.SortFunc(notices, func(a, b client.CompromiseNotice) int {
@@ -96,7 +97,8 @@ func (x *Index) notices(k keys, fingerprint string) (notices []client.Compromise
 	})
 	var latest []client.CompromiseNotice
 	for i, n := range notices {
-		if !slices.ContainsFunc(notices[i+1:], func(o client.CompromiseNotice) bool { return o.SignedBy == n.SignedBy }) {
+		sameSigner := func(o client.CompromiseNotice) bool { return o.SignedBy == n.SignedBy }
+		if !slices.ContainsFunc(notices[i+1:], sameSigner) {
 			n.Linked = slices.Contains(x.lineage(k, n.SignedBy), fingerprint)
 			n.SignerRevoked = k.revoked(n.SignedBy)
 			latest = append(latest, n)

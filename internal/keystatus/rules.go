@@ -1,6 +1,7 @@
 package keystatus
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -80,7 +81,7 @@ func (x *Index) checkSigned(domain, signer string, kind protocol.Kind, node stri
 	for fingerprint, list := range x.domains[domain] {
 		for _, d := range list {
 			inLog := slices.ContainsFunc(d.positions, func(p store.LogPosition) bool { return nodeOf(p) == node })
-			if d.kind == kind && (d.other == signer || d.other == "" && fingerprint == signer) && (inLog || node == "") {
+			if d.kind == kind && cmp.Or(d.other, fingerprint) == signer && (inLog || node == "") {
 				count++
 			}
 		}
@@ -113,7 +114,7 @@ func (x *Index) checkUnobserved(ctx context.Context, domain, signer string) erro
 		return &protocol.Error{
 			Code:    protocol.KeyNotFound,
 			Message: domain + " does not publish the key " + signer + ", and this node has never seen it there",
-			Hint:    "check the domain and the key, or submit the record to a node that has accepted claims with the key",
+			Hint:    "check the domain and the key, or try a node that has accepted claims with the key",
 		}
 	}
 	if err != nil {

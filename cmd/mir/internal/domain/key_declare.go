@@ -147,9 +147,9 @@ func newKeyRevokeCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "revoke DOMAIN --key FILE [--save FILE]",
 		Short: "Revoke a key permanently at all nodes, or prepare its revocation",
-		Long: "Signs a revocation with the key itself and submits it to a node, which passes it on. Nodes then refuse\n" +
-			"new claims with the key, whatever DNS and their caches say. Claims that were logged earlier stay valid.\n" +
-			"A revocation cannot be undone. If you still have the key, run `mir key rotate` first.\n\n" +
+		Long: "Signs a revocation with the key itself and submits it to a node, which passes it on. Nodes then\n" +
+			"refuse new claims with the key, whatever DNS and their caches say. Claims that were logged earlier\n" +
+			"stay valid. A revocation cannot be undone. If the key is yours, run `mir key rotate` first.\n\n" +
 			"With --save nothing is sent. Keep that file apart from the key, for the day when the key is lost.",
 		Example: "  mir key revoke shop.example.com --key .mir/key.pem --save revocation.json\n" +
 			"  mir key revoke shop.example.com --key stolen.pem",

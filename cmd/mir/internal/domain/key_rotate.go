@@ -16,8 +16,8 @@ func newKeyRotateCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rotate DOMAIN [--key FILE] --out FILE",
 		Short: "Create the key that replaces a domain's key, and link the two",
-		Long: "Creates a new key, signs a link with both keys, and submits the link to a node. Readers then see that\n" +
-			"the new key continues the old one. Publish the new key next; the old one stays valid.\n" +
+		Long: "Creates a new key, signs a link with both keys, and submits the link to a node. Readers then see\n" +
+			"that the new key continues the old one. Publish the new key next; the old one stays valid.\n" +
 			"For a key without a link, use `mir key new`.",
 		Example: "  mir key rotate shop.example.com --key .mir/key.pem --out key-2027.pem",
 		Args:    cobra.ExactArgs(1),
