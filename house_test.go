@@ -126,7 +126,7 @@ var libraries = map[string][]string{
 	"github.com/spf13/cobra":             {"cmd/mir"},
 	"github.com/hashicorp/memberlist":    {"gossip"},
 	"github.com/transparency-dev":        {"translog"},
-	"golang.org/x/mod/sumdb":             {"translog", "store", "gossip", "node", "cluster", "cmd/mir", "conformance"},
+	"golang.org/x/mod/sumdb":             {"translog", "internal/loglist", "store", "gossip", "node", "cluster", "cmd/mir", "conformance"},
 }
 
 // listed is what `go list -json` says of a package, as far as this test cares.
