@@ -1,11 +1,15 @@
 package accounts
 
-import "fmt"
+import (
+	"cmp"
+	"fmt"
+)
 
 // IssuerMove describes an issuer that has joined or left an organisation.
 type IssuerMove struct {
 	Issuer string // its ID
 	Name   string // its public name
+	Domain string // the domain that it has verified; "" for none
 	Joined bool   // false: it was released
 	// APIKeys and Webhooks count what the issuer has, all of which keeps working after the move.
 	APIKeys, Webhooks int
@@ -26,15 +30,16 @@ func (a *Accounts) ReportMove(s *Session, id string, move IssuerMove) error {
 	return a.MailOwners(id, subject, fmt.Sprintf(`%s has %s your organisation at %s.
 
 Organisation: %s
-Issuer: %s
+Issuer's verified domain: %s
+Issuer's chosen name and ID: %s
 API keys: %d
 Webhooks: %d
 
 %s
 
 %s/portal
-`, s.Email, done, a.host(), mailedName(o.Name, o.ID), mailedName(move.Name, move.Issuer),
-		move.APIKeys, move.Webhooks, advice, a.o.URL))
+`, s.Email, done, a.host(), mailedName(o.Name, o.ID), cmp.Or(move.Domain, "none"),
+		mailedName(move.Name, move.Issuer), move.APIKeys, move.Webhooks, advice, a.o.URL))
 }
 
 const (

@@ -73,7 +73,7 @@ func TestOnlyOwnersMoveIssuers(t *testing.T) {
 
 	other := decoded[client.Organisation](t, dan.send("POST", "/orgs", `{"name":"Others"}`)).ID
 	expect(t, dan.send("POST", "/orgs/"+other+"/issuers", "", "x-api-key", shop.apiKey), 200, shop.id)
-	w.mailed([]string{"dan"}, "dan@example.org", "brought", shop.id, "API keys: 1", "Webhooks: 1")
+	w.mailed([]string{"dan"}, "dan@example.org", "brought", shop.id, "verified domain: ", "API keys: 1", "Webhooks: 1")
 }
 
 func TestOwnersHearOfIssuersReleasedByDeletion(t *testing.T) {

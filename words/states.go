@@ -85,6 +85,19 @@ func Read(l *client.Lookup, node string) *Reading {
 	return r
 }
 
+// Continued returns the headline of a look-up's first page with the statements of a later page, so that
+// a link to a later page cannot give its lower-ranked issuers the headline.
+func (r *Reading) Continued(later *Reading) *Reading {
+	continued := *r
+	continued.Statements = slices.Clone(r.Statements[:r.Named])
+	for _, s := range later.Statements {
+		if !slices.ContainsFunc(r.Statements[:r.Named], func(named Statement) bool { return named.ID == s.ID }) {
+			continued.Statements = append(continued.Statements, s)
+		}
+	}
+	return &continued
+}
+
 // introduce adds the name and the cautions of an issuer that the headline names.
 func (r *Reading) introduce(a *client.Assertion, first bool) {
 	r.Bylines = appendNew(r.Bylines, byline(a))

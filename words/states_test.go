@@ -148,6 +148,14 @@ func TestAConflictThatTheHeadlineLeavesOutIsMentioned(t *testing.T) {
 	}
 }
 
+func TestALaterPageKeepsTheHeadline(t *testing.T) {
+	first := words.Read(&client.Lookup{Assertions: said("a.test NOT_ISSUED_BY, b.test METHOD")}, "")
+	r := first.Continued(words.Read(&client.Lookup{Assertions: said("x ISSUED_BY unverified")}, ""))
+	if r.State != words.NotTheirs || len(r.Statements) != 2 || r.Statements[1].ID != "x ISSUED_BY" {
+		t.Errorf("%+v", r)
+	}
+}
+
 func TestMisleadingNames(t *testing.T) {
 	const domain, mark, scripts = "contains a domain", "imitates a mark", "mixes letters"
 	for name, want := range map[string]string{

@@ -108,7 +108,7 @@ func (r *Rules) move(ctx context.Context, s *accounts.Session, organisation, id,
 		return err
 	}
 	err = r.Accounts.ReportMove(s, organisation, accounts.IssuerMove{
-		Issuer: id, Name: issuer.Record.Name, Joined: destination != "",
+		Issuer: id, Name: issuer.Record.Name, Domain: issuer.Record.Domain, Joined: destination != "",
 		APIKeys: len(issuer.APIKeys), Webhooks: len(webhooks),
 	})
 	if err != nil {

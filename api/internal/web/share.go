@@ -82,6 +82,13 @@ func (a *API) findShared(c *gin.Context) (*shared, error) {
 	s.includeNamed(c.Query("cursor") == "")
 	s.Reading, s.Cursor, s.Damaged = words.Read(&s.lookup, s.Name), s.lookup.Cursor, s.lookup.Damaged > 0
 	s.More = s.lookup.More
+	if c.Query("cursor") != "" {
+		first, err := a.Assertions.Lookup(c.Request.Context(), artifact, "")
+		if err != nil {
+			return nil, err
+		}
+		s.Reading = words.Read(first, s.Name).Continued(s.Reading)
+	}
 	return s, nil
 }
 

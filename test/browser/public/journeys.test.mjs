@@ -3,5 +3,6 @@ import "./lookup.mjs";
 import "./share.mjs";
 import "./badge.mjs";
 import "./proof.mjs";
+import "./identity.mjs";
 import "./module.mjs";
 import "./status.mjs";

@@ -125,7 +125,7 @@ func (l *lookup) addSimilar(cmd *cobra.Command, node *cli.Client, q *artifact) e
 	if !ok {
 		return nil
 	}
-	found, raw, err := cli.Get[client.Similar](node, "/assertions?similar="+code.String())
+	found, raw, err := cli.Get[client.Similar](node, "/assertions?similar="+code.String()+filterQuery(l.filter))
 	if err != nil {
 		cli.Note(cmd, "warning: the node did not look for files like %s, as older ones do not: %s", q.path,
 			cli.FaultOf(err).Message)

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"io"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -20,6 +21,7 @@ import (
 // NewLookupCommand returns `mir lookup`.
 func NewLookupCommand() *cobra.Command {
 	var retryFor time.Duration
+	var filter client.Filter
 	cmd := &cobra.Command{
 		Use:   "lookup (FILE | SHA-256 | LINK | -)...",
 		Short: "Look up who makes which assertions about a file",
@@ -53,11 +55,13 @@ func NewLookupCommand() *cobra.Command {
 				return err
 			}
 			node.Patience = retryFor
-			return lookUp(cmd, node, questions)
+			return lookUp(cmd, node, questions, filter)
 		},
 	}
 	addReadFlags(cmd)
 	cmd.Flags().DurationVar(&retryFor, "retry-for", time.Minute, "how long to wait for a busy node, each time")
+	cmd.Flags().StringVar(&filter.Domain, "domain", "", "show only what this verified domain says")
+	cmd.Flags().StringVar(&filter.Issuer, "issuer", "", "show only what the issuer with this ID says")
 	cmd.Flags().Bool(flagNoCode, false, "do not look for similar pictures and videos: send nothing but hashes")
 	return cmd
 }
@@ -67,6 +71,7 @@ type lookup struct {
 	client.Lookup
 	raw     json.RawMessage
 	similar client.Similar
+	filter  client.Filter // that the node applied
 }
 
 // UnmarshalJSON also keeps the answer as it is.
@@ -76,14 +81,14 @@ func (l *lookup) UnmarshalJSON(data []byte) error {
 }
 
 // lookUp looks up all files, and prints each answer at once.
-func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact) error {
+func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter client.Filter) error {
 	nothing, first, several := false, "", len(questions) > 1
 	for len(questions) > 0 {
 		n := 1
 		if node.APIKey != "" {
 			n = min(len(questions), client.MaxHashes)
 		}
-		answers, err := askAbout(node, questions[:n])
+		answers, err := askFiltered(node, questions[:n], filter)
 		if n > 1 && node.APIKey == "" && err != nil {
 			continue // the node refuses the API key: continue one by one, as anyone can
 		}
@@ -127,9 +132,25 @@ func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact) error {
 // askAbout returns the answers about files, in their order. One file needs no API key; several in
 // one request do.
 func askAbout(node *cli.Client, questions []*artifact) ([]lookup, error) {
+	return askFiltered(node, questions, client.Filter{})
+}
+
+// filterQuery returns a filter as further parameters of a query.
+func filterQuery(filter client.Filter) (query string) {
+	if filter.Domain != "" {
+		query += "&domain=" + url.QueryEscape(filter.Domain)
+	}
+	if filter.Issuer != "" {
+		query += "&issuer=" + url.QueryEscape(filter.Issuer)
+	}
+	return query
+}
+
+// askFiltered is askAbout for the issuers that the filter selects.
+func askFiltered(node *cli.Client, questions []*artifact, filter client.Filter) ([]lookup, error) {
 	answers := make([]lookup, len(questions))
 	if len(questions) == 1 {
-		answer, _, err := cli.Get[lookup](node, "/assertions?hash="+questions[0].hash)
+		answer, _, err := cli.Get[lookup](node, "/assertions?hash="+questions[0].hash+filterQuery(filter))
 		if err != nil {
 			return nil, err
 		}
@@ -141,7 +162,11 @@ func askAbout(node *cli.Client, questions []*artifact) ([]lookup, error) {
 		}
 		batch, _, err := cli.Send[struct {
 			Results map[string]lookup `json:"results"`
-		}](node, http.MethodPost, "/assertions/lookup", map[string][]string{"hashes": hashes})
+		}](node, http.MethodPost, "/assertions/lookup", struct {
+			Hashes []string `json:"hashes"`
+			Domain string   `json:"domain,omitempty"`
+			Issuer string   `json:"issuer,omitempty"`
+		}{hashes, filter.Domain, filter.Issuer})
 		if err != nil {
 			return nil, err
 		}
@@ -150,6 +175,7 @@ func askAbout(node *cli.Client, questions []*artifact) ([]lookup, error) {
 		}
 	}
 	for i, q := range questions {
+		answers[i].filter = filter
 		if answers[i].ArtifactHash != q.hash {
 			return nil, cli.WrongAnswer("it contains nothing about %s", q.hash)
 		}
@@ -169,6 +195,9 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 	}
 	page.Text(q.hash)
 	reading, alike := words.ReadSimilar(&l.Lookup, &l.similar, node)
+	if reading.State == words.None && l.filter != (client.Filter{}) {
+		reading.Headline = words.Sentence{{Text: words.Text("state.none.filtered")}}
+	}
 	page.Line()
 	describeReading(page, reading)
 	for i := range alike {
