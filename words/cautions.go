@@ -34,6 +34,8 @@ func doubts(a *client.Assertion) (cautions []Sentence) {
 		cautions = append(cautions, sentence("caution."+string(a.Issuer.Status), who))
 	}
 	switch v := a.Issuer.Verification; {
+	case a.Issuer.AfterMove:
+		cautions = append(cautions, say("caution.moved", a.Issuer.Home))
 	case domainOf(a) != "" || a.DomainWhenLogged != nil: // domainChange explains the second case
 	case v != nil && v.By == protocol.ByActivity:
 		cautions = append(cautions, sentence("caution.activity"))
@@ -73,7 +75,7 @@ func namesakes(a *client.Assertion) (earlier, later []Sentence) {
 		case domain == "":
 			earlier = append(earlier, fact)
 		case other.Since.Before(since):
-			earlier = append(earlier, say("namesake.earlier", shortly(a), domainPart(other.Domain), fact))
+			earlier = append(earlier, say(key+".earlier", shortly(a), domainPart(other.Domain), date(other.Since)))
 		default:
 			later = append(later, fact)
 		}
@@ -98,7 +100,7 @@ func namesakeFacts(a *client.Assertion) (facts []Fact) {
 func domainChange(a *client.Assertion) Sentence {
 	then := a.DomainWhenLogged
 	switch {
-	case then == nil:
+	case then == nil || a.Issuer.AfterMove:
 		return nil
 	case then.Unconfirmed: // the domain is not set off like a checked one, since the home may be lying
 		return sentence("change.unconfirmed", a.Issuer.Home)

@@ -32,6 +32,7 @@ func domainPart(domain string) Part {
 // and since when it had been verified. The domain is "" if there was none.
 func held(a *client.Assertion) (domain string, since time.Time) {
 	switch then, now := a.DomainWhenLogged, a.Issuer.Verification; {
+	case a.Issuer.AfterMove: // the old home no longer speaks for the issuer
 	case then != nil && !then.Unconfirmed:
 		return then.Domain, then.Since
 	case then == nil && now != nil && now.By == protocol.ByDomain:
@@ -45,8 +46,8 @@ func domainOf(a *client.Assertion) string {
 	return domain
 }
 
-// party identifies the issuer of an assertion.
-func party(a *client.Assertion) string { return a.Issuer.ID }
+// party identifies the issuer of an assertion, under all the IDs that it has had.
+func party(a *client.Assertion) string { return a.Issuer.Party() }
 
 // unanchored reports whether only the home vouches for the signing key, although the issuer's domain
 // vouches for other keys. A home that forges a statement leaves this trace.

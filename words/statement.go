@@ -39,7 +39,7 @@ func Standing(i *client.Issuer, node string) string {
 	text := Text("standing.none")
 	switch v := i.Verification; {
 	case v != nil && v.By == protocol.ByDomain:
-		text = Text("standing.domain", v.Domain, node)
+		text = Text("standing.domain", domainPart(v.Domain).Text, node)
 	case v != nil && v.By == protocol.ByActivity:
 		text = Text("standing.activity", v.VouchedBy)
 	case i.Verified:
@@ -92,7 +92,8 @@ func StatementOf(a *client.Assertion, node string) Statement {
 }
 
 // IssuerFacts returns what else a node knows about who made an assertion: the whole of a domain that
-// sentences shorten, whether it is in punycode, and the namesakes that Cautions leaves out.
+// sentences shorten, whether it is in punycode, moves between homes, and the namesakes that Cautions
+// leaves out.
 func IssuerFacts(a *client.Assertion) (facts []Fact) {
 	domain := domainOf(a)
 	if domainPart(domain).Text != domain {
@@ -100,6 +101,12 @@ func IssuerFacts(a *client.Assertion) (facts []Fact) {
 	}
 	if strings.Contains("."+domain, ".xn--") {
 		facts = append(facts, Fact{Text("fact.spelling"), Text("punycode")})
+	}
+	if to := a.Issuer.MovedTo; to != nil {
+		facts = append(facts, Fact{Text("fact.moved"), Text("moved", a.Issuer.Home, to.Home, date(to.At))})
+	}
+	if from := a.Issuer.MovedFrom; from != nil {
+		facts = append(facts, Fact{Text("fact.moved"), Text("moved", from.Home, a.Issuer.Home, date(from.At))})
 	}
 	return append(facts, namesakeFacts(a)...)
 }

@@ -42,6 +42,8 @@ var traits = map[string]func(*client.Assertion){
 		a.DomainWhenLogged = &client.LoggedDomain{Domain: "old.test", Change: client.DomainLapsed, Unconfirmed: true}
 	},
 	"added": func(a *client.Assertion) { a.DomainWhenLogged = &client.LoggedDomain{Change: client.DomainAdded} },
+	"moved": func(a *client.Assertion) { a.Issuer.ID, a.Issuer.MovedTo = "old", &client.Move{IssuerID: a.Issuer.ID} },
+	"after": func(a *client.Assertion) { a.Issuer.AfterMove = true },
 	"namesake": func(a *client.Assertion) {
 		a.Issuer.Namesakes = &client.Namesakes{
 			Issuers: []client.Namesake{{Domain: "other.test", Since: day.AddDate(-1, 0, 0), SameName: true}},
@@ -123,6 +125,8 @@ func TestStates(t *testing.T) {
 		{"a.test ISSUED_BY replaced", words.Theirs, "old.test says this file is theirs [This issuer held old.test when the statement was recorded, but it has since moved to a.test"},
 		{"a ISSUED_BY unverified lapsed", words.Theirs, "old.test says this file is theirs [This issuer held old.test"},
 		{"a ISSUED_BY unverified unconfirmed", words.Theirs, nobody + "says this file is theirs [The node home.test says"},
+		{"a.test ISSUED_BY moved, a.test NOT_ISSUED_BY newer", words.NotTheirs, "a.test says this file is not theirs []"},
+		{"a ISSUED_BY unverified moved after lapsed", words.Theirs, nobody + "says this file is theirs [The node home.test recorded"},
 		{"a.test ISSUED_BY added", words.Theirs, nobody + "says this file is theirs [This issuer had no verified domain"},
 	} {
 		l := client.Lookup{Assertions: said(c.said)}
