@@ -2,6 +2,7 @@ package hosted
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -187,11 +188,26 @@ func (h *Issuers) checkActivities(ctx context.Context) {
 	})
 	for _, issuer := range list {
 		issuer.counted.Store(now.Unix())
-		if _, err := h.CheckActivity(ctx, issuer.id); err != nil {
+		if err := h.checkActivityOnceConfirmed(ctx, issuer.id); err != nil {
 			if ctx.Err() != nil {
 				return
 			}
 			h.warn("cannot check an issuer's activity", issuer, err)
+		}
+	}
+}
+
+// checkActivityOnceConfirmed waits until the local log takes entries. The first check runs while the
+// node still asks its peers about its log, and the next one would be a day later.
+func (h *Issuers) checkActivityOnceConfirmed(ctx context.Context, id string) error {
+	for {
+		if _, err := h.CheckActivity(ctx, id); !errors.Is(err, store.ErrNotConfirmed) {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(retryAfter):
 		}
 	}
 }

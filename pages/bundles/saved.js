@@ -640,7 +640,7 @@ async function verifySaved(page, trust) {
 function signerOf2(shown, record) {
   const then = shown.domainWhenLogged, now = shown.issuer.verification;
   const checked = then ? !then.unconfirmed && then.domain : now?.by === "domain" && now.domain;
-  if (!checked || checked !== record.domain) return { key: "speaker.none", domain: "" };
+  if (!checked || shown.issuer.afterMove || checked !== record.domain) return { key: "speaker.none", domain: "" };
   const unanchored = shown.issuer.hasAnchoredKey && shown.anchor === "home";
   return { key: unanchored ? "speaker.unanchored" : "speaker.listed", domain: String(checked) };
 }
