@@ -73,6 +73,9 @@ func (s *Service) verify(ctx context.Context, issuerID string, record protocol.R
 	if err != nil {
 		return err
 	}
+	if issuer, err = s.asKnown(ctx, issuer); err != nil {
+		return err
+	}
 	var refusal *protocol.Error
 	switch of := record.(type) {
 	case *protocol.Assertion:
@@ -81,6 +84,8 @@ func (s *Service) verify(ctx context.Context, issuerID string, record protocol.R
 		refusal = verifier.ContentCode(of, issuer, s.now())
 	case *protocol.Revocation:
 		refusal = verifier.Revocation(of, issuer, s.now())
+	case *protocol.DirectRevocation:
+		refusal = verifier.Revocation(&of.Revocation, issuer, s.now())
 	}
 	if refusal != nil {
 		return refusal

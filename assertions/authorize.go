@@ -34,8 +34,8 @@ func (s *Service) CheckAssertion(ctx context.Context, id [32]byte) error {
 	return err
 }
 
-// localIssuer returns an issuer, and refuses one whose home is another node. An unknown issuer is
-// nil.
+// localIssuer returns an issuer, and refuses one whose home is another node or that has moved.
+// An unknown issuer is nil.
 func (s *Service) localIssuer(ctx context.Context, id string) (*protocol.Issuer, error) {
 	issuer, _, err := s.store.Issuer(ctx, id)
 	switch {
@@ -43,10 +43,11 @@ func (s *Service) localIssuer(ctx context.Context, id string) (*protocol.Issuer,
 		return nil, nil
 	case err != nil:
 		return nil, err
-	case issuer.Home != s.home:
+	}
+	if issuer, err = s.asKnown(ctx, issuer); err == nil && issuer.Home != s.home {
 		return nil, s.wrongHome(issuer)
 	}
-	return issuer, nil
+	return issuer, err
 }
 
 // wrongHome returns the refusal that names the issuer's home node.

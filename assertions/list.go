@@ -34,7 +34,7 @@ func (s *Service) AppendList(
 		if b, err = s.appendPieces(ctx, b, p, p.pieces[i:i+1]); err != nil {
 			return dst, err
 		}
-		if b, err = s.appendNote(ctx, b, p.pieces[i].id, issuerID, caller); err != nil {
+		if b, err = s.appendNote(ctx, b, p.pieces[i].id, string(p.issuerID(&p.pieces[i])), caller); err != nil {
 			return dst, err
 		}
 	}
@@ -60,7 +60,7 @@ func (s *Service) findListed(
 	p.withArtifact = true
 	p.prepare([32]byte{}) // one entry for all, so that a page is never cut short
 	p.begin(0, limit*maxEntryBytes)
-	next, err = s.store.VisitIssuer(ctx, issuerID, limit, cursor, p.visit)
+	next, err = s.visitListed(ctx, p, issuer, limit, cursor)
 	if errors.Is(err, store.ErrInvalid) {
 		return "", invalid("send the nextCursor of the page before, for the same issuer",
 			"the cursor does not belong to this list")

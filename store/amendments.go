@@ -57,6 +57,16 @@ func (s *Store) ofRevocation(r *protocol.Revocation) (*relation, indexkey.Set, e
 	return &relation{issuer: r.IssuerID, target: targeting(id)}, indexKeys, err
 }
 
+func (s *Store) ofDirectRevocation(r *protocol.DirectRevocation) (*relation, indexkey.Set) {
+	id := r.AssertionHash()
+	return &relation{issuer: r.AssertedBy, target: targeting(id)}, s.indexKeys.OfRevocation(&id, []byte(r.AssertedBy))
+}
+
+// revokes reports whether records of a kind make an assertion inactive.
+func revokes(kind protocol.Kind) bool {
+	return kind == protocol.KindRevocation || kind == protocol.KindDirectRevocation
+}
+
 func (s *Store) ofEdit(e *protocol.MetadataEdit) (*relation, indexkey.Set, error) {
 	id, err := protocol.ParseAssertionID(e.AssertionID)
 	indexKeys := s.indexKeys.OfEdit(&id, []byte(e.IssuerID), e.Sequence)
@@ -116,7 +126,7 @@ func (s *Store) indexKeysOf(r *envelope.Decoded) (indexKeys indexkey.Set, err er
 			return indexKeys, s.db.Corrupt(r.Seq, err)
 		}
 		indexKeys = s.indexKeys.OfAssertion(&f)
-	case protocol.KindRevocation, protocol.KindMetadata:
+	case protocol.KindRevocation, protocol.KindDirectRevocation, protocol.KindMetadata:
 		var f envelope.AmendmentFacts
 		if err := f.Read(r); err != nil {
 			return indexKeys, s.db.Corrupt(r.Seq, err)
@@ -172,7 +182,7 @@ func (t *transaction) amended(r *relation) (found, inactive bool) {
 // completeItem completes an item that has a relation, before it is written.
 func (t *transaction) completeItem(i *item, first envelope.Position) {
 	switch i.record.Kind {
-	case protocol.KindAssertion, protocol.KindRevocation:
+	case protocol.KindAssertion, protocol.KindRevocation, protocol.KindDirectRevocation:
 		t.store.locate(&i.indexKeys, i.record.Kind, first, t.ingested)
 	}
 	found, inactive := t.amended(i.relation)
@@ -192,13 +202,13 @@ func (t *transaction) amend(i *item) error {
 	if t.amending == nil {
 		t.amending = make(map[uint64]bool)
 	}
-	revokes, indexKey := i.record.Kind == protocol.KindRevocation, i.indexKeys.IndexKeys[i.indexKeys.Count-1]
-	t.amending[indexKey] = t.amending[indexKey] || revokes
+	ends, indexKey := revokes(i.record.Kind), i.indexKeys.IndexKeys[i.indexKeys.Count-1]
+	t.amending[indexKey] = t.amending[indexKey] || ends
 	held, found, err := t.find(&r.target)
 	if _, damaged := logdb.DamagedSeq(err); damaged { // it is marked when it is mended
 		return nil
 	}
-	if err != nil || !found || held.Erased || held.Amended && !revokes {
+	if err != nil || !found || held.Erased || held.Amended && !ends {
 		return err
 	}
 	var f envelope.AssertionFacts
@@ -208,7 +218,7 @@ func (t *transaction) amend(i *item) error {
 	if string(f.Issuer) != r.issuer {
 		return nil
 	}
-	if revokes {
+	if ends {
 		if err := t.end(&held); err != nil || held.Amended {
 			return err
 		}
@@ -243,7 +253,7 @@ type deactivation struct {
 func (p *part) noteDeactivation(r *envelope.Decoded) {
 	switch {
 	case r.Erased:
-	case r.Kind == protocol.KindRevocation:
+	case revokes(r.Kind):
 		var f envelope.AmendmentFacts
 		if f.Read(r) == nil {
 			p.deactivations = append(p.deactivations, deactivation{target: f.Target, issuer: string(f.Issuer)})

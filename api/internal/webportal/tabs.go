@@ -69,7 +69,7 @@ func portalAssertion(a *API, c *gin.Context, v *portal.View) error {
 	if err != nil {
 		return err
 	}
-	if one.Assertion.Issuer.ID != v.Issuer.ID {
+	if issuer := &one.Assertion.Issuer; issuer.ID != v.Issuer.ID && issuer.Party() != v.Issuer.ID {
 		return wire.Refuse(http.StatusNotFound, "see /a/"+one.Assertion.ID, "the assertion is another issuer's")
 	}
 	v.Assertions = []client.Assertion{one.Assertion}

@@ -3,6 +3,7 @@ import { base64url, bytesOf, hex } from "./bytes.js";
 import { canonical } from "./canonical.js";
 import { parse } from "./json.js";
 import { isKey, readKeys, verifies } from "./keys.js";
+import { readParty } from "./migration.js";
 import { verifyReceipt } from "./receipt.js";
 import { need } from "./rejection.js";
 import { sha256 } from "./sha256.js";
@@ -84,15 +85,29 @@ export async function verifyAssertion(answer, trust) {
   const { proof, assertion: shown } = answer ?? {};
   if (!proof || !shown) throw new TypeError(answer?.error ?? "this is not the parsed answer of GET /assertions/{id}");
   const issuer = await byHome({ record: proof.issuer, receipt: proof.issuerReceipt }, "issuer", trust);
-  const { id, home, nonce, name } = issuer.value;
+  const { id, home, nonce } = issuer.value;
   need(id === `issuer_${hex(sha256(`${home}\n${nonce}`)).slice(0, 32)}`, "INVALID_SCHEMA", "the issuer is of another home");
   const signed = await byIssuer(proof, "assertion", issuer, trust);
   const { type, scope } = signed.payload, artifactHash = lower(signed.payload.artifactHash);
   need(TYPES.includes(type) && /^[0-9a-f]{64}$/.test(artifactHash), "INVALID_SCHEMA", "the payload is no assertion");
 
-  const revocation = proof.revocation ? await byIssuer(proof.revocation, "revocation", issuer, trust) : null;
+  const { present, afterMove, byParty } = await readParty(proof.migration, issuer.value, signed.logged, trust, readObject);
+  for (const text of proof.migration?.keyRevocations ?? []) {
+    const { payload } = await byParty(text, "mirIssuerKeyRevocation");
+    need(payload.action === "REVOKE_KEY" && payload.fingerprint === signed.key.fingerprint, "INVALID_SCHEMA", "another key was revoked");
+    signed.compromised ||= Date.parse(signed.logged.at) >= Date.parse(payload.compromisedAt ?? payload.timestamp);
+  }
+  /** Any node may have logged what the issuer signed without its home. @param {Proven} proven @param {string} kind @param {string} mark */
+  const elsewhere = async (proven, kind, mark) => {
+    const { payload, form } = await byParty(proven.record, mark);
+    return { id: `${kind}_${hex(sha256(form))}`, payload, logged: { at: payload.timestamp } };
+  };
+  const direct = proof.revocation && readObject(proof.revocation.record, "the revocation").value.mirDirectRevocation;
+  const revocation = direct ? await elsewhere(proof.revocation, "revocation", "mirDirectRevocation")
+    : proof.revocation ? await byIssuer(proof.revocation, "revocation", issuer, trust) : null;
   need(!revocation || lower(revocation.payload.assertionId) === signed.id, "INVALID_SCHEMA", "another assertion was revoked");
-  const successor = proof.successor ? await byIssuer(proof.successor, "assertion", issuer, trust) : null;
+  const successor = direct && proof.successor ? await elsewhere(proof.successor, "assertion", "mirAssertion")
+    : proof.successor ? await byIssuer(proof.successor, "assertion", issuer, trust) : null;
   const follows = lower(successor?.payload.supersedes) === signed.id && lower(successor?.payload.artifactHash) === artifactHash;
   need(!successor || follows, "INVALID_SCHEMA", "the successor replaces another assertion");
   if (proof.metadata) {
@@ -105,6 +120,7 @@ export async function verifyAssertion(answer, trust) {
   for (const [member, value] of Object.entries(proved)) {
     need((shown[member] ?? undefined) === value, "INVALID_SCHEMA", `the answer has another ${member} than its records`);
   }
-  need(shown.issuer?.id === id && shown.issuer.name === name, "INVALID_SCHEMA", "the answer has another issuer than its records");
-  return { ...signed, type, artifactHash, issuer: issuer.value, revocation, successor };
+  const sameIssuer = shown.issuer?.id === id && shown.issuer.name === present.name && Boolean(shown.issuer.afterMove) === afterMove;
+  need(sameIssuer, "INVALID_SCHEMA", "the answer has another issuer than its records");
+  return { ...signed, type, artifactHash, issuer: issuer.value, present, afterMove, revocation, successor };
 }

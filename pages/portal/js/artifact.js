@@ -39,6 +39,6 @@ export async function ownAssertions(hash) {
   for (let cursor = ""; ;) {
     const page = await patiently(() => ask("GET", `/assertions?${new URLSearchParams(cursor ? { hash, cursor } : { hash })}`));
     all.push(...page.assertions);
-    if (!(cursor = page.cursor)) return all.filter((a) => a.issuer.id === issuer);
+    if (!(cursor = page.cursor)) return all.filter((a) => a.issuer.id === issuer || !a.issuer.afterMove && a.issuer.movedTo?.issuerId === issuer);
   }
 }

@@ -259,6 +259,8 @@ func (f *AmendmentFacts) parse(r *Decoded) (err error) {
 	case *protocol.Revocation:
 		f.action, f.Issuer = actionOf(of), []byte(of.IssuerID)
 		f.Target, err = protocol.ParseAssertionID(of.AssertionID)
+	case *protocol.DirectRevocation:
+		f.action, f.Issuer, f.Target = actionOf(&of.Revocation), []byte(of.AssertedBy), of.AssertionHash()
 	case *protocol.MetadataEdit:
 		f.Sequence, f.Issuer = of.Sequence, []byte(of.IssuerID)
 		if from, to := metadataIn(r.Raw); to > from {

@@ -192,65 +192,6 @@ func stillActive(id string) error {
 		"Revoke it with an anchored key, or have one endorse this key: mir issuer key endorse FINGERPRINT"))
 }
 
-func newRevokeCommand() *cobra.Command {
-	var a assertFlags
-	var reason string
-	cmd := &cobra.Command{
-		Use:   "revoke ASSERTION-ID",
-		Short: "Revoke an assertion with a signed statement",
-		Long: "Revokes an assertion with a signed statement, which no node can forge. Nothing is deleted: look-ups " +
-			"still show it, as revoked. It cannot be undone, but\n" +
-			"`mir assert` can make the same assertion again.",
-		Args: cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			id, err := assertionArgument(args[0])
-			if err != nil {
-				return err
-			}
-			signer, err := newAssertionSigner(cmd, &a)
-			if err != nil {
-				return err
-			}
-			request, err := signer.revocation(protocol.ActionRevoke, id, reason)
-			if err != nil {
-				return err
-			}
-			path := "/assertions/" + id + "/revoke"
-			if a.dryRun {
-				return signer.printDry(path, "", "", request.Payload, request)
-			}
-			written, body, kept, err := signer.submit(path, request, id)
-			if err != nil {
-				return err
-			}
-			if written.Assertion.ReportedRevocation != nil {
-				return stillActive(id)
-			}
-			if !written.Assertion.Revoked {
-				return cli.WrongAnswer("it does not say that the assertion is revoked")
-			}
-			if cli.WantsJSON(cmd) {
-				return cli.PrintRaw(cmd, body)
-			}
-			page := cli.NewPage(cmd.OutOrStdout())
-			ended := written.Assertion
-			ended.RevocationReason = "" // on a line of its own, since the first is long
-			page.Line(append([]cli.Span{cli.Trusted(id + ": ")}, endLine(&ended)...)...)
-			page.Fact("reason", cli.Untrusted(written.Assertion.RevocationReason))
-			if written.Duplicate {
-				cli.Note(cmd, "It was revoked already, and nothing changed: the first reason stays.")
-			}
-			if kept != "" {
-				noteProof(cmd, signer.home, cli.ShellQuote(kept))
-			}
-			return page.Print()
-		},
-	}
-	cmd.Flags().StringVar(&reason, "reason", "", "the reason, which is public; signed")
-	a.addSendingFlags(cmd)
-	return cmd
-}
-
 // supersession is the body of POST /assertions/{id}/supersede.
 type supersession struct {
 	Revocation *signedPart `json:"revocation"`
@@ -292,7 +233,7 @@ func (signer *assertionSigner) supersede(id string, files []string, reason strin
 	if err != nil {
 		return err
 	}
-	if record.Payload.IssuerID != signer.id.IssuerID {
+	if record.Payload.IssuerID != signer.id.IssuerID && before.Assertion.Issuer.Party() != signer.id.IssuerID {
 		return cli.Rejected(cli.WithHint("the assertion is another issuer's: "+record.Payload.IssuerID,
 			"Only its issuer can replace it. To contradict it: mir assert FILE --type DISPUTE --disputes "+id))
 	}
@@ -305,7 +246,7 @@ func (signer *assertionSigner) supersede(id string, files []string, reason strin
 			"For example: mir assertion supersede "+id+" --context TEXT. To end it without a new one: mir assertion "+
 				"revoke "+id)
 	}
-	draft.Supersedes = id
+	draft.IssuerID, draft.Supersedes = signer.id.IssuerID, id
 	request, payload, err := signer.request(draft, beside)
 	if err != nil {
 		return err

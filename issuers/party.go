@@ -1,0 +1,349 @@
+package issuers
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"mirnode/client"
+	"mirnode/internal/lookalike"
+	"mirnode/protocol"
+	"mirnode/store"
+)
+
+// This file applies what an issuer has done without its home to the states of its IDs. Each ID is first
+// rendered alone, from its home's records and this node's checks. The states are then joined: all IDs
+// get the name and the verification of the present one, and every signed revocation of a key.
+
+// party is an issuer with all the IDs that it has had. It is read-only.
+type party struct {
+	version     uint64   // of the ledger
+	alone       []*State // of each ID before they were joined, oldest first
+	joined      []*State
+	afterMove   []*State         // see State.AfterMove
+	moves       []*protocol.Move // moves[i] leads from the ID i to the next
+	revocations []*protocol.IssuerKeyRevocation
+}
+
+// cachedParties bounds the joined states that are kept in memory.
+const cachedParties = 4_096
+
+// Logs finds the record that was in force at a log position. A *store.Store is one. If Options.Store
+// is not, an old ID keeps the latest record that its home has written.
+type Logs interface {
+	IssuerBefore(ctx context.Context, id string, before store.LogPosition) (*protocol.Issuer, error)
+}
+
+// joined returns the state of an ID that the ledger concerns.
+func (d *Directory) joined(ctx context.Context, id string) (*State, error) {
+	p := &party{version: d.ledger.version.Load()}
+	ids, moves := d.ledger.chain(id)
+	for _, other := range ids {
+		s, err := d.alone(ctx, other)
+		if err != nil && other != id && (errors.Is(err, store.ErrNotFound) || store.RecordDamaged(err)) {
+			return d.alone(ctx, id) // until the record is mirrored or mended
+		}
+		if err != nil {
+			return nil, err
+		}
+		p.alone = append(p.alone, s)
+	}
+	at := slices.Index(ids, id)
+	if known, ok := d.parties.Get(ids[0]); ok && known.version == p.version && slices.Equal(known.alone, p.alone) {
+		return known.joined[at], nil
+	}
+	p.moves, p.revocations = moves, d.ledger.revocations(ids)
+	if err := d.join(ctx, p); err != nil {
+		return nil, err
+	}
+	d.parties.Add(ids[0], p)
+	return p.joined[at], nil
+}
+
+// join fills p.joined.
+func (d *Directory) join(ctx context.Context, p *party) error {
+	last := len(p.alone) - 1
+	present := p.alone[last]
+	for i, alone := range p.alone {
+		s := *alone
+		s.party, s.index = p, i
+		if i < last {
+			var err error
+			if s.Record, err = d.recordAt(ctx, p.moves[i], alone.Record); err != nil {
+				return err
+			}
+			s.continueAs(present)
+			p.afterMove = append(p.afterMove, &State{
+				Record: alone.Record, Status: protocol.IssuerUnverified, party: p, index: i, afterMove: true,
+			})
+		}
+		s.Record = p.withRevocations(s.Record)
+		d.options.Anchors.Revocations(s.Record)
+		if own := d.options.Anchors.Of(s.Record.ID); own != nil {
+			s.anchors = own
+		}
+		p.joined = append(p.joined, &s)
+	}
+	since := p.since()
+	for i, s := range p.joined {
+		if s.Domain != "" {
+			s.Since = since[s.Domain]
+		}
+		s.tenures = p.confirmedTenures(i, since)
+	}
+	for _, s := range slices.Concat(p.joined, p.afterMove) {
+		s.encode()
+	}
+	return nil
+}
+
+// recordAt returns the record that an ID had when the issuer left it.
+func (d *Directory) recordAt(ctx context.Context, m *protocol.Move, latest *protocol.Issuer) (*protocol.Issuer, error) {
+	logs, ok := d.options.Store.(Logs)
+	if !ok {
+		return latest, nil
+	}
+	record, err := logs.IssuerBefore(ctx, m.IssuerID, store.LogPosition{Origin: m.Log.String(), Index: m.LogSize})
+	if errors.Is(err, store.ErrNotFound) {
+		return latest, nil
+	}
+	return record, err
+}
+
+// continueAs gives the state of an old ID the standing of the present one.
+func (s *State) continueAs(present *State) {
+	s.Status, s.Verified, s.By, s.Detail = present.Status, present.Verified, present.By, present.Detail
+	s.Domain, s.Since, s.SeenAt, s.Namesakes = present.Domain, present.Since, present.SeenAt, present.Namesakes
+	if s.anchors == nil { // this node came too late to see the old ID's token
+		s.anchors = present.anchors
+	}
+}
+
+// withRevocations returns a copy of a record in which the keys are revoked that the issuer has revoked
+// by its signature or at its present home. An old home's revocations stay with the old ID.
+func (p *party) withRevocations(record *protocol.Issuer) *protocol.Issuer {
+	merged := *record
+	merged.Keys = slices.Clone(record.Keys)
+	revoke := func(fingerprint string, at, compromisedAt time.Time) {
+		if key, listed := merged.Key(fingerprint); listed {
+			key.RevokedAt, key.CompromisedAt = earlier(key.RevokedAt, at), earlier(key.CompromisedAt, compromisedAt)
+		}
+	}
+	for _, r := range p.revocations {
+		revoke(r.Fingerprint, r.Time, r.CompromisedAt)
+	}
+	for _, key := range p.alone[len(p.alone)-1].Record.Keys {
+		revoke(key.Fingerprint, key.RevokedAt, key.CompromisedAt)
+	}
+	return &merged
+}
+
+// earlier returns the earlier of two times, where the zero time means never.
+func earlier(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
+		return b
+	}
+	return a
+}
+
+// since returns, for the present domain and each one that proved a move, since when the issuer has held it.
+func (p *party) since() map[string]time.Time {
+	present := p.alone[len(p.alone)-1]
+	since := map[string]time.Time{present.Domain: present.Since}
+	for i, m := range slices.Backward(p.moves) {
+		since[m.Domain] = earlier(since[m.Domain], p.alone[i+1].sinceAt(m.Domain))
+		seen := p.alone[i].sinceAt(m.Domain)
+		// A node that came late relies on its peers' sightings, or believes the old home only as far as it
+		// believes any.
+		for _, t := range p.alone[i].tenures {
+			if t.domain != m.Domain {
+				continue
+			}
+			if t.attested != nil {
+				seen = earlier(seen, (&Sighting{VerifiedAt: t.verifiedAt, FirstSeen: t.attested.since}).since())
+			} else if seen.IsZero() && since[m.Domain].Sub(t.verifiedAt) <= sinceTolerance {
+				seen = asAnswered(t.verifiedAt)
+			}
+		}
+		since[m.Domain] = earlier(since[m.Domain], seen)
+	}
+	return since
+}
+
+// sinceAt returns since when this node has shown an ID with a domain, or did so most recently. It is
+// zero if the node never did.
+func (s *State) sinceAt(domain string) (since time.Time) {
+	if s.Domain == domain {
+		return s.Since
+	}
+	for i := range s.Past {
+		if s.Past[i].Domain == domain {
+			since = s.Past[i].since()
+		}
+	}
+	return since
+}
+
+// confirmedTenures returns the tenures of the ID i. An accepted move confirms that the old ID held the
+// domain, even if this node never saw its token.
+func (p *party) confirmedTenures(i int, since map[string]time.Time) []tenure {
+	tenures := slices.Clone(p.alone[i].tenures)
+	for n := range tenures {
+		t := &tenures[n]
+		left := i < len(p.moves) && p.moves[i].Domain == t.domain
+		if !left && (i == 0 || p.moves[i-1].Domain != t.domain) || since[t.domain].IsZero() {
+			continue
+		}
+		t.windows = slices.Clone(t.windows)
+		if left && len(t.windows) == 0 {
+			t.windows = []window{{Holding: Holding{
+				Domain: t.domain, Confirmed: true,
+				Registrable: lookalike.Registrable(t.domain), Zone: lookalike.Zone(t.domain),
+			}}}
+		}
+		if last := len(t.windows) - 1; last >= 0 {
+			t.windows[last].Since = since[t.domain]
+			if left { // the move itself says where the old ID ends
+				t.windows[last].end = time.Time{}
+			}
+		}
+	}
+	return tenures
+}
+
+// Present returns the state of the ID under which the issuer acts now. That is s itself unless the
+// issuer has moved away from it.
+func (s *State) Present() *State {
+	if s.party == nil || s.afterMove {
+		return s
+	}
+	return s.party.joined[len(s.party.joined)-1]
+}
+
+// Party returns the ID of [State.Present]. Two IDs belong to one issuer if their Party is the same.
+func (s *State) Party() string { return s.Present().Record.ID }
+
+// Lineage returns the states of all the IDs that the issuer has had, oldest first. It includes s.
+func (s *State) Lineage() []*State {
+	if s.party == nil {
+		return []*State{s}
+	}
+	return slices.Clip(s.party.joined)
+}
+
+// Moves returns the moves between the IDs of [State.Lineage].
+func (s *State) Moves() []*protocol.Move {
+	if s.party == nil {
+		return nil
+	}
+	return slices.Clip(s.party.moves)
+}
+
+// Left returns the move by which the issuer left this ID, or nil.
+func (s *State) Left() *protocol.Move {
+	if s.party == nil || s.index == len(s.party.moves) {
+		return nil
+	}
+	return s.party.moves[s.index]
+}
+
+// AfterMove returns the state that goes with a record which the home logged after the issuer had left.
+// It has the home's latest record, but no domain and no anchors. It is s if the issuer has not left.
+func (s *State) AfterMove() *State {
+	if s.Left() == nil {
+		return s
+	}
+	return s.party.afterMove[s.index]
+}
+
+// KeyRevocations returns the revocations of a key that the issuer itself has signed.
+func (s *State) KeyRevocations(fingerprint string) (found []*protocol.IssuerKeyRevocation) {
+	if s.party == nil {
+		return nil
+	}
+	for _, r := range s.party.revocations {
+		if r.Fingerprint == fingerprint {
+			found = append(found, r)
+		}
+	}
+	return found
+}
+
+// describeMoves adds the issuer's other IDs to the issuer object of answers.
+func (s *State) describeMoves(issuer *client.Issuer) {
+	if s.party == nil {
+		return
+	}
+	moves, states := s.party.moves, s.party.joined
+	if s.Left() != nil {
+		present := states[len(moves)].Record
+		issuer.MovedTo = &client.Move{IssuerID: present.ID, Home: present.Home, At: moves[len(moves)-1].Time}
+		if issuer.AfterMove = s.afterMove; s.afterMove {
+			return
+		}
+		issuer.Name = present.Name
+		if s.By == protocol.ByActivity {
+			issuer.Verification.VouchedBy = present.Home
+		}
+	}
+	if s.index > 0 {
+		former := states[s.index-1].Record
+		issuer.MovedFrom = &client.Move{IssuerID: former.ID, Home: former.Home, At: moves[s.index-1].Time}
+	}
+}
+
+// MayRevoke reports whether a key may end what another key of the issuer signed at a time, without the
+// home's help. The issuer's present domain must vouch for it now, and so must the domain that vouched
+// for the signature: otherwise a home could have a domain of its own vouch for a key of its own.
+func (s *State) MayRevoke(signer string, signedAt time.Time, revoker string, now time.Time) bool {
+	present := s.Present()
+	if !present.Anchored(revoker) {
+		return false
+	}
+	// Each move carries the authority of its domain on to the next ID.
+	for _, m := range s.Moves()[s.index:] {
+		if !s.MayEnd(signer, signedAt, m.KeyFingerprint, m.Time) {
+			return false
+		}
+		s, signer, signedAt = s.party.joined[s.index+1], m.KeyFingerprint, m.Time
+	}
+	return present.MayEnd(signer, signedAt, revoker, now)
+}
+
+// DomainsBefore returns the domains that an ID held before it first held the given one, according to
+// its home's records or to this node's memory, oldest first.
+func (s *State) DomainsBefore(domain string) (before []string) {
+	var named []string
+	for i := range s.tenures {
+		named = append(named, s.tenures[i].domain)
+	}
+	for _, list := range [][]string{named, s.AnchorDomains()} {
+		for _, other := range list {
+			if other == domain {
+				break
+			}
+			if other != "" && !slices.Contains(before, other) {
+				before = append(before, other)
+			}
+		}
+	}
+	return before
+}
+
+// HeldWith reports whether this node has seen a domain vouch for a key while it also published the
+// ID's token, and still sees it vouch for the key. What the home has done to the record does not matter.
+// A key that turned up only after the token had gone may be that of the domain's next owner.
+func (s *State) HeldWith(domain, fingerprint string, now time.Time) bool {
+	if !s.VouchedFor(fingerprint, domain, now) {
+		return false
+	}
+	if s.Domain == domain {
+		return true
+	}
+	endorser := s.AnchorIn(domain, fingerprint, now).EndorsedBy
+	return slices.ContainsFunc(s.Past, func(seen Sighting) bool {
+		return seen.Domain == domain &&
+			(slices.Contains(seen.Anchors, fingerprint) || slices.Contains(seen.Anchors, endorser))
+	})
+}

@@ -1,0 +1,61 @@
+import assert from "node:assert/strict";
+import { generateKeyPairSync } from "node:crypto";
+import { join } from "node:path";
+import { test } from "node:test";
+import { files, look, mir, see } from "../harness.mjs";
+import {
+  arrive,
+  choose,
+  file,
+  follow,
+  lookUp,
+  makeIssuer,
+  passphrase,
+  publish,
+  push,
+  type,
+  unfold,
+  unlock,
+} from "./steps.mjs";
+
+test("an issuer moves into the portal with its key and its history", async (t) => {
+  const key = file("old-key.pem", generateKeyPairSync("ed25519").privateKey.export({ type: "pkcs8", format: "pem" }));
+  const apiKey = join(files, "old.key"),
+    identity = ["--identity", join(files, "old", "issuer.json")];
+  const old = mir("admin", "issuer", "new", "Valley Post", "--api-key-file", apiKey).match(/issuer_[0-9a-f]{32}/)[0];
+  mir("issuer", "new", "--issuer", old, "--api-key-file", apiKey, "--key", key.path, ...identity);
+  mir("cluster", "publish", "valley.test", "--key", key.path);
+  mir(
+    "cluster",
+    "publish",
+    "valley.test",
+    "--record",
+    mir("issuer", "verify-domain", "valley.test", ...identity).trim(),
+  );
+  mir("issuer", "verify-domain", "valley.test", "--check", ...identity);
+  const story = file("story.txt", "The bridge is open again.");
+  mir("assert", story.path, "--type", "ISSUED_BY", ...identity);
+
+  const page = await arrive(t, "/portal", "desk@valley.example");
+  const issuer = await makeIssuer(page, "Valley Post");
+  await page.goto(`/portal/keys?issuer=${issuer}`);
+  await unfold(page, "Import");
+  await choose(page, "Key file", key);
+  await type(page, "Its passphrase", passphrase);
+  await push(page, "Import");
+  await see(page, "The key is ready.");
+  await follow(page, "Domain");
+  await type(page, "Your domain", "valley.test");
+  await push(page, "Show the record");
+  await publish(page, "valley.test");
+  await unfold(page, "Move an issuer here");
+  await type(page, "ID of the old issuer", old);
+  await look(page, "portal-move");
+  await push(page, "Sign the move");
+  await page.locator("#sure [value=yes]").click();
+  await unlock(page);
+  await see(page, "The issuer has moved here.");
+  assert.equal(lookUp(story)[0].issuer.movedTo.issuerId, issuer);
+  await page.goto(`/portal/assertions?issuer=${issuer}`);
+  await see(page, "story.txt");
+});
