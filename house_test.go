@@ -56,6 +56,7 @@ var layout = []struct {
 	{"internal/anchors", []string{"internal/declaration", "protocol", "store", "client"}},
 	{"issuers", []string{"internal/wait", "internal/anchors", "internal/lookalike", "internal/strictjson", "protocol", "store", "client"}},
 	{"hosted", []string{"internal/nearest", "internal/revocation", "internal/secret", "internal/strictjson", "internal/untrusted", "protocol", "store", "issuers"}},
+	{"internal/migration", []string{"internal/declaration", "internal/secret", "protocol", "verifier", "store", "issuers", "hosted"}},
 	{"events", []string{"internal/revocation", "internal/masterkey", "internal/nearest", "internal/userid", "protocol", "store"}},
 	{"accounts", []string{"internal/revocation", "internal/masterkey", "internal/strictjson", "internal/untrusted", "internal/wait", "store"}},
 	{"assertions", []string{"iscc", "internal/lookalike", "internal/secret", "internal/strictjson", "internal/nearest", "internal/untrusted", "protocol", "verifier", "translog", "store", "client", "issuers", "hosted"}},
@@ -79,7 +80,7 @@ var layout = []struct {
 	{"docs", nil},
 	{"pages", []string{"protocol", "client", "hosted", "accounts", "assertions", "gossip", "words", "docs"}},
 	{"api", []string{"internal/keyhistory", "internal/keystatus", "internal/declaration", "internal/refusal", "internal/metered", "internal/intake", "internal/erasure", "internal/verdict", "internal/savedproof", "internal/organisation", "internal/personal", "internal/partner", "internal/textfile", "internal/version", "iscc", "words", "pages", "internal/userid", "internal/address", "internal/secret", "internal/strictjson", "internal/nearest", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed"}},
-	{"node", []string{"internal/logtime", "internal/keyhistory", "internal/anchors", "internal/keystatus", "internal/declaration", "internal/revocation", "internal/textfile", "internal/wait", "client", "backup", "internal/address", "internal/masterkey", "internal/secret", "internal/strictjson", "internal/nearest", "internal/pemfile", "protocol", "discovery", "verifier", "translog", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed", "api"}},
+	{"node", []string{"internal/migration", "internal/logtime", "internal/keyhistory", "internal/anchors", "internal/keystatus", "internal/declaration", "internal/revocation", "internal/textfile", "internal/wait", "client", "backup", "internal/address", "internal/masterkey", "internal/secret", "internal/strictjson", "internal/nearest", "internal/pemfile", "protocol", "discovery", "verifier", "translog", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed", "api"}},
 	// a black box to what it tests: no package of the node
 	{"conformance", []string{"internal/patience", "internal/textfile", "internal/strictjson", "internal/nearest", "internal/untrusted", "internal/wait", "internal/testnet", "protocol"}},
 	{"configs", nil},

@@ -6256,6 +6256,14 @@ components:
             revocation: {$ref: '#/components/schemas/ProvenRecord'}
             reportedRevocation: {$ref: '#/components/schemas/ProvenRecord'}
             successor: {$ref: '#/components/schemas/ProvenRecord'}
+            migration:
+              type: object
+              description: The signed records by which the issuer has moved, or has revoked the key without its home.
+              additionalProperties: false
+              properties:
+                moves: {type: array, maxItems: 15, items: {type: string}, description: Oldest first}
+                issuers: {type: array, maxItems: 15, items: {type: string}, description: The records of the issuer's other IDs}
+                keyRevocations: {type: array, items: {type: string}}
             metadata: {$ref: '#/components/schemas/ProvenRecord'}
         note: {type: [string, 'null'], description: To the issuer's own API key alone}
     AssertionPage:

@@ -69,7 +69,7 @@ func reasonOf(a *store.AssertionState) (string, error) {
 	if a.Revocation == nil || !bytes.Contains(a.Revocation.Raw, reasonMember) {
 		return "", nil
 	}
-	r, err := protocol.ParseRevocation(a.Revocation.Raw)
+	r, err := protocol.ParseAnyRevocation(a.Revocation.Raw)
 	if err != nil {
 		return "", err
 	}

@@ -54,7 +54,7 @@ func (s *Service) proofOf(ctx context.Context, state *store.AssertionState) (pro
 		return proof, err
 	}
 	proof.Record, proof.Receipt = own.Record, own.Receipt
-	issuer, _, err := s.store.Issuer(ctx, string(state.Issuer))
+	issuer, migration, err := s.issuerProof(ctx, state)
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return proof, err
 	}
@@ -63,7 +63,7 @@ func (s *Service) proofOf(ctx context.Context, state *store.AssertionState) (pro
 		if err != nil {
 			return proof, err
 		}
-		proof.Issuer, proof.IssuerReceipt = of.Record, of.Receipt
+		proof.Issuer, proof.IssuerReceipt, proof.Migration = of.Record, of.Receipt, migration
 	}
 	if r := state.Revocation; r != nil {
 		if proof.Revocation, err = s.proved(ctx, r.Raw, r.RecordHash); err != nil {
@@ -118,6 +118,7 @@ func appendProof(b []byte, p *client.Proof) []byte {
 	b = appendFurther(b, "reportedRevocation", p.ReportedRevocation)
 	b = appendFurther(b, "successor", p.Successor)
 	b = appendFurther(b, "metadata", p.Metadata)
+	b = appendMigration(b, p.Migration)
 	return append(b, '}')
 }
 

@@ -95,7 +95,7 @@ func (s *Service) settle(ctx context.Context, p *page, i, room int) error {
 		if err != nil {
 			return err
 		}
-		e.summary.add([]byte(partyOf(issuer, id)), p.typeOf(at), !at.active)
+		e.summary.add([]byte(partyOf(speaker(issuer, at.disowned), id)), p.typeOf(at), !at.active)
 	}
 	return nil
 }
@@ -274,10 +274,12 @@ func (s *Service) appendPieces(ctx context.Context, b []byte, p *page, pieces []
 				return b, err
 			}
 		}
+		issuer := speaker(issuer, at.disowned)
 		b = appendIssuer(b, issuer, id)
 		b = append(b, p.text[at.issuerEnd:at.keyEnd]...)
 		b = p.appendAnchors(b, issuer, at)
 		if key := revokedKey(issuer, p.fingerprint(at)); key != nil {
+			key = keyAsOf(issuer, key, at.ingestedAt)
 			b = appendKey(b, key)
 			p.compromised = p.compromised || at.active && compromised(key, at.ingestedAt)
 		}

@@ -44,6 +44,7 @@ type piece struct {
 	ingestedAt                                 time.Time // by the home
 	seenAt                                     time.Time // by this node
 	revoker                                    *revoker  // nil while it is active
+	disowned                                   bool      // see store.AssertionState
 	start, issuer, issuerEnd, key, keyEnd, end int
 	typ                                        int // where the type begins
 }
@@ -111,7 +112,7 @@ func (p *page) add(a *store.AssertionState) {
 	}
 	written := piece{
 		id: a.IDHash, seq: a.Seq, active: a.Revocation == nil, ingestedAt: a.HomeIngestedAt, start: len(p.text),
-		revoker: revokerOf(a),
+		revoker: revokerOf(a), disowned: a.Disowned,
 	}
 	written.seenAt = a.IngestedAt
 	b := appendID(append(p.text, `{"id":`...), a.IDHash)

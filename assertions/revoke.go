@@ -19,7 +19,7 @@ func (s *Service) Revoke(ctx context.Context, caller hosted.Caller, id [32]byte,
 	if err != nil {
 		return nil, err
 	}
-	issuer, state, err := s.authorizeFor(ctx, caller, id, payload.IssuerID, hosted.ActionRevoke)
+	issuer, state, err := s.authorizeEnding(ctx, caller, id, payload.IssuerID, hosted.ActionRevoke)
 	if err != nil {
 		return nil, err
 	}
@@ -38,10 +38,14 @@ func (s *Service) Revoke(ctx context.Context, caller hosted.Caller, id [32]byte,
 	if state.Revocation != nil {
 		return s.revokedBefore(ctx, state, revocation)
 	}
-	if earlier := state.RevocationBy(revocation.KeyFingerprint); earlier != nil {
+	if earlier := state.RevocationBy(revocation.KeyFingerprint); earlier != nil && string(state.Issuer) == issuer.ID {
 		return s.answerWith(ctx, state, earlier)
 	}
-	return s.append(ctx, issuer.ID, id, "", revocation)
+	ending, err := s.endingOf(ctx, revocation, state)
+	if err != nil {
+		return nil, err
+	}
+	return s.append(ctx, issuer.ID, id, "", ending)
 }
 
 // readRevocation parses a revocation, and checks that it is for this assertion and this call.
@@ -173,7 +177,7 @@ func (s *Service) Supersede(
 	if err := checkSuccessor(id, payload, d.payload); err != nil {
 		return nil, err
 	}
-	issuer, state, err := s.authorizeFor(ctx, caller, id, payload.IssuerID, hosted.CreateAction(d.payload.Type))
+	issuer, state, err := s.authorizeEnding(ctx, caller, id, payload.IssuerID, hosted.CreateAction(d.payload.Type))
 	if err != nil {
 		return nil, err
 	}
@@ -247,7 +251,7 @@ func (s *Service) replace(
 			"%s is no longer active: it was %s%s at %s", protocol.AssertionID(id),
 			strings.ToLower(revocationKind(old)), by, old.Revocation.At.UTC().Format(timeFormat))
 	}
-	if old.RevocationBy(revocation.KeyFingerprint) != nil {
+	if old.RevocationBy(revocation.KeyFingerprint) != nil && string(old.Issuer) == revocation.IssuerID {
 		return nil, invalid("sign with a key that your domain publishes, or have such a key endorse this one",
 			"this key has revoked %s already, and the assertion is still active because the key is not anchored",
 			protocol.AssertionID(id))
@@ -260,5 +264,9 @@ func (s *Service) replace(
 	if err := s.checkActiveAndLimits(ctx, d.payload, &id); err != nil {
 		return nil, err
 	}
-	return s.append(ctx, d.payload.IssuerID, record.IDHash(), d.Note, revocation, record)
+	ending, err := s.endingOf(ctx, revocation, old)
+	if err != nil {
+		return nil, err
+	}
+	return s.append(ctx, d.payload.IssuerID, record.IDHash(), d.Note, ending, record)
 }

@@ -77,6 +77,9 @@ func (s *Service) reference(
 // checkActiveAndLimits checks that the issuer may add an assertion about the artifact. replaced is
 // an assertion that the same write revokes, or nil.
 func (s *Service) checkActiveAndLimits(ctx context.Context, p *protocol.AssertionPayload, replaced *[32]byte) error {
+	if err := s.checkFormerIDs(ctx, p, replaced); err != nil {
+		return err
+	}
 	ofIssuer := 0
 	var active *[32]byte
 	of := store.ArtifactQuery{

@@ -161,6 +161,9 @@ func (r *ranking) rankCodes(ctx context.Context, code iscc.Code) ([]*candidate, 
 		if err != nil {
 			return nil, err
 		}
+		if addedAfterMove(issuer, n.KeyFingerprint) {
+			continue
+		}
 		// A thief can date a code back as far as the home allows.
 		latest := n.Time.Add(protocol.AssertionSkew + protocol.AssertionSlack)
 		if key := revokedKey(issuer, []byte(n.KeyFingerprint)); key != nil && compromised(key, latest) {

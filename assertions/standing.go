@@ -49,7 +49,12 @@ func heldDomain(issuer *issuers.State, h *store.Heading) domain {
 }
 
 // partyOf returns a text that is the same for all IDs of one issuer. The issuer may be nil.
-func partyOf(_ *issuers.State, id string) string { return id }
+func partyOf(issuer *issuers.State, id string) string {
+	if issuer == nil {
+		return id
+	}
+	return issuer.Party()
+}
 
 // knownIssuer is issuerState for answers, in which a damaged issuer record counts as unknown.
 func (s *Service) knownIssuer(ctx context.Context, id string) (*issuers.State, error) {
@@ -88,6 +93,9 @@ func (v *survey) candidatesOf(ctx context.Context, artifact [32]byte) ([]*candid
 			return nil, err
 		}
 		all[i] = newCandidate(h, issuer)
+	}
+	if err := v.markDisowned(ctx, all); err != nil {
+		return nil, err
 	}
 	return all, v.reviveOverruled(ctx, all)
 }

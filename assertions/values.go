@@ -81,7 +81,7 @@ func (s *Service) List(
 		return nil, err
 	}
 	for i := range assertions {
-		if assertions[i].Note, err = s.noteFor(ctx, p.pieces[i].id, issuerID, caller); err != nil {
+		if assertions[i].Note, err = s.noteFor(ctx, p.pieces[i].id, assertions[i].Issuer.ID, caller); err != nil {
 			return nil, err
 		}
 	}
@@ -155,11 +155,12 @@ func (s *Service) valuesOf(ctx context.Context, p *page, e *entry) ([]client.Ass
 		if err != nil && !store.RecordDamaged(err) { // a damaged issuer record counts as unknown
 			return nil, err
 		}
-		if issuer != nil {
+		if issuer = speaker(issuer, at.disowned); issuer != nil {
 			v.Issuer, v.DomainWhenLogged = issuer.Describe(), domainWhenLogged(issuer, at)
 		}
 		p.setAnchors(v, issuer, at)
 		if key := revokedKey(issuer, p.fingerprint(at)); key != nil {
+			key = keyAsOf(issuer, key, at.ingestedAt)
 			v.KeyRevokedAt, v.KeyCompromisedAt = asAnswered(key.RevokedAt), asAnswered(key.CompromisedAt)
 			p.compromised = p.compromised || at.active && compromised(key, at.ingestedAt)
 		}

@@ -147,6 +147,8 @@ type Proof struct {
 	Metadata      *ProvenRecord `json:"metadata"` // the last edit
 	// ReportedRevocation is the record behind [Assertion.ReportedRevocation].
 	ReportedRevocation *ProvenRecord `json:"reportedRevocation,omitzero"`
+	// Migration is nil unless the issuer has moved, or has revoked the key without its home.
+	Migration *MigrationProof `json:"migration,omitzero"`
 }
 
 // ProvenRecord is a record with its receipt.

@@ -74,9 +74,6 @@ func (d *Directory) tokenFound(check *domainCheck, at time.Time) {
 
 func isBelow(domain, parent string) bool { return strings.HasSuffix(domain, "."+parent) }
 
-// sameParty reports whether two issuer IDs belong to one party. The caller holds mu.
-func (d *Directory) sameParty(a, b string) bool { return a == b }
-
 // namesakes returns the domain-verified issuers that a reader could take for an issuer, or nil. Each
 // zone has one turn, so free subdomains and issuers add nothing. The caller holds mu.
 func (d *Directory) namesakes(s *State) *client.Namesakes {

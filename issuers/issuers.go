@@ -117,6 +117,8 @@ type Directory struct {
 	budgets *budgets
 	wake    chan struct{} // signals Run that a check may be due earlier
 	unsaved chan struct{} // signals saveLoop that dirty is not empty
+	ledger  ledger
+	parties *lru.Cache[string, *party] // by the issuer's first ID
 
 	unattested chan protocol.DomainSightingDraft // for attestLoop
 
@@ -158,6 +160,9 @@ func New(o Options) (*Directory, error) {
 	if d.cache, err = lru.New[string, *State](o.Cache); err != nil {
 		return nil, fmt.Errorf("issuers: making the cache: %w", err)
 	}
+	if d.parties, err = lru.New[string, *party](cachedParties); err != nil {
+		return nil, fmt.Errorf("issuers: making the cache: %w", err)
+	}
 	if d.budgets, err = newBudgets(); err != nil {
 		return nil, fmt.Errorf("issuers: making the budgets: %w", err)
 	}
@@ -175,6 +180,14 @@ const maxCacheAge = time.Minute
 // waits for the network: a check that is needed runs in the background, and a later call shows its
 // result. Errors are store.ErrNotFound and those of reading.
 func (d *Directory) Issuer(ctx context.Context, id string) (*State, error) {
+	if d.ledger.concerns(id) {
+		return d.joined(ctx, id)
+	}
+	return d.alone(ctx, id)
+}
+
+// alone returns the state of an ID without regard to moves and to signed revocations of keys.
+func (d *Directory) alone(ctx context.Context, id string) (*State, error) {
 	now := d.options.Now()
 	cached, ok := d.cache.Get(id)
 	fresh := ok && now.Sub(cached.readAt) < maxCacheAge

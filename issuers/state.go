@@ -39,6 +39,10 @@ type State struct {
 	tenures    []tenure     // one for each period
 	readAt     time.Time    // when Record and periods were read; zero if they must be read again
 	generation uint64       // the directory's when the state was rendered
+
+	party     *party // nil unless the issuer has moved, or has revoked a key without its home
+	index     int    // of this ID in party
+	afterMove bool   // see AfterMove
 }
 
 // Describe returns the issuer object of answers, which JSON has in encoded form.
@@ -52,6 +56,7 @@ func (s *State) Describe() client.Issuer {
 	case protocol.ByActivity:
 		issuer.Verification = &client.Verification{By: s.By, VouchedBy: r.Home, Since: s.Since}
 	}
+	s.describeMoves(&issuer)
 	return issuer
 }
 

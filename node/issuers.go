@@ -13,6 +13,7 @@ import (
 	"mirnode/hosted"
 	"mirnode/internal/anchors"
 	"mirnode/internal/declaration"
+	"mirnode/internal/migration"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -23,6 +24,7 @@ type issuing struct {
 	directory  *issuers.Directory // nil without a domain, like hosted
 	hosted     *hosted.Issuers
 	anchors    *anchors.Registry
+	migration  *migration.Service
 	assertions *assertions.Service
 }
 
@@ -41,6 +43,14 @@ func (i *issuing) learned(r protocol.Record) {
 // checks no issuer's domain, so it knows no anchors.
 func (i *issuing) mayEnd(a *store.AssertionState, e store.Ending) bool {
 	return i.anchors == nil || i.anchors.MayEnd(a, e)
+}
+
+// left is the store's hook for the moves of issuers.
+func (i *issuing) left(issuer []byte) *protocol.Move {
+	if i.directory == nil {
+		return nil
+	}
+	return i.directory.Left(issuer)
 }
 
 // openIssuing makes the services for issuers and their assertions. Nothing is sent yet.
@@ -93,6 +103,14 @@ func (p *parts) openHosted(ctx context.Context) (err error) {
 		Policy:  c.Policy(), Now: p.now, Logger: p.logger.With("package", "hosted"),
 		Revocations: p.revoking.journal,
 	})
+	if err != nil {
+		return err
+	}
+	p.issuing.migration, err = migration.Open(ctx, migration.Options{
+		Store: p.store, Declarations: p.declarations, Issuers: p.issuing.directory, Hosted: p.issuing.hosted,
+		Keys: p.discoverer, Home: c.Domain, Quorum: p.observers.mirror.IsQuorum, LoggedAt: p.logTimes.LoggedAt,
+		Now: p.now, Logger: p.logger.With("package", "migration"),
+	})
 	return err
 }
 
@@ -141,6 +159,7 @@ func (p *parts) watchIssuers(ctx context.Context) (wait func()) {
 			"the checks of issuers' domains": p.issuing.directory.Run,
 			"the checks of anchored keys":    p.issuing.anchors.Run,
 			"the checks of hosted issuers":   p.issuing.hosted.Run,
+			"the follow-ups on moves":        p.issuing.migration.Run,
 		} {
 			running.Go(func() {
 				if err := run(ctx); err != nil && ctx.Err() == nil {

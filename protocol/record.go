@@ -111,6 +111,10 @@ var declarations = map[Kind]parser{
 
 	KindDomainSighting: parserOf(ParseDomainSighting),
 	KindLateEntries:    parserOf(ParseLateEntries),
+
+	KindDirectRevocation:    parserOf(ParseDirectRevocation),
+	KindIssuerKeyRevocation: parserOf(ParseIssuerKeyRevocation),
+	KindMove:                parserOf(ParseMove),
 }
 
 // ParseRecord parses a record of a kind. The error is an [*Error]: that of the kind's parser, or

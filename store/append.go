@@ -264,6 +264,9 @@ func (s *Store) item(of protocol.Record, p Provenance) (i item, err error) {
 	case *protocol.Revocation:
 		record.IDHash, record.ClaimedAt = r.IDHash(), r.Time
 		i.relation, i.indexKeys, err = s.ofRevocation(r)
+	case *protocol.DirectRevocation:
+		record.ClaimedAt = r.Time
+		i.relation, i.indexKeys = s.ofDirectRevocation(r)
 	case *protocol.MetadataEdit:
 		i.relation, i.indexKeys, err = s.ofEdit(r)
 	case *protocol.Issuer:

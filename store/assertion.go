@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -35,7 +36,7 @@ type AssertionState struct {
 	// supersedes, media type or size.
 	HasTexts bool
 	// Revocation is nil while the assertion is active. Of several that Options.MayEnd accepts, the
-	// first in the home's log counts.
+	// first in the home's log counts. A direct revocation always counts, and comes before them all.
 	Revocation *RevocationState
 	// Reported is the first revocation of an assertion that is still active, because Options.MayEnd
 	// accepts none. The index lists such an assertion among the inactive ones.
@@ -43,8 +44,12 @@ type AssertionState struct {
 	// Revocations are all that are held, in the order of the home's log.
 	Revocations []RevocationState
 	// SupersededBy is the hash in the ID of the assertion that supersedes this one. It has the same
-	// issuer and artifact. Nil: there is none.
+	// artifact, and the same issuer unless that has moved. Nil: there is none.
 	SupersededBy *[32]byte
+	// Disowned means that the home logged the assertion after its issuer had moved away.
+	Disowned bool
+
+	direct *RevocationState // the direct revocation that counts; it is not among Revocations
 }
 
 // RevocationState is the revocation of an assertion.
@@ -55,9 +60,12 @@ type RevocationState struct {
 	RecordHash [32]byte
 	// KeyFingerprint names the key that signed it. It is usually a part of Raw.
 	KeyFingerprint []byte
+	// Direct means that it is a protocol.DirectRevocation. At is then the time that was signed.
+	Direct bool
 
-	order  envelope.Order
-	counts bool // Options.MayEnd accepts it
+	order    envelope.Order
+	counts   bool // Options.MayEnd accepts it
+	disowned bool // the home logged it after the issuer had moved away
 }
 
 // Ending is a revocation of an assertion, or a successor.
@@ -69,14 +77,16 @@ type Ending struct {
 
 // chooseRevocation sets Revocation and Reported from Revocations.
 func (a *AssertionState) chooseRevocation() {
-	a.Revocation, a.Reported = nil, nil
+	if a.Revocation, a.Reported = a.direct, nil; a.direct != nil {
+		return
+	}
 	for i := range a.Revocations {
 		if a.Revocations[i].counts {
 			a.Revocation = &a.Revocations[i]
 			return
 		}
 	}
-	if len(a.Revocations) > 0 {
+	if len(a.Revocations) > 0 && !a.Revocations[0].disowned {
 		a.Reported = &a.Revocations[0]
 	}
 }
@@ -154,7 +164,7 @@ func (r *reader) load(seq uint64) (held bool, err error) {
 		Record: record.Record, HomeIngestedAt: record.HomeIngestedAt(), Artifact: r.facts.Artifact,
 		KeyFingerprint: fingerprintIn(record.Raw),
 		Issuer:         r.facts.Issuer, Type: r.facts.Type, Timestamp: r.facts.Timestamp, Metadata: r.facts.Metadata,
-		HasTexts: record.HasTexts,
+		HasTexts: record.HasTexts, Disowned: r.disowned(record),
 	}
 	if !record.Amended {
 		return true, nil
@@ -181,13 +191,81 @@ const maxEndings = MaxOfHome + 4*protocol.MaxIssuerKeys
 // mayEnd reports whether a revocation or a successor ends the assertion that is loaded.
 func (r *reader) mayEnd(other *envelope.Decoded) bool {
 	judge := r.store.options.MayEnd
-	return judge == nil ||
-		judge(&r.state, Ending{KeyFingerprint: fingerprintIn(other.Raw), At: other.HomeIngestedAt(), Seen: other.IngestedAt})
+	ending := Ending{KeyFingerprint: fingerprintIn(other.Raw), At: other.HomeIngestedAt(), Seen: other.IngestedAt}
+	return !r.disowned(other) && (judge == nil || judge(&r.state, ending))
+}
+
+// disowned reports whether the home of the assertion that is loaded logged a record after the issuer
+// had moved away.
+func (r *reader) disowned(record *envelope.Decoded) bool {
+	if r.store.options.Left == nil {
+		return false
+	}
+	move := r.store.options.Left(r.facts.Issuer)
+	if move == nil {
+		return false
+	}
+	log := r.store.logs.numbered(record.First.Log)
+	return log == nil || !move.Covers(log.origin.String(), record.First.Index)
+}
+
+// chooseDirect returns the one of two direct revocations that counts. Several logs have each, so the
+// one that was signed first counts, which is the same at every node. best may be nil.
+func (r *reader) chooseDirect(
+	best *protocol.DirectRevocation, other *envelope.Decoded,
+) (*protocol.DirectRevocation, error) {
+	direct, err := protocol.ParseDirectRevocation(bytes.Clone(other.Raw))
+	switch {
+	case err != nil:
+		return nil, r.store.db.Corrupt(other.Seq, err)
+	case direct.AssertionHash() != r.record.IDHash || direct.AssertedBy != string(r.facts.Issuer),
+		best != nil && cmp.Or(best.Time.Compare(direct.Time), bytes.Compare(best.Raw(), direct.Raw())) < 0:
+		return best, nil
+	}
+	return direct, nil
+}
+
+// applyDirect ends the assertion that is loaded with a direct revocation. If the issuer has moved, the
+// successor has the issuer's new ID.
+func (r *reader) applyDirect(direct *protocol.DirectRevocation) error {
+	r.state.direct = &RevocationState{
+		Raw: direct.Raw(), At: direct.Time.Truncate(time.Millisecond), Action: direct.Action,
+		RecordHash: direct.RecordHash(), KeyFingerprint: []byte(direct.KeyFingerprint), Direct: true,
+	}
+	if direct.Action != protocol.ActionSupersede || direct.IssuerID == direct.AssertedBy {
+		return nil
+	}
+	r.state.SupersededBy = nil
+	var succeeded envelope.Order
+	r.indexKeys.Start(indexkey.Key{IndexKey: r.store.indexKeys.AmendedBy(&r.record.IDHash, []byte(direct.IssuerID))}, false)
+	for range maxEndings {
+		e, found := r.indexKeys.Next()
+		if !found {
+			break
+		}
+		if err := r.at(e.At.Seq(), &r.other); err != nil {
+			return err
+		}
+		other := &r.other
+		if other.Erased || other.Kind != protocol.KindAssertion {
+			continue
+		}
+		var f envelope.AssertionFacts
+		if err := f.Read(other); err != nil {
+			return r.store.db.Corrupt(other.Seq, err)
+		}
+		if f.Supersedes == r.record.IDHash && string(f.Issuer) == direct.IssuerID && f.Artifact == r.facts.Artifact &&
+			(r.state.SupersededBy == nil || other.Order().Before(succeeded)) {
+			succeeded, r.successor, r.state.SupersededBy = other.Order(), other.IDHash, &r.successor
+		}
+	}
+	return nil
 }
 
 // amendments finds the revocations and the successor of the assertion that is loaded.
 func (r *reader) amendments() error {
 	var succeeded envelope.Order
+	var direct *protocol.DirectRevocation
 	r.revocations = r.revocations[:0]
 	r.indexKeys.Start(indexkey.Key{IndexKey: r.store.indexKeys.AmendedBy(&r.record.IDHash, r.facts.Issuer)}, false)
 	for range maxEndings {
@@ -214,7 +292,13 @@ func (r *reader) amendments() error {
 			r.addRevocation(RevocationState{
 				Raw: other.Raw, At: other.HomeIngestedAt(), Action: f.Action(), RecordHash: other.RecordHash,
 				KeyFingerprint: fingerprintIn(other.Raw), order: other.Order(), counts: r.mayEnd(other),
+				disowned: r.disowned(other),
 			})
+		case protocol.KindDirectRevocation:
+			var err error
+			if direct, err = r.chooseDirect(direct, other); err != nil {
+				return err
+			}
 		case protocol.KindAssertion:
 			var f envelope.AssertionFacts
 			if err := f.Read(other); err != nil {
@@ -228,6 +312,11 @@ func (r *reader) amendments() error {
 			succeeded = other.Order()
 			r.successor = other.IDHash
 			r.state.SupersededBy = &r.successor
+		}
+	}
+	if direct != nil {
+		if err := r.applyDirect(direct); err != nil {
+			return err
 		}
 	}
 	r.state.Revocations = r.revocations
@@ -261,7 +350,7 @@ func (r *reader) edits() error {
 			return err
 		}
 		other := &r.other
-		if other.Erased || other.Kind != protocol.KindMetadata {
+		if other.Erased || other.Kind != protocol.KindMetadata || r.disowned(other) {
 			continue
 		}
 		var f envelope.AmendmentFacts

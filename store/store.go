@@ -295,6 +295,9 @@ type Options struct {
 	// assertion is read, so it must neither wait nor call the store, and must not keep its arguments.
 	// Nil: all of them do.
 	MayEnd func(*AssertionState, Ending) bool
+	// Left returns the move by which an issuer has left an ID, or nil. What the ID's home has logged
+	// since then amends nothing. It is called as MayEnd is. Nil: no issuer has moved.
+	Left func(issuer []byte) *protocol.Move
 	// Erased is called after a claim was erased, with its record hash. Its error becomes
 	// that of the erasure, which stays. It may call the store. Nil: nothing is called.
 	Erased func(ctx context.Context, record [32]byte, trace ErasureTrace) error

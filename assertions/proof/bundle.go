@@ -10,6 +10,7 @@ import (
 // bundle is a parsed answer. Its other members are compared with what the proof proves.
 type bundle struct {
 	shown                           strictjson.Value // the member assertion
+	migration                       strictjson.Value // the proof's member of that name, if it has one
 	record, receipt                 string
 	issuer, issuerReceipt           string
 	revocation, successor, metadata *loggedRecord
@@ -20,7 +21,7 @@ type bundle struct {
 type loggedRecord struct{ record, receipt string }
 
 // maxBundleValues is above the number of JSON values in any answer.
-const maxBundleValues = 256
+const maxBundleValues = 512
 
 func parse(data []byte) (*bundle, error) {
 	if len(data) > MaxBundleBytes {
@@ -32,6 +33,7 @@ func parse(data []byte) (*bundle, error) {
 	}
 	proof, _ := root.Lookup("proof")
 	b := new(bundle)
+	b.migration, _ = proof.Lookup("migration")
 	if b.shown, _ = root.Lookup("assertion"); b.shown.Kind() != strictjson.Object || proof.Kind() != strictjson.Object {
 		return nil, malformed("the members assertion and proof, both objects, are missing")
 	}

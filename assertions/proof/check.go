@@ -20,6 +20,7 @@ type check struct {
 	epoch        int                  // expected epoch of the home's log
 	witnessed    map[string]time.Time // by cosigner: when it last saw a checkpoint that is used here, by its clock
 	issuerLogged Logged               // position of the issuer's record
+	party        party
 	verified     Verified
 }
 
@@ -164,6 +165,9 @@ func (c *check) revocation() error {
 	if f == nil {
 		return nil
 	}
+	if direct, err := protocol.ParseDirectRevocation([]byte(f.record)); err == nil {
+		return c.directRevocation(direct)
+	}
 	r, logged, err := c.loggedRevocation(f)
 	if err != nil {
 		return err
@@ -205,7 +209,12 @@ func (c *check) successor() error {
 	if s.Payload.Supersedes != v.Assertion.ID() || s.Payload.Artifact != v.Assertion.Payload.Artifact {
 		return fault(protocol.InvalidSchema, "the successor does not supersede this assertion")
 	}
-	if v.Succeeded, err = c.signed("the successor", f.receipt, s); err != nil {
+	if s.Payload.IssuerID == v.Issuer.ID {
+		v.Succeeded, err = c.signed("the successor", f.receipt, s)
+	} else { // the issuer has moved
+		err = c.signedByParty("the successor", s.Payload.IssuerID, s.KeyFingerprint, s.Signed, s.Signature())
+	}
+	if err != nil {
 		return err
 	}
 	v.Successor = s

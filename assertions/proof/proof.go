@@ -53,6 +53,8 @@ type Verified struct {
 	// Compromised reports that, according to the issuer's record, others may have had the key when
 	// the home accepted the assertion. The signature is valid, but may be somebody else's.
 	Compromised bool
+	// AfterMove reports that the home logged the assertion after the issuer had moved away.
+	AfterMove bool
 
 	Revocation *protocol.Revocation // nil if the answer has none
 	Revoked    Logged
@@ -94,7 +96,9 @@ func VerifyProof(bundle []byte, o Options) (*Verified, error) {
 	if err := c.issuer(); err != nil {
 		return nil, err
 	}
-	for _, step := range []func() error{c.assertion, c.revocation, c.reported, c.successor, c.metadata, c.shown} {
+	for _, step := range []func() error{
+		c.assertion, c.migration, c.revocation, c.reported, c.successor, c.metadata, c.shown,
+	} {
 		if err := step(); err != nil {
 			return nil, err
 		}
@@ -121,7 +125,11 @@ func (c *check) leaveOpen(newest string) {
 	c.open("when: its home says that it accepted it at %s; the log fixes the order, not the clock",
 		v.Logged.At.Format(time.RFC3339))
 	if v.Revocation != nil {
-		c.open("when it was revoked: its home says at %s", v.Revoked.At.Format(time.RFC3339))
+		source := "its home"
+		if v.Revoked.Origin == "" { // a direct revocation
+			source = "the issuer"
+		}
+		c.open("when it was revoked: %s says at %s", source, v.Revoked.At.Format(time.RFC3339))
 	}
 	if len(c.options.Cosigners) == 0 {
 		c.open("that anybody but the home saw this log: no cosignature was asked for (--cosigner)")

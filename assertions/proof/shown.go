@@ -48,7 +48,7 @@ func (c *check) shown() error {
 		{of: shown, name: "revocation", want: ending(v.Revocation)},
 		{of: shown, name: "supersededBy", want: c.successorID()},
 		{of: issuer, name: "id", want: v.Issuer.ID},
-		{of: issuer, name: "name", want: v.Issuer.Name},
+		{of: issuer, name: "name", want: c.party.present.Name},
 		{of: issuer, name: "home", want: v.Issuer.Home},
 		{of: signed, name: "timestamp", want: p.Timestamp},
 		{of: signed, name: "scope", want: p.Scope},
@@ -66,7 +66,10 @@ func (c *check) shown() error {
 		return fault(protocol.InvalidSchema,
 			"the answer describes the key, or the reason of the revocation, differently from its records")
 	}
-	if !c.shownBadge(issuer) {
+	if !c.shownMove(issuer) {
+		return fault(protocol.InvalidSchema, "the answer describes the issuer's move differently from its records")
+	}
+	if !v.AfterMove && !c.shownBadge(issuer) {
 		return fault(protocol.InvalidSchema, "the answer has another badge for the issuer than its record")
 	}
 	return c.shownMetadata(shown)
@@ -75,7 +78,7 @@ func (c *check) shown() error {
 // shownBadge reports whether the issuer's status matches its record. A node that did not confirm
 // the issuer's domain shows UNVERIFIED and no verification.
 func (c *check) shownBadge(issuer strictjson.Value) bool {
-	record := c.verified.Issuer
+	record := c.party.present
 	byDomain := record.VerifiedBy == protocol.ByDomain
 	verification, there := issuer.Lookup("verification")
 	status := record.Status
@@ -97,8 +100,9 @@ func (c *check) shownBadge(issuer strictjson.Value) bool {
 			return false
 		}
 		if shown, ok := verification.Lookup("since"); byDomain && ok && shown.Kind() == strictjson.String {
-			// A node that confirmed the domain later than the home shows its own time.
-			if at, err := time.Parse(time.RFC3339, shown.Text()); err == nil && at.After(record.VerifiedAt) {
+			// A node that confirmed the domain later than the home shows its own time, and an issuer that
+			// has moved keeps the time of an earlier ID.
+			if at, err := time.Parse(time.RFC3339, shown.Text()); err == nil && !at.Before(c.party.since) {
 				since = millis(at)
 			}
 		}
@@ -119,6 +123,9 @@ func (c *check) shownKey(shown strictjson.Value) bool {
 	}
 	if !hasMember(shown, "revocationReason", reason, false) {
 		return false
+	}
+	if c.party.keyRevoked { // the node may know of revocations by IDs whose records have changed since
+		return true
 	}
 	for name, at := range map[string]time.Time{"keyRevokedAt": v.Key.RevokedAt,
 		"keyCompromisedAt": v.Key.CompromisedAt} {

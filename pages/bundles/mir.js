@@ -362,6 +362,60 @@ function mod(n) {
   return (n % P + P) % P;
 }
 
+// js/mir/migration.js
+async function signedBy(issuer, record) {
+  const key = issuer?.keys?.find((k) => k.fingerprint === record.keyFingerprint);
+  const raw = base64url(key?.pub, key?.algorithm === "ES256" ? 87 : 43);
+  const listed = raw && hex(sha256(raw)) === key.fingerprint && (raw.length === 65 || isKey(raw));
+  return Boolean(listed && await verifies(raw, record.payload, base64url(record.sig, 86)));
+}
+function covers(move, { origin, index }) {
+  const epoch = (log) => Number(log.split("/")[2] ?? 1);
+  return epoch(origin) < epoch(move.log) || origin === move.log && index < move.logSize;
+}
+async function readParty(migration, own, logged, trust, read) {
+  const records = /* @__PURE__ */ new Map([[own.id, own]]), proved = [own];
+  for (const text of migration?.issuers ?? []) {
+    const { value, form } = read(text, "the record of another ID");
+    const fits = value.mirIssuer === 1 && value.network === own.network && !records.has(value.id) && value.id === `issuer_${hex(sha256(`${value.home}
+${value.nonce}`)).slice(0, 32)}`;
+    need(fits, "INVALID_SCHEMA", "the record of another ID is not that of an issuer");
+    records.set(value.id, value);
+    const key = await (async () => readKeys(await trust.keys(value.home)).get(value.keyFingerprint))().catch(
+      () => null
+    );
+    if (key && await verifies(key.raw, form, base64url(value.sig, 86))) proved.push(value);
+  }
+  const moves = migration?.moves ?? [], left = /* @__PURE__ */ new Set();
+  need(moves.length === records.size - 1, "INVALID_SCHEMA", "the moves do not fit the records of the other IDs");
+  let last = "", afterMove = false;
+  for (const text of moves) {
+    const { value: record } = read(text, "a move"), { value: move } = read(record.payload, "the payload");
+    left.add(move.issuerId);
+    need(
+      move.action === "MOVE" && (!last || last === move.issuerId) && !left.has(move.to),
+      "INVALID_SCHEMA",
+      "a move does not fit the others"
+    );
+    const valid = await signedBy(records.get(move.issuerId), record) && await signedBy(records.get(move.to), record);
+    need(valid, "INVALID_SIGNATURE", "a move is not signed by a key of both IDs");
+    afterMove ||= move.issuerId === own.id && !covers(move, logged);
+    last = move.to;
+  }
+  async function byParty(text, mark) {
+    const { value: record } = read(text, "a record of the issuer"), { value: payload, form } = read(record.payload, "the payload");
+    need(
+      record[mark] === 1 && records.has(payload.issuerId),
+      "INVALID_SCHEMA",
+      "a record is of another kind or issuer"
+    );
+    const signers = await Promise.all(proved.map((issuer) => signedBy(issuer, record)));
+    need(signers.includes(true), "INVALID_SIGNATURE", "a record is not signed by a known key of the issuer");
+    return { payload, form };
+  }
+  return { present: last && !afterMove ? records.get(last) : own, afterMove, byParty };
+}
+
 // js/mir/claim.js
 var MAX_CLAIM = 16 * 1024;
 var MAX_METADATA = 4096;
@@ -557,15 +611,26 @@ async function verifyAssertion(answer, trust) {
   const { proof, assertion: shown } = answer ?? {};
   if (!proof || !shown) throw new TypeError(answer?.error ?? "this is not the parsed answer of GET /assertions/{id}");
   const issuer = await byHome({ record: proof.issuer, receipt: proof.issuerReceipt }, "issuer", trust);
-  const { id, home, nonce, name } = issuer.value;
+  const { id, home, nonce } = issuer.value;
   need(id === `issuer_${hex(sha256(`${home}
 ${nonce}`)).slice(0, 32)}`, "INVALID_SCHEMA", "the issuer is of another home");
   const signed = await byIssuer(proof, "assertion", issuer, trust);
   const { type, scope } = signed.payload, artifactHash = lower(signed.payload.artifactHash);
   need(TYPES.includes(type) && /^[0-9a-f]{64}$/.test(artifactHash), "INVALID_SCHEMA", "the payload is no assertion");
-  const revocation = proof.revocation ? await byIssuer(proof.revocation, "revocation", issuer, trust) : null;
+  const { present, afterMove, byParty } = await readParty(proof.migration, issuer.value, signed.logged, trust, readObject);
+  for (const text of proof.migration?.keyRevocations ?? []) {
+    const { payload } = await byParty(text, "mirIssuerKeyRevocation");
+    need(payload.action === "REVOKE_KEY" && payload.fingerprint === signed.key.fingerprint, "INVALID_SCHEMA", "another key was revoked");
+    signed.compromised ||= Date.parse(signed.logged.at) >= Date.parse(payload.compromisedAt ?? payload.timestamp);
+  }
+  const elsewhere = async (proven, kind, mark) => {
+    const { payload, form } = await byParty(proven.record, mark);
+    return { id: `${kind}_${hex(sha256(form))}`, payload, logged: { at: payload.timestamp } };
+  };
+  const direct = proof.revocation && readObject(proof.revocation.record, "the revocation").value.mirDirectRevocation;
+  const revocation = direct ? await elsewhere(proof.revocation, "revocation", "mirDirectRevocation") : proof.revocation ? await byIssuer(proof.revocation, "revocation", issuer, trust) : null;
   need(!revocation || lower(revocation.payload.assertionId) === signed.id, "INVALID_SCHEMA", "another assertion was revoked");
-  const successor = proof.successor ? await byIssuer(proof.successor, "assertion", issuer, trust) : null;
+  const successor = direct && proof.successor ? await elsewhere(proof.successor, "assertion", "mirAssertion") : proof.successor ? await byIssuer(proof.successor, "assertion", issuer, trust) : null;
   const follows = lower(successor?.payload.supersedes) === signed.id && lower(successor?.payload.artifactHash) === artifactHash;
   need(!successor || follows, "INVALID_SCHEMA", "the successor replaces another assertion");
   if (proof.metadata) {
@@ -578,8 +643,9 @@ ${nonce}`)).slice(0, 32)}`, "INVALID_SCHEMA", "the issuer is of another home");
   for (const [member, value] of Object.entries(proved)) {
     need((shown[member] ?? void 0) === value, "INVALID_SCHEMA", `the answer has another ${member} than its records`);
   }
-  need(shown.issuer?.id === id && shown.issuer.name === name, "INVALID_SCHEMA", "the answer has another issuer than its records");
-  return { ...signed, type, artifactHash, issuer: issuer.value, revocation, successor };
+  const sameIssuer = shown.issuer?.id === id && shown.issuer.name === present.name && Boolean(shown.issuer.afterMove) === afterMove;
+  need(sameIssuer, "INVALID_SCHEMA", "the answer has another issuer than its records");
+  return { ...signed, type, artifactHash, issuer: issuer.value, present, afterMove, revocation, successor };
 }
 
 // js/mir/node.js

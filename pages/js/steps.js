@@ -23,7 +23,7 @@ function logSteps(logged) {
 
 /** @param {Verified["assertions"][0]} a */
 function assertionSteps(a) {
-  const { name, home, status, domain } = a.issuer;
+  const { name, home, domain } = a.issuer, { status } = a.present;
   const steps = element("ul", "steps",
     step("done", "signature", a.key.algorithm, a.artifactHash),
     ...[a.payload.scope, a.payload.context].filter(Boolean).map((text) => step("done", "words", text)),

@@ -3,3 +3,4 @@ import "./signer.mjs";
 import "./shop.mjs";
 import "./team.mjs";
 import "./copies.mjs";
+import "./move.mjs";

@@ -225,7 +225,7 @@ func (signer *assertionSigner) warnOfContradiction(p *protocol.AssertionPayload)
 		return
 	}
 	for _, a := range found[0].Assertions {
-		if a.Type == opposite && a.Issuer.ID == p.IssuerID && !a.Revoked {
+		if a.Type == opposite && a.Issuer.Party() == p.IssuerID && !a.Revoked {
 			cli.Note(signer.cmd,
 				"warning: you also assert the opposite, and readers see both: %s is active. To end it: mir assertion "+
 					"revoke %s", opposite, a.ID)

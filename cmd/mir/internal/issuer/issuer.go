@@ -24,7 +24,8 @@ import (
 // NewCommand returns `mir issuer`.
 func NewCommand() *cobra.Command {
 	return cli.Group("issuer", "Manage an issuer: its keys, its domain, its API keys",
-		newNewCommand(), newShowCommand(), newUsageCommand(), newMoveCommand(), newVerifyDomainCommand(),
+		newNewCommand(), newShowCommand(), newUsageCommand(), newMoveCommand(), newMigrateCommand(),
+		newVerifyDomainCommand(),
 		cli.Group("key", "Create, list, endorse and revoke the issuer's signing keys",
 			newKeyNewCommand(), newKeyListCommand(), newKeyEndorseCommand(), newKeyRevokeCommand()),
 		newAPIKeyCommand(), newEventsCommand())

@@ -107,42 +107,60 @@ func newKeyRevokeCommand() *cobra.Command {
 		Short: "Revoke a key: nodes no longer accept what it signs",
 		Long: "Revokes a key for good. What it signed before stays valid. If it was compromised, say since when:\n" +
 			"readers see which assertions are older and which are not. The first eight digits of the fingerprint\n" +
-			"are enough.",
+			"are enough.\n\n" +
+			"If your home node is gone or refuses you, name any other node with --node. It needs no API key, as\n" +
+			"long as your domain vouches for the key that signs the revocation.",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			var body struct {
-				CompromisedAt time.Time `json:"compromisedAt,omitzero"`
-			}
-			if err := cli.ParseTime(&body.CompromisedAt, "compromised-at", since); err != nil {
+			var compromisedAt time.Time
+			if err := cli.ParseTime(&compromisedAt, "compromised-at", since); err != nil {
 				return err
 			}
-			id, home, err := Home(cmd, true)
-			if err != nil {
-				return err
-			}
-			issuer := "/issuers/" + id.IssuerID
-			fingerprint, err := wholeFingerprint(home, issuer, args[0])
-			if err != nil {
-				return err
-			}
-			return cli.Show(home, http.MethodPost, issuer+"/keys/"+fingerprint+"/revoke", body,
-				func(revoked *client.KeyAnswer) error {
-					switch own := id.fingerprint(); {
-					case own == revoked.Key.Fingerprint:
-						cli.Note(cmd, "warning: this is the key that signs here, and nothing that it signs is accepted "+
-							"from now on. To sign with a new one: mir issuer key new")
-					case own == "" && id.KeyFile != "":
-						cli.Note(cmd, "If this is the key that signs here, %s, make a new one: mir issuer key new",
-							id.KeyFile)
-					}
-					return cli.Print(cmd, "%s: %s\n", revoked.Key.Fingerprint, keyState(&revoked.Key))
-				})
+			return Revoker{
+				AtHome: func() error { return revokeKeyAtHome(cmd, args[0], compromisedAt) },
+				Direct: func(id *Identity, node *cli.Client) error {
+					return revokeKeyDirectly(cmd, id, node, args[0], compromisedAt)
+				},
+			}.Run(cmd)
 		},
 	}
 	AddIssuerFlags(cmd)
+	AddSigningFlags(cmd)
 	cmd.Flags().StringVar(&since, "compromised-at", "",
 		"since when it may have been compromised, like 2026-02-16T15:30:00Z or 2026-02-16")
 	return cmd
+}
+
+// revokeKeyAtHome has the issuer's home revoke the key whose fingerprint starts with prefix.
+func revokeKeyAtHome(cmd *cobra.Command, prefix string, compromisedAt time.Time) error {
+	id, home, err := Home(cmd, true)
+	if err != nil {
+		return err
+	}
+	issuer := "/issuers/" + id.IssuerID
+	fingerprint, err := wholeFingerprint(home, issuer, prefix)
+	if err != nil {
+		return err
+	}
+	body := struct {
+		CompromisedAt time.Time `json:"compromisedAt,omitzero"`
+	}{compromisedAt}
+	revoked, raw, err := cli.Send[client.KeyAnswer](home, http.MethodPost, issuer+"/keys/"+fingerprint+"/revoke", body)
+	if err != nil {
+		return err
+	}
+	confirmKeyRevocation(cmd, id, home, fingerprint, compromisedAt)
+	if cli.WantsJSON(cmd) {
+		return cli.PrintRaw(cmd, raw)
+	}
+	switch own := id.fingerprint(); {
+	case own == revoked.Key.Fingerprint:
+		cli.Note(cmd, "warning: this is the key that signs here, and nothing that it signs is accepted "+
+			"from now on. To sign with a new one: mir issuer key new")
+	case own == "" && id.KeyFile != "":
+		cli.Note(cmd, "If this is the key that signs here, %s, make a new one: mir issuer key new", id.KeyFile)
+	}
+	return cli.Print(cmd, "%s: %s\n", revoked.Key.Fingerprint, keyState(&revoked.Key))
 }
 
 // wholeFingerprint finds the issuer's only key whose fingerprint starts with text.
