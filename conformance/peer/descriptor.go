@@ -44,7 +44,7 @@ var descriptors = map[string]struct { // never changed
 	// moved. Nodes would refuse another log key for a different reason.
 	"older": {change: func(p *Peer, d *protocol.DescriptorDraft) {
 		d.Sequence, d.Issued = 1, p.now().Add(-descriptorAge)
-		d.URL = "https://old-" + p.domain
+		d.URL = "https://" + strings.Replace(p.domain, "peer-", "moved-", 1)
 	}},
 	"garbage":  {raw: `{"mirNode":1,"domain":`},
 	"unsigned": {raw: `{"mirNode":1}`},

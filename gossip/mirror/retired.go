@@ -87,7 +87,9 @@ func (m *Mirror) verifyStatement(ctx context.Context, s protocol.Statement) (ver
 	if !retired {
 		return m.verifier.VerifyStatement(ctx, s)
 	}
-	found := protocol.FoundKey{Domain: domain, Key: protocol.DomainKey{Public: key, Fingerprint: fingerprint}, Cached: true}
+	found := protocol.FoundKey{
+		Domain: domain, Key: protocol.DomainKey{Public: key, Fingerprint: fingerprint}, Cached: true,
+	}
 	return m.observed.VerifyStatement(context.WithValue(ctx, observedKey{}, found), s)
 }
 

@@ -105,7 +105,8 @@ func (k *Keeper) succeeded(ctx context.Context, c copyOf) bool {
 		}
 		for _, record := range records {
 			s, ok := record.Declaration.(*protocol.KeySuccession)
-			if ok && s.Domain == c.Origin.Domain && s.Fingerprint == keys[i] && !slices.Contains(keys, s.PreviousFingerprint) {
+			if ok && s.Domain == c.Origin.Domain && s.Fingerprint == keys[i] &&
+				!slices.Contains(keys, s.PreviousFingerprint) {
 				keys = append(keys, s.PreviousFingerprint)
 			}
 		}

@@ -246,7 +246,9 @@ func describe(origin protocol.Origin, copies []copyOf) MissingLog {
 
 // publish makes the round's findings those that Missing returns.
 func (r *round) publish() {
-	list := slices.SortedFunc(maps.Values(r.missing), func(a, b MissingLog) int { return cmp.Compare(a.Origin, b.Origin) })
+	list := slices.SortedFunc(maps.Values(r.missing), func(a, b MissingLog) int {
+		return cmp.Compare(a.Origin, b.Origin)
+	})
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.Keeper.missing = list

@@ -301,7 +301,8 @@ func (k *LogKeys) published(ctx context.Context, origin string) ([]LogKey, error
 		}
 	}
 	return nil, &cli.Rejection{Fault: "key", Message: fmt.Sprintf("the domain %s publishes no key", parsed.Domain),
-		Hint: "The key is no longer published, or never was: see `mir domain check " + parsed.Domain + "`. " + retiredHint}
+		Hint: "The key is no longer published, or never was: see `mir domain check " + parsed.Domain + "`. " +
+			retiredHint}
 }
 
 // ReportedCosigner is a cosignature in a report.
