@@ -96,7 +96,8 @@ func (m *Mirror) verifyStatement(ctx context.Context, s protocol.Statement) (ver
 // signedAsNode reports whether a statement is of a kind that counts only in its signer's own logs.
 func signedAsNode(s protocol.Statement) bool {
 	switch s.(type) {
-	case *protocol.Descriptor, *protocol.Observation, *protocol.Erasure, *protocol.Issuer, *protocol.MetadataEdit:
+	case *protocol.Descriptor, *protocol.Observation, *protocol.Erasure, *protocol.Issuer, *protocol.MetadataEdit,
+		*protocol.LateEntries, *protocol.DomainSighting:
 		return true
 	}
 	return false

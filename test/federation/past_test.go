@@ -10,7 +10,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"mirnode/client"
 	"mirnode/cluster"
@@ -193,18 +192,12 @@ func TestHistorySurvivesAPlannedKeyChange(t *testing.T) {
 	w := startWorld(t, cluster.Options{Nodes: 2, Idle: []int{1}, Flags: func(int) []string { return []string{alone} }})
 	d, claims := desk{w, t.TempDir()}, w.claims(3)
 	d.submit(0, claims...)
-	old := d.loseKey(0)
+	d.Must(pemfile.WriteKey(filepath.Join(d.dir, "old.pem"), d.loseKey(0)))
 	d.nextLog(0, 2, alone)
 	d.restart(1)
 	d.says(1, true, `(?s)this node lacks 1 log.*missing +the log node1.test/mir-dev: this node holds 0`, "status")
 
-	next, err := pemfile.ReadPrivateKey(d.Node(0).KeyFile)
-	d.Must(err)
-	draft := protocol.KeySuccessionDraft{Domain: d.Node(0).Domain, Network: protocol.Development, Issued: time.Now()}
-	succession, err := draft.Sign(old, next)
-	d.Must(err)
-	_, err = d.Client(0).Declare(t.Context(), succession)
-	d.Must(err)
+	d.says(0, true, ".", "key", "link", d.Node(0).Domain, "--previous", "old.pem", "--key", d.Node(0).KeyFile)
 	d.awaitClaims([]int{1}, claims...)
 	d.wantNoComplaints(1)
 }
