@@ -65,7 +65,9 @@ func (p *parts) openFederation() (err error) {
 	p.federation, err = gossip.New(gossip.Options{
 		Origin: c.LogOrigin(), Key: p.key, URL: c.OwnURL(), Source: source, Hints: hints,
 		StartAlone: c.Origin.StartAlone,
-		Past:       &past.Evidence{Store: p.store, Keys: p.discoverer, Quorum: c.Peers.Quorum},
+		Past: &past.Evidence{
+			Store: p.store, Keys: p.discoverer, Revoked: p.keyStatus.Revoked, Quorum: c.Peers.Quorum,
+		},
 		Peers: gossip.PeerOptions{
 			Domains: c.Peers.Domains, Addresses: c.Peers.Addresses, Admission: peers.Admission(c.Peers.Admission),
 			Block: c.Peers.Block, Max: c.Peers.Max,
