@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"net/http"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -14,6 +15,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/clustertest"
 	"mirnode/iscc"
 	"mirnode/protocol"
 )
@@ -181,6 +183,20 @@ func TestAFloodDoesNotBuryADenial(t *testing.T) {
 		w.Must(err)
 		if got := many[hash].Assertions; len(got) != shown || got[0].ID != denials[after] {
 			t.Errorf("the batch with %+v has %d assertions, or does not begin with the denial", f, len(got))
+		}
+	}
+	program, err := clustertest.Program()
+	w.Must(err)
+	for flag, want := range map[string]string{
+		"--json": denials[after], "--domain=herald.test": denials[after], "--issuer=" + herald.id: denials[after],
+		"--domain=other.test": "no assertion by other.test", "--domain=": "domain is empty",
+	} {
+		lookup := exec.CommandContext(ctx, program, "lookup", hash, "--node", w.Node(1).URL, flag)
+		lookup.Dir = t.TempDir()
+		lookup.Env = []string{"HOME=" + lookup.Dir}
+		out, err := lookup.CombinedOutput()
+		if !strings.Contains(string(out), want) || strings.Contains(string(out), "Crowd") != (flag == "--json") {
+			t.Errorf("mir lookup %s: %v\n%.1000s", flag, err, out)
 		}
 	}
 	for _, query := range []string{"domain=", "issuer=", "domain=https://herald.test"} {
