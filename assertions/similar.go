@@ -215,18 +215,18 @@ func (r *ranking) activeOf(ctx context.Context, code *store.NearCode) ([]*candid
 }
 
 // findMatch adds an entry with the active assertions of who signed a code, up to room bytes. It
-// returns nil if there are none, or if the code no longer counts.
+// returns nil if there are none, or if the code is gone.
 func (r *ranking) findMatch(ctx context.Context, p *page, asked iscc.Code, c *candidate, room int) (*match, error) {
 	s := r.service
 	own, err := r.activeOf(ctx, c.code)
 	if err != nil || len(own) == 0 {
 		return nil, err
 	}
-	code, err := s.store.ContentCode(ctx, c.code.Artifact, c.Issuer)
+	code, err := s.store.ContentCodeOf(ctx, c.code.SignedCode)
 	if err != nil && !store.RecordDamaged(err) {
 		return nil, err
 	}
-	if code == nil || !code.Time.Equal(c.code.Time) || !asked.Similar(code.Code) {
+	if code == nil || !asked.Similar(code.Code) {
 		return nil, nil
 	}
 	p.prepare(code.Artifact)

@@ -101,12 +101,12 @@ func (v *survey) candidatesOf(ctx context.Context, artifact [32]byte) ([]*candid
 }
 
 // reviveOverruled marks as active the assertions whose revocations do not count. The index does not
-// know that, and it can only happen to an issuer with a domain.
+// know that, and it can only happen to an issuer that has a domain, or has had one.
 func (v *survey) reviveOverruled(ctx context.Context, all []*candidate) error {
 	var seqs []uint64
 	bySeq := map[uint64]*candidate{}
 	for _, c := range all {
-		if c.Revoked && c.domain.name != "" {
+		if c.Revoked && (c.domain.name != "" || c.issuer != nil && c.issuer.HasAnchoredKey()) {
 			seqs, bySeq[c.Seq] = append(seqs, c.Seq), c
 		}
 	}

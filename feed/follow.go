@@ -4,6 +4,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"iter"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -130,7 +131,10 @@ func (c *change) assertion(a *protocol.Assertion, seq uint64) error {
 			concerned[issuer] = "assertion_" + hex.EncodeToString(s.IDHash[:])
 		}
 	}
-	query := store.ArtifactQuery{Home: f.o.Node, Limit: store.MaxLimit, PerHome: store.MaxLimit, Damaged: func(uint64) {}}
+	query := store.ArtifactQuery{
+		Home: f.o.Node, Limit: store.MaxKeptOfHome, PerHome: store.MaxKeptOfHome, Scan: math.MaxInt,
+		Damaged: func(uint64) {},
+	}
 	if _, err := f.o.Store.VisitArtifact(f.ctx, p.Artifact, query, note); err != nil {
 		return err
 	}

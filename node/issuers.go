@@ -34,6 +34,9 @@ func (i *issuing) learned(r protocol.Record) {
 	if i.directory != nil {
 		i.directory.Learned(r)
 	}
+	if revocation, ok := r.(*protocol.KeyRevocation); ok && i.anchors != nil {
+		i.anchors.Withdrawn(revocation.Domain, revocation.Fingerprint)
+	}
 	if i.hosted != nil {
 		i.hosted.Learned(r)
 	}
@@ -77,7 +80,8 @@ func (p *parts) openIssuing(ctx context.Context) (err error) {
 func (p *parts) openHosted(ctx context.Context) (err error) {
 	c, texts := p.config, txtResolver{p.discoverer}
 	p.issuing.anchors, err = anchors.Open(anchors.Options{
-		Store: p.store, Keys: p.discoverer, Home: c.Domain, Now: p.now, Logger: p.logger.With("package", "anchors"),
+		Store: p.store, Keys: p.keyStatus, Home: c.Domain, LoggedAt: p.logTimes.LoggedAt, Now: p.now,
+		Logger: p.logger.With("package", "anchors"),
 	})
 	if err != nil {
 		return err

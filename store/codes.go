@@ -146,11 +146,41 @@ func (s *Store) NearCodes(ctx context.Context, code iscc.Code) (near []NearCode,
 		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return nil, err
 		}
-		if c != nil && s.latestCode(r, &protocol.ContentCodePayload{Artifact: c.Artifact, IssuerID: c.Issuer}) == c.Seq {
+		if c == nil {
+			continue
+		}
+		if counts, err := s.codeCounts(r, c); err != nil {
+			return nil, err
+		} else if counts {
 			near = append(near, NearCode{c, one.distance})
 		}
 	}
 	return near, nil
+}
+
+// codeCounts reports whether a code is its issuer's latest for the artifact, or the latest one may
+// not replace it. Otherwise a home could hide a denial from all copies by signing another code.
+func (s *Store) codeCounts(r *reader, c *SignedCode) (bool, error) {
+	seq := s.latestCode(r, &protocol.ContentCodePayload{Artifact: c.Artifact, IssuerID: c.Issuer})
+	if seq == c.Seq || seq == 0 || s.options.MayEnd == nil {
+		return seq == c.Seq, nil
+	}
+	latest, err := s.signedCode(r, seq)
+	if latest == nil {
+		return false, err
+	}
+	signed := AssertionState{Issuer: []byte(c.Issuer), KeyFingerprint: []byte(c.KeyFingerprint), HomeIngestedAt: c.Time}
+	return !s.options.MayEnd(&signed, Ending{KeyFingerprint: []byte(latest.KeyFingerprint), At: latest.Time}), nil
+}
+
+// ContentCodeOf returns the record of a code that NearCodes has found, or nil if it is gone.
+func (s *Store) ContentCodeOf(ctx context.Context, c *SignedCode) (_ *protocol.ContentCode, err error) {
+	r, err := s.read(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer r.end(&err)
+	return s.codeAt(r, c.Seq)
 }
 
 // signedCode returns nil if the record is damaged or gone. It reads each record once.

@@ -142,11 +142,12 @@ export async function nextMail(to) {
   }
 }
 
-/** Waits for the next link to an address. @param {string} to */
+/** Waits for the next link to an address, past any alerts. @param {string} to */
 export async function nextLink(to) {
-  const link = (await nextMail(to)).match(/http\S+\/auth\/link\?token=\S+/);
-  assert(link, "the mail has no link");
-  return link[0];
+  for (;;) {
+    const link = (await nextMail(to)).match(/http\S+\/auth\/link\?token=\S+/);
+    if (link) return link[0];
+  }
 }
 
 /** Logs a page's browser in by a link. @param {Page} page @param {string} email */

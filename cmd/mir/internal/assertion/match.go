@@ -80,7 +80,7 @@ func (m *matching) files(names []string) error {
 			}
 			list = append(list, a)
 		}
-		answers, err := askAbout(m.home, list, nil)
+		answers, err := askAbout(m.home, list)
 		if err != nil {
 			return err
 		}
