@@ -28,8 +28,8 @@ type History struct {
 	// FirstSeen and LastSeen, the signer does not choose them.
 	FirstLogged time.Time `json:"firstLogged,omitzero"`
 	LastLogged  time.Time `json:"lastLogged,omitzero"`
-	// Excluded is the number of claims that do not count, because they were logged after their key had
-	// been withdrawn, revoked or compromised.
+	// Excluded is the number of claims that do not count, because they were logged after their key
+	// had been withdrawn, revoked or compromised.
 	Excluded uint64 `json:"excluded,omitzero"`
 }
 
@@ -40,14 +40,14 @@ type HistoryCount struct {
 	Events uint64 `json:"events"`
 }
 
-// History returns a person's history. It needs the scope history, and the person can see that it was
-// asked for.
+// History returns a person's history. It needs the scope history, and the person can see that it
+// was asked for.
 func (c *Client) History(ctx context.Context, p Person) (*History, error) {
 	return post[History](ctx, c, "/resolve", p)
 }
 
-// LinkStatus is what a partner sees of a link. An invitation that is open, was refused or has ended,
-// and a link that the person ended, all look the same.
+// LinkStatus is what a partner sees of a link. An invitation that is open, was refused or has
+// ended, and a link that the person ended, all look the same.
 type LinkStatus struct {
 	Subject string    `json:"subject" answer:"required"`
 	Linked  bool      `json:"linked"`
@@ -60,8 +60,8 @@ type LinkStatus struct {
 	Expires time.Time `json:"expiresAt,omitzero"`
 }
 
-// Invite returns a code with which a person links a subject to their account. If the subject is linked
-// already, the partner's signature is renewed instead.
+// Invite returns a code with which a person links a subject to their account. If the subject is
+// linked already, the partner's signature is renewed instead.
 func (c *Client) Invite(ctx context.Context, p Person) (*LinkStatus, error) {
 	return post[LinkStatus](ctx, c, "/links", p)
 }

@@ -9,7 +9,8 @@ const (
 	KeyRevoked   = "revoked"   // the key has signed its own revocation, which is final
 )
 
-// FlagLoggedAfterKeyEnded is among the flags of a stored claim whose [ClaimKey.LoggedAfterEnd] is set.
+// FlagLoggedAfterKeyEnded is among the flags of a stored claim whose [ClaimKey.LoggedAfterEnd] is
+// set.
 const FlagLoggedAfterKeyEnded = "logged-after-key-ended"
 
 // ClaimKey is what a node knows now about the key that signed a claim. Older nodes leave it out.
@@ -17,18 +18,22 @@ type ClaimKey struct {
 	Status string `json:"status"` // such as [KeyPublished]
 	// Since is when the key was first found to be gone, or when its revocation was first logged.
 	Since time.Time `json:"since,omitzero"`
-	// CompromisedSince is the time from which, as the domain has declared, somebody else had the key.
+	// CompromisedSince is the time from which, as the domain has declared, somebody else had the
+	// key.
 	CompromisedSince time.Time `json:"compromisedSince,omitzero"`
-	// FirstSeenAt is when an observer first saw the domain publish the key; zero if none has logged it.
+	// FirstSeenAt is when an observer first saw the domain publish the key; zero if none has logged
+	// it.
 	FirstSeenAt time.Time `json:"firstSeenAt,omitzero"`
-	// ContinuesSince is set if earlier keys of the domain have signed this one, directly or in a chain.
-	// It is when the first of them was first seen.
+	// ContinuesSince is set if earlier keys of the domain have signed this one, directly or in a
+	// chain. It is when the first of them was first seen.
 	ContinuesSince time.Time `json:"continuesSince,omitzero"`
 
-	// LoggedAfterEnd means that the claim was first logged after the key had been withdrawn, revoked or
-	// compromised. Whoever had the key then may have made the claim, so no history counts it.
+	// LoggedAfterEnd means that the claim was first logged after the key had been withdrawn,
+	// revoked or compromised. Whoever had the key then may have made the claim, so no history
+	// counts it.
 	LoggedAfterEnd bool `json:"loggedAfterEnd,omitzero"`
-	// PredatesKey means that the claim's timestamp lies before the key, and any key that it continues,
-	// was first seen. This is normal for imported events, but the domain may have had another owner then.
+	// PredatesKey means that the claim's timestamp lies before the key, and any key that it
+	// continues, was first seen. This is normal for imported events, but the domain may have had
+	// another owner then.
 	PredatesKey bool `json:"predatesKey,omitzero"`
 }

@@ -14,8 +14,8 @@ import (
 
 const day = 24 * time.Hour
 
-// Counter has the counts of subjects. A node passes one that leaves out the claims which were logged
-// after their key had ended; a *store.Store counts all.
+// Counter has the counts of subjects. A node passes one that leaves out the claims which were
+// logged after their key had ended; a *store.Store counts all.
 type Counter interface {
 	Counts(ctx context.Context, subject string) (store.Counts, error)
 }
@@ -27,8 +27,9 @@ type Link struct {
 }
 
 // Summarise returns the history of a subject. shared has the links that the person shares with who
-// asks, that of the subject among them. If they are several, the history is of all of them, each with
-// the claims of its own domain alone: else a domain could link a stranger's subject, and lend its history.
+// asks, that of the subject among them. If they are several, the history is of all of them, each
+// with the claims of its own domain alone: else a domain could link a stranger's subject, and lend
+// its history.
 func Summarise(ctx context.Context, counter Counter, subject string, shared []Link) (*client.History, error) {
 	h := &client.History{Subject: subject, Linked: len(shared) > 1}
 	if !h.Linked {

@@ -18,8 +18,8 @@ import (
 // observersEvery is how often the list of observers is brought up to date.
 const observersEvery = time.Second
 
-// observerList has the nodes whose word about keys and logs counts, each with its registrable domain.
-// It is a copy, so that the store's hooks and readers need no lock of the federation.
+// observerList has the nodes whose word about keys and logs counts, each with its registrable
+// domain. It is a copy, so that the store's hooks and readers need no lock of the federation.
 type observerList struct {
 	current atomic.Pointer[map[string]string]
 	mirror  *mirror.Mirror // nil at a follower, which keeps the list of its settings
@@ -42,8 +42,8 @@ func (l *observerList) follow(ctx context.Context) {
 	}
 }
 
-// prepareKeyHistory makes the parts that the store's hook tells about new records. They get the store
-// from openKeyHistory.
+// prepareKeyHistory makes the parts that the store's hook tells about new records. They get the
+// store from openKeyHistory.
 func (p *parts) prepareKeyHistory() {
 	c := p.config
 	configured := make(map[string]string)
@@ -83,4 +83,7 @@ func (p *parts) openKeyHistory(ctx context.Context) error {
 }
 
 // declaredOfKey returns what has been declared about a domain's key.
-func (p *parts) declaredOfKey(string, string) keyhistory.Declared { return keyhistory.Declared{} }
+func (p *parts) declaredOfKey(domain, fingerprint string) keyhistory.Declared {
+	s := p.keyStatus.Status(domain, fingerprint)
+	return keyhistory.Declared{RevokedAt: s.RevokedAt, CompromisedSince: s.CompromisedSince, Continues: s.Continues}
+}

@@ -17,8 +17,8 @@ const (
 	Other = tally.Other
 )
 
-// Count is the number of a subject's claims of one domain and type, with the earliest and the latest
-// of their timestamps.
+// Count is the number of a subject's claims of one domain and type, with the earliest and the
+// latest of their timestamps.
 type Count = tally.Count
 
 // Counts are those of a subject, without erased claims, and the domain that owns the subject.
@@ -27,8 +27,8 @@ type Counts = tally.Counts
 // Signer says where one log has a subject's claims under one key.
 type Signer = tally.Signer
 
-// updateCounts updates the counts by a commit that readers see already. After an erasure or a mend the
-// subject's records are read again, since its first or last claim may be another one.
+// updateCounts updates the counts by a commit that readers see already. After an erasure or a mend
+// the subject's records are read again, since its first or last claim may be another one.
 func (s *Store) updateCounts(t *transaction) {
 	update := s.kept.Begin()
 	defer update.End()
@@ -46,16 +46,16 @@ func (s *Store) updateCounts(t *transaction) {
 	}
 }
 
-// recountIfEarlier has a subject counted again if a log gives one of its claims an earlier time than the
-// first log did.
+// recountIfEarlier has a subject counted again if a log gives one of its claims an earlier time
+// than the first log did.
 func (t *transaction) recountIfEarlier(r *envelope.Decoded, p envelope.Position) {
 	if len(r.Subject) > 0 && p.Ingested < r.First.Ingested {
 		t.recount = append(t.recount, t.store.indexKeys.Subject(string(r.Subject)))
 	}
 }
 
-// Counts returns the counts of a subject (64 hex digits), with all that was answered before the call.
-// Errors wrap ErrInvalid, or are those of reading.
+// Counts returns the counts of a subject (64 hex digits), with all that was answered before the
+// call. Errors wrap ErrInvalid, or are those of reading.
 func (s *Store) Counts(ctx context.Context, subject string) (Counts, error) {
 	query, err := s.scan(Query{Subject: subject})
 	if err != nil {
@@ -66,8 +66,8 @@ func (s *Store) Counts(ctx context.Context, subject string) (Counts, error) {
 	})
 }
 
-// CountsWhere is Counts for the claims that counts accepts. It reads all claims of the subject at each
-// call. A record is good until counts returns, which must neither wait nor call the store.
+// CountsWhere is Counts for the claims that counts accepts. It reads all claims of the subject at
+// each call. A record is good until counts returns, which must neither wait nor call the store.
 func (s *Store) CountsWhere(ctx context.Context, subject string, counts func(*Record) bool) (Counts, error) {
 	query, err := s.scan(Query{Subject: subject})
 	if err != nil {

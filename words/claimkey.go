@@ -6,8 +6,8 @@ import (
 	"mirnode/client"
 )
 
-// ClaimWarnings returns what a reader should know before relying on a claim's time: that it was logged
-// after its key had ended, or is dated before the key was first seen.
+// ClaimWarnings returns what a reader should know before relying on a claim's time: that it was
+// logged after its key had ended, or is dated before the key was first seen.
 func ClaimWarnings(k *client.ClaimKey) (warnings []Sentence) {
 	if k.LoggedAfterEnd {
 		warnings = append(warnings, say("claimkey.late"))
@@ -21,11 +21,14 @@ func ClaimWarnings(k *client.ClaimKey) (warnings []Sentence) {
 // AddClaimKey adds what has become of its key to the reading of a claim.
 func (r *Reading) AddClaimKey(loggedAt time.Time, k *client.ClaimKey) {
 	r.Cautions = append(r.Cautions, ClaimWarnings(k)...)
+	if k.LoggedAfterEnd {
+		r.Doubtful, r.Colour = true, grey
+	}
 	r.Statements[0].Facts = append(r.Statements[0].Facts, ClaimKeyFacts(loggedAt, k)...)
 }
 
-// ClaimKeyFacts returns when a claim was logged, and what has become of its key. It leaves out what the
-// node does not know.
+// ClaimKeyFacts returns when a claim was logged, and what has become of its key. It leaves out what
+// the node does not know.
 func ClaimKeyFacts(loggedAt time.Time, k *client.ClaimKey) (facts []Fact) {
 	add := func(label, value string) { facts = append(facts, Fact{Text("claimkey." + label), value}) }
 	if !loggedAt.IsZero() {

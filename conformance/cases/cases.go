@@ -177,8 +177,6 @@ const (
 	NeedAddresses Need = "addresses" // requests from several client addresses
 	NeedAccounts  Need = "accounts"  // nodes at which people log in, and whose mails the suite reads
 	NeedPartners  Need = "partners"  // nodes with organisations, events and audit, and the plan "conformance"
-	// NeedKeyHistory is nodes that judge claims by when they were logged. The suite asks the first node.
-	NeedKeyHistory Need = "key-history"
 	// NeedPrivateAddresses is the user's consent to lead nodes to private and link-local addresses.
 	// A node that fails such a case connects to whichever machine has that address in its network.
 	NeedPrivateAddresses Need = "private-addresses"
@@ -188,7 +186,7 @@ const (
 func Needs() []Need {
 	return []Need{
 		NeedNames, NeedNodes2, NeedNodes3, NeedOperator, NeedIssuer, NeedPeer, NeedFaults, NeedAddresses, NeedAccounts,
-		NeedPartners, NeedKeyHistory, NeedPrivateAddresses,
+		NeedPartners, NeedPrivateAddresses,
 	}
 }
 

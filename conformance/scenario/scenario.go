@@ -164,9 +164,6 @@ func (w *World) Play(ctx context.Context, c *cases.Case) (found cases.Finding) {
 		found.Exchanges, found.Choice, found.Duration = p.exchanges.list(), p.choice, w.Now().Sub(started)
 		w.secrets.clean(&found)
 	}()
-	if why := p.lacksFeature(ctx, w.Nodes[0].URL, c); why != "" {
-		return cases.Finding{Skipped: why}
-	}
 	for i, raw := range c.Steps {
 		s, err := parseStep(raw)
 		if err != nil {

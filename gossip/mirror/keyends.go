@@ -12,19 +12,21 @@ import (
 	"mirnode/store"
 )
 
-// LogTimes decides when entries were logged, from what the mirror sees of their logs. It is safe for
-// concurrent use.
+// LogTimes decides when entries were logged, from what the mirror sees of their logs. It is safe
+// for concurrent use.
 type LogTimes interface {
-	// LoggedAt returns the time of an entry, or a later one if its log is known to have backdated it.
+	// LoggedAt returns the time of an entry, or a later one if its log is known to have backdated
+	// it.
 	LoggedAt(p store.LogPosition) time.Time
-	// Polled is told the size that a node showed of its own log, unless the answer did not list it, the
-	// size of the mirror before the poll, and when the poll began.
+	// Polled is told the size that a node showed of its own log, unless the answer did not list it,
+	// the size of the mirror before the poll, and when the poll began.
 	Polled(ctx context.Context, log protocol.Origin, size uint64, listed bool, held uint64, at time.Time)
 	// Arrived is told the new entries of a log before their records are verified.
 	Arrived(ctx context.Context, log protocol.Origin, named bool, start uint64, entries []protocol.Entry)
 }
 
-// KeyEnds says when keys have ended; a zero time means that they have not. It is safe for concurrent use.
+// KeyEnds says when keys have ended; a zero time means that they have not. It is safe for
+// concurrent use.
 type KeyEnds interface {
 	// RevokedAt returns when the key's revocation was first logged. It answers from memory.
 	RevokedAt(domain, fingerprint string) time.Time
@@ -32,8 +34,8 @@ type KeyEnds interface {
 	WithdrawnAt(ctx context.Context, domain, fingerprint string) (time.Time, error)
 }
 
-// revocationSpread is how long an honest node may accept claims before a key's revocation reaches it.
-// Such claims are mirrored, so that all nodes answer alike, and each answer flags them.
+// revocationSpread is how long an honest node may accept claims before a key's revocation reaches
+// it. Such claims are mirrored, so that all nodes answer alike, and each answer flags them.
 const revocationSpread = time.Hour
 
 // loggedAt returns when a record with these positions was first logged; zero without any.
@@ -70,8 +72,8 @@ func (m *Mirror) missingLoggedAt(list []store.MissingRecord, indexes []int) []ti
 	return logged
 }
 
-// polled passes on what a successful poll, which began at a time, showed of the peer's own log. A poll
-// for everything that does not list the log shows that it is empty.
+// polled passes on what a successful poll, which began at a time, showed of the peer's own log. A
+// poll for everything that does not list the log shows that it is empty.
 func (m *Mirror) polled(
 	ctx context.Context, p peers.Peer, hints []planner.Hint, everything bool, held uint64, began time.Time,
 ) {
@@ -90,13 +92,14 @@ func (m *Mirror) polled(
 func (p *activePull) arrived(ctx context.Context, start uint64, entries []protocol.Entry) {
 	if m := p.m; m.times != nil && p.origin.Domain != m.own.Origin.Domain {
 		node, admitted := m.registry.Peer(p.origin.Domain)
-		// Only the peers of a node that is gone can bring its log, and so it has not just been made up.
+		// Only the peers of a node that is gone can bring its log, and so it has not just been made
+		// up.
 		m.times.Arrived(ctx, p.origin, node.Configured || !admitted, start, entries)
 	}
 }
 
-// unlessRevoked turns the outcome of a verified record into a refusal if the record was logged after
-// the revocation of its key, whatever the domain or a quorum says about the key.
+// unlessRevoked turns the outcome of a verified record into a refusal if the record was logged
+// after the revocation of its key, whatever the domain or a quorum says about the key.
 func (m *Mirror) unlessRevoked(o store.Outcome, logged time.Time) store.Outcome {
 	if m.keyEnds == nil || o.State != store.Held {
 		return o
@@ -119,8 +122,8 @@ func (m *Mirror) unlessRevoked(o store.Outcome, logged time.Time) store.Outcome 
 	}
 }
 
-// declaredAfterWithdrawal reports whether a record is a declaration that was logged after its key was
-// found to be gone. A claim is flagged in that case, but a declaration would take effect.
+// declaredAfterWithdrawal reports whether a record is a declaration that was logged after its key
+// was found to be gone. A claim is flagged in that case, but a declaration would take effect.
 func (m *Mirror) declaredAfterWithdrawal(
 	ctx context.Context, record protocol.Record, signer signing, logged time.Time,
 ) (bool, error) {

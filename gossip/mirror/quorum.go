@@ -80,13 +80,14 @@ func (q *quorum) verify(
 	return v, observers, err
 }
 
-// sightLasts is how long after its last logged sight of a key an observer may still have been accepting
-// records under it: it logs the key again only after ObservationRefresh, and keeps it in a cache.
+// sightLasts is how long after its last logged sight of a key an observer may still have been
+// accepting records under it: it logs the key again only after ObservationRefresh, and keeps it in
+// a cache.
 const sightLasts = 2 * protocol.ObservationRefresh
 
-// covers reports whether an observation vouches for a record: the key had not expired at the time that
-// the record claims, and was still published when the record was logged. A sight of the key after that
-// is as good as finding it published now, so there is no earliest time.
+// covers reports whether an observation vouches for a record: the key had not expired at the time
+// that the record claims, and was still published when the record was logged. A sight of the key
+// after that is as good as finding it published now, so there is no earliest time.
 func covers(o *protocol.Observation, claimed, logged time.Time) bool {
 	expired := !o.Key.Expires.IsZero() && claimed.After(o.Key.Expires.Add(protocol.ClockSkew))
 	return !expired && !logged.After(o.LastSeen.Add(sightLasts))
@@ -131,8 +132,8 @@ func (q *quorum) loadObservers() {
 	}
 }
 
-// Observers returns the nodes whose observations count, each with its registrable domain: this node, and
-// the named peers whose logs are not frozen. It answers from memory.
+// Observers returns the nodes whose observations count, each with its registrable domain: this
+// node, and the named peers whose logs are not frozen. It answers from memory.
 func (m *Mirror) Observers() map[string]string {
 	q := quorum{m: m}
 	q.loadObservers()

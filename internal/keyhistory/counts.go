@@ -8,8 +8,8 @@ import (
 	"mirnode/store"
 )
 
-// Counts returns the counts of a subject without the claims that were logged after their key had ended.
-// The positions of the signers have the times that count. The error is the store's.
+// Counts returns the counts of a subject without the claims that were logged after their key had
+// ended. The positions of the signers have the times that count. The error is the store's.
 func (h *History) Counts(ctx context.Context, subject string) (store.Counts, error) {
 	counts, err := h.Store.Counts(ctx, subject)
 	if err != nil {

@@ -1,24 +1,25 @@
-// Package keyhistory says what has become of the key of a claim, and whether the claim was logged while
-// the key was still good.
+// Package keyhistory says what has become of the key of a claim, and whether the claim was logged
+// while the key was still good.
 //
 // # When a key ends
 //
-// A key ends at the earliest of three times: when it was found to be withdrawn, when its revocation was
-// logged, and the time since which its domain has declared it compromised. A claim that was first logged
-// after that is flagged, and no history counts it. The claim's own timestamp plays no part, since a
-// thief writes that too.
+// A key ends at the earliest of three times: when it was found to be withdrawn, when its revocation
+// was logged, and the time since which its domain has declared it compromised. A claim that was
+// first logged after that is flagged, and no history counts it. The claim's own timestamp plays no
+// part, since a thief writes that too.
 //
-// Claims are judged when they are read, not when they arrive. The answer therefore does not depend on
-// the order in which a node got the records, and it changes if a domain publishes a key again.
+// Claims are judged when they are read, not when they arrive. The answer therefore does not depend
+// on the order in which a node got the records, and it changes if a domain publishes a key again.
 //
 // # Memory
 //
-// The facts about a key are read from the logged observations once, and kept until another observation
-// of the key arrives. Reading a claim never waits for DNS. It only has the key's domain looked up in the
-// background, through discovery's cache, so that a withdrawal is noticed even if no new claim arrives.
+// The facts about a key are read from the logged observations once, and kept until another
+// observation of the key arrives. Reading a claim never waits for DNS. It only has the key's domain
+// looked up in the background, through discovery's cache, so that a withdrawal is noticed even if
+// no new claim arrives.
 //
-// observed.go has the rules for withdrawals, reader.go the facts about a claim, and counts.go those about
-// a subject.
+// observed.go has the rules for withdrawals, reader.go the facts about a claim, and counts.go those
+// about a subject.
 package keyhistory
 
 import (
@@ -37,9 +38,11 @@ import (
 const (
 	// maxKeys bounds the keys in memory, at about 400 bytes each.
 	maxKeys = 50_000
-	// recheckEvery is how often a domain whose claims are being read is looked up in discovery's cache.
+	// recheckEvery is how often a domain whose claims are being read is looked up in discovery's
+	// cache.
 	recheckEvery = 2 * time.Second
-	// maxWaiting bounds the domains that wait for that, and workers the look-ups that run at a time.
+	// maxWaiting bounds the domains that wait for that, and workers the look-ups that run at a
+	// time.
 	maxWaiting, workers = 256, 4
 )
 
@@ -57,7 +60,8 @@ type Options struct {
 	Network protocol.Network
 	// Observers returns the nodes whose observations count, each with its registrable domain.
 	Observers func() map[string]string
-	// Quorum is how many observers of different registrable domains outweigh another one; at least 2.
+	// Quorum is how many observers of different registrable domains outweigh another one; at least
+	// 2.
 	Quorum   int
 	Declared func(domain, fingerprint string) Declared
 	LoggedAt func(store.LogPosition) time.Time
@@ -66,9 +70,11 @@ type Options struct {
 	Now    func() time.Time
 }
 
-// History has the facts about the keys whose claims were read lately. It is safe for concurrent use.
+// History has the facts about the keys whose claims were read lately. It is safe for concurrent
+// use.
 type History struct {
-	// Store must be set before any call but those of the hooks, which the store needs when it opens.
+	// Store must be set before any call but those of the hooks, which the store needs when it
+	// opens.
 	Store *store.Store
 
 	options Options

@@ -76,8 +76,8 @@ func (h *History) goneAt(ctx context.Context, o *protocol.Observation) (time.Tim
 	return latest(h.loggedAt(&record), o.LastSeen), nil
 }
 
-// firstSeen returns the earliest time at which an observer saw a key. If a quorum has seen the key, one
-// other observer cannot make it look much older than they say.
+// firstSeen returns the earliest time at which an observer saw a key. If a quorum has seen the key,
+// one other observer cannot make it look much older than they say.
 func (h *History) firstSeen(first map[string]time.Time, observers map[string]string) time.Time {
 	byDomain := make(map[string]time.Time)
 	for observer, at := range first {
@@ -128,9 +128,9 @@ type publication struct {
 
 // publication decides whether a key is withdrawn, and since when.
 //
-// This node believes its own eyes first. Otherwise one observer is enough to show that a key is gone,
-// because others may still have it in their caches. A dishonest observer achieves little by that: its
-// word is void once this node or a quorum has seen the key at a later time.
+// This node believes its own eyes first. Otherwise one observer is enough to show that a key is
+// gone, because others may still have it in their caches. A dishonest observer achieves little by
+// that: its word is void once this node or a quorum has seen the key at a later time.
 func (k *knownKey) publication(l look, fingerprint string, now time.Time) publication {
 	p, lastSeen := publication{firstSeen: k.observed.firstSeen}, k.observed.lastSeen
 	if slices.Contains(l.fingerprints, fingerprint) {

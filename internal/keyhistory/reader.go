@@ -15,8 +15,8 @@ import (
 const (
 	// maxLineage bounds the earlier keys that are followed from one key.
 	maxLineage = 128
-	// maxPasses bounds how often Read calls its function. More than two passes are needed only if claims
-	// under further keys arrive meanwhile.
+	// maxPasses bounds how often Read calls its function. More than two passes are needed only if
+	// claims under further keys arrive meanwhile.
 	maxPasses = 4
 )
 
@@ -39,7 +39,8 @@ type keyName struct{ domain, fingerprint string }
 // source returns the publication of one of a domain's keys, or false if it is not at hand.
 type source func(domain, fingerprint string) (publication, bool)
 
-// key combines what was observed and what was declared. It reports whether the source had everything.
+// key combines what was observed and what was declared. It reports whether the source had
+// everything.
 func (h *History) key(name keyName, from source) (k key, complete bool) {
 	p, complete := from(name.domain, name.fingerprint)
 	declared := h.options.Declared(name.domain, name.fingerprint)
@@ -53,7 +54,8 @@ func (h *History) key(name keyName, from source) (k key, complete bool) {
 	}
 	k.ended = earliest(earliest(p.withdrawnAt, declared.RevokedAt), declared.CompromisedSince)
 
-	// Anybody can make up an earlier key, so only those count that an observer saw the domain publish.
+	// Anybody can make up an earlier key, so only those count that an observer saw the domain
+	// publish.
 	earlier := slices.Clone(declared.Continues)
 	for i := 0; i < min(len(earlier), maxLineage); i++ {
 		previous, found := from(name.domain, earlier[i])
@@ -83,7 +85,8 @@ func (h *History) loadKey(ctx context.Context, name keyName) (k key, err error) 
 // endedBefore reports whether the key had ended when something was logged.
 func (k *key) endedBefore(logged time.Time) bool { return !k.ended.IsZero() && logged.After(k.ended) }
 
-// loggedAt returns when a record was first logged. In a store without logs, that is when it arrived.
+// loggedAt returns when a record was first logged. In a store without logs, that is when it
+// arrived.
 func (h *History) loggedAt(r *store.Record) (first time.Time) {
 	if len(r.Positions) == 0 {
 		return r.IngestedAt
@@ -96,8 +99,8 @@ func (h *History) loggedAt(r *store.Record) (first time.Time) {
 	return first
 }
 
-// Reader states the facts about the claims of one answer. It works from memory, so it may be used while
-// the store is passing records. It is for one goroutine. A nil Reader knows no facts.
+// Reader states the facts about the claims of one answer. It works from memory, so it may be used
+// while the store is passing records. It is for one goroutine. A nil Reader knows no facts.
 type Reader struct {
 	history *History
 	keys    map[keyName]key // made for the second key, since most answers have only one
@@ -107,9 +110,9 @@ type Reader struct {
 	last     key
 }
 
-// Read calls read, which may ask the reader about any claims. If the facts about some keys were not in
-// memory, Read loads them and calls read again, so read must discard its earlier results. A nil History
-// passes a nil Reader. The error is that of read or of the store.
+// Read calls read, which may ask the reader about any claims. If the facts about some keys were not
+// in memory, Read loads them and calls read again, so read must discard its earlier results. A nil
+// History passes a nil Reader. The error is that of read or of the store.
 func (h *History) Read(ctx context.Context, read func(*Reader) error) error {
 	if h == nil {
 		return read(nil)

@@ -34,13 +34,13 @@ import (
 const (
 	// maxFloors bounds the findings of one observer about one log. Further ones raise the last.
 	maxFloors = 16
-	// maxStrangersLogs bounds the logs about which findings are kept of a node that is no observer. It
-	// may become one later.
+	// maxStrangersLogs bounds the logs about which findings are kept of a node that is no observer.
+	// It may become one later.
 	maxStrangersLogs = 32
 )
 
-// Options configure [Times]. Observers, Now and Logger are required. A node without a log of its own
-// leaves out Node, Key and Append.
+// Options configure [Times]. Observers, Now and Logger are required. A node without a log of its
+// own leaves out Node, Key and Append.
 type Options struct {
 	Node string             // this node's domain
 	Key  ed25519.PrivateKey // this node's key, which signs its findings
@@ -83,8 +83,9 @@ func New(o Options) *Times {
 	}
 }
 
-// LoggedAt returns when the entry at a position was logged: the time that its log gives it, or a later
-// one if the log is known to have backdated it. The result can move later when evidence arrives.
+// LoggedAt returns when the entry at a position was logged: the time that its log gives it, or a
+// later one if the log is known to have backdated it. The result can move later when evidence
+// arrives.
 func (t *Times) LoggedAt(p store.LogPosition) time.Time {
 	t.mu.RLock()
 	suspect := t.floors[p.Origin] != nil

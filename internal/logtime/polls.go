@@ -11,9 +11,10 @@ import (
 )
 
 const (
-	// firstTolerance is how much earlier than a poll the next entry may be dated, since clocks differ
-	// and a commit takes time. It doubles with each finding about a log, up to protocol.ClockSkew, so
-	// that an honest node whose clock is a little slow causes only a few findings.
+	// firstTolerance is how much earlier than a poll the next entry may be dated, since clocks
+	// differ and a commit takes time. It doubles with each finding about a log, up to
+	// protocol.ClockSkew, so that an honest node whose clock is a little slow causes only a few
+	// findings.
 	firstTolerance = 15 * time.Second
 	// settledAfter is how long a node must have been polling to have found the logs that exist.
 	settledAfter = time.Hour
@@ -48,9 +49,9 @@ type sight struct {
 	floor
 }
 
-// Polled notes the size that a node has shown of its current log, in answer to a request that was sent
-// at a time. If listed is false, the answer left the log out because it has not changed. held is the
-// size of this node's mirror before the request.
+// Polled notes the size that a node has shown of its current log, in answer to a request that was
+// sent at a time. If listed is false, the answer left the log out because it has not changed. held
+// is the size of this node's mirror before the request.
 func (t *Times) Polled(ctx context.Context, log protocol.Origin, size uint64, listed bool, held uint64, at time.Time) {
 	if t.options.Clock != nil && t.options.Clock() != nil {
 		return
@@ -100,9 +101,9 @@ func (n *followed) add(s sight) {
 	n.sights = append(n.sights, s)
 }
 
-// Arrived compares new entries of another node's log, from the index start on, with what that node has
-// shown before. The entries must be proven to belong to the log, and their records must not have been
-// judged yet. named reports whether the operator named the log's node.
+// Arrived compares new entries of another node's log, from the index start on, with what that node
+// has shown before. The entries must be proven to belong to the log, and their records must not
+// have been judged yet. named reports whether the operator named the log's node.
 func (t *Times) Arrived(ctx context.Context, log protocol.Origin, named bool, start uint64, entries []protocol.Entry) {
 	if len(entries) == 0 || t.options.Key == nil {
 		return
@@ -163,8 +164,8 @@ func (p *polls) postpone(findings ...*protocol.LateEntries) {
 	p.unlogged = append(p.unlogged, findings[:min(len(findings), maxUnlogged-len(p.unlogged))]...)
 }
 
-// logFindings appends the waiting findings to the local log. If the log takes no entries now, the next
-// poll tries again.
+// logFindings appends the waiting findings to the local log. If the log takes no entries now, the
+// next poll tries again.
 func (t *Times) logFindings(ctx context.Context) {
 	t.polls.mu.Lock()
 	waiting := t.polls.unlogged

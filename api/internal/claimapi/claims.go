@@ -85,8 +85,9 @@ func (a *API) getClaim(c *gin.Context) error {
 }
 
 // recordETag returns the entity tag of this node's answer about a claim. The answer has the time at
-// which the claim was ingested, the logs that have it, and what has become of its key. The tag ignores
-// when the key was first seen, which moves by moments as the observations of other nodes arrive.
+// which the claim was ingested, the logs that have it, and what has become of its key. The tag
+// ignores when the key was first seen, which moves by moments as the observations of other nodes
+// arrive.
 func recordETag(r *store.Record, facts *keyhistory.Claim) string {
 	etag := make([]byte, 0, 64)
 	etag = append(etag, '"')

@@ -6,8 +6,9 @@ import (
 	"mirnode/protocol"
 )
 
-// ClaimSigner returns the domain of a claim, as the claim has it, and the fingerprint of its key. They
-// are usually parts of Raw, so that a list of claims costs no parsing. Both are nil for another record.
+// ClaimSigner returns the domain of a claim, as the claim has it, and the fingerprint of its key.
+// They are usually parts of Raw, so that a list of claims costs no parsing. Both are nil for
+// another record.
 func (r *Record) ClaimSigner() (domain, fingerprint []byte) {
 	if r.Kind != protocol.KindClaim {
 		return nil, nil
@@ -25,8 +26,8 @@ func (r *Record) ClaimSigner() (domain, fingerprint []byte) {
 	return []byte(claim.Domain), []byte(claim.KeyFingerprint)
 }
 
-// onlyText returns the value of a required member of a valid claim without escapes. name ends with its
-// closing quote. The result is nil if the name occurs twice, since metadata may have it too.
+// onlyText returns the value of a required member of a valid claim without escapes. name ends with
+// its closing quote. The result is nil if the name occurs twice, since metadata may have it too.
 func onlyText(claim []byte, name string) []byte {
 	_, rest, _ := bytes.Cut(claim, []byte(name))
 	if bytes.Contains(rest, []byte(name)) {

@@ -11,8 +11,8 @@ import (
 const MaxSigners = 256
 
 // Signer says where one log has a subject's claims under one key. A claim that several logs have
-// belongs to the log that gives it the earliest time. With it a caller can tell, without reading the
-// claims, whether any of them was logged after its key had ended.
+// belongs to the log that gives it the earliest time. With it a caller can tell, without reading
+// the claims, whether any of them was logged after its key had ended.
 type Signer struct {
 	Domain, Fingerprint string               // in lower case
 	First, Last         envelope.LogPosition // without an origin in a store that has no logs

@@ -110,7 +110,6 @@ func (t *nodesTarget) offers() []cases.Need {
 		{cases.NeedOperator, t.nodes[0].Operator != ""},
 		{cases.NeedIssuer, t.nodes[0].Operator != "" || t.issuer != nil},
 		{cases.NeedAddresses, t.addresses.IsValid()},
-		{cases.NeedKeyHistory, true}, // a case that needs it asks the node
 		{cases.NeedPrivateAddresses, t.run.privateAddresses},
 	} {
 		if offer.is {

@@ -145,7 +145,6 @@ var offerHints = map[cases.Need]string{
 	cases.NeedAccounts:  "only with --cluster, of nodes that have the settings accounts.*: people may log in, a choice",
 	cases.NeedPartners: "only with --cluster, of nodes that have the setting issuers.tiers: organisations and events, " +
 		"a choice",
-	cases.NeedKeyHistory:       "a node that judges claims by when they were logged",
 	cases.NeedPrivateAddresses: "add --" + privateAddressesFlag + ". " + privateAddressesRisk,
 }
 
