@@ -3,11 +3,13 @@ package node
 import (
 	"context"
 	"crypto/ed25519"
+	"time"
 
 	"mirnode/gossip/peers"
 	"mirnode/internal/declaration"
 	"mirnode/internal/keystatus"
 	"mirnode/protocol"
+	"mirnode/store"
 )
 
 // newDeclarations returns the service at which the parts register the rules of their kinds. It gets
@@ -30,6 +32,7 @@ func (p *parts) learned(r protocol.Record) {
 func (p *parts) newKeyStatus() *keystatus.Index {
 	return keystatus.New(keystatus.Options{
 		Keys: p.discoverer, Observers: p.keyObservers, Owner: peers.RegistrableDomain, Now: p.now,
+		LoggedAt: func(at store.LogPosition) time.Time { return p.logTimes.LoggedAt(at) }, // logTimes is made later
 	})
 }
 
