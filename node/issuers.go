@@ -9,6 +9,7 @@ import (
 
 	"mirnode/api"
 	"mirnode/assertions"
+	"mirnode/client"
 	"mirnode/discovery"
 	"mirnode/hosted"
 	"mirnode/internal/anchors"
@@ -92,7 +93,8 @@ func (p *parts) openHosted(ctx context.Context) (err error) {
 		Store: p.store, DNS: texts, Keys: p.keyStatus, Home: c.Domain, Now: p.now,
 		Anchors: p.issuing.anchors, Logger: p.logger.With("package", "issuers"),
 		// The directory calls these only while it runs, when all parts are open.
-		Lost: func(id string) { p.issuing.hosted.RecheckSoon(id) },
+		Lost:     func(id string) { p.issuing.hosted.RecheckSoon(id) },
+		Namesake: p.tellOfNamesake,
 		Attestations: &issuers.Attestations{
 			Log: p.logSighting, Read: p.store.Declarations, Observers: p.namedPeers, Quorum: c.Peers.Quorum,
 		},
@@ -140,6 +142,13 @@ func (p *parts) namedPeers() []string {
 		}
 	}
 	return named
+}
+
+// tellOfNamesake alerts an issuer. After an error, the next daily check of the namesake tries again.
+func (p *parts) tellOfNamesake(id string, later client.Namesake) {
+	if err := p.feed.Namesake(id, later); err != nil {
+		p.logger.Warn("cannot tell an issuer about a namesake", "issuer", id, "error", err)
+	}
 }
 
 // addIssuing adds issuers and assertions to the API's options.
