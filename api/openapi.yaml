@@ -5110,7 +5110,7 @@ components:
       additionalProperties: false
       properties:
         id: {type: string}
-        type: {type: string, description: '`claim.logged`, `key.published`, `assertion.logged`, `assertion.disputed`, `assertion.revoked`, `signing-key.added`, `signing-key.endorsed`, `signing-key.revoked`, `log.forked`, `webhook.failing`, `webhook.disabled`, `feed.test` or `feed.gap`. There may be more.'}
+        type: {type: string, description: '`claim.logged`, `key.published`, `assertion.logged`, `assertion.disputed`, `assertion.revoked`, `signing-key.added`, `signing-key.endorsed`, `signing-key.revoked`, `issuer.namesake`, `log.forked`, `webhook.failing`, `webhook.disabled`, `feed.test` or `feed.gap`. There may be more.'}
         timestamp: {type: string, format: date-time}
         alert: {type: boolean}
         data: {type: object, additionalProperties: false, properties: {domain: {type: string}, keyFingerprint: {type: string}, seenBy: {type: string}, claimId: {type: string}, type: {type: string}, subject: {type: string}, assertionId: {type: string}, issuerId: {type: string}, artifactHash: {type: string}, yourAssertionId: {type: string}, endorsedBy: {type: string}, origin: {type: string}, webhookId: {type: string}, error: {type: string}}}

@@ -33,6 +33,8 @@ type watch struct {
 	Since    time.Time           `json:"since"`
 	Looked   bool                `json:"looked"` // the domain was looked up
 	Keys     []client.WatchedKey `json:"keys"`
+
+	Namesakes namesakes `json:"namesakes,omitzero"`
 }
 
 func (w *watch) key(fingerprint string) *client.WatchedKey {

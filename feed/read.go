@@ -24,7 +24,7 @@ const PageEvents = 100
 // types are those that a Filter can choose from.
 var types = []string{
 	client.FeedClaim, client.FeedAssertion, client.FeedDispute, client.FeedKey, client.FeedFork,
-	client.FeedWebhookFailing, client.FeedWebhookDisabled,
+	client.FeedWebhookFailing, client.FeedWebhookDisabled, client.FeedNamesake,
 	client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyEndorsed, client.FeedAssertionRevoked,
 }
 

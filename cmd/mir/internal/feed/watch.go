@@ -17,7 +17,7 @@ import (
 func addFilterFlags(cmd *cobra.Command, q *client.FeedQuery) {
 	cmd.Flags().StringSliceVar(&q.Types, "type", nil, "events of these types: "+strings.Join([]string{
 		client.FeedClaim, client.FeedKey, client.FeedAssertion, client.FeedDispute, client.FeedFork,
-		client.FeedWebhookFailing, client.FeedWebhookDisabled,
+		client.FeedWebhookFailing, client.FeedWebhookDisabled, client.FeedNamesake,
 		client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyEndorsed, client.FeedAssertionRevoked}, ", "))
 	cmd.Flags().BoolVar(&q.Alerts, "alerts", false,
 		"only alerts: new keys, claims by unknown keys, revocations, disputes, forks and failing webhooks")
@@ -121,6 +121,8 @@ func printEvent(cmd *cobra.Command, e *client.FeedEvent) error {
 		text = d.Fingerprint + ", by the key " + d.EndorsedBy
 	case client.FeedAssertionRevoked:
 		text = d.AssertionID + ", by the key " + d.Fingerprint
+	case client.FeedNamesake:
+		text = d.Domain + ", verified by " + d.Issuer
 	case client.FeedFork:
 		text = fmt.Sprintf("%s, found by %s", d.Origin, d.SeenBy)
 	case client.FeedWebhookFailing, client.FeedWebhookDisabled:
