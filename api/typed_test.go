@@ -39,7 +39,7 @@ func TestPagesNeedNoTypedLookups(t *testing.T) {
 			f.get(t, "/a/"+id), f.get(t, "/proof/"+id), f.get(t, "/a/"+file("copy")+"?similar="+imageCode),
 			f.post(t, "/assertions/states", hashes(file("x"), file("y"))),
 		} {
-			answered(t, "a page", w, 200, "News")
+			answered(t, "a page", w, 200, "news.example")
 			bodies = append(bodies, w.Body.String())
 		}
 		return bodies

@@ -206,6 +206,8 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 	if reading.State == words.Disagree {
 		page.Text("\n" +
 			page.Red("CONFLICT: the assertions about this file contradict each other. Read who says what."))
+	} else if l.Conflicts {
+		page.Text("\nCONFLICT: other assertions contradict the headline, but do not replace it.")
 	}
 	ended := false
 	for i := range l.Assertions {
