@@ -38,16 +38,18 @@ func (s *Service) CheckAssertion(ctx context.Context, id [32]byte) error {
 // An unknown issuer is nil.
 func (s *Service) localIssuer(ctx context.Context, id string) (*protocol.Issuer, error) {
 	issuer, _, err := s.store.Issuer(ctx, id)
+	if err == nil {
+		issuer, err = s.asKnown(ctx, issuer)
+	}
 	switch {
 	case errors.Is(err, store.ErrNotFound):
 		return nil, nil
 	case err != nil:
 		return nil, err
-	}
-	if issuer, err = s.asKnown(ctx, issuer); err == nil && issuer.Home != s.home {
+	case issuer.Home != s.home:
 		return nil, s.wrongHome(issuer)
 	}
-	return issuer, err
+	return issuer, nil
 }
 
 // wrongHome returns the refusal that names the issuer's home node.

@@ -170,7 +170,8 @@ func (s *Service) endingOf(
 	if err != nil {
 		return nil, err
 	}
-	if former == nil || !former.MayRevoke(string(state.KeyFingerprint), state.HomeIngestedAt, r.KeyFingerprint, s.now()) {
+	signer := string(state.KeyFingerprint)
+	if former == nil || !former.MayRevoke(signer, state.HomeIngestedAt, r.KeyFingerprint, s.now()) {
 		return nil, forbidden("sign with a key that your domain publishes, or have such a key endorse this one",
 			"only an anchored key can end an assertion that the issuer made at an earlier home")
 	}

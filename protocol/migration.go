@@ -136,7 +136,7 @@ var issuerKeyRevocationShape = shape{
 func ParseIssuerKeyRevocation(data []byte) (*IssuerKeyRevocation, error) {
 	v := new(IssuerKeyRevocation)
 	p := &v.IssuerKeyRevocationPayload
-	err := v.parseSigned(data, v, &issuerKeyRevocationShape, p, &issuerKeyRevocationPayloadShape, func(r *memberReader) {
+	read := func(r *memberReader) {
 		p.IssuerID, p.Fingerprint = r.issuerID(), r.hash("fingerprint")
 		p.Time, p.CompromisedAt = r.moment("timestamp"), r.optionalMoment("compromisedAt")
 		switch {
@@ -147,7 +147,8 @@ func ParseIssuerKeyRevocation(data []byte) (*IssuerKeyRevocation, error) {
 			r.fail("sign with another anchored key, or leave the time out",
 				"a key that revokes itself cannot say since when it was compromised")
 		}
-	})
+	}
+	err := v.parseSigned(data, v, &issuerKeyRevocationShape, p, &issuerKeyRevocationPayloadShape, read)
 	if err != nil {
 		return nil, err
 	}

@@ -23,8 +23,8 @@ const (
 	askTimeout        = 10 * time.Second
 )
 
-const anchorHint = "sign with a key that your domain publishes, or that such a key has endorsed; `mir issuer key list` " +
-	"shows the anchor of each key"
+const anchorHint = "sign with a key that your domain publishes, or that such a key has endorsed; " +
+	"`mir issuer key list` shows the anchor of each key"
 
 // signature is what the three kinds have in common.
 type signature struct {
@@ -164,7 +164,7 @@ func (s *Service) assertionOf(ctx context.Context, r *protocol.DirectRevocation)
 	assertion, err := s.o.Store.Assertion(ctx, r.AssertionHash())
 	switch {
 	case errors.Is(err, store.ErrNotFound):
-		return nil, &declaration.Wait{For: r.AssertionID, Reason: "this node does not have the assertion " + r.AssertionID}
+		return nil, &declaration.Wait{For: r.AssertionID, Reason: "this node does not have " + r.AssertionID}
 	case err != nil:
 		return nil, err
 	case string(assertion.Issuer) != r.AssertedBy:

@@ -21,7 +21,7 @@ import {
 test("an issuer moves into the portal with its key and its history", async (t) => {
   const key = file("old-key.pem", generateKeyPairSync("ed25519").privateKey.export({ type: "pkcs8", format: "pem" }));
   const apiKey = join(files, "old.key"),
-    identity = ["--identity", join(files, "old", "issuer.json")];
+    identity = ["--identity", join(files, "old-issuer.json")];
   const old = mir("admin", "issuer", "new", "Valley Post", "--api-key-file", apiKey).match(/issuer_[0-9a-f]{32}/)[0];
   mir("issuer", "new", "--issuer", old, "--api-key-file", apiKey, "--key", key.path, ...identity);
   mir("cluster", "publish", "valley.test", "--key", key.path);

@@ -156,7 +156,9 @@ func declareKeyRevocation(
 }
 
 // revokeKeyDirectly is `mir issuer key revoke` without the home's help.
-func revokeKeyDirectly(cmd *cobra.Command, id *Identity, node *cli.Client, prefix string, compromisedAt time.Time) error {
+func revokeKeyDirectly(
+	cmd *cobra.Command, id *Identity, node *cli.Client, prefix string, compromisedAt time.Time,
+) error {
 	issuer := "/issuers/" + id.IssuerID
 	fingerprint, err := wholeFingerprint(node, issuer, prefix)
 	if err != nil {

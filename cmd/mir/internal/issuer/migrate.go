@@ -26,7 +26,7 @@ func newMigrateCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "migrate --to ISSUER-ID --node URL --api-key-file FILE",
 		Short: "Move the issuer to another home node, without the help of the old one",
-		Long: "Moves the issuer that is set up here to another home. Ask the new home's operator for an issuer and an\n" +
+		Long: "Moves the issuer to another home. Ask the new home's operator for an issuer and an\n" +
 			"API key, and name them with --to and --api-key-file. The command registers your signing key there,\n" +
 			"verifies your domain again, and signs the move. Your domain must vouch for the signing key.\n\n" +
 			"The first run prints a TXT record. Add it to your DNS, keep the old record, and run the command again.\n" +
@@ -34,7 +34,7 @@ func newMigrateCommand() *cobra.Command {
 			"A move cannot be undone, but you can move again.\n\n" +
 			"Exit code 0: the issuer has moved. 1: the record is not in DNS yet, or the node refuses the move.\n" +
 			"3: the node does not answer.",
-		Example: "  mir issuer migrate --to issuer_7a1e… --node https://mir.example.org --api-key-file new.key --wait 10m",
+		Example: "  mir issuer migrate --to issuer_7a1e… --node https://mir.example.org --api-key-file new.key",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			m.cmd = cmd
@@ -95,7 +95,9 @@ func (m *migration) run() (err error) {
 		return err
 	}
 	if cli.WantsJSON(m.cmd) {
-		return cli.PrintJSON(m.cmd, map[string]string{"from": m.move.IssuerID, "issuerId": m.move.To, "node": m.id.Node})
+		return cli.PrintJSON(m.cmd, map[string]string{
+			"from": m.move.IssuerID, "issuerId": m.move.To, "node": m.id.Node,
+		})
 	}
 	err = cli.Print(m.cmd, "moved   %s\nissuer  %s\nhome    %s\n", m.move.IssuerID, m.move.To, m.id.Node)
 	cli.Note(m.cmd, "Use the new ID wherever you sign. API keys, webhooks, private notes and your team do not move: "+
