@@ -24,9 +24,6 @@ func Cautions(a *client.Assertion) []Sentence {
 // doubts returns the cautions that concern who is speaking.
 func doubts(a *client.Assertion) (cautions []Sentence) {
 	who := shortly(a)
-	if a.Issuer.AfterMove {
-		cautions = append(cautions, say("caution.afterMove", a.Issuer.Home))
-	}
 	if unanchored(a) && domainOf(a) != "" {
 		cautions = append(cautions, sentence("caution.unanchored", who, a.Issuer.Home))
 	}
