@@ -65,6 +65,7 @@ func TestClaimsAndKeysInTheFeed(t *testing.T) {
 	shop := f.seller(t, "shop.example")
 	next := shop.watches(t, client.FeedQuery{Cursor: "0"})
 	submit := func(s *signer) { answered(t, "a claim", f.post(t, "/claims", string(s.claim(t).Raw())), 201) }
+	next(client.FeedKeyAdded, true)
 	first := next(client.FeedKey, false)
 	submit(f.publish("myshop.example", "neighbour"))
 	submit(f.shop)
@@ -88,7 +89,7 @@ func TestClaimsAndKeysInTheFeed(t *testing.T) {
 		t.Errorf("subjects: %+v, %+v", own, below)
 	}
 	f.operated(t, "POST", "/admin/claims/"+own.ClaimID+"/erase", `{"reason":"asked for"}`, 200)
-	for query, want := range map[string]int{"": 8, "alerts=true": 4, "types=key.published": 4, "subject=" + own.Subject: 2, "cursor=" + first.ID: 7} {
+	for query, want := range map[string]int{"": 9, "alerts=true": 5, "types=key.published": 4, "subject=" + own.Subject: 2, "cursor=" + first.ID: 7} {
 		if page := decoded[client.FeedPage](t, shop.send(t, "GET", "/feed/events?"+query, "")); len(page.Events) != want || page.More {
 			t.Errorf("%s: %+v", query, page)
 		}
@@ -139,6 +140,7 @@ func TestAssertionsAndForksInTheFeed(t *testing.T) {
 	f := newFixture(t, audited)
 	news, rival := f.publisher(t, "News"), f.publisher(t, "Rival")
 	next := news.watches(t, client.FeedQuery{Cursor: "0"})
+	next(client.FeedKeyAdded, true)
 	own := news.asserts(t, "ISSUED_BY", file("photo"))
 	rival.asserts(t, "ISSUED_BY", file("another"))
 	theirs := rival.asserts(t, "ISSUED_BY", file("photo"))
@@ -157,7 +159,7 @@ func TestAssertionsAndForksInTheFeed(t *testing.T) {
 		must(t, f.store.SaveFork(t.Context(), fork, "node.example"))
 	}
 	next(client.FeedFork, true)
-	rival.watches(t, client.FeedQuery{Cursor: "0"})(client.FeedFork, true)
+	rival.watches(t, client.FeedQuery{Cursor: "0", Types: []string{client.FeedFork}})(client.FeedFork, true)
 	news.post(t, "/feed/test", "")
 	next(client.FeedTest, false)
 }
@@ -167,6 +169,7 @@ func TestStreamsEnd(t *testing.T) {
 	f := newFixture(t, audited, with(func(o *api.Options) { o.Work.Streams, o.Work.PayerStreams = 2, 1 }))
 	news, other := f.publisher(t, "News"), f.publisher(t, "Other")
 	leaked, id := news.newAPIKey(t, "audit")
+	news.awaitKeyAlert(t)
 	open := func(apiKey string) io.Reader {
 		body, err := news.overHTTP(t).WithAPIKey(apiKey).Stream(t.Context(), client.Request{Path: "/feed"})
 		must(t, err)
@@ -237,6 +240,7 @@ func TestWebhooks(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, audited)
 	news, to := f.publisher(t, "News"), f.receiver
+	news.awaitKeyAlert(t)
 	inside, err := net.Listen("tcp", "127.0.0.2:0") // not in the fixture's allowed range
 	must(t, err)
 	defer inside.Close()

@@ -22,6 +22,7 @@ type hooked struct {
 
 func newHooked(t *testing.T, f *fixture) *hooked {
 	h := &hooked{publisher: f.publisher(t, "News"), t: t, mails: make(chan string, 10)}
+	h.awaitKeyAlert(t)
 	f.feed.Mail = func(_, subject, text string) error {
 		h.mails <- subject + "\n" + text
 		return nil

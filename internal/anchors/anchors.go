@@ -166,6 +166,20 @@ func (r *Registry) Published(issuer, home, domain string, keys []string, complet
 	r.wakeRun()
 }
 
+// Withdrawn records that a domain's key has been revoked, so that it anchors nothing new from now
+// on, and not only from the next check of the domain.
+func (r *Registry) Withdrawn(domain, key string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for issuer, set := range r.sets {
+		for i, p := range set.facts.Domains {
+			if gone, published := p.Keys[key]; p.Domain == domain && published && gone == 0 {
+				r.change(issuer, func(f *facts) { f.Domains[i].Keys[key] = r.o.Now().UnixMilli() })
+			}
+		}
+	}
+}
+
 // Revocations takes note of the revoked keys in an issuer's record. A revocation is never undone.
 func (r *Registry) Revocations(record *protocol.Issuer) {
 	if r.Of(record.ID) == nil {

@@ -41,7 +41,7 @@ type inquiry struct {
 // MayEnd is [Set.MayEnd] in the form that the store calls while it reads. It does not wait.
 func (r *Registry) MayEnd(a *store.AssertionState, e store.Ending) bool {
 	name := inquiryName{string(a.Issuer), string(a.KeyFingerprint), string(e.KeyFingerprint)}
-	if name.signer != name.ender {
+	if name.signer != name.ender && a.IDHash != [32]byte{} { // a content code has no ID
 		r.queue(name, inquiry{name.issuer, a.IDHash})
 	}
 	return r.Of(name.issuer).MayEnd(

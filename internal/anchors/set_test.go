@@ -92,3 +92,21 @@ func TestFloodDisplacesNoAnchor(t *testing.T) {
 		t.Error("another home's issuer found no room")
 	}
 }
+
+// TestRevokedDomainKeyAnchorsNothingNew revokes a key that the domain still publishes.
+func TestRevokedDomainKeyAnchorsNothingNew(t *testing.T) {
+	r, err := Open(Options{Now: func() time.Time { return at(15) }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.Published("issuer", "home.test", "news.test", []string{"stolen"}, true)
+	anchored := func(day int) bool {
+		return r.Of("issuer").Anchor("news.test", Signature{Key: "stolen", Logged: at(day)}).Anchored()
+	}
+	if r.Withdrawn("other.test", "stolen"); !anchored(20) {
+		t.Error("a revocation for another domain has ended the anchor")
+	}
+	if r.Withdrawn("news.test", "stolen"); !anchored(10) || anchored(20) {
+		t.Errorf("anchored before the revocation: %v, and after it: %v", anchored(10), anchored(20))
+	}
+}

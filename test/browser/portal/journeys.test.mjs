@@ -4,3 +4,4 @@ import "./shop.mjs";
 import "./team.mjs";
 import "./copies.mjs";
 import "./move.mjs";
+import "./anchor.mjs";
