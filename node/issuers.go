@@ -82,8 +82,7 @@ func (p *parts) openHosted(ctx context.Context) (err error) {
 	c, texts := p.config, txtResolver{p.discoverer}
 	p.issuing.anchors, err = anchors.Open(anchors.Options{
 		Store: p.store, Keys: p.keyStatus, Home: c.Domain, LoggedAt: p.logTimes.LoggedAt, Now: p.now,
-		Logger:   p.logger.With("package", "anchors"),
-		LoggedAt: p.logTimes.LoggedAt,
+		Logger: p.logger.With("package", "anchors"),
 	})
 	if err != nil {
 		return err
