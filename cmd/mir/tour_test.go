@@ -13,13 +13,13 @@ import (
 	"mirnode/internal/testtier"
 )
 
-// TestReadme runs the README's commands as a newcomer would, in the order of the page, against a
+// TestTour runs the commands of the tour as a newcomer would, in the order of the page, against a
 // cluster in a folder of the test's own. The commands that need the source (go run, make) and those
 // that run until they are interrupted are run elsewhere: CI and the scripts.
-func TestReadme(t *testing.T) {
+func TestTour(t *testing.T) {
 	testtier.Long(t)
 	t.Parallel()
-	page, err := os.ReadFile(filepath.Join("..", "..", "README.md"))
+	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "tour.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,7 +32,7 @@ func TestReadme(t *testing.T) {
 	}
 	for _, part := range []string{"cluster env", "claim submit", "receipt verify", "log verify", "issuer verify-domain", "curl -d"} {
 		if !strings.Contains(script.String(), part) {
-			t.Fatalf("the README has no command with %q any more: mend this test", part)
+			t.Fatalf("the tour has no command with %q any more: update this test", part)
 		}
 	}
 
