@@ -36,6 +36,7 @@ func TestOwnModule(t *testing.T) {
 	run := exec.CommandContext(t.Context(), "sh", "-eu", "-c", script)
 	// The modules come from the cache that this module has filled and verified, so no network is needed.
 	run.Dir, run.Env = dir, append(os.Environ(), "MIR_NODE="+nodeURL, "GOSUMDB=off", "GOPROXY=off")
+	run.Env = append(run.Env, "CGO_ENABLED=0") // as for the program, whose compiled packages can then be used
 	run.Stdin = strings.NewReader(string(signClaim("of another module").Raw()))
 	if out, err := run.CombinedOutput(); err != nil || !strings.Contains(string(out), "\nACCEPT claim_") {
 		t.Errorf("%v\n%s", err, out)

@@ -42,7 +42,7 @@ func Start(t testing.TB) *Pair {
 func StartSingle(t testing.TB, args ...string) *Pair {
 	t.Helper()
 	testtier.Long(t)
-	dir, err := os.MkdirTemp("/tmp", "mir-pg-") //nolint:usetesting // a socket's path must be short
+	dir, err := os.MkdirTemp(parentFolder(), "mir-pg-") //nolint:usetesting // a socket's path must be short
 	p := &Pair{t: t, dir: dir}
 	p.must(err)
 	if os.Geteuid() == 0 {
@@ -58,6 +58,17 @@ func StartSingle(t testing.TB, args ...string) *Pair {
 	p.start(0, args...)
 	p.Await("true")
 	return p
+}
+
+// parentFolder returns the temporary folder if a socket's path fits below it and PostgreSQL's user may
+// enter it, and /tmp otherwise.
+func parentFolder() string {
+	const longest = 20 // bytes
+	dir := os.TempDir()
+	if info, err := os.Stat(dir); err == nil && len(dir) <= longest && info.Mode()&os.ModeSticky != 0 {
+		return dir
+	}
+	return "/tmp"
 }
 
 // URL names both servers, and a schema.
