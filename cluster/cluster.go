@@ -43,6 +43,7 @@ import (
 	"sync"
 	"time"
 
+	"mirnode/internal/patience"
 	"mirnode/internal/testnet"
 	"mirnode/internal/wait"
 )
@@ -51,6 +52,11 @@ const (
 	startTimeout    = 30 * time.Second // for a node to be ready, and a second more for each that starts beside it
 	takeOverTimeout = 15 * time.Second // for the nodes of a cluster that died to stop
 )
+
+// startLimit is how long a node may take to become ready in a cluster of so many nodes.
+func startLimit(nodes int) time.Duration {
+	return patience.Scale(startTimeout + time.Duration(nodes)*time.Second)
+}
 
 // MaxNodes is how many nodes a cluster can have. Each is a process with a store: more than a laptop
 // should run.
@@ -191,7 +197,7 @@ func (c *Cluster) begin(ctx context.Context) error {
 
 // startAll starts all nodes but the idle ones at once, and waits for them.
 func (c *Cluster) startAll(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, startTimeout+time.Duration(len(c.members))*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, startLimit(len(c.members)))
 	defer cancel()
 	failed := make([]error, len(c.members))
 	var all sync.WaitGroup

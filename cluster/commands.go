@@ -22,8 +22,6 @@ const (
 	maxResponseBytes = 1 << 20  // of its answer
 	maxCommands      = 16       // executed at one time
 	commandTimeout   = 5 * time.Second
-	// responseTimeout is longer than the longest command takes: the start of a node.
-	responseTimeout = startTimeout + MaxNodes*time.Second + commandTimeout
 )
 
 // Command is a command to a cluster's process. Nodes are named node1, node1.test or 1.
@@ -227,7 +225,8 @@ func Send(ctx context.Context, dir string, o Command) (*State, error) {
 	}
 	defer func() { _ = connection.Close() }() // read to its end, or given up
 	defer context.AfterFunc(ctx, func() { _ = connection.SetDeadline(time.Unix(1, 0)) })()
-	_ = connection.SetDeadline(time.Now().Add(responseTimeout))
+	// No command takes longer than the start of a node.
+	_ = connection.SetDeadline(time.Now().Add(startLimit(MaxNodes) + commandTimeout))
 	if err := json.NewEncoder(connection).Encode(o); err != nil {
 		return nil, err
 	}

@@ -22,7 +22,7 @@ func (c *Cluster) Start(ctx context.Context, i int) error {
 	}
 	m.starting.Lock()
 	defer m.starting.Unlock()
-	ctx, cancel := context.WithTimeout(ctx, startTimeout+time.Duration(len(c.members))*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, startLimit(len(c.members)))
 	defer cancel()
 	return c.startMember(ctx, m)
 }
