@@ -1,6 +1,7 @@
 package mutants_test
 
 import (
+	"flag"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -15,6 +16,8 @@ import (
 )
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Tests{M: m}.Run()) }
+
+var everyMutant = flag.Bool("all", false, "run every mutant, as make soak does, instead of a sample")
 
 // fail is the status of a case that the target failed.
 const fail = "fail"
@@ -78,11 +81,17 @@ func TestThePageHasTheTable(t *testing.T) {
 }
 
 // TestEachMutantIsCaught runs each mutant against the cases in its row of the table: it must fail
-// all of them. The same program without a mutant must pass them.
+// all of them. The same program without a mutant must pass them. Without -all, only a sample of the
+// mutants runs, but every patch must still apply and compile, and every case must pass without one.
 func TestEachMutantIsCaught(t *testing.T) {
 	testtier.Long(t)
-	patches, rows := load(t)
+	patches, table := load(t)
 	suite := build(t, patches)
+	rows := table
+	if !*everyMutant {
+		rows = sample(table)
+		t.Logf("running %d of %d mutants; -all runs every one", len(rows), len(table))
+	}
 	// t.Parallel is not used: its bound is the number of processors.
 	results := make([]result, len(rows))
 	slots := make(chan struct{}, atOnce*runtime.GOMAXPROCS(0))
@@ -96,7 +105,7 @@ func TestEachMutantIsCaught(t *testing.T) {
 		})
 	}
 	t.Run("none", func(t *testing.T) {
-		for nodes, ids := range casesByNodes(rows) {
+		for nodes, ids := range casesByNodes(table) {
 			statuses, err := suite.Run(t.Context(), "", nodes, ids)
 			if err != nil {
 				t.Error(err)
@@ -121,6 +130,21 @@ func TestEachMutantIsCaught(t *testing.T) {
 			}
 		})
 	}
+}
+
+// sample returns all mutants of the verifier, which need no cluster, and the first of every
+// sampleEvery others in each area. A mutant's area is the first word of its name.
+func sample(rows []mutants.Row) (chosen []mutants.Row) {
+	const sampleEvery = 5
+	seen := make(map[string]int)
+	for _, row := range rows {
+		area, _, _ := strings.Cut(row.Mutant, "-")
+		if row.Nodes == 0 || seen[area]%sampleEvery == 0 {
+			chosen = append(chosen, row)
+		}
+		seen[area]++
+	}
+	return chosen
 }
 
 // largestFirst returns the indexes of the rows, those with the largest clusters first: they take
