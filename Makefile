@@ -5,34 +5,58 @@ GOLANGCI_LINT := .tools/golangci-lint-v2.15.0
 FUZZTIME      ?= 20s
 PREFIX        ?= /usr/local
 VERSION       ?= $(shell scripts/version)
-# gin's MessagePack, which no route uses, is a quarter of a first build.
-export GOFLAGS := $(shell $(GO) env GOFLAGS) -tags=nomsgpack
+# gin's MessagePack, which no route uses, is a quarter of a first build. With -trimpath everywhere, the linter, the
+# tests and the program share their compiled packages.
+export GOFLAGS := $(shell $(GO) env GOFLAGS) -tags=nomsgpack -trimpath
 RELEASE       := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "-X mirnode/internal/version.release=$(VERSION)"
 # Tests run without any network but loopback. Only those that install packages stay outside.
 ISOLATED      := scripts/loopback-only
 WITH_PROGRAM  := TEST_PROGRAM=$(CURDIR)/bin/test/mir
+IN_MEMORY      = TMPDIR=$(shell scripts/temp-folder)
+PLAIN_TEST     = $(IN_MEMORY) CGO_ENABLED=0 $(ISOLATED) $(GO) test -vet=off -timeout 20m
+# By default, a program with the race detector sleeps for a second before it exits.
+RACE_TEST      = $(IN_MEMORY) GORACE=atexit_sleep_ms=0 $(ISOLATED) $(GO) test -race -vet=off -timeout 20m
+# `make test TEST_PICTURES=on` also takes pictures of every page, in bin/pictures.
+TEST_PICTURES ?= off
 
-.PHONY: help check test test-program test-mutants test-deploy deps build install deb dist lint fuzz bench simulate soak mutants clean
+# Packages start in the order in which they are named, so the lists begin with the slowest.
+PACKAGES       = $(patsubst mirnode%,.%,$(shell $(GO) list ./...))
+APART         := ./conformance/mutants ./test/deploy
+RACE_FIRST    := ./node ./cmd/mir ./store ./api ./store/kv ./gossip/mirror ./bench
+# These packages only compute, or drive other programs, so `make test` runs them without the race detector.
+PLAIN         := ./test/browser ./test/federation ./test/clients ./conformance/javascript ./test/released . \
+	./verifier/internal/hotkey ./translog ./conformance/report ./conformance/cases ./conformance/vectors \
+	./gossip/planner ./gossip/sim ./iscc ./iscc/media
+# The store is tested both ways, but these tests only without the race detector, which makes them take minutes.
+SLOW_WITH_RACE := ^Test(OnPostgres|ALostPageOfTiles|ADamagedTreeIsMended|CountsEqualARecount|NothingAcknowledgedIsLostByAKill)$$
+
+.PHONY: help check test test-program test-plain test-race test-mutants test-deploy deps build install deb dist lint fuzz bench simulate soak mutants clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z]+:.*## / { printf "  %-8s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 check: lint ## run the linters and the quick tests (under two minutes with a warm cache)
-	$(ISOLATED) $(GO) test -short -vet=off ./...
+	$(PLAIN_TEST) -short ./...
 
 # The mutants keep every processor busy, so they run after the tests that wait for real time.
 test: test-program ## install what the tests need, then run them all, with the race detector where it helps
-	$(WITH_PROGRAM) $(ISOLATED) $(GO) test -race -vet=off -p 3 -timeout 20m $$($(GO) list ./... | grep -Ev '/(mutants|test/deploy)$$')
-	@$(MAKE) --no-print-directory --jobs 2 --keep-going --old-file test-program test-mutants test-deploy
+	@$(MAKE) --no-print-directory --jobs 3 --keep-going --old-file test-program test-plain test-race test-deploy
+	@$(MAKE) --no-print-directory --old-file test-program test-mutants
 
 test-program: deps
-	CGO_ENABLED=0 $(GO) build -trimpath -o bin/test/mir ./cmd/mir
+	CGO_ENABLED=0 $(GO) build -o bin/test/mir ./cmd/mir
+
+test-plain: test-program
+	$(WITH_PROGRAM) TEST_PICTURES=$(TEST_PICTURES) $(PLAIN_TEST) -p 3 ./store $(PLAIN)
+
+test-race: test-program
+	$(WITH_PROGRAM) $(RACE_TEST) -p 2 -skip '$(SLOW_WITH_RACE)' $(RACE_FIRST) $(filter-out $(PLAIN) $(APART) $(RACE_FIRST),$(PACKAGES))
 
 test-mutants: test-program
-	$(WITH_PROGRAM) $(ISOLATED) $(GO) test -vet=off -timeout 20m ./conformance/mutants
+	$(WITH_PROGRAM) $(PLAIN_TEST) ./conformance/mutants
 
 test-deploy: test-program
-	$(WITH_PROGRAM) $(GO) test -vet=off -timeout 20m ./test/deploy
+	$(WITH_PROGRAM) $(IN_MEMORY) CGO_ENABLED=0 $(GO) test -vet=off -timeout 20m ./test/deploy
 
 deps: ## install the real parts that the tests run: bind9, unbound, Chromium, a C compiler for the race detector
 	@scripts/test-deps
@@ -50,13 +74,13 @@ dist: ## make packages for Linux, tarballs also for macOS and Windows, and their
 	deploy/dist $(VERSION) env $(RELEASE)
 
 lint: deps $(GOLANGCI_LINT) ## gofmt, vet, staticcheck and the linters of .golangci.yml; Biome and tsc for JavaScript
-	$(GOLANGCI_LINT) run ./...
+	CGO_ENABLED=0 $(GOLANGCI_LINT) run ./...
 	test/browser/node_modules/.bin/biome ci --colors=off --error-on-warnings --no-errors-on-unmatched
 	test/browser/node_modules/.bin/tsc -p test/browser
 
 $(GOLANGCI_LINT):
 	@mkdir -p .tools
-	GOBIN=$(CURDIR)/.tools GOFLAGS= $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
+	GOBIN=$(CURDIR)/.tools CGO_ENABLED=0 GOFLAGS=-trimpath $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 	@mv .tools/golangci-lint $@
 
 fuzz: ## run every fuzz target for FUZZTIME (20s)
@@ -68,12 +92,15 @@ bench: ## measure the speeds in docs/performance.md (some fifteen minutes)
 simulate: ## simulate gossip among a thousand nodes at 5 and 20 records/s (about a minute)
 	$(GO) run ./cmd/mir bench simulate
 
-soak: deps ## play a thousand faults of machines, disks, clocks and operators (over an hour; goes on where it was stopped)
+# Unlike `make test`, these tests keep their files on a real disk.
+soak: deps ## run what `make test` shortens, and play a thousand faults (over an hour; the faults go on where they were stopped)
 	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run '^TestSoak$$' -v ./test/federation -soak-faults 1000 -soak-state "$(CURDIR)/.soak.json"
 	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run SoakOnPostgres -v ./test/federation -soak-faults 200 -soak-state "$(CURDIR)/.soak-postgres.json"
 	$(ISOLATED) $(GO) test -count=1 -timeout 0 ./store -thorough -rapid.checks 300
 	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run RandomLogs ./gossip/mirror -rapid.checks 300
 	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run 'UnderFire|OnPostgres' ./node -kills 200 -suite
+	CGO_ENABLED=0 $(ISOLATED) $(GO) test -count=1 -timeout 0 ./conformance/mutants -all
+	$(ISOLATED) $(GO) test -count=1 -timeout 0 -race -p 2 $(PLAIN) ./store
 	@rm -f .soak.json .soak-postgres.json
 
 mutants: deps ## run the whole conformance suite against every mutant and write the matrix to bin/mutants.json (takes long: a whole run for each)

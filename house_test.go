@@ -85,7 +85,7 @@ var layout = []struct {
 	{"conformance", []string{"internal/patience", "internal/textfile", "internal/strictjson", "internal/nearest", "internal/untrusted", "internal/wait", "internal/testnet", "protocol"}},
 	{"configs", nil},
 	{"test", nil},
-	{"cluster", []string{"internal/strictjson", "internal/nearest", "internal/pemfile", "internal/wait", "internal/testnet", "protocol", "discovery", "verifier", "translog", "node"}},
+	{"cluster", []string{"internal/patience", "internal/strictjson", "internal/nearest", "internal/pemfile", "internal/wait", "internal/testnet", "protocol", "discovery", "verifier", "translog", "node"}},
 	// for tests alone
 	{"internal/clustertest", []string{"internal/testtier", "internal/patience", "protocol", "client", "cluster"}},
 	{"bench", []string{"iscc", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "issuers", "hosted", "events", "assertions", "audit", "feed", "api", "node", "cluster"}},

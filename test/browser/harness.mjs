@@ -22,6 +22,8 @@ export const otherNode = setting("OTHER_NODE");
 const mailFolder = setting("MAILS");
 export const pictureFolder = setting("PICTURES");
 
+const takesPictures = process.env.TEST_PICTURES !== "off"; // no test reads them, and they are slow
+
 export const patience = Number(setting("PATIENCE_MS")); // how long to wait for what must come
 
 export const files = setting("FILES"); // the script's own folder
@@ -47,6 +49,7 @@ const browser = await chromium.launch({
   args: [
     "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update",
     "--disable-sync",
+    "--disable-gpu", // without a real one, Chromium emulates it at great cost
     // Chromium looks up its maker's hosts all the same, so only names of this machine resolve.
     "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE localhost, EXCLUDE *.localhost, EXCLUDE 127.0.0.1",
   ],
@@ -182,9 +185,10 @@ export async function look(page, name) {
       const wide = await page.evaluate(() => document.documentElement.scrollWidth);
       assert(wide <= width, `${name} is ${wide} pixels wide on a screen of ${width}`);
       const path = join(pictureFolder, `${name}-${width}-${colorScheme}.png`);
-      if (width !== 320) await page.screenshot({ path, fullPage: !dialog });
+      if (takesPictures && width !== 320) await page.screenshot({ path, fullPage: !dialog });
     }
-    const found = await page.evaluate(`${axe}; axe.run({ runOnly: ${JSON.stringify(rules[colorScheme])} })`);
+    if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(`${axe}; undefined`);
+    const found = await page.evaluate(`axe.run({ runOnly: ${JSON.stringify(rules[colorScheme])} })`);
     const barriers = /** @type {import("axe-core").AxeResults} */ (found).violations
       .map((v) => `${v.impact} ${v.id}: ${v.nodes.map((n) => n.html + " " + n.failureSummary).join("; ")}`);
     assert.deepEqual(barriers, [], `${name}, ${colorScheme}`);
