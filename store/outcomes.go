@@ -24,7 +24,7 @@ const (
 	Erased                       // erased, here or by an accepted notice
 	Missing                      // could not be fetched; it is asked for again
 	Refused                      // invalid, or not wanted here: it is not asked for again
-	Skipped                      // of a kind that this program does not know
+	Skipped                      // of a kind that this program does not know, or left out on purpose
 )
 
 // ProcessedState is a BodyState that Process takes: any but Unknown.
@@ -61,6 +61,9 @@ type Outcome struct {
 	// replaces, since it comes before them in its home's log. The same transaction removes them, as
 	// if they had never been held. If the Record itself is among them, it moves to this position.
 	Replaces [][32]byte
+	// Blocked is the cause (see Omission) for which a Skipped Record is left out. The store notes
+	// the omission, and FetchSkipped has the entry fetched again.
+	Blocked string
 }
 
 // MaxWants bounds Outcome.Wants.
@@ -230,6 +233,8 @@ func (t *transaction) process(c *logChange, st *processing) error {
 		return t.miss(c, st.Index, t.store.options.Now().Add(QuickRetry))
 	case Refused:
 		c.state.Refused++
+	case Skipped:
+		return t.skipBlocked(&st.Outcome, st.position)
 	}
 	return nil
 }

@@ -97,6 +97,7 @@ func (all entries) forget() (forgotten []Key) {
 func (all entries) nextHorizon() States {
 	counts := all.counts()
 	delete(counts, own)
+	delete(counts, Decision)
 	largest := slices.MaxFunc(slices.Collect(maps.Keys(counts)), func(a, b Kind) int { return counts[a] - counts[b] })
 	list := slices.DeleteFunc(all.sorted(), func(e entry) bool { return e.Kind != largest })
 	return States{horizonKey(largest): strconv.FormatInt(list[len(list)/4].Stamp, 10)}

@@ -75,6 +75,8 @@ type Journal struct {
 	waiting atomic.Bool       // for Options.Led; Ready reads it without the lock
 	settled bool              // RolledBack has nothing to add
 
+	version atomic.Uint64 // see Version
+
 	// mu guards the fields below. They change only while writing is held too.
 	mu      sync.RWMutex
 	entries entries
@@ -138,6 +140,9 @@ func (j *Journal) All(kind Kind) States {
 	return states
 }
 
+// Version returns a number that grows whenever the entries change.
+func (j *Journal) Version() uint64 { return j.version.Load() }
+
 // Fault returns why the file cannot be read or written, or nil. While there is a fault, entries
 // reach only the store, and a restore would lose them.
 func (j *Journal) Fault() error {
@@ -196,6 +201,7 @@ func (j *Journal) record(ctx context.Context, states States) error {
 		}
 		j.entries[key] = e
 	}
+	j.version.Add(1)
 	j.mu.Unlock()
 	j.writeFile(fresh)
 	if len(j.entries) > j.o.Limit {
@@ -234,6 +240,7 @@ func (j *Journal) replace(all entries) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	j.entries, j.counts = all, counts
+	j.version.Add(1)
 }
 
 // save writes entries to the store and deletes others. The newest entries go first, so that the

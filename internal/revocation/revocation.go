@@ -60,6 +60,9 @@ const (
 	EventKey     Kind = "event-key"    // that it is retired
 	Webhook      Kind = "webhook"
 	Erasure      Kind = "erasure" // a store.ErasureTrace in JSON; the hash is the record's own
+	// Decision is the operator's latest decision about something, in JSON. Package decision bounds
+	// their number, and the journal never forgets one.
+	Decision Kind = "decision"
 
 	// own is the kind of the entries that the journal keeps about itself.
 	own Kind = "journal"

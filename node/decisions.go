@@ -1,0 +1,24 @@
+package node
+
+import (
+	"context"
+
+	"mirnode/internal/decision"
+	"mirnode/protocol"
+)
+
+// openDecisions reads what the operator has decided. It needs the journal of revocations.
+func (p *parts) openDecisions(ctx context.Context) (err error) {
+	options := decision.Options{
+		Store: p.store, Journal: p.revoking.journal, Node: p.config.LogOrigin().Domain,
+		Network: protocol.Network(p.config.Network), Logger: p.logger.With("package", "decision"), Now: p.now,
+	}
+	if !p.sharing.follows() {
+		options.Key = p.key
+	}
+	if p.decisions, err = decision.Open(ctx, options); err != nil {
+		return err
+	}
+	p.declarations.Register(protocol.KindDecision, p.decisions.Rule())
+	return nil
+}
