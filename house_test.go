@@ -51,6 +51,7 @@ var layout = []struct {
 	{"internal/declaration", []string{"internal/refusal", "protocol", "verifier", "store"}},
 	{"backup", []string{"internal/atomicfile", "internal/pemfile", "protocol", "translog", "store"}},
 	{"client", []string{"protocol", "translog"}},
+	{"internal/decision", []string{"internal/declaration", "internal/refusal", "internal/revocation", "internal/wait", "protocol", "store"}},
 	{"internal/keystatus", []string{"internal/declaration", "internal/refusal", "protocol", "verifier", "store", "client"}},
 	{"observer", []string{"protocol", "discovery", "store"}},
 	{"internal/anchors", []string{"internal/declaration", "protocol", "store", "client"}},
@@ -80,7 +81,7 @@ var layout = []struct {
 	{"docs", nil},
 	{"pages", []string{"protocol", "client", "hosted", "accounts", "assertions", "gossip", "words", "docs"}},
 	{"api", []string{"internal/keyhistory", "internal/keystatus", "internal/declaration", "internal/refusal", "internal/metered", "internal/intake", "internal/erasure", "internal/verdict", "internal/savedproof", "internal/organisation", "internal/personal", "internal/partner", "internal/textfile", "internal/version", "iscc", "words", "pages", "internal/userid", "internal/address", "internal/secret", "internal/strictjson", "internal/nearest", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed"}},
-	{"node", []string{"internal/migration", "internal/logtime", "internal/keyhistory", "internal/anchors", "internal/keystatus", "internal/declaration", "internal/revocation", "internal/textfile", "internal/wait", "client", "backup", "internal/address", "internal/masterkey", "internal/secret", "internal/strictjson", "internal/nearest", "internal/pemfile", "protocol", "discovery", "verifier", "translog", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed", "api"}},
+	{"node", []string{"internal/decision", "internal/migration", "internal/logtime", "internal/keyhistory", "internal/anchors", "internal/keystatus", "internal/declaration", "internal/revocation", "internal/textfile", "internal/wait", "client", "backup", "internal/address", "internal/masterkey", "internal/secret", "internal/strictjson", "internal/nearest", "internal/pemfile", "protocol", "discovery", "verifier", "translog", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed", "api"}},
 	// a black box to what it tests: no package of the node
 	{"conformance", []string{"internal/patience", "internal/textfile", "internal/strictjson", "internal/nearest", "internal/untrusted", "internal/wait", "internal/testnet", "protocol"}},
 	{"configs", nil},

@@ -20,6 +20,7 @@ import (
 	"mirnode/gossip"
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
+	"mirnode/internal/decision"
 	"mirnode/internal/declaration"
 	"mirnode/internal/keyhistory"
 	"mirnode/internal/keystatus"
@@ -47,6 +48,7 @@ type parts struct {
 	api        *api.API
 
 	declarations *declaration.Service
+	decisions    *decision.Book
 	keyStatus    *keystatus.Index
 	observers    observerList
 	logTimes     *logtime.Times
@@ -96,6 +98,9 @@ func (p *parts) open(ctx context.Context) (err error) {
 		return err
 	}
 	if err := p.openRevocations(ctx); err != nil {
+		return err
+	}
+	if err := p.openDecisions(ctx); err != nil {
 		return err
 	}
 	if p.sharing.follows() {
@@ -262,6 +267,7 @@ func (p *parts) work(ctx context.Context) (stop func()) {
 	keeping.Go(func() { p.keyStatus.Run(federating) })
 	keeping.Go(func() { p.observers.follow(federating) })
 	keeping.Go(func() { p.keyHistory.Run(federating) })
+	keeping.Go(func() { p.decisions.Run(federating) })
 	keeping.Go(func() { p.keepBackups(federating) })
 	keeping.Go(func() { p.keepRevocations(federating) })
 	return func() {

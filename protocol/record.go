@@ -109,6 +109,7 @@ var declarations = map[Kind]parser{
 	KindKeyCompromise: parserOf(ParseKeyCompromise),
 	KindKeySuccession: parserOf(ParseKeySuccession),
 
+	KindDecision:       parserOf(ParseDecision),
 	KindDomainSighting: parserOf(ParseDomainSighting),
 	KindLateEntries:    parserOf(ParseLateEntries),
 
