@@ -68,7 +68,7 @@ func TestKeys(t *testing.T) {
 // TestEveryMemberCounts changes each member of the answer. The proof must then fail.
 func TestEveryMemberCounts(t *testing.T) {
 	free := map[string]bool{ // what only the answering node knows
-		"/assertion/anchor": true,
+		"/assertion/anchor": true, "/assertion/revocationAnchor": true,
 	}
 	var whole map[string]any
 	if err := json.Unmarshal(bundle(t), &whole); err != nil {
