@@ -2,6 +2,7 @@
 package pgtest
 
 import (
+	"bytes"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -54,10 +56,33 @@ func StartSingle(t testing.TB, args ...string) *Pair {
 		p.Kill()
 		p.must(os.RemoveAll(dir))
 	})
-	p.run("initdb", "--no-sync", "--no-locale", "-E", "UTF8", "-U", "mir", "0")
+	p.createPrimary()
 	p.start(0, args...)
 	p.Await("true")
 	return p
+}
+
+// emptyDatabase is a tar archive of what initdb made for the first test. Unpacking it is much
+// faster than running initdb again.
+var emptyDatabase struct {
+	sync.Mutex
+	archive []byte
+}
+
+// createPrimary creates the data folder of the first server.
+func (p *Pair) createPrimary() {
+	emptyDatabase.Lock()
+	defer emptyDatabase.Unlock()
+	if emptyDatabase.archive != nil {
+		unpack := p.command("tar", "-xpf", "-")
+		unpack.Stdin = bytes.NewReader(emptyDatabase.archive)
+		p.must(unpack.Run())
+		return
+	}
+	p.run("initdb", "--no-sync", "--no-locale", "-E", "UTF8", "-U", "mir", "0")
+	archive, err := p.command("tar", "-cf", "-", "0").Output()
+	p.must(err)
+	emptyDatabase.archive = archive
 }
 
 // parentFolder returns the temporary folder if a socket's path fits below it and PostgreSQL's user may
