@@ -15,6 +15,7 @@ import (
 	"mirnode/accounts"
 	"mirnode/api"
 	"mirnode/hosted"
+	"mirnode/internal/testtier"
 )
 
 var update = flag.Bool("update", false, "write the table of docs/security.md")
@@ -43,6 +44,7 @@ type asker struct {
 // TestWhoMayDoWhat sends each request that needs somebody as everybody, and compares what was allowed
 // with the table in docs/security.md. All other routes answer without a key or a session.
 func TestWhoMayDoWhat(t *testing.T) {
+	testtier.Long(t)
 	w := newTeam(t, audited, policy(func(p *hosted.Policy) { p.MaxAPIKeys = 1000 }), with(func(o *api.Options) { o.PartnersOnly = true }))
 	news, owner := w.publisher(t, "Harbour News"), w.members[accounts.RoleOwner]
 	path := "/orgs/" + w.id

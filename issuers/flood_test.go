@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"mirnode/internal/testtier"
 	"mirnode/issuers"
 	"mirnode/protocol"
 )
@@ -137,6 +138,7 @@ func (f *fakes) flood(t *testing.T, d *issuers.Directory, homes, each int, exact
 // issuer waits for one check of each home at most, and for none where the others name only
 // subdomains.
 func TestFloodedDomain(t *testing.T) {
+	testtier.Long(t)
 	for _, c := range []struct {
 		name   string
 		homes  int
@@ -199,6 +201,7 @@ func TestFloodOfUnreachableDomains(t *testing.T) {
 // without the token ends nothing, a withdrawn token ends the badge within about a day, and a token
 // that comes back is found soon.
 func TestConfirmedDuringFlood(t *testing.T) {
+	testtier.Long(t)
 	for _, exact := range []bool{false, true} {
 		t.Run(fmt.Sprint("exact ", exact), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -29,6 +29,7 @@ type child struct {
 // start runs `mir node` and returns when it answers. limits are shell commands that run first.
 func (network *testNetwork) start(t *testing.T, limits ...string) *child {
 	t.Helper()
+	testtier.Long(t)
 	path, err := clustertest.Program()
 	if err != nil {
 		t.Fatal(err)

@@ -13,6 +13,7 @@ import (
 	"mirnode/conformance"
 	"mirnode/conformance/cases"
 	"mirnode/conformance/chaos"
+	"mirnode/internal/testtier"
 )
 
 // options are those of a run on the simulated federation.
@@ -56,6 +57,7 @@ func TestHonestFederation(t *testing.T) {
 // TestSameSeedReplays: two runs with one seed have the same faults and submissions at the same
 // times.
 func TestSameSeedReplays(t *testing.T) {
+	testtier.Long(t)
 	var runs [2][]string
 	for i := range runs {
 		synctest.Test(t, func(t *testing.T) {
@@ -75,6 +77,7 @@ func TestSameSeedReplays(t *testing.T) {
 // TestViolationsAreFound runs federations that each violate several guarantees, which do not hide
 // each other: a run takes seconds under the race detector.
 func TestViolationsAreFound(t *testing.T) {
+	testtier.Long(t)
 	for name, test := range map[string]struct {
 		breach breach
 		want   map[string][]string // by guarantee: what its finding says
@@ -114,6 +117,7 @@ func TestViolationsAreFound(t *testing.T) {
 
 // TestInterruptedRunHeals: an interrupted run restores everything.
 func TestInterruptedRunHeals(t *testing.T) {
+	testtier.Long(t)
 	for _, after := range []time.Duration{0, 2 * time.Second, 5 * time.Second, 8 * time.Second} {
 		synctest.Test(t, func(t *testing.T) {
 			f := newFederation(t, 3, breach{})

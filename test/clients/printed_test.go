@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"mirnode/internal/clustertest"
+	"mirnode/internal/testtier"
 )
 
 const (
@@ -50,6 +51,7 @@ func printed(t *testing.T, name string, placeholders ...string) string {
 // TestPrintedHashing runs the four ways of hashing as they are printed: on the empty file, whose
 // hash is the printed one, and on others. Nothing is replaced: the file has the printed name.
 func TestPrintedHashing(t *testing.T) {
+	testtier.Long(t)
 	browser, err := filepath.Abs("testdata/browser.cjs")
 	if err != nil {
 		t.Fatal(err)

@@ -23,6 +23,8 @@ import (
 	"golang.org/x/exp/apidiff"
 	"golang.org/x/tools/go/packages"
 	"golang.org/x/tools/txtar"
+
+	"mirnode/internal/testtier"
 )
 
 const module = "mirnode"
@@ -33,6 +35,7 @@ var (
 )
 
 func TestReleasedPackagesStayCompatible(t *testing.T) {
+	testtier.Long(t)
 	if *exportFrom != "" {
 		exported := txtar.Format(export(importable(load(t, *exportFrom)), nil))
 		if err := os.WriteFile(filepath.Join("testdata", *exportAs+".txtar"), exported, 0o600); err != nil {
