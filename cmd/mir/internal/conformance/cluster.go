@@ -152,6 +152,9 @@ type testCluster struct {
 	faults   *clusterFaults
 }
 
+// unnamedPeers is the room that a node has for further peers, however many the suite's cases name.
+const unnamedPeers = 64
+
 // startTestCluster starts the test network, the suite's peers and the nodes, in this order, and
 // returns when every node answers.
 func startTestCluster(
@@ -239,7 +242,8 @@ func (up *testCluster) nodeFlags(plans []peer.Plan) [][]string {
 			flags[i] = append(flags[i], "--accounts-url=", "--accounts-signup=closed", "--accounts-mail-dir=") // no accounts
 		}
 		if len(flags) > 1 {
-			flags[i] = append(flags[i], "--peers-domains="+strings.Join(peers, ","))
+			flags[i] = append(flags[i], "--peers-domains="+strings.Join(peers, ","),
+				fmt.Sprintf("--peers-max=%d", len(peers)+unnamedPeers))
 		}
 	}
 	return flags
