@@ -196,9 +196,10 @@ type setup struct {
 	wrap  func(*store.Store) api.Store // nil: the store itself
 	// homeless leaves the hosted issuers out, as on a node without a domain. policy is for hosted
 	// issuers.
-	homeless bool
-	audited  bool
-	policy   hosted.Policy
+	homeless  bool
+	audited   bool
+	policy    hosted.Policy
+	withholds bool // the operator can withhold assertions and issuers
 }
 
 // with changes the API's options.

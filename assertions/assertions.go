@@ -14,7 +14,8 @@
 // again; the assertions that the payload refers to are held and about the same artifact; the issuer
 // has no other active assertion of the type; the limits for one artifact hold.
 //
-// Answers are the same on every node, since they come from records that the node verified itself.
+// Answers are the same on every node, since they come from records that the node verified itself. The
+// exception is what a node's operator withholds, and the answer then says so.
 // The package writes them as JSON, or returns them as the types of package client for pages. HTTP,
 // rate limits and API keys are left to its caller.
 package assertions
@@ -27,6 +28,7 @@ import (
 	"time"
 
 	"mirnode/hosted"
+	"mirnode/internal/withholding"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -73,6 +75,8 @@ type Options struct {
 	// Clock returns why the clock is known to be wrong, or nil. What would be refused for its time
 	// gets this error then. Default: always nil.
 	Clock func() error
+	// Withheld has what the operator withholds. Default: nothing.
+	Withheld *withholding.List
 }
 
 // Service accepts assertions and answers look-ups. It is safe for concurrent use.
@@ -88,6 +92,9 @@ type Service struct {
 	logger    *slog.Logger
 	now       func() time.Time
 	clock     func() error
+
+	withheld     *withholding.List
+	withheldSeqs sync.Map // ID → Seq in the store, of the assertions that have been withheld as a whole
 
 	locks *locks
 	pages sync.Pool // of *page
@@ -116,8 +123,8 @@ func New(o Options) (*Service, error) {
 	s := &Service{
 		store: o.Store, issuers: o.Issuers, hosted: o.Hosted, sign: o.Sign, home: o.Home, network: o.Network,
 		nodeURL: o.NodeURL, lookupURL: o.LookupURL, logger: o.Logger, now: o.Now, clock: o.Clock,
-		locks: newLocks(),
+		withheld: o.Withheld, locks: newLocks(),
 	}
-	s.pages.New = func() any { return newPage() }
+	s.pages.New = func() any { return newPage(o.Withheld) }
 	return s, nil
 }

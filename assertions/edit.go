@@ -91,6 +91,9 @@ func (s *Service) edited(state *store.AssertionState, issuerID string, patch *Pa
 	if string(before.Canonical()) == string(after.Canonical()) {
 		return nil, nil
 	}
+	if err := s.checkNotWithheld(state, "you can still revoke or supersede the assertion"); err != nil {
+		return nil, err
+	}
 	if state.MetadataSequence >= MaxEdits {
 		return nil, invalid("supersede the assertion to say something else",
 			"the metadata was edited %d times, and at most %d edits are kept", state.MetadataSequence, MaxEdits)

@@ -21,6 +21,8 @@ type Error struct {
 	Reason   string    `json:"reason,omitempty"` // why a claim was erased (410)
 	ErasedAt time.Time `json:"erasedAt,omitzero"`
 
+	Withheld *Withheld `json:"withheld,omitzero"` // what the node withholds (410 or 451)
+
 	RetryAfter time.Duration `json:"-"` // when to send the same request again; 0: the node does not say
 	RequestID  string        `json:"-"` // names the request in the node's log
 }

@@ -168,7 +168,9 @@ type Record struct {
 	Kind    protocol.Kind `json:"kind"`
 	Body    string        `json:"body"` // protocol.ParseRecord; "" where one of the following is set
 	Erased  *Erasure      `json:"erased"`
-	Missing bool          `json:"missing"` // the node does not have it
+	Missing bool          `json:"missing"` // the node does not have it, or withholds it
+
+	Withheld *Withheld `json:"withheld,omitzero"` // set together with Missing
 }
 
 // Erasure is the reason and the time of an erasure.

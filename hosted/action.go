@@ -18,6 +18,7 @@ const (
 	ActionDeny         Action = "create or supersede a NOT_ISSUED_BY"
 	ActionEdit         Action = "edit metadata"     // of its assertions
 	ActionRevoke       Action = "revoke assertions" // without a replacement
+	ActionGiveReason   Action = "give a reason for a revocation"
 	ActionRevokeKey    Action = "revoke keys"
 	ActionManageKeys   Action = "rotate or revoke API keys" // but not make more of them
 	ActionAddKey       Action = "add keys"                  // and ask for challenges
@@ -47,6 +48,7 @@ var rules = map[Action][]protocol.IssuerStatus{
 	ActionDeny:         unlessSuspended,
 	ActionEdit:         unlessRestricted,
 	ActionRevoke:       anyStatus,
+	ActionGiveReason:   unlessSuspended,
 	ActionRevokeKey:    anyStatus,
 	ActionManageKeys:   anyStatus,
 	ActionAddKey:       unlessRestricted,

@@ -19,4 +19,5 @@ func addServerCommands(root, admin *cobra.Command) {
 		cluster.NewCommand(), conformance.NewCommand(), bench.NewCommand(),
 	)
 	admin.AddCommand(node.NewAdminCommands()...)
+	admin.AddCommand(node.NewWithholdCommands()...)
 }

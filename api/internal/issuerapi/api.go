@@ -11,6 +11,7 @@ import (
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
 	"mirnode/hosted"
+	"mirnode/internal/withholding"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/translog"
@@ -60,8 +61,9 @@ type API struct {
 	Auth  *auth.Authenticator
 	Limit *limit.Set
 
-	Issuers Issuers // nil for a node that keeps no assertions
-	Proofs  Proofs
+	Issuers  Issuers // nil for a node that keeps no assertions
+	Proofs   Proofs
+	Withheld *withholding.List // nil: nothing is withheld
 
 	// These are nil for a node without issuers of its own, where Auth admits no request that needs
 	// them.

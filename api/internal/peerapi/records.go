@@ -133,17 +133,21 @@ func (a *API) appendBodies(
 	}
 	defer a.Limit.PeerReads.Release()
 	err = a.Contents.Bodies(ctx, piece.hashes, func(i int, body store.Body) bool {
-		b = append(appendBody(b, piece.hashes[i], &body), '\n')
+		b = append(a.appendBody(b, piece.hashes[i], &body), '\n')
 		shown = i + 1
 		return len(b) < piece.bytes
 	})
 	return b, shown, err
 }
 
-func appendBody(b []byte, record [32]byte, body *store.Body) []byte {
+// appendBody appends the answer about one record. A withheld record is also called missing, which
+// makes mirrors of every version ask another node without blaming this one.
+func (a *API) appendBody(b []byte, record [32]byte, body *store.Body) []byte {
 	b = append(b, `{"record":"`...)
 	b = hex.AppendEncode(b, record[:])
-	switch {
+	switch withheld := a.Withheld.Record(body.Kind, body.Raw); {
+	case withheld != nil:
+		b = wire.AppendWithheld(append(b, `","missing":true`...), withheld)
 	case body.Erased != nil:
 		b = strictjson.AppendString(append(b, `","erased":{"reason":`...), body.Erased.Reason)
 		b = strictjson.AppendTime(append(b, `,"at":`...), body.Erased.At)

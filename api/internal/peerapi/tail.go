@@ -62,7 +62,7 @@ func (a *API) appendTail(ctx context.Context, b []byte, log *store.LogStatus, st
 		if i > 0 {
 			b = append(b, ',')
 		}
-		b = appendBody(b, hashes[i], &body)
+		b = a.appendBody(b, hashes[i], &body)
 		return len(b) < mirror.TailBytes
 	})
 	a.Metrics.Served.Add(float64(len(b)))

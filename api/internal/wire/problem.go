@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"encoding/json"
 	"fmt"
 	"math"
 	"net/http"
@@ -10,8 +11,10 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/limit"
+	"mirnode/client"
 	"mirnode/internal/secret"
 	"mirnode/internal/strictjson"
+	"mirnode/internal/withholding"
 	"mirnode/protocol"
 )
 
@@ -24,6 +27,7 @@ type Problem struct {
 	RetryAfter time.Duration // 0: no Retry-After
 	reason     string        // of an erasure
 	erasedAt   time.Time
+	withheld   *client.Withheld
 	confirm    bool  // the request succeeds once the person has confirmed the session
 	Cause      error // for the handlers; not answered
 }
@@ -103,7 +107,25 @@ func (p *Problem) AppendMembers(b []byte) []byte {
 		b = strictjson.AppendString(append(b, `,"reason":`...), p.reason)
 		b = strictjson.AppendTime(append(b, `,"erasedAt":`...), p.erasedAt)
 	}
-	return b
+	return AppendWithheld(b, p.withheld)
+}
+
+// AppendWithheld appends a notice as a further member of an object, and nothing for nil.
+func AppendWithheld(b []byte, notice *client.Withheld) []byte {
+	if notice == nil {
+		return b
+	}
+	text, _ := json.Marshal(notice) // strings and a time
+	return append(append(b, `,"withheld":`...), text...)
+}
+
+// withheldProblem returns the answer to a request for a record that the operator withholds.
+func withheldProblem(e *withholding.Error) *Problem {
+	p := Refuse(http.StatusGone, "this decision concerns only this node; other nodes decide for themselves", "%v", e)
+	if p.withheld = e.Notice; e.Notice.Legal {
+		p.Status = http.StatusUnavailableForLegalReasons
+	}
+	return p
 }
 
 // seconds returns a duration in seconds, rounded up.

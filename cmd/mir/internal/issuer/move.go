@@ -56,6 +56,19 @@ func runMove(cmd *cobra.Command) error {
 	return err
 }
 
+// parseRecord returns the signed record in a node's answer about an issuer.
+func parseRecord(answer *client.IssuerRecord) (*protocol.Issuer, error) {
+	if answer.Record == "" && answer.Issuer.Withheld != nil {
+		return nil, cli.Rejected(cli.WithHint("the node withholds the issuer's name, and so its signed record",
+			"Ask another node, or contact the operator of this one."))
+	}
+	record, err := protocol.ParseIssuer([]byte(answer.Record))
+	if err != nil {
+		return nil, cli.WrongAnswer("its issuer record is invalid: %w", err)
+	}
+	return record, nil
+}
+
 // sameHome returns the domain of the issuer's home if the given node has that domain. The home in
 // an issuer's record cannot be forged: the ID is the record's hash.
 func sameHome(node *cli.Client, issuer string) (string, error) {
@@ -63,9 +76,9 @@ func sameHome(node *cli.Client, issuer string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	record, err := protocol.ParseIssuer([]byte(answer.Record))
+	record, err := parseRecord(answer)
 	if err != nil {
-		return "", cli.WrongAnswer("its issuer record is invalid: %w", err)
+		return "", err
 	}
 	if record.ID != issuer {
 		return "", cli.WrongAnswer("it is about %s", record.ID)

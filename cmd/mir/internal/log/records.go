@@ -29,10 +29,11 @@ type queuedRecord struct {
 
 // recordsReport counts the results for the bodies.
 type recordsReport struct {
-	Checked uint64 `json:"checked"` // present, and matching the entry
-	Erased  uint64 `json:"erased"`
-	Missing uint64 `json:"missing"`
-	Unknown uint64 `json:"unknown"` // of unknown kinds: not requested
+	Checked  uint64 `json:"checked"` // present, and matching the entry
+	Erased   uint64 `json:"erased"`
+	Missing  uint64 `json:"missing"`
+	Withheld uint64 `json:"withheld,omitzero"` // by the node's operator
+	Unknown  uint64 `json:"unknown"`           // of unknown kinds: not requested
 
 	firstMissing uint64
 }
@@ -91,6 +92,8 @@ func (c *recordCheck) verify(q queuedRecord, answer *client.Record) error {
 	switch {
 	case answer.Erased != nil:
 		c.report.Erased++
+	case answer.Withheld != nil:
+		c.report.Withheld++
 	case answer.Body != "":
 		record, err := protocol.ParseRecord(q.entry.Kind, []byte(answer.Body))
 		if err == nil && record.RecordHash() != q.entry.Record {

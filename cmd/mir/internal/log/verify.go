@@ -209,6 +209,9 @@ func (r *logReport) page(out io.Writer) *cli.Page {
 	if c := r.Records; c != nil {
 		page.Addf("records", "%d present and matching their entries, %d erased, %d missing, %d of unknown kinds",
 			c.Checked, c.Erased, c.Missing, c.Unknown)
+		if c.Withheld > 0 {
+			page.Addf("withheld", "%d not checked, because the node's operator withholds them", c.Withheld)
+		}
 	}
 	if r.Known != nil {
 		page.Addf("history", "contains the earlier checkpoint of %s", cli.EntryCount(*r.Known))

@@ -1,0 +1,18 @@
+package pages
+
+import (
+	"net/url"
+	"strings"
+
+	"mirnode/words"
+)
+
+// ReportLink returns the link with which a reader reports something to the operator, or "" if the
+// node names no contact. An email gets a subject with the ID, which may be "".
+func (s Site) ReportLink(id string) string {
+	if !strings.HasPrefix(s.Contact, "mailto:") {
+		return s.Contact
+	}
+	subject := strings.TrimSpace(words.Text("report.subject", s.Name) + " " + id)
+	return s.Contact + "?subject=" + strings.ReplaceAll(url.QueryEscape(subject), "+", "%20")
+}

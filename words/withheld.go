@@ -1,0 +1,50 @@
+package words
+
+import (
+	"mirnode/client"
+	"mirnode/protocol"
+)
+
+// WithheldNotice says what a node withholds, since when and why. It concerns an issuer if its ID is an
+// issuer's, and an assertion otherwise.
+func WithheldNotice(w *client.Withheld) Sentence {
+	key := "withheld.statement"
+	if protocol.IsIssuerID(w.ID) {
+		key = "withheld.issuer"
+	}
+	if !w.Whole() {
+		key += ".text"
+	}
+	reason := "withheld.reason"
+	if w.Legal {
+		reason += ".legal"
+	}
+	return say(key, w.By, date(w.At), say(reason, Part{Text: w.Reason, Name: true}))
+}
+
+// withheldNotices returns the notices about an assertion and its issuer.
+func withheldNotices(a *client.Assertion) (notices []Sentence) {
+	for _, w := range []*client.Withheld{a.Withheld, a.Issuer.Withheld} {
+		if w != nil {
+			notices = append(notices, WithheldNotice(w))
+		}
+	}
+	return notices
+}
+
+func isWithheld(a *client.Assertion) bool { return a.Withheld.Whole() }
+
+// withheldStatement returns what stands in for an assertion that is withheld as a whole.
+func withheldStatement(a *client.Assertion) Statement {
+	return Statement{
+		ID: a.ID, Says: Says(a), Since: Time(a.CreatedAt), Standing: Text("withheld.standing"),
+		Evidence: Text("withheld.evidence", a.Withheld.By), Cautions: Cautions(a),
+	}
+}
+
+// mentionWithheld tells with the headline that a statement is withheld which the headline leaves out.
+func (r *Reading) mentionWithheld(all []*client.Assertion) {
+	if hidden := only(all, isWithheld); len(hidden) > 0 && r.State != Withheld {
+		r.Cautions = appendNew(r.Cautions, say("withheld.others", hidden[0].Withheld.By))
+	}
+}
