@@ -18,6 +18,7 @@ import (
 	"mirnode/assertions"
 	"mirnode/events"
 	"mirnode/hosted"
+	"mirnode/internal/withholding"
 	"mirnode/issuers"
 	"mirnode/protocol"
 )
@@ -44,16 +45,28 @@ func (d *texts) set(name, value string) {
 func (f *fixture) addIssuing(t testing.TB, s *setup) *issuers.Directory {
 	t.Helper()
 	f.dns = &texts{records: map[string][]string{}}
-	directory, err := issuers.New(issuers.Options{Store: f.store, DNS: f.dns, Keys: f.domains, Home: "node.example", Now: s.api.Now})
+	var directory *issuers.Directory
+	var own *hosted.Issuers
+	if s.withholds {
+		s.api.Withheld = withholding.New(withholding.Options{
+			Book: f.decisionBook(t, s), Store: f.store, Node: "node.example",
+			IDs:     func(id string) []string { return directory.IDs(id) },
+			Changed: func() { directory.Refresh() },
+			Lifted:  func(ctx context.Context, id string) error { return own.RestoreName(ctx, id) },
+		})
+	}
+	directory, err := issuers.New(issuers.Options{
+		Store: f.store, DNS: f.dns, Keys: f.domains, Home: "node.example", Now: s.api.Now, Withheld: s.api.Withheld,
+	})
 	must(t, err)
 	options := assertions.Options{
 		Store: f.store, Issuers: directory, Home: "node.example", Network: protocol.Development, LookupURL: "https://mir.example", Now: s.api.Now,
-		NodeURL: func(home string) string { return "https://" + home },
+		NodeURL: func(home string) string { return "https://" + home }, Withheld: s.api.Withheld,
 	}
 	if !s.homeless {
-		own, err := hosted.New(t.Context(), hosted.Options{
+		own, err = hosted.New(t.Context(), hosted.Options{
 			Store: f.store, Directory: directory, DNS: f.dns, Home: "node.example", Network: protocol.Development, Policy: s.policy, Now: s.api.Now,
-			Sign: func(d protocol.IssuerDraft) (*protocol.Issuer, error) { return d.Sign(nodeKey) },
+			Sign: func(d protocol.IssuerDraft) (*protocol.Issuer, error) { return d.Sign(nodeKey) }, Withheld: s.api.Withheld,
 		})
 		must(t, err)
 		options.Hosted = own

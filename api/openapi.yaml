@@ -648,6 +648,8 @@ paths:
         '400': {$ref: '#/components/responses/BadRequest'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '404': {$ref: '#/components/responses/AssertionNotFound'}
+        '410': {$ref: '#/components/responses/Withheld'}
+        '451': {$ref: '#/components/responses/Withheld'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
         '503': {$ref: '#/components/responses/TryLater'}
@@ -906,6 +908,8 @@ paths:
                 one: {$ref: '#/components/examples/Issuer'}
         '400': {$ref: '#/components/responses/BadRequest'}
         '404': {$ref: '#/components/responses/NotFound'}
+        '410': {$ref: '#/components/responses/Withheld'}
+        '451': {$ref: '#/components/responses/Withheld'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
         '503': {$ref: '#/components/responses/TryLater'}
@@ -4103,6 +4107,7 @@ paths:
                   cut: {value: {"error": "this link has no fingerprint, or is cut off", "hint": "a fingerprint (SHA-256) has 64 characters"}}
           '404': *pageRefusal
           '410': *pageRefusal
+          '451': *pageRefusal
           '429': *pageRefusal
           '500': *pageRefusal
           '503': *pageRefusal
@@ -4333,7 +4338,7 @@ paths:
                       type: object
                       required: [state, colour, icon, headline, cautions, caveat, statements]
                       properties:
-                        state: {type: string, enum: [disagree, not-theirs, shared, theirs, version, described, withdrawn, none]}
+                        state: {type: string, enum: [disagree, not-theirs, shared, theirs, version, described, withdrawn, withheld, none]}
                         colour: {type: string}
                         icon: {type: string, description: 'An SVG path, 24 by 24.'}
                         headline: &sentence {type: array, items: {type: object, required: [text], properties: {text: {type: string}, name: {type: boolean, description: An issuer chose this text.}, domain: {type: string, description: 'The text is a checked domain, and this is its registrable part.'}}}}
@@ -4894,6 +4899,26 @@ components:
           schema: {$ref: '#/components/schemas/Erased'}
           examples:
             erased: {value: {error: this claim was erased, hint: it will not come back; the reason says why, reason: 'court order 2026/4711', erasedAt: '2026-11-22T10:00:00Z'}}
+    Withheld:
+      description: The operator of this node withholds the record. The status is 451 if the operator acts on a legal demand, and 410 otherwise.
+      headers:
+        X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [error, hint, withheld]
+            additionalProperties: false
+            properties:
+              error: {type: string, minLength: 1}
+              hint: {type: string, minLength: 1}
+              withheld: {$ref: '#/components/schemas/Withheld'}
+          examples:
+            withheld:
+              value:
+                error: 'the operator of node.example has withheld issuer_0123456789abcdef0123456789abcdef since 22 November 2026, and gives this reason: Fraud'
+                hint: this decision concerns only this node; other nodes decide for themselves
+                withheld: {id: issuer_0123456789abcdef0123456789abcdef, what: record, by: node.example, at: '2026-11-22T10:00:00Z', reason: Fraud}
     TooLarge:
       description: The body is larger than the limit.
       headers:
@@ -5220,6 +5245,18 @@ components:
         hint: {type: string, minLength: 1}
         reason: {type: string, description: 'Why the claim was erased, in the operator''s words'}
         erasedAt: {type: string, format: date-time}
+    Withheld:
+      type: object
+      description: The operator of this node has decided not to show something. Other nodes may still show it.
+      required: [id, what, by, at, reason]
+      additionalProperties: false
+      properties:
+        id: {type: string, description: The assertion or the issuer that the decision is about}
+        what: {type: string, enum: [text, record], description: 'Only the free text, or the whole record'}
+        by: {$ref: '#/components/schemas/Domain'}
+        at: {type: string, format: date-time}
+        reason: {type: string, description: 'Why, in the operator''s words'}
+        legal: {type: boolean, description: The operator acts on a legal demand}
     Code:
       type: string
       description: The protocol's code for a rejection.
@@ -5437,6 +5474,7 @@ components:
             reason: {type: string}
             at: {type: string, format: date-time}
         missing: {type: boolean, const: true}
+        withheld: {allOf: [{$ref: '#/components/schemas/Withheld'}], description: 'Set together with `missing`: ask another node'}
     Hints:
       type: object
       required: [from, hints]
@@ -5749,7 +5787,8 @@ components:
       properties:
         kind: {$ref: '#/components/schemas/Kind'}
         recordHash: {$ref: '#/components/schemas/Hash'}
-        body: {type: string, description: The signed record}
+        body: {type: string, description: The signed record; empty if it is withheld}
+        withheld: {$ref: '#/components/schemas/Withheld'}
         duplicate: {type: boolean, description: The node had logged it before this submission}
         logs: {type: array, items: {$ref: '#/components/schemas/Place'}}
     DeclarationPage:
@@ -5934,7 +5973,8 @@ components:
       additionalProperties: false
       properties:
         id: {$ref: '#/components/schemas/IssuerId'}
-        name: {type: [string, 'null'], minLength: 1, maxLength: 200}
+        name: {type: [string, 'null'], minLength: 1, maxLength: 200, description: null if it is unknown or withheld}
+        withheld: {$ref: '#/components/schemas/Withheld'}
         status: {$ref: '#/components/schemas/Badge'}
         verified: {type: boolean}
         hasAnchoredKey: {type: boolean, description: 'This node has seen a domain of the issuer publish one of its keys; absent if not'}
@@ -6005,8 +6045,11 @@ components:
       additionalProperties: false
       properties:
         id: {$ref: '#/components/schemas/AssertionId'}
-        type: {$ref: '#/components/schemas/AssertionType'}
+        type:
+          description: '`WITHHELD` stands in for the type of an assertion that this node withholds as a whole.'
+          anyOf: [{$ref: '#/components/schemas/AssertionType'}, {type: string, enum: [WITHHELD]}]
         issuer: {$ref: '#/components/schemas/IssuerStanding'}
+        withheld: {$ref: '#/components/schemas/Withheld'}
         scope: {type: [string, 'null'], description: Signed}
         context: {type: [string, 'null'], description: The signed context or else the unsigned one}
         createdAt: {type: string, format: date-time, description: 'When the issuer''s home node took it, by that node''s clock'}
@@ -6256,6 +6299,7 @@ components:
             revocation: {$ref: '#/components/schemas/ProvenRecord'}
             reportedRevocation: {$ref: '#/components/schemas/ProvenRecord'}
             successor: {$ref: '#/components/schemas/ProvenRecord'}
+            withheld: {allOf: [{$ref: '#/components/schemas/Withheld'}], description: 'The proof lacks the record of the issuer or of the successor, so it cannot be verified'}
             migration:
               type: object
               description: The signed records by which the issuer has moved, or has revoked the key without its home.
@@ -6301,7 +6345,7 @@ components:
         keys: {type: array, maxItems: 32, items: {$ref: '#/components/schemas/RegisteredKey'}}
         sequence: {type: integer, minimum: 0, description: Grows with each new record of the issuer}
         issuedAt: {type: string, format: date-time}
-        record: {type: string, maxLength: 16384, description: 'The issuer''s record, signed by the home node'}
+        record: {type: string, maxLength: 16384, description: 'The issuer''s record, signed by the home node; empty if it has a name that is withheld'}
         receipt: {$ref: '#/components/schemas/Receipt'}
         origin: {$ref: '#/components/schemas/Origin'}
         index: {type: integer, minimum: 0}

@@ -19,6 +19,7 @@ import (
 	"mirnode/internal/declaration"
 	"mirnode/internal/keyhistory"
 	"mirnode/internal/keystatus"
+	"mirnode/internal/withholding"
 	"mirnode/protocol"
 )
 
@@ -92,6 +93,8 @@ type Options struct {
 	KeyStatus *keystatus.Index
 	// KeyHistory says what has become of the keys of claims. nil: answers do not, and histories count all.
 	KeyHistory *keyhistory.History
+	// Withheld has the assertions and issuers that the operator withholds; nil: the node can withhold none.
+	Withheld *withholding.List
 	// SignErasure signs the notice to other nodes that a claim was erased. nil: they get none.
 	SignErasure func(protocol.ErasureDraft) (*protocol.Erasure, error)
 

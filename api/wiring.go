@@ -57,7 +57,7 @@ func (a *API) build() []wire.Route {
 		KeyHistory: o.KeyHistory,
 	}
 	issuers := &issuerapi.API{
-		Wire: a.wire, Auth: a.auth, Limit: a.limit, Issuers: o.Issuers, Proofs: o.Store,
+		Wire: a.wire, Auth: a.auth, Limit: a.limit, Issuers: o.Issuers, Proofs: o.Store, Withheld: o.Withheld,
 		SigningKeys: o.Hosted, Domains: o.Hosted, APIKeys: o.Hosted, Plans: o.Hosted,
 	}
 	assertions := &assertionapi.API{
@@ -71,7 +71,7 @@ func (a *API) build() []wire.Route {
 	}
 	logs := &peerapi.API{
 		Wire: a.wire, Limit: a.limit, Metrics: a.metrics,
-		Logs: o.Store, Contents: o.Store, Records: o.Store, Federation: o.Federation,
+		Logs: o.Store, Contents: o.Store, Records: o.Store, Federation: o.Federation, Withheld: o.Withheld,
 		LogOrigin: logOrigin, Software: []string{software},
 	}
 	status := &statusapi.API{
@@ -88,7 +88,9 @@ func (a *API) build() []wire.Route {
 		Parser: rules.verifier, Judge: rules.judge, Keys: rules.keys, KeyStatus: o.KeyStatus, Store: o.Store,
 		Published: o.Published, PublishedMaxAge: o.PublishedMaxAge,
 	}
-	declarations := &declarationapi.API{Wire: a.wire, Limit: a.limit, Declarations: o.Declarations}
+	declarations := &declarationapi.API{
+		Wire: a.wire, Limit: a.limit, Declarations: o.Declarations, Withheld: o.Withheld,
+	}
 	histories := &historyapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit,
 		Histories: rules.histories, Links: rules.links, People: rules.people, Accounts: o.Accounts, Queries: o.Queries,
@@ -120,7 +122,7 @@ func (a *API) build() []wire.Route {
 		Eraser: rules.eraser, People: rules.people, Organisations: rules.organisations,
 		Accounts: o.Accounts, AccountsSealed: o.AccountsSealed, Audit: o.Audit,
 		Machine: o.Machine, Backup: o.Backup, AcknowledgeRestore: o.AcknowledgeRestore,
-		Policy: o.Policy, Started: started,
+		Withheld: o.Withheld, Policy: o.Policy, Started: started,
 	}
 
 	return slices.Concat(claims.Routes(), issuers.Routes(), assertions.Routes(), feeds.Routes(), rows.Routes(),

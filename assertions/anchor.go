@@ -64,13 +64,16 @@ func revokerOf(a *store.AssertionState) *revoker {
 }
 
 // reportedOf returns the revocation that the home reports of an active assertion, or nil.
-func reportedOf(a *store.AssertionState) (*client.ReportedRevocation, error) {
+func reportedOf(a *store.AssertionState, withheld *client.Withheld) (*client.ReportedRevocation, error) {
 	if a.Reported == nil {
 		return nil, nil
 	}
 	r, err := protocol.ParseRevocation(a.Reported.Raw)
 	if err != nil {
 		return nil, err
+	}
+	if withheld != nil {
+		r.Reason = ""
 	}
 	return &client.ReportedRevocation{
 		At: asAnswered(a.Reported.At), Revocation: endingName(r.Action), Reason: r.Reason,
@@ -79,8 +82,8 @@ func reportedOf(a *store.AssertionState) (*client.ReportedRevocation, error) {
 }
 
 // appendReported writes the revocation that the home reports of an active assertion, if there is one.
-func appendReported(b []byte, a *store.AssertionState) ([]byte, error) {
-	r, err := reportedOf(a)
+func appendReported(b []byte, a *store.AssertionState, withheld *client.Withheld) ([]byte, error) {
+	r, err := reportedOf(a, withheld)
 	if r == nil {
 		return b, err
 	}

@@ -81,7 +81,10 @@ func (s *Service) authorize(
 	if err := caller.Need(hosted.ScopeWrite); err != nil {
 		return nil, err
 	}
-	return issuer, s.hosted.May(id, action)
+	if err := s.hosted.May(id, action); err != nil {
+		return issuer, err
+	}
+	return issuer, s.checkIssuerNotWithheld(id, action)
 }
 
 func unknownIssuer(id string) error {

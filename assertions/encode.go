@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"time"
 
+	"mirnode/client"
 	"mirnode/internal/strictjson"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -18,15 +19,10 @@ const seenLate = 24 * time.Hour
 var noTexts protocol.AssertionPayload
 
 // appendAssertion writes the signed and unsigned data of an assertion, up to its key's fingerprint.
-// Most have no signed texts, and their payload is not parsed.
-func appendAssertion(b []byte, a *store.AssertionState) ([]byte, error) {
-	signed := &noTexts
-	if a.HasTexts {
-		record, err := protocol.ParseAssertion(a.Raw)
-		if err != nil {
-			return b, err
-		}
-		signed = &record.Payload
+func appendAssertion(b []byte, a *store.AssertionState, withheld *client.Withheld) ([]byte, error) {
+	signed, err := shownPayload(a, withheld)
+	if err != nil {
+		return b, err
 	}
 	b = appendTextOrNull(append(b, `,"scope":`...), signed.Scope)
 	b = append(b, `,"context":`...)

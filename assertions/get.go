@@ -7,13 +7,14 @@ import (
 	"mirnode/client"
 	"mirnode/hosted"
 	"mirnode/internal/strictjson"
+	"mirnode/internal/withholding"
 	"mirnode/store"
 )
 
 // AppendGet appends one assertion with its proof: the records, and their receipts from the home's
 // log. Anybody who has the home's key can check it offline (package proof). If the caller is the
 // issuer and this node is its home, the answer has the note. For an unknown assertion the error is
-// a *Refusal.
+// a *Refusal, and for a withheld one a *withholding.Error.
 func (s *Service) AppendGet(ctx context.Context, dst []byte, id [32]byte, caller *hosted.Caller) ([]byte, error) {
 	state, err := s.known(ctx, id)
 	if err != nil {
@@ -47,8 +48,18 @@ func (s *Service) known(ctx context.Context, id [32]byte) (*store.AssertionState
 	return state, err
 }
 
-// proofOf collects the records that prove an assertion, with their receipts.
-func (s *Service) proofOf(ctx context.Context, state *store.AssertionState) (proof client.Proof, err error) {
+// proofOf returns the records that prove an assertion, as far as the node may hand them out.
+func (s *Service) proofOf(ctx context.Context, state *store.AssertionState) (client.Proof, error) {
+	if notice := s.withheld.Assertion(state.IDHash, state.Issuer); notice != nil {
+		return client.Proof{}, &withholding.Error{Notice: notice}
+	}
+	proof, err := s.collectProof(ctx, state)
+	s.leaveOutWithheld(&proof, state)
+	return proof, err
+}
+
+// collectProof collects the records that prove an assertion, with their receipts.
+func (s *Service) collectProof(ctx context.Context, state *store.AssertionState) (proof client.Proof, err error) {
 	own, err := s.proved(ctx, state.Raw, state.RecordHash)
 	if err != nil {
 		return proof, err
@@ -119,6 +130,7 @@ func appendProof(b []byte, p *client.Proof) []byte {
 	b = appendFurther(b, "successor", p.Successor)
 	b = appendFurther(b, "metadata", p.Metadata)
 	b = appendMigration(b, p.Migration)
+	b = appendWithheld(b, p.Withheld)
 	return append(b, '}')
 }
 

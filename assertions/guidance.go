@@ -1,6 +1,10 @@
 package assertions
 
-import "crypto/sha256"
+import (
+	"crypto/sha256"
+
+	"mirnode/client"
+)
 
 // The texts of guidance explain an answer to readers.
 const (
@@ -24,6 +28,7 @@ const emptyNotice = "This is the SHA-256 of an empty file, such as a failed down
 type summary struct {
 	seen, active int
 	disputed     bool
+	withheld     bool      // some are withheld as a whole, and count for nothing else
 	issued       issuerSet // issuers of ISSUED_BY
 	denied       issuerSet // issuers of NOT_ISSUED_BY
 }
@@ -59,6 +64,10 @@ func (p *issuerSet) contradicts(o *issuerSet) bool {
 
 // add counts an assertion.
 func (s *summary) add(issuer, typ []byte, revoked bool) {
+	if string(typ) == string(client.TypeWithheld) {
+		s.withheld = true
+		return
+	}
 	s.seen++
 	if revoked {
 		return
@@ -79,6 +88,16 @@ func (s *summary) conflicts() bool { return s.disputed || s.issued.contradicts(&
 
 // guidance returns the text for a reader.
 func (s *summary) guidance() string {
+	switch {
+	case s.withheld && s.active == 0:
+		return guidanceWithheld
+	case s.withheld:
+		return s.guidanceOfShown() + " " + guidanceWithheld
+	}
+	return s.guidanceOfShown()
+}
+
+func (s *summary) guidanceOfShown() string {
 	switch {
 	case s.seen == 0:
 		return guidanceNone

@@ -274,7 +274,7 @@ func (s *Service) appendPieces(ctx context.Context, b []byte, p *page, pieces []
 				return b, err
 			}
 		}
-		issuer := speaker(issuer, at.disowned)
+		issuer := at.speaker(issuer)
 		b = appendIssuer(b, issuer, id)
 		b = append(b, p.text[at.issuerEnd:at.keyEnd]...)
 		b = p.appendAnchors(b, issuer, at)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/withholding"
 	"mirnode/store"
 )
 
@@ -30,6 +31,8 @@ type page struct {
 
 	compromised bool // the key of an active assertion was compromised; see appendPieces
 
+	withheld *withholding.List
+
 	visit   func(*store.AssertionState) // add, bound once
 	damaged func(seq uint64)            // addDamaged, bound once
 }
@@ -45,6 +48,7 @@ type piece struct {
 	seenAt                                     time.Time // by this node
 	revoker                                    *revoker  // nil while it is active
 	disowned                                   bool      // see store.AssertionState
+	whollyWithheld                             bool
 	start, issuer, issuerEnd, key, keyEnd, end int
 	typ                                        int // where the type begins
 }
@@ -63,8 +67,8 @@ type entry struct {
 // maxKeptText bounds, in bytes, the text buffer that is kept for reuse.
 const maxKeptText = 1 << 20
 
-func newPage() *page {
-	p := new(page)
+func newPage(withheld *withholding.List) *page {
+	p := &page{withheld: withheld}
 	p.visit, p.damaged = p.add, p.addDamaged
 	return p
 }
@@ -105,6 +109,10 @@ func (p *page) addDamaged(seq uint64) {
 
 // add writes an assertion, unless the entry is full.
 func (p *page) add(a *store.AssertionState) {
+	withheld := p.withheld.Assertion(a.IDHash, a.Issuer)
+	if withheld != nil {
+		a = withoutText(a, withheld)
+	}
 	e := p.entry()
 	e.summary.add(a.Issuer, a.Type, a.Revocation != nil)
 	if e.truncated = e.truncated || len(p.text) >= p.limit; e.truncated || p.err != nil {
@@ -112,7 +120,7 @@ func (p *page) add(a *store.AssertionState) {
 	}
 	written := piece{
 		id: a.IDHash, seq: a.Seq, active: a.Revocation == nil, ingestedAt: a.HomeIngestedAt, start: len(p.text),
-		revoker: revokerOf(a), disowned: a.Disowned,
+		revoker: revokerOf(a), disowned: a.Disowned, whollyWithheld: withheld.Whole(),
 	}
 	written.seenAt = a.IngestedAt
 	b := appendID(append(p.text, `{"id":`...), a.IDHash)
@@ -122,16 +130,17 @@ func (p *page) add(a *store.AssertionState) {
 	written.issuer = len(b)
 	b = append(b, a.Issuer...)
 	written.issuerEnd = len(b)
-	b, p.err = appendAssertion(b, a)
+	b, p.err = appendAssertion(b, a, withheld)
 	written.key = len(b)
 	b = append(append(b, a.KeyFingerprint...), '"')
 	written.keyEnd = len(b)
-	if b = appendRevocation(b, a); p.err == nil {
+	if b = appendRevocation(b, a); p.err == nil && withheld == nil {
 		b, p.err = appendReason(b, a)
 	}
 	if p.err == nil {
-		b, p.err = appendReported(b, a)
+		b, p.err = appendReported(b, a, withheld)
 	}
+	b = appendWithheld(b, withheld)
 	if p.withArtifact {
 		b = append(hex.AppendEncode(append(b, `,"artifactHash":"`...), a.Artifact[:]), '"')
 	}
@@ -140,7 +149,7 @@ func (p *page) add(a *store.AssertionState) {
 	p.text, p.pieces = b, append(p.pieces, written)
 	e.last = len(p.pieces)
 	if p.typed && p.err == nil {
-		p.err = p.addValue(a)
+		p.err = p.addValue(a, withheld)
 	}
 }
 

@@ -41,6 +41,9 @@ func (s *Service) Revoke(ctx context.Context, caller hosted.Caller, id [32]byte,
 	if earlier := state.RevocationBy(revocation.KeyFingerprint); earlier != nil && string(state.Issuer) == issuer.ID {
 		return s.answerWith(ctx, state, earlier)
 	}
+	if err := s.checkReason(revocation, state); err != nil {
+		return nil, err
+	}
 	ending, err := s.endingOf(ctx, revocation, state)
 	if err != nil {
 		return nil, err
@@ -262,6 +265,9 @@ func (s *Service) replace(
 		}
 	}
 	if err := s.checkActiveAndLimits(ctx, d.payload, &id); err != nil {
+		return nil, err
+	}
+	if err := s.checkReason(revocation, old); err != nil {
 		return nil, err
 	}
 	ending, err := s.endingOf(ctx, revocation, old)

@@ -67,11 +67,14 @@ func (s *Service) knownIssuer(ctx context.Context, id string) (*issuers.State, e
 
 // survey reads each issuer once, so that one answer has one view of it.
 type survey struct {
-	service *Service
-	issuers map[string]*issuers.State
+	service  *Service
+	issuers  map[string]*issuers.State
+	withheld map[uint64]bool // by Seq; nil until markWithheld needs it
 }
 
-func (s *Service) newSurvey() *survey { return &survey{s, map[string]*issuers.State{}} }
+func (s *Service) newSurvey() *survey {
+	return &survey{service: s, issuers: map[string]*issuers.State{}}
+}
 
 func (v *survey) issuer(ctx context.Context, id string) (_ *issuers.State, err error) {
 	if _, known := v.issuers[id]; !known {
@@ -95,6 +98,9 @@ func (v *survey) candidatesOf(ctx context.Context, artifact [32]byte) ([]*candid
 		all[i] = newCandidate(h, issuer)
 	}
 	if err := v.markDisowned(ctx, all); err != nil {
+		return nil, err
+	}
+	if err := v.markWithheld(ctx, all); err != nil {
 		return nil, err
 	}
 	return all, v.reviveOverruled(ctx, all)

@@ -95,7 +95,8 @@ type Proven struct {
 	Proof     client.Proof
 }
 
-// Get is [Service.AppendGet] with a value as its result.
+// Get is [Service.AppendGet] with a value as its result. It also returns a withheld assertion, as
+// lists show it. The proof then has nothing but the notice.
 func (s *Service) Get(ctx context.Context, id [32]byte, caller *hosted.Caller) (*Proven, error) {
 	state, err := s.known(ctx, id)
 	if err != nil {
@@ -112,7 +113,9 @@ func (s *Service) Get(ctx context.Context, id [32]byte, caller *hosted.Caller) (
 	if proven.JSON, err = s.appendPieces(ctx, nil, p, p.pieces); err != nil {
 		return nil, err
 	}
-	if proven.Proof, err = s.proofOf(ctx, state); err != nil {
+	if notice := proven.Assertion.Withheld; notice != nil {
+		proven.Proof.Withheld = notice
+	} else if proven.Proof, err = s.proofOf(ctx, state); err != nil {
 		return nil, err
 	}
 	proven.Assertion.Note, err = s.noteFor(ctx, id, string(state.Issuer), caller)
@@ -155,7 +158,7 @@ func (s *Service) valuesOf(ctx context.Context, p *page, e *entry) ([]client.Ass
 		if err != nil && !store.RecordDamaged(err) { // a damaged issuer record counts as unknown
 			return nil, err
 		}
-		if issuer = speaker(issuer, at.disowned); issuer != nil {
+		if issuer = at.speaker(issuer); issuer != nil {
 			v.Issuer, v.DomainWhenLogged = issuer.Describe(), domainWhenLogged(issuer, at)
 		}
 		p.setAnchors(v, issuer, at)
@@ -169,14 +172,14 @@ func (s *Service) valuesOf(ctx context.Context, p *page, e *entry) ([]client.Ass
 }
 
 // addValue adds an assertion as it is shown while its issuer is unknown.
-func (p *page) addValue(a *store.AssertionState) error {
-	record, err := protocol.ParseAssertion(a.Raw)
+func (p *page) addValue(a *store.AssertionState, withheld *client.Withheld) error {
+	signed, err := shownPayload(a, withheld)
 	if err != nil {
 		return err
 	}
-	signed := &record.Payload
 	v := client.Assertion{
-		ID: protocol.AssertionID(a.IDHash), Type: signed.Type, Scope: signed.Scope,
+		ID: protocol.AssertionID(a.IDHash), Type: protocol.AssertionType(a.Type), Scope: signed.Scope,
+		Withheld:  withheld,
 		Issuer:    client.Issuer{ID: string(a.Issuer), Status: protocol.IssuerUnverified},
 		CreatedAt: asAnswered(a.HomeIngestedAt), KeyFingerprint: string(a.KeyFingerprint),
 		Signed: client.SignedMembers{
@@ -204,7 +207,7 @@ func (p *page) addValue(a *store.AssertionState) error {
 	if p.withArtifact {
 		v.ArtifactHash = hex.EncodeToString(a.Artifact[:])
 	}
-	if v.ReportedRevocation, err = reportedOf(a); err != nil {
+	if v.ReportedRevocation, err = reportedOf(a, withheld); err != nil {
 		return err
 	}
 	if a.Revocation != nil {
@@ -212,7 +215,9 @@ func (p *page) addValue(a *store.AssertionState) error {
 		if a.SupersededBy != nil {
 			v.SupersededBy = protocol.AssertionID(*a.SupersededBy)
 		}
-		v.RevocationReason, err = reasonOf(a)
+		if withheld == nil {
+			v.RevocationReason, err = reasonOf(a)
+		}
 	}
 	p.values = append(p.values, v)
 	return err

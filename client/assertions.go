@@ -42,6 +42,10 @@ type Assertion struct {
 	ReportedRevocation *ReportedRevocation `json:"reportedRevocation,omitzero"`
 	DomainWhenLogged   *LoggedDomain       `json:"domainWhenLogged,omitzero"`
 
+	// Withheld is set if the node withholds the texts. If it withholds the whole assertion, Type is
+	// [TypeWithheld] and Issuer has only the ID.
+	Withheld *Withheld `json:"withheld,omitzero"`
+
 	ArtifactHash string `json:"artifactHash"` // not in a Lookup, which has it once
 	Note         string `json:"note"`         // in lists, for the issuer itself
 }
@@ -149,6 +153,9 @@ type Proof struct {
 	ReportedRevocation *ProvenRecord `json:"reportedRevocation,omitzero"`
 	// Migration is nil unless the issuer has moved, or has revoked the key without its home.
 	Migration *MigrationProof `json:"migration,omitzero"`
+	// Withheld is set if the node withholds the record of the issuer or of the successor. The proof
+	// lacks that record, so it cannot be verified.
+	Withheld *Withheld `json:"withheld,omitzero"`
 }
 
 // ProvenRecord is a record with its receipt.

@@ -17,6 +17,8 @@ type Declaration struct {
 	// Duplicate is set in the answer to a submission if the node had logged the declaration before.
 	Duplicate bool          `json:"duplicate,omitempty"`
 	Logs      []LogPosition `json:"logs"` // one for each log that has the declaration
+
+	Withheld *Withheld `json:"withheld,omitzero"` // set if the node withholds Body, which is then ""
 }
 
 // DeclarationPage is one page of declarations, in the order in which the node received them.

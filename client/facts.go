@@ -15,7 +15,7 @@ type Namesakes struct {
 type Namesake struct {
 	IssuerID      string    `json:"issuerId"`
 	Domain        string    `json:"domain"`
-	Name          string    `json:"name"`
+	Name          string    `json:"name"`                   // "" if the node withholds it
 	Since         time.Time `json:"since"`                  // since when its domain has been verified
 	SameName      bool      `json:"sameName,omitzero"`      // the two names look the same
 	SimilarDomain bool      `json:"similarDomain,omitzero"` // the two domains look alike

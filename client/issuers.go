@@ -31,6 +31,8 @@ type Issuer struct {
 	// AfterMove means that the old home logged the assertion after the issuer had left. It does not
 	// speak for the issuer.
 	AfterMove bool `json:"afterMove,omitzero"`
+
+	Withheld *Withheld `json:"withheld,omitzero"` // set if the node withholds the name, which is then ""
 }
 
 // Verification is how an issuer was verified.
@@ -48,7 +50,7 @@ type IssuerRecord struct {
 	Keys         []IssuerKey `json:"keys"`
 	Sequence     uint64      `json:"sequence"` // the record's number
 	IssuedAt     time.Time   `json:"issuedAt"`
-	Record       string      `json:"record"`  // as signed: protocol.ParseIssuer
+	Record       string      `json:"record"`  // as signed: protocol.ParseIssuer; "" if it is withheld
 	Origin       string      `json:"origin"`  // the home's log; "" while this node has not got the whole of it
 	Index        uint64      `json:"index"`   // the record's position there
 	Receipt      string      `json:"receipt"` // proves that

@@ -177,7 +177,7 @@ func (h *Issuers) CallerFor(ctx context.Context, id, by string, scopes []Scope) 
 func (h *Issuers) callerOf(issuer *hostedIssuer) Caller {
 	d, s := issuer.document.Load(), issuer.summary.Load()
 	return Caller{
-		Name: s.name, Domain: s.domain, moves: d.Moves,
+		Name: h.shownName(issuer.id, s.name), Domain: s.domain, moves: d.Moves,
 		Issuer: issuer.id, Organisation: d.Organisation, Payer: cmp.Or(d.Organisation, issuer.id), Tier: h.tierOf(d),
 	}
 }

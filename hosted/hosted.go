@@ -57,6 +57,7 @@ import (
 	"time"
 
 	"mirnode/internal/revocation"
+	"mirnode/internal/withholding"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -133,7 +134,8 @@ type Policy struct {
 	Tiers map[string]Tier
 }
 
-// Options are the settings of Issuers. Only Logger, Now, Policy and Revocations may be left out.
+// Options are the settings of Issuers. Only Logger, Now, Policy, Revocations and Withheld may be
+// left out.
 type Options struct {
 	Store     Store
 	Directory Directory
@@ -147,6 +149,8 @@ type Options struct {
 	Now     func() time.Time // nil: time.Now
 	// Revocations records what is revoked, so that a restore cannot undo it.
 	Revocations *revocation.Journal
+	// Withheld has the issuers whose names the operator withholds.
+	Withheld *withholding.List
 }
 
 // Issuers has the issuers whose home is this node. It may be used from several goroutines.

@@ -217,6 +217,9 @@ func (h *Issuers) change(
 		return nil, fmt.Errorf("reading the issuer's record: %w", err)
 	}
 	draft := previous.Draft()
+	if draft.Name, err = h.options.Withheld.NameToSign(ctx, previous); err != nil {
+		return nil, fmt.Errorf("reading the issuer's name: %w", err)
+	}
 	// The times in the record, for example of a key's revocation, must not be before those of
 	// records that are appended meanwhile: see LockRecord.
 	issuer.appending.Lock()

@@ -80,14 +80,15 @@ func (d *Directory) namesakes(s *State) *client.Namesakes {
 	var found client.Namesakes
 	zones := make(map[string]bool)
 	for _, m := range d.lookalikes.Find(s.Record.Name, s.Domain) {
-		if zones[m.Zone] || d.sameParty(m.ID, s.Record.ID) {
+		other := namesakeOf(m)
+		if zones[m.Zone] || d.sameParty(m.ID, s.Record.ID) || !d.shownNamesake(s, &other) {
 			continue
 		}
 		if zones[m.Zone] = true; len(found.Issuers) == maxNamesakes {
 			found.More++
 			continue
 		}
-		found.Issuers = append(found.Issuers, namesakeOf(m))
+		found.Issuers = append(found.Issuers, other)
 	}
 	if len(found.Issuers) == 0 {
 		return nil

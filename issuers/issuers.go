@@ -46,6 +46,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/anchors"
+	"mirnode/internal/withholding"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -106,6 +107,8 @@ type Options struct {
 	Namesake func(id string, later client.Namesake)
 	// Attestations may be nil. The node then relies on its own sightings alone.
 	Attestations *Attestations
+	// Withheld has the issuers whose names are not shown, and may be nil. See [Directory.Refresh].
+	Withheld *withholding.List
 
 	Logger *slog.Logger     // nil: silent
 	Now    func() time.Time // nil: time.Now

@@ -76,6 +76,7 @@ func (d *Directory) join(ctx context.Context, p *party) error {
 			s.continueAs(present)
 			p.afterMove = append(p.afterMove, &State{
 				Record: alone.Record, Status: protocol.IssuerUnverified, party: p, index: i, afterMove: true,
+				Withheld: alone.Withheld,
 			})
 		}
 		s.Record = p.withRevocations(s.Record)

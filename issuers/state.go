@@ -1,6 +1,7 @@
 package issuers
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"time"
@@ -31,6 +32,9 @@ type State struct {
 	Detail string
 	JSON   []byte // the issuer object of answers
 
+	// Withheld is set if the operator withholds the name. JSON and Describe then lack it; Record does not.
+	Withheld *client.Withheld
+
 	Namesakes *client.Namesakes // nil if there are none
 	Past      []Sighting        // this node's sightings of the issuer that have ended, oldest first
 
@@ -57,6 +61,9 @@ func (s *State) Describe() client.Issuer {
 		issuer.Verification = &client.Verification{By: s.By, VouchedBy: r.Home, Since: s.Since}
 	}
 	s.describeMoves(&issuer)
+	if s.Withheld != nil {
+		issuer.Name, issuer.Withheld = "", s.Withheld
+	}
 	return issuer
 }
 
@@ -93,6 +100,7 @@ func (d *Directory) render(record *protocol.Issuer, periods []period, readAt tim
 		Record: record, Status: record.Status, Past: d.past.byIssuer[record.ID].Sightings,
 		periods: periods, readAt: readAt, generation: d.generation.Load(), anchors: d.options.Anchors.Of(record.ID),
 	}
+	s.Withheld = d.options.Withheld.Issuer(record.ID) // after the generation was read
 	switch seen := d.byIssuer[record.ID]; {
 	case record.VerifiedBy == protocol.ByDomain && seen.confirms(record):
 		sighting := seen.sighting()
@@ -137,6 +145,9 @@ func (s *State) encode() {
 	var err error
 	if s.JSON, err = json.Marshal(&o); err != nil {
 		panic(err) // strings and booleans
+	}
+	if s.Withheld != nil { // like the name of an unknown issuer; the issuer's own name comes first
+		s.JSON = bytes.Replace(s.JSON, []byte(`"name":""`), []byte(`"name":null`), 1)
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"mirnode/internal/anchors"
 	"mirnode/internal/declaration"
 	"mirnode/internal/migration"
+	"mirnode/internal/withholding"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -27,6 +28,7 @@ type issuing struct {
 	anchors    *anchors.Registry
 	migration  *migration.Service
 	assertions *assertions.Service
+	withheld   *withholding.List // nil without a domain
 }
 
 // learned is the store's hook for new records. The store calls it only after it was opened, when
@@ -60,10 +62,11 @@ func (i *issuing) left(issuer []byte) *protocol.Move {
 // openIssuing makes the services for issuers and their assertions. Nothing is sent yet.
 func (p *parts) openIssuing(ctx context.Context) (err error) {
 	c := p.config
+	p.issuing.withheld = p.newWithheldList()
 	options := assertions.Options{
 		Store: p.store, Issuers: noIssuers{}, Home: c.Domain, Network: protocol.Network(c.Network),
-		LookupURL: c.LookupBase(),
-		Now:       p.now, Clock: p.clockWrong, Logger: p.logger.With("package", "assertions"),
+		LookupURL: c.LookupBase(), Withheld: p.issuing.withheld,
+		Now: p.now, Clock: p.clockWrong, Logger: p.logger.With("package", "assertions"),
 	}
 	if p.key != nil {
 		if err := p.openHosted(ctx); err != nil {
@@ -90,7 +93,7 @@ func (p *parts) openHosted(ctx context.Context) (err error) {
 	p.declarations.Register(protocol.KindEndorsement, p.issuing.anchors.Rule())
 	p.issuing.directory, err = issuers.New(issuers.Options{
 		Store: p.store, DNS: texts, Keys: p.keyStatus, Home: c.Domain, Now: p.now,
-		Anchors: p.issuing.anchors, Logger: p.logger.With("package", "issuers"),
+		Anchors: p.issuing.anchors, Withheld: p.issuing.withheld, Logger: p.logger.With("package", "issuers"),
 		// The directory calls these only while it runs, when all parts are open.
 		Lost:     func(id string) { p.issuing.hosted.RecheckSoon(id) },
 		Namesake: p.tellOfNamesake,
@@ -107,7 +110,7 @@ func (p *parts) openHosted(ctx context.Context) (err error) {
 		Network: protocol.Network(c.Network),
 		Sign:    func(draft protocol.IssuerDraft) (*protocol.Issuer, error) { return draft.Sign(p.key) },
 		Policy:  c.Policy(), Now: p.now, Logger: p.logger.With("package", "hosted"),
-		Revocations: p.revoking.journal,
+		Revocations: p.revoking.journal, Withheld: p.issuing.withheld,
 	})
 	if err != nil {
 		return err
@@ -115,7 +118,7 @@ func (p *parts) openHosted(ctx context.Context) (err error) {
 	p.issuing.migration, err = migration.Open(ctx, migration.Options{
 		Store: p.store, Declarations: p.declarations, Issuers: p.issuing.directory, Hosted: p.issuing.hosted,
 		Keys: p.discoverer, Home: c.Domain, Quorum: p.observers.mirror.IsQuorum, LoggedAt: p.logTimes.LoggedAt,
-		Now: p.now, Logger: p.logger.With("package", "migration"),
+		Withheld: p.issuing.withheld, Now: p.now, Logger: p.logger.With("package", "migration"),
 	})
 	return err
 }
@@ -152,7 +155,7 @@ func (p *parts) tellOfNamesake(id string, later client.Namesake) {
 
 // addIssuing adds issuers and assertions to the API's options.
 func (p *parts) addIssuing(o *api.Options) {
-	o.Assertions = p.issuing.assertions
+	o.Assertions, o.Withheld = p.issuing.assertions, p.issuing.withheld
 	o.Contact = p.config.ContactURL()
 	if p.config.LookupURL != "" || o.Network != "development" { // no browser finds the domains of a local cluster
 		o.LookupURL = p.config.LookupBase()

@@ -25,6 +25,9 @@ func ReadBadge(l *client.Lookup, node, site string) *Reading {
 		if Rank(a) != byDomain {
 			s.Says, s.Context = Says(a), ""
 		}
+		if a.Withheld != nil && !isWithheld(a) {
+			s.Says = say("withheld.badge", s.Says, a.Withheld.By)
+		}
 	}
 	return r
 }

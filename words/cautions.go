@@ -10,7 +10,10 @@ import (
 // Cautions returns what a reader must know about an assertion's issuer and key. No caution contains a
 // name that an issuer chose.
 func Cautions(a *client.Assertion) []Sentence {
-	cautions := doubts(a)
+	if isWithheld(a) {
+		return withheldNotices(a)
+	}
+	cautions := append(doubts(a), withheldNotices(a)...)
 	if change := domainChange(a); change != nil {
 		cautions = append(cautions, change)
 	}
@@ -52,7 +55,7 @@ func doubts(a *client.Assertion) (cautions []Sentence) {
 }
 
 // IssuerCautions returns what a reader must know about an issuer, whatever it has signed.
-func IssuerCautions(i *client.Issuer) []Sentence { return doubts(&client.Assertion{Issuer: *i}) }
+func IssuerCautions(i *client.Issuer) []Sentence { return Cautions(&client.Assertion{Issuer: *i}) }
 
 // namesakes states which other domains use the issuer's name or resemble its domain: those that were
 // verified before it, and the rest. Only the former are cautions. Otherwise anybody could put a caution

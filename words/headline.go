@@ -50,7 +50,11 @@ func leading(all []*client.Assertion) []*client.Assertion {
 
 // stateOf returns the state, and the assertions of those whom its headline names.
 func stateOf(all []*client.Assertion) (State, []*client.Assertion) {
-	lead := leading(all)
+	shown := only(all, func(a *client.Assertion) bool { return !isWithheld(a) })
+	if len(shown) == 0 && len(all) > 0 {
+		return Withheld, all[:1]
+	}
+	lead := leading(shown)
 	active := only(lead, isActive)
 	if pair := opponents(active); pair != nil {
 		return Disagree, pair
@@ -114,6 +118,8 @@ func headline(state State, named []*client.Assertion) Sentence {
 	}
 	first := speaker(named[0], "")
 	switch {
+	case state == Withheld:
+		return say(key, named[0].Withheld.By)
 	case state == Withdrawn:
 		return sentence(key+"."+ending(named[0].Revocation), first, date(named[0].RevokedAt))
 	case len(named) == 1 && state == Disagree:

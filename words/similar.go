@@ -83,7 +83,9 @@ func likenessOf(a *client.Assertion, medium, node string) Likeness {
 		key = "like.other"
 	}
 	s := StatementOf(a, node)
-	s.Says = append(sentence(key, speaker(a, ""), medium), s.Says[len(Says(a)):]...) // the scope stays
+	if !isWithheld(a) {
+		s.Says = append(sentence(key, speaker(a, ""), medium), s.Says[len(Says(a)):]...) // the scope stays
+	}
 	return Likeness{s, a.ArtifactHash}
 }
 

@@ -84,6 +84,9 @@ func shortly(a *client.Assertion) Part {
 // Says returns who made an assertion, and what its type means: "herald.test says that this file is
 // not theirs".
 func Says(a *client.Assertion) Sentence {
+	if isWithheld(a) {
+		return say("withheld.says", a.Withheld.By)
+	}
 	return sentence("says", speaker(a, ""), Meaning(a.Type))
 }
 

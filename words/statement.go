@@ -55,6 +55,9 @@ var hashInText = regexp.MustCompile(`\b[0-9a-fA-F]{64}\b`)
 
 // StatementOf returns an assertion in words. node is the name of the node that shows it.
 func StatementOf(a *client.Assertion, node string) Statement {
+	if isWithheld(a) {
+		return withheldStatement(a)
+	}
 	s := Statement{
 		ID: a.ID, Says: Says(a), Name: Name(&a.Issuer), Context: a.Signed.Context, Since: Time(a.CreatedAt),
 		Standing: Standing(&a.Issuer, node), Evidence: evidence(a), Cautions: Cautions(a), Domain: domainOf(a),

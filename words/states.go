@@ -19,7 +19,8 @@ const (
 	Version   State = "version" // it was made out of another file
 	Described State = "described"
 	Withdrawn State = "withdrawn"
-	Similar   State = "similar" // nothing is said about it, but about one that looks like it
+	Withheld  State = "withheld" // the node withholds all that is said about it
+	Similar   State = "similar"  // nothing is said about it, but about one that looks like it
 	None      State = "none"
 	Claimed   State = "claim" // of a claim, and no file
 )
@@ -38,6 +39,7 @@ var looks = map[State]struct{ colour, icon string }{
 	Version:   {"#0f6b76", "M9 9h11v11H9zM5 15H4V4h11v1"},
 	Described: {"#0f6b76", "M4 5h16v11H10l-4 4v-4H4z"},
 	Withdrawn: {grey, "M9 4L4 9l5 5M4 9h10a5 5 0 010 11h-3"},
+	Withheld:  {grey, "M4 7h16M4 12h16M4 17h9"},
 	Similar:   {grey, "M4 10c5-7 11 5 16-2M4 17c5-7 11 5 16-2"},
 	None:      {grey, "M5 12h1M11.5 12h1M18 12h1"},
 }
@@ -82,6 +84,7 @@ func Read(l *client.Lookup, node string) *Reading {
 	if l.Conflicts && state != Disagree {
 		r.mentionConflict(only(all, isActive), l.Truncated)
 	}
+	r.mentionWithheld(all)
 	return r
 }
 
@@ -104,7 +107,7 @@ func (r *Reading) introduce(a *client.Assertion, first bool) {
 	for _, caution := range Cautions(a) {
 		r.Cautions = appendNew(r.Cautions, caution)
 	}
-	if first && doubts(a) != nil {
+	if first && !isWithheld(a) && doubts(a) != nil {
 		r.Doubtful, r.Colour = true, grey
 	}
 }

@@ -37,6 +37,11 @@ func parse(data []byte) (*bundle, error) {
 	if b.shown, _ = root.Lookup("assertion"); b.shown.Kind() != strictjson.Object || proof.Kind() != strictjson.Object {
 		return nil, malformed("the members assertion and proof, both objects, are missing")
 	}
+	if _, incomplete := proof.Lookup("withheld"); incomplete {
+		return nil, &protocol.Error{Code: protocol.InvalidSchema,
+			Message: "the proof is incomplete, because the node withholds one of its records",
+			Hint:    "This says nothing about the assertion. Get the proof from another node."}
+	}
 	for _, m := range []struct {
 		name string
 		text *string

@@ -22,6 +22,7 @@ import (
 
 	"mirnode/hosted"
 	"mirnode/internal/declaration"
+	"mirnode/internal/withholding"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -44,6 +45,8 @@ type Options struct {
 	LoggedAt func(store.LogPosition) time.Time
 	Logger   *slog.Logger
 	Now      func() time.Time
+	// Withheld has what the operator withholds, and may be nil.
+	Withheld *withholding.List
 }
 
 // Service checks the three kinds of records, and follows up on those that the node holds. It is safe

@@ -192,6 +192,9 @@ func (s *Service) mayRevoke(
 		if err := checkSubmitted(r, a); err != nil {
 			return err
 		}
+		if err := s.checkReason(signer, r); err != nil {
+			return err
+		}
 	}
 	held, err := s.o.Store.Declarations(ctx, r.Kind(), r.AssertionID, 0, maxRevocations)
 	if err != nil {
@@ -201,6 +204,20 @@ func (s *Service) mayRevoke(
 		return doubtf("", "the assertion has %d direct revocations already", len(held))
 	}
 	return s.checkEarlierDomains(ctx, signer.Present(), signer.Present().Domain, r.KeyFingerprint)
+}
+
+// checkReason refuses a submitted revocation with a reason if the issuer may publish no text there.
+func (s *Service) checkReason(signer *issuers.State, r *protocol.DirectRevocation) error {
+	refused := &protocol.Error{Code: protocol.InvalidSchema, Hint: "sign the revocation again without a reason"}
+	switch {
+	case r.Reason != "" && signer.Status == protocol.IssuerSuspended:
+		refused.Message = "the issuer is SUSPENDED, and cannot give a reason for a revocation"
+	case s.o.Withheld.Record(r.Kind(), r.Raw()) != nil:
+		refused.Message = "this node withholds the assertion, so it could not pass on a revocation with a reason"
+	default:
+		return nil
+	}
+	return refused
 }
 
 // checkSubmitted applies the rules of a home to a revocation that a client has brought to this node.

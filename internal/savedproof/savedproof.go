@@ -23,6 +23,7 @@ import (
 	"mirnode/discovery"
 	"mirnode/hosted"
 	"mirnode/internal/refusal"
+	"mirnode/internal/withholding"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"
@@ -157,6 +158,9 @@ func (g *gathering) prove(ctx context.Context, id string) (client.Assertion, []b
 		return client.Assertion{}, nil, err
 	}
 	r := &proven.Proof
+	if r.Withheld != nil {
+		return client.Assertion{}, nil, &withholding.Error{Notice: r.Withheld}
+	}
 	r.Receipt, r.IssuerReceipt = g.cosigned(ctx, r.Receipt), g.cosigned(ctx, r.IssuerReceipt)
 	for _, further := range []*client.ProvenRecord{r.Revocation, r.ReportedRevocation, r.Successor, r.Metadata} {
 		if further != nil {

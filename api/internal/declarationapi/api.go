@@ -14,6 +14,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/declaration"
 	"mirnode/internal/textfile"
+	"mirnode/internal/withholding"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -26,6 +27,7 @@ type API struct {
 	Wire         *wire.Server
 	Limit        *limit.Set
 	Declarations *declaration.Service // nil: the node keeps none
+	Withheld     *withholding.List    // nil: nothing is withheld
 }
 
 // Routes returns the routes for declarations. A submission may make the node look up a domain's
@@ -62,7 +64,7 @@ func (a *API) submit(c *gin.Context) error {
 		return err
 	}
 	r := &appended.Record
-	answer, status := typed(kind, r.RecordHash, r.Raw, r.Positions), http.StatusCreated
+	answer, status := a.typed(kind, r.RecordHash, r.Raw, r.Positions), http.StatusCreated
 	if answer.Duplicate = appended.Duplicate; answer.Duplicate {
 		status = http.StatusOK
 	}
@@ -95,14 +97,17 @@ func (a *API) list(c *gin.Context) error {
 		page.Next = strconv.FormatUint(found[pageSize-1].Seq, 10)
 	}
 	for _, d := range found {
-		page.Declarations = append(page.Declarations, typed(kind, d.RecordHash(), d.Raw(), d.Positions))
+		page.Declarations = append(page.Declarations, a.typed(kind, d.RecordHash(), d.Raw(), d.Positions))
 	}
 	return wire.WriteValue(c, http.StatusOK, page)
 }
 
-func typed(kind protocol.Kind, hash [32]byte, raw []byte, positions []store.LogPosition) client.Declaration {
+func (a *API) typed(kind protocol.Kind, hash [32]byte, raw []byte, positions []store.LogPosition) client.Declaration {
 	d := client.Declaration{
 		Kind: kind, RecordHash: hex.EncodeToString(hash[:]), Body: string(raw), Logs: []client.LogPosition{},
+	}
+	if d.Withheld = a.Withheld.Record(kind, raw); d.Withheld != nil {
+		d.Body = ""
 	}
 	for _, p := range positions {
 		d.Logs = append(d.Logs, client.LogPosition{Log: p.Origin, Index: p.Index, IngestedAt: p.IngestedAt})

@@ -14,7 +14,9 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 	"mirnode/internal/refusal"
+	"mirnode/internal/withholding"
 	"mirnode/issuers"
+	"mirnode/protocol"
 	"mirnode/store"
 )
 
@@ -32,6 +34,9 @@ func (a *API) getIssuer(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
+	if state.Withheld.Whole() {
+		return &withholding.Error{Notice: state.Withheld}
+	}
 	receipt, err := a.Proofs.LogReceipt(ctx, state.Record.RecordHash())
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return err
@@ -39,6 +44,9 @@ func (a *API) getIssuer(c *gin.Context) error {
 	answer := issuerAnswer{
 		Issuer: state.JSON, DomainSeenAt: state.SeenAt, Keys: DescribeKeys(state.Record.Keys),
 		Sequence: state.Record.Sequence, IssuedAt: state.Record.Issued, Record: string(state.Record.Raw()),
+	}
+	if a.Withheld.Record(protocol.KindIssuer, state.Record.Raw()) != nil {
+		answer.Record = ""
 	}
 	if state.Detail != "" {
 		detail := wire.AppendDocument([]byte(`,"detail":`), state.Detail)

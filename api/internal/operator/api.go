@@ -25,6 +25,7 @@ import (
 	"mirnode/internal/erasure"
 	"mirnode/internal/organisation"
 	"mirnode/internal/personal"
+	"mirnode/internal/withholding"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -108,6 +109,7 @@ type API struct {
 	Rows       Rows
 
 	Eraser        *erasure.Eraser
+	Withheld      *withholding.List
 	People        *personal.Data
 	Organisations *organisation.Rules
 

@@ -57,6 +57,7 @@ func (a *API) table() []route {
 
 		{pattern: "/", handle: order(noRoute), quiet: true},
 	}
+	routes = append(routes, a.withholdingRoutes()...)
 	if a.Backup != nil {
 		routes = append(routes, route{pattern: "GET /admin/backup", handle: a.adminBackup})
 	}
@@ -73,7 +74,8 @@ func noRoute(*http.Request) (any, error) {
 		"…/domain/recheck, DELETE …/api-keys/{keyId}; GET "+
 		"/admin/accounts, /admin/accounts/{account}, POST /admin/accounts/invite, …/logout, …/suspend, DELETE "+
 		"/admin/accounts/{account}; GET /admin/audit/events, POST /admin/audit/root, /admin/mail/test, "+
-		"/admin/restore/acknowledge", "there is no such operator route")
+		"/admin/restore/acknowledge; GET /admin/withheld, POST /admin/withheld/{id}, …/lift",
+		"there is no such operator route")
 }
 
 // Mount adds the routes and registers the gauges. It is called once, before the first request.

@@ -12,6 +12,7 @@ import (
 	"mirnode/api/internal/metrics"
 	"mirnode/api/internal/wire"
 	"mirnode/gossip/planner"
+	"mirnode/internal/withholding"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"
@@ -57,7 +58,8 @@ type API struct {
 	Logs       Logs
 	Contents   Contents
 	Records    Records
-	Federation Federation // nil for a node without peers
+	Federation Federation        // nil for a node without peers
+	Withheld   *withholding.List // nil: nothing is withheld
 
 	LogOrigin string   // of the local log; "" for none
 	Software  []string // the node's name and version, as a header

@@ -13,6 +13,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/refusal"
 	"mirnode/internal/strictjson"
+	"mirnode/internal/withholding"
 	"mirnode/pages"
 	"mirnode/protocol"
 	"mirnode/words"
@@ -61,6 +62,9 @@ func (a *API) findNamed(c *gin.Context) (*shared, error) {
 		one, err := a.proven(ctx, s.ID)
 		if err != nil {
 			return nil, err
+		}
+		if notice := one.Assertion.Withheld; notice.Whole() {
+			return nil, &withholding.Error{Notice: notice}
 		}
 		s.only, s.named, s.ID = s.ID, one.Assertion, one.Assertion.ArtifactHash
 	}

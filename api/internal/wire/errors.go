@@ -50,6 +50,7 @@ var problems = []func(err error) *Problem{
 	as(func(e *refusal.Error) *Problem {
 		return &Problem{Status: refusalStatuses[e.Kind], Message: e.Message, Hint: e.Hint, RetryAfter: e.RetryAfter}
 	}),
+	as(withheldProblem),
 	as(refusedByAssertions),
 	as(refusedByHome),
 	as(refusedByAccounts),

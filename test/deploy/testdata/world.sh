@@ -90,6 +90,15 @@ a_new_version() { BEFORE=$(systemctl show -P MainPID mirnode); }
 upgraded() { test "$BEFORE" != "$(systemctl show -P MainPID mirnode)"; }
 lose_the_data() { systemctl kill -s KILL mirnode && rm -r /var/lib/mirnode; }
 nothing_is_left() { fails grep -r "$SUBJECT" /var/lib/mirnode; }
+somebody_reports_a_text() {
+	local issuer
+	issuer=$(mir admin issuer new --name Reported --api-key-file reported.txt | grep -o 'issuer_[0-9a-f]\{32\}' | sed -n 1p)
+	mir issuer new --issuer "$issuer" --api-key-file reported.txt --identity reported.json
+	echo photo >photo.txt
+	ID=$(mir assert photo.txt --type ISSUED_BY --context Xyzzy --identity reported.json | grep -o 'assertion_[0-9a-f]\{64\}' | sed -n 1p)
+}
+the_text_is_withheld() { says 'Court order' mir lookup photo.txt && fails says Xyzzy mir lookup photo.txt; }
+the_text_is_back() { says Xyzzy mir lookup photo.txt; }
 five_minutes_pass() { mir admin forget "$DOMAIN" && claim 5 shop2.pem >new.json && mir claim submit new.json && soon mir claim submit new.json --node https://peer.example; }
 the_thief_is_refused() {
 	claim 3 shop2.pem >thief.json

@@ -153,8 +153,13 @@ func describe(page *cli.Page, a *client.Assertion, node string) {
 	page.Headline(cli.Span{Text: string(a.Type), Painted: painted}, issuer.Spans(page, words.Says(a))...)
 	page.Fact("WARNING", cli.Span{Text: warnLine(a), Painted: page.Red})
 	issuer.AddCautions(page, words.Cautions(a))
+	if a.Withheld.Whole() {
+		page.Add("since", shortTime(a.CreatedAt))
+		page.Add("id", a.ID)
+		return
+	}
 	page.Fact("name", issuer.ChosenName(words.Name(&a.Issuer))...)
-	if a.Issuer.Name == "" {
+	if a.Issuer.Name == "" && a.Issuer.Withheld == nil {
 		page.Add("name", "unknown to this node; the ID is "+a.Issuer.ID)
 	}
 	page.Fact("ended", endLine(a)...)

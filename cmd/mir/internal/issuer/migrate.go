@@ -107,9 +107,9 @@ func (m *migration) run() (err error) {
 
 // signMove prepares the new issuer, and then signs and submits the move.
 func (m *migration) signMove(old *client.IssuerRecord) error {
-	record, err := protocol.ParseIssuer([]byte(old.Record))
+	record, err := parseRecord(old)
 	if err != nil {
-		return cli.WrongAnswer("the issuer's record is invalid: %w", err)
+		return err
 	}
 	if m.move.Domain = cmp.Or(m.move.Domain, record.Domain); m.move.Domain == "" {
 		return cli.Rejected(cli.WithHint("the issuer's record names no domain, and a move is proved by the domain",
