@@ -26,11 +26,11 @@ func TestCompromisedKey(t *testing.T) {
 	if w.Code != 200 {
 		t.Fatalf("%d %s", w.Code, w.Body)
 	}
-	want := `"anchor":"home","keyRevokedAt":"2026-11-22T10:01:00.000Z","keyCompromisedAt":"2026-11-22T10:00:00.000Z"}],"conflicts":false,"guidance":"An issuer reports`
+	want := `"anchor":"home","keyRevokedAt":"2026-11-22T10:01:00.000Z","keyCompromisedAt":"2026-11-22T10:00:00.000Z"}],"conflicts":false,"guidance":"An issuer or its home node reports`
 	if w := f.get(t, "/assertions?hash="+hash); w.Code != 200 || !strings.Contains(w.Body.String(), want) {
 		t.Errorf("%d %s", w.Code, w.Body)
 	}
-	if w := f.post(t, "/verify", sent); !strings.Contains(w.Body.String(), `"result":"ACCEPT"`) || !strings.Contains(w.Body.String(), `"flags":["key_compromised"]`) || !strings.Contains(w.Body.String(), `"warning":"the issuer reports`) {
+	if w := f.post(t, "/verify", sent); !strings.Contains(w.Body.String(), `"result":"ACCEPT"`) || !strings.Contains(w.Body.String(), `"flags":["key_compromised"]`) || !strings.Contains(w.Body.String(), `"warning":"the issuer or its home reports`) {
 		t.Errorf("after: %d %s", w.Code, w.Body)
 	}
 }

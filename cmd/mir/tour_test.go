@@ -64,7 +64,7 @@ func TestTour(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	for _, want := range []string{"pass", "ACCEPT", "claim_", "Impersonates our CFO", "issuer    verified: owns the domain news.test", `"duplicate":true`, `"claims":[{`} {
+	for _, want := range []string{"pass", "ACCEPT", "claim_", "Impersonates our CFO", "issuer    verified: owns the domain news.test", "published by the issuer's own domain, news.test", `"duplicate":true`, `"claims":[{`} {
 		if !strings.Contains(string(out), want) {
 			t.Errorf("the commands printed no %q:\n%s", want, out)
 		}

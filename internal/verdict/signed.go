@@ -92,7 +92,7 @@ func acceptedSigned(answer client.Verdict, verified *assertions.Verified) client
 	}
 	if verified.Compromised() {
 		answer.Flags = []string{flagKeyCompromised}
-		answer.Warning = "the issuer reports that the key was in wrong hands since " +
+		answer.Warning = "the issuer or its home reports that the key was in the wrong hands since " +
 			verified.Key.CompromisedAt.UTC().Format(time.RFC3339) + ": somebody else may have signed this"
 	}
 	return answer
