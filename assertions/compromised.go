@@ -10,9 +10,9 @@ import (
 	"mirnode/store"
 )
 
-// guidanceCompromised warns of a key that its owner reported: a valid signature proves little then.
-const guidanceCompromised = "An issuer reports that a key was not in its own hands alone when something said " +
-	"here was signed with it: see keyCompromisedAt, and do not take that for the issuer's word."
+// guidanceCompromised warns of a key that was reported as stolen: a valid signature proves little then.
+const guidanceCompromised = "An issuer or its home node reports that a key had been stolen when it signed one of " +
+	"these assertions. See keyCompromisedAt: somebody else may have made that assertion."
 
 // appendGuidance writes the text for a reader.
 func appendGuidance(b []byte, s *summary, keyCompromised bool) []byte {

@@ -34,16 +34,23 @@ func byStanding(a, b *client.Assertion) int {
 
 // leading returns the assertions that decide the headline, which are those of the best Rank. If a
 // domain's only statement has a doubtful key, that statement counts too, so that another domain cannot
-// hide it. It never counts against a sound statement of its own domain.
+// hide it. It never counts against a sound statement of its own domain. Nor does an unanchored statement
+// count against an anchored one whose key is reported as stolen, because a home can write both.
 func leading(all []*client.Assertion) []*client.Assertion {
-	best, sound := bySuspended, map[string]bool{}
+	best, sound, anchored := bySuspended, map[string]bool{}, map[string]bool{}
 	for _, a := range all {
 		best = min(best, Rank(a))
 		if Rank(a) == byDomain && !a.Revoked {
 			sound[domainOf(a)] = true
 		}
+		if Rank(a) == byDoubtful && !unanchored(a) && !a.Revoked {
+			anchored[domainOf(a)] = true
+		}
 	}
 	return only(all, func(a *client.Assertion) bool {
+		if unanchored(a) && anchored[domainOf(a)] {
+			return false
+		}
 		return Rank(a) == best || Rank(a) == byDoubtful && !sound[domainOf(a)]
 	})
 }

@@ -1,18 +1,37 @@
 package words
 
-import "mirnode/client"
+import (
+	"time"
+
+	"mirnode/client"
+	"mirnode/protocol"
+)
 
 // Proved is Says and Cautions for an assertion whose proof was verified without asking the issuer's
-// domain. listed is the domain in the issuer's signed record, or "". The rest of an answer is not
-// signed, so a domain is named only if that record lists it too, and as the home's statement.
-// pages/js/signer.js does the same in JavaScript.
-func Proved(shown *client.Assertion, listed string) (says Sentence, cautions []Sentence) {
-	a := *shown
-	if domain := domainOf(&a); domain != "" && domain != listed {
-		a.Issuer.Verification, a.DomainWhenLogged = nil, nil
+// domain. record is the issuer's signed record, and logged is the time in the assertion's receipt. The
+// rest of an answer is not signed, so a domain is named only if that record lists it as verified by
+// then, and only as the home's statement. pages/js/signer.js does the same in JavaScript.
+func Proved(shown *client.Assertion, record *protocol.Issuer, logged time.Time) (says Sentence, cautions []Sentence) {
+	switch domain := domainOf(shown); {
+	case domain != "" && (domain != record.Domain || record.VerifiedAt.After(logged)):
+		return unproved(*shown)
+	case speakerKey(shown) != "speaker.domain":
+		return Says(shown), Cautions(shown)
 	}
-	if speakerKey(&a) != "speaker.domain" {
-		return Says(&a), Cautions(&a)
+	who := say("speaker.listed", domainPart(record.Domain), shown.Issuer.Home)
+	return say("says", who, Meaning(shown.Type)), Cautions(shown)
+}
+
+// unproved words an assertion for which the answer names a domain that the signed records do not
+// support. That is usual after a change of domain, so it does not call the issuer unverified.
+func unproved(a client.Assertion) (says Sentence, cautions []Sentence) {
+	a.Issuer.Verification, a.DomainWhenLogged = nil, nil
+	cautions = Cautions(&a)
+	unverified := sentence("caution.UNVERIFIED", shortly(&a)).String()
+	for i := range cautions {
+		if cautions[i].String() == unverified {
+			cautions[i] = say("caution.unproved")
+		}
 	}
-	return say("says", say("speaker.listed", domainPart(listed), a.Issuer.Home), Meaning(a.Type)), Cautions(&a)
+	return sentence("says", say("speaker.unproved"), Meaning(a.Type)), cautions
 }

@@ -115,7 +115,8 @@ func TestStates(t *testing.T) {
 		{"a ISSUED_BY active", words.Theirs, nobody + "says this file is theirs [This issuer has not proved who it is"},
 		{"a.test ISSUED_BY restricted", words.Theirs, "a.test says this file is theirs [a.test is restricted"},
 		{"a.test ISSUED_BY suspended", words.Theirs, "a.test says this file is theirs [a.test is suspended"},
-		{"a.test ISSUED_BY compromised", words.Theirs, "a.test says this file is theirs [a.test reports that its key"},
+		{"a.test ISSUED_BY compromised", words.Theirs, "a.test says this file is theirs [The signing key has been reported as stolen"},
+		{"a.test ISSUED_BY unanchored newer, a.test NOT_ISSUED_BY compromised", words.NotTheirs, "a.test says this file is not theirs"},
 		{"a.test ISSUED_BY unanchored", words.Theirs, "Someone using a key that a.test has not confirmed says this file is theirs [a.test has"},
 		{"a.test ISSUED_BY reported", words.Theirs, "a.test says this file is theirs [The node home.test reports that this statement was withdrawn"},
 		{"a.test ISSUED_BY namesake", words.Theirs, "a.test says this file is theirs [a.test is not other.test, which was verified earlier"},
@@ -222,13 +223,14 @@ func TestSignersOfProofs(t *testing.T) {
 	}
 	var cases []struct {
 		Case, Listed, Key string
+		VerifiedAt        time.Time
 		Shown             client.Assertion
 	}
 	if err := json.Unmarshal(data, &cases); err != nil || len(cases) == 0 {
 		t.Fatal("there are no cases", err)
 	}
 	for _, c := range cases {
-		says, _ := words.Proved(&c.Shown, c.Listed)
+		says, _ := words.Proved(&c.Shown, &protocol.Issuer{Domain: c.Listed, VerifiedAt: c.VerifiedAt}, day)
 		if want := words.Text(c.Key, c.Listed, "") + " says"; !strings.HasPrefix(strings.ToLower(says.String()), want) {
 			t.Errorf("%s: got %q, want %q", c.Case, says, want)
 		}

@@ -112,7 +112,7 @@ func (c *check) compareLatest() (open string) {
 		c.changed("the issuer revoked the key that signed this, at %s by its home's clock",
 			key.RevokedAt.Format(time.RFC3339))
 		if !key.CompromisedAt.IsZero() {
-			c.changed("the issuer reports that others may have had that key since %s",
+			c.changed("the issuer or its home reports that others may have had that key since %s",
 				key.CompromisedAt.Format(time.RFC3339))
 			v.Compromised = v.Compromised || !v.Logged.At.Before(key.CompromisedAt)
 		}

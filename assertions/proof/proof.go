@@ -116,8 +116,8 @@ func (c *check) leaveOpen(newest string) {
 		if v.Latest != nil && key.CompromisedAt.IsZero() {
 			key, _ = v.Latest.Key(key.Fingerprint)
 		}
-		c.open("that the issuer itself signed it: the issuer reports that others may have had the key since %s, and "+
-			"this was signed later", key.CompromisedAt.Format(time.RFC3339))
+		c.open("that the issuer itself signed it: the issuer or its home reports that others may have had the key "+
+			"since %s, and this was signed later", key.CompromisedAt.Format(time.RFC3339))
 	}
 	if v.Revocation == nil {
 		c.open("that the assertion is still active: a revocation may have come after this answer")

@@ -703,10 +703,12 @@ async function verifySaved(page, trust) {
 }
 
 // js/signer.js
-function signerOf2(shown, record) {
+function signerOf2(shown, record, logged) {
   const then = shown.domainWhenLogged, now = shown.issuer.verification;
   const checked = then ? !then.unconfirmed && then.domain : now?.by === "domain" && now.domain;
-  if (!checked || shown.issuer.afterMove || checked !== record.domain) return { key: "speaker.none", domain: "" };
+  if (!checked || shown.issuer.afterMove) return { key: "speaker.none", domain: "" };
+  const verifiedLater = Date.parse(record.verifiedAt ?? "") > Date.parse(logged);
+  if (checked !== record.domain || verifiedLater) return { key: "speaker.unproved", domain: "" };
   const unanchored = shown.issuer.hasAnchoredKey && shown.anchor === "home";
   return { key: unanchored ? "speaker.unanchored" : "speaker.listed", domain: String(checked) };
 }
@@ -733,10 +735,12 @@ function assertionSteps(a) {
     ...logSteps(a.logged)
   );
   if (a.revocation) steps.append(step("done", "revoked", minute(a.revocation.logged.at)));
-  const signer = signerOf2(a.shown, a.issuer), [who] = say("speaker.this");
+  const signer = signerOf2(a.shown, a.issuer, a.logged.at), [who] = say("speaker.this");
   if (signer.domain) steps.append(step("open", "domain", home, signer.domain));
   if (status === "VERIFIED" && !domain) steps.append(step("open", "activity", home));
-  const cautions = [status === "VERIFIED" ? "" : status, a.compromised ? "compromised" : ""].filter(Boolean);
+  const unproved = signer.key === "speaker.unproved";
+  const plain = status === "VERIFIED" || unproved && status === "UNVERIFIED";
+  const cautions = [plain ? "" : status, unproved ? "unproved" : "", a.compromised ? "compromised" : ""].filter(Boolean);
   steps.append(...cautions.map((key) => element("li", "open", ...capitalised(say(`caution.${key}`, who)))));
   const ended = a.revocation ? say("js.ended") : [], speaker = say(signer.key, signer.domain, home);
   const subject = signer.key === "speaker.listed" ? speaker : capitalised(speaker);

@@ -30,10 +30,12 @@ function assertionSteps(a) {
     step("done", "issuer", home, name),
     ...logSteps(a.logged));
   if (a.revocation) steps.append(step("done", "revoked", minute(a.revocation.logged.at)));
-  const signer = signerOf(a.shown, a.issuer), [who] = say("speaker.this");
+  const signer = signerOf(a.shown, a.issuer, a.logged.at), [who] = say("speaker.this");
   if (signer.domain) steps.append(step("open", "domain", home, signer.domain));
   if (status === "VERIFIED" && !domain) steps.append(step("open", "activity", home));
-  const cautions = [status === "VERIFIED" ? "" : status, a.compromised ? "compromised" : ""].filter(Boolean);
+  const unproved = signer.key === "speaker.unproved"; // the issuer may have been verified when it signed
+  const plain = status === "VERIFIED" || (unproved && status === "UNVERIFIED");
+  const cautions = [plain ? "" : status, unproved ? "unproved" : "", a.compromised ? "compromised" : ""].filter(Boolean);
   steps.append(...cautions.map((key) => element("li", "open", ...capitalised(say(`caution.${key}`, who)))));
   const ended = a.revocation ? say("js.ended") : [], speaker = say(signer.key, signer.domain, home);
   const subject = signer.key === "speaker.listed" ? speaker : capitalised(speaker);

@@ -119,12 +119,14 @@ func TestAFloodDoesNotBuryADenial(t *testing.T) {
 			totals[after]++
 		}
 	}
-	if !strings.Contains(refusal.Error(), "reserved for issuers that have verified a domain") {
-		t.Fatalf("the flood ended with: %v", refusal)
+	if id, err := herald.assert(protocol.NotIssuedBy, after); err != nil {
+		t.Errorf("the newsroom cannot deny the flooded file: %v", err)
+	} else {
+		denials[after] = id
 	}
-	id, err := herald.assert(protocol.NotIssuedBy, after)
-	w.Must(err)
-	denials[after] = id
+	if !strings.Contains(refusal.Error(), "reserved for issuers that have verified a domain") {
+		t.Errorf("the flood ended with: %v", refusal)
+	}
 
 	for node := range 2 {
 		reader := w.Client(node)

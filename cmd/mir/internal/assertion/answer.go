@@ -100,7 +100,7 @@ func keyLine(a *client.Assertion) string {
 		text += "; revoked " + shortTime(a.KeyRevokedAt)
 	}
 	if !a.KeyCompromisedAt.IsZero() {
-		text += "; NOT TRUSTED by its owner since " + shortTime(a.KeyCompromisedAt)
+		text += "; NOT TRUSTED since " + shortTime(a.KeyCompromisedAt)
 	}
 	return text
 }
@@ -124,13 +124,13 @@ func endLine(a *client.Assertion) []cli.Span {
 }
 
 // warnLine warns of an active assertion that was signed after its key was compromised, according to
-// the issuer.
+// the issuer or its home.
 func warnLine(a *client.Assertion) string {
 	if a.KeyCompromisedAt.IsZero() || a.Revoked || !a.CreatedAt.IsZero() && a.CreatedAt.Before(a.KeyCompromisedAt) {
 		return ""
 	}
-	return "signed after its key was compromised, according to the key's owner: somebody else may have made this " +
-		"assertion"
+	return "signed after its key was compromised, according to the issuer or its home: somebody else may have " +
+		"made this assertion"
 }
 
 // shortTime formats a time to the second. The zero time is "".
@@ -164,7 +164,7 @@ func describe(page *cli.Page, a *client.Assertion, node string) {
 	}
 	page.Fact("ended", endLine(a)...)
 	page.Add("since", shortTime(a.CreatedAt))
-	page.Add("issuer", words.Standing(&a.Issuer, node))
+	page.Add("issuer", words.StatementOf(a, node).Standing)
 	page.Add("seen", a.Issuer.Detail)
 	issuer.AddFacts(page, a)
 	page.Add("key", keyLine(a))

@@ -203,10 +203,13 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 	for i := range alike {
 		describeLikeness(page, &alike[i])
 	}
-	if reading.State == words.Disagree {
+	switch {
+	case reading.State == words.Disagree:
 		page.Text("\n" +
 			page.Red("CONFLICT: the assertions about this file contradict each other. Read who says what."))
-	} else if l.Conflicts {
+	case l.Conflicts && len(l.Assertions) == 0:
+		page.Text("\nCONFLICT: other issuers contradict each other. To read what they say, remove the filter.")
+	case l.Conflicts:
 		page.Text("\nCONFLICT: other assertions contradict the headline, but do not replace it.")
 	}
 	ended := false

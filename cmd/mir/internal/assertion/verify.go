@@ -183,7 +183,7 @@ func (r *assertionReport) introduce(v *proof.Verified, answer []byte) {
 	if v.Compromised {
 		a.CreatedAt, a.KeyCompromisedAt = v.Logged.At, v.Logged.At
 	}
-	r.says, r.cautions = words.Proved(a, v.Issuer.Domain)
+	r.says, r.cautions = words.Proved(a, v.Issuer, v.Logged.At)
 	for _, caution := range r.cautions {
 		r.Cautions = append(r.Cautions, caution.String())
 	}

@@ -182,6 +182,7 @@ func (d *demo) lookUpFile(ctx context.Context) error {
 	d.line("who", fmt.Sprintf("%s, which calls itself %q (%s: %s found the domain's token itself)",
 		got.Issuer.Verification.Domain, got.Issuer.Name, got.Issuer.Status, node.Domain))
 	d.line("says what", fmt.Sprintf("%s, %q", got.Type, got.Context))
+	d.line("signed with", fmt.Sprintf("the key that %s publishes, so that not even its home can revoke this", demoDomain))
 	d.line("guidance", answer.Guidance)
 	proven, err := d.at(node).Assertion(ctx, d.assertion)
 	if err != nil {
@@ -209,13 +210,13 @@ func (d *demo) lookUpFile(ctx context.Context) error {
 	return nil
 }
 
-// awaitAssertion asks a node until it has the assertion and has checked the issuer's domain.
+// awaitAssertion asks a node until it has the assertion and has checked the issuer's domain and key.
 func (d *demo) awaitAssertion(ctx context.Context, node cluster.Node, hash string) (found *client.Lookup, err error) {
 	err = d.await(ctx, node.Domain+" does not answer for the file", func(ctx context.Context) (bool, error) {
 		found, err = d.at(node).LookUp(ctx, hash, "")
 		_, refused := errors.AsType[*client.Error](err)
 		return refused || err == nil && len(found.Assertions) == 1 && found.Assertions[0].ID == d.assertion &&
-			found.Assertions[0].Issuer.Verification != nil, err
+			found.Assertions[0].Issuer.Verification != nil && found.Assertions[0].Anchor == client.AnchorDomain, err
 	})
 	return found, err
 }

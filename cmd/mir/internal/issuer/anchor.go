@@ -2,6 +2,7 @@ package issuer
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -15,32 +16,41 @@ import (
 	"mirnode/protocol"
 )
 
-// noteKeyRecord shows the DNS record with which the domain anchors the issuer's key.
-func (v *domainVerification) noteKeyRecord() {
+// offerAnchor shows the DNS record with which the domain anchors the issuer's key, if it needs one.
+func (v *domainVerification) offerAnchor() {
 	record, _, err := cli.Get[client.IssuerRecord](v.home, v.issuer)
 	if err != nil {
 		return // the token works without it, and the next command reports a home that does not answer
 	}
-	if v.replaced == "" && slices.ContainsFunc(record.Keys, isAnchored) {
+	// After a key was lost, another one may be anchored while the one that signs here is not.
+	settled := func(k client.IssuerKey) bool {
+		return isAnchored(k) && (v.signingKey == "" || k.Fingerprint == v.signingKey)
+	}
+	if v.replaced == "" && slices.ContainsFunc(record.Keys, settled) {
 		return
 	}
+	cli.Note(v.cmd, "")
 	key, ok := keyToPublish(record.Keys, v.signingKey)
 	if !ok {
-		cli.Note(v.cmd, "\nA domain can only publish Ed25519 keys. To keep the home node from speaking for you, create one "+
+		cli.Note(v.cmd, "A domain can only publish Ed25519 keys. To keep the home node from speaking for you, create one "+
 			"with `mir issuer key new`, and run this command again.")
 		return
 	}
-	name, value := "_mir-key."+v.domain, protocol.KeyRecord(key)
-	cli.Note(v.cmd, "\nAdd this record too. It anchors your signing key in your domain, so that no node can revoke "+
+	cli.Note(v.cmd, "Add this record too. It anchors your signing key in your domain, so that no node can revoke "+
 		"your assertions without you.")
-	cli.Note(v.cmd, "  type   TXT")
-	cli.Note(v.cmd, "  name   %s", name)
-	cli.Note(v.cmd, "  value  %s", value)
-	cli.Note(v.cmd, "  zone   %s. 300 IN TXT %q", name, value)
-	cli.Note(v.cmd, "The key can then also sign claims for %s.", v.domain)
+	noteKeyRecord(v.cmd, v.domain, key)
 	if fingerprint := protocol.Fingerprint(key); fingerprint != v.signingKey {
 		cli.Note(v.cmd, "The node named this key, so check that it is yours. Its fingerprint is %s.", fingerprint)
 	}
+}
+
+func noteKeyRecord(cmd *cobra.Command, domain string, key []byte) {
+	name, value := "_mir-key."+domain, protocol.KeyRecord(key)
+	cli.Note(cmd, "  type   TXT")
+	cli.Note(cmd, "  name   %s", name)
+	cli.Note(cmd, "  value  %s", value)
+	cli.Note(cmd, "  zone   %s. 300 IN TXT %q", name, value)
+	cli.Note(cmd, "The key can then also sign claims for %s.", domain)
 }
 
 func isAnchored(k client.IssuerKey) bool {
@@ -142,13 +152,21 @@ func endorseNewKey(cmd *cobra.Command, id *Identity, home *cli.Client, added str
 	if err == nil {
 		err = endorseWithOwnKey(cmd, id, home, added)
 	}
-	if err != nil {
-		cause, _, _ := strings.Cut(err.Error(), "\n") // without the hint
-		cli.Note(cmd, "warning: the new key was not endorsed: %s\nUnless your domain publishes it, readers see a warning on "+
-			"what it signs. To endorse it, run this where an anchored key signs: mir issuer key endorse %s", cause, added)
+	if err == nil {
+		cli.Note(cmd, "The previous key has endorsed the new one. Keep the published key in DNS: the endorsement rests on it.")
 		return
 	}
-	cli.Note(cmd, "The previous key has endorsed the new one. Keep the published key in DNS: the endorsement rests on it.")
+	cause, _, _ := strings.Cut(err.Error(), "\n") // without the hint
+	cli.Note(cmd, "warning: the new key was not endorsed: %s", cause)
+	cli.Note(cmd, "Until it is anchored, readers see a warning on what it signs. To endorse it, run this where an "+
+		"anchored key signs: mir issuer key endorse %s", added)
+	if record == nil || record.Issuer.Verification == nil || record.Issuer.Verification.Domain == "" {
+		return
+	}
+	if key, ok := keyToPublish(record.Keys, added); ok && protocol.Fingerprint(key) == added {
+		cli.Note(cmd, "If you have no anchored key left, add this DNS record instead:")
+		noteKeyRecord(cmd, record.Issuer.Verification.Domain, key)
+	}
 }
 
 func endorseWithOwnKey(cmd *cobra.Command, id *Identity, home *cli.Client, endorsed string) error {
@@ -159,6 +177,9 @@ func endorseWithOwnKey(cmd *cobra.Command, id *Identity, home *cli.Client, endor
 	key, err := keyfile.ReadSigningKey(cmd, cmp.Or(path, keyfile.DefaultIssuerFile))
 	if err != nil {
 		return err
+	}
+	if own, _ := key.Fingerprint(); own == endorsed { // the new key has taken the name of a lost file
+		return errors.New("the previous key's file is missing")
 	}
 	_, err = endorse(home, id.IssuerID, key, endorsed)
 	return err

@@ -21,7 +21,7 @@ func newVerifyDomainCommand() *cobra.Command {
 			"--check makes the node check it now; --wait prints the\n" +
 			"record and repeats the check. Keep the record: the node checks it every day, and so do other " +
 			"nodes.\n" +
-			"An issuer has one domain: another one replaces it, also on earlier assertions.\n\n" +
+			"An issuer has one domain. A new one replaces it, but earlier assertions keep the earlier domain.\n\n" +
 			"Exit code 0: the record was printed, or the domain is verified. 1: it is not verified. 3: the node does " +
 			"not answer.",
 		Example: "  mir issuer verify-domain news.example.com\n  mir issuer verify-domain news.example.com --wait 10m",
@@ -99,9 +99,9 @@ func (v *domainVerification) start(last bool) error {
 		return nil
 	}
 	if v.replaced != "" {
-		cli.Note(v.cmd, "warning: an issuer has one domain. Once %s is verified, it replaces %s, also on all earlier "+
-			"assertions. Events of %s are refused from then on. To keep both, make another issuer for %s.",
-			v.domain, v.replaced, v.replaced, v.domain)
+		cli.Note(v.cmd, "warning: an issuer has one domain. Once %[1]s is verified, it replaces %[2]s. Earlier assertions "+
+			"keep %[2]s, but its events are refused from then on. To keep both, create another issuer for %[1]s.",
+			v.domain, v.replaced)
 	}
 	cli.Note(v.cmd, "DNS: add this record. In a zone file it is the line below; in a form it is")
 	cli.Note(v.cmd, "  type   TXT")
@@ -110,7 +110,7 @@ func (v *domainVerification) start(last bool) error {
 	cli.Note(v.cmd, "The node must see it by %s.", cli.FormatTime(task.ExpiresAt))
 	err = cli.Print(v.cmd, "%s\n", task.Record)
 	if v.anchor {
-		v.noteKeyRecord()
+		v.offerAnchor()
 	}
 	if last {
 		cli.Note(v.cmd, "Then: mir issuer verify-domain %s --check%s", v.domain, sameFlags(v.cmd))
@@ -159,7 +159,7 @@ func (v *domainVerification) check(wait time.Duration) error {
 			cli.Note(v.cmd, "not yet: %s", found.Detail)
 		case !cli.WantsJSON(v.cmd):
 			if found.Verified && v.replaced != "" {
-				cli.Note(v.cmd, "%s replaces %s, also on all earlier assertions.", v.domain, v.replaced)
+				cli.Note(v.cmd, "%s replaces %s for new assertions.", v.domain, v.replaced)
 			}
 			return printCheck(v.cmd, found)
 		default:
