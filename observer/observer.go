@@ -18,9 +18,9 @@
 //
 // Anybody can make a node look up domains, and the owner of one domain has any number of
 // subdomains. The observer therefore observes only domains that the operator lists or from which
-// the node has accepted a claim. Their reports have precedence over those of other domains. The
-// observations a day are limited, for one domain and for all, and so is the queue. What exceeds a
-// limit is dropped and counted; the next look-up finds it again.
+// the node has accepted a claim or an issuer's anchored key. Their reports have precedence over
+// those of other domains. The observations a day are limited, for one domain and for all, and so is
+// the queue. What exceeds a limit is dropped and counted; the next look-up finds it again.
 //
 // # API
 //

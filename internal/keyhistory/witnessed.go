@@ -1,0 +1,21 @@
+package keyhistory
+
+import (
+	"context"
+	"time"
+)
+
+// Witnessed returns the time during which this node, or a quorum of observers, saw a domain publish a
+// key. It lasts until the key was withdrawn or revoked, or else until it was last seen. Both times are
+// zero without such evidence. The error is the store's.
+func (h *History) Witnessed(ctx context.Context, domain, fingerprint string) (since, until time.Time, err error) {
+	o, err := h.readObserved(ctx, domain, fingerprint, h.options.Observers())
+	if err != nil || o.lastSeen.IsZero() {
+		return since, until, err
+	}
+	k := knownKey{observed: o}
+	if until = k.publication(look{}, fingerprint, h.options.Now()).withdrawnAt; until.IsZero() {
+		until = o.lastSeen
+	}
+	return o.firstSeen, earliest(until, h.RevokedAt(domain, fingerprint)), nil
+}

@@ -1,0 +1,46 @@
+package issuers
+
+import (
+	"context"
+
+	"mirnode/protocol"
+)
+
+// maxWitnessedPeriods bounds the periods of one issuer whose anchors are taken from observers.
+const maxWitnessedPeriods = 8
+
+// adoptAnchors takes from observers which of an issuer's keys its domains published in the periods that
+// this node has missed. Without that, a late node would let the home end what such a key has signed.
+func (d *Directory) adoptAnchors(ctx context.Context, record *protocol.Issuer, periods []period) error {
+	if d.options.Attestations == nil || d.options.Attestations.Published == nil {
+		return nil
+	}
+	left := maxWitnessedPeriods
+	for i, p := range periods {
+		if p.attested == nil || left == 0 {
+			continue
+		}
+		left--
+		lasts := i == len(periods)-1 && d.isConfirmed(record.ID)
+		for k := range record.Keys {
+			fingerprint := record.Keys[k].Fingerprint
+			since, until, err := d.options.Attestations.Published(ctx, p.domain, fingerprint)
+			if err != nil {
+				return err
+			}
+			// A key that the domain published only under another owner says nothing about this issuer.
+			if until.After(p.attested.since.Add(-sinceTolerance)) && (lasts || since.Before(p.attested.until)) {
+				d.options.Anchors.Witnessed(record.ID, record.Home, p.domain, fingerprint, until)
+			}
+		}
+	}
+	return nil
+}
+
+// isConfirmed reports whether this node finds an issuer's token at its present domain.
+func (d *Directory) isConfirmed(id string) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	check := d.byIssuer[id]
+	return check != nil && check.isConfirmed()
+}
