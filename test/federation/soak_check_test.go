@@ -68,6 +68,7 @@ func (s *soak) check() {
 	s.t.Helper()
 	s.awaitMirrors()
 	s.wantNoForks()
+	s.awaitFacts(s.facts...)
 	for i := range s.epochs {
 		s.Await(s.Node(i).Name+" holds what was promised", func(ctx context.Context) error { return s.missing(ctx, i) })
 		logs, err := s.logs(s.t.Context(), i)

@@ -25,10 +25,17 @@ const operatorSteps = 6
 // flags returns the flags with which the i-th node always runs.
 func (s *soak) flags(i int) []string {
 	flags := append(slices.Clip(longKeys), fmt.Sprint("--origin-epoch=", s.epochs[i]), "--log-requests=none")
-	if s.database != nil {
-		flags = append(flags, "--store-url="+s.database.URL(schema(i)), "--accounts-key-file="+s.database.masterKey)
+	if len(s.epochs) > 1 {
+		flags = append(flags, nameNodes(len(s.epochs)))
 	}
-	return flags
+	return append(flags, s.storeFlags(i)...)
+}
+
+func (s *soak) storeFlags(i int) []string {
+	if s.database == nil {
+		return nil
+	}
+	return []string{"--store-url=" + s.database.URL(schema(i)), "--accounts-key-file=" + s.database.masterKey}
 }
 
 // origin names the i-th node's log.

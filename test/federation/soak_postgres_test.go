@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/cluster"
 	"mirnode/internal/pgtest"
+	"mirnode/protocol"
 )
 
 // TestSoakOnPostgres is TestSoak with each node's data in a schema of one PostgreSQL. Faults of the
@@ -32,7 +32,7 @@ func onPostgres(s *soak, t *testing.T) []soakFault {
 	if err := os.WriteFile(s.database.masterKey, []byte(strings.Repeat("5a", 32)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s.world = startWorld(t, cluster.Options{Nodes: len(s.epochs), Flags: s.flags})
+	s.world = startWorld(t, s.options())
 	return []soakFault{
 		{"killed under load", (*soak).killUnderLoad},
 		{"an older dump of its data", (*soak).restoreFolder},
@@ -49,14 +49,13 @@ func onPostgres(s *soak, t *testing.T) []soakFault {
 func (s *soak) disturbAll(i int, happen func()) *regexp.Regexp {
 	s.underLoad(i, happen)
 	for n := range s.epochs {
-		s.awaitTaken(n)
+		s.awaitTaken(n, s.claims(1)[0])
 	}
 	return nil
 }
 
 // awaitTaken waits until the node takes a claim.
-func (s *soak) awaitTaken(i int) {
-	claim := s.claims(1)[0]
+func (s *soak) awaitTaken(i int, claim *protocol.Claim) {
 	s.Await(s.Node(i).Name+" takes claims again", func(ctx context.Context) error {
 		answer, err := s.Client(i).SubmitClaim(ctx, claim.Raw())
 		if err == nil {
@@ -82,6 +81,6 @@ func (s *soak) fillDatabase(i int) *regexp.Regexp {
 		s.t.Error("a claim was answered that the database refused")
 	}
 	s.database.Exec("DROP FUNCTION no_space CASCADE")
-	s.awaitTaken(i)
+	s.awaitTaken(i, s.claims(1)[0])
 	return regexp.MustCompile(`No space left`)
 }

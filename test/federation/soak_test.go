@@ -1,6 +1,7 @@
 package federation_test
 
 import (
+	"crypto/ed25519"
 	"encoding/json"
 	"errors"
 	"flag"
@@ -16,7 +17,6 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/cluster"
 	"mirnode/protocol"
 )
 
@@ -43,7 +43,8 @@ type soakProgress struct {
 // while claims are submitted. A round has new nodes, and each kind of fault once, in random order.
 // After each fault an operator follows the node's own advice, and no more. No claim that was
 // answered may be missing while a copy is anywhere, no two signed checkpoints may contradict each
-// other, and each fault must be named.
+// other, and each fault must be named. Keys change, are lost and are stolen too, domains are sold and
+// issuers move. At the end of a round one node closes, and a new one must learn all of it.
 //
 // `make soak` runs it at length. A failed round is run again by its seed and number.
 func TestSoak(t *testing.T) {
@@ -127,6 +128,9 @@ type soak struct {
 	backups     []backup          // the last one of each node; no folder: none yet
 	checkpoints signedCheckpoints // that were seen
 	done        []string          // what happened
+
+	retiredKeys map[string]ed25519.PublicKey // of the logs whose node has a new key, by origin
+	facts       []fact                       // that all nodes must know at the end
 }
 
 // promise is a claim that a node answered with 201 or 200.
@@ -144,14 +148,14 @@ type backup struct {
 
 // onFiles starts the nodes of a round on bbolt, and returns the faults to play.
 func onFiles(s *soak, t *testing.T) []soakFault {
-	s.world = startWorld(t, cluster.Options{Nodes: len(s.epochs)})
+	s.world = startWorld(t, s.options())
 	return soakFaultKinds
 }
 
 func soakRound(t *testing.T, random *rand.Rand, nodes int, start func(*soak, *testing.T) []soakFault) (faults int) {
-	s := &soak{random: random, checkpoints: make(signedCheckpoints)}
+	s := &soak{random: random, checkpoints: make(signedCheckpoints), retiredKeys: make(map[string]ed25519.PublicKey)}
 	s.epochs, s.backups = slices.Repeat([]int{1}, nodes), make([]backup, nodes)
-	kinds := start(s, t)
+	kinds := slices.Concat(start(s, t), soakEvents)
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("events:\n%s", strings.Join(s.done, "\n"))
@@ -183,6 +187,9 @@ func soakRound(t *testing.T, random *rand.Rand, nodes int, start func(*soak, *te
 		faults++
 	}
 	s.check()
+	if nodes > 1 {
+		s.closeAndJoin()
+	}
 	return faults
 }
 
