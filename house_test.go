@@ -72,7 +72,7 @@ var layout = []struct {
 	{"internal/keyhistory", []string{"internal/logtime", "protocol", "discovery", "store", "client"}},
 	{"internal/intake", []string{"internal/keyhistory", "client", "protocol", "verifier", "translog", "store"}},
 	{"internal/erasure", []string{"internal/refusal", "protocol", "store"}},
-	{"internal/verdict", []string{"internal/refusal", "internal/metered", "protocol", "discovery", "verifier", "translog", "store", "client", "issuers", "assertions"}},
+	{"internal/verdict", []string{"internal/keyhistory", "internal/refusal", "internal/metered", "protocol", "discovery", "verifier", "translog", "store", "client", "issuers", "assertions"}},
 	{"internal/savedproof", []string{"internal/refusal", "protocol", "discovery", "translog", "store", "client", "hosted", "assertions", "internal/withholding"}},
 	{"internal/organisation", []string{"internal/refusal", "protocol", "client", "hosted", "accounts", "audit", "feed"}},
 	{"internal/personal", []string{"client", "accounts", "audit", "history"}},

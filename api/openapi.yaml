@@ -5657,6 +5657,7 @@ components:
         hint: {type: string}
         claimId: {$ref: '#/components/schemas/ClaimId'}
         keyRevoked: {type: boolean, description: 'The signing key is revoked. A claim or a statement is then rejected with `KEY_NOT_FOUND`. A receipt is still accepted, but it may have been forged with the key'}
+        keyStatus: {$ref: '#/components/schemas/ClaimKey'}
         key:
           type: object
           description: The key that was used, and how it was found.

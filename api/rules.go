@@ -48,6 +48,7 @@ func (a *API) buildRules() (r rules) {
 	r.judge = &verdict.Judge{
 		Verifier: r.verifier, Logger: o.Logger, Assertions: o.Assertions, Directory: o.Issuers,
 		Origin: o.Origin, LogKey: o.LogKey, Log: o.Store, Peers: o.Federation, Revoked: o.KeyStatus.Revoked,
+		KeyHistory: o.KeyHistory,
 	}
 	r.prover = &savedproof.Prover{
 		Logs: o.Store, Assertions: typed(o.Assertions), Keys: r.keys, Peers: o.Federation, LogKey: o.LogKey,

@@ -20,7 +20,7 @@ func anchorOf(issuer *issuers.State, at *piece, fingerprint []byte, logged time.
 	if issuer == nil || !issuer.HasAnchoredKey() {
 		return issuers.Anchor{By: client.AnchorHome}
 	}
-	held := issuer.HeldAt(issuers.Logged{Seq: at.seq, At: at.ingestedAt, SeenAt: at.seenAt})
+	held := issuer.HeldAt(at.logged())
 	return issuer.AnchorIn(cmp.Or(held.Domain, issuer.Domain), string(fingerprint), logged)
 }
 

@@ -6,13 +6,18 @@ import (
 	"mirnode/issuers"
 )
 
+// logged says when the assertion was logged.
+func (at *piece) logged() issuers.Logged {
+	return issuers.Logged{Seq: at.seq, At: at.loggedAt, SeenAt: at.seenAt}
+}
+
 // domainWhenLogged returns the domain that an assertion's issuer held when the assertion was
 // logged. It returns nil if the issuer is unknown, or if its present verification says the same.
 func domainWhenLogged(issuer *issuers.State, at *piece) *client.LoggedDomain {
 	if issuer == nil {
 		return nil
 	}
-	return issuer.DomainWhenLogged(issuers.Logged{Seq: at.seq, At: at.ingestedAt, SeenAt: at.seenAt})
+	return issuer.DomainWhenLogged(at.logged())
 }
 
 // appendLoggedDomain writes the member domainWhenLogged, and nothing for nil.

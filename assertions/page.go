@@ -46,6 +46,7 @@ type piece struct {
 	active                                     bool
 	ingestedAt                                 time.Time // by the home
 	seenAt                                     time.Time // by this node
+	loggedAt                                   time.Time // see store.AssertionState
 	revoker                                    *revoker  // nil while it is active
 	disowned                                   bool      // see store.AssertionState
 	whollyWithheld                             bool
@@ -122,7 +123,7 @@ func (p *page) add(a *store.AssertionState) {
 		id: a.IDHash, seq: a.Seq, active: a.Revocation == nil, ingestedAt: a.HomeIngestedAt, start: len(p.text),
 		revoker: revokerOf(a), disowned: a.Disowned, whollyWithheld: withheld.Whole(),
 	}
-	written.seenAt = a.IngestedAt
+	written.seenAt, written.loggedAt = a.IngestedAt, a.LoggedAt
 	b := appendID(append(p.text, `{"id":`...), a.IDHash)
 	b = append(b, `,"type":"`...)
 	written.typ = len(b)

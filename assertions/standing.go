@@ -41,7 +41,11 @@ func heldDomain(issuer *issuers.State, h *store.Heading) domain {
 	if issuer == nil {
 		return domain{}
 	}
-	held := issuer.HeldAt(issuers.Logged{Seq: h.Seq, At: h.LoggedAt, SeenAt: h.SeenAt})
+	logged := issuers.Logged{Seq: h.Seq, At: h.LoggedAt, SeenAt: h.SeenAt}
+	if h.NotBefore.After(logged.At) {
+		logged.At = h.NotBefore
+	}
+	held := issuer.HeldAt(logged)
 	if !held.Confirmed {
 		return domain{}
 	}

@@ -26,6 +26,9 @@ type Verdict struct {
 	// KeyRevoked reports that the signing key is revoked. A claim or a statement is then rejected with
 	// KEY_NOT_FOUND. A receipt is still accepted, but it may have been forged with the key.
 	KeyRevoked bool `json:"keyRevoked,omitzero"`
+	// KeyStatus is what [StoredClaim.Key] says about a claim. It is set if the claim is accepted, and if
+	// the node holds a claim that is rejected because its key is gone.
+	KeyStatus *ClaimKey `json:"keyStatus,omitzero"`
 
 	// Of what an issuer signed.
 	AssertionID    string          `json:"assertionId,omitzero"`

@@ -124,6 +124,8 @@ type Options struct {
 	Store    Store
 	Outside  Outside
 	Verifier peers.StatementVerifier
+	// Revoked is that of [peers.Options]. It may be nil.
+	Revoked func(domain, fingerprint string) bool
 	// Mirror makes the mirror from the peer registry and the client that New makes:
 	//	func(r *peers.Registry, c *peers.Client) (gossip.Mirror, error) {
 	//		return mirror.New(mirror.Options{
@@ -206,7 +208,7 @@ func New(o Options) (*Federation, error) {
 		Admission: o.Peers.Admission, Block: o.Peers.Block, Max: o.Peers.Max,
 		PerRegistrableDomain: o.Peers.PerRegistrableDomain, RefreshEvery: o.Peers.RefreshEvery,
 		Finder: o.Outside, Verifier: o.Verifier, State: o.Store, Changed: f.registryChanged, Now: o.Now,
-		Logger: o.Logger,
+		Revoked: o.Revoked, Logger: o.Logger,
 		Random: rand.New(rand.NewPCG(o.Seed, 1)), //nolint:gosec // jitter is no secret
 	})
 	if err != nil {

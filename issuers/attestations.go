@@ -19,6 +19,8 @@ const (
 	// maxAttestations bounds the logged sightings of one issuer by one observer that are read. An
 	// honest observer logs two for each sighting that it keeps.
 	maxAttestations = 2 * (maxPastOfIssuer + 1)
+	// firstLogRetry is the first wait after the log has refused a sighting.
+	firstLogRetry = 250 * time.Millisecond
 )
 
 // Attestations is how nodes share their sightings. DNS has no memory, so a node that joins late
@@ -34,6 +36,9 @@ type Attestations struct {
 		[]store.LoggedDeclaration, error)
 	// Observers returns the domains of the nodes whose word counts.
 	Observers func() []string
+	// Published returns the time during which a quorum of them saw a domain publish a key, or zero
+	// times. If it is nil, only the anchors that this node has seen itself count.
+	Published func(ctx context.Context, domain, fingerprint string) (since, until time.Time, err error)
 	// Quorum is how many observers of different registrable domains must agree. At least 2 must.
 	Quorum int
 }
@@ -61,8 +66,8 @@ func (d *Directory) attest(id string, s Sighting, until time.Time) bool {
 // nodes to doubt the home's time. The caller holds mu.
 func (d *Directory) attestLasting(check *domainCheck) {
 	lasted := check.lastSeen.Sub(check.firstSeen) >= sinceTolerance/2
-	if lasted && !check.logged && len(d.byZone[check.zone]) <= maxPastOfZone {
-		check.logged = d.attest(check.id, check.sighting(), check.lastSeen)
+	if lasted && !check.logged && !check.queued && len(d.byZone[check.zone]) <= maxPastOfZone {
+		check.queued = d.attest(check.id, check.sighting(), check.lastSeen)
 	}
 }
 
@@ -78,17 +83,30 @@ func (d *Directory) attestLoop(ctx context.Context) {
 	}
 }
 
-// logSighting tries again while the log takes no entries, for example on a full disk.
+// logSighting tries again while the log takes no entries, for example just after a start.
 func (d *Directory) logSighting(ctx context.Context, draft protocol.DomainSightingDraft) {
-	for {
+	for pause := firstLogRetry; ; pause = min(2*pause, saveRetry) {
 		err := d.options.Attestations.Log(ctx, draft)
+		if err == nil {
+			d.markLogged(draft)
+		}
 		if err == nil || ctx.Err() != nil {
 			return
 		}
 		d.options.Logger.Warn("cannot log a sighting of a domain", "issuer", draft.IssuerID, "error", err)
-		if _, invalid := errors.AsType[*protocol.Error](err); invalid || !wait.For(ctx, saveRetry) {
+		if _, invalid := errors.AsType[*protocol.Error](err); invalid || !wait.For(ctx, pause) {
 			return
 		}
+	}
+}
+
+// markLogged remembers that a check's sighting is in the log. Until then, a restart queues it again.
+func (d *Directory) markLogged(draft protocol.DomainSightingDraft) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if check := d.byIssuer[draft.IssuerID]; check != nil && check.queued && check.domain == draft.Domain {
+		check.logged, check.queued, d.dirty[check.id] = true, false, true
+		d.wakeSave()
 	}
 }
 

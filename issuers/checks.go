@@ -50,6 +50,7 @@ type domainCheck struct {
 	absent              time.Time // see Sighting.Absent
 	attested            time.Time // see Sighting.Attested
 	logged              bool      // this node has logged the sighting, or is about to
+	queued              bool      // its sighting waits for the log; not saved
 
 	due       time.Time  // when the next check is due
 	number    uint64     // orders checks that are due at the same time

@@ -233,8 +233,10 @@ func (d *Directory) read(ctx context.Context, id string, cached *State) (*protoc
 	} else if periods, err = d.readPeriods(ctx, record, kept.Seq); err != nil {
 		return nil, nil, err
 	}
-	periods, err = d.withAttestations(ctx, id, periods)
-	return record, periods, err
+	if periods, err = d.withAttestations(ctx, id, periods); err != nil {
+		return nil, nil, err
+	}
+	return record, periods, d.adoptAnchors(ctx, record, periods)
 }
 
 // Learned takes a record that the store newly holds, verified and in log order, and ignores all but

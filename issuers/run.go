@@ -211,7 +211,7 @@ func (d *Directory) tokenMissing(check *domainCheck, values []string, err error)
 		lost = true
 		check.firstSeen, check.lastSeen, check.missingSince, check.absent = time.Time{}, time.Time{}, now, time.Time{}
 		check.anchors, check.sequence, check.misses = nil, 0, 0
-		check.attested, check.logged = time.Time{}, false
+		check.attested, check.logged, check.queued = time.Time{}, false, false
 		check.due, check.failures = now.Add(d.backoff(0)), 1
 		d.dirty[check.id] = true
 	})

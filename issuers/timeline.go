@@ -30,7 +30,7 @@ type History interface {
 // Logged says when a record of an issuer, such as an assertion, was logged.
 type Logged struct {
 	Seq    uint64    // the record's in this node's store
-	At     time.Time // when the issuer's home says that it logged the record
+	At     time.Time // the time in the home's log, or a later one if the home is known to have backdated it
 	SeenAt time.Time // when this node received it; may be zero
 }
 

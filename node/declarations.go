@@ -31,7 +31,7 @@ func (p *parts) learned(r protocol.Record) {
 // the store is open.
 func (p *parts) newKeyStatus() *keystatus.Index {
 	return keystatus.New(keystatus.Options{
-		Keys: p.discoverer, Observers: p.keyObservers, Owner: peers.RegistrableDomain, Now: p.now,
+		Keys: p.discoverer, Observers: p.observers.domains, Owner: peers.RegistrableDomain, Now: p.now,
 		LoggedAt: func(at store.LogPosition) time.Time { return p.logTimes.LoggedAt(at) }, // logTimes is made later
 	})
 }
@@ -42,20 +42,6 @@ func (p *parts) loadKeyStatus(ctx context.Context) error {
 		p.declarations.Register(kind, p.keyStatus.Rule())
 	}
 	return p.keyStatus.Load(ctx, p.store)
-}
-
-// keyObservers returns this node and the admitted peers that its operator named.
-func (p *parts) keyObservers() []string {
-	observers := []string{p.config.Domain}
-	if p.federation == nil {
-		return observers
-	}
-	for _, peer := range p.federation.Registry().Admitted() {
-		if peer.Configured {
-			observers = append(observers, peer.Domain)
-		}
-	}
-	return observers
 }
 
 // ownKeyRevoked reports whether the node's own key is revoked.

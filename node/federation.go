@@ -72,7 +72,7 @@ func (p *parts) openFederation() (err error) {
 			Domains: c.Peers.Domains, Addresses: c.Peers.Addresses, Admission: peers.Admission(c.Peers.Admission),
 			Block: c.Peers.Block, Max: c.Peers.Max,
 		},
-		Store: p.store, Outside: outside, Verifier: p.verifier, Clocks: p.clocks,
+		Store: p.store, Outside: outside, Verifier: p.verifier, Revoked: p.keyStatus.Revoked, Clocks: p.clocks,
 		Planner: planner.Options{PollEvery: c.Peers.PollEvery}, Now: p.now, Logger: logger,
 		Mirror: func(registry *peers.Registry, client *peers.Client) (gossip.Mirror, error) {
 			p.peerClient = client

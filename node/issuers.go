@@ -84,7 +84,7 @@ func (p *parts) openIssuing(ctx context.Context) (err error) {
 func (p *parts) openHosted(ctx context.Context) (err error) {
 	c, texts := p.config, txtResolver{p.discoverer}
 	p.issuing.anchors, err = anchors.Open(anchors.Options{
-		Store: p.store, Keys: p.keyStatus, Home: c.Domain, LoggedAt: p.logTimes.LoggedAt, Now: p.now,
+		Store: p.store, Keys: anchorKeys{p}, Home: c.Domain, LoggedAt: p.logTimes.LoggedAt, Now: p.now,
 		Logger: p.logger.With("package", "anchors"),
 	})
 	if err != nil {
@@ -92,13 +92,14 @@ func (p *parts) openHosted(ctx context.Context) (err error) {
 	}
 	p.declarations.Register(protocol.KindEndorsement, p.issuing.anchors.Rule())
 	p.issuing.directory, err = issuers.New(issuers.Options{
-		Store: p.store, DNS: texts, Keys: p.keyStatus, Home: c.Domain, Now: p.now,
+		Store: p.store, DNS: texts, Keys: anchorKeys{p}, Home: c.Domain, Now: p.now,
 		Anchors: p.issuing.anchors, Withheld: p.issuing.withheld, Logger: p.logger.With("package", "issuers"),
 		// The directory calls these only while it runs, when all parts are open.
 		Lost:     func(id string) { p.issuing.hosted.RecheckSoon(id) },
 		Namesake: p.tellOfNamesake,
 		Attestations: &issuers.Attestations{
 			Log: p.logSighting, Read: p.store.Declarations, Observers: p.namedPeers, Quorum: c.Peers.Quorum,
+			Published: p.keyHistory.Witnessed,
 		},
 	})
 	if err != nil {
@@ -197,6 +198,19 @@ func (p *parts) peerURL(domain string) string {
 		return ""
 	}
 	return peer.URL
+}
+
+// anchorKeys finds the keys that issuers' domains publish. It has the domains observed that publish one,
+// so that nodes which join later can learn of the anchor.
+type anchorKeys struct{ parts *parts }
+
+// FindKey returns a key that the domain publishes and that is not revoked.
+func (k anchorKeys) FindKey(ctx context.Context, domain, fingerprint string) (protocol.FoundKey, error) {
+	found, err := k.parts.keyStatus.FindKey(ctx, domain, fingerprint)
+	if err == nil {
+		k.parts.keyUsed(&found)
+	}
+	return found, err
 }
 
 // txtResolver looks up TXT records past discovery's cache.

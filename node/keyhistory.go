@@ -3,6 +3,8 @@ package node
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -26,6 +28,8 @@ type observerList struct {
 }
 
 func (l *observerList) get() map[string]string { return *l.current.Load() }
+
+func (l *observerList) domains() []string { return slices.Sorted(maps.Keys(l.get())) }
 
 // follow keeps the list equal to that of the mirror's quorum, until ctx ends.
 func (l *observerList) follow(ctx context.Context) {

@@ -136,7 +136,7 @@ func (p *parts) openStore() (err error) {
 		Log: log, Logger: p.logger.With("package", "store"), Now: p.now, FlushClaims: p.config.Store.MergeClaims,
 		QueueRequests: p.config.Store.QueueRequests,
 		Learned:       p.learned, Erased: p.recordErasure, Relearning: p.rolledBack,
-		MayEnd: p.issuing.mayEnd, Left: p.issuing.left,
+		MayEnd: p.issuing.mayEnd, Left: p.issuing.left, LoggedAt: p.logTimes.LoggedAt,
 	}
 	if p.sharing.onDatabase() {
 		setting = "store.url"

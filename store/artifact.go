@@ -375,6 +375,10 @@ type Heading struct {
 	SeenAt   time.Time // see Record.IngestedAt
 	Revoked  bool      // a revocation is held; AssertionState says whether it counts
 	Damaged  bool      // the record cannot be read
+	// NotBefore is AssertionState.LoggedAt, or zero if the record is damaged.
+	NotBefore time.Time
+
+	position LogPosition // in the home's log
 }
 
 // OutlineArtifact returns the headings of all assertions about an artifact, in the order of
@@ -410,6 +414,9 @@ func (s *Store) OutlineArtifact(ctx context.Context, artifact [32]byte) (outline
 			return nil, err
 		}
 	}
+	for i := range outline {
+		outline[i].NotBefore = s.loggedAt(outline[i].position)
+	}
 	r.nameDamaged(outline)
 	return slices.DeleteFunc(outline, func(h Heading) bool { return h.Issuer == "" }), nil
 }
@@ -423,7 +430,7 @@ func (r *reader) readHeading(h *Heading, artifact *[32]byte) error {
 		return r.store.db.PassOver(err)
 	}
 	if held && r.state.Artifact == *artifact {
-		h.Issuer, h.SeenAt = string(r.state.Issuer), r.state.IngestedAt
+		h.Issuer, h.SeenAt, h.position = string(r.state.Issuer), r.state.IngestedAt, homePosition(&r.state.Record)
 		r.store.headings.remember(h, artifact)
 	}
 	return nil
@@ -459,7 +466,7 @@ func (r *reader) expect(seqs []uint64) {
 	}
 }
 
-// maxRemembered bounds a headingCache, at about 200 bytes for each assertion.
+// maxRemembered bounds a headingCache, at about 250 bytes for each assertion.
 const maxRemembered = 1 << 16
 
 // headingCache has the parts of headings that only records have, by sequence. They never change. The
@@ -473,6 +480,7 @@ type remembered struct {
 	artifact [32]byte
 	issuer   string
 	seenAt   time.Time
+	position LogPosition
 }
 
 func (c *headingCache) recall(h *Heading, artifact *[32]byte) bool {
@@ -482,7 +490,7 @@ func (c *headingCache) recall(h *Heading, artifact *[32]byte) bool {
 	if !found || known.artifact != *artifact {
 		return false
 	}
-	h.Issuer, h.SeenAt = known.issuer, known.seenAt
+	h.Issuer, h.SeenAt, h.position = known.issuer, known.seenAt, known.position
 	return true
 }
 
@@ -492,7 +500,7 @@ func (c *headingCache) remember(h *Heading, artifact *[32]byte) {
 	if c.bySeq == nil || len(c.bySeq) >= maxRemembered {
 		c.bySeq = map[uint64]remembered{}
 	}
-	c.bySeq[h.Seq] = remembered{*artifact, h.Issuer, h.SeenAt}
+	c.bySeq[h.Seq] = remembered{*artifact, h.Issuer, h.SeenAt, h.position}
 }
 
 // VisitHeadings passes the assertions with these sequences, which are from OutlineArtifact, to visit

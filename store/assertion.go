@@ -21,7 +21,9 @@ type AssertionState struct {
 	// HomeIngestedAt is the time of its entry in the log of the issuer's home: UTC, whole
 	// milliseconds.
 	HomeIngestedAt time.Time
-	Artifact       [32]byte
+	// LoggedAt is HomeIngestedAt, or a later time if the home is known to have backdated the entry.
+	LoggedAt time.Time
+	Artifact [32]byte
 	// KeyFingerprint (64 lower-case hex digits), Issuer (its ID), Type and Timestamp (as the
 	// payload has it) are usually parts of Raw. They must not be changed.
 	KeyFingerprint, Issuer, Type, Timestamp []byte
@@ -165,6 +167,7 @@ func (r *reader) load(seq uint64) (held bool, err error) {
 		KeyFingerprint: fingerprintIn(record.Raw),
 		Issuer:         r.facts.Issuer, Type: r.facts.Type, Timestamp: r.facts.Timestamp, Metadata: r.facts.Metadata,
 		HasTexts: record.HasTexts, Disowned: r.disowned(record),
+		LoggedAt: r.store.loggedAt(homePosition(&record.Record)),
 	}
 	if !record.Amended {
 		return true, nil
@@ -173,6 +176,22 @@ func (r *reader) load(seq uint64) (held bool, err error) {
 		return false, err
 	}
 	return true, r.edits()
+}
+
+// homePosition returns the position of an issuer's record in its home's log. In a store without logs, it
+// has only the time of arrival.
+func homePosition(r *Record) LogPosition {
+	if len(r.Positions) == 0 {
+		return LogPosition{IngestedAt: r.IngestedAt}
+	}
+	return r.Positions[0]
+}
+
+func (s *Store) loggedAt(p LogPosition) time.Time {
+	if s.options.LoggedAt == nil {
+		return p.IngestedAt
+	}
+	return s.options.LoggedAt(p)
 }
 
 // fingerprintIn returns the key fingerprint of an assertion or a revocation, which is its first member.

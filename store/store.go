@@ -295,6 +295,9 @@ type Options struct {
 	// assertion is read, so it must neither wait nor call the store, and must not keep its arguments.
 	// Nil: all of them do.
 	MayEnd func(*AssertionState, Ending) bool
+	// LoggedAt returns when an entry was logged, which is later than its log says if the log is known to
+	// have backdated it. It is called as MayEnd is. Nil: all logs are believed.
+	LoggedAt func(LogPosition) time.Time
 	// Left returns the move by which an issuer has left an ID, or nil. What the ID's home has logged
 	// since then amends nothing. It is called as MayEnd is. Nil: no issuer has moved.
 	Left func(issuer []byte) *protocol.Move

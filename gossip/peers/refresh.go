@@ -213,7 +213,7 @@ func (r *Registry) refresh(ctx context.Context, s *source) {
 	s.failures++
 	s.lastError = clip(err.Error())
 	most := r.o.RefreshEvery
-	if e := r.entries[s.domain]; e == nil || e.descriptor == nil || !e.descriptor.Valid(now) {
+	if e := r.entries[s.domain]; e == nil || e.descriptor == nil || !r.inForce(e.descriptor, now) {
 		most = min(most, missingMax)
 	}
 	s.next = now.Add(r.backoff(s.failures, missingFirst, most))

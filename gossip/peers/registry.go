@@ -35,6 +35,9 @@ type Options struct {
 	Finder   Finder
 	Verifier StatementVerifier
 	State    State
+	// Revoked reports whether a domain's key is revoked. It is called under the registry's lock, and must
+	// not block. Nil: none is.
+	Revoked func(domain, fingerprint string) bool
 	// Changed is called when the admitted peers change, under the registry's lock. It must not
 	// block, nor call the registry. May be nil.
 	Changed func()
@@ -269,7 +272,7 @@ func (r *Registry) updateAdmitted() {
 			}
 		}
 		k, ok := origins[e.descriptor.Origin.String()]
-		if !ok || !e.descriptor.Valid(now) {
+		if !ok || !r.inForce(e.descriptor, now) {
 			continue
 		}
 		admitted = append(admitted, Peer{
@@ -285,11 +288,16 @@ func (r *Registry) updateAdmitted() {
 	}
 }
 
-// expire updates the admitted peers if a descriptor has expired since. The caller holds mu.
+// inForce reports whether a descriptor has neither expired nor lost its key to a revocation.
+func (r *Registry) inForce(d *protocol.Descriptor, now time.Time) bool {
+	return d.Valid(now) && (r.o.Revoked == nil || !r.o.Revoked(d.Signer()))
+}
+
+// expire updates the admitted peers if a descriptor is no longer in force. The caller holds mu.
 func (r *Registry) expire() {
 	now := r.o.Now()
 	for _, p := range r.admitted {
-		if !p.Descriptor.Valid(now) {
+		if !r.inForce(p.Descriptor, now) {
 			r.updateAdmitted()
 			return
 		}

@@ -99,7 +99,7 @@ func (r *Registry) retiredLog(origin string) (retired, bool) {
 		return retired{}, false
 	}
 	e := r.entries[l.log.Origin.Domain]
-	if _, followed := r.origins[origin]; followed && e.descriptor.Valid(r.o.Now()) &&
+	if _, followed := r.origins[origin]; followed && r.inForce(e.descriptor, r.o.Now()) &&
 		e.descriptor.LogKey.Equal(l.log.Key) {
 		return retired{}, false
 	}
@@ -111,7 +111,7 @@ func (r *Registry) RetiredKey(domain, fingerprint string) (ed25519.PublicKey, bo
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if e := r.entries[domain]; e != nil && e.descriptor != nil && r.policy(domain) == nil &&
-		e.descriptor.Valid(r.o.Now()) && protocol.Fingerprint(e.descriptor.LogKey) == fingerprint {
+		r.inForce(e.descriptor, r.o.Now()) && protocol.Fingerprint(e.descriptor.LogKey) == fingerprint {
 		return nil, false // it can still add to a log, so its domain decides about it
 	}
 	for origin, l := range r.retired {

@@ -99,6 +99,9 @@ func (r *Registry) status(e *entry, now time.Time) Status {
 		s.State = "its descriptor expired on " + e.descriptor.ExpiresAt.Format(time.RFC3339) +
 			", and no newer one was found"
 		r.explain(e, &s)
+	case !r.inForce(e.descriptor, now):
+		s.State = "its key has been revoked, and no descriptor with a new key was found"
+		r.explain(e, &s)
 	default:
 		s.Admitted = true
 		s.State = r.contact(h)

@@ -10,7 +10,8 @@
 // key, and then only for later signatures. docs/decisions/0033 has the reasons.
 //
 // set.go has the rules. This file keeps the facts, endorsements.go accepts endorsements, and
-// inquiry.go asks the domains that an issuer's record no longer names.
+// inquiry.go asks the domains that an issuer's record no longer names. witnessed.go adds what other
+// nodes saw before this one joined.
 package anchors
 
 import (
@@ -131,16 +132,8 @@ func (r *Registry) Published(issuer, home, domain string, keys []string, complet
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	now := r.o.Now()
-	if r.sets[issuer] == nil {
-		if len(keys) == 0 {
-			return
-		}
-		if home != r.o.Home && (len(r.sets) >= maxIssuers || r.ofHome[home] >= maxIssuersPerHome) {
-			r.o.Logger.Warn("there is no room for another issuer's anchors", "issuer", issuer, "home", home)
-			return
-		}
-		r.sets[issuer] = newSet(facts{Home: home})
-		r.ofHome[home]++
+	if r.sets[issuer] == nil && len(keys) == 0 || !r.makeRoom(issuer, home) {
+		return
 	}
 	r.unread[issuer] = true
 	r.change(issuer, func(f *facts) {
@@ -164,6 +157,20 @@ func (r *Registry) Published(issuer, home, domain string, keys []string, complet
 		}
 	})
 	r.wakeRun()
+}
+
+// makeRoom gives an issuer a Set if it has none, and reports whether it has one now. The caller holds mu.
+func (r *Registry) makeRoom(issuer, home string) bool {
+	if r.sets[issuer] != nil {
+		return true
+	}
+	if home != r.o.Home && (len(r.sets) >= maxIssuers || r.ofHome[home] >= maxIssuersPerHome) {
+		r.o.Logger.Warn("there is no room for another issuer's anchors", "issuer", issuer, "home", home)
+		return false
+	}
+	r.sets[issuer] = newSet(facts{Home: home})
+	r.ofHome[home]++
+	return true
 }
 
 // Withdrawn records that a domain's key has been revoked, so that it anchors nothing new from now

@@ -54,6 +54,8 @@ type publisher struct {
 	Domain string `json:"domain"`
 	// Keys has the time at which each key was found to be gone, or 0 while it is published.
 	Keys map[string]int64 `json:"keys"`
+	// Witnessed is when this node first took one of these keys from other nodes' observations, or 0.
+	Witnessed int64 `json:"witnessed,omitzero"`
 }
 
 // revocation is the revocation of a key.
@@ -176,7 +178,7 @@ func (s *Set) find(domain, key string) (reach, bool) {
 func (s *Set) Anchor(domain string, signature Signature) Anchor {
 	r, ok := s.find(domain, signature.Key)
 	logged := signature.Logged.UnixMilli()
-	latest := max(logged, signature.Seen.Add(-seenLate).UnixMilli())
+	latest := s.latest(domain, signature)
 	switch {
 	case ok && latest < r.published:
 		return Anchor{By: client.AnchorDomain, Domain: domain}

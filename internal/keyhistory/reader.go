@@ -85,6 +85,11 @@ func (h *History) loadKey(ctx context.Context, name keyName) (k key, err error) 
 // endedBefore reports whether the key had ended when something was logged.
 func (k *key) endedBefore(logged time.Time) bool { return !k.ended.IsZero() && logged.After(k.ended) }
 
+// beganAfter reports whether the key, and any that it continues, was first seen after a claimed time.
+func (k *key) beganAfter(claimed time.Time) bool {
+	return !k.began.IsZero() && claimed.Add(protocol.ClockSkew).Before(k.began)
+}
+
 // loggedAt returns when a record was first logged. In a store without logs, that is when it
 // arrived.
 func (h *History) loggedAt(r *store.Record) (first time.Time) {
@@ -150,7 +155,7 @@ func (r *Reader) Claim(record *store.Record) Claim {
 	k := r.keyOf(record)
 	c := Claim{LoggedAt: r.history.loggedAt(record), Key: k.facts}
 	c.Key.LoggedAfterEnd = k.endedBefore(c.LoggedAt)
-	c.Key.PredatesKey = !k.began.IsZero() && record.ClaimedAt.Add(protocol.ClockSkew).Before(k.began)
+	c.Key.PredatesKey = k.beganAfter(record.ClaimedAt)
 	return c
 }
 

@@ -17,6 +17,7 @@ import (
 
 	"mirnode/assertions"
 	"mirnode/client"
+	"mirnode/internal/keyhistory"
 	"mirnode/internal/metered"
 	"mirnode/internal/refusal"
 	"mirnode/issuers"
@@ -62,6 +63,8 @@ type Judge struct {
 	Peers  Peers // nil: the node has none
 	// Revoked reports whether a domain's key is revoked.
 	Revoked func(domain, fingerprint string) bool
+	// KeyHistory says what has become of the keys of claims. Nil: verdicts do not say it.
+	KeyHistory *keyhistory.History
 }
 
 // Document is something to verify. Exactly one field is set.
@@ -80,8 +83,7 @@ func (j *Judge) Verify(
 ) (client.Verdict, error) {
 	switch {
 	case d.Claim != nil:
-		verdict, err := j.Verifier.VerifyClaim(ctx, asker, d.Claim, policy)
-		return describe(verdict), err
+		return j.claim(ctx, asker, d.Claim, policy)
 	case d.Malformed != nil:
 		j.Verifier.Count(string(d.Malformed.Code))
 		//nolint:nilerr // a malformed document gets a verdict
@@ -99,6 +101,21 @@ func (j *Judge) Verify(
 		answer.KeyRevoked = j.Revoked(key.Domain, key.Fingerprint)
 	}
 	return answer, err
+}
+
+func (j *Judge) claim(
+	ctx context.Context, asker netip.Addr, claim *protocol.Claim, policy verifier.Policy,
+) (client.Verdict, error) {
+	verdict, err := j.Verifier.VerifyClaim(ctx, asker, claim, policy)
+	answer := describe(verdict)
+	if err != nil || j.KeyHistory == nil || !verdict.Accepted() && verdict.Code != protocol.KeyNotFound {
+		return answer, err
+	}
+	// The verdict does not depend on the store, so it is given even if the store fails.
+	if answer.KeyStatus, err = j.KeyHistory.KeyOf(ctx, claim, verdict.Accepted()); err != nil && ctx.Err() == nil {
+		j.Logger.Warn("cannot read what has become of a claim's key", "error", err)
+	}
+	return answer, nil
 }
 
 func (j *Judge) statement(ctx context.Context, asker netip.Addr, s protocol.Statement) (client.Verdict, error) {
