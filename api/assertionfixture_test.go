@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"net/http/httptest"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -18,9 +19,12 @@ import (
 	"mirnode/assertions"
 	"mirnode/events"
 	"mirnode/hosted"
+	"mirnode/internal/declaration"
+	"mirnode/internal/erasure"
 	"mirnode/internal/withholding"
 	"mirnode/issuers"
 	"mirnode/protocol"
+	"mirnode/verifier"
 )
 
 // texts are the TXT records of the tests' DNS.
@@ -74,6 +78,15 @@ func (f *fixture) addIssuing(t testing.TB, s *setup) *issuers.Directory {
 		s.api.Hosted = own
 		s.api.Events, err = events.Open(events.Options{Store: f.store, KeyFile: filepath.Join(t.TempDir(), "master"), Now: s.api.Now, Logger: s.api.Logger})
 		must(t, err)
+		requests, err := erasure.Open(t.Context(), erasure.Options{ // nothing applies them, so they wait
+			Store: f.store, Delay: time.Hour, Owner: strings.ToLower, Logger: s.api.Logger, Now: s.api.Now,
+			Declarations: &declaration.Service{
+				Store: f.store, Verifier: verifier.New(f.domains, verifier.Options{Now: s.api.Now}), Node: "node.example",
+				Network: protocol.Development, Now: s.api.Now,
+			},
+		})
+		must(t, err)
+		s.api.Erasures = &erasure.Reporter{Requests: requests, Node: "node.example"}
 	} else {
 		options.Home = ""
 	}

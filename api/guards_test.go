@@ -98,6 +98,7 @@ var guarded = []guardedRoute{
 	{"POST /events", eventTo("/events")},
 	{"POST /v1/events", eventTo("/v1/events")},
 	{"GET /events", fixed("/events", "")},
+	{"POST /issuers/:issuerId/events/erase", own("/events/erase", `{"userExternalId":"4711"}`)},
 	{"DELETE /issuers/:issuerId/events/key", own("/events/key", "")},
 }
 

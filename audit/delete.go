@@ -12,7 +12,26 @@ import (
 // maxExpired bounds the rows that one transaction deletes for their age.
 const maxExpired = 10_000
 
-// Forget deletes the rows of an account, with their salts. The proofs of other rows stay valid.
+// EachSubject passes the subject of every row that has one to visit, which must not call the Log.
+func (l *Log) EachSubject(ctx context.Context, visit func(subject string)) error {
+	for query := (Query{All: true, Limit: 1_000}); ; {
+		page, err := l.Read(ctx, query)
+		if err != nil {
+			return err
+		}
+		for _, proven := range page.Rows {
+			if row, err := proven.Parse(); err == nil && row.MIR.Subject != "" {
+				visit(row.MIR.Subject)
+			}
+		}
+		if query.From = page.Next; !page.More {
+			return nil
+		}
+	}
+}
+
+// Forget deletes the rows of an account, or those about a subject, with their salts. The proofs of
+// other rows stay valid.
 func (l *Log) Forget(ctx context.Context, account string) error {
 	if err := l.Sync(ctx); err != nil {
 		return err

@@ -29,7 +29,7 @@ func TestSettingsPage(t *testing.T) {
 	for _, group := range []struct{ prefix, title string }{
 		{"", "The node"}, {"tls", "TLS"}, {"log", "Log output"}, {"peers", "Peers"}, {"gossip", "Gossip"},
 		{"origin", "The node's local log"}, {"issuers", "Issuers"}, {"accounts", "Accounts"},
-		{"audit", "The access log"}, {"feed", "Feeds"},
+		{"audit", "The access log"}, {"feed", "Feeds"}, {"erasure", "Erasure"},
 		{"discovery", "Key look-ups"}, {"limits", "Limits"}, {"store", "Store"}, {"backup", "Backups"}, {"metrics", "Metrics"},
 	} {
 		want += "\n## " + group.title + "\n\n" + settingsTable(&c, group.prefix)

@@ -187,3 +187,20 @@ func TestARestoredNodeHonoursItsOwnNotice(t *testing.T) {
 			restored.erased(gone), restored.erased(kept), two.erased(gone))
 	}
 }
+
+func TestADomainsNoticeWaitsForTheDelay(t *testing.T) {
+	w := newWorld(t)
+	one := w.node("node1.test")
+	two := w.node("node2.test", func(o *mirror.Options) { o.ErasureDelay = 24 * time.Hour })
+	record := claimOf(t, "node1.test", "node1.test", 1)
+	one.takes(record)
+	one.logsErasure(record, "node1.test")
+	two.pull(one, one.origin)
+	for _, want := range []bool{false, true} {
+		w.clock.move(13 * time.Hour)
+		two.retry()
+		if got := two.erased(record); got != want {
+			t.Errorf("at %v: erased = %v", w.clock.Now(), got)
+		}
+	}
+}

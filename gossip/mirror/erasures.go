@@ -16,8 +16,17 @@ import (
 	"mirnode/store"
 )
 
-// notices are erasure notices about records that are not held. Only the claim itself shows whether
-// its domain gave the notice. The zero value is empty.
+// ErasureRequests knows the erasure requests that domains have signed. It answers from memory, and
+// is safe for concurrent use.
+type ErasureRequests interface {
+	// Erased returns the erasure of a claim that a request in force covers, or nil.
+	Erased(claim *protocol.Claim) *store.ErasedError
+	// Repeats reports whether a notice only repeats a request for the sake of older nodes.
+	Repeats(notice *protocol.Erasure) bool
+}
+
+// notices are erasure notices that wait: for the operator's delay, or for a record that is not held.
+// Only the claim itself shows whether its domain gave the notice. The zero value is empty.
 type notices struct {
 	mu     sync.Mutex
 	known  map[noticeID]notice // owned by mu; at most maxNotices
@@ -44,7 +53,8 @@ type notice struct {
 	Record string `json:"record"` // hex
 	Domain string `json:"domain"`
 	Reason string `json:"reason"`
-	Kept   int64  `json:"kept"` // when it arrived, Unix seconds
+	Kept   int64  `json:"kept"`          // when it arrived, Unix seconds
+	Key    string `json:"key,omitempty"` // the fingerprint of the key that signed it
 }
 
 const (
@@ -81,15 +91,15 @@ func (n *notices) load(s *store.Store) error {
 	return nil
 }
 
-// of returns the reason of the notice for an arriving claim, if there is one.
-func (n *notices) of(claim *protocol.Claim) (string, bool) {
+// of returns the notice for an arriving claim, if there is one.
+func (n *notices) of(claim *protocol.Claim) (notice, bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if len(n.known) == 0 {
-		return "", false
+		return notice{}, false
 	}
 	one, ok := n.known[noticeID{claim.RecordHash(), claim.Host()}]
-	return one.Reason, ok
+	return one, ok
 }
 
 // add adds a notice. added is false if it is known or there is no room. full reports, once until
@@ -142,30 +152,64 @@ func (n *notices) due(now time.Time) map[noticeID]notice {
 // honour applies a notice if its node is that of the claim's own domain, or one that the operator
 // trusts with erasures, or this node itself, whose notices peers return after a restore. The domain
 // in a notice is not trusted: apply compares it with the claim.
+//
+// A notice that repeats a request has no effect, or it would get round the request's rules.
 func (m *Mirror) honour(ctx context.Context, e *protocol.Erasure) error {
 	switch {
+	case m.requests != nil && m.requests.Repeats(e) && e.Node != m.own.Origin.Domain:
+		return nil
 	case m.trusted[e.Node], e.Node == m.own.Origin.Domain:
 		return m.erase(ctx, e.Record, e.Reason)
 	case e.Node == e.ClaimDomain:
-		return m.apply(ctx, noticeID{e.Record, e.ClaimDomain}, e.Reason)
+		_, key := e.Signer()
+		return m.apply(ctx, noticeID{e.Record, e.ClaimDomain}, notice{
+			Record: hex.EncodeToString(e.Record[:]), Domain: e.ClaimDomain, Reason: e.Reason, Kept: m.now().Unix(),
+			Key: key,
+		})
 	}
 	return nil
 }
 
-// apply erases the claim of a notice if it is held, and keeps the notice if not.
-func (m *Mirror) apply(ctx context.Context, id noticeID, reason string) error {
+// erasedBefore returns the reason if a claim was erased before it arrived, by a request or a notice.
+func (m *Mirror) erasedBefore(claim *protocol.Claim) (reason string, erased bool) {
+	if m.requests != nil {
+		if erasure := m.requests.Erased(claim); erasure != nil {
+			return erasure.Reason, true
+		}
+	}
+	one, ok := m.notices.of(claim)
+	return one.Reason, ok && !m.isDelayed(one) && !m.isCancelled(one)
+}
+
+// isDelayed reports whether the operator's delay for a notice is still running.
+func (m *Mirror) isDelayed(one notice) bool {
+	return m.erasureDelay > 0 && m.now().Sub(time.Unix(one.Kept, 0)) < m.erasureDelay
+}
+
+// isCancelled reports whether the key that signed a notice is revoked.
+func (m *Mirror) isCancelled(one notice) bool {
+	return m.keyEnds != nil && !m.keyEnds.RevokedAt(one.Domain, one.Key).IsZero()
+}
+
+// apply erases the claim of a notice if it is held and the delay is over, and keeps the notice if
+// not.
+func (m *Mirror) apply(ctx context.Context, id noticeID, one notice) error {
 	body, err := m.body(ctx, id.record)
 	switch {
 	case err != nil:
 		return err
+	case m.isCancelled(one):
+		return m.forget(ctx, id)
 	case body.Missing:
-		return m.remember(ctx, id, reason)
+		return m.remember(ctx, id, one)
 	case body.Erased != nil || !isClaimOf(body, id.record, id.domain):
 		return m.forget(ctx, id)
+	case m.isDelayed(one):
+		return m.remember(ctx, id, one)
 	}
 	m.log.Info("a claim is erased at its domain's notice", "domain", id.domain, "record",
 		hex.EncodeToString(id.record[:]))
-	return errors.Join(m.erase(ctx, id.record, reason), m.forget(ctx, id))
+	return errors.Join(m.erase(ctx, id.record, one.Reason), m.forget(ctx, id))
 }
 
 // erase erases a record, or keeps it from being accepted later. Erasing twice is no error.
@@ -182,7 +226,7 @@ func (m *Mirror) erase(ctx context.Context, hash [32]byte, reason string) error 
 func (m *Mirror) sweep(ctx context.Context) error {
 	now := m.now()
 	for id, one := range m.notices.due(now) {
-		if err := m.apply(ctx, id, one.Reason); err != nil {
+		if err := m.apply(ctx, id, one); err != nil {
 			return err
 		}
 		if now.Sub(time.Unix(one.Kept, 0)) > noticeAge {
@@ -194,9 +238,8 @@ func (m *Mirror) sweep(ctx context.Context) error {
 	return nil
 }
 
-// remember stores a notice for a claim that is not held.
-func (m *Mirror) remember(ctx context.Context, id noticeID, reason string) error {
-	one := notice{Record: hex.EncodeToString(id.record[:]), Domain: id.domain, Reason: reason, Kept: m.now().Unix()}
+// remember stores a notice that has to wait.
+func (m *Mirror) remember(ctx context.Context, id noticeID, one notice) error {
 	added, full := m.notices.add(id, one)
 	if full {
 		m.log.Warn("there is no room for more erasure notices of a domain about records that are not held; such "+

@@ -1,7 +1,19 @@
-// Package erasure carries out an operator's order to erase a claim.
+// Package erasure erases claims, on the order of the operator or at the request of their domain.
 //
-// The claim disappears from every answer, and the reason stays in its place. A node with a local log
-// also logs a signed notice, from which other nodes learn of the erasure.
+// An erased claim disappears from every answer, and the reason stays in its place. An [Eraser] does
+// that, and logs a signed notice from which other nodes learn of the erasure. Only the nodes that
+// trust this one honour the notice.
+//
+// A domain's [protocol.ErasureRequest] is a declaration, which every node honours:
+//
+//  1. [Requests] accepts it and keeps it in memory.
+//  2. The [Worker] alerts the domain's owner, and the request waits for the operator's delay.
+//  3. The Worker erases each claim that the request names, if the request's key is the claim's own
+//     or continues it. If no claim about the subject is left, its [Traces] go too.
+//  4. Claims that arrive later are kept out by [Requests.Erased].
+//  5. The [Reporter] says how far this node and its peers have got.
+//
+// The revocation of the request's key stops steps 3 and 4 at any time.
 package erasure
 
 import (
@@ -43,18 +55,22 @@ func (e *Eraser) Erase(ctx context.Context, sigHash [32]byte, reason string) (id
 		return "", refusal.New(refusal.Invalid, "the reason stays, and everybody who asks for the claim sees it",
 			"reason must have 1 to %d bytes", MaxReason)
 	}
-	var notice *protocol.Erasure
-	if e.Sign != nil {
-		if notice, err = e.notice(ctx, sigHash, reason); err != nil {
-			return "", err
-		}
-	}
-	if err := e.Store.EraseClaim(ctx, sigHash, reason, notice); err != nil {
+	if err := e.erase(ctx, sigHash, reason); err != nil {
 		return "", err
 	}
 	id = "claim_" + hex.EncodeToString(sigHash[:])
 	e.Logger.WarnContext(ctx, "claim erased", "claim", id, "reason", reason)
 	return id, nil
+}
+
+func (e *Eraser) erase(ctx context.Context, sigHash [32]byte, reason string) (err error) {
+	var notice *protocol.Erasure
+	if e.Sign != nil {
+		if notice, err = e.notice(ctx, sigHash, reason); err != nil {
+			return err
+		}
+	}
+	return e.Store.EraseClaim(ctx, sigHash, reason, notice)
 }
 
 func (e *Eraser) notice(ctx context.Context, sigHash [32]byte, reason string) (*protocol.Erasure, error) {

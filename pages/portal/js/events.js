@@ -32,8 +32,39 @@ async function sendList() {
   return summary();
 }
 
+/** @typedef {{node: string, state: string, erased: number, kept: number, dueAt?: string}} Progress */
+
+/** How often, once a second, the node is asked whether its peers have received an erasure request. */
+const ERASURE_CHECKS = 10;
+
+/** Describes what one node has done about an erasure request. @param {Progress} progress */
+function erasureLine({ node, state, erased, kept, dueAt }) {
+  const line = document.createElement("li"), due = dueAt && new Date(dueAt).toLocaleString(document.documentElement.lang);
+  line.textContent = text(`do.erase.${state === "applied" && kept > 0 ? "kept" : state}`, node, erased, kept, due);
+  return line;
+}
+
+/** Has a user's claims erased, and shows which nodes have done so. @param {HTMLFormElement} asked */
+async function erase(asked) {
+  let status = await ask("POST", `/issuers/${issuer}/events/erase`, { userExternalId: new FormData(asked).get("erased") });
+  asked.reset();
+  for (let check = 0; check < ERASURE_CHECKS; check++) {
+    // The request is logged, so a failed check must not look like a failed erasure.
+    status = await ask("GET", `/erasures/${status.erasureId}?peers=true`).catch(() => status);
+    /** @type {Progress[]} */
+    const nodes = [status, ...(status.peers ?? [])];
+    element("#erased").replaceChildren(...nodes.map(erasureLine));
+    // An older node may need a moment to honour a notice instead.
+    if (!nodes.some(({ state }) => state === "unknown" || state === "unsupported" && check < ERASURE_CHECKS / 2)) break;
+    await new Promise((resolve) => setTimeout(resolve, 1000));
+  }
+  const foundNothing = status.state === "applied" && status.erased + status.kept === 0;
+  return text(foundNothing ? "do.erase.nothing" : "do.erase.logged", status.erasureId);
+}
+
 define({
   "send-list": sendList,
+  erase: (_, __, asked) => erase(asked),
   async "send-event"(_, __, one) {
     const { duplicate } = await ask("POST", "/events", membersOf(one));
     return text(duplicate ? "do.event.known" : "do.event.made");

@@ -2,6 +2,7 @@ package domain
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -30,6 +31,7 @@ const (
 type monitorFlags struct {
 	expect, fingerprints []string
 	since, webhook       string
+	erasuresSince        string
 	watch                time.Duration
 }
 
@@ -41,8 +43,9 @@ func newKeyMonitorCommand() *cobra.Command {
 		Long: "Asks nodes which keys they have ever seen your domain publish, and reports those that are not yours.\n" +
 			"Each observation is signed by the node that made it, and verified with the key that this node's\n" +
 			"domain publishes. Observations that cannot be verified are marked.\n\n" +
-			"Exit code 0: no unexpected key. 1: an unexpected key. 3: a node did not answer, or the evidence for\n" +
-			"an unexpected key could not be verified.",
+			"It also reports your domain's erasure requests, because a thief can sign one with your own key.\n\n" +
+			"Exit code 0: nothing to report. 1: an unexpected key or an erasure request. 3: a node did not\n" +
+			"answer, or the evidence for an unexpected key could not be verified.",
 		Example: "  mir key monitor shop.example.com --expect mir.json " +
 			"--node https://node1.example --node https://node2.example\n" +
 			"  mir key monitor shop.example.com --fingerprint 3475… --watch 1h --webhook " +
@@ -65,7 +68,10 @@ func newKeyMonitorCommand() *cobra.Command {
 	f.StringArrayVar(&flags.fingerprints, "fingerprint", nil, "fingerprint of one of your keys; may be repeated")
 	f.StringVar(&flags.since, "since", "",
 		"ignore keys that were last seen before this time, like 2026-02-16 or 2026-02-16T15:30:00Z")
-	f.StringVar(&flags.webhook, "webhook", "", "POST unexpected keys to this https:// URL, each once")
+	f.StringVar(&flags.erasuresSince, "erasures-since", "",
+		"ignore erasure requests that were logged before this time (default: that of --since)")
+	f.StringVar(&flags.webhook, "webhook", "",
+		"POST unexpected keys and erasure requests to this https:// URL, each once")
 	f.DurationVar(&flags.watch, "watch", 0,
 		"repeat the check at this interval until interrupted, and report each unexpected key once")
 	cli.AddDiscoveryFlags(cmd)
@@ -82,7 +88,9 @@ type monitor struct {
 	verifier *verifier.Verifier
 	webhook  *webhook // nil: none
 	watch    time.Duration
-	reported map[string]bool // fingerprints of unexpected keys that were printed
+	reported map[string]bool // the unexpected keys and erasure requests that were printed
+
+	erasuresSince time.Time
 }
 
 func newMonitor(cmd *cobra.Command, name string, flags monitorFlags) (*monitor, error) {
@@ -95,6 +103,9 @@ func newMonitor(cmd *cobra.Command, name string, flags monitorFlags) (*monitor, 
 		return nil, fmt.Errorf("--watch %v: give an interval of %v to %v", m.watch, minWatch, maxWatch)
 	}
 	if err := cli.ParseTime(&m.since, "since", flags.since); err != nil {
+		return nil, err
+	}
+	if err := cli.ParseTime(&m.erasuresSince, "erasures-since", cmp.Or(flags.erasuresSince, flags.since)); err != nil {
 		return nil, err
 	}
 	if err := m.readOwn(cmd, flags); err != nil {
@@ -197,9 +208,9 @@ func (m *monitor) run(cmd *cobra.Command) error {
 		if ctx.Err() != nil {
 			break
 		}
-		news := m.newKeys(result)
-		unexpected = unexpected || result.Result == monitorUnexpected
-		if err := m.printResult(cmd, result, first || len(news) > 0); err != nil {
+		news, erasures := m.newKeys(result), m.newErasures(result)
+		unexpected = unexpected || result.Result == monitorUnexpected || result.Result == monitorErasure
+		if err := m.printResult(cmd, result, first || len(news) > 0 || erasures); err != nil {
 			return err
 		}
 		m.report(ctx, cmd, result)

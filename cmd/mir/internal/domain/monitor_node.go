@@ -39,10 +39,19 @@ func (m *monitor) checkOnce(ctx context.Context) *monitorResult {
 	answers := make([]nodeResult, len(m.nodes))
 	var asking sync.WaitGroup
 	for i, node := range m.nodes {
-		asking.Go(func() { answers[i] = m.askNode(ctx, node, found) })
+		asking.Go(func() {
+			if answers[i] = m.askNode(ctx, node, found); answers[i].Error != "" {
+				return
+			}
+			if err := m.askErasures(ctx, node, &answers[i]); err != nil {
+				fault := cli.FaultOf(err)
+				answers[i].Error, answers[i].Hint = fault.Message, fault.Hint
+			}
+		})
 	}
 	asking.Wait()
 	r.Nodes = answers
+	r.sumErasures()
 	m.verify(ctx, found)
 	m.sum(r, found)
 	return r

@@ -18,6 +18,7 @@ import (
 const (
 	monitorClear       = "ok"
 	monitorUnexpected  = "strange"
+	monitorErasure     = "erasure"
 	monitorUnreachable = "unreachable"
 )
 
@@ -33,13 +34,15 @@ const (
 type monitorResult struct {
 	Domain     string           `json:"domain"`
 	At         time.Time        `json:"at"`
-	Result     string           `json:"result"`  // ok, strange or unreachable
+	Result     string           `json:"result"`  // ok, strange, erasure or unreachable
 	Strange    []*unexpectedKey `json:"strange"` // the one seen last comes first
 	Own        int              `json:"own"`     // of the owner's keys that were seen
 	Nodes      []nodeResult     `json:"nodes"`
 	Warning    string           `json:"warning,omitempty"`    // why finding no unexpected key may mean nothing
 	Forged     []*keyFinding    `json:"forged,omitempty"`     // findings with an invalid signature
 	Unreadable int              `json:"unreadable,omitempty"` // answers that are not observations of this domain
+
+	Erasures []*erasureFinding `json:"erasures,omitempty"` // the latest comes first
 }
 
 // nodeResult is the result of asking one node.
@@ -49,6 +52,8 @@ type nodeResult struct {
 	Truncated    bool   `json:"truncated,omitempty"` // the node has more than one check reads
 	Error        string `json:"error,omitempty"`
 	Hint         string `json:"hint,omitempty"`
+
+	erasures []*erasureFinding
 }
 
 // unexpectedKey is an unexpected key: one that is not the owner's.
@@ -102,6 +107,8 @@ func (r *monitorResult) conclude() {
 	switch {
 	case slices.ContainsFunc(r.Strange, (*unexpectedKey).established):
 		r.Result = monitorUnexpected
+	case len(r.Erasures) > 0:
+		r.Result = monitorErasure
 	case len(r.Strange) > 0, slices.ContainsFunc(r.Nodes, func(n nodeResult) bool { return n.Error != "" }):
 		r.Result = monitorUnreachable
 	default:
@@ -116,7 +123,7 @@ const neverSeen = "no node has seen a key of this domain: is the name right? " +
 // exit returns the command's exit. The result has been printed already.
 func (r *monitorResult) exit() error {
 	switch r.Result {
-	case monitorUnexpected:
+	case monitorUnexpected, monitorErasure:
 		return cli.Rejected(nil)
 	case monitorUnreachable:
 		return cli.Unreachable(nil)
@@ -172,6 +179,7 @@ func (r *monitorResult) page(out io.Writer) *cli.Page {
 			page.Text("    … and " + cli.Plural(more, "more sighting"))
 		}
 	}
+	r.addErasures(page)
 	asked := 0
 	for _, n := range r.Nodes {
 		if n.Error == "" {

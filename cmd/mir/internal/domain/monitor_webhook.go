@@ -27,7 +27,7 @@ const (
 type webhook struct {
 	url  string
 	http *http.Client
-	sent map[string]bool // fingerprints
+	sent map[string]bool // fingerprints, and the IDs of erasure requests
 	wait time.Duration   // before the second try
 }
 
@@ -37,6 +37,14 @@ type webhookBody struct {
 	Domain  string           `json:"domain"`
 	At      time.Time        `json:"at"`
 	Strange []*unexpectedKey `json:"strange"`
+}
+
+// erasureBody is the posted document about an erasure request.
+type erasureBody struct {
+	Event   string          `json:"event"` // erasure_request
+	Domain  string          `json:"domain"`
+	At      time.Time       `json:"at"`
+	Erasure *erasureFinding `json:"erasure"`
 }
 
 // newWebhook checks the URL. The client follows the rules for hosts that others name: HTTPS, and a
@@ -53,9 +61,29 @@ func newWebhook(text string, cfg discovery.Config) (*webhook, error) {
 	return &webhook{url: u.String(), http: client, sent: make(map[string]bool), wait: webhookPause}, nil
 }
 
-// send posts the unexpected keys that were not delivered yet.
+// send posts the unexpected keys and the erasure requests that were not delivered yet.
 func (h *webhook) send(ctx context.Context, r *monitorResult) error {
 	defer h.http.CloseIdleConnections()
+	if err := h.sendKeys(ctx, r); err != nil {
+		return err
+	}
+	for _, e := range r.Erasures {
+		if h.sent[e.ID] || len(h.sent) >= maxReported {
+			continue
+		}
+		data, err := strictjson.Marshal(erasureBody{Event: "erasure_request", Domain: r.Domain, At: r.At, Erasure: e})
+		if err != nil {
+			return err
+		}
+		if err := h.post(ctx, data); err != nil {
+			return err
+		}
+		h.sent[e.ID] = true
+	}
+	return nil
+}
+
+func (h *webhook) sendKeys(ctx context.Context, r *monitorResult) error {
 	for {
 		body := webhookBody{Event: "strange_key", Domain: r.Domain, At: r.At}
 		for _, k := range r.Strange {

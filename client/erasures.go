@@ -1,0 +1,64 @@
+package client
+
+import (
+	"context"
+	"time"
+)
+
+// FeedErasure is the type of the alert that a key of the issuer's domain has signed an erasure
+// request.
+const FeedErasure = "erasure.requested"
+
+// The states of an erasure request at a node.
+const (
+	ErasureUnknown   = "unknown"   // the node has not received the request
+	ErasureWaiting   = "waiting"   // it has the request, and has not applied it yet
+	ErasureApplied   = "applied"   // it has erased the claims that the request's key may erase
+	ErasureCancelled = "cancelled" // the key was revoked or reported as stolen before the node applied it
+
+	// Only a peer can be in the following states.
+	ErasureUnreachable = "unreachable" // it did not answer
+	ErasureUnsupported = "unsupported" // its version does not know erasure requests
+	ErasureByNotice    = "notice"      // the same, but it has erased the first listed claim, as after a notice
+)
+
+// ErasureOrder names what a hosted issuer wants erased: a person, by one of User and Subject, or up
+// to 100 claims.
+type ErasureOrder struct {
+	User    string   `json:"userExternalId,omitempty"`
+	Subject string   `json:"subject,omitempty"`
+	Claims  []string `json:"claimIds,omitempty"`
+}
+
+// ErasureProgress is what one node says that it has done about an erasure request.
+type ErasureProgress struct {
+	Node      string    `json:"node,omitempty"` // its domain
+	State     string    `json:"state" answer:"required"`
+	DueAt     time.Time `json:"dueAt,omitzero"` // when the node's delay ends
+	AppliedAt time.Time `json:"appliedAt,omitzero"`
+	// Erased counts the claims that the node held and erased. Kept counts those that the request
+	// names, but whose key is neither the request's nor one that the request's key continues.
+	Erased int `json:"erased"`
+	Kept   int `json:"kept"`
+}
+
+// ErasureStatus is the state of an erasure request at a node and, if asked for, at its peers.
+type ErasureStatus struct {
+	ID     string `json:"erasureId" answer:"required"`
+	Domain string `json:"domain,omitempty"`
+	ErasureProgress
+	Peers []ErasureProgress `json:"peers,omitempty"` // sorted by domain
+	// MorePeers counts the peers that were not asked, because the node has too many.
+	MorePeers int `json:"morePeers,omitempty"`
+}
+
+// Erasure returns the state of an erasure request. With peers set, the node also asks its peers.
+func (c *Client) Erasure(ctx context.Context, id string, peers bool) (*ErasureStatus, error) {
+	return get[ErasureStatus](ctx, c, path("erasures", id), query("peers", truth(peers)))
+}
+
+// EraseEvents has an issuer's home sign and log an erasure request for the issuer's domain. The API
+// key needs the scope manage. The answer does not have the peers yet: [Client.Erasure] asks them.
+func (c *Client) EraseEvents(ctx context.Context, issuer string, order ErasureOrder) (*ErasureStatus, error) {
+	return post[ErasureStatus](ctx, c, path("issuers", issuer, "events", "erase"), order)
+}

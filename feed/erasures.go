@@ -1,0 +1,41 @@
+package feed
+
+import (
+	"fmt"
+	"time"
+
+	"mirnode/client"
+	"mirnode/protocol"
+)
+
+// erasureAdvice ends each mail about an erasure request.
+const erasureAdvice = `
+If you or a colleague asked for this, you do not need to do anything.
+
+If not, somebody else has your domain's key, one of your API keys or access
+to your account. Revoke the domain's key now with "mir key revoke". That
+cancels the request at every node that has not applied it yet.
+"mir erasure status" with the request's ID shows which nodes have.
+`
+
+// ErasureRequested alerts the issuers that watch the request's domain. This node will apply the
+// request at due. The events are on disk when it returns.
+func (f *Feed) ErasureRequested(r *protocol.ErasureRequest, due time.Time) error {
+	_, key := r.Signer()
+	what := fmt.Sprintf("%d of its claims", len(r.Claims))
+	if r.HasSubject() {
+		what = "its claims about one person"
+	}
+	alert := Alert{
+		Type: client.FeedErasure, Data: client.FeedData{Domain: r.Domain, Fingerprint: key, ErasureID: r.ID()},
+		Subject: "An erasure was requested for " + r.Domain, Advice: erasureAdvice,
+		Text: fmt.Sprintf("%s has asked all nodes to erase %s.\nRequest: %s\nKey: %s\nDue at this node: %s\n",
+			r.Domain, what, r.ID(), key, due.Format("2006-01-02 15:04 MST")),
+	}
+	return f.change(func(c *change) error {
+		for issuer := range f.watching(r.Domain) {
+			c.alert(issuer, alert)
+		}
+		return nil
+	})
+}

@@ -1,0 +1,76 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"mirnode/gossip/peers"
+	"mirnode/internal/erasure"
+	"mirnode/protocol"
+)
+
+// openErasures reads the erasure requests. A follower needs them too, in order to refuse claims.
+func (p *parts) openErasures(ctx context.Context) (err error) {
+	p.erasures, err = erasure.Open(ctx, erasure.Options{
+		Store: p.store, Declarations: p.declarations, Keys: p.keyStatus, Delay: p.config.Erasure.Delay,
+		Owner: peers.RegistrableDomain, Logger: p.logger.With("package", "erasure"), Now: p.now,
+	})
+	return err
+}
+
+// erasureReporter returns what tells clients about erasure requests.
+func (p *parts) erasureReporter() *erasure.Reporter {
+	reporter := &erasure.Reporter{Requests: p.erasures, Node: p.config.Domain}
+	if p.federation != nil {
+		reporter.Peers = struct {
+			*peers.Registry
+			*peers.Client
+		}{p.federation.Registry(), p.peerClient}
+	}
+	return reporter
+}
+
+// applyErasures has the leader apply erasure requests until ctx ends.
+func (p *parts) applyErasures(ctx context.Context) {
+	if p.sharing.follows() {
+		return
+	}
+	worker := erasure.Worker{
+		Requests: p.erasures, Traces: subjectTraces{p}, Alert: p.alertOfErasure,
+		Eraser: erasure.Eraser{Store: p.store, Node: p.config.Domain, Network: p.declarations.Network, Now: p.now},
+	}
+	if p.key != nil {
+		worker.Eraser.Sign = func(draft protocol.ErasureDraft) (*protocol.Erasure, error) { return draft.Sign(p.key) }
+	}
+	worker.Run(ctx)
+}
+
+func (p *parts) alertOfErasure(r *protocol.ErasureRequest, due time.Time) error {
+	if p.feed == nil {
+		return nil
+	}
+	return p.feed.ErasureRequested(r, due)
+}
+
+// subjectTraces are the access log and the links of accounts.
+type subjectTraces struct{ *parts }
+
+// EachSubject implements [erasure.Traces].
+func (t subjectTraces) EachSubject(ctx context.Context, visit func(subject string)) error {
+	if err := t.audit.EachSubject(ctx, visit); err != nil || t.accounts == nil {
+		return err
+	}
+	return t.accounts.EachSubject(visit)
+}
+
+// Forget implements [erasure.Traces].
+func (t subjectTraces) Forget(ctx context.Context, domain, subject string, owned bool) (err error) {
+	if owned {
+		err = t.audit.Forget(ctx, subject)
+	}
+	if t.accounts != nil {
+		err = errors.Join(err, t.accounts.ForgetSubject(domain, subject))
+	}
+	return err
+}
