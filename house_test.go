@@ -76,13 +76,13 @@ var layout = []struct {
 	{"internal/savedproof", []string{"internal/refusal", "protocol", "discovery", "translog", "store", "client", "hosted", "assertions", "internal/withholding"}},
 	{"internal/organisation", []string{"internal/refusal", "protocol", "client", "hosted", "accounts", "audit", "feed"}},
 	{"internal/personal", []string{"client", "accounts", "audit", "history"}},
-	{"internal/partner", []string{"internal/declaration", "internal/keystatus", "internal/refusal", "internal/intake", "internal/personal", "protocol", "client", "issuers", "hosted", "events", "accounts", "audit", "history"}},
+	{"internal/partner", []string{"internal/erasure", "internal/declaration", "internal/keystatus", "internal/refusal", "internal/intake", "internal/personal", "protocol", "client", "issuers", "hosted", "events", "accounts", "audit", "history"}},
 
 	{"words", []string{"internal/lookalike", "internal/untrusted", "protocol", "client"}},
 	{"docs", nil},
 	{"pages", []string{"protocol", "client", "hosted", "accounts", "assertions", "gossip", "words", "docs"}},
 	{"api", []string{"internal/keyhistory", "internal/keystatus", "internal/declaration", "internal/refusal", "internal/metered", "internal/intake", "internal/erasure", "internal/verdict", "internal/savedproof", "internal/organisation", "internal/personal", "internal/partner", "internal/textfile", "internal/version", "iscc", "words", "pages", "internal/userid", "internal/address", "internal/secret", "internal/strictjson", "internal/nearest", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed", "internal/withholding"}},
-	{"node", []string{"internal/decision", "internal/migration", "internal/logtime", "internal/keyhistory", "internal/anchors", "internal/keystatus", "internal/declaration", "internal/revocation", "internal/textfile", "internal/wait", "client", "backup", "internal/address", "internal/masterkey", "internal/secret", "internal/strictjson", "internal/nearest", "internal/pemfile", "protocol", "discovery", "verifier", "translog", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed", "api", "internal/withholding"}},
+	{"node", []string{"internal/erasure", "internal/decision", "internal/migration", "internal/logtime", "internal/keyhistory", "internal/anchors", "internal/keystatus", "internal/declaration", "internal/revocation", "internal/textfile", "internal/wait", "client", "backup", "internal/address", "internal/masterkey", "internal/secret", "internal/strictjson", "internal/nearest", "internal/pemfile", "protocol", "discovery", "verifier", "translog", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed", "api", "internal/withholding"}},
 	// a black box to what it tests: no package of the node
 	{"conformance", []string{"internal/patience", "internal/textfile", "internal/strictjson", "internal/nearest", "internal/untrusted", "internal/wait", "internal/testnet", "protocol"}},
 	{"configs", nil},
@@ -110,8 +110,9 @@ var layout = []struct {
 	{"cmd/mir/internal/bench", []string{"internal/nearest", "gossip", "bench", "cmd/mir/internal/cli"}},
 	{"cmd/mir/internal/audit", []string{"internal/textfile", "internal/atomicfile", "client", "audit", "cmd/mir/internal/cli", "cmd/mir/internal/keysource", "cmd/mir/internal/log", "cmd/mir/internal/issuer"}},
 	{"cmd/mir/internal/history", []string{"protocol", "client", "cmd/mir/internal/cli", "cmd/mir/internal/keyfile", "cmd/mir/internal/issuer"}},
+	{"cmd/mir/internal/erasure", []string{"protocol", "client", "cmd/mir/internal/cli", "cmd/mir/internal/keyfile", "cmd/mir/internal/issuer"}},
 	{"cmd/mir/internal/feed", []string{"client", "cmd/mir/internal/cli", "cmd/mir/internal/issuer"}},
-	{"cmd/mir", []string{"cmd/mir/internal/cli", "cmd/mir/internal/audit", "cmd/mir/internal/history", "cmd/mir/internal/feed", "cmd/mir/internal/account", "cmd/mir/internal/claim", "cmd/mir/internal/domain", "cmd/mir/internal/log", "cmd/mir/internal/issuer", "cmd/mir/internal/event", "cmd/mir/internal/assertion", "cmd/mir/internal/cluster", "cmd/mir/internal/conformance", "cmd/mir/internal/node", "cmd/mir/internal/bench"}},
+	{"cmd/mir", []string{"cmd/mir/internal/erasure", "cmd/mir/internal/cli", "cmd/mir/internal/audit", "cmd/mir/internal/history", "cmd/mir/internal/feed", "cmd/mir/internal/account", "cmd/mir/internal/claim", "cmd/mir/internal/domain", "cmd/mir/internal/log", "cmd/mir/internal/issuer", "cmd/mir/internal/event", "cmd/mir/internal/assertion", "cmd/mir/internal/cluster", "cmd/mir/internal/conformance", "cmd/mir/internal/node", "cmd/mir/internal/bench"}},
 }
 
 // libraries lists the packages that may use a library outside tests.

@@ -1542,6 +1542,81 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
         '503': {$ref: '#/components/responses/TryLater'}
+  /issuers/{issuerId}/events/erase:
+    post:
+      operationId: eraseEvents
+      tags: [events]
+      summary: Ask all nodes to erase a user's claims, or single claims
+      description: |
+        Scope `manage`, for an issuer of any status. The node signs an erasure request with the key that signs your events, and logs it. An erasure cannot be undone.
+        Send one of the three members. `GET /erasures/{erasureId}?peers=true` then shows which peers have applied the request.
+        If you sign your claims yourself, submit your own request with `POST /declarations/erasure-request`.
+      security: [{ApiKey: []}, {Session: []}]
+      parameters:
+        - {$ref: '#/components/parameters/IssuerId'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                userExternalId: {type: [string, 'null'], maxLength: 512, description: Your own ID of the user. It is neither stored nor logged.}
+                subject: {type: [string, 'null'], description: The subject in 64 hex digits}
+                claimIds: {type: [array, 'null'], maxItems: 100, items: {type: string}}
+            examples:
+              user: {value: {userExternalId: '4711'}}
+      responses:
+        '201':
+          description: The request is logged. The answer has its state at this node.
+          headers:
+            RateLimit: {$ref: '#/components/headers/RateLimit'}
+            RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ErasureStatus'}
+              examples:
+                applied: {$ref: '#/components/examples/ErasureStatus'}
+        '400': {$ref: '#/components/responses/Rejected'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
+  /erasures/{erasureId}:
+    get:
+      operationId: getErasure
+      tags: [claims]
+      summary: See which nodes have applied an erasure request
+      description: |
+        Each entry is what that node says about itself. A request that the node has not received has the state `unknown`, so a 404 means that the node cannot apply requests at all.
+      parameters:
+        - {name: erasureId, in: path, required: true, schema: {type: string, pattern: '^erasure_[0-9a-fA-F]{64}$'}, example: erasure_e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855}
+        - {name: peers, in: query, schema: {type: boolean}, description: Also ask up to 64 peers. This can take some seconds.}
+      responses:
+        '200':
+          description: The state of the request.
+          headers:
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+            RateLimit: {$ref: '#/components/headers/RateLimit'}
+            RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ErasureStatus'}
+              examples:
+                applied: {$ref: '#/components/examples/ErasureStatus'}
+        '400': {$ref: '#/components/responses/Rejected'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
   /orgs:
     get:
       operationId: organisations
@@ -5135,10 +5210,10 @@ components:
       additionalProperties: false
       properties:
         id: {type: string}
-        type: {type: string, description: '`claim.logged`, `key.published`, `assertion.logged`, `assertion.disputed`, `assertion.revoked`, `signing-key.added`, `signing-key.endorsed`, `signing-key.revoked`, `issuer.namesake`, `log.forked`, `webhook.failing`, `webhook.disabled`, `feed.test` or `feed.gap`. There may be more.'}
+        type: {type: string, description: '`claim.logged`, `key.published`, `assertion.logged`, `assertion.disputed`, `assertion.revoked`, `signing-key.added`, `signing-key.endorsed`, `signing-key.revoked`, `issuer.namesake`, `erasure.requested`, `log.forked`, `webhook.failing`, `webhook.disabled`, `feed.test` or `feed.gap`. There may be more.'}
         timestamp: {type: string, format: date-time}
         alert: {type: boolean}
-        data: {type: object, additionalProperties: false, properties: {domain: {type: string}, keyFingerprint: {type: string}, seenBy: {type: string}, claimId: {type: string}, type: {type: string}, subject: {type: string}, assertionId: {type: string}, issuerId: {type: string}, artifactHash: {type: string}, yourAssertionId: {type: string}, endorsedBy: {type: string}, origin: {type: string}, webhookId: {type: string}, error: {type: string}}}
+        data: {type: object, additionalProperties: false, properties: {domain: {type: string}, keyFingerprint: {type: string}, seenBy: {type: string}, claimId: {type: string}, type: {type: string}, subject: {type: string}, assertionId: {type: string}, issuerId: {type: string}, artifactHash: {type: string}, yourAssertionId: {type: string}, endorsedBy: {type: string}, erasureId: {type: string}, origin: {type: string}, webhookId: {type: string}, error: {type: string}}}
     WatchedKeys:
       type: object
       required: [domain, keys]
@@ -5792,6 +5867,32 @@ components:
         withheld: {$ref: '#/components/schemas/Withheld'}
         duplicate: {type: boolean, description: The node had logged it before this submission}
         logs: {type: array, items: {$ref: '#/components/schemas/Place'}}
+    ErasureProgress:
+      type: object
+      required: [state, erased, kept]
+      additionalProperties: false
+      properties:
+        node: {type: string, description: The node's domain}
+        state: {type: string, description: '`unknown`, `waiting`, `applied` or `cancelled`. A peer can also be `unreachable`, `unsupported` (its version cannot apply requests) or `notice` (the same, but it has erased the first listed claim).'}
+        dueAt: {type: string, format: date-time, description: When the node's delay ends}
+        appliedAt: {type: string, format: date-time}
+        erased: {type: integer, minimum: 0, description: The claims that the node held and erased}
+        kept: {type: integer, minimum: 0, description: The claims that the request names but that its key may not erase}
+    ErasureStatus:
+      type: object
+      required: [erasureId, state, erased, kept]
+      additionalProperties: false
+      properties:
+        erasureId: {type: string}
+        domain: {type: string, description: The domain that signed the request}
+        node: {type: string, description: The node's domain}
+        state: {type: string, description: '`unknown`, `waiting`, `applied` or `cancelled`. A peer can also be `unreachable`, `unsupported` (its version cannot apply requests) or `notice` (the same, but it has erased the first listed claim).'}
+        dueAt: {type: string, format: date-time, description: When the node's delay ends}
+        appliedAt: {type: string, format: date-time}
+        erased: {type: integer, minimum: 0, description: The claims that the node held and erased}
+        kept: {type: integer, minimum: 0, description: The claims that the request names but that its key may not erase}
+        peers: {type: array, items: {$ref: '#/components/schemas/ErasureProgress'}}
+        morePeers: {type: integer, minimum: 0, description: The peers that were not asked}
     DeclarationPage:
       type: object
       required: [declarations]
@@ -6576,6 +6677,8 @@ components:
       value: {"kind": "key-revocation", "recordHash": "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855", "body": "{\"domain\":\"shop.example\",…}", "logs": [{"log": "node.example/mir", "index": 1204510, "ingestedAt": "2026-11-22T12:00:00.418Z"}]}
     DeclarationPage:
       value: {"declarations": [{"kind": "key-revocation", "recordHash": "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855", "body": "{\"domain\":\"shop.example\",…}", "logs": [{"log": "node.example/mir", "index": 1204510, "ingestedAt": "2026-11-22T12:00:00.418Z"}]}]}
+    ErasureStatus:
+      value: {"erasureId": "erasure_e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855", "domain": "shop.example", "node": "node.example", "state": "applied", "dueAt": "2026-11-22T12:00:00.418Z", "appliedAt": "2026-11-22T12:00:00.431Z", "erased": 12, "kept": 0}
     EmptyLookup:
       value: {"artifactHash": "a1b2c3d4e5f6a1b2c3d4e5f6a1b2c3d4e5f6a1b2c3d4e5f6a1b2c3d4e5f6a1b2", "assertions": [], "conflicts": false, "guidance": "No assertions found for this artifact. Absence of assertions is not evidence of anything."}
     LookupMany:

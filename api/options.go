@@ -17,6 +17,7 @@ import (
 	"mirnode/history"
 	"mirnode/hosted"
 	"mirnode/internal/declaration"
+	"mirnode/internal/erasure"
 	"mirnode/internal/keyhistory"
 	"mirnode/internal/keystatus"
 	"mirnode/internal/withholding"
@@ -89,6 +90,8 @@ type Options struct {
 	Feed    *feed.Feed
 	// Declarations checks and keeps declarations; nil: the node accepts and lists none.
 	Declarations *declaration.Service
+	// Erasures knows the erasure requests of domains; nil: the node accepts none.
+	Erasures *erasure.Reporter
 	// KeyStatus knows which keys of domains are revoked or linked; nil: nothing is known.
 	KeyStatus *keystatus.Index
 	// KeyHistory says what has become of the keys of claims. nil: answers do not, and histories count all.

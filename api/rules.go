@@ -45,6 +45,9 @@ func (a *API) buildRules() (r rules) {
 		Store: o.Store, Erased: a.eventClaims(), Verifier: r.verifier, Domains: limit.Domain, Pacer: limit.Pacer,
 		KeyHistory: o.KeyHistory, HasLog: hasLog, BatchTime: limit.Work.BatchDeadline,
 	}
+	if o.Erasures != nil {
+		r.intake.Requests = o.Erasures.Requests
+	}
 	r.judge = &verdict.Judge{
 		Verifier: r.verifier, Logger: o.Logger, Assertions: o.Assertions, Directory: o.Issuers,
 		Origin: o.Origin, LogKey: o.LogKey, Log: o.Store, Peers: o.Federation, Revoked: o.KeyStatus.Revoked,

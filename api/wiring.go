@@ -12,6 +12,7 @@ import (
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/claimapi"
 	"mirnode/api/internal/declarationapi"
+	"mirnode/api/internal/erasureapi"
 	"mirnode/api/internal/feedapi"
 	"mirnode/api/internal/historyapi"
 	"mirnode/api/internal/issuerapi"
@@ -91,6 +92,10 @@ func (a *API) build() []wire.Route {
 	declarations := &declarationapi.API{
 		Wire: a.wire, Limit: a.limit, Declarations: o.Declarations, Withheld: o.Withheld,
 	}
+	erasures := &erasureapi.API{
+		Wire: a.wire, Auth: a.auth, Limit: a.limit,
+		Erasures: &partner.Erasures{Events: rules.events, Reporter: o.Erasures},
+	}
 	histories := &historyapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit,
 		Histories: rules.histories, Links: rules.links, People: rules.people, Accounts: o.Accounts, Queries: o.Queries,
@@ -127,7 +132,7 @@ func (a *API) build() []wire.Route {
 
 	return slices.Concat(claims.Routes(), issuers.Routes(), assertions.Routes(), feeds.Routes(), rows.Routes(),
 		logs.Routes(), status.Routes(), verify.Routes(), histories.Routes(), people.Routes(), pages.Routes(),
-		portal.Routes(), declarations.Routes(), a.documentRoutes())
+		portal.Routes(), declarations.Routes(), erasures.Routes(), a.documentRoutes())
 }
 
 func (a *API) buildFoundations() {

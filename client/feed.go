@@ -53,6 +53,7 @@ type FeedData struct {
 	Yours       string `json:"yourAssertionId,omitempty"`
 
 	EndorsedBy string `json:"endorsedBy,omitempty"` // the key that endorsed the one in Fingerprint
+	ErasureID  string `json:"erasureId,omitempty"`  // the request that the key in Fingerprint signed
 
 	Origin string `json:"origin,omitempty"` // the log that forked
 

@@ -25,7 +25,7 @@ const PageEvents = 100
 var types = []string{
 	client.FeedClaim, client.FeedAssertion, client.FeedDispute, client.FeedKey, client.FeedFork,
 	client.FeedWebhookFailing, client.FeedWebhookDisabled, client.FeedNamesake,
-	client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyEndorsed, client.FeedAssertionRevoked,
+	client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyEndorsed, client.FeedAssertionRevoked, client.FeedErasure,
 }
 
 // Filter selects events. Tests and gaps pass every filter.

@@ -27,6 +27,7 @@ const (
 	ActionSendEvents   Action = "send events"               // that this node signs for the issuer's domain
 	ActionSubmitClaims Action = "submit claims"             // to a node that takes them from partners alone
 	ActionHistory      Action = "ask for histories or invite people"
+	ActionErase        Action = "erase its claims"
 )
 
 // CreateAction returns the action that [Issuers.May] has to allow before an assertion of the type
@@ -49,6 +50,7 @@ var rules = map[Action][]protocol.IssuerStatus{
 	ActionEdit:         unlessRestricted,
 	ActionRevoke:       anyStatus,
 	ActionGiveReason:   unlessSuspended,
+	ActionErase:        anyStatus,
 	ActionRevokeKey:    anyStatus,
 	ActionManageKeys:   anyStatus,
 	ActionAddKey:       unlessRestricted,

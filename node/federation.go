@@ -82,7 +82,8 @@ func (p *parts) openFederation() (err error) {
 				Own:          mirror.Own{Origin: c.LogOrigin(), Key: p.key},
 				Declarations: p.declarations,
 				Times:        p.logTimes, KeyEnds: p.keyHistory,
-				Continues:     p.sharing.continues,
+				Continues:       p.sharing.continues,
+				ErasureRequests: p.erasures, ErasureDelay: c.Erasure.Delay,
 				TrustErasures: c.Peers.TrustErasures, Quorum: c.Peers.Quorum, Now: p.now, Logger: logger,
 			})
 			p.observers.mirror = m

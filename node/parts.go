@@ -22,6 +22,7 @@ import (
 	"mirnode/gossip/peers"
 	"mirnode/internal/decision"
 	"mirnode/internal/declaration"
+	"mirnode/internal/erasure"
 	"mirnode/internal/keyhistory"
 	"mirnode/internal/keystatus"
 	"mirnode/internal/logtime"
@@ -53,6 +54,7 @@ type parts struct {
 	observers    observerList
 	logTimes     *logtime.Times
 	keyHistory   *keyhistory.History
+	erasures     *erasure.Requests
 
 	// A follower has none of the following parts.
 	audit    *audit.Log
@@ -92,6 +94,9 @@ func (p *parts) open(ctx context.Context) (err error) {
 		return err
 	}
 	if err := p.openKeyHistory(ctx); err != nil {
+		return err
+	}
+	if err := p.openErasures(ctx); err != nil {
 		return err
 	}
 	if err := p.recallSigned(ctx); err != nil {
@@ -199,6 +204,7 @@ func (p *parts) newAPI() (*api.API, error) {
 			{Name: "key", Ready: p.recheckKey, Doubt: p.keyDoubt},
 		},
 		Declarations: p.declarations, KeyStatus: p.keyStatus, KeyHistory: p.keyHistory,
+		Erasures: p.erasureReporter(),
 
 		Machine: p.machine, Backup: p.writeBackup, AcknowledgeRestore: p.revoking.journal.Acknowledge,
 		Domain: c.Domain, Network: c.Network, Version: api.BuildVersion(),
@@ -268,6 +274,7 @@ func (p *parts) work(ctx context.Context) (stop func()) {
 	keeping.Go(func() { p.observers.follow(federating) })
 	keeping.Go(func() { p.keyHistory.Run(federating) })
 	keeping.Go(func() { p.decisions.Run(federating) })
+	keeping.Go(func() { p.applyErasures(federating) })
 	keeping.Go(func() { p.keepBackups(federating) })
 	keeping.Go(func() { p.keepRevocations(federating) })
 	return func() {

@@ -112,6 +112,7 @@ var declarations = map[Kind]parser{
 	KindDecision:       parserOf(ParseDecision),
 	KindDomainSighting: parserOf(ParseDomainSighting),
 	KindLateEntries:    parserOf(ParseLateEntries),
+	KindErasureRequest: parserOf(ParseErasureRequest),
 
 	KindDirectRevocation:    parserOf(ParseDirectRevocation),
 	KindIssuerKeyRevocation: parserOf(ParseIssuerKeyRevocation),

@@ -11,6 +11,7 @@ import (
 	"mirnode/cmd/mir/internal/claim"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/domain"
+	"mirnode/cmd/mir/internal/erasure"
 	"mirnode/cmd/mir/internal/event"
 	"mirnode/cmd/mir/internal/feed"
 	"mirnode/cmd/mir/internal/history"
@@ -74,6 +75,7 @@ func newRootCommand(s cli.Streams) *cobra.Command {
 		event.NewCommand(),
 		history.NewCommand(),
 		history.NewLinkCommand(),
+		erasure.NewCommand(),
 		audit.NewCommand(),
 		feed.NewWatchCommand(),
 		feed.NewWebhookCommand(),

@@ -120,6 +120,10 @@ type Options struct {
 	KeyEnds KeyEnds
 	// TrustErasures are the domains of nodes whose erasure notices count for any domain's records.
 	TrustErasures []string
+	// ErasureRequests keeps out the claims that their domains have erased. It may be nil.
+	ErasureRequests ErasureRequests
+	// ErasureDelay is how long the notice of a claim's own domain waits before it is applied.
+	ErasureDelay time.Duration
 	// Quorum is how many distinct observers must have seen a key that its domain does not publish
 	// now. Default and minimum: 2.
 	Quorum int
@@ -151,6 +155,8 @@ type Mirror struct {
 	declarations DeclarationChecker
 	times        LogTimes
 	keyEnds      KeyEnds
+	requests     ErasureRequests
+	erasureDelay time.Duration
 
 	continues bool // Options.Continues, until it is used; guarded by the lock of the local log
 
@@ -205,6 +211,7 @@ func New(o Options) (*Mirror, error) {
 		store: o.Store, verifier: o.Verifier, client: o.Client, registry: o.Registry, nodes: o.Nodes, own: o.Own,
 		ownKey: ownKey, cosigner: cosigner, declarations: o.Declarations, times: o.Times, keyEnds: o.KeyEnds,
 		trusted: make(map[string]bool), continues: o.Continues,
+		requests: o.ErasureRequests, erasureDelay: o.ErasureDelay,
 		quorum: o.Quorum, limits: o.Limits.withDefaults(), now: o.Now, log: o.Logger,
 		extra: make(chan struct{}, extraBatches), verifying: make(chan struct{}, maxVerifying),
 	}

@@ -175,7 +175,7 @@ func (m *Mirror) observedOutcome(
 // before it arrived.
 func (m *Mirror) accepted(record protocol.Record, p store.Provenance) store.Outcome {
 	if claim, ok := record.(*protocol.Claim); ok {
-		if reason, erased := m.notices.of(claim); erased {
+		if reason, erased := m.erasedBefore(claim); erased {
 			return store.Outcome{State: store.Erased, Record: record, Reason: reason}
 		}
 	}

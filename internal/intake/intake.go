@@ -9,7 +9,8 @@
 //  1. Domain. A partner may submit the claims of its own domains only.
 //  2. Known. A claim that the local log already has is answered with its receipt. It is not
 //     verified again and costs nothing, so a client can safely repeat any request.
-//  3. Erased. A partner's claim that states an erased event is refused before it uses any quota.
+//  3. Erased. A claim that its domain has asked to have erased is refused. So is a partner's claim
+//     that states an erased event, before it uses any quota.
 //  4. Verify. The domain must publish the key, and the signature must hold.
 //  5. Budget. The claim counts against its domain's budget. This comes after the verification, so
 //     that nobody can use up another domain's budget with forgeries.
@@ -34,6 +35,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/erasure"
 	"mirnode/internal/keyhistory"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -80,7 +82,7 @@ type Plan interface {
 	Refund(n int)
 }
 
-// Intake accepts claims. All fields but KeyHistory must be set. It is safe for concurrent use.
+// Intake accepts claims. All fields but KeyHistory and Requests must be set. It is safe for concurrent use.
 type Intake struct {
 	Store    Store
 	Erased   Erased
@@ -89,6 +91,8 @@ type Intake struct {
 	Pacer    Pacer
 	// KeyHistory says what has become of the keys of known claims; nil leaves that out.
 	KeyHistory *keyhistory.History
+	// Requests knows the erasure requests of domains; nil: there are none.
+	Requests *erasure.Requests
 	// HasLog reports that the store has a local log, and therefore gives receipts.
 	HasLog bool
 	// BatchTime bounds the work on one batch. The last quarter is kept for the append, so that
@@ -179,6 +183,7 @@ type request struct {
 func (r *request) run(ctx, verifying context.Context) {
 	r.checkDomains()
 	r.findKnown(ctx)
+	r.findRequested()
 	r.findErased(ctx)
 	r.verify(verifying)
 	r.spendBudgets()
@@ -243,6 +248,14 @@ func (r *request) recognise(ctx context.Context, item *Item) error {
 	}
 	item.Record, item.Duplicate, item.Key = record, true, facts.Key
 	return nil
+}
+
+func (r *request) findRequested() {
+	for _, item := range r.waiting() {
+		if erased := r.Requests.Erased(item.Claim); erased != nil {
+			item.Err = erased
+		}
+	}
 }
 
 // findErased only matters to a plan, because the append refuses erased events too. In a list that a

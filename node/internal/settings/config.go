@@ -44,6 +44,7 @@ type Config struct {
 	Accounts            Accounts
 	Audit               Audit
 	Feed                Feed
+	Erasure             Erasure
 	Backup              Backup
 	Metrics             Metrics
 	LookupURL           string

@@ -53,7 +53,8 @@ func (s Setting) IsSwitch() bool { return s.Unit == "true|false" }
 // Settings returns all settings, bound to the fields of c.
 func (c *Config) Settings() []Setting {
 	return slices.Concat(c.ownSettings(), c.federationSettings(), c.issuerSettings(), c.accountSettings(),
-		c.auditSettings(), c.backupSettings(), c.databaseSettings(), c.metricsSettings(), c.discoverySettings())
+		c.auditSettings(), c.erasureSettings(), c.backupSettings(), c.databaseSettings(),
+		c.metricsSettings(), c.discoverySettings())
 }
 
 // ownSettings returns the settings of the node itself.

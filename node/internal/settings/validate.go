@@ -129,6 +129,8 @@ func (c *Config) checkNumbers() error {
 		value := setting.Value()
 		switch {
 		case setting.Key == "clock_offset": // it may be negative or zero
+		case setting.Key == "erasure.delay":
+			faults = append(faults, c.Erasure.check())
 		case setting.Unit == "DURATION" && (strings.HasPrefix(value, "-") || value == "0s"):
 			faults = append(faults, fmt.Errorf("%s: write a time above zero, as in 10s", setting.Key))
 		case setting.Key == "issuers.activity_days": // 0 is allowed

@@ -18,9 +18,10 @@ func addFilterFlags(cmd *cobra.Command, q *client.FeedQuery) {
 	cmd.Flags().StringSliceVar(&q.Types, "type", nil, "events of these types: "+strings.Join([]string{
 		client.FeedClaim, client.FeedKey, client.FeedAssertion, client.FeedDispute, client.FeedFork,
 		client.FeedWebhookFailing, client.FeedWebhookDisabled, client.FeedNamesake,
-		client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyEndorsed, client.FeedAssertionRevoked}, ", "))
+		client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyEndorsed, client.FeedAssertionRevoked,
+		client.FeedErasure}, ", "))
 	cmd.Flags().BoolVar(&q.Alerts, "alerts", false,
-		"only alerts: new keys, claims by unknown keys, revocations, disputes, forks and failing webhooks")
+		"only alerts: new keys, claims by unknown keys, revocations, erasures, disputes, forks and failing webhooks")
 }
 
 // NewWatchCommand returns `mir watch`.
@@ -121,6 +122,8 @@ func printEvent(cmd *cobra.Command, e *client.FeedEvent) error {
 		text = d.Fingerprint + ", by the key " + d.EndorsedBy
 	case client.FeedAssertionRevoked:
 		text = d.AssertionID + ", by the key " + d.Fingerprint
+	case client.FeedErasure:
+		text = fmt.Sprintf("%s %s, by the key %s", d.Domain, d.ErasureID, d.Fingerprint)
 	case client.FeedNamesake:
 		text = d.Domain + ", verified by " + d.Issuer
 	case client.FeedFork:
