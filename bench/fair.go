@@ -40,10 +40,12 @@ const (
 // benchFair measures how long the requests of calm clients take while another client sends as much as
 // it can. The limit is how long they take without it. The two take turns, at a node with the limits
 // that nodes have by default. The greedy client has a new address in each round, and so full budgets.
+// A third turn has a flood of new claims in its place.
 //
 // All clients have addresses in 127.0.0.0/8, which Linux has without being asked.
 func benchFair(ctx context.Context, w *suite) (_ []Measurement, err error) {
-	c, err := w.federation(ctx, "fair", 1, defaultLimits()...)
+	// The calm clients' domains are exempt from the storage budgets, as partners are.
+	c, err := w.federation(ctx, "fair", 1, append(defaultLimits(), "--limits-exempt-domains", "example.com")...)
 	if err != nil {
 		return nil, err
 	}
@@ -54,7 +56,7 @@ func benchFair(ctx context.Context, w *suite) (_ []Measurement, err error) {
 	}
 	defer closeIdle()
 	clients := min(calmCount, w.Requests)
-	claims, err := w.corpus.claims(ctx, 0, spreadFirst+2*lookupRounds*(clients*calmEach/calmSubmits+1))
+	claims, err := w.corpus.claims(ctx, 0, spreadFirst+3*lookupRounds*(clients*calmEach/calmSubmits+1))
 	if err != nil {
 		return nil, err
 	}
@@ -69,26 +71,39 @@ func benchFair(ctx context.Context, w *suite) (_ []Measurement, err error) {
 		return nil, err
 	}
 
-	var alone, beside calmTimes
+	spam, err := newFlood(c.State().Dir, clients*floodEach)
+	if err != nil {
+		return nil, err
+	}
+
+	var alone, beside, flooded calmTimes
 	for round := range lookupRounds {
 		wait.For(ctx, calmPause)
 		if err := calm.round(ctx, &alone); err != nil {
 			return nil, err
 		}
-		stop, err := beGreedy(ctx, address, loopbackAddress(calmCount+round), greedyRequests(known))
-		if err != nil {
-			return nil, err
-		}
-		err = calm.round(ctx, &beside)
-		w.print("  the greedy client sent %d requests", stop())
-		if err != nil {
-			return nil, err
+		for i, other := range []struct {
+			name    string
+			request func(connection int) []byte
+			times   *calmTimes
+		}{{"greedy client", greedyRequests(known), &beside}, {"flood", spam.request, &flooded}} {
+			wait.For(ctx, time.Duration(i)*calmPause)
+			stop, err := beGreedy(ctx, address, loopbackAddress(calmCount+2*round+i), other.request)
+			if err != nil {
+				return nil, err
+			}
+			err = calm.round(ctx, other.times)
+			w.print("  the %s sent %d requests", other.name, stop())
+			if err != nil {
+				return nil, err
+			}
 		}
 	}
 	name := fmt.Sprintf("%d calm clients beside a greedy one, p99 of ", clients)
 	return []Measurement{
 		slowed(name+"GET /claims/{id}", beside.reads, alone.reads),
 		slowed(name+"POST /claims", beside.submissions, alone.submissions),
+		slowed("a partner during a flood of new claims, p99 of POST /claims", flooded.submissions, alone.submissions),
 	}, nil
 }
 
@@ -104,7 +119,7 @@ func slowed(name string, beside, alone []float64) Measurement {
 func defaultLimits() (flags []string) {
 	settings := node.Default()
 	for _, s := range settings.Settings() {
-		if strings.HasPrefix(s.Key, "limits.") {
+		if strings.HasPrefix(s.Key, "limits.") && s.Value() != "" {
 			flags = append(flags, "--"+s.Flag(), s.Value())
 		}
 	}
@@ -219,21 +234,24 @@ func slowest(times [][]time.Duration) float64 {
 }
 
 // greedyRequests returns what the greedy client sends: all kinds that anybody can, the dearest of each.
-func greedyRequests(known []*protocol.Claim) [][]byte {
+func greedyRequests(known []*protocol.Claim) func(connection int) []byte {
 	var lines []byte
 	for i := range catchUpBatch {
 		lines = append(append(lines, known[i%len(known)].Raw()...), '\n')
 	}
-	return [][]byte{
+	requests := [][]byte{
 		get("/claims?limit=200&domain=" + known[0].Domain), get("/claims?subject=" + known[0].Subject),
 		get("/log/entries?start=0&end=300"), post("/claims", known[0].Raw()), post("/claims/batch", lines),
 		post("/verify", known[0].Raw()),
 	}
+	return func(connection int) []byte { return requests[connection%len(requests)] }
 }
 
 // beGreedy sends requests from one address over all connections that it gets, each as soon as the last
 // was answered, whatever the answer was. stop ends that, and returns their number.
-func beGreedy(ctx context.Context, address string, from netip.Addr, requests [][]byte) (stop func() int64, err error) {
+func beGreedy(
+	ctx context.Context, address string, from netip.Addr, request func(connection int) []byte,
+) (stop func() int64, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	var sent atomic.Int64
 	var all sync.WaitGroup
@@ -253,7 +271,7 @@ func beGreedy(ctx context.Context, address string, from netip.Addr, requests [][
 				closeNow := context.AfterFunc(ctx, func() { _ = client.Close() })
 				var err error
 				for err == nil && sent.Add(1) <= greedyMost {
-					_, err = client.ask(requests[i%len(requests)])
+					_, err = client.ask(request(i))
 				}
 				closeNow()
 				_ = client.Close()

@@ -26,3 +26,6 @@ limits:
   submit_burst: 50000
   domain_per_second: 5000
   domain_burst: 50000
+  # The members know each other, so they need no daily storage budgets.
+  domain_mb_per_day: 0
+  strangers_mb_per_day: 0

@@ -26,6 +26,14 @@ groups:
         expr: mir_disk_free_bytes < 0.1 * mir_disk_bytes
         for: 15m
         annotations: {summary: "Less than a tenth of the disk is free"}
+      - alert: MirDiskFilling
+        expr: mir_disk_days_left < 7
+        for: 1h
+        annotations: {summary: "The node will refuse strangers within a week, because its disk is filling up"}
+      - alert: MirStorageBudgetUsedUp
+        expr: mir_budget_strangers_bytes > 0.75 * (mir_budget_strangers_limit_bytes > 0)
+        for: 15m
+        annotations: {summary: "Strangers have used most of today's storage budget; mir status shows who"}
       - alert: MirCertificateEnds
         expr: (mir_certificate_end_timestamp_seconds > 0) - time() < 14 * 86400
         for: 1h

@@ -4,8 +4,6 @@ import (
 	"os"
 	"path/filepath"
 
-	"golang.org/x/sys/unix"
-
 	"mirnode/client"
 )
 
@@ -16,10 +14,8 @@ func (p *parts) machine() client.Machine {
 	if p.sharing.onDatabase() {
 		m.Database, m.Process, m.Leads = true, p.sharing.process, !p.sharing.follows()
 	}
-	var disk unix.Statfs_t
-	if unix.Statfs(c.DataDir, &disk) == nil {
-		m.DiskFree, m.DiskBytes = disk.Bavail*uint64(disk.Bsize), disk.Blocks*uint64(disk.Bsize)
-	}
+	m.DiskFree, m.DiskBytes = p.dataDisk()
+	m.Budgets = p.describeBudgets()
 	if p.certificates != nil {
 		m.CertificateEnds = p.certificates.Expires()
 	}

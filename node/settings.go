@@ -41,6 +41,8 @@ type (
 	Peers = settings.Peers
 	// Published has, for each domain, the keys that are served at its /.well-known/mir.json.
 	Published = settings.Published
+	// Storage has the budgets in bytes, and the reserve of the disk.
+	Storage = settings.Storage
 	// Store has the sizes of the store's buffers, and its database.
 	Store = settings.Store
 	// Tiers are the limits of plans, by the plan's name.

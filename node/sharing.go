@@ -46,7 +46,10 @@ func (s sharing) open(name string) kv.Shared {
 // where the log ends; a follower waits for the leader instead.
 func (p *parts) shareStore(o *store.Options) {
 	s := p.sharing
-	o.Shared = &store.SharedOptions{DB: s.open, Follower: s.follows(), Appended: s.appended}
+	o.Shared = &store.SharedOptions{DB: s.open, Follower: s.follows()}
+	if s.appended != nil {
+		o.Shared.Appended = p.appendedElsewhere
+	}
 	o.ProbeInterval = beat
 	o.Log.Confirm, o.Log.Ready = !s.follows(), p.mayAppend
 }

@@ -17,6 +17,7 @@ type Stats struct {
 	// which Quarantined and Missing bodies are not held.
 	Logs                          int
 	Entries, Quarantined, Missing uint64
+	Postponed                     uint64 // of the Missing bodies, those that wait for a budget
 	LastSeq                       uint64
 
 	LogBytes, IndexBytes int64 // the files' used parts
@@ -63,6 +64,7 @@ func (s *Store) Stats() Stats {
 		stats.Entries += log.state.size
 		stats.Quarantined += log.state.Quarantined
 		stats.Missing += log.state.Missing
+		stats.Postponed += log.state.Postponed
 	}
 	s.logs.RUnlock()
 	s.state.RLock()

@@ -1,9 +1,18 @@
 package mirror
 
 import (
+	"errors"
+	"math/rand/v2"
 	"sync"
 	"time"
+
+	"mirnode/internal/budget"
+	"mirnode/internal/refusal"
+	"mirnode/store"
 )
+
+// This file has the budgets of a mirror: entries are counted by the domain of their log, and the bytes
+// of bodies by their payer.
 
 // budgets limit the entries that the logs of each domain may send: one token bucket fills by the
 // second, another by the day. A domain that sends millions of entries delays only itself, and a new
@@ -12,11 +21,11 @@ type budgets struct {
 	perSecond, perDay float64
 
 	mu      sync.Mutex
-	domains map[string]*budget // owned by mu; at most maxBudgets
+	domains map[string]*tokens // owned by mu; at most maxBudgets
 }
 
-// budget is the tokens of one domain, one for each entry.
-type budget struct {
+// tokens are what is left for one domain, one for each entry.
+type tokens struct {
 	short, long float64
 	at          time.Time
 }
@@ -33,7 +42,7 @@ const (
 
 func (b *budgets) init(l *Limits) {
 	b.perSecond, b.perDay = float64(l.EntriesPerSecond), float64(l.EntriesPerDay)
-	b.domains = make(map[string]*budget)
+	b.domains = make(map[string]*tokens)
 }
 
 // take grants up to want entries of an origin. 0 means that its budget is used up.
@@ -60,14 +69,14 @@ func (b *budgets) charge(origin string, n int, now time.Time) {
 }
 
 // refill returns the budget of an origin's domain, filled up to now. The caller holds mu.
-func (b *budgets) refill(origin string, now time.Time) *budget {
+func (b *budgets) refill(origin string, now time.Time) *tokens {
 	domain := domainOf(origin)
 	one := b.domains[domain]
 	if one == nil {
 		if len(b.domains) >= maxBudgets {
 			clear(b.domains)
 		}
-		one = &budget{short: burstSeconds * b.perSecond, long: b.perDay, at: now}
+		one = &tokens{short: burstSeconds * b.perSecond, long: b.perDay, at: now}
 		b.domains[domain] = one
 	}
 	if passed := now.Sub(one.at).Seconds(); passed > 0 {
@@ -76,4 +85,63 @@ func (b *budgets) refill(origin string, now time.Time) *budget {
 		one.at = now
 	}
 	return one
+}
+
+// postponeSpread spreads the records that wait for the same midnight over some hours, so that they do
+// not delay the bodies that are really missing.
+const postponeSpread = 4 * time.Hour
+
+// charges are the records of a batch that were counted against the storage budgets.
+type charges []charged
+
+type charged struct {
+	outcome *store.Outcome
+	refund  func()
+}
+
+// admit charges a verified record in the log of home to its payer, unless it is held already. If the
+// record does not fit, admit returns how long it has to wait.
+func (m *Mirror) admit(paid *charges, home string, o *store.Outcome, at ...store.LogPosition) (wait time.Duration) {
+	if m.ledger == nil || o.State != store.Held || o.Record == nil || home == m.own.Origin.Domain {
+		return 0
+	}
+	charge, counts := budget.OfMirrored(o.Record, home, m.loggedAt(at...))
+	if !counts {
+		return 0
+	}
+	refund, err := m.ledger.Spend(charge)
+	if refused, ok := errors.AsType[*refusal.Error](err); ok {
+		return refused.RetryAfter
+	}
+	*paid = append(*paid, charged{o, refund})
+	return 0
+}
+
+// admitOrPostpone is admit for a body that is not on disk. One that does not fit is dropped and fetched
+// again later. Until then it counts as missing, so records that depend on it wait for it.
+func (m *Mirror) admitOrPostpone(paid *charges, o *store.Outcome, at store.LogPosition) {
+	if wait := m.admit(paid, domainOf(at.Origin), o, at); wait > 0 {
+		wait += rand.N(min(wait, postponeSpread)) //nolint:gosec // it only spreads the work
+		*o = store.Outcome{Index: o.Index, State: store.Missing, Until: m.now().Add(wait)}
+	}
+}
+
+// admitQuarantined is admit for records that are about to leave the quarantine, where they cost their
+// payer nothing because anybody may have forged them. Those that do not fit stay there.
+func (m *Mirror) admitQuarantined(waiting []store.QuarantinedRecord, outcomes []store.Outcome) (paid charges) {
+	for i := range waiting {
+		if m.admit(&paid, domainOf(waiting[i].Origin), &outcomes[i], waiting[i].Positions...) > 0 {
+			outcomes[i].State = store.Quarantined
+		}
+	}
+	return paid
+}
+
+// settle refunds the records that were not stored after all. failed is the error of storing them.
+func (paid charges) settle(failed error) {
+	for _, one := range paid {
+		if failed != nil || one.outcome.State != store.Held {
+			one.refund()
+		}
+	}
 }

@@ -132,6 +132,7 @@ func (a *API) writeResults(c *gin.Context, items []intake.Item, array, receipts 
 	ctx, client := c.Request.Context(), a.Wire.ClientKey(c)
 	body := append(make([]byte, 0, 400*len(items)+len(before)), before...)
 	var soonest wire.Problem
+	overBudget := 0
 	for i := range items {
 		if i > 0 {
 			body = append(body, between...)
@@ -144,6 +145,9 @@ func (a *API) writeResults(c *gin.Context, items []intake.Item, array, receipts 
 			if p.Status == http.StatusRequestEntityTooLarge {
 				p.Status = http.StatusBadRequest // the request as a whole was not too large
 			}
+			if item.Claim != nil && p.Status == http.StatusTooManyRequests {
+				overBudget++ // readBatch has counted those that it did not parse
+			}
 			if p.RetryAfter > 0 && (soonest.RetryAfter == 0 || p.RetryAfter < soonest.RetryAfter) {
 				soonest.RetryAfter = p.RetryAfter
 			}
@@ -152,6 +156,7 @@ func (a *API) writeResults(c *gin.Context, items []intake.Item, array, receipts 
 		body = append(body, '}')
 		a.Limit.Pacer.Rest(ctx, client, i)
 	}
+	a.Limit.Pacer.Refused(client, overBudget)
 	soonest.SetRetryAfter(c.Writer.Header())
 	wire.WriteBody(c, http.StatusOK, contentType, append(body, after...))
 }

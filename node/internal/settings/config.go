@@ -52,6 +52,7 @@ type Config struct {
 	Log                 Log
 	Discovery           Discovery
 	Limits              Limits
+	Storage             Storage
 	Store               Store
 
 	unexpanded string // data_dir as written, if its ~ or $ is the name of a folder that has a store
@@ -150,7 +151,8 @@ func Default() Config {
 			AssertionWriteBurst:      budgets.AssertionWrite.Burst,
 			Clients:                  budgets.Clients, Connections: 4096, ConnectionsPerClient: 256,
 		},
-		Store: Store{MergeClaims: 200_000, QueueRequests: 1024, Listen: "127.0.0.1:0"},
+		Storage: defaultStorage(),
+		Store:   Store{MergeClaims: 200_000, QueueRequests: 1024, Listen: "127.0.0.1:0"},
 	}
 }
 

@@ -54,7 +54,8 @@ func (s Setting) IsSwitch() bool { return s.Unit == "true|false" }
 func (c *Config) Settings() []Setting {
 	return slices.Concat(c.ownSettings(), c.federationSettings(), c.issuerSettings(), c.accountSettings(),
 		c.auditSettings(), c.erasureSettings(), c.backupSettings(), c.databaseSettings(),
-		c.metricsSettings(), c.discoverySettings())
+		c.metricsSettings(), c.discoverySettings(),
+		c.storageSettings())
 }
 
 // ownSettings returns the settings of the node itself.

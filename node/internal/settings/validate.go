@@ -146,6 +146,7 @@ func (c *Config) checkNumbers() error {
 			faults = append(faults, fmt.Errorf("%s: write a number, or 0 for no limit", setting.Key))
 		}
 	}
+	faults = append(faults, c.validateStorage()...)
 	if n := c.Store.MergeClaims; n < minFlushClaims || n > maxFlushClaims {
 		faults = append(faults, fmt.Errorf("store.merge_claims: %d is out of bounds: write a number from %d to %d",
 			n, minFlushClaims, maxFlushClaims))

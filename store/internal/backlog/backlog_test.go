@@ -84,7 +84,7 @@ func TestMissingBodyMovesInItsSchedule(t *testing.T) {
 	change(t, func(tx kv.Tx, b backlog.Backlog) {
 		m := backlog.Miss{Log: 2, Index: 3, Next: 4}
 		must(t, b.AddMissing(m))
-		must(t, b.Retry(m, time.UnixMilli(0).Add(time.Hour)))
+		must(t, b.Retry(m, 1, time.UnixMilli(0).Add(time.Hour)))
 		page := backlog.MissingSchedule(func(int) time.Duration { return time.Minute }).After(time.UnixMilli(0))
 		page.Read(b)
 		if moved, err := page.MakeDue(b, time.UnixMilli(5)); err != nil || !moved || page.More() {

@@ -17,6 +17,9 @@ const (
 	maxDueScan = 1 << 18
 )
 
+// Postponed is the value of Miss.Attempts for a body that can be fetched, but has to wait for a budget.
+const Postponed = 1 << 16
+
 // Miss is an entry of a log whose body could not be fetched.
 type Miss struct {
 	Log      uint32 // by its number here
@@ -59,12 +62,12 @@ func (b Backlog) Missing(log uint32, index uint64) (_ Miss, found bool) {
 	return decodeMiss(key, b.tx.Bucket(missingBucket).Get(key))
 }
 
-// Retry counts an attempt for a body that Missing returned, and sets the time of the next.
-func (b Backlog) Retry(m Miss, next time.Time) error {
+// Retry sets the attempts of a body that Missing returned, and the time of the next.
+func (b Backlog) Retry(m Miss, attempts uint64, next time.Time) error {
 	if err := b.tx.Bucket(missingDueBucket).Delete(dueKey(m.Next, missingKey(m.Log, m.Index))); err != nil {
 		return err
 	}
-	m.Attempts, m.Next = m.Attempts+1, next.UnixMilli()
+	m.Attempts, m.Next = attempts, next.UnixMilli()
 	return b.AddMissing(m)
 }
 
@@ -100,11 +103,15 @@ func (b Backlog) MissingDue(now time.Time, limit, share int) (due []Miss, _ erro
 	return due, nil
 }
 
-// MissingIn returns the indexes of a log's entries whose bodies are missing, in ascending order.
-func (b Backlog) MissingIn(log uint32) iter.Seq[uint64] {
+// MissingIn returns the indexes of a log's entries whose bodies are missing, in ascending order, with
+// or without the postponed ones.
+func (b Backlog) MissingIn(log uint32, postponed bool) iter.Seq[uint64] {
 	return func(yield func(uint64) bool) {
 		prefix, cursor := binary.BigEndian.AppendUint32(nil, log), b.tx.Bucket(missingBucket).Cursor()
-		for k, _ := cursor.Seek(prefix); len(k) == missingKeyBytes && bytes.HasPrefix(k, prefix); k, _ = cursor.Next() {
+		for k, v := cursor.Seek(prefix); len(k) == missingKeyBytes && bytes.HasPrefix(k, prefix); k, v = cursor.Next() {
+			if m, _ := decodeMiss(k, v); m.Attempts == Postponed && !postponed {
+				continue
+			}
 			if !yield(binary.BigEndian.Uint64(k[4:])) {
 				return
 			}

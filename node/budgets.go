@@ -1,0 +1,78 @@
+package node
+
+import (
+	"context"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"mirnode/client"
+	"mirnode/internal/budget"
+	"mirnode/protocol"
+)
+
+// openBudgets reads what domains have stored today. The store must be open.
+func (p *parts) openBudgets() error {
+	ledger, err := budget.Open(budget.Options{
+		Limits: p.config.StorageLimits(), Own: p.config.Domain, Store: p.store, Disk: p.storeDisk,
+		Partners: p.partnerDomains, Follower: p.sharing.follows(),
+		Now: p.now, Logger: p.logger.With("package", "budget"),
+	})
+	p.budgets.Store(ledger)
+	return err
+}
+
+func (p *parts) partnerDomains() []string {
+	if p.issuing.hosted == nil {
+		return nil
+	}
+	return p.issuing.hosted.VerifiedDomains()
+}
+
+// syncBudgets brings the ledger up to date once all parts are open, and again before they close. A
+// store that takes no writes must not keep the node from starting or stopping.
+func (p *parts) syncBudgets(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
+	defer cancel()
+	if err := p.budgets.Load().Sync(ctx); err != nil {
+		p.logger.Warn("cannot save or read the storage budgets", "error", err)
+	}
+}
+
+// appendedElsewhere is the store's hook for the claims that the node's other processes accept.
+func (p *parts) appendedElsewhere(claim *protocol.Claim) {
+	p.budgets.Load().Count(claim)
+	p.sharing.appended(claim)
+}
+
+// dataDisk returns the free space and the size of the disk of data_dir, or zeros.
+func (p *parts) dataDisk() (free, size uint64) {
+	var disk unix.Statfs_t
+	if unix.Statfs(p.config.DataDir, &disk) != nil {
+		return 0, 0
+	}
+	return disk.Bavail * uint64(disk.Bsize), disk.Blocks * uint64(disk.Bsize)
+}
+
+// storeDisk measures the space of the store: its disk, or limits.store_mb if that leaves less. A node
+// cannot see the disk of a database.
+func (p *parts) storeDisk() budget.Disk {
+	stats := p.store.Stats()
+	disk := budget.Disk{Stored: stats.LogBytes + stats.IndexBytes}
+	if !p.sharing.onDatabase() {
+		free, size := p.dataDisk()
+		disk.Free, disk.Capacity = int64(free), int64(size)
+	}
+	if most := p.config.StoreCapacity(); most > 0 && (disk.Capacity == 0 || most-disk.Stored < disk.Free) {
+		disk.Free, disk.Capacity = most-disk.Stored, most
+	}
+	return disk
+}
+
+func (p *parts) describeBudgets() *client.StorageBudgets {
+	status := p.budgets.Load().Status()
+	if status != nil {
+		status.Postponed = p.store.Stats().Postponed
+	}
+	return status
+}
