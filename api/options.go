@@ -16,6 +16,7 @@ import (
 	"mirnode/feed"
 	"mirnode/history"
 	"mirnode/hosted"
+	"mirnode/internal/budget"
 	"mirnode/internal/declaration"
 	"mirnode/internal/erasure"
 	"mirnode/internal/keyhistory"
@@ -96,6 +97,8 @@ type Options struct {
 	KeyStatus *keystatus.Index
 	// KeyHistory says what has become of the keys of claims. nil: answers do not, and histories count all.
 	KeyHistory *keyhistory.History
+	// Storage has the budgets in bytes for submitted claims; nil: there are none.
+	Storage *budget.Ledger
 	// Withheld has the assertions and issuers that the operator withholds; nil: the node can withhold none.
 	Withheld *withholding.List
 	// SignErasure signs the notice to other nodes that a claim was erased. nil: they get none.

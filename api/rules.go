@@ -43,7 +43,7 @@ func (a *API) buildRules() (r rules) {
 	}
 	r.intake = &intake.Intake{
 		Store: o.Store, Erased: a.eventClaims(), Verifier: r.verifier, Domains: limit.Domain, Pacer: limit.Pacer,
-		KeyHistory: o.KeyHistory, HasLog: hasLog, BatchTime: limit.Work.BatchDeadline,
+		KeyHistory: o.KeyHistory, Storage: o.Storage, HasLog: hasLog, BatchTime: limit.Work.BatchDeadline,
 	}
 	if o.Erasures != nil {
 		r.intake.Requests = o.Erasures.Requests

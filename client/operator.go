@@ -76,6 +76,9 @@ type Machine struct {
 	BackupRecipients   []string  `json:"backupRecipients,omitempty"`
 	BackupError        string    `json:"backupError,omitzero"` // of the last scheduled one
 
+	// Budgets is what domains have stored today. It is nil for a node that has no storage budgets.
+	Budgets *StorageBudgets `json:"budgets,omitzero"`
+
 	// RevocationsError is why the file of revocations cannot be read or written, or "".
 	RevocationsError string `json:"revocationsError,omitzero"`
 	// Restore is set from a restore until the operator acknowledges it.

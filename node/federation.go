@@ -81,6 +81,7 @@ func (p *parts) openFederation() (err error) {
 				Verifier:     p.verifier.IgnoringRevocations(), // a log may have records from before a revocation
 				Own:          mirror.Own{Origin: c.LogOrigin(), Key: p.key},
 				Declarations: p.declarations,
+				Ledger:       p.budgets.Load(),
 				Times:        p.logTimes, KeyEnds: p.keyHistory,
 				Continues:       p.sharing.continues,
 				ErasureRequests: p.erasures, ErasureDelay: c.Erasure.Delay,

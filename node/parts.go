@@ -20,6 +20,7 @@ import (
 	"mirnode/gossip"
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
+	"mirnode/internal/budget"
 	"mirnode/internal/decision"
 	"mirnode/internal/declaration"
 	"mirnode/internal/erasure"
@@ -47,6 +48,8 @@ type parts struct {
 	clocks     *peers.Clocks
 	revoking   revoking
 	api        *api.API
+
+	budgets atomic.Pointer[budget.Ledger] // the store's hooks may run before it is set
 
 	declarations *declaration.Service
 	decisions    *decision.Book
@@ -90,6 +93,9 @@ func (p *parts) open(ctx context.Context) (err error) {
 	if err := p.openStore(); err != nil {
 		return err
 	}
+	if err := p.openBudgets(); err != nil {
+		return err
+	}
 	if err := p.loadKeyStatus(ctx); err != nil {
 		return err
 	}
@@ -113,6 +119,7 @@ func (p *parts) open(ctx context.Context) (err error) {
 	} else if err := p.openServices(ctx); err != nil {
 		return err
 	}
+	p.syncBudgets(ctx)
 	p.api, err = p.newAPI()
 	return err
 }
@@ -209,7 +216,7 @@ func (p *parts) newAPI() (*api.API, error) {
 		Machine: p.machine, Backup: p.writeBackup, AcknowledgeRestore: p.revoking.journal.Acknowledge,
 		Domain: c.Domain, Network: c.Network, Version: api.BuildVersion(),
 		Published: c.PublishedReaders(p.logger), PublishedMaxAge: c.PublishMaxAge,
-		Limits: c.Budgets(), TrustedProxies: proxies,
+		Limits: c.Budgets(), Storage: p.budgets.Load(), TrustedProxies: proxies,
 		Requests: api.RequestLog(c.Log.Requests), LogClients: c.Log.Clients,
 		PartnersOnly: c.PartnersOnly(), // a follower needs it too, in order to forward claims
 	}
@@ -275,6 +282,7 @@ func (p *parts) work(ctx context.Context) (stop func()) {
 	keeping.Go(func() { p.keyHistory.Run(federating) })
 	keeping.Go(func() { p.decisions.Run(federating) })
 	keeping.Go(func() { p.applyErasures(federating) })
+	keeping.Go(func() { p.budgets.Load().Run(federating) })
 	keeping.Go(func() { p.keepBackups(federating) })
 	keeping.Go(func() { p.keepRevocations(federating) })
 	return func() {
@@ -301,6 +309,9 @@ func (p *parts) close() error {
 		if err := p.issuing.hosted.SaveUsage(context.Background()); err != nil {
 			p.logger.Warn("cannot save what issuers used in the last minute", "error", err)
 		}
+	}
+	if p.api != nil && !p.sharing.follows() {
+		p.syncBudgets(context.Background())
 	}
 	if p.store != nil {
 		faults = append(faults, p.closeStore())

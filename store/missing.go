@@ -26,7 +26,9 @@ type MissingRecord struct {
 	Index    uint64
 	Hash     [32]byte
 	Kind     protocol.Kind
-	Attempts int // since then
+	Attempts int // since then; 0 if it is postponed
+	// Postponed is set if the body was left out for a budget: see Outcome.Until.
+	Postponed bool
 	// IngestedAt is the time of the entry.
 	IngestedAt time.Time
 }
@@ -36,6 +38,16 @@ func (t *transaction) miss(c *logChange, index uint64, next time.Time) error {
 	c.state.Missing++
 	t.changed = true
 	return t.backlog().AddMissing(backlog.Miss{Log: c.log.number, Index: index, Next: next.UnixMilli()})
+}
+
+// postpone records that the body of an entry is to be fetched again at a later time.
+func (t *transaction) postpone(c *logChange, index uint64, until time.Time) error {
+	c.state.Missing++
+	c.state.Postponed++
+	t.changed = true
+	return t.backlog().AddMissing(backlog.Miss{
+		Log: c.log.number, Index: index, Attempts: backlog.Postponed, Next: until.UnixMilli(),
+	})
 }
 
 // missedEntry reads the entry of a missing body.
@@ -63,7 +75,8 @@ func (s *Store) MissingDue(ctx context.Context, now time.Time, limit, share int)
 			}
 			due = append(due, MissingRecord{
 				Origin: log.name, Index: m.Index, Hash: entry.Record, Kind: entry.Kind,
-				Attempts: int(m.Attempts), IngestedAt: entry.IngestedAt,
+				Attempts: int(m.Attempts % backlog.Postponed), Postponed: m.Attempts == backlog.Postponed,
+				IngestedAt: entry.IngestedAt,
 			})
 		}
 		return damaged
@@ -110,15 +123,23 @@ func (s *Store) ResolveMissing(
 // resolve removes a missing body, or postpones the next attempt.
 func (t *transaction) resolve(log *originLog, st *processing, m backlog.Miss, nextTry time.Time) error {
 	t.changed = true
-	if st.State == Missing && m.Attempts+1 < MissingAttempts {
-		return t.backlog().Retry(m, nextTry)
+	postponed, stillMissing := m.Attempts == backlog.Postponed, st.State == Missing && st.Until.IsZero()
+	switch {
+	case stillMissing && m.Attempts+1 < MissingAttempts:
+		return t.backlog().Retry(m, m.Attempts+1, nextTry)
+	// A revocation may be waiting for a postponed assertion, which must not arrive without it.
+	case stillMissing && (postponed || st.entry.Kind == protocol.KindRevocation && t.peek(log).Postponed > 0):
+		return t.backlog().Retry(m, m.Attempts, nextTry)
 	}
 	if err := t.backlog().RemoveMissing(m); err != nil {
 		return err
 	}
 	c := t.change(log)
 	c.state.Missing--
-	if st.State == Missing {
+	if postponed {
+		c.state.Postponed -= min(1, c.state.Postponed) // an older version may have dropped the count
+	}
+	if stillMissing {
 		c.state.GivenUp++
 		return nil
 	}
@@ -134,12 +155,14 @@ func (s *Store) MissingOf(
 		return nil, err
 	}
 	for _, log := range s.logs.of(domain) {
-		if s.logs.snapshot(log).Missing == 0 {
+		// There may be millions of postponed bodies, and no issuer record is among them.
+		state, postponed := s.logs.snapshot(log), kind != protocol.KindIssuer
+		if state.Missing == 0 || !postponed && state.Missing == state.Postponed {
 			continue
 		}
 		err := s.db.Read(func(tx kv.Tx) error {
 			entries, left := log.entries(tx), limit
-			for index := range s.db.Backlog(tx).MissingIn(log.number) {
+			for index := range s.db.Backlog(tx).MissingIn(log.number, postponed) {
 				if left <= 0 {
 					break
 				}
@@ -165,14 +188,20 @@ func (s *Store) MissingOf(
 
 // CorrectWaits makes the quarantined and the missing bodies due now whose next attempt is further
 // away than it can be: a clock that was ahead has set it. The functions return the longest wait
-// after so many attempts. No attempt is counted. Errors: those of Process.
+// after so many attempts. No attempt is counted. Postponed bodies become due too, since the
+// budgets may have changed. Errors: those of Process.
 func (s *Store) CorrectWaits(
 	ctx context.Context, now time.Time, quarantine, missing func(attempts int) time.Duration,
 ) error {
 	if err := s.correctWaits(ctx, now, backlog.QuarantineSchedule(quarantine)); err != nil {
 		return err
 	}
-	return s.correctWaits(ctx, now, backlog.MissingSchedule(missing))
+	return s.correctWaits(ctx, now, backlog.MissingSchedule(func(attempts int) time.Duration {
+		if attempts == backlog.Postponed {
+			return 0
+		}
+		return missing(attempts)
+	}))
 }
 
 func (s *Store) correctWaits(ctx context.Context, now time.Time, schedule backlog.Schedule) error {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"mirnode/protocol"
 	"mirnode/store/internal/envelope"
@@ -51,6 +52,9 @@ type Outcome struct {
 	// Unanswered is set if a Record is Quarantined because its domain did not answer. It is due
 	// after QuickRetry.
 	Unanswered bool
+	// Until postpones a Missing body that has to wait for a budget, and is when it is due. A postponed
+	// body does not count against MaxMissing, and is never given up. Issuer records are never postponed.
+	Until time.Time
 	// Wants is what a Quarantined Record waits for, at most MaxWants bytes: the ID of the issuer
 	// whose record is missing, or of the missing assertion, or another name that the caller
 	// chooses. QuarantinedBy finds the Record by it.
@@ -187,11 +191,12 @@ func (s *Store) prepareOutcome(st *processing, o Outcome, log *originLog, entry 
 
 // processable returns, before anything is changed, why the outcomes cannot be recorded.
 func (t *transaction) processable(log *originLog, prepared []processing) error {
-	missing := t.peek(log).Missing
+	state := t.peek(log)
+	missing := state.Missing - min(state.Postponed, state.Missing)
 	for i := range prepared {
 		st := &prepared[i]
 		switch {
-		case st.State == Missing:
+		case st.State == Missing && st.Until.IsZero():
 			missing++
 		case st.State == Held && st.item == nil:
 			if err := t.mustHold(&st.known); err != nil {
@@ -230,6 +235,9 @@ func (t *transaction) process(c *logChange, st *processing) error {
 	case Quarantined:
 		return t.quarantine(c, st)
 	case Missing:
+		if !st.Until.IsZero() {
+			return t.postpone(c, st.Index, st.Until)
+		}
 		return t.miss(c, st.Index, t.store.options.Now().Add(QuickRetry))
 	case Refused:
 		c.state.Refused++

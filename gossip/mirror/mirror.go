@@ -17,7 +17,8 @@
 //	processing   process.go  stored in log order: held, quarantined, refused or missing
 //
 // A held record is served from then on. [Mirror.Retry] tries quarantined records again, and
-// [Mirror.RetryMissing] looks for missing bodies.
+// [Mirror.RetryMissing] looks for missing bodies, and for those that were postponed because they
+// exceeded a storage budget (budget.go).
 //
 // # Records that depend on others
 //
@@ -51,6 +52,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"mirnode/gossip/peers"
+	"mirnode/internal/budget"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"
@@ -118,6 +120,8 @@ type Options struct {
 	Times LogTimes
 	// KeyEnds says when keys were revoked or withdrawn. nil: none is known to be.
 	KeyEnds KeyEnds
+	// Ledger has the storage budgets. A record that exceeds one is postponed. nil: there are none.
+	Ledger *budget.Ledger
 	// TrustErasures are the domains of nodes whose erasure notices count for any domain's records.
 	TrustErasures []string
 	// ErasureRequests keeps out the claims that their domains have erased. It may be nil.
@@ -164,9 +168,10 @@ type Mirror struct {
 	// homeLocks are by domain. The holder verifies and processes the records of that home's logs
 	// that depend on earlier ones.
 	homeLocks originLocks
-	extra     chan struct{} // tokens: batches beyond the first of a pull
-	verifying chan struct{} // tokens: batches that are being verified
-	budgets   budgets
+	extra     chan struct{}      // tokens: batches beyond the first of a pull
+	verifying chan struct{}      // tokens: batches that are being verified
+	budgets   budgets            // for entries
+	ledger    *budget.Ledger     // for bodies
 	observed  *verifier.Verifier // verifies with keys that a quorum observed
 	fresh     freshCalls
 	witness   witnessState
@@ -210,6 +215,7 @@ func New(o Options) (*Mirror, error) {
 	m := &Mirror{
 		store: o.Store, verifier: o.Verifier, client: o.Client, registry: o.Registry, nodes: o.Nodes, own: o.Own,
 		ownKey: ownKey, cosigner: cosigner, declarations: o.Declarations, times: o.Times, keyEnds: o.KeyEnds,
+		ledger:  o.Ledger,
 		trusted: make(map[string]bool), continues: o.Continues,
 		requests: o.ErasureRequests, erasureDelay: o.ErasureDelay,
 		quorum: o.Quorum, limits: o.Limits.withDefaults(), now: o.Now, log: o.Logger,

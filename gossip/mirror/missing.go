@@ -19,6 +19,8 @@ const (
 	sourcePatience = 4
 	// slowFor is how long a slower peer is not asked for missing bodies.
 	slowFor = 10 * time.Minute
+	// postponedRounds bounds the rounds of one RetryMissing, which goes on while postponed bodies fit.
+	postponedRounds = 32
 )
 
 // RetryMissing asks again for missing bodies that are due, and repairs damaged records. It does a
@@ -32,16 +34,22 @@ func (m *Mirror) RetryMissing(ctx context.Context) (done int, next time.Time, er
 	if err := m.correctWaits(ctx); err != nil {
 		return 0, now.Add(retryEvery), err
 	}
-	missing, err := m.store.MissingDue(ctx, now, retryBatch, retryShare)
-	if err != nil {
-		return 0, now.Add(retryEvery), storeFailure("reading what is missing", err)
+	for round := 1; ; round++ {
+		missing, err := m.store.MissingDue(ctx, now, retryBatch, retryShare)
+		if err != nil {
+			return done, now.Add(retryEvery), storeFailure("reading what is missing", err)
+		}
+		logs, postponed := make(map[string][]store.MissingRecord), false
+		for _, one := range missing {
+			logs[one.Origin] = append(logs[one.Origin], one)
+			postponed = postponed || one.Postponed
+		}
+		resolved, err := byLog(ctx, missingLogsAtOnce, logs, m.retryMissing)
+		done += resolved
+		if err != nil || !postponed || resolved < retryShare || round == postponedRounds {
+			return done, nextRetry(now, len(missing), err), err
+		}
 	}
-	logs := make(map[string][]store.MissingRecord)
-	for _, one := range missing {
-		logs[one.Origin] = append(logs[one.Origin], one)
-	}
-	done, err = byLog(ctx, missingLogsAtOnce, logs, m.retryMissing)
-	return done, nextRetry(now, len(missing), err), err
 }
 
 // retryMissing asks for the missing bodies of one log. Some may have arrived by another log
@@ -69,8 +77,14 @@ func (m *Mirror) retryMissing(ctx context.Context, log string, list []store.Miss
 	for n, i := range indexes {
 		outcomes[i] = verified[n]
 	}
+	var paid charges
+	for i, one := range list {
+		at := store.LogPosition{Origin: log, Index: one.Index, IngestedAt: one.IngestedAt}
+		m.admitOrPostpone(&paid, &outcomes[i], at)
+	}
 	var effects effects
 	err = m.processMissing(ctx, origin.Domain, list, outcomes, &effects)
+	paid.settle(err)
 	if err == nil {
 		err = m.processMissingDeclarations(ctx, list, outcomes)
 	}
@@ -182,7 +196,8 @@ func (m *Mirror) processMissing(
 		indexes = append(indexes, i)
 		pending = append(pending, pendingRecord{
 			hash: one.Hash, kind: one.Kind, record: outcomes[i].Record, outcome: &outcomes[i], tries: one.Attempts,
-			givenUp:   outcomes[i].State == store.Missing && one.Attempts+1 >= store.MissingAttempts,
+			givenUp: outcomes[i].State == store.Missing && outcomes[i].Until.IsZero() &&
+				one.Attempts+1 >= store.MissingAttempts,
 			positions: []store.LogPosition{{Origin: one.Origin, Index: one.Index, IngestedAt: one.IngestedAt}},
 		})
 	}
@@ -229,6 +244,9 @@ func (m *Mirror) processMissingDeclarations(
 // resolveMissing stores the outcome of one missing body, unless it was resolved meanwhile.
 func (m *Mirror) resolveMissing(ctx context.Context, one *store.MissingRecord, outcome store.Outcome) error {
 	next := m.now().Add(m.missingWait(one.Attempts + 1))
+	if one.Postponed { // its attempts are not counted, so its waits do not grow
+		next = m.now().Add(postponeSpread)
+	}
 	err := m.store.ResolveMissing(ctx, one.Origin, one.Index, outcome, next)
 	if errors.Is(err, store.ErrNotFound) {
 		return nil

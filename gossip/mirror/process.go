@@ -215,7 +215,13 @@ func (p *activePull) processParts(ctx context.Context, b *batch, effects *effect
 
 // processBatch stores the outcomes of a batch. Records that depend on earlier ones are verified
 // now, under the home's lock.
-func (p *activePull) processBatch(ctx context.Context, b *batch, effects *effects) error {
+func (p *activePull) processBatch(ctx context.Context, b *batch, effects *effects) (err error) {
+	var paid charges
+	defer func() { paid.settle(err) }()
+	for i := range b.outcomes {
+		at := store.LogPosition{Origin: p.name, Index: b.start + uint64(i), IngestedAt: b.entries[i].IngestedAt}
+		p.m.admitOrPostpone(&paid, &b.outcomes[i], at)
+	}
 	m, pending := p.m, p.pendingRecords(b)
 	var unblocked []string
 	if len(pending) > 0 {

@@ -214,6 +214,7 @@ func (m *Mirror) verifyQuarantined(
 func (m *Mirror) processQuarantined(
 	ctx context.Context, waiting []store.QuarantinedRecord, outcomes []store.Outcome,
 ) error {
+	paid := m.admitQuarantined(waiting, outcomes)
 	var plain, declared []int
 	var quarantined []quarantinedOutcome
 	for i := range waiting {
@@ -246,6 +247,7 @@ func (m *Mirror) processQuarantined(
 			outcomes[i].State = store.Quarantined // it was not stored, so it has no effects
 		}
 	}
+	paid.settle(err)
 	effects.note(outcomes)
 	m.carryOut(ctx, effects)
 	return storeFailure("processing quarantined records", err)

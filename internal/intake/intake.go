@@ -12,11 +12,13 @@
 //  3. Erased. A claim that its domain has asked to have erased is refused. So is a partner's claim
 //     that states an erased event, before it uses any quota.
 //  4. Verify. The domain must publish the key, and the signature must hold.
-//  5. Budget. The claim counts against its domain's budget. This comes after the verification, so
-//     that nobody can use up another domain's budget with forgeries.
+//     A claim for which the storage budgets have no room is refused without that work.
+//  5. Budget. The claim counts against its domain's budgets, in claims a second and in bytes a day.
+//     This comes after the verification, and leaves out claims that the node holds from other nodes,
+//     so that nobody can use up another domain's budgets with forgeries or replays.
 //  6. Plan. A partner's claim counts against its plan, now that it is known to be good and new.
 //  7. Append. The remaining claims are written in one transaction, and are on disk when it returns.
-//  8. Refund. The plan gets back what it was charged for claims that were not newly stored.
+//  8. Refund. The plan and the storage budgets get back what they were charged in vain.
 //
 // Only the append stores claims. A crash before it leaves none of them, and after a crash behind it
 // the client's next attempt ends at step 2.
@@ -35,6 +37,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/budget"
 	"mirnode/internal/erasure"
 	"mirnode/internal/keyhistory"
 	"mirnode/protocol"
@@ -82,13 +85,16 @@ type Plan interface {
 	Refund(n int)
 }
 
-// Intake accepts claims. All fields but KeyHistory and Requests must be set. It is safe for concurrent use.
+// Intake accepts claims. All fields but Storage, KeyHistory and Requests must be set. It is safe for
+// concurrent use.
 type Intake struct {
 	Store    Store
 	Erased   Erased
 	Verifier Verifier
 	Domains  Budget
 	Pacer    Pacer
+	// Storage has the budgets in bytes; nil allows everything.
+	Storage *budget.Ledger
 	// KeyHistory says what has become of the keys of known claims; nil leaves that out.
 	KeyHistory *keyhistory.History
 	// Requests knows the erasure requests of domains; nil: there are none.
@@ -124,6 +130,9 @@ type Item struct {
 	Key client.ClaimKey
 
 	provenance store.Provenance // how it was verified
+	held       bool             // the node has the claim from another node
+	charge     budget.Charge    // what it costs on disk
+	refund     func()           // gives that back; nil until it is charged
 	repeats    *Item            // the earlier item of the batch that has the same claim
 }
 
@@ -185,11 +194,12 @@ func (r *request) run(ctx, verifying context.Context) {
 	r.findKnown(ctx)
 	r.findRequested()
 	r.findErased(ctx)
+	r.checkRoom()
 	r.verify(verifying)
-	r.spendBudgets()
+	paid := r.spendBudgets()
 	charged := r.chargePlan()
 	stored := r.append(ctx)
-	r.refund(charged - stored)
+	r.refund(paid, charged-stored)
 }
 
 // waiting returns the items that no step has answered yet.
@@ -234,6 +244,7 @@ func (r *request) recognise(ctx context.Context, item *Item) error {
 	case record.RecordHash != item.Claim.RecordHash():
 		return nil // another claim with the same signature, which will fail the verification
 	case r.HasLog && !record.Own:
+		item.held = true
 		return nil // it came from other nodes only, and now gets an entry in the local log
 	case r.HasLog:
 		receipt, err := r.Store.Receipt(ctx, record.RecordHash)
@@ -275,6 +286,16 @@ func (r *request) findErased(ctx context.Context) {
 	}
 }
 
+// checkRoom spends nothing, so it is safe before the verification.
+func (r *request) checkRoom() {
+	for _, item := range r.waiting() {
+		if r.Storage != nil && !item.held {
+			item.charge = r.Storage.Submitted(item.Claim)
+			item.Err = r.Storage.Check(item.charge)
+		}
+	}
+}
+
 func (r *request) verify(ctx context.Context) {
 	items := r.waiting()
 	switch {
@@ -303,10 +324,20 @@ func (item *Item) judge(verdict verifier.Verdict, err error) {
 	}
 }
 
-func (r *request) spendBudgets() {
+// spendBudgets returns the items that the storage budgets have counted.
+func (r *request) spendBudgets() (paid []*Item) {
 	for _, item := range r.waiting() {
-		item.Err = r.Domains.Spend(item.Claim.Host(), 1)
+		if item.held {
+			continue
+		}
+		if item.Err = r.Domains.Spend(item.Claim.Host(), 1); item.Err != nil {
+			continue
+		}
+		if item.refund, item.Err = r.Storage.Spend(item.charge); item.Err == nil {
+			paid = append(paid, item)
+		}
 	}
+	return paid
 }
 
 // chargePlan returns how many claims it counted. Those beyond the plan are refused.
@@ -349,7 +380,13 @@ func (r *request) append(ctx context.Context) (stored int) {
 	return stored
 }
 
-func (r *request) refund(unused int) {
+// refund leaves duplicates charged: the request that stored the claim first may not have paid for it.
+func (r *request) refund(paid []*Item, unused int) {
+	for _, item := range paid {
+		if item.Err != nil {
+			item.refund()
+		}
+	}
 	if r.from.Plan != nil && unused > 0 {
 		r.from.Plan.Refund(unused)
 	}

@@ -19,6 +19,7 @@ const (
 	NotFound                      // there is no such thing, as far as the caller may know
 	Unavailable                   // the same request may succeed after RetryAfter
 	Unprocessable                 // the request is well-formed, but contradicts an earlier one
+	TooMany                       // a budget is used up, and the same request may succeed after RetryAfter
 )
 
 // Error is a decision against a request.
@@ -26,7 +27,7 @@ type Error struct {
 	Kind       Kind
 	Message    string        // what is wrong
 	Hint       string        // what to do about it
-	RetryAfter time.Duration // set for Unavailable only
+	RetryAfter time.Duration // set for Unavailable and TooMany only
 }
 
 // Error returns the message without the hint.

@@ -128,6 +128,7 @@ var problems = []func(err error) *Problem{
 
 // refusalStatuses are the statuses for the refusals of the rules under internal/.
 var refusalStatuses = map[refusal.Kind]int{
+	refusal.TooMany: http.StatusTooManyRequests,
 	refusal.Invalid: http.StatusBadRequest, refusal.Forbidden: http.StatusForbidden,
 	refusal.NotFound: http.StatusNotFound, refusal.Unavailable: http.StatusServiceUnavailable,
 	refusal.Unprocessable: http.StatusUnprocessableEntity,

@@ -61,6 +61,7 @@ type Header struct {
 	Processed   uint64 `json:"settled"`               // entries whose bodies were processed
 	Quarantined uint64 `json:"quarantined,omitempty"` // bodies of these that are in quarantine
 	Missing     uint64 `json:"missing,omitempty"`     // and missing
+	Postponed   uint64 `json:"postponed,omitempty"`   // of the missing ones, those that wait for a budget
 	GivenUp     uint64 `json:"givenUp,omitempty"`     // and not asked for any more
 	Refused     uint64 `json:"refused,omitempty"`     // and refused for good
 	Frozen      bool   `json:"frozen,omitempty"`

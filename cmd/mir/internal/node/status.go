@@ -94,6 +94,7 @@ func printStatus(cmd *cobra.Command, status *client.Status) error {
 	s.federation()
 	s.missing()
 	s.machine()
+	s.budgets()
 	s.mail()
 	if len(s.todo) == 0 {
 		s.Text("\nNothing needs a hand.")
