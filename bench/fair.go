@@ -64,15 +64,14 @@ func benchFair(ctx context.Context, w *suite) (_ []Measurement, err error) {
 	if err := warmUp(ctx, nodes, known); err != nil {
 		return nil, err
 	}
+	spam, err := newFlood(c.State().Dir, clients*floodEach)
+	if err != nil {
+		return nil, err
+	}
 	address := strings.TrimPrefix(c.State().Nodes[0].URL, "http://")
 	calm := &calmClients{known: known, fresh: claims[spreadFirst:]}
 	defer calm.close()
 	if err := calm.connect(ctx, address, clients); err != nil {
-		return nil, err
-	}
-
-	spam, err := newFlood(c.State().Dir, clients*floodEach)
-	if err != nil {
 		return nil, err
 	}
 
