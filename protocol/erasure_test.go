@@ -11,7 +11,7 @@ import (
 	"mirnode/protocol"
 )
 
-func erasureDraft(claims int) protocol.ErasureRequestDraft {
+func erasureRequestDraft(claims int) protocol.ErasureRequestDraft {
 	d := protocol.ErasureRequestDraft{
 		Domain: "Shop.example", Network: protocol.Production, Subject: protocol.Subject("shop.example", "4711"),
 		Issued: time.Date(2026, 11, 22, 7, 0, 0, 0, time.UTC),
@@ -24,7 +24,7 @@ func erasureDraft(claims int) protocol.ErasureRequestDraft {
 
 func TestErasureRequestFormat(t *testing.T) {
 	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
-	draft := erasureDraft(protocol.MaxErasureClaims)
+	draft := erasureRequestDraft(protocol.MaxErasureClaims)
 	request, err := draft.Sign(key)
 	if err != nil {
 		t.Fatal(err)
@@ -47,9 +47,9 @@ func TestErasureRequestFormat(t *testing.T) {
 			t.Errorf("a request with %s was accepted", name)
 		}
 	}
-	empty, misspelt := erasureDraft(0), erasureDraft(0)
+	empty, misspelt := erasureRequestDraft(0), erasureRequestDraft(0)
 	empty.Subject, misspelt.Subject = "", "4711"
-	for _, d := range []protocol.ErasureRequestDraft{empty, misspelt, erasureDraft(protocol.MaxErasureClaims + 1)} {
+	for _, d := range []protocol.ErasureRequestDraft{empty, misspelt, erasureRequestDraft(protocol.MaxErasureClaims + 1)} {
 		if _, err := d.Sign(key); err == nil {
 			t.Errorf("a draft with %d claims and the subject %q was signed", len(d.Claims), d.Subject)
 		}
@@ -57,7 +57,7 @@ func TestErasureRequestFormat(t *testing.T) {
 }
 
 func FuzzParseErasureRequest(f *testing.F) {
-	request, err := erasureDraft(2).Sign(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)))
+	request, err := erasureRequestDraft(2).Sign(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)))
 	if err != nil {
 		f.Fatal(err)
 	}
