@@ -29,6 +29,10 @@ func (r *Registry) Witnessed(issuer, home, domain, key string, until time.Time) 
 		if p.Witnessed == 0 {
 			p.Witnessed = r.o.Now().UnixMilli()
 		}
+		select { // the domain may still publish the key
+		case r.inquiries <- inquiry{issuer: issuer, domain: domain}:
+		default: // it is asked when it is found to be stale
+		}
 	})
 }
 

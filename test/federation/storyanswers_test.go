@@ -22,7 +22,7 @@ import (
 var ownMembers = regexp.MustCompile(`^(?:` + strings.Join([]string{
 	`(?:\.claims\.\w+)?\.(?:ingestedAt|ageAtIngestSeconds|verified)`,
 	`.*\.seenAt`, `\.domainSeenAt`,
-	`\.(?:origin|index|receipt)`, `\.proof\.(?:receipt|issuerReceipt|revocation\.receipt)`,
+	`\.(?:origin|index|receipt)`, `\.proof\.(?:receipt|issuerReceipt|(?:revocation|reportedRevocation)\.receipt)`,
 	`\.(?:fetchedAt|expiresAt|history|historyNext)`,
 }, "|") + `)$`)
 
@@ -171,7 +171,7 @@ func (s *story) wantFacts(i int) {
 			s.t.Errorf("the history at %s is %s", domain, asJSON(h))
 		}
 	}
-	const sellers = `now unverified, then "gazette.test", succeeded, anchor domain`
+	const sellers = `now unverified, then "gazette.test", succeeded, like gazette.test, anchor domain`
 	for file, want := range map[string][]string{
 		"wrong":        {"now herald.test, anchor domain, revoked"},
 		"kept":         {"now herald.test, anchor domain"},

@@ -102,6 +102,13 @@ func appendSummary(b []byte, h *client.History) []byte {
 		b = strictjson.AppendTime(append(b, `,"firstSeen":`...), h.FirstSeen)
 		b = strictjson.AppendTime(append(b, `,"lastSeen":`...), h.LastSeen)
 	}
+	if !h.FirstLogged.IsZero() {
+		b = strictjson.AppendTime(append(b, `,"firstLogged":`...), h.FirstLogged)
+		b = strictjson.AppendTime(append(b, `,"lastLogged":`...), h.LastLogged)
+	}
+	if h.Excluded > 0 {
+		b = strconv.AppendUint(append(b, `,"excluded":`...), h.Excluded, 10)
+	}
 	b = append(b, `,"counts":[`...)
 	for i, count := range h.Counts {
 		if i > 0 {
