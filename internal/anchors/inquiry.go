@@ -32,17 +32,18 @@ const (
 // inquiryName identifies the inquiries that would have the same result.
 type inquiryName struct{ issuer, signer, ender string }
 
-// inquiry is about an assertion that another key has ended.
+// inquiry is about an assertion that another key has ended, or about a domain.
 type inquiry struct {
 	issuer    string
 	assertion [32]byte
+	domain    string // "" if it is about the assertion
 }
 
 // MayEnd is [Set.MayEnd] in the form that the store calls while it reads. It does not wait.
 func (r *Registry) MayEnd(a *store.AssertionState, e store.Ending) bool {
 	name := inquiryName{string(a.Issuer), string(a.KeyFingerprint), string(e.KeyFingerprint)}
 	if name.signer != name.ender && a.IDHash != [32]byte{} { // a content code has no ID
-		r.queue(name, inquiry{name.issuer, a.IDHash})
+		r.queue(name, inquiry{issuer: name.issuer, assertion: a.IDHash})
 	}
 	return r.Of(name.issuer).MayEnd(
 		Signature{Key: name.signer, Logged: a.HomeIngestedAt}, Signature{Key: name.ender, Logged: e.At, Seen: e.Seen})
@@ -113,8 +114,12 @@ func (r *Registry) stale() chan issuerDomain {
 	return stale
 }
 
-// askAbout asks the domain that the issuer's record named when an assertion was logged.
+// askAbout asks an inquiry's domain, or the one that the issuer's record named when the assertion was
+// logged.
 func (r *Registry) askAbout(ctx context.Context, i inquiry) error {
+	if i.domain != "" {
+		return r.ask(ctx, issuerDomain{i.issuer, i.domain})
+	}
 	a, err := r.o.Store.Assertion(ctx, i.assertion)
 	if err != nil || len(a.Positions) == 0 {
 		return err
