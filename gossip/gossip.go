@@ -54,8 +54,8 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
+	"mirnode/gossip/internal/past"
 	"mirnode/gossip/mirror"
-	"mirnode/gossip/past"
 	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
 	"mirnode/protocol"
@@ -136,7 +136,7 @@ type Options struct {
 
 	// Past lets the node publish its log list, and fetch logs that their nodes no longer write. nil
 	// turns both off.
-	Past *past.Evidence
+	Past *Evidence
 
 	// StartAlone lets the local log take entries before any peer has confirmed its end. It is not
 	// needed if no peers are named.

@@ -4,7 +4,14 @@ import (
 	"context"
 	"crypto/ed25519"
 
-	"mirnode/gossip/past"
+	"mirnode/gossip/internal/past"
+)
+
+type (
+	// Evidence is what a node decides by when it fetches the logs of earlier keys and closed nodes.
+	Evidence = past.Evidence
+	// MissingLog is a log that the node knows of and does not hold in full.
+	MissingLog = past.MissingLog
 )
 
 // keepPast fetches the logs that their nodes no longer write.
@@ -39,7 +46,7 @@ func (f *Federation) HoldsCheckpoint(ctx context.Context, signed []byte) (ed2551
 }
 
 // MissingLogs returns the logs that this node knows of and does not hold, sorted by origin.
-func (f *Federation) MissingLogs() []past.MissingLog {
+func (f *Federation) MissingLogs() []MissingLog {
 	if f.past == nil {
 		return nil
 	}

@@ -14,7 +14,6 @@ import (
 	"mirnode/discovery"
 	"mirnode/gossip"
 	"mirnode/gossip/mirror"
-	"mirnode/gossip/past"
 	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
 	"mirnode/observer"
@@ -65,7 +64,7 @@ func (p *parts) openFederation() (err error) {
 	p.federation, err = gossip.New(gossip.Options{
 		Origin: c.LogOrigin(), Key: p.key, URL: c.OwnURL(), Source: source, Hints: hints,
 		StartAlone: c.Origin.StartAlone,
-		Past: &past.Evidence{
+		Past: &gossip.Evidence{
 			Store: p.store, Keys: p.discoverer, Revoked: p.keyStatus.Revoked, Quorum: c.Peers.Quorum,
 		},
 		Peers: gossip.PeerOptions{

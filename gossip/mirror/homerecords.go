@@ -68,8 +68,8 @@ type heldAssertion struct {
 
 // heldRevocation is what homeRecords knows of a revocation.
 type heldRevocation struct {
-	record   [32]byte
-	position *store.LogPosition // nil until it is needed
+	record, id [32]byte
+	position   *store.LogPosition // nil until it is needed
 }
 
 func (a *heldAssertion) setRevocation(fingerprint string, r heldRevocation) {
@@ -346,7 +346,11 @@ func (h *homeRecords) heldAssertion(ctx context.Context, id [32]byte) (*heldAsse
 	s.position, _ = firstIn(held.Positions, h.home)
 	for i := range held.Revocations {
 		r := &held.Revocations[i]
-		s.setRevocation(string(r.KeyFingerprint), heldRevocation{record: r.RecordHash})
+		parsed, err := protocol.ParseRevocation(r.Raw)
+		if err != nil {
+			return nil, storeFailure("reading a revocation", err)
+		}
+		s.setRevocation(string(r.KeyFingerprint), heldRevocation{record: r.RecordHash, id: parsed.IDHash()})
 	}
 	h.assertions[id] = s
 	return s, nil

@@ -175,7 +175,11 @@ func (h *homeRecords) revocation(ctx context.Context, p *pendingRecord, r *proto
 		return err
 	}
 	position, _ := p.positionIn(h.home)
-	if other, revoked := held.revocations[r.KeyFingerprint]; revoked {
+	var later []string
+	for key, other := range held.revocations {
+		if key != r.KeyFingerprint && other.id != r.IDHash() { // the store keeps one record of a payload
+			continue
+		}
 		if other.position, err = h.positionOf(ctx, other.record, other.position); err != nil {
 			return err
 		}
@@ -183,9 +187,13 @@ func (h *homeRecords) revocation(ctx context.Context, p *pendingRecord, r *proto
 			p.refuse("the assertion is revoked already")
 			return nil
 		}
-		h.replace(p, other.record)
+		later = append(later, key)
 	}
-	held.setRevocation(r.KeyFingerprint, heldRevocation{record: p.hash, position: &position})
+	for _, key := range later {
+		h.replace(p, held.revocations[key].record)
+		delete(held.revocations, key)
+	}
+	held.setRevocation(r.KeyFingerprint, heldRevocation{record: p.hash, id: r.IDHash(), position: &position})
 	return nil
 }
 

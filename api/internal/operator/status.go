@@ -7,7 +7,7 @@ import (
 
 	"mirnode/api/internal/statusapi"
 	"mirnode/client"
-	"mirnode/gossip/past"
+	"mirnode/gossip"
 	"mirnode/gossip/peers"
 )
 
@@ -44,7 +44,7 @@ func (a *API) status(r *http.Request) (any, error) {
 
 // missingLogs returns the logs that the node knows of and does not hold.
 func (a *API) missingLogs() (list []client.MissingLog) {
-	if federation, ok := a.Federation.(interface{ MissingLogs() []past.MissingLog }); ok {
+	if federation, ok := a.Federation.(interface{ MissingLogs() []gossip.MissingLog }); ok {
 		for _, m := range federation.MissingLogs() {
 			list = append(list, client.MissingLog(m))
 		}

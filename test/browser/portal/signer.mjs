@@ -91,7 +91,7 @@ test("from sign-up to the revocation of a first assertion", async (t) => {
   await see(page, "This is not the key's passphrase");
   await look(page, "unlock");
   await loading(page, () => unlock(page));
-  await see(page, "Harbour News took this back");
+  await see(page, "withdrew this statement");
   assert.deepEqual(lookUp(ferry).map((a) => [a.type, a.scope, a.revocation, a.metadata.displayName]).sort(),
     [["ISSUED_BY", null, "SUPERSEDED", "The terminal"], ["ROLE_SCOPE", "publisher", "REVOKED", "The terminal"]]);
   await follow(page, "My assertions");
