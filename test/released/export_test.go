@@ -31,9 +31,10 @@ type exportedFile struct {
 type moves map[types.Object]*types.TypeName
 
 // movedSince finds the types that a release defined, and whose names are now aliases for types in
-// the module's internal packages.
+// the module's internal packages. It adds the types that have joined them there since, and that have
+// an alias too; otherwise the two exported files would import each other.
 func movedSince(released, current []*types.Package) moves {
-	moved := moves{}
+	moved, joined, targets := moves{}, moves{}, map[*types.Package]bool{}
 	for _, p := range current {
 		at := slices.IndexFunc(released, func(r *types.Package) bool { return r.Path() == p.Path() })
 		if at < 0 {
@@ -42,12 +43,21 @@ func movedSince(released, current []*types.Package) moves {
 		for _, name := range p.Scope().Names() {
 			before, wasType := released[at].Scope().Lookup(name).(*types.TypeName)
 			alias, isType := p.Scope().Lookup(name).(*types.TypeName)
-			if !wasType || !isType || before.IsAlias() || !alias.IsAlias() {
+			if !isType || !alias.IsAlias() || wasType && before.IsAlias() {
 				continue
 			}
-			if target, ok := types.Unalias(alias.Type()).(*types.Named); ok && isInternal(target.Obj().Pkg()) {
-				moved[target.Obj()] = alias
+			switch target, ok := types.Unalias(alias.Type()).(*types.Named); {
+			case !ok || !isInternal(target.Obj().Pkg()):
+			case wasType:
+				moved[target.Obj()], targets[target.Obj().Pkg()] = alias, true
+			default:
+				joined[target.Obj()] = alias
 			}
+		}
+	}
+	for target, alias := range joined {
+		if targets[target.Pkg()] && moved[target] == nil {
+			moved[target] = alias
 		}
 	}
 	return moved

@@ -167,6 +167,7 @@ func (f importerFunc) Import(path string) (*types.Package, error) { return f(pat
 // check type-checks an exported release. Packages of other modules are taken from others.
 func check(t *testing.T, release *txtar.Archive, others map[string]*types.Package) map[string]*types.Package {
 	checked, positions := map[string]*types.Package{}, token.NewFileSet()
+	begun := map[string]bool{}
 	var importer importerFunc
 	importer = func(path string) (*types.Package, error) {
 		at := slices.IndexFunc(release.Files, func(f txtar.File) bool { return f.Name == path })
@@ -178,7 +179,10 @@ func check(t *testing.T, release *txtar.Archive, others map[string]*types.Packag
 		case at < 0:
 			others[path].MarkComplete() // it has every name that the current packages refer to
 			return others[path], nil
+		case begun[path]:
+			t.Fatalf("the exported form of %s imports itself; give the types of its internal packages aliases", path)
 		}
+		begun[path] = true
 		file, err := parser.ParseFile(positions, path, release.Files[at].Data, 0)
 		if err != nil {
 			return nil, err
