@@ -289,7 +289,7 @@ func TestReportLink(t *testing.T) {
 		page, front := f.get(t, "/a/"+file("photo")).Body.String(), f.get(t, "/", "Accept", "text/html").Body.String()
 		if !strings.Contains(page, want) || strings.Contains(page, ">Report") != (contact != "") ||
 			strings.Contains(front, ">Report</a>") != (contact != "") {
-			t.Errorf("with the contact %q: %s", contact, page[strings.Index(page, "<main>"):])
+			t.Errorf("with the contact %q: %s", contact, page)
 		}
 	}
 }

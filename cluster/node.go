@@ -87,9 +87,6 @@ limits:
   lookup_per_second: 0
   log_in_per_second: 0
   domain_per_second: 0
-  domain_mb_per_day: 0
-  strangers_mb_per_day: 0
-  disk_reserve_mb: 0
   peer_per_second: 0
   connections_per_client: 0
 `))

@@ -64,11 +64,12 @@ func (f *fakes) PutState(_ context.Context, space, key string, value []byte) err
 	if f.broken {
 		return store.ErrReadOnly
 	}
-	if space != "issuers" {
+	switch {
+	case space != "issuers":
 		f.spaces[[2]string{space, key}] = bytes.Clone(value)
-	} else if len(value) == 0 {
+	case len(value) == 0:
 		delete(f.state, key)
-	} else {
+	default:
 		f.state[key] = bytes.Clone(value)
 	}
 	return nil

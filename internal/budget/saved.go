@@ -84,7 +84,7 @@ func (l *Ledger) load() error {
 	}
 	var saved snapshot
 	if json.Unmarshal(values[ledgerKey], &saved) != nil {
-		return nil //nolint:nilerr // nothing was saved yet, and a damaged value must not stop the node
+		return nil // nothing was saved yet, and a damaged value must not stop the node
 	}
 	if saved.Partners != l.partnersSaved {
 		if values, err = l.options.Store.State(partnerSpace); err != nil {
