@@ -132,7 +132,7 @@ func (s *soak) openShop(i int, domain string) (signer, *protocol.Claim) {
 	shop := s.newSigner(domain)
 	claim := s.claimOf(shop)
 	s.awaitTaken(i, claim)
-	s.awaitClaims(s.Running(), claim)
+	s.awaitHeld(claim)
 	s.awaitObserved(shop, false, time.Now)
 	return shop, claim
 }

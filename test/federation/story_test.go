@@ -198,9 +198,19 @@ func (s *story) doBusiness() {
 			s.assert(p, fmt.Sprint(p.domain, " ", len(s.files)), protocol.IssuedBy)
 		}
 	}
-	s.awaitClaims(s.nodes, s.logged[before:]...)
+	s.awaitHeld(s.logged[before:]...)
 	for _, by := range []signer{s.shop, s.robbed, s.sold} {
 		s.awaitObserved(by, false, s.now)
+	}
+}
+
+// awaitHeld waits until the running nodes hold the claims, in whichever way they have found the keys.
+func (w *world) awaitHeld(claims ...*protocol.Claim) {
+	w.t.Helper()
+	for _, i := range w.Running() {
+		w.Await("claims reach "+w.Node(i).Name, func(ctx context.Context) error {
+			return w.missingClaims(ctx, i, claims, "discovery", "quorum")
+		})
 	}
 }
 
@@ -378,7 +388,7 @@ func (w *world) move(old *publisher, log protocol.Origin, to int, now func() tim
 func (s *story) stealKey() {
 	stolen, since := s.robbed, s.now()
 	s.forged = s.claimAt(unlucky, stolen, since.Add(-3*year))
-	s.awaitClaims(s.nodes, s.forged)
+	s.awaitHeld(s.forged)
 	s.robbed = s.replaceStolen(veteran, stolen, since, s.now)
 	s.awaitObserved(stolen, true, s.now)
 }
