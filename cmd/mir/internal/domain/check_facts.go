@@ -77,13 +77,13 @@ func (c *domainCheck) keyFacts(report *discovery.Report, facts []client.KeyFacts
 	return list
 }
 
-// standingOf describes the key that signed a notice.
+// standingOf describes the key that signed a notice, and says so if the notice has no effect.
 func standingOf(n client.CompromiseNotice) string {
 	switch {
 	case n.SignerRevoked:
-		return "has been revoked"
+		return "has been revoked, so the report flags no claims"
 	case n.Linked:
 		return "continues it"
 	}
-	return "does not continue it"
+	return "does not continue it, so the report flags no claims"
 }

@@ -98,7 +98,11 @@ func submitDeclaration(cmd *cobra.Command, d protocol.Declaration) error {
 	if cli.WantsJSON(cmd) {
 		return cli.PrintRaw(cmd, raw)
 	}
-	return cli.Print(cmd, "%s\n", effectOf(d))
+	if err := cli.Print(cmd, "%s\n", effectOf(d)); err != nil {
+		return err
+	}
+	noteIdleNotices(cmd, d)
+	return nil
 }
 
 // sendDeclaration submits a declaration, and returns the node's answer.
