@@ -219,7 +219,7 @@ func warnings(r *Report, k protocol.DomainKey) []string {
 // reportText returns the hint for a key that was not found: what to do, and the results of the
 // look-up.
 func reportText(r *Report, now time.Time) string {
-	return fmt.Sprintf("publish this key (`mir key publish %s` shows how) and check it with `mir domain check "+
-		"%s`; asked %s ago, %s: %s; %s: %s",
+	return fmt.Sprintf("publish this key unless it was removed on purpose (`mir key publish %s` shows how), and "+
+		"check it with `mir domain check %s`; asked %s ago, %s: %s; %s: %s",
 		r.Domain, r.Domain, age(now.Sub(r.FetchedAt)), r.WellKnown.Where, r.WellKnown.Detail, r.DNS.Where, r.DNS.Detail)
 }

@@ -43,6 +43,9 @@ func ClaimKeyFacts(loggedAt time.Time, k *client.ClaimKey) (facts []Fact) {
 	if !k.CompromisedSince.IsZero() {
 		add("compromise", Text("claimkey.compromised", Time(k.CompromisedSince)))
 	}
+	if ended := !k.Since.IsZero() || !k.CompromisedSince.IsZero(); ended && !k.LoggedAfterEnd {
+		add("effect", Text("claimkey.counts"))
+	}
 	if !k.ContinuesSince.IsZero() {
 		add("origin", Text("claimkey.continues", Time(k.ContinuesSince)))
 	} else if !k.FirstSeenAt.IsZero() {

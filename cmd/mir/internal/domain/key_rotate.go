@@ -58,7 +58,8 @@ func runKeyRotate(cmd *cobra.Command, name string) error {
 		cli.Note(cmd, "The new private key is in %s: keep it secret, and keep a copy in a safe place.", out)
 		cli.Note(cmd, "Next, publish it: mir key publish %s --key %s", domain, cli.ShellQuote(out))
 	case written && !cli.WantsJSON(cmd):
-		cli.Note(cmd, "The new key is in %s, but it has no link yet. To try again, run:", out)
+		cli.Note(cmd, "The new key is in %s, but it has no link yet. If the old key is revoked, publish the new one "+
+			"without a link. Otherwise, try again:", out)
 		cli.Note(cmd, "mir key link %s --previous %s --key %s", domain, cli.ShellQuote(old), cli.ShellQuote(out))
 	}
 	return err

@@ -152,13 +152,14 @@ func (s *screen) federation() {
 		case p.MissingLogs > 0:
 			state = "in contact, but this node lacks " + cli.Plural(p.MissingLogs, "log") + " that the peer knows of"
 		case p.CosignedUpTo == 0:
-			state += ", and has not cosigned yet: does it name this node?"
+			state += ", and has not cosigned yet; if this log has entries, check that the peer names this node"
 		}
 		if i < maxPeerLines || state != "in step" {
 			s.Addf("peer", "%s: %s", p.Domain, state)
 		}
 		if trouble != "" {
-			s.needs(p.Domain+": "+trouble, "Ask its operator. Then: mir admin peer retry %s", cli.ShellQuote(p.Domain))
+			s.needs(p.Domain+": "+trouble, "If it has closed for good, remove it from peers.domains. Otherwise ask "+
+				"its operator. Then: mir admin peer retry %s", cli.ShellQuote(p.Domain))
 		}
 	}
 }
