@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"mirnode/conformance/cases"
@@ -184,8 +185,13 @@ func (p *play) node(number int) (NodeAddress, error) {
 	return p.world.Nodes[number-1], nil
 }
 
-// domain returns the full name of one of the case's domains.
+// domain returns the full name of one of the case's domains. As with peers, a name that begins with
+// "site" is a registrable domain of its own, so it shares no budget of a node with other cases. That
+// needs a suffix below .test.
 func (p *play) domain(name string) string {
+	if strings.HasPrefix(name, "site") && strings.HasSuffix(p.world.Suffix, ".test") {
+		return name + "-" + p.unique + ".test"
+	}
 	return name + "-" + p.unique + "." + p.world.Suffix
 }
 

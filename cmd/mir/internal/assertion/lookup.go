@@ -42,6 +42,11 @@ func NewLookupCommand() *cobra.Command {
 			"2da83c25dd2153bae6876267f091d57e3374a073c6fab84f6fe7bd8622bf61b4 --node https://mir.example.com",
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			for _, flag := range []string{"domain", "issuer"} {
+				if cmd.Flags().Changed(flag) && cli.Flag(cmd, flag) == "" { // as from a variable that is not set
+					return cli.Misuse(cli.WithHint("--"+flag+" is empty", "Leave it out to see what all issuers say."))
+				}
+			}
 			var questions []*artifact
 			for _, arg := range args {
 				q, err := lookupArtifact(cmd, arg)
