@@ -22,13 +22,14 @@ TEST_PICTURES ?= off
 # Packages start in the order in which they are named, so the lists begin with the slowest.
 PACKAGES       = $(patsubst mirnode%,.%,$(shell $(GO) list ./...))
 APART         := ./conformance/mutants ./test/deploy
-RACE_FIRST    := ./node ./cmd/mir ./store ./api ./store/kv ./gossip/mirror ./bench
+RACE_FIRST    := ./api ./gossip/mirror
+# The race detector makes these packages take minutes, so `make test` uses it only for their quick tests.
+BOTH_WAYS     := ./store ./node
 # These packages only compute, or drive other programs, so `make test` runs them without the race detector.
-PLAIN         := ./test/browser ./test/federation ./test/clients ./conformance/javascript ./test/released . \
-	./verifier/internal/hotkey ./translog ./conformance/report ./conformance/cases ./conformance/vectors \
-	./gossip/planner ./gossip/sim ./iscc ./iscc/media
-# The store is tested both ways, but these tests only without the race detector, which makes them take minutes.
-SLOW_WITH_RACE := ^Test(OnPostgres|ALostPageOfTiles|ADamagedTreeIsMended|CountsEqualARecount|NothingAcknowledgedIsLostByAKill)$$
+PLAIN_FIRST   := ./test/browser ./cmd/mir ./test/federation ./store/kv ./test/clients ./conformance/javascript
+PLAIN          = $(PLAIN_FIRST) $(filter-out $(PLAIN_FIRST) $(APART),$(filter . ./test/% ./cmd/% ./conformance% ./bench \
+	./cluster ./client ./protocol ./translog ./verifier/internal/% ./iscc% ./pages% ./words ./gossip/planner \
+	./gossip/sim,$(PACKAGES)))
 
 .PHONY: help check test test-program test-plain test-race test-mutants test-deploy deps build install deb dist lint fuzz bench simulate soak mutants clean
 
@@ -47,10 +48,11 @@ test-program: deps
 	CGO_ENABLED=0 $(GO) build -o bin/test/mir ./cmd/mir
 
 test-plain: test-program
-	$(WITH_PROGRAM) TEST_PICTURES=$(TEST_PICTURES) $(PLAIN_TEST) -p 3 ./store $(PLAIN)
+	$(WITH_PROGRAM) TEST_PICTURES=$(TEST_PICTURES) $(PLAIN_TEST) -p 3 $(BOTH_WAYS) $(PLAIN)
 
 test-race: test-program
-	$(WITH_PROGRAM) $(RACE_TEST) -p 2 -skip '$(SLOW_WITH_RACE)' $(RACE_FIRST) $(filter-out $(PLAIN) $(APART) $(RACE_FIRST),$(PACKAGES))
+	$(WITH_PROGRAM) $(RACE_TEST) -p 2 $(RACE_FIRST) $(filter-out $(PLAIN) $(BOTH_WAYS) $(APART) $(RACE_FIRST),$(PACKAGES))
+	$(WITH_PROGRAM) $(RACE_TEST) -short $(BOTH_WAYS)
 
 test-mutants: test-program
 	$(WITH_PROGRAM) $(PLAIN_TEST) ./conformance/mutants
@@ -100,7 +102,7 @@ soak: deps ## run what `make test` shortens, and play a thousand faults (over an
 	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run RandomLogs ./gossip/mirror -rapid.checks 300
 	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run 'UnderFire|OnPostgres' ./node -kills 200 -suite
 	CGO_ENABLED=0 $(ISOLATED) $(GO) test -count=1 -timeout 0 ./conformance/mutants -all
-	$(ISOLATED) $(GO) test -count=1 -timeout 0 -race -p 2 $(PLAIN) ./store
+	$(ISOLATED) $(GO) test -count=1 -timeout 0 -race -p 2 $(PLAIN) $(BOTH_WAYS)
 	@rm -f .soak.json .soak-postgres.json
 
 mutants: deps ## run the whole conformance suite against every mutant and write the matrix to bin/mutants.json (takes long: a whole run for each)
