@@ -491,3 +491,22 @@ func randomLog(r *rapid.T, home *node) hostileLog {
 	}
 	return l
 }
+
+// A home repeats an issuer's latest record in its next log, which a late node may read first.
+func TestAnIssuerRecordFromALaterLogCountsInTheEarlierOne(t *testing.T) {
+	w := newWorld(t)
+	home, late := w.node("home.test"), w.node("late.test")
+	i := home.issuer("one")
+	first := i.record()
+	key := i.adds(protocol.ES256)
+	second, a := i.record(), i.assertion(i.payload("a photo"), key)
+	home.writes(home.in(0, first), home.in(1, second), home.in(2, a))
+	next := w.nodeAt(protocol.Origin{Domain: home.domain, Network: home.origin.Network, Epoch: 2}, t.TempDir(), true)
+	next.writes(next.in(3, second))
+	late.pull(next, next.origin)
+	late.pull(home, home.origin)
+	late.processesAll(home)
+	if _, held := late.knows(a); !held {
+		t.Errorf("the assertion is not held: %+v", late.logStatus(home.origin))
+	}
+}

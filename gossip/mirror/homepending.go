@@ -27,6 +27,7 @@ type pendingRecord struct {
 	fault     *protocol.Error  // the signature or the time is invalid
 	open      bool             // still to be decided
 	heldLater bool             // it is held already, at a later position
+	repeated  bool             // an issuer record that is held from a later log of the home
 	blocker   string           // what it must wait for; "": nothing
 }
 

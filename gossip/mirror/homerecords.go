@@ -205,11 +205,13 @@ func (h *homeRecords) deferToEarlier(ctx context.Context, p *pendingRecord) erro
 }
 
 // moveEarlier checks whether a held record now appears at an earlier position. It is then verified
-// there. Issuer records always arrive in log order.
+// there. The issuer records of one log arrive in order, but a home repeats the latest in its next log,
+// which a node may read first.
 func (h *homeRecords) moveEarlier(p *pendingRecord, held *store.Record) (err error) {
 	position, _ := p.positionIn(h.home)
 	first, _ := firstIn(held.Positions, h.home)
-	if p.kind == protocol.KindIssuer || inLogOrder(position, first) >= 0 {
+	issuer := p.kind == protocol.KindIssuer
+	if issuer && position.Origin == first.Origin || inLogOrder(position, first) >= 0 {
 		p.outcome.Record = nil
 		return nil
 	}
@@ -217,6 +219,10 @@ func (h *homeRecords) moveEarlier(p *pendingRecord, held *store.Record) (err err
 		if p.record, err = protocol.ParseRecord(held.Kind, held.Raw); err != nil {
 			return storeFailure("reading a record", err)
 		}
+	}
+	if issuer {
+		p.repeated, p.outcome.Record = true, nil
+		return nil
 	}
 	p.open, p.heldLater, h.heldLater[p.hash] = true, true, true
 	p.outcome.Record, p.outcome.Provenance = p.record, held.Provenance

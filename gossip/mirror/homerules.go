@@ -11,6 +11,9 @@ import (
 // last record before it, and that one must be decided.
 func (h *homeRecords) issuerRecord(ctx context.Context, p *pendingRecord, r *protocol.Issuer) error {
 	defer func() { h.noteWaiting(p, r.ID) }()
+	if p.repeated {
+		return h.repeatedIssuer(ctx, p, r)
+	}
 	if !p.open {
 		return nil
 	}
@@ -56,6 +59,17 @@ func (h *homeRecords) issuerRecord(ctx context.Context, p *pendingRecord, r *pro
 	issuer.fromBatch = r
 	h.unblocked = append(h.unblocked, issuerBlocker(r.ID))
 	return nil
+}
+
+// repeatedIssuer puts a record that is held from a later log into force for the rest of the batch.
+// The store learns its position in this log only when the batch is written.
+func (h *homeRecords) repeatedIssuer(ctx context.Context, p *pendingRecord, r *protocol.Issuer) error {
+	before, err := h.inForce(ctx, r.ID, p.firstPosition(h.home))
+	if err == nil && (before == nil || r.Follows(before) == nil) {
+		h.issuers[r.ID].fromBatch = r
+		h.unblocked = append(h.unblocked, issuerBlocker(r.ID))
+	}
+	return err
 }
 
 // checkIssuer does the checks that assertions and revocations share: the issuer's home, the key and
