@@ -25,6 +25,8 @@ APART         := ./conformance/mutants ./test/deploy
 RACE_FIRST    := ./api ./gossip/mirror
 # The race detector makes these packages take minutes, so `make test` uses it only for their quick tests.
 BOTH_WAYS     := ./store ./node
+# These tests repeat a whole suite on PostgreSQL, or play random faults. Only `make soak` runs them.
+ONLY_IN_SOAK  := ^Test(OnPostgres|ConformanceOnPostgres|Soak|SoakOnPostgres)$$
 # These packages only compute, or drive other programs, so `make test` runs them without the race detector.
 PLAIN_FIRST   := ./test/browser ./cmd/mir ./test/federation ./store/kv ./test/clients ./conformance/javascript
 PLAIN          = $(PLAIN_FIRST) $(filter-out $(PLAIN_FIRST) $(APART),$(filter . ./test/% ./cmd/% ./conformance% ./bench \
@@ -48,7 +50,7 @@ test-program: deps
 	CGO_ENABLED=0 $(GO) build -o bin/test/mir ./cmd/mir
 
 test-plain: test-program
-	$(WITH_PROGRAM) TEST_PICTURES=$(TEST_PICTURES) $(PLAIN_TEST) -p 3 $(BOTH_WAYS) $(PLAIN)
+	$(WITH_PROGRAM) TEST_PICTURES=$(TEST_PICTURES) $(PLAIN_TEST) -p 3 -skip '$(ONLY_IN_SOAK)' $(BOTH_WAYS) $(PLAIN)
 
 test-race: test-program
 	$(WITH_PROGRAM) $(RACE_TEST) -p 2 $(RACE_FIRST) $(filter-out $(PLAIN) $(BOTH_WAYS) $(APART) $(RACE_FIRST),$(PACKAGES))
