@@ -12,6 +12,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"sync"
 
 	"github.com/google/renameio/v2"
 )
@@ -88,13 +89,17 @@ func (p *ports) save(dir string) error {
 	return renameio.WriteFile(portsPath(dir), append(data, '\n'), 0o600)
 }
 
+// chosen has the ports that any cluster of this process has chosen. A stopped node's port looks free,
+// so other clusters avoid these for as long as they find others.
+var chosen sync.Map
+
 // freePort finds a port of the address that is free for TCP and UDP, and not among the taken ones.
 func freePort(address netip.Addr, taken map[netip.AddrPort]bool) (netip.AddrPort, error) {
 	var failed error
-	for range freeTries {
+	for try := range freeTries {
 		at := netip.AddrPortFrom(address, uint16(firstPort+
 			rand.IntN(lastPort-firstPort))) //nolint:gosec // any free port will do
-		if taken[at] {
+		if _, before := chosen.LoadOrStore(at, true); taken[at] || before && try < freeTries/2 {
 			continue
 		}
 		if failed = tryPort(at); failed == nil {
