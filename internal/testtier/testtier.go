@@ -9,6 +9,6 @@ import "testing"
 func Long(t testing.TB) {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("this test is too long for -short; `make test` runs it")
+		t.Skip("this test is too long for -short; `make test` or `make soak` runs it")
 	}
 }
