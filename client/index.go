@@ -1,0 +1,183 @@
+package client
+
+import (
+	"context"
+	"encoding/hex"
+	"fmt"
+	"net/url"
+	"time"
+
+	"mirnode/internal/vindex"
+	"mirnode/protocol"
+)
+
+// IndexProof shows, for each log, every record that the log has about the subject of an answer.
+type IndexProof struct {
+	Logs []IndexedLog `json:"logs"`
+	// Records has an element for each item, except that only the last of an issuer's records in a
+	// log is included. An element without a Body is the node's admission that it does not show it.
+	Records []Record `json:"records"`
+}
+
+// IndexedLog is the part of an [IndexProof] that concerns one log. It has either Head or Unproved.
+type IndexedLog struct {
+	Origin string `json:"origin"`
+	// Head is the signed note in which the log states the root of its index at a time.
+	Head string `json:"head,omitzero"`
+	// Checks are the signature lines of mirrors that have recomputed that root.
+	Checks []string   `json:"checks,omitzero"`
+	Keys   []IndexKey `json:"keys,omitzero"`
+	// Unproved says why there is no proof, with one of the constants such as [UnprovedNoHead].
+	Unproved string `json:"unproved,omitzero"`
+}
+
+// The reasons why a node has no proof for a log. Later versions may add others.
+const (
+	UnprovedNoHead     = "no-head"     // the node has seen no head: the log's node is probably older
+	UnprovedCatchingUp = "catching-up" // the node has not yet indexed the log up to a head
+	UnprovedFault      = "fault"       // the log has signed a wrong root, or has shown two histories
+	UnprovedNotHeld    = "not-held"    // the request names a log that the node does not hold
+	UnprovedTooLarge   = "too-large"   // the answer is full, so ask for this log alone
+)
+
+// IndexKey proves what a log's index has under one name. Without Items it proves absence.
+type IndexKey struct {
+	Space string `json:"space"` // "artifact", "assertion" or "issuer"
+	Name  string `json:"name"`  // a SHA-256 in hex, an assertion's ID or an issuer's ID
+	// Path leads from a leaf to the root, and Other is that leaf if it belongs to another name.
+	Path  []byte `json:"path,omitempty"`
+	Other []byte `json:"other,omitempty"`
+	// Items are the latest 256 entries at most, in log order. Earlier is set if there are more.
+	Items   []IndexItem   `json:"items,omitempty"`
+	Earlier *EarlierItems `json:"earlier,omitzero"`
+}
+
+// IndexItem is an entry of a log.
+type IndexItem struct {
+	Index  uint64        `json:"index"`
+	Kind   protocol.Kind `json:"kind"`
+	Record string        `json:"record"` // the SHA-256 of the record in lower-case hex
+}
+
+// EarlierItems stands for the items that an [IndexKey] has no room for.
+type EarlierItems struct {
+	Count uint64 `json:"count"`
+	Chain []byte `json:"chain"` // the hash chain over them
+}
+
+// Verify checks the proof against the root of an index, which must come from a verified head.
+func (k IndexKey) Verify(root [32]byte) error {
+	space, proof := vindex.Space(k.Space), vindex.Proof{Path: k.Path, Other: k.Other}
+	if !space.Known() || k.Earlier != nil && len(k.Earlier.Chain) != len(root) {
+		return fmt.Errorf("%w proof: its space or its chain is invalid", vindex.ErrMalformed)
+	}
+	if k.Earlier != nil {
+		proof.Earlier = vindex.List{Count: k.Earlier.Count, Chain: vindex.Hash(k.Earlier.Chain)}
+	}
+	for _, item := range k.Items {
+		record, err := hex.DecodeString(item.Record)
+		if err != nil || len(record) != len(root) || hex.EncodeToString(record) != item.Record {
+			return fmt.Errorf("%w proof: a record hash is 64 lower-case hex digits", vindex.ErrMalformed)
+		}
+		proof.Items = append(proof.Items, vindex.Item{Index: item.Index, Kind: item.Kind, Record: vindex.Hash(record)})
+	}
+	return proof.Verify(root, vindex.KeyOf(space, k.Name))
+}
+
+// MaxProvedLogs is the number of logs that a request for a proof can name.
+const MaxProvedLogs = 32
+
+// ProvedLookup is a [Lookup] with the proof that it leaves nothing out.
+type ProvedLookup struct {
+	Lookup
+	Index *IndexProof `json:"index,omitzero"` // nil if the node is too old to prove anything
+	Raw   []byte      `json:"-"`              // the whole answer
+}
+
+// LookUpProved is [Client.LookUpFiltered] with a proof for each of the named logs, or for all logs
+// that the node holds if none is named. It does not verify the proof.
+func (c *Client) LookUpProved(ctx context.Context, hash string, f Filter, logs ...string) (*ProvedLookup, error) {
+	values := proving(logs)
+	for name, value := range query("hash", hash, "domain", f.Domain, "issuer", f.Issuer) {
+		values[name] = value
+	}
+	answer, err := c.Do(ctx, Request{Path: "/assertions", Query: values})
+	if err != nil {
+		return nil, err
+	}
+	proved := &ProvedLookup{Raw: answer.Body}
+	if err := answer.decode(&proved.Lookup); err != nil {
+		return nil, err
+	}
+	proved.Index, err = indexOf(answer)
+	return proved, err
+}
+
+// AssertionIndexProof returns the proof of every revocation and successor of an assertion, and of
+// every record about its issuer, in the named logs or in all. It does not verify the proof, which is
+// nil if the node is too old to give one.
+func (c *Client) AssertionIndexProof(ctx context.Context, id string, logs ...string) (*IndexProof, error) {
+	answer, err := c.Do(ctx, Request{Path: path("assertions", id), Query: proving(logs)})
+	if err != nil {
+		return nil, err
+	}
+	return indexOf(answer)
+}
+
+func proving(logs []string) url.Values { return url.Values{"prove": {"true"}, "log": logs} }
+
+func indexOf(answer *Answer) (*IndexProof, error) {
+	var proved struct {
+		Index *IndexProof `json:"index"`
+	}
+	err := answer.decode(&proved)
+	return proved.Index, err
+}
+
+// IndexHead is the latest head of a log's index that a node can prove answers against.
+type IndexHead struct {
+	Origin string   `json:"origin"`
+	Head   string   `json:"head"`            // as in [IndexedLog]
+	Checks []string `json:"checks,omitzero"` // as in [IndexedLog]
+}
+
+// IndexHeads is the answer of GET /log/index.
+type IndexHeads struct {
+	Heads []IndexHead `json:"heads" answer:"required"`
+}
+
+// IndexHeads returns the heads of the logs that a node holds, its own one included.
+func (c *Client) IndexHeads(ctx context.Context) (*IndexHeads, error) {
+	return get[IndexHeads](ctx, c, "/log/index", nil)
+}
+
+// IndexedEntry has the keys under which a log's entry is filed, in hex.
+type IndexedEntry struct {
+	Index uint64   `json:"index"`
+	Keys  []string `json:"keys"`
+}
+
+// IndexedEntries is the answer of GET /log/index/keys.
+type IndexedEntries struct {
+	Entries []IndexedEntry `json:"entries" answer:"required"`
+}
+
+// IndexFault shows that a log has signed a wrong root of its index. Anybody who has the log can
+// verify it by computing the index of the entries that the head names.
+type IndexFault struct {
+	Origin  string    `json:"origin"`
+	Head    string    `json:"head"` // the signed note with the wrong root
+	Root    string    `json:"root"` // the right root in hex
+	FoundAt time.Time `json:"foundAt"`
+	FoundBy string    `json:"foundBy"` // the domain of a node
+}
+
+// IndexFaults is the answer of GET /log/index/faults.
+type IndexFaults struct {
+	Faults []IndexFault `json:"faults" answer:"required"`
+}
+
+// IndexFaults returns the wrong roots that a node has found.
+func (c *Client) IndexFaults(ctx context.Context) (*IndexFaults, error) {
+	return get[IndexFaults](ctx, c, "/log/index/faults", nil)
+}
