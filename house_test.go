@@ -44,13 +44,14 @@ var layout = []struct {
 	{"discovery", []string{"internal/untrusted", "protocol"}},
 	{"verifier", []string{"protocol"}},
 	{"translog", []string{"internal/strictjson", "internal/untrusted", "protocol"}},
+	{"internal/vindex", []string{"internal/strictjson", "protocol"}},
 	{"internal/loglist", []string{"protocol", "translog"}},
 	{"store", []string{"internal/secret", "internal/textfile", "internal/wait", "iscc", "protocol", "translog"}},
 	{"internal/revocation", []string{"internal/atomicfile", "store"}},
 	{"internal/refusal", nil},
 	{"internal/declaration", []string{"internal/refusal", "protocol", "verifier", "store"}},
 	{"backup", []string{"internal/atomicfile", "internal/pemfile", "protocol", "translog", "store"}},
-	{"client", []string{"protocol", "translog"}},
+	{"client", []string{"internal/vindex", "protocol", "translog"}},
 	{"internal/budget", []string{"internal/lookalike", "internal/refusal", "internal/wait", "protocol", "store", "client"}},
 	{"internal/decision", []string{"internal/declaration", "internal/refusal", "internal/revocation", "internal/wait", "protocol", "store"}},
 	{"internal/withholding", []string{"internal/decision", "internal/refusal", "internal/secret", "protocol", "store", "client"}},
@@ -131,7 +132,7 @@ var libraries = map[string][]string{
 	"github.com/spf13/cobra":             {"cmd/mir"},
 	"github.com/hashicorp/memberlist":    {"gossip"},
 	"github.com/transparency-dev":        {"translog"},
-	"golang.org/x/mod/sumdb":             {"translog", "internal/loglist", "store", "gossip", "node", "cluster", "cmd/mir", "conformance"},
+	"golang.org/x/mod/sumdb":             {"translog", "internal/vindex", "internal/logindex", "internal/loglist", "store", "gossip", "node", "cluster", "cmd/mir", "conformance"},
 }
 
 // listed is what `go list -json` says of a package, as far as this test cares.

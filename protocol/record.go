@@ -25,6 +25,9 @@ const (
 const (
 	// KindAuditRoot is an entry with the root of a node's access log in place of a record's hash.
 	KindAuditRoot Kind = "audit-root"
+	// KindIndexRoot is an entry with the root of the log's verifiable index in place of a record's
+	// hash. The index is that of all entries before this one.
+	KindIndexRoot Kind = "index-root"
 	// KindLink is that of a [Link], which is never logged.
 	KindLink Kind = "link"
 )
