@@ -45,6 +45,13 @@ func (l *Log) CosignedCheckpoint(ctx context.Context) ([]byte, error) {
 	return l.read(ctx, "checkpoint", query("cosigned", "true"), translog.MaxNoteBytes)
 }
 
+// WitnessedCheckpoint returns the newest checkpoint that independent witnesses have cosigned. Check
+// it with a [translog.Policy]. The status of the error is 404 if there is none, and 400 if the node
+// is too old to have witnesses.
+func (l *Log) WitnessedCheckpoint(ctx context.Context) ([]byte, error) {
+	return l.read(ctx, "checkpoint", query("witnessed", "true"), translog.MaxNoteBytes)
+}
+
 // ReadTile returns the hashes of a tile.
 func (l *Log) ReadTile(ctx context.Context, t translog.Tile) ([]byte, error) {
 	data, err := l.readGrown(ctx, t, translog.Tile.Path, translog.TileWidth*translog.HashSize)

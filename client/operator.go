@@ -83,6 +83,20 @@ type Machine struct {
 	RevocationsError string `json:"revocationsError,omitzero"`
 	// Restore is set from a restore until the operator acknowledges it.
 	Restore *Restore `json:"restore,omitzero"`
+
+	// Witnesses are the independent witnesses that the node asks to cosign its log.
+	Witnesses []WitnessStatus `json:"witnesses,omitempty"`
+}
+
+// WitnessStatus is the result of a node's requests to an independent witness.
+type WitnessStatus struct {
+	Name         string    `json:"name"` // of its key
+	URL          string    `json:"url"`
+	CosignedSize uint64    `json:"cosignedSize"`        // 0 until it first cosigns
+	CosignedAt   time.Time `json:"cosignedAt,omitzero"` // by the witness's clock
+	Error        string    `json:"error,omitzero"`      // why the last request failed
+	// Alarm is set from when the witness contradicts the node's log until it cosigns again.
+	Alarm string `json:"alarm,omitzero"`
 }
 
 // Restore describes a restore that the operator has yet to review.

@@ -54,6 +54,13 @@ groups:
         expr: mir_revocations_file_failing == 1
         for: 5m
         annotations: {summary: "The file of revocations cannot be written, so a restore could undo them"}
+      - alert: MirWitnessAlarm
+        expr: mir_witness_alarms > 0
+        annotations: {summary: "A witness has cosigned more than the log holds, or another history"}
+      - alert: MirWitnessFailing
+        expr: mir_witnesses_failing > 0
+        for: 1h
+        annotations: {summary: "A witness has not cosigned the log for an hour"}
       - alert: MirRestoreUnreviewed
         expr: mir_restore_unreviewed == 1
         for: 15m

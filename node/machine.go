@@ -15,7 +15,7 @@ func (p *parts) machine() client.Machine {
 		m.Database, m.Process, m.Leads = true, p.sharing.process, !p.sharing.follows()
 	}
 	m.DiskFree, m.DiskBytes = p.dataDisk()
-	m.Budgets = p.describeBudgets()
+	m.Budgets, m.Witnesses = p.describeBudgets(), p.witnesses.status()
 	if p.certificates != nil {
 		m.CertificateEnds = p.certificates.Expires()
 	}

@@ -28,7 +28,8 @@ func TestSettingsPage(t *testing.T) {
 	want := settingsIntro
 	for _, group := range []struct{ prefix, title string }{
 		{"", "The node"}, {"tls", "TLS"}, {"log", "Log output"}, {"peers", "Peers"}, {"gossip", "Gossip"},
-		{"origin", "The node's local log"}, {"issuers", "Issuers"}, {"accounts", "Accounts"},
+		{"origin", "The node's local log"}, {"witnesses", "Independent witnesses"},
+		{"issuers", "Issuers"}, {"accounts", "Accounts"},
 		{"audit", "The access log"}, {"feed", "Feeds"}, {"erasure", "Erasure"},
 		{"discovery", "Key look-ups"}, {"limits", "Limits"}, {"store", "Store"}, {"backup", "Backups"}, {"metrics", "Metrics"},
 	} {

@@ -23,9 +23,10 @@ func (s *Store) Await(why, do string) {
 	s.logs.awaited.Store(&StoppedError{Why: why, Do: do, After: 5 * time.Second, Kind: ErrNotConfirmed})
 }
 
-// Receipt proves that the local log has the record with this hash, by its current checkpoint. An
-// erased record still has a receipt. Errors: ErrNotFound; ErrNotConfirmed while the local log is fetched
-// from peers and no checkpoint covers the record yet.
+// Receipt proves that the local log has the record with this hash, by its witnessed checkpoint if
+// that covers the record, and otherwise by its current one. An erased record still has a receipt.
+// Errors: ErrNotFound; ErrNotConfirmed while the local log is fetched from peers and no checkpoint
+// covers the record yet.
 func (s *Store) Receipt(ctx context.Context, recordHash [32]byte) (translog.Receipt, error) {
 	return s.receiptFrom(ctx, recordHash, false)
 }
@@ -68,11 +69,23 @@ func (s *Store) receiptFrom(ctx context.Context, recordHash [32]byte, mirrors bo
 	})
 }
 
-// receipt proves an entry by the newest checkpoint of its log whose entries are all held.
+// receipt proves an entry by its log's witnessed checkpoint, or else by the newest one whose entries
+// are all held.
 func (s *Store) receipt(
 	ctx context.Context, log *originLog, index uint64, entry protocol.Entry,
 ) (translog.Receipt, error) {
-	checkpoint := s.logs.snapshot(log).checkpoint
+	state := s.logs.snapshot(log)
+	if index < state.witnessed.Size {
+		if receipt, err := s.receiptUnder(ctx, log, state.witnessed, index, entry); err == nil {
+			return receipt, nil
+		}
+	}
+	return s.receiptUnder(ctx, log, state.checkpoint, index, entry)
+}
+
+func (s *Store) receiptUnder(
+	ctx context.Context, log *originLog, checkpoint translog.Checkpoint, index uint64, entry protocol.Entry,
+) (translog.Receipt, error) {
 	receipt := translog.Receipt{Index: index, Entry: entry.Canonical(), Checkpoint: checkpoint.Note}
 	leaf := translog.LeafHash(receipt.Entry)
 	var err error

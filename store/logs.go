@@ -50,6 +50,7 @@ type logState struct {
 	partialTiles translog.PartialTiles
 	checkpoint   translog.Checkpoint
 	cosigned     Cosigned
+	witnessed    translog.Checkpoint
 	version      uint64
 }
 
@@ -216,6 +217,9 @@ type LogStatus struct {
 	// always has Size. Cosigned is the newest one with cosignatures, which may be older.
 	Checkpoint translog.Checkpoint
 	Cosigned   Cosigned
+	// Witnessed is the newest checkpoint that independent witnesses have cosigned: see
+	// Store.SetWitnessed. It has no Note if there is none.
+	Witnessed translog.Checkpoint
 	// Processed is the number of entries, from the first, whose bodies were processed (see
 	// Store.Process). Of these bodies, Quarantined and Missing ones are tried again, Refused and
 	// GivenUp ones are not.
@@ -243,7 +247,7 @@ func (l *logs) status(log *originLog) (status LogStatus, held bool) {
 	s := &log.state
 	return LogStatus{
 		Origin: log.name, Hash: log.hash, Own: log == l.local.Load(),
-		Size: s.size, Root: s.root, Checkpoint: s.checkpoint, Cosigned: s.cosigned,
+		Size: s.size, Root: s.root, Checkpoint: s.checkpoint, Cosigned: s.cosigned, Witnessed: s.witnessed,
 		Processed: s.Processed, Quarantined: s.Quarantined, Missing: s.Missing, Refused: s.Refused, GivenUp: s.GivenUp,
 		Version: s.version, Frozen: s.Frozen, FrozenWhy: s.FrozenWhy,
 	}, true
@@ -392,6 +396,7 @@ func (s *Store) loadLog(tx kv.Tx, number uint32, key, value []byte) (*originLog,
 			Note: state.Checkpoint,
 		}
 	}
+	state.witnessed = loadWitnessed(tx, log)
 	state.cosigned, err = loadCosigned(tx, log)
 	return log, err
 }
@@ -438,14 +443,95 @@ func (s *Store) SetCosignatures(ctx context.Context, origin string, size uint64,
 		if size < t.peek(log).cosigned.Size {
 			return nil, nil
 		}
-		t.change(log).state.cosigned, t.changed = Cosigned{Size: size, Note: note}, true
+		state := &t.change(log).state
+		state.cosigned, t.changed = Cosigned{Size: size, Note: note}, true
+		if state.witnessed.Note != nil && state.witnessed.Size == size {
+			if _, err := t.putWitnessed(log, withSignatures(state.witnessed, note)); err != nil {
+				return nil, err
+			}
+		}
 		return nil, t.tx.Bucket(logdb.CosignedBucket).Put(log.key(), append(dbfile.Number(size), note...))
 	})
 }
 
-// ForgetCheckpoints drops a log's checkpoint and the one with cosignatures, for a caller that found
+// witnessedSpace is the state that has each log's witnessed checkpoint, by the log's name.
+const witnessedSpace = "witnessed"
+
+// SetWitnessed keeps a checkpoint that independent witnesses have cosigned. From then on, the
+// receipts of the entries that it covers are made under it. The caller has verified its signatures,
+// and that the log contains it. It is merged with the cosignatures that are held for the same size.
+// It is ignored if it is smaller than the one kept, or if only that one has the policy's quorum.
+// Errors: ErrNotFound, ErrInvalid, and those of PutState.
+func (s *Store) SetWitnessed(ctx context.Context, c translog.Checkpoint, policy *translog.Policy) error {
+	log, held := s.logs.find(c.Origin)
+	if !held {
+		return fmt.Errorf("%w: the log %s", ErrNotFound, c.Origin)
+	}
+	before := s.logs.snapshot(log)
+	if len(c.Note) == 0 || len(c.Note) > translog.MaxCheckpointBytes || c.Size > before.size {
+		return fmt.Errorf("%w: a checkpoint of %d entries in a note of %d bytes", ErrInvalid, c.Size, len(c.Note))
+	}
+	if c.Size != before.witnessed.Size && !policy.HasQuorum(c) && policy.HasQuorum(before.witnessed) {
+		return nil
+	}
+	return s.mirrorWork(ctx, len(c.Note), func(t *transaction) (refused, failed error) {
+		state, merged := t.peek(log), c
+		if c.Size < state.witnessed.Size {
+			return nil, nil
+		}
+		if c.Size == state.witnessed.Size {
+			merged = withSignatures(state.witnessed, c.Note)
+		}
+		if c.Size == state.cosigned.Size {
+			merged = withSignatures(merged, state.cosigned.Note)
+		}
+		if c.Size == state.checkpoint.Size {
+			merged = withSignatures(merged, state.checkpoint.Note)
+		}
+		return t.putWitnessed(log, merged)
+	})
+}
+
+// withSignatures adds the signatures of another note of the same checkpoint, if they fit.
+func withSignatures(c translog.Checkpoint, note []byte) translog.Checkpoint {
+	_, lines, _ := bytes.Cut(note, []byte("\n\n"))
+	if more, err := translog.AddSignatures(c, lines); err == nil {
+		return more
+	}
+	return c
+}
+
+// putWitnessed stores a log's witnessed checkpoint, or removes it if c has no note.
+func (t *transaction) putWitnessed(log *originLog, c translog.Checkpoint) (refused, failed error) {
+	var value []byte
+	if c.Note != nil {
+		value = slices.Concat(dbfile.Number(c.Size), c.Root[:], c.Note)
+	}
+	if refused, failed = t.putState(witnessedSpace, log.name, value); refused == nil && failed == nil {
+		t.change(log).state.witnessed, t.changed = c, true
+	}
+	return refused, failed
+}
+
+// loadWitnessed reads what putWitnessed wrote. The log's size must be known.
+func loadWitnessed(tx kv.Tx, log *originLog) translog.Checkpoint {
+	const noteAt = 8 + translog.HashSize
+	space := tx.Bucket(logdb.StateBucket).Bucket([]byte(witnessedSpace))
+	if space == nil {
+		return translog.Checkpoint{}
+	}
+	v := space.Get([]byte(log.name))
+	if len(v) <= noteAt || beUint64(v) > log.state.size {
+		return translog.Checkpoint{} // the witnesses' next round replaces a damaged one
+	}
+	return translog.Checkpoint{
+		Origin: log.name, Size: beUint64(v), Root: translog.Hash(v[8:noteAt]), Note: bytes.Clone(v[noteAt:]),
+	}
+}
+
+// ForgetCheckpoints drops a log's checkpoint and those with cosignatures, for a caller that found
 // one of them damaged. The entries stay, and a mirror gets its checkpoint again with the next pull.
-// Of the local log only the one with cosignatures goes: the other was checked by Open. Errors:
+// Of the local log only those with cosignatures go: the other was checked by Open. Errors:
 // ErrNotFound, and those of AppendClaim.
 func (s *Store) ForgetCheckpoints(ctx context.Context, origin string) error {
 	log, held := s.logs.find(origin)
@@ -458,6 +544,11 @@ func (s *Store) ForgetCheckpoints(ctx context.Context, origin string) error {
 		if log != s.logs.local.Load() {
 			state.setCheckpoint(translog.Checkpoint{})
 			state.CheckpointRoot = nil
+		}
+		if state.witnessed.Note != nil {
+			if _, err := t.putWitnessed(log, translog.Checkpoint{}); err != nil {
+				return nil, err
+			}
 		}
 		return nil, t.tx.Bucket(logdb.CosignedBucket).Delete(log.key())
 	})

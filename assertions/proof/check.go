@@ -17,9 +17,10 @@ type check struct {
 	options      Options
 	domain       string // of the node whose keys these are
 	keys         []ed25519.PublicKey
-	epoch        int                  // expected epoch of the home's log
-	witnessed    map[string]time.Time // by cosigner: when it last saw a checkpoint that is used here, by its clock
-	issuerLogged Logged               // position of the issuer's record
+	epoch        int                    // expected epoch of the home's log
+	witnessed    map[string]time.Time   // by cosigner: when it last saw a checkpoint that is used here, by its clock
+	witnesses    []translog.Cosignature // of the policy's witnesses, on the receipt that was checked last
+	issuerLogged Logged                 // position of the issuer's record
 	party        party
 	verified     Verified
 }
@@ -75,7 +76,7 @@ func (c *check) logged(what, receipt string, record protocol.Record) (Logged, er
 	if entry.Kind != record.Kind() || entry.Record != record.RecordHash() {
 		return Logged{}, fault(protocol.InvalidSchema, "the receipt of %s is for another record", what)
 	}
-	if err := c.cosigned(what, checkpoint); err != nil {
+	if c.witnesses, err = c.cosigned(what, checkpoint); err != nil {
 		return Logged{}, err
 	}
 	return Logged{Origin: name, Index: r.Index, Size: checkpoint.Size, At: entry.IngestedAt}, nil
@@ -118,6 +119,10 @@ func (c *check) assertion() error {
 	for _, cosigner := range c.options.Cosigners {
 		c.prove("%s saw that log too: it cosigned a checkpoint with it, at %s by its clock.",
 			cosigner.Name, c.witnessed[cosigner.Name].Format(time.RFC3339))
+	}
+	for _, witness := range c.witnesses {
+		c.prove("The witness %s saw that log too: it cosigned a checkpoint with this entry, at %s by its clock.",
+			witness.Name, witness.Time.Format(time.RFC3339))
 	}
 	return nil
 }

@@ -21,6 +21,8 @@ type Options struct {
 	Log string
 	// Cosigners must all have cosigned each checkpoint of the answer's receipts.
 	Cosigners []Cosigner
+	// Policy, if it is not nil, must be satisfied by each checkpoint of the answer's receipts.
+	Policy *translog.Policy
 	// Latest returns a node's newest record of an issuer; nil means that no node is asked. The
 	// record is not trusted: the home's signature decides.
 	Latest func(issuerID string) ([]byte, error)
@@ -66,12 +68,12 @@ func (c *check) log() error {
 }
 
 // cosigned requires the cosignatures of a checkpoint, and records the latest time at which each
-// cosigner saw one.
-func (c *check) cosigned(what string, checkpoint translog.Checkpoint) error {
+// cosigner saw one. It returns the cosignatures of the policy's witnesses.
+func (c *check) cosigned(what string, checkpoint translog.Checkpoint) ([]translog.Cosignature, error) {
 	for _, cosigner := range c.options.Cosigners {
 		found := cosigner.Find(checkpoint)
 		if len(found) == 0 {
-			return &protocol.Error{Code: protocol.InvalidSignature, Message: "the checkpoint that the receipt of " +
+			return nil, &protocol.Error{Code: protocol.InvalidSignature, Message: "the checkpoint that the receipt of " +
 				what + " is under is not cosigned by " + cosigner.Name,
 				Hint: "Ask again for the answer, a minute after it was written, at a node that mirrors the home's " +
 					"log: the home may be showing you a log that it shows nobody else."}
@@ -83,7 +85,25 @@ func (c *check) cosigned(what string, checkpoint translog.Checkpoint) error {
 			c.witnessed[cosigner.Name] = at
 		}
 	}
-	return nil
+	return witnessesOf(c.options.Policy, what, checkpoint)
+}
+
+// witnessesOf checks the checkpoint of a receipt against a policy, which may be nil, and returns the
+// cosignatures of the policy's witnesses.
+func witnessesOf(policy *translog.Policy, what string, checkpoint translog.Checkpoint) ([]translog.Cosignature, error) {
+	if policy == nil {
+		return nil, nil
+	}
+	found, err := policy.Check(checkpoint)
+	if err == nil {
+		return found, nil
+	}
+	refusal := &protocol.Error{Code: protocol.InvalidSignature, Message: fmt.Sprintf("the receipt of %s: %v", what, err)}
+	if !policy.HasQuorum(checkpoint) {
+		refusal.Hint = "Witnesses cosign every few minutes, and only if the log's operator has asked them to. Get " +
+			"the answer again later, from the log's own node."
+	}
+	return nil, refusal
 }
 
 // compareLatest compares the issuer's record with the newest one that a node has, and returns what

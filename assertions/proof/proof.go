@@ -131,7 +131,7 @@ func (c *check) leaveOpen(newest string) {
 		}
 		c.open("when it was revoked: %s says at %s", source, v.Revoked.At.Format(time.RFC3339))
 	}
-	if len(c.options.Cosigners) == 0 {
+	if len(c.options.Cosigners) == 0 && len(c.witnesses) == 0 {
 		c.open("that anybody but the home saw this log: no cosignature was asked for (--cosigner)")
 	}
 	if origin, err := protocol.ParseOrigin(v.Logged.Origin); err == nil && origin.Epoch != c.epoch {

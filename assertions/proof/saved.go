@@ -154,3 +154,16 @@ func (s *SavedClaim) VerifyRetired(
 	}
 	return claim, &Logged{Origin: name, Index: receipt.Index, Size: checkpoint.Size, At: entry.IngestedAt}, nil
 }
+
+// Witnesses checks the claim's receipt against a policy, and returns the cosignatures of the
+// policy's witnesses. Call Verify first, which checks the receipt itself. The error is a
+// *[protocol.Error].
+func (s *SavedClaim) Witnesses(policy *translog.Policy) ([]translog.Cosignature, error) {
+	receipt, err := translog.ParseReceipt([]byte(s.Receipt))
+	if err != nil {
+		return nil, &protocol.Error{Code: protocol.InvalidSchema,
+			Message: "the proof has no receipt of the claim, so it cannot satisfy a witness policy"}
+	}
+	origin, _ := translog.NoteOrigin(receipt.Checkpoint) // the policy refuses a malformed note
+	return witnessesOf(policy, "the claim", translog.Checkpoint{Origin: origin, Note: receipt.Checkpoint})
+}

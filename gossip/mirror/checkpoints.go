@@ -19,7 +19,7 @@ func (m *Mirror) checkCheckpoints(ctx context.Context) error {
 	statuses, _ := m.store.LogStatuses(0, math.MaxInt)
 	for _, status := range statuses {
 		err := errors.Join(m.checkStored(status.Origin, status.Checkpoint.Note),
-			m.checkStored(status.Origin, status.Cosigned.Note))
+			m.checkStored(status.Origin, status.Cosigned.Note), m.checkStored(status.Origin, status.Witnessed.Note))
 		if err == nil {
 			continue
 		}
@@ -59,13 +59,16 @@ func (m *Mirror) checkStored(name string, signed []byte) error {
 		}
 		return err
 	}
-	_, _, err = c.CheckCosigners(c.CosignerVerifiers(func(name string) ed25519.PublicKey {
-		if name == m.own.Origin.String() {
-			return m.own.Key.Public().(ed25519.PublicKey)
-		}
-		return m.peerKey(name)
-	}))
+	_, _, err = c.CheckCosigners(c.CosignerVerifiers(m.cosignerKey))
 	return err
+}
+
+// cosignerKey is peerKey, but also knows this node's key.
+func (m *Mirror) cosignerKey(name string) ed25519.PublicKey {
+	if name == m.own.Origin.String() {
+		return m.own.Key.Public().(ed25519.PublicKey)
+	}
+	return m.peerKey(name)
 }
 
 // peerKey returns the key that a peer signs and cosigns with, by the name of its log; nil if it is

@@ -1,7 +1,7 @@
 // Package savedproof gathers a proof that a reader can save, and verify later without any node.
 //
 // Such a proof has the records, their receipts, and every key that is needed to verify them. Each
-// receipt is moved to the newest checkpoint that other nodes have cosigned, so that the proof rests
+// receipt is under a checkpoint that others have cosigned, if there is one, so that the proof rests
 // on more than the word of one node. The node verifies the proof as the reader will, and hands out
 // nothing that fails. Package assertions/proof has the format.
 package savedproof
@@ -181,14 +181,15 @@ func (g *gathering) prove(ctx context.Context, id string) (client.Assertion, []b
 }
 
 // cosigned returns a receipt under the newest checkpoint that others cosigned, if that has the
-// entry, and adds the keys of those who signed.
+// entry, and adds the keys of those who signed. A receipt that the store has made under a witnessed
+// checkpoint stays there.
 func (g *gathering) cosigned(ctx context.Context, receipt string) string {
 	r, err := translog.ParseReceipt([]byte(receipt))
 	if err != nil {
 		return receipt // the verification says what is wrong
 	}
 	origin, _, _ := strings.Cut(string(r.Checkpoint), "\n")
-	if log, _ := g.Logs.LogStatus(origin); log.Cosigned.Size > r.Index {
+	if log, _ := g.Logs.LogStatus(origin); log.Cosigned.Size > r.Index && log.Witnessed.Size <= r.Index {
 		path, err := translog.InclusionProof(ctx, g.Logs.Tiles(log.Origin), r.Index, log.Cosigned.Size)
 		if err == nil {
 			r.Proof, r.Checkpoint = path, log.Cosigned.Note

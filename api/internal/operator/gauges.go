@@ -183,6 +183,10 @@ func (a *API) machineMetrics() []prometheus.Collector {
 			func() float64 { return boolValue(a.machine().RevocationsError != "") }),
 		gauge("mir_restore_unreviewed", "1 from a restore until the operator acknowledges it.",
 			func() float64 { return boolValue(a.machine().Restore != nil) }),
+		gauge("mir_witnesses_failing", "Independent witnesses that did not cosign when they were last asked.",
+			a.countWitnesses(func(w client.WitnessStatus) bool { return w.Error != "" })),
+		gauge("mir_witness_alarms", "Independent witnesses that contradict the node's log.",
+			a.countWitnesses(func(w client.WitnessStatus) bool { return w.Alarm != "" })),
 	}
 	if a.machine().Database {
 		return append(all, gauge("mir_leader", "1 in the process that leads a node on a database.",
@@ -190,6 +194,15 @@ func (a *API) machineMetrics() []prometheus.Collector {
 	}
 	return append(all, gauge("mir_backup_timestamp_seconds", "When the last backup was made; 0 for never.",
 		func() float64 { return float64(max(0, a.machine().LastBackup.Unix())) }))
+}
+
+func (a *API) countWitnesses(counts func(client.WitnessStatus) bool) func() float64 {
+	return func() (count float64) {
+		for _, w := range a.machine().Witnesses {
+			count += boolValue(counts(w))
+		}
+		return count
+	}
 }
 
 // mailMetrics collects the metrics of mail. They are 0 on a node without accounts.

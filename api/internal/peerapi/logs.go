@@ -55,13 +55,17 @@ func (a *API) logOf(c *gin.Context) (store.LogStatus, error) {
 
 // checkpoint is GET /log/checkpoint and GET /mirror/{origin}/checkpoint. Cosignatures take a
 // moment, so that the newest checkpoint of a busy log has none yet: ?cosigned=true returns the
-// newest one that has.
+// newest one that has, and ?witnessed=true the newest one that independent witnesses have cosigned.
 func (a *API) checkpoint(c *gin.Context) error {
-	values, err := wire.Parameters(c, "cosigned")
+	values, err := wire.Parameters(c, "cosigned", "witnessed")
 	if err != nil {
 		return err
 	}
 	cosigned, err := wire.BoolParameter(values, "cosigned", false)
+	if err != nil {
+		return err
+	}
+	witnessed, err := wire.BoolParameter(values, "witnessed", false)
 	if err != nil {
 		return err
 	}
@@ -70,7 +74,10 @@ func (a *API) checkpoint(c *gin.Context) error {
 		return err
 	}
 	note := newestNote(&status)
-	if cosigned {
+	switch {
+	case witnessed, cosigned && status.Witnessed.Size >= max(status.Cosigned.Size, 1):
+		note = status.Witnessed.Note
+	case cosigned:
 		note = status.Cosigned.Note
 	}
 	if len(note) == 0 {
@@ -84,6 +91,9 @@ func (a *API) checkpoint(c *gin.Context) error {
 
 // newestNote returns the newest checkpoint, with its cosignatures if there are any.
 func newestNote(h *store.LogStatus) []byte {
+	if len(h.Witnessed.Note) > 0 && h.Witnessed.Size == h.Checkpoint.Size {
+		return h.Witnessed.Note // it has the peers' cosignatures too
+	}
 	if len(h.Cosigned.Note) > 0 && h.Cosigned.Size == h.Checkpoint.Size {
 		return h.Cosigned.Note
 	}

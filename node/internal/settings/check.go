@@ -36,6 +36,8 @@ func (c *Config) Check() error {
 	}
 	_, err := c.effective().Hints()
 	faults = append(faults, err)
+	_, err = c.effective().WitnessPolicy()
+	faults = append(faults, err)
 	_, err = c.effective().PublishedDocuments()
 	faults = append(faults, err)
 	if err := checkDataDir(c.DataDir); err != nil {

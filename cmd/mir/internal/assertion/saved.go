@@ -15,6 +15,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/internal/atomicfile"
 	"mirnode/protocol"
+	"mirnode/translog"
 )
 
 const flagSavedKeys = "saved-keys"
@@ -119,6 +120,9 @@ func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys pr
 		}
 		network := cmp.Or(o.Network, protocol.Production)
 		r, end := claimReport(saved.Claim.VerifyRetired(cmd.Context(), network, keys, o.Retired))
+		if end == nil && o.Policy != nil {
+			r, end = r.addWitnesses(saved.Claim.Witnesses(o.Policy))
+		}
 		if reports = append(reports, r); end != nil {
 			return show(r, end)
 		}
@@ -148,4 +152,16 @@ func claimReport(c *protocol.Claim, logged *proof.Logged, err error) (*assertion
 		r.Proved = append(r.Proved, fmt.Sprintf("It is entry %d in the log %s.", logged.Index, logged.Origin))
 	}
 	return r.conclude(nil)
+}
+
+// addWitnesses adds the result of checking a claim's receipt against a policy.
+func (r *assertionReport) addWitnesses(found []translog.Cosignature, err error) (*assertionReport, *cli.Exit) {
+	if err != nil {
+		return new(assertionReport).conclude(err)
+	}
+	for _, witness := range found {
+		r.Proved = append(r.Proved, fmt.Sprintf("The witness %s cosigned a checkpoint with this entry, at %s by its "+
+			"clock.", witness.Name, cli.FormatTime(witness.Time)))
+	}
+	return r, nil
 }

@@ -82,6 +82,7 @@ func newVerifyCommand() *cobra.Command {
 	cmd.Flags().String(flagNetwork, "", "the expected network: production, staging or development")
 	cmd.Flags().Bool(flagSavedKeys, false, "trust the keys in a saved proof, and look up none: for when its domains are gone")
 	cmd.MarkFlagsMutuallyExclusive(flagSavedKeys, cli.FlagLogKey)
+	keysource.AddPolicyFlag(cmd)
 	keysource.AddVoucherFlag(cmd)
 	cli.AddDiscoveryFlags(cmd)
 	cmd.Flags().StringVar(&about, "file", "", "also check that the assertion is about this file")

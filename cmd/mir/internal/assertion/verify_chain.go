@@ -29,7 +29,7 @@ func proofOptions(cmd *cobra.Command, keys *keysource.LogKeys, name string) (o p
 		find := func(c translog.Checkpoint) []translog.Cosignature { return c.Cosigners(given.Verifiers) }
 		o.Cosigners = append(o.Cosigners, proof.Cosigner{Name: given.Verifiers[0].Name(), Find: find})
 	}
-	o.Keys = domainKeys(cmd, keys).Public
+	o.Keys, o.Policy = domainKeys(cmd, keys).Public, keys.Policy
 	if keys.Vouchers != nil {
 		o.Retired = retiredKeys{cmd, keys.Vouchers}
 	}

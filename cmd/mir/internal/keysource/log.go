@@ -97,6 +97,7 @@ func (k *ReportedLogKey) Found() string {
 type LogKeys struct {
 	Given          []LogKey // nil: look them up
 	GivenCosigners []cosigner
+	Policy         *translog.Policy      // nil: no witnesses are required
 	find           bool                  // look up the keys of further cosigners
 	Live           *discovery.Discoverer // nil: no look-ups
 	Vouchers       *Vouchers             // nil: keys that are no longer published do not count
@@ -107,6 +108,9 @@ func NewLogKeys(cmd *cobra.Command) (*LogKeys, error) {
 	keys := &LogKeys{find: cli.Flag(cmd, flagFindCosigners) == "true"}
 	var err error
 	if keys.GivenCosigners, err = cosignerArguments(cmd); err != nil {
+		return nil, err
+	}
+	if keys.Policy, err = readPolicy(cmd); err != nil {
 		return nil, err
 	}
 	if value := cli.Flag(cmd, cli.FlagLogKey); value != "" {
@@ -273,6 +277,9 @@ func (k *LogKeys) Candidates(ctx context.Context, origin string) ([]LogKey, erro
 	if k.Given != nil {
 		return k.Given, nil
 	}
+	if listed := k.listed(origin); listed != nil {
+		return listed, nil
+	}
 	return k.published(ctx, origin)
 }
 
@@ -318,6 +325,9 @@ func (k *LogKeys) Cosigners(ctx context.Context, c translog.Checkpoint) ([]Repor
 	var verifiers []sumdb.Verifier
 	for _, given := range k.GivenCosigners {
 		verifiers = append(verifiers, given.Verifiers...)
+	}
+	if k.Policy != nil {
+		verifiers = append(verifiers, k.Policy.Verifiers()...)
 	}
 	if k.find {
 		verifiers = append(verifiers, k.foundCosigners(ctx, c)...)

@@ -84,9 +84,11 @@ func newLogCheckpointCommand() *cobra.Command {
 		Short: "Get and verify a log's checkpoint",
 		Long: "Prints a log's checkpoint (C2SP tlog-checkpoint) unchanged if the log's key signed it, and describes " +
 			"it on the error stream.\n" +
-			"Keep it: with it, `mir log verify --checkpoint` detects a log that later shows another history.",
+			"Keep it: with it, `mir log verify --checkpoint` detects a log that later shows another history.\n" +
+			"With --policy, it prints the newest checkpoint that independent witnesses have cosigned.",
 		Example: "  mir log checkpoint https://node1.example.com > node1.checkpoint",
 	}, runLogCheckpoint)
+	keysource.AddPolicyFlag(cmd)
 	addMirrorFlag(cmd)
 	return cmd
 }
@@ -96,7 +98,13 @@ func runLogCheckpoint(cmd *cobra.Command, node *cli.Client, keys *keysource.LogK
 	if err != nil {
 		return err
 	}
+	if source.signed, err = source.witnessedNote(cmd.Context(), keys); err != nil {
+		return asExit(err)
+	}
 	key, _, checkpoint, err := source.checkpoint(cmd.Context(), keys)
+	if err == nil {
+		err = keys.CheckPolicy(checkpoint, unwitnessedHint)
+	}
 	if err != nil {
 		return asExit(err)
 	}

@@ -81,6 +81,7 @@ func newReceiptVerifyCommand() *cobra.Command {
 	cmd.Flags().StringVar(&claim, "claim", "",
 		"file of the claim that the receipt should be about, or of the list of claims")
 	keysource.AddLogKeyFlags(cmd)
+	keysource.AddPolicyFlag(cmd)
 	return cmd
 }
 
@@ -176,6 +177,10 @@ func (r *receiptReport) verify(
 		return &cli.Rejection{
 			Fault: "key", Message: fmt.Sprintf("the key expired on %s, before the entry was made", cli.FormatDate(end)),
 		}
+	}
+	if err := keys.CheckPolicy(checkpoint, "A new receipt has no cosignatures. After a few minutes, get it again "+
+		"from the log's own node: GET /log/proof?id="+r.Entry.Record); err != nil {
+		return err
 	}
 	if claim == nil {
 		return nil

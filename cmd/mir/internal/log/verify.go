@@ -65,6 +65,7 @@ func newLogVerifyCommand() *cobra.Command {
 	cmd.Flags().BoolVar(&o.noTiles, "no-tiles", false, "do not read the tiles, only the entries: half the requests")
 	cmd.Flags().StringVar(&o.remembered, "checkpoint", "",
 		"file with the last verified checkpoint, which the log must still contain; updated at the end")
+	keysource.AddPolicyFlag(cmd)
 	addMirrorFlag(cmd)
 	return cmd
 }
@@ -76,6 +77,7 @@ type logReport struct {
 	Fork       *translog.Fork           `json:"fork,omitzero"`
 	Node       string                   `json:"node"`
 	Checkpoint *reportedCheckpoint      `json:"head,omitzero"`
+	Witnessed  *reportedCheckpoint      `json:"witnessed,omitzero"` // the checkpoint that satisfies --policy
 	Entries    uint64                   `json:"entries"`
 	Kinds      map[protocol.Kind]uint64 `json:"kinds,omitzero"`
 	First      time.Time                `json:"first,omitzero"`
@@ -89,6 +91,10 @@ type logReport struct {
 // run makes the checks. The error is a *translog.Finding, a *cli.Rejection, or says why there is no
 // verdict.
 func (o logVerification) run(cmd *cobra.Command, source *source, keys *keysource.LogKeys, report *logReport) error {
+	witnessed, err := source.witnessedNote(cmd.Context(), keys) // first, so that it is not the newer one
+	if err != nil {
+		return err
+	}
 	key, v, checkpoint, err := source.checkpoint(cmd.Context(), keys)
 	if err != nil {
 		return err
@@ -131,7 +137,14 @@ func (o logVerification) run(cmd *cobra.Command, source *source, keys *keysource
 	if known != nil {
 		report.Known = &known.Size
 	}
-	return nil
+	if keys.Policy == nil {
+		return nil
+	}
+	if checkpoint, err = source.checkWitnessed(cmd.Context(), keys, witnessed, v, checkpoint); err != nil {
+		return err
+	}
+	report.Witnessed, err = newReportedCheckpoint(cmd.Context(), keys, checkpoint, key)
+	return err
 }
 
 // remember writes the checkpoint of a log that was accepted.
@@ -212,6 +225,9 @@ func (r *logReport) page(out io.Writer) *cli.Page {
 		if c.Withheld > 0 {
 			page.Addf("withheld", "%d not checked, because the node's operator withholds them", c.Withheld)
 		}
+	}
+	if r.Witnessed != nil {
+		page.Addf("witnessed", "the policy is satisfied for the first %s", cli.EntryCount(r.Witnessed.Size))
 	}
 	if r.Known != nil {
 		page.Addf("history", "contains the earlier checkpoint of %s", cli.EntryCount(*r.Known))

@@ -92,6 +92,7 @@ func printStatus(cmd *cobra.Command, status *client.Status) error {
 	s.revocations()
 	s.checks()
 	s.federation()
+	s.witnesses()
 	s.missing()
 	s.machine()
 	s.budgets()
@@ -106,9 +107,10 @@ func printStatus(cmd *cobra.Command, status *client.Status) error {
 
 // mends has the command for a check that fails.
 var mends = map[string]string{
-	"resolver": "Start it (systemctl restart unbound), or correct discovery.resolvers.",
-	"key":      "See what to publish: mir setup",
-	"clock":    "Synchronise it: timedatectl set-ntp true",
+	"resolver":  "Start it (systemctl restart unbound), or correct discovery.resolvers.",
+	"key":       "See what to publish: mir setup",
+	"clock":     "Synchronise it: timedatectl set-ntp true",
+	"witnesses": "Follow the steps at /manual/witnesses#when-a-witness-raises-an-alarm",
 }
 
 func (s *screen) checks() {
@@ -160,6 +162,25 @@ func (s *screen) federation() {
 		if trouble != "" {
 			s.needs(p.Domain+": "+trouble, "If it has closed for good, remove it from peers.domains. Otherwise ask "+
 				"its operator. Then: mir admin peer retry %s", cli.ShellQuote(p.Domain))
+		}
+	}
+}
+
+// witnesses shows the independent witnesses. The check "witnesses" reports their alarms.
+func (s *screen) witnesses() {
+	for _, w := range s.Machine.Witnesses {
+		switch {
+		case w.Alarm != "":
+			s.Addf("witness", "%s contradicts this log", w.Name)
+		case w.Error != "":
+			s.Addf("witness", "%s is not cosigning", w.Name)
+			s.needs("the witness "+w.Name+" did not cosign: "+w.Error,
+				"If this lasts, ask its operator, or replace it in the file of witnesses.policy.")
+		case w.CosignedSize == 0:
+			s.Addf("witness", "%s has not been asked yet", w.Name)
+		default:
+			s.Addf("witness", "%s cosigned size %d, %s ago", w.Name, w.CosignedSize,
+				roughly(max(0, s.Node.Time.Sub(w.CosignedAt))))
 		}
 	}
 }
