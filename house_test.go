@@ -37,6 +37,7 @@ var layout = []struct {
 	{"internal/testnet", []string{"internal/wait"}},
 	{"internal/pgtest", []string{"internal/testtier", "internal/patience", "internal/wait"}},
 	{"internal/tlstest", nil},
+	{"internal/witnesstest", []string{"internal/tlstest"}},
 	{"internal/dnstest", []string{"internal/patience", "internal/tlstest"}},
 	{"iscc", nil},
 	{"internal/screen", nil},
@@ -64,6 +65,7 @@ var layout = []struct {
 	{"events", []string{"internal/revocation", "internal/masterkey", "internal/nearest", "internal/userid", "protocol", "store"}},
 	{"accounts", []string{"internal/revocation", "internal/masterkey", "internal/strictjson", "internal/untrusted", "internal/wait", "store"}},
 	{"assertions", []string{"iscc", "internal/lookalike", "internal/secret", "internal/strictjson", "internal/nearest", "internal/untrusted", "protocol", "verifier", "translog", "store", "client", "issuers", "hosted", "internal/withholding"}},
+	{"internal/witnessing", []string{"internal/wait", "discovery", "translog", "store", "client"}},
 	{"gossip", []string{"internal/budget", "internal/refusal", "internal/loglist", "internal/wait", "internal/declaration", "internal/strictjson", "internal/untrusted", "protocol", "discovery", "verifier", "translog", "store"}},
 	{"audit", []string{"internal/strictjson", "protocol", "translog", "store", "client"}},
 	{"history", []string{"internal/strictjson", "protocol", "verifier", "store", "client", "gossip", "audit"}},
@@ -84,7 +86,7 @@ var layout = []struct {
 	{"docs", nil},
 	{"pages", []string{"protocol", "client", "hosted", "accounts", "assertions", "gossip", "words", "docs"}},
 	{"api", []string{"internal/budget", "internal/keyhistory", "internal/keystatus", "internal/declaration", "internal/refusal", "internal/metered", "internal/intake", "internal/erasure", "internal/verdict", "internal/savedproof", "internal/organisation", "internal/personal", "internal/partner", "internal/textfile", "internal/version", "iscc", "words", "pages", "internal/userid", "internal/address", "internal/secret", "internal/strictjson", "internal/nearest", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed", "internal/withholding"}},
-	{"node", []string{"internal/budget", "internal/erasure", "internal/decision", "internal/migration", "internal/logtime", "internal/keyhistory", "internal/anchors", "internal/keystatus", "internal/declaration", "internal/revocation", "internal/textfile", "internal/wait", "client", "backup", "internal/address", "internal/masterkey", "internal/secret", "internal/strictjson", "internal/nearest", "internal/pemfile", "protocol", "discovery", "verifier", "translog", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed", "api", "internal/withholding"}},
+	{"node", []string{"internal/witnessing", "internal/budget", "internal/erasure", "internal/decision", "internal/migration", "internal/logtime", "internal/keyhistory", "internal/anchors", "internal/keystatus", "internal/declaration", "internal/revocation", "internal/textfile", "internal/wait", "client", "backup", "internal/address", "internal/masterkey", "internal/secret", "internal/strictjson", "internal/nearest", "internal/pemfile", "protocol", "discovery", "verifier", "translog", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed", "api", "internal/withholding"}},
 	// a black box to what it tests: no package of the node
 	{"conformance", []string{"internal/patience", "internal/textfile", "internal/strictjson", "internal/nearest", "internal/untrusted", "internal/wait", "internal/testnet", "protocol"}},
 	{"configs", nil},
@@ -132,7 +134,8 @@ var libraries = map[string][]string{
 	"github.com/spf13/cobra":             {"cmd/mir"},
 	"github.com/hashicorp/memberlist":    {"gossip"},
 	"github.com/transparency-dev":        {"translog"},
-	"golang.org/x/mod/sumdb":             {"translog", "internal/vindex", "internal/logindex", "internal/loglist", "store", "gossip", "node", "cluster", "cmd/mir", "conformance"},
+	"sigsum.org/sigsum-go":               {"internal/witnesstest"},
+	"golang.org/x/mod/sumdb":             {"translog", "internal/witnessing", "internal/vindex", "internal/logindex", "internal/loglist", "store", "gossip", "node", "cluster", "cmd/mir", "conformance"},
 }
 
 // listed is what `go list -json` says of a package, as far as this test cares.

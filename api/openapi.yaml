@@ -3167,6 +3167,10 @@ paths:
           in: query
           description: Answer with the newest checkpoint that has cosignatures, which may be a little older.
           schema: {type: boolean, default: false}
+        - name: witnessed
+          in: query
+          description: Answer with the newest checkpoint that independent witnesses have cosigned, which may be several minutes older.
+          schema: {type: boolean, default: false}
         - name: If-None-Match
           in: header
           description: The ETag of an earlier answer; if the answer has not changed, it is 304 without a body.
@@ -3271,6 +3275,10 @@ paths:
         - name: cosigned
           in: query
           description: Answer with the newest checkpoint that has cosignatures, which may be a little older.
+          schema: {type: boolean, default: false}
+        - name: witnessed
+          in: query
+          description: Answer with the newest checkpoint that independent witnesses have cosigned, which may be several minutes older.
           schema: {type: boolean, default: false}
         - name: If-None-Match
           in: header

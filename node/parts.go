@@ -71,6 +71,7 @@ type parts struct {
 	federation *gossip.Federation
 	peerClient *peers.Client
 	observer   *observer.Observer
+	witnesses  witnesses
 	events     *events.Service
 	feed       *feed.Feed
 	monitor    *discovery.Discoverer // see publishedKeys
@@ -167,6 +168,9 @@ func (p *parts) openServices(ctx context.Context) error {
 			return err
 		}
 	}
+	if err := p.openWitnesses(); err != nil {
+		return err
+	}
 	if err := p.openIssuing(ctx); err != nil {
 		return err
 	}
@@ -229,6 +233,7 @@ func (p *parts) newAPI() (*api.API, error) {
 			return nil, err
 		}
 	}
+	p.witnesses.addCheck(&options)
 	p.addIssuing(&options)
 	p.addAudit(&options)
 	options.Accounts, options.AccountsSealed, options.Events = p.accounts, p.accountsSealed != nil, p.events
@@ -283,6 +288,7 @@ func (p *parts) work(ctx context.Context) (stop func()) {
 	keeping.Go(func() { p.decisions.Run(federating) })
 	keeping.Go(func() { p.applyErasures(federating) })
 	keeping.Go(func() { p.budgets.Load().Run(federating) })
+	keeping.Go(func() { p.askWitnesses(federating) })
 	keeping.Go(func() { p.keepBackups(federating) })
 	keeping.Go(func() { p.keepRevocations(federating) })
 	return func() {

@@ -40,6 +40,7 @@ type Config struct {
 	Peers               Peers
 	Gossip              Gossip
 	Origin              OriginLog
+	Witnesses           Witnesses
 	Issuers             Issuers
 	Accounts            Accounts
 	Audit               Audit
@@ -121,6 +122,7 @@ func Default() Config {
 		Peers:           defaultPeers(),
 		Gossip:          Gossip{Interval: 50 * time.Millisecond},
 		Origin:          OriginLog{Epoch: 1},
+		Witnesses:       Witnesses{Every: 5 * time.Minute},
 		Issuers:         defaultIssuers(),
 		Accounts:        defaultAccounts(),
 		Audit:           Audit{KeepDays: int(audit.DefaultKeep / day), RootEvery: audit.DefaultRootEvery},
