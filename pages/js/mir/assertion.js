@@ -14,11 +14,11 @@ import { timestamp } from "./time.js";
 
 const MAX_RECORD = 16 * 1024;
 const [CLOCKS_DIFFER, WRITE_WAITS] = [300_000, 30_000]; // milliseconds
-const TYPES = ["ISSUED_BY", "NOT_ISSUED_BY", "DISPUTE", "ROLE_SCOPE", "INTENT", "METHOD", "LICENSED_TO", "TRANSFORMED_BY"];
+export const TYPES = ["ISSUED_BY", "NOT_ISSUED_BY", "DISPUTE", "ROLE_SCOPE", "INTENT", "METHOD", "LICENSED_TO", "TRANSFORMED_BY"];
 const MARKS = { issuer: "mirIssuer", assertion: "mirAssertion", revocation: "mirRevocation", "assertion-metadata": "mirAssertionMetadata" };
 
 /** readObject gives an object's members, and its canonical form without sig. @param {unknown} text @param {string} what */
-function readObject(text, what) {
+export function readObject(text, what) {
   need(typeof text === "string" && text.length <= MAX_RECORD, "INVALID_SCHEMA", `${what} is missing or too long`);
   const tree = parse(bytesOf(text), 8);
   need(tree.kind === "object", "INVALID_SCHEMA", `${what} is no object`);

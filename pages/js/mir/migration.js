@@ -8,7 +8,7 @@ import { sha256 } from "./sha256.js";
 /** @typedef {(text: unknown, what: string) => {value: any, form: string}} Reader gives an object's members and signed form */
 
 /** signedBy reports whether a key in an issuer's record signed a record's payload. @param {any} issuer @param {any} record */
-async function signedBy(issuer, record) {
+export async function signedBy(issuer, record) {
   const key = issuer?.keys?.find((/** @type {any} */ k) => k.fingerprint === record.keyFingerprint);
   const raw = base64url(key?.pub, key?.algorithm === "ES256" ? 87 : 43);
   const listed = raw && hex(sha256(raw)) === key.fingerprint && (raw.length === 65 || isKey(raw));
@@ -16,7 +16,7 @@ async function signedBy(issuer, record) {
 }
 
 /** covers reports whether a move recognises an entry of the old home. @param {any} move @param {{origin: string, index: number}} logged */
-function covers(move, { origin, index }) {
+export function covers(move, { origin, index }) {
   const epoch = (/** @type {string} */ log) => Number(log.split("/")[2] ?? 1);
   return epoch(origin) < epoch(move.log) || (origin === move.log && index < move.logSize);
 }

@@ -14,9 +14,10 @@ const RECEIPT = /^c2sp\.org\/tlog-proof@v1\nextra (\S+)\nindex (0|[1-9]\d{0,14})
 const ENTRY = /^\{"ingestedAt":"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z)","kind":"([a-z][a-z-]{0,31})","record":"([0-9a-f]{64})"\}$/;
 
 /** readOrigin reads the name of a log. @param {string} name */
-function readOrigin(name) {
-  const [, domain = "", suffix] = /^([a-z0-9.-]+)\/mir(-staging|-dev)?(?:\/[1-9]\d*)?$/.exec(name) ?? [];
-  return isDomain(domain) ? { domain, network: suffix === "-dev" ? "development" : suffix ? "staging" : "production" } : null;
+export function readOrigin(name) {
+  const [, domain = "", suffix, epoch = 1] = /^([a-z0-9.-]+)\/mir(-staging|-dev)?(?:\/([1-9]\d*))?$/.exec(name) ?? [];
+  const network = suffix === "-dev" ? "development" : suffix ? "staging" : "production";
+  return isDomain(domain) ? { domain, network, epoch: Number(epoch) } : null;
 }
 
 /** rootOf follows a path (RFC 9162, 2.1.3.2). @param {Bytes} entry @param {bigint} index @param {bigint} last @param {string[]} path */

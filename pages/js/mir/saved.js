@@ -3,6 +3,7 @@
 import { verifyAssertion } from "./assertion.js";
 import { hex } from "./bytes.js";
 import { verifyClaim } from "./claim.js";
+import { notRevokedAt } from "./complete.js";
 import { verifyReceipt } from "./receipt.js";
 import { need, Rejection } from "./rejection.js";
 import { sha256 } from "./sha256.js";
@@ -48,7 +49,8 @@ export function savedKeys(page) {
 
 /**
  * verifySaved gives what the records of a saved proof prove, or throws a Rejection. Each assertion also has
- * `shown`, which is what the saving node said about it. That part is not proved.
+ * `shown`, which is what the saving node said about it. That part is not proved. Its `notRevokedAt` is a
+ * Date at which its home's log is proved to have had no revocation of it, or null.
  * @param {string} page @param {import("./receipt.js").Trust} trust
  */
 export async function verifySaved(page, trust) {
@@ -57,7 +59,11 @@ export async function verifySaved(page, trust) {
   need(saved.mirProof === 1 && Array.isArray(answers) && one, "INVALID_SCHEMA", "the file has no records, or a later format");
   need(answers.every((a) => a?.proof && a.assertion), "INVALID_SCHEMA", "an assertion has no proof");
   const assertions = [];
-  for (const answer of answers) assertions.push({ ...(await verifyAssertion(answer, trust)), shown: answer.assertion });
+  for (const answer of answers) {
+    const verified = await verifyAssertion(answer, trust);
+    const standing = await notRevokedAt(verified, answer.assertion, saved.indexes?.[verified.id], trust);
+    assertions.push({ ...verified, notRevokedAt: standing, shown: answer.assertion });
+  }
   const claim = saved.claim ? await verifyClaim(String(saved.claim.record), trust) : null;
   const logged = saved.claim?.receipt ? await verifyReceipt(saved.claim.receipt, trust) : null;
   need(!logged || (logged.kind === "claim" && logged.record === claim?.record), "INVALID_SCHEMA", "the claim is not the one in the log");

@@ -1,0 +1,220 @@
+package proof
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"mirnode/client"
+	"mirnode/protocol"
+)
+
+// DefaultMaxAge is how old a log's head may be unless the reader sets another limit. Nodes sign a
+// new head at least once a minute, and the rest is for slow mirrors and wrong clocks.
+const DefaultMaxAge = 10 * time.Minute
+
+// LookupOptions say which question an answer must prove, and whose keys count. Only Keys is
+// required. Nothing in them may come from the node that gave the answer.
+type LookupOptions struct {
+	Keys Keys
+	// Network is the network whose logs count; "" means production.
+	Network protocol.Network
+	// Filter is the filter of the look-up. If it is set, the verdict rests on the logs of the
+	// selected issuers' present and earlier homes, and the node cannot leave out any of them. Set
+	// only one of its members.
+	Filter client.Filter
+	// Tokens are the TXT records at [protocol.VerifyLabel] + Filter.Domain. Each token is a hash that
+	// fixes one issuer and its home, so the node must show a record that matches it.
+	Tokens []string
+	// Nodes are the domains of nodes whose logs must be proved. If there are none and there is no
+	// filter, the verdict rests on the logs that the answering node chooses to list.
+	Nodes []string
+	// MaxAge is how old a log's head may be. Zero means [DefaultMaxAge].
+	MaxAge time.Duration
+	// Now is the reader's time. The zero value means the system's clock.
+	Now time.Time
+}
+
+// Verdict says how far an answer is proved to leave nothing out.
+type Verdict string
+
+// The verdicts, from the best to the worst.
+const (
+	Complete   Verdict = "complete"   // the logs had nothing else at the time of their heads
+	Unproved   Verdict = "unproved"   // there is no proof, which is no evidence against the node
+	Stale      Verdict = "stale"      // the proof is older than the reader accepts
+	Incomplete Verdict = "incomplete" // a log has a record that the answer does not reflect
+	Invalid    Verdict = "invalid"    // the proof is damaged or forged
+)
+
+var verdicts = []Verdict{Complete, Unproved, Stale, Incomplete, Invalid}
+
+func worse(a, b Verdict) Verdict {
+	return verdicts[max(slices.Index(verdicts, a), slices.Index(verdicts, b))]
+}
+
+// Completeness is what the index proves about an answer.
+type Completeness struct {
+	// Verdict is the worst verdict of the logs and the findings.
+	Verdict Verdict `json:"verdict"`
+	// AsOf is the time of the oldest verified head, by its log's clock. It is zero if there is none.
+	AsOf time.Time `json:"asOf,omitzero"`
+	// Logs are the logs that the verdict rests on, sorted by name.
+	Logs []LogVerdict `json:"logs"`
+	// Findings explain every verdict but Complete, the worst first.
+	Findings []Finding `json:"findings,omitzero"`
+	// Issuers are the IDs that the filter stands for, including those before and after a move.
+	Issuers []string `json:"issuers,omitzero"`
+	// Uncovered are the IDs of assertions in the answer about which the proof says nothing, because
+	// they are newer than the heads, from other logs or issuers, or invented.
+	Uncovered []string `json:"uncovered,omitzero"`
+}
+
+// LogVerdict is the part of a [Completeness] that concerns one log.
+type LogVerdict struct {
+	Origin  string    `json:"origin"`
+	Verdict Verdict   `json:"verdict"`
+	AsOf    time.Time `json:"asOf,omitzero"` // zero unless the log's head was verified
+	Size    uint64    `json:"size,omitzero"` // the number of entries at that time
+	// CheckedBy are the domains of other nodes that have recomputed the root of the index. Without
+	// any, the root is only the word of the log's own node.
+	CheckedBy []string `json:"checkedBy,omitzero"`
+}
+
+// Finding is one reason why an answer is not proved to be complete.
+type Finding struct {
+	Verdict Verdict `json:"verdict"`
+	Origin  string  `json:"origin,omitzero"` // the log that it concerns, if there is one
+	Record  string  `json:"record,omitzero"` // the hash of the record that it concerns, if there is one
+	// Admitted means that the node says itself that it withholds or lacks the record, or that the
+	// answer has further pages.
+	Admitted bool `json:"admitted,omitzero"`
+	// Text is a sentence for people. It contains no free text from the node or from an issuer.
+	Text string `json:"text"`
+}
+
+// VerifyLookup checks that the answer about the file with this SHA-256 (64 hex digits) shows every
+// assertion that the logs have about the file, with its true type and issuer, and that it hides no
+// revocation and invents none. Only the verdict [Complete] means that it does.
+//
+// It does not verify the assertions' own signatures, as [VerifyProof] does, or the names and badges
+// of their issuers. docs/proofs.md lists the other limits.
+func VerifyLookup(answer *client.ProvedLookup, hash string, o LookupOptions) *Completeness {
+	c := newComparison(answer.Index, o)
+	if answer.Index == nil {
+		c.find(Finding{Verdict: Unproved}, "The node gave no proof. It may run an older version.")
+		return c.conclude()
+	}
+	c.chooseLogs()
+	c.compareArtifact(&answer.Lookup, strings.ToLower(hash))
+	return c.conclude()
+}
+
+// comparison compares an answer with its proof, and collects the findings in result.
+type comparison struct {
+	options LookupOptions
+	index   *client.IndexProof
+	records map[string]client.Record // by hash; a body has been checked against its hash
+	logs    []*indexedLog            // those that the verdict rests on
+	parties
+	result Completeness
+}
+
+func newComparison(index *client.IndexProof, o LookupOptions) *comparison {
+	o.Network, o.MaxAge = cmp.Or(o.Network, protocol.Production), cmp.Or(o.MaxAge, DefaultMaxAge)
+	if o.Now.IsZero() {
+		o.Now = time.Now()
+	}
+	c := &comparison{options: o, index: index, result: Completeness{Verdict: Complete, Logs: []LogVerdict{}}}
+	if index != nil {
+		c.readRecords()
+	}
+	return c
+}
+
+// maxFindings bounds the findings of each verdict, since a stranger can add records to a log.
+const maxFindings = 20
+
+// find adds a finding, and lowers the verdicts that it concerns.
+func (c *comparison) find(f Finding, format string, args ...any) {
+	f.Text = fmt.Sprintf(format, args...)
+	c.result.Verdict = worse(c.result.Verdict, f.Verdict)
+	for _, log := range c.logs {
+		if log.Origin == f.Origin {
+			log.Verdict = worse(log.Verdict, f.Verdict)
+		}
+	}
+	alike := 0
+	for _, other := range c.result.Findings {
+		if other.Text == f.Text {
+			return
+		}
+		if other.Verdict == f.Verdict && other.Admitted == f.Admitted {
+			alike++
+		}
+	}
+	if alike < maxFindings {
+		c.result.Findings = append(c.result.Findings, f)
+	}
+}
+
+func (c *comparison) conclude() *Completeness {
+	r := &c.result
+	if len(c.logs) == 0 && r.Verdict == Complete {
+		c.find(Finding{Verdict: Unproved}, "The proof covers no log of the %s network.", c.options.Network)
+	}
+	for _, log := range c.logs {
+		r.Logs = append(r.Logs, log.LogVerdict)
+		if !log.AsOf.IsZero() && (r.AsOf.IsZero() || log.AsOf.Before(r.AsOf)) {
+			r.AsOf = log.AsOf
+		}
+	}
+	slices.SortStableFunc(r.Findings, func(a, b Finding) int {
+		return slices.Index(verdicts, b.Verdict) - slices.Index(verdicts, a.Verdict)
+	})
+	return r
+}
+
+// standing checks the answer about one assertion against Options.Indexes, in the logs of its issuer's
+// homes. The proof may be of any age, because the result says what time it is for.
+func (c *check) standing() error {
+	v := &c.verified
+	index := c.options.Indexes[v.Assertion.ID()]
+	if index == nil || v.Revocation != nil {
+		return nil
+	}
+	shown, err := c.bundle.assertion()
+	if err != nil {
+		return err
+	}
+	compared := newComparison(index, LookupOptions{
+		Keys: c.options.Keys, Network: v.Issuer.Network(), Filter: client.Filter{Issuer: v.Issuer.ID},
+		MaxAge: anyAge,
+	})
+	compared.chooseLogs()
+	compared.compareEnd(v.Assertion, shown, v.Logged)
+	result := compared.conclude()
+	for _, f := range result.Findings {
+		if f.Verdict == Invalid || f.Verdict == Incomplete && !f.Admitted {
+			return fault(protocol.InvalidSchema, "the answer contradicts the proof from the index: %s", f.Text)
+		}
+	}
+	covered := slices.ContainsFunc(result.Logs, func(log LogVerdict) bool {
+		return log.Origin == v.Logged.Origin && log.Size > v.Logged.Index
+	})
+	if result.Verdict != Complete || !covered || v.Reported != nil {
+		return nil
+	}
+	var origins []string
+	for _, log := range result.Logs {
+		origins = append(origins, log.Origin)
+	}
+	v.NotRevokedAt = result.AsOf
+	c.prove("It was not revoked as of %s: the signed index of %s had no revocation of it then.",
+		result.AsOf.Format(time.RFC3339), strings.Join(origins, " and "))
+	return nil
+}
+
+const anyAge = time.Duration(1<<63 - 1)

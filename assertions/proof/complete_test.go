@@ -1,0 +1,376 @@
+package proof_test
+
+import (
+	"bytes"
+	"crypto/ed25519"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os/exec"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"mirnode/assertions/proof"
+	"mirnode/client"
+	"mirnode/internal/testtier"
+	"mirnode/internal/vindex"
+	"mirnode/protocol"
+	"mirnode/translog"
+)
+
+// The nodes of a scene. The liar answers, and can write anything into its own log.
+const oldHome, newHome, liar, herald = "old.test", "new.test", "liar.test", "herald.test"
+
+var (
+	video = sha256.Sum256([]byte("a video"))
+	noon  = time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
+)
+
+func keyOf(name string) ed25519.PrivateKey {
+	seed := sha256.Sum256([]byte(name))
+	return ed25519.NewKeyFromSeed(seed[:])
+}
+
+func publicOf(name string) ed25519.PublicKey { return keyOf(name).Public().(ed25519.PublicKey) }
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+// signed returns the arguments of a record's constructor for a payload that a key signs.
+func signed(key string, payload []byte) ([]byte, string, []byte) {
+	return payload, protocol.Fingerprint(publicOf(key)), ed25519.Sign(keyOf(key), payload)
+}
+
+func issuerAt(home string, keys ...string) *protocol.Issuer {
+	draft := protocol.IssuerDraft{
+		Home: home, Nonce: strings.Repeat("1", 32), Network: protocol.Development, Name: "Herald", Sequence: 1,
+		Status: protocol.IssuerVerified, VerifiedBy: protocol.ByDomain, VerifiedAt: noon, Issued: noon,
+		Domain: herald, DomainNonce: strings.Repeat("2", 32),
+	}
+	for _, name := range keys {
+		key := must(protocol.NewIssuerKey(protocol.Ed25519, publicOf(name)))
+		key.Created = noon
+		draft.Keys = append(draft.Keys, key)
+	}
+	return must(draft.Sign(keyOf(home)))
+}
+
+// scene is a federation in which herald.test has denied a video, with the answer of one node.
+type scene struct {
+	logs    map[string][]protocol.Record // by origin
+	issuer  *protocol.Issuer
+	denial  *protocol.Assertion
+	answer  client.ProvedLookup
+	options proof.LookupOptions
+}
+
+func newScene() *scene {
+	s := &scene{logs: map[string][]protocol.Record{liar + "/mir-dev": nil}, issuer: issuerAt(oldHome, "desk", "spare")}
+	payload := protocol.AssertionPayload{
+		Artifact: video, Type: protocol.NotIssuedBy, IssuerID: s.issuer.ID, Timestamp: "2026-12-01T12:00:00.000Z",
+	}
+	text, fingerprint, signature := signed("desk", payload.Encode())
+	s.denial = must(protocol.NewAssertion(text, fingerprint, signature, nil))
+	s.log(oldHome, s.issuer, s.denial)
+	s.answer.ArtifactHash = fmt.Sprintf("%x", video)
+	s.answer.Assertions = []client.Assertion{{ID: s.denial.ID(), Type: payload.Type, Issuer: client.Issuer{ID: s.issuer.ID}}}
+	s.options = proof.LookupOptions{Network: protocol.Development, Now: noon.Add(time.Minute),
+		Keys: func(domain string) ([]ed25519.PublicKey, error) { return []ed25519.PublicKey{publicOf(domain)}, nil }}
+	return s
+}
+
+func (s *scene) log(node string, records ...protocol.Record) {
+	s.logs[node+"/mir-dev"] = append(s.logs[node+"/mir-dev"], records...)
+}
+
+func (s *scene) shown() *client.Assertion { return &s.answer.Assertions[0] }
+func (s *scene) showNothing()             { s.answer.Assertions = []client.Assertion{} }
+
+func (s *scene) revocation(key string) *protocol.Revocation {
+	payload := protocol.RevocationPayload{
+		Action: protocol.ActionRevoke, AssertionID: s.denial.ID(), IssuerID: s.issuer.ID, Timestamp: "2026-12-01T12:00:01.000Z",
+	}
+	return must(protocol.NewRevocation(signed(key, payload.Encode())))
+}
+
+func (s *scene) direct(key string) protocol.Record {
+	return must(protocol.NewDirectRevocation(s.revocation(key), s.issuer.ID))
+}
+
+func (s *scene) moveTo(to *protocol.Issuer, key string) protocol.Record {
+	payload := protocol.MovePayload{IssuerID: s.issuer.ID, To: to.ID, Domain: herald, LogSize: 2, Time: noon,
+		Log: protocol.Origin{Domain: oldHome, Network: protocol.Development, Epoch: 1}}
+	return must(protocol.NewMove(signed(key, payload.Encode())))
+}
+
+// move moves the issuer, and asks about its domain, which now names only the new ID.
+func (s *scene) move() {
+	to := issuerAt(newHome, "desk")
+	s.log(newHome, to, s.moveTo(to, "desk"))
+	s.askDomain(to)
+}
+
+func (s *scene) askDomain(holder *protocol.Issuer) {
+	s.options.Filter.Domain = herald
+	s.options.Tokens = []string{"v=spf1", protocol.DomainToken(holder.ID, herald, holder.DomainNonce)}
+}
+
+// prove gives the answer the proof of every name in every log, as the logs are now.
+func (s *scene) prove() *client.IndexProof {
+	index := new(client.IndexProof)
+	names := []vindex.Name{{Space: vindex.Artifact, Text: s.answer.ArtifactHash}, {Space: vindex.Assertion, Text: s.denial.ID()}}
+	for _, home := range []string{oldHome, newHome, liar} {
+		names = append(names, vindex.Name{Space: vindex.Issuer, Text: protocol.IssuerID(home, s.issuer.Nonce)})
+	}
+	for _, origin := range slices.Sorted(maps.Keys(s.logs)) {
+		var tree vindex.Tree
+		for i, record := range s.logs[origin] {
+			for _, key := range vindex.KeysOf(record.Kind(), record.Raw()) {
+				tree.Add(key, vindex.Item{Index: uint64(i), Kind: record.Kind(), Record: record.RecordHash()})
+			}
+			index.Records = append(index.Records,
+				client.Record{Hash: fmt.Sprintf("%x", record.RecordHash()), Kind: record.Kind(), Body: string(record.Raw())})
+		}
+		domain, _, _ := strings.Cut(origin, "/")
+		head := must(vindex.SignHead(must(translog.NewSigner(origin, keyOf(domain))),
+			vindex.Head{Origin: origin, Size: uint64(len(s.logs[origin])), Root: tree.Root(), Time: noon}))
+		log := client.IndexedLog{Origin: origin, Head: string(head.Note), Checks: []string{
+			must(head.SignCheck(must(translog.NewSigner(liar+"/mir-dev", keyOf(liar))))),
+			must(head.SignCheck(must(translog.NewSigner("forged.test/mir-dev", keyOf(liar))))),
+		}}
+		for _, name := range names {
+			found := tree.Prove(name.Key())
+			key := client.IndexKey{Space: string(name.Space), Name: name.Text, Path: found.Path, Other: found.Other}
+			if found.Earlier.Count > 0 {
+				key.Earlier = &client.EarlierItems{Count: found.Earlier.Count, Chain: found.Earlier.Chain[:]}
+			}
+			for _, item := range found.Items {
+				key.Items = append(key.Items, client.IndexItem{Index: item.Index, Kind: item.Kind, Record: fmt.Sprintf("%x", item.Record)})
+			}
+			log.Keys = append(log.Keys, key)
+		}
+		index.Logs = append(index.Logs, log)
+	}
+	s.answer.Index = index
+	return index
+}
+
+// proofOf returns the part of the proof that concerns a node's log.
+func (s *scene) proofOf(node string) *client.IndexedLog {
+	if s.answer.Index == nil {
+		s.prove()
+	}
+	logs := s.answer.Index.Logs
+	return &logs[slices.IndexFunc(logs, func(log client.IndexedLog) bool { return log.Origin == node+"/mir-dev" })]
+}
+
+// recordOf returns the element of the proof that has a record.
+func (s *scene) recordOf(record protocol.Record) *client.Record {
+	s.proofOf(liar)
+	records := s.answer.Index.Records
+	return &records[slices.IndexFunc(records, func(r client.Record) bool { return r.Body == string(record.Raw()) })]
+}
+
+// answers has honest and dishonest answers. The text is a part of the first finding.
+var answers = []struct {
+	name string
+	play func(s *scene)
+	want proof.Verdict
+	text string
+}{
+	{"a denial", func(*scene) {}, proof.Complete, ""},
+	{"nothing on record", func(s *scene) { s.showNothing(); s.answer.ArtifactHash = strings.Repeat("0", 64) }, proof.Complete, ""},
+	{"a revoked denial", func(s *scene) { s.log(oldHome, s.revocation("desk")); s.shown().Revoked = true }, proof.Complete, ""},
+	{"an assertion that is newer than the heads", func(s *scene) {
+		s.answer.Assertions = append(s.answer.Assertions, client.Assertion{ID: protocol.AssertionID(video)})
+	}, proof.Complete, ""},
+
+	{"a hidden denial", (*scene).showNothing, proof.Incomplete, "leaves out entry 1 of old.test/mir-dev"},
+	{"a denial on a later page", func(s *scene) { s.showNothing(); s.answer.Truncated = true }, proof.Incomplete, "further pages"},
+	{"a denial with another type", func(s *scene) { s.shown().Type = protocol.IssuedBy }, proof.Incomplete, "It is a NOT_ISSUED_BY"},
+	{"a denial with another issuer", func(s *scene) { s.shown().Issuer.ID = "issuer_x" }, proof.Incomplete, "as it was signed"},
+	{"a withheld denial", func(s *scene) {
+		s.showNothing()
+		record := s.recordOf(s.denial)
+		record.Body, record.Missing, record.Withheld = "", true, new(client.Withheld)
+	}, proof.Incomplete, "which the node withholds"},
+	{"a denial without its record", func(s *scene) { s.showNothing(); *s.recordOf(s.denial) = client.Record{} },
+		proof.Incomplete, "which the node leaves out"},
+	{"a denial with another record", func(s *scene) { s.showNothing(); s.recordOf(s.denial).Body = "{}" }, proof.Invalid, "its hash"},
+	{"a denial without its item", func(s *scene) { s.showNothing(); s.proofOf(oldHome).Keys[0].Items = nil }, proof.Invalid, "does not match"},
+	{"a denial without its path", func(s *scene) {
+		s.showNothing()
+		s.proofOf(oldHome).Keys = s.proofOf(oldHome).Keys[1:]
+	}, proof.Unproved, "does not cover"},
+	{"a denial behind a flood", func(s *scene) {
+		s.log(oldHome, slices.Repeat([]protocol.Record{s.denial}, vindex.MaxItems)...)
+	}, proof.Unproved, "more records"},
+
+	{"a hidden revocation", func(s *scene) { s.log(oldHome, s.revocation("desk")) }, proof.Incomplete, "has revoked it"},
+	{"a hidden revocation in another log", func(s *scene) { s.log(newHome, s.direct("spare")) }, proof.Incomplete, "has revoked it"},
+	{"a hidden revocation without its record", func(s *scene) {
+		s.log(oldHome, s.revocation("desk"))
+		s.recordOf(s.revocation("desk")).Body = ""
+	}, proof.Incomplete, "is a revocation of"},
+	{"a revocation that is only reported", func(s *scene) {
+		s.log(oldHome, s.revocation("spare"))
+		s.shown().ReportedRevocation = new(client.ReportedRevocation)
+	}, proof.Complete, ""},
+	{"the signing key's revocation, only reported", func(s *scene) {
+		s.log(oldHome, s.revocation("desk"))
+		s.shown().ReportedRevocation = new(client.ReportedRevocation)
+	}, proof.Incomplete, "has revoked it"},
+	{"a hidden revocation of the key", func(s *scene) {
+		payload := protocol.IssuerKeyRevocationPayload{
+			IssuerID: s.issuer.ID, Fingerprint: s.denial.KeyFingerprint, Time: noon, CompromisedAt: noon,
+		}
+		s.log(newHome, must(protocol.NewIssuerKeyRevocation(signed("spare", payload.Encode()))))
+	}, proof.Incomplete, "revoked or stolen"},
+	{"a stranger's revocation", func(s *scene) { s.log(liar, s.direct(liar), s.revocation("desk")) }, proof.Complete, ""},
+	{"an invented revocation", func(s *scene) { s.shown().Revoked = true }, proof.Unproved, "no valid revocation"},
+	{"a forged revocation, move and issuer", func(s *scene) {
+		puppet := issuerAt(liar, liar)
+		s.log(liar, puppet, issuerAt(oldHome, liar), s.moveTo(puppet, liar), s.direct(liar))
+		s.shown().Revoked = true
+	}, proof.Unproved, "no valid revocation"},
+
+	{"an old head", func(s *scene) { s.options.Now = noon.Add(11 * time.Minute) }, proof.Stale, "dates from 2026-12-01T12:00:00Z"},
+	{"a head from the future", func(s *scene) { s.options.Now = noon.Add(-time.Hour) }, proof.Unproved, "in the future"},
+	{"another log's head", func(s *scene) { s.proofOf(oldHome).Head = s.proofOf(liar).Head }, proof.Invalid, "another log"},
+	{"a head with another time", func(s *scene) {
+		s.proofOf(liar).Head = strings.Replace(s.proofOf(liar).Head, "000\n\n", "001\n\n", 1)
+	}, proof.Unproved, "not signed by a known key"},
+	{"the log of an older node", func(s *scene) {
+		*s.proofOf(liar) = client.IndexedLog{Origin: liar + "/mir-dev", Unproved: client.UnprovedNoHead}
+	}, proof.Unproved, "older version"},
+	{"the logs of a test network", func(s *scene) { s.options.Network = protocol.Production }, proof.Unproved, "no log of the production"},
+	{"a later log without the earlier one", func(s *scene) { s.showNothing(); s.logs = map[string][]protocol.Record{oldHome + "/mir-dev/2": nil} },
+		proof.Unproved, "no proof for old.test/mir-dev."},
+	// This is the limit that the following cases close.
+	{"a log that is left out", func(s *scene) { s.showNothing(); delete(s.logs, oldHome+"/mir-dev") }, proof.Complete, ""},
+	{"a named log that is left out", func(s *scene) {
+		s.showNothing()
+		delete(s.logs, oldHome+"/mir-dev")
+		s.options.Nodes = []string{oldHome}
+	}, proof.Unproved, "no proof for old.test/mir-dev"},
+
+	{"a domain's denial, beside a log without proof", func(s *scene) { s.askDomain(s.issuer); s.proofOf(liar).Head = "" }, proof.Complete, ""},
+	{"a domain's hidden denial", func(s *scene) { s.askDomain(s.issuer); s.showNothing() }, proof.Incomplete, "leaves out entry 1"},
+	{"a domain with another home", func(s *scene) {
+		s.askDomain(s.issuer)
+		s.showNothing()
+		delete(s.logs, oldHome+"/mir-dev")
+		s.log(liar, issuerAt(liar, liar))
+	}, proof.Unproved, "no issuer with that token"},
+	{"a domain without issuers", func(s *scene) { s.options.Filter.Domain = herald }, proof.Unproved, "names no issuer"},
+	{"a domain's revocation in another log", func(s *scene) { s.askDomain(s.issuer); s.log(liar, s.direct("desk")) },
+		proof.Incomplete, "has revoked it"},
+	{"an issuer's hidden denial", func(s *scene) { s.options.Filter.Issuer = s.issuer.ID; s.showNothing() }, proof.Incomplete, "leaves out"},
+	{"a denial before a move", (*scene).move, proof.Complete, ""},
+	{"the old home's revocation after a move", func(s *scene) { s.move(); s.log(oldHome, s.revocation("spare")) }, proof.Complete, ""},
+	{"a hidden denial before a move", func(s *scene) { s.move(); s.showNothing() }, proof.Incomplete, "leaves out entry 1 of old.test"},
+	{"a hidden old home", func(s *scene) { s.move(); s.showNothing(); delete(s.logs, oldHome+"/mir-dev") }, proof.Unproved, "may have moved"},
+	{"a forged record of the old home", func(s *scene) {
+		s.move()
+		s.showNothing()
+		s.logs[oldHome+"/mir-dev"] = []protocol.Record{issuerAt(oldHome, liar)}
+		s.proofOf(oldHome).Head = ""
+	}, proof.Unproved, "may have moved"},
+	{"a hidden move", func(s *scene) {
+		s.move()
+		s.showNothing()
+		s.recordOf(s.logs[newHome+"/mir-dev"][1]).Body = ""
+	}, proof.Incomplete, "is a move of"},
+}
+
+func played(play func(*scene)) *scene {
+	s := newScene()
+	if play(s); s.answer.Index == nil {
+		s.prove()
+	}
+	return s
+}
+
+func (s *scene) verify() *proof.Completeness {
+	return proof.VerifyLookup(&s.answer, s.answer.ArtifactHash, s.options)
+}
+
+func TestVerifyLookupCatchesWhatANodeLeavesOut(t *testing.T) {
+	for _, c := range answers {
+		got := played(c.play).verify()
+		if got.Verdict != c.want || (c.text == "") != (got.Findings == nil) ||
+			c.text != "" && !strings.Contains(got.Findings[0].Text, c.text) {
+			t.Errorf("%s: got %s, want %s and %q: %+v", c.name, got.Verdict, c.want, c.text, got.Findings)
+		}
+	}
+}
+
+func TestVerifyLookupSaysWhatTheVerdictRestsOn(t *testing.T) {
+	s := played(func(s *scene) {
+		s.askDomain(s.issuer)
+		s.answer.Assertions = append(s.answer.Assertions, client.Assertion{ID: "invented"})
+	})
+	want := &proof.Completeness{
+		Verdict: proof.Complete, AsOf: noon, Issuers: []string{s.issuer.ID}, Uncovered: []string{"invented"},
+		Logs: []proof.LogVerdict{{Origin: "old.test/mir-dev", Verdict: proof.Complete, AsOf: noon, Size: 2, CheckedBy: []string{liar}}},
+	}
+	if got := s.verify(); !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+	if got := proof.VerifyLookup(&s.answer, strings.Repeat("0", 64), s.options); got.Verdict != proof.Invalid {
+		t.Errorf("the answer about another file is %s", got.Verdict)
+	}
+	if s.answer.Index = nil; s.verify().Verdict != proof.Unproved {
+		t.Error("an answer without a proof is not unproved")
+	}
+}
+
+// TestJavaScriptAgrees gives mir.js the same answers.
+func TestJavaScriptAgrees(t *testing.T) {
+	testtier.Long(t)
+	documents := map[string]json.RawMessage{}
+	for _, domain := range []string{oldHome, newHome, liar} {
+		key := protocol.DomainKey{Public: publicOf(domain), Fingerprint: protocol.Fingerprint(publicOf(domain))}
+		documents[domain] = protocol.KeyDocument{Keys: []protocol.DomainKey{key}}.JSON()
+	}
+	var input []any
+	var want []*proof.Completeness
+	for _, c := range answers {
+		s := played(c.play)
+		var answer any
+		// A node leaves out the times that are not set.
+		text := bytes.ReplaceAll(must(json.Marshal(s.answer)), []byte(`"0001-01-01T00:00:00Z"`), []byte("null"))
+		if err := json.Unmarshal(text, &answer); err != nil {
+			t.Fatal(err)
+		}
+		o := s.options
+		input, want = append(input, map[string]any{
+			"answer": answer, "hash": s.answer.ArtifactHash, "documents": documents, "options": map[string]any{
+				"network": o.Network, "domain": o.Filter.Domain, "issuer": o.Filter.Issuer, "tokens": o.Tokens,
+				"nodes": o.Nodes, "now": o.Now,
+			},
+		}), append(want, s.verify())
+	}
+	node := exec.CommandContext(t.Context(), "node", "testdata/verify.mjs")
+	node.Stdin, node.Stderr = bytes.NewReader(must(json.Marshal(input))), t.Output()
+	var got []*proof.Completeness
+	if out, err := node.Output(); err != nil || json.Unmarshal(out, &got) != nil || len(got) != len(want) {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	for i, c := range answers {
+		for j := range want[i].Findings {
+			want[i].Findings[j].Record = "" // only Go reports it
+		}
+		if inGo, inJS := fmt.Sprintf("%+v", want[i]), fmt.Sprintf("%+v", got[i]); inGo != inJS {
+			t.Errorf("%s:\nGo: %s\nJS: %s", c.name, inGo, inJS)
+		}
+	}
+}
