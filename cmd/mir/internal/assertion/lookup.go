@@ -47,6 +47,10 @@ func NewLookupCommand() *cobra.Command {
 					return cli.Misuse(cli.WithHint("--"+flag+" is empty", "Leave it out to see what all issuers say."))
 				}
 			}
+			prove, err := wantsProof(cmd)
+			if err != nil {
+				return err
+			}
 			var questions []*artifact
 			for _, arg := range args {
 				q, err := lookupArtifact(cmd, arg)
@@ -60,6 +64,9 @@ func NewLookupCommand() *cobra.Command {
 				return err
 			}
 			node.Patience = retryFor
+			if prove {
+				return lookUpProved(cmd, node, questions, filter)
+			}
 			return lookUp(cmd, node, questions, filter)
 		},
 	}
@@ -68,6 +75,7 @@ func NewLookupCommand() *cobra.Command {
 	cmd.Flags().StringVar(&filter.Domain, "domain", "", "show only what this verified domain says")
 	cmd.Flags().StringVar(&filter.Issuer, "issuer", "", "show only what the issuer with this ID says")
 	cmd.Flags().Bool(flagNoCode, false, "do not look for similar pictures and videos: send nothing but hashes")
+	addProveFlags(cmd)
 	return cmd
 }
 

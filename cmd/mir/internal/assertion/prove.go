@@ -1,0 +1,257 @@
+package assertion
+
+import (
+	"cmp"
+	"context"
+	"crypto/ed25519"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/netip"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/assertions/proof"
+	"mirnode/client"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/cmd/mir/internal/issuer"
+	"mirnode/discovery"
+	"mirnode/protocol"
+)
+
+const (
+	flagProve  = "prove"
+	flagLog    = "log"
+	flagMaxAge = "max-age"
+)
+
+const proveHelp = "\n\nWith --prove, the node must prove that it leaves out no assertion and no revocation, and the " +
+	"proof is checked here. Add --domain to prove what\n" +
+	"one domain says: its DNS then decides which logs count, and not the node. Exit codes 0 and 1 then mean that " +
+	"the answer is proved, and 3 that it is not."
+
+// addProveFlags gives `mir lookup` the flags that lookUpProved reads.
+func addProveFlags(cmd *cobra.Command) {
+	cmd.Long += proveHelp
+	cmd.Example += "\n  mir lookup photo.jpg --prove --domain news.example.com"
+	cmd.Flags().Bool(flagProve, false, "require and check a proof that the answer leaves nothing out")
+	cmd.Flags().StringArray(flagLog, nil, "with --prove: the domain of a node whose log must be proved; may be "+
+		"repeated (default: the logs that the node lists)")
+	cmd.Flags().Duration(flagMaxAge, proof.DefaultMaxAge, "with --prove: how old the proof may be")
+	cmd.Flags().String(flagNetwork, "", "with --prove: the network whose logs count (default: production, or that "+
+		"of a node on this machine)")
+	cli.AddDiscoveryFlags(cmd)
+}
+
+// wantsProof reports whether --prove is given. A flag that only has a meaning with it is misuse
+// without it, since the user would take an unchecked answer for a proved one.
+func wantsProof(cmd *cobra.Command) (bool, error) {
+	if cli.Flag(cmd, flagProve) == "true" {
+		return true, nil
+	}
+	for _, flag := range []string{flagLog, flagMaxAge, flagNetwork} {
+		if cmd.Flags().Changed(flag) {
+			return false, cli.WithHint("--"+flag+" only applies to a proof", "Add --"+flagProve+".")
+		}
+	}
+	return false, nil
+}
+
+// lookUpProved looks up each file with a proof, and prints the answer with the verdict on it.
+func lookUpProved(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter client.Filter) error {
+	live, err := cli.NewDiscoverer(cmd)
+	if err != nil {
+		return err
+	}
+	defer live.Close() //nolint:errcheck // nothing was written
+	options, err := lookupOptions(cmd, node, live, filter)
+	if err != nil {
+		return err
+	}
+	var nothing, unproved bool
+	for i, q := range questions {
+		answer, index, err := askProved(node, q, options.Filter)
+		if err != nil {
+			return err
+		}
+		result := proof.VerifyLookup(&client.ProvedLookup{Lookup: answer.Lookup, Index: index}, q.hash, options)
+		nothing, unproved = nothing || len(answer.Assertions) == 0, unproved || result.Verdict != proof.Complete
+		if cli.WantsJSON(cmd) {
+			err = cli.PrintJSON(cmd, provedAnswer{q.path, result, answer.raw})
+		} else {
+			err = printProved(cmd, node, q, answer, result, i+1 < len(questions))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	issuer.NoteNode(cmd, node)
+	switch {
+	case unproved:
+		return cli.Unreachable(nil)
+	case nothing:
+		return cli.Rejected(nil)
+	}
+	return nil
+}
+
+// provedAnswer is the document of --json. The node's answer is a member of its own, so that the node
+// cannot add a verdict.
+type provedAnswer struct {
+	File         string              `json:"file"`
+	Completeness *proof.Completeness `json:"completeness"`
+	Answer       json.RawMessage     `json:"answer"`
+}
+
+// lookupOptions reads the flags, and asks the domain of the filter for its issuers' tokens.
+func lookupOptions(
+	cmd *cobra.Command, node *cli.Client, live *discovery.Discoverer, filter client.Filter,
+) (o proof.LookupOptions, err error) {
+	o.Filter, o.Keys = filter, publishedKeys(cmd.Context(), live)
+	if o.MaxAge, err = cmd.Flags().GetDuration(flagMaxAge); err != nil || o.MaxAge <= 0 {
+		return o, fmt.Errorf("--%s must be a positive duration, such as 10m", flagMaxAge)
+	}
+	logs, _ := cmd.Flags().GetStringArray(flagLog) // addProveFlags has added it
+	for _, log := range logs {
+		name, _, _ := strings.Cut(log, "/") // the name of a log begins with the domain
+		domain, err := protocol.ParseDomain(name)
+		if err != nil {
+			return o, fmt.Errorf("--%s %q is not the domain of a node, such as mir.example.com", flagLog, log)
+		}
+		o.Nodes = append(o.Nodes, domain)
+	}
+	if filter.Issuer != "" && (filter.Domain != "" || !protocol.IsIssuerID(filter.Issuer)) {
+		return o, errors.New("with --prove, give either --domain or --issuer, which is issuer_ and 32 hex digits")
+	}
+	if o.Network, err = provedNetwork(cmd, node); err != nil || filter.Domain == "" {
+		return o, err
+	}
+	if o.Filter.Domain, err = protocol.ParseDomain(filter.Domain); err != nil {
+		return o, fmt.Errorf("--domain %q is not a domain, such as news.example.com", filter.Domain)
+	}
+	tokens, err := live.TXT(cmd.Context(), protocol.VerifyLabel+o.Filter.Domain)
+	if err != nil {
+		return o, cli.Unreachable(fmt.Errorf("could not ask %s which issuers are its own: %w", o.Filter.Domain, err))
+	}
+	o.Tokens = tokens.Values
+	return o, nil
+}
+
+func publishedKeys(ctx context.Context, live *discovery.Discoverer) proof.Keys {
+	return func(domain string) ([]ed25519.PublicKey, error) {
+		report, err := live.Keys(ctx, domain)
+		if err != nil {
+			return nil, err
+		}
+		var keys []ed25519.PublicKey
+		for _, key := range report.Keys {
+			keys = append(keys, key.Public)
+		}
+		return keys, nil
+	}
+}
+
+// provedNetwork returns the network whose logs count. A remote node does not get to choose it,
+// because it could then prove "nothing on record" from the empty logs of a test network.
+func provedNetwork(cmd *cobra.Command, node *cli.Client) (protocol.Network, error) {
+	if text := cli.Flag(cmd, flagNetwork); text != "" {
+		network, err := protocol.ParseNetwork(text)
+		if err != nil {
+			return "", fmt.Errorf("--%s: %w", flagNetwork, err)
+		}
+		return network, nil
+	}
+	host := node.Base.Hostname()
+	if address, _ := netip.ParseAddr(host); !address.IsLoopback() && host != "localhost" {
+		return protocol.Production, nil
+	}
+	about, _, err := cli.Get[client.Node](node, "/node")
+	if err != nil {
+		return "", noVerdict(err)
+	}
+	network, _ := protocol.ParseNetwork(about.Network) // "" if it names none that is known
+	return cmp.Or(network, protocol.Production), nil
+}
+
+// askProved returns the answer about a file, and its proof if the node gives one.
+func askProved(node *cli.Client, q *artifact, filter client.Filter) (*lookup, *client.IndexProof, error) {
+	answer, raw, err := cli.Get[lookup](node, "/assertions?prove=true&hash="+q.hash+filterQuery(filter))
+	if err != nil {
+		return nil, nil, noVerdict(err)
+	}
+	var proved struct {
+		Index *client.IndexProof `json:"index"`
+	}
+	if json.Unmarshal(raw, &proved) != nil {
+		return nil, nil, cli.WrongAnswer("its proof is malformed")
+	}
+	answer.filter = filter
+	return answer, proved.Index, checkIDs(answer.Assertions...)
+}
+
+// noVerdict gives a node's refusal the exit code 3. With the usual code 1, a node could make a
+// script believe in "nothing on record" by refusing the request.
+func noVerdict(err error) error {
+	if exit, ok := errors.AsType[*cli.Exit](err); ok {
+		err = exit.Err
+	}
+	return cli.Unreachable(err)
+}
+
+// printProved prints the answer, and then the verdict. Similar files are left out, because no proof
+// covers them.
+func printProved(cmd *cobra.Command, node *cli.Client, q *artifact, l *lookup, r *proof.Completeness, more bool) error {
+	sortForDisplay(l.Assertions, l.Conflicts)
+	if err := l.print(cmd.OutOrStdout(), node.Base.Host, q, true); err != nil {
+		return err
+	}
+	page := cli.NewPage(cmd.OutOrStdout())
+	describeVerdict(page, r, len(l.Assertions) == 0)
+	for _, f := range r.Findings {
+		page.Add("because", f.Text)
+	}
+	for _, log := range r.Logs {
+		page.Add("log", describeLog(log))
+	}
+	for _, id := range r.Uncovered {
+		page.Add("not covered", id+" is newer than the proof, or comes from another log or issuer")
+	}
+	if l.filter == (client.Filter{}) && !cmd.Flags().Changed(flagLog) {
+		page.Add("limit", "The node chose these logs. To choose them yourself, use --domain or --"+flagLog+".")
+	}
+	if more {
+		page.Line()
+	}
+	return page.Print()
+}
+
+func describeVerdict(page *cli.Page, r *proof.Completeness, nothing bool) {
+	switch at := r.AsOf.Format(time.RFC3339); {
+	case r.Verdict == proof.Complete && nothing:
+		page.Text(page.Green("PROVED") + ": nothing is on record as of " + at + ".")
+	case r.Verdict == proof.Complete:
+		page.Text(page.Green("PROVED") + ": this answer leaves nothing out as of " + at + ".")
+	case r.Verdict == proof.Incomplete:
+		page.Text(page.Red("INCOMPLETE") + ": the logs have records that the answer above does not show. Ask another node.")
+	case r.Verdict == proof.Invalid:
+		page.Text(page.Red("INVALID") + ": the proof is damaged or forged. Ask another node.")
+	case r.Verdict == proof.Stale:
+		page.Text(page.Red("STALE") + ": the proof is too old, so the answer above may be out of date.")
+	default:
+		page.Text(page.Red("NOT PROVED") + ": the answer above may leave something out.")
+	}
+}
+
+func describeLog(log proof.LogVerdict) string {
+	text := log.Origin + ": " + string(log.Verdict)
+	if log.AsOf.IsZero() {
+		return text
+	}
+	text += ", as of " + log.AsOf.Format(time.RFC3339)
+	if len(log.CheckedBy) == 0 {
+		return text + "; no other node has checked this index yet"
+	}
+	return text + "; index checked by " + strings.Join(log.CheckedBy, ", ")
+}
