@@ -1,11 +1,14 @@
 // The buttons that copy, and those that verify.
 import "./copy.js";
+import { showCompleteness } from "./completeness.js";
 import { element, fetchText, find, say } from "./dom.js";
 import { keysAt, Rejection, verifySaved } from "./mir.js";
 import { showSteps } from "./steps.js";
 
+const trust = () => ({ keys: keysAt(location.origin), network: document.body.dataset.network });
+
 /** verifyHere verifies a saved proof with the keys that domains publish now. @param {string} page */
-export const verifyHere = (page) => verifySaved(page, { keys: keysAt(location.origin), network: document.body.dataset.network });
+export const verifyHere = (page) => verifySaved(page, trust());
 
 /** @param {HTMLElement} reading @param {string} id of a claim, or a file's hash */
 async function verify(reading, id) {
@@ -23,5 +26,9 @@ async function verify(reading, id) {
 document.addEventListener("click", ({ target }) => {
   if (!(target instanceof HTMLButtonElement)) return;
   const block = /** @type {HTMLElement | null} */ (target.closest(".reading"));
-  if (block && target.dataset.verify) verify(block, target.dataset.verify);
+  const id = target.dataset.verify;
+  if (!block || !id) return;
+  const whole = /** @type {HTMLElement | null} */ (block.querySelector(".completeness"));
+  if (whole) showCompleteness(whole, block, id, trust());
+  if (block.querySelector(".check")) verify(block, id);
 });

@@ -9,7 +9,7 @@ import { signerOf } from "./signer.js";
 const step = (state, key, ...values) => element("li", state, ...say(`js.step.${key}`, ...values));
 
 /** @param {string} at */
-const minute = (at) => `${at.slice(0, 10)} ${at.slice(11, 16)} UTC`;
+export const minute = (at) => `${at.slice(0, 10)} ${at.slice(11, 16)} UTC`;
 
 /** @param {Verified["assertions"][0]["logged"] | null} logged */
 function logSteps(logged) {
@@ -30,6 +30,7 @@ function assertionSteps(a) {
     step("done", "issuer", home, name),
     ...logSteps(a.logged));
   if (a.revocation) steps.append(step("done", "revoked", minute(a.revocation.logged.at)));
+  if (a.notRevokedAt) steps.append(step("done", "standing", minute(a.notRevokedAt.toISOString()), home));
   const signer = signerOf(a.shown, a.issuer, a.logged.at), [who] = say("speaker.this");
   if (signer.domain) steps.append(step("open", "domain", home, signer.domain));
   if (status === "VERIFIED" && !domain) steps.append(step("open", "activity", home));
