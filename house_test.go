@@ -64,7 +64,7 @@ var layout = []struct {
 	{"internal/migration", []string{"internal/declaration", "internal/secret", "protocol", "verifier", "store", "issuers", "hosted", "internal/withholding"}},
 	{"events", []string{"internal/revocation", "internal/masterkey", "internal/nearest", "internal/userid", "protocol", "store"}},
 	{"accounts", []string{"internal/revocation", "internal/masterkey", "internal/strictjson", "internal/untrusted", "internal/wait", "store"}},
-	{"assertions", []string{"iscc", "internal/lookalike", "internal/secret", "internal/strictjson", "internal/nearest", "internal/untrusted", "protocol", "verifier", "translog", "store", "client", "issuers", "hosted", "internal/withholding"}},
+	{"assertions", []string{"internal/vindex", "iscc", "internal/lookalike", "internal/secret", "internal/strictjson", "internal/nearest", "internal/untrusted", "protocol", "verifier", "translog", "store", "client", "issuers", "hosted", "internal/withholding"}},
 	{"internal/witnessing", []string{"internal/wait", "discovery", "translog", "store", "client"}},
 	{"gossip", []string{"internal/budget", "internal/refusal", "internal/loglist", "internal/wait", "internal/declaration", "internal/strictjson", "internal/untrusted", "protocol", "discovery", "verifier", "translog", "store"}},
 	{"audit", []string{"internal/strictjson", "protocol", "translog", "store", "client"}},

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"mirnode/client"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
@@ -26,6 +27,9 @@ type Options struct {
 	// Latest returns a node's newest record of an issuer; nil means that no node is asked. The
 	// record is not trusted: the home's signature decides.
 	Latest func(issuerID string) ([]byte, error)
+	// Indexes may have a proof from the index for an assertion, by its ID, as
+	// [client.Client.AssertionIndexProof] returns it and [Saved] keeps it. It sets [Verified.NotRevokedAt].
+	Indexes map[string]*client.IndexProof
 }
 
 // Cosigner finds the cosignatures of one node: see translog.Checkpoint's Cosigners. A node with a

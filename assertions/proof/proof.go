@@ -12,8 +12,8 @@
 //	the end, the successor    records of the same issuer, signed and logged in the same way
 //	the unsigned metadata     as in the record, or as in an edit that the home signed
 //
-// It cannot prove that something does not exist: a later revocation, a later record of the issuer,
-// or another issuer's dispute. For that, ask a node, or several. It cannot prove times either: they
+// That answer cannot prove that something does not exist: a revocation, a later record of the issuer,
+// or another issuer's dispute. [VerifyLookup] checks the answer that can, up to a stated time. Times
 // are the home's statement, and the log only fixes the order. Cosignatures prove that others saw
 // the log too.
 package proof
@@ -58,6 +58,9 @@ type Verified struct {
 
 	Revocation *protocol.Revocation // nil if the answer has none
 	Revoked    Logged
+	// NotRevokedAt is a time at which the logs of the issuer's homes had no revocation of the
+	// assertion. It is zero unless Options.Indexes proves that.
+	NotRevokedAt time.Time
 	// Reported is a revocation that the home has logged, but that does not end the assertion because
 	// its key is not anchored. It is nil if the answer has none.
 	Reported   *protocol.Revocation
@@ -97,7 +100,7 @@ func VerifyProof(bundle []byte, o Options) (*Verified, error) {
 		return nil, err
 	}
 	for _, step := range []func() error{
-		c.assertion, c.migration, c.revocation, c.reported, c.successor, c.metadata, c.shown,
+		c.assertion, c.migration, c.revocation, c.reported, c.successor, c.metadata, c.shown, c.standing,
 	} {
 		if err := step(); err != nil {
 			return nil, err

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"strings"
 
+	"mirnode/client"
 	"mirnode/protocol"
 	"mirnode/translog"
 	"mirnode/verifier"
@@ -28,6 +29,8 @@ type Saved struct {
 	Keys       map[string]json.RawMessage `json:"keys"`
 	Assertions []json.RawMessage          `json:"assertions,omitempty"` // for VerifyProof
 	Claim      *SavedClaim                `json:"claim,omitempty"`
+	// Indexes are for [Options.Indexes]. Files from older nodes have none.
+	Indexes map[string]*client.IndexProof `json:"indexes,omitempty"`
 }
 
 // SavedClaim is a claim as it was signed.

@@ -2,6 +2,7 @@
 // Node.js 20 or later. A node serves this module and its parts as one file. The manual: /manual/pages#the-module.
 export { verifyAssertion } from "./mir/assertion.js";
 export { verifyClaim } from "./mir/claim.js";
+export { verifyLookup } from "./mir/complete.js";
 export { keysAt } from "./mir/node.js";
 export { verifyReceipt } from "./mir/receipt.js";
 export { Rejection } from "./mir/rejection.js";

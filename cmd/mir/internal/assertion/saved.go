@@ -107,6 +107,7 @@ func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys pr
 		o.Keys, o.Latest, o.Retired = keys.Public, nil, nil
 		open = append(open, "WHOSE KEYS THESE ARE: they are from the file, and a forger would put in their own")
 	}
+	o.Indexes = saved.Indexes
 	var reports []*assertionReport
 	for _, answer := range saved.Assertions {
 		r, end := verifyAssertion(answer, o, hash)

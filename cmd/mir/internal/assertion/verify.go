@@ -130,6 +130,7 @@ type assertionReport struct {
 	Successor   string        `json:"supersededBy,omitzero"` // the replacement, if the answer proves it
 	RevokedAt   time.Time     `json:"revokedAt,omitzero"`
 	Reason      string        `json:"revocationReason,omitzero"`
+	NotRevoked  time.Time     `json:"notRevokedAt,omitzero"`
 	Cautions    []string      `json:"cautions,omitzero"` // about the issuer and its key
 	Proved      []string      `json:"proved,omitzero"`
 	Open        []string      `json:"notProved,omitzero"`
@@ -152,7 +153,7 @@ func verifyAssertion(answer []byte, o proof.Options, hash string) (*assertionRep
 			AssertionID: v.Assertion.ID(), Type: string(payload.Type), Artifact: fmt.Sprintf("%x", payload.Artifact),
 			IssuerID: v.Issuer.ID, IssuerName: v.Issuer.Name, Home: v.Issuer.Home, Key: v.Key.Fingerprint,
 			Origin: v.Logged.Origin, Index: &v.Logged.Index, LoggedAt: v.Logged.At, Revoked: &revoked,
-			Proved: v.Proved, Open: v.Open, Changed: v.Changed, payload: payload,
+			Proved: v.Proved, Open: v.Open, Changed: v.Changed, NotRevoked: v.NotRevokedAt, payload: payload,
 		}
 		r.introduce(v, answer)
 		if revoked {
