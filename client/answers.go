@@ -42,6 +42,8 @@ type PeerOrder struct {
 	Asked     string `json:"asked,omitzero"`
 	Blocked   string `json:"blocked,omitzero"`
 	Unblocked string `json:"unblocked,omitzero"`
+	// Note explains the effect of blocking a domain that is no peer.
+	Note string `json:"note,omitzero"`
 }
 
 // Renamed is the answer to renaming an organisation.

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 
+	"mirnode/internal/block"
 	"mirnode/internal/decision"
 	"mirnode/protocol"
 )
@@ -20,5 +21,9 @@ func (p *parts) openDecisions(ctx context.Context) (err error) {
 		return err
 	}
 	p.declarations.Register(protocol.KindDecision, p.decisions.Rule())
-	return nil
+	p.blocks, err = block.Open(block.Options{
+		Store: p.store, Decisions: p.decisions, Node: options.Node, File: p.config.Blocklist,
+		Follower: p.sharing.follows(), Logger: p.logger.With("package", "block"),
+	})
+	return err
 }

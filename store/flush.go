@@ -1,6 +1,7 @@
 package store
 
 import (
+	"context"
 	"errors"
 	"time"
 
@@ -85,11 +86,34 @@ func (s *Store) stopping() bool {
 func (s *Store) memtableToFlush() *index.Memtable {
 	s.state.Lock()
 	defer s.state.Unlock()
-	if s.state.Flushing == nil && s.state.Active.Size() >= s.options.FlushClaims {
-		s.state.Flushing, s.state.Active = s.state.Active, index.NewMemtable()
+	if s.state.Flushing == nil && (s.state.Active.Size() >= s.options.FlushClaims || s.state.Active == s.flushEarly) {
+		s.state.Flushing, s.state.Active, s.flushEarly = s.state.Active, index.NewMemtable(), nil
 		notify(s.flushed)
 	}
 	return s.state.Flushing
+}
+
+// FlushIndex writes the index keys in memory to disk now, and returns when that is done. After many
+// removals, this frees the space of their keys. Errors: those of writing, or the context's.
+func (s *Store) FlushIndex(ctx context.Context) error {
+	s.state.Lock()
+	wanted := s.state.Active
+	s.flushEarly = wanted
+	s.state.Unlock()
+	notify(s.flushWanted)
+	for {
+		if now := s.indexed(); now.Active != wanted && now.Flushing != wanted {
+			return nil
+		}
+		if err := s.writable(); err != nil {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(20 * time.Millisecond):
+		}
+	}
 }
 
 // dropFlushed drops the memtable that is on disk now.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/dbfile"
 	"mirnode/store/internal/envelope"
 	"mirnode/store/kv"
 )
@@ -145,7 +146,12 @@ func (s *Store) RemoveRecords(ctx context.Context, removals []Removal) (removed 
 		return 0, err
 	}
 	r.work = func(t *transaction) (refused, failed error) {
-		// All are read before any is written, so that a database sends them at once.
+		keys := make([][]byte, len(removals))
+		for i, removal := range removals {
+			keys[i] = dbfile.Number(removal.Seq)
+		}
+		kv.Expect(t.records, keys...)
+		// The cursor must not be used after a write, so all records are read first.
 		records, cursor := make([]envelope.Decoded, len(removals)), s.db.Records(t.tx)
 		for i, removal := range removals {
 			if err := s.db.PassOver(cursor.Read(&records[i], removal.Seq, true)); err != nil {
@@ -291,10 +297,9 @@ func (t *transaction) skipBlocked(o *Outcome, at envelope.Position) error {
 	return bucket.Put(binary.BigEndian.AppendUint64(key, at.Index), nil)
 }
 
-// SkipQuarantined removes a body from quarantine as if the mirror had skipped it, for an outcome with
-// Blocked and Record. Errors: ErrNotFound.
-func (s *Store) SkipQuarantined(ctx context.Context, o Outcome) error {
-	hash := o.Record.RecordHash()
+// SkipQuarantined removes a body from quarantine as if the mirror had given it this Skipped outcome.
+// Errors: ErrNotFound.
+func (s *Store) SkipQuarantined(ctx context.Context, hash [32]byte, o Outcome) error {
 	return s.mirrorWork(ctx, 0, func(t *transaction) (refused, failed error) {
 		if !t.backlog().Holds(&hash) {
 			return ErrNotFound, nil

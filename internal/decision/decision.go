@@ -147,7 +147,7 @@ func (b *Book) Decide(ctx context.Context, d Decision) (Decision, error) {
 		return before, nil
 	}
 	if !known && len(*b.latest.Load()) >= MaxTargets {
-		return d, refusal.New(refusal.Invalid, "put long lists of domains into the file that block.file names",
+		return d, refusal.New(refusal.Invalid, "put long lists of domains into the file that blocklist names",
 			"this node already has decisions about %d things, which is the limit", MaxTargets)
 	}
 	if d.At = b.o.Now().UTC().Truncate(time.Millisecond); !d.At.After(before.At) {

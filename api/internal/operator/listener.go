@@ -42,7 +42,7 @@ func (a *API) logOperator(r *http.Request, status int) {
 	}
 	row := audit.Row{Category: audit.Configuration, Method: method, Route: route, Status: status, Operator: true}
 	if status < http.StatusBadRequest {
-		row.Target = r.PathValue("domain")
+		row.Target = cmp.Or(r.PathValue("domain"), r.PathValue("target"))
 		if id := cmp.Or(r.PathValue("keyId"), r.PathValue("claimId"),
 			r.PathValue("account")); auth.LoggedID.MatchString(id) {
 			row.Target = id

@@ -54,7 +54,8 @@ func (a *API) peerOrder(
 			return nil, err
 		}
 		if a.Federation == nil {
-			return nil, wire.Refuse(http.StatusNotFound, "give it a domain, and peers in its settings",
+			return nil, wire.Refuse(http.StatusNotFound, "give it a domain, and peers in its settings; to refuse "+
+				"the claims of a domain, use `mir admin block`",
 				"this node has no peers")
 		}
 		done, err := carryOut(r, domain)
@@ -74,7 +75,8 @@ func (a *API) retryPeer(_ *http.Request, domain string) (client.PeerOrder, error
 }
 
 func (a *API) blockPeer(r *http.Request, domain string) (client.PeerOrder, error) {
-	return client.PeerOrder{Blocked: domain}, a.Federation.Block(r.Context(), domain)
+	note := a.unlessPeer(domain)
+	return client.PeerOrder{Blocked: domain, Note: note}, a.Federation.Block(r.Context(), domain)
 }
 
 func (a *API) unblockPeer(r *http.Request, domain string) (client.PeerOrder, error) {

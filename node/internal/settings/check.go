@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"mirnode/backup"
+	"mirnode/internal/block"
 	"mirnode/node/internal/server"
 	"mirnode/store/kv/postgres"
 )
@@ -54,6 +55,10 @@ func (c *Config) Check() error {
 		if err := checkDataDir(filepath.Dir(c.Origin.SignedFile)); err != nil {
 			faults = append(faults, fmt.Errorf("origin.signed_file: %w", err))
 		}
+	}
+	if c.Blocklist != "" {
+		_, err := block.ReadFile(c.Blocklist, c.effective().LogOrigin().Domain)
+		faults = append(faults, err)
 	}
 	if c.Backup.Dir != "" {
 		if err := checkDataDir(c.Backup.Dir); err != nil {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/url"
@@ -10,6 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 	"golang.org/x/text/width"
+
+	"mirnode/client"
+	"mirnode/words"
 )
 
 const (
@@ -68,6 +72,9 @@ func PrintList[T any](
 		if err != nil {
 			return err
 		}
+		if cursor == l.cursor {
+			noteBlocks(c.cmd, raw)
+		}
 		count += len(rows)
 		if empty++; len(rows) > 0 {
 			header, empty = "", 0
@@ -83,6 +90,15 @@ func PrintList[T any](
 			return WrongAnswer("%d pages in a row without a %s", empty, l.Noun)
 		}
 		cursor = next
+	}
+}
+
+// noteBlocks says why a page may be incomplete, if the node's operator has blocked some of its records.
+func noteBlocks(cmd *cobra.Command, page []byte) {
+	var answer struct{ Blocked []client.Block }
+	_ = json.Unmarshal(page, &answer) // the page has been decoded before
+	for i := range answer.Blocked {
+		Note(cmd, "%s", words.BlockNotice(&answer.Blocked[i], "this node"))
 	}
 }
 

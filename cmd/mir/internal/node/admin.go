@@ -11,18 +11,19 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 )
 
-// NewAdminCommands returns `mir admin erase`, `forget` and `peer`.
+// NewAdminCommands returns `mir admin erase`, `block`, `forget`, `peer` and their like.
 func NewAdminCommands() []*cobra.Command {
 	erase := order("erase CLAIM-ID...", "Erase claims for good, and ask the peers to", "claims/%s/erase", "erased")
 	erase.Flags().String("reason", "", "why; everybody can read it, so name nobody")
 	cli.RequireFlags(erase, "reason")
 	return []*cobra.Command{
 		erase,
+		newBlockCommand(), newUnblockCommand(), newBlocksCommand(),
 		newAcknowledgeCommand(),
 		order("forget DOMAIN...", "Have the node look a domain's keys up again", "domains/%s/forget", "forgotten"),
 		cli.Group("peer", "Look after peers",
 			order("retry DOMAIN...", "Clear a peer's failures, and ask it now", "peers/%s/retry", "is asked again"),
-			order("block DOMAIN...", "Take nothing more from a peer", "peers/%s/block", "blocked"),
+			newPeerBlockCommand(),
 			order("unblock DOMAIN...", "End a block", "peers/%s/unblock", "unblocked")),
 	}
 }

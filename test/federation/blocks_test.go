@@ -1,0 +1,121 @@
+package federation_test
+
+import (
+	"context"
+	"crypto/ed25519"
+	"crypto/sha256"
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"mirnode/client"
+	"mirnode/cluster"
+	"mirnode/protocol"
+	"mirnode/words"
+)
+
+// TestABlockIsOneNodesOwnDecision has the second node block a domain, with the issuer that has verified
+// it, while the first node goes on accepting both. Then the first node purges them.
+func TestABlockIsOneNodesOwnDecision(t *testing.T) {
+	t.Parallel()
+	w, ctx := startWorld(t, cluster.Options{Nodes: 2}), t.Context()
+	spammer, issuer := w.newSigner("shop.spam.example"), w.newDomainHolder(0, "Spam Ltd")
+	issuer.takeOver("news.spam.example")
+	assert := func(file string) (hash, id string) {
+		sum := sha256.Sum256([]byte(file))
+		issuer.assertAbout(sum)
+		found, err := w.Client(0).LookUp(ctx, fmt.Sprintf("%x", sum), "")
+		w.Must(err)
+		return found.ArtifactHash, found.Assertions[0].ID
+	}
+	revoke := func(id string) {
+		payload := (&protocol.RevocationPayload{
+			Action: protocol.ActionRevoke, AssertionID: id, IssuerID: issuer.id,
+			Timestamp: time.Now().UTC().Format(time.RFC3339),
+		}).Encode()
+		_, err := issuer.home.RevokeAssertion(ctx, id,
+			client.Signed{Payload: string(payload), Signature: ed25519.Sign(issuer.key, payload)})
+		w.Must(err)
+	}
+	// caughtUp returns when the second node has processed all that the first has logged.
+	caughtUp := func() {
+		last := w.claims(1)
+		w.submit(0, last...)
+		w.awaitClaims([]int{1}, last...)
+	}
+	shows := func(node int, hash, want string) {
+		t.Helper()
+		w.Await(w.Node(node).Name+" shows "+want, func(ctx context.Context) error {
+			found, err := w.Client(node).LookUp(ctx, hash, "")
+			if err != nil {
+				return err
+			}
+			state := words.Read(found, "the node").State
+			if string(state) != want || (state == words.Blocked) != strings.Contains(found.Guidance, "blocked") {
+				return fmt.Errorf("%s: %+v", state, found)
+			}
+			return nil
+		})
+	}
+	oldClaim := w.claimOf(spammer)
+	w.submit(0, oldClaim)
+	oldFile, oldID := assert("old")
+	_, keptID := assert("kept")
+	caughtUp()
+
+	_, err := w.Operator(1).Block(ctx, "spam.example", client.BlockOrder{Reason: "Spam"})
+	w.Must(err)
+	newClaim := w.claimOf(spammer)
+	w.submit(0, newClaim)
+	newFile, newID := assert("new")
+	revoke(oldID)
+	revoke(newID)
+	caughtUp()
+	shows(1, oldFile, "withdrawn")
+	shows(1, newFile, "blocked")
+	_, noClaim := w.Client(1).Claim(ctx, newClaim.ID())
+	_, noAssertion := w.Client(1).Assertion(ctx, newID)
+	if status(noClaim) != http.StatusForbidden || status(noAssertion) != http.StatusForbidden {
+		t.Errorf("skipped records: %v; %v", noClaim, noAssertion)
+	}
+	if page, err := w.Client(1).IssuerAssertions(ctx, issuer.id, 10, ""); err != nil || len(page.Blocked) != 1 {
+		t.Errorf("the issuer's list: %+v, %v", page, err)
+	}
+
+	_, err = w.Operator(1).Unblock(ctx, "spam.example", "")
+	w.Must(err)
+	w.awaitClaims([]int{1}, newClaim)
+	shows(1, newFile, "withdrawn")
+
+	_, err = w.Operator(0).Block(ctx, issuer.id, client.BlockOrder{Reason: "Spam"})
+	w.Must(err)
+	payload := (&protocol.AssertionPayload{
+		Type: protocol.IssuedBy, IssuerID: issuer.id, Timestamp: time.Now().UTC().Format(time.RFC3339),
+	}).Encode()
+	_, err = issuer.home.Assert(ctx,
+		client.NewAssertion{Signed: client.Signed{Payload: string(payload), Signature: ed25519.Sign(issuer.key, payload)}})
+	if status(err) != http.StatusForbidden || !strings.Contains(err.Error(), "blocked") {
+		t.Errorf("a blocked issuer's assertion: %v", err)
+	}
+	revoke(keptID)
+
+	w.Await("the purge is finished", func(ctx context.Context) error {
+		result, err := w.Operator(0).Block(ctx, "spam.example", client.BlockOrder{Reason: "Spam", Purge: true})
+		if err == nil && (result.Purging || result.Removed != 5) {
+			return fmt.Errorf("%+v", *result)
+		}
+		return err
+	})
+	w.Must(w.Stop(0))
+	w.restart(0)
+	shows(0, oldFile, "blocked")
+	caughtUp()
+	w.awaitClaims([]int{1}, oldClaim, newClaim)
+	shows(1, oldFile, "withdrawn")
+	page, err := w.Client(1).Declarations(ctx, protocol.KindDecision, "spam.example", "")
+	if err != nil || len(page.Declarations) != 3 {
+		t.Errorf("the decisions of both nodes: %+v, %v", page, err)
+	}
+}
