@@ -56,6 +56,7 @@ var layout = []struct {
 	{"internal/budget", []string{"internal/lookalike", "internal/refusal", "internal/wait", "protocol", "store", "client"}},
 	{"internal/decision", []string{"internal/declaration", "internal/refusal", "internal/revocation", "internal/wait", "protocol", "store"}},
 	{"internal/withholding", []string{"internal/decision", "internal/refusal", "internal/secret", "protocol", "store", "client"}},
+	{"internal/block", []string{"internal/decision", "internal/refusal", "internal/textfile", "internal/wait", "protocol", "store", "client"}},
 	{"internal/keystatus", []string{"internal/declaration", "internal/refusal", "protocol", "verifier", "store", "client"}},
 	{"observer", []string{"protocol", "discovery", "store"}},
 	{"internal/anchors", []string{"internal/declaration", "protocol", "store", "client"}},
@@ -64,7 +65,7 @@ var layout = []struct {
 	{"internal/migration", []string{"internal/declaration", "internal/secret", "protocol", "verifier", "store", "issuers", "hosted", "internal/withholding"}},
 	{"events", []string{"internal/revocation", "internal/masterkey", "internal/nearest", "internal/userid", "protocol", "store"}},
 	{"accounts", []string{"internal/revocation", "internal/masterkey", "internal/strictjson", "internal/untrusted", "internal/wait", "store"}},
-	{"assertions", []string{"internal/vindex", "iscc", "internal/lookalike", "internal/secret", "internal/strictjson", "internal/nearest", "internal/untrusted", "protocol", "verifier", "translog", "store", "client", "issuers", "hosted", "internal/withholding"}},
+	{"assertions", []string{"internal/block", "internal/vindex", "iscc", "internal/lookalike", "internal/secret", "internal/strictjson", "internal/nearest", "internal/untrusted", "protocol", "verifier", "translog", "store", "client", "issuers", "hosted", "internal/withholding"}},
 	{"internal/witnessing", []string{"internal/wait", "discovery", "translog", "store", "client"}},
 	{"gossip", []string{"internal/budget", "internal/refusal", "internal/loglist", "internal/wait", "internal/declaration", "internal/strictjson", "internal/untrusted", "protocol", "discovery", "verifier", "translog", "store"}},
 	{"audit", []string{"internal/strictjson", "protocol", "translog", "store", "client"}},
@@ -75,7 +76,7 @@ var layout = []struct {
 	{"internal/logtime", []string{"protocol", "store"}},
 	{"internal/keyhistory", []string{"internal/logtime", "protocol", "discovery", "store", "client"}},
 	{"internal/erasure", []string{"internal/declaration", "internal/keystatus", "internal/wait", "client", "gossip", "internal/refusal", "protocol", "store"}},
-	{"internal/intake", []string{"internal/budget", "internal/erasure", "internal/keyhistory", "client", "protocol", "verifier", "translog", "store"}},
+	{"internal/intake", []string{"internal/block", "internal/budget", "internal/erasure", "internal/keyhistory", "client", "protocol", "verifier", "translog", "store"}},
 	{"internal/verdict", []string{"internal/keyhistory", "internal/refusal", "internal/metered", "protocol", "discovery", "verifier", "translog", "store", "client", "issuers", "assertions"}},
 	{"internal/savedproof", []string{"internal/refusal", "protocol", "discovery", "translog", "store", "client", "hosted", "assertions", "internal/withholding"}},
 	{"internal/organisation", []string{"internal/refusal", "protocol", "client", "hosted", "accounts", "audit", "feed"}},
@@ -85,8 +86,8 @@ var layout = []struct {
 	{"words", []string{"internal/lookalike", "internal/untrusted", "protocol", "client"}},
 	{"docs", nil},
 	{"pages", []string{"protocol", "client", "hosted", "accounts", "assertions", "gossip", "words", "docs"}},
-	{"api", []string{"internal/budget", "internal/keyhistory", "internal/keystatus", "internal/declaration", "internal/refusal", "internal/metered", "internal/intake", "internal/erasure", "internal/verdict", "internal/savedproof", "internal/organisation", "internal/personal", "internal/partner", "internal/textfile", "internal/version", "iscc", "words", "pages", "internal/userid", "internal/address", "internal/secret", "internal/strictjson", "internal/nearest", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed", "internal/withholding"}},
-	{"node", []string{"internal/witnessing", "internal/budget", "internal/erasure", "internal/decision", "internal/migration", "internal/logtime", "internal/keyhistory", "internal/anchors", "internal/keystatus", "internal/declaration", "internal/revocation", "internal/textfile", "internal/wait", "client", "backup", "internal/address", "internal/masterkey", "internal/secret", "internal/strictjson", "internal/nearest", "internal/pemfile", "protocol", "discovery", "verifier", "translog", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed", "api", "internal/withholding"}},
+	{"api", []string{"internal/block", "internal/budget", "internal/keyhistory", "internal/keystatus", "internal/declaration", "internal/refusal", "internal/metered", "internal/intake", "internal/erasure", "internal/verdict", "internal/savedproof", "internal/organisation", "internal/personal", "internal/partner", "internal/textfile", "internal/version", "iscc", "words", "pages", "internal/userid", "internal/address", "internal/secret", "internal/strictjson", "internal/nearest", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed", "internal/withholding"}},
+	{"node", []string{"internal/block", "internal/witnessing", "internal/budget", "internal/erasure", "internal/decision", "internal/migration", "internal/logtime", "internal/keyhistory", "internal/anchors", "internal/keystatus", "internal/declaration", "internal/revocation", "internal/textfile", "internal/wait", "client", "backup", "internal/address", "internal/masterkey", "internal/secret", "internal/strictjson", "internal/nearest", "internal/pemfile", "protocol", "discovery", "verifier", "translog", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed", "api", "internal/withholding"}},
 	// a black box to what it tests: no package of the node
 	{"conformance", []string{"internal/patience", "internal/textfile", "internal/strictjson", "internal/nearest", "internal/untrusted", "internal/wait", "internal/testnet", "protocol"}},
 	{"configs", nil},
@@ -94,7 +95,7 @@ var layout = []struct {
 	{"cluster", []string{"internal/patience", "internal/strictjson", "internal/nearest", "internal/pemfile", "internal/wait", "internal/testnet", "protocol", "discovery", "verifier", "translog", "node"}},
 	// for tests alone
 	{"internal/clustertest", []string{"internal/testtier", "internal/patience", "protocol", "client", "cluster"}},
-	{"bench", []string{"iscc", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "issuers", "hosted", "events", "assertions", "audit", "feed", "api", "node", "cluster"}},
+	{"bench", []string{"internal/block", "internal/decision", "internal/revocation", "backup", "iscc", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "issuers", "hosted", "events", "assertions", "audit", "feed", "api", "node", "cluster"}},
 
 	// the program: what its commands share, then the commands
 	{"cmd/mir/internal/cli", []string{"internal/textfile", "internal/version", "internal/address", "internal/nearest", "internal/pemfile", "internal/secret", "internal/strictjson", "internal/untrusted", "internal/wait", "protocol", "discovery", "client", "cluster"}},

@@ -268,6 +268,7 @@ paths:
                 claim: {$ref: '#/components/examples/StoredClaim'}
         '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/BadRequest'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NotFound'}
         '405': {$ref: '#/components/responses/WrongMethod'}
         '410': {$ref: '#/components/responses/Erased'}
@@ -647,6 +648,7 @@ paths:
                 active: {$ref: '#/components/examples/ProvenAssertion'}
         '400': {$ref: '#/components/responses/BadRequest'}
         '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/AssertionNotFound'}
         '410': {$ref: '#/components/responses/Withheld'}
         '451': {$ref: '#/components/responses/Withheld'}
@@ -4938,7 +4940,7 @@ components:
           examples:
             plan: {value: {"error": "the issuer has no plan", "hint": "ask the node's operator for one"}}
     Forbidden:
-      description: The API key is another issuer's or lacks the scope, the issuer's status does not allow it, or the issuer's home is another node.
+      description: The API key is another issuer's or lacks the scope, the issuer's status does not allow it, the issuer's home is another node, or this node's operator has blocked the domain or the issuer.
       headers:
         X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
       content:
@@ -5447,6 +5449,7 @@ components:
       additionalProperties: false
       properties:
         claims: {type: array, maxItems: 200, items: {$ref: '#/components/schemas/StoredClaim'}}
+        blocked: {$ref: '#/components/schemas/Blocks'}
         nextCursor: {type: [string, 'null']}
         fresh: {$ref: '#/components/schemas/Fresh'}
     Origin:
@@ -6235,6 +6238,7 @@ components:
       additionalProperties: false
       properties:
         artifactHash: {$ref: '#/components/schemas/Hash'}
+        blocked: {$ref: '#/components/schemas/Blocks'}
         assertions: {type: array, maxItems: 200, items: {$ref: '#/components/schemas/Assertion'}, description: 'Active ones first, then revoked ones; newest first within each. A truncated answer and its further pages are ranked instead'}
         conflicts: {type: boolean, description: 'Active assertions contradict each other: ISSUED_BY against NOT_ISSUED_BY of different issuers, or any DISPUTE'}
         guidance: {type: string, description: 'How to read the answer, for people'}
@@ -6243,12 +6247,27 @@ components:
         cursor: {type: string, description: 'Together with `truncated`: send it with the same hash to GET /assertions for more. If the ranking changes meanwhile, later pages repeat earlier ones, so that nothing is missed'}
         more: {type: integer, minimum: 1, description: 'Together with `truncated`: how many further assertions the cursor leads to'}
         damaged: {type: integer, minimum: 1, description: 'The number of assertions that are left out because this node cannot read them now: ask another node. `conflicts` includes them'}
+    Blocks:
+      type: array
+      minItems: 1
+      description: The blocks because of which this node lacks records that might belong in this answer. Other nodes decide for themselves, so ask one of them.
+      items:
+        type: object
+        required: [target, reason]
+        additionalProperties: false
+        properties:
+          target: {type: string, description: "A domain, which includes its subdomains, or an issuer's ID"}
+          reason: {type: string, description: "The operator's reason; empty if the block is lifted"}
+          at: {type: string, format: date-time, description: "When the operator decided; absent for a block from the node's blocklist file"}
+          purged: {type: boolean, const: true, description: The node has removed the records that it held}
+          lifted: {type: boolean, const: true, description: The node accepts new records again}
     LookupEntry:
       type: object
       required: [artifactHash, assertions, conflicts, hasConflicts, guidance]
       additionalProperties: false
       properties:
         artifactHash: {$ref: '#/components/schemas/Hash'}
+        blocked: {$ref: '#/components/schemas/Blocks'}
         assertions: {type: array, maxItems: 200, items: {$ref: '#/components/schemas/Assertion'}}
         conflicts: {type: boolean}
         hasConflicts: {type: boolean}
@@ -6426,6 +6445,7 @@ components:
       additionalProperties: false
       properties:
         issuerId: {$ref: '#/components/schemas/IssuerId'}
+        blocked: {$ref: '#/components/schemas/Blocks'}
         assertions: {type: array, maxItems: 200, items: {$ref: '#/components/schemas/Assertion'}}
         nextCursor: {type: [string, 'null']}
     RegisteredKey:

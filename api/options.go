@@ -16,6 +16,7 @@ import (
 	"mirnode/feed"
 	"mirnode/history"
 	"mirnode/hosted"
+	"mirnode/internal/block"
 	"mirnode/internal/budget"
 	"mirnode/internal/declaration"
 	"mirnode/internal/erasure"
@@ -89,6 +90,8 @@ type Options struct {
 	// node without a domain.
 	Queries *history.Queries
 	Feed    *feed.Feed
+	// Blocks has the domains and issuers that the operator has blocked; nil: there are none.
+	Blocks *block.List
 	// Declarations checks and keeps declarations; nil: the node accepts and lists none.
 	Declarations *declaration.Service
 	// Erasures knows the erasure requests of domains; nil: the node accepts none.

@@ -44,6 +44,7 @@ func (a *API) buildRules() (r rules) {
 	r.intake = &intake.Intake{
 		Store: o.Store, Erased: a.eventClaims(), Verifier: r.verifier, Domains: limit.Domain, Pacer: limit.Pacer,
 		KeyHistory: o.KeyHistory, Storage: o.Storage, HasLog: hasLog, BatchTime: limit.Work.BatchDeadline,
+		Blocks: o.Blocks,
 	}
 	if o.Erasures != nil {
 		r.intake.Requests = o.Erasures.Requests

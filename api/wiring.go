@@ -53,7 +53,7 @@ func (a *API) build() []wire.Route {
 	claims := &claimapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Metrics: a.metrics,
 		Parser: rules.verifier, Intake: rules.intake, Events: rules.events, Repeats: partner.NewRepeats(o.Now),
-		Reader: o.Store, Domains: o.Hosted, PartnersOnly: o.PartnersOnly,
+		Reader: o.Store, Blocks: o.Blocks, Domains: o.Hosted, PartnersOnly: o.PartnersOnly,
 		Homes:      &metered.Homes{Federation: o.Federation, Budget: a.limit.Lookup, Slots: a.limit.Lookups},
 		KeyHistory: o.KeyHistory,
 	}
@@ -127,7 +127,7 @@ func (a *API) build() []wire.Route {
 		Eraser: rules.eraser, People: rules.people, Organisations: rules.organisations,
 		Accounts: o.Accounts, AccountsSealed: o.AccountsSealed, Audit: o.Audit,
 		Machine: o.Machine, Backup: o.Backup, AcknowledgeRestore: o.AcknowledgeRestore,
-		Withheld: o.Withheld, Policy: o.Policy, Started: started,
+		Withheld: o.Withheld, Policy: o.Policy, Started: started, Blocks: o.Blocks,
 	}
 
 	return slices.Concat(claims.Routes(), issuers.Routes(), assertions.Routes(), feeds.Routes(), rows.Routes(),

@@ -28,6 +28,7 @@ import (
 	"time"
 
 	"mirnode/hosted"
+	"mirnode/internal/block"
 	"mirnode/internal/withholding"
 	"mirnode/issuers"
 	"mirnode/protocol"
@@ -67,6 +68,8 @@ type Options struct {
 	// NodeURL returns the URL of a node's API, as in https://node2.test, or "" if it is not known.
 	// Default: never known.
 	NodeURL func(home string) string
+	// Blocks has the issuers whose records the node may lack. Default: none.
+	Blocks *block.List
 	// LookupURL is the base of the public look-up links, without a final slash. If it is empty,
 	// links begin with a slash.
 	LookupURL string
@@ -83,6 +86,7 @@ type Options struct {
 type Service struct {
 	store     *store.Store
 	issuers   Issuers
+	blocks    *block.List
 	hosted    HostedIssuers
 	sign      func(protocol.MetadataEditDraft) (*protocol.MetadataEdit, error)
 	home      string
@@ -121,7 +125,8 @@ func New(o Options) (*Service, error) {
 		o.Clock = func() error { return nil }
 	}
 	s := &Service{
-		store: o.Store, issuers: o.Issuers, hosted: o.Hosted, sign: o.Sign, home: o.Home, network: o.Network,
+		store: o.Store, issuers: o.Issuers, blocks: o.Blocks,
+		hosted: o.Hosted, sign: o.Sign, home: o.Home, network: o.Network,
 		nodeURL: o.NodeURL, lookupURL: o.LookupURL, logger: o.Logger, now: o.Now, clock: o.Clock,
 		withheld: o.Withheld, locks: newLocks(),
 	}

@@ -43,7 +43,7 @@ func (s *Service) AppendGet(ctx context.Context, dst []byte, id [32]byte, caller
 func (s *Service) known(ctx context.Context, id [32]byte) (*store.AssertionState, error) {
 	state, err := s.held(ctx, id)
 	if err == nil && state == nil {
-		return nil, unknownAssertion(id)
+		return nil, s.blocks.Explain(ctx, id, unknownAssertion(id))
 	}
 	return state, err
 }

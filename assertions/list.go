@@ -38,8 +38,9 @@ func (s *Service) AppendList(
 			return dst, err
 		}
 	}
-	b = append(b, `],"nextCursor":`...)
-	return append(appendTextOrNull(b, next), '}'), nil
+	blocks, err := s.blocks.OfIssuer(ctx, issuerID)
+	b = appendTextOrNull(append(b, `],"nextCursor":`...), next)
+	return append(appendBlocks(b, blocks), '}'), err
 }
 
 // findListed fills a page with some of an issuer's assertions, and returns the cursor of the next.

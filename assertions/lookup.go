@@ -232,13 +232,17 @@ func (s *Service) appendEntry(ctx context.Context, b []byte, p *page, e *entry, 
 	if err != nil {
 		return b, err
 	}
+	blocks, err := s.blocks.About(ctx, e.artifact)
+	if err != nil {
+		return b, err
+	}
 	conflicts := e.summary.conflicts()
 	b = strconv.AppendBool(append(b, `],"conflicts":`...), conflicts)
 	if batch {
 		b = strconv.AppendBool(append(b, `,"hasConflicts":`...), conflicts)
 	}
-	b = appendGuidance(append(b, `,"guidance":"`...), &e.summary, p.compromised)
-	b = append(b, '"')
+	b = appendGuidanceOf(append(b, `,"guidance":"`...), p, e, blocks)
+	b = appendBlocks(append(b, '"'), blocks)
 	if e.artifact == emptyArtifact {
 		b = append(b, `,"notice":"`+emptyNotice+`"`...)
 	}

@@ -85,7 +85,8 @@ func (s *Service) List(
 			return nil, err
 		}
 	}
-	return &client.AssertionPage{IssuerID: issuerID, Assertions: assertions, NextCursor: next}, nil
+	blocks, err := s.blocks.OfIssuer(ctx, issuerID)
+	return &client.AssertionPage{IssuerID: issuerID, Assertions: assertions, NextCursor: next, Blocked: blocks}, err
 }
 
 // Proven is an assertion with the records and receipts that prove it.
@@ -134,9 +135,13 @@ func (s *Service) lookupOf(ctx context.Context, p *page, e *entry) (*client.Look
 	if err != nil {
 		return nil, err
 	}
+	blocks, err := s.blocks.About(ctx, e.artifact)
+	if err != nil {
+		return nil, err
+	}
 	lookup := &client.Lookup{
 		ArtifactHash: hex.EncodeToString(e.artifact[:]), Assertions: assertions, Conflicts: e.summary.conflicts(),
-		Guidance:  string(appendGuidance(nil, &e.summary, p.compromised)),
+		Guidance: string(appendGuidanceOf(nil, p, e, blocks)), Blocked: blocks,
 		Truncated: e.truncated, Cursor: e.cursor, More: e.more, Damaged: len(e.damaged),
 	}
 	if e.artifact == emptyArtifact {

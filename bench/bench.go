@@ -95,6 +95,7 @@ var benchmarks = []struct {
 	{"lookup", benchLookup},
 	{"audit", benchAudit},
 	{"start", benchStart},
+	{"purge", benchPurge},
 	{"assertions", benchAssertions},
 	{"similar", benchSimilar},
 	{"spread", benchSpread},

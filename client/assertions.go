@@ -82,6 +82,8 @@ type Lookup struct {
 	Cursor       string      `json:"cursor"`        // leads to the rest, where Truncated is set
 	Damaged      int         `json:"damaged"`       // assertions that this node cannot read now
 	More         int         `json:"more,omitzero"` // how many further assertions the cursor leads to
+	// Blocked has the blocks because of which this node lacks records that might belong here.
+	Blocked []Block `json:"blocked,omitempty"`
 }
 
 // LookUp returns what is asserted about the file with this SHA-256 (64 hex digits). cursor is "" or

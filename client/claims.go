@@ -254,6 +254,8 @@ type ClaimPage struct {
 	Claims     []StoredClaim `json:"claims" answer:"required"`
 	NextCursor string        `json:"nextCursor"` // "": there are no more
 	Fresh      *Fresh        `json:"fresh,omitempty"`
+	// Blocked has the blocks because of which this node lacks records that might belong here.
+	Blocked []Block `json:"blocked,omitempty"`
 }
 
 // Claims returns one page. It may have fewer claims than Limit, even none, and a NextCursor.

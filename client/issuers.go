@@ -78,6 +78,8 @@ type AssertionPage struct {
 	IssuerID   string      `json:"issuerId"`
 	Assertions []Assertion `json:"assertions" answer:"required"`
 	NextCursor string      `json:"nextCursor"` // "": there are no more
+	// Blocked has the blocks because of which this node lacks records that might belong here.
+	Blocked []Block `json:"blocked,omitempty"`
 }
 
 // IssuerAssertions returns a page of an issuer's assertions, revoked ones included: at most limit

@@ -104,5 +104,16 @@ func (h *Issuers) may(issuer *hostedIssuer, status protocol.IssuerStatus, action
 		}
 		return refuse(Forbidden, hint, "the issuer is %s, and cannot %s", status, action)
 	}
+	if h.options.Blocked != nil && slices.Contains(blockable, action) {
+		if why := h.options.Blocked(issuer.id); why != "" {
+			return refuse(Forbidden, "you can still revoke assertions and keys; only the operator of "+
+				h.options.Home+" can lift the block", "the issuer cannot %s, because %s", action, why)
+		}
+	}
 	return h.checkPlan(d, action)
+}
+
+// blockable are the actions that a block of the issuer, or of its domain, prevents.
+var blockable = []Action{
+	ActionCreate, ActionDeny, ActionEdit, ActionAddKey, ActionVerifyDomain, ActionSendEvents, ActionSubmitClaims,
 }

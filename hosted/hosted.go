@@ -151,6 +151,8 @@ type Options struct {
 	Revocations *revocation.Journal
 	// Withheld has the issuers whose names the operator withholds.
 	Withheld *withholding.List
+	// Blocked returns why the operator has blocked an issuer, or "". It may be nil.
+	Blocked func(id string) (why string)
 }
 
 // Issuers has the issuers whose home is this node. It may be used from several goroutines.

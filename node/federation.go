@@ -81,6 +81,7 @@ func (p *parts) openFederation() (err error) {
 				Own:          mirror.Own{Origin: c.LogOrigin(), Key: p.key},
 				Declarations: p.declarations,
 				Ledger:       p.budgets.Load(),
+				Blocks:       p.blocks,
 				Times:        p.logTimes, KeyEnds: p.keyHistory,
 				Continues:       p.sharing.continues,
 				ErasureRequests: p.erasures, ErasureDelay: c.Erasure.Delay,

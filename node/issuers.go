@@ -65,7 +65,7 @@ func (p *parts) openIssuing(ctx context.Context) (err error) {
 	p.issuing.withheld = p.newWithheldList()
 	options := assertions.Options{
 		Store: p.store, Issuers: noIssuers{}, Home: c.Domain, Network: protocol.Network(c.Network),
-		LookupURL: c.LookupBase(), Withheld: p.issuing.withheld,
+		LookupURL: c.LookupBase(), Withheld: p.issuing.withheld, Blocks: p.blocks,
 		Now: p.now, Clock: p.clockWrong, Logger: p.logger.With("package", "assertions"),
 	}
 	if p.key != nil {
@@ -111,7 +111,7 @@ func (p *parts) openHosted(ctx context.Context) (err error) {
 		Network: protocol.Network(c.Network),
 		Sign:    func(draft protocol.IssuerDraft) (*protocol.Issuer, error) { return draft.Sign(p.key) },
 		Policy:  c.Policy(), Now: p.now, Logger: p.logger.With("package", "hosted"),
-		Revocations: p.revoking.journal, Withheld: p.issuing.withheld,
+		Revocations: p.revoking.journal, Withheld: p.issuing.withheld, Blocked: p.blocks.WhyIssuerBlocked,
 	})
 	if err != nil {
 		return err

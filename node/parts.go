@@ -20,6 +20,7 @@ import (
 	"mirnode/gossip"
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
+	"mirnode/internal/block"
 	"mirnode/internal/budget"
 	"mirnode/internal/decision"
 	"mirnode/internal/declaration"
@@ -53,6 +54,7 @@ type parts struct {
 
 	declarations *declaration.Service
 	decisions    *decision.Book
+	blocks       *block.List
 	keyStatus    *keystatus.Index
 	observers    observerList
 	logTimes     *logtime.Times
@@ -205,6 +207,7 @@ func (p *parts) newAPI() (*api.API, error) {
 		Store:    p.store,
 		Keys:     p.discoverer,
 		Verifier: p.verifier,
+		Blocks:   p.blocks,
 		Logger:   p.logger.With("package", "api"),
 		Now:      p.now,
 		Checks: []api.Check{
@@ -289,6 +292,7 @@ func (p *parts) work(ctx context.Context) (stop func()) {
 	keeping.Go(func() { p.applyErasures(federating) })
 	keeping.Go(func() { p.budgets.Load().Run(federating) })
 	keeping.Go(func() { p.askWitnesses(federating) })
+	keeping.Go(func() { p.blocks.Run(federating) })
 	keeping.Go(func() { p.keepBackups(federating) })
 	keeping.Go(func() { p.keepRevocations(federating) })
 	return func() {

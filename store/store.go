@@ -85,8 +85,9 @@ type Store struct {
 	// writing is held during each transaction of the committer, and by the flush loop to wait for
 	// its end.
 	writing     sync.Mutex
-	flushWanted chan struct{} // wakes the flush loop, which also rebuilds a damaged index
-	flushed     chan struct{} // wakes a committer that waits for room in the active memtable
+	flushWanted chan struct{}   // wakes the flush loop, which also rebuilds a damaged index
+	flushEarly  *index.Memtable // is flushed even if it is not full; guarded by state
+	flushed     chan struct{}   // wakes a committer that waits for room in the active memtable
 
 	// The committer's after Open.
 	lastSeq uint64

@@ -22,7 +22,8 @@ const (
 	Withheld  State = "withheld" // the node withholds all that is said about it
 	Similar   State = "similar"  // nothing is said about it, but about one that looks like it
 	None      State = "none"
-	Claimed   State = "claim" // of a claim, and no file
+	Blocked   State = "blocked" // the node keeps nothing about it, because of a block
+	Claimed   State = "claim"   // of a claim, and no file
 )
 
 const grey = "#566072"
@@ -42,6 +43,7 @@ var looks = map[State]struct{ colour, icon string }{
 	Withheld:  {grey, "M4 7h16M4 12h16M4 17h9"},
 	Similar:   {grey, "M4 10c5-7 11 5 16-2M4 17c5-7 11 5 16-2"},
 	None:      {grey, "M5 12h1M11.5 12h1M18 12h1"},
+	Blocked:   {grey, "M5 12h14"},
 }
 
 // Reading is a look-up in words.
@@ -85,7 +87,7 @@ func Read(l *client.Lookup, node string) *Reading {
 		r.mentionConflict(only(all, isActive), l.Truncated)
 	}
 	r.mentionWithheld(all)
-	return r
+	return r.withBlocks(l.Blocked, node)
 }
 
 // Continued returns the headline of a look-up's first page with the statements of a later page, so that

@@ -48,7 +48,7 @@ func (m *Mirror) checkDeclaration(
 		}
 	}
 	*o = result
-	return "", nil
+	return "", m.skipWithAssertion(ctx, o)
 }
 
 func (m *Mirror) applyRule(ctx context.Context, c declaration.Candidate) error {

@@ -131,6 +131,9 @@ func (h *homeRecords) decide(ctx context.Context, pending []pendingRecord) error
 		} else if p.open {
 			err = h.findIssuer(ctx, p)
 		}
+		if err == nil {
+			err = h.skipBlocked(ctx, p)
+		}
 		if err != nil {
 			return err
 		}

@@ -116,6 +116,8 @@ type Options struct {
 	Nodes NodeFinder
 	// Declarations checks the declarations in mirrored logs. nil: they stay in quarantine.
 	Declarations DeclarationChecker
+	// Blocks has the domains and issuers whose records are skipped. nil: there are none.
+	Blocks Blocks
 	// Times decides when entries were logged. nil: every log's own times count.
 	Times LogTimes
 	// KeyEnds says when keys were revoked or withdrawn. nil: none is known to be.
@@ -157,6 +159,7 @@ type Mirror struct {
 	log      *slog.Logger
 
 	declarations DeclarationChecker
+	blocks       Blocks
 	times        LogTimes
 	keyEnds      KeyEnds
 	requests     ErasureRequests
@@ -216,7 +219,7 @@ func New(o Options) (*Mirror, error) {
 		store: o.Store, verifier: o.Verifier, client: o.Client, registry: o.Registry, nodes: o.Nodes, own: o.Own,
 		ownKey: ownKey, cosigner: cosigner, declarations: o.Declarations, times: o.Times, keyEnds: o.KeyEnds,
 		ledger:  o.Ledger,
-		trusted: make(map[string]bool), continues: o.Continues,
+		trusted: make(map[string]bool), continues: o.Continues, blocks: o.Blocks,
 		requests: o.ErasureRequests, erasureDelay: o.ErasureDelay,
 		quorum: o.Quorum, limits: o.Limits.withDefaults(), now: o.Now, log: o.Logger,
 		extra: make(chan struct{}, extraBatches), verifying: make(chan struct{}, maxVerifying),

@@ -263,6 +263,8 @@ func (m *Mirror) processOne(
 		err = m.store.Postpone(ctx, hash, m.now().Add(m.quarantineWait(attempts+1, o.Unanswered)), o.Wants)
 	case store.Held:
 		err = m.store.Release(ctx, hash, home, o.Provenance, o.Replaces...)
+	case store.Skipped:
+		err = m.store.SkipQuarantined(ctx, hash, *o)
 	default:
 		err = m.store.Reject(ctx, hash, o.Code, o.Reason)
 	}

@@ -52,6 +52,7 @@ func (m *Mirror) verifyRecords(
 	ctx context.Context, owner string, patience time.Duration, records []protocol.Record, logged []time.Time,
 ) ([]store.Outcome, error) {
 	outcomes := make([]store.Outcome, len(records))
+	records = m.skipBlockedClaims(owner, records, outcomes)
 	verdicts, err := m.verdicts(ctx, owner, patience, records)
 	if err != nil {
 		return nil, err
@@ -60,6 +61,9 @@ func (m *Mirror) verifyRecords(
 	for i, record := range records {
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
+		}
+		if record == nil { // it is blocked
+			continue
 		}
 		if outcomes[i], err = m.outcomeOf(ctx, quorum, record, logged[i], verdicts[i]); err != nil {
 			return nil, err

@@ -6,7 +6,8 @@
 // Every claim goes through the same steps, and leaves at the first one that has an answer for it.
 // The other claims of a batch go on.
 //
-//  1. Domain. A partner may submit the claims of its own domains only.
+//  1. Domain. The domain must not be blocked, and a partner may submit the claims of its own
+//     domains only.
 //  2. Known. A claim that the local log already has is answered with its receipt. It is not
 //     verified again and costs nothing, so a client can safely repeat any request.
 //  3. Erased. A claim that its domain has asked to have erased is refused. So is a partner's claim
@@ -37,6 +38,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/block"
 	"mirnode/internal/budget"
 	"mirnode/internal/erasure"
 	"mirnode/internal/keyhistory"
@@ -85,8 +87,8 @@ type Plan interface {
 	Refund(n int)
 }
 
-// Intake accepts claims. All fields but Storage, KeyHistory and Requests must be set. It is safe for
-// concurrent use.
+// Intake accepts claims. All fields but Blocks, Storage, KeyHistory and Requests must be set. It is
+// safe for concurrent use.
 type Intake struct {
 	Store    Store
 	Erased   Erased
@@ -95,6 +97,8 @@ type Intake struct {
 	Pacer    Pacer
 	// Storage has the budgets in bytes; nil allows everything.
 	Storage *budget.Ledger
+	// Blocks has the domains whose claims the operator refuses; nil blocks none.
+	Blocks *block.List
 	// KeyHistory says what has become of the keys of known claims; nil leaves that out.
 	KeyHistory *keyhistory.History
 	// Requests knows the erasure requests of domains; nil: there are none.
@@ -209,11 +213,10 @@ func (r *request) waiting() []*Item {
 }
 
 func (r *request) checkDomains() {
-	if r.from.Owns == nil {
-		return
-	}
 	for _, item := range r.waiting() {
-		item.Err = r.from.Owns(item.Claim.Host())
+		if item.Err = r.Blocks.CheckDomain(item.Claim.Host()); item.Err == nil && r.from.Owns != nil {
+			item.Err = r.from.Owns(item.Claim.Host())
+		}
 	}
 }
 

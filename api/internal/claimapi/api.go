@@ -15,6 +15,7 @@ import (
 	"mirnode/api/internal/metrics"
 	"mirnode/api/internal/wire"
 	"mirnode/hosted"
+	"mirnode/internal/block"
 	"mirnode/internal/intake"
 	"mirnode/internal/keyhistory"
 	"mirnode/internal/metered"
@@ -55,6 +56,7 @@ type API struct {
 	Reader  Reader
 	Domains Domains // nil for a node without issuers of its own
 	Homes   *metered.Homes
+	Blocks  *block.List
 
 	KeyHistory *keyhistory.History // nil: answers do not say what has become of a claim's key
 

@@ -65,7 +65,8 @@ func (a *API) getClaim(c *gin.Context) error {
 		if fresh != nil {
 			hint = "the domain's home node was asked too: " + cmp.Or(fresh.Detail, "no more is known")
 		}
-		return wire.Refuse(http.StatusNotFound, hint, "no claim with this ID is kept here")
+		return a.Blocks.Explain(c.Request.Context(), sigHash,
+			wire.Refuse(http.StatusNotFound, hint, "no claim with this ID is kept here"))
 	}
 	if err != nil {
 		return err
@@ -157,6 +158,9 @@ func (a *API) appendPage(ctx context.Context, b []byte, query store.Query, fresh
 		b = append(b, "null"...)
 	} else {
 		b = strictjson.AppendString(b, cursor)
+	}
+	if err == nil {
+		b, err = a.appendBlocks(ctx, b, query)
 	}
 	return append(appendFresh(b, fresh), '}'), err
 }

@@ -22,6 +22,7 @@ import (
 	"mirnode/discovery"
 	"mirnode/gossip/peers"
 	"mirnode/hosted"
+	"mirnode/internal/block"
 	"mirnode/internal/erasure"
 	"mirnode/internal/organisation"
 	"mirnode/internal/personal"
@@ -112,6 +113,7 @@ type API struct {
 	Withheld      *withholding.List
 	People        *personal.Data
 	Organisations *organisation.Rules
+	Blocks        *block.List
 
 	// These are nil for a node without issuers of its own.
 	Issuers  Issuers

@@ -61,6 +61,7 @@ func (a *API) table() []route {
 	if a.Backup != nil {
 		routes = append(routes, route{pattern: "GET /admin/backup", handle: a.adminBackup})
 	}
+	routes = append(routes, a.blockRoutes()...)
 	if a.AcknowledgeRestore != nil {
 		routes = append(routes, route{pattern: "POST /admin/restore/acknowledge", handle: order(a.acknowledgeRestore)})
 	}
@@ -70,7 +71,8 @@ func (a *API) table() []route {
 func noRoute(*http.Request) (any, error) {
 	return nil, wire.Refuse(http.StatusNotFound, "GET /metrics, /debug/pprof/, /admin/status, /admin/backup; POST "+
 		"/admin/claims/{id}/erase, /admin/domains/{domain}/forget, /admin/peers/{domain}/retry, …/block, "+
-		"…/unblock; GET and POST /admin/issuers, GET /admin/issuers/{id}, POST …/status, …/plan, …/api-keys, "+
+		"…/unblock; GET /admin/blocks, POST /admin/blocks/{target}, …/lift; "+
+		"GET and POST /admin/issuers, GET /admin/issuers/{id}, POST …/status, …/plan, …/api-keys, "+
 		"…/domain/recheck, DELETE …/api-keys/{keyId}; GET "+
 		"/admin/accounts, /admin/accounts/{account}, POST /admin/accounts/invite, …/logout, …/suspend, DELETE "+
 		"/admin/accounts/{account}; GET /admin/audit/events, POST /admin/audit/root, /admin/mail/test, "+

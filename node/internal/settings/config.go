@@ -33,6 +33,7 @@ type Config struct {
 	ShutdownTimeout     time.Duration
 	ClockOffset         time.Duration
 	Submission          string // "open" or "partners"
+	Blocklist           string // the path of a file with blocked domains and issuers
 	Publish             Published
 	PublishMaxAge       time.Duration
 	NodeKey             string

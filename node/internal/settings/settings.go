@@ -85,6 +85,8 @@ func (c *Config) ownSettings() []Setting {
 			of: "a file's path, or a list of public keys"},
 		text("submission", "open|partners", "whose claims the node takes over HTTP: open, of everybody; partners, "+
 			"those of domains that an issuer of this node verified, with its API key", &c.Submission),
+		path("blocklist", "FILE", "a file of domains and issuers whose records the node refuses, one on each line; "+
+			"changes take effect without a restart", &c.Blocklist),
 		duration("publish_max_age", "how long others may cache the documents of publish; a stolen key can be used "+
 			"that long after it was withdrawn", &c.PublishMaxAge),
 		duration("clock_offset", "shifts the node's clock, to test a wrong one; only on a development network",
