@@ -36,6 +36,8 @@ type Options struct {
 	Nodes []int
 	// Missed is how many claims arrive while a node is down.
 	Missed int
+	// Partial is how many claims the peer of an assertions-only node holds.
+	Partial int
 	// Assertions are made for the look-ups of assertions, by so many Issuers.
 	Assertions, Issuers int
 	// Subscribers is how many connections read one feed.
@@ -63,7 +65,7 @@ type Options struct {
 func DefaultOptions() Options {
 	return Options{
 		Held: 1_000_000, Batch: 300_000, Requests: 60_000, Spread: 1_000, Nodes: []int{3, 10}, Missed: 100_000,
-		Assertions: 1_000_000, Issuers: 1_000, Subscribers: 10_000,
+		Assertions: 1_000_000, Issuers: 1_000, Subscribers: 10_000, Partial: 1_000_000,
 		Interval: 300 * time.Millisecond,
 	}
 }
@@ -100,6 +102,7 @@ var benchmarks = []struct {
 	{"similar", benchSimilar},
 	{"spread", benchSpread},
 	{"catchup", benchCatchUp},
+	{"partial", benchPartial},
 	{"postgres", benchPostgres},
 }
 

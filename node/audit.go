@@ -117,7 +117,7 @@ func (p *parts) addAudit(o *api.Options) {
 		}})
 	if p.key != nil {
 		o.Queries = &history.Queries{
-			Node: c.Domain, Network: c.LogOrigin().Network, Key: p.key, Counter: p.store, Log: p.audit,
+			Node: c.Domain, Network: c.LogOrigin().Network, Key: p.key, Counter: p.subjectCounter(), Log: p.audit,
 			Verifier: p.verifier,
 			Now:      p.now, Peers: struct {
 				*peers.Registry

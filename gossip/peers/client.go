@@ -93,8 +93,13 @@ type Client struct {
 // NewClient returns a Client. domain is this node's own, for User-Agent.
 func NewClient(h HTTP, report Reporter, domain string) *Client {
 	software, _ := lru.New[string, string](4096) // it fails only for a size below 1
-	return &Client{http: h, report: report, agent: "mirnode (" + domain + ")", software: software}
+	return &Client{http: h, report: report, agent: agentPrefix + domain + ")", software: software}
 }
+
+const agentPrefix = "mirnode ("
+
+// IsNodeAgent reports whether a User-Agent is that of a node's Client. Anybody can send it.
+func IsNodeAgent(agent string) bool { return strings.HasPrefix(agent, agentPrefix) }
 
 // SoftwareHeader is where a node's answer may name its software. Proxies replace the header Server.
 const SoftwareHeader = "Mir-Software"

@@ -17,6 +17,9 @@ func (a *API) Routes() []wire.Route {
 	if a.PartnersOnly {
 		take = wire.Served(wire.ByLeader)
 	}
+	if a.Partial != nil { // only the leader has peers
+		lookUp = wire.Served(wire.ByLeader)
+	}
 	write, revoke := a.Auth.ChargeWrite, a.Auth.ChargeRevocation
 	return slices.Concat([]wire.Route{
 		{Pattern: "GET /claims/:claimId", Handle: a.getClaim, Budget: read, Follower: lookUp},

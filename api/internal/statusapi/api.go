@@ -47,4 +47,6 @@ type API struct {
 	Federated, PartnersOnly    bool
 
 	checked checkResults
+
+	Selection func() *client.Selection // of a partial node; it may be nil, and so may its result
 }

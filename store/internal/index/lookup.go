@@ -52,7 +52,7 @@ func (l *Lookup) Found(key, _ []byte) (more bool) {
 
 // Matches reports whether the record has the hash. A replaced record has none.
 func (l *Lookup) Matches(r *envelope.Decoded) bool {
-	if r.Erased && envelope.HomeLogOnly(r.Kind) {
+	if r.Erased && (envelope.HomeLogOnly(r.Kind) || r.Reason == "") { // replaced, or dropped by a partial node
 		return false
 	}
 	if l.By == ByIDHash {

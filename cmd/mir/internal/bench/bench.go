@@ -52,6 +52,7 @@ func NewCommand() *cobra.Command {
 	cmd.Flags().IntVar(&options.Spread, "spread", options.Spread,
 		"claims whose way from one node to all others is measured")
 	cmd.Flags().IntVar(&options.Missed, "missed", options.Missed, "claims that arrive while a node is down")
+	cmd.Flags().IntVar(&options.Partial, "partial", options.Partial, "claims at the peer of an assertions-only node")
 	cmd.Flags().IntVar(&options.Assertions, "assertions", options.Assertions,
 		"assertions for the look-ups")
 	cmd.Flags().IntVar(&options.Issuers, "issuers", options.Issuers, "issuers of these assertions")

@@ -1,0 +1,70 @@
+package node
+
+import (
+	"context"
+
+	"mirnode/gossip/mirror"
+	"mirnode/gossip/peers"
+	"mirnode/history"
+	"mirnode/internal/partial"
+)
+
+// selecting has the parts of a partial node. They are nil at a node that holds all claims.
+type selecting struct {
+	keeper *partial.Keeper
+	claims *partial.Claims
+}
+
+// openSelection records which claims the node keeps, before the mirror leaves any out.
+func (p *parts) openSelection(ctx context.Context) (err error) {
+	p.selecting.keeper, err = partial.Open(ctx, partial.Options{
+		Selection: p.config.Selection(), Store: p.store, Domain: p.config.LogOrigin().Domain,
+		Follower: p.sharing.follows(), Clock: p.clockWrong, Now: p.now, Logger: p.logger.With("package", "partial"),
+	})
+	p.connectSelection(partial.Peers{}) // a node with a federation replaces them
+	return err
+}
+
+// mirrorSelection returns the selection for the mirror, or nil for all claims.
+func (p *parts) mirrorSelection() mirror.Selection {
+	if p.selecting.keeper == nil {
+		return nil
+	}
+	return p.selecting.keeper
+}
+
+// fetchFromPeers lets readers of a partial node have claims that it does not hold.
+func (p *parts) fetchFromPeers(outside peers.HTTP) {
+	p.connectSelection(partial.Peers{
+		Admitted: p.federation.Registry().Admitted, Verify: p.observers.mirror.VerifyClaims,
+		Get: peers.NewClient(outside, unreported{}, p.config.Domain).Get,
+	})
+}
+
+func (p *parts) connectSelection(others partial.Peers) {
+	if k := p.selecting.keeper; k != nil {
+		p.selecting.claims = partial.NewClaims(k, p.keyHistory, others, p.config.Keep.CacheMB*1_000_000)
+	}
+}
+
+// subjectCounter returns what knows all claims about a subject.
+func (p *parts) subjectCounter() history.Counter {
+	if p.selecting.claims == nil {
+		return p.store
+	}
+	return p.selecting.claims
+}
+
+// unreported keeps readers' look-ups out of the peers' health. Otherwise a reader who used up this
+// node's rate limit at a peer would interrupt the mirroring of that peer.
+type unreported struct{}
+
+func (unreported) Report(string, error, int64) {}
+func (unreported) Sent(string, int64)          {}
+
+// keepSelection drops and fetches claims until ctx ends.
+func (p *parts) keepSelection(ctx context.Context) {
+	if p.selecting.keeper != nil && p.federation != nil {
+		p.selecting.keeper.Run(ctx, p.observers.mirror)
+	}
+}
