@@ -169,6 +169,7 @@ paths:
               examples:
                 last: {$ref: '#/components/examples/LastPage'}
         '400': {$ref: '#/components/responses/BadRequest'}
+        '421': {$ref: '#/components/responses/NotHeld'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
         '503': {$ref: '#/components/responses/TryLater'}
@@ -272,6 +273,7 @@ paths:
         '404': {$ref: '#/components/responses/NotFound'}
         '405': {$ref: '#/components/responses/WrongMethod'}
         '410': {$ref: '#/components/responses/Erased'}
+        '421': {$ref: '#/components/responses/NotHeld'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
         '503': {$ref: '#/components/responses/TryLater'}
@@ -402,6 +404,7 @@ paths:
         '400': {$ref: '#/components/responses/BadRequest'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
+        '421': {$ref: '#/components/responses/NotHeld'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
         '503': {$ref: '#/components/responses/TryLater'}
@@ -3887,6 +3890,7 @@ paths:
               schema: {$ref: '#/components/schemas/History'}
               examples: {one: {value: {subject: 1c9b26e4f0d84a5b7c3e2f6a8d0b4c7e9f1a3b5c7d9e0f2a4b6c8d0e1f3a5b7c, tier: 0, events: 1, days: 0, linked: false, firstSeen: '2026-12-18T15:30:00.000Z', lastSeen: '2026-12-18T15:30:00.000Z', counts: [{domain: shop.example, type: mir.transaction.completed, events: 1}]}}}
         '402': {$ref: '#/components/responses/PaymentRequired'}
+        '421': {$ref: '#/components/responses/NotHeld'}
   /resolve:
     post: &resolve
       operationId: resolve
@@ -3912,6 +3916,7 @@ paths:
         '408': {$ref: '#/components/responses/SlowBody'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+        '421': {$ref: '#/components/responses/NotHeld'}
   /v1/resolve:
     post:
       <<: *resolve
@@ -4219,6 +4224,7 @@ paths:
           headers: *requestId
           content:
             text/html: {schema: {type: string}}
+        '421': {$ref: '#/components/responses/NotHeld'}
   /a/{id}/qr.svg:
     get:
       operationId: qrCode
@@ -4803,6 +4809,15 @@ components:
       headers:
         ETag: {$ref: '#/components/headers/ETag'}
         X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+    NotHeld:
+      description: This is a partial node. It does not hold the whole answer and could not fetch it from a peer, so ask another node. The claims may well exist.
+      headers:
+        X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/Error'}
+          examples:
+            claim: {value: {error: 'this node keeps only some claims and does not hold this one; none of the peers that it asked could supply that', hint: 'ask a node that keeps all claims; GET /node shows which claims a node keeps'}}
     BadRequest:
       description: The request itself is wrong.
       headers:
@@ -5442,6 +5457,7 @@ components:
         key: {$ref: '#/components/schemas/ClaimKey'}
         places: {type: array, items: {$ref: '#/components/schemas/Place'}, description: 'The logs that have the claim: one for each node that a client submitted it to'}
         fresh: {$ref: '#/components/schemas/Fresh'}
+        fetched: {$ref: '#/components/schemas/Fetched'}
         claim: {$ref: '#/components/schemas/Claim'}
     Page:
       type: object
@@ -5452,6 +5468,7 @@ components:
         blocked: {$ref: '#/components/schemas/Blocks'}
         nextCursor: {type: [string, 'null']}
         fresh: {$ref: '#/components/schemas/Fresh'}
+        fetched: {$ref: '#/components/schemas/Fetched'}
     Origin:
       type: string
       description: A log's name, `{domain}/mir`, with `-staging` or `-dev` outside production, and `/2` and so on after the node had to start a new log.
@@ -5471,6 +5488,14 @@ components:
         log: {$ref: '#/components/schemas/Origin'}
         index: {type: integer, minimum: 0}
         ingestedAt: {type: string, format: date-time, description: When that log's node took the record}
+    Fetched:
+      type: object
+      description: A partial node got this answer from a peer. It has verified every claim itself, but relies on the peer for a list being complete.
+      required: [from, omitted]
+      additionalProperties: false
+      properties:
+        from: {$ref: '#/components/schemas/Domain'}
+        omitted: {type: integer, minimum: 0, description: 'Claims that the peer returned and this node could not accept'}
     Fresh:
       type: object
       description: The outcome of asking the domain's home node.
@@ -6022,6 +6047,17 @@ components:
             claims: {type: integer, minimum: 0}
             erased: {type: integer, minimum: 0}
             readOnly: {type: boolean}
+            selection:
+              type: object
+              description: Which claims of other nodes' logs a partial node keeps. A node that keeps all claims leaves it out.
+              required: [assertionsOnly, widening]
+              additionalProperties: false
+              properties:
+                assertionsOnly: {type: boolean, description: 'It keeps none of them'}
+                domains: {type: array, items: {$ref: '#/components/schemas/Domain'}, description: 'Only those of these domains and their subdomains'}
+                days: {type: integer, minimum: 1, description: 'Only those that were logged in the last so many days'}
+                widening: {type: boolean, description: 'It is fetching claims that it left out earlier'}
+                entriesLeft: {type: integer, minimum: 1, description: 'Log entries that it still has to visit for that'}
         publishes: {type: array, items: {$ref: '#/components/schemas/Domain'}}
         startedAt: {type: string, format: date-time}
         time: {type: string, format: date-time}

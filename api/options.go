@@ -22,6 +22,7 @@ import (
 	"mirnode/internal/erasure"
 	"mirnode/internal/keyhistory"
 	"mirnode/internal/keystatus"
+	"mirnode/internal/partial"
 	"mirnode/internal/withholding"
 	"mirnode/protocol"
 )
@@ -104,6 +105,8 @@ type Options struct {
 	Storage *budget.Ledger
 	// Withheld has the assertions and issuers that the operator withholds; nil: the node can withhold none.
 	Withheld *withholding.List
+	// Partial answers look-ups of claims at a node that keeps only some. nil: the store has them all.
+	Partial *partial.Claims
 	// SignErasure signs the notice to other nodes that a claim was erased. nil: they get none.
 	SignErasure func(protocol.ErasureDraft) (*protocol.Erasure, error)
 

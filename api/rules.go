@@ -75,6 +75,9 @@ func (a *API) buildRules() (r rules) {
 	if o.KeyHistory != nil {
 		counter = o.KeyHistory
 	}
+	if o.Partial != nil {
+		counter = o.Partial
+	}
 	r.histories = &partner.Histories{
 		Counter: counter, Standing: o.Hosted, Events: r.events, Audit: o.Audit,
 		Accounts: o.Accounts, AccountsSealed: o.AccountsSealed,

@@ -53,7 +53,7 @@ func (a *API) build() []wire.Route {
 	claims := &claimapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Metrics: a.metrics,
 		Parser: rules.verifier, Intake: rules.intake, Events: rules.events, Repeats: partner.NewRepeats(o.Now),
-		Reader: o.Store, Blocks: o.Blocks, Domains: o.Hosted, PartnersOnly: o.PartnersOnly,
+		Reader: o.Store, Blocks: o.Blocks, Partial: o.Partial, Domains: o.Hosted, PartnersOnly: o.PartnersOnly,
 		Homes:      &metered.Homes{Federation: o.Federation, Budget: a.limit.Lookup, Slots: a.limit.Lookups},
 		KeyHistory: o.KeyHistory,
 	}
@@ -82,6 +82,7 @@ func (a *API) build() []wire.Route {
 		Started: started, Domain: o.Domain, Network: o.Network, LogOrigin: logOrigin, LogKey: o.LogKey,
 		Witness: o.Witness,
 		Policy:  o.Policy, Publishes: slices.Sorted(maps.Keys(o.Published)),
+		Selection: o.Partial.Describe,
 		Federated: o.Federation != nil, PartnersOnly: o.PartnersOnly,
 	}
 	verify := &verifyapi.API{
@@ -108,7 +109,8 @@ func (a *API) build() []wire.Route {
 	// The pages and the operator's listener show what the other parts know.
 	pages := &web.API{
 		Wire: a.wire, Limit: a.limit, Now: o.Now, Store: o.Store, Assertions: typed(o.Assertions),
-		Codes: assertions, Prover: rules.prover, LocalLog: status, Peers: peers, KeyHistory: o.KeyHistory,
+		Claims: claims,
+		Codes:  assertions, Prover: rules.prover, LocalLog: status, Peers: peers, KeyHistory: o.KeyHistory,
 		LogOrigin: logOrigin, LogKey: o.LogKey, Contact: o.Contact, Software: software, Started: started,
 	}
 	assertions.SharePage = pages.SharePage

@@ -57,6 +57,8 @@ type StoredClaim struct {
 	// a log is known to have backdated its entry. Older nodes leave out LoggedAt and Key.
 	LoggedAt time.Time `json:"loggedAt,omitzero"`
 	Key      *ClaimKey `json:"key,omitempty"`
+	// Fetched is set if a partial node does not hold the claim and got it from a peer.
+	Fetched *Fetched `json:"fetched,omitempty"`
 	// Claim is the document byte for byte as it was signed and submitted.
 	Claim json.RawMessage `json:"claim" answer:"required"`
 }
@@ -255,7 +257,15 @@ type ClaimPage struct {
 	NextCursor string        `json:"nextCursor"` // "": there are no more
 	Fresh      *Fresh        `json:"fresh,omitempty"`
 	// Blocked has the blocks because of which this node lacks records that might belong here.
-	Blocked []Block `json:"blocked,omitempty"`
+	Blocked []Block  `json:"blocked,omitempty"`
+	Fetched *Fetched `json:"fetched,omitempty"` // set if a partial node got the page from a peer
+}
+
+// Fetched says that a partial node got an answer from a peer. The node has verified every claim in it
+// itself, but relies on the peer for a list being complete.
+type Fetched struct {
+	From    string `json:"from"`    // the peer's domain
+	Omitted int    `json:"omitted"` // claims that the peer returned and the node could not accept
 }
 
 // Claims returns one page. It may have fewer claims than Limit, even none, and a NextCursor.

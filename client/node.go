@@ -105,6 +105,20 @@ type Storage struct {
 	Claims   uint64 `json:"claims"`
 	Erased   uint64 `json:"erased"`
 	ReadOnly bool   `json:"readOnly"`
+
+	Selection *Selection `json:"selection,omitempty"` // nil: the node keeps all claims
+}
+
+// Selection says which claims of other nodes' logs a partial node keeps. It always keeps its own log's
+// records, and all records that are not claims.
+type Selection struct {
+	AssertionsOnly bool     `json:"assertionsOnly"`    // it keeps none of them
+	Domains        []string `json:"domains,omitempty"` // only those of these domains and their subdomains
+	Days           int      `json:"days,omitempty"`    // only those that were logged in the last so many days
+	// Widening is set while the node fetches claims that it left out earlier. EntriesLeft is the number
+	// of log entries that it still has to visit for that.
+	Widening    bool   `json:"widening"`
+	EntriesLeft uint64 `json:"entriesLeft,omitempty"`
 }
 
 // Node returns the node's description of itself.

@@ -83,6 +83,7 @@ func (p *parts) openFederation() (err error) {
 				Ledger:       p.budgets.Load(),
 				Blocks:       p.blocks,
 				Times:        p.logTimes, KeyEnds: p.keyHistory,
+				Selection:       p.mirrorSelection(),
 				Continues:       p.sharing.continues,
 				ErasureRequests: p.erasures, ErasureDelay: c.Erasure.Delay,
 				TrustErasures: c.Peers.TrustErasures, Quorum: c.Peers.Quorum, Now: p.now, Logger: logger,
@@ -94,6 +95,7 @@ func (p *parts) openFederation() (err error) {
 	if err != nil {
 		return err
 	}
+	p.fetchFromPeers(outside)
 	p.observer, err = observer.New(observer.Options{
 		Node: c.Domain, Network: c.LogOrigin().Network, Key: p.key, Log: p.store, Keys: p.discoverer,
 		Domains: []string{c.Domain},

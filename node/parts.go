@@ -60,6 +60,7 @@ type parts struct {
 	logTimes     *logtime.Times
 	keyHistory   *keyhistory.History
 	erasures     *erasure.Requests
+	selecting    selecting
 
 	// A follower has none of the following parts.
 	audit    *audit.Log
@@ -106,6 +107,9 @@ func (p *parts) open(ctx context.Context) (err error) {
 		return err
 	}
 	if err := p.openErasures(ctx); err != nil {
+		return err
+	}
+	if err := p.openSelection(ctx); err != nil {
 		return err
 	}
 	if err := p.recallSigned(ctx); err != nil {
@@ -220,6 +224,8 @@ func (p *parts) newAPI() (*api.API, error) {
 		Declarations: p.declarations, KeyStatus: p.keyStatus, KeyHistory: p.keyHistory,
 		Erasures: p.erasureReporter(),
 
+		Partial: p.selecting.claims,
+
 		Machine: p.machine, Backup: p.writeBackup, AcknowledgeRestore: p.revoking.journal.Acknowledge,
 		Domain: c.Domain, Network: c.Network, Version: api.BuildVersion(),
 		Published: c.PublishedReaders(p.logger), PublishedMaxAge: c.PublishMaxAge,
@@ -288,6 +294,7 @@ func (p *parts) work(ctx context.Context) (stop func()) {
 	keeping.Go(func() { p.keyStatus.Run(federating) })
 	keeping.Go(func() { p.observers.follow(federating) })
 	keeping.Go(func() { p.keyHistory.Run(federating) })
+	keeping.Go(func() { p.keepSelection(federating) })
 	keeping.Go(func() { p.decisions.Run(federating) })
 	keeping.Go(func() { p.applyErasures(federating) })
 	keeping.Go(func() { p.budgets.Load().Run(federating) })

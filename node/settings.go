@@ -19,6 +19,8 @@ type (
 	Accounts = settings.Accounts
 	// Audit has the settings of the access log.
 	Audit = settings.Audit
+	// Keep chooses which claims of other nodes' logs the node keeps.
+	Keep = settings.Keep
 	// Backup has the settings of scheduled backups.
 	Backup = settings.Backup
 	// Discovery has the settings of key look-ups.

@@ -31,7 +31,8 @@ func TestSettingsPage(t *testing.T) {
 		{"origin", "The node's local log"}, {"witnesses", "Independent witnesses"},
 		{"issuers", "Issuers"}, {"accounts", "Accounts"},
 		{"audit", "The access log"}, {"feed", "Feeds"}, {"erasure", "Erasure"},
-		{"discovery", "Key look-ups"}, {"limits", "Limits"}, {"store", "Store"}, {"backup", "Backups"}, {"metrics", "Metrics"},
+		{"discovery", "Key look-ups"}, {"limits", "Limits"}, {"store", "Store"}, {"keep", "What a partial node keeps"},
+		{"backup", "Backups"}, {"metrics", "Metrics"},
 	} {
 		want += "\n## " + group.title + "\n\n" + settingsTable(&c, group.prefix)
 	}

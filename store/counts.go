@@ -2,8 +2,10 @@ package store
 
 import (
 	"context"
+	"fmt"
 	"strings"
 
+	"mirnode/protocol"
 	"mirnode/store/internal/envelope"
 	"mirnode/store/internal/tally"
 	"mirnode/store/kv"
@@ -74,6 +76,29 @@ func (s *Store) CountsWhere(ctx context.Context, subject string, counts func(*Re
 		return Counts{}, err
 	}
 	sum, err := s.sum(ctx, &query, counts)
+	return sum.Counts(), err
+}
+
+// CountsOf is CountsWhere for claims that the caller supplies, in order of arrival, instead of those
+// that are held. Claims that were erased here still count for the subject's owner.
+func (s *Store) CountsOf(
+	ctx context.Context, subject string, claims []Record, counts func(*Record) bool,
+) (Counts, error) {
+	var sum tally.Sum
+	// After all records of the store, so that an erased claim counts as having arrived first.
+	seq := s.counts.lastSeq.Load()
+	for i := range claims {
+		claim, err := protocol.ParseClaim(claims[i].Raw)
+		if err != nil {
+			return Counts{}, fmt.Errorf("%w: %w", ErrInvalid, err)
+		}
+		if counts(&claims[i]) {
+			r := envelope.Decoded{Record: claims[i], Domain: []byte(claim.Domain), Type: []byte(claim.Type)}
+			r.Seq = seq + 1 + uint64(i)
+			sum.Add(countedClaim(&r))
+		}
+	}
+	err := s.addErased(ctx, strings.ToLower(subject), &sum.First)
 	return sum.Counts(), err
 }
 

@@ -11,7 +11,7 @@ var BatchBounds = [...]uint64{1, 8, 64, 512, 4_096}
 type Stats struct {
 	Claims uint64 // held, from clients and mirrors, without the erased ones
 	Erased uint64
-	// Statements are the records that are no claims.
+	// Statements are the records that are no claims, including the stubs of dropped claims.
 	Statements uint64
 	// Logs are the logs that are held, with the local log. Entries is the sum of their entries, of
 	// which Quarantined and Missing bodies are not held.

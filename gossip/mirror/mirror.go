@@ -130,6 +130,8 @@ type Options struct {
 	ErasureRequests ErasureRequests
 	// ErasureDelay is how long the notice of a claim's own domain waits before it is applied.
 	ErasureDelay time.Duration
+	// Selection says which claims of other nodes' logs are kept. nil: all.
+	Selection Selection
 	// Quorum is how many distinct observers must have seen a key that its domain does not publish
 	// now. Default and minimum: 2.
 	Quorum int
@@ -157,6 +159,8 @@ type Mirror struct {
 	limits   Limits
 	now      func() time.Time
 	log      *slog.Logger
+
+	selection Selection
 
 	declarations DeclarationChecker
 	blocks       Blocks
@@ -221,7 +225,8 @@ func New(o Options) (*Mirror, error) {
 		ledger:  o.Ledger,
 		trusted: make(map[string]bool), continues: o.Continues, blocks: o.Blocks,
 		requests: o.ErasureRequests, erasureDelay: o.ErasureDelay,
-		quorum: o.Quorum, limits: o.Limits.withDefaults(), now: o.Now, log: o.Logger,
+		selection: o.Selection,
+		quorum:    o.Quorum, limits: o.Limits.withDefaults(), now: o.Now, log: o.Logger,
 		extra: make(chan struct{}, extraBatches), verifying: make(chan struct{}, maxVerifying),
 	}
 	for _, domain := range o.TrustErasures {

@@ -63,10 +63,10 @@ func (m *Mirror) retryMissing(ctx context.Context, log string, list []store.Miss
 	slices.SortFunc(list, func(a, b store.MissingRecord) int { return cmp.Compare(a.Index, b.Index) })
 	entries := make([]protocol.Entry, len(list))
 	for i := range list {
-		entries[i] = protocol.Entry{Kind: list[i].Kind, Record: list[i].Hash}
+		entries[i] = protocol.Entry{Kind: list[i].Kind, Record: list[i].Hash, IngestedAt: list[i].IngestedAt}
 	}
 	outcomes := make([]store.Outcome, len(list))
-	want, indexes, err := m.lacks(ctx, 0, entries, outcomes)
+	want, indexes, err := m.lacks(ctx, origin.Domain, 0, entries, outcomes)
 	if err != nil {
 		return 0, err
 	}
@@ -111,7 +111,7 @@ func (m *Mirror) verifyMissing(
 	}
 	bounded, cancel := context.WithTimeout(ctx, retryLogTime)
 	defer cancel()
-	verified, err := m.verifyBodies(bounded, origin.Domain, retryPatience*m.limits.VerifyTimeout, all, logged)
+	verified, err := m.verifySelected(bounded, origin.Domain, retryPatience*m.limits.VerifyTimeout, all, logged)
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()

@@ -119,7 +119,7 @@ func (p *activePull) newBatch(ctx context.Context, start, end uint64) batch {
 
 // fetchAndVerify fetches and verifies the bodies of a batch that are not held.
 func (p *activePull) fetchAndVerify(ctx context.Context, b *batch) error {
-	want, indexes, err := p.m.lacks(ctx, b.start, b.entries, b.outcomes)
+	want, indexes, err := p.m.lacks(ctx, p.origin.Domain, b.start, b.entries, b.outcomes)
 	if err != nil || len(want) == 0 {
 		return err
 	}
@@ -133,7 +133,7 @@ func (p *activePull) fetchAndVerify(ctx context.Context, b *batch) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	verified, err := p.m.verifyBodies(ctx, p.origin.Domain, p.m.limits.VerifyTimeout, all, p.loggedAtEach(b, indexes))
+	verified, err := p.m.verifySelected(ctx, p.origin.Domain, p.m.limits.VerifyTimeout, all, p.loggedAtEach(b, indexes))
 	if err != nil {
 		return err
 	}
@@ -144,11 +144,11 @@ func (p *activePull) fetchAndVerify(ctx context.Context, b *batch) error {
 	return nil
 }
 
-// lacks sets the outcomes of entries whose records are held, erased or of an unknown kind. It
-// returns the others as wanted, with their indexes in outcomes. A quarantined body is wanted again
-// by each log that names it, since it may verify by now.
+// lacks sets the outcomes of entries whose records are held, erased, left out or of an unknown
+// kind. owner is the domain of their log. It returns the others as wanted, with their indexes in
+// outcomes. A quarantined body is wanted again by each log that names it, since it may verify by now.
 func (m *Mirror) lacks(
-	ctx context.Context, start uint64, entries []protocol.Entry, outcomes []store.Outcome,
+	ctx context.Context, owner string, start uint64, entries []protocol.Entry, outcomes []store.Outcome,
 ) ([]wanted, []int, error) {
 	hashes := make([][32]byte, len(entries))
 	for i := range entries {
@@ -168,6 +168,8 @@ func (m *Mirror) lacks(
 			outcomes[i].State = store.Skipped
 		case have[i] == store.Held || have[i] == store.Erased:
 			outcomes[i].State = have[i]
+		case m.leavesOut(owner, entry):
+			outcomes[i].State = store.Skipped
 		case asked[entry.Record]:
 			outcomes[i].State = store.Missing // RetryMissing sets the final state
 			outcomes[i].Reason = "logged twice"

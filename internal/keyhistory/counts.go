@@ -34,12 +34,28 @@ func (h *History) Counts(ctx context.Context, subject string) (store.Counts, err
 	return counts, nil
 }
 
-// recount judges each of a subject's claims. Its result has one signer for each domain, without a
+// CountsOf is Counts for claims that the caller supplies, in order of arrival.
+func (h *History) CountsOf(ctx context.Context, subject string, claims []store.Record) (store.Counts, error) {
+	return h.judge(ctx, func(counts func(*store.Record) bool) (store.Counts, error) {
+		return h.Store.CountsOf(ctx, subject, claims, counts)
+	})
+}
+
+// recount judges each of the subject's claims that the store holds.
+func (h *History) recount(ctx context.Context, subject string) (store.Counts, error) {
+	return h.judge(ctx, func(counts func(*store.Record) bool) (store.Counts, error) {
+		return h.Store.CountsWhere(ctx, subject, counts)
+	})
+}
+
+// judge decides which of the claims that sum adds up count. Its result has one signer for each domain, without a
 // fingerprint, whose times are zero if none of its claims count.
-func (h *History) recount(ctx context.Context, subject string) (counts store.Counts, err error) {
+func (h *History) judge(
+	ctx context.Context, sum func(counts func(*store.Record) bool) (store.Counts, error),
+) (counts store.Counts, err error) {
 	err = h.Read(ctx, func(r *Reader) (err error) {
 		domains := make(map[string]store.Signer)
-		counts, err = h.Store.CountsWhere(ctx, subject, func(record *store.Record) bool {
+		counts, err = sum(func(record *store.Record) bool {
 			c := r.Claim(record)
 			s := domains[r.lastName.domain]
 			s.Domain = r.lastName.domain

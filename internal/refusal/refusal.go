@@ -20,6 +20,7 @@ const (
 	Unavailable                   // the same request may succeed after RetryAfter
 	Unprocessable                 // the request is well-formed, but contradicts an earlier one
 	TooMany                       // a budget is used up, and the same request may succeed after RetryAfter
+	NotHeld                       // a partial node cannot tell, but another node can
 )
 
 // Error is a decision against a request.

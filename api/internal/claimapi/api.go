@@ -19,6 +19,7 @@ import (
 	"mirnode/internal/intake"
 	"mirnode/internal/keyhistory"
 	"mirnode/internal/metered"
+	"mirnode/internal/partial"
 	"mirnode/internal/partner"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -54,7 +55,8 @@ type API struct {
 	Repeats *partner.Repeats
 
 	Reader  Reader
-	Domains Domains // nil for a node without issuers of its own
+	Partial *partial.Claims // nil for a node that holds all claims
+	Domains Domains         // nil for a node without issuers of its own
 	Homes   *metered.Homes
 	Blocks  *block.List
 

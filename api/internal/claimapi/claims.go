@@ -19,6 +19,7 @@ import (
 	"mirnode/client"
 	"mirnode/gossip/mirror"
 	"mirnode/internal/keyhistory"
+	"mirnode/internal/partial"
 	"mirnode/internal/strictjson"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -56,7 +57,7 @@ func (a *API) getClaim(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	record, err := a.Reader.Claim(c.Request.Context(), sigHash)
+	record, fetched, err := a.FindClaim(c, sigHash)
 	if errors.Is(err, store.ErrNotFound) && a.Reader.Stats().Lost > 0 {
 		return wire.ErrMayBeDamaged
 	}
@@ -82,7 +83,7 @@ func (a *API) getClaim(c *gin.Context) error {
 		return nil
 	}
 	return wire.WriteBuilt(c, http.StatusOK,
-		func(b []byte) ([]byte, error) { return appendStored(b, &record, &facts, fresh), nil })
+		func(b []byte) ([]byte, error) { return appendStored(b, &record, &facts, fresh, fetched), nil })
 }
 
 // recordETag returns the entity tag of this node's answer about a claim. The answer has the time at
@@ -120,8 +121,12 @@ func (a *API) findClaims(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
+	fetched, err := a.fetchPage(c, query, fresh != nil)
+	if err != nil {
+		return cursorProblem(err)
+	}
 	return a.Wire.WritePage(c, wire.JSONType, limit.PageReserve, func(ctx context.Context, b []byte) ([]byte, error) {
-		b, err := a.appendPage(ctx, b, query, fresh)
+		b, err := a.appendPage(ctx, b, query, fresh, fetched)
 		if err == nil && b[len(pageStart)] == ']' {
 			auth.NoteSubject(c, query.Subject, audit.AnswerNothing)
 		} else if err == nil {
@@ -133,27 +138,29 @@ func (a *API) findClaims(c *gin.Context) error {
 
 const pageStart = `{"claims":[`
 
-// appendPage appends one page as the store returns it.
-func (a *API) appendPage(ctx context.Context, b []byte, query store.Query, fresh *mirror.Fresh) ([]byte, error) {
+// appendPage appends one page as the store returns it, or the fetched one if that is not nil.
+func (a *API) appendPage(
+	ctx context.Context, b []byte, query store.Query, fresh *mirror.Fresh, fetched *partial.Page,
+) ([]byte, error) {
 	b = append(b, pageStart...)
 	first := len(b)
 	var cursor string
 	err := a.KeyHistory.Read(ctx, func(keys *keyhistory.Reader) (err error) {
 		b = b[:first]
-		cursor, err = a.Reader.Visit(ctx, query, func(r *store.Record) {
+		cursor, err = a.visit(ctx, query, fetched, func(r *store.Record) {
 			if len(b) > first {
 				b = append(b, ',')
 			}
 			facts := keys.Claim(r)
-			b = appendStored(b, r, &facts, nil)
+			b = appendStored(b, r, &facts, nil, nil)
 		})
 		return err
 	})
-	if errors.Is(err, store.ErrInvalid) {
-		err = wire.BadRequest("send the nextCursor of the page before, with the same filters",
-			"the cursor does not belong to this query")
+	err = cursorProblem(err)
+	if b = append(b, ']'); fetched != nil {
+		b = appendFetched(b, &fetched.Fetched)
 	}
-	b = append(b, `],"nextCursor":`...)
+	b = append(b, `,"nextCursor":`...)
 	if cursor == "" {
 		b = append(b, "null"...)
 	} else {
@@ -163,6 +170,15 @@ func (a *API) appendPage(ctx context.Context, b []byte, query store.Query, fresh
 		b, err = a.appendBlocks(ctx, b, query)
 	}
 	return append(appendFresh(b, fresh), '}'), err
+}
+
+// cursorProblem explains an invalid query. Only its cursor can be at fault after findQuery.
+func cursorProblem(err error) error {
+	if errors.Is(err, store.ErrInvalid) {
+		return wire.BadRequest("send the nextCursor of the page before, with the same filters",
+			"the cursor does not belong to this query")
+	}
+	return err
 }
 
 func findQuery(values wire.ParameterValues) (query store.Query, err error) {

@@ -23,7 +23,9 @@ import (
 const formText = "text"
 
 // appendStored appends a record with its claim.
-func appendStored(b []byte, r *store.Record, facts *keyhistory.Claim, fresh *mirror.Fresh) []byte {
+func appendStored(
+	b []byte, r *store.Record, facts *keyhistory.Claim, fresh *mirror.Fresh, fetched *client.Fetched,
+) []byte {
 	b = append(b, '{')
 	b = appendIdentity(b, r)
 	b = append(b, `,"ageAtIngestSeconds":`...)
@@ -33,7 +35,7 @@ func appendStored(b []byte, r *store.Record, facts *keyhistory.Claim, fresh *mir
 	b = appendTime(b, `,"loggedAt":`, facts.LoggedAt)
 	b = appendKey(b, &facts.Key)
 	b = appendPositions(b, r.Positions)
-	b = appendFresh(b, fresh)
+	b = appendFetched(appendFresh(b, fresh), fetched)
 	b = append(b, `,"claim":`...)
 	b = append(b, r.Raw...)
 	return append(b, '}')

@@ -96,7 +96,11 @@ func (a *API) findEvents(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
+	fetched, err := a.fetchPage(c, query, false)
+	if err != nil {
+		return cursorProblem(err)
+	}
 	return a.Wire.WritePage(c, wire.JSONType, limit.PageReserve, func(ctx context.Context, b []byte) ([]byte, error) {
-		return a.appendPage(ctx, b, query, nil)
+		return a.appendPage(ctx, b, query, nil, fetched)
 	})
 }

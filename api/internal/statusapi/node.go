@@ -62,6 +62,9 @@ func (a *API) Describe() client.Node {
 		StartedAt: a.Started,
 		Time:      a.Now(),
 	}
+	if a.Selection != nil {
+		answer.Storage.Selection = a.Selection()
+	}
 	if a.Domain != "" {
 		answer.Domain = &a.Domain
 	}

@@ -22,9 +22,13 @@ import (
 	"mirnode/store"
 )
 
-// Store has the claims that links name, and the state of the store.
+// Claims finds the claims that links name, on behalf of a request.
+type Claims interface {
+	FindClaim(c *gin.Context, sigHash [32]byte) (store.Record, *client.Fetched, error)
+}
+
+// Store has the state of the store.
 type Store interface {
-	Claim(ctx context.Context, sigHash [32]byte) (store.Record, error)
 	Stats() store.Stats
 	Ready() error
 	LogStatuses(since uint64, limit int) (logs []store.LogStatus, next uint64)
@@ -64,6 +68,7 @@ type API struct {
 	Now   func() time.Time
 
 	Store      Store
+	Claims     Claims
 	Assertions Assertions // nil for a node that keeps no assertions
 	Codes      Codes
 	Prover     *savedproof.Prover

@@ -43,7 +43,7 @@ func (a *API) findNamed(c *gin.Context) (*shared, error) {
 		return nil, errNoFingerprint
 	}
 	if sigHash, err := protocol.ParseClaimID(s.ID); err == nil {
-		record, err := a.Store.Claim(ctx, sigHash)
+		record, _, err := a.Claims.FindClaim(c, sigHash)
 		if err != nil {
 			return nil, err
 		}

@@ -131,6 +131,7 @@ var refusalStatuses = map[refusal.Kind]int{
 	refusal.TooMany: http.StatusTooManyRequests,
 	refusal.Invalid: http.StatusBadRequest, refusal.Forbidden: http.StatusForbidden,
 	refusal.NotFound: http.StatusNotFound, refusal.Unavailable: http.StatusServiceUnavailable,
+	refusal.NotHeld:       http.StatusMisdirectedRequest,
 	refusal.Unprocessable: http.StatusUnprocessableEntity,
 }
 

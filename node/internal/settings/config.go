@@ -47,6 +47,7 @@ type Config struct {
 	Audit               Audit
 	Feed                Feed
 	Erasure             Erasure
+	Keep                Keep
 	Backup              Backup
 	Metrics             Metrics
 	LookupURL           string
@@ -128,6 +129,7 @@ func Default() Config {
 		Accounts:        defaultAccounts(),
 		Audit:           Audit{KeepDays: int(audit.DefaultKeep / day), RootEvery: audit.DefaultRootEvery},
 		Feed:            Feed{KeepDays: int(feed.DefaultKeep / day), Streams: 100, WatchEvery: feed.DefaultWatchEvery},
+		Keep:            Keep{Kinds: keepAll, CacheMB: 32},
 		Backup:          Backup{Every: day, Keep: 7},
 		Log:             Log{Level: "info", Format: "text", Requests: string(api.LogErrors)},
 		Discovery: Discovery{

@@ -54,8 +54,7 @@ func (s Setting) IsSwitch() bool { return s.Unit == "true|false" }
 func (c *Config) Settings() []Setting {
 	return slices.Concat(c.ownSettings(), c.federationSettings(), c.issuerSettings(), c.accountSettings(),
 		c.auditSettings(), c.erasureSettings(), c.backupSettings(), c.databaseSettings(),
-		c.metricsSettings(), c.discoverySettings(), c.witnessSettings(),
-		c.storageSettings())
+		c.metricsSettings(), c.discoverySettings(), c.witnessSettings(), c.storageSettings(), c.keepSettings())
 }
 
 // ownSettings returns the settings of the node itself.

@@ -28,6 +28,7 @@ const (
 // that is wrong, and what to write instead.
 func (c *Config) Validate() error {
 	return errors.Join(c.checkIdentity(), c.checkListeners(), c.checkLog(), c.checkDiscovery(), c.checkFederation(),
+		c.checkKeep(),
 		c.checkIssuers(), c.checkAccounts(), c.checkBackup(), c.checkDatabase(), c.checkNumbers())
 }
 
@@ -134,6 +135,7 @@ func (c *Config) checkNumbers() error {
 		case setting.Unit == "DURATION" && (strings.HasPrefix(value, "-") || value == "0s"):
 			faults = append(faults, fmt.Errorf("%s: write a time above zero, as in 10s", setting.Key))
 		case setting.Key == "issuers.activity_days": // 0 is allowed
+		case setting.Key == "keep.days": // see checkKeep
 		case setting.Key == "limits.connections_per_client":
 			if c.Limits.ConnectionsPerClient < 0 {
 				faults = append(faults, fmt.Errorf("%s: write a number, or 0 for no limit", setting.Key))

@@ -37,7 +37,7 @@
 // and an erased one with
 //
 //	100 8  when it was erased, Unix milliseconds
-//	       the reason
+//	       the reason; none if a partial node has dropped the claim, which may come back
 //
 // The locators let an index be rebuilt without parsing JSON. They point at any occurrence of the
 // text in the claim. A record that has such a text with escapes has no locators (state bit 1, no

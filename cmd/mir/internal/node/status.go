@@ -94,6 +94,7 @@ func printStatus(cmd *cobra.Command, status *client.Status) error {
 	s.federation()
 	s.witnesses()
 	s.missing()
+	s.selection()
 	s.machine()
 	s.budgets()
 	s.mail()
