@@ -24,7 +24,8 @@ func (s *screen) budgets() {
 			s.Addf("stored by", "%s: %s, and refused %s", user.Domain, usedOf(user.Bytes, b.DomainLimit),
 				cli.Plural(int(user.Refused), "time"))
 			s.needs(user.Domain+" has sent more than the storage budgets allow today",
-				"If you trust it, add %s to limits.exempt_domains.", user.Domain)
+				"If you trust it, add it to limits.exempt_domains. If it sends spam, run: mir admin block %s --reason spam",
+				cli.ShellQuote(user.Domain))
 		default:
 			s.Addf("stored by", "%s: %s", user.Domain, usedOf(user.Bytes, b.DomainLimit))
 		}
