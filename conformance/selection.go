@@ -7,6 +7,8 @@ type Selection struct {
 	Only, Skip []string // the patterns, as [Choose] takes them
 	Chosen     int      // the number of selected cases
 	All        int      // the number of cases for this kind of target; 0: unknown
+	// Profile is the profile that was tested, or "" for the whole suite. All counts only its cases.
+	Profile cases.Profile
 }
 
 // Extent returns how many cases ran, and how many there are for this kind of target. If they

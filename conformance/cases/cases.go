@@ -47,7 +47,7 @@ const (
 func Sections() []string {
 	return []string{
 		"claim-schema", "canonical", "signature", "keys", "time", "registry", "assertions", "auth", "accounts", "events",
-		"audit", "limits", "log", "federation", "hostile", "signer",
+		"audit", "limits", "log", "federation", "index", "hostile", "signer",
 	}
 }
 
@@ -66,6 +66,8 @@ type Case struct {
 	Signer  *SignerInput  `json:"signer,omitzero"`
 	// Needs lists what the target must offer besides one node; otherwise the case is skipped.
 	Needs []Need `json:"needs,omitempty"`
+	// Profiles lists the profiles that the case belongs to.
+	Profiles []Profile `json:"profiles,omitempty"`
 	// Alone means that no other case may run at the same time.
 	Alone bool              `json:"alone,omitzero"`
 	Steps []json.RawMessage `json:"steps,omitempty"` // of a scenario
@@ -161,6 +163,15 @@ type SignerExpect struct {
 	Result    string `json:"result"`             // [Sign] or [Refuse]
 	Canonical string `json:"canonical,omitzero"` // of [Sign]: the bytes that must be signed
 }
+
+// Profile is a part of the suite to which a target can conform on its own.
+type Profile string
+
+// ProfilePeer tests what a node must do to take part in a federation (docs/peers.md).
+const ProfilePeer Profile = "peer"
+
+// Profiles returns all profiles.
+func Profiles() []Profile { return []Profile{ProfilePeer} }
 
 // Need is something that a target must offer for a case.
 type Need string

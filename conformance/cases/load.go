@@ -112,6 +112,9 @@ func (c *Case) Validate() error {
 	for _, need := range c.Needs {
 		require(slices.Contains(Needs(), need), "needs: %q is unknown", need)
 	}
+	for _, profile := range c.Profiles {
+		require(slices.Contains(Profiles(), profile), "profiles: %q is unknown", profile)
+	}
 	require((c.Verdict != nil) == (c.Kind == KindVerdict), "verdict belongs to the kind %q", KindVerdict)
 	require((c.Signer != nil) == (c.Kind == KindSigner), "signer belongs to the kind %q", KindSigner)
 	require((len(c.Steps) > 0) == (c.Kind == KindScenario), "steps belong to the kind %q", KindScenario)

@@ -14,7 +14,7 @@ import (
 // pages are the project's sources of requirements, by the first word of a section.
 var pages = map[string]string{
 	"Protocol": "protocol.md", "API": "api.md", "Receipts": "receipts.md", "Federation": "federation.md", "Operators": "operators.md", "Partners": "partners.md",
-	"Audit": "audit.md", "Feeds": "feeds.md",
+	"Audit": "audit.md", "Feeds": "feeds.md", "Peers": "peers.md",
 	"OpenAPI":              "../api/openapi.yaml",
 	"Joining a federation": "federation.md", "A federation on one machine": "cluster.md",
 }

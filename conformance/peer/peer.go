@@ -126,6 +126,7 @@ type Peer struct {
 	misbehaviour *misbehaviour  // nil: none; guarded by mu
 	descriptor   []byte         // guarded by mu
 	sequence     uint64         // of the descriptor; guarded by mu
+	indexHead    []byte         // nil: it has no index; guarded by mu
 	requests     map[string]int // requests by path's first two parts; guarded by mu
 }
 

@@ -62,6 +62,8 @@ func (p *Peer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 	case fetchPath:
 		serveBodies(w, r, shown)
+	case indexPath, indexKeysPath:
+		p.serveIndex(w, r, shown)
 	case "/hint":
 		w.WriteHeader(http.StatusAccepted)
 	default:

@@ -28,11 +28,15 @@ const (
 // writer's.
 func Badge(w io.Writer, r *conformance.Result) error {
 	value, colour := badge(r)
+	label := badgeLabel
+	if r.Selection.Profile != "" {
+		label = "MIR " + string(r.Selection.Profile) + " profile"
+	}
 	var title strings.Builder
-	if err := xml.EscapeText(&title, []byte(badgeLabel+": "+value)); err != nil {
+	if err := xml.EscapeText(&title, []byte(label+": "+value)); err != nil {
 		return err
 	}
-	left, right := badgeWidth(badgeLabel), badgeWidth(value)
+	left, right := badgeWidth(label), badgeWidth(value)
 	_, err := fmt.Fprintf(w, `<svg xmlns="http://www.w3.org/2000/svg" width="%[1]d" height="20"
 viewBox="0 0 %[1]d 20" role="img" aria-labelledby="t">
 <title id="t">%[2]s</title>
@@ -46,7 +50,7 @@ aria-hidden="true">
 </g>
 </svg>
 `, left+right, title.String(), left, right, colour, left/2, left-2*badgePadding,
-		badgeLabel, left+right/2, right-2*badgePadding, value)
+		label, left+right/2, right-2*badgePadding, value)
 	return err
 }
 

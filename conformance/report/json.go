@@ -46,6 +46,7 @@ type jsonReport struct {
 }
 
 type jsonSelection struct {
+	Profile string   `json:"profile,omitzero"`
 	Only    []string `json:"only,omitempty"`
 	Skip    []string `json:"skip,omitempty"`
 	Chosen  int      `json:"chosen"`
@@ -134,7 +135,8 @@ func selectionJSON(r *conformance.Result) jsonSelection {
 		chosen = all
 	}
 	return jsonSelection{
-		Only: r.Selection.Only, Skip: r.Selection.Skip, Chosen: chosen, All: all, Ran: ran, Partial: ran < all,
+		Profile: string(r.Selection.Profile),
+		Only:    r.Selection.Only, Skip: r.Selection.Skip, Chosen: chosen, All: all, Ran: ran, Partial: ran < all,
 	}
 }
 

@@ -13,6 +13,13 @@ import (
 // Verdict is the result in one line: whether the target conforms, and how much was tested. Expected
 // failures count as failures: the list is for exit codes. If only a part ran, the verdict says so.
 func Verdict(r *conformance.Result) string {
+	if r.Selection.Profile != "" {
+		return fmt.Sprintf("%s (%s profile)", verdictOf(r), r.Selection.Profile)
+	}
+	return verdictOf(r)
+}
+
+func verdictOf(r *conformance.Result) string {
 	must, should := r.Tally(cases.Must), r.Tally(cases.Should)
 	fails := failures(must, should)
 	switch {

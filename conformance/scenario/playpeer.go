@@ -32,9 +32,12 @@ type peerArgs struct {
 	// records to append to its log: claims as texts, or objects (see peerRecord)
 	Append []json.RawMessage `json:"append,omitzero"`
 	Fork   *peerFork         `json:"fork,omitzero"`
-	Lie    *string           `json:"lie,omitzero"`    // the name of a misbehaviour; "": it ends
-	Quiet  bool              `json:"quiet,omitzero"`  // sends no hints to the nodes
-	Hinted int64             `json:"hinted,omitzero"` // the size in hints; 0: the log's
+	// signs a new index head: correct, omits-last or wrong-signer. The head is the part "head". Before
+	// the first one, the peer has no index
+	Index  string  `json:"index,omitzero"`
+	Lie    *string `json:"lie,omitzero"`    // the name of a misbehaviour; "": it ends
+	Quiet  bool    `json:"quiet,omitzero"`  // sends no hints to the nodes
+	Hinted int64   `json:"hinted,omitzero"` // the size in hints; 0: the log's
 	// in the first step with this peer: the number of its earlier logs, whose keys are lost. Each has
 	// a claim and an issuer, whose IDs are the parts claim1, issuer1 and so on. The case is skipped
 	// for nodes that have no log list
@@ -127,7 +130,7 @@ func playPeer(ctx context.Context, p *play, args *peerArgs) error {
 	parts := map[string]string{
 		"domain": played.Domain(), "origin": played.Origin(), "hash": hash, "size": strconv.FormatInt(played.Size(),
 			10), "key": played.LogKey().String(),
-		"mirror": "/mirror/" + hash,
+		"mirror": "/mirror/" + hash, "head": string(played.IndexHead()),
 	}
 	for i, earlier := range played.Earlier() {
 		parts[fmt.Sprint("claim", i+1)], parts[fmt.Sprint("issuer", i+1)] = earlier.ClaimID, earlier.IssuerID
@@ -210,6 +213,11 @@ func (p *play) changePeer(played *peer.Peer, args *peerArgs, known bool) error {
 			return err
 		}
 		if err := played.Fork(at, first, second); err != nil {
+			return err
+		}
+	}
+	if args.Index != "" {
+		if err := played.SignIndex(args.Index); err != nil {
 			return err
 		}
 	}

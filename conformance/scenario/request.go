@@ -191,3 +191,20 @@ func choose(_ context.Context, p *play, args *choiceArgs) error {
 	}
 	return nil
 }
+
+// featureArgs are the members of "feature".
+type featureArgs struct {
+	Name string `json:"name"` // for the report, as in "key revocations"
+	Path string `json:"path"` // one that only a node with the feature serves
+}
+
+// requireFeature skips the case if the first node answers a path with 404.
+func requireFeature(ctx context.Context, p *play, args *featureArgs) error {
+	if err := request(ctx, p, &requestArgs{Path: args.Path}); err != nil {
+		return err
+	}
+	if p.answer.status == http.StatusNotFound {
+		return skipError("the node does not support " + args.Name)
+	}
+	return nil
+}

@@ -43,6 +43,8 @@ func verbs() map[string]verb {
 		"flood":        answeringVerb(flood),
 		"checkpoint":   answeringVerb(checkpoint),
 		"readLog":      answeringVerb(readLog),
+		"readIndex":    answeringVerb(readIndex),
+		"proved":       answeringVerb(lookUpProved),
 		"included":     answeringVerb(included),
 		"receipt":      answeringVerb(receipt),
 		"head":         answeringVerb(checkpointOf),

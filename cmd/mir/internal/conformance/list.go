@@ -17,22 +17,36 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/conformance"
 	"mirnode/conformance/cases"
+	"mirnode/conformance/index"
 	"mirnode/conformance/report"
 	"mirnode/conformance/vectors"
 )
 
-// chosenCases are the cases that two flags select.
-type chosenCases struct{ only, skip []string }
+// chosenCases are the cases that the flags select.
+type chosenCases struct {
+	only, skip []string
+	profile    string // "": the whole suite
+}
 
 func (c *chosenCases) addTo(cmd *cobra.Command) {
 	const what = ": a section (keys), an ID (keys/rotation), a glob (\"*/version-*\"), level=MUST, kind=verdict " +
 		"or need=faults; may be repeated"
 	cmd.Flags().StringSliceVar(&c.only, "only", nil, "run only these cases"+what)
 	cmd.Flags().StringSliceVar(&c.skip, "skip", nil, "skip these cases"+what)
+	cmd.Flags().StringVar(&c.profile, "profile", "",
+		"test a part of the specification on its own: peer (what a node must do to take part in a federation)")
+}
+
+func (c *chosenCases) inProfile(one *cases.Case) bool {
+	return c.profile == "" || slices.Contains(one.Profiles, cases.Profile(c.profile))
 }
 
 // choose returns the selected cases. Selecting none is misuse.
 func (c *chosenCases) choose(all []cases.Case) ([]cases.Case, error) {
+	if c.profile != "" && !slices.Contains(cases.Profiles(), cases.Profile(c.profile)) {
+		return nil, cli.WithHint(fmt.Sprintf("there is no profile %q", c.profile),
+			"The profiles are: "+strings.Join(cli.Words(cases.Profiles()), ", ")+".")
+	}
 	for _, patterns := range [][]string{c.only, c.skip} {
 		for i := range patterns { // a list in one argument often has spaces after its commas
 			patterns[i] = strings.TrimSpace(patterns[i])
@@ -53,6 +67,11 @@ func (c *chosenCases) choose(all []cases.Case) ([]cases.Case, error) {
 	}
 	if err == nil && len(chosen) == 0 {
 		return nil, cli.WithHint("no case is left", "--skip removes all that --only selects.")
+	}
+	chosen = slices.DeleteFunc(chosen, func(one cases.Case) bool { return !c.inProfile(&one) })
+	if err == nil && len(chosen) == 0 {
+		return nil, cli.WithHint("none of the selected cases belongs to the profile "+c.profile,
+			"`mir conformance list --profile "+c.profile+"` shows its cases.")
 	}
 	return chosen, err
 }
@@ -217,7 +236,8 @@ func newExportCommand() *cobra.Command {
 		Short: "Write the case files, and the test vectors in the public draft's layout, into a folder",
 		Long: "Writes all case files of the program to DIR/cases, and the claims of the verdicts to DIR/vectors in " +
 			"the layout of the\n" +
-			"public draft's test vectors, for harnesses in other languages. DIR must be empty or not exist.",
+			"public draft's test vectors, for harnesses in other languages. DIR/index-vectors.json has the test\n" +
+			"vectors of a log's index. DIR must be empty or not exist.",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			dir := args[0]
@@ -233,6 +253,9 @@ func newExportCommand() *cobra.Command {
 				return err
 			}
 			written, err := vectors.WriteLayout(filepath.Join(dir, "vectors"), all)
+			if err == nil {
+				err = os.WriteFile(filepath.Join(dir, "index-vectors.json"), index.Vectors, 0o644) //nolint:gosec // public
+			}
 			if err != nil {
 				return cli.Misuse(err)
 			}

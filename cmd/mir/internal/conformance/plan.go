@@ -46,7 +46,7 @@ func (r *conformanceRun) plan(target conformanceTarget) (*conformancePlan, error
 	}
 	p := &conformancePlan{target: target.name(), all: len(all), offers: target.offers()}
 	for i := range all {
-		if fits(target, &all[i]) {
+		if fits(target, &all[i]) && r.inProfile(&all[i]) {
 			p.forTarget++
 		}
 	}

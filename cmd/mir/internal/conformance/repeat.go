@@ -67,5 +67,7 @@ func fits(target conformanceTarget, c *cases.Case) bool {
 
 // selection describes which of the target's cases run.
 func (r *conformanceRun) selection(p *conformancePlan) conformance.Selection {
-	return conformance.Selection{Only: r.only, Skip: r.skip, Chosen: len(p.chosen), All: p.forTarget}
+	return conformance.Selection{
+		Only: r.only, Skip: r.skip, Profile: cases.Profile(r.profile), Chosen: len(p.chosen), All: p.forTarget,
+	}
 }

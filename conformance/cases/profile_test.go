@@ -1,0 +1,54 @@
+package cases_test
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"mirnode/conformance/cases"
+)
+
+// peerRoutes matches the paths that docs/peers.md specifies, and the client routes that it names.
+var peerRoutes = regexp.MustCompile(`^(/\.well-known/mir-node\.json|/peers(/descriptors)?|/log/(checkpoint|tile|entries|` +
+	`heads|forks|list|index|\$).*|/mirror/.*|\$\{\w+\.mirror\}.*|/records/fetch|/hint|/witness/add-checkpoint|` +
+	`/node|/claims(/\$\{[\w.]+\})?|/assertions|/issuers/\$\{[\w.]+\})$`)
+
+// TestThePeerProfileTestsOnlyThePage checks that the profile has every case that quotes
+// docs/peers.md, and asks nothing of a node that the page does not mention.
+func TestThePeerProfileTestsOnlyThePage(t *testing.T) {
+	all, err := cases.Embedded()
+	if err != nil {
+		t.Fatal(err)
+	}
+	sources := []string{"Peers", "Protocol", "C2SP tlog-checkpoint", "C2SP tlog-tiles", "C2SP tlog-witness"}
+	needs := []cases.Need{cases.NeedNames, cases.NeedPeer, cases.NeedNodes2, cases.NeedNodes3, cases.NeedFaults}
+	request := regexp.MustCompile(`"(?:request|requests)":.*?"path": *"([^"?]*)`)
+	count := 0
+	for _, c := range all {
+		source, _, _ := strings.Cut(c.Requirement.Section, ",")
+		if !slices.Contains(c.Profiles, cases.ProfilePeer) {
+			if source == "Peers" && !slices.Contains(c.Needs, cases.NeedIssuer) {
+				t.Errorf("%s quotes the page, but is not in the profile", c.ID)
+			}
+			continue
+		}
+		count++
+		if !slices.Contains(sources, source) {
+			t.Errorf("%s quotes %s, which is not part of the specification", c.ID, source)
+		}
+		for _, need := range c.Needs {
+			if !slices.Contains(needs, need) {
+				t.Errorf("%s needs %s, which a peer need not offer", c.ID, need)
+			}
+		}
+		for _, step := range c.Steps {
+			if path := request.FindSubmatch(step); path != nil && !peerRoutes.Match(path[1]) {
+				t.Errorf("%s requests %s, which a peer need not serve", c.ID, path[1])
+			}
+		}
+	}
+	if count < 70 {
+		t.Errorf("the profile has only %d cases", count)
+	}
+}

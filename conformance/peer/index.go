@@ -1,0 +1,90 @@
+package peer
+
+import (
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"mirnode/conformance/index"
+	"mirnode/conformance/logread"
+	"mirnode/conformance/vectors"
+)
+
+const (
+	indexPath     = "/log/index"
+	indexKeysPath = "/log/index/keys"
+)
+
+// SignIndex has the peer sign and serve an index head of its log, with the present time. Until it
+// is called, the peer has no index, like a node of the first release. The head is "correct", or it
+// has one of the faults "omits-last" (the index lacks the log's last entry) and "wrong-signer".
+func (p *Peer) SignIndex(how string) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	indexed, key := p.log.lines, p.key
+	switch how {
+	case "correct":
+	case "omits-last":
+		indexed = indexed[:max(0, len(indexed)-1)]
+	case "wrong-signer":
+		key = vectors.Key("stranger", p.domain)
+	default:
+		return fmt.Errorf("an index head is correct, omits-last or wrong-signer, and not %q", how)
+	}
+	x := index.Index{}
+	for i := range indexed {
+		x.Add(p.log.filed(i))
+	}
+	head := index.Head{
+		Origin: p.Origin(), Size: p.log.tree.Size(), LogRoot: p.log.tree.Root(), Root: x.Root(),
+		Millis: p.now().UnixMilli(),
+	}
+	var err error
+	p.indexHead, err = signNote(p.Origin(), key, head.Text())
+	return err
+}
+
+// IndexHead returns the head that SignIndex signed last, or nil.
+func (p *Peer) IndexHead() []byte {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.indexHead
+}
+
+// filed returns an entry as an item of the index, with its keys.
+func (l *log) filed(position int) (index.Item, []index.Hash) {
+	entry, _ := logread.ParseEntry(l.lines[position])                                   // a malformed one has no kind, and so no keys
+	item := index.Item{Index: uint64(position), Kind: entry.Kind, Record: entry.Record} //nolint:gosec // not negative
+	return item, index.Keys(entry.Kind, l.bodies[entry.Record].Body)
+}
+
+// serveIndex answers the routes of the index.
+func (p *Peer) serveIndex(w http.ResponseWriter, r *http.Request, shown *log) {
+	head := p.IndexHead()
+	if head == nil {
+		http.NotFound(w, r)
+		return
+	}
+	type object = map[string]any
+	if r.URL.Path == indexPath {
+		_ = json.NewEncoder(w).Encode(object{"heads": []object{{"origin": p.Origin(), "head": string(head)}}})
+		return
+	}
+	entries := []object{}
+	for text := range strings.SplitSeq(r.URL.Query().Get("entries"), ",") {
+		position, err := strconv.Atoi(text)
+		if err != nil || position < 0 || position >= len(shown.lines) {
+			continue
+		}
+		_, keys := shown.filed(position)
+		encoded := []string{}
+		for _, key := range keys {
+			encoded = append(encoded, hex.EncodeToString(key[:]))
+		}
+		entries = append(entries, object{"index": position, "keys": encoded})
+	}
+	_ = json.NewEncoder(w).Encode(object{"entries": entries})
+}
