@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"net/url"
+	"strings"
 	"time"
 
 	"mirnode/internal/vindex"
@@ -124,7 +125,9 @@ func (c *Client) AssertionIndexProof(ctx context.Context, id string, logs ...str
 	return indexOf(answer)
 }
 
-func proving(logs []string) url.Values { return url.Values{"prove": {"true"}, "log": logs} }
+func proving(logs []string) url.Values {
+	return query("prove", "true", "logs", strings.Join(logs, ","))
+}
 
 func indexOf(answer *Answer) (*IndexProof, error) {
 	var proved struct {
@@ -137,8 +140,10 @@ func indexOf(answer *Answer) (*IndexProof, error) {
 // IndexHead is the latest head of a log's index that a node can prove answers against.
 type IndexHead struct {
 	Origin string   `json:"origin"`
-	Head   string   `json:"head"`            // as in [IndexedLog]
+	Head   string   `json:"head,omitzero"`   // as in [IndexedLog]
 	Checks []string `json:"checks,omitzero"` // as in [IndexedLog]
+	// Fault is a head of the log whose root the node has found to be wrong.
+	Fault string `json:"fault,omitzero"`
 }
 
 // IndexHeads is the answer of GET /log/index.
@@ -163,10 +168,13 @@ type IndexedEntries struct {
 }
 
 // IndexFault shows that a log has signed a wrong root of its index. Anybody who has the log can
-// verify it by computing the index of the entries that the head names.
+// verify it by computing the index of the entries that the root stands for.
 type IndexFault struct {
-	Origin  string    `json:"origin"`
-	Head    string    `json:"head"` // the signed note with the wrong root
+	Origin string `json:"origin"`
+	// Either Head is the signed note with the wrong root, or Receipt proves an entry of the kind
+	// index-root that has it.
+	Head    string    `json:"head,omitzero"`
+	Receipt string    `json:"receipt,omitzero"`
 	Root    string    `json:"root"` // the right root in hex
 	FoundAt time.Time `json:"foundAt"`
 	FoundBy string    `json:"foundBy"` // the domain of a node

@@ -12,6 +12,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/assertions"
 	"mirnode/hosted"
+	"mirnode/internal/logindex"
 	"mirnode/iscc"
 )
 
@@ -64,6 +65,7 @@ type API struct {
 	Homes   Homes
 	Writer  Writer
 	Editor  Editor
+	Index   *logindex.Service // nil for a node without a log, which proves nothing
 
 	SharePage wire.Handler // answers a browser that opens the link to a look-up
 	IsHome    bool         // the node has issuers of its own

@@ -6,6 +6,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/assertions"
 	"mirnode/client"
+	"mirnode/internal/logindex"
 	"mirnode/internal/strictjson"
 	"mirnode/iscc"
 )
@@ -30,6 +31,7 @@ var errNoFilters = wire.BadRequest("leave out domain and issuer, and the cursor 
 type narrowing struct {
 	filter client.Filter
 	cursor string
+	proof  *logindex.Query // nil unless the request asks for a proof
 }
 
 // emptyFilter refuses a filter without a value. A caller whose variable is unset would otherwise
@@ -45,7 +47,8 @@ func narrowingOf(values wire.ParameterValues) (narrowing, error) {
 		}
 	}
 	filter := client.Filter{Domain: values.Get("domain"), Issuer: values.Get("issuer")}
-	return narrowing{filter, values.Get("cursor")}, nil
+	proof, err := provingOf(values)
+	return narrowing{filter, values.Get("cursor"), proof}, err
 }
 
 func takeFilter(to *string) func(strictjson.Value, string) error {

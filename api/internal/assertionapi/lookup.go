@@ -28,13 +28,14 @@ func (a *API) lookUp(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	return a.Wire.WriteFound(c, nil, func(ctx context.Context, b []byte) ([]byte, error) {
+	build := func(ctx context.Context, b []byte) ([]byte, error) {
 		b, err := a.appendLookup(ctx, b, artifact, narrow)
 		if err == nil {
 			countLookup(&a.Metrics.Lookups, b)
 		}
 		return b, err
-	})
+	}
+	return a.Wire.WriteFound(c, nil, a.provingLookup(c, artifact, narrow, build))
 }
 
 // lookupQuery parses the parameters of a look-up. The usual query, which is a hash alone, has a
@@ -45,7 +46,7 @@ func lookupQuery(c *gin.Context) (artifact [32]byte, narrow narrowing, err error
 			return artifact, narrow, nil
 		}
 	}
-	values, err := wire.Parameters(c, "hash", "cursor", "domain", "issuer")
+	values, err := wire.Parameters(c, "hash", "cursor", "domain", "issuer", "prove", "logs")
 	if err != nil {
 		return artifact, narrow, err
 	}
@@ -72,16 +73,21 @@ func (a *API) getAssertion(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	if _, err := wire.Parameters(c); err != nil {
+	values, err := wire.Parameters(c, "prove", "logs")
+	if err != nil {
+		return err
+	}
+	proof, err := provingOf(values)
+	if err != nil {
 		return err
 	}
 	caller, err := a.noteReader(c)
 	if err != nil {
 		return err
 	}
-	return a.Wire.WriteFound(c, nil, func(ctx context.Context, b []byte) ([]byte, error) {
+	return a.Wire.WriteFound(c, nil, a.proving(c, proof, func(ctx context.Context, b []byte) ([]byte, error) {
 		return a.Reader.AppendGet(ctx, b, id, caller)
-	})
+	}))
 }
 
 // noteReader returns the issuer whose private notes an answer may have, or nil.

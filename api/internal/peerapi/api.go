@@ -12,6 +12,7 @@ import (
 	"mirnode/api/internal/metrics"
 	"mirnode/api/internal/wire"
 	"mirnode/gossip/planner"
+	"mirnode/internal/logindex"
 	"mirnode/internal/withholding"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -60,6 +61,7 @@ type API struct {
 	Records    Records
 	Federation Federation        // nil for a node without peers
 	Withheld   *withholding.List // nil: nothing is withheld
+	Index      *logindex.Service // nil for a node without a log
 
 	LogOrigin string   // of the local log; "" for none
 	Software  []string // the node's name and version, as a header

@@ -8,7 +8,9 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"mirnode/client"
 	"mirnode/internal/nearest"
+	"mirnode/protocol"
 )
 
 // maxQuery bounds a query string, in bytes. The longest useful one has a subject, a domain, a type,
@@ -99,4 +101,22 @@ func parameterHint(name string, known []string) string {
 		return fmt.Sprintf("did you mean %q?", near)
 	}
 	return "this route knows " + strings.Join(known, ", ")
+}
+
+// Origins returns the logs that a parameter names, separated by commas, or nil if it is absent.
+func Origins(values ParameterValues, name string) ([]string, error) {
+	if !values.Has(name) {
+		return nil, nil
+	}
+	const hint = "name each log by its origin, such as node1.example.com/mir, and separate them by commas"
+	origins := strings.Split(values.Get(name), ",")
+	if len(origins) > client.MaxProvedLogs {
+		return nil, BadRequest("send several requests", "%s names more than %d logs", name, client.MaxProvedLogs)
+	}
+	for _, origin := range origins {
+		if _, err := protocol.ParseOrigin(origin); err != nil {
+			return nil, BadRequest(hint, "%.60q is not the origin of a log", origin)
+		}
+	}
+	return origins, nil
 }
