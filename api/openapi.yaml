@@ -494,6 +494,8 @@ paths:
         - {$ref: '#/components/parameters/Similar'}
         - {$ref: '#/components/parameters/LookupDomain'}
         - {$ref: '#/components/parameters/LookupIssuer'}
+        - {$ref: '#/components/parameters/Prove'}
+        - {$ref: '#/components/parameters/ProvedLogs'}
       responses:
         '200': {$ref: '#/components/responses/Lookup'}
         '400': {$ref: '#/components/responses/NoHash'}
@@ -569,6 +571,8 @@ paths:
         - {$ref: '#/components/parameters/Similar'}
         - {$ref: '#/components/parameters/LookupDomain'}
         - {$ref: '#/components/parameters/LookupIssuer'}
+        - {$ref: '#/components/parameters/Prove'}
+        - {$ref: '#/components/parameters/ProvedLogs'}
       responses:
         '200': {$ref: '#/components/responses/Lookup'}
         '400': {$ref: '#/components/responses/NoHash'}
@@ -637,6 +641,8 @@ paths:
       security: [{}, {ApiKey: []}]
       parameters:
         - {$ref: '#/components/parameters/AssertionId'}
+        - {$ref: '#/components/parameters/Prove'}
+        - {$ref: '#/components/parameters/ProvedLogs'}
       responses:
         '200':
           description: The assertion.
@@ -3511,6 +3517,77 @@ paths:
         '404': {$ref: '#/components/responses/NotFound'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
+  /log/index:
+    get:
+      operationId: indexHeads
+      tags: [log]
+      summary: Get the signed heads of the logs' indexes
+      description: For each log, the latest head whose root this node has computed itself, with the checks of mirrors. A log without a head is left out.
+      parameters:
+        - {$ref: '#/components/parameters/ProvedLogs'}
+      responses:
+        '200':
+          description: The heads.
+          headers:
+            RateLimit: {$ref: '#/components/headers/RateLimit'}
+            RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/IndexHeads'}
+              examples:
+                example: {value: {"heads": [{"origin": "node.example/mir", "head": "mir-index-head/v1\nnode.example/mir\n1204511\nsFodV/vS…\n47DEQpj8…\n1795348800000\n\n— node.example/mir hI2DJw…\n"}]}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
+  /log/index/keys:
+    get:
+      operationId: indexKeys
+      tags: [log]
+      summary: Get the keys under which entries are indexed
+      description: A mirror asks for these if it cannot get a record's body. Entries that the index does not cover, or has not reached, are left out.
+      parameters:
+        - {name: log, in: query, required: true, description: The origin of the log., schema: {$ref: '#/components/schemas/Origin'}}
+        - {name: entries, in: query, required: true, description: 'Up to 256 log positions, separated by commas.', schema: {type: string}}
+      responses:
+        '200':
+          description: The keys, in log order.
+          headers:
+            RateLimit: {$ref: '#/components/headers/RateLimit'}
+            RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/IndexedEntries'}
+              examples:
+                example: {value: {"entries": [{"index": 7, "keys": ["01b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"]}]}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
+  /log/index/faults:
+    get:
+      operationId: indexFaults
+      tags: [log]
+      summary: Get the proofs that logs signed a wrong root of their index
+      description: Anybody who has the log can verify such a proof by computing the index. The log is still mirrored, but answers from it are not proved.
+      responses:
+        '200':
+          description: At most one fault for each log.
+          headers:
+            RateLimit: {$ref: '#/components/headers/RateLimit'}
+            RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/IndexFaults'}
+              examples:
+                example: {value: {"faults": []}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
   /log/forks:
     get:
       operationId: logForks
@@ -4700,6 +4777,16 @@ components:
       in: query
       description: Selects the issuers that held exactly this domain when the assertion was logged, or that held none then and hold this one now.
       schema: {type: string}
+    Prove:
+      name: prove
+      in: query
+      description: Adds `index`, which proves for each log that the answer leaves nothing out. A search by content code cannot be proved.
+      schema: {type: boolean}
+    ProvedLogs:
+      name: logs
+      in: query
+      description: The origins of up to 32 logs, separated by commas. Without it, all logs that the node holds are included.
+      schema: {type: string}
     LookupIssuer:
       name: issuer
       in: query
@@ -5546,6 +5633,119 @@ components:
         index: {type: integer, minimum: 0}
         entry: {$ref: '#/components/schemas/Entry'}
         receipt: {$ref: '#/components/schemas/Receipt'}
+    IndexHead:
+      type: string
+      description: A signed note with the log's origin, size and root, the root of its index, and the time in Unix milliseconds.
+      pattern: '^mir-index-head/v1\n'
+      maxLength: 1024
+    IndexChecks:
+      type: array
+      description: The signature lines of mirrors that have recomputed the root.
+      maxItems: 3
+      items: {type: string, maxLength: 512}
+    IndexProof:
+      type: object
+      description: With `prove=true`, what each log has about the file, its assertions and their issuers.
+      required: [logs, records]
+      additionalProperties: false
+      properties:
+        logs:
+          type: array
+          items:
+            type: object
+            description: A log has either `head` and `keys`, or `unproved`.
+            required: [origin]
+            additionalProperties: false
+            properties:
+              origin: {$ref: '#/components/schemas/Origin'}
+              head: {$ref: '#/components/schemas/IndexHead'}
+              checks: {$ref: '#/components/schemas/IndexChecks'}
+              keys: {type: array, items: {$ref: '#/components/schemas/IndexKey'}}
+              unproved: {type: string, enum: [no-head, catching-up, fault, not-held, too-large]}
+        records:
+          type: array
+          description: The record of each item, but of an issuer's records in a log only the last. `missing` admits that the node does not show it.
+          items: {$ref: '#/components/schemas/FetchedRecord'}
+    IndexKey:
+      type: object
+      description: Proves what a log has under a name. Without `items` it proves that the log has nothing.
+      required: [space, name]
+      additionalProperties: false
+      properties:
+        space: {type: string, enum: [artifact, assertion, issuer]}
+        name: {type: string, description: 'A SHA-256 in hex, the ID of an assertion or the ID of an issuer'}
+        path: {type: string, description: 'In base64, the steps from the leaf to the root: a bit (1 byte) and a hash (32) each'}
+        other: {type: string, description: 'In base64, the key and the value of the leaf at which the search for an absent key ends'}
+        items:
+          type: array
+          maxItems: 256
+          description: The latest entries under the name, in log order.
+          items:
+            type: object
+            required: [index, kind, record]
+            additionalProperties: false
+            properties:
+              index: {type: integer, minimum: 0}
+              kind: {$ref: '#/components/schemas/Kind'}
+              record: {$ref: '#/components/schemas/Hash'}
+        earlier:
+          type: object
+          description: The number of entries before `items`, and their hash chain in base64.
+          required: [count, chain]
+          additionalProperties: false
+          properties:
+            count: {type: integer, minimum: 1}
+            chain: {type: string}
+    IndexHeads:
+      type: object
+      required: [heads]
+      additionalProperties: false
+      properties:
+        heads:
+          type: array
+          items:
+            type: object
+            required: [origin]
+            additionalProperties: false
+            properties:
+              origin: {$ref: '#/components/schemas/Origin'}
+              head: {$ref: '#/components/schemas/IndexHead'}
+              checks: {$ref: '#/components/schemas/IndexChecks'}
+              fault: {type: string, description: A head of the log whose root this node has found to be wrong}
+    IndexedEntries:
+      type: object
+      required: [entries]
+      additionalProperties: false
+      properties:
+        entries:
+          type: array
+          maxItems: 256
+          items:
+            type: object
+            required: [index, keys]
+            additionalProperties: false
+            properties:
+              index: {type: integer, minimum: 0}
+              keys: {type: array, maxItems: 2, items: {$ref: '#/components/schemas/Hash'}}
+    IndexFaults:
+      type: object
+      required: [faults]
+      additionalProperties: false
+      properties:
+        faults:
+          type: array
+          items:
+            type: object
+            description: A fault has the `head` with the wrong root, or the `receipt` of an `index-root` entry with it.
+            required: [origin, root, foundAt, foundBy]
+            additionalProperties: false
+            properties:
+              origin: {$ref: '#/components/schemas/Origin'}
+              head: {$ref: '#/components/schemas/IndexHead'}
+              receipt: {$ref: '#/components/schemas/Receipt'}
+              root: {$ref: '#/components/schemas/Hash'}
+              foundAt: {type: string, format: date-time}
+              foundBy: {type: string, description: The domain of the node that recomputed the root}
     Forks:
       type: object
       required: [forks]
@@ -6274,6 +6474,7 @@ components:
       additionalProperties: false
       properties:
         artifactHash: {$ref: '#/components/schemas/Hash'}
+        index: {$ref: '#/components/schemas/IndexProof'}
         blocked: {$ref: '#/components/schemas/Blocks'}
         assertions: {type: array, maxItems: 200, items: {$ref: '#/components/schemas/Assertion'}, description: 'Active ones first, then revoked ones; newest first within each. A truncated answer and its further pages are ranked instead'}
         conflicts: {type: boolean, description: 'Active assertions contradict each other: ISSUED_BY against NOT_ISSUED_BY of different issuers, or any DISPUTE'}
@@ -6451,6 +6652,7 @@ components:
       additionalProperties: false
       properties:
         assertion: {$ref: '#/components/schemas/Assertion'}
+        index: {$ref: '#/components/schemas/IndexProof'}
         proof:
           type: object
           description: Enough to verify the answer offline with the key of the home node's log (`mir assertion verify`).

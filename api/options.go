@@ -22,6 +22,7 @@ import (
 	"mirnode/internal/erasure"
 	"mirnode/internal/keyhistory"
 	"mirnode/internal/keystatus"
+	"mirnode/internal/logindex"
 	"mirnode/internal/partial"
 	"mirnode/internal/withholding"
 	"mirnode/protocol"
@@ -107,6 +108,8 @@ type Options struct {
 	Withheld *withholding.List
 	// Partial answers look-ups of claims at a node that keeps only some. nil: the store has them all.
 	Partial *partial.Claims
+	// Index proves that answers about assertions are complete; nil: the node proves nothing.
+	Index *logindex.Service
 	// SignErasure signs the notice to other nodes that a claim was erased. nil: they get none.
 	SignErasure func(protocol.ErasureDraft) (*protocol.Erasure, error)
 

@@ -64,6 +64,7 @@ func (a *API) build() []wire.Route {
 	assertions := &assertionapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Metrics: a.metrics, IsHome: o.Hosted != nil,
 		Lookups: o.Assertions, Reader: o.Assertions, Homes: o.Assertions, Writer: o.Assertions, Editor: o.Assertions,
+		Index: o.Index,
 	}
 	feeds := &feedapi.API{Wire: a.wire, Auth: a.auth, Limit: a.limit, Feed: o.Feed, Domains: rules.events}
 	rows := &auditapi.API{
@@ -73,7 +74,7 @@ func (a *API) build() []wire.Route {
 	logs := &peerapi.API{
 		Wire: a.wire, Limit: a.limit, Metrics: a.metrics,
 		Logs: o.Store, Contents: o.Store, Records: o.Store, Federation: o.Federation, Withheld: o.Withheld,
-		LogOrigin: logOrigin, Software: []string{software},
+		LogOrigin: logOrigin, Software: []string{software}, Index: o.Index,
 	}
 	status := &statusapi.API{
 		Wire: a.wire, Limit: a.limit, Now: o.Now, Store: o.Store, Peers: peers, Checks: o.Checks,

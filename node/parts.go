@@ -27,6 +27,7 @@ import (
 	"mirnode/internal/erasure"
 	"mirnode/internal/keyhistory"
 	"mirnode/internal/keystatus"
+	"mirnode/internal/logindex"
 	"mirnode/internal/logtime"
 	"mirnode/node/internal/settings"
 	"mirnode/observer"
@@ -73,6 +74,7 @@ type parts struct {
 	key        ed25519.PrivateKey
 	federation *gossip.Federation
 	peerClient *peers.Client
+	index      *logindex.Service
 	observer   *observer.Observer
 	witnesses  witnesses
 	events     *events.Service
@@ -178,6 +180,9 @@ func (p *parts) openServices(ctx context.Context) error {
 		return err
 	}
 	if err := p.openIssuing(ctx); err != nil {
+		return err
+	}
+	if err := p.openIndex(); err != nil {
 		return err
 	}
 	if err := p.openAccounts(); err != nil {
@@ -300,6 +305,7 @@ func (p *parts) work(ctx context.Context) (stop func()) {
 	keeping.Go(func() { p.budgets.Load().Run(federating) })
 	keeping.Go(func() { p.askWitnesses(federating) })
 	keeping.Go(func() { p.blocks.Run(federating) })
+	keeping.Go(func() { p.keepIndex(federating) })
 	keeping.Go(func() { p.keepBackups(federating) })
 	keeping.Go(func() { p.keepRevocations(federating) })
 	return func() {

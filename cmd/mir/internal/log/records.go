@@ -40,7 +40,7 @@ type recordsReport struct {
 
 // add queues an entry. Call it for each, in order.
 func (c *recordCheck) add(ctx context.Context, index uint64, e protocol.Entry) error {
-	if e.Kind == protocol.KindAuditRoot { // it has no body
+	if e.Kind == protocol.KindAuditRoot || e.Kind == protocol.KindIndexRoot { // they have no body
 		return nil
 	}
 	if !e.Kind.Known() {
