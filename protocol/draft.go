@@ -1,7 +1,9 @@
 package protocol
 
 import (
+	"crypto"
 	"crypto/ed25519"
+	"crypto/rand"
 	"encoding/json"
 	"strings"
 
@@ -102,7 +104,12 @@ func (d *Draft) unsigned(fingerprint string) (*Claim, *strictjson.Value, error) 
 // metadata that seems to hold an e-mail address, a phone number or an ID number; and claims whose
 // two canonical forms differ, which not every verifier accepts. It also rejects a key other than
 // the one that KeyFingerprint names. The error is an [*Error].
-func (d *Draft) Sign(key ed25519.PrivateKey) (*Claim, error) {
+func (d *Draft) Sign(key ed25519.PrivateKey) (*Claim, error) { return d.SignWith(key) }
+
+// SignWith is [Draft.Sign] for an Ed25519 key that may be kept elsewhere, such as in a key
+// management service. The signer is called only for a draft that may be signed, and its signature
+// is verified. An error of the signer is returned unchanged.
+func (d *Draft) SignWith(key crypto.Signer) (*Claim, error) {
 	fingerprint, err := d.signingFingerprint(key)
 	if err != nil {
 		return nil, err
@@ -124,12 +131,14 @@ func (d *Draft) Sign(key ed25519.PrivateKey) (*Claim, error) {
 	if err := c.refuseAmbiguous(); err != nil {
 		return nil, err
 	}
-	c.Sig = base64url.EncodeToString(ed25519.Sign(key, c.text))
+	if c.Sig, err = signMessage(key, c.text); err != nil {
+		return nil, err
+	}
 	return ParseClaim(c.appendWithSig(nil))
 }
 
 // signingFingerprint checks the key, and returns its fingerprint.
-func (d *Draft) signingFingerprint(key ed25519.PrivateKey) (string, error) {
+func (d *Draft) signingFingerprint(key crypto.Signer) (string, error) {
 	fingerprint, err := signingFingerprint(key)
 	if err != nil {
 		return "", err
@@ -142,8 +151,16 @@ func (d *Draft) signingFingerprint(key ed25519.PrivateKey) (string, error) {
 }
 
 // signingFingerprint checks a key, and returns its fingerprint.
-func signingFingerprint(key ed25519.PrivateKey) (string, error) {
+func signingFingerprint(signer crypto.Signer) (string, error) {
 	const hint = "generate a new key pair, or read the key again from its file"
+	key, local := signer.(ed25519.PrivateKey)
+	if !local {
+		public, ok := signer.Public().(ed25519.PublicKey)
+		if !ok {
+			return "", refuse(KeyNotFound, "domains sign with Ed25519", "the signer does not have an Ed25519 key")
+		}
+		return Fingerprint(public), CheckPublicKey(public)
+	}
 	if len(key) != ed25519.PrivateKeySize {
 		return "", refuse(KeyNotFound, hint, "the private key has %d bytes instead of %d",
 			len(key), ed25519.PrivateKeySize)
@@ -153,6 +170,23 @@ func signingFingerprint(key ed25519.PrivateKey) (string, error) {
 		return "", refuse(KeyNotFound, hint, "the private key's public half does not match its seed")
 	}
 	return Fingerprint(key.Public().(ed25519.PublicKey)), nil
+}
+
+// signMessage returns the signature of a message in base64url, by a key that signingFingerprint has
+// accepted. A signature that was made elsewhere is verified.
+func signMessage(signer crypto.Signer, message []byte) (string, error) {
+	if key, local := signer.(ed25519.PrivateKey); local {
+		return base64url.EncodeToString(ed25519.Sign(key, message)), nil
+	}
+	signature, err := signer.Sign(rand.Reader, message, crypto.Hash(0))
+	if err != nil {
+		return "", err
+	}
+	if !ed25519.Verify(publicHalf(signer), message, signature) {
+		return "", refuse(InvalidSignature, "check that the signer uses the right key, and does not hash the message first",
+			"the signer returned a signature that does not verify with its public key")
+	}
+	return base64url.EncodeToString(signature), nil
 }
 
 func (c *Claim) refuseAmbiguous() error {

@@ -2,6 +2,7 @@ package protocol
 
 import (
 	"bytes"
+	"crypto"
 	"crypto/ed25519"
 	"crypto/sha256"
 	"encoding/hex"
@@ -282,6 +283,11 @@ type ErasureRequestDraft struct {
 // Sign signs the request. The result depends only on the draft and the key. The error is an
 // [*Error], for an invalid draft or key.
 func (d ErasureRequestDraft) Sign(key ed25519.PrivateKey) (*ErasureRequest, error) {
+	return d.SignWith(key)
+}
+
+// SignWith is [ErasureRequestDraft.Sign] for a key that may be kept elsewhere; see [Draft.SignWith].
+func (d ErasureRequestDraft) SignWith(key crypto.Signer) (*ErasureRequest, error) {
 	fingerprint, err := signingFingerprint(key)
 	if err != nil {
 		return nil, err
@@ -308,5 +314,5 @@ func (d ErasureRequestDraft) Sign(key ed25519.PrivateKey) (*ErasureRequest, erro
 		}
 		e.Tag = ErasureTag(d.Domain, d.Subject)
 	}
-	return ParseErasureRequest(signStatement(e, key))
+	return signStatementWith(e, key, ParseErasureRequest)
 }

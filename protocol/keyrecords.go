@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"crypto"
 	"crypto/ed25519"
 	"strings"
 	"time"
@@ -64,19 +65,25 @@ func (r *memberReader) signingKey() ed25519.PublicKey {
 // NewKeyRevocation revokes a key of a domain. The result depends only on the arguments. The error
 // is an [*Error], for an invalid domain, network or key.
 func NewKeyRevocation(domain string, network Network, key ed25519.PrivateKey) (*KeyRevocation, error) {
+	return NewKeyRevocationWith(domain, network, key)
+}
+
+// NewKeyRevocationWith is [NewKeyRevocation] for a key that may be kept elsewhere; see
+// [Draft.SignWith].
+func NewKeyRevocationWith(domain string, network Network, key crypto.Signer) (*KeyRevocation, error) {
 	fingerprint, err := signingFingerprint(key)
 	if err != nil {
 		return nil, err
 	}
-	return ParseKeyRevocation(signStatement(&KeyRevocation{
+	return signStatementWith(&KeyRevocation{
 		Domain: strings.ToLower(domain), Key: publicHalf(key),
 		statement: statement{network: network, keyFingerprint: fingerprint},
-	}, key))
+	}, key, ParseKeyRevocation)
 }
 
-// publicHalf returns the public key of a private key that signingFingerprint has accepted.
-func publicHalf(key ed25519.PrivateKey) ed25519.PublicKey {
-	return ed25519.PublicKey(key[ed25519.SeedSize:])
+// publicHalf returns the public key of a key that signingFingerprint has accepted.
+func publicHalf(key crypto.Signer) ed25519.PublicKey {
+	return key.Public().(ed25519.PublicKey)
 }
 
 func (v *KeyRevocation) write(w *memberWriter) {
@@ -170,14 +177,19 @@ type KeyCompromiseDraft struct {
 // Sign signs the notice. The result depends only on the draft and the key. The error is an
 // [*Error], for a draft that breaks the bounds of [KeyCompromise] or an invalid key.
 func (d KeyCompromiseDraft) Sign(key ed25519.PrivateKey) (*KeyCompromise, error) {
+	return d.SignWith(key)
+}
+
+// SignWith is [KeyCompromiseDraft.Sign] for a key that may be kept elsewhere; see [Draft.SignWith].
+func (d KeyCompromiseDraft) SignWith(key crypto.Signer) (*KeyCompromise, error) {
 	fingerprint, err := signingFingerprint(key)
 	if err != nil {
 		return nil, err
 	}
-	return ParseKeyCompromise(signStatement(&KeyCompromise{
+	return signStatementWith(&KeyCompromise{
 		Domain: strings.ToLower(d.Domain), Compromised: d.Compromised, Since: d.Since, Issued: d.Issued,
 		statement: statement{network: d.Network, keyFingerprint: fingerprint},
-	}, key))
+	}, key, ParseKeyCompromise)
 }
 
 // KeySuccession says that a domain's new key continues an earlier one. Both keys sign it. It
@@ -266,6 +278,11 @@ type KeySuccessionDraft struct {
 // Sign signs the succession with both keys. The result depends only on the draft and the keys. The
 // error is an [*Error], for an invalid draft or key, or for the same key twice.
 func (d KeySuccessionDraft) Sign(previous, next ed25519.PrivateKey) (*KeySuccession, error) {
+	return d.SignWith(previous, next)
+}
+
+// SignWith is [KeySuccessionDraft.Sign] for keys that may be kept elsewhere; see [Draft.SignWith].
+func (d KeySuccessionDraft) SignWith(previous, next crypto.Signer) (*KeySuccession, error) {
 	if _, err := signingFingerprint(previous); err != nil {
 		return nil, err
 	}
@@ -277,6 +294,8 @@ func (d KeySuccessionDraft) Sign(previous, next ed25519.PrivateKey) (*KeySuccess
 		Domain: strings.ToLower(d.Domain), Previous: publicHalf(previous), Key: publicHalf(next), Issued: d.Issued,
 		statement: statement{network: d.Network, keyFingerprint: fingerprint},
 	}
-	s.previousSig = base64url.EncodeToString(ed25519.Sign(previous, encode(s, "")))
-	return ParseKeySuccession(signStatement(s, next))
+	if s.previousSig, err = signMessage(previous, encode(s, "")); err != nil {
+		return nil, err
+	}
+	return signStatementWith(s, next, ParseKeySuccession)
 }

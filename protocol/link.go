@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"crypto"
 	"crypto/ed25519"
 	"strings"
 	"time"
@@ -80,12 +81,17 @@ type LinkDraft struct {
 // Sign signs the link with a key of its domain. The error is an [*Error], for a draft that breaks the
 // bounds of [Link] or an invalid key.
 func (d LinkDraft) Sign(key ed25519.PrivateKey) (*Link, error) {
+	return d.SignWith(key)
+}
+
+// SignWith is [LinkDraft.Sign] for a key that may be kept elsewhere; see [Draft.SignWith].
+func (d LinkDraft) SignWith(key crypto.Signer) (*Link, error) {
 	fingerprint, err := signingFingerprint(key)
 	if err != nil {
 		return nil, err
 	}
-	return ParseLink(signStatement(&Link{
+	return signStatementWith(&Link{
 		Domain: strings.ToLower(d.Domain), Subject: strings.ToLower(d.Subject), Node: strings.ToLower(d.Node),
 		Issued: d.Issued, Expires: d.Expires, statement: statement{network: d.Network, keyFingerprint: fingerprint},
-	}, key))
+	}, key, ParseLink)
 }

@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"crypto"
 	"crypto/ed25519"
 	"crypto/sha256"
 	"time"
@@ -68,6 +69,15 @@ func (s *statement) RecordHash() [32]byte { return sha256.Sum256(s.raw) }
 func signStatement(s written, key ed25519.PrivateKey) []byte {
 	unsigned := encode(s, "")
 	return encode(s, base64url.EncodeToString(ed25519.Sign(key, unsigned)))
+}
+
+// signStatementWith signs what s writes with a key that may be kept elsewhere, and parses the result.
+func signStatementWith[S any](s written, key crypto.Signer, parse func([]byte) (*S, error)) (*S, error) {
+	sig, err := signMessage(key, encode(s, ""))
+	if err != nil {
+		return nil, err
+	}
+	return parse(encode(s, sig))
 }
 
 // seal is a parser's last step: it accepts the document only if it equals what of writes.
