@@ -3,7 +3,7 @@ package claim
 import (
 	"bufio"
 	"bytes"
-	"crypto/ed25519"
+	"crypto"
 	"errors"
 	"fmt"
 	"io"
@@ -54,7 +54,7 @@ func newClaimSignCommand() *cobra.Command {
 			if cli.InputArgument(args) == cli.StdinName && keyfile.PassphraseOnStdin(cmd) {
 				return errors.New("standard input cannot be both the claims and the passphrase: name a file for one")
 			}
-			key, err := keyfile.ReadPrivate(cmd, keyFile)
+			key, err := keyfile.DomainSigner(cmd, keyFile)
 			if err != nil {
 				return err
 			}
@@ -70,7 +70,7 @@ func newClaimSignCommand() *cobra.Command {
 			return err
 		},
 	}
-	cmd.Flags().StringVar(&keyFile, "key", keyfile.DefaultFile, "PEM file of the private key")
+	cmd.Flags().StringVar(&keyFile, "key", keyfile.DefaultFile, keyfile.KeyUsage)
 	cmd.Flags().BoolVar(&ndjson, "ndjson", false, "the input is a list in JSON, even if it has one event only")
 	cmd.Flags().String(flagRefusedFile, "", "new file for the events that were refused, to correct and sign alone")
 	addEventFlags(cmd)
@@ -80,7 +80,7 @@ func newClaimSignCommand() *cobra.Command {
 }
 
 // signInput signs the claim of an input, or each event of a list.
-func signInput(cmd *cobra.Command, key ed25519.PrivateKey, input io.Reader, name string, ndjson bool) error {
+func signInput(cmd *cobra.Command, key crypto.Signer, input io.Reader, name string, ndjson bool) error {
 	in := &beforeRead{in: input}
 	if ndjson {
 		rules, err := newEventRules(cmd)
@@ -150,7 +150,7 @@ func macLineEnd(r rune) rune {
 }
 
 // signDocuments signs JSON: an unsigned claim alone, or a list.
-func signDocuments(cmd *cobra.Command, key ed25519.PrivateKey, in *beforeRead, text io.Reader, name string) error {
+func signDocuments(cmd *cobra.Command, key crypto.Signer, in *beforeRead, text io.Reader, name string) error {
 	documents := cli.NewDocuments(text)
 	first, err := documents.Block(2)
 	if err == nil && len(first) == 1 {
@@ -179,7 +179,7 @@ func signDocuments(cmd *cobra.Command, key ed25519.PrivateKey, in *beforeRead, t
 }
 
 // signDocument signs a claim and writes it.
-func signDocument(cmd *cobra.Command, key ed25519.PrivateKey, document []byte, name string) error {
+func signDocument(cmd *cobra.Command, key crypto.Signer, document []byte, name string) error {
 	draft, err := protocol.ParseDraft(document)
 	if err != nil {
 		return rejectDocument(err, document, name, "sign")
@@ -202,8 +202,8 @@ func hasInternationalTop(claim *protocol.Claim) bool {
 }
 
 // signDraft signs a claim, unless it is from the future.
-func signDraft(key ed25519.PrivateKey, draft *protocol.Draft) (*protocol.Claim, error) {
-	claim, err := draft.Sign(key)
+func signDraft(key crypto.Signer, draft *protocol.Draft) (*protocol.Claim, error) {
+	claim, err := draft.SignWith(key)
 	if err == nil {
 		err = notFromTheFuture(claim, time.Now())
 	}

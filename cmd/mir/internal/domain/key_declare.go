@@ -163,12 +163,12 @@ func newKeyRevokeCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			key, err := keyfile.ReadPrivate(cmd, cli.Flag(cmd, "key"))
+			key, err := keyfile.DomainSigner(cmd, cli.Flag(cmd, "key"))
 			if err != nil {
 				return err
 			}
 			return declare(cmd, func(network protocol.Network) (protocol.Declaration, error) {
-				return protocol.NewKeyRevocation(domain, network, key)
+				return protocol.NewKeyRevocationWith(domain, network, key)
 			})
 		},
 	}
@@ -215,7 +215,7 @@ func runKeyCompromised(cmd *cobra.Command, name string) (err error) {
 		}
 		draft.Compromised = protocol.Fingerprint(stolen)
 	}
-	key, err := keyfile.ReadPrivate(cmd, cli.Flag(cmd, "key"))
+	key, err := keyfile.DomainSigner(cmd, cli.Flag(cmd, "key"))
 	if err != nil {
 		return err
 	}
@@ -225,7 +225,7 @@ func runKeyCompromised(cmd *cobra.Command, name string) (err error) {
 	}
 	return declare(cmd, func(network protocol.Network) (protocol.Declaration, error) {
 		draft.Network = network
-		return draft.Sign(key)
+		return draft.SignWith(key)
 	})
 }
 

@@ -36,7 +36,7 @@ func newKeyPassphraseCommand() *cobra.Command {
 }
 
 func runKeyPassphrase(cmd *cobra.Command, path string, remove bool) error {
-	key, err := keyfile.ReadSigningKey(cmd, path)
+	key, err := keyfile.ReadPrivateKey(cmd, path)
 	if err != nil {
 		return err
 	}

@@ -36,7 +36,7 @@ func runKeyRotate(cmd *cobra.Command, name string) error {
 		return err
 	}
 	old, out := cli.Flag(cmd, "key"), cli.Flag(cmd, "out")
-	previous, err := keyfile.ReadPrivate(cmd, old)
+	previous, err := keyfile.DomainSigner(cmd, old)
 	if err != nil {
 		return err
 	}
@@ -51,7 +51,8 @@ func runKeyRotate(cmd *cobra.Command, name string) error {
 			return nil, err
 		}
 		written = true
-		return protocol.KeySuccessionDraft{Domain: domain, Network: network, Issued: time.Now()}.Sign(previous, next)
+		draft := protocol.KeySuccessionDraft{Domain: domain, Network: network, Issued: time.Now()}
+		return draft.SignWith(previous, next)
 	})
 	switch {
 	case err == nil && !cli.WantsJSON(cmd):
@@ -78,17 +79,17 @@ func newKeyLinkCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			previous, err := keyfile.ReadPrivate(cmd, cli.Flag(cmd, "previous"))
+			previous, err := keyfile.DomainSigner(cmd, cli.Flag(cmd, "previous"))
 			if err != nil {
 				return err
 			}
-			next, err := keyfile.ReadPrivate(cmd, cli.Flag(cmd, "key"))
+			next, err := keyfile.DomainSigner(cmd, cli.Flag(cmd, "key"))
 			if err != nil {
 				return err
 			}
 			return declare(cmd, func(network protocol.Network) (protocol.Declaration, error) {
 				draft := protocol.KeySuccessionDraft{Domain: domain, Network: network, Issued: time.Now()}
-				return draft.Sign(previous, next)
+				return draft.SignWith(previous, next)
 			})
 		},
 	}

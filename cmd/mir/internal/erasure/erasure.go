@@ -97,7 +97,7 @@ func requestWithKey(cmd *cobra.Command, order client.ErasureOrder) (node *cli.Cl
 	if err != nil {
 		return nil, "", err
 	}
-	key, err := keyfile.ReadPrivate(cmd, cli.Flag(cmd, "key"))
+	key, err := keyfile.DomainSigner(cmd, cli.Flag(cmd, "key"))
 	if err != nil {
 		return nil, "", err
 	}
@@ -108,7 +108,7 @@ func requestWithKey(cmd *cobra.Command, order client.ErasureOrder) (node *cli.Cl
 	if err != nil {
 		return nil, "", err
 	}
-	request, err := draft.Sign(key)
+	request, err := draft.SignWith(key)
 	if err != nil {
 		return nil, "", cli.WithoutCode(err)
 	}

@@ -56,7 +56,7 @@ func signed(cmd *cobra.Command, home *cli.Client, p client.Person) (client.Perso
 	if err != nil {
 		return p, err
 	}
-	key, err := keyfile.ReadPrivate(cmd, cli.Flag(cmd, "key"))
+	key, err := keyfile.DomainSigner(cmd, cli.Flag(cmd, "key"))
 	if err != nil {
 		return p, err
 	}
@@ -71,7 +71,7 @@ func signed(cmd *cobra.Command, home *cli.Client, p client.Person) (client.Perso
 	link, err := protocol.LinkDraft{
 		Domain: domain, Subject: p.Subject, Node: *node.Domain, Network: protocol.Network(node.Network), Issued: now,
 		Expires: now.Add(protocol.MaxLinkLife),
-	}.Sign(key)
+	}.SignWith(key)
 	if err != nil {
 		return p, cli.WithoutCode(err)
 	}

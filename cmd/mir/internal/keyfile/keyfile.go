@@ -1,7 +1,11 @@
 // Package keyfile reads and writes files of keys and other secrets, and asks for passphrases.
+//
+// Every command that signs gets its key from [ReadSigningKey] or [DomainSigner]. If the file holds
+// only a public key, they have ssh-agent or a command of the user sign (external.go).
 package keyfile
 
 import (
+	"crypto"
 	"crypto/ed25519"
 	"errors"
 	"fmt"
@@ -14,6 +18,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/internal/atomicfile"
 	"mirnode/internal/pemfile"
+	"mirnode/protocol"
 )
 
 // DefaultFile is where `mir key new` writes a key and `mir claim sign` looks for one.
@@ -47,26 +52,25 @@ func MakeFolder(dir string) error {
 	return nil // writing will report other errors
 }
 
-// ReadPrivate reads a private key from a PEM file of `mir key new` or `openssl genpkey -algorithm
-// ed25519`, and asks for the passphrase if it is encrypted.
-func ReadPrivate(cmd *cobra.Command, path string) (ed25519.PrivateKey, error) {
-	private, err := pemfile.ReadPrivateKey(path)
-	if errors.Is(err, pemfile.ErrPassphrase) {
-		key, err := ReadSigningKey(cmd, path)
-		if err != nil {
-			return nil, err
-		}
-		private, ok := key.private.(ed25519.PrivateKey)
-		if !ok {
-			return nil, fmt.Errorf("%s holds an %s key, and domains sign with Ed25519", path, key.Algorithm())
-		}
+// DomainSigner returns what signs with a domain's Ed25519 key. The file holds the private key, whose
+// passphrase is asked for if it has one, or the public key of a private key that is kept elsewhere.
+func DomainSigner(cmd *cobra.Command, path string) (crypto.Signer, error) {
+	key, err := pemfile.ReadKey(path)
+	if private, ok := key.(ed25519.PrivateKey); ok {
+		WarnOfReaders(cmd, path)
 		return private, nil
 	}
-	if err != nil {
+	if err != nil && !errors.Is(err, pemfile.ErrPassphrase) {
 		return nil, missingKey(path, err)
 	}
-	WarnOfReaders(cmd, path)
-	return private, nil
+	signing, err := ReadSigningKey(cmd, path)
+	if err != nil {
+		return nil, err
+	}
+	if signing.Algorithm() != protocol.Ed25519 {
+		return nil, fmt.Errorf("%s holds an %s key, and domains sign with Ed25519", path, signing.Algorithm())
+	}
+	return signing.private, nil
 }
 
 // WarnOfReaders warns if others can read a file with a secret.

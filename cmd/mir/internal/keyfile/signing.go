@@ -9,6 +9,7 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/hex"
+	"encoding/pem"
 	"fmt"
 	"math/big"
 	"strings"
@@ -18,7 +19,8 @@ import (
 	"mirnode/protocol"
 )
 
-// SigningKey is an issuer's private key: ed25519.PrivateKey, or *ecdsa.PrivateKey over P-256.
+// SigningKey is an issuer's private key: an ed25519.PrivateKey, an *ecdsa.PrivateKey over P-256, or
+// an *externalKey for one that is kept elsewhere.
 type SigningKey struct{ private crypto.Signer }
 
 // AlgorithmFlag parses the name of an algorithm, in upper or lower case.
@@ -62,7 +64,7 @@ func signingKeyOf(key any) (SigningKey, error) {
 
 // Algorithm returns the algorithm that the key signs with.
 func (k SigningKey) Algorithm() protocol.Algorithm {
-	if _, ok := k.private.(ed25519.PrivateKey); ok {
+	if _, ok := k.private.Public().(ed25519.PublicKey); ok {
 		return protocol.Ed25519
 	}
 	return protocol.ES256
@@ -70,8 +72,8 @@ func (k SigningKey) Algorithm() protocol.Algorithm {
 
 // Public returns the public key's bytes: 32, or the 65 of an uncompressed point.
 func (k SigningKey) Public() ([]byte, error) {
-	if private, ok := k.private.(*ecdsa.PrivateKey); ok {
-		return private.PublicKey.Bytes()
+	if public, ok := k.private.Public().(*ecdsa.PublicKey); ok {
+		return public.Bytes()
 	}
 	return k.private.Public().(ed25519.PublicKey), nil
 }
@@ -83,12 +85,16 @@ func (k SigningKey) Fingerprint() (string, error) {
 	return hex.EncodeToString(sum[:]), err
 }
 
-// FingerprintOf returns the fingerprint of the private key in a file; "" if the file cannot be read,
-// or not without its passphrase.
+// FingerprintOf returns the fingerprint of the key in a file; "" if the file cannot be read, or not
+// without its passphrase.
 func FingerprintOf(path string) string {
 	block, err := pemfile.ReadKeyBlock(path)
 	if err != nil {
 		return ""
+	}
+	if block.Type == publicKeyBlock {
+		public, _ := protocol.ParseIssuerKey("", string(pem.EncodeToMemory(block)))
+		return public.Fingerprint
 	}
 	key, err := pemfile.ParseKey(block, nil)
 	if err != nil {

@@ -25,6 +25,7 @@ const (
 	// PlainKeyBlock is the type of a PEM block with a private key.
 	PlainKeyBlock     = "PRIVATE KEY"           // PKCS #8, RFC 5958
 	encryptedKeyBlock = "ENCRYPTED PRIVATE KEY" // encrypted, PBES2 (RFC 8018)
+	publicKeyBlock    = "PUBLIC KEY"            // also what pemfile makes of an OpenSSH public key
 )
 
 // passphraseCost configures the encryption of keys: AES-256 with a key from PBKDF2-HMAC-SHA-256,
@@ -67,8 +68,17 @@ func SigningKeyBlock(key SigningKey, passphrase []byte) (block *pem.Block, err e
 	return block, err
 }
 
-// ReadSigningKey reads a private key from a file, and asks for the passphrase if it is encrypted.
+// ReadSigningKey returns what signs with the key of a file: the private key in it, or, if it holds
+// only a public key, the command of [EnvSignCommand] or ssh-agent.
 func ReadSigningKey(cmd *cobra.Command, path string) (SigningKey, error) {
+	if block, err := pemfile.ReadKeyBlock(path); err == nil && block.Type == publicKeyBlock {
+		return openExternalKey(cmd, path, block)
+	}
+	return ReadPrivateKey(cmd, path)
+}
+
+// ReadPrivateKey reads a private key from a file, and asks for the passphrase if it is encrypted.
+func ReadPrivateKey(cmd *cobra.Command, path string) (SigningKey, error) {
 	block, err := pemfile.ReadKeyBlock(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return SigningKey{}, cli.WithHint("there is no key at "+path,
