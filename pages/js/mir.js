@@ -1,5 +1,6 @@
-// mir.js verifies MIR claims, assertions, receipts and saved proofs, and hashes files of any size, in browsers and in
-// Node.js 20 or later. A node serves this module and its parts as one file. The manual: /manual/pages#the-module.
+// mir.js signs and verifies MIR claims and assertions, verifies receipts and saved proofs, derives subjects, hashes
+// files of any size and calls a node, in browsers and in Node.js 20 or later. A node serves this module and its parts
+// as one file, and `npm pack` makes a package of them. The manual: /manual/javascript.
 export { verifyAssertion } from "./mir/assertion.js";
 export { verifyClaim } from "./mir/claim.js";
 export { verifyLookup } from "./mir/complete.js";
@@ -8,3 +9,13 @@ export { verifyReceipt } from "./mir/receipt.js";
 export { Rejection } from "./mir/rejection.js";
 export { MAX_SAVED_BYTES, savedKeys, verifySaved } from "./mir/saved.js";
 export { hashFile } from "./mir/sha256.js";
+export { Client, NodeError } from "./mir/client.js";
+export { CORE_TYPES, signAssertion, signClaim, signRevocation } from "./mir/sign.js";
+export { externalKey, generateKey, importKey } from "./mir/signingkey.js";
+export { deriveSubject, plainSubject } from "./mir/subject.js";
+
+/** @typedef {import("./mir/sign.js").AssertionDraft} AssertionDraft */
+/** @typedef {import("./mir/sign.js").ClaimDraft} ClaimDraft */
+/** @typedef {import("./mir/sign.js").Signed} Signed */
+/** @typedef {import("./mir/signingkey.js").SigningKey} SigningKey */
+/** @typedef {import("./mir/receipt.js").Trust} Trust */

@@ -19,6 +19,7 @@ func TestClients(t *testing.T) {
 	nodes := clustertest.Start(t, cluster.Options{Nodes: 2})
 	for name, test := range map[string]func(*testing.T, *clustertest.Cluster){
 		"domain anchors a key":           testAnchor,
+		"package for JavaScript":         testPackage,
 		"printed errors":                 testPrintedErrors,
 		"printed requests":               testPrintedRequests,
 		"revocation reaches other nodes": testRevocation,

@@ -26,3 +26,9 @@ export function base64url(s, characters) {
   if (typeof s !== "string" || s.length !== characters || /[^\w-]/.test(s)) return null;
   return base64(s.replaceAll("-", "+").replaceAll("_", "/").padEnd(Math.ceil(characters / 4) * 4, "="));
 }
+
+/** toBase64 encodes with padding. @param {Uint8Array} bytes */
+export const toBase64 = (bytes) => btoa(latin1(bytes));
+
+/** toBase64url encodes without padding. @param {Uint8Array} bytes */
+export const toBase64url = (bytes) => toBase64(bytes).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");

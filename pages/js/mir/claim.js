@@ -12,8 +12,8 @@ import { timestamp } from "./time.js";
 
 const MAX_CLAIM = 16 * 1024;
 const MAX_METADATA = 4096;
-const MAX_DEPTH = 32;
-const SKEW = 5n * 60n * 1_000_000_000n;
+export const MAX_DEPTH = 32;
+export const SKEW = 5n * 60n * 1_000_000_000n;
 
 const REQUIRED = ["mir", "type", "domain", "subject", "timestamp", "keyFingerprint", "sig"];
 const HASH = /^[a-f0-9]{64}$/;
@@ -33,7 +33,7 @@ function isType(s) {
 }
 
 /** readClaim is steps 1 to 3: the JSON, the members, their formats. @param {Bytes} bytes */
-function readClaim(bytes) {
+export function readClaim(bytes) {
   const document = trim(bytes);
   need(document.length <= MAX_CLAIM, "INVALID_SCHEMA", "more than 16 KiB");
   const root = parse(document, MAX_DEPTH);
@@ -71,7 +71,7 @@ function trim(bytes) {
 }
 
 /** forms is step 4: what may have been signed. A form that does not exist has a fault. @param {ReturnType<typeof readClaim>} claim */
-function forms(claim) {
+export function forms(claim) {
   /** @type {import("./json.js").JSONObject} */
   const unsigned = { kind: "object", members: claim.root.members.filter((m) => m.name !== "sig").map(plainVersion) };
   if (claim.metadata) {

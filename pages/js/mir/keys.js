@@ -8,7 +8,7 @@ import { timestamp } from "./time.js";
 const MAX_DOCUMENT = 64 * 1024;
 const P = 2n ** 255n - 19n;
 const D = mod(-121665n * inverse(121666n));
-const P256_ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
+export const P256_ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
 
 /** @typedef {import("./bytes.js").Bytes} Bytes */
 /** @typedef {{fingerprint: string, raw: Bytes, expires: bigint | null}} Key expires: in nanoseconds */

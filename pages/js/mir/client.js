@@ -1,0 +1,161 @@
+// A client of a node's HTTP API. A node's /docs describes every member of the answers.
+import { keysAt } from "./node.js";
+
+/** @typedef {import("./sign.js").Signed} Signed */
+/** @typedef {{claimId: string, sigHash: string, ingestedAt: string, duplicate: boolean, receipt?: string}} Submitted */
+/** @typedef {{userExternalId: string, eventType: string, occurredAt: string | Date}} UserEvent */
+/**
+ * @typedef {object} History
+ * @property {string} subject
+ * @property {number} tier
+ * @property {number} events
+ * @property {number} days
+ * @property {boolean} linked
+ * @property {string} [firstSeen]
+ * @property {string} [lastSeen]
+ * @property {{domain: string, type: string, events: number}[]} counts
+ */
+/**
+ * @typedef {object} Assertion what a node says about an assertion; `verifyAssertion` returns what is proved
+ * @property {string} id
+ * @property {string} type
+ * @property {string} artifactHash
+ * @property {string} createdAt
+ * @property {boolean} revoked
+ * @property {{id: string, name: string}} issuer
+ */
+
+/** A node's refusal of a request. */
+export class NodeError extends Error {
+  /** @param {Response} response @param {{error?: string, hint?: string, code?: string}} answer */
+  constructor(response, answer) {
+    super(answer.error ?? `the node answered with status ${response.status}`);
+    this.name = "NodeError";
+    this.status = response.status;
+    /** The protocol's code, if there is one for this refusal. */
+    this.code = answer.code;
+    /** What to do about it. */
+    this.hint = answer.hint;
+    /** The seconds after which the same request may succeed, if the node says so. */
+    this.retryAfter = Number(response.headers.get("Retry-After")) || undefined;
+  }
+}
+
+/** Calls one node. Its methods throw a NodeError if the node refuses, and never repeat a request. */
+export class Client {
+  #url;
+  #apiKey;
+  #timeout;
+
+  /**
+   * @param {string | URL} url such as https://node.example
+   * @param {{apiKey?: string, timeout?: number}} [options] the timeout is in milliseconds, and 30 seconds by default
+   */
+  constructor(url, { apiKey, timeout = 30_000 } = {}) {
+    const { protocol, hostname, origin } = new URL(url);
+    if (protocol !== "https:" && protocol !== "http:") throw new TypeError("the node's URL must begin with https://");
+    const local = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(hostname);
+    if (apiKey && protocol === "http:" && !local) throw new TypeError("an API key is only sent to a URL with https://");
+    // fetch would quote a malformed key in its error.
+    if (apiKey && /[^!-~]/.test(apiKey.trim())) throw new TypeError("the API key has characters that no key has");
+    this.#url = origin;
+    this.#apiKey = apiKey?.trim();
+    this.#timeout = timeout;
+  }
+
+  /**
+   * Returns the `keys` option of the functions that verify. The node is trusted for those keys, and is asked once for
+   * each domain, so call this again for each piece of work.
+   */
+  keys() {
+    return keysAt(this.#url);
+  }
+
+  /**
+   * Sends any request, and returns the JSON of the answer, or undefined if it is empty.
+   * @param {string} method
+   * @param {string} path begins with a slash
+   * @param {object | string} [body] a string is sent unchanged
+   * @returns {Promise<any>}
+   */
+  async request(method, path, body) {
+    if (!path.startsWith("/")) throw new TypeError("the path must begin with a slash");
+    const headers = new Headers({ Accept: "application/json" });
+    if (this.#apiKey) headers.set("X-Api-Key", this.#apiKey);
+    if (body !== undefined) headers.set("Content-Type", "application/json");
+    const response = await fetch(this.#url + path, {
+      method,
+      headers,
+      body: typeof body === "object" ? JSON.stringify(body) : body,
+      redirect: "error", // a redirect would take the API key along
+      signal: AbortSignal.timeout(this.#timeout),
+    });
+    if (!response.ok) throw new NodeError(response, (await response.json().catch(() => null)) ?? {});
+    const text = await response.text();
+    return text ? JSON.parse(text) : undefined;
+  }
+
+  /** Submits a claim. Doing so again is harmless. @param {string} claim @returns {Promise<Submitted>} */
+  submitClaim(claim) {
+    return this.request("POST", "/claims", claim);
+  }
+
+  /** Has the node sign an event. Doing so again is harmless. @param {UserEvent} event @returns {Promise<Submitted>} */
+  sendEvent(event) {
+    return this.request("POST", "/events", event);
+  }
+
+  /**
+   * Returns how many events a user has. The user can see that you asked.
+   * @param {{userExternalId: string} | {subject: string}} person
+   * @returns {Promise<History>}
+   */
+  history(person) {
+    return this.request("POST", "/resolve", person);
+  }
+
+  /** Lists the assertions about a file. @param {string} hash @returns {Promise<{assertions: Assertion[]}>} */
+  lookUp(hash) {
+    return this.request("GET", `/assertions?hash=${encodeURIComponent(hash)}`);
+  }
+
+  /**
+   * Returns an assertion with its proof, for `verifyAssertion`.
+   * @param {string} id
+   * @returns {Promise<{assertion: Assertion, proof: unknown}>}
+   */
+  assertion(id) {
+    return this.request("GET", `/assertions/${encodeURIComponent(id)}`);
+  }
+
+  /**
+   * Publishes an assertion at the issuer's home.
+   * @param {Signed} signed from `signAssertion`
+   * @param {{displayName?: string, originalFilename?: string, tags?: string[], note?: string}} [metadata] not signed
+   * @returns {Promise<{assertion: Assertion}>}
+   */
+  createAssertion(signed, metadata) {
+    return this.request("POST", "/assertions", { ...metadata, ...signed });
+  }
+
+  /** Revokes an assertion. @param {Signed} signed from `signRevocation` @returns {Promise<{assertion: Assertion}>} */
+  revokeAssertion(signed) {
+    const { assertionId } = JSON.parse(signed.payload);
+    return this.request("POST", `/assertions/${encodeURIComponent(assertionId)}/revoke`, signed);
+  }
+
+  /**
+   * Registers a signing key with an issuer's home, which needs an API key with the scope `manage`.
+   * @param {string} issuerId
+   * @param {import("./signingkey.js").SigningKey} key
+   * @returns {Promise<{key: {fingerprint: string}}>}
+   */
+  async registerKey(issuerId, key) {
+    const path = `/issuers/${encodeURIComponent(issuerId)}/keys`;
+    const { challenge } = await this.request("POST", `${path}/challenge`);
+    // The text is built here, because a node must not choose what is signed.
+    if (!/^[\w-]{16,128}$/.test(challenge ?? "")) throw new Error("the node's challenge is malformed");
+    const signature = await key.sign(`mir-key-possession:1:${issuerId}:${challenge}`);
+    return this.request("POST", path, { algorithm: key.algorithm, publicKey: key.publicKey, challenge, signature });
+  }
+}

@@ -1,0 +1,79 @@
+// A user's program. The test compiles it against the installed package, and runs it against a node.
+import {
+  Client,
+  deriveSubject,
+  externalKey,
+  generateKey,
+  hashFile,
+  importKey,
+  NodeError,
+  plainSubject,
+  Rejection,
+  type SigningKey,
+  signAssertion,
+  signClaim,
+  signRevocation,
+  type Trust,
+  verifyAssertion,
+  verifyClaim,
+  verifyReceipt,
+} from "mirnode";
+
+// The project has no types of Node.js, so that the package is shown not to need them.
+declare const process: { argv: string[] };
+const { url, apiKey, issuerId, domain, pem } = JSON.parse(process.argv[2]);
+
+function check(condition: unknown, what: string): asserts condition {
+  if (!condition) throw new Error(`not so: ${what}`);
+}
+const failure = (promise: Promise<unknown>) => promise.then(() => null).catch((error: unknown) => error);
+
+const node = new Client(url, { apiKey });
+const trust: Trust = { keys: node.keys(), network: "development" };
+
+const key: SigningKey = await importKey(pem);
+const subject = await deriveSubject("0123456789abcdef\n", domain.toUpperCase(), "Jürgen");
+const draft = { type: "mir.account.created", domain, subject, timestamp: "2026-01-02T03:04:05Z" } as const;
+const claim = await signClaim({ ...draft, metadata: { plan: "pro", seats: 3 } }, key);
+const submitted = await node.submitClaim(claim);
+const verified = await verifyClaim(claim, trust);
+check(verified.id === submitted.claimId, "the claim has the node's ID");
+check((await verifyReceipt(submitted.receipt ?? "", trust)).record === verified.record, "the receipt is the claim's");
+
+const forged = await failure(node.submitClaim(claim.replace("pro", "max")));
+check(forged instanceof NodeError && forged.status === 400 && forged.code === "INVALID_SIGNATURE", "a forgery fails");
+for (const metadata of [{ n: Number.NaN }, { at: new Date("") }, { tags: new Set() }, { to: "anna@example.org" }]) {
+  check((await failure(signClaim({ ...draft, metadata }, key))) instanceof Rejection, "bad metadata is refused");
+}
+// @ts-expect-error: the protocol has no such type
+check((await failure(signClaim({ ...draft, type: "mir.account.trusted" }, key))) instanceof Rejection, "a rating");
+// @ts-expect-error: an ID is a string
+check((await failure(deriveSubject("0123456789abcdef", domain, undefined))) instanceof TypeError, "a missing ID");
+const liar = await externalKey(key.publicKey, () => new Uint8Array(64));
+check(String(await failure(signClaim(draft, liar))).includes("does not verify"), "a wrong signature is not used");
+
+// A key management service shows its key in PEM, and returns ES256 signatures in DER.
+const builtIn = "node:crypto";
+const { generateKeyPairSync, sign } = await import(builtIn);
+const pair = generateKeyPairSync("ec", { namedCurve: "P-256" });
+const inVault = await externalKey(pair.publicKey.export({ type: "spki", format: "pem" }), (message) =>
+  sign("sha256", message, pair.privateKey),
+);
+for (let i = 0; i < 32; i++) await inVault.sign("about half of these have the upper value of s");
+
+for (const issuerKey of [await importKey(await generateKey()), await importKey(await generateKey("ES256")), inVault]) {
+  await node.registerKey(issuerId, issuerKey);
+  const artifactHash = await hashFile(new Blob([issuerKey.fingerprint]));
+  const signed = await signAssertion({ type: "ISSUED_BY", issuerId, artifactHash, context: "Größe" }, issuerKey);
+  const { id } = (await node.createAssertion(signed, { displayName: "A file" })).assertion;
+  check((await node.lookUp(artifactHash)).assertions[0].id === id, "the assertion is found");
+  await node.revokeAssertion(await signRevocation({ issuerId, assertionId: id, reason: "a test" }, issuerKey));
+  const proved = await verifyAssertion(await node.assertion(id), trust);
+  check(proved.artifactHash === artifactHash && proved.revocation, "the assertion and its revocation verify");
+}
+
+const { claimId } = await node.sendEvent({ userExternalId: "1", eventType: "account.created", occurredAt: new Date() });
+check(claimId && (await node.history({ userExternalId: "1" })).events === 1, "the event is counted");
+
+console.log(claim);
+console.log(plainSubject(domain, "Jürgen"));
