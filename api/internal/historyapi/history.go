@@ -76,12 +76,24 @@ func (a *API) showHistory(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	plan := a.Limit.NewPlan(c.Writer.Header(), &caller, hosted.UseHistory)
-	h, err := a.Histories.Ask(c.Request.Context(), &caller, person, plan, access{a.Auth, c})
+	return a.tellHistory(c, &caller, person, access{a.Auth, c})
+}
+
+// A telling is the way in which a route logs and answers a request for a history.
+type telling interface {
+	partner.Access
+	// finish returns the answer for the JSON of the history, or the error to answer with instead.
+	finish(answer []byte) ([]byte, error)
+}
+
+// tellHistory answers with a person's history.
+func (a *API) tellHistory(c *gin.Context, caller *hosted.Caller, person client.Person, how telling) error {
+	plan := a.Limit.NewPlan(c.Writer.Header(), caller, hosted.UseHistory)
+	h, err := a.Histories.Ask(c.Request.Context(), caller, person, plan, how)
 	if err != nil {
 		return err
 	}
-	return wire.WriteBuilt(c, http.StatusOK, func(b []byte) ([]byte, error) { return appendSummary(b, h), nil })
+	return wire.WriteBuilt(c, http.StatusOK, func(b []byte) ([]byte, error) { return how.finish(appendSummary(b, h)) })
 }
 
 // access is a request's row of the access log, as a [partner.Access].
@@ -93,6 +105,8 @@ type access struct {
 func (r access) NoteSubject(subject, answer string) { auth.NoteSubject(r.c, subject, answer) }
 
 func (r access) Answered() audit.Row { return r.auth.FinishRow(r.c, http.StatusOK) }
+
+func (access) finish(answer []byte) ([]byte, error) { return answer, nil }
 
 // appendSummary encodes by hand: reflection would take half as long again as finding the history.
 func appendSummary(b []byte, h *client.History) []byte {

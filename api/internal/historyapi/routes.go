@@ -17,6 +17,7 @@ func (a *API) Routes() []wire.Route {
 	return slices.Concat([]wire.Route{
 		{Pattern: "GET /history", Handle: a.showHistory, Budget: read},
 		{Pattern: "POST /resolve", Handle: a.showHistory, Budget: read, Deadline: deadline, Body: wire.MaxIssuerBody},
+		{Pattern: "GET /v1/resolve", Handle: a.resolveUser, Budget: read},
 		{Pattern: "POST /v1/resolve", Handle: a.showHistory, Budget: read, Deadline: deadline,
 			Body: wire.MaxIssuerBody},
 		{Pattern: "GET /audit/queries", Handle: with(a.listQueries), Budget: logIn, Deadline: deadline},

@@ -239,3 +239,16 @@ func Texts[S ~string](list []S) (texts []string) {
 	}
 	return texts
 }
+
+// AppendIgnored appends a further member to an open object: the names of what the request had and
+// the node ignored. It appends nothing if there are none.
+func AppendIgnored(b []byte, names []string) []byte {
+	if len(names) == 0 {
+		return b
+	}
+	b = append(b, `,"ignored":[`...)
+	for _, name := range names {
+		b = append(strictjson.AppendString(b, name), ',')
+	}
+	return append(b[:len(b)-1], ']')
+}
