@@ -1,5 +1,5 @@
 // Signing claims, assertions and revocations. A claim is refused by the same rules as in package protocol.
-import { ASSERTION_TYPES } from "./assertion.js";
+import { TYPES } from "./assertion.js";
 import { bytesOf } from "./bytes.js";
 import { canonical } from "./canonical.js";
 import { forms, MAX_DEPTH, readClaim, SKEW } from "./claim.js";
@@ -21,7 +21,8 @@ import { screen } from "./screen.js";
  */
 /**
  * @typedef {object} AssertionDraft
- * @property {typeof ASSERTION_TYPES[number]} type
+ * @property {"ISSUED_BY" | "NOT_ISSUED_BY" | "DISPUTE" | "ROLE_SCOPE" | "INTENT" | "METHOD" | "LICENSED_TO"
+ *   | "TRANSFORMED_BY"} type
  * @property {string} issuerId
  * @property {string} artifactHash the file's SHA-256; see `hashFile`
  * @property {string} [context]
@@ -99,7 +100,7 @@ export async function signClaim(draft, key) {
  * @returns {Promise<Signed>}
  */
 export async function signAssertion(draft, key) {
-  need(ASSERTION_TYPES.includes(draft.type), "INVALID_SCHEMA", `the type must be one of ${ASSERTION_TYPES.join(", ")}`);
+  need(TYPES.includes(draft.type), "INVALID_SCHEMA", `the type must be one of ${TYPES.join(", ")}`);
   need(/^[0-9a-f]{64}$/i.test(draft.artifactHash), "INVALID_SCHEMA", "artifactHash must be a SHA-256 in hex");
   return signPayload(draft, key);
 }

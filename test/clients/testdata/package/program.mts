@@ -16,6 +16,7 @@ import {
   type Trust,
   verifyAssertion,
   verifyClaim,
+  verifyLookup,
   verifyReceipt,
 } from "mirnode";
 
@@ -74,6 +75,8 @@ for (const issuerKey of [await importKey(await generateKey()), await importKey(a
 
 const { claimId } = await node.sendEvent({ userExternalId: "1", eventType: "account.created", occurredAt: new Date() });
 check(claimId && (await node.history({ userExternalId: "1" })).events === 1, "the event is counted");
+
+check(typeof verifyLookup === "function", "the verifier of look-ups is exported");
 
 console.log(claim);
 console.log(plainSubject(domain, "Jürgen"));
