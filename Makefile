@@ -33,7 +33,7 @@ PLAIN          = $(PLAIN_FIRST) $(filter-out $(PLAIN_FIRST) $(APART),$(filter . 
 	./cluster ./client ./protocol ./translog ./verifier/internal/% ./iscc% ./pages% ./words ./gossip/planner \
 	./gossip/sim,$(PACKAGES)))
 
-.PHONY: help check test test-program test-plain test-race test-mutants test-deploy deps build install deb dist lint fuzz bench simulate soak mutants clean
+.PHONY: help check test test-program test-plain test-race test-mutants test-deploy deps build install deb dist npm lint fuzz bench simulate soak mutants clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z]+:.*## / { printf "  %-8s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -76,6 +76,10 @@ deb: build ## make the Debian package for this machine, in dist
 
 dist: ## make packages for Linux, tarballs also for macOS and Windows, and their checksums, in dist (some ten minutes)
 	deploy/dist $(VERSION) env $(RELEASE)
+
+npm: deps ## make the package for JavaScript, in dist
+	mkdir -p dist
+	cd pages/js && npm pack --pack-destination ../../dist
 
 lint: deps $(GOLANGCI_LINT) ## gofmt, vet, staticcheck and the linters of .golangci.yml; Biome and tsc for JavaScript
 	CGO_ENABLED=0 $(GOLANGCI_LINT) run ./...

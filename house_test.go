@@ -83,7 +83,7 @@ var layout = []struct {
 	{"internal/savedproof", []string{"internal/refusal", "protocol", "discovery", "translog", "store", "client", "hosted", "assertions", "internal/withholding"}},
 	{"internal/organisation", []string{"internal/refusal", "protocol", "client", "hosted", "accounts", "audit", "feed"}},
 	{"internal/personal", []string{"client", "accounts", "audit", "history"}},
-	{"internal/partner", []string{"internal/erasure", "internal/declaration", "internal/keystatus", "internal/refusal", "internal/intake", "internal/personal", "protocol", "client", "issuers", "hosted", "events", "accounts", "audit", "history"}},
+	{"internal/partner", []string{"store", "internal/erasure", "internal/declaration", "internal/keystatus", "internal/refusal", "internal/intake", "internal/personal", "protocol", "client", "issuers", "hosted", "events", "accounts", "audit", "history"}},
 
 	{"words", []string{"internal/lookalike", "internal/untrusted", "protocol", "client"}},
 	{"docs", nil},

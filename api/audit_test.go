@@ -364,7 +364,7 @@ func (w *team) auditedRoutes() []guardedRoute {
 	for _, path := range []string{"/resolve", "/v1/resolve", "/links", "/partners/link/invite", "/partners/link/code"} {
 		routes = append(routes, guardedRoute{"POST " + path, ofUser(path)})
 	}
-	for _, path := range []string{"/history", "/links/status", "/partners/link/status"} {
+	for _, path := range []string{"/history", "/v1/resolve", "/links/status", "/partners/link/status"} {
 		routes = append(routes, guardedRoute{"GET " + path, fixed(path+"?subject="+file("x"), "")})
 	}
 	for _, path := range []string{"/links", "/audit/queries", "/audit/events", "/feed", "/feed/events", "/feed/keys", "/webhooks"} {

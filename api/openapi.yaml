@@ -299,8 +299,8 @@ paths:
         - name: Idempotency-Key
           in: header
           description: |
-            Optional. The same key with another body within 24 hours is refused with 422. The node forgets keys when it restarts, or after 65,536 others; a repeated
-            event is found without a key too.
+            Optional. The same key with another body within 24 hours is refused with 422. Keys survive a restart. The node keeps 65,536 of them, and then
+            forgets the oldest of the issuer that has the most. A repeated event with `occurredAt` is found without a key too.
           schema: {type: string, maxLength: 255}
       requestBody:
         required: true
@@ -412,7 +412,47 @@ paths:
     post:
       <<: *sendEvents
       operationId: sendEventsToo
-      summary: The same as POST /events
+      summary: POST /events for clients of the hosted MIR service
+      description: |
+        The same as `POST /events`, with two differences for a body with one event. Without `occurredAt` the event gets the time of its arrival, so a retry
+        is a second event unless both requests have the same `Idempotency-Key`. `weight` is accepted and has no effect, and the answer lists it in `ignored`.
+        Each event of a list needs its `occurredAt`, and has no `weight`.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              oneOf:
+                - type: object
+                  required: [userExternalId, eventType]
+                  additionalProperties: false
+                  properties:
+                    userExternalId: {type: string, minLength: 1, maxLength: 512}
+                    eventType: {type: string, minLength: 1, maxLength: 512}
+                    occurredAt: {type: string, format: date-time, description: 'By default, the time at which the request first arrived'}
+                    weight: {description: Ignored}
+                - {type: array, minItems: 1, maxItems: 1000, items: {description: 'An event, as for POST /events'}}
+            examples:
+              one: {value: {userExternalId: '4711', eventType: transaction.completed}}
+          application/x-ndjson:
+            schema: {type: string, description: 'As for POST /events'}
+          text/csv:
+            schema: {type: string, description: 'As for POST /events'}
+  /v1/partners/register:
+    post: &explainSetUp
+      operationId: explainRegistration
+      tags: [events]
+      summary: Learn how to become a partner at this node
+      description: The hosted MIR service has this route. A node ignores the request, and always answers with an error that explains what to do instead.
+      responses:
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
+  /v1/partners/promote:
+    post:
+      <<: *explainSetUp
+      operationId: explainPromotion
+      summary: Learn why this node has no sandbox to leave
   /verify:
     post:
       operationId: verify
@@ -3939,7 +3979,7 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
   /history:
-    get:
+    get: &showHistory
       operationId: showHistory
       tags: [history]
       summary: Get how many events a subject has
@@ -3995,6 +4035,17 @@ paths:
         '415': {$ref: '#/components/responses/UnsupportedMediaType'}
         '421': {$ref: '#/components/responses/NotHeld'}
   /v1/resolve:
+    get:
+      <<: *showHistory
+      operationId: resolveUser
+      summary: GET /history for clients of the hosted MIR service
+      description: |
+        The same as `GET /history`, except that the answer is 404 for a user without events. That request is in the access log too, and counts against the plan.
+      parameters:
+        - {name: userExternalId, in: query, description: 'Your own ID of the user. A proxy may log queries.', schema: {type: string}}
+        - {name: subject, in: query, description: 'Instead of `userExternalId`: 64 hex digits.', schema: {type: string}}
+        - {name: purpose, in: query, description: 'Accepted, and listed in `ignored`.', schema: {type: string}}
+        - {name: signals, in: query, description: 'Accepted, and listed in `ignored`.', schema: {type: string}}
     post:
       <<: *resolve
       operationId: resolveToo
@@ -5229,6 +5280,7 @@ components:
         subject: {$ref: '#/components/schemas/Hash'}
         tier: {type: integer, minimum: 0, maximum: 3, description: '1: 10 events over 14 days. 2: 50 over 30, from 2 domains if `linked`. 3: 200 over 90, from 3 domains. It is no score.'}
         events: {type: integer, minimum: 0}
+        ignored: {type: array, items: {type: string}, description: 'The parameters that had no effect (`GET /v1/resolve` only).'}
         days: {type: integer, minimum: 0, description: 'Whole days from the first event to the last.'}
         linked: {type: boolean, description: 'It has other subjects that the person shares. Then times are whole days.'}
         firstSeen: {type: string, format: date-time}
@@ -5512,6 +5564,7 @@ components:
         sigHash: {$ref: '#/components/schemas/Hash'}
         ingestedAt: {type: string, format: date-time, description: When this node first stored the claim}
         duplicate: {type: boolean, description: The node had the claim already}
+        ignored: {type: array, items: {type: string}, description: 'The members of the event that had no effect (`POST /v1/events` only)'}
         verified: {$ref: '#/components/schemas/Verified'}
         key: {$ref: '#/components/schemas/ClaimKey'}
         origin: {$ref: '#/components/schemas/Origin'}

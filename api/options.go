@@ -24,6 +24,7 @@ import (
 	"mirnode/internal/keystatus"
 	"mirnode/internal/logindex"
 	"mirnode/internal/partial"
+	"mirnode/internal/partner"
 	"mirnode/internal/withholding"
 	"mirnode/protocol"
 )
@@ -49,6 +50,8 @@ type Options struct {
 	Logger   *slog.Logger
 	Now      func() time.Time
 	Checks   []Check
+	// State keeps idempotency keys across restarts; nil keeps them in memory only.
+	State partner.State
 	// Machine and Backup are for the operator's routes; nil leaves them out.
 	Machine func() client.Machine
 	Backup  func(ctx context.Context, w io.Writer, withKey bool) error

@@ -50,9 +50,10 @@ func (a *API) build() []wire.Route {
 	}
 	software := strings.TrimSpace(fmt.Sprintf("mirnode/%s %.7s", o.Version.Version, o.Version.Revision))
 
+	repeats := partner.NewRepeats(o.Now, o.State)
 	claims := &claimapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Metrics: a.metrics,
-		Parser: rules.verifier, Intake: rules.intake, Events: rules.events, Repeats: partner.NewRepeats(o.Now),
+		Parser: rules.verifier, Intake: rules.intake, Events: rules.events, Repeats: repeats,
 		Reader: o.Store, Blocks: o.Blocks, Partial: o.Partial, Domains: o.Hosted, PartnersOnly: o.PartnersOnly,
 		Homes:      &metered.Homes{Federation: o.Federation, Budget: a.limit.Lookup, Slots: a.limit.Lookups},
 		KeyHistory: o.KeyHistory,

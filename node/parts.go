@@ -214,6 +214,7 @@ func (p *parts) newAPI() (*api.API, error) {
 	}
 	options := api.Options{
 		Store:    p.store,
+		State:    p.store,
 		Keys:     p.discoverer,
 		Verifier: p.verifier,
 		Blocks:   p.blocks,

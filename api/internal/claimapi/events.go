@@ -41,13 +41,17 @@ func (a *API) sendEvents(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	return a.Repeats.Do(caller.Issuer, c.GetHeader("Idempotency-Key"), body, func() error {
-		return a.answerEvents(c, sender, body, receipts)
+	return a.Repeats.Do(ctx, sender, c.GetHeader("Idempotency-Key"), body, func(arrived time.Time) error {
+		var ignored []string
+		if c.FullPath() == hostedEvents {
+			body, ignored = fromHostedClient(body, arrived)
+		}
+		return a.answerEvents(c, sender, body, receipts, ignored)
 	})
 }
 
 // answerEvents parses the events of a body, sends them, and answers in the form of the request.
-func (a *API) answerEvents(c *gin.Context, sender *partner.Sender, body []byte, receipts bool) error {
+func (a *API) answerEvents(c *gin.Context, sender *partner.Sender, body []byte, receipts bool, ignored []string) error {
 	rows, form, err := readEvents(body, c.Request.Header.Get("Content-Type"))
 	if err != nil {
 		return err
@@ -59,7 +63,7 @@ func (a *API) answerEvents(c *gin.Context, sender *partner.Sender, body []byte, 
 		if err != nil {
 			return err
 		}
-		return a.writeSubmitted(c, item, receipts)
+		return a.writeSubmitted(c, item, receipts, ignored...)
 	}
 	if len(rows) > 1 { // the first was counted with the request
 		if err := a.Wire.Charge(c, a.Limit.Submit, len(rows)-1); err != nil {

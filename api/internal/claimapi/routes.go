@@ -28,6 +28,8 @@ func (a *API) Routes() []wire.Route {
 			Body: wire.MaxClaimBody, Compress: wire.Always, Follower: take},
 		{Pattern: "POST /claims/batch", Handle: a.submitBatch, Budget: submit, Body: wire.MaxBatchBytes,
 			Deadline: work.BatchDeadline + work.BatchBodyTime, Compress: wire.Always, Follower: take},
+		{Pattern: "POST /v1/partners/register", Handle: explainRegistration, Budget: read},
+		{Pattern: "POST /v1/partners/promote", Handle: explainPromotion, Budget: read},
 		{Pattern: "GET /events", Handle: a.findEvents, Budget: read, Compress: wire.Always},
 		{Pattern: "GET /issuers/:issuerId/events/key", Budget: read, Deadline: work.Deadline,
 			Handle: own(http.StatusOK, hosted.ActionManageKeys, a.Auth.ShowWrite, a.showEventKeys)},

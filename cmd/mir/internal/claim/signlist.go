@@ -1,7 +1,7 @@
 package claim
 
 import (
-	"crypto/ed25519"
+	"crypto"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/nearest"
 	"mirnode/protocol"
 )
@@ -86,7 +87,7 @@ type signedBlock struct {
 // listSigner signs the events of a list.
 type listSigner struct {
 	cmd     *cobra.Command
-	key     ed25519.PrivateKey
+	key     crypto.Signer
 	list    eventList
 	meter   *cli.Meter
 	refused refusals
@@ -98,7 +99,7 @@ type listSigner struct {
 
 // signList signs each event of a list. Those that cannot be signed are reported at the end, and do
 // not stop the others.
-func signList(cmd *cobra.Command, key ed25519.PrivateKey, in *beforeRead, list eventList) error {
+func signList(cmd *cobra.Command, key crypto.Signer, in *beforeRead, list eventList) error {
 	s := &listSigner{cmd: cmd, key: key, list: list, meter: cli.NewMeter(cmd)}
 	s.refused = refusals{cmd: cmd, file: cli.Flag(cmd, flagRefusedFile), heading: list.heading()}
 	if s.refused.file != "" && cli.Exists(s.refused.file) {
@@ -201,6 +202,9 @@ func (s *listSigner) write(block signedBlock) error {
 	}
 	for i := range block.events {
 		e := &block.events[i]
+		if errors.Is(e.fault, keyfile.ErrSigner) { // no other event can be signed either
+			return e.fault
+		}
 		if e.fault != nil {
 			if err := s.refused.add(e); err != nil {
 				return err
