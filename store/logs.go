@@ -480,7 +480,7 @@ func (s *Store) SetWitnessed(ctx context.Context, c translog.Checkpoint, policy 
 			return nil, nil
 		}
 		if c.Size == state.witnessed.Size {
-			merged = withSignatures(state.witnessed, c.Note)
+			merged = withSignatures(merged, state.witnessed.Note)
 		}
 		if c.Size == state.cosigned.Size {
 			merged = withSignatures(merged, state.cosigned.Note)
@@ -492,11 +492,20 @@ func (s *Store) SetWitnessed(ctx context.Context, c translog.Checkpoint, policy 
 	})
 }
 
-// withSignatures adds the signatures of another note of the same checkpoint, if they fit.
+// withSignatures puts the signatures of another note of the same checkpoint before those of c, if
+// they fit. The log's own signature stays first, and where both notes have a cosigner, c's line counts.
 func withSignatures(c translog.Checkpoint, note []byte) translog.Checkpoint {
-	_, lines, _ := bytes.Cut(note, []byte("\n\n"))
-	if more, err := translog.AddSignatures(c, lines); err == nil {
-		return more
+	_, lines, _ := bytes.Cut(c.Note, []byte("\n\n"))
+	var cosignatures []byte
+	for line := range bytes.Lines(lines) {
+		if !bytes.HasPrefix(line, []byte("— "+c.Origin+" ")) {
+			cosignatures = append(cosignatures, line...)
+		}
+	}
+	other := c
+	other.Note = note
+	if both, err := translog.AddSignatures(other, cosignatures); err == nil {
+		return both
 	}
 	return c
 }

@@ -120,7 +120,7 @@ func (c *Collector) Run(ctx context.Context) {
 // Step runs a round if one is due. It returns errors of the store. Those of witnesses are in Status.
 func (c *Collector) Step(ctx context.Context) error {
 	log, held := c.o.Store.LogStatus(c.o.Log.Name())
-	if !held || log.Frozen || log.Checkpoint.Size == 0 || !c.due(&log) {
+	if !held || log.Frozen || log.Checkpoint.Size == 0 || len(c.progress.Witnesses) == 0 || !c.due(&log) {
 		return nil
 	}
 	checkpoint, ready := c.choose(&log)

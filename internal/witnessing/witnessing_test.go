@@ -6,6 +6,7 @@ import (
 	"encoding/pem"
 	"log/slog"
 	"net/netip"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -177,10 +178,15 @@ func TestPeersCosignaturesShareTheCheckpoint(t *testing.T) {
 		f.must(err)
 		f.must(f.store.SetCosignatures(t.Context(), origin, c.Size, c.Note))
 	}
+	order := regexp.MustCompile(`\n\n— node.test/mir .*\n(— peer.test.*\n)?— first.test .*\n— second.test .*\n$`)
 	wantPeer := func(want bool) {
 		t.Helper()
 		if note := f.log().Witnessed.Note; strings.Contains(string(note), "peer.test") != want {
 			t.Fatalf("want the peer's cosignature: %t, in\n%s", want, note)
+		}
+		// Readers expect the log's signature first, and browsers look only at the first cosignatures.
+		if note := f.log().Witnessed.Note; !order.Match(note) {
+			t.Fatalf("the signatures are out of order in\n%s", note)
 		}
 	}
 	f.grow("a")
