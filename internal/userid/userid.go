@@ -4,6 +4,7 @@ package userid
 
 import (
 	"regexp"
+	"strings"
 	"time"
 )
 
@@ -15,6 +16,14 @@ var (
 		`invité|invitado|ospite|anonym(ous|e|o)?([ _-]?user)?|unknown|unbekannt)$`)
 	decimals  = regexp.MustCompile(`^[0-9]+([.,][0-9]{3})*[.,]0{1,2}$`)
 	shortened = regexp.MustCompile(`^[0-9]([.,][0-9]+)?[Ee]\+[0-9]{2,3}$`)
+
+	deleted = regexp.MustCompile(`(?i)^([(\[<](none|deleted|removed|redacted|blank|empty|leer|not set|unknown|guest)[)\]>]|` +
+		`(deleted|removed|redacted|anonymous|guest)@[a-z.]+\.invalid|'[-–—]+)$`)
+	exponent   = regexp.MustCompile(`^[0-9][.,][0-9]+[Ee][0-9]{1,2}$`)
+	quoted     = regexp.MustCompile(`^(["“”„«»].*["“”«»]|'.*')$`)
+	apostrophe = regexp.MustCompile(`^'\S*[0-9]\S*$`) // but not 't Hooft
+	invisible  = regexp.MustCompile(
+		`[\x{ad}\x{200b}\x{200e}\x{200f}\x{202a}-\x{202e}\x{2060}-\x{2064}\x{2066}-\x{2069}\x{feff}]`)
 )
 
 // Missing reports whether a text is what programs write for a missing value or a failed formula, in any
@@ -41,10 +50,36 @@ func Shortened(id string) bool { return shortened.MatchString(id) }
 // Decimals reports whether a text is a whole number to which a spreadsheet has added decimals: 4711.0.
 func Decimals(id string) bool { return decimals.MatchString(id) }
 
-// NoDate reports whether a time is what programs write for a missing date: the beginning of 1970 or
-// of the year 1, in UTC or in the time's own zone.
+// Deleted reports whether a text is what shops and reports write where a customer was removed or
+// never known, such as deleted@site.invalid or (none).
+func Deleted(id string) bool { return strings.ContainsAny(id, "([<@'") && deleted.MatchString(id) }
+
+// Damage describes what a spreadsheet or copying has done to an ID, so that it would give another
+// subject than the ID itself. The description continues a sentence that begins with "the ID", and
+// does not quote the ID. It is empty for an ID without such damage.
+func Damage(id string) string {
+	switch {
+	case !strings.ContainsFunc(id, func(r rune) bool { return r > '~' || strings.ContainsRune(`"'=.,`, r) }):
+		return ""
+	case quoted.MatchString(id):
+		return "is in quotation marks, which would be part of it"
+	case apostrophe.MatchString(id):
+		return "begins with the apostrophe that spreadsheets put before text, and which would be part of it"
+	case id[0] == '=':
+		return "is a formula of a spreadsheet"
+	case exponent.MatchString(id):
+		return "is a number that a program wrote with an exponent"
+	case invisible.MatchString(id):
+		return "contains an invisible character, and would give another subject than the ID without it"
+	}
+	return ""
+}
+
+// NoDate reports whether a time is what programs write for a missing date: the beginning of 1970, in
+// UTC or in the time's own zone, or any time before 1901. The latter covers the first day of Excel
+// (1899-12-30 or 1900-01-01), SQL Server (1753), Windows (1601) and Go (the year 1), and a year of
+// two digits that was padded with zeros.
 func NoDate(at time.Time) bool {
 	_, offset := at.Zone()
-	local := at.Add(time.Duration(offset) * time.Second)
-	return at.IsZero() || local.IsZero() || at.Unix() == 0 || local.Unix() == 0
+	return at.Year() <= 1900 || at.Unix() == 0 || at.Unix()+int64(offset) == 0
 }

@@ -1,0 +1,112 @@
+package eventlist
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Event is what a row says. Whoever signs it still checks its type, domain and subject.
+type Event struct {
+	// User is the domain's own ID of the user. It is empty if the list gives a Subject instead.
+	User, Subject string
+	Type, Domain  string
+	// Time is in UTC, in the format of RFC 3339.
+	Time string
+}
+
+// unfinished matches the folded statuses of orders that are certainly not completed purchases.
+var unfinished = regexp.MustCompile(`fail|void|pending|cancel|declin|denied|^(wc-)?refunded|revers|unpaid|expired|` +
+	`hold|draft|fraud|authori[sz]ed|uncaptured|incomplete|storniert|fehlgeschlagen|ausstehend`)
+
+const anyStatusHint = " If every row is an event whatever its status, confirm that with --any-status."
+
+// Read returns the event in a row's cells, or why there is none.
+func (c *Columns) Read(cells []string) (Event, *Fault) {
+	o := &c.rules.options
+	e := Event{
+		User: cellAt(cells, c.user), Subject: cellAt(cells, c.subject),
+		Type: cmp.Or(cellAt(cells, c.kind), o.Type), Domain: cmp.Or(cellAt(cells, c.domain), o.Domain),
+	}
+	if f := c.choose(cells, &e); f != nil {
+		return e, f
+	}
+	if c.user >= 0 {
+		if f := c.rules.checkUser(e.User); f != nil {
+			return e, f.about(RoleUser)
+		}
+	}
+	empty := func(role, hint string) *Fault { return fault(ReasonEmpty, "there is no value", hint).about(role) }
+	switch {
+	case e.Type == "":
+		return e, empty(RoleType, "")
+	case o.Purpose != Sign && e.Domain != "":
+		return e, fault(ReasonDomain, "the events are signed for the issuer's own domain, whatever the list says",
+			"If that is right, leave the column out: --skip-columns domain.").about(RoleDomain)
+	case o.Purpose == Sign && e.Domain == "":
+		return e, empty(RoleDomain, "Name the domain with --domain.")
+	case c.user < 0 && o.Purpose != Sign:
+		return e, empty(RoleUser, "")
+	case c.user < 0 && e.Subject == "":
+		return e, empty(RoleSubject, "")
+	case cellAt(cells, c.timestamp) == "":
+		return e, empty(RoleTimestamp, "")
+	}
+	var f *Fault
+	if e.Time, f = c.readTime(cells); f != nil {
+		return e, f.about(RoleTimestamp)
+	}
+	return e, nil
+}
+
+// choose leaves out a row that the options do not choose, and gives the event the type of its status.
+func (c *Columns) choose(cells []string, e *Event) *Fault {
+	if column := c.filteredBy(cells); column >= 0 {
+		return c.unchosen(cells, column)
+	}
+	if len(c.rules.statuses) > 0 {
+		e.Type = cmp.Or(c.rules.statuses[fold(cellAt(cells, c.status))], e.Type)
+	}
+	if kind := strings.TrimPrefix(e.Type, "mir."); kind != "transaction.completed" && kind != "transaction.fulfilled" {
+		return nil
+	}
+	// A list with only one status raises no question when it is opened, but that status may be "failed".
+	for _, i := range c.undecided {
+		if status := cellAt(cells, i); unfinished.MatchString(fold(status)) {
+			return faultIn(ReasonStatus, status,
+				fmt.Sprintf("the status {} in %q is not that of a completed purchase", c.names[i]),
+				"Choose the rows with --status VALUE=TYPE."+anyStatusHint)
+		}
+	}
+	return nil
+}
+
+// filteredBy returns the column for which a row is not chosen, or -1 if it is chosen.
+func (c *Columns) filteredBy(cells []string) int {
+	for _, f := range c.filters {
+		if !slices.Contains(f.values, fold(cellAt(cells, f.column))) {
+			return f.column
+		}
+	}
+	if len(c.rules.statuses) > 0 {
+		if _, chosen := c.rules.statuses[fold(cellAt(cells, c.status))]; !chosen {
+			return c.status
+		}
+	}
+	return -1
+}
+
+func (c *Columns) unchosen(cells []string, column int) *Fault {
+	return faultIn(ReasonUnchosen, fmt.Sprintf("%.60q", legible(cellAt(cells, column))),
+		fmt.Sprintf("the value {} in %q was not chosen", c.names[column]), "")
+}
+
+// cellAt returns a cell without the white space around it, or "" if there is no such cell.
+func cellAt(cells []string, i int) string {
+	if i < 0 || i >= len(cells) {
+		return ""
+	}
+	return strings.TrimSpace(cells[i])
+}
