@@ -34,8 +34,9 @@ var (
 		`|\b\w*[0-9a-f]{32,}\w*(?:\.\.\.|…)?|\b[0-9a-f]{8,}(?:\.\.\.|…)`)
 	integrityPrefix = regexp.MustCompile(`(?i)^sha-?(\d+)[-=;]:?`)
 	// groupedDigest matches a digest as `certutil` of Windows 7 and `gpg --print-md` print it: in
-	// groups of two or eight digits, possibly over several lines.
-	groupedDigest = regexp.MustCompile(`(?i)\b[0-9a-f]{2}(?:[ :][0-9a-f]{2}){15,63}\b` +
+	// groups of two or eight digits, possibly over several lines. .NET's BitConverter puts dashes
+	// between the bytes.
+	groupedDigest = regexp.MustCompile(`(?i)\b[0-9a-f]{2}(?:[ :-][0-9a-f]{2}){15,63}\b` +
 		`|\b[0-9a-f]{8}(?:\s+[0-9a-f]{8}){6,15}\b`)
 	// otherAlgorithm matches the beginning of a line with a digest that may have a SHA-256's
 	// length, but is none.
@@ -68,7 +69,7 @@ func findDigest(data []byte) (string, error) {
 	}
 	text, _, _ = strings.Cut(text, "-----BEGIN PGP SIGNATURE-----")
 	text = groupedDigest.ReplaceAllStringFunc(text, func(groups string) string {
-		return strings.Join(strings.FieldsFunc(groups, func(r rune) bool { return r == ':' || r <= ' ' }), "")
+		return strings.Join(strings.FieldsFunc(groups, func(r rune) bool { return r == ':' || r == '-' || r <= ' ' }), "")
 	})
 	text = escapedDigest.ReplaceAllString(text, "=$1")
 	text, halves := joinWrapped(text)

@@ -34,6 +34,7 @@ func TestDigestIsFoundInWhatToolsPrint(t *testing.T) {
 			"{\r\n    \"Algorithm\":  \"SHA256\",\r\n    \"Hash\":  \"" + big + "\",\r\n    \"Path\":  \"C:\\\\a.txt\"\r\n}\r\n",
 			"SHA256-Hash von a.txt:\r\n" + someHash + "\r\nCertUtil: -hashfile-Befehl wurde erfolgreich ausgeführt.\r\n",
 			"SHA256 hash of file a.txt:\r\n" + pairs + "\r\nCertUtil: -hashfile command completed successfully.\r\n",
+			strings.ToUpper(strings.ReplaceAll(pairs, " ", "-")) + "\r\n",
 			"a.txt: " + eights[:62] + "\n       " + eights[63:] + "\n",
 			"-----BEGIN PGP SIGNED MESSAGE-----\nHash: SHA256\n\n" + someHash + "  a.txt\n-----BEGIN PGP SIGNATURE-----\n\n" +
 				strings.Repeat(strings.Repeat("iQIz", 16)+"\n", 13) + "-----END PGP SIGNATURE-----\n",
