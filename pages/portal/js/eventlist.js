@@ -1,104 +1,195 @@
 // The form in which a shop says how its export becomes events, and sees what would be sent.
 import { element as make, reason } from "../../js/dom.js";
-import { nameOf, textOf } from "../../js/files.js";
+import { nameOf } from "../../js/files.js";
 import { element, issuer, nodeTime, text } from "./common.js";
-import { readTable, timeReader, unorderedDate } from "./table.js";
+import { clockColumn, proposeColumns } from "./listcolumns.js";
+import { cellAt, eventReader } from "./listrules.js";
+import { Fault, orderOf } from "./listtimes.js";
+import { readTable } from "./table.js";
 
-const MAX_MIB = 32, PREVIEWED = 5000, MAX_VALUES = 100, SKEW = 300_000;
+const MAX_MIB = 32;
+const PREVIEWED = 5000;
+const MAX_VALUES = 100;
+const MAX_LINES = 50;
+/** How far a time may be in the future, in milliseconds. */
+const SKEW = 300_000;
+/** The value with which a further filter takes all rows. No cell has it, since cells are trimmed. */
+const EVERY = " ";
+
+/** The boxes that confirm doubtful values, and the reasons for which each is shown. */
+const confirmations = {
+  realIds: ["placeholder"],
+  formattedIds: ["formatted"],
+  earlyDates: ["early"],
+  ignoreZone: ["zones", "zone"],
+};
+
 export const form = element("#list", HTMLFormElement);
 /** @param {string} name */
 const select = (name) => element(`[name=${name}]`, HTMLSelectElement, form);
-const usualNames = {
-  user: /^(external)?user(external)?(id)?$/, time: /^(time(stamp)?|occurredat)$/, type: /^(event|(event|claim)?type)$/, filter: /statu[st]/,
-};
+/** @param {string} name */
+const box = (name) => element(`[name=${name}]`, HTMLInputElement, form);
+/** Returns the position of the column that is chosen in a field, or -1. @param {string} name */
+const columnIn = (name) => Number(select(name).value || -1);
 
-/** @type {ReturnType<typeof readTable> & {name: string}} */
+/** @type {import("./table.js").Table & {name: string, product: string}} */
 let table;
 
 // The same export must become the same events next time.
 const choicesKey = () => `mir-columns:${issuer}:${table.names}`;
-export const remember = () => localStorage.setItem(choicesKey(), JSON.stringify(Object.fromEntries(new FormData(form))));
+export function remember() {
+  localStorage.setItem(choicesKey(), JSON.stringify(Object.fromEntries(new FormData(form))));
+}
+
+/** Returns the text of an error for people. @param {unknown} error */
+const explain = (error) => (error instanceof Fault ? text(`do.fault.${error.message}`) : reason(error));
 
 /** The lines that are left out, by reason. */
 class Refusals {
   count = 0;
   /** @type {Map<string, number[]>} */
   lines = new Map();
+  /** The reasons of the faults among them. */
+  faults = new Set();
 
   /** @param {number} line @param {unknown} error */
   add(line, error) {
     this.count++;
-    if (!this.lines.get(reason(error))?.push(line)) this.lines.set(reason(error), [line]);
+    if (error instanceof Fault) this.faults.add(error.message);
+    const why = explain(error);
+    if (!this.lines.get(why)?.push(line)) this.lines.set(why, [line]);
   }
 
   show() {
-    element("#refused").replaceChildren(...[...this.lines].map(([why, lines]) => make("li", "", make("div", "", why,
-      make("small", "", text("do.list.lines", lines.length, lines.slice(0, 50).join(", ") + (lines.length > 50 ? ", …" : "")))))));
+    const items = [...this.lines].map(([why, lines]) => {
+      const numbers = lines.slice(0, MAX_LINES).join(", ") + (lines.length > MAX_LINES ? ", …" : "");
+      return make("li", "", make("div", "", why, make("small", "", text("do.list.lines", lines.length, numbers))));
+    });
+    element("#refused").replaceChildren(...items);
   }
 }
 
-/** Refuses an ID that would become another person's. @param {string} id @param {Map<string, string>} addresses of earlier rows */
-function checkID(id, addresses) {
-  if (/^(0*|guest)$/i.test(id)) throw new Error(text("do.row.guest"));
-  if (id.includes("\ufffd")) throw new Error(text("do.row.encoding"));
-  if (/^['"=‘“„]|\p{Cf}|[^\S ]/u.test(id)) throw new Error(text("do.row.id"));
-  if (id !== id.normalize() || (addresses.get(id.toLowerCase()) ?? id) !== id) {
-    throw new Error(text("do.row.spelling"));
-  }
-  if (id.includes("@")) addresses.set(id.toLowerCase(), id);
+/** Returns what is chosen in the form. @returns {import("./listrules.js").Choices} */
+function choices() {
+  const filters = [...element("#filters").querySelectorAll("select")]
+    .filter(({ value }) => value !== EVERY)
+    .map(({ dataset, value }) => ({ column: Number(dataset.column), values: [value] }));
+  if (columnIn("filter") >= 0) filters.push({ column: columnIn("filter"), values: [select("value").value] });
+  const type = select("type").value;
+  return {
+    ...Object.fromEntries(Object.keys(confirmations).map((name) => [name, box(name).checked])),
+    user: columnIn("user"),
+    time: columnIn("time"),
+    clock: columnIn("clock"),
+    type: /^\d+$/.test(type) ? Number(type) : type,
+    filters,
+    timeZone: select("zone").value,
+    dateOrder: select("order").disabled ? "" : select("order").value,
+    whole: true, // the form cannot be sent until a doubtful last line is confirmed
+  };
 }
 
-/** Returns the rows that are chosen now, and what makes an event of each, or takes down why not. */
+/** Returns the table's rows, and a function that makes an event of a row or records why it is none. */
 export function listReader() {
-  const [user, time, type, filter, value, order, zone] = ["user", "time", "type", "filter", "value", "order", "zone"].map((name) => select(name).value);
-  const { names } = table, domain = names.findIndex((name) => /^domain$/i.test(name)), own = element("[data-domain]").dataset.domain;
-  const timeOf = timeReader(zone), seen = new Set(), addresses = new Map(), refusals = new Refusals();
-  /** @param {string[]} cells */
-  function eventOf(cells) {
-    if (cells.length <= names.findLastIndex(Boolean) || cells.slice(names.length).some(Boolean)) throw new Error(text("do.row.cells"));
-    if (cells[domain] && cells[domain].toLowerCase() !== own) throw new Error(text("do.row.domain"));
-    const event = {
-      userExternalId: cells[Number(user)], eventType: cells[Number(type)] ?? type, occurredAt: timeOf(cells[Number(time)].replace(unorderedDate, order)),
-    };
-    checkID(event.userExternalId, addresses);
-    if (Date.parse(event.occurredAt) > +nodeTime() + SKEW) throw new Error(text("do.row.future"));
-    if (!event.eventType.includes(".")) throw new Error(text("do.row.type"));
-    if (seen.size === seen.add(JSON.stringify(event)).size) throw new Error(text("do.row.twice"));
+  const eventOf = eventReader(table, choices());
+  const domain = table.names.findIndex((name) => /^domain$/i.test(name));
+  const own = element("[data-domain]").dataset.domain;
+  const refusals = new Refusals();
+  const counts = { unchosen: 0 };
+  const seen = new Set();
+  const addresses = new Map();
+
+  /** Adds the checks that need the whole list or the node. @param {import("./table.js").Row} row */
+  function checked(row) {
+    const event = eventOf(row);
+    const id = event.userExternalId;
+    if (![own, ""].includes(cellAt(row.cells, domain).toLowerCase())) throw new Fault("domain");
+    if (id !== id.normalize() || (addresses.get(id.toLowerCase()) ?? id) !== id) throw new Fault("spelling");
+    if (id.includes("@")) addresses.set(id.toLowerCase(), id);
+    if (Date.parse(event.occurredAt) > +nodeTime() + SKEW) throw new Fault("future");
+    if (!event.eventType.includes(".")) throw new Fault("type");
+    if (seen.size === seen.add(JSON.stringify(event)).size) throw new Fault("twice");
     return event;
   }
+
   /** @param {import("./table.js").Row} row */
-  function read({ line, cells }) {
+  function read(row) {
     try {
-      return [{ line, event: eventOf(cells) }];
+      return [{ line: row.line, event: checked(row) }];
     } catch (error) {
-      refusals.add(line, error);
+      if (error instanceof Fault && error.message === "unchosen") counts.unchosen++;
+      else refusals.add(row.line, error);
       return [];
     }
   }
-  return { rows: table.rows.filter(({ cells }) => !filter || cells[Number(filter)] === value), read, refusals };
+  return { rows: table.rows, read, refusals, counts };
 }
 
-/** @param {HTMLInputElement | HTMLSelectElement} field @param {unknown} needed */
-const askFor = (field, needed) => field.parentElement?.toggleAttribute("hidden", (field.disabled = !needed));
+/** Shows a field only if it is needed. @param {HTMLInputElement | HTMLSelectElement} field @param {unknown} needed */
+function askFor(field, needed) {
+  field.disabled = !needed;
+  field.parentElement?.toggleAttribute("hidden", !needed);
+}
+
+/** Asks the questions that the chosen columns raise. */
+function askQuestions() {
+  const times = table.rows.map(({ cells }) => cellAt(cells, columnIn("time")));
+  const orders = new Set(times.map(orderOf));
+  askFor(select("value"), select("filter").value);
+  askFor(select("order"), orders.has("unknown") && orders.has("day-first") === orders.has("month-first"));
+  askFor(
+    select("clock"),
+    times.some((time) => /^[^:]*\d[-/., ][^:]*\d$/.test(time)),
+  );
+  const { user, time, clock, type, filters } = choices();
+  const read = [user, time, clock, type, ...filters.map(({ column }) => column)];
+  askFor(box("whole"), table.open && read.includes(table.names.length - 1));
+}
 
 function preview() {
-  const box = element("#preview"), time = select("time").value, last = String(table.names.length - 1);
-  askFor(select("value"), select("filter").value);
-  askFor(select("order"), time && table.rows.some(({ cells }) => unorderedDate.test(cells[Number(time)])));
-  askFor(element("[name=whole]", HTMLInputElement), table.open && [select("user").value, time].includes(last));
-  box.replaceChildren(make("p", "", text("do.list.rows", table.name, table.rows.length)));
+  const shown = element("#preview");
+  askQuestions();
+  shown.replaceChildren(make("p", "", text("do.list.rows", table.name, table.rows.length)));
+  if (table.product) shown.append(make("p", "", text("do.list.product", table.product)));
   if (form.querySelector("select:invalid")) return;
-  const { rows, read, refusals } = listReader(), checked = [...new Set([...rows.slice(0, PREVIEWED - 1), ...rows.slice(-1)])], events = checked.flatMap(read);
-  const lines = [...new Set([...events.slice(0, 2), ...events.slice(-1)])].map(({ line, event }) => text("do.list.line", line, Object.values(event).join("  ")));
-  box.append(make("pre", "", [text("do.list.checked", rows.length, checked.length, refusals.count), ...lines].join("\n")));
+  const { rows, read, refusals, counts } = listReader();
+  const checked = [...new Set([...rows.slice(0, PREVIEWED - 1), ...rows.slice(-1)])];
+  const events = checked.flatMap(read);
+  const lines = [...new Set([...events.slice(0, 2), ...events.slice(-1)])].map(({ line, event }) =>
+    text("do.list.line", line, Object.values(event).join("  ")),
+  );
+  const summary = text("do.list.checked", checked.length, events.length, counts.unchosen, refusals.count);
+  shown.append(make("pre", "", [summary, ...lines].join("\n")));
   refusals.show();
+  for (const [name, reasons] of Object.entries(confirmations)) {
+    const doubted = reasons.some((why) => refusals.faults.has(why)) && (name !== "ignoreZone" || select("zone").value);
+    askFor(box(name), box(name).checked || doubted);
+  }
 }
 
 const none = () => new Option(text("do.choose"), "");
 
-function listValues() {
-  const column = Number(select("filter").value), values = [...new Set(table.rows.map(({ cells }) => cells[column]))].filter(Boolean);
-  select("value").replaceChildren(none(), ...values.slice(0, MAX_VALUES).map((value) => new Option(value, value)));
+/** Returns an option for each value in a column. @param {number} column */
+function valuesOf(column) {
+  const values = [...new Set(table.rows.map(({ cells }) => cellAt(cells, column)))].filter(Boolean);
+  return values.slice(0, MAX_VALUES).map((value) => new Option(value, value));
+}
+
+const listValues = () => select("value").replaceChildren(none(), ...valuesOf(columnIn("filter")));
+
+function proposeClock() {
+  const column = clockColumn(table.names, columnIn("time"));
+  select("clock").value = column < 0 ? "" : String(column);
+}
+
+/** Returns the field for a further column that decides what a row means, if its values differ. @param {number} column */
+function furtherFilter(column) {
+  const values = valuesOf(column);
+  const field = document.createElement("select");
+  field.required = true;
+  field.dataset.column = String(column);
+  field.append(none(), ...values, new Option(text("do.list.every"), EVERY));
+  return values.length > 1 ? [make("label", "", `${text("do.list.only", table.names[column])} `, field)] : [];
 }
 
 /** Shows the form for a file. Errors are for people. @param {File[]} files */
@@ -106,22 +197,38 @@ export async function open([file, ...more]) {
   form.hidden = true;
   element("#refused").replaceChildren();
   if (!file || more.length > 0 || file.size > MAX_MIB << 20) throw new Error(text("do.list.large", MAX_MIB));
-  table = { ...readTable(await textOf(file)), name: nameOf(file) };
-  for (const [field, usual] of Object.entries(usualNames)) {
-    const options = table.names.map((name, i) => new Option(name, String(i)));
-    const found = options.filter((option) => usual.test(option.text.toLowerCase().replace(/[ _-]/g, "")));
-    select(field).replaceChildren(field === "filter" ? new Option(text("do.list.every"), "") : none(), ...options);
-    if (found.length === 1 || found.length > 1 && field === "filter") found[0].selected = true;
+  try {
+    table = { ...readTable(new Uint8Array(await file.arrayBuffer())), name: nameOf(file), product: "" };
+  } catch (error) {
+    throw new Error(explain(error));
   }
-  select("type").append(...[...element("#types", HTMLDataListElement).options].map(({ value }) => new Option(text("do.list.all", value), value)));
+  const { product, user, time, type, choices: deciding } = proposeColumns(table.names);
+  table.product = product;
+  for (const [field, proposed] of Object.entries({ user, time, type, clock: -1, filter: deciding[0] })) {
+    const options = table.names.map((name, i) => new Option(name, String(i), false, i === proposed));
+    select(field).replaceChildren(field === "filter" ? new Option(text("do.list.every"), "") : none(), ...options);
+    select(field).value = proposed >= 0 ? String(proposed) : "";
+  }
+  const types = [...element("#types", HTMLDataListElement).options];
+  select("type").append(...types.map(({ value }) => new Option(text("do.list.all", value), value)));
+  element("#filters").replaceChildren(...deciding.slice(1).flatMap(furtherFilter));
   const before = JSON.parse(localStorage.getItem(choicesKey()) ?? "{}");
-  for (const name of ["user", "time", "zone", "order"]) select(name).value = before[name] ?? select(name).value;
-  form.hidden = element("[name=whole]", HTMLInputElement).checked = false;
+  for (const name of ["user", "time", "zone"]) select(name).value = before[name] ?? select(name).value;
+  proposeClock();
+  select("clock").value = before.clock ?? select("clock").value;
+  select("order").value = ["day-first", "month-first"].includes(before.order) ? before.order : "";
+  for (const name of ["whole", ...Object.keys(confirmations)]) {
+    box(name).checked = false;
+    askFor(box(name), false);
+  }
+  form.hidden = false;
   listValues();
   preview();
 }
 
 select("filter").addEventListener("change", listValues);
+select("time").addEventListener("change", proposeClock);
 form.addEventListener("change", preview);
-const zones = new Set([Intl.DateTimeFormat().resolvedOptions().timeZone, "UTC", ...Intl.supportedValuesOf("timeZone")]);
-select("zone").append(none(), ...[...zones].map((zone) => new Option(zone)));
+const zones = [Intl.DateTimeFormat().resolvedOptions().timeZone, "UTC", ...Intl.supportedValuesOf("timeZone")];
+const places = new Set(zones.filter((zone) => zone === "UTC" || zone.includes("/")));
+select("zone").append(none(), ...[...places].map((zone) => new Option(zone)));

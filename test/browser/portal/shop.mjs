@@ -37,7 +37,8 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
     [Buffer.from(`\ufeff${(head + row).replaceAll(",", "\t")}`, "utf16le"), "0 new, 1 known already, 0 left out."],
     [`\ufeffsep=,\r${head.trim()}\r"4700", transaction.completed,"February 16, 2026 12:30:12 AM +01"\r`, "0 new, 1 known already, 0 left out."],
     [head + row + row, "An earlier row has the same"], [head + row.replace("4700", "NULL"), "for a missing value"],
-    [head + row.replace("4700", "'4700"), "a quotation mark, a formula"], [head + row.replace("02-15", "02-30"), "There is no such time"],
+    [head + row.replace("4700", "'4700"), "a quotation mark, a formula"], [`${head}"${row}`, "A quotation mark has no end"],
+    [head + row.replace("02-15", "02-30"), "The time does not exist"],
     [head + row.replace("4700", "Mu\u0308"), "accents apart"], [`${head}1,account.created,2025-10-26 02:30\n`, "showed it twice"],
   ]) {
     await choose(page, "Choose a CSV", file("list.csv", content));
@@ -45,7 +46,7 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
     await see(page, /0 new.*left out.$/);
     await see(page, outcome);
   }
-  for (const [content, outcome] of [[`${head}"${row}${row}`, "Line 2 has a quotation mark"], [row + row, "names its columns"], ["PK\x03\x04\0", "no CSV"]]) {
+  for (const [content, outcome] of [[row + row, "names its columns"], ["PK\x03\x04\0", "not CSV"]]) {
     await choose(page, "Choose a CSV", file("list.csv", content));
     await see(page, outcome);
   }
@@ -53,11 +54,20 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await choose(page, "Choose a CSV", list);
   await page.locator("#list").waitFor(); // the file is read
   assert.equal(await page.getByLabel("Time zone of").inputValue(), "Europe/Berlin");
-  await choose(page, "Choose a CSV", file("list.csv", "Order Status,Time,User\nCancelled,02/03/2026 9:30,9\nPaid,02/16/2026 0:30:12,4700"));
+  await choose(page, "Choose a CSV", file("list.csv", "Order Status,Time,User\nCancelled,02/03/2026 9:30,9\nPaid,02/04/2026 0:30:12,NA"));
   await pick(page, "Column of the type", "All: transaction.co");
   assert.deepEqual(await page.locator("#list :invalid").evaluateAll((all) => all.map((e) => e.name)), ["value", "order", "whole"]);
   await pick(page, "has the value", "Paid");
   await pick(page, "03/04/2026 means", "March");
+  await see(page, "usually stands for no customer");
+  await enter(page.getByLabel("IDs such as NA"), "Space");
+  await see(page, "NA  transaction.completed  2026-02-03T23:30:12Z");
+  await choose(page, "Choose a CSV", file("paypal.csv", "Date,Time,TimeZone,Type,Status,Transaction ID,From Email Address\n" +
+    "02/16/2026,00:30:12,CET,Website Payment,Completed,1A,4700\n02/03/2026,09:30:00,CET,Payment Refund,Completed,2B,9"));
+  await see(page, "an export from PayPal");
+  await pick(page, "Column of the type", "All: transaction.co");
+  await pick(page, "has the value", "Completed");
+  await pick(page, "Only rows in which Type", "Website");
   await enter(page.getByLabel("The last line"), "Space");
   await push(page, "Send the list");
   await see(page, "0 new, 1 known already, 0 left out.");
