@@ -2,7 +2,6 @@ package claimapi
 
 import (
 	"bytes"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
@@ -79,17 +78,20 @@ func missingEventMember(name string) error {
 
 // readEvents finds the form of a body by its label and its first character. curl labels everything as
 // a form, so the character counts where they differ.
-func readEvents(body []byte, label string) ([]partner.Row, eventForm, error) {
+func readEvents(body []byte, label string, query *eventQuery) ([]partner.Row, eventForm, error) {
+	whole := body
 	body = bytes.TrimSpace(bytes.TrimPrefix(body, []byte("\xef\xbb\xbf")))
 	switch {
 	case len(body) == 0:
 		return nil, oneEvent, wire.BadRequest(eventHint, "the body is empty")
+	case body[0] != '[' && body[0] != '{':
+		rows, err := readTable(whole, query.table)
+		return rows, eventTable, err
+	case query.forTable != "":
+		return nil, oneEvent, wire.BadRequest("leave it out, or send CSV", "the parameter %s is only for tables", query.forTable)
 	case body[0] == '[':
 		rows, err := splitEvents(body)
 		return rows, eventArray, err
-	case body[0] != '{':
-		rows, err := readTable(body)
-		return rows, eventTable, err
 	}
 	kind, _, _ := mime.ParseMediaType(label)
 	if kind != "application/x-ndjson" && kind != "application/jsonl" {
@@ -194,89 +196,4 @@ func complete(event *events.Event) error {
 		}
 	}
 	return nil
-}
-
-const tableHint = "the first line names the columns: userExternalId,eventType,occurredAt"
-
-// readTable reads CSV with the separator that the line of column names has. An error never quotes a
-// cell, which may be a user's ID.
-func readTable(body []byte) ([]partner.Row, error) {
-	first, _, _ := bytes.Cut(body, []byte("\n"))
-	if bytes.Contains(first, []byte("=")) && !bytes.ContainsAny(first, ",;\t") || bytes.HasPrefix(first, []byte("--")) {
-		return nil, wire.BadRequest("send JSON instead: "+eventHint, "the body is a form")
-	}
-	if isByteOrderMark(body) || !namesColumn(string(first)) {
-		return nil, wire.BadRequest(tableHint+"; or send JSON",
-			"the body is neither JSON nor CSV in UTF-8 with the columns of events")
-	}
-	// curl -d @FILE joins the lines. Each row has the digits of a time, and no column's name has any.
-	if !bytes.ContainsAny(body, "\r\n") && bytes.ContainsAny(body, "0123456789") {
-		return nil, wire.BadRequest("curl -d removes them: send the file with --data-binary @FILE",
-			"the table has no line breaks")
-	}
-	table := csv.NewReader(bytes.NewReader(body))
-	table.FieldsPerRecord = -1
-	for _, separator := range ";\t" {
-		if strings.ContainsRune(string(first), separator) {
-			table.Comma = separator
-		}
-	}
-	names, err := table.Read()
-	if err != nil {
-		return nil, wire.BadRequest(tableHint, "the line with the column names cannot be read")
-	}
-	seen := map[string]bool{}
-	for i := range names {
-		names[i] = strings.TrimSpace(names[i])
-		if memberOfEvent(new(events.Event), names[i]) == nil {
-			return nil, unknownEventMember(names[i])
-		}
-		if seen[names[i]] {
-			return nil, wire.BadRequest(tableHint, "the column %s is there twice", names[i])
-		}
-		seen[names[i]] = true
-	}
-	for _, name := range eventMembers {
-		if !seen[name] {
-			return nil, wire.BadRequest(tableHint, "the column %s is missing", name)
-		}
-	}
-	var rows []partner.Row
-	for {
-		cells, err := table.Read()
-		if errors.Is(err, io.EOF) {
-			return rows, eventsError(err, len(rows))
-		}
-		if len(rows) == wire.MaxBatch {
-			return nil, eventsError(errTooManyItems, 0)
-		}
-		rows = append(rows, eventOfCells(names, cells, err))
-	}
-}
-
-// namesColumn reports whether a line has the name of a column.
-func namesColumn(line string) bool {
-	for _, name := range eventMembers {
-		if strings.Contains(line, name) {
-			return true
-		}
-	}
-	return false
-}
-
-func eventOfCells(names, cells []string, err error) (row partner.Row) {
-	switch {
-	case err != nil:
-		row.Err = wire.BadRequest("put text with a quotation mark in quotation marks, and double its own",
-			"the row has a quotation mark in the wrong place")
-	case len(cells) != len(names):
-		row.Err = wire.BadRequest("put text with a separator in quotation marks",
-			"the row has %d cells, and there are %d columns", len(cells), len(names))
-	default:
-		for i, name := range names {
-			*memberOfEvent(&row.Event, name) = cells[i]
-		}
-		row.Err = complete(&row.Event)
-	}
-	return row
 }

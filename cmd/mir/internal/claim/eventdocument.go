@@ -3,20 +3,34 @@ package claim
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
+	"sync"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/eventlist"
 	"mirnode/internal/strictjson"
 	"mirnode/protocol"
 )
 
 // eventDocuments is a list of events or unsigned claims in JSON.
 type eventDocuments struct {
-	rules     *eventRules
+	rules     *eventlist.Rules
+	sent      bool // a node signs the events, so no document is taken as a claim
 	documents *cli.Documents
 	waiting   []cli.InputLine
+
+	bound sync.Pool // of *boundNames, because most documents have the same members
+	left  []string  // the members that were not sent
+}
+
+// boundNames are the names of a document's members, with their roles.
+type boundNames struct {
+	names   []string
+	columns *eventlist.Columns
 }
 
 // next returns the next document.
@@ -38,75 +52,81 @@ func (d *eventDocuments) next() (*listedEvent, error) {
 // documentLimits bound an event while it is parsed. Signing applies the protocol's limits.
 var documentLimits = strictjson.Limits{Depth: protocol.MaxDepth, Values: protocol.MaxMetadataBytes}
 
-// draft makes a claim of a document. One with the version of the protocol, or with a signature, is
-// a claim already.
-func (d *eventDocuments) draft(e *listedEvent) (*protocol.Draft, string, error) {
+// errIsClaim says that a document must be parsed as a claim, and not as an event.
+var errIsClaim = errors.New("the document is a claim")
+
+// read reads a document. One with the version of the protocol, or with a signature, is a claim already.
+func (d *eventDocuments) read(e *listedEvent) (event eventlist.Event, metadata json.RawMessage, err error) {
 	object, err := strictjson.Parse(e.text, documentLimits)
-	if err != nil || isClaim(object) || object.Kind() != strictjson.Object {
-		draft, err := protocol.ParseDraft(e.text)
-		return draft, "", err
+	isObject := err == nil && object.Kind() == strictjson.Object
+	switch {
+	case !d.sent && (!isObject || isClaim(object)):
+		return event, nil, errIsClaim
+	case !isObject:
+		return event, nil, cellFault("", "this is not an event", "An event is a JSON object.")
 	}
-	values, metadata, column, err := d.valuesOf(object)
-	if err != nil {
-		return nil, column, err
-	}
-	return d.rules.draft(values, metadata)
-}
-
-var errNoObject = cli.WithHint("this is not an event", "An event is a JSON object.")
-
-func (d *eventDocuments) values(e *listedEvent) (map[string]string, json.RawMessage, string, error) {
-	object, err := strictjson.Parse(e.text, documentLimits)
-	if err != nil || object.Kind() != strictjson.Object {
-		return nil, nil, "", errNoObject
-	}
-	return d.valuesOf(object)
-}
-
-func (d *eventDocuments) valuesOf(object strictjson.Value) (
-	values map[string]string, metadata json.RawMessage, column string, err error,
-) {
-	names := make([]string, object.Len())
-	for i := range names {
-		names[i] = object.Member(i).Name.Text
-	}
-	if inside := listInside(object, d.rules.columnOf); inside != "" {
-		return nil, nil, "", cli.WithHint(fmt.Sprintf("this is no event: the list is in its member %q", inside),
+	if inside := listInside(object, d.rules.RoleOf); inside != "" {
+		return event, nil, cellFault("", fmt.Sprintf("this is no event: the list is in its member %q", inside),
 			"Take it out: jq "+cli.ShellQuote("."+inside)+" FILE")
 	}
-	columns, err := d.rules.columns(names)
+	bound, err := d.bind(object)
 	if err != nil {
-		return nil, nil, "", err
+		return event, nil, err
 	}
-	values = make(map[string]string, len(columns))
+	defer d.bound.Put(bound)
+	cells := make([]string, object.Len())
 	var members []string
-	for i, column := range columns {
-		if column == "" {
-			continue
-		}
-		m := object.Member(i)
-		if name, member := strings.CutPrefix(column, metadataPrefix); member {
+	for i, role := range bound.columns.Roles() {
+		value := object.Member(i).Value
+		name, isMember := strings.CutPrefix(role, eventlist.MetadataPrefix)
+		switch {
+		case isMember:
 			literal, err := strictjson.Marshal(name)
 			if err != nil {
-				return nil, nil, column, err
+				return event, nil, err
 			}
-			members = append(members, string(literal)+":"+m.Value.Literal())
-			continue
-		}
-		if column == columnMetadata {
-			if m.Value.Kind() != strictjson.Null {
-				metadata = json.RawMessage(m.Value.Literal())
+			members = append(members, string(literal)+":"+value.Literal())
+		case value.Kind() == strictjson.Null:
+		case role == eventlist.RoleMetadata:
+			metadata = json.RawMessage(value.Literal())
+		default:
+			if cells[i], err = valueText(role, value); err != nil {
+				return event, nil, err
 			}
-			continue
-		}
-		if values[column], err = valueText(column, m.Value); err != nil {
-			return nil, nil, column, err
 		}
 	}
 	if members != nil {
 		metadata = json.RawMessage("{" + strings.Join(members, ",") + "}")
 	}
-	return values, metadata, "", nil
+	event, f := bound.columns.Read(cells)
+	if f != nil {
+		return event, nil, f
+	}
+	return event, metadata, nil
+}
+
+// maxLeft bounds the members that are named as not sent.
+const maxLeft = 100
+
+// bind finds the roles of an object's members.
+func (d *eventDocuments) bind(object strictjson.Value) (*boundNames, error) {
+	names := make([]string, object.Len())
+	for i := range names {
+		names[i] = object.Member(i).Name.Text
+	}
+	if bound, _ := d.bound.Get().(*boundNames); bound != nil && slices.Equal(bound.names, names) {
+		return bound, nil
+	}
+	columns, err := d.rules.Bind(names)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range columns.Unused() {
+		if d.sent && !slices.Contains(d.left, name) && len(d.left) < maxLeft { // such lists are read in order
+			d.left = append(d.left, name)
+		}
+	}
+	return &boundNames{names, columns}, nil
 }
 
 // isEvent reports whether a document is an event, and no claim.
@@ -116,7 +136,7 @@ func isEvent(document []byte) bool {
 		return false
 	}
 	for i := range object.Len() {
-		if columnOf(object.Member(i).Name.Text) == columnType {
+		if eventlist.RoleOf(object.Member(i).Name.Text) == eventlist.RoleType {
 			return true
 		}
 	}
@@ -124,12 +144,12 @@ func isEvent(document []byte) bool {
 }
 
 // listInside returns the name of the member in which an object has a list of events, as the answers of many
-// APIs do; "" if it is an event itself: columnOf knows one of its names.
-func listInside(object strictjson.Value, columnOf func(name string) string) string {
+// APIs do; "" if it is an event itself: roleOf knows one of its names.
+func listInside(object strictjson.Value, roleOf func(name string) string) string {
 	list := ""
 	for i := range object.Len() {
 		m := object.Member(i)
-		if columnOf(m.Name.Text) != "" {
+		if roleOf(m.Name.Text) != "" {
 			return ""
 		}
 		if list == "" && m.Value.Kind() == strictjson.Array {
@@ -142,7 +162,8 @@ func listInside(object strictjson.Value, columnOf func(name string) string) stri
 // hasList reports whether a document has a list of events inside.
 func hasList(document []byte) bool {
 	object, err := strictjson.Parse(document, documentLimits)
-	return err == nil && object.Kind() == strictjson.Object && !isClaim(object) && listInside(object, columnOf) != ""
+	return err == nil && object.Kind() == strictjson.Object && !isClaim(object) &&
+		listInside(object, eventlist.RoleOf) != ""
 }
 
 // isClaim reports whether an object has a member that only claims have.
@@ -158,18 +179,19 @@ func isClaim(object strictjson.Value) bool {
 // wholeNumber matches the numbers that databases use as IDs and times.
 var wholeNumber = regexp.MustCompile(`^[0-9]+$`)
 
-// valueText returns the text of a value. IDs and Unix times may be whole numbers.
-func valueText(column string, v strictjson.Value) (string, error) {
+// valueText returns the text of a value. IDs and Unix times may be whole numbers, and a member that is
+// not part of the event, such as a status, may be anything.
+func valueText(role string, v strictjson.Value) (string, error) {
 	switch {
 	case v.Kind() == strictjson.String && !v.Bad():
-		return strings.TrimSpace(v.Text()), nil
-	case v.Kind() == strictjson.Null:
-		return "", nil
+		return v.Text(), nil
+	case role == "", role == eventlist.RoleStatus:
+		return v.Literal(), nil
 	case v.Kind() == strictjson.Number && wholeNumber.MatchString(v.Literal()) &&
-		(column == columnUser || column == columnTimestamp):
+		(role == eventlist.RoleUser || role == eventlist.RoleTimestamp):
 		return v.Literal(), nil
 	}
-	return "", cli.WithHint(fmt.Sprintf("the value is %v instead of a string", v.Kind()), "Write it in double quotes.")
+	return "", cellFault(role, fmt.Sprintf("the value is %v instead of a string", v.Kind()), "Write it in double quotes.")
 }
 
 // nameOf returns the name of a member for messages.
@@ -183,4 +205,4 @@ func (d *eventDocuments) nameOf(column string) string {
 // heading returns nothing: each document has its names.
 func (d *eventDocuments) heading() []byte { return nil }
 
-func (d *eventDocuments) totals() []int { return nil }
+func (d *eventDocuments) unused() []string { return d.left }

@@ -35,7 +35,7 @@ type refusedLine struct {
 // add notes a refused event.
 func (r *refusals) add(e *signedEvent) error {
 	r.count++
-	if err := r.keep(e.text); err != nil {
+	if err := r.keep(e.written()); err != nil {
 		return err
 	}
 	fault := cli.FaultOf(atPosition(e.where, e.fault))
@@ -83,6 +83,8 @@ func (r *refusals) report(signed int) error {
 		return err
 	}
 	r.reasons.Print(r.cmd)
-	cli.Note(r.cmd, "%s signed, %d refused. %s", cli.Plural(signed, "claim"), r.count, advice)
+	if !DryRun(r.cmd) {
+		cli.Note(r.cmd, "%s signed, %d refused. %s", cli.Plural(signed, "claim"), r.count, advice)
+	}
 	return err
 }

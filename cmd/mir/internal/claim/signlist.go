@@ -1,9 +1,10 @@
 package claim
 
 import (
+	"bytes"
 	"crypto"
+	"crypto/ed25519"
 	"encoding/binary"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -15,80 +16,34 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/internal/eventlist"
 	"mirnode/internal/nearest"
 	"mirnode/protocol"
 )
 
-// eventList is a list of events, as a table or in JSON.
-type eventList interface {
-	// next returns the next event, and io.EOF after the last. Any other error ends the list.
-	next() (*listedEvent, error)
-	// draft makes a claim of an event. An error comes with the column that it is about, "" for the
-	// whole event. It may be called in parallel.
-	draft(e *listedEvent) (draft *protocol.Draft, column string, err error)
-	// nameOf names a column for messages, as the list does; "" for none.
-	nameOf(column string) string
-	// heading returns what a list of other events needs before them.
-	heading() []byte
-	// values returns an event's values by column, and its metadata. An error is as for draft.
-	values(e *listedEvent) (values map[string]string, metadata json.RawMessage, column string, err error)
-	// totals returns the lines with totals, which were left out.
-	totals() []int
-}
-
-// noteTotals says which lines of a list were left out.
-func noteTotals(cmd *cobra.Command, list eventList) {
-	for _, line := range list.totals() {
-		cli.Note(cmd, "Left out line %d: it has a total, and no event.", line)
-	}
-}
-
-// listedEvent is an event as it is in a list.
-type listedEvent struct {
-	line, last int           // its first and last line, as an editor numbers them
-	row        int           // as a spreadsheet numbers it
-	text       []byte        // unchanged, without the line's end
-	table      *cli.TableRow // of a table
-	fault      error         // why it cannot be read; nil if it can
-}
-
-func (e *listedEvent) cells() []string { return e.table.Cells }
-
-func (e *listedEvent) lines() cli.Lines {
-	return cli.Lines{From: e.line, To: e.last, Shift: e.line - e.row}
-}
-
-// position says where an event is.
-func (e *listedEvent) position() string {
-	where := fmt.Sprintf("line %d", e.line)
-	if e.fault != nil && e.last > e.line {
-		where = fmt.Sprintf("lines %d to %d", e.line, e.last)
-	}
-	if e.row != e.line {
-		where += fmt.Sprintf(" (row %d in a spreadsheet)", e.row)
-	}
-	return where
-}
-
 // signedEvent is the result for an event.
 type signedEvent struct {
 	*listedEvent
-	id    uint64 // the beginning of the claim's sigHash
-	where string // its position, and the column that the fault is about
-	fault error  // why it is refused; nil if it was signed
+	id    uint64           // the beginning of the claim's sigHash
+	where string           // its position, and the column that the fault is about
+	fault error            // why it is refused; nil if it was signed
+	left  *eventlist.Fault // why it is left out; nil if it is not
 }
 
 // signedBlock is the result for the events that arrived together.
 type signedBlock struct {
 	events []signedEvent
-	claims []byte // one a line
+	claims []byte // one a line; in a dry run, the lines that show them
 }
 
 // listSigner signs the events of a list.
 type listSigner struct {
 	cmd     *cobra.Command
 	key     crypto.Signer
+	rules   *eventRules
 	list    eventList
+	dry     bool
+	left    leftOut
 	meter   *cli.Meter
 	refused refusals
 
@@ -99,8 +54,11 @@ type listSigner struct {
 
 // signList signs each event of a list. Those that cannot be signed are reported at the end, and do
 // not stop the others.
-func signList(cmd *cobra.Command, key crypto.Signer, in *beforeRead, list eventList) error {
-	s := &listSigner{cmd: cmd, key: key, list: list, meter: cli.NewMeter(cmd)}
+func signList(cmd *cobra.Command, key crypto.Signer, in *beforeRead, rules *eventRules, list eventList) error {
+	s := &listSigner{cmd: cmd, key: key, rules: rules, list: list, dry: DryRun(cmd), meter: cli.NewMeter(cmd)}
+	if s.dry { // a key that nobody publishes makes the same checks, and signs nothing of value
+		s.key = ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+	}
 	s.refused = refusals{cmd: cmd, file: cli.Flag(cmd, flagRefusedFile), heading: list.heading()}
 	if s.refused.file != "" && cli.Exists(s.refused.file) {
 		return cli.WithHint(fmt.Sprintf("--%s: %s exists already", flagRefusedFile, s.refused.file),
@@ -115,6 +73,9 @@ func signList(cmd *cobra.Command, key crypto.Signer, in *beforeRead, list eventL
 	}
 	return s.finish(err)
 }
+
+// maxBlock bounds the events of a block, which matters where the input was read ahead.
+const maxBlock = 256
 
 // read gives out the events in blocks: those that one read of the input brought, so that nothing
 // waits for later input.
@@ -140,45 +101,65 @@ func (s *listSigner) read(in *beforeRead, give func(func() signedBlock) error) e
 			}
 			return err
 		}
-		block = append(block, e)
+		if block = append(block, e); len(block) == maxBlock {
+			if err := flush(); err != nil {
+				return err
+			}
+		}
 	}
 }
 
 func (s *listSigner) sign(events []*listedEvent) signedBlock {
 	var block signedBlock
+	out := new(bytes.Buffer)
 	for _, e := range events {
-		claim, column, err := s.signOne(e)
 		signed := signedEvent{listedEvent: e}
-		if err != nil {
-			signed.where, signed.fault = e.position(), err
-			if name := s.list.nameOf(column); name != "" {
-				signed.where += ", " + name
-			}
-		} else {
+		claim, event, role, err := s.signOne(e)
+		if err == nil && s.dry {
+			err = Preview(s.cmd, out, e.line, event)
+		}
+		switch f := faultOf(err); {
+		case f.LeftOut():
+			signed.left = f
+		case f != nil:
+			signed.where, signed.fault = e.positionIn(s.list, f.Role), signingFault(f)
+		case err != nil:
+			signed.where, signed.fault = e.positionIn(s.list, role), err
+		default:
 			hash := claim.SigHash()
 			signed.id = binary.BigEndian.Uint64(hash[:])
-			block.claims = append(append(block.claims, claim.Raw()...), '\n')
+			if !s.dry {
+				out.Write(claim.Raw())
+				out.WriteByte('\n')
+			}
 		}
 		block.events = append(block.events, signed)
 	}
+	block.claims = out.Bytes()
 	return block
 }
 
-func (s *listSigner) signOne(e *listedEvent) (claim *protocol.Claim, column string, err error) {
-	if e.fault != nil {
-		return nil, "", e.fault
+// signOne signs an event. An error comes with the role of the column that it is about, if any.
+func (s *listSigner) signOne(e *listedEvent) (claim *protocol.Claim, event eventlist.Event, role string, err error) {
+	var draft *protocol.Draft
+	event, metadata, err := s.list.read(e)
+	if errors.Is(err, errIsClaim) {
+		draft, err = protocol.ParseDraft(e.text)
+	} else if err == nil {
+		role = eventlist.RoleUser
+		draft, err = s.rules.draft(event, metadata)
 	}
-	draft, column, err := s.list.draft(e)
 	if err != nil {
-		return nil, column, cli.RejectInvalid(err)
+		return nil, event, role, cli.RejectInvalid(err)
 	}
+	event.Type, event.Subject, event.Time = draft.Type, draft.Subject, draft.Timestamp
 	if claim, err = signDraft(s.key, draft); err != nil {
-		return nil, columnIn(err), cli.RejectInvalid(suggestType(draft.Type, err))
+		return nil, event, columnIn(err), cli.RejectInvalid(suggestType(draft.Type, err))
 	}
 	if hasInternationalTop(claim) {
 		s.internationalTop.Store(true)
 	}
-	return claim, "", nil
+	return claim, event, "", nil
 }
 
 // columnIn returns the column that a refusal of the protocol is about: its text begins with the
@@ -190,7 +171,7 @@ func columnIn(err error) string {
 	}
 	words := strings.FieldsFunc(strings.TrimPrefix(refusal.Message, "the "),
 		func(r rune) bool { return r < 'a' || r > 'z' })
-	return columnNames[strings.Join(words[:min(1, len(words))], "")]
+	return eventlist.RoleOf(strings.Join(words[:min(1, len(words))], ""))
 }
 
 // write writes a block's claims, and counts its events.
@@ -204,6 +185,10 @@ func (s *listSigner) write(block signedBlock) error {
 		e := &block.events[i]
 		if errors.Is(e.fault, keyfile.ErrSigner) { // no other event can be signed either
 			return e.fault
+		}
+		if e.left != nil {
+			s.left.add(e.left, e.lines())
+			continue
 		}
 		if e.fault != nil {
 			if err := s.refused.add(e); err != nil {
@@ -225,12 +210,19 @@ func (s *listSigner) progress(seconds float64) string {
 
 // finish reports on the list after it was read, or after err ended it.
 func (s *listSigner) finish(err error) error {
-	noteTotals(s.cmd, s.list)
+	if unused := s.list.unused(); len(unused) > 0 {
+		cli.Note(s.cmd, "Not signed: %s", eventlist.Quoted(unused))
+	}
+	s.left.print(s.cmd)
 	s.repeats.Print(s.cmd, "claim", "tell them apart, for example by an order number in the metadata")
 	closed := s.refused.report(s.signed)
+	if s.dry {
+		cli.Note(s.cmd, "%s would be signed, and %d refused. Nothing was signed.", cli.Plural(s.signed, "claim"),
+			s.refused.count)
+	}
 	switch {
 	case err != nil:
-		if s.signed > 0 {
+		if s.signed > 0 && !s.dry {
 			cli.Note(s.cmd, "Stopped after %s, which stay signed.", cli.Plural(s.signed, "claim"))
 		}
 		return err
@@ -238,7 +230,7 @@ func (s *listSigner) finish(err error) error {
 		return closed
 	case s.refused.count > 0:
 		return cli.Rejected(nil)
-	case s.signed == 0:
+	case s.signed == 0 && len(s.left.groups) == 0:
 		cli.Note(s.cmd, "The list is empty: nothing was signed.")
 	}
 	return nil
@@ -263,7 +255,7 @@ func (b *beforeRead) Read(p []byte) (int, error) {
 func suggestType(name string, err error) error {
 	refusal, ok := errors.AsType[*protocol.Error](err)
 	near := nearest.Name(name, protocol.CoreTypes())
-	if !ok || near == "" || columnIn(err) != columnType {
+	if !ok || near == "" || columnIn(err) != eventlist.RoleType {
 		return err
 	}
 	hinted := *refusal

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/eventlist"
 	"mirnode/internal/textfile"
 	"mirnode/internal/userid"
 	"mirnode/protocol"
@@ -199,8 +200,9 @@ func eachUser(in io.Reader, asIs bool, do func(text string) error, flush func() 
 			case asIs: // no checks
 			case last == 0:
 				first = line
-				if err := cli.CheckWorkbook(line.Text); err != nil {
-					return err
+				if eventlist.IsWorkbook(line.Text) {
+					return cli.WithHint("this is a spreadsheet's workbook or another archive, not text",
+						"Save the column of the IDs as CSV (in UTF-8) from the spreadsheet, and use that file.")
 				}
 				if i+1 < len(block) && isColumnTitle(text, string(block[i+1].Text)) {
 					return atLine(line.Number, errTable)
@@ -239,8 +241,11 @@ func eachUser(in io.Reader, asIs bool, do func(text string) error, flush func() 
 
 // checkListLine refuses a line of a list that is no ID.
 func checkListLine(text string) error {
+	if _, err := userID(text); err != nil && userid.Shortened(trimID(text)) {
+		return err // no option accepts it, so its hint is another
+	}
 	err := CheckListedID(text)
-	if err == nil && strings.ContainsAny(trimID(text), separators) {
+	if err == nil && strings.ContainsAny(trimID(text), ",;\t") {
 		return errTable
 	}
 	return err

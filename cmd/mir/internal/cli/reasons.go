@@ -44,8 +44,7 @@ type Reasons struct {
 type reason struct {
 	first  *Fault
 	count  int
-	others []Lines
-	more   int // rows that are in no range
+	others LineSet
 }
 
 // ownValue matches the words of a reason that are the row's own, such as its time.
@@ -59,7 +58,8 @@ func (r *Reasons) Add(text string, fault *Fault, lines Lines) {
 	same := r.known[text]
 	switch {
 	case same != nil:
-		same.add(lines)
+		same.count++
+		same.others.Add(lines)
 	case len(r.list) < maxReasons:
 		same = &reason{first: fault, count: 1}
 		r.list = append(r.list, same)
@@ -70,18 +70,35 @@ func (r *Reasons) Add(text string, fault *Fault, lines Lines) {
 	}
 }
 
-// add notes the lines of another row.
-func (r *reason) add(lines Lines) {
-	r.count++
-	last := len(r.others) - 1
+// LineSet collects the lines of rows as a bounded number of ranges.
+type LineSet struct {
+	ranges []Lines
+	more   int // rows that are in no range
+}
+
+// Add takes the lines of the next row.
+func (s *LineSet) Add(lines Lines) {
+	last := len(s.ranges) - 1
 	switch {
-	case last >= 0 && r.others[last].To == lines.From-1 && r.others[last].Shift == lines.Shift && r.more == 0:
-		r.others[last].To = lines.To
+	case last >= 0 && s.ranges[last].To == lines.From-1 && s.ranges[last].Shift == lines.Shift && s.more == 0:
+		s.ranges[last].To = lines.To
 	case last+1 < maxRanges:
-		r.others = append(r.others, lines)
+		s.ranges = append(s.ranges, lines)
 	default:
-		r.more++
+		s.more++
 	}
+}
+
+// String returns the numbers as text: 3, 7-9, and 12 more.
+func (s *LineSet) String() string {
+	texts := make([]string, len(s.ranges))
+	for i, lines := range s.ranges {
+		texts[i] = lines.String()
+	}
+	if s.more > 0 {
+		texts = append(texts, fmt.Sprintf("and %d more", s.more))
+	}
+	return strings.Join(texts, ", ")
 }
 
 // Print prints the reasons with their lines, and each hint once.
@@ -104,18 +121,9 @@ func (r *reason) print(cmd *cobra.Command, withHint bool) {
 	if r.first.Hint != "" && withHint {
 		Note(cmd, "     %s", r.first.Hint)
 	}
-	if len(r.others) == 0 {
-		return
+	if r.count > 1 {
+		Note(cmd, "     Also in line %s", r.others.String())
 	}
-	lines := make([]string, len(r.others))
-	for i, others := range r.others {
-		lines[i] = others.String()
-	}
-	more := ""
-	if r.more > 0 {
-		more = fmt.Sprintf(", and %d more", r.more)
-	}
-	Note(cmd, "     Also in line %s%s", strings.Join(lines, ", "), more)
 }
 
 // Repeats finds the rows of a list that say the same as an earlier one.

@@ -20,15 +20,17 @@ func newSendCommand() *cobra.Command {
 	var retryFor time.Duration
 	cmd := &cobra.Command{
 		Use:   "send [FILE|-]",
-		Short: "Send a list of events: CSV, or JSON",
+		Short: "Send a list of events: CSV, an Excel workbook, or JSON",
 		Long: "Sends events to the issuer's home, which signs them for the issuer's domain and keeps them as claims. " +
-			"The list is CSV with the columns\n" +
-			"userExternalId, eventType and occurredAt, as a shop or a spreadsheet saves it; or JSON objects with these " +
-			"members, in an array or one after\n" +
-			"the other. --columns says what the list calls them; other columns are not sent. Times are read as " +
-			"`mir claim sign` reads them. The node does\n" +
-			"not store the IDs. Sending an event again is harmless: it makes no second claim.\n\n" +
-			"Events of guests, whose ID is 0 or guest, are left out, and so are events that the node has erased.\n" +
+			"The node does not store the IDs.\nSending an event again is harmless: it makes no second claim.\n\n" +
+			"The list is CSV or an Excel workbook (.xlsx) with the columns userExternalId, eventType and occurredAt, " +
+			"or JSON objects with these members.\n" +
+			"--columns says what the list calls them, and other columns are not sent. For an export from Shopify, " +
+			"WooCommerce, Stripe, PayPal, Square\n" +
+			"or Magento, the command proposes the options. If the rows differ in their status, choose them with " +
+			"--status. A claim is permanent, so\n" +
+			"check a new export with --dry-run first. docs/lists.md describes all the rules.\n\n" +
+			"Guests, totals, further line items of an order, and events that the node has erased are left out.\n" +
 			"Refused events are listed at the end. With --json " +
 			"the output has one result a line, in\n" +
 			"order, with the receipt. The exit code is 1 if an event was refused, or the whole request, " +
@@ -38,13 +40,18 @@ func newSendCommand() *cobra.Command {
 		Example: "  mir events send events.csv\n" +
 			"  mir events send --type transaction.completed --columns user=Kunde,timestamp=Datum --time-zone Europe/Berlin " +
 			"export.csv\n" +
+			"  mir events send --dry-run --columns user=Email,timestamp='Paid at' --status paid=transaction.completed " +
+			"orders.csv\n" +
 			`  echo '{"userExternalId":"4711","eventType":"transaction.completed","occurredAt":"2026-12-18T15:30:00Z"}' |` +
 			" mir events send",
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			home, err := issuer.HomeOfKey(cmd)
-			if err != nil {
-				return err
+			var home *cli.Client
+			var err error
+			if !claim.DryRun(cmd) {
+				if home, err = issuer.HomeOfKey(cmd); err != nil {
+					return err
+				}
 			}
 			in, err := cli.OpenInput(cmd, cli.InputArgument(args))
 			if err != nil {
@@ -54,6 +61,9 @@ func newSendCommand() *cobra.Command {
 			list, err := claim.OpenSentEvents(cmd, in)
 			if err != nil {
 				return err
+			}
+			if claim.DryRun(cmd) {
+				return dryRun(cmd, list)
 			}
 			s := &sending{cmd: cmd, home: home, meter: cli.NewMeter(cmd), list: list, seed: maphash.MakeSeed()}
 			return s.run(retryFor)
@@ -79,7 +89,8 @@ type sending struct {
 	repeats cli.Repeats
 	seed    maphash.Seed // for the IDs of events
 
-	done, made, known, refused, waiting, guests int
+	done, made, known, refused, waiting int
+	ordinary                            int // rows without an event, such as those of guests
 
 	erased cli.Reasons // the events that were left out because they were erased
 	left   int         // their number
@@ -97,8 +108,8 @@ func (s *sending) run(retryFor time.Duration) error {
 				switch s.done++; {
 				case e.Fault == nil:
 					s.waiting++
-				case e.Guest:
-					s.guests++
+				case e.LeftOut:
+					s.ordinary++
 				default:
 					s.refused++
 				}
@@ -156,12 +167,19 @@ func (s *sending) events(yield func(client.Event) bool) {
 		if next.Fault != nil {
 			continue
 		}
-		s.repeats.Add(maphash.String(s.seed, next.User+"\x00"+next.Type+"\x00"+next.Time), next.Lines.From)
+		s.repeats.Add(identity(s.seed, next), next.Lines.From)
 		if !yield(client.Event{UserExternalID: next.User, Type: next.Type, OccurredAt: next.Time}) {
 			return
 		}
 	}
 }
+
+// identity returns the same number for events that become the same claim.
+func identity(seed maphash.Seed, e *claim.SentEvent) uint64 {
+	return maphash.String(seed, e.User+"\x00"+e.Type+"\x00"+e.Time)
+}
+
+const repeatAdvice = "give them different times: export them with seconds, or fractions of them"
 
 // take takes the result of the next event that was sent, after those of the faulty ones before it.
 func (s *sending) take(r *client.BatchResult) error {
@@ -195,8 +213,8 @@ func (s *sending) report(r *client.BatchResult) error {
 	}
 	s.done++
 	switch {
-	case event.Guest:
-		s.guests++
+	case event.LeftOut:
+		s.ordinary++
 	case r.Err() == nil && r.Duplicate:
 		s.known++
 	case r.Err() == nil:
@@ -224,21 +242,18 @@ func (s *sending) explain(event *claim.SentEvent, r *client.BatchResult) {
 
 func (s *sending) summary(seconds float64) string {
 	return fmt.Sprintf("%s: %d new, %d known already, %d refused, %d not processed (%.0f/s)",
-		cli.Plural(s.done-s.guests-s.left, "event"), s.made, s.known, s.refused, s.waiting, float64(s.done)/seconds)
+		cli.Plural(s.done-s.ordinary-s.left, "event"), s.made, s.known, s.refused, s.waiting, float64(s.done)/seconds)
 }
 
 // summarise ends the messages.
 func (s *sending) summarise(ended, advice string) {
 	s.meter.Clear()
 	s.list.Print(s.cmd)
-	if s.guests > 0 {
-		cli.Note(s.cmd, "Left out %s of guests: all guests would become one person.", cli.Plural(s.guests, "event"))
-	}
 	if s.left > 0 {
 		cli.Note(s.cmd, "Left out %s: an erased event is never published again.", cli.Plural(s.left, "erased event"))
 		s.erased.Print(s.cmd)
 	}
-	s.repeats.Print(s.cmd, "event", "give them different times: export them with seconds, or fractions of them")
+	s.repeats.Print(s.cmd, "event", repeatAdvice)
 	s.reasons.Print(s.cmd)
 	cli.Note(s.cmd, "%s%s%s", ended, s.summary(s.meter.Seconds()), advice)
 }

@@ -1,0 +1,44 @@
+package api_test
+
+import (
+	"net/url"
+	"strings"
+	"testing"
+)
+
+// TestEventTables sends exports as they are. The rules for their rows are tested in package eventlist.
+func TestEventTables(t *testing.T) {
+	f := newFixture(t, unlimited)
+	shop := f.seller(t, "boots.example")
+	shop.publishes(t, shop.eventKeys(t, "POST", "")...)
+	const export = "Order;Customer;Paid;Status\n1;kundin-7;2.6.2025 10:00;paid\n2;kundin-8;2.6.2025 10:00;kundin-9\n" +
+		"3;8,100;2.6.2025 10:00;paid\n"
+	columns := "/events?columns=" + url.QueryEscape("user=Customer,timestamp=Paid")
+	paid := columns + "&status=" + url.QueryEscape("paid=transaction.completed")
+	for _, test := range []struct {
+		name, path, body string
+		status           int
+		want             []string
+	}{
+		{"no choice", columns + "&type=transaction.completed", export, 400, []string{"rows differ", "?anyStatus=true"}},
+		{"no zone", paid, export, 200, []string{"names no time zone", "the parameter timeZone"}},
+		{"an abbreviation", paid + "&timeZone=EST", export, 400, []string{"America/New_York"}},
+		{"chosen rows", paid + "&timeZone=Europe/Berlin", export, 200,
+			[]string{`"index":0,"status":201`, "was not chosen", "?formattedIds=true"}},
+		{"the same event", "/events", event("kundin-7", "transaction.completed", "2025-06-02T08:00:00Z"), 200, nil},
+		{"confirmed IDs", paid + "&timeZone=UTC&formattedIds=true", export, 200, []string{`"index":2,"status":201`}},
+		{"options for JSON", paid, event("kundin-7", "account.created", at), 400, []string{"only for tables"}},
+		{"a workbook", paid, "PK\x03\x04\x14\x00\x06\x00", 400, []string{"neither JSON nor CSV"}},
+		{"an apostrophe", "/events", event("'81", "account.created", at), 400, []string{"apostrophe"}},
+		{"a formula", "/events", event("=A2", "account.created", at), 400, []string{"formula"}},
+		{"an invisible character", "/events", event("8\u200b1", "account.created", at), 400, []string{"invisible"}},
+		{"a deleted customer", "/events", event("deleted@site.invalid", "account.created", at), 400, []string{"one person"}},
+		{"Excel's first day", "/events", event("81", "account.created", "1899-12-30T00:00:00Z"), 400, []string{"missing date"}},
+	} {
+		w := shop.post(t, test.path, test.body)
+		answered(t, test.name, w, test.status, test.want...)
+		if body := w.Body.String(); strings.Contains(body, "kundin") || strings.Contains(body, " --") {
+			t.Errorf("%s: the answer quotes a cell or names a flag: %s", test.name, body)
+		}
+	}
+}

@@ -1,0 +1,63 @@
+package claim
+
+import (
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/eventlist"
+)
+
+// maxUnchosen bounds the values, such as statuses, whose rows are reported separately.
+const maxUnchosen = 30
+
+// leftOut collects the ordinary rows of a list that hold no event.
+type leftOut struct{ groups []*leftGroup }
+
+// leftGroup holds the rows that were left out for the same reason.
+type leftGroup struct {
+	reason eventlist.Reason
+	why    string // of unchosen rows
+	count  int
+	lines  cli.LineSet
+}
+
+func (l *leftOut) add(f *eventlist.Fault, lines cli.Lines) {
+	find := func(why string) int {
+		return slices.IndexFunc(l.groups, func(g *leftGroup) bool { return g.reason == f.Reason && g.why == why })
+	}
+	why := ""
+	if f.Reason == eventlist.ReasonUnchosen {
+		if why = f.Message; find(why) < 0 && len(l.groups) >= maxUnchosen {
+			why = "their values were not chosen"
+		}
+	}
+	if find(why) < 0 {
+		l.groups = append(l.groups, &leftGroup{reason: f.Reason, why: why})
+	}
+	group := l.groups[find(why)]
+	group.count++
+	group.lines.Add(lines)
+}
+
+// print says which rows were left out, and why.
+func (l *leftOut) print(cmd *cobra.Command) {
+	for _, g := range l.groups {
+		lines, subject := "lines "+g.lines.String(), "each"
+		if g.count == 1 {
+			lines, subject = "line "+g.lines.String(), "it"
+		}
+		switch g.reason {
+		case eventlist.ReasonTotal:
+			cli.Note(cmd, "Left out %s: %s has a total, and no event.", lines, subject)
+		case eventlist.ReasonContinued:
+			cli.Note(cmd, "Left out %s: %s continues the order above with a further line item.", lines, subject)
+		case eventlist.ReasonGuest:
+			cli.Note(cmd, "Left out %s of guests, who have no ID of their own and would all become one person: %s.",
+				cli.Plural(g.count, "event"), lines)
+		default:
+			cli.Note(cmd, "Left out %s because %s: %s.", cli.Plural(g.count, "row"), g.why, lines)
+		}
+	}
+}
