@@ -35,7 +35,11 @@ func TestEventTables(t *testing.T) {
 		{"a deleted customer", "/events", event("deleted@site.invalid", "account.created", at), 400, []string{"one person"}},
 		{"Excel's first day", "/events", event("81", "account.created", "1899-12-30T00:00:00Z"), 400, []string{"missing date"}},
 	} {
-		w := shop.post(t, test.path, test.body)
+		label := "text/csv"
+		if test.body[0] == '{' {
+			label = "application/json"
+		}
+		w := f.do(t, request("POST", test.path, test.body, "x-api-key", shop.apiKey, "Content-Type", label))
 		answered(t, test.name, w, test.status, test.want...)
 		if body := w.Body.String(); strings.Contains(body, "kundin") || strings.Contains(body, " --") {
 			t.Errorf("%s: the answer quotes a cell or names a flag: %s", test.name, body)

@@ -269,8 +269,8 @@ func (c *Columns) Name(role string) string {
 
 // reads reports whether a column has any influence on the events.
 func (c *Columns) reads(i int) bool {
-	return c.roles[i] != "" || i == c.clock || i == c.zone && !c.rules.noZone || i == c.status && len(c.rules.statuses) > 0 ||
-		c.rules.where[c.names[i]] != nil
+	return c.roles[i] != "" || i == c.clock || i == c.zone && !c.rules.noZone ||
+		i == c.status && len(c.rules.statuses) > 0 || c.rules.where[c.names[i]] != nil
 }
 
 // Unused returns the names of the columns that are neither read nor skipped by an option.
@@ -333,7 +333,8 @@ func (c *Columns) checkComplete() *Fault {
 	}{
 		{RoleType, o.Type != "" || typed}, {RoleDomain, o.Domain != "" || o.Purpose != Sign},
 		{RoleUser, c.subject >= 0}, {RoleTimestamp, false},
-		{roleClock, !c.rules.maps(roleClock)}, {roleZone, !c.rules.maps(roleZone)}, {RoleStatus, !c.rules.maps(RoleStatus)},
+		{roleClock, !c.rules.maps(roleClock)}, {roleZone, !c.rules.maps(roleZone)},
+		{RoleStatus, !c.rules.maps(RoleStatus)},
 	} {
 		if !need.given && c.at(need.role) < 0 {
 			missing = append(missing, need.role)
@@ -359,5 +360,6 @@ func (r *Rules) namesHint() string {
 	if r.options.Purpose != Sign {
 		return "The first row must name them: userExternalId,eventType,occurredAt." + mapped
 	}
-	return "The first row must name them: type,domain,user,timestamp. Columns like metadata.order are signed too." + mapped
+	return "The first row must name them: type,domain,user,timestamp. Columns like metadata.order are signed too." +
+		mapped
 }

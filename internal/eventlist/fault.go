@@ -60,7 +60,8 @@ func (f *Fault) Error() string { return f.Message }
 // LeftOut reports whether the row is an ordinary one that holds no event. It is false for nil.
 func (f *Fault) LeftOut() bool {
 	return f != nil &&
-		(f.Reason == ReasonGuest || f.Reason == ReasonContinued || f.Reason == ReasonUnchosen || f.Reason == ReasonTotal)
+		(f.Reason == ReasonGuest || f.Reason == ReasonContinued || f.Reason == ReasonUnchosen ||
+			f.Reason == ReasonTotal)
 }
 
 // fault returns a fault whose message quotes no cell.

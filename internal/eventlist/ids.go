@@ -10,7 +10,8 @@ import (
 
 var (
 	// placeholder matches what usually stands for no customer, but could be somebody's user name.
-	placeholder = regexp.MustCompile(`^(NA|N\.A\.|n\.a\.|k\. ?A\.|nan|NaT|none|NONE|-1|(?i:true|false|falsch|faux|deleted))$`)
+	placeholder = regexp.MustCompile(
+		`^(NA|N\.A\.|n\.a\.|k\. ?A\.|nan|NaT|none|NONE|-1|(?i:true|false|falsch|faux|deleted))$`)
 	// groupedNumber matches a number with separators between its thousands, or its lakhs.
 	groupedNumber = regexp.MustCompile(`^[1-9][0-9]{0,2}(([,.'’ \x{a0}\x{202f}][0-9]{3})+|(,[0-9]{2})+,[0-9]{3})` +
 		`([.,][0-9]{2})?$`)
@@ -42,7 +43,8 @@ func CheckID(id string) *Fault {
 func (r *Rules) checkUser(id string) *Fault {
 	switch {
 	case id == "", id == userid.Nobody && r.options.Purpose != Sign:
-		return fault(ReasonGuest, "the row has no ID, as for a guest: all guests would become one person", "Remove the row.")
+		return fault(ReasonGuest, "the row has no ID, as for a guest: all guests would become one person",
+			"Remove the row.")
 	case id[0] != '0' && strings.Trim(id, "0123456789") == "":
 		return nil // the usual case needs no patterns
 	}
@@ -52,10 +54,12 @@ func (r *Rules) checkUser(id string) *Fault {
 	switch {
 	case slices.Contains(r.options.RealIDs, id):
 	case placeholder.MatchString(id):
-		return faultIn(ReasonPlaceholder, id, "the ID {} usually stands for no customer: all such rows would become one person",
+		return faultIn(ReasonPlaceholder, id,
+			"the ID {} usually stands for no customer: all such rows would become one person",
 			"Empty the cell. If a user really has this ID, confirm it with --real-id ID.")
 	case !r.options.FormattedIDs && groupedNumber.MatchString(id):
-		return faultIn(ReasonFormatted, id, "the ID {} looks like a formatted number, which would become another person",
+		return faultIn(ReasonFormatted, id,
+			"the ID {} looks like a formatted number, which would become another person",
 			"Export the column without separators. If your IDs really contain them, confirm that with --formatted-ids.")
 	}
 	return nil

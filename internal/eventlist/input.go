@@ -53,7 +53,8 @@ func NewInput(in io.Reader, file *io.SectionReader) (*Input, error) {
 		if file == nil {
 			data, err := textfile.ReadBounded(raw, maxHeldBytes)
 			if errors.Is(err, textfile.ErrTooLarge) {
-				return nil, fault(ReasonFormat, "this workbook is too large to be read from a pipe", "Name its file instead.")
+				return nil, fault(ReasonFormat, "this workbook is too large to be read from a pipe",
+					"Name its file instead.")
 			} else if err != nil {
 				return nil, err
 			}

@@ -174,7 +174,8 @@ func parseFormat(code string) numberFormat {
 	}
 	code = strings.ToLower(formatText.ReplaceAllString(code, ""))
 	return numberFormat{
-		date: strings.ContainsAny(code, "dy"), clock: strings.ContainsAny(code, "hs"), fractions: strings.Contains(code, "s.0"),
+		date: strings.ContainsAny(code, "dy"), clock: strings.ContainsAny(code, "hs"),
+		fractions: strings.Contains(code, "s.0"),
 	}
 }
 

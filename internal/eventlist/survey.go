@@ -127,11 +127,13 @@ func (t *Table) askForChoice() *Fault {
 			for _, value := range slices.Sorted(maps.Keys(s.values[n])) {
 				counts = append(counts, fmt.Sprintf("%.40q (%d)", value, s.values[n][value]))
 			}
-			return fault(ReasonStatus, fmt.Sprintf("the rows differ in the column %q, and none were chosen", t.names[column]),
+			return fault(ReasonStatus,
+				fmt.Sprintf("the rows differ in the column %q, and none were chosen", t.names[column]),
 				hint+anyStatusHint).adding(": " + strings.Join(counts, ", "))
 		}
 		if !s.complete && s.err == nil {
-			return fault(ReasonStatus, fmt.Sprintf("the list is too long to check its column %q in a pipe", t.names[column]),
+			return fault(ReasonStatus,
+				fmt.Sprintf("the list is too long to check its column %q in a pipe", t.names[column]),
 				"Name the list's file instead. "+hint+anyStatusHint)
 		}
 	}

@@ -161,9 +161,9 @@ func (t *Table) check(row *Row) *Fault {
 			"If it is whole, add a line break to the file: echo >> FILE").
 			adding(fmt.Sprintf(": it ends with %.60q", row.Cells[len(row.Cells)-1]))
 	case t.isShifted(row):
-		return fault(ReasonCells, fmt.Sprintf("the row has %d cells, and the table %d columns", len(row.Cells), len(t.names)),
-			"Put text that contains a separator in quotation marks. If every row ends with a separator, add one to "+
-				"the row with the names too.")
+		return fault(ReasonCells,
+			fmt.Sprintf("the row has %d cells, and the table %d columns", len(row.Cells), len(t.names)),
+			"Put text that contains a separator in quotation marks.")
 	}
 	for _, i := range t.read {
 		if f := t.checkCell(row, i); f != nil {
@@ -183,7 +183,8 @@ func (t *Table) checkCell(row *Row, i int) *Fault {
 	case t.roles[i] == "" || t.roles[i] == RoleStatus: // it is only compared with known values
 		return nil
 	case i >= len(row.Cells):
-		return fault(ReasonCells, "the row ends before this column", "Is it complete? An empty cell has a separator before it.")
+		return fault(ReasonCells, "the row ends before this column",
+			"Is it complete? An empty cell has a separator before it.")
 	case slices.Contains(row.stray, i):
 		return fault(ReasonQuote, "the cell has a stray quotation mark", quoteHint)
 	case strings.ContainsRune(cell, utf8.RuneError): // this also finds invalid bytes
@@ -218,7 +219,8 @@ func (t *Table) swallows(row *Row) bool {
 }
 
 // splitText matches two cells, joined by a comma, that look like the halves of an amount or a name.
-var splitText = regexp.MustCompile(`^(\D{0,4}[0-9]{1,3},[0-9]{3}(\.[0-9]+)?|\D{0,4}[0-9.]+,[0-9]{2}\D{0,4}|\S.*, \S.*)$`)
+var splitText = regexp.MustCompile(
+	`^(\D{0,4}[0-9]{1,3},[0-9]{3}(\.[0-9]+)?|\D{0,4}[0-9.]+,[0-9]{2}\D{0,4}|\S.*, \S.*)$`)
 
 // isShifted reports whether a separator inside a value may have moved the cells after it. Empty
 // cells beyond the last column are no proof of the opposite, because the last column may be empty.

@@ -31,8 +31,9 @@ var (
 	// The day comes first wherever dots are used.
 	dottedDate    = regexp.MustCompile(`^(?P<day>[0-9]{1,2})\. ?(?P<month>[0-9]{1,2})\. ?(?P<year>[0-9]{4})`)
 	unorderedDate = regexp.MustCompile(`^(?P<first>[0-9]{1,2})[/-](?P<second>[0-9]{1,2})[/-](?P<year>[0-9]{4})`)
-	monthDayDate  = regexp.MustCompile(`^` + weekday + `(?P<month>[A-Za-z]{3,9})\.? (?P<day>[0-9]{1,2}),? (?P<year>[0-9]{4})`)
-	dayMonthDate  = regexp.MustCompile(`^` + weekday +
+	monthDayDate  = regexp.MustCompile(`^` + weekday +
+		`(?P<month>[A-Za-z]{3,9})\.? (?P<day>[0-9]{1,2}),? (?P<year>[0-9]{4})`)
+	dayMonthDate = regexp.MustCompile(`^` + weekday +
 		`(?P<day>[0-9]{1,2})\.?[ -](?P<month>[A-Za-z]{3,9})\.?,?[ -](?P<year>[0-9]{4})`)
 )
 
@@ -117,7 +118,8 @@ func (c *Columns) ordered(text string, d date) (date, *Fault) {
 		return d, fault(ReasonOrder, "the list has dates that contradict --date-order", orderHint)
 	case chosen != 0:
 	case proven == dayFirst|monthFirst:
-		return d, faultIn(ReasonOrder, text, "the time {} is unclear, because the list has dates in both orders", timeFormHint)
+		return d, faultIn(ReasonOrder, text, "the time {} is unclear, because the list has dates in both orders",
+			timeFormHint)
 	case proven == 0:
 		return d, faultIn(ReasonOrder, text, "the time {} does not show which number is the month", orderHint)
 	default:

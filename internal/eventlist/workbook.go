@@ -106,9 +106,11 @@ func (w *workbook) choose(name string) (sheet, error) {
 	case len(filled) == 0:
 		return sheet{}, ErrEmpty
 	case name != "":
-		return sheet{}, fault(ReasonOption, fmt.Sprintf("the workbook has no sheet %q", name), "It has "+Quoted(names)+".")
+		return sheet{}, fault(ReasonOption, fmt.Sprintf("the workbook has no sheet %q", name),
+			"It has "+Quoted(names)+".")
 	case len(filled) > 1:
-		return sheet{}, fault(ReasonFormat, "the workbook has several sheets: "+Quoted(names), "Choose one with --sheet NAME.")
+		return sheet{}, fault(ReasonFormat, "the workbook has several sheets: "+Quoted(names),
+			"Choose one with --sheet NAME.")
 	}
 	return filled[0], nil
 }

@@ -78,7 +78,8 @@ func chosenZone(value string) (*time.Location, error) {
 	switch {
 	case abbreviated && (err != nil || strings.EqualFold(value, "EST") || strings.EqualFold(value, "MST")):
 		return nil, fault(ReasonOption, fmt.Sprintf("--time-zone %s does not say when summer time applies", value),
-			fmt.Sprintf("Name a place, such as %s. If the clocks never change, give an offset like -05:00.", letters.zone))
+			fmt.Sprintf("Name a place, such as %s. If the clocks never change, give an offset like -05:00.",
+				letters.zone))
 	case err != nil:
 		return nil, fault(ReasonOption, fmt.Sprintf("--time-zone %.60q is not a time zone", value),
 			"Give a name like Europe/Berlin, an offset like +01:00, or UTC.")
@@ -167,7 +168,8 @@ func (c *Columns) offsetOf(text string, clock time.Time, stated string, doubtful
 		own := offsetsAt(zone, clock)
 		offsets = slices.DeleteFunc(offsets, func(offset int) bool { return !slices.Contains(own, offset) })
 		if len(offsets) == 0 && len(own) > 0 {
-			return 0, faultIn(ReasonZones, stated, "the list states the time zone {}, and --time-zone says "+chosen.String(),
+			return 0, faultIn(ReasonZones, stated,
+				"the list states the time zone {}, and --time-zone says "+chosen.String(),
 				"Leave out --time-zone. "+ignoreZoneHint)
 		}
 	}
@@ -189,7 +191,8 @@ func abbreviatedOffset(text, stated string, offsets []int) (int, *Fault) {
 		return 0, faultIn(ReasonZone, stated, "the time zone {} is not known",
 			"Write an offset like +01:00 instead. Or give --time-zone, and ignore the list's zone with --columns zone=.")
 	case !slices.Contains(offsets, letters.minutes*60):
-		return 0, faultIn(ReasonZone, text, "the time {} abbreviates its time zone as "+stated+", which may mean several",
+		return 0, faultIn(ReasonZone, text,
+			"the time {} abbreviates its time zone as "+stated+", which may mean several",
 			"Confirm it by giving --time-zone a place that used "+stated+" on that day, such as "+letters.zone+". "+
 				ignoreZoneHint)
 	}

@@ -17,8 +17,9 @@ var (
 	decimals  = regexp.MustCompile(`^[0-9]+([.,][0-9]{3})*[.,]0{1,2}$`)
 	shortened = regexp.MustCompile(`^[0-9]([.,][0-9]+)?[Ee]\+[0-9]{2,3}$`)
 
-	deleted = regexp.MustCompile(`(?i)^([(\[<](none|deleted|removed|redacted|blank|empty|leer|not set|unknown|guest)[)\]>]|` +
-		`(deleted|removed|redacted|anonymous|guest)@[a-z.]+\.invalid|'[-–—]+)$`)
+	deleted = regexp.MustCompile(
+		`(?i)^([(\[<](none|deleted|removed|redacted|blank|empty|leer|not set|unknown|guest)[)\]>]|` +
+			`(deleted|removed|redacted|anonymous|guest)@[a-z.]+\.invalid|'[-–—]+)$`)
 	exponent   = regexp.MustCompile(`^[0-9][.,][0-9]+[Ee][0-9]{1,2}$`)
 	quoted     = regexp.MustCompile(`^(["“”„«»].*["“”«»]|'.*')$`)
 	apostrophe = regexp.MustCompile(`^'\S*[0-9]\S*$`) // but not 't Hooft

@@ -88,7 +88,8 @@ func readEvents(body []byte, label string, query *eventQuery) ([]partner.Row, ev
 		rows, err := readTable(whole, query.table)
 		return rows, eventTable, err
 	case query.forTable != "":
-		return nil, oneEvent, wire.BadRequest("leave it out, or send CSV", "the parameter %s is only for tables", query.forTable)
+		return nil, oneEvent, wire.BadRequest("leave it out, or send CSV", "the parameter %s is only for tables",
+			query.forTable)
 	case body[0] == '[':
 		rows, err := splitEvents(body)
 		return rows, eventArray, err

@@ -2,6 +2,7 @@ package claimapi
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/csv"
 	"errors"
 	"io"
@@ -32,7 +33,8 @@ func readEventQuery(c *gin.Context) (*eventQuery, error) {
 		return nil, err
 	}
 	q := &eventQuery{table: eventlist.Options{
-		Purpose: eventlist.Receive, Type: values.Get("type"), TimeZone: values.Get("timeZone"), DateOrder: values.Get("dateOrder"),
+		Purpose: eventlist.Receive, Type: values.Get("type"), TimeZone: values.Get("timeZone"),
+		DateOrder: values.Get("dateOrder"),
 	}}
 	var columns []string
 	switches := map[string]*bool{"anyStatus": &q.table.AnyStatus, "formattedIds": &q.table.FormattedIDs,
@@ -59,7 +61,8 @@ func readEventQuery(c *gin.Context) (*eventQuery, error) {
 	for _, entry := range columns {
 		role, name, found := strings.Cut(entry, "=")
 		if !found {
-			return nil, wire.BadRequest("write it like user=Customer,timestamp=Date", "columns has an entry without a name")
+			return nil, wire.BadRequest("write it like user=Customer,timestamp=Date",
+				"columns has an entry without a name")
 		}
 		q.table.Columns[role] = name
 	}
@@ -69,14 +72,16 @@ func readEventQuery(c *gin.Context) (*eventQuery, error) {
 
 // inParameters rewrites the flags that a fault names as query parameters.
 var inParameters = strings.NewReplacer(
-	"--type ", "?type=", "--columns ", "?columns=", "--date-order ", "?dateOrder=", "--status ", "?status=",
+	"--type gives", "The parameter type gives", "--type ", "?type=",
+	"--columns ", "?columns=", "--date-order ", "?dateOrder=", "--status ", "?status=",
 	"--where ", "?where=", "--real-id ", "?realIds=", "--any-status", "?anyStatus=true",
 	"--formatted-ids", "?formattedIds=true", "--early-dates", "?earlyDates=true",
 )
 
 // asParameters is inParameters for messages, in which no value follows a flag.
 var asParameters = strings.NewReplacer(
-	"--time-zone", "the parameter timeZone", "--columns", "the parameter columns", "--date-order", "the parameter dateOrder",
+	"--time-zone", "the parameter timeZone", "--columns", "the parameter columns",
+	"--date-order", "the parameter dateOrder",
 	"--status", "the parameter status", "--any-status", "anyStatus", "--where", "the parameter where",
 	"--type", "the parameter type",
 )
@@ -84,7 +89,10 @@ var asParameters = strings.NewReplacer(
 // tableProblem returns the answer for a fault of a table. It never quotes a cell, which may be a
 // user's ID.
 func tableProblem(f *eventlist.Fault) error {
-	hint := strings.ReplaceAll(f.Hint, "--type gives", "The parameter type gives")
+	hint := cmp.Or(f.Hint, "Correct the row, or leave it out.")
+	if f.LeftOut() {
+		hint = "The row holds no event, so there is nothing to correct."
+	}
 	return wire.BadRequest(asParameters.Replace(inParameters.Replace(hint)), "%s", asParameters.Replace(f.Discreet))
 }
 
@@ -103,7 +111,8 @@ func readTable(body []byte, options eventlist.Options) ([]partner.Row, error) {
 		case row.Fault != nil:
 			rows = append(rows, partner.Row{Err: tableProblem(row.Fault)})
 		default:
-			rows = append(rows, partner.Row{Event: events.Event{User: row.Event.User, Type: row.Event.Type, At: row.Event.Time}})
+			rows = append(rows, partner.Row{Event: events.Event{User: row.Event.User, Type: row.Event.Type,
+				At: row.Event.Time}})
 		}
 	}
 	if f, is := errors.AsType[*eventlist.Fault](err); is {
@@ -123,7 +132,8 @@ func openTable(body []byte, options eventlist.Options) (*eventlist.Table, error)
 		return nil, wire.BadRequest("send JSON instead: "+eventHint, "the body is a form")
 	}
 	// curl -d @FILE joins the lines. Each row has the digits of a time.
-	if !bytes.ContainsAny(body, "\r\n") && bytes.Contains(body, []byte(memberUser)) && bytes.ContainsAny(body, "0123456789") {
+	if !bytes.ContainsAny(body, "\r\n") && bytes.Contains(body, []byte(memberUser)) &&
+		bytes.ContainsAny(body, "0123456789") {
 		return nil, wire.BadRequest("curl -d removes them: send the file with --data-binary @FILE",
 			"the table has no line breaks")
 	}
@@ -140,7 +150,8 @@ func openTable(body []byte, options eventlist.Options) (*eventlist.Table, error)
 	f, _ := errors.AsType[*eventlist.Fault](err)
 	switch {
 	case err != nil && (f == nil || f.Reason == eventlist.ReasonFormat):
-		return nil, wire.BadRequest(tableHint+"; or send JSON", "the body is neither JSON nor CSV with the columns of events")
+		return nil, wire.BadRequest(tableHint+"; or send JSON",
+			"the body is neither JSON nor CSV with the columns of events")
 	case err != nil:
 		return nil, err
 	}

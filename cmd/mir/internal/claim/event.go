@@ -106,7 +106,8 @@ func newEventRules(cmd *cobra.Command) (e *eventRules, err error) {
 // draft makes a claim of an event. Signing it validates it. It may be called in parallel.
 func (e *eventRules) draft(event eventlist.Event, metadata json.RawMessage) (d *protocol.Draft, err error) {
 	d = &protocol.Draft{
-		Type: FullType(event.Type), Domain: event.Domain, Subject: event.Subject, Timestamp: event.Time, Metadata: metadata,
+		Type: FullType(event.Type), Domain: event.Domain, Subject: event.Subject, Timestamp: event.Time,
+		Metadata: metadata,
 	}
 	if event.User != "" {
 		d.Subject, err = e.derived.of(d.Domain, event.User)

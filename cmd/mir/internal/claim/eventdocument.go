@@ -191,7 +191,8 @@ func valueText(role string, v strictjson.Value) (string, error) {
 		(role == eventlist.RoleUser || role == eventlist.RoleTimestamp):
 		return v.Literal(), nil
 	}
-	return "", cellFault(role, fmt.Sprintf("the value is %v instead of a string", v.Kind()), "Write it in double quotes.")
+	return "", cellFault(role, fmt.Sprintf("the value is %v instead of a string", v.Kind()),
+		"Write it in double quotes.")
 }
 
 // nameOf returns the name of a member for messages.

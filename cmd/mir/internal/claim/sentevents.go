@@ -39,7 +39,8 @@ func OpenSentEvents(cmd *cobra.Command, in io.Reader) (*SentEvents, error) {
 		return nil, err
 	}
 	if input.IsJSON() {
-		return &SentEvents{list: &eventDocuments{rules: rules, sent: true, documents: cli.NewDocuments(input.Text)}}, nil
+		return &SentEvents{list: &eventDocuments{rules: rules, sent: true, documents: cli.NewDocuments(input.Text)}},
+			nil
 	}
 	table, err := openTable(cmd, rules, input)
 	if errors.Is(err, eventlist.ErrNoTable) || errors.Is(err, eventlist.ErrEmpty) {

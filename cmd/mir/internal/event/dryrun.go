@@ -32,7 +32,8 @@ func dryRun(cmd *cobra.Command, list *claim.SentEvents) error {
 		case e.Fault != nil:
 			refused++
 			fault := cli.FaultOf(e.Fault)
-			reasons.Add(fault.Message+fault.Hint, &cli.Fault{Message: e.Where + ": " + fault.Message, Hint: fault.Hint}, e.Lines)
+			reasons.Add(fault.Message+fault.Hint, &cli.Fault{Message: e.Where + ": " + fault.Message, Hint: fault.Hint},
+				e.Lines)
 		default:
 			good++
 			repeats.Add(identity(seed, e), e.Lines.From)
@@ -65,7 +66,8 @@ func foreseen(e *claim.SentEvent, now time.Time) error {
 			cli.Suggest("mir."+e.Type, protocol.CoreTypes(), "`mir claim sign --help` lists the types."))
 	}
 	if at, err := time.Parse(time.RFC3339, e.Time); err == nil && at.After(now.Add(protocol.ClockSkew)) {
-		return cli.WithHint("the time "+e.Time+" is in the future", "Check the time zone and the order of day and month.")
+		return cli.WithHint("the time "+e.Time+" is in the future",
+			"Check the time zone and the order of day and month.")
 	}
 	return nil
 }
