@@ -292,6 +292,46 @@ paths:
         A repeated event makes no second claim: the answer is 200 with `duplicate: true` and the same claim ID.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
+        - name: type
+          in: query
+          description: 'For CSV only. The type of rows that have none.'
+          schema: {type: string}
+        - name: columns
+          in: query
+          description: 'For CSV only. Which column is which, as in `user=Customer,timestamp=Date`. Other columns are then ignored.'
+          schema: {type: string}
+        - name: timeZone
+          in: query
+          description: 'For CSV only. The zone of times that have none, such as `Europe/Berlin`.'
+          schema: {type: string}
+        - name: dateOrder
+          in: query
+          description: 'For CSV only. `day-first` or `month-first`, for dates such as 03/04/2026.'
+          schema: {type: string}
+        - name: status
+          in: query
+          description: 'For CSV only. The statuses to take and their types, as in `paid=transaction.completed`.'
+          schema: {type: string}
+        - name: where
+          in: query
+          description: 'For CSV only. Takes only rows with these values, as in `Type=Payment`.'
+          schema: {type: string}
+        - name: anyStatus
+          in: query
+          description: 'For CSV only. Confirms that every row is an event, whatever its status.'
+          schema: {type: boolean}
+        - name: realIds
+          in: query
+          description: 'For CSV only. Confirms IDs that look like placeholders, such as `NA`.'
+          schema: {type: string}
+        - name: formattedIds
+          in: query
+          description: 'For CSV only. Confirms that IDs such as `4,711` really contain their separators.'
+          schema: {type: boolean}
+        - name: earlyDates
+          in: query
+          description: 'For CSV only. Confirms times from 1901 to 1 January 1970.'
+          schema: {type: boolean}
         - name: receipts
           in: query
           description: False leaves the receipts out of the answer, which makes it much smaller; `GET /log/proof` has them.
@@ -315,7 +355,7 @@ paths:
           application/x-ndjson:
             schema: {type: string, description: 'One event a line; empty lines are skipped'}
           text/csv:
-            schema: {type: string, description: 'The columns userExternalId, eventType and occurredAt, with a comma, semicolon or tab between them'}
+            schema: {type: string, description: 'The columns userExternalId, eventType and occurredAt, or those that `columns` names. The manual page "Lists of events" describes the rules'}
       responses:
         '201':
           description: The event is a claim now, which is stored.

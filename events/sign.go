@@ -105,6 +105,9 @@ func (s *Signer) Draft(e Event) (*protocol.Draft, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := checkNewUser(e.User); err != nil {
+		return nil, err
+	}
 	kind, err := claimType(e.Type, s.Domain)
 	if err != nil {
 		return nil, err
@@ -166,6 +169,19 @@ func checkUser(id string) error {
 			"userExternalId is a number with decimals, as spreadsheets write it")
 	case !utf8.ValidString(id) || strings.ContainsFunc(id, unicode.IsControl):
 		return invalid("send the ID alone, in UTF-8", "userExternalId has characters that are not text")
+	}
+	return nil
+}
+
+// checkNewUser refuses IDs for which earlier versions signed events. They keep their subjects, so
+// that those events can still be found and erased.
+func checkNewUser(id string) error {
+	if userid.Deleted(id) {
+		return invalid("leave the event out: all such users would become one person",
+			"userExternalId is what shops write for a deleted or unknown customer")
+	}
+	if damage := userid.Damage(id); damage != "" {
+		return invalid("send the ID alone", "userExternalId "+damage)
 	}
 	return nil
 }

@@ -16,7 +16,7 @@ import (
 // sendEvents is POST /events and POST /v1/events: one event, or up to wire.MaxBatch. Each becomes a
 // claim of the issuer's domain, which is verified and stored like a submitted one.
 func (a *API) sendEvents(c *gin.Context) error {
-	receipts, err := wantsReceipts(c)
+	query, err := readEventQuery(c)
 	if err != nil {
 		return err
 	}
@@ -46,13 +46,16 @@ func (a *API) sendEvents(c *gin.Context) error {
 		if c.FullPath() == hostedEvents {
 			body, ignored = fromHostedClient(body, arrived)
 		}
-		return a.answerEvents(c, sender, body, receipts, ignored)
+		return a.answerEvents(c, sender, body, query, ignored)
 	})
 }
 
 // answerEvents parses the events of a body, sends them, and answers in the form of the request.
-func (a *API) answerEvents(c *gin.Context, sender *partner.Sender, body []byte, receipts bool, ignored []string) error {
-	rows, form, err := readEvents(body, c.Request.Header.Get("Content-Type"))
+func (a *API) answerEvents(
+	c *gin.Context, sender *partner.Sender, body []byte, query *eventQuery, ignored []string,
+) error {
+	receipts := query.receipts
+	rows, form, err := readEvents(body, c.Request.Header.Get("Content-Type"), query)
 	if err != nil {
 		return err
 	}

@@ -185,10 +185,14 @@ func list(key, unit, help string, field *[]string) Setting {
 func toggle(key, help string, field *bool) Setting {
 	return Setting{Key: key, Unit: "true|false", Help: help, get: func() string { return strconv.FormatBool(*field) },
 		set: func(v []string) error {
-			if v[0] != "true" && v[0] != "false" {
+			switch v[0] { // the spellings of YAML 1.2
+			case "true", "True", "TRUE":
+				*field = true
+			case "false", "False", "FALSE":
+				*field = false
+			default:
 				return fmt.Errorf("%q is neither true nor false", v[0])
 			}
-			*field = v[0] == "true"
 			return nil
 		}}
 }

@@ -1,8 +1,6 @@
 package claim
 
 import (
-	"bufio"
-	"bytes"
 	"crypto"
 	"errors"
 	"fmt"
@@ -13,11 +11,10 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/text/runes"
-	"golang.org/x/text/transform"
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/internal/eventlist"
 	"mirnode/internal/textfile"
 	"mirnode/protocol"
 )
@@ -32,8 +29,8 @@ func newClaimSignCommand() *cobra.Command {
 			"signer must not sign are refused with the reason: unknown types in the protocol's namespace, e-mail\n" +
 			"addresses and phone numbers in metadata, values that two implementations would write differently,\n" +
 			"timestamps in the future.\n\n" +
-			"A list of events becomes one signed claim a line, for `mir claim submit`. It is a table (CSV, as\n" +
-			"spreadsheets save it) whose first row names the columns, or JSON: one event a line, an array, or\n" +
+			"A list of events becomes one signed claim a line, for `mir claim submit`. It is a table (CSV or an\n" +
+			"Excel workbook) whose first row names the columns, or JSON: one event a line, an array, or\n" +
 			"indented as jq prints it. The columns, or members, are:\n" +
 			"  type              what happened\n" +
 			"  user or subject   whom it is about: your own ID, from which the subject is derived like in\n" +
@@ -43,6 +40,8 @@ func newClaimSignCommand() *cobra.Command {
 			"  domain            or --domain for all\n" +
 			"  metadata.NAME     optional: a member of the metadata, in a table always text\n" +
 			"  metadata          instead: all of it as a JSON object\n\n" +
+			"If the rows differ in their status, choose them with --status. Guests, totals and further line items\n" +
+			"are left out. --dry-run shows what would be signed. docs/lists.md describes all the rules.\n\n" +
 			"Events that cannot be signed are reported at the end with their lines, and the exit code is 1; the\n" +
 			"others are signed. Signing the same event again gives the same claim, which a node keeps once.\n\n" +
 			coreTypesHelp(),
@@ -54,16 +53,19 @@ func newClaimSignCommand() *cobra.Command {
 			if cli.InputArgument(args) == cli.StdinName && keyfile.PassphraseOnStdin(cmd) {
 				return errors.New("standard input cannot be both the claims and the passphrase: name a file for one")
 			}
-			key, err := keyfile.DomainSigner(cmd, keyFile)
-			if err != nil {
-				return err
+			var key crypto.Signer // a dry run needs none
+			var err error
+			if !DryRun(cmd) {
+				if key, err = keyfile.DomainSigner(cmd, keyFile); err != nil {
+					return err
+				}
 			}
 			in, err := cli.OpenInput(cmd, cli.InputArgument(args))
 			if err != nil {
 				return err
 			}
 			defer in.Close() //nolint:errcheck // a file that was only read
-			err = signInput(cmd, key, textfile.NewReader(in), cli.InputArgument(args), ndjson)
+			err = signInput(cmd, key, in, cli.InputArgument(args), ndjson)
 			if errors.Is(err, textfile.ErrTooLarge) {
 				return fmt.Errorf("%s: %w", cli.InputArgument(args), err)
 			}
@@ -87,66 +89,34 @@ func signInput(cmd *cobra.Command, key crypto.Signer, input io.Reader, name stri
 		if err != nil {
 			return err
 		}
-		return signList(cmd, key, in, &eventDocuments{rules: rules, documents: cli.NewDocuments(in)})
+		documents := cli.NewDocuments(textfile.NewReader(in))
+		return signList(cmd, key, in, rules, &eventDocuments{rules: rules.Rules, documents: documents})
 	}
-	text, start, err := startOf(in)
+	list, err := openList(in, input)
 	if err != nil {
 		return cli.Rejected(err)
 	}
-	if isJSON(start) {
-		return signDocuments(cmd, key, in, text, name)
+	if list.IsJSON() {
+		return signDocuments(cmd, key, in, list.Text, name)
 	}
 	rules, err := newEventRules(cmd)
 	if err != nil {
 		return err
 	}
-	layout, table, err := rules.findTable(string(start))
-	switch {
-	case err != nil:
-		return cli.Rejected(err)
-	case table:
-		list, err := openTable(cmd, text, layout, rules)
-		if err != nil {
-			return cli.Rejected(err)
-		}
-		return signList(cmd, key, in, list)
-	}
+	table, err := openTable(cmd, rules.Rules, list)
 	what := " is neither JSON nor a table with the names of its columns"
-	if len(bytes.TrimSpace(start)) == 0 {
+	switch {
+	case err == nil:
+		return signList(cmd, key, in, rules, table)
+	case errors.Is(err, eventlist.ErrEmpty):
 		what = " is empty"
+	case !errors.Is(err, eventlist.ErrNoTable):
+		return cli.Rejected(err)
 	}
 	return cli.RejectInvalid(&protocol.Error{
 		Code: protocol.InvalidSchema, Message: cli.InputName(name) + what,
 		Hint: "`mir claim sign --help` shows what can be signed.",
 	})
-}
-
-// startOf returns the text of an input and its beginning. It refuses a spreadsheet's own format.
-func startOf(in io.Reader) (text *bufio.Reader, start []byte, err error) {
-	text = bufio.NewReaderSize(in, maxHeaderLines)
-	// Reading the input again reports what is wrong with it.
-	start, _ = text.Peek(maxHeaderLines)
-	if err := cli.CheckWorkbook(start); err != nil {
-		return nil, nil, err
-	}
-	// as Excel writes "CSV (Macintosh)"
-	if bytes.Contains(start, []byte("\r")) && !bytes.Contains(start, []byte("\n")) {
-		text = bufio.NewReaderSize(transform.NewReader(text, runes.Map(macLineEnd)), maxHeaderLines)
-		start, _ = text.Peek(maxHeaderLines)
-	}
-	return text, start, nil
-}
-
-func isJSON(start []byte) bool {
-	beginning := bytes.TrimSpace(start)
-	return len(beginning) > 0 && (beginning[0] == '{' || beginning[0] == '[')
-}
-
-func macLineEnd(r rune) rune {
-	if r == '\r' {
-		return '\n'
-	}
-	return r
 }
 
 // signDocuments signs JSON: an unsigned claim alone, or a list.
@@ -163,7 +133,7 @@ func signDocuments(cmd *cobra.Command, key crypto.Signer, in *beforeRead, text i
 	}
 	if len(first) == 1 && err != nil && !documents.Array() && !isEvent(first[0].Text) && !hasList(first[0].Text) &&
 		!cmd.Flags().Changed(flagType) && !cmd.Flags().Changed(flagColumns) {
-		for _, flag := range []string{flagSecretFile, flagDomain, flagTimeZone} {
+		for _, flag := range []string{flagSecretFile, flagDomain, flagTimeZone, flagDryRun, flagStatus, flagWhere} {
 			if cmd.Flags().Changed(flag) {
 				return cli.WithHint("--"+flag+" is for events, and this is a claim, which is signed as it stands",
 					"Leave it out.")
@@ -175,7 +145,7 @@ func signDocuments(cmd *cobra.Command, key crypto.Signer, in *beforeRead, text i
 	if err != nil {
 		return err
 	}
-	return signList(cmd, key, in, &eventDocuments{rules: rules, documents: documents, waiting: first})
+	return signList(cmd, key, in, rules, &eventDocuments{rules: rules.Rules, documents: documents, waiting: first})
 }
 
 // signDocument signs a claim and writes it.
