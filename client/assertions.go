@@ -84,6 +84,8 @@ type Lookup struct {
 	More         int         `json:"more,omitzero"` // how many further assertions the cursor leads to
 	// Blocked has the blocks because of which this node lacks records that might belong here.
 	Blocked []Block `json:"blocked,omitempty"`
+
+	Coverage *Coverage `json:"coverage,omitempty"` // which logs the answer draws on; nil if the node does not say
 }
 
 // LookUp returns what is asserted about the file with this SHA-256 (64 hex digits). cursor is "" or
@@ -121,7 +123,8 @@ func (c *Client) LookUpMany(ctx context.Context, hashes []string) (map[string]Lo
 // LookUpManyFiltered is [Client.LookUpMany] for the assertions that the filter selects.
 func (c *Client) LookUpManyFiltered(ctx context.Context, hashes []string, f Filter) (map[string]Lookup, error) {
 	answer, err := post[struct {
-		Results map[string]Lookup `json:"results" answer:"required"`
+		Results  map[string]Lookup `json:"results" answer:"required"`
+		Coverage *Coverage         `json:"coverage"`
 	}](ctx, c, "/assertions/lookup", struct {
 		Hashes []string `json:"hashes"`
 		Domain string   `json:"domain,omitzero"`
@@ -129,6 +132,10 @@ func (c *Client) LookUpManyFiltered(ctx context.Context, hashes []string, f Filt
 	}{hashes, f.Domain, f.Issuer})
 	if err != nil {
 		return nil, err
+	}
+	for hash, lookup := range answer.Results {
+		lookup.Coverage = answer.Coverage
+		answer.Results[hash] = lookup
 	}
 	return answer.Results, nil
 }
@@ -139,6 +146,8 @@ type ProvenAssertion struct {
 	Proof     Proof     `json:"proof" answer:"required"`
 	Note      string    `json:"note"` // for the issuer itself
 	Raw       []byte    `json:"-"`    // the whole answer: package assertions/proof verifies it
+
+	Coverage *Coverage `json:"coverage,omitempty"` // which logs the answer draws on; nil if the node does not say
 }
 
 // Proof holds the records as they were signed. A receipt is "" while the node has not got the whole

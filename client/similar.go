@@ -14,6 +14,8 @@ type Similar struct {
 	// More is how many further matches the cursor leads to. Among thousands of similar codes it also
 	// counts some whose assertions were revoked.
 	More int `json:"more,omitzero"`
+
+	Coverage *Coverage `json:"coverage,omitempty"` // which logs the answer draws on; nil if the node does not say
 }
 
 // Match is a file for which an issuer signed a similar code.

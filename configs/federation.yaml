@@ -17,7 +17,7 @@ operator_listen: unix:/run/mirnode/operator.sock
 
 peers:
   domains: [node.partner.example, node.third.example] # found by their SRV record, or at the domain itself
-  admission: allowlist # only these
+  admission: transitive # also the logs that these peers mirror; allowlist takes only their own
   quorum: 2
   trust_erasures: [] # other nodes' notices only count for claims of their own domain
 

@@ -30,6 +30,7 @@ discovery:
 peers:
   # Their operators name your domain too.
   domains: []
+  admission: transitive # also mirror the logs that these peers mirror
 
 backup:
   dir: "/var/backups/mirnode" # for another, add ReadWritePaths to the service: systemctl edit mirnode

@@ -78,10 +78,14 @@ func (f *Federation) poll(ctx context.Context, a planner.Poll) func(*driver) {
 	if !ok {
 		return func(d *driver) { d.planner.PollFailed(d.now(), a.Peer) }
 	}
+	began := f.o.Now()
 	logs, next, err := f.mirror.LogStatuses(ctx, p, a.Since)
 	if err != nil {
 		f.log.Debug("a poll failed", "peer", p.Domain, "error", err)
 		return func(d *driver) { d.planner.PollFailed(d.now(), a.Peer) }
+	}
+	if size, known := f.shown.polled(p, logs, a.Since == ""); known {
+		f.coverage.Saw(p.Origin, size, began)
 	}
 	return func(d *driver) { d.planner.LogsAnswered(d.now(), a.Peer, logs, next) }
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"mirnode/gossip/peers"
@@ -17,8 +18,6 @@ const (
 	taskBuffer = 64
 	// logListsAtOnce bounds the logs that are read from the store at once.
 	logListsAtOnce = 256
-	// lagEvery is how often the mirrors that are behind are noted.
-	lagEvery = time.Second
 	// plannerSpace is the state that holds the planner's backoff, under plannerKey.
 	plannerSpace, plannerKey = "gossip", "backoff"
 	// exportEvery is how often it is stored.
@@ -29,15 +28,14 @@ const (
 type driver struct {
 	f       *Federation
 	planner *planner.Planner
-	version uint64                         // the version up to which the store's logs are known
-	frozen  map[planner.OriginID]bool      // as reported to the planner
-	behind  map[planner.OriginID]time.Time // since when each mirror has been behind
-	kept    string                         // the stored backoff
+	version uint64                    // the version up to which the store's logs are known
+	frozen  map[planner.OriginID]bool // as reported to the planner
+	kept    string                    // the stored backoff
 }
 
 func (f *Federation) newDriver() *driver {
 	d := &driver{
-		f: f, frozen: make(map[planner.OriginID]bool), behind: make(map[planner.OriginID]time.Time),
+		f: f, frozen: make(map[planner.OriginID]bool),
 		planner: planner.New(planner.PeerID(f.o.Origin.Domain), f.o.Planner,
 			rand.New(rand.NewPCG(f.o.Seed, 2))), //nolint:gosec // chance, not secrets
 	}
@@ -59,8 +57,7 @@ func (d *driver) run(ctx context.Context) {
 	defer close(d.f.stopped)
 	timer := time.NewTimer(0)
 	defer timer.Stop()
-	lag, export := time.NewTicker(lagEvery), time.NewTicker(exportEvery)
-	defer lag.Stop()
+	export := time.NewTicker(exportEvery)
 	defer export.Stop()
 	for {
 		select {
@@ -75,9 +72,6 @@ func (d *driver) run(ctx context.Context) {
 			d.grew()
 		case <-d.f.peersChanged:
 			d.setPeers()
-		case <-lag.C:
-			d.noteLag()
-			continue
 		case <-export.C:
 			d.export(ctx)
 			continue
@@ -169,26 +163,22 @@ func (d *driver) setPeers() {
 			infos[i].Origins = append(infos[i].Origins, o.Hash())
 		}
 	}
+	for _, l := range d.f.registry.Relayed() {
+		i := slices.IndexFunc(list, func(p peers.Peer) bool { return p.Domain == l.Via })
+		if i < 0 { // any other peer may mirror it too
+			i = slices.IndexFunc(list, func(p peers.Peer) bool { return p.Configured })
+		}
+		if i >= 0 {
+			infos[i].Relayed = append(infos[i].Relayed, l.Origin.Hash())
+		}
+	}
+	d.f.shown.keepOnly(list)
 	d.planner.SetPeers(d.now(), infos)
 	for _, list := range infos {
-		for _, id := range list.Origins {
+		for _, id := range slices.Concat(list.Origins, list.Relayed) {
 			if d.frozen[id] {
 				d.planner.Freeze(d.now(), id, true) // the planner may have forgotten the log
 			}
-		}
-	}
-}
-
-// noteLag notes since when each mirror has been behind the newest known checkpoint.
-func (d *driver) noteLag() {
-	now := d.now()
-	for _, p := range d.f.registry.Admitted() {
-		id := planner.OriginID(p.Origin.Hash())
-		s, ok := d.planner.Origin(id)
-		if !ok || s.Verified <= s.Have {
-			delete(d.behind, id)
-		} else if d.behind[id].IsZero() {
-			d.behind[id] = now
 		}
 	}
 }

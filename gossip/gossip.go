@@ -21,7 +21,7 @@
 //	peers    finds and admits peers, and sends them requests
 //	planner  decides on hints, polls and pulls; a state machine that one goroutine here drives
 //	mirror   copies and verifies logs
-//	past     fetches the logs of earlier keys, and of nodes that are gone
+//	past     fetches the logs of earlier keys and of nodes that are gone, and chooses relayed logs
 //	sim      runs the planner in a simulated network of a thousand nodes
 //
 // A [Federation] connects them with the store.
@@ -58,6 +58,7 @@ import (
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
+	"mirnode/internal/coverage"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -159,6 +160,8 @@ type PeerOptions struct {
 	Block                     []string
 	Max, PerRegistrableDomain int
 	RefreshEvery              time.Duration
+	// StaleAfter is how long a log may go unconfirmed before answers say that they are stale; 0: ten minutes.
+	StaleAfter time.Duration
 }
 
 // Federation connects a node with its peers. It is safe for concurrent use.
@@ -171,6 +174,9 @@ type Federation struct {
 	mirror   Mirror
 	intake   *intake
 	past     *past.Keeper // nil without Options.Past
+	coverage *coverage.Tracker
+	shown    shownSizes
+	started  time.Time
 
 	hintsAt netip.AddrPort // where memberlist listens
 	// opened but not used by channel yet; owned by New, then keepChannel, then Close
@@ -202,6 +208,7 @@ func New(o Options) (*Federation, error) {
 		peersChanged: make(chan struct{}, 1), joinNow: make(chan struct{}, 1), confirmNow: make(chan struct{}, 1),
 		tasks: make(chan func(*driver), taskBuffer), observed: make(chan [2]string, observedBuffer),
 		stopped: make(chan struct{}), confirmed: make(chan struct{}),
+		coverage: coverage.NewTracker(o.Peers.StaleAfter), started: o.Now(),
 	}
 	f.registry, err = peers.NewRegistry(peers.Options{
 		Domain: o.Origin.Domain, Network: o.Origin.Network, Domains: o.Peers.Domains, Addresses: o.Peers.Addresses,
@@ -222,8 +229,11 @@ func New(o Options) (*Federation, error) {
 	if o.Past != nil {
 		f.past = past.New(past.Options{
 			Evidence: *o.Past, Origin: o.Origin, Key: o.Key, Registry: f.registry, Client: f.client, Mirror: f.mirror,
-			Now: o.Now, Logger: o.Logger,
+			Coverage: f.coverage, Now: o.Now, Logger: o.Logger,
 		})
+	}
+	if err := f.openCoverage(); err != nil {
+		return nil, err
 	}
 	if err := f.open(); err != nil {
 		return nil, err
@@ -314,9 +324,7 @@ func wake(c chan<- struct{}) {
 
 // logSelf appends the descriptor to the local log, once that takes entries.
 func (f *Federation) logSelf(ctx context.Context, d *protocol.Descriptor) error {
-	select {
-	case <-f.confirmed:
-	default:
+	if !f.isConfirmed() {
 		return errNotConfirmed
 	}
 	_, err := f.o.Store.AppendStatement(ctx, d)

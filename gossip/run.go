@@ -45,7 +45,7 @@ func (f *Federation) Run(ctx context.Context) error {
 	for _, loop := range []func(context.Context){
 		f.keepSelf, f.keepRegistry, f.keepExchange, f.keepRetrying, f.keepMissing, f.keepObserved, f.keepForks,
 		f.keepCosignatures, f.keepFlushing, f.keepConfirming, f.keepChannel, f.keepJoining, f.watchClock, f.keepEarlier,
-		f.keepPast,
+		f.keepPast, f.keepJudging, f.keepReports,
 	} {
 		running.Go(func() { loop(ctx) })
 	}
@@ -56,6 +56,7 @@ func (f *Federation) Run(ctx context.Context) error {
 	f.o.Outside.CloseIdleConnections()
 	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), flushTimeout)
 	defer cancel()
+	f.saveCoverage(last)
 	if err := f.registry.Flush(last); err != nil {
 		f.log.Warn("the state of the peers could not be stored", "error", err)
 	}

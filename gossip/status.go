@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -19,7 +20,6 @@ const statusTimeout = time.Second
 type view struct {
 	peer   planner.PeerStatus
 	origin planner.OriginStatus
-	behind time.Time
 }
 
 // Peers returns the status of each peer: who it is, the contact with it, and how far its log is
@@ -66,9 +66,7 @@ func (f *Federation) logStatus(s *peers.Status, v view, now time.Time) {
 	s.CheckpointSize = max(h.Size, h.Checkpoint.Size, v.origin.Verified)
 	s.LagEntries = s.CheckpointSize - h.Size
 	s.Quarantined, s.Missing = int(h.Quarantined), int(h.Missing)
-	if s.LagEntries > 0 && !v.behind.IsZero() {
-		s.LagSeconds = now.Sub(v.behind).Seconds()
-	}
+	s.LagSeconds = max(0, now.Sub(cmp.Or(f.coverage.CurrentAsOf(s.Origin), f.started)).Seconds())
 	if h.Frozen {
 		s.Frozen = h.FrozenWhy
 		s.State = "frozen: " + h.FrozenWhy
@@ -88,7 +86,6 @@ func (f *Federation) views(list []peers.Status) map[string]view {
 			if o, err := protocol.ParseOrigin(s.Origin); err == nil {
 				id := planner.OriginID(o.Hash())
 				v.origin, _ = d.planner.Origin(id)
-				v.behind = d.behind[id]
 			}
 			views[s.Domain] = v
 		}

@@ -64,6 +64,8 @@ const (
 const (
 	AdmitListed = settings.AdmitListed // the nodes of peers.domains
 	AdmitOpen   = settings.AdmitOpen   // every node of the network that becomes known
+	// AdmitTransitive is AdmitListed, and also mirrors the logs that those nodes mirror.
+	AdmitTransitive = settings.AdmitTransitive
 )
 
 // LostKeyMend says what to do if a node's key is lost.

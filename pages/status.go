@@ -19,6 +19,8 @@ type Status struct {
 	Stopped         string // why it takes no records; "" while it does
 	Peers           []peers.Status
 	Forks           []string // the logs that are frozen
+
+	Incomplete bool // the node's answers are stale or partial
 }
 
 func (Status) template() string { return "status.html" }
@@ -91,6 +93,8 @@ func (s Status) Summary() Summary {
 		return Summary{"down", words.Text("status.stopped"), cosigners}
 	case well < len(s.Peers):
 		return Summary{"behind", words.Text("status.trouble", well, len(s.Peers)), cosigners}
+	case s.Incomplete:
+		return Summary{"behind", words.Text("status.incomplete"), cosigners}
 	case well == 0:
 		return Summary{"well", words.Text("status.alone"), cosigners}
 	}

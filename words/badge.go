@@ -14,6 +14,9 @@ const maxOnBadge = 3
 // site's own issuer, and the badge quotes only issuers with a checked domain that are not suspended.
 func ReadBadge(l *client.Lookup, node, site string) *Reading {
 	r := Read(l, node)
+	if r.State == None && l.Coverage.Incomplete() {
+		r.State = Unknown // the script shows no badge for None
+	}
 	r.Bylines = slices.DeleteFunc(r.Bylines, func(line Sentence) bool {
 		issuer := line[0]
 		return issuer.Domain == "" || site != issuer.Text && site != "www."+issuer.Text

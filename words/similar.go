@@ -44,7 +44,7 @@ func ReadSimilar(l *client.Lookup, similar *client.Similar, node string) (*Readi
 	}
 	slices.SortStableFunc(said, func(a, b client.Assertion) int { return byStanding(&a, &b) })
 
-	r := Read(l, node)
+	r := read(l, node)
 	var all []Likeness
 	denied := map[string]bool{} // each zone gets one turn, because its subdomains cost nothing
 	for i := range said {
@@ -74,7 +74,7 @@ func ReadSimilar(l *client.Lookup, similar *client.Similar, node string) (*Readi
 	case similar.Code != "" && r.State == None:
 		r.Caveat = Text("like.none")
 	}
-	return r, all
+	return r.cover(l), all
 }
 
 func likenessOf(a *client.Assertion, medium, node string) Likeness {

@@ -23,6 +23,7 @@ const (
 	Similar   State = "similar"  // nothing is said about it, but about one that looks like it
 	None      State = "none"
 	Blocked   State = "blocked" // the node keeps nothing about it, because of a block
+	Unknown   State = "unknown" // only on a badge: None at a node that may have missed statements
 	Claimed   State = "claim"   // of a claim, and no file
 )
 
@@ -69,7 +70,10 @@ func newReading(state State, headline Sentence) *Reading {
 }
 
 // Read puts a look-up into words. node is the name of the node that answered.
-func Read(l *client.Lookup, node string) *Reading {
+func Read(l *client.Lookup, node string) *Reading { return read(l, node).cover(l) }
+
+// read is Read without regard to coverage.
+func read(l *client.Lookup, node string) *Reading {
 	all := ordered(l.Assertions)
 	state, named := stateOf(all)
 	r := newReading(state, headline(state, named))

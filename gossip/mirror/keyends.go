@@ -94,8 +94,19 @@ func (p *activePull) arrived(ctx context.Context, start uint64, entries []protoc
 		node, admitted := m.registry.Peer(p.origin.Domain)
 		// Only the peers of a node that is gone can bring its log, and so it has not just been made
 		// up.
-		m.times.Arrived(ctx, p.origin, node.Configured || !admitted, start, entries)
+		m.times.Arrived(ctx, p.origin, node.Configured || !admitted && !m.relays(p.origin.Domain), start, entries)
 	}
+}
+
+// relays reports whether the node follows a domain's log through its peers.
+func (m *Mirror) relays(domain string) bool {
+	registry, ok := m.registry.(interface {
+		RelayedOf(domain string) (peers.RelayedLog, bool)
+	})
+	if ok {
+		_, ok = registry.RelayedOf(domain)
+	}
+	return ok
 }
 
 // unlessRevoked turns the outcome of a verified record into a refusal if the record was logged

@@ -86,15 +86,17 @@ type Admission string
 const (
 	Allowlist Admission = "allowlist" // only the domains and addresses that the operator named
 	Open      Admission = "open"      // every node with a valid descriptor of this network, within the bounds
+	// Transitive admits the same peers as Allowlist, and also follows the logs that they mirror; see [RelayedLog].
+	Transitive Admission = "transitive"
 )
 
 // ParseAdmission parses a policy.
 func ParseAdmission(s string) (Admission, error) {
 	switch a := Admission(s); a {
-	case Allowlist, Open:
+	case Allowlist, Open, Transitive:
 		return a, nil
 	}
-	return "", fmt.Errorf("%q is no admission policy: use %q or %q", s, Allowlist, Open)
+	return "", fmt.Errorf("%q is no admission policy: use %q, %q or %q", s, Allowlist, Transitive, Open)
 }
 
 // Finder finds and fetches descriptors. [*discovery.PeerClient] implements it. It is safe for

@@ -61,6 +61,7 @@ type Registry struct {
 	origins  map[string]known   // owned by mu; all logs of admitted peers, by origin; replaced, never changed
 	byHash   map[[32]byte]protocol.Origin
 	retired  map[string]retired // owned by mu; by origin
+	relayed  map[string]relayed // owned by mu; by domain
 	checking map[string]bool    // owned by mu; domains whose descriptor is being verified
 }
 
@@ -99,6 +100,9 @@ func NewRegistry(o Options) (*Registry, error) {
 		return nil, err
 	}
 	if err := r.loadRetired(); err != nil {
+		return nil, err
+	}
+	if err := r.loadRelayed(); err != nil {
 		return nil, err
 	}
 	for _, domain := range o.Domains {
@@ -208,23 +212,34 @@ func (r *Registry) Peer(domain string) (Peer, bool) {
 }
 
 // OriginKey returns the verifier for the checkpoints of a peer's log, the current or an earlier
-// one. It also finds the logs of peers whose descriptor has expired, and retired logs.
+// one. It also finds the logs of peers whose descriptor has expired, and retired and relayed logs.
 func (r *Registry) OriginKey(origin string) (note.Verifier, bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if l, ok := r.retiredLog(origin); ok {
 		return l.verifier, true
 	}
+	if l, ok := r.relayedOrigin(origin); ok {
+		return l.verifier, true
+	}
 	k, ok := r.origins[origin]
 	return k.verifier, ok
 }
 
-// OriginByHash returns a peer's log by the SHA-256 of its name, as hints and paths have it.
+// OriginByHash returns a peer's log or a relayed one by the SHA-256 of its name, as hints have it.
 func (r *Registry) OriginByHash(h [32]byte) (protocol.Origin, bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	o, ok := r.byHash[h]
-	return o, ok
+	if o, ok := r.byHash[h]; ok {
+		return o, true
+	}
+	for domain, l := range r.relayed {
+		if l.hash == h {
+			_, ok := r.relayedLog(domain)
+			return l.Origin, ok
+		}
+	}
+	return protocol.Origin{}, false
 }
 
 // Origins returns the logs of an admitted peer, the current one first. It leaves out retired logs.

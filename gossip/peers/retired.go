@@ -98,6 +98,9 @@ func (r *Registry) retiredLog(origin string) (retired, bool) {
 	if !ok || r.blocked(l.log.Origin.Domain) {
 		return retired{}, false
 	}
+	if running, ok := r.relayedOrigin(origin); ok && running.Key.Equal(l.log.Key) {
+		return retired{}, false
+	}
 	e := r.entries[l.log.Origin.Domain]
 	if _, followed := r.origins[origin]; followed && r.inForce(e.descriptor, r.o.Now()) &&
 		e.descriptor.LogKey.Equal(l.log.Key) {
@@ -113,6 +116,9 @@ func (r *Registry) RetiredKey(domain, fingerprint string) (ed25519.PublicKey, bo
 	if e := r.entries[domain]; e != nil && e.descriptor != nil && r.policy(domain) == nil &&
 		r.inForce(e.descriptor, r.o.Now()) && protocol.Fingerprint(e.descriptor.LogKey) == fingerprint {
 		return nil, false // it can still add to a log, so its domain decides about it
+	}
+	if l, ok := r.relayedLog(domain); ok && l.fingerprint == fingerprint {
+		return nil, false
 	}
 	for origin, l := range r.retired {
 		if l.log.Origin.Domain != domain || protocol.Fingerprint(l.log.Key) != fingerprint {

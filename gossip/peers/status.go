@@ -35,7 +35,7 @@ type Status struct {
 	MirroredSize   uint64    `json:"mirroredSize"` // entries of its log that are held here
 	CheckpointSize uint64    `json:"headSize"`     // the newest known size of its log
 	LagEntries     uint64    `json:"lagEntries"`
-	LagSeconds     float64   `json:"lagSeconds"`  // how long the mirror has been behind; 0 while it is not
+	LagSeconds     float64   `json:"lagSeconds"`  // the time since the mirror was last known to be complete
 	Processed      uint64    `json:"settledSize"` // entries whose records are processed; clients know the name
 	Quarantined    int       `json:"quarantined"`
 	Missing        int       `json:"missing"`

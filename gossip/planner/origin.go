@@ -23,6 +23,7 @@ type origin struct {
 	owner             int32               // the peer whose log it is; none: not admitted, or this node
 	source            int32               // of the pull in flight
 	puller            int32               // the owner when the pull in flight began
+	pulledRelayed     bool                // relayed, at that time
 	registrableDomain string              // of the source of the pull in flight
 	guessed           int32               // the peer that was asked last by guess
 	root              [4]byte             // at checkpointSize
@@ -32,6 +33,7 @@ type origin struct {
 	doubts            uint8               // consecutive pulls that found less than hints had said
 	hintedBits        uint8               // bit n: only hints say what holders[n] holds
 	own               bool
+	relayed           bool // owner only mirrors it
 	frozen            bool
 	pulling           bool
 	guessing          bool          // the source of the latest pull was a guess

@@ -24,14 +24,15 @@ type peer struct {
 	invalidAnswers int           // consecutive times that it sent invalid data
 	ignoredUntil   time.Duration // its hints are ignored until then
 
-	pulls     int           // in flight
-	ownPulls  int           // in flight, of its own logs from any source
-	served    time.Duration // when the last pull of one of its own logs began
-	quick     bool          // its last pull was fast
-	stalls    int           // failed pulls from it; halved by each that succeeds
-	pullAfter time.Duration // no pulls from it before
-	lateUntil time.Duration // see lateFor
-	silent    bool          // a poll or hint failed since its last answer, and not only pulls
+	pulls        int           // in flight
+	ownPulls     int           // in flight, of its own logs from any source
+	relayedPulls int           // the same, of the logs that it relays
+	served       time.Duration // when the last pull of one of its own logs began
+	quick        bool          // its last pull was fast
+	stalls       int           // failed pulls from it; halved by each that succeeds
+	pullAfter    time.Duration // no pulls from it before
+	lateUntil    time.Duration // see lateFor
+	silent       bool          // a poll or hint failed since its last answer, and not only pulls
 
 	polling bool
 	rewind  bool // its next poll asks for all logs
@@ -82,6 +83,7 @@ func (p *Planner) SetPeers(now time.Time, infos []PeerInfo) {
 			p.origins[o].dropGone(p.peers)
 		}
 	}
+	owned := p.disown()
 	p.live = p.live[:0]
 	fresh := 0
 	for _, info := range infos {
@@ -92,9 +94,10 @@ func (p *Planner) SetPeers(now time.Time, infos []PeerInfo) {
 		}
 		p.live = append(p.live, i)
 		p.peers[i].registrableDomain = info.RegistrableDomain
-		logs := len(p.peers[i].origins)
-		p.own(i, info.Origins[:min(len(info.Origins), MaxOriginsPerPeer)])
-		if known && len(p.peers[i].origins) > logs { // polls have skipped the new log while it was unknown
+		p.own(i, info.Origins[:min(len(info.Origins), MaxOriginsPerPeer)], false)
+		p.own(i, info.Relayed, true)
+		gained := slices.ContainsFunc(p.peers[i].origins, func(o int32) bool { return owned[o] != info.ID })
+		if known && gained { // polls have skipped the new log while it was unknown
 			p.peers[i].rewind = true
 			p.pollSoon(i)
 		}
@@ -128,21 +131,31 @@ func (p *Planner) forget(i int32) {
 	p.freePeers = append(p.freePeers, i)
 }
 
-// own sets the logs of a peer. A log that another peer owns stays with that peer.
-func (p *Planner) own(i int32, ids []OriginID) {
-	if len(p.peers[i].origins) > 0 {
-		p.noIdleOrigin = false
+// disown takes all logs from the peers, so that a relayed log can move to another one. It returns who
+// owned them.
+func (p *Planner) disown() (owned map[int32]PeerID) {
+	owned = make(map[int32]PeerID)
+	for _, i := range p.live {
+		peer := &p.peers[i]
+		for _, o := range peer.origins {
+			owned[o] = peer.id
+		}
+		peer.origins = peer.origins[:0]
 	}
-	for _, o := range p.peers[i].origins {
-		p.origins[o].owner = none
+	for o := range owned {
+		p.origins[o].owner, p.noIdleOrigin = none, false
 	}
-	p.peers[i].origins = p.peers[i].origins[:0]
+	return owned
+}
+
+// own adds logs to those of a peer. A log that another peer owns stays with that peer.
+func (p *Planner) own(i int32, ids []OriginID, relayed bool) {
 	for _, id := range ids {
 		o, ok := p.origin(id)
 		if !ok || p.origins[o].own || p.origins[o].owner != none {
 			continue
 		}
-		p.origins[o].owner = i
+		p.origins[o].owner, p.origins[o].relayed = i, relayed
 		p.peers[i].origins = append(p.peers[i].origins, o)
 		p.consider(o)
 	}

@@ -80,6 +80,9 @@ type PeerInfo struct {
 	// peers of one registrable domain share slots for pulls; "": the peer shares with none
 	RegistrableDomain string
 	Origins           []OriginID // only the first MaxOriginsPerPeer count
+	// Relayed are logs of nodes that are not peers. They are pulled from any peer that has shown them,
+	// and otherwise from this one. Unlike a log's own node, it may lack the newest entries.
+	Relayed []OriginID
 }
 
 // Bounds of what a planner remembers. It ignores the rest.

@@ -103,7 +103,7 @@ func (p *Planner) startPulls() {
 			o.queued = false
 			continue
 		}
-		if p.peers[o.owner].ownPulls > 0 {
+		if *p.peers[o.owner].pullsOf(o.relayed) > 0 {
 			waiting = append(waiting, i)
 			continue
 		}
@@ -126,6 +126,15 @@ func (p *Planner) startPulls() {
 		}
 	}
 	p.ready = waiting
+}
+
+// pullsOf returns the count of the pulls in flight of a peer's own logs, or of those that it relays.
+// They are counted apart, so that a flood in a relayed log does not hold up the peer's own.
+func (peer *peer) pullsOf(relayed bool) *int {
+	if relayed {
+		return &peer.relayedPulls
+	}
+	return &peer.ownPulls
 }
 
 // served returns when the last pull of any log of the same peer began.
@@ -158,8 +167,8 @@ func (p *Planner) pull(o *origin, source int32) {
 	}
 	o.pulling, o.source, o.from, o.began = true, source, o.have, p.now
 	peer, owner := &p.peers[source], &p.peers[o.owner]
-	o.puller = o.owner
-	owner.ownPulls++
+	o.puller, o.pulledRelayed = o.owner, o.relayed
+	*owner.pullsOf(o.relayed)++
 	owner.served = p.now
 	peer.pulls++
 	p.pulls++
@@ -227,14 +236,19 @@ func (p *Planner) pick(o *origin) (source int32, later time.Duration) {
 			}
 		}
 	}
-	try(o.owner)
-	if best != none && o.doubted() {
+	if !o.relayed || o.holds(o.owner) > o.have {
+		try(o.owner)
+	}
+	if best != none && o.doubted() && !o.relayed {
 		return best, later // its own node has all entries that exist
 	}
 	for n, holder := range o.holders {
 		if holder != none && holder != o.owner && o.sizes[n] > o.have {
 			try(holder)
 		}
+	}
+	if best == none && o.relayed {
+		try(o.owner)
 	}
 	if full {
 		later = 0
@@ -274,7 +288,8 @@ func (p *Planner) PullEnded(now time.Time, id PeerID, originID OriginID, r PullR
 // released frees the slots of a pull.
 func (p *Planner) released(o *origin) {
 	if o.puller != none {
-		p.peers[o.puller].ownPulls = max(0, p.peers[o.puller].ownPulls-1)
+		pulls := p.peers[o.puller].pullsOf(o.pulledRelayed)
+		*pulls = max(0, *pulls-1)
 	}
 	if o.registrableDomain != "" {
 		if p.perDomain[o.registrableDomain]--; p.perDomain[o.registrableDomain] <= 0 {
@@ -342,7 +357,7 @@ func (p *Planner) behind(o *origin, source int32, size uint64) {
 			o.anonymousSize, disproved = 0, true
 		}
 		for n, holder := range o.holders {
-			if holder != none && o.sizes[n] > size {
+			if holder != none && o.sizes[n] > size && !o.relayed {
 				disprove(n)
 				o.holders[n], o.sizes[n] = none, 0
 			}

@@ -15,7 +15,7 @@ func (p *Planner) sendHints(i int32, fanout int) {
 		if fanout == 0 {
 			return
 		}
-		if !o.knows(peer) && p.peers[peer].until <= p.now && peer != o.owner {
+		if !o.knows(peer) && p.peers[peer].until <= p.now && (peer != o.owner || o.relayed) {
 			p.hint(peer, i)
 			fanout--
 		}

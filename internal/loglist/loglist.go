@@ -45,7 +45,7 @@ type Log struct {
 	Origin     protocol.Origin
 	Key        ed25519.PublicKey
 	Checkpoint translog.Checkpoint // signed by Key
-	// Closed says that the log belongs to another node, which is no longer a peer of the list's node.
+	// Closed says that the log belongs to another node, which the list's node no longer follows.
 	Closed bool
 }
 

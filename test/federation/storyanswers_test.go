@@ -21,7 +21,7 @@ import (
 // record. docs/latecomers.md lists the same ones.
 var ownMembers = regexp.MustCompile(`^(?:` + strings.Join([]string{
 	`(?:\.claims\.\w+)?\.(?:ingestedAt|ageAtIngestSeconds|verified)`,
-	`.*\.seenAt`, `\.domainSeenAt`,
+	`.*\.seenAt`, `\.domainSeenAt`, `\.coverage`,
 	`\.(?:origin|index|receipt)`, `\.proof\.(?:receipt|issuerReceipt|(?:revocation|reportedRevocation)\.receipt)`,
 	`\.(?:fetchedAt|expiresAt|history|historyNext)`,
 }, "|") + `)$`)

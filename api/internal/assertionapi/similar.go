@@ -88,7 +88,7 @@ func (a *API) lookUpSimilar(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	return a.Wire.WriteFound(c, nil, func(ctx context.Context, b []byte) ([]byte, error) {
+	return a.writeCovered(c, nil, func(ctx context.Context, b []byte) ([]byte, error) {
 		return a.appendSimilar(ctx, b, code, narrow)
 	})
 }

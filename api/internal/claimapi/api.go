@@ -16,6 +16,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/hosted"
 	"mirnode/internal/block"
+	"mirnode/internal/coverage"
 	"mirnode/internal/intake"
 	"mirnode/internal/keyhistory"
 	"mirnode/internal/metered"
@@ -63,4 +64,6 @@ type API struct {
 	KeyHistory *keyhistory.History // nil: answers do not say what has become of a claim's key
 
 	PartnersOnly bool // claims need the API key of a hosted issuer
+
+	Coverage *coverage.View // nil: answers do not say what they cover
 }

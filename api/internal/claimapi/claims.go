@@ -53,6 +53,7 @@ func (a *API) getClaim(c *gin.Context) error {
 	if values.Has("domain") && !values.Has("fresh") {
 		return wire.BadRequest("send it with fresh=true, or leave it out: a claim ID is enough", "domain without fresh")
 	}
+	covered := a.Coverage.Now()
 	fresh, err := a.freshen(c, values)
 	if err != nil {
 		return err
@@ -63,6 +64,9 @@ func (a *API) getClaim(c *gin.Context) error {
 	}
 	if errors.Is(err, store.ErrNotFound) {
 		hint := "check the ID; the claim may be kept by another node"
+		if covered.Incomplete() {
+			hint = "this node may have missed the claim (see GET /coverage), so ask another node"
+		}
 		if fresh != nil {
 			hint = "the domain's home node was asked too: " + cmp.Or(fresh.Detail, "no more is known")
 		}
@@ -76,14 +80,18 @@ func (a *API) getClaim(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	if fresh != nil { // a 304 would not say what came of it
+	if fresh != nil || covered.Incomplete() { // a 304 would not say so
 		h := c.Writer.Header()
 		h["Etag"], h["Cache-Control"] = []string{recordETag(&record, &facts)}, wire.NoStore
 	} else if wire.NotModified(c, recordETag(&record, &facts), claimCaching) {
 		return nil
 	}
-	return wire.WriteBuilt(c, http.StatusOK,
-		func(b []byte) ([]byte, error) { return appendStored(b, &record, &facts, fresh, fetched), nil })
+	return wire.WriteBuilt(c, http.StatusOK, func(b []byte) ([]byte, error) {
+		if b = appendStored(b, &record, &facts, fresh, fetched); covered.Incomplete() {
+			b = covered.Add(b) // only then, because caches keep the usual answer
+		}
+		return b, nil
+	})
 }
 
 // recordETag returns the entity tag of this node's answer about a claim. The answer has the time at
@@ -117,6 +125,7 @@ func (a *API) findClaims(c *gin.Context) error {
 		return err
 	}
 	auth.NoteSubject(c, query.Subject, audit.AnswerRefused)
+	covered := a.Coverage.Now()
 	fresh, err := a.freshen(c, values)
 	if err != nil {
 		return err
@@ -127,12 +136,15 @@ func (a *API) findClaims(c *gin.Context) error {
 	}
 	return a.Wire.WritePage(c, wire.JSONType, limit.PageReserve, func(ctx context.Context, b []byte) ([]byte, error) {
 		b, err := a.appendPage(ctx, b, query, fresh, fetched)
-		if err == nil && b[len(pageStart)] == ']' {
+		if err != nil {
+			return b, err
+		}
+		if b[len(pageStart)] == ']' {
 			auth.NoteSubject(c, query.Subject, audit.AnswerNothing)
-		} else if err == nil {
+		} else {
 			auth.NoteSubject(c, query.Subject, audit.AnswerClaims)
 		}
-		return b, err
+		return covered.Add(b), nil
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
 	"mirnode/history"
+	"mirnode/internal/coverage"
 	"mirnode/internal/partner"
 	"mirnode/internal/personal"
 )
@@ -26,4 +27,6 @@ type API struct {
 	// Each of these is nil for a node that lacks it.
 	Accounts *accounts.Accounts
 	Queries  *history.Queries
+
+	Coverage *coverage.View // nil: answers do not say what they cover
 }

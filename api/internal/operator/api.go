@@ -23,6 +23,7 @@ import (
 	"mirnode/gossip/peers"
 	"mirnode/hosted"
 	"mirnode/internal/block"
+	"mirnode/internal/coverage"
 	"mirnode/internal/erasure"
 	"mirnode/internal/organisation"
 	"mirnode/internal/personal"
@@ -133,4 +134,6 @@ type API struct {
 
 	mux    *http.ServeMux
 	routes map[string]route // by pattern
+
+	Coverage *coverage.View // nil: answers do not say what they cover
 }

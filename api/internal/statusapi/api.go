@@ -11,6 +11,7 @@ import (
 	"mirnode/client"
 	"mirnode/gossip/peers"
 	"mirnode/hosted"
+	"mirnode/internal/coverage"
 	"mirnode/store"
 )
 
@@ -34,9 +35,10 @@ type API struct {
 	Limit *limit.Set
 	Now   func() time.Time
 
-	Store  Store
-	Peers  Peers
-	Checks []Check
+	Store    Store
+	Peers    Peers
+	Checks   []Check
+	Coverage *coverage.View // nil: answers do not say what they cover
 
 	Software                   client.Software
 	Started                    time.Time

@@ -51,6 +51,9 @@ func (a *API) Readiness(ctx context.Context) client.Readiness {
 		answer.Checks = append(answer.Checks, logCheck(a.logState(status), a.Store.Ready()))
 	}
 	answer.Checks = append(answer.Checks, a.otherChecks(ctx)...)
+	if covered := a.Coverage.Now(); covered.Incomplete() {
+		answer.Checks = append(answer.Checks, coverageCheck(covered.Summary()))
+	}
 	for _, check := range answer.Checks {
 		answer.Ready = answer.Ready && check.OK
 	}

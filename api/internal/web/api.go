@@ -16,6 +16,7 @@ import (
 	"mirnode/client"
 	"mirnode/gossip/peers"
 	"mirnode/hosted"
+	"mirnode/internal/coverage"
 	"mirnode/internal/keyhistory"
 	"mirnode/internal/savedproof"
 	"mirnode/iscc"
@@ -79,4 +80,6 @@ type API struct {
 	Contact           string // the operator's address; "" for none
 	Software          string // the node's name and version
 	Started           time.Time
+
+	Coverage *coverage.View // nil: answers do not say what they cover
 }

@@ -58,7 +58,7 @@ func (a *API) manualPage(c *gin.Context) error {
 func (a *API) statusPage(c *gin.Context) error {
 	page := pages.Status{
 		Site: a.Wire.Site(c), Version: a.Software, Started: a.Started, Origin: a.LogOrigin, LogKey: a.LogKey,
-		Claims: a.Store.Stats().Claims, Peers: a.Peers.List(),
+		Claims: a.Store.Stats().Claims, Peers: a.Peers.List(), Incomplete: a.Coverage.Now().Incomplete(),
 	}
 	if status, ok := a.LocalLog.LogStatus(); ok {
 		page.Entries, page.Stopped = status.Size, a.LocalLog.Stopped()

@@ -78,12 +78,14 @@ func (a *API) findShared(c *gin.Context) (*shared, error) {
 		return s, err
 	}
 	artifact, _ := wire.ParseHash(s.ID)
+	covered := a.Coverage.Now()
 	lookup, err := a.Assertions.Lookup(c.Request.Context(), artifact, c.Query("cursor"))
 	if err != nil {
 		return nil, err
 	}
 	s.lookup = *lookup
 	s.includeNamed(c.Query("cursor") == "")
+	s.lookup.Coverage = covered.Summary(s.lookup.Assertions...)
 	s.Reading, s.Cursor, s.Damaged = words.Read(&s.lookup, s.Name), s.lookup.Cursor, s.lookup.Damaged > 0
 	s.More = s.lookup.More
 	if c.Query("cursor") != "" {
@@ -91,6 +93,7 @@ func (a *API) findShared(c *gin.Context) (*shared, error) {
 		if err != nil {
 			return nil, err
 		}
+		first.Coverage = covered.Summary(first.Assertions...)
 		s.Reading = words.Read(first, s.Name).Continued(s.Reading)
 	}
 	return s, nil
@@ -174,12 +177,14 @@ func (a *API) states(c *gin.Context) error {
 		return err
 	}
 	return a.Wire.WritePage(c, wire.JSONType, wire.ManyReserve, func(ctx context.Context, b []byte) ([]byte, error) {
+		covered := a.Coverage.Now()
 		lookups, err := a.Assertions.LookupBatch(ctx, artifacts)
 		if err != nil {
 			return b, err
 		}
 		results := map[string]*words.Reading{}
 		for hash, lookup := range lookups {
+			lookup.Coverage = covered.Summary(lookup.Assertions...)
 			results[hash] = words.ReadBadge(lookup, a.Wire.Site(c).Name, embeddingSite(c))
 		}
 		return strictjson.MarshalAnswer(readings{

@@ -79,7 +79,7 @@ func (k *Keeper) held(ctx context.Context) ([]loglist.Log, []byte, error) {
 			continue
 		}
 		_, admitted := k.o.Registry.Peer(l.Origin.Domain)
-		l.Closed = !admitted && l.Origin.Domain != k.o.Origin.Domain
+		l.Closed = !admitted && l.Origin.Domain != k.o.Origin.Domain && !k.relaying(l.Origin.Domain)
 		logs = append(logs, l)
 	}
 	signed, err := loglist.Sign(k.o.Origin, k.o.Key, logs)
@@ -108,7 +108,9 @@ func (k *Keeper) describe(ctx context.Context, status store.LogStatus) (loglist.
 		return loglist.Log{}, false
 	}
 	retired, _ := k.o.Registry.Retired(status.Origin)
-	known := []ed25519.PublicKey{k.own.keys[status.Origin], retired.Key, k.o.Key.Public().(ed25519.PublicKey)}
+	known := []ed25519.PublicKey{
+		k.own.keys[status.Origin], retired.Key, k.relayedKey(origin.Domain), k.o.Key.Public().(ed25519.PublicKey),
+	}
 	if l, ok := signedBy(append(known, k.o.Registry.LogKeys(origin.Domain)...)...); ok {
 		return l, true
 	}

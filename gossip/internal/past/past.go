@@ -9,15 +9,19 @@
 //  3. It pulls retired logs, up to their end, from any peer that holds them (survey.go).
 //  4. It reports the logs that this node knows of and does not hold.
 //
-// Logs under the current key of an admitted peer are left to package planner.
+// Under the transitive policy, a survey also chooses the running logs of other nodes that this node
+// follows through its named peers (relay.go). Package planner pulls those, and the logs under the current
+// key of an admitted peer.
 package past
 
 import (
 	"context"
 	"crypto/ed25519"
+	"hash/maphash"
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"mirnode/gossip/peers"
@@ -62,6 +66,7 @@ type Options struct {
 	Registry *peers.Registry
 	Client   *peers.Client
 	Mirror   Puller
+	Coverage Coverage
 	Now      func() time.Time
 	Logger   *slog.Logger
 }
@@ -87,13 +92,19 @@ type Keeper struct {
 	taken map[string][]time.Time   // when logs of peers that are not named were retired, by domain
 
 	mu      sync.Mutex
-	missing []MissingLog // owned by mu; replaced, never changed
+	missing []MissingLog      // owned by mu; replaced, never changed
+	follows map[string]uint64 // owned by mu; a hash of the logs that each named peer follows, by domain
+	seed    maphash.Seed
+	news    atomic.Bool // those logs have changed since the last survey
 }
 
 // New returns a Keeper. It sends nothing.
 func New(o Options) *Keeper {
 	o.Quorum = max(o.Quorum, 2)
-	return &Keeper{o: o, lists: make(map[string][]loglist.Log), taken: make(map[string][]time.Time)}
+	return &Keeper{
+		o: o, lists: make(map[string][]loglist.Log), taken: make(map[string][]time.Time),
+		follows: make(map[string]uint64), seed: maphash.MakeSeed(),
+	}
 }
 
 // Run surveys the peers' logs until ctx ends. It must be called once.
@@ -106,7 +117,7 @@ func (k *Keeper) Run(ctx context.Context) {
 		for _, p := range k.o.Registry.Admitted() {
 			current = append(current, p.Origin)
 		}
-		if !slices.Equal(current, surveyed) {
+		if k.news.Swap(false) || !slices.Equal(current, surveyed) {
 			surveyed, due, pause = current, time.Time{}, surveySoon
 		}
 		// A decision waits for the first answer of every named peer, since any of them may know better.

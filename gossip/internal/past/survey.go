@@ -6,6 +6,7 @@ import (
 	"crypto/ed25519"
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -39,6 +40,7 @@ type job struct {
 // round is one survey.
 type round struct {
 	*Keeper
+	began   time.Time // by the system's clock
 	named   []string
 	jobs    []job
 	missing map[string]MissingLog // by origin
@@ -49,9 +51,9 @@ type round struct {
 func (k *Keeper) survey(ctx context.Context) (grown bool) {
 	admitted := k.o.Registry.Admitted()
 	k.readLists(ctx, admitted)
-	r := &round{Keeper: k, named: k.o.Registry.Named(), missing: make(map[string]MissingLog)}
+	r := &round{Keeper: k, began: time.Now(), named: k.o.Registry.Named(), missing: make(map[string]MissingLog)}
 	all := k.copies(ctx, admitted)
-	for _, domain := range slices.Sorted(maps.Keys(all)) {
+	for _, domain := range k.strangersLast(all) {
 		if !k.o.Registry.Blocked(domain) {
 			r.considerNode(ctx, domain, all[domain])
 		}
@@ -67,6 +69,27 @@ func (k *Keeper) survey(ctx context.Context) (grown bool) {
 	return grown
 }
 
+// strangersLast returns the domains in the order in which they are considered. It includes the relayed
+// ones that nobody lists any more. Strangers come in random order, since there may be time for only some.
+func (k *Keeper) strangersLast(all map[string]map[protocol.Origin][]copyOf) []string {
+	domains := slices.Sorted(maps.Keys(all))
+	for _, l := range k.o.Registry.Relayed() {
+		if all[l.Origin.Domain] == nil {
+			domains = append(domains, l.Origin.Domain)
+		}
+	}
+	var first, strangers []string
+	for _, domain := range domains {
+		if _, admitted := k.o.Registry.Peer(domain); admitted || k.o.Coverage.Counts(domain) {
+			first = append(first, domain)
+		} else {
+			strangers = append(strangers, domain)
+		}
+	}
+	rand.Shuffle(len(strangers), func(i, j int) { strangers[i], strangers[j] = strangers[j], strangers[i] })
+	return append(first, strangers...)
+}
+
 // considerNode decides about the logs of one domain, the earliest first: later records depend on
 // earlier ones.
 func (r *round) considerNode(ctx context.Context, domain string, logs map[protocol.Origin][]copyOf) {
@@ -77,6 +100,10 @@ func (r *round) considerNode(ctx context.Context, domain string, logs map[protoc
 		p.LogKey = r.o.Key.Public().(ed25519.PublicKey)
 	}
 	ofPeer := own || admitted || slices.Contains(r.named, domain)
+	if !ofPeer && r.o.Registry.Relays() {
+		r.considerRelayed(ctx, domain, logs)
+		return
+	}
 	wanted := ofPeer || r.gone(ctx, logs)
 	for _, origin := range inOrder(logs) {
 		copies := logs[origin]
@@ -87,7 +114,8 @@ func (r *round) considerNode(ctx context.Context, domain string, logs map[protoc
 		case wanted || retired:
 			r.considerEnded(ctx, p, copies, ofPeer)
 		default:
-			r.report(origin, copies, false, "Its node is not a peer, and is not known to have closed.")
+			r.report(origin, copies, false, "Its node is not a peer, and is not known to have closed. Name it, or set "+
+				"peers.admission to transitive.")
 		}
 	}
 }
@@ -106,7 +134,7 @@ func (r *round) considerCurrent(p peers.Peer, origin protocol.Origin, copies []c
 }
 
 // considerEnded retires a log that its node no longer writes, if there is enough evidence. p is the
-// log's node if that is this node or an admitted peer.
+// log's node if that is this node or an admitted peer, and has only the domain of a relayed node.
 func (r *round) considerEnded(ctx context.Context, p peers.Peer, copies []copyOf, ofPeer bool) {
 	origin := copies[0].Origin
 	name := origin.String()

@@ -18,13 +18,14 @@ import (
 type Peers struct {
 	Domains         []string // domains of peers; their nodes are found by SRV record or well-known descriptor
 	Addresses       []string // https:// URLs of nodes that are asked for their descriptor
-	Admission       string   // AdmitListed or AdmitOpen
+	Admission       string   // AdmitListed, AdmitTransitive or AdmitOpen
 	Block           []string
 	Max             int
 	Quorum          int
 	PollEvery       time.Duration
-	OutgoingAddress string   // the local address that connections to peers come from
-	TrustErasures   []string // domains of nodes whose erasure notices count for claims of any domain
+	StaleAfter      time.Duration // see StaleLimit
+	OutgoingAddress string        // the local address that connections to peers come from
+	TrustErasures   []string      // domains of nodes whose erasure notices count for claims of any domain
 }
 
 // Gossip has the settings of hints between nodes. An empty Listen turns them off.
@@ -46,6 +47,8 @@ type OriginLog struct {
 const (
 	AdmitListed = "allowlist" // the nodes of peers.domains
 	AdmitOpen   = "open"      // every node of the network that becomes known
+	// AdmitTransitive is AdmitListed, and also mirrors the logs that those nodes mirror.
+	AdmitTransitive = "transitive"
 )
 
 const (
@@ -66,14 +69,17 @@ func (c *Config) federationSettings() []Setting {
 			&c.Peers.Domains),
 		list("peers.addresses", "URL,…", "https:// URLs of nodes that cannot be found through their domain's DNS",
 			&c.Peers.Addresses),
-		text("peers.admission", "allowlist|open", "whose logs are mirrored: allowlist (the nodes of "+
-			"peers.domains) or open (every node that becomes known, up to peers.max)", &c.Peers.Admission),
+		text("peers.admission", "allowlist|transitive|open", "whose logs are mirrored: allowlist (the nodes of "+
+			"peers.domains), transitive (also the logs that those nodes mirror) or open (every node that becomes "+
+			"known), up to peers.max", &c.Peers.Admission),
 		list("peers.block", "DOMAIN,…", "domains whose nodes are never peers", &c.Peers.Block),
 		number("peers.max", "the maximum number of peers", &c.Peers.Max),
 		number("peers.quorum", "how many nodes, of this one and the named peers, one for each registrable domain, "+
 			"must have seen a key that its domain no longer publishes, before a claim signed with it is accepted",
 			&c.Peers.Quorum),
 		duration("peers.poll_every", "the time between polls of a peer, in addition to hints", &c.Peers.PollEvery),
+		duration("peers.stale_after", "how long a log may go unconfirmed before answers say that they are stale; "+
+			"the node waits at least three times peers.poll_every", &c.Peers.StaleAfter),
 		text("peers.outgoing_address", "ADDR", "the local address of connections to peers; empty: the system's "+
 			"choice", &c.Peers.OutgoingAddress),
 		list("peers.trust_erasures", "DOMAIN,…", "nodes whose erasure notices count for claims of any domain; those "+
@@ -96,15 +102,19 @@ func (c *Config) federationSettings() []Setting {
 }
 
 func defaultPeers() Peers {
-	return Peers{Admission: AdmitListed, Max: 64, Quorum: 2, PollEvery: 10 * time.Second}
+	return Peers{Admission: AdmitListed, Max: 64, Quorum: 2, PollEvery: 10 * time.Second, StaleAfter: 10 * time.Minute}
 }
+
+// StaleLimit returns the age at which a log is stale. It leaves time for three polls, so that a node
+// with a long peers.poll_every is not always stale.
+func (p Peers) StaleLimit() time.Duration { return max(p.StaleAfter, 3*p.PollEvery) }
 
 // checkFederation checks the settings of the node's log and its peers, and converts domains to
 // lower case.
 func (c *Config) checkFederation() error {
 	p := &c.Peers
 	faults := []error{
-		oneOf("peers.admission", p.Admission, AdmitListed, AdmitOpen),
+		oneOf("peers.admission", p.Admission, AdmitListed, AdmitTransitive, AdmitOpen),
 		checkDomains("peers.domains", p.Domains), checkDomains("peers.block", p.Block),
 		checkDomains("peers.trust_erasures", p.TrustErasures),
 		checkURL("public_url", c.PublicURL),

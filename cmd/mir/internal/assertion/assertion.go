@@ -85,6 +85,7 @@ func newGetCommand() *cobra.Command {
 			page := cli.NewPage(cmd.OutOrStdout())
 			page.Text(fmt.Sprintf("%x\n", record.Payload.Artifact))
 			describe(page, &proven.Assertion, node.Base.Host)
+			cli.NoteCoverage(cmd, proven.Coverage)
 			issuer.NoteNode(cmd, node)
 			return page.Print()
 		},

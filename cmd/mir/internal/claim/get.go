@@ -50,6 +50,7 @@ func runClaimGet(cmd *cobra.Command, id string, verify bool) error {
 	if err != nil {
 		return err
 	}
+	cli.NoteCoverage(cmd, stored.Coverage)
 	claim, err := protocol.ParseClaim(stored.Claim)
 	if err != nil {
 		return cli.RejectInvalid(err)

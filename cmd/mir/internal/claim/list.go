@@ -42,7 +42,14 @@ func newClaimListCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return cli.PrintList(&list, node, "/claims", query, rows)
+			var warned bool
+			return cli.PrintList(&list, node, "/claims", query, func(page *client.ClaimPage) ([][]string, string, error) {
+				if !warned && page.Coverage.Incomplete() {
+					cli.NoteCoverage(cmd, page.Coverage)
+					warned = true
+				}
+				return rows(page)
+			})
 		},
 	}
 	for _, f := range listFilters {

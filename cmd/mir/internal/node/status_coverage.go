@@ -1,0 +1,36 @@
+package node
+
+import (
+	"cmp"
+
+	"mirnode/client"
+	"mirnode/cmd/mir/internal/cli"
+)
+
+// maxCoverageLines is how many stale or missing logs get a line.
+const maxCoverageLines = 8
+
+// coverage shows how current the node's answers are, and the logs that make them stale or partial.
+func (s *screen) coverage() {
+	if s.Coverage == nil || len(s.Peers) == 0 {
+		return
+	}
+	c := s.Coverage.Coverage
+	summary := c.State + ", from " + cli.Plural(c.Logs, "log")
+	if c.SetAside > 0 {
+		summary += "; " + cli.Plural(c.SetAside, "silent or missing log") + " set aside"
+	}
+	s.Add("coverage", summary)
+	shown := 0
+	for _, log := range s.Coverage.Logs {
+		if !log.Counts || log.State == client.CoverageCurrent || shown == maxCoverageLines {
+			continue
+		}
+		shown++
+		if name := cmp.Or(log.Origin, log.Domain); log.State == client.CoverageStale {
+			s.Addf("stale", "%s was last known to be current %s ago", name, roughly(s.Coverage.Time.Sub(log.CurrentAsOf)))
+		} else {
+			s.Addf("lacking", "%s", name)
+		}
+	}
+}

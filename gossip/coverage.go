@@ -1,0 +1,231 @@
+package gossip
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"math"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"mirnode/client"
+	"mirnode/gossip/peers"
+	"mirnode/gossip/planner"
+	"mirnode/internal/coverage"
+	"mirnode/protocol"
+)
+
+const (
+	// judgeEvery is how often coverage is judged, and judgeSoon how often while it is incomplete.
+	judgeEvery, judgeSoon = time.Second, 250 * time.Millisecond
+	// savesPerLimit is how often coverage is saved in the time after which a log is stale.
+	savesPerLimit = 4
+	// reportEvery is how often a named peer is asked for its coverage, unless the interval of polls is set.
+	reportEvery = 10 * time.Second
+	// reportTimeout and maxReportBytes bound the answer.
+	reportTimeout  = 5 * time.Second
+	maxReportBytes = 2 << 20
+	// olderPeerPause is how long a peer without that route is not asked again.
+	olderPeerPause = 10 * time.Minute
+)
+
+// Coverage returns the judgement of how complete the node's answers are. It is up to a second old.
+func (f *Federation) Coverage() *coverage.View { return &f.coverage.View }
+
+// openCoverage restores the times of the last run, and makes the first judgement.
+func (f *Federation) openCoverage() error {
+	saved, err := f.o.Store.State(coverage.StateSpace)
+	if err != nil {
+		return err
+	}
+	if value := saved[coverage.StateKey]; value != nil {
+		if err := f.coverage.Restore(value, f.o.Now()); err != nil {
+			f.log.Warn("the stored coverage is ignored", "error", err)
+		}
+	}
+	f.judge()
+	return nil
+}
+
+// keepJudging judges the coverage. It saves the result for the next run and for the other processes
+// of the node.
+func (f *Federation) keepJudging(ctx context.Context) {
+	var state string
+	var saved time.Time
+	confirmed := f.confirmed
+	for pause := time.Duration(0); sleep(ctx, pause, confirmed); {
+		if f.isConfirmed() {
+			confirmed = nil
+		}
+		f.judge()
+		summary := f.coverage.Now().Summary()
+		if summary.State != state || time.Since(saved) > f.coverage.StaleAfter()/savesPerLimit {
+			f.saveCoverage(ctx)
+			state, saved = summary.State, time.Now()
+		}
+		if pause = judgeEvery; summary.Incomplete() {
+			pause = judgeSoon
+		}
+	}
+}
+
+func (f *Federation) saveCoverage(ctx context.Context) {
+	if err := f.o.Store.PutState(ctx, coverage.StateSpace, coverage.StateKey, f.coverage.Save()); err != nil {
+		f.log.Debug("the coverage cannot be stored", "error", err)
+	}
+}
+
+func (f *Federation) isConfirmed() bool {
+	select {
+	case <-f.confirmed:
+		return true
+	default:
+		return false
+	}
+}
+
+// judge tells the tracker what the store holds and whom the node follows.
+func (f *Federation) judge() {
+	facts := coverage.Facts{Now: f.o.Now(), Logs: make(map[protocol.Origin]coverage.Log), Blocked: f.registry.Blocked}
+	change := func(name string, apply func(*coverage.Log)) {
+		if origin, err := protocol.ParseOrigin(name); err == nil {
+			log := facts.Logs[origin]
+			apply(&log)
+			facts.Logs[origin] = log
+		}
+	}
+	follow := func(name, source string) { change(name, func(l *coverage.Log) { l.Source = source }) }
+	statuses, _ := f.o.Store.LogStatuses(0, math.MaxInt)
+	for _, s := range statuses {
+		if s.Own {
+			s.Processed, s.Frozen = s.Size, false
+			if f.isConfirmed() && f.o.Store.Unheld() == nil { // otherwise peers may hold more of it
+				f.coverage.Saw(f.o.Origin, s.Size, facts.Now)
+			}
+		}
+		change(s.Origin, func(l *coverage.Log) {
+			*l = coverage.Log{Held: true, Processed: s.Processed, Waiting: s.Quarantined + s.Missing, Frozen: s.Frozen}
+		})
+	}
+	for _, m := range f.MissingLogs() {
+		change(m.Origin, func(l *coverage.Log) { l.Lacking = true })
+	}
+	for _, l := range f.registry.Relayed() {
+		follow(l.Origin.String(), client.SourceRelayed)
+	}
+	facts.Unfound = f.registry.Named()
+	for _, s := range f.registry.Status() {
+		if i := slices.Index(facts.Unfound, s.Domain); i >= 0 && s.Origin != "" {
+			facts.Unfound = slices.Delete(facts.Unfound, i, i+1)
+			follow(s.Origin, client.SourceNamed)
+		} else if s.Admitted {
+			follow(s.Origin, client.SourceOpen)
+		}
+	}
+	follow(f.o.Origin.String(), client.SourceOwn)
+	f.coverage.Judge(facts)
+}
+
+// shownSizes has the size of each peer's own log at its last poll, because the answer to a poll leaves
+// out the logs that have not changed. The zero value is ready.
+type shownSizes struct {
+	mu    sync.Mutex
+	sizes map[string]shownSize // owned by mu; by domain
+}
+
+type shownSize struct {
+	origin protocol.Origin
+	size   uint64
+}
+
+// polled returns the size of a peer's own log after a poll, or false if it is not known.
+func (s *shownSizes) polled(p peers.Peer, hints []planner.Hint, everything bool) (uint64, bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	shown, known := s.sizes[p.Domain]
+	if everything || shown.origin != p.Origin {
+		shown, known = shownSize{origin: p.Origin}, everything
+	}
+	id := planner.OriginID(p.Origin.Hash())
+	for _, h := range hints {
+		if h.Origin == id {
+			shown.size, known = h.Size, true
+		}
+	}
+	if known {
+		if s.sizes == nil {
+			s.sizes = make(map[string]shownSize)
+		}
+		s.sizes[p.Domain] = shown
+	}
+	return shown.size, known
+}
+
+// keepOnly forgets the nodes that are no longer peers.
+func (s *shownSizes) keepOnly(admitted []peers.Peer) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	kept := make(map[string]shownSize, len(admitted))
+	for _, p := range admitted {
+		if shown, known := s.sizes[p.Domain]; known {
+			kept[p.Domain] = shown
+		}
+	}
+	s.sizes = kept
+}
+
+// keepReports asks the named peers in turn how current their logs are. That is the only way to learn
+// it of a relayed log, and in a large federation it is much quicker than polling every node. A peer
+// that was never asked does not wait for its turn.
+func (f *Federation) keepReports(ctx context.Context) {
+	every := cmp.Or(f.o.Planner.PollEvery, reportEvery)
+	due := make(map[string]time.Time) // by domain; the earliest is asked next
+	var next time.Time                // by the system's clock, which the pauses follow
+	for sleep(ctx, min(every, judgeSoon), nil) {
+		named := slices.DeleteFunc(slices.Clone(f.registry.Admitted()), func(p peers.Peer) bool {
+			return !p.Configured || due[p.Domain].After(time.Now())
+		})
+		if len(named) == 0 {
+			continue
+		}
+		p := slices.MinFunc(named, func(a, b peers.Peer) int { return due[a.Domain].Compare(due[b.Domain]) })
+		if !due[p.Domain].IsZero() && time.Now().Before(next) {
+			continue
+		}
+		err := f.readReport(ctx, p)
+		due[p.Domain], next = time.Now(), time.Now().Add(jitter(every))
+		if status, ok := errors.AsType[*peers.StatusError](err); ok && status.Code == http.StatusNotFound {
+			due[p.Domain] = time.Now().Add(olderPeerPause)
+		} else if err != nil {
+			f.log.Debug("a peer's coverage cannot be read", "peer", p.Domain, "error", err)
+		}
+	}
+}
+
+func (f *Federation) readReport(ctx context.Context, p peers.Peer) error {
+	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
+	defer cancel()
+	began := f.o.Now()
+	body, err := f.client.Get(ctx, p, coverage.Path, maxReportBytes)
+	if err != nil {
+		return err
+	}
+	var details client.CoverageDetails
+	if err := json.Unmarshal(body, &details); err != nil {
+		return err
+	}
+	f.coverage.Learn(&details, f.o.Origin.Network, began)
+	if f.past != nil {
+		var followed []string
+		for _, l := range details.Logs {
+			if l.Source != client.SourceNone && l.Size > 0 {
+				followed = append(followed, l.Origin)
+			}
+		}
+		f.past.Follows(p.Domain, followed)
+	}
+	return nil
+}

@@ -1,0 +1,141 @@
+// Package coverage knows which logs a node's answers draw on, and how current they are.
+//
+// # How current a log is
+//
+// A sight says that a log had a certain size at a certain time. Sights come from polls of the log's
+// own node, and from the details of named peers, which pass their own knowledge on. A log is current
+// as of a sight once the node has processed that many entries. So the time only advances through
+// contact, and a node that is cut off grows stale by itself.
+//
+// # Which logs count
+//
+// Domains are cheap, so a silent stranger must not put a warning on every answer. A log counts if it
+// is the node's own or a named peer's, or if a named peer reports that it counts there. That report
+// is a time too, which only the operator who names the log's node renews. It therefore expires even
+// if nodes pass it round in a circle. A log that this node's operator did not name stops counting
+// after a day of silence. Logs that do not count are set aside: they are searched, counted and listed,
+// but they do not change the state.
+//
+// A [Tracker] collects the sights (tracker.go) and judges the logs (judge.go). Answers read the result
+// from a [View] without a lock.
+package coverage
+
+import (
+	"bytes"
+	"encoding/json"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"mirnode/client"
+)
+
+// Path is where a node serves the details.
+const Path = "/coverage"
+
+// maxStaleHomes bounds the homes that one answer names.
+const maxStaleHomes = 100
+
+// View has the latest judgement. It is safe for concurrent use. The zero value and nil have none.
+type View struct{ latest atomic.Pointer[Judgement] }
+
+// Judgement is the coverage at one moment. It never changes. A nil Judgement adds nothing to answers.
+type Judgement struct {
+	details    client.CoverageDetails
+	member     []byte          // the summary as the last member of an answer, with the closing brace
+	staleHomes map[string]bool // the domains of the logs that are set aside
+}
+
+// Now returns the latest judgement, or nil. Call it before reading the store, so that the answer has
+// everything that the judgement promises.
+func (v *View) Now() *Judgement {
+	if v == nil {
+		return nil
+	}
+	return v.latest.Load()
+}
+
+func (v *View) publish(details client.CoverageDetails, staleHomes map[string]bool) {
+	v.latest.Store(&Judgement{details, appendMember(nil, details.Coverage), staleHomes})
+}
+
+func appendMember(b []byte, c client.Coverage) []byte {
+	encoded, _ := json.Marshal(c) // it has only strings, numbers and a time of our own clock
+	return append(append(append(b, `,"coverage":`...), encoded...), '}')
+}
+
+// Incomplete reports whether answers may lack records.
+func (j *Judgement) Incomplete() bool { return j != nil && j.details.Coverage.Incomplete() }
+
+// Summary returns the coverage of an answer with these assertions, or nil.
+func (j *Judgement) Summary(assertions ...client.Assertion) *client.Coverage {
+	if j == nil {
+		return nil
+	}
+	summary := j.details.Coverage
+	for i := range assertions {
+		j.noteHome(&summary, assertions[i].Issuer.Home)
+	}
+	return &summary
+}
+
+func (j *Judgement) noteHome(summary *client.Coverage, home string) {
+	if j.staleHomes[home] && len(summary.StaleHomes) < maxStaleHomes && !slices.Contains(summary.StaleHomes, home) {
+		summary.StaleHomes = append(summary.StaleHomes, home)
+	}
+}
+
+// Details returns the logs behind the summary, or nil. The caller must not change the list.
+func (j *Judgement) Details(now time.Time) *client.CoverageDetails {
+	if j == nil {
+		return nil
+	}
+	details := j.details
+	details.Time = millis(now)
+	return &details
+}
+
+// Add adds the member "coverage" to an answer, which must be a JSON object with at least one member.
+func (j *Judgement) Add(answer []byte) []byte {
+	if j == nil {
+		return answer
+	}
+	return append(answer[:len(answer)-1], j.member...)
+}
+
+// homeMember begins the home of an issuer. It cannot occur within a string, where quotes are escaped.
+var homeMember = []byte(`"home":"`)
+
+// AddToAssertions is Add for an answer about assertions. It also names the stale homes of the issuers.
+func (j *Judgement) AddToAssertions(answer []byte) []byte {
+	if j == nil || len(j.staleHomes) == 0 {
+		return j.Add(answer)
+	}
+	summary := j.details.Coverage
+	for _, rest, found := bytes.Cut(answer, homeMember); found; _, rest, found = bytes.Cut(rest, homeMember) {
+		if home, _, _ := bytes.Cut(rest, []byte{'"'}); j.staleHomes[string(home)] {
+			j.noteHome(&summary, string(home))
+		}
+	}
+	if summary.StaleHomes == nil {
+		return j.Add(answer)
+	}
+	return appendMember(answer[:len(answer)-1], summary)
+}
+
+// Follow takes over the summary that another process of the node has saved. The summary turns stale
+// if that process has stopped renewing it.
+func (v *View) Follow(saved []byte, now time.Time) error {
+	var details client.CoverageDetails
+	if err := json.Unmarshal(saved, &details); err != nil {
+		return err
+	}
+	if c := &details.Coverage; !c.Incomplete() && now.Sub(c.CurrentAsOf).Seconds() > details.StaleAfterSeconds {
+		c.State = client.CoverageStale
+	}
+	v.publish(details, nil)
+	return nil
+}
+
+// millis converts a time to the form of the node's JSON. It keeps the zero time.
+func millis(t time.Time) time.Time { return t.UTC().Truncate(time.Millisecond) }

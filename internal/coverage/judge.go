@@ -1,0 +1,179 @@
+package coverage
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"mirnode/client"
+	"mirnode/protocol"
+)
+
+// Log is what the node itself knows about one log.
+type Log struct {
+	Source    string // one of client's Source constants; "" for a log that the node does not follow
+	Held      bool   // the store has the log, even if it is empty
+	Processed uint64
+	Waiting   uint64 // see [client.CoveredLog]
+	Frozen    bool
+	Lacking   bool // peers list entries that the node does not get by following the log
+}
+
+func (l Log) named() bool { return l.Source == client.SourceOwn || l.Source == client.SourceNamed }
+
+// Facts are the input of a judgement.
+type Facts struct {
+	Now     time.Time
+	Logs    map[protocol.Origin]Log
+	Unfound []string                 // the named peers whose log is not known
+	Blocked func(domain string) bool // whose logs the operator does not want
+}
+
+// Judge decides how current each log is and whether it counts, and publishes the result.
+func (t *Tracker) Judge(f Facts) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	logs := t.withReported(f)
+	lines := make([]client.CoveredLog, 0, len(logs)+len(f.Unfound))
+	counting := make(map[string]bool) // by domain
+	t.advance(logs, f.Now)
+	for origin, log := range logs {
+		line := t.judgeLog(origin, log, f.Now)
+		counting[origin.Domain] = counting[origin.Domain] || line.Counts
+		lines = append(lines, line)
+	}
+	for i := range lines { // the earlier logs of a node count if its current log does
+		line := &lines[i]
+		line.Counts = line.Counts || line.State == client.CoverageMissing && counting[line.Domain]
+	}
+	for _, name := range f.Unfound {
+		lines = append(lines, client.CoveredLog{
+			Domain: name, Source: client.SourceNamed, State: client.CoverageMissing, Counts: true,
+		})
+	}
+	slices.SortFunc(lines, func(a, b client.CoveredLog) int {
+		return cmp.Or(cmp.Compare(a.Domain, b.Domain), cmp.Compare(a.Origin, b.Origin))
+	})
+	summary, staleHomes := summarise(lines)
+	for _, log := range logs {
+		if log.Held || log.Source != "" {
+			summary.Logs++
+		}
+	}
+	t.publish(client.CoverageDetails{
+		Time: millis(f.Now), StaleAfterSeconds: t.staleAfter.Seconds(), Coverage: summary, Logs: lines,
+	}, staleHomes)
+}
+
+// withReported returns the logs that the node knows itself, and those that only its named peers have
+// reported. It forgets the logs that nobody follows any more. The caller holds mu.
+func (t *Tracker) withReported(f Facts) map[protocol.Origin]Log {
+	logs := make(map[protocol.Origin]Log, len(f.Logs))
+	newest := make(map[string]int) // the epoch of each domain
+	for origin, log := range f.Logs {
+		if logs[origin] = log; log.Source != "" {
+			t.track(origin, f.Now)
+			newest[origin.Domain] = max(newest[origin.Domain], origin.Epoch)
+		}
+	}
+	maps.DeleteFunc(t.logs, func(_ string, l *tracked) bool {
+		recent := t.horizon.Sub(latest(l.reported, l.namedAt)) <= t.staleAfter
+		return logs[l.origin].Source == "" && (!recent || f.Blocked(l.origin.Domain))
+	})
+	for _, l := range t.logs {
+		newest[l.origin.Domain] = max(newest[l.origin.Domain], l.origin.Epoch)
+	}
+	maps.DeleteFunc(t.logs, func(_ string, l *tracked) bool {
+		return logs[l.origin].Source == "" && l.origin.Epoch < newest[l.origin.Domain]
+	})
+	for _, l := range t.logs {
+		if _, known := logs[l.origin]; !known {
+			logs[l.origin] = Log{}
+		}
+	}
+	return logs
+}
+
+// advance brings the time of each log up to date, and then the horizon. The caller holds mu.
+func (t *Tracker) advance(logs map[protocol.Origin]Log, now time.Time) {
+	t.horizon = now
+	for _, l := range t.logs {
+		log := logs[l.origin]
+		if l.asOf.After(now) { // the clock was set back
+			l.asOf, l.heard, l.namedAt, l.sights = now, now, time.Time{}, nil
+		}
+		if !log.Frozen {
+			l.reach(log.Processed)
+		}
+		if log.named() && now.Sub(l.heard) <= silenceCounts {
+			l.namedAt = now
+		}
+		if (log.named() || t.counts(l, now)) && !l.asOf.IsZero() && l.asOf.Before(t.horizon) {
+			t.horizon = l.asOf
+		}
+	}
+}
+
+// counts reports whether a log that this node's operator did not name counts at a time.
+func (t *Tracker) counts(l *tracked, at time.Time) bool {
+	return at.Sub(l.namedAt) <= t.staleAfter && at.Sub(l.heard) <= silenceCounts
+}
+
+// judgeLog describes one log. The caller holds mu.
+func (t *Tracker) judgeLog(origin protocol.Origin, log Log, now time.Time) client.CoveredLog {
+	line := client.CoveredLog{
+		Origin: origin.String(), Domain: origin.Domain, Source: cmp.Or(log.Source, client.SourceNone),
+		State: client.CoverageEnded, Size: log.Processed, Waiting: log.Waiting,
+	}
+	l := t.logs[line.Origin]
+	if l == nil {
+		if log.Lacking {
+			line.State = client.CoverageMissing
+		}
+		return line
+	}
+	line.Counts = log.named() || t.counts(l, t.horizon)
+	line.CurrentAsOf, line.NamedAt = millis(l.asOf), millis(l.namedAt)
+	behind := log.Source == "" && len(l.sights) > 0 // and the node will not catch up
+	switch {
+	case l.asOf.IsZero() || log.Lacking || behind:
+		line.State = client.CoverageMissing
+	case now.Sub(l.asOf) > t.staleAfter:
+		line.State = client.CoverageStale
+	default:
+		line.State = client.CoverageCurrent
+	}
+	return line
+}
+
+// summarise returns the coverage without the number of logs, and the domains that are set aside.
+func summarise(lines []client.CoveredLog) (c client.Coverage, staleHomes map[string]bool) {
+	staleHomes = make(map[string]bool)
+	for _, line := range lines {
+		switch gap := line.State == client.CoverageStale || line.State == client.CoverageMissing; {
+		case !line.Counts && gap:
+			c.SetAside++
+			staleHomes[line.Domain] = true
+		case !line.Counts:
+		case line.State == client.CoverageMissing:
+			c.Missing++
+		default:
+			if gap {
+				c.Stale++
+			}
+			if c.CurrentAsOf.IsZero() || line.CurrentAsOf.Before(c.CurrentAsOf) {
+				c.CurrentAsOf = line.CurrentAsOf
+			}
+		}
+	}
+	switch {
+	case c.Missing > 0:
+		c.State = client.CoveragePartial
+	case c.Stale > 0:
+		c.State = client.CoverageStale
+	default:
+		c.State = client.CoverageCurrent
+	}
+	return c, staleHomes
+}

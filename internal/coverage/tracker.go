@@ -1,0 +1,206 @@
+package coverage
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"sync"
+	"time"
+
+	"mirnode/client"
+	"mirnode/protocol"
+)
+
+const (
+	// DefaultStaleAfter is the age at which a log becomes stale, unless the operator sets another.
+	DefaultStaleAfter = 10 * time.Minute
+	// silenceCounts is how long the silence of a log counts if this node's operator did not name it.
+	silenceCounts = 24 * time.Hour
+	// MaxReported bounds the logs that are known only from the details of peers.
+	MaxReported = 2_048
+	// maxSights bounds the sights of one log that wait for its entries.
+	maxSights = 4
+)
+
+// Where a node keeps the result of [Tracker.Save] in its store.
+const (
+	StateSpace = "coverage"
+	StateKey   = "details"
+)
+
+// sight says that a log had no more entries than this at a time.
+type sight struct {
+	size uint64
+	at   time.Time
+}
+
+// tracked is what is known of one log.
+type tracked struct {
+	origin   protocol.Origin
+	asOf     time.Time // the latest sight whose entries are processed
+	sights   []sight   // those that are not, oldest first
+	heard    time.Time // the latest sight; at first, when the log became known
+	namedAt  time.Time // see [client.CoveredLog]
+	reported time.Time // when a named peer last said that it follows the log
+}
+
+// Tracker collects sights and judges the logs. It is safe for concurrent use.
+type Tracker struct {
+	View
+	staleAfter time.Duration
+
+	mu   sync.Mutex
+	logs map[string]*tracked // owned by mu; by origin
+	// horizon is the time up to which the node has news of every chain of named peers. Reports expire by
+	// it and not by the clock, so that the logs behind a break keep counting. It is owned by mu.
+	horizon time.Time
+}
+
+// NewTracker returns a Tracker, which has no judgement before the first Judge. A staleAfter of 0 means
+// DefaultStaleAfter.
+func NewTracker(staleAfter time.Duration) *Tracker {
+	return &Tracker{staleAfter: cmp.Or(staleAfter, DefaultStaleAfter), logs: make(map[string]*tracked)}
+}
+
+// StaleAfter returns the age at which a log becomes stale.
+func (t *Tracker) StaleAfter() time.Duration { return t.staleAfter }
+
+// track returns what is known of a log. The caller holds mu.
+func (t *Tracker) track(origin protocol.Origin, now time.Time) *tracked {
+	l := t.logs[origin.String()]
+	if l == nil {
+		l = &tracked{origin: origin, heard: now}
+		t.logs[origin.String()] = l
+	}
+	return l
+}
+
+// Saw notes the size that a log's own node has shown in answer to a request that was sent at a time.
+func (t *Tracker) Saw(origin protocol.Origin, size uint64, at time.Time) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.track(origin, at).see(sight{size, at})
+}
+
+func (l *tracked) see(s sight) {
+	if !s.at.After(l.asOf) {
+		return
+	}
+	l.heard = latest(l.heard, s.at)
+	// The oldest sights stay, because a mirror that is catching up reaches them first.
+	l.sights = append(l.sights[:min(len(l.sights), maxSights-1)], s)
+}
+
+// reach advances the log's time to the latest sight whose entries are processed.
+func (l *tracked) reach(processed uint64) {
+	for _, s := range l.sights {
+		if s.size <= processed {
+			l.asOf = latest(l.asOf, s.at)
+		}
+	}
+	l.sights = slices.DeleteFunc(l.sights, func(s sight) bool { return !s.at.After(l.asOf) })
+}
+
+// Learn takes the sights from the details of a named peer, which were requested at a time. It uses
+// only the ages of the peer's times, so the two clocks need not agree.
+func (t *Tracker) Learn(details *client.CoverageDetails, network protocol.Network, at time.Time) {
+	ours := func(theirs time.Time) time.Time { return at.Add(-max(0, details.Time.Sub(theirs))) }
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, line := range details.Logs[:min(len(details.Logs), MaxReported)] {
+		origin, err := protocol.ParseOrigin(line.Origin)
+		if err != nil || origin.Network != network || line.State == client.CoverageEnded ||
+			t.logs[line.Origin] == nil && len(t.logs) >= MaxReported {
+			continue
+		}
+		l := t.track(origin, at)
+		if !line.NamedAt.IsZero() {
+			l.namedAt = latest(l.namedAt, ours(line.NamedAt))
+		}
+		if line.Source == client.SourceNone {
+			continue
+		}
+		l.reported = at
+		if !line.CurrentAsOf.IsZero() {
+			l.see(sight{line.Size, ours(line.CurrentAsOf)})
+		}
+	}
+}
+
+// CurrentAsOf returns the time up to which the node has all entries of a log, or the zero time.
+func (t *Tracker) CurrentAsOf(origin string) time.Time {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if l := t.logs[origin]; l != nil {
+		return l.asOf
+	}
+	return time.Time{}
+}
+
+// Counts reports whether a log of the domain counted at the last judgement.
+func (t *Tracker) Counts(domain string) bool {
+	j := t.Now()
+	return j != nil && slices.ContainsFunc(j.details.Logs, func(l client.CoveredLog) bool {
+		return l.Counts && l.Domain == domain
+	})
+}
+
+// Save returns the last judgement for [Tracker.Restore] and [View.Follow], or nil if there is none.
+// It lists only the logs that have a time.
+func (t *Tracker) Save() []byte {
+	j := t.Now()
+	if j == nil {
+		return nil
+	}
+	type savedLog struct {
+		Origin      string    `json:"origin"`
+		CurrentAsOf time.Time `json:"currentAsOf"`
+		NamedAt     time.Time `json:"namedAt,omitzero"`
+	}
+	saved := struct {
+		client.CoverageDetails
+		Logs []savedLog `json:"logs"`
+	}{CoverageDetails: j.details}
+	for _, counts := range []bool{true, false} {
+		for _, l := range j.details.Logs {
+			timed := !l.CurrentAsOf.IsZero() && l.Source != client.SourceNone
+			if timed && l.Counts == counts && len(saved.Logs) < maxSaved {
+				if l.Source != client.SourceRelayed {
+					l.NamedAt = time.Time{} // the settings of the next run decide about peers
+				}
+				saved.Logs = append(saved.Logs, savedLog{l.Origin, l.CurrentAsOf, l.NamedAt})
+			}
+		}
+	}
+	encoded, _ := json.Marshal(saved) // it has only strings, numbers and times of our own clock
+	return encoded
+}
+
+// maxSaved bounds the logs whose times are saved, so that the longest names fit into one value of the
+// store. Those that count come first. The others are missing after a restart, until the next contact.
+const maxSaved = 160
+
+// Restore takes over the times that Save has returned, except for those in the future.
+func (t *Tracker) Restore(saved []byte, now time.Time) error {
+	var details client.CoverageDetails
+	if err := json.Unmarshal(saved, &details); err != nil {
+		return err
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.horizon = details.Coverage.CurrentAsOf
+	for _, line := range details.Logs {
+		if origin, err := protocol.ParseOrigin(line.Origin); err == nil && !line.CurrentAsOf.After(now) {
+			l := t.track(origin, line.CurrentAsOf)
+			l.asOf, l.namedAt = line.CurrentAsOf, line.NamedAt
+		}
+	}
+	return nil
+}
+
+func latest(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}

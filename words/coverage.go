@@ -1,0 +1,47 @@
+package words
+
+import (
+	"slices"
+
+	"mirnode/client"
+)
+
+// Coverage returns a warning about an answer that may lack records, or "" if there is no reason for one.
+func Coverage(c *client.Coverage) string {
+	switch {
+	case !c.Incomplete():
+		return ""
+	case c.State == client.CoverageStale:
+		return Text("coverage.stale", Time(c.CurrentAsOf))
+	}
+	return Text("coverage.partial")
+}
+
+// cover says in the headline if the node may have missed statements. It also cautions if the node has
+// lost touch with the home of an issuer that the headline names.
+func (r *Reading) cover(l *client.Lookup) *Reading {
+	c := l.Coverage
+	if c == nil {
+		return r
+	}
+	key, asOf := "coverage.partial", Time(c.CurrentAsOf)
+	if c.State == client.CoverageStale {
+		key = "coverage.stale"
+	}
+	switch {
+	case !c.Incomplete():
+	case r.State == None:
+		r.Headline, r.Caveat = say(key+".none", asOf), Text("coverage.caveat")+" "+r.Caveat
+	default:
+		r.Headline = say(key+".found", r.Headline, asOf)
+		r.Cautions = append(r.Cautions, say(key, asOf))
+	}
+	for i := range l.Assertions {
+		a := &l.Assertions[i]
+		named := slices.ContainsFunc(r.Statements[:r.Named], func(s Statement) bool { return s.ID == a.ID })
+		if named && !a.Revoked && slices.Contains(c.StaleHomes, a.Issuer.Home) {
+			r.Cautions = appendNew(r.Cautions, say("coverage.home", speaker(a, "")))
+		}
+	}
+	return r
+}

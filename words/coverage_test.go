@@ -1,0 +1,42 @@
+package words_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"mirnode/client"
+	"mirnode/protocol"
+	"mirnode/words"
+)
+
+func TestHeadlinesStateCoverage(t *testing.T) {
+	said := []client.Assertion{{ID: "assertion_1", Type: protocol.IssuedBy, Issuer: client.Issuer{Home: "home.test"}}}
+	stale := client.Coverage{State: client.CoverageStale, CurrentAsOf: time.Date(2027, 3, 1, 9, 30, 0, 0, time.UTC)}
+	partial := client.Coverage{State: client.CoveragePartial}
+	aside := client.Coverage{State: client.CoverageCurrent, SetAside: 1, StaleHomes: []string{"home.test"}}
+	for _, c := range []struct {
+		said              []client.Assertion
+		coverage          client.Coverage
+		headline, caution string
+	}{
+		{nil, aside, "Nobody has said anything about this file", ""},
+		{nil, stale, "out of date since 1 March 2027, 09:30 UTC, so it may have missed statements about this file", ""},
+		{nil, partial, "lacks some records, so it may have missed statements about this file", ""},
+		{said, stale, "is theirs (as of 1 March 2027, 09:30 UTC)", "such as a denial or a withdrawal."},
+		{said, partial, "is theirs (from incomplete records)", "such as a denial or a withdrawal."},
+		{said, aside, "is theirs", "so it may have missed a withdrawal."},
+	} {
+		l := &client.Lookup{Assertions: c.said, Coverage: &c.coverage}
+		similar, _ := words.ReadSimilar(l, &client.Similar{Code: "ISCC:EE"}, "node.test")
+		for _, r := range []*words.Reading{words.Read(l, "node.test"), words.ReadBadge(l, "node.test", ""), similar} {
+			var cautions string
+			for _, caution := range r.Cautions {
+				cautions += caution.String()
+			}
+			if !strings.HasSuffix(r.Headline.String(), c.headline) || !strings.HasSuffix(cautions, c.caution) {
+				t.Errorf("%+v reads %q, %q; want %q, %q", c.coverage, r.Headline, cautions, c.headline, c.caution)
+			}
+		}
+	}
+}
