@@ -3773,6 +3773,27 @@ paths:
                 one: {$ref: '#/components/examples/Peers'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
+  /coverage:
+    get:
+      operationId: coverage
+      tags: [federation]
+      summary: List the logs that answers draw on, and how current each is
+      description: The details behind the member `coverage` of look-ups. Named peers read them too. A node without a domain answers 404.
+      responses:
+        '200':
+          description: The logs.
+          headers:
+            RateLimit: {$ref: '#/components/headers/RateLimit'}
+            RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/CoverageDetails'}
+              examples:
+                one: {value: {"time": "2027-03-01T09:30:12.345Z", "staleAfterSeconds": 600, "coverage": {"state": "current", "logs": 1, "currentAsOf": "2027-03-01T09:30:12.001Z"}, "logs": [{"origin": "node.example/mir", "domain": "node.example", "source": "own", "state": "current", "counts": true, "size": 12, "currentAsOf": "2027-03-01T09:30:12.001Z", "namedAt": "2027-03-01T09:30:12.001Z"}]}}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
   /peers/descriptors:
     get:
       operationId: peerDescriptors
@@ -4597,7 +4618,7 @@ paths:
                       type: object
                       required: [state, colour, icon, headline, cautions, caveat, statements]
                       properties:
-                        state: {type: string, enum: [disagree, not-theirs, shared, theirs, version, described, withdrawn, withheld, none]}
+                        state: {type: string, enum: [disagree, not-theirs, shared, theirs, version, described, withdrawn, withheld, none, unknown]}
                         colour: {type: string}
                         icon: {type: string, description: 'An SVG path, 24 by 24.'}
                         headline: &sentence {type: array, items: {type: object, required: [text], properties: {text: {type: string}, name: {type: boolean, description: An issuer chose this text.}, domain: {type: string, description: 'The text is a checked domain, and this is its registrable part.'}}}}
@@ -5317,6 +5338,7 @@ components:
       required: [subject, tier, events, days, linked, counts]
       additionalProperties: false
       properties:
+        coverage: {$ref: '#/components/schemas/Coverage'}
         subject: {$ref: '#/components/schemas/Hash'}
         tier: {type: integer, minimum: 0, maximum: 3, description: '1: 10 events over 14 days. 2: 50 over 30, from 2 domains if `linked`. 3: 200 over 90, from 3 domains. It is no score.'}
         events: {type: integer, minimum: 0}
@@ -5628,6 +5650,7 @@ components:
       required: [claimId, sigHash, ingestedAt, ageAtIngestSeconds, verified, places, claim]
       additionalProperties: false
       properties:
+        coverage: {$ref: '#/components/schemas/Coverage'}
         claimId: {$ref: '#/components/schemas/ClaimId'}
         sigHash: {$ref: '#/components/schemas/Hash'}
         ingestedAt: {type: string, format: date-time, description: When this node first stored the claim}
@@ -5644,6 +5667,7 @@ components:
       required: [claims, nextCursor]
       additionalProperties: false
       properties:
+        coverage: {$ref: '#/components/schemas/Coverage'}
         claims: {type: array, maxItems: 200, items: {$ref: '#/components/schemas/StoredClaim'}}
         blocked: {$ref: '#/components/schemas/Blocks'}
         nextCursor: {type: [string, 'null']}
@@ -5919,6 +5943,43 @@ components:
         expires: {type: string, format: date-time}
         keyFingerprint: {$ref: '#/components/schemas/Hash'}
         sig: {type: string, pattern: '^[A-Za-z0-9_-]{86}$'}
+    Coverage:
+      type: object
+      description: Which part of the federation the answer draws on. It is the node's own unsigned statement.
+      required: [state, logs]
+      additionalProperties: false
+      properties:
+        state: {type: string, enum: [current, stale, partial]}
+        logs: {type: integer, minimum: 0, description: How many logs the answer draws on}
+        currentAsOf: {type: string, format: date-time, description: 'The time up to which the node has every entry of the logs that count, apart from missing logs'}
+        stale: {type: integer, minimum: 1, description: How many logs that count are stale}
+        missing: {type: integer, minimum: 1, description: How many logs that count are missing}
+        setAside: {type: integer, minimum: 1, description: How many other logs are stale or missing}
+        staleHomes: {type: array, maxItems: 100, items: {type: string}, description: The homes of issuers in this answer whose logs are set aside}
+    CoverageDetails:
+      type: object
+      required: [time, staleAfterSeconds, coverage, logs]
+      additionalProperties: false
+      properties:
+        time: {type: string, format: date-time, description: By the node's clock}
+        staleAfterSeconds: {type: number, minimum: 0}
+        coverage: {$ref: '#/components/schemas/Coverage'}
+        logs:
+          type: array
+          items:
+            type: object
+            required: [domain, source, state, counts, size]
+            additionalProperties: false
+            properties:
+              origin: {$ref: '#/components/schemas/Origin'}
+              domain: {type: string, description: "The domain of the log's node, or the address of a named peer that was never found"}
+              source: {type: string, enum: [own, named, open, relayed, none]}
+              state: {type: string, enum: [current, stale, missing, ended]}
+              counts: {type: boolean, description: Whether the log decides the state of answers}
+              size: {type: integer, minimum: 0, description: The entries that the node has processed}
+              currentAsOf: {type: string, format: date-time, description: The latest time at which the log is known to have had no more entries}
+              namedAt: {type: string, format: date-time, description: When a chain of named peers was last known to lead to the log}
+              waiting: {type: integer, minimum: 1, description: Records that are quarantined or whose body is missing}
     Peers:
       type: object
       required: [domain, origin, network, peers]
@@ -5952,7 +6013,7 @@ components:
         mirroredSize: {type: integer, minimum: 0, description: Entries of its log that are held here}
         headSize: {type: integer, minimum: 0, description: The size of the newest checkpoint that is known}
         lagEntries: {type: integer, minimum: 0}
-        lagSeconds: {type: number, minimum: 0, description: 'For how long the mirror has been behind; 0 while it is not'}
+        lagSeconds: {type: number, minimum: 0, description: The time since the mirror was last known to be complete}
         settledSize: {type: integer, minimum: 0, description: 'Entries whose records were fetched and verified, or given up'}
         quarantined: {type: integer, minimum: 0, description: Records whose key cannot be found now; they are not served}
         missing: {type: integer, minimum: 0, description: Records that no node has sent so far}
@@ -6539,6 +6600,7 @@ components:
       required: [similarTo, bits, threshold, similar, truncated, guidance]
       additionalProperties: false
       properties:
+        coverage: {$ref: '#/components/schemas/Coverage'}
         similarTo: {type: string}
         bits: {type: integer}
         threshold: {type: integer, description: The greatest distance}
@@ -6566,6 +6628,7 @@ components:
       required: [artifactHash, assertions, conflicts, guidance]
       additionalProperties: false
       properties:
+        coverage: {$ref: '#/components/schemas/Coverage'}
         artifactHash: {$ref: '#/components/schemas/Hash'}
         index: {$ref: '#/components/schemas/IndexProof'}
         blocked: {$ref: '#/components/schemas/Blocks'}
@@ -6612,6 +6675,7 @@ components:
       required: [results, meta]
       additionalProperties: false
       properties:
+        coverage: {$ref: '#/components/schemas/Coverage'}
         results:
           type: object
           maxProperties: 100
@@ -6744,6 +6808,7 @@ components:
       required: [assertion, proof]
       additionalProperties: false
       properties:
+        coverage: {$ref: '#/components/schemas/Coverage'}
         assertion: {$ref: '#/components/schemas/Assertion'}
         index: {$ref: '#/components/schemas/IndexProof'}
         proof:

@@ -18,6 +18,7 @@ import (
 	"mirnode/hosted"
 	"mirnode/internal/block"
 	"mirnode/internal/budget"
+	"mirnode/internal/coverage"
 	"mirnode/internal/declaration"
 	"mirnode/internal/erasure"
 	"mirnode/internal/keyhistory"
@@ -72,6 +73,8 @@ type Options struct {
 	Origin          protocol.Origin
 	LogKey, Witness string
 	Federation      Federation // nil: a node without peers
+	// Coverage says how complete the answers are; nil: they do not say.
+	Coverage *coverage.View
 	// Assertions and Issuers are nil for a node that keeps no assertions. Hosted are the issuers
 	// whose home this node is; it is nil for a node without a domain, which answers look-ups and
 	// takes no assertions.

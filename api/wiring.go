@@ -116,6 +116,8 @@ func (a *API) build() []wire.Route {
 		LogOrigin: logOrigin, LogKey: o.LogKey, Contact: o.Contact, Software: software, Started: started,
 	}
 	assertions.SharePage = pages.SharePage
+	claims.Coverage, assertions.Coverage, histories.Coverage = o.Coverage, o.Coverage, o.Coverage
+	status.Coverage, pages.Coverage = o.Coverage, o.Coverage
 	portal := &webportal.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Now: o.Now,
 		People: people, Hosted: o.Hosted, Issuers: issuers, Assertions: typed(o.Assertions), Claims: o.Store,
@@ -131,7 +133,7 @@ func (a *API) build() []wire.Route {
 		Eraser: rules.eraser, People: rules.people, Organisations: rules.organisations,
 		Accounts: o.Accounts, AccountsSealed: o.AccountsSealed, Audit: o.Audit,
 		Machine: o.Machine, Backup: o.Backup, AcknowledgeRestore: o.AcknowledgeRestore,
-		Withheld: o.Withheld, Policy: o.Policy, Started: started, Blocks: o.Blocks,
+		Withheld: o.Withheld, Policy: o.Policy, Started: started, Blocks: o.Blocks, Coverage: o.Coverage,
 	}
 
 	return slices.Concat(claims.Routes(), issuers.Routes(), assertions.Routes(), feeds.Routes(), rows.Routes(),

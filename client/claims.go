@@ -61,6 +61,9 @@ type StoredClaim struct {
 	Fetched *Fetched `json:"fetched,omitempty"`
 	// Claim is the document byte for byte as it was signed and submitted.
 	Claim json.RawMessage `json:"claim" answer:"required"`
+
+	// Coverage is set only for a claim that was looked up by its ID, at a node that may have missed records.
+	Coverage *Coverage `json:"coverage,omitempty"`
 }
 
 // LogPosition is the position of a record in a log.
@@ -259,6 +262,8 @@ type ClaimPage struct {
 	// Blocked has the blocks because of which this node lacks records that might belong here.
 	Blocked []Block  `json:"blocked,omitempty"`
 	Fetched *Fetched `json:"fetched,omitempty"` // set if a partial node got the page from a peer
+
+	Coverage *Coverage `json:"coverage,omitempty"` // which logs the answer draws on; nil if the node does not say
 }
 
 // Fetched says that a partial node got an answer from a peer. The node has verified every claim in it

@@ -45,6 +45,8 @@ type Status struct {
 
 	MissingLogs []MissingLog `json:"missingLogs,omitempty"`
 	Quarantined uint64       `json:"quarantined"` // records of all logs that cannot be verified yet
+
+	Coverage *CoverageDetails `json:"coverage,omitempty"` // nil for a node without a domain
 }
 
 // MissingLog is a log that a node knows of and does not hold, or holds only in part.

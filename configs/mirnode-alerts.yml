@@ -46,6 +46,10 @@ groups:
         expr: mir_peer_failures > 0 or mir_peer_lag_seconds > 600
         for: 30m
         annotations: {summary: "The mirror of {{ $labels.peer }} is not kept up"}
+      - alert: MirCoverageIncomplete
+        expr: mir_coverage_incomplete == 1
+        for: 15m
+        annotations: {summary: "Answers say that they are stale or partial"}
       - alert: MirMailFailing
         expr: mir_mail_failing == 1
         for: 15m

@@ -69,7 +69,7 @@ func (p *parts) openFederation() (err error) {
 		},
 		Peers: gossip.PeerOptions{
 			Domains: c.Peers.Domains, Addresses: c.Peers.Addresses, Admission: peers.Admission(c.Peers.Admission),
-			Block: c.Peers.Block, Max: c.Peers.Max,
+			Block: c.Peers.Block, Max: c.Peers.Max, StaleAfter: c.Peers.StaleLimit(),
 		},
 		Store: p.store, Outside: outside, Verifier: p.verifier, Revoked: p.keyStatus.Revoked, Clocks: p.clocks,
 		Planner: planner.Options{PollEvery: c.Peers.PollEvery}, Now: p.now, Logger: logger,

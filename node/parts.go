@@ -22,6 +22,7 @@ import (
 	"mirnode/gossip/peers"
 	"mirnode/internal/block"
 	"mirnode/internal/budget"
+	"mirnode/internal/coverage"
 	"mirnode/internal/decision"
 	"mirnode/internal/declaration"
 	"mirnode/internal/erasure"
@@ -62,6 +63,8 @@ type parts struct {
 	keyHistory   *keyhistory.History
 	erasures     *erasure.Requests
 	selecting    selecting
+
+	leadersCoverage coverage.View // only a follower has any
 
 	// A follower has none of the following parts.
 	audit    *audit.Log
@@ -228,6 +231,7 @@ func (p *parts) newAPI() (*api.API, error) {
 			{Name: "key", Ready: p.recheckKey, Doubt: p.keyDoubt},
 		},
 		Declarations: p.declarations, KeyStatus: p.keyStatus, KeyHistory: p.keyHistory,
+		Coverage: p.coverageView(),
 		Erasures: p.erasureReporter(),
 
 		Partial: p.selecting.claims,
@@ -307,6 +311,7 @@ func (p *parts) work(ctx context.Context) (stop func()) {
 	keeping.Go(func() { p.askWitnesses(federating) })
 	keeping.Go(func() { p.blocks.Run(federating) })
 	keeping.Go(func() { p.keepIndex(federating) })
+	keeping.Go(func() { p.followCoverage(federating) })
 	keeping.Go(func() { p.keepBackups(federating) })
 	keeping.Go(func() { p.keepRevocations(federating) })
 	return func() {

@@ -12,6 +12,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/assertions"
 	"mirnode/hosted"
+	"mirnode/internal/coverage"
 	"mirnode/internal/logindex"
 	"mirnode/iscc"
 )
@@ -69,4 +70,6 @@ type API struct {
 
 	SharePage wire.Handler // answers a browser that opens the link to a look-up
 	IsHome    bool         // the node has issuers of its own
+
+	Coverage *coverage.View // nil: answers do not say what they cover
 }

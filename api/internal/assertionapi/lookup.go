@@ -35,7 +35,7 @@ func (a *API) lookUp(c *gin.Context) error {
 		}
 		return b, err
 	}
-	return a.Wire.WriteFound(c, nil, a.provingLookup(c, artifact, narrow, build))
+	return a.writeCovered(c, nil, a.provingLookup(c, artifact, narrow, build))
 }
 
 // lookupQuery parses the parameters of a look-up. The usual query, which is a hash alone, has a
@@ -85,7 +85,7 @@ func (a *API) getAssertion(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	return a.Wire.WriteFound(c, nil, a.proving(c, proof, func(ctx context.Context, b []byte) ([]byte, error) {
+	return a.writeCovered(c, nil, a.proving(c, proof, func(ctx context.Context, b []byte) ([]byte, error) {
 		return a.Reader.AppendGet(ctx, b, id, caller)
 	}))
 }
@@ -142,7 +142,7 @@ func (a *API) writeMany(c *gin.Context, artifacts [][32]byte, codes []iscc.Code,
 	if err != nil {
 		return err
 	}
-	return a.Wire.WriteFound(c, share, func(ctx context.Context, b []byte) ([]byte, error) {
+	return a.writeCovered(c, share, func(ctx context.Context, b []byte) ([]byte, error) {
 		if err := a.Limit.ManyLookups.Acquire(ctx); err != nil { // an answer takes megabytes while it is built
 			return b, err
 		}

@@ -89,11 +89,14 @@ type telling interface {
 // tellHistory answers with a person's history.
 func (a *API) tellHistory(c *gin.Context, caller *hosted.Caller, person client.Person, how telling) error {
 	plan := a.Limit.NewPlan(c.Writer.Header(), caller, hosted.UseHistory)
+	covered := a.Coverage.Now()
 	h, err := a.Histories.Ask(c.Request.Context(), caller, person, plan, how)
 	if err != nil {
 		return err
 	}
-	return wire.WriteBuilt(c, http.StatusOK, func(b []byte) ([]byte, error) { return how.finish(appendSummary(b, h)) })
+	return wire.WriteBuilt(c, http.StatusOK, func(b []byte) ([]byte, error) {
+		return how.finish(covered.Add(appendSummary(b, h)))
+	})
 }
 
 // access is a request's row of the access log, as a [partner.Access].

@@ -93,7 +93,7 @@ func newLogMetrics(a *API) *logMetrics {
 		lag: perPeer("mir_peer_lag_entries",
 			"Entries of a peer's newest known checkpoint that are not held yet."),
 		lagSeconds: perPeer("mir_peer_lag_seconds",
-			"For how long the mirror of a peer has been behind; 0 while it is not."),
+			"The time since the mirror of a peer's log was last known to be complete."),
 		failures: perPeer("mir_peer_failures", "Failures to reach a peer since it last answered."),
 		logs:     prometheus.NewDesc("mir_logs", "Logs held, the node's own included.", nil, nil),
 		forks:    prometheus.NewDesc("mir_log_forks", "Logs with a proof that they showed two histories.", nil, nil),
@@ -188,6 +188,7 @@ func (a *API) machineMetrics() []prometheus.Collector {
 		gauge("mir_witness_alarms", "Independent witnesses that contradict the node's log.",
 			a.countWitnesses(func(w client.WitnessStatus) bool { return w.Alarm != "" })),
 	}
+	all = append(all, a.coverageMetrics()...)
 	if a.machine().Database {
 		return append(all, gauge("mir_leader", "1 in the process that leads a node on a database.",
 			func() float64 { return boolValue(a.machine().Leads) }))

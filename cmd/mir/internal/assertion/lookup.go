@@ -93,6 +93,15 @@ func (l *lookup) UnmarshalJSON(data []byte) error {
 	return json.Unmarshal(data, &l.Lookup)
 }
 
+// addCoverage gives one answer of a batch the coverage that the batch states once.
+func (l *lookup) addCoverage(coverage json.RawMessage) error {
+	object, whole := bytes.CutSuffix(l.raw, []byte("}"))
+	if coverage == nil || !whole {
+		return nil
+	}
+	return l.UnmarshalJSON(slices.Concat(object, []byte(`,"coverage":`), coverage, []byte("}")))
+}
+
 // lookUp looks up all files, and prints each answer at once.
 func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter client.Filter) error {
 	nothing, first, several := false, "", len(questions) > 1
@@ -174,7 +183,8 @@ func askFiltered(node *cli.Client, questions []*artifact, filter client.Filter) 
 			hashes[i] = q.hash
 		}
 		batch, _, err := cli.Send[struct {
-			Results map[string]lookup `json:"results"`
+			Results  map[string]lookup `json:"results"`
+			Coverage json.RawMessage   `json:"coverage"`
 		}](node, http.MethodPost, "/assertions/lookup", struct {
 			Hashes []string `json:"hashes"`
 			Domain string   `json:"domain,omitempty"`
@@ -185,6 +195,9 @@ func askFiltered(node *cli.Client, questions []*artifact, filter client.Filter) 
 		}
 		for i, hash := range hashes {
 			answers[i] = batch.Results[hash]
+			if err := answers[i].addCoverage(batch.Coverage); err != nil {
+				return nil, cli.WrongAnswer("its coverage is malformed")
+			}
 		}
 	}
 	for i, q := range questions {
@@ -208,7 +221,7 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 	}
 	page.Text(q.hash)
 	reading, alike := words.ReadSimilar(&l.Lookup, &l.similar, node)
-	if reading.State == words.None && l.filter != (client.Filter{}) {
+	if reading.State == words.None && l.filter != (client.Filter{}) && !l.Coverage.Incomplete() {
 		reading.Headline = words.Sentence{{Text: words.Text("state.none.filtered")}}
 	}
 	page.Line()

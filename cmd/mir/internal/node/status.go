@@ -93,6 +93,7 @@ func printStatus(cmd *cobra.Command, status *client.Status) error {
 	s.checks()
 	s.federation()
 	s.witnesses()
+	s.coverage()
 	s.missing()
 	s.selection()
 	s.machine()
@@ -112,6 +113,8 @@ var mends = map[string]string{
 	"key":       "See what to publish: mir setup",
 	"clock":     "Synchronise it: timedatectl set-ntp true",
 	"witnesses": "Follow the steps at /manual/witnesses#when-a-witness-raises-an-alarm",
+	"coverage": "Check the links to the peers. Remove a peer that has closed from peers.domains. For a log that " +
+		"is left out, set peers.admission to transitive, or add its domain to peers.block.",
 }
 
 func (s *screen) checks() {
