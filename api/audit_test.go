@@ -340,6 +340,19 @@ func (w *team) auditedRoutes() []guardedRoute {
 			return "/links/" + decoded[client.Link](t, w.members[""].send("POST", path, invitation)).ID, body
 		}
 	}
+	var list, claimID string // of one link, because an account may have only 50
+	linkedEvents := func(single bool) func(*publisher, *testing.T) (string, string) {
+		return func(p *publisher, t *testing.T) (string, string) {
+			if list == "" {
+				path, _ := link("")(p, t)
+				list, claimID = path+"/events", p.newPrivateEvent(t, fmt.Sprint("u", users))
+			}
+			if single {
+				return list + "/" + claimID, ""
+			}
+			return list, ""
+		}
+	}
 	newHook := func(p *publisher, t *testing.T) (string, string) {
 		for _, hook := range decoded[client.Webhooks](t, p.send(t, "GET", "/webhooks", "")).Webhooks {
 			p.send(t, "DELETE", "/webhooks/"+hook.ID, "")
@@ -348,7 +361,9 @@ func (w *team) auditedRoutes() []guardedRoute {
 	}
 	routes := []guardedRoute{
 		{"POST /links/show", code("/links/show")}, {"POST /links/accept", code("/links/accept")},
-		{"PATCH /links/:linkId", link(`{"shared":false}`)}, {"DELETE /links/:linkId of the issuer", link("")},
+		{"PATCH /links/:linkId", link(`{"shared":false}`)},
+		{"GET /links/:linkId/events", linkedEvents(false)}, {"GET /links/:linkId/events/:claimId", linkedEvents(true)},
+		{"DELETE /links/:linkId of the issuer", link("")},
 		{"POST /feed/test", fixed("/feed/test", "")},
 		{"POST /feed/acknowledge", fixed("/feed/acknowledge", `{"fingerprint":"`+file("key")+`"}`)},
 		{"POST /webhooks", newHook},

@@ -27,6 +27,7 @@ import (
 	"mirnode/discovery"
 	"mirnode/feed"
 	"mirnode/hosted"
+	"mirnode/internal/private"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -275,6 +276,9 @@ func newFixture(t testing.TB, change ...func(*setup)) *fixture {
 		f.addAudit(t, &settings.api)
 	}
 	settings.api.Store = f.store
+	if settings.api.Events != nil {
+		settings.api.Private = &private.Events{Store: f.store}
+	}
 	if settings.wrap != nil {
 		settings.api.Store = settings.wrap(f.store)
 	}

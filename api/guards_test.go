@@ -98,6 +98,9 @@ var guarded = []guardedRoute{
 	{"POST /events", eventTo("/events")},
 	{"POST /v1/events", eventTo("/v1/events")},
 	{"GET /events", fixed("/events", "")},
+	{"GET /events/:claimId", func(p *publisher, t *testing.T) (string, string) {
+		return "/events/" + p.newPrivateEvent(t, "4712"), ""
+	}},
 	{"POST /issuers/:issuerId/events/erase", own("/events/erase", `{"userExternalId":"4711"}`)},
 	{"DELETE /issuers/:issuerId/events/key", own("/events/key", "")},
 }

@@ -24,6 +24,11 @@ type Kept struct {
 	Origin     string    `json:"origin,omitempty"`  // the node's log that has the claim; "" for a node without one
 	Receipt    string    `json:"receipt,omitempty"` // proves that; "" where none was wanted
 	Key        *ClaimKey `json:"key,omitempty"`     // of a duplicate, which is not verified again
+
+	// Private is set for a private event, whose Receipt commits to the claim under Salt (64 hex
+	// digits). [Client.PrivateEvent] returns all three.
+	Private bool   `json:"private,omitempty"`
+	Salt    string `json:"salt,omitempty"`
 }
 
 // Submitted is the answer to a claim.
@@ -59,6 +64,8 @@ type StoredClaim struct {
 	Key      *ClaimKey `json:"key,omitempty"`
 	// Fetched is set if a partial node does not hold the claim and got it from a peer.
 	Fetched *Fetched `json:"fetched,omitempty"`
+	// Private marks a private event, which only its issuer's GET /events lists.
+	Private bool `json:"private,omitempty"`
 	// Claim is the document byte for byte as it was signed and submitted.
 	Claim json.RawMessage `json:"claim" answer:"required"`
 

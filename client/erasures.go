@@ -50,6 +50,12 @@ type ErasureStatus struct {
 	Peers []ErasureProgress `json:"peers,omitempty"` // sorted by domain
 	// MorePeers counts the peers that were not asked, because the node has too many.
 	MorePeers int `json:"morePeers,omitempty"`
+
+	// Only the answer to an issuer's order has the following. ErasedPrivate counts the private events
+	// that were erased. Unlogged means that the order named no public claims, so no request was
+	// logged and no node knows the ID.
+	ErasedPrivate int  `json:"erasedPrivate,omitempty"`
+	Unlogged      bool `json:"unlogged,omitempty"`
 }
 
 // Erasure returns the state of an erasure request. With peers set, the node also asks its peers.

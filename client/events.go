@@ -53,6 +53,11 @@ type EventKeys struct {
 	Domain   string     `json:"domain" answer:"required"`
 	Keys     []EventKey `json:"keys" answer:"required"` // oldest first; two while one is being replaced
 	Next     string     `json:"next"`                   // what to do next, for people
+	// Visibility is EventsPrivate or EventsPublic, and applies to future events. Older nodes leave it
+	// out, and their events are public.
+	Visibility string `json:"visibility,omitempty"`
+	// Warning is set while events are public only because the issuer has not chosen.
+	Warning string `json:"warning,omitempty"`
 }
 
 // EventKey is one of them, with the TXT record that the domain publishes.

@@ -33,6 +33,8 @@ type stored struct {
 	// Retired has the sealed seeds of keys that were replaced, oldest first. They publish nothing and
 	// are never exported; they only recognise the erased claims that they once signed.
 	Retired [][]byte `json:"retired,omitempty"`
+	// Visibility is the issuer's latest choice, unless the journal of revocations has a later one.
+	Visibility Visibility `json:"visibility,omitempty"`
 	// Used is set before the first event is signed. The secret stays from then on.
 	Used bool `json:"used,omitempty"`
 	// Replaced is set once another key may sign an event that was signed before.

@@ -63,23 +63,21 @@ func (s *Service) Keys(issuer, domain string) []Key {
 
 // Begin makes a signing key for a domain of an issuer, and a subject secret, unless there are such.
 func (s *Service) Begin(ctx context.Context, issuer, domain string) error {
-	at := place{issuer, domain}
-	if kept := s.stored(at); kept != nil && len(kept.Keys) > 0 {
+	return s.BeginAs(ctx, issuer, domain, Unchosen)
+}
+
+func (s *Service) begin(kept *stored, at place) error {
+	if len(kept.Keys) > 0 {
 		return nil
 	}
-	return s.change(ctx, at, func(kept *stored) error {
-		if len(kept.Keys) > 0 {
-			return nil
-		}
-		if len(kept.Secret) > 0 {
-			if _, err := s.unseal(kept.Secret, at, "secret"); err != nil {
-				return err
-			}
-		} else if err := s.sealSecret(kept, at, newSecret()); err != nil {
+	if len(kept.Secret) > 0 {
+		if _, err := s.unseal(kept.Secret, at, "secret"); err != nil {
 			return err
 		}
-		return s.addKey(kept, at)
-	})
+	} else if err := s.sealSecret(kept, at, newSecret()); err != nil {
+		return err
+	}
+	return s.addKey(kept, at)
 }
 
 // newSecret returns a secret as `openssl rand -hex 32` makes it, so that it can be a file for

@@ -62,6 +62,11 @@ func (q *Queries) namedPeers() (sources []*source) {
 	}
 	for _, node := range q.Peers.Named() {
 		ask := func(ctx context.Context, link Link, before uint64, limit int) (rows, error) {
+			if q.Secret != nil {
+				if secret, err := q.Secret(ctx, link); secret || err != nil {
+					return rows{}, err
+				}
+			}
 			return q.askPeer(ctx, request{q.Node, node, q.Now().UTC(), link.Signed, before, limit})
 		}
 		sources = append(sources, &source{node: node, ask: ask})

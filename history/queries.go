@@ -23,7 +23,8 @@ const MaxQueries = 200
 
 // note is in every page, since people would take an empty one for "nobody looked".
 const note = "This lists look-ups with an API key. Claims are public: whoever knows a subject can look it up " +
-	"without a key, or at a node that is not named here, and nobody can tell who that was."
+	"without a key, or at a node that is not named here, and nobody can tell who that was. Private events are " +
+	"the exception: other partners can count them only with an API key at this node."
 
 // ErrCursor means that a cursor is not one of Queries.About.
 var ErrCursor = errors.New("the cursor does not belong to this list")
@@ -48,7 +49,9 @@ type Queries struct {
 	Log      *audit.Log
 	Verifier Verifier
 	Peers    Peers // nil: there are none
-	Now      func() time.Time
+	// Secret reports whether a link's subject must not be named to peers; nil: all may be.
+	Secret func(ctx context.Context, link Link) (bool, error)
+	Now    func() time.Time
 }
 
 // CheckLink verifies a link that is to be for a node. The error is a Refusal, or means that there is no

@@ -124,6 +124,7 @@ func (p *parts) addAudit(o *api.Options) {
 				*peers.Client
 			}{p.federation.Registry(), p.peerClient},
 		}
+		o.Queries.Counter, o.Queries.Secret = p.privateEvents().Counter(o.Queries.Counter), p.keptFromPeers
 	}
 }
 

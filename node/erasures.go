@@ -65,7 +65,15 @@ func (t subjectTraces) EachSubject(ctx context.Context, visit func(subject strin
 }
 
 // Forget implements [erasure.Traces].
-func (t subjectTraces) Forget(ctx context.Context, domain, subject string, owned bool) (err error) {
+func (t subjectTraces) Forget(ctx context.Context, domain, subject string, owned bool) error {
+	// The first public claim about a subject does not take it from the domain of its private events.
+	owner, err := t.privateEvents().Owner(ctx, subject)
+	if err != nil {
+		return err
+	}
+	if owner != "" {
+		owned = owner == domain
+	}
 	if owned {
 		err = t.audit.Forget(ctx, subject)
 	}

@@ -120,6 +120,7 @@ func (p *parts) reapplyRevocations(ctx context.Context) error {
 		run     func() (int, error)
 	}{
 		{"claims", true, func() (int, error) { return p.reapplyErasures(ctx) }},
+		{"private events", p.events != nil, func() (int, error) { return p.privateEvents().ReapplyErasures(ctx) }},
 		{"issuers", p.issuing.hosted != nil, func() (int, error) { return p.issuing.hosted.ReapplyRevocations(ctx) }},
 		{"event keys", p.events != nil, func() (int, error) { return p.events.ReapplyRevocations(ctx) }},
 		{"webhooks", p.feed != nil, func() (int, error) { return p.feed.ReapplyRevocations() }},

@@ -25,6 +25,9 @@ func (s *Store) Check(ctx context.Context) error {
 				return fmt.Errorf("the log %s: %w", logs[i].Origin, err)
 			}
 		}
+		if err := checkPrivate(tx); err != nil {
+			return err
+		}
 		return s.db.EachRecord(tx, 1, s.counts.lastSeq.Load(), func(r *envelope.Decoded) error {
 			if r.Damaged || !r.Erased && !s.isLogged(tx, r) {
 				return fmt.Errorf("record %d is damaged", r.Seq)

@@ -9,7 +9,8 @@
 //  1. Domain. The domain must not be blocked, and a partner may submit the claims of its own
 //     domains only.
 //  2. Known. A claim that the local log already has is answered with its receipt. It is not
-//     verified again and costs nothing, so a client can safely repeat any request.
+//     verified again and costs nothing, so a client can safely repeat any request. So is a
+//     partner's event that the node holds as a private one.
 //  3. Erased. A claim that its domain has asked to have erased is refused. So is a partner's claim
 //     that states an erased event, before it uses any quota.
 //  4. Verify. The domain must publish the key, and the signature must hold.
@@ -19,6 +20,7 @@
 //     so that nobody can use up another domain's budgets with forgeries or replays.
 //  6. Plan. A partner's claim counts against its plan, now that it is known to be good and new.
 //  7. Append. The remaining claims are written in one transaction, and are on disk when it returns.
+//     Private events are kept apart from the records, and the log gets only their commitments.
 //  8. Refund. The plan and the storage budgets get back what they were charged in vain.
 //
 // Only the append stores claims. A crash before it leaves none of them, and after a crash behind it
@@ -95,6 +97,8 @@ type Intake struct {
 	Verifier Verifier
 	Domains  Budget
 	Pacer    Pacer
+	// Private keeps private events. It is needed only for a Sender with Private set.
+	Private PrivateStore
 	// Storage has the budgets in bytes; nil allows everything.
 	Storage *budget.Ledger
 	// Blocks has the domains whose claims the operator refuses; nil blocks none.
@@ -117,6 +121,10 @@ type Sender struct {
 	Owns func(domain string) error
 	// Plan is the partner's plan, or nil for a sender who has none.
 	Plan Plan
+	// EventsOf is the issuer whose events the claims are, or "" for claims that were submitted.
+	EventsOf string
+	// Private makes new events private ones.
+	Private bool
 }
 
 // Item is a claim and the answer to it.
@@ -130,6 +138,7 @@ type Item struct {
 	Record    store.Record
 	Duplicate bool              // the claim had been stored before
 	Receipt   *translog.Receipt // nil at a node without a local log
+	Salt      []byte            // of a private event's commitment; nil for a public claim
 	// Key is set for a claim that was already known, since its key may have ended after it was verified.
 	Key client.ClaimKey
 
@@ -161,7 +170,7 @@ func (in *Intake) AcceptBatch(ctx context.Context, from Sender, items []Item) {
 	for i := range items {
 		if item, first := &items[i], items[i].repeats; first != nil {
 			item.Err, item.Record, item.Receipt, item.Duplicate = first.Err, first.Record, first.Receipt, true
-			item.Key = first.Key
+			item.Key, item.Salt = first.Key, first.Salt
 		}
 	}
 }
@@ -195,6 +204,7 @@ type request struct {
 // run is the list of steps in the package comment. Verifications end with their own context.
 func (r *request) run(ctx, verifying context.Context) {
 	r.checkDomains()
+	r.findPrivate(ctx)
 	r.findKnown(ctx)
 	r.findRequested()
 	r.findErased(ctx)
@@ -366,6 +376,9 @@ func (r *request) append(ctx context.Context) (stored int) {
 	claims := make([]store.ClaimToAppend, len(items))
 	for i, item := range items {
 		claims[i] = store.ClaimToAppend{Claim: item.Claim, Provenance: item.provenance}
+	}
+	if r.from.Private {
+		return r.appendPrivate(ctx, items, claims)
 	}
 	results, err := r.Store.AppendClaims(ctx, claims)
 	for i, item := range items {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/netip"
 	"slices"
+	"time"
 
 	"mirnode/client"
 	"mirnode/events"
@@ -22,9 +23,11 @@ const ErasureHint = `send one of userExternalId, subject and claimIds, as in {"u
 type Erasures struct {
 	Events   *Events
 	Reporter *erasure.Reporter // nil at a node that knows no requests, which refuses every call
+	Now      func() time.Time
 }
 
-// Request signs and logs an erasure request for the issuer's domain, and returns its state here.
+// Request erases the private events that an order names. For public claims it signs and logs an
+// erasure request for the issuer's domain, and returns its state here.
 func (e *Erasures) Request(
 	ctx context.Context, asker netip.Addr, issuer string, order client.ErasureOrder,
 ) (*client.ErasureStatus, error) {
@@ -39,6 +42,24 @@ func (e *Erasures) Request(
 		return nil, err
 	}
 	caller := &hosted.Caller{Issuer: issuer, Domain: domain}
+	erased, rest, err := e.erasePrivate(ctx, caller, order)
+	if err != nil {
+		return nil, err
+	}
+	if rest == nil {
+		return e.unlogged(domain, erased), nil
+	}
+	status, err := e.logRequest(ctx, asker, caller, *rest)
+	if err == nil {
+		status.ErasedPrivate = erased
+	}
+	return status, err
+}
+
+func (e *Erasures) logRequest(
+	ctx context.Context, asker netip.Addr, caller *hosted.Caller, order client.ErasureOrder,
+) (*client.ErasureStatus, error) {
+	issuer, domain := caller.Issuer, caller.Domain
 	if !e.Events.signsFor(caller) {
 		return nil, refusal.New(refusal.Forbidden,
 			"sign it with your own key: mir erasure request --key FILE --domain "+domain+" --subject SUBJECT",

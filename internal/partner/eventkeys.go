@@ -20,13 +20,19 @@ func (e *Events) ShowKeys(ctx context.Context, asker netip.Addr, issuer string) 
 	return e.CheckKeys(ctx, asker, issuer, domain)
 }
 
-// Begin creates an issuer's first key and its subject secret, unless it has them already.
-func (e *Events) Begin(ctx context.Context, asker netip.Addr, issuer string) (*client.EventKeys, error) {
+// Begin creates an issuer's first key and its subject secret, unless it has them already. A choice
+// of visibility applies to all events from then on.
+func (e *Events) Begin(
+	ctx context.Context, asker netip.Addr, issuer string, chosen events.Visibility,
+) (*client.EventKeys, error) {
+	if chosen == events.Private && e.Private == nil {
+		return nil, errNoPrivateEvents
+	}
 	domain, err := e.Domain(ctx, issuer)
 	if err != nil {
 		return nil, err
 	}
-	if err := e.Service.Begin(ctx, issuer, domain); err != nil {
+	if err := e.Service.BeginAs(ctx, issuer, domain, chosen); err != nil {
 		return nil, err
 	}
 	return e.CheckKeys(ctx, asker, issuer, domain)
@@ -132,6 +138,7 @@ func (e *Events) CheckKeys(ctx context.Context, asker netip.Addr, issuer, domain
 	for i := range keys {
 		answer.Keys[i] = describeKey(&keys[i], published)
 	}
+	e.describeVisibility(answer)
 	if len(keys) > 0 && e.KeyStatus.Revoked(domain, keys[len(keys)-1].Fingerprint) {
 		answer.Next = replaceRevoked(issuer)
 	}

@@ -19,6 +19,7 @@ import (
 	"mirnode/internal/declaration"
 	"mirnode/internal/intake"
 	"mirnode/internal/keystatus"
+	"mirnode/internal/private"
 	"mirnode/internal/refusal"
 	"mirnode/issuers"
 	"mirnode/protocol"
@@ -48,6 +49,8 @@ type Events struct {
 	Keys      Keys
 	Claims    events.Claims
 	Intake    *intake.Intake
+	// Private is nil at a node that keeps no private events. Otherwise Intake must keep them too.
+	Private *private.Events
 	// Declarations logs the link to a new key, and KeyStatus knows revoked keys. Both may be nil.
 	Declarations *declaration.Service
 	KeyStatus    *keystatus.Index
@@ -108,7 +111,12 @@ func (e *Events) Sender(ctx context.Context, client netip.Addr, issuer string, p
 		return nil, refusal.New(refusal.Forbidden, replaceRevoked(issuer),
 			"the key that signs the events of %s has been revoked", domain)
 	}
-	from := intake.Sender{Client: client, Plan: plan}
+	from := intake.Sender{
+		Client: client, Plan: plan, EventsOf: issuer, Private: e.Service.Visibility(issuer, domain) == events.Private,
+	}
+	if from.Private && e.Private == nil {
+		return nil, errNoPrivateEvents
+	}
 	return &Sender{events: e, issuer: issuer, from: from, signer: signer, key: key}, nil
 }
 

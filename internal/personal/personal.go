@@ -14,6 +14,7 @@ import (
 	"mirnode/audit"
 	"mirnode/client"
 	"mirnode/history"
+	"mirnode/internal/private"
 )
 
 // maxExported bounds the queries in an export, and its rows.
@@ -31,6 +32,7 @@ type Data struct {
 	Organisations Organisations
 	Audit         *audit.Log       // nil: the node keeps no access log
 	Queries       *history.Queries // nil: the node cannot tell who asked
+	Private       *private.Events  // nil: the node keeps no private events
 }
 
 // LinksOf returns linked subjects as package history takes them.

@@ -60,6 +60,11 @@ const (
 	EventKey     Kind = "event-key"    // that it is retired
 	Webhook      Kind = "webhook"
 	Erasure      Kind = "erasure" // a store.ErasureTrace in JSON; the hash is the record's own
+	// PrivateErasure is the erasure of a private event, with its domain and time in JSON. The hash is
+	// the Event of a store.PrivateTrace.
+	PrivateErasure Kind = "private-erasure"
+	// EventVisibility says whether an issuer has chosen private or public events for a domain.
+	EventVisibility Kind = "event-visibility"
 	// Decision is the operator's latest decision about something, in JSON. Package decision bounds
 	// their number, and the journal never forgets one.
 	Decision Kind = "decision"

@@ -31,6 +31,7 @@ type Account struct {
 	Sessions  []accounts.Session
 	Links     []accounts.Subject
 	Histories map[string][]client.HistoryCount // by the ID of a link
+	Private   map[string][]*protocol.Claim     // the newest private events, by the ID of a link
 	Events    []accounts.Event
 }
 
@@ -53,7 +54,9 @@ type View struct {
 	// Each tab has those that it shows.
 	Assertions  []client.Assertion
 	Claims      []*protocol.Claim
+	Private     map[string]bool // the IDs of those Claims that are private events
 	EventKeys   []client.EventKey
+	Visibility  string // of future events; "" if the issuer has not chosen
 	Watched     []client.WatchedKey
 	Webhooks    []client.Webhook
 	Credentials []client.Credential // of all issuers of the organisation

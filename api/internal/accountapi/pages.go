@@ -120,6 +120,9 @@ func (a *API) accountPage(c *gin.Context) error {
 	if view.Histories, err = a.People.Recorded(c.Request.Context(), view.Links); err != nil {
 		return a.failPage(c, err)
 	}
+	if view.Private, err = a.People.LatestPrivate(c.Request.Context(), view.Links); err != nil {
+		return a.failPage(c, err)
+	}
 	slices.SortStableFunc(view.Sessions, currentFirst)
 	return a.WritePage(c, http.StatusOK, pageAccount, view)
 }

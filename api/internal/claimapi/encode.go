@@ -104,7 +104,7 @@ func appendSubmitted(b []byte, item *intake.Item, index string, withReceipt bool
 	b = strconv.AppendBool(b, item.Duplicate)
 	b = append(b, ',')
 	b = appendVerified(b, &item.Record.Provenance, &item.Key)
-	b = appendKey(b, &item.Key)
+	b = appendPrivate(appendKey(b, &item.Key), item, withReceipt)
 	if item.Receipt == nil {
 		return b
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
+	"mirnode/events"
 )
 
 // showEventKeys is GET /issuers/{issuerId}/events/key.
@@ -15,10 +16,20 @@ func (a *API) showEventKeys(c *gin.Context, id string) (any, error) {
 
 // beginEvents is POST /issuers/{issuerId}/events/key.
 func (a *API) beginEvents(c *gin.Context, id string) (any, error) {
-	if err := a.Wire.NoBody(c); err != nil {
+	chosen, err := wire.DecodeBody(a.Wire, c, decodeVisibility)
+	if err != nil {
 		return nil, err
 	}
-	return a.Events.Begin(c.Request.Context(), a.Wire.ClientKey(c), id)
+	return a.Events.Begin(c.Request.Context(), a.Wire.ClientKey(c), id, chosen)
+}
+
+func decodeVisibility(document []byte) (_ events.Visibility, err error) {
+	var chosen string
+	if len(document) > 0 {
+		err = wire.ReadShape(document, wire.IssuerLimits, `send {"visibility":"private"} or {"visibility":"public"}`,
+			wire.Shape{{Name: "visibility", Take: wire.TakeText(&chosen)}})
+	}
+	return events.Visibility(chosen), err
 }
 
 // rotateEventKey is POST /issuers/{issuerId}/events/key/rotate.

@@ -80,7 +80,8 @@ func (a *API) answerEvents(
 	return nil
 }
 
-// findEvents is GET /events: the claims of the issuer's domain, as GET /claims has them.
+// findEvents is GET /events: the claims of the issuer's domain, as GET /claims has them, and the
+// issuer's private events among them.
 func (a *API) findEvents(c *gin.Context) error {
 	values, err := wire.Parameters(c, "type", "after", "before", "limit", "cursor")
 	if err != nil {
@@ -102,6 +103,11 @@ func (a *API) findEvents(c *gin.Context) error {
 	query, err := findQuery(append(values, wire.Parameter{Name: "domain", Value: domain}))
 	if err != nil {
 		return err
+	}
+	if has, err := a.Events.Private.Has(c.Request.Context(), caller.Issuer); err != nil {
+		return err
+	} else if has {
+		return a.writeOwnPage(c, caller.Issuer, query)
 	}
 	fetched, err := a.fetchPage(c, query, false)
 	if err != nil {

@@ -31,6 +31,7 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "POST /v1/partners/register", Handle: explainRegistration, Budget: read},
 		{Pattern: "POST /v1/partners/promote", Handle: explainPromotion, Budget: read},
 		{Pattern: "GET /events", Handle: a.findEvents, Budget: read, Compress: wire.Always},
+		{Pattern: "GET /events/:claimId", Handle: a.showEvent, Budget: read},
 		{Pattern: "GET /issuers/:issuerId/events/key", Budget: read, Deadline: work.Deadline,
 			Handle: own(http.StatusOK, hosted.ActionManageKeys, a.Auth.ShowWrite, a.showEventKeys)},
 	}, wire.Group(wire.Route{

@@ -63,7 +63,11 @@ func (a *API) sender(c *gin.Context) (intake.Sender, error) {
 
 // writeSubmitted answers a request with one claim or one event, and names what was ignored of it.
 func (a *API) writeSubmitted(c *gin.Context, item *intake.Item, receipts bool, ignored ...string) error {
-	c.Writer.Header()["Location"] = []string{"/claims/claim_" + hex.EncodeToString(item.Record.IDHash[:])}
+	location := "/claims/claim_"
+	if item.Salt != nil {
+		location = "/events/claim_"
+	}
+	c.Writer.Header()["Location"] = []string{location + hex.EncodeToString(item.Record.IDHash[:])}
 	return wire.WriteBuilt(c, a.countSubmitted(item), func(b []byte) ([]byte, error) {
 		b = appendSubmitted(append(b, '{'), item, "index", receipts)
 		return append(wire.AppendIgnored(b, ignored), '}'), nil

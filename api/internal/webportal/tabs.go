@@ -85,8 +85,13 @@ func portalEvents(limit int) portalPart {
 		if err != nil {
 			return err
 		}
-		v.EventKeys = keys.Keys
+		if v.EventKeys = keys.Keys; keys.Warning == "" {
+			v.Visibility = keys.Visibility
+		}
 		query := store.Query{Domain: v.Caller.Domain, Limit: limit}
+		if a.Events.Private != nil {
+			return portalOwnEvents(a, c, v, query)
+		}
 		_, err = a.Claims.Visit(c.Request.Context(), query, func(r *store.Record) {
 			if claim, err := protocol.ParseClaim(bytes.Clone(r.Raw)); err == nil {
 				v.Claims = append(v.Claims, claim)
@@ -94,6 +99,18 @@ func portalEvents(limit int) portalPart {
 		})
 		return err
 	}
+}
+
+// portalOwnEvents reads the issuer's private events together with its domain's public claims.
+func portalOwnEvents(a *API, c *gin.Context, v *portal.View, query store.Query) error {
+	page, _, err := a.Events.Private.List(c.Request.Context(), v.Issuer.ID, query)
+	v.Private = make(map[string]bool)
+	for i := range page {
+		if claim, err := protocol.ParseClaim(page[i].Raw); err == nil {
+			v.Claims, v.Private[claim.ID()] = append(v.Claims, claim), page[i].Salt != nil
+		}
+	}
+	return err
 }
 
 func portalWatched(a *API, _ *gin.Context, v *portal.View) error {

@@ -48,6 +48,11 @@ function erasureLine({ node, state, erased, kept, dueAt }) {
 async function erase(asked) {
   let status = await ask("POST", `/issuers/${issuer}/events/erase`, { userExternalId: new FormData(asked).get("erased") });
   asked.reset();
+  const erasedPrivate = status.erasedPrivate ?? 0;
+  if (status.unlogged) {
+    element("#erased").replaceChildren();
+    return text("do.erase.private", erasedPrivate);
+  }
   for (let check = 0; check < ERASURE_CHECKS; check++) {
     // The request is logged, so a failed check must not look like a failed erasure.
     status = await ask("GET", `/erasures/${status.erasureId}?peers=true`).catch(() => status);
@@ -58,6 +63,7 @@ async function erase(asked) {
     if (!nodes.some(({ state }) => state === "unknown" || state === "unsupported" && check < ERASURE_CHECKS / 2)) break;
     await new Promise((resolve) => setTimeout(resolve, 1000));
   }
+  if (erasedPrivate > 0) return `${text("do.erase.also", erasedPrivate)} ${text("do.erase.logged", status.erasureId)}`;
   const foundNothing = status.state === "applied" && status.erased + status.kept === 0;
   return text(foundNothing ? "do.erase.nothing" : "do.erase.logged", status.erasureId);
 }

@@ -10,7 +10,7 @@ export function membersOf(form) {
   for (const field of /** @type {NodeListOf<HTMLInputElement>} */ (form.querySelectorAll("[name]:enabled"))) {
     const { name, type, value } = field;
     if (type === "checkbox") members[name] = value === "on" ? field.checked : new FormData(form).getAll(name);
-    else if (value.trim() === "") continue;
+    else if (value.trim() === "" || type === "radio" && !field.checked) continue;
     else if (type === "datetime-local") members[name] = new Date(value).toISOString();
     else members[name] = type === "number" ? Number(value) : value.trim();
   }

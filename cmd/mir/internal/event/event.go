@@ -10,13 +10,14 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
+	"mirnode/cmd/mir/internal/log"
 	"mirnode/protocol"
 )
 
 // NewCommand returns `mir events`.
 func NewCommand() *cobra.Command {
 	return cli.Group("events", "Send events of your users, which the issuer's home signs for your domain",
-		newSendCommand(), newListCommand())
+		newSendCommand(), newListCommand(), newShowCommand(), log.NewEventVerifyCommand())
 }
 
 func newListCommand() *cobra.Command {
@@ -64,7 +65,11 @@ func rows(page *client.ClaimPage) (rows [][]string, next string, err error) {
 		if err != nil {
 			return nil, "", cli.WrongAnswer("%q is no claim: %w", stored.ClaimID, err)
 		}
-		rows = append(rows, []string{claim.Timestamp, claim.Type, claim.Subject[:12] + "…", claim.ID()})
+		kind := claim.Type
+		if stored.Private {
+			kind += " (private)"
+		}
+		rows = append(rows, []string{claim.Timestamp, kind, claim.Subject[:12] + "…", claim.ID()})
 	}
 	return rows, page.NextCursor, nil
 }

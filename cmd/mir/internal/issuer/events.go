@@ -19,10 +19,7 @@ const maxSubjectSecret = 2 << 10
 // newEventsCommand returns `mir issuer events`.
 func newEventsCommand() *cobra.Command {
 	return cli.Group("events", "Let the issuer's home sign events for the issuer's domain",
-		newEventKeysCommand("start", http.MethodPost, "",
-			"Make a signing key at the issuer's home, and print the TXT record to publish",
-			"The home signs what `mir events send` sends, once the domain publishes the record, and until it removes it.\n"+
-				"It also makes the secret from which your users' subjects are derived: see export-secret."),
+		newEventsStartCommand(),
 		newEventKeysCommand("show", http.MethodGet, "", "Show the keys that sign events, and what to do next",
 			"The home asks the domain which of the keys it publishes."),
 		newEventKeysCommand("rotate", http.MethodPost, "/rotate",
@@ -30,6 +27,44 @@ func newEventsCommand() *cobra.Command {
 			"The old key signs until the domain publishes the record of the new one beside it.\n"+
 				"Keep the old record: without it nobody can verify the claims that the old key signed."),
 		newEventsStopCommand(), newExportKeyCommand(), newExportSecretCommand(), newImportSecretCommand())
+}
+
+func newEventsStartCommand() *cobra.Command {
+	cmd := newEventKeysCommand("start", http.MethodPost, "",
+		"Make a signing key at the issuer's home, and print the TXT record to publish",
+		"The home signs what `mir events send` sends, once the domain publishes the record, and until it removes it.\n"+
+			"It also makes the secret from which your users' subjects are derived: see export-secret.\n\n"+
+			"Choose --private or --public. Run the command again to change the choice for future events; the key\n"+
+			"stays the same. Events are public until you have chosen.")
+	cmd.Flags().Bool(client.EventsPrivate, false,
+		"keep events at the home node, where only you, the linked person and audited queries reach them (recommended)")
+	cmd.Flags().Bool(client.EventsPublic, false, "publish events at every node, where anybody can list them")
+	cmd.MarkFlagsMutuallyExclusive(client.EventsPrivate, client.EventsPublic)
+	return cmd
+}
+
+// chosenVisibility returns the body of a request with the choice of the flags, or nil without one.
+func chosenVisibility(cmd *cobra.Command) any {
+	for _, visibility := range []string{client.EventsPrivate, client.EventsPublic} {
+		if chosen, _ := cmd.Flags().GetBool(visibility); chosen { // only start has the flags
+			return map[string]string{"visibility": visibility}
+		}
+	}
+	return nil
+}
+
+// noteVisibility says who can see the issuer's future events.
+func noteVisibility(cmd *cobra.Command, answer *client.EventKeys) {
+	switch {
+	case answer.Warning != "":
+		cli.Note(cmd, "warning: %s.", cli.Printable(answer.Warning))
+		cli.Note(cmd, "To keep them private, run: mir issuer events start%s --private", sameFlags(cmd))
+		cli.Note(cmd, "To keep them public without this warning, use --public instead.")
+	case answer.Visibility == client.EventsPrivate:
+		cli.Note(cmd, "New events are private. No other node has a copy, so keep your own exports.")
+	case len(answer.Keys) > 0:
+		cli.Note(cmd, "New events are public: anybody can list them at any node.")
+	}
 }
 
 // newEventKeysCommand returns a command that shows the keys that a request returns.
@@ -41,7 +76,8 @@ func newEventKeysCommand(name, method, path, short, long string) *cobra.Command 
 			if err != nil {
 				return err
 			}
-			return cli.Show(home, method, issuer+"/events/key"+path, nil, func(answer *client.EventKeys) error {
+			body := chosenVisibility(cmd)
+			return cli.Show(home, method, issuer+"/events/key"+path, body, func(answer *client.EventKeys) error {
 				return printEventKeys(cmd, answer)
 			})
 		},
@@ -62,6 +98,7 @@ func printEventKeys(cmd *cobra.Command, answer *client.EventKeys) error {
 			return err
 		}
 	}
+	noteVisibility(cmd, answer)
 	const start = "mir issuer events start"
 	next := strings.ReplaceAll(cli.InCommands(answer.Next), start, start+sameFlags(cmd))
 	cli.Note(cmd, "Next: %s", cli.Printable(next))

@@ -40,8 +40,8 @@ type recordsReport struct {
 
 // add queues an entry. Call it for each, in order.
 func (c *recordCheck) add(ctx context.Context, index uint64, e protocol.Entry) error {
-	if e.Kind == protocol.KindAuditRoot || e.Kind == protocol.KindIndexRoot { // they have no body
-		return nil
+	if e.Kind == protocol.KindAuditRoot || e.Kind == protocol.KindIndexRoot || e.Kind == protocol.KindPrivateClaim {
+		return nil // they have no body
 	}
 	if !e.Kind.Known() {
 		c.report.Unknown++

@@ -1,0 +1,66 @@
+package events
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"mirnode/internal/revocation"
+)
+
+// Visibility is an issuer's choice for its future events. Its values are a stored format.
+type Visibility string
+
+// The choices. Events are public until an issuer chooses.
+const (
+	Unchosen Visibility = ""
+	Public   Visibility = "public"  // the claims go to every node
+	Private  Visibility = "private" // the claims stay at this node, whose log has only commitments
+)
+
+func (p place) visibilityKey() revocation.Key {
+	return revocation.EventVisibility.Key(p.issuer, p.domain)
+}
+
+// Visibility returns what an issuer has chosen for a domain. The journal of revocations comes first,
+// because a restored backup from before the choice would otherwise publish private events.
+func (s *Service) Visibility(issuer, domain string) Visibility {
+	at := place{issuer, domain}
+	recorded := Visibility(s.options.Revocations.State(at.visibilityKey()))
+	return cmp.Or(recorded, cmp.Or(s.stored(at), &stored{}).Visibility)
+}
+
+// BeginAs is [Service.Begin] with a choice, which applies to the events that are sent from then on.
+// Unchosen keeps the earlier choice. The choice also outlasts [Service.Withdraw].
+func (s *Service) BeginAs(ctx context.Context, issuer, domain string, chosen Visibility) error {
+	if chosen != Unchosen && chosen != Public && chosen != Private {
+		return refuse(Invalid, `send {"visibility":"private"} or {"visibility":"public"}`,
+			"visibility must be private or public")
+	}
+	at := place{issuer, domain}
+	if kept := s.stored(at); kept != nil && len(kept.Keys) > 0 &&
+		(chosen == Unchosen || chosen == s.Visibility(issuer, domain)) {
+		return nil
+	}
+	// One change makes the key and the choice, so no event can be signed in between.
+	return s.change(ctx, at, func(kept *stored) error {
+		if err := s.begin(kept, at); err != nil || chosen == Unchosen {
+			return err
+		}
+		kept.Visibility = chosen
+		return s.options.Revocations.Record(ctx, revocation.States{at.visibilityKey(): string(chosen)})
+	})
+}
+
+// ChosePrivate reports whether any issuer has chosen private events for a domain.
+func (s *Service) ChosePrivate(domain string) bool {
+	var issuers []string
+	s.mu.RLock()
+	for issuer, d := range s.documents {
+		if d.Domains[domain] != nil {
+			issuers = append(issuers, issuer)
+		}
+	}
+	s.mu.RUnlock()
+	return slices.ContainsFunc(issuers, func(issuer string) bool { return s.Visibility(issuer, domain) == Private })
+}

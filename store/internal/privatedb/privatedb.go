@@ -1,0 +1,273 @@
+// Package privatedb reads and writes the buckets of log.db that hold private claims.
+//
+// # Format
+//
+//	private claims  shelf (8), time and sequence (16) → salt (32), the claim in its envelope
+//	private events  [Event] (32) → 1 and the claim's key; or 2, the time of its erasure (8), its domain
+//	private ids     the first 16 bytes of a sigHash → Event
+//
+// A shelf is a keyed hash of an issuer's ID. Time and sequence are an [indexkey.Sort], so an issuer's
+// claims are in the order of every list of claims, newest first. The first private claim creates
+// the buckets.
+//
+// A [DB] belongs to one transaction. The claims that it returns outlive the transaction.
+package privatedb
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+	"time"
+
+	"mirnode/protocol"
+	"mirnode/store/internal/envelope"
+	"mirnode/store/internal/indexkey"
+	"mirnode/store/kv"
+)
+
+var claimsBucket, eventsBucket, idsBucket = []byte("private claims"), []byte("private events"), []byte("private ids")
+
+const (
+	markBytes  = 16 // of each half of an Event, and of a sigHash in a key
+	shelfBytes = 8
+	timeBytes  = 8
+
+	tagHeld, tagErased = 1, 2
+
+	// firstSeq is above the sequence of any record, so private and public claims have one order.
+	firstSeq = 1 << 55
+)
+
+// ErrDamaged means that a private claim cannot be read. No peer has a copy to mend it with.
+var ErrDamaged = errors.New("a private claim is damaged, and only a backup has another copy")
+
+// Event identifies what a claim says, whatever key signs it: a keyed hash of its subject, followed
+// by one of the whole event.
+type Event [2 * markBytes]byte
+
+// NewEvent joins the two hashes.
+func NewEvent(subject, event []byte) Event {
+	return Event(slices.Concat(subject[:markBytes], event[:markBytes]))
+}
+
+// DB is the buckets in one transaction.
+type DB struct{ claims, events, ids kv.Bucket }
+
+// Open returns the buckets, if there are any.
+func Open(tx kv.Tx) (db DB, exists bool) {
+	if db.events = tx.Bucket(eventsBucket); db.events == nil {
+		return db, false
+	}
+	db.claims, db.ids = tx.Bucket(claimsBucket), tx.Bucket(idsBucket)
+	return db, true
+}
+
+// Create returns the buckets, and creates them if necessary.
+func Create(tx kv.Tx) (DB, error) {
+	if db, exists := Open(tx); exists {
+		return db, nil
+	}
+	var db DB
+	var failed [3]error
+	db.claims, failed[0] = tx.CreateBucket(claimsBucket)
+	db.events, failed[1] = tx.CreateBucket(eventsBucket)
+	db.ids, failed[2] = tx.CreateBucket(idsBucket)
+	return db, errors.Join(failed[:]...)
+}
+
+// State is what is known of an event. It is held, erased, or neither.
+type State struct {
+	Event    Event
+	Key      indexkey.Key // of its claim, if it is held
+	ErasedAt time.Time
+	domain   string // if it is erased
+}
+
+// Held reports whether the event has a claim.
+func (s State) Held() bool { return s.Key != indexkey.Key{} }
+
+// Erased reports whether the event was erased.
+func (s State) Erased() bool { return !s.ErasedAt.IsZero() }
+
+func decodeState(event Event, value []byte) State {
+	s := State{Event: event}
+	switch {
+	case len(value) == 1+indexkey.Bytes && value[0] == tagHeld:
+		s.Key = indexkey.Parse(value[1:])
+	case len(value) > timeBytes && value[0] == tagErased:
+		s.ErasedAt = time.UnixMilli(int64(binary.BigEndian.Uint64(value[1:]))).UTC()
+		s.domain = string(value[1+timeBytes:])
+	}
+	return s
+}
+
+// State returns the state of an event.
+func (db DB) State(event Event) State { return decodeState(event, db.events.Get(event[:])) }
+
+// StateByID returns the state of the event whose claim has, or had, this sigHash.
+func (db DB) StateByID(sigHash [32]byte) State {
+	if event := db.ids.Get(sigHash[:markBytes]); len(event) == len(Event{}) {
+		return db.State(Event(event))
+	}
+	return State{}
+}
+
+// Expect lets a database server fetch these events, and then their claims, in one round trip each.
+func (db DB) Expect(events []Event) {
+	names := make([][]byte, len(events))
+	for i := range events {
+		names[i] = events[i][:]
+	}
+	kv.Expect(db.events, names...)
+	var keys []indexkey.Key
+	for _, event := range events {
+		if state := db.State(event); state.Held() {
+			keys = append(keys, state.Key)
+		}
+	}
+	db.ExpectClaims(keys)
+}
+
+// ExpectClaims lets a database server fetch these claims in one round trip.
+func (db DB) ExpectClaims(keys []indexkey.Key) {
+	names := make([][]byte, len(keys))
+	for i, key := range keys {
+		names[i] = key.AppendTo(nil)
+	}
+	kv.Expect(db.claims, names...)
+}
+
+// states yields the states of a subject's events. subject is the subject's keyed hash.
+func (db DB) states(subject []byte) iter.Seq[State] {
+	return func(yield func(State) bool) {
+		prefix, cursor := subject[:markBytes], db.events.Cursor()
+		for k, v := kv.SeekWithin(cursor, prefix, markBytes); bytes.HasPrefix(k, prefix); k, v = cursor.Next() {
+			if len(k) == len(Event{}) && !yield(decodeState(Event(k), v)) {
+				return
+			}
+		}
+	}
+}
+
+// About returns the states of a subject's events. subject is the subject's keyed hash.
+func (db DB) About(subject []byte) []State { return slices.Collect(db.states(subject)) }
+
+// KeysAbout returns the keys of a subject's claims, in ascending order.
+func (db DB) KeysAbout(subject []byte) (keys []indexkey.Key) {
+	for state := range db.states(subject) {
+		if state.Held() {
+			keys = append(keys, state.Key)
+		}
+	}
+	slices.SortFunc(keys, indexkey.Compare)
+	return keys
+}
+
+// Owner returns the domain of a subject's events, or "" if there never were any. They all have the
+// same one, since the subject is derived from it.
+func (db DB) Owner(subject []byte) (domain string, _ error) {
+	for state := range db.states(subject) {
+		if state.Held() {
+			claim, err := db.Claim(state.Key)
+			if err != nil {
+				return "", err
+			}
+			return claim.Host(), nil
+		}
+		if state.domain != "" {
+			return state.domain, nil
+		}
+	}
+	return "", nil
+}
+
+// Shelf yields the keys and values of one shelf, beginning at a key. [Decode] reads a value.
+func (db DB) Shelf(from indexkey.Key) iter.Seq2[indexkey.Key, []byte] {
+	return func(yield func(indexkey.Key, []byte) bool) {
+		start, cursor := from.AppendTo(nil), db.claims.Cursor()
+		k, v := kv.SeekWithin(cursor, start, shelfBytes)
+		for len(k) == indexkey.Bytes && bytes.HasPrefix(k, start[:shelfBytes]) && yield(indexkey.Parse(k), v) {
+			k, v = cursor.Next()
+		}
+	}
+}
+
+// ShelfAbout is Shelf for the claims about one subject.
+func (db DB) ShelfAbout(from indexkey.Key, subject []byte) iter.Seq2[indexkey.Key, []byte] {
+	return func(yield func(indexkey.Key, []byte) bool) {
+		for _, key := range db.KeysAbout(subject) {
+			wanted := key.IndexKey == from.IndexKey && key.At.Compare(from.At) >= 0
+			if wanted && !yield(key, db.claims.Get(key.AppendTo(nil))) {
+				return
+			}
+		}
+	}
+}
+
+// Claim is a private claim and the salt of its commitment.
+type Claim struct {
+	envelope.Decoded
+	Salt []byte
+}
+
+// Host returns the claim's domain in lower case.
+func (c *Claim) Host() string { return strings.ToLower(string(c.Domain)) }
+
+// Claim reads the claim with this key. The error wraps ErrDamaged.
+func (db DB) Claim(key indexkey.Key) (*Claim, error) {
+	return Decode(key, db.claims.Get(key.AppendTo(nil)))
+}
+
+// Decode reads the value of a claim's key. The error wraps ErrDamaged.
+func Decode(key indexkey.Key, value []byte) (*Claim, error) {
+	if len(value) <= protocol.SaltBytes {
+		return nil, ErrDamaged
+	}
+	value = bytes.Clone(value)
+	claim := &Claim{Salt: value[:protocol.SaltBytes:protocol.SaltBytes]}
+	if err := claim.Decode(key.At.Seq(), value[protocol.SaltBytes:], false); err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrDamaged, err)
+	}
+	return claim, nil
+}
+
+// Put writes the claim of an event that is neither held nor erased, and returns its sequence. The
+// envelope must be complete but for its checksum.
+func (db DB) Put(shelf uint64, event Event, r *envelope.Record, salt, encoded []byte) (seq uint64, _ error) {
+	count := db.claims.Sequence() + 1
+	seq = firstSeq + count
+	envelope.Seal(seq, encoded)
+	key := indexkey.Key{IndexKey: shelf, At: indexkey.At(r.ClaimedAt, seq)}
+	return seq, errors.Join(
+		db.claims.SetSequence(count),
+		kv.Insert(db.claims, key.AppendTo(nil), slices.Concat(salt, encoded)),
+		db.events.Put(event[:], key.AppendTo([]byte{tagHeld})),
+		db.ids.Put(r.IDHash[:markBytes], event[:]),
+	)
+}
+
+// Erase deletes an event's claim, if it has one, and marks the event as erased.
+func (db DB) Erase(s State, domain string, at time.Time) error {
+	if s.Held() {
+		if err := db.claims.Delete(s.Key.AppendTo(nil)); err != nil {
+			return err
+		}
+	}
+	value := binary.BigEndian.AppendUint64([]byte{tagErased}, uint64(at.UnixMilli()))
+	return db.events.Put(s.Event[:], append(value, domain...))
+}
+
+// Check reads every claim, and returns the first fault.
+func (db DB) Check() error {
+	return kv.Each(db.claims, func(key, value []byte) error {
+		if len(key) != indexkey.Bytes {
+			return ErrDamaged
+		}
+		_, err := Decode(indexkey.Parse(key), value)
+		return err
+	})
+}

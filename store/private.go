@@ -1,0 +1,420 @@
+package store
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"mirnode/protocol"
+	"mirnode/store/internal/envelope"
+	"mirnode/store/internal/indexkey"
+	"mirnode/store/internal/privatedb"
+	"mirnode/store/kv"
+	"mirnode/translog"
+)
+
+// A private claim is not a record. It has buckets of its own (package privatedb), no sequence among
+// the records and no index keys, so nothing outside this file can find, count, follow or mirror it.
+// The local log has only a commitment to it, which the same transaction writes.
+
+// HeldClaim is a claim that may be private.
+type HeldClaim struct {
+	Record
+	// Salt opens the commitment in the log (see protocol.Commitment). It is nil for a public claim.
+	Salt []byte
+}
+
+// PrivateResult is the answer about one claim. The zero value means that its event is not held.
+type PrivateResult struct {
+	HeldClaim
+	Duplicate bool // the event was held already, possibly in a claim of another key
+	Receipt   *translog.Receipt
+	Err       error // an *ErasedError, or a fault that concerns only this claim
+}
+
+// PrivateTrace names a private event without giving it away, and is enough to erase the event in
+// any copy of this store.
+type PrivateTrace struct {
+	Event  [32]byte // keyed hashes of the subject and of the event
+	Domain string
+	At     time.Time // of the erasure
+}
+
+// privateReason is the reason of every erasure of a private claim.
+const privateReason = "its issuer asked for that"
+
+func (s *Store) privateEvent(c *protocol.Claim) privatedb.Event {
+	return privatedb.NewEvent(s.subjectMark(c.Subject), s.eventMark(c))
+}
+
+func (s *Store) privateEvents(claims []*protocol.Claim) []privatedb.Event {
+	events := make([]privatedb.Event, len(claims))
+	for i, claim := range claims {
+		events[i] = s.privateEvent(claim)
+	}
+	return events
+}
+
+func (s *Store) privateShelf(issuer string) uint64 { return beUint64(s.mark("issuer %s", issuer)) }
+
+// AppendPrivate stores up to MaxBatch verified claims of an issuer as private ones, and returns when
+// they and their commitments in the local log are safe on disk. An event is kept once, whatever key
+// signs it. Errors: ErrInvalid without a local log, and those of AppendClaim.
+func (s *Store) AppendPrivate(ctx context.Context, issuer string, claims []ClaimToAppend) ([]PrivateResult, error) {
+	if len(claims) > MaxBatch || s.logs.local.Load() == nil {
+		return nil, fmt.Errorf("%w: private claims need a local log, and batches of at most %d", ErrInvalid, MaxBatch)
+	}
+	if err := s.Ready(); err != nil {
+		return nil, err
+	}
+	r := &request{weight: len(claims), waitForResult: true}
+	items, results := make([]item, len(claims)), make([]PrivateResult, len(claims))
+	for i, c := range claims {
+		var err error
+		if items[i], err = s.item(c.Claim, c.Provenance); err != nil {
+			return nil, err
+		}
+		r.bytes += int64(len(items[i].envelope))
+		r.mirrored = append(r.mirrored, c.Claim)
+	}
+	shelf, events := s.privateShelf(issuer), s.privateEvents(r.mirrored)
+	r.work = func(t *transaction) (refused, failed error) {
+		if err := s.localReady(); err != nil {
+			return err, nil
+		}
+		db, err := privatedb.Create(t.tx)
+		if err != nil {
+			return nil, err
+		}
+		db.Expect(events)
+		for i := range items {
+			if results[i], err = t.appendPrivate(db, shelf, events[i], &items[i]); err != nil {
+				return nil, err
+			}
+		}
+		return nil, nil
+	}
+	answer := s.submit(ctx, r)
+	if answer.err != nil {
+		return nil, answer.err
+	}
+	s.provePrivate(context.WithoutCancel(ctx), results, answer.treeAppend)
+	return results, nil
+}
+
+func (t *transaction) appendPrivate(
+	db privatedb.DB, shelf uint64, event privatedb.Event, i *item,
+) (PrivateResult, error) {
+	if known := t.store.knownPrivate(db, event); known.Duplicate || known.Err != nil {
+		return known, nil
+	}
+	if erased := t.erasedEvent(i.parsed); erased != nil {
+		return PrivateResult{Err: erased}, nil //nolint:nilerr // the claim is refused, and the transaction goes on
+	}
+	held := HeldClaim{Record: i.record, Salt: make([]byte, protocol.SaltBytes)}
+	_, _ = rand.Read(held.Salt) // never fails
+	p, err := t.appendEntry(protocol.KindPrivateClaim, protocol.Commitment(held.Salt, held.RecordHash))
+	if err != nil {
+		return PrivateResult{}, err
+	}
+	envelope.SetIngested(i.envelope, t.ingested)
+	envelope.SetPosition(i.envelope, p)
+	held.IngestedAt, held.Positions = t.time(), []LogPosition{t.store.logs.exportedPosition(p)}
+	held.Seq, err = db.Put(shelf, event, &held.Record, held.Salt, i.envelope)
+	return PrivateResult{HeldClaim: held}, err
+}
+
+func (s *Store) knownPrivate(db privatedb.DB, event privatedb.Event) PrivateResult {
+	switch state := db.State(event); {
+	case state.Erased():
+		return PrivateResult{Err: &ErasedError{Reason: privateReason, At: state.ErasedAt}}
+	case state.Held():
+		claim, err := db.Claim(state.Key)
+		return PrivateResult{HeldClaim: s.heldPrivate(claim), Duplicate: err == nil, Err: err}
+	}
+	return PrivateResult{}
+}
+
+func (s *Store) heldPrivate(c *privatedb.Claim) HeldClaim {
+	if c == nil {
+		return HeldClaim{}
+	}
+	held := HeldClaim{Record: c.Record, Salt: c.Salt}
+	held.Positions = []LogPosition{s.logs.exportedPosition(c.First)}
+	return held
+}
+
+// provePrivate adds the receipts. Those of the entries that were just added need no file.
+func (s *Store) provePrivate(ctx context.Context, results []PrivateResult, added *treeAppend) {
+	for i := range results {
+		switch r := &results[i]; {
+		case r.Salt == nil:
+		case r.Duplicate:
+			r.Receipt, r.Err = s.PrivateReceipt(ctx, &r.HeldClaim)
+		default:
+			index := r.Positions[0].Index
+			r.Receipt = &translog.Receipt{
+				Index: index, Entry: r.commitment().Canonical(), Proof: added.Proof(int(index - added.first)),
+				Checkpoint: added.checkpoint.Note,
+			}
+		}
+	}
+}
+
+func (c *HeldClaim) commitment() protocol.Entry {
+	return protocol.Entry{
+		IngestedAt: c.IngestedAt, Kind: protocol.KindPrivateClaim, Record: protocol.Commitment(c.Salt, c.RecordHash),
+	}
+}
+
+// PrivateReceipt proves the commitment of a private claim that this store returned, by the newest
+// checkpoint of the log that has it.
+func (s *Store) PrivateReceipt(ctx context.Context, claim *HeldClaim) (*translog.Receipt, error) {
+	at := claim.Positions[0]
+	log, held := s.logs.find(at.Origin)
+	if !held || s.logs.snapshot(log).checkpoint.Size <= at.Index {
+		return nil, fmt.Errorf("%w: no checkpoint covers the claim yet", ErrNotConfirmed)
+	}
+	receipt, err := s.receipt(ctx, log, at.Index, claim.commitment())
+	if err != nil {
+		return nil, err
+	}
+	return &receipt, nil
+}
+
+// viewPrivate calls read unless the store has never had a private claim.
+func (s *Store) viewPrivate(ctx context.Context, read func(privatedb.DB) error) error {
+	return s.view(ctx, func(tx kv.Tx) error {
+		if db, exists := privatedb.Open(tx); exists {
+			return read(db)
+		}
+		return nil
+	})
+}
+
+// FindPrivate says for each claim whether its event is held as a private claim, or was erased.
+func (s *Store) FindPrivate(ctx context.Context, claims []*protocol.Claim) ([]PrivateResult, error) {
+	results := make([]PrivateResult, len(claims))
+	err := s.viewPrivate(ctx, func(db privatedb.DB) error {
+		events := s.privateEvents(claims)
+		db.Expect(events)
+		for i, event := range events {
+			results[i] = s.knownPrivate(db, event)
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	s.provePrivate(ctx, results, nil)
+	return results, nil
+}
+
+// PrivateClaim returns one of an issuer's private claims. Errors: ErrNotFound, also if the claim is
+// another issuer's or was erased.
+func (s *Store) PrivateClaim(ctx context.Context, issuer string, sigHash [32]byte) (held HeldClaim, _ error) {
+	err := s.viewPrivate(ctx, func(db privatedb.DB) error {
+		state := db.StateByID(sigHash)
+		if !state.Held() || state.Key.IndexKey != s.privateShelf(issuer) {
+			return nil
+		}
+		claim, err := db.Claim(state.Key)
+		held = s.heldPrivate(claim)
+		return err
+	})
+	if err == nil && (held.Salt == nil || held.IDHash != sigHash) {
+		return HeldClaim{}, ErrNotFound
+	}
+	return held, err
+}
+
+// HasPrivate reports whether an issuer has any private claims.
+func (s *Store) HasPrivate(ctx context.Context, issuer string) (has bool, _ error) {
+	err := s.viewPrivate(ctx, func(db privatedb.DB) error {
+		for range db.Shelf(indexkey.Key{IndexKey: s.privateShelf(issuer)}) {
+			has = true
+			break
+		}
+		return nil
+	})
+	return has, err
+}
+
+// PrivateOwner returns the domain of a subject's private claims, including erased ones, or "".
+func (s *Store) PrivateOwner(ctx context.Context, subject string) (domain string, _ error) {
+	err := s.viewPrivate(ctx, func(db privatedb.DB) (err error) {
+		domain, err = db.Owner(s.subjectMark(subject))
+		return err
+	})
+	return domain, err
+}
+
+// EachPrivate passes all private claims about a subject (in lower case) to visit, whichever issuer
+// they belong to. visit must neither wait nor call the store.
+func (s *Store) EachPrivate(ctx context.Context, subject string, visit func(r *Record, domain, typ string)) error {
+	return s.viewPrivate(ctx, func(db privatedb.DB) error {
+		keys := db.KeysAbout(s.subjectMark(subject))
+		db.ExpectClaims(keys)
+		for _, key := range keys {
+			claim, err := db.Claim(key)
+			if err != nil {
+				return err
+			}
+			held := s.heldPrivate(claim)
+			kv.Call(func() { visit(&held.Record, claim.Host(), string(claim.Type)) })
+		}
+		return ctx.Err()
+	})
+}
+
+// privatePage returns a page of an issuer's private claims, and the position up to which it has read:
+// the end of the range, unless there may be more.
+func (s *Store) privatePage(
+	ctx context.Context, issuer string, c *scan,
+) (page []HeldClaim, reached indexkey.Sort, _ error) {
+	reached = indexkey.Last()
+	err := s.viewPrivate(ctx, func(db privatedb.DB) error {
+		from := indexkey.Key{IndexKey: s.privateShelf(issuer), At: c.from.At}
+		claims := db.Shelf(from)
+		if c.subject != "" {
+			claims = db.ShelfAbout(from, s.subjectMark(c.subject))
+		}
+		last, read := from.At, 0
+		for key, value := range claims {
+			if c.after && key == from {
+				continue
+			}
+			if key.At.Compare(c.until.At) >= 0 {
+				break
+			}
+			if read++; len(page) == c.limit || read > s.options.ScanKeys {
+				reached = last
+				break
+			}
+			claim, err := privatedb.Decode(key, value)
+			if err != nil {
+				return err
+			}
+			if (c.domain == "" || claim.Host() == c.domain) && (c.typ == "" || string(claim.Type) == c.typ) {
+				page = append(page, s.heldPrivate(claim))
+			}
+			last = key.At
+		}
+		return nil
+	})
+	return page, reached, err
+}
+
+// PrivatePage is [Store.Visit] for an issuer's private claims. With public set, the page also has the
+// public claims that match the query, in one order and under the same cursors.
+func (s *Store) PrivatePage(
+	ctx context.Context, issuer string, q Query, public bool,
+) (page []HeldClaim, cursor string, _ error) {
+	c, err := s.scan(q)
+	if err != nil {
+		return nil, "", err
+	}
+	page, reached, err := s.privatePage(ctx, issuer, &c)
+	if err == nil && public {
+		cursor, err = s.Visit(ctx, q, func(r *Record) { page = append(page, HeldClaim{Record: keep(r)}) })
+	}
+	if err != nil {
+		return nil, "", err
+	}
+	// The page ends where the first of the two lists has stopped reading.
+	if at, err := s.openCursor(cursor, c.digest()); err == nil && at.Compare(reached) < 0 {
+		reached = at
+	}
+	order := func(c HeldClaim) indexkey.Sort { return indexkey.At(c.ClaimedAt, c.Seq) }
+	page = slices.DeleteFunc(page, func(c HeldClaim) bool { return order(c).Compare(reached) > 0 })
+	slices.SortFunc(page, func(a, b HeldClaim) int { return order(a).Compare(order(b)) })
+	if len(page) > c.limit {
+		page, reached = page[:c.limit], order(page[c.limit-1])
+	}
+	if reached == indexkey.Last() {
+		return page, "", nil
+	}
+	return page, s.indexKeys.Cursor(reached, c.digest()), nil
+}
+
+// TracePrivate returns the traces of an issuer's private claims about a subject (unless that is ""),
+// and of those with these sigHashes. others has the sigHashes that no private claim has or had.
+func (s *Store) TracePrivate(
+	ctx context.Context, issuer, subject string, sigHashes [][32]byte,
+) (traces []PrivateTrace, others [][32]byte, _ error) {
+	others = slices.Clone(sigHashes)
+	err := s.viewPrivate(ctx, func(db privatedb.DB) error {
+		var states []privatedb.State
+		if subject != "" {
+			states = db.About(s.subjectMark(strings.ToLower(subject)))
+		}
+		shelf := s.privateShelf(issuer)
+		others = slices.DeleteFunc(others, func(sigHash [32]byte) bool {
+			state := db.StateByID(sigHash)
+			states = append(states, state)
+			return state.Erased() || state.Held() && state.Key.IndexKey == shelf
+		})
+		for _, state := range states {
+			if !state.Held() || state.Key.IndexKey != shelf {
+				continue
+			}
+			trace := PrivateTrace{Event: state.Event, At: s.options.Now()}
+			if claim, err := db.Claim(state.Key); err == nil { // damage must not stand in the way of an erasure
+				trace.Domain = claim.Host()
+			}
+			traces = append(traces, trace)
+		}
+		return nil
+	})
+	return traces, others, err
+}
+
+// ErasePrivate deletes private claims with their salts, so that their commitments can no longer be
+// opened here, and keeps their events from coming back even if they are not held. It logs nothing,
+// and returns how many claims it deleted. Errors are those of writing.
+func (s *Store) ErasePrivate(ctx context.Context, traces []PrivateTrace) (erased int, _ error) {
+	for batch := range slices.Chunk(traces, MaxBatch) {
+		events := make([]privatedb.Event, len(batch))
+		for i := range batch {
+			events[i] = batch[i].Event
+		}
+		r, deleted := &request{weight: len(batch), waitForResult: true}, 0
+		r.work = func(t *transaction) (refused, failed error) {
+			db, err := privatedb.Create(t.tx)
+			if err != nil {
+				return nil, err
+			}
+			db.Expect(events)
+			deleted = 0
+			for _, trace := range batch {
+				state := db.State(trace.Event)
+				if state.Erased() {
+					continue
+				}
+				if t.changed = true; state.Held() {
+					deleted++
+				}
+				if err := db.Erase(state, trace.Domain, trace.At); err != nil {
+					return nil, err
+				}
+			}
+			return nil, nil
+		}
+		if err := s.submit(ctx, r).err; err != nil {
+			return erased, err
+		}
+		erased += deleted
+	}
+	return erased, nil
+}
+
+// checkPrivate reads every private claim, and returns the first fault.
+func checkPrivate(tx kv.Tx) error {
+	if db, exists := privatedb.Open(tx); exists {
+		return db.Check()
+	}
+	return nil
+}
