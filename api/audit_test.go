@@ -379,9 +379,13 @@ func (w *team) auditedRoutes() []guardedRoute {
 	for _, path := range []string{"/resolve", "/v1/resolve", "/links", "/partners/link/invite", "/partners/link/code"} {
 		routes = append(routes, guardedRoute{"POST " + path, ofUser(path)})
 	}
-	for _, path := range []string{"/history", "/v1/resolve", "/links/status", "/partners/link/status"} {
+	for _, path := range []string{"/history", "/links/status", "/partners/link/status"} {
 		routes = append(routes, guardedRoute{"GET " + path, fixed(path+"?subject="+file("x"), "")})
 	}
+	routes = append(routes, guardedRoute{"GET /v1/resolve", func(p *publisher, t *testing.T) (string, string) {
+		p.newPrivateEvent(t, "4712") // a user without events gets 404
+		return "/v1/resolve?userExternalId=4712", ""
+	}})
 	for _, path := range []string{"/links", "/audit/queries", "/audit/events", "/feed", "/feed/events", "/feed/keys", "/webhooks"} {
 		routes = append(routes, guardedRoute{"GET " + path, fixed(path, "")})
 	}
