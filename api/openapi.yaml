@@ -405,7 +405,7 @@ paths:
       summary: List the claims of your domain
       description: |
         Scope `events` or `history`. The claims of the issuer's verified domain, newest first, as `GET /claims?domain=` returns them: also those that you signed
-        yourself.
+        yourself. The issuer's private events are among them, and have `private: true`.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - name: type
@@ -1393,6 +1393,35 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
         '503': {$ref: '#/components/responses/TryLater'}
+  /events/{claimId}:
+    get:
+      operationId: showEvent
+      tags: [events]
+      summary: Get one of your private events, to show it to somebody
+      description: |
+        Scope `events` or `history`. Returns the claim with its salt and a receipt. Anybody can verify the answer offline with `mir events verify`.
+      security: [{ApiKey: []}, {Session: []}]
+      parameters:
+        - {name: claimId, in: path, required: true, description: 'The ID of a claim.', schema: {$ref: '#/components/schemas/ClaimId'}}
+      responses:
+        '200':
+          description: The event.
+          headers:
+            RateLimit: {$ref: '#/components/headers/RateLimit'}
+            RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/PrivateEvent'}
+              examples:
+                one: {$ref: '#/components/examples/PrivateEvent'}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
   /issuers/{issuerId}/events/key:
     get:
       operationId: showEventKeys
@@ -1428,10 +1457,23 @@ paths:
       summary: Have the node sign events for your domain
       description: |
         Scope `manage`. Makes a signing key and a subject secret for the issuer's verified domain, and returns the TXT record to publish. Nothing is signed before
-        the domain publishes it, nor after the domain has removed it. Asked again, it returns the same.
+        the domain publishes it, nor after the domain has removed it. Asked again, it returns the same key.
+        `visibility` chooses whether future events are private (recommended) or public; call this again to switch. Without it, an earlier choice stays. Until you
+        have chosen, events are public and the answer has a `warning`.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                visibility: {type: [string, 'null'], description: '`private` or `public`'}
+            examples:
+              private: {value: {visibility: private}}
       responses:
         '200':
           description: The key, with the record to publish.
@@ -1640,6 +1682,7 @@ paths:
       summary: Ask all nodes to erase a user's claims, or single claims
       description: |
         Scope `manage`, for an issuer of any status. The node signs an erasure request with the key that signs your events, and logs it. An erasure cannot be undone.
+        Private events are erased at once. If the order names no public claims, no request is logged, and the answer has `unlogged: true`.
         Send one of the three members. `GET /erasures/{erasureId}?peers=true` then shows which peers have applied the request.
         If you sign your claims yourself, submit your own request with `POST /declarations/erasure-request`.
       security: [{ApiKey: []}, {Session: []}]
@@ -4293,6 +4336,54 @@ paths:
             application/json:
               schema: {type: object, required: [ended], additionalProperties: false, properties: {ended: {type: string}}}
               examples: {one: {value: {ended: link_5f0c2a9e7b3d4c1a8e6f0b2d4c6a8e0f}}}
+  /links/{linkId}/events:
+    get:
+      operationId: listLinkedEvents
+      tags: [history]
+      summary: List your private events at a platform that you have linked
+      description: |
+        Newest first. Each event has its receipt, so you can show it to somebody.
+      security: [{Session: []}]
+      parameters:
+        - {name: linkId, in: path, required: true, description: 'The ID of a link.', schema: {type: string}}
+        - {name: limit, in: query, description: Events a page., schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
+        - {name: cursor, in: query, description: The `nextCursor` of the page before., schema: {type: string, maxLength: 512}}
+      responses:
+        <<: *refusals
+        '200':
+          description: One page.
+          headers: *requestId
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [events, nextCursor]
+                additionalProperties: false
+                properties:
+                  events: {type: array, items: {$ref: '#/components/schemas/PrivateEvent'}}
+                  nextCursor: {type: [string, 'null']}
+              examples: {none: {value: {events: [], nextCursor: null}}}
+  /links/{linkId}/events/{claimId}:
+    get:
+      operationId: showLinkedEvent
+      tags: [history]
+      summary: Get one of your private events, to show it to somebody
+      description: |
+        Anybody can verify the answer offline with `mir events verify`.
+      security: [{Session: []}]
+      parameters:
+        - {name: linkId, in: path, required: true, description: 'The ID of a link.', schema: {type: string}}
+        - {name: claimId, in: path, required: true, description: 'The ID of a claim.', schema: {$ref: '#/components/schemas/ClaimId'}}
+      responses:
+        <<: *refusals
+        '200':
+          description: The event.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/PrivateEvent'}
+              examples:
+                one: {$ref: '#/components/examples/PrivateEvent'}
   /audit/events:
     get:
       operationId: auditEvents
@@ -4962,7 +5053,7 @@ components:
     Location:
       required: true
       description: The path of the claim.
-      schema: {type: string, pattern: '^/claims/claim_[a-f0-9]{64}$'}
+      schema: {type: string, pattern: '^/(claims|events)/claim_[a-f0-9]{64}$'}
     AssertionLocation:
       required: true
       description: The path of the assertion.
@@ -5627,6 +5718,9 @@ components:
         ingestedAt: {type: string, format: date-time, description: When this node first stored the claim}
         duplicate: {type: boolean, description: The node had the claim already}
         ignored: {type: array, items: {type: string}, description: 'The members of the event that had no effect (`POST /v1/events` only)'}
+        private: {type: boolean, description: 'The event is private: the log has only a commitment to it'}
+        salt: {$ref: '#/components/schemas/Salt'}
+        claim: {$ref: '#/components/schemas/Claim'}
         verified: {$ref: '#/components/schemas/Verified'}
         key: {$ref: '#/components/schemas/ClaimKey'}
         origin: {$ref: '#/components/schemas/Origin'}
@@ -5645,12 +5739,27 @@ components:
         continuesSince: {type: string, format: date-time, description: Earlier keys of the domain have signed this one. The first of them was first seen at this time}
         loggedAfterEnd: {type: boolean, description: 'The claim was first logged after the key had been withdrawn, revoked or compromised. No history counts it'}
         predatesKey: {type: boolean, description: "The claim's timestamp lies before the key, and any key that it continues, was first seen"}
+    Salt:
+      type: string
+      description: |
+        32 random bytes in hex. The entry in a private event's receipt has, as its `record`, the SHA-256 of `mir private claim`, a line feed, these bytes and the claim's record hash.
+      pattern: '^[a-f0-9]{64}$'
+    PrivateEvent:
+      type: object
+      required: [claimId, claim, salt, receipt]
+      additionalProperties: false
+      properties:
+        claimId: {$ref: '#/components/schemas/ClaimId'}
+        claim: {$ref: '#/components/schemas/Claim'}
+        salt: {$ref: '#/components/schemas/Salt'}
+        receipt: {$ref: '#/components/schemas/Receipt'}
     StoredClaim:
       type: object
       required: [claimId, sigHash, ingestedAt, ageAtIngestSeconds, verified, places, claim]
       additionalProperties: false
       properties:
         coverage: {$ref: '#/components/schemas/Coverage'}
+        private: {type: boolean, description: 'A private event, which only `GET /events` lists'}
         claimId: {$ref: '#/components/schemas/ClaimId'}
         sigHash: {$ref: '#/components/schemas/Hash'}
         ingestedAt: {type: string, format: date-time, description: When this node first stored the claim}
@@ -6037,6 +6146,8 @@ components:
         issuerId: {type: string}
         domain: {type: string}
         keys: {type: array, maxItems: 2, items: {$ref: '#/components/schemas/EventKey'}, description: Oldest first; two while one is being replaced}
+        visibility: {type: string, enum: [private, public], description: Of future events}
+        warning: {type: string, description: Present while events are public only because you have not chosen}
         next: {type: string, description: What to do next}
     EventKey:
       type: object
@@ -6098,6 +6209,9 @@ components:
         index: {type: integer, minimum: 0, maximum: 999, description: 'The index of the claim in the request, from 0'}
         origin: {$ref: '#/components/schemas/Origin'}
         logIndex: {type: integer, minimum: 0, description: The claim's index in that log}
+        private: {type: boolean, description: 'The event is private: the log has only a commitment to it'}
+        salt: {$ref: '#/components/schemas/Salt'}
+        claim: {$ref: '#/components/schemas/Claim'}
         key: {$ref: '#/components/schemas/ClaimKey'}
         receipt: {$ref: '#/components/schemas/Receipt'}
         status: {type: integer, enum: [200, 201, 400, 403, 410, 429, 500, 503], description: The status that the claim would have had alone}
@@ -6283,6 +6397,8 @@ components:
         kept: {type: integer, minimum: 0, description: The claims that the request names but that its key may not erase}
         peers: {type: array, items: {$ref: '#/components/schemas/ErasureProgress'}}
         morePeers: {type: integer, minimum: 0, description: The peers that were not asked}
+        erasedPrivate: {type: integer, minimum: 0, description: The private events that the order erased. Only the answer to the order has this}
+        unlogged: {type: boolean, description: 'The order named no public claims, so no request was logged and no node knows the ID'}
     DeclarationPage:
       type: object
       required: [declarations]
@@ -7051,6 +7167,8 @@ components:
       value: {"claimId": "claim_c69da78da2c9ced070460ead0dfc0b8a932c4b11e907320ac66ae567f6b0ace1", "sigHash": "c69da78da2c9ced070460ead0dfc0b8a932c4b11e907320ac66ae567f6b0ace1", "ingestedAt": "2026-11-22T10:00:02.418Z", "duplicate": true, "verified": {"by": "discovery", "channels": ["well-known", "dns"], "dnssec": true, "form": "text", "flags": []}, "origin": "node.example/mir", "index": 1204510, "receipt": "c2sp.org/tlog-proof@v1\nextra eyJpbmdlc3RlZEF0IjoiMjAyNi0xMS0yMlQxMDowMDowMi40MThaIiwia2luZCI6ImNsYWltIiwicmVjb3JkIjoi…\nindex 1204510\ngSKyXoYZUgZ6jduWYrkDOARinOMGJveXjgMkBTcdPlQ=\n\nnode.example/mir\n1204511\nsFodV/vSp5O8n9a8QpW6PRY97tfOSW5bsc2Xl/EQi08=\n\n— node.example/mir hI2DJw…\n"}
     StoredClaim:
       value: {"claimId": "claim_c69da78da2c9ced070460ead0dfc0b8a932c4b11e907320ac66ae567f6b0ace1", "sigHash": "c69da78da2c9ced070460ead0dfc0b8a932c4b11e907320ac66ae567f6b0ace1", "ingestedAt": "2026-11-22T10:00:02.418Z", "ageAtIngestSeconds": 2, "verified": {"by": "discovery", "channels": ["well-known", "dns"], "dnssec": true, "form": "text", "flags": []}, "places": [{"log": "node.example/mir", "index": 1204510, "ingestedAt": "2026-11-22T10:00:02.418Z"}], "claim": {"domain": "shop.example", "keyFingerprint": "acdf3f5ebb0aa26dd0eabbd5881e35a1010d13d6834b0cc64f06ee1ca9ca75b6", "metadata": {"count": 1, "currency": "EUR"}, "mir": 1, "sig": "scBiJypC1J7BU4QSpeB06R315YcPlfEk6o2Ajgq6-lKJ0lOmwsPPqeBT7CJbfnm8i5RL5Xqw94ZQLuJSsivzDw", "subject": "94f4e50030b6dd20ba9546fd43fb79807395dd5890f4e8ecbc72d954eb85116b", "timestamp": "2026-11-22T10:00:00Z", "type": "mir.transaction.completed"}}
+    PrivateEvent:
+      value: {"claimId": "claim_c69da78da2c9ced070460ead0dfc0b8a932c4b11e907320ac66ae567f6b0ace1", "claim": {"domain": "shop.example", "keyFingerprint": "acdf3f5ebb0aa26dd0eabbd5881e35a1010d13d6834b0cc64f06ee1ca9ca75b6", "mir": 1, "sig": "scBiJypC1J7BU4QSpeB06R315YcPlfEk6o2Ajgq6-lKJ0lOmwsPPqeBT7CJbfnm8i5RL5Xqw94ZQLuJSsivzDw", "subject": "94f4e50030b6dd20ba9546fd43fb79807395dd5890f4e8ecbc72d954eb85116b", "timestamp": "2026-11-22T10:00:00Z", "type": "mir.transaction.completed"}, "salt": "7d1c0b5a9e3f48d2a6b4c8e0f2135790bdf1e3c5a7092846d0c2b4a6e8f01357", "receipt": "c2sp.org/tlog-proof@v1\nextra eyJpbmdlc3RlZEF0Ijoi…\nindex 1204510\n…\n"}
     LastPage:
       value: {"claims": [{"claimId": "claim_c69da78da2c9ced070460ead0dfc0b8a932c4b11e907320ac66ae567f6b0ace1", "sigHash": "c69da78da2c9ced070460ead0dfc0b8a932c4b11e907320ac66ae567f6b0ace1", "ingestedAt": "2026-11-22T10:00:02.418Z", "ageAtIngestSeconds": 2, "verified": {"by": "discovery", "channels": ["well-known", "dns"], "dnssec": true, "form": "text", "flags": []}, "places": [{"log": "node.example/mir", "index": 1204510, "ingestedAt": "2026-11-22T10:00:02.418Z"}], "claim": {"domain": "shop.example", "keyFingerprint": "acdf3f5ebb0aa26dd0eabbd5881e35a1010d13d6834b0cc64f06ee1ca9ca75b6", "metadata": {"count": 1, "currency": "EUR"}, "mir": 1, "sig": "scBiJypC1J7BU4QSpeB06R315YcPlfEk6o2Ajgq6-lKJ0lOmwsPPqeBT7CJbfnm8i5RL5Xqw94ZQLuJSsivzDw", "subject": "94f4e50030b6dd20ba9546fd43fb79807395dd5890f4e8ecbc72d954eb85116b", "timestamp": "2026-11-22T10:00:00Z", "type": "mir.transaction.completed"}}], "nextCursor": null}
     Event:

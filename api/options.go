@@ -26,6 +26,7 @@ import (
 	"mirnode/internal/logindex"
 	"mirnode/internal/partial"
 	"mirnode/internal/partner"
+	"mirnode/internal/private"
 	"mirnode/internal/withholding"
 	"mirnode/protocol"
 )
@@ -92,6 +93,8 @@ type Options struct {
 	AccountsSealed bool
 	// Events signs events for the domains of hosted issuers; nil: the node signs none.
 	Events *events.Service
+	// Private has the private events, in the same store as Store; nil: issuers cannot choose them.
+	Private *private.Events
 	// Audit is the access log; nil: the node keeps none, and answers for no history.
 	Audit *audit.Log
 	// Queries finds who asked about people, and Feed has the events of hosted issuers. Both are nil for a

@@ -49,6 +49,9 @@ func (a *API) buildRules() (r rules) {
 	if o.Erasures != nil {
 		r.intake.Requests = o.Erasures.Requests
 	}
+	if o.Private != nil {
+		r.intake.Private = o.Private.Store
+	}
 	r.judge = &verdict.Judge{
 		Verifier: r.verifier, Logger: o.Logger, Assertions: o.Assertions, Directory: o.Issuers,
 		Origin: o.Origin, LogKey: o.LogKey, Log: o.Store, Peers: o.Federation, Revoked: o.KeyStatus.Revoked,
@@ -65,7 +68,7 @@ func (a *API) buildRules() (r rules) {
 
 	r.events = &partner.Events{
 		Service: o.Events, Directory: o.Issuers, Standing: o.Hosted, Keys: r.keys, Claims: a.eventClaims(),
-		Intake: r.intake, Declarations: o.Declarations, KeyStatus: o.KeyStatus,
+		Intake: r.intake, Declarations: o.Declarations, KeyStatus: o.KeyStatus, Private: o.Private,
 	}
 	r.links = &partner.Links{
 		Node: o.Domain, Network: o.Origin.Network, Accounts: o.Accounts, Queries: o.Queries, Events: r.events,
@@ -78,6 +81,7 @@ func (a *API) buildRules() (r rules) {
 	if o.Partial != nil {
 		counter = o.Partial
 	}
+	counter = o.Private.Counter(counter)
 	r.histories = &partner.Histories{
 		Counter: counter, Standing: o.Hosted, Events: r.events, Audit: o.Audit,
 		Accounts: o.Accounts, AccountsSealed: o.AccountsSealed,
@@ -89,6 +93,7 @@ func (a *API) buildRules() (r rules) {
 	}
 	r.people = &personal.Data{
 		Accounts: o.Accounts, Counter: counter, Organisations: r.organisations, Audit: o.Audit, Queries: o.Queries,
+		Private: o.Private,
 	}
 	return r
 }

@@ -97,7 +97,7 @@ func (a *API) build() []wire.Route {
 	}
 	erasures := &erasureapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit,
-		Erasures: &partner.Erasures{Events: rules.events, Reporter: o.Erasures},
+		Erasures: &partner.Erasures{Events: rules.events, Reporter: o.Erasures, Now: o.Now},
 	}
 	histories := &historyapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit,

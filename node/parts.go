@@ -256,6 +256,7 @@ func (p *parts) newAPI() (*api.API, error) {
 	p.addIssuing(&options)
 	p.addAudit(&options)
 	options.Accounts, options.AccountsSealed, options.Events = p.accounts, p.accountsSealed != nil, p.events
+	options.Private = p.privateEvents()
 	return api.New(options)
 }
 

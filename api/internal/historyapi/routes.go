@@ -24,6 +24,10 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "POST " + history.PeerPath, Handle: a.peerQueries, Budget: read, Deadline: deadline,
 			Body: history.MaxRequestBytes},
 		{Pattern: "GET /links", Handle: person(a.listLinks), Budget: logIn, Deadline: deadline, NoHead: true},
+		{Pattern: "GET /links/:linkId/events", Handle: with(a.listLinkedEvents), Budget: logIn, Deadline: deadline,
+			NoHead: true},
+		{Pattern: "GET /links/:linkId/events/:claimId", Handle: person(a.showLinkedEvent), Budget: logIn,
+			Deadline: deadline, NoHead: true},
 		{Pattern: "GET /links/status", Handle: with(a.showLinkStatus), Budget: read},
 		{Pattern: "GET /partners/link/status", Handle: with(a.showLinkStatus), Budget: read},
 	}, wire.Group(wire.Route{

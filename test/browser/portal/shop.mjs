@@ -14,8 +14,10 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await type(page, "Your domain", "boots.test");
   await push(page, "Show the record");
   await publish(page, "boots.test");
+  await see(page, "Private (recommended)");
   await push(page, "Show the second record");
   await publish(page, "boots.test");
+  await see(page, "New events are private");
   await see(page, "You can send events");
   const list = file("orders.csv", Buffer.from(`Bestellungen;;;\r\nKunde;Bezahlt am;Name;Betrag\r\n${orders.join("")}Summe;;;4900,00\r\n`, "latin1"));
   await choose(page, "Choose a CSV", list);
@@ -76,6 +78,9 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await type(page, "What happened", "account.verified");
   await push(page, "Send the event");
   await page.locator("#claims li", { hasText: "account.verified" }).waitFor();
+  const saltOf = ({ path }) => JSON.parse(readFileSync(path, "utf8")).salt;
+  const salt = saltOf(await save(page, "event.json", page.getByRole("button", { name: "Save with receipt" }).first()));
+  assert.match(salt, /^[0-9a-f]{64}$/);
   const secret = await save(page, "secret.txt", page.getByRole("button", { name: "Save the secret" }));
   const subject = mir("subject", "--domain", "boots.test", "--user", "4711", "--secret-file", secret.path);
 
@@ -97,6 +102,8 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await push(customer, "Show it");
   await push(customer, "Accept");
   await see(customer, "1 × account.verified, 1 × transaction.completed");
+  await enter(customer.getByText("Your latest private events"));
+  assert.equal(saltOf(await save(customer, "mine.json", customer.getByRole("link", { name: /^account.verified/ }))), salt);
   mir("history", ...shop);
   await follow(customer, "See who asked about you");
   await see(customer, "Boots & Sons (boots.test) got the counts of your events");

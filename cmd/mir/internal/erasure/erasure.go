@@ -53,6 +53,9 @@ func newRequestCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if id == "" { // the order named only private events
+				return nil
+			}
 			cli.Note(cmd, "The request is logged. To check on it later, run: mir erasure status %s", cli.Printable(id))
 			return report(cmd, node, id, patience)
 		},
@@ -67,7 +70,7 @@ func newRequestCommand() *cobra.Command {
 	return cmd
 }
 
-// requestAtHome has the issuer's home sign the request.
+// requestAtHome has the issuer's home sign the request. The ID is "" if none had to be logged.
 func requestAtHome(cmd *cobra.Command, order client.ErasureOrder) (home *cli.Client, id string, _ error) {
 	identity, home, err := issuer.Home(cmd, true)
 	if err != nil {
@@ -81,7 +84,17 @@ func requestAtHome(cmd *cobra.Command, order client.ErasureOrder) (home *cli.Cli
 	if err != nil {
 		return nil, "", home.Explain(err)
 	}
-	return home, status.ID, nil
+	if !status.Unlogged {
+		if status.ErasedPrivate > 0 {
+			cli.Note(cmd, "The node has erased %s.", cli.Plural(status.ErasedPrivate, "private event"))
+		}
+		return home, status.ID, nil
+	}
+	if cli.WantsJSON(cmd) {
+		return home, "", cli.PrintJSON(cmd, status)
+	}
+	return home, "", cli.Print(cmd, "The node has erased %s. It found no public claims, so no request was logged.\n",
+		cli.Plural(status.ErasedPrivate, "private event"))
 }
 
 // requestWithKey signs the request here, and submits it to any node.

@@ -185,11 +185,8 @@ func (r *receiptReport) verify(
 	if claim == nil {
 		return nil
 	}
-	if entry.Kind != claim.Kind() || entry.Record != claim.RecordHash() {
-		return &cli.Rejection{
-			Fault: "claim", Message: "the receipt is valid, but it is not about this claim",
-			Hint: fmt.Sprintf("The claim's record is %x, and the entry's another.", claim.RecordHash()),
-		}
+	if err := checkAbout(entry, claim, data); err != nil {
+		return err
 	}
 	r.ClaimID = claim.ID()
 	return nil
@@ -246,6 +243,12 @@ func receiptText(data []byte) ([]byte, error) {
 // page returns the report as text.
 func (r *receiptReport) page(out io.Writer, name string) *cli.Page {
 	page := r.Verdict.Page(out, name)
+	r.describe(page)
+	return page
+}
+
+// describe adds what the receipt has shown to a page.
+func (r *receiptReport) describe(page *cli.Page) {
 	if r.Entry != nil {
 		page.Addf("entry", "%d of %s, a %s accepted at %s", *r.Index, r.Origin, r.Entry.Kind,
 			r.Entry.IngestedAt.Format(time.RFC3339Nano))
@@ -259,5 +262,4 @@ func (r *receiptReport) page(out io.Writer, name string) *cli.Page {
 	for _, c := range r.Cosigners {
 		page.Add("cosigned", "by "+c.String())
 	}
-	return page
 }
