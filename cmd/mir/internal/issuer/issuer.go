@@ -100,7 +100,12 @@ func runNew(cmd *cobra.Command, making *keyFlags) error {
 	}
 	err = cli.Print(cmd, "issuer       %s\nkey          %s, %s\nfingerprint  %s\n", id.IssuerID, keyFile,
 		registered.Algorithm, registered.Fingerprint)
-	cli.Note(cmd, "The node has the public key. Keep %s secret, and keep a copy in a safe place.", keyFile)
+	if keyfile.HoldsPublicKey(keyFile) {
+		cli.Note(cmd, "The node has the public key. Commands sign through ssh-agent or %s, and need %s for that.",
+			keyfile.EnvSignCommand, keyFile)
+	} else {
+		cli.Note(cmd, "The node has the public key. Keep %s secret, and keep a copy in a safe place.", keyFile)
+	}
 	cli.Note(cmd,
 		"Next, make an assertion about a file: mir assert FILE --type ISSUED_BY. Prove that your domain is yours: "+
 			"mir issuer verify-domain YOUR.DOMAIN")

@@ -77,6 +77,12 @@ func ReadSigningKey(cmd *cobra.Command, path string) (SigningKey, error) {
 	return ReadPrivateKey(cmd, path)
 }
 
+// HoldsPublicKey reports whether a file holds a public key and no private one.
+func HoldsPublicKey(path string) bool {
+	block, err := pemfile.ReadKeyBlock(path)
+	return err == nil && block.Type == publicKeyBlock
+}
+
 // ReadPrivateKey reads a private key from a file, and asks for the passphrase if it is encrypted.
 func ReadPrivateKey(cmd *cobra.Command, path string) (SigningKey, error) {
 	block, err := pemfile.ReadKeyBlock(path)
