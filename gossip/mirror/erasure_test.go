@@ -204,3 +204,30 @@ func TestADomainsNoticeWaitsForTheDelay(t *testing.T) {
 		}
 	}
 }
+
+func TestALaterOwnersNodeErasesNoEarlierClaims(t *testing.T) {
+	for _, first := range []string{"the claims first", "the notices first"} {
+		t.Run(first, func(t *testing.T) {
+			w := newWorld(t)
+			holder, reader := w.node("holder.test"), w.node("reader.test")
+			earlier, later := claimOf(t, "node1.test", "node1.test", 1), claimOf(t, "node1.test", "node1.test", 2)
+			holder.takes(earlier)
+			w.clock.move(30 * 24 * time.Hour)
+			owner := w.node("node1.test")
+			holder.takes(later)
+			owner.logsErasure(earlier, "node1.test")
+			owner.logsErasure(later, "node1.test")
+			if first == "the claims first" {
+				reader.pull(holder, holder.origin)
+			}
+			reader.pull(owner, owner.origin)
+			reader.pull(holder, holder.origin)
+			w.clock.move(time.Hour)
+			reader.retry()
+			reader.holds(earlier)
+			if !reader.erased(later) {
+				t.Error("a claim that was logged after the node began is still served")
+			}
+		})
+	}
+}

@@ -55,7 +55,13 @@ type notice struct {
 	Reason string `json:"reason"`
 	Kept   int64  `json:"kept"`          // when it arrived, Unix seconds
 	Key    string `json:"key,omitempty"` // the fingerprint of the key that signed it
+	// Since is the time before which a claim is out of the notice's reach, in Unix seconds. Notices
+	// that earlier versions stored have none.
+	Since int64 `json:"since,omitempty"`
 }
+
+// reaches reports whether the notice can erase a claim from this time.
+func (n notice) reaches(at time.Time) bool { return n.Since == 0 || at.Unix() >= n.Since }
 
 const (
 	noticeSpace = "mirror-notices"
@@ -67,6 +73,8 @@ const (
 	// sweepEvery is how often notices are compared with the store: a claim may arrive at the same
 	// time as its notice.
 	sweepEvery = 10 * time.Minute
+	// firstEntryWithin is how long a new node may run before its log gets its first entry.
+	firstEntryWithin = 24 * time.Hour
 )
 
 // load reads the stored notices.
@@ -161,13 +169,36 @@ func (m *Mirror) honour(ctx context.Context, e *protocol.Erasure) error {
 	case m.trusted[e.Node], e.Node == m.own.Origin.Domain:
 		return m.erase(ctx, e.Record, e.Reason)
 	case e.Node == e.ClaimDomain:
+		began, err := m.newestLogBegan(ctx, e.Node)
+		if err != nil {
+			return err
+		}
 		_, key := e.Signer()
 		return m.apply(ctx, noticeID{e.Record, e.ClaimDomain}, notice{
 			Record: hex.EncodeToString(e.Record[:]), Domain: e.ClaimDomain, Reason: e.Reason, Kept: m.now().Unix(),
-			Key: key,
+			Key: key, Since: began.Add(-firstEntryWithin).Unix(),
 		})
 	}
 	return nil
+}
+
+// newestLogBegan returns when the newest log of a domain's node got its first entry. A later owner of
+// the domain needs a new key, and therefore a new log, so their notices must not reach further back.
+func (m *Mirror) newestLogBegan(ctx context.Context, domain string) (began time.Time, _ error) {
+	logs, _ := m.store.LogStatuses(0, m.store.LogCount())
+	for _, log := range logs {
+		if origin, err := protocol.ParseOrigin(log.Origin); err != nil || origin.Domain != domain || log.Size == 0 {
+			continue
+		}
+		entries, err := m.store.Entries(ctx, log.Origin, 0, 1)
+		if err != nil {
+			return time.Time{}, err
+		}
+		if at := m.loggedAt(store.LogPosition{Origin: log.Origin, IngestedAt: entries[0].IngestedAt}); at.After(began) {
+			began = at
+		}
+	}
+	return began, nil
 }
 
 // erasedBefore returns the reason if a claim was erased before it arrived, by a request or a notice.
@@ -177,8 +208,9 @@ func (m *Mirror) erasedBefore(claim *protocol.Claim) (reason string, erased bool
 			return erasure.Reason, true
 		}
 	}
+	// If the claim is dated too early for the notice, the next sweep decides by when it was logged.
 	one, ok := m.notices.of(claim)
-	return one.Reason, ok && !m.isDelayed(one) && !m.isCancelled(one)
+	return one.Reason, ok && one.reaches(claim.Time()) && !m.isDelayed(one) && !m.isCancelled(one)
 }
 
 // isDelayed reports whether the operator's delay for a notice is still running.
@@ -206,6 +238,15 @@ func (m *Mirror) apply(ctx context.Context, id noticeID, one notice) error {
 		return m.forget(ctx, id)
 	case m.isDelayed(one):
 		return m.remember(ctx, id, one)
+	}
+	claim, err := m.store.Record(ctx, id.record)
+	if err != nil {
+		return err
+	}
+	if !one.reaches(m.loggedAt(claim.Positions...)) {
+		m.log.Warn("a domain's node asked for the erasure of a claim that is older than its log, so the claim is kept",
+			"domain", id.domain, "record", hex.EncodeToString(id.record[:]))
+		return m.forget(ctx, id)
 	}
 	m.log.Info("a claim is erased at its domain's notice", "domain", id.domain, "record",
 		hex.EncodeToString(id.record[:]))
