@@ -64,7 +64,7 @@ func TestTheRunbookForSpam(t *testing.T) {
 		// This domain publishes no key, so a look-up would end in 400.
 		o.answers(403, "POST", "/claims", string(claim(t, "unpublished.spam.test", 4).Raw()), "Invented orders")
 		o.answers(200, "POST", "/claims/batch", string(claim(t, "a.spam.test", 5).Raw())+"\n"+string(honest.Raw()),
-			`"status":403`, `"status":200`)
+			`"index":0,"status":403`, `"claimId":"`+honest.ID())
 	}
 	refuses()
 	o.answers(200, "GET", "/claims/"+spam.ID(), "")
