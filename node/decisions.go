@@ -24,6 +24,7 @@ func (p *parts) openDecisions(ctx context.Context) (err error) {
 	p.blocks, err = block.Open(block.Options{
 		Store: p.store, Decisions: p.decisions, Node: options.Node, File: p.config.Blocklist,
 		Follower: p.sharing.follows(), Logger: p.logger.With("package", "block"),
+		BeforePurge: func(ctx context.Context) error { return p.index.Sync(ctx) }, // the index is opened later
 	})
 	return err
 }

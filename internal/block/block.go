@@ -49,6 +49,8 @@ type Options struct {
 	File      string // the path of a list of further blocks; may be ""
 	Follower  bool   // the process only reads, and leaves the store to the leader
 	Logger    *slog.Logger
+	// BeforePurge is called before records are removed, which its error prevents. It may be nil.
+	BeforePurge func(context.Context) error
 }
 
 // List has the blocks of a node. It is safe for concurrent use. The methods that only ask also work

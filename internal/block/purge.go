@@ -144,6 +144,11 @@ func (l *List) sweep(ctx context.Context, purging map[string]time.Time) (more bo
 	if err != nil {
 		return false, err
 	}
+	if len(removals) > 0 && l.o.BeforePurge != nil {
+		if err := l.o.BeforePurge(ctx); err != nil {
+			return false, err
+		}
+	}
 	// After a crash from here on, the same records are looked at again, and stubs are passed over.
 	if _, err := l.o.Store.RemoveRecords(ctx, removals); err != nil {
 		return false, err
