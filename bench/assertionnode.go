@@ -10,6 +10,7 @@ import (
 	"mirnode/api"
 	"mirnode/assertions"
 	"mirnode/hosted"
+	"mirnode/internal/logindex"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -43,9 +44,9 @@ func (noAnswer) FindKey(_ context.Context, domain, _ string) (protocol.FoundKey,
 }
 
 // openAssertions serves the API of a node with issuers, and makes an issuer for the API key that
-// batches need.
+// batches need. The index may be nil.
 func (w *suite) openAssertions(
-	ctx context.Context, over *store.Store, corpus *assertionCorpus,
+	ctx context.Context, over *store.Store, corpus *assertionCorpus, index *logindex.Service,
 ) (*assertionNode, error) {
 	home := benchOrigin()
 	directory, err := issuers.New(issuers.Options{Store: over, DNS: noAnswer{}, Keys: noAnswer{}, Home: home.Domain})
@@ -72,7 +73,7 @@ func (w *suite) openAssertions(
 	}
 	d := &assertionNode{corpus: corpus, apiKey: apiKey}
 	d.address, d.stop, err = w.serveStore(ctx, api.Options{
-		Store: over, Assertions: service, Issuers: directory, Hosted: own,
+		Store: over, Assertions: service, Issuers: directory, Hosted: own, Index: index,
 	})
 	return d, err
 }

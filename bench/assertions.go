@@ -43,7 +43,7 @@ func benchAssertions(ctx context.Context, w *suite) (all []Measurement, err erro
 	if err := waitProcessed(ctx, over); err != nil {
 		return nil, err
 	}
-	issuer, err := w.openAssertions(ctx, over, corpus)
+	issuer, err := w.openAssertions(ctx, over, corpus, nil)
 	if err != nil {
 		return nil, err
 	}

@@ -73,7 +73,7 @@ func TestEveryBenchmark(t *testing.T) {
 	if err := bench.Print(&table, measured); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"verify a claim", "ingest in batches", "POST /claims", "POST /events", "beside a greedy one", "during a flood", "GET /claims/{id}", "GET /claims?subject=", "kill -9", "GET /history", "20 subscribers", "an assertions-only node", "assertions made", "similar codes among", "GET /assertions?hash=, any", "POST /assertions/lookup of 100"} {
+	for _, want := range []string{"verify a claim", "ingest in batches", "POST /claims", "POST /events", "beside a greedy one", "during a flood", "GET /claims/{id}", "GET /claims?subject=", "kill -9", "GET /history", "20 subscribers", "an assertions-only node", "assertions made", "proved look-ups", "similar codes among", "GET /assertions?hash=, any", "POST /assertions/lookup of 100"} {
 		if !strings.Contains(table.String(), want) {
 			t.Errorf("the table has no line for %q:\n%s", want, &table)
 		}
