@@ -53,6 +53,21 @@ func (d desk) awaitIndexed(i int, origin, content, kinds string) (log client.Ind
 	return log
 }
 
+// withEmptyIndex returns a head of the first node, signed again with the root of an empty index.
+func (d desk) withEmptyIndex(signed string) string {
+	d.t.Helper()
+	head, name, err := vindex.ReadHead([]byte(signed))
+	d.Must(err)
+	key, err := pemfile.ReadPrivateKey(d.Node(0).KeyFile)
+	d.Must(err)
+	signer, err := translog.NewSigner(name, key)
+	d.Must(err)
+	head.Root = vindex.EmptyRoot()
+	head, err = vindex.SignHead(signer, head)
+	d.Must(err)
+	return string(head.Note)
+}
+
 // TestMirrorsProveWhatALogHas follows an assertion and its revocation into the index of its home and
 // of a mirror, through a restart of the mirror and the loss of the home's key.
 func TestMirrorsProveWhatALogHas(t *testing.T) {
@@ -73,6 +88,10 @@ func TestMirrorsProveWhatALogHas(t *testing.T) {
 	if len(proof.Logs[0].Keys[0].Items) != 1 || proof.Logs[1].Unproved != client.UnprovedNotHeld {
 		t.Errorf("the proof for the assertion is %+v", proof)
 	}
+
+	d.says(1, true, `(?s)ACCEPT.*its root is right`, "log", "index", "--mirror", origin)
+	d.write("wrong.head", d.withEmptyIndex(log.Head))
+	d.says(1, false, `(?s)REJECT.*but its records give`, "log", "index", "--mirror", origin, "--head", "wrong.head")
 
 	d.Must(d.Stop(0), d.Stop(1), d.Cluster.Start(t.Context(), 1))
 	d.awaitIndexed(1, origin, "a story", all)
