@@ -108,7 +108,7 @@ var layout = []struct {
 	{"cmd/mir/internal/keysource", []string{"internal/loglist", "internal/textfile", "protocol", "discovery", "verifier", "translog", "cmd/mir/internal/cli", "cmd/mir/internal/keyfile"}},
 	{"cmd/mir/internal/encodingtest", nil},
 	{"cmd/mir/internal/domain", []string{"internal/pemfile", "internal/strictjson", "protocol", "discovery", "verifier", "client", "cmd/mir/internal/cli", "cmd/mir/internal/keyfile"}},
-	{"cmd/mir/internal/log", []string{"verifier", "internal/textfile", "internal/atomicfile", "protocol", "translog", "store", "client", "cmd/mir/internal/cli", "cmd/mir/internal/keysource"}},
+	{"cmd/mir/internal/log", []string{"internal/vindex", "verifier", "internal/textfile", "internal/atomicfile", "protocol", "translog", "store", "client", "cmd/mir/internal/cli", "cmd/mir/internal/keysource"}},
 	{"cmd/mir/internal/issuer", []string{"internal/textfile", "internal/atomicfile", "words", "internal/nearest", "internal/pemfile", "internal/secret", "internal/strictjson", "protocol", "client", "cmd/mir/internal/cli", "cmd/mir/internal/keyfile"}},
 	{"cmd/mir/internal/claim", []string{"internal/eventlist", "words", "internal/textfile", "internal/nearest", "internal/secret", "internal/strictjson", "internal/userid", "protocol", "verifier", "client", "cmd/mir/internal/cli", "cmd/mir/internal/keyfile", "cmd/mir/internal/keysource", "cmd/mir/internal/issuer"}},
 	{"cmd/mir/internal/event", []string{"cmd/mir/internal/log", "internal/nearest", "protocol", "client", "cmd/mir/internal/cli", "cmd/mir/internal/claim", "cmd/mir/internal/issuer"}},

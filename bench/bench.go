@@ -99,6 +99,7 @@ var benchmarks = []struct {
 	{"start", benchStart},
 	{"purge", benchPurge},
 	{"assertions", benchAssertions},
+	{"proofs", benchProofs},
 	{"similar", benchSimilar},
 	{"spread", benchSpread},
 	{"catchup", benchCatchUp},

@@ -21,7 +21,7 @@ const flagMirror = "mirror"
 // NewCommand returns `mir log`.
 func NewCommand() *cobra.Command {
 	return cli.Group("log", "Read and verify nodes' logs", newLogVerifyCommand(), newLogForksCommand(),
-		newLogCheckpointCommand())
+		newLogCheckpointCommand(), newLogIndexCommand())
 }
 
 // logCommand completes a command that reads from a node, which the argument or --node names, and
