@@ -127,7 +127,7 @@ func TestRefusedSettings(t *testing.T) {
 			"write it like node.example"},
 		{"a peer in clear text", "domain: a.example\npeers: {addresses: ['http://node.example']}", "",
 			"write https://"},
-		{"unknown admission", "peers: {admission: all}", "", "not one of allowlist, open"},
+		{"unknown admission", "peers: {admission: all}", "", "not one of allowlist, transitive, open"},
 		{"too many peers", "peers: {max: 5000}", "", "from 1 to 1000"},
 		{"no quorum", "peers: {quorum: 0}", "", "write a number above zero"},
 		{"no outgoing address", "peers: {outgoing_address: eth0}", "", "write one of this machine's"},
