@@ -137,7 +137,7 @@ export function readTable(bytes) {
   }
   // The names are in the first row that is nearly as full as the fullest.
   const filled = top.map(({ cells }) => cells.filter((cell) => cell.trim()).length);
-  const header = top[filled.findIndex((count) => count > 1 && count >= (Math.max(...filled) * 2) / 3)];
+  const header = top[filled.findIndex((count) => count > 1 && count > (Math.max(...filled) * 2) / 3)];
   const names = header?.cells.map((name) => name.trim());
   if (!header || names.some(looksLikeTime)) throw new Fault("columns");
   const rows = [...rowsOf(lines, separator, header.line + header.lines.length - 1, names.length)];
