@@ -17,6 +17,8 @@ function base64url(s, characters) {
   if (typeof s !== "string" || s.length !== characters || /[^\w-]/.test(s)) return null;
   return base64(s.replaceAll("-", "+").replaceAll("_", "/").padEnd(Math.ceil(characters / 4) * 4, "="));
 }
+var toBase64 = (bytes) => btoa(latin1(bytes));
+var toBase64url = (bytes) => toBase64(bytes).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 
 // js/mir/canonical.js
 function canonical(value, sdk) {
@@ -35,12 +37,12 @@ function canonical(value, sdk) {
     if (bad) fault ||= "text that is not UTF-8";
     return JSON.stringify(s);
   };
-  const write = (v) => {
+  const write2 = (v) => {
     switch (v.kind) {
       case "object":
-        return `{${[...v.members].sort(sdk ? asJavaScript : byCodePoint).map((m) => `${text(m.name, m.bad)}:${write(m.value)}`).join(",")}}`;
+        return `{${[...v.members].sort(sdk ? asJavaScript : byCodePoint).map((m) => `${text(m.name, m.bad)}:${write2(m.value)}`).join(",")}}`;
       case "array":
-        return `[${v.items.map(write).join(",")}]`;
+        return `[${v.items.map(write2).join(",")}]`;
       case "string":
         return text(v.text, v.bad);
       case "number":
@@ -48,7 +50,7 @@ function canonical(value, sdk) {
     }
     return v.literal;
   };
-  return { text: write(value), fault };
+  return { text: write2(value), fault };
 }
 function exact(literal) {
   const [, sign, whole, fraction = "", exponent = "0"] = /^(-?)([0-9]+)(?:\.([0-9]+))?(?:[eE]([+-]?[0-9]+))?$/.exec(literal) ?? [null, "", "0"];
@@ -373,10 +375,10 @@ function covers(move, { origin, index }) {
   const epoch = (log) => Number(log.split("/")[2] ?? 1);
   return epoch(origin) < epoch(move.log) || origin === move.log && index < move.logSize;
 }
-async function readParty(migration, own, logged, trust, read) {
+async function readParty(migration, own, logged, trust, read2) {
   const records = /* @__PURE__ */ new Map([[own.id, own]]), proved = [own];
   for (const text of migration?.issuers ?? []) {
-    const { value, form } = read(text, "the record of another ID");
+    const { value, form } = read2(text, "the record of another ID");
     const fits = value.mirIssuer === 1 && value.network === own.network && !records.has(value.id) && value.id === `issuer_${hex(sha256(`${value.home}
 ${value.nonce}`)).slice(0, 32)}`;
     need(fits, "INVALID_SCHEMA", "the record of another ID is not that of an issuer");
@@ -390,7 +392,7 @@ ${value.nonce}`)).slice(0, 32)}`;
   need(moves.length === records.size - 1, "INVALID_SCHEMA", "the moves do not fit the records of the other IDs");
   let last = "", afterMove = false;
   for (const text of moves) {
-    const { value: record } = read(text, "a move"), { value: move } = read(record.payload, "the payload");
+    const { value: record } = read2(text, "a move"), { value: move } = read2(record.payload, "the payload");
     left.add(move.issuerId);
     need(
       move.action === "MOVE" && (!last || last === move.issuerId) && !left.has(move.to),
@@ -403,7 +405,7 @@ ${value.nonce}`)).slice(0, 32)}`;
     last = move.to;
   }
   async function byParty(text, mark) {
-    const { value: record } = read(text, "a record of the issuer"), { value: payload, form } = read(record.payload, "the payload");
+    const { value: record } = read2(text, "a record of the issuer"), { value: payload, form } = read2(record.payload, "the payload");
     need(
       record[mark] === 1 && records.has(payload.issuerId),
       "INVALID_SCHEMA",
@@ -507,8 +509,9 @@ var MAX_COSIGNERS = 16;
 var RECEIPT = /^c2sp\.org\/tlog-proof@v1\nextra (\S+)\nindex (0|[1-9]\d{0,14})\n((?:\S{44}\n)*)\n((\S+)\n([1-9]\d{0,14})\n(\S{44})\n)\n((?:— \S+ \S+\n)+)$/;
 var ENTRY = /^\{"ingestedAt":"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z)","kind":"([a-z][a-z-]{0,31})","record":"([0-9a-f]{64})"\}$/;
 function readOrigin(name) {
-  const [, domain = "", suffix] = /^([a-z0-9.-]+)\/mir(-staging|-dev)?(?:\/[1-9]\d*)?$/.exec(name) ?? [];
-  return isDomain(domain) ? { domain, network: suffix === "-dev" ? "development" : suffix ? "staging" : "production" } : null;
+  const [, domain = "", suffix, epoch = 1] = /^([a-z0-9.-]+)\/mir(-staging|-dev)?(?:\/([1-9]\d*))?$/.exec(name) ?? [];
+  const network = suffix === "-dev" ? "development" : suffix ? "staging" : "production";
+  return isDomain(domain) ? { domain, network, epoch: Number(epoch) } : null;
 }
 function rootOf(entry, index, last, path) {
   let hash = sha256("\0", entry);
@@ -648,6 +651,530 @@ ${nonce}`)).slice(0, 32)}`, "INVALID_SCHEMA", "the issuer is of another home");
   return { ...signed, type, artifactHash, issuer: issuer.value, present, afterMove, revocation, successor };
 }
 
+// js/mir/indexed.js
+var SPACES = ["artifact", "assertion", "issuer"];
+var MAX_ITEMS = 256;
+var STEP_BYTES = 33;
+var HEAD = /^mir-index-head\/v1\n(?<facts>(?<origin>\S+)\n(?<size>0|[1-9]\d{0,14})\n\S{44}\n(?<root>\S{44})\n)(?<time>0|[1-9]\d{0,14})\n\n(?<line>— (?<signer>\S+) \S+\n)$/;
+var fromHex = (digits) => Uint8Array.from(digits.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
+var bigEndian = (n) => fromHex(n.toString(16).padStart(16, "0"));
+var isCount = (n) => Number.isSafeInteger(n) && Number(n) >= 0;
+function keyOf(space, name) {
+  const lower2 = name.replace(/[A-Z]/g, (letter) => letter.toLowerCase());
+  return Uint8Array.of(SPACES.indexOf(space) + 1, ...sha256(`mir-index-key/v1
+${space}
+${lower2}`).subarray(0, 31));
+}
+function valueOfItems({ items = [], earlier }) {
+  let chain = earlier ? base64(String(earlier.chain)) : new Uint8Array(32);
+  if (chain?.length !== 32 || items.length > MAX_ITEMS) return null;
+  if (earlier && (!isCount(earlier.count) || earlier.count === 0)) return null;
+  for (const { index, kind, record } of items) {
+    if (!isCount(index) || typeof kind !== "string" || typeof record !== "string") return null;
+    if (!/^[0-9a-f]{64}$/.test(record)) return null;
+    chain = sha256("", chain, bigEndian(index), fromHex(record), kind);
+  }
+  return sha256("", bigEndian((earlier?.count ?? 0) + items.length), chain);
+}
+function leafOf(proof, key) {
+  if (proof.items?.length) {
+    const value = proof.other ? null : valueOfItems(proof);
+    return value && sha256("\0", key, value);
+  }
+  if (proof.earlier) return null;
+  if (!proof.other && !proof.path) return sha256();
+  const other = base64(String(proof.other));
+  return other?.length === 64 && hex(other.subarray(0, 32)) !== hex(key) ? sha256("\0", other) : null;
+}
+function rootOf2(proof) {
+  if (!SPACES.includes(proof?.space) || typeof proof.name !== "string") return null;
+  if (!Array.isArray(proof.items ?? [])) return null;
+  const key = keyOf(proof.space, proof.name);
+  const path = base64(String(proof.path ?? ""));
+  let hash = leafOf(proof, key);
+  if (!hash || !path || path.length % STEP_BYTES !== 0) return null;
+  for (let at = 0, below = 256; at < path.length; below = path[at], at += STEP_BYTES) {
+    const bit = path[at];
+    if (bit >= below) return null;
+    const sibling = path.slice(at + 1, at + STEP_BYTES);
+    const right = key[bit >> 3] >> 7 - bit % 8 & 1;
+    hash = sha256(Uint8Array.of(1, bit), right ? sibling : hash, right ? hash : sibling);
+  }
+  return btoa(latin1(hash));
+}
+function readHead(note) {
+  const groups = typeof note === "string" ? HEAD.exec(note)?.groups : void 0;
+  if (!groups) return null;
+  const { facts, origin, size, root: root2, time: time2, line, signer } = groups;
+  const [earlier, later] = [readOrigin(origin), readOrigin(signer)];
+  if (!earlier || later?.domain !== earlier.domain || later.network !== earlier.network) return null;
+  if (later.epoch < earlier.epoch) return null;
+  const [text, checkText] = [`mir-index-head/v1
+${facts}${time2}
+`, `mir-index-check/v1
+${facts}`];
+  return { origin, signer, size: Number(size), root: root2, time: new Date(Number(time2)), line, text, checkText };
+}
+async function signsNote(document, text, line) {
+  const [, name, encoded] = /^— (\S+) (\S+)\n$/.exec(line) ?? [];
+  const bytes = base64(encoded ?? "");
+  if (bytes?.length !== 68) return false;
+  const id = hex(bytes.subarray(0, 4));
+  const key = [...readKeys(document).values()].find(({ raw }) => hex(sha256(name, "\n", raw)).startsWith(id));
+  return key ? verifies(key.raw, text, bytes.slice(4)) : false;
+}
+
+// js/mir/parties.js
+var isIssuerID = (id) => typeof id === "string" && /^issuer_[0-9a-f]{32}$/.test(id);
+function read(text) {
+  try {
+    return readObject(text, "a record");
+  } catch (error) {
+    if (error instanceof Rejection) return null;
+    throw error;
+  }
+}
+function readSigned(body, ...marks) {
+  const record = read(body)?.value;
+  const payload = marks.some((mark) => record?.[mark] === 1) ? read(record.payload) : null;
+  return payload && isIssuerID(payload.value.issuerId) ? { record, payload: payload.value, form: payload.form } : null;
+}
+function readIssuer(body) {
+  const record = read(body)?.value;
+  if (record?.mirIssuer !== 1 || !Array.isArray(record.keys) || record.keys.includes(null)) return null;
+  const id = `issuer_${hex(sha256(`${record.home}
+${record.nonce}`)).slice(0, 32)}`;
+  return record.id === id && readOrigin(`${record.home}/mir`) ? { ...record, body } : null;
+}
+var Parties = class {
+  /** @type {any[]} all issuers' records, whether or not a log has them */
+  claimed = [];
+  /** @type {Map<string, any>} by ID: the latest record that a log of the home is said to have */
+  issuers = /* @__PURE__ */ new Map();
+  /** @type {any[]} the payloads of the moves that a key of both IDs has signed */
+  moves = [];
+  /** @type {Map<string, any>} by ID: a move that only this ID is seen to have signed */
+  halfMoves = /* @__PURE__ */ new Map();
+  /** @type {Signed[]} */
+  keyRevocations = [];
+  /** @type {Signed[]} */
+  directRevocations = [];
+  /**
+   * read sorts the records.
+   * @param {Map<string, {body?: string}>} records @param {Map<string, any>} logs by name @param {string} network
+   */
+  async read(records, logs, network) {
+    const byHash = /* @__PURE__ */ new Map();
+    const moves = [];
+    for (const [hash, { body }] of records) {
+      const issuer = readIssuer(body);
+      if (issuer) byHash.set(hash, issuer);
+      const signed = readSigned(body, "mirIssuerMove", "mirIssuerKeyRevocation", "mirDirectRevocation");
+      if (signed?.payload.action === "MOVE") moves.push(signed);
+      else if (signed?.payload.action === "REVOKE_KEY") this.keyRevocations.push(signed);
+      else if (signed?.record.mirDirectRevocation) this.directRevocations.push(signed);
+    }
+    this.claimed = [...byHash.values()];
+    for (const [name, log] of logs) {
+      const origin = readOrigin(name);
+      for (const item of [log.keys ?? []].flat().flatMap((key) => key?.items ?? [])) {
+        const issuer = byHash.get(item?.record);
+        if (!issuer || issuer.home !== origin?.domain || origin?.network !== network) continue;
+        if (!(this.issuers.get(issuer.id)?.sequence >= issuer.sequence)) this.issuers.set(issuer.id, issuer);
+      }
+    }
+    for (const { record, payload: move } of moves) {
+      if (!isIssuerID(move.to) || !readOrigin(String(move.log))) continue;
+      const [byOld, byNew] = [await this.signer([move.issuerId], record), await this.signer([move.to], record)];
+      if (byOld && byNew) this.moves.push(move);
+      else if (byOld || byNew) this.halfMoves.set(byOld ? move.issuerId : move.to, move);
+    }
+  }
+  /** signer returns the key of one of the IDs that has signed a record, or null. @param {string[]} ids @param {any} record */
+  async signer(ids, record) {
+    for (const issuer of ids.map((id) => this.issuers.get(id))) {
+      if (await signedBy(issuer, record)) return keyIn(issuer, record.keyFingerprint);
+    }
+    return null;
+  }
+  /** partyOf returns an ID with all the IDs that its issuer had before and after moves. @param {string} id */
+  partyOf(id) {
+    const ids = /* @__PURE__ */ new Set([id]);
+    for (const known of ids) {
+      for (const { issuerId, to } of this.moves) {
+        if (issuerId === known || to === known) ids.add(issuerId).add(to);
+      }
+    }
+    return [...ids];
+  }
+  /** left reports whether the issuer has moved away from an ID. @param {string} id */
+  left(id) {
+    return this.moves.some((move) => move.issuerId === id);
+  }
+  /**
+   * afterMove reports whether a home logged an entry after the issuer with this ID had left it.
+   * @param {string} id @param {{origin: string, index: number}} at
+   */
+  afterMove(id, at) {
+    const home = readOrigin(at.origin)?.domain;
+    return this.moves.some(
+      (move) => move.issuerId === id && readOrigin(move.log)?.domain === home && !covers(move, at)
+    );
+  }
+};
+var keyIn = (issuer, fingerprint) => issuer?.keys.find((key) => key.fingerprint === fingerprint);
+
+// js/mir/comparison.js
+var VERDICTS = ["complete", "unproved", "stale", "incomplete", "invalid"];
+var [MAX_LOGS, MAX_CHECKS, MAX_FINDINGS] = [256, 4, 20];
+var DEFAULT_MAX_AGE = 600;
+var MAX_CLOCK_SKEW = 300;
+var LOG_NAMES = /* @__PURE__ */ new Map([
+  ["production", "mir"],
+  ["staging", "mir-staging"],
+  ["development", "mir-dev"]
+]);
+var EXCUSES = /* @__PURE__ */ new Map([
+  ["no-head", "the log has signed no index, so its node may run an older version"],
+  ["catching-up", "it is still catching up with the log"],
+  ["fault", "the log has signed a wrong index or two histories"],
+  ["not-held", "it does not hold the log"],
+  ["too-large", "the answer has no room for it"]
+]);
+var worse = (a, b) => VERDICTS[Math.max(VERDICTS.indexOf(a), VERDICTS.indexOf(b))];
+var listOf = (value) => Array.isArray(value) ? value.filter((one) => one && typeof one === "object") : [];
+var Comparison = class {
+  /** @type {Verdict} */
+  verdict = "complete";
+  /** @type {Finding[]} */
+  findings = [];
+  /** @type {Log[]} */
+  logs = [];
+  /** @type {string[]} the IDs that the filter stands for */
+  selected = [];
+  /** @type {Map<string, {body?: string, withheld?: unknown}>} by hash */
+  records = /* @__PURE__ */ new Map();
+  parties = new Parties();
+  #checked = /* @__PURE__ */ new Set();
+  /** @param {LookupOptions} options */
+  constructor(options) {
+    this.options = options;
+    this.network = options.network ?? "production";
+    this.filtered = Boolean(options.domain || options.issuer);
+  }
+  /** find adds a finding, and lowers the verdicts that it concerns. @param {Omit<Finding, "text">} f @param {string} text */
+  find(f, text) {
+    this.verdict = worse(this.verdict, f.verdict);
+    const log = this.logs.find(({ origin }) => origin === f.origin);
+    if (log) log.verdict = worse(log.verdict, f.verdict);
+    const alike = this.findings.filter((other) => other.verdict === f.verdict && !other.admitted === !f.admitted);
+    if (alike.length < MAX_FINDINGS && !alike.some((other) => other.text === text)) this.findings.push({ ...f, text });
+  }
+  /** read verifies the logs that the verdict rests on. @param {any} index the member of the answer */
+  async read(index) {
+    for (const { record, body, withheld } of listOf(index.records)) {
+      if (body && (typeof body !== "string" || hex(sha256(body)) !== record)) {
+        this.find({ verdict: "invalid" }, "A record in the proof does not match its hash.");
+      } else {
+        this.records.set(record, { body, withheld });
+      }
+    }
+    const listed = new Map(listOf(index.logs).map((log) => [String(log.origin), log]));
+    await this.parties.read(this.records, listed, this.network);
+    const homes = this.#selectIssuers();
+    const epochs = new Map([...this.options.nodes ?? [], ...homes].map((domain) => [domain.toLowerCase(), 1]));
+    const everyLog = !this.filtered && !this.options.nodes?.length;
+    for (const name of [...listed].flatMap(([origin, log]) => [origin, readHead(log.head)?.signer ?? ""])) {
+      const log = readOrigin(name);
+      if (log?.network === this.network && (everyLog || epochs.has(log.domain))) {
+        epochs.set(log.domain, Math.max(epochs.get(log.domain) ?? 1, log.epoch));
+      }
+    }
+    for (const domain of [...epochs.keys()].sort()) {
+      for (let epoch = 1; epoch <= Number(epochs.get(domain)); epoch++) {
+        if (this.logs.length === MAX_LOGS) {
+          this.find({ verdict: "unproved" }, `Only the first ${MAX_LOGS} logs were checked.`);
+          return;
+        }
+        const origin = `${domain}/${LOG_NAMES.get(this.network)}${epoch > 1 ? `/${epoch}` : ""}`;
+        const log = { origin, domain, verdict: "complete" };
+        this.logs.push(log);
+        await this.#verifyLog(log, listed.get(origin) ?? {});
+      }
+    }
+    for (const id of this.selected) this.checkIssuer(id);
+  }
+  /** selectIssuers finds the issuers that the filter stands for, and returns their homes. */
+  #selectIssuers() {
+    const { claimed, issuers } = this.parties;
+    const [issuer, domain] = [this.options.issuer?.toLowerCase(), this.options.domain?.toLowerCase()];
+    const homes = [];
+    const add = (record, otherwise) => {
+      if (!record) return this.find({ verdict: "unproved" }, otherwise);
+      const party = this.parties.partyOf(record.id);
+      this.selected = [.../* @__PURE__ */ new Set([...this.selected, ...party])].sort();
+      homes.push(record.home, ...party.flatMap((id) => issuers.get(id)?.home ?? []));
+    };
+    if (issuer) {
+      const record = claimed.find(({ id }) => id === issuer);
+      add(record, `The node shows no record of ${issuer}, so its home is unknown.`);
+    } else if (domain) {
+      const tokens = (this.options.tokens ?? []).flatMap((text) => /mir-verify=[0-9a-f]{32}/.exec(text) ?? []);
+      const tokenOf = ({ id, domainNonce }) => hex(sha256(`mir-verify
+${id}
+${domain}
+${domainNonce}`)).slice(0, 32);
+      for (const token of tokens) {
+        add(
+          claimed.find((record) => token.endsWith(tokenOf(record))),
+          `${domain} publishes ${token}, but the node shows no issuer with that token. Either the node leaves the issuer out, or the domain should remove a token that it no longer uses.`
+        );
+      }
+      if (tokens.length === 0)
+        add(null, `${domain} names no issuer in its DNS, so there is no log to prove anything from.`);
+    }
+    return homes;
+  }
+  /** keysOf returns a domain's mir.json, or null if it cannot be had. @param {string} domain */
+  async #keysOf(domain) {
+    try {
+      return await this.options.keys(domain);
+    } catch {
+      return null;
+    }
+  }
+  /** verifyLog verifies a log's head and paths. @param {Log} log @param {any} given */
+  async #verifyLog(log, given) {
+    const { origin, domain } = log;
+    const find = (verdict, text) => this.find({ verdict, origin }, text);
+    if (!given.head) {
+      const excuse = EXCUSES.get(given.unproved);
+      if (excuse) return find("unproved", `The node has no proof for ${origin}. It says that ${excuse}.`);
+      return find("unproved", `The node gave no proof for ${origin}.`);
+    }
+    const head = readHead(given.head);
+    if (head?.origin !== origin)
+      return find("invalid", `The head of ${origin} is malformed, or belongs to another log.`);
+    const keys = await this.#keysOf(domain);
+    if (keys === null) return find("unproved", `The keys of ${domain} could not be looked up.`);
+    if (!await signsNote(keys, head.text, head.line)) {
+      return find("unproved", `The head of ${origin} is not signed by a known key of ${domain}.`);
+    }
+    const proofs = listOf(given.keys);
+    if (proofs.some((proof) => rootOf2(proof) !== head.root)) {
+      return find("invalid", `The proof does not match the index that ${origin} has signed.`);
+    }
+    log.keys = new Map(proofs.map((proof) => [hex(keyOf(proof.space, proof.name)), proof]));
+    [log.asOf, log.size, log.checkedBy] = [head.time, head.size, []];
+    for (const line of (Array.isArray(given.checks) ? given.checks : []).slice(0, MAX_CHECKS).map(String)) {
+      const mirror = readOrigin(line.split(" ")[1] ?? "")?.domain;
+      if (!mirror || mirror === domain || log.checkedBy.includes(mirror)) continue;
+      if (await signsNote(await this.#keysOf(mirror) ?? "", head.checkText, line)) log.checkedBy.push(mirror);
+    }
+    const age = (Number(this.options.now ?? Date.now()) - Number(head.time)) / 1e3;
+    const at = head.time.toISOString().replace(/\.\d+/, "");
+    if (age > (this.options.maxAge || DEFAULT_MAX_AGE)) {
+      find("stale", `The proof for ${origin} dates from ${at}, so it says nothing about newer records.`);
+    } else if (age < -MAX_CLOCK_SKEW) {
+      find("unproved", `The proof for ${origin} is dated ${at}, which is in the future. Check your clock.`);
+    }
+  }
+  /**
+   * items returns the entries that a log has under a name. If the proof does not list them all, that is a finding.
+   * @param {Log} log @param {string} space @param {string} name @returns {Item[]}
+   */
+  items({ origin, keys }, space, name) {
+    const proof = keys?.get(hex(keyOf(space, name)));
+    if (keys && !proof) this.find({ verdict: "unproved", origin }, `The proof for ${origin} does not cover ${name}.`);
+    if (proof?.earlier) {
+      this.find({ verdict: "unproved", origin }, `${origin} has more records about ${name} than a proof can list.`);
+    }
+    return proof?.items ?? [];
+  }
+  /**
+   * body returns the record of an entry. If the node does not show it, that is a finding.
+   * @param {Log} log @param {Item} item @param {string} what
+   */
+  body({ origin }, item, what) {
+    const record = this.records.get(item.record);
+    if (record?.body) return record.body;
+    const admission = record?.withheld ? "withholds" : "lacks or has refused";
+    this.find(
+      { verdict: "incomplete", origin, admitted: Boolean(record) },
+      `Entry ${item.index} of ${origin} is ${what}, which the node ${record ? admission : "leaves out"}.`
+    );
+    return "";
+  }
+  /** checkIssuer requires an ID's latest record, the revocations of its keys, and its moves. @param {string} id */
+  checkIssuer(id) {
+    if (this.#checked.has(id)) return;
+    this.#checked.add(id);
+    const issuer = this.parties.issuers.get(id);
+    let logged = false;
+    for (const log of this.logs) {
+      let latest;
+      for (const item of this.items(log, "issuer", id)) {
+        if (item.kind === "issuer") latest = item;
+        else this.body(log, item, item.kind === "issuer-move" ? `a move of ${id}` : `a revocation of a key of ${id}`);
+      }
+      if (latest && (!issuer || issuer.home === log.domain)) {
+        logged = this.body(log, latest, `the latest record of ${id}`) === issuer?.body || logged;
+      }
+    }
+    if (!logged) {
+      this.parties.issuers.delete(id);
+      this.find({ verdict: "unproved" }, `The proof does not show the latest record of ${id} in its home's log.`);
+    }
+    const move = this.parties.halfMoves.get(id);
+    if (move) {
+      const text = `${move.issuerId} may have moved to ${move.to}, but the proof lacks the true record of one of them.`;
+      this.find({ verdict: "unproved" }, text);
+    }
+  }
+  /** conclude returns the result. */
+  conclude() {
+    if (this.logs.length === 0 && this.verdict === "complete") {
+      this.find({ verdict: "unproved" }, `The proof covers no log of the ${this.network} network.`);
+    }
+    const times = this.logs.flatMap(({ asOf }) => asOf ? [Number(asOf)] : []);
+    const logs = this.logs.map(({ origin, verdict, asOf, size, checkedBy }) => ({
+      origin,
+      verdict,
+      asOf,
+      size,
+      checkedBy
+    }));
+    return {
+      verdict: this.verdict,
+      asOf: times.length > 0 ? new Date(Math.min(...times)) : null,
+      logs,
+      findings: this.findings.toSorted((a, b) => VERDICTS.indexOf(b.verdict) - VERDICTS.indexOf(a.verdict)),
+      issuers: this.selected
+    };
+  }
+};
+
+// js/mir/complete.js
+var CLOCKS_DIFFER2 = 3e5;
+async function verifyLookup(answer, hash, options) {
+  checkOptions(options);
+  if (!/^[0-9a-f]{64}$/i.test(hash)) throw new TypeError("hash is a SHA-256 in hex");
+  if (!Array.isArray(answer?.assertions)) {
+    throw new TypeError(answer?.error ?? "this is not the parsed answer of GET /assertions");
+  }
+  const c = new Comparison(options);
+  let uncovered = [];
+  if (!answer.index) {
+    c.find({ verdict: "unproved" }, "The node gave no proof. It may run an older version.");
+  } else if (answer.artifactHash !== hash.toLowerCase()) {
+    c.find({ verdict: "invalid" }, "The answer is about another file.");
+  } else {
+    await c.read(answer.index);
+    uncovered = await compareArtifact(c, answer);
+  }
+  return { ...c.conclude(), uncovered };
+}
+async function notRevokedAt({ id, issuer, key, logged, revocation }, shown, index, trust) {
+  if (!index || revocation) return null;
+  const c = new Comparison({ ...trust, issuer: issuer.id, maxAge: Infinity });
+  await c.read(index);
+  await compareEnd(c, { id, issuerId: issuer.id, fingerprint: key.fingerprint, at: logged }, shown);
+  const { verdict, asOf, logs, findings } = c.conclude();
+  const wrong = findings.find((f) => f.verdict === "invalid" || f.verdict === "incomplete" && !f.admitted);
+  need(!wrong, "INVALID_SCHEMA", `the answer contradicts the proof from the index: ${wrong?.text.slice(0, -1)}`);
+  const covered = logs.some(({ origin, size = 0 }) => origin === logged.origin && size > logged.index);
+  return verdict === "complete" && covered && !shown.reportedRevocation ? asOf : null;
+}
+async function compareArtifact(c, answer) {
+  const covered = /* @__PURE__ */ new Set();
+  for (const log of c.logs) {
+    for (const item of c.items(log, "artifact", answer.artifactHash)) {
+      const a = readSigned(c.body(log, item, "an assertion about this file"), "mirAssertion");
+      if (!a || !TYPES.includes(a.payload.type)) continue;
+      const { issuerId } = a.payload;
+      const home = c.parties.issuers.get(issuerId)?.home ?? log.domain;
+      if (home !== log.domain || c.filtered && !c.selected.includes(issuerId)) continue;
+      const id = `assertion_${hex(sha256(a.form))}`;
+      const at = { origin: log.origin, index: item.index };
+      await compareAssertion(c, answer, { id, issuerId, fingerprint: a.record.keyFingerprint, at }, a.payload);
+      covered.add(id);
+    }
+  }
+  return listOf(answer.assertions).map(({ id }) => String(id)).filter((id) => !covered.has(id));
+}
+async function compareAssertion(c, answer, a, { type, scope, context }) {
+  const { id, issuerId, at } = a;
+  const find = (admitted, text) => c.find({ verdict: "incomplete", origin: at.origin, admitted: Boolean(admitted) }, text);
+  const copies = listOf(answer.assertions).filter((shown) => shown.id === id);
+  for (const shown of copies) {
+    const words = (shown.scope || "") === (scope || "") && (!context || shown.context === context);
+    if (shown.type !== type || shown.issuer?.id !== issuerId || !words) {
+      find(shown.withheld, `The answer does not show ${id} as it was signed. It is a ${type} by ${issuerId}.`);
+    }
+    await compareEnd(c, a, shown);
+  }
+  if (copies.length > 0 || c.options.domain && c.parties.afterMove(issuerId, at)) return;
+  const what = `${id}, a ${type} by ${issuerId}`;
+  if (answer.truncated) find(true, `The answer has further pages, and this one does not show ${what}.`);
+  else find(false, `The answer leaves out entry ${at.index} of ${at.origin}: ${what}.`);
+}
+async function compareEnd(c, a, shown) {
+  const { origin } = a.at;
+  const party = c.parties.partyOf(a.issuerId);
+  for (const member of party) c.checkIssuer(member);
+  const candidates = [
+    ...loggedRevocations(c, a, party, shown.revoked),
+    ...shown.revoked ? [] : c.parties.directRevocations
+  ];
+  const valid = [];
+  for (const r of candidates) {
+    if (await revokes(c, r, a.id, party)) valid.push(r);
+  }
+  if (shown.revoked) {
+    const text = `The answer shows ${a.id} as revoked, but the proof has no valid revocation. If it was revoked just now, ask again in a minute.`;
+    if (valid.length === 0) c.find({ verdict: "unproved", origin }, text);
+    return;
+  }
+  if (valid.some((r) => !shown.reportedRevocation || r.record.keyFingerprint === a.fingerprint)) {
+    c.find({ verdict: "incomplete", origin }, `The answer shows ${a.id} as active, but its issuer has revoked it.`);
+  }
+  await compareKey(c, a, shown, party);
+}
+function loggedRevocations(c, a, party, ended) {
+  return c.logs.flatMap((log) => {
+    const atHome = party.some((member) => (c.parties.issuers.get(member)?.home ?? log.domain) === log.domain);
+    return c.items(log, "assertion", a.id).flatMap((item) => {
+      const left = c.parties.afterMove(a.issuerId, { origin: log.origin, index: item.index });
+      const counts = item.kind === "direct-revocation" || item.kind === "revocation" && atHome && !left;
+      if (!counts || ended && !c.records.get(item.record)?.body) return [];
+      return readSigned(c.body(log, item, `a revocation of ${a.id}`), "mirRevocation", "mirDirectRevocation") ?? [];
+    });
+  });
+}
+async function revokes(c, { record, payload }, id, party) {
+  if (String(payload.assertionId).toLowerCase() !== id || !party.includes(payload.issuerId)) return false;
+  const key = await c.parties.signer(party, record);
+  const late = Date.parse(payload.timestamp) > Date.parse(key?.revokedAt) + CLOCKS_DIFFER2;
+  return Boolean(key) && (!late || c.parties.left(payload.issuerId));
+}
+async function compareKey(c, { id, issuerId, fingerprint, at }, shown, party) {
+  const { parties } = c;
+  const find = (what) => c.find({ verdict: "incomplete", origin: at.origin }, `The answer does not say that ${what}.`);
+  if (parties.afterMove(issuerId, at)) {
+    if (!shown.issuer?.afterMove) find(`${id} was logged after its issuer had left that home`);
+    return;
+  }
+  const present = party.filter((member) => !parties.left(member));
+  const ends = present.map((member) => keyIn(parties.issuers.get(member), fingerprint)).filter((key) => key?.revokedAt);
+  for (const { record, payload } of parties.keyRevocations) {
+    const fits = payload.fingerprint === fingerprint && party.includes(payload.issuerId);
+    if (fits && await parties.signer(party, record)) ends.push(payload);
+  }
+  if (ends.some((end) => !shown.keyRevokedAt || end.compromisedAt && !shown.keyCompromisedAt)) {
+    find(`the key which signed ${id} has been revoked or stolen`);
+  }
+}
+
 // js/mir/node.js
 function keysAt(node) {
   const found = /* @__PURE__ */ new Map();
@@ -692,21 +1219,449 @@ async function verifySaved(page, trust) {
   need(saved.mirProof === 1 && Array.isArray(answers) && one, "INVALID_SCHEMA", "the file has no records, or a later format");
   need(answers.every((a) => a?.proof && a.assertion), "INVALID_SCHEMA", "an assertion has no proof");
   const assertions = [];
-  for (const answer of answers) assertions.push({ ...await verifyAssertion(answer, trust), shown: answer.assertion });
+  for (const answer of answers) {
+    const verified = await verifyAssertion(answer, trust);
+    const standing = await notRevokedAt(verified, answer.assertion, saved.indexes?.[verified.id], trust);
+    assertions.push({ ...verified, notRevokedAt: standing, shown: answer.assertion });
+  }
   const claim = saved.claim ? await verifyClaim(String(saved.claim.record), trust) : null;
   const logged = saved.claim?.receipt ? await verifyReceipt(saved.claim.receipt, trust) : null;
   need(!logged || logged.kind === "claim" && logged.record === claim?.record, "INVALID_SCHEMA", "the claim is not the one in the log");
   need(saved.intact, "INVALID_SCHEMA", "the file was changed after it was saved");
   return { assertions, claim: claim && { ...claim, logged } };
 }
+
+// js/mir/client.js
+var NodeError = class extends Error {
+  /** @param {Response} response @param {{error?: string, hint?: string, code?: string}} answer */
+  constructor(response, answer) {
+    super(answer.error ?? `the node answered with status ${response.status}`);
+    this.name = "NodeError";
+    this.status = response.status;
+    this.code = answer.code;
+    this.hint = answer.hint;
+    this.retryAfter = Number(response.headers.get("Retry-After")) || void 0;
+  }
+};
+var Client = class {
+  #url;
+  #apiKey;
+  #timeout;
+  /**
+   * @param {string | URL} url such as https://node.example
+   * @param {{apiKey?: string, timeout?: number}} [options] the timeout is in milliseconds, and 30 seconds by default
+   */
+  constructor(url, { apiKey, timeout = 3e4 } = {}) {
+    const { protocol, hostname, origin } = new URL(url);
+    if (protocol !== "https:" && protocol !== "http:") throw new TypeError("the node's URL must begin with https://");
+    const local = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(hostname);
+    if (apiKey && protocol === "http:" && !local) throw new TypeError("an API key is only sent to a URL with https://");
+    if (apiKey && /[^!-~]/.test(apiKey.trim())) throw new TypeError("the API key has characters that no key has");
+    this.#url = origin;
+    this.#apiKey = apiKey?.trim();
+    this.#timeout = timeout;
+  }
+  /**
+   * Returns the `keys` option of the functions that verify. The node is trusted for those keys, and is asked once for
+   * each domain, so call this again for each piece of work.
+   */
+  keys() {
+    return keysAt(this.#url);
+  }
+  /**
+   * Sends any request, and returns the JSON of the answer, or undefined if it is empty.
+   * @param {string} method
+   * @param {string} path begins with a slash
+   * @param {object | string} [body] a string is sent unchanged
+   * @returns {Promise<any>}
+   */
+  async request(method, path, body) {
+    if (!path.startsWith("/")) throw new TypeError("the path must begin with a slash");
+    const headers = new Headers({ Accept: "application/json" });
+    if (this.#apiKey) headers.set("X-Api-Key", this.#apiKey);
+    if (body !== void 0) headers.set("Content-Type", "application/json");
+    const response = await fetch(this.#url + path, {
+      method,
+      headers,
+      body: typeof body === "object" ? JSON.stringify(body) : body,
+      redirect: "error",
+      // a redirect would take the API key along
+      signal: AbortSignal.timeout(this.#timeout)
+    });
+    if (!response.ok) throw new NodeError(response, await response.json().catch(() => null) ?? {});
+    const text = await response.text();
+    return text ? JSON.parse(text) : void 0;
+  }
+  /** Submits a claim. Doing so again is harmless. @param {string} claim @returns {Promise<Submitted>} */
+  submitClaim(claim) {
+    return this.request("POST", "/claims", claim);
+  }
+  /** Has the node sign an event. Doing so again is harmless. @param {UserEvent} event @returns {Promise<Submitted>} */
+  sendEvent(event) {
+    return this.request("POST", "/events", event);
+  }
+  /**
+   * Returns how many events a user has. The user can see that you asked.
+   * @param {{userExternalId: string} | {subject: string}} person
+   * @returns {Promise<History>}
+   */
+  history(person) {
+    return this.request("POST", "/resolve", person);
+  }
+  /** Lists the assertions about a file. @param {string} hash @returns {Promise<{assertions: Assertion[]}>} */
+  lookUp(hash) {
+    return this.request("GET", `/assertions?hash=${encodeURIComponent(hash)}`);
+  }
+  /**
+   * Returns an assertion with its proof, for `verifyAssertion`.
+   * @param {string} id
+   * @returns {Promise<{assertion: Assertion, proof: unknown}>}
+   */
+  assertion(id) {
+    return this.request("GET", `/assertions/${encodeURIComponent(id)}`);
+  }
+  /**
+   * Publishes an assertion at the issuer's home.
+   * @param {Signed} signed from `signAssertion`
+   * @param {{displayName?: string, originalFilename?: string, tags?: string[], note?: string}} [metadata] not signed
+   * @returns {Promise<{assertion: Assertion}>}
+   */
+  createAssertion(signed, metadata) {
+    return this.request("POST", "/assertions", { ...metadata, ...signed });
+  }
+  /** Revokes an assertion. @param {Signed} signed from `signRevocation` @returns {Promise<{assertion: Assertion}>} */
+  revokeAssertion(signed) {
+    const { assertionId } = JSON.parse(signed.payload);
+    return this.request("POST", `/assertions/${encodeURIComponent(assertionId)}/revoke`, signed);
+  }
+  /**
+   * Registers a signing key with an issuer's home, which needs an API key with the scope `manage`.
+   * @param {string} issuerId
+   * @param {import("./signingkey.js").SigningKey} key
+   * @returns {Promise<{key: {fingerprint: string}}>}
+   */
+  async registerKey(issuerId, key) {
+    const path = `/issuers/${encodeURIComponent(issuerId)}/keys`;
+    const { challenge } = await this.request("POST", `${path}/challenge`);
+    if (!/^[\w-]{16,128}$/.test(challenge ?? "")) throw new Error("the node's challenge is malformed");
+    const signature = await key.sign(`mir-key-possession:1:${issuerId}:${challenge}`);
+    return this.request("POST", path, { algorithm: key.algorithm, publicKey: key.publicKey, challenge, signature });
+  }
+};
+
+// js/mir/screen.js
+var EMAIL = /[\p{L}\p{N}._%+'-](?:@|%40)(?:[\p{L}\p{N}](?:[\p{L}\p{N}-]*[\p{L}\p{N}])?\.)+(?:xn--[a-z0-9-]+|\p{L}{2,})(?![\p{L}\p{N}])/iu;
+var OPAQUE = /\b(?:[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{32,})\b/gi;
+var CARD = /\d{4}[ -]\d{4}[ -]\d{4}[ -]\d{4}|\d{4}[ -]\d{6}[ -]\d{4,5}|\d{13,19}/g;
+var CARD_NETWORKS = [
+  /^4(?:\d{12}|\d{15}|\d{18})$/,
+  // Visa
+  /^(?=\d{16}$)(?:5[1-5]|222[1-9]|22[3-9]|2[3-6]|27[01]|2720)/,
+  // Mastercard
+  /^3[47]\d{13}$/,
+  // American Express
+  /^(?=\d{16})(?:6011|65|64[4-9]|62|352[89]|35[3-8])/,
+  // Discover, UnionPay and JCB
+  /^(?=\d{14}$)(?:30[0-5]|3[689])/
+  // Diners Club
+];
+var SSN = /\d{3}[- ]\d{2}[- ]\d{4}/g;
+var VALID_SSN = /^(?!000|666|9)\d{3}(?<separator>.)(?!00)\d{2}\k<separator>(?!0000)/;
+var IBAN = /[A-Z]{2}\d{2}(?: ?[A-Z0-9]){11,30}/gi;
+var IBAN_LENGTHS = `NO15 BE16 DK18 FI18 FO18 GL18 NL18 SD18 MK19 SI19 AT20 BA20 EE20 KZ20 LT20 LU20 MN20 XK20 CH21
+  CR21 HR21 LI21 LV21 BG22 BH22 DE22 GB22 GE22 IE22 ME22 RS22 VA22 AE23 GI23 IL23 IQ23 OM23 SO23 TL23 AD24 CZ24 ES24
+  MD24 PK24 RO24 SA24 SE24 SK24 TN24 VG24 LY25 PT25 ST25 IS26 TR26 BI27 DJ27 FR27 GR27 IT27 MC27 MR27 SM27 AL28 AZ28
+  BY28 CY28 DO28 GT28 HU28 LB28 NI28 PL28 SV28 BR29 EG29 PS29 QA29 UA29 JO30 KW30 MU30 YE30 FK18 HN28 MT31 SC31 LC32
+  RU33`;
+var PHONES = [
+  /\+[1-9]\d{8,14}|\+[1-9]\d{0,2}(?:[ ./()-]{1,3}\d{1,8}){1,6}/g,
+  // +49 30 1234567
+  /00[1-9]\d{0,2}[ /](?:[ ./()-]{0,3}\d){6,12}/g,
+  // 0044 20 7946 0958
+  /(?:1[ .-])?(?:\([2-9]\d{2}\)[ .-]?|[2-9]\d{2}[ .-])[2-9]\d{2}[ .-]\d{4}/g,
+  // (415) 555-2671
+  /\(?0[1-9]\d{0,4}\)?[ ./-]{1,3}\d{2,8}(?:[ ./-]\d{2,8}){0,4}/g
+  // 030 1234567
+];
+var AMOUNT = /^[+-]?\d+\.\d{1,8}$/;
+var DATE = /^\d{1,2}[ ./-]\d{1,2}[ ./-](?:19|20)\d{2}(?:\D|$)/;
+var PERSONAL_NAMES = [
+  { words: /\b(?:phone|telephone|tel|mobile|cellphone|fax|msisdn|whatsapp)\b/, most: 15, what: "a phone number" },
+  { words: /\b(?:ssn|nin|passport)\b/, most: 11, what: "an ID number" }
+];
+function screen(value, path, name) {
+  let found = "";
+  switch (value.kind) {
+    case "object":
+      for (const member of value.members) {
+        refuse(`a member's name in ${path}`, inText(member.name));
+        screen(member.value, `${path}.${member.name}`, member.name);
+      }
+      break;
+    case "array":
+      for (const [i, item] of value.items.entries()) screen(item, `${path}[${i}]`, name);
+      break;
+    case "string":
+      found = byName(name, value.text) || inText(value.text);
+      break;
+    case "number":
+      found = byName(name, value.literal) || (hasCard(value.literal) ? "a payment card number" : "");
+  }
+  refuse(path, found);
+}
+function refuse(where, found) {
+  need(!found, "INVALID_SCHEMA", `${where} looks like ${found}, and a signed claim stays public`);
+}
+function byName(name, value) {
+  const count = digitsOf(value).length;
+  if (/[^0-9 ./()+-]/.test(value) || count < 7) return "";
+  const words = name.replace(/(?<=[a-z])(?=[A-Z])|[^a-zA-Z]/g, " ").toLowerCase();
+  return PERSONAL_NAMES.find((kind) => kind.words.test(words) && count <= kind.most)?.what ?? "";
+}
+function inText(original) {
+  const text = original.replace(/[\u00a0\u2007\u2009\u202f]/g, " ").replace(/[\u2010-\u2013\u2212]/g, "-").replace(/\u200b|\u200d|\u2060|\ufeff/g, "").replace(/[\uff0b\uff0d\uff0e\uff10-\uff19\uff20]/g, (wide) => wide.normalize("NFKC")).replace(OPAQUE, "#");
+  if (EMAIL.test(text)) return "an e-mail address";
+  if (hasCard(text)) return "a payment card number";
+  if (hasIBAN(text)) return "an IBAN";
+  if (runs(SSN, text).some((run) => VALID_SSN.test(run))) return "a US social security number";
+  return hasPhone(text) ? "a phone number" : "";
+}
+var digitsOf = (text) => text.replace(/\D/g, "");
+var startsAlone = (before) => !/(?:[\p{L}\p{Nd}][-_./#+,]?|\p{Nd}:)$/u.test(before.slice(-4));
+function runs(pattern, text) {
+  return [...text.matchAll(pattern)].filter(({ index }) => startsAlone(text.slice(0, index))).filter((match) => !/^[-_./#+:]?[\p{L}\p{Nd}]/u.test(text.slice(match.index + match[0].length))).map((match) => match[0]);
+}
+function hasCard(text) {
+  return runs(CARD, text).map(digitsOf).some((digits) => CARD_NETWORKS.some((network) => network.test(digits)) && passesLuhn(digits));
+}
+function passesLuhn(digits) {
+  const terms = [...digits].reverse().map((digit, i) => Number(digit) * (1 + i % 2));
+  return terms.reduce((sum, term) => sum + (term > 9 ? term - 9 : term), 0) % 10 === 0;
+}
+function hasIBAN(text) {
+  return [...text.matchAll(IBAN)].some((match) => {
+    const run = match[0].replaceAll(" ", "").toUpperCase();
+    const country = IBAN_LENGTHS.split(/\s+/).find((entry) => entry.startsWith(run.slice(0, 2)));
+    const length = Number(country?.slice(2) ?? Infinity);
+    if (length > run.length || !startsAlone(text.slice(0, match.index))) return false;
+    const digits = [...run.slice(4, length), ...run.slice(0, 4)].map((character) => parseInt(character, 36));
+    return BigInt(digits.join("")) % 97n === 1n;
+  });
+}
+function hasPhone(text) {
+  const isPhone = (run) => digitsOf(run).length >= 8 && digitsOf(run).length <= 15 && !DATE.test(run);
+  return !AMOUNT.test(text) && PHONES.some((pattern) => runs(pattern, text).some(isPhone));
+}
+
+// js/mir/sign.js
+var CORE_TYPES = (
+  /** @type {const} */
+  [
+    "mir.transaction.initiated",
+    "mir.transaction.completed",
+    "mir.transaction.fulfilled",
+    "mir.transaction.cancelled",
+    "mir.transaction.refunded",
+    "mir.transaction.disputed",
+    "mir.transaction.chargeback",
+    "mir.account.created",
+    "mir.account.updated",
+    "mir.account.verified",
+    "mir.account.suspended",
+    "mir.account.closed",
+    "mir.message.sent",
+    "mir.message.received",
+    "mir.response.provided"
+  ]
+);
+async function signClaim(draft, key) {
+  need(key.algorithm === "Ed25519", "KEY_NOT_FOUND", "domains sign with Ed25519 keys");
+  const isJSON = typeof draft === "string" || draft instanceof Uint8Array;
+  const root2 = isJSON ? readObject2(draft) : readObject2(stringify({ mir: 1, ...draft }));
+  need(!lookup(root2, "sig"), "INVALID_SCHEMA", "the claim has a sig, so it is already signed");
+  const unsigned = lookup(root2, "keyFingerprint") ? root2 : withText(root2, "keyFingerprint", key.fingerprint);
+  const claim = readClaim(bytesOf(write(withText(unsigned, "sig", "A".repeat(86)))));
+  need(claim.keyFingerprint === key.fingerprint, "KEY_NOT_FOUND", "the draft names another key than the signing key");
+  const defined = claim.type.includes(":") || CORE_TYPES.some((type) => type === claim.type);
+  need(defined, "INVALID_SCHEMA", `the protocol does not define the type ${claim.type}`);
+  need(claim.at <= BigInt(Date.now()) * 1000000n + SKEW, "CLAIM_EXPIRED", "the timestamp is in the future");
+  const [text, sdk] = forms(claim);
+  need(
+    !sdk.fault && sdk.text === text.text,
+    "CANONICALIZATION_ERROR",
+    "not every verifier would accept this metadata: write very large or very small numbers as strings, and avoid names that are integers or have characters from U+E000 up"
+  );
+  if (claim.metadata) screen(claim.metadata, "metadata", "");
+  return write(withText(unsigned, "sig", await key.sign(text.text)));
+}
+async function signAssertion(draft, key) {
+  need(TYPES.includes(draft.type), "INVALID_SCHEMA", `the type must be one of ${TYPES.join(", ")}`);
+  need(/^[0-9a-f]{64}$/i.test(draft.artifactHash), "INVALID_SCHEMA", "artifactHash must be a SHA-256 in hex");
+  return signPayload(draft, key);
+}
+async function signRevocation(draft, key) {
+  need(/^assertion_[0-9a-f]{64}$/i.test(draft.assertionId), "INVALID_SCHEMA", "assertionId is not an assertion's ID");
+  return signPayload({ ...draft, action: draft.action ?? "REVOKE" }, key);
+}
+async function signPayload(draft, key) {
+  need(/^issuer_[0-9a-f]{32}$/i.test(draft.issuerId), "INVALID_SCHEMA", "issuerId is not an issuer's ID");
+  const payload = write(readObject2(stringify({ ...draft, version: 1, timestamp: draft.timestamp ?? /* @__PURE__ */ new Date() })));
+  return { payload, signature: await key.sign(payload), keyFingerprint: key.fingerprint };
+}
+function stringify(object) {
+  return JSON.stringify(object, function(name, value) {
+    const original = this[name];
+    const lost = typeof value === "number" && !Number.isFinite(value) || original instanceof Date && value === null || original instanceof Map || original instanceof Set || typeof value === "bigint";
+    need(!lost, "INVALID_SCHEMA", `JSON cannot hold the value of ${name}`);
+    return value;
+  });
+}
+function readObject2(json) {
+  need(typeof json !== "string" || !/\p{Surrogate}/u.test(json), "CANONICALIZATION_ERROR", "text that is not UTF-8");
+  const root2 = parse(typeof json === "string" ? bytesOf(json) : json, MAX_DEPTH);
+  need(root2.kind === "object", "INVALID_SCHEMA", "the draft must be an object");
+  return root2;
+}
+function write(object) {
+  const { text, fault } = canonical(object, false);
+  need(!fault, "CANONICALIZATION_ERROR", fault);
+  return text;
+}
+function withText(object, name, text) {
+  const value = (
+    /** @type {const} */
+    { kind: "string", text, literal: JSON.stringify(text), bad: false }
+  );
+  return { kind: "object", members: [...object.members, { name, literal: JSON.stringify(name), bad: false, value }] };
+}
+
+// js/mir/signingkey.js
+var ALGORITHMS = {
+  Ed25519: { name: "Ed25519" },
+  ES256: { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" }
+};
+async function externalKey(publicKey, sign) {
+  const raw = await rawPublicKey(publicKey);
+  const algorithm = raw.length === 32 ? "Ed25519" : "ES256";
+  return {
+    algorithm,
+    publicKey: toBase64url(raw),
+    fingerprint: hex(sha256(raw)),
+    async sign(text) {
+      const returned = new Uint8Array(await sign(bytesOf(text)));
+      const signature = algorithm === "ES256" ? normalES256(returned) : returned;
+      if (!signature || !await verifies(raw, text, signature)) {
+        throw new Error("the signer returned a signature that does not verify with its public key");
+      }
+      return toBase64url(signature);
+    }
+  };
+}
+async function importKey(pem) {
+  const der = readPEM(pem, "PRIVATE KEY");
+  if (!der) throw new TypeError("the key must be text that contains -----BEGIN PRIVATE KEY-----, without a passphrase");
+  for (const algorithm of Object.values(ALGORITHMS)) {
+    const key = await crypto.subtle.importKey("pkcs8", der, algorithm, true, ["sign"]).catch(() => null);
+    if (!key) continue;
+    const { kty, crv, x, y } = await crypto.subtle.exportKey("jwk", key);
+    const publicKey = await crypto.subtle.importKey("jwk", { kty, crv, x, y }, algorithm, true, ["verify"]);
+    const raw = new Uint8Array(await crypto.subtle.exportKey("raw", publicKey));
+    return externalKey(toBase64url(raw), (message) => crypto.subtle.sign(algorithm, key, message));
+  }
+  throw new TypeError("the private key is neither an Ed25519 key nor a P-256 key");
+}
+async function generateKey(algorithm = "Ed25519") {
+  if (!Object.hasOwn(ALGORITHMS, algorithm)) throw new TypeError("the algorithm must be Ed25519 or ES256");
+  const pair = (
+    /** @type {CryptoKeyPair} */
+    await crypto.subtle.generateKey(ALGORITHMS[algorithm], true, ["sign"])
+  );
+  const der = new Uint8Array(await crypto.subtle.exportKey("pkcs8", pair.privateKey));
+  return `-----BEGIN PRIVATE KEY-----
+${toBase64(der).replace(/.{1,64}/g, "$&\n")}-----END PRIVATE KEY-----
+`;
+}
+function readPEM(text, label) {
+  const block = new RegExp(`-----BEGIN ${label}-----(?<body>[^-]*)-----END ${label}-----`).exec(String(text));
+  return block?.groups ? base64(block.groups.body.replace(/\s|\\n/g, "")) : null;
+}
+async function rawPublicKey(text) {
+  const der = readPEM(text, "PUBLIC KEY");
+  const bytes = der ?? base64url(text, 43) ?? base64url(text, 87) ?? new Uint8Array();
+  for (const algorithm of Object.values(ALGORITHMS)) {
+    const key = await crypto.subtle.importKey(der ? "spki" : "raw", bytes, algorithm, true, ["verify"]).catch(() => null);
+    const raw = key && new Uint8Array(await crypto.subtle.exportKey("raw", key));
+    if (raw && (raw.length === 65 || isKey(raw))) return raw;
+  }
+  throw new TypeError("the public key must be a valid Ed25519 or P-256 key, in PEM or base64url");
+}
+function normalES256(signature) {
+  let parts = [signature.subarray(0, 32), signature.subarray(32)];
+  if (signature.length !== 64) {
+    const second = 4 + signature[3];
+    if (signature[0] !== 48 || signature[2] !== 2 || signature[second] !== 2) return null;
+    parts = [signature.subarray(4, second), signature.subarray(second + 2)];
+  }
+  const [r, s] = parts.map((part) => BigInt(`0x0${hex(part)}`));
+  if (r >= P256_ORDER || s >= P256_ORDER) return null;
+  const low = s > P256_ORDER / 2n ? P256_ORDER - s : s;
+  const both = r << 256n | low;
+  return Uint8Array.from({ length: 64 }, (_, i) => Number(both >> BigInt(8 * (63 - i)) & 0xffn));
+}
+
+// js/mir/subject.js
+var MIN_SECRET_BYTES = 16;
+function subjectText(domain, userId) {
+  if (typeof domain !== "string" || !isDomain(domain)) {
+    throw new TypeError("the domain must be a name such as shop.example");
+  }
+  if (typeof userId !== "string" || /^(?:undefined|null|NaN|\[object Object\])?$/.test(userId)) {
+    throw new TypeError("the user's ID must be a string, and not what JavaScript writes for a missing value");
+  }
+  if (userId.trim() !== userId || /\p{Surrogate}/u.test(userId)) {
+    throw new TypeError("the user's ID must be valid text without white space around it");
+  }
+  return `${domain.toLowerCase()}:${userId}`;
+}
+async function deriveSubject(secret, domain, userId) {
+  const text = subjectText(domain, userId);
+  if (typeof secret !== "string" && !(secret instanceof Uint8Array)) {
+    throw new TypeError("the secret must be a string or bytes");
+  }
+  let bytes = typeof secret === "string" ? bytesOf(secret) : new Uint8Array(secret);
+  while (bytes.at(-1) === 10 || bytes.at(-1) === 13) bytes = bytes.subarray(0, -1);
+  if (bytes.length < MIN_SECRET_BYTES) {
+    throw new TypeError(`the secret needs at least ${MIN_SECRET_BYTES} bytes: create one with "openssl rand -hex 32"`);
+  }
+  if (hex(bytes.subarray(0, 3)) === "efbbbf") {
+    throw new TypeError("the secret begins with a byte order mark, which would change every subject");
+  }
+  const key = await crypto.subtle.importKey("raw", bytes, { name: "HMAC", hash: "SHA-256" }, false, ["sign"]);
+  return hex(new Uint8Array(await crypto.subtle.sign("HMAC", key, bytesOf(text))));
+}
+function plainSubject(domain, userId) {
+  return hex(sha256(subjectText(domain, userId)));
+}
 export {
+  CORE_TYPES,
+  Client,
   MAX_SAVED_BYTES,
+  NodeError,
   Rejection,
+  deriveSubject,
+  externalKey,
+  generateKey,
   hashFile,
+  importKey,
   keysAt,
+  plainSubject,
   savedKeys,
+  signAssertion,
+  signClaim,
+  signRevocation,
   verifyAssertion,
   verifyClaim,
+  verifyLookup,
   verifyReceipt,
   verifySaved
 };

@@ -387,10 +387,10 @@ function covers(move, { origin, index }) {
   const epoch = (log) => Number(log.split("/")[2] ?? 1);
   return epoch(origin) < epoch(move.log) || origin === move.log && index < move.logSize;
 }
-async function readParty(migration, own, logged, trust, read) {
+async function readParty(migration, own, logged, trust, read2) {
   const records = /* @__PURE__ */ new Map([[own.id, own]]), proved2 = [own];
   for (const text of migration?.issuers ?? []) {
-    const { value, form } = read(text, "the record of another ID");
+    const { value, form } = read2(text, "the record of another ID");
     const fits = value.mirIssuer === 1 && value.network === own.network && !records.has(value.id) && value.id === `issuer_${hex(sha256(`${value.home}
 ${value.nonce}`)).slice(0, 32)}`;
     need(fits, "INVALID_SCHEMA", "the record of another ID is not that of an issuer");
@@ -404,7 +404,7 @@ ${value.nonce}`)).slice(0, 32)}`;
   need(moves.length === records.size - 1, "INVALID_SCHEMA", "the moves do not fit the records of the other IDs");
   let last = "", afterMove = false;
   for (const text of moves) {
-    const { value: record } = read(text, "a move"), { value: move } = read(record.payload, "the payload");
+    const { value: record } = read2(text, "a move"), { value: move } = read2(record.payload, "the payload");
     left.add(move.issuerId);
     need(
       move.action === "MOVE" && (!last || last === move.issuerId) && !left.has(move.to),
@@ -417,7 +417,7 @@ ${value.nonce}`)).slice(0, 32)}`;
     last = move.to;
   }
   async function byParty(text, mark) {
-    const { value: record } = read(text, "a record of the issuer"), { value: payload, form } = read(record.payload, "the payload");
+    const { value: record } = read2(text, "a record of the issuer"), { value: payload, form } = read2(record.payload, "the payload");
     need(
       record[mark] === 1 && records.has(payload.issuerId),
       "INVALID_SCHEMA",
@@ -521,8 +521,9 @@ var MAX_COSIGNERS = 16;
 var RECEIPT = /^c2sp\.org\/tlog-proof@v1\nextra (\S+)\nindex (0|[1-9]\d{0,14})\n((?:\S{44}\n)*)\n((\S+)\n([1-9]\d{0,14})\n(\S{44})\n)\n((?:— \S+ \S+\n)+)$/;
 var ENTRY = /^\{"ingestedAt":"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z)","kind":"([a-z][a-z-]{0,31})","record":"([0-9a-f]{64})"\}$/;
 function readOrigin(name) {
-  const [, domain = "", suffix] = /^([a-z0-9.-]+)\/mir(-staging|-dev)?(?:\/[1-9]\d*)?$/.exec(name) ?? [];
-  return isDomain(domain) ? { domain, network: suffix === "-dev" ? "development" : suffix ? "staging" : "production" } : null;
+  const [, domain = "", suffix, epoch = 1] = /^([a-z0-9.-]+)\/mir(-staging|-dev)?(?:\/([1-9]\d*))?$/.exec(name) ?? [];
+  const network = suffix === "-dev" ? "development" : suffix ? "staging" : "production";
+  return isDomain(domain) ? { domain, network, epoch: Number(epoch) } : null;
 }
 function rootOf(entry, index, last, path) {
   let hash = sha256("\0", entry);
@@ -662,6 +663,479 @@ ${nonce}`)).slice(0, 32)}`, "INVALID_SCHEMA", "the issuer is of another home");
   return { ...signed, type, artifactHash, issuer: issuer.value, present, afterMove, revocation, successor };
 }
 
+// js/mir/indexed.js
+var SPACES = ["artifact", "assertion", "issuer"];
+var MAX_ITEMS = 256;
+var STEP_BYTES = 33;
+var HEAD = /^mir-index-head\/v1\n(?<facts>(?<origin>\S+)\n(?<size>0|[1-9]\d{0,14})\n\S{44}\n(?<root>\S{44})\n)(?<time>0|[1-9]\d{0,14})\n\n(?<line>— (?<signer>\S+) \S+\n)$/;
+var fromHex = (digits) => Uint8Array.from(digits.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
+var bigEndian = (n) => fromHex(n.toString(16).padStart(16, "0"));
+var isCount = (n) => Number.isSafeInteger(n) && Number(n) >= 0;
+function keyOf(space, name) {
+  const lower2 = name.replace(/[A-Z]/g, (letter) => letter.toLowerCase());
+  return Uint8Array.of(SPACES.indexOf(space) + 1, ...sha256(`mir-index-key/v1
+${space}
+${lower2}`).subarray(0, 31));
+}
+function valueOfItems({ items = [], earlier }) {
+  let chain = earlier ? base64(String(earlier.chain)) : new Uint8Array(32);
+  if (chain?.length !== 32 || items.length > MAX_ITEMS) return null;
+  if (earlier && (!isCount(earlier.count) || earlier.count === 0)) return null;
+  for (const { index, kind, record } of items) {
+    if (!isCount(index) || typeof kind !== "string" || typeof record !== "string") return null;
+    if (!/^[0-9a-f]{64}$/.test(record)) return null;
+    chain = sha256("", chain, bigEndian(index), fromHex(record), kind);
+  }
+  return sha256("", bigEndian((earlier?.count ?? 0) + items.length), chain);
+}
+function leafOf(proof, key) {
+  if (proof.items?.length) {
+    const value = proof.other ? null : valueOfItems(proof);
+    return value && sha256("\0", key, value);
+  }
+  if (proof.earlier) return null;
+  if (!proof.other && !proof.path) return sha256();
+  const other = base64(String(proof.other));
+  return other?.length === 64 && hex(other.subarray(0, 32)) !== hex(key) ? sha256("\0", other) : null;
+}
+function rootOf2(proof) {
+  if (!SPACES.includes(proof?.space) || typeof proof.name !== "string") return null;
+  if (!Array.isArray(proof.items ?? [])) return null;
+  const key = keyOf(proof.space, proof.name);
+  const path = base64(String(proof.path ?? ""));
+  let hash = leafOf(proof, key);
+  if (!hash || !path || path.length % STEP_BYTES !== 0) return null;
+  for (let at = 0, below = 256; at < path.length; below = path[at], at += STEP_BYTES) {
+    const bit = path[at];
+    if (bit >= below) return null;
+    const sibling = path.slice(at + 1, at + STEP_BYTES);
+    const right = key[bit >> 3] >> 7 - bit % 8 & 1;
+    hash = sha256(Uint8Array.of(1, bit), right ? sibling : hash, right ? hash : sibling);
+  }
+  return btoa(latin1(hash));
+}
+function readHead(note) {
+  const groups = typeof note === "string" ? HEAD.exec(note)?.groups : void 0;
+  if (!groups) return null;
+  const { facts, origin, size, root: root2, time: time2, line, signer } = groups;
+  const [earlier, later] = [readOrigin(origin), readOrigin(signer)];
+  if (!earlier || later?.domain !== earlier.domain || later.network !== earlier.network) return null;
+  if (later.epoch < earlier.epoch) return null;
+  const [text, checkText] = [`mir-index-head/v1
+${facts}${time2}
+`, `mir-index-check/v1
+${facts}`];
+  return { origin, signer, size: Number(size), root: root2, time: new Date(Number(time2)), line, text, checkText };
+}
+async function signsNote(document2, text, line) {
+  const [, name, encoded] = /^— (\S+) (\S+)\n$/.exec(line) ?? [];
+  const bytes = base64(encoded ?? "");
+  if (bytes?.length !== 68) return false;
+  const id = hex(bytes.subarray(0, 4));
+  const key = [...readKeys(document2).values()].find(({ raw }) => hex(sha256(name, "\n", raw)).startsWith(id));
+  return key ? verifies(key.raw, text, bytes.slice(4)) : false;
+}
+
+// js/mir/parties.js
+var isIssuerID = (id) => typeof id === "string" && /^issuer_[0-9a-f]{32}$/.test(id);
+function read(text) {
+  try {
+    return readObject(text, "a record");
+  } catch (error) {
+    if (error instanceof Rejection) return null;
+    throw error;
+  }
+}
+function readSigned(body, ...marks) {
+  const record = read(body)?.value;
+  const payload = marks.some((mark) => record?.[mark] === 1) ? read(record.payload) : null;
+  return payload && isIssuerID(payload.value.issuerId) ? { record, payload: payload.value, form: payload.form } : null;
+}
+function readIssuer(body) {
+  const record = read(body)?.value;
+  if (record?.mirIssuer !== 1 || !Array.isArray(record.keys) || record.keys.includes(null)) return null;
+  const id = `issuer_${hex(sha256(`${record.home}
+${record.nonce}`)).slice(0, 32)}`;
+  return record.id === id && readOrigin(`${record.home}/mir`) ? { ...record, body } : null;
+}
+var Parties = class {
+  /** @type {any[]} all issuers' records, whether or not a log has them */
+  claimed = [];
+  /** @type {Map<string, any>} by ID: the latest record that a log of the home is said to have */
+  issuers = /* @__PURE__ */ new Map();
+  /** @type {any[]} the payloads of the moves that a key of both IDs has signed */
+  moves = [];
+  /** @type {Map<string, any>} by ID: a move that only this ID is seen to have signed */
+  halfMoves = /* @__PURE__ */ new Map();
+  /** @type {Signed[]} */
+  keyRevocations = [];
+  /** @type {Signed[]} */
+  directRevocations = [];
+  /**
+   * read sorts the records.
+   * @param {Map<string, {body?: string}>} records @param {Map<string, any>} logs by name @param {string} network
+   */
+  async read(records, logs, network) {
+    const byHash = /* @__PURE__ */ new Map();
+    const moves = [];
+    for (const [hash, { body }] of records) {
+      const issuer = readIssuer(body);
+      if (issuer) byHash.set(hash, issuer);
+      const signed = readSigned(body, "mirIssuerMove", "mirIssuerKeyRevocation", "mirDirectRevocation");
+      if (signed?.payload.action === "MOVE") moves.push(signed);
+      else if (signed?.payload.action === "REVOKE_KEY") this.keyRevocations.push(signed);
+      else if (signed?.record.mirDirectRevocation) this.directRevocations.push(signed);
+    }
+    this.claimed = [...byHash.values()];
+    for (const [name, log] of logs) {
+      const origin = readOrigin(name);
+      for (const item of [log.keys ?? []].flat().flatMap((key) => key?.items ?? [])) {
+        const issuer = byHash.get(item?.record);
+        if (!issuer || issuer.home !== origin?.domain || origin?.network !== network) continue;
+        if (!(this.issuers.get(issuer.id)?.sequence >= issuer.sequence)) this.issuers.set(issuer.id, issuer);
+      }
+    }
+    for (const { record, payload: move } of moves) {
+      if (!isIssuerID(move.to) || !readOrigin(String(move.log))) continue;
+      const [byOld, byNew] = [await this.signer([move.issuerId], record), await this.signer([move.to], record)];
+      if (byOld && byNew) this.moves.push(move);
+      else if (byOld || byNew) this.halfMoves.set(byOld ? move.issuerId : move.to, move);
+    }
+  }
+  /** signer returns the key of one of the IDs that has signed a record, or null. @param {string[]} ids @param {any} record */
+  async signer(ids, record) {
+    for (const issuer of ids.map((id) => this.issuers.get(id))) {
+      if (await signedBy(issuer, record)) return keyIn(issuer, record.keyFingerprint);
+    }
+    return null;
+  }
+  /** partyOf returns an ID with all the IDs that its issuer had before and after moves. @param {string} id */
+  partyOf(id) {
+    const ids = /* @__PURE__ */ new Set([id]);
+    for (const known of ids) {
+      for (const { issuerId, to } of this.moves) {
+        if (issuerId === known || to === known) ids.add(issuerId).add(to);
+      }
+    }
+    return [...ids];
+  }
+  /** left reports whether the issuer has moved away from an ID. @param {string} id */
+  left(id) {
+    return this.moves.some((move) => move.issuerId === id);
+  }
+  /**
+   * afterMove reports whether a home logged an entry after the issuer with this ID had left it.
+   * @param {string} id @param {{origin: string, index: number}} at
+   */
+  afterMove(id, at) {
+    const home = readOrigin(at.origin)?.domain;
+    return this.moves.some(
+      (move) => move.issuerId === id && readOrigin(move.log)?.domain === home && !covers(move, at)
+    );
+  }
+};
+var keyIn = (issuer, fingerprint) => issuer?.keys.find((key) => key.fingerprint === fingerprint);
+
+// js/mir/comparison.js
+var VERDICTS = ["complete", "unproved", "stale", "incomplete", "invalid"];
+var [MAX_LOGS, MAX_CHECKS, MAX_FINDINGS] = [256, 4, 20];
+var DEFAULT_MAX_AGE = 600;
+var MAX_CLOCK_SKEW = 300;
+var LOG_NAMES = /* @__PURE__ */ new Map([
+  ["production", "mir"],
+  ["staging", "mir-staging"],
+  ["development", "mir-dev"]
+]);
+var EXCUSES = /* @__PURE__ */ new Map([
+  ["no-head", "the log has signed no index, so its node may run an older version"],
+  ["catching-up", "it is still catching up with the log"],
+  ["fault", "the log has signed a wrong index or two histories"],
+  ["not-held", "it does not hold the log"],
+  ["too-large", "the answer has no room for it"]
+]);
+var worse = (a, b) => VERDICTS[Math.max(VERDICTS.indexOf(a), VERDICTS.indexOf(b))];
+var listOf = (value) => Array.isArray(value) ? value.filter((one) => one && typeof one === "object") : [];
+var Comparison = class {
+  /** @type {Verdict} */
+  verdict = "complete";
+  /** @type {Finding[]} */
+  findings = [];
+  /** @type {Log[]} */
+  logs = [];
+  /** @type {string[]} the IDs that the filter stands for */
+  selected = [];
+  /** @type {Map<string, {body?: string, withheld?: unknown}>} by hash */
+  records = /* @__PURE__ */ new Map();
+  parties = new Parties();
+  #checked = /* @__PURE__ */ new Set();
+  /** @param {LookupOptions} options */
+  constructor(options) {
+    this.options = options;
+    this.network = options.network ?? "production";
+    this.filtered = Boolean(options.domain || options.issuer);
+  }
+  /** find adds a finding, and lowers the verdicts that it concerns. @param {Omit<Finding, "text">} f @param {string} text */
+  find(f, text) {
+    this.verdict = worse(this.verdict, f.verdict);
+    const log = this.logs.find(({ origin }) => origin === f.origin);
+    if (log) log.verdict = worse(log.verdict, f.verdict);
+    const alike = this.findings.filter((other) => other.verdict === f.verdict && !other.admitted === !f.admitted);
+    if (alike.length < MAX_FINDINGS && !alike.some((other) => other.text === text)) this.findings.push({ ...f, text });
+  }
+  /** read verifies the logs that the verdict rests on. @param {any} index the member of the answer */
+  async read(index) {
+    for (const { record, body, withheld } of listOf(index.records)) {
+      if (body && (typeof body !== "string" || hex(sha256(body)) !== record)) {
+        this.find({ verdict: "invalid" }, "A record in the proof does not match its hash.");
+      } else {
+        this.records.set(record, { body, withheld });
+      }
+    }
+    const listed = new Map(listOf(index.logs).map((log) => [String(log.origin), log]));
+    await this.parties.read(this.records, listed, this.network);
+    const homes = this.#selectIssuers();
+    const epochs = new Map([...this.options.nodes ?? [], ...homes].map((domain) => [domain.toLowerCase(), 1]));
+    const everyLog = !this.filtered && !this.options.nodes?.length;
+    for (const name of [...listed].flatMap(([origin, log]) => [origin, readHead(log.head)?.signer ?? ""])) {
+      const log = readOrigin(name);
+      if (log?.network === this.network && (everyLog || epochs.has(log.domain))) {
+        epochs.set(log.domain, Math.max(epochs.get(log.domain) ?? 1, log.epoch));
+      }
+    }
+    for (const domain of [...epochs.keys()].sort()) {
+      for (let epoch = 1; epoch <= Number(epochs.get(domain)); epoch++) {
+        if (this.logs.length === MAX_LOGS) {
+          this.find({ verdict: "unproved" }, `Only the first ${MAX_LOGS} logs were checked.`);
+          return;
+        }
+        const origin = `${domain}/${LOG_NAMES.get(this.network)}${epoch > 1 ? `/${epoch}` : ""}`;
+        const log = { origin, domain, verdict: "complete" };
+        this.logs.push(log);
+        await this.#verifyLog(log, listed.get(origin) ?? {});
+      }
+    }
+    for (const id of this.selected) this.checkIssuer(id);
+  }
+  /** selectIssuers finds the issuers that the filter stands for, and returns their homes. */
+  #selectIssuers() {
+    const { claimed, issuers } = this.parties;
+    const [issuer, domain] = [this.options.issuer?.toLowerCase(), this.options.domain?.toLowerCase()];
+    const homes = [];
+    const add = (record, otherwise) => {
+      if (!record) return this.find({ verdict: "unproved" }, otherwise);
+      const party = this.parties.partyOf(record.id);
+      this.selected = [.../* @__PURE__ */ new Set([...this.selected, ...party])].sort();
+      homes.push(record.home, ...party.flatMap((id) => issuers.get(id)?.home ?? []));
+    };
+    if (issuer) {
+      const record = claimed.find(({ id }) => id === issuer);
+      add(record, `The node shows no record of ${issuer}, so its home is unknown.`);
+    } else if (domain) {
+      const tokens = (this.options.tokens ?? []).flatMap((text) => /mir-verify=[0-9a-f]{32}/.exec(text) ?? []);
+      const tokenOf = ({ id, domainNonce }) => hex(sha256(`mir-verify
+${id}
+${domain}
+${domainNonce}`)).slice(0, 32);
+      for (const token of tokens) {
+        add(
+          claimed.find((record) => token.endsWith(tokenOf(record))),
+          `${domain} publishes ${token}, but the node shows no issuer with that token. Either the node leaves the issuer out, or the domain should remove a token that it no longer uses.`
+        );
+      }
+      if (tokens.length === 0)
+        add(null, `${domain} names no issuer in its DNS, so there is no log to prove anything from.`);
+    }
+    return homes;
+  }
+  /** keysOf returns a domain's mir.json, or null if it cannot be had. @param {string} domain */
+  async #keysOf(domain) {
+    try {
+      return await this.options.keys(domain);
+    } catch {
+      return null;
+    }
+  }
+  /** verifyLog verifies a log's head and paths. @param {Log} log @param {any} given */
+  async #verifyLog(log, given) {
+    const { origin, domain } = log;
+    const find2 = (verdict, text) => this.find({ verdict, origin }, text);
+    if (!given.head) {
+      const excuse = EXCUSES.get(given.unproved);
+      if (excuse) return find2("unproved", `The node has no proof for ${origin}. It says that ${excuse}.`);
+      return find2("unproved", `The node gave no proof for ${origin}.`);
+    }
+    const head = readHead(given.head);
+    if (head?.origin !== origin)
+      return find2("invalid", `The head of ${origin} is malformed, or belongs to another log.`);
+    const keys = await this.#keysOf(domain);
+    if (keys === null) return find2("unproved", `The keys of ${domain} could not be looked up.`);
+    if (!await signsNote(keys, head.text, head.line)) {
+      return find2("unproved", `The head of ${origin} is not signed by a known key of ${domain}.`);
+    }
+    const proofs = listOf(given.keys);
+    if (proofs.some((proof) => rootOf2(proof) !== head.root)) {
+      return find2("invalid", `The proof does not match the index that ${origin} has signed.`);
+    }
+    log.keys = new Map(proofs.map((proof) => [hex(keyOf(proof.space, proof.name)), proof]));
+    [log.asOf, log.size, log.checkedBy] = [head.time, head.size, []];
+    for (const line of (Array.isArray(given.checks) ? given.checks : []).slice(0, MAX_CHECKS).map(String)) {
+      const mirror = readOrigin(line.split(" ")[1] ?? "")?.domain;
+      if (!mirror || mirror === domain || log.checkedBy.includes(mirror)) continue;
+      if (await signsNote(await this.#keysOf(mirror) ?? "", head.checkText, line)) log.checkedBy.push(mirror);
+    }
+    const age = (Number(this.options.now ?? Date.now()) - Number(head.time)) / 1e3;
+    const at = head.time.toISOString().replace(/\.\d+/, "");
+    if (age > (this.options.maxAge || DEFAULT_MAX_AGE)) {
+      find2("stale", `The proof for ${origin} dates from ${at}, so it says nothing about newer records.`);
+    } else if (age < -MAX_CLOCK_SKEW) {
+      find2("unproved", `The proof for ${origin} is dated ${at}, which is in the future. Check your clock.`);
+    }
+  }
+  /**
+   * items returns the entries that a log has under a name. If the proof does not list them all, that is a finding.
+   * @param {Log} log @param {string} space @param {string} name @returns {Item[]}
+   */
+  items({ origin, keys }, space, name) {
+    const proof = keys?.get(hex(keyOf(space, name)));
+    if (keys && !proof) this.find({ verdict: "unproved", origin }, `The proof for ${origin} does not cover ${name}.`);
+    if (proof?.earlier) {
+      this.find({ verdict: "unproved", origin }, `${origin} has more records about ${name} than a proof can list.`);
+    }
+    return proof?.items ?? [];
+  }
+  /**
+   * body returns the record of an entry. If the node does not show it, that is a finding.
+   * @param {Log} log @param {Item} item @param {string} what
+   */
+  body({ origin }, item, what) {
+    const record = this.records.get(item.record);
+    if (record?.body) return record.body;
+    const admission = record?.withheld ? "withholds" : "lacks or has refused";
+    this.find(
+      { verdict: "incomplete", origin, admitted: Boolean(record) },
+      `Entry ${item.index} of ${origin} is ${what}, which the node ${record ? admission : "leaves out"}.`
+    );
+    return "";
+  }
+  /** checkIssuer requires an ID's latest record, the revocations of its keys, and its moves. @param {string} id */
+  checkIssuer(id) {
+    if (this.#checked.has(id)) return;
+    this.#checked.add(id);
+    const issuer = this.parties.issuers.get(id);
+    let logged = false;
+    for (const log of this.logs) {
+      let latest;
+      for (const item of this.items(log, "issuer", id)) {
+        if (item.kind === "issuer") latest = item;
+        else this.body(log, item, item.kind === "issuer-move" ? `a move of ${id}` : `a revocation of a key of ${id}`);
+      }
+      if (latest && (!issuer || issuer.home === log.domain)) {
+        logged = this.body(log, latest, `the latest record of ${id}`) === issuer?.body || logged;
+      }
+    }
+    if (!logged) {
+      this.parties.issuers.delete(id);
+      this.find({ verdict: "unproved" }, `The proof does not show the latest record of ${id} in its home's log.`);
+    }
+    const move = this.parties.halfMoves.get(id);
+    if (move) {
+      const text = `${move.issuerId} may have moved to ${move.to}, but the proof lacks the true record of one of them.`;
+      this.find({ verdict: "unproved" }, text);
+    }
+  }
+  /** conclude returns the result. */
+  conclude() {
+    if (this.logs.length === 0 && this.verdict === "complete") {
+      this.find({ verdict: "unproved" }, `The proof covers no log of the ${this.network} network.`);
+    }
+    const times = this.logs.flatMap(({ asOf }) => asOf ? [Number(asOf)] : []);
+    const logs = this.logs.map(({ origin, verdict, asOf, size, checkedBy }) => ({
+      origin,
+      verdict,
+      asOf,
+      size,
+      checkedBy
+    }));
+    return {
+      verdict: this.verdict,
+      asOf: times.length > 0 ? new Date(Math.min(...times)) : null,
+      logs,
+      findings: this.findings.toSorted((a, b) => VERDICTS.indexOf(b.verdict) - VERDICTS.indexOf(a.verdict)),
+      issuers: this.selected
+    };
+  }
+};
+
+// js/mir/complete.js
+var CLOCKS_DIFFER2 = 3e5;
+async function notRevokedAt({ id, issuer, key, logged, revocation }, shown, index, trust) {
+  if (!index || revocation) return null;
+  const c = new Comparison({ ...trust, issuer: issuer.id, maxAge: Infinity });
+  await c.read(index);
+  await compareEnd(c, { id, issuerId: issuer.id, fingerprint: key.fingerprint, at: logged }, shown);
+  const { verdict, asOf, logs, findings } = c.conclude();
+  const wrong = findings.find((f) => f.verdict === "invalid" || f.verdict === "incomplete" && !f.admitted);
+  need(!wrong, "INVALID_SCHEMA", `the answer contradicts the proof from the index: ${wrong?.text.slice(0, -1)}`);
+  const covered = logs.some(({ origin, size = 0 }) => origin === logged.origin && size > logged.index);
+  return verdict === "complete" && covered && !shown.reportedRevocation ? asOf : null;
+}
+async function compareEnd(c, a, shown) {
+  const { origin } = a.at;
+  const party = c.parties.partyOf(a.issuerId);
+  for (const member of party) c.checkIssuer(member);
+  const candidates = [
+    ...loggedRevocations(c, a, party, shown.revoked),
+    ...shown.revoked ? [] : c.parties.directRevocations
+  ];
+  const valid = [];
+  for (const r of candidates) {
+    if (await revokes(c, r, a.id, party)) valid.push(r);
+  }
+  if (shown.revoked) {
+    const text = `The answer shows ${a.id} as revoked, but the proof has no valid revocation. If it was revoked just now, ask again in a minute.`;
+    if (valid.length === 0) c.find({ verdict: "unproved", origin }, text);
+    return;
+  }
+  if (valid.some((r) => !shown.reportedRevocation || r.record.keyFingerprint === a.fingerprint)) {
+    c.find({ verdict: "incomplete", origin }, `The answer shows ${a.id} as active, but its issuer has revoked it.`);
+  }
+  await compareKey(c, a, shown, party);
+}
+function loggedRevocations(c, a, party, ended) {
+  return c.logs.flatMap((log) => {
+    const atHome = party.some((member) => (c.parties.issuers.get(member)?.home ?? log.domain) === log.domain);
+    return c.items(log, "assertion", a.id).flatMap((item) => {
+      const left = c.parties.afterMove(a.issuerId, { origin: log.origin, index: item.index });
+      const counts = item.kind === "direct-revocation" || item.kind === "revocation" && atHome && !left;
+      if (!counts || ended && !c.records.get(item.record)?.body) return [];
+      return readSigned(c.body(log, item, `a revocation of ${a.id}`), "mirRevocation", "mirDirectRevocation") ?? [];
+    });
+  });
+}
+async function revokes(c, { record, payload }, id, party) {
+  if (String(payload.assertionId).toLowerCase() !== id || !party.includes(payload.issuerId)) return false;
+  const key = await c.parties.signer(party, record);
+  const late = Date.parse(payload.timestamp) > Date.parse(key?.revokedAt) + CLOCKS_DIFFER2;
+  return Boolean(key) && (!late || c.parties.left(payload.issuerId));
+}
+async function compareKey(c, { id, issuerId, fingerprint, at }, shown, party) {
+  const { parties } = c;
+  const find2 = (what) => c.find({ verdict: "incomplete", origin: at.origin }, `The answer does not say that ${what}.`);
+  if (parties.afterMove(issuerId, at)) {
+    if (!shown.issuer?.afterMove) find2(`${id} was logged after its issuer had left that home`);
+    return;
+  }
+  const present = party.filter((member) => !parties.left(member));
+  const ends = present.map((member) => keyIn(parties.issuers.get(member), fingerprint)).filter((key) => key?.revokedAt);
+  for (const { record, payload } of parties.keyRevocations) {
+    const fits = payload.fingerprint === fingerprint && party.includes(payload.issuerId);
+    if (fits && await parties.signer(party, record)) ends.push(payload);
+  }
+  if (ends.some((end) => !shown.keyRevokedAt || end.compromisedAt && !shown.keyCompromisedAt)) {
+    find2(`the key which signed ${id} has been revoked or stolen`);
+  }
+}
+
 // js/mir/saved.js
 var MAX_SAVED_BYTES = 8 << 20;
 var MAX_SAVED = 50;
@@ -694,7 +1168,11 @@ async function verifySaved(page, trust) {
   need(saved.mirProof === 1 && Array.isArray(answers) && one, "INVALID_SCHEMA", "the file has no records, or a later format");
   need(answers.every((a) => a?.proof && a.assertion), "INVALID_SCHEMA", "an assertion has no proof");
   const assertions = [];
-  for (const answer of answers) assertions.push({ ...await verifyAssertion(answer, trust), shown: answer.assertion });
+  for (const answer of answers) {
+    const verified = await verifyAssertion(answer, trust);
+    const standing = await notRevokedAt(verified, answer.assertion, saved.indexes?.[verified.id], trust);
+    assertions.push({ ...verified, notRevokedAt: standing, shown: answer.assertion });
+  }
   const claim = saved.claim ? await verifyClaim(String(saved.claim.record), trust) : null;
   const logged = saved.claim?.receipt ? await verifyReceipt(saved.claim.receipt, trust) : null;
   need(!logged || logged.kind === "claim" && logged.record === claim?.record, "INVALID_SCHEMA", "the claim is not the one in the log");
@@ -735,6 +1213,7 @@ function assertionSteps(a) {
     ...logSteps(a.logged)
   );
   if (a.revocation) steps.append(step("done", "revoked", minute(a.revocation.logged.at)));
+  if (a.notRevokedAt) steps.append(step("done", "standing", minute(a.notRevokedAt.toISOString()), home));
   const signer = signerOf2(a.shown, a.issuer, a.logged.at), [who] = say("speaker.this");
   if (signer.domain) steps.append(step("open", "domain", home, signer.domain));
   if (status === "VERIFIED" && !domain) steps.append(step("open", "activity", home));
