@@ -125,6 +125,18 @@ func TestLogsBehindABreakKeepCounting(t *testing.T) {
 	}
 }
 
+func TestLogsBehindTwoBreaksKeepCounting(t *testing.T) {
+	a, b := chain()
+	c := newNode("c.example", "d.example", client.SourceNamed)
+	c.Saw(origin("d.example"), 1, start)
+	for _, n := range []*node{a, b} {
+		n.logs[origin("d.example")] = coverage.Log{Source: client.SourceRelayed, Held: true, Processed: 1}
+	}
+	b.ask(c, time.Minute) // their last contact
+	a.ask(b, time.Hour)   // and theirs
+	a.want(t, 2*time.Hour, client.CoverageStale, 0, 0)
+}
+
 func TestARemovedPeerStopsCountingEverywhere(t *testing.T) {
 	a, b := chain()
 	a.ask(b, time.Hour)

@@ -109,8 +109,14 @@ func (t *Tracker) advance(logs map[protocol.Origin]Log, now time.Time) {
 		if log.named() && now.Sub(l.heard) <= silenceCounts {
 			l.namedAt = now
 		}
-		if (log.named() || t.counts(l, now)) && !l.asOf.IsZero() && l.asOf.Before(t.horizon) {
-			t.horizon = l.asOf
+	}
+	// An earlier horizon lets the logs behind a further break count, and those may move it again.
+	for at := (time.Time{}); !at.Equal(t.horizon); {
+		at = t.horizon
+		for _, l := range t.logs {
+			if (logs[l.origin].named() || t.counts(l, at)) && !l.asOf.IsZero() && l.asOf.Before(t.horizon) {
+				t.horizon = l.asOf
+			}
 		}
 	}
 }
