@@ -10,41 +10,59 @@ import (
 
 var namedTest = regexp.MustCompile(`\[` + "`(Test\\w+)`" + `\]\(\.\./([\w/]+_test\.go)\)`)
 
+// promiseStart matches the beginning of a quoted promise, or the heading of a promise of our own.
+var promiseStart = regexp.MustCompile(`\n\n(?:>|####) `)
+
 // TestSecurityPage finds the tests that docs/security.md names. Each row of a table whose last column
-// is "shown by" needs one, so a new part of the page is a heading and such a table.
+// is "shown by" needs one, and each promise ends with a paragraph that begins with "Shown by".
 func TestSecurityPage(t *testing.T) {
 	page, err := os.ReadFile("docs/security.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	rows, promises := 0, false
+	rows, threats := 0, false
 	for line := range strings.Lines(string(page)) {
 		line = strings.TrimSpace(line)
 		switch {
 		case !strings.HasPrefix(line, "|"):
-			promises = false
+			threats = false
 			continue
 		case strings.HasSuffix(line, "| shown by |"):
-			promises = true
+			threats = true
 			continue
-		case !promises || strings.HasPrefix(line, "|---"):
+		case !threats || strings.HasPrefix(line, "|---"):
 			continue
 		}
 		rows++
 		columns := strings.Split(strings.Trim(line, "|"), "|")
-		tests := namedTest.FindAllStringSubmatch(columns[len(columns)-1], -1)
-		if len(columns) != 3 || len(tests) == 0 || len(tests) != strings.Count(columns[2], "Test") {
-			t.Errorf("no test, or one without its file: %s", line)
+		if len(columns) != 3 {
+			t.Errorf("this row does not have three columns: %s", line)
 		}
-		for _, test := range tests {
-			source, err := os.ReadFile(filepath.FromSlash(test[2]))
-			if err != nil || !strings.Contains(string(source), "\nfunc "+test[1]+"(t *testing.T) {") {
-				t.Errorf("%s is not in %s: %v", test[1], test[2], err)
-			}
-		}
+		checkNamedTests(t, line, columns[len(columns)-1])
 	}
-	if rows < 33 {
-		t.Errorf("the page has %d promises", rows)
+	promises := promiseStart.Split(string(page), -1)[1:]
+	for _, promise := range promises {
+		promise, _, _ = strings.Cut(promise, "\n\n#")
+		_, shownBy, _ := strings.Cut(promise, "\n\nShown by")
+		checkNamedTests(t, promise, shownBy)
+	}
+	if rows < 33 || len(promises) < 33 {
+		t.Errorf("the page has only %d threats and %d promises", rows, len(promises))
+	}
+}
+
+// checkNamedTests requires that shownBy links to at least one test, and that all its tests exist.
+func checkNamedTests(t *testing.T, passage, shownBy string) {
+	t.Helper()
+	tests := namedTest.FindAllStringSubmatch(shownBy, -1)
+	if len(tests) == 0 || len(tests) != strings.Count(shownBy, "Test") {
+		t.Errorf("no test, or one without its file: %s", passage)
+	}
+	for _, test := range tests {
+		source, err := os.ReadFile(filepath.FromSlash(test[2]))
+		if err != nil || !strings.Contains(string(source), "\nfunc "+test[1]+"(t *testing.T) {") {
+			t.Errorf("%s is not in %s: %v", test[1], test[2], err)
+		}
 	}
 }
 
