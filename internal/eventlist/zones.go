@@ -169,7 +169,7 @@ func (c *Columns) offsetOf(text string, clock time.Time, stated string, doubtful
 		offsets = slices.DeleteFunc(offsets, func(offset int) bool { return !slices.Contains(own, offset) })
 		if len(offsets) == 0 && len(own) > 0 {
 			return 0, faultIn(ReasonZones, stated,
-				"the list states the time zone {}, and --time-zone says "+chosen.String(),
+				"the list's time zone {} contradicts --time-zone "+chosen.String(),
 				"Leave out --time-zone. "+ignoreZoneHint)
 		}
 	}
