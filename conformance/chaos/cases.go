@@ -31,7 +31,7 @@ type guarantee struct {
 var guarantees = []guarantee{
 	{kept, "Claims are acknowledged by nodes that are then killed, stopped, frozen or cut off",
 		"The node parses the claim, finds the keys of its domain, verifies the signature, and stores the claim byte " +
-			"for byte. When the answer is there the claim is on disk.", "API, Submit a claim",
+			"for byte. By the time you get the answer, the claim is on disk.", "API, Submit a claim",
 		"A client does not resend a claim that was acknowledged. If the node loses it, nobody ever notices."},
 	{spread, "Claims are acknowledged by one node while others are down or cut off",
 		"Nodes of different domains share what they took in. Each keeps a log of its own, and mirrors the " +
@@ -41,7 +41,7 @@ var guarantees = []guarantee{
 		"After a 4xx, correct the request. After a 5xx, send the same", "API, Errors",
 		"A client drops a valid claim that was refused, though only the network was at fault."},
 	{forged, "Claims that were changed after they were signed are submitted during faults",
-		"`INVALID_SIGNATURE` … was not signed like this by that key", "API, Errors",
+		"`INVALID_SIGNATURE` … The signature does not match the claim and its key.", "API, Errors",
 		"If a node accepts forged claims during a fault, an attacker will cause one."},
 	{future, "Claims dated hours ahead are submitted, and some nodes have wrong clocks",
 		"A claim more than 5 minutes in the future is `CLAIM_EXPIRED`.", "Protocol, Verification",
@@ -63,7 +63,7 @@ var guarantees = []guarantee{
 		"A federation on one machine, What goes wrong",
 		"Nodes that do not converge give different answers to the same query."},
 	{noFalseAccusation, "All nodes are asked for their fork proofs and complaints",
-		"`complaint`: invalid data, a refused record, a log that got shorter; it stays until the operator " +
+		"A `complaint` about invalid data, a refused record or a log that got shorter stays until the operator " +
 			"retries the peer",
 		"API, Between nodes",
 		"If a network fault or a wrong clock leads to an accusation, an attacker can exclude correct nodes."},
@@ -72,7 +72,7 @@ var guarantees = []guarantee{
 			"proves itself", "Joining a federation",
 		"One misbehaving peer could forge claims of any domain at every node of the federation."},
 	{recovered, "After the faults, the nodes are asked whether they accept claims again",
-		"`/readyz` whether it can take claims now", "API, The node",
+		"`/readyz` says whether it can accept claims now", "API, The node",
 		"A node that does not recover from a short outage needs its operator."},
 }
 
