@@ -46,7 +46,8 @@ func benchProofs(ctx context.Context, w *suite) (all []Measurement, err error) {
 	}
 	count := float64(corpus.count)
 	writes := Measurement{
-		Name: fmt.Sprintf("assertions appended and indexed, %d", corpus.count), Value: count / indexed.Seconds(), Unit: "/s",
+		Name:  fmt.Sprintf("assertions appended and indexed, %d", corpus.count),
+		Value: count / indexed.Seconds(), Unit: "/s",
 	}
 	all = append(all, against(writes, "without the index", count/plain.Seconds(), "≥ 0.85 ×", 0, 0.85))
 
@@ -201,7 +202,8 @@ func (d *assertionNode) proofBytes(ctx context.Context, requests [][]byte) (floa
 			return 0, err
 		}
 		var answer client.ProvedLookup
-		if err := json.Unmarshal(body, &answer); err != nil || answer.Index == nil || len(answer.Index.Logs) != provedLogs {
+		err = json.Unmarshal(body, &answer)
+		if err != nil || answer.Index == nil || len(answer.Index.Logs) != provedLogs {
 			return 0, fmt.Errorf("the answer has no proof for %d logs: %.300s", provedLogs, body)
 		}
 		var sizes []float64

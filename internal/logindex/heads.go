@@ -31,7 +31,7 @@ type offer struct {
 // serve makes a head the one that proofs refer to. The caller holds mu.
 func (l *log) serve(head *vindex.Head, checks []string) {
 	if l.head, l.checks, l.note = head, checks, ""; head != nil {
-		l.note = string(head.Note)
+		l.note, l.signer = string(head.Note), signerEpoch(head)
 	}
 }
 
@@ -66,7 +66,7 @@ func (s *Service) sign(ctx context.Context, l *log) error {
 	}
 	old := l.head
 	if old != nil && old.Size == status.Size && now.Sub(old.Time).Abs() < s.o.Heartbeat &&
-		signerEpoch(old) == s.o.Origin.Epoch {
+		l.signer == s.o.Origin.Epoch {
 		return nil
 	}
 	l.mu.RLock()
@@ -282,7 +282,7 @@ func (s *Service) addChecks(l *log, head *vindex.Head, lines []string) {
 func (s *Service) unproved(l *log) string {
 	status, _ := s.o.Store.LogStatus(l.name)
 	switch epoch := l.discredited(&status); {
-	case epoch > 0 && (l.head == nil || signerEpoch(l.head) <= epoch):
+	case epoch > 0 && (l.head == nil || l.signer <= epoch):
 		return client.UnprovedFault
 	case l.head != nil:
 		return ""

@@ -84,6 +84,8 @@ type log struct {
 	origin protocol.Origin
 	name   string
 	own    bool // it is this node's, under the current key or an earlier one
+	// succeeded is the epoch of the latest log of the same node that the store holds.
+	succeeded atomic.Int64
 
 	// turn has a token while somebody works on the log, and guards the fields up to mu.
 	turn      chan struct{}
@@ -107,6 +109,7 @@ type log struct {
 	tree    *vindex.Tree
 	head    *vindex.Head // the tree's; nil while the tree belongs to none
 	note    string       // of head
+	signer  int          // the epoch of the key that has signed head
 	checks  []string     // of head; replaced, never changed
 	offers  []offer      // heads that wait: the oldest and the latest
 	accused *vindex.Head // a head that a peer reports as wrong
@@ -169,12 +172,20 @@ func (s *Service) all() []*log {
 		}
 	}
 	slices.SortFunc(logs, func(a, b *log) int { return cmp.Compare(a.name, b.name) })
+	latest := map[string]int{}
+	for _, l := range logs {
+		latest[l.origin.Domain] = max(latest[l.origin.Domain], l.origin.Epoch)
+	}
+	for _, l := range logs {
+		l.succeeded.Store(int64(latest[l.origin.Domain]))
+	}
 	s.logs.Store(&logs)
 	return logs
 }
 
 func find(logs []*log, origin string) *log {
-	at, found := slices.BinarySearchFunc(logs, origin, func(l *log, name string) int { return cmp.Compare(l.name, name) })
+	compare := func(l *log, name string) int { return cmp.Compare(l.name, name) }
+	at, found := slices.BinarySearchFunc(logs, origin, compare)
 	if !found {
 		return nil
 	}
@@ -211,7 +222,8 @@ func (s *Service) Run(ctx context.Context) {
 	for _, l := range s.all() {
 		l.turn <- struct{}{}
 		if err := s.save(context.WithoutCancel(ctx), l); err != nil {
-			s.o.Logger.Info("the index is not saved, so the next start will redo some of it", "log", l.name, "error", err)
+			s.o.Logger.Info("the index is not saved, so the next start will redo some of it",
+				"log", l.name, "error", err)
 		}
 		<-l.turn
 	}

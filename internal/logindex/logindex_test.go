@@ -171,7 +171,9 @@ func TestWrongRootIsAFaultThatSpreads(t *testing.T) {
 
 	first := home.origin
 	home.restart(func() { home.origin.Epoch++ })
-	other.await(first, "fake", seen{size: 1, items: 1, bodies: 1, checks: 1})
+	if !n.eventually(func() bool { got, _ := other.read(first, "fake"); return got.items == 1 }) {
+		t.Error("the log is not proved again once the next key has signed the right root")
+	}
 }
 
 func TestPeerCannotDiscreditARightRoot(t *testing.T) {

@@ -68,9 +68,10 @@ func (s *Service) sources(l *log) (list []peers.Peer) {
 }
 
 // mustAsk reports whether it is time to ask for a mirrored log's head. That is soon if the index has
-// changed or has no head, and otherwise once for each heartbeat. The caller holds mu and the turn.
+// changed, or lacks a head by its node's latest key, which is the one that readers can get. Otherwise
+// it is once for each heartbeat. The caller holds mu and the turn.
 func (s *Service) mustAsk(l *log) bool {
-	if l.head == nil && len(l.offers) == 0 || len(l.pending) > 0 && len(l.offers) == 0 {
+	if len(l.offers) == 0 && (l.head == nil || len(l.pending) > 0 || int64(l.signer) < l.succeeded.Load()) {
 		return l.asking.due()
 	}
 	return time.Since(l.asking.last) >= s.o.Heartbeat

@@ -106,7 +106,8 @@ func (p *prover) begin(q Query) (err error) {
 
 func (p *prover) add(space vindex.Space, texts ...string) {
 	for _, text := range texts {
-		if name := (vindex.Name{Space: space, Text: text}); len(p.names) < maxNames && !slices.Contains(p.names, name) {
+		name := vindex.Name{Space: space, Text: text}
+		if len(p.names) < maxNames && !slices.Contains(p.names, name) {
 			p.names = append(p.names, name)
 		}
 	}

@@ -236,7 +236,7 @@ func (r *recomputation) flush(ctx context.Context) error {
 			item := r.queue[i]
 			if sha256.Sum256([]byte(record.Body)) != item.Record {
 				return cli.Unreachable(cli.WithHint(
-					fmt.Sprintf("the node does not hand out the record of entry %d, which the index needs", item.Index),
+					fmt.Sprintf("the index needs the record of entry %d, which the node does not give", item.Index),
 					"It may have withheld, purged or refused the record. Ask another node that holds the log."))
 			}
 			for _, key := range vindex.KeysOf(item.Kind, []byte(record.Body)) {
