@@ -148,6 +148,9 @@ type ProvenAssertion struct {
 	Raw       []byte    `json:"-"`    // the whole answer: package assertions/proof verifies it
 
 	Coverage *Coverage `json:"coverage,omitempty"` // which logs the answer draws on; nil if the node does not say
+
+	// Index is set if the request asks for it, as [Client.AssertionIndexProof] does.
+	Index *IndexProof `json:"index,omitzero"`
 }
 
 // Proof holds the records as they were signed. A receipt is "" while the node has not got the whole
