@@ -65,8 +65,8 @@ func (c *comparison) compareAssertion(answer *client.Lookup, a *protocol.Asserti
 	}
 	switch {
 	case found:
-	case c.options.Filter.Domain != "" && c.afterMove(p.IssuerID, at.Origin, at.Index):
-		// The old home no longer speaks for the domain.
+	case c.options.Filter != (client.Filter{}) && c.afterMove(p.IssuerID, at.Origin, at.Index):
+		// The old home no longer speaks for the issuer, so the filter does not select this.
 	case answer.Truncated:
 		f.Admitted = true
 		c.find(f, "The answer has further pages, and this one does not show %s, a %s by %s.", id, p.Type, p.IssuerID)

@@ -42,6 +42,7 @@ func TestAnIssuerOutlivesItsHome(t *testing.T) {
 		{"a home's own domain does not speak for the issuer", m.refuseTheHomesDomain},
 		{"the issuer moves while its home goes on logging", m.move},
 		{"the new ID ends old assertions", m.endOldAssertions},
+		{"the answers are proved to be complete", m.proveAnswers},
 		{"a restarted node and a late one give the same answers", m.joinLate},
 	} {
 		if !t.Run(step.name, func(t *testing.T) {
