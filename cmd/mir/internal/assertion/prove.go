@@ -8,6 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -72,11 +74,10 @@ func lookUpProved(cmd *cobra.Command, node *cli.Client, questions []*artifact, f
 	}
 	var nothing, unproved bool
 	for i, q := range questions {
-		answer, index, err := askProved(node, q, options.Filter)
+		answer, result, err := askProved(node, q, options, nil)
 		if err != nil {
 			return err
 		}
-		result := proof.VerifyLookup(&client.ProvedLookup{Lookup: answer.Lookup, Index: index}, q.hash, options)
 		nothing, unproved = nothing || len(answer.Assertions) == 0, unproved || result.Verdict != proof.Complete
 		if cli.WantsJSON(cmd) {
 			err = cli.PrintJSON(cmd, provedAnswer{q.path, result, answer.raw})
@@ -175,9 +176,17 @@ func provedNetwork(cmd *cobra.Command, node *cli.Client) (protocol.Network, erro
 	return cmp.Or(network, protocol.Production), nil
 }
 
-// askProved returns the answer about a file, and its proof if the node gives one.
-func askProved(node *cli.Client, q *artifact, filter client.Filter) (*lookup, *client.IndexProof, error) {
-	answer, raw, err := cli.Get[lookup](node, "/assertions?prove=true&hash="+q.hash+filterQuery(filter))
+// askProved returns the answer about a file, and the verdict on it. It first asks for all logs, since
+// a revocation can be in any of them. If strangers' logs may have crowded the proof, it asks again
+// for just the logs that count.
+func askProved(
+	node *cli.Client, q *artifact, o proof.LookupOptions, logs []string,
+) (*lookup, *proof.Completeness, error) {
+	path := "/assertions?prove=true&hash=" + q.hash + filterQuery(o.Filter)
+	if logs != nil {
+		path += "&logs=" + url.QueryEscape(strings.Join(logs, ","))
+	}
+	answer, raw, err := cli.Get[lookup](node, path)
 	if err != nil {
 		return nil, nil, noVerdict(err)
 	}
@@ -187,8 +196,24 @@ func askProved(node *cli.Client, q *artifact, filter client.Filter) (*lookup, *c
 	if json.Unmarshal(raw, &proved) != nil {
 		return nil, nil, cli.WrongAnswer("its proof is malformed")
 	}
-	answer.filter = filter
-	return answer, proved.Index, checkIDs(answer.Assertions...)
+	answer.filter = o.Filter
+	result := proof.VerifyLookup(&client.ProvedLookup{Lookup: answer.Lookup, Index: proved.Index}, q.hash, o)
+	if logs == nil && crowded(proved.Index, result) {
+		for _, log := range result.Logs {
+			logs = append(logs, log.Origin)
+		}
+		return askProved(node, q, o, logs)
+	}
+	return answer, result, checkIDs(answer.Assertions...)
+}
+
+// crowded reports whether a proof may fail only because other logs have taken the room in the answer.
+func crowded(index *client.IndexProof, r *proof.Completeness) bool {
+	if r.Verdict == proof.Complete || len(r.Logs) == 0 || len(r.Logs) > client.MaxProvedLogs {
+		return false
+	}
+	against := func(f proof.Finding) bool { return f.Verdict != proof.Unproved && !f.Admitted }
+	return len(index.Logs) > len(r.Logs) && !slices.ContainsFunc(r.Findings, against)
 }
 
 // noVerdict gives a node's refusal the exit code 3. With the usual code 1, a node could make a
@@ -204,7 +229,11 @@ func noVerdict(err error) error {
 // covers them.
 func printProved(cmd *cobra.Command, node *cli.Client, q *artifact, l *lookup, r *proof.Completeness, more bool) error {
 	sortForDisplay(l.Assertions, l.Conflicts)
-	if err := l.print(cmd.OutOrStdout(), node.Base.Host, q, true); err != nil {
+	if r.Verdict == proof.Complete {
+		l.Coverage = nil // the proof takes the place of the node's own word
+	}
+	l.Guidance = "" // the node must not get to write a line that looks like the verdict
+	if err := l.print(cmd.OutOrStdout(), node.Base.Host, q, false); err != nil {
 		return err
 	}
 	page := cli.NewPage(cmd.OutOrStdout())
