@@ -174,7 +174,8 @@ func (d *demo) steps(first, second string) []step {
 		step{"The nodes need not be trusted: the claim is verified here, with the key from step 2", d.verifyOffline},
 		step{"A news organisation, whose home node is " + d.node.Domain + ", denies a video: \"this is not ours\"",
 			d.deny},
-		step{"Anyone with the file asks any node, here " + last + ", with its SHA-256 alone", d.lookUpFile})
+		step{"Anyone with the file asks any node, here " + last + ", with its SHA-256 alone", d.lookUpFile},
+		step{"For another video, " + last + " proves that nothing is on record", d.proveAbsence})
 }
 
 // keyPath is the file of the demo domain's private key.

@@ -188,17 +188,7 @@ func (d *demo) lookUpFile(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	keys := func(domain string) (keys []ed25519.PublicKey, err error) {
-		report, err := d.discoverer.Keys(ctx, domain)
-		if err != nil {
-			return nil, err
-		}
-		for _, key := range report.Keys {
-			keys = append(keys, key.Public)
-		}
-		return keys, nil
-	}
-	verified, err := proof.VerifyProof(proven.Raw, proof.Options{Keys: keys, Network: protocol.Development})
+	verified, err := proof.VerifyProof(proven.Raw, proof.Options{Keys: d.nodeKeys(ctx), Network: protocol.Development})
 	if err != nil {
 		return err
 	}
