@@ -3,6 +3,7 @@ import "./lookup.mjs";
 import "./share.mjs";
 import "./badge.mjs";
 import "./proof.mjs";
+import "./complete.mjs";
 import "./identity.mjs";
 import "./module.mjs";
 import "./status.mjs";

@@ -27,7 +27,7 @@ test("a reader looks up files, and verifies one", async (t) => {
 
   await enter(page.getByRole("button", { name: "Verify in my browser" }).first());
   await see(page, "The signatures are valid");
-  assert.match(await page.locator(".steps").textContent(), /Ed25519 key signed.*issuer's record.*entry \d+ of the log node1.test/);
+  assert.match(await page.locator(".check .steps").textContent(), /Ed25519 key signed.*issuer's record.*entry \d+ of the log node1.test/);
   await look(page, "lookup-results");
   await choose(page, strange.path);
   await see(page, "anybody can choose any name");

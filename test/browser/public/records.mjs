@@ -24,7 +24,7 @@ export const hostile = {
   scope: "W".repeat(500),
 };
 
-const news = signer("news", newIssuer("Harbour News", "harbour.test"));
+export const news = signer("news", newIssuer("Harbour News", "harbour.test"));
 const agency = signer("agency", [...newIssuer("Northlight Pictures", "northlight.test"), "--algorithm", "ES256"]);
 const made = mir("admin", "issuer", "new", hostile.name, "--api-key-file", "stranger.key");
 const stranger = signer("stranger", ["--issuer", String(made.match(/issuer_\w+/)), "--api-key-file", "stranger.key"]);
