@@ -59,7 +59,7 @@ func (a *API) buildRules() (r rules) {
 	}
 	r.prover = &savedproof.Prover{
 		Logs: o.Store, Assertions: typed(o.Assertions), Keys: r.keys, Peers: o.Federation, LogKey: o.LogKey,
-		Network: cmp.Or(protocol.Network(o.Network), protocol.Production),
+		Network: cmp.Or(protocol.Network(o.Network), protocol.Production), Index: o.Index,
 	}
 	r.eraser = &erasure.Eraser{Store: o.Store, Node: o.Domain, Network: o.Origin.Network, Logger: o.Logger, Now: o.Now}
 	if hasLog {

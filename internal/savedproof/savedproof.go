@@ -22,6 +22,7 @@ import (
 	"mirnode/client"
 	"mirnode/discovery"
 	"mirnode/hosted"
+	"mirnode/internal/logindex"
 	"mirnode/internal/refusal"
 	"mirnode/internal/withholding"
 	"mirnode/protocol"
@@ -60,6 +61,7 @@ type Prover struct {
 	Peers      Peers  // nil: the node has none
 	LogKey     string // the verifier key of the local log; "" for none
 	Network    protocol.Network
+	Index      *logindex.Service // nil: no proof says that an assertion was not revoked
 }
 
 // ProveClaim returns the proof of a claim. The asker pays for key look-ups.
@@ -99,6 +101,7 @@ func (p *Prover) ProveAssertions(
 			firstFault = cmp.Or(firstFault, err)
 			continue
 		}
+		size += g.addIndex(ctx, &assertion, answer)
 		proved = append(proved, assertion)
 		g.saved.Assertions = append(g.saved.Assertions, answer)
 	}
@@ -195,14 +198,19 @@ func (g *gathering) cosigned(ctx context.Context, receipt string) string {
 			r.Proof, r.Checkpoint = path, log.Cosigned.Note
 		}
 	}
-	for word := range strings.FieldsSeq(string(r.Checkpoint)) {
+	g.addSigners(string(r.Checkpoint))
+	return string(r.Marshal())
+}
+
+// addSigners adds the keys of the logs that a signed note names.
+func (g *gathering) addSigners(note string) {
+	for word := range strings.FieldsSeq(note) {
 		if key, signed := g.logKeys[word]; signed {
 			domain, _, _ := strings.Cut(word, "/")
 			g.addKeys(domain, key)
 			delete(g.logKeys, word)
 		}
 	}
-	return string(r.Marshal())
 }
 
 // verify runs a verification with the keys at hand and, if that fails, with those that the domains

@@ -73,6 +73,9 @@ func TestChainOfFive(t *testing.T) {
 	d.awaitClaims([]int{first}, claim)
 	d.awaitCoverage(last, client.CoverageCurrent, chainLength)
 	d.says(last, false, "Nobody has said anything", "lookup", "other.txt")
+	d.says(last, true, `(?s)says this file is not theirs.*\nPROVED: .*node1.test/mir-dev: complete.*node5.test/mir-dev: complete[^\n]*\n +limit`,
+		"lookup", "fake.txt", "--prove")
+	d.says(last, false, "PROVED: nothing is on record", "lookup", "other.txt", "--prove", "--log", "node1.test")
 	details, err := d.Client(last).Coverage(t.Context())
 	d.Must(err)
 	var sources []string
