@@ -32,8 +32,9 @@ var (
 	ruleVersionEncoding = must(claimPage, "the number 1, also in other JSON forms such as 1.0")
 	ruleClosed          = must(claimPage, "All members except metadata are required. No other member is allowed.")
 	ruleDocument        = must(claimPage,
-		"The document is UTF-8 without a byte order mark. It has at most 16 KiB, not counting white space around "+
-			"it, and at most 32 levels of nesting, the claim being level 1. No object has the same name twice.")
+		"The document is UTF-8 without a byte order mark. It has at most 16 KiB, not counting white space "+
+			"around it, and at most 32 levels of nesting, where the claim itself is level 1. No object may "+
+			"contain the same name twice.")
 	ruleType = must(typesPage,
 		"The {category}.{action} suffix follows the same format as core types: lowercase alphanumeric, dot-separated.")
 	ruleExtensionHost = must(typesPage, "The domain prefix MUST be a valid DNS hostname.")
@@ -46,8 +47,8 @@ var (
 	ruleSubject    = field("subject", "Pseudonymous identifier for the participant. 64-character lowercase hex string.")
 	ruleZone       = field("timestamp", "MUST include timezone. UTC recommended.")
 	ruleTimestamp  = must(claimPage,
-		"RFC 3339 with upper-case T and Z, or an offset ±hh:mm up to 23:59. Any number of fraction digits. Second "+
-			"60 only at 23:59:60 UTC; it means the following second")
+		"RFC 3339 with upper-case T and Z, or an offset ±hh:mm up to 23:59. It may have any number of "+
+			"fraction digits. Second 60 is allowed only at 23:59:60 UTC, and means the following second")
 	ruleFuture   = field("timestamp", "MUST NOT be future-dated beyond 5-minute clock skew.")
 	ruleMetadata = must(claimPage,
 		"absent, or an object of at most 4,096 bytes in canonical form. null is not allowed")
@@ -58,8 +59,9 @@ var (
 	ruleFingerprintSelects = field("keyFingerprint",
 		"Allows verifiers to select the correct public key when a domain publishes multiple keys.")
 	ruleSig         = field("sig", "Base64url-encoded, no padding. Exactly 86 characters (64 bytes decoded).")
-	ruleOneEncoding = must(claimPage, "86 characters of base64url without padding, the four trailing bits zero. So a "+
-		"signature has exactly one encoding")
+	ruleOneEncoding = must(claimPage,
+		"86 characters of base64url without padding. The four trailing bits are zero, so a signature has "+
+			"exactly one encoding")
 	ruleEncoding = must("Claim format, Encoding",
 		"All binary values in MIR claims MUST use base64url encoding without padding (RFC 4648 Section 5).")
 	ruleSigOver = field("sig",
@@ -75,16 +77,16 @@ var (
 		"A key is invalid if its 32 bytes are not a point of the curve, are a non-canonical encoding of one, or are "+
 			"a point of small order. For a key of small order anybody can make signatures.")
 	ruleEntryIgnored = must(keysPage,
-		"An entry is ignored, and reported, if its fingerprint does not match its key, if its alg is another one, "+
-			"if its key is invalid, or if an earlier entry has the same key.")
+		"An entry is ignored, and reported, if its fingerprint does not match its key, if its alg is not "+
+			"Ed25519, if its key is invalid, or if an earlier entry has the same key.")
 	ruleExpiryUnreadable = must(keysPage,
 		"An invalid time makes the entry unusable, because ignoring it could extend the key's life.")
 	ruleKeyValidity = should(orderPage,
 		"The key must be valid at the claim's timestamp, with a tolerance of 5 minutes.")
 	ruleSorted  = must(canonicalPage, "Names are sorted by code point, at every level. Arrays keep their order.")
 	ruleEscapes = must(canonicalPage,
-		`No white space. UTF-8. Only ", \ and U+0000 to U+001F are escaped: \b \t \n \f \r, the others as \u00xx in `+
-			`lower case.`)
+		`The text is UTF-8 without white space. Only ", \ and U+0000 to U+001F are escaped: \b \t \n \f `+
+			`\r, the others as \u00xx in lower case.`)
 	ruleIntegers = must(canonicalPage,
 		"Integers are written with all their digits, whatever their form in the document: 1e3 is 1000, 1.0 is 1, -0 "+
 			"is 0.")

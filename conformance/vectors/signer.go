@@ -97,9 +97,9 @@ func (m *generator) drafts() []vector {
 func (m *generator) refusedDrafts() []vector {
 	ambiguous := must(secondPage, "This project signs only the specification's form, and rejects drafts whose two "+
 		"forms differ.")
-	screen := should(signerPage, "Metadata that seem to hold an e-mail address, a phone number, a payment "+
-		"card number, an IBAN or a US "+
-		"social security number, in a name or a value at any depth.")
+	screen := should(signerPage,
+		"Metadata that appears to contain an email address, a phone number, a payment card number, an "+
+			"IBAN or a US social security number, in a name or a value at any depth.")
 	reserved := must(typesPage, "Types starting with mir. are reserved for the MIR "+
 		"protocol. Implementations MUST NOT create "+
 		"mir.-prefixed types outside of protocol versions.")
