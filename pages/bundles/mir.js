@@ -1113,7 +1113,7 @@ async function compareAssertion(c, answer, a, { type, scope, context }) {
     }
     await compareEnd(c, a, shown);
   }
-  if (copies.length > 0 || c.options.domain && c.parties.afterMove(issuerId, at)) return;
+  if (copies.length > 0 || c.filtered && c.parties.afterMove(issuerId, at)) return;
   const what = `${id}, a ${type} by ${issuerId}`;
   if (answer.truncated) find(true, `The answer has further pages, and this one does not show ${what}.`);
   else find(false, `The answer leaves out entry ${at.index} of ${at.origin}: ${what}.`);
