@@ -76,6 +76,7 @@ func TestChainOfFive(t *testing.T) {
 	d.says(last, true, `(?s)says this file is not theirs.*\nPROVED: .*node1.test/mir-dev: complete.*node5.test/mir-dev: complete[^\n]*\n +limit`,
 		"lookup", "fake.txt", "--prove")
 	d.says(last, false, "PROVED: nothing is on record", "lookup", "other.txt", "--prove", "--log", "node1.test")
+	d.explainsVerdicts(last, story)
 	details, err := d.Client(last).Coverage(t.Context())
 	d.Must(err)
 	var sources []string

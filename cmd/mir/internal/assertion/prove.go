@@ -187,6 +187,10 @@ func askProved(
 		path += "&logs=" + url.QueryEscape(strings.Join(logs, ","))
 	}
 	answer, raw, err := cli.Get[lookup](node, path)
+	if fault, ok := errors.AsType[*cli.Fault](err); ok && strings.HasPrefix(fault.Message, "unknown query parameter") {
+		err = cli.WithHint("this node cannot prove its answers, probably because it runs an older version",
+			"Ask another node with --node, or leave out --"+flagProve+".")
+	}
 	if err != nil {
 		return nil, nil, noVerdict(err)
 	}
@@ -204,7 +208,27 @@ func askProved(
 		}
 		return askProved(node, q, o, logs)
 	}
+	if network := otherNetwork(proved.Index, o.Network); network != "" {
+		result.Findings = append(result.Findings, proof.Finding{Verdict: proof.Unproved, Text: fmt.Sprintf(
+			"The node's logs belong to the %[1]s network. If you meant to ask that network, add --%[2]s %[1]s.",
+			network, flagNetwork)})
+	}
 	return answer, result, checkIDs(answer.Assertions...)
+}
+
+// otherNetwork returns the network of the logs in a proof, or "" if any of them is in the wanted one.
+func otherNetwork(index *client.IndexProof, wanted protocol.Network) (other protocol.Network) {
+	if index == nil {
+		return ""
+	}
+	for _, log := range index.Logs {
+		origin, err := protocol.ParseOrigin(log.Origin)
+		if err != nil || origin.Network == wanted {
+			return ""
+		}
+		other = origin.Network
+	}
+	return other
 }
 
 // crowded reports whether a proof may fail only because other logs have taken the room in the answer.
@@ -237,7 +261,7 @@ func printProved(cmd *cobra.Command, node *cli.Client, q *artifact, l *lookup, r
 		return err
 	}
 	page := cli.NewPage(cmd.OutOrStdout())
-	describeVerdict(page, r, len(l.Assertions) == 0)
+	describeVerdict(page, r, len(l.Assertions) == 0, scopeOf(cmd, l.filter))
 	for _, f := range r.Findings {
 		page.Add("because", f.Text)
 	}
@@ -245,7 +269,8 @@ func printProved(cmd *cobra.Command, node *cli.Client, q *artifact, l *lookup, r
 		page.Add("log", describeLog(log))
 	}
 	for _, id := range r.Uncovered {
-		page.Add("not covered", id+" is newer than the proof, or comes from another log or issuer")
+		page.Add("limit", "The proof does not cover "+id+", which is newer than the proof or comes from a log or "+
+			"issuer that was not proved.")
 	}
 	if l.filter == (client.Filter{}) && !cmd.Flags().Changed(flagLog) {
 		page.Add("limit", "The node chose these logs. To choose them yourself, use --domain or --"+flagLog+".")
@@ -256,10 +281,22 @@ func printProved(cmd *cobra.Command, node *cli.Client, q *artifact, l *lookup, r
 	return page.Print()
 }
 
-func describeVerdict(page *cli.Page, r *proof.Completeness, nothing bool) {
+// scopeOf returns the words that limit "nothing is on record" to what the user has selected, since
+// other issuers and logs may well have records about the file.
+func scopeOf(cmd *cobra.Command, filter client.Filter) string {
+	switch {
+	case filter != client.Filter{}:
+		return " from " + cmp.Or(filter.Domain, filter.Issuer)
+	case cmd.Flags().Changed(flagLog):
+		return " in the logs that you named"
+	}
+	return ""
+}
+
+func describeVerdict(page *cli.Page, r *proof.Completeness, nothing bool, scope string) {
 	switch at := r.AsOf.Format(time.RFC3339); {
 	case r.Verdict == proof.Complete && nothing:
-		page.Text(page.Green("PROVED") + ": nothing is on record as of " + at + ".")
+		page.Text(page.Green("PROVED") + ": nothing is on record" + scope + " as of " + at + ".")
 	case r.Verdict == proof.Complete:
 		page.Text(page.Green("PROVED") + ": this answer leaves nothing out as of " + at + ".")
 	case r.Verdict == proof.Incomplete:
