@@ -32,7 +32,7 @@ func (nothingToClose) Close() error { return nil }
 // AddFlags gives a command the flags that ForClaims reads.
 func AddFlags(cmd *cobra.Command) {
 	cmd.Flags().String("keys", "",
-		"read the keys from this file (a map of names to key entries, or a mir.json) and use no network")
+		"read the keys from this file (a mir.json, a map of names to key entries, or TXT records) and use no network")
 	cmd.Flags().String("key-name", "", "use only the key with this name of the file of --keys")
 	cli.AddDiscoveryFlags(cmd)
 }
@@ -65,7 +65,7 @@ func readKeys(cmd *cobra.Command, path, name string) ([]protocol.DomainKey, erro
 	if err != nil {
 		return nil, fmt.Errorf("--keys: %w", err)
 	}
-	file, err := protocol.ParseKeyFile(data)
+	file, err := parseKeyFile(data)
 	if err != nil {
 		return nil, cli.AboutFlag("keys", path, err)
 	}
