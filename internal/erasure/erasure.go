@@ -43,9 +43,11 @@ type Eraser struct {
 	Node    string // this node's domain
 	Network protocol.Network
 	// Sign signs the notice. It is nil at a node without a local log, which tells no other node.
-	Sign   func(protocol.ErasureDraft) (*protocol.Erasure, error)
-	Logger *slog.Logger
-	Now    func() time.Time
+	Sign func(protocol.ErasureDraft) (*protocol.Erasure, error)
+	// ErasePrivate erases a private event, with the same errors as Erase. It may be nil.
+	ErasePrivate func(ctx context.Context, sigHash [32]byte) error
+	Logger       *slog.Logger
+	Now          func() time.Time
 }
 
 // Erase erases a claim, and returns its ID. Errors are a refusal of the reason, store.ErrNotFound,
@@ -55,12 +57,29 @@ func (e *Eraser) Erase(ctx context.Context, sigHash [32]byte, reason string) (id
 		return "", refusal.New(refusal.Invalid, "the reason stays, and everybody who asks for the claim sees it",
 			"reason must have 1 to %d bytes", MaxReason)
 	}
-	if err := e.erase(ctx, sigHash, reason); err != nil {
+	if err := e.eraseEverywhere(ctx, sigHash, reason); err != nil {
 		return "", err
 	}
 	id = "claim_" + hex.EncodeToString(sigHash[:])
 	e.Logger.WarnContext(ctx, "claim erased", "claim", id, "reason", reason)
 	return id, nil
+}
+
+// eraseEverywhere erases a claim that is public, private or both. It is both if somebody has
+// submitted a private event that was shown to them. Only a public claim gets a notice.
+func (e *Eraser) eraseEverywhere(ctx context.Context, sigHash [32]byte, reason string) error {
+	private := store.ErrNotFound
+	if e.ErasePrivate != nil {
+		private = e.ErasePrivate(ctx, sigHash)
+	}
+	if private != nil && !errors.Is(private, store.ErrNotFound) && !isErased(private) {
+		return private
+	}
+	public := e.erase(ctx, sigHash, reason)
+	if errors.Is(public, store.ErrNotFound) || isErased(public) && private == nil {
+		return private
+	}
+	return public
 }
 
 func (e *Eraser) erase(ctx context.Context, sigHash [32]byte, reason string) (err error) {
