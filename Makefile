@@ -77,7 +77,8 @@ deb: build ## make the Debian package for this machine, in dist
 dist: ## make packages for Linux, tarballs also for macOS and Windows, and their checksums, in dist (some ten minutes)
 	deploy/dist $(VERSION) env $(RELEASE)
 
-npm: deps ## make the package for JavaScript, in dist
+npm: ## make the package for JavaScript, in dist; needs only Node.js and npm
+	[ -d test/browser/node_modules/typescript ] || npm ci --prefix test/browser --ignore-scripts --no-audit --no-fund
 	mkdir -p dist
 	cd pages/js && npm pack --pack-destination ../../dist
 

@@ -61,7 +61,10 @@ func (a *API) buildRules() (r rules) {
 		Logs: o.Store, Assertions: typed(o.Assertions), Keys: r.keys, Peers: o.Federation, LogKey: o.LogKey,
 		Network: cmp.Or(protocol.Network(o.Network), protocol.Production), Index: o.Index,
 	}
-	r.eraser = &erasure.Eraser{Store: o.Store, Node: o.Domain, Network: o.Origin.Network, Logger: o.Logger, Now: o.Now}
+	r.eraser = &erasure.Eraser{
+		Store: o.Store, ErasePrivate: o.Private.EraseAny, Node: o.Domain, Network: o.Origin.Network,
+		Logger: o.Logger, Now: o.Now,
+	}
 	if hasLog {
 		r.eraser.Sign = o.SignErasure
 	}

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -44,7 +45,7 @@ type PrivateTrace struct {
 }
 
 // privateReason is the reason of every erasure of a private claim.
-const privateReason = "its issuer asked for that"
+const privateReason = "its issuer or this node's operator asked for that"
 
 func (s *Store) privateEvent(c *protocol.Claim) privatedb.Event {
 	return privatedb.NewEvent(s.subjectMark(c.Subject), s.eventMark(c))
@@ -358,18 +359,78 @@ func (s *Store) TracePrivate(
 			return state.Erased() || state.Held() && state.Key.IndexKey == shelf
 		})
 		for _, state := range states {
-			if !state.Held() || state.Key.IndexKey != shelf {
-				continue
+			if state.Held() && state.Key.IndexKey == shelf {
+				traces = append(traces, s.tracePrivate(db, state))
 			}
-			trace := PrivateTrace{Event: state.Event, At: s.options.Now()}
-			if claim, err := db.Claim(state.Key); err == nil { // damage must not stand in the way of an erasure
-				trace.Domain = claim.Host()
-			}
-			traces = append(traces, trace)
 		}
 		return nil
 	})
 	return traces, others, err
+}
+
+// tracePrivate returns the trace of an event that is held.
+func (s *Store) tracePrivate(db privatedb.DB, state privatedb.State) PrivateTrace {
+	trace := PrivateTrace{Event: state.Event, At: s.options.Now()}
+	if claim, err := db.Claim(state.Key); err == nil { // damage must not stand in the way of an erasure
+		trace.Domain = claim.Host()
+	}
+	return trace
+}
+
+// TraceAnyPrivate returns the trace of a private claim, whichever issuer it belongs to. Errors:
+// ErrNotFound, or an *ErasedError.
+func (s *Store) TraceAnyPrivate(ctx context.Context, sigHash [32]byte) (trace PrivateTrace, _ error) {
+	missing := ErrNotFound
+	err := s.viewPrivate(ctx, func(db privatedb.DB) error {
+		if state := db.StateByID(sigHash); state.Held() {
+			trace, missing = s.tracePrivate(db, state), nil
+		} else if state.Erased() {
+			missing = &ErasedError{Reason: privateReason, At: state.ErasedAt}
+		}
+		return nil
+	})
+	return trace, cmp.Or(err, missing)
+}
+
+// PurgePrivate erases the private claims of some issuers, and those of every domain for which
+// causeOf returns a cause. It reads all private claims, a batch at a time. It returns how many it
+// has erased for each issuer or cause, even after an error.
+func (s *Store) PurgePrivate(
+	ctx context.Context, issuers []string, causeOf func(domain string) string,
+) (erased map[string]int, _ error) {
+	shelves := make(map[uint64]string)
+	for _, issuer := range issuers {
+		shelves[s.privateShelf(issuer)] = issuer
+	}
+	erased = make(map[string]int)
+	var after privatedb.Event
+	for {
+		var states []privatedb.State
+		found := make(map[string][]PrivateTrace)
+		err := s.viewPrivate(ctx, func(db privatedb.DB) error {
+			states = db.StatesAfter(after, MaxBatch)
+			for _, state := range db.ExpectHeld(states) {
+				trace, cause := s.tracePrivate(db, state), shelves[state.Key.IndexKey]
+				if cause == "" {
+					kv.Call(func() { cause = causeOf(trace.Domain) })
+				}
+				if cause != "" {
+					found[cause] = append(found[cause], trace)
+				}
+			}
+			return nil
+		})
+		if err != nil || len(states) == 0 {
+			return erased, err
+		}
+		for cause, traces := range found {
+			count, err := s.ErasePrivate(ctx, traces)
+			if erased[cause] += count; err != nil {
+				return erased, err
+			}
+		}
+		after = states[len(states)-1].Event
+	}
 }
 
 // ErasePrivate deletes private claims with their salts, so that their commitments can no longer be

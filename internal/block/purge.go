@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"maps"
+	"slices"
 	"time"
 
 	"mirnode/internal/decision"
@@ -17,6 +18,9 @@ import (
 // there. For as long as a purge is in force, the pass also follows the end of the store. It so
 // catches a submission that was under way during the decision, and the records that a restored node
 // recovers for its own log.
+//
+// Private claims are not records, and have no order that a cursor could follow. They get a pass of
+// their own after each decision and after each start, which also completes an interrupted one.
 
 const (
 	// purgeSpace of the store's state has, under each target, the time of the last purge that was
@@ -36,7 +40,8 @@ type purges struct {
 	// Only the goroutine of keepStore uses these.
 	begun         map[string]time.Time
 	cursor, saved uint64
-	unflushed     int // removals since the index was last flushed for a purge
+	sweptPrivate  map[string]time.Time // the purges that this process has applied to private claims
+	unflushed     int                  // removals since the index was last flushed for a purge
 
 	// List.mu guards these.
 	finished map[string]time.Time
@@ -93,6 +98,9 @@ func (l *List) purge(ctx context.Context) error {
 			return nil // the next pass begins at once, with the new decisions
 		}
 		more, err = l.sweep(ctx, s.purging)
+	}
+	if err == nil {
+		err = l.sweepPrivate(ctx, s.purging)
 	}
 	if err == nil && l.purges.unflushed >= flushAfter {
 		l.purges.unflushed, err = 0, l.o.Store.FlushIndex(ctx)
@@ -165,6 +173,28 @@ func (l *List) sweep(ctx context.Context, purging map[string]time.Time) (more bo
 	value, _ := json.Marshal(next) // a number cannot fail
 	p.saved = next
 	return true, l.o.Store.PutState(ctx, purgeSpace, cursorKey, value)
+}
+
+// sweepPrivate erases the private claims that the purges cover, unless it has already done so.
+func (l *List) sweepPrivate(ctx context.Context, purging map[string]time.Time) error {
+	if len(purging) == 0 || maps.EqualFunc(purging, l.purges.sweptPrivate, time.Time.Equal) {
+		return nil
+	}
+	issuers := slices.DeleteFunc(slices.Collect(maps.Keys(purging)), func(target string) bool {
+		return !protocol.IsIssuerID(target)
+	})
+	erased, err := l.o.Store.PurgePrivate(ctx, issuers, func(domain string) string {
+		return covering(purging, "", domain)
+	})
+	if err == nil {
+		l.purges.sweptPrivate = purging
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for target, count := range erased {
+		l.purges.removed[target] += count
+	}
+	return err
 }
 
 // removalsOf completes the removals of a sweep, and drops those of issuers that no purge covers.

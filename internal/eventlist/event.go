@@ -17,9 +17,11 @@ type Event struct {
 	Time string
 }
 
-// unfinished matches the folded statuses of orders that are certainly not completed purchases.
+// unfinished matches the folded statuses of orders that are certainly not completed purchases. It
+// also matches the kinds of rows that PayPal and Square call completed although nothing was bought.
 var unfinished = regexp.MustCompile(`fail|void|pending|cancel|declin|denied|^(wc-)?refunded|revers|unpaid|expired|` +
-	`hold|draft|fraud|authori[sz]ed|uncaptured|incomplete|storniert|fehlgeschlagen|ausstehend`)
+	`hold|draft|fraud|authori[sz]ed|uncaptured|incomplete|storniert|fehlgeschlagen|ausstehend|` +
+	`^requires_|^blocked$|reject|awaiting.payment|(^|payment )refund$|chargeback|withdrawal|^debit$`)
 
 const anyStatusHint = " If every row is an event whatever its status, confirm that with --any-status."
 
@@ -75,12 +77,20 @@ func (c *Columns) choose(cells []string, e *Event) *Fault {
 	// A list with only one status raises no question when it is opened, but that status may be "failed".
 	for _, i := range c.undecided {
 		if status := cellAt(cells, i); unfinished.MatchString(fold(status)) {
+			hint := "Choose the rows with --status VALUE=TYPE."
+			if i != c.status {
+				hint = c.whereHint(i)
+			}
 			return faultIn(ReasonStatus, status,
-				fmt.Sprintf("the status {} in %q is not that of a completed purchase", c.names[i]),
-				"Choose the rows with --status VALUE=TYPE."+anyStatusHint)
+				fmt.Sprintf("the status {} in %q is not that of a completed purchase", c.names[i]), hint+anyStatusHint)
 		}
 	}
 	return nil
+}
+
+// whereHint says how to choose rows by a column that is not the status.
+func (c *Columns) whereHint(column int) string {
+	return "Choose the rows with --where " + shellWord(c.names[column]+"=VALUE") + ", once for each value."
 }
 
 // filteredBy returns the column for which a row is not chosen, or -1 if it is chosen.

@@ -117,7 +117,7 @@ func (t *Table) askForChoice() *Fault {
 	}
 	s := t.surveyed()
 	for n, column := range t.undecided {
-		hint := "Choose the rows with --where " + shellWord(t.names[column]+"=VALUE") + ", once for each value."
+		hint := t.whereHint(column)
 		if column == t.status {
 			hint = "Give each status that you want its type, as in --status paid=transaction.completed. " +
 				"Rows with other statuses are then left out."

@@ -78,8 +78,8 @@ func chosenZone(value string) (*time.Location, error) {
 	switch {
 	case abbreviated && (err != nil || strings.EqualFold(value, "EST") || strings.EqualFold(value, "MST")):
 		return nil, fault(ReasonOption, fmt.Sprintf("--time-zone %s does not say when summer time applies", value),
-			fmt.Sprintf("Name a place, such as %s. If the clocks never change, give an offset like -05:00.",
-				letters.zone))
+			fmt.Sprintf("Name a place, such as %s. If the clocks never change, give an offset like %s.",
+				letters.zone, time.Time{}.In(time.FixedZone("", letters.minutes*60)).Format("-07:00")))
 	case err != nil:
 		return nil, fault(ReasonOption, fmt.Sprintf("--time-zone %.60q is not a time zone", value),
 			"Give a name like Europe/Berlin, an offset like +01:00, or UTC.")

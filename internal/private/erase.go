@@ -59,6 +59,19 @@ func (e *Events) EraseClaims(
 	return erased, public, err
 }
 
+// EraseAny erases a private event for the node's operator, whichever issuer it belongs to. Errors are
+// store.ErrNotFound, a *store.ErasedError if the event was erased before, and faults of the store.
+func (e *Events) EraseAny(ctx context.Context, sigHash [32]byte) error {
+	if e == nil {
+		return store.ErrNotFound
+	}
+	trace, err := e.Store.TraceAnyPrivate(ctx, sigHash)
+	if err == nil {
+		_, err = e.erase(ctx, []store.PrivateTrace{trace})
+	}
+	return err
+}
+
 // erase writes the journal first, so that the next start completes an erasure that a crash cut off.
 func (e *Events) erase(ctx context.Context, traces []store.PrivateTrace) (erased int, _ error) {
 	states := revocation.States{}

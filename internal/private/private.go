@@ -9,7 +9,8 @@
 //   - a person, who lists and shows the events of a subject that they have linked;
 //   - a partner with an API key, whose audited history query counts them ([Events.Counter]).
 //
-// The caller has authenticated the reader.
+// The operator can erase an event by its ID, but cannot list events. The caller has authenticated
+// the reader.
 package private
 
 import (

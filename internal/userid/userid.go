@@ -12,7 +12,7 @@ var (
 	null   = regexp.MustCompile(`^(NULL|null|[(<](NULL|null)[)>]|\\N|None|nil|NaN|<NA>|N/A|n/a|undefined)$`)
 	failed = regexp.MustCompile(`^(#\p{Lu}/\p{Lu}|#NV|#[¡¿]?\p{Lu}[\p{Lu}0-9/_]*[\s\x{a0}]?[!?]|#{3,}|Err:[0-9]{3}|` +
 		`\[object Object\])$`)
-	guest = regexp.MustCompile(`(?i)^([-–—_.?0]+|(guest|gast)([ _-]?(user|customer|kunde|order|bestellung))?|` +
+	guest = regexp.MustCompile(`(?i)^([-–—_.,;? 0]+|(guest|gast)([ _-]?(user|customer|kunde|order|bestellung))?|` +
 		`invité|invitado|ospite|anonym(ous|e|o)?([ _-]?user)?|unknown|unbekannt)$`)
 	decimals  = regexp.MustCompile(`^[0-9]+([.,][0-9]{3})*[.,]0{1,2}$`)
 	shortened = regexp.MustCompile(`^[0-9]([.,][0-9]+)?[Ee]\+[0-9]{2,3}$`)
@@ -38,7 +38,8 @@ func Null(text string) bool { return null.MatchString(text) }
 // not work out.
 func Failed(text string) bool { return failed.MatchString(text) }
 
-// Guest reports whether a text is what shops write for a customer without an account: 0, guest, -.
+// Guest reports whether a text is what shops write for a customer without an account: 0, guest, -,
+// or only the separators of an empty list of customers.
 func Guest(id string) bool { return guest.MatchString(id) }
 
 // Nobody is what many programs write for no user. A node signs no events for it. [Guest] leaves it

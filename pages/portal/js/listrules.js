@@ -25,7 +25,7 @@ const anyOf = (patterns, flags = "") => new RegExp(`^(?:${patterns.join("|")})$`
 
 const guest = anyOf(
   [
-    "[-–—_.?0]*|-1|(guest|gast)([ _-]?(user|customer|kunde|order|bestellung))?|invité|invitado|ospite",
+    "[-–—_.,;? 0]*|-1|(guest|gast)([ _-]?(user|customer|kunde|order|bestellung))?|invité|invitado|ospite",
     "anonym(ous|e|o)?([ _-]?user)?|unknown|unbekannt|'[-–—]+",
     String.raw`[(\[<](none|deleted|removed|redacted|blank|empty|leer|not set|unknown|guest)[)\]>]`,
     String.raw`(deleted|removed|redacted|anonymous|guest)@[a-z.]+\.invalid`,

@@ -123,13 +123,24 @@ func (db DB) Expect(events []Event) {
 		names[i] = events[i][:]
 	}
 	kv.Expect(db.events, names...)
+	states := make([]State, len(events))
+	for i, event := range events {
+		states[i] = db.State(event)
+	}
+	db.ExpectHeld(states)
+}
+
+// ExpectHeld returns the states of those events that are held, and lets a database server fetch
+// their claims in one round trip.
+func (db DB) ExpectHeld(states []State) (held []State) {
 	var keys []indexkey.Key
-	for _, event := range events {
-		if state := db.State(event); state.Held() {
-			keys = append(keys, state.Key)
+	for _, state := range states {
+		if state.Held() {
+			held, keys = append(held, state), append(keys, state.Key)
 		}
 	}
 	db.ExpectClaims(keys)
+	return held
 }
 
 // ExpectClaims lets a database server fetch these claims in one round trip.
@@ -151,6 +162,18 @@ func (db DB) states(subject []byte) iter.Seq[State] {
 			}
 		}
 	}
+}
+
+// StatesAfter returns the states of up to limit events that follow an event, whoever they belong to.
+// The zero Event comes before all others.
+func (db DB) StatesAfter(after Event, limit int) (states []State) {
+	cursor := db.events.Cursor()
+	for k, v := cursor.Seek(after[:]); k != nil && len(states) < limit; k, v = cursor.Next() {
+		if len(k) == len(Event{}) && Event(k) != after {
+			states = append(states, decodeState(Event(k), v))
+		}
+	}
+	return states
 }
 
 // About returns the states of a subject's events. subject is the subject's keyed hash.

@@ -16,8 +16,13 @@ const (
 	maxSeen = 1 << 20
 )
 
-// Lines are those of a row of a list, whose numbers in a spreadsheet are less by Shift.
-type Lines struct{ From, To, Shift int }
+// Lines are those of a row of a list. In a spreadsheet, the row's number is From less Shift, however
+// many lines it has.
+type Lines struct {
+	From, To, Shift int
+
+	further int // rows that a LineSet has joined to the first
+}
 
 // String returns the numbers as text: 7, or 7-9.
 func (l Lines) String() string {
@@ -30,7 +35,8 @@ func (l Lines) String() string {
 	if l.Shift == 0 {
 		return lines(l.From, l.To)
 	}
-	return fmt.Sprintf("%s (row %s in a spreadsheet)", lines(l.From, l.To), lines(l.From-l.Shift, l.To-l.Shift))
+	row := l.From - l.Shift
+	return fmt.Sprintf("%s (row %s in a spreadsheet)", lines(l.From, l.To), lines(row, row+l.further))
 }
 
 // Reasons collects why rows of a list were refused, to print each reason once.
@@ -82,6 +88,7 @@ func (s *LineSet) Add(lines Lines) {
 	switch {
 	case last >= 0 && s.ranges[last].To == lines.From-1 && s.ranges[last].Shift == lines.Shift && s.more == 0:
 		s.ranges[last].To = lines.To
+		s.ranges[last].further++
 	case last+1 < maxRanges:
 		s.ranges = append(s.ranges, lines)
 	default:

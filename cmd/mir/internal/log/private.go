@@ -26,7 +26,8 @@ func NewEventVerifyCommand() *cobra.Command {
 			"otherwise it looks up the keys that the two domains publish.\n\n" +
 			"The exit code is 0 if the event is valid, 1 if it is not, and 3 if a key cannot be looked up now.",
 		Example: "  mir events verify event.json\n" +
-			"  mir events verify event.json --keys shop-keys.json --key node1.example.com/mir+5f3c1a90+AQkN…",
+			"  dig +short TXT _mir-key.shop.example > shop.txt\n" +
+			"  mir events verify event.json --keys shop.txt --key node1.example.com/mir+5f3c1a90+AQkN…",
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name := cli.InputArgument(args)
@@ -37,11 +38,15 @@ func NewEventVerifyCommand() *cobra.Command {
 			report := new(eventReport)
 			var end *cli.Exit
 			report.Verdict, end = cli.VerdictOf(report.verifyEvent(cmd, textfile.Decode(data)))
+			if report.Result == cli.ResultUnreachable {
+				report.Hint = "Try again later, or verify offline: give the shop's key with --keys, " +
+					"and the node's key with --" + cli.FlagLogKey + "."
+			}
 			return cli.Finish(cmd, end, report, func(out io.Writer) *cli.Page { return report.eventPage(out, name) })
 		},
 	}
 	keysource.AddLogKeyFlags(cmd)
-	cmd.Flags().String("keys", "", "read the keys of the event's domain from this file, such as its mir.json")
+	cmd.Flags().String("keys", "", "read the keys of the event's domain from this file: its TXT records or its mir.json")
 	cmd.Flags().String("key-name", "", "use only the key with this name in the file of --keys")
 	return cmd
 }
