@@ -166,7 +166,7 @@ func (d *assertionNode) measureProofs(ctx context.Context, requests int) (all []
 		{"a file with nothing on record", func() int { return known() + d.corpus.artifacts() }},
 	} {
 		proving := func(int) string { return fmt.Sprintf("/assertions?hash=%x&prove=true", artifact(kind.choose())) }
-		size, err := d.proofBytes(ctx, gets(proofSamples, proving))
+		size, whole, err := d.proofBytes(ctx, gets(proofSamples, proving))
 		if err != nil {
 			return nil, err
 		}
@@ -185,36 +185,46 @@ func (d *assertionNode) measureProofs(ctx context.Context, requests int) (all []
 		}
 		lookups := Measurement{Name: "proved look-ups in three logs, " + kind.name, Value: median(rates[0]), Unit: "/s"}
 		all = append(all, against(lookups, "plain look-ups", median(rates[1]), "≥ 0.5 ×", 0, 0.5), Measurement{
-			Name: "proof for its largest log, median", Value: size, Unit: "bytes",
+			Name: "proof of the file's presence or absence in one log, median", Value: size, Unit: "bytes",
 			Target: fmt.Sprintf("≤ %d", maxProofBytes), Met: size <= maxProofBytes,
 		})
+		if whole > size {
+			all = append(all, Measurement{
+				Name: "the same with the proofs about its assertions and their issuers", Value: whole, Unit: "bytes",
+				Target: fmt.Sprintf("≤ %d", maxProofBytes), Met: whole <= maxProofBytes,
+			})
+		}
 	}
 	return all, nil
 }
 
-// proofBytes returns the median, over some answers, of the most JSON that one log has in the answer:
-// its head and its paths, but not the records.
-func (d *assertionNode) proofBytes(ctx context.Context, requests [][]byte) (float64, error) {
-	var largest []float64
-	for _, request := range requests {
+// proofBytes returns the median, over some answers, of the most JSON that one log has in the answer,
+// without the records. ofFile counts the head and the file's own path, and whole counts all paths.
+func (d *assertionNode) proofBytes(ctx context.Context, requests [][]byte) (ofFile, whole float64, _ error) {
+	ofFiles, wholes := make([]float64, len(requests)), make([]float64, len(requests))
+	for i, request := range requests {
 		body, err := exchange(ctx, d.address, request)
 		if err != nil {
-			return 0, err
+			return 0, 0, err
 		}
 		var answer client.ProvedLookup
 		err = json.Unmarshal(body, &answer)
 		if err != nil || answer.Index == nil || len(answer.Index.Logs) != provedLogs {
-			return 0, fmt.Errorf("the answer has no proof for %d logs: %.300s", provedLogs, body)
+			return 0, 0, fmt.Errorf("the answer has no proof for %d logs: %.300s", provedLogs, body)
 		}
-		var sizes []float64
 		for _, log := range answer.Index.Logs {
-			text, err := json.Marshal(log)
-			if err != nil || log.Unproved != "" {
-				return 0, fmt.Errorf("the log %s is not proved: %.300s", log.Origin, text)
+			if log.Unproved != "" {
+				return 0, 0, fmt.Errorf("the log %s is not proved: %s", log.Origin, log.Unproved)
 			}
-			sizes = append(sizes, float64(len(text)))
+			wholes[i] = max(wholes[i], jsonBytes(log))
+			log.Keys = slices.DeleteFunc(log.Keys, func(k client.IndexKey) bool { return k.Space != "artifact" })
+			ofFiles[i] = max(ofFiles[i], jsonBytes(log))
 		}
-		largest = append(largest, slices.Max(sizes))
 	}
-	return median(largest), nil
+	return median(ofFiles), median(wholes), nil
+}
+
+func jsonBytes(log client.IndexedLog) float64 {
+	text, _ := json.Marshal(log) // it was read from JSON
+	return float64(len(text))
 }
