@@ -88,9 +88,9 @@ type tokenAnswer struct {
 func NewLoginCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "login",
-		Short: "Log in at a node: you allow it in the browser",
-		Long: "Shows a code. Type it into the page of your account at the node, and allow this program there. Then it\n" +
-			"may see who you are; it can neither change nor delete anything of the account.",
+		Short: "Log in to a node by approving this program in your browser",
+		Long: "Shows a code. Enter it on your account's page at the node, and approve this program there. The\n" +
+			"program can then see who you are, but it cannot change or delete anything in your account.",
 		Args: cobra.NoArgs,
 		RunE: runLogin,
 	}
@@ -193,7 +193,7 @@ func sendForm(node *cli.Client, path string, values url.Values, into any) error 
 func NewWhoamiCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "whoami",
-		Short: "Show as whom and where you are logged in",
+		Short: "Show the account and the node that you are logged in to",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			node, err := readLogin(cmd)
@@ -218,7 +218,7 @@ func NewWhoamiCommand() *cobra.Command {
 func NewLogoutCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "logout",
-		Short: "End the log-in of this program",
+		Short: "Log out of the node",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			node, err := readLogin(cmd)

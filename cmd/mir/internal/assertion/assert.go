@@ -28,7 +28,7 @@ func NewAssertCommand() *cobra.Command {
 	var a assertFlags
 	cmd := &cobra.Command{
 		Use:   "assert FILE... --type TYPE",
-		Short: "Make a signed assertion about a file: that you issued it, that you did not, …",
+		Short: "Sign a statement about a file, for example that it is or is not yours",
 		Long: "Hashes each file, signs the assertion, and sends the hash and the signature to the issuer's home " +
 			"node; the file stays here. The answer is saved as a\n" +
 			"receipt in .mir/receipts, with all that is needed to verify it offline. The printed link is for " +

@@ -46,7 +46,7 @@ func newGetCommand() *cobra.Command {
 	var withNote bool
 	cmd := &cobra.Command{
 		Use:   "get ASSERTION-ID",
-		Short: "Show one assertion; with --json also its proof, for `mir assertion verify`",
+		Short: "Show one assertion, or with --json its proof for `mir assertion verify`",
 		Long: "Shows a node's answer about one assertion. With --json it is the whole answer, with all that is " +
 			"needed to verify it: keep it, and verify it anywhere with\n" +
 			"`mir assertion verify FILE`, or pass it on.\n\n" +
@@ -108,8 +108,8 @@ func newListCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "list [--issuer ISSUER-ID]",
 		Short: "List an issuer's assertions, newest first",
-		Long: "Lists an issuer's assertions (--issuer, or the one that is set up here), revoked ones too; with " +
-			"--json each page as the node answers it, one a line.",
+		Long: "Lists the assertions of the issuer that is set up here, or of the one that --issuer names,\n" +
+			"including revoked ones. With --json, it prints each page of the node's answer on a line.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			id, err := issuer.ReadIdentity(cmd)
@@ -205,10 +205,10 @@ func newSupersedeCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "supersede ASSERTION-ID [FILE]",
 		Short: "Replace an assertion with another one about the same file",
-		Long: "Makes a new assertion and ends the old one, in one step: at no time is there none, or two. Values " +
-			"without a flag stay the same. With FILE, its name, type and size\n" +
-			"are read again; it must be the same file. Another version of a file is another file: assert it, and " +
-			"revoke the old assertion if needed.",
+		Long: "Creates a new assertion and ends the old one in a single step, so exactly one of them is active\n" +
+			"at any time. Values for which you give no flag stay the same. If you give FILE, the command\n" +
+			"reads its name, type and size again, and it must be the same file. An edited version is a\n" +
+			"different file, so sign a new assertion about it and revoke the old one if necessary.",
 		Example: "  mir assertion supersede assertion_5d2c… --context \"Fabricated; we have informed the police\"",
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -24,7 +24,7 @@ func NewLookupCommand() *cobra.Command {
 	var filter client.Filter
 	cmd := &cobra.Command{
 		Use:   "lookup (FILE | SHA-256 | LINK | -)...",
-		Short: "Look up who makes which assertions about a file",
+		Short: "Look up who has said what about a file",
 		Long: "Hashes the file here, and asks a node for assertions about it: the issuer, the date, how the issuer " +
 			"is verified, and who confirms its key. Issuers with a verified\n" +
 			"domain come first, and revoked assertions last. The file does not leave this machine. Several files are looked up in " +

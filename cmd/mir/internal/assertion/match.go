@@ -20,7 +20,7 @@ func newMatchCommand() *cobra.Command {
 	var m matching
 	cmd := &cobra.Command{
 		Use:   "match FILE...",
-		Short: "Find your assertions about local files, and fill in what they lack: name, size, type, content code",
+		Short: "Add missing names, sizes, types and content codes to your assertions about local files",
 		Long: "Hashes the files here, finds the issuer's own active assertions about them, and adds the file's name, " +
 			"its size, its type and a display name to their metadata if\n" +
 			"these are missing. Signed values are never changed. The content code of a picture or a video is signed and added.\n\n" +

@@ -24,7 +24,7 @@ func newVerifyCommand() *cobra.Command {
 	var about string
 	cmd := &cobra.Command{
 		Use:   "verify (FILE | ASSERTION-ID | -)",
-		Short: "Verify an assertion here: its signature, issuer and log entry",
+		Short: "Verify an assertion's signature, issuer and log entry on this machine",
 		Long: "Verifies an answer about one assertion, as `mir assert` saves it in .mir/receipts and `mir assertion " +
 			"get --json` prints it: that the issuer signed it with a key\n" +
 			"that was valid, that the issuer belongs to its home node, and that the home's log contains it. It only " +

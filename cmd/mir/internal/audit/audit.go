@@ -42,7 +42,7 @@ func NewCommand() *cobra.Command {
 func NewAdminCommand() *cobra.Command {
 	all := rows{"/admin/audit/events", cli.AddOperatorFlag, cli.NewOperatorClient}
 	root := &cobra.Command{
-		Use: "root", Short: "Put the root of all rows so far into the node's log now, and not within a day",
+		Use: "root", Short: "Log the root of the access log now, instead of waiting for up to a day",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			operator, err := all.connect(cmd)
@@ -112,7 +112,7 @@ func (r rows) open(cmd *cobra.Command, c *cli.Client, query url.Values) (io.Read
 func (r rows) newExportCommand() *cobra.Command {
 	cmd := r.command(&cobra.Command{
 		Use:   "export",
-		Short: "Write all rows, oldest first",
+		Short: "Export all rows of the access log, oldest first",
 		Long: "Writes the rows in one of three formats:\n\n" +
 			"  proofs  one row a line with its proof, for `mir audit verify`\n" +
 			"  ndjson  one row a line, byte for byte, for log collectors (Elastic Common Schema)\n" +
@@ -161,8 +161,9 @@ func (r rows) newTailCommand() *cobra.Command {
 	var follow bool
 	cmd := r.command(&cobra.Command{
 		Use:   "tail",
-		Short: "Show the last rows, and with --follow those to come",
-		Long:  "Shows when who sent what. With --json it prints the rows byte for byte, one a line.",
+		Short: "Show the latest rows of the access log, or follow new ones",
+		Long:  "Shows who sent which request, and when. With --json, it prints each row on a line, exactly as\n" +
+			"the node stores it.",
 	}, func(cmd *cobra.Command, node *cli.Client, query url.Values) error {
 		if count < 1 || count > 200 {
 			return cli.WithHint("--lines is a number from 1 to 200", "`mir audit export` writes all rows.")

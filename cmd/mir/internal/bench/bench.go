@@ -25,7 +25,7 @@ func NewCommand() *cobra.Command {
 	options.Kill = killAppender
 	cmd := &cobra.Command{
 		Use:   "bench [NAME]...",
-		Short: "Measure the documented speeds, each with a limit from the same run",
+		Short: "Measure the documented speeds against baselines from the same run",
 		Long: "Measures verification, ingestion, submission, look-ups and start-up on this machine, with temporary " +
 			"data.\nBenchmarks: " + strings.Join(bench.Names(), ", ") +
 			". Without a name: all, which takes some fifteen minutes and 4 GB of disk.",

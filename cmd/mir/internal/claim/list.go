@@ -30,8 +30,8 @@ func newClaimListCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "list (--subject HEX | --domain DOMAIN)",
 		Short: "List a node's claims about a subject or of a domain",
-		Long: "Lists claims, newest first, as a table; with --json each page as the node answers it, one page a\n" +
-			"line. The node is not verified: `mir claim get --verify` checks one claim.",
+		Long: "Lists claims as a table, newest first. With --json, it prints each page of the node's answer on\n" +
+			"a line. The command does not verify the claims, so use `mir claim get --verify` to check one.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			query, err := listQuery(cmd)

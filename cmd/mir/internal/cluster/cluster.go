@@ -28,7 +28,7 @@ func NewCommand() *cobra.Command {
 	var run clusterOptions
 	cmd := &cobra.Command{
 		Use:   "cluster",
-		Short: "Run a federation on this machine, with a demo of a claim in it",
+		Short: "Run a federation on this machine, and show it at work",
 		Long: "Runs some nodes, each a process with a domain and data of its own, and instead of the internet a DNS " +
 			"server, an HTTPS server and links\n" +
 			"between the nodes, all on loopback and on free ports. A demo follows one claim through it and explains " +

@@ -119,7 +119,7 @@ func newCutCommand() *cobra.Command {
 func newDelayCommand() *cobra.Command {
 	return orderCommand(&cobra.Command{
 		Use:   "delay DURATION [NODE NODE] --dir DIR",
-		Short: "Delay the link between two nodes of a cluster, or all links; 0 ends that",
+		Short: "Set the delay of one link or all links of a cluster, or remove it with 0",
 		Long:  "Delays each direction of the link: 50ms makes a round trip 100 ms longer. The maximum is ten seconds.",
 		Args:  oneOrThree,
 	}, func(_ *cobra.Command, args []string) (cluster.Command, error) {

@@ -14,7 +14,7 @@ func newMailCommand() *cobra.Command {
 	var to string
 	cmd := &cobra.Command{
 		Use:   "mail",
-		Short: "Print the mails that the nodes wrote to people who log in, the newest last; none is sent",
+		Short: "Print the emails that the cluster's nodes would have sent, oldest first",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			state, err := at.running(cmd.Context())

@@ -24,7 +24,7 @@ func newPublishCommand() *cobra.Command {
 	var domain, seed, dir string
 	cmd := &cobra.Command{
 		Use:   "publish --domain DOMAIN --out DIR",
-		Short: "Write what testers publish below their own domain, so that any node can be tested with --static",
+		Short: "Write the records to publish under your own domain, so that --static can test any node",
 		Long: "Writes DIR/zone.txt, the TXT records for the domain's zone, and for each name below the domain " +
 			"DIR/NAME/.well-known/mir.json, the document that\n" +
 			"its HTTPS server must serve as application/json. DIR must be empty or not exist. Add addresses for the " +

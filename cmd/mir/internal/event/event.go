@@ -25,8 +25,8 @@ func newListCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "list",
 		Short: "List the claims of the issuer's domain",
-		Long: "Lists the claims that were made of events, and others of the domain, newest first. `mir subject` " +
-			"finds a user's subject.",
+		Long: "Lists the domain's claims, newest first, including those that the node signed for your events.\n" +
+			"Use `mir subject` to find a user's subject.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			query := url.Values{}

@@ -63,7 +63,7 @@ func NewWatchCommand() *cobra.Command {
 				return cli.Show(home, http.MethodGet, "/feed/keys", nil, printKeys(cmd))
 			}),
 		issuer.AtHomeOfKey(&cobra.Command{
-			Use: "acknowledge FINGERPRINT", Short: "Say that a key is yours, also before you publish it",
+			Use: "acknowledge FINGERPRINT", Short: "Confirm that a key is yours, even before you publish it",
 			Args: cobra.ExactArgs(1),
 		}, func(cmd *cobra.Command, home *cli.Client, args []string) error {
 			return cli.Show(home, http.MethodPost, "/feed/acknowledge", map[string]string{"fingerprint": args[0]},

@@ -19,9 +19,10 @@ func NewWebhookCommand() *cobra.Command {
 	var q client.FeedQuery
 	add := issuer.AtHomeOfKey(&cobra.Command{
 		Use:   "add URL",
-		Short: "Have events sent to an HTTPS address, and print the secret that signs them",
-		Long: "The address gets an event of the type webhook.challenge now, and has to answer with the text of its\n" +
-			"data.challenge. Events are signed as Standard Webhooks says. `mir watch test` sends one.",
+		Short: "Add a webhook, and print the secret that signs its events",
+		Long: "The node sends an event of the type webhook.challenge to the address at once, and your server\n" +
+			"must answer with the text of its data.challenge. Events are signed according to Standard\n" +
+			"Webhooks. Use `mir watch test` to send a test event.",
 		Args: cobra.ExactArgs(1),
 	}, func(cmd *cobra.Command, home *cli.Client, args []string) error {
 		request := map[string]any{"url": args[0], "types": q.Types, "alerts": q.Alerts}
@@ -32,13 +33,13 @@ func NewWebhookCommand() *cobra.Command {
 	})
 	addFilterFlags(add, &q)
 	return cli.Group("webhook", "Have the events of `mir watch` sent to your server", add,
-		issuer.AtHomeOfKey(&cobra.Command{Use: "list", Short: "List the webhooks, and why one fails"}, listWebhooks),
+		issuer.AtHomeOfKey(&cobra.Command{Use: "list", Short: "List the webhooks and their latest failures"}, listWebhooks),
 		issuer.AtHomeOfKey(&cobra.Command{
 			Use: "enable WEBHOOK-ID", Short: "Resume a webhook that the node has disabled", Args: cobra.ExactArgs(1),
 			Long: "The address has to answer a new challenge. The node then delivers the events that the\n" +
 				"webhook missed, as far as it still has them. The secret stays the same.",
 		}, changeWebhook(http.MethodPost, "/enable", "enabled")),
-		issuer.AtHomeOfKey(&cobra.Command{Use: "remove WEBHOOK-ID", Short: "End a webhook", Args: cobra.ExactArgs(1)},
+		issuer.AtHomeOfKey(&cobra.Command{Use: "remove WEBHOOK-ID", Short: "Delete a webhook", Args: cobra.ExactArgs(1)},
 			changeWebhook(http.MethodDelete, "", "removed")))
 }
 

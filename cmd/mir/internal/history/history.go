@@ -32,8 +32,9 @@ func NewCommand() *cobra.Command {
 	return aboutPerson(&cobra.Command{
 		Use:   "history",
 		Short: "Show how many events a subject has, and since when",
-		Long: "Shows counts by domain and type, and a tier from 0 to 3 that depends on volume alone: it is no score.\n" +
-			"The API key needs the scope history. The person can see that you asked.",
+		Long: "Shows the subject's counts by domain and type, and a tier from 0 to 3. The tier depends only on\n" +
+			"volume and is not a score. The API key needs the scope history, and the person can see that you\n" +
+			"asked.",
 	}, func(cmd *cobra.Command, home *cli.Client, p client.Person) error {
 		return cli.Show(home, http.MethodPost, "/resolve", p, func(h *client.History) error { return printHistory(cmd, h) })
 	})

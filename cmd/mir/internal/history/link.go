@@ -18,9 +18,10 @@ import (
 func NewLinkCommand() *cobra.Command {
 	invite := aboutPerson(&cobra.Command{
 		Use:   "invite",
-		Short: "Make a code with which a user links their subject to their account",
-		Long: "Prints a code. Show it to that user alone: who has it sees who asks about the subject. For a subject that\n" +
-			"is linked, it renews your signature instead, which is good for a year.",
+		Short: "Create a code with which a user can link their subject to their account",
+		Long: "Prints a code. Show it only to that user, because anybody who has the code can see who asks\n" +
+			"about the subject. If the subject is already linked, the command renews your signature instead,\n" +
+			"which is then valid for a year.",
 		Example: "  mir link invite --user 4711\n  mir link invite --subject SUBJECT --domain shop.example --key shop.pem",
 	}, invite)
 	invite.Flags().String("key", "", "PEM file of your domain's private key, if you sign your claims yourself")
@@ -28,7 +29,7 @@ func NewLinkCommand() *cobra.Command {
 	keyfile.AddPassphraseFileFlag(invite)
 	return cli.Group("link", "Let your users see who asks about them, and share their history", invite,
 		aboutPerson(&cobra.Command{Use: "status", Short: "Show whether a user has linked their subject"}, status),
-		aboutPerson(&cobra.Command{Use: "end", Short: "End the link of a user's subject"}, end))
+		aboutPerson(&cobra.Command{Use: "end", Short: "Unlink a user's subject from their account"}, end))
 }
 
 func invite(cmd *cobra.Command, home *cli.Client, p client.Person) (err error) {

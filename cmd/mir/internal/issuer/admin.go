@@ -27,7 +27,7 @@ func NewAdminIssuerCommand() *cobra.Command {
 		cli.Group("api-key", "Create and revoke an issuer's API keys",
 			newAPIKeyNewCommand(&cobra.Command{
 				Use:   "new ISSUER-ID --label TEXT",
-				Short: "Create an API key for an issuer, for example if it lost its own; it is shown once",
+				Short: "Create an API key for an issuer, for example after it has lost its own",
 				Args:  cobra.ExactArgs(1),
 			}, asOperator, cli.AddOperatorFlag),
 			newAPIKeyRevokeCommand(&cobra.Command{
@@ -237,7 +237,7 @@ func printIssuer(cmd *cobra.Command, i *client.HostedIssuer) error {
 func newAdminShowCommand() *cobra.Command {
 	return adminCommand(&cobra.Command{
 		Use:   "show ISSUER-ID",
-		Short: "Show an issuer: badge, plan, domain, keys, API keys, and what it has used",
+		Short: "Show an issuer's badge, plan, domain, keys, API keys and usage",
 		Args:  cobra.ExactArgs(1),
 	}, func([]string) (string, string, any, error) { return http.MethodGet, "", nil, nil })
 }
@@ -246,7 +246,7 @@ func newAdminStatusCommand() *cobra.Command {
 	var reason string
 	cmd := adminCommand(&cobra.Command{
 		Use:   "status ISSUER-ID STATUS [--reason TEXT]",
-		Short: "Restrict or suspend an issuer, or end that",
+		Short: "Restrict, suspend or reinstate an issuer",
 		Long: "RESTRICTED  under review: it may only deny files, and revoke assertions\n" +
 			"SUSPENDED   it may only revoke\n" +
 			"VERIFIED    ends either, for an issuer that was verified before; no other issuer can be made VERIFIED " +
@@ -282,8 +282,8 @@ func newAdminPlanCommand() *cobra.Command {
 	cmd := adminCommand(&cobra.Command{
 		Use:   "plan ISSUER-ID PLAN",
 		Short: "Set an issuer's plan, if the node requires one; \"none\" removes it",
-		Long: "A plan with the name of a tier (issuers.tiers in the node's settings) has its limits. The plan of an " +
-			"organisation's issuer counts for all issuers of\nthe organisation.",
+		Long: "If the plan is named after a tier in the setting issuers.tiers, it has that tier's limits. All\n" +
+			"issuers of an organisation share one plan.",
 		Example: "  mir admin issuer plan issuer_0f5c… press --until 2027-12-31",
 		Args:    cobra.ExactArgs(2),
 	}, func(args []string) (string, string, any, error) {

@@ -16,7 +16,7 @@ func newVerifyDomainCommand() *cobra.Command {
 	var wait time.Duration
 	cmd := &cobra.Command{
 		Use:   "verify-domain DOMAIN [--check | --wait DURATION]",
-		Short: "Prove that a domain is the issuer's: print the TXT record to set, or check it",
+		Short: "Prove with a TXT record that a domain belongs to the issuer",
 		Long: "Without a flag, prints the TXT record to set in the domain's DNS; its token is valid for 7 days. " +
 			"--check makes the node check it now; --wait prints the\n" +
 			"record and repeats the check. Keep the record: the node checks it every day, and so do other " +

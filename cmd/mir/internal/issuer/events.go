@@ -109,9 +109,9 @@ func newEventsStopCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "stop",
 		Short: "Have the issuer's home forget its signing keys",
-		Long: "The home signs nothing more. Leave the TXT record of its key: others verify your users' history with it. " +
-			"Remove it only if somebody\nelse may have the key. The subject secret stays there once it was used, so that " +
-			"your users keep their subjects if you start again.",
+		Long: "The home stops signing events. Keep the TXT record of its key, because others need it to verify\n" +
+			"your users' history. Remove the record only if somebody else may have the key. Once the subject\n" +
+			"secret has been used, the home keeps it, so your users keep their subjects if you start again.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			home, issuer, _, err := atHome(cmd, nil)
@@ -220,9 +220,9 @@ func newImportSecretCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "import-secret FILE|-",
 		Short: "Derive subjects from your own secret, as you did before",
-		Long: "For a domain that derived subjects with `mir subject --secret-file` or its own program: its users keep " +
-			"them. It must happen before the first event: later\nanother secret is refused, since your users would get " +
-			"other subjects.",
+		Long: "Use this if your domain has derived subjects with `mir subject --secret-file` or with its own\n" +
+			"program, so that your users keep their subjects. Run it before you send the first event. After\n" +
+			"that, the node refuses a different secret, because your users would get different subjects.",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			home, issuer, _, err := atHome(cmd, nil)

@@ -91,7 +91,7 @@ func nextKeyName(id *Identity) string {
 func newKeyListCommand() *cobra.Command {
 	return publicCommand(&cobra.Command{
 		Use:   "list [ISSUER-ID]",
-		Short: "List an issuer's keys, revoked ones too",
+		Short: "List an issuer's keys, including revoked ones",
 	}, func(cmd *cobra.Command, _ *cli.Client, issuer *client.IssuerRecord) error {
 		return printKeys(cmd, issuer.Keys, true)
 	})
@@ -105,11 +105,11 @@ func newKeyRevokeCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "revoke FINGERPRINT [--compromised-at TIME]",
 		Short: "Revoke a key: nodes no longer accept what it signs",
-		Long: "Revokes a key for good. What it signed before stays valid. If it was compromised, say since when:\n" +
-			"readers see which assertions are older and which are not. The first eight digits of the fingerprint\n" +
-			"are enough.\n\n" +
-			"If your home node is gone or refuses you, name any other node with --node. It needs no API key, as\n" +
-			"long as your domain vouches for the key that signs the revocation.",
+		Long: "Revokes a key permanently. Whatever it signed before stays valid. If the key was compromised,\n" +
+			"say since when, so that readers can see which assertions are older than that. The first eight\n" +
+			"digits of the fingerprint are enough.\n\n" +
+			"If your home node is gone or refuses you, name any other node with --node. It needs no API key,\n" +
+			"as long as your domain vouches for the key that signs the revocation.",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var compromisedAt time.Time

@@ -17,9 +17,9 @@ import (
 func newUsageCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "usage",
-		Short: "Show the issuer's plan, and what is used of its quotas",
-		Long: "The issuers of an organisation share one plan and its quotas. Quotas begin anew at midnight UTC, and on " +
-			"the first day of a month.",
+		Short: "Show the issuer's plan, and how much of its quotas it has used",
+		Long: "The issuers of an organisation share one plan and its quotas. Daily quotas reset at midnight\n" +
+			"UTC, and monthly ones on the first day of the month.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			home, path, _, err := atHome(cmd, nil)

@@ -13,7 +13,7 @@ import (
 
 // NewAdminCommands returns `mir admin erase`, `block`, `forget`, `peer` and their like.
 func NewAdminCommands() []*cobra.Command {
-	erase := order("erase CLAIM-ID...", "Erase claims for good, and ask the peers to", "claims/%s/erase", "erased")
+	erase := order("erase CLAIM-ID...", "Erase claims permanently, and notify the peers", "claims/%s/erase", "erased")
 	erase.Flags().String("reason", "", "why; everybody can read it, so name nobody")
 	cli.RequireFlags(erase, "reason")
 	return []*cobra.Command{

@@ -22,9 +22,10 @@ func NewBackupCommand() *cobra.Command {
 	var folder backup.Folder
 	cmd := &cobra.Command{
 		Use:   "backup DIR",
-		Short: "Write a backup of a node's data into a folder, while it runs or not",
-		Long: "Writes one file, and prints its path. It has the node's private key: protect it like the node, or " +
-			"encrypt it. The settings and the master key are not in it.",
+		Short: "Write a backup of a running or stopped node into a folder",
+		Long: "Writes the backup as one file, and prints its path. The file contains the node's private key, so\n" +
+			"encrypt it or protect it as well as the node. It does not contain the settings or the master\n" +
+			"key.",
 		Example: "  mir backup /var/backups/mirnode\n  mir backup /mnt/far --recipient age1…",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -95,9 +96,10 @@ func backupWriter(cmd *cobra.Command, folder *backup.Folder) (func(io.Writer) er
 func NewRestoreCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "restore FILE",
-		Short: "Check a backup, and put it in the place of a stopped node's data",
-		Long: "Checks the checksums, each record against its log, each log's root, and the signature under the node's " +
-			"receipts. Only then is the data replaced; what was there is kept. The exit code is 1 if the backup is not good.",
+		Short: "Check a backup, and replace a stopped node's data with it",
+		Long: "Checks the backup's checksums, each record against its log, each log's root, and the signature\n" +
+			"on the node's receipts. It then replaces the node's data, and keeps the previous files. The exit\n" +
+			"code is 1 if the backup fails a check.",
 		Args: cobra.ExactArgs(1),
 		RunE: runRestore,
 	}

@@ -137,7 +137,7 @@ func printBlocks(cmd *cobra.Command, blocks []client.Block) error {
 // that is no peer.
 func newPeerBlockCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "block DOMAIN...", Short: "Take nothing more from a peer", Args: cobra.MinimumNArgs(1),
+		Use: "block DOMAIN...", Short: "Stop exchanging logs with a peer", Args: cobra.MinimumNArgs(1),
 		Long: "The node no longer exchanges logs with the peer. To refuse the claims of a domain, use\n" +
 			"`mir admin block` instead.",
 		RunE: func(cmd *cobra.Command, args []string) error {

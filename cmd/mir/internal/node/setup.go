@@ -27,7 +27,7 @@ func NewSetupCommand() *cobra.Command {
 	var server configs.Server
 	cmd := &cobra.Command{
 		Use:   "setup",
-		Short: "Set a node up on this server, and say what is still missing",
+		Short: "Set up a node on this server, and list what is still missing",
 		Long: "Writes " + serverConfig + ", the node's key and its mir.json. It asks for what no flag says. Then it " +
 			"checks each step to a live node. Run it again at any time: it overwrites nothing, and its exit code is then 1 " +
 			"while something is missing.",

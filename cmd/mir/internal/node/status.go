@@ -19,8 +19,8 @@ func NewStatusCommand() *cobra.Command {
 	var patience time.Duration
 	cmd := &cobra.Command{
 		Use:   "status",
-		Short: "Show how the node on this machine is, and what needs a hand",
-		Long:  "The exit code is 0 if the node takes claims, 1 if it does not, and 3 if it does not answer.",
+		Short: "Show the node's health and anything that needs attention",
+		Long:  "The exit code is 0 if the node accepts claims, 1 if it does not, and 3 if it does not answer.",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			end := time.Now().Add(patience)
@@ -100,7 +100,7 @@ func printStatus(cmd *cobra.Command, status *client.Status) error {
 	s.budgets()
 	s.mail()
 	if len(s.todo) == 0 {
-		s.Text("\nNothing needs a hand.")
+		s.Text("\nNothing needs attention.")
 	} else {
 		s.Text("\n" + s.Bold("Needs a hand:") + "\n" + strings.Join(s.todo, "\n"))
 	}

@@ -20,7 +20,7 @@ import (
 func NewStoreCommand() *cobra.Command {
 	check := &cobra.Command{
 		Use:   "check",
-		Short: "Read all data of a stopped node, and recompute its logs; the exit code is 1 for damage",
+		Short: "Check all data of a stopped node, and exit with 1 if any is damaged",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			dir, want, err := asOwner(cmd)
@@ -33,7 +33,7 @@ func NewStoreCommand() *cobra.Command {
 	}
 	compact := &cobra.Command{
 		Use:   "compact",
-		Short: "Rewrite a stopped node's files without free pages, and so without traces of what was erased",
+		Short: "Shrink a stopped node's files, which also removes the traces of erased records",
 		Args:  cobra.NoArgs,
 		RunE:  runCompact,
 	}

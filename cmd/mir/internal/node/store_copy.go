@@ -19,8 +19,9 @@ func newCopyCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "copy --from DIR|URL --to DIR|URL",
 		Short: "Copy a stopped node's data to PostgreSQL, or back",
-		Long: "Copies all data to an empty place, and compares both. Run it again to continue after an interruption. " +
-			"Keys are not copied, and the index is built at the next start.",
+		Long: "Copies all data to an empty database or folder, and compares the copy with the original. If it\n" +
+			"is interrupted, run it again to continue. It does not copy the keys, and the node builds the\n" +
+			"index at its next start.",
 		Example: "  mir store copy --from /var/lib/mirnode --to 'postgres://mir@db.example/mir?sslmode=verify-full'",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
