@@ -37,7 +37,8 @@ func (p *parts) mirrorSelection() mirror.Selection {
 func (p *parts) fetchFromPeers(outside peers.HTTP) {
 	p.connectSelection(partial.Peers{
 		Admitted: p.federation.Registry().Admitted, Verify: p.observers.mirror.VerifyClaims,
-		Get: peers.NewClient(outside, unreported{}, p.config.Domain).Get,
+		Get:     peers.NewClient(outside, unreported{}, p.config.Domain).Get,
+		Blocked: func(domain string) bool { return p.blocks.Blocked("", domain) != "" },
 	})
 }
 

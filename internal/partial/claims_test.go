@@ -132,6 +132,7 @@ func newPair(t *testing.T, s partial.Selection, cacheBytes int, claims ...*proto
 	history.Store = p.small
 	p.Claims = partial.NewClaims(keeper, history, partial.Peers{
 		Admitted: func() []peers.Peer { return []peers.Peer{p.peer} }, Get: p.get, Verify: m.VerifyClaims,
+		Blocked: func(domain string) bool { return domain == "blocked-here.test" },
 	}, cacheBytes)
 	return p
 }
@@ -202,6 +203,22 @@ func TestAPartialNodeNeverAnswersNone(t *testing.T) {
 	wantNotHeld(t, "a list while the peer is down", err)
 	_, err = p.Counts(ctx, subject)
 	wantNotHeld(t, "a history while the peer is down", err)
+}
+
+func TestAPeersBlockDoesNotBecomeAnEmptyList(t *testing.T) {
+	ctx, p := t.Context(), newPair(t, assertionsOnly, 1, claim(t, "shop.test", 0))
+	p.alter = func(a *client.ClaimPage) {
+		a.Claims, a.Blocked = a.Claims[:0], []client.Block{{Target: "shop.test", Purged: true}}
+	}
+	_, err := p.Find(ctx, partial.Reader{}, store.Query{Subject: subject})
+	wantNotHeld(t, "a list that the peer has purged", err)
+	_, err = p.Counts(ctx, subject)
+	wantNotHeld(t, "a history that the peer has purged", err)
+
+	p.alter = func(a *client.ClaimPage) { a.Blocked = []client.Block{{Target: "blocked-here.test"}} }
+	if page, err := p.Find(ctx, partial.Reader{}, store.Query{Subject: subject}); err != nil || len(page.Records) != 1 {
+		t.Errorf("a list without a domain that both nodes have blocked: %+v, %v", page, err)
+	}
 }
 
 func TestFetchedClaimsAreVerified(t *testing.T) {

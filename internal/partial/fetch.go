@@ -48,6 +48,8 @@ type Peers struct {
 	Get func(ctx context.Context, p peers.Peer, path string, limit int64) ([]byte, error)
 	// Verify is mirror.Mirror.VerifyClaims.
 	Verify func(ctx context.Context, claims []*protocol.Claim, at [][]store.LogPosition) ([]store.Outcome, error)
+	// Blocked reports whether this node's operator has blocked a domain. nil: nothing is blocked.
+	Blocked func(domain string) bool
 }
 
 // The reasons for passing over a peer's answer.
@@ -55,6 +57,7 @@ var (
 	errInvalid = errors.New("its answer is not valid")
 	errLacks   = errors.New("it lacks claims that this node holds")
 	errUnknown = errors.New("the claim that it returned cannot be verified here")
+	errBlocked = errors.New("it leaves out claims of a domain that this node has not blocked")
 )
 
 // question is one look-up, either of a claim or of a page.
@@ -129,6 +132,7 @@ func (c *Claims) fetch(ctx context.Context, r Reader, q *question) (*Page, error
 		return nil, cmp.Or(ctx.Err(), notHeld(q.what, "it is too busy to ask its peers"))
 	}
 	why := "it has no peer that it can ask"
+	blocked := false
 	for _, p := range c.sources(q) {
 		page, err := c.askPatiently(bounded, p, q)
 		if err == nil {
@@ -141,9 +145,13 @@ func (c *Claims) fetch(ctx context.Context, r Reader, q *question) (*Page, error
 			return nil, store.ErrCursor
 		}
 		c.keeper.o.Logger.Debug("a peer did not supply claims", "peer", p.Domain)
+		blocked = blocked || errors.Is(err, errBlocked)
 		if why = "none of the peers that it asked could supply that"; bounded.Err() != nil {
 			break
 		}
+	}
+	if blocked {
+		why += ", and at least one of them has blocked a domain whose claims may belong in the answer"
 	}
 	return nil, cmp.Or(ctx.Err(), notHeld(q.what, why))
 }
@@ -191,6 +199,9 @@ func (c *Claims) ask(ctx context.Context, p peers.Peer, q *question) (*Page, err
 	if err != nil {
 		return nil, err
 	}
+	if slices.ContainsFunc(answer.Blocked, c.isNotBlockedHere) {
+		return nil, errBlocked
+	}
 	page := &Page{
 		Cursor: joinCursor(p.Domain, answer.NextCursor), Fetched: client.Fetched{From: p.Domain},
 		arrived: make(map[[32]byte]time.Time),
@@ -211,6 +222,11 @@ func (c *Claims) ask(ctx context.Context, p peers.Peer, q *question) (*Page, err
 		return nil, errLacks
 	}
 	return page, nil
+}
+
+// isNotBlockedHere reports whether this node would show claims that a peer's block leaves out.
+func (c *Claims) isNotBlockedHere(b client.Block) bool {
+	return c.peers.Blocked == nil || !c.peers.Blocked(b.Target)
 }
 
 // parse reads a peer's answer, and checks that its claims are those that were asked for.
