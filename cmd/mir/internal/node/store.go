@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -57,10 +58,18 @@ func runCompact(cmd *cobra.Command, _ []string) error {
 	return cli.Print(cmd, "%s had %s, and has %s\n", dir, inBytes(before), inBytes(sizeOf(dir)))
 }
 
+// statBlockBytes is the unit in which stat counts a file's blocks, whatever the file system.
+const statBlockBytes = 512
+
+// sizeOf returns the disk space that a folder uses. The store's files are sparse, so their lengths
+// would overstate it.
 func sizeOf(dir string) (size uint64) {
 	_ = filepath.Walk(dir+"/", func(_ string, info fs.FileInfo, err error) error {
-		if err == nil {
-			size += uint64(info.Size())
+		if err != nil {
+			return nil //nolint:nilerr // what cannot be read is not counted
+		}
+		if stat, ok := info.Sys().(*syscall.Stat_t); ok {
+			size += uint64(stat.Blocks) * statBlockBytes
 		}
 		return nil
 	})
