@@ -40,6 +40,7 @@ type similarFiles struct {
 	truncated bool
 	cursor    string
 	more      int
+	blocks    []client.Block // because of which content codes are missing here
 }
 
 // AppendSimilar appends the files that look like one with this code. An answer that has all of them
@@ -104,7 +105,7 @@ func (s *Service) appendSimilar(
 	if found.more > 0 {
 		b = fmt.Appendf(b, `,"cursor":"%s","more":%d`, found.cursor, found.more)
 	}
-	return fmt.Appendf(b, `,"guidance":"%s"}`, similarGuidance), nil
+	return fmt.Appendf(appendBlocks(b, found.blocks), `,"guidance":"%s"}`, similarGuidance), nil
 }
 
 // findSimilar fills a page with an entry for each match, up to about room bytes.
@@ -143,7 +144,8 @@ func (s *Service) findSimilar(
 			return cmp.Or(trueFirst(a.verified, b.verified), cmp.Compare(a.order, b.order))
 		})
 	}
-	return found, nil
+	found.blocks, err = s.blocks.About(ctx, store.AnyContentCode())
+	return found, err
 }
 
 // rankCodes returns a candidate for each similar code that the ranking selects. A code has the rank

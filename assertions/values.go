@@ -56,6 +56,7 @@ func (s *Service) Similar(ctx context.Context, code iscc.Code) (*client.Similar,
 	similar := &client.Similar{
 		Code: code.String(), Bits: code.Bits, Threshold: code.Threshold(), Matches: []client.Match{},
 		Truncated: found.truncated, Cursor: found.cursor, More: found.more, Guidance: similarGuidance,
+		Blocked: found.blocks,
 	}
 	for _, m := range found.matches {
 		if m.Assertions, err = s.valuesOf(ctx, p, &p.entries[m.entry]); err != nil {

@@ -3,6 +3,7 @@ package store
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
 	"fmt"
@@ -215,6 +216,8 @@ func (t *transaction) remove(r *envelope.Decoded, removal Removal, related *rela
 	case related != nil && f.Read(r) == nil:
 		names = append(names, r.RecordHash, r.IDHash, f.Artifact)
 		_, inactive = t.amended(related)
+	case r.Kind == protocol.KindContentCode:
+		names = append(names, r.RecordHash, AnyContentCode())
 	default:
 		names = append(names, r.RecordHash)
 	}
@@ -252,6 +255,10 @@ func (t *transaction) omit(o Omission, names [][32]byte) error {
 	return nil
 }
 
+// AnyContentCode returns the hash under which [Store.Omissions] lists all missing content codes. They
+// share one hash, because the store cannot tell which searches a missing code would have matched.
+func AnyContentCode() [32]byte { return sha256.Sum256([]byte("any content code")) }
+
 // Omissions returns up to ten reasons why records are missing here that have a hash as their subject,
 // their artifact, their ID or their record hash. The omission of a skipped record stays when the
 // record is fetched after all.
@@ -285,6 +292,8 @@ func (t *transaction) skipBlocked(o *Outcome, at envelope.Position) error {
 		names = append(names, r.SigHash(), subjectHash([]byte(r.Subject)))
 	case *protocol.Assertion:
 		names = append(names, r.IDHash(), r.Payload.Artifact)
+	case *protocol.ContentCode:
+		names = append(names, AnyContentCode())
 	}
 	if err := t.omit(Omission{Cause: o.Blocked}, names); err != nil {
 		return err

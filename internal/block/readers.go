@@ -3,7 +3,9 @@ package block
 import (
 	"cmp"
 	"context"
+	"encoding/hex"
 	"slices"
+	"strings"
 
 	"mirnode/client"
 	"mirnode/internal/refusal"
@@ -32,6 +34,20 @@ func (l *List) About(ctx context.Context, hash [32]byte) (blocks []client.Block,
 		}
 	}
 	return blocks, err
+}
+
+// OfSubject is About for a subject in hexadecimal. If domain is not "", it returns only the blocks
+// that cover that domain.
+func (l *List) OfSubject(ctx context.Context, subject, domain string) ([]client.Block, error) {
+	var hash [32]byte
+	if len(subject) != hex.EncodedLen(len(hash)) {
+		return nil, nil
+	}
+	_, _ = hex.Decode(hash[:], []byte(subject)) // no claim has a subject that is not hexadecimal
+	blocks, err := l.About(ctx, hash)
+	return slices.DeleteFunc(blocks, func(b client.Block) bool {
+		return domain != "" && domain != b.Target && !strings.HasSuffix(domain, "."+b.Target)
+	}), err
 }
 
 // OfDomain returns the block because of which this node may lack claims of a domain, if there is one.

@@ -12,6 +12,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/iscc"
 	"mirnode/protocol"
 	"mirnode/words"
 )
@@ -23,12 +24,33 @@ func TestABlockIsOneNodesOwnDecision(t *testing.T) {
 	w, ctx := startWorld(t, cluster.Options{Nodes: 2}), t.Context()
 	spammer, issuer := w.newSigner("shop.spam.example"), w.newDomainHolder(0, "Spam Ltd")
 	issuer.takeOver("news.spam.example")
+	looks := iscc.Code{Medium: iscc.Image, Bits: iscc.MaxBits, Body: [4]uint64{0xffff, 1<<64 - 1, 1<<64 - 1}}
 	assert := func(file string) (hash, id string) {
 		sum := sha256.Sum256([]byte(file))
 		issuer.assertAbout(sum)
 		found, err := w.Client(0).LookUp(ctx, fmt.Sprintf("%x", sum), "")
 		w.Must(err)
+		payload := (&protocol.ContentCodePayload{
+			Artifact: sum, Code: looks, IssuerID: issuer.id, Timestamp: time.Now().UTC().Format(time.RFC3339),
+		}).Encode()
+		_, err = issuer.home.AddContentCode(ctx, found.Assertions[0].ID,
+			client.Signed{Payload: string(payload), Signature: ed25519.Sign(issuer.key, payload)})
+		w.Must(err)
 		return found.ArtifactHash, found.Assertions[0].ID
+	}
+	partners := []*client.Client{w.reader(0), w.reader(1)}
+	// admits checks whether a claim's history and a search for similar files mention the block.
+	admits := func(node int, claim *protocol.Claim, want bool) {
+		t.Helper()
+		history, err := partners[node].History(ctx, client.Person{Subject: claim.Subject})
+		w.Must(err)
+		similar, err := w.Client(node).LookUpSimilar(ctx, looks.String())
+		w.Must(err)
+		reading, _ := words.ReadSimilar(&client.Lookup{}, similar, "the node")
+		inWords := strings.Contains(fmt.Sprint(reading.Cautions), "has blocked")
+		if (len(history.Blocked) == 1) != want || (len(similar.Blocked) == 1) != want || inWords != want {
+			t.Errorf("node %d: history %v, search %v, cautions %v", node, history.Blocked, similar.Blocked, reading.Cautions)
+		}
 	}
 	revoke := func(id string) {
 		payload := (&protocol.RevocationPayload{
@@ -75,6 +97,8 @@ func TestABlockIsOneNodesOwnDecision(t *testing.T) {
 	caughtUp()
 	shows(1, oldFile, "withdrawn")
 	shows(1, newFile, "blocked")
+	admits(1, newClaim, true)
+	admits(0, newClaim, false)
 	_, noClaim := w.Client(1).Claim(ctx, newClaim.ID())
 	_, noAssertion := w.Client(1).Assertion(ctx, newID)
 	if status(noClaim) != http.StatusForbidden || status(noAssertion) != http.StatusForbidden {
@@ -88,6 +112,7 @@ func TestABlockIsOneNodesOwnDecision(t *testing.T) {
 	w.Must(err)
 	w.awaitClaims([]int{1}, newClaim)
 	shows(1, newFile, "withdrawn")
+	admits(1, newClaim, false)
 
 	_, err = w.Operator(0).Block(ctx, issuer.id, client.BlockOrder{Reason: "Spam"})
 	w.Must(err)
@@ -103,7 +128,7 @@ func TestABlockIsOneNodesOwnDecision(t *testing.T) {
 
 	w.Await("the purge is finished", func(ctx context.Context) error {
 		result, err := w.Operator(0).Block(ctx, "spam.example", client.BlockOrder{Reason: "Spam", Purge: true})
-		if err == nil && (result.Purging || result.Removed != 5) {
+		if err == nil && (result.Purging || result.Removed != 8) {
 			return fmt.Errorf("%+v", *result)
 		}
 		return err
@@ -111,6 +136,7 @@ func TestABlockIsOneNodesOwnDecision(t *testing.T) {
 	w.Must(w.Stop(0))
 	w.restart(0)
 	shows(0, oldFile, "blocked")
+	admits(0, oldClaim, true)
 	caughtUp()
 	w.awaitClaims([]int{1}, oldClaim, newClaim)
 	shows(1, oldFile, "withdrawn")

@@ -2,7 +2,6 @@ package claimapi
 
 import (
 	"context"
-	"encoding/hex"
 
 	"mirnode/client"
 	"mirnode/internal/strictjson"
@@ -16,9 +15,7 @@ func (a *API) appendBlocks(ctx context.Context, b []byte, query store.Query) (_ 
 	if query.Domain != "" {
 		blocks = a.Blocks.OfDomain(query.Domain)
 	} else {
-		var subject [32]byte
-		_, _ = hex.Decode(subject[:], []byte(query.Subject)) // findQuery has checked it
-		blocks, err = a.Blocks.About(ctx, subject)
+		blocks, err = a.Blocks.OfSubject(ctx, query.Subject, "")
 	}
 	if err != nil || len(blocks) == 0 {
 		return b, err

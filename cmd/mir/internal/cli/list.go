@@ -97,8 +97,13 @@ func PrintList[T any](
 func noteBlocks(cmd *cobra.Command, page []byte) {
 	var answer struct{ Blocked []client.Block }
 	_ = json.Unmarshal(page, &answer) // the page has been decoded before
-	for i := range answer.Blocked {
-		Note(cmd, "%s", words.BlockNotice(&answer.Blocked[i], "this node"))
+	NoteBlocks(cmd, answer.Blocked)
+}
+
+// NoteBlocks says whose records an answer lacks, and why.
+func NoteBlocks(cmd *cobra.Command, blocks []client.Block) {
+	for i := range blocks {
+		Note(cmd, "%s", words.BlockNotice(&blocks[i], "this node"))
 	}
 }
 
