@@ -86,7 +86,7 @@ var layout = []struct {
 	{"internal/organisation", []string{"internal/refusal", "protocol", "client", "hosted", "accounts", "audit", "feed"}},
 	{"internal/private", []string{"internal/keyhistory", "internal/refusal", "internal/revocation", "protocol", "store", "client", "history"}},
 	{"internal/personal", []string{"internal/private", "internal/refusal", "protocol", "client", "accounts", "audit", "history"}},
-	{"internal/partner", []string{"store", "internal/private", "internal/erasure", "internal/declaration", "internal/keystatus", "internal/refusal", "internal/intake", "internal/personal", "protocol", "client", "issuers", "hosted", "events", "accounts", "audit", "history"}},
+	{"internal/partner", []string{"internal/block", "store", "internal/private", "internal/erasure", "internal/declaration", "internal/keystatus", "internal/refusal", "internal/intake", "internal/personal", "protocol", "client", "issuers", "hosted", "events", "accounts", "audit", "history"}},
 
 	{"words", []string{"internal/lookalike", "internal/untrusted", "protocol", "client"}},
 	{"docs", nil},

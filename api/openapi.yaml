@@ -5441,6 +5441,7 @@ components:
         firstLogged: {type: string, format: date-time, description: 'When the first of the events was logged. Unlike `firstSeen`, the signer does not choose it.'}
         lastLogged: {type: string, format: date-time, description: 'When the last of the events was logged.'}
         excluded: {type: integer, minimum: 1, description: 'The number of claims that do not count, because they were logged after their key had ended.'}
+        blocked: {$ref: '#/components/schemas/Blocks'}
         counts: {type: array, items: {type: object, required: [domain, type, events], additionalProperties: false, properties: {domain: {type: string}, type: {type: string}, events: {type: integer, minimum: 0}}}}
     LinkStatus:
       type: object
@@ -6717,6 +6718,7 @@ components:
       additionalProperties: false
       properties:
         coverage: {$ref: '#/components/schemas/Coverage'}
+        blocked: {$ref: '#/components/schemas/Blocks'}
         similarTo: {type: string}
         bits: {type: integer}
         threshold: {type: integer, description: The greatest distance}

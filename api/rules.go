@@ -87,7 +87,7 @@ func (a *API) buildRules() (r rules) {
 	counter = o.Private.Counter(counter)
 	r.histories = &partner.Histories{
 		Counter: counter, Standing: o.Hosted, Events: r.events, Audit: o.Audit,
-		Accounts: o.Accounts, AccountsSealed: o.AccountsSealed,
+		Accounts: o.Accounts, AccountsSealed: o.AccountsSealed, Blocks: o.Blocks,
 	}
 
 	r.organisations = &organisation.Rules{Accounts: o.Accounts, Hosted: o.Hosted, Logger: o.Logger, Now: o.Now}

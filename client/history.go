@@ -31,6 +31,8 @@ type History struct {
 	// Excluded is the number of claims that do not count, because they were logged after their key
 	// had been withdrawn, revoked or compromised.
 	Excluded uint64 `json:"excluded,omitzero"`
+	// Blocked has the blocks because of which this node lacks claims that might have counted.
+	Blocked []Block `json:"blocked,omitempty"`
 
 	Coverage *Coverage `json:"coverage,omitempty"` // which logs the answer draws on; nil if the node does not say
 }

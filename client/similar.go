@@ -14,6 +14,9 @@ type Similar struct {
 	// More is how many further matches the cursor leads to. Among thousands of similar codes it also
 	// counts some whose assertions were revoked.
 	More int `json:"more,omitzero"`
+	// Blocked has up to ten blocks because of which this node lacks content codes. The node cannot
+	// tell whether any of those codes would have matched.
+	Blocked []Block `json:"blocked,omitempty"`
 
 	Coverage *Coverage `json:"coverage,omitempty"` // which logs the answer draws on; nil if the node does not say
 }

@@ -74,6 +74,10 @@ func ReadSimilar(l *client.Lookup, similar *client.Similar, node string) (*Readi
 	case similar.Code != "" && r.State == None:
 		r.Caveat = Text("like.none")
 	}
+	if len(similar.Blocked) > 0 && len(l.Blocked) == 0 {
+		// Every search has these blocks, so naming them would advertise their targets on every page.
+		r.Cautions = append(r.Cautions, say("blocked.similar", node))
+	}
 	return r.cover(l), all
 }
 

@@ -2,12 +2,14 @@ package partner
 
 import (
 	"context"
+	"slices"
 
 	"mirnode/accounts"
 	"mirnode/audit"
 	"mirnode/client"
 	"mirnode/history"
 	"mirnode/hosted"
+	"mirnode/internal/block"
 	"mirnode/internal/intake"
 	"mirnode/internal/personal"
 	"mirnode/internal/refusal"
@@ -20,6 +22,7 @@ type Histories struct {
 	Events   *Events
 	Audit    *audit.Log         // nil: the node tells no histories, since people could not see who asked
 	Accounts *accounts.Accounts // nil: nobody links subjects here
+	Blocks   *block.List        // nil: nothing is blocked
 	// AccountsSealed reports that there are accounts which cannot be read. No history is told then,
 	// since it would lack what is linked.
 	AccountsSealed bool
@@ -82,7 +85,33 @@ func (h *Histories) summarise(
 	if len(shared) > 0 && shared[0].Domain != caller.Domain {
 		shared = nil // the person agreed to share with the domain that the issuer had before
 	}
-	return history.Summarise(ctx, h.Counter, subject, personal.LinksOf(shared))
+	links := personal.LinksOf(shared)
+	summary, err := history.Summarise(ctx, h.Counter, subject, links)
+	if err != nil {
+		return nil, err
+	}
+	if !summary.Linked {
+		links = []history.Link{{Subject: subject}}
+	}
+	summary.Blocked, err = h.blocksOf(ctx, links)
+	return summary, err
+}
+
+// blocksOf returns the blocks because of which claims about some subjects are missing here. A linked
+// subject counts only the claims of its own domain, so the blocks of other domains are left out.
+func (h *Histories) blocksOf(ctx context.Context, links []history.Link) (all []client.Block, _ error) {
+	for _, link := range links {
+		blocks, err := h.Blocks.OfSubject(ctx, link.Subject, link.Domain)
+		if err != nil {
+			return nil, err
+		}
+		for _, b := range blocks {
+			if !slices.Contains(all, b) {
+				all = append(all, b)
+			}
+		}
+	}
+	return all, nil
 }
 
 func answerOf(h *client.History) string {

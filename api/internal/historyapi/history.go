@@ -126,6 +126,10 @@ func appendSummary(b []byte, h *client.History) []byte {
 	if h.Excluded > 0 {
 		b = strconv.AppendUint(append(b, `,"excluded":`...), h.Excluded, 10)
 	}
+	if len(h.Blocked) > 0 {
+		list, _ := strictjson.MarshalAnswer(h.Blocked) // texts and times cannot fail
+		b = append(append(b, `,"blocked":`...), list...)
+	}
 	b = append(b, `,"counts":[`...)
 	for i, count := range h.Counts {
 		if i > 0 {

@@ -124,7 +124,7 @@ func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter 
 			sortForDisplay(answer.Assertions, answer.Conflicts)
 			if len(answer.Assertions) == 0 {
 				nothing = true
-			} else if first == "" {
+			} else if first == "" && answer.Assertions[0].Withheld == nil {
 				first = answer.Assertions[0].ID
 			}
 			if cli.WantsJSON(cmd) {

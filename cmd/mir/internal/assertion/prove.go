@@ -249,6 +249,16 @@ func noVerdict(err error) error {
 	return cli.Unreachable(err)
 }
 
+// whyUncovered says why a proof does not cover one of the answer's assertions.
+func whyUncovered(answer []client.Assertion, id string) string {
+	for i := range answer {
+		if answer[i].ID == id && answer[i].Withheld != nil {
+			return "because the node withholds its signed record"
+		}
+	}
+	return "which is newer than the proof or comes from a log or issuer that was not proved"
+}
+
 // printProved prints the answer, and then the verdict. Similar files are left out, because no proof
 // covers them.
 func printProved(cmd *cobra.Command, node *cli.Client, q *artifact, l *lookup, r *proof.Completeness, more bool) error {
@@ -269,8 +279,7 @@ func printProved(cmd *cobra.Command, node *cli.Client, q *artifact, l *lookup, r
 		page.Add("log", describeLog(log))
 	}
 	for _, id := range r.Uncovered {
-		page.Add("limit", "The proof does not cover "+id+", which is newer than the proof or comes from a log or "+
-			"issuer that was not proved.")
+		page.Add("limit", "The proof does not cover "+id+", "+whyUncovered(l.Assertions, id)+".")
 	}
 	if l.filter == (client.Filter{}) && !cmd.Flags().Changed(flagLog) {
 		page.Add("limit", "The node chose these logs. To choose them yourself, use --domain or --"+flagLog+".")

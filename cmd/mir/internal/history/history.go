@@ -55,6 +55,7 @@ func loggedLines(h *client.History) (lines string) {
 
 func printHistory(cmd *cobra.Command, h *client.History) error {
 	cli.NoteCoverage(cmd, h.Coverage)
+	cli.NoteBlocks(cmd, h.Blocked)
 	if h.Events == 0 {
 		return cli.Print(cmd, "no events: tier 0\n%s", loggedLines(h))
 	}
