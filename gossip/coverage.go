@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
 	"mirnode/internal/coverage"
@@ -112,6 +113,11 @@ func (f *Federation) judge() {
 	}
 	for _, m := range f.MissingLogs() {
 		change(m.Origin, func(l *coverage.Log) { l.Lacking = true })
+	}
+	if m, ok := f.mirror.(*mirror.Mirror); ok { // the interface is released, so it cannot gain this method
+		for _, origin := range m.PostponedAssertions() { // one of them may be a denial
+			change(origin, func(l *coverage.Log) { l.Lacking = true })
+		}
 	}
 	for _, l := range f.registry.Relayed() {
 		follow(l.Origin.String(), client.SourceRelayed)

@@ -2,12 +2,15 @@ package mirror
 
 import (
 	"errors"
+	"maps"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"time"
 
 	"mirnode/internal/budget"
 	"mirnode/internal/refusal"
+	"mirnode/protocol"
 	"mirnode/store"
 )
 
@@ -122,8 +125,42 @@ func (m *Mirror) admit(paid *charges, home string, o *store.Outcome, at ...store
 func (m *Mirror) admitOrPostpone(paid *charges, o *store.Outcome, at store.LogPosition) {
 	if wait := m.admit(paid, domainOf(at.Origin), o, at); wait > 0 {
 		wait += rand.N(min(wait, postponeSpread)) //nolint:gosec // it only spreads the work
-		*o = store.Outcome{Index: o.Index, State: store.Missing, Until: m.now().Add(wait)}
+		until := m.now().Add(wait)
+		if o.Record.Kind() == protocol.KindAssertion {
+			m.postponed.add(at.Origin, until.Add(retryWithin))
+		}
+		*o = store.Outcome{Index: o.Index, State: store.Missing, Until: until}
 	}
+}
+
+// retryWithin is how long after its time a postponed record is expected to have been tried again.
+const retryWithin = 10 * time.Minute
+
+// postponedLogs has, by origin, until when a log has postponed assertions. It needs no saving, because
+// a node tries all postponed records again after a start. The zero value is empty.
+type postponedLogs struct {
+	mu    sync.Mutex
+	until map[string]time.Time // owned by mu
+}
+
+func (p *postponedLogs) add(origin string, until time.Time) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.until == nil {
+		p.until = make(map[string]time.Time)
+	}
+	if until.After(p.until[origin]) {
+		p.until[origin] = until
+	}
+}
+
+// PostponedAssertions returns the origins of the logs with assertions that wait for a storage budget.
+func (m *Mirror) PostponedAssertions() []string {
+	p, now := &m.postponed, m.now()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	maps.DeleteFunc(p.until, func(_ string, until time.Time) bool { return now.After(until) })
+	return slices.Collect(maps.Keys(p.until))
 }
 
 // admitQuarantined is admit for records that are about to leave the quarantine, where they cost their

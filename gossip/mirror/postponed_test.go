@@ -77,7 +77,13 @@ func TestRevocationsPassAUsedUpBudget(t *testing.T) {
 	replica.pull(home, home.origin)
 	replica.revoked(held, ofHeld)
 	replica.ignores(late)
+	if logs := replica.mirror.PostponedAssertions(); len(logs) != 1 || logs[0] != home.origin.String() {
+		t.Errorf("the logs with postponed assertions are %q", logs)
+	}
 	w.clock.move(48 * time.Hour)
 	replica.retry()
 	replica.revoked(late, ofLate)
+	if logs := replica.mirror.PostponedAssertions(); len(logs) != 0 {
+		t.Errorf("the assertion has arrived, but %q still count as incomplete", logs)
+	}
 }

@@ -17,7 +17,7 @@ type Log struct {
 	Processed uint64
 	Waiting   uint64 // see [client.CoveredLog]
 	Frozen    bool
-	Lacking   bool // peers list entries that the node does not get by following the log
+	Lacking   bool // following the log does not bring some entries, or some assertions are postponed
 }
 
 func (l Log) named() bool { return l.Source == client.SourceOwn || l.Source == client.SourceNamed }
