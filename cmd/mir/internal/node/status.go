@@ -102,7 +102,7 @@ func printStatus(cmd *cobra.Command, status *client.Status) error {
 	if len(s.todo) == 0 {
 		s.Text("\nNothing needs attention.")
 	} else {
-		s.Text("\n" + s.Bold("Needs a hand:") + "\n" + strings.Join(s.todo, "\n"))
+		s.Text("\n" + s.Bold("Needs attention:") + "\n" + strings.Join(s.todo, "\n"))
 	}
 	return s.Print()
 }
