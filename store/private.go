@@ -110,7 +110,7 @@ func (t *transaction) appendPrivate(
 	db privatedb.DB, shelf uint64, event privatedb.Event, i *item,
 ) (PrivateResult, error) {
 	if known := t.store.knownPrivate(db, event); known.Duplicate || known.Err != nil {
-		return known, nil
+		return known, nil //nolint:nilerr // the claim is refused, and the transaction goes on
 	}
 	if erased := t.erasedEvent(i.parsed); erased != nil {
 		return PrivateResult{Err: erased}, nil //nolint:nilerr // the claim is refused, and the transaction goes on

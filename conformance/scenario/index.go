@@ -109,7 +109,7 @@ func (p *play) recomputeIndex(ctx context.Context, node NodeAddress, head index.
 				return err
 			}
 		}
-		x.Add(index.Item{Index: uint64(i), Kind: e.Kind, Record: e.Record}, keys) //nolint:gosec // not negative
+		x.Add(index.Item{Index: uint64(i), Kind: e.Kind, Record: e.Record}, keys)
 	}
 	if root := x.Root(); root != head.Root {
 		return fmt.Errorf("the index head has the root %x, but the records give %x", head.Root, root)

@@ -49,7 +49,8 @@ func (t *Table) surveyed() *survey {
 		return s
 	}
 	s.done = true
-	rows, err := t.rows, error(nil)
+	var err error
+	rows := t.rows
 	if t.again != nil {
 		if rows, err = t.again(); err != nil {
 			s.err = err

@@ -101,8 +101,8 @@ func (s *Service) knowsEnd(l *log, status *store.LogStatus) bool {
 
 // logRoot appends the root to the local log, if it has changed and an entry is due.
 func (s *Service) logRoot(ctx context.Context, l *log) error {
-	if l.origin != s.o.Origin || l.head == nil || l.head.Root == l.logged || time.Now().Before(l.rootDue) ||
-		s.o.Store.Ready() != nil {
+	open := s.o.Store.Ready() == nil
+	if !open || l.origin != s.o.Origin || l.head == nil || l.head.Root == l.logged || time.Now().Before(l.rootDue) {
 		return nil
 	}
 	switch err := s.o.Store.AppendIndexRoot(ctx, l.head.Root, l.head.Size, vindex.Covers); {

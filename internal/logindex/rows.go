@@ -44,7 +44,7 @@ func encodeRows(start, end uint64, rows []row) []byte {
 	b := make([]byte, 0, 20+len(rows)*(rowBytes+hashBytes))
 	b = binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(b, start), end)
 	for _, r := range rows {
-		kind, count := byte(slices.Index(rowKinds, r.Kind)), byte(len(r.keys)) //nolint:gosec // both are below 8
+		kind, count := byte(slices.Index(rowKinds, r.Kind)), byte(len(r.keys))
 		if r.borrowed {
 			count |= borrowedFlag
 		}

@@ -39,7 +39,7 @@ func KeyOf(space Space, name string) Key {
 		b = append(b, c)
 	}
 	sum := sha256.Sum256(b)
-	key := Key{byte(slices.Index(spaces, space) + 1)} //nolint:gosec // there are three spaces
+	key := Key{byte(slices.Index(spaces, space) + 1)}
 	copy(key[1:], sum[:])
 	return key
 }

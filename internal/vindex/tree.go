@@ -56,7 +56,7 @@ func (t *Tree) Len() int { return int(t.items.len) }
 // Add files an item under a key. Items must come in log order, their kinds must be ones that the
 // index [Covers], and there must be fewer than [MaxTreeItems].
 func (t *Tree) Add(key Key, it Item) {
-	filing := uint8(filingOf(it.Kind)) //nolint:gosec // there are six
+	filing := uint8(filingOf(it.Kind))
 	added := t.items.add(item{record: it.Record, index: it.Index, previous: -1, filing: filing})
 	if t.leaves.len == 0 {
 		t.root = ^ref(t.leaves.add(leaf{key, added}))
@@ -75,7 +75,7 @@ func (t *Tree) Add(key Key, it Item) {
 		t.extend(found, added)
 		return
 	}
-	node := inner{bit: uint8(split), stale: true} //nolint:gosec // below 256, because the keys differ
+	node := inner{bit: uint8(split), stale: true}
 	side := key.bit(node.bit)
 	node.children[side], node.children[1-side] = ^ref(t.leaves.add(leaf{key, added})), *place
 	*place = ref(t.inners.add(node))

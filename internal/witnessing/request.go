@@ -98,7 +98,7 @@ func (c *Collector) conflict(known, sent uint64, checkpoint translog.Checkpoint)
 			known, log.Size)}
 	case known > checkpoint.Size: // anybody may send a witness the log's newest checkpoint
 		return errors.New("it has already cosigned a later checkpoint")
-	case known == sent && known == checkpoint.Size:
+	case known == sent && sent == checkpoint.Size:
 		return otherHistory(known)
 	}
 	return nil

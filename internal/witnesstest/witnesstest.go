@@ -112,6 +112,6 @@ func (w *Witness) AddCheckpoint(_ context.Context, r requests.AddCheckpoint) ([]
 		return nil, api.ErrUnprocessableEntity
 	}
 	known.head = c.TreeHead
-	cosignature, err := c.Cosign(w.signer, uint64(time.Now().Unix())) //nolint:gosec // it is after 1970
+	cosignature, err := c.Cosign(w.signer, uint64(time.Now().Unix()))
 	return []checkpoint.CosignatureLine{{KeyName: w.Name, KeyId: w.id, Cosignature: cosignature}}, err
 }

@@ -161,7 +161,7 @@ func TestPrivateEventsStayPrivate(t *testing.T) {
 	}
 	mirrored()
 	tag := protocol.ErasureTag(privateDomain, claim.Subject)
-	secrets := append(s.secrets, string(record[:]), string(sigHash[:]), hex.EncodeToString(tag[:]))
+	secrets := append(slices.Clone(s.secrets), string(record[:]), string(sigHash[:]), hex.EncodeToString(tag[:]))
 	c.Must(c.Stop(1))
 	searchFolder(t, c.Node(1).DataDir, secrets)
 	searchFolder(t, c.Node(1).LogFile, secrets)

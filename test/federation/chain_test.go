@@ -122,8 +122,7 @@ func TestChainOfFive(t *testing.T) {
 	d.awaitCoverage(last, client.CoverageCurrent, chainLength+1)
 
 	// It becomes a stranger whom only an open policy admits, and falls silent. That affects only its own issuers.
-	open := append(chainFlags(1, "open")[1:], "--peers-domains=node3.test")
-	d.Must(d.Stop(1), d.SetFlags(1, open...))
+	d.Must(d.Stop(1), d.SetFlags(1, append(chainFlags(1, "open")[1:], "--peers-domains=node3.test")...))
 	d.restart(1)
 	d.Must(d.Stop(first))
 	d.says(last, true, `file is theirs\n(?s:.*)has lost touch with the home node`, "lookup", "story.txt")

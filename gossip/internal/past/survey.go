@@ -86,6 +86,7 @@ func (k *Keeper) strangersLast(all map[string]map[protocol.Origin][]copyOf) []st
 			strangers = append(strangers, domain)
 		}
 	}
+	//nolint:gosec // the order only gives each stranger a turn
 	rand.Shuffle(len(strangers), func(i, j int) { strangers[i], strangers[j] = strangers[j], strangers[i] })
 	return append(first, strangers...)
 }
