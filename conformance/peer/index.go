@@ -56,7 +56,7 @@ func (p *Peer) IndexHead() []byte {
 
 // filed returns an entry as an item of the index, with its keys.
 func (l *log) filed(position int) (index.Item, []index.Hash) {
-	entry, _ := logread.ParseEntry(l.lines[position])                                   // a malformed one has no kind, and so no keys
+	entry, _ := logread.ParseEntry(l.lines[position]) // a malformed one has no kind, and so no keys
 	item := index.Item{Index: uint64(position), Kind: entry.Kind, Record: entry.Record}
 	return item, index.Keys(entry.Kind, l.bodies[entry.Record].Body)
 }
