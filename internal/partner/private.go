@@ -46,7 +46,7 @@ func (e *Erasures) erasePrivate(
 ) (erased int, rest *client.ErasureOrder, err error) {
 	held := e.Events.Private
 	switch {
-	case held == nil:
+	case held == nil, order.User != "" && !e.Events.signsFor(caller):
 		return 0, &order, nil
 	case len(order.Claims) > 0:
 		return e.erasePrivateClaims(ctx, caller.Issuer, order)
