@@ -24,9 +24,9 @@ const (
 )
 
 // routine are the routes that nodes poll for news: logs that grew, and, less often, forks, peers,
-// lists of logs and cosignatures that a peer has not given yet.
+// lists of logs, coverage, the heartbeats of indexes, and cosignatures that a peer has not given yet.
 var routine = []string{"/witness/add-checkpoint", "/log/heads", "/log/forks", "/.well-known/mir-node.json",
-	"/.well-known/mir.json", "/peers/descriptors", "/log/list"}
+	"/.well-known/mir.json", "/peers/descriptors", "/log/list", "/log/index", "/coverage"}
 
 // TestPoliciesComeToRest runs four nodes that mirror different peers, one of them without the hint
 // channel. All come to hold what their policies let them. Then they ask each other for nothing but
