@@ -8,6 +8,7 @@ import (
 	"hash/crc32"
 	"net/http"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/gin-gonic/gin"
@@ -80,10 +81,14 @@ func (a *API) getClaim(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	if fresh != nil || covered.Incomplete() { // a 304 would not say so
+	etag, caching := recordETag(&record, &facts), claimCaching
+	if covered.Incomplete() { // the answer then says so, and a client with the usual one must get it
+		etag, caching = strings.TrimSuffix(etag, `"`)+"-"+covered.Summary().State+`"`, wire.NoStore
+	}
+	if fresh != nil { // a 304 would not say so
 		h := c.Writer.Header()
-		h["Etag"], h["Cache-Control"] = []string{recordETag(&record, &facts)}, wire.NoStore
-	} else if wire.NotModified(c, recordETag(&record, &facts), claimCaching) {
+		h["Etag"], h["Cache-Control"] = []string{etag}, wire.NoStore
+	} else if wire.NotModified(c, etag, caching) {
 		return nil
 	}
 	return wire.WriteBuilt(c, http.StatusOK, func(b []byte) ([]byte, error) {
