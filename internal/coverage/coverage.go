@@ -42,6 +42,7 @@ type View struct{ latest atomic.Pointer[Judgement] }
 // Judgement is the coverage at one moment. It never changes. A nil Judgement adds nothing to answers.
 type Judgement struct {
 	details    client.CoverageDetails
+	summary    client.Coverage // as answers have it
 	member     []byte          // the summary as the last member of an answer, with the closing brace
 	staleHomes map[string]bool // the domains of the logs that are set aside
 }
@@ -56,7 +57,13 @@ func (v *View) Now() *Judgement {
 }
 
 func (v *View) publish(details client.CoverageDetails, staleHomes map[string]bool) {
-	v.latest.Store(&Judgement{details, appendMember(nil, details.Coverage), staleHomes})
+	summary := details.Coverage
+	if !summary.Incomplete() {
+		// A coarse time keeps the answers of a healthy node the same from one request to the next.
+		staleAfter := time.Duration(details.StaleAfterSeconds * float64(time.Second))
+		summary.CurrentAsOf = millis(summary.CurrentAsOf.Truncate(min(time.Minute, staleAfter/10)))
+	}
+	v.latest.Store(&Judgement{details, summary, appendMember(nil, summary), staleHomes})
 }
 
 func appendMember(b []byte, c client.Coverage) []byte {
@@ -72,7 +79,7 @@ func (j *Judgement) Summary(assertions ...client.Assertion) *client.Coverage {
 	if j == nil {
 		return nil
 	}
-	summary := j.details.Coverage
+	summary := j.summary
 	for i := range assertions {
 		j.noteHome(&summary, assertions[i].Issuer.Home)
 	}
@@ -111,7 +118,7 @@ func (j *Judgement) AddToAssertions(answer []byte) []byte {
 	if j == nil || len(j.staleHomes) == 0 {
 		return j.Add(answer)
 	}
-	summary := j.details.Coverage
+	summary := j.summary
 	for _, rest, found := bytes.Cut(answer, homeMember); found; _, rest, found = bytes.Cut(rest, homeMember) {
 		if home, _, _ := bytes.Cut(rest, []byte{'"'}); j.staleHomes[string(home)] {
 			j.noteHome(&summary, string(home))
