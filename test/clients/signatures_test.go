@@ -141,9 +141,15 @@ func testRevocation(t *testing.T, nodes *clustertest.Cluster) {
 	nodes.Must(err)
 	nodes.Await("both answers are the same", func(ctx context.Context) error {
 		other, err := nodes.Client(1).Do(ctx, look)
-		if err == nil && !bytes.Equal(other.Body, home.Body) {
+		if err == nil && !bytes.Equal(beforeCoverage(other.Body), beforeCoverage(home.Body)) {
 			err = fmt.Errorf("node2 answers %s, node1 %s", other.Body, home.Body)
 		}
 		return err
 	})
+}
+
+// beforeCoverage cuts off the last member of an answer, which each node states for itself.
+func beforeCoverage(answer []byte) []byte {
+	before, _, _ := bytes.Cut(answer, []byte(`,"coverage":`))
+	return before
 }
