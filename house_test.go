@@ -93,8 +93,9 @@ var layout = []struct {
 	{"pages", []string{"protocol", "client", "hosted", "accounts", "assertions", "gossip", "words", "docs"}},
 	{"api", []string{"internal/private", "internal/coverage", "internal/eventlist", "internal/logindex", "internal/partial", "internal/block", "internal/budget", "internal/keyhistory", "internal/keystatus", "internal/declaration", "internal/refusal", "internal/metered", "internal/intake", "internal/erasure", "internal/verdict", "internal/savedproof", "internal/organisation", "internal/personal", "internal/partner", "internal/textfile", "internal/version", "iscc", "words", "pages", "internal/userid", "internal/address", "internal/secret", "internal/strictjson", "internal/nearest", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed", "internal/withholding"}},
 	{"node", []string{"internal/private", "internal/coverage", "internal/logindex", "internal/partial", "internal/block", "internal/witnessing", "internal/budget", "internal/erasure", "internal/decision", "internal/migration", "internal/logtime", "internal/keyhistory", "internal/anchors", "internal/keystatus", "internal/declaration", "internal/revocation", "internal/textfile", "internal/wait", "client", "backup", "internal/address", "internal/masterkey", "internal/secret", "internal/strictjson", "internal/nearest", "internal/pemfile", "protocol", "discovery", "verifier", "translog", "store", "observer", "issuers", "hosted", "events", "accounts", "assertions", "gossip", "audit", "history", "feed", "api", "internal/withholding"}},
+	{"internal/reference", nil},
 	// a black box to what it tests: no package of the node
-	{"conformance", []string{"internal/patience", "internal/textfile", "internal/strictjson", "internal/nearest", "internal/untrusted", "internal/wait", "internal/testnet", "protocol"}},
+	{"conformance", []string{"internal/reference", "internal/patience", "internal/textfile", "internal/strictjson", "internal/nearest", "internal/untrusted", "internal/wait", "internal/testnet", "protocol"}},
 	{"configs", nil},
 	{"test", nil},
 	{"cluster", []string{"internal/patience", "internal/strictjson", "internal/nearest", "internal/pemfile", "internal/wait", "internal/testnet", "protocol", "discovery", "verifier", "translog", "node"}},
@@ -114,7 +115,7 @@ var layout = []struct {
 	{"cmd/mir/internal/event", []string{"cmd/mir/internal/log", "internal/nearest", "protocol", "client", "cmd/mir/internal/cli", "cmd/mir/internal/claim", "cmd/mir/internal/issuer"}},
 	{"cmd/mir/internal/assertion", []string{"internal/textfile", "internal/atomicfile", "iscc", "words", "internal/nearest", "internal/strictjson", "protocol", "discovery", "translog", "assertions", "client", "cmd/mir/internal/cli", "cmd/mir/internal/keyfile", "cmd/mir/internal/keysource", "cmd/mir/internal/issuer"}},
 	{"cmd/mir/internal/cluster", []string{"protocol", "discovery", "verifier", "translog", "assertions", "gossip", "cluster", "client", "cmd/mir/internal/cli", "cmd/mir/internal/keyfile", "cmd/mir/internal/keysource"}},
-	{"cmd/mir/internal/conformance", []string{"internal/patience", "internal/textfile", "internal/nearest", "internal/testnet", "protocol", "node", "cluster", "conformance", "cmd/mir/internal/cli"}},
+	{"cmd/mir/internal/conformance", []string{"internal/reference", "internal/patience", "internal/textfile", "internal/nearest", "internal/testnet", "protocol", "node", "cluster", "conformance", "cmd/mir/internal/cli"}},
 	{"cmd/mir/internal/node", []string{"internal/revocation", "internal/textfile", "internal/pemfile", "internal/wait", "protocol", "translog", "store", "backup", "configs", "internal/atomicfile", "discovery", "node", "client", "cmd/mir/internal/cli"}},
 	{"cmd/mir/internal/account", []string{"internal/textfile", "internal/atomicfile", "client", "cmd/mir/internal/cli"}},
 	{"cmd/mir/internal/bench", []string{"internal/nearest", "gossip", "bench", "cmd/mir/internal/cli"}},
@@ -141,7 +142,7 @@ var libraries = map[string][]string{
 	"github.com/hashicorp/memberlist":    {"gossip"},
 	"github.com/transparency-dev":        {"translog"},
 	"sigsum.org/sigsum-go":               {"internal/witnesstest"},
-	"golang.org/x/mod/sumdb":             {"translog", "internal/witnessing", "internal/vindex", "internal/logindex", "internal/loglist", "store", "gossip", "node", "cluster", "cmd/mir", "conformance"},
+	"golang.org/x/mod/sumdb":             {"translog", "internal/witnessing", "internal/vindex", "internal/logindex", "internal/loglist", "store", "gossip", "node", "cluster", "cmd/mir", "conformance", "internal/reference"},
 }
 
 // listed is what `go list -json` says of a package, as far as this test cares.

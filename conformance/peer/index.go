@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"strings"
 
-	"mirnode/conformance/index"
 	"mirnode/conformance/logread"
 	"mirnode/conformance/vectors"
+	"mirnode/internal/reference/index"
 )
 
 const (

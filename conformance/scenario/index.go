@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"mirnode/conformance/index"
 	"mirnode/conformance/logread"
+	"mirnode/internal/reference/index"
 )
 
 // indexedLog is one log in the answer of GET /log/index, or of a proved look-up.

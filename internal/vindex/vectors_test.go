@@ -10,7 +10,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"mirnode/client"
-	"mirnode/conformance/index"
+	"mirnode/internal/reference/index"
 	"mirnode/internal/vindex"
 	"mirnode/protocol"
 )

@@ -17,9 +17,9 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/conformance"
 	"mirnode/conformance/cases"
-	"mirnode/conformance/index"
 	"mirnode/conformance/report"
 	"mirnode/conformance/vectors"
+	"mirnode/internal/reference/index"
 )
 
 // chosenCases are the cases that the flags select.

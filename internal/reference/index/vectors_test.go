@@ -14,8 +14,8 @@ import (
 
 	"golang.org/x/mod/sumdb/note"
 
-	"mirnode/conformance/index"
 	"mirnode/conformance/logread"
+	"mirnode/internal/reference/index"
 )
 
 var update = flag.Bool("update", false, "write vectors.json")
@@ -220,7 +220,7 @@ func TestVectors(t *testing.T) {
 	if want = append(want, '\n'); err == nil && *update {
 		err = os.WriteFile("vectors.json", want, 0o600)
 	} else if !bytes.Equal(want, index.Vectors) {
-		t.Error("vectors.json is not up to date: run go test ./conformance/index -update")
+		t.Error("vectors.json is not up to date: run go test ./internal/reference/index -update")
 	}
 	if err != nil {
 		t.Fatal(err)
