@@ -420,10 +420,12 @@ func TestNamesakes(t *testing.T) {
 		c.restart()
 		want(herald, "aged.test:true,false free0.github.io:true,false last.test:true,false +0")
 		want(stranger, "aged.test:true,false herald.test:true,false free0.github.io:true,false +1")
-		if !slices.Contains(c.warned, "herald.test ← heraid.test") ||
-			!slices.Contains(c.warned, "herald.test ← aged.test") ||
-			slices.Contains(c.warned, "aged.test ← herald.test") {
-			t.Errorf("those who had the name or the domain first must be warned; got %q", c.warned)
+		var warned []string
+		c.set(func() { warned = slices.Clone(c.warned) })
+		if !slices.Contains(warned, "herald.test ← heraid.test") ||
+			!slices.Contains(warned, "herald.test ← aged.test") ||
+			slices.Contains(warned, "aged.test ← herald.test") {
+			t.Errorf("those who had the name or the domain first must be warned; got %q", warned)
 		}
 	})
 }
