@@ -16,7 +16,8 @@ const partialChunk = 50_000
 // benchPartial gives one of two nodes w.Partial claims. The other one keeps only assertions. When
 // it has mirrored the whole log, the sizes of the two stores are compared.
 func benchPartial(ctx context.Context, w *suite) (_ []Measurement, err error) {
-	c, err := w.federation(ctx, "partial", 2)
+	// A million claims in a day are more than a stranger's storage budget.
+	c, err := w.federation(ctx, "partial", 2, "--limits-exempt-domains", "example.com")
 	if err != nil {
 		return nil, err
 	}
