@@ -8,7 +8,7 @@ import (
 // MaxTreeItems bounds the items of a [Tree].
 const MaxTreeItems = 1<<31 - 1
 
-// Tree is an index in memory. It takes about 130 bytes for each key with one item, in large blocks
+// Tree is an index in memory. It takes about 160 bytes for each key with one item, in large blocks
 // without pointers, which cost the garbage collector nothing. The zero value is an empty tree.
 // Several goroutines may call [Tree.Prove] at once, but not while another method runs.
 type Tree struct {
@@ -26,11 +26,13 @@ type ref int32
 
 func (r ref) isLeaf() bool { return r < 0 }
 
+// inner has the hashes of its children instead of its own, so that a proof reads only the nodes on
+// its path. In a large tree, nearly all of a proof's time is spent waiting for memory.
 type inner struct {
-	hash     Hash
+	hashes   [2]Hash
 	children [2]ref
 	bit      uint8
-	stale    bool // the hash is out of date, and so are those of all nodes above
+	stale    [2]bool // the child's hash is out of date, and so are all hashes above it
 }
 
 type leaf struct {
@@ -68,14 +70,14 @@ func (t *Tree) Add(key Key, it Item) {
 	place := &t.root
 	for !place.isLeaf() && int(t.inners.at(int32(*place)).bit) < split {
 		node := t.inners.at(int32(*place))
-		node.stale = true
-		place = &node.children[key.bit(node.bit)]
+		side := key.bit(node.bit)
+		node.stale[side], place = true, &node.children[side]
 	}
 	if nearest.key == key {
 		t.extend(found, added)
 		return
 	}
-	node := inner{bit: uint8(split), stale: true}
+	node := inner{bit: uint8(split), stale: [2]bool{true, true}}
 	side := key.bit(node.bit)
 	node.children[side], node.children[1-side] = ^ref(t.leaves.add(leaf{key, added})), *place
 	*place = ref(t.inners.add(node))
@@ -145,10 +147,12 @@ func (t *Tree) hash(r ref) Hash {
 		return leafHash(t.leaves.at(int32(^r)).key, t.listsOf(r).all.Value())
 	}
 	node := t.inners.at(int32(r))
-	if node.stale {
-		node.hash, node.stale = innerHash(node.bit, t.hash(node.children[0]), t.hash(node.children[1])), false
+	for side, child := range node.children {
+		if node.stale[side] {
+			node.hashes[side], node.stale[side] = t.hash(child), false
+		}
 	}
-	return node.hash
+	return innerHash(node.bit, node.hashes[0], node.hashes[1])
 }
 
 // Prove returns the proof of what the tree has under a key. [Tree.Root] must have been called since
@@ -157,21 +161,24 @@ func (t *Tree) Prove(key Key) Proof {
 	if t.leaves.len == 0 {
 		return Proof{}
 	}
-	passed := make([]*inner, 0, 48)
+	type step struct {
+		bit     uint8
+		sibling Hash
+	}
+	steps := make([]step, 0, 32)
 	r := t.root
 	for !r.isLeaf() {
 		node := t.inners.at(int32(r))
-		passed = append(passed, node)
-		r = node.children[key.bit(node.bit)]
+		side := key.bit(node.bit)
+		steps, r = append(steps, step{node.bit, node.hashes[1-side]}), node.children[side]
 	}
-	p := Proof{Path: make([]byte, 0, len(passed)*stepBytes)}
-	for _, node := range slices.Backward(passed) {
-		sibling := t.hash(node.children[1-key.bit(node.bit)])
-		p.Path = append(append(p.Path, node.bit), sibling[:]...)
+	p := Proof{Path: make([]byte, 0, len(steps)*stepBytes)}
+	for _, s := range slices.Backward(steps) {
+		p.Path = append(append(p.Path, s.bit), s.sibling[:]...)
 	}
-	l, state := t.leaves.at(int32(^r)), t.listsOf(r)
+	l := t.leaves.at(int32(^r))
 	if l.key != key {
-		value := state.all.Value()
+		value := t.listsOf(r).all.Value()
 		p.Other = slices.Concat(l.key[:], value[:])
 		return p
 	}
@@ -179,7 +186,7 @@ func (t *Tree) Prove(key Key) Proof {
 		p.Items = append(p.Items, t.item(n))
 	}
 	slices.Reverse(p.Items)
-	p.Earlier = state.earlier
+	p.Earlier = t.lists[r].earlier
 	return p
 }
 
