@@ -162,7 +162,7 @@ func (r rows) newTailCommand() *cobra.Command {
 	cmd := r.command(&cobra.Command{
 		Use:   "tail",
 		Short: "Show the latest rows of the access log, or follow new ones",
-		Long:  "Shows who sent which request, and when. With --json, it prints each row on a line, exactly as\n" +
+		Long: "Shows who sent which request, and when. With --json, it prints each row on a line, exactly as\n" +
 			"the node stores it.",
 	}, func(cmd *cobra.Command, node *cli.Client, query url.Values) error {
 		if count < 1 || count > 200 {
