@@ -30,6 +30,9 @@ func benchPartial(ctx context.Context, w *suite) (_ []Measurement, err error) {
 		return nil, err
 	}
 	defer closeIdle()
+	if err := ready(ctx, nodes); err != nil {
+		return nil, err
+	}
 	for from := 0; from < w.Partial; from += partialChunk {
 		claims, err := w.corpus.claims(ctx, from, min(from+partialChunk, w.Partial))
 		if err == nil {
@@ -77,7 +80,8 @@ func mirroredSizes(ctx context.Context, c *cluster.Cluster) (first, second int64
 			}
 		}
 		if !wait.For(ctx, catchUpLook) {
-			return 0, 0, fmt.Errorf("the partial node has not mirrored %s after %v: %w", own.Origin, catchUpPatience, ctx.Err())
+			return 0, 0, fmt.Errorf("the partial node has not mirrored %s after %v: %w", own.Origin, catchUpPatience,
+				ctx.Err())
 		}
 	}
 }
