@@ -35,10 +35,12 @@ type assertionNode struct {
 // the status that their home gives them.
 type noAnswer struct{}
 
+// TXT always reports that the name is unreachable.
 func (noAnswer) TXT(_ context.Context, name string) ([]string, error) {
 	return nil, &protocol.UnreachableError{Domain: name}
 }
 
+// FindKey always reports that the domain is unreachable.
 func (noAnswer) FindKey(_ context.Context, domain, _ string) (protocol.FoundKey, error) {
 	return protocol.FoundKey{}, &protocol.UnreachableError{Domain: domain}
 }

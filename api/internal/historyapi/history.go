@@ -105,8 +105,10 @@ type access struct {
 	c    *gin.Context
 }
 
+// NoteSubject records which subject the request asked about, and what kind of answer it got.
 func (r access) NoteSubject(subject, answer string) { auth.NoteSubject(r.c, subject, answer) }
 
+// Answered finishes the row with status 200, and returns it.
 func (r access) Answered() audit.Row { return r.auth.FinishRow(r.c, http.StatusOK) }
 
 func (access) finish(answer []byte) ([]byte, error) { return answer, nil }

@@ -47,11 +47,13 @@ type resolution struct {
 	unknown bool // the user has no events
 }
 
+// NoteSubject records the subject and the answer, and remembers whether the user has any events.
 func (r *resolution) NoteSubject(subject, answer string) {
 	r.unknown = answer == audit.AnswerNothing
 	auth.NoteSubject(r.c, subject, answer)
 }
 
+// Answered finishes the row with status 404 for a user without events, and with 200 otherwise.
 func (r *resolution) Answered() audit.Row {
 	if r.unknown {
 		return r.auth.FinishRow(r.c, http.StatusNotFound)

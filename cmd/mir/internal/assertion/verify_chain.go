@@ -73,10 +73,12 @@ type retiredKeys struct {
 	vouchers *keysource.Vouchers
 }
 
+// Keys returns the keys that the nodes list for a domain's logs.
 func (r retiredKeys) Keys(domain string) ([]ed25519.PublicKey, error) {
 	return r.vouchers.Keys(r.cmd.Context(), domain)
 }
 
+// Vouchers returns the nodes that vouch for a checkpoint under a retired key.
 func (r retiredKeys) Vouchers(key ed25519.PublicKey, c translog.Checkpoint) ([]string, error) {
 	return r.vouchers.Vouchers(r.cmd.Context(), key, c)
 }

@@ -242,6 +242,7 @@ type beforeRead struct {
 	do func() error // nil: nothing
 }
 
+// Read calls do and then reads from in. If do fails, it returns that error and reads nothing.
 func (b *beforeRead) Read(p []byte) (int, error) {
 	if b.do != nil {
 		if err := b.do(); err != nil {

@@ -60,6 +60,7 @@ func (a *sshAgent) call(ctx context.Context, use func(agent.Agent) error) error 
 	return use(agent.NewClient(connection))
 }
 
+// String names the signer in error messages.
 func (a *sshAgent) String() string { return "ssh-agent" }
 
 func (a *sshAgent) sign(ctx context.Context, message []byte) ([]string, error) {
