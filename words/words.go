@@ -1,12 +1,13 @@
 // Package words has what people read about a record: the table of states, and every text of the pages. Pages,
 // badge, link previews and the command line take theirs from here, so that they never disagree. The texts are in
-// en.json. All functions are safe for concurrent use.
+// the folder en, with one file for each area. All functions are safe for concurrent use.
 package words
 
 import (
-	_ "embed"
+	"embed"
 	"encoding/json"
 	"fmt"
+	"io/fs"
 	"strings"
 	"sync"
 	"time"
@@ -14,12 +15,26 @@ import (
 	"unicode/utf8"
 )
 
-//go:embed en.json
-var english []byte
+//go:embed en/*.json
+var english embed.FS
 
-var texts = sync.OnceValue(func() (all map[string]string) {
-	if err := json.Unmarshal(english, &all); err != nil {
-		panic(err) // an embedded file, which tests read
+// texts panics if a file is invalid or a key occurs in two files. The files are embedded, and every
+// test of this package reads them.
+var texts = sync.OnceValue(func() map[string]string {
+	all := map[string]string{}
+	names, _ := fs.Glob(english, "en/*.json") // the pattern is valid
+	for _, name := range names {
+		data, _ := english.ReadFile(name) // it was listed
+		var part map[string]string
+		if err := json.Unmarshal(data, &part); err != nil {
+			panic(fmt.Sprintf("words: %s: %v", name, err))
+		}
+		for key, text := range part {
+			if _, taken := all[key]; taken {
+				panic(fmt.Sprintf("words: %s repeats the key %s", name, key))
+			}
+			all[key] = text
+		}
 	}
 	return all
 })
