@@ -38,19 +38,31 @@ type Code struct {
 	Body   [4]uint64 // the first bit is the highest; zero behind Bits
 }
 
-const contentType = 2
+// The main types that the first half byte names.
+const (
+	contentType   = 2
+	compositeType = 5
+)
 
 var (
 	encoding = base32.StdEncoding.WithPadding(base32.NoPadding)
 	// ErrCode is the error of Parse.
-	ErrCode = errors.New("this is no Image-Code or Video-Code of ISO 24138 with 64, 128, 192 or 256 bits")
+	ErrCode = errors.New("this is not an ISO 24138 code of a picture or a video with 64, 128, 192 or 256 bits")
 )
 
-// Parse reads a code in either case.
+// Parse reads a code in either case. It also reads a composite ISCC-CODE, such as iscc-sdk prints, and
+// returns the content code of 64 bits that it contains.
 func Parse(text string) (c Code, _ error) {
 	text = strings.ToUpper(text)
 	b, err := encoding.DecodeString(strings.TrimPrefix(text, "ISCC:"))
-	if err != nil || len(b) < 2+8 || len(b) > 2+MaxBits/8 || len(b)%8 != 2 {
+	if err != nil || "ISCC:"+encoding.EncodeToString(b) != text {
+		return c, ErrCode
+	}
+	if len(b) > 0 && b[0]>>4 == compositeType {
+		b = contentUnit(b)
+		text = "ISCC:" + encoding.EncodeToString(b)
+	}
+	if len(b) < 2+8 || len(b) > 2+MaxBits/8 || len(b)%8 != 2 {
 		return c, ErrCode
 	}
 	c.Medium, c.Bits = Medium(b[0]&15), 8*(len(b)-2)
@@ -61,6 +73,22 @@ func Parse(text string) (c Code, _ error) {
 		return Code{}, ErrCode
 	}
 	return c, nil
+}
+
+// contentUnit returns the content code within a composite code, or nil if there is none. The header's
+// last half byte says which optional units of 64 bits there are. They are in the order meta, semantic
+// and content, and the units for data and instance always follow them.
+func contentUnit(composite []byte) []byte {
+	const hasContent, allUnits, unitBytes = 0b001, 0b111, 8
+	if len(composite) < 2 || composite[1] > allUnits || composite[1]&hasContent == 0 {
+		return nil
+	}
+	optional, units := bits.OnesCount8(composite[1]), composite[2:]
+	if len(units) != (optional+2)*unitBytes {
+		return nil
+	}
+	header := []byte{contentType<<4 | composite[0]&15, 64/32 - 1}
+	return append(header, units[(optional-1)*unitBytes:optional*unitBytes]...)
 }
 
 // String returns the canonical form, or "" for the zero value.
@@ -93,7 +121,7 @@ func (c Code) Distance(other Code) (n int) {
 // about half of the bits are set.
 func (c Code) Blank() bool { return c.Distance(Code{Bits: MaxBits}) < c.Bits/4 }
 
-// The distances up to which codes are similar. docs/performance.md has the measurement that they follow from.
+// The distances up to which codes are similar. docs/copies.md has the measurement that they follow from.
 const (
 	threshold      = 32 // of MaxBits
 	firstThreshold = 11 // of the first 64 of them, which are indexed

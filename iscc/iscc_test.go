@@ -1,6 +1,7 @@
 package iscc_test
 
 import (
+	"encoding/base32"
 	"encoding/json"
 	"errors"
 	"os"
@@ -66,6 +67,26 @@ func FuzzParse(f *testing.F) {
 			t.Error(c, again)
 		}
 	})
+}
+
+func TestCompositeCodes(t *testing.T) {
+	const content = "\xc3\x43\x30\x9e\x3c\x9e\x8e\x67"
+	other := strings.Repeat("\x11", 8)
+	for _, c := range []struct{ name, composite, want string }{
+		{"meta and content", "\x51\x05" + other + content + other + other, "ISCC:EEA4GQZQTY6J5DTH"},
+		{"content alone", "\x51\x01" + content + other + other, "ISCC:EEA4GQZQTY6J5DTH"},
+		{"all units of a video", "\x53\x07" + other + other + content + other + other, "ISCC:EMA4GQZQTY6J5DTH"},
+		{"no content unit", "\x51\x04" + other + other + other, ""},
+		{"a text", "\x50\x01" + content + other + other, ""},
+		{"a later version", "\x51\x11" + content + other + other + other, ""},
+		{"cut off", "\x51\x05" + other + content + other, ""},
+		{"half a header", "\x51", ""},
+	} {
+		got, err := iscc.Parse("ISCC:" + base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString([]byte(c.composite)))
+		if got.String() != c.want || (err == nil) != (c.want != "") {
+			t.Errorf("%s: got %s, %v", c.name, got, err)
+		}
+	}
 }
 
 func TestIndexFindsWhatAScanFinds(t *testing.T) {
