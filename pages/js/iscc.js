@@ -1,4 +1,5 @@
 // The Image-Code of ISO 24138, with 256 bits. The steps, and their reasons, are those of the Go packages iscc and iscc/media.
+import { uprightPicture } from "./upright.js";
 
 const SIDE = 32, MAX_PIXELS = 128_000_000, STRIP = 128;
 
@@ -73,7 +74,7 @@ export async function imageCode(file) {
   if (file.size > MAX_PIXELS || /^(video|audio)/.test(file.type)) return ""; // it would be read into memory
   let picture;
   try {
-    picture = await createImageBitmap(file, { colorSpaceConversion: "none" });
+    picture = await uprightPicture(file);
     const grey = picture.width * picture.height <= MAX_PIXELS && greyOf(picture);
     return grey ? ofPixels(narrow(narrow(grey)).values) : "";
   } catch {

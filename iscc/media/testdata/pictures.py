@@ -8,7 +8,8 @@ fading.putalpha(Image.linear_gradient("L").resize(photo.size))
 striped = ImageOps.expand(photo, (40, 0, 0, 0), "teal")  # which corner has the border's colour depends on the orientation
 saved = [(f"plain.{kind}", photo, 1) for kind in "png jpg gif bmp tif webp".split()]
 saved += [(f"turned-{n}.png", striped, n) for n in range(1, 9)]
-saved += [("turned.jpg", photo, 6), ("alpha.png", fading, 1), ("tiny.png", photo.resize((20, 14)), 1), ("grey.jpg", photo.convert("L"), 1),
+saved += [("turned.jpg", photo, 6), ("turned.webp", photo, 6), ("mirrored.webp", photo, 7),
+          ("alpha.png", fading, 1), ("tiny.png", photo.resize((20, 14)), 1), ("grey.jpg", photo.convert("L"), 1),
           ("cmyk.jpg", photo.convert("CMYK"), 1), ("border.png", ImageOps.expand(photo, (9, 130, 50, 2), "navy"), 1)]
 for name, picture, orientation in saved:
     exif = Image.Exif()
