@@ -1,19 +1,10 @@
 package media
 
 import (
-	"fmt"
 	"image"
 	"image/draw"
-	_ "image/gif" // the formats that are read
-	_ "image/jpeg"
-	_ "image/png"
 	"io"
 	"math"
-
-	"github.com/bep/imagemeta"
-	_ "golang.org/x/image/bmp" // as above
-	_ "golang.org/x/image/tiff"
-	_ "golang.org/x/image/webp"
 
 	"mirnode/iscc"
 )
@@ -22,48 +13,18 @@ import (
 const MaxPixels = 128_000_000
 
 // ImageCode returns the code of a picture: upright, on white, without an empty border, grey, and 32 by 32.
-// pages/js/iscc.js takes the same steps.
+// pages/js/iscc.js takes the same steps. Unlike [Code], it runs no other program, and so reads only
+// JPEG, PNG, WebP, GIF, TIFF and BMP.
 func ImageCode(file io.ReaderAt) (iscc.Code, error) {
-	whole := func() *io.SectionReader { return io.NewSectionReader(file, 0, math.MaxInt64) }
-	size, format, err := image.DecodeConfig(whole())
+	g, err := decodeGrey(file, readMetadata(fromStart(file)))
 	if err != nil {
 		return iscc.Code{}, err
 	}
-	if err := checkSize(file, size.Width, size.Height); err != nil {
-		return iscc.Code{}, err
-	}
-	picture, _, err := image.Decode(whole())
-	if err != nil {
-		return iscc.Code{}, err
-	}
-	g := greyOf(picture, image.Rect(0, 0, size.Width, size.Height), orientationOf(whole(), format))
-	return iscc.OfPixels([iscc.Side * iscc.Side]byte(g.narrow().narrow().values)), nil
+	return g.code(), nil
 }
 
-// orientation says how a picture is stored: what is flipped, and whether its rows are columns.
-type orientation struct{ flipX, flipY, turn bool }
-
-var (
-	exifOrientations = map[string]orientation{
-		"2": {true, false, false}, "3": {true, true, false}, "4": {false, true, false},
-		"5": {false, false, true}, "6": {false, true, true}, "7": {true, true, true}, "8": {true, false, true},
-	}
-	exifFormats = map[string]imagemeta.ImageFormat{
-		"jpeg": imagemeta.JPEG, "png": imagemeta.PNG, "tiff": imagemeta.TIFF, "webp": imagemeta.WebP,
-	}
-)
-
-// orientationOf ignores damaged metadata, as viewers do.
-func orientationOf(file io.ReadSeeker, format string) (o orientation) {
-	_, _ = imagemeta.Decode(imagemeta.Options{
-		R: file, ImageFormat: exifFormats[format], Sources: imagemeta.EXIF,
-		ShouldHandleTag: func(tag imagemeta.TagInfo) bool { return tag.Tag == "Orientation" && tag.Namespace == "IFD0" },
-		HandleTag: func(tag imagemeta.TagInfo) error {
-			o = exifOrientations[fmt.Sprint(tag.Value)]
-			return imagemeta.ErrStopWalking
-		},
-	})
-	return o
+func (g grey) code() iscc.Code {
+	return iscc.OfPixels([iscc.Side * iscc.Side]byte(g.narrow().narrow().values))
 }
 
 // grey is a view of a picture: the value of x, y is at first + x*right + y*down.

@@ -1,12 +1,11 @@
-// Package media makes the content codes of files. It decodes pictures itself, and has ffmpeg read videos. Nodes never
-// use it: files stay with who has them. All functions are safe for concurrent use.
+// Package media makes the content codes of files. It decodes the common picture formats itself, and
+// has ffmpeg and libheif read videos and other pictures. Nodes never use it, because files stay with
+// their owners. All functions are safe for concurrent use.
 package media
 
 import (
 	"context"
 	"errors"
-	"fmt"
-	"os"
 	"strings"
 
 	"mirnode/iscc"
@@ -17,38 +16,34 @@ var ErrOther = errors.New("only pictures and videos have a content code")
 
 // Has reports whether files of a media type are pictures or videos.
 func Has(mediaType string) bool {
-	return strings.HasPrefix(mediaType, "image/") || strings.HasPrefix(mediaType, "video/")
+	return strings.HasPrefix(mediaType, "image/") || IsVideo(mediaType)
+}
+
+// IsVideo reports whether files of a media type are videos.
+func IsVideo(mediaType string) bool {
+	return strings.HasPrefix(mediaType, "video/") || mediaType == "application/mxf"
 }
 
 // Code returns the code of a file with a media type like image/jpeg. The error says why it has none.
 func Code(ctx context.Context, path, mediaType string) (c iscc.Code, err error) {
 	switch {
-	case strings.HasPrefix(mediaType, "video/"):
-		c, err = videoCode(ctx, path)
+	case IsVideo(mediaType):
+		c, err = videoCode(ctx, path, mediaType)
 	case strings.HasPrefix(mediaType, "image/"):
-		c, err = fileImageCode(path)
+		c, err = fileImageCode(ctx, path)
 	default:
 		err = ErrOther
 	}
 	if err == nil && c.Blank() {
-		return iscc.Code{}, errors.New("it shows too little to be told from others")
+		return iscc.Code{}, errors.New("it shows too little detail to tell it from other files")
 	}
 	return c, err
 }
 
-func fileImageCode(path string) (iscc.Code, error) {
-	file, err := os.Open(path)
+func fileImageCode(ctx context.Context, path string) (iscc.Code, error) {
+	g, err := readGrey(ctx, path)
 	if err != nil {
 		return iscc.Code{}, err
 	}
-	defer file.Close() //nolint:errcheck // it was only read
-	c, err := ImageCode(file)
-	if errors.Is(err, errTooLarge) {
-		return c, err
-	}
-	if err != nil {
-		return c, fmt.Errorf("it is no whole, plain JPEG, PNG, WebP, GIF, TIFF or BMP (%w). If it is cut off, get it "+
-			"again; other pictures may work in a browser", err)
-	}
-	return c, nil
+	return g.code(), nil
 }

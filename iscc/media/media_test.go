@@ -56,10 +56,10 @@ func TestVideo(t *testing.T) {
 	whole, _ := os.ReadFile(name)
 	os.WriteFile("other.mp4", whole, 0o600)
 	for _, c := range [][3]string{
-		{"video/mp4", string(whole[:len(whole)/2]), "whole video"},
-		{"video/mp4", "ffconcat version 1.0\nfile other.mp4\n", "whole video"},
+		{"video/mp4", string(whole[:len(whole)/2]), "as a complete video"},
+		{"video/mp4", "ffconcat version 1.0\nfile other.mp4\n", "as a complete video"},
 		{"image/gif", "GIF89a\xff\xff\xff\xff\x00\x00\x00", "65535 by 65535 pixels"},
-		{"image/png", run(t, "ffmpeg", "-f", "lavfi", "-i", "color=red", "-frames", "1", "-f", "apng", "-"), "too little"},
+		{"image/png", run(t, "ffmpeg", "-f", "lavfi", "-i", "color=red", "-frames", "1", "-f", "apng", "-"), "too little detail"},
 		{"text/plain", "x", "only pictures"},
 	} {
 		os.WriteFile("bad", []byte(c[1]), 0o600)

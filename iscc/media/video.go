@@ -1,50 +1,27 @@
 package media
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 
 	"mirnode/iscc"
 )
 
-const (
-	// containers leaves out playlists, which would have ffmpeg open other files and addresses.
-	containers = "mov,matroska,avi,mpegts,mpeg,flv,ogg,asf,mxf"
-	// maxFrames is ten hours.
-	maxFrames = 10 * 60 * 60 * 5
-)
+// maxFrames is ten hours.
+const maxFrames = 10 * 60 * 60 * 5
 
-func videoCode(ctx context.Context, path string) (c iscc.Code, err error) {
-	if path, err = filepath.Abs(path); err != nil {
-		return c, err
-	}
+func videoCode(ctx context.Context, path, mediaType string) (iscc.Code, error) {
 	dir, err := os.MkdirTemp("", "mir-video-")
 	if err != nil {
-		return c, err
+		return iscc.Code{}, err
 	}
 	defer os.RemoveAll(dir) //nolint:errcheck // a temporary folder
-	//nolint:gosec // the path is one argument, and cannot be taken for a flag or an address
-	ffmpeg := exec.CommandContext(ctx, "ffmpeg", "-nostdin", "-loglevel", "error", "-xerror",
-		"-protocol_whitelist", "file", "-format_whitelist", containers, "-i", "file:"+path, "-an", "-sn", "-vf",
-		fmt.Sprintf("fps=5,trim=end_frame=%d,signature=format=binary:filename=frames", maxFrames+1), "-f", "null", "-")
-	ffmpeg.Dir = dir
-	_, err = ffmpeg.Output()
-	if failed, ok := errors.AsType[*exec.ExitError](err); ok {
-		lines := bytes.TrimSpace(bytes.ReplaceAll(failed.Stderr, []byte("file:"+path+": "), nil))
-		return c, fmt.Errorf("ffmpeg cannot read it as a whole video (%.200s). If it is cut off, get it again",
-			lines[bytes.LastIndexByte(lines, '\n')+1:])
-	}
-	if errors.Is(err, exec.ErrNotFound) {
-		return c, errors.New("videos need the program ffmpeg, which is not installed. With it, `mir assertion " +
-			"match FILE` adds a missing code")
-	}
-	if err != nil {
-		return c, err
+	filters := fmt.Sprintf("fps=5,trim=end_frame=%d,signature=format=binary:filename=frames", maxFrames+1)
+	if err := filterVideo(ctx, path, mediaType, filters, nil, dir, "-f", "null", "-"); err != nil {
+		return iscc.Code{}, err
 	}
 	signature, _ := os.ReadFile(filepath.Join(dir, "frames")) // there is none without frames
 	frames, err := ReadSignature(signature)

@@ -1,6 +1,7 @@
 package assertion
 
 import (
+	"bytes"
 	"path/filepath"
 	"strings"
 
@@ -12,6 +13,7 @@ const (
 	sniffBytes = 3072
 
 	unknownMediaType = "application/octet-stream"
+	transportStream  = "video/mp2t"
 )
 
 // namedMediaTypes refine the type by the extension if the content is only known to be text, a
@@ -42,7 +44,7 @@ func namedMediaTypes(found string) map[string]string {
 		return map[string]string{".m4a": "audio/mp4"}
 	case unknownMediaType:
 		return map[string]string{".aac": "audio/aac", ".mp3": "audio/mpeg",
-			".parquet": "application/vnd.apache.parquet", ".ts": "video/mp2t"}
+			".parquet": "application/vnd.apache.parquet", ".ts": transportStream}
 	}
 	return nil
 }
@@ -51,8 +53,35 @@ func namedMediaTypes(found string) map[string]string {
 // if these are not specific.
 func mediaType(name string, start []byte) string {
 	found, _, _ := strings.Cut(mimetype.Detect(start).String(), ";")
+	if found == unknownMediaType {
+		found = broadcastMediaType(start)
+	}
 	if named, ok := namedMediaTypes(found)[strings.ToLower(filepath.Ext(name))]; ok {
 		return named
 	}
 	return found
+}
+
+// broadcastMediaType recognises the formats of camcorders and broadcasters, which the library does not know.
+func broadcastMediaType(start []byte) string {
+	const mxfHeader = "\x06\x0e\x2b\x34\x02\x05\x01\x01\x0d\x01\x02\x01\x01\x02"
+	switch {
+	case bytes.HasPrefix(start, []byte(mxfHeader)):
+		return "application/mxf"
+	case hasPackets(start, 0), hasPackets(start, 4): // .MTS and .m2ts put a time before each packet
+		return transportStream
+	}
+	return unknownMediaType
+}
+
+// hasPackets reports whether a file begins with several packets of an MPEG transport stream, each of
+// which follows a prefix of so many bytes.
+func hasPackets(start []byte, prefix int) bool {
+	const syncByte, packetBytes, packets = 0x47, 188, 5
+	for i := range packets {
+		if at := i*(prefix+packetBytes) + prefix; at >= len(start) || start[at] != syncByte {
+			return false
+		}
+	}
+	return true
 }

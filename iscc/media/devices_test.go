@@ -1,0 +1,119 @@
+package media_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"mirnode/internal/testtier"
+	"mirnode/iscc"
+	"mirnode/iscc/media"
+)
+
+// deviceFile is a file that has the code of its original, or else is refused with these words.
+type deviceFile struct{ name, mediaType, refusal string }
+
+func checkDeviceFiles(t *testing.T, original iscc.Code, files []deviceFile) {
+	t.Helper()
+	for _, f := range files {
+		got, err := media.Code(t.Context(), f.name, f.mediaType)
+		switch {
+		case f.refusal == "" && (err != nil || !got.Similar(original)):
+			t.Errorf("%s: %d bits differ, %v", f.name, got.Distance(original), err)
+		case f.refusal != "" && (err == nil || !strings.Contains(err.Error(), f.refusal)):
+			t.Errorf("%s: got %v, want a refusal that says %q", f.name, err, f.refusal)
+		}
+	}
+}
+
+func codeOf(t *testing.T, name, mediaType string) iscc.Code {
+	t.Helper()
+	code, err := media.Code(t.Context(), name, mediaType)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return code
+}
+
+// join writes the files one after the other into a new file, and keeps so many percent of it.
+func join(t *testing.T, to string, percent int, from ...string) {
+	t.Helper()
+	var all []byte
+	for _, name := range from {
+		part, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, part...)
+	}
+	if err := os.WriteFile(to, all[:len(all)*percent/100], 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestPicturesAsDevicesWriteThem(t *testing.T) {
+	testtier.Long(t)
+	script, _ := filepath.Abs("testdata/devices.py")
+	photo := run(t, "go", "list", "-m", "-f", "{{.Dir}}", "golang.org/x/image") + "/testdata/yellow_rose.png"
+	t.Chdir(t.TempDir())
+	run(t, "/usr/bin/python3", script, photo)
+	run(t, "heif-enc", "-p", "preset=ultrafast", "-o", "-phone.heic", "upright.png")
+	run(t, "heif-enc", "-p", "preset=ultrafast", "-o", "burst.heic", "upright.png", "turned.png")
+	run(t, "heif-enc", "--avif", "-p", "speed=9", "-o", "web.avif", "upright.png")
+	run(t, "cjpeg", "-progressive", "-restart", "1", "-outfile", "restarts %d.jpg", "upright.ppm")
+	join(t, "cut.jpg", 60, "restarts %d.jpg")
+	join(t, "cut.heic", 60, "-phone.heic")
+	join(t, "cut.png", 60, "upright.png")
+	original := codeOf(t, "upright.png", "image/png")
+
+	checkDeviceFiles(t, original, []deviceFile{
+		{"-phone.heic", "image/heic", ""},
+		{"burst.heic", "image/heic", ""},
+		{"web.avif", "image/avif", ""},
+		{"restarts %d.jpg", "image/jpeg", ""},
+		{"cmyk.tif", "image/tiff", ""},
+		{"planar.tif", "image/tiff", ""},
+		{"turned.webp", "image/webp", ""},
+		{"prefixed.webp", "image/webp", ""},
+		{"tiled-planar.tif", "image/tiff", "save a copy as JPEG or PNG"},
+		{"jpeg.tif", "image/tiff", "save a copy as JPEG or PNG"},
+		{"cut.jpg", "image/jpeg", "this JPEG picture is cut off"},
+		{"cut.heic", "image/heic", "this HEIC picture is cut off"},
+		{"cut.png", "image/png", "this PNG picture is cut off"},
+		{"upright.ppm", "image/x-portable-pixmap", "its format is not JPEG"},
+	})
+
+	t.Setenv("PATH", "")
+	checkDeviceFiles(t, original, []deviceFile{
+		{"-phone.heic", "image/heic", "this HEIC picture needs libheif"},
+		{"web.avif", "image/avif", "this AVIF picture needs libheif"},
+		{"cmyk.tif", "image/tiff", "this TIFF picture needs the program ffmpeg"},
+	})
+}
+
+func TestVideosAsDevicesWriteThem(t *testing.T) {
+	testtier.Long(t)
+	t.Chdir(t.TempDir())
+	ffmpeg := func(arguments string) { run(t, "ffmpeg", strings.Fields(arguments)...) }
+	ffmpeg("-f lavfi -i testsrc2=d=3:r=25:s=160x120 -f lavfi -i mandelbrot=r=25:s=160x120,trim=duration=3 " +
+		"-filter_complex concat -pix_fmt yuv420p clip.mp4")
+	ffmpeg("-i clip.mp4 -c copy clip.mkv -c:v mpeg2video -q 3 clip.mxf -c:v libvpx -deadline realtime clip.webm")
+	ffmpeg("-i clip.mp4 -t 3 first.ts -ss 3 second.ts -ss 3 -s 320x240 larger.ts")
+	join(t, "joined.ts", 100, "first.ts", "second.ts")
+	join(t, "grows.ts", 100, "first.ts", "larger.ts")
+	ffmpeg("-i grows.ts -c copy grows.mp4")
+	for _, name := range []string{"clip.mkv", "clip.webm", "clip.mxf"} {
+		join(t, "cut-"+name, 60, name)
+	}
+
+	checkDeviceFiles(t, codeOf(t, "clip.mp4", "video/mp4"), []deviceFile{
+		{"clip.webm", "video/webm", ""},
+		{"clip.mxf", "application/mxf", ""},
+		{"joined.ts", "video/mp2t", ""},
+		{"grows.mp4", "video/mp4", ""},
+		{"cut-clip.mkv", "video/x-matroska", "If it is cut off, get it again"},
+		{"cut-clip.webm", "video/webm", "If it is cut off, get it again"},
+		{"cut-clip.mxf", "application/mxf", "If it is cut off, get it again"},
+	})
+}
