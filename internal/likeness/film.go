@@ -1,0 +1,111 @@
+package likeness
+
+import (
+	"image"
+	"slices"
+
+	"mirnode/iscc"
+)
+
+const (
+	// FramesPerSecond is the rate at which a Film takes a video's frames.
+	FramesPerSecond = 8
+	// FrameSide is the width and the height to which those frames are stretched.
+	FrameSide = 256
+
+	// keyFrameBits is the distance above which two frames count as distinct.
+	keyFrameBits = 16
+	// keyFramesPerSecond bounds how densely a signer publishes frames.
+	keyFramesPerSecond = 4
+)
+
+// Film holds up to MaxAsked evenly spaced frames of a video of any length, in at most 8 MiB.
+// Whenever it is full, it drops every second frame and doubles the interval. A video and its copy
+// are therefore sampled at the same moments. The zero value is empty. Add must not run at the same
+// time as another method.
+type Film struct {
+	frames   []*image.Gray
+	offered  int
+	halvings int
+}
+
+// Add offers the next frame, which must be a square of FrameSide. The film copies what it keeps.
+func (f *Film) Add(frame *image.Gray) {
+	number := f.offered
+	f.offered++
+	if number%(1<<f.halvings) != 0 {
+		return
+	}
+	if len(f.frames) == MaxAsked {
+		for i := range MaxAsked / 2 {
+			f.frames[i] = f.frames[2*i]
+		}
+		f.frames = f.frames[:MaxAsked/2]
+		f.halvings++
+	}
+	f.frames = append(f.frames, &image.Gray{Pix: slices.Clone(frame.Pix), Stride: frame.Stride, Rect: frame.Rect})
+}
+
+// Frames returns the codes that a reader asks for, in the order of the video. It leaves out
+// repeated frames and those with too little detail.
+func (f *Film) Frames() (codes []iscc.Code) {
+	for _, code := range f.codes() {
+		codes = appendDistinct(codes, code, sameBits)
+	}
+	return codes
+}
+
+// KeyFrames returns up to MaxFrames codes that a signer publishes, in the order of the video. From
+// each stretch of time it takes the steadiest frame that is distinct from those before. An excerpt
+// is sampled at other moments, and a steady frame is the most likely to look the same then.
+func (f *Film) KeyFrames() (keys []iscc.Code) {
+	codes := f.codes()
+	motion := func(i int) int {
+		return codes[i].Distance(codes[max(i-1, 0)]) + codes[i].Distance(codes[min(i+1, len(codes)-1)])
+	}
+	stretch := max(FramesPerSecond/keyFramesPerSecond>>f.halvings, 1)
+	stretches := min((len(codes)+stretch-1)/stretch, MaxFrames)
+	for n := range stretches {
+		steadiest := -1
+		for i := n * len(codes) / stretches; i < (n+1)*len(codes)/stretches; i++ {
+			if isNew(keys, codes[i], keyFrameBits) && (steadiest < 0 || motion(i) < motion(steadiest)) {
+				steadiest = i
+			}
+		}
+		if steadiest >= 0 {
+			keys = append(keys, codes[steadiest])
+		}
+	}
+	return keys
+}
+
+// codes returns the code of each frame without the video's bars. A frame with too little detail
+// gets the zero value.
+func (f *Film) codes() []iscc.Code {
+	codes := make([]iscc.Code, len(f.frames))
+	box := f.withoutBars()
+	if box.Dx() < iscc.Side || box.Dy() < iscc.Side {
+		return codes
+	}
+	for i, frame := range f.frames {
+		if small := thumbnail(frame, box); detailed(small) {
+			codes[i] = iscc.OfPixels(whole(small))
+		}
+	}
+	return codes
+}
+
+// withoutBars returns the largest block of rows and columns that show something in at least a
+// quarter of the frames. A single dark frame could not tell its bars from its picture.
+func (f *Film) withoutBars() image.Rectangle {
+	bar := background{anyShade, plainPercents[0]}
+	return content(image.Rect(0, 0, FrameSide, FrameSide), func(line image.Rectangle) bool {
+		showing := 0
+		for _, frame := range f.frames {
+			if !bar.fills(frame, line) {
+				showing++
+			}
+		}
+		return 4*showing >= len(f.frames)
+	})
+}

@@ -1,0 +1,109 @@
+package likeness
+
+import (
+	"image"
+	"slices"
+)
+
+const (
+	// shadeTolerance is how far compression moves the grey values of a plain area.
+	shadeTolerance = 3
+	// anyShade stands for the commonest shade of each row or column, as the background's shade.
+	anyShade = -1
+	// A framing must cover at least 1/smallestFraming of the picture, so that a logo is not one.
+	smallestFraming = 10
+)
+
+// plainPercents are the shares of a row or column that must have the background's shade for the
+// line to count as background. The first keeps a night sky next to a black bar. The second cuts off
+// buttons and captions that touch the picture.
+var plainPercents = []int{97, 60}
+
+// framings returns up to six guesses at where the picture proper lies, between bars or inside the
+// interface of an app. Each guess assumes another background.
+func framings(picture *image.Gray) (boxes []image.Rectangle) {
+	var counts histogram
+	counts.add(picture, picture.Rect)
+	first, _ := counts.peak()
+	clear(counts[max(first-2*shadeTolerance, 0):min(first+2*shadeTolerance+1, len(counts))])
+	second, _ := counts.peak()
+	for _, shade := range []int{first, second, anyShade} {
+		for _, percent := range plainPercents {
+			around := background{shade, percent}
+			box := content(picture.Rect, func(line image.Rectangle) bool { return !around.fills(picture, line) })
+			large := smallestFraming*box.Dx()*box.Dy() >= picture.Rect.Dx()*picture.Rect.Dy()
+			if large && box != picture.Rect && !slices.Contains(boxes, box) {
+				boxes = append(boxes, box)
+			}
+		}
+	}
+	return boxes
+}
+
+// background describes the rows and columns around a picture: at least percent of their pixels
+// have the shade.
+type background struct{ shade, percent int }
+
+func (b background) fills(picture *image.Gray, line image.Rectangle) bool {
+	var counts histogram
+	counts.add(picture, line)
+	var plain int
+	if b.shade == anyShade {
+		_, plain = counts.peak()
+	} else {
+		plain = counts.near(b.shade)
+	}
+	return 100*plain >= b.percent*line.Dx()*line.Dy()
+}
+
+// content returns the largest block within a box whose rows and columns all show something. A second
+// round finds a picture inside a chat bubble, whose rows look plain only once the wallpaper is gone.
+func content(box image.Rectangle, shows func(line image.Rectangle) bool) image.Rectangle {
+	for range 2 {
+		box.Min.Y, box.Max.Y = longestRun(box.Min.Y, box.Max.Y, func(y int) bool {
+			return shows(image.Rect(box.Min.X, y, box.Max.X, y+1))
+		})
+		box.Min.X, box.Max.X = longestRun(box.Min.X, box.Max.X, func(x int) bool {
+			return shows(image.Rect(x, box.Min.Y, x+1, box.Max.Y))
+		})
+	}
+	return box
+}
+
+// longestRun returns the longest range within from and to in which inside is always true.
+func longestRun(from, to int, inside func(int) bool) (first, end int) {
+	first, end = from, from
+	for start, i := from, from; i < to; i++ {
+		if !inside(i) {
+			start = i + 1
+		} else if i+1-start > end-first {
+			first, end = start, i+1
+		}
+	}
+	return first, end
+}
+
+// histogram counts pixels by their grey value.
+type histogram [256]int
+
+func (h *histogram) add(picture *image.Gray, box image.Rectangle) {
+	for y := box.Min.Y; y < box.Max.Y; y++ {
+		for _, value := range picture.Pix[picture.PixOffset(box.Min.X, y):][:box.Dx()] {
+			h[value]++
+		}
+	}
+}
+
+// near counts the pixels within shadeTolerance of a shade.
+func (h *histogram) near(shade int) (count int) {
+	for _, n := range h[max(shade-shadeTolerance, 0):min(shade+shadeTolerance+1, len(h))] {
+		count += n
+	}
+	return count
+}
+
+// peak returns the commonest shade, and how many pixels are near it.
+func (h *histogram) peak() (shade, count int) {
+	shade = slices.Index(h[:], slices.Max(h[:]))
+	return shade, h.near(shade)
+}

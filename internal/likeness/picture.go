@@ -1,0 +1,75 @@
+package likeness
+
+import (
+	"image"
+
+	"mirnode/iscc"
+)
+
+// A code survives a shift of about 1.5 % of the picture. Signer and reader both cut windows, so
+// that for any crop of up to 10 % one window of each shows nearly the same part of the original.
+var (
+	signerMargins = []margins{{0.036, 0.084}, {0.084, 0.036}}
+	readerMargins = []margins{{0.004, 0.036}, {0.02, 0.02}, {0.036, 0.004}, {0.026, 0.074}}
+)
+
+// Crops returns the codes that a signer publishes beside a picture's own: four inner windows, and
+// the picture without its bars or interface if it has any. There are at most MaxCrops, and none if
+// the picture has too little detail.
+func Crops(picture *image.Gray) (codes []iscc.Code) {
+	entire, parts := subjects(picture)
+	var crops []normalised
+	if entire != nil {
+		crops = windows(entire, signerMargins)
+	}
+	for _, part := range parts {
+		crops = append(crops, whole(part))
+	}
+	for _, crop := range crops {
+		codes = appendDistinct(codes, iscc.OfPixels(crop), sameBits)
+	}
+	return codes
+}
+
+// Views returns the codes that a reader tries beside a picture's own: the picture without bars or
+// an interface, its inner windows, and the mirror image of each. There are fewer than MaxAsked, and
+// none if the picture has too little detail.
+func Views(picture *image.Gray) (codes []iscc.Code) {
+	entire, parts := subjects(picture)
+	if entire != nil {
+		parts = append(parts, entire)
+	}
+	var views []normalised
+	for _, part := range parts {
+		views = append(views, whole(part))
+	}
+	if len(parts) > 0 {
+		views = append(views, windows(parts[0], readerMargins)...)
+	}
+	if entire != nil && len(parts) > 1 {
+		views = append(views, windows(entire, readerMargins)...)
+	}
+	for _, view := range views {
+		codes = appendDistinct(codes, iscc.OfPixels(view), sameBits)
+		codes = appendDistinct(codes, iscc.OfPixels(mirrored(view)), sameBits)
+	}
+	return codes
+}
+
+// subjects returns thumbnails of the entire picture and of its framings. It leaves out those with
+// too little detail, so entire may be nil.
+func subjects(picture *image.Gray) (entire *image.Gray, parts []*image.Gray) {
+	if picture.Rect.Dx() < iscc.Side || picture.Rect.Dy() < iscc.Side {
+		return nil, nil
+	}
+	picture = reduce(picture)
+	for _, box := range framings(picture) {
+		if part := thumbnail(picture, box); detailed(part) {
+			parts = append(parts, part)
+		}
+	}
+	if entire = thumbnail(picture, picture.Rect); !detailed(entire) {
+		return nil, parts
+	}
+	return entire, parts
+}

@@ -1,0 +1,95 @@
+package likeness
+
+import (
+	"image"
+	"math"
+	"slices"
+
+	"mirnode/iscc"
+)
+
+const (
+	// workingSide bounds the longer side of a picture in which framings are searched.
+	workingSide = 1024
+	// thumbnailSide is the width and the height from which windows are cut and detail is measured.
+	thumbnailSide = 128
+)
+
+// margins are the shares of a width or a height that are cut off before and after a window.
+type margins struct{ before, after float64 }
+
+// reduce returns a picture that begins at 0, 0 and whose longer side is at most workingSide.
+func reduce(picture *image.Gray) *image.Gray {
+	width, height := picture.Rect.Dx(), picture.Rect.Dy()
+	longer := max(width, height)
+	if longer <= workingSide {
+		return &image.Gray{Pix: picture.Pix, Stride: picture.Stride, Rect: image.Rect(0, 0, width, height)}
+	}
+	across := resample(picture, margins{}, max(width*workingSide/longer, 1))
+	return resample(across, margins{}, max(height*workingSide/longer, 1))
+}
+
+// thumbnail returns a part of a picture as a square of thumbnailSide.
+func thumbnail(picture *image.Gray, box image.Rectangle) *image.Gray {
+	part := &image.Gray{Pix: picture.Pix[picture.PixOffset(box.Min.X, box.Min.Y):], Stride: picture.Stride, Rect: box}
+	return resample(resample(part, margins{}, thumbnailSide), margins{}, thumbnailSide)
+}
+
+// normalised is what an Image-Code is made of.
+type normalised = [iscc.Side * iscc.Side]byte
+
+// windows returns every window of a picture that has one of the margins in each direction.
+func windows(picture *image.Gray, cuts []margins) (all []normalised) {
+	for _, horizontal := range cuts {
+		across := resample(picture, horizontal, iscc.Side)
+		for _, vertical := range cuts {
+			all = append(all, normalised(resample(across, vertical, iscc.Side).Pix))
+		}
+	}
+	return all
+}
+
+// whole normalises a picture without cutting anything off.
+func whole(picture *image.Gray) normalised { return windows(picture, []margins{{}})[0] }
+
+func mirrored(pixels normalised) normalised {
+	for row := range slices.Chunk(pixels[:], iscc.Side) {
+		slices.Reverse(row)
+	}
+	return pixels
+}
+
+// resample scales what lies between the margins of each row to n values, bicubically, and makes the
+// row a column. Two calls therefore scale a picture in both directions.
+func resample(picture *image.Gray, cut margins, n int) *image.Gray {
+	width, height := float64(picture.Rect.Dx()), picture.Rect.Dy()
+	left, right := cut.before*width, (1-cut.after)*width
+	scale := (right - left) / float64(n)
+	stretch := max(scale, 1)
+	out := image.NewGray(image.Rect(0, 0, height, n))
+	for x := range n {
+		centre := left + (float64(x)+0.5)*scale
+		from, to := int(max(centre-2*stretch, left)+0.5), int(min(centre+2*stretch, right)+0.5)
+		weights, total := make([]float64, to-from), 0.0
+		for i := range weights {
+			weights[i] = cubic(math.Abs(float64(from+i)+0.5-centre) / stretch)
+			total += weights[i]
+		}
+		for y := range height {
+			sum, row := 0.0, picture.Pix[y*picture.Stride+from:][:len(weights)]
+			for i, weight := range weights {
+				sum += weight * float64(row[i])
+			}
+			out.Pix[x*height+y] = byte(min(max(int(sum/total+0.5), 0), 255))
+		}
+	}
+	return out
+}
+
+// cubic is the kernel of Catmull and Rom, from 0 to 2.
+func cubic(t float64) float64 {
+	if t < 1 {
+		return (1.5*t-2.5)*t*t + 1
+	}
+	return ((-0.5*t+2.5)*t-4)*t + 2
+}

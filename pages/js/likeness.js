@@ -1,0 +1,234 @@
+// Chooses the further content codes that lead from a forwarded copy to its original. The Go package
+// internal/likeness takes the same steps and explains them, so change both together.
+import { bitsOf, normalised, resample, SIDE, textOf, times } from "./iscc.js";
+
+/** @typedef {import("./iscc.js").Grey} Grey */
+/** @typedef {{left: number, top: number, width: number, height: number}} Box */
+/** @typedef {number[]} Bits The bits of a code. A picture with too little detail has none. */
+
+/** The width and the height to which a video's frames are stretched. */
+export const FRAME_SIDE = 256;
+const FRAMES_PER_SECOND = 8;
+const KEY_FRAMES_PER_SECOND = 4;
+const MAX_FRAMES = 64;
+const MAX_ASKED = 128;
+const SAME_BITS = 4;
+const KEY_FRAME_BITS = 16;
+const WORKING_SIDE = 1024;
+const THUMBNAIL_SIDE = 128;
+const SHADE_TOLERANCE = 3;
+const ANY_SHADE = -1;
+const SMALLEST_FRAMING = 10;
+const PLAIN_PERCENTS = [97, 60];
+const SIGNER_MARGINS = [
+  [0.036, 0.084],
+  [0.084, 0.036],
+];
+const READER_MARGINS = [
+  [0.004, 0.036],
+  [0.02, 0.02],
+  [0.036, 0.004],
+  [0.026, 0.074],
+];
+
+/** @param {Bits} a @param {Bits} b */
+const distance = (a, b) => (a.length && b.length ? a.reduce((sum, bit, i) => sum + (bit ^ b[i]), 0) : 0);
+
+/** @param {Bits[]} list @param {Bits} code @param {number} bits */
+const isNew = (list, code, bits) => code.length > 0 && list.every((other) => distance(code, other) > bits);
+
+/** Returns codes as text, without those that would find nothing new. @param {Bits[]} codes */
+function distinct(codes) {
+  /** @type {Bits[]} */
+  const list = [];
+  for (const code of codes) if (isNew(list, code, SAME_BITS)) list.push(code);
+  return list.map(textOf);
+}
+
+/** @param {Grey} grey @returns {Box} */
+const boundsOf = ({ width, height }) => ({ left: 0, top: 0, width, height });
+
+/** @param {Grey} grey @param {Box} box @returns {Grey} */
+const partOf = ({ values, first, down }, { left, top, width, height }) => ({
+  values,
+  width,
+  height,
+  first: first + top * down + left,
+  down,
+});
+
+/** @param {Grey} grey */
+function reduce(grey) {
+  const longer = Math.max(grey.width, grey.height);
+  if (longer <= WORKING_SIDE) return grey;
+  const scaled = (/** @type {number} */ side) => Math.max(Math.floor((side * WORKING_SIDE) / longer), 1);
+  return resample(resample(grey, scaled(grey.width)), scaled(grey.height));
+}
+
+/** @param {Grey} grey @param {Box} box */
+const thumbnail = (grey, box) => resample(resample(partOf(grey, box), THUMBNAIL_SIDE), THUMBNAIL_SIDE);
+
+/** @param {Grey} grey @param {number[][]} cuts */
+const windows = (grey, cuts) =>
+  cuts.flatMap((horizontal) => {
+    const across = resample(grey, SIDE, horizontal);
+    return cuts.map((vertical) => resample(across, SIDE, vertical).values);
+  });
+
+/** @param {Uint8ClampedArray} pixels */
+const mirrored = (pixels) => pixels.map((_, i) => pixels[i - (i % SIDE) + SIDE - 1 - (i % SIDE)]);
+
+/** Counts pixels by their grey value, into counts. @param {Grey} grey */
+function histogram({ values, width, height, first, down }, counts = new Uint32Array(256)) {
+  counts.fill(0);
+  for (let y = 0; y < height; y++) {
+    for (let x = 0; x < width; x++) counts[values[first + y * down + x]]++;
+  }
+  return counts;
+}
+
+/** @param {Uint32Array} counts @param {number} shade */
+function near(counts, shade) {
+  let count = 0;
+  for (let i = Math.max(shade - SHADE_TOLERANCE, 0); i <= Math.min(shade + SHADE_TOLERANCE, 255); i++) {
+    count += counts[i];
+  }
+  return count;
+}
+
+/** Returns the commonest shade. @param {Uint32Array} counts */
+function peak(counts) {
+  let shade = 0;
+  for (let i = 1; i < counts.length; i++) if (counts[i] > counts[shade]) shade = i;
+  return shade;
+}
+
+/** @param {Grey} small a thumbnail */
+function detailed(small) {
+  const counts = histogram(small);
+  return 2 * near(counts, peak(counts)) < small.values.length;
+}
+
+const lineCounts = new Uint32Array(256); // reused, because a video has a hundred thousand lines
+
+/** Reports whether percent of a row or column have a shade. @param {Grey} line @param {number} shade @param {number} percent */
+function isPlain(line, shade, percent) {
+  const counts = histogram(line, lineCounts);
+  return 100 * near(counts, shade === ANY_SHADE ? peak(counts) : shade) >= percent * line.width * line.height;
+}
+
+/**
+ * Returns the start and the length of the longest range in which inside is always true.
+ * @param {number} from @param {number} length @param {(i: number) => boolean} inside
+ */
+function longestRun(from, length, inside) {
+  let longest = [from, 0];
+  for (let start = from, i = from; i < from + length; i++) {
+    if (!inside(i)) start = i + 1;
+    else if (i + 1 - start > longest[1]) longest = [start, i + 1 - start];
+  }
+  return longest;
+}
+
+/**
+ * Returns the largest block within a box whose rows and columns all show something.
+ * @param {Box} box @param {(line: Box) => boolean} shows
+ * @returns {Box}
+ */
+function content({ left, top, width, height }, shows) {
+  for (let round = 0; round < 2; round++) {
+    [top, height] = longestRun(top, height, (y) => shows({ left, top: y, width, height: 1 }));
+    [left, width] = longestRun(left, width, (x) => shows({ left: x, top, width: 1, height }));
+  }
+  return { left, top, width, height };
+}
+
+/** Returns guesses at where the picture proper lies, between bars or in an app. @param {Grey} grey */
+function framings(grey) {
+  const counts = histogram(grey);
+  const first = peak(counts);
+  counts.fill(0, Math.max(first - 2 * SHADE_TOLERANCE, 0), first + 2 * SHADE_TOLERANCE + 1);
+  const area = grey.width * grey.height;
+  /** @type {Map<string, Box>} */
+  const boxes = new Map();
+  for (const shade of [first, peak(counts), ANY_SHADE]) {
+    for (const percent of PLAIN_PERCENTS) {
+      const box = content(boundsOf(grey), (line) => !isPlain(partOf(grey, line), shade, percent));
+      const covered = box.width * box.height;
+      if (SMALLEST_FRAMING * covered >= area && covered < area) boxes.set(JSON.stringify(box), box);
+    }
+  }
+  return [...boxes.values()];
+}
+
+/** Returns thumbnails of the entire picture and of its framings, if they are detailed. @param {Grey} picture */
+function subjects(picture) {
+  if (picture.width < SIDE || picture.height < SIDE) return { entire: [], parts: [] };
+  const grey = reduce(picture);
+  const thumbnails = (/** @type {Box[]} */ boxes) => boxes.map((box) => thumbnail(grey, box)).filter(detailed);
+  return { entire: thumbnails([boundsOf(grey)]), parts: thumbnails(framings(grey)) };
+}
+
+/** Returns the codes that a signer publishes beside a picture's own. @param {Grey} picture */
+export function crops(picture) {
+  const { entire, parts } = subjects(picture);
+  const all = [...entire.flatMap((small) => windows(small, SIGNER_MARGINS)), ...parts.map(normalised)];
+  return distinct(all.map(bitsOf));
+}
+
+/** Returns the codes that a reader tries beside a picture's own. @param {Grey} picture */
+export function views(picture) {
+  const { entire, parts } = subjects(picture);
+  const all = [
+    ...[...parts, ...entire].map(normalised),
+    ...[...parts.slice(0, 1), ...entire].flatMap((small) => windows(small, READER_MARGINS)),
+  ];
+  return distinct(all.flatMap((view) => [bitsOf(view), bitsOf(mirrored(view))]));
+}
+
+/** Returns how many frames of a video to read, and the seconds between them. @param {number} seconds */
+export function sampling(seconds) {
+  let interval = 1 / FRAMES_PER_SECOND;
+  while (Math.ceil(seconds / interval) > MAX_ASKED) interval *= 2;
+  return { count: Math.ceil(seconds / interval), interval };
+}
+
+/** Returns the part of a video's frames that lies between its bars. @param {Grey[]} frames at least one */
+export function withoutBars(frames) {
+  return content(boundsOf(frames[0]), (line) => {
+    const showing = frames.filter((frame) => !isPlain(partOf(frame, line), ANY_SHADE, PLAIN_PERCENTS[0]));
+    return 4 * showing.length >= frames.length;
+  });
+}
+
+/** @param {Grey} frame @param {Box} box the result of withoutBars @returns {Bits} */
+export function frameCode(frame, box) {
+  if (box.width < SIDE || box.height < SIDE) return [];
+  const small = thumbnail(frame, box);
+  return detailed(small) ? bitsOf(normalised(small)) : [];
+}
+
+/** Returns the codes that a reader asks for. @param {Bits[]} codes those of all frames, in order */
+export const askedFrames = (codes) => distinct(codes);
+
+/**
+ * Returns the codes that a signer publishes.
+ * @param {Bits[]} codes those of all frames, in order
+ * @param {number} interval the seconds between them
+ */
+export function keyFrames(codes, interval) {
+  const motion = codes.map((code, i) => distance(code, codes[i - 1] ?? code) + distance(code, codes[i + 1] ?? code));
+  const stretch = Math.max(Math.floor(1 / KEY_FRAMES_PER_SECOND / interval), 1);
+  const stretches = Math.min(Math.ceil(codes.length / stretch), MAX_FRAMES);
+  const starts = times(stretches + 1, (n) => Math.floor((n * codes.length) / stretches));
+  /** @type {Bits[]} */
+  const keys = [];
+  for (let n = 0; n < stretches; n++) {
+    let steadiest = -1;
+    for (let i = starts[n]; i < starts[n + 1]; i++) {
+      if (isNew(keys, codes[i], KEY_FRAME_BITS) && (steadiest < 0 || motion[i] < motion[steadiest])) steadiest = i;
+    }
+    if (steadiest >= 0) keys.push(codes[steadiest]);
+  }
+  return keys.map(textOf);
+}
