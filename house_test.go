@@ -41,6 +41,7 @@ var layout = []struct {
 	{"internal/witnesstest", []string{"internal/tlstest"}},
 	{"internal/dnstest", []string{"internal/patience", "internal/tlstest"}},
 	{"iscc", nil},
+	{"internal/likeness", []string{"iscc"}},
 	{"internal/screen", nil},
 	{"protocol", []string{"iscc", "internal/screen", "internal/strictjson", "internal/nearest", "internal/untrusted"}},
 	{"discovery", []string{"internal/untrusted", "protocol"}},
@@ -101,7 +102,7 @@ var layout = []struct {
 	{"cluster", []string{"internal/patience", "internal/strictjson", "internal/nearest", "internal/pemfile", "internal/wait", "internal/testnet", "protocol", "discovery", "verifier", "translog", "node"}},
 	// for tests alone
 	{"internal/clustertest", []string{"internal/testtier", "internal/patience", "protocol", "client", "cluster"}},
-	{"bench", []string{"internal/logindex", "internal/block", "internal/decision", "internal/revocation", "backup", "iscc", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "issuers", "hosted", "events", "assertions", "audit", "feed", "api", "node", "cluster"}},
+	{"bench", []string{"internal/likeness", "pages", "internal/logindex", "internal/block", "internal/decision", "internal/revocation", "backup", "iscc", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "issuers", "hosted", "events", "assertions", "audit", "feed", "api", "node", "cluster"}},
 
 	// the program: what its commands share, then the commands
 	{"cmd/mir/internal/cli", []string{"words", "internal/textfile", "internal/version", "internal/address", "internal/nearest", "internal/pemfile", "internal/secret", "internal/strictjson", "internal/untrusted", "internal/wait", "protocol", "discovery", "client", "cluster"}},
