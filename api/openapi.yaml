@@ -4666,7 +4666,16 @@ paths:
           content:
             text/css: {schema: {type: string}}
             image/svg+xml: {schema: {type: string}}
+            application/json: {schema: {type: object}}
         '304': {$ref: '#/components/responses/NotModified'}
+  /shared:
+    post:
+      operationId: shared
+      tags: [pages]
+      summary: Where a phone shares files to the look-up page
+      description: A service worker answers this request on the device. The node refuses it without reading the body.
+      responses:
+        <<: *pageRefusals
   /.well-known/security.txt:
     get:
       operationId: securityText

@@ -67,6 +67,6 @@ func TestContact(t *testing.T) {
 func TestBrowsersAreRefusedByAPage(t *testing.T) {
 	f := newFixture(t)
 	for target, status := range map[string]int{"/badge?hash=zz": 400, "/manual/nope": 404, "/status/": 404} {
-		answered(t, target, f.get(t, target, "Accept", "text/html"), status, "That did not work")
+		answered(t, target, f.get(t, target, "Accept", "text/html"), status, "There is a problem")
 	}
 }

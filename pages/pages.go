@@ -18,9 +18,13 @@ import (
 //go:embed html js/*.js bundles static
 var embedded embed.FS
 
-// Policy is the content security policy of the pages.
+// Policy is the content security policy that every page needs.
 const Policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
 	"base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
+
+// FilePolicy is the policy with which a node serves the pages. It adds what those need that take a
+// reader's files: playing a chosen video, and being a target for sharing.
+const FilePolicy = Policy + "; media-src blob:; manifest-src 'self'"
 
 // Site is what every page says of its node.
 type Site struct {

@@ -36,7 +36,7 @@ func TestStatusOfTrouble(t *testing.T) {
 		{Domain: "b.example", Admitted: true, LastContact: time.Now(), LagEntries: 5, LagSeconds: 90},
 		{Domain: "c.example", Admitted: true},
 	}})
-	for _, want := range []string{"takes no new records", "two histories: a.example/mir", "log frozen", "&lt;b&gt;two", "catching up", "90 s", "not asked yet"} {
+	for _, want := range []string{"not accepting new records", "two conflicting histories: a.example/mir", "log frozen", "&lt;b&gt;two", "catching up", "90 s", "not contacted yet"} {
 		if !strings.Contains(string(page), want) {
 			t.Errorf("%q is missing: %v", want, err)
 		}

@@ -18,13 +18,17 @@ func ClaimWarnings(k *client.ClaimKey) (warnings []Sentence) {
 	return warnings
 }
 
-// AddClaimKey adds what has become of its key to the reading of a claim.
+// AddClaimKey adds to the reading of a claim when it was logged, and what has become of its key.
 func (r *Reading) AddClaimKey(loggedAt time.Time, k *client.ClaimKey) {
 	r.Cautions = append(r.Cautions, ClaimWarnings(k)...)
 	if k.LoggedAfterEnd {
 		r.Doubtful, r.Colour = true, grey
 	}
-	r.Statements[0].Facts = append(r.Statements[0].Facts, ClaimKeyFacts(loggedAt, k)...)
+	s := &r.Statements[0]
+	if !loggedAt.IsZero() {
+		s.Since = Time(loggedAt)
+	}
+	s.Facts = append(s.Facts, ClaimKeyFacts(time.Time{}, k)...)
 }
 
 // ClaimKeyFacts returns when a claim was logged, and what has become of its key. It leaves out what

@@ -92,7 +92,7 @@ func stateOf(all []*client.Assertion) (State, []*client.Assertion) {
 	case len(versions) > 0:
 		return Version, versions[:1]
 	case len(active) > 0:
-		return Described, active[:1]
+		return Described, []*client.Assertion{mostTelling(active)}
 	case len(lead) > 0:
 		return Withdrawn, lead[:1]
 	}
@@ -129,6 +129,8 @@ func headline(state State, named []*client.Assertion) Sentence {
 		return say(key, named[0].Withheld.By)
 	case state == Withdrawn:
 		return sentence(key+"."+ending(named[0].Revocation), first, date(named[0].RevokedAt))
+	case state == Described:
+		return description(named[0])
 	case len(named) == 1 && state == Disagree:
 		return sentence(key+".one", first)
 	case len(named) == 1:

@@ -14,9 +14,10 @@ import (
 type Statement struct {
 	ID       string     `json:"id"`
 	Says     Sentence   `json:"says"`
-	Name     string     `json:"-"`       // the name that the issuer chose
-	Context  string     `json:"context"` // the issuer's own words, if it signed them
-	Since    string     `json:"since"`
+	Name     string     `json:"-"`        // the name that the issuer chose
+	Context  string     `json:"context"`  // the issuer's own words, if it signed them
+	Since    string     `json:"since"`    // when a log recorded it; "" if that is not known
+	Dated    string     `json:"-"`        // the time that its signer wrote, which may be any; "" for none
 	Standing string     `json:"standing"` // who the issuer is known to be
 	Evidence string     `json:"evidence"` // how we know that it said this
 	Ended    Sentence   `json:"ended"`    // empty while it is active
@@ -62,6 +63,9 @@ func StatementOf(a *client.Assertion, node string) Statement {
 		ID: a.ID, Says: Says(a), Name: Name(&a.Issuer), Context: a.Signed.Context, Since: Time(a.CreatedAt),
 		Standing: Standing(&a.Issuer, node), Evidence: evidence(a), Cautions: Cautions(a), Domain: domainOf(a),
 		Facts: append(IssuerFacts(a), Fact{Text("fact.reason"), a.RevocationReason}),
+	}
+	if dated := a.Signed.Timestamp; !dated.IsZero() {
+		s.Dated = Time(dated)
 	}
 	if a.DomainWhenLogged != nil {
 		s.Standing = Text("standing.today", s.Standing)

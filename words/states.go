@@ -62,6 +62,8 @@ type Reading struct {
 	Doubtful bool       `json:"-"`
 	Others   string     `json:"others,omitzero"` // tells of objections that the headline leaves out
 	Denials  []Likeness `json:"-"`               // verified denials of similar files; show them with the headline
+
+	Publications []Likeness `json:"-"` // like Denials, for similar files that a verified domain calls its own
 }
 
 func newReading(state State, headline Sentence) *Reading {
@@ -138,12 +140,12 @@ func (r *Reading) mentionConflict(active []*client.Assertion, truncated bool) {
 	}
 }
 
-// ReadClaim puts a claim into words.
+// ReadClaim puts a claim into words. AddClaimKey adds when it was recorded.
 func ReadClaim(c *protocol.Claim) *Reading {
 	name := domainPart(c.Host())
 	r := newReading(Claimed, say("state.claim", name))
 	r.Named, r.Statements = 1, []Statement{{
-		ID: c.ID(), Says: say("type.claim", name, c.Type), Since: Time(c.Time()),
+		ID: c.ID(), Says: say("type.claim", name, c.Type), Dated: Time(c.Time()),
 		Standing: Text("standing.claim", c.Host()),
 		Evidence: Text("evidence.claim", c.Host()), Facts: []Fact{{Text("fact.subject"), c.Subject}},
 	}}

@@ -88,7 +88,7 @@ func TestStates(t *testing.T) {
 		{"a.test DISPUTE against-c, b.test ISSUED_BY, c.test METHOD", words.Disagree, "c.test and a.test disagree"},
 		{"a.test ISSUED_BY superseded", words.Withdrawn, "a.test replaced"},
 		{"a.test ISSUED_BY revoked", words.Withdrawn, "a.test withdrew its statement on 4 March 2026"},
-		{"a.test INTENT, b.test ISSUED_BY revoked", words.Described, "a.test has said something"},
+		{"a.test INTENT, b.test ISSUED_BY revoked", words.Described, "a.test says what this file is for"},
 		{"a.test TRANSFORMED_BY", words.Version, "a.test says there is another version"},
 
 		// The registrable domain cannot be hidden.
@@ -189,28 +189,6 @@ func TestABadgeHasOnlyTheNameOfTheSitesOwnIssuer(t *testing.T) {
 		badge, _ := json.Marshal(words.ReadBadge(&l, "node.example", site))
 		if got := string(badge); strings.Contains(got, "Chosen") || strings.Contains(got, "Own") != own {
 			t.Errorf("on %q: %s", site, got)
-		}
-	}
-}
-
-func TestAVerifiedDenialOfASimilarFileStandsWithTheHeadline(t *testing.T) {
-	for _, c := range []struct{ exact, similar, want string }{
-		{"", "b.test ISSUED_BY, a.test NOT_ISSUED_BY", "a.test has denied a picture that looks like this one"},
-		{"b.test METHOD", "a.test NOT_ISSUED_BY", "b.test has said something about this file|a.test has denied a picture that looks like this one"},
-		{"a.test NOT_ISSUED_BY", "a.test NOT_ISSUED_BY", "a.test says this file is not theirs"},
-		{"b.test ISSUED_BY", "x NOT_ISSUED_BY unverified, y.test NOT_ISSUED_BY suspended", "b.test says this file is theirs"},
-		{"", "x NOT_ISSUED_BY active", "A similar file is on record, but this exact file is not"},
-		{"", "1.x.test NOT_ISSUED_BY, 2.x.test NOT_ISSUED_BY, a.test NOT_ISSUED_BY older",
-			"a.test has denied a picture that looks like this one|1.x.test (a subdomain of x.test) has denied a picture that looks like this one"},
-	} {
-		similar := client.Similar{Code: "ISCC:EE", Matches: []client.Match{{ArtifactHash: "other", Assertions: said(c.similar)}}}
-		r, _ := words.ReadSimilar(&client.Lookup{Assertions: said(c.exact)}, &similar, "node.example")
-		got := r.Headline.String()
-		for _, denial := range r.Denials {
-			got += "|" + denial.Says.String()
-		}
-		if got != c.want {
-			t.Errorf("%s and %s: got %q", c.exact, c.similar, got)
 		}
 	}
 }

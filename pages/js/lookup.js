@@ -1,12 +1,12 @@
 // The look-up page: files are hashed here, and never sent.
 import { verifyHere } from "./buttons.js";
-import { element, find, say } from "./dom.js";
-import { hash, nameOf, onFiles, progressOf, textOf } from "./files.js";
+import { element, say } from "./dom.js";
+import { onFiles, onPaste, textOf } from "./files.js";
 import { MAX_SAVED_BYTES } from "./mir.js";
 import { aboutFile, failed, onRecord } from "./record.js";
+import { showResults } from "./results.js";
+import { onShared } from "./sharetarget.js";
 import { showSteps } from "./steps.js";
-
-let queue = Promise.resolve();
 
 /** savedProof gives the text of a file that is one, also if an editor saved it as UTF-16. @param {File} file */
 async function savedProof(file) {
@@ -15,36 +15,23 @@ async function savedProof(file) {
   return /^\s*</.test(text) && text.includes('="mir-proof"') ? text : null;
 }
 
-/** @param {File} file @param {HTMLProgressElement} progress */
-async function answer(file, progress) {
-  const sum = await hash(file, progress);
-  if (!sum || file.size === 0) return element("p", "caution", ...say(sum ? "js.file.empty" : "js.file.unreadable"));
-  const page = await savedProof(file);
-  if (page) {
-    const box = element("div", "check");
-    const verified = await showSteps(box, () => verifyHere(page), "js.limits.dropped");
-    if (!verified) return box;
-    const today = await onRecord(verified.claim?.id ?? verified.assertions[0].artifactHash).catch(failed);
-    return element("div", "", box, element("p", "eyebrow", ...say("js.today")), today);
-  }
-  return aboutFile(file, sum);
+/** aboutProof checks a saved proof, and adds what is on record today. @param {string} page */
+async function aboutProof(page) {
+  const box = element("div", "check");
+  const verified = await showSteps(box, () => verifyHere(page), "js.limits.dropped");
+  if (!verified) return box;
+  const today = await onRecord(verified.claim?.id ?? verified.assertions[0].artifactHash).catch(failed);
+  return element("div", "", box, element("p", "eyebrow", ...say("js.today")), today);
 }
 
 /** @param {File[]} files */
-function take(files) {
-  const results = files.map((file) => {
-    const progress = progressOf(file), name = nameOf(file);
-    const result = element("section", "result", element("p", "file", element("bdi", "", name)), progress);
-    queue = queue.then(async () => {
-      const shown = await answer(file, progress).catch(failed);
-      progress.replaceWith(shown);
-      if (document.activeElement === result) result.scrollIntoView({ block: "nearest" });
-      find("#spoken").textContent = `${name}: ${(shown.querySelector("h2, .outcome") ?? shown).textContent}`;
-    });
-    return Object.assign(result, { tabIndex: -1 });
+function lookUp(files) {
+  showResults(files, async (file, hash, status) => {
+    const page = await savedProof(file);
+    return page ? aboutProof(page) : aboutFile(file, hash, status);
   });
-  find("#results").prepend(...results);
-  results[0]?.focus();
 }
 
-onFiles(take);
+onFiles(lookUp);
+onPaste(lookUp);
+onShared(lookUp);

@@ -1,6 +1,8 @@
-// What is on record, as a part of the share page.
+// What is on record about a file, cut out of its share page.
 import { element, fetchText, find, parseHTML, reason, say } from "./dom.js";
 import { contentCode, whyNoCode } from "./files.js";
+
+/** @typedef {(...progress: (Node | string)[]) => void} Status replaces what a waiting reader sees */
 
 /** @param {unknown} error */
 export const failed = (error) => element("p", "caution", ...say("js.file.failed", reason(error)));
@@ -8,22 +10,37 @@ export const failed = (error) => element("p", "caution", ...say("js.file.failed"
 /** @param {string} id of a claim, or a file's hash */
 export async function onRecord(id, query = "") {
   const reading = find(".reading", parseHTML(await fetchText(`/a/${id}${query}`)));
-  reading.querySelector(".actions")?.append(Object.assign(element("a", "button", ...say("js.share")), { href: `/a/${id}` }));
+  const share = element("a", "button", ...say("js.share"));
+  share.href = `/a/${id}`;
+  reading.querySelector(".actions")?.append(share);
   return reading;
 }
 
-/** aboutFile asks by hash, and by content code too if the file has one. @param {File} file @param {string} hash */
-export async function aboutFile(file, hash) {
+/**
+ * similarQuery gives the query that searches for files which look like this one, or "". Its notes tell
+ * the reader what could not be searched.
+ * @param {File} file @param {Status} status
+ * @returns {Promise<{query: string, notes: (Node | string)[]}>}
+ */
+async function similarQuery(file, status) {
+  status(...say("js.check.running"));
   const code = await contentCode(file);
-  let missing = [whyNoCode(file)].filter(Boolean).flatMap((why) => [why, " ", ...say("js.code.lookup")]);
-  if (code) {
-    try {
-      return await onRecord(hash, `?similar=${code}`);
-    } catch (error) {
-      missing = say("js.code.failed", reason(error));
-    }
-  }
-  const exact = await onRecord(hash);
-  if (missing.length > 0) find(".headline div", exact).append(element("p", "caution", ...missing));
-  return exact;
+  if (code) return { query: `?similar=${code}`, notes: [] };
+  const why = whyNoCode(file);
+  return { query: "", notes: why ? [why, " ", ...say("js.code.lookup")] : [] };
+}
+
+/**
+ * aboutFile asks by hash, and by appearance too if it can.
+ * @param {File} file @param {string} hash @param {Status} [status]
+ */
+export async function aboutFile(file, hash, status = () => {}) {
+  let { query, notes } = await similarQuery(file, status);
+  const reading = await onRecord(hash, query).catch((error) => {
+    if (!query) throw error;
+    notes = say("js.code.failed", reason(error));
+    return onRecord(hash);
+  });
+  if (notes.length > 0) find(".headline div", reading).append(element("p", "caution", ...notes));
+  return reading;
 }

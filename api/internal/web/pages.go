@@ -13,6 +13,7 @@ import (
 	"mirnode/api/internal/peerapi"
 	"mirnode/api/internal/wire"
 	"mirnode/pages"
+	"mirnode/words"
 )
 
 func (a *API) show(c *gin.Context, p pages.Page) error {
@@ -49,7 +50,7 @@ func (a *API) badgePage(c *gin.Context) error {
 func (a *API) manualPage(c *gin.Context) error {
 	page, ok := pages.NewManual(a.Wire.Site(c), c.Param("page"))
 	if !ok {
-		return wire.Refuse(http.StatusNotFound, "see the list at /manual", "the manual has no such page")
+		return wire.Refuse(http.StatusNotFound, words.Text("refused.manual.hint"), "%s", words.Text("refused.manual"))
 	}
 	return a.show(c, page)
 }
@@ -64,7 +65,7 @@ func (a *API) statusPage(c *gin.Context) error {
 		page.Entries, page.Stopped = status.Size, a.LocalLog.Stopped()
 	}
 	if page.Stopped == "" && a.Store.Ready() != nil {
-		page.Stopped = "the store is read-only"
+		page.Stopped = words.Text("status.readonly")
 	}
 	logs, _ := a.Store.LogStatuses(0, 16*peerapi.MaxLogs)
 	for i := range logs {
@@ -93,8 +94,19 @@ func pageFile(c *gin.Context) error {
 	}
 	c.Writer.Header()["Content-Security-Policy"] = wire.PublicCSP // a worker has the policy of its script
 	c.Header("Cross-Origin-Resource-Policy", "cross-origin")
+	if c.Param("file") == "receiver.js" {
+		c.Header("Service-Worker-Allowed", "/shared")
+	}
 	file.Serve(c, wire.DocumentCaching)
 	return nil
+}
+
+// unreceived is POST /shared, where a phone shares files to the look-up page. The page's service worker
+// answers that request on the device, so it gets here only if the browser has lost the worker. The body
+// is never read.
+func unreceived(c *gin.Context) error {
+	c.Header("Connection", "close")
+	return wire.BadRequest(words.Text("refused.shared.hint"), "%s", words.Text("refused.shared"))
 }
 
 // securityText is GET /.well-known/security.txt (RFC 9116).

@@ -18,6 +18,7 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "GET /status", Handle: page(a.statusPage), Compress: wire.Always},
 		{Pattern: "GET /manual", Handle: page(a.manualPage), Compress: wire.Always},
 		{Pattern: "GET /manual/:page", Handle: page(a.manualPage), Compress: wire.Always},
+		{Pattern: "POST /shared", Handle: page(unreceived)},
 		{Pattern: "GET /js/:file", Handle: page(pageFile)},
 		{Pattern: "GET /static/:file", Handle: page(pageFile)},
 		{Pattern: "GET /.well-known/security.txt", Handle: page(a.securityText)},

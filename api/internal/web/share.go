@@ -22,8 +22,7 @@ import (
 // costlyRead is how many reads a preview or a saved proof counts as.
 const costlyRead = 25
 
-var errNoFingerprint = wire.BadRequest("a fingerprint (SHA-256) has 64 characters, of 0 to 9 and a to f",
-	"this link has no fingerprint, or is cut off")
+var errNoFingerprint = wire.BadRequest(words.Text("refused.fingerprint.hint"), "%s", words.Text("refused.fingerprint"))
 
 // shared is what a link names: a claim, or what is asserted about a file.
 type shared struct {

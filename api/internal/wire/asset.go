@@ -96,7 +96,7 @@ var DocumentCaching = []string{"public, no-cache"}
 
 // ContentTypes has the content types of embedded files, by their extensions.
 var ContentTypes = map[string]string{".js": "text/javascript; charset=utf-8", ".css": "text/css; charset=utf-8",
-	".png": "image/png", ".svg": "image/svg+xml"}
+	".png": "image/png", ".svg": "image/svg+xml", ".json": "application/json"}
 
 // Compressed returns a body in gzip.
 func Compressed(body []byte) ([]byte, error) {

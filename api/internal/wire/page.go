@@ -12,7 +12,7 @@ import (
 // The headers of pages. The slices are shared and must not be changed.
 var (
 	PageType  = []string{"text/html; charset=utf-8"}
-	PublicCSP = []string{pages.Policy}
+	PublicCSP = []string{pages.FilePolicy}
 )
 
 // WantsPage reports whether a browser asks for a page to show. They name text/html first. So does

@@ -71,7 +71,7 @@ test("an image of the page's own origin is hashed", async (t) => {
     image("data-mir-badge") + image(`data-mir-badge="${unknown.hash}"`) + "<video data-mir-badge></video>", "'self'");
   release();
   await enter(page.getByRole("button", { name: "is theirs" }));
-  await see(page, "computed from this picture");
+  await see(page, "computed the fingerprint from this picture");
   assert.deepEqual(asked, [[photo.hash, unknown.hash]]);
 });
 

@@ -127,7 +127,7 @@ test("a copy leads to the denial, whatever a verified issuer says about the copy
 
   const denial = "herald.test has denied a picture that looks like this one";
   const lines = mir("lookup", copy, "--node", otherNode).split("\n").slice(3, 5);
-  assert.deepEqual(lines, ["spreader.test has said something about this file", denial]);
+  assert.deepEqual(lines, ["spreader.test says this file was captured with a camera", denial]);
   const page = await open(t);
   for (const address of ["/badge", "/"]) {
     await page.goto(otherNode + address);

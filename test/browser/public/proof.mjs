@@ -21,9 +21,9 @@ test("a saved proof verifies itself without a network", async (t) => {
   await look(offline, "proof");
   await offline.pdf({ path: join(pictureFolder, "proof.pdf"), format: "A4" });
   await choose(offline, photo.path);
-  await see(offline, "Yes: it is the same");
+  await see(offline, "Yes, it is exactly the same");
   await choose(offline, disputed.path);
-  await see(offline, "No: this proof is about another file");
+  await see(offline, "No, this proof is about a different file");
   assert.match(mir("assertion", "verify", path, "--file", photo.path, "--saved-keys"), /ACCEPT.*WHOSE KEYS/s);
   assert.throws(() => mir("assertion", "verify", path, "--file", disputed.path), { status: 1 });
   assert.throws(() => mir("proof", photo.path, "--out", path), /not overwritten/);

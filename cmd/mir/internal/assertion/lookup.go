@@ -268,8 +268,8 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 // describeReading writes the headline, and what must be read with it.
 func describeReading(page *cli.Page, r *words.Reading) {
 	lines := []words.Sentence{r.Headline}
-	for _, denial := range r.Denials {
-		lines = append(append(lines, denial.Says), denial.Cautions...)
+	for _, like := range r.Beside() {
+		lines = append(append(lines, like.Says), like.Cautions...)
 	}
 	for _, line := range slices.Concat(lines, r.Cautions, r.Bylines) {
 		page.Sentence(issuer.Spans(page, line)...)

@@ -1,0 +1,44 @@
+// The list of a reader's files, each with its name, its thumbnail and an answer.
+import { element, find, say } from "./dom.js";
+import { hash, nameOf, progressOf } from "./files.js";
+import { failed } from "./record.js";
+import { thumbnail } from "./thumbnail.js";
+
+/** @typedef {(file: File, hash: string, status: import("./record.js").Status) => Promise<HTMLElement>} Answer */
+
+/** Files take turns, so that a hundred of them need no more memory than one. */
+let queue = Promise.resolve();
+
+/** @param {File} file @param {HTMLElement} waiting @param {Answer} answer */
+async function answerFor(file, waiting, answer) {
+  const progress = progressOf(file);
+  waiting.replaceChildren(progress);
+  const sum = await hash(file, progress);
+  if (!sum) return element("p", "caution", ...say("js.file.unreadable"));
+  if (file.size === 0) return element("p", "caution", ...say("js.file.empty"));
+  return answer(file, sum, (...shown) => waiting.replaceChildren(...shown));
+}
+
+/** @param {File} file @param {Answer} answer */
+function resultOf(file, answer) {
+  const name = nameOf(file);
+  const title = element("p", "file", element("bdi", "", name));
+  const waiting = element("div", "quiet", progressOf(file));
+  const result = element("section", "result", title, waiting);
+  result.tabIndex = -1;
+  queue = queue.then(async () => {
+    title.prepend(await thumbnail(file));
+    const shown = await answerFor(file, waiting, answer).catch(failed);
+    waiting.replaceWith(shown);
+    if (document.activeElement === result) result.scrollIntoView({ block: "nearest" });
+    find("#spoken").textContent = `${name}: ${(shown.querySelector("h2, .outcome") ?? shown).textContent}`;
+  });
+  return result;
+}
+
+/** showResults puts files at the top of #results, and reads each answer out. @param {File[]} files @param {Answer} answer */
+export function showResults(files, answer) {
+  const results = files.map((file) => resultOf(file, answer));
+  find("#results").prepend(...results);
+  results[0]?.focus();
+}

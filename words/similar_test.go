@@ -1,0 +1,76 @@
+package words_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"mirnode/client"
+	"mirnode/words"
+)
+
+// readSimilar words a file with these assertions, and similar files that are separated by semicolons.
+func readSimilar(exact, alike string) *words.Reading {
+	similar := client.Similar{Code: "ISCC:EE"}
+	for i, file := range strings.Split(alike, ";") {
+		similar.Matches = append(similar.Matches, client.Match{ArtifactHash: fmt.Sprint(i), Assertions: said(file)})
+	}
+	r, _ := words.ReadSimilar(&client.Lookup{Assertions: said(exact)}, &similar, "node.example")
+	return r
+}
+
+func TestHeadlinesOfSimilarFiles(t *testing.T) {
+	const (
+		denied    = " has denied a picture that looks like this one"
+		published = " has published a picture that looks like this one"
+		neutral   = "A similar file is on record, but this exact file is not"
+	)
+	for _, c := range []struct{ exact, similar, want string }{
+		{"", "a.test NOT_ISSUED_BY", "a.test" + denied},
+		{"", "a.test ISSUED_BY", "a.test" + published},
+		{"", "a.test METHOD", "a.test has explained how a picture that looks like this one was made"},
+		{"", "a.test METHOD older; b.test NOT_ISSUED_BY", "b.test" + denied},
+		{"", "a.test ISSUED_BY; a.test NOT_ISSUED_BY", "a.test" + denied + ", and has published another"},
+		{"", "a.test ISSUED_BY newer, a.test NOT_ISSUED_BY", "a.test" + published},
+		{"", "a.test ISSUED_BY newer unanchored, a.test NOT_ISSUED_BY", "a.test" + denied},
+
+		// A copied code displaces nobody, and hides no denial.
+		{"", "new.test NOT_ISSUED_BY; a.test ISSUED_BY older", "a.test" + published + "|new.test" + denied},
+		{"", "new.test ISSUED_BY; a.test NOT_ISSUED_BY older", "a.test" + denied},
+		{"", "new.test ISSUED_BY; a.test ISSUED_BY older", "a.test" + published},
+		{"", "b.test ISSUED_BY; a.test NOT_ISSUED_BY", "a.test" + denied + "|b.test" + published},
+		{"", "x NOT_ISSUED_BY unverified; a.test ISSUED_BY", "a.test" + published},
+		{"", "x NOT_ISSUED_BY active; y ISSUED_BY unverified; z.test ISSUED_BY suspended", neutral},
+		{"", "a.test ISSUED_BY unanchored", neutral},
+		{"", "1.x.test NOT_ISSUED_BY, 2.x.test NOT_ISSUED_BY, a.test NOT_ISSUED_BY older",
+			"a.test" + denied + "|1.x.test (a subdomain of x.test)" + denied},
+
+		// Statements about the file itself come first, unless they cost nothing.
+		{"x ISSUED_BY unverified", "a.test NOT_ISSUED_BY", "a.test" + denied},
+		{"b.test METHOD", "a.test NOT_ISSUED_BY", "b.test says how this file was made|a.test" + denied},
+		{"b.test ISSUED_BY", "a.test ISSUED_BY older", "b.test says this file is theirs|a.test" + published},
+		{"a.test ISSUED_BY older", "new.test ISSUED_BY", "a.test says this file is theirs"},
+		{"a.test NOT_ISSUED_BY", "a.test NOT_ISSUED_BY", "a.test says this file is not theirs"},
+		{"b.test ISSUED_BY", "x NOT_ISSUED_BY unverified, y.test NOT_ISSUED_BY suspended", "b.test says this file is theirs"},
+	} {
+		r := readSimilar(c.exact, c.similar)
+		got := r.Headline.String()
+		for _, like := range r.Beside() {
+			got += "|" + like.Says.String()
+		}
+		if got != c.want || len(r.Statements) != len(said(c.exact)) {
+			t.Errorf("%q and %q: got %q with %d statements", c.exact, c.similar, got, len(r.Statements))
+		}
+	}
+}
+
+func TestASimilarFileNeverLooksLikeAnEndorsement(t *testing.T) {
+	theirs, denied := readSimilar("a.test ISSUED_BY", ""), readSimilar("", "a.test NOT_ISSUED_BY")
+	r := readSimilar("", "a.test ISSUED_BY")
+	if r.Colour == theirs.Colour || r.Colour == denied.Colour || r.Icon == theirs.Icon || !strings.Contains(r.Caveat, "changed face") {
+		t.Errorf("a copy of a published picture: %+v", r)
+	}
+	if r := readSimilar("", "a.test ISSUED_BY namesake"); !r.Doubtful || !strings.Contains(fmt.Sprint(r.Cautions), "is not other.test") {
+		t.Errorf("an impostor's picture: %+v", r)
+	}
+}
