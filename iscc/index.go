@@ -2,64 +2,108 @@ package iscc
 
 import "math/bits"
 
-// The first 64 bits of a code are cut into parts of 16. Similar codes differ in at most radius bits in one of them
-// (Norouzi, Punjani and Fleet: Fast Search in Hamming Space with Multi-Index Hashing, 2012).
+// The first 64 bits of a code are cut into a ring of four parts of 16 bits. Similar codes differ in
+// at most radius bits in one part (Norouzi, Punjani and Fleet: Fast Search in Hamming Space with
+// Multi-Index Hashing, 2012). That part can even be chosen so that it and the next two, its window,
+// differ in at most ringRadius bits together: start the ring where the running sum of the
+// differences is furthest above its average. A list keeps the windows of its codes, so a search
+// reads memory in order, and looks at the rest of only about one code in three thousand.
 const (
-	parts  = 4
-	radius = firstThreshold / parts
+	parts      = 4
+	radius     = firstThreshold / parts
+	ringRadius = firstThreshold * 3 / parts
+
+	// blockCodes is how many bodies are allocated at once, so that a large index is never copied.
+	blockCodes = 1 << 12
 )
 
-// Index finds similar codes among up to 2³² of MaxBits, which take some 60 bytes each. The zero value is empty.
-// Searches may run at the same time, but not beside Add.
+// flips has the values of 16 bits in which at most radius bits are set.
+var flips = func() (all []uint16) {
+	for value := range 1 << 16 {
+		if bits.OnesCount(uint(value)) <= radius {
+			all = append(all, uint16(value))
+		}
+	}
+	return all
+}()
+
+// Index finds similar codes among up to 2³² of MaxBits, which take about 75 bytes each. The zero
+// value is empty. Searches may run at the same time, but not beside Add.
 type Index struct {
-	bodies [][4]uint64
+	bodies []*[blockCodes][4]uint64
 	media  []Medium
-	byPart *[parts][1 << 16][]uint32
+	byPart *[parts][1 << 16]list
+}
+
+// list has the codes that have the same value in one part.
+type list struct{ windows, numbers []uint32 }
+
+// cut returns a part of a word, and the two parts that follow it in the ring.
+func cut(word uint64, i int) (part uint16, window uint32) {
+	word = bits.RotateLeft64(word, -16*i)
+	return uint16(word), uint32(word >> 16)
 }
 
 // Add adds a code. Codes are numbered from 0.
 func (x *Index) Add(c Code) {
 	if x.byPart == nil {
-		x.byPart = new([parts][1 << 16][]uint32)
+		x.byPart = new([parts][1 << 16]list)
 	}
+	number := len(x.media)
 	for i := range parts {
-		list := &x.byPart[i][part(c.Body[0], i)]
-		*list = append(*list, uint32(len(x.bodies)))
+		part, window := cut(c.Body[0], i)
+		l := &x.byPart[i][part]
+		l.windows, l.numbers = append(l.windows, window), append(l.numbers, uint32(number))
 	}
-	x.bodies, x.media = append(x.bodies, c.Body), append(x.media, c.Medium)
+	if number%blockCodes == 0 {
+		x.bodies = append(x.bodies, new([blockCodes][4]uint64))
+	}
+	x.bodies[number/blockCodes][number%blockCodes] = c.Body
+	x.media = append(x.media, c.Medium)
 }
 
-func part(word uint64, i int) uint16 { return uint16(word >> (16 * i)) }
+// Code returns the code that was added with this number.
+func (x *Index) Code(number int) Code {
+	return Code{x.media[number], MaxBits, x.bodies[number/blockCodes][number%blockCodes]}
+}
 
 // Search passes each code that is similar to c to found, once, in no order.
 func (x *Index) Search(c Code, found func(number, distance int)) {
-	for i := 0; i < parts && x.byPart != nil; i++ {
-		eachNear(part(c.Body[0], i), 0, radius, func(near uint16) {
-			for _, n := range x.byPart[i][near] {
-				differ := c.Body[0] ^ x.bodies[n][0]
-				if bits.OnesCount64(differ) > firstThreshold || firstNear(differ) != i {
-					continue
-				}
-				if other := (Code{x.media[n], MaxBits, x.bodies[n]}); c.Similar(other) {
-					found(int(n), c.Distance(other))
-				}
+	if x.byPart == nil || c.Blank() {
+		return
+	}
+	var near []uint32
+	for i := range parts {
+		part, window := cut(c.Body[0], i)
+		near = near[:0]
+		for _, flip := range flips {
+			near = x.byPart[i][part^flip].appendNear(near, window, ringRadius-bits.OnesCount16(flip))
+		}
+		for _, number := range near {
+			if other := x.Code(int(number)); c.Similar(other) && firstNear(c.Body[0]^other.Body[0]) == i {
+				found(int(number), c.Distance(other))
 			}
-		})
+		}
 	}
 }
 
-// eachNear visits the values that differ in up to so many bits, from a bit on.
-func eachNear(value uint16, from, flips int, visit func(uint16)) {
-	visit(value)
-	for bit := from; bit < 16 && flips > 0; bit++ {
-		eachNear(value^1<<bit, bit+1, flips-1, visit)
+// appendNear appends the numbers of the codes whose windows differ in at most so many bits.
+func (l *list) appendNear(near []uint32, window uint32, most int) []uint32 {
+	for i, other := range l.windows {
+		if bits.OnesCount32(window^other) <= most {
+			near = append(near, l.numbers[i])
+		}
 	}
+	return near
 }
 
-// firstNear returns the first part under which a code is found.
-func firstNear(differ uint64) (i int) {
-	for bits.OnesCount16(part(differ, i)) > radius {
-		i++
+// firstNear returns the first part under which a code is found that differs in these bits.
+func firstNear(differ uint64) int {
+	for i := range parts {
+		part, window := cut(differ, i)
+		if n := bits.OnesCount16(part); n <= radius && n+bits.OnesCount32(window) <= ringRadius {
+			return i
+		}
 	}
-	return i
+	return -1
 }
