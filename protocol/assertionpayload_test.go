@@ -222,7 +222,7 @@ func TestCanonicalPayloadRefuses(t *testing.T) {
 		"a member twice": {`{"a":1,"a":2}`, protocol.InvalidSchema},
 		"too deep":       {`{"a":{"b":{}}}`, protocol.InvalidSchema},
 		"too long":       {`{"a":"` + strings.Repeat("x", protocol.MaxPayloadBytes) + `"}`, protocol.InvalidSchema},
-		"many values":    {`{"a":[` + strings.Repeat("1,", 40) + `1]}`, protocol.InvalidSchema},
+		"many values":    {`{"a":[` + strings.Repeat("1,", 100) + `1]}`, protocol.InvalidSchema},
 		"no UTF-8":       {"{\"a\":\"\xff\"}", protocol.CanonicalizationError},
 		"out of range":   {`{"a":1e400}`, protocol.CanonicalizationError},
 		"long numbers":   {`{"a":[` + strings.Repeat("1e308,", 29) + `1]}`, protocol.InvalidSchema},

@@ -9,9 +9,9 @@ import (
 	"mirnode/internal/strictjson"
 )
 
-// payloadLimits bound a payload, which has eleven members and the object. The depth is one more
-// than needed, so that the error for a nested value names its member.
-var payloadLimits = strictjson.Limits{Depth: 2, Values: 32}
+// payloadLimits bound a payload, which has up to eleven members, or six and a list of frames. The
+// depth also lets the error for a nested value name its member.
+var payloadLimits = strictjson.Limits{Depth: 2, Values: 32 + MaxFrames}
 
 // CanonicalPayload returns the canonical form (docs/protocol.md, Canonical form) of an assertion's
 // or revocation's payload: the bytes to sign if the payload is sent as a JSON object. It does not

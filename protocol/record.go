@@ -19,6 +19,8 @@ const (
 	KindIssuer      Kind = "issuer"
 	KindMetadata    Kind = "assertion-metadata"
 	KindContentCode Kind = "content-code"
+	// KindFurtherCodes is that of a [ContentCode] whose payload has [FurtherCodes].
+	KindFurtherCodes Kind = "further-codes"
 )
 
 // Kinds without a record in any log. They are not [Kind.Known].
@@ -103,6 +105,8 @@ var parsers = map[Kind]parser{
 	KindContentCode: parserOf(ParseContentCode),
 	KindIssuer:      parserOf(ParseIssuer),
 	KindMetadata:    parserOf(ParseMetadataEdit),
+
+	KindFurtherCodes: parserOf(ParseFurtherCodes),
 }
 
 // declarations has the kinds of declarations. CONTRIBUTING.md explains how to add one.

@@ -108,8 +108,8 @@ func (s *Store) indexKeysOf(r *envelope.Decoded) (indexKeys indexkey.Set, err er
 	case protocol.KindClaim:
 		host := strings.ToLower(string(r.Domain))
 		return s.indexKeys.OfClaimTexts(string(r.Subject), host, string(r.Type), r.ClaimedAt), nil
-	case protocol.KindContentCode:
-		code, err := protocol.ParseContentCode(r.Raw)
+	case protocol.KindContentCode, protocol.KindFurtherCodes:
+		code, err := parseCodes(r.Kind, r.Raw)
 		if err != nil {
 			return indexKeys, s.db.Corrupt(r.Seq, err)
 		}

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
+	"math/bits"
 	"slices"
 	"strings"
 	"sync"
@@ -18,33 +19,103 @@ import (
 	"mirnode/store/kv"
 )
 
-const codeBytes = 4 + 4 + 1 + iscc.MaxBits/8
+// A value in logdb.CodesBucket has a header, whose last byte says what the codes were made of, and
+// then the bits of each code. That byte is the iscc.Medium for a whole file.
+const (
+	codesHeaderBytes = 4 + 4 + 1
+	codeBodyBytes    = iscc.MaxBits / 8
+
+	ofCrops  = 0x80
+	ofFrames = 0x81
+)
 
 // codeIndex finds similar codes. Each search first adds those that came since the last.
 type codeIndex struct {
 	sync.RWMutex
-	index iscc.Index
-	codes []indexedCode // by their numbers in index
-	upTo  uint64        // the sequence up to which it is complete
-	// signed has a *SignedCode, by sequence, for each code that NearCodes has found.
+	// Frames have a shelf of their own, because the frames of a copy are compared with nothing else.
+	files, frames shelf
+	upTo          uint64 // the sequence up to which it is complete
+	// signed has a *SignedCode, by sequence, for each record that NearCodes has found.
 	signed sync.Map
 }
 
+// shelf is an index of codes, with the records that they come from.
+type shelf struct {
+	index   iscc.Index
+	owners  []uint32 // positions in records, by the codes' numbers in index
+	records []indexedCode
+}
+
+// indexedCode is a record with one or more codes.
 type indexedCode struct {
 	seq          uint64
 	home, issuer uint32
+	first        uint32 // the number of its first code in the shelf's index
+	further      bool
+}
+
+// hasCodes reports whether the records of a kind are a [protocol.ContentCode].
+func hasCodes(kind protocol.Kind) bool {
+	return kind == protocol.KindContentCode || kind == protocol.KindFurtherCodes
+}
+
+// parseCodes parses a record of a kind that hasCodes.
+func parseCodes(kind protocol.Kind, raw []byte) (*protocol.ContentCode, error) {
+	if kind == protocol.KindFurtherCodes {
+		return protocol.ParseFurtherCodes(raw)
+	}
+	return protocol.ParseContentCode(raw)
 }
 
 func (t *transaction) putCode(c *protocol.ContentCode, log uint32) error {
-	value := binary.BigEndian.AppendUint32(make([]byte, 0, codeBytes), log)
+	codes := c.Codes()
+	value := binary.BigEndian.AppendUint32(make([]byte, 0, codesHeaderBytes+len(codes)*codeBodyBytes), log)
 	value = binary.BigEndian.AppendUint32(value, uint32(t.store.indexKeys.Issuer(c.IssuerID)))
-	value = append(value, byte(c.Code.Medium))
-	for _, word := range c.Code.Body {
-		value = binary.BigEndian.AppendUint64(value, word)
+	switch {
+	case c.Further == nil:
+		value = append(value, byte(c.Code.Medium))
+	case len(c.Further.Frames) > 0:
+		value = append(value, ofFrames)
+	default:
+		value = append(value, ofCrops)
+	}
+	for _, code := range codes {
+		for _, word := range code.Body {
+			value = binary.BigEndian.AppendUint64(value, word)
+		}
 	}
 	bucket := t.tx.Bucket(logdb.CodesBucket)
 	kv.Ascending(bucket)
 	return bucket.Put(dbfile.Number(t.seq), value)
+}
+
+// add adds a value that putCode has written, and reports whether it is valid.
+func (x *codeIndex) add(seq uint64, value []byte) bool {
+	count := (len(value) - codesHeaderBytes) / codeBodyBytes
+	if count < 1 || count > protocol.MaxFrames || len(value) != codesHeaderBytes+count*codeBodyBytes {
+		return false
+	}
+	of, to := value[codesHeaderBytes-1], &x.files
+	if of == ofFrames {
+		to = &x.frames
+	}
+	record := indexedCode{
+		seq: seq, home: binary.BigEndian.Uint32(value), issuer: binary.BigEndian.Uint32(value[4:]),
+		first: uint32(len(to.owners)), further: of == ofCrops || of == ofFrames,
+	}
+	code := iscc.Code{Medium: iscc.Medium(of), Bits: iscc.MaxBits}
+	if record.further {
+		code.Medium = iscc.Image
+	}
+	for body := range slices.Chunk(value[codesHeaderBytes:], codeBodyBytes) {
+		for i := range code.Body {
+			code.Body[i] = beUint64(body[8*i:])
+		}
+		to.index.Add(code)
+		to.owners = append(to.owners, uint32(len(to.records)))
+	}
+	to.records = append(to.records, record)
+	return true
 }
 
 func (s *Store) catchUpCodes(ctx context.Context) error {
@@ -60,26 +131,67 @@ func (s *Store) catchUpCodes(ctx context.Context) error {
 	return s.view(ctx, func(tx kv.Tx) error {
 		cursor := tx.Bucket(logdb.CodesBucket).Cursor()
 		for k, v := cursor.Seek(dbfile.Number(x.upTo + 1)); len(k) == 8 && beUint64(k) <= last; k, v = cursor.Next() {
-			if len(v) != codeBytes {
+			if !x.add(beUint64(k), v) {
 				return &CorruptError{File: s.db.Path, Reason: "what it holds of a content code is invalid"}
 			}
-			code := iscc.Code{Medium: iscc.Medium(v[8]), Bits: iscc.MaxBits}
-			for i := range code.Body {
-				code.Body[i] = beUint64(v[9+8*i:])
-			}
-			x.index.Add(code)
 			x.upTo = beUint64(k)
-			x.codes = append(x.codes, indexedCode{x.upTo, binary.BigEndian.Uint32(v), binary.BigEndian.Uint32(v[4:])})
 		}
 		x.upTo = max(x.upTo, last)
 		return nil
 	})
 }
 
-// nearCode is a code that a search found.
+// nearCode is a record that a search found.
 type nearCode struct {
 	indexedCode
-	distance, turn int
+	distance, turn int    // distance is that of its nearest code
+	byWhole        bool   // see NearCode
+	hits           uint64 // has a bit for each of its codes that is similar
+}
+
+// codeSearch collects the records on one shelf that have a code similar to an asked one. It keeps
+// one entry for a record, however many of its codes are similar.
+type codeSearch struct {
+	*shelf
+	lock  *sync.RWMutex
+	found map[uint32]*nearCode // by position in shelf.records
+}
+
+func (x *codeIndex) search(of *shelf) codeSearch {
+	return codeSearch{of, &x.RWMutex, map[uint32]*nearCode{}}
+}
+
+// ask searches for each code. It holds the lock for one code at a time, because a long search would
+// otherwise make all others wait as soon as one of them has a new record to add.
+func (c codeSearch) ask(ctx context.Context, wholeOnly bool, codes ...iscc.Code) error {
+	for _, code := range codes {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		c.lock.RLock()
+		c.index.Search(code, func(number, distance int) {
+			owner := c.owners[number]
+			if wholeOnly && c.records[owner].further {
+				return
+			}
+			near := c.found[owner]
+			if near == nil {
+				near = &nearCode{indexedCode: c.records[owner], distance: distance}
+				c.found[owner] = near
+			}
+			near.distance, near.byWhole = min(near.distance, distance), near.byWhole || wholeOnly
+			near.hits |= 1 << (uint32(number) - near.first)
+		})
+		c.lock.RUnlock()
+	}
+	return nil
+}
+
+func (c codeSearch) appendFound(found []nearCode) []nearCode {
+	for _, near := range c.found {
+		found = append(found, *near)
+	}
+	return found
 }
 
 // takeTurns puts the first of each group before the second of any.
@@ -92,16 +204,21 @@ func takeTurns(found []nearCode, group func(*nearCode) uint32) {
 	slices.SortStableFunc(found, func(a, b nearCode) int { return cmp.Compare(a.turn, b.turn) })
 }
 
-// searchCodes finds all codes that are similar to one. Homes take turns, and so do their issuers,
-// each with its nearest first.
-func (s *Store) searchCodes(ctx context.Context, code iscc.Code) ([]nearCode, error) {
+// searchCodes finds all records that have a code similar to one of the query. Homes take turns, and
+// so do their issuers, each with its nearest first.
+func (s *Store) searchCodes(ctx context.Context, q *iscc.Query) ([]nearCode, error) {
 	if err := s.catchUpCodes(ctx); err != nil {
 		return nil, err
 	}
-	var found []nearCode
-	s.codes.RLock()
-	s.codes.index.Search(code, func(n, distance int) { found = append(found, nearCode{s.codes.codes[n], distance, 0}) })
-	s.codes.RUnlock()
+	files, frames := s.codes.search(&s.codes.files), s.codes.search(&s.codes.frames)
+	err := cmp.Or(files.ask(ctx, false, q.Views...), frames.ask(ctx, false, slices.Concat(q.Views, q.Frames)...))
+	if err == nil && q.Whole.Bits > 0 {
+		err = files.ask(ctx, true, q.Whole)
+	}
+	if err != nil {
+		return nil, err
+	}
+	found := frames.appendFound(files.appendFound(nil))
 	slices.SortFunc(found, func(a, b nearCode) int { return cmp.Or(a.distance-b.distance, cmp.Compare(b.seq, a.seq)) })
 	takeTurns(found, func(c *nearCode) uint32 { return c.issuer })
 	takeTurns(found, func(c *nearCode) uint32 { return c.home })
@@ -114,18 +231,36 @@ type SignedCode struct {
 	Artifact               [32]byte
 	Issuer, KeyFingerprint string
 	Time                   time.Time // as signed
+	Further                bool      // the record has further codes
 }
 
-// NearCode is a content code that is similar to another.
+// NearCode is a record that has a code similar to an asked one.
 type NearCode struct {
 	*SignedCode
-	Distance int // in bits
+	Distance int  // in bits, of the nearest pair of codes
+	ByWhole  bool // it is the code of a whole file, and similar to the query's Whole
+
+	first uint32 // see indexedCode
+	hits  uint64 // see nearCode
 }
 
-// NearCodes returns all content codes that count and are similar to one, in the order of
-// SimilarCodes, so that the caller can rank them. Damaged records are left out.
-func (s *Store) NearCodes(ctx context.Context, code iscc.Code) (near []NearCode, err error) {
-	found, err := s.searchCodes(ctx, code)
+// SimilarFrames returns the similar frames of a record that NearCodes has found by the frames of a
+// query. It reads them from memory.
+func (s *Store) SimilarFrames(c *NearCode) []iscc.Code {
+	s.codes.RLock()
+	defer s.codes.RUnlock()
+	frames := make([]iscc.Code, 0, bits.OnesCount64(c.hits))
+	for rest := c.hits; rest != 0; rest &= rest - 1 {
+		frames = append(frames, s.codes.frames.index.Code(int(c.first)+bits.TrailingZeros64(rest)))
+	}
+	return frames
+}
+
+// NearCodes returns all records that count and have a code similar to one of the query, in the order
+// of SimilarCodes, so that the caller can rank them. The caller also decides whether enough frames
+// agree. Damaged records are left out.
+func (s *Store) NearCodes(ctx context.Context, q *iscc.Query) (near []NearCode, err error) {
+	found, err := s.searchCodes(ctx, q)
 	if err != nil || len(found) == 0 {
 		return nil, err
 	}
@@ -152,7 +287,7 @@ func (s *Store) NearCodes(ctx context.Context, code iscc.Code) (near []NearCode,
 		if counts, err := s.codeCounts(r, c); err != nil {
 			return nil, err
 		} else if counts {
-			near = append(near, NearCode{c, one.distance})
+			near = append(near, NearCode{c, one.distance, one.byWhole, one.first, one.hits})
 		}
 	}
 	return near, nil
@@ -161,7 +296,11 @@ func (s *Store) NearCodes(ctx context.Context, code iscc.Code) (near []NearCode,
 // codeCounts reports whether a code is its issuer's latest for the artifact, or the latest one may
 // not replace it. Otherwise a home could hide a denial from all copies by signing another code.
 func (s *Store) codeCounts(r *reader, c *SignedCode) (bool, error) {
-	seq := s.latestCode(r, &protocol.ContentCodePayload{Artifact: c.Artifact, IssuerID: c.Issuer})
+	like := &protocol.ContentCodePayload{Artifact: c.Artifact, IssuerID: c.Issuer}
+	if c.Further {
+		like.Further = new(protocol.FurtherCodes)
+	}
+	seq := s.latestCode(r, like)
 	if seq == c.Seq || seq == 0 || s.options.MayEnd == nil {
 		return seq == c.Seq, nil
 	}
@@ -198,7 +337,7 @@ func (s *Store) signedCode(r *reader, seq uint64) (*SignedCode, error) {
 	}
 	signed := &SignedCode{
 		Seq: seq, Artifact: c.Artifact, Issuer: strings.Clone(c.IssuerID),
-		KeyFingerprint: strings.Clone(c.KeyFingerprint), Time: c.Time,
+		KeyFingerprint: strings.Clone(c.KeyFingerprint), Time: c.Time, Further: c.Further != nil,
 	}
 	s.codes.signed.Store(seq, signed)
 	return signed, nil
@@ -210,7 +349,7 @@ func (s *Store) signedCode(r *reader, seq uint64) (*SignedCode, error) {
 func (s *Store) SimilarCodes(
 	ctx context.Context, code iscc.Code, limit int,
 ) (similar []*protocol.ContentCode, more bool, err error) {
-	found, err := s.searchCodes(ctx, code)
+	found, err := s.searchCodes(ctx, &iscc.Query{Whole: code})
 	if err != nil {
 		return nil, false, err
 	}
@@ -231,26 +370,31 @@ func (s *Store) SimilarCodes(
 }
 
 // ContentCode returns an issuer's code for an artifact that counts, or nil.
-func (s *Store) ContentCode(
-	ctx context.Context, artifact [32]byte, issuer string,
+func (s *Store) ContentCode(ctx context.Context, artifact [32]byte, issuer string) (*protocol.ContentCode, error) {
+	return s.LatestCodes(ctx, &protocol.ContentCodePayload{Artifact: artifact, IssuerID: issuer})
+}
+
+// LatestCodes returns the latest record with the same kind, artifact and issuer as a payload, or nil.
+func (s *Store) LatestCodes(
+	ctx context.Context, like *protocol.ContentCodePayload,
 ) (_ *protocol.ContentCode, err error) {
 	r, err := s.read(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer r.end(&err)
-	seq := s.latestCode(r, &protocol.ContentCodePayload{Artifact: artifact, IssuerID: issuer})
+	seq := s.latestCode(r, like)
 	if seq == 0 {
 		return nil, nil
 	}
 	c, err := s.codeAt(r, seq)
-	if c == nil || c.Artifact != artifact || c.IssuerID != issuer {
+	if c == nil || c.Artifact != like.Artifact || c.IssuerID != like.IssuerID {
 		return nil, err
 	}
 	return c, nil
 }
 
-// latestCode returns the sequence of the latest code with the same artifact and issuer, or 0.
+// latestCode returns the sequence of the latest record with the same kind, artifact and issuer, or 0.
 func (s *Store) latestCode(r *reader, p *protocol.ContentCodePayload) uint64 {
 	r.indexKeys.Start(indexkey.Key{IndexKey: s.indexKeys.OfCode(p).IndexKeys[0]}, false)
 	if e, found := r.indexKeys.Next(); found {
@@ -260,8 +404,8 @@ func (s *Store) latestCode(r *reader, p *protocol.ContentCodePayload) uint64 {
 }
 
 func (s *Store) codeAt(r *reader, seq uint64) (*protocol.ContentCode, error) {
-	if err := r.at(seq, &r.record); err != nil || r.record.Erased || r.record.Kind != protocol.KindContentCode {
+	if err := r.at(seq, &r.record); err != nil || r.record.Erased || !hasCodes(r.record.Kind) {
 		return nil, err
 	}
-	return protocol.ParseContentCode(bytes.Clone(r.record.Raw))
+	return parseCodes(r.record.Kind, bytes.Clone(r.record.Raw))
 }

@@ -50,6 +50,39 @@ func TestNobodyCrowdsOutACode(t *testing.T) {
 	}
 }
 
+func TestUpgradeFetchesTheFurtherCodesThatWereSkipped(t *testing.T) {
+	p := contentCode(t, 1, 1, 0, 0).ContentCodePayload
+	p.Code, p.Further = iscc.Code{}, &protocol.FurtherCodes{Frames: []iscc.Code{looks}}
+	frames, err := protocol.NewContentCode(p.Encode(), subject(1), make([]byte, 64))
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	s, other := open(t, dir, withLog(store.Options{})), newOtherLog("other.example")
+	other.add(frames)
+	other.mirror(t, s)
+	other.process(t, s, store.Skipped)
+	s.Close()
+	setVersion(t, filepath.Join(dir, "log.db"), 5)
+	s = open(t, dir, withLog(store.Options{}))
+	if due, err := s.MissingDue(t.Context(), noon, 9, 9); err != nil || len(due) != 1 {
+		t.Fatal(due, err)
+	}
+	if err := s.ResolveMissing(t.Context(), other.name(), 0, other.outcomes(0, 1, store.Held)[0], noon); err != nil {
+		t.Fatal(err)
+	}
+	for _, when := range []string{"after the upgrade", "after a rebuild of the index"} {
+		near, err := s.NearCodes(t.Context(), &iscc.Query{Frames: []iscc.Code{looks}})
+		if err != nil || len(near) != 1 || !near[0].Further {
+			t.Fatal(when, near, err)
+		}
+		if err := errors.Join(s.Close(), os.Remove(filepath.Join(dir, "index.db"))); err != nil {
+			t.Fatal(err)
+		}
+		s = open(t, dir, withLog(store.Options{}))
+	}
+}
+
 func TestUpgradeFetchesTheCodesThatWereSkipped(t *testing.T) {
 	dir := t.TempDir()
 	s, other := open(t, dir, withLog(store.Options{})), newOtherLog("other.example")

@@ -113,8 +113,8 @@ func removable(r *envelope.Decoded) (_ Removable, ok bool) {
 		if f.Read(r) == nil {
 			found.Issuer = string(f.Issuer)
 		}
-	case protocol.KindContentCode:
-		if code, err := protocol.ParseContentCode(r.Raw); err == nil {
+	case protocol.KindContentCode, protocol.KindFurtherCodes:
+		if code, err := parseCodes(r.Kind, r.Raw); err == nil {
 			found.Issuer = code.IssuerID
 		}
 	}
@@ -216,7 +216,7 @@ func (t *transaction) remove(r *envelope.Decoded, removal Removal, related *rela
 	case related != nil && f.Read(r) == nil:
 		names = append(names, r.RecordHash, r.IDHash, f.Artifact)
 		_, inactive = t.amended(related)
-	case r.Kind == protocol.KindContentCode:
+	case hasCodes(r.Kind):
 		names = append(names, r.RecordHash, AnyContentCode())
 	default:
 		names = append(names, r.RecordHash)

@@ -53,7 +53,7 @@ var (
 	Kinds = []protocol.Kind{
 		protocol.KindClaim, protocol.KindObservation, protocol.KindErasure, protocol.KindDescriptor,
 		protocol.KindAssertion, protocol.KindRevocation, protocol.KindIssuer, protocol.KindMetadata,
-		protocol.KindContentCode,
+		protocol.KindContentCode, protocol.KindFurtherCodes,
 	}
 )
 

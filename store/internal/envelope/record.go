@@ -84,7 +84,7 @@ func HasID(kind protocol.Kind) bool {
 func HomeLogOnly(kind protocol.Kind) bool {
 	switch kind {
 	case protocol.KindAssertion, protocol.KindRevocation, protocol.KindIssuer, protocol.KindMetadata,
-		protocol.KindContentCode:
+		protocol.KindContentCode, protocol.KindFurtherCodes:
 		return true
 	}
 	return false

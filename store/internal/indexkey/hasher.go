@@ -27,6 +27,7 @@ const (
 	byEdited        = 'e' // and the edits of its metadata
 	byIssuerRecord  = 'n'
 	byCoded         = 'c' // an issuer's content codes for an artifact
+	byFurtherCoded  = 'f' // and its further codes
 )
 
 func (h Hasher) indexKey(kind byte, texts ...string) uint64 {

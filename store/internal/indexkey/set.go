@@ -85,8 +85,11 @@ func (h Hasher) OfIssuer(id string, sequence uint64) Set {
 	return Set{IndexKeys: [3]uint64{h.IssuerRecord(id)}, Count: 1, At: BySequence(sequence)}
 }
 
-// OfCode returns the key of a content code.
+// OfCode returns the key of a content code, or of a record of further codes.
 func (h Hasher) OfCode(p *protocol.ContentCodePayload) Set {
-	return Set{IndexKeys: [3]uint64{h.hashed(byCoded, &p.Artifact, []byte(p.IssuerID))}, Count: 1,
-		At: p.Time}
+	by := byte(byCoded)
+	if p.Further != nil {
+		by = byFurtherCoded
+	}
+	return Set{IndexKeys: [3]uint64{h.hashed(by, &p.Artifact, []byte(p.IssuerID))}, Count: 1, At: p.Time}
 }

@@ -50,8 +50,8 @@ var (
 )
 
 // CodesBucket maps the sequence of a content code's record to the number of the log that brought it
-// (4 bytes), 4 bytes of its issuer's index key, the medium (1) and the bits (32). The index in memory
-// is read from it.
+// (4 bytes), 4 bytes of its issuer's index key, what the codes were made of (1) and the bits of each
+// code (32). The index in memory is read from it.
 var CodesBucket = []byte("codes")
 
 // Header is what is kept of a log besides its entries and tiles. Its names are stored, so "settled"
@@ -76,7 +76,7 @@ type Header struct {
 func LogKey(number uint32) []byte { return binary.BigEndian.AppendUint32(nil, number) }
 
 // format is the history of log.db: docs/storage.md names the commit of each version.
-var format = dbfile.Format{First: 3, Steps: []dbfile.Step{createBuckets, addCodes, addDeclarations}}
+var format = dbfile.Format{First: 3, Steps: []dbfile.Step{createBuckets, addCodes, addDeclarations, addFurtherCodes}}
 
 func createBuckets(tx kv.Tx) error {
 	for _, name := range slices.Concat(
@@ -102,6 +102,10 @@ func addCodes(tx kv.Tx) error {
 	}
 	return missSkipped(tx, protocol.KindContentCode)
 }
+
+// addFurtherCodes is the step to version 6 of log.db, which has the skipped records of further codes
+// fetched.
+func addFurtherCodes(tx kv.Tx) error { return missSkipped(tx, protocol.KindFurtherCodes) }
 
 // missSkipped makes the bodies of these kinds missing, for all entries that an earlier version has
 // processed without knowing the kinds.
