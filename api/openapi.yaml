@@ -824,6 +824,49 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
         '503': {$ref: '#/components/responses/TryLater'}
+  /assertions/similar:
+    post:
+      operationId: lookUpAlike
+      tags: [assertions]
+      summary: Find files that look like one, also by their crops and frames
+      description: |
+        Send the codes of one picture or one video. The request needs no key and changes nothing. It counts as ten reads, and two more for each view or frame.
+        A picture matches if its code or one of its views is similar to a published picture, crop or frame. A video matches if its code is similar to that of a published video, or if enough frames agree.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                <<: &askedCodes
+                  code: {type: string, description: "The file's own Image-Code or Video-Code"}
+                  views: {type: array, maxItems: 128, items: {type: string}, description: 'Image-Codes of 256 bits of other framings of a picture, such as its mirror image'}
+                  frames: {type: array, maxItems: 128, items: {type: string}, description: "Image-Codes of 256 bits of a video's frames, in its order"}
+                domain: {type: string, description: Only what this verified domain says}
+                issuer: {type: string, description: Only what the issuer with this ID says}
+                cursor: {type: string, description: 'The `cursor` of the previous answer, for the same codes and the same filters'}
+            examples:
+              picture: {value: {code: 'ISCC:EED4GQZQTY6J5DTHQ2DWCPDZHQOM6QZQTY6J5DTFZ2DWCPDZHQOMXDI'}}
+      responses:
+        '200':
+          description: The files that look alike.
+          headers:
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Similar'}
+              examples:
+                none: {value: {similarTo: 'ISCC:EED4GQZQTY6J5DTHQ2DWCPDZHQOM6QZQTY6J5DTFZ2DWCPDZHQOMXDI', bits: 256, threshold: 32, views: 1, similar: [], truncated: false, guidance: Similar is not the same.}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404': {$ref: '#/components/responses/AssertionNotFound'}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
   /assertions/{assertionId}/content-code:
     post:
       operationId: addContentCode
@@ -831,7 +874,9 @@ paths:
       summary: Say what an asserted file looks like
       description: |
         Scope `write`. The issuer signs the content code of an active assertion's file, so that `GET /assertions?similar=` finds its assertions about that file.
-        A later code replaces an earlier one. Codes have a rate limit of their own, as high as that of assertions, and count against no quota.
+        A payload with `crops` or `frames` in place of `value` publishes further codes, which `POST /assertions/similar` finds.
+        A later code replaces an earlier one, and later further codes replace earlier further codes.
+        Codes have a rate limit of their own, as high as that of assertions, and count against no quota. Further codes have another such limit, in which every 16 codes count as one request.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/AssertionId'}
@@ -849,13 +894,16 @@ paths:
                   oneOf:
                     - type: string
                     - type: object
-                      required: [version, artifactHash, algorithm, value, issuerId, timestamp]
+                      required: [version, artifactHash, algorithm, issuerId, timestamp]
+                      oneOf: [{required: [value]}, {required: [crops]}, {required: [frames]}]
                       additionalProperties: false
                       properties:
                         version: {type: integer, const: 1}
                         artifactHash: {$ref: '#/components/schemas/AnyCaseHash'}
                         algorithm: {type: string, const: io.iscc.v0}
                         value: {type: string, pattern: '^ISCC:E[EM]D[A-Z2-7]{52}$', description: An Image-Code or Video-Code of 256 bits}
+                        crops: {type: array, minItems: 1, maxItems: 16, uniqueItems: true, items: {type: string, pattern: '^ISCC:EED[A-Z2-7]{52}$'}, description: Image-Codes of parts of the picture}
+                        frames: {type: array, minItems: 1, maxItems: 64, uniqueItems: true, items: {type: string, pattern: '^ISCC:EED[A-Z2-7]{52}$'}, description: "Image-Codes of the video's frames, in its order"}
                         issuerId: {type: string}
                         timestamp: {type: string}
                 signature: {type: string}
@@ -4505,6 +4553,30 @@ paths:
           content:
             text/html: {schema: {type: string}}
         '421': {$ref: '#/components/responses/NotHeld'}
+    post:
+      operationId: alikePage
+      tags: [pages]
+      summary: That page, with the files that look like this one
+      description: The look-up page sends the codes of the file, as for `POST /assertions/similar`. The request costs the same, and changes nothing.
+      parameters:
+        - {name: id, in: path, required: true, description: 'The SHA-256 of a file.', schema: {type: string}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, additionalProperties: false, properties: *askedCodes}
+            examples:
+              picture: {value: {code: 'ISCC:EED4GQZQTY6J5DTHQ2DWCPDZHQOM6QZQTY6J5DTFZ2DWCPDZHQOMXDI'}}
+      responses:
+        <<: *pageRefusals
+        '408': *pageRefusal
+        '413': *pageRefusal
+        '415': *pageRefusal
+        '200':
+          description: The page.
+          headers: *requestId
+          content:
+            text/html: {schema: {type: string}}
   /a/{id}/qr.svg:
     get:
       operationId: qrCode
@@ -6731,8 +6803,10 @@ components:
         similarTo: {type: string}
         bits: {type: integer}
         threshold: {type: integer, description: The greatest distance}
+        views: {type: integer, minimum: 1, description: "How many views of a picture were compared, including the picture itself"}
+        frames: {type: integer, minimum: 1, description: How many frames of a video were compared}
         truncated: {type: boolean, description: There may be more}
-        cursor: {type: string, description: 'Send it with the same code and filters to GET /assertions for more'}
+        cursor: {type: string, description: 'Send it with the same codes and filters for more'}
         more: {type: integer, minimum: 1, description: 'How many further matches the cursor leads to. Among thousands of similar codes it also counts some whose assertions were revoked'}
         guidance: {type: string}
         similar:
@@ -6741,13 +6815,16 @@ components:
           description: Verified issuers first. Homes and issuers take turns, each with its nearest. If the matches do not all fit, they are ranked like assertions.
           items:
             type: object
-            required: [artifactHash, distance, code, record, receipt, assertions]
+            required: [artifactHash, distance, code, matched, record, receipt, assertions]
             additionalProperties: false
             properties:
               artifactHash: {$ref: '#/components/schemas/Hash'}
               distance: {type: integer, description: Bits that differ}
               code: {type: string, description: "The issuer's word"}
-              record: {type: string, description: The code as it was signed}
+              matched: {type: string, enum: [whole, crop, frame, frames], description: "Which of the issuer's codes are similar: that of the whole file, of a crop of the picture, of one frame of the video, or of frames that agree with the asked frames"}
+              frames: {type: integer, minimum: 1, description: "How many of the issuer's frames agree"}
+              nearestTo: {type: string, description: 'The asked code that `distance` refers to, unless that is `similarTo`'}
+              record: {type: string, description: 'The code as it was signed. Its kind is `content-code` for a whole file, and otherwise `further-codes`'}
               receipt: {type: [string, 'null']}
               assertions: {type: array, items: {$ref: '#/components/schemas/Assertion'}, description: The active ones of who signed the code}
     Lookup:

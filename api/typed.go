@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 
+	"mirnode/api/internal/assertionapi"
 	"mirnode/api/internal/web"
 	"mirnode/api/internal/webportal"
 	"mirnode/assertions"
@@ -54,6 +55,14 @@ func (d decoding) LookupBatch(ctx context.Context, artifacts [][32]byte) (map[st
 
 func (d decoding) Similar(ctx context.Context, code iscc.Code) (*client.Similar, error) {
 	return decode[client.Similar](d.from.AppendSimilar(ctx, nil, code))
+}
+
+// Alike compares the code of the whole file alone. The answer says so, since it counts no views.
+func (d decoding) Alike(ctx context.Context, q *iscc.Query) (*client.Similar, error) {
+	if q.Whole.Bits == 0 {
+		return nil, assertionapi.ErrOnlyWhole
+	}
+	return d.Similar(ctx, q.Whole)
 }
 
 func (d decoding) List(

@@ -41,7 +41,7 @@ func (s *Service) append(
 		}
 	}
 	var rules []store.Rule
-	if records[0].Kind() != protocol.KindContentCode { // of these the latest counts, in whatever order they come
+	if _, coded := records[0].(*protocol.ContentCode); !coded { // of codes the latest counts, in whatever order
 		rules = append(rules, store.CheckPreconditions)
 	}
 	appended, err := s.store.AppendRecords(ctx, batch, rules...)

@@ -2,14 +2,16 @@ package assertions
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"mirnode/hosted"
 	"mirnode/protocol"
 )
 
-// AddCode accepts the content code of an active assertion's artifact, which counts for all that the issuer asserts
-// about it. It replaces an earlier one; the same code by the same key is a duplicate. Errors are those of Create.
+// AddCode accepts the content code of an active assertion's artifact, or its further codes. They
+// count for all that the issuer asserts about the artifact, and replace an earlier record of the same
+// kind. The same codes by the same key are a duplicate. Errors are those of Create.
 func (s *Service) AddCode(ctx context.Context, caller hosted.Caller, id [32]byte, in Signed) (*Written, error) {
 	p, err := protocol.ParseContentCodePayload(in.Payload)
 	if err != nil {
@@ -40,11 +42,11 @@ func (s *Service) AddCode(ctx context.Context, caller hosted.Caller, id [32]byte
 	if err != nil {
 		return nil, err
 	}
-	switch before, err := s.store.ContentCode(ctx, p.Artifact, p.IssuerID); {
+	switch before, err := s.store.LatestCodes(ctx, p); {
 	case err != nil:
 		return nil, err
 	case before == nil:
-	case before.Code == p.Code && before.KeyFingerprint == record.KeyFingerprint:
+	case sameCodes(&before.ContentCodePayload, p) && before.KeyFingerprint == record.KeyFingerprint:
 		receipt, err := s.store.LogReceipt(ctx, before.RecordHash())
 		return &Written{State: *state, Duplicate: true, Receipt: &receipt}, err
 	case !p.Time.After(before.Time):
@@ -52,6 +54,14 @@ func (s *Service) AddCode(ctx context.Context, caller hosted.Caller, id [32]byte
 			before.Time.Format(time.RFC3339Nano))
 	}
 	return s.append(ctx, issuer.ID, id, "", record)
+}
+
+// sameCodes compares two payloads of one kind.
+func sameCodes(a, b *protocol.ContentCodePayload) bool {
+	if a.Further == nil || b.Further == nil {
+		return a.Code == b.Code
+	}
+	return slices.Equal(a.Further.Crops, b.Further.Crops) && slices.Equal(a.Further.Frames, b.Further.Frames)
 }
 
 // codeRecord returns the content code, if the issuer signed it just now.

@@ -4,11 +4,11 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/hex"
 	"fmt"
 	"slices"
 
 	"mirnode/client"
+	"mirnode/internal/likeness"
 	"mirnode/iscc"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -56,7 +56,15 @@ func (s *Service) AppendSimilar(ctx context.Context, dst []byte, code iscc.Code)
 func (s *Service) AppendSimilarFiltered(
 	ctx context.Context, dst []byte, code iscc.Code, f client.Filter, cursor string,
 ) ([]byte, error) {
-	return s.appendSimilar(ctx, dst, code, maxEntryBytes, f, cursor)
+	return s.AppendAlike(ctx, dst, &iscc.Query{Whole: code}, f, cursor)
+}
+
+// AppendAlike is [Service.AppendSimilarFiltered] for all codes of one file. It also finds the crops
+// and the frames that issuers have published.
+func (s *Service) AppendAlike(
+	ctx context.Context, dst []byte, q *iscc.Query, f client.Filter, cursor string,
+) ([]byte, error) {
+	return s.appendSimilar(ctx, dst, q, maxEntryBytes, f, cursor)
 }
 
 // AppendSimilarBatch appends the answers about up to MaxBatch codes, by their canonical forms.
@@ -73,7 +81,8 @@ func (s *Service) AppendSimilarBatchFiltered(
 		if slices.Contains(codes[:i], code) {
 			continue
 		}
-		b, err = s.appendSimilar(ctx, fmt.Appendf(b, `"%s":`, code), code, maxBatchBytes/2/len(codes), f, "")
+		b = fmt.Appendf(b, `"%s":`, code)
+		b, err = s.appendSimilar(ctx, b, &iscc.Query{Whole: code}, maxBatchBytes/2/len(codes), f, "")
 		if err != nil {
 			return b, err
 		}
@@ -83,17 +92,23 @@ func (s *Service) AppendSimilarBatchFiltered(
 }
 
 func (s *Service) appendSimilar(
-	ctx context.Context, b []byte, code iscc.Code, room int, f client.Filter, cursor string,
+	ctx context.Context, b []byte, q *iscc.Query, room int, f client.Filter, cursor string,
 ) ([]byte, error) {
 	p := s.openPage()
 	defer s.closePage(p)
-	found, err := s.findSimilar(ctx, p, code, room, f, cursor)
+	found, err := s.findSimilar(ctx, p, q, room, f, cursor)
 	if err != nil {
 		return b, err
 	}
-	b = fmt.Appendf(b, `{"similarTo":"%s","bits":%d,"threshold":%d,"similar":[`, code, code.Bits, code.Threshold())
+	code := q.First()
+	b = fmt.Appendf(b, `{"similarTo":"%s","bits":%d,"threshold":%d,`, code, code.Bits, code.Threshold())
+	b = append(appendCount(appendCount(b, "views", len(q.Views)), "frames", len(q.Frames)), `"similar":[`...)
 	for _, m := range found.matches {
-		b = fmt.Appendf(b, `{"artifactHash":"%s","distance":%d,"code":"%s",`, m.ArtifactHash, m.Distance, m.Code)
+		b = fmt.Appendf(b, `{"artifactHash":"%s","distance":%d,"code":"%s","matched":"%s",`,
+			m.ArtifactHash, m.Distance, m.Code, m.Matched)
+		if b = appendCount(b, "frames", m.Frames); m.NearestTo != "" {
+			b = fmt.Appendf(b, `"nearestTo":"%s",`, m.NearestTo)
+		}
 		b = append(appendProved(b, m.Record, m.Receipt), `,"assertions":[`...)
 		e := &p.entries[m.entry]
 		if b, err = s.appendPieces(ctx, b, p, p.pieces[e.first:e.last]); err != nil {
@@ -108,22 +123,30 @@ func (s *Service) appendSimilar(
 	return fmt.Appendf(appendBlocks(b, found.blocks), `,"guidance":"%s"}`, similarGuidance), nil
 }
 
+// appendCount appends a member and a comma, unless the count is 0.
+func appendCount(b []byte, name string, count int) []byte {
+	if count == 0 {
+		return b
+	}
+	return fmt.Appendf(b, `"%s":%d,`, name, count)
+}
+
 // findSimilar fills a page with an entry for each match, up to about room bytes.
 func (s *Service) findSimilar(
-	ctx context.Context, p *page, code iscc.Code, room int, f client.Filter, cursor string,
+	ctx context.Context, p *page, q *iscc.Query, room int, f client.Filter, cursor string,
 ) (found similarFiles, err error) {
-	r, err := s.newRanking(ctx, code.String(), f, cursor)
+	r, err := s.newRanking(ctx, nameOfQuery(q), f, cursor)
 	if err != nil {
 		return found, err
 	}
-	all, err := r.rankCodes(ctx, code)
+	all, err := r.rankCodes(ctx, q)
 	if err != nil {
 		return found, err
 	}
 	rest := r.resume(all)
 	for ; len(rest) > 0 && len(found.matches) < MaxSimilar && room > 0; rest = rest[1:] {
 		before := len(p.text)
-		m, err := r.findMatch(ctx, p, code, rest[0], room)
+		m, err := r.findMatch(ctx, p, q, rest[0], room)
 		if err != nil {
 			return found, err
 		}
@@ -148,15 +171,19 @@ func (s *Service) findSimilar(
 	return found, err
 }
 
-// rankCodes returns a candidate for each similar code that the ranking selects. A code has the rank
-// of the best assertion that its issuer has about the file.
-func (r *ranking) rankCodes(ctx context.Context, code iscc.Code) ([]*candidate, error) {
-	near, err := r.service.store.NearCodes(ctx, code)
+// usableCodes returns a candidate for each record that has a similar code, unless its key does not
+// count. If both the whole code and the further codes of a file are similar, it keeps the closer kind.
+func (r *ranking) usableCodes(ctx context.Context, q *iscc.Query) ([]*candidate, error) {
+	near, err := r.service.store.NearCodes(ctx, q)
 	if err != nil {
 		return nil, err
 	}
-	var ranked, rest []*candidate
-	examined := map[string]int{}
+	type file struct {
+		artifact [32]byte
+		issuer   string
+	}
+	var usable []*candidate
+	closest := map[file]*store.NearCode{}
 	for i := range near {
 		n := &near[i]
 		issuer, err := r.issuer(ctx, n.Issuer)
@@ -175,10 +202,39 @@ func (r *ranking) rankCodes(ctx context.Context, code iscc.Code) ([]*candidate, 
 		if !r.reaches(c) || r.party != "" && c.party != r.party {
 			continue
 		}
+		c.code, c.order = n, i
+		usable = append(usable, c)
+		if of := (file{n.Artifact, n.Issuer}); closest[of] == nil || byCloseness(n, closest[of]) < 0 {
+			closest[of] = n
+		}
+	}
+	return slices.DeleteFunc(usable, func(c *candidate) bool {
+		return c.code.Further != closest[file{c.code.Artifact, c.code.Issuer}].Further
+	}), nil
+}
+
+// byCloseness puts two whole files that look alike first, however near their parts are.
+func byCloseness(a, b *store.NearCode) int {
+	return cmp.Or(trueFirst(a.ByWhole, b.ByWhole), cmp.Compare(a.Distance, b.Distance), trueFirst(!a.Further, !b.Further))
+}
+
+// rankCodes returns a candidate for each record of similar codes that the ranking selects. A record
+// has the rank of the best assertion that its issuer has about the file.
+func (r *ranking) rankCodes(ctx context.Context, q *iscc.Query) ([]*candidate, error) {
+	usable, err := r.usableCodes(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	var ranked, rest []*candidate
+	examined := map[string]int{}
+	for _, c := range usable {
+		n, order := c.code, c.order
 		share := c.domain.share()
 		if examined[share]++; examined[share] > maxExamined {
-			c.code, c.order = n, i
 			rest = append(rest, c)
+			continue
+		}
+		if r.tooFewFrames(q, n) {
 			continue
 		}
 		own, err := r.activeOf(ctx, n)
@@ -187,12 +243,17 @@ func (r *ranking) rankCodes(ctx context.Context, code iscc.Code) ([]*candidate, 
 		}
 		if len(own) > 0 {
 			*c = *own[0]
-			c.Seq, c.code, c.order = n.Seq, n, i
+			c.Seq, c.code, c.order = n.Seq, n, order
 			ranked = append(ranked, c)
 		}
 	}
 	rank(ranked)
 	return append(ranked, r.selected(rest)...), nil
+}
+
+// tooFewFrames reports whether a video has similar frames, but not enough of them for a match.
+func (r *ranking) tooFewFrames(q *iscc.Query, n *store.NearCode) bool {
+	return len(q.Frames) > 0 && n.Further && likeness.Agreeing(q.Frames, r.service.store.SimilarFrames(n)) == 0
 }
 
 // activeOf returns the active assertions that the signer of a code has about its file, best first.
@@ -218,8 +279,11 @@ func (r *ranking) activeOf(ctx context.Context, code *store.NearCode) ([]*candid
 
 // findMatch adds an entry with the active assertions of who signed a code, up to room bytes. It
 // returns nil if there are none, or if the code is gone.
-func (r *ranking) findMatch(ctx context.Context, p *page, asked iscc.Code, c *candidate, room int) (*match, error) {
+func (r *ranking) findMatch(ctx context.Context, p *page, q *iscc.Query, c *candidate, room int) (*match, error) {
 	s := r.service
+	if r.tooFewFrames(q, c.code) {
+		return nil, ctx.Err()
+	}
 	own, err := r.activeOf(ctx, c.code)
 	if err != nil || len(own) == 0 {
 		return nil, err
@@ -228,7 +292,11 @@ func (r *ranking) findMatch(ctx context.Context, p *page, asked iscc.Code, c *ca
 	if err != nil && !store.RecordDamaged(err) {
 		return nil, err
 	}
-	if code == nil || !asked.Similar(code.Code) {
+	if code == nil {
+		return nil, nil
+	}
+	found, matches := compare(q, &code.ContentCodePayload)
+	if !matches {
 		return nil, nil
 	}
 	p.prepare(code.Artifact)
@@ -246,11 +314,6 @@ func (r *ranking) findMatch(ctx context.Context, p *page, asked iscc.Code, c *ca
 	if err != nil {
 		return nil, err
 	}
-	return &match{
-		Match: client.Match{
-			ArtifactHash: hex.EncodeToString(code.Artifact[:]), Distance: asked.Distance(code.Code),
-			Code: code.Code.String(), ProvenRecord: *proved,
-		},
-		entry: p.current, verified: c.issuer != nil && c.issuer.Verified, order: c.order,
-	}, nil
+	found.ProvenRecord = *proved
+	return &match{Match: found, entry: p.current, verified: c.issuer != nil && c.issuer.Verified, order: c.order}, nil
 }

@@ -47,16 +47,22 @@ func (s *Service) LookupBatch(ctx context.Context, artifacts [][32]byte) (map[st
 
 // Similar is [Service.AppendSimilar] with a value as its result.
 func (s *Service) Similar(ctx context.Context, code iscc.Code) (*client.Similar, error) {
+	return s.Alike(ctx, &iscc.Query{Whole: code})
+}
+
+// Alike is [Service.AppendAlike] with a value as its result.
+func (s *Service) Alike(ctx context.Context, q *iscc.Query) (*client.Similar, error) {
 	p := s.openTypedPage()
 	defer s.closePage(p)
-	found, err := s.findSimilar(ctx, p, code, maxEntryBytes, client.Filter{}, "")
+	found, err := s.findSimilar(ctx, p, q, maxEntryBytes, client.Filter{}, "")
 	if err != nil {
 		return nil, err
 	}
+	code := q.First()
 	similar := &client.Similar{
 		Code: code.String(), Bits: code.Bits, Threshold: code.Threshold(), Matches: []client.Match{},
 		Truncated: found.truncated, Cursor: found.cursor, More: found.more, Guidance: similarGuidance,
-		Blocked: found.blocks,
+		Blocked: found.blocks, Views: len(q.Views), Frames: len(q.Frames),
 	}
 	for _, m := range found.matches {
 		if m.Assertions, err = s.valuesOf(ctx, p, &p.entries[m.entry]); err != nil {

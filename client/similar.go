@@ -10,6 +10,8 @@ type Similar struct {
 	Matches   []Match `json:"similar" answer:"required"`
 	Truncated bool    `json:"truncated"` // there may be more
 	Guidance  string  `json:"guidance"`
+	Views     int     `json:"views,omitzero"`  // how many views of a picture were compared
+	Frames    int     `json:"frames,omitzero"` // how many frames of a video were compared
 	Cursor    string  `json:"cursor,omitzero"` // leads to the rest
 	// More is how many further matches the cursor leads to. Among thousands of similar codes it also
 	// counts some whose assertions were revoked.
@@ -21,13 +23,49 @@ type Similar struct {
 	Coverage *Coverage `json:"coverage,omitempty"` // which logs the answer draws on; nil if the node does not say
 }
 
+// Matched says which of an issuer's codes were similar.
+type Matched string
+
+// The values of [Matched].
+const (
+	MatchedWhole  Matched = "whole"  // the code of the whole picture or video
+	MatchedCrop   Matched = "crop"   // the code of a part of the picture
+	MatchedFrame  Matched = "frame"  // a frame of the video, which looks like the asked picture
+	MatchedFrames Matched = "frames" // frames of the video, which look like frames of the asked video
+)
+
 // Match is a file for which an issuer signed a similar code.
 type Match struct {
-	ArtifactHash string      `json:"artifactHash"`
-	Distance     int         `json:"distance"` // bits that differ
-	Code         string      `json:"code"`
-	ProvenRecord             // protocol.ParseContentCode reads it
-	Assertions   []Assertion `json:"assertions"` // that issuer's active ones
+	ArtifactHash string `json:"artifactHash"`
+	Distance     int    `json:"distance"` // bits that differ
+	Code         string `json:"code"`     // the issuer's nearest code
+	// Matched is empty in the answers of older nodes, which compare only whole files.
+	Matched Matched `json:"matched,omitzero"`
+	// Frames is how many of the issuer's frames agree, for MatchedFrames.
+	Frames int `json:"frames,omitzero"`
+	// NearestTo is the asked code that Distance refers to, unless that is Similar.Code.
+	NearestTo string `json:"nearestTo,omitzero"`
+	// protocol.ParseContentCode reads the record of a whole file, and ParseFurtherCodes the others.
+	ProvenRecord
+	Assertions []Assertion `json:"assertions"` // that issuer's active ones
+}
+
+// Codes are the content codes of one file. Send at most 128 views or frames, but not both.
+type Codes struct {
+	Code   string   `json:"code,omitzero"`    // of the whole file
+	Views  []string `json:"views,omitempty"`  // other framings of a picture
+	Frames []string `json:"frames,omitempty"` // frames of a video, in its order
+}
+
+// LookUpAlike is [Client.LookUpSimilarFiltered] for all codes of a file. It also finds cropped
+// pictures, excerpts of videos and stills. Older nodes do not have its route.
+func (c *Client) LookUpAlike(ctx context.Context, codes Codes, f Filter, cursor string) (*Similar, error) {
+	return post[Similar](ctx, c, "/assertions/similar", struct {
+		Codes
+		Domain string `json:"domain,omitzero"`
+		Issuer string `json:"issuer,omitzero"`
+		Cursor string `json:"cursor,omitzero"`
+	}{codes, f.Domain, f.Issuer, cursor})
 }
 
 // LookUpSimilar finds files by a content code, which package iscc/media makes.

@@ -103,19 +103,6 @@ func alikeTo(hash string, similar *client.Similar, node string) (all []*alike) {
 	return all
 }
 
-// mediumOf says what kind of file a match is. The header of a Video-Code begins with "EM" in base32.
-func mediumOf(similar *client.Similar, _ *client.Match) string {
-	if strings.HasPrefix(similar.Code, "ISCC:EM") {
-		return Text("like.video")
-	}
-	return Text("like.picture")
-}
-
-// howAlike says what the search compared, and how close the match is.
-func howAlike(similar *client.Similar, m *client.Match) string {
-	return Text("like.distance", m.Distance, similar.Bits)
-}
-
 // says words the assertion without any text of its issuer's.
 func (like *alike) says() Sentence {
 	key, who := "like."+string(like.Type), speaker(like.Assertion, "")

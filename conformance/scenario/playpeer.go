@@ -91,7 +91,7 @@ func (s *peerSigned) record(kind string) (string, error) {
 			return "", err
 		}
 		return string(made.Raw()), nil
-	case "content-code":
+	case "content-code", "further-codes":
 		made, err := protocol.NewContentCode([]byte(s.Payload), s.Fingerprint, sig)
 		if err != nil {
 			return "", err

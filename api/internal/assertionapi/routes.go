@@ -19,6 +19,8 @@ func (a *API) Routes() []wire.Route {
 			Compress: wire.Always},
 		{Pattern: "POST /assertions/lookup", Handle: a.lookUpMany, Deadline: deadline, Body: MaxLookupBody,
 			Compress: wire.Always},
+		{Pattern: "POST /assertions/similar", Handle: a.lookUpAlike, Budget: read, Deadline: deadline,
+			Body: MaxAlikeBody, Compress: wire.Always, Follower: wire.Served(wire.AfterRefresh)},
 	}, wire.Group(wire.Route{Budget: a.Limit.Submit, Deadline: deadline, Body: maxAssertionBody}, []wire.Route{
 		{Pattern: "POST /assertions", Handle: a.writing(a.createAssertion)},
 		{Pattern: "POST /assertions/:assertionId/revoke", Handle: a.writing(a.revokeAssertion)},

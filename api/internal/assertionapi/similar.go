@@ -13,10 +13,15 @@ import (
 	"mirnode/hosted"
 	"mirnode/internal/strictjson"
 	"mirnode/iscc"
+	"mirnode/protocol"
 )
 
-// similarRead is how many reads a look-up by content code counts as.
-const similarRead = 10
+const (
+	// similarRead is how many reads a look-up by content code counts as.
+	similarRead = 10
+	// codesPerWrite is how many further codes count as one write.
+	codesPerWrite = 16
+)
 
 func parseCode(text string) (iscc.Code, error) {
 	code, err := iscc.Parse(text)
@@ -93,15 +98,20 @@ func (a *API) lookUpSimilar(c *gin.Context) error {
 	})
 }
 
-// addContentCode is POST /assertions/{assertionId}/content-code. Codes have a budget of their own, as large as that
-// of assertions, and no quota: else each picture would count twice.
+// addContentCode is POST /assertions/{assertionId}/content-code. Content codes have a budget of their
+// own, as large as that of assertions, and no quota: else each picture would count twice. Further
+// codes have another such budget, in which every codesPerWrite of them count as one write.
 func (a *API) addContentCode(id [32]byte, document []byte) (assertionWrite, error) {
 	var code assertions.Signed
 	err := wire.ReadShape(document, AssertionLimits, submissionHint, signedShape(&code))
 	return assertionWrite{
 		outcome: writeCoded, free: true,
 		spend: func(c *gin.Context, caller *hosted.Caller) error {
-			return a.Limit.BudgetFor(caller, hosted.UseWrites).Charge(c.Writer.Header(), caller.Payer+" codes", 1)
+			bucket, writes := " codes", 1
+			if p, err := protocol.ParseContentCodePayload(code.Payload); err == nil && p.Further != nil {
+				bucket, writes = " further codes", (len(p.Codes())+codesPerWrite-1)/codesPerWrite
+			}
+			return a.Limit.BudgetFor(caller, hosted.UseWrites).Charge(c.Writer.Header(), caller.Payer+bucket, writes)
 		},
 		check: func(ctx context.Context) error { return a.Homes.CheckAssertion(ctx, id) },
 		do: func(ctx context.Context, caller hosted.Caller) (*assertions.Written, error) {

@@ -40,12 +40,14 @@ type Assertions interface {
 	Lookup(ctx context.Context, artifact [32]byte, cursor string) (*client.Lookup, error)
 	LookupBatch(ctx context.Context, artifacts [][32]byte) (map[string]*client.Lookup, error)
 	Similar(ctx context.Context, code iscc.Code) (*client.Similar, error)
+	Alike(ctx context.Context, q *iscc.Query) (*client.Similar, error)
 	Get(ctx context.Context, id [32]byte, caller *hosted.Caller) (*assertions.Proven, error)
 }
 
-// Codes reads the content code that a request asks about, and charges for its look-up.
+// Codes reads the content codes that a request asks about, and charges for their look-up.
 type Codes interface {
 	AskedCode(c *gin.Context) (iscc.Code, error)
+	AskedCodes(c *gin.Context) (*iscc.Query, error)
 }
 
 // LocalLog reports the state of the node's local log.

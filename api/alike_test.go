@@ -1,0 +1,84 @@
+package api_test
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"mirnode/api"
+	"mirnode/iscc"
+)
+
+// frameCodes returns the codes of frames that are not similar to each other.
+func frameCodes(count int) (texts []string) {
+	for i := range count {
+		sum, code := sha256.Sum256(fmt.Append(nil, i)), iscc.Code{Medium: iscc.Image, Bits: iscc.MaxBits}
+		for word := range code.Body {
+			code.Body[word] = binary.BigEndian.Uint64(sum[8*word:])
+		}
+		texts = append(texts, code.String())
+	}
+	return texts
+}
+
+func (p *publisher) newFrames(t *testing.T, frames []string) (target, body string) {
+	hash := p.newFile()
+	payload := p.payload("", hash, "algorithm", "io.iscc.v0")
+	delete(payload, "type")
+	payload["frames"] = frames
+	return "/assertions/" + p.asserts(t, "NOT_ISSUED_BY", hash) + "/content-code", encoded(p.signed(payload))
+}
+
+func TestFramesFindAVideo(t *testing.T) {
+	f := newFixture(t)
+	news, frames := f.publisher(t, "News"), frameCodes(64)
+	(&seller{news, "news.example"}).verifies(t, "news.example")
+	target, body := news.newFrames(t, frames)
+	expect(t, news.post(t, target, body), 200, `"receipt"`)
+	expect(t, news.post(t, target, body), 200, `"duplicate":true`)
+
+	excerpt, still := `{"frames":`+encoded(frames[10:15])+`}`, `{"code":"`+frames[7]+`"}`
+	answered(t, "an excerpt", f.post(t, "/assertions/similar", excerpt), 200, `"matched":"frames","frames":5`)
+	answered(t, "a still", f.post(t, "/assertions/similar", still), 200, `"views":1`, `"matched":"frame"`)
+	expect(t, f.get(t, "/assertions?similar="+frames[7]), 200, `"similar":[]`)
+	expect(t, f.post(t, "/assertions/similar", `{"domain":"other.example",`+still[1:]), 200, `"similar":[]`)
+	expect(t, f.post(t, "/a/"+file("copy"), excerpt), 200, "has denied a video that looks like this one")
+	expect(t, f.post(t, "/a/"+file("copy"), still), 200, "has denied a video with a frame that looks like this one")
+
+	since := encoded(map[string]time.Time{"compromisedAt": f.clock.Now()})
+	expect(t, news.post(t, "/issuers/"+news.id+"/keys/"+news.fingerprint+"/revoke", since), 200, "revokedAt")
+	expect(t, f.post(t, "/assertions/similar", excerpt), 200, `"similar":[]`)
+}
+
+func TestEachFrameCountsAgainstABudget(t *testing.T) {
+	f := newFixture(t, with(func(o *api.Options) {
+		o.Limits.Read, o.Limits.AssertionWrite = api.Rate{PerSecond: 1, Burst: 100}, api.Rate{PerSecond: 1, Burst: 6}
+	}))
+	news := f.publisher(t, "News")
+	for _, c := range []struct{ frames, status int }{{64, 200}, {33, 429}, {32, 200}} {
+		target, body := news.newFrames(t, frameCodes(c.frames))
+		answered(t, fmt.Sprint(c.frames, " frames"), news.post(t, target, body), c.status)
+	}
+	for _, c := range []struct{ frames, status int }{{30, 200}, {30, 429}, {1, 200}} {
+		answered(t, fmt.Sprint(c.frames, " frames"), f.post(t, "/assertions/similar", `{"frames":`+encoded(frameCodes(c.frames))+`}`), c.status)
+	}
+}
+
+func TestTheCodesOfALookUpAreChecked(t *testing.T) {
+	f, one := newFixture(t), encoded(frameCodes(1))
+	for body, want := range map[string]string{
+		`{}`:            "has no code",
+		`{"frames":[]}`: "has no code",
+		`{"views":` + one + `,"frames":` + one + `}`:                         "both a picture and a video",
+		`{"code":"` + imageCode + `","frames":` + one + `}`:                  "both a picture and a video",
+		`{"views":["ISCC:EEA4GQZQTY6J5DTH"]}`:                                "views[0] is not an Image-Code of 256 bits",
+		`{"frames":["` + strings.Replace(imageCode, ":EE", ":EM", 1) + `"]}`: "frames[0] is not an Image-Code",
+		`{"frames":` + encoded(frameCodes(129)) + `}`:                        "at most 128",
+		`{"frames":` + encoded(frameCodes(400)) + `}`:                        "more than 128",
+	} {
+		expect(t, f.post(t, "/assertions/similar", body), 400, want)
+	}
+}

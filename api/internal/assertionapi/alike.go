@@ -1,0 +1,133 @@
+package assertionapi
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/api/internal/wire"
+	"mirnode/assertions"
+	"mirnode/client"
+	"mirnode/internal/refusal"
+	"mirnode/internal/strictjson"
+	"mirnode/iscc"
+)
+
+const (
+	// MaxAlikeBody bounds a request with the codes of one file, in bytes.
+	MaxAlikeBody = 32 << 10
+	// furtherRead is how many reads each view or frame counts as, on top of similarRead.
+	furtherRead = 2
+
+	alikeHint = `send {"code":"ISCC:…","views":["ISCC:…",…]} for a picture, or {"frames":["ISCC:…",…]} for a ` +
+		`video, with at most 128 views or frames`
+)
+
+var alikeLimits = strictjson.Limits{Depth: 3, Values: iscc.MaxAsked + 16}
+
+// ErrOnlyWhole refuses views and frames at a node whose implementation of api.Assertions lacks them.
+var ErrOnlyWhole = wire.BadRequest("send GET /assertions?similar= with the file's content code",
+	"this node compares only the codes of whole files")
+
+// alikeLookups is not among Lookups, for the same reason as filteredLookups.
+type alikeLookups interface {
+	AppendAlike(ctx context.Context, dst []byte, q *iscc.Query, f client.Filter, cursor string) ([]byte, error)
+}
+
+var _ alikeLookups = (*assertions.Service)(nil)
+
+// lookUpAlike is POST /assertions/similar. It changes nothing, and is a POST because the codes do
+// not fit into a URL.
+func (a *API) lookUpAlike(c *gin.Context) error {
+	if a.Lookups == nil {
+		return refusal.ErrNoAssertions
+	}
+	lookups, can := a.Lookups.(alikeLookups)
+	if !can {
+		return ErrOnlyWhole
+	}
+	if _, err := wire.Parameters(c); err != nil {
+		return err
+	}
+	var narrow narrowing
+	q, err := a.askedCodes(c, wire.Shape{
+		{Name: "domain", Take: takeFilter(&narrow.filter.Domain)},
+		{Name: "issuer", Take: takeFilter(&narrow.filter.Issuer)},
+		{Name: "cursor", Take: wire.TakeText(&narrow.cursor)},
+	})
+	if err != nil {
+		return err
+	}
+	return a.writeCovered(c, nil, func(ctx context.Context, b []byte) ([]byte, error) {
+		return lookups.AppendAlike(ctx, b, q, narrow.filter, narrow.cursor)
+	})
+}
+
+// AskedCodes returns the codes of one file that the request's body has, and charges for their look-up.
+func (a *API) AskedCodes(c *gin.Context) (*iscc.Query, error) { return a.askedCodes(c, nil) }
+
+func (a *API) askedCodes(c *gin.Context, others wire.Shape) (*iscc.Query, error) {
+	document, err := a.Wire.ReadBody(c)
+	if err != nil {
+		return nil, err
+	}
+	q, err := decodeCodes(document, others)
+	if err != nil {
+		return nil, err
+	}
+	return q, a.Wire.Charge(c, a.Limit.Read, similarRead-1+furtherRead*(len(q.Views)+len(q.Frames)))
+}
+
+// decodeCodes parses a body with the codes of one file, and with the other members of a shape.
+func decodeCodes(document []byte, others wire.Shape) (*iscc.Query, error) {
+	q := new(iscc.Query)
+	err := wire.ReadShape(document, alikeLimits, alikeHint, slices.Concat(wire.Shape{
+		{Name: "code", Take: takeCode(&q.Whole)},
+		{Name: "views", Take: takeImageCodes(&q.Views)},
+		{Name: "frames", Take: takeImageCodes(&q.Frames)},
+	}, others))
+	switch {
+	case errors.Is(err, strictjson.ErrTooMany):
+		return nil, wire.BadRequest(alikeHint, "the request has more than %d codes", iscc.MaxAsked)
+	case err != nil:
+		return nil, err
+	case q.First().Bits == 0:
+		return nil, wire.BadRequest(alikeHint, "the request has no code")
+	case (len(q.Views) > 0 || q.Whole.Medium == iscc.Image) && (len(q.Frames) > 0 || q.Whole.Medium == iscc.Video):
+		return nil, wire.BadRequest(alikeHint, "the request has codes of both a picture and a video")
+	}
+	// A picture's own code is its first view. A shorter code would meet crops and frames by chance.
+	if q.Whole.Medium == iscc.Image && q.Whole.Bits == iscc.MaxBits {
+		others := slices.DeleteFunc(q.Views, func(view iscc.Code) bool { return view == q.Whole })
+		q.Views = slices.Insert(others, 0, q.Whole)
+	}
+	return q, nil
+}
+
+func takeCode(to *iscc.Code) func(strictjson.Value, string) error {
+	return func(v strictjson.Value, where string) (err error) {
+		if err = wire.Needs(v, strictjson.String, where); err == nil {
+			*to, err = parseCode(v.Text())
+		}
+		return err
+	}
+}
+
+func takeImageCodes(to *[]iscc.Code) func(strictjson.Value, string) error {
+	return func(v strictjson.Value, where string) error {
+		var texts []string
+		if err := wire.TakeTexts(&texts, iscc.MaxAsked)(v, where); err != nil {
+			return err
+		}
+		for i, text := range texts {
+			code, err := iscc.Parse(text)
+			if err != nil || code.Medium != iscc.Image || code.Bits != iscc.MaxBits {
+				return wire.BadRequest(alikeHint, "%s[%d] is not an Image-Code of 256 bits", where, i)
+			}
+			*to = append(*to, code)
+		}
+		return nil
+	}
+}

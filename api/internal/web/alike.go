@@ -1,0 +1,32 @@
+package web
+
+import (
+	"github.com/gin-gonic/gin"
+
+	"mirnode/api/internal/wire"
+	"mirnode/pages"
+	"mirnode/words"
+)
+
+var errNoFile = wire.BadRequest("name the file by its SHA-256", "this link is that of a claim, which has no copies")
+
+// alikePage is POST /a/{id}: the share page, with the files that look like the one whose codes the
+// body has.
+func (a *API) alikePage(c *gin.Context) error {
+	c.Writer.Header()["Content-Security-Policy"] = wire.PublicCSP
+	q, err := a.Codes.AskedCodes(c)
+	if err != nil {
+		return err
+	}
+	return a.writeShared(c, wire.PageType[0], func(s *shared, b []byte) ([]byte, error) {
+		if !s.OfFile() {
+			return b, errNoFile
+		}
+		found, err := a.Assertions.Alike(c.Request.Context(), q)
+		if err != nil {
+			return b, err
+		}
+		s.Reading, s.Alike = words.ReadSimilar(&s.lookup, found, s.Name)
+		return pages.Append(b, s.Share)
+	})
+}

@@ -1,0 +1,46 @@
+package words
+
+import (
+	"strings"
+
+	"mirnode/client"
+)
+
+// mediumOf says what kind of file a match is. Older nodes do not say what matched, but the header of
+// a Video-Code begins with "EM" in base32.
+func mediumOf(similar *client.Similar, m *client.Match) string {
+	switch {
+	case m.Matched == client.MatchedFrame:
+		return Text("like.still")
+	case m.Matched == client.MatchedFrames || strings.HasPrefix(similar.Code, "ISCC:EM"):
+		return Text("like.video")
+	}
+	return Text("like.picture")
+}
+
+// howAlike says which parts of two files are similar, and how close their nearest codes are.
+func howAlike(similar *client.Similar, m *client.Match) string {
+	distance := Text("like.distance", m.Distance, similar.Bits)
+	switch {
+	case m.Matched == client.MatchedFrames:
+		return Count("like.matched.frames", m.Frames) + " " + distance
+	case m.Matched == client.MatchedCrop || m.Matched == client.MatchedFrame:
+		return Text("like.matched."+string(m.Matched)) + " " + distance
+	case m.NearestTo != "":
+		return Text("like.matched.view") + " " + distance
+	}
+	return distance
+}
+
+// Checked says what a search for similar files has compared. It returns "" if there was no search.
+func Checked(similar *client.Similar) string {
+	switch {
+	case similar.Code == "":
+		return ""
+	case similar.Frames > 0:
+		return Count("js.checked.frames", similar.Frames)
+	case similar.Views > 1:
+		return Text("js.checked.views", similar.Views-1)
+	}
+	return Text("js.checked.whole")
+}
