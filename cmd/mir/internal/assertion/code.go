@@ -80,9 +80,9 @@ func (a *artifact) wantedCode(cmd *cobra.Command) (_ iscc.Code, ok bool) {
 	return code, err == nil
 }
 
-// addCode signs and sends the code of an assertion's file.
-func (signer *assertionSigner) addCode(id string, a *artifact, code iscc.Code) error {
-	p := protocol.ContentCodePayload{Code: code, IssuerID: signer.id.IssuerID, Timestamp: timestampNow()}
+// addCodes signs and sends the code or the further codes of an assertion's file. It completes the payload.
+func (signer *assertionSigner) addCodes(id string, a *artifact, p protocol.ContentCodePayload) error {
+	p.IssuerID, p.Timestamp = signer.id.IssuerID, timestampNow()
 	if _, err := hex.Decode(p.Artifact[:], []byte(a.hash)); err != nil {
 		return err
 	}
@@ -102,7 +102,7 @@ func (signer *assertionSigner) publishCode(id string, a *artifact) {
 	}
 	done := "would be published too"
 	if !signer.flags.dryRun {
-		if err := signer.addCode(id, a, code); err != nil {
+		if err := signer.addCodes(id, a, protocol.ContentCodePayload{Code: code}); err != nil {
 			warnOfCode(signer.cmd, a, err)
 			return
 		}
@@ -112,6 +112,7 @@ func (signer *assertionSigner) publishCode(id string, a *artifact) {
 		cli.Note(signer.cmd, "The content code of %s %s, so that re-encoded copies lead here: %s", a.path, done,
 			code.String())
 	}
+	signer.publishFurther(id, a)
 }
 
 func warnOfCode(cmd *cobra.Command, a *artifact, err error) {
@@ -125,7 +126,7 @@ func (l *lookup) addSimilar(cmd *cobra.Command, node *cli.Client, q *artifact) e
 	if !ok {
 		return nil
 	}
-	found, raw, err := cli.Get[client.Similar](node, "/assertions?similar="+code.String()+filterQuery(l.filter))
+	found, raw, err := askAlike(node, q.askedCodes(cmd, code), l.filter)
 	if err != nil {
 		cli.Note(cmd, "warning: the node did not look for files like %s, as older ones do not: %s", q.path,
 			cli.FaultOf(err).Message)
@@ -142,8 +143,8 @@ func (l *lookup) addSimilar(cmd *cobra.Command, node *cli.Client, q *artifact) e
 	var members struct{ Similar json.RawMessage }
 	err = json.Unmarshal(raw, &members)
 	l.similar = *found
-	l.raw = slices.Concat(l.raw[:len(l.raw)-1],
-		fmt.Appendf(nil, `,"similarTo":"%s","similar":%s}`, code, members.Similar))
+	l.raw = slices.Concat(l.raw[:len(l.raw)-1], fmt.Appendf(nil,
+		`,"similarTo":"%s","views":%d,"frames":%d,"similar":%s}`, code, found.Views, found.Frames, members.Similar))
 	return err
 }
 

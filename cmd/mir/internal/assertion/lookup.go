@@ -33,7 +33,8 @@ func NewLookupCommand() *cobra.Command {
 			"openssl, certutil, Get-FileHash, …), also on standard\n" +
 			"input; or give a look-up link: its hash is looked up at the node of --node or MIR_NODE if either names " +
 			"one, else at the link's.\n\n" +
-			"For a picture or a video, the content code is sent too, which finds similar files.\n\n" +
+			"For a picture or a video, content codes are sent too. They find similar files, also if the copy is cropped, " +
+			"mirrored or an excerpt.\n\n" +
 			"A node verifies what it returns, but you need not trust it: `mir assertion verify ASSERTION-ID` " +
 			"verifies an assertion here.\n\n" +
 			"Exit code 0: there are assertions about each file. 1: at least one file has none, which is no evidence " +
@@ -226,6 +227,9 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 	}
 	page.Line()
 	describeReading(page, reading)
+	if checked := words.Checked(&l.similar); checked != "" {
+		page.Text(checked)
+	}
 	for i := range alike {
 		describeLikeness(page, &alike[i])
 	}

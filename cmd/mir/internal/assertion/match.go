@@ -13,6 +13,7 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
+	"mirnode/iscc"
 	"mirnode/protocol"
 )
 
@@ -60,13 +61,14 @@ type matching struct {
 
 // matched is the result for one file and one assertion about it.
 type matched struct {
-	File        string       `json:"file"`
-	Hash        string       `json:"artifactHash"`
-	AssertionID string       `json:"assertionId,omitzero"` // "": the issuer has no assertion about the file
-	Type        string       `json:"type,omitzero"`
-	Changed     bool         `json:"changed"`
-	Set         metadataPart `json:"set,omitzero"`         // what was set, or would be with --dry-run
-	ContentCode string       `json:"contentCode,omitzero"` // the same
+	File         string       `json:"file"`
+	Hash         string       `json:"artifactHash"`
+	AssertionID  string       `json:"assertionId,omitzero"` // "": the issuer has no assertion about the file
+	Type         string       `json:"type,omitzero"`
+	Changed      bool         `json:"changed"`
+	Set          metadataPart `json:"set,omitzero"`          // what was set, or would be with --dry-run
+	ContentCode  string       `json:"contentCode,omitzero"`  // the same
+	FurtherCodes int          `json:"furtherCodes,omitzero"` // how many crops or frames were published, or would be
 }
 
 func (m *matching) files(names []string) error {
@@ -115,8 +117,11 @@ func (m *matching) file(a *artifact, got []client.Assertion) (found bool, err er
 			}
 		}
 		if !found {
-			found, result.ContentCode = true, m.addCode(a, own.ID)
-			result.Changed = result.Changed || result.ContentCode != "" && !m.dryRun
+			if code, ok := a.wantedCode(m.cmd); ok {
+				result.ContentCode, result.FurtherCodes = m.addCode(a, own.ID, code), m.addFurther(a, own.ID)
+			}
+			found = true
+			result.Changed = result.Changed || (result.ContentCode != "" || result.FurtherCodes > 0) && !m.dryRun
 		}
 		if err := m.print(result); err != nil {
 			return false, err
@@ -129,11 +134,7 @@ func (m *matching) file(a *artifact, got []client.Assertion) (found bool, err er
 }
 
 // addCode publishes the file's content code unless it finds the assertion already, and returns it then.
-func (m *matching) addCode(a *artifact, id string) string {
-	code, ok := a.wantedCode(m.cmd)
-	if !ok {
-		return ""
-	}
+func (m *matching) addCode(a *artifact, id string, code iscc.Code) string {
 	found, _, err := cli.Get[client.Similar](m.home, "/assertions?similar="+code.String())
 	if err == nil && slices.ContainsFunc(found.Matches, func(like client.Match) bool {
 		return slices.ContainsFunc(like.Assertions, func(own client.Assertion) bool { return own.ID == id })
@@ -143,7 +144,7 @@ func (m *matching) addCode(a *artifact, id string) string {
 	if err == nil && !m.dryRun {
 		var signer *assertionSigner
 		if signer, err = m.signer(); err == nil {
-			err = signer.addCode(id, a, code)
+			err = signer.addCodes(id, a, protocol.ContentCodePayload{Code: code})
 		}
 	}
 	if err != nil {
@@ -190,7 +191,7 @@ func (m *matching) print(r matched) error {
 		return cli.PrintJSON(m.cmd, r)
 	case r.AssertionID == "":
 		return cli.Print(m.cmd, "%s: you have no assertion about it\n", r.File)
-	case r.Set.isZero() && r.ContentCode == "":
+	case r.Set.isZero() && r.ContentCode == "" && r.FurtherCodes == 0:
 		return cli.Print(m.cmd, "%s: %s %s is complete\n", r.File, r.Type, r.AssertionID)
 	}
 	done := "filled in"
@@ -200,6 +201,9 @@ func (m *matching) print(r matched) error {
 	set := r.Set.words()
 	if r.ContentCode != "" {
 		set = strings.TrimPrefix(set+", content code "+r.ContentCode, ", ")
+	}
+	if r.FurtherCodes > 0 {
+		set = strings.TrimPrefix(set+", "+cli.Plural(r.FurtherCodes, "further code"), ", ")
 	}
 	return cli.Print(m.cmd, "%s: %s %s %s: %s\n", r.File, r.Type, r.AssertionID, done, set)
 }

@@ -1,0 +1,142 @@
+package assertion
+
+import (
+	"encoding/json"
+	"net/http"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/client"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/likeness/scan"
+	"mirnode/iscc"
+	"mirnode/protocol"
+)
+
+// This file has what the commands do with further codes: those of a picture's crops and views, and
+// of a video's frames. Each function expects a file that has a content code.
+
+// furtherCodes are those that a signer publishes for a file.
+type furtherCodes scan.Codes
+
+func (f furtherCodes) payload() protocol.ContentCodePayload {
+	if f.Video {
+		return protocol.ContentCodePayload{Further: &protocol.FurtherCodes{Frames: f.List}}
+	}
+	return protocol.ContentCodePayload{Further: &protocol.FurtherCodes{Crops: f.List}}
+}
+
+// words returns what each code is made of, and which copies the codes find.
+func (f furtherCodes) words() (part, copies string) {
+	if f.Video {
+		return "frame", "excerpts and stills"
+	}
+	return "crop", "cropped copies"
+}
+
+// furtherCodes returns the codes to publish. If there are none, it tells why.
+func (a *artifact) furtherCodes(cmd *cobra.Command) furtherCodes {
+	made, err := scan.Publish(cmd.Context(), a.path, a.mime)
+	switch _, copies := furtherCodes(made).words(); {
+	case err != nil:
+		cli.Note(cmd, "warning: %s has no codes of crops or frames, so only whole copies are found: %v.", a.path, err)
+		return furtherCodes{}
+	case len(made.List) == 0 && !cli.WantsJSON(cmd):
+		cli.Note(cmd, "%s has too little detail for further codes, so %s may not be found.", a.path, copies)
+	}
+	return furtherCodes(made)
+}
+
+// publishFurther follows the content code.
+func (signer *assertionSigner) publishFurther(id string, a *artifact) {
+	further := a.furtherCodes(signer.cmd)
+	if len(further.List) == 0 {
+		return
+	}
+	done := "would be published"
+	if !signer.flags.dryRun {
+		if err := signer.addCodes(id, a, further.payload()); err != nil {
+			warnOfFurther(signer.cmd, a, err)
+			return
+		}
+		done = "are published"
+	}
+	if part, copies := further.words(); !cli.WantsJSON(signer.cmd) {
+		cli.Note(signer.cmd, "Further codes %s for %s, so that %s lead here too.", done,
+			cli.Plural(len(further.List), part), copies)
+	}
+}
+
+func warnOfFurther(cmd *cobra.Command, a *artifact, err error) {
+	cli.Note(cmd, "warning: the codes of crops or frames are not published (%s). Older nodes do not accept them. "+
+		"To try again: mir assertion match %s", cli.FaultOf(err).Message, cli.ShellQuote(a.path))
+}
+
+// addFurther publishes the file's further codes unless they find the assertion already, and returns
+// how many it has published.
+func (m *matching) addFurther(a *artifact, id string) int {
+	further := a.furtherCodes(m.cmd)
+	if len(further.List) == 0 {
+		return 0
+	}
+	found, _, err := sendCodes(m.home, queryOf(scan.Codes(further)), client.Filter{Issuer: m.issuer})
+	if err == nil && slices.ContainsFunc(found.Matches, func(like client.Match) bool {
+		return like.ArtifactHash == a.hash && like.Matched != client.MatchedWhole
+	}) {
+		return 0
+	}
+	if err == nil && !m.dryRun {
+		var signer *assertionSigner
+		if signer, err = m.signer(); err == nil {
+			err = signer.addCodes(id, a, further.payload())
+		}
+	}
+	if err != nil {
+		warnOfFurther(m.cmd, a, err)
+		return 0
+	}
+	return len(further.List)
+}
+
+// queryOf returns further codes as a look-up has them.
+func queryOf(codes scan.Codes) client.Codes {
+	if codes.Video {
+		return client.Codes{Frames: iscc.Strings(codes.List)}
+	}
+	return client.Codes{Views: iscc.Strings(codes.List)}
+}
+
+// askedCodes returns the codes by which a reader looks for files like this one.
+func (a *artifact) askedCodes(cmd *cobra.Command, whole iscc.Code) client.Codes {
+	made, err := scan.Ask(cmd.Context(), a.path, a.mime)
+	if err != nil {
+		cli.Note(cmd, "warning: %s is compared only as a whole: %v.", a.path, err)
+		return client.Codes{Code: whole.String()}
+	}
+	asked := queryOf(made)
+	asked.Code = whole.String()
+	return asked
+}
+
+// askAlike looks up the codes of one file. An older node lacks the route, and is asked about the
+// code of the whole file. Its answer then counts no views or frames, which tells the reader so.
+func askAlike(node *cli.Client, codes client.Codes, f client.Filter) (*client.Similar, json.RawMessage, error) {
+	found, raw, err := sendCodes(node, codes, f)
+	if err == nil {
+		return found, raw, nil
+	}
+	if refusal := cli.FaultOf(err).Refusal; refusal == nil ||
+		refusal.Status != http.StatusNotFound && refusal.Status != http.StatusMethodNotAllowed {
+		return nil, nil, err
+	}
+	return cli.Get[client.Similar](node, "/assertions?similar="+codes.Code+filterQuery(f))
+}
+
+func sendCodes(node *cli.Client, codes client.Codes, f client.Filter) (*client.Similar, json.RawMessage, error) {
+	return cli.Send[client.Similar](node, http.MethodPost, "/assertions/similar", struct {
+		client.Codes
+		Domain string `json:"domain,omitempty"`
+		Issuer string `json:"issuer,omitempty"`
+	}{codes, f.Domain, f.Issuer})
+}
