@@ -1,4 +1,6 @@
 version: "2"
+run:
+  build-tags: [nomsgpack, peers] # the benchmark's peers, which the shipped program lacks
 linters:
   default: standard # errcheck, govet, ineffassign, staticcheck, unused
   enable:

@@ -102,7 +102,8 @@ var layout = []struct {
 	{"cluster", []string{"internal/patience", "internal/strictjson", "internal/nearest", "internal/pemfile", "internal/wait", "internal/testnet", "protocol", "discovery", "verifier", "translog", "node"}},
 	// for tests alone
 	{"internal/clustertest", []string{"internal/testtier", "internal/patience", "protocol", "client", "cluster"}},
-	{"bench", []string{"internal/likeness", "pages", "internal/logindex", "internal/block", "internal/decision", "internal/revocation", "backup", "iscc", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "issuers", "hosted", "events", "assertions", "audit", "feed", "api", "node", "cluster"}},
+	{"internal/benchpeers", []string{"protocol"}},
+	{"bench", []string{"internal/pemfile", "internal/likeness", "pages", "internal/logindex", "internal/block", "internal/decision", "internal/revocation", "backup", "iscc", "internal/wait", "protocol", "discovery", "verifier", "translog", "client", "store", "issuers", "hosted", "events", "assertions", "audit", "feed", "api", "node", "cluster"}},
 
 	// the program: what its commands share, then the commands
 	{"cmd/mir/internal/cli", []string{"words", "internal/textfile", "internal/version", "internal/address", "internal/nearest", "internal/pemfile", "internal/secret", "internal/strictjson", "internal/untrusted", "internal/wait", "protocol", "discovery", "client", "cluster"}},
@@ -119,7 +120,7 @@ var layout = []struct {
 	{"cmd/mir/internal/conformance", []string{"internal/reference", "internal/patience", "internal/textfile", "internal/nearest", "internal/testnet", "protocol", "node", "cluster", "conformance", "cmd/mir/internal/cli"}},
 	{"cmd/mir/internal/node", []string{"internal/revocation", "internal/textfile", "internal/pemfile", "internal/wait", "protocol", "translog", "store", "backup", "configs", "internal/atomicfile", "discovery", "node", "client", "cmd/mir/internal/cli"}},
 	{"cmd/mir/internal/account", []string{"internal/textfile", "internal/atomicfile", "client", "cmd/mir/internal/cli"}},
-	{"cmd/mir/internal/bench", []string{"internal/nearest", "gossip", "bench", "cmd/mir/internal/cli"}},
+	{"cmd/mir/internal/bench", []string{"internal/benchpeers", "internal/nearest", "gossip", "bench", "cmd/mir/internal/cli"}},
 	{"cmd/mir/internal/audit", []string{"internal/textfile", "internal/atomicfile", "client", "audit", "cmd/mir/internal/cli", "cmd/mir/internal/keysource", "cmd/mir/internal/log", "cmd/mir/internal/issuer"}},
 	{"cmd/mir/internal/history", []string{"protocol", "client", "cmd/mir/internal/cli", "cmd/mir/internal/keyfile", "cmd/mir/internal/issuer"}},
 	{"cmd/mir/internal/erasure", []string{"protocol", "client", "cmd/mir/internal/cli", "cmd/mir/internal/keyfile", "cmd/mir/internal/issuer"}},
@@ -129,11 +130,11 @@ var layout = []struct {
 
 // libraries lists the packages that may use a library outside tests.
 var libraries = map[string][]string{
-	"github.com/jackc/pgx/v5":            {"store/kv/postgres"},
+	"github.com/jackc/pgx/v5":            {"store/kv/postgres", "internal/benchpeers"},
 	"github.com/tidwall/btree":           {"store/internal/index"},
 	"go.etcd.io/bbolt":                   {"store/kv"},
 	"github.com/miekg/dns":               {"discovery", "internal/testnet", "internal/dnstest"},
-	"github.com/gin-gonic/gin":           {"api", "bench"},
+	"github.com/gin-gonic/gin":           {"api", "bench", "internal/benchpeers"},
 	"github.com/go-webauthn/webauthn":    {"accounts"},
 	"github.com/wneessen/go-mail":        {"accounts"},
 	"github.com/go-json-experiment/json": {"internal/strictjson"},
@@ -141,9 +142,9 @@ var libraries = map[string][]string{
 	"github.com/evanw/esbuild":           {"pages/internal/bundle"},
 	"github.com/spf13/cobra":             {"cmd/mir"},
 	"github.com/hashicorp/memberlist":    {"gossip"},
-	"github.com/transparency-dev":        {"translog"},
+	"github.com/transparency-dev":        {"translog", "internal/benchpeers"},
 	"sigsum.org/sigsum-go":               {"internal/witnesstest"},
-	"golang.org/x/mod/sumdb":             {"translog", "internal/witnessing", "internal/vindex", "internal/logindex", "internal/loglist", "store", "gossip", "node", "cluster", "cmd/mir", "conformance", "internal/reference"},
+	"golang.org/x/mod/sumdb":             {"translog", "internal/witnessing", "internal/vindex", "internal/logindex", "internal/loglist", "store", "gossip", "node", "cluster", "cmd/mir", "conformance", "internal/reference", "bench", "internal/benchpeers"},
 }
 
 // listed is what `go list -json` says of a package, as far as this test cares.

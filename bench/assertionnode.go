@@ -19,6 +19,7 @@ import (
 const (
 	batchHashes   = assertions.MaxBatch
 	batchesShare  = 20  // requests for one artifact to a request for a batch
+	fewKnown      = 5   // files of a batch that have assertions, when a platform asks about its uploads
 	zipfExponent  = 1.1 // of the choice where few artifacts are asked for most often
 	lookupsTarget = 0.6
 )
@@ -84,21 +85,22 @@ func (w *suite) openAssertions(
 func (d *assertionNode) comparisons(requests int) []comparison {
 	held := fmt.Sprintf("%d assertions held", d.corpus.count)
 	single := `"assertions":[{"id":"assertion_`
+	size, batches := min(batchHashes, d.corpus.artifacts()), max(requests/batchesShare, 1)*lookupRounds
+	queried := fmt.Sprintf(`"hashesQueried":%d`, size)
 	return []comparison{
 		{
 			name: "GET /assertions?hash=, any artifact, " + held, address: d.address, whole: single,
 			target:   lookupsTarget,
 			requests: d.lookups(requests*lookupRounds, d.uniform(1)),
 		}, {
-			name: "GET /assertions?hash=, some far more often than others, " +
-				held, address: d.address, whole: single, target: lookupsTarget,
-			requests: d.lookups(requests*lookupRounds, d.zipf(2)),
+			name: "GET /assertions?hash=, some far more often than others, " + held, address: d.address,
+			whole: single, target: 0.85, requests: d.lookups(requests*lookupRounds, d.zipf(2)),
 		}, {
-			name: fmt.Sprintf("POST /assertions/lookup of %d, any artifacts, %s",
-				min(batchHashes, d.corpus.artifacts()), held), address: d.address,
-			whole:    fmt.Sprintf(`"hashesQueried":%d`, min(batchHashes, d.corpus.artifacts())),
-			target:   0.5,
-			requests: d.batches(max(requests/batchesShare, 1)*lookupRounds, d.uniform(3)),
+			name: fmt.Sprintf("POST /assertions/lookup of %d, all known, %s", size, held), address: d.address,
+			whole: queried, requests: d.batches(batches, size, d.uniform(3)),
+		}, {
+			name: fmt.Sprintf("POST /assertions/lookup of %d, %d known, %s", size, fewKnown, held), address: d.address,
+			whole: single, target: 0.5, requests: d.batches(batches, fewKnown, d.uniform(4)),
 		},
 	}
 }
@@ -125,12 +127,16 @@ func (d *assertionNode) lookups(count int, choose func() int) [][]byte {
 }
 
 // batches makes requests for a hundred different artifacts each, or for all where there are fewer.
-func (d *assertionNode) batches(count int, choose func() int) [][]byte {
+// So many of them are known, and nobody has asserted anything about the others.
+func (d *assertionNode) batches(count, known int, choose func() int) [][]byte {
 	requests := make([][]byte, count)
 	for i := range requests {
 		chosen, hashes := map[int]bool{}, []string{}
 		for len(hashes) < min(batchHashes, d.corpus.artifacts()) {
 			a := choose()
+			if len(hashes) >= known {
+				a += d.corpus.artifacts()
+			}
 			if !chosen[a] {
 				hash := artifact(a)
 				hashes = append(hashes, hex.EncodeToString(hash[:]))

@@ -21,7 +21,8 @@ import (
 
 // Options say what is measured and on how much.
 type Options struct {
-	// Names are the benchmarks to run, of Names(); empty: all.
+	// Names are the benchmarks to run, of Names(); empty: all but "scale", which needs ten
+	// times the disk.
 	Names []string
 	// Held is how many claims the store holds already when the large cases are measured.
 	Held int
@@ -47,8 +48,13 @@ type Options struct {
 	// Dir is where the data is built; it needs about 3 KiB for each claim and each assertion held.
 	// Empty: the system's temporary folder.
 	Dir string
-	// Database is the URL of a PostgreSQL without a node's data; "" leaves its benchmark out.
+	// Database is the URL of a PostgreSQL without a node's data; "" leaves its benchmarks out.
 	Database string
+	// Peers are measured beside the node. Nil leaves their benchmarks out.
+	Peers *Peers
+	// Against is the path of another build of the program, which is measured beside Program. "" leaves
+	// that benchmark out.
+	Against string
 	// Profiles is a folder for CPU profiles of verification, submissions, ingestion and look-ups, without
 	// the building of their data; "": none.
 	Profiles string
@@ -97,6 +103,8 @@ var benchmarks = []struct {
 	{"lookup", benchLookup},
 	{"audit", benchAudit},
 	{"start", benchStart},
+	{"disk", benchDisk},
+	{"history", benchHistory},
 	{"purge", benchPurge},
 	{"assertions", benchAssertions},
 	{"proofs", benchProofs},
@@ -105,6 +113,10 @@ var benchmarks = []struct {
 	{"catchup", benchCatchUp},
 	{"partial", benchPartial},
 	{"postgres", benchPostgres},
+	{"tessera", benchTessera},
+	{"table", benchTable},
+	{"builds", benchBuilds},
+	{"scale", benchScale},
 }
 
 // Names lists the benchmarks.
@@ -137,7 +149,7 @@ func Run(ctx context.Context, o Options) (_ []Measurement, err error) {
 	w := &suite{Options: o, dir: dir, corpus: newCorpus()}
 	var all []Measurement
 	for _, b := range benchmarks {
-		if len(o.Names) > 0 && !slices.Contains(o.Names, b.name) {
+		if !slices.Contains(o.Names, b.name) && (len(o.Names) > 0 || b.name == "scale") {
 			continue
 		}
 		w.print("%s …", b.name)
@@ -201,6 +213,15 @@ func against(m Measurement, limit string, bound float64, target string, value, r
 	m.Limit, m.Bound, m.Ratio, m.Target = limit, bound, m.Value/bound, target
 	m.Met = m.Value >= value && m.Ratio >= ratio
 	return m
+}
+
+// atLeast is against for a target that is only a ratio, or none if that is 0.
+func atLeast(m Measurement, limit string, bound, ratio float64) Measurement {
+	target := ""
+	if ratio > 0 {
+		target = fmt.Sprintf("≥ %v ×", ratio)
+	}
+	return against(m, limit, bound, target, 0, ratio)
 }
 
 // share returns the time below which that share of the sorted times lies. It panics on none.

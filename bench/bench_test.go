@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"mirnode/bench"
+	"mirnode/internal/benchpeers"
 	"mirnode/internal/clustertest"
 	"mirnode/internal/pgtest"
 	"mirnode/internal/testtier"
@@ -57,6 +58,8 @@ func TestEveryBenchmark(t *testing.T) {
 		},
 	}
 	options.Database = pgtest.Start(t).URL("bench")
+	options.Peers = &bench.Peers{OpenLog: benchpeers.OpenLog, OpenTable: benchpeers.OpenTable}
+	options.Names, options.Against = bench.Names(), program
 	measured, err := bench.Run(t.Context(), options)
 	if err != nil {
 		t.Fatal(err)
@@ -73,7 +76,7 @@ func TestEveryBenchmark(t *testing.T) {
 	if err := bench.Print(&table, measured); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"verify a claim", "ingest in batches", "POST /claims", "POST /events", "beside a greedy one", "during a flood", "GET /claims/{id}", "GET /claims?subject=", "kill -9", "GET /history", "20 subscribers", "an assertions-only node", "assertions made", "proved look-ups", "similar codes among", "GET /assertions?hash=, any", "POST /assertions/lookup of 100"} {
+	for _, want := range []string{"verify a claim", "ingest in batches", "POST /claims", "POST /events", "beside a greedy one", "during a flood", "GET /claims/{id}", "GET /claims?subject=", "kill -9", "GET /history", "20 subscribers", "an assertions-only node", "assertions made", "proved look-ups", "similar codes among", "GET /assertions?hash=, any", "POST /assertions/lookup of 100, 5 known", "disk for a claim", "first history", "Tessera", "gin with a PostgreSQL table", "a whole node: POST /claims", "3000 claims held: from the start"} {
 		if !strings.Contains(table.String(), want) {
 			t.Errorf("the table has no line for %q:\n%s", want, &table)
 		}

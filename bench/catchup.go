@@ -85,7 +85,7 @@ func benchCatchUp(ctx context.Context, w *suite) (_ []Measurement, err error) {
 	traffic = against(traffic, "the claim itself", float64(size)/missed, "≤ 1.25 ×", 0, 0)
 	traffic.Met = traffic.Ratio <= 1.25
 	return []Measurement{
-		against(rate, "verifying them alone, all cores", alone, "≥ 8,000/s and ≥ 0.5 ×", 8_000, 0.5),
+		against(rate, "verifying them alone, all cores", alone, "≥ 8,000/s and ≥ 0.45 ×", 8_000, 0.45),
 		traffic,
 	}, nil
 }

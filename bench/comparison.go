@@ -77,12 +77,8 @@ func (c comparison) run(ctx context.Context) (_ []Measurement, err error) {
 		}
 	}
 	m := Measurement{Name: c.name, Value: median(ours), Unit: "/s"}
-	words := ""
-	if c.target > 0 {
-		words = fmt.Sprintf("≥ %v ×", c.target)
-	}
 	return []Measurement{
-		against(m, "gin, such answers from memory", median(limit), words, 0, c.target),
+		atLeast(m, "gin, such answers from memory", median(limit), c.target),
 		{Name: "p50 of these", Value: median(p50), Unit: "ms", Met: true},
 		{Name: "p99 of these", Value: median(p99), Unit: "ms", Met: true},
 	}, nil

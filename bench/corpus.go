@@ -25,16 +25,19 @@ const (
 // timestamps out of order over a year. Claim i is the same in every run. It is safe for concurrent
 // use.
 type corpus struct {
-	keys  []ed25519.PrivateKey
-	types []string
-	start time.Time
+	keys         []ed25519.PrivateKey
+	fingerprints []string // of the keys
+	types        []string
+	start        time.Time
 }
 
 func newCorpus() *corpus {
 	c := &corpus{types: protocol.CoreTypes(), start: time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC)}
 	for d := range corpusDomains {
 		seed := sha256.Sum256(fmt.Appendf(nil, "mirnode benchmark key %d", d))
-		c.keys = append(c.keys, ed25519.NewKeyFromSeed(seed[:]))
+		key := ed25519.NewKeyFromSeed(seed[:])
+		c.keys = append(c.keys, key)
+		c.fingerprints = append(c.fingerprints, protocol.Fingerprint(key.Public().(ed25519.PublicKey)))
 	}
 	return c
 }
@@ -93,6 +96,15 @@ func documents(claims []*protocol.Claim) [][]byte {
 		raw[i] = claim.Raw()
 	}
 	return raw
+}
+
+// publicKeys returns the public keys by their fingerprints.
+func (c *corpus) publicKeys() map[string]ed25519.PublicKey {
+	keys := make(map[string]ed25519.PublicKey)
+	for d, private := range c.keys {
+		keys[c.fingerprints[d]] = private.Public().(ed25519.PublicKey)
+	}
+	return keys
 }
 
 // verifier returns a verifier that knows all keys of the corpus, and further ones.

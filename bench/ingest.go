@@ -1,12 +1,13 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
-	"sync/atomic"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -102,7 +103,9 @@ func benchIngest(ctx context.Context, w *suite) ([]Measurement, error) {
 		return nil, err
 	}
 	rate, err := profiled(ctx, func(ctx context.Context) (float64, error) {
-		return ingest(ctx, held, w.corpus.verifier(), documents(more))
+		raw, began := documents(more), time.Now()
+		err := ingest(ctx, held, w.corpus.verifier(), raw)
+		return float64(len(raw)) / time.Since(began).Seconds(), err
 	})
 	stats := held.Stats()
 	if err = errors.Join(err, held.Close()); err != nil {
@@ -141,27 +144,24 @@ func (w *suite) plainRate(claims []*protocol.Claim) (float64, error) {
 	return float64(len(claims)) / elapsed.Seconds(), errors.Join(err, plain.Close())
 }
 
-// ingest verifies and appends the documents in batches of ingestBatch, as several clients at once
-// would.
-func ingest(ctx context.Context, to *store.Store, check *verifier.Verifier, raw [][]byte) (float64, error) {
-	var next atomic.Int64
-	group, ctx := errgroup.WithContext(ctx)
-	start := time.Now()
-	for range ingestClients {
-		group.Go(func() error {
-			for {
-				at := int(next.Add(ingestBatch) - ingestBatch)
-				if at >= len(raw) || ctx.Err() != nil {
-					return ctx.Err()
-				}
-				if err := ingestOne(ctx, to, check, raw[at:min(at+ingestBatch, len(raw))]); err != nil {
-					return err
-				}
-			}
-		})
+// inBatches passes the items to take in batches of ingestBatch, as several clients at once would.
+func inBatches[T any](ctx context.Context, items []T, take func(context.Context, []T) error) error {
+	group, inner := errgroup.WithContext(ctx)
+	group.SetLimit(ingestClients)
+	for batch := range slices.Chunk(items, ingestBatch) {
+		if inner.Err() != nil {
+			break
+		}
+		group.Go(func() error { return take(inner, batch) })
 	}
-	err := group.Wait()
-	return float64(len(raw)) / time.Since(start).Seconds(), err
+	return cmp.Or(group.Wait(), ctx.Err())
+}
+
+// ingest verifies and appends the documents in batches.
+func ingest(ctx context.Context, to *store.Store, check *verifier.Verifier, raw [][]byte) error {
+	return inBatches(ctx, raw, func(ctx context.Context, batch [][]byte) error {
+		return ingestOne(ctx, to, check, batch)
+	})
 }
 
 func ingestOne(ctx context.Context, to *store.Store, check *verifier.Verifier, raw [][]byte) error {
@@ -173,6 +173,11 @@ func ingestOne(ctx context.Context, to *store.Store, check *verifier.Verifier, r
 		}
 		claims = append(claims, verdict.Claim)
 	}
+	return appendClaims(ctx, to, claims)
+}
+
+// appendClaims appends claims, and fails if the store had one of them.
+func appendClaims(ctx context.Context, to *store.Store, claims []*protocol.Claim) error {
 	answers, err := to.AppendClaims(ctx, toAppend(claims))
 	if err != nil {
 		return err

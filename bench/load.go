@@ -25,6 +25,8 @@ type load struct {
 	request     func(i int) []byte // the i-th request, whole; it keeps the connection alive
 	want        int                // the status that each answer must have
 	total       int                // how many requests in all
+	// whole reports whether the answer to the i-th request has what it must. It may be nil.
+	whole func(i int, answer []byte) bool
 }
 
 // loadResult has the rate and the times of a load.
@@ -84,8 +86,8 @@ func (l load) connection(ctx context.Context, next *atomic.Int64) ([]time.Durati
 		if err = errors.Join(err, answer.Body.Close()); err != nil {
 			return nil, err
 		}
-		if answer.StatusCode != l.want {
-			return nil, fmt.Errorf("request %d was answered %s: %s", i, answer.Status, body)
+		if answer.StatusCode != l.want || l.whole != nil && !l.whole(i, body) {
+			return nil, fmt.Errorf("request %d was answered %s: %.1000s", i, answer.Status, body)
 		}
 		times = append(times, time.Since(start))
 	}

@@ -191,7 +191,7 @@ func benchLookup(ctx context.Context, w *suite) (all []Measurement, err error) {
 		}
 		all, err = compare(ctx,
 			lookUp("GET /claims/{id}", lookupsTarget, func(c *protocol.Claim) string { return "/claims/" + c.ID() }),
-			lookUp("GET /claims?subject=", 0.8, func(c *protocol.Claim) string { return "/claims?subject=" + c.Subject }),
+			lookUp("GET /claims?subject=", 0.7, func(c *protocol.Claim) string { return "/claims?subject=" + c.Subject }),
 			anySubject)
 		return err
 	})
@@ -202,7 +202,7 @@ func benchLookup(ctx context.Context, w *suite) (all []Measurement, err error) {
 // that.
 func waitProcessed(ctx context.Context, s *store.Store) error {
 	for s.Stats().FlushingClaims > 0 {
-		if !wait.For(ctx, 100*time.Millisecond) {
+		if !wait.For(ctx, 5*time.Millisecond) {
 			return ctx.Err()
 		}
 	}

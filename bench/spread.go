@@ -38,8 +38,15 @@ const (
 func (w *suite) federation(
 	ctx context.Context, name string, nodes int, flags ...string,
 ) (*cluster.Cluster, error) {
+	return w.federationOf(ctx, name, w.Program, nodes, flags...)
+}
+
+// federationOf is federation with any build of the program.
+func (w *suite) federationOf(
+	ctx context.Context, name, program string, nodes int, flags ...string,
+) (*cluster.Cluster, error) {
 	c, err := cluster.Start(ctx, cluster.Options{
-		Dir: filepath.Join(w.dir, name), Nodes: nodes, Program: w.Program,
+		Dir: filepath.Join(w.dir, name), Nodes: nodes, Program: program,
 		// A cluster's nodes forget keys after a second; those on the internet keep them for an
 		// hour.
 		Flags: func(int) []string {

@@ -4,6 +4,8 @@ import (
 	"crypto/ed25519"
 	"crypto/sha256"
 
+	"golang.org/x/mod/sumdb/note"
+
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"
@@ -14,16 +16,17 @@ import (
 func openStore(dir string) (*store.Store, error) { return openStoreOn(dir, nil) }
 
 func openStoreOn(dir string, shared *store.SharedOptions) (*store.Store, error) {
-	origin := benchOrigin()
-	signer, err := translog.NewSigner(origin.String(), nodeKey())
+	signer, err := benchSigner()
 	if err != nil {
 		return nil, err
 	}
 	return store.Open(dir, store.Options{
 		Shared: shared,
-		Log:    &store.LogOptions{Origin: origin, Signer: signer, SignedFile: dir + ".signed"},
+		Log:    &store.LogOptions{Origin: benchOrigin(), Signer: signer, SignedFile: dir + ".signed"},
 	})
 }
+
+func benchSigner() (note.Signer, error) { return translog.NewSigner(benchOrigin().String(), nodeKey()) }
 
 func benchOrigin() protocol.Origin {
 	return protocol.Origin{Domain: "node.example.com", Network: protocol.Development, Epoch: 1}

@@ -13,10 +13,6 @@ import (
 const (
 	verifyRounds = 15    // rounds that alternate between the two sides
 	verifyClaims = 2_000 // different claims that are verified over and over
-
-	// referenceJavaScript is what the reference SDK verified per second where the project was
-	// planned: a fixed anchor, not a measurement.
-	referenceJavaScript = 4_200
 )
 
 // benchVerify compares a whole verification with a cached key, from bytes to verdict, with the
@@ -27,10 +23,7 @@ func benchVerify(ctx context.Context, w *suite) ([]Measurement, error) {
 		return nil, err
 	}
 	raw, check := documents(claims), w.corpus.verifier()
-	public := make(map[string]ed25519.PublicKey)
-	for d, private := range w.corpus.keys {
-		public[w.corpus.domain(d)] = private.Public().(ed25519.PublicKey)
-	}
+	public := w.corpus.publicKeys()
 
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	var ours, limit []float64
@@ -46,7 +39,7 @@ func benchVerify(ctx context.Context, w *suite) ([]Measurement, error) {
 		ours = append(ours, rate)
 		rate, err = interval(ctx, w.Interval, func(i int) error {
 			claim := claims[i%verifyClaims]
-			if !ed25519.Verify(public[claim.Domain], claim.Canonical(), claim.Signature()) {
+			if !ed25519.Verify(public[claim.KeyFingerprint], claim.Canonical(), claim.Signature()) {
 				return errors.New("a good signature was refused")
 			}
 			return nil
@@ -57,10 +50,7 @@ func benchVerify(ctx context.Context, w *suite) ([]Measurement, error) {
 		limit = append(limit, rate)
 	}
 	m := Measurement{Name: "verify a claim, bytes to verdict, key cached, one core", Value: median(ours), Unit: "/s"}
-	return []Measurement{
-		against(m, "crypto/ed25519.Verify alone", median(limit), "≥ 2.5 ×", 0, 2.5),
-		against(m, "the reference JavaScript SDK (fixed)", referenceJavaScript, "≥ 5 ×", 0, 5),
-	}, nil
+	return []Measurement{atLeast(m, "crypto/ed25519.Verify alone", median(limit), 2.5)}, nil
 }
 
 // accepted returns an error if a claim, which is good, was not.

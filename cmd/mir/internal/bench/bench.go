@@ -22,13 +22,14 @@ import (
 // NewCommand returns `mir bench`.
 func NewCommand() *cobra.Command {
 	options := bench.DefaultOptions()
-	options.Kill = killAppender
+	options.Kill, options.Peers = killAppender, peers
 	cmd := &cobra.Command{
 		Use:   "bench [NAME]...",
 		Short: "Measure the documented speeds against baselines from the same run",
 		Long: "Measures verification, ingestion, submission, look-ups and start-up on this machine, with temporary " +
 			"data.\nBenchmarks: " + strings.Join(bench.Names(), ", ") +
-			". Without a name: all, which takes some fifteen minutes and 4 GB of disk.",
+			".\nWithout a name, all but scale run, which takes about twenty minutes and 7 GB of disk. " +
+			"The benchmarks tessera and table need a program that was built with the tag peers.",
 		Args: benchNames,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			options.Names, options.Progress = args, cmd.ErrOrStderr()
@@ -61,7 +62,8 @@ func NewCommand() *cobra.Command {
 	cmd.Flags().StringVar(&options.Profiles, "profiles", "",
 		"write CPU profiles of verification, submissions, ingestion and look-ups into this folder")
 	cmd.Flags().StringVar(&options.Database, "store-url", "",
-		"an empty PostgreSQL database, for the benchmark postgres")
+		"an empty PostgreSQL database, for the benchmarks postgres and table")
+	cmd.Flags().StringVar(&options.Against, "against", "", "another build of mir, for the benchmark builds")
 	cmd.AddCommand(newAppenderCommand(), newSimulateCommand(), &cobra.Command{
 		Use:   "copies DIR",
 		Short: "Re-encode the *.jpg and *.mp4 in a folder with ffmpeg, and count the copies that are found",

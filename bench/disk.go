@@ -1,0 +1,38 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+)
+
+const (
+	diskClaimBytes = 353 // a typical claim without metadata
+	diskTarget     = 700 // bytes of disk for each of them
+)
+
+// benchDisk measures the bytes that a store uses for each claim, once its whole index is on disk.
+func benchDisk(ctx context.Context, w *suite) (_ []Measurement, err error) {
+	s, err := openStore(filepath.Join(w.dir, "disk"))
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, s.Close()) }()
+	count := w.Batch * 3 / 2
+	bytes, err := filler{corpus: w.corpus, subject: fiveEach, bytes: diskClaimBytes}.fill(ctx, s, 0, count)
+	if err == nil {
+		err = s.FlushIndex(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	stats := s.Stats()
+	each := func(name string, total int64) Measurement {
+		return Measurement{Name: name, Value: float64(total) / float64(count), Unit: "bytes", Met: true}
+	}
+	all := each(fmt.Sprintf("disk for a claim, %d held, index included", count), stats.LogBytes+stats.IndexBytes)
+	all = against(all, "the claim itself", float64(bytes)/float64(count), fmt.Sprintf("≤ %d bytes", diskTarget), 0, 0)
+	all.Met = all.Value <= diskTarget
+	return []Measurement{all, each("of that in index.db", stats.IndexBytes)}, nil
+}

@@ -1,0 +1,134 @@
+package bench
+
+import (
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"fmt"
+	"net/http"
+	"path/filepath"
+
+	"golang.org/x/mod/sumdb/note"
+
+	"mirnode/protocol"
+	"mirnode/store"
+)
+
+// Peers are systems that somebody might use instead of a node. The caller supplies them, so that
+// their code stays out of the program that is shipped.
+type Peers struct {
+	// OpenLog creates a Tessera log in an empty folder. add returns when all of its entries are
+	// synced and in the tree, and is safe for concurrent use.
+	OpenLog func(ctx context.Context, dir string, signer note.Signer) (
+		add func(ctx context.Context, entries [][]byte) error, stop func() error, err error)
+	// OpenTable creates a table in the PostgreSQL database at url, and returns a server that keeps
+	// claims there. keys are the public keys by their fingerprints. stop drops the table.
+	OpenTable func(ctx context.Context, url string, keys map[string]ed25519.PublicKey) (
+		server http.Handler, stop func() error, err error)
+}
+
+const withoutPeers = "  left out: this program was built without the tag peers, which `make bench` sets"
+
+// benchTessera compares ingestion in batches with Tessera's POSIX log. Tessera neither verifies nor
+// indexes its entries, so it shows what durable appends to a Merkle log cost by themselves.
+func benchTessera(ctx context.Context, w *suite) (all []Measurement, err error) {
+	if w.Peers == nil {
+		w.print(withoutPeers)
+		return nil, nil
+	}
+	claims, err := w.corpus.claims(ctx, 0, w.Batch)
+	if err != nil {
+		return nil, err
+	}
+	raw := documents(claims)
+	verified, err := w.besideTessera(ctx, "verified", nil, work{
+		name: "ingest in batches of 1,000: parse, verify, sync, index", count: len(raw), target: 0.75,
+		do: ingesting(raw),
+	})
+	if err != nil {
+		return nil, err
+	}
+	appended, err := w.besideTessera(ctx, "appended", claims, work{
+		name: "append verified claims in batches of 1,000: sync, index", count: len(raw), do: ingesting(raw),
+	})
+	return append(verified, appended...), err
+}
+
+// besideTessera has an empty store and an empty Tessera log do the work. If parsed is not nil, the
+// store appends these claims in turn instead of verifying the documents.
+func (w *suite) besideTessera(
+	ctx context.Context, name string, parsed []*protocol.Claim, do work,
+) (all []Measurement, err error) {
+	signer, err := benchSigner()
+	if err != nil {
+		return nil, err
+	}
+	add, stop, err := w.Peers.OpenLog(ctx, filepath.Join(w.dir, "tessera-"+name), signer)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, stop()) }()
+	tessera := &contender{name: "Tessera's POSIX log", ingest: func(ctx context.Context, raw [][]byte) error {
+		return inBatches(ctx, raw, add)
+	}}
+	err = w.withEngine(ctx, name, nil, func(node *contender, s *store.Store) (err error) {
+		if parsed != nil {
+			node.ingest = func(ctx context.Context, raw [][]byte) error {
+				next := parsed[:len(raw)]
+				parsed = parsed[len(raw):]
+				return inBatches(ctx, next, func(ctx context.Context, claims []*protocol.Claim) error {
+					return appendClaims(ctx, s, claims)
+				})
+			}
+		}
+		all, err = contest{node, tessera, lookupRounds}.run(ctx, do)
+		return err
+	})
+	return all, err
+}
+
+// benchTable compares the node with the obvious alternative: gin, crypto/ed25519 and one indexed
+// PostgreSQL table. Both get the same requests.
+func benchTable(ctx context.Context, w *suite) (all []Measurement, err error) {
+	switch {
+	case w.Peers == nil:
+		w.print(withoutPeers)
+		return nil, nil
+	case w.Database == "":
+		w.print(withoutDatabase)
+		return nil, nil
+	}
+	claims, err := w.corpus.claims(ctx, 0, w.Batch+w.Requests)
+	if err != nil {
+		return nil, err
+	}
+	server, drop, err := w.Peers.OpenTable(ctx, w.Database, w.corpus.publicKeys())
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, drop()) }()
+	address, stop, err := serve(ctx, server)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, stop()) }()
+
+	table := &contender{name: "gin with a PostgreSQL table", address: address}
+	raw, held := documents(claims), fmt.Sprintf(", %d claims held", len(claims))
+	some := func(i int) *protocol.Claim { return claims[i*(len(claims)/w.Requests)] }
+	err = w.withEngine(ctx, "beside-table", nil, func(node *contender, _ *store.Store) (err error) {
+		all, err = contest{node, table, lookupRounds}.run(ctx,
+			work{name: "POST /claims/batch of 1,000", count: w.Batch, target: 3, do: submittingBatches(raw)},
+			work{name: "POST /claims, 64 connections", count: w.Requests, do: submitting(raw[w.Batch:])},
+			work{
+				name: "GET /claims/{id}" + held, count: w.Requests, target: 2,
+				do: finding(func(i int) string { return "/claims/" + some(i).ID() }),
+			},
+			work{
+				name: "GET /claims?subject=" + held, count: w.Requests, target: 2,
+				do: finding(func(i int) string { return "/claims?subject=" + some(i).Subject }),
+			})
+		return err
+	})
+	return all, err
+}

@@ -1,0 +1,153 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"mirnode/cluster"
+	"mirnode/internal/pemfile"
+	"mirnode/protocol"
+	"mirnode/store"
+	"mirnode/translog"
+)
+
+const (
+	// scaleFactor is how many times w.Held claims the larger store has.
+	scaleFactor = 10
+	// scaleTarget is how many times larger a cost may be there, and still count as nearly flat.
+	scaleTarget = 1.5
+	// scaleFlush is how many claims gather in memory while the store is filled. With the default,
+	// the flushes would rewrite the index fifty times.
+	scaleFlush = 1_500_000
+)
+
+// benchScale measures a whole node that holds w.Held claims, and then the same node with ten times
+// as many.
+func benchScale(ctx context.Context, w *suite) (all []Measurement, err error) {
+	each := spreadFirst + w.Requests + w.Batch
+	claims, err := w.corpus.claims(ctx, 0, spreadFirst+2*each)
+	if err != nil {
+		return nil, err
+	}
+	c, err := w.loneNode(ctx, "scale", w.Program, claims[:spreadFirst])
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, c.Close()) }()
+	claims = claims[spreadFirst:]
+	small, err := w.atSize(ctx, c, 0, w.Held, claims[:each])
+	if err != nil {
+		return nil, err
+	}
+	large, err := w.atSize(ctx, c, w.Held, scaleFactor*w.Held, claims[each:])
+	if err != nil {
+		return nil, err
+	}
+	for i, m := range large {
+		m.Name = fmt.Sprintf("%d claims held: %s", scaleFactor*w.Held, m.Name)
+		m = against(m, fmt.Sprintf("%d held", w.Held), small[i].Value, fmt.Sprintf("≤ %v ×", scaleTarget), 0, 0)
+		m.Met = m.Ratio <= scaleTarget
+		all = append(all, m)
+	}
+	return all, nil
+}
+
+// atSize stops the node, grows its store from so many filler claims to so many, starts it again
+// and measures its costs. It submits the signed claims.
+func (w *suite) atSize(
+	ctx context.Context, c *cluster.Cluster, from, to int, signed []*protocol.Claim,
+) ([]Measurement, error) {
+	f := filler{corpus: w.corpus, subject: fiveEach}
+	if err := c.Stop(0); err != nil {
+		return nil, err
+	}
+	if err := w.grow(ctx, c.State().Nodes[0], f, from, to); err != nil {
+		return nil, err
+	}
+	known := make([]*protocol.Claim, w.Requests)
+	for i := range known {
+		var err error
+		if known[i], err = f.claim(int(spread(i, "known") % uint64(to))); err != nil {
+			return nil, err
+		}
+	}
+	nodes, closeIdle, err := clientsOf(c)
+	if err != nil {
+		return nil, err
+	}
+	defer closeIdle()
+	began := time.Now()
+	if err := c.Start(ctx, 0); err != nil {
+		return nil, err
+	}
+	if err := ready(ctx, nodes); err != nil {
+		return nil, err
+	}
+	all := []Measurement{{Name: "from the start until ready", Value: time.Since(began).Seconds(), Unit: "s"}}
+	if err := warmUp(ctx, nodes, signed[:spreadFirst]); err != nil {
+		return nil, err
+	}
+	node, raw, n := contenderOf(c, "the node"), documents(signed[spreadFirst:]), w.Requests
+	for _, row := range []work{
+		{name: "GET /claims/{id}", count: n, do: finding(func(i int) string { return "/claims/" + known[i].ID() })},
+		{
+			name: "GET /claims?subject=", count: n,
+			do: finding(func(i int) string { return "/claims?subject=" + known[i].Subject }),
+		},
+		{name: "POST /claims", count: n, do: submitting(raw)},
+		{name: "a claim in a batch, flushes included", count: w.Batch, do: submittingBatches(raw[n:])},
+	} {
+		spent, err := row.turn(ctx, node, 0, row.count)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", row.name, err)
+		}
+		all = append(all, Measurement{
+			Name: row.name, Value: 1e6 * spent.elapsed.Seconds() / float64(row.count), Unit: "µs",
+		})
+	}
+	if bytes := ownMemory(c.State().Nodes[0].PID); bytes > 0 {
+		all = append(all, Measurement{Name: "memory, without mapped files", Value: float64(bytes) / 1e6, Unit: "MB"})
+	}
+	return all, nil
+}
+
+// grow appends the claims [from, to) to the store of a node that is stopped.
+func (w *suite) grow(ctx context.Context, node cluster.Node, f filler, from, to int) (err error) {
+	key, err := pemfile.ReadPrivateKey(node.KeyFile)
+	if err != nil {
+		return err
+	}
+	origin := protocol.Origin{Domain: node.Domain, Network: protocol.Development, Epoch: 1}
+	signer, err := translog.NewSigner(origin.String(), key)
+	if err != nil {
+		return err
+	}
+	s, err := store.Open(node.DataDir, store.Options{
+		Log: &store.LogOptions{Origin: origin, Signer: signer}, FlushClaims: scaleFlush,
+	})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, s.Close()) }()
+	for at := from; at < to; at += w.Held {
+		if _, err := f.fill(ctx, s, at, at+w.Held); err != nil {
+			return err
+		}
+		w.print("  %d of %d claims built", at+w.Held, to)
+	}
+	return s.FlushIndex(ctx)
+}
+
+// ownMemory returns the bytes of memory that a process uses besides mapped files, whose pages the
+// system takes back when it needs them. It returns 0 where Linux's /proc does not tell.
+func ownMemory(pid int) int64 {
+	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+	_, value, _ := strings.Cut(string(status), "RssAnon:")
+	var kibibytes int64
+	_, _ = fmt.Sscan(value, &kibibytes)
+	return kibibytes << 10
+}

@@ -1,0 +1,11 @@
+//go:build peers
+
+package bench
+
+import (
+	"mirnode/bench"
+	"mirnode/internal/benchpeers"
+)
+
+// peers are the systems that are measured beside the node.
+var peers = &bench.Peers{OpenLog: benchpeers.OpenLog, OpenTable: benchpeers.OpenTable}
