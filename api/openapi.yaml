@@ -4225,7 +4225,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/LinkStatus'}
-              examples: {one: {value: {subject: 1c9b26e4f0d84a5b7c3e2f6a8d0b4c7e9f1a3b5c7d9e0f2a4b6c8d0e1f3a5b7c, linked: false, code: 7QW2-M4KD-0XRA-J9TB, url: 'https://node.example/account#links-title', expiresAt: '2026-12-18T15:30:00.000Z'}}}
+              examples: {one: {value: {subject: 1c9b26e4f0d84a5b7c3e2f6a8d0b4c7e9f1a3b5c7d9e0f2a4b6c8d0e1f3a5b7c, linked: false, code: 7QW2-M4KD-0XRA-J9TB, url: 'https://node.example/link?code=7QW2-M4KD-0XRA-J9TB', expiresAt: '2026-12-18T15:30:00.000Z'}}}
         '200':
           description: The subject is linked already. Your signature was renewed.
           headers: *requestId
@@ -4653,6 +4653,44 @@ paths:
       <<: *portalPage
       operationId: signPage
       summary: The browser signer
+  /sign/preview:
+    get:
+      operationId: signPreview
+      tags: [pages]
+      summary: The headline that a file's page would have with a new assertion
+      description: Nothing is published. Only the people in the issuer's team may ask.
+      security: [{Session: []}]
+      parameters:
+        - {name: issuer, in: query, required: true, description: "The issuer's ID.", schema: {type: string}}
+        - {name: hash, in: query, required: true, description: "The file's SHA-256.", schema: {type: string}}
+        - {name: type, in: query, required: true, description: "The assertion's type.", schema: {type: string}}
+        - {name: scope, in: query, description: "The assertion's scope.", schema: {type: string}}
+        - {name: disputes, in: query, description: 'The ID of the disputed assertion.', schema: {type: string}}
+        - {name: replaces, in: query, description: 'The ID of the superseded assertion.', schema: {type: string}}
+        - {name: key, in: query, description: 'The fingerprint of the key that would sign.', schema: {type: string}}
+      responses:
+        <<: *refusals
+        '200':
+          description: The page.
+          headers: *requestId
+          content:
+            text/html: {schema: {type: string}}
+        '401': *pageRefusal
+        '403': *pageRefusal
+  /link:
+    get:
+      operationId: linkingPage
+      tags: [pages]
+      summary: The page on which a person enters a platform's link code
+      parameters:
+        - {name: code, in: query, description: 'The code. Opening the page does not accept it.', schema: {type: string}}
+      responses:
+        <<: *pageRefusals
+        '200':
+          description: The page.
+          headers: *requestId
+          content:
+            text/html: {schema: {type: string}}
   /badge:
     get:
       operationId: badgePage

@@ -47,7 +47,7 @@ func (l *Links) Invite(
 		return l.status(caller, link.Subject)
 	}
 	return client.LinkStatus{
-		Subject: link.Subject, Code: code, URL: l.Accounts.URL() + "/account#links-title",
+		Subject: link.Subject, Code: code, URL: l.Accounts.URL() + "/link?code=" + code,
 		Expires: l.Now().Add(accounts.OfferLifetime),
 	}, nil
 }

@@ -33,11 +33,13 @@ type Page struct {
 }
 
 var templates = sync.OnceValue(func() *template.Template {
-	scripts, _ := json.Marshal(words.With("do.", "js.file.", "js.code.", "js.unreachable", "js.copied", "js.selected"))
+	scripts, _ := json.Marshal(words.With("do.", "portal.type.", "portal.state.",
+		"js.file.", "js.code.", "js.unreachable", "js.copied", "js.selected"))
 	return template.Must(pages.Templates().Funcs(template.FuncMap{
 		"sentence": sentence, "standing": words.Standing, "statement": words.StatementOf, "title": title,
 		"types": protocol.AssertionTypes, "eventTypes": protocol.CoreTypes, "scopes": hosted.Scopes,
 		"trimPrefix": strings.TrimPrefix, "join": strings.Join, "addressForms": accounts.FormsOf,
+		"phrase": words.Phrase, "hasText": words.Has,
 		"scriptWords": func() string { return string(scripts) },
 	}).ParseFS(embedded, "html/*.html"))
 })

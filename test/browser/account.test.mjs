@@ -22,14 +22,14 @@ test("programs, devices, and the end", async () => {
   await see(page, "No program shows this code.");
   await page.getByLabel("Code that the program shows").fill((await programCode("mir on a laptop")).toLowerCase());
   await press(page, "Look it up");
-  await see(page, "wants to see your account with its e-mail address. It can do nothing else.");
+  await see(page, "wants to see your account and its email address. It will not be able to do anything else.");
   await look(page, "account-program");
   await press(page, "Allow");
-  await see(page, "Allowed. The program goes on by itself.");
+  await see(page, "The program is connected");
   const sessions = page.locator("#sessions");
   await sessions.getByText("mir on a laptop").waitFor();
   await press(page, "Log out mir on a laptop");
-  await see(page, "Logged out there.");
+  await see(page, "That session has been logged out.");
   assert.equal(await sessions.getByRole("listitem").count(), 1);
 
   const phone = await (await newBrowser()).newPage();
@@ -42,11 +42,11 @@ test("programs, devices, and the end", async () => {
   await logIn(page, email);
   await press(page, "Delete the account");
   await look(page, "delete");
-  await press(page, "Keep it");
+  await press(page, "Keep my account");
   await page.getByRole("dialog").waitFor({ state: "hidden" });
   await press(page, "Delete the account");
-  await press(page, "Delete for good");
-  await see(page, "Your account is deleted.");
+  await press(page, "Delete permanently");
+  await see(page, "Your account has been deleted.");
   await look(page, "deleted");
 });
 
@@ -57,20 +57,20 @@ test("a confirmation by mail, after which the page goes on by itself", async () 
   // Ten minutes later the node would answer this.
   const refusal = { status: 403, json: { error: "e", hint: "h", confirm: true } };
   await page.route("/auth/export", (route) => route.fulfill(refusal), { times: 1 });
-  await press(page, "Save a copy");
+  await press(page, "Download a copy");
   await see(page, "Confirm that it is you");
   await look(page, "confirm");
-  await press(page, "Mail me a link");
-  await see(page, "Then this page goes on by itself.");
+  await press(page, "Email me a link");
+  await see(page, "this page will continue automatically.");
   await look(page, "confirm-mailed");
   const mail = await context.newPage();
   await mail.goto(await nextLink("late@example.org"));
   const download = page.waitForEvent("download");
   await press(mail, "Continue");
-  await see(mail, "Thank you, it is you.");
+  await see(mail, "Thank you for confirming.");
   await look(mail, "confirmed");
   await download;
-  await see(page, "Saved among your downloads.");
+  await see(page, "The file is in your downloads.");
 });
 
 test("hostile names are text", async () => {
@@ -81,7 +81,7 @@ test("hostile names are text", async () => {
     "javascript:alert(1)// שלום evil", "w".repeat(60)];
   for (const name of names) {
     const remove = await addAuthenticator(page); // a device keeps one passkey for an account
-    await page.getByLabel("Name, to tell it apart later").fill(name);
+    await page.getByLabel("Passkey name").fill(name);
     await press(page, "Add a passkey");
     await page.locator("#passkeys").getByText(name.slice(0, 20)).waitFor();
     await remove();
@@ -96,6 +96,6 @@ test("hostile names are text", async () => {
   await look(page, "account-hostile-program");
   assert.equal(await page.locator("main img, main a, main script").count(), 0);
   await press(page, `Remove ${names[0]}`);
-  await see(page, "Removed. Your device may offer it still");
+  await see(page, "The passkey has been removed.");
   assert.equal(await page.locator("#passkeys").getByRole("listitem").count(), 2);
 });

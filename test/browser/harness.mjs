@@ -156,8 +156,8 @@ export async function nextLink(to) {
 /** Logs a page's browser in by a link. @param {Page} page @param {string} email */
 export async function logIn(page, email) {
   await page.goto("/login");
-  await page.getByLabel("E-mail address").fill(email);
-  await press(page, "Mail me a link");
+  await page.getByLabel("Email address").fill(email);
+  await press(page, "Email me a link");
   await see(page, "a link is on its way");
   await page.goto(await nextLink(email));
   await press(page, "Continue");

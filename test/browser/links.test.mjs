@@ -1,7 +1,7 @@
 // A person links a shop, and sees who asked.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { logIn, look, mir, newBrowser, newIssuer, press, see } from "./harness.mjs";
+import { enter, look, mir, newBrowser, newIssuer, nextLink, press, see } from "./harness.mjs";
 
 test("who asked about me", async () => {
   const name = "Boots <b>& Sons</b>", subject = ["--subject", "ab".repeat(32)];
@@ -12,17 +12,35 @@ test("who asked about me", async () => {
   const code = mir("link", "invite", "--domain", "boots.test", "--key", "shop.pem", ...shop);
 
   const page = await (await newBrowser()).newPage();
-  await logIn(page, "customer@example.org");
-  for (const answer of ["No, thanks", "Accept"]) {
-    assert.equal(mir("link", "status", ...shop), "not linked");
-    await page.getByLabel("Invitation from a platform").fill(code.toLowerCase());
-    await press(page, "Show it");
-    await see(page, `boots.test (${name}) invites you`);
-    await press(page, answer);
-    await see(page, answer === "Accept" ? /^Linked\.$/ : "Nothing was linked.");
-  }
+  await page.goto(`/link?code=${code}`);
+  await look(page, "link-code-stranger");
+  assert(!(await page.content()).includes("boots.test"), "a stranger learns whose code it is");
+  await page.getByRole("link", { name: "Log in or create an account" }).click();
+  await page.getByLabel("Email address").fill("customer@example.org");
+  await press(page, "Email me a link");
+  await page.goto(await nextLink("customer@example.org"));
+  await press(page, "Continue");
+  await see(page, "boots.test invites you to link your account");
+  await see(page, `The platform calls itself ${name}.`);
+  await look(page, "link-code");
+  await page.getByRole("link", { name: "No, thanks" }).click();
+  assert.equal(mir("link", "status", ...shop), "not linked");
+
+  await page.getByLabel("Link code from a platform").fill('"><b>wrong');
+  await press(page, "Continue");
+  await see(page, "This code is not known here.");
+  await look(page, "link-code-refused");
+  await page.getByLabel("Link code from a platform").fill(code.toLowerCase());
+  await press(page, "Continue");
+  await enter(page.getByRole("button", { name: "Accept" }));
+  await see(page, "The platform is now linked");
+
+  await press(page, "Delete the account");
+  await see(page, /will keep their events:\s+boots.test/);
+  await look(page, "delete-linked");
+  await press(page, "Keep my account");
   await press(page, "Share boots.test");
-  await see(page, "Shared with the others");
+  await see(page, "is now shared with");
   await look(page, "account-linked");
 
   mir("history", ...shop);

@@ -21,7 +21,7 @@ test("by keyboard alone, from a link to a passkey", async () => {
     }
     assert.fail(`Tab does not lead to “${name}”`);
   };
-  await tabTo("E-mail address");
+  await tabTo("Email address");
   await page.keyboard.type("nobody@localhost@x");
   await page.keyboard.press("Enter"); // the browser itself refuses it
   assert.equal(new URL(page.url()).pathname, "/login");
@@ -35,11 +35,11 @@ test("by keyboard alone, from a link to a passkey", async () => {
   await page.keyboard.press("Enter");
   await page.waitForURL("/account");
   await look(page, "account-new");
-  await tabTo("Name, to tell it apart later");
+  await tabTo("Passkey name");
   await page.keyboard.press("Control+A");
   await page.keyboard.type("My laptop");
   await page.keyboard.press("Enter");
-  await see(page, "Added. Next time, log in with it.");
+  await see(page, "The passkey has been added.");
   await page.locator("#passkeys").getByText("My laptop").waitFor();
   await page.goto("/account");
   await tabTo("Log out");
@@ -48,7 +48,7 @@ test("by keyboard alone, from a link to a passkey", async () => {
   await tabTo("Log in with a passkey");
   await page.keyboard.press("Enter");
   await page.waitForURL("/account");
-  await page.locator("#events").getByText("Added the passkey My laptop").waitFor();
+  await page.locator("#events").getByText("You added the passkey My laptop").waitFor();
 });
 
 test("with a password manager whose credentials have no working toJSON()", async () => {
@@ -72,8 +72,8 @@ test("with a password manager whose credentials have no working toJSON()", async
     }
   });
   await logIn(page, "manager@example.org");
-  await page.getByLabel("Name, to tell it apart later").press("Enter");
-  await see(page, "Added. Next time, log in with it.");
+  await page.getByLabel("Passkey name").press("Enter");
+  await see(page, "The passkey has been added.");
   await page.goto("/account");
   await press(page, "Log out");
   await press(page, "Log in with a passkey");
@@ -84,7 +84,7 @@ test("without JavaScript", async () => {
   const page = await (await newBrowser({ javaScriptEnabled: false })).newPage();
   await logIn(page, "plain@example.org");
   await see(page, "plain@example.org");
-  await see(page, "You made this account");
+  await see(page, "You created this account");
   await page.locator("noscript p").waitFor();
   assert.equal(await page.getByRole("button", { name: "Delete the account" }).isVisible(), false);
   await press(page, "Log out");
@@ -96,10 +96,10 @@ test("without JavaScript", async () => {
 test("an address that is none", async () => {
   const page = await (await newBrowser()).newPage();
   await page.goto("/login");
-  const field = page.getByLabel("E-mail address");
+  const field = page.getByLabel("Email address");
   await field.fill("anna@exam<b>ple");
   await page.locator("form").evaluate((form) => /** @type {HTMLFormElement} */ (form).noValidate = true);
-  await press(page, "Mail me a link");
+  await press(page, "Email me a link");
   await see(page, "This is no e-mail address.");
   assert.equal(await field.inputValue(), "anna@exam<b>ple");
   assert(await field.evaluate((input) => input === document.activeElement), "the field has the focus");
@@ -114,8 +114,8 @@ test("a link that is opened elsewhere, and what it takes from then on", async ()
   const thief = await (await newBrowser()).newPage();
   const other = await (await newBrowser()).newPage();
   await other.goto("/login");
-  await other.getByLabel("E-mail address").fill(email);
-  await press(other, "Mail me a link");
+  await other.getByLabel("Email address").fill(email);
+  await press(other, "Email me a link");
   await thief.goto(await nextLink(email));
   await press(thief, "Continue");
   await see(thief, "This link belongs to another browser.");
@@ -125,14 +125,14 @@ test("a link that is opened elsewhere, and what it takes from then on", async ()
   assert.match(await nextMail(email), /belongs to another browser/);
 
   // The page was open since before. The owner has no passkey yet, and a link is not enough.
-  await press(page, "Save a copy");
-  await see(page, "Somebody opened your link elsewhere");
-  await see(page, "a mail is not enough for this");
+  await press(page, "Download a copy");
+  await see(page, "Somebody opened your link in another browser");
+  await see(page, "email alone is not enough");
   await look(page, "confirm-add");
   await press(page, "Cancel");
-  await see(page, "Nothing was done.");
+  await see(page, "Nothing was changed.");
   await look(page, "account-warned");
-  await press(page, "Save a copy");
+  await press(page, "Download a copy");
   const download = page.waitForEvent("download");
   await page.getByRole("dialog").getByRole("button", { name: "Add a passkey" }).click();
   const saved = JSON.parse(await readFile(await (await download).path(), "utf8"));
@@ -143,7 +143,7 @@ test("a link that is opened elsewhere, and what it takes from then on", async ()
   // Who reads the owner's mail gets no further than this.
   await press(page, "Log out");
   await logIn(page, email);
-  await press(page, "Save a copy");
+  await press(page, "Download a copy");
   await see(page, "Lost your passkeys?");
   await look(page, "confirm-passkey");
   const again = page.waitForEvent("download");

@@ -58,7 +58,7 @@ test("removing a member says whether their API keys and webhooks end", async () 
   await owner.getByLabel("Also end their API keys and webhooks").check();
   await press(owner, `Remove ${email}`);
   assert.match(await owner.getByRole("dialog").innerText(), /API keys will be revoked.*webhooks will be removed/);
-  await press(owner, "Yes, do it");
+  await press(owner, "Yes, continue");
   await see(owner, /Removed\. Their API keys are revoked, and their webhooks are removed\./);
   assert.match(await nextMail(email), /publisher@example\.org/);
 });

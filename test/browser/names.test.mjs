@@ -14,12 +14,12 @@ test("a refused name leaves no passkey on the device", async () => {
       return create(options);
     };
   });
-  await page.getByLabel("Name, to tell it apart later").fill("My\u202e phone");
+  await page.getByLabel("Passkey name").fill("My\u202e phone");
   await press(page, "Add a passkey");
   await see(page, "The name contains");
   assert.equal(await page.locator("body").getAttribute("data-created"), null);
 
-  await page.getByLabel("Name, to tell it apart later").fill("My phone");
+  await page.getByLabel("Passkey name").fill("My phone");
   await press(page, "Add a passkey");
   await page.locator("#passkeys").getByText("My phone").waitFor();
   assert.equal(await page.locator("body").getAttribute("data-created"), "yes");

@@ -6,9 +6,9 @@ import { logIn, look, newBrowser, nextMail, press, see } from "./harness.mjs";
 test("an organisation and its second member", async () => {
   const owner = await (await newBrowser()).newPage();
   await logIn(owner, "chief@example.org");
-  await owner.getByLabel("Name of a new organisation").fill("Harbour <b>News</b>");
-  await press(owner, "Make it");
-  await see(owner, "Made. You own it.");
+  await owner.getByLabel("Name of a new team").fill("Harbour <b>News</b>");
+  await press(owner, "Create the team");
+  await see(owner, "The team has been created");
   const { id } = await owner.evaluate(async () => (await (await fetch("/orgs")).json()).organisations[0]);
   await owner.evaluate((id) => fetch(`/orgs/${id}/invitations`, {
     method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ email: "editor@example.org" }),
@@ -23,7 +23,7 @@ test("an organisation and its second member", async () => {
   await press(editor, "Join Harbour <b>News</b>");
   await see(editor, "You are a member");
   await press(editor, "Leave Harbour <b>News</b>");
-  await see(editor, "You left.");
+  await see(editor, "You have left the team.");
 
   await press(owner, "Leave Harbour <b>News</b>");
   await see(owner, "An organisation keeps at least one owner.");

@@ -20,6 +20,7 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "GET /login", Handle: a.Wire.ForPeople(anybody(a.logInPage))},
 		{Pattern: "GET /account", Handle: a.Wire.ForPeople(anybody(a.accountPage))},
 		{Pattern: "GET /account/queries", Handle: anybody(a.queriesPage)},
+		{Pattern: "GET /link", Handle: a.Wire.ForPeople(anybody(a.linkingPage))},
 	})
 	account := wire.Group(wire.Route{
 		Budget: logIn, Deadline: deadline, Body: wire.MaxAccountBody, Category: audit.Authentication,

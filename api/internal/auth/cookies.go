@@ -51,7 +51,7 @@ func cookieName(c *gin.Context, name string) string {
 	return name
 }
 
-var portalAddress = regexp.MustCompile(`^/(sign|portal(/[a-z-]+)?)(\?[\w=&%+.-]*)?$`)
+var portalAddress = regexp.MustCompile(`^/(sign|link|portal(/[a-z-]+)?)(\?[\w=&%+.-]*)?$`)
 
 // ReturnPage returns where a person goes after the log-in.
 func ReturnPage(c *gin.Context) string {

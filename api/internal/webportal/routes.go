@@ -20,5 +20,6 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "GET /portal", Handle: page("overview")},
 		{Pattern: "GET /portal/:tab", Handle: page("overview")},
 		{Pattern: "GET /sign", Handle: page("sign")},
+		{Pattern: "GET /sign/preview", Handle: a.Auth.WithAccounts(a.previewPage), Budget: a.Limit.Read},
 	})
 }

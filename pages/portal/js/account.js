@@ -1,9 +1,7 @@
 // The page of an account. The node writes all that it shows; this does what its buttons say.
+import { say } from "../../js/dom.js";
 import { define, leave } from "./actions.js";
-import { addPasskey, ask, download, element, hasPasskeys } from "./common.js";
-
-/** What programs may do, by their scopes. @type {Record<string, string>} */
-const scopeWords = { account: "see your account with its e-mail address" };
+import { addPasskey, ask, download, element, hasPasskeys, text } from "./common.js";
 
 let code = "";
 
@@ -12,16 +10,7 @@ async function decide(allow) {
   await ask("POST", "/auth/device/decide", { code, allow });
   element("#program").hidden = true;
   element("#code", HTMLInputElement).value = "";
-  return allow ? "Allowed. The program goes on by itself." : "Denied.";
-}
-
-let offered = "";
-
-/** @param {string} message */
-function closeOffer(message) {
-  element("#offer").hidden = true;
-  element("#invitation", HTMLInputElement).value = "";
-  return message;
+  return text(allow ? "do.program.allowed" : "do.program.denied");
 }
 
 define({
@@ -29,72 +18,57 @@ define({
     await addPasskey(String(form.get("name")));
     const name = element("#name", HTMLInputElement);
     name.value = name.defaultValue;
-    return "Added. Next time, log in with it.";
+    return text("do.passkey.added");
   },
   "remove-passkey": async (id) => {
     await ask("DELETE", `/auth/passkeys/${id}`);
-    return "Removed. Your device may offer it still: remove it there too.";
+    return text("do.passkey.removed");
   },
   "find-program": async (_, form) => {
     element("#program").hidden = true;
     code = String(form.get("code"));
     const { name, scopes } = await ask("POST", "/auth/device/show", { code });
     const program = element("#program");
-    element("bdi", undefined, program).textContent = name;
-    element("span", undefined, program).textContent =
-      scopes.map((/** @type {string} */ scope) => scopeWords[scope] ?? scope).join(", and to ");
+    const wishes = scopes.map((/** @type {string} */ scope) => text(`do.program.scope.${scope}`));
+    const wanted = new Intl.ListFormat(document.documentElement.lang).format(wishes);
+    element("strong", undefined, program).replaceChildren(...say("do.program.wants", name, wanted));
     program.hidden = false;
     program.focus();
   },
   "allow-program": () => decide(true),
   "deny-program": () => decide(false),
-  "find-offer": async (_, form) => {
-    const offer = element("#offer");
-    offer.hidden = true;
-    offered = String(form.get("code"));
-    const { domain, name } = await ask("POST", "/links/show", { code: offered });
-    element("strong", undefined, offer).textContent = domain;
-    element("bdi", undefined, offer).textContent = name;
-    offer.hidden = false;
-    offer.focus();
-  },
-  "accept-offer": async () => {
-    await ask("POST", "/links/accept", { code: offered });
-    return closeOffer("Linked.");
-  },
-  "ignore-offer": async () => closeOffer("Nothing was linked."),
   share: async (id) => {
     await ask("PATCH", `/links/${id}`, { shared: true });
-    return "Shared with the others that you share.";
+    return text("do.link.shared");
   },
   unshare: async (id) => {
     await ask("PATCH", `/links/${id}`, { shared: false });
-    return "No longer shared.";
+    return text("do.link.unshared");
   },
   unlink: async (id) => {
     await ask("DELETE", `/links/${id}`);
-    return "Unlinked.";
+    return text("do.link.ended");
   },
   join: async (id) => {
     await ask("POST", `/orgs/${id}/invitations/answer`, { accept: true });
-    return "Welcome.";
+    return text("do.team.joined");
   },
   decline: async (id) => {
     await ask("POST", `/orgs/${id}/invitations/answer`, { accept: false });
-    return "Declined.";
+    return text("do.team.declined");
   },
   leave: async (id) => {
     await ask("DELETE", `/orgs/${id}/members/${element("main").dataset.account}`);
-    return "You left.";
+    return text("do.team.left");
   },
   "new-organisation": async (_, form) => {
     await ask("POST", "/orgs", { name: String(form.get("name")) });
     element("#organisation", HTMLInputElement).value = "";
-    return "Made. You own it.";
+    return text("do.team.created");
   },
   "end-session": async (id) => {
     await ask("DELETE", `/auth/sessions/${id}`);
-    return "Logged out there.";
+    return text("do.session.ended");
   },
   "end-sessions": async () => {
     await ask("DELETE", "/auth/sessions");
@@ -103,7 +77,7 @@ define({
   "save-data": async () => {
     const data = await ask("POST", "/auth/export");
     download(`${location.hostname}-account.json`, JSON.stringify(data, null, 2));
-    return "Saved among your downloads.";
+    return text("do.downloaded");
   },
   "delete-account": async () => {
     await ask("DELETE", "/auth/account");
@@ -111,6 +85,7 @@ define({
   },
   "end-organisation": async (id) => {
     await ask("DELETE", `/orgs/${id}`);
+    return text("do.team.deleted");
   },
 });
 

@@ -48,7 +48,7 @@ export function choice(selector) {
 
 // The page behind a link that confirms a session tells the one that waits for it.
 const tabs = new BroadcastChannel("confirmed");
-tabs.onmessage = () => element("#mailed", HTMLDialogElement).close("confirmed");
+tabs.onmessage = () => /** @type {HTMLDialogElement | null} */ (document.querySelector("#mailed"))?.close("confirmed");
 if (location.hash === "#confirmed") tabs.postMessage("");
 
 /** Asks the person to confirm. It returns false if they do not want to. */

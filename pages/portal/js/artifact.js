@@ -6,9 +6,13 @@ import { patiently } from "./many.js";
 /** Refuses what only stands in for a file: a denial of it would apply to every failed download. @param {File} file */
 async function check(file) {
   if (file.size === 0) throw new Error(text("js.file.empty"));
-  const start = await textOf(file.slice(0, 512)), media = /^(image\/(?!svg)|video|audio|application\/(pdf|zip))/.test(file.type);
-  if (/^(version https:\/\/git-lfs|\/annex\/objects\/)/.test(start) || /^\._|\.(crdownload|opdownload|icloud|webloc|url)$/.test(file.name) ||
-    media && /^\s*(<(!doctype|html|head|body|\?xml)|\{\s*"|$)/i.test(start)) {
+  const start = await textOf(file.slice(0, 512)),
+    media = /^(image\/(?!svg)|video|audio|application\/(pdf|zip))/.test(file.type);
+  if (
+    /^(version https:\/\/git-lfs|\/annex\/objects\/)/.test(start) ||
+    /^\._|\.(crdownload|opdownload|icloud|webloc|url)$/.test(file.name) ||
+    (media && /^\s*(<(!doctype|html|head|body|\?xml)|\{\s*"|$)/i.test(start))
+  ) {
     throw new Error(text("do.file.standin"));
   }
   if (/^\s*-----BEGIN [A-Z ]*PRIVATE KEY/.test(start)) throw new Error(text("do.file.key"));
@@ -16,7 +20,9 @@ async function check(file) {
 
 /** Errors are for people. @param {File} file @param {HTMLProgressElement} progress */
 export async function capture(file, progress) {
-  const [artifactHash, code] = await Promise.all([hash(file, progress), contentCode(file)]).finally(() => progress.remove());
+  const [artifactHash, code] = await Promise.all([hash(file, progress), contentCode(file)]).finally(() =>
+    progress.remove(),
+  );
   if (!artifactHash) throw new Error(text("js.file.unreadable"));
   await check(file);
   const why = code ? "" : whyNoCode(file);
@@ -25,20 +31,36 @@ export async function capture(file, progress) {
 
 /** @param {(members: object) => Promise<object>} sign @param {string} id of an assertion @param {string} artifactHash @param {string} value */
 export const publishCode = (sign, id, artifactHash, value) =>
-  patiently(async () => ask("POST", `/assertions/${id}/content-code`, await sign({ artifactHash, algorithm: "io.iscc.v0", value })));
+  patiently(async () =>
+    ask("POST", `/assertions/${id}/content-code`, await sign({ artifactHash, algorithm: "io.iscc.v0", value })),
+  );
 
 /** The browser goes by a file's name for its type, so none of this is signed. @param {File} file */
 export const metadataOf = (file) => ({
-  displayName: [...nameOf(file)].slice(0, 200).join(""), originalFilename: nameOf(file),
-  artifactMimeType: file.type || "application/octet-stream", artifactByteSize: file.size,
+  displayName: [...nameOf(file)].slice(0, 200).join(""),
+  originalFilename: nameOf(file),
+  artifactMimeType: file.type || "application/octet-stream",
+  artifactByteSize: file.size,
 });
 
-/** Returns what the issuer has said about a file. @param {string} hash */
-export async function ownAssertions(hash) {
+/** Returns everything that is asserted about a file. @param {string} hash */
+export async function assertionsAbout(hash) {
   const all = [];
-  for (let cursor = ""; ;) {
-    const page = await patiently(() => ask("GET", `/assertions?${new URLSearchParams(cursor ? { hash, cursor } : { hash })}`));
+  let cursor = "";
+  do {
+    const query = new URLSearchParams(cursor ? { hash, cursor } : { hash });
+    const page = await patiently(() => ask("GET", `/assertions?${query}`));
     all.push(...page.assertions);
-    if (!(cursor = page.cursor)) return all.filter((a) => a.issuer.id === issuer || !a.issuer.afterMove && a.issuer.movedTo?.issuerId === issuer);
-  }
+    cursor = page.cursor;
+  } while (cursor);
+  return all;
 }
+
+/**
+ * Reports whether the page's issuer made an assertion, under this ID or before it moved here.
+ * @param {{issuer: {id: string, afterMove?: boolean, movedTo?: {issuerId: string}}}} assertion
+ */
+export const isOwn = ({ issuer: by }) => by.id === issuer || (!by.afterMove && by.movedTo?.issuerId === issuer);
+
+/** Returns what the page's issuer has said about a file. @param {string} hash */
+export const ownAssertions = async (hash) => (await assertionsAbout(hash)).filter(isOwn);

@@ -3,9 +3,11 @@ import { define, leave, refresh } from "./actions.js";
 import { ask, element, pageOf, text } from "./common.js";
 import { signer } from "./keyring.js";
 import { membersOf } from "./portal.js";
-import { sayingOf, tagsOf } from "./saying.js";
+import { previewFor, sayingOf, tagsOf } from "./saying.js";
 
 const assertionId = element("#record").dataset.id ?? "", path = `/assertions/${assertionId}`;
+const hash = element("#record").dataset.hash ?? "";
+previewFor({ hash, replaces: assertionId });
 
 define({
   // Only what was changed is sent: a colleague may have changed the rest.
@@ -18,7 +20,7 @@ define({
     return text("do.saved");
   },
   async supersede(_, __, form) {
-    const sign = await signer(), saying = sayingOf(form);
+    const saying = await sayingOf(form, hash), sign = await signer();
     const { artifactHash, revoked, metadata, signed: { artifactMimeType, artifactByteSize } } = (await ask("GET", path)).assertion;
     if (revoked) return refresh().then(() => text("do.ended"));
     const { assertion } = await ask("POST", `${path}/supersede`, {

@@ -74,8 +74,8 @@ export const hasPasskeys = "parseRequestOptionsFromJSON" in (window.PublicKeyCre
 
 /** What browsers' errors mean to people. @type {Record<string, string>} */
 const passkeyErrors = {
-  NotAllowedError: "No passkey was used. Try again, or another way.",
-  InvalidStateError: "This device has a passkey for this account already.",
+  NotAllowedError: text("do.passkey.cancelled"),
+  InvalidStateError: text("do.passkey.exists"),
 };
 
 /** @param {ArrayBuffer} bytes */

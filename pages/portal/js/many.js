@@ -2,9 +2,14 @@
 import { reason } from "../../js/dom.js";
 import { element, Refusal, text } from "./common.js";
 
-const MAX_WAIT = 120, MAX_TRIES = 10; // seconds: a longer wait is for a quota
+/** The longest wait, in seconds. A node asks for a longer one only when a quota is used up. */
+const MAX_WAIT = 120;
+const MAX_TRIES = 10;
 
-/** Repeats a request for as long as the node asks to wait a little. @template T @param {() => Promise<T>} request */
+/**
+ * Repeats a request for as long as the node asks for a short wait.
+ * @template T @param {() => Promise<T>} request
+ */
 export async function patiently(request) {
   for (let tries = 1; ; tries++) {
     try {
@@ -18,7 +23,7 @@ export async function patiently(request) {
 }
 
 /**
- * Works through a list, and shows how far it is. The browser warns who leaves meanwhile.
+ * Works through a list, and shows the progress. The browser warns anybody who tries to leave meanwhile.
  * @template T @param {T[]} items @param {() => string} summary @param {(item: T) => Promise<void>} work
  */
 export async function withProgress(items, summary, work) {

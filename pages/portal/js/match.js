@@ -13,7 +13,7 @@ async function match(file, found, progress) {
   /** @type {(() => Promise<unknown>)[]} */
   const mends = [];
   for (const a of own) {
-    found.append(make("div", "", linkTo(pageOf(a.id), a.type), a.revoked ? ` (${a.revocation})` : ""));
+    found.append(make("div", "", linkTo(pageOf(a.id), text(`portal.type.${a.type}`)), a.revoked ? ` (${text(`portal.state.${a.revocation}`)})` : ""));
     const missing = Object.entries(metadataOf(file)).filter(([name]) => !a.metadata?.[name] && !a.signed[name]);
     if (!a.revoked && missing.length > 0) mends.push(() => ask("PATCH", `/assertions/${a.id}`, Object.fromEntries(missing)));
   }

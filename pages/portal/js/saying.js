@@ -1,26 +1,182 @@
-// The fields in which people choose what they sign.
-import { element } from "./common.js";
+// The fields in which people choose what they sign, and the preview of the headline that results.
+import { element as make, parseHTML, reason, say } from "../../js/dom.js";
+import { assertionsAbout, isOwn } from "./artifact.js";
+import { element, issuer, request, text } from "./common.js";
+import { heldKeys } from "./keyring.js";
 import { membersOf } from "./portal.js";
 
-/** Returns the members of a form that are signed. @param {HTMLFormElement} form */
-export function sayingOf(form) {
-  const { type, scope, disputes, context } = membersOf(form);
-  return { type, scope, disputes, context };
+/** How long typing must pause before the preview is fetched again, in milliseconds. */
+const PREVIEW_DELAY = 250;
+
+/**
+ * Returns the type that a form has chosen, or "".
+ * @param {HTMLFormElement} form
+ */
+function typeOf(form) {
+  const { choice = "", kind = "" } = membersOf(form);
+  return String(choice === "other" ? kind : choice);
 }
 
-/** @param {unknown} typed */
-export const tagsOf = (typed) => [...new Set(String(typed ?? "").split(",").map((tag) => tag.trim()).filter(Boolean))];
+/**
+ * Returns the ID of the assertion that somebody means by a pasted link or ID. A link to the file's page is
+ * enough if only one statement there can be meant. Errors are for people.
+ * @param {string} pasted @param {string} hash of the file that is being signed
+ */
+async function disputedID(pasted, hash) {
+  const joined = pasted.toLowerCase().replace(/\s/g, ""); // mail programs break lines
+  const id = joined.match(/assertion_[0-9a-f]{64}(?![0-9a-f])/)?.[0];
+  const digits = joined.match(/(?<![0-9a-f])[0-9a-f]{64}(?![0-9a-f])/)?.[0];
+  if (!digits) throw new Error(text("do.dispute.unknown"));
+  const all = await assertionsAbout(hash);
+  if (id || digits !== hash) {
+    const named = all.find((a) => a.id === (id ?? `assertion_${digits}`));
+    if (!named) throw new Error(text("do.dispute.other"));
+    return named.id;
+  }
+  const others = all.filter((a) => !a.revoked && !isOwn(a));
+  if (others.length !== 1) throw new Error(text(others.length > 0 ? "do.dispute.several" : "do.dispute.none"));
+  return others[0].id;
+}
 
-// A field is there for the types that need it, and for the type that it came with.
-for (const label of document.querySelectorAll("label")) {
-  if (!label.dataset.for) continue;
-  const type = element("[name=type]", HTMLSelectElement), field = element("input", HTMLInputElement, label);
-  const needs = label.dataset.for.split(" "), had = field.defaultValue && type.value;
-  const show = () => {
-    label.hidden = field.disabled = !needs.includes(type.value) && type.value !== had;
-    field.required = field.name === "scope" && needs.includes(type.value);
-  };
-  type.addEventListener("change", show);
-  addEventListener("pageshow", show); // browsers restore what was chosen
-  show();
+/**
+ * Returns the members that a form signs about a file. It reads the form at once, before it waits for anything.
+ * @param {HTMLFormElement} form @param {string} hash
+ */
+export const sayingOf = (form, hash) => readSaying(form)(hash);
+
+/**
+ * Reads a form, and returns a function that gives the members to sign about a file. Later changes to the form
+ * do not affect it, so all files of a batch get the statement that was on the button.
+ * @param {HTMLFormElement} form
+ */
+export function readSaying(form) {
+  const type = typeOf(form);
+  const { scope, disputes, context } = membersOf(form);
+  return async (/** @type {string} */ hash) => ({
+    type,
+    scope,
+    disputes: disputes && (await disputedID(String(disputes), hash)),
+    context,
+  });
+}
+
+/** @param {unknown} typed tags with commas between them */
+export function tagsOf(typed) {
+  const tags = String(typed ?? "").split(",");
+  return [...new Set(tags.map((tag) => tag.trim()).filter(Boolean))];
+}
+
+/**
+ * The file that a preview is about. `name` is set if other files will be signed with it, and `replaces` is the ID
+ * of an assertion that is being superseded.
+ * @typedef {{hash: string, name?: string, replaces?: string}} Previewed
+ */
+
+/** The form of a page, with the fields, the button and the preview that depend on its choice. */
+class Saying {
+  /** @type {Previewed | undefined} */
+  file;
+  timer = 0;
+  /** Counts the requests for a preview, so that a slow answer cannot replace a newer one. */
+  asked = 0;
+
+  /** @param {HTMLFieldSetElement} choices */
+  constructor(choices) {
+    this.form = /** @type {HTMLFormElement} */ (choices.form);
+    this.earlierType = choices.dataset.type;
+    this.kind = element("[name=kind]", HTMLSelectElement, this.form);
+    this.button = element("button.main", HTMLButtonElement, this.form);
+    this.action = this.button.textContent;
+    this.box = element("#headline");
+    this.prompt = [...this.box.childNodes];
+    this.form.addEventListener("input", ({ target }) => {
+      if (target instanceof Element && target.matches("[name=choice], [name=kind], [data-for] input")) this.update();
+    });
+    addEventListener("pageshow", () => this.update()); // "Back" can restore what was chosen
+    this.update();
+  }
+
+  update() {
+    const other = element("[value=other]", HTMLInputElement, this.form).checked;
+    show(this.kind, other);
+    const type = typeOf(this.form);
+    for (const label of this.form.querySelectorAll("label")) {
+      if (!label.dataset.for) continue;
+      const field = element("input", HTMLInputElement, label);
+      const needed = label.dataset.for.split(" ").includes(type);
+      // An assertion that is replaced by one of the same type keeps a field that it came with.
+      show(field, needed || (field.defaultValue !== "" && type === this.earlierType));
+      field.required = needed && field.name === "scope";
+    }
+    const meaning = other ? this.kind.selectedOptions[0] : this.form.querySelector(":checked + span strong");
+    this.button.textContent = type ? text("do.meaning", this.action, meaning?.textContent) : this.action;
+
+    // The headline of an earlier choice must never stand beside the button of the present one.
+    clearTimeout(this.timer);
+    const asked = ++this.asked;
+    const file = this.file;
+    this.box.replaceChildren(...(type ? [] : this.prompt));
+    if (!type || !file) return;
+    this.timer = window.setTimeout(async () => {
+      const shown = await this.preview(file).catch((error) => [
+        make("p", "bad", text("do.preview.failed", reason(error))),
+      ]);
+      if (asked === this.asked) this.box.replaceChildren(...shown);
+    }, PREVIEW_DELAY);
+  }
+
+  /**
+   * Asks the node for the headline that the file's public page would have.
+   * @param {Previewed} file
+   */
+  async preview({ hash, name, replaces }) {
+    const { type, scope, disputes } = await sayingOf(this.form, hash);
+    const key = (await heldKeys()).find(({ state }) => state === "active")?.key.fingerprint;
+    const given = Object.entries({ issuer, hash, type, scope, disputes, replaces, key }).filter(([, value]) => value);
+    const query = new URLSearchParams(given.map(([parameter, value]) => [parameter, String(value)]));
+    const page = parseHTML(await (await request("GET", `/sign/preview?${query}`)).text());
+    return [headlineOf(page), ...(name ? [make("p", "hint", ...say("do.preview.first", name))] : [])];
+  }
+}
+
+/** @param {HTMLInputElement | HTMLSelectElement} field @param {boolean} needed */
+function show(field, needed) {
+  field.disabled = !needed;
+  field.parentElement?.toggleAttribute("hidden", !needed);
+}
+
+/**
+ * Takes the headline out of a page. It becomes a paragraph, because it is not a heading of the page that quotes it.
+ * @param {Document} page
+ */
+export function headlineOf(page) {
+  const headline = element(".headline", undefined, page);
+  const heading = element("h2", undefined, headline);
+  heading.replaceWith(make("p", "quoted", ...heading.childNodes));
+  for (const link of headline.querySelectorAll("a")) link.target = "_blank"; // the page keeps its files
+  return headline;
+}
+
+const choices = document.querySelector("#saying");
+const saying = choices instanceof HTMLFieldSetElement ? new Saying(choices) : undefined;
+
+/**
+ * Sets the file that the preview is about.
+ * @param {Previewed | undefined} file
+ */
+export function previewFor(file) {
+  if (!saying || JSON.stringify(file) === JSON.stringify(saying.file)) return;
+  saying.file = file;
+  saying.update();
+}
+
+/** Clears the choice and its fields, so that they cannot become the default for the next files. */
+export function clearSaying() {
+  if (!saying) return;
+  for (const field of saying.form.querySelectorAll("input")) {
+    if (field.name === "choice") field.checked = false;
+    else if (field.closest("[data-for]")) field.value = "";
+  }
+  saying.kind.value = "";
+  saying.update();
 }

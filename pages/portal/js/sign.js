@@ -7,54 +7,146 @@ import { capture, metadataOf, ownAssertions, publishCode } from "./artifact.js";
 import { ask, element, linkTo, pageOf, Refusal, text } from "./common.js";
 import { signer } from "./keyring.js";
 import { patiently, withProgress } from "./many.js";
-import { sayingOf, tagsOf } from "./saying.js";
+import { showOthers } from "./others.js";
+import { clearSaying, previewFor, readSaying, tagsOf } from "./saying.js";
+
+/** @typedef {Awaited<ReturnType<typeof signer>>} Sign */
 
 const form = element("[data-do=sign]", HTMLFormElement);
-/** The files that wait, in order. @type {Set<Chosen>} */
+/** The files that are waiting to be signed, in order. @type {Set<Chosen>} */
 const chosen = new Set();
+/** The preview stands still while a batch is being published. */
+let publishing = false;
 
+/** Shows the form while there are files, with a preview for the first one that can be signed. */
+function listChanged() {
+  form.hidden = chosen.size === 0;
+  if (publishing) return;
+  const first = [...chosen].find((one) => one.hash);
+  previewFor(first && { hash: first.hash, name: chosen.size > 1 ? first.name : "" });
+  if (chosen.size > 0) return;
+  // The statement, its context and the note were about the files that have gone.
+  clearSaying();
+  for (const field of form.querySelectorAll("textarea")) field.value = "";
+}
+
+/**
+ * Throws if the issuer has already made this statement about a file, or its opposite. The cause of the error is
+ * the ID of that assertion.
+ * @param {string} hash @param {string} type
+ */
+async function refuseRepeat(hash, type) {
+  const excluded = type.endsWith("ISSUED_BY") ? ["ISSUED_BY", "NOT_ISSUED_BY"] : [type];
+  const said = (await ownAssertions(hash)).find((a) => !a.revoked && excluded.includes(a.type));
+  if (said) throw new Error(text(said.type === type ? "do.twice" : "do.opposite"), { cause: said.id });
+}
+
+/** A file in the list, with its row. */
 class Chosen {
+  /** The file's SHA-256, once it has been read. */
+  hash = "";
+
   /** @param {File} file */
   constructor(file) {
-    const name = nameOf(file), progress = progressOf(file);
+    this.name = nameOf(file);
     this.metadata = metadataOf(file);
-    this.title = Object.assign(make("input", ""), { value: this.metadata.displayName, maxLength: 200, ariaLabel: `${text("do.title")}: ${name}` });
+    this.title = Object.assign(make("input", ""), {
+      value: this.metadata.displayName,
+      maxLength: 200,
+      ariaLabel: `${text("do.title")}: ${this.name}`,
+    });
     this.fault = make("small", "bad");
-    const remove = Object.assign(make("button", "", text("do.leave")), { type: "button", ariaLabel: `${text("do.leave")} ${name}` });
-    remove.addEventListener("click", () => (this.remove(), element("#files").focus()));
-    const facts = make("small", "", text("do.facts", this.metadata.artifactMimeType, file.size.toLocaleString(document.documentElement.lang)));
-    this.row = make("li", "", make("div", "", this.title, facts, progress, this.fault), remove);
+    const size = file.size.toLocaleString(document.documentElement.lang);
+    const facts = make("small", "", text("do.facts", this.metadata.artifactMimeType, size));
+    const progress = progressOf(file);
+    const others = make("div", "on-record");
+    this.row = make("li", "", make("div", "", this.title, facts, progress, this.fault), this.removeButton(), others);
+
     this.captured = capture(file, progress);
-    this.captured.then(({ artifactHash }) => facts.after(make("small", "", make("code", "", artifactHash))), (error) => this.fail(error));
+    this.captured.then(
+      ({ artifactHash, code }) => {
+        this.hash = artifactHash;
+        facts.after(make("small", "", make("code", "", artifactHash)));
+        showOthers(others, artifactHash, code);
+        listChanged();
+      },
+      (error) => this.fail(error),
+    );
+  }
+
+  removeButton() {
+    const button = make("button", "", text("do.leave"));
+    button.addEventListener("click", () => {
+      this.remove();
+      element("#files").focus();
+    });
+    return Object.assign(button, { type: "button", ariaLabel: `${text("do.leave")} ${this.name}` });
   }
 
   /** @param {unknown} error */
   fail(error) {
-    this.fault.replaceChildren(error instanceof Error && error.cause ? linkTo(pageOf(String(error.cause)), error.message) : reason(error));
+    const earlier = error instanceof Error && error.cause;
+    this.fault.replaceChildren(earlier ? linkTo(pageOf(String(earlier)), reason(error)) : reason(error));
   }
 
   remove() {
     chosen.delete(this);
     this.row.remove();
-    form.hidden = chosen.size === 0;
+    listChanged();
   }
 
-  /** @param {Awaited<ReturnType<typeof signer>>} sign @param {object} saying @param {FormData} data */
-  async publish(sign, saying, data) {
-    const { artifactHash, code, lacks } = await this.captured, title = this.title.value.trim(), names = data.has("names");
-    const type = String(data.get("type")), excluded = type.endsWith("ISSUED_BY") ? ["ISSUED_BY", "NOT_ISSUED_BY"] : [type];
-    const said = (await ownAssertions(artifactHash)).find((a) => !a.revoked && excluded.includes(a.type));
-    if (said) throw new Error(text(said.type === type ? "do.twice" : "do.opposite"), { cause: said.id });
-    const unsigned = {
-      ...this.metadata, originalFilename: names ? this.metadata.originalFilename : "",
-      displayName: names || title !== this.metadata.displayName.trim() ? title : "", tags: tagsOf(data.get("tags")), note: data.get("note"),
+  /**
+   * Returns the members that are published without being signed.
+   * @param {FormData} data
+   */
+  unsigned(data) {
+    const title = this.title.value.trim();
+    const names = data.has("names");
+    return {
+      ...this.metadata,
+      originalFilename: names ? this.metadata.originalFilename : "",
+      displayName: names || title !== this.metadata.displayName.trim() ? title : "",
+      tags: tagsOf(data.get("tags")),
+      note: data.get("note"),
     };
-    const { assertion } = await patiently(async () => ask("POST", "/assertions", { ...await sign({ ...saying, artifactHash }), ...unsigned }));
-    const copies = !data.has("codes") ? "" : !code ? lacks : await publishCode(sign, assertion.id, artifactHash, code).then(
-      () => text("do.code.done"),
-      (error) => text("do.code.failed", reason(error)));
+  }
+
+  /**
+   * Publishes the file's content code, and returns a sentence about the outcome. A failure leaves the assertion as
+   * it is.
+   * @param {Sign} sign @param {string} assertionId
+   */
+  async publishCodes(sign, assertionId) {
+    const { artifactHash, code, lacks } = await this.captured;
+    if (!code) return lacks;
+    try {
+      await publishCode(sign, assertionId, artifactHash, code);
+      return text("do.code.done");
+    } catch (error) {
+      return text("do.code.failed", reason(error));
+    }
+  }
+
+  /** @param {Sign} sign @param {ReturnType<typeof readSaying>} sayingAbout @param {FormData} data */
+  async publish(sign, sayingAbout, data) {
+    const { artifactHash } = await this.captured;
+    const saying = await sayingAbout(artifactHash);
+    await refuseRepeat(artifactHash, saying.type);
+    const { assertion } = await patiently(async () =>
+      ask("POST", "/assertions", { ...(await sign({ ...saying, artifactHash })), ...this.unsigned(data) }),
+    );
+    const codes = data.has("codes") ? await this.publishCodes(sign, assertion.id) : "";
+
+    const title = linkTo(pageOf(assertion.id), this.title.value.trim() || artifactHash);
+    const done = make(
+      "div",
+      "",
+      title,
+      " ",
+      make("b", "", text(`portal.type.${saying.type}`)),
+      make("small", "", codes),
+    );
     const share = Object.assign(linkTo(`/a/${artifactHash}`, text("do.share")), { className: "button" });
-    const done = make("div", "", linkTo(pageOf(assertion.id), title || artifactHash), " ", make("b", "", assertion.type), make("small", "", copies));
     element("#signed").append(make("li", "", done, share));
     this.remove();
   }
@@ -64,25 +156,35 @@ onFiles((files) => {
   for (const one of files.map((file) => new Chosen(file))) {
     chosen.add(one);
     element("#chosen").append(one.row);
-    form.hidden = false;
   }
+  listChanged();
   element("#progress + .message").textContent = "";
 });
 
 define({
   async sign(_, data) {
-    const saying = sayingOf(form), all = [...chosen], sign = await signer();
+    const sayingAbout = readSaying(form);
+    const all = [...chosen];
+    const sign = await signer();
     let published = 0;
     const summary = () => text("do.published", published, all.length);
-    await withProgress(all, summary, async (one) => {
-      if (!chosen.has(one)) return;
-      await one.publish(sign, saying, data).then(() => published++, (error) => {
-        if (error instanceof Refusal && error.status !== 400) throw error; // the next would fare the same
-        one.fail(error);
+    publishing = true;
+    try {
+      await withProgress(all, summary, async (one) => {
+        if (!chosen.has(one)) return;
+        try {
+          await one.publish(sign, sayingAbout, data);
+          published++;
+        } catch (error) {
+          if (error instanceof Refusal && error.status !== 400) throw error; // the next file would fail too
+          one.fail(error);
+        }
       });
-    });
+    } finally {
+      publishing = false;
+      listChanged();
+    }
     if (all.some((one) => chosen.has(one))) throw new Error(`${summary()} ${text("do.rest")}`);
-    for (const field of form.querySelectorAll("textarea")) field.value = ""; // they were about these files
     return summary();
   },
 });

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { resolve } from "node:path";
 import { test } from "node:test";
 import { enter, files, look, mir, see } from "../harness.mjs";
-import { arrive, choose, file, follow, makeIssuer, makeKey, pick, push, unlock } from "./steps.mjs";
+import { arrive, choose, file, follow, makeIssuer, makeKey, push, signAs, unlock } from "./steps.mjs";
 
 test("a copy of a picture finds what was said about the original", async (t) => {
   const photos = `${execFileSync("go", ["list", "-m", "-f", "{{.Dir}}", "golang.org/x/image"], { encoding: "utf8" }).trim()}/testdata`;
@@ -22,19 +22,18 @@ test("a copy of a picture finds what was said about the original", async (t) => 
   });
 
   await choose(page, "Choose files", at("plain.png"), file("film.mp4"));
-  await pick(page, "What do you say?", "This");
-  await push(page, "Sign and publish");
-  await see(page, "With its content code");
+  await signAs(page, "NOT_ISSUED_BY");
+  await see(page, "The content code is published too");
   await see(page, "cannot make the content code of a video");
   const later = { path: `${photos}/video-001.png` }, copy = () => mir("lookup", `${photos}/video-001.lossy.webp`);
   await choose(page, "Choose files", later);
   await enter(page.getByLabel("Publish content codes"), "Space");
-  await push(page, "Sign and publish");
+  await signAs(page, "NOT_ISSUED_BY");
   await see(page, "Published: 1 of 1.");
   assert.throws(copy, ({ stdout }) => !stdout.includes("Garden News"));
-  await follow(page, "Match file");
+  await follow(page, "Match a file");
   await choose(page, "Choose files", later);
-  await push(page, "Publish what is missing");
+  await push(page, "Publish the missing details");
   await unlock(page);
   await see(page, "Saved.");
   assert.throws(copy, ({ stdout, status }) => stdout.includes("Garden News") && status === 1);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { enter, look, mir, see } from "../harness.mjs";
-import { arrive, choose, copy, file, follow, makeIssuer, pick, publish, push, save, type } from "./steps.mjs";
+import { arrive, choose, copy, file, follow, loading, makeIssuer, pick, publish, push, save, type } from "./steps.mjs";
 
 const orders = Array.from({ length: 100 }, (_, i) => `${4700 + i};16.02.2026 ${i % 24}:30:12;"M\xfcller; A.";49,00\r\n`);
 
@@ -21,14 +21,14 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await see(page, "You can send events");
   const list = file("orders.csv", Buffer.from(`Bestellungen;;;\r\nKunde;Bezahlt am;Name;Betrag\r\n${orders.join("")}Summe;;;4900,00\r\n`, "latin1"));
   await choose(page, "Choose a CSV", list);
-  await pick(page, "Column of the user", "Kunde");
-  await pick(page, "Column of the time", "Bez");
-  await pick(page, "Column of the type", "All: transaction.co");
-  await pick(page, "Time zone of", "Europe/Ber");
+  await pick(page, "User ID column", "Kunde");
+  await pick(page, /^Time column/, "Bez");
+  await pick(page, "Event type column", "All rows: transaction.co");
+  await pick(page, /^Time zone/, "Europe/Ber");
   await see(page, "2026-02-15T23:30:12Z");
   await push(page, "Send the list");
   await page.locator("#claims li").nth(99).waitFor();
-  await see(page, /100 new, 0 known already, 1 left out.$/);
+  await see(page, /100 new, 0 already recorded, 1 left out.$/);
   t.diagnostic(`${Math.round((Date.now() - began) / 1000)} s from sign-up to 100 events`);
   assert(!sent.join().includes("49,00"), "another column was sent");
   await see(page, "Lines (1): 103");
@@ -36,12 +36,12 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
 
   const head = "userExternalId,eventType,occurredAt\n", row = "4700,transaction.completed,2026-02-15T23:30:12Z\n";
   for (const [content, outcome] of [
-    [Buffer.from(`\ufeff${(head + row).replaceAll(",", "\t")}`, "utf16le"), "0 new, 1 known already, 0 left out."],
-    [`\ufeffsep=,\r${head.trim()}\r"4700", transaction.completed,"February 16, 2026 12:30:12 AM +01"\r`, "0 new, 1 known already, 0 left out."],
+    [Buffer.from(`\ufeff${(head + row).replaceAll(",", "\t")}`, "utf16le"), "0 new, 1 already recorded, 0 left out."],
+    [`\ufeffsep=,\r${head.trim()}\r"4700", transaction.completed,"February 16, 2026 12:30:12 AM +01"\r`, "0 new, 1 already recorded, 0 left out."],
     [head + row + row, "An earlier row has the same"], [head + row.replace("4700", "NULL"), "for a missing value"],
-    [head + row.replace("4700", "'4700"), "a quotation mark, a formula"], [`${head}"${row}`, "A quotation mark has no end"],
+    [head + row.replace("4700", "'4700"), "a quotation mark, a formula"], [`${head}"${row}`, "A quotation mark is not closed"],
     [head + row.replace("02-15", "02-30"), "The time does not exist"],
-    [head + row.replace("4700", "Mu\u0308"), "accents apart"], [`${head}1,account.created,2025-10-26 02:30\n`, "showed it twice"],
+    [head + row.replace("4700", "Mu\u0308"), "accents that are stored separately"], [`${head}1,account.created,2025-10-26 02:30\n`, "occurred twice"],
   ]) {
     await choose(page, "Choose a CSV", file("list.csv", content));
     await push(page, "Send the list");
@@ -55,27 +55,27 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await page.reload();
   await choose(page, "Choose a CSV", list);
   await page.locator("#list").waitFor(); // the file is read
-  assert.equal(await page.getByLabel("Time zone of").inputValue(), "Europe/Berlin");
+  assert.equal(await page.getByLabel(/^Time zone/).inputValue(), "Europe/Berlin");
   await choose(page, "Choose a CSV", file("list.csv", "Order Status,Time,User\nCancelled,02/03/2026 9:30,9\nPaid,02/04/2026 0:30:12,NA"));
-  await pick(page, "Column of the type", "All: transaction.co");
+  await pick(page, "Event type column", "All rows: transaction.co");
   assert.deepEqual(await page.locator("#list :invalid").evaluateAll((all) => all.map((e) => e.name)), ["value", "order", "whole"]);
   await pick(page, "has the value", "Paid");
   await pick(page, "03/04/2026 means", "March");
-  await see(page, "usually stands for no customer");
+  await see(page, "usually mean that there is no customer");
   await enter(page.getByLabel("IDs such as NA"), "Space");
   await see(page, "NA  transaction.completed  2026-02-03T23:30:12Z");
   await choose(page, "Choose a CSV", file("paypal.csv", "Date,Time,TimeZone,Type,Status,Transaction ID,From Email Address\n" +
     "02/16/2026,00:30:12,CET,Website Payment,Completed,1A,4700\n02/03/2026,09:30:00,CET,Payment Refund,Completed,2B,9"));
   await see(page, "an export from PayPal");
-  await pick(page, "Column of the type", "All: transaction.co");
+  await pick(page, "Event type column", "All rows: transaction.co");
   await pick(page, "has the value", "Completed");
-  await pick(page, "Only rows in which Type", "Website");
+  await pick(page, "Only send rows in which Type", "Website");
   await enter(page.getByLabel("The last line"), "Space");
   await push(page, "Send the list");
-  await see(page, "0 new, 1 known already, 0 left out.");
+  await see(page, "0 new, 1 already recorded, 0 left out.");
 
-  await type(page, "Your ID of the user", "4711");
-  await type(page, "What happened", "account.verified");
+  await type(page, "User ID in your system", "4711");
+  await type(page, /^Event type *$/, "account.verified");
   await push(page, "Send the event");
   await page.locator("#claims li", { hasText: "account.verified" }).waitFor();
   const saltOf = ({ path }) => JSON.parse(readFileSync(path, "utf8")).salt;
@@ -85,12 +85,12 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   const subject = mir("subject", "--domain", "boots.test", "--user", "4711", "--secret-file", secret.path);
 
   await follow(page, "API keys");
-  await see(page, "There is none yet");
-  await type(page, "What it is for", "server");
-  await push(page, "Make the API key");
-  await see(page, "Choose what the key may do");
-  await enter(page.getByLabel("Ask for histories"), "Space");
-  await push(page, "Make the API key");
+  await see(page, "There is nothing here yet");
+  await type(page, "Label", "server");
+  await push(page, "Create the API key");
+  await see(page, "Choose at least one permission");
+  await enter(page.getByLabel("Look up histories"), "Space");
+  await push(page, "Create the API key");
   const apiKey = await copy(page, "API key"), shop = ["--subject", subject, "--api-key-file", file("server.key", apiKey).path];
   await push(page, "I have copied it");
   await see(page, "Not used yet");
@@ -98,38 +98,38 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await look(page, "portal-api-keys");
 
   const customer = await arrive(t, "/account", "customer@example.org");
-  await type(customer, "Invitation from a platform", mir("link", "invite", ...shop));
-  await push(customer, "Show it");
-  await push(customer, "Accept");
+  await type(customer, "Link code", mir("link", "invite", ...shop));
+  await loading(customer, () => push(customer, "Continue"));
+  await loading(customer, () => push(customer, "Accept"));
   await see(customer, "1 × account.verified, 1 × transaction.completed");
   await enter(customer.getByText("Your latest private events"));
   assert.equal(saltOf(await save(customer, "mine.json", customer.getByRole("link", { name: /^account.verified/ }))), salt);
   mir("history", ...shop);
   await follow(customer, "See who asked about you");
-  await see(customer, "Boots & Sons (boots.test) got the counts of your events");
+  await see(customer, "Boots & Sons (boots.test) received the counts of your events");
 
   await push(page, "Replace server");
-  await push(page, "Yes, do it");
+  await push(page, "Yes, continue");
   await push(page, "I have copied it");
-  await see(page, "Ends");
+  await see(page, /· Expires/);
   await push(page, "Revoke server");
-  await push(page, "Yes, do it");
+  await push(page, "Yes, continue");
   await see(page, "Revoked.");
   assert.throws(() => mir("history", ...shop), /API key/);
 
   await follow(page, "Webhooks");
   await type(page, "HTTPS address", process.env.RECEIVER);
   await push(page, "Add the webhook");
-  assert.match(await copy(page, "The webhook's secret"), /^whsec_/);
+  assert.match(await copy(page, "Webhook secret"), /^whsec_/);
   await push(page, "I have copied it");
   await push(page, "Send a test");
-  await see(page, "A test is on its way");
+  await see(page, "A test event is on its way");
   await look(page, "portal-webhooks");
   await follow(page, "Usage and limits");
   await page.locator("li", { hasText: /Events, this month\s*101/ }).waitFor();
   await look(page, "portal-usage");
-  await follow(page, "Audit");
+  await follow(page, "Audit log");
   await page.locator("li", { hasText: /POST \/webhooks[^]*owner@boots.example/ }).waitFor();
   await look(page, "portal-audit");
-  assert.match(readFileSync((await save(page, "audit.csv", page.getByRole("link", { name: "Save all" }))).path, "utf8"), /POST \/events/);
+  assert.match(readFileSync((await save(page, "audit.csv", page.getByRole("link", { name: "Download all" }))).path, "utf8"), /POST \/events/);
 });

@@ -5,12 +5,12 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 import { addAuthenticator, enter, files, look, mir, see } from "../harness.mjs";
 import {
-  arrive, choose, copy, file, follow, loading, lookUp, makeIssuer, makeKey, passphrase, pick, publish, push, save, type, unfold, unlock,
+  arrive, choose, copy, file, follow, loading, lookUp, makeIssuer, makeKey, passphrase, pick, publish, push, save, say, signAs, type, unfold, unlock,
 } from "./steps.mjs";
 
 async function sign(page, chosen, unlocking = async () => {}) {
   await choose(page, "Choose files", chosen);
-  await push(page, "Sign and publish");
+  await signAs(page, "ISSUED_BY");
   await unlocking(page);
   await see(page, "Published: 1 of 1.");
   return lookUp(chosen)[0];
@@ -41,8 +41,10 @@ test("from sign-up to the revocation of a first assertion", async (t) => {
   await unfold(page, "Tags and note");
   await type(page, "Tags", "weather, Q4");
   await type(page, "Note for your team", "embargoed");
+  await say(page, "ISSUED_BY");
+  await see(page, "says this file is theirs");
   await look(page, "sign");
-  await push(page, "Sign and publish");
+  await signAs(page, "ISSUED_BY");
   await see(page, "Published: 2 of 3. The list");
   const [first] = lookUp(ferry);
   assert.deepEqual(first.metadata, {
@@ -51,11 +53,10 @@ test("from sign-up to the revocation of a first assertion", async (t) => {
   });
   assert(first.contextSigned && !JSON.stringify(first).includes("embargoed"));
   await choose(page, "Choose files", storm);
-  await push(page, "Sign and publish");
-  await see(page, "You said this about the file already");
-  await pick(page, "What do you say?", "This");
-  await push(page, "Sign and publish");
-  await see(page, "You said the opposite");
+  await signAs(page, "ISSUED_BY");
+  await see(page, "You have already said this");
+  await signAs(page, "NOT_ISSUED_BY");
+  await see(page, "You have said the opposite");
 
   await follow(page, "Overview");
   await look(page, "portal");
@@ -63,7 +64,7 @@ test("from sign-up to the revocation of a first assertion", async (t) => {
   await type(page, "Your domain", "https://www.harbour.test/news");
   await push(page, "Show the record");
   await push(page, "Check now");
-  await see(page, "Not seen yet");
+  await see(page, "has not been found yet");
   await look(page, "portal-domain");
   await publish(page, "harbour.test");
   await see(page, "harbour.test is verified"); // by the live check
@@ -77,25 +78,25 @@ test("from sign-up to the revocation of a first assertion", async (t) => {
   await type(page, "Display name", "The terminal");
   await push(page, "Save");
   await page.getByRole("heading", { name: "The terminal" }).waitFor();
-  await unfold(page, "Say something else");
-  await pick(page, "What do you say?", "Our");
-  await type(page, "Namely", "publisher");
+  await unfold(page, "Replace this assertion");
+  await say(page, "ROLE_SCOPE");
+  await type(page, "Details", "publisher");
   await look(page, "portal-assertion");
-  await push(page, "Sign and supersede");
+  await push(page, /^Sign and replace: /);
   await loading(page, () => unlock(page));
   assert.equal(await page.locator("[name=note]").inputValue(), "embargoed");
-  await unfold(page, "Take it back");
+  await unfold(page, "Revoke this assertion");
   await type(page, "Reason", "Published too early");
   await push(page, "Sign and revoke");
   await unlock(page, "wrong");
-  await see(page, "This is not the key's passphrase");
+  await see(page, "That passphrase is incorrect");
   await look(page, "unlock");
   await loading(page, () => unlock(page));
   await see(page, "withdrew this statement");
   assert.deepEqual(lookUp(ferry).map((a) => [a.type, a.scope, a.revocation, a.metadata.displayName]).sort(),
     [["ISSUED_BY", null, "SUPERSEDED", "The terminal"], ["ROLE_SCOPE", "publisher", "REVOKED", "The terminal"]]);
   await follow(page, "My assertions");
-  await pick(page, "State", "Active");
+  await pick(page, "Status", "Active");
   await loading(page, () => push(page, "Search"));
   assert.deepEqual(await page.locator("main li a").allTextContents(), ["storm.jpg"]);
 });
@@ -108,9 +109,9 @@ for (const algorithm of ["Ed25519", "ES256"]) {
     await makeKey(page, algorithm);
     const { id, keyFingerprint } = await sign(page, file(`${algorithm}-1.txt`, `${algorithm} stays here`));
     assert.match(mir("assertion", "verify", id), new RegExp(algorithm));
-    await push(page, /^Unlock by passkey/);
+    await push(page, /^Unlock with a passkey/);
     await unlock(page);
-    await see(page, "Your passkey unlocks it now");
+    await see(page, "Your passkey now unlocks the key");
     await page.clock.setSystemTime(Date.now() - 3_600_000);
     await page.reload();
     await sign(page, file(`${algorithm}-2.jpg`), () => push(page, "Use my passkey"));
@@ -141,14 +142,14 @@ test("an issuer of the command line moves in", async (t) => {
   mir("issuer", "new", "--issuer", issuer, "--api-key-file", "archive.key", ...locked);
   mir("assert", "--hash", old.hash, "--type", "ISSUED_BY", ...locked);
   const page = await arrive(t, "/portal", "archive@example.org");
-  await unfold(page, "I have an issuer");
+  await unfold(page, "I already have an issuer");
   await type(page, "API key with", readFileSync(`${files}/archive.key`, "utf8").trim());
-  await loading(page, () => push(page, "Bring it in"));
-  await follow(page, "Match file");
+  await loading(page, () => push(page, "Add the issuer"));
+  await follow(page, "Match a file");
   await choose(page, "Choose files", old, file("other.jpg"));
-  await see(page, "You have said nothing about this very file");
+  await see(page, "You have not said anything about this exact file");
   await look(page, "portal-match");
-  await push(page, "Publish what is missing");
+  await push(page, "Publish the missing details");
   await see(page, "Saved.");
   assert.equal(lookUp(old)[0].metadata.originalFilename, "1962.jpg");
 
@@ -157,7 +158,7 @@ test("an issuer of the command line moves in", async (t) => {
   const pem = readFileSync(`${files}/.mir/issuer-key.pem`, "utf8"), { privateKey, publicKey } = generateKeyPairSync("ec", { namedCurve: "P-384" });
   const plain = execFileSync("openssl", ["ecparam", "-genkey", "-name", "prime256v1"]);
   for (const [content, typed, outcome] of [
-    [pem, "wrong", "not the key's passphrase"], [pem.slice(0, 150), passphrase, "cut off"],
+    [pem, "wrong", "passphrase is incorrect"], [pem.slice(0, 150), passphrase, "cut off"],
     [publicKey.export({ type: "spki", format: "pem" }), passphrase, "has no private key"],
     [privateKey.export({ type: "pkcs8", format: "pem" }), passphrase, "neither Ed25519 nor ES256"],
     [plain, "short", "has no passphrase yet"], [plain, passphrase, "The key is ready."],
@@ -168,12 +169,11 @@ test("an issuer of the command line moves in", async (t) => {
   // More than the node takes at once.
   const many = Array.from({ length: 64 }, (_, i) => file(`fake-${i}.mp4`));
   await choose(page, "Choose files", many[0]);
-  await pick(page, "What do you say?", "This");
   await enter(page.getByLabel("Publish the file names"), "Space");
   const session = await page.context().newCDPSession(page), data = { items: [], files: many.slice(1).map((f) => f.path), dragOperationsMask: 1 };
   for (const type of ["dragEnter", "dragOver", "drop"]) await session.send("Input.dispatchDragEvent", { type, x: 20, y: 400, data });
   await see(page, many[63].hash);
-  await push(page, "Sign and publish");
+  await signAs(page, "NOT_ISSUED_BY");
   await see(page, "Published: 64 of 64.");
   assert(!JSON.stringify(lookUp(many[63])).includes("fake-"));
   await page.goto(await page.getByRole("link", { name: "Share" }).first().getAttribute("href"));
@@ -185,6 +185,6 @@ test("an issuer of the command line moves in", async (t) => {
   await unfold(page, `Revoke the key ${lookUp(old)[0].keyFingerprint.slice(0, 8)}`);
   await look(page, "portal-keys");
   await push(page, "Revoke for good");
-  await page.locator("#held li", { hasText: /ES256.*Signs/ }).waitFor();
+  await page.locator("#held li", { hasText: /ES256.*In use/ }).waitFor();
   assert(lookUp(old)[0].keyRevokedAt);
 });

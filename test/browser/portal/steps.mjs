@@ -48,11 +48,12 @@ export async function save(page, name, control) {
 
 /** Opens an address in a fresh profile, and logs in where that asks for it. */
 export async function arrive(t, address, email) {
-  const context = await newBrowser({ permissions: ["clipboard-read", "clipboard-write"] }), page = await context.newPage();
+  const context = await newBrowser({ permissions: ["clipboard-read", "clipboard-write"] }),
+    page = await context.newPage();
   t.after(() => context.close());
   await page.goto(address);
-  await type(page, "E-mail address", email);
-  await loading(page, () => push(page, "Mail me a link"));
+  await type(page, "Email address", email);
+  await loading(page, () => push(page, "Email me a link"));
   await page.goto(await nextLink(email));
   await loading(page, () => push(page, "Continue"));
   return page;
@@ -60,7 +61,7 @@ export async function arrive(t, address, email) {
 
 export async function makeIssuer(page, name) {
   await type(page, "Public name", name);
-  await loading(page, () => push(page, "Make the issuer"));
+  await loading(page, () => push(page, "Create the issuer"));
   return new URL(page.url()).searchParams.get("issuer");
 }
 
@@ -78,6 +79,35 @@ export async function unlock(page, typed = passphrase) {
   await page.keyboard.press("Enter");
 }
 
+/** The first letters of the less common types in the signer's list. */
+const kinds = {
+  DISPUTE: "We d",
+  ROLE_SCOPE: "Our",
+  INTENT: "What",
+  METHOD: "How",
+  LICENSED_TO: "Lic",
+  TRANSFORMED_BY: "We m",
+};
+
+/** Chooses the type of an assertion with the arrow keys. */
+export async function say(page, type) {
+  const wanted = page.locator(`[name=choice][value=${type in kinds ? "other" : type}]`);
+  await tabTo(field(page, /^Context/));
+  while (!(await page.locator("[name=choice]:focus").count())) await page.keyboard.press("Shift+Tab");
+  while (!(await wanted.isChecked())) await page.keyboard.press("ArrowDown");
+  if (!(type in kinds)) return;
+  await tabTo(field(page, "Type of statement"));
+  await page.keyboard.press("Home");
+  await page.keyboard.type(kinds[type]);
+}
+
+/** Signs the chosen files. The types that have a scope need `details`. */
+export async function signAs(page, assertionType, details) {
+  await say(page, assertionType);
+  if (details) await type(page, "Details", details);
+  await push(page, /^Sign and publish: /);
+}
+
 export async function copy(page, label) {
   await push(page, `Copy: ${label}`);
   await page.locator(".copy:focus-within", { hasText: "Copied" }).waitFor();
@@ -86,7 +116,13 @@ export async function copy(page, label) {
 
 /** Enters the record that a page shows in the domain's DNS. */
 export async function publish(page, domain) {
-  mir("cluster", "publish", domain, "--record", `${await copy(page, "Name")}. 300 IN TXT "${await copy(page, "Value")}"`);
+  mir(
+    "cluster",
+    "publish",
+    domain,
+    "--record",
+    `${await copy(page, "Name")}. 300 IN TXT "${await copy(page, "Value")}"`,
+  );
 }
 
 export const lookUp = ({ hash }) => JSON.parse(mir("lookup", hash, "--json")).assertions;

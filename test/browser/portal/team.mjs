@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { look, newBrowser, nextMail, see } from "../harness.mjs";
-import { arrive, choose, file, follow, hostile, loading, lookUp, makeIssuer, makeKey, pick, push, showsAsText, type } from "./steps.mjs";
+import { arrive, choose, file, follow, hostile, loading, lookUp, makeIssuer, makeKey, pick, push, showsAsText, signAs, type } from "./steps.mjs";
 
 test("a member is invited, promoted and removed, among hostile names", async (t) => {
   const owner = await arrive(t, "/portal", "chief@example.org"), issuer = await makeIssuer(owner, hostile), email = "editor@example.org";
@@ -25,16 +25,14 @@ test("a member is invited, promoted and removed, among hostile names", async (t)
   await makeKey(editor, "Ed");
   await choose(editor, "Choose files", file(`${hostile}\u202e.jpg`));
   await type(editor, "Context", `</textarea>${hostile}`);
-  await push(editor, "Sign and publish");
+  await signAs(editor, "ISSUED_BY");
   await see(editor, "Published: 1 of 1.");
   await showsAsText(editor);
   assert.equal(await editor.getByLabel("Context").inputValue(), "");
   const drawing = file("drawing.jpg");
-  for (const letters of ["What", "How", "We d"]) {
+  for (const kind of ["INTENT", "METHOD", "DISPUTE"]) {
     await choose(editor, "Choose files", drawing);
-    await pick(editor, "What do you say?", letters);
-    if (letters !== "We d") await type(editor, "Namely", "satire");
-    await push(editor, "Sign and publish");
+    await signAs(editor, kind, kind === "DISPUTE" ? "" : "satire");
     await see(editor, "Published: 1 of 1.");
   }
   assert.deepEqual(lookUp(drawing).map((a) => `${a.type} ${a.scope}`), ["DISPUTE null", "METHOD satire", "INTENT satire"]);
@@ -61,7 +59,7 @@ test("a member is invited, promoted and removed, among hostile names", async (t)
   await look(owner, "portal-team-keys");
   assert.equal(await firstWorks(), true);
   await push(owner, `End them all: ${email}`);
-  await push(owner, "Yes, do it");
+  await push(owner, "Yes, continue");
   await see(owner, "The API keys are revoked");
   assert.equal(await firstWorks(), false);
 
@@ -69,11 +67,11 @@ test("a member is invited, promoted and removed, among hostile names", async (t)
   const secondWorks = await createKey("build server");
   await owner.getByLabel("Also end their API keys and webhooks").check();
   await push(owner, `Remove ${email}`);
-  await push(owner, "Yes, do it");
+  await push(owner, "Yes, continue");
   await see(owner, "Removed.");
   assert.equal(await secondWorks(), false);
   await choose(editor, "Choose files", file("late.jpg"));
-  await push(editor, "Sign and publish");
+  await signAs(editor, "ISSUED_BY");
   await see(editor, /Published: 0 of 1. Stopped.*none of your organisations/);
 
   await follow(owner, "My assertions");

@@ -1,0 +1,58 @@
+package webportal
+
+import (
+	"net/http"
+	"slices"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/api/internal/wire"
+	"mirnode/client"
+	"mirnode/internal/refusal"
+	"mirnode/protocol"
+	"mirnode/words"
+)
+
+// maxPreviewedScope is the longest scope in a preview, in bytes. It has room for 500 characters.
+const maxPreviewedScope = 2000
+
+// previewPage is GET /sign/preview: the headline that a file's public page would have if the issuer
+// published an assertion. Only the issuer's own team can ask, because the page puts words into the
+// issuer's mouth.
+func (a *API) previewPage(c *gin.Context) error {
+	if a.Hosted == nil || a.Assertions == nil {
+		return refusal.ErrNoHome
+	}
+	ctx := c.Request.Context()
+	s, err := a.Auth.Person(c, false)
+	if err != nil {
+		return err
+	}
+	if _, err := a.Organisations.ActFor(ctx, s, c.Query("issuer")); err != nil {
+		return err
+	}
+	artifact, isHash := wire.ParseHash(c.Query("hash"))
+	kind, scope := protocol.AssertionType(c.Query("type")), c.Query("scope")
+	if !isHash || !slices.Contains(protocol.AssertionTypes(), kind) || len(scope) > maxPreviewedScope {
+		return wire.BadRequest("give the file's hash, the type of the assertion, and a scope of up to 500 characters",
+			"this assertion cannot be previewed")
+	}
+	state, err := a.Issuers.IssuerState(ctx, c.Query("issuer"))
+	if err != nil {
+		return err
+	}
+	lookup, err := a.Assertions.Lookup(ctx, artifact, "")
+	if err != nil {
+		return err
+	}
+
+	draft := client.Assertion{
+		Type: kind, Issuer: state.Describe(), Scope: scope, CreatedAt: a.Now(),
+		Signed: client.SignedMembers{Scope: scope, Disputes: c.Query("disputes")},
+		Anchor: state.KeyAnchor(c.Query("key")).By,
+	}
+	replaced := func(old client.Assertion) bool { return old.ID == c.Query("replaces") }
+	after := *lookup
+	after.Assertions = append(slices.DeleteFunc(slices.Clone(lookup.Assertions), replaced), draft)
+	return a.People.WritePage(c, http.StatusOK, "preview.html", words.ReadDraft(&after, a.Wire.Site(c).Name))
+}

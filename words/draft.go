@@ -1,0 +1,15 @@
+package words
+
+import (
+	"mirnode/client"
+	"mirnode/protocol"
+)
+
+// ReadDraft is [Read] for a look-up to which the caller has added an unpublished assertion. The
+// node's own finding about conflicts is out of date then, so it is worked out again.
+func ReadDraft(l *client.Lookup, node string) *Reading {
+	active := only(ordered(l.Assertions), isActive)
+	after := *l
+	after.Conflicts = l.Conflicts && l.Truncated || opponents(active) != nil || len(ofType(active, protocol.Dispute)) > 0
+	return Read(&after, node)
+}
