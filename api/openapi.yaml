@@ -578,6 +578,10 @@ paths:
         - {$ref: '#/components/parameters/ProvedLogs'}
       responses:
         '200': {$ref: '#/components/responses/Lookup'}
+        '302':
+          description: For a browser whose link has a shortened hash, to the search.
+          headers:
+            X-Request-Id: {$ref: '#/components/headers/RequestId'}
         '400': {$ref: '#/components/responses/NoHash'}
         '404': {$ref: '#/components/responses/NotFound'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
@@ -655,6 +659,10 @@ paths:
         - {$ref: '#/components/parameters/ProvedLogs'}
       responses:
         '200': {$ref: '#/components/responses/Lookup'}
+        '302':
+          description: For a browser whose link has a shortened hash, to the search.
+          headers:
+            X-Request-Id: {$ref: '#/components/headers/RequestId'}
         '400': {$ref: '#/components/responses/NoHash'}
         '404': {$ref: '#/components/responses/NotFound'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
@@ -4511,7 +4519,7 @@ paths:
       tags: [pages]
       summary: The look-up page
       parameters:
-        - {name: q, in: query, description: 'Text with a hash or an ID.', schema: {type: string}}
+        - {name: q, in: query, description: 'A hash or at least its first 32 digits, a link, an ID, a domain, a subject, a log or the name of an issuer.', schema: {type: string}}
       responses:
         <<: &pageRefusals
           '400': &pageRefusal
@@ -4535,7 +4543,7 @@ paths:
           content:
             text/html: {schema: {type: string}}
         '302':
-          description: 'To `/a/{id}` if `q` has one. Else to `/docs`, without `Accept: text/html`.'
+          description: 'For a browser, to the page that answers `q`. Without `Accept: text/html`, to `/a/{id}` if `q` has a hash or an ID, and otherwise to `/docs`.'
           headers: *requestId
   /a/{id}:
     get:
@@ -4552,6 +4560,9 @@ paths:
           headers: *requestId
           content:
             text/html: {schema: {type: string}}
+        '302':
+          description: For a browser whose link has a shortened hash, to the search.
+          headers: *requestId
         '421': {$ref: '#/components/responses/NotHeld'}
     post:
       operationId: alikePage

@@ -115,6 +115,7 @@ func (a *API) build() []wire.Route {
 		Codes:  assertions, Prover: rules.prover, LocalLog: status, Peers: peers, KeyHistory: o.KeyHistory,
 		LogOrigin: logOrigin, LogKey: o.LogKey, Contact: o.Contact, Software: software, Started: started,
 	}
+	pages.Prefixes, _ = o.Store.(web.Prefixes)
 	assertions.SharePage = pages.SharePage
 	claims.Coverage, assertions.Coverage, histories.Coverage = o.Coverage, o.Coverage, o.Coverage
 	status.Coverage, pages.Coverage = o.Coverage, o.Coverage

@@ -41,7 +41,8 @@ type Page interface{ template() string }
 // Lookup is the front page.
 type Lookup struct {
 	Site
-	Wrong string // what was pasted, if it has no hash
+	Wrong  string  // what was searched for, if it did not lead to one page
+	Answer *Answer // what there is to say about that; nil for nothing
 }
 
 // Refusal says why there is no page.

@@ -8,6 +8,7 @@
    *   bylines: Sentence[], others?: string, statements: Statement[]}} Reading
    */
   /** @typedef {{source: string, host?: HTMLElement}} Badge */
+  /** @typedef {{media: HTMLElement, badge: Badge, hash: string, note: string}} Wanted note is the key of how the hash was found */
 
   const script = document.currentScript ?? document.querySelector("script[src*='/mir-badge-overlay.js']");
   if (!(script instanceof HTMLScriptElement) || customElements.get("mir-badge")) return;
@@ -46,6 +47,7 @@ small, .said > q[dir] { display: block }
   const badges = new Map();
   /** @type {Map<string, Promise<{results: Record<string, Reading>, words: Record<string, string>} | void>>} */
   const answers = new Map();
+  const misplaced = new WeakSet();
 
   /** @param {...unknown} why */
   const warn = (...why) => console.warn("MIR badge:", ...why);
@@ -66,8 +68,8 @@ small, .said > q[dir] { display: block }
     return name ? element("q", {}, element("bdi", {}, text)) : text;
   });
 
-  /** @param {Reading} reading @param {string} hash @param {Record<string, string>} words @param {boolean} hashed */
-  function build(reading, hash, words, hashed) {
+  /** @param {Reading} reading @param {string} hash @param {Record<string, string>} words @param {string} note */
+  function build(reading, hash, words, note) {
     const ariaLabel = `MIR: ${[reading.headline, ...reading.cautions].map((s) => s.map((p) => p.text).join("")).join(". ")}`;
     const shared = { ariaLabel, lang: words["language"], dir: "ltr" };
     const dialog = element("dialog", shared,
@@ -78,7 +80,7 @@ small, .said > q[dir] { display: block }
       ...reading.statements.map((s) => element("p", { className: "said" }, ...sentence(s.ended.length ? s.ended : s.says),
         s.context && !s.ended.length ? element("q", { dir: "auto" }, s.context) : "",
         element("small", {}, `${s.since} · ${s.standing}`))),
-      element("p", {}, element("small", {}, words[hashed ? "badge.hashed" : "badge.named"])),
+      element("p", {}, element("small", {}, words[note])),
       element("div", { className: "end" },
         element("a", { href: `${node}/a/${hash}`, target: "_blank", rel: "noreferrer" }, words["badge.more"]),
         element("button", { onclick: () => dialog.close() }, words["badge.close"])));
@@ -164,9 +166,9 @@ small, .said > q[dir] { display: block }
   /** checkOptions names those that are not taken as they are. @param {HTMLElement} media */
   function checkOptions(media) {
     const { mirPosition = "bottom-right", mirSize = "48", mirOpacity = "1" } = media.dataset;
-    if (!/^(top|bottom)-(left|right)$/.test(mirPosition)) warn("data-mir-position is a corner, as in top-left", media);
-    if (number(mirSize, 0, 24, 256) !== parseFloat(mirSize)) warn("data-mir-size is 24 to 256", media);
-    if (number(mirOpacity, 0, 0, 1) !== parseFloat(mirOpacity)) warn("data-mir-opacity is 0 to 1", media);
+    if (!/^(top|bottom)-(left|right)$/.test(mirPosition)) warn("data-mir-position must be a corner, such as top-left", media);
+    if (number(mirSize, 0, 24, 256) !== parseFloat(mirSize)) warn("data-mir-size must be between 24 and 256", media);
+    if (number(mirOpacity, 0, 0, 1) !== parseFloat(mirOpacity)) warn("data-mir-opacity must be between 0 and 1", media);
   }
 
   /** sourceOf gives the hash that an element names, or else its image's address. @param {HTMLElement} media */
@@ -178,9 +180,10 @@ small, .said > q[dir] { display: block }
     if (/^[0-9a-f]{64}$/.test(source)) return source;
     if (media.dataset.mirBadge?.trim() || media instanceof HTMLVideoElement) return warn("data-mir-badge needs the file's SHA-256", media);
     if (!source || source.startsWith("data:")) return; // it is still loading
-    if (new URL(source).origin !== location.origin) return warn("an image of another origin needs its SHA-256", media);
+    if (new URL(source).origin !== location.origin) return warn(`${source} is on another origin, so data-mir-badge needs its SHA-256`, media);
     const [mir, image] = await Promise.all([import(`${node}/js/mir.js`), fetch(source, { mode: "same-origin", cache: "force-cache" })]);
-    if (image.ok) return /** @type {typeof import("./mir.js")} */ (mir).hashFile(await image.blob());
+    if (!image.ok) return warn(`fetching ${source} to hash it failed with status ${image.status}`, media);
+    return /** @type {typeof import("./mir.js")} */ (mir).hashFile(await image.blob());
   }
 
   /** @param {string[]} hashes */
@@ -200,24 +203,61 @@ small, .said > q[dir] { display: block }
       badges.delete(media);
     }
     place();
+    for (const wrong of document.querySelectorAll("[data-mir-badge]:not(img, video)")) {
+      if (!misplaced.has(wrong)) warn("put data-mir-badge on an <img> or a <video>, also inside <picture>", wrong);
+      misplaced.add(wrong);
+    }
     const added = await Promise.all([...marked].filter((media) => !badges.has(media)).map(async (media) => {
       /** @type {Badge} */
       const badge = { source: sourceOf(media) };
       badges.set(media, badge);
       checkOptions(media);
-      return { media, badge, hash: (await hashOf(media, badge.source).catch(warn)) || "" };
+      const hash = (await hashOf(media, badge.source).catch(warn)) || "";
+      return { media, badge, hash, note: hash === badge.source ? "badge.named" : "badge.hashed" };
     }));
-    const unknown = [...new Set(added.map((a) => a.hash))].filter((hash) => hash && !answers.has(hash));
-    while (unknown.length > 0) {
-      const hashes = unknown.splice(0, BATCH), answer = ask(hashes).catch(warn);
+    // A responsive image usually shows a resized file, whereas the publisher signed the one in src.
+    const unmatched = (await show(added)).filter(({ media, badge }) => isResponsive(media) && badge.source);
+    const originals = await Promise.all(unmatched.map(async (wanted) => {
+      const original = originalOf(wanted);
+      if (!original) return wanted;
+      return { ...wanted, hash: (await hashOf(wanted.media, original).catch(warn)) || "", note: "badge.original" };
+    }));
+    for (const { media, badge } of await show(originals)) {
+      warn(`no record was found for ${badge.source}, which the browser chose from srcset or <picture>, or for src.`,
+        "Resizing changes a file's hash, so put the signed file in src, or its SHA-256 in data-mir-badge.", media);
+    }
+  }
+
+  /** isResponsive reports whether the browser chooses the file that is hashed. @param {HTMLElement} media */
+  const isResponsive = (media) => media instanceof HTMLImageElement && !media.dataset.mirBadge?.trim() &&
+    Boolean(media.srcset || media.closest("picture"));
+
+  /** originalOf gives the address in src if the browser shows another file, or "". @param {Wanted} wanted */
+  function originalOf({ media, badge }) {
+    const { src } = /** @type {HTMLImageElement} */ (media);
+    return isResponsive(media) && src !== badge.source ? src : "";
+  }
+
+  /** show looks files up and inserts their badges. It gives those that have no record. @param {Wanted[]} all */
+  async function show(all) {
+    const unasked = [...new Set(all.map((a) => a.hash))].filter((hash) => hash && !answers.has(hash));
+    while (unasked.length > 0) {
+      const hashes = unasked.splice(0, BATCH), answer = ask(hashes).catch(warn);
       for (const hash of hashes) answers.set(hash, answer);
     }
-    for (const { media, badge, hash } of added) {
-      const answer = await answers.get(hash);
-      if (!answer || answer.results[hash].state === "none" || badges.get(media) !== badge) continue;
-      insert(media, (badge.host = build(answer.results[hash], hash, answer.words, hash !== badge.source)));
+    const missed = [];
+    for (const wanted of all) {
+      const { media, badge, hash, note } = wanted, answer = await answers.get(hash);
+      if (badges.get(media) !== badge || (hash && !answer)) continue;
+      const state = answer?.results[hash].state;
+      if (!answer || state === "none" || (state === "unknown" && note === "badge.hashed" && originalOf(wanted))) {
+        missed.push(wanted);
+        continue;
+      }
+      insert(media, (badge.host = build(answer.results[hash], hash, answer.words, note)));
       sizes.observe(media);
     }
+    return missed;
   }
 
   let due = 0;

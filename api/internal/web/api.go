@@ -1,7 +1,7 @@
-// Package web serves the pages that need no account: the look-up, the manual and the status
-// (pages.go), the page of a claim or a file with its preview and badge (share.go), and the proof
-// that a reader can save (savedproof.go). Package pages has the templates, and package words the
-// wording.
+// Package web serves the pages that need no account: the look-up with its search (search.go), the
+// manual and the status (pages.go), the page of a claim or a file with its preview and badge
+// (share.go), and the proof that a reader can save (savedproof.go). Package pages has the templates,
+// and package words the wording.
 package web
 
 import (
@@ -28,8 +28,10 @@ type Claims interface {
 	FindClaim(c *gin.Context, sigHash [32]byte) (store.Record, *client.Fetched, error)
 }
 
-// Store has the state of the store.
+// Store has the state of the store, and finds the claims and logs that a search may mean.
 type Store interface {
+	Visit(ctx context.Context, q store.Query, visit func(*store.Record)) (cursor string, err error)
+	LogStatus(origin string) (store.LogStatus, bool)
 	Stats() store.Stats
 	Ready() error
 	LogStatuses(since uint64, limit int) (logs []store.LogStatus, next uint64)
@@ -73,6 +75,7 @@ type API struct {
 	Store      Store
 	Claims     Claims
 	Assertions Assertions // nil for a node that keeps no assertions
+	Prefixes   Prefixes   // nil: shortened hashes are not found
 	Codes      Codes
 	Prover     *savedproof.Prover
 	LocalLog   LocalLog

@@ -23,20 +23,6 @@ func (a *API) show(c *gin.Context, p pages.Page) error {
 	})
 }
 
-// lookupPage is GET /.
-func (a *API) lookupPage(c *gin.Context) error {
-	c.Writer.Header().Add("Vary", "Accept")
-	switch id := pages.FindID(c.Query("q")); {
-	case id != "":
-		c.Redirect(http.StatusFound, "/a/"+id)
-	case !wire.WantsPage(c):
-		c.Redirect(http.StatusFound, "/docs")
-	default:
-		return a.show(c, pages.Lookup{Site: a.Wire.Site(c), Wrong: c.Query("q")})
-	}
-	return nil
-}
-
 // badgePage is GET /badge.
 func (a *API) badgePage(c *gin.Context) error {
 	page := pages.NewBadge(a.Wire.Site(c), c.Request.URL.Query())

@@ -120,6 +120,9 @@ func (a *API) writeShared(c *gin.Context, contentType string, build func(*shared
 
 // SharePage is GET /a/{id}, and GET /assertions for a browser.
 func (a *API) SharePage(c *gin.Context) error {
+	if searchShortened(c) {
+		return nil
+	}
 	c.Writer.Header()["Content-Security-Policy"] = wire.PublicCSP
 	return a.writeShared(c, wire.PageType[0], func(s *shared, b []byte) ([]byte, error) {
 		if s.OfFile() && assertionapi.AsksSimilar(c) {
@@ -188,8 +191,8 @@ func (a *API) states(c *gin.Context) error {
 		}
 		return strictjson.MarshalAnswer(readings{
 			Results: results,
-			Words: words.With("language", "badge.named", "badge.hashed", "badge.more",
-				"badge.close"),
+			Words: words.With("language", "badge.named", "badge.hashed", "badge.original",
+				"badge.more", "badge.close"),
 		})
 	})
 }

@@ -22,6 +22,7 @@ const (
 	byDomainAndType = 'b'
 	byObserver      = 'w' // an observer's observations of a domain's keys, or of one of these keys
 	byArtifact      = 'a'
+	byPrefix        = 'p' // the beginning of an artifact's hash
 	byIssuer        = 'i' // an issuer's assertions
 	byAmended       = 'm' // an issuer's revocations and successors of one of its assertions
 	byEdited        = 'e' // and the edits of its metadata
@@ -75,6 +76,16 @@ func (h Hasher) IssuerRecord(id string) uint64 { return h.indexKey(byIssuerRecor
 
 // Artifact returns the index key of the assertions about an artifact.
 func (h Hasher) Artifact(hash *[32]byte) uint64 { return h.hashed(byArtifact, hash, nil) }
+
+// PrefixBytes is how many bytes of an artifact's hash ArtifactPrefix uses.
+const PrefixBytes = 16
+
+// ArtifactPrefix returns the index key of the assertions about all artifacts whose hashes begin alike.
+func (h Hasher) ArtifactPrefix(hash *[32]byte) uint64 {
+	var prefix [32]byte
+	copy(prefix[:], hash[:PrefixBytes])
+	return h.hashed(byPrefix, &prefix, nil)
+}
 
 // AmendedBy returns the index key of an issuer's revocations and successors of an assertion.
 func (h Hasher) AmendedBy(id *[32]byte, issuer []byte) uint64 {

@@ -65,6 +65,8 @@ func (h Hasher) OfAssertion(f *envelope.AssertionFacts) Set {
 	}
 	if f.Successor {
 		t.IndexKeys[2], t.Count = h.AmendedBy(&f.Supersedes, f.Issuer), 3
+	} else { // a successor's artifact is found through its predecessor
+		t.IndexKeys[2], t.Count = h.ArtifactPrefix(&f.Artifact), 3
 	}
 	return t
 }

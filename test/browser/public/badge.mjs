@@ -16,7 +16,7 @@ async function newspaper(t, body, connect = "") {
   const server = createServer((request, answer) => {
     answer.setHeader("Content-Security-Policy", `default-src 'none'; img-src 'self'; style-src 'self'; script-src ${site}; ` +
       `connect-src ${site} ${connect}; require-trusted-types-for 'script'`);
-    const [type, text] = { "/photo": ["image/svg+xml", photo.content], "/style": ["text/css", "img + p { margin: 50px } button { display: none }" + layouts] }[request.url] ??
+    const [type, text] = { "/photo": ["image/svg+xml", photo.content], "/small": ["image/svg+xml", `${photo.content} `], "/style": ["text/css", "img + p { margin: 50px } button { display: none }" + layouts] }[request.url] ??
       ["text/html", `<!doctype html><html lang="en"><title>News</title><link rel="stylesheet" href="/style"><script src="${script}"></script><main><h1>News</h1>${body}</main>`];
     answer.setHeader("Content-Type", type).end(text);
   }).listen(0, "127.0.0.1");
@@ -73,6 +73,32 @@ test("an image of the page's own origin is hashed", async (t) => {
   await enter(page.getByRole("button", { name: "is theirs" }));
   await see(page, "computed the fingerprint from this picture");
   assert.deepEqual(asked, [[photo.hash, unknown.hash]]);
+});
+
+test("a responsive image gets the badge of its original, or an explanation", async (t) => {
+  const { page, release } = await newspaper(t, "", "'self'");
+  const warnings = [];
+  page.on("console", (message) => warnings.push(message.text()));
+  release();
+  const add = (src, wrapped) => page.evaluate(([src, wrapped]) => {
+    const made = (tag, properties) => Object.assign(document.createElement(tag), properties);
+    const image = made("img", { width: 270, height: 180, alt: "A harbour" }), picture = made("picture");
+    image.dataset.mirBadge = "";
+    if (wrapped) picture.append(made("source", { srcset: "/small" }), image);
+    else image.srcset = "/small 1x";
+    image.src = src;
+    document.querySelector("main").append(wrapped ? picture : image);
+  }, [src, wrapped]);
+  await add("/photo", false);
+  await add("/photo", true);
+  await enter(page.getByRole("button", { name: "is theirs" }).nth(1));
+  await page.getByRole("dialog").getByText("shows you another version").waitFor();
+  assert.deepEqual(warnings.filter((text) => text.startsWith("MIR")), []);
+
+  const explained = page.waitForEvent("console", (message) => /no record was found for \S+\/small.*put the signed file in src/.test(message.text()));
+  await add("/small", true);
+  await explained;
+  assert.equal(await page.locator("mir-badge").count(), 2);
 });
 
 test("a badge stays on what is seen of its own picture", async (t) => {

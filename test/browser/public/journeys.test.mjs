@@ -1,5 +1,7 @@
 // The pages that need no account. The journeys share one browser and the records. The last one kills nodes.
 import "./lookup.mjs";
+import "./search.mjs";
+import "./copies.mjs";
 import "./share.mjs";
 import "./badge.mjs";
 import "./proof.mjs";

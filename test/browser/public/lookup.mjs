@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync, truncateSync } from "node:fs";
 import { test } from "node:test";
 import { gzipSync } from "node:zlib";
-import { enter, files, look, patience, see, tabTo } from "../harness.mjs";
+import { enter, files, look, patience, see } from "../harness.mjs";
 import { choose, file, open, photo, replaced, showsAsText, strange, unknown } from "./records.mjs";
 
 test("a reader looks up files, and verifies one", async (t) => {
@@ -59,15 +59,4 @@ test("a dropped file of 1 GiB does not fill the memory", async (t) => {
   const grown = Math.max(...samples) - samples[0];
   t.diagnostic(`the browser grew by ${Math.round(grown)} MB`);
   assert(samples[0] > 0 && grown < 300);
-});
-
-test("a hash is looked up without JavaScript", async (t) => {
-  const page = await open(t, "/", { javaScriptEnabled: false });
-  await tabTo(page.getByLabel("Paste a fingerprint"));
-  await page.keyboard.type("<b>\n");
-  await see(page, "This has no whole fingerprint");
-  await page.getByLabel("Paste a fingerprint").fill(`${photo.hash.toUpperCase()}  harbour.svg`);
-  await page.keyboard.press("Enter");
-  await page.getByRole("heading", { name: "harbour.test says this file is theirs" }).waitFor();
-  assert.equal(await page.getByRole("button").count(), 0);
 });

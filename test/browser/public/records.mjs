@@ -27,7 +27,7 @@ export const hostile = {
 export const news = signer("news", newIssuer("Harbour News", "harbour.test"));
 const agency = signer("agency", [...newIssuer("Northlight Pictures", "northlight.test"), "--algorithm", "ES256"]);
 const made = mir("admin", "issuer", "new", hostile.name, "--api-key-file", "stranger.key");
-const stranger = signer("stranger", ["--issuer", String(made.match(/issuer_\w+/)), "--api-key-file", "stranger.key"]);
+export const stranger = signer("stranger", ["--issuer", String(made.match(/issuer_\w+/)), "--api-key-file", "stranger.key"]);
 
 export const photo = file("harbour.svg", '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 3 2"><path fill="#9bc" d="M0 0h3v2H0z"/></svg>');
 export const [disputed, replaced, strange, unknown] = ["storm.jpg", "draft.jpg", "<b onclick=alert(1)>.jpg", "holiday.jpg"].map((name) => file(name));

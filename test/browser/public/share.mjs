@@ -32,7 +32,7 @@ test("an editor passes a record on", async (t) => {
   assert.equal(await preview("title"), "An issuer with no verified domain says this file is not theirs");
   assert.match(await preview("description"), /is not verified/);
   await showsAsText(page.locator("main"));
-  await page.goto(`/a/${photo.hash.slice(1)}`);
+  await page.goto("/a/harbour");
   await see(page, "is cut off");
   await look(page, "share-refused");
 });
