@@ -580,8 +580,7 @@ paths:
         '200': {$ref: '#/components/responses/Lookup'}
         '302':
           description: For a browser whose link has a shortened hash, to the search.
-          headers:
-            X-Request-Id: {$ref: '#/components/headers/RequestId'}
+          headers: {X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}}
         '400': {$ref: '#/components/responses/NoHash'}
         '404': {$ref: '#/components/responses/NotFound'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
@@ -661,8 +660,7 @@ paths:
         '200': {$ref: '#/components/responses/Lookup'}
         '302':
           description: For a browser whose link has a shortened hash, to the search.
-          headers:
-            X-Request-Id: {$ref: '#/components/headers/RequestId'}
+          headers: {X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}}
         '400': {$ref: '#/components/responses/NoHash'}
         '404': {$ref: '#/components/responses/NotFound'}
         '429': {$ref: '#/components/responses/TooManyRequests'}

@@ -51,7 +51,7 @@ func (a *API) findNamed(c *gin.Context) (*shared, error) {
 		}
 		facts, err := a.KeyHistory.Claim(ctx, &record)
 		s.Reading = words.ReadClaim(s.claim)
-		s.Reading.AddClaimKey(facts.LoggedAt, &facts.Key)
+		s.Reading.AddClaimKey(cmp.Or(facts.LoggedAt, record.IngestedAt), &facts.Key)
 		return s, err
 	}
 	if a.Assertions == nil {
