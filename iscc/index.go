@@ -76,6 +76,7 @@ func (x *Index) Search(c Code, found func(number, distance int)) {
 	for i := range parts {
 		part, window := cut(c.Body[0], i)
 		near = near[:0]
+		prefetch(&x.byPart[i], part)
 		for _, flip := range flips {
 			near = x.byPart[i][part^flip].appendNear(near, window, ringRadius-bits.OnesCount16(flip))
 		}
@@ -87,14 +88,42 @@ func (x *Index) Search(c Code, found func(number, distance int)) {
 	}
 }
 
-// appendNear appends the numbers of the codes whose windows differ in at most so many bits.
-func (l *list) appendNear(near []uint32, window uint32, most int) []uint32 {
-	for i, other := range l.windows {
-		if bits.OnesCount32(window^other) <= most {
-			near = append(near, l.numbers[i])
+// prefetch reads the lists near a part into the processor's cache. These reads do not depend on each
+// other, so the processor waits for many of them at once. A search would wait for each in turn. Go
+// has no instruction for this, and would drop the reads if the function were inlined.
+//
+//go:noinline
+func prefetch(lists *[1 << 16]list, part uint16) (sum uint32) {
+	const perCacheLine = 16
+	for _, flip := range flips {
+		sum += uint32(len(lists[part^flip].windows))
+	}
+	for _, flip := range flips {
+		windows := lists[part^flip].windows
+		for i := 0; i < len(windows); i += perCacheLine {
+			sum += windows[i]
 		}
 	}
+	return sum
+}
+
+// appendNear appends the numbers of the codes whose windows differ in at most so many bits.
+func (l *list) appendNear(near []uint32, window uint32, most int) []uint32 {
+	for i := skipFar(l.windows, window, most); i < len(l.windows); i += 1 + skipFar(l.windows[i+1:], window, most) {
+		near = append(near, l.numbers[i])
+	}
 	return near
+}
+
+// skipFar returns how many windows come before the first one that differs in at most so many bits.
+// A search spends most of its time here.
+func skipFar(windows []uint32, window uint32, most int) int {
+	for i, other := range windows {
+		if bits.OnesCount32(window^other) <= most {
+			return i
+		}
+	}
+	return len(windows)
 }
 
 // firstNear returns the first part under which a code is found that differs in these bits.
