@@ -363,8 +363,10 @@ func TestASoldDomainEndsAtOnce(t *testing.T) {
 		c.want(buyer, c.assertion(time.Now()), "")
 		time.Sleep(time.Minute)
 		c.want(sport, genuine, "sport.herald.test lapsed")
-		if !slices.Equal(c.lost, []string{seller.ID}) {
-			t.Errorf("the home was told of %v, want only its own issuer", c.lost)
+		var lost []string
+		c.set(func() { lost = slices.Clone(c.lost) })
+		if !slices.Equal(lost, []string{seller.ID}) {
+			t.Errorf("the home was told of %v, want only its own issuer", lost)
 		}
 		if got := c.d.Holders("herald.test"); !slices.Equal(got, []string{seller.ID, desk.ID, buyer.ID}) {
 			t.Errorf("the holders are %v", got)
