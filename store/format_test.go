@@ -118,8 +118,9 @@ func TestFolderOfTheFirstReleaseOpensWhole(t *testing.T) {
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if strings.Contains(log.String(), "level=WARN") {
-		t.Errorf("the folder was not taken as it is: %s", log.String())
+	if strings.Count(log.String(), "level=WARN") != strings.Count(log.String(), "building") ||
+		!strings.Contains(log.String(), "denials separately") {
+		t.Errorf("the start must rebuild the index, and warn of nothing else: %s", log.String())
 	}
 	if err := os.Remove(filepath.Join(dir, "index.db")); err != nil { // all of it follows from the log
 		t.Fatal(err)

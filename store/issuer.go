@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"mirnode/protocol"
 	"mirnode/store/internal/envelope"
@@ -20,14 +21,48 @@ import (
 func (s *Store) VisitIssuer(
 	ctx context.Context, issuerID string, limit int, cursor string, visit func(*AssertionState),
 ) (next string, err error) {
-	setDefault(&limit, DefaultLimit)
-	if limit < 0 || limit > MaxLimit || len(issuerID) > maxIssuerID {
-		return "", fmt.Errorf("%w: a page of %d assertions, must be 1 to %d", ErrInvalid, limit, MaxLimit)
+	return s.VisitIssuers(ctx,
+		IssuersQuery{Name: issuerID, Issuers: []ListedIssuer{{ID: issuerID}}, Limit: limit, Cursor: cursor}, visit)
+}
+
+// MaxListedIssuers bounds the issuers of one IssuersQuery.
+const MaxListedIssuers = 64
+
+// IssuersQuery asks for the assertions of several issuers as one list.
+type IssuersQuery struct {
+	// Name is any text that identifies the list. A cursor works only with the same name.
+	Name    string
+	Issuers []ListedIssuer // at most MaxListedIssuers, each once
+	// SkipDenials leaves out the assertions of the type NOT_ISSUED_BY, and SkipOthers all others.
+	// What is left out costs no time.
+	SkipDenials, SkipOthers bool
+	Limit                   int    // 1 to MaxLimit, or 0 for DefaultLimit
+	Cursor                  string // from the previous page; empty for the first
+}
+
+// ListedIssuer is one issuer of an IssuersQuery.
+type ListedIssuer struct {
+	ID string
+	// Before leaves out the assertions that the home logged at this time or later. Zero: none.
+	Before time.Time
+}
+
+// VisitIssuers is VisitIssuer for the assertions that a query selects.
+func (s *Store) VisitIssuers(
+	ctx context.Context, q IssuersQuery, visit func(*AssertionState),
+) (next string, err error) {
+	setDefault(&q.Limit, DefaultLimit)
+	if q.Limit < 0 || q.Limit > MaxLimit {
+		return "", fmt.Errorf("%w: a page of %d assertions, must be 1 to %d", ErrInvalid, q.Limit, MaxLimit)
 	}
-	from, digest := indexkey.Key{IndexKey: s.indexKeys.Issuer(issuerID)},
-		(&scan{kind: protocol.KindAssertion, subject: issuerID}).digest()
-	if cursor != "" {
-		if from.At, err = s.openCursor(cursor, digest); err != nil {
+	tooLong := func(i ListedIssuer) bool { return len(i.ID) > maxIssuerID }
+	if len(q.Issuers) > MaxListedIssuers || slices.ContainsFunc(q.Issuers, tooLong) {
+		return "", fmt.Errorf("%w: there are too many issuers, or an ID is too long", ErrInvalid)
+	}
+	var after indexkey.Sort // the zero value comes before all entries
+	digest := (&scan{kind: protocol.KindAssertion, subject: q.Name}).digest()
+	if q.Cursor != "" {
+		if after, err = s.openCursor(q.Cursor, digest); err != nil {
 			return "", err
 		}
 	}
@@ -36,7 +71,8 @@ func (s *Store) VisitIssuer(
 		return "", err
 	}
 	defer r.end(&err)
-	more := r.collectIssuer(from, cursor != "", limit)
+	more := r.collectIssuers(&q, after)
+	listed := func(i ListedIssuer) bool { return i.ID == string(r.state.Issuer) }
 	for _, e := range r.found {
 		if err := ctx.Err(); err != nil {
 			return "", err
@@ -48,12 +84,12 @@ func (s *Store) VisitIssuer(
 			}
 			continue
 		}
-		if held && string(r.state.Issuer) == issuerID {
+		if held && slices.ContainsFunc(q.Issuers, listed) {
 			r.show(visit)
 		}
 	}
-	if n := len(r.found); more && n > 0 {
-		next = s.indexKeys.Cursor(r.found[n-1].At, digest)
+	if more {
+		next = s.indexKeys.Cursor(r.found[q.Limit-1].At, digest)
 	}
 	return next, nil
 }
@@ -61,13 +97,34 @@ func (s *Store) VisitIssuer(
 // maxIssuerID bounds the ID of an issuer that is looked up: none is longer.
 const maxIssuerID = 64
 
-// collectIssuer finds the next entries of an issuer, and reports whether there are more.
-func (r *reader) collectIssuer(from indexkey.Key, after bool, limit int) (more bool) {
+// collectIssuers finds the entries of one page, and reports whether there are more.
+func (r *reader) collectIssuers(q *IssuersQuery, after indexkey.Sort) (more bool) {
 	r.found = r.found[:0]
-	for r.indexKeys.Start(from, after); ; {
+	for _, issuer := range q.Issuers {
+		start := after
+		if end := indexkey.At(issuer.Before, 0); !issuer.Before.IsZero() && end.Compare(start) > 0 {
+			start = end
+		}
+		if !q.SkipDenials {
+			r.collectAfter(indexkey.Key{IndexKey: r.store.indexKeys.Denials(issuer.ID), At: start}, q.Limit+1)
+		}
+		if !q.SkipOthers {
+			r.collectAfter(indexkey.Key{IndexKey: r.store.indexKeys.Issuer(issuer.ID), At: start}, q.Limit+1)
+		}
+	}
+	slices.SortFunc(r.found, func(a, b indexkey.Entry) int { return a.At.Compare(b.At) })
+	more = len(r.found) > q.Limit
+	r.found = r.found[:min(len(r.found), q.Limit)]
+	return more
+}
+
+// collectAfter adds up to most of the entries that follow a key and have its index key.
+func (r *reader) collectAfter(key indexkey.Key, most int) {
+	r.indexKeys.Start(key, true)
+	for range most {
 		e, found := r.indexKeys.Next()
-		if !found || len(r.found) == limit {
-			return found
+		if !found {
+			return
 		}
 		r.found = append(r.found, e)
 	}

@@ -50,7 +50,20 @@ func format(db *logdb.File) dbfile.Format {
 			}
 		}
 		return tx.Bucket(dbfile.MetaBucket).Put(logKey, db.Fingerprint())
-	}}}
+	}, separateDenials}}
+}
+
+// separateDenials is the step to version 5, in which denials have an index key of their own. The
+// keys are hashes, so only the records can tell which of them have to move.
+func separateDenials(tx kv.Tx) error {
+	keys := tx.Bucket(KeysBucket)
+	if keys == nil {
+		return nil // File.check reports the damage
+	}
+	if first, _ := keys.Cursor().First(); first != nil {
+		return fmt.Errorf("%w: it does not list denials separately", errRebuild)
+	}
+	return nil
 }
 
 // errRebuild means that the file is useless, for the reason in the error that wraps it.
@@ -119,7 +132,9 @@ func (x *File) open(lastSeq uint64) error {
 	}
 	if options.Shared != nil { // it is restored together with the log, so it proves no loss
 		x.DB, x.Path = options.Shared(), "index"
-		if err := x.Upgrade(format(db)); err != nil {
+		if err := x.Upgrade(format(db)); errors.Is(err, errRebuild) && options.Clear == nil {
+			return dbfile.ErrNoLeader // only the leader rebuilds
+		} else if err != nil {
 			return err
 		}
 		if err := x.check(); err != nil || x.HighWater <= lastSeq {

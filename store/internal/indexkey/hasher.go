@@ -23,7 +23,8 @@ const (
 	byObserver      = 'w' // an observer's observations of a domain's keys, or of one of these keys
 	byArtifact      = 'a'
 	byPrefix        = 'p' // the beginning of an artifact's hash
-	byIssuer        = 'i' // an issuer's assertions
+	byIssuer        = 'i' // an issuer's assertions, apart from its denials
+	byDenier        = 'x' // an issuer's denials
 	byAmended       = 'm' // an issuer's revocations and successors of one of its assertions
 	byEdited        = 'e' // and the edits of its metadata
 	byIssuerRecord  = 'n'
@@ -68,8 +69,12 @@ func (h Hasher) ObservedBy(observer, domain string, fingerprint ...string) uint6
 	return h.indexKey(byObserver, append([]string{observer, domain}, fingerprint...)...)
 }
 
-// Issuer returns the index key of an issuer's assertions.
+// Issuer returns the index key of an issuer's assertions, apart from its denials.
 func (h Hasher) Issuer(id string) uint64 { return h.indexKey(byIssuer, id) }
+
+// Denials returns the index key of an issuer's assertions of the type NOT_ISSUED_BY. They have a key
+// of their own, so that they are found at once among any number of other assertions.
+func (h Hasher) Denials(id string) uint64 { return h.indexKey(byDenier, id) }
 
 // IssuerRecord returns the index key of the records that describe an issuer.
 func (h Hasher) IssuerRecord(id string) uint64 { return h.indexKey(byIssuerRecord, id) }

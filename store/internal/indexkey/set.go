@@ -63,6 +63,9 @@ func (h Hasher) OfAssertion(f *envelope.AssertionFacts) Set {
 		IndexKeys: [3]uint64{h.Artifact(&f.Artifact), h.Issuer(string(f.Issuer))}, Count: 2,
 		Attribute: h.issuerAttributes(f.Issuer, f.Type), Active: true,
 	}
+	if string(f.Type) == string(protocol.NotIssuedBy) {
+		t.IndexKeys[1] = h.Denials(string(f.Issuer))
+	}
 	if f.Successor {
 		t.IndexKeys[2], t.Count = h.AmendedBy(&f.Supersedes, f.Issuer), 3
 	} else { // a successor's artifact is found through its predecessor
