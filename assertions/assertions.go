@@ -100,6 +100,8 @@ type Service struct {
 	withheld     *withholding.List
 	withheldSeqs sync.Map // ID → Seq in the store, of the assertions that have been withheld as a whole
 
+	withheldAuthors sync.Map // ID → issuer's ID, of the same assertions
+
 	locks *locks
 	pages sync.Pool // of *page
 }
