@@ -29,7 +29,7 @@ func (a *API) publicHandler(routes []wire.Route) (http.Handler, error) {
 
 	compress, err := gzhttp.NewWrapper(gzhttp.MinSize(minCompressed),
 		gzhttp.ContentTypes([]string{"application/json", "application/x-ndjson", "application/octet-stream",
-			"text/html", "image/svg+xml"}))
+			"text/html", "image/svg+xml", "application/atom+xml"}))
 	if err != nil {
 		return nil, err
 	}

@@ -168,6 +168,7 @@ paths:
               schema: {$ref: '#/components/schemas/Page'}
               examples:
                 last: {$ref: '#/components/examples/LastPage'}
+            text/html: {schema: {type: string, description: 'A page, for a browser.'}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '421': {$ref: '#/components/responses/NotHeld'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
@@ -991,6 +992,25 @@ paths:
         '500': {$ref: '#/components/responses/ServerFault'}
         '503': {$ref: '#/components/responses/TryLater'}
   /issuers:
+    get:
+      operationId: namedPage
+      tags: [pages]
+      summary: The issuers with a verified domain that use a name, as a page
+      parameters:
+        - {name: name, in: query, required: true, description: 'The whole name.', schema: {type: string}}
+        - {name: cursor, in: query, description: 'Leads to the next page.', schema: {type: string}}
+      responses:
+        '200':
+          description: The page.
+          headers:
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            text/html: {schema: {type: string}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
     post:
       operationId: createIssuer
       tags: [issuers]
@@ -1051,6 +1071,7 @@ paths:
               schema: {$ref: '#/components/schemas/Issuer'}
               examples:
                 one: {$ref: '#/components/examples/Issuer'}
+            text/html: {schema: {type: string, description: 'A page, for a browser.'}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '404': {$ref: '#/components/responses/NotFound'}
         '410': {$ref: '#/components/responses/Withheld'}
@@ -4710,6 +4731,85 @@ paths:
         - {name: position, in: query, description: 'As the attribute of the badge.', schema: {type: string}}
         - {name: size, in: query, description: 'As the attribute of the badge.', schema: {type: string}}
         - {name: opacity, in: query, description: 'As the attribute of the badge.', schema: {type: string}}
+      responses:
+        <<: *pageRefusals
+        '200':
+          description: The page.
+          headers: *requestId
+          content:
+            text/html: {schema: {type: string}}
+  /domains/{domain}:
+    get:
+      operationId: domainPage
+      tags: [pages]
+      summary: A domain with its denials, its other statements, its claims and its keys
+      parameters:
+        - {name: domain, in: path, required: true, description: 'The domain, in either case.', schema: {type: string}}
+        - {name: show, in: query, description: 'Selects one list in place of the overview.', schema: {type: string, enum: [denials, others]}}
+        - {name: cursor, in: query, description: 'Leads to the next page.', schema: {type: string}}
+      responses:
+        <<: *pageRefusals
+        '200':
+          description: The page.
+          headers: *requestId
+          content:
+            text/html: {schema: {type: string}}
+  /domains/{domain}/feed.atom:
+    get:
+      operationId: domainFeed
+      tags: [pages]
+      summary: The latest statements of a domain, as an Atom feed
+      parameters:
+        - {name: domain, in: path, required: true, description: 'The domain, in either case.', schema: {type: string}}
+        - {name: show, in: query, description: 'Leaves out everything but denials.', schema: {type: string, enum: [denials]}}
+      responses:
+        <<: *pageRefusals
+        '200':
+          description: The feed.
+          headers: *requestId
+          content:
+            application/atom+xml: {}
+  /logs:
+    get:
+      operationId: logsPage
+      tags: [pages]
+      summary: The logs that the node holds
+      parameters:
+        - {name: cursor, in: query, description: 'Leads to the next page.', schema: {type: string}}
+        - {name: record, in: query, description: 'The ID of an assertion, or the hash of a record, to whose log entry the answer redirects.', schema: {type: string}}
+      responses:
+        <<: *pageRefusals
+        '200':
+          description: The page.
+          headers: *requestId
+          content:
+            text/html: {schema: {type: string}}
+        '302':
+          description: Leads to the log entry of `record`.
+          headers: *requestId
+  /logs/{log}:
+    get:
+      operationId: logPage
+      tags: [pages]
+      summary: A log with its latest entries
+      parameters:
+        - {name: log, in: path, required: true, description: 'The SHA-256 of the origin of the log, in hex.', schema: {type: string}}
+        - {name: cursor, in: query, description: 'Leads to the next page.', schema: {type: string}}
+      responses:
+        <<: *pageRefusals
+        '200':
+          description: The page.
+          headers: *requestId
+          content:
+            text/html: {schema: {type: string}}
+  /logs/{log}/{index}:
+    get:
+      operationId: entryPage
+      tags: [pages]
+      summary: An entry of a log with its record
+      parameters:
+        - {name: log, in: path, required: true, description: 'The SHA-256 of the origin of the log, in hex.', schema: {type: string}}
+        - {name: index, in: path, required: true, description: 'The index of the entry, from 0.', schema: {type: string}}
       responses:
         <<: *pageRefusals
         '200':

@@ -23,6 +23,7 @@ import (
 	"mirnode/api/internal/statusapi"
 	"mirnode/api/internal/verifyapi"
 	"mirnode/api/internal/web"
+	"mirnode/api/internal/webdirectory"
 	"mirnode/api/internal/webportal"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
@@ -116,6 +117,8 @@ func (a *API) build() []wire.Route {
 		LogOrigin: logOrigin, LogKey: o.LogKey, Contact: o.Contact, Software: software, Started: started,
 	}
 	pages.Prefixes, _ = o.Store.(web.Prefixes)
+	browsing := &webdirectory.API{Wire: a.wire, Limit: a.limit, Directory: a.newDirectory(), Claims: claims}
+	claims.Page, issuers.Page = browsing.ClaimsPage, browsing.IssuerPage
 	assertions.SharePage = pages.SharePage
 	claims.Coverage, assertions.Coverage, histories.Coverage = o.Coverage, o.Coverage, o.Coverage
 	status.Coverage, pages.Coverage = o.Coverage, o.Coverage
@@ -139,7 +142,7 @@ func (a *API) build() []wire.Route {
 
 	return slices.Concat(claims.Routes(), issuers.Routes(), assertions.Routes(), feeds.Routes(), rows.Routes(),
 		logs.Routes(), status.Routes(), verify.Routes(), histories.Routes(), people.Routes(), pages.Routes(),
-		portal.Routes(), declarations.Routes(), erasures.Routes(), a.documentRoutes())
+		browsing.Routes(), portal.Routes(), declarations.Routes(), erasures.Routes(), a.documentRoutes())
 }
 
 func (a *API) buildFoundations() {

@@ -3,7 +3,10 @@ package pages
 import (
 	"crypto/sha256"
 	"fmt"
+	"html/template"
 	"net/url"
+
+	"mirnode/words"
 )
 
 // These functions return the paths of the directory's pages.
@@ -27,4 +30,11 @@ func LogPath(origin string) string { return fmt.Sprintf("/logs/%x", sha256.Sum25
 // EntryPath returns the path of the page of a log's entry.
 func EntryPath(origin string, index uint64) string {
 	return fmt.Sprintf("%s/%d", LogPath(origin), index)
+}
+
+// directoryFuncs are the functions that the directory's templates use.
+var directoryFuncs = template.FuncMap{
+	"issuerPath": IssuerPath, "namePath": NamePath, "domainPath": DomainPath, "subjectPath": SubjectPath,
+	"logPath": LogPath, "entryPath": EntryPath, "logState": logState,
+	"day": words.Day, "host": words.Host, "kindName": words.KindName, "howMany": words.Count,
 }

@@ -62,7 +62,7 @@ func Templates() *template.Template {
 	return template.Must(template.New("").Funcs(template.FuncMap{
 		"t": words.Text, "time": words.Time, "scriptWords": func() string { return string(scripts) },
 		"list": func(values ...any) []any { return values },
-	}).ParseFS(embedded, "html/*.html"))
+	}).Funcs(directoryFuncs).ParseFS(embedded, "html/*.html"))
 }
 
 // Append appends a page's HTML.

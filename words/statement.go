@@ -25,6 +25,11 @@ type Statement struct {
 	Facts    []Fact     `json:"-"`
 	Domain   string     `json:"-"` // the checked domain that the issuer held; "" for none
 	Source   string     `json:"-"` // the SHA-256 of the file that this one was made of; "" if it names none
+
+	// These lead to other pages. An assertion has an IssuerID, and a claim the other two.
+	IssuerID  string     `json:"-"`
+	Subject   string     `json:"-"`
+	Positions []Position `json:"-"`
 }
 
 // Fact is a further line of a statement. Its value may be the issuer's text.
@@ -62,7 +67,7 @@ func StatementOf(a *client.Assertion, node string) Statement {
 	s := Statement{
 		ID: a.ID, Says: Says(a), Name: Name(&a.Issuer), Context: a.Signed.Context, Since: Time(a.CreatedAt),
 		Standing: Standing(&a.Issuer, node), Evidence: evidence(a), Cautions: Cautions(a), Domain: domainOf(a),
-		Facts: append(IssuerFacts(a), Fact{Text("fact.reason"), a.RevocationReason}),
+		Facts: append(IssuerFacts(a), Fact{Text("fact.reason"), a.RevocationReason}), IssuerID: a.Issuer.ID,
 	}
 	if dated := a.Signed.Timestamp; !dated.IsZero() {
 		s.Dated = Time(dated)

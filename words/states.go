@@ -146,7 +146,7 @@ func ReadClaim(c *protocol.Claim) *Reading {
 	r := newReading(Claimed, say("state.claim", name))
 	r.Named, r.Statements = 1, []Statement{{
 		ID: c.ID(), Says: say("type.claim", name, c.Type), Dated: Time(c.Time()),
-		Standing: Text("standing.claim", c.Host()),
+		Standing: Text("standing.claim", c.Host()), Domain: c.Host(), Subject: c.Subject,
 		Evidence: Text("evidence.claim", c.Host()), Facts: []Fact{{Text("fact.subject"), c.Subject}},
 	}}
 	return r

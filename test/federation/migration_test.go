@@ -427,6 +427,9 @@ func (m *moving) move() {
 	if page := m.page("/a/" + hashOfFile("last")); !strings.Contains(page, "after the issuer had moved") {
 		m.t.Errorf("the page has no caution:\n%s", page)
 	}
+	for _, path := range []string{"/domains/news.test", "/issuers/" + m.old.id} {
+		m.browserSees(bystander, path, "Example News Ltd", hashOfFile("kept"), "!"+hashOfFile("last"), "!We lied")
+	}
 	_, err = m.old.home.Assert(ctx, m.old.assertion(m.spare, "more", protocol.IssuedBy, ""))
 	m.refused("an assertion at the old home", err, "has moved")
 	if !m.proved(m.ids["afterwards"]).AfterMove || m.proved(m.ids["kept"]).AfterMove {

@@ -63,6 +63,8 @@ type API struct {
 
 	KeyHistory *keyhistory.History // nil: answers do not say what has become of a claim's key
 
+	Page wire.Handler // answers GET /claims for a browser
+
 	PartnersOnly bool // claims need the API key of a hosted issuer
 
 	Coverage *coverage.View // nil: answers do not say what they cover

@@ -23,7 +23,8 @@ func (a *API) Routes() []wire.Route {
 	write, revoke := a.Auth.ChargeWrite, a.Auth.ChargeRevocation
 	return slices.Concat([]wire.Route{
 		{Pattern: "GET /claims/:claimId", Handle: a.getClaim, Budget: read, Follower: lookUp},
-		{Pattern: "GET /claims", Handle: a.findClaims, Budget: read, Compress: wire.Always, Follower: lookUp},
+		{Pattern: "GET /claims", Handle: a.Wire.PageOr(a.Page, a.findClaims), Budget: read, Compress: wire.Always,
+			Follower: lookUp},
 		{Pattern: "POST /claims", Handle: a.submitClaim, Budget: submit, Deadline: work.Deadline,
 			Body: wire.MaxClaimBody, Compress: wire.Always, Follower: take},
 		{Pattern: "POST /claims/batch", Handle: a.submitBatch, Budget: submit, Body: wire.MaxBatchBytes,

@@ -71,4 +71,6 @@ type API struct {
 	Domains     Domains
 	APIKeys     APIKeys
 	Plans       Plans
+
+	Page wire.Handler // answers GET /issuers/{issuerId} for a browser
 }

@@ -22,6 +22,9 @@ import (
 // costlyRead is how many reads a preview or a saved proof counts as.
 const costlyRead = 25
 
+// linkedPositions bounds the log entries that a claim's page links to.
+const linkedPositions = 3
+
 var errNoFingerprint = wire.BadRequest(words.Text("refused.fingerprint.hint"), "%s", words.Text("refused.fingerprint"))
 
 // shared is what a link names: a claim, or what is asserted about a file.
@@ -52,6 +55,9 @@ func (a *API) findNamed(c *gin.Context) (*shared, error) {
 		facts, err := a.KeyHistory.Claim(ctx, &record)
 		s.Reading = words.ReadClaim(s.claim)
 		s.Reading.AddClaimKey(cmp.Or(facts.LoggedAt, record.IngestedAt), &facts.Key)
+		for _, p := range record.Positions[:min(len(record.Positions), linkedPositions)] {
+			s.Statements[0].Positions = append(s.Statements[0].Positions, words.Position{Log: p.Origin, Index: p.Index})
+		}
 		return s, err
 	}
 	if a.Assertions == nil {

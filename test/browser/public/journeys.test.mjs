@@ -7,5 +7,6 @@ import "./badge.mjs";
 import "./proof.mjs";
 import "./complete.mjs";
 import "./identity.mjs";
+import "./directory.mjs";
 import "./module.mjs";
 import "./status.mjs";
