@@ -109,6 +109,7 @@ var benchmarks = []struct {
 	{"assertions", benchAssertions},
 	{"proofs", benchProofs},
 	{"similar", benchSimilar},
+	{"directory", benchDirectory},
 	{"spread", benchSpread},
 	{"catchup", benchCatchUp},
 	{"partial", benchPartial},
