@@ -282,7 +282,7 @@ func TestClaimsAndTheirLogEntries(t *testing.T) {
 	}
 	oldest, newest := claims[0], claims[26]
 	share := f.browse(t, "/a/"+oldest.ID(), 200)
-	f.browse(t, share.link("About the domain"), 200).has("no issuer that has verified", "Latest claims", newest.Subject)
+	f.browse(t, share.link("About the domain"), 200).has("has signed claims about events", "Latest claims", newest.Subject)
 	first := f.browse(t, share.link("All claims about this pseudonym"), 200).has("shop.example").lacks(oldest.ID())
 	if last := f.browse(t, first.link("Show older claims"), 200).lacks("Show older"); strings.Count(last.html, "/a/claim_") != 2 {
 		t.Errorf("the last page:\n%s", last.html)

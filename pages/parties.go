@@ -165,7 +165,7 @@ func (Domain) template() string { return "directory-domain.html" }
 func NewDomain(site Site, found *directory.Domain, view directory.View) Domain {
 	page := Domain{Found: found, State: domainState(found), Party: Party{
 		Site: site, Path: DomainPath(found.Name), View: view, Identity: words.Host(found.Name),
-		Doubtful: found.Since.IsZero(),
+		Doubtful: found.Since.IsZero() && !signsOnlyClaims(found),
 	}}
 	var issuers []client.Issuer
 	for i := range found.Holders {
@@ -207,8 +207,16 @@ func domainState(found *directory.Domain) words.Sentence {
 		return words.Compose("directory.domain.verified", words.Day(found.Since))
 	case len(found.Former) > 0:
 		return words.Compose("directory.domain.lapsed", words.Day(found.Former[0].LastSeen))
+	case signsOnlyClaims(found):
+		return words.Compose("directory.domain.claims-only")
 	}
 	return words.Compose("directory.domain.unverified")
+}
+
+// signsOnlyClaims reports whether a domain has claims and has never had an issuer. Claims need no
+// issuer, so nothing is wrong with such a domain.
+func signsOnlyClaims(found *directory.Domain) bool {
+	return len(found.Claims) > 0 && found.Since.IsZero() && len(found.Former) == 0
 }
 
 // Facts returns the whole of a domain that the heading shortens, and whether it is in punycode.

@@ -26,7 +26,8 @@ for (const width of [360, 1280]) {
     await page.waitForURL(/\/issuers\/issuer_/);
     await follow(page, "Harbour News", "Issuers that use this name");
     await follow(page, "harbour.test", "harbour.test");
-    await follow(page, fake.hash, "What is on record");
+    await follow(page, "See everything that is said about this file", "What is on record");
+    await see(page, fake.hash);
     await follow(page, "See the log entry", /^Entry \d+$/);
     await see(page, "Statement about a file");
     await follow(page, /^node1\.test/, /^node1\.test/);
@@ -41,7 +42,9 @@ for (const width of [360, 1280]) {
 }
 
 test("the directory's pages fit every screen, and have no barriers", async (t) => {
-  const page = await open(t, "/domains/harbour.test");
+  const page = await open(t, "/domains/harbour.test", { viewport: { width: 360, height: 640 } });
+  const denial = await page.getByText("evacuation notice").boundingBox();
+  assert(denial && denial.y + denial.height < 640, "the latest denial is not on a phone's first screen");
   await look(page, "directory-domain");
   const feed = await (await page.request.get("/domains/harbour.test/feed.atom")).text();
   const title = await page.evaluate(
