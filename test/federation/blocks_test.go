@@ -99,7 +99,7 @@ func TestABlockIsOneNodesOwnDecision(t *testing.T) {
 	shows(1, newFile, "blocked")
 	admits(1, newClaim, true)
 	for _, path := range []string{"/domains/news.spam.example", "/issuers/" + issuer.id, "/claims?subject=" + newClaim.Subject} {
-		w.browserSees(1, path, "has blocked", "!are on record")
+		browserSees(w.Cluster, 1, path, "has blocked", "!are on record")
 	}
 	admits(0, newClaim, false)
 	_, noClaim := w.Client(1).Claim(ctx, newClaim.ID())

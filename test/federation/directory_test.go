@@ -6,15 +6,13 @@ import (
 	"html"
 	"io"
 	"net/http"
-	"regexp"
 	"strings"
+
+	"mirnode/internal/clustertest"
 )
 
-var markup = regexp.MustCompile(`<[^>]*>`)
-
 // browserSees waits until a page of a node has all the texts. Those that begin with "!" must be absent.
-func (w *world) browserSees(node int, path string, texts ...string) {
-	w.t.Helper()
+func browserSees(w *clustertest.Cluster, node int, path string, texts ...string) {
 	w.Await(w.Node(node).Name+" shows "+path, func(ctx context.Context) error {
 		request, err := http.NewRequestWithContext(ctx, http.MethodGet, w.Node(node).URL+path, nil)
 		if err != nil {

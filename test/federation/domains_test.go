@@ -176,8 +176,8 @@ func TestADomainsPastIsNotRewritten(t *testing.T) {
 	buyer := w.newDomainHolder(1, "Buyer")
 	buyer.takeOver("herald.test")
 	w.awaitDomainFacts(both, genuine, `now unverified, then "herald.test", succeeded, like other.test`)
-	w.browserSees(1, "/domains/herald.test", "Buyer", "may have changed hands", herald.id, "!Daily", "!"+genuine)
-	w.browserSees(1, "/issuers/"+herald.id, "no verified domain", genuine, "another issuer has since verified")
+	browserSees(w.Cluster, 1, "/domains/herald.test", "Buyer", "may have changed hands", herald.id, "!Daily", "!"+genuine)
+	browserSees(w.Cluster, 1, "/issuers/"+herald.id, "no verified domain", genuine, "another issuer has since verified")
 	w.Await("the seller's home ends the verification", func(ctx context.Context) error {
 		record, err := w.Client(1).Issuer(ctx, herald.id)
 		if err == nil && record.Issuer.Detail != "" {

@@ -428,7 +428,7 @@ func (m *moving) move() {
 		m.t.Errorf("the page has no caution:\n%s", page)
 	}
 	for _, path := range []string{"/domains/news.test", "/issuers/" + m.old.id} {
-		m.browserSees(bystander, path, "Example News Ltd", hashOfFile("kept"), "!"+hashOfFile("last"), "!We lied")
+		browserSees(m.Cluster, bystander, path, "Example News Ltd", hashOfFile("kept"), "!"+hashOfFile("last"), "!We lied")
 	}
 	_, err = m.old.home.Assert(ctx, m.old.assertion(m.spare, "more", protocol.IssuedBy, ""))
 	m.refused("an assertion at the old home", err, "has moved")

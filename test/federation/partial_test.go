@@ -54,8 +54,8 @@ func TestAPartialNode(t *testing.T) {
 		t.Errorf("it fetched %d claims of one domain, and answers %+v, %v for the one that it keeps", listed, page, err)
 	}
 
-	w.browserSees(0, "/domains/shop2.example", "keeps only some claims")
-	w.browserSees(0, "/claims?domain=shop2.example", "got this list from "+w.Node(1).Domain, claims[1].Subject)
+	browserSees(w.Cluster, 0, "/domains/shop2.example", "keeps only some claims")
+	browserSees(w.Cluster, 0, "/claims?domain=shop2.example", "got this list from "+w.Node(1).Domain, claims[1].Subject)
 
 	restartWith(database, 12)
 	if one, err := w.Client(0).Claim(ctx, claims[1].ID()); err != nil || one.Fetched != nil {

@@ -79,7 +79,7 @@ func TestARevokedKeyIsStoppedEverywhere(t *testing.T) {
 		w.submit(i, w.claimOf(signer{shop.domain, key}))
 	}
 	stopped(0)
-	w.browserSees(0, "/domains/"+shop.domain, revocation.Fingerprint, "Revoked since", "compromised since", link.Fingerprint)
+	browserSees(w.Cluster, 0, "/domains/"+shop.domain, revocation.Fingerprint, "Revoked since", "compromised since", link.Fingerprint)
 	w.restart(1)
 	stopped(1)
 	w.Must(w.Stop(1))
