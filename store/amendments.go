@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/changes"
 	"mirnode/store/internal/envelope"
 	"mirnode/store/internal/index"
 	"mirnode/store/internal/indexkey"
@@ -189,7 +190,10 @@ func (t *transaction) completeItem(i *item, first envelope.Position) {
 	if found {
 		envelope.MarkAmended(i.envelope)
 	}
-	i.indexKeys.Active = i.indexKeys.Active && !inactive
+	if inactive && i.indexKeys.Active { // the record itself does not show this to a follower
+		t.note.Entries = append(t.note.Entries, changes.Entry{Seq: t.seq, Keys: i.indexKeys})
+		i.indexKeys.Active = false
+	}
 }
 
 // amend marks the assertion that the item amends as amended, if it is held and has the same issuer,

@@ -308,6 +308,9 @@ func (t *transaction) finish() error {
 			return err
 		}
 	}
+	if err := t.writeNote(); err != nil {
+		return err
+	}
 	counts, meta := &t.store.counts, t.tx.Bucket(dbfile.MetaBucket)
 	if t.erased > 0 {
 		if err := meta.Put(logdb.ErasedKey, dbfile.Number(counts.erased.Load()+t.erased)); err != nil {

@@ -40,6 +40,7 @@ func (t *transaction) putDeclaration(d protocol.Declaration) error {
 func (t *transaction) learnDeclaration(r *envelope.Decoded) {
 	if r.Kind.Declared() {
 		t.learned, _ = appendLearned(t.learned, r) // it was parsed before it was stored
+		t.note.Placed = append(t.note.Placed, r.Seq)
 	}
 }
 

@@ -396,7 +396,7 @@ func (s *Store) loadLog(tx kv.Tx, number uint32, key, value []byte) (*originLog,
 			Note: state.Checkpoint,
 		}
 	}
-	state.witnessed = loadWitnessed(tx, log)
+	state.witnessed = loadWitnessed(tx, log, log.state.size)
 	state.cosigned, err = loadCosigned(tx, log)
 	return log, err
 }
@@ -522,15 +522,15 @@ func (t *transaction) putWitnessed(log *originLog, c translog.Checkpoint) (refus
 	return refused, failed
 }
 
-// loadWitnessed reads what putWitnessed wrote. The log's size must be known.
-func loadWitnessed(tx kv.Tx, log *originLog) translog.Checkpoint {
+// loadWitnessed reads what putWitnessed wrote for a log that has so many entries.
+func loadWitnessed(tx kv.Tx, log *originLog, size uint64) translog.Checkpoint {
 	const noteAt = 8 + translog.HashSize
 	space := tx.Bucket(logdb.StateBucket).Bucket([]byte(witnessedSpace))
 	if space == nil {
 		return translog.Checkpoint{}
 	}
 	v := space.Get([]byte(log.name))
-	if len(v) <= noteAt || beUint64(v) > log.state.size {
+	if len(v) <= noteAt || beUint64(v) > size {
 		return translog.Checkpoint{} // the witnesses' next round replaces a damaged one
 	}
 	return translog.Checkpoint{

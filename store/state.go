@@ -75,6 +75,7 @@ func (t *transaction) putState(space, key string, value []byte) (refused, failed
 		}
 		t.changed = true
 	}
+	t.noteState(space, key)
 	return t.setCounted(bucket, []byte(key), value, MaxStateKeys, fmt.Sprintf("keys in the state %q", space))
 }
 

@@ -165,14 +165,14 @@ func Open(dir string, options Options) (*Store, error) {
 // start reads where log.db ends, opens the index, brings it up to date, and starts the goroutines.
 func (s *Store) start(dir string) error {
 	began := time.Now()
+	if err := s.noteCleared(); err != nil { // first, so that no change after the end is missed
+		return err
+	}
 	end, err := s.db.Extent()
 	if err != nil {
 		return err
 	}
 	s.setEnd(end)
-	if err := s.noteCleared(); err != nil {
-		return err
-	}
 	if s.options.Shared != nil && end.Seq <= index.MaxFiltered {
 		s.ids = new(index.Filter)
 	}

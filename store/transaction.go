@@ -8,6 +8,7 @@ import (
 
 	"mirnode/protocol"
 	"mirnode/store/internal/backlog"
+	"mirnode/store/internal/changes"
 	"mirnode/store/internal/envelope"
 	"mirnode/store/internal/index"
 	"mirnode/store/internal/indexkey"
@@ -30,6 +31,8 @@ type transaction struct {
 	stamp   []byte  // see SharedOptions
 	changed bool    // it is worth a commit; set by whatever writes
 	key     [8]byte // see numberKey
+
+	note changes.Note // see writeNote
 
 	// Records, filled by put and takeEffect.
 	seq     uint64                 // the newest record

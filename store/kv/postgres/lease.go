@@ -29,6 +29,9 @@ type Holder struct {
 	Clock time.Time `json:"clock,omitzero"`
 	// Shared is zero if the holder is a process of the first release, which writes only Settings.
 	Shared Shared `json:"shared,omitzero"`
+	// Notes names an unbroken line of holders that have written all that followers need in order to answer readers. It
+	// is "" if the holder is a process of the first release, which does not write that.
+	Notes string `json:"notes,omitzero"`
 }
 
 // Shared has the settings in which the processes of a node must not differ. They are compared as
