@@ -51,7 +51,7 @@ type attestation struct {
 
 // attest queues a sighting for this node's log, and reports whether there was room.
 func (d *Directory) attest(id string, s Sighting, until time.Time) bool {
-	if d.options.Attestations == nil {
+	if d.options.Attestations == nil || d.follows() {
 		return false
 	}
 	select {

@@ -51,6 +51,7 @@ type domainCheck struct {
 	attested            time.Time // see Sighting.Attested
 	logged              bool      // this node has logged the sighting, or is about to
 	queued              bool      // its sighting waits for the log; not saved
+	attempted           bool      // attemptSpace has the check, or is about to
 
 	due       time.Time  // when the next check is due
 	number    uint64     // orders checks that are due at the same time
@@ -174,6 +175,8 @@ type domainChecks struct {
 	generation atomic.Uint64
 
 	dirty map[string]bool // issuers whose state on disk differs from byIssuer
+	// dirtyAttempts is the same for attemptSpace.
+	dirtyAttempts map[string]bool
 }
 
 func newDomainChecks(own string) domainChecks {
@@ -181,8 +184,8 @@ func newDomainChecks(own string) domainChecks {
 		own: own, byIssuer: make(map[string]*domainCheck), dirty: make(map[string]bool),
 		confirmed:   newGroup(MaxConfirmed, MaxConfirmedPerHome),
 		unconfirmed: newGroup(MaxUnconfirmed, MaxUnconfirmedPerHome),
-		scheduler:   newScheduler(),
-		byZone:      make(map[string]map[string][]*domainCheck),
+		scheduler:   newScheduler(), dirtyAttempts: make(map[string]bool),
+		byZone: make(map[string]map[string][]*domainCheck),
 	}
 }
 
@@ -233,6 +236,9 @@ func (d *domainChecks) drop(c *domainCheck) {
 	}
 	if c.isConfirmed() {
 		d.dirty[c.id] = true
+	}
+	if c.attempted {
+		d.dirtyAttempts[c.id] = true
 	}
 	d.ungroup(c)
 	delete(d.byIssuer, c.key())

@@ -31,7 +31,8 @@
 // # API
 //
 // [New] returns a [Directory], [Directory.Issuer] answers, and [Directory.Run] checks domains.
-// [Directory.Learned] is the store's hook for new records.
+// [Directory.Learned] is the store's hook for new records. On a shared database only the leader
+// checks domains, and the other processes take the results through [Directory.Follow].
 package issuers
 
 import (
@@ -39,6 +40,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"sync"
 	"time"
 
@@ -110,6 +112,13 @@ type Options struct {
 	// Withheld has the issuers whose names are not shown, and may be nil. See [Directory.Refresh].
 	Withheld *withholding.List
 
+	// Shared is set if other processes follow the store's state. Checks that found no token are then
+	// saved too, because answers mention them.
+	Shared bool
+	// AskLeader is set in a process that follows: see [Directory.Follow]. It is called with an issuer
+	// that the leader should look up, because the leader may have to check a domain. It must not wait.
+	AskLeader func(id string)
+
 	Logger *slog.Logger     // nil: silent
 	Now    func() time.Time // nil: time.Now
 }
@@ -120,6 +129,7 @@ type Directory struct {
 	budgets *budgets
 	wake    chan struct{} // signals Run that a check may be due earlier
 	unsaved chan struct{} // signals saveLoop that dirty is not empty
+	saving  chan struct{} // has a token while somebody saves
 	ledger  ledger
 	parties *lru.Cache[string, *party] // by the issuer's first ID
 
@@ -157,6 +167,7 @@ func New(o Options) (*Directory, error) {
 	}
 	d := &Directory{
 		options: o, wake: make(chan struct{}, 1), unsaved: make(chan struct{}, 1),
+		saving:       make(chan struct{}, 1),
 		domainChecks: newDomainChecks(o.Home), past: newPastSightings(),
 		unattested: make(chan protocol.DomainSightingDraft, maxUnattested),
 	}
@@ -169,7 +180,10 @@ func New(o Options) (*Directory, error) {
 	if d.budgets, err = newBudgets(); err != nil {
 		return nil, fmt.Errorf("issuers: making the budgets: %w", err)
 	}
-	if err := errors.Join(d.load(), d.loadPast()); err != nil {
+	if d.follows() { // the leader keeps the bounds, and chooses what to evict
+		d.confirmed, d.unconfirmed = newGroup(math.MaxInt, math.MaxInt), newGroup(math.MaxInt, math.MaxInt)
+	}
+	if err := errors.Join(d.load(), d.loadAttempts(), d.loadPast()); err != nil {
 		return nil, fmt.Errorf("issuers: loading domain checks: %w", err)
 	}
 	return d, nil
@@ -215,6 +229,9 @@ func (d *Directory) alone(ctx context.Context, id string) (*State, error) {
 	}
 	d.updateCheck(record, now)
 	d.adoptAttestation(id, periods)
+	if !fresh {
+		d.askLeader(record, periods)
+	}
 	s := d.render(record, periods, readAt)
 	d.cache.Add(id, s)
 	return s, nil
@@ -311,7 +328,7 @@ func (d *Directory) updateCheck(record *protocol.Issuer, now time.Time) {
 		check = nil
 	}
 	switch {
-	case record.VerifiedBy != protocol.ByDomain:
+	case record.VerifiedBy != protocol.ByDomain, check == nil && d.follows():
 		return
 	case check == nil:
 		check = &domainCheck{
@@ -325,6 +342,10 @@ func (d *Directory) updateCheck(record *protocol.Issuer, now time.Time) {
 	}
 	if check.name != "" && check.name != record.Name {
 		check.renamed = now
+	}
+	if check.isConfirmed() && (check.name != record.Name || !check.verifiedAt.Equal(record.VerifiedAt)) {
+		d.dirty[check.id] = true
+		d.wakeSave()
 	}
 	check.latest, check.name, check.verifiedAt = record.Sequence, record.Name, record.VerifiedAt
 	if check.isConfirmed() {

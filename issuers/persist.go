@@ -3,6 +3,7 @@ package issuers
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -13,6 +14,9 @@ const stateSpace = "issuers"
 
 // pastSpace is the space that has the sightings that have ended, one key an issuer.
 const pastSpace = "issuer-domains"
+
+// attemptSpace is the space that has the checks which found no token. See [Options.Shared].
+const attemptSpace = "issuer-attempts"
 
 // maxAnchors is the most keys that an issuer record has.
 const maxAnchors = 32
@@ -42,6 +46,21 @@ type savedCheck struct {
 	Doubted    bool      `json:"doubted,omitempty"`
 	Attested   time.Time `json:"attested,omitzero"`
 	Logged     bool      `json:"logged,omitempty"`
+	Latest     uint64    `json:"latest,omitempty"`
+}
+
+func (s *savedCheck) check(id string) *domainCheck {
+	c := &domainCheck{id: id, home: s.Home, domain: s.Domain, nonce: s.Nonce, everSeen: !s.Since.IsZero()}
+	s.copyTo(c)
+	return c
+}
+
+func (s *savedCheck) copyTo(c *domainCheck) {
+	c.firstSeen, c.lastSeen, c.lastAsked = s.Since, s.Seen, s.Asked
+	c.unreachable, c.failures, c.misses = s.Unreachable, s.Failures, s.Misses
+	c.anchors, c.sequence, c.latest = s.Anchors, s.Sequence, s.Latest
+	c.name, c.verifiedAt, c.renamed, c.absent = s.Name, s.VerifiedAt, s.Renamed, s.Absent
+	c.doubted, c.attested, c.logged = s.Doubted, s.Attested, s.Logged
 }
 
 // load reads the checks that were saved. One that cannot be read is left out, so its domain is
@@ -59,14 +78,7 @@ func (d *Directory) load() error {
 			d.dirty[id] = true
 			continue
 		}
-		c := &domainCheck{
-			id: id, home: saved.Home, domain: saved.Domain, nonce: saved.Nonce,
-			firstSeen: saved.Since, lastSeen: saved.Seen, lastAsked: saved.Asked,
-			unreachable: saved.Unreachable, failures: saved.Failures, misses: saved.Misses, everSeen: true,
-			anchors: saved.Anchors, sequence: saved.Sequence,
-			name: saved.Name, verifiedAt: saved.VerifiedAt, renamed: saved.Renamed, absent: saved.Absent,
-			doubted: saved.Doubted, attested: saved.Attested, logged: saved.Logged,
-		}
+		c := saved.check(id)
 		if c.name == "" {
 			// If the record cannot be read now, the next check or look-up fills these in.
 			if record, _, err := d.options.Store.Issuer(context.Background(), id); err == nil && c.confirms(record) {
@@ -85,6 +97,41 @@ func (d *Directory) load() error {
 	return nil
 }
 
+// isAttempt reports whether the issuer's present domain has been asked, and is not confirmed.
+func (c *domainCheck) isAttempt() bool { return !c.former && !c.isConfirmed() && !c.lastAsked.IsZero() }
+
+// loadAttempts reads the checks that found no token. They are due at once.
+func (d *Directory) loadAttempts() error {
+	if !d.options.Shared {
+		return nil
+	}
+	all, err := d.options.Store.State(attemptSpace)
+	for id, value := range all {
+		var saved savedCheck
+		if json.Unmarshal(value, &saved) != nil || !saved.Since.IsZero() || d.byIssuer[id] != nil {
+			d.dirtyAttempts[id] = true
+			continue
+		}
+		c := saved.check(id)
+		c.attempted, c.due, c.failures = true, d.options.Now(), 0
+		d.add(c)
+	}
+	return err
+}
+
+// takePast replaces an issuer's ended sightings by the saved ones.
+func (d *Directory) takePast(id string, value []byte) {
+	var saved pastOfIssuer
+	if err := json.Unmarshal(value, &saved); err != nil {
+		d.options.Logger.Warn("cannot read an issuer's earlier domains", "issuer", id, "error", err)
+		return
+	}
+	d.past.remove(id)
+	for _, s := range saved.Sightings {
+		d.past.add(id, saved.Home, s)
+	}
+}
+
 // loadPast reads the sightings that have ended.
 func (d *Directory) loadPast() error {
 	all, err := d.options.Store.State(pastSpace)
@@ -92,14 +139,7 @@ func (d *Directory) loadPast() error {
 		return err
 	}
 	for id, value := range all {
-		var saved pastOfIssuer
-		if err := json.Unmarshal(value, &saved); err != nil {
-			d.options.Logger.Warn("cannot read an issuer's earlier domains", "issuer", id, "error", err)
-			continue
-		}
-		for _, s := range saved.Sightings {
-			d.past.add(id, saved.Home, s)
-		}
+		d.takePast(id, value)
 	}
 	return nil
 }
@@ -120,7 +160,10 @@ func (d *Directory) saveLoop(ctx context.Context) {
 			return
 		case <-d.unsaved:
 		}
-		for !d.save(ctx) {
+		for err := d.Save(ctx); err != nil; err = d.Save(ctx) {
+			if ctx.Err() == nil {
+				d.options.Logger.Warn("cannot save a domain check", "error", err)
+			}
 			select {
 			case <-ctx.Done():
 				return
@@ -130,17 +173,38 @@ func (d *Directory) saveLoop(ctx context.Context) {
 	}
 }
 
-// save writes all that is dirty now, and reports whether it succeeded. Ended sightings go first, so
-// that a crash cannot lose one together with the check that it came from.
-func (d *Directory) save(ctx context.Context) bool {
-	return d.saveSpace(ctx, pastSpace, d.past.dirty, d.past.encode) &&
-		d.saveSpace(ctx, stateSpace, d.dirty, func(id string) []byte { return d.byIssuer[id].encode() })
+// Save writes all results of checks that are not in the store yet. [Directory.Run] does that by
+// itself in a moment; call Save if other processes must see them first. The errors are those of the
+// store and the context.
+func (d *Directory) Save(ctx context.Context) error {
+	select {
+	case d.saving <- struct{}{}:
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	defer func() { <-d.saving }()
+	// Ended sightings go first, so that a crash cannot lose one together with the check that it came from.
+	err := d.saveSpace(ctx, pastSpace, d.past.dirty, d.past.encode)
+	if err == nil {
+		err = d.saveSpace(ctx, stateSpace, d.dirty, func(id string) []byte {
+			return d.byIssuer[id].encodeIf((*domainCheck).isConfirmed)
+		})
+	}
+	if err == nil {
+		err = d.saveSpace(ctx, attemptSpace, d.dirtyAttempts, func(id string) []byte {
+			return d.byIssuer[id].encodeIf((*domainCheck).isAttempt)
+		})
+	}
+	if err != nil {
+		d.wakeSave()
+	}
+	return err
 }
 
 // saveSpace writes the values of the dirty issuers. It calls encode while it holds mu.
 func (d *Directory) saveSpace(
 	ctx context.Context, space string, dirty map[string]bool, encode func(id string) []byte,
-) bool {
+) error {
 	d.mu.Lock()
 	ids := slices.Collect(maps.Keys(dirty))
 	d.mu.Unlock()
@@ -153,13 +217,10 @@ func (d *Directory) saveSpace(
 			d.mu.Lock()
 			dirty[id] = true
 			d.mu.Unlock()
-			if ctx.Err() == nil {
-				d.options.Logger.Warn("cannot save a domain check", "issuer", id, "error", err)
-			}
-			return false
+			return fmt.Errorf("the issuer %s: %w", id, err)
 		}
 	}
-	return true
+	return nil
 }
 
 // encode returns the form on disk of an issuer's sightings.
@@ -171,16 +232,16 @@ func (p *pastSightings) encode(id string) []byte {
 	return value
 }
 
-// encode returns the check's form on disk, which is empty while the domain is not confirmed.
-func (c *domainCheck) encode() []byte {
-	if c == nil || !c.isConfirmed() {
+// encodeIf returns the check's form on disk, which is empty unless the check belongs in the space.
+func (c *domainCheck) encodeIf(belongs func(*domainCheck) bool) []byte {
+	if c == nil || !belongs(c) {
 		return nil
 	}
 	value, err := json.Marshal(&savedCheck{
 		Home: c.home, Domain: c.domain, Nonce: c.nonce, Since: c.firstSeen, Seen: c.lastSeen, Asked: c.lastAsked,
 		Unreachable: c.unreachable, Failures: c.failures, Misses: c.misses, Anchors: c.anchors, Sequence: c.sequence,
 		Name: c.name, VerifiedAt: c.verifiedAt, Renamed: c.renamed, Absent: c.absent, Doubted: c.doubted,
-		Attested: c.attested, Logged: c.logged,
+		Attested: c.attested, Logged: c.logged, Latest: c.latest,
 	})
 	if err != nil {
 		panic(err) // strings, numbers and times

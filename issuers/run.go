@@ -326,7 +326,10 @@ func (d *Directory) applyChange(check *domainCheck) {
 		d.dirty[check.id] = true
 	}
 	d.cache.Remove(check.id)
-	if len(d.dirty) > 0 {
+	if attempted := d.options.Shared && check.isAttempt(); attempted || check.attempted {
+		check.attempted, d.dirtyAttempts[check.id] = attempted, true
+	}
+	if len(d.dirty)+len(d.dirtyAttempts) > 0 {
 		d.wakeSave()
 	}
 }

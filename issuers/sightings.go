@@ -104,6 +104,17 @@ func (p *pastSightings) add(id, home string, s Sighting) bool {
 	return true
 }
 
+// remove forgets all sightings of an issuer.
+func (p *pastSightings) remove(id string) {
+	of := p.byIssuer[id]
+	for _, s := range of.Sightings {
+		p.byDomain[s.Domain] = slices.DeleteFunc(p.byDomain[s.Domain], func(other string) bool { return other == id })
+		p.ofZone[lookalike.Zone(s.Domain)]--
+		p.ofHome[of.Home]--
+	}
+	delete(p.byIssuer, id)
+}
+
 // endSighting remembers what a check has seen, if it is confirmed. The caller holds mu, and then
 // drops or resets the check.
 func (d *Directory) endSighting(check *domainCheck, now time.Time) {
@@ -143,7 +154,7 @@ func (d *Directory) lookBack(record *protocol.Issuer, p period, now time.Time) {
 		id: record.ID, home: record.Home, domain: p.domain, nonce: p.nonce, verifiedAt: p.verifiedAt,
 		former: true, due: now,
 	}
-	if record.Home == d.own || p.domain == record.Domain || d.byIssuer[check.key()] != nil ||
+	if d.follows() || record.Home == d.own || p.domain == record.Domain || d.byIssuer[check.key()] != nil ||
 		len(d.sightings(record.ID, p.domain)) > 0 {
 		return
 	}

@@ -11,7 +11,7 @@
 //
 // set.go has the rules. This file keeps the facts, endorsements.go accepts endorsements, and
 // inquiry.go asks the domains that an issuer's record no longer names. witnessed.go adds what other
-// nodes saw before this one joined.
+// nodes saw before this one joined, and follow.go takes the facts from the leader of a shared database.
 package anchors
 
 import (
@@ -61,12 +61,13 @@ type Options struct {
 	Now      func() time.Time // nil: time.Now
 }
 
-// Registry has the anchors of all issuers. It is safe for concurrent use. Only [Open] and
-// [Registry.Run] read the store or the network.
+// Registry has the anchors of all issuers. It is safe for concurrent use. Only [Open],
+// [Registry.Run] and [Registry.Save] use the store or the network.
 type Registry struct {
 	o         Options
 	wake      chan struct{}
 	inquiries chan inquiry
+	saving    chan struct{} // has a token while somebody saves
 
 	mu       sync.RWMutex
 	sets     map[string]*Set
@@ -96,7 +97,8 @@ func Open(o Options) (*Registry, error) {
 	}
 	r := &Registry{
 		o: o, wake: make(chan struct{}, 1), inquiries: make(chan inquiry, maxInquiries), inquired: inquired,
-		sets: map[string]*Set{}, ofHome: map[string]int{}, checked: map[issuerDomain]time.Time{},
+		saving: make(chan struct{}, 1),
+		sets:   map[string]*Set{}, ofHome: map[string]int{}, checked: map[issuerDomain]time.Time{},
 		unsaved: map[string]bool{}, unread: map[string]bool{},
 	}
 	if o.Store == nil {
@@ -248,7 +250,7 @@ func (r *Registry) Run(ctx context.Context) error {
 	running.Go(func() { r.inquire(ctx) })
 	for {
 		err := r.drain(r.unread, func(issuer string) error { return r.read(ctx, issuer) })
-		err = errors.Join(err, r.drain(r.unsaved, func(issuer string) error { return r.save(ctx, issuer) }))
+		err = errors.Join(err, r.Save(ctx))
 		wake, retry := r.wake, (<-chan time.Time)(nil)
 		if err != nil && ctx.Err() == nil {
 			r.o.Logger.Warn("cannot bring the anchors of issuers' keys up to date", "error", err)
@@ -279,6 +281,23 @@ func (r *Registry) drain(issuers map[string]bool, work func(issuer string) error
 		}
 	}
 	return failure
+}
+
+// Save writes the facts that are not in the store yet. [Registry.Run] does that by itself in a
+// moment; call Save if other processes must see them first. The errors are those of the store and
+// the context.
+func (r *Registry) Save(ctx context.Context) error {
+	select {
+	case r.saving <- struct{}{}:
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	defer func() { <-r.saving }()
+	err := r.drain(r.unsaved, func(issuer string) error { return r.save(ctx, issuer) })
+	if err != nil {
+		r.wakeRun()
+	}
+	return err
 }
 
 func (r *Registry) save(ctx context.Context, issuer string) error {

@@ -71,6 +71,8 @@ type snapshot struct {
 	inForce map[string]*client.Block
 	lifted  map[string]*client.Block // only those that were purged
 	purging map[string]time.Time     // when each purge that is in force was decided
+
+	fileDigest string
 }
 
 var noBlocks = new(snapshot)
@@ -94,7 +96,7 @@ func (l *List) rebuild() {
 	defer l.mu.Unlock()
 	s := &snapshot{
 		inForce: make(map[string]*client.Block), lifted: make(map[string]*client.Block),
-		purging: make(map[string]time.Time),
+		purging: make(map[string]time.Time), fileDigest: l.file.digest,
 	}
 	for target, reason := range l.file.reasons {
 		s.inForce[target] = &client.Block{Target: target, Reason: reason, Purged: l.purged[target]}

@@ -2,8 +2,12 @@ package block
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
+	"maps"
 	"os"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -56,6 +60,7 @@ func ReadFile(path, node string) (map[string]string, error) {
 // file is what was last read from the file of blocks.
 type file struct {
 	reasons map[string]string
+	digest  string // of reasons; "" if there are none
 	version string // the size and time of the file, or why it had none
 }
 
@@ -75,7 +80,22 @@ func (f *file) reload(path, node string) (changed bool, _ error) {
 	f.version = version
 	reasons, err := ReadFile(path, node)
 	if err == nil {
-		f.reasons = reasons
+		f.reasons, f.digest = reasons, digestOf(reasons)
 	}
 	return err == nil, err
 }
+
+func digestOf(reasons map[string]string) string {
+	if len(reasons) == 0 {
+		return ""
+	}
+	sum := sha256.New()
+	for _, target := range slices.Sorted(maps.Keys(reasons)) {
+		_, _ = fmt.Fprintln(sum, target, reasons[target]) // a hash takes everything
+	}
+	return hex.EncodeToString(sum.Sum(nil))
+}
+
+// FileDigest identifies the blocks that come from the file, so that processes can compare theirs. It
+// is "" if there are none.
+func (l *List) FileDigest() string { return l.now().fileDigest }

@@ -130,18 +130,24 @@ func (j *Judgement) AddToAssertions(answer []byte) []byte {
 	return appendMember(answer[:len(answer)-1], summary)
 }
 
-// Follow takes over the summary that another process of the node has saved. The summary turns stale
-// if that process has stopped renewing it.
-func (v *View) Follow(saved []byte, now time.Time) error {
-	var details client.CoverageDetails
-	if err := json.Unmarshal(saved, &details); err != nil {
-		return err
-	}
-	if c := &details.Coverage; !c.Incomplete() && now.Sub(c.CurrentAsOf).Seconds() > details.StaleAfterSeconds {
+// Brief is the part of a judgement that answers show. The leader of a shared database passes it to
+// the other processes.
+type Brief struct {
+	Coverage          client.Coverage `json:"coverage"`
+	StaleAfterSeconds float64         `json:"staleAfterSeconds"`
+	StaleHomes        map[string]bool `json:"staleHomes,omitzero"`
+}
+
+// Brief returns the part of the judgement that answers show. The caller must not change it.
+func (j *Judgement) Brief() Brief { return Brief{j.summary, j.details.StaleAfterSeconds, j.staleHomes} }
+
+// Follow takes over the judgement of another process of the node. It turns stale if that process has
+// stopped renewing it, so call Follow regularly.
+func (v *View) Follow(b Brief, logs []client.CoveredLog, now time.Time) {
+	if c := &b.Coverage; !c.Incomplete() && now.Sub(c.CurrentAsOf).Seconds() > b.StaleAfterSeconds {
 		c.State = client.CoverageStale
 	}
-	v.publish(details, nil)
-	return nil
+	v.publish(client.CoverageDetails{StaleAfterSeconds: b.StaleAfterSeconds, Coverage: b.Coverage, Logs: logs}, b.StaleHomes)
 }
 
 // millis converts a time to the form of the node's JSON. It keeps the zero time.

@@ -175,9 +175,7 @@ func TestSavedCoverage(t *testing.T) {
 
 	for after, want := range map[time.Duration]string{time.Minute: client.CoverageCurrent, time.Hour: client.CoverageStale} {
 		var follower coverage.View
-		if err := follower.Follow(a.Save(), start.Add(after)); err != nil {
-			t.Fatal(err)
-		}
+		follower.Follow(a.Now().Brief(), nil, start.Add(after))
 		if c := follower.Now().Summary(); c.State != want || c.Logs != 3 {
 			t.Errorf("after %v, a follower has %+v, want %s", after, c, want)
 		}

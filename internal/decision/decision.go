@@ -276,6 +276,21 @@ func (b *Book) Refresh(ctx context.Context) error {
 	return b.log(ctx)
 }
 
+// Follows reports whether [Book.Follow] needs a value of the store's state.
+func Follows(space, key string) bool { return revocation.Decision.Holds(space, key) }
+
+// Follow puts a decision in force as soon as another process has written it to the journal. It
+// ignores other values of the store's state.
+func (b *Book) Follow(space, key string, value []byte) {
+	var d Decision
+	if !Follows(space, key) || json.Unmarshal([]byte(revocation.StateIn(value)), &d) != nil {
+		return
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.add([]Decision{d})
+}
+
 // Run calls Refresh regularly, until ctx ends.
 func (b *Book) Run(ctx context.Context) {
 	for wait.For(ctx, refreshEvery) {

@@ -25,7 +25,7 @@ func (x *Index) Facts(ctx context.Context, domain string, published []protocol.D
 	if x == nil {
 		return nil, nil
 	}
-	if err := x.settle(ctx); err != nil {
+	if err := x.Settle(ctx); err != nil {
 		return nil, err
 	}
 	facts, lineages := x.declaredFacts(domain, published)

@@ -189,14 +189,15 @@ func (x *Index) Run(ctx context.Context) {
 		case <-x.wake:
 		case <-retry:
 		}
-		if retry = nil; x.settle(ctx) != nil {
+		if retry = nil; x.Settle(ctx) != nil {
 			retry = time.After(retryEvery)
 		}
 	}
 }
 
-// settle reads the positions of the declarations that were learned before the call.
-func (x *Index) settle(ctx context.Context) error {
+// Settle reads the positions of the declarations that were learned before the call, which Run does
+// in a moment. The error is the store's.
+func (x *Index) Settle(ctx context.Context) error {
 	x.settling.Lock()
 	defer x.settling.Unlock()
 	x.mu.RLock()

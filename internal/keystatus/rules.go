@@ -41,7 +41,7 @@ func (x *Index) Rule() declaration.Rule {
 }
 
 func (x *Index) check(ctx context.Context, c declaration.Candidate) error {
-	if err := x.settle(ctx); err != nil {
+	if err := x.Settle(ctx); err != nil {
 		return err
 	}
 	domain, signer, d := describe(c.Record)

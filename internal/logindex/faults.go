@@ -57,6 +57,9 @@ func (s *Service) wrongEntry(ctx context.Context, l *log, index uint64, right vi
 // Unlike a fork, a fault does not freeze the log. Its entries are still one history, and readers are
 // better off with its denials and revocations than without them.
 func (s *Service) blame(ctx context.Context, l *log, f *fault, right vindex.Hash) error {
+	if s.o.Follower {
+		return l.leaveToLeader()
+	}
 	if l.borrowed {
 		l.loaded, l.distrust = false, true
 		l.source++

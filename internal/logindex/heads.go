@@ -24,8 +24,10 @@ const (
 // offer is a verified head that waits until the log is scanned that far.
 type offer struct {
 	head   vindex.Head
-	checks []string // not verified yet
+	checks []string
 	at     time.Time
+	// trusted is set if a process of this node has verified the checks.
+	trusted bool
 }
 
 // serve makes a head the one that proofs refer to. The caller holds mu.
@@ -42,7 +44,7 @@ func signerEpoch(head *vindex.Head) int {
 }
 
 // discredited returns the latest epoch whose key no longer speaks for a log, or zero. A node recovers
-// from a fork or a wrong root by signing the head with its next key. The caller holds mu or the turn.
+// from a fork or a wrong root by signing the head with its next key. The caller holds mu.
 func (l *log) discredited(status *store.LogStatus) (epoch int) {
 	if status.Frozen {
 		epoch = l.origin.Epoch
@@ -80,6 +82,9 @@ func (s *Service) sign(ctx context.Context, l *log) error {
 		}
 		if old == nil || !old.SameIndex(head) {
 			checks = nil
+		}
+		if l.led != nil && l.led.head.SameIndex(head) {
+			checks = l.led.checks
 		}
 		l.serve(&head, checks)
 	})
@@ -174,7 +179,10 @@ func newer(head, than *vindex.Head) bool {
 // adopt recomputes the root of an offered head, and serves the head if the root is right.
 func (s *Service) adopt(ctx context.Context, l *log, o *offer, status *store.LogStatus) error {
 	head := &o.head
-	if head.Size < l.applied || !newer(head, l.head) || signerEpoch(head) <= l.discredited(status) {
+	l.mu.RLock()
+	discredited := l.discredited(status)
+	l.mu.RUnlock()
+	if head.Size < l.applied || !newer(head, l.head) || signerEpoch(head) <= discredited {
 		return nil
 	}
 	if fits, err := s.fitsLog(ctx, head); err != nil || !fits {
@@ -191,7 +199,9 @@ func (s *Service) adopt(ctx context.Context, l *log, o *offer, status *store.Log
 		if right = root; root != head.Root {
 			return
 		}
-		if !l.borrowed && len(checks) == 0 {
+		if o.trusted {
+			checks = o.checks
+		} else if !l.borrowed && len(checks) == 0 {
 			var own string
 			if own, failed = head.SignCheck(s.o.Signer); failed == nil {
 				checks = []string{own}
@@ -206,7 +216,9 @@ func (s *Service) adopt(ctx context.Context, l *log, o *offer, status *store.Log
 		return s.wrongHead(ctx, l, head, right)
 	}
 	l.asking.pause = askPause
-	s.addChecks(l, head, o.checks)
+	if !o.trusted {
+		s.addChecks(l, head, o.checks)
+	}
 	return nil
 }
 
@@ -255,7 +267,7 @@ func (s *Service) receive(l *log, from *client.IndexHead) (isNew bool) {
 	}
 	// The oldest offer stays, because a log that keeps growing might never reach the latest.
 	checks := slices.Clone(from.Checks[:min(len(from.Checks), maxChecks)])
-	l.offers = append(l.offers[:min(len(l.offers), 1)], offer{head, checks, time.Now()})
+	l.offers = append(l.offers[:min(len(l.offers), 1)], offer{head: head, checks: checks, at: time.Now()})
 	return true
 }
 

@@ -14,6 +14,8 @@
 //     belongs to one head, however far the log has grown since.
 //  5. A mirror compares the roots. If they are equal, it signs a check and serves proofs (prove.go).
 //     If not, it keeps the signed statement as a fault (faults.go).
+//
+// On a shared database each process has its own trees, and only the leader talks to peers (follow.go).
 package logindex
 
 import (
@@ -64,6 +66,10 @@ type Options struct {
 	// Holders returns the IDs of the issuers that hold a domain. It may be nil.
 	Holders func(domain string) []string
 
+	// Shared is set if several processes share the store, and Follower in those that do not lead.
+	// A follower has neither Registry nor Client. See follow.go.
+	Shared, Follower bool
+
 	Heartbeat time.Duration    // zero means DefaultHeartbeat
 	RootEvery time.Duration    // zero means DefaultRootEvery
 	Now       func() time.Time // the time in heads; nil means time.Now
@@ -99,6 +105,7 @@ type log struct {
 	rootDue   time.Time    // when the next such entry may be written
 	savedAt   time.Time    // when the rows and the head were last saved
 	savedHead *vindex.Head // nil if there is none
+	announced savedState   // as followers were last told
 	asking    backoff
 	failing   backoff
 	source    int       // counts through the peers that are asked besides the origin
@@ -114,6 +121,7 @@ type log struct {
 	offers  []offer      // heads that wait: the oldest and the latest
 	accused *vindex.Head // a head that a peer reports as wrong
 	fault   *fault
+	led     *offer // at a follower, the head of an own log that the leader has announced
 	unsaved []row
 	stored  uint64 // the number of entries whose rows are saved
 }
@@ -143,10 +151,13 @@ func New(o Options) (*Service, error) {
 	s := &Service{o: o}
 	s.logs.Store(new([]*log))
 	var err error
-	if s.saved, err = readSaved(o.Store); err != nil {
+	if s.saved, err = readSaved(o.Store, stateSpace); err != nil {
 		return nil, fmt.Errorf("reading the heads of the index: %w", err)
 	}
 	s.all()
+	if err := s.readAnnounced(); err != nil {
+		return nil, fmt.Errorf("reading the heads that the leader has announced: %w", err)
+	}
 	return s, nil
 }
 
@@ -235,7 +246,7 @@ func (s *Service) hasWork(l *log) bool {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	return l.own || !l.loaded || len(l.offers) > 0 || l.accused != nil || s.mustAsk(l) || l.mustSave() ||
-		l.head != nil && l.scanned < status.Processed
+		l.head != nil && l.scanned < status.Processed || s.mustAnnounce(l)
 }
 
 // work takes all the steps that are due for a log. The caller has the turn.
@@ -251,7 +262,7 @@ func (s *Service) work(ctx context.Context, l *log) error {
 		if err == nil {
 			err = s.sign(ctx, l)
 		}
-		if err == nil {
+		if err == nil && !s.o.Follower {
 			err = s.logRoot(ctx, l)
 		}
 	} else {
@@ -260,7 +271,7 @@ func (s *Service) work(ctx context.Context, l *log) error {
 	if l.mustSave() {
 		err = errors.Join(err, s.save(ctx, l))
 	}
-	return err
+	return errors.Join(err, s.announce(ctx, l))
 }
 
 func (s *Service) noteResult(ctx context.Context, l *log, err error) {

@@ -89,8 +89,8 @@ type savedState struct {
 }
 
 // readSaved ignores what it cannot parse, since a head is signed or fetched again.
-func readSaved(from *store.Store) (map[string]savedState, error) {
-	values, err := from.State(stateSpace)
+func readSaved(from *store.Store, space string) (map[string]savedState, error) {
+	values, err := from.State(space)
 	all := make(map[string]savedState, len(values))
 	for origin, value := range values {
 		var state savedState
@@ -123,6 +123,12 @@ func (s *Service) save(ctx context.Context, l *log) error {
 }
 
 func (s *Service) saveRows(ctx context.Context, l *log) error {
+	if s.o.Follower { // the leader saves the same rows
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.stored, l.unsaved, l.savedHead = l.scanned, nil, l.head
+		return nil
+	}
 	for l.stored < l.scanned {
 		rows, end := l.unsaved, l.scanned
 		if len(rows) > segmentRows {

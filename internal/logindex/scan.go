@@ -68,10 +68,13 @@ func (s *Service) rowsOf(ctx context.Context, l *log, entries []protocol.Entry) 
 		}
 	}
 	lacking, err := s.keysFromStore(ctx, covered)
-	if err == nil && len(lacking) > 0 {
-		err = s.keysFromPeers(ctx, l, lacking)
+	switch {
+	case err != nil || len(lacking) == 0:
+		return rows, err
+	case s.o.Follower:
+		return rows, s.keysFromLeader(ctx, l, lacking)
 	}
-	return rows, err
+	return rows, s.keysFromPeers(ctx, l, lacking)
 }
 
 // keysFromStore sets the keys of the rows whose bodies the store has, and returns the other rows.

@@ -21,6 +21,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"golang.org/x/mod/sumdb/note"
@@ -160,6 +161,33 @@ func (l Log) Includes(ctx context.Context, tiles translog.TileReader, c translog
 	}
 	root, err := translog.AuthenticatedRoot(ctx, tiles, l.Checkpoint, c.Size)
 	return err == nil && root == c.Root, err
+}
+
+// KeysOf returns the keys of a domain's logs in a list.
+func KeysOf(logs []Log, domain string) (keys []ed25519.PublicKey) {
+	for _, l := range logs {
+		if l.Origin.Domain == domain {
+			keys = append(keys, l.Key)
+		}
+	}
+	return keys
+}
+
+// Holds returns the key of a signed checkpoint if the checkpoint is part of a log in a list.
+func Holds(
+	ctx context.Context, logs []Log, tiles func(origin string) translog.TileReader, signed []byte,
+) (ed25519.PublicKey, bool) {
+	name, _ := translog.NoteOrigin(signed) // a malformed one names no log
+	i := slices.IndexFunc(logs, func(l Log) bool { return l.Checkpoint.Origin == name })
+	if i < 0 {
+		return nil, false
+	}
+	shown, err := NewLog(logs[i].Key, signed)
+	if err != nil {
+		return nil, false
+	}
+	included, err := logs[i].Includes(ctx, tiles(name), shown.Checkpoint)
+	return shown.Key, included && err == nil
 }
 
 // Tiles reads the tiles of a log from a node that holds it.

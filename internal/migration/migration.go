@@ -31,7 +31,8 @@ import (
 
 var kinds = []protocol.Kind{protocol.KindMove, protocol.KindIssuerKeyRevocation, protocol.KindDirectRevocation}
 
-// Options are the parts that a Service needs. None may be nil.
+// Options are the parts that a Service needs. Only Withheld may be nil. A follower on a shared database,
+// which neither checks records nor calls Run, needs no Hosted and no Quorum.
 type Options struct {
 	Store        *store.Store
 	Declarations *declaration.Service

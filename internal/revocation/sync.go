@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"maps"
+	"strings"
 	"time"
 )
 
@@ -256,4 +257,16 @@ func (j *Journal) Acknowledge(ctx context.Context) (open bool, _ error) {
 		return false, nil
 	}
 	return true, j.Record(ctx, States{reviewKey: Ended})
+}
+
+// Holds reports whether a value of the store's state is an entry of a kind.
+func (k Kind) Holds(space, key string) bool {
+	return space == entrySpace && strings.HasPrefix(key, string(k)+" ")
+}
+
+// StateIn returns the state in such a value, or "" if the value is empty or damaged.
+func StateIn(value []byte) string {
+	var e entry
+	_ = json.Unmarshal(value, &e) // the state then stays empty
+	return e.State
 }

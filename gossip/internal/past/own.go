@@ -4,14 +4,12 @@ import (
 	"context"
 	"crypto/ed25519"
 	"math"
-	"slices"
 	"sync"
 	"time"
 
 	"mirnode/internal/loglist"
 	"mirnode/protocol"
 	"mirnode/store"
-	"mirnode/translog"
 )
 
 const (
@@ -37,30 +35,15 @@ func (k *Keeper) List(ctx context.Context) ([]byte, error) {
 }
 
 // Keys returns the keys of a domain's logs that this node holds.
-func (k *Keeper) Keys(ctx context.Context, domain string) (keys []ed25519.PublicKey) {
+func (k *Keeper) Keys(ctx context.Context, domain string) []ed25519.PublicKey {
 	logs, _, _ := k.held(ctx) // the error is about the signature only
-	for _, l := range logs {
-		if l.Origin.Domain == domain {
-			keys = append(keys, l.Key)
-		}
-	}
-	return keys
+	return loglist.KeysOf(logs, domain)
 }
 
 // Holds returns the key of a signed checkpoint if the checkpoint is part of a log that this node holds.
 func (k *Keeper) Holds(ctx context.Context, signed []byte) (ed25519.PublicKey, bool) {
-	name, _ := translog.NoteOrigin(signed) // a malformed one names no log
-	logs, _, _ := k.held(ctx)              // the error is about the signature only
-	i := slices.IndexFunc(logs, func(l loglist.Log) bool { return l.Checkpoint.Origin == name })
-	if i < 0 {
-		return nil, false
-	}
-	shown, err := loglist.NewLog(logs[i].Key, signed)
-	if err != nil {
-		return nil, false
-	}
-	included, err := logs[i].Includes(ctx, k.o.Store.Tiles(name), shown.Checkpoint)
-	return shown.Key, included && err == nil
+	logs, _, _ := k.held(ctx) // the error is about the signature only
+	return loglist.Holds(ctx, logs, k.o.Store.Tiles, signed)
 }
 
 // held returns the logs that this node vouches for, and their signed list.
