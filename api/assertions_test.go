@@ -49,8 +49,8 @@ func TestLookup(t *testing.T) {
 			if w.Code != test.status || !strings.Contains(w.Body.String(), test.want) {
 				t.Errorf("%d, want %d with %s: %s", w.Code, test.status, test.want, w.Body)
 			}
-			if w.Header().Get("Cache-Control") != "no-store" {
-				t.Errorf("a look-up may be kept: %v", w.Header())
+			if kept := w.Header().Get("Cache-Control") != "no-store"; kept != (w.Code == 200) {
+				t.Errorf("caches may keep exactly the look-ups that succeed: %v", w.Header())
 			}
 		})
 	}

@@ -38,7 +38,7 @@ func (a *API) publicHandler(routes []wire.Route) (http.Handler, error) {
 		if a.compresses(r) {
 			compressing.ServeHTTP(w, r) // it sets Vary
 		} else {
-			a.engine.ServeHTTP(w, r) // without Vary: these answers are not cached
+			a.engine.ServeHTTP(w, r) // those that caches may keep have their own Vary
 		}
 	}), nil
 }

@@ -169,6 +169,7 @@ paths:
               examples:
                 last: {$ref: '#/components/examples/LastPage'}
             text/html: {schema: {type: string, description: 'A page, for a browser.'}}
+        '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/BadRequest'}
         '421': {$ref: '#/components/responses/NotHeld'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
@@ -579,6 +580,7 @@ paths:
         - {$ref: '#/components/parameters/ProvedLogs'}
       responses:
         '200': {$ref: '#/components/responses/Lookup'}
+        '304': {$ref: '#/components/responses/NotModified'}
         '302':
           description: For a browser whose link has a shortened hash, to the search.
           headers: {X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}}
@@ -659,6 +661,7 @@ paths:
         - {$ref: '#/components/parameters/ProvedLogs'}
       responses:
         '200': {$ref: '#/components/responses/Lookup'}
+        '304': {$ref: '#/components/responses/NotModified'}
         '302':
           description: For a browser whose link has a shortened hash, to the search.
           headers: {X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}}
@@ -742,6 +745,7 @@ paths:
               schema: {$ref: '#/components/schemas/ProvenAssertion'}
               examples:
                 active: {$ref: '#/components/examples/ProvenAssertion'}
+        '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/BadRequest'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -1072,6 +1076,7 @@ paths:
               examples:
                 one: {$ref: '#/components/examples/Issuer'}
             text/html: {schema: {type: string, description: 'A page, for a browser.'}}
+        '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/BadRequest'}
         '404': {$ref: '#/components/responses/NotFound'}
         '410': {$ref: '#/components/responses/Withheld'}
@@ -1110,6 +1115,7 @@ paths:
               schema: {$ref: '#/components/schemas/AssertionPage'}
               examples:
                 one: {$ref: '#/components/examples/AssertionPage'}
+        '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/BadRequest'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '404': {$ref: '#/components/responses/NotFound'}
@@ -3335,6 +3341,7 @@ paths:
               schema: {$ref: '#/components/schemas/DeclarationPage'}
               examples:
                 revocation: {$ref: '#/components/examples/DeclarationPage'}
+        '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/BadRequest'}
         '404': {$ref: '#/components/responses/NotFound'}
         '429': {$ref: '#/components/responses/TooManyRequests'}

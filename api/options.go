@@ -91,6 +91,8 @@ type Options struct {
 	Accounts *accounts.Accounts
 	// AccountsSealed reports that there are accounts which cannot be read without their master key.
 	AccountsSealed bool
+	// AccountsAtLeader reports that another process has the accounts, so that pages can link to them.
+	AccountsAtLeader bool
 	// Events signs events for the domains of hosted issuers; nil: the node signs none.
 	Events *events.Service
 	// Private has the private events, in the same store as Store; nil: issuers cannot choose them.

@@ -59,7 +59,8 @@ func TestWhatAFollowerServes(t *testing.T) {
 		{"GET", "/claims/claim_00", "a key", api.ByLeader, api.ByLeader},
 		{"GET", "/claims?domain=shop.example&fresh=true", "", api.ByLeader, api.ByLeader},
 		{"POST", "/events", "", api.ByLeader, api.ByLeader},
-		{"GET", "/assertions?hash=00", "", api.ByLeader, api.ByLeader},
+		{"GET", "/assertions?hash=00", "", api.AfterRefresh, api.AfterRefresh},
+		{"GET", "/assertions?hash=00", "a key", api.ByLeader, api.ByLeader},
 		{"GET", "/nowhere", "", api.ByLeader, api.ByLeader},
 	} {
 		r := httptest.NewRequest(test.method, test.target, nil)

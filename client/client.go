@@ -180,6 +180,9 @@ func (c *Client) open(ctx context.Context, sender *http.Client, r *Request) (*ht
 		return nil, err
 	}
 	request.Header.Set("User-Agent", c.options.UserAgent)
+	if r.Method == http.MethodGet { // a cache in front of the node must not hide what the caller has just written
+		request.Header.Set("Cache-Control", "no-cache")
+	}
 	if r.ContentType != "" || r.Body != nil {
 		request.Header.Set("Content-Type", cmp.Or(r.ContentType, jsonType))
 	}

@@ -11,16 +11,17 @@ import (
 // is checked.
 func (a *API) Routes() []wire.Route {
 	read, deadline := a.Limit.Read, a.Limit.Work.Deadline
-	return slices.Concat([]wire.Route{
-		{Pattern: "GET /assertions", Handle: a.lookUpOrShare, Budget: read},
-		{Pattern: "GET /assertions/lookup", Handle: a.lookUp, Budget: read, Compress: wire.Always},
-		{Pattern: "GET /assertions/:assertionId", Handle: a.getAssertion, Budget: read},
-		{Pattern: "GET /issuers/:issuerId/assertions", Handle: a.listAssertions, Budget: read, Deadline: deadline,
+	return slices.Concat(wire.Group(wire.Route{Budget: read, Follower: wire.Public, Cache: wire.Briefly}, []wire.Route{
+		{Pattern: "GET /assertions", Handle: a.lookUpOrShare, Follower: a.Wire.PublicLink},
+		{Pattern: "GET /assertions/lookup", Handle: a.lookUp, Compress: wire.Always},
+		{Pattern: "GET /assertions/:assertionId", Handle: a.getAssertion},
+		{Pattern: "GET /issuers/:issuerId/assertions", Handle: a.listAssertions, Deadline: deadline,
 			Compress: wire.Always},
+	}), []wire.Route{
 		{Pattern: "POST /assertions/lookup", Handle: a.lookUpMany, Deadline: deadline, Body: MaxLookupBody,
 			Compress: wire.Always},
 		{Pattern: "POST /assertions/similar", Handle: a.lookUpAlike, Budget: read, Deadline: deadline,
-			Body: MaxAlikeBody, Compress: wire.Always, Follower: wire.Served(wire.AfterRefresh)},
+			Body: MaxAlikeBody, Compress: wire.Always, Follower: wire.Public},
 	}, wire.Group(wire.Route{Budget: a.Limit.Submit, Deadline: deadline, Body: maxAssertionBody}, []wire.Route{
 		{Pattern: "POST /assertions", Handle: a.writing(a.createAssertion)},
 		{Pattern: "POST /assertions/:assertionId/revoke", Handle: a.writing(a.revokeAssertion)},

@@ -33,10 +33,6 @@ const (
 	maxTypeBytes = 512
 )
 
-// claimCaching lets caches keep a claim for a short time only: it never changes, but it may be
-// erased, and its key may end.
-var claimCaching = []string{"public, max-age=60, must-revalidate"}
-
 // getClaim is GET /claims/{claimId}.
 func (a *API) getClaim(c *gin.Context) error {
 	if c.Param("claimId") == "batch" {
@@ -81,7 +77,7 @@ func (a *API) getClaim(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	etag, caching := recordETag(&record, &facts), claimCaching
+	etag, caching := recordETag(&record, &facts), wire.BriefCaching(c)
 	if covered.Incomplete() { // the answer then says so, and a client with the usual one must get it
 		etag, caching = strings.TrimSuffix(etag, `"`)+"-"+covered.Summary().State+`"`, wire.NoStore
 	}

@@ -26,6 +26,7 @@ func (a *API) freshen(c *gin.Context, values wire.ParameterValues) (*mirror.Fres
 	if err != nil {
 		return nil, err
 	}
+	c.Writer.Header()["Cache-Control"] = wire.NoStore
 	return a.Homes.Fresh(c.Request.Context(), a.Wire.ClientKey(c), domain)
 }
 

@@ -13,24 +13,17 @@ import (
 // Routes returns the routes for claims and events.
 func (a *API) Routes() []wire.Route {
 	read, submit, work, own := a.Limit.Read, a.Limit.Submit, a.Limit.Work, a.Auth.Own
-	lookUp, take := unlessKeyed(wire.AfterRefresh), unlessKeyed(wire.AtOnce) // a commit catches up by itself
-	if a.PartnersOnly {
-		take = wire.Served(wire.ByLeader)
-	}
-	if a.Partial != nil { // only the leader has peers
-		lookUp = wire.Served(wire.ByLeader)
-	}
 	write, revoke := a.Auth.ChargeWrite, a.Auth.ChargeRevocation
 	return slices.Concat([]wire.Route{
-		{Pattern: "GET /claims/:claimId", Handle: a.getClaim, Budget: read, Follower: lookUp},
+		{Pattern: "GET /claims/:claimId", Handle: a.getClaim, Budget: read, Follower: a.lookUpBy},
 		{Pattern: "GET /claims", Handle: a.Wire.PageOr(a.Page, a.findClaims), Budget: read, Compress: wire.Always,
-			Follower: lookUp},
+			Follower: a.lookUpBy, Cache: wire.Briefly},
 		{Pattern: "POST /claims", Handle: a.submitClaim, Budget: submit, Deadline: work.Deadline,
-			Body: wire.MaxClaimBody, Compress: wire.Always, Follower: take},
+			Body: wire.MaxClaimBody, Compress: wire.Always, Follower: a.takeBy},
 		{Pattern: "POST /claims/batch", Handle: a.submitBatch, Budget: submit, Body: wire.MaxBatchBytes,
-			Deadline: work.BatchDeadline + work.BatchBodyTime, Compress: wire.Always, Follower: take},
-		{Pattern: "POST /v1/partners/register", Handle: explainRegistration, Budget: read},
-		{Pattern: "POST /v1/partners/promote", Handle: explainPromotion, Budget: read},
+			Deadline: work.BatchDeadline + work.BatchBodyTime, Compress: wire.Always, Follower: a.takeBy},
+		{Pattern: "POST /v1/partners/register", Handle: explainRegistration, Budget: read, Follower: wire.Public},
+		{Pattern: "POST /v1/partners/promote", Handle: explainPromotion, Budget: read, Follower: wire.Public},
 		{Pattern: "GET /events", Handle: a.findEvents, Budget: read, Compress: wire.Always},
 		{Pattern: "GET /events/:claimId", Handle: a.showEvent, Budget: read},
 		{Pattern: "GET /issuers/:issuerId/events/key", Budget: read, Deadline: work.Deadline,
@@ -58,13 +51,18 @@ func (a *API) Routes() []wire.Route {
 	}))
 }
 
-// unlessKeyed lets any process serve a request, unless it needs what only the leader has: the API
-// keys and the access log, or the peers that a fresh look-up asks.
-func unlessKeyed(how wire.Serving) func(*http.Request) wire.Serving {
-	return func(r *http.Request) wire.Serving {
-		if r.Header[auth.APIKeyHeader] != nil || r.URL.Query().Has("fresh") {
-			return wire.ByLeader
-		}
-		return how
+// lookUpBy lets any process look claims up, unless it has to ask peers, which only the leader can do.
+func (a *API) lookUpBy(r *http.Request) wire.Serving {
+	if r.URL.Query().Has("fresh") {
+		return wire.ByLeader
 	}
+	return a.Wire.PublicClaims(r)
+}
+
+// takeBy lets any process take claims, unless they come with an API key, which only the leader can check.
+func (a *API) takeBy(r *http.Request) wire.Serving {
+	if a.PartnersOnly || r.Header[auth.APIKeyHeader] != nil {
+		return wire.ByLeader
+	}
+	return wire.AtOnce // a commit catches up by itself
 }

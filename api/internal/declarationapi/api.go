@@ -36,7 +36,8 @@ func (a *API) Routes() []wire.Route {
 	return []wire.Route{
 		{Pattern: "POST /declarations/:kind", Handle: a.submit, Budget: a.Limit.Lookup,
 			Deadline: a.Limit.Work.Deadline, Body: wire.MaxClaimBody},
-		{Pattern: "GET /declarations/:kind", Handle: a.list, Budget: a.Limit.Read, Compress: wire.Always},
+		{Pattern: "GET /declarations/:kind", Handle: a.list, Budget: a.Limit.Read, Compress: wire.Always,
+			Follower: wire.Public, Cache: wire.Briefly},
 	}
 }
 

@@ -13,7 +13,8 @@ import (
 func (a *API) Routes() []wire.Route {
 	own, show, write, revoke := a.Auth.Own, a.Auth.ShowWrite, a.Auth.ChargeWrite, a.Auth.ChargeRevocation
 	return slices.Concat(wire.Group(wire.Route{Budget: a.Limit.Read}, []wire.Route{
-		{Pattern: "GET /issuers/:issuerId", Handle: a.Wire.PageOr(a.Page, a.getIssuer), Compress: wire.Always},
+		{Pattern: "GET /issuers/:issuerId", Handle: a.Wire.PageOr(a.Page, a.getIssuer), Compress: wire.Always,
+			Follower: wire.Public, Cache: wire.Briefly},
 		{Pattern: "GET /issuers/:issuerId/api-keys",
 			Handle: own(http.StatusOK, hosted.ActionManageKeys, show, a.listAPIKeys)},
 		{Pattern: "GET /issuers/:issuerId/usage",

@@ -11,7 +11,7 @@ import (
 // Routes returns the logs, which anybody can read, and what nodes ask each other.
 func (a *API) Routes() []wire.Route {
 	deadline := a.Limit.Work.Deadline
-	return slices.Concat(wire.Group(wire.Route{Budget: a.Limit.Peer}, []wire.Route{
+	return slices.Concat(wire.Group(wire.Route{Budget: a.Limit.Peer, Follower: wire.Public}, []wire.Route{
 		{Pattern: "GET /log/checkpoint", Handle: a.checkpoint},
 		{Pattern: "GET /log/tile/*tile", Handle: a.tile, Deadline: deadline, Compress: hasEntries},
 		{Pattern: "GET /log/entries", Handle: a.entries, Deadline: deadline, Compress: wire.Always},
@@ -23,16 +23,17 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "GET /log/list", Handle: a.logList, Deadline: deadline, Compress: wire.Always},
 		{Pattern: "GET /log/forks", Handle: a.forks, Deadline: deadline},
 		{Pattern: "GET /log/index", Handle: a.indexHeads, Deadline: deadline, Compress: wire.Always},
-		{Pattern: "GET /log/index/keys", Handle: a.indexKeys, Deadline: deadline},
 		{Pattern: "GET /log/index/faults", Handle: a.indexFaults, Deadline: deadline},
 		{Pattern: "GET /peers/descriptors", Handle: a.descriptors, Compress: wire.Always},
 		{Pattern: "GET /.well-known/mir-node.json", Handle: a.nodeDescriptor},
 		{Pattern: "POST /records/fetch", Handle: a.fetchRecords, Deadline: fetchTime, Body: maxFetchBody,
 			Compress: wire.Always},
+	}), wire.Group(wire.Route{Budget: a.Limit.Peer}, []wire.Route{
+		{Pattern: "GET /log/index/keys", Handle: a.indexKeys, Deadline: deadline},
 		{Pattern: "POST /hint", Handle: a.hint, Deadline: deadline, Body: maxHintBody},
 		{Pattern: "POST /witness/add-checkpoint", Handle: a.addCheckpoint, Deadline: deadline, Body: maxWitnessBody},
 	}), []wire.Route{
-		{Pattern: "GET /log/proof", Handle: a.proof, Budget: a.Limit.Read, Deadline: deadline},
+		{Pattern: "GET /log/proof", Handle: a.proof, Budget: a.Limit.Read, Deadline: deadline, Follower: wire.Public},
 	})
 }
 

@@ -6,9 +6,10 @@ import "mirnode/api/internal/wire"
 // process answers them for itself.
 func (a *API) Routes() []wire.Route {
 	return []wire.Route{
-		{Pattern: "GET /node", Handle: a.describeNode, Budget: a.Limit.Read},
-		{Pattern: "GET /peers", Handle: a.listPeers, Budget: a.Limit.Read, Compress: wire.Always},
-		{Pattern: "GET /coverage", Handle: a.showCoverage, Budget: a.Limit.Read, Compress: wire.Always},
+		{Pattern: "GET /node", Handle: a.describeNode, Budget: a.Limit.Read, Follower: wire.Public},
+		{Pattern: "GET /peers", Handle: a.listPeers, Budget: a.Limit.Read, Compress: wire.Always, Follower: wire.Public},
+		{Pattern: "GET /coverage", Handle: a.showCoverage, Budget: a.Limit.Read, Compress: wire.Always,
+			Follower: wire.Public},
 		{Pattern: "GET /healthz", Handle: a.healthz, Follower: wire.Served(wire.AtOnce)},
 		{Pattern: "GET /readyz", Handle: a.readyz, Deadline: a.Limit.Work.Deadline,
 			Follower: wire.Served(wire.AsProbe)},

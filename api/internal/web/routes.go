@@ -8,7 +8,10 @@ import (
 // Routes returns the pages that need no account, and what they load.
 func (a *API) Routes() []wire.Route {
 	page := a.Wire.ForPeople
-	return wire.Group(wire.Route{Budget: a.Limit.Read, Deadline: a.Limit.Work.Deadline}, []wire.Route{
+	public := wire.Route{
+		Budget: a.Limit.Read, Deadline: a.Limit.Work.Deadline, Follower: a.Wire.PublicLink, Cache: wire.Briefly,
+	}
+	return wire.Group(public, []wire.Route{
 		{Pattern: "GET /", Handle: page(a.lookupPage), Compress: wire.Always},
 		{Pattern: "GET /a/:id", Handle: page(a.SharePage), Compress: wire.Always},
 		{Pattern: "POST /a/:id", Handle: page(a.alikePage), Body: assertionapi.MaxAlikeBody, Compress: wire.Always},

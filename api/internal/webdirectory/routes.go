@@ -8,7 +8,7 @@ func (a *API) Routes() []wire.Route {
 	page := func(pattern string, handle wire.Handler) wire.Route {
 		return wire.Route{
 			Pattern: pattern, Handle: a.Wire.ForPeople(handle), Budget: a.Limit.Read, Deadline: a.Limit.Work.Deadline,
-			Compress: wire.Always, Follower: wire.Served(wire.AfterRefresh),
+			Compress: wire.Always, Follower: wire.Public, Cache: wire.Briefly,
 		}
 	}
 	return []wire.Route{

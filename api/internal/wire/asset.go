@@ -83,7 +83,7 @@ func matches(header, etag string) bool {
 		return true
 	}
 	for candidate := range strings.SplitSeq(header, ",") {
-		if strings.TrimPrefix(strings.TrimSpace(candidate), "W/") == etag {
+		if strings.TrimPrefix(strings.TrimSpace(candidate), "W/") == strings.TrimPrefix(etag, "W/") {
 			return true
 		}
 	}

@@ -42,6 +42,9 @@ func (srv *Server) ForPeople(h Handler) Handler {
 // Site describes the node. Without a LookupURL, links lead to where the request went; no such
 // answer is cached.
 func (srv *Server) Site(c *gin.Context) pages.Site {
+	if h := c.Writer.Header(); (srv.LookupURL == "" || srv.Domain == "") && mayCache(h) {
+		h["Cache-Control"] = NoStore
+	}
 	here := "http://" + c.Request.Host
 	if c.Request.TLS != nil {
 		here = "https://" + c.Request.Host

@@ -5,6 +5,7 @@ import (
 	"context"
 	"net/http"
 	"net/netip"
+	"strings"
 	"time"
 
 	"github.com/gin-gonic/gin"
@@ -34,7 +35,10 @@ type Route struct {
 	// never.
 	Compress func(*http.Request) bool
 	// Follower says how a process that does not lead serves the request; nil for [ByLeader].
+	// A read that needs neither an API key nor a session has [Public].
 	Follower func(*http.Request) Serving
+	// Cache says whether caches may keep the answers.
+	Cache Caching
 	// Category is that of the request's row in the access log; "" for audit.API.
 	Category audit.Category
 
@@ -68,14 +72,43 @@ func Served(how Serving) func(*http.Request) Serving {
 	return func(*http.Request) Serving { return how }
 }
 
-// Group gives routes the Budget, Deadline, Body and Category of shared where they have none of
-// their own, and its NoHead.
+// Public is the value of [Route.Follower] for a public read. Any process serves it, unless it has an
+// API key, whose uses the leader writes to the access log.
+func Public(r *http.Request) Serving {
+	if r.Header["X-Api-Key"] != nil {
+		return ByLeader
+	}
+	return AfterRefresh
+}
+
+// PublicClaims is [Public] for a route that finds claims. A partial node fetches some of them from
+// its peers, which only the leader can do.
+func (srv *Server) PublicClaims(r *http.Request) Serving {
+	if srv.FetchesClaims {
+		return ByLeader
+	}
+	return Public(r)
+}
+
+// PublicLink is [Server.PublicClaims] for a link that names a claim, and [Public] for any other.
+func (srv *Server) PublicLink(r *http.Request) Serving {
+	if srv.FetchesClaims && strings.Contains(strings.ToLower(r.URL.Path+r.URL.RawQuery), "claim_") {
+		return ByLeader
+	}
+	return Public(r)
+}
+
+// Group gives routes the Budget, Deadline, Body, Follower, Cache and Category of shared where they
+// have none of their own, and its NoHead.
 func Group(shared Route, routes []Route) []Route {
 	for i := range routes {
 		r := &routes[i]
 		r.Budget, r.Deadline = cmp.Or(r.Budget, shared.Budget), cmp.Or(r.Deadline, shared.Deadline)
 		r.Body, r.Category = cmp.Or(r.Body, shared.Body), cmp.Or(r.Category, shared.Category)
-		r.NoHead = r.NoHead || shared.NoHead
+		r.NoHead, r.Cache = r.NoHead || shared.NoHead, cmp.Or(r.Cache, shared.Cache)
+		if r.Follower == nil {
+			r.Follower = shared.Follower
+		}
 	}
 	return routes
 }
@@ -115,6 +148,9 @@ func (srv *Server) Serve(r *Route) gin.HandlerFunc {
 			ctx, cancel := context.WithTimeout(c.Request.Context(), r.Deadline)
 			defer cancel()
 			c.Request = c.Request.WithContext(ctx)
+		}
+		if r.Cache == Briefly && Reads(c.Request.Method) {
+			c.Writer.Header()["Cache-Control"] = undecided
 		}
 		if err := r.Handle(c); err != nil {
 			srv.Fail(c, err)

@@ -2,7 +2,7 @@
 //
 //   - route.go declares a [Route] with its properties, and table.go finds the route of a request.
 //   - query.go, parameters.go, body.go and shape.go read requests within their bounds.
-//   - write.go, asset.go, page.go and stream.go write answers.
+//   - write.go, asset.go, page.go and stream.go write answers, and caching.go lets caches keep them.
 //   - A handler returns an error instead of writing it. errors.go has the one table that turns
 //     errors into a [Problem] with a status, and problem.go answers with it.
 //
@@ -34,6 +34,8 @@ type Options struct {
 	// Pages describe the node with these.
 	Domain, Network, LookupURL, Contact string
 	HasAccounts                         bool
+
+	FetchesClaims bool // the node is partial, and asks its peers for other claims
 }
 
 // Server reads requests and writes answers for one node. After [Server.Mount] it is safe for

@@ -47,6 +47,9 @@ func WriteJSON(c *gin.Context, status int, body []byte) { WriteBody(c, status, J
 // WriteBody answers with a whole body.
 func WriteBody(c *gin.Context, status int, contentType []string, body []byte) {
 	h := c.Writer.Header()
+	if status == http.StatusOK && mayCache(h) && unchanged(c, body) {
+		return
+	}
 	h["Content-Type"] = contentType
 	h["Content-Length"] = []string{strconv.Itoa(len(body))}
 	c.Writer.WriteHeader(status)
