@@ -13,14 +13,16 @@
 //
 // The process that holds the database's lease is the leader, and the others are followers. A role
 // (role.go) is a set of parts that was opened for one epoch of the lease, or for following. A process
-// never converts a role. It closes the role and opens another, so a new leader reads everything from
-// the database and trusts no cache from before its epoch. The listeners stay open meanwhile.
+// never converts a role. It opens another, so a new leader reads everything from the database and
+// trusts no cache from before its epoch. The listeners stay open meanwhile. A follower's role that is
+// replaced by a leader's is retired first: it writes nothing more, but answers readers until the new
+// role has opened its log and built its index.
 //
 //	state      the open role
 //	opening    none yet
 //	following  a follower's, and the process does not hold the lease
 //	leading    the leader's, for the epoch that the process holds
-//	outdated   one that no longer fits the lease, and is about to be closed
+//	outdated   one that no longer fits the lease, and is about to be closed or retired
 //	failed     none, because the last attempt to open one failed
 //
 //	from                to                  when
@@ -31,12 +33,13 @@
 //	outdated            opening             at the next beat
 //	following, leading  opening             the store finds that its memory does not fit the database
 //
-// Every process answers claims and probes itself, and forwards other requests unless it holds the
-// lease (forward.go). Without an open role, it answers 503 to whatever it does not forward.
+// Every process answers claims, readers and probes itself, and forwards other requests unless it holds
+// the lease (forward.go). It also forwards readers while none of its roles can give the leader's
+// answer. leading.go and following.go keep those answers the same.
 //
 // # The loops of a process
 //
-// Three loops run five times a second. They are separate because each can take long, and must not
+// Four loops run five times a second. They are separate because each can take long, and must not
 // hold up the others:
 //
 //   - The lease loop renews, reads or takes the lease. A renewal is a commit, so it waits for as
@@ -45,6 +48,7 @@
 //     can take longer than the lease lasts.
 //   - The replication loop checks that commits are safe. It only reads, so it can report a missing
 //     standby while a renewal waits.
+//   - The errand loop repeats at the leader the look-ups that would make it check a domain.
 //
 // # What keeps a failover safe
 //
@@ -52,7 +56,7 @@
 //
 //   - Each write of a leader's role carries the role's epoch, and the database refuses an old one.
 //   - Before each request that only the leader may answer, the role asks the database whether its
-//     epoch still holds.
+//     epoch still holds. Before it answers a reader, it asks if another process has written since.
 //   - A follower appends only after it has seen the leader renew the lease with an open log, the
 //     same shared settings and nearly the same time (sharing.go).
 //   - A process carries the newest checkpoint that it saw from role to role, and signs nothing on a

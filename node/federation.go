@@ -129,7 +129,11 @@ func (p *parts) addFederation(o *api.Options) error {
 		return err
 	}
 	o.LogKey, o.Witness = translog.VerifierKey(name, p.key.Public().(ed25519.PublicKey)), cosigner.VerifierKey()
-	o.Federation, o.Index = p.federation, p.index
+	if o.Index = p.index; p.sharing.follows() {
+		o.Federation = followedFederation{p.board}
+		return nil
+	}
+	o.Federation = p.federation
 	o.SignErasure = func(draft protocol.ErasureDraft) (*protocol.Erasure, error) { return draft.Sign(p.key) }
 	return nil
 }

@@ -2,15 +2,19 @@ package node
 
 import (
 	"context"
+	"errors"
 	"net/http"
 
 	"mirnode/api"
 	"mirnode/node/internal/server"
+	"mirnode/store"
+	"mirnode/store/kv"
+	"mirnode/store/kv/postgres"
 )
 
-// Each process accepts and finds claims by itself. It forwards all other requests to the leader, so
-// that API keys, sessions, quotas and the access log are in one memory, and a revocation counts from
-// the next request on.
+// Each process accepts claims and answers readers by itself. It forwards all other requests to the
+// leader, so that API keys, sessions, quotas and the access log are in one memory, and a revocation
+// counts from the next request on.
 
 // handlerOf picks one of the handlers of a role's API.
 type handlerOf func(*api.API) http.Handler
@@ -20,15 +24,60 @@ func (p *process) Handler() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch p.routes().FollowerServes(r) {
 		case api.AtOnce:
-			p.serve(w, r, (*api.API).Handler, nil)
+			p.serveAtOnce(w, r)
 		case api.AfterRefresh:
-			p.serve(w, r, (*api.API).Handler, (*role).refresh)
+			if !p.serveReader(w, r) {
+				p.serveAtLeader(w, r, (*api.API).Handler, server.PublicListener)
+			}
 		case api.AsProbe:
 			p.serve(w, r, (*api.API).Handler, p.refreshIfUsable)
 		default:
 			p.serveAtLeader(w, r, (*api.API).Handler, server.PublicListener)
 		}
 	})
+}
+
+// serveAtOnce serves a request that needs nothing from the database first. While no role is open, a
+// retired one can answer it if it only reads.
+func (p *process) serveAtOnce(w http.ResponseWriter, r *http.Request) {
+	if roles := p.readers(); roles[1] == nil && roles[0] != nil && r.Method != http.MethodPost &&
+		roles[0].requests.TryRLock() {
+		defer roles[0].requests.RUnlock()
+		roles[0].parts.api.Handler().ServeHTTP(w, r)
+		return
+	}
+	p.serve(w, r, (*api.API).Handler, nil)
+}
+
+// serveReader answers a public read. It returns false, and has written nothing, if no role of this
+// process can give the leader's answer now.
+func (p *process) serveReader(w http.ResponseWriter, r *http.Request) bool {
+	for _, reader := range p.readers() {
+		if reader != nil && p.serveReaderBy(reader, w, r) {
+			return true
+		}
+	}
+	return false
+}
+
+func (p *process) serveReaderBy(reader *role, w http.ResponseWriter, r *http.Request) bool {
+	if !reader.requests.TryRLock() {
+		return false
+	}
+	defer reader.requests.RUnlock()
+	err := reader.prepareRead()
+	switch {
+	case err == nil:
+		if reader.epoch != 0 {
+			w = &sharingWriter{ResponseWriter: w, parts: reader.parts, within: shareBeforeRead}
+		}
+		reader.parts.api.Handler().ServeHTTP(w, r)
+	case !errors.Is(err, kv.ErrUnavailable), errors.Is(err, store.ErrStale), errors.Is(err, postgres.ErrDeposed):
+		return false // only this role is at fault
+	default:
+		p.refuse(w)
+	}
+	return true
 }
 
 // refreshIfUsable does not wait for a database that is known to be at fault, so that a probe can
@@ -69,22 +118,38 @@ func (p *process) EndStreams() {
 
 // receiver serves the requests that other processes forward to this one. It never forwards them again.
 func (p *process) receiver() server.Receiver {
-	asLeader := func(handler handlerOf) http.HandlerFunc {
-		return func(w http.ResponseWriter, r *http.Request) { p.serve(w, r, handler, (*role).confirmLead) }
+	operator := func(w http.ResponseWriter, r *http.Request) { p.serveAsLeader(w, r, (*api.API).Operator) }
+	public := func(w http.ResponseWriter, r *http.Request) {
+		// While this process opens the leader's role, it can already answer readers.
+		if s, _ := p.current(); s == leading || p.routes().FollowerServes(r) != api.AfterRefresh || !p.serveReader(w, r) {
+			p.serveAsLeader(w, r, (*api.API).Handler)
+		}
 	}
 	return server.Receiver{
 		Address: p.config.Store.Listen, Connections: p.config.Limits.Connections,
-		Public: asLeader((*api.API).Handler), Operator: asLeader((*api.API).Operator),
+		Public: http.HandlerFunc(public), Operator: http.HandlerFunc(operator),
 	}
 }
 
 // serveAtLeader serves a request here if this process holds the lease, and otherwise forwards it.
 func (p *process) serveAtLeader(w http.ResponseWriter, r *http.Request, handler handlerOf, from server.Listener) {
 	if p.lease.Epoch() != 0 {
-		p.serve(w, r, handler, (*role).confirmLead)
+		p.serveAsLeader(w, r, handler)
 	} else {
 		p.forward(w, r, from)
 	}
+}
+
+// serveAsLeader serves a request that only the leader may answer.
+func (p *process) serveAsLeader(w http.ResponseWriter, r *http.Request, handler handlerOf) {
+	answer := &sharingWriter{ResponseWriter: w, within: shareBeforeWrite}
+	p.serve(answer, r, handler, func(open *role) error {
+		err := open.confirmLead()
+		if err == nil {
+			answer.parts = open.parts
+		}
+		return err
+	})
 }
 
 // serve answers a request with a handler of the open role. If first is not nil, it must succeed
@@ -101,14 +166,19 @@ func (p *process) serve(w http.ResponseWriter, r *http.Request, handler handlerO
 	}
 	defer open.requests.RUnlock()
 	if first != nil && first(open) != nil {
-		why := "the node cannot use its database, or another process has taken the lead; its log says which"
-		if err := p.db.Unsafe(); err != nil && !p.db.Silent() {
-			why = err.Error()
-		}
-		server.TryAgain(w, why)
+		p.refuse(w)
 		return
 	}
 	handler(open.parts.api).ServeHTTP(w, r)
+}
+
+// refuse answers a request for which a role could not catch up with the database.
+func (p *process) refuse(w http.ResponseWriter) {
+	why := "the node cannot use its database, or another process has taken the lead; its log says which"
+	if err := p.db.Unsafe(); err != nil && !p.db.Silent() {
+		why = err.Error()
+	}
+	server.TryAgain(w, why)
 }
 
 // forward passes a request to the leader, and gives up when the leader's term ends.

@@ -17,11 +17,16 @@ func (p *parts) openIndex() error {
 	if err != nil {
 		return err
 	}
-	p.index, err = logindex.New(logindex.Options{
-		Store: p.store, Origin: origin, Signer: signer, Registry: p.federation.Registry(), Client: p.peerClient,
+	options := logindex.Options{
+		Store: p.store, Origin: origin, Signer: signer,
 		Withheld: p.issuing.withheld.Record, Holders: p.issuing.directory.Holders,
+		Shared: p.sharing.onDatabase(), Follower: p.sharing.follows(),
 		Now: p.now, Logger: p.logger.With("package", "logindex"),
-	})
+	}
+	if p.federation != nil {
+		options.Registry, options.Client = p.federation.Registry(), p.peerClient
+	}
+	p.index, err = logindex.New(options)
 	return err
 }
 

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/url"
@@ -17,14 +18,15 @@ import (
 	"mirnode/internal/migration"
 	"mirnode/internal/withholding"
 	"mirnode/issuers"
+	"mirnode/node/internal/bulletin"
 	"mirnode/protocol"
 	"mirnode/store"
 )
 
 // issuing has what a node knows about issuers. A node without a domain has no issuers.
 type issuing struct {
-	directory  *issuers.Directory // nil without a domain, like hosted
-	hosted     *hosted.Issuers
+	directory  *issuers.Directory // nil without a domain
+	hosted     *hosted.Issuers    // nil without a domain, and at a follower
 	anchors    *anchors.Registry
 	migration  *migration.Service
 	assertions *assertions.Service
@@ -69,10 +71,13 @@ func (p *parts) openIssuing(ctx context.Context) (err error) {
 		Now: p.now, Clock: p.clockWrong, Logger: p.logger.With("package", "assertions"),
 	}
 	if p.key != nil {
-		if err := p.openHosted(ctx); err != nil {
+		if err := p.openIssuers(ctx); err != nil {
 			return err
 		}
-		options.Issuers, options.Hosted, options.NodeURL = p.issuing.directory, p.issuing.hosted, p.peerURL
+		options.Issuers = p.issuing.directory
+	}
+	if p.issuing.hosted != nil {
+		options.Hosted, options.NodeURL = p.issuing.hosted, p.peerURL
 		options.Sign = func(draft protocol.MetadataEditDraft) (*protocol.MetadataEdit, error) {
 			return draft.Sign(p.key)
 		}
@@ -81,7 +86,7 @@ func (p *parts) openIssuing(ctx context.Context) (err error) {
 	return err
 }
 
-func (p *parts) openHosted(ctx context.Context) (err error) {
+func (p *parts) openIssuers(ctx context.Context) (err error) {
 	c, texts := p.config, txtResolver{p.discoverer}
 	p.issuing.anchors, err = anchors.Open(anchors.Options{
 		Store: p.store, Keys: anchorKeys{p}, Home: c.Domain, LoggedAt: p.logTimes.LoggedAt, Now: p.now,
@@ -94,6 +99,7 @@ func (p *parts) openHosted(ctx context.Context) (err error) {
 	p.issuing.directory, err = issuers.New(issuers.Options{
 		Store: p.store, DNS: texts, Keys: anchorKeys{p}, Home: c.Domain, Now: p.now,
 		Anchors: p.issuing.anchors, Withheld: p.issuing.withheld, Logger: p.logger.With("package", "issuers"),
+		Shared: p.sharing.onDatabase(), AskLeader: p.sharing.askLeader,
 		// The directory calls these only while it runs, when all parts are open.
 		Lost:     func(id string) { p.issuing.hosted.RecheckSoon(id) },
 		Namesake: p.tellOfNamesake,
@@ -106,20 +112,27 @@ func (p *parts) openHosted(ctx context.Context) (err error) {
 		return err
 	}
 	p.declarations.Register(protocol.KindDomainSighting, declaration.Rule{})
+	if !p.sharing.follows() {
+		if err := p.openHosted(ctx); err != nil {
+			return err
+		}
+	}
+	p.issuing.migration, err = migration.Open(ctx, migration.Options{
+		Store: p.store, Declarations: p.declarations, Issuers: p.issuing.directory, Hosted: p.issuing.hosted,
+		Keys: p.discoverer, Home: c.Domain, Quorum: p.observers.mirror.IsQuorum, LoggedAt: p.logTimes.LoggedAt,
+		Withheld: p.issuing.withheld, Now: p.now, Logger: p.logger.With("package", "migration"),
+	})
+	return err
+}
+
+func (p *parts) openHosted(ctx context.Context) (err error) {
+	c, texts := p.config, txtResolver{p.discoverer}
 	p.issuing.hosted, err = hosted.New(ctx, hosted.Options{
 		Store: p.store, Directory: p.issuing.directory, DNS: texts, Home: c.Domain,
 		Network: protocol.Network(c.Network),
 		Sign:    func(draft protocol.IssuerDraft) (*protocol.Issuer, error) { return draft.Sign(p.key) },
 		Policy:  c.Policy(), Now: p.now, Logger: p.logger.With("package", "hosted"),
 		Revocations: p.revoking.journal, Withheld: p.issuing.withheld, Blocked: p.blocks.WhyIssuerBlocked,
-	})
-	if err != nil {
-		return err
-	}
-	p.issuing.migration, err = migration.Open(ctx, migration.Options{
-		Store: p.store, Declarations: p.declarations, Issuers: p.issuing.directory, Hosted: p.issuing.hosted,
-		Keys: p.discoverer, Home: c.Domain, Quorum: p.observers.mirror.IsQuorum, LoggedAt: p.logTimes.LoggedAt,
-		Withheld: p.issuing.withheld, Now: p.now, Logger: p.logger.With("package", "migration"),
 	})
 	return err
 }
@@ -137,6 +150,9 @@ func (p *parts) logSighting(ctx context.Context, draft protocol.DomainSightingDr
 // namedPeers returns the domains of the peers that the operator has named, including those that are
 // gone, but not those that have signed two histories.
 func (p *parts) namedPeers() []string {
+	if p.board != nil {
+		return cmp.Or(p.board.Trust(), &bulletin.Trust{}).Named
+	}
 	named := slices.Clone(p.config.Peers.Domains)
 	for _, peer := range p.federation.Registry().Admitted() {
 		named = slices.DeleteFunc(named, func(domain string) bool { return domain == peer.Domain })
@@ -162,8 +178,11 @@ func (p *parts) addIssuing(o *api.Options) {
 		o.LookupURL = p.config.LookupBase()
 	}
 	o.Policy = p.config.Policy()
-	if p.issuing.hosted != nil { // a nil pointer in an interface would not be nil
-		o.Issuers, o.Hosted = p.issuing.directory, p.issuing.hosted
+	if p.issuing.directory != nil { // a nil pointer in an interface would not be nil
+		o.Issuers = p.issuing.directory
+	}
+	if p.issuing.hosted != nil {
+		o.Hosted = p.issuing.hosted
 	}
 }
 

@@ -24,7 +24,7 @@ const observersEvery = time.Second
 // domain. It is a copy, so that the store's hooks and readers need no lock of the federation.
 type observerList struct {
 	current atomic.Pointer[map[string]string]
-	mirror  *mirror.Mirror // nil at a follower, which keeps the list of its settings
+	mirror  *mirror.Mirror // nil at a follower, which takes the list from the leader's bulletin
 }
 
 func (l *observerList) get() map[string]string { return *l.current.Load() }

@@ -22,7 +22,6 @@ import (
 	"mirnode/gossip/peers"
 	"mirnode/internal/block"
 	"mirnode/internal/budget"
-	"mirnode/internal/coverage"
 	"mirnode/internal/decision"
 	"mirnode/internal/declaration"
 	"mirnode/internal/erasure"
@@ -30,6 +29,7 @@ import (
 	"mirnode/internal/keystatus"
 	"mirnode/internal/logindex"
 	"mirnode/internal/logtime"
+	"mirnode/node/internal/bulletin"
 	"mirnode/node/internal/settings"
 	"mirnode/observer"
 	"mirnode/store"
@@ -39,7 +39,7 @@ import (
 // parts are the store and the services above it, connected to each other and to the API.
 //
 // A node on files opens its parts once. A process on a database opens them again for each role: all
-// of them as the leader, and as a follower only those that accept and find claims.
+// of them as the leader, and as a follower only those that accept claims and answer readers.
 type parts struct {
 	environment
 	sharing sharing
@@ -64,11 +64,15 @@ type parts struct {
 	erasures     *erasure.Requests
 	selecting    selecting
 
-	leadersCoverage coverage.View // only a follower has any
+	issuing issuing
 
-	// A follower has none of the following parts.
+	// On a database, the leader writes a bulletin, and a follower has a board and an inbox.
+	bulletin *bulletin.Writer
+	board    *bulletin.Board
+	inbox    inbox
+
+	// A follower has none of the following parts, except for the key and the index.
 	audit    *audit.Log
-	issuing  issuing
 	accounts *accounts.Accounts // nil if people cannot log in here
 	// accountsSealed is why the accounts cannot be read. It is nil if they can, or if there are none.
 	accountsSealed error
@@ -126,9 +130,11 @@ func (p *parts) open(ctx context.Context) (err error) {
 	if err := p.openDecisions(ctx); err != nil {
 		return err
 	}
+	openServices := p.openServices
 	if p.sharing.follows() {
-		p.key = nil // a follower has none of the parts that come with a key
-	} else if err := p.openServices(ctx); err != nil {
+		openServices = p.openReading
+	}
+	if err := openServices(ctx); err != nil {
 		return err
 	}
 	p.syncBudgets(ctx)
@@ -197,6 +203,9 @@ func (p *parts) openServices(ctx context.Context) error {
 	if err := p.openAudit(ctx); err != nil {
 		return err
 	}
+	if err := p.openBulletin(); err != nil {
+		return err
+	}
 	return p.reapplyRevocations(ctx)
 }
 
@@ -243,17 +252,19 @@ func (p *parts) newAPI() (*api.API, error) {
 		Requests: api.RequestLog(c.Log.Requests), LogClients: c.Log.Clients,
 		PartnersOnly: c.PartnersOnly(), // a follower needs it too, in order to forward claims
 	}
-	if p.sharing.follows() {
-		options.Origin = c.LogOrigin()
-		return api.New(options)
-	}
 	if p.key != nil {
 		if err := p.addFederation(&options); err != nil {
 			return nil, err
 		}
 	}
-	p.witnesses.addCheck(&options)
 	p.addIssuing(&options)
+	if p.sharing.follows() {
+		options.AccountsAtLeader = c.Accounts.URL != ""
+		options.Checks = append(options.Checks,
+			api.Check{Name: "readers", Ready: func(context.Context) error { return nil }, Doubt: p.readerDoubt})
+		return api.New(options)
+	}
+	p.witnesses.addCheck(&options)
 	p.addAudit(&options)
 	options.Accounts, options.AccountsSealed, options.Events = p.accounts, p.accountsSealed != nil, p.events
 	options.Private = p.privateEvents()
@@ -312,15 +323,25 @@ func (p *parts) work(ctx context.Context) (stop func()) {
 	keeping.Go(func() { p.askWitnesses(federating) })
 	keeping.Go(func() { p.blocks.Run(federating) })
 	keeping.Go(func() { p.keepIndex(federating) })
-	keeping.Go(func() { p.followCoverage(federating) })
+	keeping.Go(func() { p.keepBulletin(federating) })
+	keeping.Go(func() { p.keepFollowing(federating) })
 	keeping.Go(func() { p.keepBackups(federating) })
-	keeping.Go(func() { p.keepRevocations(federating) })
+	p.revoking.stop = p.runRevocations(federating)
 	return func() {
 		leave()
 		left()
 		unwatched()
+		p.revoking.stop()
 		keeping.Wait()
 	}
+}
+
+// retire makes a follower's parts let go of the files of the process, so that a leader's parts can
+// open them. The parts go on answering readers.
+func (p *parts) retire() {
+	p.revoking.stop()
+	p.stopJournal()
+	p.store.Retire()
 }
 
 // close closes whatever was opened, and the store last.

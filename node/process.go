@@ -27,6 +27,11 @@ const (
 	// than a failover of the database. After that, as after a start, enough peers must answer before
 	// it signs.
 	continueWithin = 2 * time.Minute
+	// handOverWithin is how long a new leader's earlier role answers readers at most.
+	handOverWithin = time.Minute
+	// How long a role that is closed waits for its requests. The next role waits for the end of the
+	// open one, whereas nothing waits for a retired one.
+	rolePatience, retiredPatience = time.Second, 30 * time.Second
 )
 
 // process is one of the processes of a node on a database. It keeps the role open that fits the
@@ -42,15 +47,21 @@ type process struct {
 	streams    context.Context // ends the streams that the process forwards
 	endStreams context.CancelFunc
 
-	replicationLoop, leaseLoop, roleLoop loop
+	replicationLoop, leaseLoop, roleLoop, errandLoop loop
+	errands                                          errands
+	closing                                          sync.WaitGroup // for retired roles
 
 	// signed is the newest checkpoint of the local log in any earlier role. Only the role loop uses it.
 	signed translog.Checkpoint
+	// opened is when the open role was opened. Only the role loop uses it.
+	opened time.Time
 
-	// Only the role loop changes these, in enter. Others read them through current and routes.
+	// Only the role loop changes these, in enter and setRetired. Others read them through current,
+	// readers and routes.
 	mu      sync.Mutex
 	state   state
 	role    *role
+	retired *role    // the follower's role that answers readers while the process takes the lead
 	lastAPI *api.API // of the role that was opened last
 }
 
@@ -74,6 +85,13 @@ func (p *process) current() (state, *role) {
 		return outdated, r
 	}
 	return s, r
+}
+
+// readers returns the roles that may answer a reader, in the order in which to try them. Either may be nil.
+func (p *process) readers() [2]*role {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return [2]*role{p.retired, p.role}
 }
 
 // routes returns an API that can say who serves a request. Its role may have been closed, so it must
@@ -110,6 +128,7 @@ func (p *process) start(ctx context.Context, address string) error {
 		return err
 	}
 	p.roleLoop.start(ctx, p.logger, p.keepRole)
+	p.errandLoop.start(ctx, p.logger, p.runErrands)
 	return nil
 }
 
@@ -124,8 +143,10 @@ func (p *process) checkReplication() error {
 
 // keepRole is the step of the role loop. It keeps a role that fits the lease, and replaces any other.
 func (p *process) keepRole(ctx context.Context) error {
-	switch s, r := p.current(); s {
+	s, r := p.current()
+	switch s {
 	case following, leading:
+		p.keepRetired(r)
 		err := r.catchUp(ctx)
 		if errors.Is(err, store.ErrBehind) {
 			p.lease.ForgetLog()
@@ -136,10 +157,51 @@ func (p *process) keepRole(ctx context.Context) error {
 		}
 	case outdated, opening, failed: // the process needs a new role
 	}
-	if err := p.closeRole(); err != nil {
+	if s == outdated && r.epoch == 0 {
+		p.retireRole(r)
+	} else if err := p.closeRole(); err != nil {
 		p.logger.Warn("closing the last role", "error", err)
 	}
 	return p.openRole(ctx)
+}
+
+// retireRole goes from outdated to opening, and keeps the follower's role for readers.
+func (p *process) retireRole(r *role) {
+	r.parts.leader.hear(lease.News{Closed: lease.Starting}, p.config.Now())
+	p.setRetired(r)
+	p.enter(opening, nil)
+	r.parts.retire()
+	p.remember(r)
+}
+
+// keepRetired closes the retired role once the open one answers readers just as well. A new leader
+// needs a moment to open its log and to build the index for proofs.
+func (p *process) keepRetired(open *role) {
+	retired := p.readers()[0]
+	if retired == nil {
+		return
+	}
+	warm := open.parts.store.Ready() == nil && !open.parts.index.CatchingUp()
+	if warm || time.Since(p.opened) > handOverWithin || retired.prepareRead() != nil {
+		p.setRetired(nil)
+		return
+	}
+	retired.parts.leader.hear(lease.News{Closed: p.Closed(open.epoch)}, p.config.Now())
+}
+
+// setRetired replaces the retired role, and closes the earlier one in the background.
+func (p *process) setRetired(r *role) {
+	p.mu.Lock()
+	earlier := p.retired
+	p.retired = r
+	p.mu.Unlock()
+	if earlier != nil {
+		p.closing.Go(func() {
+			if err := earlier.close(retiredPatience); err != nil {
+				p.logger.Warn("closing the last role", "error", err)
+			}
+		})
+	}
 }
 
 // openRole goes from opening or failed to the role that fits the lease, or to failed.
@@ -158,22 +220,27 @@ func (p *process) openRole(ctx context.Context) error {
 	default:
 		p.enter(leading, r)
 	}
+	p.opened = time.Now()
 	p.logger.Info("this process has its role", "leads", epoch != 0, "lease", epoch)
 	return nil
 }
 
-// closeRole goes to opening if a role is open, and remembers how far that role saw the log.
+// closeRole goes to opening if a role is open.
 func (p *process) closeRole() error {
 	_, r := p.current()
 	if r == nil {
 		return nil
 	}
 	p.enter(opening, nil)
-	err := r.close()
+	defer p.remember(r)
+	return r.close(rolePatience)
+}
+
+// remember notes how far a role saw the log.
+func (p *process) remember(r *role) {
 	if own, _ := r.parts.store.LogStatus(p.config.LogOrigin().String()); own.Checkpoint.Size > p.signed.Size {
 		p.signed = own.Checkpoint
 	}
-	return err
 }
 
 // Closed tells the lease loop what to announce to the followers. See [lease.Process].
@@ -214,8 +281,11 @@ func (p *process) gossipAddress() string {
 func (p *process) close() error {
 	impatient := time.AfterFunc(p.config.ShutdownTimeout, p.db.Close)
 	defer impatient.Stop()
+	p.errandLoop.stop()
 	p.roleLoop.stop()
+	p.setRetired(nil)
 	err := p.closeRole()
+	p.closing.Wait()
 	p.leaseLoop.stop()
 	p.replicationLoop.stop()
 	p.lease.Release()

@@ -249,7 +249,7 @@ func TestProcessesAreOneNode(t *testing.T) {
 	// A leader that was frozen must not accept what its successor revoked.
 	s.pg.Await("count(*) = 0 FROM pg_stat_activity WHERE state = 'idle in transaction'")
 	_ = leader.Process.Signal(syscall.SIGSTOP)
-	get(t, &http.Client{Timeout: 25 * time.Second}, follower.url+"/node") // fails unless it ends with the leader's lease
+	get(t, &http.Client{Timeout: 25 * time.Second}, follower.url+"/history") // fails unless it ends with the leader's lease
 	s.pg.Await("holder->>'name' LIKE '%data1' AND holder->>'closed' = '' FROM mirnode.lease")
 	id := regexp.MustCompile(`\b\w*key_\w+`).FindString(s.mir(as(follower, "issuer", "api-key", "list")...))
 	s.mir("admin", "issuer", "api-key", "revoke", issuer, id, "--operator", s.operator(1))

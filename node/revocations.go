@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"time"
 
 	"mirnode/backup"
@@ -32,6 +33,9 @@ type revoking struct {
 	// untouched is set if nothing wrote to the data while the node was stopped.
 	untouched bool
 	applied   string // the last restore whose revocations were applied
+
+	stop    func() // ends keepRevocations and waits for it; may be called again
+	stopped bool   // the journal has recorded a clean stop
 }
 
 // openRevocations opens the journal, which finds out whether the data is an older copy.
@@ -72,9 +76,7 @@ func (p *parts) closeStore() error {
 	if p.revoking.journal == nil {
 		return p.store.Close()
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-	defer cancel()
-	p.revoking.journal.Stop(ctx)
+	p.stopJournal()
 	if err := p.store.Close(); err != nil {
 		return err
 	}
@@ -82,6 +84,17 @@ func (p *parts) closeStore() error {
 		p.logger.Warn("the clean stop cannot be recorded, so a restore would ask for a full review", "error", err)
 	}
 	return nil
+}
+
+// stopJournal records a clean stop, once.
+func (p *parts) stopJournal() {
+	if p.revoking.stopped {
+		return
+	}
+	p.revoking.stopped = true
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	p.revoking.journal.Stop(ctx)
 }
 
 // lacksEntries reports whether the node is known to have signed entries that its log does not hold.
@@ -190,6 +203,17 @@ func (p *parts) reapplyErasures(ctx context.Context) (erased int, _ error) {
 		}
 	}
 	return erased, nil
+}
+
+// runRevocations runs keepRevocations until ctx ends or the returned function is called.
+func (p *parts) runRevocations(ctx context.Context) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	running.Go(func() { p.keepRevocations(ctx) })
+	return func() {
+		cancel()
+		running.Wait()
+	}
 }
 
 // keepRevocations runs until ctx ends. It copies entries between the processes of a node, applies a

@@ -10,6 +10,7 @@ import (
 	"mirnode/internal/wait"
 	"mirnode/observer"
 	"mirnode/protocol"
+	"mirnode/store"
 )
 
 // role is a set of parts that a process has opened for one epoch of the lease, or for following.
@@ -17,6 +18,13 @@ type role struct {
 	epoch    int64 // 0 for a follower
 	parts    *parts
 	requests sync.RWMutex // each request holds the read lock; close takes the write lock and keeps it
+
+	// notes is the lease's Notes from before a follower's parts were opened. Their memory is complete
+	// for as long as the lease has the same.
+	notes   string
+	taking  sync.Mutex    // held by takeIn
+	taken   atomic.Uint64 // one more than the store's Taken when takeIn last succeeded
+	unnoted atomic.Bool   // the leader writes no notes
 
 	ctx      context.Context // ends with close
 	cancel   context.CancelFunc
@@ -36,7 +44,13 @@ func (p *process) newRole(ctx context.Context, epoch int64) (_ *role, err error)
 	s := sharing{
 		db: p.db, epoch: epoch, process: p.name, signed: p.signed, continues: p.lease.SawLogOpen(continueWithin),
 	}
-	if !s.follows() {
+	if s.follows() {
+		current, err := p.db.Lease()
+		if err != nil {
+			return nil, err
+		}
+		r.notes, s.askLeader = current.Notes, p.errands.add
+	} else {
 		s.appended = r.observe
 	}
 	if r.parts, err = openParts(ctx, p.environment, s); err != nil {
@@ -54,7 +68,62 @@ func (r *role) catchUp(ctx context.Context) error {
 	if err := r.refresh(); err != nil || !r.parts.sharing.follows() {
 		return err
 	}
+	if err := r.takeIn(); err != nil {
+		return err
+	}
 	return r.parts.store.Relearned(ctx)
+}
+
+// prepareRead returns nil once the role can answer a reader as the node's leader would.
+func (r *role) prepareRead() error {
+	if err := r.refresh(); err != nil {
+		return err
+	}
+	if err := r.takeIn(); err != nil || !r.parts.sharing.follows() {
+		return err
+	}
+	if r.unnoted.Load() {
+		return errNoBulletin
+	}
+	return r.parts.answersLikeLeader()
+}
+
+// takeIn does nothing unless the store has found commits of other processes. They may be those of a
+// new leader, so it then asks the database who leads. A leader's role fails if it has been replaced,
+// and a follower's passes the news to its services.
+func (r *role) takeIn() error {
+	wanted := r.parts.store.Taken()
+	if r.taken.Load() > wanted {
+		return nil
+	}
+	r.taking.Lock()
+	defer r.taking.Unlock()
+	if r.taken.Load() > wanted {
+		return nil
+	}
+	taken, db := r.parts.store.Taken(), r.parts.sharing.db
+	var err error
+	if r.parts.sharing.follows() {
+		err = r.follow()
+	} else {
+		err = db.Holds(r.epoch)
+	}
+	if err == nil {
+		r.taken.Store(taken + 1)
+	}
+	return err
+}
+
+func (r *role) follow() error {
+	current, err := r.parts.sharing.db.Lease()
+	if err != nil {
+		return err
+	}
+	if current.Notes != "" && current.Notes != r.notes {
+		return store.ErrStale // a leader of the first release has changed things without a note
+	}
+	r.unnoted.Store(current.Notes == "")
+	return r.parts.follow(r.ctx)
 }
 
 // refresh makes every acknowledged write of the other processes visible.
@@ -69,16 +138,19 @@ func (r *role) confirmLead() error {
 	return r.refresh()
 }
 
-// close ends the role's work, gives running requests a second to finish, and closes the parts. A
+// close ends the role's work, gives running requests some time to finish, and closes the parts. A
 // request that takes longer is answered with 503.
-func (r *role) close() error {
+func (r *role) close(patience time.Duration) error {
 	r.parts.api.EndStreams()
-	r.cancel()
-	r.stopWork()
+	if r.epoch != 0 { // a leader's work must not go on meanwhile, whereas a follower's serves its readers
+		r.cancel()
+	}
 	// This polls because Lock would wait for a slow client without a bound.
-	for end := time.Now().Add(time.Second); !r.requests.TryLock() && time.Now().Before(end); {
+	for end := time.Now().Add(patience); !r.requests.TryLock() && time.Now().Before(end); {
 		time.Sleep(5 * time.Millisecond)
 	}
+	r.cancel()
+	r.stopWork()
 	return r.parts.close()
 }
 

@@ -28,6 +28,7 @@ type sharing struct {
 	signed    translog.Checkpoint   // the newest that the process saw in earlier roles
 	continues bool                  // the process saw the log take entries within continueWithin
 	appended  func(*protocol.Claim) // is told of the claims that other processes append; may be nil
+	askLeader func(id string)       // has the leader look up an issuer or an assertion; nil unless following
 }
 
 func (s sharing) onDatabase() bool { return s.db != nil }
@@ -46,7 +47,7 @@ func (s sharing) open(name string) kv.Shared {
 // where the log ends; a follower waits for the leader instead.
 func (p *parts) shareStore(o *store.Options) {
 	s := p.sharing
-	o.Shared = &store.SharedOptions{DB: s.open, Follower: s.follows()}
+	o.Shared = &store.SharedOptions{DB: s.open, Follower: s.follows(), Followed: followed, Changed: p.inbox.add}
 	if s.appended != nil {
 		o.Shared.Appended = p.appendedElsewhere
 	}

@@ -6,8 +6,7 @@ import (
 	"mirnode/internal/withholding"
 )
 
-// newWithheldList returns what the operator withholds. Only the leader answers about assertions and
-// hands out records, so a follower needs no list.
+// newWithheldList returns what the operator withholds.
 func (p *parts) newWithheldList() *withholding.List {
 	i := &p.issuing
 	if p.key == nil { // a node without a domain has no issuers

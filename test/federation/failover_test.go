@@ -37,10 +37,7 @@ func TestAFailoverIsNoRestore(t *testing.T) {
 	w.submit(0, claims[1])
 	w.awaitClaims([]int{1}, claims[:2]...)
 	w.Must(w.Kill(0))
-	w.Await("it leads", func(ctx context.Context) error {
-		_, err := follower.Peers(ctx)
-		return err
-	})
+	w.awaitLeader(follower)
 	takes(2)
 
 	program, err := clustertest.Program()

@@ -20,10 +20,19 @@ import (
 
 // secondProcess starts another process of the first node, and returns its client.
 func (w *world) secondProcess(flags []string) *client.Client {
+	c, err := client.New(w.process(flags), client.Options{})
+	w.Must(err)
+	return c
+}
+
+// process starts another process of the first node, and returns its URL.
+func (w *world) process(flags []string) string { return w.processUntil(w.t.Context(), flags) }
+
+func (w *world) processUntil(ctx context.Context, flags []string) string {
 	program, err := clustertest.Program()
 	dir := w.t.TempDir()
 	ready := filepath.Join(dir, "ready.json")
-	process := exec.CommandContext(w.t.Context(), program, slices.Concat([]string{
+	process := exec.CommandContext(ctx, program, slices.Concat([]string{
 		"node", "--config", w.Node(0).ConfigFile, "--data-dir", filepath.Join(dir, "data"), "--ready-file", ready,
 		"--listen", "127.0.0.1:0", "--operator-listen", "127.0.0.1:0",
 	}, longKeys, flags)...)
@@ -35,9 +44,15 @@ func (w *world) secondProcess(flags []string) *client.Client {
 		data, err := os.ReadFile(ready)
 		return errors.Join(err, json.Unmarshal(data, &note))
 	})
-	c, err := client.New(note.URL, client.Options{})
-	w.Must(err)
-	return c
+	return note.URL
+}
+
+// awaitLeader waits until a process answers a request that needs the leader.
+func (w *world) awaitLeader(process *client.Client) {
+	w.Await("there is a leader", func(ctx context.Context) error {
+		_, err := process.WithAPIKey("any").Peers(ctx)
+		return err
+	})
 }
 
 // TestProcessesWithAPeer has a node of two processes on PostgreSQL, and a peer on files.
@@ -73,9 +88,6 @@ func TestProcessesWithAPeer(t *testing.T) {
 	})
 	// It has watched the log all the time, so it needs no peer to confirm its end.
 	w.Must(w.Kill(1), w.Kill(0))
-	w.Await("it leads", func(ctx context.Context) error {
-		_, err := follower.Peers(ctx)
-		return err
-	})
+	w.awaitLeader(follower)
 	takes(claims[2])
 }

@@ -17,7 +17,9 @@
 package lease
 
 import (
+	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"sync"
@@ -157,13 +159,14 @@ func (k *Keeper) compare(current postgres.Lease) (closed string, _ error) {
 
 // take goes from watching to holding, unless another process is faster.
 func (k *Keeper) take(current postgres.Lease) error {
+	k.self.Notes = cmp.Or(current.Notes, rand.Text())
 	epoch, err := k.db.Take(current, k.self)
 	if epoch == 0 {
 		return err
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.epoch = epoch
+	k.epoch, k.leader.Address = epoch, k.self.Address
 	k.beginTerm()
 	return nil
 }

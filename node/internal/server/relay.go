@@ -9,6 +9,7 @@ import (
 	"crypto/x509"
 	"encoding/json"
 	"fmt"
+	"io"
 	"log/slog"
 	"maps"
 	"math/big"
@@ -120,6 +121,23 @@ func (relay *Relay) Forward(w http.ResponseWriter, r *http.Request, from Listene
 		_ = http.NewResponseController(w).SetReadDeadline(time.Time{}) // it would end a stream
 	}
 	relay.proxy.ServeHTTP(streamWriter{w}, r)
+}
+
+// Visit sends a GET request for a public path to the process whose relay listens at address, and
+// drops the answer. It reports whether that process has served the request.
+func (relay *Relay) Visit(ctx context.Context, address, path string) bool {
+	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://"+address+path, nil)
+	if err != nil {
+		return false
+	}
+	r.Header.Set(clientHeader, "0.0.0.0:0") // no client has this address, so none pays for the request
+	answer, err := relay.proxy.Transport.RoundTrip(r)
+	if err != nil {
+		return false
+	}
+	defer answer.Body.Close()
+	_, _ = io.Copy(io.Discard, answer.Body) // so that the connection can be used again
+	return answer.StatusCode != http.StatusServiceUnavailable && answer.StatusCode != http.StatusTooManyRequests
 }
 
 // streamWriter bounds each write instead of the whole answer, which the leader bounds.
