@@ -79,6 +79,11 @@ func TestCompose(t *testing.T) {
 	run(t, "unshare", "--net", "--mount", "bash", "testdata/compose.sh", needs(t, "dockerd", "busybox"), t.TempDir())
 }
 
+func TestComposeOnPostgres(t *testing.T) {
+	testtier.Long(t)
+	run(t, "unshare", "--net", "--mount", "bash", "testdata/postgres.sh", needs(t, "dockerd", "busybox"), t.TempDir())
+}
+
 func TestInstall(t *testing.T) {
 	testtier.Long(t)
 	t.Parallel()
