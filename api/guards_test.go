@@ -87,6 +87,7 @@ var guarded = []guardedRoute{
 	{"POST /issuers/:issuerId/keys/challenge", own("/keys/challenge", "")},
 	{"POST /issuers/:issuerId/keys", (*publisher).newSigningKey},
 	{"POST /issuers/:issuerId/keys/:fingerprint/revoke", (*publisher).endOfKey},
+	{"PATCH /issuers/:issuerId", own("", `{"name":"Harbour News"}`)},
 	{"POST /issuers/:issuerId/domain", own("/domain", `{"domain":"news.example"}`)},
 	{"POST /issuers/:issuerId/domain/check", own("/domain/check", "")},
 	{"GET /issuers/:issuerId/events/key", own("/events/key", "")},

@@ -1084,6 +1084,56 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
         '503': {$ref: '#/components/responses/TryLater'}
+    patch:
+      operationId: renameIssuer
+      tags: [issuers]
+      summary: Change an issuer's name
+      description: |
+        Scope `manage`. The earlier names stay public at every node, and each assertion shows the name under which it was signed. An issuer can change its
+        name three times in 30 days. Sending the present name changes nothing.
+      security: [{ApiKey: []}, {Session: []}]
+      parameters:
+        - {$ref: '#/components/parameters/IssuerId'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name]
+              additionalProperties: false
+              properties:
+                name: {type: string, minLength: 1, maxLength: 200}
+            examples:
+              one: {value: {name: The Daily Herald}}
+      responses:
+        '200':
+          description: The issuer has the name.
+          headers:
+            RateLimit: {$ref: '#/components/headers/RateLimit'}
+            RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [id, name]
+                additionalProperties: false
+                properties:
+                  id: {$ref: '#/components/schemas/IssuerId'}
+                  name: {type: string}
+              examples:
+                one: {value: {id: issuer_0f5cb7a2d7b7e2b44b7fb2c6a1c6ad4e, name: The Daily Herald}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
   /issuers/{issuerId}/assertions:
     get:
       operationId: listAssertions
@@ -4712,7 +4762,9 @@ paths:
           headers: *requestId
           content:
             text/html: {schema: {type: string}}
-        '401': *pageRefusal
+        '303':
+          description: 'The browser is not logged in: to `/login`.'
+          headers: *requestId
         '403': *pageRefusal
   /link:
     get:
@@ -6837,6 +6889,9 @@ components:
         movedTo: {$ref: '#/components/schemas/Move'}
         movedFrom: {$ref: '#/components/schemas/Move'}
         afterMove: {type: boolean, description: 'The old home logged the assertion after the issuer had left, so it does not speak for the issuer'}
+        formerNames: {type: array, maxItems: 3, description: 'The latest earlier names, newest first', items: {$ref: '#/components/schemas/FormerName'}}
+        moreNames: {type: boolean, description: 'There are, or may be, older names than those in `formerNames`'}
+        namedSince: {type: string, format: date-time, description: 'When the issuer took its present name, or when this node learned of that. Absent if it has never had a name that looks different'}
         namesakes:
           type: object
           description: 'Domain-verified issuers of other registrable domains that have the same name or a similar domain, one for each registrable domain. Absent if there are none.'
@@ -6845,7 +6900,7 @@ components:
           properties:
             issuers:
               type: array
-              description: Those that have been verified longest come first.
+              description: Those that have had the name or the domain longest come first.
               maxItems: 3
               items:
                 type: object
@@ -6858,6 +6913,9 @@ components:
                   since: {type: string, format: date-time, description: Since when its domain has been verified}
                   sameName: {type: boolean, description: The two names look the same}
                   similarDomain: {type: boolean, description: The two domains look alike}
+                  namedSince: {type: string, format: date-time, description: 'When it took the shared name, if that was after `since`'}
+                  namedUntil: {type: string, format: date-time, description: 'When it gave the shared name up; `name` is its present one'}
+                  formerName: {type: string, description: 'The shared name, if it is an earlier name of the issuer and not its present one'}
             more: {type: integer, minimum: 1, description: How many further ones the node knows}
         verification:
           type: [object, 'null']
@@ -6930,6 +6988,7 @@ components:
         revokedAt: {type: string, format: date-time}
         keyRevokedAt: {type: string, format: date-time, description: When the key was revoked; absent for a valid key}
         keyCompromisedAt: {type: string, format: date-time, description: 'Since when others may have had the key, by the issuer''s report. What was signed since may not be the issuer''s'}
+        nameWhenLogged: {type: string, description: 'The name that the issuer had when the assertion was logged. Absent if that is its present name'}
         domainWhenLogged:
           type: object
           description: 'The domain that the issuer held when the assertion was logged. It is present only if that differs from `issuer.verification`, and then it takes precedence.'
@@ -7219,11 +7278,20 @@ components:
       type: string
       enum: [domain, endorsement, home]
       description: 'Who vouches for a key, as this node has seen it. `domain`: the issuer''s domain publishes it. `endorsement`: an anchored key has endorsed it. `home`: only the issuer''s home node lists it'
+    FormerName:
+      type: object
+      required: [name, since, until]
+      additionalProperties: false
+      properties:
+        name: {type: string}
+        since: {type: string, format: date-time}
+        until: {type: string, format: date-time}
     Issuer:
       type: object
       required: [issuer, keys, sequence, issuedAt, record]
       additionalProperties: false
       properties:
+        formerNames: {type: array, description: 'All earlier names that this node knows, newest first', items: {$ref: '#/components/schemas/FormerName'}}
         issuer: {$ref: '#/components/schemas/IssuerStanding'}
         domainSeenAt: {type: string, format: date-time, description: When this node last saw the issuer's token in its domain's DNS}
         keys: {type: array, maxItems: 32, items: {$ref: '#/components/schemas/RegisteredKey'}}

@@ -63,6 +63,7 @@ func (a *API) build() []wire.Route {
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Issuers: o.Issuers, Proofs: o.Store, Withheld: o.Withheld,
 		SigningKeys: o.Hosted, Domains: o.Hosted, APIKeys: o.Hosted, Plans: o.Hosted,
 	}
+	issuers.Names, _ = o.Hosted.(issuerapi.Names) // HostedIssuers is released, so it cannot gain a method
 	assertions := &assertionapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Metrics: a.metrics, IsHome: o.Hosted != nil,
 		Lookups: o.Assertions, Reader: o.Assertions, Homes: o.Assertions, Writer: o.Assertions, Editor: o.Assertions,

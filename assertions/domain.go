@@ -41,3 +41,15 @@ func appendLoggedDomain(b []byte, d *client.LoggedDomain) []byte {
 	}
 	return append(b, '}')
 }
+
+// appendLoggedName writes the member nameWhenLogged if the issuer has changed its name since the
+// assertion was logged. The issuer may be nil.
+func appendLoggedName(b []byte, issuer *issuers.State, at *piece) []byte {
+	if issuer == nil {
+		return b
+	}
+	if name := issuer.NameWhenLogged(at.logged()); name != "" {
+		return strictjson.AppendString(append(b, `,"nameWhenLogged":`...), name)
+	}
+	return b
+}

@@ -288,6 +288,7 @@ func (s *Service) appendPieces(ctx context.Context, b []byte, p *page, pieces []
 			p.compromised = p.compromised || at.active && compromised(key, at.ingestedAt)
 		}
 		b = appendLoggedDomain(b, domainWhenLogged(issuer, at))
+		b = appendLoggedName(b, issuer, at)
 		b = append(b, p.text[at.keyEnd:at.end]...)
 	}
 	return b, nil

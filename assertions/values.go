@@ -172,6 +172,7 @@ func (s *Service) valuesOf(ctx context.Context, p *page, e *entry) ([]client.Ass
 		}
 		if issuer = at.speaker(issuer); issuer != nil {
 			v.Issuer, v.DomainWhenLogged = issuer.Describe(), domainWhenLogged(issuer, at)
+			v.NameWhenLogged = issuer.NameWhenLogged(at.logged())
 		}
 		p.setAnchors(v, issuer, at)
 		if key := revokedKey(issuer, p.fingerprint(at)); key != nil {

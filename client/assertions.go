@@ -41,6 +41,8 @@ type Assertion struct {
 	RevocationAnchor   string              `json:"revocationAnchor,omitzero"`
 	ReportedRevocation *ReportedRevocation `json:"reportedRevocation,omitzero"`
 	DomainWhenLogged   *LoggedDomain       `json:"domainWhenLogged,omitzero"`
+	// NameWhenLogged is the name that the issuer had then. It is "" if that is its present name.
+	NameWhenLogged string `json:"nameWhenLogged,omitzero"`
 
 	// Withheld is set if the node withholds the texts. If it withholds the whole assertion, Type is
 	// [TypeWithheld] and Issuer has only the ID.

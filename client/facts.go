@@ -19,6 +19,13 @@ type Namesake struct {
 	Since         time.Time `json:"since"`                  // since when its domain has been verified
 	SameName      bool      `json:"sameName,omitzero"`      // the two names look the same
 	SimilarDomain bool      `json:"similarDomain,omitzero"` // the two domains look alike
+
+	// NamedSince is set if the namesake took the shared name after it had verified its domain, and
+	// NamedUntil if it has given that name up. Name is always its present name.
+	NamedSince time.Time `json:"namedSince,omitzero"`
+	NamedUntil time.Time `json:"namedUntil,omitzero"`
+	// FormerName is set if the shared name is not the issuer's present name, but this earlier one.
+	FormerName string `json:"formerName,omitzero"`
 }
 
 // The changes that [LoggedDomain] reports.

@@ -24,6 +24,14 @@ type Issuer struct {
 	HasAnchoredKey bool       `json:"hasAnchoredKey,omitzero"`
 	Namesakes      *Namesakes `json:"namesakes,omitzero"` // nil if there are none
 
+	// FormerNames has the latest three earlier names, newest first. MoreNames means that there are, or
+	// may be, older ones: see [IssuerRecord].
+	FormerNames []FormerName `json:"formerNames,omitempty"`
+	MoreNames   bool         `json:"moreNames,omitzero"`
+	// NamedSince is when the issuer took its present name, or when this node learned of that. It is zero
+	// if the issuer has never had a name that looks different.
+	NamedSince time.Time `json:"namedSince,omitzero"`
+
 	// MovedTo is the present ID of an issuer that has left this one. Name, Status and Verification are
 	// then those of the present ID, unless AfterMove is set. See [Issuer.Party].
 	MovedTo   *Move `json:"movedTo,omitzero"`
@@ -54,6 +62,8 @@ type IssuerRecord struct {
 	Origin       string      `json:"origin"`  // the home's log; "" while this node has not got the whole of it
 	Index        uint64      `json:"index"`   // the record's position there
 	Receipt      string      `json:"receipt"` // proves that
+
+	FormerNames []FormerName `json:"formerNames,omitempty"` // all that the node knows, newest first
 }
 
 // IssuerKey is a signing key of an issuer.

@@ -28,6 +28,7 @@ const (
 	ActionSubmitClaims Action = "submit claims"             // to a node that takes them from partners alone
 	ActionHistory      Action = "ask for histories or invite people"
 	ActionErase        Action = "erase its claims"
+	ActionRename       Action = "change its name"
 )
 
 // CreateAction returns the action that [Issuers.May] has to allow before an assertion of the type
@@ -59,6 +60,7 @@ var rules = map[Action][]protocol.IssuerStatus{
 	ActionSendEvents:   unlessRestricted,
 	ActionSubmitClaims: unlessRestricted,
 	ActionHistory:      unlessRestricted,
+	ActionRename:       unlessRestricted,
 }
 
 // needPlan has the actions for which a plan is needed, if the operator requires one.
@@ -116,4 +118,5 @@ func (h *Issuers) may(issuer *hostedIssuer, status protocol.IssuerStatus, action
 // blockable are the actions that a block of the issuer, or of its domain, prevents.
 var blockable = []Action{
 	ActionCreate, ActionDeny, ActionEdit, ActionAddKey, ActionVerifyDomain, ActionSendEvents, ActionSubmitClaims,
+	ActionRename,
 }

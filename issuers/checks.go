@@ -33,7 +33,8 @@ type domainCheck struct {
 	latest     uint64
 	name       string
 	verifiedAt time.Time
-	renamed    time.Time // when this node saw the name change, or zero
+	renamed    time.Time  // when this node saw the name change, or zero
+	usedNames  []usedName // earlier names that still count, oldest first
 
 	// The token was first and last found at these times; both are zero while the domain is not
 	// confirmed.
@@ -171,6 +172,7 @@ type domainChecks struct {
 	// The confirmed checks are also indexed by zone and domain, and by what they look like.
 	byZone     map[string]map[string][]*domainCheck
 	lookalikes lookalike.Index
+	usedNames  lookalike.Index // the earlier names of the same issuers
 	// generation grows with each change that may show in the states of other issuers.
 	generation atomic.Uint64
 

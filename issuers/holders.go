@@ -25,6 +25,9 @@ func (d *domainChecks) list(c *domainCheck) {
 		}
 		d.byZone[c.zone][c.domain] = append(d.byZone[c.zone][c.domain], c)
 	}
+	if d.indexUsedNames(c, c.usedNames) {
+		d.generation.Add(1)
+	}
 	seen := c.sighting()
 	if d.lookalikes.Put(lookalike.Holder{ID: c.id, Domain: c.domain, Name: c.name, Since: seen.since()}) {
 		d.generation.Add(1)
@@ -46,6 +49,7 @@ func (d *domainChecks) unlist(c *domainCheck) {
 	}
 	c.zone = ""
 	d.lookalikes.Delete(c.id)
+	d.indexUsedNames(c, nil)
 	d.generation.Add(1)
 }
 
@@ -79,12 +83,12 @@ func isBelow(domain, parent string) bool { return strings.HasSuffix(domain, "."+
 func (d *Directory) namesakes(s *State) *client.Namesakes {
 	var found client.Namesakes
 	zones := make(map[string]bool)
-	for _, m := range d.lookalikes.Find(s.Record.Name, s.Domain) {
-		other := namesakeOf(m)
-		if zones[m.Zone] || d.sameParty(m.ID, s.Record.ID) || !d.shownNamesake(s, &other) {
+	for _, c := range d.candidates(s) {
+		other := c.Namesake
+		if zones[c.zone] || d.sameParty(other.IssuerID, s.Record.ID) || !d.shownNamesake(s, &other) {
 			continue
 		}
-		if zones[m.Zone] = true; len(found.Issuers) == maxNamesakes {
+		if zones[c.zone] = true; len(found.Issuers) == maxNamesakes {
 			found.More++
 			continue
 		}

@@ -340,14 +340,13 @@ func (d *Directory) updateCheck(record *protocol.Issuer, now time.Time) {
 		check.due = now // its keys may have changed
 		d.reorder(check)
 	}
-	if check.name != "" && check.name != record.Name {
-		check.renamed = now
-	}
-	if check.isConfirmed() && (check.name != record.Name || !check.verifiedAt.Equal(record.VerifiedAt)) {
+	renamed := check.name != record.Name && record.Name != record.ID
+	if check.isConfirmed() && (renamed || !check.verifiedAt.Equal(record.VerifiedAt)) {
 		d.dirty[check.id] = true
 		d.wakeSave()
 	}
-	check.latest, check.name, check.verifiedAt = record.Sequence, record.Name, record.VerifiedAt
+	check.latest, check.verifiedAt = record.Sequence, record.VerifiedAt
+	check.takeName(record, now)
 	if check.isConfirmed() {
 		d.list(check)
 	}

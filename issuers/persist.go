@@ -47,6 +47,8 @@ type savedCheck struct {
 	Attested   time.Time `json:"attested,omitzero"`
 	Logged     bool      `json:"logged,omitempty"`
 	Latest     uint64    `json:"latest,omitempty"`
+
+	UsedNames []usedName `json:"usedNames,omitempty"`
 }
 
 func (s *savedCheck) check(id string) *domainCheck {
@@ -60,7 +62,7 @@ func (s *savedCheck) copyTo(c *domainCheck) {
 	c.unreachable, c.failures, c.misses = s.Unreachable, s.Failures, s.Misses
 	c.anchors, c.sequence, c.latest = s.Anchors, s.Sequence, s.Latest
 	c.name, c.verifiedAt, c.renamed, c.absent = s.Name, s.VerifiedAt, s.Renamed, s.Absent
-	c.doubted, c.attested, c.logged = s.Doubted, s.Attested, s.Logged
+	c.doubted, c.attested, c.logged, c.usedNames = s.Doubted, s.Attested, s.Logged, s.UsedNames
 }
 
 // load reads the checks that were saved. One that cannot be read is left out, so its domain is
@@ -241,7 +243,7 @@ func (c *domainCheck) encodeIf(belongs func(*domainCheck) bool) []byte {
 		Home: c.home, Domain: c.domain, Nonce: c.nonce, Since: c.firstSeen, Seen: c.lastSeen, Asked: c.lastAsked,
 		Unreachable: c.unreachable, Failures: c.failures, Misses: c.misses, Anchors: c.anchors, Sequence: c.sequence,
 		Name: c.name, VerifiedAt: c.verifiedAt, Renamed: c.renamed, Absent: c.absent, Doubted: c.doubted,
-		Attested: c.attested, Logged: c.logged, Latest: c.latest,
+		Attested: c.attested, Logged: c.logged, Latest: c.latest, UsedNames: c.usedNames,
 	})
 	if err != nil {
 		panic(err) // strings, numbers and times

@@ -44,6 +44,9 @@ type State struct {
 	readAt     time.Time    // when Record and periods were read; zero if they must be read again
 	generation uint64       // the directory's when the state was rendered
 
+	names   nameHistory // set by encode
+	renamed time.Time   // when this node saw the name change while the issuer had its domain, or zero
+
 	party     *party // nil unless the issuer has moved, or has revoked a key without its home
 	index     int    // of this ID in party
 	afterMove bool   // see AfterMove
@@ -61,6 +64,7 @@ func (s *State) Describe() client.Issuer {
 		issuer.Verification = &client.Verification{By: s.By, VouchedBy: r.Home, Since: s.Since}
 	}
 	s.describeMoves(&issuer)
+	s.describeNames(&issuer)
 	if s.Withheld != nil {
 		issuer.Name, issuer.Withheld = "", s.Withheld
 	}
@@ -72,6 +76,8 @@ type issuerObject struct {
 	client.Issuer
 	Verification *verification `json:"verification"`
 	Namesakes    *namesakes    `json:"namesakes,omitzero"`
+	FormerNames  []formerName  `json:"formerNames,omitempty"`
+	NamedSince   string        `json:"namedSince,omitzero"`
 }
 
 type namesakes struct {
@@ -81,7 +87,9 @@ type namesakes struct {
 
 type namesake struct {
 	client.Namesake
-	Since string `json:"since"`
+	Since      string `json:"since"`
+	NamedSince string `json:"namedSince,omitzero"`
+	NamedUntil string `json:"namedUntil,omitzero"`
 }
 
 type verification struct {
@@ -105,6 +113,7 @@ func (d *Directory) render(record *protocol.Issuer, periods []period, readAt tim
 	case record.VerifiedBy == protocol.ByDomain && seen.confirms(record):
 		sighting := seen.sighting()
 		s.By, s.Domain, s.Since, s.SeenAt = protocol.ByDomain, record.Domain, sighting.since(), seen.lastSeen
+		s.renamed = seen.renamed
 	case record.VerifiedBy == protocol.ByDomain:
 		s.Detail = seen.unconfirmedDetail(record)
 		if s.Status == protocol.IssuerVerified {
@@ -132,14 +141,21 @@ func (s *State) outdated() *State {
 
 // encode sets JSON from the other fields.
 func (s *State) encode() {
-	o := issuerObject{Issuer: s.Describe()}
+	s.names = s.readNames()
+	o := issuerObject{Issuer: s.Describe(), NamedSince: formatted(s.names.since)}
+	for _, n := range o.Issuer.FormerNames {
+		o.FormerNames = append(o.FormerNames, formerName{n.Name, formatted(n.Since), formatted(n.Until)})
+	}
 	if v := o.Issuer.Verification; v != nil {
 		o.Verification = &verification{Verification: *v, Since: v.Since.Format(timeFormat)}
 	}
 	if found := o.Issuer.Namesakes; found != nil {
 		o.Namesakes = &namesakes{More: found.More}
 		for _, n := range found.Issuers {
-			o.Namesakes.Issuers = append(o.Namesakes.Issuers, namesake{Namesake: n, Since: n.Since.Format(timeFormat)})
+			o.Namesakes.Issuers = append(o.Namesakes.Issuers, namesake{
+				Namesake: n, Since: n.Since.Format(timeFormat),
+				NamedSince: formatted(n.NamedSince), NamedUntil: formatted(n.NamedUntil),
+			})
 		}
 	}
 	var err error

@@ -53,6 +53,8 @@ type period struct {
 	from          time.Time // when that record was issued
 	domain, nonce string
 	verifiedAt    time.Time
+	names         []naming // that the issuer used in it, oldest first
+	unread        bool     // it stands in for records that were too many to read
 
 	attested *attestation // not the home's: what other nodes have seen, or nil
 }
@@ -63,7 +65,10 @@ func extend(periods []period, r *protocol.Issuer, seq uint64) []period {
 }
 
 func periodOf(r *protocol.Issuer, seq uint64) period {
-	return period{seq: seq, from: r.Issued, domain: r.Domain, nonce: r.DomainNonce, verifiedAt: r.VerifiedAt}
+	return period{
+		seq: seq, from: r.Issued, domain: r.Domain, nonce: r.DomainNonce, verifiedAt: r.VerifiedAt,
+		names: namingOf(r, seq),
+	}
 }
 
 func appendPeriod(periods []period, p period) []period {
@@ -72,6 +77,7 @@ func appendPeriod(periods []period, p period) []period {
 	}
 	last := &periods[len(periods)-1]
 	last.seq, last.nonce = min(last.seq, p.seq), p.nonce // a late node may get a home's logs in any order
+	last.names = withNamings(last.names, p.names...)
 	return periods
 }
 
@@ -105,7 +111,7 @@ func (d *Directory) readPeriods(ctx context.Context, record *protocol.Issuer, se
 func (d *Directory) periodsBefore(id string, oldest period) []period {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	periods := []period{{}}
+	periods := []period{{unread: true}}
 	for _, s := range d.past.byIssuer[id].Sightings {
 		if s.End.Before(oldest.from) {
 			periods = append(periods,

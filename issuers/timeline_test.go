@@ -420,8 +420,8 @@ func TestNamesakes(t *testing.T) {
 		c.removeTokens("heraid.test")
 		time.Sleep(2 * aDay)
 		c.restart()
-		want(herald, "aged.test:true,false free0.github.io:true,false last.test:true,false +0")
-		want(stranger, "aged.test:true,false herald.test:true,false free0.github.io:true,false +1")
+		want(herald, "free0.github.io:true,false aged.test:true,false last.test:true,false +0")
+		want(stranger, "herald.test:true,false free0.github.io:true,false aged.test:true,false +1")
 		var warned []string
 		c.set(func() { warned = slices.Clone(c.warned) })
 		if !slices.Contains(warned, "herald.test ← heraid.test") ||

@@ -1,6 +1,10 @@
 package issuers
 
-import "mirnode/client"
+import (
+	"time"
+
+	"mirnode/client"
+)
 
 // IDs returns all IDs that an issuer has had at different homes, including the given one. It reads
 // only memory.
@@ -19,5 +23,8 @@ func (d *Directory) shownNamesake(s *State, other *client.Namesake) bool {
 		other.Name, other.SameName = "", false
 	}
 	other.SameName = other.SameName && s.Withheld == nil
+	if !other.SameName {
+		other.NamedSince = time.Time{}
+	}
 	return other.SameName || other.SimilarDomain
 }

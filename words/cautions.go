@@ -73,7 +73,11 @@ func namesakes(a *client.Assertion) (earlier, later []Sentence) {
 			key = "namesake.domain"
 		}
 		fact := say(key, domainPart(other.Domain), date(other.Since))
-		switch {
+		switch renamed, isCaution := afterRename(a, &other); {
+		case isCaution:
+			earlier = append(earlier, renamed)
+		case renamed != nil:
+			later = append(later, renamed)
 		case other.Domain == domain: // the issuer held that domain itself when it made the assertion
 		case domain == "":
 			earlier = append(earlier, fact)

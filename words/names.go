@@ -39,7 +39,7 @@ var (
 // nameWarnings returns the keys of the cautions about an issuer's name. The cautions never quote the
 // name, because they also appear on other people's sites.
 func nameWarnings(a *client.Assertion) (keys []string) {
-	name := folded(a.Issuer.Name)
+	name := folded(a.Issuer.Name + " " + a.NameWhenLogged)
 	if slices.ContainsFunc(domainInName.FindAllString(name, -1), func(found string) bool {
 		return isDomain(found) && !owns(a, found)
 	}) {

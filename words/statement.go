@@ -120,7 +120,7 @@ func IssuerFacts(a *client.Assertion) (facts []Fact) {
 	if from := a.Issuer.MovedFrom; from != nil {
 		facts = append(facts, Fact{Text("fact.moved"), Text("moved", from.Home, a.Issuer.Home, date(from.At))})
 	}
-	return append(facts, namesakeFacts(a)...)
+	return slices.Concat(renameFacts(a), facts, namesakeFacts(a))
 }
 
 func evidence(a *client.Assertion) string {

@@ -196,3 +196,6 @@ func (e *entry) resembles(other *entry) bool {
 	}
 	return min(len(e.letters), len(other.letters)) >= minTypoLabel && oneTypoApart(e.letters, other.letters)
 }
+
+// SameName reports whether a reader could take two names for the same, as [Index.Find] judges it.
+func SameName(a, b string) bool { return a == b || cmp.Or(Skeleton(a), a) == cmp.Or(Skeleton(b), b) }

@@ -40,6 +40,7 @@ var templates = sync.OnceValue(func() *template.Template {
 		"types": protocol.AssertionTypes, "eventTypes": protocol.CoreTypes, "scopes": hosted.Scopes,
 		"trimPrefix": strings.TrimPrefix, "join": strings.Join, "addressForms": accounts.FormsOf,
 		"phrase": words.Phrase, "hasText": words.Has,
+		"nameHistory": words.NameHistory, "namesakeCautions": words.NamesakeCautions,
 		"scriptWords": func() string { return string(scripts) },
 	}).ParseFS(embedded, "html/*.html"))
 })

@@ -71,6 +71,7 @@ type API struct {
 	Domains     Domains
 	APIKeys     APIKeys
 	Plans       Plans
+	Names       Names
 
 	Page wire.Handler // answers GET /issuers/{issuerId} for a browser
 }

@@ -44,6 +44,7 @@ func (a *API) getIssuer(c *gin.Context) error {
 	answer := issuerAnswer{
 		Issuer: state.JSON, DomainSeenAt: state.SeenAt, Keys: DescribeKeys(state.Record.Keys),
 		Sequence: state.Record.Sequence, IssuedAt: state.Record.Issued, Record: string(state.Record.Raw()),
+		FormerNames: state.FormerNames(),
 	}
 	if a.Withheld.Record(protocol.KindIssuer, state.Record.Raw()) != nil {
 		answer.Record = ""
@@ -73,6 +74,8 @@ type issuerAnswer struct {
 	Origin       string             `json:"origin,omitzero"`
 	Index        *uint64            `json:"index,omitzero"`
 	Receipt      string             `json:"receipt,omitzero"`
+
+	FormerNames []client.FormerName `json:"formerNames,omitempty"`
 }
 
 // IssuerState returns what this node knows of an issuer.

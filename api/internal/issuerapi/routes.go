@@ -23,6 +23,7 @@ func (a *API) Routes() []wire.Route {
 		Budget: a.Limit.Submit, Deadline: a.Limit.Work.Deadline, Body: wire.MaxIssuerBody,
 		Category: audit.Configuration,
 	}, []wire.Route{
+		{Pattern: "PATCH /issuers/:issuerId", Handle: own(http.StatusOK, hosted.ActionRename, write, a.rename)},
 		{Pattern: "POST /issuers/:issuerId/keys/challenge",
 			Handle: own(http.StatusOK, hosted.ActionAddKey, write, a.challengeKey)},
 		{Pattern: "POST /issuers/:issuerId/keys",

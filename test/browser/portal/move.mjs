@@ -44,7 +44,7 @@ test("an issuer moves into the portal with its key and its history", async (t) =
   await type(page, "Its passphrase", passphrase);
   await push(page, "Import");
   await see(page, "The key is ready.");
-  await follow(page, "Domain");
+  await follow(page, "Domain and name");
   await type(page, "Your domain", "valley.test");
   await push(page, "Show the record");
   await publish(page, "valley.test");

@@ -25,7 +25,7 @@ import (
 func NewCommand() *cobra.Command {
 	return cli.Group("issuer", "Manage an issuer: its keys, its domain, its API keys",
 		newNewCommand(), newShowCommand(), newUsageCommand(), newMoveCommand(), newMigrateCommand(),
-		newVerifyDomainCommand(),
+		newVerifyDomainCommand(), newRenameCommand(),
 		cli.Group("key", "Create, list, endorse and revoke the issuer's signing keys",
 			newKeyNewCommand(), newKeyListCommand(), newKeyEndorseCommand(), newKeyRevokeCommand()),
 		newAPIKeyCommand(), newEventsCommand())
@@ -234,7 +234,12 @@ func newShowCommand() *cobra.Command {
 		page.Add("home", i.Home)
 		page.Add("badge", words.Standing(i, node.Base.Host))
 		page.Add("seen", i.Detail)
-		AddFacts(page, &client.Assertion{Issuer: *i})
+		for _, fact := range words.NameHistory(record.FormerNames) {
+			page.Add("was", fact.Value)
+		}
+		listed := *i
+		listed.FormerNames = nil
+		AddFacts(page, &client.Assertion{Issuer: listed})
 		page.Line()
 		NoteNode(cmd, node)
 		return errors.Join(page.Print(), printKeys(cmd, record.Keys, true))

@@ -1,0 +1,26 @@
+package client
+
+import (
+	"context"
+	"net/http"
+	"time"
+)
+
+// FormerName is a name that an issuer no longer uses. The times are those of its home's records.
+type FormerName struct {
+	Name  string    `json:"name"`
+	Since time.Time `json:"since"`
+	Until time.Time `json:"until"`
+}
+
+// RenamedIssuer is the answer to [Client.RenameIssuer].
+type RenamedIssuer struct {
+	ID   string `json:"id" answer:"required"`
+	Name string `json:"name"`
+}
+
+// RenameIssuer gives an issuer a new name. Its earlier names stay public. The request needs the scope
+// "manage", and changes nothing if the issuer already has the name.
+func (c *Client) RenameIssuer(ctx context.Context, issuer, name string) (*RenamedIssuer, error) {
+	return sendJSON[RenamedIssuer](ctx, c, http.MethodPatch, path("issuers", issuer), map[string]string{"name": name})
+}
