@@ -137,19 +137,6 @@ func (v *View) SignsEvents() bool {
 	return slices.ContainsFunc(v.EventKeys, func(k client.EventKey) bool { return k.State == "published" })
 }
 
-// Who returns who sent the request of a row: a member's address, an API key's label, or else an ID.
-func (v *View) Who(row *client.AuditRow) string {
-	if m := v.Member(row.User.ID); m != nil {
-		return m.Email
-	}
-	for _, key := range v.Hosted.APIKeys {
-		if key.ID == row.MIR.Key {
-			return key.ID + " " + key.Label
-		}
-	}
-	return cmp.Or(row.MIR.Key, row.User.ID, row.User.Name)
-}
-
 // Member returns the member with an account's ID, or nil if that account is not in the
 // organisation.
 func (v *View) Member(account string) *accounts.Member {

@@ -151,6 +151,9 @@ func (a *API) carryOut(c *gin.Context, write *assertionWrite, caller hosted.Call
 	if err != nil {
 		return err
 	}
+	if write.outcome == writeCreated { // the other writes name their assertion in the path
+		auth.RowOf(c).Target = protocol.AssertionID(written.State.IDHash)
+	}
 	status, outcome := http.StatusOK, write.outcome
 	if outcome == writeCreated || outcome == writeSuperseded {
 		c.Writer.Header()["Location"] = []string{"/assertions/" + protocol.AssertionID(written.State.IDHash)}

@@ -26,7 +26,7 @@ func (a *API) previewPage(c *gin.Context) error {
 	ctx := c.Request.Context()
 	s, err := a.Auth.Person(c, false)
 	if err != nil {
-		return err
+		return a.People.LogInFirst(c, err)
 	}
 	if _, err := a.Organisations.ActFor(ctx, s, c.Query("issuer")); err != nil {
 		return err

@@ -36,7 +36,7 @@ var portalTabs = map[string][]portalPart{
 	"domain":     {portalWatched},
 	"webhooks":   {portalWebhooks},
 	"usage":      {portalUsage},
-	"audit":      {portalRows},
+	"audit":      {portalRows, portalTargets},
 }
 
 // maxSearched bounds the assertions that one request searches. The page links to the rest.

@@ -134,7 +134,9 @@ class Saying {
     const key = (await heldKeys()).find(({ state }) => state === "active")?.key.fingerprint;
     const given = Object.entries({ issuer, hash, type, scope, disputes, replaces, key }).filter(([, value]) => value);
     const query = new URLSearchParams(given.map(([parameter, value]) => [parameter, String(value)]));
-    const page = parseHTML(await (await request("GET", `/sign/preview?${query}`)).text());
+    const answer = await request("GET", `/sign/preview?${query}`);
+    if (answer.redirected) throw new Error(text("do.out"));
+    const page = parseHTML(await answer.text());
     return [headlineOf(page), ...(name ? [make("p", "hint", ...say("do.preview.first", name))] : [])];
   }
 }

@@ -5,3 +5,4 @@ import "./team.mjs";
 import "./copies.mjs";
 import "./move.mjs";
 import "./anchor.mjs";
+import "./meaning.mjs";

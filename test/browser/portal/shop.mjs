@@ -26,6 +26,9 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await pick(page, "Event type column", "All rows: transaction.co");
   await pick(page, /^Time zone/, "Europe/Ber");
   await see(page, "2026-02-15T23:30:12Z");
+  const top = async (shown) => (await shown.boundingBox()).y;
+  const reason = await top(page.locator("#refused li", { hasText: "is a total" }));
+  assert(reason < await top(page.getByRole("button", { name: "Send the list" })), "the reason is below the button");
   await push(page, "Send the list");
   await page.locator("#claims li").nth(99).waitFor();
   await see(page, /100 new, 0 already recorded, 1 left out.$/);
@@ -108,6 +111,34 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await follow(customer, "See who asked about you");
   await see(customer, "Boots & Sons (boots.test) received the counts of your events");
 
+  await follow(page, "Events");
+  await type(page, "ID of the user to erase", "4711");
+  await push(page, "Erase the events");
+  await push(page, "Cancel");
+  await page.locator("[aria-busy=true]").waitFor({ state: "detached" });
+  assert.equal(await page.locator("#claims li", { hasText: "account.verified" }).count(), 1);
+  await push(page, "Erase the events");
+  await push(page, "Yes, continue");
+  await see(page, "Private events erased: 2.");
+  assert.equal(await page.locator("#claims li", { hasText: "account.verified" }).count(), 0);
+
+  await page.getByText("Change this for future events").press("Enter");
+  await enter(page.getByLabel("Private (recommended)"), "ArrowDown");
+  await push(page, "Save the choice");
+  await see(page, "New events are public.");
+  await type(page, "User ID in your system", "4900");
+  await type(page, /^Event type *$/, "account.verified");
+  await type(page, "ID of the user to erase", "4900");
+  await page.getByLabel("Date and time").fill("2026-02-16T10:00:01");
+  await push(page, "Send the event");
+  await page.locator("#claims li", { hasText: "account.verified" }).waitFor();
+  await push(page, "Erase the events");
+  await push(page, "Yes, continue");
+  await see(page, "The request is published. Keep its ID");
+  await page.locator("#erased li", { hasText: /has applied the request. Events erased: 1.|will apply the request/ }).waitFor();
+  await look(page, "portal-erased");
+
+  await follow(page, "API keys");
   await push(page, "Replace server");
   await push(page, "Yes, continue");
   await push(page, "I have copied it");
@@ -126,10 +157,10 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await see(page, "A test event is on its way");
   await look(page, "portal-webhooks");
   await follow(page, "Usage and limits");
-  await page.locator("li", { hasText: /Events, this month\s*101/ }).waitFor();
+  await page.locator("li", { hasText: /Events, this month\s*102/ }).waitFor();
   await look(page, "portal-usage");
   await follow(page, "Audit log");
-  await page.locator("li", { hasText: /POST \/webhooks[^]*owner@boots.example/ }).waitFor();
+  await page.locator("li", { hasText: "owner@boots.example added the webhook https://boots.test" }).waitFor();
   await look(page, "portal-audit");
   assert.match(readFileSync((await save(page, "audit.csv", page.getByRole("link", { name: "Download all" }))).path, "utf8"), /POST \/events/);
 });

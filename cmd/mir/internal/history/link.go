@@ -42,7 +42,8 @@ func invite(cmd *cobra.Command, home *cli.Client, p client.Person) (err error) {
 		if s.Linked {
 			return printStatus(cmd, s)
 		}
-		cli.Note(cmd, "The user enters this code at %s, until %s:", cli.Printable(s.URL), cli.FormatDate(s.Expires))
+		cli.Note(cmd, "The user opens %s, or enters this code at that node. It works until %s:",
+			cli.Printable(s.URL), cli.FormatDate(s.Expires))
 		return cli.Print(cmd, "%s\n", s.Code)
 	})
 }

@@ -1,0 +1,77 @@
+package api_test
+
+import (
+	"html"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"mirnode/accounts"
+	"mirnode/pages/portal"
+)
+
+// Any request that carries an API key is logged for the key's team, so any route can appear on the
+// audit page. So can the operator's requests about an issuer.
+func TestEveryRouteHasASentence(t *testing.T) {
+	parameter := regexp.MustCompile(`[:*]([A-Za-z]+)`)
+	var actions []string
+	for _, route := range newFixture(t).api.Routes() {
+		actions = append(actions, parameter.ReplaceAllString(route, "{$1}"))
+	}
+	public := len(actions)
+	sources, _ := filepath.Glob("internal/operator/*.go") // the pattern is valid
+	for _, name := range sources {
+		source, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, found := range regexp.MustCompile(`pattern: "(\w+ /admin/issuers[^"]*)"`).FindAllSubmatch(source, -1) {
+			actions = append(actions, string(found[1]))
+		}
+	}
+	if public == 0 || len(actions) == public {
+		t.Fatalf("found %d public routes, and %d of the operator", public, len(actions)-public)
+	}
+	for _, action := range actions {
+		if !portal.HasSentence(action) {
+			t.Errorf("words/en/audit.json has no text for %s", action)
+		}
+	}
+	if portal.HasSentence("POST /assertions/{assertionId}/burn") || portal.HasSentence("GET /unheard-of") {
+		t.Error("an unknown route has a sentence")
+	}
+}
+
+func TestAuditPageNamesTheActionAndTheFile(t *testing.T) {
+	w := newTeam(t, audited)
+	news, owner := w.publisher(t, "Harbour News"), w.members[accounts.RoleOwner]
+	w.adopt(news)
+	made := owner.send("POST", "/issuers/"+news.id+"/api-keys", `{"label":"<b>desk</b>","scopes":["write"]}`)
+	news.apiKey = members(t, made)["apiKey"].(string)
+	target, body := news.newAssertion(t)
+	created := news.post(t, target, body)
+	expect(t, news.send(t, "PATCH", created.Header().Get("Location"), `{"displayName":"ferry.jpg"}`), 200, "ferry.jpg")
+	expect(t, news.send(t, "PATCH", "/issuers/"+news.id, `{"name":"Taken"}`), 403, "manage")
+	news.badge(t, "RESTRICTED")
+
+	page := owner.send("GET", "/portal/audit", "").Body.String()
+	text := html.UnescapeString(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(page, ""))
+	for _, want := range []string{
+		"created the API key “<b>desk</b>”.",
+		"The API key “<b>desk</b>” published an assertion about “ferry.jpg”.",
+		"The API key “<b>desk</b>” edited the details of “ferry.jpg”.",
+		"The API key “<b>desk</b>” tried to change the issuer's name.",
+		"Not allowed (403)",
+		"The operator of this node changed the issuer's status.",
+		"added an issuer to the team.",
+	} {
+		if !strings.Contains(text, want) {
+			t.Errorf("the page lacks %q:\n%s", want, text)
+		}
+	}
+	if strings.Contains(text, "POST /") {
+		t.Errorf("the page shows a route:\n%s", text)
+	}
+}

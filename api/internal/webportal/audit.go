@@ -1,0 +1,28 @@
+package webportal
+
+import (
+	"github.com/gin-gonic/gin"
+
+	"mirnode/pages/portal"
+	"mirnode/protocol"
+)
+
+// portalTargets reads the assertions and webhooks that the rows of the audit page are about, so
+// that the page can name them. What cannot be read, such as a withheld assertion, keeps its ID.
+func portalTargets(a *API, c *gin.Context, v *portal.View) error {
+	read := map[string]bool{}
+	for _, row := range v.Rows {
+		id, err := protocol.ParseAssertionID(row.MIR.Target)
+		if err != nil || read[row.MIR.Target] {
+			continue
+		}
+		read[row.MIR.Target] = true
+		if one, err := a.Assertions.Get(c.Request.Context(), id, nil); err == nil {
+			v.Assertions = append(v.Assertions, one.Assertion)
+		}
+	}
+	if a.Feed == nil {
+		return nil
+	}
+	return portalWebhooks(a, c, v)
+}
