@@ -43,14 +43,14 @@ type alike struct {
 
 // ReadSimilar is Read with the answer by content code. It also returns all that is said about similar
 // files, which is never among the Statements. What a verified domain says about a similar file becomes
-// the headline, unless a verified domain has made a statement about the file itself. The denials and
-// publications that do not get the headline are in Denials and Publications.
+// the headline, unless the statements about the file itself weigh more. The denials and publications
+// that do not get the headline are in Denials and Publications.
 func ReadSimilar(l *client.Lookup, similar *client.Similar, node string) (*Reading, []Likeness) {
 	all := alikeTo(l.ArtifactHash, similar, node)
 	current := slices.DeleteFunc(slices.Clone(all), func(like *alike) bool { return !like.counts(all) })
 	r := read(l, node)
 	switch {
-	case len(current) > 0 && yields(r, l):
+	case len(current) > 0 && yields(r, l, leadOf(current)):
 		r = r.ledBy(current).withBlocks(l.Blocked, node)
 	case len(current) > 0:
 		r.addBeside(current, only(ordered(l.Assertions), isActive))
@@ -137,19 +137,27 @@ func isVerifiedDenial(a *client.Assertion) bool {
 	return a.Type == protocol.NotIssuedBy && !a.Revoked && Rank(a) <= byDoubtful
 }
 
-// yields reports whether the file's own statements leave the headline to those about similar files.
-// Otherwise a stranger could replace a newsroom's denial by saying something about a forwarded copy.
-func yields(r *Reading, l *client.Lookup) bool {
+// leadOf returns the statement about a similar file that has the best right to the headline. As for
+// the file itself, saying whose it is comes before describing it.
+func leadOf(current []*alike) *alike {
+	first := slices.IndexFunc(current, func(like *alike) bool { return like.denies() || like.publishes() })
+	return current[max(0, first)]
+}
+
+// yields reports whether the file's own statements leave the headline to one about a similar file.
+// Those without a checked domain always do, and a newer domain's mere description yields to a denial.
+// Otherwise anybody could replace a newsroom's denial by calling a forwarded copy a photograph.
+func yields(r *Reading, l *client.Lookup, lead *alike) bool {
+	onlyDescribed := lead.denies() && (r.State == Described || r.State == Version)
 	return r.State != Blocked && !slices.ContainsFunc(l.Assertions, func(a client.Assertion) bool {
-		return Rank(&a) <= byDoubtful || isWithheld(&a)
+		weaker := onlyDescribed && domainOf(&a) != domainOf(lead.Assertion) && byStanding(lead.Assertion, &a) <= 0
+		return isWithheld(&a) || Rank(&a) <= byDoubtful && !weaker
 	})
 }
 
-// ledBy returns the reading with a statement about a similar file as its headline. As for the file
-// itself, saying whose it is comes before describing it.
+// ledBy returns the reading with a statement about a similar file as its headline.
 func (r *Reading) ledBy(current []*alike) *Reading {
-	first := slices.IndexFunc(current, func(like *alike) bool { return like.denies() || like.publishes() })
-	lead := current[max(0, first)]
+	lead := leadOf(current)
 	led := newReading(Similar, lead.says())
 	if led.Statements = r.Statements; len(r.Statements) > 0 {
 		led.Others = Text("like.outranks")

@@ -45,9 +45,11 @@ func TestHeadlinesOfSimilarFiles(t *testing.T) {
 		{"", "1.x.test NOT_ISSUED_BY, 2.x.test NOT_ISSUED_BY, a.test NOT_ISSUED_BY older",
 			"a.test" + denied + "|1.x.test (a subdomain of x.test)" + denied},
 
-		// Statements about the file itself come first, unless they cost nothing.
+		// Statements about the file itself come first, unless they cost nothing or only describe it.
 		{"x ISSUED_BY unverified", "a.test NOT_ISSUED_BY", "a.test" + denied},
-		{"b.test METHOD", "a.test NOT_ISSUED_BY", "b.test says how this file was made|a.test" + denied},
+		{"new.test METHOD", "a.test NOT_ISSUED_BY older", "a.test" + denied},
+		{"b.test METHOD older", "new.test NOT_ISSUED_BY", "b.test says how this file was made|new.test" + denied},
+		{"b.test ISSUED_BY", "a.test NOT_ISSUED_BY older", "b.test says this file is theirs|a.test" + denied},
 		{"b.test ISSUED_BY", "a.test ISSUED_BY older", "b.test says this file is theirs|a.test" + published},
 		{"a.test ISSUED_BY older", "new.test ISSUED_BY", "a.test says this file is theirs"},
 		{"a.test NOT_ISSUED_BY", "a.test NOT_ISSUED_BY", "a.test says this file is not theirs"},

@@ -1,7 +1,8 @@
 // The share page: compares a reader's copy with the file that the page is about. The copy is never sent.
 import "./buttons.js";
 import { element, find, say } from "./dom.js";
-import { onFiles, onPaste } from "./files.js";
+import { onFiles } from "./files.js";
+import { onPaste } from "./paste.js";
 import { aboutFile } from "./record.js";
 import { showResults } from "./results.js";
 
@@ -16,10 +17,12 @@ function outcomeBox(outcome) {
 /** @param {File[]} files */
 function compare(files) {
   const original = find("#results").dataset.hash;
+  // Anybody can publish any code for this file, so only that of the issuer who leads the page counts.
+  const leading = document.querySelector("main > .reading [data-id]")?.getAttribute("data-id");
   showResults(files, async (file, hash, status) => {
     if (hash === original) return outcomeBox("same");
     const own = await aboutFile(file, hash, status);
-    const outcome = own.querySelector(`[data-alike="${original}"]`) ? "alike" : "other";
+    const outcome = own.querySelector(`[data-alike="${leading}"]`) ? "alike" : "other";
     return element("div", "", outcomeBox(outcome), element("p", "eyebrow", ...say("js.compare.own")), own);
   });
 }

@@ -52,15 +52,3 @@ export function onFiles(take) {
     });
   }
 }
-
-/** onPaste passes on pasted files and pictures. Pasted text goes where it usually does. @param {(files: File[]) => void} take */
-export function onPaste(take) {
-  document.addEventListener("paste", (event) => {
-    const files = [...(event.clipboardData?.files ?? [])];
-    // Word processors add a picture of the text that was copied.
-    const intoField = event.target instanceof HTMLInputElement && event.clipboardData?.getData("text/plain");
-    if (files.length === 0 || intoField) return;
-    event.preventDefault();
-    take(files);
-  });
-}

@@ -1,8 +1,9 @@
 // The look-up page: files are hashed here, and never sent.
 import { verifyHere } from "./buttons.js";
 import { element, say } from "./dom.js";
-import { onFiles, onPaste, textOf } from "./files.js";
+import { onFiles, textOf } from "./files.js";
 import { MAX_SAVED_BYTES } from "./mir.js";
+import { onPaste } from "./paste.js";
 import { aboutFile, failed, onRecord } from "./record.js";
 import { showResults } from "./results.js";
 import { onShared } from "./sharetarget.js";

@@ -4,8 +4,8 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { files, look, see } from "../harness.mjs";
-import { choose, news, open, sha256, unknown } from "./records.mjs";
+import { enter, files, look, see } from "../harness.mjs";
+import { choose, news, open, sha256, stranger, unknown } from "./records.mjs";
 
 const phone = { viewport: { width: 360, height: 640 } };
 const published = "harbour.test has published a picture that looks like this one";
@@ -31,6 +31,11 @@ test("a pasted copy of a newsroom's picture leads with the newsroom", async (t) 
     return new Set(new Uint32Array(data.buffer)).size;
   });
   assert(colours > 100, "the thumbnail is blank");
+  await enter(page.getByRole("button", { name: "Paste a picture" })); // a phone has no Ctrl-V
+  await page
+    .locator(".result", { hasText: "Pasted picture" })
+    .getByRole("heading", { name: published, level: 2 })
+    .waitFor();
   await look(page, "lookup-copy");
 });
 
@@ -40,14 +45,25 @@ test("a reader compares copies on the share page", async (t) => {
   await choose(page, original);
   await see(page, "Yes, your copy is exactly the file");
   await choose(page, unknown.path);
-  await see(page, "No, your copy is a different file.");
+  await see(page, "Your copy is not exactly this file.");
   const session = await page.context().newCDPSession(page);
   const data = { items: [], files: [copy], dragOperationsMask: 1 };
   for (const type of ["dragEnter", "dragOver", "drop"]) {
     await session.send("Input.dispatchDragEvent", { type, x: 600, y: 400, data });
   }
-  await see(page, "a different file, although it looks similar");
+  await see(page, "Your copy looks like this file");
   await look(page, "share-compared");
+
+  // Only a stranger says what this file of the newsroom's looks like.
+  const uncoded = join(files, "uncoded.png");
+  ffmpeg("-i", original, "-vf", "scale=400:-2", uncoded);
+  const other = sha256(readFileSync(uncoded));
+  news("assert", uncoded, "--type", "ISSUED_BY", "--no-content-code");
+  stranger("assert", uncoded, "--type", "INTENT");
+  await page.goto(`/a/${other}`);
+  await choose(page, copy);
+  await page.locator(`.result a[href="/a/${other}"]`).waitFor();
+  await see(page, "Your copy is not exactly this file.");
 });
 
 /** Does what a phone does when its owner shares to the installed page: it submits the manifest's form. */

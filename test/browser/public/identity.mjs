@@ -126,8 +126,9 @@ test("a copy leads to the denial, whatever a verified issuer says about the copy
   await arrived(`similar=${mir("code", copy).split(" ")[0]}`, /NOT_ISSUED_BY/);
 
   const denial = "herald.test has denied a picture that looks like this one";
-  const lines = mir("lookup", copy, "--node", otherNode).split("\n").slice(3, 5);
-  assert.deepEqual(lines, ["spreader.test says this file was captured with a camera", denial]);
+  const lines = mir("lookup", copy, "--node", otherNode).split("\n");
+  assert.equal(lines[3], denial);
+  assert.match(lines.join(" "), /spreader\.test says how this file was made/);
   const page = await open(t);
   for (const address of ["/badge", "/"]) {
     await page.goto(otherNode + address);

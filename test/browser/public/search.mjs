@@ -44,10 +44,10 @@ test("a search that needs the reader's help explains itself", async (t) => {
   // The made-up hash is older, and the verified domain comes first all the same.
   const hash = sha256("a video");
   stranger("assert", hash.slice(0, 32).padEnd(64, "0"), "--type", "ISSUED_BY");
-  news("assert", hash, "--type", "NOT_ISSUED_BY");
+  news("assert", hash, "--type", "ISSUED_BY");
   await search(page, hash.slice(0, 32));
   assert.deepEqual(await page.locator(".headline h2").allTextContents(), [
-    "harbour.test says this file is not theirs",
+    "harbour.test says this file is theirs",
     "An issuer with no verified domain says this file is theirs",
   ]);
   await look(page, "search-several");
