@@ -1,9 +1,14 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"runtime"
+	"slices"
 	"strings"
+
+	"golang.org/x/sync/errgroup"
 
 	"mirnode/protocol"
 	"mirnode/store/internal/envelope"
@@ -84,7 +89,7 @@ func (s *Store) CountsWhere(ctx context.Context, subject string, counts func(*Re
 func (s *Store) CountsOf(
 	ctx context.Context, subject string, claims []Record, counts func(*Record) bool,
 ) (Counts, error) {
-	var sum tally.Sum
+	var groups tally.Groups
 	// After all records of the store, so that an erased claim counts as having arrived first.
 	seq := s.counts.lastSeq.Load()
 	for i := range claims {
@@ -95,9 +100,11 @@ func (s *Store) CountsOf(
 		if counts(&claims[i]) {
 			r := envelope.Decoded{Record: claims[i], Domain: []byte(claim.Domain), Type: []byte(claim.Type)}
 			r.Seq = seq + 1 + uint64(i)
-			sum.Add(countedClaim(&r))
+			countClaim(&r, &groups)
 		}
 	}
+	var sum tally.Sum
+	sum.AddGroups(&groups)
 	err := s.addErased(ctx, strings.ToLower(subject), &sum.First)
 	return sum.Counts(), err
 }
@@ -111,47 +118,119 @@ func (s *Store) sum(ctx context.Context, query *scan, counts func(*Record) bool)
 	return sum, err
 }
 
+const (
+	// countedAtOnce is how many claims one goroutine counts before its result is added to the sum.
+	countedAtOnce = 16_384
+	// countedInOneView is how many records are read in one view of the files, or fetched from a
+	// database in one round trip.
+	countedInOneView = 1_024
+	// maxCounters bounds the goroutines that count one subject's claims.
+	maxCounters = 4
+)
+
+// readCounts reads a subject's claims in order of arrival, which is their order in the file. That
+// takes a fraction of the time that the order of the index would take. If all claims count, several
+// goroutines read a part each.
 func (s *Store) readCounts(ctx context.Context, query *scan, counts func(*Record) bool) (c tally.Sum, err error) {
-	r, err := s.read(ctx)
-	if err != nil {
+	seqs := tally.Sequences{}
+	if c.UpTo, err = s.sequencesOf(ctx, query, seqs); err != nil {
 		return c, err
 	}
-	defer r.end(&err)
-	c.UpTo = r.upTo
-	r.indexKeys.Start(query.from, false)
-	for e, more := r.indexKeys.Next(); more && ctx.Err() == nil; e, more = r.indexKeys.Next() {
-		held := &r.record
-		if err := r.at(e.At.Seq(), held); err != nil {
-			if err := s.db.PassOver(err); err != nil {
-				return c, err
-			}
-		} else if !held.Erased && held.Seq <= c.UpTo && string(held.Subject) == query.subject {
-			if err := s.db.PassOver(s.complete(held, r.db)); err != nil {
-				return c, err
-			}
-			accepted := true
-			if counts != nil {
-				kv.Call(func() { accepted = counts(&held.Record) })
-			}
-			if accepted {
-				c.Add(countedClaim(held))
-			}
+	counters := 1
+	if counts == nil {
+		counters = min(runtime.GOMAXPROCS(0), maxCounters)
+	}
+	groups := make([]tally.Groups, counters)
+	for parts := range seqs.Ascending(counters * countedAtOnce) {
+		var all errgroup.Group
+		for i := 1; i*countedAtOnce < len(parts); i++ {
+			all.Go(func() error { return s.countPart(ctx, query, parts[i*countedAtOnce:], counts, &groups[i]) })
+		}
+		if err := cmp.Or(s.countPart(ctx, query, parts, counts, &groups[0]), all.Wait()); err != nil {
+			return c, err
+		}
+		for i := range groups {
+			c.AddGroups(&groups[i])
 		}
 	}
-	return c, ctx.Err()
+	return c, nil
 }
 
-// countedClaim returns what counts need of a claim whose positions are complete.
-func countedClaim(r *envelope.Decoded) tally.Claim {
-	_, fingerprint := r.ClaimSigner()
+// sequencesOf adds the sequences that the index has for a subject to a set, and returns the last
+// record that it has looked at.
+func (s *Store) sequencesOf(ctx context.Context, query *scan, to tally.Sequences) (upTo uint64, err error) {
+	r, err := s.read(ctx)
+	if err != nil {
+		return 0, err
+	}
+	defer r.end(&err)
+	r.indexKeys.Start(query.from, false)
+	for e, more := r.indexKeys.Next(); more && ctx.Err() == nil; e, more = r.indexKeys.Next() {
+		if seq := e.At.Seq(); seq <= r.upTo {
+			to.Add(seq)
+		}
+	}
+	return r.upTo, ctx.Err()
+}
+
+// countPart counts the claims with the first countedAtOnce of these sequences.
+func (s *Store) countPart(
+	ctx context.Context, query *scan, seqs []uint64, counts func(*Record) bool, to *tally.Groups,
+) error {
+	for some := range slices.Chunk(seqs[:min(len(seqs), countedAtOnce)], countedInOneView) {
+		if err := s.countInOneView(ctx, query, some, counts, to); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *Store) countInOneView(
+	ctx context.Context, query *scan, seqs []uint64, counts func(*Record) bool, to *tally.Groups,
+) (err error) {
+	r, err := s.read(ctx)
+	if err != nil {
+		return err
+	}
+	defer r.end(&err)
+	if s.options.Shared != nil {
+		r.expect(seqs)
+	}
+	held := &r.record
+	for _, seq := range seqs {
+		if err := r.at(seq, held); err != nil {
+			if err := s.db.PassOver(err); err != nil {
+				return err
+			}
+			continue
+		}
+		if held.Erased || string(held.Subject) != query.subject {
+			continue
+		}
+		if err := s.db.PassOver(s.complete(held, r.db)); err != nil {
+			return err
+		}
+		accepted := true
+		if counts != nil {
+			kv.Call(func() { accepted = counts(&held.Record) })
+		}
+		if accepted {
+			countClaim(held, to)
+		}
+	}
+	return nil
+}
+
+// countClaim counts a claim whose positions are complete.
+func countClaim(r *envelope.Decoded, to *tally.Groups) {
 	claim := tally.Claim{
-		Seq: r.Seq, Domain: strings.ToLower(string(r.Domain)), Type: string(r.Type), At: r.ClaimedAt,
-		Logged: r.HomeIngestedAt().UnixMilli(), Fingerprint: string(fingerprint), Position: LogPosition{IngestedAt: r.IngestedAt},
+		Seq: r.Seq, At: r.ClaimedAt, Logged: r.HomeIngestedAt().UnixMilli(),
+		Position: LogPosition{IngestedAt: r.IngestedAt},
 	}
 	for i, p := range r.Positions {
 		if i == 0 || p.IngestedAt.Before(claim.Position.IngestedAt) {
 			claim.Position = p
 		}
 	}
-	return claim
+	to.Add(r.Domain, r.Type, r.ClaimFingerprint(), &claim)
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"sync"
 	"testing"
@@ -171,22 +172,38 @@ func TestCountsAreBounded(t *testing.T) {
 	}
 }
 
-// BenchmarkCounts has one subject with a million claims.
-func BenchmarkCounts(b *testing.B) {
-	s, claims := open(b, b.TempDir(), store.Options{}), make([]*protocol.Claim, store.MaxBatch)
-	for from := 0; from < 1_000_000; from += len(claims) {
+// A large subject is read in parts, by several goroutines. The result must be that of the cache, which
+// counts one claim after the other, also for the types that find no room and count as Other.
+func TestCountsOfALargeSubject(t *testing.T) {
+	testtier.Long(t)
+	t.Parallel()
+	dir, random := t.TempDir(), rand.New(rand.NewPCG(38, 1))
+	options := withLog(store.Options{})
+	s, claims := open(t, dir, options), make([]*protocol.Claim, 6_000)
+	countsOf(t, s, 0)
+	for from := 0; from < 36_000; from += len(claims) {
 		for i := range claims {
-			claims[i] = made{id: uint64(from + i)}.claim(b)
+			claims[i] = made{
+				id: uint64(from + i), subject: random.IntN(20) / 19, at: time.Unix(1_700_000_000+random.Int64N(1e7), 0),
+				domain: []string{"a.example", "A.Example", "b.example"}[random.IntN(3)],
+				typ:    fmt.Sprintf("a.example:kind.n%d", random.IntN(1+(from+i)/40)),
+			}.claim(t)
 		}
-		mustAppend(b, s, claims...)
+		mustAppend(t, s, claims...)
 	}
-	began := time.Now()
-	_, err := s.Counts(b.Context(), subject(0))
-	first := time.Since(began)
-	for b.Loop() && err == nil {
-		_, err = s.Counts(b.Context(), subject(0))
+	want := countsOf(t, s, 0)
+	if !slices.ContainsFunc(want.Counts, func(c store.Count) bool { return c.Type == store.Other }) {
+		t.Fatal("all types found room")
 	}
-	if b.ReportMetric(first.Seconds(), "s/first"); err != nil {
-		b.Fatal(err)
+	if err := s.Close(); err != nil {
+		t.Fatal(err)
+	}
+	s = open(t, dir, options)
+	if got := countsOf(t, s, 0); !reflect.DeepEqual(got, want) {
+		t.Errorf("after a start, the counts differ; the signers are\n%v, want\n%v", got.Signers, want.Signers)
+	}
+	got, err := s.CountsWhere(t.Context(), subject(0), func(*store.Record) bool { return true })
+	if err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("CountsWhere differs: %v", err)
 	}
 }

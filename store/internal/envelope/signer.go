@@ -26,6 +26,17 @@ func (r *Record) ClaimSigner() (domain, fingerprint []byte) {
 	return []byte(claim.Domain), []byte(claim.KeyFingerprint)
 }
 
+// ClaimFingerprint is ClaimSigner for the fingerprint alone, and takes less than half the time.
+func (r *Decoded) ClaimFingerprint() []byte {
+	if bytes.IndexByte(r.Raw, '\\') < 0 {
+		if fingerprint := onlyText(r.Raw, `keyFingerprint"`); fingerprint != nil {
+			return fingerprint
+		}
+	}
+	_, fingerprint := r.ClaimSigner()
+	return fingerprint
+}
+
 // onlyText returns the value of a required member of a valid claim without escapes. name ends with
 // its closing quote. The result is nil if the name occurs twice, since metadata may have it too.
 func onlyText(claim []byte, name string) []byte {

@@ -1,9 +1,9 @@
 // Package tally counts the claims about a subject by domain and type, and decides which domain owns
 // the subject. It does no I/O.
 //
-// Counts are not stored. They are added up from a subject's records ([Sum]) when they are first asked
-// for. From then on a [Cache] keeps them in memory, and each commit updates them before it is answered
-// ([Update]). Appends pay nothing for subjects that nobody asks about (docs/decisions/0024).
+// Counts are not stored. They are added up from a subject's records ([Sum], [Groups]) when they are
+// first asked for. From then on a [Cache] keeps them in memory, and each commit updates them before it
+// is answered ([Update]). Appends pay nothing for subjects that nobody asks about (docs/decisions/0024).
 //
 // # Format
 //

@@ -1,7 +1,6 @@
 package tally
 
 import (
-	"slices"
 	"strings"
 
 	"mirnode/store/internal/envelope"
@@ -20,25 +19,30 @@ type Signer struct {
 	Excluded uint64
 }
 
-// sign notes the key and the position of a claim.
-func (c *Sum) sign(claim *Claim) {
-	p := claim.Position
-	i := slices.IndexFunc(c.signers, func(s Signer) bool {
-		return s.Fingerprint == claim.Fingerprint && s.Domain == claim.Domain && s.First.Origin == p.Origin
-	})
-	switch {
-	case i >= 0:
-		s := &c.signers[i]
-		if p.Index < s.First.Index || p.IngestedAt.Before(s.First.IngestedAt) {
-			s.First = p
-		}
-		if p.Index > s.Last.Index || p.IngestedAt.After(s.Last.IngestedAt) {
-			s.Last = p
-		}
-	case len(c.signers) == MaxSigners:
-		c.moreSigners = true
-	default:
-		c.signers = append(c.signers,
-			Signer{Domain: claim.Domain, Fingerprint: strings.Clone(claim.Fingerprint), First: p, Last: p})
+// add widens the signer's span to that of further claims in the same log.
+func (s *Signer) add(first, last *envelope.LogPosition) {
+	if first.Index < s.First.Index || first.IngestedAt.Before(s.First.IngestedAt) {
+		s.First = *first
 	}
+	if last.Index > s.Last.Index || last.IngestedAt.After(s.Last.IngestedAt) {
+		s.Last = *last
+	}
+}
+
+// sign notes the key and the positions of further claims.
+func (c *Sum) sign(more *Signer) {
+	for i := range c.signers {
+		s := &c.signers[i]
+		if s.Domain == more.Domain && s.Fingerprint == more.Fingerprint && s.First.Origin == more.First.Origin {
+			s.add(&more.First, &more.Last)
+			return
+		}
+	}
+	if len(c.signers) == MaxSigners {
+		c.moreSigners = true
+		return
+	}
+	signer := *more
+	signer.Fingerprint = strings.Clone(more.Fingerprint) // it may be a part of a whole document
+	c.signers = append(c.signers, signer)
 }

@@ -28,6 +28,17 @@ type Count struct {
 	First, Last  time.Time // the earliest and the latest of the claims' own timestamps
 }
 
+// add counts further claims, whose timestamps lie between first and last.
+func (n *Count) add(claims uint64, first, last time.Time) {
+	if n.Claims == 0 || first.Before(n.First) {
+		n.First = first
+	}
+	if n.Claims == 0 || last.After(n.Last) {
+		n.Last = last
+	}
+	n.Claims += claims
+}
+
 // Counts are those of a subject, without erased claims.
 type Counts struct {
 	Counts []Count // sorted by domain and type
@@ -63,16 +74,8 @@ type Sum struct {
 
 // Add counts a claim.
 func (c *Sum) Add(claim Claim) {
-	c.First.Add(Arrival{Domain: claim.Domain, Seq: claim.Seq, Logged: claim.Logged})
-	n := c.of(claim.Domain, claim.Type)
-	if n.Claims == 0 || claim.At.Before(n.First) {
-		n.First = claim.At
-	}
-	if n.Claims == 0 || claim.At.After(n.Last) {
-		n.Last = claim.At
-	}
-	n.Claims++
-	c.sign(&claim)
+	g := groupOf(&claim)
+	c.addGroup(&g)
 }
 
 // size returns the number of counts and signers, each of which takes about the same memory.
