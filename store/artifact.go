@@ -98,29 +98,39 @@ func (s *Store) VisitArtifacts(
 	if q, err = q.withDefaults(s); err != nil {
 		return err
 	}
-	type wanted struct {
-		indexKey uint64
-		position int
-	}
-	order := make([]wanted, len(artifacts))
+	notify(s.keysWanted)
+	keys, mayHave := make([]uint64, len(artifacts)), make([]bool, len(artifacts))
 	for i := range artifacts {
-		order[i] = wanted{s.indexKeys.Artifact(&artifacts[i]), i}
+		keys[i] = s.indexKeys.Artifact(&artifacts[i])
 	}
-	slices.SortFunc(order, func(a, b wanted) int {
-		return cmp.Or(cmp.Compare(a.indexKey, b.indexKey), cmp.Compare(a.position, b.position))
-	})
 	r, err := s.read(ctx)
 	if err != nil {
 		return err
 	}
 	defer r.end(&err)
-	for _, w := range order {
-		kv.Call(func() { begin(w.position) })
-		truncated, err := r.visitArtifact(ctx, &artifacts[w.position], w.indexKey, &q, visit)
+	s.state.RLock()
+	s.keys.Load().MayHave(r.memtables, keys, mayHave)
+	s.state.RUnlock()
+
+	var order []int
+	for i := range artifacts {
+		if mayHave[i] || q.Cursor != "" { // an invalid cursor is an error even so
+			order = append(order, i)
+			continue
+		}
+		kv.Call(func() {
+			begin(i)
+			end(i, false)
+		})
+	}
+	slices.SortFunc(order, func(a, b int) int { return cmp.Or(cmp.Compare(keys[a], keys[b]), cmp.Compare(a, b)) })
+	for _, i := range order {
+		kv.Call(func() { begin(i) })
+		truncated, err := r.visitArtifact(ctx, &artifacts[i], keys[i], &q, visit)
 		if err != nil {
 			return err
 		}
-		kv.Call(func() { end(w.position, truncated) })
+		kv.Call(func() { end(i, truncated) })
 	}
 	return nil
 }

@@ -117,6 +117,42 @@ func TestManyArtifactsAreReadAtOnce(t *testing.T) {
 }
 
 // A visitor's panic is the visitor's, and the reader is good afterwards.
+// The filter of index keys is built while assertions arrive and are flushed, and must hide none of
+// them: neither those that were on disk before it, nor those that it saw only in a memtable.
+func TestTheFilterOfKeysHidesNothing(t *testing.T) {
+	t.Parallel()
+	const count = store.MaxArtifacts - 1 // the last artifact stays unknown
+	s := open(t, t.TempDir(), withLog(store.Options{FlushClaims: 16}))
+	artifacts := make([][32]byte, store.MaxArtifacts)
+	for i := range artifacts {
+		artifacts[i] = artifactOf(i)
+	}
+	want := func(held int) {
+		t.Helper()
+		found := 0
+		err := s.VisitArtifacts(t.Context(), artifacts, store.ArtifactQuery{}, func(int) {},
+			func(*store.AssertionState) { found++ }, func(int, bool) {})
+		if err != nil || found != held {
+			t.Fatalf("%d of %d assertions were found: %v", found, held, err)
+		}
+	}
+	for i := range count {
+		appendRecords(t, s, assertionKey{artifact: i}.assertion(t))
+		if i == 2*count/3 {
+			until(t, "the filter is filled", s.KeysFiltered)
+		}
+		if i >= count/3 {
+			want(i + 1)
+		} else if s.KeysFiltered() {
+			t.Fatal("the filter was built although nobody asked about many artifacts")
+		}
+	}
+	if err := s.FlushIndex(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	want(count)
+}
+
 func TestAVisitorsPanicIsNoDamage(t *testing.T) {
 	s := open(t, t.TempDir(), withLog(store.Options{}))
 	appendRecords(t, s, assertionKey{}.assertion(t))

@@ -71,3 +71,6 @@ func (s *Store) Descriptors(ctx context.Context) (found []*protocol.Descriptor, 
 
 // Filtered reports whether the filter of IDs is in use.
 func (s *Store) Filtered() bool { return s.ids.Filled() }
+
+// KeysFiltered reports whether the filter of index keys is in use.
+func (s *Store) KeysFiltered() bool { return s.keys.Load().Filled() }

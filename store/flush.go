@@ -143,6 +143,7 @@ func (s *Store) flush(file *index.File, t *index.Memtable, pause func(time.Durat
 	if err := file.Flush(t, index.Pace{Stop: s.stopping, Pause: pause, Slices: &s.counts.flushSlice}); err != nil {
 		return err
 	}
+	s.keys.Load().AddAll(t) // a filter that is created later finds these keys in the file
 	if err := s.forgetUnindexed(t.Erased); err != nil {
 		return err
 	}
@@ -150,6 +151,23 @@ func (s *Store) flush(file *index.File, t *index.Memtable, pause func(time.Durat
 	s.counts.flushedClaims.Add(uint64(t.Size()))
 	s.counts.lastFlush.Store(int64(time.Since(began)))
 	return nil
+}
+
+// filterKeys builds the filter of index keys once somebody has asked about many artifacts at once,
+// most of which are unknown as a rule. Other nodes save its memory and the reading of their index. A
+// follower has no such filter, since the leader may write keys that the follower never sees.
+func (s *Store) filterKeys() {
+	select {
+	case <-s.quit:
+		return
+	case <-s.keysWanted:
+	}
+	if s.options.follower() || s.counts.lastSeq.Load() > index.MaxFiltered {
+		return
+	}
+	keys := index.NewKeyFilter()
+	s.keys.Store(keys)
+	keys.Fill(s.index, s.options.ProbeInterval, s.quit)
 }
 
 // forgetUnindexed removes the keys of erased records that index.db does not have any more.

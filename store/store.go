@@ -107,8 +107,12 @@ type Store struct {
 
 	sharing sharing
 	ids     *index.Filter // nil in files
-	fault   faults
-	counts  counters
+	// keys is a filter of the index keys on disk. It is nil until keysWanted is signalled: see filterKeys.
+	keys       atomic.Pointer[index.Filter]
+	keysWanted chan struct{}
+
+	fault  faults
+	counts counters
 
 	quit     chan struct{} // closed by Close
 	closing  sync.Once
@@ -144,6 +148,7 @@ func Open(dir string, options Options) (*Store, error) {
 		mirrored:    make(chan *request, mirrorRequests),
 		mirrorQuota: semaphore.NewWeighted(options.QueueBytes),
 		flushWanted: make(chan struct{}, 1),
+		keysWanted:  make(chan struct{}, 1),
 		flushed:     make(chan struct{}, 1),
 		kept:        tally.NewCache(),
 		committed:   make(chan struct{}, 1),
@@ -194,6 +199,7 @@ func (s *Store) start(dir string) error {
 	go s.mendLoop()
 	go s.flushLoop()
 	s.routines.Go(func() { s.signed.SyncLoop(s.quit) })
+	s.routines.Go(s.filterKeys)
 	if s.ids != nil {
 		s.routines.Go(func() { s.ids.Fill(s.index, s.options.ProbeInterval, s.quit) })
 	}
