@@ -22,6 +22,10 @@ var (
 // is read.
 const maxItemBytes = protocol.MaxClaimBytes + wire.BodySlack
 
+// maxPlainText bounds how far keepPlainText looks ahead, so that a string of many escapes does not
+// have the whole buffer searched for each of them.
+const maxPlainText = 128
+
 // splitter splits a batch into its items while it arrives, and holds one item at a time. It looks
 // at brackets and strings alone, so that an invalid item does not spoil the others: each is parsed
 // later.
@@ -131,8 +135,21 @@ func (s *splitter) nextElement() ([]byte, bool, error) {
 		if len(s.item) <= maxItemBytes {
 			s.item = append(s.item, c)
 		}
+		if inString && !escaped {
+			s.keepPlainText()
+		}
 		tooLong = len(s.item) > maxItemBytes
 	}
+}
+
+// keepPlainText takes the buffered bytes of a string up to its next quote or backslash. Most of a
+// claim is such text, which need not be looked at byte by byte.
+func (s *splitter) keepPlainText() {
+	text, _ := s.in.Peek(s.in.Buffered()) // it cannot fail for buffered bytes, and neither can Discard
+	text, _, _ = bytes.Cut(text[:min(len(text), maxPlainText)], []byte{'"'})
+	text, _, _ = bytes.Cut(text, []byte{'\\'})
+	s.keep(text)
+	_, _ = s.in.Discard(len(text))
 }
 
 // element ends an element at the character c. After the last one it reads the rest of the body, so

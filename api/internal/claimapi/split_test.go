@@ -6,13 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 	"testing"
 
 	"mirnode/protocol"
 )
 
 func FuzzSplitBatch(f *testing.F) {
-	for _, seed := range []string{`[]`, `[1,2]`, `[{"a":"]\\\"}"},[[]]] `, "{}\n{}\n\n", `[,]`, `[1]]`, " [\"\xff\"]"} {
+	for _, seed := range []string{`[]`, `[1,2]`, `[{"a":"]\\\"}"},[[]]] `, "{}\n{}\n\n", `[,]`, `["\\",",\"]",""]`, `["` + strings.Repeat("a", 127) + `\",b"]`, `[1]]`, " [\"\xff\"]"} {
 		f.Add([]byte(seed))
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
