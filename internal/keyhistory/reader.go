@@ -165,7 +165,7 @@ func (r *Reader) keyOf(record *store.Record) *key {
 	if string(fingerprint) == r.lastName.fingerprint && bytes.EqualFold(domain, []byte(r.lastName.domain)) {
 		return &r.last
 	}
-	name := keyName{strings.ToLower(string(domain)), strings.ToLower(string(fingerprint))}
+	name := keyName{strings.ToLower(string(domain)), string(fingerprint)} // a valid one is in lower case
 	if r.lastName != (keyName{}) {
 		r.keep(r.lastName, r.last)
 	}
