@@ -64,14 +64,7 @@ func NewCommand() *cobra.Command {
 	cmd.Flags().StringVar(&options.Database, "store-url", "",
 		"an empty PostgreSQL database, for the benchmarks postgres and table")
 	cmd.Flags().StringVar(&options.Against, "against", "", "another build of mir, for the benchmark builds")
-	cmd.AddCommand(newAppenderCommand(), newSimulateCommand(), &cobra.Command{
-		Use:   "copies DIR",
-		Short: "Re-encode the *.jpg and *.mp4 in a folder with ffmpeg, and count the copies that are found",
-		Args:  cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			return bench.Copies(cmd.Context(), cmd.OutOrStdout(), args[0])
-		},
-	})
+	cmd.AddCommand(newAppenderCommand(), newSimulateCommand(), newCopiesCommand())
 	return cmd
 }
 

@@ -1,0 +1,89 @@
+package copies
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"image"
+	"image/jpeg"
+	"math/rand/v2"
+	"os"
+	"slices"
+)
+
+// edits are what people and platforms do to a photograph. Each result is saved as a JPEG.
+var edits = []struct {
+	row     string
+	quality int
+	apply   func(*rand.Rand, canvas) canvas
+}{
+	{"picture at half size, JPEG quality 30", 30, halve},
+	{"picture cropped by up to 10 %, anywhere", 75, func(random *rand.Rand, photo canvas) canvas {
+		return crop(random, photo, 0.1*random.Float64(), 0.1*random.Float64())
+	}},
+	{"picture cropped by exactly 10 %, anywhere", 75, func(random *rand.Rand, photo canvas) canvas {
+		return crop(random, photo, 0.1, 0.1)
+	}},
+	{"picture cropped by 20 %, anywhere", 75, func(random *rand.Rand, photo canvas) canvas {
+		return crop(random, photo, 0.2, 0.2)
+	}},
+	{"mirrored picture", 75, mirror},
+	{"picture with a border", 75, addBorder},
+	{"phone screenshot with interface", 80, screenshot},
+}
+
+func copyPhotograph(_ context.Context, random *rand.Rand, path, prefix string) (copies []sample, _ error) {
+	photo, err := openCanvas(path)
+	if err != nil {
+		return nil, err
+	}
+	for i, edit := range edits {
+		copies = append(copies, sample{row: edit.row, path: fmt.Sprint(prefix, i, ".jpg")})
+		if err := writeJPEG(copies[i].path, edit.apply(random, photo), edit.quality); err != nil {
+			return nil, err
+		}
+	}
+	return copies, nil
+}
+
+func writeJPEG(path string, picture canvas, quality int) error {
+	var data bytes.Buffer
+	if err := jpeg.Encode(&data, picture.RGBA, &jpeg.Options{Quality: quality}); err != nil {
+		return err
+	}
+	return os.WriteFile(path, data.Bytes(), 0o600)
+}
+
+func halve(_ *rand.Rand, photo canvas) canvas {
+	half := newCanvas(max(photo.Rect.Dx()/2, 1), max(photo.Rect.Dy()/2, 1), black)
+	half.place(photo, half.Rect)
+	return half
+}
+
+// crop removes shares of the width and the height, which it divides at random between the edges.
+func crop(random *rand.Rand, photo canvas, ofWidth, ofHeight float64) canvas {
+	size := photo.Rect.Size()
+	cut := image.Pt(int(ofWidth*float64(size.X)+0.5), int(ofHeight*float64(size.Y)+0.5))
+	from := image.Pt(random.IntN(cut.X+1), random.IntN(cut.Y+1))
+	cropped := newCanvas(size.X-cut.X, size.Y-cut.Y, black)
+	cropped.place(photo, photo.Rect.Sub(from))
+	return cropped
+}
+
+func mirror(_ *rand.Rand, photo canvas) canvas {
+	mirrored := canvas{&image.RGBA{Pix: slices.Clone(photo.Pix), Stride: photo.Stride, Rect: photo.Rect}}
+	for y := range photo.Rect.Dy() {
+		for x := range photo.Rect.Dx() {
+			mirrored.SetRGBA(photo.Rect.Dx()-1-x, y, photo.RGBAAt(x, y))
+		}
+	}
+	return mirrored
+}
+
+func addBorder(random *rand.Rand, photo canvas) canvas {
+	size := photo.Rect.Size()
+	border := image.Pt(random.IntN(size.X/4+1), random.IntN(size.Y/4+1))
+	framed := newCanvas(size.X+2*border.X, size.Y+2*border.Y, pick(random, black, white, charcoal))
+	framed.place(photo, photo.Rect.Add(border))
+	return framed
+}

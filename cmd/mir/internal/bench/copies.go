@@ -1,0 +1,26 @@
+package bench
+
+import (
+	"github.com/spf13/cobra"
+
+	"mirnode/bench"
+)
+
+func newCopiesCommand() *cobra.Command {
+	var options bench.CopiesOptions
+	cmd := &cobra.Command{
+		Use:   "copies DIR",
+		Short: "Crop, mirror and re-encode the *.jpg and *.mp4 in a folder, and count the copies that are found",
+		Args:  cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return bench.MeasureCopies(cmd.Context(), cmd.OutOrStdout(), args[0], options)
+		},
+	}
+	flags := cmd.Flags()
+	flags.BoolVar(&options.Tuning, "tuning", false, "measure the half of the files that is meant for tuning")
+	flags.Uint64Var(&options.Seed, "seed", 1, "the seed for the positions and sizes of crops, bars and excerpts")
+	flags.IntVar(&options.Documents, "documents", 120, "how many pages of text, slides and title cards to measure")
+	flags.StringVar(&options.Browser, "browser", "", "also read the videos in this Chromium program, such as chromium")
+	flags.StringVar(&options.Keep, "keep", "", "keep the copies in this folder")
+	return cmd
+}
