@@ -14,9 +14,9 @@ const (
 	FrameSide = 256
 
 	// keyFrameBits is the distance above which two frames count as distinct.
-	keyFrameBits = 16
+	keyFrameBits = 24
 	// keyFramesPerSecond bounds how densely a signer publishes frames.
-	keyFramesPerSecond = 4
+	keyFramesPerSecond = 2
 )
 
 // Film holds up to MaxAsked evenly spaced frames of a video of any length, in at most 8 MiB.
@@ -84,22 +84,21 @@ func (f *Film) KeyFrames() (keys []iscc.Code) {
 func (f *Film) codes() []iscc.Code {
 	codes := make([]iscc.Code, len(f.frames))
 	box := f.withoutBars()
-	if box.Dx() < iscc.Side || box.Dy() < iscc.Side {
-		return codes
-	}
 	for i, frame := range f.frames {
-		if small := thumbnail(frame, box); detailed(small) {
-			codes[i] = iscc.OfPixels(whole(small))
+		if detailed(frame, box) {
+			codes[i] = iscc.OfPixels(whole(thumbnail(frame, box)))
 		}
 	}
 	return codes
 }
 
-// withoutBars returns the largest block of rows and columns that show something in at least a
-// quarter of the frames. A single dark frame could not tell its bars from its picture.
+// withoutBars returns the part of the frames that lies between the video's bars. A line belongs to a
+// bar if it is plain in more than three quarters of the frames, because a single dark frame cannot
+// tell its bars from its picture. Opposite bars are equally wide. A plain edge on one side only is a
+// table or the sky, which would be cut off in one excerpt and kept in the next.
 func (f *Film) withoutBars() image.Rectangle {
 	bar := background{anyShade, plainPercents[0]}
-	return content(image.Rect(0, 0, FrameSide, FrameSide), func(line image.Rectangle) bool {
+	box := content(image.Rect(0, 0, FrameSide, FrameSide), func(line image.Rectangle) bool {
 		showing := 0
 		for _, frame := range f.frames {
 			if !bar.fills(frame, line) {
@@ -108,4 +107,6 @@ func (f *Film) withoutBars() image.Rectangle {
 		}
 		return 4*showing >= len(f.frames)
 	})
+	bars := image.Pt(min(box.Min.X, FrameSide-box.Max.X), min(box.Min.Y, FrameSide-box.Max.Y))
+	return image.Rect(bars.X, bars.Y, FrameSide-bars.X, FrameSide-bars.Y)
 }

@@ -40,20 +40,19 @@ func framings(picture *image.Gray) (boxes []image.Rectangle) {
 	return boxes
 }
 
-// background describes the rows and columns around a picture: at least percent of their pixels
-// have the shade.
+// background describes a plain row, column or tile: at least percent of its pixels have the shade.
 type background struct{ shade, percent int }
 
-func (b background) fills(picture *image.Gray, line image.Rectangle) bool {
+func (b background) fills(picture *image.Gray, area image.Rectangle) bool {
 	var counts histogram
-	counts.add(picture, line)
+	counts.add(picture, area)
 	var plain int
 	if b.shade == anyShade {
 		_, plain = counts.peak()
 	} else {
 		plain = counts.near(b.shade)
 	}
-	return 100*plain >= b.percent*line.Dx()*line.Dy()
+	return 100*plain >= b.percent*area.Dx()*area.Dy()
 }
 
 // content returns the largest block within a box whose rows and columns all show something. A second

@@ -31,31 +31,36 @@ const (
 	enoughFrames = 3
 )
 
-// Agreeing returns how many distinct published frames of a video are similar to a reader's frames,
+// Agreeing returns how many distinct frames a reader's video and a published video have in common,
 // or 0 if that is too little for a match. asked must have all of the reader's frames.
 //
 // Three distinct frames are a match. A shot in which little moves does not have that many, so
 // fewer also match if they account for at least half of the reader's frames. One picture that two
-// otherwise different videos share is not a match, however often it is published or asked for.
+// otherwise different videos share is not a match, however often the signer publishes it.
 func Agreeing(asked, published []iscc.Code) int {
-	var agreeing []iscc.Code
-	found := make([]bool, len(asked))
-	for _, frame := range published {
-		hit := false
-		for i, code := range asked {
-			if code.Similar(frame) {
-				found[i], hit = true, true
-			}
-		}
-		if hit {
-			agreeing = appendDistinct(agreeing, frame, keyFrameBits)
-		}
-	}
-	missed := len(slices.DeleteFunc(found, func(hit bool) bool { return hit }))
-	if len(agreeing) < enoughFrames && 2*missed > len(asked) {
+	ofPublished, _ := distinctHits(published, func(frame iscc.Code) bool {
+		return slices.ContainsFunc(asked, func(code iscc.Code) bool { return code.Similar(frame) })
+	})
+	ofAsked, found := distinctHits(asked, func(code iscc.Code) bool {
+		return slices.ContainsFunc(published, code.Similar)
+	})
+	frames := min(ofPublished, ofAsked)
+	if frames < enoughFrames && 2*found < len(asked) {
 		return 0
 	}
-	return len(agreeing)
+	return frames
+}
+
+// distinctHits counts the frames for which hit is true: the distinct ones, and all of them.
+func distinctHits(frames []iscc.Code, hit func(iscc.Code) bool) (distinct, all int) {
+	var list []iscc.Code
+	for _, frame := range frames {
+		if hit(frame) {
+			list = appendDistinct(list, frame, keyFrameBits)
+			all++
+		}
+	}
+	return len(list), all
 }
 
 // isNew reports whether a code says something, and is more than so many bits from all in a list.

@@ -9,8 +9,8 @@ import (
 // A code survives a shift of about 1.5 % of the picture. Signer and reader both cut windows, so
 // that for any crop of up to 10 % one window of each shows nearly the same part of the original.
 var (
-	signerMargins = []margins{{0.036, 0.084}, {0.084, 0.036}}
-	readerMargins = []margins{{0.004, 0.036}, {0.02, 0.02}, {0.036, 0.004}, {0.026, 0.074}}
+	signerMargins = []margins{{0.033, 0.077}, {0.077, 0.033}}
+	readerMargins = []margins{{0.004, 0.028}, {0.028, 0.004}}
 )
 
 // Crops returns the codes that a signer publishes beside a picture's own: four inner windows, and
@@ -59,17 +59,14 @@ func Views(picture *image.Gray) (codes []iscc.Code) {
 // subjects returns thumbnails of the entire picture and of its framings. It leaves out those with
 // too little detail, so entire may be nil.
 func subjects(picture *image.Gray) (entire *image.Gray, parts []*image.Gray) {
-	if picture.Rect.Dx() < iscc.Side || picture.Rect.Dy() < iscc.Side {
-		return nil, nil
-	}
 	picture = reduce(picture)
 	for _, box := range framings(picture) {
-		if part := thumbnail(picture, box); detailed(part) {
-			parts = append(parts, part)
+		if detailed(picture, box) {
+			parts = append(parts, thumbnail(picture, box))
 		}
 	}
-	if entire = thumbnail(picture, picture.Rect); !detailed(entire) {
-		return nil, parts
+	if detailed(picture, picture.Rect) {
+		entire = thumbnail(picture, picture.Rect)
 	}
 	return entire, parts
 }

@@ -11,7 +11,7 @@ import (
 const (
 	// workingSide bounds the longer side of a picture in which framings are searched.
 	workingSide = 1024
-	// thumbnailSide is the width and the height from which windows are cut and detail is measured.
+	// thumbnailSide is the width and the height from which windows are cut.
 	thumbnailSide = 128
 )
 

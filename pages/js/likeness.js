@@ -9,26 +9,28 @@ import { bitsOf, normalised, resample, SIDE, textOf, times } from "./iscc.js";
 /** The width and the height to which a video's frames are stretched. */
 export const FRAME_SIDE = 256;
 const FRAMES_PER_SECOND = 8;
-const KEY_FRAMES_PER_SECOND = 4;
+const KEY_FRAMES_PER_SECOND = 2;
 const MAX_FRAMES = 64;
 const MAX_ASKED = 128;
 const SAME_BITS = 4;
-const KEY_FRAME_BITS = 16;
+const KEY_FRAME_BITS = 24;
 const WORKING_SIDE = 1024;
 const THUMBNAIL_SIDE = 128;
 const SHADE_TOLERANCE = 3;
 const ANY_SHADE = -1;
 const SMALLEST_FRAMING = 10;
 const PLAIN_PERCENTS = [97, 60];
+const SMALLEST_SIDE = 48;
+const TILES_PER_SIDE = 8;
+const PAPER_PERCENT = 20;
+const MOST_PAPER_TILES = 48;
 const SIGNER_MARGINS = [
-  [0.036, 0.084],
-  [0.084, 0.036],
+  [0.033, 0.077],
+  [0.077, 0.033],
 ];
 const READER_MARGINS = [
-  [0.004, 0.036],
-  [0.02, 0.02],
-  [0.036, 0.004],
-  [0.026, 0.074],
+  [0.004, 0.028],
+  [0.028, 0.004],
 ];
 
 /** @param {Bits} a @param {Bits} b */
@@ -103,18 +105,34 @@ function peak(counts) {
   return shade;
 }
 
-/** @param {Grey} small a thumbnail */
-function detailed(small) {
-  const counts = histogram(small);
-  return 2 * near(counts, peak(counts)) < small.values.length;
-}
-
 const lineCounts = new Uint32Array(256); // reused, because a video has a hundred thousand lines
 
-/** Reports whether percent of a row or column have a shade. @param {Grey} line @param {number} shade @param {number} percent */
-function isPlain(line, shade, percent) {
-  const counts = histogram(line, lineCounts);
-  return 100 * near(counts, shade === ANY_SHADE ? peak(counts) : shade) >= percent * line.width * line.height;
+/**
+ * Reports whether percent of a row, column or tile have a shade.
+ * @param {Grey} area @param {number} shade @param {number} percent
+ */
+function isPlain(area, shade, percent) {
+  const counts = histogram(area, lineCounts);
+  return 100 * near(counts, shade === ANY_SHADE ? peak(counts) : shade) >= percent * area.width * area.height;
+}
+
+/** Reports whether a part of a picture shows enough to get further codes. @param {Grey} grey @param {Box} box */
+function detailed(grey, box) {
+  if (Math.min(box.width, box.height) < SMALLEST_SIDE) return false;
+  const part = partOf(grey, box);
+  const paper = peak(histogram(part));
+  const edges = (/** @type {number} */ side) =>
+    times(TILES_PER_SIDE + 1, (i) => Math.floor((i * side) / TILES_PER_SIDE));
+  const [xs, ys] = [edges(box.width), edges(box.height)];
+  let tiles = 0;
+  for (let row = 0; row < TILES_PER_SIDE; row++) {
+    for (let column = 0; column < TILES_PER_SIDE; column++) {
+      const [left, top] = [xs[column], ys[row]];
+      const tile = { left, top, width: xs[column + 1] - left, height: ys[row + 1] - top };
+      if (isPlain(partOf(part, tile), paper, PAPER_PERCENT)) tiles++;
+    }
+  }
+  return tiles <= MOST_PAPER_TILES;
 }
 
 /**
@@ -163,9 +181,9 @@ function framings(grey) {
 
 /** Returns thumbnails of the entire picture and of its framings, if they are detailed. @param {Grey} picture */
 function subjects(picture) {
-  if (picture.width < SIDE || picture.height < SIDE) return { entire: [], parts: [] };
   const grey = reduce(picture);
-  const thumbnails = (/** @type {Box[]} */ boxes) => boxes.map((box) => thumbnail(grey, box)).filter(detailed);
+  const thumbnails = (/** @type {Box[]} */ boxes) =>
+    boxes.filter((box) => detailed(grey, box)).map((box) => thumbnail(grey, box));
   return { entire: thumbnails([boundsOf(grey)]), parts: thumbnails(framings(grey)) };
 }
 
@@ -195,17 +213,18 @@ export function sampling(seconds) {
 
 /** Returns the part of a video's frames that lies between its bars. @param {Grey[]} frames at least one */
 export function withoutBars(frames) {
-  return content(boundsOf(frames[0]), (line) => {
+  const box = content(boundsOf(frames[0]), (line) => {
     const showing = frames.filter((frame) => !isPlain(partOf(frame, line), ANY_SHADE, PLAIN_PERCENTS[0]));
     return 4 * showing.length >= frames.length;
   });
+  const left = Math.min(box.left, FRAME_SIDE - box.left - box.width);
+  const top = Math.min(box.top, FRAME_SIDE - box.top - box.height);
+  return { left, top, width: FRAME_SIDE - 2 * left, height: FRAME_SIDE - 2 * top };
 }
 
 /** @param {Grey} frame @param {Box} box the result of withoutBars @returns {Bits} */
 export function frameCode(frame, box) {
-  if (box.width < SIDE || box.height < SIDE) return [];
-  const small = thumbnail(frame, box);
-  return detailed(small) ? bitsOf(normalised(small)) : [];
+  return detailed(frame, box) ? bitsOf(normalised(thumbnail(frame, box))) : [];
 }
 
 /** Returns the codes that a reader asks for. @param {Bits[]} codes those of all frames, in order */

@@ -14,7 +14,7 @@ import (
 var documentKinds = []struct {
 	name string
 	draw func(*rand.Rand) canvas
-}{{"page of text", page}, {"slide", slide}, {"title card", titleCard}}
+}{{"page of text", page}, {"slide", slide}, {"title card", titleCard}, {"chat of text", textChat}}
 
 // writeDocuments generates the originals of both halves in a folder.
 func writeDocuments(dir string, options Options) (sources []source, _ error) {

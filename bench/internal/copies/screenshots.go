@@ -8,6 +8,8 @@ import (
 
 const screenWidth, screenHeight = 540, 1170
 
+var chatGreen = rgb(0x075e54)
+
 // screenshot shows a photograph in a drawn imitation of a gallery, a social feed or a chat.
 func screenshot(random *rand.Rand, photo canvas) canvas {
 	return pick(random, inGallery, inFeed, inChat)(random, photo)
@@ -67,6 +69,26 @@ func inFeed(random *rand.Rand, photo canvas) canvas {
 }
 
 func inChat(random *rand.Rand, photo canvas) canvas {
+	width := 340 + random.IntN(80)
+	box := fit(photo, image.Pt(pick(random, 24, screenWidth-24-width), 130+random.IntN(300)), width)
+	screen, bubble := chatAround(random, box.Inset(-16))
+	screen.fill(box.Inset(-6), bubble)
+	screen.place(photo, box)
+	screen.roundCorners(box, 10, bubble)
+	screen.write(random, box.Max.Sub(image.Pt(80, 26)), 50, 14, white) // where the time is shown
+	screen.addToolbars(random, chatGreen, white)
+	return screen
+}
+
+// textChat draws a chat that has no picture.
+func textChat(random *rand.Rand) canvas {
+	screen, _ := chatAround(random, image.Rectangle{})
+	screen.addToolbars(random, chatGreen, white)
+	return screen
+}
+
+// chatAround draws messages on a wallpaper, except in a gap. It also returns the bubbles' colour.
+func chatAround(random *rand.Rand, gap image.Rectangle) (canvas, color.RGBA) {
 	theme := pick(random, // the wallpaper, its pattern, the bubbles and the text
 		[4]color.RGBA{rgb(0xece5dd), rgb(0xe0d8cc), white, black},
 		[4]color.RGBA{rgb(0x0b141a), rgb(0x182228), rgb(0x005c4b), white})
@@ -76,19 +98,12 @@ func inChat(random *rand.Rand, photo canvas) canvas {
 		stroke := pick(random, image.Rect(0, 0, 22, 2), image.Rect(0, 0, 2, 22))
 		screen.fill(stroke.Add(image.Pt(random.IntN(screenWidth), random.IntN(screenHeight))), pattern)
 	}
-	width := 340 + random.IntN(80)
-	box := fit(photo, image.Pt(pick(random, 24, screenWidth-24-width), 130+random.IntN(300)), width)
 	for y := 120; y < screenHeight; y += 60 {
 		message := image.Rect(18, y, 200+random.IntN(220), y+48).Add(image.Pt(pick(random, 0, 100), 0))
-		if !message.Overlaps(box.Inset(-16)) {
+		if !message.Overlaps(gap) {
 			screen.fill(message, bubble)
 			screen.write(random, message.Min.Add(image.Pt(10, 10)), message.Dx()-20, 20, ink)
 		}
 	}
-	screen.fill(box.Inset(-6), bubble)
-	screen.place(photo, box)
-	screen.roundCorners(box, 10, bubble)
-	screen.write(random, box.Max.Sub(image.Pt(80, 26)), 50, 14, white) // where the time is shown
-	screen.addToolbars(random, rgb(0x075e54), white)
-	return screen
+	return screen, bubble
 }
