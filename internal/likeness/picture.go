@@ -9,8 +9,8 @@ import (
 // A code survives a shift of about 1.5 % of the picture. Signer and reader both cut windows, so
 // that for any crop of up to 10 % one window of each shows nearly the same part of the original.
 var (
-	signerMargins = []margins{{0.033, 0.077}, {0.077, 0.033}}
-	readerMargins = []margins{{0.004, 0.028}, {0.028, 0.004}}
+	signerMargins = []margins{{0.03, 0.085}, {0.085, 0.03}}
+	readerMargins = []margins{{0, 0.03}, {0.03, 0}}
 )
 
 // Crops returns the codes that a signer publishes beside a picture's own: four inner windows, and

@@ -25,12 +25,12 @@ const TILES_PER_SIDE = 8;
 const PAPER_PERCENT = 20;
 const MOST_PAPER_TILES = 48;
 const SIGNER_MARGINS = [
-  [0.033, 0.077],
-  [0.077, 0.033],
+  [0.03, 0.085],
+  [0.085, 0.03],
 ];
 const READER_MARGINS = [
-  [0.004, 0.028],
-  [0.028, 0.004],
+  [0, 0.03],
+  [0.03, 0],
 ];
 
 /** @param {Bits} a @param {Bits} b */

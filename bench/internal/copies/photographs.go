@@ -19,13 +19,13 @@ var edits = []struct {
 }{
 	{"picture at half size, JPEG quality 30", 30, halve},
 	{"picture cropped by up to 10 %, anywhere", 75, func(random *rand.Rand, photo canvas) canvas {
-		return crop(random, photo, 0.1*random.Float64(), 0.1*random.Float64())
+		return crop(photo, 0.1*random.Float64(), 0.1*random.Float64(), random.Float64)
 	}},
-	{"picture cropped by exactly 10 %, anywhere", 75, func(random *rand.Rand, photo canvas) canvas {
-		return crop(random, photo, 0.1, 0.1)
+	{"picture cropped by 10 % at a corner", 75, func(random *rand.Rand, photo canvas) canvas {
+		return crop(photo, 0.1, 0.1, func() float64 { return pick(random, 0.0, 1.0) })
 	}},
 	{"picture cropped by 20 %, anywhere", 75, func(random *rand.Rand, photo canvas) canvas {
-		return crop(random, photo, 0.2, 0.2)
+		return crop(photo, 0.2, 0.2, random.Float64)
 	}},
 	{"mirrored picture", 75, mirror},
 	{"picture with a border", 75, addBorder},
@@ -60,11 +60,12 @@ func halve(_ *rand.Rand, photo canvas) canvas {
 	return half
 }
 
-// crop removes shares of the width and the height, which it divides at random between the edges.
-func crop(random *rand.Rand, photo canvas, ofWidth, ofHeight float64) canvas {
+// crop removes shares of the width and the height, of which position says how much is taken from
+// the left and from the top, from 0 to 1.
+func crop(photo canvas, ofWidth, ofHeight float64, position func() float64) canvas {
 	size := photo.Rect.Size()
 	cut := image.Pt(int(ofWidth*float64(size.X)+0.5), int(ofHeight*float64(size.Y)+0.5))
-	from := image.Pt(random.IntN(cut.X+1), random.IntN(cut.Y+1))
+	from := image.Pt(int(position()*float64(cut.X)+0.5), int(position()*float64(cut.Y)+0.5))
 	cropped := newCanvas(size.X-cut.X, size.Y-cut.Y, black)
 	cropped.place(photo, photo.Rect.Sub(from))
 	return cropped

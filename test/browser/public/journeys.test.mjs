@@ -2,6 +2,7 @@
 import "./lookup.mjs";
 import "./search.mjs";
 import "./copies.mjs";
+import "./frames.mjs";
 import "./share.mjs";
 import "./badge.mjs";
 import "./proof.mjs";
