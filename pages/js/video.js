@@ -7,6 +7,8 @@ import { askedFrames, FRAME_SIDE, frameCode, keyFrames, sampling, withoutBars } 
 const TIME_LIMIT = 60_000;
 /** A player that answers nothing for this many milliseconds has given up. */
 const STALL_LIMIT = 30_000;
+/** A frame that is not announced within this many milliseconds of a seek is taken as it is. */
+const FRAME_LIMIT = 1000;
 
 /** This browser cannot play the file, or does not let scripts see its frames. */
 export class UnplayableError extends Error {
@@ -40,6 +42,36 @@ async function next(video, type, signal) {
 function seek(video, seconds, signal) {
   video.currentTime = seconds;
   return next(video, "seeked", signal);
+}
+
+/**
+ * Returns a function that seeks, and resolves once the player shows the new frame. A busy browser
+ * reports the end of a seek while it still shows the old frame. Some browsers announce no frames,
+ * and none does in a hidden tab, so the function stops waiting after three silences in a row.
+ * @param {HTMLVideoElement} video @param {AbortSignal} [signal]
+ */
+function frameSeeker(video, signal) {
+  let silences = "requestVideoFrameCallback" in video ? 0 : Infinity;
+  let shownTime = -1;
+  return async (/** @type {number} */ seconds) => {
+    if (silences >= 3 || document.hidden) return seek(video, seconds, signal);
+    let request = 0;
+    let timer;
+    const announced = new Promise((resolve) => {
+      request = video.requestVideoFrameCallback(function check(_, { mediaTime }) {
+        if (mediaTime === shownTime) request = video.requestVideoFrameCallback(check);
+        else resolve(true);
+        shownTime = mediaTime;
+      });
+    });
+    await seek(video, seconds, signal);
+    const silent = new Promise((resolve) => {
+      timer = setTimeout(resolve, FRAME_LIMIT, false);
+    });
+    silences = (await Promise.race([announced, silent])) ? 0 : silences + 1;
+    clearTimeout(timer);
+    video.cancelVideoFrameCallback(request);
+  };
 }
 
 /** Returns the length of a video in seconds. @param {HTMLVideoElement} video @param {AbortSignal} [signal] */
@@ -109,9 +141,10 @@ export async function videoCodes(file, role, { signal, onProgress, timeLimit = T
     const context = newCanvas(FRAME_SIDE, FRAME_SIDE);
     context.imageSmoothingQuality = "high";
     const deadline = performance.now() + timeLimit;
+    const showFrame = frameSeeker(video, signal);
     const read = [];
     for (const i of coarseToFine(count)) {
-      await seek(video, i * interval + 0.001, signal); // rounding must not select the frame before
+      await showFrame(i * interval + 0.001); // rounding must not select the frame before
       read.push({ i, frame: frameOf(video, context) });
       onProgress?.(read.length, count);
       if (performance.now() >= deadline) break;
