@@ -84,7 +84,7 @@ var layout = []struct {
 	{"internal/intake", []string{"internal/block", "internal/budget", "internal/erasure", "internal/keyhistory", "client", "protocol", "verifier", "translog", "store"}},
 	{"internal/verdict", []string{"internal/keyhistory", "internal/refusal", "internal/metered", "protocol", "discovery", "verifier", "translog", "store", "client", "issuers", "assertions"}},
 	{"internal/savedproof", []string{"internal/logindex", "internal/refusal", "protocol", "discovery", "translog", "store", "client", "hosted", "assertions", "internal/withholding"}},
-	{"internal/organisation", []string{"internal/refusal", "protocol", "client", "hosted", "accounts", "audit", "feed"}},
+	{"internal/organisation", []string{"internal/refusal", "protocol", "client", "issuers", "hosted", "accounts", "audit", "feed"}},
 	{"internal/private", []string{"internal/keyhistory", "internal/refusal", "internal/revocation", "protocol", "store", "client", "history"}},
 	{"internal/personal", []string{"internal/private", "internal/refusal", "protocol", "client", "accounts", "audit", "history"}},
 	{"internal/partner", []string{"internal/block", "store", "internal/private", "internal/erasure", "internal/declaration", "internal/keystatus", "internal/refusal", "internal/intake", "internal/personal", "protocol", "client", "issuers", "hosted", "events", "accounts", "audit", "history"}},

@@ -122,7 +122,7 @@ func TestLinks(t *testing.T) {
 		{name: "expired", before: func(n *node, _ string) { n.wait(accounts.LinkLifetime) }, nonce: mine, userAgent: firefox, refused: accounts.NotFound, event: accounts.EventLogIn},
 		{name: "in another browser", nonce: other, userAgent: firefox, refused: accounts.Forbidden, event: accounts.EventIntercepted, mailed: "belongs to another browser"},
 		{name: "without a cookie", userAgent: firefox, refused: accounts.Forbidden, event: accounts.EventIntercepted, mailed: "belongs to another browser"},
-		{name: "on another device", nonce: mine, userAgent: phone, refused: accounts.Forbidden, event: accounts.EventIntercepted, mailed: "at node.test in Safari on iOS, but it belongs to another device"},
+		{name: "on another device", nonce: mine, userAgent: phone, refused: accounts.Forbidden, event: accounts.EventIntercepted, mailed: "at node.test in Safari on iOS, but the link belongs to another device"},
 		{name: "a second time", before: func(n *node, token string) {
 			if _, err := n.UseLink(token, mine, accounts.DeviceOf(firefox)); err != nil {
 				n.t.Error(err)

@@ -37,13 +37,18 @@ const (
 	offersTable        table[Subject]      = "offers"        // keyed hash of the code
 	offeredTable       table[[]byte]       = "offered"       // keyed hash of issuer and subject → key in offers
 	outboxTable        table[storedAlert]  = "outbox"        // account ID, number
+	keyNotesTable      table[KeyNote]      = "key notes"     // organisation ID, 8 random bytes
+	ownedKeysTable     table[struct{}]     = "owned keys"    // account ID, key in key notes
 )
 
 // ofAccounts are the tables with what belongs to an account.
 var ofAccounts = []string{
 	string(accountsTable), string(sessionsTable), string(passkeysTable), string(eventsTable), string(subjectsTable),
-	string(outboxTable),
+	string(outboxTable), string(ownedKeysTable),
 }
+
+// ofOrganisations are the tables with what belongs to an organisation.
+var ofOrganisations = []string{string(organisationsTable), string(keyNotesTable)}
 
 // byHash are the tables that do not outlast their master key as they are.
 var byHash = []string{
@@ -110,7 +115,7 @@ func (a *Accounts) prepare() error {
 		return err
 	}
 	return a.db.Update(func(tx kv.Tx) error {
-		for _, name := range slices.Concat(byHash, ofAccounts, []string{string(organisationsTable)}) {
+		for _, name := range slices.Concat(byHash, ofAccounts, ofOrganisations) {
 			if _, err := tx.CreateBucket([]byte(name)); err != nil {
 				return err
 			}

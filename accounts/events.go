@@ -28,6 +28,7 @@ const (
 	EventRole           EventKind = "role-changed"
 	EventLinked         EventKind = "subject-linked"
 	EventUnlinked       EventKind = "subject-unlinked"
+	EventDeviceLost     EventKind = "device-lost" // its owner reported a device as lost
 )
 
 const (

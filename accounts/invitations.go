@@ -129,7 +129,7 @@ func (a *Accounts) invitationMail(to, name string) *Mail {
 	}
 	return &Mail{
 		To:      to,
-		Subject: "An invitation at " + a.host(),
+		Subject: "You have an invitation at " + a.host(),
 		Text: fmt.Sprintf(`You are invited to %s at %s.
 
 To see the invitation, log in with this email address within %d days.

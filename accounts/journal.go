@@ -44,6 +44,7 @@ var accessReaders = map[string]accessReader{
 		return revocation.States{invitationKey(nil, i.Expires): revocation.Active}
 	}),
 	string(organisationsTable): byContent(organisationsTable, organisationAccess),
+	string(keyNotesTable):      byContent(keyNotesTable, keyNoteAccess),
 }
 
 func byExistence(kind revocation.Kind) accessReader {

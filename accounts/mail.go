@@ -19,21 +19,20 @@ func (a *Accounts) linkMail(l *link, token string, d Device) *Mail {
 	use := "log in"
 	switch {
 	case l.Session != nil:
-		use = "confirm that it is you"
+		use = "confirm your identity"
 	case l.Account == nil:
 		use = "sign up"
 	}
 	return &Mail{
 		To:      l.Email,
 		Subject: fmt.Sprintf("Your link to %s at %s", use, a.host()),
-		Text: fmt.Sprintf(`Open this link to %s at %s,
-in the browser where you asked for it (%s):
+		Text: fmt.Sprintf(`Use this link to %s at %s.
+Open it in the browser where you asked for it (%s):
 
 %s/auth/link?token=%s
 
-The link works once and expires ten minutes after you asked for it.
-If you did not ask for it, you can ignore this email. The link does not work
-in any other browser.
+The link works once, only in that browser, and expires after ten minutes.
+If you did not ask for it, you can ignore this email.
 `, use, a.host(), d, a.o.URL, token),
 	}
 }
@@ -42,7 +41,7 @@ in any other browser.
 func (a *Accounts) interceptionAlert(d Device, belongs string) (subject, text string) {
 	return "A link to your account at " + a.host() + " was refused",
 		fmt.Sprintf(`Somebody opened a link to your account at %s in %s,
-but it belongs to %s. The link was refused and no longer works.
+but the link belongs to %s. It was refused and no longer works.
 
 If that was you, ask for a new link in the browser where you want to log in.
 If it was not you, somebody may be reading your email. Change the password of

@@ -153,11 +153,15 @@ func (a *Accounts) mailMembers(id, subject, text string, recipients ...Role) err
 		if o == nil || err != nil {
 			return err
 		}
-		for _, m := range o.Members {
-			if slices.Contains(recipients, m.Role) {
-				err = errors.Join(err, a.alert(tx, m.Account, subject, text))
-			}
-		}
-		return err
+		return a.alertRoles(tx, o, subject, text, recipients...)
 	})
+}
+
+func (a *Accounts) alertRoles(tx kv.Tx, o *organisation, subject, text string, recipients ...Role) (err error) {
+	for _, m := range o.Members {
+		if slices.Contains(recipients, m.Role) {
+			err = errors.Join(err, a.alert(tx, m.Account, subject, text))
+		}
+	}
+	return err
 }

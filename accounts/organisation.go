@@ -152,6 +152,10 @@ func (a *Accounts) leave(tx kv.Tx, account, id []byte) error {
 	if err != nil || owner == nil {
 		return err
 	}
+	waits := func(n *KeyNote) bool { return n.Request != nil && n.Owner == accountID(account) }
+	if _, err := a.removeNotes(tx, id, waits); err != nil {
+		return err
+	}
 	owner.Organisations = slices.DeleteFunc(owner.Organisations, func(o []byte) bool { return bytes.Equal(o, id) })
 	return accountsTable.put(a.keys, tx, account, owner)
 }
@@ -291,7 +295,8 @@ func (a *Accounts) DeleteOrganisation(s *Session, id string) error {
 	})
 }
 
-func (a *Accounts) endOrganisation(tx kv.Tx, id []byte, o *organisation) (err error) {
+func (a *Accounts) endOrganisation(tx kv.Tx, id []byte, o *organisation) error {
+	_, err := a.removeNotes(tx, id, func(*KeyNote) bool { return true })
 	for _, i := range o.Invited {
 		err = errors.Join(err, a.uninvite(tx, i.Email, id))
 	}

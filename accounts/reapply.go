@@ -29,7 +29,8 @@ func (a *Accounts) ReapplyRevocations(release func(organisation string) error) (
 	err := db.DB.Update(func(tx kv.Tx) error { // the journal has all of this already
 		r := &reapplication{Accounts: a, tx: tx, journal: a.o.Revocations, release: release}
 		// Organisations come before accounts, since the only owner of one cannot be removed.
-		for _, step := range []func() error{r.endLogIns, r.organisations, r.invitations, r.subjects, r.documents} {
+		steps := []func() error{r.endLogIns, r.organisations, r.invitations, r.subjects, r.keyRequests, r.documents}
+		for _, step := range steps {
 			if err := step(); err != nil {
 				return err
 			}

@@ -2,6 +2,7 @@ package accounts
 
 import (
 	"bytes"
+	"slices"
 
 	"mirnode/store/kv"
 )
@@ -9,7 +10,7 @@ import (
 // reseal seals everything under the present keys, after the master key was replaced. Addresses are
 // found by keyed hashes, so they move. Links and codes that wait are forgotten: people ask for new ones.
 func (a *Accounts) reseal(tx kv.Tx, former *keys) error {
-	for _, name := range append([]string{string(organisationsTable)}, ofAccounts...) {
+	for _, name := range slices.Concat(ofOrganisations, ofAccounts) {
 		b := tx.Bucket([]byte(name))
 		for _, key := range keysOf(b, nil) {
 			document, err := former.Open(b.Get(key), boundTo(name, key))

@@ -18,6 +18,8 @@ type Export struct {
 	Events   []Event
 	// Organisations that it is in.
 	Organisations []Organisation
+	// Keys are the notes on the signing keys that it owns.
+	Keys []KeyNote
 }
 
 // Export returns all that is held on a session's account.
@@ -26,7 +28,7 @@ func (a *Accounts) Export(s *Session) (*Export, error) {
 		return nil, err
 	}
 	e := &Export{Account: s.Account, Email: s.Email}
-	var failed [5]error
+	var failed [6]error
 	failed[0] = a.db.Update(func(tx kv.Tx) error {
 		owner, err := accountsTable.get(a.keys, tx, s.account)
 		if err != nil {
@@ -39,6 +41,7 @@ func (a *Accounts) Export(s *Session) (*Export, error) {
 	e.Sessions, failed[2] = a.Sessions(s)
 	e.Events, failed[3] = a.Events(s)
 	e.Organisations, _, failed[4] = a.Organisations(s)
+	e.Keys, failed[5] = a.OwnKeyNotes(s)
 	return e, errors.Join(failed[:]...)
 }
 
@@ -73,6 +76,9 @@ func (a *Accounts) remove(tx kv.Tx, id []byte) error {
 	}
 	err = subjectsTable.each(a.keys, tx, id, func(_ []byte, s *Subject) error { return a.unindexSubject(tx, s) })
 	if err != nil {
+		return err
+	}
+	if err := removeOwnedNotes(tx, id); err != nil {
 		return err
 	}
 	for _, name := range ofAccounts {

@@ -194,6 +194,29 @@ func (a *Accounts) EndSession(current *Session, id string) error {
 	})
 }
 
+// EndLostSessions ends those of the account's sessions whose IDs are given, and returns their IDs. It
+// ignores IDs of sessions that have ended already. It also records the loss among the account's events,
+// and ends any log-in links that are waiting, since the lost device may have asked for one.
+func (a *Accounts) EndLostSessions(current *Session, ids []string) (ended []string, _ error) {
+	err := a.db.Update(func(tx kv.Tx) error {
+		var keys [][]byte
+		ended = nil
+		for _, key := range keysOf(tx.Bucket([]byte(sessionsTable)), current.account) {
+			if id := hex.EncodeToString(key[accountBytes:]); slices.Contains(ids, id) {
+				keys, ended = append(keys, key), append(ended, id)
+			}
+		}
+		if err := a.removeLinks(tx, func(l *link) bool { return bytes.Equal(l.Account, current.account) }); err != nil {
+			return err
+		}
+		if err := a.end(tx, current, keys); err != nil {
+			return err
+		}
+		return a.record(tx, current.account, Event{Kind: EventDeviceLost, Device: current.Device})
+	})
+	return ended, err
+}
+
 // EndReplaced ends the session of a token that a browser gives up for the session s. It does nothing
 // if the token opens no session, or opens s itself.
 func (a *Accounts) EndReplaced(token string, s *Session) error {

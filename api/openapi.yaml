@@ -5114,6 +5114,225 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/FeedEvent'}
               examples: {one: {value: {id: '1797607800000000', type: feed.test, timestamp: '2026-12-18T15:30:00.000Z', alert: false, data: {}}}}
+  /issuers/{issuerId}/attention:
+    get:
+      operationId: attention
+      tags: [organisations]
+      summary: List what needs attention
+      description: |
+        For members of the issuer's organisation, and for API keys with the scope `manage`. Members who are not admins see only lost keys,
+        conflicts and namesakes. Each kind of item has its own limit, so that a flood of one kind hides nothing else.
+      security: [{ApiKey: []}, {Session: []}]
+      parameters:
+        - {$ref: '#/components/parameters/IssuerId'}
+      responses:
+        <<: *refusals
+        '200':
+          description: The items, the most urgent kinds first.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Attention'}
+              examples: {one: {value: {items: [{kind: conflict, id: conflict-005d2c0f6a5c1f3e1b6d0c4a0f9f0e2b7a, since: '2026-11-22T12:00:00Z', domain: rival.example, issuerId: issuer_0123456789abcdef0123456789abcdef, files: 1, conflicts: [{artifactHash: 1c9b26e4f0d84a5b7c3e2f6a8d0b4c7e9f1a3b5c7d9e0f2a4b6c8d0e1f3a5b7c, yourAssertionId: assertion_5d2c0f6a5c1f3e1b6d0c4a0f9f0e2b7a3d4c5b6a79881726354453627180918a, yourType: ISSUED_BY, assertionId: assertion_7a3d4c5b6a79881726354453627180918a5d2c0f6a5c1f3e1b6d0c4a0f9f0e2b, type: DISPUTE, issuerId: issuer_0123456789abcdef0123456789abcdef, domain: rival.example, domainSince: '2026-10-01T09:00:00Z', seenAt: '2026-11-22T12:00:00Z'}]}], more: false, asOf: '1204510'}}}
+  /issuers/{issuerId}/attention/dismiss:
+    post:
+      operationId: dismissAttention
+      tags: [organisations]
+      summary: Dismiss an item
+      description: |
+        Scope `manage`. The item disappears for the whole team. Conflicts that have arrived since `asOf` stay.
+      security: [{ApiKey: []}, {Session: []}]
+      parameters:
+        - {$ref: '#/components/parameters/IssuerId'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [id, asOf], additionalProperties: false, properties: {id: {type: string}, asOf: {type: string, description: 'From the answer that listed the item.'}}}
+            examples: {one: {value: {id: conflict-005d2c0f6a5c1f3e1b6d0c4a0f9f0e2b7a, asOf: '1204510'}}}
+      responses:
+        <<: *refusals
+        '200':
+          description: What is left.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Attention'}
+              examples: {one: {value: {items: [], more: false, asOf: '1204511'}}}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+  /issuers/{issuerId}/conflicts:
+    get:
+      operationId: listConflicts
+      tags: [organisations]
+      summary: List the conflicts about the issuer's files
+      description: |
+        For members, and for API keys with the scope `manage`. The files are in the order of their hashes. Dismissed conflicts are included, unless `item` is given.
+      security: [{ApiKey: []}, {Session: []}]
+      parameters:
+        - {$ref: '#/components/parameters/IssuerId'}
+        - {name: item, in: query, description: 'Only the conflicts of the item with this ID.', schema: {type: string}}
+        - {name: limit, in: query, description: 'Files on a page.', schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
+        - {name: cursor, in: query, description: 'The `nextCursor` of the previous page.', schema: {type: string}}
+      responses:
+        <<: *refusals
+        '200':
+          description: One page.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {type: object, required: [conflicts], additionalProperties: false, properties: {conflicts: {type: array, items: {$ref: '#/components/schemas/Conflict'}}, nextCursor: {type: string}}}
+              examples: {one: {value: {conflicts: [{artifactHash: 1c9b26e4f0d84a5b7c3e2f6a8d0b4c7e9f1a3b5c7d9e0f2a4b6c8d0e1f3a5b7c, yourAssertionId: assertion_5d2c0f6a5c1f3e1b6d0c4a0f9f0e2b7a3d4c5b6a79881726354453627180918a, yourType: ISSUED_BY, assertionId: assertion_7a3d4c5b6a79881726354453627180918a5d2c0f6a5c1f3e1b6d0c4a0f9f0e2b, type: DISPUTE, issuerId: issuer_0123456789abcdef0123456789abcdef, domain: rival.example, domainSince: '2026-10-01T09:00:00Z', seenAt: '2026-11-22T12:00:00Z'}]}}}
+  /issuers/{issuerId}/signing-keys:
+    get:
+      operationId: listTeamKeys
+      tags: [organisations]
+      summary: List the signing keys with their labels, owners and last uses
+      description: |
+        For members, and for API keys with the scope `manage`. Labels and owners are private to the issuer's organisation.
+      security: [{ApiKey: []}, {Session: []}]
+      parameters:
+        - {$ref: '#/components/parameters/IssuerId'}
+      responses:
+        <<: *refusals
+        '200':
+          description: The keys in the record, followed by those that are waiting for approval.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {type: object, required: [keys], additionalProperties: false, properties: {keys: {type: array, items: {$ref: '#/components/schemas/TeamKey'}}}}
+              examples: {one: {value: {keys: [{issuerId: issuer_0f5cb7a2d7b7e2b44b7fb2c6a1c6ad4e, fingerprint: acdf3f5ebb0aa26dd0eabbd5881e35a1010d13d6834b0cc64f06ee1ca9ca75b6, algorithm: Ed25519, pub: nDCfp4jp9ApqzOqLkMu4iaNyefVyEJZcJSdD6Ys2P5Y, state: active, created: '2026-11-01T08:30:00Z', label: Picture desk laptop, owner: acc_0123456789abcdef0123456789abcdef, lastUsed: '2026-11-22T12:00:00Z', anchor: endorsement}]}}}
+  /issuers/{issuerId}/signing-keys/{fingerprint}:
+    patch:
+      operationId: noteKey
+      tags: [organisations]
+      summary: Change a key's label or owner
+      description: |
+        Scope `manage`. Members can change the labels of their own keys. A person who changes the owner needs a confirmation of the last ten minutes.
+      security: [{ApiKey: []}, {Session: []}]
+      parameters:
+        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/Fingerprint'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, additionalProperties: false, properties: {label: {type: string, maxLength: 60}, owner: {type: string, description: 'The ID of the account of a member, or an empty text for nobody.'}}}
+            examples: {one: {value: {label: Picture desk laptop}}}
+      responses:
+        <<: *refusals
+        '200':
+          description: The key.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/TeamKey'}
+              examples: {one: {value: {issuerId: issuer_0f5cb7a2d7b7e2b44b7fb2c6a1c6ad4e, fingerprint: acdf3f5ebb0aa26dd0eabbd5881e35a1010d13d6834b0cc64f06ee1ca9ca75b6, algorithm: Ed25519, pub: nDCfp4jp9ApqzOqLkMu4iaNyefVyEJZcJSdD6Ys2P5Y, state: active, created: '2026-11-01T08:30:00Z', label: Picture desk laptop, owner: acc_0123456789abcdef0123456789abcdef}}}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+  /issuers/{issuerId}/key-requests:
+    post:
+      operationId: requestKey
+      tags: [organisations]
+      summary: Ask for the approval of a signing key
+      description: |
+        For any member, with a confirmation of the last ten minutes. `signature` is the new key's signature of `mir-key-possession:1:ISSUER-ID:ACCOUNT-ID`.
+        Admins and owners get an email. A member can have three requests waiting, and each expires after 14 days.
+      security: [{Session: []}]
+      parameters:
+        - {$ref: '#/components/parameters/IssuerId'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [publicKey, signature], additionalProperties: false, properties: {algorithm: {type: string}, publicKey: {type: string, description: 'PEM, or base64 of the DER or raw form.'}, signature: {type: string}, label: {type: string, maxLength: 60}}}
+            examples: {one: {value: {publicKey: 'MCowBQYDK2VwAyEAnDCfp4jp9ApqzOqLkMu4iaNyefVyEJZcJSdD6Ys2P5Y=', signature: 'scBiJypC1J7BU4QSpeB06R315YcPlfEk6o2Ajgq6+lKJ0lOmwsPPqeBT7CJbfnm8i5RL5Xqw94ZQLuJSsivzDw==', label: Picture desk laptop}}}
+      responses:
+        <<: *refusals
+        '201':
+          description: The key is waiting for approval.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/TeamKey'}
+              examples: {one: {value: {issuerId: issuer_0f5cb7a2d7b7e2b44b7fb2c6a1c6ad4e, fingerprint: acdf3f5ebb0aa26dd0eabbd5881e35a1010d13d6834b0cc64f06ee1ca9ca75b6, algorithm: Ed25519, pub: nDCfp4jp9ApqzOqLkMu4iaNyefVyEJZcJSdD6Ys2P5Y, state: waiting, created: '2026-11-01T08:30:00Z', label: Picture desk laptop, owner: acc_0123456789abcdef0123456789abcdef}}}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+  /issuers/{issuerId}/key-requests/{fingerprint}/approve:
+    post:
+      operationId: approveKey
+      tags: [organisations]
+      summary: Approve a member's key
+      description: |
+        Scope `manage`. A person needs a confirmation of the last ten minutes. The key is added to the issuer's record. It is not anchored until an
+        anchored key endorses it, or the domain publishes `dnsRecord`.
+      security: [{ApiKey: []}, {Session: []}]
+      parameters:
+        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/Fingerprint'}
+      responses:
+        <<: *refusals
+        '200':
+          description: The key.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/TeamKey'}
+              examples: {one: {value: {issuerId: issuer_0f5cb7a2d7b7e2b44b7fb2c6a1c6ad4e, fingerprint: acdf3f5ebb0aa26dd0eabbd5881e35a1010d13d6834b0cc64f06ee1ca9ca75b6, algorithm: Ed25519, pub: nDCfp4jp9ApqzOqLkMu4iaNyefVyEJZcJSdD6Ys2P5Y, state: active, created: '2026-11-01T08:30:00Z', label: Picture desk laptop, owner: acc_0123456789abcdef0123456789abcdef, anchor: home, dnsRecord: {name: _mir-key.news.example, value: mir-key=nDCfp4jp9ApqzOqLkMu4iaNyefVyEJZcJSdD6Ys2P5Y}}}}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+  /issuers/{issuerId}/key-requests/{fingerprint}:
+    delete:
+      operationId: declineKey
+      tags: [organisations]
+      summary: Decline or withdraw a request for a key
+      description: |
+        Scope `manage`. Members can withdraw their own requests.
+      security: [{ApiKey: []}, {Session: []}]
+      parameters:
+        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/Fingerprint'}
+      responses:
+        <<: *refusals
+        '200':
+          description: The request has ended.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {type: object, required: [removed], additionalProperties: false, properties: {removed: {type: string}}}
+              examples: {one: {value: {removed: acdf3f5ebb0aa26dd0eabbd5881e35a1010d13d6834b0cc64f06ee1ca9ca75b6}}}
+  /auth/lost-device:
+    post:
+      operationId: loseDevice
+      tags: [accounts]
+      summary: Report a lost device
+      description: |
+        Ends the device's sessions, revokes its keys as compromised from `since` on, cancels its requests for keys, and lists what the keys have signed since.
+        The person must have logged in or confirmed within the last ten minutes. A link is enough for their own keys, even if they have a passkey.
+        Admins can also name keys that have no owner. The request is safe to repeat.
+      security: [{Session: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [since], additionalProperties: false, properties: {since: {type: string, format: date-time}, sessions: {type: array, maxItems: 100, items: {type: string}, description: 'IDs from `GET /auth/sessions`.'}, keys: {type: array, maxItems: 100, items: {type: string}, description: 'Fingerprints. By default, the keys that these sessions added.'}}}
+            examples: {one: {value: {since: '2026-11-20T22:00:00Z', sessions: ['5d2c0f6a5c1f3e1b']}}}
+      responses:
+        <<: *refusals
+        '200':
+          description: What was ended, and what should be reviewed.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/LostDevice'}
+              examples: {one: {value: {endedSessions: ['5d2c0f6a5c1f3e1b'], revokedKeys: [{issuerId: issuer_0f5cb7a2d7b7e2b44b7fb2c6a1c6ad4e, fingerprint: acdf3f5ebb0aa26dd0eabbd5881e35a1010d13d6834b0cc64f06ee1ca9ca75b6, algorithm: Ed25519, pub: nDCfp4jp9ApqzOqLkMu4iaNyefVyEJZcJSdD6Ys2P5Y, state: revoked, created: '2026-11-01T08:30:00Z', label: Picture desk laptop, owner: acc_0123456789abcdef0123456789abcdef, revokedAt: '2026-11-22T10:00:00Z', compromisedAt: '2026-11-20T22:00:00Z'}], assertions: [], revokedAssertions: [], more: false}}}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
   /feed/keys:
     get:
       operationId: watchedKeys
@@ -5702,6 +5921,7 @@ components:
         events: {type: array, items: {$ref: '#/components/schemas/AccountEvent'}}
         organisations: {type: array, items: {$ref: '#/components/schemas/Organisation'}}
         links: {type: array, items: {$ref: '#/components/schemas/Link'}}
+        signingKeys: {type: array, items: {$ref: '#/components/schemas/KeyNote'}}
         queries: {$ref: '#/components/schemas/Queries'}
         rows: {type: array, items: {$ref: '#/components/schemas/ProvenRow'}, description: 'The account''s own rows of the access log, the newest 10,000.'}
     Person:
@@ -5815,10 +6035,103 @@ components:
       additionalProperties: false
       properties:
         id: {type: string}
-        type: {type: string, description: '`claim.logged`, `key.published`, `assertion.logged`, `assertion.disputed`, `assertion.revoked`, `signing-key.added`, `signing-key.endorsed`, `signing-key.revoked`, `issuer.namesake`, `erasure.requested`, `log.forked`, `webhook.failing`, `webhook.disabled`, `feed.test` or `feed.gap`. There may be more.'}
+        type: {type: string, description: '`claim.logged`, `key.published`, `assertion.logged`, `assertion.disputed`, `assertion.revoked`, `signing-key.added`, `signing-key.endorsed`, `signing-key.revoked`, `issuer.namesake`, `domain.failing`, `domain.lost`, `erasure.requested`, `log.forked`, `webhook.failing`, `webhook.disabled`, `feed.test` or `feed.gap`. There may be more.'}
         timestamp: {type: string, format: date-time}
         alert: {type: boolean}
         data: {type: object, additionalProperties: false, properties: {domain: {type: string}, keyFingerprint: {type: string}, seenBy: {type: string}, claimId: {type: string}, type: {type: string}, subject: {type: string}, assertionId: {type: string}, issuerId: {type: string}, artifactHash: {type: string}, yourAssertionId: {type: string}, endorsedBy: {type: string}, erasureId: {type: string}, origin: {type: string}, webhookId: {type: string}, error: {type: string}}}
+    Attention:
+      type: object
+      required: [items, more, asOf]
+      additionalProperties: false
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/AttentionItem'}}
+        more: {type: boolean, description: 'Some items were left out. They appear once others are dismissed or resolved.'}
+        asOf: {type: string, description: 'Names the moment of this answer, for dismissing an item.'}
+    AttentionItem:
+      type: object
+      required: [kind, since]
+      additionalProperties: false
+      properties:
+        kind: {type: string, description: '`lost-key`, `unknown-key`, `domain-lost`, `domain-failing`, `new-key`, `key-request`, `webhook`, `conflict` or `namesake`. There may be more.'}
+        id: {type: string, description: 'Present if the item can be dismissed.'}
+        since: {type: string, format: date-time}
+        domain: {type: string, description: 'Your domain, or the verified domain of the other issuer.'}
+        subdomains: {type: boolean, description: 'The conflicts come from several subdomains of `domain`.'}
+        issuerId: {$ref: '#/components/schemas/IssuerId'}
+        keyFingerprint: {$ref: '#/components/schemas/Hash'}
+        webhookId: {type: string}
+        error: {type: string, description: 'Why the last delivery to the webhook failed.'}
+        files: {type: integer, minimum: 1, maximum: 100, description: 'How many files are contested.'}
+        moreFiles: {type: boolean, description: 'There are more than `files`.'}
+        conflicts: {type: array, items: {$ref: '#/components/schemas/Conflict'}}
+    Conflict:
+      type: object
+      required: [artifactHash, yourAssertionId, yourType, assertionId, type, issuerId, seenAt]
+      additionalProperties: false
+      properties:
+        artifactHash: {$ref: '#/components/schemas/Hash'}
+        yourAssertionId: {$ref: '#/components/schemas/AssertionId'}
+        yourType: {type: string}
+        assertionId: {$ref: '#/components/schemas/AssertionId'}
+        type: {type: string, description: '`DISPUTE`, `ISSUED_BY` or `NOT_ISSUED_BY`.'}
+        issuerId: {$ref: '#/components/schemas/IssuerId'}
+        domain: {type: string, description: 'The verified domain of the other issuer. It is absent if that issuer has none, or is suspended.'}
+        domainSince: {type: string, format: date-time}
+        seenAt: {type: string, format: date-time, description: 'When this node received the assertion.'}
+    TeamKey:
+      type: object
+      required: [issuerId, fingerprint, algorithm, pub, state, created]
+      additionalProperties: false
+      properties:
+        issuerId: {$ref: '#/components/schemas/IssuerId'}
+        fingerprint: {$ref: '#/components/schemas/Hash'}
+        algorithm: {type: string}
+        pub: {type: string, description: 'The raw public key, in base64url.'}
+        state: {type: string, enum: [waiting, active, revoked]}
+        created: {type: string, format: date-time}
+        label: {type: string}
+        owner: {$ref: '#/components/schemas/AccountId'}
+        ownerEmail: {type: string, description: 'Never shown to an API key.'}
+        device: {type: string, description: 'Where the owner added the key. Never shown to an API key.'}
+        sessionId: {type: string, description: 'The session that added the key. Shown only to its owner.'}
+        lastUsed: {type: string, format: date-time, description: 'When the key last signed an assertion or a revocation, to the minute.'}
+        revokedAt: {type: string, format: date-time}
+        compromisedAt: {type: string, format: date-time}
+        anchor: {type: string, enum: [domain, endorsement, home]}
+        dnsRecord: {type: object, required: [name, value], additionalProperties: false, description: 'The TXT record that would anchor the key.', properties: {name: {type: string}, value: {type: string}}}
+    KeyNote:
+      type: object
+      required: [organisation, issuerId, fingerprint]
+      additionalProperties: false
+      properties:
+        organisation: {$ref: '#/components/schemas/OrgId'}
+        issuerId: {$ref: '#/components/schemas/IssuerId'}
+        fingerprint: {$ref: '#/components/schemas/Hash'}
+        label: {type: string}
+        device: {type: string}
+        sessionId: {type: string}
+        requested: {type: string, format: date-time, description: 'Present until the request for the key is decided.'}
+    SuspectAssertion:
+      type: object
+      required: [id, issuerId, artifactHash, type, keyFingerprint, createdAt]
+      additionalProperties: false
+      properties:
+        id: {$ref: '#/components/schemas/AssertionId'}
+        issuerId: {$ref: '#/components/schemas/IssuerId'}
+        artifactHash: {$ref: '#/components/schemas/Hash'}
+        type: {type: string}
+        keyFingerprint: {$ref: '#/components/schemas/Hash'}
+        createdAt: {type: string, format: date-time, description: 'When the home logged it.'}
+    LostDevice:
+      type: object
+      required: [endedSessions, revokedKeys, assertions, revokedAssertions, more]
+      additionalProperties: false
+      properties:
+        endedSessions: {type: array, items: {type: string}}
+        revokedKeys: {type: array, items: {$ref: '#/components/schemas/TeamKey'}}
+        assertions: {type: array, items: {$ref: '#/components/schemas/SuspectAssertion'}, description: 'What the keys have signed since the loss, as far as it is still active.'}
+        revokedAssertions: {type: array, items: {$ref: '#/components/schemas/AssertionId'}, description: 'The assertions for which the keys have signed a revocation since the loss.'}
+        more: {type: boolean, description: 'The lists may be incomplete.'}
     WatchedKeys:
       type: object
       required: [domain, keys]

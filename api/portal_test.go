@@ -12,7 +12,7 @@ func TestWhoSeesThePortal(t *testing.T) {
 	w := newTeam(t, audited)
 	news, owner := w.publisher(t, "Harbour News"), w.members[accounts.RoleOwner]
 	expect(t, owner.send("POST", "/orgs/"+w.id+"/issuers", "", "x-api-key", news.apiKey), 200, news.id)
-	for tabs, member := range map[string]int{"overview sign assertions match events keys team": 200, "domain api-keys webhooks usage audit": 403} {
+	for tabs, member := range map[string]int{"overview sign assertions match events keys team lost": 200, "domain api-keys webhooks usage audit": 403} {
 		for _, tab := range strings.Fields(tabs) {
 			for role, status := range map[accounts.Role]int{"": 403, accounts.RoleMember: member, accounts.RoleAdmin: 200} {
 				page := w.members[role].send("GET", "/portal/"+tab+"?issuer="+news.id, "", "Accept", "text/html")

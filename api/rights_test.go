@@ -81,7 +81,7 @@ func TestWhoMayDoWhat(t *testing.T) {
 	routes := append([]guardedRoute{
 		{"POST /claims", claim},
 		{"POST /claims/batch", batch},
-	}, slices.Insert(slices.Clone(guarded), len(guarded)-1, w.auditedRoutes()...)...) // while the node has a key
+	}, slices.Insert(slices.Clone(guarded), len(guarded)-1, slices.Concat(w.auditedRoutes(), w.teamRoutes())...)...) // while the node has a key
 	routes = append(routes,
 		guardedRoute{"GET /orgs", fixed("/orgs", "")},
 		guardedRoute{"POST /orgs", fixed("/orgs", `{"name":"x"}`)},
@@ -186,6 +186,9 @@ func (w *team) askers(p *publisher) []asker {
 		all = append(all, asker{string(role), func(method, target, body string) *httptest.ResponseRecorder {
 			if target == "/orgs/"+w.id+"/issuers" { // an issuer joins with its key
 				return w.members[role].send(method, target, body, "x-api-key", p.apiKey)
+			}
+			if body == ownKeyRequest {
+				body = keyRequest(p.id, w.members[role].account(), "key of the "+string(role))
 			}
 			return w.members[role].send(method, target, body, "x-issuer", p.id)
 		}})

@@ -92,8 +92,10 @@ func (a *API) buildRules() (r rules) {
 
 	r.organisations = &organisation.Rules{Accounts: o.Accounts, Hosted: o.Hosted, Logger: o.Logger, Now: o.Now}
 	if o.Feed != nil {
-		r.organisations.Webhooks = o.Feed
+		r.organisations.Webhooks, r.organisations.Feed = o.Feed, o.Feed
 	}
+	r.organisations.Keys, _ = o.Hosted.(organisation.SigningKeys) // HostedIssuers cannot gain methods
+	r.organisations.Directory, r.organisations.Assertions = o.Issuers, typed(o.Assertions)
 	r.people = &personal.Data{
 		Accounts: o.Accounts, Counter: counter, Organisations: r.organisations, Audit: o.Audit, Queries: o.Queries,
 		Private: o.Private,

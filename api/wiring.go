@@ -21,6 +21,7 @@ import (
 	"mirnode/api/internal/operator"
 	"mirnode/api/internal/peerapi"
 	"mirnode/api/internal/statusapi"
+	"mirnode/api/internal/teamapi"
 	"mirnode/api/internal/verifyapi"
 	"mirnode/api/internal/web"
 	"mirnode/api/internal/webdirectory"
@@ -109,6 +110,7 @@ func (a *API) build() []wire.Route {
 		Wire: a.wire, Auth: a.auth, Limit: a.limit,
 		Accounts: o.Accounts, People: rules.people, Organisations: rules.organisations,
 	}
+	teams := &teamapi.API{Wire: a.wire, Auth: a.auth, Limit: a.limit, Organisations: rules.organisations}
 
 	// The pages and the operator's listener show what the other parts know.
 	pages := &web.API{
@@ -143,7 +145,8 @@ func (a *API) build() []wire.Route {
 
 	return slices.Concat(claims.Routes(), issuers.Routes(), assertions.Routes(), feeds.Routes(), rows.Routes(),
 		logs.Routes(), status.Routes(), verify.Routes(), histories.Routes(), people.Routes(), pages.Routes(),
-		browsing.Routes(), portal.Routes(), declarations.Routes(), erasures.Routes(), a.documentRoutes())
+		browsing.Routes(), portal.Routes(), teams.Routes(), declarations.Routes(), erasures.Routes(),
+		a.documentRoutes())
 }
 
 func (a *API) buildFoundations() {

@@ -51,6 +51,7 @@ type AccountExport struct {
 	// Organisations that it is in.
 	Organisations []Organisation `json:"organisations"`
 	Links         []Link         `json:"links"`
+	SigningKeys   []KeyNote      `json:"signingKeys"` // the notes on the keys that it owns
 	// Queries are the newest about its links, and Rows its own newest in the access log: 10,000 each.
 	Queries *Queries    `json:"queries"`
 	Rows    []ProvenRow `json:"rows"`

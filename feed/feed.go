@@ -13,7 +13,9 @@
 // copy of the file is restored, so that no reader's cursor hides new events.
 //
 // monitor.go decides which keys are strange, own.go reports what is done in an issuer's own name, and
-// alert.go sends the mails. A [Feed] is safe for concurrent use.
+// alert.go sends the mails. Events pass, whereas what needs attention stays until somebody deals with
+// it: conflicts.go finds contested files, and attention.go lists them with everything else. A [Feed] is
+// safe for concurrent use.
 package feed
 
 import (
@@ -27,6 +29,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirnode/client"
 	"mirnode/internal/revocation"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -58,6 +61,11 @@ type Options struct {
 	Holds func(issuer, domain, fingerprint string) bool
 	// Mail sends a mail to those who manage an issuer, if there are any. It does not wait for the delivery.
 	Mail func(issuer, subject, text string) error
+	// Describe returns any issuer as this node sees it, or store.ErrNotFound. By default no issuer is
+	// known, so all that contest a file count as having no domain.
+	Describe func(ctx context.Context, issuer string) (client.Issuer, error)
+	// PortalURL is the address of the portal, to which mails lead; "" if the node has none.
+	PortalURL string
 
 	HTTP    HTTP   // for webhooks
 	KeyFile string // of the master key, under which their addresses and secrets are sealed
@@ -92,12 +100,16 @@ type Feed struct {
 	running sync.WaitGroup
 	look    chan struct{} // there is a domain that was never looked up
 
-	// writing is held during a change, and guards the four below.
+	// writing is held during a change, and guards the fields below.
 	writing sync.Mutex
 	watches map[string]*watch   // by issuer; one in here is never changed, only replaced
 	domains map[string][]string // the issuers that verified each
 	forks   map[string]bool     // logs whose fork was reported
 	read    uint64              // the last record that was followed
+
+	assessed     uint64 // the last record that the index of conflicts covers; behind read while it catches up
+	history      uint64 // the last record from before this start that needs no mail
+	reassessFrom []byte // the key of the contested file that is next in turn
 
 	lastID atomic.Uint64
 	topics sync.Map // issuer → *topic
@@ -113,6 +125,9 @@ func Open(o Options) (*Feed, error) {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
+	if o.Describe == nil {
+		o.Describe = func(context.Context, string) (client.Issuer, error) { return client.Issuer{}, store.ErrNotFound }
+	}
 	db, err := kv.OpenFormat(o.DB, o.Path, format, eventsBucket, expiredBucket, watchesBucket, forksBucket, hooksBucket)
 	if err != nil {
 		return nil, err
@@ -124,6 +139,7 @@ func Open(o Options) (*Feed, error) {
 	}
 	f.ctx, f.stop = context.WithCancel(context.Background())
 	if err = f.load(); err == nil {
+		f.history = f.read
 		_, err = f.ReapplyRevocations()
 	}
 	if err == nil {

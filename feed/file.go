@@ -27,6 +27,15 @@ var (
 	forksBucket = []byte("forks")
 	// webhooks: issuer, ID → hook.
 	hooksBucket = []byte("webhooks")
+
+	// Files of earlier versions lack the following buckets.
+
+	// conflicts: issuer, file → []conflict. The bucket's sequence is the last record that they cover.
+	conflictsBucket = []byte("conflicts")
+	// open conflicts: issuer, challenger, file → conflict, until it is dismissed.
+	openBucket = []byte("open conflicts")
+	// notices: issuer, ID of an item → notice.
+	noticesBucket = []byte("notices")
 )
 
 // eventKey needs no separator: all issuers' IDs have one length.
@@ -44,9 +53,40 @@ func putJSON(b kv.Bucket, key []byte, v any) error {
 	return b.Put(key, value)
 }
 
+// encodeValue encodes one of this package's own types, none of which can fail.
+func encodeValue(v any) []byte {
+	value, _ := strictjson.MarshalAnswer(v)
+	return value
+}
+
+// addBuckets creates the buckets that the file lacks. It writes nothing otherwise, so that a node
+// whose disk is full can start.
+func (f *Feed) addBuckets() error {
+	complete := false
+	err := f.db.View(func(tx kv.Tx) error {
+		complete = tx.Bucket(noticesBucket) != nil
+		return nil
+	})
+	if err != nil || complete {
+		return err
+	}
+	return f.db.Update(func(tx kv.Tx) error {
+		for _, name := range [][]byte{conflictsBucket, openBucket, noticesBucket} {
+			if _, err := tx.CreateBucket(name); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
 func (f *Feed) load() error {
+	if err := f.addBuckets(); err != nil {
+		return err
+	}
 	var next uint64
 	err := f.db.View(func(tx kv.Tx) error {
+		f.assessed = tx.Bucket(conflictsBucket).Sequence()
 		f.lastID.Store(tx.Bucket(eventsBucket).Sequence())
 		next = tx.Bucket(watchesBucket).Sequence()
 		if err := kv.Each(tx.Bucket(forksBucket), func(origin, _ []byte) error {
@@ -67,7 +107,7 @@ func (f *Feed) load() error {
 		return err
 	}
 	return f.change(func(c *change) error { // the file is new, or the store is an older copy
-		c.read, c.save = last, true
+		c.read, c.assessed, c.save = last, min(c.assessed, last), true
 		for _, issuer := range f.o.Issuers {
 			c.issuer(issuer)
 		}
@@ -99,6 +139,24 @@ type change struct {
 	forks   []string
 	hook    *hook // to be saved; may be nil
 	mails   []mail
+
+	assessed uint64
+	touched  map[[32]byte]bool // files whose conflicts may have changed
+	values   []storedValue     // written in this order
+}
+
+// storedValue is a value that a change writes, or deletes if it is nil.
+type storedValue struct{ bucket, key, value []byte }
+
+func (c *change) set(bucket, key, value []byte) {
+	c.values = append(c.values, storedValue{bucket, key, value})
+}
+
+func (v storedValue) write(tx kv.Tx) error {
+	if v.value == nil {
+		return tx.Bucket(v.bucket).Delete(v.key)
+	}
+	return tx.Bucket(v.bucket).Put(v.key, v.value)
 }
 
 // numbered is an event and its ID.
@@ -121,16 +179,17 @@ func (f *Feed) change(fill func(*change) error) error {
 	c := &change{
 		f: f, now: f.o.Now().UTC().Truncate(time.Millisecond), lastID: f.lastID.Load(), read: f.read,
 		events: map[string][]numbered{}, watches: map[string]*watch{},
+		assessed: f.assessed, touched: map[[32]byte]bool{},
 	}
 	if err := fill(c); err != nil {
 		return err
 	}
-	if c.save || len(c.events)+len(c.watches)+len(c.forks) > 0 {
+	if c.save || len(c.events)+len(c.watches)+len(c.forks)+len(c.values) > 0 {
 		if err := f.db.Update(c.write); err != nil {
 			return err
 		}
 	}
-	f.read = c.read
+	f.read, f.assessed = c.read, c.assessed
 	f.lastID.Store(c.lastID)
 	for issuer, w := range c.watches {
 		if f.setWatch(issuer, w); w.Domain != "" && !w.Looked {
@@ -178,6 +237,14 @@ func (c *change) write(tx kv.Tx) error {
 		if err := c.hook.save(tx); err != nil {
 			return err
 		}
+	}
+	for _, v := range c.values {
+		if err := v.write(tx); err != nil {
+			return err
+		}
+	}
+	if err := tx.Bucket(conflictsBucket).SetSequence(c.assessed); err != nil {
+		return err
 	}
 	if err := events.SetSequence(c.lastID); err != nil {
 		return err

@@ -72,7 +72,9 @@ func (c *change) follow() (more bool, err error) {
 	})
 	for i := 0; err == nil && i < len(records) && records[i].Seq <= last; i++ {
 		r := &records[i]
-		switch parsed, _ := protocol.ParseRecord(r.Kind, r.Raw); of := parsed.(type) { // it was parsed before
+		parsed, _ := protocol.ParseRecord(r.Kind, r.Raw) // it was parsed before
+		c.noteSignature(parsed, r)
+		switch of := parsed.(type) {
 		case *protocol.Claim:
 			c.claim(of)
 		case *protocol.Observation:
@@ -90,8 +92,17 @@ func (c *change) follow() (more bool, err error) {
 			err = c.revocation(of)
 		}
 	}
+	if err != nil {
+		return false, err
+	}
+	behind := c.assessed < c.read
 	c.save, c.read = last/saveEvery != c.read/saveEvery, last
-	return last < f.o.Store.Stats().LastSeq, err
+	if !behind {
+		c.assessed = last
+	} else if more, err = c.catchUp(); err != nil {
+		return false, err
+	}
+	return more || last < f.o.Store.Stats().LastSeq, c.assessTouched()
 }
 
 // watching yields the issuers that verified a domain, or one above it. The caller holds writing.
@@ -126,9 +137,14 @@ func describeClaim(data *client.FeedData, claim *protocol.Claim, own string) {
 func (c *change) assertion(a *protocol.Assertion, seq uint64) error {
 	f, p := c.f, &a.Payload
 	concerned := map[string]string{} // an assertion of each issuer
+	contradicted := map[string]bool{}
 	note := func(s *store.AssertionState) {
-		if issuer := string(s.Issuer); s.Seq < seq && issuer != p.IssuerID && f.watches[issuer] != nil {
+		if issuer := string(s.Issuer); s.Seq < seq && issuer != p.IssuerID && c.watch(issuer).Sequence > 0 {
 			concerned[issuer] = "assertion_" + hex.EncodeToString(s.IDHash[:])
+			if s.Revocation == nil && contradicts(p.Type, protocol.AssertionType(s.Type)) {
+				contradicted[issuer] = true
+			}
+			c.touched[p.Artifact] = true
 		}
 	}
 	query := store.ArtifactQuery{
@@ -150,12 +166,17 @@ func (c *change) assertion(a *protocol.Assertion, seq uint64) error {
 		if p.Disputes == own || p.Disputes == "" && p.Type == protocol.Dispute {
 			typ = client.FeedDispute
 		}
-		c.add(issuer, typ, typ == client.FeedDispute, client.FeedData{
+		c.add(issuer, typ, typ == client.FeedDispute || contradicted[issuer], client.FeedData{
 			AssertionID: p.ID(), Type: string(p.Type), Issuer: p.IssuerID, Artifact: hex.EncodeToString(p.Artifact[:]),
 			Yours: own,
 		})
 	}
 	return nil
+}
+
+// contradicts reports whether one of two types claims a file and the other denies it.
+func contradicts(a, b protocol.AssertionType) bool {
+	return a == protocol.IssuedBy && b == protocol.NotIssuedBy || a == protocol.NotIssuedBy && b == protocol.IssuedBy
 }
 
 // newForks tells all issuers of each log that forked, once.

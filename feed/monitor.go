@@ -35,6 +35,10 @@ type watch struct {
 	Keys     []client.WatchedKey `json:"keys"`
 
 	Namesakes namesakes `json:"namesakes,omitzero"`
+
+	// These outlast a change of the domain. Used is never changed, only replaced.
+	Conflicts [len(maxOfFile)]ration `json:"conflicts,omitzero"` // by the class of challengers
+	Used      map[string]time.Time   `json:"used,omitzero"`      // by the fingerprint of a signing key
 }
 
 func (w *watch) key(fingerprint string) *client.WatchedKey {
@@ -73,8 +77,9 @@ func (c *change) issuer(record *protocol.Issuer) bool {
 		return false
 	}
 	w := c.edit(record.ID)
-	if w.Domain != record.Domain {
-		*w = watch{Domain: record.Domain, Since: c.now}
+	if before := w.Domain; before != record.Domain {
+		*w = watch{Sequence: w.Sequence, Domain: record.Domain, Since: c.now, Conflicts: w.Conflicts, Used: w.Used}
+		c.domainChanged(record.ID, before, record.Domain)
 	}
 	w.Sequence, w.Own = record.Sequence, nil
 	for _, key := range record.Keys {
@@ -143,8 +148,8 @@ func (c *change) mailStrangeKey(issuer, text string) {
 
 // advice ends each mail about a strange key.
 const advice = `
-If the key is yours, all is well: "mir watch acknowledge" and the key
-ends the alerts about it.
+If the key is yours, confirm it under "Domain" in the portal, or with
+"mir watch acknowledge FINGERPRINT". That ends the alerts about it.
 
 If not, somebody else can change your DNS or your web server. Remove the key
 from the TXT records at _mir-key and from /.well-known/mir.json, and change
@@ -160,7 +165,8 @@ func (c *change) observation(o *protocol.Observation) {
 	}
 }
 
-// monitor looks up a domain when it is verified, and all of them from time to time.
+// monitor looks up a domain when it is verified, and all of them from time to time. At those times it
+// also does the periodic work on conflicts.
 func (f *Feed) monitor() {
 	tick := time.NewTicker(f.o.WatchEvery)
 	defer tick.Stop()
@@ -171,6 +177,10 @@ func (f *Feed) monitor() {
 			looking.Go(func() error { return f.lookUp(domain) })
 		}
 		f.warn("a domain's keys are not in the feed yet", looking.Wait())
+		if all {
+			f.warn("contested files have not been reassessed", f.change((*change).reassess))
+			f.warn("mails about conflicts are delayed", f.change((*change).mailOwed))
+		}
 		select {
 		case <-f.ctx.Done():
 		case <-f.look:

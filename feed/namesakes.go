@@ -1,6 +1,7 @@
 package feed
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"slices"
 	"time"
@@ -36,14 +37,19 @@ func (f *Feed) Namesake(issuer string, later client.Namesake) error {
 		c.issuer(record)
 		w := c.watch(issuer)
 		told := w.Namesakes
-		if w.Domain == "" || len(told.Zones) >= maxNamesakes || slices.Contains(told.Zones, zone) {
+		known := slices.Contains(told.Zones, zone)
+		if w.Domain == "" || !known && len(told.Zones) >= maxNamesakes {
 			return nil
+		}
+		if err := c.raiseOnce(issuer, namesakeItem(zone, later)); err != nil || known {
+			return err
 		}
 		told.Zones = append(slices.Clip(told.Zones), zone)
 		told.Mailed = slices.DeleteFunc(slices.Clone(told.Mailed), func(at time.Time) bool {
 			return c.now.Sub(at) >= 24*time.Hour
 		})
 		alert := namesakeAlert(w.Domain, later)
+		alert.Advice += f.whereToLook(issuer)
 		if len(told.Mailed) < maxNamesakeMails {
 			told.Mailed = append(told.Mailed, c.now)
 			c.alert(issuer, alert)
@@ -55,7 +61,16 @@ func (f *Feed) Namesake(issuer string, later client.Namesake) error {
 	})
 }
 
-// namesakeAlert leaves the namesake's name out of the mail, because a stranger has chosen it.
+func namesakeItem(zone string, later client.Namesake) client.AttentionItem {
+	sum := sha256.Sum256([]byte(zone))
+	return client.AttentionItem{
+		Kind: client.AttentionNamesake, ID: fmt.Sprintf("%s-%x", client.AttentionNamesake, sum[:16]),
+		Domain: later.Domain, Issuer: later.IssuerID,
+	}
+}
+
+// namesakeAlert leaves the namesake's name and domain out of the mail, because a stranger has chosen
+// them, and a mail program would turn the domain into a link.
 func namesakeAlert(own string, later client.Namesake) Alert {
 	likeness := "Its name looks the same as yours, and its domain looks like yours."
 	switch {
@@ -68,9 +83,8 @@ func namesakeAlert(own string, later client.Namesake) Alert {
 		Type:    client.FeedNamesake,
 		Data:    client.FeedData{Issuer: later.IssuerID, Domain: later.Domain},
 		Subject: "Another issuer could be mistaken for " + own,
-		Text: fmt.Sprintf("The issuer %s\nhas verified the domain %s.\n%s\n",
-			later.IssuerID, later.Domain, likeness),
-		Advice: namesakeAdvice,
+		Text:    fmt.Sprintf("The issuer %s\nhas verified a domain.\n%s\n", later.IssuerID, likeness),
+		Advice:  namesakeAdvice,
 	}
 }
 
@@ -79,6 +93,5 @@ If that issuer is yours, or has nothing to do with you, you need not do
 anything. Readers see each issuer's domain, and since when it has been verified.
 
 If it pretends to be you, report it to the operator of its home node and to
-the registrar of its domain. "mir watch --alerts --cursor 0" lists your recent
-alerts, including any that were not mailed.
+the registrar of its domain.
 `

@@ -77,14 +77,26 @@ func (c *change) keyChanges(record *protocol.Issuer, held *store.Record) error {
 				Text: "This key can now sign assertions in your name:\n" + key.Fingerprint,
 			})
 		}
+		if !listed && len(before.Keys) > 0 { // the first key is part of setting the issuer up
+			c.raise(record.ID, keyItem(client.AttentionNewKey, key.Fingerprint))
+		}
 		if !key.RevokedAt.IsZero() && (!listed || earlier.RevokedAt.IsZero()) {
-			c.keyRevoked(record.ID, key.Fingerprint)
+			c.keyRevoked(record.ID, key)
 		}
 	}
 	return nil
 }
 
-func (c *change) keyRevoked(issuer, fingerprint string) {
+func keyItem(kind, fingerprint string) client.AttentionItem {
+	return client.AttentionItem{Kind: kind, ID: kind + "-" + fingerprint, Fingerprint: fingerprint}
+}
+
+func (c *change) keyRevoked(issuer string, key *protocol.IssuerKey) {
+	fingerprint := key.Fingerprint
+	c.withdraw(issuer, keyItem(client.AttentionNewKey, fingerprint).ID)
+	if !key.CompromisedAt.IsZero() {
+		c.raise(issuer, keyItem(client.AttentionLostKey, fingerprint))
+	}
 	c.announce(issuer, Alert{
 		Type: client.FeedKeyRevoked, Data: client.FeedData{Fingerprint: fingerprint},
 		Subject: "A signing key of your issuer was revoked", Advice: keyAdvice,
@@ -106,6 +118,7 @@ func (c *change) revocation(r *protocol.Revocation) error {
 	switch a, err := c.f.o.Store.Assertion(c.f.ctx, r.AssertionHash()); {
 	case err == nil:
 		data.Type, data.Artifact = string(a.Type), hex.EncodeToString(a.Artifact[:])
+		c.touched[a.Artifact] = true
 	case !errors.Is(err, store.ErrNotFound) && !store.RecordDamaged(err):
 		return err
 	}

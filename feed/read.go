@@ -26,6 +26,7 @@ var types = []string{
 	client.FeedClaim, client.FeedAssertion, client.FeedDispute, client.FeedKey, client.FeedFork,
 	client.FeedWebhookFailing, client.FeedWebhookDisabled, client.FeedNamesake,
 	client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyEndorsed, client.FeedAssertionRevoked, client.FeedErasure,
+	client.FeedDomainFailing, client.FeedDomainLost,
 }
 
 // Filter selects events. Tests and gaps pass every filter.

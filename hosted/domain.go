@@ -279,6 +279,11 @@ func (h *Issuers) applyRecheck(
 		check.Verified, check.Detail = true, check.Domain+" has the record"
 	case !check.Answered && state.SilentSince.IsZero():
 		state.SilentSince = check.At
+		if tell := h.options.Silent; tell != nil {
+			if err := tell(issuer.id, check.Domain); err != nil {
+				h.warn("cannot tell an issuer that its domain is silent", issuer, err)
+			}
+		}
 	}
 	lost := !found && (check.Answered || check.At.Sub(state.SilentSince) >= maxUnreachable)
 	if lost {

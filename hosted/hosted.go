@@ -153,6 +153,8 @@ type Options struct {
 	Withheld *withholding.List
 	// Blocked returns why the operator has blocked an issuer, or "". It may be nil.
 	Blocked func(id string) (why string)
+	// Silent is told when the name servers of an issuer's verified domain stop answering. It may be nil.
+	Silent func(id, domain string) error
 }
 
 // Issuers has the issuers whose home is this node. It may be used from several goroutines.

@@ -91,13 +91,19 @@ func (h *Issuers) AddKey(
 				string(text),
 			"the signature is not this key's over the challenge")
 	}
-	if err := issuer.acquire(ctx); err != nil {
+	return h.AdmitKey(ctx, id, key)
+}
+
+// AdmitKey is [Issuers.AddKey] for a caller that has checked the possession of the key itself.
+func (h *Issuers) AdmitKey(ctx context.Context, id string, key protocol.IssuerKey) (protocol.IssuerKey, error) {
+	issuer, err := h.lockIssuer(ctx, id)
+	if err != nil {
 		return protocol.IssuerKey{}, err
 	}
 	defer issuer.release()
 	_, err = h.change(ctx, issuer, func(d *protocol.IssuerDraft, now time.Time) error {
 		if err := h.may(issuer, d.Status, ActionAddKey); err != nil {
-			return err // the status changed in the meantime
+			return err
 		}
 		return addKey(d, &key, now)
 	})

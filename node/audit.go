@@ -56,6 +56,10 @@ func (p *parts) openFeed(ctx context.Context) error {
 		Mail: p.mailManagers, MayCreate: func() bool { return !c.HasAccountsFile() && !p.events.HasSealed() },
 		Keep: days(c.Feed.KeepDays), WatchEvery: c.Feed.WatchEvery, Now: p.now,
 		Logger: p.logger.With("package", "feed"), Revocations: p.revoking.journal,
+		Describe: p.issuing.directory.Describe,
+	}
+	if c.Accounts.URL != "" {
+		options.PortalURL = c.Accounts.URL + "/portal"
 	}
 	var faults [4]error
 	options.HTTP, faults[0] = discovery.NewPeerClient(lookups, discovery.PeerOptions{HeaderTimeout: 15 * time.Second})

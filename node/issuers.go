@@ -133,6 +133,7 @@ func (p *parts) openHosted(ctx context.Context) (err error) {
 		Sign:    func(draft protocol.IssuerDraft) (*protocol.Issuer, error) { return draft.Sign(p.key) },
 		Policy:  c.Policy(), Now: p.now, Logger: p.logger.With("package", "hosted"),
 		Revocations: p.revoking.journal, Withheld: p.issuing.withheld, Blocked: p.blocks.WhyIssuerBlocked,
+		Silent: func(id, domain string) error { return p.feed.DomainSilent(id, domain) },
 	})
 	return err
 }

@@ -10,18 +10,24 @@
 //
 // A change also needs a session that was confirmed lately (see [accounts.Accounts.Confirmed]).
 // Somebody outside an organisation is told that there is no such organisation.
+//
+// Members can also have signing keys of their own (signingkeys.go), and revoke them when they lose a
+// device (lostdevice.go). attention.go gathers what the team should look at.
 package organisation
 
 import (
 	"context"
 	"log/slog"
 	"slices"
+	"sync"
 	"time"
 
 	"mirnode/accounts"
 	"mirnode/client"
+	"mirnode/feed"
 	"mirnode/hosted"
 	"mirnode/internal/refusal"
+	"mirnode/issuers"
 )
 
 // Issuers are the issuers whose home this node is: a *hosted.Issuers.
@@ -52,6 +58,11 @@ type Webhooks interface {
 	RemoveWebhook(issuer, id string) error
 }
 
+// Directory returns an issuer as the node sees it, with the anchors of its keys.
+type Directory interface {
+	Issuer(ctx context.Context, id string) (*issuers.State, error)
+}
+
 // Rules applies the rules at one node. It is safe for concurrent use.
 type Rules struct {
 	Accounts *accounts.Accounts // needed by every method that takes a session
@@ -59,6 +70,16 @@ type Rules struct {
 	Webhooks Webhooks           // nil at a node without a feed
 	Logger   *slog.Logger
 	Now      func() time.Time
+
+	// These are nil where Hosted is, and Feed also at a node without a feed.
+	Directory  Directory
+	Keys       SigningKeys
+	Assertions Assertions
+	Feed       *feed.Feed
+
+	// deciding is held while a request for a key is approved or cancelled, so that a key which was
+	// reported as lost cannot slip into the issuer's record.
+	deciding sync.Mutex
 }
 
 // roleScopes is the table of roles, in the terms of the scopes of API keys.

@@ -59,7 +59,8 @@ const (
 	SigningKey   Kind = "signing-key"  // that it is revoked, and when it was compromised
 	EventKey     Kind = "event-key"    // that it is retired
 	Webhook      Kind = "webhook"
-	Erasure      Kind = "erasure" // a store.ErasureTrace in JSON; the hash is the record's own
+	KeyRequest   Kind = "key-request" // a member's request for the approval of a signing key
+	Erasure      Kind = "erasure"     // a store.ErasureTrace in JSON; the hash is the record's own
 	// PrivateErasure is the erasure of a private event, with its domain and time in JSON. The hash is
 	// the Event of a store.PrivateTrace.
 	PrivateErasure Kind = "private-erasure"

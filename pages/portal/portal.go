@@ -42,6 +42,9 @@ var templates = sync.OnceValue(func() *template.Template {
 		"phrase": words.Phrase, "hasText": words.Has,
 		"nameHistory": words.NameHistory, "namesakeCautions": words.NamesakeCautions,
 		"scriptWords": func() string { return string(scripts) },
+		"keyName":     keyName, "grouped": grouped, "attentionHeadline": attentionHeadline,
+		"conflictSentence": conflictSentence,
+		"scriptWords":      func() string { return string(scripts) },
 	}).ParseFS(embedded, "html/*.html"))
 })
 

@@ -10,10 +10,12 @@ import (
 	"mirnode/client"
 )
 
-// Wants reports whether an assertion has the query's type, its state, and each word of q.
+// Wants reports whether an assertion has the query's type, its state, its key, and each word of q. Every
+// assertion has the state StateContested: the caller lists only contested ones then.
 func (v *View) Wants(a *client.Assertion) bool {
-	kind, state := v.Query.Get("type"), v.Query.Get("state")
-	if kind != "" && kind != string(a.Type) || state != "" && state != cmp.Or(a.Revocation, "ACTIVE") {
+	kind, state, key := v.Query.Get("type"), v.Query.Get("state"), v.Query.Get("key")
+	if kind != "" && kind != string(a.Type) || key != "" && key != a.KeyFingerprint ||
+		state != "" && state != StateContested && state != cmp.Or(a.Revocation, "ACTIVE") {
 		return false
 	}
 	texts := []string{a.ID, a.ArtifactHash, a.Scope, a.Context, a.Note}

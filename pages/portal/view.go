@@ -52,6 +52,7 @@ type View struct {
 	Caller       hosted.Caller
 
 	// Each tab has those that it shows.
+	Team
 	Assertions  []client.Assertion
 	Claims      []*protocol.Claim
 	Private     map[string]bool // the IDs of those Claims that are private events
@@ -66,7 +67,7 @@ type View struct {
 }
 
 var (
-	membersTabs = []string{"overview", "sign", "assertions", "match", "events", "keys", "team"}
+	membersTabs = []string{"overview", "sign", "assertions", "match", "events", "keys", "team", "lost"}
 	adminsTabs  = []string{"domain", "api-keys", "webhooks", "usage", "audit"}
 )
 
@@ -176,6 +177,10 @@ func (v *View) IssuerName(id string) string {
 	return id
 }
 
+func (v *View) ownsKeyIn(states ...string) bool {
+	return slices.ContainsFunc(v.KeysIn(states...), func(k client.TeamKey) bool { return k.Owner == v.Account })
+}
+
 // Step is something to do: the name of its texts, and where.
 type Step struct{ Name, Tab string }
 
@@ -183,8 +188,6 @@ type Step struct{ Name, Tab string }
 func (v *View) Next() Step {
 	hasKey := slices.ContainsFunc(v.Hosted.Record.Keys, func(k protocol.IssuerKey) bool { return k.RevokedAt.IsZero() })
 	switch {
-	case v.Manages() && slices.ContainsFunc(v.Watched, func(k client.WatchedKey) bool { return !k.Known }):
-		return Step{"alert", "domain"}
 	case v.Issuer.Status == protocol.IssuerSuspended, v.Issuer.Status == protocol.IssuerRestricted:
 		return Step{string(v.Issuer.Status), "assertions"}
 	case v.Manages() && v.Pending() != nil:
@@ -193,7 +196,7 @@ func (v *View) Next() Step {
 		return Step{"record", "events"}
 	case v.SignsEvents() && (len(v.Claims) == 0 || !hasKey):
 		return Step{"events", "events"}
-	case !hasKey:
+	case !hasKey || !v.Manages() && !v.ownsKeyIn(client.TeamKeyActive, client.TeamKeyWaiting):
 		return Step{"key", "sign"}
 	case v.Manages() && v.Caller.Domain == "" && len(v.Assertions) > 0:
 		return Step{"domain", "domain"}

@@ -59,6 +59,6 @@ test("removing a member says whether their API keys and webhooks end", async () 
   await press(owner, `Remove ${email}`);
   assert.match(await owner.getByRole("dialog").innerText(), /API keys will be revoked.*webhooks will be removed/);
   await press(owner, "Yes, continue");
-  await see(owner, /Removed\. Their API keys are revoked, and their webhooks are removed\./);
+  await see(owner, "They have been removed, along with their API keys and webhooks.");
   assert.match(await nextMail(email), /publisher@example\.org/);
 });

@@ -84,7 +84,21 @@ func (a *API) exportAccount(c *gin.Context, s *accounts.Session) (any, error) {
 	for i := range all.Sessions {
 		export.Sessions[i] = describeSession(&all.Sessions[i])
 	}
+	for i := range all.Keys {
+		export.SigningKeys = append(export.SigningKeys, describeKeyNote(&all.Keys[i]))
+	}
 	return export, nil
+}
+
+func describeKeyNote(n *accounts.KeyNote) client.KeyNote {
+	shown := client.KeyNote{
+		Organisation: n.Organisation, Issuer: n.Issuer, Fingerprint: n.Fingerprint, Label: n.Label,
+		Device: n.Device, Session: n.Session,
+	}
+	if n.Request != nil {
+		shown.Requested = n.Request.Time
+	}
+	return shown
 }
 
 func (a *API) deleteAccount(c *gin.Context, s *accounts.Session) (any, error) {

@@ -26,14 +26,17 @@ type portalPart func(*API, *gin.Context, *portal.View) error
 
 // portalTabs lists what each tab shows besides its issuer and organisation.
 var portalTabs = map[string][]portalPart{
-	"new": nil, "sign": nil, "match": nil, "keys": nil, "api-keys": nil,
+	"new": nil, "match": nil, "api-keys": nil,
 
-	"overview":   {portalAssertions(5), portalEvents(5), portalWatched},
-	"assertions": {portalAssertions(wire.DefaultPage)},
-	"assertion":  {portalAssertion},
+	"overview":   {portalKeys, portalAttention, portalAssertions(5), portalConflicts, portalEvents(5)},
+	"sign":       {portalKeys},
+	"keys":       {portalKeys},
+	"lost":       {portalKeys, portalLoss},
+	"assertions": {portalKeys, portalList, portalConflicts},
+	"assertion":  {portalKeys, portalAssertion, portalConflicts},
 	"events":     {portalEvents(100)},
-	"team":       {portalCredentials},
-	"domain":     {portalWatched},
+	"team":       {portalKeys, portalCredentials},
+	"domain":     {portalKeys, portalWatched},
 	"webhooks":   {portalWebhooks},
 	"usage":      {portalUsage},
 	"audit":      {portalRows, portalTargets},

@@ -3,6 +3,7 @@ import { element as make } from "../../js/dom.js";
 import { ask, buttonFor, issuer, text } from "./common.js";
 import { fromHex, toBase64, toHex } from "./keyfile.js";
 import { held, unlock } from "./keyring.js";
+import { nameOf, noteOn } from "./teamkeys.js";
 
 /** @typedef {{fingerprint: string, algorithm: string, anchor: string, endorsedBy?: string, revokedAt?: string}} Listed */
 
@@ -47,17 +48,19 @@ export async function endorse(endorsed) {
   return text("do.key.endorsed");
 }
 
-/** Endorses a key that was just registered, if this browser has an anchored one. @param {string} fingerprint */
-export async function endorseNewKey(fingerprint) {
-  // The key works without an endorsement, and the list of anchors offers another try.
-  await endorse(fingerprint).catch(() => {});
-}
+/**
+ * Endorses a key that was just registered, if this browser has an anchored one, and reports whether it did. The key
+ * works without an endorsement, and the list of anchors offers another try.
+ * @param {string} fingerprint
+ */
+export const endorseNewKey = (fingerprint) => endorse(fingerprint).then(Boolean, () => false);
 
 /** @param {Listed} key @param {boolean} canEndorse */
 function row(key, canEndorse) {
   const state = make("small", "", text(`do.key.anchor.${key.anchor}`, key.endorsedBy?.slice(0, 8)));
-  const label = `${key.algorithm} ${key.fingerprint.slice(0, 8)}`;
-  const shown = make("li", "", make("div", "", label, state));
+  const label = nameOf(key.algorithm, key.fingerprint);
+  const { owner } = noteOn(key.fingerprint);
+  const shown = make("li", "", make("div", "", label, owner ? ` · ${owner}` : "", state));
   if (key.anchor === "home" && canEndorse) {
     const button = buttonFor("endorse-key", key.fingerprint, text("do.key.endorse"), label);
     button.dataset.ask = text("do.key.endorse.ask", key.fingerprint.replace(/.{8}(?!$)/g, "$& "));

@@ -3,6 +3,7 @@ import { reason } from "../../js/dom.js";
 import { choice } from "./actions.js";
 import { ask, element, issuer, nodeTime, text } from "./common.js";
 import { fromHex, random, readKeyFile, toBase64, toHex } from "./keyfile.js";
+import { nameOf, noteOn } from "./teamkeys.js";
 
 /**
  * @typedef {import("./keyfile.js").Bytes} Bytes
@@ -11,6 +12,7 @@ import { fromHex, random, readKeyFile, toBase64, toHex } from "./keyfile.js";
  * @property {string} algorithm
  * @property {string} publicKey raw, in base64
  * @property {string} file the private key under its passphrase
+ * @property {string} [label] what its owner called it when creating it
  * @property {number} chosen when, in milliseconds; the latest one signs
  * @property {boolean} saved there is a copy outside of the browser
  * @property {{id: string, salt: string, iv: string, sealed: string}} [passkey] the private key under a passkey's PRF, in hex
@@ -27,7 +29,7 @@ export const forget = (fingerprint) => (unlocked.delete(fingerprint), localStora
 /** @param {string} fingerprint @returns {Held} */
 export const held = (fingerprint) => JSON.parse(localStorage.getItem(prefix + fingerprint) ?? "null");
 /** @param {Held} key */
-export const labelOf = (key) => `${key.algorithm} ${key.fingerprint.slice(0, 8)}`;
+export const labelOf = (key) => nameOf(key.algorithm, key.fingerprint);
 
 /** Returns this browser's keys with what the issuer's record says of each, the chosen one first. */
 export async function heldKeys() {
@@ -110,8 +112,9 @@ export async function unlock(key) {
 
 /** Unlocks the chosen key, and returns what signs payloads, at the node's time. */
 export async function signer() {
-  const key = (await heldKeys()).find(({ state }) => state === "active")?.key;
-  if (!key) throw new Error(text("do.key.needed"));
+  const keys = await heldKeys(), key = keys.find(({ state }) => state === "active")?.key;
+  const waits = keys.some((other) => noteOn(other.key.fingerprint).state === "waiting");
+  if (!key) throw new Error(text(waits ? "do.key.waits" : "do.key.needed"));
   const sign = await unlock(key);
   return async (/** @type {object} */ members) => {
     const payload = JSON.stringify({ version: 1, issuerId: issuer, timestamp: nodeTime().toISOString(), ...members });

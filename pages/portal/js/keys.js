@@ -6,22 +6,29 @@ import { addPasskey, ask, buttonFor, download, element, hasPasskeys, issuer, tex
 import { endorse, endorseNewKey, showAnchors } from "./endorse.js";
 import { readKeyFile, writeKeyFile } from "./keyfile.js";
 import { algorithms, forget, held, heldKeys, keep, labelOf, load, sealWithPasskey, unlock, unseal } from "./keyring.js";
+import { changeNote, noteOn } from "./teamkeys.js";
 
 const MIN_PASSPHRASE = 12, MAX_KEY_FILE = 64 << 10;
 
+const { account, manages } = element("#keyring").dataset;
+/** Admins and owners register their own keys. A member's key waits for one of them to approve it. */
+const needsApproval = manages === undefined;
+
 /** @param {import("./keyring.js").Held} key @param {string} state @param {boolean} signs */
 function row(key, state, signs) {
+  if (state === "unregistered" && noteOn(key.fingerprint).state === "waiting") state = "waiting";
   /** @param {string} action @param {string} label */
   const button = (action, label) => buttonFor(action, key.fingerprint, text(label), labelOf(key));
   const buttons = make("div", "line", button("save-key", "do.key.save")), remove = button("forget-key", "do.key.forget");
-  if (state === "unregistered") buttons.append(button("register-key", "do.key.register"));
+  if (state === "unregistered") buttons.append(button("register-key", needsApproval ? "do.key.request" : "do.key.register"));
   if (state === "active" && !signs) buttons.append(button("choose-key", "do.key.choose"));
   if (state === "active" && hasPasskeys && !key.passkey) buttons.append(button("seal-key", "do.key.seal"));
   remove.dataset.ask = text("do.key.forget.ask");
   buttons.append(remove);
-  const mark = signs ? "do.key.signs" : { revoked: "do.key.revoked", unregistered: "do.key.unregistered" }[state];
+  const mark = signs ? "do.key.signs" : state !== "active" && `do.key.${state}`;
   const locks = make("small", "", text(key.passkey ? "do.key.both" : "do.key.one"));
   const shown = make("li", "", make("div", "", `${labelOf(key)} `, mark ? make("b", "", text(mark)) : "", locks), buttons);
+  if (state === "waiting") shown.append(make("p", "caution", text("do.key.compare", key.fingerprint.replace(/.{8}(?!$)/g, "$& "))));
   if (!key.saved && state === "active") shown.append(make("p", "caution", text("do.key.unsaved")));
   return shown;
 }
@@ -29,15 +36,24 @@ function row(key, state, signs) {
 async function show() {
   const keys = await heldKeys(), signs = keys.find(({ state }) => state === "active")?.key;
   element("#held").replaceChildren(...keys.map(({ key, state }) => row(key, state, key === signs)));
-  if (!signs) element("#keyring details", HTMLDetailsElement).open = true;
+  const waits = keys.some(({ key, state }) => state === "unregistered" && noteOn(key.fingerprint).state === "waiting");
+  if (!signs && !waits) element("#keyring details", HTMLDetailsElement).open = true;
   await showAnchors();
 }
 
-/** Proves possession of a key to the node. @param {string} fingerprint */
+/** Proves possession of a key to the node, which registers it or asks an admin to. @param {string} fingerprint */
 async function register(fingerprint) {
-  const key = held(fingerprint), sign = await unlock(key), { challenge, text: asked } = await ask("POST", `/issuers/${issuer}/keys/challenge`);
-  const signature = await sign(asked);
-  await ask("POST", `/issuers/${issuer}/keys`, { algorithm: key.algorithm, publicKey: key.publicKey, challenge, signature });
+  const key = held(fingerprint), { algorithm, publicKey, label } = key, sign = await unlock(key);
+  if (needsApproval) {
+    const signature = await sign(`mir-key-possession:1:${issuer}:${account}`);
+    await ask("POST", `/issuers/${issuer}/key-requests`, { algorithm, publicKey, signature, label });
+    return;
+  }
+  const { challenge, text: asked } = await ask("POST", `/issuers/${issuer}/keys/challenge`);
+  await ask("POST", `/issuers/${issuer}/keys`, { algorithm, publicKey, challenge, signature: await sign(asked) });
+  // These are two requests, so that a label which the node refuses does not leave the key without an owner.
+  await confirming(() => changeNote(fingerprint, { owner: account }));
+  if (label) await changeNote(fingerprint, { label });
   await endorseNewKey(fingerprint);
 }
 
@@ -47,14 +63,15 @@ async function register(fingerprint) {
  */
 async function add(pkcs8, passphrase, saved, form) {
   const described = await load(pkcs8), { fingerprint } = described;
-  keep({ ...held(fingerprint), ...described, file: await writeKeyFile(pkcs8, passphrase), chosen: Date.now(), saved });
+  const label = String(new FormData(form).get("label") ?? "").replace(/[\p{Cc}\p{Cf}]/gu, "").trim();
+  keep({ label, ...held(fingerprint), ...described, file: await writeKeyFile(pkcs8, passphrase), chosen: Date.now(), saved });
   navigator.storage?.persist?.();
   form.reset();
   const state = (await heldKeys()).find(({ key }) => key.fingerprint === fingerprint)?.state;
   if (state === "revoked") throw new Error(text("do.key.ended"));
   if (state === "unregistered") await confirming(() => register(fingerprint));
   form.parentElement?.removeAttribute("open");
-  return fingerprint;
+  return { fingerprint, outcome: text(state === "unregistered" && needsApproval ? "do.key.requested" : "do.key.ready") };
 }
 
 /** @type {Record<string, import("./actions.js").Action>} */
@@ -66,9 +83,9 @@ const actions = {
       throw new Error(text("do.key.old"));
     });
     const pkcs8 = new Uint8Array(await crypto.subtle.exportKey("pkcs8", /** @type {CryptoKeyPair} */ (pair).privateKey));
-    const fingerprint = await add(pkcs8, passphrase, false, form);
+    const { fingerprint, outcome } = await add(pkcs8, passphrase, false, form);
     const fault = data.has("passkey") ? await sealWithPasskey(fingerprint, pkcs8).catch(reason) : "";
-    return `${text("do.key.ready")} ${fault ?? ""}`;
+    return `${outcome} ${fault ?? ""}`;
   },
   async "import-key"(_, data, form) {
     const file = await textOf(/** @type {File} */ (data.get("file")).slice(0, MAX_KEY_FILE)), passphrase = String(data.get("passphrase"));
@@ -76,8 +93,7 @@ const actions = {
     if (!file.includes("BEGIN ENCRYPTED") && passphrase.length < MIN_PASSPHRASE) {
       throw new Error(text("do.key.short"));
     }
-    await add(pkcs8, passphrase, true, form);
-    return text("do.key.ready");
+    return (await add(pkcs8, passphrase, true, form)).outcome;
   },
   async "save-key"(fingerprint) {
     const key = held(fingerprint);
@@ -90,6 +106,18 @@ const actions = {
     await sealWithPasskey(fingerprint, await unseal(held(fingerprint)));
     return text("do.key.sealed");
   },
+  async "approve-key"(fingerprint) {
+    const path = `/issuers/${issuer}`;
+    const { dnsRecord } = await ask("POST", `${path}/key-requests/${fingerprint}/approve`);
+    if (await endorseNewKey(fingerprint)) return text("do.key.approved.endorsed");
+    if (dnsRecord) return text("do.key.approved.publish", dnsRecord.name, dnsRecord.value);
+    const { issuer: { hasAnchoredKey } } = await ask("GET", path);
+    return text(hasAnchoredKey ? "do.key.approved.endorse" : "do.key.approved");
+  },
+  async "note-key"(fingerprint, data) {
+    await changeNote(fingerprint, Object.fromEntries([...data].map(([name, value]) => [name, String(value)])));
+    return text("do.saved");
+  },
   "register-key": register,
   "endorse-key": endorse,
   "choose-key": async (fingerprint) => keep({ ...held(fingerprint), chosen: Date.now() }),
@@ -98,7 +126,6 @@ const actions = {
 for (const [name, action] of Object.entries(actions)) define({ [name]: (...asked) => action(...asked).finally(show) });
 
 const showOrSay = () => show().catch((error) => (element("#keyring > .message").textContent = reason(error)));
-const registered = document.querySelector("#keys");
-if (registered) new MutationObserver(showOrSay).observe(registered, { childList: true }); // one was revoked
+new MutationObserver(showOrSay).observe(element("#team-keys"), { childList: true }); // one was revoked or renamed
 document.addEventListener("visibilitychange", showOrSay); // or in another tab
 showOrSay();

@@ -22,11 +22,11 @@ test("domain set-up anchors the first key, and that key endorses others", async 
   // The person declines to unlock the first key, so the second one is not endorsed at first.
   await follow(page, "Signing keys");
   await see(page, "Your domain publishes this key.");
-  await unfold(page, "Make a key");
+  await unfold(page, "Create a key");
   await type(page, "New passphrase", passphrase);
-  await type(page, "The same again", passphrase);
+  await type(page, "Repeat passphrase", passphrase);
   await pick(page, "Algorithm", "ES256");
-  await push(page, "Make the key");
+  await push(page, "Create the key");
   await page.getByRole("dialog", { name: "Unlock your key" }).waitFor();
   await page.keyboard.press("Escape");
   await see(page, "This key is not anchored.");
@@ -36,7 +36,7 @@ test("domain set-up anchors the first key, and that key endorses others", async 
   await unlock(page);
   await see(page, "The key is endorsed.");
 
-  await unfold(page, "Make a key");
+  await unfold(page, "Create a key");
   await makeKey(page, "ES256");
   assert.deepEqual(anchors(), ["domain", "endorsement", "endorsement"]);
 });

@@ -6,3 +6,4 @@ import "./copies.mjs";
 import "./move.mjs";
 import "./anchor.mjs";
 import "./meaning.mjs";
+import "./attention.mjs";

@@ -41,7 +41,7 @@ test("an issuer moves into the portal with its key and its history", async (t) =
   await page.goto(`/portal/keys?issuer=${issuer}`);
   await unfold(page, "Import");
   await choose(page, "Key file", key);
-  await type(page, "Its passphrase", passphrase);
+  await type(page, "Passphrase of the file", passphrase);
   await push(page, "Import");
   await see(page, "The key is ready.");
   await follow(page, "Domain and name");

@@ -18,7 +18,7 @@ async function sign(page, chosen, unlocking = async () => {}) {
 
 async function importKey(page, key, typed, outcome) {
   await choose(page, "Key file", key);
-  await type(page, "Its passphrase", typed);
+  await type(page, "Passphrase of the file", typed);
   await push(page, "Import");
   await see(page, outcome);
 }
@@ -184,7 +184,7 @@ test("an issuer of the command line moves in", async (t) => {
   await follow(page, "Signing keys");
   await unfold(page, `Revoke the key ${lookUp(old)[0].keyFingerprint.slice(0, 8)}`);
   await look(page, "portal-keys");
-  await push(page, "Revoke for good");
+  await push(page, "Revoke permanently");
   await page.locator("#held li", { hasText: /ES256.*In use/ }).waitFor();
   assert(lookUp(old)[0].keyRevokedAt);
 });

@@ -67,9 +67,9 @@ export async function makeIssuer(page, name) {
 
 export async function makeKey(page, algorithm) {
   await type(page, "New passphrase", passphrase);
-  await type(page, "The same again", passphrase);
+  await type(page, "Repeat passphrase", passphrase);
   await pick(page, "Algorithm", algorithm);
-  await push(page, "Make the key");
+  await push(page, "Create the key");
   await see(page, "The key is ready.");
 }
 

@@ -6,19 +6,19 @@ import { arrive, choose, file, follow, hostile, loading, lookUp, makeIssuer, mak
 test("a member is invited, promoted and removed, among hostile names", async (t) => {
   const owner = await arrive(t, "/portal", "chief@example.org"), issuer = await makeIssuer(owner, hostile), email = "editor@example.org";
   await follow(owner, "Team");
-  await type(owner, "E-mail address", email);
+  await type(owner, "Email address", email);
   await push(owner, "Invite");
   assert.match(await nextMail(email), /You are invited/);
   const editor = await arrive(t, "/portal", email), keys = `/portal/api-keys?issuer=${issuer}`;
   await loading(editor, () => push(editor, "Join"));
   await follow(editor, "Sign files");
-  await see(editor, "Admins register keys");
+  await see(editor, "An admin has to approve the key");
   assert.equal((await editor.goto(keys)).status(), 403);
 
   await owner.reload();
   await pick(owner, `Role of ${email}`, "Admin");
   await push(owner, `Change ${email}`);
-  await see(owner, "The role is changed");
+  await see(owner, "The role has been changed");
   await look(owner, "portal-team");
   assert.equal((await editor.goto(keys)).status(), 200);
   await follow(editor, "Sign files");
@@ -50,7 +50,7 @@ test("a member is invited, promoted and removed, among hostile names", async (t)
   const changeRole = async (/** @type {string} */ role) => {
     await pick(owner, `Role of ${email}`, role);
     await push(owner, `Change ${email}`);
-    await see(owner, "The role is changed");
+    await see(owner, "The role has been changed");
   };
   const firstWorks = await createKey(hostile.slice(0, 100));
   await changeRole("Member");
@@ -60,7 +60,7 @@ test("a member is invited, promoted and removed, among hostile names", async (t)
   assert.equal(await firstWorks(), true);
   await push(owner, `End them all: ${email}`);
   await push(owner, "Yes, continue");
-  await see(owner, "The API keys are revoked");
+  await see(owner, "The API keys have been revoked");
   assert.equal(await firstWorks(), false);
 
   await changeRole("Admin");
@@ -68,7 +68,7 @@ test("a member is invited, promoted and removed, among hostile names", async (t)
   await owner.getByLabel("Also end their API keys and webhooks").check();
   await push(owner, `Remove ${email}`);
   await push(owner, "Yes, continue");
-  await see(owner, "Removed.");
+  await see(owner, "They have been removed");
   assert.equal(await secondWorks(), false);
   await choose(editor, "Choose files", file("late.jpg"));
   await signAs(editor, "ISSUED_BY");

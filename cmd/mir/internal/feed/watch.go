@@ -19,7 +19,7 @@ func addFilterFlags(cmd *cobra.Command, q *client.FeedQuery) {
 		client.FeedClaim, client.FeedKey, client.FeedAssertion, client.FeedDispute, client.FeedFork,
 		client.FeedWebhookFailing, client.FeedWebhookDisabled, client.FeedNamesake,
 		client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyEndorsed, client.FeedAssertionRevoked,
-		client.FeedErasure}, ", "))
+		client.FeedErasure, client.FeedDomainFailing, client.FeedDomainLost}, ", "))
 	cmd.Flags().BoolVar(&q.Alerts, "alerts", false,
 		"only alerts: new keys, claims by unknown keys, revocations, erasures, disputes, forks and failing webhooks")
 }
@@ -53,6 +53,7 @@ func NewWatchCommand() *cobra.Command {
 	cmd.MarkFlagsMutuallyExclusive(issuer.FlagIssuer, "subject")
 	cmd.MarkFlagsMutuallyExclusive(issuer.FlagIssuer, cli.FlagAPIKeyFile)
 	cmd.AddCommand(
+		newAttentionCommand(), newDismissCommand(),
 		issuer.AtHomeOfKey(&cobra.Command{Use: "test", Short: "Send a test event to the feed and to all webhooks"},
 			func(cmd *cobra.Command, home *cli.Client, _ []string) error {
 				return cli.Show(home, http.MethodPost, "/feed/test", nil,
@@ -126,6 +127,8 @@ func printEvent(cmd *cobra.Command, e *client.FeedEvent) error {
 		text = fmt.Sprintf("%s %s, by the key %s", d.Domain, d.ErasureID, d.Fingerprint)
 	case client.FeedNamesake:
 		text = d.Domain + ", verified by " + d.Issuer
+	case client.FeedDomainFailing, client.FeedDomainLost:
+		text = d.Domain
 	case client.FeedFork:
 		text = fmt.Sprintf("%s, found by %s", d.Origin, d.SeenBy)
 	case client.FeedWebhookFailing, client.FeedWebhookDisabled:

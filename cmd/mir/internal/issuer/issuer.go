@@ -27,7 +27,8 @@ func NewCommand() *cobra.Command {
 		newNewCommand(), newShowCommand(), newUsageCommand(), newMoveCommand(), newMigrateCommand(),
 		newVerifyDomainCommand(), newRenameCommand(),
 		cli.Group("key", "Create, list, endorse and revoke the issuer's signing keys",
-			newKeyNewCommand(), newKeyListCommand(), newKeyEndorseCommand(), newKeyRevokeCommand()),
+			newKeyNewCommand(), newKeyListCommand(), newKeyEndorseCommand(), newKeyRevokeCommand(),
+			newKeyTeamCommand(), newKeyLabelCommand(), newKeyApproveCommand(), newKeyDeclineCommand()),
 		newAPIKeyCommand(), newEventsCommand())
 }
 

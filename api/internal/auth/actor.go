@@ -1,0 +1,38 @@
+package auth
+
+import (
+	"github.com/gin-gonic/gin"
+
+	"mirnode/api/internal/wire"
+	"mirnode/hosted"
+	"mirnode/internal/organisation"
+)
+
+// Actor returns who acts for the issuer in the request's path: any member of its organisation, or one
+// of its own API keys that has the scope "manage". The rules decide what a member may do, and when the
+// session has to be confirmed.
+func (a *Authenticator) Actor(c *gin.Context) (*organisation.Actor, error) {
+	id, err := wire.IssuerParameter(c)
+	if err != nil {
+		return nil, err
+	}
+	if err := a.requireHome(c.Request.Context(), id); err != nil {
+		return nil, err
+	}
+	actor := new(organisation.Actor)
+	if !a.HasSession(c) {
+		if actor.Caller, err = a.CallerFor(c, hosted.ScopeManage); err != nil {
+			return nil, err
+		}
+		return actor, organisation.MayManage(&actor.Caller, id)
+	}
+	c.Writer.Header().Del("Access-Control-Allow-Origin")
+	if actor.Session, err = a.Person(c, false); err != nil {
+		return nil, err
+	}
+	if actor.Caller, err = a.Organisations.ActFor(c.Request.Context(), actor.Session, id); err != nil {
+		return nil, err
+	}
+	RowOf(c).setCaller(&actor.Caller)
+	return actor, nil
+}

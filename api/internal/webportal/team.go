@@ -1,0 +1,135 @@
+package webportal
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/accounts"
+	"mirnode/api/internal/wire"
+	"mirnode/assertions"
+	"mirnode/client"
+	"mirnode/internal/organisation"
+	"mirnode/pages/portal"
+	"mirnode/protocol"
+)
+
+// This file reads what the tabs show about the team's keys, conflicts and lost devices.
+
+// maxContestedSearched bounds the contested files that one request searches. The page links to the rest.
+const maxContestedSearched = 500
+
+func actorOf(v *portal.View) *organisation.Actor {
+	return &organisation.Actor{Caller: v.Caller, Session: v.Session}
+}
+
+func portalKeys(a *API, c *gin.Context, v *portal.View) (err error) {
+	v.Keys, err = a.Organisations.SigningKeys(c.Request.Context(), actorOf(v))
+	return err
+}
+
+func portalAttention(a *API, c *gin.Context, v *portal.View) (err error) {
+	if v.Attention, err = a.Organisations.Attention(c.Request.Context(), actorOf(v)); err != nil {
+		return err
+	}
+	var named []string
+	for i := range v.Attention.Items {
+		for _, conflict := range v.Attention.Items[i].Conflicts {
+			named = append(named, conflict.Yours)
+		}
+	}
+	_, err = a.readAssertions(c, v, slices.Compact(slices.Sorted(slices.Values(named))))
+	return err
+}
+
+// readAssertions returns assertions by their IDs, and has the view remember their titles. It leaves out
+// those that the node no longer holds.
+func (a *API) readAssertions(c *gin.Context, v *portal.View, ids []string) (found []client.Assertion, _ error) {
+	for _, text := range ids {
+		id, err := protocol.ParseAssertionID(text)
+		if err != nil {
+			return nil, err
+		}
+		one, err := a.Assertions.Get(c.Request.Context(), id, &v.Caller)
+		if _, gone := errors.AsType[*assertions.Refusal](err); gone {
+			continue
+		} else if err != nil {
+			return nil, err
+		}
+		v.Name(&one.Assertion)
+		found = append(found, one.Assertion)
+	}
+	return found, nil
+}
+
+// portalConflicts reads the conflicts about the assertions that an earlier part has read.
+func portalConflicts(a *API, _ *gin.Context, v *portal.View) (err error) {
+	if a.Feed == nil {
+		return nil
+	}
+	files := make([]string, len(v.Assertions))
+	for i := range v.Assertions {
+		files[i] = v.Assertions[i].ArtifactHash
+	}
+	v.Conflicts, err = a.Feed.ConflictsAbout(v.Issuer.ID, files...)
+	return err
+}
+
+// portalList reads the list of assertions. Contested ones come from the feed's index, so they are
+// found at once however many others there are.
+func portalList(a *API, c *gin.Context, v *portal.View) error {
+	if v.Query.Get("state") != portal.StateContested {
+		return portalAssertions(wire.DefaultPage)(a, c, v)
+	}
+	if a.Feed == nil {
+		return nil
+	}
+	v.Cursor = v.Query.Get("cursor")
+	for range maxContestedSearched / wire.DefaultPage {
+		page, err := a.Feed.Conflicts(v.Issuer.ID, v.Query.Get("item"), v.Cursor, wire.DefaultPage)
+		if err != nil {
+			return err
+		}
+		var ids []string
+		for i := range page.Conflicts {
+			if id := page.Conflicts[i].Yours; !slices.Contains(ids, id) {
+				ids = append(ids, id)
+			}
+		}
+		found, err := a.readAssertions(c, v, ids)
+		if err != nil {
+			return err
+		}
+		unwanted := func(one client.Assertion) bool { return !v.Wants(&one) }
+		v.Assertions = append(v.Assertions, slices.DeleteFunc(found, unwanted)...)
+		if v.Cursor = page.NextCursor; v.Cursor == "" || len(v.Assertions) >= wire.DefaultPage {
+			break
+		}
+	}
+	return nil
+}
+
+// portalLoss reads what a person can report as lost, and what compromised keys have signed.
+func portalLoss(a *API, c *gin.Context, v *portal.View) error {
+	ctx := c.Request.Context()
+	sessions, err := a.Accounts.Sessions(v.Session)
+	if err != nil {
+		return err
+	}
+	v.Sessions = slices.DeleteFunc(sessions, func(s accounts.Session) bool { return s.Current })
+	revocable, err := a.Organisations.RevocableKeys(ctx, v.Session)
+	if err != nil {
+		return err
+	}
+	for i := range revocable {
+		v.Revocable = append(v.Revocable, revocable[i].TeamKey)
+	}
+	signed, err := a.Organisations.SignedAfterLoss(ctx, actorOf(v), v.Keys, v.Query.Get("cursor"))
+	if err != nil {
+		return err
+	}
+	v.Assertions, v.Cursor, v.Revoked, v.MoreRevoked = signed.Assertions, signed.Cursor, signed.Revoked, signed.MoreRevoked
+	_, err = a.readAssertions(c, v, v.Revoked)
+	return err
+}

@@ -1,0 +1,57 @@
+// The page for a lost device: report it, and revoke what its keys have signed since.
+import { define, refresh } from "./actions.js";
+import { ask, text } from "./common.js";
+import { held, signer } from "./keyring.js";
+import { patiently, withProgress } from "./many.js";
+
+/** @param {string} name */
+const boxes = (name) => /** @type {HTMLInputElement[]} */ ([...document.querySelectorAll(`input[name=${name}]`)]);
+
+/**
+ * Selects the keys that a session's device is likely to have: those that the session added, and those from
+ * the same kind of device that are not in this browser.
+ * @param {HTMLInputElement} session
+ */
+function selectKeysOf(session) {
+  for (const key of boxes("keys")) {
+    const sameKind = key.dataset.device === session.dataset.device && !held(key.value);
+    if (key.dataset.session === session.value || sameKind) key.checked = session.checked;
+  }
+}
+
+document.addEventListener("change", ({ target }) => {
+  if (target instanceof HTMLInputElement && target.name === "sessions") selectKeysOf(target);
+});
+document.addEventListener("click", ({ target }) => {
+  if (!(target instanceof Element && target.id === "select-all")) return;
+  for (const box of boxes("assertions")) box.checked = true;
+});
+
+define({
+  async "lose-device"(_, data) {
+    const { endedSessions, revokedKeys } = await ask("POST", "/auth/lost-device", {
+      since: new Date(String(data.get("since"))).toISOString(),
+      sessions: data.getAll("sessions"),
+      keys: data.getAll("keys"),
+    });
+    return text("do.lost.done", endedSessions.length, revokedKeys.length);
+  },
+  async "revoke-suspects"(_, data) {
+    const ids = data.getAll("assertions").map(String);
+    if (ids.length === 0) throw new Error(text("do.lost.none"));
+    const sign = await signer();
+    let revoked = 0;
+    const summary = () => text("do.lost.revoked", revoked, ids.length);
+    /** @param {string} assertionId */
+    async function revoke(assertionId) {
+      const members = { action: "REVOKE", assertionId, reason: text("do.lost.reason") };
+      // Each try is signed anew, because a signature is only accepted for a few minutes.
+      const send = async () => ask("POST", `/assertions/${assertionId}/revoke`, await sign(members));
+      const { assertion } = await patiently(send);
+      if (!assertion.revoked) throw new Error(text("do.unanchored"));
+      revoked++;
+    }
+    await withProgress(ids, summary, revoke).finally(refresh);
+    return summary();
+  },
+});
