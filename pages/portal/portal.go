@@ -41,8 +41,7 @@ var templates = sync.OnceValue(func() *template.Template {
 		"trimPrefix": strings.TrimPrefix, "join": strings.Join, "addressForms": accounts.FormsOf,
 		"phrase": words.Phrase, "hasText": words.Has,
 		"nameHistory": words.NameHistory, "namesakeCautions": words.NamesakeCautions,
-		"scriptWords": func() string { return string(scripts) },
-		"keyName":     keyName, "grouped": grouped, "attentionHeadline": attentionHeadline,
+		"keyName": keyName, "grouped": grouped, "attentionHeadline": attentionHeadline,
 		"conflictSentence": conflictSentence,
 		"scriptWords":      func() string { return string(scripts) },
 	}).ParseFS(embedded, "html/*.html"))
