@@ -23,9 +23,10 @@ export const find = (selector, within = document) => /** @type {HTMLElement} */ 
 /** @param {string} text */
 export const parseHTML = (text) => new DOMParser().parseFromString(text, "text/html");
 
-/** fetchText asks this node. Its error has the node's reason. @param {string} path @param {number} patience in milliseconds */
-export async function fetchText(path, patience = 30_000) {
-  const answer = await fetch(path, { signal: AbortSignal.timeout(patience) }).catch(() => null);
+/** fetchText asks this node. Its error has the node's reason. @param {string} path @param {number} patience in milliseconds @param {object} [body] to post as JSON */
+export async function fetchText(path, patience = 30_000, body) {
+  const post = body && { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) };
+  const answer = await fetch(path, { ...post, signal: AbortSignal.timeout(patience) }).catch(() => null);
   if (answer?.ok) return answer.text();
   throw new Error((await answer?.json().catch(() => null))?.error ?? texts["js.unreachable"]);
 }

@@ -7,7 +7,7 @@ let worker;
 /** @type {Promise<unknown>} */
 let queue = Promise.resolve();
 
-/** The worker takes one file after the other. @param {object} task @param {HTMLProgressElement} [progress] @returns {Promise<string>} */
+/** The worker takes one file after the other. @template T @param {object} task @param {HTMLProgressElement} [progress] @returns {Promise<T>} */
 const work = (task, progress) => (queue = queue.catch(() => {}).then(() => new Promise((resolve, reject) => {
   worker ??= new Worker("/js/hasher.js", { type: "module" });
   worker.onmessage = ({ data }) => ("result" in data ? resolve(data.result) : progress && (progress.value = data.bytes));
@@ -15,14 +15,14 @@ const work = (task, progress) => (queue = queue.catch(() => {}).then(() => new P
   worker.postMessage(task);
 })));
 
-/** hash gives a file's SHA-256, or "" for what cannot be read. @param {File} file @param {HTMLProgressElement} progress */
+/** hash gives a file's SHA-256, or "" for what cannot be read. @param {File} file @param {HTMLProgressElement} progress @returns {Promise<string>} */
 export const hash = (file, progress) => work({ file }, progress);
 
-/** contentCode gives that of a picture, or "". @param {File} file */
-export const contentCode = (file) => work({ file, code: true });
-
-/** whyNoCode gives "" for a file of which nobody expects one. @param {File} file */
-export const whyNoCode = (file) => (/^(image|video)/.test(file.type) ? say(`js.code.${file.type.slice(0, 5)}`).join("") : "");
+/**
+ * codesOfPicture is pictureCodes of picture.js in the worker. It gives "" if that fails.
+ * @param {File} file @param {"publish" | "ask"} role @returns {Promise<{code: string, list: string[]} | "">}
+ */
+export const codesOfPicture = (file, role) => work({ file, role });
 
 /** @param {File} file */
 export const progressOf = (file) =>

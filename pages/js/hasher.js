@@ -1,6 +1,11 @@
-// The worker that hashes files, or makes their content codes, one for each message.
-import { imageCode } from "./iscc.js";
+// The worker that hashes files, or makes the content codes of pictures, one for each message.
 import { hashFile } from "./mir.js";
 
-onmessage = async ({ data: { file, code } }) =>
-  postMessage({ result: await (code ? imageCode(file) : hashFile(file, (bytes) => postMessage({ bytes }))).catch(() => "") });
+/** @param {{file: File, role?: "publish" | "ask"}} task */
+async function work({ file, role }) {
+  if (!role) return hashFile(file, (bytes) => postMessage({ bytes }));
+  const { pictureCodes } = await import("./picture.js");
+  return pictureCodes(file, role);
+}
+
+onmessage = async ({ data }) => postMessage({ result: await work(data).catch(() => "") });

@@ -1,6 +1,6 @@
 // The page where one tries the badge: the form's answer is shown without leaving it.
 import "./buttons.js";
-import { fetchText, find, parseHTML, say } from "./dom.js";
+import { element, fetchText, find, parseHTML, say } from "./dom.js";
 import { hash, onFiles, progressOf } from "./files.js";
 import { aboutFile, failed } from "./record.js";
 
@@ -18,12 +18,14 @@ form.addEventListener("input", async () => {
 
 onFiles(async ([file]) => {
   const progress = progressOf(file);
-  find("#found").replaceChildren(progress);
+  const place = element("div", "", progress); // a file that is chosen later takes its place
+  const status = place.replaceChildren.bind(place);
+  find("#found").replaceChildren(place);
   try {
     const sum = (form.hash.value = await hash(file, progress));
     form.dispatchEvent(new Event("input"));
-    progress.replaceWith(...sum ? [await aboutFile(file, sum)] : say("js.file.unreadable"));
+    status(...sum ? [await aboutFile(file, sum, status)] : say("js.file.unreadable"));
   } catch (error) {
-    progress.replaceWith(failed(error));
+    status(failed(error));
   }
 });

@@ -1,5 +1,6 @@
 // What is captured of a file.
-import { contentCode, hash, nameOf, textOf, whyNoCode } from "../../js/files.js";
+import { codesOf, isVideo } from "../../js/codes.js";
+import { hash, nameOf, textOf } from "../../js/files.js";
 import { ask, issuer, text } from "./common.js";
 import { patiently } from "./many.js";
 
@@ -18,22 +19,23 @@ async function check(file) {
   if (/^\s*-----BEGIN [A-Z ]*PRIVATE KEY/.test(start)) throw new Error(text("do.file.key"));
 }
 
-/** Errors are for people. @param {File} file @param {HTMLProgressElement} progress */
+/**
+ * Returns a file's hash, a picture's own code, and a promise of all its codes, because those of a video
+ * can take a minute. Errors are for people.
+ * @param {File} file @param {HTMLProgressElement} progress is removed at the end
+ */
 export async function capture(file, progress) {
-  const [artifactHash, code] = await Promise.all([hash(file, progress), contentCode(file)]).finally(() =>
-    progress.remove(),
-  );
-  if (!artifactHash) throw new Error(text("js.file.unreadable"));
-  await check(file);
-  const why = code ? "" : whyNoCode(file);
-  return { artifactHash, code, lacks: why && `${why} ${text("do.code.later")}` };
+  try {
+    const artifactHash = await hash(file, progress);
+    if (!artifactHash) throw new Error(text("js.file.unreadable"));
+    await check(file);
+    const codes = codesOf(file, "publish", progress).finally(() => progress.remove());
+    return { artifactHash, codes, code: isVideo(file) ? "" : (await codes).code };
+  } catch (error) {
+    progress.remove();
+    throw error;
+  }
 }
-
-/** @param {(members: object) => Promise<object>} sign @param {string} id of an assertion @param {string} artifactHash @param {string} value */
-export const publishCode = (sign, id, artifactHash, value) =>
-  patiently(async () =>
-    ask("POST", `/assertions/${id}/content-code`, await sign({ artifactHash, algorithm: "io.iscc.v0", value })),
-  );
 
 /** The browser goes by a file's name for its type, so none of this is signed. @param {File} file */
 export const metadataOf = (file) => ({

@@ -1,14 +1,16 @@
 // Match file: finds the issuer's assertions about files, and fills in what they lack.
 import { element as make, reason } from "../../js/dom.js";
 import { nameOf, onFiles, progressOf } from "../../js/files.js";
-import { capture, metadataOf, ownAssertions, publishCode } from "./artifact.js";
+import { capture, metadataOf, ownAssertions } from "./artifact.js";
+import { lacking, missingParts, publishPart } from "./codes.js";
 import { ask, element, linkTo, pageOf, run, text } from "./common.js";
 import { signer } from "./keyring.js";
 import { patiently } from "./many.js";
 
 /** @param {File} file @param {HTMLElement} found @param {HTMLProgressElement} progress */
 async function match(file, found, progress) {
-  const { artifactHash, code, lacks } = await capture(file, progress), own = await ownAssertions(artifactHash);
+  const { artifactHash, codes } = await capture(file, progress), own = await ownAssertions(artifactHash);
+  const made = await codes; // the progress bar stays until then
   if (own.length === 0) return found.append(make("small", "", text("do.match.none")));
   /** @type {(() => Promise<unknown>)[]} */
   const mends = [];
@@ -18,11 +20,9 @@ async function match(file, found, progress) {
     if (!a.revoked && missing.length > 0) mends.push(() => ask("PATCH", `/assertions/${a.id}`, Object.fromEntries(missing)));
   }
   const active = own.find((a) => !a.revoked);
-  /** @type {{similar: {assertions: {id: string}[]}[]}} */
-  const { similar } = active && code ? await patiently(() => ask("GET", `/assertions?similar=${code}`)) : { similar: [] };
-  const uncoded = active && code && !similar.some((m) => m.assertions.some((a) => a.id === active.id));
-  found.append(make("small", "", uncoded ? text("do.code.missing") : lacks));
-  if (uncoded) mends.push(async () => publishCode(await signer(), active.id, artifactHash, code));
+  const uncoded = active ? await missingParts(artifactHash, made) : [];
+  found.append(make("small", "", uncoded.length > 0 ? text("do.code.missing") : lacking(made)));
+  for (const part of uncoded) mends.push(async () => publishPart(await signer(), active.id, artifactHash, part));
   if (mends.length === 0) return;
   const button = make("button", "", text("do.match.fill"));
   button.addEventListener("click", () => run(button, async () => {

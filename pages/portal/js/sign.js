@@ -3,7 +3,8 @@ import "./keys.js";
 import { element as make, reason } from "../../js/dom.js";
 import { nameOf, onFiles, progressOf } from "../../js/files.js";
 import { define } from "./actions.js";
-import { capture, metadataOf, ownAssertions, publishCode } from "./artifact.js";
+import { capture, metadataOf, ownAssertions } from "./artifact.js";
+import { publishCodes } from "./codes.js";
 import { ask, element, linkTo, pageOf, Refusal, text } from "./common.js";
 import { signer } from "./keyring.js";
 import { patiently, withProgress } from "./many.js";
@@ -111,31 +112,15 @@ class Chosen {
     };
   }
 
-  /**
-   * Publishes the file's content code, and returns a sentence about the outcome. A failure leaves the assertion as
-   * it is.
-   * @param {Sign} sign @param {string} assertionId
-   */
-  async publishCodes(sign, assertionId) {
-    const { artifactHash, code, lacks } = await this.captured;
-    if (!code) return lacks;
-    try {
-      await publishCode(sign, assertionId, artifactHash, code);
-      return text("do.code.done");
-    } catch (error) {
-      return text("do.code.failed", reason(error));
-    }
-  }
-
   /** @param {Sign} sign @param {ReturnType<typeof readSaying>} sayingAbout @param {FormData} data */
   async publish(sign, sayingAbout, data) {
-    const { artifactHash } = await this.captured;
+    const { artifactHash, codes } = await this.captured;
     const saying = await sayingAbout(artifactHash);
     await refuseRepeat(artifactHash, saying.type);
     const { assertion } = await patiently(async () =>
       ask("POST", "/assertions", { ...(await sign({ ...saying, artifactHash })), ...this.unsigned(data) }),
     );
-    const codes = data.has("codes") ? await this.publishCodes(sign, assertion.id) : "";
+    const coded = data.has("codes") ? await publishCodes(sign, assertion.id, artifactHash, await codes) : "";
 
     const title = linkTo(pageOf(assertion.id), this.title.value.trim() || artifactHash);
     const done = make(
@@ -144,7 +129,7 @@ class Chosen {
       title,
       " ",
       make("b", "", text(`portal.type.${saying.type}`)),
-      make("small", "", codes),
+      make("small", "", coded),
     );
     const share = Object.assign(linkTo(`/a/${artifactHash}`, text("do.share")), { className: "button" });
     element("#signed").append(make("li", "", done, share));

@@ -1,0 +1,61 @@
+// The content codes of a picture or a video, for signers and for readers. The file stays on the device.
+import { say } from "./dom.js";
+import { codesOfPicture } from "./files.js";
+
+/**
+ * @typedef {object} Codes
+ * @property {string} code that of the whole file, or "". A browser cannot make one for a video.
+ * @property {string[]} list the codes of a picture's crops or views, or of a video's frames
+ * @property {boolean} video
+ * @property {string} caution why codes are missing, or "". It is "" for a file of which nobody expects any.
+ */
+
+/** Videos take turns, because a phone can decode only a few at once. @type {Promise<unknown>} */
+let queue = Promise.resolve();
+
+/** @param {string} key */
+const text = (key) => say(key).join("");
+
+/** Some systems give no media type for these files. @param {File} file */
+export const isVideo = (file) =>
+  file.type.startsWith("video/") || (!file.type && /\.(3gp|avi|m2ts|m4v|mkv|mov|mp4|mts|mxf|webm)$/i.test(file.name));
+
+/**
+ * @param {File} file @param {"publish" | "ask"} role @param {HTMLProgressElement} progress
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<Codes>}
+ */
+async function codesOfVideo(file, role, progress, signal) {
+  /** @param {string} key */
+  const none = (key) => ({ code: "", list: [], video: true, caution: text(key) });
+  const player = await import("./video.js").catch(() => null);
+  if (!player) return none("js.unreachable");
+  try {
+    const { list, complete } = await player.videoCodes(file, role, {
+      signal,
+      onProgress: (value, max) => Object.assign(progress, { max, value }),
+    });
+    if (list.length === 0) return none("js.code.video.plain");
+    return { code: "", list, video: true, caution: complete ? "" : text("js.code.video.slow") };
+  } catch {
+    return none(signal?.aborted ? "js.code.video.skipped" : "js.code.video");
+  }
+}
+
+/**
+ * Returns the codes that a signer publishes or a reader asks with. It shows its progress through a
+ * video, which the signal can cut short. It never rejects: the result says what is missing.
+ * @param {File} file @param {"publish" | "ask"} role @param {HTMLProgressElement} progress
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<Codes>}
+ */
+export async function codesOf(file, role, progress, signal) {
+  if (isVideo(file)) {
+    const turn = queue.then(() => codesOfVideo(file, role, progress, signal));
+    queue = turn;
+    return turn;
+  }
+  const made = await codesOfPicture(file, role).catch(() => "");
+  if (typeof made !== "string" && made.code) return { ...made, video: false, caution: "" };
+  return { code: "", list: [], video: false, caution: file.type.startsWith("image/") ? text("js.code.image") : "" };
+}

@@ -1,0 +1,62 @@
+// Publishing a file's content codes, by which readers find its copies.
+import { reason } from "../../js/dom.js";
+import { ask, issuer, text } from "./common.js";
+import { patiently } from "./many.js";
+
+/** @typedef {import("../../js/codes.js").Codes} Codes */
+/** @typedef {(members: object) => Promise<object>} Sign */
+/** @typedef {{value?: string, crops?: string[], frames?: string[]}} Part what one record says about a file */
+
+/** Returns the records to publish: the file's own code, and its crops or frames. @param {Codes} codes */
+function partsOf({ code, list, video }) {
+  /** @type {Part[]} */
+  const parts = code ? [{ value: code }] : [];
+  if (list.length > 0) parts.push(video ? { frames: list } : { crops: list });
+  return parts;
+}
+
+/** Says why a picture or a video lacks codes, or returns "". @param {Codes} codes */
+export const lacking = ({ caution }) => caution && `${caution} ${text("do.code.later")}`;
+
+/** @param {Sign} sign @param {string} id of an assertion @param {string} artifactHash @param {Part} part */
+export const publishPart = (sign, id, artifactHash, part) =>
+  patiently(async () =>
+    ask("POST", `/assertions/${id}/content-code`, await sign({ artifactHash, algorithm: "io.iscc.v0", ...part })),
+  );
+
+/** Says what readers can find by these codes. @param {Codes} codes */
+function published({ code, list, video }) {
+  if (list.length === 0) return code ? `${text("do.code.done")} ${text("do.code.plain")}` : "";
+  const key = video ? "do.code.frames" : "do.code.crops";
+  return `${code ? text("do.code.done") : ""} ${text(list.length === 1 ? `${key}.1` : key, list.length)}`;
+}
+
+/**
+ * Publishes all codes of a file, and returns sentences about the outcome. A failure leaves the
+ * assertion as it is.
+ * @param {Sign} sign @param {string} id of an assertion @param {string} artifactHash @param {Codes} codes
+ */
+export async function publishCodes(sign, id, artifactHash, codes) {
+  try {
+    for (const part of partsOf(codes)) await publishPart(sign, id, artifactHash, part);
+  } catch (error) {
+    return text("do.code.failed", reason(error));
+  }
+  return `${published(codes)} ${lacking(codes)}`.trim();
+}
+
+/**
+ * Returns the records that the issuer has yet to publish, which are those whose codes do not find the file.
+ * @param {string} artifactHash @param {Codes} codes
+ */
+export async function missingParts(artifactHash, codes) {
+  const missing = [];
+  for (const part of partsOf(codes)) {
+    const asked = { code: part.value, views: part.crops, frames: part.frames, issuer };
+    /** @type {{similar: {artifactHash: string, matched: string}[]}} */
+    const { similar } = await patiently(() => ask("POST", "/assertions/similar", asked));
+    const found = similar.some((m) => m.artifactHash === artifactHash && (m.matched === "whole") === "value" in part);
+    if (!found) missing.push(part);
+  }
+  return missing;
+}
