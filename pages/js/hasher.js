@@ -8,4 +8,4 @@ async function work({ file, role }) {
   return pictureCodes(file, role);
 }
 
-onmessage = async ({ data }) => postMessage({ result: await work(data).catch(() => "") });
+self.onmessage = async ({ data }) => postMessage({ result: await work(data).catch(() => "") });

@@ -34,7 +34,7 @@ func TestPublicPages(t *testing.T) {
 
 func TestPortal(t *testing.T) {
 	t.Parallel()
-	runScripts(t, "portal/*.test.mjs", cluster.Options{Nodes: 1, Accounts: true})
+	runScripts(t, "portal/*.test.mjs", cluster.Options{Nodes: 2, Accounts: true})
 }
 
 // receiver returns the address of a webhook's receiver at boots.test.

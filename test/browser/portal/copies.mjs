@@ -15,7 +15,10 @@ test("a copy of a picture finds what was said about the original", async (t) => 
 
   await page.evaluate(() => document.body.append(Object.assign(document.createElement("input"), { type: "file", multiple: true, id: "all" })));
   await page.setInputFiles("#all", names.map((name) => at(name).path));
-  const codes = await page.evaluate(async () => Promise.all([...document.querySelector("#all").files].map((await import("/js/files.js")).contentCode)));
+  const codes = await page.evaluate(async () => {
+    const { codesOfPicture } = await import("/js/files.js");
+    return Promise.all([...document.querySelector("#all").files].map(async (one) => (await codesOfPicture(one, "publish")).code));
+  });
   mir("code", ...names).match(/^\S+/gm).forEach((code, i) => {
     const differ = [...code].filter((letter, j) => letter !== codes[i][j]).length;
     assert(differ <= (/jpg|webp|alpha/.test(names[i]) ? 8 : 0), `${names[i]}: ${codes[i]}, and ${code} in Go`);
@@ -24,7 +27,8 @@ test("a copy of a picture finds what was said about the original", async (t) => 
   await choose(page, "Choose files", at("plain.png"), file("film.mp4"));
   await signAs(page, "NOT_ISSUED_BY");
   await see(page, "The content code is published too");
-  await see(page, "cannot make the content code of a video");
+  await see(page, "crops help them to find cropped copies");
+  await see(page, "could not play this video");
   const later = { path: `${photos}/video-001.png` }, copy = () => mir("lookup", `${photos}/video-001.lossy.webp`);
   await choose(page, "Choose files", later);
   await enter(page.getByLabel("Publish content codes"), "Space");
@@ -36,6 +40,10 @@ test("a copy of a picture finds what was said about the original", async (t) => 
   await push(page, "Publish the missing details");
   await unlock(page);
   await see(page, "Saved.");
+  await page.reload();
+  await choose(page, "Choose files", later);
+  await see(page, "Files looked up: 1.");
+  assert.equal(await page.getByText("Content codes are missing").count(), 0);
   assert.throws(copy, ({ stdout, status }) => stdout.includes("Garden News") && status === 1);
 
   for (const address of ["/badge", "/"]) {

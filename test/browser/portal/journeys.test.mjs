@@ -3,6 +3,7 @@ import "./signer.mjs";
 import "./shop.mjs";
 import "./team.mjs";
 import "./copies.mjs";
+import "./video.mjs";
 import "./move.mjs";
 import "./anchor.mjs";
 import "./meaning.mjs";

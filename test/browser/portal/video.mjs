@@ -1,0 +1,91 @@
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
+import { test } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
+import { files, look, mir, newBrowser, otherNode, patience, see } from "../harness.mjs";
+import { arrive, choose, follow, makeIssuer, makeKey, publish, push, signAs, type } from "./steps.mjs";
+
+/** Runs ffmpeg, whose last argument names the file that it writes. @param {...string} args */
+function ffmpeg(...args) {
+  execFileSync("ffmpeg", ["-v", "error", ...args], { cwd: files });
+  return { path: join(files, args.at(-1)) };
+}
+
+/** Makes twelve seconds of video: three shots, each of which pans across a photograph. */
+function makeFake() {
+  const module = execFileSync("go", ["list", "-m", "-f", "{{.Dir}}", "golang.org/x/image"], { encoding: "utf8" });
+  const photos = ["yellow_rose.png", "video-001.png", "blue-purple-pink.png"];
+  const inputs = photos.flatMap((name) => [
+    "-loop",
+    "1",
+    "-r",
+    "8",
+    "-t",
+    "4",
+    "-i",
+    `${module.trim()}/testdata/${name}`,
+  ]);
+  const shots = photos.map((_, i) => `[${i}]scale=480:320,crop=320:180:x=20+t*25:y=40+t*10,setsar=1[s${i}];`);
+  const filter = `${shots.join("")}[s0][s1][s2]concat=3,format=yuv420p`;
+  return ffmpeg(...inputs, "-filter_complex", filter, "-preset", "ultrafast", "fake.mp4");
+}
+
+/** Waits until `mir lookup` prints a text at the other node. @param {string} path @param {RegExp} expected */
+async function arrived(path, expected) {
+  const deadline = Date.now() + patience;
+  for (;;) {
+    let printed;
+    try {
+      printed = mir("lookup", path, "--node", otherNode);
+    } catch (error) {
+      printed = error.stdout; // the exit code counts only exact matches
+    }
+    if (expected.test(printed) || Date.now() > deadline) return assert.match(printed, expected);
+    await pause(200);
+  }
+}
+
+test("a video that is denied at one node is found by its excerpt at another", async (t) => {
+  const fake = makeFake();
+  const reencode = ["-vf", "scale=256:144,fps=6", "-c:v", "libvpx", "-deadline", "realtime", "-b:v", "120k"];
+  const excerpt = ffmpeg("-ss", "2.3", "-t", "6", "-i", fake.path, ...reencode, "forwarded.webm");
+  const still = ffmpeg("-ss", "5", "-i", fake.path, "-frames", "1", "still.jpg");
+  const unrelated = ffmpeg("-f", "lavfi", "-i", "mandelbrot=size=256x144:rate=6", "-t", "2", ...reencode, "other.webm");
+
+  const desk = await arrive(t, "/sign", "desk@herald.example");
+  await makeIssuer(desk, "The Herald");
+  const signer = desk.url();
+  await follow(desk, "Domain and name");
+  await type(desk, "Your domain", "herald.test");
+  await push(desk, "Show the record");
+  await publish(desk, "herald.test");
+  await see(desk, "herald.test is verified");
+  await desk.goto(signer);
+  await makeKey(desk, "Ed");
+  await choose(desk, "Choose files", fake);
+  await signAs(desk, "NOT_ISSUED_BY");
+  await see(desk, /The codes of \d+ frames are published too/);
+
+  // The command line makes the same codes as the browser.
+  await arrived(still.path, /herald\.test has denied a video with a frame that looks like this one/);
+  await arrived(excerpt.path, /herald\.test has denied a video that looks like this one[\s\S]*compared \d+ frames/);
+
+  const context = await newBrowser({ viewport: { width: 360, height: 740 } });
+  t.after(() => context.close());
+  const phone = await context.newPage();
+  const sent = [];
+  phone.on("request", (request) => request.postData() && sent.push(request.postDataJSON()));
+  await phone.goto(otherNode);
+  await choose(phone, "Choose", unrelated, still, excerpt);
+  await phone.getByText(/similar to \d+ different frames of the other video/).waitFor({ state: "attached" });
+  await phone.locator(".result").last().getByText("A browser finds only the videos").waitFor();
+  assert.deepEqual(await phone.locator(".result .headline h2").allTextContents(), [
+    "Nobody has said anything about this file",
+    "herald.test has denied a video with a frame that looks like this one",
+    "herald.test has denied a video that looks like this one",
+  ]);
+  const values = sent.flatMap((body) => Object.values(body).flat());
+  assert(sent.length === 3 && values.every((value) => /^ISCC:\w{55}$/.test(value)), "more than codes was sent");
+  await look(phone, "lookup-video");
+});
