@@ -88,7 +88,7 @@ var layout = []struct {
 	{"internal/private", []string{"internal/keyhistory", "internal/refusal", "internal/revocation", "protocol", "store", "client", "history"}},
 	{"internal/personal", []string{"internal/private", "internal/refusal", "protocol", "client", "accounts", "audit", "history"}},
 	{"internal/partner", []string{"internal/block", "store", "internal/private", "internal/erasure", "internal/declaration", "internal/keystatus", "internal/refusal", "internal/intake", "internal/personal", "protocol", "client", "issuers", "hosted", "events", "accounts", "audit", "history"}},
-	{"internal/directory", []string{"internal/block", "internal/coverage", "internal/keyhistory", "internal/partial", "internal/refusal", "internal/withholding", "protocol", "translog", "store", "client", "issuers", "assertions"}},
+	{"internal/directory", []string{"internal/lookalike", "internal/block", "internal/coverage", "internal/keyhistory", "internal/partial", "internal/refusal", "internal/withholding", "protocol", "translog", "store", "client", "issuers", "assertions"}},
 
 	{"words", []string{"internal/lookalike", "internal/untrusted", "protocol", "client"}},
 	{"docs", nil},

@@ -114,7 +114,7 @@ func TestOnlyBrowsersGetTheDirectory(t *testing.T) {
 	for _, path := range []string{"/issuers/" + f.publisher(t, "News").id, "/claims?domain=shop.example"} {
 		for accept, want := range map[string]string{"": "application/json", "text/html": "text/html"} {
 			w := f.get(t, path, "Accept", accept)
-			if h := w.Header(); w.Code != 200 || !strings.HasPrefix(h.Get("Content-Type"), want) || !slices.Contains(h["Vary"], "Accept") {
+			if h := w.Header(); w.Code != 200 || !strings.HasPrefix(h.Get("Content-Type"), want) || !slices.Contains(strings.Split(h.Get("Vary"), ", "), "Accept") {
 				t.Errorf("%s for %q: %d %v", path, accept, w.Code, h)
 			}
 		}
@@ -242,6 +242,29 @@ func TestSubdomainsDoNotCrowdANameOut(t *testing.T) {
 	f.newsroom(t, "News", "late.example")
 	first := f.browse(t, pages.NamePath("News"), 200).has("n0.cheap0", "n1.cheap1", "late.example", "n2.cheap0").lacks("n27.")
 	f.browse(t, first.link("Show more issuers"), 200).has("n27.cheap1.example").lacks("Show more")
+}
+
+func TestTheDirectoryKeepsEarlierNames(t *testing.T) {
+	f := newFixture(t, unlimited)
+	old, news := f.newsroom(t, "First", "slander.example"), f.newsroom(t, "The News", "news.example")
+	news.asserts(t, "ISSUED_BY", file("x"))
+	rename := func(p *publisher, name string) {
+		f.clock.advance(40 * 24 * time.Hour)
+		expect(t, p.send(t, "PATCH", "/issuers/"+p.id, encoded(map[string]string{"name": name})), 200, name)
+	}
+	for _, name := range []string{"Second", "Third", "Fourth", "The News"} {
+		rename(old, name)
+	}
+	f.browse(t, "/issuers/"+old.id, 200).has("slander.example is not news.example", "Earlier name", "Fourth", "Third", "Second", "First")
+	f.browse(t, "/domains/news.example", 200).lacks("slander")
+	list := f.browse(t, pages.NamePath("The News"), 200).has("Last renamed")
+	if strings.Index(list.text, "news.example") > strings.Index(list.text, "slander.example") {
+		t.Errorf("the older domain leads after its rename:\n%s", list.text)
+	}
+
+	rename(news, "Port Times")
+	f.browse(t, pages.NamePath("The News"), 200).has("news.example", "Port Times", "Earlier name", "The News", "slander.example")
+	f.browse(t, "/domains/news.example", 200).has("Port Times", "Name when signed", "The News", "Earlier name").lacks("slander")
 }
 
 func TestTheDirectoryWithholds(t *testing.T) {

@@ -56,8 +56,9 @@ func benchDirectory(ctx context.Context, w *suite) (all []Measurement, err error
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", page.name, err)
 		}
-		all = append(all, against(Measurement{Name: page.name, Value: rates[0], Unit: "/s"},
-			fmt.Sprintf("with %d of each", fewListed), rates[1], fmt.Sprintf("≥ %v ×", directoryTarget), 0, directoryTarget))
+		limit, target := fmt.Sprintf("with %d of each", fewListed), fmt.Sprintf("≥ %v ×", directoryTarget)
+		measured := Measurement{Name: page.name, Value: rates[0], Unit: "/s"}
+		all = append(all, against(measured, limit, rates[1], target, 0, directoryTarget))
 	}
 	return all, nil
 }

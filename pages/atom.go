@@ -55,7 +55,8 @@ func (d Domain) AppendFeed(b []byte) ([]byte, error) {
 	}
 	feed := atomFeed{
 		ID: self, Title: words.Text(title, d.Identity), Subtitle: strings.Join(subtitle, " "), Author: d.Name,
-		Updated: latest(time.Unix(0, 0), d.Found.Since), Links: []atomLink{{"self", self}, {"alternate", d.URL + d.Path}},
+		Updated: latest(time.Unix(0, 0), d.Found.Since),
+		Links:   []atomLink{{"self", self}, {"alternate", d.URL + d.Path}},
 	}
 	for _, list := range d.Lists {
 		for i := range list.Statements {

@@ -93,7 +93,8 @@ type Key struct {
 // Profile presents who an issuer is.
 type Profile struct {
 	client.Issuer
-	Chosen   string // the name that it chose; "" if that is withheld
+	Chosen   string       // the name that it chose; "" if that is withheld
+	Earlier  []words.Fact // its earlier names
 	Identity words.Sentence
 	Cautions []words.Sentence
 	Keys     []Key
@@ -102,7 +103,7 @@ type Profile struct {
 func newProfile(p *directory.Profile) Profile {
 	profile := Profile{
 		Issuer: p.Issuer, Chosen: words.Name(&p.Issuer), Identity: words.Identity(&p.Issuer),
-		Cautions: words.IssuerCautions(&p.Issuer),
+		Cautions: words.IssuerCautions(&p.Issuer), Earlier: words.NameHistory(p.FormerNames),
 	}
 	for i, key := range p.Keys {
 		profile.Keys = append(profile.Keys,
@@ -133,11 +134,14 @@ func (Issuer) template() string { return "directory-issuer.html" }
 
 // NewIssuer returns the page of what was read about an issuer for a view.
 func NewIssuer(site Site, found *directory.Issuer, view directory.View) Issuer {
+	nameless := found.Issuer // the page lists all earlier names itself
+	nameless.FormerNames = nil
 	page := Issuer{
 		Profile: newProfile(&found.Profile), Standing: words.Standing(&found.Issuer, site.Name),
-		Facts: words.IssuerFacts(&client.Assertion{Issuer: found.Issuer}), Past: found.Past,
+		Facts: words.IssuerFacts(&client.Assertion{Issuer: nameless}), Past: found.Past,
 		Record: hex.EncodeToString(found.Record[:]),
 	}
+	page.Profile.Earlier = words.NameHistory(found.Names)
 	page.Party = Party{
 		Site: site, Path: IssuerPath(found.ID), View: view, Identity: page.Profile.Identity,
 		Doubtful: words.Doubted(&found.Issuer),
@@ -243,8 +247,10 @@ func (Named) template() string { return "directory-named.html" }
 
 // Profiles returns the issuers.
 func (n Named) Profiles() (profiles []Profile) {
-	for _, issuer := range n.Found.Issuers {
-		profiles = append(profiles, newProfile(&directory.Profile{Issuer: issuer}))
+	for _, namesake := range n.Found.Issuers {
+		profile := newProfile(&directory.Profile{Issuer: namesake.Issuer})
+		profile.Earlier = words.NameHistory(namesake.Names)
+		profiles = append(profiles, profile)
 	}
 	return profiles
 }

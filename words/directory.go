@@ -36,6 +36,7 @@ type Listed struct {
 	Statement
 	File              string    // the SHA-256 of the file
 	Title             string    // what the issuer calls the file, which is not signed
+	NameThen          string    // the issuer's name when it signed; "" if that is still its name
 	Recorded, Changed time.Time // Changed is when it was withdrawn, or else Recorded
 	LeftOut           string    // explains why its text is missing; "" if it is not
 }
@@ -43,6 +44,7 @@ type Listed struct {
 // ListedOf returns an assertion in words. node is the name of the node that shows it.
 func ListedOf(a *client.Assertion, node string) Listed {
 	l := Listed{Statement: StatementOf(a, node), File: a.ArtifactHash, Recorded: a.CreatedAt, Changed: a.CreatedAt}
+	l.NameThen = Name(&client.Issuer{Name: a.NameWhenLogged})
 	if a.RevokedAt.After(l.Changed) {
 		l.Changed = a.RevokedAt
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/lookalike"
 	"mirnode/internal/refusal"
 	"mirnode/internal/withholding"
 	"mirnode/issuers"
@@ -30,7 +31,8 @@ type Tenure struct {
 type Issuer struct {
 	Profile
 	Statements
-	Past []Tenure // the latest first
+	Past  []Tenure            // the latest first
+	Names []client.FormerName // all that the node knows, the latest first; Profile has only a few
 }
 
 // Issuer returns what the node knows about the issuer that has, or had, an ID.
@@ -48,7 +50,7 @@ func (d *Directory) Issuer(ctx context.Context, id string, view View) (*Issuer, 
 	case state.Withheld.Whole():
 		return nil, &withholding.Error{Notice: state.Withheld}
 	}
-	found := &Issuer{Profile: profileOf(state), Past: pastOf(state)}
+	found := &Issuer{Profile: profileOf(state), Past: pastOf(state), Names: state.FormerNames()}
 	found.Statements, err = d.statements(ctx, state.Record.ID, []*issuers.State{state}, view, covered)
 	return found, err
 }
@@ -100,9 +102,15 @@ func pastOf(state *issuers.State) (past []Tenure) {
 
 func latestFirst(a, b Tenure) int { return b.LastSeen.Compare(a.LastSeen) }
 
+// Namesake is an issuer that uses a name, or has used it.
+type Namesake struct {
+	client.Issuer
+	Names []client.FormerName // its earlier names that look like the one that was searched for
+}
+
 // Namesakes is a page of the issuers that use a name.
 type Namesakes struct {
-	Issuers  []client.Issuer
+	Issuers  []Namesake
 	Next     int // where the next page starts; 0 after the last
 	Coverage *client.Coverage
 }
@@ -124,8 +132,10 @@ func (d *Directory) Named(ctx context.Context, name string, from int) (*Namesake
 		if state == nil || state.Domain == "" || state.Withheld != nil {
 			continue
 		}
-		if !slices.ContainsFunc(found.Issuers, func(i client.Issuer) bool { return i.ID == state.Record.ID }) {
-			found.Issuers = append(found.Issuers, state.Describe())
+		if !slices.ContainsFunc(found.Issuers, func(n Namesake) bool { return n.ID == state.Record.ID }) {
+			differs := func(former client.FormerName) bool { return !lookalike.SameName(former.Name, name) }
+			alike := slices.DeleteFunc(slices.Clone(state.FormerNames()), differs)
+			found.Issuers = append(found.Issuers, Namesake{state.Describe(), alike})
 		}
 	}
 	return found, nil
