@@ -19,7 +19,7 @@ async function verify(reading, id) {
     throw new Rejection("INVALID_SCHEMA", "the node sent the proof of something else");
   }, "js.limits.node");
   const checked = new Set([verified?.claim, ...(verified?.assertions ?? [])].map((v) => v?.id));
-  const rest = [...reading.querySelectorAll("[data-id]")].filter((card) => !checked.has(card.getAttribute("data-id") ?? ""));
+  const rest = [...reading.querySelectorAll(".statement")].filter((card) => !checked.has(card.getAttribute("data-id") ?? ""));
   if (verified && rest.length > 0) box.firstChild?.after(element("p", "caution", ...say("js.check.partly", rest.length)));
 }
 
