@@ -4944,7 +4944,10 @@ paths:
           content:
             text/css: {schema: {type: string}}
             image/svg+xml: {schema: {type: string}}
-            application/json: {schema: {type: object}}
+            application/json:
+              schema: {type: object}
+              examples:
+                manifest: {value: {"name": "MIR look-up", "start_url": "/"}}
         '304': {$ref: '#/components/responses/NotModified'}
   /shared:
     post:
