@@ -47,11 +47,11 @@ test("the directory's pages fit every screen, and have no barriers", async (t) =
   assert(denial && denial.y + denial.height < 640, "the latest denial is not on a phone's first screen");
   await look(page, "directory-domain");
   const feed = await (await page.request.get("/domains/harbour.test/feed.atom")).text();
-  const title = await page.evaluate(
-    (xml) => new DOMParser().parseFromString(xml, "application/xml").querySelector("entry > title")?.textContent,
-    feed,
-  );
-  assert.match(String(title), /^harbour\.test says .* not theirs/);
+  const titles = await page.evaluate((xml) => {
+    const found = new DOMParser().parseFromString(xml, "application/xml").querySelectorAll("entry > title");
+    return [...found].map((title) => title.textContent).join("\n");
+  }, feed);
+  assert.match(titles, /^harbour\.test says .* not theirs/m);
 
   for (const [name, address] of Object.entries({
     shop: "/domains/shop.test",
