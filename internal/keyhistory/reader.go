@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"mirnode/client"
@@ -108,21 +109,40 @@ func (h *History) loggedAt(r *store.Record) (first time.Time) {
 // while the store is passing records. It is for one goroutine. A nil Reader knows no facts.
 type Reader struct {
 	history *History
-	keys    map[keyName]key // made for the second key, since most answers have only one
+	keys    []key
+	byName  map[keyName]int // the index in keys
 	lacking []keyName
 
 	lastName keyName
-	last     key
+	last     int // its index in keys
+}
+
+// maxPooledKeys bounds the keys of a Reader whose memory is used again.
+const maxPooledKeys = 64
+
+// readers saves each look-up the allocation of a map.
+var readers = sync.Pool{New: func() any { return &Reader{byName: make(map[keyName]int)} }}
+
+// release ends the use of a Reader.
+func (r *Reader) release() {
+	if len(r.keys) <= maxPooledKeys {
+		clear(r.byName)
+		*r = Reader{keys: r.keys[:0], byName: r.byName}
+		readers.Put(r)
+	}
 }
 
 // Read calls read, which may ask the reader about any claims. If the facts about some keys were not
 // in memory, Read loads them and calls read again, so read must discard its earlier results. A nil
-// History passes a nil Reader. The error is that of read or of the store.
+// History passes a nil Reader. The Reader is valid until Read returns. The error is that of read or of
+// the store.
 func (h *History) Read(ctx context.Context, read func(*Reader) error) error {
 	if h == nil {
 		return read(nil)
 	}
-	r := &Reader{history: h}
+	r := readers.Get().(*Reader)
+	defer r.release()
+	r.history = h
 	for pass := 1; ; pass++ {
 		if err := read(r); err != nil || len(r.lacking) == 0 || pass == maxPasses {
 			return err
@@ -132,9 +152,9 @@ func (h *History) Read(ctx context.Context, read func(*Reader) error) error {
 			if err != nil {
 				return err
 			}
-			r.keep(name, k)
+			r.keys[r.byName[name]] = k
 		}
-		r.lacking, r.lastName = nil, keyName{}
+		r.lacking = nil
 	}
 }
 
@@ -162,26 +182,20 @@ func (r *Reader) Claim(record *store.Record) Claim {
 // keyOf returns the key of a claim, which is valid until the next call.
 func (r *Reader) keyOf(record *store.Record) *key {
 	domain, fingerprint := record.ClaimSigner()
-	if string(fingerprint) == r.lastName.fingerprint && bytes.EqualFold(domain, []byte(r.lastName.domain)) {
-		return &r.last
+	if len(r.keys) > 0 && string(fingerprint) == r.lastName.fingerprint &&
+		bytes.EqualFold(domain, []byte(r.lastName.domain)) {
+		return &r.keys[r.last]
 	}
 	name := keyName{strings.ToLower(string(domain)), string(fingerprint)} // a valid one is in lower case
-	if r.lastName != (keyName{}) {
-		r.keep(r.lastName, r.last)
-	}
-	k, known := r.keys[name]
-	if !known {
-		if k, known = r.history.key(name, r.history.cached); !known {
+	i, seen := r.byName[name]
+	if !seen {
+		k, known := r.history.key(name, r.history.cached)
+		if !known {
 			r.lacking = append(r.lacking, name)
 		}
+		i = len(r.keys)
+		r.keys, r.byName[name] = append(r.keys, k), i
 	}
-	r.lastName, r.last = name, k
-	return &r.last
-}
-
-func (r *Reader) keep(name keyName, k key) {
-	if r.keys == nil {
-		r.keys = make(map[keyName]key)
-	}
-	r.keys[name] = k
+	r.lastName, r.last = name, i
+	return &r.keys[i]
 }
