@@ -136,8 +136,9 @@ type scan struct {
 }
 
 func (s *Store) scan(q Query) (scan, error) {
-	c := scan{
-		kind: protocol.KindClaim, subject: strings.ToLower(q.Subject), typ: q.Type, limit: q.Limit, bytes: q.Bytes,
+	c := scan{kind: protocol.KindClaim, subject: q.Subject, typ: q.Type, limit: q.Limit, bytes: q.Bytes}
+	if !isSubject(c.subject) { // most are in lower case already, which ToLower is slow to find out
+		c.subject = strings.ToLower(c.subject)
 	}
 	var err error
 	switch {
@@ -192,9 +193,17 @@ func (s *Store) bound(c *scan, q Query) error {
 	return nil
 }
 
+// lowerHex is a table, since a processor cannot predict whether a hash goes on with a digit or a letter.
+var lowerHex = func() (is [256]bool) {
+	for _, c := range "0123456789abcdef" {
+		is[c] = true
+	}
+	return is
+}()
+
 func isSubject(s string) bool {
 	for _, c := range []byte(s) {
-		if (c < '0' || c > '9') && (c < 'a' || c > 'f') {
+		if !lowerHex[c] {
 			return false
 		}
 	}

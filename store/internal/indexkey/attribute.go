@@ -23,12 +23,12 @@ const RevocationAttribute = 2
 // empty. The attribute of a selected entry has these bits within the mask.
 func (h Hasher) ClaimMask(domain, typ string) (bits, mask uint64) {
 	if domain != "" {
-		mask |= domainAttribute
+		bits, mask = h.Domain(domain)&domainAttribute, domainAttribute
 	}
 	if typ != "" {
-		mask |= typeAttribute
+		bits, mask = bits|h.indexKey(byType, typ)&typeAttribute, mask|typeAttribute
 	}
-	return (h.Domain(domain)&domainAttribute | h.indexKey(byType, typ)&typeAttribute) & mask, mask
+	return bits, mask
 }
 
 // typeNumbers are the types of assertions. A type's number in attributes is its index plus one. The
