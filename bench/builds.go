@@ -20,6 +20,9 @@ const (
 	buildRounds = 20
 	// buildTarget is the least share of the other build's rates that this one must reach.
 	buildTarget = 0.9
+	// maxBuildRequests keeps the claims within a day's storage budget. Older builds lack the flag
+	// that lifts it.
+	maxBuildRequests = 80_000
 )
 
 // benchBuilds compares this build with another one. Each runs as a whole node in a process of its
@@ -29,7 +32,8 @@ func benchBuilds(ctx context.Context, w *suite) (all []Measurement, err error) {
 		w.print("  left out: it needs --against")
 		return nil, nil
 	}
-	claims, err := w.corpus.claims(ctx, 0, spreadFirst+2*w.Requests)
+	n := min(w.Requests, maxBuildRequests)
+	claims, err := w.corpus.claims(ctx, 0, spreadFirst+2*n)
 	if err != nil {
 		return nil, err
 	}
@@ -45,7 +49,7 @@ func benchBuilds(ctx context.Context, w *suite) (all []Measurement, err error) {
 	defer func() { err = errors.Join(err, theirs.Close()) }()
 
 	claims = claims[spreadFirst:]
-	raw, n := documents(claims), w.Requests
+	raw := documents(claims)
 	row := func(name string, count int, do step) work {
 		return work{name: "a whole node: " + name, count: count, target: buildTarget, do: do}
 	}
@@ -61,8 +65,10 @@ func benchBuilds(ctx context.Context, w *suite) (all []Measurement, err error) {
 
 // loneNode starts a program as a node without peers, and sends it the first claims so that it
 // learns their keys.
-func (w *suite) loneNode(ctx context.Context, name, program string, first []*protocol.Claim) (*cluster.Cluster, error) {
-	c, err := w.federationOf(ctx, name, program, 1)
+func (w *suite) loneNode(
+	ctx context.Context, name, program string, first []*protocol.Claim, flags ...string,
+) (*cluster.Cluster, error) {
+	c, err := w.federationOf(ctx, name, program, 1, flags...)
 	if err != nil {
 		return nil, err
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -33,7 +34,8 @@ func benchScale(ctx context.Context, w *suite) (all []Measurement, err error) {
 	if err != nil {
 		return nil, err
 	}
-	c, err := w.loneNode(ctx, "scale", w.Program, claims[:spreadFirst])
+	// So many claims in a day are more than a stranger's storage budget.
+	c, err := w.loneNode(ctx, "scale", w.Program, claims[:spreadFirst], "--limits-exempt-domains", "example.com")
 	if err != nil {
 		return nil, err
 	}
@@ -126,7 +128,7 @@ func (w *suite) grow(ctx context.Context, node cluster.Node, f filler, from, to 
 	if err != nil {
 		return err
 	}
-	s, err := store.Open(node.DataDir, store.Options{
+	s, err := store.Open(filepath.Join(node.DataDir, "store"), store.Options{
 		Log: &store.LogOptions{Origin: origin, Signer: signer}, FlushClaims: scaleFlush,
 	})
 	if err != nil {

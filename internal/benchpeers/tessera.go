@@ -14,10 +14,11 @@ import (
 	"golang.org/x/mod/sumdb/note"
 )
 
-// Tessera's defaults of 256 entries and 250 ms would keep clients with large batches waiting.
+// Tessera is fastest with large batches, since it syncs several files for each. So a batch takes all
+// entries that the benchmark has under way, instead of the default of 256.
 const (
-	batchEntries = 2_000
-	batchAge     = 5 * time.Millisecond
+	batchEntries = 4_000
+	batchAge     = 20 * time.Millisecond
 )
 
 // OpenLog creates a Tessera log in an empty folder. add returns when all of its entries are synced
