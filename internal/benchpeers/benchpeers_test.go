@@ -69,10 +69,11 @@ func TestTheTableVerifiesAndFinds(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer stop()
-	claim, err := protocol.Draft{
+	draft := protocol.Draft{
 		Type: "mir.transaction.completed", Domain: "shop.example.com", Subject: protocol.Subject("example.com", "1"),
 		Timestamp: "2025-01-01T00:00:00Z",
-	}.Sign(key)
+	}
+	claim, err := draft.Sign(key)
 	if err != nil {
 		t.Fatal(err)
 	}
