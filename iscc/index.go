@@ -27,7 +27,7 @@ var flips = func() (all []uint16) {
 	return all
 }()
 
-// Index finds similar codes among up to 2³² of MaxBits, which take about 75 bytes each. The zero
+// Index finds similar codes among up to 2³² of MaxBits, which take about 80 bytes each. The zero
 // value is empty. Searches may run at the same time, but not beside Add.
 type Index struct {
 	bodies []*[blockCodes][4]uint64

@@ -50,13 +50,18 @@ func TestNobodyCrowdsOutACode(t *testing.T) {
 	}
 }
 
-func TestUpgradeFetchesTheFurtherCodesThatWereSkipped(t *testing.T) {
+func furtherCodes(t *testing.T, further protocol.FurtherCodes) *protocol.ContentCode {
 	p := contentCode(t, 1, 1, 0, 0).ContentCodePayload
-	p.Code, p.Further = iscc.Code{}, &protocol.FurtherCodes{Frames: []iscc.Code{looks}}
-	frames, err := protocol.NewContentCode(p.Encode(), subject(1), make([]byte, 64))
+	p.Code, p.Further = iscc.Code{}, &further
+	c, err := protocol.NewContentCode(p.Encode(), subject(1), make([]byte, 64))
 	if err != nil {
 		t.Fatal(err)
 	}
+	return c
+}
+
+func TestUpgradeFetchesTheFurtherCodesThatWereSkipped(t *testing.T) {
+	frames := furtherCodes(t, protocol.FurtherCodes{Frames: []iscc.Code{looks}})
 	dir := t.TempDir()
 	s, other := open(t, dir, withLog(store.Options{})), newOtherLog("other.example")
 	other.add(frames)
@@ -80,6 +85,30 @@ func TestUpgradeFetchesTheFurtherCodesThatWereSkipped(t *testing.T) {
 			t.Fatal(err)
 		}
 		s = open(t, dir, withLog(store.Options{}))
+	}
+}
+
+func TestAPurgeRemovesFurtherCodes(t *testing.T) {
+	crops := furtherCodes(t, protocol.FurtherCodes{Crops: []iscc.Code{looks}})
+	s, other := open(t, t.TempDir(), withLog(store.Options{})), newOtherLog("other.example")
+	other.add(crops)
+	other.mirror(t, s)
+	other.process(t, s, store.Held)
+	removals, _, err := s.Sweep(t.Context(), 0, func(r store.Removable) (cause, reason string) {
+		return r.Issuer, "blocked"
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if removed, err := s.RemoveRecords(t.Context(), removals); err != nil || removed != 1 {
+		t.Fatal(removed, err)
+	}
+	if near, err := s.NearCodes(t.Context(), &iscc.Query{Views: []iscc.Code{looks}}); err != nil || len(near) != 0 {
+		t.Error(near, err)
+	}
+	omitted, err := s.Omissions(t.Context(), store.AnyContentCode())
+	if err != nil || len(omitted) != 1 || omitted[0].Cause != crops.IssuerID {
+		t.Error(omitted, err)
 	}
 }
 
