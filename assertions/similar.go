@@ -215,7 +215,8 @@ func (r *ranking) usableCodes(ctx context.Context, q *iscc.Query) ([]*candidate,
 
 // byCloseness puts two whole files that look alike first, however near their parts are.
 func byCloseness(a, b *store.NearCode) int {
-	return cmp.Or(trueFirst(a.ByWhole, b.ByWhole), cmp.Compare(a.Distance, b.Distance), trueFirst(!a.Further, !b.Further))
+	return cmp.Or(trueFirst(a.ByWhole, b.ByWhole), cmp.Compare(a.Distance, b.Distance),
+		trueFirst(!a.Further, !b.Further))
 }
 
 // rankCodes returns a candidate for each record of similar codes that the ranking selects. A record

@@ -137,7 +137,8 @@ func lookUpWholes(
 			return Measurement{}, errors.Join(fmt.Errorf("the index finds %d, and a scan %d", len(found), want), err)
 		}
 	}
-	m := Measurement{Name: fmt.Sprintf("similar codes among %d, p99", len(wholes)), Value: p99Millis(indexed), Unit: "ms"}
+	name := fmt.Sprintf("similar codes among %d, p99", len(wholes))
+	m := Measurement{Name: name, Value: p99Millis(indexed), Unit: "ms"}
 	m = against(m, "a plain scan in memory", p99Millis(scanned), "< 20 ms", 0, 0)
 	m.Met = m.Value < 20
 	return m, nil

@@ -52,7 +52,8 @@ func makeContentCode(_ context.Context, p *play, s *contentCodeStep) error {
 	} else {
 		payload = append(payload, member{s.List, json.RawMessage(list(0))})
 	}
-	d, err := p.buildDocument(&s.signedStep, payload.text("issuerId", who.id).text("timestamp", p.timestamp(s.Timestamp)))
+	payload = payload.text("issuerId", who.id).text("timestamp", p.timestamp(s.Timestamp))
+	d, err := p.buildDocument(&s.signedStep, payload)
 	if err != nil {
 		return err
 	}

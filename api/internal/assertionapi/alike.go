@@ -21,8 +21,8 @@ const (
 	// furtherRead is how many reads each view or frame counts as, on top of similarRead.
 	furtherRead = 2
 
-	alikeHint = `send {"code":"ISCC:…","views":["ISCC:…",…]} for a picture, or {"frames":["ISCC:…",…]} for a ` +
-		`video, with at most 128 views or frames`
+	alikeHint = `send {"code":"ISCC:…","views":["ISCC:…",…]} for a picture, or {"frames":["ISCC:…",…]} ` +
+		`for a video, with at most 128 views or frames`
 )
 
 var alikeLimits = strictjson.Limits{Depth: 3, Values: iscc.MaxAsked + 16}

@@ -24,7 +24,8 @@ func newMatchCommand() *cobra.Command {
 		Short: "Add missing names, sizes, types and content codes to your assertions about local files",
 		Long: "Hashes the files here, finds the issuer's own active assertions about them, and adds the file's name, " +
 			"its size, its type and a display name to their metadata if\n" +
-			"these are missing. Signed values are never changed. The content code of a picture or a video is signed and added.\n\n" +
+			"these are missing. Signed values are never changed. The content codes of a picture or a video, and those " +
+			"of its crops or frames, are signed and added.\n\n" +
 			"Exit code 0: each file has an assertion. 1: a file has none.",
 		Example: "  mir assertion match press/*.jpg\n  mir assertion match --dry-run photo.jpg",
 		Args:    cobra.MinimumNArgs(1),
