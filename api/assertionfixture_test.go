@@ -31,12 +31,13 @@ import (
 type texts struct {
 	mu      sync.Mutex
 	records map[string][]string
+	fault   error // of every look-up
 }
 
 func (d *texts) TXT(_ context.Context, name string) ([]string, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.records[name], nil
+	return d.records[name], d.fault
 }
 
 func (d *texts) set(name, value string) {

@@ -192,6 +192,12 @@ func TestKeysDomainsAndNamesakesNeedAttention(t *testing.T) {
 	expect(t, news.post(t, "/issuers/"+news.id+"/keys/"+second.Fingerprint+"/revoke", ""), 200, "")
 	news.needs(t)
 
+	stranger := w.publish("news.example", "stranger").published().Fingerprint
+	until(t, func() bool { return len(news.attention(t).Items) > 0 })
+	news.needs(t, "unknown-key news.example 0")
+	expect(t, w.members[accounts.RoleAdmin].send("GET", "/portal", ""), 200, stranger)
+	expect(t, news.post(t, "/feed/acknowledge", `{"fingerprint":"`+stranger+`"}`), 200, "")
+
 	hook := decoded[client.Webhook](t, news.post(t, "/webhooks", `{"url":"`+w.receiver.URL+`","types":["log.forked"]}`))
 	w.receiver.Close()
 	until(t, func() bool {
@@ -202,11 +208,17 @@ func TestKeysDomainsAndNamesakesNeedAttention(t *testing.T) {
 	expect(t, w.members[accounts.RoleAdmin].send("GET", "/portal", ""), 200, "One of your webhooks is failing")
 	news.send(t, "DELETE", "/webhooks/"+hook.ID, "")
 
-	w.dns.mu.Lock()
-	clear(w.dns.records)
-	w.dns.mu.Unlock()
-	_, err := w.api.Hosted.RecheckDomain(t.Context(), news.id)
-	must(t, err)
+	recheckWithoutRecord := func(fault error) {
+		w.dns.mu.Lock()
+		w.dns.records, w.dns.fault = map[string][]string{}, fault
+		w.dns.mu.Unlock()
+		_, err := w.api.Hosted.RecheckDomain(t.Context(), news.id)
+		must(t, err)
+	}
+	recheckWithoutRecord(os.ErrDeadlineExceeded)
+	news.needs(t, "domain-failing news.example 0")
+	expect(t, w.members[accounts.RoleAdmin].send("GET", "/portal", ""), 200, "name servers are not answering")
+	recheckWithoutRecord(nil)
 	news.needs(t, "domain-lost news.example 0")
 	expect(t, w.members[accounts.RoleAdmin].send("GET", "/portal", ""), 200, "You are no longer verified by")
 	expect(t, news.send(t, "GET", "/feed/events?types=domain.lost", ""), 200, `"domain":"news.example"`)

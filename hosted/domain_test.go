@@ -263,7 +263,10 @@ func TestOneMissedTokenDoesNotUnverify(t *testing.T) {
 func TestUnreachableDomainRecovers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFakes(t)
-		h := f.open(t)
+		told := make(chan string, 10)
+		h := f.open(t, func(o *hosted.Options) {
+			o.Silent = func(_, domain string) error { told <- domain; return nil }
+		})
 		id, _ := create(t, h, "News")
 		_, err := h.RecheckDomain(t.Context(), id)
 		wantKind(t, "no domain", err, hosted.Invalid)
@@ -273,6 +276,9 @@ func TestUnreachableDomainRecovers(t *testing.T) {
 		time.Sleep(84 * time.Hour)
 		if view := issuerOf(t, h, id); view.SilentSince.IsZero() || time.Until(view.NextCheck) > 24*time.Hour {
 			t.Errorf("silent since %v, next at %v", view.SilentSince, view.NextCheck)
+		}
+		if len(told) != 1 || <-told != "news.example" {
+			t.Error("the issuer should be told once that its domain is silent")
 		}
 		f.set(func() { f.silent, f.asked = false, 0 })
 		time.Sleep(24 * time.Hour)

@@ -67,8 +67,9 @@ type View struct {
 }
 
 var (
-	membersTabs = []string{"overview", "sign", "assertions", "match", "events", "keys", "team", "lost"}
+	membersTabs = []string{"overview", "sign", "assertions", "match", "events", "keys", "team"}
 	adminsTabs  = []string{"domain", "api-keys", "webhooks", "usage", "audit"}
+	lastTabs    = []string{"lost"}
 )
 
 // Manages reports whether the person is an admin or an owner.
@@ -80,9 +81,9 @@ func (v *View) Allowed() bool { return v.Manages() || !slices.Contains(adminsTab
 // Tabs returns those of the menu.
 func (v *View) Tabs() []string {
 	if v.Manages() {
-		return slices.Concat(membersTabs, adminsTabs)
+		return slices.Concat(membersTabs, adminsTabs, lastTabs)
 	}
-	return membersTabs
+	return slices.Concat(membersTabs, lastTabs)
 }
 
 // Link returns the address of a tab. It names the issuer, so that two windows can act for two.

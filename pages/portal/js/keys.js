@@ -1,7 +1,7 @@
 // The section in which people make, import and save their signing keys.
 import { element as make, reason } from "../../js/dom.js";
 import { textOf } from "../../js/files.js";
-import { confirming, define } from "./actions.js";
+import { confirming, define, refresh } from "./actions.js";
 import { addPasskey, ask, buttonFor, download, element, hasPasskeys, issuer, text } from "./common.js";
 import { endorse, endorseNewKey, showAnchors } from "./endorse.js";
 import { readKeyFile, writeKeyFile } from "./keyfile.js";
@@ -47,7 +47,7 @@ async function register(fingerprint) {
   if (needsApproval) {
     const signature = await sign(`mir-key-possession:1:${issuer}:${account}`);
     await ask("POST", `/issuers/${issuer}/key-requests`, { algorithm, publicKey, signature, label });
-    return;
+    return refresh(); // so that the page knows that the key is waiting
   }
   const { challenge, text: asked } = await ask("POST", `/issuers/${issuer}/keys/challenge`);
   await ask("POST", `/issuers/${issuer}/keys`, { algorithm, publicKey, challenge, signature: await sign(asked) });

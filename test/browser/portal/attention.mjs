@@ -1,5 +1,6 @@
 // An editor learns of contested files, approves a colleague's key, and cleans up after a lost laptop.
 import assert from "node:assert/strict";
+import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { enter, files, look, mir, newBrowser, newIssuer, nextMail, see, tabTo } from "../harness.mjs";
@@ -54,10 +55,10 @@ test("a newsroom under attack", async (t) => {
   const editor = await arrive(t, "/portal", chief);
   const issuer = await steps.makeIssuer(editor, "Coast Courier");
   await steps.makeKey(editor, "Ed");
-  const photos = ["Lifeboat launch.jpg", "Harbour wall at dawn.jpg", `${hostile}.jpg`].map((name) => file(name));
+  const photos = [`${hostile}.jpg`, "Lifeboat launch.jpg", "Harbour wall at dawn.jpg"].map((name) => file(name));
   await sign(editor, "ISSUED_BY", ...photos);
   await see(editor, "Published: 3 of 3.");
-  await follow(editor, "Domain");
+  await follow(editor, "Domain and name");
   await type(editor, "Your domain", "courier.test");
   await push(editor, "Show the record");
   const record = async (name, value) => `${await copy(editor, name)}. 300 IN TXT "${await copy(editor, value)}"`;
@@ -72,13 +73,14 @@ test("a newsroom under attack", async (t) => {
 
   await t.test("contested files and a namesake need attention", async () => {
     const rival = newIssuer("Coast Courier", "courier-news.test");
+    mkdirSync(join(files, "rival"));
     const identity = ["--identity", join(files, "rival", "issuer.json")];
     mir("issuer", "new", ...rival, ...identity);
-    mir("assert", photos[0].path, "--type", "ISSUED_BY", ...identity);
+    mir("assert", photos[1].path, "--type", "ISSUED_BY", ...identity);
     assert.doesNotMatch(await mailWith(chief, "has contested"), /courier-news/);
     await reloadUntil(editor, "could be mistaken for you");
     await look(editor, "portal-attention");
-    mir("assert", photos[2].path, "--type", "DISPUTE", ...identity);
+    mir("assert", photos[0].path, "--type", "DISPUTE", ...identity);
     await reloadUntil(editor, "contests 2 of your files");
     await steps.showsAsText(editor);
 
@@ -117,6 +119,7 @@ test("a newsroom under attack", async (t) => {
     await loading(laptop, () => push(laptop, "Join"));
     await follow(laptop, "Get a key");
     await requestKey(laptop, label);
+    assert(await laptop.getByLabel("New passphrase").isHidden());
     await look(laptop, "sign-waiting");
     const [fingerprint] = (await laptop.locator("#held .caution").textContent()).match(/(\w{8} ){7}\w{8}/);
     await mailWith(chief, "asks you to approve");
