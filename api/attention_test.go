@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/http/httptest"
 	"os"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -247,7 +246,7 @@ func fillContested(t testing.TB, news, rival *publisher, n int) {
 			batch = nil
 		}
 	}
-	for followed := false; !followed; runtime.Gosched() {
+	for followed := false; !followed; time.Sleep(10 * time.Millisecond) {
 		answer, err := news.f.api.Feed.Attention(news.id)
 		must(t, err)
 		followed = answer.AsOf == fmt.Sprint(news.f.store.Stats().LastSeq)

@@ -20,7 +20,8 @@ import (
 const (
 	// maxOfKind bounds the items of one kind in an answer, except conflicts.
 	maxOfKind = 5
-	// maxCounted bounds the files that are counted for one challenger, and maxExamples those that are named.
+	// maxCounted bounds the files that are counted for one challenger, and maxExamples those that
+	// are named.
 	maxCounted, maxExamples = 100, 3
 	// failuresToShow is how often in a row a webhook has to fail before it needs attention.
 	failuresToShow = 3
@@ -78,8 +79,7 @@ func (f *Feed) Attention(issuer string) (client.Attention, error) {
 	if err != nil {
 		return answer, err
 	}
-	watched := f.Keys(issuer)
-	for _, key := range watched.Keys {
+	for _, key := range f.Keys(issuer).Keys {
 		if !key.Known {
 			items = append(items, client.AttentionItem{
 				Kind: client.AttentionUnknownKey, Since: key.Seen, Domain: key.Domain, Fingerprint: key.Fingerprint,

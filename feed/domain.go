@@ -31,7 +31,8 @@ func (f *Feed) DomainSilent(issuer, domain string) error {
 	})
 }
 
-// domainChanged takes the domains in an issuer's previous and present records, either of which may be "".
+// domainChanged takes the domains in an issuer's previous and present records. One of them
+// may be "".
 func (c *change) domainChanged(issuer, before, now string) {
 	if now != "" {
 		c.withdraw(issuer, client.AttentionDomainLost)

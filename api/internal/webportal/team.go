@@ -17,7 +17,7 @@ import (
 
 // This file reads what the tabs show about the team's keys, conflicts and lost devices.
 
-// maxContestedSearched bounds the contested files that one request searches. The page links to the rest.
+// maxContestedSearched bounds the contested files that one request searches.
 const maxContestedSearched = 500
 
 func actorOf(v *portal.View) *organisation.Actor {
@@ -129,7 +129,8 @@ func portalLoss(a *API, c *gin.Context, v *portal.View) error {
 	if err != nil {
 		return err
 	}
-	v.Assertions, v.Cursor, v.Revoked, v.MoreRevoked = signed.Assertions, signed.Cursor, signed.Revoked, signed.MoreRevoked
+	v.Assertions, v.Cursor = signed.Assertions, signed.Cursor
+	v.Revoked, v.MoreRevoked = signed.Revoked, signed.MoreRevoked
 	_, err = a.readAssertions(c, v, v.Revoked)
 	return err
 }

@@ -101,6 +101,9 @@ test("a newsroom under attack", async (t) => {
     await see(editor, "The item has been dismissed");
     assert.equal(await editor.getByRole("heading", { name: /contests/ }).count(), 0);
     await follow(editor, "My assertions");
+    await editor.setViewportSize({ width: 360, height: 800 });
+    assert(await editor.getByRole("searchbox").isVisible());
+    await editor.setViewportSize({ width: 1280, height: 800 });
     await steps.pick(editor, "Status", "Contested");
     await loading(editor, () => push(editor, "Search"));
     assert.equal(await editor.locator("main li").count(), 2);
