@@ -12,6 +12,7 @@ import (
 	"mirnode/store/kv"
 	"mirnode/store/kv/postgres"
 	"mirnode/translog"
+	"mirnode/verifier"
 )
 
 // maxSkew bounds the difference between a follower's clock and the leader's, which peers check. One
@@ -47,12 +48,23 @@ func (s sharing) open(name string) kv.Shared {
 // where the log ends; a follower waits for the leader instead.
 func (p *parts) shareStore(o *store.Options) {
 	s := p.sharing
-	o.Shared = &store.SharedOptions{DB: s.open, Follower: s.follows(), Followed: followed, Changed: p.inbox.add}
+	o.Shared = &store.SharedOptions{
+		DB: s.open, Follower: s.follows(), Refuses: p.refuseRevoked, Followed: followed, Changed: p.inbox.add,
+	}
 	if s.appended != nil {
 		o.Shared.Appended = p.appendedElsewhere
 	}
 	o.ProbeInterval = beat
 	o.Log.Confirm, o.Log.Ready = !s.follows(), p.mayAppend
+}
+
+// refuseRevoked checks a claim's key once more when a follower commits the claim. The follower has
+// verified it without asking the database, so it may not have known of a revocation.
+func (p *parts) refuseRevoked(claim *protocol.Claim) error {
+	if p.keyStatus.Revoked(claim.Host(), claim.KeyFingerprint) {
+		return verifier.RevokedKey(claim.Host())
+	}
+	return nil
 }
 
 // mayAppend returns why a process on a database must not append to the log now, or nil.

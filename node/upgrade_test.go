@@ -3,7 +3,10 @@ package node_test
 import (
 	"fmt"
 	"log/slog"
+	"net/http"
+	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -76,4 +79,30 @@ func TestSettingsAreComparedWithTheFirstRelease(t *testing.T) {
 	if err := follower.Close(); err != nil {
 		t.Error(err)
 	}
+}
+
+// A leader of the first release does not tell followers what it changes, so they must not answer for it.
+func TestReadersAreLeftToALeaderOfTheFirstRelease(t *testing.T) {
+	s := newShared(t)
+	leader, followers := s.ready(s.process(0)), []*child{s.ready(s.process(1)), s.ready(s.process(2))}
+	allow := s.pg.PreventTakeOver("mirnode")
+	leader.end(t, os.Kill)
+	s.pg.Exec(`UPDATE mirnode.lease SET until = now(), holder = holder::jsonb - 'notes'`)
+	written := claim(t, "shop.test", 1)
+	submit(t, followers[0], written)
+	path := "/claims/" + written.ID()
+	if status, body := get(t, http.DefaultClient, followers[1].url+path); !strings.Contains(body, "store.listen") {
+		t.Errorf("the follower did not forward the request: %d %s", status, body)
+	}
+
+	// Once a newer process has led, the follower reads everything again and needs no leader.
+	allow()
+	s.pg.Await("holder->>'name' NOT LIKE '%data0' AND holder->>'closed' = '' FROM mirnode.lease")
+	s.pg.PreventTakeOver("mirnode")
+	if strings.Contains(s.pg.Exec("SELECT holder->>'name' FROM mirnode.lease"), "data2") {
+		slices.Reverse(followers)
+	}
+	submit(t, followers[0], claim(t, "shop.test", 2))
+	followers[0].end(t, os.Kill)
+	s.awaitText(followers[1].url+path, written.KeyFingerprint)
 }

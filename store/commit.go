@@ -197,6 +197,9 @@ func (t *transaction) appendNew(i *item, a *Appended) error {
 		a.Err = erased
 		return nil //nolint:nilerr // the record is refused, and the transaction goes on
 	}
+	if a.Err = t.refusedAtFollower(i.parsed); a.Err != nil {
+		return nil //nolint:nilerr // as above
+	}
 	if seq, lost := t.store.db.Damage.LostAs(i.record.RecordHash); lost {
 		a.Err = t.store.db.Corrupt(seq, logdb.ErrLost)
 		return nil

@@ -39,6 +39,9 @@ type SharedOptions struct {
 	Follower bool
 	// Appended is called with each claim that another process appended. It must not block. May be nil.
 	Appended func(*protocol.Claim)
+	// Refuses returns why a follower must not append a new claim, or nil. It is called under the database's lock, when
+	// Options.Learned has been told of all earlier records. It must neither block nor call the store. May be nil.
+	Refuses func(*protocol.Claim) error
 	// Followed reports whether followers need to know when a value of the state changes. All processes must agree on
 	// that. Nil means that they need none.
 	Followed func(space, key string) bool
@@ -189,6 +192,15 @@ func (t *transaction) readRecord(r *envelope.Decoded) error {
 		}
 	}
 	return err
+}
+
+// refusedAtFollower returns the error of SharedOptions.Refuses for a record.
+func (t *transaction) refusedAtFollower(record protocol.Record) error {
+	o := &t.store.options
+	if claim, ok := record.(*protocol.Claim); ok && o.follower() && o.Shared.Refuses != nil {
+		return o.Shared.Refuses(claim)
+	}
+	return nil
 }
 
 // writeNote tells the followers what they cannot derive from the new records and entries.

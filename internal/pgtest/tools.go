@@ -91,3 +91,12 @@ default_pool_size = 60
 		}
 	}
 }
+
+// PreventTakeOver keeps the processes of the node in a schema from taking the lease, until allow is
+// called. Its holder can still renew it.
+func (p *Pair) PreventTakeOver(schema string) (allow func()) {
+	p.Exec(`CREATE OR REPLACE FUNCTION public.skip() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
+		CREATE TRIGGER kept BEFORE UPDATE ON ` + schema + `.lease
+		FOR EACH ROW WHEN (NEW.epoch <> OLD.epoch) EXECUTE FUNCTION public.skip()`)
+	return func() { p.Exec("DROP TRIGGER kept ON " + schema + ".lease") }
+}

@@ -101,6 +101,7 @@ func TestEveryProcessServesReaders(t *testing.T) {
 	r.followers = []string{r.process(r.database), r.process(r.database)}
 
 	r.publish()
+	r.wantRevokedKeysRefused()
 	r.askAboutTheNode()
 	r.awaitSameBytes(r.Node(0).URL)
 	r.wantOtherBlocksForwarded()
@@ -180,6 +181,8 @@ func (r *readers) publish() {
 	})
 	r.sees("/issuers/"+seller.id, `"verification":null`)
 
+	r.assert(seller, "after the sale", protocol.IssuedBy)
+
 	hidden := r.assert(herald, "hidden", protocol.IssuedBy)
 	answer, err := operator.Do(ctx, client.Request{
 		Method: http.MethodPost, Path: "/admin/withheld/" + hidden, Body: []byte(`{"what":"record","reason":"A court order"}`),
@@ -216,6 +219,25 @@ func (r *readers) publish() {
 }
 
 var provedPhoto = "/assertions?prove=true&hash=" + hashOfFile("photo")
+
+// wantRevokedKeysRefused submits a claim to each follower straight after the leader has revoked its key.
+func (r *readers) wantRevokedKeysRefused() {
+	for i, follower := range r.followers {
+		stolen := r.newSigner(fmt.Sprintf("robbed%d.test", i))
+		submit := func() readAnswer {
+			got, err := read{path: "/claims", body: string(r.claimOf(stolen).Raw())}.at(r.t.Context(), follower)
+			r.Must(err)
+			return got
+		}
+		before := submit()
+		revocation, err := protocol.NewKeyRevocation(stolen.domain, protocol.Development, stolen.key)
+		r.declare(0, revocation, err)
+		if after := submit(); before.status != http.StatusCreated || after.status != http.StatusBadRequest ||
+			!strings.Contains(after.body, "revoked") {
+			r.t.Errorf("a follower answers %d before the revocation, and then %d %s", before.status, after.status, after.body)
+		}
+	}
+}
 
 func (r *readers) askAboutTheNode() {
 	mirror := fmt.Sprintf("/mirror/%x", r.origin(1).Hash())
@@ -325,13 +347,14 @@ func (r *readers) killLeader() {
 			})
 		}
 	}
+	allow := r.pg.PreventTakeOver("node")
 	r.Must(r.Kill(0))
-	r.pg.Exec("UPDATE node.lease SET until = now() + interval '1 hour'") // nobody can take over
 	wholeRound("while there is no leader")
 	if got, err := (read{path: "/node"}).at(ctx, r.followers[0], "X-Api-Key", "any"); got.status != http.StatusServiceUnavailable {
 		r.t.Errorf("without a leader, a request with an API key gets %d, %v", got.status, err)
 	}
-	r.pg.Exec("UPDATE node.lease SET until = now()")
-	r.pg.Await("until > now() AND holder->>'closed' = '' FROM node.lease")
+	dead := strings.TrimSpace(r.pg.Exec("SELECT epoch FROM node.lease"))
+	allow()
+	r.pg.Await("epoch > " + dead + " AND holder->>'closed' = '' FROM node.lease")
 	wholeRound("under the new leader")
 }
