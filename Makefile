@@ -25,8 +25,8 @@ APART         := ./conformance/mutants ./test/deploy
 RACE_FIRST    := ./api ./gossip/mirror
 # The race detector makes these packages take minutes, so `make test` uses it only for their quick tests.
 BOTH_WAYS     := ./store ./node
-# These tests repeat a whole suite on PostgreSQL, or play random faults. Only `make soak` runs them.
-ONLY_IN_SOAK  := ^Test(OnPostgres|ConformanceOnPostgres|Soak|SoakOnPostgres)$$
+# These tests repeat a whole suite or a deployment on PostgreSQL, or play random faults. Only `make soak` runs them.
+ONLY_IN_SOAK  := ^Test(OnPostgres|ConformanceOnPostgres|Soak|SoakOnPostgres|ComposeOnPostgres)$$
 # These packages only compute, or drive other programs, so `make test` runs them without the race detector.
 PLAIN_FIRST   := ./test/browser ./cmd/mir ./test/federation ./store/kv ./test/clients ./conformance/javascript
 PLAIN          = $(PLAIN_FIRST) $(filter-out $(PLAIN_FIRST) $(APART),$(filter . ./test/% ./cmd/% ./conformance% ./bench \
@@ -60,7 +60,7 @@ test-mutants: test-program
 	$(WITH_PROGRAM) $(PLAIN_TEST) ./conformance/mutants
 
 test-deploy: test-program
-	$(WITH_PROGRAM) $(IN_MEMORY) CGO_ENABLED=0 $(GO) test -vet=off -timeout 20m ./test/deploy
+	$(WITH_PROGRAM) $(IN_MEMORY) CGO_ENABLED=0 $(GO) test -vet=off -timeout 20m -skip '$(ONLY_IN_SOAK)' ./test/deploy
 
 deps: ## install the real parts that the tests run: bind9, unbound, Chromium, a C compiler for the race detector
 	@scripts/test-deps
@@ -108,6 +108,7 @@ soak: deps ## run what `make test` shortens, and play a thousand faults (over an
 	$(ISOLATED) $(GO) test -count=1 -timeout 0 ./store -thorough -rapid.checks 300
 	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run RandomLogs ./gossip/mirror -rapid.checks 300
 	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run 'UnderFire|OnPostgres' ./node -kills 200 -suite
+	CGO_ENABLED=0 $(GO) test -count=1 -timeout 0 -run ComposeOnPostgres ./test/deploy
 	CGO_ENABLED=0 $(ISOLATED) $(GO) test -count=1 -timeout 0 ./conformance/mutants -all
 	$(ISOLATED) $(GO) test -count=1 -timeout 0 -race -p 2 $(PLAIN) $(BOTH_WAYS)
 	@rm -f .soak.json .soak-postgres.json

@@ -1,7 +1,11 @@
-# One node as two processes on PostgreSQL, at the ports 8081 and 8082 of 127.0.0.1. docs/postgres.md says more. In this folder:
+# This file runs one node as two processes on PostgreSQL, at the ports 8081 and 8082 of 127.0.0.1.
+# docs/postgres.md explains the settings. To start the node, run these commands in this folder:
 #
 #   mkdir keys && mir key new --out keys/node.pem && openssl rand -hex 32 > keys/master && sudo chown -R 65532 keys
 #   DOMAIN=node.example docker compose -f postgres-compose.yml up --build --detach
+#
+# Add NETWORK=production to join the real network. Run the operator's commands in either container,
+# as in `docker compose -f postgres-compose.yml exec one /mir status`.
 x-node: &node
   build: ..
   image: mirnode
@@ -11,7 +15,9 @@ x-node: &node
   depends_on: [postgres]
   environment:
     MIR_DOMAIN: ${DOMAIN:?the domain of the node}
+    MIR_NETWORK: ${NETWORK:-development}
     MIR_LISTEN: 0.0.0.0:8080
+    MIR_OPERATOR_LISTEN: 127.0.0.1:8081 # inside the container, where the commands look for it
     MIR_DATA_DIR: /data/node
     MIR_ORIGIN_SIGNED_FILE: /data/signed
     MIR_NODE_KEY: /keys/node.pem

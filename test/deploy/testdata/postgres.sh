@@ -41,9 +41,12 @@ finds() { for name in one two; do curl -fsS "http://127.0.0.1:$1/issuers/$(head 
 finds 8081
 finds 8082
 
-leads() { compose exec -T $1 /mir status --json | grep -qP "\"process\": ?\"$(compose ps -q $1 | cut -c1-12):"; }
-if leads one; then leader=one follower=two port=8082; else leader=two follower=one port=8081; fi
-compose kill $leader
+# `mir status` names the leader by its host, and exits with 1 if anything needs attention.
+leads() { [[ $(docker exec "$1" /mir status --json) == *"\"${1:0:12}:/data/node\""* ]]; }
+one=$(compose ps -q one) two=$(compose ps -q two)
+if leads "$one"; then leader=$one follower=$two port=8082; else leader=$two follower=$one port=8081; fi
+leads "$leader"
+docker kill "$leader"
 finds $port
-soon leads $follower
+soon leads "$follower"
 finds $port
