@@ -39,7 +39,7 @@ func parseAddress(text string) (string, error) {
 	text = norm.NFC.String(strings.TrimSpace(text))
 	parsed, err := mail.ParseAddress(text)
 	if err != nil || parsed.Address != text || len(text) > maxAddress || strings.ContainsFunc(text, notPrintable) {
-		return "", refuse(Invalid, "as in name@example.org", "this is no e-mail address")
+		return "", refuse(Invalid, "enter one like name@example.org", "this is not an email address")
 	}
 	return text, nil
 }

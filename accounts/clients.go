@@ -148,7 +148,7 @@ func (a *Accounts) findClient(s *Session, code string) (*client, error) {
 	c, ok := a.codes.get(readCode(code), now)
 	if !ok {
 		a.wrongCodes.put(string(s.account), wrong+1, now.Add(ClientLifetime))
-		return nil, refuse(NotFound, "look at the program again: codes are good for ten minutes",
+		return nil, refuse(NotFound, "check the code, which expires after ten minutes",
 			"no program shows this code")
 	}
 	return c, nil
@@ -166,7 +166,7 @@ func (a *Accounts) DecideClient(s *Session, code string, allow bool) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if _, ok := a.codes.take(c.code, a.o.Now()); !ok {
-		return refuse(NotFound, "ask the program for a new code", "this code was used already")
+		return refuse(NotFound, "ask the program for a new code", "this code has already been used")
 	}
 	if c.denied = !allow; c.denied {
 		return nil

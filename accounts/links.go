@@ -131,14 +131,14 @@ func (a *Accounts) removeLinks(tx kv.Tx, which func(*link) bool) error {
 	return errors.Join(err, a.forgetInvitations(tx))
 }
 
-var errSpent = refuse(NotFound, "ask for a new one", "this link was used, or is older than ten minutes")
+var errSpent = refuse(NotFound, "request a new link", "this link was used, or is older than ten minutes")
 
 // UseLink logs in, signs up or confirms, by a link's token. A link that is used in another browser or
 // on another device than it was asked for is spent: the account remembers it, and its owner is told.
 func (a *Accounts) UseLink(token, nonce string, d Device) (*Session, error) {
 	secret := decode(pastedToken(token), secretBytes)
 	if secret == nil {
-		return nil, refuse(Invalid, "copy the whole link from the mail", "the link is incomplete")
+		return nil, refuse(Invalid, "copy the whole link from the email", "the link is incomplete")
 	}
 	var opened *Session
 	var refused error // what happened to the link is kept also then
@@ -152,7 +152,7 @@ func (a *Accounts) UseLink(token, nonce string, d Device) (*Session, error) {
 			return nil
 		}
 		if why := a.elsewhere(l, nonce, d); why != "" {
-			refused = refuse(Forbidden, "it is of no use any more: ask for a new one here", "this link belongs to %s",
+			refused = refuse(Forbidden, "it no longer works, so request a new link here", "this link belongs to %s",
 				why)
 			if !l.Refused {
 				err = a.intercepted(tx, l, d, why)

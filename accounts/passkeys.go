@@ -118,8 +118,8 @@ func (a *Accounts) begun(options any, data *webauthn.SessionData) *Ceremony {
 }
 
 var (
-	errLateCeremony = refuse(Invalid, "try again", "this took longer than five minutes, or was answered already")
-	errNoPasskey    = refuse(Unauthenticated, "log in by a link, and add a passkey then",
+	errLateCeremony = refuse(Invalid, "try again", "this request has expired, or has already been answered")
+	errNoPasskey    = refuse(Unauthenticated, "log in with an email link, and then add a passkey",
 		"this passkey is unknown here")
 )
 
@@ -162,7 +162,7 @@ func (a *Accounts) UsePasskey(ceremony string, answer []byte, current *Session, 
 			return refuse(Unauthenticated, errNoPasskey.Hint, "the passkey is not accepted: %v", err)
 		}
 		if used.Authenticator.CloneWarning {
-			return refuse(Unauthenticated, "log in by a link, and remove this passkey",
+			return refuse(Unauthenticated, "log in with an email link, and remove this passkey",
 				"somebody has a copy of this passkey")
 		}
 		if err := a.notePasskey(tx, who, used); err != nil {
@@ -172,7 +172,7 @@ func (a *Accounts) UsePasskey(ceremony string, answer []byte, current *Session, 
 		case current == nil:
 			opened, err = a.begin(tx, who.id, who.owner, d, byPasskey)
 		case !bytes.Equal(who.id, current.account):
-			err = refuse(Forbidden, "use one of this account", "this passkey belongs to another account")
+			err = refuse(Forbidden, "use a passkey of this account", "this passkey belongs to another account")
 		default:
 			opened, err = a.confirm(tx, current.key, d.String(), byPasskey)
 		}
@@ -250,7 +250,7 @@ func (a *Accounts) AddPasskey(s *Session, ceremony, name string, answer []byte) 
 		}
 		made, err := a.party.CreateCredential(who, *data, parsed)
 		if err != nil {
-			return refuse(Invalid, "try again, or another device", "the passkey is not accepted: %v", err)
+			return refuse(Invalid, "try again, or use another device", "the passkey is not accepted: %v", err)
 		}
 		k.Credential = *made
 		if err := passkeysTable.put(a.keys, tx, key, k); err != nil {
@@ -302,7 +302,7 @@ func (a *Accounts) RemovePasskey(s *Session, id string) error {
 			return err
 		}
 		if k == nil {
-			return refuse(NotFound, "it may be removed already: look at the list again", "there is no such passkey")
+			return refuse(NotFound, "it may already have been removed, so reload the list", "there is no such passkey")
 		}
 		if err := passkeysTable.remove(tx, key); err != nil {
 			return err

@@ -136,8 +136,8 @@ func (a *Accounts) Offer(code string) (offered *Subject, _ error) {
 func (a *Accounts) offer(tx kv.Tx, code string) (*Subject, error) {
 	s, err := offersTable.get(a.keys, tx, a.keys.offerKey(code))
 	if err == nil && (s == nil || a.o.Now().Sub(s.Since) >= OfferLifetime) {
-		return nil, refuse(NotFound, "check it, or ask the platform for a new one: a code works once, for a week, at "+
-			"the platform's node", "this code is not known here")
+		return nil, refuse(NotFound, "check it, or ask the platform for a new one; a code works only once, within a "+
+			"week, and only at the platform's node", "this code is not known here")
 	}
 	return s, err
 }

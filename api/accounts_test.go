@@ -123,7 +123,7 @@ func TestLogInWithoutScripts(t *testing.T) {
 	p := newPeople(t)
 	b := p.browser(browserUA)
 	expect(t, b.send("GET", "/login", ""), http.StatusOK, `action="/auth/magic-link"`)
-	expect(t, b.form("/auth/magic-link", url.Values{"email": {"nobody"}}), http.StatusBadRequest, "This is no e-mail address")
+	expect(t, b.form("/auth/magic-link", url.Values{"email": {"nobody"}}), http.StatusBadRequest, "This is not an email address")
 	expect(t, b.form("/auth/magic-link", url.Values{"email": {"anna@example.org"}}), http.StatusOK, "Check your email")
 	path, token := p.link()
 	scanner := p.browser("scanner")

@@ -2489,7 +2489,7 @@ paths:
               examples:
                 one: {value: {expiresIn: 600}}
         '400':
-          description: This is no e-mail address.
+          description: This is not an email address.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -2498,7 +2498,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Error'}
               examples:
-                address: {value: {error: this is no e-mail address, hint: as in name@example.org}}
+                address: {value: {error: this is not an email address, hint: enter one like name@example.org}}
         '403':
           description: A page of another site sent this.
           headers:
@@ -2568,7 +2568,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Error'}
               examples:
-                half: {value: {error: the link is incomplete, hint: copy the whole link from the mail}}
+                half: {value: {error: the link is incomplete, hint: copy the whole link from the email}}
         '401': {$ref: '#/components/responses/NoSession'}
         '403':
           description: The link belongs to another browser or device, and is spent; or a page of another site sent this.
@@ -2658,7 +2658,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Error'}
               examples:
-                late: {value: {error: 'this took longer than five minutes, or was answered already', hint: try again}}
+                late: {value: {error: 'this request has expired, or has already been answered', hint: try again}}
         '401': {$ref: '#/components/responses/NoSession'}
         '403':
           description: The passkey belongs to another account than the session.
@@ -3002,7 +3002,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Error'}
               examples:
-                late: {value: {error: 'this took longer than five minutes, or was answered already', hint: try again}}
+                late: {value: {error: 'this request has expired, or has already been answered', hint: try again}}
         '401': {$ref: '#/components/responses/NoSession'}
         '403': {$ref: '#/components/responses/AccountForbidden'}
         '404': {$ref: '#/components/responses/NoAccounts'}
@@ -3221,7 +3221,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Error'}
               examples:
-                code: {value: {error: no program shows this code, hint: 'look at the program again: codes are good for ten minutes'}}
+                code: {value: {error: no program shows this code, hint: 'check the code, which expires after ten minutes'}}
         '408': {$ref: '#/components/responses/SlowBody'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/UnsupportedMediaType'}
@@ -3278,7 +3278,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Error'}
               examples:
-                code: {value: {error: no program shows this code, hint: 'look at the program again: codes are good for ten minutes'}}
+                code: {value: {error: no program shows this code, hint: 'check the code, which expires after ten minutes'}}
         '408': {$ref: '#/components/responses/SlowBody'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/UnsupportedMediaType'}

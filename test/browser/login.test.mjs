@@ -100,7 +100,7 @@ test("an address that is none", async () => {
   await field.fill("anna@exam<b>ple");
   await page.locator("form").evaluate((form) => /** @type {HTMLFormElement} */ (form).noValidate = true);
   await press(page, "Email me a link");
-  await see(page, "This is no e-mail address.");
+  await see(page, "This is not an email address.");
   assert.equal(await field.inputValue(), "anna@exam<b>ple");
   assert(await field.evaluate((input) => input === document.activeElement), "the field has the focus");
   await look(page, "login-refused");
