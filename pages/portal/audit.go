@@ -118,7 +118,7 @@ func (v *View) actor(row *client.AuditRow) words.Sentence {
 }
 
 // shortID is how many digits of a hash or a fingerprint a sentence shows.
-const shortID = 12
+const shortID = 8
 
 // targetName returns what the team calls the thing with an ID, or else the ID.
 func (v *View) targetName(id string, assertion *client.Assertion) string {
@@ -141,7 +141,7 @@ func (v *View) targetName(id string, assertion *client.Assertion) string {
 	case protocol.IsIssuerID(id):
 		return v.IssuerName(id)
 	case len(id) == 64 && strings.Trim(id, "0123456789abcdef") == "":
-		return id[:shortID] + "…"
+		return id[:shortID]
 	}
 	return id
 }

@@ -137,7 +137,8 @@ class Saying {
     const answer = await request("GET", `/sign/preview?${query}`);
     if (answer.redirected) throw new Error(text("do.out"));
     const page = parseHTML(await answer.text());
-    return [headlineOf(page), ...(name ? [make("p", "hint", ...say("do.preview.first", name))] : [])];
+    const first = name ? [make("p", "hint", ...say("do.preview.first", name))] : [];
+    return [headlineOf(page), ...page.querySelectorAll("#outranked"), ...first];
   }
 }
 

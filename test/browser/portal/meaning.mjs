@@ -1,7 +1,7 @@
 // An editor is shown what a statement means before signing it, and cannot shed a name by changing it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { look, mir, newIssuer, see, site } from "../harness.mjs";
+import { look, mir, newIssuer, otherNode, patience, see, site } from "../harness.mjs";
 import {
   arrive,
   choose,
@@ -62,10 +62,14 @@ test("an editor denies a fake, disputes a statement, and renames the issuer", as
     await type(page, "Link or ID", pasted);
     await page.locator("#headline", { hasText: outcome }).waitFor();
   }
+  await see(page, "Your statement will not be in the headline.");
   await look(page, "sign-dispute");
   await signAs(page, "DISPUTE");
   await see(page, "Published: 1 of 1.");
   assert.equal(lookUp(taken).find((a) => a.type === "DISPUTE").signed.disputes, theirs.id);
+
+  await follow(page, "My assertions");
+  assert(await page.getByRole("searchbox").isVisible(), "a phone has no search field");
 
   await follow(page, "Domain and name");
   await type(page, "New name", "The Courier");
@@ -75,8 +79,11 @@ test("an editor denies a fake, disputes a statement, and renames the issuer", as
   await see(page, "courier.test uses the same name");
   await showsAsText(page);
   await look(page, "portal-name");
-  await reader.reload();
-  await see(reader, "Name when signed");
+  const deadline = Date.now() + patience;
+  do {
+    assert(Date.now() < deadline, "the other node does not show the earlier name");
+    await reader.goto(`${otherNode}/a/${fake.hash}`);
+  } while (!(await reader.getByText("Name when signed").count()));
   await showsAsText(reader);
   mir("assertion", "verify", denial.id);
 

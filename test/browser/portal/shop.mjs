@@ -109,7 +109,7 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   assert.equal(saltOf(await save(customer, "mine.json", customer.getByRole("link", { name: /^account.verified/ }))), salt);
   mir("history", ...shop);
   await follow(customer, "See who asked about you");
-  await see(customer, "Boots & Sons (boots.test) received the counts of your events");
+  await see(customer, "boots.test (calls itself “Boots & Sons”) received the counts of your events");
 
   await follow(page, "Events");
   await type(page, "ID of the user to erase", "4711");
@@ -135,8 +135,7 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await push(page, "Erase the events");
   await push(page, "Yes, continue");
   await see(page, "The request is published. Keep its ID");
-  await page.locator("#erased li", { hasText: /has applied the request. Events erased: 1.|will apply the request/ }).waitFor();
-  await look(page, "portal-erased");
+  await page.locator("#erased li", { hasText: "node1.test has applied the request. Events erased: 1." }).waitFor();
 
   await follow(page, "API keys");
   await push(page, "Replace server");
