@@ -19,8 +19,8 @@ type RenamedIssuer struct {
 	Name string `json:"name"`
 }
 
-// RenameIssuer gives an issuer a new name. Its earlier names stay public. The request needs the scope
-// "manage", and changes nothing if the issuer already has the name.
+// RenameIssuer gives an issuer a new name. Its earlier names stay public. The request needs the
+// scope "manage", and changes nothing if the issuer already has the name.
 func (c *Client) RenameIssuer(ctx context.Context, issuer, name string) (*RenamedIssuer, error) {
 	return sendJSON[RenamedIssuer](ctx, c, http.MethodPatch, path("issuers", issuer), map[string]string{"name": name})
 }

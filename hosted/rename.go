@@ -15,10 +15,10 @@ const (
 	renamePeriod = 30 * 24 * time.Hour
 )
 
-// Rename signs a record with a new name for an issuer. The earlier records stay in the log, so every
-// node shows the earlier names. Giving the present name changes nothing. The errors are a Refusal
-// (Invalid for the name; Forbidden if the operator withholds the name, or after too many renames)
-// and those of the store.
+// Rename signs a record with a new name for an issuer. The earlier records stay in the log, so
+// every node shows the earlier names. Giving the present name changes nothing. The errors are a
+// Refusal (Invalid for the name; Forbidden if the operator withholds the name, or after too many
+// renames) and those of the store.
 func (h *Issuers) Rename(ctx context.Context, id, name string) error {
 	if err := checkName(name); err != nil {
 		return err

@@ -42,8 +42,8 @@ func withNamings(names []naming, later ...naming) []naming {
 	return names
 }
 
-// ownNames returns the names of this ID, oldest first, without those that the old home gave it after
-// the issuer had left.
+// ownNames returns the names of this ID, oldest first, without those that the old home gave it
+// after the issuer had left.
 func (s *State) ownNames() (names []naming) {
 	for i := range s.periods {
 		names = withNamings(names, s.periods[i].names...)

@@ -84,7 +84,8 @@ type candidate struct {
 }
 
 // candidates returns the issuers that share a name or a similar domain with an issuer, earliest
-// first. Those that only share one of the issuer's own earlier names come last. The caller holds mu.
+// first. Those that only share one of the issuer's own earlier names come last. The caller holds
+// mu.
 func (d *Directory) candidates(s *State) []candidate {
 	var found []candidate
 	for _, m := range d.lookalikes.Find(s.Record.Name, s.Domain) {
@@ -97,7 +98,8 @@ func (d *Directory) candidates(s *State) []candidate {
 	for _, dropped := range former[:min(len(former), maxNamesSearched)] {
 		for _, m := range d.lookalikes.Find(dropped.Name, "") {
 			c := d.candidateOf(m)
-			hadItFirst := c.first.Before(later(dropped.Since, s.Since)) || s.Domain == "" && c.first.Before(dropped.Until)
+			hadItFirst := c.first.Before(later(dropped.Since, s.Since)) ||
+				s.Domain == "" && c.first.Before(dropped.Until)
 			if hadItFirst && !sameOwner(m.Domain, s.Domain) {
 				c.FormerName = dropped.Name
 				found = append(found, c)

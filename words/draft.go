@@ -10,6 +10,7 @@ import (
 func ReadDraft(l *client.Lookup, node string) *Reading {
 	active := only(ordered(l.Assertions), isActive)
 	after := *l
-	after.Conflicts = l.Conflicts && l.Truncated || opponents(active) != nil || len(ofType(active, protocol.Dispute)) > 0
+	unseen := l.Conflicts && l.Truncated
+	after.Conflicts = unseen || opponents(active) != nil || len(ofType(active, protocol.Dispute)) > 0
 	return Read(&after, node)
 }

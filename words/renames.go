@@ -38,7 +38,8 @@ func afterRename(a *client.Assertion, other *client.Namesake) (s Sentence, isCau
 	case !other.SameName || other.Domain == domain:
 		return nil, false
 	case other.FormerName != "":
-		// An issuer that has given up a name is not warned of forever, but what it signed under it is.
+		// An issuer that has given up a name is not warned of forever, but what it signed under it
+		// is.
 		if a.NameWhenLogged == other.FormerName {
 			return sentence("namesake.signed", shortly(a), who, date(other.Since)), true
 		}
@@ -62,8 +63,8 @@ func latest(a, b time.Time) time.Time {
 	return a
 }
 
-// NamesakeCautions returns the cautions that readers see about others who had an issuer's name, or a
-// similar domain, before it.
+// NamesakeCautions returns the cautions that readers see about others who had an issuer's name, or
+// a similar domain, before it.
 func NamesakeCautions(i *client.Issuer) []Sentence {
 	earlier, _ := namesakes(&client.Assertion{Issuer: *i})
 	return earlier

@@ -23,7 +23,8 @@ func newRenameCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			renamed, raw, err := cli.Send[client.RenamedIssuer](home, http.MethodPatch, path, map[string]string{"name": args[0]})
+			body := map[string]string{"name": args[0]}
+			renamed, raw, err := cli.Send[client.RenamedIssuer](home, http.MethodPatch, path, body)
 			switch {
 			case err != nil:
 				return err
