@@ -32,7 +32,8 @@ func TestJavaScriptChoosesTheSameCodes(t *testing.T) {
 		want = append(want, likeness.Crops(picture), likeness.Views(picture))
 	}
 	black := slices.Repeat([]*image.Gray{plain(likeness.FrameSide, likeness.FrameSide, 0)}, 5)
-	for _, frames := range [][]*image.Gray{slices.Concat(black, s.pan(0, 3, image.Rect(0, 40, 256, 220))), s.pan(0, 17, wholeFrame)} {
+	withBars := slices.Concat(black, s.pan(0, 3, image.Rect(0, 40, 256, 220)))
+	for _, frames := range [][]*image.Gray{withBars, s.pan(0, 17, wholeFrame)} {
 		video := input{Width: likeness.FrameSide, Video: true}
 		for _, frame := range frames {
 			video.Frames = append(video.Frames, frame.Pix)

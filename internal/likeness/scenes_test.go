@@ -98,7 +98,8 @@ var wholeFrame = image.Rect(0, 0, likeness.FrameSide, likeness.FrameSide)
 func (s scene) pan(from, seconds float64, box image.Rectangle) (frames []*image.Gray) {
 	for i := range int(seconds * likeness.FramesPerSecond) {
 		left := 0.08 * (from + float64(i)/likeness.FramesPerSecond)
-		frames = append(frames, s.paint(plain(likeness.FrameSide, likeness.FrameSide, 0), box, view{left, 0, left + 1, 1}))
+		frame := plain(likeness.FrameSide, likeness.FrameSide, 0)
+		frames = append(frames, s.paint(frame, box, view{left, 0, left + 1, 1}))
 	}
 	return frames
 }

@@ -31,7 +31,9 @@ type browserResult struct {
 // readInBrowser has Chromium make the codes of the measured videos, and of one copy of each kind,
 // with the scripts that a node serves. A browser makes no ISO Video-Code, so the copies have none.
 // The other originals keep the codes that the command line made.
-func readInBrowser(ctx context.Context, browser string, originals, copies []sample) (published, asked []sample, _ error) {
+func readInBrowser(
+	ctx context.Context, browser string, originals, copies []sample,
+) (published, asked []sample, _ error) {
 	for _, c := range copies {
 		c.row, c.own = c.row+", in the browser", iscc.Code{}
 		sameKind := func(other sample) bool { return other.source == c.source && other.row == c.row }
@@ -82,7 +84,7 @@ func runBrowser(ctx context.Context, browser string, videos []*sample) ([][]stri
 	if os.Geteuid() == 0 {
 		args = append(args, "--no-sandbox") // Chromium refuses to start as root with its sandbox
 	}
-	// The page's own limits end each video within two minutes, so this only ends a browser that hangs.
+	// The page ends each video within two minutes, so this only stops a browser that hangs.
 	ctx, stop := context.WithTimeout(ctx, time.Duration(1+len(videos))*2*time.Minute)
 	defer stop()
 	chromium := exec.CommandContext(ctx, browser, args...) //nolint:gosec // the user names the program

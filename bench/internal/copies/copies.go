@@ -28,7 +28,7 @@ type Options struct {
 	Tuning bool
 	// Seed decides the positions and sizes of crops, bars and excerpts, and the generated documents.
 	Seed uint64
-	// Documents is how many pages, slides, title cards and chats to generate. The other half has as many.
+	// Documents is how many pages, slides, title cards and chats to generate for each half.
 	Documents int
 	// Browser is the Chromium program that reads the videos a second time. If it is empty, the rows
 	// for the browser are left out.
@@ -121,7 +121,9 @@ func (o Options) random(name string) *rand.Rand {
 }
 
 // readAll makes the copies in the folder work, and the codes of all files.
-func readAll(ctx context.Context, sources []source, work string, options Options) (originals, copies []sample, _ error) {
+func readAll(
+	ctx context.Context, sources []source, work string, options Options,
+) (originals, copies []sample, _ error) {
 	originals = make([]sample, len(sources))
 	made := make([][]sample, len(sources))
 	group, ctx := errgroup.WithContext(ctx)

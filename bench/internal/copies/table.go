@@ -110,7 +110,8 @@ func writeTable(out io.Writer, rows []*row, originals []sample) error {
 			}
 		}
 		if files > 0 {
-			fmt.Fprintf(&text, "%d %s have further codes, %.1f on average.\n", files, kind.name, float64(codes)/float64(files))
+			average := float64(codes) / float64(files)
+			fmt.Fprintf(&text, "%d %s have further codes, %.1f on average.\n", files, kind.name, average)
 		}
 	}
 	_, err := io.WriteString(out, text.String())

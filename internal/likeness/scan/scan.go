@@ -39,7 +39,8 @@ func read(
 	}
 	if media.IsVideo(mediaType) {
 		var film likeness.Film
-		if err := media.Frames(ctx, path, mediaType, likeness.FramesPerSecond, likeness.FrameSide, film.Add); err != nil {
+		err := media.Frames(ctx, path, mediaType, likeness.FramesPerSecond, likeness.FrameSide, film.Add)
+		if err != nil {
 			return Codes{}, err
 		}
 		return Codes{Video: true, List: ofFilm(&film)}, nil
