@@ -29,9 +29,9 @@ BOTH_WAYS     := ./store ./node
 ONLY_IN_SOAK  := ^Test(OnPostgres|ConformanceOnPostgres|Soak|SoakOnPostgres|ComposeOnPostgres)$$
 # These packages only compute, or drive other programs, so `make test` runs them without the race detector.
 PLAIN_FIRST   := ./test/browser ./cmd/mir ./test/federation ./store/kv ./test/clients ./conformance/javascript
-PLAIN          = $(PLAIN_FIRST) $(filter-out $(PLAIN_FIRST) $(APART),$(filter . ./test/% ./cmd/% ./conformance% ./bench \
+PLAIN          = $(PLAIN_FIRST) $(filter-out $(PLAIN_FIRST) $(APART),$(filter . ./test/% ./cmd/% ./conformance% ./bench% \
 	./cluster ./client ./protocol ./translog ./verifier/internal/% ./iscc% ./pages% ./words ./gossip/planner \
-	./gossip/sim,$(PACKAGES)))
+	./gossip/sim ./internal/likeness,$(PACKAGES)))
 
 .PHONY: help check test test-program test-plain test-race test-mutants test-deploy deps build install deb dist npm lint fuzz bench simulate soak mutants clean
 
