@@ -95,6 +95,7 @@ func TestConflictsNeedAttention(t *testing.T) {
 	rival.asserts(t, "ISSUED_BY", file("claimed"))
 	rival.asserts(t, "ISSUED_BY", file("fake"))
 	news.needs(t, "conflict rival.example 4")
+	until(t, func() bool { return len(box.all()) > 0 })
 	if mails := box.all(); len(mails) != 1 || strings.Contains(strings.ToLower(mails[0]), "rival") {
 		t.Errorf("want one mail that quotes nothing of the other issuer: %q", mails)
 	}
@@ -163,6 +164,7 @@ func TestSpamNeitherFloodsMailNorHidesAConflict(t *testing.T) {
 	if !answer.More || !answer.Items[0].Subdomains {
 		t.Errorf("the answer is %+v", answer)
 	}
+	until(t, func() bool { return len(box.all()) >= 3 })
 	// One mail is about those without a domain, one about spam.example, and one about honest.example.
 	if mails := box.all(); len(mails) != 3 || strings.Contains(strings.Join(mails, ""), "555-") {
 		t.Errorf("the mails are %q", mails)

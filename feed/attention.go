@@ -71,9 +71,9 @@ func (c *change) raiseOnce(issuer string, item client.AttentionItem) error {
 // Attention returns what needs an issuer's attention, as far as the feed knows. Items of one kind are
 // next to each other. The errors are those of the file.
 func (f *Feed) Attention(issuer string) (client.Attention, error) {
-	f.writing.Lock()
+	f.showing.RLock()
 	answer := client.Attention{Items: []client.AttentionItem{}, AsOf: strconv.FormatUint(f.read, 10)}
-	f.writing.Unlock()
+	f.showing.RUnlock()
 
 	items, err := f.failingWebhooks(issuer)
 	if err != nil {

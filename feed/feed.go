@@ -111,6 +111,10 @@ type Feed struct {
 	history      uint64 // the last record from before this start that needs no mail
 	reassessFrom []byte // the key of the contested file that is next in turn
 
+	// showing is also held while watches or read is changed. Pages read them under it, so that they do
+	// not wait for a long change.
+	showing sync.RWMutex
+
 	lastID atomic.Uint64
 	topics sync.Map // issuer → *topic
 

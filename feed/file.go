@@ -189,6 +189,7 @@ func (f *Feed) change(fill func(*change) error) error {
 			return err
 		}
 	}
+	f.showing.Lock()
 	f.read, f.assessed = c.read, c.assessed
 	f.lastID.Store(c.lastID)
 	for issuer, w := range c.watches {
@@ -196,6 +197,7 @@ func (f *Feed) change(fill func(*change) error) error {
 			notify(f.look)
 		}
 	}
+	f.showing.Unlock()
 	for _, origin := range c.forks {
 		f.forks[origin] = true
 	}

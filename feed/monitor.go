@@ -221,8 +221,8 @@ func (f *Feed) lookUp(domain string) error {
 
 // Keys returns what was seen under an issuer's domain, oldest first.
 func (f *Feed) Keys(issuer string) client.WatchedKeys {
-	f.writing.Lock()
-	defer f.writing.Unlock()
+	f.showing.RLock()
+	defer f.showing.RUnlock()
 	if w := f.watches[issuer]; w != nil {
 		return client.WatchedKeys{Domain: w.Domain, Keys: slices.Clone(w.Keys)}
 	}

@@ -38,8 +38,8 @@ func (c *change) noteSignature(parsed protocol.Record, held *store.Record) {
 // LastUses returns, by fingerprint, the minute in which each of an issuer's keys last signed an
 // assertion or a revocation.
 func (f *Feed) LastUses(issuer string) map[string]time.Time {
-	f.writing.Lock()
-	defer f.writing.Unlock()
+	f.showing.RLock()
+	defer f.showing.RUnlock()
 	if w := f.watches[issuer]; w != nil {
 		return maps.Clone(w.Used)
 	}
