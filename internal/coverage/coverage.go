@@ -147,7 +147,8 @@ func (v *View) Follow(b Brief, logs []client.CoveredLog, now time.Time) {
 	if c := &b.Coverage; !c.Incomplete() && now.Sub(c.CurrentAsOf).Seconds() > b.StaleAfterSeconds {
 		c.State = client.CoverageStale
 	}
-	v.publish(client.CoverageDetails{StaleAfterSeconds: b.StaleAfterSeconds, Coverage: b.Coverage, Logs: logs}, b.StaleHomes)
+	details := client.CoverageDetails{StaleAfterSeconds: b.StaleAfterSeconds, Coverage: b.Coverage, Logs: logs}
+	v.publish(details, b.StaleHomes)
 }
 
 // millis converts a time to the form of the node's JSON. It keeps the zero time.
