@@ -73,7 +73,7 @@ func (s *Service) authorize(
 	}
 	if caller.Issuer != id {
 		return nil, forbidden("use an API key of the issuer in issuerId, or write the issuer of your API key there",
-			"the API key belongs to %s, and the payload is in the name of %s", caller.Issuer, id)
+			"the API key belongs to %s, but the payload is in the name of %s", caller.Issuer, id)
 	}
 	if issuer == nil || s.hosted == nil {
 		return nil, unknownIssuer(id)
@@ -88,7 +88,7 @@ func (s *Service) authorize(
 }
 
 func unknownIssuer(id string) error {
-	return notFound("check issuerId; the node's operator makes issuers, and the portal or `mir issuer` shows the ID",
+	return notFound("check issuerId; the node's operator creates issuers, and the portal or `mir issuer` shows the ID",
 		"no issuer %s is known here", untrusted.Quote(id))
 }
 

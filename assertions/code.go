@@ -29,7 +29,8 @@ func (s *Service) AddCode(ctx context.Context, caller hosted.Caller, id [32]byte
 	case state == nil:
 		return nil, unknownAssertion(id)
 	case string(state.Issuer) != p.IssuerID:
-		return nil, forbidden("make an assertion of your own about the file first", "the assertion is another issuer's")
+		return nil, forbidden("make an assertion of your own about the file first",
+			"the assertion belongs to another issuer")
 	case state.Artifact != p.Artifact || state.Revocation != nil:
 		return nil, invalid("name an active assertion about the payload's artifactHash",
 			"the assertion is revoked, or about another file")
@@ -50,7 +51,8 @@ func (s *Service) AddCode(ctx context.Context, caller hosted.Caller, id [32]byte
 		receipt, err := s.store.LogReceipt(ctx, before.RecordHash())
 		return &Written{State: *state, Duplicate: true, Receipt: &receipt}, err
 	case !p.Time.After(before.Time):
-		return nil, invalid("sign it again with a later timestamp", "the issuer's code of %s is not older, and counts",
+		return nil, invalid("sign it again with a later timestamp",
+			"the issuer's existing code of %s is not older, so it stays in force",
 			before.Time.Format(time.RFC3339Nano))
 	}
 	return s.append(ctx, issuer.ID, id, "", record)

@@ -60,7 +60,7 @@ func readSubmission(in Submission) (*draft, error) {
 		}
 	}
 	if in.Signature == "" {
-		return nil, invalid("sign the payload with a key of the issuer's, and send the signature in base64",
+		return nil, invalid("sign the payload with one of the issuer's keys, and send the signature in base64",
 			"signature is missing")
 	}
 	return &draft{in, payload}, checkNote(in.Note)
@@ -124,7 +124,7 @@ func (s *Service) explainLate(ctx context.Context, p *protocol.AssertionPayload,
 	if err != nil || held == nil {
 		return refusal
 	}
-	return invalid("there is nothing to send again: GET /assertions/"+p.ID(),
+	return invalid("you do not need to send it again: see GET /assertions/"+p.ID(),
 		"%s. This payload was already accepted at %s, as %s",
 		refusal, held.HomeIngestedAt.Format(timeFormat), p.ID())
 }

@@ -479,7 +479,7 @@ func TestReferences(t *testing.T) {
 	second := one.payload(protocol.Method, artifact(0))
 	second.Supersedes = protocol.AssertionID(target)
 	_, err = one.create(second)
-	wantRefusal(t, err, assertions.Invalid, "has a successor already")
+	wantRefusal(t, err, assertions.Invalid, "already has a successor")
 }
 
 func TestRevokedKeysSignNothing(t *testing.T) {

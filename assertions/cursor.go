@@ -79,8 +79,8 @@ func (s *Service) newRanking(ctx context.Context, asked string, f client.Filter,
 	if cursor != "" {
 		opened, err := s.store.OpenCursor(cursor, r.query)
 		if err != nil {
-			return nil, invalid("send the cursor of the answer before, for the same hash or code and the same "+
-				"filters, or no cursor to begin", "the cursor does not belong to this look-up")
+			return nil, invalid("send the cursor of the previous response, with the same hash or code and the same "+
+				"filters, or leave it out to start again", "the cursor does not belong to this look-up")
 		}
 		r.from = new(decodePosition(opened))
 	}

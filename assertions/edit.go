@@ -69,8 +69,9 @@ func contextSigned(p *protocol.AssertionPayload) error {
 	if p.Context == "" {
 		return nil
 	}
-	return invalid("readers only see the signed context: leave context out beside the payload; to change what "+
-		"was signed, supersede the assertion", "the context is signed: supersede the assertion to change it")
+	return invalid("readers see only the signed context, so do not send another context beside the payload; to "+
+		"change what was signed, supersede the assertion",
+		"the context is signed: supersede the assertion to change it")
 }
 
 // edited returns the record of an edit, or nil if the metadata do not change.

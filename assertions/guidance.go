@@ -10,10 +10,10 @@ import (
 const (
 	guidanceNone      = "No assertions found for this artifact. Absence of assertions is not evidence of anything."
 	guidancePlain     = "MIR records who made each assertion. MIR does not verify content accuracy."
-	guidanceConflicts = "Issuers disagree about this artifact. MIR keeps what each of them says and does not " +
-		"judge between them: see who says what, and how each issuer was verified."
-	guidanceDisputed = "This artifact is disputed: at least one issuer contests what is said about it. MIR keeps " +
-		"who says what and does not judge: see who disputes it, and how each issuer was verified."
+	guidanceConflicts = "Issuers disagree about this artifact. MIR records what each of them says and does not judge " +
+		"between them. Check who says what, and how each issuer was verified."
+	guidanceDisputed = "This artifact is disputed: at least one issuer contests what is said about it. MIR records " +
+		"who says what and does not judge. Check who disputes it, and how each issuer was verified."
 	guidanceRevoked = "Every assertion about this artifact was revoked by its issuer. They are shown as " +
 		"history: at present no issuer says anything about it."
 )
@@ -22,7 +22,8 @@ const (
 // has a notice.
 var emptyArtifact = sha256.Sum256(nil)
 
-const emptyNotice = "This is the SHA-256 of an empty file, such as a failed download leaves: hash the file again."
+const emptyNotice = "This is the SHA-256 of an empty file, which a failed download can leave behind. Check the file " +
+	"and hash it again."
 
 // summary has what the assertions about one artifact are together. Revoked ones only count as seen.
 type summary struct {

@@ -48,7 +48,7 @@ func (s *Service) findListed(
 	ctx context.Context, p *page, issuerID string, limit int, cursor string,
 ) (next string, err error) {
 	if limit < 1 || limit > MaxListed {
-		return "", invalid("ask for less at a time, and follow nextCursor", "limit is %d, and must be 1 to %d",
+		return "", invalid("ask for fewer at a time, and follow nextCursor", "limit is %d, but must be 1 to %d",
 			limit, MaxListed)
 	}
 	issuer, err := s.issuerState(ctx, issuerID)
@@ -63,7 +63,7 @@ func (s *Service) findListed(
 	p.begin(0, limit*maxEntryBytes)
 	next, err = s.visitListed(ctx, p, issuer, limit, cursor)
 	if errors.Is(err, store.ErrInvalid) {
-		return "", invalid("send the nextCursor of the page before, for the same issuer",
+		return "", invalid("send the nextCursor of the previous page, for the same issuer",
 			"the cursor does not belong to this list")
 	}
 	return next, err

@@ -181,7 +181,7 @@ func (s *Service) AppendBatchFiltered(
 func (s *Service) findAll(ctx context.Context, p *page, artifacts [][32]byte, f client.Filter) error {
 	requested := len(artifacts)
 	if requested == 0 || requested > MaxBatch {
-		return invalid(fmt.Sprintf("send 1 to %d hashes, and the rest with further requests", MaxBatch),
+		return invalid(fmt.Sprintf("send 1 to %d hashes, and the rest in further requests", MaxBatch),
 			"the request has %d hashes", requested)
 	}
 	artifacts = distinct(artifacts)

@@ -201,7 +201,7 @@ func (s *Service) checkFormerIDs(ctx context.Context, p *protocol.AssertionPaylo
 		}
 		if active != "" {
 			return invalid("replace it in one step with POST /assertions/"+active+"/supersede, or revoke it first",
-				"the issuer has an active %s for this artifact already, from an earlier home: %s", p.Type, active)
+				"the issuer already has an active %s for this artifact, from an earlier home: %s", p.Type, active)
 		}
 	}
 	return nil

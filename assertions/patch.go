@@ -41,18 +41,19 @@ var patchMembers = []string{"displayName", "originalFilename", "artifactMimeType
 func ParsePatch(body []byte) (Patch, error) {
 	var p Patch
 	if len(body) > MaxPatchBytes {
-		return p, invalid("send less", "the edit has %d bytes, and at most %d are allowed", len(body), MaxPatchBytes)
+		return p, invalid("send a smaller edit",
+			"the edit has %d bytes, and at most %d are allowed", len(body), MaxPatchBytes)
 	}
 	root, err := strictjson.Parse(body, strictjson.Limits{Depth: 2, Values: 64})
 	if err != nil {
-		hint := "send an object of the members that are to change"
+		hint := "send an object with the members that you want to change"
 		if errors.Is(err, strictjson.ErrDuplicateName) {
 			hint = "name each member once"
 		}
 		return p, invalid(hint, "the edit is not valid JSON: %v", err)
 	}
 	if root.Kind() != strictjson.Object || root.Len() == 0 {
-		return p, invalid("send an object of the members that are to change; null removes one",
+		return p, invalid("send an object with the members that you want to change; null removes a member",
 			"the edit is %v without members", root.Kind())
 	}
 	for i := range root.Len() {

@@ -63,14 +63,14 @@ func readRevocation(id [32]byte, in Signed, action protocol.RevocationAction) (*
 			hint += ", or send this one together with the successor to POST /assertions/" + protocol.AssertionID(id) +
 				"/supersede"
 		}
-		return nil, invalid(hint, "the action is %s, and this call takes %s", p.Action, action)
+		return nil, invalid(hint, "the action is %s, but this call requires %s", p.Action, action)
 	}
 	if p.AssertionHash() != id {
 		return nil, invalid("sign the ID of the assertion that the path names",
-			"the payload revokes %s, and the path names %s", p.AssertionID, protocol.AssertionID(id))
+			"the payload revokes %s, but the path names %s", p.AssertionID, protocol.AssertionID(id))
 	}
 	if in.Signature == "" {
-		return nil, invalid("sign the payload with a key of the issuer's, and send the signature in base64",
+		return nil, invalid("sign the payload with one of the issuer's keys, and send the signature in base64",
 			"the revocation has no signature")
 	}
 	return p, checkPublic(p.Reason)
@@ -94,7 +94,7 @@ func (s *Service) authorizeFor(
 	case state == nil:
 		return nil, nil, unknownAssertion(id)
 	case string(state.Issuer) != issuerID:
-		return nil, nil, forbidden("only the issuer of an assertion can do this; to contradict it, make a DISPUTE",
+		return nil, nil, forbidden("only the issuer of an assertion can do this; to contradict it, create a DISPUTE",
 			"the assertion is from the issuer %s, not from %s", state.Issuer, issuerID)
 	}
 	return issuer, state, refused
@@ -125,7 +125,8 @@ func (s *Service) revokedBefore(
 			return nil, err
 		}
 		if inForce != "" {
-			return nil, invalid("sign a revocation of that one, and send it to POST /assertions/"+inForce+"/revoke",
+			return nil, invalid("sign a revocation of the active assertion, and send it to POST /assertions/"+
+				inForce+"/revoke",
 				"%s was superseded, and %s is active in its place", protocol.AssertionID(state.IDHash), inForce)
 		}
 	}
@@ -185,8 +186,8 @@ func (s *Service) Supersede(
 		return nil, err
 	}
 	if state.Artifact != d.payload.Artifact {
-		return nil, invalid("a successor is about the same file; for another file create an assertion of its own",
-			"the successor is about another artifact than %s, which is about %x",
+		return nil, invalid("a successor must be about the same file; for another file, create a separate assertion",
+			"the successor is not about the same artifact as %s, which is about %x",
 			protocol.AssertionID(id), state.Artifact)
 	}
 	revocation, err := s.verifyRevocation(issuer, payload, old)
@@ -212,10 +213,10 @@ func checkSuccessor(id [32]byte, revocation *protocol.RevocationPayload, success
 			"the successor's payload does not name what it supersedes")
 	case successor.Supersedes != protocol.AssertionID(id):
 		return invalid("sign the ID of the assertion that the path names",
-			"the successor supersedes %s, and the path names %s", successor.Supersedes, protocol.AssertionID(id))
+			"the successor supersedes %s, but the path names %s", successor.Supersedes, protocol.AssertionID(id))
 	case successor.IssuerID != revocation.IssuerID:
-		return invalid("both payloads are the same issuer's",
-			"the revocation is in the name of %s, and the successor in that of %s",
+		return invalid("both payloads must come from the same issuer",
+			"the revocation is in the name of %s, but the successor is in the name of %s",
 			revocation.IssuerID, successor.IssuerID)
 	}
 	return nil
@@ -248,7 +249,7 @@ func (s *Service) replace(
 		}
 		hint := "create a new assertion with POST /assertions"
 		if inForce != "" {
-			hint = "supersede the one that is active: " + inForce
+			hint = "supersede the active assertion instead: " + inForce
 		}
 		return nil, invalid(hint,
 			"%s is no longer active: it was %s%s at %s", protocol.AssertionID(id),
@@ -256,7 +257,7 @@ func (s *Service) replace(
 	}
 	if old.RevocationBy(revocation.KeyFingerprint) != nil && string(old.Issuer) == revocation.IssuerID {
 		return nil, invalid("sign with a key that your domain publishes, or have such a key endorse this one",
-			"this key has revoked %s already, and the assertion is still active because the key is not anchored",
+			"this key has already revoked %s, but the assertion is still active because the key is not anchored",
 			protocol.AssertionID(id))
 	}
 	if d.payload.Disputes != "" {

@@ -90,7 +90,7 @@ func TestSupersede(t *testing.T) {
 		{"another issuer", func(p *protocol.AssertionPayload, _ *assertions.Signed) { p.IssuerID = two.id },
 			[]string{two.id}},
 		{"another file", func(p *protocol.AssertionPayload, _ *assertions.Signed) { p.Artifact = artifact(1) },
-			[]string{"another artifact"}},
+			[]string{"not about the same artifact"}},
 		{"a plain revocation", func(_ *protocol.AssertionPayload, r *assertions.Signed) {
 			*r = one.revocation(id, protocol.ActionRevoke)
 		}, []string{"REVOKE", "SUPERSEDE"}},

@@ -38,14 +38,15 @@ func (s *Service) checkReferences(ctx context.Context, p *protocol.AssertionPayl
 	case err != nil:
 		return err
 	case string(former.Issuer) != p.IssuerID:
-		return invalid("leave supersedes out; to contradict another issuer's assertion make a DISPUTE with disputes",
+		return invalid("leave supersedes out; to contradict another issuer's assertion, create a DISPUTE and "+
+			"set disputes",
 			"supersedes names an assertion of another issuer, %s", former.Issuer)
 	case former.Revocation == nil:
 		return invalid("send this payload to POST /assertions/"+p.Supersedes+"/supersede together with a signed "+
 			"revocation whose action is SUPERSEDE",
 			"supersedes names an assertion that is active: %s", p.Supersedes)
 	case former.SupersededBy != nil:
-		return invalid("leave supersedes out, or supersede the successor", "%s has a successor already: %s",
+		return invalid("leave supersedes out, or supersede the successor", "%s already has a successor: %s",
 			p.Supersedes, protocol.AssertionID(*former.SupersededBy))
 	}
 	return nil
@@ -65,7 +66,7 @@ func (s *Service) reference(
 		return nil, err
 	case state == nil:
 		return nil, invalid(
-			"check the ID; an assertion of another node's issuer reaches this one within about a second",
+			"check the ID; an assertion made at another node reaches this node within about a second",
 			"%s names an assertion that is not kept here: %s", member, id)
 	case state.Artifact != p.Artifact:
 		return nil, invalid("name an assertion about the same artifact",
@@ -103,17 +104,17 @@ func (s *Service) checkActiveAndLimits(ctx context.Context, p *protocol.Assertio
 		id := protocol.AssertionID(*active)
 		return invalid("replace it in one step with POST /assertions/"+id+
 			"/supersede, or revoke it with POST /assertions/"+id+"/revoke and send this one again",
-			"the issuer has an active %s for this artifact already: %s", p.Type, id)
+			"the issuer already has an active %s for this artifact: %s", p.Type, id)
 	case ofIssuer >= MaxOfIssuer:
-		return invalid("nothing is ever deleted, so no more are accepted from this issuer; the metadata of "+
-			"those that are there can be edited with PATCH",
+		return invalid("nothing is ever deleted, so this issuer cannot add more; you can edit the metadata of "+
+			"existing assertions with PATCH",
 			"the issuer has %d assertions about this artifact, revoked ones included, and at most %d are kept",
 			ofIssuer, MaxOfIssuer)
 	case ofHome < openToAll, ofHome < openToNewcomers && ofIssuer < fewOfIssuer:
 		return nil
 	case ofHome >= store.MaxKeptOfHome:
-		return invalid("this node accepts no more about this artifact; revoking does not help, since nothing is "+
-			"ever deleted",
+		return invalid("this node accepts no more assertions about this artifact; revoking does not help, since "+
+			"nothing is ever deleted",
 			"the issuers of this node have %d assertions about this artifact, and at most %d are kept",
 			ofHome, store.MaxKeptOfHome)
 	}

@@ -111,7 +111,7 @@ func (in *Signed) verify(issuer *protocol.Issuer, now time.Time) (*proven, error
 		return nil, &Refusal{Kind: Invalid, Code: protocol.KeyExpired,
 			Message: fmt.Sprintf("the signature is valid, but its key %s was revoked at %s",
 				revoked.Fingerprint, revoked.RevokedAt.UTC().Format(time.RFC3339)),
-			Hint: "sign with a key of the issuer's that is valid; GET /issuers/" + issuer.ID + " lists them"}
+			Hint: "sign with one of the issuer's valid keys; GET /issuers/" + issuer.ID + " lists them"}
 	}
 	if unreadable != nil && len(keys) == 1 {
 		return nil, unreadable
@@ -155,7 +155,7 @@ func (in *Signed) keys(issuer *protocol.Issuer) ([]protocol.IssuerKey, error) {
 	if len(keys) == 0 {
 		what := "the issuer has no key yet"
 		if len(issuer.Keys) > 0 {
-			what = "the issuer has no key of the algorithm " + untrusted.Quote(in.Algorithm)
+			what = "the issuer has no key with the algorithm " + untrusted.Quote(in.Algorithm)
 		}
 		return nil, &Refusal{Kind: Invalid, Code: protocol.KeyNotFound, Message: what, Hint: register}
 	}

@@ -22,8 +22,9 @@ const (
 	// these can use up another's part. Further codes come last.
 	maxExamined = 1_000
 
-	similarGuidance = "Similar is not the same: an altered or an unrelated file can have a similar code. Each code is " +
-		"its issuer's word, which nobody can check without the file. Finding none is not evidence of anything."
+	similarGuidance = "Similar does not mean identical: an altered or unrelated file can have a similar code. Each " +
+		"code is its issuer's own statement, which nobody can check without the file. Finding none is not evidence " +
+		"of anything."
 )
 
 // match is a file in an answer about similar files.

@@ -57,7 +57,8 @@ func (s *Service) Verify(ctx context.Context, in Signed) (v Verified, err error)
 	v.Issuer = state.Record
 	if n := len(v.Issuer.Keys); in.KeyFingerprint == "" && n > maxTried {
 		return v, &Refusal{
-			Kind: Invalid, Message: fmt.Sprintf("the issuer has %d keys, and none is named", n),
+			Kind: Invalid, Message: fmt.Sprintf("the issuer has %d keys, and the request does not say which one signed",
+				n),
 			Hint: "send keyFingerprint; GET /issuers/" + v.Issuer.ID + " lists the keys",
 		}
 	}
@@ -70,7 +71,7 @@ func (s *Service) Verify(ctx context.Context, in Signed) (v Verified, err error)
 		return v, &Refusal{Kind: Invalid, Code: protocol.ClaimExpired,
 			Message: "the signature is valid, but the timestamp is too far from the time of " +
 				"the check: " + payload.timestamp,
-			Hint: "no node accepts it now: sign again with the current time"}
+			Hint: "no node would accept it now, so sign again with the current time"}
 	}
 	return v, nil
 }

@@ -51,7 +51,7 @@ func (d *Discoverer) readDNS(ctx context.Context, domain string) ChannelReport {
 		case err != nil:
 			c.Problems = append(c.Problems, fmt.Sprintf("the record %q is ignored: %s", clip(text), message(err)))
 		case seen[fingerprint]:
-			c.Problems = append(c.Problems, fmt.Sprintf("the record %q is there more than once", clip(text)))
+			c.Problems = append(c.Problems, fmt.Sprintf("the record %q appears more than once", clip(text)))
 		default:
 			seen[fingerprint] = true
 			c.Keys = append(c.Keys, protocol.DomainKey{Public: pub, Fingerprint: fingerprint})

@@ -33,7 +33,7 @@ const (
 
 var (
 	errDomainBusy = errors.New("this node has too many concurrent look-ups of names below the same domain")
-	errDomainSlow = errors.New("names below the same domain took too long to answer, so only few of them are " +
+	errDomainSlow = errors.New("names below the same domain took too long to answer, so only a few of them are " +
 		"looked up at a time")
 )
 

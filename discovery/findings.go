@@ -30,7 +30,7 @@ func findings(r *Report) []Finding {
 	list = append(list, document, record)
 	if r.WellKnown.unlimited && len(r.WellKnown.Keys) > 0 {
 		list = append(list, Finding{Channel: protocol.WellKnown, Level: Warn, Fix: "Cache-Control: max-age=300",
-			Message: "the document has no max-age: a key that you withdraw stays valid for up to an hour"})
+			Message: "the document has no max-age, so a key that you withdraw stays valid for up to an hour"})
 	}
 	list = append(list, problemFindings(r)...)
 	list = append(list, agreementFindings(r)...)
@@ -104,10 +104,10 @@ func channelFinding(r *Report, c, other ChannelReport, fix func(string, []protoc
 		return Finding{Level: Pass, Message: text}
 	case StatusAbsent:
 		return Finding{
-			Level: Warn, Message: fmt.Sprintf("%s is not there: %s", c.Where, c.Detail), Fix: fix(r.Domain, wanted),
+			Level: Warn, Message: fmt.Sprintf("%s was not found: %s", c.Where, c.Detail), Fix: fix(r.Domain, wanted),
 		}
 	case StatusUnreachable:
-		text := fmt.Sprintf("%s gave no answer: %s", c.Where, c.Detail)
+		text := fmt.Sprintf("%s did not answer: %s", c.Where, c.Detail)
 		if len(c.Keys) > 0 {
 			text += fmt.Sprintf("; its keys from %s ago are used for another %s",
 				age(r.FetchedAt.Sub(c.FetchedAt)), age(c.ExpiresAt.Sub(r.FetchedAt)))
@@ -116,7 +116,7 @@ func channelFinding(r *Report, c, other ChannelReport, fix func(string, []protoc
 			Fix: "repair the web server or name server named above, then check again: mir domain check " +
 				r.Domain + " --wait 5m"}
 	case StatusRefused:
-		return Finding{Level: Fail, Message: fmt.Sprintf("%s is not read: %s", c.Where, c.Detail),
+		return Finding{Level: Fail, Message: fmt.Sprintf("%s was not read: %s", c.Where, c.Detail),
 			Fix: "point the domain to a public address, or have the operator of this node allow the range"}
 	}
 	return Finding{
@@ -190,8 +190,8 @@ func dnssecFinding(r *Report) (Finding, bool) {
 			Fix: "sign the zone and have its parent publish the DS record"}, true
 	}
 	return Finding{Channel: protocol.DNS, Level: Warn,
-		Message: "it is not known whether DNSSEC protects the TXT records: no validating resolver is configured " +
-			"that is on this machine or reached over TLS"}, true
+		Message: "it is not known whether DNSSEC protects the TXT records, because no validating resolver is " +
+			"configured on this machine or over TLS"}, true
 }
 
 // warnings returns the warnings about a key for those who verify with it.

@@ -16,7 +16,7 @@ import (
 var (
 	errBusy   = errors.New("this node has too many concurrent look-ups")
 	errClosed = errors.New("this node is stopping")
-	errBudget = errors.New("the rate limit for look-ups of the domain is reached")
+	errBudget = errors.New("the rate limit for look-ups of the domain has been reached")
 )
 
 // call is one look-up of a domain, shared by all concurrent callers.

@@ -30,7 +30,7 @@ func IsTooLarge(err error) bool {
 	return errors.As(err, &large)
 }
 
-var errStalled = errors.New("the answer stopped in the middle")
+var errStalled = errors.New("the answer was cut off")
 
 // patientBody limits the size of a response, and the time until its next byte.
 type patientBody struct {
@@ -112,7 +112,7 @@ func Explain(err error) string {
 	case errors.Is(err, errStalled), isTimeout(err):
 		return "it did not answer in time"
 	case errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.EOF):
-		return "it ended the connection in the middle"
+		return "it closed the connection before it had finished"
 	}
 	return "no connection: " + clip(fault(err))
 }

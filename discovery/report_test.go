@@ -34,8 +34,8 @@ func TestChannels(t *testing.T) {
 		level     discovery.Level
 		says      string
 	}{
-		{"dns.example", discovery.OneAlone, dnsOnly, 0, discovery.Warn, "is not there"},
-		{"web.example", discovery.OneAlone, webOnly, 0, discovery.Warn, "is not there"},
+		{"dns.example", discovery.OneAlone, dnsOnly, 0, discovery.Warn, "was not found"},
+		{"web.example", discovery.OneAlone, webOnly, 0, discovery.Warn, "was not found"},
 		{"both.example", discovery.Agree, []protocol.Channel{protocol.WellKnown, protocol.DNS}, 0, discovery.Pass, "the same keys"},
 		{"differ.example", discovery.Disagree, dnsOnly, 1, discovery.Warn, "in DNS but not in the well-known document"},
 		{"none.example", discovery.NoKeys, nil, 0, discovery.Fail, "no key was found"},

@@ -121,7 +121,7 @@ func setDocumentHeader(request *http.Request) {
 }
 
 // publicAccess is the advice for a server that denies access to the document.
-const publicAccess = "; it must let everybody read this address, or answer 404 if there is no document"
+const publicAccess = "; it must let everybody read this URL, or answer 404 if there is no document"
 
 // headerFault checks a response before its body is read, and returns "" if there is no fault. Only
 // 404, 410 and a successful status say anything about the document. Other responses come from a
@@ -141,7 +141,7 @@ func headerFault(answer *http.Response) (Status, string) {
 	contentType := answer.Header.Get("Content-Type")
 	if media, _, err := mime.ParseMediaType(contentType); err != nil || media != "application/json" {
 		if redirectedToPage(answer) {
-			return StatusUnreachable, "the server shows another web page, such as a log-in" + publicAccess
+			return StatusUnreachable, "the server shows another web page, such as a login page" + publicAccess
 		}
 		return StatusInvalid, fmt.Sprintf("its Content-Type is %q instead of application/json", clip(contentType))
 	}
@@ -172,7 +172,7 @@ func advice(code int) string {
 }
 
 const (
-	brokenOff     = "the server's answer ends in the middle"
+	brokenOff     = "the server's answer is cut off"
 	isItWhole     = "; is the whole file there?"
 	emptyDocument = "the document is empty" + isItWhole
 )
@@ -186,7 +186,7 @@ func truncated(body []byte) string {
 	case errors.Is(err, io.EOF):
 		return emptyDocument
 	case errors.Is(err, io.ErrUnexpectedEOF):
-		return "the document ends in the middle, after " + count(len(body), "byte") + isItWhole
+		return "the document is cut off after " + count(len(body), "byte") + isItWhole
 	}
 	return ""
 }
@@ -312,7 +312,7 @@ func certificateFault(err *tls.CertificateVerificationError) string {
 	)
 	switch {
 	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
-		return "the server's certificate is expired or not yet valid"
+		return "the server's certificate has expired or is not yet valid"
 	case errors.As(err, &name):
 		return "the server's certificate is for another name"
 	case errors.As(err, &unknown):

@@ -68,30 +68,31 @@ func (m *AssertionMetadata) fault() *Error {
 	case m.Context != "" && !validText(m.Context, MaxContext):
 		return tooLong("context", MaxContext)
 	case m.ArtifactMimeType != "" && !validMediaType(m.ArtifactMimeType):
-		return refuse(InvalidSchema, unsigned("a media type is like image/jpeg, without parameters"),
+		return refuse(InvalidSchema, unsigned("write a media type like image/jpeg, without parameters"),
 			"artifactMimeType is not a media type")
 	case m.ArtifactByteSize != nil && *m.ArtifactByteSize > MaxArtifactBytes:
 		return refuse(InvalidSchema, unsigned("send the number of bytes, or leave it out"),
 			"artifactByteSize is not an integer from 0 to %d", MaxArtifactBytes)
 	case len(m.Tags) > MaxTags:
-		return refuse(InvalidSchema, unsigned("send fewer"), "there are %d tags; at most %d are allowed",
+		return refuse(InvalidSchema, unsigned("send fewer tags"), "there are %d tags; at most %d are allowed",
 			len(m.Tags), MaxTags)
 	case slices.ContainsFunc(m.Tags, func(tag string) bool { return !validLine(tag, MaxTag) }):
-		return refuse(InvalidSchema, unsigned("shorten it, or leave it out"), "a tag is not 1 to %d characters "+
-			"without control characters and characters that change the direction of text", MaxTag)
+		return refuse(InvalidSchema, unsigned("shorten it, or leave it out"), "a tag must be 1 to %d characters "+
+			"long, without control characters or characters that change the direction of text", MaxTag)
 	}
 	return nil
 }
 
 func tooLong(name string, most int) *Error {
-	return refuse(InvalidSchema, unsigned("shorten it, and leave out control characters, bidirectional ones too"),
-		"%s is not up to %d characters without control characters and characters that change the direction of text",
+	return refuse(InvalidSchema, unsigned("shorten it, and leave out control characters, including bidirectional ones"),
+		"%s must be at most %d characters long, without control characters or characters that change the "+
+			"direction of text",
 		name, most)
 }
 
 // unsigned returns a hint about metadata, which can be corrected without a new signature.
 func unsigned(hint string) string {
-	return hint + "; metadata are not signed, so the signature stays valid"
+	return hint + "; metadata is not signed, so the signature stays valid"
 }
 
 // Canonical returns the metadata in canonical form: {} if they are empty.

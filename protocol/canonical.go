@@ -82,7 +82,7 @@ func (w *writer) object(v strictjson.Value) {
 
 func (w *writer) badText(what string) {
 	w.report("write the text in valid UTF-8, and each \\ud8xx escape with its second half",
-		what+" holds a lone surrogate or bytes that are not UTF-8, so that it cannot be signed")
+		what+" contains a lone surrogate or bytes that are not UTF-8, so it cannot be signed")
 }
 
 const numberHint = "write the number as a string, or as an integer of minor units such as cents"

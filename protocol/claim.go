@@ -152,7 +152,7 @@ const (
 func (c *Claim) check() error {
 	if !validType(c.Type) {
 		return refuse(InvalidSchema,
-			"a type is mir.category.action or your-domain.com:category.action, category and action in lower case",
+			"a type is mir.category.action or your-domain.com:category.action, with category and action in lower case",
 			"type %s is not well-formed", quote(c.Type))
 	}
 	if !validDomain(c.Domain) {

@@ -52,7 +52,7 @@ func (d *document) read(data []byte) error {
 	root, err := strictjson.Parse(data, strictjson.Limits{Depth: MaxDepth, Values: maxClaimValues})
 	if err != nil {
 		return refuse(InvalidSchema,
-			"a claim is one JSON object in UTF-8, without a byte order mark, and each member once", "%v", err)
+			"a claim is one JSON object in UTF-8, without a byte order mark or duplicate members", "%v", err)
 	}
 	if root.Kind() != strictjson.Object {
 		return refuse(InvalidSchema, "a claim is one JSON object", "the document is %v instead of an object",
@@ -81,7 +81,7 @@ func memberIndex(name string) int {
 
 func unknownMember(name string) error {
 	hint := "a claim has the members " + strings.Join(memberNames[:], ", ") +
-		" and no others; everything else belongs into metadata"
+		" and no others; everything else belongs in metadata"
 	for _, known := range memberNames {
 		if strings.EqualFold(name, known) {
 			hint = "did you mean " + known + "?"

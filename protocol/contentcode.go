@@ -58,7 +58,7 @@ func ParseContentCodePayload(signed []byte) (*ContentCodePayload, error) {
 		r.fail("hash the file's bytes with SHA-256", "artifactHash is not 64 hex digits")
 	}
 	if algorithm := r.plain("algorithm"); algorithm != iscc.Algorithm {
-		r.fail("it is "+iscc.Algorithm, "algorithm %s is not known", quote(algorithm))
+		r.fail("use "+iscc.Algorithm, "algorithm %s is not known", quote(algorithm))
 	}
 	switch {
 	case r.root.Len() != len(contentCodePayloadShape.required)+1:
@@ -71,7 +71,7 @@ func ParseContentCodePayload(signed []byte) (*ContentCodePayload, error) {
 	default:
 		var ok bool
 		if p.Code, ok = canonicalCode(r.plain("value")); !ok {
-			r.fail("`mir code FILE` prints one", "value is no Image-Code or Video-Code of 256 bits, in upper case")
+			r.fail("`mir code FILE` prints one", "value is not an Image-Code or Video-Code of 256 bits, in upper case")
 		}
 	}
 	if err := r.err(); err != nil {

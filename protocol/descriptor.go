@@ -62,7 +62,7 @@ func ParseDescriptor(data []byte) (*Descriptor, error) {
 	}
 	d.Origin = origin
 	if life := d.ExpiresAt.Sub(d.Issued); life <= 0 || life > MaxDescriptorLife {
-		r.fail("", "expires is not after issuedAt, or later than %v after it", MaxDescriptorLife)
+		r.fail("", "expires must be after issuedAt, by at most %v", MaxDescriptorLife)
 	}
 	if err := r.err(); err != nil {
 		return nil, err

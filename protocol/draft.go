@@ -198,8 +198,8 @@ func (c *Claim) refuseAmbiguous() error {
 		return refuse(CanonicalizationError,
 			"use names that are not integers and have no characters from U+E000 up, and write numbers from 1e21 "+
 				"up and 1e-7 down as strings",
-			"the claim's metadata has two canonical forms, so that verifiers that use the reference SDK would not "+
-				"accept the signature")
+			"the claim's metadata has two canonical forms, so verifiers that use the reference SDK would not accept "+
+				"the signature")
 	}
 	return nil
 }

@@ -56,7 +56,7 @@ func ParseEntry(b []byte) (Entry, error) {
 	kind := len(b) - (len(entryPrefix) + len(millisForm) + len(entryKind) + len(entryRecord) + hashDigits +
 		len(entrySuffix))
 	if kind < 1 || kind > maxKindBytes {
-		return Entry{}, entryFault("it has %d bytes, which no entry has", len(b))
+		return Entry{}, entryFault("it has %d bytes, which is not a valid length for an entry", len(b))
 	}
 	var parts [3]string
 	rest := string(b)
@@ -71,7 +71,7 @@ func ParseEntry(b []byte) (Entry, error) {
 		rest = rest[len(cut.before)+cut.length:]
 	}
 	if rest != entrySuffix {
-		return Entry{}, entryFault("it does not end as an entry does")
+		return Entry{}, entryFault("it does not end like an entry")
 	}
 	e := Entry{Kind: Kind(parts[1])}
 	var ok bool

@@ -263,7 +263,7 @@ func ParseErasureID(s string) ([32]byte, error) {
 	digits, prefixed := strings.CutPrefix(s, erasureIDPrefix)
 	hash, ok := hashFromHex(digits)
 	if !prefixed || !ok {
-		return [32]byte{}, refuse(InvalidSchema, "such an ID is erasure_ and 64 hex digits",
+		return [32]byte{}, refuse(InvalidSchema, "an erasure request's ID is erasure_ and 64 hex digits",
 			"this is not the ID of an erasure request")
 	}
 	return hash, nil
@@ -306,7 +306,7 @@ func (d ErasureRequestDraft) SignWith(key crypto.Signer) (*ErasureRequest, error
 	slices.SortFunc(e.Claims, byHash)
 	if e.Claims = slices.Compact(e.Claims); len(e.Claims) > MaxErasureClaims {
 		return nil, refuse(InvalidSchema, "send several requests, or erase the whole subject",
-			"an erasure request lists at most %d claims", MaxErasureClaims)
+			"an erasure request can list at most %d claims", MaxErasureClaims)
 	}
 	if d.Subject != "" {
 		if _, ok := hashFromHex(d.Subject); !ok {

@@ -114,8 +114,8 @@ func (i *Issuer) check(r *memberReader) {
 		r.fail("", "id does not match home and nonce")
 	}
 	if !validLine(i.Name, MaxIssuerName) || strings.TrimSpace(i.Name) != i.Name || !untrusted.IsName(i.Name) {
-		r.fail("", "name is not 1 to %d characters without control characters, invisible ones, ones that change "+
-			"the direction of text, and space around it", MaxIssuerName)
+		r.fail("", "name must be 1 to %d characters long, without leading or trailing spaces, control or invisible "+
+			"characters, or characters that change the direction of text", MaxIssuerName)
 	}
 	switch i.Status {
 	case IssuerVerified, IssuerUnverified, IssuerRestricted, IssuerSuspended:
@@ -253,9 +253,9 @@ func shortHash(s string) string {
 func (i *Issuer) Follows(previous *Issuer) error {
 	switch {
 	case i.ID != previous.ID || i.Home != previous.Home || i.Nonce != previous.Nonce:
-		return noSuccessor("it is that of another issuer")
+		return noSuccessor("it belongs to another issuer")
 	case i.network != previous.network:
-		return noSuccessor("it is of another network")
+		return noSuccessor("it belongs to another network")
 	case i.Sequence <= previous.Sequence:
 		return noSuccessor("its sequence %d is not above %d", i.Sequence, previous.Sequence)
 	case i.Issued.Before(previous.Issued):
@@ -269,7 +269,7 @@ func (i *Issuer) Follows(previous *Issuer) error {
 		case is.Fingerprint != was.Fingerprint || is.Algorithm != was.Algorithm:
 			return noSuccessor("the key %s is missing or in another position", was.Fingerprint)
 		case !is.Created.Equal(was.Created):
-			return noSuccessor("the key %s has a different time of creation", was.Fingerprint)
+			return noSuccessor("the key %s has a different creation time", was.Fingerprint)
 		case !was.RevokedAt.IsZero():
 			if !is.RevokedAt.Equal(was.RevokedAt) || !is.CompromisedAt.Equal(was.CompromisedAt) {
 				return noSuccessor("the revocation of the key %s was changed", was.Fingerprint)

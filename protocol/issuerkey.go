@@ -118,7 +118,7 @@ func (r *memberReader) issuerKey() IssuerKey {
 		r.fail("", "invalid key: %v", err)
 	}
 	if r.text("fingerprint") != key.Fingerprint {
-		r.fail("", "fingerprint is not that of pub")
+		r.fail("", "fingerprint does not match pub")
 	}
 	key.Created, key.RevokedAt, key.CompromisedAt = r.moment("created"), r.optionalMoment("revokedAt"),
 		r.optionalMoment("compromisedAt")
@@ -126,7 +126,7 @@ func (r *memberReader) issuerKey() IssuerKey {
 		r.fail("", "revokedAt is before created")
 	}
 	if !key.CompromisedAt.IsZero() && (key.RevokedAt.IsZero() || key.CompromisedAt.After(key.RevokedAt)) {
-		r.fail("", "compromisedAt has no revokedAt, or is after it")
+		r.fail("", "compromisedAt requires revokedAt, and must not be later than it")
 	}
 	return key
 }
@@ -169,7 +169,7 @@ func ParseEndorsement(data []byte) (*Endorsement, error) {
 		r.keep(refusal)
 	}
 	if e.Endorsed == e.KeyFingerprint {
-		r.fail("sign with another key, which is anchored already", "a key cannot endorse itself")
+		r.fail("sign with another key that is already anchored", "a key cannot endorse itself")
 	}
 	if err := r.err(); err != nil {
 		return nil, err

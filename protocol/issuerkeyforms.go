@@ -43,7 +43,7 @@ func ParseIssuerKey(algorithm, text string) (IssuerKey, error) {
 		return IssuerKey{}, err
 	}
 	if want != "" && want != key.Algorithm {
-		return IssuerKey{}, refuse(KeyNotFound, "name the algorithm of the key, or none",
+		return IssuerKey{}, refuse(KeyNotFound, "give the key's actual algorithm, or leave the algorithm out",
 			"the public key is an %s key, not an %s key", key.Algorithm, want)
 	}
 	return key, nil
@@ -57,7 +57,7 @@ func parseKeyText(text string) (IssuerKey, error) {
 		block, rest := pem.Decode([]byte(text))
 		switch {
 		case block == nil || strings.TrimSpace(string(rest)) != "":
-			return IssuerKey{}, refuse(KeyNotFound, issuerKeyHint, "the public key is not one block of PEM")
+			return IssuerKey{}, refuse(KeyNotFound, issuerKeyHint, "the public key is not a single PEM block")
 		case strings.Contains(block.Type, "PRIVATE KEY"):
 			return IssuerKey{}, privateKeyGiven()
 		case block.Type != "PUBLIC KEY":
@@ -102,7 +102,8 @@ func parseSPKI(der []byte) (IssuerKey, error) {
 		if errPKCS8 == nil || errEC == nil {
 			return IssuerKey{}, privateKeyGiven()
 		}
-		return IssuerKey{}, refuse(KeyNotFound, issuerKeyHint, "the %d bytes of the public key are in no known form",
+		return IssuerKey{}, refuse(KeyNotFound, issuerKeyHint,
+			"the %d bytes of the public key are not in any known format",
 			len(der))
 	}
 	switch key := parsed.(type) {
@@ -112,7 +113,7 @@ func parseSPKI(der []byte) (IssuerKey, error) {
 		if point, err := key.Bytes(); err == nil && key.Curve == elliptic.P256() {
 			return NewIssuerKey(ES256, point)
 		}
-		return IssuerKey{}, refuse(KeyNotFound, issuerKeyHint, "the public key is of another curve than P-256")
+		return IssuerKey{}, refuse(KeyNotFound, issuerKeyHint, "the public key is on a curve other than P-256")
 	}
 	return IssuerKey{}, refuse(KeyNotFound, issuerKeyHint, "the public key is neither Ed25519 nor ES256")
 }

@@ -100,7 +100,7 @@ func parseKeyJSON(data []byte) (strictjson.Value, error) {
 func keyDocument(root strictjson.Value) (KeyDocument, error) {
 	keys, ok := root.Lookup("keys")
 	if !ok || keys.Kind() != strictjson.Array {
-		return KeyDocument{}, refuse(KeyNotFound, "put the keys into an array named keys",
+		return KeyDocument{}, refuse(KeyNotFound, "put the keys in an array named keys",
 			"the key document has no array named keys")
 	}
 	var doc KeyDocument
@@ -138,7 +138,7 @@ func keyEntry(entry strictjson.Value) (DomainKey, error) {
 	}
 	key := DomainKey{Public: pub, Fingerprint: Fingerprint(pub)}
 	if text("fingerprint") != key.Fingerprint {
-		return DomainKey{}, fmt.Errorf("its fingerprint is %s, but its key's is %s",
+		return DomainKey{}, fmt.Errorf("its fingerprint is %s, but the fingerprint of its key is %s",
 			quote(text("fingerprint")), key.Fingerprint)
 	}
 	if key.Created, err = keyTime(entry, "created"); err != nil {

@@ -43,7 +43,7 @@ func readStatement(data []byte, s *shape) (*memberReader, error) {
 	most := cmp.Or(s.bytes, MaxStatementBytes)
 	data = bytes.Trim(data, " \t\r\n")
 	if len(data) > most {
-		return nil, refuse(InvalidSchema, "", "%s has at most %d bytes, and the document has %d",
+		return nil, refuse(InvalidSchema, "", "%s can have at most %d bytes, but the document has %d",
 			s.what, most, len(data))
 	}
 	limits := strictjson.Limits{Depth: cmp.Or(s.depth, maxStatementDepth), Values: cmp.Or(s.values, maxStatementValues)}
@@ -60,7 +60,7 @@ func readStatement(data []byte, s *shape) (*memberReader, error) {
 // check checks that a value is an object of the shape.
 func (s *shape) check(v strictjson.Value) *Error {
 	if v.Kind() != strictjson.Object {
-		return refuse(InvalidSchema, "", "%s is one JSON object, and this is %v", s.what, v.Kind())
+		return refuse(InvalidSchema, "", "%s must be one JSON object, but this is %v", s.what, v.Kind())
 	}
 	for i := range v.Len() {
 		if name := &v.Member(i).Name; name.Bad ||
@@ -70,7 +70,7 @@ func (s *shape) check(v strictjson.Value) *Error {
 	}
 	for _, name := range s.required {
 		if _, ok := v.Lookup(name); !ok {
-			return refuse(InvalidSchema, "", "%s has a member %s, which is missing", s.what, name)
+			return refuse(InvalidSchema, "", "%s needs the member %s, which is missing", s.what, name)
 		}
 	}
 	if s.version == "" {
@@ -99,7 +99,7 @@ func notJSON(what string, err error) *Error {
 	if errors.Is(err, strictjson.ErrDuplicateName) {
 		hint = "name each member once, and sign again"
 	}
-	return refuse(InvalidSchema, hint, "%s is one JSON object: %v", what, err)
+	return refuse(InvalidSchema, hint, "%s must be one JSON object: %v", what, err)
 }
 
 // inside returns a reader of an object within this one, or nil if it does not have the shape.

@@ -145,7 +145,7 @@ func ParseIssuerKeyRevocation(data []byte) (*IssuerKeyRevocation, error) {
 		case !p.CompromisedAt.IsZero() && p.Fingerprint == v.KeyFingerprint:
 			// Otherwise a thief could cast doubt on everything that the stolen key ever signed.
 			r.fail("sign with another anchored key, or leave the time out",
-				"a key that revokes itself cannot say since when it was compromised")
+				"a key that revokes itself cannot say when it was compromised")
 		}
 	}
 	err := v.parseSigned(data, v, &issuerKeyRevocationShape, p, &issuerKeyRevocationPayloadShape, read)

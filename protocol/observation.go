@@ -56,7 +56,7 @@ func ParseObservation(data []byte) (*Observation, error) {
 		Gone: r.flag("gone"), statement: r.signed(),
 	}
 	if o.Key.Fingerprint != Fingerprint(o.Key.Public) {
-		r.fail("", "fingerprint is not that of pub")
+		r.fail("", "fingerprint does not match pub")
 	}
 	if o.LastSeen.Before(o.FirstSeen) {
 		r.fail("", "lastSeen is before firstSeen")

@@ -50,7 +50,7 @@ func ParseOrigin(s string) (Origin, error) {
 		}
 	}
 	if o.Network == "" {
-		return Origin{}, refuse(InvalidSchema, hint, "the origin %s is of no known network", quote(s))
+		return Origin{}, refuse(InvalidSchema, hint, "the origin %s does not belong to any known network", quote(s))
 	}
 	if later {
 		epoch, err := strconv.Atoi(number)

@@ -25,7 +25,7 @@ func CanonicalPayload(b []byte) ([]byte, error) {
 		return nil, notJSON("a payload", err)
 	}
 	if root.Kind() != strictjson.Object {
-		return nil, refuse(InvalidSchema, "", "a payload is one JSON object, and this is %v", root.Kind())
+		return nil, refuse(InvalidSchema, "", "a payload must be one JSON object, but this is %v", root.Kind())
 	}
 	return canonicalOf(root)
 }
@@ -49,7 +49,7 @@ func canonicalOf(root strictjson.Value) ([]byte, error) {
 }
 
 func payloadTooLong(n int) *Error {
-	return refuse(InvalidSchema, "", "a payload has at most %d bytes, and this one has %d", MaxPayloadBytes, n)
+	return refuse(InvalidSchema, "", "a payload can have at most %d bytes, but this one has %d", MaxPayloadBytes, n)
 }
 
 // readPayload parses signed bytes. The limit includes the white space around them, which is signed
@@ -124,7 +124,8 @@ func (r *memberReader) boundedText(name string) string {
 			hint = "leave empty members out, and sign again"
 		}
 		r.fail(hint,
-			"%s is not 1 to %d characters without control characters and characters that change the direction of text",
+			"%s must be 1 to %d characters long, without control characters or characters that change the "+
+				"direction of text",
 			name, MaxContext)
 	}
 	return s
@@ -136,7 +137,7 @@ func (r *memberReader) mediaType(name string) string {
 	}
 	s := r.text(name)
 	if !validMediaType(s) {
-		r.fail("a media type is like image/jpeg, without parameters", "%s is not a media type", name)
+		r.fail("write a media type like image/jpeg, without parameters", "%s is not a media type", name)
 	}
 	return s
 }

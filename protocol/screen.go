@@ -15,7 +15,7 @@ func screenMetadata(metadata strictjson.Value) error {
 		return nil
 	}
 	return refuse(InvalidSchema,
-		"a signed claim stays public for ever: leave personal data out, or refer to it by an opaque ID or a keyed hash",
+		"a signed claim is permanently public: leave personal data out, or refer to it by an opaque ID or a keyed hash",
 		"%s looks like %s", s.where, s.found)
 }
 

@@ -40,7 +40,7 @@ func asJSON(t *testing.T, v any) string {
 }
 
 func TestScreenFinds(t *testing.T) {
-	const email, phone, card, iban, ssn, id = "an e-mail address", "a phone number", "a payment card number",
+	const email, phone, card, iban, ssn, id = "an email address", "a phone number", "a payment card number",
 		"an IBAN", "a US social security number", "an ID number"
 	for text, want := range map[string]string{
 		"alice@example.com":                       email,

@@ -77,8 +77,8 @@ func normalEd25519(sig []byte) ([]byte, error) {
 }
 
 func normalES256(sig []byte) ([]byte, error) {
-	const hint = "an ES256 signature is r and s of 32 bytes each, as WebCrypto makes them, or their DER, as " +
-		"OpenSSL does"
+	const hint = "an ES256 signature is either r and s of 32 bytes each, as WebCrypto produces them, or their DER " +
+		"encoding, as OpenSSL produces it"
 	r, s := new(big.Int), new(big.Int)
 	if len(sig) == SignatureBytes {
 		r.SetBytes(sig[:scalarBytes])
@@ -90,7 +90,7 @@ func normalES256(sig []byte) ([]byte, error) {
 	for _, n := range [...]*big.Int{r, s} {
 		if n.Sign() <= 0 || n.Cmp(order) >= 0 {
 			return nil, refuse(InvalidSignature, hint,
-				"r or s of the signature is not from 1 to the order of P-256 less 1")
+				"r or s of the signature is zero, or not below the order of P-256")
 		}
 	}
 	if highScalar(s) {

@@ -95,7 +95,7 @@ func (r *memberReader) signed() statement {
 	s := statement{keyFingerprint: r.hash("keyFingerprint"), sig: r.text("sig")}
 	network, err := ParseNetwork(r.text("network"))
 	if err != nil {
-		r.fail("a network is production, staging or development", "network is not one of the three")
+		r.fail("a network is production, staging or development", "network is not production, staging or development")
 	}
 	s.network = network
 	if refusal := decodeSig(s.sig, &s.signature); refusal != nil {

@@ -117,7 +117,7 @@ func (a *audit) run(ctx context.Context, v note.Verifier) error {
 	a.report.Checkpoint, a.report.Cosigners = c, c.Cosigners(a.o.Cosigners)
 	if known := a.o.Known; known != nil && known.Origin != c.Origin {
 		return &Finding{
-			Kind: BadHistory, Where: "checkpoint", Err: fmt.Errorf("the checkpoint verified earlier is of %s",
+			Kind: BadHistory, Where: "checkpoint", Err: fmt.Errorf("the checkpoint verified earlier belongs to %s",
 				known.Origin),
 		}
 	} else if known != nil && known.Size > c.Size {
@@ -271,7 +271,7 @@ func (a *audit) compare(t Tile, want, got []byte) error {
 	a.report.Bytes += uint64(len(got))
 	if !bytes.Equal(want, got) {
 		return &Finding{
-			Kind: BadTile, Where: t.Path(), Err: errors.New("its hashes are not those of the entries"),
+			Kind: BadTile, Where: t.Path(), Err: errors.New("its hashes do not match the entries"),
 		}
 	}
 	a.report.Tiles++

@@ -155,7 +155,7 @@ func (r *policyReader) line(keyword string, words []string) error {
 	case "quorum":
 		return r.quorum(words)
 	}
-	return fmt.Errorf("a line begins with log, witness, group or quorum, not with %s", untrusted.Quote(keyword))
+	return fmt.Errorf("a line must begin with log, witness, group or quorum, not with %s", untrusted.Quote(keyword))
 }
 
 func (r *policyReader) log(words []string) error {

@@ -98,7 +98,7 @@ func TestParsePolicy(t *testing.T) {
 		a + "group g any none\nquorum g\n": "no earlier line",
 		"witness a 0123abcd\nquorum a\n":   "name+hash+key",
 		"log nonsense\nquorum none\n":      "line 1",
-		"witnesses a\n":                    "a line begins with",
+		"witnesses a\n":                    "a line must begin with",
 		crowd.String():                     "line 33: a policy may have at most 32",
 		strings.Repeat("#\n", 40_000):      "more than 65536 bytes",
 	} {

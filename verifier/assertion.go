@@ -45,7 +45,8 @@ type signedPart struct {
 func signedByIssuer(s *signedPart, issuer *protocol.Issuer, ingestedAt time.Time) *protocol.Error {
 	if s.issuerID != issuer.ID {
 		return &protocol.Error{
-			Code: protocol.KeyNotFound, Message: s.what + " is by another issuer than the record that was found",
+			Code: protocol.KeyNotFound, Message: s.what + " is by a different issuer from the one whose " +
+				"record was found",
 		}
 	}
 	key, ok := issuer.Key(s.fingerprint)

@@ -28,7 +28,7 @@ func (p Policy) checkDomain(c *protocol.Claim) *protocol.Error {
 	return &protocol.Error{
 		Code:    protocol.DomainMismatch,
 		Message: fmt.Sprintf("the claim is by %s, but one by %s was expected", c.Host(), p.ExpectDomain),
-		Hint:    "A domain cannot sign for its subdomains, nor they for it.",
+		Hint:    "A domain cannot sign for its subdomains, and they cannot sign for it.",
 	}
 }
 
@@ -55,20 +55,19 @@ func (p Policy) checkTimes(s stamp, key *protocol.DomainKey, now time.Time) *pro
 		return &protocol.Error{
 			Code:    protocol.KeyExpired,
 			Message: fmt.Sprintf("the key expired on %s, and expired keys are not accepted here", instant(key.Expires)),
-			Hint: "The key was valid at the claim's timestamp. The rule against expired keys is this " +
-				"verifier's own.",
+			Hint:    "The key was valid at the claim's timestamp. Refusing expired keys is this verifier's own policy.",
 		}
 	case s.at.After(now.Add(protocol.ClockSkew)):
 		return &protocol.Error{
 			Code:    protocol.ClaimExpired,
 			Message: fmt.Sprintf("%s %s is more than %v in the future", s.what, s.text, protocol.ClockSkew),
-			Hint:    "Check the clock of the machine that signed, and of the one that verifies.",
+			Hint:    "Check the clocks of the machine that signed and the machine that verifies.",
 		}
 	case p.MaxAge > 0 && now.Sub(s.at) > p.MaxAge:
 		return &protocol.Error{
 			Code:    protocol.ClaimExpired,
 			Message: fmt.Sprintf("%s %s is older than %v", s.what, s.text, p.MaxAge),
-			Hint:    "The limit on age is this verifier's own.",
+			Hint:    "The age limit is this verifier's own policy.",
 		}
 	}
 	return nil

@@ -97,6 +97,6 @@ func noKey(format string, args ...any) error {
 	return &protocol.Error{
 		Code:    protocol.KeyNotFound,
 		Message: "the key that was found cannot be used: " + fmt.Sprintf(format, args...),
-		Hint:    "Publish a key that `mir key new` made.",
+		Hint:    "Publish a key that was created with `mir key new`.",
 	}
 }

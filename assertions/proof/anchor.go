@@ -13,7 +13,7 @@ func (c *check) reported() (err error) {
 	case f == nil && !isShown:
 		return nil
 	case f == nil || v.Revocation != nil:
-		return fault(protocol.InvalidSchema, "the answer has another reportedRevocation than its records")
+		return fault(protocol.InvalidSchema, "the answer's reportedRevocation does not match its records")
 	}
 	if v.Reported, v.ReportedAt, err = c.loggedRevocation(f); err != nil {
 		return err
@@ -23,7 +23,7 @@ func (c *check) reported() (err error) {
 		"keyFingerprint": v.Reported.KeyFingerprint,
 	} {
 		if !isShown || !hasMember(shown, name, want, false) {
-			return fault(protocol.InvalidSchema, "the answer has another reportedRevocation than its records")
+			return fault(protocol.InvalidSchema, "the answer's reportedRevocation does not match its records")
 		}
 	}
 	c.prove("Its home logged a revocation (%s) as entry %d, which is signed with the key %s.",

@@ -35,7 +35,7 @@ func parse(data []byte) (*bundle, error) {
 	b := new(bundle)
 	b.migration, _ = proof.Lookup("migration")
 	if b.shown, _ = root.Lookup("assertion"); b.shown.Kind() != strictjson.Object || proof.Kind() != strictjson.Object {
-		return nil, malformed("the members assertion and proof, both objects, are missing")
+		return nil, malformed("the members assertion and proof are missing, or are not objects")
 	}
 	if _, incomplete := proof.Lookup("withheld"); incomplete {
 		return nil, &protocol.Error{Code: protocol.InvalidSchema,

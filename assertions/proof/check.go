@@ -67,7 +67,8 @@ func (c *check) logged(what, receipt string, record protocol.Record) (Logged, er
 	issuer := c.verified.Issuer
 	if err != nil || origin.Domain != issuer.Home || origin.Network != issuer.Network() {
 		return Logged{}, fault(protocol.InvalidSchema,
-			"the receipt of %s is of the log %q, which is not one of the issuer's home %s", what, name, issuer.Home)
+			"the receipt of %s is from the log %q, which does not belong to the issuer's home %s",
+			what, name, issuer.Home)
 	}
 	entry, checkpoint, err := c.entry(name, r)
 	if err != nil {
@@ -117,7 +118,7 @@ func (c *check) assertion() error {
 	c.prove("It is entry %d in the log %s of the node %s, under a checkpoint of %d entries that the node signed.",
 		v.Logged.Index, v.Logged.Origin, v.Issuer.Home, v.Logged.Size)
 	for _, cosigner := range c.options.Cosigners {
-		c.prove("%s saw that log too: it cosigned a checkpoint with it, at %s by its clock.",
+		c.prove("%s saw that log too: it cosigned a checkpoint with this entry, at %s by its clock.",
 			cosigner.Name, c.witnessed[cosigner.Name].Format(time.RFC3339))
 	}
 	for _, witness := range c.witnesses {
@@ -223,7 +224,7 @@ func (c *check) successor() error {
 		return err
 	}
 	v.Successor = s
-	c.prove("The issuer replaced it by %s, a %s.", s.ID(), s.Payload.Type)
+	c.prove("The issuer replaced it with %s, a %s.", s.ID(), s.Payload.Type)
 	return nil
 }
 
@@ -252,7 +253,7 @@ func (c *check) metadata() error {
 	if e.Metadata.IsZero() {
 		v.Metadata = nil
 	}
-	c.prove("Its unsigned metadata are those of edit %d, which %s signed and logged as entry %d.",
+	c.prove("Its unsigned metadata comes from edit %d, which %s signed and logged as entry %d.",
 		e.Sequence, e.Home, logged.Index)
 	return nil
 }

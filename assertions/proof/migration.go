@@ -65,7 +65,7 @@ func (c *check) otherIssuer(text string) error {
 		return err
 	}
 	if c.party.records[record.ID] != nil || record.Network() != c.verified.Issuer.Network() {
-		return fault(protocol.InvalidSchema, "the record of %s is there twice, or is of another network", record.ID)
+		return fault(protocol.InvalidSchema, "the record of %s appears twice, or belongs to another network", record.ID)
 	}
 	c.party.records[record.ID] = record
 	keys, _ := c.options.Keys(record.Home)

@@ -50,7 +50,7 @@ func (c *check) log() error {
 		}
 		if want.Domain != issuer.Home || want.Network != issuer.Network() {
 			return &protocol.Error{Code: protocol.KeyNotFound,
-				Message: "the key was given for the log " + c.options.Log + ", and this is of the node " +
+				Message: "the key was given for the log " + c.options.Log + ", but this is from the node " +
 					issuer.Home + " in the network " + string(issuer.Network()),
 				Hint: "Give the key of that node, with the name of its log in that network."}
 		}
@@ -63,9 +63,9 @@ func (c *check) log() error {
 	}
 	if issuer.Network() != want {
 		return &protocol.Error{Code: protocol.InvalidSchema,
-			Message: "this is of the " + string(issuer.Network()) + " network, not of " + string(want) +
+			Message: "this is from the " + string(issuer.Network()) + " network, not from " + string(want) +
 				": assertions there do not count here",
-			Hint: "If that network is meant: --network " + string(issuer.Network()) + "."}
+			Hint: "If you meant that network, use --network " + string(issuer.Network()) + "."}
 	}
 	c.epoch = 1
 	return nil
@@ -77,10 +77,10 @@ func (c *check) cosigned(what string, checkpoint translog.Checkpoint) ([]translo
 	for _, cosigner := range c.options.Cosigners {
 		found := cosigner.Find(checkpoint)
 		if len(found) == 0 {
-			return nil, &protocol.Error{Code: protocol.InvalidSignature, Message: "the checkpoint that the receipt of " +
-				what + " is under is not cosigned by " + cosigner.Name,
-				Hint: "Ask again for the answer, a minute after it was written, at a node that mirrors the home's " +
-					"log: the home may be showing you a log that it shows nobody else."}
+			return nil, &protocol.Error{Code: protocol.InvalidSignature, Message: "the checkpoint in the receipt of " +
+				what + " is not cosigned by " + cosigner.Name,
+				Hint: "Wait until a minute after the record was written, then get the answer again from a node that " +
+					"mirrors the home's log. The home may be showing you a log that it shows nobody else."}
 		}
 		if c.witnessed == nil {
 			c.witnessed = make(map[string]time.Time)

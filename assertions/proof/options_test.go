@@ -162,8 +162,8 @@ func TestStatementsOfTheHome(t *testing.T) {
 	if strings.Contains(proved, "2026") {
 		t.Errorf("a time is proved: %s", proved)
 	}
-	for _, word := range []string{"its home says that it accepted it at 2026-11-22T10:00:00Z; the log fixes the " +
-		"order, not the clock", "a later one may", "may have edited them since",
+	for _, word := range []string{"its home says that it accepted it at 2026-11-22T10:00:00Z, and the log proves " +
+		"only the order, not the time", "a later one may", "may have edited it since",
 		"no cosignature was asked for", "still active"} {
 		if !strings.Contains(open, word) {
 			t.Errorf("open lacks %q: %s", word, open)

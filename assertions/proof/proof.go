@@ -125,7 +125,7 @@ func (c *check) leaveOpen(newest string) {
 	if v.Revocation == nil {
 		c.open("that the assertion is still active: a revocation may have come after this answer")
 	}
-	c.open("when: its home says that it accepted it at %s; the log fixes the order, not the clock",
+	c.open("when it was made: its home says that it accepted it at %s, and the log proves only the order, not the time",
 		v.Logged.At.Format(time.RFC3339))
 	if v.Revocation != nil {
 		source := "its home"
@@ -142,7 +142,7 @@ func (c *check) leaveOpen(newest string) {
 			v.Logged.Origin, origin.Epoch, c.epoch)
 	}
 	c.open("%s", newest)
-	c.open("that its unsigned metadata are still these: the home may have edited them since")
+	c.open("that its unsigned metadata is still current: the home may have edited it since")
 	c.open("that no other issuer disputes it: look the artifact up at a node that you trust")
 	if v.Issuer.Status == protocol.IssuerVerified && v.Issuer.VerifiedBy == protocol.ByDomain {
 		c.open("that the issuer holds %s: its home says so; the TXT record %s%s shows it",

@@ -96,17 +96,18 @@ func ReadSaved(page string) (*Saved, error) {
 	var why string
 	switch {
 	case len(page) > MaxSavedBytes || data == "":
-		why = "the file is no saved proof, or is cut off"
+		why = "the file is not a saved proof, or is truncated"
 	case between(page, sumMark, `"`) != checksum(page):
 		why = "the file was changed after it was saved"
 	case json.Unmarshal([]byte(data), s) != nil || s.Format != 1 || (s.Claim == nil) == (len(s.Assertions) == 0) ||
 		len(s.Assertions) > MaxSavedAssertions:
-		why = "the file has no records, or a later format"
+		why = "the file has no records, or is in a newer format"
 	default:
 		return s, nil
 	}
 	return nil, &protocol.Error{Code: protocol.InvalidSchema, Message: why,
-		Hint: "Use the file as `mir proof` or \"Save the proof\" gave it. Saving it in another encoding changes it too."}
+		Hint: "Use the file exactly as you got it from `mir proof` or \"Save the proof\". Saving it in another " +
+			"encoding also changes it."}
 }
 
 // Verify verifies the claim, and that a log of the network has it. Logged is nil without a receipt. The error is a
@@ -141,8 +142,9 @@ func (s *SavedClaim) VerifyRetired(
 	name, _ := translog.NoteOrigin(receipt.Checkpoint)
 	origin, err := protocol.ParseOrigin(name)
 	if err != nil || origin.Network != network {
-		return nil, nil, &protocol.Error{Code: protocol.InvalidSchema, Hint: "If another network is meant: --network.",
-			Message: fmt.Sprintf("the claim's receipt is of %q, which is no log of the %s network", name, network)}
+		return nil, nil, &protocol.Error{Code: protocol.InvalidSchema, Hint: "If you meant another network, " +
+			"use --network.",
+			Message: fmt.Sprintf("the claim's receipt is from %q, which is not a log of the %s network", name, network)}
 	}
 	c := &check{options: Options{Keys: keys.Public, Retired: retired}}
 	if err := c.findKeys(origin.Domain); err != nil {

@@ -59,7 +59,7 @@ func (c *check) shown() error {
 		{of: signed, name: "artifactByteSize", want: size, bare: true},
 	} {
 		if !hasMember(m.of, m.name, m.want, m.bare) {
-			return fault(protocol.InvalidSchema, "the answer has another %s than its records", m.name)
+			return fault(protocol.InvalidSchema, "the answer's %s does not match its records", m.name)
 		}
 	}
 	if !c.shownKey(shown) {
@@ -70,7 +70,7 @@ func (c *check) shown() error {
 		return fault(protocol.InvalidSchema, "the answer describes the issuer's move differently from its records")
 	}
 	if !v.AfterMove && !c.shownBadge(issuer) {
-		return fault(protocol.InvalidSchema, "the answer has another badge for the issuer than its record")
+		return fault(protocol.InvalidSchema, "the answer's badge for the issuer does not match the issuer's record")
 	}
 	return c.shownMetadata(shown)
 }
@@ -162,7 +162,7 @@ func (c *check) shownMetadata(shown strictjson.Value) error {
 			return nil
 		}
 	}
-	return fault(protocol.InvalidSchema, "the answer has other metadata than its records")
+	return fault(protocol.InvalidSchema, "the answer's metadata does not match its records")
 }
 
 func (c *check) revokedAt() string {

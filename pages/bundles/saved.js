@@ -19,7 +19,7 @@ var reason = (error) => error instanceof Error ? error.message : String(error);
 function bytesOf(data) {
   if (typeof data === "string") return new TextEncoder().encode(data);
   if (data instanceof Uint8Array || data instanceof ArrayBuffer) return new Uint8Array(data);
-  throw new TypeError("claims and keys are text or bytes as they were received, and not parsed JSON");
+  throw new TypeError("claims and keys must be the text or bytes that you received, not parsed JSON");
 }
 var latin1 = (bytes) => Array.from(bytes, (b) => String.fromCharCode(b)).join("");
 var hex = (bytes) => Array.from(bytes, (b) => b.toString(16).padStart(2, "0")).join("");
@@ -99,9 +99,9 @@ function need(condition, code, why) {
   if (!condition) throw new Rejection(code, why);
 }
 function checkOptions({ keys, network = "production", maxAge = 0 } = {}) {
-  if (typeof keys !== "function") throw new TypeError("the option keys is a function, such as keysAt(node)");
-  if (!["production", "staging", "development"].includes(network)) throw new TypeError("network is production, staging or development");
-  if (!(maxAge >= 0)) throw new TypeError("maxAge is a number of seconds");
+  if (typeof keys !== "function") throw new TypeError("the option keys must be a function, such as keysAt(node)");
+  if (!["production", "staging", "development"].includes(network)) throw new TypeError("network must be production, staging or development");
+  if (!(maxAge >= 0)) throw new TypeError("maxAge must be a number of seconds");
 }
 
 // js/mir/json.js
@@ -172,7 +172,7 @@ function parse(bytes, depth) {
     switch (text[at]) {
       case "{":
       case "[":
-        if (level === depth) fail("nested too deep");
+        if (level === depth) fail("nested too deeply");
         return text[at] === "{" ? object(level + 1) : array(level + 1);
       case '"':
         return string();
@@ -185,7 +185,7 @@ function parse(bytes, depth) {
   }
   const root2 = value(0);
   space();
-  if (at !== text.length) fail("something stands behind the value");
+  if (at !== text.length) fail("there is data after the JSON value");
   return root2;
 }
 var lookup = (object, name) => object.members.find((m) => !m.bad && m.name === name)?.value;
@@ -393,7 +393,7 @@ async function readParty(migration, own, logged, trust, read2) {
     const { value, form } = read2(text, "the record of another ID");
     const fits = value.mirIssuer === 1 && value.network === own.network && !records.has(value.id) && value.id === `issuer_${hex(sha256(`${value.home}
 ${value.nonce}`)).slice(0, 32)}`;
-    need(fits, "INVALID_SCHEMA", "the record of another ID is not that of an issuer");
+    need(fits, "INVALID_SCHEMA", "the record of another ID is not an issuer's record");
     records.set(value.id, value);
     const key = await (async () => readKeys(await trust.keys(value.home)).get(value.keyFingerprint))().catch(
       () => null
@@ -421,7 +421,7 @@ ${value.nonce}`)).slice(0, 32)}`;
     need(
       record[mark] === 1 && records.has(payload.issuerId),
       "INVALID_SCHEMA",
-      "a record is of another kind or issuer"
+      "a record has the wrong kind or issuer"
     );
     const signers = await Promise.all(proved2.map((issuer) => signedBy(issuer, record)));
     need(signers.includes(true), "INVALID_SIGNATURE", "a record is not signed by a known key of the issuer");
@@ -457,13 +457,13 @@ function readClaim(bytes) {
   }
   const members = REQUIRED.map((name) => {
     const value = lookup(root2, name);
-    need(value && (name === "mir" ? value.kind === "number" : value.kind === "string"), "INVALID_SCHEMA", `${name} is missing, or of another kind`);
+    need(value && (name === "mir" ? value.kind === "number" : value.kind === "string"), "INVALID_SCHEMA", `${name} is missing or has the wrong type`);
     return name === "mir" ? canonical(value, false).text : value.text ?? "";
   });
   const [version, type, domain, subject, time2, keyFingerprint, sig] = members;
   const metadata = lookup(root2, "metadata");
   need(version === "1", "INVALID_SCHEMA", "another version");
-  need(!metadata || metadata.kind === "object", "INVALID_SCHEMA", "metadata is no object");
+  need(!metadata || metadata.kind === "object", "INVALID_SCHEMA", "metadata is not an object");
   need(isType(type), "INVALID_SCHEMA", "the type is malformed");
   need(isDomain(domain), "INVALID_SCHEMA", "the domain is malformed");
   need(HASH.test(subject) && HASH.test(keyFingerprint), "INVALID_SCHEMA", "the subject or the fingerprint is malformed");
@@ -503,13 +503,13 @@ async function judge(bytes, keysOf, policy) {
   need(key, "KEY_NOT_FOUND", `${domain} publishes no such key`);
   const now = BigInt(Date.now()) * 1000000n;
   const expired = (at) => key.expires !== null && at > key.expires + SKEW;
-  need(!expired(claim.at), "KEY_EXPIRED", "the key had expired by then");
+  need(!expired(claim.at), "KEY_EXPIRED", "the key had expired before the claim's timestamp");
   need(!policy.noExpiredKeys || !expired(now), "KEY_EXPIRED", "the key has expired");
-  need(claim.at <= now + SKEW, "CLAIM_EXPIRED", "the claim is of the future");
+  need(claim.at <= now + SKEW, "CLAIM_EXPIRED", "the claim's timestamp is in the future");
   need(!policy.maxAge || now - claim.at <= policy.maxAge * 1e9, "CLAIM_EXPIRED", "the claim is too old");
   if (!await verifies(key.raw, text.text, claim.signature)) {
     need(!sdk.fault, "CANONICALIZATION_ERROR", sdk.fault);
-    need(await verifies(key.raw, sdk.text, claim.signature), "INVALID_SIGNATURE", "the signature is over something else");
+    need(await verifies(key.raw, sdk.text, claim.signature), "INVALID_SIGNATURE", "the signature does not match the claim");
   }
   const record = hex(sha256(canonical(claim.root, false).text));
   return { id: `claim_${hex(sha256(claim.sig))}`, type, domain, subject, timestamp: claim.time, keyFingerprint, record };
@@ -545,8 +545,8 @@ async function verifyReceipt(receipt, trust) {
   need(parts, "INVALID_SCHEMA", "a receipt is missing or malformed");
   const [, extra, index, path, checkpoint, origin, size, top, signatures] = parts;
   const log = readOrigin(origin), entry = base64(extra), fields = entry && ENTRY.exec(latin1(entry));
-  need(log && entry && fields, "INVALID_SCHEMA", "the receipt is not of a MIR log");
-  need(log.network === network, "INVALID_SCHEMA", `this is of the ${log.network} network, not of ${network}`);
+  need(log && entry && fields, "INVALID_SCHEMA", "the receipt is not from a MIR log");
+  need(log.network === network, "INVALID_SCHEMA", `this is from the ${log.network} network, not from ${network}`);
   const lines = [...signatures.matchAll(/— (\S+) (\S+)/g)].map(([, name, s]) => ({ name, bytes: base64(s) ?? new Uint8Array() }));
   const own = lines.find((line) => line.name === origin);
   const key = own && signerOf(await keys(log.domain), own, "");
@@ -580,7 +580,7 @@ var MARKS = { issuer: "mirIssuer", assertion: "mirAssertion", revocation: "mirRe
 function readObject(text, what) {
   need(typeof text === "string" && text.length <= MAX_RECORD, "INVALID_SCHEMA", `${what} is missing or too long`);
   const tree = parse(bytesOf(text), 8);
-  need(tree.kind === "object", "INVALID_SCHEMA", `${what} is no object`);
+  need(tree.kind === "object", "INVALID_SCHEMA", `${what} is not an object`);
   const form = canonical({ kind: "object", members: tree.members.filter((m) => m.name !== "sig") }, false);
   need(!form.fault, "CANONICALIZATION_ERROR", form.fault);
   return { value: JSON.parse(text), form: form.text };
@@ -595,7 +595,7 @@ async function inLog({ record, receipt }, kind, trust) {
 async function byHome(proven, kind, trust) {
   const { value, form, logged } = await inLog(proven, kind, trust);
   const here = value.home === logged.domain && value.network === (trust.network ?? "production");
-  need(here, "INVALID_SCHEMA", `the ${kind} record is in another log than its home's`);
+  need(here, "INVALID_SCHEMA", `the ${kind} record is not in its home's log`);
   const key = readKeys(await trust.keys(value.home)).get(value.keyFingerprint);
   const valid = key && await verifies(key.raw, form, base64url(value.sig, 86));
   need(valid, "INVALID_SIGNATURE", `the ${kind} record is not signed by a known key of ${value.home}`);
@@ -605,7 +605,7 @@ async function byIssuer(proven, kind, issuer, trust) {
   const { value, logged } = await inLog(proven, kind, trust);
   const { value: payload, form } = readObject(value.payload, "the payload");
   const own = payload.version === 1 && payload.issuerId === issuer.value.id && logged.domain === issuer.value.home;
-  need(own, "INVALID_SCHEMA", `the ${kind} is of another issuer, or in another log than its home's`);
+  need(own, "INVALID_SCHEMA", `the ${kind} belongs to another issuer, or is not in its home's log`);
   const key = issuer.value.keys?.find((k) => k.fingerprint === value.keyFingerprint);
   const raw = base64url(key?.pub, key?.algorithm === "ES256" ? 87 : 43);
   const listed = raw && hex(sha256(raw)) === key.fingerprint && (raw.length === 65 || isKey(raw));
@@ -615,7 +615,7 @@ async function byIssuer(proven, kind, issuer, trust) {
   const current = at >= Date.parse(key.created) - CLOCKS_DIFFER && (!key.revokedAt || at < revoked || earlier);
   need(current, "KEY_EXPIRED", `the key was not valid when the home received the ${kind}`);
   const apart = Math.abs(Number(timestamp(String(payload.timestamp)) ?? NaN) / 1e6 - at);
-  need(apart <= CLOCKS_DIFFER + WRITE_WAITS, "CLAIM_EXPIRED", `the time of the ${kind} is not that of the log`);
+  need(apart <= CLOCKS_DIFFER + WRITE_WAITS, "CLAIM_EXPIRED", `the time of the ${kind} does not match the log`);
   const valid = await verifies(raw, value.payload, base64url(value.sig, 86));
   need(valid, "INVALID_SIGNATURE", `the signature of the ${kind} is wrong`);
   const compromised = at >= Date.parse(key.compromisedAt);
@@ -628,10 +628,10 @@ async function verifyAssertion(answer, trust) {
   const issuer = await byHome({ record: proof.issuer, receipt: proof.issuerReceipt }, "issuer", trust);
   const { id, home, nonce } = issuer.value;
   need(id === `issuer_${hex(sha256(`${home}
-${nonce}`)).slice(0, 32)}`, "INVALID_SCHEMA", "the issuer is of another home");
+${nonce}`)).slice(0, 32)}`, "INVALID_SCHEMA", "the issuer has a different home");
   const signed = await byIssuer(proof, "assertion", issuer, trust);
   const { type, scope } = signed.payload, artifactHash = lower(signed.payload.artifactHash);
-  need(TYPES.includes(type) && /^[0-9a-f]{64}$/.test(artifactHash), "INVALID_SCHEMA", "the payload is no assertion");
+  need(TYPES.includes(type) && /^[0-9a-f]{64}$/.test(artifactHash), "INVALID_SCHEMA", "the payload is not an assertion");
   const { present, afterMove, byParty } = await readParty(proof.migration, issuer.value, signed.logged, trust, readObject);
   for (const text of proof.migration?.keyRevocations ?? []) {
     const { payload } = await byParty(text, "mirIssuerKeyRevocation");
@@ -656,10 +656,10 @@ ${nonce}`)).slice(0, 32)}`, "INVALID_SCHEMA", "the issuer is of another home");
   const context = signed.payload.context ?? signed.metadata?.context;
   const proved2 = { id: signed.id, type, artifactHash, scope, context, createdAt: signed.logged.at, revoked: !!revocation };
   for (const [member, value] of Object.entries(proved2)) {
-    need((shown[member] ?? void 0) === value, "INVALID_SCHEMA", `the answer has another ${member} than its records`);
+    need((shown[member] ?? void 0) === value, "INVALID_SCHEMA", `the answer's ${member} does not match its records`);
   }
   const sameIssuer = shown.issuer?.id === id && shown.issuer.name === present.name && Boolean(shown.issuer.afterMove) === afterMove;
-  need(sameIssuer, "INVALID_SCHEMA", "the answer has another issuer than its records");
+  need(sameIssuer, "INVALID_SCHEMA", "the answer's issuer does not match its records");
   return { ...signed, type, artifactHash, issuer: issuer.value, present, afterMove, revocation, successor };
 }
 
@@ -1143,11 +1143,11 @@ var LT = "<";
 var ENTITIES = { "&amp;": "&", "&lt;": "<", "&gt;": ">", "&#34;": '"', "&#39;": "'", "&#43;": "+", "&nbsp;": "\xA0" };
 function between(page, mark, end) {
   const [, rest, again] = page.split(mark, 3);
-  need(rest?.includes(end) && again === void 0, "INVALID_SCHEMA", "the file is no saved proof, or is cut off");
+  need(rest?.includes(end) && again === void 0, "INVALID_SCHEMA", "the file is not a saved proof, or is truncated");
   return rest.slice(0, rest.indexOf(end));
 }
 function readSaved(page) {
-  if (typeof page !== "string") throw new TypeError("a saved proof is given as text");
+  if (typeof page !== "string") throw new TypeError("a saved proof must be given as text");
   need(page.length <= MAX_SAVED_BYTES, "INVALID_SCHEMA", "the file is larger than any saved proof");
   const data = between(page, `${LT}script type="application/json" id="mir-proof">`, `${LT}/script>`);
   const text = between(page, `${LT}article>`, `${LT}/article>`).replace(/<[^<>]*>/g, "").replace(/&#?\w{2,4};/g, (e) => ENTITIES[e] ?? e);
@@ -1165,7 +1165,7 @@ function savedKeys(page) {
 async function verifySaved(page, trust) {
   const saved = readSaved(page), answers = saved.assertions ?? [];
   const one = saved.claim ? answers.length === 0 : answers.length > 0 && answers.length <= MAX_SAVED;
-  need(saved.mirProof === 1 && Array.isArray(answers) && one, "INVALID_SCHEMA", "the file has no records, or a later format");
+  need(saved.mirProof === 1 && Array.isArray(answers) && one, "INVALID_SCHEMA", "the file has no records, or is in a newer format");
   need(answers.every((a) => a?.proof && a.assertion), "INVALID_SCHEMA", "an assertion has no proof");
   const assertions = [];
   for (const answer of answers) {

@@ -118,7 +118,7 @@ func (w *resolution) read(reply *dns.Msg, qtype uint16) (done bool, err error) {
 	case w.at != started:
 		return false, nil // the chain continues beyond this reply
 	case referral:
-		return false, errors.New("it refers to other servers: it is not a resolver")
+		return false, errors.New("it refers to other servers, so it is not a resolver")
 	}
 	w.answer.HasTTL = false
 	return true, nil

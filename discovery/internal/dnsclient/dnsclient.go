@@ -120,7 +120,8 @@ func (e *Error) Unwrap() error { return e.Err }
 // New returns a Client. It checks the form of the resolvers and sends nothing.
 func New(o Options) (*Client, error) {
 	if len(o.Resolvers) > maxResolvers {
-		return nil, fmt.Errorf("%d resolvers are configured, at most %d are allowed", len(o.Resolvers), maxResolvers)
+		return nil, fmt.Errorf("%d resolvers are configured, but at most %d are allowed",
+			len(o.Resolvers), maxResolvers)
 	}
 	c := &Client{tryTimeout: o.TryTimeout, timeout: o.Timeout}
 	if c.tryTimeout <= 0 {

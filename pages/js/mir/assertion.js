@@ -21,7 +21,7 @@ const MARKS = { issuer: "mirIssuer", assertion: "mirAssertion", revocation: "mir
 export function readObject(text, what) {
   need(typeof text === "string" && text.length <= MAX_RECORD, "INVALID_SCHEMA", `${what} is missing or too long`);
   const tree = parse(bytesOf(text), 8);
-  need(tree.kind === "object", "INVALID_SCHEMA", `${what} is no object`);
+  need(tree.kind === "object", "INVALID_SCHEMA", `${what} is not an object`);
   const form = canonical({ kind: "object", members: tree.members.filter((m) => m.name !== "sig") }, false);
   need(!form.fault, "CANONICALIZATION_ERROR", form.fault);
   return { value: JSON.parse(text), form: form.text };
@@ -40,7 +40,7 @@ async function inLog({ record, receipt }, kind, trust) {
 async function byHome(proven, kind, trust) {
   const { value, form, logged } = await inLog(proven, kind, trust);
   const here = value.home === logged.domain && value.network === (trust.network ?? "production");
-  need(here, "INVALID_SCHEMA", `the ${kind} record is in another log than its home's`);
+  need(here, "INVALID_SCHEMA", `the ${kind} record is not in its home's log`);
   const key = readKeys(await trust.keys(value.home)).get(value.keyFingerprint);
   const valid = key && (await verifies(key.raw, form, base64url(value.sig, 86)));
   need(valid, "INVALID_SIGNATURE", `the ${kind} record is not signed by a known key of ${value.home}`);
@@ -55,7 +55,7 @@ async function byIssuer(proven, kind, issuer, trust) {
   const { value, logged } = await inLog(proven, kind, trust);
   const { value: payload, form } = readObject(value.payload, "the payload");
   const own = payload.version === 1 && payload.issuerId === issuer.value.id && logged.domain === issuer.value.home;
-  need(own, "INVALID_SCHEMA", `the ${kind} is of another issuer, or in another log than its home's`);
+  need(own, "INVALID_SCHEMA", `the ${kind} belongs to another issuer, or is not in its home's log`);
   const key = issuer.value.keys?.find((/** @type {any} */ k) => k.fingerprint === value.keyFingerprint);
   const raw = base64url(key?.pub, key?.algorithm === "ES256" ? 87 : 43);
   const listed = raw && hex(sha256(raw)) === key.fingerprint && (raw.length === 65 || isKey(raw));
@@ -66,7 +66,7 @@ async function byIssuer(proven, kind, issuer, trust) {
   const current = at >= Date.parse(key.created) - CLOCKS_DIFFER && (!key.revokedAt || at < revoked || earlier);
   need(current, "KEY_EXPIRED", `the key was not valid when the home received the ${kind}`);
   const apart = Math.abs(Number(timestamp(String(payload.timestamp)) ?? NaN) / 1e6 - at);
-  need(apart <= CLOCKS_DIFFER + WRITE_WAITS, "CLAIM_EXPIRED", `the time of the ${kind} is not that of the log`);
+  need(apart <= CLOCKS_DIFFER + WRITE_WAITS, "CLAIM_EXPIRED", `the time of the ${kind} does not match the log`);
   const valid = await verifies(raw, value.payload, base64url(value.sig, 86));
   need(valid, "INVALID_SIGNATURE", `the signature of the ${kind} is wrong`);
   const compromised = at >= Date.parse(key.compromisedAt);
@@ -86,10 +86,10 @@ export async function verifyAssertion(answer, trust) {
   if (!proof || !shown) throw new TypeError(answer?.error ?? "this is not the parsed answer of GET /assertions/{id}");
   const issuer = await byHome({ record: proof.issuer, receipt: proof.issuerReceipt }, "issuer", trust);
   const { id, home, nonce } = issuer.value;
-  need(id === `issuer_${hex(sha256(`${home}\n${nonce}`)).slice(0, 32)}`, "INVALID_SCHEMA", "the issuer is of another home");
+  need(id === `issuer_${hex(sha256(`${home}\n${nonce}`)).slice(0, 32)}`, "INVALID_SCHEMA", "the issuer has a different home");
   const signed = await byIssuer(proof, "assertion", issuer, trust);
   const { type, scope } = signed.payload, artifactHash = lower(signed.payload.artifactHash);
-  need(TYPES.includes(type) && /^[0-9a-f]{64}$/.test(artifactHash), "INVALID_SCHEMA", "the payload is no assertion");
+  need(TYPES.includes(type) && /^[0-9a-f]{64}$/.test(artifactHash), "INVALID_SCHEMA", "the payload is not an assertion");
 
   const { present, afterMove, byParty } = await readParty(proof.migration, issuer.value, signed.logged, trust, readObject);
   for (const text of proof.migration?.keyRevocations ?? []) {
@@ -118,9 +118,9 @@ export async function verifyAssertion(answer, trust) {
   const context = signed.payload.context ?? signed.metadata?.context;
   const proved = { id: signed.id, type, artifactHash, scope, context, createdAt: signed.logged.at, revoked: !!revocation };
   for (const [member, value] of Object.entries(proved)) {
-    need((shown[member] ?? undefined) === value, "INVALID_SCHEMA", `the answer has another ${member} than its records`);
+    need((shown[member] ?? undefined) === value, "INVALID_SCHEMA", `the answer's ${member} does not match its records`);
   }
   const sameIssuer = shown.issuer?.id === id && shown.issuer.name === present.name && Boolean(shown.issuer.afterMove) === afterMove;
-  need(sameIssuer, "INVALID_SCHEMA", "the answer has another issuer than its records");
+  need(sameIssuer, "INVALID_SCHEMA", "the answer's issuer does not match its records");
   return { ...signed, type, artifactHash, issuer: issuer.value, present, afterMove, revocation, successor };
 }

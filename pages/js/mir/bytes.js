@@ -6,7 +6,7 @@
 export function bytesOf(data) {
   if (typeof data === "string") return new TextEncoder().encode(data);
   if (data instanceof Uint8Array || data instanceof ArrayBuffer) return new Uint8Array(data);
-  throw new TypeError("claims and keys are text or bytes as they were received, and not parsed JSON");
+  throw new TypeError("claims and keys must be the text or bytes that you received, not parsed JSON");
 }
 
 /** latin1 gives one character for each byte. @param {Uint8Array} bytes */

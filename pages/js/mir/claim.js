@@ -43,13 +43,13 @@ export function readClaim(bytes) {
   }
   const members = REQUIRED.map((name) => {
     const value = lookup(root, name);
-    need(value && (name === "mir" ? value.kind === "number" : value.kind === "string"), "INVALID_SCHEMA", `${name} is missing, or of another kind`);
+    need(value && (name === "mir" ? value.kind === "number" : value.kind === "string"), "INVALID_SCHEMA", `${name} is missing or has the wrong type`);
     return name === "mir" ? canonical(value, false).text : value.text ?? "";
   });
   const [version, type, domain, subject, time, keyFingerprint, sig] = members;
   const metadata = lookup(root, "metadata");
   need(version === "1", "INVALID_SCHEMA", "another version");
-  need(!metadata || metadata.kind === "object", "INVALID_SCHEMA", "metadata is no object");
+  need(!metadata || metadata.kind === "object", "INVALID_SCHEMA", "metadata is not an object");
   need(isType(type), "INVALID_SCHEMA", "the type is malformed");
   need(isDomain(domain), "INVALID_SCHEMA", "the domain is malformed");
   need(HASH.test(subject) && HASH.test(keyFingerprint), "INVALID_SCHEMA", "the subject or the fingerprint is malformed");
@@ -108,13 +108,13 @@ export async function judge(bytes, keysOf, policy) {
   const now = BigInt(Date.now()) * 1_000_000n;
   /** @param {bigint} at */
   const expired = (at) => key.expires !== null && at > key.expires + SKEW;
-  need(!expired(claim.at), "KEY_EXPIRED", "the key had expired by then");
+  need(!expired(claim.at), "KEY_EXPIRED", "the key had expired before the claim's timestamp");
   need(!policy.noExpiredKeys || !expired(now), "KEY_EXPIRED", "the key has expired");
-  need(claim.at <= now + SKEW, "CLAIM_EXPIRED", "the claim is of the future");
+  need(claim.at <= now + SKEW, "CLAIM_EXPIRED", "the claim's timestamp is in the future");
   need(!policy.maxAge || now - claim.at <= policy.maxAge * 1e9, "CLAIM_EXPIRED", "the claim is too old");
   if (!(await verifies(key.raw, text.text, claim.signature))) {
     need(!sdk.fault, "CANONICALIZATION_ERROR", sdk.fault);
-    need(await verifies(key.raw, sdk.text, claim.signature), "INVALID_SIGNATURE", "the signature is over something else");
+    need(await verifies(key.raw, sdk.text, claim.signature), "INVALID_SIGNATURE", "the signature does not match the claim");
   }
   const record = hex(sha256(canonical(claim.root, false).text));
   return { id: `claim_${hex(sha256(claim.sig))}`, type, domain, subject, timestamp: claim.time, keyFingerprint, record };

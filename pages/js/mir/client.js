@@ -57,7 +57,7 @@ export class Client {
     const local = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(hostname);
     if (apiKey && protocol === "http:" && !local) throw new TypeError("an API key is only sent to a URL with https://");
     // fetch would quote a malformed key in its error.
-    if (apiKey && /[^!-~]/.test(apiKey.trim())) throw new TypeError("the API key has characters that no key has");
+    if (apiKey && /[^!-~]/.test(apiKey.trim())) throw new TypeError("the API key contains invalid characters");
     this.#url = origin;
     this.#apiKey = apiKey?.trim();
     this.#timeout = timeout;

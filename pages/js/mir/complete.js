@@ -24,7 +24,7 @@ const CLOCKS_DIFFER = 300_000; // milliseconds
  */
 export async function verifyLookup(answer, hash, options) {
   checkOptions(options);
-  if (!/^[0-9a-f]{64}$/i.test(hash)) throw new TypeError("hash is a SHA-256 in hex");
+  if (!/^[0-9a-f]{64}$/i.test(hash)) throw new TypeError("hash must be a SHA-256 in hex");
   if (!Array.isArray(answer?.assertions)) {
     throw new TypeError(answer?.error ?? "this is not the parsed answer of GET /assertions");
   }

@@ -98,7 +98,7 @@ export function parse(bytes, depth) {
     switch (text[at]) {
       case "{":
       case "[":
-        if (level === depth) fail("nested too deep");
+        if (level === depth) fail("nested too deeply");
         return text[at] === "{" ? object(level + 1) : array(level + 1);
       case '"':
         return string();
@@ -112,7 +112,7 @@ export function parse(bytes, depth) {
 
   const root = value(0);
   space();
-  if (at !== text.length) fail("something stands behind the value");
+  if (at !== text.length) fail("there is data after the JSON value");
   return root;
 }
 

@@ -37,7 +37,7 @@ export async function readParty(migration, own, logged, trust, read) {
       value.network === own.network &&
       !records.has(value.id) &&
       value.id === `issuer_${hex(sha256(`${value.home}\n${value.nonce}`)).slice(0, 32)}`;
-    need(fits, "INVALID_SCHEMA", "the record of another ID is not that of an issuer");
+    need(fits, "INVALID_SCHEMA", "the record of another ID is not an issuer's record");
     records.set(value.id, value);
     // That home may be gone, so an unknown key is no fault.
     const key = await (async () => readKeys(await trust.keys(value.home)).get(value.keyFingerprint))().catch(
@@ -73,7 +73,7 @@ export async function readParty(migration, own, logged, trust, read) {
     need(
       record[mark] === 1 && records.has(payload.issuerId),
       "INVALID_SCHEMA",
-      "a record is of another kind or issuer",
+      "a record has the wrong kind or issuer",
     );
     const signers = await Promise.all(proved.map((issuer) => signedBy(issuer, record)));
     need(signers.includes(true), "INVALID_SIGNATURE", "a record is not signed by a known key of the issuer");

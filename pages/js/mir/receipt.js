@@ -53,8 +53,8 @@ export async function verifyReceipt(receipt, trust) {
   need(parts, "INVALID_SCHEMA", "a receipt is missing or malformed");
   const [, extra, index, path, checkpoint, origin, size, top, signatures] = parts;
   const log = readOrigin(origin), entry = base64(extra), fields = entry && ENTRY.exec(latin1(entry));
-  need(log && entry && fields, "INVALID_SCHEMA", "the receipt is not of a MIR log");
-  need(log.network === network, "INVALID_SCHEMA", `this is of the ${log.network} network, not of ${network}`);
+  need(log && entry && fields, "INVALID_SCHEMA", "the receipt is not from a MIR log");
+  need(log.network === network, "INVALID_SCHEMA", `this is from the ${log.network} network, not from ${network}`);
   const lines = [...signatures.matchAll(/— (\S+) (\S+)/g)].map(([, name, s]) => ({ name, bytes: base64(s) ?? new Uint8Array() }));
   const own = lines.find((line) => line.name === origin);
   const key = own && signerOf(await keys(log.domain), own, "\x01");

@@ -15,7 +15,7 @@ export function need(condition, code, why) {
 
 /** checkOptions keeps a caller's mistake from becoming a verdict. @param {{keys?: unknown, network?: string, maxAge?: number}} options */
 export function checkOptions({ keys, network = "production", maxAge = 0 } = {}) {
-  if (typeof keys !== "function") throw new TypeError("the option keys is a function, such as keysAt(node)");
-  if (!["production", "staging", "development"].includes(network)) throw new TypeError("network is production, staging or development");
-  if (!(maxAge >= 0)) throw new TypeError("maxAge is a number of seconds");
+  if (typeof keys !== "function") throw new TypeError("the option keys must be a function, such as keysAt(node)");
+  if (!["production", "staging", "development"].includes(network)) throw new TypeError("network must be production, staging or development");
+  if (!(maxAge >= 0)) throw new TypeError("maxAge must be a number of seconds");
 }

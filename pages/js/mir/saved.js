@@ -20,13 +20,13 @@ const ENTITIES = { "&amp;": "&", "&lt;": "<", "&gt;": ">", "&#34;": '"', "&#39;"
 /** between gives what follows a mark that stands once. @param {string} page @param {string} mark @param {string} end */
 function between(page, mark, end) {
   const [, rest, again] = page.split(mark, 3);
-  need(rest?.includes(end) && again === undefined, "INVALID_SCHEMA", "the file is no saved proof, or is cut off");
+  need(rest?.includes(end) && again === undefined, "INVALID_SCHEMA", "the file is not a saved proof, or is truncated");
   return rest.slice(0, rest.indexOf(end));
 }
 
 /** @param {string} page */
 function readSaved(page) {
-  if (typeof page !== "string") throw new TypeError("a saved proof is given as text");
+  if (typeof page !== "string") throw new TypeError("a saved proof must be given as text");
   need(page.length <= MAX_SAVED_BYTES, "INVALID_SCHEMA", "the file is larger than any saved proof");
   const data = between(page, `${LT}script type="application/json" id="mir-proof">`, `${LT}/script>`);
   const text = between(page, `${LT}article>`, `${LT}/article>`).replace(/<[^<>]*>/g, "").replace(/&#?\w{2,4};/g, (e) => ENTITIES[e] ?? e);
@@ -56,7 +56,7 @@ export function savedKeys(page) {
 export async function verifySaved(page, trust) {
   const saved = readSaved(page), answers = saved.assertions ?? [];
   const one = saved.claim ? answers.length === 0 : answers.length > 0 && answers.length <= MAX_SAVED;
-  need(saved.mirProof === 1 && Array.isArray(answers) && one, "INVALID_SCHEMA", "the file has no records, or a later format");
+  need(saved.mirProof === 1 && Array.isArray(answers) && one, "INVALID_SCHEMA", "the file has no records, or is in a newer format");
   need(answers.every((a) => a?.proof && a.assertion), "INVALID_SCHEMA", "an assertion has no proof");
   const assertions = [];
   for (const answer of answers) {

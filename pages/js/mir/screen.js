@@ -81,7 +81,7 @@ function inText(original) {
     .replace(/\u200b|\u200d|\u2060|\ufeff/g, "")
     .replace(/[\uff0b\uff0d\uff0e\uff10-\uff19\uff20]/g, (wide) => wide.normalize("NFKC"))
     .replace(OPAQUE, "#");
-  if (EMAIL.test(text)) return "an e-mail address";
+  if (EMAIL.test(text)) return "an email address";
   if (hasCard(text)) return "a payment card number";
   if (hasIBAN(text)) return "an IBAN";
   if (runs(SSN, text).some((run) => VALID_SSN.test(run))) return "a US social security number";

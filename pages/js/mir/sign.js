@@ -78,7 +78,7 @@ export async function signClaim(draft, key) {
 
   // The verifier checks the formats, with a stand-in for the signature.
   const claim = readClaim(bytesOf(write(withText(unsigned, "sig", "A".repeat(86)))));
-  need(claim.keyFingerprint === key.fingerprint, "KEY_NOT_FOUND", "the draft names another key than the signing key");
+  need(claim.keyFingerprint === key.fingerprint, "KEY_NOT_FOUND", "the draft names a key other than the signing key");
   const defined = claim.type.includes(":") || CORE_TYPES.some((type) => type === claim.type);
   need(defined, "INVALID_SCHEMA", `the protocol does not define the type ${claim.type}`);
   need(claim.at <= BigInt(Date.now()) * 1_000_000n + SKEW, "CLAIM_EXPIRED", "the timestamp is in the future");
