@@ -229,12 +229,12 @@ func (l *Log) run(ctx context.Context) {
 func (l *Log) upkeep(ctx context.Context) (more bool) {
 	if l.rootDue() {
 		if _, err := l.publish(ctx); err != nil && ctx.Err() == nil {
-			l.o.Logger.Warn("the root of the access log is not in the node's log yet", "error", err)
+			l.o.Logger.Warn("the root of the access log has not been added to the node's log yet", "error", err)
 		}
 	}
 	more, err := l.expire()
 	if err != nil {
-		l.o.Logger.Warn("old rows of the access log are not deleted yet", "error", err)
+		l.o.Logger.Warn("old rows of the access log could not be deleted yet", "error", err)
 	}
 	return more && err == nil
 }
@@ -266,7 +266,7 @@ func (l *Log) flush(last bool) {
 		return
 	}
 	if l.fault == nil {
-		l.o.Logger.Error("the access log cannot be written: /history is refused until it can", "error", err)
+		l.o.Logger.Error("the access log cannot be written, so /history is refused until that is fixed", "error", err)
 	}
 	g.err = fmt.Errorf("%w: %w", ErrNotWritten, err)
 	all := slices.Concat(g.rows, l.waiting.rows)

@@ -35,10 +35,10 @@ func prove(ctx context.Context, tx kv.Tx, sequence uint64, value stored) (*clien
 }
 
 // ErrUnproven means that a row has no proof, and no public root is newer than it.
-var ErrUnproven = errors.New("no root is in the public log for it yet")
+var ErrUnproven = errors.New("the public log has no root that covers it yet")
 
 // ErrProofMissing means that a row has no proof, although a public root is newer than it.
-var ErrProofMissing = errors.New("it has no proof, though the public log has a root since")
+var ErrProofMissing = errors.New("it has no proof, although a later root is in the public log")
 
 // Verify checks a row against the entries of protocol.KindAuditRoot of its node: all of them, in the
 // order of the node's logs, which the caller has verified. A row must be under the first root that was
@@ -58,7 +58,7 @@ func Verify(proven client.ProvenRow, roots []store.AuditRoot) error {
 		return ErrProofMissing
 	}
 	if origin, err := protocol.ParseOrigin(p.Origin); err != nil || origin.Domain != row.Observer.Name {
-		return errors.New("its proof is of another node's log")
+		return errors.New("its proof is from another node's log")
 	}
 	at := slices.IndexFunc(roots, func(r store.AuditRoot) bool { return r.Origin == p.Origin && r.Index == p.Entry })
 	if at < 0 {

@@ -108,7 +108,7 @@ func (f *Federation) pull(ctx context.Context, a planner.Pull) func(*driver) {
 func (f *Federation) sendHint(ctx context.Context, a planner.SendHint) func(*driver) {
 	err := f.post(ctx, a)
 	if err != nil {
-		f.log.Debug("a hint was not taken", "peer", string(a.Peer), "error", err)
+		f.log.Debug("a hint was not accepted", "peer", string(a.Peer), "error", err)
 	}
 	return func(d *driver) { d.planner.HintEnded(d.now(), a.Peer, err == nil) }
 }

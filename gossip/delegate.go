@@ -19,7 +19,7 @@ type members interface {
 }
 
 var (
-	errUnknownMember  = errors.New("its name and metadata are not those of a peer's descriptor that is known here")
+	errUnknownMember  = errors.New("its name and metadata do not match the descriptor of any known peer")
 	errTooManyMembers = errors.New("it lists more members than are allowed")
 )
 

@@ -268,7 +268,7 @@ func (o Options) withDefaults() (Options, error) {
 	}
 	if o.Hints.Advertise != "" {
 		if _, err := net.ResolveTCPAddr("tcp", advertisedNumber(o.Hints.Advertise)); err != nil {
-			return o, fmt.Errorf("gossip: %q is no host and port to advertise", o.Hints.Advertise)
+			return o, fmt.Errorf("gossip: %q is not a host and port to advertise", o.Hints.Advertise)
 		}
 	}
 	if len(o.Hints.Keys) > maxKeys {
@@ -331,7 +331,7 @@ func (f *Federation) logSelf(ctx context.Context, d *protocol.Descriptor) error 
 	return err
 }
 
-var errNotConfirmed = errors.New("the local log takes no entries yet")
+var errNotConfirmed = errors.New("the local log is not accepting entries yet")
 
 // Close stops memberlist. Run does it too.
 func (f *Federation) Close() error {

@@ -25,15 +25,15 @@ func ParseKeys(file []byte) ([][]byte, error) {
 		}
 		key, err := base64.StdEncoding.DecodeString(line)
 		if err != nil || memberlist.ValidateKey(key) != nil {
-			return nil, fmt.Errorf("line %d is no key: write 32 random bytes in base64, as `openssl rand -base64 "+
-				"32` gives them", number)
+			return nil, fmt.Errorf("line %d is not a key: write 32 random bytes in base64, such as the output of "+
+				"`openssl rand -base64 32`", number)
 		}
 		if keys = append(keys, key); len(keys) > maxKeys {
 			return nil, fmt.Errorf("more than %d keys", maxKeys)
 		}
 	}
 	if len(keys) == 0 {
-		return nil, fmt.Errorf("there is no key in it: write 32 random bytes in base64 a line")
+		return nil, fmt.Errorf("the file contains no key: write one key per line, as 32 random bytes in base64")
 	}
 	return keys, nil
 }

@@ -23,7 +23,7 @@ const reopenMin = time.Second
 func (f *Federation) listenForHints() error {
 	at, err := netip.ParseAddrPort(f.o.Hints.Listen)
 	if err != nil {
-		return fmt.Errorf("gossip: %q is no address and port to listen on", f.o.Hints.Listen)
+		return fmt.Errorf("gossip: %q is not an address and port to listen on", f.o.Hints.Listen)
 	}
 	f.hintsAt = at
 	f.socket, err = f.listen()
@@ -31,10 +31,11 @@ func (f *Federation) listenForHints() error {
 	case err == nil:
 		f.hintsAt = netip.AddrPortFrom(at.Addr(), uint16(f.socket.port()))
 	case at.Port() == 0 || !errors.Is(err, syscall.EADDRNOTAVAIL):
-		return fmt.Errorf("%w: end what listens there, or set another gossip.listen", err)
+		return fmt.Errorf("%w: stop the program that is listening there, or change gossip.listen", err)
 	}
 	if len(f.o.Hints.Keys) == 0 && !at.Addr().IsLoopback() {
-		f.log.Warn("hints are not encrypted: whoever reaches the port can send them", "listen", f.hintsAt.String())
+		f.log.Warn("hints are not encrypted, so anybody who can reach the port can send them",
+			"listen", f.hintsAt.String())
 	}
 	return nil
 }
@@ -90,9 +91,11 @@ func (f *Federation) keepChannel(ctx context.Context) {
 		case err == nil:
 			f.log.Info("memberlist is running again")
 		case open:
-			f.log.Warn("other nodes may not reach memberlist; its address is looked up again", "error", err)
+			f.log.Warn("other nodes may be unable to reach memberlist; its address will be looked up again",
+				"error", err)
 		default:
-			f.log.Warn("memberlist cannot start yet, and is tried again; hints go over HTTP", "error", err)
+			f.log.Warn("memberlist cannot start yet and will be retried; meanwhile, hints are sent over HTTP",
+				"error", err)
 		}
 		last = text
 		if !sleep(ctx, jitter(pause), nil) {

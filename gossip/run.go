@@ -253,13 +253,14 @@ func (f *Federation) explainWait(err error, named []string, since time.Time) {
 		why += "; not found: " + strings.Join(missing, ", ")
 	}
 	if !errors.Is(err, mirror.ErrUnconfirmed) || f.o.Store.Unheld() != nil { // the store has words of its own
-		f.log.Warn("the local log takes no entries yet", "error", why)
+		f.log.Warn("the local log is not accepting entries yet", "error", why)
 		return
 	}
-	const do = "It goes on by itself when they answer. Take peers that are gone for good out of peers.domains. If its " +
-		"data was neither lost nor restored, start it once with --origin-start-alone (origin.start_alone: true)"
+	const do = "The node resumes automatically when they answer. Remove peers that are permanently gone from " +
+		"peers.domains. If the node's data was neither lost nor restored, start it once with --origin-start-alone " +
+		"(origin.start_alone: true)"
 	f.o.Store.Await(why, do)
-	f.log.Warn("the local log takes no entries yet", "error", why, "hint", do)
+	f.log.Warn("the local log is not accepting entries yet", "error", why, "hint", do)
 }
 
 // watchClock logs when this node's clock differs from those of its peers. The store refuses entries
@@ -275,7 +276,7 @@ func (f *Federation) watchClock(ctx context.Context) {
 		err, doubt := f.o.Clocks.Ready(), f.o.Clocks.Doubt()
 		switch {
 		case err != nil && !stopped:
-			f.log.Error("the local log takes no entries", "why", err)
+			f.log.Error("the local log is not accepting entries", "why", err)
 		case doubt != "" && !doubted:
 			f.log.Warn("clocks differ", "why", doubt)
 		case err == nil && stopped, err == nil && doubt == "" && doubted:

@@ -135,9 +135,9 @@ func TestWhomPeersAnswer(t *testing.T) {
 		why    string
 	}{
 		{"all is right", func(*pair) {}, 6, ""},
-		{"not named", func(p *pair) { p.peer.Peers.(*wire).unnamed = true }, 3, "named peers alone"},
-		{"another node's key", func(p *pair) { p.home.Key = keyOf("x") }, 3, "named peers alone"},
-		{"replayed", func(p *pair) { p.peer.Now = func() time.Time { return time.Now().Add(time.Hour) } }, 3, "named peers alone"},
+		{"not named", func(p *pair) { p.peer.Peers.(*wire).unnamed = true }, 3, "only its named peers"},
+		{"another node's key", func(p *pair) { p.home.Key = keyOf("x") }, 3, "only its named peers"},
+		{"replayed", func(p *pair) { p.peer.Now = func() time.Time { return time.Now().Add(time.Hour) } }, 3, "only its named peers"},
 		{"a link for another node", func(p *pair) { p.link.Node = "other.example" }, 3, "is for other.example"},
 		{"of another network", func(p *pair) { p.link.Network = protocol.Staging }, 3, "staging"},
 		{"expired", func(p *pair) { p.link.Expires = time.Now().Add(-time.Second) }, 3, "expired"},

@@ -52,7 +52,7 @@ type request struct {
 }
 
 // ErrNotNamed means that a request is not one that a named peer sent to this node just now.
-var ErrNotNamed = errors.New("this node answers its named peers alone")
+var ErrNotNamed = errors.New("this node answers only its named peers")
 
 var errNotFound = errors.New("the peer is not admitted")
 
@@ -104,7 +104,7 @@ func explain(err error) string {
 	case answered && status.Code == http.StatusNotFound:
 		return "its version keeps no access log"
 	case answered && status.Code == http.StatusForbidden:
-		return "it answers its named peers alone, and does not take this node for one"
+		return "it answers only its named peers, and does not recognise this node as one of them"
 	case errors.Is(err, client.ErrAnswer):
 		return "its answer is not valid"
 	}
@@ -118,7 +118,7 @@ func (q *Queries) Answer(ctx context.Context, body []byte) (peer string, answer 
 	var r request
 	if strictjson.Unmarshal(body, &signed) != nil || json.Unmarshal([]byte(signed.Request), &r) != nil ||
 		r.Limit < 1 || r.Limit > MaxQueries {
-		return "", nil, Refusal("this is no signed request of a node")
+		return "", nil, Refusal("this is not a signed request from a node")
 	}
 	if q.Peers == nil {
 		return "", nil, ErrNotNamed

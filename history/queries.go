@@ -79,7 +79,7 @@ func (q *Queries) CheckLink(ctx context.Context, link *protocol.Link, node strin
 func (q *Queries) owns(ctx context.Context, domain, subject string) (bool, error) {
 	counts, err := q.Counter.Counts(ctx, subject)
 	if err == nil && len(counts.Counts) > 0 && counts.Owner != domain {
-		err = Refusal("the subject is not one of " + domain + ": its first claim is of another domain")
+		err = Refusal("the subject does not belong to " + domain + ": its first claim is from another domain")
 	}
 	return counts.Owner == domain, err
 }

@@ -71,7 +71,7 @@ func TestOlderCopyWithoutPeers(t *testing.T) {
 		hint, _ := answer["hint"].(string)
 		command = regexp.MustCompile(`--origin-epoch \d+`).FindString(hint)
 		if status != http.StatusServiceUnavailable || header.Get("Retry-After") == "" ||
-			!strings.Contains(why, "an older copy of its data was put back") || command == "" {
+			!strings.Contains(why, "an older copy of its data was restored") || command == "" {
 			t.Fatalf("%d %v", status, answer)
 		}
 		if status, body := get(t, http.DefaultClient, n.url+"/readyz"); status != http.StatusServiceUnavailable ||

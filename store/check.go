@@ -45,7 +45,7 @@ func (s *Store) checkRoot(ctx context.Context, tx kv.Tx, signed *translog.Checkp
 		return ctx.Err()
 	})
 	if err == nil && signed.Size > 0 && tree.Root() != signed.Root {
-		return fmt.Errorf("its %d entries do not make the root that was signed", signed.Size)
+		return fmt.Errorf("its %d entries do not produce the root that was signed", signed.Size)
 	}
 	return err
 }

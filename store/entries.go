@@ -143,7 +143,7 @@ func (s *Store) writeMended(log *originLog, found []logtree.Mended) {
 				return nil, err
 			}
 			t.changed = true
-			s.logger.Warn("damage in the tree of a log was mended: look at the disk",
+			s.logger.Warn("damage in the tree of a log was repaired; check the disk",
 				"log", log.name, "in", string(m.Bucket), "key", hex.EncodeToString(m.Key))
 		}
 		return nil, nil

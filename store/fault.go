@@ -37,10 +37,10 @@ func (f *faults) set(kind int, cause error, logger *slog.Logger) {
 	f.causes[kind] = cause
 	switch {
 	case cause != nil && was == nil:
-		logger.Error("read-only: the disk does not take writes", "cause", cause)
+		logger.Error("read-only: the disk is not accepting writes", "cause", cause)
 		notify(f.changed)
 	case cause == nil && was != nil:
-		logger.Info("writing again: the disk takes writes", "after", was)
+		logger.Info("writing again: the disk is accepting writes", "after", was)
 	}
 }
 

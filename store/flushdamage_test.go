@@ -45,7 +45,7 @@ func TestDamageFoundByAFlush(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			seen.await("the index is rebuilt")
+			seen.await("the index has been rebuilt")
 			for _, claim := range claims {
 				if _, err := s.Claim(t.Context(), claim.SigHash()); err != nil {
 					t.Fatal(err)

@@ -212,7 +212,7 @@ func (s *Store) localReady() error {
 	if state := s.logs.snapshot(local); state.Frozen {
 		return &StoppedError{
 			Why: fmt.Sprintf("the log %s is frozen: %s", local.name, state.FrozenWhy), Kind: ErrFrozen,
-			Do: "Find out how it came about (GET /log/forks has the proof), then " + s.nextCommand(local),
+			Do: "Find out how this happened (GET /log/forks has the proof), then " + s.nextCommand(local),
 		}
 	}
 	if u := s.logs.unheld.Load(); u != nil {
@@ -222,7 +222,7 @@ func (s *Store) localReady() error {
 		if awaited := s.logs.awaited.Load(); awaited != nil {
 			return awaited
 		}
-		return fmt.Errorf("%w: %s waits for its peers' answers", ErrNotConfirmed, local.name)
+		return fmt.Errorf("%w: %s is waiting for its peers' answers", ErrNotConfirmed, local.name)
 	}
 	if err := s.aheadOfTime(local); err != nil {
 		return err
@@ -241,7 +241,7 @@ func (s *Store) laterBegun(local *originLog) error {
 		return nil
 	}
 	return &StoppedError{
-		Why:  fmt.Sprintf("this node has begun its log %d since, and writes no earlier one", latest),
+		Why:  fmt.Sprintf("this node has since started its log %d, and cannot write to an earlier one", latest),
 		Do:   fmt.Sprintf("Start it with --origin-epoch %d (origin.epoch: %d in its file)", latest, latest),
 		Kind: ErrNotConfirmed,
 	}
@@ -257,20 +257,21 @@ func (s *Store) aheadOfTime(local *originLog) error {
 	ahead := last.Sub(s.options.Now())
 	if ahead <= s.options.Log.MaxAhead {
 		if s.logs.ahead.Swap(false) {
-			s.logger.Info("the time of the log's last entry has come: it takes entries again", "origin", local.name)
+			s.logger.Info("the clock has caught up with the log's last entry, so the log accepts entries again",
+				"origin", local.name)
 		}
 		return nil
 	}
 	stopped := &StoppedError{
-		Why: fmt.Sprintf("the last entry of the log %s is of %s, which is %s ahead of this node's clock: "+
-			"the clock was wrong then, or is now, and peers take nothing from the future",
+		Why: fmt.Sprintf("the last entry of the log %s is dated %s, which is %s ahead of this node's clock: either "+
+			"the clock was wrong then or it is wrong now, and peers accept nothing from the future",
 			local.name, last.Format(time.RFC3339), ahead.Round(time.Second)),
-		Do: "Set the clock right; if it is, wait until then, or " + s.nextCommand(local) +
-			": claims that peers cannot see yet are entered there again",
+		Do: "Correct the clock. If it is already correct, wait until that time, or " + s.nextCommand(local) +
+			". Claims that peers cannot see yet are then logged again in the new log",
 		After: ahead - s.options.Log.MaxAhead, Kind: ErrNotConfirmed,
 	}
 	if !s.logs.ahead.Swap(true) {
-		s.logger.Error("this node's local log takes no entries", "why", stopped)
+		s.logger.Error("this node's local log is not accepting entries", "why", stopped)
 	}
 	return stopped
 }

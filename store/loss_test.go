@@ -119,7 +119,7 @@ func TestAnOlderLogIsRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	writeFile(t, index, indexed)
-	refused(t, dir, "is another one than in index.db", "remove index.db")
+	refused(t, dir, "differs from the one in index.db", "remove index.db")
 
 	if err := os.Remove(log); err != nil {
 		t.Fatal(err)
@@ -141,7 +141,7 @@ func TestAnotherLogWithLessIsRefused(t *testing.T) {
 	log, newLog := filepath.Join(dir, "log.db"), filepath.Join(small, "log.db")
 	full, empty := readFile(t, log), readFile(t, newLog)
 	writeFile(t, log, empty)
-	refused(t, dir, "another log", "remove index.db")
+	refused(t, dir, "not the log", "remove index.db")
 	writeFile(t, newLog, full)
 	holds(t, small, 600)
 }

@@ -41,7 +41,7 @@ func (s *Store) mendLoop() {
 			case !tried[seq]:
 				tried[seq] = true
 				if err := s.mendByte(ctx, seq); err != nil {
-					s.logger.Warn("a damaged record could not be mended", "record", seq, "error", err)
+					s.logger.Warn("a damaged record could not be repaired", "record", seq, "error", err)
 				}
 			}
 		}
@@ -108,7 +108,7 @@ func (s *Store) mend(ctx context.Context, seq uint64, r *request) error {
 		return err
 	}
 	s.db.Damage.Whole(seq)
-	s.logger.Info("a damaged record is mended", "record", seq)
+	s.logger.Info("a damaged record was repaired", "record", seq)
 	return nil
 }
 

@@ -162,7 +162,7 @@ func TestAChangedByteIsMended(t *testing.T) {
 		if damaged := damagedIn(t, s, claims); !slices.Equal(damaged, []int{5}) {
 			t.Fatalf("seed %d: %v are damaged", seed, damaged)
 		}
-		seen.await("a damaged record is mended")
+		seen.await("a damaged record was repaired")
 		if damaged := damagedIn(t, s, claims); damaged != nil {
 			t.Fatalf("seed %d: %v are damaged still", seed, damaged)
 		}

@@ -119,11 +119,11 @@ func (c *checkedRecords) check(ctx context.Context, i *item) error {
 		return nil
 	}
 	if held.Revocation != nil && held.Revocation.RecordHash != i.record.RecordHash || c.revoked[target] {
-		return fmt.Errorf("%w: %s is revoked already", ErrConflict, protocol.AssertionID(target))
+		return fmt.Errorf("%w: %s is already revoked", ErrConflict, protocol.AssertionID(target))
 	}
 	if r, ok := i.parsed.(*protocol.Revocation); ok {
 		if earlier := held.RevocationBy(r.KeyFingerprint); earlier != nil && earlier.RecordHash != i.record.RecordHash {
-			return fmt.Errorf("%w: this key has revoked %s already", ErrConflict, protocol.AssertionID(target))
+			return fmt.Errorf("%w: this key has already revoked %s", ErrConflict, protocol.AssertionID(target))
 		}
 	}
 	c.revoked[target] = true
@@ -143,7 +143,7 @@ func (c *checkedRecords) assertion(ctx context.Context, i *item, p *protocol.Ass
 		case err != nil:
 			return err
 		case former.SupersededBy != nil && *former.SupersededBy != i.record.IDHash:
-			return fmt.Errorf("%w: %s has a successor already", ErrConflict, p.Supersedes)
+			return fmt.Errorf("%w: %s already has a successor", ErrConflict, p.Supersedes)
 		}
 	}
 	q := ArtifactQuery{Type: p.Type, Issuer: p.IssuerID, Limit: MaxLimit, PerHome: MaxLimit, Scan: math.MaxInt}

@@ -265,7 +265,7 @@ func (s *Store) Release(
 		for _, p := range positions {
 			of := s.logs.numbered(p.Log)
 			if of == nil {
-				return nil, &CorruptError{File: s.db.Path, Reason: "a record in quarantine is of no log"}
+				return nil, &CorruptError{File: s.db.Path, Reason: "a record in quarantine belongs to no log"}
 			}
 			if (home == "" && log == nil) || (of.origin.Domain == home &&
 				(log == nil || s.logs.earlier(p, st.position))) {

@@ -226,7 +226,7 @@ func (s *Store) rebuildIndex() error {
 	s.readers.Renew()
 	notify(s.flushed)
 	s.fault.set(faultFlush, nil, s.logger)
-	s.logger.Info("the index is rebuilt", "records", records, "took", time.Since(began).Round(time.Millisecond))
+	s.logger.Info("the index has been rebuilt", "records", records, "took", time.Since(began).Round(time.Millisecond))
 	go func() { _ = old.Close() }() // when the last look-up has left it, which may be never
 	return nil
 }

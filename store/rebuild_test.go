@@ -87,7 +87,7 @@ func TestAnIndexIsRebuiltInUse(t *testing.T) {
 			for range 3 {
 				for _, claim := range claims {
 					if _, err := s.Claim(t.Context(), claim.SigHash()); errors.Is(err, store.ErrIndexing) {
-						seen.await("the index is rebuilt")
+						seen.await("the index has been rebuilt")
 					} else if err != nil {
 						t.Fatalf("Claim: %v", err)
 					}
@@ -126,7 +126,7 @@ func TestARebuildThatFailsIsTriedAgain(t *testing.T) {
 	if err := os.Rename(path, filepath.Join(t.TempDir(), "moved")); err != nil {
 		t.Fatal(err)
 	}
-	seen.await("the index is rebuilt")
+	seen.await("the index has been rebuilt")
 	if r, err := s.Claim(t.Context(), claim.SigHash()); err != nil || r.Seq != 1 {
 		t.Errorf("Claim: %+v, %v", r, err)
 	}

@@ -86,7 +86,7 @@ var (
 	ErrNotNext = errors.New("not the next of this log")
 	// ErrFull means that a bound on what one log, or all together, may store here is reached. The
 	// error that wraps it says which.
-	ErrFull = errors.New("a limit on what may be stored is reached")
+	ErrFull = errors.New("a storage limit has been reached")
 	// ErrNotHeld means that an outcome says that a body is held, but it is not: the caller must
 	// pass it.
 	ErrNotHeld = errors.New("the body is not held")

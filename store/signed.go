@@ -31,26 +31,26 @@ func (s *Store) unheldError(local *originLog, u *unheld) error {
 	}
 	e := &StoppedError{Kind: ErrNotConfirmed}
 	if u.otherKey {
-		e.Why = fmt.Sprintf("the log %s was signed with another key than this node has now, up to %d entries",
+		e.Why = fmt.Sprintf("the log %s was signed with another key, not this node's current one, up to %d entries",
 			local.name, u.checkpoint.Size)
-		e.Do = "Put the earlier node key back, or " + s.nextCommand(local) + ". The earlier log stays readable"
+		e.Do = "Restore the earlier node key, or " + s.nextCommand(local) + ". The earlier log stays readable"
 		return e
 	}
-	held, what := s.logs.snapshot(local).size, "an older copy of its data was put back"
+	held, what := s.logs.snapshot(local).size, "an older copy of its data was restored"
 	if held == 0 {
-		what = "its data is gone, or lies on a disk that is not mounted"
+		what = "its data is gone, or is on a disk that is not mounted"
 		if s.options.Shared != nil {
 			what = "its data is gone, or store.url names another database or schema"
 		}
 	}
-	e.Why = fmt.Sprintf("this node signed %d entries of its log %s, as %s shows, and holds %d of them: %s",
+	e.Why = fmt.Sprintf("this node signed %d entries of its log %s, as %s shows, but holds %d of them: %s",
 		u.checkpoint.Size, local.name, u.by, held, what)
 	if s.options.Log.Confirm && !s.logs.asked.Load() {
 		e.Why += ". Its peers are being asked for the rest"
 		return e
 	}
-	e.Do = "Put the newer copy back, or " + s.nextCommand(local) +
-		". What the node took after the copy was made is lost then, and must be submitted again"
+	e.Do = "Restore the newer copy, or " + s.nextCommand(local) +
+		". Anything that the node accepted after the copy was made is then lost, and must be submitted again"
 	return e
 }
 
@@ -95,7 +95,7 @@ func (s *Store) requireCheckpoint(ctx context.Context, local *originLog, u *unhe
 		}
 		if s.logs.unheld.CompareAndSwap(before, u) {
 			s.logs.asked.Store(false)
-			s.logger.Error("this node's local log takes no entries", "why", s.unheldError(local, u))
+			s.logger.Error("this node's local log is not accepting entries", "why", s.unheldError(local, u))
 			return true, nil
 		}
 	}
@@ -113,7 +113,7 @@ func (s *Store) compareSigned(ctx context.Context, local *originLog, state *logS
 	}
 	if err == nil && !state.Frozen {
 		err = s.SaveFork(ctx, proof, local.origin.Domain)
-		s.logger.Error("this node's local log has two histories, and takes no more entries", "why", s.localReady())
+		s.logger.Error("this node's local log has two histories, and accepts no more entries", "why", s.localReady())
 	}
 	return err
 }
@@ -228,6 +228,6 @@ func (s *Store) keepSigned(c translog.Checkpoint) {
 	if err == nil || s.logs.unkept.Swap(true) {
 		return
 	}
-	s.logger.Warn("what this node signs cannot be kept outside of its data folder, so that it may not notice when "+
-		"an older copy of that is put back: set origin.signed_file to a file that it can write", "error", err)
+	s.logger.Warn("the node cannot record what it signs outside its data folder, so it may not notice when an older "+
+		"copy of that folder is restored: set origin.signed_file to a file that the node can write", "error", err)
 }

@@ -274,7 +274,7 @@ func TestEarlierLogTakesNoEntries(t *testing.T) {
 	takeClaims(t, dir, withLog(store.Options{}), 0, 3)
 	takeClaims(t, dir, withEpoch(store.Options{}, 2), 3, 4)
 	s := open(t, dir, withLog(store.Options{}))
-	stopped(t, s, store.ErrNotConfirmed, "begun its log 2")
+	stopped(t, s, store.ErrNotConfirmed, "started its log 2")
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}

@@ -183,7 +183,7 @@ func TestADamagedTreeIsMended(t *testing.T) {
 				checkReceipt(t, mustAppend(t, s, held[i])[0])
 			}
 			l.check(t, s)
-			seen.await("damage in the tree of a log was mended")
+			seen.await("damage in the tree of a log was repaired")
 			if err := errors.Join(s.Ready(), s.Close()); err != nil {
 				t.Fatal(err)
 			}

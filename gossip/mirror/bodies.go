@@ -133,7 +133,7 @@ func (m *Mirror) readBody(p peers.Peer, origin protocol.Origin, want wanted, lin
 		return invalidData(p.Domain, "a line of its bodies is malformed")
 	}
 	if got.Record != hex.EncodeToString(want.hash[:]) {
-		return invalidData(p.Domain, "it returned another record than the %x asked for", want.hash[:8])
+		return invalidData(p.Domain, "it returned a different record from the requested %x", want.hash[:8])
 	}
 	switch {
 	case got.Erased != nil:
@@ -148,7 +148,7 @@ func (m *Mirror) readBody(p peers.Peer, origin protocol.Origin, want wanted, lin
 	}
 	record, refusal := readRecord(want, protocol.Kind(got.Kind), []byte(*got.Body))
 	if record == nil && refusal == nil {
-		return invalidData(p.Domain, "the body that it returned for %x has another hash", want.hash[:8])
+		return invalidData(p.Domain, "the body that it returned for %x has a different hash", want.hash[:8])
 	}
 	if record != nil && p.Domain != origin.Domain && origin.Domain != m.own.Origin.Domain && isPadded(record) {
 		return nil // ask the origin, which may have this encoding

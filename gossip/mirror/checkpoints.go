@@ -23,7 +23,7 @@ func (m *Mirror) checkCheckpoints(ctx context.Context) error {
 		if err == nil {
 			continue
 		}
-		m.log.Warn("a stored checkpoint is damaged, and is fetched again", "origin", status.Origin, "error", err)
+		m.log.Warn("a stored checkpoint is damaged, and will be fetched again", "origin", status.Origin, "error", err)
 		if err := m.store.ForgetCheckpoints(ctx, status.Origin); err != nil && !errors.Is(err, store.ErrReadOnly) {
 			return storeFailure("forgetting a damaged checkpoint", err)
 		}

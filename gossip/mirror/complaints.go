@@ -57,8 +57,8 @@ func (m *Mirror) noteRefused(domain string, index uint64, o *store.Outcome) {
 // proves no fork: its operator may have restored an older copy, which it then extends from its
 // peers.
 func (m *Mirror) noteRollback(origin protocol.Origin, from, to uint64) {
-	m.registry.Complain(origin.Domain, fmt.Errorf("its log went back from %d entries to %d: it was restored from "+
-		"an older copy, or hides entries", from, to))
+	m.registry.Complain(origin.Domain, fmt.Errorf("its log went back from %d entries to %d: it was restored from an "+
+		"older copy, or is hiding entries", from, to))
 }
 
 // noteHeldUp records why an origin's log is not taken although nobody sent invalid data. A pull
@@ -69,10 +69,10 @@ func (m *Mirror) noteHeldUp(from peers.Peer, origin protocol.Origin, err error, 
 	case err == nil && !behind:
 		m.registry.HeldUp(origin.Domain, nil)
 	case errors.Is(err, ErrBudget):
-		m.registry.HeldUp(origin.Domain, fmt.Errorf("its log grows faster than this node takes of one origin, "+
-			"which takes the rest later: %w", err))
+		m.registry.HeldUp(origin.Domain, fmt.Errorf("its log is growing faster than this node accepts from one "+
+			"origin, so the rest will be fetched later: %w", err))
 	case errors.Is(err, store.ErrFull):
-		m.registry.HeldUp(origin.Domain, fmt.Errorf("its log %s is taken no further: %w", origin, err))
+		m.registry.HeldUp(origin.Domain, fmt.Errorf("no more entries of its log %s are accepted: %w", origin, err))
 	case errors.Is(err, ErrFuture):
 		m.registry.HeldUp(origin.Domain, err)
 	case answered && status.Code < http.StatusBadRequest && from.Domain == origin.Domain:

@@ -160,10 +160,10 @@ func (c *confirmation) silent(all []peers.Peer, copies []*ownCopy) (text string)
 		}
 	}
 	if slices.Sort(names); names != nil {
-		text = "; it waits for " + strings.Join(names, ", ")
+		text = "; it is waiting for " + strings.Join(names, ", ")
 	}
 	if c.otherKey.Load() {
-		text += ". A copy is not signed by this node's key: if that was lost, put it back, or raise origin.epoch"
+		text += ". One copy is not signed by this node's key. If the key was lost, restore it, or raise origin.epoch"
 	}
 	return text
 }
@@ -194,7 +194,7 @@ func (c *confirmation) check(copies []*ownCopy, now time.Time) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("%w: of %d peers that cosigned it %d have shown their copy",
+	return fmt.Errorf("%w: of the %d peers that cosigned it, %d have shown their copy",
 		ErrUnconfirmed, len(c.required), count)
 }
 

@@ -182,14 +182,14 @@ func (m *Mirror) askCosignature(ctx context.Context, a *asking, c translog.Check
 		line, _, err := translog.VerifyCosignature(c, answer, verifier)
 		if err != nil {
 			if words := strings.SplitN(string(answer), " ", 3); len(words) == 3 && m.noteNextLog(a.peer, words[1]) {
-				return errors.New("it has begun its next log")
+				return errors.New("it has started its next log")
 			}
 			return m.invalid(a.peer.Domain, "it returned no valid cosignature of its own: %v", err)
 		}
 		a.old, a.line = c.Size, line
 		return nil
 	}
-	return errors.New("it returned another size each time")
+	return errors.New("it returned a different size each time")
 }
 
 // cosignedMore is called when a peer answers that it cosigned more of the local log than there is.

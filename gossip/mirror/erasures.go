@@ -248,7 +248,7 @@ func (m *Mirror) apply(ctx context.Context, id noticeID, one notice) error {
 			"domain", id.domain, "record", hex.EncodeToString(id.record[:]))
 		return m.forget(ctx, id)
 	}
-	m.log.Info("a claim is erased at its domain's notice", "domain", id.domain, "record",
+	m.log.Info("a claim was erased because of its domain's notice", "domain", id.domain, "record",
 		hex.EncodeToString(id.record[:]))
 	return errors.Join(m.erase(ctx, id.record, one.Reason), m.forget(ctx, id))
 }

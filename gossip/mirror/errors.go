@@ -14,9 +14,9 @@ var (
 	ErrNotAdmitted = errors.New("this origin is not admitted")
 	// ErrFuture means that entries lie too far in the future: a clock is wrong, the origin's or
 	// this node's. It passes with time.
-	ErrFuture = errors.New("entries lie in the future: a clock is wrong")
+	ErrFuture = errors.New("entries are dated in the future, so a clock is wrong")
 	// ErrBudget means that a domain's entries for now are used up.
-	ErrBudget = errors.New("the origin sends more entries than it may")
+	ErrBudget = errors.New("the origin is sending more entries than allowed")
 	// ErrBehind means that the peer does not hold what was asked for.
 	ErrBehind = errors.New("the peer does not hold this yet")
 

@@ -100,9 +100,9 @@ func (m *Mirror) saveFork(ctx context.Context, f translog.Fork, foundBy string) 
 		return storeFailure("keeping a fork proof", err)
 	}
 	if f.Origin == m.own.Origin.String() {
-		m.log.Error("this node's local log has two histories, and takes no more writes. Find the cause: most "+
-			"often the data folder was restored from a backup while peers held more. Then begin the next epoch "+
-			"(origin.epoch)", "origin", f.Origin, "shown_by", foundBy)
+		m.log.Error("this node's local log has two histories, and accepts no more writes. Find the cause: most "+
+			"often, the data folder was restored from a backup while peers held more entries. Then start the next "+
+			"epoch (origin.epoch)", "origin", f.Origin, "shown_by", foundBy)
 	} else {
 		m.log.Error("an origin signed two histories: it is frozen here, and the proof is kept", "origin", f.Origin,
 			"shown_by", foundBy)

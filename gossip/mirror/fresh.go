@@ -27,7 +27,7 @@ func (m *Mirror) Fresh(ctx context.Context, domain string) (Fresh, error) {
 	defer cancel()
 	domain = strings.ToLower(domain)
 	if domain == m.own.Origin.Domain {
-		return Fresh{Node: domain, Reached: true, Detail: "this node is the domain's own"}, nil
+		return Fresh{Node: domain, Reached: true, Detail: "this node is the domain's own node"}, nil
 	}
 	home, ok := m.homeNode(bounded, domain)
 	if !ok {
@@ -109,7 +109,7 @@ func explain(err error) string {
 	case isLocal(err), errors.Is(err, ErrBudget):
 		return "this node could not read it now"
 	}
-	return "it did not answer as it should"
+	return "it did not give a valid answer"
 }
 
 // freshCalls shares pulls between callers. Unlike a singleflight call, a result is only shared by

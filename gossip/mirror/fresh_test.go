@@ -45,7 +45,7 @@ func TestFreshIsBounded(t *testing.T) {
 	slow.stall = "/entries"
 	gone.server.Close()
 	hostile.alters(func(string, []byte) []byte { return []byte("x") })
-	for domain, want := range map[string]string{"slow.test": "within", "gone.test": "did not answer", "hostile.test": "invalid data"} {
+	for domain, want := range map[string]string{"slow.test": "within", "gone.test": "did not give a valid answer", "hostile.test": "invalid data"} {
 		asked := patient
 		if domain == "slow.test" {
 			asked = hasty

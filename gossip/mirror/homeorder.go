@@ -18,7 +18,7 @@ const maxEpochTries = 12
 // later position, this entry counts as missing instead, so that it is tried again.
 func (r *pendingRecord) wait(blocker, what string) {
 	r.outcome.State, r.outcome.Wants, r.outcome.Code, r.outcome.Reason = store.Quarantined, blocker,
-		protocol.KeyNotFound, what+" is not here yet"
+		protocol.KeyNotFound, what+" has not arrived yet"
 	if r.heldLater {
 		r.outcome.State, r.outcome.Record, r.outcome.Wants = store.Missing, nil, ""
 	}

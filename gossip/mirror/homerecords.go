@@ -202,7 +202,8 @@ func (h *homeRecords) deferToEarlier(ctx context.Context, p *pendingRecord) erro
 	}
 	at, here := p.positionIn(h.home)
 	if first, known := firstIn(q.Positions, h.home); here && known && inLogOrder(first, at) < 0 {
-		p.open, p.outcome.State, p.outcome.Reason = false, store.Quarantined, "an earlier entry of it waits"
+		p.open, p.outcome.State, p.outcome.Reason = false, store.Quarantined,
+			"an earlier entry of the same record is still waiting"
 	}
 	return nil
 }

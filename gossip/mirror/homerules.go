@@ -23,7 +23,7 @@ func (h *homeRecords) issuerRecord(ctx context.Context, p *pendingRecord, r *pro
 		p.refuse("a record of an issuer of %s in the log of %s", r.Home, h.home)
 		return nil
 	case r.IssuedAt().Sub(position.IngestedAt) > protocol.AssertionSkew+protocol.AssertionSlack:
-		p.refuse("an issuer's record of %v after the log took it in", r.IssuedAt().Sub(position.IngestedAt))
+		p.refuse("an issuer's record that is dated %v after the log received it", r.IssuedAt().Sub(position.IngestedAt))
 		return nil
 	}
 	blocker, err := h.blockerOf(ctx, position, r.ID)
@@ -137,7 +137,7 @@ func (h *homeRecords) assertion(ctx context.Context, p *pendingRecord, a *protoc
 		}
 		h.assertions[a.IDHash()] = &heldAssertion{record: p.hash, issuer: a.Payload.IssuerID, position: position}
 	case inLogOrder(held.position, position) < 0:
-		p.refuse("the log has this payload already, under another signature")
+		p.refuse("the log already has this payload, under another signature")
 		return nil
 	default:
 		h.replace(p, held.record)
@@ -198,7 +198,7 @@ func (h *homeRecords) revocation(ctx context.Context, p *pendingRecord, r *proto
 			return err
 		}
 		if inLogOrder(*other.position, position) < 0 {
-			p.refuse("the assertion is revoked already")
+			p.refuse("the assertion is already revoked")
 			return nil
 		}
 		later = append(later, key)
@@ -233,7 +233,7 @@ func (h *homeRecords) edit(ctx context.Context, p *pendingRecord, e *protocol.Me
 			return err
 		}
 		if inLogOrder(*held.edited, position) < 0 {
-			p.refuse("the log has an edit with the sequence %d already", e.Sequence)
+			p.refuse("the log already has an edit with the sequence %d", e.Sequence)
 			return nil
 		}
 		h.replace(p, held.edit)
@@ -268,7 +268,7 @@ func (h *homeRecords) target(
 		}
 		return nil, nil
 	case held.issuer != issuer:
-		p.refuse("the assertion is of another issuer")
+		p.refuse("the assertion belongs to another issuer")
 		return nil, nil
 	}
 	return held, nil

@@ -200,7 +200,7 @@ func New(o Options) (*Mirror, error) {
 	case len(o.Own.Key) != ed25519.PrivateKeySize:
 		return nil, errors.New("a mirror needs the node's key")
 	case o.Quorum != 0 && o.Quorum < 2:
-		return nil, errors.New("a quorum of observers is 2 or more: one lying observer must not be enough")
+		return nil, errors.New("a quorum must be at least 2 observers, so that one lying observer is not enough")
 	}
 	if o.Now == nil {
 		o.Now = time.Now

@@ -144,7 +144,8 @@ func (m *Mirror) askMissing(ctx context.Context, p peers.Peer, origin protocol.O
 	m.noteInvalid(err)
 	if err != nil && bounded.Err() != nil && ctx.Err() == nil {
 		m.slow.note(p.Domain, m.now().Add(slowFor))
-		m.log.Warn("a peer is too slow to be asked for missing bodies for a while", "peer", p.Domain, "patience",
+		m.log.Warn("a peer is too slow, so it will not be asked for missing bodies for a while",
+			"peer", p.Domain, "patience",
 			patience, "pause", slowFor)
 	}
 }

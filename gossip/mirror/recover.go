@@ -83,7 +83,7 @@ func (m *Mirror) ownCopy(ctx context.Context, p peers.Peer, own protocol.Origin,
 		m.noteInvalid(err)
 		return nil
 	}
-	m.log.Warn("a peer did not answer what it holds of the local log", "peer", p.Domain, "error", err)
+	m.log.Warn("a peer did not say how much of the local log it holds", "peer", p.Domain, "error", err)
 	return nil
 }
 
@@ -136,7 +136,8 @@ func (m *Mirror) recoverFrom(ctx context.Context, name string, c *ownCopy) error
 			return err
 		}
 	} else {
-		m.log.Warn("the local log is shorter than a peer's copy of it, and is recovered", "origin", logStatus.Origin,
+		m.log.Warn("the local log is shorter than a peer's copy of it, and is being recovered",
+			"origin", logStatus.Origin,
 			"peer", c.remote.peer.Domain, "held", logStatus.Size, "size", c.checkpoint.Size)
 	}
 	ctx, cancel := context.WithTimeout(ctx, recoverTimeout)

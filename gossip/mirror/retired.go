@@ -25,7 +25,8 @@ var _ retirements = (*peers.Registry)(nil)
 // errOtherHistory reports a checkpoint of a retired log that contradicts the mirror. It proves no
 // fork, because the key may be in other hands by now: a thief could freeze the log, and so keep it
 // from every node that joins later.
-var errOtherHistory = fmt.Errorf("its retired key signed another history than this node holds: %w", ErrBehind)
+var errOtherHistory = fmt.Errorf("its retired key signed a history that differs from the one this node holds: %w",
+	ErrBehind)
 
 // retired returns where a log ends, if its node no longer writes it.
 func (m *Mirror) retired(origin string) (peers.RetiredLog, bool) {

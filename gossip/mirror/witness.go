@@ -166,7 +166,8 @@ func (m *Mirror) cosign(ctx context.Context, c translog.Checkpoint) ([]byte, int
 	}
 	if last.Size < c.Size {
 		if err := m.keepCosigned(ctx, c); err != nil {
-			return nil, http.StatusServiceUnavailable, errors.New("this node cannot keep what it would cosign")
+			return nil, http.StatusServiceUnavailable, errors.New("this node cannot store the checkpoint that it " +
+				"would cosign")
 		}
 	}
 	line, err := m.cosigner.Cosign(c)

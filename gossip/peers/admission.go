@@ -64,9 +64,9 @@ func (r *Registry) checkQuota(domain string) error {
 	}
 	switch {
 	case total >= r.o.Max:
-		return refuse("this node has as many peers as it takes (%d)", r.o.Max)
+		return refuse("this node has reached its limit of peers (%d)", r.o.Max)
 	case below >= r.o.PerRegistrableDomain:
-		return refuse("this node has as many peers below %s as it takes (%d)", registrable, r.o.PerRegistrableDomain)
+		return refuse("this node has reached its limit of peers below %s (%d)", registrable, r.o.PerRegistrableDomain)
 	}
 	return nil
 }
@@ -94,7 +94,7 @@ func (r *Registry) setBlocked(ctx context.Context, domain string, blocked bool) 
 	}
 	if blocked && r.entries[domain] == nil && r.blocks() >= maxBlocks {
 		r.mu.Unlock()
-		return refuse("this node has as many blocks as it takes (%d)", maxBlocks)
+		return refuse("this node has reached its limit of blocks (%d)", maxBlocks)
 	}
 	e := r.entry(domain)
 	e.blocked, e.dirty = blocked, true

@@ -116,7 +116,8 @@ func (c *Clocks) Ready() error {
 		return nil
 	}
 	return &store.StoppedError{
-		Why: "the clock of this node is " + differences(wrong), Do: "Set it right; the node goes on by itself then",
+		Why: "the clock of this node is " + differences(wrong), Do: "Correct the clock; the node will then resume " +
+			"automatically",
 		After: clockAgain, Kind: store.ErrNotConfirmed,
 	}
 }

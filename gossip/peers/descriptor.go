@@ -90,7 +90,7 @@ func (r *Registry) end(domain string) {
 // mu.
 func (r *Registry) acceptable(d *protocol.Descriptor, seed bool) error {
 	if d.Network() != r.o.Network {
-		return refuse("it is a node of the network %s, and this node is of %s", d.Network(), r.o.Network)
+		return refuse("it is a node of the network %s, but this node is in %s", d.Network(), r.o.Network)
 	}
 	e := r.entries[d.Domain]
 	if err := r.policy(d.Domain); err != nil && (!seed || d.Domain == r.o.Domain || r.blocked(d.Domain)) {
@@ -112,7 +112,8 @@ func (r *Registry) acceptable(d *protocol.Descriptor, seed bool) error {
 			return refuse("it went back from the log %s to %s", old.Origin, d.Origin)
 		case d.Origin == old.Origin && !d.LogKey.Equal(old.LogKey):
 			// Two histories under two keys would make no fork proof.
-			return refuse("it names another key for the log %s: a node with a new key must begin its next log", d.Origin)
+			return refuse("it names a different key for the log %s: a node with a new key must start its next log",
+				d.Origin)
 		}
 		if err := e.checkNextLog(d.Origin, r.o.Now()); err != nil {
 			return err
@@ -122,7 +123,7 @@ func (r *Registry) acceptable(d *protocol.Descriptor, seed bool) error {
 	case !now.Before(d.ExpiresAt):
 		return refuse("its descriptor expired on %s", d.ExpiresAt.Format(time.RFC3339))
 	case !d.Valid(now):
-		return refuse("its descriptor is issued in the future, on %s: check both clocks", d.Issued.Format(time.RFC3339))
+		return refuse("its descriptor is dated in the future, on %s: check both clocks", d.Issued.Format(time.RFC3339))
 	case seed:
 		return nil
 	}
@@ -192,7 +193,8 @@ func (e *entry) checkNextLog(to protocol.Origin, now time.Time) error {
 		}
 	}
 	if raises > MaxRaises {
-		return refuse("with %s it would have begun %d logs within a day, and this node takes %d", to, raises, MaxRaises)
+		return refuse("with %s it would have started %d logs within a day, but this node accepts only %d",
+			to, raises, MaxRaises)
 	}
 	return nil
 }

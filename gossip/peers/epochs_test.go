@@ -29,13 +29,13 @@ func TestNextLogsAreLimited(t *testing.T) {
 		pause time.Duration // before
 	}{
 		{1, "", 1, 0},
-		{1000, "begun 999 logs within a day", 1, 0},
-		{6, "begun 5 logs within a day", 1, 0},
+		{1000, "started 999 logs within a day", 1, 0},
+		{6, "started 5 logs within a day", 1, 0},
 		{2, "", 2, 0},
 		{4, "", 4, 0}, // one was not seen
-		{5, "begun 4 logs within a day", 4, time.Hour},
+		{5, "started 4 logs within a day", 4, time.Hour},
 		{5, "", 5, 24 * time.Hour},
-		{8, "begun 4 logs within a day", 5, time.Hour},
+		{8, "started 4 logs within a day", 5, time.Hour},
 		{8, "", 8, 24 * time.Hour},
 		{9, "", 8, 24 * time.Hour},
 		{20, "", 8, 5 * 24 * time.Hour}, // this node was away
@@ -69,7 +69,7 @@ func TestALogKeepsItsKey(t *testing.T) {
 	if err := observe(1, 1, "node2.test"); err != nil {
 		t.Fatal(err)
 	}
-	if err := observe(2, 1, "other.test"); err == nil || !strings.Contains(err.Error(), "must begin its next log") {
+	if err := observe(2, 1, "other.test"); err == nil || !strings.Contains(err.Error(), "must start its next log") {
 		t.Errorf("another key for the same log: %v", err)
 	}
 	if err := observe(3, 2, "other.test"); err != nil {

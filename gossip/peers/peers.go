@@ -96,7 +96,7 @@ func ParseAdmission(s string) (Admission, error) {
 	case Allowlist, Open, Transitive:
 		return a, nil
 	}
-	return "", fmt.Errorf("%q is no admission policy: use %q, %q or %q", s, Allowlist, Transitive, Open)
+	return "", fmt.Errorf("%q is not an admission policy: use %q, %q or %q", s, Allowlist, Transitive, Open)
 }
 
 // Finder finds and fetches descriptors. [*discovery.PeerClient] implements it. It is safe for

@@ -349,7 +349,7 @@ func parseAddress(address string) (string, error) {
 	u, err := url.Parse(address)
 	if err != nil || u.Scheme != "https" || u.Host == "" || u.User != nil || u.Path != "" && u.Path != "/" ||
 		u.RawQuery != "" || u.Fragment != "" {
-		return "", fmt.Errorf("peers: %q is no address of a node: write https://host or https://host:port", address)
+		return "", fmt.Errorf("peers: %q is not a node's address: write https://host or https://host:port", address)
 	}
 	return "https://" + u.Host, nil
 }

@@ -207,7 +207,7 @@ func TestHealth(t *testing.T) {
 	for name, b := range map[string]*peers.Registry{"live": b, "restarted": w.registry(t, open)} {
 		s := status(t, b, "node2.test")
 		if s.Failures != 30 || s.LastError != "fault 29??[31m" || !s.LastContact.Equal(contact) || s.BytesIn != 100 || s.BytesOut != 7 ||
-			!strings.Contains(s.State, "does not answer since") || s.NextTry.IsZero() {
+			!strings.Contains(s.State, "has not answered since") || s.NextTry.IsZero() {
 			t.Errorf("%s: status %+v", name, s)
 		}
 	}

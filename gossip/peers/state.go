@@ -72,7 +72,7 @@ func (r *Registry) restore(domain string, value []byte) (*entry, error) {
 	case err != nil:
 		return nil, err
 	case d.Domain != domain || d.Network() != r.o.Network:
-		return nil, errors.New("the descriptor is of another domain or network")
+		return nil, errors.New("the descriptor belongs to another domain or network")
 	}
 	e.descriptor, e.raises = d, k.Raises[:min(len(k.Raises), MaxRaises)]
 	if n, err := hex.Decode(e.previous[:], []byte(k.Previous)); err != nil || n != len(e.previous) {

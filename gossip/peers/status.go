@@ -116,9 +116,9 @@ func (r *Registry) status(e *entry, now time.Time) Status {
 func (r *Registry) contact(h *health) string {
 	switch {
 	case h.failures > 0 && h.lastContact.IsZero():
-		return "never answered so far"
+		return "has not answered yet"
 	case h.failures > 0:
-		return "does not answer since " + h.lastContact.UTC().Format(time.RFC3339)
+		return "has not answered since " + h.lastContact.UTC().Format(time.RFC3339)
 	case h.lastContact.IsZero():
 		return "known, not asked yet"
 	}

@@ -94,7 +94,7 @@ func (b *Bolt) checkLength() error {
 		size := (*bbolt.Tx)(tx.(*boltTx)).Size()
 		if b.size.Store(size); info.Size() < size {
 			return &CorruptError{
-				File: b.path, Reason: fmt.Sprintf("it is cut short: %d bytes of %d", info.Size(), size),
+				File: b.path, Reason: fmt.Sprintf("it is truncated: %d bytes of %d", info.Size(), size),
 			}
 		}
 		return nil
@@ -199,7 +199,7 @@ func (b *Bolt) Size() (n int64) {
 func (b *Bolt) Written() int64 { return b.written.Load() }
 
 func (b *Bolt) isLost() error {
-	return &CorruptError{File: b.path, Reason: "damage was met while it was written; start again"}
+	return &CorruptError{File: b.path, Reason: "damage was found while writing to it; restart the node"}
 }
 
 // usable returns an error unless bbolt may be let into the file: one of the two headers must be
@@ -216,7 +216,7 @@ func (b *Bolt) usable() error {
 			return ErrClosed
 		}
 	}
-	return &CorruptError{File: b.path, Reason: "neither of its headers is good"}
+	return &CorruptError{File: b.path, Reason: "neither of its headers is valid"}
 }
 
 // closedError returns ErrClosed for bbolt's own.

@@ -61,14 +61,14 @@ func (b *Bolt) MendHeader(logger *slog.Logger) (reopen bool, err error) {
 			return false, fmt.Errorf("reading the headers of %s: %w", b.path, err)
 		}
 		if MendByte(bad[:], func(int) bool { return goodHeader(bad[:]) }) {
-			logger.Warn("a byte of the file's header had changed: it is mended", "file", b.path)
+			logger.Warn("a byte of the file's header had changed, and has been repaired", "file", b.path)
 			_, err := b.file.WriteAt(bad[:], b.headerAt(page))
 			return true, errors.Join(err, b.file.Sync())
 		}
 		if !cutOff(bad[:], other[:]) {
 			return false, ErrHeader
 		}
-		logger.Warn("the last write was cut off before it was answered: going on from the one before",
+		logger.Warn("the last write was interrupted before it was acknowledged; continuing from the previous write",
 			"file", b.path)
 		return false, b.RewriteHeader()
 	}

@@ -27,8 +27,8 @@ const (
 )
 
 // otherKey is the reason for a log that this node holds under another key than its named peers do.
-const otherKey = "Named peers hold another log of this name, signed with another key. Its node has replaced its key " +
-	"without beginning its next log."
+const otherKey = "Named peers hold another log with this name, signed with a different key. Its node has replaced " +
+	"its key without starting its next log."
 
 // job is a retired log that this node does not hold completely.
 type job struct {
@@ -152,7 +152,7 @@ func (r *round) considerEnded(ctx context.Context, p peers.Peer, copies []copyOf
 		r.report(origin, copies, true, "It is being fetched.")
 		return
 	case !retired && p.Domain != "" && !p.Configured && !r.allow(p.Domain):
-		r.report(origin, copies, true, fmt.Sprintf("This node takes %d earlier logs a day from a peer that it does "+
+		r.report(origin, copies, true, fmt.Sprintf("This node accepts %d earlier logs a day from a peer that it does "+
 			"not name. It will fetch this one later.", logsPerDay))
 		return
 	default:

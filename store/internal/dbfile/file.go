@@ -13,7 +13,7 @@ import (
 var (
 	ErrReadOnly    = errors.New("the store is read-only")
 	ErrIndexing    = errors.New("the index is being rebuilt")
-	ErrNewerFormat = errors.New("the store has a newer format than this program knows")
+	ErrNewerFormat = errors.New("the store has a newer format than this program supports")
 )
 
 // ErrNoLeader means that a follower cannot use the database yet.

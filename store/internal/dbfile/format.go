@@ -41,7 +41,7 @@ func (f *File) Upgrade(format Format) error {
 				}
 			}
 			if version > newest {
-				return fmt.Errorf("%w: %s has version %d, this program supports up to %d",
+				return fmt.Errorf("%w: %s has version %d, but this program supports up to %d",
 					ErrNewerFormat, f.Path, version, newest)
 			}
 			if done = version == newest; done {

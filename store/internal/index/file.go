@@ -173,7 +173,7 @@ func (x *File) check() error {
 	err := x.View(func(tx kv.Tx) error {
 		meta := tx.Bucket(dbfile.MetaBucket)
 		if !bytes.Equal(meta.Get(logKey), x.log.Fingerprint()) {
-			return errors.New("it was made from another log")
+			return errors.New("it was built from another log")
 		}
 		highWater = bytes.Clone(meta.Get(highWaterKey))
 		for name, size := range map[string]int{
@@ -262,7 +262,7 @@ func (x *File) Noted(err error) error {
 		return err
 	}
 	if x.suspect.CompareAndSwap(nil, corrupt) {
-		x.options.Logger.Error("the index is damaged; it is rebuilt from log.db", "why", corrupt.Reason)
+		x.options.Logger.Error("the index is damaged, and is being rebuilt from log.db", "why", corrupt.Reason)
 		if err := os.WriteFile(filepath.Join(x.options.Dir, suspectName), nil, 0o600); err != nil {
 			x.options.Logger.Error("noting that the index is damaged", "error", err)
 		}
@@ -303,7 +303,7 @@ func (x *File) checkRecordFile(db *logdb.File, lastSeq uint64) error {
 		// A copy that replaces a new log has more records than that.
 		if len(of) > 0 && known > lastSeq {
 			return x.lost(db, fmt.Sprintf(
-				"it is another log than the one that %s was made from, and has %d records where that had %d or more",
+				"it is not the log that %s was built from, and has %d records where that log had %d or more",
 				logdb.IndexName, lastSeq, known))
 		}
 		return nil // upgrade and check handle it

@@ -18,10 +18,10 @@ const (
 	cursorMAC     = 8
 )
 
-var errNoCursor = errors.New("it was not made by this node, or was changed: start again without one")
+var errNoCursor = errors.New("it did not come from this node, or was changed: start again without a cursor")
 
-var errOtherQuery = errors.New("it belongs to another query: repeat the subject, domain, type, after and before " +
-	"of the page that gave it")
+var errOtherQuery = errors.New("it belongs to another query: repeat the subject, domain, type, after and before of " +
+	"the request that returned it")
 
 // Cursor returns the cursor after a sort key, for the query with this digest.
 func (h Hasher) Cursor(at Sort, digest [8]byte) string {

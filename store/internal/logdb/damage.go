@@ -120,7 +120,7 @@ func (d *Damage) meet(e *kv.CorruptError) {
 	default:
 	}
 	if d.logged++; d.logged <= loggedDamage {
-		d.logger.Error("a record is damaged; answers leave it out until it is mended", "why", e.Reason)
+		d.logger.Error("a record is damaged; answers leave it out until it is repaired", "why", e.Reason)
 	}
 	if d.logged == loggedDamage {
 		d.logger.Error("more records may be damaged; from now on they are only counted")
@@ -236,7 +236,7 @@ func (l *File) loadMended() error {
 		var mended []uint64
 		err := kv.Each(bucket, func(k, _ []byte) error {
 			if len(k) != 8 {
-				return &kv.CorruptError{File: l.Path, Reason: "a mended record is invalid"}
+				return &kv.CorruptError{File: l.Path, Reason: "a repaired record is invalid"}
 			}
 			mended = append(mended, binary.BigEndian.Uint64(k))
 			return nil

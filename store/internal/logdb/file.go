@@ -89,7 +89,7 @@ func Open(path string, options Options) (*File, error) {
 
 // Advice for the operator whose log.db lacks records which were answered. Only index.db knows of them.
 const (
-	PutBack    = "stop here and put back the newest whole copy of the folder"
+	PutBack    = "stop here and restore the newest complete copy of the folder"
 	acceptLoss = PutBack + ", log.db and " + IndexName + " together. If there is none, remove " + IndexName +
 		" and start again: "
 )
@@ -108,10 +108,11 @@ func openWhole(path string, options Options) (*dbfile.File, error) {
 		if errors.Is(err, kv.ErrHeader) {
 			if hasIndex(path) {
 				err = &kv.CorruptError{File: path, Reason: fmt.Sprintf(
-					"%v, so that what was answered last may be missing; %sthen the node goes on without it",
+					"%v, so the last acknowledged writes may be missing; %sthe node then continues without them",
 					err, acceptLoss)}
 			} else {
-				options.Logger.Warn("log.db has lost a header, and maybe its last commit: going on from what is there",
+				options.Logger.Warn("log.db has lost a header, and possibly its last commit; continuing with the "+
+					"remaining data",
 					"file", path)
 				err = bolt.RewriteHeader()
 			}
@@ -134,8 +135,8 @@ func hasIndex(path string) bool {
 func create(path string, options Options) error {
 	if hasIndex(path) {
 		return &kv.CorruptError{File: path, Reason: "the file is missing, though " + IndexName +
-			", which was made from it, is here; " +
-			acceptLoss + "then the node begins anew, with no records"}
+			", which was built from it, is here; " +
+			acceptLoss + "the node then starts from scratch, with no records"}
 	}
 	unfinished := path + ".new"
 	bolt, err := kv.OpenBolt(unfinished, options.LockTimeout)
@@ -202,7 +203,7 @@ func (l *File) ExtentIn(tx kv.Tx) (end Extent, _ error) {
 // operator. lacks describes what is missing.
 func (l *File) Loss(lacks string) error {
 	return &kv.CorruptError{File: l.Path, Reason: lacks + "; " + acceptLoss +
-		"then the node goes on from this log.db, and what it lacks is lost here"}
+		"the node then continues from this log.db, and any records that it lacks are lost here"}
 }
 
 // Fingerprint identifies this log without revealing its identity.
@@ -233,7 +234,7 @@ func (l *File) Lacks(seq uint64, hash [32]byte, lastSeq uint64) (how string, err
 			if v := records.Get(dbfile.Number(lastSeq)); len(v) >= envelope.FixedBytes {
 				last = " of " + envelope.IngestedIn(v).Format(time.RFC3339)
 			}
-			how = fmt.Sprintf("%d or more records are missing: it ends with record %d%s, and record %d stands in %s",
+			how = fmt.Sprintf("%d or more records are missing: it ends with record %d%s, but record %d is in %s",
 				seq-lastSeq, lastSeq, last, seq, IndexName)
 			return nil
 		}
@@ -241,7 +242,7 @@ func (l *File) Lacks(seq uint64, hash [32]byte, lastSeq uint64) (how string, err
 		// damage.
 		var r envelope.Decoded
 		if err := l.Records(tx).Read(&r, seq, false); err == nil && r.RecordHash != hash {
-			how = fmt.Sprintf("it is an older copy that has gone on by itself: record %d is another one than in %s",
+			how = fmt.Sprintf("it is an older copy that has diverged: record %d differs from the one in %s",
 				seq, IndexName)
 		}
 		return nil

@@ -73,7 +73,7 @@ func (e *rightEdge) read() (translog.PartialTiles, error) {
 	if err == nil && e.root != nil && e.mendEntry() {
 		return translog.ReadPartialTiles(context.Background(), e, size)
 	}
-	return partialTiles, fmt.Errorf("its tree of %d entries is not that of its checkpoint", size)
+	return partialTiles, fmt.Errorf("its tree of %d entries does not match its checkpoint", size)
 }
 
 // fits reports whether these are the tree's partial tiles. Without a signed root they must agree

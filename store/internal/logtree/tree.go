@@ -116,8 +116,8 @@ func (t *Tree) Tile(level int, index uint64) ([]byte, error) {
 	if found {
 		t.mended = append(t.mended, Mended{logdb.TilesBucket, logdb.TileKey(level, index), hashes})
 	} else { // its page is damaged, and must not be written to
-		t.rebuilt.logger.Error("a page with tiles of a log is damaged; they are computed from its entries: "+
-			"look at the disk, and restore a backup", "log", t.log.Name, "level", level, "index", index)
+		t.rebuilt.logger.Error("a page with tiles of a log is damaged, so the tiles are computed from the log's "+
+			"entries; check the disk, and restore a backup", "log", t.log.Name, "level", level, "index", index)
 	}
 	return hashes, nil
 }

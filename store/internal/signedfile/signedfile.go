@@ -139,7 +139,7 @@ func (f *File) Keep(c translog.Checkpoint) error {
 	slot := make([]byte, 0, slotBytes)
 	slot = fmt.Appendf(slot, "%s%08x %s", slotHeader, crc32.Checksum(text, castagnoli), text)
 	if len(slot) >= slotBytes {
-		return fmt.Errorf("a checkpoint of %d bytes has no room in %s", len(c.Note), f.path)
+		return fmt.Errorf("a checkpoint of %d bytes does not fit in %s", len(c.Note), f.path)
 	}
 	slot = append(slot, strings.Repeat(" ", slotBytes-1-len(slot))...)
 	if _, err := f.file.WriteAt(append(slot, '\n'), f.at+f.slot*slotBytes); err != nil {

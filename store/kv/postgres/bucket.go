@@ -62,7 +62,7 @@ func (b *bucket) Put(key, value []byte) error {
 
 func (b *bucket) Insert(key, value []byte) error {
 	if len(key) == 0 || bytes.HasPrefix(key, beyond) {
-		return errors.New("the key is empty, or too great")
+		return errors.New("the key is empty or too large")
 	}
 	if value == nil {
 		value = []byte{}

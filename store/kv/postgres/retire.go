@@ -7,9 +7,9 @@ const retired = -1
 
 var (
 	// ErrRetired is the error of each write after Retire.
-	ErrRetired = errors.New("this data has moved away, and is no longer written")
+	ErrRetired = errors.New("this data has been moved elsewhere, and can no longer be written")
 	// ErrWritten means that a DB was written since Commits.
-	ErrWritten = errors.New("the database was written meanwhile")
+	ErrWritten = errors.New("the database was written to in the meantime")
 )
 
 // Commits returns a value that changes with each commit of a DB other than "copy".

@@ -29,7 +29,8 @@ var ErrURL = errors.New("the database's URL")
 var (
 	errForm = fmt.Errorf("%w must look like postgres://USER@HOST/DATABASE?sslmode=verify-full, "+
 		"with %%-escapes in a password", ErrURL)
-	errTLS = fmt.Errorf("%w needs sslmode=verify-full over TCP, and sslrootcert=FILE for an authority of your own",
+	errTLS = fmt.Errorf("%w needs sslmode=verify-full over TCP, and sslrootcert=FILE if you use your own "+
+		"certificate authority",
 		ErrURL)
 )
 
@@ -69,7 +70,7 @@ func parse(address string) (*pgxpool.Config, error) {
 	given := parameters(address)
 	for _, name := range []string{"passfile", "sslrootcert", "sslcert", "sslkey"} {
 		if strings.HasPrefix(given.Get(name), "~") {
-			return nil, fmt.Errorf("%w needs the whole path for %s, without ~", ErrURL, name)
+			return nil, fmt.Errorf("%w needs the full path for %s, without ~", ErrURL, name)
 		}
 	}
 	config, err := pgxpool.ParseConfig(address)
@@ -140,7 +141,7 @@ func readPassword(c *pgx.ConnConfig) error {
 func advised(err error) error {
 	text := strings.ReplaceAll(err.Error(), "\t", "") // pgx indents a line for each host
 	if _, unknown := errors.AsType[x509.UnknownAuthorityError](err); unknown {
-		text += "; name the database's authority with sslrootcert=FILE"
+		text += "; name the database's certificate authority with sslrootcert=FILE"
 	}
 	return errors.New(text)
 }
