@@ -39,7 +39,7 @@ func parseAddress(text string) (string, error) {
 	text = norm.NFC.String(strings.TrimSpace(text))
 	parsed, err := mail.ParseAddress(text)
 	if err != nil || parsed.Address != text || len(text) > maxAddress || strings.ContainsFunc(text, notPrintable) {
-		return "", refuse(Invalid, "enter one like name@example.org", "this is not an email address")
+		return "", refuse(Invalid, "write it like name@example.org", "this is not an email address")
 	}
 	return text, nil
 }
@@ -69,7 +69,8 @@ func (a *Accounts) mayJoin(tx kv.Tx, email string) (bool, error) {
 // join makes an account for an address that has proved to be its owner's.
 func (a *Accounts) join(tx kv.Tx, email string) (id []byte, _ *account, _ error) {
 	if may, err := a.mayJoin(tx, email); err != nil || !may { // it could when its link was mailed
-		return nil, nil, cmp.Or[error](err, refuse(Forbidden, "ask the node's operator", "this address may no longer sign up"))
+		return nil, nil, cmp.Or[error](err, refuse(Forbidden, "ask the node's operator",
+			"this address is no longer allowed to sign up"))
 	}
 	id = random(accountBytes)
 	owner := &account{Email: email, Created: a.o.Now().UTC()}
@@ -94,11 +95,11 @@ func (a *Accounts) Invite(email string) (until time.Time, _ error) {
 		return until, err
 	}
 	if a.o.Signup == SignupClosed {
-		return until, refuse(Forbidden, "set accounts.signup to invited", "nobody can make an account here")
+		return until, refuse(Forbidden, "set accounts.signup to invited", "this node does not allow new accounts")
 	}
 	err = a.db.Update(func(tx kv.Tx) error {
 		if id, _, err := a.find(tx, email); err != nil || id != nil {
-			return cmp.Or[error](err, refuse(Invalid, "it can log in", "this address has an account already"))
+			return cmp.Or[error](err, refuse(Invalid, "its owner can log in", "this address already has an account"))
 		}
 		return a.invite(tx, email, nil)
 	})
@@ -124,7 +125,8 @@ func (a *Accounts) WithdrawInvitation(email string) error {
 	return a.db.Update(func(tx kv.Tx) error {
 		key := a.keys.addressKey(strings.TrimSpace(email))
 		if i, err := invitationsTable.get(a.keys, tx, key); err != nil || i == nil {
-			return errors.Join(err, refuse(NotFound, "`mir admin account invitations` lists them", "this address is not invited"))
+			return errors.Join(err, refuse(NotFound, "`mir admin account invitations` lists them",
+				"this address has not been invited"))
 		}
 		return a.forgetInvitation(tx, key)
 	})

@@ -78,7 +78,8 @@ const (
 func (a *Accounts) AskAsClient(name string, scopes []Scope) (*ClientCodes, error) {
 	name = strings.TrimSpace(name)
 	if name == "" || utf8.RuneCountInString(name) > maxClientName {
-		return nil, refuse(Invalid, `as in "mir on a laptop"`, "a program needs a name of at most %d characters",
+		return nil, refuse(Invalid, `use a name such as "mir on a laptop"`,
+			"a program needs a name of at most %d characters",
 			maxClientName)
 	}
 	if err := checkName(name, maxClientName); err != nil {
@@ -148,8 +149,8 @@ func (a *Accounts) findClient(s *Session, code string) (*client, error) {
 	c, ok := a.codes.get(readCode(code), now)
 	if !ok {
 		a.wrongCodes.put(string(s.account), wrong+1, now.Add(ClientLifetime))
-		return nil, refuse(NotFound, "check the code, which expires after ten minutes",
-			"no program shows this code")
+		return nil, refuse(NotFound, "check the code that the program shows; a code expires after ten minutes",
+			"no program is waiting with this code")
 	}
 	return c, nil
 }

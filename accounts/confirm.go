@@ -23,8 +23,8 @@ func (a *Accounts) IsOld(s *Session) bool { return a.o.Now().Sub(s.Created) >= L
 // fresh refuses a session whose owner has not logged in or confirmed lately.
 func (a *Accounts) fresh(s *Session) error {
 	if !a.IsFresh(s) {
-		return refuse(Unconfirmed, "confirm with a passkey, or with a link by mail",
-			"this needs a fresh confirmation that it is you")
+		return refuse(Unconfirmed, "confirm with a passkey, or with a link sent by email",
+			"you need to confirm your identity again to do this")
 	}
 	return nil
 }
@@ -48,7 +48,8 @@ func (a *Accounts) Confirmed(s *Session) error {
 		return err
 	}
 	if len(passkeys) > 0 {
-		return refuse(Unconfirmed, "confirm with a passkey; if it is lost, stay logged in for a week, and confirm with a link then",
+		return refuse(Unconfirmed,
+			"confirm with a passkey; if you have lost it, stay logged in for a week, and then confirm with a link",
 			"this account has a passkey, so a link is not enough for this")
 	}
 	intercepted, err := a.Interceptions(s)
@@ -56,7 +57,7 @@ func (a *Accounts) Confirmed(s *Session) error {
 		return err
 	}
 	return refuse(Unconfirmed, "add a passkey, and confirm with it",
-		"a link of this account was opened elsewhere, so a link is not enough for this")
+		"a link for this account was opened elsewhere, so a link is not enough for this")
 }
 
 // Interceptions returns the events of the last InterceptionMemory in which a link of the account was

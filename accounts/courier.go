@@ -173,7 +173,7 @@ func (c *courier) count(err error) {
 
 // giveUp records that a mail will not be tried again.
 func (c *courier) giveUp(err error) {
-	c.log.Error("a mail could not be sent and was dropped", "error", withoutAddresses(err))
+	c.log.Error("an email could not be sent and was dropped", "error", withoutAddresses(err))
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.status.Dropped++

@@ -102,7 +102,7 @@ func (a *Accounts) readKey() (sealedUnder *keys, _ error) {
 			return former, nil
 		}
 		if master = master.Former(); master == nil {
-			return nil, &KeyError{File: a.o.KeyFile, Err: fmt.Errorf("it is another key")}
+			return nil, &KeyError{File: a.o.KeyFile, Err: fmt.Errorf("the file holds a different key")}
 		}
 	}
 	return nil, nil

@@ -69,7 +69,7 @@ func (a *Accounts) InviteMember(s *Session, id, email string, role Role) error {
 			return err
 		}
 		if o.member(known) >= 0 {
-			return refuse(Invalid, "change the role there", "this person is a member already")
+			return refuse(Invalid, "change the role there", "this person is already a member")
 		}
 		now := a.o.Now().UTC()
 		o.Invited = slices.DeleteFunc(o.Invited, func(i invitedTo) bool { return !now.Before(i.Expires) })
@@ -150,7 +150,7 @@ func (a *Accounts) Uninvite(s *Session, id, email string) error {
 			return err
 		}
 		if o.invitation(email, a.o.Now()) < 0 {
-			return refuse(NotFound, "GET /orgs/{orgId} lists the invitations", "this address is not invited")
+			return refuse(NotFound, "GET /orgs/{orgId} lists the invitations", "this address has not been invited")
 		}
 		return errors.Join(a.cancelInvitations(tx, raw, o, sentTo(email)), organisationsTable.put(a.keys, tx, raw, o))
 	})
@@ -173,7 +173,7 @@ func (a *Accounts) AnswerInvitation(s *Session, id string, accept bool) error {
 			return nil // it was accepted a moment ago
 		}
 		if at < 0 {
-			return refuse(NotFound, "GET /orgs lists your invitations", "you are not invited to such an organisation")
+			return refuse(NotFound, "GET /orgs lists your invitations", "you have no invitation to this organisation")
 		}
 		if accept && o.member(s.account) < 0 {
 			o.Members = append(o.Members, member{s.account, o.Invited[at].grants(), now})

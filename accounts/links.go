@@ -131,7 +131,8 @@ func (a *Accounts) removeLinks(tx kv.Tx, which func(*link) bool) error {
 	return errors.Join(err, a.forgetInvitations(tx))
 }
 
-var errSpent = refuse(NotFound, "request a new link", "this link was used, or is older than ten minutes")
+var errSpent = refuse(NotFound, "ask for a new link",
+	"this link has already been used, or is more than ten minutes old")
 
 // UseLink logs in, signs up or confirms, by a link's token. A link that is used in another browser or
 // on another device than it was asked for is spent: the account remembers it, and its owner is told.
@@ -152,7 +153,8 @@ func (a *Accounts) UseLink(token, nonce string, d Device) (*Session, error) {
 			return nil
 		}
 		if why := a.elsewhere(l, nonce, d); why != "" {
-			refused = refuse(Forbidden, "it no longer works, so request a new link here", "this link belongs to %s",
+			refused = refuse(Forbidden, "the link no longer works, so ask for a new one here",
+				"this link belongs to %s",
 				why)
 			if !l.Refused {
 				err = a.intercepted(tx, l, d, why)

@@ -85,7 +85,7 @@ func (q *mailQueue) retryLater(m *Mail, end time.Time, err error) bool {
 	default:
 		return false
 	}
-	q.courier.log.Warn("a mail could not be sent and will be retried", "error", withoutAddresses(err))
+	q.courier.log.Warn("an email could not be sent and will be retried", "error", withoutAddresses(err))
 	q.courier.start(func(ctx context.Context) {
 		defer func() { <-q.retrying }()
 		for attempts := 1; isTemporary(err) && time.Now().Before(end); attempts++ {

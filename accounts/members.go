@@ -11,7 +11,7 @@ import (
 
 var (
 	errLastOwner = refuse(Forbidden, "make another member an owner first, or delete the organisation",
-		"an organisation keeps at least one owner")
+		"an organisation must have at least one owner")
 	errNoMember = refuse(NotFound, "GET /orgs/{orgId} lists them", "there is no such member")
 )
 

@@ -79,7 +79,8 @@ func readAccountID(name string) ([]byte, error) {
 	text, ok := strings.CutPrefix(name, accountPrefix)
 	id, err := hex.DecodeString(text)
 	if !ok || err != nil || len(id) != accountBytes {
-		return nil, refuse(Invalid, "as in acc_ and 32 hex digits, or an e-mail address", "%q names no account", name)
+		return nil, refuse(Invalid, "give an account ID (acc_ and 32 hex digits) or an email address",
+			"%q is neither an account ID nor an email address", name)
 	}
 	return id, nil
 }

@@ -111,7 +111,7 @@ func readOrganisationID(id string) []byte {
 }
 
 // errNoOrganisation is the answer to strangers too: they do not learn what there is.
-var errNoOrganisation = refuse(NotFound, "GET /orgs lists yours", "you are in no such organisation")
+var errNoOrganisation = refuse(NotFound, "GET /orgs lists yours", "you are not a member of this organisation")
 
 // NewOrganisation makes an organisation, whose owner is the session's.
 func (a *Accounts) NewOrganisation(s *Session, name string) (made *Organisation, _ error) {
@@ -141,7 +141,7 @@ func (a *Accounts) enter(tx kv.Tx, account, id []byte) error {
 	case owner == nil:
 		return errNoSession
 	case len(owner.Organisations) >= MaxOrganisations:
-		return refuse(Invalid, "leave one first", "a person is in at most %d organisations", MaxOrganisations)
+		return refuse(Invalid, "leave one first", "a person can be in at most %d organisations", MaxOrganisations)
 	}
 	owner.Organisations = append(owner.Organisations, id)
 	return accountsTable.put(a.keys, tx, account, owner)
@@ -240,7 +240,7 @@ func (a *Accounts) organisationOf(tx kv.Tx, s *Session, id string, need Role) (r
 		return nil, nil, errNoOrganisation
 	}
 	if slices.Index(roles, o.role(s.account)) > slices.Index(roles, need) {
-		return nil, nil, refuse(Forbidden, "ask an owner", "you are %s of %s, and this needs the role %s",
+		return nil, nil, refuse(Forbidden, "ask an owner", "you are %s of %s, but this requires the role %s",
 			o.role(s.account), untrusted.Name(o.Name), need)
 	}
 	return raw, o, nil

@@ -118,9 +118,10 @@ func (a *Accounts) begun(options any, data *webauthn.SessionData) *Ceremony {
 }
 
 var (
-	errLateCeremony = refuse(Invalid, "try again", "this request has expired, or has already been answered")
-	errNoPasskey    = refuse(Unauthenticated, "log in with an email link, and then add a passkey",
-		"this passkey is unknown here")
+	errLateCeremony = refuse(Invalid, "try again",
+		"this request is more than five minutes old, or has already been answered")
+	errNoPasskey = refuse(Unauthenticated, "log in with an email link, and then add a passkey",
+		"this node does not know this passkey")
 )
 
 // BeginPasskey asks the browser for any of its passkeys, to log in or to confirm a session.
@@ -142,7 +143,7 @@ func (a *Accounts) UsePasskey(ceremony string, answer []byte, current *Session, 
 	}
 	parsed, err := webauthnprotocol.ParseCredentialRequestResponseBytes(answer)
 	if err != nil {
-		return nil, refuse(Invalid, "", "the browser's answer makes no sense: %v", err)
+		return nil, refuse(Invalid, "", "the browser's response is not valid: %v", err)
 	}
 	var opened *Session
 	err = a.db.Update(func(tx kv.Tx) error {
@@ -159,7 +160,7 @@ func (a *Accounts) UsePasskey(ceremony string, answer []byte, current *Session, 
 		}
 		_, used, err := a.party.ValidatePasskeyLogin(find, *data, parsed)
 		if err != nil {
-			return refuse(Unauthenticated, errNoPasskey.Hint, "the passkey is not accepted: %v", err)
+			return refuse(Unauthenticated, errNoPasskey.Hint, "the passkey was not accepted: %v", err)
 		}
 		if used.Authenticator.CloneWarning {
 			return refuse(Unauthenticated, "log in with an email link, and remove this passkey",
@@ -210,7 +211,7 @@ func (a *Accounts) BeginNewPasskey(s *Session) (*Ceremony, error) {
 		}
 	}
 	if len(who.passkeys) >= MaxPasskeys {
-		return nil, refuse(Invalid, "remove one first", "an account has at most %d passkeys", MaxPasskeys)
+		return nil, refuse(Invalid, "remove one first", "an account can have at most %d passkeys", MaxPasskeys)
 	}
 	options, data, err := a.party.BeginRegistration(who,
 		webauthn.WithExclusions(webauthn.Credentials(who.WebAuthnCredentials()).CredentialDescriptors()))
@@ -239,7 +240,7 @@ func (a *Accounts) AddPasskey(s *Session, ceremony, name string, answer []byte) 
 	}
 	parsed, err := webauthnprotocol.ParseCredentialCreationResponseBytes(answer)
 	if err != nil {
-		return nil, refuse(Invalid, "", "the browser's answer makes no sense: %v", err)
+		return nil, refuse(Invalid, "", "the browser's response is not valid: %v", err)
 	}
 	key := slices.Concat(s.account, random(passkeyIDBytes))
 	k := &passkey{Name: name, Created: a.o.Now().UTC()}
@@ -250,7 +251,7 @@ func (a *Accounts) AddPasskey(s *Session, ceremony, name string, answer []byte) 
 		}
 		made, err := a.party.CreateCredential(who, *data, parsed)
 		if err != nil {
-			return refuse(Invalid, "try again, or use another device", "the passkey is not accepted: %v", err)
+			return refuse(Invalid, "try again, or use another device", "the passkey was not accepted: %v", err)
 		}
 		k.Credential = *made
 		if err := passkeysTable.put(a.keys, tx, key, k); err != nil {
@@ -302,7 +303,8 @@ func (a *Accounts) RemovePasskey(s *Session, id string) error {
 			return err
 		}
 		if k == nil {
-			return refuse(NotFound, "it may already have been removed, so reload the list", "there is no such passkey")
+			return refuse(NotFound, "it may already have been removed; check the list again",
+				"there is no such passkey")
 		}
 		if err := passkeysTable.remove(tx, key); err != nil {
 			return err

@@ -64,7 +64,8 @@ func (a *Accounts) reseal(tx kv.Tx, former *keys) error {
 		err = tx.Bucket(metaBucket).Put([]byte("check"), a.keys.Seal(nil, metaBucket))
 	}
 	if err == nil {
-		a.o.Logger.Info("the accounts are sealed under the new master key: its file needs its first line alone for them",
+		a.o.Logger.Info("the accounts are now sealed under the new master key, so they need only the first line of "+
+			"the key file",
 			"file", a.o.KeyFile)
 	}
 	return err

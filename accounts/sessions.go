@@ -188,7 +188,7 @@ func (a *Accounts) EndSession(current *Session, id string) error {
 		raw, err := hex.DecodeString(id)
 		key := slices.Concat(current.account, raw)
 		if err != nil || len(raw) != sessionBytes || tx.Bucket([]byte(sessionsTable)).Get(key) == nil {
-			return refuse(NotFound, "it may have ended already: look at the list again", "there is no such session")
+			return refuse(NotFound, "it may already have ended; check the list again", "there is no such session")
 		}
 		return a.end(tx, current, [][]byte{key})
 	})

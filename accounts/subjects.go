@@ -62,7 +62,7 @@ func (a *Accounts) OfferSubject(s Subject) (code string, _ error) {
 			return err
 		}
 		if linked != nil && linked.Domain != s.Domain {
-			return refuse(Forbidden, "end that link first", "the subject is linked as one of %s", linked.Domain)
+			return refuse(Forbidden, "end that link first", "the subject is already linked for %s", linked.Domain)
 		}
 		if linked != nil {
 			linked.Name, linked.Signed, linked.Expires = s.Name, s.Signed, s.Expires
@@ -136,8 +136,8 @@ func (a *Accounts) Offer(code string) (offered *Subject, _ error) {
 func (a *Accounts) offer(tx kv.Tx, code string) (*Subject, error) {
 	s, err := offersTable.get(a.keys, tx, a.keys.offerKey(code))
 	if err == nil && (s == nil || a.o.Now().Sub(s.Since) >= OfferLifetime) {
-		return nil, refuse(NotFound, "check it, or ask the platform for a new one; a code works only once, within a "+
-			"week, and only at the platform's node", "this code is not known here")
+		return nil, refuse(NotFound, "check the code, or ask the platform for a new one; a code works only once, "+
+			"only at the platform's node, and expires after a week", "this node does not know this code")
 	}
 	return s, err
 }
@@ -155,7 +155,7 @@ func (a *Accounts) AcceptSubject(s *Session, code string, shared bool) (linked *
 			return refuse(Unauthenticated, "log in", "the account was deleted")
 		}
 		if len(keysOf(tx.Bucket([]byte(subjectsTable)), s.account)) >= MaxSubjects {
-			return refuse(Forbidden, "end one of them", "you have %d links, as many as an account may have",
+			return refuse(Forbidden, "end one of them", "you have %d links, which is the limit for an account",
 				MaxSubjects)
 		}
 		linked.Shared, linked.Since = shared, a.o.Now().UTC()

@@ -135,7 +135,7 @@ func TestLogInWithoutScripts(t *testing.T) {
 		t.Errorf("it leads to %q", w.Header().Get("Location"))
 	}
 	expect(t, b.send("GET", "/auth/session", ""), http.StatusOK, `"email":"anna@example.org"`)
-	expect(t, b.form("/auth/magic-link/consume", url.Values{"token": {token}}), http.StatusNotFound, "This link was used")
+	expect(t, b.form("/auth/magic-link/consume", url.Values{"token": {token}}), http.StatusNotFound, "This link has already been used")
 	expect(t, b.send("GET", "/auth/link?token=%22%3E%3Cscript%3E", ""), http.StatusOK, `value="&#34;&gt;&lt;script&gt;"`)
 }
 
@@ -246,7 +246,7 @@ func TestProgramsLogIn(t *testing.T) {
 	expect(t, w, http.StatusOK, "mir_session_")
 	bearer := "Bearer " + members(t, w)["access_token"].(string)
 	expect(t, program.send("GET", "/auth/session", "", "Authorization", bearer), http.StatusOK, `"scopes":["account"]`)
-	expect(t, program.send("GET", "/auth/sessions", "", "Authorization", bearer), http.StatusForbidden, "programs may not do this")
+	expect(t, program.send("GET", "/auth/sessions", "", "Authorization", bearer), http.StatusForbidden, "programs are not allowed to do this")
 	expect(t, program.send("POST", "/auth/logout", "", "Authorization", bearer), http.StatusOK, "ended")
 	expect(t, program.send("GET", "/auth/session", "", "Authorization", bearer), http.StatusUnauthorized, "")
 }
@@ -254,6 +254,6 @@ func TestProgramsLogIn(t *testing.T) {
 // TestWithoutAccounts: a node has none unless its operator switches them on.
 func TestWithoutAccounts(t *testing.T) {
 	f := newFixture(t, unlimited)
-	expect(t, f.get(t, "/login"), http.StatusNotFound, "this node has no accounts")
-	expect(t, f.post(t, "/auth/magic-link", `{"email":"anna@example.org"}`), http.StatusNotFound, "this node has no accounts")
+	expect(t, f.get(t, "/login"), http.StatusNotFound, "this node does not offer accounts")
+	expect(t, f.post(t, "/auth/magic-link", `{"email":"anna@example.org"}`), http.StatusNotFound, "this node does not offer accounts")
 }

@@ -41,7 +41,7 @@ func TestLookup(t *testing.T) {
 		{"no hex", "/assertions?hash=" + strings.Repeat("g", 64), 400, "64 hex digits"},
 		{"a slip", "/assertions?hahs=" + hash, 400, `did you mean \"hash\"?`},
 		{"twice", "/assertions?hash=" + hash + "&hash=" + hash, 400, "repeated"},
-		{"a cursor that is none", "/assertions?hash=" + hash + "&cursor=x", 400, `"error":"the cursor does not belong to this look-up","hint":"send the cursor of the answer before`},
+		{"a cursor that is none", "/assertions?hash=" + hash + "&cursor=x", 400, `"error":"the cursor does not belong to this look-up","hint":"send the cursor of the previous response`},
 		{"more than is known", "/assertions?hash=" + hash + "&limit=1", 400, "limit"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -96,7 +96,7 @@ func TestBatchLookup(t *testing.T) {
 		{"a slip", `{"hashs":["` + known + `"]}`, 400, `did you mean \"hashes\"?`},
 		{"the same member twice", `{"hashes":[],"hashes":[]}`, 400, "twice"},
 		{"an array", `["` + known + `"]`, 400, "must be an object"},
-		{"no JSON", `{"hashes":[`, 400, "in the middle"},
+		{"no JSON", `{"hashes":[`, 400, "ends unexpectedly"},
 		{"nothing", " ", 400, "empty"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -255,7 +255,7 @@ func TestNodeWithoutDomain(t *testing.T) {
 		{"look up", logless, "GET", "/assertions?hash=" + hash, "", 200, "No assertions found"},
 		{"assert", logless, "POST", "/assertions", body, 403, "home node"},
 		{"manage", logless, "POST", "/issuers/" + news.id + "/keys/challenge", "", 403, "home node"},
-		{"look up many", logless, "POST", "/assertions/lookup", hashes(hash), 401, "gave no API keys"},
+		{"look up many", logless, "POST", "/assertions/lookup", hashes(hash), 401, "not issued any API keys"},
 		{"an issuer", logless, "GET", "/issuers/" + news.id, "", 404, "known here"},
 		{"built without: look up", bare, "GET", "/assertions?hash=" + hash, "", 404, "another node"},
 		{"built without: look up many", bare, "POST", "/assertions/lookup", hashes(hash), 404, "another node"},

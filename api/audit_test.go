@@ -161,7 +161,7 @@ func TestEveryRowAndNoMore(t *testing.T) {
 	compare("the organisation", owner.send("GET", own, ""), " org")
 	compare("a filter", shop.send(t, "GET", own+"&action=post+/events&outcome=failure", ""), "/events 400")
 	expect(t, member.send("GET", own, ""), 403, "role")
-	expect(t, stranger.send("GET", own, ""), 404, "no such organisation")
+	expect(t, stranger.send("GET", own, ""), 404, "not a member of this organisation")
 	rival.apiKey, _ = rival.newAPIKey(t, "audit")
 	expect(t, rival.send(t, "GET", own, ""), 403, "another organisation")
 }
@@ -229,7 +229,7 @@ func TestHistory(t *testing.T) {
 	f.operated(t, "POST", "/admin/claims/"+last+"/erase", `{"reason":"asked for"}`, 200)
 	answered(t, "after an erasure", shop.send(t, "GET", "/history?subject="+strings.ToUpper(h.Subject), ""), 200, `"tier":0,"events":9,"days":16`)
 	for body, want := range map[string]string{
-		`{}`: "one person", `{"subject":"4711"}`: "not a hash", `{"email":"a@example.org"}`: "nobody is looked up by e-mail",
+		`{}`: "one person", `{"subject":"4711"}`: "not a hash", `{"email":"a@example.org"}`: "cannot be looked up by email",
 		`{"userExternalId":"undefined"}`: "missing value", `{"subject":"` + h.Subject + `","userExternalId":"1"}`: "one person",
 	} {
 		answered(t, body, shop.post(t, "/resolve", body), 400, want)
@@ -256,7 +256,7 @@ func TestLinkedSubjects(t *testing.T) {
 	boots, books, clinic := p.partner(t, "boots.example"), p.partner(t, "books.example"), p.partner(t, "clinic.example")
 	never, links := status(boots), map[*seller]client.Link{}
 	replaced, code := invite(boots), invite(boots)
-	expect(t, anna.send("POST", "/links/accept", replaced), 404, "not known")
+	expect(t, anna.send("POST", "/links/accept", replaced), 404, "does not know this code")
 	if expect(t, anna.send("POST", "/links/show", code), 200, "boots.example"); status(boots) != never {
 		t.Error("the partner sees that its invitation was looked at")
 	}
@@ -264,7 +264,7 @@ func TestLinkedSubjects(t *testing.T) {
 		s.post(t, "/events", event("4711", "transaction.completed", at))
 		code = invite(s)
 		links[s] = decoded[client.Link](t, anna.send("POST", "/links/accept", strings.ToLower(strings.ReplaceAll(code, "-", " – "))))
-		expect(t, ben.send("POST", "/links/accept", code), 404, "not known")
+		expect(t, ben.send("POST", "/links/accept", code), 404, "does not know this code")
 	}
 	sees := func(what string, s *seller, body string, events uint64) {
 		t.Helper()
@@ -307,7 +307,7 @@ func TestLinkedSubjects(t *testing.T) {
 	sees("the other one ended", books, user, 1)
 	code = invite(boots)
 	p.clock.advance(accounts.OfferLifetime)
-	expect(t, anna.send("POST", "/links/accept", code), 404, "not known")
+	expect(t, anna.send("POST", "/links/accept", code), 404, "does not know this code")
 	expect(t, anna.send("PATCH", "/links/"+links[clinic].ID, `{"shared":true}`), 403, `"confirm":true`)
 	expect(t, books.post(t, "/partners/link/invite", user), 200, `"renewBy":"2027-11-30`)
 

@@ -45,7 +45,7 @@ func TestCredentialsOfARemovedMember(t *testing.T) {
 	lists(decoded[client.RemovedMember](t, anna.send("DELETE", member, "")).Credentials, his...)
 	expect(t, w.get(t, keys, "x-api-key", child.Secret), 200, "apiKeys") // ending them is the owner's decision
 	expect(t, anna.send("GET", "/portal/team", ""), 200, "of his key")
-	expect(t, ben.send("DELETE", member+"/credentials", ""), 404, "no such organisation")
+	expect(t, ben.send("DELETE", member+"/credentials", ""), 404, "not a member of this organisation")
 	expect(t, anna.send("DELETE", "/orgs/"+w.id+"/members/ben/credentials", ""), 400, "acc_")
 
 	late := bens.slowlyCreatesKey(`{"label":"late"}`, func() {

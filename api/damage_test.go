@@ -64,7 +64,7 @@ func TestADamagedClaim(t *testing.T) {
 	if w.Code != 503 || w.Header().Get("Retry-After") == "" || !strings.Contains(w.Body.String(), "damaged on this node") {
 		t.Errorf("%d %s", w.Code, w.Body)
 	}
-	if w := f.get(t, "/readyz"); w.Code != 200 || !strings.Contains(w.Body.String(), "not repaired yet: 1") {
+	if w := f.get(t, "/readyz"); w.Code != 200 || !strings.Contains(w.Body.String(), "not been repaired yet: 1") {
 		t.Errorf("%d %s", w.Code, w.Body)
 	}
 	if metrics := f.metrics(t); !strings.Contains(metrics, "\nmir_store_damaged_records 1\n") {

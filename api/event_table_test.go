@@ -21,7 +21,7 @@ func TestEventTables(t *testing.T) {
 		want             []string
 	}{
 		{"no choice", columns + "&type=transaction.completed", export, 400, []string{"rows differ", "?anyStatus=true"}},
-		{"no zone", paid, export, 200, []string{"names no time zone", "the parameter timeZone"}},
+		{"no zone", paid, export, 200, []string{"has no time zone", "the parameter timeZone"}},
 		{"an abbreviation", paid + "&timeZone=EST", export, 400, []string{"America/New_York"}},
 		{"chosen rows", paid + "&timeZone=Europe/Berlin", export, 200,
 			[]string{`"index":0,"status":201`, "was not chosen", "?formattedIds=true"}},

@@ -175,7 +175,7 @@ func TestEventKeyRotation(t *testing.T) {
 	signedBy("1", both[0])
 	shop.publishes(t, both...)
 	signedBy("2", both[1])
-	answered(t, "the advice", shop.send(t, "GET", "/issuers/"+shop.id+"/events/key", ""), 200, "keep it")
+	answered(t, "the advice", shop.send(t, "GET", "/issuers/"+shop.id+"/events/key", ""), 200, "Keep it")
 	answered(t, "the first event again", shop.post(t, "/events", first), 200, id)
 	shop.publishes(t, both[1])
 	signedBy("3", both[1])
@@ -200,7 +200,7 @@ func TestSubjectSecret(t *testing.T) {
 	w := shop.post(t, "/events", event("4711", "account.created", at))
 	answered(t, "an event", w, 201)
 	answered(t, "its subject", f.get(t, "/claims/"+members(t, w)["claimId"].(string)), 200, protocol.SubjectHMAC([]byte(ours), "boots.example", "4711"))
-	answered(t, "another", shop.post(t, path+"import", encoded(map[string]string{"secret": ours + "!"})), 403, "other subjects")
+	answered(t, "another", shop.post(t, path+"import", encoded(map[string]string{"secret": ours + "!"})), 403, "different subjects")
 	answered(t, "the same", shop.post(t, path+"import", encoded(map[string]string{"secret": ours})), 200)
 	shop.verifies(t, "shoes.example") // the shop moves
 	answered(t, "of the new domain", shop.post(t, path+"export", ""), 404)
@@ -223,16 +223,16 @@ func TestEventFaults(t *testing.T) {
 	}{
 		{"nothing", " ", 400, "the body is empty"},
 		{"free text", strings.Replace(good, "{", `{"note":"`+user+`",`, 1), 400, `unknown member \"note\"`},
-		{"metadata", strings.Replace(good, "{", `{"metadata":{},`, 1), 400, "no place for free text"},
+		{"metadata", strings.Replace(good, "{", `{"metadata":{},`, 1), 400, "cannot carry free text"},
 		{"a slip", strings.Replace(good, "eventType", "eventtype", 1), 400, "did you mean eventType?"},
 		{"a number", `{"userExternalId":47114711}`, 400, "quotation marks"},
 		{"no time", `{"userExternalId":"` + user + `","eventType":"transaction.completed"}`, 400, "occurredAt is missing"},
 		{"no zone", event(user, "transaction.completed", "2026-11-22T09:30:00"), 400, "time zone"},
 		{"tomorrow", event(user, "transaction.completed", "2026-11-23T09:30:00Z"), 400, "CLAIM_EXPIRED"},
 		{"local time with a Z", event(user, "transaction.completed", "2026-11-22T11:00:00Z"), 400, "Z stands for UTC"},
-		{"a guest", event("0", "transaction.completed", at), 400, "what shops write for a guest"},
-		{"a guest's number", strings.Replace(good, `"`+user+`"`, "0", 1), 400, "what shops write for a guest"},
-		{"a German guest", event("Gast", "transaction.completed", at), 400, "would become one person"},
+		{"a guest", event("0", "transaction.completed", at), 400, "a placeholder for a guest"},
+		{"a guest's number", strings.Replace(good, `"`+user+`"`, "0", 1), 400, "a placeholder for a guest"},
+		{"a German guest", event("Gast", "transaction.completed", at), 400, "count as one person"},
 		{"a failed formula", event("#NV", "transaction.completed", at), 400, "missing value"},
 		{"PHP's time", strings.Replace(good, `"`+at+`"`, `{"date":"2026-11-22 09:30:00"}`, 1), 400, "format(DATE_ATOM)"},
 		{"a form", "userExternalId=" + user + "&eventType=transaction.completed", 400, "send JSON instead"},
@@ -249,14 +249,14 @@ func TestEventFaults(t *testing.T) {
 		{"the year 1", event(user, "transaction.completed", "0001-01-01T00:00:00Z"), 400, "missing date"},
 		{"curl -d", "userExternalId,eventType,occurredAt" + user + ",account.created," + at, 400, "--data-binary"},
 		{"swapped members", event("transaction.completed", user, at), 400, "eventType is not known"},
-		{"twice", strings.Replace(good, "{", `{"eventType":"`+user+`",`, 1), 400, "a member twice"},
+		{"twice", strings.Replace(good, "{", `{"eventType":"`+user+`",`, 1), 400, "a duplicate member"},
 		{"no JSON", `{"userExternalId":` + user, 400, "not valid JSON"},
 		{"a text", user, 400, "neither JSON nor CSV"},
 		{"no header", user + ",transaction.completed," + at, 400, "no column of this table has a known name"},
 		{"another column", "userExternalId,eventType,occurredAt,note\n" + user + ",a,b,c", 400, `unknown member \"note\"`},
 		{"a missing column", "userExternalId,eventType\n" + user + ",a", 400, "no column for: timestamp"},
-		{"no rows", "userExternalId,eventType,occurredAt\n", 400, "there is no event"},
-		{"an empty array", "[]", 400, "there is no event"},
+		{"no rows", "userExternalId,eventType,occurredAt\n", 400, "contains no events"},
+		{"an empty array", "[]", 400, "contains no events"},
 		{"half an array", "[" + good, 400, "neither a JSON array"},
 		{"too many", "[" + strings.Repeat("1,", 1000) + "1]", 400, "at most 1000"},
 		{"a large one", event(strings.Repeat(user, 1000), "transaction.completed", at), 400, "larger than"},
@@ -324,7 +324,7 @@ func TestIdempotencyKey(t *testing.T) {
 	answered(t, "a mistake", send("k", `{"note":"x"}`), 400)
 	answered(t, "corrected", send("k", one), 201)
 	answered(t, "again", send("k", one), 200)
-	answered(t, "with another body", send("k", other), 422, "another body")
+	answered(t, "with another body", send("k", other), 422, "a different body")
 	answered(t, "a long key", send(strings.Repeat("k", 300), other), 400, "255")
 	f.clock.advance(25 * time.Hour)
 	answered(t, "a day later", send("k", other), 201)

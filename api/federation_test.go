@@ -112,7 +112,7 @@ func TestWithoutPeers(t *testing.T) {
 		{"GET", "/peers", "", 200, `"peers":[]`},
 		{"GET", "/peers/descriptors", "", 200, `{"descriptors":[]}`},
 		{"GET", "/.well-known/mir-node.json", "", 404, "no descriptor"},
-		{"POST", "/witness/add-checkpoint", "old 0\n", 404, "no witness"},
+		{"POST", "/witness/add-checkpoint", "old 0\n", 404, "not a witness"},
 		{"GET", "/log/checkpoint", "", 404, "no log"},
 		{"GET", "/log/entries", "", 404, "no log"},
 		{"GET", "/log/tile/0/000", "", 404, "no log"},

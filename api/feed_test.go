@@ -245,7 +245,7 @@ func TestWebhooks(t *testing.T) {
 	must(t, err)
 	defer inside.Close()
 	for address, want := range map[string]string{
-		to.URL + "/echo": "something else", to.URL + "/moved": "redirects", "https://" + inside.Addr().String(): "not public",
+		to.URL + "/echo": "something other", to.URL + "/moved": "redirects", "https://" + inside.Addr().String(): "not public",
 		strings.Replace(to.URL, "https", "http", 1): "must begin with https://",
 	} {
 		answered(t, address, news.post(t, "/webhooks", `{"url":"`+address+`"}`), 400, want)
@@ -300,7 +300,7 @@ func TestWebhooks(t *testing.T) {
 	for i := 1; i < feed.MaxWebhooks; i++ {
 		answered(t, "another", news.post(t, "/webhooks", `{"url":"`+to.URL+`"}`), 201)
 	}
-	answered(t, "one too many", news.post(t, "/webhooks", `{"url":"`+to.URL+`"}`), 400, "as many as it may")
+	answered(t, "one too many", news.post(t, "/webhooks", `{"url":"`+to.URL+`"}`), 400, "which is the limit")
 	answered(t, "removed", news.send(t, "DELETE", "/webhooks/"+hook.ID, ""), 200)
 	must(t, os.Remove(f.feed.KeyFile))
 	answered(t, "a lost master key is not replaced", news.post(t, "/webhooks", `{"url":"`+to.URL+`"}`), 503)

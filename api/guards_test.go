@@ -204,7 +204,7 @@ func TestPastedAPIKey(t *testing.T) {
 		news.send(t, "DELETE", keys+secret, ""), news.post(t, keys+secret+"/rotate", ""), f.operate(t, "DELETE", "/admin"+keys+secret, ""),
 	} {
 		hidden("a key for its ID", w)
-		if w.Code != 400 || !strings.Contains(w.Body.String(), "this is an API key, and not its ID") {
+		if w.Code != 400 || !strings.Contains(w.Body.String(), "this is an API key, not the key's ID") {
 			t.Errorf("%d %s", w.Code, w.Body)
 		}
 	}

@@ -56,6 +56,6 @@ func TestTheHostedServicesClient(t *testing.T) {
 	answered(t, "in a list", call("POST", "/v1/events", "["+plain+"]"), 200, `"status":400`, "occurredAt is missing")
 	answered(t, "an empty time", call("POST", "/v1/events", event("4711", "account.closed", "")), 400)
 	answered(t, "another member", call("POST", "/v1/events", `{"userExternalId":"1","eventType":"account.closed","note":"x"}`), 400, "note")
-	answered(t, "by email", call("GET", "/v1/resolve?email=a", ""), 400, "nobody is looked up")
+	answered(t, "by email", call("GET", "/v1/resolve?email=a", ""), 400, "cannot be looked up")
 	answered(t, "the released route", call("POST", "/v1/resolve", `{"userExternalId":"stranger"}`), 200, `"events":0`)
 }

@@ -109,6 +109,6 @@ func (a *API) logRequest(c *gin.Context, id string, took time.Duration) {
 
 // noRoute answers requests for unknown paths.
 func (a *API) noRoute(*gin.Context) error {
-	return wire.Refuse(http.StatusNotFound, "the routes are at /openapi.json, and to read at /docs",
+	return wire.Refuse(http.StatusNotFound, "the routes are listed at /openapi.json and documented at /docs",
 		"there is no such route")
 }

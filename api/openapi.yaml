@@ -12,7 +12,7 @@ info:
     is answered wherever `GET` is. Any web page may call the API (CORS, without credentials).
 
     **Errors.** Every error is `{"error","hint"}`: what is wrong, and what to do about it; with `code` if the protocol has a code for it. After a 4xx,
-    correct the request. After a 5xx, the same request can be sent again: a repeated submission is no error, and its answer is about the first record.
+    correct the request. After a 5xx, the same request can be sent again: a repeated submission is not an error, and its answer is about the first record.
     With `408`, `429` and `503`, `Retry-After` says how many seconds to wait, if that is known. Every answer has an `X-Request-Id`: include it when you
     report an error to the operator.
 
@@ -33,23 +33,23 @@ tags:
     description: |
       People who log in at this node, and programs that act for them. A node without accounts answers 404 to all of these routes, and its hint says so.
 
-      **Browsers** keep the session in a cookie. Requests that another site has a browser send with its cookie are refused (403), and no other site's page may read their answers: unlike the
+      **Browsers** keep the session in a cookie. Cross-site requests that carry the cookie are refused (403), and no other site's page may read their answers: unlike the
       rest of the API, these routes are for the node's own pages.
 
-      **Programs** send `Authorization: Bearer …` with a token that a person allowed them (`POST /auth/device`, or `mir login`). A program may see the account with its organisations and log itself
-      out, and nothing else. A program's token is good in the header Authorization alone.
+      **Programs** send `Authorization: Bearer …` with a token that a person has approved (`POST /auth/device`, or `mir login`). A program may see the account with its organisations and log itself
+      out, and nothing else. A program's token works only in the Authorization header.
 
-      **Confirmations.** What is sensitive needs a log-in or a confirmation within the last ten minutes: by a passkey if the account has one, else by a link. Without it the answer is 403 with
-      `"confirm":true`. Confirm the session (`POST /auth/passkey` or `POST /auth/confirm`), and send the request again. Who lost the passkey can confirm by a link in a session of a week.
+      **Confirmations.** Sensitive actions need a log-in or a confirmation within the last ten minutes: by a passkey if the account has one, otherwise by a link. Without it the answer is 403 with
+      `"confirm":true`. Confirm the session (`POST /auth/passkey` or `POST /auth/confirm`), and send the request again. A person who has lost their passkey can confirm by a link once their session is a week old.
 
-      Without a session that is good the answer is 401. A session ends when it was not used for 14 days, and 90 days after the log-in.
+      Without a valid session, the answer is 401. A session expires after 14 days without use, or 90 days after the log-in.
   - name: organisations
     description: |
-      People who share issuers. Like the routes about accounts they are for people who are logged in in a browser, and answer 404 at a node without accounts: see there. Inviting, removing and promoting
-      members, ending an organisation, and every change of its issuers need a confirmation.
-      A server uses an API key of an issuer instead, which an admin or owner makes.
+      People who share issuers. Like the account routes, these routes need a browser session, and answer 404 at a node without accounts. Inviting, removing and promoting
+      members, deleting an organisation, and every change to its issuers need a confirmation.
+      A server uses an API key of an issuer instead, which an admin or owner creates.
 
-      An organisation that one is not in answers 404, as if it were not there. One that needs another role answers 403.
+      If you are not a member of an organisation, the answer is 404, as if it did not exist. If you lack the required role, the answer is 403.
   - {name: history, description: 'How much a subject did, and links between subjects and accounts'}
   - {name: audit, description: Who asked what}
   - {name: feed, description: 'What concerns an issuer, as it happens'}
@@ -67,7 +67,7 @@ paths:
       description: |
         The body is the signed claim. The node parses it, finds the domain's keys (in its cache, at the domain's `/.well-known/mir.json`, and in DNS),
         verifies the signature, and stores the claim byte for byte. When the answer is 201 or 200, the claim is on disk.
-        A repeated submission is no error: the answer is 200 with `duplicate: true` and the values of the first record.
+        A repeated submission is not an error: the answer is 200 with `duplicate: true` and the values of the first record.
         At a node that takes claims from partners alone (`policy.submission` of `GET /node`), an API key with the scope `claims` is needed, and the claim's
         domain must be one that its issuer, or its organisation, has verified.
       security: [{}, {ApiKey: []}]
@@ -150,7 +150,7 @@ paths:
           schema: {type: integer, minimum: 1, maximum: 200, default: 50}
         - name: cursor
           in: query
-          description: The `nextCursor` of the page before, with the same filters.
+          description: The `nextCursor` of the previous page, with the same filters.
           schema: {type: string, maxLength: 512}
         - name: fresh
           in: query
@@ -429,7 +429,7 @@ paths:
           schema: {type: integer, minimum: 1, maximum: 200, default: 50}
         - name: cursor
           in: query
-          description: The `nextCursor` of the page before, with the same filters.
+          description: The `nextCursor` of the previous page, with the same filters.
           schema: {type: string, maxLength: 512}
       responses:
         '200':
@@ -599,7 +599,7 @@ paths:
         UTF-8. The other members are metadata: unsigned, public except for `note`, and they can be edited later.
 
         Only the issuer's home node accepts an assertion. Any other answers 403 and names the home. An issuer has at most one active assertion of a type about
-        a file: supersede it to change it. A repeated submission is no error: the answer is 200 with `duplicate: true` and the first assertion.
+        a file: supersede it to change it. A repeated submission is not an error: the answer is 200 with `duplicate: true` and the first assertion.
       security: [{ApiKey: []}, {Session: []}]
       requestBody:
         required: true
@@ -869,7 +869,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Similar'}
               examples:
-                none: {value: {similarTo: 'ISCC:EED4GQZQTY6J5DTHQ2DWCPDZHQOM6QZQTY6J5DTFZ2DWCPDZHQOMXDI', bits: 256, threshold: 32, views: 1, similar: [], truncated: false, guidance: Similar is not the same.}}
+                none: {value: {similarTo: 'ISCC:EED4GQZQTY6J5DTHQ2DWCPDZHQOM6QZQTY6J5DTFZ2DWCPDZHQOMXDI', bits: 256, threshold: 32, views: 1, similar: [], truncated: false, guidance: Similar does not mean identical.}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '404': {$ref: '#/components/responses/AssertionNotFound'}
         '408': {$ref: '#/components/responses/SlowBody'}
@@ -1151,7 +1151,7 @@ paths:
           schema: {type: integer, minimum: 1, maximum: 200, default: 50}
         - name: cursor
           in: query
-          description: The `nextCursor` of the page before.
+          description: The `nextCursor` of the previous page.
           schema: {type: string, maxLength: 512}
       responses:
         '200':
@@ -1289,7 +1289,7 @@ paths:
       tags: [issuers]
       summary: Start to verify a domain
       description: |
-        Scope `manage`. The answer is the TXT record to set in the domain's DNS. The token is good for 7 days.
+        Scope `manage`. The answer is the TXT record to set in the domain's DNS. The token is valid for 7 days.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
@@ -1456,7 +1456,7 @@ paths:
       tags: [issuers]
       summary: What the issuer has used of its plan
       description: |
-        Scope `manage`. The issuers of an organisation share one plan, its limits and its quotas. Quotas begin anew at midnight UTC, and on the first day of a
+        Scope `manage`. The issuers of an organisation share one plan, its limits and its quotas. Quotas reset at midnight UTC, and on the first day of a
         month. A request beyond a quota gets 429 with `Retry-After`. `usage` has each use twice, for the day and the month, with a `limit` if the tier has one; `plan` and `planUntil` are missing if there is none.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
@@ -1827,7 +1827,7 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                userExternalId: {type: [string, 'null'], maxLength: 512, description: Your own ID of the user. It is neither stored nor logged.}
+                userExternalId: {type: [string, 'null'], maxLength: 512, description: Your own ID for the user. It is neither stored nor logged.}
                 subject: {type: [string, 'null'], description: The subject in 64 hex digits}
                 claimIds: {type: [array, 'null'], maxItems: 100, items: {type: string}}
             examples:
@@ -2005,7 +2005,7 @@ paths:
       tags: [organisations]
       summary: Delete an organisation
       description: |
-        For owners. Its issuers stay, with their API keys, and belong to no organisation then. All owners get a mail that names them.
+        For owners. Its issuers stay, with their API keys, and no longer belong to an organisation. All owners get an email that names them.
         Needs a confirmation of the last ten minutes (`POST /auth/confirm`, `POST /auth/passkey`).
       security: [{Session: []}]
       parameters:
@@ -2031,7 +2031,7 @@ paths:
     post:
       operationId: inviteMember
       tags: [organisations]
-      summary: Invite a person by mail
+      summary: Invite a person by email
       description: |
         For owners. The person logs in with this address, and answers with `POST /orgs/{orgId}/invitations/answer` within 14 days. Who has no account can make one for it, unless the node has
         closed that. Another invitation replaces the first. The role is `member` if it is missing.
@@ -2285,7 +2285,7 @@ paths:
       summary: Bring an issuer into an organisation
       description: |
         For owners who have an API key of the issuer with the scope `manage`: one that the operator made, for example. Send it in `x-api-key`, beside the session. An issuer of
-        another organisation gets 403. All owners get a mail. The issuer's API keys keep working, but reach none of the organisation's other issuers (`issuerOnly`).
+        another organisation gets 403. All owners get an email. The issuer's API keys keep working, but reach none of the organisation's other issuers (`issuerOnly`).
         Needs a confirmation of the last ten minutes (`POST /auth/confirm`, `POST /auth/passkey`).
       security: [{Session: [], ApiKey: []}]
       parameters:
@@ -2313,7 +2313,7 @@ paths:
       tags: [organisations]
       summary: Release an issuer from an organisation
       description: |
-        For owners, all of whom get a mail. The issuer stays, with its API keys, and is managed with them alone.
+        For owners, all of whom get an email. The issuer stays, with its API keys, and is managed with them alone.
         Needs a confirmation of the last ten minutes (`POST /auth/confirm`, `POST /auth/passkey`).
       security: [{Session: []}]
       parameters:
@@ -2424,11 +2424,11 @@ paths:
     get:
       operationId: linkPage
       tags: [accounts]
-      summary: The page of a link in a mail
+      summary: The page that a link in an email opens
       description: |
-        Opening it uses no link, however often: programs that scan mails open every link in them. Its button uses the link.
+        Opening the page does not use up the link, because email scanners open every link that they find. Only the page's button uses it.
       parameters:
-        - {name: token, in: query, description: From the mail., schema: {type: string}}
+        - {name: token, in: query, description: From the email., schema: {type: string}}
       responses:
         '200':
           description: The page.
@@ -2446,12 +2446,12 @@ paths:
     post:
       operationId: requestLink
       tags: [accounts]
-      summary: Ask for a link by mail, to log in or to sign up
+      summary: Ask for a link by email, to log in or to sign up
       description: |
         The answer is the same whether the address has an account, may make one, or neither. If it may log in, the link goes to the address as it was typed when the account
         was made. Upper and lower case of A to Z are one in an address.
 
-        The link is good for ten minutes and for one use, in the browser that asked (the answer gives it a cookie with a nonce, for eleven minutes) and on the device where that runs.
+        The link is valid for ten minutes and for one use, in the browser that asked (the answer gives it a cookie with a nonce, for eleven minutes) and on the device where that runs.
 
         In 15 minutes, one client can ask for 5 links to an address, and all clients together for 20. Further requests get status 429, whether or not the
         address has an account. A browser that has logged in with the address before has a separate reserve, which its cookie `__Host-mir-known` unlocks.
@@ -2498,7 +2498,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Error'}
               examples:
-                address: {value: {error: this is not an email address, hint: enter one like name@example.org}}
+                address: {value: {error: this is not an email address, hint: write it like name@example.org}}
         '403':
           description: A page of another site sent this.
           headers:
@@ -2525,18 +2525,18 @@ paths:
       description: |
         Logs in; makes the account if the address has none; or confirms the session for which the link was asked (`POST /auth/confirm`).
 
-        In another browser or on another device than it was asked for, the link is refused and spent. The account remembers that as an event, and its owner gets a mail.
+        If the link is opened in a different browser or on a different device, it is refused and stops working. The account records that as an event, and its owner gets an email.
 
         A form gets pages as answers, also for errors.
       requestBody:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [token], additionalProperties: false, properties: {token: {type: string, description: From the link in the mail.}}}
+            schema: {type: object, required: [token], additionalProperties: false, properties: {token: {type: string, description: From the link in the email.}}}
             examples:
               one: {value: {token: mC0yZk1xk6mJbQ3p8o6uJmWcYw0m2X3bqv1n5Ue8T7A}}
           application/x-www-form-urlencoded:
-            schema: {type: object, required: [token], additionalProperties: false, properties: {token: {type: string, description: From the link in the mail.}}}
+            schema: {type: object, required: [token], additionalProperties: false, properties: {token: {type: string, description: From the link in the email.}}}
       responses:
         '200':
           description: Logged in. The session is in a cookie.
@@ -2559,7 +2559,7 @@ paths:
             Set-Cookie: {$ref: '#/components/headers/Set-Cookie'}
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
         '400':
-          description: This is no token.
+          description: This is not a token.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -2582,7 +2582,7 @@ paths:
               examples:
                 device: {value: {error: this link belongs to another device, hint: 'open it where you asked for it, or ask for a new one here'}}
         '404':
-          description: The link was used, is older than ten minutes, or never was one; or the node has no accounts.
+          description: The link has already been used, is more than ten minutes old, or is not valid; or the node has no accounts.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -2591,7 +2591,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Error'}
               examples:
-                spent: {value: {error: 'this link was used, or is older than ten minutes', hint: ask for a new one}}
+                spent: {value: {error: 'this link has already been used, or is more than ten minutes old', hint: ask for a new link}}
         '408': {$ref: '#/components/responses/SlowBody'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/UnsupportedMediaType'}
@@ -2604,7 +2604,7 @@ paths:
       tags: [accounts]
       summary: Begin to log in by a passkey
       description: |
-        The browser may use any passkey that it has for this node. The answer is good for five minutes, once.
+        The browser may use any passkey that it has for this node. The answer can be used once, within five minutes.
       responses:
         '200':
           description: For `navigator.credentials.get`.
@@ -2658,10 +2658,10 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Error'}
               examples:
-                late: {value: {error: 'this request has expired, or has already been answered', hint: try again}}
+                late: {value: {error: 'this request is more than five minutes old, or has already been answered', hint: try again}}
         '401': {$ref: '#/components/responses/NoSession'}
         '403':
-          description: The passkey belongs to another account than the session.
+          description: The passkey does not belong to the session's account.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -2670,7 +2670,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Error'}
               examples:
-                other: {value: {error: this passkey belongs to another account, hint: use one of this account}}
+                other: {value: {error: this passkey belongs to another account, hint: use a passkey of this account}}
         '404': {$ref: '#/components/responses/NoAccounts'}
         '408': {$ref: '#/components/responses/SlowBody'}
         '413': {$ref: '#/components/responses/TooLarge'}
@@ -2695,7 +2695,7 @@ paths:
               one: {value: {client_id: mir on a laptop, scope: account}}
       responses:
         '200':
-          description: The codes. They are good for ten minutes.
+          description: The codes. They expire after ten minutes.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -2759,8 +2759,8 @@ paths:
             application/json:
               schema: {type: object, required: [error, hint], additionalProperties: false, properties: {error: {type: string, description: 'RFC 8628, section 3.5, and RFC 6749, section 5.2.', enum: [authorization_pending, slow_down, access_denied, expired_token, unsupported_grant_type]}, hint: {type: string}}}
               examples:
-                pending: {value: {error: authorization_pending, hint: 'ask again in a while: the person has not decided yet'}}
-                expired: {value: {error: expired_token, hint: 'begin anew: the codes are good for ten minutes, and for one token'}}
+                pending: {value: {error: authorization_pending, hint: 'the person has not decided yet, so ask again shortly'}}
+                expired: {value: {error: expired_token, hint: 'start again; the codes expire after ten minutes, and can be exchanged for only one token'}}
         '404': {$ref: '#/components/responses/NoAccounts'}
         '408': {$ref: '#/components/responses/SlowBody'}
         '413': {$ref: '#/components/responses/TooLarge'}
@@ -2799,7 +2799,7 @@ paths:
       tags: [accounts]
       summary: Log out
       description: |
-        Ends the session that asks. Its cookie is good for nothing then.
+        Ends the current session. Its cookie stops working.
       security: [{Session: []}, {Program: []}]
       responses:
         '200':
@@ -2920,7 +2920,7 @@ paths:
     post:
       operationId: confirm
       tags: [accounts]
-      summary: Ask for a link by mail that confirms the session
+      summary: Ask for a link by email that confirms the session
       description: |
         For actions that need a fresh confirmation, if the person has no passkey at hand. `POST /auth/magic-link/consume` uses the link. A session can ask for 5 of these links in 15 minutes, and an account for 20. Log-in links are counted separately.
       security: [{Session: []}]
@@ -3002,7 +3002,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Error'}
               examples:
-                late: {value: {error: 'this request has expired, or has already been answered', hint: try again}}
+                late: {value: {error: 'this request is more than five minutes old, or has already been answered', hint: try again}}
         '401': {$ref: '#/components/responses/NoSession'}
         '403': {$ref: '#/components/responses/AccountForbidden'}
         '404': {$ref: '#/components/responses/NoAccounts'}
@@ -3018,7 +3018,7 @@ paths:
       tags: [accounts]
       summary: Begin to make a passkey
       description: |
-        Needs a log-in or a confirmation within the last ten minutes. The answer is good for five minutes, once.
+        Needs a log-in or a confirmation within the last ten minutes. The answer can be used once, within five minutes.
       security: [{Session: []}]
       requestBody:
         required: false
@@ -3049,7 +3049,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Error'}
               examples:
-                many: {value: {error: an account has at most 20 passkeys, hint: remove one first}}
+                many: {value: {error: an account can have at most 20 passkeys, hint: remove one first}}
         '401': {$ref: '#/components/responses/NoSession'}
         '403': {$ref: '#/components/responses/AccountForbidden'}
         '404': {$ref: '#/components/responses/NoAccounts'}
@@ -3062,7 +3062,7 @@ paths:
       tags: [accounts]
       summary: Remove a passkey
       description: |
-        Needs a log-in or a confirmation within the last ten minutes. Links by mail stay as a way in.
+        Needs a log-in or a confirmation within the last ten minutes. You can still log in with email links.
       security: [{Session: []}]
       parameters:
         - {name: passkeyId, in: path, required: true, description: 'From `GET /auth/passkeys`.', schema: {type: string}, example: '4e07408562bedb8b'}
@@ -3212,7 +3212,7 @@ paths:
         '401': {$ref: '#/components/responses/NoSession'}
         '403': {$ref: '#/components/responses/AccountForbidden'}
         '404':
-          description: No program shows this code, or the node has no accounts.
+          description: No program is waiting with this code, or the node has no accounts.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -3221,7 +3221,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Error'}
               examples:
-                code: {value: {error: no program shows this code, hint: 'check the code, which expires after ten minutes'}}
+                code: {value: {error: no program is waiting with this code, hint: 'check the code that the program shows; a code expires after ten minutes'}}
         '408': {$ref: '#/components/responses/SlowBody'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/UnsupportedMediaType'}
@@ -3269,7 +3269,7 @@ paths:
         '401': {$ref: '#/components/responses/NoSession'}
         '403': {$ref: '#/components/responses/AccountForbidden'}
         '404':
-          description: No program shows this code, or the node has no accounts.
+          description: No program is waiting with this code, or the node has no accounts.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -3278,7 +3278,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Error'}
               examples:
-                code: {value: {error: no program shows this code, hint: 'check the code, which expires after ten minutes'}}
+                code: {value: {error: no program is waiting with this code, hint: 'check the code that the program shows; a code expires after ten minutes'}}
         '408': {$ref: '#/components/responses/SlowBody'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/UnsupportedMediaType'}
@@ -4053,7 +4053,7 @@ paths:
           content:
             text/plain: {schema: {type: string}}
         '404':
-          description: The node does not mirror this log, or is no witness.
+          description: The node does not mirror this log, or is not a witness.
           headers:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
@@ -4144,7 +4144,7 @@ paths:
               examples:
                 readOnly:
                   value:
-                    error: the node cannot take claims now
+                    error: the node cannot accept claims right now
                     hint: reads still work; try submissions again later
                     ready: false
                     checks: [{name: store, ok: false, detail: the store is read-only}, {name: resolver, ok: true}]
@@ -4278,7 +4278,7 @@ paths:
       description: |
         The same as `GET /history`, except that the answer is 404 for a user without events. That request is in the access log too, and counts against the plan.
       parameters:
-        - {name: userExternalId, in: query, description: 'Your own ID of the user. A proxy may log queries.', schema: {type: string}}
+        - {name: userExternalId, in: query, description: 'Your own ID for the user. A proxy may log queries.', schema: {type: string}}
         - {name: subject, in: query, description: 'Instead of `userExternalId`: 64 hex digits.', schema: {type: string}}
         - {name: purpose, in: query, description: 'Accepted, and listed in `ignored`.', schema: {type: string}}
         - {name: signals, in: query, description: 'Accepted, and listed in `ignored`.', schema: {type: string}}
@@ -4479,7 +4479,7 @@ paths:
       parameters:
         - {name: linkId, in: path, required: true, description: 'The ID of a link.', schema: {type: string}}
         - {name: limit, in: query, description: Events a page., schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
-        - {name: cursor, in: query, description: The `nextCursor` of the page before., schema: {type: string, maxLength: 512}}
+        - {name: cursor, in: query, description: The `nextCursor` of the previous page., schema: {type: string, maxLength: 512}}
       responses:
         <<: *refusals
         '200':
@@ -4529,7 +4529,7 @@ paths:
         - {name: format, in: query, description: '`json` by default.', schema: {type: string, enum: [json, ndjson, csv]}}
         - {name: proofs, in: query, description: 'Each row with its proof.', schema: {type: boolean}}
         - {name: follow, in: query, description: 'With `ndjson`: the answer stays open, with an empty line every 20 seconds.', schema: {type: boolean}}
-        - {name: cursor, in: query, description: 'That of the page before, or a row''s sequence plus one.', schema: {type: string}}
+        - {name: cursor, in: query, description: 'That of the previous page, or a row''s sequence plus one.', schema: {type: string}}
         - {name: limit, in: query, description: 'How many at most; 50 by default.', schema: {type: integer, minimum: 1, maximum: 200}}
         - {name: order, in: query, description: '`oldest` first by default.', schema: {type: string, enum: [oldest, newest]}}
         - {name: after, in: query, description: 'Exclusive.', schema: {type: string, anyOf: [{type: string, format: date-time}, {type: string, format: date}], description: A date means midnight UTC.}}
@@ -4562,7 +4562,7 @@ paths:
       security: [{Session: []}]
       parameters:
         - {name: limit, in: query, description: 'How many at most; 50 by default.', schema: {type: integer, minimum: 1, maximum: 200}}
-        - {name: cursor, in: query, description: 'The `nextCursor` of the page before.', schema: {type: string}}
+        - {name: cursor, in: query, description: 'The `nextCursor` of the previous page.', schema: {type: string}}
       responses:
         <<: *refusals
         '200':
@@ -4599,7 +4599,7 @@ paths:
       responses:
         <<: &pageRefusals
           '400': &pageRefusal
-            description: Why there is none; for a browser as a page.
+            description: The reason why there is none. A browser gets it as a page.
             headers: *requestId
             content:
               text/html: {schema: {type: string}}
@@ -5090,7 +5090,7 @@ paths:
       security: [{}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
-        - {name: cursor, in: query, description: 'The `cursor` of the page before; 0 for the oldest event that is kept (the default); `now` for the events to come.', schema: {type: string}}
+        - {name: cursor, in: query, description: 'The `cursor` of the previous page; 0 for the oldest event that is kept (the default); `now` for the events to come.', schema: {type: string}}
       responses:
         <<: *refusals
         '200':
@@ -5684,7 +5684,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Error'}
           examples:
-            second: {value: {"error": "the issuer has an active assertion of this type on this file already: assertion_5d2c0f6a5c1f3e1b6d0c4a0f9f0e2b7a3d4c5b6a79881726354453627180918a", "hint": "revoke it, or supersede it: POST /assertions/assertion_5d2c0f6a5c1f3e1b6d0c4a0f9f0e2b7a3d4c5b6a79881726354453627180918a/supersede"}}
+            second: {value: {"error": "the issuer already has an active ISSUED_BY for this artifact: assertion_5d2c0f6a5c1f3e1b6d0c4a0f9f0e2b7a3d4c5b6a79881726354453627180918a", "hint": "revoke it, or supersede it: POST /assertions/assertion_5d2c0f6a5c1f3e1b6d0c4a0f9f0e2b7a3d4c5b6a79881726354453627180918a/supersede"}}
             signature: {value: {"error": "the payload was not signed with any of the issuer's 2 keys", "hint": "sign the payload's canonical JSON (sorted members, no white space), or send the payload as a string holding exactly the bytes that you signed; the signature is base64. GET /issuers/issuer_0f5cb7a2d7b7e2b44b7fb2c6a1c6ad4e lists the registered keys", "code": "INVALID_SIGNATURE"}}
     Unauthorized:
       description: The API key is missing or invalid.
@@ -5718,10 +5718,10 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Error'}
           examples:
-            confirm: {value: {error: this needs a fresh confirmation that it is you, hint: 'confirm with a passkey, or with a link by mail', confirm: true}}
-            passkey: {value: {error: 'this account has a passkey, so a link is not enough for this', hint: 'confirm with a passkey; if it is lost, stay logged in for a week, and confirm with a link then', confirm: true}}
-            intercepted: {value: {error: 'a link of this account was opened elsewhere, so a link is not enough for this', hint: 'add a passkey, and confirm with it', confirm: true}}
-            program: {value: {error: programs may not do this, hint: 'do it in a browser, at /account'}}
+            confirm: {value: {error: you need to confirm your identity again to do this, hint: 'confirm with a passkey, or with a link sent by email', confirm: true}}
+            passkey: {value: {error: 'this account has a passkey, so a link is not enough for this', hint: 'confirm with a passkey; if you have lost it, stay logged in for a week, and then confirm with a link', confirm: true}}
+            intercepted: {value: {error: 'a link for this account was opened elsewhere, so a link is not enough for this', hint: 'add a passkey, and confirm with it', confirm: true}}
+            program: {value: {error: programs are not allowed to do this, hint: 'do it in a browser, at /account'}}
             site: {value: {error: another site sent this request, hint: open /account on this node}}
     NoAccounts:
       description: The node has no accounts for people.
@@ -5733,7 +5733,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Error'}
           examples:
-            none: {value: {error: this node has no accounts for people, hint: its operator can switch them on with accounts.url}}
+            none: {value: {error: this node does not offer accounts, hint: the node's operator can turn accounts on with accounts.url}}
     NoSignUp:
       description: Nobody is logged in; or the node has no accounts, and its operator makes issuers.
       headers:
@@ -5743,7 +5743,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Error'}
           examples:
-            operator: {value: {"error": "issuers are made by the node's operator", "hint": "ask the operator, who makes one with mir admin issuer new"}}
+            operator: {value: {"error": "only the node's operator can create issuers", "hint": "ask the operator to create an issuer with mir admin issuer new"}}
     PaymentRequired:
       description: The operator asks for a plan, and the issuer has none.
       headers:
@@ -5770,7 +5770,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Error'}
           examples:
-            other: {value: {"error": "this Idempotency-Key was used with another body", "hint": "use a new key for each request"}}
+            other: {value: {"error": "this Idempotency-Key was already used with a different body", "hint": "use a new key for each request"}}
     AssertionNotFound:
       description: The node does not have this assertion.
       headers:
@@ -5797,7 +5797,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Erased'}
           examples:
-            erased: {value: {error: this claim was erased, hint: it will not come back; the reason says why, reason: 'court order 2026/4711', erasedAt: '2026-11-22T10:00:00Z'}}
+            erased: {value: {error: this claim was erased, hint: the erasure is permanent; see the reason for details, reason: 'court order 2026/4711', erasedAt: '2026-11-22T10:00:00Z'}}
     Withheld:
       description: The operator of this node withholds the record. The status is 451 if the operator acts on a legal demand, and 410 otherwise.
       headers:
@@ -5856,7 +5856,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Error'}
           examples:
-            fault: {value: {error: the node failed, hint: try again; if it stays tell the operator the request ID 3f5a0c9e1b2d4f60}}
+            fault: {value: {error: the node ran into an internal error, hint: 'try again; if the problem persists, give the operator the request ID 3f5a0c9e1b2d4f60'}}
     TryLater:
       description: The claim's domain does not answer, or the node is busy, read-only or stopping. No verdict was given; send the same request again.
       headers:
@@ -5866,8 +5866,8 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Error'}
           examples:
-            unreachable: {value: {error: the keys of shop.example cannot be looked up now, hint: this is temporary and no verdict; try again in 10 s}}
-            forbidden: {value: {error: 'the keys of shop.example cannot be looked up now: the server answered 403 Forbidden', hint: 'it must let everybody read this address, or answer 404 if there is no document; `mir domain check shop.example` shows more; this is no verdict: send the same request again when that is fixed'}}
+            unreachable: {value: {error: the keys of shop.example cannot be looked up now, hint: this is temporary and not a verdict; try again in 10 s}}
+            forbidden: {value: {error: 'the keys of shop.example cannot be looked up now: the server answered 403 Forbidden', hint: 'it must let everybody read this URL, or answer 404 if there is no document; `mir domain check shop.example` shows more; this is not a verdict, so send the same request again once the problem is fixed'}}
   schemas:
     LogIn:
       type: object
@@ -5875,7 +5875,7 @@ components:
       additionalProperties: false
       properties:
         session: {$ref: '#/components/schemas/Session'}
-        warnings: {type: array, items: {$ref: '#/components/schemas/AccountEvent'}, description: 'Links of the account that were used elsewhere in the last 30 days: somebody may read its mail.'}
+        warnings: {type: array, items: {$ref: '#/components/schemas/AccountEvent'}, description: 'Links of the account that were used elsewhere in the last 30 days: somebody may be reading its email.'}
     Session:
       type: object
       description: A browser or a program that is logged in.
@@ -5941,7 +5941,7 @@ components:
       properties:
         coverage: {$ref: '#/components/schemas/Coverage'}
         subject: {$ref: '#/components/schemas/Hash'}
-        tier: {type: integer, minimum: 0, maximum: 3, description: '1: 10 events over 14 days. 2: 50 over 30, from 2 domains if `linked`. 3: 200 over 90, from 3 domains. It is no score.'}
+        tier: {type: integer, minimum: 0, maximum: 3, description: '1: 10 events over 14 days. 2: 50 over 30, from 2 domains if `linked`. 3: 200 over 90, from 3 domains. It is not a score.'}
         events: {type: integer, minimum: 0}
         ignored: {type: array, items: {type: string}, description: 'The parameters that had no effect (`GET /v1/resolve` only).'}
         days: {type: integer, minimum: 0, description: 'Whole days from the first event to the last.'}
@@ -6452,7 +6452,7 @@ components:
               size: {type: integer, minimum: 0, description: "The checkpoint's"}
               root: {$ref: '#/components/schemas/Hash'}
               checkpoint: {type: string, maxLength: 16384, description: The signed note}
-              frozen: {type: boolean, description: 'The node takes nothing more from this log, or, for its own, writes nothing more to it'}
+              frozen: {type: boolean, description: 'The node accepts no more entries from this log or, if it is its own log, writes no more'}
         next: {type: string}
     Proof:
       type: object
@@ -6701,7 +6701,7 @@ components:
         domain: {type: [string, 'null']}
         origin: {type: [string, 'null'], description: The origin of this node's local log}
         network: {type: string, enum: [production, staging, development]}
-        stopped: {type: string, description: Why this node's local log takes nothing now; absent while it does}
+        stopped: {type: string, description: Why this node's local log is not accepting entries; absent while it accepts them}
         peers: {type: array, items: {$ref: '#/components/schemas/Peer'}}
     Peer:
       type: object
@@ -6720,7 +6720,7 @@ components:
         bytesIn: {type: integer, minimum: 0}
         bytesOut: {type: integer, minimum: 0}
         descriptorExpires: {type: string, format: date-time}
-        software: {type: string, description: 'What it says that it runs, in the header Mir-Software of `GET /log/heads`.'}
+        software: {type: string, description: 'The software that it reports in the header Mir-Software of `GET /log/heads`.'}
         descriptorSequence: {type: integer, minimum: 1}
         hints: {type: string, description: 'What the hint channel reports of it, in words. It has no effect'}
         mirroredSize: {type: integer, minimum: 0, description: Entries of its log that are held here}
@@ -6739,7 +6739,7 @@ components:
       required: [userExternalId, eventType, occurredAt]
       additionalProperties: false
       properties:
-        userExternalId: {type: string, minLength: 1, maxLength: 512, description: 'Your own ID of the user, always written the same way'}
+        userExternalId: {type: string, minLength: 1, maxLength: 512, description: 'Your own ID for the user, always written the same way'}
         eventType: {type: string, minLength: 1, maxLength: 512, description: 'As in `transaction.completed`, or one of your own: `shop.example:review.submitted`'}
         occurredAt: {type: string, format: date-time, description: 'When it happened (RFC 3339, with zone). It is signed'}
     EventKeys:
@@ -7063,7 +7063,7 @@ components:
             origin: {$ref: '#/components/schemas/Origin'}
             key: {type: string, description: 'The verifier key of its checkpoints and receipts: name+hash+key (C2SP signed-note)'}
             size: {type: integer, minimum: 0, description: Entries}
-            state: {type: string, enum: [open, unconfirmed, frozen], description: '`unconfirmed`: it takes no entries now; GET /readyz says why'}
+            state: {type: string, enum: [open, unconfirmed, frozen], description: '`unconfirmed`: it is not accepting entries; GET /readyz says why'}
         federation:
           type: object
           required: [mirrors, peers, witness]
@@ -7586,7 +7586,7 @@ components:
         created: {type: string, format: date-time, description: When the home node registered it}
         fingerprint: {$ref: '#/components/schemas/Hash'}
         pub: {type: string, description: 'The public key, base64url: 32 bytes (Ed25519), or the 65 of an uncompressed point on P-256'}
-        revokedAt: {type: string, format: date-time, description: The home node takes nothing that it signed since}
+        revokedAt: {type: string, format: date-time, description: The home node accepts nothing that the key signed after this time}
         compromisedAt: {type: string, format: date-time, description: Since when others may have had it by the issuer's report}
         anchor: {$ref: '#/components/schemas/Anchor'}
         endorsedBy: {allOf: [{$ref: '#/components/schemas/Hash'}], description: The anchored key that endorsed this key}
@@ -7870,7 +7870,7 @@ components:
     ProvenAssertion:
       value: {"assertion": {"id": "assertion_5d2c0f6a5c1f3e1b6d0c4a0f9f0e2b7a3d4c5b6a79881726354453627180918a", "type": "ISSUED_BY", "issuer": {"id": "issuer_0f5cb7a2d7b7e2b44b7fb2c6a1c6ad4e", "name": "News Organization", "status": "VERIFIED", "verified": true, "home": "node.example", "verification": {"by": "domain", "domain": "news.example", "since": "2026-11-01T09:00:00Z"}}, "scope": null, "context": null, "createdAt": "2026-11-22T12:00:00.418Z", "revoked": false, "contextSigned": null, "signed": {"timestamp": "2026-11-22T12:00:00.000Z"}, "metadata": {"artifactByteSize": 48213, "artifactMimeType": "image/jpeg", "displayName": "The harbour"}, "keyFingerprint": "acdf3f5ebb0aa26dd0eabbd5881e35a1010d13d6834b0cc64f06ee1ca9ca75b6", "anchor": "home", "artifactHash": "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"}, "proof": {"record": "{\"keyFingerprint\":\"acdf…\",\"mirAssertion\":1,\"payload\":\"…\",\"sig\":\"…\"}", "receipt": "c2sp.org/tlog-proof@v1\nextra eyJpbmdlc3RlZEF0IjoiMjAyNi0xMS0yMlQxMjowMDowMC40MThaIiwia2luZCI6ImFzc2VydGlvbiIsInJlY29yZCI6…\nindex 1204510\ngSKyXoYZUgZ6jduWYrkDOARinOMGJveXjgMkBTcdPlQ=\n\nnode.example/mir\n1204511\nsFodV/vSp5O8n9a8QpW6PRY97tfOSW5bsc2Xl/EQi08=\n\n— node.example/mir hI2DJw…\n", "issuer": "{\"home\":\"node.example\",…}", "issuerReceipt": "c2sp.org/tlog-proof@v1\nextra eyJpbmdlc3RlZEF0IjoiMjAyNi0xMS0yMlQxMjowMDowMC40MThaIiwia2luZCI6ImFzc2VydGlvbiIsInJlY29yZCI6…\nindex 1204510\ngSKyXoYZUgZ6jduWYrkDOARinOMGJveXjgMkBTcdPlQ=\n\nnode.example/mir\n1204511\nsFodV/vSp5O8n9a8QpW6PRY97tfOSW5bsc2Xl/EQi08=\n\n— node.example/mir hI2DJw…\n"}}
     AcceptedAssertion:
-      value: {"result": "ACCEPT", "kind": "assertion", "assertionId": "assertion_5d2c0f6a5c1f3e1b6d0c4a0f9f0e2b7a3d4c5b6a79881726354453627180918a", "keyFingerprint": "acdf3f5ebb0aa26dd0eabbd5881e35a1010d13d6834b0cc64f06ee1ca9ca75b6", "issuer": {"id": "issuer_0f5cb7a2d7b7e2b44b7fb2c6a1c6ad4e", "name": "News Organization", "status": "VERIFIED", "verified": true, "home": "node.example", "verification": {"by": "domain", "domain": "news.example", "since": "2026-11-01T09:00:00Z"}}, "checked": ["the issuer's record, signed by node.example, lists the Ed25519 key acdf3f5ebb0aa26dd0eabbd5881e35a1010d13d6834b0cc64f06ee1ca9ca75b6", "the signature is one of the payload by this key", "the key was valid, and the timestamp is close to the time of verification: 2026-11-22T12:00:00Z, when the issuer's home took it in"]}
+      value: {"result": "ACCEPT", "kind": "assertion", "assertionId": "assertion_5d2c0f6a5c1f3e1b6d0c4a0f9f0e2b7a3d4c5b6a79881726354453627180918a", "keyFingerprint": "acdf3f5ebb0aa26dd0eabbd5881e35a1010d13d6834b0cc64f06ee1ca9ca75b6", "issuer": {"id": "issuer_0f5cb7a2d7b7e2b44b7fb2c6a1c6ad4e", "name": "News Organization", "status": "VERIFIED", "verified": true, "home": "node.example", "verification": {"by": "domain", "domain": "news.example", "since": "2026-11-01T09:00:00Z"}}, "checked": ["the issuer's record, signed by node.example, lists the Ed25519 key acdf3f5ebb0aa26dd0eabbd5881e35a1010d13d6834b0cc64f06ee1ca9ca75b6", "the payload's signature verifies with this key", "the key was valid, and the timestamp is close to the time of verification: 2026-11-22T12:00:00Z, when the issuer's home received it"]}
     AssertionPage:
       value: {"issuerId": "issuer_0f5cb7a2d7b7e2b44b7fb2c6a1c6ad4e", "assertions": [{"id": "assertion_5d2c0f6a5c1f3e1b6d0c4a0f9f0e2b7a3d4c5b6a79881726354453627180918a", "type": "ISSUED_BY", "issuer": {"id": "issuer_0f5cb7a2d7b7e2b44b7fb2c6a1c6ad4e", "name": "News Organization", "status": "VERIFIED", "verified": true, "home": "node.example", "verification": {"by": "domain", "domain": "news.example", "since": "2026-11-01T09:00:00Z"}}, "scope": null, "context": null, "createdAt": "2026-11-22T12:00:00.418Z", "revoked": false, "contextSigned": null, "signed": {"timestamp": "2026-11-22T12:00:00.000Z"}, "metadata": {"artifactByteSize": 48213, "artifactMimeType": "image/jpeg", "displayName": "The harbour"}, "keyFingerprint": "acdf3f5ebb0aa26dd0eabbd5881e35a1010d13d6834b0cc64f06ee1ca9ca75b6", "anchor": "home", "artifactHash": "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"}], "nextCursor": null}
     Issuer:

@@ -14,7 +14,7 @@ func TestOrdinaryRequests(t *testing.T) {
 	answered(t, "utf8", f.post(t, "/verify", string(claim.Raw()), "Content-Type", "application/json; charset=utf8"), 200, "ACCEPT")
 	answered(t, "curl -d", f.post(t, "/verify", "c2sp.org/tlog-proof@v1extra AAAAindex 0", "Content-Type", "text/plain"), 200, "--data-binary")
 	answered(t, "UTF-16", f.post(t, "/claims", "\xff\xfe{\x00}\x00"), 400, "is in UTF-16")
-	answered(t, "an answer", f.post(t, "/verify", f.post(t, "/claims", string(claim.Raw())).Body.String()), 200, "its member receipt")
+	answered(t, "an answer", f.post(t, "/verify", f.post(t, "/claims", string(claim.Raw())).Body.String()), 200, "its receipt member")
 	answered(t, "a date", f.get(t, "/claims?after=2020-12-18&domain="+claim.Domain), 200, claim.ID())
 
 	h := f.get(t, "/claims/"+claim.ID()).Header()

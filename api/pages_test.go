@@ -25,7 +25,7 @@ func TestProgramsKeepTheirJSON(t *testing.T) {
 
 func TestProofIsNeverAPage(t *testing.T) {
 	f := newFixture(t)
-	answered(t, "nothing", f.get(t, "/proof/"+file("x")), 404, "no evidence")
+	answered(t, "nothing", f.get(t, "/proof/"+file("x")), 404, "not evidence")
 	f.publisher(t, "News").asserts(t, "ISSUED_BY", file("x"))
 	w := f.get(t, "/proof/"+file("x"), "Accept", "text/html")
 	if h := w.Header(); h.Get("Content-Type") != "application/octet-stream" || !strings.HasPrefix(h.Get("Content-Disposition"), "attachment") ||

@@ -160,7 +160,7 @@ func TestClosedLog(t *testing.T) {
 		prepare                  func(*setup)
 		close                    func(context.Context, *store.Store) error
 	}{
-		{"unconfirmed", "asks its peers", "5", "unconfirmed", func(s *setup) { s.store.Log.Confirm = true }, func(context.Context, *store.Store) error { return nil }},
+		{"unconfirmed", "asking its peers", "5", "unconfirmed", func(s *setup) { s.store.Log.Confirm = true }, func(context.Context, *store.Store) error { return nil }},
 		{"frozen", "is frozen: a test", "300", "frozen", func(*setup) {}, func(ctx context.Context, s *store.Store) error {
 			return s.Freeze(ctx, nodeOrigin.String(), "a test")
 		}},

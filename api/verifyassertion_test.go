@@ -30,10 +30,10 @@ func TestVerifyAssertion(t *testing.T) {
 		want              string
 	}{
 		{"as it was sent", "", sent, 200, "ACCEPT", "", `"assertionId":"` + id},
-		{"its record", "", record["record"].(string), 200, "ACCEPT", "", `when the issuer's home took it in`},
-		{"the whole answer about it", "", whole.Body.String(), 200, "ACCEPT", "", `when the issuer's home took it in`},
+		{"its record", "", record["record"].(string), 200, "ACCEPT", "", `when the issuer's home received it`},
+		{"the whole answer about it", "", whole.Body.String(), 200, "ACCEPT", "", `when the issuer's home received it`},
 		{"the whole answer, its record changed", "", strings.Replace(whole.Body.String(), `\"type\\\":\\\"ISSUED_BY`, `\"type\\\":\\\"METHOD`, 1), 200, "REJECT", "INVALID_SIGNATURE", `"kind":"assertion"`},
-		{"a claim's option beside the whole answer", "?maxAge=1h", whole.Body.String(), 400, "", "", "options are for claims"},
+		{"a claim's option beside the whole answer", "?maxAge=1h", whole.Body.String(), 400, "", "", "options apply only to claims"},
 		{"a proof without a record", "", `{"assertion":{},"proof":{"receipt":"x"}}`, 200, "REJECT", "INVALID_SCHEMA", "error"},
 		{"a proof of something else", "", `{"proof":{"record":"{}"}}`, 200, "REJECT", "INVALID_SCHEMA", "unknown member"},
 		{"larger than any", "", strings.Repeat(" ", 200<<10), 413, "", "", "larger"},
@@ -46,7 +46,7 @@ func TestVerifyAssertion(t *testing.T) {
 		{"from yesterday", "", encoded(news.signed(news.payload("METHOD", hash, "timestamp", "2026-11-21T10:00:00Z"))), 200, "REJECT", "CLAIM_EXPIRED", "error"},
 		{"with a bad payload", "", `{"payload":{"version":2},"signature":"x"}`, 200, "REJECT", "INVALID_SCHEMA", "error"},
 		{"with a slip", "", `{"payload":{},"signatur":"x"}`, 400, "", "", `did you mean \"signature\"?`},
-		{"with a claim's option", "?maxAge=1h", sent, 400, "", "", "options are for claims"},
+		{"with a claim's option", "?maxAge=1h", sent, 400, "", "", "options apply only to claims"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			w := f.post(t, "/verify"+test.query, test.body)

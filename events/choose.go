@@ -102,8 +102,8 @@ func (s *Signer) Explain(err error, key int) error {
 func (s *Signer) notPublished(key int) error {
 	return &Refusal{
 		Kind: Forbidden, Code: protocol.KeyNotFound,
-		Message: "nothing is signed: " + s.Domain + " does not publish the key that signs its events",
+		Message: "nothing was signed: " + s.Domain + " does not publish the key that signs its events",
 		Hint: "publish the TXT record " + s.Keys[key].Name + " with the value " + s.Keys[key].Value +
-			"; a new record can take some minutes to be seen",
+			"; a new record can take a few minutes to appear",
 	}
 }

@@ -55,7 +55,8 @@ func parseDocument(value []byte) (*document, error) {
 		return nil, err
 	}
 	if d.Version != documentVersion {
-		return nil, fmt.Errorf("it has version %d, and this program knows %d: a later version wrote it", d.Version,
+		return nil, fmt.Errorf("it has version %d, but this program supports only %d, so a newer version wrote it",
+			d.Version,
 			documentVersion)
 	}
 	return d, nil

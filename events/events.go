@@ -164,7 +164,8 @@ func (s *Service) reseal() error {
 			}
 		}
 	}
-	s.options.Logger.Info("the keys for events are sealed under the new master key: its file needs its first line alone for them",
+	s.options.Logger.Info("the keys for events are now sealed under the new master key, so they need only the first "+
+		"line of the key file",
 		"file", s.options.KeyFile)
 	return nil
 }
@@ -235,7 +236,7 @@ func (s *Service) master() (*masterkey.Sealer, error) {
 	}
 	key, err := masterkey.Read(s.options.KeyFile, len(s.documents) == 0 && s.options.MayCreate())
 	if err != nil {
-		s.warn("the master key cannot be read, or made", err)
+		s.warn("the master key cannot be read or created", err)
 		return nil, errSealed
 	}
 	s.sealer, s.former = key.Sealer(sealing), nil
@@ -245,8 +246,9 @@ func (s *Service) master() (*masterkey.Sealer, error) {
 	return s.sealer, nil
 }
 
-var errSealed = refuse(Sealed, "ask the node's operator: the node's log has the cause. Nothing is lost if there is a "+
-	"copy of the key", "the node cannot open its signing keys: its master key is missing, or another one")
+var errSealed = refuse(Sealed, "ask the node's operator, who will find the cause in the node's log. Nothing is lost "+
+	"if there is a copy of the key",
+	"the node cannot open its signing keys, because its master key is missing or wrong")
 
 // warn logs a fault of the master key, at most once a minute. The caller holds mu.
 func (s *Service) warn(what string, err error) {
@@ -276,7 +278,7 @@ func (s *Service) unseal(sealed []byte, at place, what string) ([]byte, error) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.sealer = nil // the file may be exchanged for the right one
-		s.warn("the master key is not the one that they are sealed under", err)
+		s.warn("the keys are sealed under a different master key", err)
 		return nil, errSealed
 	}
 	return text, nil
@@ -313,8 +315,8 @@ func (s *Service) change(ctx context.Context, at place, edit func(*stored) error
 		delete(fresh.Domains, at.domain)
 	}
 	if len(fresh.Domains) > maxDomains {
-		return refuse(Forbidden, "make another issuer for further domains",
-			"the node keeps keys for %d domains of an issuer at most", maxDomains)
+		return refuse(Forbidden, "create another issuer for further domains",
+			"the node keeps keys for at most %d domains per issuer", maxDomains)
 	}
 	value, err := fresh.encode()
 	if err != nil {

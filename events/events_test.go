@@ -150,7 +150,7 @@ func TestMasterKey(t *testing.T) {
 	s = open()
 	_, err = s.Signer(issuer, domain)
 	wantKind(t, "with another key", err, events.Sealed)
-	if !strings.Contains(log.String(), "not the one") {
+	if !strings.Contains(log.String(), "a different master key") {
 		t.Errorf("the log does not say that the key is another: %s", log)
 	}
 	// what the manual says for a key that is lost for good

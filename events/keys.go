@@ -233,7 +233,8 @@ func (s *Service) ExportSecret(issuer, domain string) (string, error) {
 func (s *Service) ImportSecret(ctx context.Context, issuer, domain, secret string) error {
 	secret = strings.TrimRight(secret, "\r\n") // as `mir subject` reads a file
 	if len(secret) < minSecret || len(secret) > maxSecret || !utf8.ValidString(secret) {
-		return refuse(Invalid, "make one with `openssl rand -hex 32`", "a subject secret has %d to %d bytes of text",
+		return refuse(Invalid, "create one with `openssl rand -hex 32`",
+			"a subject secret must be %d to %d bytes of text",
 			minSecret, maxSecret)
 	}
 	at := place{issuer, domain}
@@ -241,9 +242,9 @@ func (s *Service) ImportSecret(ctx context.Context, issuer, domain, secret strin
 		if kept.Used && len(kept.Secret) > 0 {
 			present, err := s.unseal(kept.Secret, at, "secret")
 			if err == nil && !bytes.Equal(present, []byte(secret)) {
-				return refuse(Forbidden, "people would get other subjects, and their history would be torn; export the "+
-					"present secret with POST /issuers/"+issuer+"/events/subject-secret/export",
-					"events were signed with another subject secret")
+				return refuse(Forbidden, "people would get different subjects, which would split their history; "+
+					"export the current secret with POST /issuers/"+issuer+"/events/subject-secret/export",
+					"events have been signed with a different subject secret")
 			}
 			if err == nil {
 				return nil

@@ -114,12 +114,12 @@ func (s *Signer) Draft(e Event) (*protocol.Draft, error) {
 	}
 	at, err := time.Parse(time.RFC3339, e.At)
 	if err != nil {
-		return nil, invalid("it is signed, so write exactly when it happened, with the time zone, as in "+
-			"2026-12-18T15:30:00Z or 2026-12-18T16:30:00+01:00", "occurredAt is no such time")
+		return nil, invalid("the time is signed, so write exactly when the event happened, with the time zone, as in "+
+			"2026-12-18T15:30:00Z or 2026-12-18T16:30:00+01:00", "occurredAt is not a valid time")
 	}
 	if userid.NoDate(at) {
-		return nil, invalid("send the time when it happened, or leave the event out",
-			"occurredAt is what programs write for a missing date")
+		return nil, invalid("send the time when the event happened, or leave the event out",
+			"occurredAt is a placeholder for a missing date")
 	}
 	return &protocol.Draft{
 		Type: kind, Domain: s.Domain, Subject: subject,
@@ -149,26 +149,26 @@ func invalid(hint, message string) error {
 func checkUser(id string) error {
 	switch {
 	case id == "":
-		return invalid("send your own ID of the user, such as a customer number", "userExternalId is empty")
+		return invalid("send your own ID for the user, such as a customer number", "userExternalId is empty")
 	case len(id) > maxUser:
-		return invalid("send the ID alone", "userExternalId is longer than 512 bytes")
+		return invalid("send only the ID", "userExternalId is longer than 512 bytes")
 	case strings.TrimSpace(id) != id:
-		return invalid("remove it: the user would get another subject than without it",
+		return invalid("remove the white space, because it would give the user a different subject",
 			"userExternalId has white space around it")
 	case userid.Missing(id):
-		return invalid("leave the event out, or send the user's ID: all such users would become one person",
-			"userExternalId is what programs write for a missing value")
+		return invalid("send the user's ID, or leave the event out; otherwise all such users would count as one person",
+			"userExternalId is a placeholder for a missing value")
 	case userid.Guest(id), id == userid.Nobody:
-		return invalid("leave guests out: all of them would become one person",
-			"userExternalId is what shops write for a guest")
+		return invalid("leave guests out, because they would all count as one person",
+			"userExternalId is a placeholder for a guest")
 	case userid.Shortened(id):
-		return invalid("give its column the format Text, and export the table again: its last digits are lost",
+		return invalid("its last digits are lost, so set its column's format to Text and export the table again",
 			"userExternalId is a number that a spreadsheet shortened")
 	case userid.Decimals(id):
-		return invalid("send it without them: the user would get another subject than with the whole number",
+		return invalid("send it without the decimals, because they would give the user a different subject",
 			"userExternalId is a number with decimals, as spreadsheets write it")
 	case !utf8.ValidString(id) || strings.ContainsFunc(id, unicode.IsControl):
-		return invalid("send the ID alone, in UTF-8", "userExternalId has characters that are not text")
+		return invalid("send only the ID, in UTF-8", "userExternalId has characters that are not text")
 	}
 	return nil
 }
@@ -177,11 +177,11 @@ func checkUser(id string) error {
 // that those events can still be found and erased.
 func checkNewUser(id string) error {
 	if userid.Deleted(id) {
-		return invalid("leave the event out: all such users would become one person",
-			"userExternalId is what shops write for a deleted or unknown customer")
+		return invalid("leave the event out, because all such users would count as one person",
+			"userExternalId is a placeholder for a deleted or unknown customer")
 	}
 	if damage := userid.Damage(id); damage != "" {
-		return invalid("send the ID alone", "userExternalId "+damage)
+		return invalid("send only the ID", "userExternalId "+damage)
 	}
 	return nil
 }
@@ -213,13 +213,13 @@ func claimType(text, domain string) (string, error) {
 		return full, nil
 	}
 	if text == "" {
-		return "", invalid("as in transaction.completed", "eventType is empty")
+		return "", invalid("send a type such as transaction.completed", "eventType is empty")
 	}
 	known := protocol.CoreTypes()
 	for i := range known {
 		known[i] = strings.TrimPrefix(known[i], corePrefix)
 	}
-	hint := "the types are " + strings.Join(known, ", ") + "; your own ones begin with " + domain + ":"
+	hint := "the types are " + strings.Join(known, ", ") + "; your own types begin with " + domain + ":"
 	if near := nearest.Name(strings.TrimPrefix(text, corePrefix), known); near != "" {
 		hint = "did you mean " + near + "? Your own types begin with " + domain + ":"
 	}

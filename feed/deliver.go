@@ -46,7 +46,7 @@ func (f *Feed) deliver(ctx context.Context, h *hook, retry <-chan struct{}) {
 		if err != nil && ctx.Err() == nil {
 			f.failed(ctx, h, err)
 		} else if h.Cursor != cursor || h.Failures != failures {
-			f.warn("the progress of a webhook is not saved", f.db.Update(h.save))
+			f.warn("the progress of a webhook could not be saved", f.db.Update(h.save))
 		}
 		if err != nil {
 			reader = f.Reader(h.Issuer, h.Cursor, filter)
@@ -59,13 +59,13 @@ func (f *Feed) deliver(ctx context.Context, h *hook, retry <-chan struct{}) {
 func (f *Feed) failed(ctx context.Context, h *hook, cause error) {
 	event := h.fail(cause, f.o.Now(), f.o.Keep)
 	if event == "" {
-		f.warn("the failure of a webhook is not saved", f.db.Update(h.save))
+		f.warn("the failure of a webhook could not be saved", f.db.Update(h.save))
 		return
 	}
 	// The alert is due only once, and a disabled webhook can be enabled only when the file says so.
 	for {
 		err := f.report(h, event)
-		if f.warn("the failure of a webhook is not reported yet", err); err == nil || !wait.For(ctx, retryPause) {
+		if f.warn("the failure of a webhook could not be reported yet", err); err == nil || !wait.For(ctx, retryPause) {
 			return
 		}
 	}
@@ -109,10 +109,10 @@ func (f *Feed) challenge(ctx context.Context, to receiver) error {
 		`{"type":"webhook.challenge","timestamp":%q,"data":{"challenge":%q}}`, f.o.Now().UTC().Format(time.RFC3339),
 		challenge))
 	if err != nil {
-		return refuse("it has to be public, and to "+hint, "the address did not take the challenge: %v", err)
+		return refuse("the URL must be public, and must "+hint, "the address did not accept the challenge: %v", err)
 	}
 	if !hmac.Equal(bytes.Trim(answer, " \t\r\n\""), []byte(challenge)) {
-		return refuse(hint, "the address answered with something else than the challenge")
+		return refuse(hint, "the address answered with something other than the challenge")
 	}
 	return nil
 }

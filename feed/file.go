@@ -207,7 +207,7 @@ func (f *Feed) change(fill func(*change) error) error {
 		}
 	}
 	for _, m := range c.mails {
-		f.warn("an alert is not mailed", f.o.Mail(m.issuer, m.subject, m.text()))
+		f.warn("an alert could not be sent by email", f.o.Mail(m.issuer, m.subject, m.text()))
 	}
 	return nil
 }

@@ -179,7 +179,7 @@ func (f *Feed) monitor() {
 		f.warn("a domain's keys are not in the feed yet", looking.Wait())
 		if all {
 			f.warn("contested files have not been reassessed", f.change((*change).reassess))
-			f.warn("mails about conflicts are delayed", f.change((*change).mailOwed))
+			f.warn("emails about conflicts are delayed", f.change((*change).mailOwed))
 		}
 		select {
 		case <-f.ctx.Done():
@@ -241,7 +241,7 @@ func (f *Feed) Acknowledge(ctx context.Context, issuer, fingerprint string) erro
 		switch w := c.watch(issuer); {
 		case w.Domain == "":
 			return refuse("prove that it is yours: mir issuer verify-domain",
-				"the issuer has no domain that is watched")
+				"the issuer has no domain to watch")
 		case w.key(fingerprint) == nil && len(w.Keys) >= maxKeys:
 			return refuse("use one of them", "%d keys of the domain are remembered, which is the limit", maxKeys)
 		}

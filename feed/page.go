@@ -15,7 +15,7 @@ const maxPageReads = 50
 // node's, and a reader that began there would silently miss every event.
 func (f *Feed) CheckCursor(cursor uint64) error {
 	if cursor > max(f.End(), uint64(f.o.Now().Add(time.Minute).UnixMicro())) {
-		return refuse("send the ID of the last event that you have, or 0", "the cursor is not one of this node")
+		return refuse("send the ID of the last event that you have, or 0", "the cursor is not from this node")
 	}
 	return nil
 }

@@ -40,7 +40,7 @@ type Filter struct {
 func (f *Filter) Check() error {
 	for _, typ := range f.Types {
 		if !slices.Contains(types, typ) {
-			return refuse("the types are "+strings.Join(types, ", "), "%.40q is no type of event", typ)
+			return refuse("the types are "+strings.Join(types, ", "), "%.40q is not an event type", typ)
 		}
 	}
 	return nil

@@ -33,7 +33,7 @@ const (
 )
 
 // ErrSealed is wrapped by errors that a missing or wrong master key causes.
-var ErrSealed = errors.New("the node cannot open the secrets of webhooks: its master key is missing, or another one")
+var ErrSealed = errors.New("the node cannot open the webhooks' secrets, because its master key is missing or wrong")
 
 // ErrNoWebhook means that an issuer has no webhook with an ID.
 var ErrNoWebhook = errors.New("the issuer has no such webhook")
@@ -133,7 +133,7 @@ func (f *Feed) loadHooks() error {
 	all, err := f.hooksOf("")
 	for _, h := range all {
 		to, former, sealed := f.unseal(&h)
-		if f.warn("a webhook is not delivered", sealed); former {
+		if f.warn("events could not be delivered to a webhook", sealed); former {
 			err = errors.Join(err, f.seal(&h, to), f.db.Update(h.save))
 		}
 		f.startHook(h)
@@ -194,8 +194,8 @@ func (f *Feed) AddWebhookBy(
 ) (*client.Webhook, error) {
 	if u, err := url.Parse(address); err != nil || u.Scheme != "https" || u.Host == "" || u.User != nil ||
 		len(address) > maxURLBytes {
-		return nil, refuse("as in https://shop.example/hooks/mir",
-			"url must begin with https://, and have no password and at most %d bytes", maxURLBytes)
+		return nil, refuse("write it like https://shop.example/hooks/mir",
+			"url must begin with https://, contain no password, and be at most %d bytes long", maxURLBytes)
 	}
 	if !untrusted.IsPlain(address) {
 		return nil, refuse("percent-encode them", "url contains control or bidirectional characters")
@@ -217,7 +217,7 @@ func (f *Feed) AddWebhookBy(
 	}
 	err := f.db.Update(func(tx kv.Tx) error {
 		if others, _ := readHooks(tx, issuer); len(others) >= MaxWebhooks {
-			return refuse("remove one", "the issuer has %d webhooks, as many as it may", MaxWebhooks)
+			return refuse("remove one", "the issuer has %d webhooks, which is the limit", MaxWebhooks)
 		}
 		return putJSON(tx.Bucket(hooksBucket), h.key(), &h)
 	})

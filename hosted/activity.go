@@ -86,7 +86,7 @@ func (h *Issuers) missingActivity(c *ActivityCheck, now time.Time) string {
 	case c.Counted < p.ActivityAssertions:
 		return fmt.Sprintf("the issuer has %d active assertions, and needs %d", c.Counted, p.ActivityAssertions)
 	case now.Sub(c.First) < since:
-		return fmt.Sprintf("the issuer's first assertion is of %s, and must be %d days old",
+		return fmt.Sprintf("the issuer's first assertion dates from %s, but must be %d days old",
 			c.First.Format(time.DateOnly), p.ActivityDays)
 	case c.Disputed != "":
 		return c.Disputed + " is disputed by another issuer"

@@ -79,9 +79,10 @@ func (c Caller) Need(s Scope) error {
 	if !strings.HasPrefix(c.KeyID, keyIDPrefix) { // a session of a person
 		return refuse(Forbidden, "ask an admin or an owner", "your role in the organisation does not allow this")
 	}
-	hint := "use another key of the issuer, or make one with this scope: POST /issuers/%s/api-keys " +
-		`with {"label":"…","scopes":["%s"]}`
-	return refuse(Forbidden, fmt.Sprintf(hint, c.Issuer, s), "the API key %s may not do this: it lacks the scope %s",
+	hint := `use another of the issuer's keys, or create one with this scope: POST /issuers/%s/api-keys with ` +
+		`{"label":"…","scopes":["%s"]}`
+	return refuse(Forbidden, fmt.Sprintf(hint, c.Issuer, s),
+		"the API key %s is not allowed to do this: it lacks the scope %s",
 		c.KeyID, s)
 }
 
@@ -129,28 +130,29 @@ func (h *Issuers) Authenticate(key string) (Caller, error) {
 	network, ok := networkOf(key)
 	switch {
 	case key == "":
-		return Caller{}, refuse(Unauthenticated, "send it in the header x-api-key; the operator of the issuer's "+
-			"home makes the first one", "an API key is missing")
+		return Caller{}, refuse(Unauthenticated, "send it in the header x-api-key; the operator of the issuer's home "+
+			"creates the first key", "an API key is missing")
 	case !ok:
-		return Caller{}, refuse(Unauthenticated, fmt.Sprintf("an API key is %s and %d letters and digits: is a part "+
-			"of it missing?", prefixOf(h.options.Network), secretChars+checksumChars), "this is not an API key")
+		return Caller{}, refuse(Unauthenticated, fmt.Sprintf("an API key is %s followed by %d letters and digits; "+
+			"check that you copied all of it", prefixOf(h.options.Network), secretChars+checksumChars),
+			"this is not an API key")
 	case network != h.options.Network:
-		return Caller{}, refuse(Unauthenticated, "this node is of the network "+string(h.options.Network)+
+		return Caller{}, refuse(Unauthenticated, "this node is in the network "+string(h.options.Network)+
 			", whose keys begin with "+prefixOf(h.options.Network),
 			"the API key is for the network %s", network)
 	case misspelt(key):
-		return Caller{}, refuse(Unauthenticated, "copy it again, as it was shown when it was made",
-			"this is not a good API key: a letter is wrong or missing")
+		return Caller{}, refuse(Unauthenticated, "copy the key again, exactly as it was shown when it was created",
+			"this is not a valid API key: a character is wrong or missing")
 	}
 	hash := hexHash(hashed(key))
 	active := h.activeKey(hash)
 	if active == nil || subtle.ConstantTimeCompare(active.Hash[:], hash[:]) != 1 {
-		return Caller{}, refuse(Unauthenticated, "it may be revoked or replaced, or belong to another node: a key "+
-			"works only at the issuer's home", "this API key is not known")
+		return Caller{}, refuse(Unauthenticated, "it may have been revoked or replaced, or belong to another node; a "+
+			"key works only at the issuer's home", "this API key is not known")
 	}
 	now := h.options.Now()
 	if !active.Expires.IsZero() && !now.Before(active.Expires) {
-		return Caller{}, refuse(Unauthenticated, "make another one: POST /issuers/"+active.issuer.id+"/api-keys",
+		return Caller{}, refuse(Unauthenticated, "create a new key: POST /issuers/"+active.issuer.id+"/api-keys",
 			"the API key %s expired at %s", active.ID, active.Expires.UTC().Format(time.RFC3339))
 	}
 	active.lastUse.Store(now.Unix())
@@ -251,7 +253,8 @@ func (h *Issuers) NewAPIKey(
 			wait := max(d.Made[0].Add(day).Sub(now), time.Second)
 			return &Refusal{
 				Kind: TooMany, RetryAfter: wait,
-				Message: fmt.Sprintf("the issuer made %d API keys within a day, as many as it may", len(d.Made)),
+				Message: fmt.Sprintf("the issuer has created %d API keys within a day, which is the limit",
+					len(d.Made)),
 				Hint: "rotate an existing one: POST /issuers/" + id + "/api-keys/{keyId}/rotate; or try again in " +
 					wait.Round(time.Second).String(),
 			}
@@ -302,7 +305,7 @@ func (h *Issuers) makeAPIKey(
 	h.mu.Lock()
 	h.activate(issuer, &fresh)
 	h.mu.Unlock()
-	h.options.Logger.Info("made an API key", "issuer", id, "key", fresh.ID, "scopes", scopes)
+	h.options.Logger.Info("created an API key", "issuer", id, "key", fresh.ID, "scopes", scopes)
 	return secret, h.describeKey(issuer.document.Load(), &fresh), nil
 }
 
@@ -316,8 +319,8 @@ func (h *Issuers) makeRoom(id string, d *document, now time.Time) error {
 		return k.ReplacedBy != "" && !now.Before(k.Expires)
 	})
 	if n := len(d.APIKeys); n >= h.options.Policy.MaxAPIKeys {
-		return refuse(Invalid, "revoke one that is not used: DELETE /issuers/"+id+"/api-keys/{keyId}",
-			"the issuer has %d API keys, as many as it may have", n)
+		return refuse(Invalid, "revoke a key that you no longer use: DELETE /issuers/"+id+"/api-keys/{keyId}",
+			"the issuer has %d API keys, which is the limit", n)
 	}
 	return nil
 }
@@ -330,13 +333,13 @@ func checkKey(label string, scopes []Scope, expires, now time.Time) ([]Scope, er
 	}
 	switch {
 	case !plain(label, maxLabel) || !untrusted.IsName(label):
-		return nil, refuse(Invalid, "", "a label has at most %d characters, and no control, invisible or "+
-			"bidirectional characters", maxLabel)
+		return nil, refuse(Invalid, "",
+			"a label can have at most %d characters, and no control, invisible or bidirectional characters", maxLabel)
 	case !expires.IsZero() && expires.Before(now.Add(shortestLife)):
 		return nil, refuse(Invalid, "leave it out for a key that does not expire", "expires %s is not in the future",
 			expires.UTC().Format(time.RFC3339))
 	case len(scopes) == 0:
-		return nil, refuse(Invalid, "name some of "+scopeNames(), "an API key has at least one scope")
+		return nil, refuse(Invalid, "choose one or more of "+scopeNames(), "an API key needs at least one scope")
 	}
 	for _, s := range scopes {
 		if !slices.Contains(Scopes(), s) {
@@ -363,8 +366,9 @@ func (h *Issuers) RotateAPIKey(
 	ctx context.Context, id, keyID string, overlap time.Duration,
 ) (secret string, key APIKey, err error) {
 	if overlap < 0 || overlap > MaxOverlap {
-		return "", APIKey{}, refuse(Invalid, fmt.Sprintf("name at most %d seconds, or none to end it at once",
-			MaxOverlap/time.Second), "the old API key cannot stay good for %s", overlap)
+		return "", APIKey{}, refuse(Invalid, fmt.Sprintf("give at most %d seconds, or leave the overlap out to end "+
+			"the old key immediately",
+			MaxOverlap/time.Second), "the old API key cannot stay valid for %s", overlap)
 	}
 	issuer, err := h.lockIssuer(ctx, id)
 	if err != nil {
@@ -376,8 +380,8 @@ func (h *Issuers) RotateAPIKey(
 		return "", APIKey{}, err
 	}
 	if old.ReplacedBy != "" {
-		return "", APIKey{}, refuse(Invalid, "rotate that one; revoke this one if it must end before",
-			"the API key %s was replaced by %s before, and ends at %s", keyID, old.ReplacedBy,
+		return "", APIKey{}, refuse(Invalid, "rotate the new key instead, or revoke this one if it must expire sooner",
+			"the API key %s has already been replaced by %s, and expires at %s", keyID, old.ReplacedBy,
 			old.Expires.Format(time.RFC3339))
 	}
 	now := h.options.Now().UTC().Truncate(time.Millisecond)
@@ -433,8 +437,8 @@ func (h *Issuers) RevokeAPIKey(ctx context.Context, id, keyID string) error {
 	delete(h.keys, old.Hash)
 	h.mu.Unlock()
 	if err := h.rewrite(ctx, issuer, func(d *document) { d.APIKeys = slices.Delete(d.APIKeys, at, at+1) }); err != nil {
-		h.options.Logger.Error("the revocation of an API key is not stored, and lasts only until the next start or "+
-			"change of the leader: repeat it", "issuer", id, "key", keyID, "error", err)
+		h.options.Logger.Error("the revocation of an API key could not be stored, and lasts only until the next "+
+			"start or change of leader; revoke the key again", "issuer", id, "key", keyID, "error", err)
 		return err
 	}
 	h.options.Logger.Info("revoked an API key", "issuer", id, "key", keyID)
@@ -446,9 +450,9 @@ func (issuer *hostedIssuer) apiKey(keyID string) (at int, key storedKey, err err
 	keys := issuer.document.Load().APIKeys
 	at = slices.IndexFunc(keys, func(k storedKey) bool { return k.ID == keyID })
 	if secret.HasAPIKey(keyID) {
-		hint := "its ID begins with key_, and GET /issuers/" + issuer.id + "/api-keys lists it; " +
-			"URLs are logged on their way: revoke the key"
-		return 0, storedKey{}, refuse(Invalid, hint, "this is an API key, and not its ID")
+		hint := "its ID begins with key_, and GET /issuers/" + issuer.id + "/api-keys lists it. URLs can be logged " +
+			"along the way, so revoke this key"
+		return 0, storedKey{}, refuse(Invalid, hint, "this is an API key, not the key's ID")
 	}
 	if at < 0 {
 		return 0, storedKey{}, refuse(NotFound, "GET /issuers/"+issuer.id+"/api-keys lists them",

@@ -255,8 +255,8 @@ func TestChecksum(t *testing.T) {
 	production := f.open(t, func(o *hosted.Options) { o.Network = protocol.Production })
 	for key, want := range map[string]string{
 		start + sum:                         "not known", // the checksum is right
-		start + "1ZXHbj":                    "a letter is wrong or missing",
-		start[:20] + "x" + start[21:] + sum: "a letter is wrong or missing",
+		start + "1ZXHbj":                    "a character is wrong or missing",
+		start[:20] + "x" + start[21:] + sum: "a character is wrong or missing",
 		start:                               "not known", // as keys were before
 		start + sum[:3]:                     "not an API key",
 	} {

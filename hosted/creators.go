@@ -86,8 +86,8 @@ func (h *Issuers) checkCreator(account string) error {
 			"the operator has suspended all issuers that your account created, so it cannot create another")
 	case len(created) >= organisationsWorth*h.options.Policy.PerOrganisation:
 		return refuse(Forbidden, "use one of them, or ask the operator of "+h.options.Home+" for more",
-			"your account has created %d issuers, which is as many as it may, including those of deleted "+
-				"organisations", len(created))
+			"your account has created %d issuers, including those of deleted organisations, which is the limit",
+			len(created))
 	}
 	return nil
 }

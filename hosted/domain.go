@@ -67,7 +67,8 @@ func (h *Issuers) StartDomain(ctx context.Context, id, domain string) (DomainTas
 		return DomainTask{}, asRefusal(err)
 	}
 	if limit := maxNameBytes - len(protocol.VerifyLabel); len(domain) > limit {
-		return DomainTask{}, refuse(Invalid, "", "the domain has %d characters; with %s before it, it may have %d",
+		return DomainTask{}, refuse(Invalid, "",
+			"the domain has %d characters, but to leave room for %s it can have at most %d",
 			len(domain), protocol.VerifyLabel, limit)
 	}
 	issuer, err := h.lockIssuer(ctx, id)
@@ -146,7 +147,7 @@ func (h *Issuers) lookUp(ctx context.Context, t DomainTask) (DomainCheck, bool) 
 	values, err := h.options.DNS.TXT(ctx, t.Name)
 	if err != nil {
 		check.Detail = fmt.Sprintf("the DNS servers of %s did not answer; nothing was decided", t.Domain)
-		check.Hint = "try again in some minutes; if it stays so, check the domain's name servers"
+		check.Hint = "try again in a few minutes; if the problem persists, check the domain's name servers"
 		return check, false
 	}
 	check.Answered = true
@@ -189,7 +190,8 @@ func (h *Issuers) saveVerified(
 	})
 	h.options.Logger.Info("verified an issuer's domain", "issuer", issuer.id, "domain", p.Domain)
 	check.Verified = true
-	check.Detail = fmt.Sprintf("%s has the record; the issuer is %s. Leave it there: it is looked for again every %s",
+	check.Detail = fmt.Sprintf("%s has the record, and the issuer is %s. Keep the record, because it is checked "+
+		"again every %s",
 		p.Domain, record.Status, formatDays(h.options.Policy.Recheck))
 	return check, err
 }

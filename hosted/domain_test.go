@@ -75,13 +75,13 @@ func TestExplain(t *testing.T) {
 		"nothing": {"", "", false, "there is no TXT record at " + name, "set the TXT record " + name +
 			" to mir-verify="},
 		"no answer": {"", "", true, "did not answer; nothing was decided", "try again"},
-		"another's token": {name, protocol.DomainToken("issuer_x", domain, ""), false, "holds another token",
-			"can stay"},
+		"another's token": {name, protocol.DomainToken("issuer_x", domain, ""), false, "holds a different token",
+			"can keep"},
 		"other records": {name, "v=spf1 -all", false, "none of them is the token", "set the TXT record"},
 		"hostile records": {name, "\x1b[31m\u202e" + strings.Repeat("x", 60_000), false, `\x1b[31m\u202e`,
 			"set the TXT record"},
-		"with quotation marks": {name, `"%s"`, false, "something around it", "without quotation marks"},
-		"in upper case":        {name, "%S", false, "or in upper case", "write exactly mir-verify="},
+		"with quotation marks": {name, `"%s"`, false, "extra characters around it", "without quotation marks"},
+		"in upper case":        {name, "%S", false, "or is in upper case", "write exactly mir-verify="},
 		"zone appended": {name + ".news.example", "%s", false, "the record is at " + name +
 			".news.example: the domain was appended twice", "enter only _mir-verify.shop"},
 		"domain appended": {name + "." + domain, "%s", false, "the domain was appended twice",

@@ -38,20 +38,22 @@ func printable(values []string) []string {
 // explain describes what a domain has instead of the token, and what to do.
 func (h *Issuers) explain(ctx context.Context, c *DomainCheck) {
 	record := fmt.Sprintf("set the TXT record %s to %s", c.Name, c.Value)
-	c.Hint = record + "; DNS may need some minutes to show it everywhere"
+	c.Hint = record + "; DNS may take a few minutes to show it everywhere"
 	near := slices.IndexFunc(c.Found, func(v string) bool { return strings.Contains(strings.ToLower(v), c.Value) })
 	other := slices.IndexFunc(c.Found, isToken)
 	switch {
 	case near >= 0:
-		c.Detail = fmt.Sprintf("%s holds %s: the token is there, with something around it or in upper case",
+		c.Detail = fmt.Sprintf("%s holds %s: the token is there, but has extra characters around it or is "+
+			"in upper case",
 			c.Name, tokenText(c.Found[near]))
 		c.Hint = "write exactly " + c.Value + ", without quotation marks"
 	case other >= 0:
-		c.Detail = fmt.Sprintf("%s holds another token, %s: from an earlier attempt, or another issuer's",
+		c.Detail = fmt.Sprintf("%s holds a different token, %s, which is from an earlier attempt or belongs to "+
+			"another issuer",
 			c.Name, tokenText(c.Found[other]))
-		c.Hint = record + "; a name can hold several TXT records, so that another issuer's can stay"
+		c.Hint = record + "; a name can hold several TXT records, so you can keep another issuer's token"
 	case len(c.Found) > 0:
-		c.Detail = fmt.Sprintf("%s holds TXT records, and none of them is the token; the first is %s",
+		c.Detail = fmt.Sprintf("%s holds TXT records, but none of them is the token; the first is %s",
 			c.Name, tokenText(c.Found[0]))
 	default:
 		c.Detail = fmt.Sprintf("there is no TXT record at %s", c.Name)
@@ -81,7 +83,7 @@ func misplacements(domain, name, record string) []misplacement {
 		zone = domain
 	}
 	host := strings.TrimSuffix(name, "."+zone)
-	twice := "many forms append the zone by themselves: enter only " + host
+	twice := "many DNS providers append the zone automatically, so enter only " + host
 	list := []misplacement{
 		{name + "." + zone, "the record is at %s: the domain was appended twice", twice},
 		{domain, "the record is at %s itself, and not at " + name, record},

@@ -174,8 +174,8 @@ func (h *Issuers) adopt(record *protocol.Issuer) (*hostedIssuer, error) {
 	h.byID[record.ID] = issuer
 	at, _ := slices.BinarySearch(h.order, record.ID)
 	h.order = slices.Insert(h.order, at, record.ID)
-	h.options.Logger.Info("an issuer's document was lost: it has no plan and no API keys until the operator "+
-		"makes new ones", "issuer", record.ID)
+	h.options.Logger.Info("an issuer's document was lost, so it has no plan and no API keys until the operator "+
+		"creates new ones", "issuer", record.ID)
 	return issuer, nil
 }
 
@@ -188,7 +188,7 @@ func (h *Issuers) record(ctx context.Context, id string) (*protocol.Issuer, erro
 	state, err := h.options.Directory.Issuer(ctx, id)
 	switch {
 	case errors.Is(err, store.ErrNotFound):
-		return nil, refuse(NotFound, "an issuer's ID is issuer_ and 32 hex digits; the operator of its home makes it",
+		return nil, refuse(NotFound, "an issuer's ID is issuer_ and 32 hex digits; the operator of its home creates it",
 			"there is no issuer %s", untrusted.Quote(id))
 	case err != nil:
 		return nil, fmt.Errorf("reading the issuer %s: %w", id, err)

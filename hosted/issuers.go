@@ -95,8 +95,8 @@ func (h *Issuers) write(ctx context.Context, issuer *hostedIssuer, record *proto
 	}
 	if _, err := h.options.Store.AppendStatement(ctx, record); err != nil {
 		if undo := h.options.Store.PutState(ctx, stateSpace, issuer.id, nil); undo != nil {
-			h.options.Logger.Warn("cannot remove the document of an issuer that was not created; the next start "+
-				"does", "issuer", issuer.id, "error", undo)
+			h.options.Logger.Warn("cannot remove the document of an issuer that was not created; it will be removed "+
+				"at the next start", "issuer", issuer.id, "error", undo)
 		}
 		return fmt.Errorf("appending the issuer's record: %w", err)
 	}
@@ -171,7 +171,7 @@ func (h *Issuers) SetStatus(
 	ctx context.Context, id string, status protocol.IssuerStatus, reason string,
 ) (*protocol.Issuer, error) {
 	if !plain(reason, maxReason) {
-		return nil, refuse(Invalid, "", "a reason has at most %d characters, and no control characters", maxReason)
+		return nil, refuse(Invalid, "", "a reason can have at most %d characters, and no control characters", maxReason)
 	}
 	if err := checkPublic(reason); err != nil {
 		return nil, err
@@ -187,7 +187,7 @@ func (h *Issuers) SetStatus(
 		}
 		if status == protocol.IssuerVerified && d.VerifiedBy == "" {
 			return refuse(Invalid, "an issuer is verified by its domain (POST /issuers/{id}/domain) or by its "+
-				"activity; the operator cannot say so",
+				"activity, not by the operator",
 				"the issuer %s was not verified", id)
 		}
 		if status == protocol.IssuerUnverified {

@@ -82,14 +82,15 @@ func (h *Issuers) AddKey(
 	}
 	if !issuer.useChallenge(challenge, h.options.Now()) {
 		return protocol.IssuerKey{}, refuse(Invalid,
-			"a challenge is good for ten minutes and one key: POST /issuers/"+id+"/keys/challenge gives another",
-			"the challenge is not this issuer's, was already used, or has expired")
+			"a challenge is valid for ten minutes and for one key; POST /issuers/"+
+				id+"/keys/challenge returns a new one",
+			"the challenge belongs to another issuer, was already used, or has expired")
 	}
 	if text := protocol.PossessionText(id, challenge); !key.Verify(text, sig) {
 		return protocol.IssuerKey{}, refuse(Invalid,
-			"sign exactly these bytes, without a newline, with the private key, after asking for another challenge: "+
+			"ask for a new challenge, then sign exactly these bytes with the private key, without a newline: "+
 				string(text),
-			"the signature is not this key's over the challenge")
+			"the signature of the challenge does not verify with this key")
 	}
 	return h.AdmitKey(ctx, id, key)
 }
@@ -118,9 +119,9 @@ func addKey(d *protocol.IssuerDraft, key *protocol.IssuerKey, now time.Time) err
 	at := indexKey(d.Keys, key.Fingerprint)
 	switch {
 	case at >= 0 && d.Keys[at].RevokedAt.IsZero():
-		return refuse(Invalid, "", "the issuer has the key %s already", key.Fingerprint)
+		return refuse(Invalid, "", "the issuer already has the key %s", key.Fingerprint)
 	case at >= 0:
-		return refuse(Invalid, "make another key pair", "the key %s was revoked, and cannot be added again",
+		return refuse(Invalid, "create a new key pair", "the key %s was revoked, and cannot be added again",
 			key.Fingerprint)
 	case len(d.Keys) >= protocol.MaxIssuerKeys:
 		return refuse(Invalid, "revoked keys count, since their signatures must stay verifiable; the operator can "+

@@ -48,7 +48,7 @@ func (h *Issuers) checkRoom(organisation string) error {
 	}
 	if n := len(h.organisations[organisation]); organisation != "" && n >= h.options.Policy.PerOrganisation {
 		return refuse(Forbidden, "use one of them, or ask the operator of "+h.options.Home+" for more",
-			"the organisation has %d issuers, as many as it may make", n)
+			"the organisation has %d issuers, which is the limit", n)
 	}
 	return nil
 }
@@ -150,5 +150,5 @@ func (h *Issuers) HasDomain(caller Caller, domain string) error {
 		}
 	}
 	return refuse(Forbidden, "prove that it is yours: POST /issuers/"+caller.Issuer+"/domain, or mir issuer "+
-		"verify-domain "+domain, "%s is no domain that the API key's issuer has verified", domain)
+		"verify-domain "+domain, "the API key's issuer has not verified the domain %s", domain)
 }

@@ -91,9 +91,9 @@ func (h *Issuers) checkPlan(d *document, action Action) error {
 func (h *Issuers) SetPlan(ctx context.Context, id, name string, until time.Time) error {
 	switch {
 	case !plain(name, maxPlan):
-		return refuse(Invalid, "", "a plan's name has at most %d characters, and no control characters", maxPlan)
+		return refuse(Invalid, "", "a plan's name can have at most %d characters, and no control characters", maxPlan)
 	case !until.IsZero() && name == "":
-		return refuse(Invalid, "name the plan, or leave out when it ends", "no plan has no end")
+		return refuse(Invalid, "name the plan, or leave out the expiry time", "an expiry time requires a plan")
 	case !until.IsZero() && !until.After(h.options.Now()):
 		return refuse(Invalid, `"" as the plan's name ends it now`, "%s is not in the future",
 			until.UTC().Format(time.RFC3339))

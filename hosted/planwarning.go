@@ -16,7 +16,7 @@ func (p Policy) WarnOfPlan(plan string) string {
 		return ""
 	}
 	tiers := slices.Sorted(maps.Keys(p.Tiers))
-	text := fmt.Sprintf("the plan %q is no tier, and so has no limits of its own; the tiers are %s", plan,
+	text := fmt.Sprintf("the plan %q is not a tier, so it has no limits of its own; the tiers are %s", plan,
 		strings.Join(tiers, ", "))
 	if near := nearest.Name(plan, tiers); near != "" {
 		text += fmt.Sprintf(": did you mean %s?", near)

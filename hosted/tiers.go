@@ -81,13 +81,13 @@ func ParseTier(text string) (Tier, error) {
 		}
 		for _, earlier := range tier {
 			if earlier.Use == l.Use && (earlier.Per == l.Per || earlier.Per.Steady() > 0 && l.Per.Steady() > 0) {
-				return nil, fmt.Errorf("%q: there is another limit of %s in a %s", word, use, earlier.Per)
+				return nil, fmt.Errorf("%q: there is already a limit on %s per %s", word, use, earlier.Per)
 			}
 		}
 		tier = append(tier, l)
 	}
 	if len(tier) == 0 {
-		return nil, fmt.Errorf("%q has no limits: write some, as in lookups=30/minute events=1000/day", text)
+		return nil, fmt.Errorf("%q has no limits: add some, such as lookups=30/minute events=1000/day", text)
 	}
 	return tier, nil
 }

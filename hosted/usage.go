@@ -122,8 +122,8 @@ func (h *Issuers) Charge(caller Caller, use Use, n int) (counted int, err error)
 		again := per.next(now)
 		n, err = left, &Refusal{
 			Kind: TooMany, RetryAfter: again.Sub(now),
-			Message: fmt.Sprintf("the plan's quota of %d %s a %s is used up", quota, use, per),
-			Hint: fmt.Sprintf("it begins anew at %s; the operator of %s can give a larger plan",
+			Message: fmt.Sprintf("the plan's quota of %d %s per %s is used up", quota, use, per),
+			Hint: fmt.Sprintf("the quota resets at %s; the operator of %s can give you a larger plan",
 				again.Format(time.RFC3339), h.options.Home),
 		}
 	}
@@ -250,7 +250,7 @@ func (h *Issuers) saveUsage(ctx context.Context) {
 		case <-ticker.C:
 		}
 		if err := h.SaveUsage(ctx); err != nil && ctx.Err() == nil {
-			h.options.Logger.Warn("cannot save what issuers used; a crash would forget it", "error", err)
+			h.options.Logger.Warn("cannot save the issuers' usage, so a crash would lose it", "error", err)
 		}
 	}
 }

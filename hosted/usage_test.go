@@ -24,8 +24,8 @@ func TestParseTier(t *testing.T) {
 		"lookups=9999999999/minute":                                             "from 1 to",
 		"reads=30/minute":                                                       "lookups, writes, events, claims",
 		"lookups=30/week":                                                       "second, minute, hour, day, month",
-		"lookups=30/minute lookups=1/hour":                                      "another limit of lookups in a minute",
-		"events=30/day events=1/day":                                            "another limit of events in a day",
+		"lookups=30/minute lookups=1/hour":                                      "already a limit on lookups per minute",
+		"events=30/day events=1/day":                                            "already a limit on events per day",
 	} {
 		tier, err := hosted.ParseTier(text)
 		switch {

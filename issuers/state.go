@@ -121,7 +121,8 @@ func (d *Directory) render(record *protocol.Issuer, periods []period, readAt tim
 		}
 	case record.VerifiedBy == protocol.ByActivity:
 		s.By, s.Since = protocol.ByActivity, record.VerifiedAt
-		s.Detail = fmt.Sprintf("%s vouches that this issuer was active and undisputed; no domain was shown",
+		s.Detail = fmt.Sprintf("%s vouches that this issuer was active and undisputed; the issuer has not "+
+			"verified a domain",
 			record.Home)
 	}
 	s.Verified = s.Status == protocol.IssuerVerified

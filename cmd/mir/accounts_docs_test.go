@@ -84,7 +84,7 @@ systemctl restart mirnode
 	for _, want := range []string{
 		`"email":"anna@example.org"`, "sent a test email to you@example.org",
 		"acc_", "invited: ben@example.org", "logged out everywhere: anna@example.org", "deleted: anna@example.org",
-		"anna@example.org", "1\n", "  anna@example.org  ", "nobody can log in at this node for now", `"email":"anna@example.org"`,
+		"anna@example.org", "1\n", "  anna@example.org  ", "nobody can log in at this node right now", `"email":"anna@example.org"`,
 	} {
 		_, after, found := strings.Cut(rest, want)
 		if !found {

@@ -161,7 +161,7 @@ func TestDomainCheckOfDocuments(t *testing.T) {
 		want     string
 	}{
 		{"not JSON's type", cluster.Document{Status: 200, ContentType: "text/plain", Body: good}, 1, "with Content-Type: application/json"},
-		{"cut off", cluster.Document{Status: 200, ContentType: "application/json", Body: good[:30]}, 3, "ends in the middle, after 30 bytes; is the whole file there?"},
+		{"cut off", cluster.Document{Status: 200, ContentType: "application/json", Body: good[:30]}, 3, "is cut off after 30 bytes; is the whole file there?"},
 		{"a typing error", cluster.Document{Status: 200, ContentType: "application/json", Body: good + ","}, 1, "mir key publish --format well-known"},
 		{"a redirect to plain HTTP", cluster.Document{Status: 302, ContentType: "text/plain", Location: "http://b.test/"}, 1, "only https"},
 		{"another key's fingerprint", cluster.Document{Status: 200, ContentType: "application/json",
@@ -252,7 +252,7 @@ func TestDomainCheckOfTimesAndKeys(t *testing.T) {
 		{"a page for every path, beside a good record", func(d *cluster.Domain) {
 			onlyIn(protocol.DNS)(d)
 			d.Document = &cluster.Document{Status: 200, ContentType: "text/html", Body: "<!doctype html>"}
-		}, nil, 0, []string{"is not there: the server shows a web page instead", ".test: warn"}},
+		}, nil, 0, []string{"was not found: the server shows a web page instead", ".test: warn"}},
 		{"a server that fails, beside another's record", func(d *cluster.Domain) {
 			d.SetKey(everywhere(seededKey(8)))
 			d.Document = &cluster.Document{Status: 503}

@@ -28,7 +28,7 @@ func TestPartnersPage(t *testing.T) {
 		"API key  in owner.key", "shop.test: verified", "Next: publish the TXT record _mir-key.shop.test", "published since", "API key  in server.key",
 		`"duplicate":false`, `"receipt":"c2sp.org`, "ACCEPT", "201 {", `200 {"claimId`, "2 events: 2 new", `"status":200`, "mir.transaction.fulfilled", `Not sent: "E-Mail", "Betrag"`, "Left out line 4", "2 events: 2 new",
 		"secret.txt", "mir.transaction.completed", "API key  in server2.key",
-		"Next: the new key signs. The record with", "key.pem", "stopped", "Keep this record",
+		"Next: the new key is now signing. The record with", "key.pem", "stopped", "Keep this record",
 	)
 }
 

@@ -49,7 +49,7 @@ func TestPastedSecrets(t *testing.T) {
 	t.Setenv("MIR_NODE", node.URL)
 	t.Setenv("MIR_OPERATOR", node.URL)
 
-	const notItsID = "this is an API key, and not its ID"
+	const notItsID = "this is an API key, not the key's ID"
 	acting := []string{"--issuer", issuer, "--api-key-file", "api-key"}
 	for _, test := range []struct {
 		secret, want string

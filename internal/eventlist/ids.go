@@ -19,13 +19,13 @@ var (
 
 // CheckID returns why a text is not a user's ID, whatever the options say, or nil if it may be one.
 func CheckID(id string) *Fault {
-	const exportAsText = "Give its column the format Text, and export the table again"
+	const exportAsText = "Set its column's format to Text, and export the table again"
 	switch {
 	case userid.Missing(id):
-		return faultIn(ReasonID, id, "{} is what programs write for a missing value, not a user's ID",
+		return faultIn(ReasonID, id, "{} is a placeholder for a missing value, not a user's ID",
 			"Fill in the ID, or remove its row.")
 	case userid.Guest(id), userid.Deleted(id):
-		return faultIn(ReasonGuest, id, "{} is what shops write for a guest: all of them would become one person",
+		return faultIn(ReasonGuest, id, "{} is a placeholder for a guest: all guests would become one person",
 			"Remove the row.")
 	case userid.Shortened(id):
 		return faultIn(ReasonID, id, "the ID {} is a number that a spreadsheet shortened: its last digits are lost",

@@ -153,16 +153,17 @@ func (t *Table) check(row *Row) *Fault {
 	switch {
 	case t.swallows(row):
 		return fault(ReasonQuote, "a pair of quotation marks joins what look like several rows into one",
-			"If the marks are part of the text, remove them, or put each such cell in quotation marks and double its own.")
+			"If the marks are part of the text, remove them, or put each such cell in quotation marks and double the "+
+				"marks inside it.")
 	case t.isTotal(row.Cells):
 		return fault(ReasonTotal, "the row has a total, and no event", "")
 	case row.open && t.rules.options.Purpose != Receive:
 		return fault(ReasonCut, "the last line has no line break and may be cut off",
-			"If it is whole, add a line break to the file: echo >> FILE").
+			"If the line is complete, add a line break to the file: echo >> FILE").
 			adding(fmt.Sprintf(": it ends with %.60q", row.Cells[len(row.Cells)-1]))
 	case t.isShifted(row):
 		return fault(ReasonCells,
-			fmt.Sprintf("the row has %d cells, and the table %d columns", len(row.Cells), len(t.names)),
+			fmt.Sprintf("the row has %d cells, but the table has %d columns", len(row.Cells), len(t.names)),
 			"Put text that contains a separator in quotation marks.")
 	}
 	for _, i := range t.read {
@@ -184,14 +185,15 @@ func (t *Table) checkCell(row *Row, i int) *Fault {
 		return nil
 	case i >= len(row.Cells):
 		return fault(ReasonCells, "the row ends before this column",
-			"Is it complete? An empty cell has a separator before it.")
+			"Check that the row is complete. Even an empty cell needs a separator before it.")
 	case slices.Contains(row.stray, i):
 		return fault(ReasonQuote, "the cell has a stray quotation mark", quoteHint)
 	case strings.ContainsRune(cell, utf8.RuneError): // this also finds invalid bytes
 		return fault(ReasonEncoding, "the text is not in UTF-8",
 			"Save the table as UTF-8, or convert it: iconv -f WINDOWS-1252 -t UTF-8.")
 	case t.separator == '\t' && strings.Contains(cell, `\`) && cell != `\N`:
-		return fault(ReasonEncoding, "the text has a backslash, which databases write before others and in place of line breaks",
+		return fault(ReasonEncoding,
+			"the text contains a backslash, which databases use to escape backslashes and line breaks",
 			"Export the table as CSV, with commas. In PostgreSQL: COPY … TO … (FORMAT csv, HEADER).")
 	}
 	return nil

@@ -66,7 +66,7 @@ func (t *textRows) next() (*Row, error) {
 	}
 	if len(text) > maxRowBytes {
 		return nil, fault(ReasonFormat, fmt.Sprintf("the row has more than %d bytes", maxRowBytes),
-			"A quotation mark may have no end. Nothing from this line on was read.").atLine(row.Line)
+			"A quotation mark may not have been closed. Nothing from this line on was read.").atLine(row.Line)
 	}
 	row.Last, row.Text, row.open = t.line, trimLineEnd(text), !strings.HasSuffix(text, "\n")
 	t.inCells += row.Last - row.Line
@@ -106,7 +106,7 @@ func (t *textRows) readQuoted(row *Row, first string) (string, error) {
 
 var errQuote = errors.New(`a quoted cell has an extra or missing "`)
 
-const quoteHint = "Put text that contains a quotation mark in quotation marks, and double its own."
+const quoteHint = "If a text contains a quotation mark, put the text in quotation marks and double the marks inside it."
 
 // splitLine returns the cells of a single line, and the positions of those with a stray quotation mark.
 func splitLine(line string, separator byte) (cells []string, stray []int) {

@@ -22,7 +22,7 @@ var dateOrders = map[string]dateOrder{"day-first": dayFirst, "month-first": mont
 
 const (
 	orderHint    = "Use --date-order day-first if 03/04 means 3 April, or --date-order month-first if it means March 4."
-	timeFormHint = "Give the column the format yyyy-mm-dd hh:mm:ss, and export it again."
+	timeFormHint = "Set the column's format to yyyy-mm-dd hh:mm:ss, and export the table again."
 )
 
 // The forms of a date. Each has three groups.
@@ -158,7 +158,7 @@ func (c *Columns) readTime(cells []string) (string, *Fault) {
 }
 
 func noDate(text string) *Fault {
-	return faultIn(ReasonNoDate, text, "{} is what programs write for a missing date",
+	return faultIn(ReasonNoDate, text, "{} is a placeholder for a missing date",
 		"Fill in when it happened, or remove the row.")
 }
 
@@ -236,9 +236,9 @@ func unreadableTime(text string, dateAlone bool) *Fault {
 		return faultIn(ReasonTime, text, "{} is a time of day without a date",
 			"Name both columns with --columns timestamp=NAME,time-of-day=NAME.")
 	case dayNumber.MatchString(text):
-		return faultIn(ReasonTime, text, "{} is a spreadsheet's own number for a time", timeFormHint)
+		return faultIn(ReasonTime, text, "{} is a spreadsheet's internal number for a time", timeFormHint)
 	case shortYear.MatchString(text):
-		return faultIn(ReasonTime, text, "the time {} has a year of two digits", timeFormHint)
+		return faultIn(ReasonTime, text, "the time {} has a two-digit year", timeFormHint)
 	}
 	return faultIn(ReasonTime, strconv.Quote(text), "{} is not a time", timeFormHint)
 }

@@ -37,7 +37,7 @@ type sheet struct{ name, part string }
 
 // unreadable returns the fault for a workbook that cannot be parsed.
 func unreadable(err error) *Fault {
-	return fault(ReasonFormat, "this is a damaged workbook, or a workbook or archive in another format than .xlsx",
+	return fault(ReasonFormat, "this is a damaged workbook, or a workbook or archive in a format other than .xlsx",
 		saveAsCSVHint).adding(fmt.Sprintf(" (%v)", err))
 }
 

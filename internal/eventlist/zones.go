@@ -137,7 +137,7 @@ func offsetsAt(zone *time.Location, clock time.Time) []int {
 	return offsets
 }
 
-const ignoreZoneHint = "If the list's zone is not that of its times, ignore it with --columns zone=."
+const ignoreZoneHint = "If the list's zone does not apply to its times, ignore it with --columns zone=."
 
 // offsetOf returns the offset of a time that has none of its own. stated is the zone that the list
 // gives it, if any, and doubtful says that this may be the zone of something else.
@@ -153,13 +153,13 @@ func (c *Columns) offsetOf(text string, clock time.Time, stated string, doubtful
 	}
 	switch {
 	case stated == "" && chosen == nil:
-		return 0, faultIn(ReasonZone, text, "the time {} names no time zone",
+		return 0, faultIn(ReasonZone, text, "the time {} has no time zone",
 			"Give the zone of such times with --time-zone, for example Europe/Berlin or UTC.")
 	case stated == "":
 	case zone == nil:
 		return abbreviatedOffset(text, stated, offsets)
 	case chosen == nil && doubtful:
-		return 0, faultIn(ReasonZone, text, "the time {} names no time zone, and the list's zone may be the customer's",
+		return 0, faultIn(ReasonZone, text, "the time {} has no time zone, and the list's zone may be the customer's",
 			"If it is the zone of the time, say so with --columns "+argument("zone="+c.names[c.zone])+". Otherwise use "+
 				"--time-zone and --columns zone=.")
 	case chosen == nil:
@@ -173,7 +173,7 @@ func (c *Columns) offsetOf(text string, clock time.Time, stated string, doubtful
 				"Leave out --time-zone. "+ignoreZoneHint)
 		}
 	}
-	const hint = "Write its offset behind it, like +01:00."
+	const hint = "Write its offset after it, like +01:00."
 	switch len(offsets) {
 	case 0:
 		return 0, faultIn(ReasonClocks, text, "the clocks of "+zone.String()+" skipped the time {}", hint)
@@ -192,7 +192,7 @@ func abbreviatedOffset(text, stated string, offsets []int) (int, *Fault) {
 			"Write an offset like +01:00 instead. Or give --time-zone, and ignore the list's zone with --columns zone=.")
 	case !slices.Contains(offsets, letters.minutes*60):
 		return 0, faultIn(ReasonZone, text,
-			"the time {} abbreviates its time zone as "+stated+", which may mean several",
+			"the time {} abbreviates its time zone as "+stated+", which is ambiguous",
 			"Confirm it by giving --time-zone a place that used "+stated+" on that day, such as "+letters.zone+". "+
 				ignoreZoneHint)
 	}

@@ -89,12 +89,12 @@ func (x *Index) checkSigned(domain, signer string, kind protocol.Kind, node stri
 	switch {
 	case kind == protocol.KindKeyRevocation && count > 0:
 		return &protocol.Error{
-			Code: protocol.InvalidSchema, Message: "this key is revoked already, with another signature",
+			Code: protocol.InvalidSchema, Message: "this key has already been revoked, with another signature",
 			Hint: "nothing more needs to be done",
 		}
 	case count >= maxSigned:
 		return &protocol.Error{
-			Code: protocol.InvalidSchema, Message: fmt.Sprintf("this key has signed %d such records already", count),
+			Code: protocol.InvalidSchema, Message: fmt.Sprintf("this key has already signed %d such records", count),
 			Hint: "sign with another key, or submit the record to another node",
 		}
 	}

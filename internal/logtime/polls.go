@@ -152,7 +152,7 @@ func (t *Times) found(log protocol.Origin, f floor, dated time.Time) {
 		t.options.Logger.Error("cannot sign a statement about late entries", "log", log.String(), "error", err)
 		return
 	}
-	t.options.Logger.Warn("a log dates entries before the time at which it can have had them, so the later time counts",
+	t.options.Logger.Warn("a log has dated entries earlier than it could have received them, so the later time counts",
 		"log", log.String(), "index", f.from, "dated", dated, "not_before", finding.NotBefore)
 	t.Learned(finding)
 	t.polls.postpone(finding)

@@ -61,7 +61,7 @@ func Read(path string, create bool) (*Key, error) {
 	return first, nil
 }
 
-var errNoKey = fmt.Errorf("the file does not have the %d hex digits of a key", 2*Size)
+var errNoKey = fmt.Errorf("the file does not contain a key of %d hex digits", 2*Size)
 
 // makeKey makes a key, and returns when it is safe on disk.
 func makeKey(path string) (*Key, error) {

@@ -30,7 +30,7 @@ type Homes struct {
 // node that cannot be reached is part of the result, not an error.
 func (h *Homes) Fresh(ctx context.Context, client netip.Addr, domain string) (*mirror.Fresh, error) {
 	if h.Federation == nil {
-		return &mirror.Fresh{Detail: "this node has no peers: it answers from what it holds"}, nil
+		return &mirror.Fresh{Detail: "this node has no peers, so it answers from its own data"}, nil
 	}
 	if err := h.Budget.Spend(client, 1); err != nil {
 		return nil, err

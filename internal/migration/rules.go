@@ -182,7 +182,7 @@ func (s *Service) mayRevoke(
 		return err
 	}
 	if author.Party() != signer.Party() {
-		return doubtf("only the issuer of an assertion can revoke it; to contradict it, make a DISPUTE",
+		return doubtf("only the issuer of an assertion can revoke it; to contradict it, create a DISPUTE",
 			"the assertion is by the issuer %s, not by %s", r.AssertedBy, r.IssuerID)
 	}
 	if !author.MayRevoke(string(a.KeyFingerprint), a.HomeIngestedAt, r.KeyFingerprint, s.o.Now()) {
@@ -201,7 +201,7 @@ func (s *Service) mayRevoke(
 		return err
 	}
 	if len(held) == maxRevocations {
-		return doubtf("", "the assertion has %d direct revocations already", len(held))
+		return doubtf("", "the assertion already has %d direct revocations", len(held))
 	}
 	return s.checkEarlierDomains(ctx, signer.Present(), signer.Present().Domain, r.KeyFingerprint)
 }
@@ -227,7 +227,7 @@ func checkSubmitted(r *protocol.DirectRevocation, a *store.AssertionState) error
 	case found != "":
 		return invalid(protocol.InvalidSchema, "the reason contains %s, and others can read it", found)
 	case r.Action != protocol.ActionRevoke:
-		return invalid(protocol.InvalidSchema, "only the issuer's present home accepts the action %s", r.Action)
+		return invalid(protocol.InvalidSchema, "only the issuer's current home accepts the action %s", r.Action)
 	case a.Revocation != nil && a.SupersededBy != nil:
 		return &protocol.Error{
 			Code: protocol.InvalidSchema, Hint: "revoke the successor instead",
@@ -243,7 +243,7 @@ func (s *Service) mayRevokeKey(ctx context.Context, signer *issuers.State, r *pr
 	earlier := signer.KeyRevocations(r.Fingerprint)
 	dated := func(r *protocol.IssuerKeyRevocation) bool { return !r.CompromisedAt.IsZero() }
 	if len(earlier) >= maxRevocations && (!dated(r) || slices.ContainsFunc(earlier, dated)) {
-		return doubtf("", "the key has been revoked %d times already", len(earlier))
+		return doubtf("", "the key has already been revoked %d times", len(earlier))
 	}
 	if r.Fingerprint == r.KeyFingerprint {
 		// A key may always end itself, also after the domain has removed it or the home has revoked it.
@@ -282,7 +282,7 @@ func (s *Service) mayMove(ctx context.Context, from *issuers.State, m *protocol.
 	case m.Log.Domain != from.Record.Home || m.Log.Network != from.Record.Network():
 		return invalid(protocol.InvalidSchema, "%s is not a log of the issuer's home, %s", m.Log, from.Record.Home)
 	case from.Left() != nil:
-		return doubtf("to move again, sign with the new ID", "the issuer has moved to %s already", from.Party())
+		return doubtf("to move again, sign with the new ID", "the issuer has already moved to %s", from.Party())
 	case to.Moves() != nil:
 		return doubtf("ask the new home for another issuer", "%s has taken part in another move", m.To)
 	case len(from.Moves()) >= issuers.MaxMoves:

@@ -102,7 +102,7 @@ var (
 
 // ErrOnlyMember refuses a member what only admins and owners may do with an issuer.
 var ErrOnlyMember = refusal.New(refusal.Forbidden, "ask an admin or an owner",
-	"members sign and look up for the issuer, and do not manage it")
+	"members can sign and look up for the issuer, but cannot manage it")
 
 var errForeignIssuer = refusal.New(refusal.Forbidden, "GET /orgs lists your organisations",
 	"the issuer belongs to none of your organisations")
@@ -114,9 +114,9 @@ func (r *Rules) needRole(s *accounts.Session, organisation string, roles []accou
 	case err != nil:
 		return err
 	case has == "":
-		return refusal.New(refusal.NotFound, "GET /orgs lists yours", "you are in no such organisation")
+		return refusal.New(refusal.NotFound, "GET /orgs lists yours", "you are not a member of this organisation")
 	case !slices.Contains(roles, has):
-		return refusal.New(refusal.Forbidden, "ask an owner", "you are %s there, and this needs the role %s",
+		return refusal.New(refusal.Forbidden, "ask an owner", "you are %s there, but this requires the role %s",
 			has, roles[len(roles)-1])
 	}
 	return nil

@@ -91,7 +91,8 @@ func listQuestion(q store.Query) (*question, error) {
 		}
 	}
 	return &question{
-		what: "all that this query asks for", path: "/claims?" + values.Encode(), life: pageLife, query: q, peer: peer,
+		what: "everything that this query asks for",
+		path: "/claims?" + values.Encode(), life: pageLife, query: q, peer: peer,
 	}, nil
 }
 

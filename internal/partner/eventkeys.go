@@ -168,14 +168,15 @@ func nextStep(issuer, domain string, keys []events.Key, silent bool) string {
 	newest := &keys[len(keys)-1]
 	switch {
 	case silent:
-		return "the name servers of " + domain + " do not answer now: ask again in some minutes"
+		return "the name servers of " + domain + " are not answering; try again in a few minutes"
 	case newest.Seen.IsZero() && len(keys) > 1:
-		return "publish the TXT record " + newest.Name + " of the new key beside the old one, which signs until then"
+		return "publish the TXT record " + newest.Name + " of the new key alongside the old record; the old key " +
+			"keeps signing until then"
 	case newest.Seen.IsZero():
 		return "publish the TXT record " + newest.Name + " with the value " + newest.Value
 	case len(keys) > 1:
-		return "the new key signs. The record with the value " + keys[0].Value +
-			" is the old key's: keep it, or nobody can verify the claims that it signed"
+		return "the new key is now signing. The record with the value " + keys[0].Value +
+			" belongs to the old key. Keep it, or nobody can verify the claims that the old key signed"
 	}
 	return "send events with POST /events, and keep the record"
 }

@@ -67,7 +67,7 @@ func (e *Events) Domain(ctx context.Context, issuer string) (string, error) {
 	}
 	if state.Record.VerifiedBy != protocol.ByDomain {
 		return "", refusal.New(refusal.Forbidden, "prove that it is yours: POST /issuers/"+issuer+"/domain",
-			"the issuer has no verified domain, which this needs")
+			"the issuer has no verified domain, which this request requires")
 	}
 	return strings.ToLower(state.Record.Domain), nil
 }

@@ -62,16 +62,16 @@ func (l *Links) signedLink(
 		return nil, refusal.ErrNoAccessLog
 	case caller.Domain == "":
 		return nil, refusal.New(refusal.Forbidden, "prove that it is yours: POST /issuers/"+caller.Issuer+"/domain",
-			"the issuer has no verified domain, and links are for the subjects of that")
+			"the issuer has no verified domain, so it has no subjects to link")
 	case p.Link == "":
 		return l.sign(ctx, asker, caller, p)
 	case p.Subject != "" || p.User != "":
-		return nil, refusal.New(refusal.Invalid, "send the link alone", "the link names the subject")
+		return nil, refusal.New(refusal.Invalid, "send only the link", "the link already names the subject")
 	}
 	link, err := protocol.ParseLink([]byte(p.Link))
 	if err == nil && link.Domain != caller.Domain {
 		return nil, refusal.New(refusal.Invalid, "sign it for "+caller.Domain,
-			"the link is of %s, which the issuer has not verified", link.Domain)
+			"the link is for %s, which the issuer has not verified", link.Domain)
 	}
 	return link, err
 }

@@ -26,8 +26,8 @@ const (
 )
 
 var errOtherBody = refusal.New(refusal.Unprocessable,
-	"use a new key for each request; a key is for sending the same request again",
-	"this Idempotency-Key was used with another body")
+	"use a new key for each request, and reuse a key only to retry the same request",
+	"this Idempotency-Key was already used with a different body")
 
 // State keeps small values across restarts: a *store.Store.
 type State interface {
@@ -81,7 +81,7 @@ func (r *Repeats) Do(ctx context.Context, from *Sender, key string, body []byte,
 		return send(r.arrive())
 	}
 	if len(key) > maxRepeatKey {
-		return refusal.New(refusal.Invalid, "use a random one, such as a UUID",
+		return refusal.New(refusal.Invalid, "use a random key, such as a UUID",
 			"the Idempotency-Key is longer than %d bytes", maxRepeatKey)
 	}
 	digest := func(purpose string, data []byte) string {

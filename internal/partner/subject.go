@@ -11,7 +11,7 @@ import (
 )
 
 // PersonHint tells a partner how to name a person.
-const PersonHint = `name one of subject and userExternalId, as in {"userExternalId":"4711"}`
+const PersonHint = `send either subject or userExternalId, as in {"userExternalId":"4711"}`
 
 // parseSubject returns a subject in lower case.
 func parseSubject(text string) (string, error) {
@@ -27,7 +27,7 @@ func parseSubject(text string) (string, error) {
 func (e *Events) subjectOf(caller *hosted.Caller, p client.Person) (string, error) {
 	switch {
 	case (p.Subject == "") == (p.User == ""):
-		return "", refusal.New(refusal.Invalid, PersonHint, "the request does not name one person")
+		return "", refusal.New(refusal.Invalid, PersonHint, "the request must name exactly one person")
 	case p.User == "":
 		return parseSubject(p.Subject)
 	case !e.signsFor(caller):

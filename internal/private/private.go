@@ -89,7 +89,7 @@ func (e *Events) About(ctx context.Context, scope Scope, cursor string, limit in
 	query := store.Query{Domain: scope.Domain, Subject: scope.Subject, Cursor: cursor, Limit: limit}
 	claims, next, err := e.Store.PrivatePage(ctx, scope.Issuer, query, false)
 	if errors.Is(err, store.ErrCursor) {
-		return nil, refusal.New(refusal.Invalid, "send the nextCursor of the page before",
+		return nil, refusal.New(refusal.Invalid, "send the nextCursor of the previous page",
 			"the cursor does not belong to this list")
 	}
 	if err != nil {

@@ -41,14 +41,14 @@ func New(kind Kind, hint, format string, args ...any) error {
 
 // The refusals of a node that lacks the part which a request needs.
 var (
-	ErrNoHome = New(Forbidden, "send the request to the issuer's home node; GET /issuers/{id} names it",
+	ErrNoHome = New(Forbidden, "send the request to the issuer's home node, which GET /issuers/{id} shows",
 		"this node has no domain, and no issuer belongs to it")
 	ErrNoAssertions = New(NotFound, "ask another node", "this node keeps no assertions")
 	ErrNoAccessLog  = New(NotFound, "ask your home node", "this node keeps no access log")
 
 	ErrAccountsSealed error = &Error{
-		Kind: Unavailable, RetryAfter: time.Minute, Hint: "its operator finds the reason in the log",
-		Message: "nobody can log in at this node for now: it cannot read its accounts",
+		Kind: Unavailable, RetryAfter: time.Minute, Hint: "the node's operator can find the reason in its log",
+		Message: "nobody can log in at this node right now, because it cannot read its accounts",
 	}
 )
 
@@ -60,7 +60,7 @@ func UnknownIssuer(id string) error {
 
 // The refusals of a text that is not what it should be.
 var (
-	ErrNoSubject = New(Invalid, "a subject is 64 hex digits; `mir subject` makes one from your domain and an ID",
+	ErrNoSubject = New(Invalid, "a subject is 64 hex digits; `mir subject` derives one from your domain and an ID",
 		"the subject is not a hash")
 	ErrNoIssuerID = New(Invalid, "an issuer ID is issuer_ and 32 hex digits", "this is not an issuer ID")
 )

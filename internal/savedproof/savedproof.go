@@ -80,7 +80,7 @@ func (p *Prover) ProveClaim(ctx context.Context, asker netip.Addr, claim *protoc
 	return g.saved, unprovable(err)
 }
 
-var errNothingToProve = refusal.New(refusal.NotFound, "that is no evidence of anything",
+var errNothingToProve = refusal.New(refusal.NotFound, "the absence of assertions is not evidence of anything",
 	"nobody has said anything about this file, so there is nothing to prove")
 
 // ProveAssertions returns the proof of as many of the assertions as fit into one, and those

@@ -31,7 +31,7 @@ type pattern struct {
 
 // patterns are tried in this order, on text normalised by [normaliseText].
 var patterns = [...]pattern{
-	{"an e-mail address", emailPattern.MatchString},
+	{"an email address", emailPattern.MatchString},
 	{"a payment card number", hasCardNumber},
 	{"an IBAN", hasIBAN},
 	{"a US social security number", hasSSN},

@@ -221,7 +221,7 @@ func (p *parser) fault(err error) error {
 	case errors.Is(err, io.EOF):
 		e.Detail = "the document is empty"
 	case errors.Is(err, io.ErrUnexpectedEOF):
-		e.Detail = "the document ends in the middle"
+		e.Detail = "the document ends unexpectedly"
 	case errors.As(err, &syntactic):
 		e.Detail, e.Offset, e.Path = "not valid JSON: "+syntactic.Err.Error(), syntactic.ByteOffset,
 			string(syntactic.JSONPointer)

@@ -21,7 +21,7 @@ import (
 var (
 	ErrSyntax        = errors.New("not valid JSON")
 	ErrDuplicateName = errors.New("duplicate member name")
-	ErrTooDeep       = errors.New("nested too deep")
+	ErrTooDeep       = errors.New("nested too deeply")
 	ErrTooMany       = errors.New("too many values")
 	ErrTrailingData  = errors.New("data after the JSON value")
 	ErrUnknownName   = errors.New("unknown member") // Unmarshal only

@@ -68,11 +68,11 @@ func Damage(id string) string {
 	case apostrophe.MatchString(id):
 		return "begins with the apostrophe that spreadsheets put before text, and which would be part of it"
 	case id[0] == '=':
-		return "is a formula of a spreadsheet"
+		return "is a spreadsheet formula"
 	case exponent.MatchString(id):
 		return "is a number that a program wrote with an exponent"
 	case invisible.MatchString(id):
-		return "contains an invisible character, and would give another subject than the ID without it"
+		return "contains an invisible character, which would give the user a different subject"
 	}
 	return ""
 }

@@ -24,12 +24,12 @@ func rejectedReceipt(code protocol.Code, reason, hint string) client.Verdict {
 // receipt verifies a receipt with each key that may have signed its log.
 func (j *Judge) receipt(ctx context.Context, asker netip.Addr, document []byte) (client.Verdict, error) {
 	if bytes.Count(document, []byte("\n")) < 2 {
-		return rejectedReceipt(protocol.InvalidSchema, "the receipt has no line ends", refusal.LostLineEnds), nil
+		return rejectedReceipt(protocol.InvalidSchema, "the receipt has no line breaks", refusal.LostLineEnds), nil
 	}
 	receipt, origin, wrong := parseReceipt(document)
 	if wrong != nil {
-		return rejectedReceipt(protocol.InvalidSchema, fmt.Sprintf("this is not a receipt of a node: %v", wrong),
-			"send the text of the receipt exactly as it was answered"), nil
+		return rejectedReceipt(protocol.InvalidSchema, fmt.Sprintf("this is not a node's receipt: %v", wrong),
+			"send the text of the receipt exactly as you received it"), nil
 	}
 	keys, report, err := j.logKeys(ctx, asker, origin)
 	if err != nil {
@@ -64,7 +64,7 @@ func (j *Judge) receipt(ctx context.Context, asker netip.Addr, document []byte) 
 	}
 	return rejectedReceipt(protocol.InvalidSignature,
 		"the checkpoint is not signed by any key that "+origin.Domain+" publishes",
-		"the receipt was changed, or the node's key was replaced since"), nil
+		"the receipt was changed, or the node's key has since been replaced"), nil
 }
 
 // parseReceipt parses a receipt and the origin of its log.
@@ -125,7 +125,7 @@ func (j *Judge) provenReceipt(
 	cosigners, _, err := checkpoint.CheckCosigners(checkpoint.CosignerVerifiers(j.cosignerKeys()))
 	if err != nil {
 		return rejectedReceipt(protocol.InvalidSignature, err.Error(),
-			"the checkpoint was changed on its way, or the cosigner signed another one")
+			"the checkpoint was changed in transit, or the cosigner signed a different one")
 	}
 	if j.Origin != (protocol.Origin{}) && checkpoint.Origin == j.Origin.String() {
 		if err := j.Log.RequireCheckpoint(ctx, checkpoint, "a receipt that was sent to POST /verify"); err != nil {

@@ -81,13 +81,13 @@ func asRejection(err error) *protocol.Error {
 func acceptedSigned(answer client.Verdict, verified *assertions.Verified) client.Verdict {
 	when := "now, since it is not kept here"
 	if verified.Held {
-		when = verified.VerifiedAt.UTC().Format(time.RFC3339) + ", when the issuer's home took it in"
+		when = verified.VerifiedAt.UTC().Format(time.RFC3339) + ", when the issuer's home received it"
 	}
 	answer.Result, answer.KeyFingerprint = "ACCEPT", verified.Key.Fingerprint
 	answer.Checked = []string{
 		fmt.Sprintf("the issuer's record, signed by %s, lists the %s key %s", verified.Issuer.Home,
 			verified.Key.Algorithm, verified.Key.Fingerprint),
-		"the signature is one of the payload by this key",
+		"the payload's signature verifies with this key",
 		"the key was valid, and the timestamp is close to the time of verification: " + when,
 	}
 	if verified.Compromised() {

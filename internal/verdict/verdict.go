@@ -90,7 +90,7 @@ func (j *Judge) Verify(
 		return rejected(client.Verdict{}, d.Malformed.Code, d.Malformed.Message, d.Malformed.Hint), nil
 	case policy != verifier.Policy{}:
 		return client.Verdict{}, refusal.New(refusal.Invalid, "leave maxAge, expectDomain and noExpiredKeys out",
-			"the options are for claims, and this is something else")
+			"these options apply only to claims, and this is not a claim")
 	case d.Statement != nil:
 		return j.statement(ctx, asker, d.Statement)
 	case d.Signed != nil:

@@ -85,7 +85,7 @@ func (c *Collector) exchange(
 			return nil, none, err
 		}
 	}
-	return nil, none, errors.New("it reported another size each time")
+	return nil, none, errors.New("it reported a different size each time")
 }
 
 // conflict interprets the size in an answer with status 409. It returns nil if a proof from that

@@ -19,7 +19,7 @@ test("programs, devices, and the end", async () => {
 
   await page.getByLabel("Code that the program shows").fill("BCDF-GHJK");
   await press(page, "Look it up");
-  await see(page, "No program shows this code.");
+  await see(page, "No program is waiting with this code.");
   await page.getByLabel("Code that the program shows").fill((await programCode("mir on a laptop")).toLowerCase());
   await press(page, "Look it up");
   await see(page, "wants to see your account and its email address. It will not be able to do anything else.");

@@ -26,5 +26,5 @@ test("an organisation and its second member", async () => {
   await see(editor, "You have left the team.");
 
   await press(owner, "Leave Harbour <b>News</b>");
-  await see(owner, "An organisation keeps at least one owner.");
+  await see(owner, "An organisation must have at least one owner.");
 });

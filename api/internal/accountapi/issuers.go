@@ -41,11 +41,11 @@ func (a *API) noSignUp(c *gin.Context) error {
 	c.Writer.Header()["Www-Authenticate"] = auth.KeyChallenge
 	if a.Accounts != nil {
 		return auth.BadKey(
-			"log in at /login, and open /portal; or ask the operator, who makes one with `mir admin issuer new`",
-			"issuers are made by people who are logged in")
+			"log in at /login and open /portal, or ask the operator to create an issuer with `mir admin issuer new`",
+			"you must be logged in to create an issuer")
 	}
-	return auth.BadKey("ask the operator, who makes one with `mir admin issuer new`, and gives you its API key",
-		"issuers are made by the node's operator")
+	return auth.BadKey("ask the operator to create an issuer with `mir admin issuer new` and to give you its API key",
+		"only the node's operator can create issuers")
 }
 
 // adoptIssuer is POST /orgs/{orgId}/issuers, with both a session and the issuer's API key.

@@ -50,10 +50,10 @@ func oauthError(c *gin.Context, code, hint string) error {
 
 // clientHints tell people what the errors of RFC 8628 mean.
 var clientHints = map[accounts.ClientState]string{
-	accounts.ClientPending: "ask again in a while: the person has not decided yet",
-	accounts.ClientTooFast: "wait longer between two questions",
-	accounts.ClientDenied:  "the person denied it",
-	accounts.ClientExpired: "begin anew: the codes are good for ten minutes, and for one token",
+	accounts.ClientPending: "the person has not decided yet, so ask again shortly",
+	accounts.ClientTooFast: "wait longer between requests",
+	accounts.ClientDenied:  "the person denied the request",
+	accounts.ClientExpired: "start again; the codes expire after ten minutes, and can be exchanged for only one token",
 }
 
 const deviceGrant = "urn:ietf:params:oauth:grant-type:device_code"

@@ -73,7 +73,7 @@ func takeHashes(to *[][32]byte) func(strictjson.Value, string) error {
 }
 
 func tooManyHashes() error {
-	return wire.BadRequest(fmt.Sprintf("send at most %d hashes at a time, and the rest with further requests",
+	return wire.BadRequest(fmt.Sprintf("send at most %d hashes at a time, and the rest in further requests",
 		MaxHashes),
 		"there are more than %d hashes", MaxHashes)
 }
@@ -97,7 +97,7 @@ func takePayload(s *assertions.Signed) func(strictjson.Value, string) error {
 			return nil
 		case v.Kind() != strictjson.String:
 			return wire.BadRequest("send the payload as an object, or the text that was signed as a string",
-				"%s is %s, must be an object or a string", where, v.Kind())
+				"%s is %s, but must be an object or a string", where, v.Kind())
 		}
 		s.Payload, s.PayloadIsText = []byte(v.Text()), true
 		return wire.Needs(v, strictjson.String, where)

@@ -25,7 +25,7 @@ type filteredLookups interface {
 var _ filteredLookups = (*assertions.Service)(nil)
 
 var errNoFilters = wire.BadRequest("leave out domain and issuer, and the cursor of a search by content code",
-	"this node cannot narrow a look-up")
+	"this node cannot filter look-ups")
 
 // narrowing is the part of a query that selects among the answers.
 type narrowing struct {

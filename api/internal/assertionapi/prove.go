@@ -28,7 +28,7 @@ func provingOf(values wire.ParameterValues) (*logindex.Query, error) {
 		logs, err := wire.Origins(values, "logs")
 		return &logindex.Query{Logs: logs}, err
 	case values.Has("prove") && prove != "false":
-		return nil, wire.BadRequest("send prove=true, or leave it out", "prove is neither true nor false")
+		return nil, wire.BadRequest("send prove=true, or leave it out", "prove must be true or false")
 	case values.Has("logs"):
 		return nil, wire.BadRequest("add prove=true", "logs selects the logs to prove, but no proof is requested")
 	}

@@ -64,12 +64,12 @@ func ReadRowRequest(query string) (r RowRequest, err error) {
 	r.Match, faults[4] = RowMatcher(values)
 	switch {
 	case !r.Before.IsZero() && r.After.After(r.Before):
-		err = wire.BadRequest("swap them", "after is later than before")
+		err = wire.BadRequest("swap them", "the parameter after is later than the parameter before")
 	case r.Proofs && r.Format == "csv":
 		err = wire.BadRequest("ask for format=ndjson", "CSV has no proofs")
 	case r.follow && (r.Format != "ndjson" || r.Newest || r.limited):
 		err = wire.BadRequest("send it with format=ndjson, and without order and limit",
-			"follow is for a stream of all rows")
+			"follow works only for a stream of all rows")
 	}
 	return r, cmp.Or(cmp.Or(faults[:]...), values.OneOf("format", "json", "ndjson", "csv"),
 		values.OneOf("order", "oldest", "newest"), values.OneOf("proofs", "true", "false"),
@@ -81,7 +81,7 @@ func RowMatcher(values wire.ParameterValues) (match func(row []byte) bool, err e
 	filtered := false
 	for _, filter := range rowFilters {
 		if values.Has(filter.name) && !filter.form.MatchString(values.Get(filter.name)) {
-			return nil, wire.BadRequest("it is "+filter.like, "no row can have this %s", filter.name)
+			return nil, wire.BadRequest("use "+filter.like, "the value of %s is not valid", filter.name)
 		}
 		filtered = filtered || values.Has(filter.name)
 	}

@@ -60,12 +60,12 @@ func (a *Authenticator) MaybeCaller(c *gin.Context) (caller hosted.Caller, shown
 		return caller, false, nil
 	case len(keys) > 1:
 		return caller, true, a.rejectKey(c, BadKey("send the header x-api-key once",
-			"the request shows more than one API key"))
+			"the request contains more than one API key"))
 	case a.Callers == nil:
 		return caller, true, a.rejectKey(c, BadKey("ask the node that gave you the key",
-			"this node has no issuers of its own, and gave no API keys"))
+			"this node has no issuers of its own, so it has not issued any API keys"))
 	case len(keys[0]) > maxAPIKey:
-		return caller, true, a.rejectKey(c, BadKey("copy the key again, as it was shown when it was made",
+		return caller, true, a.rejectKey(c, BadKey("copy the key again, exactly as it was shown when it was created",
 			"this is not an API key"))
 	}
 	if caller, err = a.Callers.Authenticate(keys[0]); err != nil {

@@ -26,8 +26,8 @@ func (a *Authenticator) WithAccounts(h wire.Handler) wire.Handler {
 			return refusal.ErrAccountsSealed
 		}
 		if a.Accounts == nil {
-			return wire.Refuse(http.StatusNotFound, "its operator can switch them on with accounts.url",
-				"this node has no accounts for people")
+			return wire.Refuse(http.StatusNotFound, "the node's operator can turn accounts on with accounts.url",
+				"this node does not offer accounts")
 		}
 		c.Writer.Header().Del("Access-Control-Allow-Origin")
 		RowOf(c) // changes are logged, and so are attempts
@@ -67,7 +67,8 @@ func (a *Authenticator) OfPerson(h PersonHandler, programs bool) wire.Handler {
 func (a *Authenticator) Person(c *gin.Context, programs bool) (*accounts.Session, error) {
 	s, err := a.Session(c)
 	if err == nil && s.Scopes != nil && !programs {
-		err = wire.Refuse(http.StatusForbidden, "do it in a browser, at /account", "programs may not do this")
+		err = wire.Refuse(http.StatusForbidden, "do it in a browser, at /account",
+			"programs are not allowed to do this")
 	}
 	return s, err
 }
@@ -81,7 +82,8 @@ func (a *Authenticator) Session(c *gin.Context) (*accounts.Session, error) {
 			RowOf(c).Account = s.Account
 		}
 		if err == nil && s.Scopes == nil {
-			return nil, wire.Refuse(http.StatusUnauthorized, "`mir login` gets one", "this is no program's token")
+			return nil, wire.Refuse(http.StatusUnauthorized, "run `mir login` to get a token",
+				"this is not a program's token")
 		}
 		return s, err
 	}

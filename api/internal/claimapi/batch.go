@@ -113,7 +113,7 @@ func parseItem(document []byte, tooLong bool) (*protocol.Claim, error) {
 func batchError(err error) error {
 	switch {
 	case errors.Is(err, errNotABatch):
-		return wire.BadRequest("send [claim, claim, …], or one claim a line", "%v", err)
+		return wire.BadRequest("send [claim, claim, …], or one claim per line", "%v", err)
 	case errors.Is(err, errByteOrderMark):
 		return wire.BadRequest("save it as UTF-8 without a byte order mark", "%v", err)
 	case errors.Is(err, errTooManyItems):

@@ -48,7 +48,8 @@ func (a *API) getClaim(c *gin.Context) error {
 		return err
 	}
 	if values.Has("domain") && !values.Has("fresh") {
-		return wire.BadRequest("send it with fresh=true, or leave it out: a claim ID is enough", "domain without fresh")
+		return wire.BadRequest("send it with fresh=true, or leave it out: a claim ID is enough",
+			"the parameter domain requires fresh=true")
 	}
 	covered := a.Coverage.Now()
 	fresh, err := a.freshen(c, values)
@@ -188,7 +189,7 @@ func (a *API) appendPage(
 // cursorProblem explains an invalid query. Only its cursor can be at fault after findQuery.
 func cursorProblem(err error) error {
 	if errors.Is(err, store.ErrInvalid) {
-		return wire.BadRequest("send the nextCursor of the page before, with the same filters",
+		return wire.BadRequest("send the nextCursor of the previous page, with the same filters",
 			"the cursor does not belong to this query")
 	}
 	return err
@@ -197,7 +198,7 @@ func cursorProblem(err error) error {
 func findQuery(values wire.ParameterValues) (query store.Query, err error) {
 	query = store.Query{Type: values.Get("type"), Cursor: values.Get("cursor"), Bytes: pageBytes}
 	if !values.Has("subject") && !values.Has("domain") {
-		return query, wire.BadRequest("name whose claims you want: ?subject= or ?domain=",
+		return query, wire.BadRequest("say whose claims you want with ?subject= or ?domain=",
 			"a node does not list everything that it holds")
 	}
 	if values.Has("subject") {
@@ -222,7 +223,7 @@ func findQuery(values wire.ParameterValues) (query store.Query, err error) {
 	}
 	if values.Has("after") && values.Has("before") && !query.After.Before(query.Before) {
 		return query, wire.BadRequest("after is the earlier bound, before the later one",
-			"no time is after %s and before %s", values.Get("after"), values.Get("before"))
+			"no time is both after %s and before %s", values.Get("after"), values.Get("before"))
 	}
 	query.Limit, err = wire.PageSize(values)
 	return query, err

@@ -64,14 +64,14 @@ func unknownEventMember(name string) error {
 	if near := nearest.Name(name, eventMembers); near != "" {
 		return wire.BadRequest("did you mean "+near+"?", "unknown member %.60q", name)
 	}
-	return wire.BadRequest("an event has "+strings.Join(eventMembers, ", ")+
-		" alone: there is no place for free text or other data", "unknown member %.60q", name)
+	return wire.BadRequest("an event has only "+strings.Join(eventMembers, ", ")+
+		", and cannot carry free text or other data", "unknown member %.60q", name)
 }
 
 func missingEventMember(name string) error {
 	hint := eventHint
 	if name == memberAt {
-		hint = "the time is signed, so say when it happened, with the time zone, as in 2026-12-18T15:30:00Z"
+		hint = "the time is signed, so say when the event happened, with the time zone, as in 2026-12-18T15:30:00Z"
 	}
 	return wire.BadRequest(hint, "%s is missing", name)
 }
@@ -127,10 +127,10 @@ func eventsError(err error, rows int) error {
 		return wire.BadRequest(fmt.Sprintf("send at most %d events at a time", wire.MaxBatch),
 			"too many events in one request")
 	case !errors.Is(err, io.EOF):
-		return wire.BadRequest("send [event, event, …], or one event a line",
+		return wire.BadRequest("send [event, event, …], or one event per line",
 			"the body is neither a JSON array nor NDJSON")
 	case rows == 0:
-		return wire.BadRequest(eventHint, "there is no event")
+		return wire.BadRequest(eventHint, "the request contains no events")
 	}
 	return nil
 }
@@ -150,10 +150,10 @@ func parseEvent(event *events.Event, document []byte) error {
 	v, err := strictjson.Parse(document, eventLimits)
 	if err != nil {
 		return &wire.Problem{Status: http.StatusBadRequest, Hint: eventHint, Cause: err,
-			Message: "the event is not valid JSON, or has a member twice"}
+			Message: "the event is not valid JSON, or has a duplicate member"}
 	}
 	if v.Kind() != strictjson.Object {
-		return wire.BadRequest(eventHint, "the event is %s, must be an object", v.Kind())
+		return wire.BadRequest(eventHint, "the event is %s, but must be an object", v.Kind())
 	}
 	for i := range v.Len() {
 		m := v.Member(i)
@@ -184,9 +184,9 @@ func notText(name string, kind strictjson.Kind) error {
 	case name == memberAt:
 		hint = `write it as text, as in "2026-12-18T15:30:00Z"; in PHP: $time->format(DATE_ATOM)`
 	default:
-		hint = "send the text alone: " + eventHint
+		hint = "send only the text: " + eventHint
 	}
-	return wire.BadRequest(hint, "%s is %s, must be a string", name, kind)
+	return wire.BadRequest(hint, "%s is %s, but must be a string", name, kind)
 }
 
 // complete returns the error for a member that is missing.

@@ -96,7 +96,7 @@ func tableProblem(f *eventlist.Fault) error {
 	return wire.BadRequest(asParameters.Replace(inParameters.Replace(hint)), "%s", asParameters.Replace(f.Discreet))
 }
 
-const tableHint = "the first line names the columns: userExternalId,eventType,occurredAt"
+const tableHint = "the first line must name the columns: userExternalId,eventType,occurredAt"
 
 // readTable reads the events of a body that is not JSON.
 func readTable(body []byte, options eventlist.Options) ([]partner.Row, error) {

@@ -19,8 +19,8 @@ func (a *API) freshen(c *gin.Context, values wire.ParameterValues) (*mirror.Fres
 		return nil, err
 	}
 	if !values.Has("domain") {
-		return nil, wire.BadRequest("name the domain whose node is to be asked: &domain=shop.example",
-			"fresh without a domain")
+		return nil, wire.BadRequest("name the domain whose node should be asked: &domain=shop.example",
+			"fresh=true requires the parameter domain")
 	}
 	domain, err := wire.DomainOf(values.Get("domain"))
 	if err != nil {

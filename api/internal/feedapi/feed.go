@@ -173,7 +173,8 @@ func (a *API) acknowledge(c *gin.Context, caller *hosted.Caller) (any, error) {
 	}
 	fingerprint = strings.ToLower(fingerprint)
 	if _, ok := wire.ParseHash(fingerprint); !ok {
-		return nil, wire.BadRequest("it is 64 hex digits, as in the alert", "this is not the fingerprint of a key")
+		return nil, wire.BadRequest("a fingerprint is 64 hex digits, as shown in the alert",
+			"this is not the fingerprint of a key")
 	}
 	if _, err := a.Domains.Domain(c.Request.Context(), caller.Issuer); err != nil {
 		return nil, err

@@ -18,8 +18,8 @@ import (
 	"mirnode/internal/strictjson"
 )
 
-var errByEmail = wire.BadRequest("name your own subject or userExternalId of the person",
-	"nobody is looked up by e-mail address")
+var errByEmail = wire.BadRequest("send the subject or the userExternalId that you use for the person",
+	"people cannot be looked up by email address")
 
 // readPerson reads whom a partner asks about, from the query or the body. signed allows the member link.
 func (a *API) readPerson(c *gin.Context, signed bool) (p client.Person, err error) {

@@ -15,8 +15,8 @@ import (
 const (
 	maxScopes = 8
 	// labelHint is an example of a request for an API key.
-	labelHint  = `send {"label":"…"}, and "scopes" and "expires" where you want them`
-	rotateHint = `send nothing, or {"overlapSeconds":86400} to have the old key refused a day later`
+	labelHint  = `send {"label":"…"}, optionally with "scopes" and "expires"`
+	rotateHint = `send an empty body, or {"overlapSeconds":86400} to keep the old key working for another day`
 )
 
 // listAPIKeys is GET /issuers/{issuerId}/api-keys.
@@ -75,7 +75,7 @@ func decodeRotation(document []byte) (overlap time.Duration, err error) {
 		return 0, err
 	}
 	if most := uint64(hosted.MaxOverlap / time.Second); *seconds > most {
-		return 0, wire.BadRequest(fmt.Sprintf("both keys are good for at most %d seconds", most),
+		return 0, wire.BadRequest(fmt.Sprintf("the two keys can overlap for at most %d seconds", most),
 			"overlapSeconds is %d", *seconds)
 	}
 	return time.Duration(*seconds) * time.Second, nil

@@ -13,7 +13,7 @@ import (
 
 const (
 	newKeyHint    = `send {"publicKey":"…","challenge":"…","signature":"…"}; /docs has an example`
-	revokeKeyHint = `send nothing, or {"compromisedAt":"2026-02-16T15:30:00Z"}`
+	revokeKeyHint = `send an empty body, or {"compromisedAt":"2026-02-16T15:30:00Z"}`
 	domainHint    = `send {"domain":"news.example"}`
 )
 

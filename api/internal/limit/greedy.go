@@ -32,8 +32,8 @@ const (
 )
 
 var errGreedy = &Exceeded{
-	RetryAfter: greedyFor, Message: "this client sends too much while others wait",
-	Hint: "send at most 50 requests at a time, and wait after a refusal as long as Retry-After says",
+	RetryAfter: greedyFor, Message: "this client is sending too many requests while others are waiting",
+	Hint: "send at most 50 requests at a time, and after a refusal wait for as long as Retry-After says",
 }
 
 // crowd notices whether several clients keep the node busy.

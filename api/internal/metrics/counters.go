@@ -60,10 +60,10 @@ func New() *Counters {
 	m.requests = counters("mir_http_requests_total", "Requests answered, by method, route and status.",
 		"method", "route", "status")
 	m.durations = to.NewHistogramVec(prometheus.HistogramOpts{
-		Name: "mir_http_request_duration_seconds", Help: "Time from a request's header to its answer.",
+		Name: "mir_http_request_duration_seconds", Help: "Time from receiving a request's header to answering it.",
 		Buckets: prometheus.ExponentialBuckets(0.00025, 4, 10),
 	}, []string{"route"})
-	m.InFlight = to.NewGauge(prometheus.GaugeOpts{Name: "mir_http_requests_in_flight", Help: "Requests under way."})
+	m.InFlight = to.NewGauge(prometheus.GaugeOpts{Name: "mir_http_requests_in_flight", Help: "Requests in progress."})
 	m.Refused = counters("mir_limited_total",
 		"Requests and batch items refused because a budget was used up, by budget.", "budget")
 	m.verdicts = counters("mir_verdicts_total",
@@ -71,11 +71,11 @@ func New() *Counters {
 	m.kept = counters("mir_claims_submitted_total",
 		"Claims stored (new) and claims that were stored before (duplicate).", "outcome")
 	m.Served = counter("mir_peer_bytes_served_total",
-		"Bytes of tiles, entries and records answered, before compression.")
+		"Bytes of tiles, entries and records served, before compression.")
 	m.Hints = counter("mir_hints_received_total", "Hints received over HTTP.")
 	m.Cosigned = counter("mir_cosigned_total", "Checkpoints of other logs that were cosigned on request.")
-	m.Written = counters("mir_assertions_written_total", "Writes of issuers by outcome: created, superseded, revoked, "+
-		"edited; duplicate for what was written before.", "outcome")
+	m.Written = counters("mir_assertions_written_total", "Writes by issuers, by outcome: created, superseded, "+
+		"revoked, edited, or duplicate for a repeated write.", "outcome")
 	lookups := counters("mir_assertion_lookups_total",
 		"Look-ups of files, by what was found: none, found, conflict; batch for many at once.", "result")
 	m.Lookups = Lookups{

@@ -18,11 +18,11 @@ func (a *API) withAccounts(order orderHandler) orderHandler {
 			return nil, wire.Refuse(http.StatusConflict,
 				"put the right key into accounts.key_file, which the node's log "+
 					"names, and restart the node",
-				"the accounts cannot be read: the master key is missing, or another one")
+				"the accounts cannot be read, because the master key is missing or wrong")
 		}
 		if a.Accounts == nil {
-			return nil, wire.Refuse(http.StatusNotFound, "set accounts.url to switch them on",
-				"this node has no accounts for people")
+			return nil, wire.Refuse(http.StatusNotFound, "set accounts.url to turn accounts on",
+				"this node does not offer accounts")
 		}
 		return order(r)
 	}

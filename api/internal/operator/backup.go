@@ -19,10 +19,11 @@ func (a *API) adminBackup(w http.ResponseWriter, r *http.Request) {
 	case err == nil:
 		a.logOperator(r, http.StatusOK)
 	case !out.begun:
-		a.operatorFail(w, r, wire.Refuse(http.StatusInternalServerError, "`mir status` may say more", "no backup: %v",
+		a.operatorFail(w, r, wire.Refuse(http.StatusInternalServerError, "`mir status` may say more",
+			"the backup failed: %v",
 			err))
 	default:
-		a.Logger.Error("a backup was cut off", "error", err)
+		a.Logger.Error("a backup was interrupted", "error", err)
 		panic(http.ErrAbortHandler) // the client must not take it for all
 	}
 }

@@ -17,13 +17,15 @@ type budgetMetrics struct {
 func newBudgetMetrics(a *API) *budgetMetrics {
 	describe := func(name, help string) *prometheus.Desc { return prometheus.NewDesc(name, help, nil, nil) }
 	return &budgetMetrics{
-		api:       a,
-		stored:    describe("mir_budget_strangers_bytes", "Bytes that strangers have stored since midnight UTC."),
-		limit:     describe("mir_budget_strangers_limit_bytes", "Their daily limit; 0 for no limit."),
+		api:    a,
+		stored: describe("mir_budget_strangers_bytes", "Bytes that strangers have stored since midnight UTC."),
+		limit: describe("mir_budget_strangers_limit_bytes",
+			"The daily limit on bytes that strangers can store; 0 for no limit."),
 		refused:   describe("mir_budget_refusals_total", "Records refused or postponed for lack of space."),
 		postponed: describe("mir_budget_postponed_records", "Mirrored records that are waiting for a storage budget."),
 		daysLeft: describe("mir_disk_days_left",
-			"Days until only the disk's reserve is free, at the last day's growth; +Inf if that is not in sight."),
+			"Days until only the disk's reserve is free, at the last day's rate of growth; +Inf if that is "+
+				"not in sight."),
 	}
 }
 

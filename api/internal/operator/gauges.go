@@ -33,20 +33,20 @@ func (a *API) registerGauges() {
 	}
 	gauge("mir_store_claims", "Claims held.", func() float64 { return float64(a.Store.Stats().Claims) })
 	gauge("mir_store_erased", "Claims erased.", func() float64 { return float64(a.Store.Stats().Erased) })
-	gauge("mir_store_read_only", "1 while the store takes no claims.",
+	gauge("mir_store_read_only", "1 while the store accepts no claims.",
 		func() float64 { return boolValue(a.Status.StoreFault() != nil) })
 	count("mir_store_damage_total", "Requests that found damage in the store's files.", a.Wire.Damage.Reports)
-	gauge("mir_store_damaged_records", "Damaged records that are not repaired yet.",
+	gauge("mir_store_damaged_records", "Damaged records that have not been repaired yet.",
 		func() float64 { return float64(a.Store.Stats().Damaged) })
 	gauge("mir_store_log_bytes", "Bytes of the log in use.",
 		func() float64 { return float64(a.Store.Stats().LogBytes) })
 	gauge("mir_store_index_bytes", "Bytes of the index in use.",
 		func() float64 { return float64(a.Store.Stats().IndexBytes) })
-	gauge("mir_store_queue", "Submissions that wait to be written.",
+	gauge("mir_store_queue", "Submissions waiting to be written.",
 		func() float64 { return float64(a.Store.Stats().QueueLength) })
 	count("mir_key_lookups_total", "Domains asked for their keys.", func() int64 { return a.Keys.Stats().Lookups })
 	count("mir_key_cache_hits_total", "Keys found in the cache.", func() int64 { return a.Keys.Stats().Hits })
-	count("mir_key_busy_total", "Look-ups refused because too many were under way.",
+	count("mir_key_busy_total", "Look-ups refused because too many were in progress.",
 		func() int64 { return a.Keys.Stats().BusyRefusals })
 	gauge("mir_key_cached_domains", "Domains whose keys are in the cache.",
 		func() float64 { return float64(a.Keys.Stats().CachedDomains) })
@@ -82,7 +82,7 @@ func newLogMetrics(a *API) *logMetrics {
 	}
 	return &logMetrics{
 		api:     a,
-		entries: perLog("mir_log_entries", "Entries held of a log, the node's own included."),
+		entries: perLog("mir_log_entries", "Entries of a log that this node holds, including its own log."),
 		signed:  perLog("mir_log_checkpoint_entries", "Entries of the newest checkpoint whose entries are all held."),
 		unprocessed: perLog("mir_log_unsettled_entries", "Entries held whose records have not been fetched and "+
 			"verified yet."),
@@ -174,10 +174,11 @@ func (a *API) machineMetrics() []prometheus.Collector {
 		gauge("mir_ready", "1 while /readyz answers 200.", func() float64 {
 			return map[bool]float64{true: 1}[a.Status.Readiness(context.Background()).Ready]
 		}),
-		gauge("mir_disk_free_bytes", "Free on the disk of data_dir.",
+		gauge("mir_disk_free_bytes", "Free space on the disk of data_dir.",
 			func() float64 { return float64(a.machine().DiskFree) }),
-		gauge("mir_disk_bytes", "The size of that disk.", func() float64 { return float64(a.machine().DiskBytes) }),
-		gauge("mir_certificate_end_timestamp_seconds", "When tls.cert ends; 0 without one.",
+		gauge("mir_disk_bytes", "The size of the disk of data_dir.",
+			func() float64 { return float64(a.machine().DiskBytes) }),
+		gauge("mir_certificate_end_timestamp_seconds", "When tls.cert expires; 0 if there is no certificate.",
 			func() float64 { return float64(max(0, a.machine().CertificateEnds.Unix())) }),
 		gauge("mir_revocations_file_failing", "1 while the file of revocations cannot be read or written.",
 			func() float64 { return boolValue(a.machine().RevocationsError != "") }),
@@ -215,12 +216,13 @@ type mailMetrics struct {
 func newMailMetrics(a *API) *mailMetrics {
 	describe := func(name, help string) *prometheus.Desc { return prometheus.NewDesc(name, help, nil, nil) }
 	return &mailMetrics{
-		api:     a,
-		sent:    describe("mir_mail_sent_total", "Mails that the mail server accepted."),
-		failed:  describe("mir_mail_failures_total", "Failed attempts to send a mail, including retried ones."),
-		dropped: describe("mir_mail_dropped_total", "Mails that were given up."),
-		waiting: describe("mir_mail_waiting", "Alerts in the outbox, and other mails that wait for a retry."),
-		failing: describe("mir_mail_failing", "1 from a failure of the mail server until it accepts a mail again."),
+		api:  a,
+		sent: describe("mir_mail_sent_total", "Emails that the mail server accepted."),
+		failed: describe("mir_mail_failures_total",
+			"Failed attempts to send an email, including those that were retried."),
+		dropped: describe("mir_mail_dropped_total", "Emails that were dropped because they could not be sent."),
+		waiting: describe("mir_mail_waiting", "Alerts in the outbox, and other emails waiting for a retry."),
+		failing: describe("mir_mail_failing", "1 from a failure of the mail server until it accepts an email again."),
 	}
 }
 

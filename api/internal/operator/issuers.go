@@ -21,7 +21,7 @@ type issuerOrder func(r *http.Request, id string) (any, error)
 func (a *API) withIssuers(order issuerOrder) orderHandler {
 	return func(r *http.Request) (any, error) {
 		if a.Issuers == nil {
-			return nil, wire.Refuse(http.StatusNotFound, "give it a domain in its settings",
+			return nil, wire.Refuse(http.StatusNotFound, "give the node a domain in its settings",
 				"this node has no issuers of its own")
 		}
 		id := r.PathValue("issuerId")
@@ -99,7 +99,8 @@ func (a *API) adminStatus(r *http.Request, id string) (any, error) {
 	}
 	badge := protocol.IssuerStatus(status)
 	if !slices.Contains(badges, badge) {
-		return nil, wire.BadRequest(fmt.Sprintf("a status is one of %q", badges), "%.60q is no status", status)
+		return nil, wire.BadRequest(fmt.Sprintf("the status must be one of %q",
+			badges), "%.60q is not a status", status)
 	}
 	if _, err := a.Standing.SetStatus(r.Context(), id, badge, reason); err != nil {
 		return nil, err
@@ -111,7 +112,8 @@ func (a *API) adminStatus(r *http.Request, id string) (any, error) {
 func (a *API) adminPlan(r *http.Request, id string) (any, error) {
 	var plan string
 	var until time.Time
-	err := readOrder(r, `send {"plan":"newsroom"}, or "" for none; with "until":"2027-01-01T00:00:00Z" it ends`,
+	err := readOrder(r,
+		`send {"plan":"newsroom"}, or "" for no plan; add "until":"2027-01-01T00:00:00Z" to make the plan expire`,
 		wire.Shape{
 			{Name: "plan", Required: true, Take: wire.TakeText(&plan)}, {Name: "until", Take: wire.TakeTime(&until)},
 		})

@@ -78,7 +78,7 @@ func refuseBrowser(r *http.Request) error {
 			"the operator's routes do not answer web pages")
 	}
 	if !operatorHost(r) {
-		return wire.Refuse(http.StatusForbidden, "name the address, or localhost",
+		return wire.Refuse(http.StatusForbidden, "use the IP address or localhost",
 			"the operator's routes do not answer to this host name")
 	}
 	if kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); mustBeJSON(r) &&

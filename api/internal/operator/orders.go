@@ -54,8 +54,8 @@ func (a *API) peerOrder(
 			return nil, err
 		}
 		if a.Federation == nil {
-			return nil, wire.Refuse(http.StatusNotFound, "give it a domain, and peers in its settings; to refuse "+
-				"the claims of a domain, use `mir admin block`",
+			return nil, wire.Refuse(http.StatusNotFound, "give the node a domain and peers in its settings; to "+
+				"refuse the claims of a domain, use `mir admin block`",
 				"this node has no peers")
 		}
 		done, err := carryOut(r, domain)

@@ -59,14 +59,15 @@ func parseHints(document []byte) (from string, hints []planner.Hint, err error) 
 		}
 	}
 	if len(body.Hints) > maxHints {
-		return "", nil, wire.BadRequest(hint, "%d hints, must be at most %d", len(body.Hints), maxHints)
+		return "", nil, wire.BadRequest(hint, "there are %d hints, but at most %d are allowed",
+			len(body.Hints), maxHints)
 	}
 	hints = make([]planner.Hint, len(body.Hints))
 	for i, h := range body.Hints {
 		origin, ok := wire.ParseHash(h.Origin)
 		root, err := hex.DecodeString(h.Root)
 		if !ok || err != nil || len(root) != len(hints[i].Root) {
-			return "", nil, wire.BadRequest(hint, "hint %d has no origin or root as it must be", i)
+			return "", nil, wire.BadRequest(hint, "hint %d has a missing or invalid origin or root", i)
 		}
 		hints[i] = planner.Hint{Origin: planner.OriginID(origin), Size: h.Size, Root: [4]byte(root)}
 	}
@@ -94,7 +95,7 @@ func (a *API) nodeDescriptor(c *gin.Context) error {
 		own = a.Federation.Descriptor()
 	}
 	if own == nil {
-		return wire.Refuse(http.StatusNotFound, "it has no domain, or no peers; GET /node describes it",
+		return wire.Refuse(http.StatusNotFound, "the node has no domain or no peers; GET /node describes it",
 			"this node has no descriptor")
 	}
 	document := wire.NewAsset(own.Raw(), wire.JSONType[0])
@@ -113,7 +114,7 @@ var sizeType = []string{"text/x.tlog.size"}
 // tlog-witness).
 func (a *API) addCheckpoint(c *gin.Context) error {
 	if a.Federation == nil {
-		return a.witnessAnswer(c, http.StatusNotFound, []byte("this node is no witness\n"))
+		return a.witnessAnswer(c, http.StatusNotFound, []byte("this node is not a witness\n"))
 	}
 	body, err := a.Wire.ReadBody(c)
 	if err != nil {
@@ -127,9 +128,9 @@ func (a *API) addCheckpoint(c *gin.Context) error {
 	answer, status, err := a.Federation.AddCheckpoint(ctx, body)
 	switch {
 	case status == 0 || status == http.StatusOK && err != nil:
-		return errors.Join(err, errors.New("the witness gave no answer"))
+		return errors.Join(err, errors.New("the witness did not answer"))
 	case status == http.StatusBadRequest && bytes.HasPrefix(body, []byte("old ")) && !bytes.Contains(body, []byte("\n")):
-		answer = []byte("the request has no line ends; " + refusal.LostLineEnds + "\n")
+		answer = []byte("the request has no line breaks; " + refusal.LostLineEnds + "\n")
 	case len(answer) == 0 && err != nil:
 		answer = append([]byte(err.Error()), '\n') // for the client
 	}

@@ -25,7 +25,8 @@ func (a *API) logList(c *gin.Context) error {
 	case err != nil:
 		return err
 	case list == nil:
-		return wire.Refuse(http.StatusNotFound, "it has no domain; GET /node describes it", "this node has no log list")
+		return wire.Refuse(http.StatusNotFound, "the node has no domain; GET /node describes it",
+			"this node has no log list")
 	}
 	wire.WriteBody(c, http.StatusOK, wire.PlainText, list)
 	return nil

@@ -82,7 +82,7 @@ func (a *API) checkpoint(c *gin.Context) error {
 	}
 	if len(note) == 0 {
 		return wire.Refuse(http.StatusNotFound, "ask again later, or ask the log's own node",
-			"no such checkpoint of this log is held yet")
+			"this node does not hold such a checkpoint of this log yet")
 	}
 	answer := wire.NewAsset(note, wire.PlainText[0])
 	answer.Serve(c, checkpointCaching)
@@ -126,7 +126,7 @@ func (a *API) tile(c *gin.Context) error {
 	}
 	a.Limit.PeerReads.Release()
 	if errors.Is(err, store.ErrNotFound) {
-		return wire.Refuse(http.StatusNotFound, "its checkpoint has the log's size",
+		return wire.Refuse(http.StatusNotFound, "the log's checkpoint shows its size",
 			"the log has not reached this tile")
 	}
 	if err != nil {
@@ -190,7 +190,7 @@ func entryRange(c *gin.Context) (start, end uint64, err error) {
 		return 0, 0, err
 	}
 	if start > end {
-		return 0, 0, wire.BadRequest("start is the first index, end the one past the last", "start is after end")
+		return 0, 0, wire.BadRequest("start is the first index, and end is one past the last", "start is after end")
 	}
 	return start, min(end, start+MaxEntries), nil
 }
@@ -201,7 +201,7 @@ func indexParameter(values wire.ParameterValues, name string, fallback uint64) (
 	}
 	index, err := strconv.ParseUint(values.Get(name), 10, 64)
 	if err != nil || index > translog.MaxSize {
-		return 0, wire.BadRequest(name+" is the index of an entry, from 0", "%s is not a number that an entry can have",
+		return 0, wire.BadRequest(name+" is the index of an entry, counted from 0", "%s is not a valid entry index",
 			name)
 	}
 	return index, nil

@@ -105,7 +105,8 @@ func (a *API) readFetch(c *gin.Context) ([][32]byte, error) {
 		return nil, wire.BadRequest(hint, "%v", err)
 	}
 	if len(body.Records) == 0 || len(body.Records) > MaxFetch {
-		return nil, wire.BadRequest(hint, "%d records, must be 1 to %d", len(body.Records), MaxFetch)
+		return nil, wire.BadRequest(hint, "the request names %d records, but must name 1 to %d",
+			len(body.Records), MaxFetch)
 	}
 	hashes := make([][32]byte, len(body.Records))
 	for i, record := range body.Records {

@@ -22,7 +22,8 @@ func (a *API) readyz(c *gin.Context) error {
 		return wire.WriteValue(c, http.StatusOK, answer)
 	}
 	c.Writer.Header()["Retry-After"] = []string{"10"}
-	answer.Error, answer.Hint = "the node cannot take claims now", "reads may still work; try submissions again later"
+	answer.Error, answer.Hint = "the node cannot accept claims right now",
+		"reads may still work; try submissions again later"
 	return wire.WriteValue(c, http.StatusServiceUnavailable, answer)
 }
 
@@ -44,7 +45,7 @@ const (
 func (a *API) Readiness(ctx context.Context) client.Readiness {
 	check := storeCheck(errors.Join(a.StoreFault(), a.Wire.Damage.Found()))
 	if n := a.Store.Stats().Damaged; check.OK && n > 0 { // other records are readable, and new ones are taken
-		check.Detail = fmt.Sprintf("damaged records that are not repaired yet: %d", n)
+		check.Detail = fmt.Sprintf("damaged records that have not been repaired yet: %d", n)
 	}
 	answer := client.Readiness{Ready: true, Checks: []client.Check{check}}
 	if status, ok := a.LogStatus(); ok {

@@ -57,7 +57,7 @@ func parseOther(body []byte, notAClaim *protocol.Error) (verdict.Document, error
 	}
 	if bytes.Contains(body, receiptPrefix) && bytes.Contains(body, []byte(`"claimId"`)) {
 		notAClaim = new(*notAClaim)
-		notAClaim.Hint = "this is a node's answer: send the text of its member receipt, or the claim"
+		notAClaim.Hint = "this is a node's response; send the text of its receipt member, or the claim itself"
 	}
 	return verdict.Document{}, notAClaim
 }
@@ -97,7 +97,7 @@ func asStatement(document []byte) (protocol.Statement, error) {
 		}
 		statement, ok := record.(protocol.Statement)
 		if !ok {
-			return nil, fmt.Errorf("a record of the kind %s is no statement", s.kind)
+			return nil, fmt.Errorf("a record of the kind %s is not a statement", s.kind)
 		}
 		return statement, nil
 	}

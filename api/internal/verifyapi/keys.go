@@ -30,7 +30,7 @@ func (a *API) domainKeys(c *gin.Context) error {
 	}
 	history, next, err := a.Store.Observations(c.Request.Context(), domain, maxHistory, values.Get("history"))
 	if errors.Is(err, store.ErrInvalid) {
-		return wire.BadRequest("send the historyNext of the answer before, for the same domain",
+		return wire.BadRequest("send the historyNext of the previous response for the same domain",
 			"history is not a cursor of this domain")
 	}
 	if err != nil {

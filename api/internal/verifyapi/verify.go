@@ -45,7 +45,7 @@ func policyOf(c *gin.Context) (verifier.Policy, error) {
 	if values.Has("maxAge") {
 		policy.MaxAge, err = time.ParseDuration(values.Get("maxAge"))
 		if err != nil || policy.MaxAge <= 0 {
-			return policy, wire.BadRequest("as in 90s, 15m or 24h", "maxAge is not a positive duration")
+			return policy, wire.BadRequest("write it like 90s, 15m or 24h", "maxAge is not a positive duration")
 		}
 	}
 	if values.Has("expectDomain") {

@@ -8,7 +8,7 @@ import (
 	"mirnode/words"
 )
 
-var errNoFile = wire.BadRequest("name the file by its SHA-256", "this link is that of a claim, which has no copies")
+var errNoFile = wire.BadRequest("name the file by its SHA-256", "this link points to a claim, which has no copies")
 
 // alikePage is POST /a/{id}: the share page, with the files that look like the one whose codes the
 // body has.

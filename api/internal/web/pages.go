@@ -98,7 +98,8 @@ func unreceived(c *gin.Context) error {
 // securityText is GET /.well-known/security.txt (RFC 9116).
 func (a *API) securityText(c *gin.Context) error {
 	if a.Contact == "" {
-		return wire.Refuse(http.StatusNotFound, "the setting is contact", "the operator of this node names no contact")
+		return wire.Refuse(http.StatusNotFound, "the operator can add one with the setting contact",
+			"the operator of this node has not given a contact")
 	}
 	expires := a.Now().UTC().Truncate(24*time.Hour).AddDate(0, 0, 30).Format(time.RFC3339)
 	wire.WriteBody(c, http.StatusOK, []string{"text/plain; charset=utf-8"},

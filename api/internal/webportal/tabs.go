@@ -73,7 +73,7 @@ func portalAssertion(a *API, c *gin.Context, v *portal.View) error {
 		return err
 	}
 	if issuer := &one.Assertion.Issuer; issuer.ID != v.Issuer.ID && issuer.Party() != v.Issuer.ID {
-		return wire.Refuse(http.StatusNotFound, "see /a/"+one.Assertion.ID, "the assertion is another issuer's")
+		return wire.Refuse(http.StatusNotFound, "see /a/"+one.Assertion.ID, "the assertion belongs to another issuer")
 	}
 	v.Assertions = []client.Assertion{one.Assertion}
 	return nil

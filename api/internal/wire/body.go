@@ -137,7 +137,8 @@ func ignoreUnsupported(err error) error {
 // sets by default.
 func checkMediaType(h http.Header) error {
 	if coding := h.Get("Content-Encoding"); coding != "" && !strings.EqualFold(coding, "identity") {
-		return Refuse(http.StatusUnsupportedMediaType, "send it as it is", "the body is compressed (%.40q)", coding)
+		return Refuse(http.StatusUnsupportedMediaType, "send the body uncompressed",
+			"the body is compressed (%.40q)", coding)
 	}
 	label := h.Get("Content-Type")
 	switch label {
@@ -189,10 +190,11 @@ func TooLarge(limit int64) error {
 	case translog.MaxReceiptBytes:
 		return &Problem{Status: http.StatusRequestEntityTooLarge, Code: protocol.InvalidSchema,
 			Hint: "put less into metadata",
-			Message: fmt.Sprintf("the body is larger than a claim may be (%d bytes), and than a receipt (%d bytes)",
+			Message: fmt.Sprintf("the body exceeds the limits for both a claim (%d bytes) and a receipt (%d bytes)",
 				protocol.MaxClaimBytes, limit)}
 	}
-	return Refuse(http.StatusRequestEntityTooLarge, "send less at a time", "the body is larger than %d bytes", limit)
+	return Refuse(http.StatusRequestEntityTooLarge, "send less data at a time",
+		"the body is larger than %d bytes", limit)
 }
 
 // MaxAccountBody bounds a body about accounts, in bytes. A new passkey takes the most.

@@ -32,7 +32,8 @@ func (srv *Server) ClientAddress(c *gin.Context) netip.Addr {
 			attributes = append(attributes, slog.String("value", unreadable))
 		}
 		srv.Logger.LogAttrs(c.Request.Context(), slog.LevelWarn,
-			"a trusted proxy's "+forwardedHeader+" holds no address: its clients share one client's limits",
+			"a trusted proxy's "+forwardedHeader+" header contains no address, so the proxy's clients share one "+
+				"client's limits",
 			attributes...)
 	}
 	return client

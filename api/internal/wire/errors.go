@@ -27,13 +27,14 @@ import (
 
 // errDamaged is the error for one record that is stored and cannot be read.
 var errDamaged = Unavailable(time.Minute,
-	"ask another node for it; this one fetches it again from its peers, and takes it from you as well",
+	"ask another node for the record; this node will fetch it again from its peers, or you can submit it again",
 	"this record is damaged on this node's disk")
 
 // ErrMayBeDamaged is the error for an ID that is not found while there are damaged records whose
 // IDs are unknown.
-var ErrMayBeDamaged = Unavailable(time.Minute, "ask another node; this one fetches them again from its peers",
-	"this node cannot tell whether it has this: records on its disk are damaged")
+var ErrMayBeDamaged = Unavailable(time.Minute,
+	"ask another node; this node will fetch the damaged records again from its peers",
+	"this node cannot tell whether it has this record, because records on its disk are damaged")
 
 // problems map errors to answers. The first that matches counts.
 var problems = []func(err error) *Problem{
@@ -60,32 +61,33 @@ var problems = []func(err error) *Problem{
 	is(feed.ErrSealed, Unavailable(time.Minute, "ask the node's operator", "%v", feed.ErrSealed)),
 	as(func(e history.Refusal) *Problem {
 		return Refuse(http.StatusBadRequest,
-			"a link is for a domain's own subject, and signed with a key that it publishes", "%s", e)
+			"a link must be for one of the domain's own subjects, and signed with a key that the domain publishes",
+			"%s", e)
 	}),
-	is(history.ErrCursor, Refuse(http.StatusBadRequest, "send the nextCursor of the page before", "%v",
+	is(history.ErrCursor, Refuse(http.StatusBadRequest, "send the nextCursor of the previous page", "%v",
 		history.ErrCursor)),
-	is(history.ErrNotNamed, Refuse(http.StatusForbidden, "ask its operator to name your node in peers.domains, and "+
-		"check your clock", "%v", history.ErrNotNamed)),
+	is(history.ErrNotNamed, Refuse(http.StatusForbidden,
+		"ask this node's operator to add your node to peers.domains, and check your clock", "%v", history.ErrNotNamed)),
 	is(audit.ErrNotWritten, Unavailable(30*time.Second, "send the same request again later",
 		"the node cannot write its access log now")),
 	as(func(e *protocol.UnreachableError) *Problem {
 		wait := max(time.Second, e.RetryAfter)
 		if fault, ok := errors.AsType[*discovery.WebServerError](e); ok {
 			cause, advice, advised := strings.Cut(fault.Cause, "; ")
-			hint := fmt.Sprintf("`mir domain check %s` shows more; this is no verdict: "+
-				"send the same request again when that is fixed", e.Domain)
+			hint := fmt.Sprintf("`mir domain check %s` shows more; this is not a verdict, so send the same request "+
+				"again once the problem is fixed", e.Domain)
 			if advised {
 				hint = advice + "; " + hint
 			}
 			return Unavailable(wait, hint, "the keys of %s cannot be looked up now: %s", e.Domain, cause)
 		}
-		return Unavailable(wait, "this is temporary and no verdict; send the same request again later",
+		return Unavailable(wait, "this is temporary and not a verdict; send the same request again later",
 			"the keys of %s cannot be looked up now", e.Domain)
 	}),
 	as(func(e *store.ErasedError) *Problem {
 		return &Problem{
 			Status: http.StatusGone, Message: "this claim was erased",
-			Hint: "it will not come back; the reason says why", reason: e.Reason, erasedAt: e.At,
+			Hint: "the erasure is permanent; see the reason for details", reason: e.Reason, erasedAt: e.At,
 		}
 	}),
 	func(err error) *Problem {
@@ -95,26 +97,26 @@ var problems = []func(err error) *Problem{
 		return nil
 	},
 	is(store.ErrNotFound, Refuse(http.StatusNotFound, "check the ID; another node may have it",
-		"nothing with this ID is kept here")),
+		"this node has no record with this ID")),
 	is(store.ErrIndexing, Unavailable(5*time.Second,
 		"nothing is lost; send the same request again in a moment, or to another node",
-		"the node is rebuilding its index, which was found damaged")),
+		"the node is rebuilding its index, which was damaged")),
 	is(kv.ErrUnavailable, Unavailable(time.Second, "send the same request again",
 		"the node's database is not available")),
 	is(store.ErrReadOnly, Unavailable(30*time.Second,
 		"look-ups still work; send the same request again later, or to another node", "the node is read-only now")),
 	as(stoppedLog),
 	is(store.ErrNotConfirmed, Unavailable(5*time.Second,
-		"look-ups work; send the same request again, or to another node. "+
-			"It goes on by itself as soon as a peer answers",
-		"the node takes nothing new yet: it asks its peers where its local log ends")),
+		"look-ups still work; send the same request again, or to another node. This node resumes automatically as "+
+			"soon as a peer answers",
+		"the node is not accepting new records yet, because it is asking its peers where its local log ends")),
 	is(store.ErrFull, Unavailable(time.Hour,
-		"look-ups work; leave out what is the node's alone, such as a note, or ask its operator",
-		"the node has reached its limit for this")),
+		"look-ups still work; leave out anything that only this node stores, such as a note, or ask its operator",
+		"the node has reached its limit for this kind of data")),
 	is(store.ErrClosed, Unavailable(5*time.Second, "send the same request again later, or to another node",
 		"the node is stopping")),
 	as(func(e *http.MaxBytesError) *Problem {
-		return Refuse(http.StatusRequestEntityTooLarge, "send less at a time", "the body is larger than %d bytes",
+		return Refuse(http.StatusRequestEntityTooLarge, "send less data at a time", "the body is larger than %d bytes",
 			e.Limit)
 	}),
 	is(os.ErrDeadlineExceeded, Refuse(http.StatusRequestTimeout, "send the whole body at once",
@@ -123,7 +125,7 @@ var problems = []func(err error) *Problem{
 	is(context.DeadlineExceeded, Unavailable(5*time.Second, "send the same request again",
 		"the node did not finish in time")),
 	is(context.Canceled, Unavailable(5*time.Second, "send the same request again",
-		"the node is stopping, or you went away")),
+		"the node is stopping, or the client disconnected")),
 }
 
 // refusalStatuses are the statuses for the refusals of the rules under internal/.
@@ -137,8 +139,8 @@ var refusalStatuses = map[refusal.Kind]int{
 
 // stoppedLog says why the node's local log takes nothing, and what its operator can do.
 func stoppedLog(e *store.StoppedError) *Problem {
-	p := Unavailable(cmp.Or(e.After, 5*time.Minute), "look-ups work; send the same request to another node", "%s",
-		"the node takes nothing new: "+e.Why)
+	p := Unavailable(cmp.Or(e.After, 5*time.Minute), "look-ups still work; send the same request to another node", "%s",
+		"the node is not accepting new records: "+e.Why)
 	if e.Do != "" {
 		p.Hint += ". For the node's operator: " + e.Do
 	}

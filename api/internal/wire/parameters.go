@@ -28,7 +28,7 @@ func ParseArtifact(s string) (artifact [32]byte, ok bool) {
 // OneOf refuses a parameter that has none of these values.
 func (p ParameterValues) OneOf(name string, allowed ...string) error {
 	if p.Has(name) && !slices.Contains(allowed, p.Get(name)) {
-		return BadRequest("it is one of "+strings.Join(allowed, ", "), "%s is %.40q", name, p.Get(name))
+		return BadRequest("use one of "+strings.Join(allowed, ", "), "%s is %.40q", name, p.Get(name))
 	}
 	return nil
 }
@@ -37,7 +37,8 @@ func (p ParameterValues) OneOf(name string, allowed ...string) error {
 func CursorNumber(text string) (uint64, error) {
 	n, err := strconv.ParseUint(text, 10, 63)
 	if err != nil {
-		return 0, BadRequest("send the cursor of an earlier answer, or 0 for the beginning", "this is not a cursor")
+		return 0, BadRequest("send the cursor from an earlier response, or 0 to start at the beginning",
+			"this is not a cursor")
 	}
 	return n, nil
 }
@@ -55,7 +56,7 @@ func PageSize(values ParameterValues) (int, error) {
 	}
 	limit, err := strconv.Atoi(values.Get("limit"))
 	if err != nil || limit < 1 || limit > MaxPage {
-		return 0, BadRequest("limit is a number from 1 to "+strconv.Itoa(MaxPage), "limit is out of bounds")
+		return 0, BadRequest("limit must be a number from 1 to "+strconv.Itoa(MaxPage), "limit is out of bounds")
 	}
 	return limit, nil
 }
@@ -71,7 +72,7 @@ func TimeParameter(values ParameterValues, name string) (time.Time, error) {
 	}
 	if err != nil {
 		return t, BadRequest("as in "+name+"=2026-02-16T15:30:00Z; in a URL + is written %2B",
-			"%s is not a time with a zone (RFC 3339), nor a date", name)
+			"%s is neither a time with a zone (RFC 3339) nor a date", name)
 	}
 	if t.UTC().Year() <= 1 {
 		return t, BadRequest("leave "+name+" out to have no bound", "%s is a time before the year 2", name)
@@ -86,7 +87,8 @@ func DomainOf(s string) (string, error) {
 		return domain, nil
 	}
 	message := "this is not a domain"
-	hint := "as in shop.example: letters, digits and hyphens, no IP address, no dot at the end"
+	hint := "write it like shop.example, with letters, digits and hyphens; an IP address or a trailing dot " +
+		"is not allowed"
 	if invalid, ok := errors.AsType[*protocol.Error](err); ok {
 		message, hint = invalid.Message, cmp.Or(invalid.Hint, hint)
 	}

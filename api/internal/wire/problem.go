@@ -56,8 +56,9 @@ func BadRequest(hint, format string, args ...any) error {
 // ServerFault returns the answer to a fault of the node, which tells the client nothing of the
 // cause.
 func ServerFault(requestID string) *Problem {
-	return Refuse(http.StatusInternalServerError, "try again; if it stays, tell the operator the request ID "+
-		requestID, "the node failed")
+	return Refuse(http.StatusInternalServerError,
+		"try again; if the problem persists, give the operator the request ID "+
+			requestID, "the node ran into an internal error")
 }
 
 // SetRetryAfter sets the header Retry-After, if waiting helps.

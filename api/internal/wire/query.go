@@ -100,7 +100,7 @@ func parameterHint(name string, known []string) string {
 	if near := nearest.Name(name, known); near != "" {
 		return fmt.Sprintf("did you mean %q?", near)
 	}
-	return "this route knows " + strings.Join(known, ", ")
+	return "this route accepts " + strings.Join(known, ", ")
 }
 
 // Origins returns the logs that a parameter names, separated by commas, or nil if it is absent.
@@ -108,7 +108,7 @@ func Origins(values ParameterValues, name string) ([]string, error) {
 	if !values.Has(name) {
 		return nil, nil
 	}
-	const hint = "name each log by its origin, such as node1.example.com/mir, and separate them by commas"
+	const hint = "name each log by its origin, such as node1.example.com/mir, and separate the origins with commas"
 	origins := strings.Split(values.Get(name), ",")
 	if len(origins) > client.MaxProvedLogs {
 		return nil, BadRequest("send several requests", "%s names more than %d logs", name, client.MaxProvedLogs)

@@ -39,7 +39,7 @@ func ReadShape(document []byte, limits strictjson.Limits, hint string, s Shape) 
 		return &Problem{Status: http.StatusBadRequest, Message: err.Error(), Hint: hint, Cause: err}
 	}
 	if v.Kind() != strictjson.Object {
-		return BadRequest(hint, "the body is %s, must be an object", v.Kind())
+		return BadRequest(hint, "the body is %s, but must be an object", v.Kind())
 	}
 	return s.Read(v, "", hint)
 }
@@ -108,7 +108,7 @@ func memberOf(where, name string) string {
 // Needs returns an error for a value of another kind.
 func Needs(v strictjson.Value, kind strictjson.Kind, where string) error {
 	if v.Kind() != kind {
-		return BadRequest("send "+kind.String(), "%s is %s, must be %s", where, v.Kind(), kind)
+		return BadRequest("send "+kind.String(), "%s is %s, but must be %s", where, v.Kind(), kind)
 	}
 	if v.Bad() {
 		return BadRequest("send text in UTF-8, without lone surrogates", "%s is not text", where)
@@ -131,7 +131,7 @@ func TakeTexts(to *[]string, most int) func(strictjson.Value, string) error {
 			return err
 		}
 		if v.Len() > most {
-			return BadRequest(fmt.Sprintf("send at most %d", most), "%s has %d items, must have at most %d",
+			return BadRequest(fmt.Sprintf("send at most %d", most), "%s has %d items, but at most %d are allowed",
 				where, v.Len(), most)
 		}
 		*to = make([]string, v.Len())
@@ -179,7 +179,7 @@ func TakeTime(to *time.Time) func(strictjson.Value, string) error {
 			return err
 		}
 		if *to, err = time.Parse(time.RFC3339, v.Text()); err != nil {
-			return BadRequest("as in 2026-02-16T15:30:00Z", "%s is not a time with a zone (RFC 3339)", where)
+			return BadRequest("write it like 2026-02-16T15:30:00Z", "%s is not a time with a zone (RFC 3339)", where)
 		}
 		return nil
 	}

@@ -41,11 +41,11 @@ func (srv *Server) OpenStream(w http.ResponseWriter, r *http.Request, payer, con
 	defer all.mu.Unlock()
 	if all.of[payer] >= srv.Limit.Work.PayerStreams {
 		return nil, &Problem{Status: http.StatusTooManyRequests, RetryAfter: heartbeat,
-			Message: "the organisation has as many streams open as it may", Hint: "close one, or use a webhook"}
+			Message: "the organisation has reached its limit of open streams", Hint: "close one, or use a webhook"}
 	}
 	if all.open >= srv.Limit.Work.Streams {
 		return nil, Unavailable(heartbeat, "try again later, or use a webhook",
-			"the node has as many streams open as it may")
+			"the node has reached its limit of open streams")
 	}
 	if err := ignoreUnsupported(http.NewResponseController(w).SetReadDeadline(time.Time{})); err != nil {
 		return nil, err
