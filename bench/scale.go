@@ -1,16 +1,20 @@
 package bench
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"time"
 
+	"mirnode/client"
 	"mirnode/cluster"
 	"mirnode/internal/pemfile"
+	"mirnode/internal/wait"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"
@@ -24,6 +28,8 @@ const (
 	// scaleFlush is how many claims gather in memory while the store is filled. With the default,
 	// the flushes would rewrite the index fifty times.
 	scaleFlush = 1_500_000
+	// idleLook is for how long a node must do next to nothing to count as idle.
+	idleLook = 400 * time.Millisecond
 )
 
 // benchScale measures a whole node that holds w.Held claims, and then the same node with ten times
@@ -82,14 +88,18 @@ func (w *suite) atSize(
 		return nil, err
 	}
 	defer closeIdle()
-	began := time.Now()
-	if err := c.Start(ctx, 0); err != nil {
+	// Parts of the node that follow the log catch up with the filler during the first start. A node
+	// that had received these claims itself would not need to.
+	if _, err := timeStart(ctx, c, nodes); err != nil {
 		return nil, err
 	}
-	if err := ready(ctx, nodes); err != nil {
+	if err := c.Stop(0); err != nil {
 		return nil, err
 	}
-	all := []Measurement{{Name: "from the start until ready", Value: time.Since(began).Seconds(), Unit: "s"}}
+	all, err := timeStart(ctx, c, nodes)
+	if err != nil {
+		return nil, err
+	}
 	if err := warmUp(ctx, nodes, signed[:spreadFirst]); err != nil {
 		return nil, err
 	}
@@ -111,10 +121,48 @@ func (w *suite) atSize(
 			Name: row.name, Value: 1e6 * spent.elapsed.Seconds() / float64(row.count), Unit: "µs",
 		})
 	}
-	if bytes := ownMemory(c.State().Nodes[0].PID); bytes > 0 {
-		all = append(all, Measurement{Name: "memory, without mapped files", Value: float64(bytes) / 1e6, Unit: "MB"})
+	if used := ownMemory(c.State().Nodes[0].PID); used > 0 {
+		all = append(all, Measurement{Name: "memory, without mapped files", Value: float64(used) / 1e6, Unit: "MB"})
 	}
 	return all, nil
+}
+
+// timeStart starts the node, and measures how long it takes until the node is ready and until it has
+// finished its work in the background, such as building the verifiable index.
+func timeStart(ctx context.Context, c *cluster.Cluster, nodes []*client.Client) ([]Measurement, error) {
+	began := time.Now()
+	if err := c.Start(ctx, 0); err != nil {
+		return nil, err
+	}
+	if err := ready(ctx, nodes); err != nil {
+		return nil, err
+	}
+	untilReady, pid := time.Since(began), c.State().Nodes[0].PID
+	for {
+		untilIdle, before := time.Since(began), processorTime(pid)
+		if !wait.For(ctx, idleLook) {
+			return nil, ctx.Err()
+		}
+		if processorTime(pid)-before < idleLook/10 {
+			return []Measurement{
+				{Name: "from the start until ready", Value: untilReady.Seconds(), Unit: "s"},
+				{Name: "from the start until idle", Value: untilIdle.Seconds(), Unit: "s"},
+			}, nil
+		}
+	}
+}
+
+// processorTime returns the time for which a process has run, or 0 where Linux's /proc does not tell.
+func processorTime(pid int) time.Duration {
+	const userField = 11 // counted from the end of the program's name; the system's time follows
+	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
+	if len(fields) < userField+2 {
+		return 0
+	}
+	user, _ := strconv.Atoi(fields[userField])
+	system, _ := strconv.Atoi(fields[userField+1])
+	return time.Duration(user+system) * tick
 }
 
 // grow appends the claims [from, to) to the store of a node that is stopped.
