@@ -147,7 +147,7 @@ func Run(ctx context.Context, o Options) (_ []Measurement, err error) {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	w := &suite{Options: o, dir: dir, corpus: newCorpus()}
+	w := &suite{Options: o, dir: dir, corpus: newCorpus(), size: o.Held}
 	var all []Measurement
 	for _, b := range benchmarks {
 		if !slices.Contains(o.Names, b.name) && (len(o.Names) > 0 || b.name == "scale") {
@@ -168,6 +168,7 @@ type suite struct {
 	Options
 	dir    string
 	corpus *corpus
+	size   int    // Options.Held as it was given; Held grows as benchmarks add to their store
 	held   string // folder of the store that holds Options.Held claims, once a benchmark has built it
 
 	emptyRate float64 // POST /claims on an empty store, once measured

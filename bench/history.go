@@ -14,14 +14,14 @@ const (
 )
 
 // benchHistory measures how long a store that was just opened takes to count the claims of a subject
-// that has w.Held of them. A history waits for these counts, which the store keeps from then on.
+// that has w.size of them. A history waits for these counts, which the store keeps from then on.
 func benchHistory(ctx context.Context, w *suite) ([]Measurement, error) {
 	dir := filepath.Join(w.dir, "history")
 	s, err := openStore(dir)
 	if err != nil {
 		return nil, err
 	}
-	_, err = filler{corpus: w.corpus, subject: func(int, uint64) uint64 { return 0 }}.fill(ctx, s, 0, w.Held)
+	_, err = filler{corpus: w.corpus, subject: func(int, uint64) uint64 { return 0 }}.fill(ctx, s, 0, w.size)
 	if err == nil {
 		err = s.FlushIndex(ctx)
 	}
@@ -30,14 +30,14 @@ func benchHistory(ctx context.Context, w *suite) ([]Measurement, error) {
 	}
 	var times []float64
 	for range historyRounds {
-		took, err := firstCounts(ctx, dir, fmt.Sprintf("%064x", 0), w.Held)
+		took, err := firstCounts(ctx, dir, fmt.Sprintf("%064x", 0), w.size)
 		if err != nil {
 			return nil, err
 		}
 		times = append(times, took.Seconds())
 	}
 	return []Measurement{{
-		Name: fmt.Sprintf("first history of a subject with %d claims", w.Held), Value: median(times), Unit: "s",
+		Name: fmt.Sprintf("first history of a subject with %d claims", w.size), Value: median(times), Unit: "s",
 		Target: fmt.Sprintf("≤ %v s", historyTarget.Seconds()), Met: median(times) <= historyTarget.Seconds(),
 	}}, nil
 }

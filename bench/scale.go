@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	// scaleFactor is how many times w.Held claims the larger store has.
+	// scaleFactor is how many times w.size claims the larger store has.
 	scaleFactor = 10
 	// scaleTarget is how many times larger a cost may be there, and still count as nearly flat.
 	scaleTarget = 1.5
@@ -32,7 +32,7 @@ const (
 	idleLook = 400 * time.Millisecond
 )
 
-// benchScale measures a whole node that holds w.Held claims, and then the same node with ten times
+// benchScale measures a whole node that holds w.size claims, and then the same node with ten times
 // as many.
 func benchScale(ctx context.Context, w *suite) (all []Measurement, err error) {
 	each := spreadFirst + w.Requests + w.Batch
@@ -47,17 +47,17 @@ func benchScale(ctx context.Context, w *suite) (all []Measurement, err error) {
 	}
 	defer func() { err = errors.Join(err, c.Close()) }()
 	claims = claims[spreadFirst:]
-	small, err := w.atSize(ctx, c, 0, w.Held, claims[:each])
+	small, err := w.atSize(ctx, c, 0, w.size, claims[:each])
 	if err != nil {
 		return nil, err
 	}
-	large, err := w.atSize(ctx, c, w.Held, scaleFactor*w.Held, claims[each:])
+	large, err := w.atSize(ctx, c, w.size, scaleFactor*w.size, claims[each:])
 	if err != nil {
 		return nil, err
 	}
 	for i, m := range large {
-		m.Name = fmt.Sprintf("%d claims held: %s", scaleFactor*w.Held, m.Name)
-		m = against(m, fmt.Sprintf("%d held", w.Held), small[i].Value, fmt.Sprintf("≤ %v ×", scaleTarget), 0, 0)
+		m.Name = fmt.Sprintf("%d claims held: %s", scaleFactor*w.size, m.Name)
+		m = against(m, fmt.Sprintf("%d held", w.size), small[i].Value, fmt.Sprintf("≤ %v ×", scaleTarget), 0, 0)
 		m.Met = m.Ratio <= scaleTarget
 		all = append(all, m)
 	}
@@ -183,11 +183,11 @@ func (w *suite) grow(ctx context.Context, node cluster.Node, f filler, from, to 
 		return err
 	}
 	defer func() { err = errors.Join(err, s.Close()) }()
-	for at := from; at < to; at += w.Held {
-		if _, err := f.fill(ctx, s, at, at+w.Held); err != nil {
+	for at := from; at < to; at += w.size {
+		if _, err := f.fill(ctx, s, at, at+w.size); err != nil {
 			return err
 		}
-		w.print("  %d of %d claims built", at+w.Held, to)
+		w.print("  %d of %d claims built", at+w.size, to)
 	}
 	return s.FlushIndex(ctx)
 }
