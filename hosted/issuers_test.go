@@ -124,16 +124,16 @@ func TestNames(t *testing.T) {
 		wantKind(t, fmt.Sprintf("creating %.10q", name), err, hosted.Invalid)
 	}
 	id, _ := create(t, h, "News")
-	if _, err := h.Rename(t.Context(), id, "Daily News"); err != nil || issuerOf(t, h, id).Record.Name != "Daily News" {
+	if _, err := h.SetName(t.Context(), id, "Daily News"); err != nil || issuerOf(t, h, id).Record.Name != "Daily News" {
 		t.Error(err)
 	}
-	_, err := h.Rename(t.Context(), id, "")
+	_, err := h.SetName(t.Context(), id, "")
 	wantKind(t, "no name", err, hosted.Invalid)
 	_, err = h.SetStatus(t.Context(), id, protocol.IssuerSuspended, strings.Repeat("x", 501))
 	wantKind(t, "a long reason", err, hosted.Invalid)
 	_, err = h.SetStatus(t.Context(), id, protocol.IssuerSuspended, key)
 	wantKind(t, "a reason with a key", err, hosted.Invalid)
-	_, err = h.Rename(t.Context(), id, key)
+	_, err = h.SetName(t.Context(), id, key)
 	wantKind(t, "a name with a key", err, hosted.Invalid)
 	wantKind(t, "a plan of two lines", h.SetPlan(t.Context(), id, "a\nb", time.Time{}), hosted.Invalid)
 }
@@ -263,12 +263,12 @@ func TestInterruptedCreate(t *testing.T) {
 		h := f.open(t)
 		id, _ := create(t, h, "News")
 		f.failAppend = store.ErrReadOnly
-		if _, err := h.Rename(t.Context(), id, "Other"); !errors.Is(err, store.ErrReadOnly) ||
+		if _, err := h.SetName(t.Context(), id, "Other"); !errors.Is(err, store.ErrReadOnly) ||
 			issuerOf(t, h, id).Record.Name != "News" {
 			t.Error(err)
 		}
 		f.failAppend = nil
-		if _, err := h.Rename(t.Context(), id, "Other"); err != nil {
+		if _, err := h.SetName(t.Context(), id, "Other"); err != nil {
 			t.Error(err)
 		}
 	})
@@ -283,7 +283,7 @@ func TestConcurrentChanges(t *testing.T) {
 	var running sync.WaitGroup
 	for i := range 20 {
 		running.Go(func() {
-			if _, err := h.Rename(t.Context(), id, fmt.Sprint("News ", i)); err != nil {
+			if _, err := h.SetName(t.Context(), id, fmt.Sprint("News ", i)); err != nil {
 				t.Error(err)
 			}
 			if _, _, err := h.NewAPIKey(t.Context(), id, fmt.Sprint(i), []hosted.Scope{hosted.ScopeLookup},
@@ -317,14 +317,14 @@ func TestCancelledChange(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		first := make(chan error, 1)
 		go func() {
-			_, err := h.Rename(ctx, id, "First")
+			_, err := h.SetName(ctx, id, "First")
 			first <- err
 		}()
 		<-f.waiting
 		cancel()
 		impatient, stop := context.WithTimeout(t.Context(), time.Second)
 		defer stop()
-		if _, err := h.Rename(impatient, id, "Second"); !errors.Is(err, context.DeadlineExceeded) {
+		if _, err := h.SetName(impatient, id, "Second"); !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("a second change did not wait for the first: %v", err)
 		}
 		close(f.hold)
@@ -344,7 +344,7 @@ func TestLockRecord(t *testing.T) {
 	running.Go(func() {
 		defer close(done)
 		for i := range 50 {
-			if _, err := h.Rename(t.Context(), id, fmt.Sprint("News ", i)); err != nil {
+			if _, err := h.SetName(t.Context(), id, fmt.Sprint("News ", i)); err != nil {
 				t.Error(err)
 			}
 		}
@@ -387,7 +387,7 @@ func TestClockSetBack(t *testing.T) {
 	h := f.open(t, func(o *hosted.Options) { o.Now = func() time.Time { return clock } })
 	id, _ := create(t, h, "News")
 	clock = clock.Add(-time.Hour)
-	record, err := h.Rename(t.Context(), id, "Other")
+	record, err := h.SetName(t.Context(), id, "Other")
 	if err != nil || record.Issued.Before(f.log[0].Issued) {
 		t.Errorf("issued at %v, %v", record.Issued, err)
 	}
