@@ -18,7 +18,7 @@ type PatternError struct {
 }
 
 // Error names the pattern.
-func (e *PatternError) Error() string { return fmt.Sprintf("no case fits %q", e.Pattern) }
+func (e *PatternError) Error() string { return fmt.Sprintf("no case matches %q", e.Pattern) }
 
 // Choose returns the cases that match any of only (none: all) and none of skip, in their order. A
 // pattern is

@@ -63,10 +63,10 @@ type Event struct {
 // of its own, that is how the target broke down. An error is about the options.
 func Run(ctx context.Context, o Options) (*Result, error) {
 	if o.Parallel < 0 || o.Parallel > MaxParallel {
-		return nil, fmt.Errorf("conformance: %d cases side by side: there may be 1 to %d", o.Parallel, MaxParallel)
+		return nil, fmt.Errorf("conformance: cannot run %d cases in parallel: give 1 to %d", o.Parallel, MaxParallel)
 	}
 	if o.CaseTimeout < 0 || o.Timeout < 0 {
-		return nil, errors.New("conformance: neither a case nor a run can have less than no time")
+		return nil, errors.New("conformance: the time limits of a case and a run must not be negative")
 	}
 	o.Parallel = cmp.Or(o.Parallel, DefaultParallel)
 	o.CaseTimeout = cmp.Or(o.CaseTimeout, patience.Scale(DefaultCaseTimeout))
@@ -79,7 +79,7 @@ func Run(ctx context.Context, o Options) (*Result, error) {
 	defer stop(nil)
 	// The timeout is no deadline of ctx: cases read that as their own, and one that could not wait
 	// long enough would fail instead of being skipped.
-	over := time.AfterFunc(o.Timeout, func() { stop(fmt.Errorf("its time of %v was over", o.Timeout)) })
+	over := time.AfterFunc(o.Timeout, func() { stop(fmt.Errorf("its time limit of %v was reached", o.Timeout)) })
 	defer over.Stop()
 	r := run{Options: o, stop: stop, result: &Result{Started: o.Now(), Outcomes: make([]Outcome, len(o.Cases))}}
 	var together, alone []int
@@ -206,7 +206,7 @@ func (r *run) reasonToSkip(ctx context.Context, c *cases.Case) string {
 		return "the target does not offer " + strings.Join(unmet, ", ")
 	}
 	if r.target(c) == nil {
-		return fmt.Sprintf("the target takes no cases of the kind %s", c.Kind)
+		return fmt.Sprintf("the target does not accept cases of the kind %s", c.Kind)
 	}
 	return ""
 }

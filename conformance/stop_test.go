@@ -85,7 +85,7 @@ func TestTimeout(t *testing.T) {
 		if counts := result.Counts(); counts.Fail != 2 || counts.Skip != 98 {
 			t.Errorf("%+v", counts)
 		}
-		if result.Took > 100*time.Second || result.Stopped != "its time of 1m30s was over" || result.Outcomes[2].Finding.Skipped != result.Stopped || result.Code() != conformance.CodeUnfinished {
+		if result.Took > 100*time.Second || result.Stopped != "its time limit of 1m30s was reached" || result.Outcomes[2].Finding.Skipped != result.Stopped || result.Code() != conformance.CodeUnfinished {
 			t.Errorf("it took %v and stopped for %q, code %d", result.Took, result.Stopped, result.Code())
 		}
 	})

@@ -74,7 +74,7 @@ func read(fsys fs.FS, name string) (*Case, error) {
 		return nil, err
 	}
 	if want := strings.TrimSuffix(path.Clean(name), ".json"); c.ID != want {
-		return nil, fmt.Errorf("its id is %q, and its path says %q", c.ID, want)
+		return nil, fmt.Errorf("its id is %q, but its path says %q", c.ID, want)
 	}
 	return c, nil
 }
@@ -101,13 +101,13 @@ func (c *Case) Validate() error {
 	}
 	require(validID.MatchString(c.ID),
 		"id %q is not of the form section/name in lower-case letters, digits and hyphens", c.ID)
-	require(slices.Contains(Sections(), c.Section()), "section %q is none of %s", c.Section(),
+	require(slices.Contains(Sections(), c.Section()), "section %q is not one of %s", c.Section(),
 		strings.Join(Sections(), ", "))
 	require(c.Title != "" && !strings.Contains(c.Title, "\n"), "title must be one line")
 	require(c.Why != "", "why is missing")
 	require(c.Requirement.Words != "", "requirement.words is missing")
 	require(c.Requirement.Section != "", "requirement.section is missing")
-	require(slices.Contains(Levels(), c.Requirement.Level), "requirement.level %q is none of MUST, SHOULD, MAY",
+	require(slices.Contains(Levels(), c.Requirement.Level), "requirement.level %q must be MUST, SHOULD or MAY",
 		c.Requirement.Level)
 	for _, need := range c.Needs {
 		require(slices.Contains(Needs(), need), "needs: %q is unknown", need)
@@ -124,7 +124,7 @@ func (c *Case) Validate() error {
 	case c.Kind == KindSigner && c.Signer != nil:
 		wrong = append(wrong, c.checkSigner()...)
 	case c.Kind != KindVerdict && c.Kind != KindSigner && c.Kind != KindScenario:
-		require(false, "kind %q is none of verdict, signer, scenario", c.Kind)
+		require(false, "kind %q must be verdict, signer or scenario", c.Kind)
 	}
 	return errors.Join(wrong...)
 }
@@ -136,19 +136,19 @@ func (c *Case) checkVerdict() (wrong []error) {
 			wrong = append(wrong, fmt.Errorf("verdict: "+format, args...))
 		}
 	}
-	require(v.Claim == "" || len(v.ClaimBase64) == 0, "claim and claimBase64 exclude each other")
+	require(v.Claim == "" || len(v.ClaimBase64) == 0, "claim and claimBase64 cannot be used together")
 	require(len(v.Keys) > 0, "keys is missing")
 	require(v.Form == "" || v.Form == "text" || v.Form == "sdk", "form %q is neither text nor sdk", v.Form)
-	require(!v.Live || v.Now != nil, "a live case must say for which now its claim was made")
+	require(!v.Live || v.Now != nil, "a live case must state the current time for which its claim was made")
 	require(v.Expect.Result == Accept || v.Expect.Result == Reject, "expect.result %q is neither ACCEPT nor REJECT",
 		v.Expect.Result)
-	require((v.Expect.Result == Reject) == c.Refused, "expect.result is %s, and refused is %t", v.Expect.Result,
+	require((v.Expect.Result == Reject) == c.Refused, "expect.result is %s, but refused is %t", v.Expect.Result,
 		c.Refused)
 	require(v.Expect.Result != Reject || len(v.Expect.Codes) > 0, "expect.codes is missing")
 	require(v.Expect.Result != Accept || len(v.Expect.Codes) == 0, "expect.codes belongs to REJECT")
 	if v.Options != nil && v.Options.MaxAge != "" {
 		age, err := time.ParseDuration(v.Options.MaxAge)
-		require(err == nil && age > 0, "options.maxAge %q is no length of time, such as 24h", v.Options.MaxAge)
+		require(err == nil && age > 0, "options.maxAge %q is not a duration, such as 24h", v.Options.MaxAge)
 	}
 	return wrong
 }
@@ -163,7 +163,7 @@ func (c *Case) checkSigner() (wrong []error) {
 	require(len(s.Key) > 0, "key is missing")
 	require(s.Expect.Result == Sign || s.Expect.Result == Refuse, "expect.result %q is neither SIGN nor REFUSE",
 		s.Expect.Result)
-	require((s.Expect.Result == Refuse) == c.Refused, "expect.result is %s, and refused is %t", s.Expect.Result,
+	require((s.Expect.Result == Refuse) == c.Refused, "expect.result is %s, but refused is %t", s.Expect.Result,
 		c.Refused)
 	require(s.Expect.Result != Refuse || s.Expect.Canonical == "", "expect.canonical belongs to SIGN")
 	return wrong

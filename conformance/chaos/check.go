@@ -138,7 +138,7 @@ func (c *checking) claim(ctx context.Context, i int, promise string, a ack) {
 				Claim json.RawMessage `json:"claim"`
 			}
 			if json.Unmarshal(answer, &served) != nil || !bytes.Equal(served.Claim, a.claim.Raw()) {
-				c.fail(promise, answer, "node %d serves %s with other bytes", i+1, a.claim.ID())
+				c.fail(promise, answer, "node %d serves %s with different bytes", i+1, a.claim.ID())
 			}
 			return
 		}
@@ -191,7 +191,8 @@ func (c *checking) differences(ctx context.Context) (list []string) {
 				list = append(list, fmt.Sprintf("node %d holds %d of the %d entries of node %d", j+1, held.Size,
 					own.Size, i+1))
 			case held.Size == own.Size && held.Root != own.Root:
-				list = append(list, fmt.Sprintf("node %d holds another log of %d entries of node %d than that node",
+				list = append(list, fmt.Sprintf(
+					"node %d has a copy with %d entries of the log of node %d that differs from the original",
 					j+1, held.Size, i+1))
 			}
 		}
@@ -265,13 +266,13 @@ func (c *checking) receipt(final *finalLog, a ack) {
 	case err != nil:
 		bad("%v", err)
 	case entry.Record != a.claim.RecordHash() || receipt.Index != a.index || a.origin != final.key.Origin:
-		bad("it is about record %x at %d, the answer said %d of %s", entry.Record, receipt.Index, a.index, a.origin)
+		bad("it is about record %x at %d, but the answer said %d of %s", entry.Record, receipt.Index, a.index, a.origin)
 	case checkpoint.Size > final.checkpoint.Size:
-		bad("it proves a log of %d entries, the final one has %d", checkpoint.Size, final.checkpoint.Size)
+		bad("it proves a log of %d entries, but the final log has %d", checkpoint.Size, final.checkpoint.Size)
 	case final.tree.RootAt(checkpoint.Size) != checkpoint.Root:
 		c.fail(singleHistory, []byte(a.receipt), "node %d signed a checkpoint of %d entries in a receipt that its "+
 			"final log does not extend", a.node+1, checkpoint.Size)
 	case !bytes.Equal(final.line(receipt.Index), receipt.Line):
-		bad("the final log has another entry at %d", receipt.Index)
+		bad("the final log has a different entry at %d", receipt.Index)
 	}
 }

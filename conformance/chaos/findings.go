@@ -79,8 +79,8 @@ func (c *checking) evidence(id string) (message, skipped string) {
 			logs++
 		}
 		if c.wasAhead(i) {
-			ahead = fmt.Sprintf(". The log of node %d counts only at that node: its clock was far ahead, and its "+
-				"peers wait until its times have come", i+1)
+			ahead = fmt.Sprintf(". The log of node %d is only checked at that node: its clock was far ahead, and its "+
+				"peers wait until those times have passed", i+1)
 		}
 	}
 	switch id {
@@ -117,8 +117,8 @@ func (c *checking) evidence(id string) (message, skipped string) {
 		if c.counts.Acknowledged == 0 {
 			return "", "no claim was acknowledged"
 		}
-		return fmt.Sprintf("of %d submissions %d were acknowledged, %d refused as they had to be, and %d had "+
-			"no answer", c.counts.Submitted, c.counts.Acknowledged, c.counts.Refused, c.counts.Unanswered), ""
+		return fmt.Sprintf("of %d submissions, %d were acknowledged, %d were correctly refused, and %d got no "+
+			"answer", c.counts.Submitted, c.counts.Acknowledged, c.counts.Refused, c.counts.Unanswered), ""
 	}
-	return fmt.Sprintf("all %d nodes take claims again", len(c.Nodes)), ""
+	return fmt.Sprintf("all %d nodes accept claims again", len(c.Nodes)), ""
 }

@@ -290,7 +290,7 @@ func (r *run) misbehave(ctx context.Context, e Event) error {
 func (r *run) restore() {
 	ctx, cancel := context.WithTimeout(context.Background(), patience.Scale(faultTimeout)*time.Duration(1+len(r.Nodes)))
 	defer cancel()
-	r.reportf("all faults are ended")
+	r.reportf("all faults have ended")
 	failed := []error{r.Faults.Heal(ctx)}
 	for i := range r.Nodes {
 		n := r.snapshot(i)

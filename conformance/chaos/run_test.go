@@ -87,7 +87,7 @@ func TestViolationsAreFound(t *testing.T) {
 			"nobody-honest-accused": {"complains about node 1: it lies", "has frozen the log of", "has a fork proof for the log of node 1"},
 		}},
 		"refuses, alters, and is never ready": {breach{refuses: true, alters: true, neverReady: true, wrongReceipts: true}, map[string][]string{
-			"good-claims-taken": {"which is valid, with 400"}, "acknowledged-claims-kept": {"with other bytes"}, "nodes-come-back": {"does not accept claims"}, "receipts-prove": {"proof does not hold"},
+			"good-claims-taken": {"which is valid, with 400"}, "acknowledged-claims-kept": {"with different bytes"}, "nodes-come-back": {"does not accept claims"}, "receipts-prove": {"proof does not hold"},
 		}},
 		"is isolated, and loses its data": {breach{losesOnKill: true, isolatesItself: true}, map[string][]string{
 			"acknowledged-claims-kept": {"does not serve"}, "acknowledged-claims-spread": {"does not serve"},

@@ -33,7 +33,7 @@ func ParseKey(text string) (Key, error) {
 	_, encoded, _ = strings.Cut(encoded, "+")
 	raw, err := base64.StdEncoding.DecodeString(encoded)
 	if err != nil || len(raw) != 1+ed25519.PublicKeySize || raw[0] != algEd25519 {
-		return Key{}, fmt.Errorf("%w key %.200q: it is no Ed25519 key", ErrMalformed, text)
+		return Key{}, fmt.Errorf("%w key %.200q: it is not an Ed25519 key", ErrMalformed, text)
 	}
 	return Key{Origin: v.Name(), Public: raw[1:]}, nil
 }
@@ -98,7 +98,7 @@ func (k Key) ParseCheckpoint(text []byte) (Checkpoint, error) {
 		return Checkpoint{}, err
 	}
 	if c.Origin != k.Origin {
-		return Checkpoint{}, fmt.Errorf("%w: the checkpoint is of %.200q, and not of %s", ErrSignature, c.Origin,
+		return Checkpoint{}, fmt.Errorf("%w: the checkpoint belongs to %.200q instead of %s", ErrSignature, c.Origin,
 			k.Origin)
 	}
 	return c, nil
@@ -109,11 +109,11 @@ func (k Key) ParseCheckpoint(text []byte) (Checkpoint, error) {
 func parseCheckpointBody(text string) (origin string, size int64, root Hash, err error) {
 	lines := strings.Split(text, "\n")
 	if len(lines) != 4 || lines[3] != "" || lines[0] == "" {
-		return "", 0, root, fmt.Errorf("%w checkpoint: it has other lines than origin, size and root", ErrMalformed)
+		return "", 0, root, fmt.Errorf("%w checkpoint: it has lines other than origin, size and root", ErrMalformed)
 	}
 	size, err = strconv.ParseInt(lines[1], 10, 64)
 	if err != nil || size < 0 || size > maxSize || strconv.FormatInt(size, 10) != lines[1] {
-		return "", 0, root, fmt.Errorf("%w checkpoint: its size %.40q is none", ErrMalformed, lines[1])
+		return "", 0, root, fmt.Errorf("%w checkpoint: its size %.40q is not a valid number", ErrMalformed, lines[1])
 	}
 	raw, err := base64.StdEncoding.Strict().DecodeString(lines[2])
 	if err != nil || len(raw) != len(root) {

@@ -51,7 +51,7 @@ func ParseEntry(line []byte) (Entry, error) {
 // returns fewer, or more than requested, is malformed.
 func (l *Log) Entries(ctx context.Context, start, end int64) ([]Entry, error) {
 	if start < 0 || end < start || end-start > MaxRead {
-		return nil, fmt.Errorf("%d to %d: at most %d entries are read", start, end, MaxRead)
+		return nil, fmt.Errorf("%d to %d: at most %d entries can be read", start, end, MaxRead)
 	}
 	all := make([]Entry, 0, min(end-start, perAnswer))
 	for start < end {
@@ -76,7 +76,8 @@ func (l *Log) entriesPage(ctx context.Context, start, end int64) ([]Entry, error
 		line, rest, ended := bytes.Cut(body, []byte("\n"))
 		if !ended || int64(len(some)) == stop-start {
 			return nil,
-				fmt.Errorf("%w entries from %d: a line without an end, or more than the %d that were asked for",
+				fmt.Errorf(
+					"%w entries from %d: a line is not terminated, or there are more than the %d that were requested",
 					ErrMalformed, start, stop-start)
 		}
 		entry, err := ParseEntry(line)
@@ -86,7 +87,7 @@ func (l *Log) entriesPage(ctx context.Context, start, end int64) ([]Entry, error
 		some, body = append(some, entry), rest
 	}
 	if len(some) == 0 {
-		return nil, fmt.Errorf("%w entries from %d: there are none, below a checkpoint that has them", ErrMalformed,
+		return nil, fmt.Errorf("%w entries from %d: there are none, although the checkpoint covers them", ErrMalformed,
 			start)
 	}
 	return some, nil
@@ -96,7 +97,7 @@ func (l *Log) entriesPage(ctx context.Context, start, end int64) ([]Entry, error
 // last bundle what remains of the checkpoint's size.
 func (l *Log) Bundle(ctx context.Context, n int64, width int) ([]Entry, error) {
 	if n < 0 || width < 1 || width > tileWidth {
-		return nil, fmt.Errorf("bundle %d of %d entries: there is none", n, width)
+		return nil, fmt.Errorf("bundle %d of %d entries: it does not exist", n, width)
 	}
 	body, err := l.get(ctx, BundlePath(n, width), maxEntriesBytes)
 	if err != nil {
@@ -105,7 +106,8 @@ func (l *Log) Bundle(ctx context.Context, n int64, width int) ([]Entry, error) {
 	all := make([]Entry, 0, width)
 	for len(body) > 0 {
 		if len(body) < 2 || len(body)-2 < int(binary.BigEndian.Uint16(body)) || len(all) == width {
-			return nil, fmt.Errorf("%w bundle %d: it does not have %d entries, each behind its length", ErrMalformed,
+			return nil, fmt.Errorf(
+				"%w bundle %d: it does not have %d entries, each preceded by its length", ErrMalformed,
 				n, width)
 		}
 		end := 2 + int(binary.BigEndian.Uint16(body))
@@ -116,7 +118,7 @@ func (l *Log) Bundle(ctx context.Context, n int64, width int) ([]Entry, error) {
 		all, body = append(all, entry), body[end:]
 	}
 	if len(all) != width {
-		return nil, fmt.Errorf("%w bundle %d: %d entries, and not %d", ErrMalformed, n, len(all), width)
+		return nil, fmt.Errorf("%w bundle %d: %d entries instead of %d", ErrMalformed, n, len(all), width)
 	}
 	return all, nil
 }

@@ -122,7 +122,7 @@ func (f Fork) Verify(k Key) error {
 	}
 	if first.Size == second.Size {
 		if first.Root == second.Root {
-			return fmt.Errorf("%w: the checkpoints are the same: no fork", ErrProof)
+			return fmt.Errorf("%w: the checkpoints are identical, so there is no fork", ErrProof)
 		}
 		return nil
 	}
@@ -140,7 +140,7 @@ func (f Fork) Verify(k Key) error {
 	}
 	switch {
 	case prefix == first.Root:
-		return fmt.Errorf("%w: both checkpoints can be: no fork", ErrProof)
+		return fmt.Errorf("%w: the checkpoints are consistent, so there is no fork", ErrProof)
 	case first.Size == 0: // every tree extends an empty one, which has one root
 		return fmt.Errorf("%w: the first checkpoint is empty", ErrProof)
 	}
@@ -153,7 +153,7 @@ func (f Fork) Verify(k Key) error {
 func parseHex(text string) (Hash, error) {
 	raw, err := hex.DecodeString(text)
 	if err != nil || len(raw) != len(Hash{}) || strings.ToLower(text) != text {
-		return Hash{}, fmt.Errorf("%w fork proof: %.80q is no hash", ErrMalformed, text)
+		return Hash{}, fmt.Errorf("%w fork proof: %.80q is not a hash", ErrMalformed, text)
 	}
 	return Hash(raw), nil
 }

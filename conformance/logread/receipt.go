@@ -37,17 +37,17 @@ func ParseReceipt(text []byte) (Receipt, error) {
 	number, isIndex := strings.CutPrefix(lines[2], "index ")
 	line, err := base64.StdEncoding.Strict().DecodeString(extra)
 	if !isExtra || !isIndex || err != nil {
-		return Receipt{}, fmt.Errorf("%w receipt: no entry or no index in it", ErrMalformed)
+		return Receipt{}, fmt.Errorf("%w receipt: it has no entry or no index", ErrMalformed)
 	}
 	r := Receipt{Line: line, Note: checkpoint}
 	r.Index, err = strconv.ParseInt(number, 10, 64)
 	if err != nil || r.Index < 0 || strconv.FormatInt(r.Index, 10) != number {
-		return Receipt{}, fmt.Errorf("%w receipt: its index %.40q is none", ErrMalformed, number)
+		return Receipt{}, fmt.Errorf("%w receipt: its index %.40q is not a valid number", ErrMalformed, number)
 	}
 	for _, text := range lines[3:] {
 		hash, err := base64.StdEncoding.Strict().DecodeString(text)
 		if err != nil || len(hash) != len(Hash{}) {
-			return Receipt{}, fmt.Errorf("%w receipt: %.80q is no hash", ErrMalformed, text)
+			return Receipt{}, fmt.Errorf("%w receipt: %.80q is not a hash", ErrMalformed, text)
 		}
 		r.Proof = append(r.Proof, Hash(hash))
 	}

@@ -24,12 +24,12 @@ func BundlePath(n int64, width int) string {
 // CheckIncluded.
 func (l *Log) Tile(ctx context.Context, tile tlog.Tile) ([]byte, error) {
 	if tile.L < 0 || tile.L > 63/TileHeight || tile.N < 0 || tile.W < 1 || tile.W > tileWidth {
-		return nil, fmt.Errorf("tile %d/%d of %d hashes: there is none", tile.L, tile.N, tile.W)
+		return nil, fmt.Errorf("tile %d/%d of %d hashes: it does not exist", tile.L, tile.N, tile.W)
 	}
 	path := TilePath(tile.L, tile.N, tile.W)
 	body, err := l.get(ctx, path, tileWidth*tlog.HashSize)
 	if err == nil && len(body) != tile.W*tlog.HashSize {
-		err = fmt.Errorf("%w tile %s: %d bytes, and not %d", ErrMalformed, path, len(body), tile.W*tlog.HashSize)
+		err = fmt.Errorf("%w tile %s: %d bytes instead of %d", ErrMalformed, path, len(body), tile.W*tlog.HashSize)
 	}
 	return body, err
 }
@@ -83,14 +83,14 @@ func (l *Log) TreeRoot(ctx context.Context, c Checkpoint) error {
 		return proofError("the tiles", err)
 	}
 	if root != c.Root {
-		return fmt.Errorf("%w: the tiles have the root %s, the checkpoint %s", ErrProof, root, c.Root)
+		return fmt.Errorf("%w: the tiles have the root %s, but the checkpoint has %s", ErrProof, root, c.Root)
 	}
 	return nil
 }
 
 func (l *Log) checkEmpty(c Checkpoint) error {
 	if empty, _ := tlog.TreeHash(0, stored(nil)); c.Root != empty {
-		return fmt.Errorf("%w: an empty log has the root %s, and not %s", ErrProof, empty, c.Root)
+		return fmt.Errorf("%w: an empty log has the root %s instead of %s", ErrProof, empty, c.Root)
 	}
 	return nil
 }
@@ -158,7 +158,7 @@ func (l *Log) CheckConsistent(ctx context.Context, older, newer Checkpoint) erro
 // entries is refused.
 func (l *Log) CheckAll(ctx context.Context, c Checkpoint) ([]Entry, error) {
 	if c.Size > MaxRead {
-		return nil, fmt.Errorf("the log has %d entries, and at most %d are read", c.Size, MaxRead)
+		return nil, fmt.Errorf("the log has %d entries, but at most %d can be read", c.Size, MaxRead)
 	}
 	entries, err := l.Entries(ctx, 0, c.Size)
 	if err != nil {
@@ -166,7 +166,7 @@ func (l *Log) CheckAll(ctx context.Context, c Checkpoint) ([]Entry, error) {
 	}
 	tree := Tree(entries)
 	if root := tree.Root(); root != c.Root {
-		return nil, fmt.Errorf("%w: the entries have the root %s, the checkpoint %s", ErrProof, root, c.Root)
+		return nil, fmt.Errorf("%w: the entries have the root %s, but the checkpoint has %s", ErrProof, root, c.Root)
 	}
 	for _, tile := range Tiles(c.Size) {
 		hashes, err := l.Tile(ctx, tile)
@@ -185,7 +185,7 @@ func (l *Log) CheckAll(ctx context.Context, c Checkpoint) ([]Entry, error) {
 		}
 		for i, e := range bundle {
 			if at := tile.N*tileWidth + int64(i); string(e.Line) != string(entries[at].Line) {
-				return nil, fmt.Errorf("%w: entry %d is one thing in /entries and another in its bundle", ErrProof, at)
+				return nil, fmt.Errorf("%w: entry %d differs between /entries and its bundle", ErrProof, at)
 			}
 		}
 	}
@@ -199,7 +199,7 @@ func (t *LeafTree) checkTile(tile tlog.Tile, hashes []byte) error {
 	}
 	for i := range hashes {
 		if hashes[i] != want[i] {
-			return fmt.Errorf("%w: hash %d of %s is not that of the entries", ErrProof, i/tlog.HashSize,
+			return fmt.Errorf("%w: hash %d of %s does not match the entries", ErrProof, i/tlog.HashSize,
 				TilePath(tile.L, tile.N, tile.W))
 		}
 	}

@@ -32,7 +32,7 @@ func (p *Peer) SignIndex(how string) error {
 	case "wrong-signer":
 		key = vectors.Key("stranger", p.domain)
 	default:
-		return fmt.Errorf("an index head is correct, omits-last or wrong-signer, and not %q", how)
+		return fmt.Errorf("an index head must be correct, omits-last or wrong-signer, not %q", how)
 	}
 	x := index.Index{}
 	for i := range indexed {

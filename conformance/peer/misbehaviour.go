@@ -125,7 +125,7 @@ func wrongOrigin(p *Peer) (*misbehaviour, error) {
 // tree's.
 func otherSize(p *Peer) (*misbehaviour, error) {
 	if p.log.tree.Size() < 2 {
-		return nil, fmt.Errorf("the log has no two entries")
+		return nil, fmt.Errorf("the log has fewer than two entries")
 	}
 	return p.checkpointOf("", p.Origin(), p.log.tree.Size()-1, p.log.tree.Root())
 }

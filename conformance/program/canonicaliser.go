@@ -67,7 +67,7 @@ func checkCanonical(c *cases.Case, r *result, none bool) cases.Finding {
 	case none && r.exit == 0:
 		return cases.Finding{Message: "the claim has no canonical form, and must be refused; " + r.outputText()}
 	case !none && r.exit != 0:
-		return cases.Finding{Message: "the claim has a canonical form, and was refused: " + r.outputText()}
+		return cases.Finding{Message: "the claim has a canonical form, but was refused: " + r.outputText()}
 	case !none && !same:
 		return cases.Finding{
 			Message: difference(c.Verdict.Canonical, bytes.TrimSuffix(r.output, []byte("\n"))) + "; " + r.outputText(),
@@ -92,6 +92,6 @@ func difference(want string, got []byte) string {
 		}
 		return "has " + beginning(text[max(0, at-around):], most)
 	}
-	return fmt.Sprintf("it differs from the canonical form at byte %d, where that %s and it %s; the canonical "+
-		"form is %s", at, shown(want), shown(string(got)), beginning(want, 200))
+	return fmt.Sprintf("it differs from the canonical form at byte %d, where the canonical form %s and the output "+
+		"%s; the canonical form is %s", at, shown(want), shown(string(got)), beginning(want, 200))
 }

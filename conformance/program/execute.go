@@ -58,9 +58,9 @@ func execute(ctx context.Context, words []string, input []byte, timeout time.Dur
 	case errors.As(err, &ended) && !ended.Exited():
 		r.problem = "it was ended by the signal " + ended.Sys().(syscall.WaitStatus).Signal().String()
 	case errors.Is(err, exec.ErrWaitDelay):
-		r.problem = "it ended, and left a child behind that kept its output open"
+		r.problem = "it exited, but left a child process that kept its output open"
 	case r.exit > signalled && r.exit <= signalled+maxSignal:
-		r.problem = fmt.Sprintf("its exit code %d is that of a program which the signal %d ended", r.exit,
+		r.problem = fmt.Sprintf("its exit code %d means that it was ended by signal %d", r.exit,
 			r.exit-signalled)
 	// a program need not read all of its input
 	case err != nil && !errors.As(err, &ended) && !errors.Is(err, syscall.EPIPE):

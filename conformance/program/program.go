@@ -159,9 +159,9 @@ func (r *result) broken() string {
 	case r.problem != "":
 		return r.problem
 	case r.exit == notExecutable || r.exit == notFound:
-		return fmt.Sprintf("its exit code %d is that of a program which could not be run", r.exit)
+		return fmt.Sprintf("its exit code %d means that it could not be run", r.exit)
 	case r.exit >= signalled:
-		return fmt.Sprintf("its exit code %d is that of a program which has crashed: refusals have 1 to %d", r.exit,
+		return fmt.Sprintf("its exit code %d means that it crashed; refusals use 1 to %d", r.exit,
 			notExecutable-1)
 	}
 	return ""

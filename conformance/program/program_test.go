@@ -83,8 +83,8 @@ func TestVerifierReadsVerdicts(t *testing.T) {
 		{"  {\n  \"result\": \"ACCEPT\",\n  \"code\": null, \"claimId\": \"x\"}\n", accept, ""},
 		{"REJECT INVALID_SCHEMA\n", reject, ""},
 		{`{"result":"REJECT","code":"INVALID_SCHEMA","error":"…"}`, reject, ""},
-		{"REJECT INVALID_SCHEMA", accept, "must be ACCEPT, and the program says REJECT INVALID_SCHEMA"},
-		{"ACCEPT", reject, "must be REJECT INVALID_SCHEMA, and the program says ACCEPT"},
+		{"REJECT INVALID_SCHEMA", accept, "must be ACCEPT, but the program says REJECT INVALID_SCHEMA"},
+		{"ACCEPT", reject, "must be REJECT INVALID_SCHEMA, but the program says ACCEPT"},
 		{"REJECT KEY_NOT_FOUND", reject, "the program says REJECT KEY_NOT_FOUND"},
 		{"REJECT INVALID_SIGNATURE", accept, "; the signed bytes are “{\"domain\":\"shop."},
 		{"REJECT anything", reject, "there is no code “anything”; the codes are INVALID_SCHEMA, "},
@@ -197,13 +197,13 @@ func TestBrokenPrograms(t *testing.T) {
 func TestCrashesAreNoVerdicts(t *testing.T) {
 	accept, refused := aCase(t, "claim-schema/ordinary"), aCase(t, "signer/version-2")
 	for code, want := range map[string]string{
-		"0": "", "1": "", "127": "", "128": "says ACCEPT, and then ends with the exit code 128", "139": "the signal 11 ended", "255": "the exit code 255",
+		"0": "", "1": "", "127": "", "128": "says ACCEPT, but then exits with code 128", "139": "ended by signal 11", "255": "exits with code 255",
 	} {
 		check(t, verifier(t, fakeLine(t, "exit", "ACCEPT", code), program.Options{}).Verify(t.Context(), accept), want)
 	}
 	canonicalRefused := aCase(t, "canonical/number-too-large")
 	for code, want := range map[string]string{
-		"1": "", "125": "", "126": "could not be run", "127": "could not be run", "128": "has crashed", "139": "the signal 11 ended", "255": "has crashed",
+		"1": "", "125": "", "126": "could not be run", "127": "could not be run", "128": "it crashed", "139": "ended by signal 11", "255": "it crashed",
 	} {
 		s, err := program.NewSigner(fakeLine(t, "exit", "", code), program.Options{})
 		if err != nil {
@@ -248,11 +248,11 @@ func TestSigner(t *testing.T) {
 	}{
 		{fakeLine(t, "sign"), good, "", ""},
 		{fakeLine(t, "sign", "{key}", "-v"), good, "", ""},
-		{fakeLine(t, "sign-other"), good, "its sig is not over", ""},
+		{fakeLine(t, "sign-other"), good, "its sig does not cover", ""},
 		{fakeLine(t, "echo"), good, "the signed claim is wrong", ""},
-		{fakeLine(t, "complain"), good, "must sign the draft, and refused", ""},
-		{fakeLine(t, "sign"), bad, "must refuse the draft, and signed it", ""},
-		{fakeLine(t, "echo"), bad, "must refuse the draft, and signed it", ""},
+		{fakeLine(t, "complain"), good, "must sign the draft, but refused", ""},
+		{fakeLine(t, "sign"), bad, "must refuse the draft, but signed it", ""},
+		{fakeLine(t, "echo"), bad, "must refuse the draft, but signed it", ""},
 		{fakeLine(t, "complain"), bad, "", ""},
 		{fakeLine(t, "crash"), bad, "ended by the signal", ""},
 		{fakeLine(t, "sign"), choice, "", "signs it"},
@@ -279,9 +279,9 @@ func TestCanonicaliser(t *testing.T) {
 	}{
 		{fakeLine(t, "canonical"), "", form},
 		{fakeLine(t, "say", form.Verdict.Canonical), "was refused", form}, // it exits with 3
-		{fakeLine(t, "echo"), "differs from the canonical form at byte 1, where that has “{\"domain\"", form},
-		{fakeLine(t, "exit", form.Verdict.Canonical[:100], "0"), "at byte 100, where that has ", form},
-		{fakeLine(t, "exit", form.Verdict.Canonical+"x", "0"), " ends and it has “", form},
+		{fakeLine(t, "echo"), "differs from the canonical form at byte 1, where the canonical form has “{\"domain\"", form},
+		{fakeLine(t, "exit", form.Verdict.Canonical[:100], "0"), "at byte 100, where the canonical form has ", form},
+		{fakeLine(t, "exit", form.Verdict.Canonical+"x", "0"), " ends and the output has “", form},
 		{fakeLine(t, "canonical"), "", none},
 		{fakeLine(t, "echo"), "has no canonical form, and must be refused", none},
 		{fakeLine(t, "hang"), "did not end", form},
@@ -349,15 +349,15 @@ func TestUnknownPlaceholders(t *testing.T) {
 		line string
 		want string
 	}{
-		{verifies, "cat {keyz}", "{keyz}: here {keys} and {options} are filled in"},
+		{verifies, "cat {keyz}", "{keyz}, but only {keys} and {options} are filled in here"},
 		{verifies, "cat --keys={key}", "the command has {key}"},
-		{verifies, "cat --o={options}", "must be a word of its own"},
+		{verifies, "cat --o={options}", "must be a separate word"},
 		{verifies, "cat --k={keys} {options}", ""},
 		{verifies, "cat 'a {keys}' 'awk {print}' {} '{a, b}' '{1}'", ""},
-		{signs, "cat {keys}", "here {key} alone"},
-		{signs, "cat {options}", "here {key} alone"},
+		{signs, "cat {keys}", "only {key} is filled in"},
+		{signs, "cat {options}", "only {key} is filled in"},
 		{signs, "cat {key}", ""},
-		{canonical, "cat {claim}", "nothing is filled in"},
+		{canonical, "cat {claim}", "no placeholder is filled in"},
 		{canonical, "cat", ""},
 	} {
 		if err := test.open(test.line); (err == nil) != (test.want == "") || err != nil && !strings.Contains(err.Error(), test.want) {
@@ -368,7 +368,7 @@ func TestUnknownPlaceholders(t *testing.T) {
 
 func TestNoSuchProgram(t *testing.T) {
 	for line, want := range map[string]string{
-		"": "names no program", "  ''": "names no program", "/no/such/program x": "cannot be run", "a 'b": "without its end", `a\`: "backslash",
+		"": "names no program", "  ''": "names no program", "/no/such/program x": "cannot be run", "a 'b": "an unclosed", `a\`: "backslash",
 		"a\x00b": "NUL", strings.Repeat("a", program.MaxCommand+1): "at most",
 	} {
 		if _, err := program.NewVerifier(line, program.Options{}); err == nil || !strings.Contains(err.Error(), want) {

@@ -103,9 +103,9 @@ func checkSigned(c *cases.Case, r *result, public ed25519.PublicKey) cases.Findi
 	case c.Requirement.Level == cases.May:
 		return cases.Finding{Passed: true, Choice: "refuses it"}
 	case want.Result == cases.Refuse && signed:
-		return cases.Finding{Message: "it must refuse the draft, and signed it: " + r.outputText()}
+		return cases.Finding{Message: "it must refuse the draft, but signed it: " + r.outputText()}
 	case want.Result == cases.Sign && !signed:
-		return cases.Finding{Message: "it must sign the draft, and refused: " + r.outputText()}
+		return cases.Finding{Message: "it must sign the draft, but refused: " + r.outputText()}
 	}
 	return cases.Finding{Passed: true}
 }
@@ -117,9 +117,9 @@ func wrongClaim(output []byte, public ed25519.PublicKey, canonical string) strin
 	case err != nil:
 		return err.Error()
 	case !ed25519.Verify(public, []byte(canonical), claim.Signature()):
-		return "its sig is not over " + canonical
+		return "its sig does not cover " + canonical
 	case string(claim.Canonical()) != canonical:
-		return "it says something else than the draft: its canonical form is " + string(claim.Canonical())
+		return "it differs from the draft: its canonical form is " + string(claim.Canonical())
 	}
 	return ""
 }

@@ -19,7 +19,7 @@ func Split(line string) ([]string, error) {
 		return nil, fmt.Errorf("the command has %d bytes; at most %d are allowed", len(line), MaxCommand)
 	}
 	if strings.ContainsRune(line, 0) {
-		return nil, errors.New("the command holds a NUL byte")
+		return nil, errors.New("the command contains a NUL byte")
 	}
 	var words []string
 	var word strings.Builder
@@ -79,7 +79,7 @@ func quotedPart(s string) (text string, length int, err error) {
 			b.WriteByte(c)
 		}
 	}
-	return "", 0, fmt.Errorf("the command has a %c without its end", quote)
+	return "", 0, fmt.Errorf("the command has an unclosed %c", quote)
 }
 
 // quoted writes words so that Split reads them back.
@@ -109,13 +109,14 @@ func knownPlaceholders(words []string, placeholder string) error {
 		}
 		switch {
 		case placeholder == "":
-			return fmt.Errorf("the command has %s, and here nothing is filled in", holder)
+			return fmt.Errorf("the command has %s, but no placeholder is filled in here", holder)
 		case placeholder == keyWord:
-			return fmt.Errorf("the command has %s: here %s alone is filled in", holder, placeholder)
+			return fmt.Errorf("the command has %s, but only %s is filled in here", holder, placeholder)
 		case holder == optionsWord && word != holder:
-			return fmt.Errorf("%s must be a word of its own: it becomes several, or none", holder)
+			return fmt.Errorf("%s must be a separate word, because it expands to several words or none", holder)
 		case holder != optionsWord:
-			return fmt.Errorf("the command has %s: here %s and %s are filled in", holder, placeholder, optionsWord)
+			return fmt.Errorf(
+				"the command has %s, but only %s and %s are filled in here", holder, placeholder, optionsWord)
 		}
 	}
 	return nil

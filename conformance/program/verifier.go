@@ -84,7 +84,7 @@ func checkVerdict(c *cases.Case, r *result) cases.Finding {
 	}
 	if r.exit >= signalled {
 		return cases.Finding{
-			Message: fmt.Sprintf("it says %s, and then ends with the exit code %d, as what has crashed", got, r.exit),
+			Message: fmt.Sprintf("it says %s, but then exits with code %d, as if it had crashed", got, r.exit),
 		}
 	}
 	if c.Requirement.Level == cases.May {
@@ -94,7 +94,7 @@ func checkVerdict(c *cases.Case, r *result) cases.Finding {
 	right := got.Result == want.Result && (got.Result == cases.Accept || len(want.Codes) == 0 ||
 		slices.Contains(want.Codes, got.Code))
 	if !right {
-		output := fmt.Sprintf("it must be %s, and the program says %s", want, got)
+		output := fmt.Sprintf("it must be %s, but the program says %s", want, got)
 		if want.Result == cases.Accept {
 			output += signedBytes(c.Verdict)
 		}

@@ -72,7 +72,7 @@ func badge(r *conformance.Result) (value, colour string) {
 	case ran < all:
 		return fmt.Sprintf("partial, %d of %d", ran, all), amber
 	case must.Unexpected+should.Unexpected > 0:
-		return fmt.Sprintf("%d passed though listed", must.Unexpected+should.Unexpected), amber
+		return fmt.Sprintf("%d passed unexpectedly", must.Unexpected+should.Unexpected), amber
 	}
 	return fmt.Sprintf("%d of %d", must.Passed+should.Passed, must.Ran+should.Ran), green
 }

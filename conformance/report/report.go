@@ -40,7 +40,7 @@ func ParseFormat(name string) (Format, error) {
 		}
 		names = append(names, string(f))
 	}
-	err := fmt.Errorf("%q is no format of a report: there are %s", name, strings.Join(names, ", "))
+	err := fmt.Errorf("%q is not a report format; the formats are %s", name, strings.Join(names, ", "))
 	if near := nearest.Name(name, names); near != "" {
 		err = fmt.Errorf("%w; was %s meant?", err, near)
 	}

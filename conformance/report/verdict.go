@@ -30,7 +30,7 @@ func verdictOf(r *conformance.Result) string {
 		return fmt.Sprintf("not finished, %s; so far, %s", cmp.Or(r.Stopped, "the run was interrupted"),
 			soFar(r, fails)) + notes(r)
 	case must.Ran+should.Ran == 0:
-		return "nothing was tested that a target must or should do" + notes(r)
+		return "no MUST or SHOULD requirement was tested" + notes(r)
 	case must.Failed > 0:
 		return "does not conform: " + fails + partOf(r, "; %s were run") + notes(r)
 	case should.Failed > 0:

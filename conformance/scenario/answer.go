@@ -41,7 +41,7 @@ func (a *answer) read() error {
 	a.isRead = true
 	a.tree, a.fault = strictjson.Parse(a.body, strictjson.Limits{Depth: maxAnswerDepth, Values: maxAnswerValues})
 	if a.fault != nil {
-		a.fault = fmt.Errorf("the body is no JSON: %w", a.fault)
+		a.fault = fmt.Errorf("the body is not JSON: %w", a.fault)
 		return a.fault
 	}
 	a.parsed, a.fault = parseJSON(a.body)
@@ -66,12 +66,12 @@ func (a *answer) number(path string) (int64, error) {
 	v, _ := lookUp(a.parsed, path)
 	n, ok := v.(json.Number)
 	if !ok {
-		return 0, fmt.Errorf("%s: should be a number, and is %s", path, show(v))
+		return 0, fmt.Errorf("%s: should be a number, but is %s", path, show(v))
 	}
 	return n.Int64()
 }
 
-var errNoObject = errors.New("the body is no JSON object")
+var errNoObject = errors.New("the body is not a JSON object")
 
 // object returns the body as an object.
 func (a *answer) object() (strictjson.Value, error) {

@@ -89,7 +89,7 @@ func makeRevocation(_ context.Context, p *play, s *revocationStep) error {
 func (d *document) withRevocation(revocation []byte) ([]byte, error) {
 	body := append([]byte(`{"revocation":`), revocation...)
 	if len(d.body) < 2 || d.body[0] != '{' {
-		return nil, fmt.Errorf("the successor is no object: %s", shorten(string(d.body)))
+		return nil, fmt.Errorf("the successor is not an object: %s", shorten(string(d.body)))
 	}
 	return append(append(body, ','), d.body[1:]...), nil
 }

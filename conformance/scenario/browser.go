@@ -82,7 +82,7 @@ func readMails(_ context.Context, p *play, args *mailsArgs) error {
 		mails[i] = map[string]string{"subject": m.Subject, "text": m.Text}
 		link, err := url.Parse(mailedLink.FindString(m.Text))
 		if err != nil {
-			return fmt.Errorf("the link in the mail %q: %w", shorten(m.Subject), err)
+			return fmt.Errorf("the link in the email %q: %w", shorten(m.Subject), err)
 		}
 		if link.Host != "" {
 			mails[i]["path"], mails[i]["token"] = link.RequestURI(), link.Query().Get("token")

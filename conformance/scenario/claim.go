@@ -64,7 +64,7 @@ func makeClaim(_ context.Context, p *play, args *claimArgs) error {
 	}
 	for _, pair := range args.Replace {
 		if !bytes.Contains(raw, []byte(pair[0])) {
-			return fmt.Errorf("%w: replace: %q does not stand in %s", errSteps, pair[0], shorten(string(raw)))
+			return fmt.Errorf("%w: replace: %q does not occur in %s", errSteps, pair[0], shorten(string(raw)))
 		}
 		raw = bytes.Replace(raw, []byte(pair[0]), []byte(pair[1]), 1)
 	}

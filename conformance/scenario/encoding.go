@@ -67,7 +67,7 @@ func reshape(signature []byte, word string) ([]byte, error) {
 		return joinECDSA(new(big.Int).SetBytes(signature[:half]), s, half), nil
 	case "plus-order":
 		if len(signature) != 64 {
-			return nil, fmt.Errorf("plus-order is for Ed25519 signatures of 64 bytes, and this one has %d",
+			return nil, fmt.Errorf("plus-order is for Ed25519 signatures of 64 bytes, but this one has %d",
 				len(signature))
 		}
 		return vectors.AddOrder(signature, 1), nil
@@ -75,7 +75,7 @@ func reshape(signature []byte, word string) ([]byte, error) {
 		r, s := new(big.Int).SetBytes(signature[:half]), new(big.Int).SetBytes(signature[half:])
 		return asn1.Marshal(struct{ R, S *big.Int }{r, s})
 	default:
-		return nil, fmt.Errorf("no such way to spell a signature: %q", word)
+		return nil, fmt.Errorf("unknown way to encode a signature: %q", word)
 	}
 	return signature, nil
 }

@@ -38,7 +38,7 @@ func (p *play) expandExpectation(e *expectation) (*expectation, error) {
 	return expanded, nil
 }
 
-var errEmpty = errors.New("the text that must stand there is empty")
+var errEmpty = errors.New("the expected text is empty")
 
 // expandStatus is expandMatcher for a status, of which a list means any of its elements.
 func (p *play) expandStatus(raw json.RawMessage) (json.RawMessage, error) {

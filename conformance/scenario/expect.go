@@ -38,7 +38,7 @@ func (a *answer) lastOutput() string {
 		body += "…"
 	}
 	if a.limited {
-		body += " — the node limits how often it is asked, and the case is over before it may be asked again"
+		body += " — the node is rate-limiting requests, and the case would time out before the next one is allowed"
 	}
 	return fmt.Sprintf(" (the answer: %d %s)", a.status, strings.TrimSpace(body))
 }
@@ -74,17 +74,17 @@ func (e *expectation) faults(a *answer) []string {
 	}
 	for _, want := range e.Contains {
 		if !strings.Contains(string(a.body), want) {
-			wrong = append(wrong, "the body does not hold, as they stand, the bytes "+shorten(want))
+			wrong = append(wrong, "the body does not contain the exact bytes "+shorten(want))
 		}
 	}
 	for _, unwanted := range e.Lacks {
 		if strings.Contains(string(a.body), unwanted) {
-			wrong = append(wrong, "the body holds "+shorten(unwanted))
+			wrong = append(wrong, "the body contains "+shorten(unwanted))
 		}
 	}
 	for _, path := range e.Absent {
 		if got, present := lookUp(a.parsed, path); present && fault == nil {
-			wrong = append(wrong, path+": should be absent, and is "+show(got))
+			wrong = append(wrong, path+": should be absent, but is "+show(got))
 		}
 	}
 	return wrong

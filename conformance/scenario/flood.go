@@ -80,7 +80,8 @@ func flood(ctx context.Context, p *play, args *floodArgs) error {
 	all.Wait()
 	var slow error
 	if took := time.Since(began); args.SentIn != nil && took > args.SentIn.Duration {
-		slow = skipError(fmt.Sprintf("the flood took %v, and reaches a limit only within %v: this machine is too slow",
+		slow = skipError(fmt.Sprintf(
+			"the flood took %v, but only reaches the limit if it ends within %v: this machine is too slow",
 			took.Round(time.Second), args.SentIn))
 	}
 	if err := errors.Join(f.fault, stop()); err != nil {
@@ -168,12 +169,12 @@ func (f *flooding) verifyStatuses() error {
 func (f *flooding) verifyCounts() error {
 	got := f.summary()
 	if (f.args.Until != 0 || f.args.Holding != "") && f.found == nil {
-		return fmt.Errorf("no answer is what the flood was to end with (of %s)", got)
+		return fmt.Errorf("no answer was the one that should end the flood (of %s)", got)
 	}
 	for _, status := range slices.Sorted(maps.Keys(f.args.Counts)) {
 		n, err := strconv.Atoi(status)
 		if err != nil {
-			return fmt.Errorf("%w: counts: %q is no status", errSteps, status)
+			return fmt.Errorf("%w: counts: %q is not a status", errSteps, status)
 		}
 		if err := match(f.args.Counts[status], json.Number(strconv.Itoa(f.counts[n])), true); err != nil {
 			return fmt.Errorf("answers with %s: %w (of %s)", status, err, got)

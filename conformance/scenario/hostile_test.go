@@ -116,7 +116,7 @@ func TestNodeValuesAreOnlyCompared(t *testing.T) {
 		`{"body":{"a":"${not}"}}`:                            "should be",
 		`{"body":{".":{"has":{"a":"${object}"}}}}`:           "should be",
 		`{"body":{"list":{"each":"${object}"}}}`:             "member 0",
-		`{"body":{"list":{"any":{"not":{"not":"${not}"}}}}}`: "no member",
+		`{"body":{"list":{"any":{"not":{"not":"${not}"}}}}}`: "no element",
 		`{"body":{"a":{"oneOf":["${object}","x"]}}}`:         "one of",
 		`{"body":{"a":{"oneOf":"${list}"}}}`:                 "stands in the case",
 		`{"body":{"a":{"all":"${none}"}}}`:                   "stands in the case",
@@ -145,10 +145,10 @@ func TestAnswersAreReadStrictly(t *testing.T) {
 	for body, wrong := range map[string]string{
 		`{"a":1}` + "\n":                        "",
 		`{"a":1}}this is not JSON`:              "after the JSON value",
-		`{"a":1}]`:                              "no JSON",
+		`{"a":1}]`:                              "not JSON",
 		`{"a":2,"a":1}`:                         "twice",
 		`{"A":1}`:                               "is absent",
-		`{"a":1,"b":` + strings.Repeat("[", 70): "no JSON",
+		`{"a":1,"b":` + strings.Repeat("[", 70): "not JSON",
 		`{"a":1,"b":[` + strings.Repeat("[],", 200000): "more than 100000 values",
 	} {
 		w := testWorld(t, 1, func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, body) })
@@ -181,8 +181,8 @@ func TestRateLimitsAreNoVerdicts(t *testing.T) {
 	}
 	after = "3600"
 	verdict.Verdict.Expect = cases.Verdict{Result: cases.Reject}
-	expect(t, w.NodeVerifier().Verify(t.Context(), verdict), "limits how often")
-	fails(t, w, "no telling", `{"request":{"path":"/"}}`, `{"choice":{"when":{"status":200},"says":"takes it","else":"refuses it"}}`)
+	expect(t, w.NodeVerifier().Verify(t.Context(), verdict), "is rate-limiting")
+	fails(t, w, "not possible to tell", `{"request":{"path":"/"}}`, `{"choice":{"when":{"status":200},"says":"takes it","else":"refuses it"}}`)
 	for _, status := range []int{401, 403, 404, 405, 408} {
 		w := testWorld(t, 1, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(status) })
 		expect(t, w.NodeVerifier().Verify(t.Context(), verdict), "gave no verdict")

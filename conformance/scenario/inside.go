@@ -70,8 +70,8 @@ func expectInside(_ context.Context, p *play, args *expectInsideArgs) error {
 			return fmt.Errorf("%w: nothing listens as %q", errSteps, name)
 		}
 		if err := match(args.Connections, json.Number(fmt.Sprint(listener.Connections())), true); err != nil {
-			return fmt.Errorf("connections to %s, an address inside that no look-up may lead to (unless the "+
-				"node's settings allow it: then they are too wide for this test): %w",
+			return fmt.Errorf("connections to %s, a private address that no look-up may reach (if the node's "+
+				"settings allow it, they are too permissive for this test): %w",
 				listener.Address(), err)
 		}
 	}

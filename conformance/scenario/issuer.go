@@ -71,7 +71,7 @@ func (p *play) newIssuer(ctx context.Context, who *issuer, name string) error {
 	}
 	who.id, who.apiKey = made.text("issuer.id"), made.text("apiKey")
 	if who.id == "" || who.apiKey == "" {
-		return errors.New("the operator's answer has no issuer's id, or no apiKey")
+		return errors.New("the operator's answer lacks the issuer's id or apiKey")
 	}
 	return nil
 }
@@ -80,12 +80,12 @@ func (p *play) newIssuer(ctx context.Context, who *issuer, name string) error {
 func (p *play) givenIssuer(ctx context.Context, who *issuer) (name string, err error) {
 	identity := p.world.Issuer
 	if identity == nil {
-		return "", errors.New("there is no operator to make an issuer, and none was given")
+		return "", errors.New("there is no operator to create an issuer, and no issuer was given")
 	}
 	for _, v := range p.vars {
 		if o, ok := v.(*object); ok {
 			if other, ok := o.held.(*issuer); ok && other.id == identity.ID {
-				return "", errors.New("the case needs two issuers, and one was given: it should need the operator")
+				return "", errors.New("the case needs two issuers, but only one was given: it should need the operator")
 			}
 		}
 	}
@@ -195,7 +195,8 @@ func (p *play) mustRequest(ctx context.Context, a apiRequest) (*answer, error) {
 		return nil, err
 	}
 	if got.status != a.want {
-		return nil, fmt.Errorf("%s %s, which the case needs to go on, should be answered %d%s", method, a.path,
+		return nil, fmt.Errorf(
+			"%s %s, which the case needs in order to continue, should be answered with %d%s", method, a.path,
 			a.want, got.lastOutput())
 	}
 	if _, err := got.object(); err != nil {

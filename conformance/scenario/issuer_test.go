@@ -71,7 +71,7 @@ func TestGivenIssuer(t *testing.T) {
 		t.Errorf("the keys %v, want one of each algorithm", d.keys)
 	}
 	w.Issuer = nil
-	expect(t, play(t, w, `{"issuer":{"as":"i1"}}`), "none was given")
+	expect(t, play(t, w, `{"issuer":{"as":"i1"}}`), "no issuer was given")
 }
 
 // TestKeyForms: all encodings of a public key are the same key for the standard library.
@@ -149,7 +149,7 @@ func TestIssuerErrors(t *testing.T) {
 	expect(t, play(t, d.world(), `{"sign":{"as":"s","with":"k","text":"x"}}`), `called "k"`)
 	w := d.world()
 	w.Nodes[0].Operator = d.server.URL + "/nowhere"
-	expect(t, play(t, w, `{"issuer":{"as":"i1"}}`), "no issuer's id")
+	expect(t, play(t, w, `{"issuer":{"as":"i1"}}`), "lacks the issuer's id")
 	var step json.RawMessage = []byte(`{"issuer":{"as":"i1","colour":"red"}}`)
 	if found := playRaw(t, d.world(), step); found.Passed || !strings.Contains(found.Message, "colour") {
 		t.Errorf("an unknown member: %s", found.Message)

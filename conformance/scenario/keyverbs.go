@@ -72,5 +72,5 @@ func (p *play) keypair(name string) (*keypair, error) {
 		}
 		return nil, fmt.Errorf("the issuer %s has no key", name)
 	}
-	return nil, fmt.Errorf("%q is no key and no issuer", name)
+	return nil, fmt.Errorf("%q is neither a key nor an issuer", name)
 }

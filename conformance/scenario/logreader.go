@@ -126,7 +126,7 @@ func (p *play) nodeKey(ctx context.Context, node NodeAddress) (logread.Key, erro
 func (p *play) peerOf(name string) (*peer.Peer, error) {
 	o, ok := p.vars[name].(*object)
 	if !ok || p.world.Peers == nil || p.world.Peers.Get(o.parts["domain"]) == nil {
-		return nil, fmt.Errorf("%w: %q is no peer that a step named", errSteps, name)
+		return nil, fmt.Errorf("%w: %q is not a peer that a step named", errSteps, name)
 	}
 	return p.world.Peers.Get(o.parts["domain"]), nil
 }
@@ -248,7 +248,7 @@ func included(ctx context.Context, p *play, args *includedArgs) error {
 	}
 	found["count"] = count
 	if args.Index != "" && fmt.Sprint(found["index"]) != string(args.Index) {
-		return fmt.Errorf("the record %s is at %v, and not at %s", args.Record, found["index"], args.Index)
+		return fmt.Errorf("the record %s is at %v instead of %s", args.Record, found["index"], args.Index)
 	}
 	p.answer, err = jsonAnswer(found)
 	return err
@@ -257,7 +257,7 @@ func included(ctx context.Context, p *play, args *includedArgs) error {
 func (p *play) checkpointOf(name string) (logread.Checkpoint, error) {
 	c, ok := p.vars[name].(logread.Checkpoint)
 	if !ok {
-		return c, fmt.Errorf("%w: %q is no checkpoint that a step read", errSteps, name)
+		return c, fmt.Errorf("%w: %q is not a checkpoint that a step read", errSteps, name)
 	}
 	return c, nil
 }
@@ -324,7 +324,8 @@ func (p *play) forkProvenAt(ctx context.Context, args logArgs) error {
 	}
 	i := slices.IndexFunc(forks, func(f logread.Fork) bool { return f.Origin == key.Origin })
 	if i < 0 {
-		return fmt.Errorf("%s keeps no proof that %s forked, but %d others", node.URL, key.Origin, len(forks))
+		return fmt.Errorf(
+			"%s has no proof that %s forked, although it has %d other proofs", node.URL, key.Origin, len(forks))
 	}
 	return forks[i].Verify(key)
 }

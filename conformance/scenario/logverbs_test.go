@@ -188,9 +188,9 @@ func TestWrongLogs(t *testing.T) {
 	if err := node.peer.Misbehave(""); err != nil {
 		t.Fatal(err)
 	}
-	fails(t, w, "keeps no proof", `{"forkProven":{"any":true,"of":"1"}}`)
+	fails(t, w, "has no proof", `{"forkProven":{"any":true,"of":"1"}}`)
 	fails(t, w, "the case is wrong", `{"consistent":{"older":"a","newer":"b"}}`)
-	fails(t, w, "is no peer", `{"readLog":{"of":"p"}}`)
+	fails(t, w, "is not a peer", `{"readLog":{"of":"p"}}`)
 	fails(t, w, "is at", `{"included":{"record":"${hash:x}","index":1}}`)
 	fails(t, w, "is at", `{"included":{"record":"${hash:y}","index":0}}`)
 }

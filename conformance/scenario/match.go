@@ -35,7 +35,7 @@ func matchers() map[string]matcher {
 	return map[string]matcher{
 		"equals": func(want, got any) error {
 			if !equal(want, got) {
-				return fmt.Errorf("should be %s, and is %s", show(want), show(got))
+				return fmt.Errorf("should be %s, but is %s", show(want), show(got))
 			}
 			return nil
 		},
@@ -64,7 +64,7 @@ func matchValue(want, got any, present bool) error {
 	members, isObject := want.(map[string]any)
 	if !isObject || !isMatcher(members) {
 		if !present {
-			return errors.New("is absent, and should be " + show(want))
+			return errors.New("is absent, but should be " + show(want))
 		}
 		return matchers()["equals"](want, got)
 	}
@@ -84,12 +84,12 @@ func matchMember(name string, want, got any, present bool) error {
 		} else if should && !present {
 			return errors.New("is absent")
 		} else if !should && present {
-			return errors.New("should be absent, and is " + show(got))
+			return errors.New("should be absent, but is " + show(got))
 		}
 		return nil
 	case name == "not":
 		if present && matchValue(want, got, true) == nil {
-			return fmt.Errorf("should not be %s, and is %s", show(want), show(got))
+			return fmt.Errorf("should not be %s, but is %s", show(want), show(got))
 		}
 		return nil
 	case name == "oneOf" && !present:
@@ -128,7 +128,7 @@ func matchPattern(want, got any) error {
 		return err
 	}
 	if !isString || !re.MatchString(s) {
-		return fmt.Errorf("should match %s, and is %s", pattern, show(got))
+		return fmt.Errorf("should match %s, but is %s", pattern, show(got))
 	}
 	return nil
 }
@@ -146,7 +146,7 @@ func matchContains(want, got any) error {
 			}
 		}
 	}
-	return fmt.Errorf("should contain %s, and is %s", show(want), show(got))
+	return fmt.Errorf("should contain %s, but is %s", show(want), show(got))
 }
 
 func matchType(want, got any) error {
@@ -169,7 +169,7 @@ func matchType(want, got any) error {
 		is = "object"
 	}
 	if want != is {
-		return fmt.Errorf("should be of type %s, and is %s", show(want), show(got))
+		return fmt.Errorf("should be of type %s, but is %s", show(want), show(got))
 	}
 	return nil
 }
@@ -184,7 +184,7 @@ func matchLength(want, got any) error {
 	case map[string]any:
 		length = len(g)
 	default:
-		return fmt.Errorf("should have a length, and is %s", show(got))
+		return fmt.Errorf("should have a length, but is %s", show(got))
 	}
 	if err := matchValue(want, json.Number(strconv.Itoa(length)), true); err != nil {
 		return fmt.Errorf("length: %w", err)
@@ -195,7 +195,7 @@ func matchLength(want, got any) error {
 func matchBound(want, got any, words string, holds func(int) bool) error {
 	c, ok := compare(got, want)
 	if !ok || !holds(c) {
-		return fmt.Errorf("should be %s %s, and is %s", words, show(want), show(got))
+		return fmt.Errorf("should be %s %s, but is %s", words, show(want), show(got))
 	}
 	return nil
 }
@@ -230,13 +230,13 @@ func matchOneOf(want, got any) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("should be one of %s, and is %s", show(want), show(got))
+	return fmt.Errorf("should be one of %s, but is %s", show(want), show(got))
 }
 
 func matchEach(want, got any) error {
 	list, ok := got.([]any)
 	if !ok {
-		return fmt.Errorf("should be a list, and is %s", show(got))
+		return fmt.Errorf("should be a list, but is %s", show(got))
 	}
 	for i, e := range list {
 		if err := matchValue(want, e, true); err != nil {
@@ -253,7 +253,7 @@ func matchAny(want, got any) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("no member is %s, of %s", show(want), show(got))
+	return fmt.Errorf("no element is %s in %s", show(want), show(got))
 }
 
 func matchAll(want, got any) error {

@@ -62,7 +62,7 @@ func (v nodeVerifier) Verify(ctx context.Context, c *cases.Case) (found cases.Fi
 	}
 	if want := c.Verdict.Form; got.Result == cases.Accept && got.Form != "" && want != "" && got.Form != want {
 		return cases.Finding{
-			Message: fmt.Sprintf("POST /verify: the %s form was signed, and the node says that it was the %s form",
+			Message: fmt.Sprintf("POST /verify: the %s form was signed, but the node says that it was the %s form",
 				want, got.Form),
 		}
 	}
@@ -170,11 +170,11 @@ func same(where string, v *cases.VerdictInput, got verdict, a *answer) error {
 	tooLarge := len(v.Bytes()) > protocol.MaxClaimBytes
 	switch {
 	case want.Result != got.Result:
-		return fmt.Errorf("%s: should be %s, and is %s%s", where, want, got.Result, a.lastOutput())
+		return fmt.Errorf("%s: should be %s, but is %s%s", where, want, got.Result, a.lastOutput())
 	case tooLarge && want.Result == cases.Reject && a.status == http.StatusRequestEntityTooLarge && got.Code == "":
 		return nil // refused unread because of its size
 	case want.Result == cases.Reject && len(want.Codes) > 0 && !slices.Contains(want.Codes, got.Code):
-		return fmt.Errorf("%s: should be %s, and is %s %s%s", where, want, got.Result, got.Code, a.lastOutput())
+		return fmt.Errorf("%s: should be %s, but is %s %s%s", where, want, got.Result, got.Code, a.lastOutput())
 	}
 	return nil
 }
@@ -208,7 +208,7 @@ func (p *play) submission(ctx context.Context, node NodeAddress, v *cases.Verdic
 func (p *play) checkStored(ctx context.Context, node NodeAddress, v *cases.VerdictInput, got verdict) error {
 	id := claimID(v.Bytes())
 	if got.Result == cases.Accept && got.ClaimID != id {
-		return fmt.Errorf("POST /claims: claimId should be %s, and is %s", id, got.ClaimID)
+		return fmt.Errorf("POST /claims: claimId should be %s, but is %s", id, got.ClaimID)
 	}
 	if id == "" {
 		return nil
@@ -228,7 +228,7 @@ func (p *play) checkStored(ctx context.Context, node NodeAddress, v *cases.Verdi
 	case a.status != http.StatusOK:
 		return fmt.Errorf("GET /claims/%s: the claim was accepted, and should be found%s", id, a.lastOutput())
 	case !holds && (!got.Duplicate || !a.holdsClaim(v.Bytes())): // a node keeps the first encoding of a duplicate
-		return fmt.Errorf("GET /claims/%s: the answer should hold the claim byte for byte%s", id, a.lastOutput())
+		return fmt.Errorf("GET /claims/%s: the answer should contain the claim byte for byte%s", id, a.lastOutput())
 	}
 	return nil
 }

@@ -56,7 +56,7 @@ func (p *play) findHostedIssuer(name string) (*issuer, error) {
 		return nil, err
 	}
 	if who.peerIssuer == nil {
-		return nil, fmt.Errorf("the issuer %s is of a node, and no peer can write its record", name)
+		return nil, fmt.Errorf("the issuer %s belongs to a node, so no peer can write its record", name)
 	}
 	return who, nil
 }

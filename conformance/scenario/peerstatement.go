@@ -199,7 +199,7 @@ func (s *erasureStatement) draft(_ *play, a author) (signer, error) {
 			"asked for by a case"), ErasedAt: a.at,
 	}
 	if n, err := hex.Decode(d.Record[:], []byte(s.Record)); err != nil || n != len(d.Record) {
-		return nil, fmt.Errorf("record is %q, and no hash in hex", shorten(s.Record))
+		return nil, fmt.Errorf("record is %q, which is not a hash in hex", shorten(s.Record))
 	}
 	return signs(d.Sign), nil
 }

@@ -180,7 +180,7 @@ func (p *play) node(number int) (NodeAddress, error) {
 		number = 1
 	}
 	if number < 1 || number > len(p.world.Nodes) {
-		return NodeAddress{}, fmt.Errorf("there is no node %d, but %d in all", number, len(p.world.Nodes))
+		return NodeAddress{}, fmt.Errorf("there is no node %d, only %d in total", number, len(p.world.Nodes))
 	}
 	return p.world.Nodes[number-1], nil
 }

@@ -100,20 +100,20 @@ func TestFailures(t *testing.T) {
 		"status: should be one of":   get(`{"status":[404]}`),
 		"at least 300":               get(`{"status":{"min":300}}`),
 		"at most 100":                get(`{"status":{"max":100}}`),
-		"should be 3, and is 2":      get(`{"body":{"list.1":3}}`),
+		"should be 3, but is 2":      get(`{"body":{"list.1":3}}`),
 		"of type \"string\"":         get(`{"body":{"list":{"type":"string"}}}`),
 		"length: should be 2":        get(`{"body":{"list":{"length":2}}}`),
-		"no member is 7":             get(`{"body":{"list":{"any":7}}}`),
+		"no element is 7":            get(`{"body":{"list":{"any":7}}}`),
 		"member 2: should be at":     get(`{"body":{"list":{"each":{"max":2}}}}`),
 		"should not be":              get(`{"body":{"path":{"not":"/"}}}`),
 		"should contain":             get(`{"body":{"path":{"contains":"x"}}}`),
 		"should match":               get(`{"body":{"path":{"matches":"^x"}}}`),
-		"is absent, and should be 1": get(`{"body":{"x":1}}`),
-		"should be absent, and is":   get(`{"absent":["path"]}`),
-		"as they stand":              get(`{"contains":"nowhere"}`),
-		"the body holds":             get(`{"lacks":["\"path\""]}`),
+		"is absent, but should be 1": get(`{"body":{"x":1}}`),
+		"should be absent, but is":   get(`{"absent":["path"]}`),
+		"the exact bytes":            get(`{"contains":"nowhere"}`),
+		"the body contains":          get(`{"lacks":["\"path\""]}`),
 		"header x-y: is absent":      get(`{"headers":{"x-y":{"exists":true}}}`),
-		"9007199254740992, and":      get(`{"body":{"big":9007199254740992}}`),
+		"9007199254740992, but":      get(`{"body":{"big":9007199254740992}}`),
 		"inside: is absent":          get(`{"body":{".":{"has":{"inside":1}}}}`),
 		"all: a list":                get(`{"body":{"path":{"all":1}}}`),
 		"nothing of this name":       `{"request":{"path":"/${x}"}}`,
@@ -123,12 +123,12 @@ func TestFailures(t *testing.T) {
 		"not within ":                `{"request":{"path":"/"},"expect":{"status":1},"within":"50ms"}`,
 		"one of body, base64, json":  `{"request":{"body":"x","json":1}}`,
 		"no answer":                  `{"request":{"url":"http://127.0.0.1:1/"}}`,
-		"does not stand in":          `{"claim":{"as":"c","replace":[["nowhere","x"]]}}`,
+		"does not occur in":          `{"claim":{"as":"c","replace":[["nowhere","x"]]}}`,
 		"see the suite's names":      `{"publish":{"domain":"d1"}}`,
 	} {
 		fails(t, w, want, step)
 	}
-	fails(t, w, "are not the same", `{"request":{"path":"/"},"save":{"a":"method","b":"path"}}`, `{"expectSame":["a","b"]}`)
+	fails(t, w, "differ", `{"request":{"path":"/"},"save":{"a":"method","b":"path"}}`, `{"expectSame":["a","b"]}`)
 }
 
 // A request is repeated after a 429 when the node says, unless the step is about that.

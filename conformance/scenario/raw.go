@@ -256,7 +256,7 @@ func (m *rawMust) checkOne(r *wireResult) error {
 	}
 	for _, unwanted := range m.Lacks {
 		if strings.Contains(string(r.received), unwanted) {
-			return fmt.Errorf("what came holds %q", shorten(unwanted))
+			return fmt.Errorf("the response contains %q", shorten(unwanted))
 		}
 	}
 	return nil
@@ -275,7 +275,7 @@ func (r *wireResult) String() string {
 	end := "still open"
 	switch {
 	case r.refused:
-		end = "never came about"
+		end = "was never established"
 	case r.gone:
 		end = "ended by the client"
 	case r.closed:

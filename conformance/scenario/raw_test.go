@@ -210,9 +210,9 @@ func TestFlood(t *testing.T) {
 	for name, test := range map[string]struct{ step, wrong string }{
 		"limited":               {`{"flood":{"requests":[{"path":"/limited","from":"a"}],"times":80,"until":429,"only":[200,429],"counts":{"200":50,"429":1}},"expect":{"status":429,"headers":{"Retry-After":"1"}}}`, ""},
 		"limited, at once":      {flood("/limited", `"only":[200,429],"counts":{"200":50,"429":30}`), ""},
-		"never limited":         {flood("/free", `"until":429`), "no answer is what"},
+		"never limited":         {flood("/free", `"until":429`), "no answer was the one"},
 		"an item is refused":    {flood("/items", `"untilHolds":"\"status\":429"`), ""},
-		"no item is refused":    {flood("/free", `"untilHolds":"\"status\":429"`), "no answer is what"},
+		"no item is refused":    {flood("/free", `"untilHolds":"\"status\":429"`), "no answer was the one"},
 		"too few are served":    {flood("/limited", `"counts":{"200":{"min":51}}`), "answers with 200"},
 		"a fault among them":    {flood("/broken", `"only":[200,429]`), "one of"},
 		"no answer among them":  {flood("/gone", `"only":[200,429]`), "one of"},

@@ -35,7 +35,7 @@ func receipt(ctx context.Context, p *play, args *receiptArgs) error {
 		return err
 	}
 	if got := fmt.Sprintf("%x", e.Record); args.Record != "" && got != args.Record {
-		return fmt.Errorf("the receipt is about the record %s, and not %s", got, args.Record)
+		return fmt.Errorf("the receipt is about the record %s instead of %s", got, args.Record)
 	}
 	if args.Tamper != "" {
 		if err := p.makeFalse(args, key); err != nil {

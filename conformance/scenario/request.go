@@ -152,7 +152,7 @@ func expectSame(_ context.Context, p *play, list *[]string) error {
 		if i == 0 {
 			first = v
 		} else if !equal(first, v) {
-			return fmt.Errorf("%s and %s are not the same: %s, and %s", (*list)[0], name, show(first), show(v))
+			return fmt.Errorf("%s and %s differ: %s and %s", (*list)[0], name, show(first), show(v))
 		}
 	}
 	return nil
@@ -172,7 +172,7 @@ func choose(_ context.Context, p *play, args *choiceArgs) error {
 		return fmt.Errorf("%w: no answer was given before", errSteps)
 	}
 	if p.answer.limited {
-		return errors.New("there is no telling what the target chose" + p.answer.lastOutput())
+		return errors.New("it is not possible to tell what the target chose" + p.answer.lastOutput())
 	}
 	when, err := p.expandExpectation(&args.When)
 	if err != nil {

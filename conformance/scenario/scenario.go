@@ -128,12 +128,13 @@ func (w *World) unmet(need cases.Need) string {
 		cases.NeedNodes2:    {len(w.Nodes) >= 2, "needs two nodes"},
 		cases.NeedNodes3:    {len(w.Nodes) >= 3, "needs three nodes"},
 		cases.NeedOperator:  {operator, "the operator's listener cannot be reached"},
-		cases.NeedIssuer:    {w.Issuer != nil || operator, "there is no issuer, and no operator who could make one"},
+		cases.NeedIssuer:    {w.Issuer != nil || operator, "there is no issuer, and no operator who could create one"},
 		cases.NeedPeer:      {w.Peers != nil, "the nodes do not expect the suite's peers"},
 		cases.NeedFaults:    {w.Faults != nil, "the suite cannot break these nodes"},
-		cases.NeedAddresses: {w.Addresses.IsValid(), "the suite has one address alone"},
-		cases.NeedAccounts:  {w.Mails != nil, "the nodes have no accounts for people whose mails the suite could read"},
-		cases.NeedPartners:  {w.Partners, "the nodes have no organisations, events and plans that the suite knows"},
+		cases.NeedAddresses: {w.Addresses.IsValid(), "the suite has only one address"},
+		cases.NeedAccounts: {w.Mails != nil,
+			"the nodes have no accounts for people whose emails the suite could read"},
+		cases.NeedPartners: {w.Partners, "the nodes have no organisations, events and plans that the suite knows"},
 
 		cases.NeedPrivateAddresses: {w.PrivateAddresses, "the suite may not lead nodes to private addresses"},
 	}

@@ -105,7 +105,7 @@ func (s *signedStep) encode(payload members, layout string) ([]byte, error) {
 func replaced(text []byte, changes [][2]string) ([]byte, error) {
 	for _, change := range changes {
 		if !bytes.Contains(text, []byte(change[0])) {
-			return nil, fmt.Errorf("%w: %q does not stand in %s, where it is to be replaced", errSteps, change[0],
+			return nil, fmt.Errorf("%w: %q does not occur in %s, where it is to be replaced", errSteps, change[0],
 				shorten(string(text)))
 		}
 		text = bytes.ReplaceAll(text, []byte(change[0]), []byte(change[1]))

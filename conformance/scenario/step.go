@@ -68,7 +68,7 @@ func parseStep(raw json.RawMessage) (step, error) {
 		switch {
 		case isVerb && (name != "note" || len(members) == 1):
 			if s.verb != "" {
-				return step{}, fmt.Errorf("a step has one verb, and this has %q and %q", s.verb, name)
+				return step{}, fmt.Errorf("a step has one verb, but this one has %q and %q", s.verb, name)
 			}
 			s.verb, s.args = name, members[name]
 		case slices.Contains(commonMembers(), name):
@@ -91,7 +91,7 @@ func (s *step) check(v verb) error {
 	if s.common.Within != "" && s.common.Within != untilForgotten {
 		d, err := time.ParseDuration(s.common.Within)
 		if err != nil || d <= 0 || d > maxWithin {
-			return fmt.Errorf("within: %q is no time of at most %v", s.common.Within, maxWithin)
+			return fmt.Errorf("within: %q is not a duration of at most %v", s.common.Within, maxWithin)
 		}
 	}
 	if s.common.Each != "" && s.common.Each != "nodes" {
@@ -101,7 +101,7 @@ func (s *step) check(v verb) error {
 		return fmt.Errorf("times: from 1 to %d", maxTimes)
 	}
 	if !v.answers && (s.common.Expect != nil || s.common.Save != nil) {
-		return fmt.Errorf("%s gives no answer: expect and save belong to verbs that do", s.verb)
+		return fmt.Errorf("%s gives no answer, so it cannot have expect or save", s.verb)
 	}
 	return nil
 }
@@ -130,7 +130,7 @@ func unknown(what, name string, known []string) error {
 	if meant := nearest.Name(name, known); meant != "" {
 		return fmt.Errorf("unknown %s %q: did you mean %q?", what, name, meant)
 	}
-	return fmt.Errorf("unknown %s %q: known are %s", what, name, strings.Join(known, ", "))
+	return fmt.Errorf("unknown %s %q: the known ones are %s", what, name, strings.Join(known, ", "))
 }
 
 // limit is how long a step with a "within" is repeated.

@@ -218,7 +218,7 @@ func acknowledged(ctx context.Context, p *play, args *acknowledgedArgs) error {
 		page, err := a.object()
 		if claim, _ := page.Lookup("claim"); err != nil || a.status != http.StatusOK ||
 			claim.Literal() != s.claim.text {
-			return fmt.Errorf("%s was acknowledged, and is not served as it came%s", s.claim.parts["id"],
+			return fmt.Errorf("%s was acknowledged, but is not served as it was submitted%s", s.claim.parts["id"],
 				a.lastOutput())
 		}
 	}
@@ -248,7 +248,7 @@ func (p *play) receiptsHold(ctx context.Context, list []submitted, where logArgs
 			return fmt.Errorf("%w: %w", errSteps, err)
 		}
 		if e.Record != claim.RecordHash() || r.Index != s.index {
-			return fmt.Errorf("%s: the receipt is about another record, or another place", s.claim.parts["id"])
+			return fmt.Errorf("%s: the receipt is about a different record or position", s.claim.parts["id"])
 		}
 		if err := log.CheckConsistent(ctx, c, now); err != nil {
 			return err

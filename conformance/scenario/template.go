@@ -199,7 +199,7 @@ func closing(s string) int {
 // value returns a template's value.
 func (p *play) value(name string, depth int) (any, error) {
 	if depth >= maxTemplateDepth {
-		return nil, errors.New("templates stand too deep in each other")
+		return nil, errors.New("templates are nested too deeply")
 	}
 	name, err := p.expandText(name, depth+1)
 	if err != nil {
@@ -248,7 +248,7 @@ func checkTemplate(s string, depth int) error {
 			continue
 		}
 		if depth >= maxTemplateDepth {
-			return errors.New("templates stand too deep in each other")
+			return errors.New("templates are nested too deeply")
 		}
 		if kind, _, has := strings.Cut(part.text, ":"); has {
 			if _, known := functions()[kind]; !known {

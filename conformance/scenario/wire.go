@@ -57,7 +57,7 @@ type pause struct{ time.Duration }
 func (p *pause) UnmarshalText(text []byte) error {
 	d, err := time.ParseDuration(string(text))
 	if err != nil || d < 0 || d > maxWireTime {
-		return fmt.Errorf("%q is no length of time up to %v, such as 200ms", text, maxWireTime)
+		return fmt.Errorf("%q is not a duration of up to %v, such as 200ms", text, maxWireTime)
 	}
 	p.Duration = d
 	return nil

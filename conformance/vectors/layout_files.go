@@ -57,7 +57,7 @@ func (l *layout) vectors() ([]string, error) {
 	defer root.Close() //nolint:errcheck // it was only read
 	dir, ok := root.(fs.ReadDirFile)
 	if !ok {
-		return nil, errors.New("the vectors do not lie in a folder")
+		return nil, errors.New("the vectors are not in a folder")
 	}
 	entries, err := dir.ReadDir(maxLayoutVectors + 1)
 	if err != nil && !errors.Is(err, io.EOF) {

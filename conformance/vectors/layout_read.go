@@ -56,7 +56,7 @@ func ReadLayout(fsys fs.FS) ([]cases.Case, error) {
 			wrong = append(wrong, fmt.Sprintf("vector %s: %v", printable(folder, maxName), err))
 		}
 		if len(wrong) == maxWrong {
-			wrong = append(wrong, "the vectors behind it were not looked at")
+			wrong = append(wrong, "the vectors after it were not checked")
 			break
 		}
 		all = append(all, read...)

@@ -55,7 +55,7 @@ func WriteSample(dir string, all []cases.Case) error {
 		name, id, _ := strings.Cut(line, " ")
 		at := slices.IndexFunc(all, func(c cases.Case) bool { return c.ID == id })
 		if at < 0 {
-			return fmt.Errorf("the sample names the case %s, which there is none", id)
+			return fmt.Errorf("the sample names the case %s, which does not exist", id)
 		}
 		folders[id] = fmt.Sprintf("%02d-%s", i+1, name)
 		chosen = append(chosen, all[at])
