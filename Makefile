@@ -62,22 +62,22 @@ test-mutants: test-program
 test-deploy: test-program
 	$(WITH_PROGRAM) $(IN_MEMORY) CGO_ENABLED=0 $(GO) test -vet=off -timeout 20m -skip '$(ONLY_IN_SOAK)' ./test/deploy
 
-deps: ## install the real parts that the tests run: bind9, unbound, Chromium, a C compiler for the race detector
+deps: ## install the programs that the tests need: bind9, unbound, Chromium, a C compiler for the race detector
 	@scripts/test-deps
 
 build: ## build the program into bin/mir
 	$(RELEASE) -v -o bin/mir ./cmd/mir
 
-install: ## put the program into PREFIX/bin (/usr/local)
+install: ## install the program into PREFIX/bin (/usr/local)
 	$(RELEASE) -v -o $(DESTDIR)$(PREFIX)/bin/mir ./cmd/mir
 
-deb: build ## make the Debian package for this machine, in dist
+deb: build ## build the Debian package for this machine, in dist
 	deploy/deb bin/mir $(VERSION) $$($(GO) env GOARCH) dist
 
-dist: ## make packages for Linux, tarballs also for macOS and Windows, and their checksums, in dist (some ten minutes)
+dist: ## build Linux packages, tarballs for Linux, macOS and Windows, and their checksums, in dist (about ten minutes)
 	deploy/dist $(VERSION) env $(RELEASE)
 
-npm: ## make the package for JavaScript, in dist; needs only Node.js and npm
+npm: ## build the JavaScript package, in dist; needs only Node.js and npm
 	[ -d test/browser/node_modules/typescript ] || npm ci --prefix test/browser --ignore-scripts --no-audit --no-fund
 	mkdir -p dist
 	cd pages/js && npm pack --pack-destination ../../dist
@@ -95,14 +95,14 @@ $(GOLANGCI_LINT):
 fuzz: ## run every fuzz target for FUZZTIME (20s)
 	@scripts/fuzz $(FUZZTIME)
 
-bench: ## measure the speeds in docs/performance.md (some twenty minutes); BENCH takes names and flags of `mir bench`
+bench: ## measure the speeds in docs/performance.md (about twenty minutes); BENCH takes names and flags of `mir bench`
 	scripts/with-postgres $(GO) run -tags nomsgpack,peers ./cmd/mir bench $(BENCH)
 
 simulate: ## simulate gossip among a thousand nodes at 5 and 20 records/s (about a minute)
 	$(GO) run ./cmd/mir bench simulate
 
 # Unlike `make test`, these tests keep their files on a real disk.
-soak: deps ## run what `make test` shortens, and play a thousand faults (over an hour; the faults go on where they were stopped)
+soak: deps ## run the long versions of the tests, and inject a thousand faults (over an hour; an interrupted run resumes)
 	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run '^TestSoak$$' -v ./test/federation -soak-faults 1000 -soak-state "$(CURDIR)/.soak.json"
 	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run SoakOnPostgres -v ./test/federation -soak-faults 200 -soak-state "$(CURDIR)/.soak-postgres.json"
 	$(ISOLATED) $(GO) test -count=1 -timeout 0 ./store -thorough -rapid.checks 300
@@ -113,8 +113,8 @@ soak: deps ## run what `make test` shortens, and play a thousand faults (over an
 	$(ISOLATED) $(GO) test -count=1 -timeout 0 -race -p 2 $(PLAIN) $(BOTH_WAYS)
 	@rm -f .soak.json .soak-postgres.json
 
-mutants: deps ## run the whole conformance suite against every mutant and write the matrix to bin/mutants.json (takes long: a whole run for each)
+mutants: deps ## run the whole conformance suite against every mutant and write the matrix to bin/mutants.json (slow: one full run per mutant)
 	$(ISOLATED) $(GO) run ./conformance/mutants/matrix
 
-clean: ## remove what make built
+clean: ## remove everything that make built
 	rm -rf bin dist .tools

@@ -65,7 +65,7 @@ func Check(ctx context.Context, dir string, want Expect) (r Report, err error) {
 		origin, _ := translog.NoteOrigin(receipt.Checkpoint)
 		held, _ := s.Entries(ctx, origin, receipt.Index, receipt.Index+1)
 		if len(held) == 0 || !bytes.Equal(held[0].Canonical(), receipt.Entry) {
-			return r, fmt.Errorf("it lacks what a receipt proves: entry %d of %q", receipt.Index, origin)
+			return r, fmt.Errorf("it lacks an entry that a receipt proves: entry %d of %q", receipt.Index, origin)
 		}
 	}
 	if want.Origin.Domain == "" {
@@ -88,7 +88,8 @@ func latestOf(logs []store.LogStatus, node protocol.Origin) (latest *store.LogSt
 		}
 	}
 	if latest == nil {
-		return nil, fmt.Errorf("it has no log of %s in the %s network: it is another node's", node.Domain, node.Network)
+		return nil, fmt.Errorf(
+			"it has no log of %s in the %s network, so it belongs to another node", node.Domain, node.Network)
 	}
 	return latest, nil
 }
@@ -105,7 +106,8 @@ func checkSigned(log *store.LogStatus, keyPath string) error {
 	}
 	if signed, err := translog.ParseCheckpoint(log.Checkpoint.Note, verifier); err != nil ||
 		signed.Root != log.Checkpoint.Root {
-		return fmt.Errorf("its log %s is not signed by its key: the data is another node's, or the key was replaced",
+		return fmt.Errorf(
+			"its log %s is not signed by its key: either the data belongs to another node, or the key was replaced",
 			log.Origin)
 	}
 	return nil

@@ -109,7 +109,7 @@ func (p *place) digest(ctx context.Context) (sum []byte, _ error) {
 }
 
 // ErrNotCurrent means that no node may start from this data.
-var ErrNotCurrent = errors.New("no node starts from this data")
+var ErrNotCurrent = errors.New("a node cannot start from this data")
 
 // notCurrent returns what a mark means for a start; nil if there is none.
 func notCurrent(mark []byte, err error) error {
@@ -117,9 +117,9 @@ func notCurrent(mark []byte, err error) error {
 	case mark == nil:
 		return err
 	case string(mark) == moved:
-		return fmt.Errorf("%w: `mir store copy` has moved it away. Name the target of that copy", ErrNotCurrent)
+		return fmt.Errorf("%w: `mir store copy` has moved it away. Use the target of that copy instead", ErrNotCurrent)
 	}
-	return fmt.Errorf("%w: `mir store copy` has not finished writing it. Run that again", ErrNotCurrent)
+	return fmt.Errorf("%w: `mir store copy` has not finished writing it. Run that command again", ErrNotCurrent)
 }
 
 // CheckFolder returns ErrNotCurrent if a data folder is the source or the unfinished target of a copy.
@@ -145,7 +145,8 @@ func CheckCopied(server *postgres.Server, dir string) error {
 	}
 	first, err := firstBucket(server.DB("log", 0))
 	if first == nil && err == nil {
-		return errors.New("the database is empty, and data_dir has a log: move that there with `mir store copy`")
+		return errors.New(
+			"the database is empty, but data_dir has a log: move the log to the database with `mir store copy`")
 	}
 	return err
 }
@@ -194,7 +195,8 @@ func Copy(ctx context.Context, source, target string, o CopyOptions) ([]byte, er
 		}
 	}
 	if copied, err := to.digest(ctx); !bytes.Equal(copied, sum) {
-		return nil, cmp.Or(err, errors.New("the copy differs from its source: did a node start? Copy to an empty place"))
+		return nil, cmp.Or(err, errors.New("the copy differs from its source, perhaps because a node was started. "+
+			"Copy again to an empty folder or database"))
 	}
 	if err := from.retire(); err != nil {
 		return nil, fmt.Errorf("retiring the source: %w", err)
@@ -239,7 +241,7 @@ func (p *place) checkSource() (wasMoved bool, _ error) {
 func (p *place) retire() error {
 	if p.server != nil {
 		if err := p.server.Retire(p.commits); errors.Is(err, postgres.ErrWritten) {
-			return fmt.Errorf("%w: stop all processes of the node, and copy to an empty place", err)
+			return fmt.Errorf("%w: stop all processes of the node, and copy to an empty folder or database", err)
 		} else if err != nil {
 			return err
 		}
@@ -272,7 +274,7 @@ func (p *place) occupied(mark []byte) error {
 		other = "name another schema with search_path=NAME"
 		remove = "remove it with DROP SCHEMA " + p.server.Schema() + " CASCADE"
 	}
-	const refused = "the target has %s, and nothing is overwritten: %s"
+	const refused = "the target has %s, which will not be overwritten: %s"
 	switch {
 	case mark == nil:
 		return fmt.Errorf(refused, "other data", other)

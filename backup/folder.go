@@ -29,7 +29,7 @@ func ParseRecipients(keys []string) ([]age.Recipient, error) {
 	}
 	recipients, err := age.ParseRecipients(strings.NewReader(strings.Join(keys, "\n")))
 	if err != nil {
-		return nil, errors.New("this is no public key of age: `age-keygen -y FILE` prints one, which begins with age1")
+		return nil, errors.New("this is not an age public key, which begins with age1: `age-keygen -y FILE` prints one")
 	}
 	return recipients, nil
 }

@@ -44,7 +44,7 @@ type ProvenRow struct {
 func (p ProvenRow) Parse() (*AuditRow, error) {
 	row := new(AuditRow)
 	if json.Unmarshal([]byte(p.Row), row) != nil || row.Time.IsZero() {
-		return nil, errors.New("it is no row of an access log")
+		return nil, errors.New("it is not a row of an access log")
 	}
 	return row, nil
 }

@@ -110,7 +110,7 @@ func notNodeURL(text string) error {
 	case hostAndPort.MatchString(text):
 		return fmt.Errorf("%q is not the URL of a node: write http://%s, or https://", text, text)
 	case strings.Contains(text, "@"):
-		return errors.New("the URL of a node has no user and no password: write https://node.example")
+		return errors.New("a node's URL must not contain a user name or a password: write https://node.example")
 	}
 	return fmt.Errorf("%q is not the URL of a node: write https://node.example", text)
 }

@@ -135,7 +135,7 @@ func readFeed(body io.Reader, cursor *string, yield func(*FeedEvent, error) bool
 		}
 	}
 	if id == "" && lines.Err() == nil {
-		return true, fmt.Errorf("%w: it is no feed", ErrAnswer)
+		return true, fmt.Errorf("%w: it is not a feed", ErrAnswer)
 	}
 	return true, lines.Err()
 }

@@ -115,7 +115,8 @@ func Start(ctx context.Context, o Options) (*Cluster, error) {
 		if err == nil || try == portTries || !errors.Is(err, errPortTaken) {
 			return c, err
 		}
-		o.Logger.Info("another program took a port that a node was to have: starting again with another one")
+		o.Logger.Info(
+			"another program took a port that was meant for a node, so the node is starting again on another port")
 	}
 }
 
@@ -138,7 +139,7 @@ func (o *Options) complete() error {
 		o.Nodes = 1
 	}
 	if o.Nodes < 1 || o.Nodes > MaxNodes {
-		return fmt.Errorf("%d nodes: a cluster has 1 to %d", o.Nodes, MaxNodes)
+		return fmt.Errorf("a cluster cannot have %d nodes: it has 1 to %d", o.Nodes, MaxNodes)
 	}
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)

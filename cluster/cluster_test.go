@@ -129,7 +129,7 @@ func TestNodeThatFailsToStart(t *testing.T) {
 				t.Fatal(err)
 			}
 			dir := t.TempDir()
-			if _, err := start(t, dir, path, 2); err == nil || !strings.Contains(err.Error(), "ended before it was ready") || !strings.Contains(err.Error(), "no such setting") {
+			if _, err := start(t, dir, path, 2); err == nil || !strings.Contains(err.Error(), "exited before it was ready") || !strings.Contains(err.Error(), "no such setting") {
 				t.Errorf("%v", err)
 			}
 			if c, err := start(t, dir, standIn(t, untilStdinEnds), 1); err != nil {
@@ -169,7 +169,7 @@ func TestNodeThatExits(t *testing.T) {
 	if err := node.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	if err := c.Err(); err == nil || !strings.Contains(err.Error(), "node1 ended by itself (signal: killed)") || !strings.Contains(err.Error(), "starting") {
+	if err := c.Err(); err == nil || !strings.Contains(err.Error(), "node1 exited unexpectedly (signal: killed)") || !strings.Contains(err.Error(), "starting") {
 		t.Errorf("%v", err)
 	}
 	if err := c.Close(); err != nil {

@@ -82,7 +82,7 @@ func (c *Cluster) Execute(ctx context.Context, o Command) error {
 		}
 		return c.Partition(groups, how)
 	case len(nodes) != 2 && (len(nodes) != 0 || o.Do == "cut"):
-		return fmt.Errorf("%s: a link is between two nodes", o.Do)
+		return fmt.Errorf("%s: a link connects two nodes", o.Do)
 	case o.Do == "cut":
 		return c.Cut(nodes[0], nodes[1], how)
 	case o.Do == "heal" && len(nodes) == 0:
@@ -94,7 +94,7 @@ func (c *Cluster) Execute(ctx context.Context, o Command) error {
 	case o.Do == "delay":
 		return c.DelayLink(nodes[0], nodes[1], o.delay())
 	}
-	return fmt.Errorf("%q is no command", o.Do)
+	return fmt.Errorf("%q is not a command", o.Do)
 }
 
 func (c *Cluster) nodeIndexes(names []string) ([]int, error) {
@@ -216,8 +216,8 @@ func Send(ctx context.Context, dir string, o Command) (*State, error) {
 		return nil, err
 	}
 	if state.Control == "" {
-		return nil, fmt.Errorf("%w: only the names are run here (mir cluster names); the nodes run elsewhere, and "+
-			"are stopped and cut off there", ErrRefused)
+		return nil, fmt.Errorf("%w: this folder only runs the DNS and HTTPS servers (mir cluster names); stop or "+
+			"isolate the nodes where they run", ErrRefused)
 	}
 	connection, err := new(net.Dialer).DialContext(ctx, "unix", state.Control)
 	if err != nil {

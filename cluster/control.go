@@ -10,8 +10,8 @@ import (
 
 // ErrNoPartitions reports that this machine lacks the loopback addresses by which nodes are told
 // apart, as a Mac does.
-var ErrNoPartitions = errors.New("on this machine links cannot be cut or slowed down: its loopback interface has " +
-	"no addresses 127.0.1.1 and up (Linux has them)")
+var ErrNoPartitions = errors.New("links cannot be cut or slowed down on this machine, because its loopback interface " +
+	"lacks the addresses from 127.0.1.1 up (Linux has them)")
 
 // Start starts the i-th node (from 0), which must not run, and returns when it answers. The node
 // keeps its data and its addresses.
@@ -114,7 +114,7 @@ func (c *Cluster) DelayLink(a, b int, delay time.Duration) error {
 
 func checkDelay(delay time.Duration) error {
 	if delay < 0 || delay > maxDelay {
-		return fmt.Errorf("a delay of %v: from 0 to %v are possible", delay, maxDelay)
+		return fmt.Errorf("a delay of %v is not possible: it must be between 0 and %v", delay, maxDelay)
 	}
 	return nil
 }

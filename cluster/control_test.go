@@ -240,15 +240,15 @@ func TestCommands(t *testing.T) {
 		t.Fatalf("%+v %v", state, err)
 	}
 	for want, o := range map[string]cluster.Command{
-		"is no command":         {Do: "dance"},
-		"which node":            {Do: "kill"},
-		"does not run":          {Do: "pause", Nodes: []string{"node1"}},
-		`no node "node9"`:       {Do: "start", Nodes: []string{"node9"}},
-		`no node "elsewhere"`:   {Do: "partition", Groups: [][]string{{"elsewhere"}}},
-		"is named twice":        {Do: "partition", Groups: [][]string{{"node1"}, {"node1"}}},
-		"a group without nodes": {Do: "partition", Groups: [][]string{{}}},
-		"between two nodes":     {Do: "cut", Nodes: []string{"node1"}},
-		"a delay of 10":         {Do: "delay", DelayMs: 1e12},
+		"is not a command":     {Do: "dance"},
+		"which node":           {Do: "kill"},
+		"is not running":       {Do: "pause", Nodes: []string{"node1"}},
+		`no node "node9"`:      {Do: "start", Nodes: []string{"node9"}},
+		`no node "elsewhere"`:  {Do: "partition", Groups: [][]string{{"elsewhere"}}},
+		"is named twice":       {Do: "partition", Groups: [][]string{{"node1"}, {"node1"}}},
+		"a group has no nodes": {Do: "partition", Groups: [][]string{{}}},
+		"connects two nodes":   {Do: "cut", Nodes: []string{"node1"}},
+		"a delay of 10":        {Do: "delay", DelayMs: 1e12},
 	} {
 		if _, err := cluster.Send(t.Context(), dir, o); !errors.Is(err, cluster.ErrRefused) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v: %v, want %q", o, err, want)

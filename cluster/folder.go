@@ -83,10 +83,10 @@ const (
 const stateVersion = 1
 
 // ErrNotRunning reports that no cluster runs on the folder.
-var ErrNotRunning = errors.New("no cluster runs there")
+var ErrNotRunning = errors.New("no cluster is running there")
 
 // ErrFolder reports that a folder cannot be a cluster's.
-var ErrFolder = errors.New("no folder for a cluster")
+var ErrFolder = errors.New("the folder cannot be used for a cluster")
 
 // ReadState reads cluster.json of the folder dir, and reports ErrNotRunning if it is not there or
 // its process is gone.
@@ -144,7 +144,8 @@ func openFolder(dir string) (unlock func(), err error) {
 			e.Name() == "published.json"
 	})
 	if len(entries) > 0 && !ours {
-		return nil, fmt.Errorf("%w: %s holds other things: name a new or empty folder, or one of an earlier cluster",
+		return nil, fmt.Errorf(
+			"%w: %s contains other files: name a new or empty folder, or the folder of an earlier cluster",
 			ErrFolder, dir)
 	}
 	if err := os.Chmod(dir, 0o700); err != nil { //nolint:gosec // a folder: its owner must be able to enter it
@@ -165,5 +166,5 @@ func lockFolder(dir string) (unlock func(), err error) {
 	if s, err := readState(dir); err == nil {
 		who = fmt.Sprintf("another cluster (process %d)", s.PID)
 	}
-	return nil, fmt.Errorf("%s runs on %s: stop it first, or name another folder", who, dir)
+	return nil, fmt.Errorf("%s is using %s: stop it first, or name another folder", who, dir)
 }

@@ -126,7 +126,7 @@ func (l *links) partition(groups [][]int, how Break) error {
 	of := slices.Repeat([]int{rest}, l.n)
 	for g, group := range groups {
 		if len(group) == 0 {
-			return errors.New("a group without nodes")
+			return errors.New("a group has no nodes")
 		}
 		for _, node := range group {
 			if node < 0 || node >= l.n {

@@ -215,7 +215,7 @@ func (c *Cluster) running(i int) (*member, *process, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if m.process == nil {
-		return nil, nil, fmt.Errorf("%s does not run (it is %s)", nodeName(i), c.state.Nodes[i].Status)
+		return nil, nil, fmt.Errorf("%s is not running (it is %s)", nodeName(i), c.state.Nodes[i].Status)
 	}
 	return m, m.process, nil
 }
@@ -234,7 +234,7 @@ func (c *Cluster) watch(m *member, p *process) {
 		return
 	}
 	_, err := c.setStatus(m, p, Killed, nil)
-	c.end(errors.Join(fmt.Errorf("%s ended by itself (%w); the end of its log:\n%s", p.name, p.ending(),
+	c.end(errors.Join(fmt.Errorf("%s exited unexpectedly (%w); the end of its log:\n%s", p.name, p.ending(),
 		p.logEnd()), err))
 }
 

@@ -168,7 +168,7 @@ func (n *Names) refresh() {
 		err = n.reload()
 	}
 	if err != nil {
-		n.log.Error("published.json is unusable: the last good one stays in force", "error", err)
+		n.log.Error("published.json is unusable, so the last valid version stays in use", "error", err)
 	}
 }
 

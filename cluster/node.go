@@ -155,7 +155,7 @@ func (n Node) awaitReady(ctx context.Context, p *process) (readyInfo, error) {
 			if strings.Contains(end, syscall.EADDRINUSE.Error()) {
 				cause = errors.Join(cause, errPortTaken)
 			}
-			return ready, fmt.Errorf("%s ended before it was ready (%w); the end of its log:\n%s", p.name, cause, end)
+			return ready, fmt.Errorf("%s exited before it was ready (%w); the end of its log:\n%s", p.name, cause, end)
 		case <-ctx.Done():
 			return ready, fmt.Errorf("%s is not ready (%w); the end of its log:\n%s", p.name, ctx.Err(), p.logEnd())
 		}

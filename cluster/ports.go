@@ -29,7 +29,7 @@ const (
 
 // errPortTaken means that a node did not start because another program has its port: it was free when
 // it was chosen.
-var errPortTaken = errors.New("another program has the node's port")
+var errPortTaken = errors.New("another program is using the node's port")
 
 // ports are chosen once for a folder, kept in ports.json, and reused at each start, so that
 // addresses which people wrote down stay valid.
@@ -53,8 +53,8 @@ func openPorts(dir string, log *slog.Logger) *ports {
 		p.kept = make(map[string]uint16)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		log.Warn("the folder's ports cannot be read, new ones are chosen: addresses that you wrote down are no "+
-			"longer valid", "file", portsPath(dir), "error", err)
+		log.Warn("the folder's saved ports cannot be read, so new ones are chosen: earlier addresses are no longer "+
+			"valid", "file", portsPath(dir), "error", err)
 		p.kept = make(map[string]uint16)
 	}
 	return p
@@ -73,8 +73,8 @@ func (p *ports) choose(name string, address netip.Addr) (netip.AddrPort, error) 
 		return at, err
 	}
 	if before != 0 {
-		p.log.Warn("a port of this folder is in use by another program, a new one was chosen: addresses with the "+
-			"old one are no longer valid", "for", name, "old", before, "new", at.Port())
+		p.log.Warn("another program is using one of this folder's ports, so a new port was chosen: addresses with "+
+			"the old port are no longer valid", "for", name, "old", before, "new", at.Port())
 	}
 	p.kept[name] = at.Port()
 	return at, nil

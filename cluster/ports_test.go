@@ -76,7 +76,7 @@ func TestPortsOutliveTheCluster(t *testing.T) {
 	if fourth.DNS == first.DNS || fourth.WellKnownAddress != first.WellKnownAddress || listens(t, dir, "node1") != node1 {
 		t.Errorf("%+v", fourth)
 	}
-	if !strings.Contains(log.String(), "in use by another program") || !strings.Contains(log.String(), "for=dns") {
+	if !strings.Contains(log.String(), "another program is using") || !strings.Contains(log.String(), "for=dns") {
 		t.Errorf("it was not logged: %s", &log)
 	}
 	if fifth := run(t, dir, 3, new(bytes.Buffer)); fifth.DNS != fourth.DNS {
@@ -118,7 +118,7 @@ exec ` + standIn(t, untilStdinEnds) + ` "$@"
 		t.Errorf("%+v", state)
 	}
 	_, err := cluster.Start(t.Context(), cluster.Options{Dir: filepath.Join(dir, "d"), Program: refusing("always", "true")})
-	if err == nil || !strings.Contains(err.Error(), "another program has the node's port") {
+	if err == nil || !strings.Contains(err.Error(), "another program is using the node's port") {
 		t.Errorf("always taken: %v", err)
 	}
 	full := filepath.Join(dir, "full")

@@ -203,10 +203,10 @@ func (p *Published) check() error {
 		if lower, err := protocol.ParseDomain(name); err != nil {
 			return fmt.Errorf("published.json: %w", err)
 		} else if lower != name {
-			return fmt.Errorf("published.json: %s: names are written in lower case", name)
+			return fmt.Errorf("published.json: %s: names must be in lower case", name)
 		}
 		if d == nil {
-			return fmt.Errorf("published.json: %s: null is no domain", name)
+			return fmt.Errorf("published.json: %s: a domain must not be null", name)
 		}
 		if err := d.check(name); err != nil {
 			return fmt.Errorf("published.json: %s: %w", name, err)
@@ -225,7 +225,8 @@ func (d *Domain) check(name string) error {
 		}
 		for _, channel := range k.Channels {
 			if channel != protocol.DNS && channel != protocol.WellKnown {
-				return fmt.Errorf("%q is no channel; there are %s and %s", channel, protocol.DNS, protocol.WellKnown)
+				return fmt.Errorf(
+					"%q is not a channel; the channels are %s and %s", channel, protocol.DNS, protocol.WellKnown)
 			}
 		}
 	}
@@ -238,7 +239,7 @@ func (d *Domain) check(name string) error {
 	}
 	if doc := d.Document; doc != nil {
 		if doc.Status < 200 || doc.Status > 599 {
-			return fmt.Errorf("%d is no HTTP status", doc.Status)
+			return fmt.Errorf("%d is not an HTTP status", doc.Status)
 		}
 		if len(doc.Body) > maxDocumentBytes {
 			return fmt.Errorf("the document is over %d bytes", maxDocumentBytes)

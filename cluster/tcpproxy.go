@@ -166,7 +166,8 @@ func (s *stream) serve() {
 	}
 	inner, err := s.dial()
 	if err != nil {
-		s.proxy.proxy.log.Debug("the node accepts no connection", "node", nodeName(s.proxy.proxy.node), "error", err)
+		s.proxy.proxy.log.Debug(
+			"the node is not accepting connections", "node", nodeName(s.proxy.proxy.node), "error", err)
 		return
 	}
 	s.exchange(outer, inner)

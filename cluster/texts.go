@@ -44,8 +44,8 @@ func checkTextName(domain, name string) error {
 		return fmt.Errorf("%q is not below %s", name, domain)
 	}
 	if len(name) > maxNameBytes || !textLabels.MatchString(strings.TrimSuffix(name, domain)) {
-		return fmt.Errorf("%q is no name of a TXT record: labels of letters, digits, hyphens and underscores, up "+
-			"to 63 characters each, as _mir-verify.%s has", name, domain)
+		return fmt.Errorf("%q is not a valid name for a TXT record: use labels of up to 63 letters, digits, hyphens "+
+			"and underscores, as in _mir-verify.%s", name, domain)
 	}
 	return nil
 }
@@ -107,11 +107,11 @@ func (d *Domain) checkTexts(domain string) error {
 		}
 		for _, value := range values {
 			if value == "" || len(value) > maxTextBytes {
-				return fmt.Errorf("a TXT value at %s has 1 to %d bytes; this one has %d", name, maxTextBytes,
+				return fmt.Errorf("a TXT value at %s must have 1 to %d bytes; this one has %d", name, maxTextBytes,
 					len(value))
 			}
 			if !utf8.ValidString(value) {
-				return fmt.Errorf("a TXT value at %s is no UTF-8, which published.json is", name)
+				return fmt.Errorf("a TXT value at %s is not valid UTF-8, which published.json requires", name)
 			}
 		}
 		if len(values) == 0 {

@@ -10,7 +10,7 @@ log:
   requests: all
 
 discovery:
-  # To try things without a domain of your own, point these at what `mir cluster` prints:
+  # To experiment without your own domain, set these to what `mir cluster` prints:
   # resolvers: [udp://127.0.0.1:5353]
   # extra_ca_file: mir-cluster/ca.pem
   # well_known_port: 8443

@@ -3,7 +3,7 @@
 domain: node.example
 network: production
 data_dir: /var/lib/mirnode
-# The last signed checkpoint, outside of data_dir: it reveals a restored older copy of the data.
+# The last signed checkpoint, kept outside data_dir so that the node can detect an older copy of its data.
 origin:
   signed_file: /var/lib/mirnode-signed/checkpoints
 listen: "[::]:443"
@@ -17,12 +17,12 @@ operator_listen: unix:/run/mirnode/operator.sock
 
 peers:
   domains: [node.partner.example, node.third.example] # found by their SRV record, or at the domain itself
-  admission: transitive # also the logs that these peers mirror; allowlist takes only their own
+  admission: transitive # also the logs that these peers mirror; allowlist mirrors only their own
   quorum: 2
   trust_erasures: [] # other nodes' notices only count for claims of their own domain
 
 # Hints of new entries, over UDP and TCP. Without gossip, peers are polled, and notify each other over HTTPS.
 gossip:
   listen: 0.0.0.0:7946
-  advertise: 192.0.2.7:7946 # what other nodes send to
-  keys: /etc/mirnode/gossip-keys # one key a line: openssl rand -base64 32
+  advertise: 192.0.2.7:7946 # the address that other nodes send hints to
+  keys: /etc/mirnode/gossip-keys # one key per line: openssl rand -base64 32

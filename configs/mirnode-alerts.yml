@@ -1,4 +1,4 @@
-# Alert rules of Prometheus for a node. `mir status` says what to do.
+# Prometheus alert rules for a node. When an alert fires, `mir status` says what to do.
 groups:
   - name: mirnode
     rules:
@@ -9,7 +9,7 @@ groups:
       - alert: MirNotReady
         expr: mir_ready == 0
         for: 5m
-        annotations: {summary: "The node takes no claims"}
+        annotations: {summary: "The node is not accepting claims"}
       - alert: MirReadOnly
         expr: mir_store_read_only == 1
         for: 1m
@@ -21,7 +21,7 @@ groups:
       - alert: MirDamage
         expr: mir_store_damaged_records > 0
         for: 1h
-        annotations: {summary: "Damaged records are not mended"}
+        annotations: {summary: "Damaged records have not been repaired"}
       - alert: MirDiskLow
         expr: mir_disk_free_bytes < 0.1 * mir_disk_bytes
         for: 15m
@@ -37,15 +37,15 @@ groups:
       - alert: MirCertificateEnds
         expr: (mir_certificate_end_timestamp_seconds > 0) - time() < 14 * 86400
         for: 1h
-        annotations: {summary: "The certificate ends within two weeks"}
+        annotations: {summary: "The certificate expires within two weeks"}
       - alert: MirNoBackup
         expr: time() - mir_backup_timestamp_seconds > 2 * 86400
         for: 1h
-        annotations: {summary: "There is no backup of the last two days"}
+        annotations: {summary: "There has been no backup in the last two days"}
       - alert: MirPeerAway
         expr: mir_peer_failures > 0 or mir_peer_lag_seconds > 600
         for: 30m
-        annotations: {summary: "The mirror of {{ $labels.peer }} is not kept up"}
+        annotations: {summary: "The mirror of {{ $labels.peer }} is falling behind"}
       - alert: MirCoverageIncomplete
         expr: mir_coverage_incomplete == 1
         for: 15m
@@ -57,7 +57,7 @@ groups:
       - alert: MirRevocationsFileFailing
         expr: mir_revocations_file_failing == 1
         for: 5m
-        annotations: {summary: "The file of revocations cannot be written, so a restore could undo them"}
+        annotations: {summary: "The revocations file cannot be written, so a restore could undo them"}
       - alert: MirWitnessAlarm
         expr: mir_witness_alarms > 0
         annotations: {summary: "A witness has cosigned more than the log holds, or another history"}

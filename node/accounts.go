@@ -55,7 +55,7 @@ func (p *parts) openEvents() error {
 
 // masterKeyDoubt returns what does not work for want of the master key, or "".
 func (p *parts) masterKeyDoubt() string {
-	const why = ": the master key is missing, or another one; the node's log names its file"
+	const why = ": the master key is missing or wrong; the node's log names its file"
 	switch {
 	case p.accountsSealed != nil:
 		return "nobody can log in" + why

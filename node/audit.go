@@ -39,7 +39,7 @@ func (p *parts) openAudit(ctx context.Context) (err error) {
 		err = p.openFeed(ctx)
 	}
 	if _, damaged := errors.AsType[*store.CorruptError](err); damaged {
-		err = fmt.Errorf("%w; restore it from a backup, or move it away to begin a new one", err)
+		err = fmt.Errorf("%w; restore it from a backup, or move it away to start a new one", err)
 	}
 	return err
 }

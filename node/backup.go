@@ -22,7 +22,7 @@ func (p *parts) writeBackup(ctx context.Context, w io.Writer, withKey bool) erro
 		return ErrInDatabase
 	}
 	if p.store.OtherKey() {
-		return errors.New("the node has another key than its log, so a restore would refuse this backup")
+		return errors.New("the node's key is not the one that signed its log, so a restore would refuse this backup")
 	}
 	s := p.config.BackupSource()
 	s.Open = map[string]kv.DB{backup.LogFile: p.store.DB(), backup.AuditFile: p.audit.DB()}

@@ -49,11 +49,11 @@ func TestBackupWhileWriting(t *testing.T) {
 		archive, says string
 		want          backup.Expect
 	}{
-		{"", "no backup", want},
-		{archive[:half], "cut off", want},
+		{"", "not a backup", want},
+		{archive[:half], "truncated", want},
 		{archive[:half] + "1234" + archive[half+4:], "damaged", want},
-		{archive, "lacks what a receipt proves", later},
-		{archive, "another node's", foreign},
+		{archive, "lacks an entry that a receipt proves", later},
+		{archive, "belongs to another node", foreign},
 		{archive, "the node's key", otherKey},
 	} {
 		if _, _, err := backup.Restore(t.Context(), strings.NewReader(c.archive), dir, c.want); !strings.Contains(textOf(err), c.says) {

@@ -48,7 +48,7 @@ func TestCheckedSettings(t *testing.T) {
 		{"no folder for the accounts' key", logIn + "key_file: /none/key}", []string{"accounts.key_file: stat /none: "}},
 		{"no folder for the master key", "accounts: {key_file: /none/key}", []string{"accounts.key_file: stat /none: "}},
 		{"no password for the mail server", logIn + "smtp_username: x, smtp_password_file: /none}", []string{"accounts.smtp_password_file: "}},
-		{"a file for the mails", "accounts: {url: 'http://localhost', mail_dir: " + text + "}", []string{"is no folder"}},
+		{"a file for the mails", "accounts: {url: 'http://localhost', mail_dir: " + text + "}", []string{"is not a folder"}},
 		{"several", "tls: {cert: /none, key: /none}\ndiscovery: {resolvers: [x]}",
 			[]string{"tls.cert: ", "discovery.resolvers: "}},
 	} {

@@ -84,7 +84,7 @@ func checkDatabase(db *postgres.Server, dataDir string) error {
 func lockFolder(dir string) (*os.File, error) {
 	folder, err := os.Open(dir)
 	if err == nil && errors.Is(unix.Flock(int(folder.Fd()), unix.LOCK_EX|unix.LOCK_NB), unix.EWOULDBLOCK) {
-		return nil, errors.Join(errors.New("another process uses it: give each its own"), folder.Close())
+		return nil, errors.Join(errors.New("another process is using it: give each process its own"), folder.Close())
 	}
 	return folder, err
 }

@@ -240,7 +240,7 @@ func (p *parts) recheckKey(ctx context.Context) error {
 
 func (p *parts) keyDoubt() string {
 	if _, err := p.config.PublishedDocuments(); err != nil {
-		return "a file of the setting publish is invalid, so its mir.json is answered with 503"
+		return "a file in the publish setting is invalid, so requests for its mir.json are answered with 503"
 	}
 	if p.ownKeyRevoked() {
 		return "the node's key has been revoked, so peers no longer accept it: /manual/runbooks#a-stolen-key"

@@ -217,7 +217,7 @@ func (p *parts) newAPI() (*api.API, error) {
 	}
 	for domain, document := range published {
 		if len(document.Keys) == 0 {
-			p.logger.Warn("a domain in publish has no keys: make one with `mir key new`", "domain", domain)
+			p.logger.Warn("a domain in publish has no keys: create one with `mir key new`", "domain", domain)
 		}
 	}
 	proxies, err := c.Proxies()
@@ -289,8 +289,8 @@ func (p *parts) signedUnkept() string {
 	if !p.store.SignedUnkept() {
 		return ""
 	}
-	return "the last signed checkpoint is not kept outside of the node's data, so it may not notice an older copy " +
-		"of that: set origin.signed_file"
+	return "the last signed checkpoint is not kept outside the node's data, so the node may not notice an older copy " +
+		"of the data: set origin.signed_file"
 }
 
 // clockWrong returns why the node's clock is wrong, if it is known: its peers or its leader have

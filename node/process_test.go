@@ -226,7 +226,7 @@ func TestProcessesAreOneNode(t *testing.T) {
 	if _, err := node.New(t.Context(), other, slog.New(slog.DiscardHandler)); !strings.Contains(textOf(err), "and the leader has submission open where this one has submission partners:") {
 		t.Fatal(err)
 	}
-	if _, err := node.New(t.Context(), s.config, slog.New(slog.DiscardHandler)); !strings.Contains(textOf(err), "give each its own") {
+	if _, err := node.New(t.Context(), s.config, slog.New(slog.DiscardHandler)); !strings.Contains(textOf(err), "give each process its own") {
 		t.Fatal("the follower's data_dir:", err)
 	}
 	if status := s.mir("status", "--operator", s.operator(1)); !regexp.MustCompile(`leader +\S+data0,`).MatchString(status) || strings.Contains(status, "mir backup") {
@@ -427,7 +427,7 @@ func TestCopyThereAndBack(t *testing.T) {
 		t.Error(err)
 	}
 	serve(database, dir)
-	if _, err := backup.Copy(t.Context(), database, dir, backup.CopyOptions{}); !strings.Contains(textOf(err), "nothing is overwritten") {
+	if _, err := backup.Copy(t.Context(), database, dir, backup.CopyOptions{}); !strings.Contains(textOf(err), "will not be overwritten") {
 		t.Error(err)
 	}
 	s.mir("store", "copy", "--from", database, "--to", back)

@@ -134,7 +134,7 @@ func (l *leaderNews) clockDiffers() error {
 	}
 	return &store.StoppedError{
 		Why:   fmt.Sprintf("the clocks of this process and of the node's leader differ by %s", skew.Round(time.Second)),
-		Do:    "Set the wrong one right; the process goes on by itself then",
+		Do:    "Correct the wrong clock, and the process will continue by itself",
 		After: 5 * time.Second, Kind: store.ErrNotConfirmed,
 	}
 }

@@ -153,7 +153,8 @@ func (k *Keeper) compare(current postgres.Lease) (closed string, _ error) {
 	if differ == "" {
 		return current.Closed, nil
 	}
-	closed = "processes must not differ, and " + differ + ": correct the wrong one. To change this, stop all first"
+	closed = "processes must not differ, and " + differ + ": correct the wrong one. To change the value, stop all " +
+		"processes first"
 	return closed, fmt.Errorf("%s. The leader is %s", closed, current.Name)
 }
 

@@ -76,7 +76,7 @@ func (c *Certificates) changed() (times [2]time.Time, err error) {
 func (c *Certificates) Reload() {
 	loaded, err := c.load()
 	if err != nil {
-		c.logger.Error("cannot read the certificate; the previous one stays", "error", err)
+		c.logger.Error("cannot read the certificate, so the previous one stays in use", "error", err)
 		return
 	}
 	c.current.Store(loaded)

@@ -71,7 +71,7 @@ func (c *Config) checkAccountKey() error {
 func (c Effective) Mailer() (accounts.Mailer, error) {
 	a := &c.Accounts
 	if info, err := os.Stat(a.MailDir); err == nil && !info.IsDir() {
-		return nil, fmt.Errorf("accounts.mail_dir: %s is no folder", a.MailDir)
+		return nil, fmt.Errorf("accounts.mail_dir: %s is not a folder", a.MailDir)
 	}
 	if a.MailDir != "" {
 		return accounts.Mailbox{Folder: a.MailDir}, nil

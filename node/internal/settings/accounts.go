@@ -24,21 +24,23 @@ type Accounts struct {
 func (c *Config) accountSettings() []Setting {
 	a := &c.Accounts
 	return []Setting{
-		text("accounts.url", "URL", "the address at which people log in, as in https://node.example; passkeys are for "+
-			"this host alone; empty: the node has no accounts", &a.URL),
-		text("accounts.signup", "closed|invited|open", "who may make an account: nobody, whom the operator or the "+
-			"owner of an organisation invited, or everybody", &a.Signup),
-		path("accounts.key_file", "FILE", "the master key under which accounts, and the keys that sign events, are sealed, "+
-			"outside of data_dir; empty: beside data_dir", &a.KeyFile),
-		text("accounts.smtp", "URL", "the mail server for links: smtps://HOST:465, or smtp://HOST:587 with STARTTLS",
+		text("accounts.url", "URL", "the URL at which people log in, as in https://node.example; passkeys only work "+
+			"for this host; empty: the node has no accounts", &a.URL),
+		text("accounts.signup", "closed|invited|open", "who can create an account: nobody, people whom the operator "+
+			"or an organisation's owner has invited, or everybody", &a.Signup),
+		path("accounts.key_file", "FILE", "the file with the master key that encrypts accounts and the keys that "+
+			"sign events; it must be outside data_dir; empty: beside data_dir", &a.KeyFile),
+		text("accounts.smtp", "URL",
+			"the mail server that sends log-in links: smtps://HOST:465, or smtp://HOST:587 with STARTTLS",
 			&a.SMTP),
-		text("accounts.from", "ADDRESS", "the sender of the mails", &a.From),
-		text("accounts.smtp_username", "NAME", "the name at the mail server; empty: it asks for none", &a.Username),
-		path("accounts.smtp_password_file", "FILE", "a file with the password", &a.PasswordFile),
-		text("accounts.smtp_auth", "MECHANISM", "how the node logs in at the mail server: "+
+		text("accounts.from", "ADDRESS", "the sender's address for emails", &a.From),
+		text("accounts.smtp_username", "NAME",
+			"the user name for the mail server; empty: the server needs no log-in", &a.Username),
+		path("accounts.smtp_password_file", "FILE", "a file with the password for the mail server", &a.PasswordFile),
+		text("accounts.smtp_auth", "MECHANISM", "how the node logs in to the mail server: "+
 			strings.Join(accounts.Mechanisms(), ", ")+"; auto tries those that the server offers, in this order",
 			&a.Mechanism),
-		path("accounts.mail_dir", "DIR", "a folder in which mails are written instead of being sent, for development",
+		path("accounts.mail_dir", "DIR", "a folder to which emails are written instead of being sent, for development",
 			&a.MailDir),
 	}
 }
@@ -55,12 +57,13 @@ func (c *Config) checkAccounts() error {
 	if inside, err := c.inDataDir(a.KeyFile); err != nil {
 		faults = append(faults, err)
 	} else if a.KeyFile != "" && inside {
-		fault("accounts.key_file: it is in data_dir, and a copy of that would open the accounts: name a file elsewhere")
+		fault("accounts.key_file: it is in data_dir, so a copy of that folder could decrypt the accounts: name a " +
+			"file elsewhere")
 	}
 	if a.Mechanism != "" && a.Mechanism != accounts.AutoMechanism {
 		faults = append(faults, oneOf("accounts.smtp_auth", a.Mechanism, accounts.Mechanisms()...))
 		if a.Username == "" {
-			fault("accounts.smtp_auth: the node logs in at the mail server only if accounts.smtp_username is set")
+			fault("accounts.smtp_auth: the node logs in to the mail server only if accounts.smtp_username is set")
 		}
 	}
 	if a.URL == "" {
@@ -77,20 +80,20 @@ func (c *Config) checkAccounts() error {
 		string(accounts.SignupOpen)))
 	switch {
 	case a.MailDir != "" && a.SMTP != "":
-		fault("accounts.mail_dir: mails are written there and never sent: leave it out, or accounts.smtp")
+		fault("accounts.mail_dir: emails are written there and never sent: remove either this setting or accounts.smtp")
 	case a.MailDir != "" && c.Network == Production:
-		fault("accounts.mail_dir: it is for development: set accounts.smtp")
+		fault("accounts.mail_dir: it is only for development: set accounts.smtp instead")
 	case a.MailDir == "" && a.SMTP == "":
-		fault("accounts.smtp: people log in by links in mails: name a mail server, as in smtps://mail.example:465")
+		fault("accounts.smtp: people log in with links in emails: name a mail server, as in smtps://mail.example:465")
 	case a.SMTP != "":
 		if _, err := readSMTP(a.SMTP); err != nil {
 			fault("accounts.smtp: %w", err)
 		}
 		if a.From == "" {
-			fault("accounts.from: name the sender of the mails, as in node@%s", cmp.Or(c.Domain, "example.org"))
+			fault("accounts.from: name the sender of the emails, as in node@%s", cmp.Or(c.Domain, "example.org"))
 		}
 		if a.Username == "" && a.PasswordFile != "" {
-			fault("accounts.smtp_username: name whose password is in accounts.smtp_password_file")
+			fault("accounts.smtp_username: name the user whose password is in accounts.smtp_password_file")
 		}
 		if a.Username != "" && a.PasswordFile == "" {
 			fault("accounts.smtp_password_file: name the file with the password of accounts.smtp_username")
@@ -112,12 +115,12 @@ func checkLogInURL(text string) error {
 	case u.Scheme == "http" && (u.Hostname() == "localhost" || strings.HasSuffix(u.Hostname(), ".localhost")):
 		return nil
 	}
-	return fmt.Errorf("%q: people log in over https://, but for localhost", text)
+	return fmt.Errorf("%q: people must log in over https://, except on localhost", text)
 }
 
 func checkPasskeyHost(host string) error {
 	if strings.Trim(host, "0123456789.:") == "" || strings.Contains(host, ":") {
-		return fmt.Errorf("%s: browsers make no passkeys for an address: name a host", host)
+		return fmt.Errorf("%s: browsers do not create passkeys for an IP address: use a host name", host)
 	}
 	return nil
 }
@@ -134,7 +137,8 @@ func (c Effective) MasterKeyFile() (string, error) {
 // readSMTP returns the host, the port and whether TLS is used from the beginning.
 func readSMTP(text string) (o accounts.SMTPOptions, err error) {
 	if strings.Contains(text, "@") { // the error must not show a password
-		return o, errors.New("leave name and password out: set accounts.smtp_username and accounts.smtp_password_file")
+		return o, errors.New(
+			"leave the user name and the password out: set accounts.smtp_username and accounts.smtp_password_file")
 	}
 	u, err := url.Parse(text)
 	if err != nil || u.Host == "" || u.Path+u.RawQuery != "" || u.Scheme != "smtp" && u.Scheme != "smtps" {

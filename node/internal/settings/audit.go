@@ -19,13 +19,13 @@ type Feed struct {
 func (c *Config) auditSettings() []Setting {
 	return []Setting{
 		number("audit.keep_days", "how many days the rows of the access log are kept", &c.Audit.KeepDays),
-		duration("audit.root_every", "how long a row waits until a root with it is in the node's log",
+		duration("audit.root_every", "the longest time before a root that covers a new row is added to the node's log",
 			&c.Audit.RootEvery),
-		number("feed.keep_days", "how many days the events of feeds are kept, and webhooks are tried",
+		number("feed.keep_days", "how many days feed events are kept, and webhook deliveries are retried",
 			&c.Feed.KeepDays),
-		number("feed.streams", "open feeds and exports of one organisation; all of them take at most half of "+
-			"limits.connections", &c.Feed.Streams),
-		duration("feed.watch_every", "how often the keys of this node's issuers' domains are looked up",
+		number("feed.streams", "how many feeds and exports one organisation can have open; together, all "+
+			"organisations use at most half of limits.connections", &c.Feed.Streams),
+		duration("feed.watch_every", "how often the node looks up the keys of its issuers' domains",
 			&c.Feed.WatchEvery),
 	}
 }

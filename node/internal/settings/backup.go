@@ -20,10 +20,10 @@ type Backup struct {
 
 func (c *Config) backupSettings() []Setting {
 	return []Setting{
-		path("backup.dir", "DIR", "where the node writes backups by itself; without it, it writes none", &c.Backup.Dir),
-		duration("backup.every", "the time between two of them", &c.Backup.Every),
-		number("backup.keep", "how many of them are kept", &c.Backup.Keep),
-		list("backup.recipients", "KEY", "public keys of age (age1…), for which backups are encrypted",
+		path("backup.dir", "DIR", "the folder for scheduled backups; empty: the node makes none", &c.Backup.Dir),
+		duration("backup.every", "the time between scheduled backups", &c.Backup.Every),
+		number("backup.keep", "how many scheduled backups are kept", &c.Backup.Keep),
+		list("backup.recipients", "KEY", "age public keys (age1…) for which backups are encrypted",
 			&c.Backup.Recipients),
 	}
 }
@@ -67,6 +67,6 @@ func (c Effective) CheckRestored() error {
 		return nil
 	}
 	return fmt.Errorf("it was restored, and no peer can tell what the node signed after the backup. Set origin.epoch "+
-		"to %d. Only if the node was stopped before the backup and never ran again: origin.start_alone",
+		"to %d. Set origin.start_alone instead only if the node was stopped before the backup and never ran again",
 		c.Origin.Epoch+1)
 }

@@ -77,17 +77,18 @@ func (c *Config) Warnings() []string {
 	}
 	if c.Domain != "" && c.Origin.SignedFile == "" && checkDataDir(filepath.Dir(filepath.Clean(c.DataDir))) != nil {
 		warnings = append(warnings, "origin.signed_file: the node cannot write beside data_dir, and would not notice "+
-			"an older copy of its data: name a file outside of data_dir that it can write")
+			"an older copy of its data: name a file outside data_dir that it can write")
 	}
 	if c.Store.URL != "" {
-		warnings = append(warnings, "store.url: only a start connects to the database, and compares the processes' keys")
+		warnings = append(warnings,
+			"store.url: the node only connects to the database, and compares the processes' keys, when it starts")
 	}
 	if c.Network == Development {
 		return warnings
 	}
 	if c.TLS.Cert == "" && (!onLoopback(c.Listen) || c.Metrics.Listen != "" && !onLoopback(c.Metrics.Listen)) {
-		warnings = append(warnings, "listen: other machines reach the node by plain HTTP, with API keys and tokens in "+
-			"clear: set tls.cert, or listen on 127.0.0.1 behind a proxy")
+		warnings = append(warnings, "listen: other machines reach the node over plain HTTP, so API keys and tokens "+
+			"are not encrypted: set tls.cert, or listen on 127.0.0.1 behind a proxy")
 	}
 	if !onEncryptedDisk(c.DataDir) {
 		warnings = append(warnings, "data_dir: its disk is not encrypted by dm-crypt. Unless your provider or file "+

@@ -16,7 +16,7 @@ func (c *Config) databaseSettings() []Setting {
 		text("store.url", "URL", "a PostgreSQL database for all data, which several processes may share", &c.Store.URL),
 		text("store.listen", "ADDR:PORT", "with store.url: where the node's other processes reach this one",
 			&c.Store.Listen),
-		toggle("store.synchronous", "confirms that a failover loses no commit, if the database hides its standbys",
+		toggle("store.synchronous", "confirms that a failover loses no commits, if the database hides its standbys",
 			&c.Store.Synchronous),
 		{
 			Key: "store.never_promoted", Unit: "NAME", list: true,
@@ -47,7 +47,8 @@ func (c *Config) checkDatabase() error {
 		return fmt.Errorf("backup.dir: %w", ErrInDatabase)
 	}
 	if _, err := masterkey.Read(c.Accounts.KeyFile, false); err != nil {
-		return fmt.Errorf("accounts.key_file: %w; `openssl rand -hex 32` makes one for all processes", secret.File(err))
+		return fmt.Errorf("accounts.key_file: %w; `openssl rand -hex 32` creates a key, which all processes must "+
+			"share", secret.File(err))
 	}
 	return nil
 }

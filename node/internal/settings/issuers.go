@@ -75,12 +75,13 @@ func (c *Config) issuerSettings() []Setting {
 			&c.Issuers.RequirePlan),
 		number("issuers.activity_assertions", "an issuer is verified by its activity after this many assertions, "+
 			"none of them disputed", &c.Issuers.ActivityAssertions),
-		number("issuers.activity_days", "and when the first of them is this many days old; 0 for never",
+		number("issuers.activity_days",
+			"how many days old the first of those assertions must be; 0 never verifies an issuer by its activity",
 			&c.Issuers.ActivityDays),
 		duration("issuers.domain_recheck", "the time between checks of a verified domain; not shorter than "+
 			"issuers.token_life", &c.Issuers.DomainRecheck),
 		duration("issuers.token_life", "how long the token for verifying a domain is valid", &c.Issuers.TokenLife),
-		number("issuers.per_organisation", "how many issuers an organisation may make", &c.Issuers.PerOrganisation),
+		number("issuers.per_organisation", "how many issuers an organisation can create", &c.Issuers.PerOrganisation),
 		{Key: "issuers.tiers", Unit: "NAME=LIMITS,…",
 			Help: "the limits of plans, by the plan's name: lookups, writes, " +
 				"events, claims and history, each for a second, minute, hour, day or month, as in press=lookups=30/minute " +
@@ -89,7 +90,7 @@ func (c *Config) issuerSettings() []Setting {
 			example: "press: lookups=30/minute events=1000/day", of: "limits, as in lookups=30/minute events=1000/day"},
 		text("lookup_url", "URL", "the base of public look-up links, as in https://mir.example; empty: public_url",
 			&c.LookupURL),
-		text("contact", "ADDRESS", "the operator's e-mail address or https:// page, public on the pages and in "+
+		text("contact", "ADDRESS", "the operator's email address or https:// page, public on the pages and in "+
 			"/.well-known/security.txt", &c.Contact),
 	}
 }
@@ -123,7 +124,7 @@ func (c *Config) checkIssuers() error {
 			c.LookupURL))
 	}
 	if c.Contact != "" && !contactForm.MatchString(c.effective().ContactURL()) {
-		faults = append(faults, fmt.Errorf("contact: %q: write an e-mail address, or https:// and a page", c.Contact))
+		faults = append(faults, fmt.Errorf("contact: %q: write an email address, or https:// and a page", c.Contact))
 	}
 	if i.DomainRecheck < i.TokenLife {
 		faults = append(faults, fmt.Errorf("issuers.domain_recheck (%s) must not be shorter than "+

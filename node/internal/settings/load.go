@@ -163,7 +163,7 @@ func (r yamlReader) mapping(prefix string, n *yaml.Node) error {
 		return fmt.Errorf("line %d: %s", n.Line, notSetting(n.Value))
 	}
 	if n.Kind != yaml.MappingNode {
-		return fmt.Errorf("line %d: %s must hold settings, as in\n  key: value",
+		return fmt.Errorf("line %d: %s must contain settings, as in\n  key: value",
 			n.Line, orFile(strings.TrimSuffix(prefix, ".")))
 	}
 	var faults []error

@@ -16,9 +16,10 @@ type Metrics struct{ Listen, TokenFile string }
 
 func (c *Config) metricsSettings() []Setting {
 	return []Setting{
-		text("metrics.listen", "ADDR:PORT", "an address with GET /metrics alone; with tls.cert it is HTTPS, unless "+
-			"it is on loopback", &c.Metrics.Listen),
-		path("metrics.token_file", "FILE", "the bearer token that it asks for", &c.Metrics.TokenFile),
+		text("metrics.listen", "ADDR:PORT", "an address that serves only GET /metrics; with tls.cert it uses HTTPS, "+
+			"unless it is a loopback address", &c.Metrics.Listen),
+		path("metrics.token_file", "FILE",
+			"a file with the bearer token that metrics.listen requires", &c.Metrics.TokenFile),
 	}
 }
 

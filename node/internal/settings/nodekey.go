@@ -42,8 +42,8 @@ func (c Effective) OpenNodeKey(logger *slog.Logger) (ed25519.PrivateKey, error) 
 	key, err := pemfile.ReadPrivateKey(path)
 	if c.NodeKey == "" && errors.Is(err, fs.ErrNotExist) {
 		if c.HasSigned() {
-			logger.Error("the node's key is missing, and it has signed with it. It makes a new one, with which that log "+
-				"cannot go on", "file", path, "mend", LostKeyMend)
+			logger.Error("the node's key is missing, although the node has signed with it; creating a new key, "+
+				"which cannot continue that log", "file", path, "mend", LostKeyMend)
 		}
 		return makeNodeKey(path, logger)
 	}
@@ -51,7 +51,7 @@ func (c Effective) OpenNodeKey(logger *slog.Logger) (ed25519.PrivateKey, error) 
 		return nil, fmt.Errorf("node_key: %w", err)
 	}
 	if pemfile.ReadableByOthers(path) {
-		logger.Warn("others than its owner can read the node's key: run chmod 600", "file", path)
+		logger.Warn("other users can read the node's key: run chmod 600", "file", path)
 	}
 	return key, nil
 }
@@ -64,7 +64,7 @@ func makeNodeKey(path string, logger *slog.Logger) (ed25519.PrivateKey, error) {
 	if err := pemfile.WriteKey(path, key); err != nil {
 		return nil, fmt.Errorf("node_key: %w", err)
 	}
-	logger.Info("made the node's key: publish it for the node's domain, so that others can check the node's log",
+	logger.Info("created the node's key: publish it for the node's domain, so that others can check the node's log",
 		"file", path, "txt", protocol.KeyRecord(public))
 	return key, nil
 }

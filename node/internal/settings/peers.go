@@ -74,8 +74,8 @@ func (c *Config) federationSettings() []Setting {
 			"known), up to peers.max", &c.Peers.Admission),
 		list("peers.block", "DOMAIN,…", "domains whose nodes are never peers", &c.Peers.Block),
 		number("peers.max", "the maximum number of peers", &c.Peers.Max),
-		number("peers.quorum", "how many nodes, of this one and the named peers, one for each registrable domain, "+
-			"must have seen a key that its domain no longer publishes, before a claim signed with it is accepted",
+		number("peers.quorum", "how many nodes must have seen a key that its domain no longer publishes before a "+
+			"claim signed with it is accepted; this node and the named peers count, one for each registrable domain",
 			&c.Peers.Quorum),
 		duration("peers.poll_every", "the time between polls of a peer, in addition to hints", &c.Peers.PollEvery),
 		duration("peers.stale_after", "how long a log may go unconfirmed before answers say that they are stale; "+
@@ -86,17 +86,17 @@ func (c *Config) federationSettings() []Setting {
 			"of other nodes only count for claims of the node's own domain", &c.Peers.TrustErasures),
 		text("gossip.listen", "ADDR:PORT", "the address for hints from other nodes, over UDP and TCP; empty: no "+
 			"gossip, and peers are polled", &c.Gossip.Listen),
-		text("gossip.advertise", "ADDR:PORT", "the address at which other nodes reach gossip.listen, if it is "+
-			"another one", &c.Gossip.Advertise),
-		path("gossip.keys", "FILE", "the consortium's gossip keys, one a line, each 32 bytes in base64; the first "+
+		text("gossip.advertise", "ADDR:PORT",
+			"the address at which other nodes reach gossip.listen, if that is different", &c.Gossip.Advertise),
+		path("gossip.keys", "FILE", "the consortium's gossip keys, one per line, each 32 bytes in base64; the first "+
 			"one encrypts; empty: hints are not encrypted", &c.Gossip.Keys),
 		duration("gossip.interval", "how often hints are sent", &c.Gossip.Interval),
 		number("origin.epoch", "the number of the node's log: raise it by one when peers report that the log has "+
 			"forked", &c.Origin.Epoch),
-		toggle("origin.start_alone", "accept claims although no peer has confirmed where the node's log ends; only "+
-			"if the peers are gone for good", &c.Origin.StartAlone),
-		path("origin.signed_file", "FILE", "the file with the last signed checkpoint, outside of data_dir, by which "+
-			"the node notices an older copy of its data; empty: the path of data_dir with .signed at its end",
+		toggle("origin.start_alone", "accept claims even though no peer has confirmed where the node's log ends; use "+
+			"this only if the peers are permanently gone", &c.Origin.StartAlone),
+		path("origin.signed_file", "FILE", "the file with the last signed checkpoint, which lets the node detect an "+
+			"older copy of its data; it must be outside data_dir; empty: the path of data_dir followed by .signed",
 			&c.Origin.SignedFile),
 	}
 }
@@ -222,7 +222,7 @@ func checkURL(key, s string) error {
 
 func atMost(key string, value, limit int) error {
 	if value > limit {
-		return fmt.Errorf("%s: %d is out of bounds: write a number from 1 to %d", key, value, limit)
+		return fmt.Errorf("%s: %d is out of range: write a number from 1 to %d", key, value, limit)
 	}
 	return nil
 }

@@ -31,8 +31,8 @@ func (c *Config) storageSettings() []Setting {
 	return []Setting{
 		megabytes("limits.domain_mb_per_day", "the disk space that one registrable domain can use in a day, for "+
 			"submitted and mirrored records together; 0 for no limit", &s.DomainMBPerDay),
-		megabytes("limits.strangers_mb_per_day", "the same, for all domains together that are not exempt; 0 for "+
-			"no limit", &s.StrangersMBPerDay),
+		megabytes("limits.strangers_mb_per_day", "the disk space that all domains that are not exempt can use "+
+			"together in a day; 0 for no limit", &s.StrangersMBPerDay),
 		list("limits.exempt_domains", "DOMAIN,…", "domains that have no storage budget, with their subdomains; the "+
 			"node's own domain and its verified partners are always exempt", &s.ExemptDomains),
 		megabytes("limits.disk_reserve_mb", "the free space that only exempt domains can use, but at most a "+

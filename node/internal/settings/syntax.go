@@ -77,13 +77,13 @@ func explainLine(lines []string, number int, message string) error {
 	case setting == nil:
 		reason = notSetting(line)
 	case textAfterQuote.MatchString(setting[3]):
-		reason = fmt.Sprintf("the value of %s goes on after its closing quote: quote all of it", setting[2])
+		reason = fmt.Sprintf("the value of %s continues after its closing quote: quote all of it", setting[2])
 	case strings.Contains(message, "not allowed in this context"):
 		if next := nextLine(lines, number); setting[3] != "" && indentation(lines[next-1]) > len(setting[1]) {
-			return fmt.Errorf("line %d: it is indented further than line %d, which has a value: begin both in the same "+
-				"column", next, number)
+			return fmt.Errorf("line %d: it is indented further than line %d, which has a value: start both in the "+
+				"same column", next, number)
 		}
-		reason = "its indentation is wrong: begin all settings of a group in the same column"
+		reason = "its indentation is wrong: start all settings of a group in the same column"
 	default:
 		reason = "it is not valid YAML: " + message
 	}
@@ -99,12 +99,13 @@ func specialCharacters(line string) string {
 	case strings.Contains(indent, "\t"):
 		return "it is indented with a tab: use spaces"
 	case strings.Contains(line, "\u00a0"):
-		return "it has a no-break space: type a plain one in its place"
+		return "it contains a no-break space: replace it with a plain space"
 	case strings.ContainsFunc(line, func(r rune) bool { return r < ' ' && r != '\t' }):
-		return "it has a control character: type the line again"
+		return "it contains a control character: type the line again"
 	case setting != nil && setting[3] != "" &&
 		(strings.ContainsRune(quoted, rune(setting[3][0])) || strings.Contains(setting[3], ": ")):
-		return fmt.Sprintf(`the value of %s has special characters of YAML: quote it, as in %[1]s: "…"`, setting[2])
+		return fmt.Sprintf(
+			"the value of %s contains characters that are special in YAML: quote it, as in %[1]s: \"…\"", setting[2])
 	}
 	return ""
 }
@@ -133,7 +134,7 @@ func secondDocument(data []byte, first *yaml.Node, fault error) error {
 		case strings.HasPrefix(line, "---") || strings.HasPrefix(line, "..."):
 			return fmt.Errorf("line %d: a second document begins: put all settings into one, without this line", i+1)
 		case indentation(line) < first.Column-1:
-			return fmt.Errorf("line %d: it is indented less than line %d: begin both in the same column", i+1,
+			return fmt.Errorf("line %d: it is indented less than line %d: start both in the same column", i+1,
 				first.Line)
 		}
 	}

@@ -44,8 +44,8 @@ func (c *Config) checkIdentity() error {
 	if err := oneOf("network", c.Network, Production, Staging, Development); err != nil {
 		faults = append(faults, err)
 	} else if c.Domain == "" && c.Network != Development {
-		faults = append(faults, fmt.Errorf("domain: a %s node belongs to a domain: set it, or network: development. "+
-			"On a new server, run `mir setup`",
+		faults = append(faults, fmt.Errorf(
+			"domain: a %s node needs a domain: set one, or set network: development. On a new server, run `mir setup`",
 			c.Network))
 	}
 	if c.ClockOffset != 0 && c.Network != Development {
@@ -64,7 +64,7 @@ func (c *Config) checkListeners() error {
 		faults = append(faults, fmt.Errorf("listen: %w", err))
 	}
 	if (c.TLS.Cert == "") != (c.TLS.Key == "") {
-		faults = append(faults, errors.New("tls: set both cert and key, or none"))
+		faults = append(faults, errors.New("tls: set both cert and key, or neither"))
 	}
 	if _, err := prefixes(c.TrustedProxies); err != nil {
 		faults = append(faults, fmt.Errorf("trusted_proxies: %w", err))
@@ -91,7 +91,7 @@ func (c *Config) checkOperator() error {
 	host, _, _ := net.SplitHostPort(c.OperatorListen)
 	address, err := netip.ParseAddr(host)
 	if sameAddress(c.Listen, c.OperatorListen) {
-		return fmt.Errorf("%s is the address of listen: write another port, or unix:PATH", c.OperatorListen)
+		return fmt.Errorf("%s is also the address in listen: use another port, or unix:PATH", c.OperatorListen)
 	}
 	if loopback := host == "localhost" || err == nil && address.IsLoopback(); !loopback && !c.OperatorAllowRemote {
 		return fmt.Errorf("%s can be reached from other machines, and there is no log-in: write 127.0.0.1:PORT or "+
@@ -150,7 +150,7 @@ func (c *Config) checkNumbers() error {
 	}
 	faults = append(faults, c.validateStorage()...)
 	if n := c.Store.MergeClaims; n < minFlushClaims || n > maxFlushClaims {
-		faults = append(faults, fmt.Errorf("store.merge_claims: %d is out of bounds: write a number from %d to %d",
+		faults = append(faults, fmt.Errorf("store.merge_claims: %d is out of range: write a number from %d to %d",
 			n, minFlushClaims, maxFlushClaims))
 	}
 	if len(faults) == 0 && c.Limits.Clients < minClients {

@@ -75,7 +75,7 @@ start_peer() {
 lose_the_machine() {
 	LATER=$(claim 2 shop.pem | mir claim submit --json | tee later.json | grep -o 'claim_[0-9a-f]*')
 	soon mir claim get "$LATER" --node https://peer.example
-	says 'lacks what a receipt proves' mir restore "$BACKUP" --identity backup.key --dry-run --receipt later.json
+	says 'lacks an entry that a receipt proves' mir restore "$BACKUP" --identity backup.key --dry-run --receipt later.json
 	says 'Stop it first' mir restore "$BACKUP" --identity backup.key
 	systemctl kill -s KILL mirnode
 	dpkg --purge mirnode
