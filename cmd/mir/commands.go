@@ -25,15 +25,16 @@ func newRootCommand(s cli.Streams) *cobra.Command {
 		Use:   "mir",
 		Short: "MIR node and tools: signed claims, anchored in DNS",
 		Long: "MIR node and tools: signed claims, anchored in DNS.\n\n" +
-			"Exit codes: 0 accepted or done, 1 rejected or not found, 2 misuse, 3 not reachable; mir conformance " +
-			"also has 4: only SHOULDs failed.\n" + "Commands ask the node of --node, else of MIR_NODE, else " +
-			cli.DefaultNode + ". A command that acts for an issuer asks its home: that of --node,\n" +
-			"else of the identity (issuer.json), else of MIR_NODE.\n" +
-			"Data goes to standard output, messages and errors to standard error. With --json results are JSON, and " +
-			"an error is one line of JSON on\n" +
-			"standard error: {\"error\":…,\"hint\":…}, with \"code\" for a verdict of the protocol. The exit " +
-			"codes are the " +
-			"same.",
+			"Exit codes: 0 accepted or done, 1 rejected or not found, 2 misuse, 3 not reachable.\n" +
+			"mir conformance also uses 4, which means that only SHOULDs failed.\n\n" +
+			"Commands ask the node that --node or MIR_NODE names, by default " +
+			cli.DefaultNode + ".\n" +
+			"A command that acts for an issuer asks the issuer's home node, which it takes from --node, the\n" +
+			"identity (issuer.json) or MIR_NODE, in that order.\n\n" +
+			"Data goes to standard output, and messages and errors go to standard error. With --json, results\n" +
+			"are JSON, and an error is one line of JSON on standard error: {\"error\":…,\"hint\":…}. A verdict " +
+			"of the\n" +
+			"protocol also has a \"code\". The exit codes are the same.",
 		SilenceUsage:  true,
 		SilenceErrors: true,
 		Annotations:   map[string]string{cli.GroupAnnotation: "yes"},
@@ -50,7 +51,7 @@ func newRootCommand(s cli.Streams) *cobra.Command {
 	root.SetErr(s.Err)
 	root.PersistentFlags().Bool("json", false, "print results and errors as JSON")
 	root.Flags().Bool(cli.FlagVersion, false, "print the version of the program")
-	admin := cli.Group("admin", "Run a node: commands for its operator, over the operator listener",
+	admin := cli.Group("admin", "Administer a running node through its operator listener",
 		issuer.NewAdminIssuerCommand(), account.NewAdminCommand(), account.NewAdminMailCommand(),
 		audit.NewAdminCommand())
 	addServerCommands(root, admin)

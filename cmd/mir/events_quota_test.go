@@ -28,8 +28,8 @@ func TestQuotaEndsAList(t *testing.T) {
 		want   []string
 	}{
 		{200, `{"results":[{"index":0,"status":201,"claimId":"a"},{"index":1,"status":429,` + used + `},{"index":2,"status":429,` + used + `}]}`,
-			[]string{"line 3: the plan's quota of 1 events a day is used up\n     it begins anew at midnight\n     Also in line 4\n", "3 events: 1 new, 0 known already, 0 refused, 2 not processed"}},
-		{429, "{" + used + "}", []string{"3 events: 0 new, 0 known already, 0 refused, 3 not processed", "is used up"}},
+			[]string{"line 3: the plan's quota of 1 events a day is used up\n     it begins anew at midnight\n     Also in line 4\n", "3 events: 1 new, 0 already known, 0 refused, 2 not processed"}},
+		{429, "{" + used + "}", []string{"3 events: 0 new, 0 already known, 0 refused, 3 not processed", "is used up"}},
 	} {
 		home := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Retry-After", "24120")

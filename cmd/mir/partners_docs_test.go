@@ -47,7 +47,7 @@ func TestAuditPages(t *testing.T) {
 	pages += "```sh\nmir audit export --out shop.pem || grep PRIVATE shop.pem\nmir audit export --key-id key_0\n```"
 	runClusterPage(t, t.TempDir(), pages, "1 event over 0 days", `"events":1`, "enters this code", "not linked", "enters this code",
 		"POST /resolve", "is entry", "ACCEPT", "feed.test", "key.published", "claim.logged", `"type":"claim.logged"`, "known, has signed",
-		"is not overwritten", "BEGIN PRIVATE KEY", "No row matches")
+		"will not be overwritten", "BEGIN PRIVATE KEY", "No row matches")
 }
 
 // runClusterPage runs the shell commands of a page, which must print these texts in this order.

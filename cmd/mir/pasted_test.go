@@ -58,7 +58,7 @@ func TestPastedSecrets(t *testing.T) {
 		{apiKey, notItsID, append([]string{"issuer", "api-key", "revoke", apiKey}, acting...)},
 		{apiKey, notItsID, append([]string{"issuer", "api-key", "rotate", apiKey}, acting...)},
 		{apiKey, notItsID, []string{"admin", "issuer", "api-key", "revoke", issuer, apiKey}},
-		{apiKey, "is no issuer ID", []string{"admin", "issuer", "show", apiKey}},
+		{apiKey, "is not an issuer ID", []string{"admin", "issuer", "show", apiKey}},
 		{apiKey, "(an API key)", []string{"issuer", "api-key", "list", "--issuer", issuer, "--api-key-file", apiKey}},
 		{apiKey, "", []string{"issuer", "key", "revoke", apiKey, "--issuer", issuer, "--api-key-file", "api-key"}},
 		{apiKey, "", []string{"claim", "get", apiKey}},

@@ -19,14 +19,15 @@ const adminAccounts = "/admin/accounts"
 func NewAdminCommand() *cobra.Command {
 	return cli.Group("account", "Manage the accounts of people who log in at a node",
 		newListCommand(),
-		order("show ACCOUNT", "Show an account, by its ID or e-mail address", http.MethodGet, "",
+		order("show ACCOUNT", "Show an account, by its ID or email address", http.MethodGet, "",
 			func(cmd *cobra.Command, a *client.Account) error { return printAccounts(cmd, []client.Account{*a}) }),
 		newInviteCommand(), newUninviteCommand(), newInvitationsCommand(), newSuspendCommand(),
 		order("logout ACCOUNT", "End all sessions of an account", http.MethodPost, "/logout",
 			func(cmd *cobra.Command, done *struct{ LoggedOut string }) error {
 				return cli.Print(cmd, "logged out everywhere: %s\n", done.LoggedOut)
 			}),
-		order("delete ACCOUNT", "Delete an account and all that the node holds on it", http.MethodDelete, "",
+		order("delete ACCOUNT",
+			"Delete an account and all the data that the node holds about it", http.MethodDelete, "",
 			func(cmd *cobra.Command, done *struct{ Deleted string }) error {
 				return cli.Print(cmd, "deleted: %s\n", done.Deleted)
 			}))
@@ -87,16 +88,17 @@ func newSuspendCommand() *cobra.Command {
 					return nil
 				})
 		})
-	cmd.Flags().StringVar(&reason, "reason", "", "the reason, which the issuers see and the public does not")
+	cmd.Flags().StringVar(&reason, "reason", "", "the reason, which the issuers can see but the public cannot")
 	return cmd
 }
 
 func errNoAccount() error {
-	return cli.WithHint("ACCOUNT is empty", "Give its ID or e-mail address: mir admin account list")
+	return cli.WithHint("ACCOUNT is empty", "Give its ID or email address: mir admin account list")
 }
 
 func newInviteCommand() *cobra.Command {
-	return orderEmail("invite EMAIL", "Let an address sign up within 14 days; tell the person yourself", "/invite",
+	return orderEmail("invite EMAIL",
+		"Allow an email address to sign up within 14 days; you must tell the person yourself", "/invite",
 		func(cmd *cobra.Command, done *client.Invited) error {
 			cli.Note(cmd, "Tell them to sign up at %s until %s.", done.URL, done.Expires.Local().Format(time.DateOnly))
 			return cli.Print(cmd, "invited: %s\n", done.Email)
@@ -104,14 +106,14 @@ func newInviteCommand() *cobra.Command {
 }
 
 func newUninviteCommand() *cobra.Command {
-	return orderEmail("uninvite EMAIL", "Take all invitations of an address back", "/uninvite",
+	return orderEmail("uninvite EMAIL", "Withdraw all invitations for an email address", "/uninvite",
 		func(cmd *cobra.Command, done *struct{ Withdrawn string }) error {
 			return cli.Print(cmd, "withdrawn: %s\n", done.Withdrawn)
 		})
 }
 
 func newInvitationsCommand() *cobra.Command {
-	return operate("invitations", "List the addresses that are invited", cobra.NoArgs,
+	return operate("invitations", "List the invited email addresses", cobra.NoArgs,
 		func(cmd *cobra.Command, operator *cli.Client, _ []string) error {
 			return cli.Show(operator, http.MethodGet, adminAccounts+"/invitations", nil,
 				func(all *struct{ Invitations []client.Invitation }) error {
@@ -137,12 +139,12 @@ func newListCommand() *cobra.Command {
 		}
 		return cli.Show(operator, http.MethodGet, adminAccounts+"?"+query.Encode(), nil, func(page *client.AccountPage) error {
 			if page.NextAfter != nil {
-				cli.Note(cmd, "There are more: --after %s", *page.NextAfter)
+				cli.Note(cmd, "There are more accounts. To see them, add: --after %s", *page.NextAfter)
 			}
 			return printAccounts(cmd, page.Accounts)
 		})
 	})
-	cmd.Flags().IntVar(&limit, "limit", 0, "accounts a page (default: the node's)")
+	cmd.Flags().IntVar(&limit, "limit", 0, "accounts per page (default: the node's page size)")
 	cmd.Flags().StringVar(&after, "after", "", "continue after this account")
 	return cmd
 }

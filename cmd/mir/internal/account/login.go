@@ -114,7 +114,7 @@ func runLogin(cmd *cobra.Command, _ []string) error {
 		return doubtPath(node.Base, err)
 	}
 	if c.DeviceCode == "" || c.UserCode == "" || c.VerificationURI == "" {
-		return cli.WrongAnswer("it has no codes")
+		return cli.WrongAnswer("it contains no codes")
 	}
 	cli.Note(cmd, "Open %s and type this code there, within %d minutes:", c.VerificationURI, c.ExpiresInSeconds/60)
 	cli.Note(cmd, "    %s", c.UserCode)
@@ -136,7 +136,7 @@ func runLogin(cmd *cobra.Command, _ []string) error {
 			return keep(cmd, node, g.Token)
 		}
 	}
-	return cli.WithHint("nobody allowed it in time", "mir login")
+	return cli.WithHint("the log-in was not approved in time", "mir login")
 }
 
 // doubtPath sets the hint of an error that may come from the URL of a page in place of the node's.
@@ -167,12 +167,12 @@ func keep(cmd *cobra.Command, node *cli.Client, token string) error {
 	}
 	if unread == nil {
 		if err := endSession(replaced); err != nil {
-			cli.Note(cmd, "warning: the previous log-in at %s was not ended (%s): end it on the page of your account",
+			cli.Note(cmd, "warning: the previous session at %s could not be ended (%s): end it on your account page",
 				replaced.Base, cli.FaultOf(err).Message)
 		}
 	}
 	return cli.Show(node, http.MethodGet, "/auth/session", nil, func(l *client.LogIn) error {
-		cli.Note(cmd, "The log-in is in %s.", file)
+		cli.Note(cmd, "The session is saved in %s.", file)
 		return cli.Print(cmd, "logged in as %s\n", l.Session.Email)
 	})
 }
@@ -202,7 +202,7 @@ func NewWhoamiCommand() *cobra.Command {
 			}
 			return cli.Show(node, http.MethodGet, "/auth/session", nil, func(l *client.LogIn) error {
 				for _, w := range l.Warnings {
-					cli.Note(cmd, "warning: a link to log in was opened in %s on %s, and refused", w.Device,
+					cli.Note(cmd, "warning: a log-in link was opened in %s on %s, and was refused", w.Device,
 						w.Time.Local().Format(time.DateTime))
 				}
 				return cli.Print(cmd, "%s at %s, until %s\n", l.Session.Email, node.Base,

@@ -13,7 +13,7 @@ import (
 
 // NewOrganisationCommand returns `mir org`. Programs read; people change in the browser.
 func NewOrganisationCommand() *cobra.Command {
-	return cli.Group("org", "Show the organisations that you are in; /account at the node changes them",
+	return cli.Group("org", "Show the organisations that you belong to; to change them, open /account at the node",
 		readCommand("list", "List your organisations and invitations", cobra.NoArgs,
 			func(cmd *cobra.Command, all *client.Organisations) error {
 				var rows [][]string

@@ -20,7 +20,7 @@ func checkIDs(list ...client.Assertion) error {
 		for _, id := range []string{a.ID, cmp.Or(a.Signed.Disputes, a.ID), cmp.Or(a.Signed.Supersedes, a.ID),
 			cmp.Or(a.SupersededBy, a.ID)} {
 			if _, err := protocol.ParseAssertionID(id); err != nil {
-				return cli.WrongAnswer("%q is no assertion ID", id)
+				return cli.WrongAnswer("%q is not an assertion ID", id)
 			}
 		}
 	}

@@ -89,3 +89,22 @@ func TestLookupForAPerson(t *testing.T) {
 		})
 	}
 }
+
+func TestGuidanceDoesNotReferToJSON(t *testing.T) {
+	const blocks = "Its operator has blocked an issuer: see blocked, and ask another node."
+	for _, kept := range []string{"", "Read who says what."} {
+		answer := lookup{}
+		answer.Guidance = strings.TrimSpace(kept + " " + blocks)
+		if err := json.Unmarshal([]byte(`[{"target":"spam.test","reason":"spam"}]`), &answer.Blocked); err != nil {
+			t.Fatal(err)
+		}
+		var out bytes.Buffer
+		if err := answer.print(&out, "node:1", &artifact{path: "file", hash: "h"}, false); err != nil {
+			t.Fatal(err)
+		}
+		text := out.String()
+		if strings.Contains(text, "see blocked") || !strings.Contains(text, "spam.test") || !strings.Contains(text, kept) {
+			t.Errorf("the guidance %q is shown as:\n%s", answer.Guidance, text)
+		}
+	}
+}

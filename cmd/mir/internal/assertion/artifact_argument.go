@@ -32,7 +32,7 @@ func argumentArtifact(cmd *cobra.Command, arg string) (*artifact, error) {
 		return readArtifact(cmd, arg)
 	}
 	if id, err := assertionArgument(text); err == nil {
-		return nil, cli.WithHint("this is the ID of an assertion, not a file or its SHA-256",
+		return nil, cli.WithHint("this is an assertion ID, not a file or its SHA-256",
 			"mir assertion get "+id)
 	}
 	hash, err := findDigest([]byte(arg))
@@ -66,7 +66,7 @@ var sharePath = regexp.MustCompile(`^(.*)/(?:a|proof)/([0-9a-fA-F]{64})\b`)
 func linkedArtifact(text string) (*artifact, error) {
 	link, err := url.Parse(text)
 	if err != nil || link.Host == "" || link.User != nil { // not shown: it may contain a password
-		return nil, errors.New("this is not a look-up link: it has no host, or a user before it")
+		return nil, errors.New("this is not a look-up link: it has no host, or it has a user name before the host")
 	}
 	hash, ok := hashArgument(link.Query().Get("hash"))
 	if parts := sharePath.FindStringSubmatch(link.Path); parts != nil && !ok {
@@ -104,23 +104,24 @@ func lookupArtifact(cmd *cobra.Command, arg string) (*artifact, error) {
 	switch input := a.path == cli.StdinName; {
 	case input && a.placeholder != "" && !a.pointer:
 		return nil, cli.WithHint("standard input "+a.placeholder,
-			"Perhaps the command before it failed. For the text itself: mir hash - prints its hash.")
+			"Perhaps the previous command failed. To hash the text itself, use: mir hash -")
 	case input && a.digestError != nil:
 		return nil, explained("standard input", a.digestError)
 	case input && a.digest != "":
 		cli.Note(cmd,
-			"Standard input is a SHA-256, and the look-up is about that file. For the text itself: mir hash - prints "+
-				"its hash.")
+			"Standard input contains a SHA-256, so the look-up is about the file with that hash. To hash the text "+
+				"itself, use: mir hash -")
 		return remoteArtifact(a.digest), nil
 	case a.pointer && a.digest != "":
-		cli.Note(cmd, "%s %s. The look-up is about that, by the hash in the pointer.", a.path, a.placeholder)
+		cli.Note(cmd,
+			"%s %s. The look-up uses the hash in the pointer, so it is about the real file.", a.path, a.placeholder)
 		a.hash = a.digest
 	case a.placeholder != "":
 		cli.Note(cmd, "warning: %s %s.", a.path, a.placeholder)
 	case a.digest != "":
 		cli.Note(cmd,
-			"%s is a text with a SHA-256, and the look-up is about the text. For the file with that hash: mir lookup "+
-				"%s", a.path, a.digest)
+			"%s is a text that contains a SHA-256, and the look-up is about the text. To look up the file with that "+
+				"hash, run: mir lookup %s", a.path, a.digest)
 	}
 	return a, nil
 }
@@ -128,7 +129,7 @@ func lookupArtifact(cmd *cobra.Command, arg string) (*artifact, error) {
 // checkSignable refuses to sign an assertion about a file that its owner probably takes for another
 // one.
 func (a *artifact) checkSignable() error {
-	const asIs = "If this file itself is meant: --" + flagAsIs
+	const asIs = "If you mean this file itself, add --" + flagAsIs
 	name := a.path
 	if name == cli.StdinName {
 		name = "standard input"
@@ -143,7 +144,7 @@ func (a *artifact) checkSignable() error {
 		return cli.WithHint(name+" "+a.placeholder, "For the real file: --hash "+cmp.Or(a.digest, "SHA-256")+
 			". "+asIs)
 	case a.path == cli.StdinName && a.digest != "":
-		return cli.WithHint(name+" is a text with a SHA-256, not the file",
+		return cli.WithHint(name+" is a text that contains a SHA-256, not the file",
 			"For the file with that hash: --hash "+a.digest+". "+asIs)
 	case a.path == cli.StdinName && a.digestError != nil:
 		return cli.WithHint(name+" is "+cli.FaultOf(a.digestError).Message, asIs)

@@ -49,12 +49,12 @@ func TestMediaType(t *testing.T) {
 func TestPlaceholder(t *testing.T) {
 	const jpeg, zeros = "\xff\xd8\xff\xe0\x00\x10JFIF\x00", "\x00\x00\x00\x00\x00\x00\x00\x00"
 	for _, test := range []struct{ name, content, want string }{
-		{"txt.jpg", "Not Found", "is a text"},
-		{"TXT.JPG", "Not Found", "is a text"},
-		{"x.mp4", "{}", "is a text"},
-		{"x.png", "<?xml version=\"1.0\"?><Error/>", "is a text"},
-		{"x.mp3", "Sorry, busy\nLater, please\n", "is a text"}, // like a table
-		{"x.wav", "\xff\xfeN\x00o\x00", "is a text"},
+		{"txt.jpg", "Not Found", "is plain text"},
+		{"TXT.JPG", "Not Found", "is plain text"},
+		{"x.mp4", "{}", "is plain text"},
+		{"x.png", "<?xml version=\"1.0\"?><Error/>", "is plain text"},
+		{"x.mp3", "Sorry, busy\nLater, please\n", "is plain text"}, // like a table
+		{"x.wav", "\xff\xfeN\x00o\x00", "is plain text"},
 		{"x.docx", "{\\rtf1 x}", ""},
 		{"x.jpg", zeros, "begins with zeros"},
 		{"dir/._x.jpg", "\x00\x05\x16\x07\x00\x02\x00\x00", "contains macOS metadata"},

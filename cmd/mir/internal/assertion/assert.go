@@ -29,13 +29,12 @@ func NewAssertCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "assert FILE... --type TYPE",
 		Short: "Sign a statement about a file, for example that it is or is not yours",
-		Long: "Hashes each file, signs the assertion, and sends the hash and the signature to the issuer's home " +
-			"node; the file stays here. The answer is saved as a\n" +
-			"receipt in .mir/receipts, with all that is needed to verify it offline. The printed link is for " +
-			"everybody who wants to know.\n\n" +
-			"The context, the scope, and the file's type and size are signed; its name, the display name and the " +
-			"tags are public metadata, which you can\n" +
-			"edit later (mir assertion edit). A note is only for your team.\n\n" + assertionTypesHelp(),
+		Long: "Hashes each file, signs an assertion, and sends the hash and the signature to the issuer's home\n" +
+			"node. The file stays on this machine. The answer is saved as a receipt in .mir/receipts, with\n" +
+			"everything needed to verify it offline. You can share the printed link with anybody.\n\n" +
+			"The context, the scope, and the file's type and size are signed. The file's name, the display name\n" +
+			"and the tags are public metadata, which you can edit later (mir assertion edit). A note is only for\n" +
+			"your team.\n\n" + assertionTypesHelp(),
 		Example: "  mir assert photo.jpg --type ISSUED_BY\n" +
 			"  mir assert fake.mp4 --type NOT_ISSUED_BY --context \"Impersonates our CFO\"\n" +
 			"  mir assert photo.jpg --type METHOD --scope \"AI-generated\" --dry-run",
@@ -51,8 +50,9 @@ func NewAssertCommand() *cobra.Command {
 	a.addFlags(cmd)
 	cmd.Flags().StringVar(&a.kind, "type", "", "type of the assertion: "+strings.Join(typeNames(), ", "))
 	cmd.Flags().StringVar(&a.hash, "hash", "", "the SHA-256 of a file that is not here, instead of FILE")
-	cmd.Flags().BoolVar(&a.asIs, flagAsIs, false, "accept an empty file, or one that only stands in for another")
-	cmd.Flags().Bool(flagNoCode, false, "publish no content code: re-encoded copies of pictures and videos are not found")
+	cmd.Flags().BoolVar(&a.asIs, flagAsIs, false, "accept an empty file, or a placeholder for another file")
+	cmd.Flags().Bool(flagNoCode, false,
+		"do not publish a content code; re-encoded copies of pictures and videos will not be found")
 	cli.RequireFlags(cmd, "type")
 	return cmd
 }
@@ -83,7 +83,7 @@ func (a *assertFlags) addFlags(cmd *cobra.Command) {
 		"what exactly the type is about, as in --type ROLE_SCOPE --scope photographer; signed")
 	f.StringVar(&a.disputes, "disputes", "", "ID of the assertion that is disputed; signed")
 	f.StringVar(&a.displayName, "display-name", "", "a short title (default: the file's name)")
-	f.StringArrayVar(&a.tags, "tag", nil, "a tag, up to 10 of 50 characters; may be repeated")
+	f.StringArrayVar(&a.tags, "tag", nil, "a tag of up to 50 characters; may be given up to 10 times")
 	f.StringVar(&a.note, "note", "", "a note for your team; it is not shown to others, and stays on the home node")
 	f.StringVar(&a.mime, "mime-type", "",
 		"the file's type, as in image/jpeg (default: detected from its content and extension); signed")
@@ -95,7 +95,7 @@ func (a *assertFlags) addFlags(cmd *cobra.Command) {
 func (a *assertFlags) addSendingFlags(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&a.dryRun, "dry-run", false,
 		"send nothing: print what would be signed, and the curl command that would send it")
-	cmd.Flags().DurationVar(&a.retryFor, "retry-for", time.Minute, "how long to wait for a busy node, each time")
+	cmd.Flags().DurationVar(&a.retryFor, "retry-for", time.Minute, "how long to wait for a busy node, for each request")
 	issuer.AddIssuerFlags(cmd)
 	issuer.AddSigningFlags(cmd)
 }
@@ -104,11 +104,11 @@ func (a *assertFlags) addSendingFlags(cmd *cobra.Command) {
 func (a *assertFlags) check() error {
 	cli.FlagTexts(a.tags, &a.context, &a.scope, &a.displayName, &a.note, &a.mime)
 	if a.retryFor < 0 || a.retryFor > maxRetryFor {
-		return fmt.Errorf("--retry-for %v: wait for up to %v, since the signed time must be recent", a.retryFor,
+		return fmt.Errorf("--retry-for %v: the maximum is %v, because the signed time must be recent", a.retryFor,
 			maxRetryFor)
 	}
 	if a.unsignedContext && a.context == "" {
-		return errors.New("--unsigned-context is about --context: give that too")
+		return errors.New("--unsigned-context needs --context")
 	}
 	if a.disputes != "" {
 		id, err := assertionArgument(a.disputes)
@@ -148,8 +148,7 @@ func assertionArgument(text string) (string, error) {
 	hash, err := protocol.ParseAssertionID(strings.TrimSpace(text))
 	if err != nil {
 		return "", cli.WithHint(fmt.Sprintf("%q is not an assertion ID", text),
-			"It is assertion_ and 64 hex digits, as "+
-				"`mir assert` and `mir lookup` print it.")
+			"An assertion ID is assertion_ followed by 64 hex digits, as `mir assert` and `mir lookup` print it.")
 	}
 	return protocol.AssertionID(hash), nil
 }
@@ -170,7 +169,7 @@ func typeFlag(value string) (protocol.AssertionType, error) {
 // assertionTypesHelp lists the types for a help text.
 func assertionTypesHelp() string {
 	b := new(strings.Builder)
-	b.WriteString("The types, and what each says of the issuer:\n")
+	b.WriteString("The types, and what the issuer says with each:\n")
 	for _, t := range protocol.AssertionTypes() {
 		fmt.Fprintf(b, "  %-15s %s\n", t, words.Meaning(t))
 	}
@@ -219,7 +218,8 @@ func runAssert(cmd *cobra.Command, a *assertFlags, files []string) error {
 		if end.Code == cli.ExitUnreachable {
 			if left := len(artifacts) - i - 1; left > 0 {
 				cli.Note(cmd,
-					"Stopped: there is no assertion about %s. Running the command again with all files is harmless.",
+					"Stopped before making an assertion about %s. It is safe to run the command again with all the "+
+						"files.",
 					cli.Plural(left, "further file"))
 			}
 			return cli.Unreachable(nil)

@@ -47,11 +47,11 @@ func newGetCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "get ASSERTION-ID",
 		Short: "Show one assertion, or with --json its proof for `mir assertion verify`",
-		Long: "Shows a node's answer about one assertion. With --json it is the whole answer, with all that is " +
-			"needed to verify it: keep it, and verify it anywhere with\n" +
-			"`mir assertion verify FILE`, or pass it on.\n\n" +
-			"The issuer's note is for its team: it is shown if the issuer's home is asked with its API key, and with " +
-			"--json only with --note.",
+		Long: "Shows a node's answer about one assertion. With --json, it prints the whole answer, with everything\n" +
+			"needed to verify it. You can keep that file or pass it on, and verify it anywhere with\n" +
+			"`mir assertion verify FILE`.\n\n" +
+			"The issuer's note is only for its team. It is shown when you ask the issuer's home with the issuer's\n" +
+			"API key. JSON output includes it only with --note.",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			id, err := assertionArgument(args[0])
@@ -225,7 +225,7 @@ func newSupersedeCommand() *cobra.Command {
 	}
 	a.addFlags(cmd)
 	cmd.Flags().StringVar(&a.kind, "type", "", "type of the assertion (default: unchanged)")
-	cmd.Flags().StringVar(&reason, "reason", "", "why the old one ends, which is public; signed")
+	cmd.Flags().StringVar(&reason, "reason", "", "why the old assertion is being replaced; public and signed")
 	return cmd
 }
 
@@ -235,7 +235,7 @@ func (signer *assertionSigner) supersede(id string, files []string, reason strin
 		return err
 	}
 	if record.Payload.IssuerID != signer.id.IssuerID && before.Assertion.Issuer.Party() != signer.id.IssuerID {
-		return cli.Rejected(cli.WithHint("the assertion is another issuer's: "+record.Payload.IssuerID,
+		return cli.Rejected(cli.WithHint("the assertion belongs to another issuer: "+record.Payload.IssuerID,
 			"Only its issuer can replace it. To contradict it: mir assert FILE --type DISPUTE --disputes "+id))
 	}
 	draft, beside, file, err := signer.successor(record, before, files)
@@ -298,7 +298,7 @@ func (signer *assertionSigner) successor(
 		if a.hash != fmt.Sprintf("%x", old.Artifact) {
 			return nil, beside, "", cli.Rejected(cli.WithHint(fmt.Sprintf("%s is not the file that the "+
 				"assertion is about: its SHA-256 is %s", file, a.hash),
-				"Another version of a file is another file: mir assert it, and revoke the old assertion if "+
+				"An edited version is a different file. Use `mir assert` for it, and revoke the old assertion if "+
 					"needed."))
 		}
 		draft.MimeType, draft.ByteSize = a.mime, &a.size

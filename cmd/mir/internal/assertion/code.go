@@ -75,7 +75,7 @@ func (a *artifact) wantedCode(cmd *cobra.Command) (_ iscc.Code, ok bool) {
 	}
 	code, err := a.code(cmd)
 	if err != nil && !errors.Is(err, media.ErrOther) {
-		cli.Note(cmd, "%s has no content code, so only this very file counts: %v.", a.path, err)
+		cli.Note(cmd, "%s has no content code, so only exact copies of it are found: %v.", a.path, err)
 	}
 	return code, err == nil
 }

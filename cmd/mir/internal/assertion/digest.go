@@ -110,7 +110,7 @@ func findDigest(data []byte) (string, error) {
 	case len(found) == 1 && !cut && !long:
 		return slices.Collect(maps.Keys(found))[0], nil
 	case len(found) > 0 || cut:
-		return "", cli.WithHint("a list of hashes, or a table with a hash cut off",
+		return "", cli.WithHint("a list of hashes, or a table with a truncated hash",
 			"Give each hash as an argument. To look up the list itself, name its file. PowerShell: mir lookup "+
 				"(Get-FileHash FILE).Hash")
 	case halves != "":
@@ -119,7 +119,7 @@ func findDigest(data []byte) (string, error) {
 	case other != "":
 		return "", cli.WithHint(other+", and MIR identifies files by their SHA-256", "`mir hash FILE` prints it.")
 	}
-	return "", cli.WithHint("something like a hash, and no whole SHA-256",
+	return "", cli.WithHint("something that looks like a hash, but is not a complete SHA-256",
 		"A SHA-256 has 64 hex digits, or is sha256- and 44 characters of base64. To look up the text itself, "+
 			"name its file.")
 }

@@ -62,7 +62,7 @@ func TestDigestIsFoundInWhatToolsPrint(t *testing.T) {
 			"\r\nAlgorithm : MD5\r\nHash      : " + big[:32] + "\r\nPath      : C:\\" + someHash + ".mp4\r\n\r\n",
 			"{\r\n    \"Algorithm\":  \"SHA512\",\r\n    \"Hash\":  \"" + sha512 + "\",\r\n    \"Path\":  \"C:\\\\" + someHash + ".mp4\"\r\n}\r\n",
 		},
-		"no whole SHA-256": {
+		"not a complete SHA-256": {
 			someHash[1:], someHash + "0", "x" + someHash, "assertion_" + someHash, inBase64 + "\n",
 		},
 		"": {

@@ -34,9 +34,9 @@ func newEditCommand() *cobra.Command {
 		Use: "edit ASSERTION-ID [--display-name TEXT] [--context TEXT] [--tag TEXT]... [--note TEXT] [--clear " +
 			"NAME]...",
 		Short: "Change an assertion's unsigned metadata: display name, unsigned context, tags, note",
-		Long: "Changes the unsigned metadata of one of the issuer's assertions. Values without a flag stay the same. " +
-			"--tag replaces all tags. The home's log keeps\n" +
-			"the earlier values. Signed values cannot be edited: mir assertion supersede replaces the assertion.\n\n" +
+		Long: "Changes the unsigned metadata of one of the issuer's assertions. Values for which you give no flag\n" +
+			"stay the same. --tag replaces all tags. The home's log keeps the earlier values. Signed values\n" +
+			"cannot be edited; use `mir assertion supersede` to replace the assertion.\n\n" +
 			"--clear removes a value: " + strings.Join(editableNames(), ", ") + ".",
 		Example: "  mir assertion edit assertion_5d2c… --display-name \"Press photo\" --tag press --tag 2026\n  " +
 			"mir assertion edit assertion_5d2c… --clear note",

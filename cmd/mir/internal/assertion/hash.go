@@ -27,8 +27,8 @@ func NewHashCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "hash [FILE|-]...",
 		Short: "Print the SHA-256 of files",
-		Long: "Prints the SHA-256 of each file (or of standard input), in the form of shasum -a 256 and " +
-			"sha256sum. Files of any size are read as a stream.",
+		Long: "Prints the SHA-256 of each file (or of standard input), in the form of shasum -a 256 and sha256sum.\n" +
+			"Files of any size are read as a stream.",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				args = []string{cli.StdinName}
@@ -80,7 +80,7 @@ type hashed struct {
 func hashOrReport(cmd *cobra.Command, name string) *artifact {
 	a, err := readArtifact(cmd, name)
 	if hash, ok := hashArgument(name); ok && errors.Is(err, fs.ErrNotExist) {
-		err = cli.WithHint("this is a SHA-256 already, and no file has that name",
+		err = cli.WithHint("this is already a SHA-256, and no file has that name",
 			"To look up its file: mir lookup "+hash)
 	}
 	if err != nil {

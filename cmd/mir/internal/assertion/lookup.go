@@ -25,20 +25,20 @@ func NewLookupCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "lookup (FILE | SHA-256 | LINK | -)...",
 		Short: "Look up who has said what about a file",
-		Long: "Hashes the file here, and asks a node for assertions about it: the issuer, the date, how the issuer " +
-			"is verified, and who confirms its key. Issuers with a verified\n" +
-			"domain come first, and revoked assertions last. The file does not leave this machine. Several files are looked up in " +
-			"one request if an API key of this node is set up here.\n\n" +
-			"Instead of a file, give its SHA-256: by itself, as sha256:…, or as a tool printed it (sha256sum, " +
-			"openssl, certutil, Get-FileHash, …), also on standard\n" +
-			"input; or give a look-up link: its hash is looked up at the node of --node or MIR_NODE if either names " +
-			"one, else at the link's.\n\n" +
-			"For a picture or a video, content codes are sent too. They find similar files, also if the copy is cropped, " +
-			"mirrored or an excerpt.\n\n" +
-			"A node verifies what it returns, but you need not trust it: `mir assertion verify ASSERTION-ID` " +
+		Long: "Hashes the file on this machine, and asks a node for assertions about it. It shows the issuer, the\n" +
+			"date, how the issuer is verified, and who confirms its key. Issuers with a verified domain come\n" +
+			"first, and revoked assertions last. The file does not leave this machine. Several files are looked\n" +
+			"up in one request if an API key of this node is set up here.\n\n" +
+			"Instead of a file, you can give its SHA-256: by itself, as sha256:…, or as a tool printed it\n" +
+			"(sha256sum, openssl, certutil, Get-FileHash, …), as an argument or on standard input. You can also\n" +
+			"give a look-up link. Its hash is looked up at the link's node, unless --node or MIR_NODE names a\n" +
+			"node.\n\n" +
+			"For a picture or a video, content codes are sent too. They find similar files, even if the copy is\n" +
+			"cropped, mirrored or an excerpt.\n\n" +
+			"A node verifies what it returns, but you need not trust it: `mir assertion verify ASSERTION-ID`\n" +
 			"verifies an assertion here.\n\n" +
-			"Exit code 0: there are assertions about each file. 1: at least one file has none, which is no evidence " +
-			"of anything. 3: the node does not answer.",
+			"Exit code 0: there are assertions about each file. 1: at least one file has none, which is not\n" +
+			"evidence of anything. 3: the node does not answer.",
 		Example: "  mir lookup photo.jpg\n  mir lookup " +
 			"2da83c25dd2153bae6876267f091d57e3374a073c6fab84f6fe7bd8622bf61b4 --node https://mir.example.com",
 		Args: cobra.MinimumNArgs(1),
@@ -72,10 +72,10 @@ func NewLookupCommand() *cobra.Command {
 		},
 	}
 	addReadFlags(cmd)
-	cmd.Flags().DurationVar(&retryFor, "retry-for", time.Minute, "how long to wait for a busy node, each time")
+	cmd.Flags().DurationVar(&retryFor, "retry-for", time.Minute, "how long to wait for a busy node, for each request")
 	cmd.Flags().StringVar(&filter.Domain, "domain", "", "show only what this verified domain says")
 	cmd.Flags().StringVar(&filter.Issuer, "issuer", "", "show only what the issuer with this ID says")
-	cmd.Flags().Bool(flagNoCode, false, "do not look for similar pictures and videos: send nothing but hashes")
+	cmd.Flags().Bool(flagNoCode, false, "do not look for similar pictures and videos, and send only hashes")
 	addProveFlags(cmd)
 	return cmd
 }
@@ -262,11 +262,26 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 	if reading.State == words.Similar {
 		l.Guidance = l.similar.Guidance
 	}
-	page.Text("\n" + cli.Printable(l.Guidance))
+	if len(l.Blocked) > 0 {
+		l.Guidance = beforeBlocks(l.Guidance)
+	}
+	if l.Guidance != "" {
+		page.Text("\n" + cli.Printable(l.Guidance))
+	}
 	if more {
 		page.Line()
 	}
 	return page.Print()
+}
+
+// beforeBlocks returns the sentences of a node's guidance before the first one about blocks. That
+// sentence refers to a member of the JSON answer, and the reading has already described the blocks.
+func beforeBlocks(guidance string) string {
+	before, _, found := strings.Cut(guidance, "blocked")
+	if !found {
+		return guidance
+	}
+	return before[:strings.LastIndex(before, ". ")+1]
 }
 
 // describeReading writes the headline, and what must be read with it.

@@ -45,7 +45,7 @@ func newMatchCommand() *cobra.Command {
 	issuer.AddSigningFlags(cmd)
 	cmd.Flags().Bool(flagNoCode, false, "publish no content codes")
 	cmd.Flags().BoolVar(&m.overwrite, "overwrite", false, "also replace existing names, sizes and types")
-	cmd.Flags().BoolVar(&m.dryRun, "dry-run", false, "change nothing: print what would be")
+	cmd.Flags().BoolVar(&m.dryRun, "dry-run", false, "only print what would change")
 	cmd.Flags().BoolVar(&m.withoutName, "no-filename", false, "do not publish the files' names")
 	return cmd
 }

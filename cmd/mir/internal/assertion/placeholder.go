@@ -24,21 +24,21 @@ func placeholder(path string, start []byte, mime string) (what string, pointer b
 	case len(start) == 0:
 		return "is empty: it has the hash of every empty file and of every failed download", false
 	case len(start) <= maxDigestText && len(bytes.TrimSpace(textfile.Decode(start))) == 0:
-		return "is blank: it contains only line breaks, for example of a variable that is not set", false
+		return "is blank: it contains only line breaks, perhaps from a variable that is not set", false
 	case bytes.HasPrefix(start, []byte("version https://git-lfs.github.com/spec/")),
 		bytes.HasPrefix(start, []byte("version https://hawser.github.com/spec/")):
-		return "is a Git LFS pointer, not the file itself: `git lfs pull` gets that", true
+		return "is a Git LFS pointer, not the file itself: `git lfs pull` downloads the file", true
 	case bytes.HasPrefix(start, []byte("/annex/objects/")):
-		return "is a git-annex pointer, not the file itself: `git annex get` gets that", true
+		return "is a git-annex pointer, not the file itself: `git annex get` downloads the file", true
 	case extension == ".icloud" && bytes.HasPrefix(start, []byte("bplist")):
-		return "stands for a file in iCloud: open it in the Finder, which downloads the file", false
+		return "is a placeholder for a file in iCloud: open it in the Finder, which downloads the file", false
 	case strings.HasPrefix(filepath.Base(path), "._") && bytes.HasPrefix(start, []byte("\x00\x05\x16\x07")):
-		return "contains macOS metadata about a file, not the file itself: that has the name without ._", false
+		return "contains macOS metadata about a file, not the file itself, which has the same name without ._", false
 	case extension == ".crdownload", extension == ".opdownload":
-		return "is a download that is not finished", false
+		return "is an unfinished download", false
 	case extension == ".url" && bytes.Contains(start, []byte("[InternetShortcut]")),
 		extension == ".webloc" && (bytes.HasPrefix(start, []byte("bplist")) || bytes.Contains(start, []byte("<plist"))):
-		return "is a link to a web page, not its content: open it, and download that", false
+		return "is a link to a web page, not its content: open the link, and download the file", false
 	case path == cli.StdinName:
 		return nameOnly(start), false
 	case slices.Contains(mediaExtensions(), extension):
@@ -52,14 +52,14 @@ func placeholder(path string, start []byte, mime string) (what string, pointer b
 func contradictsExtension(extension string, start []byte, mime string) string {
 	switch {
 	case mime == "text/html":
-		return "is a web page, not what its name says: perhaps the error page of a failed download"
+		return "is a web page, despite its name: it may be the error page of a failed download"
 	case extension == ".pdf" && bytes.Contains(start, []byte("%PDF-")): // readers accept one after other lines
 		return ""
 	case isText(mime):
-		return "is a text, not what its name says: perhaps the error message of a failed download"
+		return "is plain text, despite its name: it may be the error message of a failed download"
 	}
 	if extension != ".mp3" && len(bytes.Trim(start, "\x00")) == 0 { // an MP3 may begin anywhere
-		return "begins with zeros, unlike files of its type: perhaps a download that was cut off"
+		return "begins with zeros, unlike files of its type: it may be an incomplete download"
 	}
 	return ""
 }

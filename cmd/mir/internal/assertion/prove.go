@@ -29,10 +29,10 @@ const (
 	flagMaxAge = "max-age"
 )
 
-const proveHelp = "\n\nWith --prove, the node must prove that it leaves out no assertion and no revocation, and the " +
-	"proof is checked here. Add --domain to prove what\n" +
-	"one domain says: its DNS then decides which logs count, and not the node. Exit codes 0 and 1 then mean that " +
-	"the answer is proved, and 3 that it is not."
+const proveHelp = "\n\n" +
+	"With --prove, the node must prove that it leaves out no assertion and no revocation, and the proof\n" +
+	"is checked here. Add --domain to prove what one domain says: its DNS then decides which logs count,\n" +
+	"and not the node. Exit codes 0 and 1 then mean that the answer is proved, and 3 that it is not."
 
 // addProveFlags gives `mir lookup` the flags that lookUpProved reads.
 func addProveFlags(cmd *cobra.Command) {
@@ -124,7 +124,8 @@ func lookupOptions(
 		o.Nodes = append(o.Nodes, domain)
 	}
 	if filter.Issuer != "" && (filter.Domain != "" || !protocol.IsIssuerID(filter.Issuer)) {
-		return o, errors.New("with --prove, give either --domain or --issuer, which is issuer_ and 32 hex digits")
+		return o, errors.New(
+			"with --prove, give either --domain or --issuer; an issuer ID is issuer_ followed by 32 hex digits")
 	}
 	if o.Network, err = provedNetwork(cmd, node); err != nil || filter.Domain == "" {
 		return o, err

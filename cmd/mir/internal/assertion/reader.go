@@ -21,7 +21,7 @@ func lookupClient(cmd *cobra.Command, questions []*artifact) (*cli.Client, error
 			continue
 		}
 		if link != "" && !namesNode(cmd) {
-			return nil, cli.WithHint("the links are those of different nodes", "Name the node to ask with --"+
+			return nil, cli.WithHint("the links point to different nodes", "Name the node to ask with --"+
 				cli.FlagNode+".")
 		}
 		link = q.node
@@ -56,7 +56,7 @@ func maybeAPIKey(cmd *cobra.Command, client *cli.Client) error {
 		return err
 	}
 	client.APIKey = ""
-	cli.Note(cmd, "warning: asked without the API key: %s", cli.FaultOf(err).Message)
+	cli.Note(cmd, "warning: the request was sent without the API key: %s", cli.FaultOf(err).Message)
 	return nil
 }
 

@@ -15,11 +15,10 @@ func newRevokeCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "revoke ASSERTION-ID",
 		Short: "Revoke an assertion with a signed statement",
-		Long: "Revokes an assertion with a signed statement, which no node can forge. Nothing is deleted: look-ups " +
-			"still show it, as revoked. It cannot be undone, but\n" +
-			"`mir assert` can make the same assertion again.\n\n" +
-			"If your home node is gone or refuses you, name any other node with --node. It needs no API key, as long " +
-			"as your domain vouches for your signing key.",
+		Long: "Revokes an assertion with a signed statement, which no node can forge. Nothing is deleted: look-ups\n" +
+			"still show it, as revoked. It cannot be undone, but `mir assert` can make the same assertion again.\n\n" +
+			"If your home node is gone or refuses you, name any other node with --node. It needs no API key, as\n" +
+			"long as your domain vouches for your signing key.",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			r.cmd = cmd
@@ -132,7 +131,7 @@ func (r *revoking) print(revoked *client.Assertion, duplicate bool, body []byte,
 	page.Line(append([]cli.Span{cli.Trusted(r.assertion + ": ")}, endLine(&ended)...)...)
 	page.Fact("reason", cli.Untrusted(revoked.RevocationReason))
 	if duplicate {
-		cli.Note(r.cmd, "It was revoked already, and nothing changed: the first reason stays.")
+		cli.Note(r.cmd, "It was already revoked, so nothing changed and the first reason stays.")
 	}
 	if kept != "" {
 		noteProof(r.cmd, r.signer.home, cli.ShellQuote(kept))

@@ -25,9 +25,11 @@ func NewProofCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "proof (FILE | SHA-256 | LINK | ASSERTION-ID | CLAIM-ID)",
 		Short: "Save what is on record as one HTML file that verifies itself offline",
-		Long: "Saves the assertions about a file, one of them, or a claim, with keys, receipts and cosignatures, and prints\n" +
-			"the name of the new file. Any browser opens it. `mir assertion verify FILE.html` checks it independently.\n\n" +
-			"Exit code 0: saved. 1: nothing is on record, which is no evidence of anything. 3: the node does not answer.",
+		Long: "Saves the assertions about a file, one of them, or a claim, with keys, receipts and cosignatures,\n" +
+			"and prints the name of the new file. Any browser opens it. `mir assertion verify FILE.html` checks\n" +
+			"it independently.\n\n" +
+			"Exit code 0: saved. 1: nothing is on record, which is not evidence of anything. 3: the node does not\n" +
+			"answer.",
 		Example: "  mir proof photo.jpg --out photo-proof.html",
 		Args:    cobra.ExactArgs(1),
 		RunE:    saveProof,
@@ -47,7 +49,7 @@ func saveProof(cmd *cobra.Command, args []string) (err error) {
 	}
 	path := cmp.Or(cli.Flag(cmd, "out"), "mir-proof-"+about.hash[len(about.hash)-64:][:12]+".html")
 	if path != cli.StdinName && cli.Exists(path) {
-		return cli.WithHint(path+" exists, and is not overwritten", "Name another file with --out.")
+		return cli.WithHint(path+" already exists and will not be overwritten", "Name another file with --out.")
 	}
 	node, err := lookupClient(cmd, []*artifact{about})
 	if err != nil {
@@ -61,7 +63,7 @@ func saveProof(cmd *cobra.Command, args []string) (err error) {
 		return err
 	}
 	if _, err := proof.ReadSaved(string(answer.Body)); err != nil {
-		return cli.WrongAnswer("it is no proof")
+		return cli.WrongAnswer("it is not a proof")
 	}
 	if path == cli.StdinName {
 		_, err = cmd.OutOrStdout().Write(answer.Body)
@@ -83,7 +85,7 @@ func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys pr
 	show := func(r *assertionReport, end *cli.Exit) error {
 		if keyless := r.Code == protocol.KeyNotFound || end != nil && r.Code == "" && r.payload == nil; keyless &&
 			cli.Flag(cmd, flagSavedKeys) != "true" {
-			defer cli.Note(cmd, "If the domain no longer publishes the key, --%s takes those in the file.",
+			defer cli.Note(cmd, "If the domain no longer publishes the key, use --%s to trust the keys in the file.",
 				flagSavedKeys)
 		}
 		return cli.Finish(cmd, end, r, func(out io.Writer) *cli.Page { return r.page(out, name) })
@@ -92,7 +94,7 @@ func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys pr
 	if err != nil {
 		return show(new(assertionReport).conclude(err))
 	}
-	open := []string{"that a browser shows the same for this file: what counts is what stands here"}
+	open := []string{"that a browser shows the same for this file: rely on this output instead"}
 	if cli.Flag(cmd, flagSavedKeys) == "true" {
 		keys = func(domain string) ([]protocol.DomainKey, error) {
 			own, err := saved.KeysOf(domain)
@@ -105,7 +107,7 @@ func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys pr
 			return own, err
 		}
 		o.Keys, o.Latest, o.Retired = keys.Public, nil, nil
-		open = append(open, "WHOSE KEYS THESE ARE: they are from the file, and a forger would put in their own")
+		open = append(open, "WHOSE KEYS THESE ARE: they come from the file, and a forger would put in their own")
 	}
 	o.Indexes = saved.Indexes
 	var reports []*assertionReport
@@ -134,7 +136,8 @@ func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys pr
 		err = cmp.Or(err, shown)
 	}
 	if saved.Claim == nil && !cli.WantsJSON(cmd) {
-		cli.Note(cmd, "More may have been said, or this taken back. For today's record: mir lookup %s",
+		cli.Note(cmd, "This may have been revoked since, or more may have been said. To see the current record, run: "+
+			"mir lookup %s",
 			reports[0].Artifact)
 	}
 	return err

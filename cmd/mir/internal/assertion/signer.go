@@ -61,7 +61,7 @@ func newAssertionSigner(cmd *cobra.Command, flags *assertFlags) (*assertionSigne
 func (signer *assertionSigner) artifacts(files []string) ([]*artifact, error) {
 	if signer.flags.hash != "" {
 		if len(files) > 0 {
-			return nil, errors.New("--hash replaces FILE: give one of the two")
+			return nil, errors.New("give either FILE or --hash, not both")
 		}
 		hash, err := findDigest([]byte(signer.flags.hash))
 		if err != nil {
@@ -84,7 +84,8 @@ func (signer *assertionSigner) artifacts(files []string) ([]*artifact, error) {
 		}
 		if a.digest != "" && !signer.flags.asIs {
 			cli.Note(signer.cmd,
-				"%s is a text with a SHA-256, and this is about the text. For the file with that hash: --hash %s",
+				"%s is a text that contains a SHA-256, and the assertion is about the text. For the file with that "+
+					"hash, use: --hash %s",
 				a.path, a.digest)
 		}
 		list = append(list, a)
@@ -227,8 +228,8 @@ func (signer *assertionSigner) warnOfContradiction(p *protocol.AssertionPayload)
 	for _, a := range found[0].Assertions {
 		if a.Type == opposite && a.Issuer.Party() == p.IssuerID && !a.Revoked {
 			cli.Note(signer.cmd,
-				"warning: you also assert the opposite, and readers see both: %s is active. To end it: mir assertion "+
-					"revoke %s", opposite, a.ID)
+				"warning: you also assert the opposite, and readers see both statements: %s is active. To revoke it: "+
+					"mir assertion revoke %s", opposite, a.ID)
 			return
 		}
 	}
@@ -267,7 +268,7 @@ func (signer *assertionSigner) submit(path string, request any, id string) (*cli
 		return nil, nil, "", withCommands(err)
 	}
 	if written.Assertion.ID != id {
-		return nil, nil, "", cli.WrongAnswer("it calls the assertion %q, which is %s", written.Assertion.ID, id)
+		return nil, nil, "", cli.WrongAnswer("it calls the assertion %q, but its ID is %s", written.Assertion.ID, id)
 	}
 	body, err := withoutNote(raw)
 	if err != nil {
@@ -360,7 +361,7 @@ func printWith(cmd *cobra.Command, body []byte, members ...[2]string) error {
 	text := strings.TrimSpace(string(body))
 	rest, ok := strings.CutPrefix(text, "{")
 	if !ok || !json.Valid(body) {
-		return cli.WrongAnswer("it is no JSON object")
+		return cli.WrongAnswer("it is not a JSON object")
 	}
 	b := new(strings.Builder)
 	b.WriteByte('{')
@@ -396,7 +397,7 @@ func (signer *assertionSigner) printCreated(
 	page.Add("link", created.Lookup)
 	page.Add("receipt", kept)
 	if created.Duplicate {
-		cli.Note(signer.cmd, "The node has it already, since %s.", created.Assertion.CreatedAt)
+		cli.Note(signer.cmd, "The node has had it since %s.", created.Assertion.CreatedAt)
 	}
 	return page.Print()
 }
@@ -433,11 +434,11 @@ func (signer *assertionSigner) printDry(path, file, id string, payload json.RawM
 			Request json.RawMessage `json:"request"`
 		}{strings.ToValidUTF8(file, "\uFFFD"), id, target, payload, body})
 	}
-	cli.Note(signer.cmd, "Nothing was sent. What is signed:")
+	cli.Note(signer.cmd, "Nothing was sent. This is the signed content:")
 	if err := cli.PrintRaw(signer.cmd, payload); err != nil {
 		return err
 	}
-	cli.Note(signer.cmd, "What would be sent, valid for five minutes:")
+	cli.Note(signer.cmd, "This request would be sent, and is valid for five minutes:")
 	return cli.PrintRaw(signer.cmd, []byte(signer.curl(target, body)))
 }
 

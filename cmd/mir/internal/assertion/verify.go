@@ -25,19 +25,19 @@ func newVerifyCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "verify (FILE | ASSERTION-ID | -)",
 		Short: "Verify an assertion's signature, issuer and log entry on this machine",
-		Long: "Verifies an answer about one assertion, as `mir assert` saves it in .mir/receipts and `mir assertion " +
-			"get --json` prints it: that the issuer signed it with a key\n" +
-			"that was valid, that the issuer belongs to its home node, and that the home's log contains it. It only " +
-			"needs the home's key: with --key it makes no requests; else the key\n" +
-			"is looked up in the home's domain. For an ID, the answer is fetched from a node first, which need not " +
-			"be trusted.\nFILE may also be a saved proof (`mir proof`): each record in it is verified, and its script is not run.\n\n" +
-			"The log must belong to the expected network: that of a verifier key, or of --network, or of the node " +
-			"that is asked (--node, MIR_NODE, or for an ID), else production.\n" +
-			"Unless --key is given, that node is also asked for the issuer's newest record: the key may have been " +
-			"revoked since, or the badge may have changed.\n\n" +
-			"The output says what was proved and what was not: no answer can prove that there is no later " +
-			"revocation. Exit code 0: the answer is valid (also for a revoked assertion, which\n" +
-			"is reported). 1: it is not. 3: the home's key or the node cannot be reached now.",
+		Long: "Verifies an answer about one assertion, as `mir assert` saves it in .mir/receipts and\n" +
+			"`mir assertion get --json` prints it. It checks that the issuer signed it with a key that was valid,\n" +
+			"that the issuer belongs to its home node, and that the home's log contains it. It only needs the\n" +
+			"home's key. With --key it makes no requests; otherwise it looks the key up in the home's domain. For\n" +
+			"an ID, the answer is fetched from a node first, which need not be trusted. FILE may also be a saved\n" +
+			"proof (`mir proof`): each record in it is verified, and its script is not run.\n\n" +
+			"The log must belong to the expected network. That is the network of a verifier key, of --network, or\n" +
+			"of the node that is asked (through --node or MIR_NODE, or to fetch an ID). The default is\n" +
+			"production. Unless --key is given, that node is also asked for the issuer's newest record: the key\n" +
+			"may have been revoked since, or the badge may have changed.\n\n" +
+			"The output says what was proved and what was not: no answer can prove that there is no later\n" +
+			"revocation. Exit code 0: the answer is valid (even if the assertion is revoked, which is reported).\n" +
+			"1: it is not. 3: the home's key or the node cannot be reached now.",
 		Example: "  mir assertion verify .mir/receipts/assertion_5d2c….json --key " +
 			"node1.example.com+a2c00981+Ae/t0PkF…\n" +
 			"  mir assertion verify assertion_5d2c… --file photo.jpg",
@@ -73,14 +73,16 @@ func newVerifyCommand() *cobra.Command {
 	}
 	addReadFlags(cmd)
 	cmd.Flags().String(cli.FlagLogKey, "",
-		"the home node's public key: its verifier key (name+hash+key), its 43 characters, or a file of it (PEM, "+
-			"mir.json or a verifier\n"+
-			"key); no key is looked up then. Default: the keys that the home's domain publishes")
+		"the home node's public key: its verifier key (name+hash+key), its 43 characters, or a file that contains "+
+			"it\n"+
+			"(PEM, mir.json or a verifier key), so that no key is looked up. Default: the keys that the home's "+
+			"domain publishes")
 	cmd.Flags().StringArray(keysource.FlagCosigner, nil,
-		"verifier key (name+hash+key) of a node, or a file of it, that "+
-			"must have cosigned the log; may be repeated")
+		"verifier key (name+hash+key) of a node that must have cosigned the log, or a file that contains it; may be "+
+			"repeated")
 	cmd.Flags().String(flagNetwork, "", "the expected network: production, staging or development")
-	cmd.Flags().Bool(flagSavedKeys, false, "trust the keys in a saved proof, and look up none: for when its domains are gone")
+	cmd.Flags().Bool(flagSavedKeys, false,
+		"trust the keys in a saved proof instead of looking them up; use this if its domains no longer exist")
 	cmd.MarkFlagsMutuallyExclusive(flagSavedKeys, cli.FlagLogKey)
 	keysource.AddPolicyFlag(cmd)
 	keysource.AddVoucherFlag(cmd)
@@ -105,7 +107,7 @@ func answerToVerify(cmd *cobra.Command, name string) ([]byte, error) {
 	data, err := cli.ReadText(cmd, name, proof.MaxSavedBytes)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, cli.WithHint(fmt.Sprintf("%q is neither a file nor an assertion ID", name),
-			"Name a receipt of .mir/receipts, or an ID: assertion_ and 64 hex digits.")
+			"Name a receipt in .mir/receipts, or give an ID, which is assertion_ followed by 64 hex digits.")
 	}
 	return data, err
 }

@@ -59,7 +59,7 @@ func NewAdminCommand() *cobra.Command {
 }
 
 var filters = []struct{ flag, parameter, help string }{
-	{"after", "after", "later rows, like 2026-02-16T15:30:00Z or 2026-02-16"},
+	{"after", "after", "rows after this time, such as 2026-02-16T15:30:00Z or 2026-02-16"},
 	{"before", "before", "earlier rows"},
 	{"action", "action", `rows of this route, like "POST /resolve"`},
 	{"outcome", "outcome", "success or failure"},
@@ -114,19 +114,21 @@ func (r rows) newExportCommand() *cobra.Command {
 		Use:   "export",
 		Short: "Export all rows of the access log, oldest first",
 		Long: "Writes the rows in one of three formats:\n\n" +
-			"  proofs  one row a line with its proof, for `mir audit verify`\n" +
-			"  ndjson  one row a line, byte for byte, for log collectors (Elastic Common Schema)\n" +
+			"  proofs  one row per line with its proof, for `mir audit verify`\n" +
+			"  ndjson  one row per line, byte for byte, for log collectors (Elastic Common Schema)\n" +
 			"  csv     for spreadsheets",
 	}, r.export)
 	cmd.Flags().String("format", "", "proofs, ndjson or csv (default: csv if --out ends with .csv, else proofs)")
-	cmd.Flags().String("out", "", "new file to write, whole or not at all (default: standard output)")
+	cmd.Flags().String("out", "",
+		"new file to write; it is only kept if the export is complete (default: standard output)")
 	return cmd
 }
 
 func (r rows) export(cmd *cobra.Command, node *cli.Client, query url.Values) error {
 	format, path := cli.Flag(cmd, "format"), cli.Flag(cmd, "out")
 	if _, err := os.Lstat(path); err == nil && path != cli.StdinName {
-		return cli.WithHint(path+" exists, and is not overwritten", "Name another file: an earlier export is evidence.")
+		return cli.WithHint(path+" already exists and will not be overwritten",
+			"Name another file, because an earlier export is evidence.")
 	}
 	switch {
 	case format == "csv" || format == "" && strings.HasSuffix(strings.ToLower(path), ".csv"):
@@ -166,7 +168,7 @@ func (r rows) newTailCommand() *cobra.Command {
 			"the node stores it.",
 	}, func(cmd *cobra.Command, node *cli.Client, query url.Values) error {
 		if count < 1 || count > 200 {
-			return cli.WithHint("--lines is a number from 1 to 200", "`mir audit export` writes all rows.")
+			return cli.WithHint("--lines must be a number from 1 to 200", "`mir audit export` writes all rows.")
 		}
 		query.Set("format", "ndjson")
 		query.Set("order", "newest")
@@ -185,8 +187,8 @@ func (r rows) newTailCommand() *cobra.Command {
 		}
 		return nil
 	})
-	cmd.Flags().IntVarP(&count, "lines", "n", 20, "how many rows")
-	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "go on until interrupted, also over restarts of the node")
+	cmd.Flags().IntVarP(&count, "lines", "n", 20, "how many rows to show")
+	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "keep following until interrupted, even if the node restarts")
 	return cmd
 }
 
@@ -237,7 +239,7 @@ func printRow(cmd *cobra.Command, query url.Values, text string) error {
 	case cli.WantsJSON(cmd):
 		return cli.PrintRaw(cmd, []byte(text))
 	case m.Omitted > 0:
-		return cli.Print(cmd, "%s  %d requests have no row\n", cli.FormatTime(row.Time), m.Omitted)
+		return cli.Print(cmd, "%s  %d requests were not recorded\n", cli.FormatTime(row.Time), m.Omitted)
 	}
 	return cli.Print(cmd, "%s  %d  %-16s  %s\n", cli.FormatTime(row.Time), row.HTTP.Response.Status,
 		cmp.Or(m.Key, row.User.ID, row.User.Name, m.Peer, "unknown"),

@@ -19,18 +19,18 @@ import (
 // maxNamed is how many rows a report names.
 const maxNamed = 20
 
-const exportHint = "`mir audit export` writes such a file, unless --format says otherwise; so does \"Save a copy\" " +
-	"on the page of an account."
+const exportHint = "`mir audit export` writes such a file by default, and so does \"Save a copy\" on the account page."
 
 func newVerifyCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "verify [FILE]",
 		Short: "Verify rows against the public log of the node that wrote them",
-		Long: "Verifies what `mir audit export` wrote, an answer of GET /audit/queries, or the copy of an account's data.\n" +
-			"It reads the public log of each node that wrote a row, and checks that the row is under the first root\n" +
-			"that was logged after it. That needs no API key. Best name a node of another operator with --node, which\n" +
-			"mirrors the log. Rows that were never written, or are not in the file, cannot be noticed.\n\n" +
-			"Exit code 0: all rows are proved, but for those newer than the last root. 1: a row was changed.\n" +
+		Long: "Verifies what `mir audit export` wrote, an answer of GET /audit/queries, or the copy of an account's\n" +
+			"data. It reads the public log of each node that wrote a row, and checks that the row is under the\n" +
+			"first root that was logged after it. That needs no API key. For an independent check, use --node to\n" +
+			"name another operator's node that mirrors the log. Rows that were never written, or are not in the\n" +
+			"file, cannot be detected.\n\n" +
+			"Exit code 0: all rows are proved, except those newer than the last root. 1: a row was changed.\n" +
 			"3: there is no verdict: no row is proved yet, a proof is missing, or the log cannot be read.",
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
@@ -115,7 +115,7 @@ func (v *verification) document(document json.RawMessage, depth int) error {
 		}
 	}
 	if depth == maxDepth {
-		return cli.WithHint(fmt.Sprintf("item %d of the input is no row with a proof", v.Rows+1), exportHint)
+		return cli.WithHint(fmt.Sprintf("item %d of the input is not a row with a proof", v.Rows+1), exportHint)
 	}
 	for _, item := range list {
 		if item == nil {
@@ -145,7 +145,7 @@ func (v *verification) row(q *client.Query) error {
 	name := fmt.Sprintf("row %d of %s (%s): ", row.Event.Sequence, row.Observer.Name, cli.FormatTime(row.Time))
 	switch err := audit.Verify(q.ProvenRow, roots.Roots); {
 	case q.Node != "" && !describes(q, row):
-		v.note(&v.Changed, name+"what stands beside it says something else")
+		v.note(&v.Changed, name+"the summary next to the row does not match it")
 	case err == nil:
 		v.Proved++
 	case errors.Is(err, audit.ErrUnproven):
@@ -153,7 +153,8 @@ func (v *verification) row(q *client.Query) error {
 	case errors.Is(err, audit.ErrProofMissing):
 		v.note(&v.Unproved, name+err.Error()+": export it again")
 	case q.Proof.Entry >= roots.Sizes[q.Proof.Origin]:
-		v.note(&v.Unproved, name+"its root is not in the log as far as this node holds it: try again, or ask another")
+		v.note(&v.Unproved, name+"this node's copy of the log does not include its root yet: try again, or ask "+
+			"another node")
 	default:
 		v.note(&v.Changed, name+err.Error())
 	}
@@ -200,7 +201,7 @@ func (v *verification) finish() (end error) {
 			err = errors.Join(err, cli.Print(v.cmd, "  %s\n", finding))
 		}
 		if v.Recent > 0 {
-			cli.Note(v.cmd, "A row gets its proof within a day. Export the newer ones again then.")
+			cli.Note(v.cmd, "A row gets its proof within a day, so export the newer rows again later.")
 		}
 	}
 	if err != nil {

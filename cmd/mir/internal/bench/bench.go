@@ -28,8 +28,9 @@ func NewCommand() *cobra.Command {
 		Short: "Measure the documented speeds against baselines from the same run",
 		Long: "Measures verification, ingestion, submission, look-ups and start-up on this machine, with temporary " +
 			"data.\nBenchmarks: " + strings.Join(bench.Names(), ", ") +
-			".\nWithout a name, all but scale run, which takes about twenty minutes and 7 GB of disk. " +
-			"The benchmarks tessera and table need a program that was built with the tag peers.",
+			".\n" +
+			"If you name none, all except scale are run, which takes about twenty minutes and 7 GB of disk. The " +
+			"benchmarks tessera and table need a program that was built with the tag peers.",
 		Args: benchNames,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			options.Names, options.Progress = args, cmd.ErrOrStderr()
@@ -51,7 +52,7 @@ func NewCommand() *cobra.Command {
 	cmd.Flags().IntVar(&options.Batch, "batch", options.Batch, "claims that the ingestion cases add")
 	cmd.Flags().IntVar(&options.Requests, "requests", options.Requests, "requests in one round of an HTTP case")
 	cmd.Flags().IntVar(&options.Spread, "spread", options.Spread,
-		"claims whose way from one node to all others is measured")
+		"claims for measuring the time from one node to all others")
 	cmd.Flags().IntVar(&options.Missed, "missed", options.Missed, "claims that arrive while a node is down")
 	cmd.Flags().IntVar(&options.Partial, "partial", options.Partial, "claims at the peer of an assertions-only node")
 	cmd.Flags().IntVar(&options.Assertions, "assertions", options.Assertions,

@@ -24,9 +24,9 @@ func newSimulateCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "simulate",
 		Short: "Simulate gossip in a network of a thousand nodes",
-		Long: "Runs the gossip planner in a simulated network (latency, loss, bandwidth, nodes that are down), and " +
-			"reports how long records take to reach\n" +
-			"all nodes, and the cost. The same seed gives the same run, event by event.",
+		Long: "Runs the gossip planner in a simulated network (latency, loss, bandwidth, nodes that are down), and\n" +
+			"reports how long records take to reach all nodes, and the cost. The same seed gives the same run,\n" +
+			"event by event.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if len(rates) == 0 || len(rates) > maxSimulatedRates {
@@ -35,10 +35,10 @@ func newSimulateCommand() *cobra.Command {
 			}
 			// a zero before the flags are read would select the default
 			if config.Nodes < 2 || config.Nodes > sim.MaxNodes {
-				return cli.WithHint(fmt.Sprintf("%d nodes are not possible", config.Nodes),
+				return cli.WithHint(fmt.Sprintf("a network of %d nodes is not possible", config.Nodes),
 					fmt.Sprintf("Give 2 to %d, such as --nodes 1000.", sim.MaxNodes))
 			}
-			cli.Note(cmd, "Simulating %d nodes for %s, %d rates: about a minute.", config.Nodes,
+			cli.Note(cmd, "Simulating %d nodes for %s at %d rates. This takes about a minute.", config.Nodes,
 				config.Measured, len(rates))
 			if config.Loss == 0 {
 				config.Loss = -1 // zero would select the default
@@ -61,10 +61,11 @@ func newSimulateCommand() *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.Uint64Var(&config.Seed, "seed", config.Seed, "seed of the random numbers")
-	flags.IntVar(&config.Nodes, "nodes", config.Nodes, "nodes of the network")
-	flags.Float64SliceVar(&rates, "rate", rates, "records a second over the whole network; a simulation for each")
+	flags.IntVar(&config.Nodes, "nodes", config.Nodes, "number of nodes in the network")
+	flags.Float64SliceVar(&rates, "rate", rates,
+		"records per second across the whole network; each rate gets its own simulation")
 	flags.DurationVar(&config.Measured, "for", config.Measured, "how long records are measured, in simulated time")
-	flags.IntVar(&config.Away, "away", config.Away, "nodes that are down once")
+	flags.IntVar(&config.Away, "away", config.Away, "number of nodes that go down once")
 	flags.DurationVar(&config.AwayFor, "away-for", config.AwayFor, "how long they are down")
 	flags.Float64Var(&config.Loss, "loss", config.Loss, "share of packets that are lost")
 	flags.DurationVar(&config.LatencyMin, "latency-min", config.LatencyMin, "the shortest one-way latency of a pair")

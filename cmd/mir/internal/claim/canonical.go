@@ -22,7 +22,7 @@ func newClaimCanonicalCommand() *cobra.Command {
 		Use:   "canonical [FILE|-]",
 		Short: "Print the canonical form of a claim: the bytes that are signed",
 		Long: "Prints the bytes that a claim's signature covers, without a line break at the end.\n" +
-			"With --ndjson, reads one claim a line and writes one canonical form a line; an invalid line\n" +
+			"With --ndjson, reads one claim per line and writes one canonical form per line; an invalid line\n" +
 			"gives {\"result\":\"REJECT\",\"code\":\"…\"}. Blank lines are skipped. With --json or --details\n" +
 			"each line is {\"line\":…,\"canonical\":\"…\"}, or has the error and the hint.",
 		Example: `  mir claim canonical claim.json | cmp - canonical.txt`,
@@ -58,8 +58,8 @@ func newClaimCanonicalCommand() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&form, "form", string(verifier.FormText),
 		"text: the form of the protocol's text; sdk: the form of the reference SDK")
-	cmd.Flags().BoolVar(&ndjson, "ndjson", false, "one claim a line in, one canonical form a line out")
-	cmd.Flags().BoolVar(&details, "details", false, "with --ndjson: the line's number, the error and the hint too")
+	cmd.Flags().BoolVar(&ndjson, "ndjson", false, "read one claim per line, and write one canonical form per line")
+	cmd.Flags().BoolVar(&details, "details", false, "with --ndjson: also print the line number, the error and the hint")
 	return cmd
 }
 

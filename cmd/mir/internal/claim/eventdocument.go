@@ -66,8 +66,8 @@ func (d *eventDocuments) read(e *listedEvent) (event eventlist.Event, metadata j
 		return event, nil, cellFault("", "this is not an event", "An event is a JSON object.")
 	}
 	if inside := listInside(object, d.rules.RoleOf); inside != "" {
-		return event, nil, cellFault("", fmt.Sprintf("this is no event: the list is in its member %q", inside),
-			"Take it out: jq "+cli.ShellQuote("."+inside)+" FILE")
+		return event, nil, cellFault("", fmt.Sprintf("this is not an event: the list is in its member %q", inside),
+			"To extract it, run: jq "+cli.ShellQuote("."+inside)+" FILE")
 	}
 	bound, err := d.bind(object)
 	if err != nil {

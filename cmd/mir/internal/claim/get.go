@@ -19,13 +19,13 @@ func newClaimGetCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "get CLAIM-ID",
 		Short: "Get a claim from a node",
-		Long: "Prints a claim byte for byte as it was submitted, and on the error stream what the node says about\n" +
-			"it. With --verify the claim is verified here, with keys that are looked up here or come from --keys,\n" +
-			"so that the node need not be trusted.",
+		Long: "Prints a claim byte for byte as it was submitted, and prints what the node says about it on standard\n" +
+			"error. With --verify the claim is verified here, with keys that are looked up here or come from\n" +
+			"--keys, so that the node need not be trusted.",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if !verify && (cmd.Flags().Changed("keys") || cmd.Flags().Changed("key-name")) {
-				return fmt.Errorf("--keys and --key-name are for --verify")
+				return fmt.Errorf("--keys and --key-name need --verify")
 			}
 			return runClaimGet(cmd, args[0], verify)
 		},
@@ -39,8 +39,8 @@ func newClaimGetCommand() *cobra.Command {
 func runClaimGet(cmd *cobra.Command, id string, verify bool) error {
 	sigHash, err := protocol.ParseClaimID(id)
 	if err != nil {
-		return cli.WithHint(fmt.Sprintf("%q is no claim ID", id),
-			"A claim ID is claim_ and 64 hex digits, as `mir claim submit` and `mir claim list` print it.")
+		return cli.WithHint(fmt.Sprintf("%q is not a claim ID", id),
+			"A claim ID is claim_ followed by 64 hex digits, as `mir claim submit` and `mir claim list` print it.")
 	}
 	node, err := cli.NewClient(cmd)
 	if err != nil {

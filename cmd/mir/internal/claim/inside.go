@@ -25,10 +25,10 @@ func hintInside(document []byte, name, command string) string {
 		return "If it is a list of claims: jq -c '.[]' " + file + " | mir claim " + command + " --ndjson"
 	}
 	if cli.IsList(document) {
-		return "For one claim a line: mir claim " + command + " --ndjson " + file
+		return "To get one claim per line: mir claim " + command + " --ndjson " + file
 	}
 	if len(document) > cli.MaxDocumentBytes { // it was not read
-		return "If it is a list with one claim a line: mir claim " + command + " --ndjson " + file
+		return "If it is a list with one claim per line: mir claim " + command + " --ndjson " + file
 	}
 	var answer struct {
 		Claim json.RawMessage `json:"claim"`

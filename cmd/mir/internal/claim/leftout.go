@@ -41,6 +41,19 @@ func (l *leftOut) add(f *eventlist.Fault, lines cli.Lines) {
 	group.lines.Add(lines)
 }
 
+// checkChoice returns an error if --status or --where left out every row, which usually means that a
+// value was mistyped. Events is the number of rows that were not left out.
+func (l *leftOut) checkChoice(events int) error {
+	has := func(reason eventlist.Reason) bool {
+		return slices.ContainsFunc(l.groups, func(g *leftGroup) bool { return g.reason == reason })
+	}
+	if events > 0 || has(eventlist.ReasonGuest) || !has(eventlist.ReasonUnchosen) {
+		return nil
+	}
+	return cli.Rejected(cli.WithHint("no row has a value that --status or --where chooses",
+		"Check the spelling against the values that are listed above."))
+}
+
 // print says which rows were left out, and why.
 func (l *leftOut) print(cmd *cobra.Command) {
 	for _, g := range l.groups {
@@ -50,7 +63,7 @@ func (l *leftOut) print(cmd *cobra.Command) {
 		}
 		switch g.reason {
 		case eventlist.ReasonTotal:
-			cli.Note(cmd, "Left out %s: %s has a total, and no event.", lines, subject)
+			cli.Note(cmd, "Left out %s: %s is a total, not an event.", lines, subject)
 		case eventlist.ReasonContinued:
 			cli.Note(cmd, "Left out %s: %s continues the order above with a further line item.", lines, subject)
 		case eventlist.ReasonGuest:

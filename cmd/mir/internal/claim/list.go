@@ -85,7 +85,7 @@ func listQuery(cmd *cobra.Command) (url.Values, error) {
 
 func subjectFilter(flag, value string) (string, error) {
 	if value = strings.ToLower(value); !cli.SubjectPattern.MatchString(value) {
-		return "", cli.WithHint(fmt.Sprintf("--%s %q is no subject: 64 hex digits", flag, value),
+		return "", cli.WithHint(fmt.Sprintf("--%s %q is not a subject, which has 64 hex digits", flag, value),
 			"`mir subject` derives one from your own ID of a user.")
 	}
 	return value, nil
@@ -96,7 +96,7 @@ func rows(page *client.ClaimPage) (rows [][]string, next string, err error) {
 	for _, stored := range page.Claims {
 		claim, err := protocol.ParseClaim(stored.Claim)
 		if err != nil {
-			return nil, "", cli.WrongAnswer("%q is no claim: %w", stored.ClaimID, err)
+			return nil, "", cli.WrongAnswer("%q is not a claim: %w", stored.ClaimID, err)
 		}
 		rows = append(rows, []string{
 			claim.Timestamp, claim.Type, claim.Domain, claim.Subject[:12] + "…", claim.ID(), keyColumn(stored.Key),

@@ -32,13 +32,13 @@ const (
 // AddListFlags adds the flags with which a list of events is read.
 func AddListFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.String(flagType, "", "type of the events that name none, such as transaction.completed")
+	flags.String(flagType, "", "type for events that have none, such as transaction.completed")
 	flags.StringToString(flagColumns, nil, "what the list calls its columns, as in user=Customer,timestamp='Paid at'")
 	flags.StringSlice(flagSkipColumns, nil, "columns of the list to leave out, separated by commas")
-	flags.String(flagTimeZone, "", "time zone of times that name none, such as Europe/Berlin or UTC")
+	flags.String(flagTimeZone, "", "time zone for times that have none, such as Europe/Berlin or UTC")
 	flags.String(flagDateOrder, "", "how to read dates such as 03/04/2026: day-first or month-first")
-	flags.StringSlice(flagStatus, nil, "take only rows with these statuses, as in paid=transaction.completed")
-	flags.StringArray(flagWhere, nil, "take only rows with this `COLUMN=VALUE` (repeatable)")
+	flags.StringSlice(flagStatus, nil, "use only rows with these statuses, as in paid=transaction.completed")
+	flags.StringArray(flagWhere, nil, "use only rows with this `COLUMN=VALUE` (repeatable)")
 	flags.Bool(flagAnyStatus, false, "confirm that every row is an event, whatever its status")
 	flags.StringArray(flagRealID, nil, "confirm that an `ID` such as NA belongs to a user (repeatable)")
 	flags.Bool(flagFormattedIDs, false, "confirm that IDs such as 4,711 really contain their separators")
@@ -48,7 +48,7 @@ func AddListFlags(cmd *cobra.Command) {
 }
 
 func addEventFlags(cmd *cobra.Command) {
-	cmd.Flags().String(flagDomain, "", "domain of the events that name none")
+	cmd.Flags().String(flagDomain, "", "domain for events that have none")
 	AddListFlags(cmd)
 }
 

@@ -21,7 +21,7 @@ func newClaimNewCommand() *cobra.Command {
 		Use:   "new --type TYPE --domain DOMAIN (--subject HEX | --user ID)",
 		Short: "Write an unsigned claim",
 		Long: "Writes an unsigned claim to standard output, for `mir claim sign`. The subject is given, or derived\n" +
-			"from your own ID of the user like in `mir subject`. For many claims at once, give a table to\n" +
+			"from your own ID of the user as in `mir subject`. For many claims at once, give a table to\n" +
 			"`mir claim sign`.\n\n" + coreTypesHelp(),
 		Example: `  mir claim new --type mir.transaction.completed --domain shop.example.com \
       --user 5f0c2b1e-7d7f-4a53-9f1c-0d6c5ce2f9aa --metadata '{"count":1}' | mir claim sign > claim.json`,
@@ -91,20 +91,22 @@ func knownType(name string) error {
 	}
 	return cli.WithHint(fmt.Sprintf("--type %q is not a type of the protocol", name),
 		cli.Suggest(name, protocol.CoreTypes(),
-			"`mir claim new --help` lists the types of the protocol; one of your own is DOMAIN:category.action."))
+			"`mir claim new --help` lists the protocol's types. A type of your own has the form "+
+				"DOMAIN:category.action."))
 }
 
 // coreTypesHelp lists the protocol's types for a help text.
 func coreTypesHelp() string {
 	return "The protocol's types:\n  " + strings.Join(protocol.CoreTypes(), "\n  ") +
-		"\nAny other is DOMAIN:category.action, such as shop.example.com:loyalty.earned."
+		"\nAny other type has the form DOMAIN:category.action, such as shop.example.com:loyalty.earned."
 }
 
 func draftSubject(cmd *cobra.Command, flags draftFlags) (string, error) {
 	given, user := flags.subject != "", cmd.Flags().Changed(flagUser)
 	switch {
 	case given && user:
-		return "", errors.New("--subject and --user exclude each other: the subject is derived from the user's ID")
+		return "", errors.New(
+			"--subject and --user cannot be used together, because the subject is derived from the user's ID")
 	case user:
 		return deriveSubject(cmd, flags.domain)
 	case given:

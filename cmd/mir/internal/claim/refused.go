@@ -72,12 +72,13 @@ func (r *refusals) report(signed int) error {
 	}
 	advice := "Correct them, and sign the list again."
 	if signed > 0 {
-		advice = "Correct them, and sign the list again: the others stay the same claims, and a node keeps them once."
+		advice = "Correct them, and sign the list again. The other events produce the same claims, which a node " +
+			"stores only once."
 	}
 	var err error
 	if r.out != nil {
 		err = r.out.Close()
-		advice = fmt.Sprintf("They are in %s: correct that file, and sign it alone.", r.file)
+		advice = fmt.Sprintf("They are in %s. Correct that file, and sign it on its own.", r.file)
 	}
 	if cli.WantsJSON(r.cmd) {
 		return err

@@ -76,8 +76,8 @@ func newVerifyReport(verdict verifier.Verdict, err error) *verifyReport {
 // flagTexts explains the verifier's flags.
 var flagTexts = map[string]string{
 	verifier.FlagSDKForm:          "signed in the reference SDK's form, not in that of the protocol's text",
-	verifier.FlagBeforeKeyCreated: "its timestamp lies before its key was created",
-	verifier.FlagKeyExpiredSince:  "its key has expired since",
+	verifier.FlagBeforeKeyCreated: "its timestamp is earlier than the creation of its key",
+	verifier.FlagKeyExpiredSince:  "its key has since expired",
 	verifier.FlagUnlistedCoreType: "its type is in the protocol's namespace, but the protocol does not define it",
 	verifier.FlagOneChannelOnly:   "its key was found in one channel only",
 }

@@ -22,10 +22,10 @@ const (
 
 // addSecretFlags adds the flags that readSecret reads.
 func addSecretFlags(cmd *cobra.Command) {
-	cmd.Flags().String(flagSecretFile, "", "file with the domain's secret: derive by HMAC-SHA256")
+	cmd.Flags().String(flagSecretFile, "", "file with the domain's secret, to derive subjects with HMAC-SHA256")
 	cmd.Flags().Bool(flagSecretAsIs, false,
-		"use all bytes of the secret's file, also a byte order mark, without a warning:\n"+
-			"for subjects that were derived this way before")
+		"use every byte of the secret's file, including a byte order mark, without a warning;\n"+
+			"use this if earlier subjects were derived that way")
 }
 
 // readSecret reads the domain's secret, nil if there is none.
@@ -40,7 +40,7 @@ func readSecret(cmd *cobra.Command) ([]byte, error) {
 	}
 	if !asIs {
 		err := keyfile.RefuseByteOrderMark(flagSecretFile, path, data,
-			"If subjects were derived with it, --"+flagSecretAsIs+" keeps them the same. Else remove it: ")
+			"If subjects were derived with it, --"+flagSecretAsIs+" keeps them the same. Otherwise, remove it: ")
 		if err != nil {
 			return nil, err
 		}

@@ -16,6 +16,7 @@ import (
 type SentEvents struct {
 	list       eventList
 	left       leftOut
+	events     int    // how many rows were not left out
 	decomposed string // the position of the first ID with decomposed letters; "" for none
 }
 
@@ -63,6 +64,7 @@ func (s *SentEvents) Next() (*SentEvent, error) {
 			if s.decomposed == "" && !norm.NFC.IsNormalString(e.User) {
 				s.decomposed = e.Where
 			}
+			s.events++
 			return e, nil
 		}
 		f := faultOf(err)
@@ -72,12 +74,17 @@ func (s *SentEvents) Next() (*SentEvent, error) {
 		e.Fault, e.Where, e.LeftOut = explained(f), listed.positionIn(s.list, f.Role), f.LeftOut()
 		if e.LeftOut {
 			s.left.add(f, e.Lines)
+		} else {
+			s.events++
 		}
 		if f.Reason != eventlist.ReasonTotal { // a total is not a result of its own
 			return e, nil
 		}
 	}
 }
+
+// CheckChoice returns an error if --status or --where left out every row. Call it after the last event.
+func (s *SentEvents) CheckChoice() error { return s.left.checkChoice(s.events) }
 
 // Print says what of the list was left out, and warns about IDs that may be wrong.
 func (s *SentEvents) Print(cmd *cobra.Command) {

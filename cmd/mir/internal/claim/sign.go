@@ -26,14 +26,14 @@ func newClaimSignCommand() *cobra.Command {
 		Use:   "sign [--key FILE] [FILE|-]",
 		Short: "Sign a claim, or a list of them",
 		Long: "Signs an unsigned claim and writes the signed one to standard output. Claims that a conformant\n" +
-			"signer must not sign are refused with the reason: unknown types in the protocol's namespace, e-mail\n" +
+			"signer must not sign are refused with the reason: unknown types in the protocol's namespace, email\n" +
 			"addresses and phone numbers in metadata, values that two implementations would write differently,\n" +
 			"timestamps in the future.\n\n" +
-			"A list of events becomes one signed claim a line, for `mir claim submit`. It is a table (CSV or an\n" +
-			"Excel workbook) whose first row names the columns, or JSON: one event a line, an array, or\n" +
+			"A list of events becomes one signed claim per line, for `mir claim submit`. It is a table (CSV or an\n" +
+			"Excel workbook) whose first row names the columns, or JSON: one event per line, an array, or\n" +
 			"indented as jq prints it. The columns, or members, are:\n" +
 			"  type              what happened\n" +
-			"  user or subject   whom it is about: your own ID, from which the subject is derived like in\n" +
+			"  user or subject   whom it is about: your own ID, from which the subject is derived as in\n" +
 			"                    `mir subject`, or the subject itself\n" +
 			"  timestamp         when: 2026-02-16T15:30:00Z, or as spreadsheets write it; --time-zone for times\n" +
 			"                    without a zone\n" +
@@ -43,7 +43,7 @@ func newClaimSignCommand() *cobra.Command {
 			"If the rows differ in their status, choose them with --status. Guests, totals and further line items\n" +
 			"are left out. --dry-run shows what would be signed. docs/lists.md describes all the rules.\n\n" +
 			"Events that cannot be signed are reported at the end with their lines, and the exit code is 1; the\n" +
-			"others are signed. Signing the same event again gives the same claim, which a node keeps once.\n\n" +
+			"others are signed. Signing the same event again gives the same claim, which a node stores only once.\n\n" +
 			coreTypesHelp(),
 		Example: `  mir claim sign draft.json > claim.json
   mir claim sign --domain shop.example.com --secret-file .mir/subject.secret events.csv > claims.ndjson
@@ -51,7 +51,8 @@ func newClaimSignCommand() *cobra.Command {
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if cli.InputArgument(args) == cli.StdinName && keyfile.PassphraseOnStdin(cmd) {
-				return errors.New("standard input cannot be both the claims and the passphrase: name a file for one")
+				return errors.New(
+					"standard input cannot provide both the claims and the passphrase: use a file for one of them")
 			}
 			var key crypto.Signer // a dry run needs none
 			var err error
@@ -73,8 +74,9 @@ func newClaimSignCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&keyFile, "key", keyfile.DefaultFile, keyfile.KeyUsage)
-	cmd.Flags().BoolVar(&ndjson, "ndjson", false, "the input is a list in JSON, even if it has one event only")
-	cmd.Flags().String(flagRefusedFile, "", "new file for the events that were refused, to correct and sign alone")
+	cmd.Flags().BoolVar(&ndjson, "ndjson", false, "treat the input as a JSON list, even if it has only one event")
+	cmd.Flags().String(flagRefusedFile, "",
+		"new file for the refused events, so that you can correct and sign them separately")
 	addEventFlags(cmd)
 	keyfile.AddPassphraseFileFlag(cmd)
 	addSecretFlags(cmd)
@@ -104,7 +106,7 @@ func signInput(cmd *cobra.Command, key crypto.Signer, input io.Reader, name stri
 		return err
 	}
 	table, err := openTable(cmd, rules.Rules, list)
-	what := " is neither JSON nor a table with the names of its columns"
+	what := " is neither JSON nor a table with column names"
 	switch {
 	case err == nil:
 		return signList(cmd, key, in, rules, table)
@@ -135,7 +137,7 @@ func signDocuments(cmd *cobra.Command, key crypto.Signer, in *beforeRead, text i
 		!cmd.Flags().Changed(flagType) && !cmd.Flags().Changed(flagColumns) {
 		for _, flag := range []string{flagSecretFile, flagDomain, flagTimeZone, flagDryRun, flagStatus, flagWhere} {
 			if cmd.Flags().Changed(flag) {
-				return cli.WithHint("--"+flag+" is for events, and this is a claim, which is signed as it stands",
+				return cli.WithHint("--"+flag+" only applies to events, but this is a claim, which is signed unchanged",
 					"Leave it out.")
 			}
 		}
@@ -188,7 +190,7 @@ func notFromTheFuture(claim *protocol.Claim, now time.Time) error {
 	return &protocol.Error{
 		Code:    protocol.ClaimExpired,
 		Message: fmt.Sprintf("the timestamp %s is more than %v in the future", claim.Timestamp, protocol.ClockSkew),
-		Hint:    "a claim states what has happened: sign it afterwards, and keep this machine's clock right",
+		Hint:    "a claim states what has already happened: sign it after the event, and check this machine's clock",
 	}
 }
 

@@ -223,7 +223,7 @@ func (s *listSigner) finish(err error) error {
 	switch {
 	case err != nil:
 		if s.signed > 0 && !s.dry {
-			cli.Note(s.cmd, "Stopped after %s, which stay signed.", cli.Plural(s.signed, "claim"))
+			cli.Note(s.cmd, "Stopped after %s, which remain signed.", cli.Plural(s.signed, "claim"))
 		}
 		return err
 	case closed != nil:
@@ -233,7 +233,7 @@ func (s *listSigner) finish(err error) error {
 	case s.signed == 0 && len(s.left.groups) == 0:
 		cli.Note(s.cmd, "The list is empty: nothing was signed.")
 	}
-	return nil
+	return s.left.checkChoice(s.signed)
 }
 
 // beforeRead calls do before each read of in.

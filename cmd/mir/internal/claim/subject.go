@@ -27,20 +27,20 @@ func NewSubjectCommand() *cobra.Command {
 		Short: "Derive a subject from a user's ID",
 		Long: "Prints the subject that stands for a user in a domain's claims: the hex SHA-256 of \"domain:ID\", or\n" +
 			"with a secret its HMAC-SHA256, which cannot be guessed. Use the HMAC for any ID that is not long and\n" +
-			"random; e-mail addresses and phone numbers are refused without it. Keep the secret: with another one,\n" +
+			"random; email addresses and phone numbers are refused without it. Keep the secret: with another one,\n" +
 			"the same user gets another subject.\n\n" +
-			"With --user - it reads a list from standard input, one ID a line, and prints one subject a line in\n" +
+			"With --user - it reads a list from standard input, one ID per line, and prints one subject per line in\n" +
 			"the same order. It stops at the first line without a valid ID, and the error names it. Rows of a\n" +
 			"table, the name of a column, and what spreadsheets write into broken cells are not valid IDs.\n" +
-			"White space around an ID is ignored, with a warning. --user-as-is derives from each byte of it.",
+			"White space around an ID is ignored, with a warning. With --user-as-is, every byte of the ID is used.",
 		Example: `  mir subject --domain shop.example.com --user 5f0c2b1e-7d7f-4a53-9f1c-0d6c5ce2f9aa
   openssl rand -hex 32 > .mir/subject.secret
   mir subject --domain shop.example.com --secret-file .mir/subject.secret --user - < users.txt > subjects.txt`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return runSubject(cmd, domain) },
 	}
-	cmd.Flags().StringVar(&domain, "domain", "", "domain whose user it is")
-	addUserFlags(cmd, "your own ID of the user, or - to read a list of them from standard input, one a line")
+	cmd.Flags().StringVar(&domain, "domain", "", "domain that the user belongs to")
+	addUserFlags(cmd, "your own ID of the user, or - to read a list of them from standard input, one per line")
 	cli.RequireFlags(cmd, "domain", flagUser)
 	return cmd
 }
@@ -48,8 +48,9 @@ func NewSubjectCommand() *cobra.Command {
 // addUserFlags adds the flags that deriveSubject reads.
 func addUserFlags(cmd *cobra.Command, usage string) {
 	cmd.Flags().String(flagUser, "", usage)
-	cmd.Flags().Bool(flagUserAsIs, false, "use all bytes of the ID, also white space around it, without a check:\n"+
-		"for subjects that were derived this way before")
+	cmd.Flags().Bool(flagUserAsIs, false, "use every byte of the ID, including white space around it, without "+
+		"checking it;\n"+
+		"use this if earlier subjects were derived that way")
 	addSecretFlags(cmd)
 }
 
@@ -111,7 +112,7 @@ func identifying(user string) string {
 	user = strings.TrimSpace(user)
 	switch {
 	case mailPattern.MatchString(user):
-		return "an e-mail address"
+		return "an email address"
 	case phonePattern.MatchString(user):
 		return "a phone number"
 	}

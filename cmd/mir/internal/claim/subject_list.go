@@ -126,12 +126,12 @@ func userID(text string) (string, error) {
 				"Save the text as UTF-8, or convert it: iconv -f WINDOWS-1252 -t UTF-8."+asIsHint)
 	case strings.ContainsFunc(user, unicode.IsControl):
 		return "", cli.WithHint("the user's ID contains a line break, a tab or another control character",
-			"Several users are a list: one ID a line."+asIsHint)
+			"To give several users, put one ID on each line."+asIsHint)
 	case userid.Shortened(user):
 		return "",
 			cli.WithHint(fmt.Sprintf("the ID %s is a number that a spreadsheet shortened: its last digits are lost",
 				user),
-				"Give its column the format Text, and export the table again from where the numbers are whole."+
+				"Format its column as Text, and export the table again from a source that has the complete numbers."+
 					asIsHint)
 	}
 	return user, nil
@@ -159,13 +159,13 @@ func singleUser(in io.Reader, asIs bool) (string, error) {
 }
 
 // errSeveralUsers is returned for a list where one claim is created.
-var errSeveralUsers = cli.WithHint("standard input has several lines, and one claim is about one user",
-	"For a list: `mir claim sign` signs a table (CSV), one claim a row; `mir subject --user -` derives one "+
-		"subject a line.")
+var errSeveralUsers = cli.WithHint("standard input has several lines, but a claim is about one user",
+	"For a list: `mir claim sign` signs a table (CSV), one claim per row; `mir subject --user -` derives one subject "+
+		"per line.")
 
 // errTable is returned for a table where a list of IDs is expected.
-var errTable = cli.WithHint("this looks like a table, not like a list of IDs",
-	"Give only the column of the IDs, without its name. `mir claim sign` signs a table, one claim a row. "+
+var errTable = cli.WithHint("this looks like a table, not a list of IDs",
+	"Give only the ID column, without its heading. `mir claim sign` signs a table, one claim per row. "+
 		aloneHint)
 
 // eachUser calls do for each ID of a list with one ID per line, and flush before it may have to
@@ -201,8 +201,8 @@ func eachUser(in io.Reader, asIs bool, do func(text string) error, flush func() 
 			case last == 0:
 				first = line
 				if eventlist.IsWorkbook(line.Text) {
-					return cli.WithHint("this is a spreadsheet's workbook or another archive, not text",
-						"Save the column of the IDs as CSV (in UTF-8) from the spreadsheet, and use that file.")
+					return cli.WithHint("this is a workbook or another archive, not text",
+						"Save the ID column as CSV (in UTF-8), and use that file.")
 				}
 				if i+1 < len(block) && isColumnTitle(text, string(block[i+1].Text)) {
 					return atLine(line.Number, errTable)

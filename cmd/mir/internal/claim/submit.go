@@ -30,11 +30,11 @@ func newClaimSubmitCommand() *cobra.Command {
 		Long: "Submits a signed claim to a node, which verifies and stores it. Submitting a claim again is " +
 			"harmless.\n" +
 			"If the node is busy, the command waits as long as the node asks, and tries again.\n\n" +
-			"A list of claims, as `mir claim sign` writes it, is submitted in batches. The output has one result a\n" +
-			"line in the same order: its number from 0, the status (201 accepted, 200 known already, 400 rejected),\n" +
-			"and the node's answer with its receipt. The exit code is 1 if a claim was rejected, 3 if the node did\n" +
-			"not process all. Blank lines are skipped and not counted. A list that may have one claim or none\n" +
-			"needs --ndjson, or a file whose name ends with .ndjson.",
+			"A list of claims, as `mir claim sign` writes it, is submitted in batches. The output has one result\n" +
+			"per line in the same order: its number from 0, the status (201 accepted, 200 already known, 400\n" +
+			"rejected), and the node's answer with its receipt. The exit code is 1 if a claim was rejected, 3 if\n" +
+			"the node did not process all of them. Blank lines are skipped and not counted. A list that may have\n" +
+			"one claim or none needs --ndjson, or a file whose name ends with .ndjson.",
 		Example: `  mir claim submit claim.json --node https://mir.example.com
   mir claim submit claims.ndjson > results.ndjson`,
 		Args: cobra.MaximumNArgs(1),
@@ -66,9 +66,9 @@ func newClaimSubmitCommand() *cobra.Command {
 			return submitOne(cmd, node, text, name)
 		},
 	}
-	cmd.Flags().BoolVar(&ndjson, "ndjson", false, "the input is a list, even if it has one claim only")
+	cmd.Flags().BoolVar(&ndjson, "ndjson", false, "treat the input as a list, even if it has only one claim")
 	cmd.Flags().DurationVar(&retryFor, "retry-for", time.Minute,
-		"how long to wait for a busy node, or for the next claims that a plan allows")
+		"how long to wait for a busy node, or until your plan allows more claims")
 	cli.AddNodeFlags(cmd)
 	issuer.AddIdentityFlag(cmd)
 	cmd.Flags().String(cli.FlagAPIKeyFile, "", issuer.APIKeyUsage)
@@ -85,7 +85,7 @@ func addAPIKey(cmd *cobra.Command, node *cli.Client) error {
 		return err
 	}
 	node.APIKey = ""
-	cli.Note(cmd, "warning: sent without the API key: %s", cli.FaultOf(err).Message)
+	cli.Note(cmd, "warning: the request was sent without the API key: %s", cli.FaultOf(err).Message)
 	return nil
 }
 
@@ -100,11 +100,11 @@ func submitOne(cmd *cobra.Command, node *cli.Client, in io.Reader, name string) 
 	}
 	return cli.Show(node, http.MethodPost, "/claims", document, func(kept *client.Submitted) error {
 		if kept.ClaimID != claim.ID() {
-			return cli.WrongAnswer("it calls the claim %q, which is %s", kept.ClaimID, claim.ID())
+			return cli.WrongAnswer("it calls the claim %q, but its ID is %s", kept.ClaimID, claim.ID())
 		}
 		err := cli.Print(cmd, "%s\n", claim.ID())
 		if at := kept.IngestedAt.Format(cli.AnswerTime); kept.Duplicate {
-			cli.Note(cmd, "The node has it already, since %s.", at)
+			cli.Note(cmd, "The node has had it since %s.", at)
 		} else {
 			cli.Note(cmd, "The node verified and stored it at %s.", at)
 		}

@@ -69,7 +69,7 @@ func (s *submission) count(status int) {
 }
 
 func (s *submission) summary(seconds float64) string {
-	return fmt.Sprintf("%s: %d accepted, %d known already, %d rejected, %d not processed (%.0f/s)",
+	return fmt.Sprintf("%s: %d accepted, %d already known, %d rejected, %d not processed (%.0f/s)",
 		cli.Plural(s.done, "claim"), s.kept, s.known, s.rejected, s.unreachable, float64(s.done)/seconds)
 }
 
@@ -85,7 +85,7 @@ func submitList(cmd *cobra.Command, node *cli.Client, retryFor time.Duration, in
 	}
 	switch {
 	case err != nil:
-		cli.Note(cmd, "Stopped after %s. Run it again: submitting known claims again is harmless.",
+		cli.Note(cmd, "Stopped after %s. Run the command again: it is safe to submit the same claims twice.",
 			cli.Plural(s.done, "claim"))
 		return err
 	case s.unreachable > 0:

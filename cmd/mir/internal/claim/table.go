@@ -25,7 +25,7 @@ func openTable(cmd *cobra.Command, rules *eventlist.Rules, in *eventlist.Input) 
 		return nil, explained(err)
 	}
 	if table.Title != "" {
-		cli.Note(cmd, "Left out what is above the names of the columns, which are in line %d: %s",
+		cli.Note(cmd, "Left out the text above the column names, which are in line %d: %s",
 			table.Header.Line, table.Title)
 	}
 	return &eventTable{table}, nil
@@ -76,11 +76,12 @@ func checkMetadata(role, text string) error {
 	switch {
 	case userid.Shortened(text):
 		return cellFault(role, text+" is a number that a spreadsheet shortened: its last digits are lost",
-			"Give its column the format Text, and export the table again from where the numbers are whole.")
+			"Format its column as Text, and export the table again from a source that has the complete numbers.")
 	case strings.ContainsFunc(text, func(r rune) bool { return unicode.IsControl(r) && r != '\n' && r != '\t' }):
 		return cellFault(role, "the text contains a control character", "Remove it: a program left it there.")
 	case userid.Failed(text):
-		return cellFault(role, text+" is what programs show for a value that failed", "Mend the cell, or empty it.")
+		return cellFault(role, text+" is an error value from a spreadsheet or another "+
+			"program", "Correct the cell, or empty it.")
 	case madeFraction.MatchString(text):
 		return cellFault(role, text+" is how pandas and others write a whole number in a column with gaps",
 			`Export it without the fraction (pandas: astype("Int64")), and amounts with two decimals (float_format="%.2f").`)

@@ -26,7 +26,7 @@ func newClaimVerifyCommand() *cobra.Command {
 			"network. The exit code is 0 if all were accepted, 1 if one was rejected, 3 if a key could not be\n" +
 			"looked up because the domain does not answer.\n\n" +
 			"A file may be in UTF-8 or UTF-16. Standard input is verified byte for byte, like a submission.\n\n" +
-			"With --ndjson, reads one claim a line and writes one result a line in the same order:\n" +
+			"With --ndjson, reads one claim per line and writes one result per line in the same order:\n" +
 			"{\"result\":\"ACCEPT\"} or {\"result\":\"REJECT\",\"code\":\"…\"}; {\"result\":\"UNREACHABLE\"}\n" +
 			"if no verdict is possible now. Blank lines are skipped. With --json or --details each result also\n" +
 			"has the line's number, from 1, the error and the hint.",
@@ -56,8 +56,8 @@ func newClaimVerifyCommand() *cobra.Command {
 			return verifyFiles(cmd, v, policy, args)
 		},
 	}
-	cmd.Flags().BoolVar(&ndjson, "ndjson", false, "one claim a line in, one result a line out")
-	cmd.Flags().BoolVar(&details, "details", false, "with --ndjson: the line's number, the error and the hint too")
+	cmd.Flags().BoolVar(&ndjson, "ndjson", false, "read one claim per line, and write one result per line")
+	cmd.Flags().BoolVar(&details, "details", false, "with --ndjson: also print the line number, the error and the hint")
 	keysource.AddFlags(cmd)
 	cmd.Flags().Duration("max-age", 0, "reject claims whose timestamp is older, such as 24h (CLAIM_EXPIRED)")
 	cmd.Flags().String("expect-domain", "", "reject the claims of any other domain (DOMAIN_MISMATCH)")
@@ -130,7 +130,7 @@ func verifyFiles(cmd *cobra.Command, v *verifier.Verifier, policy verifier.Polic
 func verifyLines(cmd *cobra.Command, v *verifier.Verifier, policy verifier.Policy, work cli.LineWork, names []string,
 	details bool) error {
 	if len(names) > 1 {
-		return errors.New("--ndjson reads one stream: give one file, or none for standard input")
+		return errors.New("--ndjson reads a single stream: name one file, or none to read standard input")
 	}
 	in, err := cli.OpenInput(cmd, names[0])
 	if err != nil {

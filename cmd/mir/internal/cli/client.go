@@ -38,7 +38,7 @@ const (
 
 // AddNodeFlags gives a command the flags that NewClient reads.
 func AddNodeFlags(cmd *cobra.Command) {
-	cmd.Flags().String(FlagNode, DefaultNode, "URL of the node (env "+EnvNode+"; the flag goes before it)")
+	cmd.Flags().String(FlagNode, DefaultNode, "URL of the node (env "+EnvNode+"; the flag takes precedence)")
 	AddCAFlag(cmd)
 }
 
@@ -104,10 +104,10 @@ func NewClientOf(cmd *cobra.Command, text string) (*Client, error) {
 func nodeURL(text string) (*url.URL, error) {
 	u, err := url.Parse(text)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.RawQuery != "" || u.Fragment != "" {
-		return nil, fmt.Errorf("--%s %q is no node's URL: write it like %s", FlagNode, text, DefaultNode)
+		return nil, fmt.Errorf("--%s %q is not a node's URL: write it like %s", FlagNode, text, DefaultNode)
 	}
 	if u.User != nil {
-		return nil, fmt.Errorf("--%s: leave the user and the password out of the URL", FlagNode)
+		return nil, fmt.Errorf("--%s: leave the user name and the password out of the URL", FlagNode)
 	}
 	return u, nil
 }
@@ -174,7 +174,7 @@ func (a *Answer) Err() error {
 		return nil
 	}
 	if location := a.Header.Get("Location"); a.Status < 400 && location != "" {
-		refusal.Hint = "It points to " + location + ": if that is the node, name it by that URL."
+		refusal.Hint = "It points to " + location + ": if that is the node, use that URL."
 	} else if refusal.Hint == "" && bytes.Contains(a.Body, []byte("HTTPS")) { // as web servers answer HTTP
 		refusal.Hint = "It seems to speak HTTPS: write its URL with https://."
 	} else if a.from != nil {
@@ -246,7 +246,7 @@ func (c *Client) IsNode() string {
 	if c.what != "" {
 		return c.hint
 	}
-	return "Is " + c.Base.Redacted() + " the URL of a node? It ends before /claims, /log and the other routes."
+	return "Is " + c.Base.Redacted() + " the URL of a node? The URL must end before /claims, /log and the other routes."
 }
 
 // routeAtEnd matches the path of a URL that ends with a route of a node.

@@ -2,4 +2,6 @@ package cli
 
 import "errors"
 
-func clusterOperator(string) (string, error) { return "", errors.New("no cluster runs on Windows") }
+func clusterOperator(string) (string, error) {
+	return "", errors.New("a cluster cannot run on Windows")
+}

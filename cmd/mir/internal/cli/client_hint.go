@@ -38,8 +38,8 @@ var hintsInCommands = []struct {
 	{route(`POST /admin/issuers\b`), "mir admin issuer new"},
 	{regexp.MustCompile(`^"" as the plan's name\b`), "none as the plan's name"},
 	{regexp.MustCompile(`^use another key of the issuer, or have one made with this scope$`),
-		"make a key with this scope by one that may manage (mir issuer api-key new --scope …), or ask the " +
-			"operator of the node for one; mir issuer api-key use FILE puts it here"},
+		"use an API key that has the scope manage to create a key with this scope (mir issuer api-key new --scope " +
+			"…), or ask the node's operator for one; then install it with mir issuer api-key use FILE"},
 	{regexp.MustCompile(`^use a key of (issuer_\w+), or name your own issuer in the path: (issuer_\w+)$`),
 		"name the file of an API key of $1 with --" + FlagAPIKeyFile + ", or the issuer of this one with --issuer $2"},
 	{regexp.MustCompile(`^use an API key of the issuer in issuerId, or write the issuer of your API key there$`),

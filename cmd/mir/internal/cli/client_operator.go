@@ -32,8 +32,10 @@ const (
 
 // AddOperatorFlag gives a command the flag that NewOperatorClient reads.
 func AddOperatorFlag(cmd *cobra.Command) {
-	cmd.Flags().String(flagOperator, defaultOperator, "the node's operator listener: its URL, unix:PATH, its "+
-		"ready file, or a cluster's folder for its first node (env "+EnvOperator+"; else "+serviceSocket+", if it is there)")
+	cmd.Flags().String(flagOperator, defaultOperator, "the node's operator listener: its URL, unix:PATH, its ready "+
+		"file, or a cluster's folder, which selects its first node "+
+		"(env "+EnvOperator+"; else "+serviceSocket+", if it "+
+		"exists)")
 }
 
 // NewOperatorClient returns a client of a node's operator listener. It needs no key: whoever can
@@ -60,7 +62,8 @@ func OperatorAt(cmd *cobra.Command, listen, file string) (*Client, error) {
 	}
 	c, err := operatorClient(cmd, listen)
 	if err == nil {
-		c.hint = "Start the node, or ask as root. With the package: systemctl status mirnode"
+		c.hint = "Start the node, or run this command as root. If you installed the package, check: systemctl status " +
+			"mirnode"
 	}
 	return c, err
 }
@@ -68,8 +71,9 @@ func OperatorAt(cmd *cobra.Command, listen, file string) (*Client, error) {
 func operatorClient(cmd *cobra.Command, value string) (_ *Client, err error) {
 	c := &Client{
 		cmd: cmd, what: "the operator listener",
-		hint: "It is where the node's operator_listen says, on the node's own machine: --" + flagOperator +
-			" names it, or the folder of a running `mir cluster`.",
+		hint: "The listener is at the address in the node's operator_listen setting, on the node's own machine. Use " +
+			"--" + flagOperator +
+			" to name it, or to name the folder of a running `mir cluster`.",
 	}
 	transport := new(http.Transport) // no proxy: it is on this machine
 	c.HTTP = &http.Client{
@@ -84,7 +88,8 @@ func operatorClient(cmd *cobra.Command, value string) (_ *Client, err error) {
 		return c, nil
 	}
 	if c.Base, err = nodeURL(value); err != nil || c.Base.Scheme != "http" {
-		return nil, WithHint(fmt.Sprintf("--%s %q is no operator listener", flagOperator, value), "Write a URL like "+
+		return nil, WithHint(fmt.Sprintf(
+			"--%s %q is not an operator listener", flagOperator, value), "Write a URL like "+
 			defaultOperator+", unix:PATH, or name a node's ready file or a cluster's folder.")
 	}
 	return c, nil
@@ -98,7 +103,7 @@ func operatorAddress(value string) (string, error) {
 	info, err := os.Stat(value)
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", Unreachable(WithHint(fmt.Sprintf("--%s: there is no %s", flagOperator, value),
-			"A node's ready file is there while it runs."))
+			"A node's ready file only exists while the node is running."))
 	} else if err != nil {
 		return "", fmt.Errorf("--%s: %w", flagOperator, err)
 	}
@@ -120,8 +125,8 @@ func operatorAddress(value string) (string, error) {
 		Operator string `json:"operator"`
 	}
 	if err := json.Unmarshal(data, &ready); err != nil {
-		return "", WithHint(fmt.Sprintf("--%s %s is no ready file of a node", flagOperator, value),
-			"A node writes one where its setting ready_file says.")
+		return "", WithHint(fmt.Sprintf("--%s %s is not a node's ready file", flagOperator, value),
+			"A node writes that file to the path in its ready_file setting.")
 	}
 	return orNoOperator(ready.Operator, value)
 }
@@ -129,7 +134,7 @@ func operatorAddress(value string) (string, error) {
 func orNoOperator(address, from string) (string, error) {
 	if address == "" {
 		return "", WithHint("the node of "+from+" has no operator listener",
-			"Its setting operator_listen gives it one.")
+			"Set operator_listen in its settings.")
 	}
 	return address, nil
 }

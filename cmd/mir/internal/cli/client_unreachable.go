@@ -19,8 +19,8 @@ func (c *Client) Unreachable(err error) error {
 	problem, hint := tlsProblem(err)
 	wrongTLS := problem != ""
 	if !wrongTLS {
-		problem, hint = "does not answer: "+err.Error(), "Is it running? `mir node` starts one, `mir cluster` a "+
-			"whole federation to try things with; --node names another."
+		problem, hint = "does not answer: "+err.Error(), "Is it running? `mir node` starts a node, and `mir cluster` "+
+			"starts a whole federation for testing. Use --node to name another node."
 		if failed, ok := errors.AsType[*net.DNSError](err); ok {
 			hint = "The name " + failed.Name + " is not in the system's DNS. " + envResolvers +
 				" names other resolvers, as `mir cluster env` does."
@@ -28,7 +28,7 @@ func (c *Client) Unreachable(err error) error {
 	}
 	if c.From != "" && !wrongTLS {
 		hint =
-			fmt.Sprintf("It is the issuer's home, as %s says. If its URL is another one now: mir issuer move --%s "+
+			fmt.Sprintf("It is the issuer's home, as %s says. If its URL has changed, run: mir issuer move --%s "+
 				"URL", c.From, FlagNode)
 	}
 	what, where := "the node", c.Base.Redacted()
@@ -56,18 +56,19 @@ func tlsProblem(err error) (problem, hint string) {
 			" FILE trusts an authority of your own."
 	}
 	if unknown, ok := errors.AsType[x509.UnknownAuthorityError](err); ok {
-		return "shows a certificate of an authority that is not trusted here: " + unknown.Error(), trust
+		return "has a certificate from an authority that is not trusted here: " + unknown.Error(), trust
 	}
 	if other, ok := errors.AsType[x509.HostnameError](err); ok {
-		return "shows a certificate for another name: " +
-			other.Error(), "Write its URL with a name that the certificate has."
+		return "has a certificate for another name: " +
+			other.Error(), "Use a URL with a name that the certificate covers."
 	}
 	if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok {
-		return "shows a certificate that is not valid: " +
-			invalid.Error(), "Its operator has to renew it; is the clock of this machine right?"
+		return "has a certificate that is not valid: " +
+				invalid.Error(),
+			"Check this machine's clock. If it is right, the node's operator has to renew the certificate."
 	}
 	if wrong, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
-		return "shows a certificate that cannot be verified: " + wrong.Err.Error(), trust
+		return "has a certificate that cannot be verified: " + wrong.Err.Error(), trust
 	}
 	return "", ""
 }

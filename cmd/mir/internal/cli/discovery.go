@@ -34,7 +34,8 @@ func AddDiscoveryFlags(cmd *cobra.Command) {
 		"ask this resolver: udp://ADDR:53, tcp://ADDR:53 or tls://ADDR:853#NAME; may be repeated (env "+envResolvers+
 			"; default: the system's)")
 	cmd.Flags().StringArray(FlagAllowRange, nil,
-		"allow connections to this address range though it is not public, such as 127.0.0.0/8; may be repeated (env "+
+		"allow connections to this address range even though it is not public, such as 127.0.0.0/8; may be repeated "+
+			"(env "+
 			envAllowRanges+")")
 	cmd.Flags().Int(flagWellKnownPort, 0, "port of the domains' HTTPS servers, for closed networks (env "+
 		envWellKnownPort+"; default 443)")
@@ -44,8 +45,8 @@ func AddDiscoveryFlags(cmd *cobra.Command) {
 // AddCAFlag gives a command --ca-file, unless it has it already.
 func AddCAFlag(cmd *cobra.Command) {
 	if cmd.Flags().Lookup(FlagCAFile) == nil {
-		cmd.Flags().String(FlagCAFile, "", "trust the certificate authorities of this PEM file beside the "+
-			"system's (env "+envCAFile+")")
+		cmd.Flags().String(FlagCAFile, "",
+			"trust the certificate authorities in this PEM file in addition to the system's (env "+envCAFile+")")
 	}
 }
 
@@ -57,7 +58,7 @@ func DiscoveryConfig(cmd *cobra.Command) (discovery.Config, error) {
 	for _, text := range ListSetting(cmd, FlagAllowRange, envAllowRanges) {
 		prefix, err := address.ParseRange(text)
 		if err != nil {
-			return cfg, fmt.Errorf("--%s %q is no address range: write it like 127.0.0.0/8 or fd00::/8",
+			return cfg, fmt.Errorf("--%s %q is not an address range: write it like 127.0.0.0/8 or fd00::/8",
 				FlagAllowRange, text)
 		}
 		cfg.AllowRanges = append(cfg.AllowRanges, prefix)
@@ -66,7 +67,7 @@ func DiscoveryConfig(cmd *cobra.Command) (discovery.Config, error) {
 	if text != "0" || cmd.Flags().Changed(flagWellKnownPort) {
 		port, err := strconv.ParseUint(text, 10, 16)
 		if err != nil || port == 0 {
-			return cfg, fmt.Errorf("--%s %q is no port: give a number from 1 to 65535", flagWellKnownPort, text)
+			return cfg, fmt.Errorf("--%s %q is not a port: give a number from 1 to 65535", flagWellKnownPort, text)
 		}
 		cfg.WellKnownPort = int(port)
 	}

@@ -97,7 +97,7 @@ func (d *Documents) next() (InputLine, error) {
 		c, err := d.ReadByte()
 		switch {
 		case errors.Is(err, io.EOF) && d.array:
-			return InputLine{}, badList("Is the file complete?", "the list has no end: its last character is not ]")
+			return InputLine{}, badList("Is the file complete?", "the list is not closed: its last character is not ]")
 		case err != nil:
 			return InputLine{}, err
 		case c == '\n':
@@ -113,7 +113,7 @@ func (d *Documents) next() (InputLine, error) {
 			d.after = true
 			return d.document()
 		default:
-			return InputLine{}, badList("A list has one JSON object a line, or is an array of them.",
+			return InputLine{}, badList("A list has one JSON object per line, or is an array of them.",
 				"line %d: %q is not the beginning of a JSON object", d.number+1, rune(c))
 		}
 	}
@@ -132,7 +132,7 @@ func (d *Documents) document() (InputLine, error) {
 		c, err := d.ReadByte()
 		if errors.Is(err, io.EOF) {
 			return InputLine{}, badList("Is the file complete? A bracket or a quotation mark may be missing.",
-				"line %d: the JSON object that begins here has no end", document.Number)
+				"line %d: the JSON object that begins here is not closed", document.Number)
 		} else if err != nil {
 			return InputLine{}, err
 		}

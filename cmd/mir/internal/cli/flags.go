@@ -39,7 +39,7 @@ func DomainArgument(text string) (string, error) {
 		text = u.Hostname()
 	}
 	if meant, err := protocol.ParseDomain(strings.TrimSuffix(text, ".")); err == nil {
-		hint = "give the name alone: " + meant
+		hint = "give only the name: " + meant
 	}
 	return "", WithHint(refusal.Message, hint)
 }
@@ -115,8 +115,8 @@ func IssuerArgument(text string) (string, error) {
 	if id := strings.ToLower(text); protocol.IsIssuerID(id) {
 		return id, nil
 	}
-	return "", WithHint(fmt.Sprintf("%q is no issuer ID", text), "It is issuer_ and 32 hex digits, as `mir admin "+
-		"issuer new` prints it.")
+	return "", WithHint(fmt.Sprintf("%q is not an issuer ID", text),
+		"An issuer ID is issuer_ followed by 32 hex digits, as `mir admin issuer new` prints it.")
 }
 
 // FlagLogKey gives the public key of a log.

@@ -72,8 +72,9 @@ func NewLineReader(in io.Reader) *LineReader {
 }
 
 // ErrSpansLines means that a JSON document spans several lines.
-var ErrSpansLines = WithHint("the input has not one claim a line: its first line is only the beginning of one",
-	"Put each on a line of its own: jq -c . FILE, and of an array jq -c '.[]' FILE")
+var ErrSpansLines = WithHint(
+	"the input does not have one claim per line: its first line is only the beginning of a claim",
+	"Put each claim on its own line with jq -c . FILE, or for an array with jq -c '.[]' FILE")
 
 // WarnSpansLines warns if the documents of a stream are indented: each line is then refused.
 func WarnSpansLines(cmd *cobra.Command, number int, line []byte) {

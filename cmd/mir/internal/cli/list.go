@@ -36,9 +36,9 @@ type List struct {
 
 // AddFlags adds the flags that choose the pages.
 func (l *List) AddFlags(cmd *cobra.Command) {
-	cmd.Flags().IntVar(&l.limit, "limit", 50, fmt.Sprintf("%ss a page, at most %d", l.Noun, maxListLimit))
+	cmd.Flags().IntVar(&l.limit, "limit", 50, fmt.Sprintf("%ss per page, at most %d", l.Noun, maxListLimit))
 	cmd.Flags().StringVar(&l.cursor, "cursor", "", "continue after an earlier page")
-	cmd.Flags().BoolVar(&l.all, "all", false, "all pages, not only the first")
+	cmd.Flags().BoolVar(&l.all, "all", false, "list all pages, not only the first")
 }
 
 // PrintList prints one page, or all: each as the node answers it with --json, else as rows of a
@@ -84,7 +84,7 @@ func PrintList[T any](
 			Note(c.cmd, "%s.", Plural(count, l.Noun))
 			return nil
 		case !l.all:
-			Note(c.cmd, "%s, and there are more: --all, or --cursor %s", Plural(count, l.Noun), ShellQuote(next))
+			Note(c.cmd, "%s, and there are more: add --all, or --cursor %s", Plural(count, l.Noun), ShellQuote(next))
 			return nil
 		case empty == maxEmptyPages:
 			return WrongAnswer("%d pages in a row without a %s", empty, l.Noun)

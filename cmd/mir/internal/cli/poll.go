@@ -20,7 +20,7 @@ const (
 // CheckWait checks the value of --wait.
 func CheckWait(wait time.Duration) error {
 	if wait < 0 || wait > maxWait {
-		return fmt.Errorf("--wait %v: wait for up to %v", wait, maxWait)
+		return fmt.Errorf("--wait %v: the maximum is %v", wait, maxWait)
 	}
 	return nil
 }

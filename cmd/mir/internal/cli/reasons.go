@@ -163,7 +163,7 @@ func (r *Repeats) Print(cmd *cobra.Command, what, advice string) {
 	}
 	more := ""
 	if r.count > 1 {
-		more = fmt.Sprintf(", and so for %s", Plural(r.count-1, "more line"))
+		more = fmt.Sprintf(", and the same goes for %s", Plural(r.count-1, "more line"))
 	}
 	Note(cmd, "note: line %d is the same %s as line %d%s. If both happened, %s.", r.line, what, r.first, more, advice)
 }

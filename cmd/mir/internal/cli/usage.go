@@ -46,7 +46,7 @@ func commandNames(cmd *cobra.Command) []string {
 // unknownCommand returns the error for a name that is not a command of cmd.
 func unknownCommand(cmd *cobra.Command, name string) error {
 	names := commandNames(cmd)
-	return WithHint(fmt.Sprintf("unknown command %q of `%s`", name, cmd.CommandPath()),
+	return WithHint(fmt.Sprintf("unknown command %q for `%s`", name, cmd.CommandPath()),
 		Suggest(name, names, fmt.Sprintf("`%s` has %s.", cmd.CommandPath(), strings.Join(names, ", "))))
 }
 
@@ -64,6 +64,9 @@ func ExplainMisuse(root *cobra.Command) {
 	root.SetFlagErrorFunc(explainFlag)
 	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {
 		if err := missingFlags(cmd); err != nil {
+			return err
+		}
+		if err := conflictingFlags(cmd); err != nil {
 			return err
 		}
 		return refuseSecrets(cmd)
@@ -118,6 +121,25 @@ func missingFlags(cmd *cobra.Command) error {
 	return WithHint("give "+strings.Join(missing, " and "), "usage: "+cmd.UseLine())
 }
 
+// exclusiveAnnotation is where cobra keeps the groups of MarkFlagsMutuallyExclusive. Each value is the
+// names of one group, separated by spaces.
+const exclusiveAnnotation = "cobra_annotation_mutually_exclusive"
+
+// conflictingFlags returns an error if flags that exclude each other were given together.
+func conflictingFlags(cmd *cobra.Command) (err error) {
+	cmd.Flags().Visit(func(f *pflag.Flag) {
+		for _, group := range f.Annotations[exclusiveAnnotation] {
+			given := slices.DeleteFunc(strings.Fields(group), func(name string) bool {
+				return !cmd.Flags().Changed(name)
+			})
+			if err == nil && len(given) > 1 {
+				err = WithHint("--"+strings.Join(given, " and --")+" cannot be used together", "Give only one of them.")
+			}
+		}
+	})
+	return err
+}
+
 // publicFlags are the flags whose text is published.
 var publicFlags = []string{
 	"context", "display-name", "filename", "label", "metadata", "name", "note", "plan", "reason", "scope", "tag",
@@ -137,7 +159,7 @@ func refuseSecrets(cmd *cobra.Command) (err error) {
 func RefuseSecret(what, text string) error {
 	if found := secret.In(text); found != "" {
 		return WithHint("there is "+found+" in "+what+", which others will read",
-			"Nothing was sent. Leave the key out; it may stand in your shell's history now.")
+			"Nothing was sent. Leave the key out, and note that it may now be in your shell's history.")
 	}
 	return nil
 }
@@ -156,11 +178,11 @@ func explainFlag(cmd *cobra.Command, err error) error {
 			return WithHint(fmt.Sprintf("--%s %q: %v", wrong.GetFlag().Name, wrong.GetValue(), errors.Unwrap(wrong)),
 				wrong.GetFlag().Usage)
 		}
-		return WithHint(fmt.Sprintf("--%s %q is no %s", wrong.GetFlag().Name, wrong.GetValue(), kind.what),
+		return WithHint(fmt.Sprintf("--%s %q is not %s", wrong.GetFlag().Name, wrong.GetValue(), kind.what),
 			"Give "+kind.example+".")
 	}
 	if malformed, ok := errors.AsType[*pflag.InvalidSyntaxError](err); ok {
-		return WithHint(fmt.Sprintf("%q is no flag", malformed.GetSpecifiedFlag()),
+		return WithHint(fmt.Sprintf("%q is not a flag", malformed.GetSpecifiedFlag()),
 			"Write --name value, or --name=value.")
 	}
 	return err
@@ -168,10 +190,10 @@ func explainFlag(cmd *cobra.Command, err error) error {
 
 // flagKinds describes the values of flags by type.
 var flagKinds = map[string]struct{ what, example string }{
-	"int":      {"whole number", "a number such as 50"},
-	"uint":     {"whole number", "a number such as 50"},
-	"duration": {"length of time", "a number with its unit, such as 24h, 30m or 10s"},
-	"bool":     {"yes or no", "true or false"},
+	"int":      {"a whole number", "a number such as 50"},
+	"uint":     {"a whole number", "a number such as 50"},
+	"duration": {"a duration", "a number with its unit, such as 24h, 30m or 10s"},
+	"bool":     {"a boolean", "true or false"},
 }
 
 // unknownFlag suggests the flag that was probably meant.

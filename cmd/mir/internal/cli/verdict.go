@@ -47,7 +47,7 @@ func VerdictOf(err error) (Verdict, *Exit) {
 	if _, ok := errors.AsType[*protocol.UnreachableError](err); ok {
 		return Verdict{
 			Result: ResultUnreachable, Error: err.Error(),
-			Hint: "This is no verdict: try again, or give the key with --" + FlagLogKey + ".",
+			Hint: "This is not a verdict. Try again, or give the key with --" + FlagLogKey + ".",
 		}, Unreachable(nil)
 	}
 	if already, ok := errors.AsType[*Exit](err); ok {

@@ -29,14 +29,13 @@ func NewCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "cluster",
 		Short: "Run a federation on this machine, and show it at work",
-		Long: "Runs some nodes, each a process with a domain and data of its own, and instead of the internet a DNS " +
-			"server, an HTTPS server and links\n" +
-			"between the nodes, all on loopback and on free ports. A demo follows one claim through it and explains " +
-			"each step. The cluster then runs until\n" +
-			"interrupted. Its folder's cluster.json tells other programs where everything is; the commands below " +
-			"cause faults.\n\n" +
-			"Exit code 0: it ran, and was stopped. 1: a step of the demo failed, a node ended by itself, or another " +
-			"cluster uses the folder.\n" + "2: the folder cannot be used for a cluster.",
+		Long: "Runs several nodes, each as a process with its own domain and data. A DNS server, an HTTPS server\n" +
+			"and links between the nodes stand in for the internet. Everything listens on free loopback ports. A\n" +
+			"demo follows one claim through the cluster and explains each step. The cluster then runs until\n" +
+			"interrupted. The file cluster.json in its folder tells other programs where everything is. The\n" +
+			"commands below cause faults.\n\n" +
+			"Exit code 0: it ran, and was stopped. 1: a step of the demo failed, a node exited unexpectedly, or\n" +
+			"another cluster uses the folder. 2: the folder cannot be used for a cluster.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if run.nodes < 1 || run.nodes > cluster.MaxNodes {
@@ -48,9 +47,9 @@ func NewCommand() *cobra.Command {
 	}
 	cmd.Flags().IntVar(&run.nodes, "nodes", 3, fmt.Sprintf("how many nodes, up to %d", cluster.MaxNodes))
 	cmd.Flags().StringVar(&run.dir, "dir", "",
-		"keep everything in this folder, also that of an earlier cluster (default: a temporary one, removed at the "+
-			"end)")
-	cmd.Flags().BoolVar(&run.once, "once", false, "end after the demo, with exit code 1 if a step failed")
+		"keep everything in this folder, which may be from an earlier cluster (default: a temporary folder that is "+
+			"removed at the end)")
+	cmd.Flags().BoolVar(&run.once, "once", false, "exit after the demo, with exit code 1 if a step failed")
 	cmd.AddCommand(newPublishCommand(), newUnpublishCommand(), newEnvCommand(), newStatusCommand(), newNamesCommand(),
 		newMailCommand())
 	cmd.AddCommand(newControlCommands()...)
@@ -130,7 +129,7 @@ func newEnvCommand() *cobra.Command {
 	var at clusterAddress
 	cmd := &cobra.Command{
 		Use:   "env",
-		Short: "Print the settings with which all other commands use a cluster: eval \"$(mir cluster env --dir DIR)\"",
+		Short: "Print the settings that point other commands at a cluster: eval \"$(mir cluster env --dir DIR)\"",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			state, err := at.running(cmd.Context())

@@ -87,9 +87,9 @@ func newPartitionCommand() *cobra.Command {
 	cmd := orderCommand(&cobra.Command{
 		Use:   "partition GROUP/GROUP… --dir DIR",
 		Short: "Cut a cluster's nodes into groups that cannot reach each other",
-		Long: "Cuts all links between nodes of different groups, and restores those within one: node1,node2/node3. " +
-			"Nodes in no group form another one, so\n" +
-			"node3 alone isolates node3. DNS, the well-known documents and the nodes' own listeners stay reachable.",
+		Long: "Cuts all links between nodes of different groups, and restores those within a group. Write the\n" +
+			"groups like node1,node2/node3. The nodes that you do not name form one more group, so node3 alone\n" +
+			"isolates node3. DNS, the well-known documents and the nodes' own listeners stay reachable.",
 		Example: "  mir cluster partition node1,node2/node3 --dir DIR\n  mir cluster partition node3 --reset --dir DIR",
 		Args:    cobra.ExactArgs(1),
 	}, func(_ *cobra.Command, args []string) (cluster.Command, error) {
@@ -125,7 +125,7 @@ func newDelayCommand() *cobra.Command {
 	}, func(_ *cobra.Command, args []string) (cluster.Command, error) {
 		delay, err := time.ParseDuration(args[0])
 		if err != nil {
-			return cluster.Command{}, fmt.Errorf("%q is no duration: write it like 50ms or 1s", args[0])
+			return cluster.Command{}, fmt.Errorf("%q is not a duration: write it like 50ms or 1s", args[0])
 		}
 		return cluster.Command{Do: "delay", Nodes: args[1:], DelayMs: float64(delay.Microseconds()) / 1000}, nil
 	})
@@ -133,7 +133,7 @@ func newDelayCommand() *cobra.Command {
 
 func oneOrThree(_ *cobra.Command, args []string) error {
 	if len(args) != 1 && len(args) != 3 {
-		return errors.New("a link is between two nodes: name both, or none for all links")
+		return errors.New("a link connects two nodes: name both, or none to change all links")
 	}
 	return nil
 }

@@ -153,16 +153,16 @@ func (d *demo) steps(first, second string) []step {
 		{first, d.makeKey},
 		{second, d.publishKey},
 		{"It signs a claim about a customer whom only it can identify", d.signClaim},
-		{"The claim is submitted to " + d.node.Domain + ", which finds the key and verifies", d.submit},
+		{"The claim is submitted to " + d.node.Domain + ", which finds the key and verifies the claim", d.submit},
 	}
 	if len(d.others) > 0 {
-		steps = append(steps, step{"It is read elsewhere: the others fetched it, and verified it themselves",
+		steps = append(steps, step{"It is read at the other nodes, which fetched and verified it themselves",
 			d.readElsewhere})
 	} else {
 		steps = append(steps, step{"Anyone can find it, by its ID and by its subject", d.lookUp})
 	}
 	steps = append(steps,
-		step{"One letter is changed, \"book\" to \"boot\", and a node refuses", d.tamper},
+		step{"One letter is changed, \"book\" to \"boot\", and a node refuses the claim", d.tamper},
 		step{"The receipt is verified here, with the key that " + d.node.Domain + " publishes", d.verifyReceipt})
 	if len(d.others) > 0 {
 		steps = append(steps,

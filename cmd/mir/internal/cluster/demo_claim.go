@@ -161,7 +161,7 @@ func (d *demo) lookUp(ctx context.Context) error {
 // check compares a node's answer with what was submitted.
 func (d *demo) check(stored *client.StoredClaim) error {
 	if !bytes.Equal(stored.Claim, d.claim.Raw()) {
-		return fmt.Errorf("the node returned other bytes than were submitted: %s", stored.Claim)
+		return fmt.Errorf("the node returned different bytes from those that were submitted: %s", stored.Claim)
 	}
 	d.returned = stored.Claim
 	return nil

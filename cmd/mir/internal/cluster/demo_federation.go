@@ -69,7 +69,7 @@ func firstError(failed []error) error {
 	case 1:
 		return failed[0]
 	}
-	return fmt.Errorf("%w (and so with %s more)", failed[0], cli.Plural(len(failed)-1, "node"))
+	return fmt.Errorf("%w (and the same at %s more)", failed[0], cli.Plural(len(failed)-1, "node"))
 }
 
 func inShort(d time.Duration) string { return d.Round(time.Millisecond).String() }

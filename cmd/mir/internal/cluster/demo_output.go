@@ -35,7 +35,7 @@ func (d *demo) stayUp() {
 	if d.run.json {
 		return
 	}
-	d.print("\n" + d.paint.Bold("All of it stays up until Ctrl-C. In another terminal:"))
+	d.print("\n" + d.paint.Bold("Everything keeps running until you press Ctrl-C. In another terminal, try:"))
 	for _, command := range []string{
 		fmt.Sprintf(`eval "$(%s cluster env --dir %s)"`, mir, cli.ShellQuote(d.state.Dir)),
 		fmt.Sprintf("%s domain check %s", mir, demoDomain),
@@ -56,10 +56,10 @@ func (d *demo) stayUp() {
 	d.line("status", d.node.URL+"/status")
 	d.line("the API", d.node.URL+"/docs")
 	d.line("sign", d.node.AccountsURL+"/portal")
-	d.line("log in", fmt.Sprintf("%s/login; `%s cluster mail --dir %s` prints the mails", d.node.AccountsURL, mir,
+	d.line("log in", fmt.Sprintf("%s/login; `%s cluster mail --dir %s` prints the emails", d.node.AccountsURL, mir,
 		cli.ShellQuote(d.state.Dir)))
 	if d.run.temporary {
-		d.print("   " + d.paint.Dim("The folder is removed at the end; --dir DIR keeps one."))
+		d.print("   " + d.paint.Dim("The folder is removed at the end. Use --dir DIR to keep it."))
 	}
 }
 

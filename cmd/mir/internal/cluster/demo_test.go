@@ -35,7 +35,7 @@ func TestWalkTellsWhichStepFailed(t *testing.T) {
 				return
 			}
 			_, _ = w.Write([]byte(`{"claim":{"mir":1}}`))
-		}, "the node returned other bytes than were submitted", 4},
+		}, "the node returned different bytes from those that were submitted", 4},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			node := httptest.NewServer(test.node)

@@ -39,7 +39,7 @@ func newMailCommand() *cobra.Command {
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&to, "to", "", "only those to this address")
+	cmd.Flags().StringVar(&to, "to", "", "print only the emails to this address")
 	at.addTo(cmd)
 	return cmd
 }

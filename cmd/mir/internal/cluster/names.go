@@ -26,11 +26,10 @@ func newNamesCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "names --dir DIR",
 		Short: "Run only the DNS and HTTPS servers, for nodes that run elsewhere, as in docker-compose.yml",
-		Long: "Serves DNS and the domains' HTTPS documents instead of the internet, for nodes that run elsewhere, " +
-			"until interrupted. For\n" +
-			"each --node it creates a folder DIR/DOMAIN with all that the node needs: node-key.pem, mir.json, " +
-			"tls-cert.pem and tls-key.pem (renewed in\n" +
-			"time), ca.pem and gossip.key. mir cluster publish and unpublish change what is published.\n\n" +
+		Long: "Serves DNS and the domains' HTTPS documents in place of the internet, for nodes that run elsewhere,\n" +
+			"until interrupted. For each --node it creates a folder DIR/DOMAIN with everything that the node\n" +
+			"needs: node-key.pem, mir.json, tls-cert.pem and tls-key.pem (renewed before they expire), ca.pem and\n" +
+			"gossip.key. mir cluster publish and unpublish change what is published.\n\n" +
 			"Exit code 0: it ran, and was stopped. 1: it could not start, or a certificate could not be written.",
 		Example: "  mir cluster names --dir DIR --address 172.30.53.2 --dns-port 5353 --https-port 8443 --node " +
 			"node1.test=172.30.53.11:8443",
@@ -56,8 +55,8 @@ func newNamesCommand() *cobra.Command {
 	addClusterDirFlag(cmd, &f.dir)
 	cmd.Flags().StringVar(&f.address, "address", "127.0.0.1",
 		"address of both servers, and of every domain that has no other")
-	cmd.Flags().Uint16Var(&f.dns, "dns-port", 0, "the port of DNS, UDP and TCP; 0 takes any free one")
-	cmd.Flags().Uint16Var(&f.https, "https-port", 0, "the port of HTTPS; 0 takes any free one")
+	cmd.Flags().Uint16Var(&f.dns, "dns-port", 0, "the DNS port, for UDP and TCP; 0 picks a free port")
+	cmd.Flags().Uint16Var(&f.https, "https-port", 0, "the HTTPS port; 0 picks a free port")
 	cmd.Flags().StringArrayVar(&f.nodes, "node", nil, "DOMAIN=ADDR:PORT, a node's domain and where it serves its "+
 		"API; may be repeated (required)")
 	return cmd

@@ -34,13 +34,12 @@ func newPublishCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "publish DOMAIN --dir DIR {--key KEY | --txt NAME=VALUE}",
 		Short: "Publish a domain key in a cluster's DNS and well-known document, or a TXT record",
-		Long: "Publishes a domain key in a cluster's DNS and well-known document, and creates the domain if it is " +
-			"new. The change is effective when the\n" +
-			"command returns. With --channel the key is only in that channel, and is removed from the other.\n" +
-			"A key in the document ends the faults of --document and --status.\n" +
-			"--txt publishes TXT records at any name below the domain, such as the token that proves who owns it. " +
-			"The values that are given for a name\n" + "replace its earlier ones of --txt.\n" +
-			"--address, --record, --document, --status and --rcode simulate mistakes of a domain, and need no key.",
+		Long: "Publishes a domain key in a cluster's DNS and well-known document, and creates the domain if it is\n" +
+			"new. The change takes effect before the command returns. With --channel the key is only in that\n" +
+			"channel, and is removed from the other. A key in the document ends the faults of --document and\n" +
+			"--status. --txt publishes TXT records at any name below the domain, such as the token that proves\n" +
+			"who owns it. The values that are given for a name replace those that --txt published there before.\n" +
+			"--address, --record, --document, --status and --rcode simulate a domain's mistakes, and need no key.",
 		Example: "  mir cluster publish shop.test --dir DIR --key shop.pem\n" +
 			"  mir cluster publish news.test --dir DIR --txt _mir-verify.news.test=mir-verify=0123…\n" +
 			"  mir cluster publish shop.test --dir DIR --record 'mir-key TXT \"mir-key=…\"'   # at the wrong name\n" +
@@ -62,9 +61,9 @@ func newPublishCommand() *cobra.Command {
 	cmd.Flags().StringArrayVar(&f.texts, "txt", nil, "NAME=VALUE, a TXT record below the domain; may be repeated, "+
 		"also for one name")
 	cmd.Flags().StringVar(&f.created, "created", "",
-		"since when the key is in use; only the well-known document contains it")
-	cmd.Flags().StringVar(&f.expires, "expires", "", "until when the key was in use: a retired key stays "+
-		"published for a year")
+		"when the key came into use; only the well-known document contains this")
+	cmd.Flags().StringVar(&f.expires, "expires", "",
+		"when the key was retired; a retired key stays published for a year")
 	cmd.Flags().StringArrayVar(&f.addresses, "address", nil,
 		"the domain's address instead of 127.0.0.1, or \"none\"; may be repeated")
 	cmd.Flags().StringArrayVar(&f.records, "record", nil,
@@ -83,8 +82,8 @@ func newUnpublishCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "unpublish DOMAIN --dir DIR",
 		Short: "Remove a key or a TXT record from a cluster's DNS and well-known document, or a whole domain",
-		Long: "Removes one key (--key), all keys of one channel (--channel), TXT records (--txt), or, without any of " +
-			"these, the domain itself, which then no\nlonger exists.",
+		Long: "Removes one key (--key), all keys of one channel (--channel), TXT records (--txt), or, without any\n" +
+			"of these, the domain itself, which then no longer exists.",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if f.texts != nil {
@@ -147,7 +146,7 @@ func updatePublished(
 	})
 	switch {
 	case errors.Is(err, os.ErrNotExist):
-		return cli.Unreachable(fmt.Errorf("%s is no cluster's folder (start one with: mir cluster --dir %s)",
+		return cli.Unreachable(fmt.Errorf("%s is not a cluster's folder (start one with: mir cluster --dir %s)",
 			dir, cli.ShellQuote(dir)))
 	case errors.Is(err, cluster.ErrNotPublished):
 		return cli.Rejected(err)
@@ -155,7 +154,7 @@ func updatePublished(
 		return err
 	}
 	if _, err := cluster.ReadState(dir); errors.Is(err, cluster.ErrNotRunning) {
-		cli.Note(cmd, "mir: no cluster uses the folder now; the change is effective once one does")
+		cli.Note(cmd, "mir: no cluster is using the folder now; the change takes effect when one starts")
 	}
 	if cli.WantsJSON(cmd) {
 		return cli.PrintJSON(cmd, map[string]any{"domain": domain, "published": now})
@@ -300,7 +299,7 @@ func (f *clusterPublishFlags) channels() ([]protocol.Channel, error) {
 	case "both":
 		return []protocol.Channel{protocol.DNS, protocol.WellKnown}, nil
 	}
-	return nil, fmt.Errorf("--channel %q: it is dns, well-known or both", f.channel)
+	return nil, fmt.Errorf("--channel %q: give dns, well-known or both", f.channel)
 }
 
 // maxServedDocument bounds --document. It is over every reader's limit, so that a document that is
@@ -331,7 +330,7 @@ func parseAddresses(texts []string) ([]netip.Addr, error) {
 		}
 		address, err := netip.ParseAddr(text)
 		if err != nil {
-			return nil, fmt.Errorf("--address %q is no IP address", text)
+			return nil, fmt.Errorf("--address %q is not an IP address", text)
 		}
 		addresses = append(addresses, address)
 	}

@@ -16,8 +16,8 @@ func (f *clusterPublishFlags) publishedTexts(domain string) (map[string][]string
 	for _, text := range f.texts {
 		name, value, given := strings.Cut(text, "=")
 		if !given || value == "" {
-			return nil, fmt.Errorf("--txt %q: it is NAME=VALUE; `mir cluster unpublish %s --txt NAME` withdraws "+
-				"what is there", text, domain)
+			return nil, fmt.Errorf("--txt %q: write NAME=VALUE; `mir cluster unpublish %s --txt NAME` withdraws what "+
+				"is there", text, domain)
 		}
 		name, err := cluster.TextName(domain, name)
 		if err != nil {

@@ -66,7 +66,7 @@ func askPeers(ctx context.Context, nodes []cluster.Node) map[string]knownPeers {
 			answers[i].Error = "it runs elsewhere"
 			continue
 		case n.PID == 0:
-			answers[i].Error = "it does not run"
+			answers[i].Error = "it is not running"
 			continue
 		}
 		all.Go(func() {
@@ -118,7 +118,7 @@ func faults(state *cluster.State, node cluster.Node) map[string]string {
 		switch {
 		case other.Name == node.Name:
 		case other.PID == 0:
-			found[other.Domain] = "does not run"
+			found[other.Domain] = "is not running"
 		case other.Status == cluster.Paused:
 			found[other.Domain] = "stands still"
 		case cut:

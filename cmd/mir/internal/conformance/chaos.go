@@ -34,7 +34,7 @@ func (c *chaosRun) addFlags(cmd *cobra.Command) {
 		"kill, stop, freeze and isolate a cluster's nodes, set their clocks wrong and send them forged data, as "+
 			"--seed decides; then check that they kept their promises")
 	cmd.Flags().DurationVar(&c.time, "chaos-time", defaultChaosTime,
-		fmt.Sprintf("how long faults are caused, %v to %v", chaos.MinDuration, chaos.MaxDuration))
+		fmt.Sprintf("how long to cause faults, from %v to %v", chaos.MinDuration, chaos.MaxDuration))
 }
 
 func (c *chaosRun) complete(cmd *cobra.Command, r *conformanceRun) error {
@@ -85,7 +85,7 @@ func runChaos(ctx context.Context, r *conformanceRun) (err error) {
 	cli.Note(r.cmd, "Starting %s, with faults for %v by the seed %q: %s, %s.", cli.Plural(r.cluster, "node"),
 		r.chaos.time, r.seed, cli.Plural(len(plan.Events), "event"), cli.Plural(len(plan.Submissions), "submission"))
 	began := time.Now()
-	within, over := context.WithTimeoutCause(ctx, r.timeout, fmt.Errorf("its time of %v was over", r.timeout))
+	within, over := context.WithTimeoutCause(ctx, r.timeout, fmt.Errorf("its time limit of %v was reached", r.timeout))
 	defer over()
 	r.nodeFlags = nodeFlagsOf(ctx, r.program)
 	up, err := startTestCluster(within, r, chaos.PeerPlans(r.suffix), false, false)

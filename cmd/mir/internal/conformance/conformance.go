@@ -67,9 +67,9 @@ func NewCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "conformance",
 		Short: "Test a node, a cluster or a program against the protocol, and report the results",
-		Long: "Runs the cases of the conformance suite against a target and reports which of the protocol's " +
+		Long: "Runs the cases of the conformance suite against a target and reports which of the protocol's\n" +
 			"requirements it meets. The target is a black box:\n\n" +
-			"  --cluster N      nodes that are started for it on this machine (the default, with 3)\n" +
+			"  --cluster N      nodes that the suite starts on this machine (the default, with 3)\n" +
 			"  --node URL       running nodes; with --dns-listen and --https-listen the suite serves the domains " +
 			"that they look up\n" +
 			"  --verifier CMD   a program that verifies the claim on its standard input; {keys} in CMD becomes the " +
@@ -78,10 +78,9 @@ func NewCommand() *cobra.Command {
 			"private key in PEM\n" +
 			"  --canonical CMD  a program that prints the canonical bytes of the claim on its standard input\n\n" +
 			"Progress goes to standard error, the report to standard output or to --out.\n\n" +
-			"Exit code 0: no MUST and no SHOULD failed. 1: a MUST failed, or a case passed that is expected to fail. " +
-			"4: only SHOULDs failed. 2: misuse.\n" +
-			"3: the target was not reached or stopped answering, the run was interrupted or timed out, or nothing " +
-			"was tested; the report of what ran is\nstill written.",
+			"Exit code 0: no MUST and no SHOULD failed. 1: a MUST failed, or a case passed that is expected to\n" +
+			"fail. 4: only SHOULDs failed. 2: misuse. 3: the target was not reached or stopped answering, the run\n" +
+			"was interrupted or timed out, or nothing was tested; the report of what ran is still written.",
 		Example: "  mir conformance\n" +
 			"  mir conformance --node https://node.example --only registry\n" +
 			"  mir conformance --verifier \"node verify.js {keys}\" --format html --out report.html",
@@ -111,7 +110,7 @@ func (r *conformanceRun) addFlags(cmd *cobra.Command) {
 	f.StringVar(&r.canonical, "canonical", "", "test the canonical bytes that this program prints: a command "+
 		"line, run once for each case")
 	r.chosenCases.addTo(cmd)
-	f.StringVar(&r.suffix, "domain", vectors.DefaultSuffix, "the domain above those of the cases")
+	f.StringVar(&r.suffix, "domain", vectors.DefaultSuffix, "the parent domain of the cases' domains")
 	f.StringVar(&r.seed, "seed", vectors.DefaultSeed,
 		"seed of the suite's keys, and with --chaos also of the faults; "+randomSeed+
 			": a random one, which is printed")
@@ -132,7 +131,7 @@ func (r *conformanceRun) addFlags(cmd *cobra.Command) {
 	f.StringVar(&r.caOut, "ca-out", "", "write the certificate of the authority behind --https-listen to this "+
 		"file, for the --node to trust")
 	f.BoolVar(&r.static, "static", false,
-		"the domains are published, as mir conformance publish wrote them, below --domain: test verdicts with them")
+		"test verdicts with the domains that mir conformance publish wrote, which you have published below --domain")
 	f.BoolVar(&r.privateAddresses, privateAddressesFlag, false,
 		"also run the cases that lead nodes to private and link-local addresses. "+privateAddressesRisk)
 	f.DurationVar(&r.wait, "wait", 0, "wait for the --node to answer, for up to this long, such as 30s")
@@ -155,8 +154,8 @@ func (r *conformanceRun) complete(cmd *cobra.Command) error {
 	}
 	switch {
 	case len(targets) > 1:
-		return cli.WithHint(strings.Join(targets, " and ")+" are two targets", "A run tests one; start another one "+
-			"for the other.")
+		return cli.WithHint(strings.Join(targets, " and ")+" are different targets",
+			"A run tests one target. Start a separate run for the other.")
 	case len(targets) == 0:
 		r.cluster, targets = defaultClusterNodes, []string{"--cluster"}
 	}
@@ -192,21 +191,23 @@ func (r *conformanceRun) complete(cmd *cobra.Command) error {
 		return cli.WithHint("--target-name is too long", fmt.Sprintf("The maximum is %d bytes.", maxTargetName))
 	}
 	if len(r.operators) > len(r.nodes) {
-		return cli.WithHint(fmt.Sprintf("%d --operator for %d --node", len(r.operators), len(r.nodes)),
+		return cli.WithHint(fmt.Sprintf(
+			"there are %d --operator flags for %d --node flags", len(r.operators), len(r.nodes)),
 			"Give one for each --node, in the same order.")
 	}
 	if r.vectors != "" && r.verifier == "" && r.canonical == "" {
-		return cli.WithHint("--vectors is for --verifier and --canonical",
+		return cli.WithHint("--vectors only applies to --verifier and --canonical",
 			"Such vectors contain a verifier's keys; nodes look them up. Try --verifier \"mir claim verify --json "+
 				"--keys {keys}\".")
 	}
 	if r.static && r.dnsListen != "" {
-		return cli.WithHint("--static and --dns-listen exclude each other", "Either the domains are published, or the "+
-			"suite serves them.")
+		return cli.WithHint(
+			"--static and --dns-listen cannot be used together", "Either the domains are published, or the "+
+				"suite serves them.")
 	}
 	if r.static && r.seed == randomSeed {
-		return cli.WithHint("--static and --seed "+randomSeed+" exclude each other",
-			"The published keys come from one seed: give the one of mir conformance publish.")
+		return cli.WithHint("--static and --seed "+randomSeed+" cannot be used together",
+			"The published keys come from one seed. Give the seed that you used with mir conformance publish.")
 	}
 	if cli.WantsJSON(cmd) && !cmd.Flags().Changed("format") {
 		r.output.format = string(report.JSON)
@@ -327,7 +328,7 @@ func runVerdict(ctx context.Context, result *conformance.Result) error {
 	case result.Interrupted && ctx.Err() != nil:
 		return cli.ErrInterrupted
 	case result.Interrupted:
-		return cli.Unreachable(cli.WithHint("the run was not finished: "+result.Stopped,
+		return cli.Unreachable(cli.WithHint("the run did not finish: "+result.Stopped,
 			"The report has the cases that ran."))
 	case result.Counts().Ran() == 0:
 		return cli.Unreachable(cli.WithHint("nothing was tested: all cases were skipped",

@@ -66,7 +66,7 @@ func (c *chosenCases) choose(all []cases.Case) ([]cases.Case, error) {
 		return nil, cli.WithHint(wrong.Error(), hint)
 	}
 	if err == nil && len(chosen) == 0 {
-		return nil, cli.WithHint("no case is left", "--skip removes all that --only selects.")
+		return nil, cli.WithHint("no case is left", "--skip removes every case that --only selects.")
 	}
 	chosen = slices.DeleteFunc(chosen, func(one cases.Case) bool { return !c.inProfile(&one) })
 	if err == nil && len(chosen) == 0 {
@@ -234,10 +234,9 @@ func newExportCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "export DIR",
 		Short: "Write the case files, and the test vectors in the public draft's layout, into a folder",
-		Long: "Writes all case files of the program to DIR/cases, and the claims of the verdicts to DIR/vectors in " +
-			"the layout of the\n" +
-			"public draft's test vectors, for harnesses in other languages. DIR/index-vectors.json has the test\n" +
-			"vectors of a log's index. DIR must be empty or not exist.",
+		Long: "Writes all case files of the program to DIR/cases, and the claims of the verdicts to DIR/vectors in\n" +
+			"the layout of the public draft's test vectors, for harnesses in other languages.\n" +
+			"DIR/index-vectors.json has the test vectors of a log's index. DIR must be empty or not exist.",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			dir := args[0]

@@ -75,7 +75,7 @@ func nodeURL(flag, text string) (*url.URL, error) {
 	// not shown: it may contain a password
 	if err == nil && at.User != nil || wrong && strings.Contains(text, "@") {
 		return nil, cli.WithHint(flag+" contains a user name or a password",
-			"Reports contain the URL and are passed on, so omit it. Nodes of the protocol ask for none.")
+			"Reports contain the URL and are often shared, so leave these out. The protocol does not use them.")
 	}
 	if wrong {
 		return nil, cli.WithHint(fmt.Sprintf("%s %q is not the URL of a node", flag, text),

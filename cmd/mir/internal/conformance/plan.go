@@ -59,7 +59,7 @@ func (r *conformanceRun) plan(target conformanceTarget) (*conformancePlan, error
 	}
 	if len(p.chosen) == 0 {
 		return nil, cli.WithHint(fmt.Sprintf("none of the selected cases fits %s", p.target),
-			fmt.Sprintf("It takes cases of the kind %s; `mir conformance list --only kind=%s` shows them.",
+			fmt.Sprintf("It accepts cases of the kind %s; `mir conformance list --only kind=%s` shows them.",
 				strings.Join(cli.Words(target.kinds()), " and "), target.kinds()[0]))
 	}
 	if err := checkCases(p.chosen); err != nil {
@@ -142,9 +142,9 @@ var offerHints = map[cases.Need]string{
 	cases.NeedPeer:      "only with --cluster of 2 nodes or more: the suite's peers must be among peers.domains",
 	cases.NeedFaults:    "only with --cluster: the suite kills and isolates nodes",
 	cases.NeedAddresses: "nodes on a loopback address of a Linux machine",
-	cases.NeedAccounts:  "only with --cluster, of nodes that have the settings accounts.*: people may log in, a choice",
-	cases.NeedPartners: "only with --cluster, of nodes that have the setting issuers.tiers: organisations and events, " +
-		"a choice",
+	cases.NeedAccounts:  "only with --cluster, and nodes that have the accounts.* settings: accounts are optional",
+	cases.NeedPartners: "only with --cluster, and nodes that have the issuers.tiers setting: organisations and " +
+		"events are optional",
 	cases.NeedPrivateAddresses: "add --" + privateAddressesFlag + ". " + privateAddressesRisk,
 }
 

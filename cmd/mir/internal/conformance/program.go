@@ -160,7 +160,7 @@ func (r *conformanceRun) draftVectors() ([]cases.Case, error) {
 	for i := range read {
 		folders[read[i].Requirement.Section] = true
 	}
-	cli.Note(r.cmd, "%s from %s in %s; --only '*/draft-*' selects only them.", cli.Plural(len(read), "case"),
+	cli.Note(r.cmd, "%s from %s in %s; --only '*/draft-*' selects only these.", cli.Plural(len(read), "case"),
 		cli.Plural(len(folders), "vector"), r.vectors)
 	return read, nil
 }

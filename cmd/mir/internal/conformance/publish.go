@@ -25,12 +25,12 @@ func newPublishCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "publish --domain DOMAIN --out DIR",
 		Short: "Write the records to publish under your own domain, so that --static can test any node",
-		Long: "Writes DIR/zone.txt, the TXT records for the domain's zone, and for each name below the domain " +
-			"DIR/NAME/.well-known/mir.json, the document that\n" +
-			"its HTTPS server must serve as application/json. DIR must be empty or not exist. Add addresses for the " +
-			"names, publish all of it, and run\n\n" + "  mir conformance --node URL --domain DOMAIN --static\n\n" +
-			"The keys are derived from --seed: everyone who knows the seed can sign with them, so use the names for " +
-			"nothing else.",
+		Long: "Writes DIR/zone.txt, the TXT records for the domain's zone, and for each name below the domain\n" +
+			"DIR/NAME/.well-known/mir.json, the document that its HTTPS server must serve as application/json.\n" +
+			"DIR must be empty or not exist. Add addresses for the names, publish all of it, and run\n\n" +
+			"  mir conformance --node URL --domain DOMAIN --static\n\n" +
+			"The keys are derived from --seed: everyone who knows the seed can sign with them, so use the names\n" +
+			"for nothing else.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			suffix, err := protocol.ParseDomain(domain)
@@ -38,7 +38,7 @@ func newPublishCommand() *cobra.Command {
 				return cli.WithHint(fmt.Sprintf("--domain %q: %v", domain, err), "Give a domain of your own, such as "+
 					"conformance.example.com.")
 			}
-			err = checkEmpty(dir, "Name a new folder: this one may contain published files of another seed.")
+			err = checkEmpty(dir, "Name a new folder, because this one may contain published files from another seed.")
 			if err != nil {
 				return err
 			}
@@ -55,9 +55,9 @@ func newPublishCommand() *cobra.Command {
 				filepath.Join(dir, "zone.txt"), filepath.Join(dir, "NAME", ".well-known", "mir.json"))
 		},
 	}
-	cmd.Flags().StringVar(&domain, "domain", "", "the domain above the names (required)")
+	cmd.Flags().StringVar(&domain, "domain", "", "the parent domain of the names (required)")
 	cmd.Flags().StringVar(&dir, "out", "", "the folder to write (required)")
-	cmd.Flags().StringVar(&seed, "seed", vectors.DefaultSeed, "seed of the keys; the run needs the same; "+
+	cmd.Flags().StringVar(&seed, "seed", vectors.DefaultSeed, "seed of the keys, which the run must use too; "+
 		randomSeed+": a random one, which is printed")
 	cli.RequireFlags(cmd, "domain", "out")
 	return cmd

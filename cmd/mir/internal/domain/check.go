@@ -26,11 +26,11 @@ func newDomainCheckCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check DOMAIN",
 		Short: "Check what a domain publishes, and print the exact record or document that fixes a mistake",
-		Long: "Reads a domain's keys from DNS and from its well-known document like every verifier, and checks names " +
-			"at which keys are often published by\n" +
-			"mistake. Each finding is a pass, a warning or a failure, with the record or document that fixes it.\n\n" +
-			"Exit code 0: pass, or warn: claims verify, though perhaps by one channel alone. 1: something is wrong. " +
-			"3: no answer, and so no result.",
+		Long: "Reads a domain's keys from DNS and from its well-known document as every verifier does, and checks\n" +
+			"names at which keys are often published by mistake. Each finding is a pass, a warning or a failure,\n" +
+			"with the record or document that fixes it.\n\n" +
+			"Exit code 0: pass, or warn: claims verify, though perhaps through only one channel. 1: something is\n" +
+			"wrong. 3: no answer, and so no result.",
 		Example: "  mir domain check shop.example.com\n  mir domain check shop.example.com --key .mir/key.pem " +
 			"--wait 10m",
 		Args: cobra.ExactArgs(1),
@@ -60,7 +60,7 @@ func newDomainCheckCommand() *cobra.Command {
 			return cli.Finish(cmd, end, result, result.page)
 		},
 	}
-	cmd.Flags().StringVar(&key, "key", "", "is this key published? Its 43 characters, or a PEM file")
+	cmd.Flags().StringVar(&key, "key", "", "check that this key is published; give its 43 characters, or a PEM file")
 	keyfile.AddPassphraseFileFlag(cmd)
 	cmd.Flags().DurationVar(&wait, "wait", 0,
 		"repeat until both channels answer and nothing is wrong, for up to this long, such as 10m")

@@ -52,7 +52,7 @@ func (c *domainCheck) keyFacts(report *discovery.Report, facts []client.KeyFacts
 			add(discovery.Fail, "mir key new\nmir key publish "+c.domain,
 				"%s was revoked at %s, so nodes refuse new claims with it", name, revoked)
 		case published:
-			add(discovery.Warn, "remove it, because verifiers that ask no node still accept it",
+			add(discovery.Warn, "remove it, because verifiers that do not ask a node still accept it",
 				"%s was revoked at %s, but it is still published", name, revoked)
 		default:
 			add(discovery.Pass, "", "%s was revoked at %s", name, revoked)
@@ -60,7 +60,8 @@ func (c *domainCheck) keyFacts(report *discovery.Report, facts []client.KeyFacts
 		switch {
 		case !published || !f.RevokedAt.IsZero():
 		case len(f.Continues) > 0:
-			add(discovery.Pass, "", "%s continues earlier keys, first seen on %s", name, cli.FormatDate(f.LinkedSince))
+			add(discovery.Pass, "",
+				"%s continues earlier keys, and was first seen on %s", name, cli.FormatDate(f.LinkedSince))
 		case !f.FirstSeen.IsZero():
 			add(discovery.Pass, "", "%s was first seen on %s, with no link to earlier keys", name,
 				cli.FormatDate(f.FirstSeen))

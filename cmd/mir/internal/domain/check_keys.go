@@ -86,7 +86,8 @@ func (c *domainCheck) lifetimes(report *discovery.Report) []finding {
 			f.Message = fmt.Sprintf("the %s is %v: caches expire at once, so verification depends on your servers "+
 				"being up", one.what, ttl)
 		case ttl > longLife:
-			f.Message = fmt.Sprintf("the %s is %v: a new key is seen late, and a withdrawn one stays trusted for long",
+			f.Message = fmt.Sprintf(
+				"the %s is %v: a new key is seen late, and a withdrawn one stays trusted for a long time",
 				one.what, ttl)
 		default:
 			f.Level, f.Fix, f.Message = discovery.Pass, "", fmt.Sprintf("the %s is %v", one.what, ttl)
@@ -165,7 +166,7 @@ func (c *domainCheck) closedNetwork(report *discovery.Report) []finding {
 	}
 	return []finding{{Finding: discovery.Finding{Level: discovery.Warn,
 		Message: fmt.Sprintf(
-			"names under .%s exist only in closed networks, and no resolver of one was given. Did you mean a "+
+			"names under .%s exist only in closed networks, and you did not name a resolver for one. Did you mean a "+
 				"cluster?", top),
 		Fix: `eval "$(mir cluster env --dir DIR)"`}}}
 }

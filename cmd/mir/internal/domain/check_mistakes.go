@@ -85,7 +85,7 @@ func bytesMistake(raw []byte, form string) (mistake, bool) {
 	if key, err := x509.ParsePKIXPublicKey(raw); err == nil {
 		public, ok := key.(ed25519.PublicKey)
 		if !ok || protocol.CheckPublicKey(public) != nil {
-			return mistake{what: "it is a public key of another kind than Ed25519", useless: true}, true
+			return mistake{what: "it is a public key, but not an Ed25519 key", useless: true}, true
 		}
 		return mistake{
 			what: "it is the key in DER form (as in a PEM file); the 32 raw bytes are needed",

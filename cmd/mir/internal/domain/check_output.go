@@ -101,7 +101,7 @@ func (c *domainCheck) forProgram(
 	switch {
 	case f.Level == discovery.Fail && isOutage(f, report):
 		if silentResolver.MatchString(f.Message) {
-			f.Fix = "does this resolver run? --resolver udp://ADDR:53 names another (env MIR_RESOLVERS). If it does, " +
+			f.Fix = "is this resolver running? --resolver udp://ADDR:53 names another (env MIR_RESOLVERS). If it is, " +
 				"repair the domain's name server"
 		}
 		by := ""
@@ -146,9 +146,9 @@ func withoutPlaceholders(f discovery.Finding, report *discovery.Report, addition
 		f.Fix = "answer 200, with Content-Type: application/json and the document of\nmir key publish --format " +
 			"well-known " + report.Domain
 	case f.Channel == "" && report.Missing && known:
-		f.Fix = "is the name spelt right, and registered?"
+		f.Fix = "is the name spelt correctly, and registered?"
 	case f.Channel == "" && report.Missing:
-		f.Fix = "is the name spelt right, and registered? Then publish a key:\nmir key new\nmir key publish " +
+		f.Fix = "is the name spelt correctly, and registered? Then publish a key:\nmir key new\nmir key publish " +
 			report.Domain
 	case f.Channel == "" && !known:
 		f.Fix = "mir key new\nmir key publish " + report.Domain

@@ -181,7 +181,7 @@ func newKeyRevokeCommand() *cobra.Command {
 func newKeyCompromisedCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "compromised DOMAIN --stolen KEY --since TIME [--key FILE]",
-		Short: "Report since when somebody else may have had a key",
+		Short: "Report the time from which somebody else may have had a key",
 		Long: "Signs a notice with a key that the domain publishes, and submits it to a node. The notice removes no\n" +
 			"claim and does not revoke the key. If the signing key continues the stolen one (see `mir key rotate`),\n" +
 			"claims that were logged after the time are flagged. To correct the time, run the command again.",
@@ -220,7 +220,7 @@ func runKeyCompromised(cmd *cobra.Command, name string) (err error) {
 		return err
 	}
 	if protocol.Fingerprint(key.Public().(ed25519.PublicKey)) == draft.Compromised {
-		return cli.WithHint("--key is the stolen key, whose notice could just as well come from the thief",
+		return cli.WithHint("--key is the stolen key, so the notice could just as well come from the thief",
 			"Publish a new key, and name its file with --key.")
 	}
 	return declare(cmd, func(network protocol.Network) (protocol.Declaration, error) {

@@ -20,7 +20,7 @@ func newKeyPassphraseCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "passphrase FILE [--remove]",
 		Short: "Encrypt a private key with a passphrase, change the passphrase, or remove it",
-		Long: "Encrypts the private key in FILE with a passphrase that is asked on the terminal, or decrypts it.\n" +
+		Long: "Encrypts the private key in FILE with a passphrase that you type at the terminal, or decrypts it.\n" +
 			"The key itself and its signatures stay the same. The file is replaced atomically, and only its\n" +
 			"owner can read it. Copies of the file stay unchanged.",
 		Example: "  mir key passphrase .mir/issuer-key.pem\n  mir key passphrase .mir/issuer-key.pem --remove",
@@ -30,7 +30,7 @@ func newKeyPassphraseCommand() *cobra.Command {
 	cmd.Flags().BoolVar(&remove, "remove", false, "store the key without a passphrase")
 	keyfile.AddPassphraseFileFlag(cmd)
 	cmd.Flags().String(flagNewPassphraseFile, "",
-		"file whose first line is the new passphrase (default: asked on the terminal)")
+		"file whose first line is the new passphrase (default: prompt for it)")
 	cmd.MarkFlagsMutuallyExclusive("remove", flagNewPassphraseFile)
 	return cmd
 }
@@ -81,7 +81,7 @@ func keyAlone(path string) error {
 	for _, block := range blocks {
 		switch {
 		case block.Type == pemfile.OpenSSHType:
-			return cli.WithHint(path+" is a key of OpenSSH, which could not read it afterwards",
+			return cli.WithHint(path+" is an OpenSSH key, and OpenSSH could not read it after this change",
 				"Change its passphrase with: ssh-keygen -p -f "+cli.ShellQuote(path))
 		case strings.HasSuffix(block.Type, keyfile.PlainKeyBlock):
 			keys++

@@ -34,7 +34,7 @@ func newKeyPublishCommand() *cobra.Command {
 		Use:   "publish DOMAIN [--key FILE]",
 		Short: "Print what to publish for a key: the DNS record, the mir.json document, or both",
 		Long: "Prints the exact TXT record and the exact mir.json document that publish a domain's key. One of them\n" +
-			"is enough, both are better. Nothing is sent: add the record to your DNS, and the document to your\n" +
+			"is enough, but both are better. Nothing is sent: add the record to your DNS, and the document to your\n" +
 			"web server.",
 		Example: `  mir key publish shop.example.com
   mir key publish shop.example.com --format dns >> zone.db
@@ -42,7 +42,7 @@ func newKeyPublishCommand() *cobra.Command {
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 && flags.domain != "" && args[0] != flags.domain {
-				return fmt.Errorf("two domains, %q and --domain %q: name one", args[0], flags.domain)
+				return fmt.Errorf("two domains were given, %q and --domain %q: name only one", args[0], flags.domain)
 			}
 			if len(args) > 0 {
 				flags.domain = args[0]
@@ -57,7 +57,8 @@ func newKeyPublishCommand() *cobra.Command {
 	f.StringVar(&flags.created, "created", "", "when the key was created, for mir.json (default: now)")
 	f.StringVar(&flags.expires, "expires", "", "when the key's validity ends, or its last day, for mir.json (default: no end)")
 	f.StringVar(&flags.merge, "merge", "", "keep the keys of this mir.json in the new document")
-	f.StringVar(&flags.remove, "remove", "", "leave this key of --merge out, such as a stolen one: its file, or its \"pub\"")
+	f.StringVar(&flags.remove, "remove", "",
+		"leave this key out of the --merge document, for example if it was stolen; give its file or its \"pub\"")
 	keyfile.AddPassphraseFileFlag(cmd)
 	return cmd
 }
@@ -132,9 +133,11 @@ func newDNSPublication(domain, value string) *dnsPublication {
 // print writes the record and document to out, and instructions to talk.
 func (p publication) print(out, talk io.Writer) {
 	if p.DNS != nil {
-		fmt.Fprintf(talk, "DNS: add this record. In a zone file it is the line below; in a form it is\n"+
-			"  type   %s\n  name   %s   (a form that adds the zone's name itself wants %s)\n  value  %s\n  TTL    "+
-			"%d\n\n",
+		fmt.Fprintf(talk, "DNS: add this record. For a zone file, use the line below. In a web form, enter:\n"+
+			"  type   %s\n"+
+			"  name   %s   (or %s, if the form adds the zone's name itself)\n"+
+			"  value  %s\n"+
+			"  TTL    %d\n\n",
 			p.DNS.Type, p.DNS.Name, shortNames(p.Domain), p.DNS.Value, p.DNS.TTL)
 		fmt.Fprintln(out, p.DNS.ZoneFile)
 	}
@@ -179,7 +182,8 @@ func keyDocument(cmd *cobra.Command, key protocol.DomainKey, flags publishFlags)
 		}
 		gone := func(k protocol.DomainKey) bool { return k.Public.Equal(public) }
 		if !slices.ContainsFunc(document.Keys, gone) || gone(key) {
-			return nil, fmt.Errorf("--remove %s: it must be in the document of --merge, and not --key", flags.remove)
+			return nil, fmt.Errorf(
+				"--remove %s: the key must be in the --merge document, and must differ from --key", flags.remove)
 		}
 		document.Keys = slices.DeleteFunc(document.Keys, gone)
 	}

@@ -23,7 +23,7 @@ func newKeyRotateCommand() *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 		RunE:    func(cmd *cobra.Command, args []string) error { return runKeyRotate(cmd, args[0]) },
 	}
-	cmd.Flags().String("key", keyfile.DefaultFile, "PEM file of the present private key")
+	cmd.Flags().String("key", keyfile.DefaultFile, "PEM file of the current private key")
 	cmd.Flags().String("out", "", "file to write the new key to")
 	cli.RequireFlags(cmd, "out")
 	addDeclarationFlags(cmd, "link")

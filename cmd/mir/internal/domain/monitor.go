@@ -63,7 +63,7 @@ func newKeyMonitorCommand() *cobra.Command {
 	f.StringArray(cli.FlagNode, nil,
 		"URL of a node to ask; may be repeated (env "+cli.EnvNode+", comma-separated; default "+cli.DefaultNode+")")
 	f.StringArrayVar(&flags.expect, "expect", nil,
-		"file of your keys, also retired ones: a mir.json, a map of names to entries, or a PEM file;\n"+
+		"file with your keys, including retired ones: a mir.json, a map of names to entries, or a PEM file;\n"+
 			"may be repeated")
 	f.StringArrayVar(&flags.fingerprints, "fingerprint", nil, "fingerprint of one of your keys; may be repeated")
 	f.StringVar(&flags.since, "since", "",

@@ -117,8 +117,8 @@ func (r *monitorResult) conclude() {
 }
 
 // neverSeen is the warning if no node that answered knows any key of the domain.
-const neverSeen = "no node has seen a key of this domain: is the name right? " +
-	"Nodes observe a domain after its first claim"
+const neverSeen = "no node has seen a key of this domain: is the name right? Nodes only observe a domain after its " +
+	"first claim"
 
 // exit returns the command's exit. The result has been printed already.
 func (r *monitorResult) exit() error {
@@ -189,10 +189,11 @@ func (r *monitorResult) page(out io.Writer) *cli.Page {
 	page.Text(page.Bold(fmt.Sprintf("%s: %s, %s of yours seen; %d of %s answered", r.Domain,
 		cli.Plural(len(r.Strange), "strange key"), cli.Plural(r.Own, "key"), asked, cli.Plural(len(r.Nodes), "node"))))
 	if len(r.Strange) > 0 {
-		page.Text("  If the key is yours, name it with --expect or --fingerprint. If not, somebody could publish in " +
-			"your name: check who can change your DNS\n" +
-			"  zone and your web server, remove the key, and warn those who rely on your claims: what it signed " +
-			"is not yours.")
+		page.Text("  If the key is yours, name it with --expect or --fingerprint. If not, somebody was able to " +
+			"publish in your\n" +
+			"  name. Check who can change your DNS zone and your web server, and remove the key. Warn those who " +
+			"rely\n" +
+			"  on your claims that anything it signed is not yours.")
 	}
 	return page
 }
@@ -212,7 +213,7 @@ func (s *keyFinding) line() string {
 	text := fmt.Sprintf("%s saw it in %s from %s to %s", s.Observer, strings.Join(where, " and "),
 		s.FirstSeen.Format(time.RFC3339), s.LastSeen.Format(time.RFC3339))
 	if s.Gone {
-		text += ", and not after"
+		text += ", but not since"
 	}
 	if s.Check == checkUnable {
 		text += "; not verified: " + s.Why

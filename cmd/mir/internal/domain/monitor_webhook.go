@@ -52,7 +52,7 @@ type erasureBody struct {
 func newWebhook(text string, cfg discovery.Config) (*webhook, error) {
 	u, err := url.Parse(text)
 	if err != nil || u.Scheme != "https" || u.Host == "" || u.User != nil {
-		return nil, fmt.Errorf("--webhook %q: give an https:// URL without user and password", text)
+		return nil, fmt.Errorf("--webhook %q: give an https:// URL without a user name or password", text)
 	}
 	client, err := discovery.NewHTTPClient(cfg)
 	if err != nil {

@@ -55,7 +55,7 @@ func dryRun(cmd *cobra.Command, list *claim.SentEvents) error {
 	case refused > 0:
 		return cli.Rejected(nil)
 	}
-	return nil
+	return list.CheckChoice()
 }
 
 // foreseen returns why every node would refuse an event's type or time, or nil.

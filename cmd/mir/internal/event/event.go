@@ -16,7 +16,7 @@ import (
 
 // NewCommand returns `mir events`.
 func NewCommand() *cobra.Command {
-	return cli.Group("events", "Send events of your users, which the issuer's home signs for your domain",
+	return cli.Group("events", "Send your users' events, which the issuer's home signs for your domain",
 		newSendCommand(), newListCommand(), newShowCommand(), log.NewEventVerifyCommand())
 }
 
@@ -52,8 +52,8 @@ func newListCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().String("type", "", "events of this type, such as transaction.completed")
-	cmd.Flags().String("after", "", "events that happened later, like 2026-02-16T15:30:00Z or 2026-02-16")
-	cmd.Flags().String("before", "", "events that happened earlier")
+	cmd.Flags().String("after", "", "events after this time, such as 2026-02-16T15:30:00Z or 2026-02-16")
+	cmd.Flags().String("before", "", "events before this time")
 	list.AddFlags(cmd)
 	issuer.AddHomeFlags(cmd)
 	return cmd
@@ -63,7 +63,7 @@ func rows(page *client.ClaimPage) (rows [][]string, next string, err error) {
 	for _, stored := range page.Claims {
 		claim, err := protocol.ParseClaim(stored.Claim)
 		if err != nil {
-			return nil, "", cli.WrongAnswer("%q is no claim: %w", stored.ClaimID, err)
+			return nil, "", cli.WrongAnswer("%q is not a claim: %w", stored.ClaimID, err)
 		}
 		kind := claim.Type
 		if stored.Private {

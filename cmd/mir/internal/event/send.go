@@ -21,22 +21,20 @@ func newSendCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "send [FILE|-]",
 		Short: "Send a list of events: CSV, an Excel workbook, or JSON",
-		Long: "Sends events to the issuer's home, which signs them for the issuer's domain and keeps them as claims. " +
-			"The node does not store the IDs.\nSending an event again is harmless: it makes no second claim.\n\n" +
-			"The list is CSV or an Excel workbook (.xlsx) with the columns userExternalId, eventType and occurredAt, " +
-			"or JSON objects with these members.\n" +
-			"--columns says what the list calls them, and other columns are not sent. For an export from Shopify, " +
-			"WooCommerce, Stripe, PayPal, Square\n" +
-			"or Magento, the command proposes the options. If the rows differ in their status, choose them with " +
-			"--status. A claim is permanent, so\n" +
-			"check a new export with --dry-run first. docs/lists.md describes all the rules.\n\n" +
+		Long: "Sends events to the issuer's home, which signs them for the issuer's domain and keeps them as\n" +
+			"claims. The node does not store the IDs. Sending an event again is harmless: it does not create a\n" +
+			"second claim.\n\n" +
+			"The list is CSV or an Excel workbook (.xlsx) with the columns userExternalId, eventType and\n" +
+			"occurredAt, or JSON objects with these members. --columns says what the list calls them, and other\n" +
+			"columns are not sent. For an export from Shopify, WooCommerce, Stripe, PayPal, Square or Magento,\n" +
+			"the command proposes the options. If the rows differ in their status, choose them with --status. A\n" +
+			"claim is permanent, so check a new export with --dry-run first. docs/lists.md describes all the\n" +
+			"rules.\n\n" +
 			"Guests, totals, further line items of an order, and events that the node has erased are left out.\n" +
-			"Refused events are listed at the end. With --json " +
-			"the output has one result a line, in\n" +
-			"order, with the receipt. The exit code is 1 if an event was refused, or the whole request, " +
-			"as with a revoked API key, a missing\n" +
-			"scope or an unpublished signing key: correct that first. It is 3 if the node could not process all " +
-			"now: send the list again.",
+			"Refused events are listed at the end. With --json the output has one result per line, in order, with\n" +
+			"the receipt. The exit code is 1 if an event was refused, or the whole request, as with a revoked API\n" +
+			"key, a missing scope or an unpublished signing key: correct that first. It is 3 if the node could\n" +
+			"not process all events now: send the list again.",
 		Example: "  mir events send events.csv\n" +
 			"  mir events send --type transaction.completed --columns user=Kunde,timestamp=Datum --time-zone Europe/Berlin " +
 			"export.csv\n" +
@@ -138,10 +136,10 @@ func (s *sending) run(retryFor time.Duration) error {
 	case s.refused > 0:
 		return cli.Rejected(nil)
 	}
-	return nil
+	return s.list.CheckChoice()
 }
 
-const sendAgain = ". Send the list again: events that are known already make no second claim"
+const sendAgain = ". Send the list again: events that are already known do not create a second claim"
 
 // stop ends the messages of a list that err has ended, and returns err.
 func (s *sending) stop(err error) error {
@@ -241,7 +239,7 @@ func (s *sending) explain(event *claim.SentEvent, r *client.BatchResult) {
 }
 
 func (s *sending) summary(seconds float64) string {
-	return fmt.Sprintf("%s: %d new, %d known already, %d refused, %d not processed (%.0f/s)",
+	return fmt.Sprintf("%s: %d new, %d already known, %d refused, %d not processed (%.0f/s)",
 		cli.Plural(s.done-s.ordinary-s.left, "event"), s.made, s.known, s.refused, s.waiting, float64(s.done)/seconds)
 }
 

@@ -32,7 +32,8 @@ func follow(cmd *cobra.Command, argument string, q client.FeedQuery, count uint)
 		return err
 	}
 	if record.Issuer.Home == node.Base.Hostname() {
-		cli.Note(cmd, "This node is the issuer's home. To hear of what the home itself does, name another node with --node.")
+		cli.Note(cmd, "This node is the issuer's home. To be alerted to what the home itself does, name another node "+
+			"with --node.")
 	}
 	for cursor, answered := cmp.Or(q.Cursor, "now"), false; ; answered = true {
 		page, _, err := cli.Get[client.FeedPage](node, "/issuers/"+issuer+"/alerts?cursor="+url.QueryEscape(cursor))

@@ -31,10 +31,11 @@ func NewWatchCommand() *cobra.Command {
 	cmd := issuer.AtHomeOfKey(&cobra.Command{
 		Use:   "watch",
 		Short: "Show claims, keys, assertions and forks that concern your issuer, as they happen",
-		Long: "Prints a line for each event until it is interrupted, each once, also over restarts of the node. A line\n" +
-			"begins with the event's ID, which --cursor takes. The API key needs the scope audit or manage.\n\n" +
-			"With --issuer, it follows that issuer's new signing keys and revocations at any node, and needs no API key.\n" +
-			"Name a node other than the home with --node, so that the alerts do not depend on the home.",
+		Long: "Prints a line for each event until it is interrupted, and prints each event once, even if the node\n" +
+			"restarts. A line begins with the event's ID, which --cursor takes. The API key needs the scope audit\n" +
+			"or manage.\n\n" +
+			"With --issuer, it follows that issuer's new signing keys and revocations at any node, and needs no\n" +
+			"API key. Name a node other than the home with --node, so that the alerts do not depend on the home.",
 		Example: "  mir watch --alerts\n  mir watch --issuer issuer_0f5c… --node https://other-node.example",
 	}, func(cmd *cobra.Command, home *cli.Client, _ []string) error { return watch(cmd, home, q, count) })
 	atHome := cmd.RunE
@@ -47,9 +48,9 @@ func NewWatchCommand() *cobra.Command {
 	cmd.Flags().String(issuer.FlagIssuer, "", "follow the signing keys and revocations of the issuer with this ID, at any node")
 	addFilterFlags(cmd, &q)
 	cmd.Flags().StringVar(&q.Cursor, "cursor", "",
-		"begin behind the event with this ID; 0: with the oldest that is kept")
-	cmd.Flags().StringVar(&q.Subject, "subject", "", "your domain's claims about this subject alone")
-	cmd.Flags().UintVar(&count, "count", 0, "end after so many events")
+		"start after the event with this ID; 0 starts with the oldest event that is kept")
+	cmd.Flags().StringVar(&q.Subject, "subject", "", "show only your domain's claims about this subject")
+	cmd.Flags().UintVar(&count, "count", 0, "exit after this many events")
 	cmd.MarkFlagsMutuallyExclusive(issuer.FlagIssuer, "subject")
 	cmd.MarkFlagsMutuallyExclusive(issuer.FlagIssuer, cli.FlagAPIKeyFile)
 	cmd.AddCommand(

@@ -27,12 +27,12 @@ func NewWebhookCommand() *cobra.Command {
 	}, func(cmd *cobra.Command, home *cli.Client, args []string) error {
 		request := map[string]any{"url": args[0], "types": q.Types, "alerts": q.Alerts}
 		return cli.Show(home, http.MethodPost, "/webhooks", request, func(w *client.Webhook) error {
-			cli.Note(cmd, "Added %s. Its secret is shown this once:", cli.Printable(w.ID))
+			cli.Note(cmd, "Added %s. Its secret is only shown once:", cli.Printable(w.ID))
 			return cli.Print(cmd, "%s\n", w.Secret)
 		})
 	})
 	addFilterFlags(add, &q)
-	return cli.Group("webhook", "Have the events of `mir watch` sent to your server", add,
+	return cli.Group("webhook", "Send the events of `mir watch` to your server", add,
 		issuer.AtHomeOfKey(&cobra.Command{Use: "list", Short: "List the webhooks and their latest failures"}, listWebhooks),
 		issuer.AtHomeOfKey(&cobra.Command{
 			Use: "enable WEBHOOK-ID", Short: "Resume a webhook that the node has disabled", Args: cobra.ExactArgs(1),
@@ -47,7 +47,7 @@ func NewWebhookCommand() *cobra.Command {
 func changeWebhook(method, suffix, done string) func(*cobra.Command, *cli.Client, []string) error {
 	return func(cmd *cobra.Command, home *cli.Client, args []string) error {
 		if !strings.HasPrefix(args[0], "hook_") {
-			return cli.WithHint("the ID of a webhook begins with hook_", "`mir webhook list` has them.")
+			return cli.WithHint("the ID of a webhook begins with hook_", "`mir webhook list` shows the IDs.")
 		}
 		return cli.Show(home, method, "/webhooks/"+url.PathEscape(args[0])+suffix, nil,
 			func(*struct{}) error { return cli.Print(cmd, "%s: %s\n", done, args[0]) })

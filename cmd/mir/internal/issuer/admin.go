@@ -66,10 +66,9 @@ func newAdminNewCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "new NAME",
 		Short: "Create an issuer, and its first API key",
-		Long: "Creates an issuer on the node, and an API key with all permissions for it. The key is shown only now, " +
-			"and not stored: give both to the\n" +
-			"organisation over a secure channel. It creates its own signing key, which you never see: `mir issuer " +
-			"new`.",
+		Long: "Creates an issuer on the node, and an API key with all permissions for it. The key is shown only\n" +
+			"once, and is not stored. Give the ID and the key to the organisation over a secure channel. The\n" +
+			"organisation then uses `mir issuer new` to create its own signing key, which you never see.",
 		Example: "  mir admin issuer new \"Example News\"\n  mir admin issuer new \"Example News\" --api-key-file " +
 			".mir/api-key",
 		Args: cobra.ArbitraryArgs,
@@ -121,7 +120,7 @@ func issuerName(cmd *cobra.Command, flag string, args []string) (string, error) 
 	named := cmd.Flags().Changed("name")
 	switch {
 	case len(args) > 1:
-		return "", cli.WithHint("the name is one argument, and these are "+strconv.Itoa(len(args)),
+		return "", cli.WithHint("the name must be one argument, but you gave "+strconv.Itoa(len(args)),
 			"Put it in quotes: mir admin issuer new "+cli.ShellQuote(strings.Join(args, " ")))
 	case named && len(args) == 1:
 		return "", errors.New("the name is given twice: as an argument, and with --name")
@@ -156,7 +155,7 @@ func newAdminListCommand() *cobra.Command {
 				func(page *client.HostedIssuerPage) error { return printIssuers(cmd, page) })
 		},
 	}
-	cmd.Flags().IntVar(&limit, "limit", 0, "issuers a page (default: the node's)")
+	cmd.Flags().IntVar(&limit, "limit", 0, "issuers per page (default: the node's page size)")
 	cmd.Flags().StringVar(&after, "after", "", "continue after this issuer")
 	cli.AddOperatorFlag(cmd)
 	return cmd
@@ -249,10 +248,10 @@ func newAdminStatusCommand() *cobra.Command {
 		Short: "Restrict, suspend or reinstate an issuer",
 		Long: "RESTRICTED  under review: it may only deny files, and revoke assertions\n" +
 			"SUSPENDED   it may only revoke\n" +
-			"VERIFIED    ends either, for an issuer that was verified before; no other issuer can be made VERIFIED " +
-			"by hand\n" + "UNVERIFIED  ends either, and removes a verification\n\n" +
-			"Earlier assertions stay unchanged. The badge is public. The reason stays on this node, and is shown to " +
-			"the issuer when it is refused something.",
+			"VERIFIED    reinstates an issuer that was verified before; no other can be made VERIFIED by hand\n" +
+			"UNVERIFIED  reinstates an issuer, and removes its verification\n\n" +
+			"Earlier assertions stay unchanged. The badge is public. The reason stays on this node, and is shown\n" +
+			"to the issuer when one of its requests is refused.",
 		Example: "  mir admin issuer status issuer_0f5c… SUSPENDED --reason \"key stolen, says its owner\"",
 		Args:    cobra.ExactArgs(2),
 	}, func(args []string) (string, string, any, error) {
@@ -315,7 +314,7 @@ func newAdminRecheckCommand() *cobra.Command {
 				func(found *client.DomainCheck) error { return printCheck(cmd, found) })
 			refused, ok := errors.AsType[*cli.Fault](err)
 			if ok && strings.Contains(refused.Message, "no verified domain") {
-				refused.Hint = "The issuer proves that a domain is its own: mir issuer verify-domain DOMAIN"
+				refused.Hint = "The issuer can verify a domain with: mir issuer verify-domain DOMAIN"
 			}
 			return err
 		},

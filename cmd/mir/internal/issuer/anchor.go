@@ -78,8 +78,8 @@ func newKeyEndorseCommand() *cobra.Command {
 		Short: "Anchor another signing key by endorsing it with an anchored one",
 		Long: "Signs a statement that another of the issuer's keys speaks for its domain too. This anchors an ES256\n" +
 			"key, or a colleague's, without a change to DNS. The key that signs must be anchored itself.\n\n" +
-			"Get the fingerprint from the key's holder, not from the node: an endorsed key can revoke your assertions.\n" +
-			"The first eight digits are not enough. To end an endorsement, revoke the endorsed key.\n" +
+			"Get the fingerprint from the key's holder, not from the node: an endorsed key can revoke your\n" +
+			"assertions. The first eight digits are not enough. To end an endorsement, revoke the endorsed key.\n" +
 			"Any node accepts an endorsement, and no API key is needed.",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -153,7 +153,8 @@ func endorseNewKey(cmd *cobra.Command, id *Identity, home *cli.Client, added str
 		err = endorseWithOwnKey(cmd, id, home, added)
 	}
 	if err == nil {
-		cli.Note(cmd, "The previous key has endorsed the new one. Keep the published key in DNS: the endorsement rests on it.")
+		cli.Note(cmd,
+			"The previous key has endorsed the new one. Keep the published key in DNS: the endorsement depends on it.")
 		return
 	}
 	cause, _, _ := strings.Cut(err.Error(), "\n") // without the hint

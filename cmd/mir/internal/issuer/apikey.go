@@ -27,7 +27,7 @@ func newAPIKeyCommand() *cobra.Command {
 		Short: "Revoke an API key: it is refused from now on",
 		Args:  cobra.ExactArgs(1),
 	}, atHome, AddIssuerFlags)
-	revoke.Flags().Bool(flagYes, false, "also the last one that may manage the issuer")
+	revoke.Flags().Bool(flagYes, false, "revoke it even if it is the last API key that can manage the issuer")
 	return cli.Group("api-key", "Create, list, replace and revoke the issuer's API keys",
 		newAPIKeyNewCommand(&cobra.Command{
 			Use:   "new --label TEXT",
@@ -61,7 +61,7 @@ func checkFree(path string) error {
 		return err
 	}
 	if cli.Exists(path) {
-		return cli.WithHint(path+" exists, and a secret is never overwritten",
+		return cli.WithHint(path+" already exists, and a secret is never overwritten",
 			"Name another file, or move this one away.")
 	}
 	return nil
@@ -77,7 +77,7 @@ func saveKey(cmd *cobra.Command, key, file string) error {
 		cli.Note(cmd, "warning: the key was created but could not be saved: revoke it")
 	}
 	if errors.Is(err, fs.ErrExist) {
-		return cli.WithHint(file+" exists, and a secret is never overwritten", "Name another file.")
+		return cli.WithHint(file+" already exists, and a secret is never overwritten", "Name another file.")
 	}
 	return err
 }
@@ -120,9 +120,9 @@ func printAPIKeys(cmd *cobra.Command, keys []client.APIKey) error {
 // URL: proxies and servers log those.
 func apiKeyPath(issuer, id string) (string, error) {
 	if secret.HasAPIKey(id) {
-		return "", cli.WithHint("this is an API key, and not its ID",
-			"The ID begins with key_: `mir issuer api-key list` shows it, and to the operator `mir admin issuer "+
-				"show`. The key may stand in your shell's history now.")
+		return "", cli.WithHint("this is an API key, not the key's ID",
+			"The ID begins with key_. `mir issuer api-key list` shows it, and the operator can use `mir admin issuer "+
+				"show`. The key may now be in your shell's history.")
 	}
 	return issuer + "/api-keys/" + url.PathEscape(id), nil
 }
@@ -156,7 +156,7 @@ func newAPIKeyNewCommand(cmd *cobra.Command, connect connection, addFlags func(*
 		return printNewKey(cmd, made, raw, out)
 	}
 	addFlags(cmd)
-	cmd.Flags().StringVar(&draft.Label, "label", "", "what it is for, to tell it from the others")
+	cmd.Flags().StringVar(&draft.Label, "label", "", "what the key is for, so that you can tell it from the others")
 	cmd.Flags().StringSliceVar(&draft.Scopes, "scope", nil,
 		"what it may do: lookup (many at once), write (assert, revoke, edit), manage (keys, domain), claims (submit "+
 			"them where only partners may), events, history, audit; may be repeated (default: lookup, write, manage)")
@@ -230,9 +230,9 @@ func newAPIKeyRotateCommand() *cobra.Command {
 			if overlap > 0 {
 				next := "Before then, install the new one wherever the old one is used."
 				if isOwnKey(home, issuer, args[0]) {
-					next = "Install the new one before: mir issuer api-key use " + fileOr(out)
+					next = "Before then, install the new one: mir issuer api-key use " + fileOr(out)
 				}
-				cli.Note(cmd, "The old one is good for %s more. %s", overlap, next)
+				cli.Note(cmd, "The old one stays valid for another %s. %s", overlap, next)
 				return err
 			}
 			warnOfOwnKey(cmd, home, issuer, "Install the new one: mir issuer api-key use "+fileOr(out))
@@ -241,8 +241,8 @@ func newAPIKeyRotateCommand() *cobra.Command {
 	}
 	AddIssuerFlags(cmd)
 	cmd.Flags().StringVar(&out, "out", "", outUsage)
-	cmd.Flags().DurationVar(&overlap, "overlap", 0, "how long the old key stays good, as in 24h; at most 168h "+
-		"(default: not at all)")
+	cmd.Flags().DurationVar(&overlap, "overlap", 0,
+		"how long the old key stays valid, such as 24h; at most 168h (default: it stops working at once)")
 	cmd.Flags().BoolVar(&use, "use", false, "write it to the identity's API key file, replacing the old one")
 	cmd.MarkFlagsMutuallyExclusive("use", "out")
 	return cmd
@@ -303,9 +303,9 @@ func checkNotLast(cmd *cobra.Command, home *cli.Client, issuer, id string) error
 	if !last {
 		return nil
 	}
-	return cli.WithHint(id+" is the last API key that may manage the issuer",
-		"Make another one first: mir issuer api-key new --label TEXT --out FILE"+sameFlags(cmd)+". With --"+flagYes+
-			" it is revoked, and only the operator of the node can make another: mir admin issuer api-key new.")
+	return cli.WithHint(id+" is the last API key that can manage the issuer",
+		"Create another one first: mir issuer api-key new --label TEXT --out FILE"+sameFlags(cmd)+". With --"+flagYes+
+			" it is revoked, and only the operator of the node can create another: mir admin issuer api-key new.")
 }
 
 // newAPIKeyRevokeCommand completes a command that revokes an API key.
@@ -332,8 +332,8 @@ func newAPIKeyRevokeCommand(cmd *cobra.Command, connect connection, addFlags fun
 			return forOperator(issuer, err)
 		}
 		if node.APIKey != "" {
-			warnOfOwnKey(cmd, node, issuer, "Install another one: mir issuer api-key use FILE. If you have "+
-				"none, the operator of the node makes one: mir admin issuer api-key new")
+			warnOfOwnKey(cmd, node, issuer, "Install another one: mir issuer api-key use FILE. If you have none, the "+
+				"node's operator can create one: mir admin issuer api-key new")
 		}
 		return nil
 	}

@@ -21,11 +21,10 @@ func newAPIKeyUseCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "use FILE",
 		Short: "Install a new API key in the identity",
-		Long: "Asks the issuer's home whether the API key in FILE is valid, and writes it to the file that the " +
-			"identity names. The old one is kept beside it. Use it for a\n" +
-			"key that the operator created after the old one was lost (mir admin issuer api-key new). FILE stays " +
-			"where it is: delete it.\n" +
-			"If the home does not answer, the key is installed unchecked, with a warning.",
+		Long: "Asks the issuer's home whether the API key in FILE is valid, and writes it to the file that the\n" +
+			"identity names. The old one is kept beside it. Use this command for a key that the operator created\n" +
+			"after the old one was lost (mir admin issuer api-key new). FILE stays where it is, so delete it\n" +
+			"afterwards. If the home does not answer, the key is installed unchecked, with a warning.",
 		Example: "  mir issuer api-key use new.key",
 		Args:    cobra.ExactArgs(1),
 		RunE:    func(cmd *cobra.Command, args []string) error { return runAPIKeyUse(cmd, args[0]) },
@@ -84,7 +83,7 @@ func runAPIKeyUse(cmd *cobra.Command, from string) error {
 			cli.ShellQuote(kept))
 	}
 	if !same && from != cli.StdinName {
-		cli.Note(cmd, "%s contains it too: delete it.", from)
+		cli.Note(cmd, "%s still contains the key, so delete that file.", from)
 	}
 	if os.Getenv(cli.EnvAPIKey) != "" {
 		cli.Note(cmd, "warning: %s is set, and takes precedence over the file at the node that it is for",
@@ -142,7 +141,7 @@ func (id *Identity) tryAPIKey(cmd *cobra.Command, key string) error {
 		}
 		return err
 	}
-	cli.Note(cmd, "warning: it was not checked whether the key is valid: %s", fault.Message)
+	cli.Note(cmd, "warning: the key could not be checked: %s", fault.Message)
 	return nil
 }
 

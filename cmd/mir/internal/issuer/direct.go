@@ -18,8 +18,8 @@ import (
 
 // anyNodeHint tells an issuer what it can do without its home.
 const anyNodeHint = "If your home node is gone or refuses you, any other node accepts this revocation from a key " +
-	"that your domain vouches for: repeat the command with --" + cli.FlagNode + " URL. To leave the home for good, " +
-	"use `mir issuer migrate`."
+	"that your domain vouches for: repeat the command with --" + cli.FlagNode + " URL. To leave the home " +
+	"permanently, use `mir issuer migrate`."
 
 // Revoker is a revocation in its two forms.
 type Revoker struct {

@@ -17,13 +17,12 @@ func newVerifyDomainCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "verify-domain DOMAIN [--check | --wait DURATION]",
 		Short: "Prove with a TXT record that a domain belongs to the issuer",
-		Long: "Without a flag, prints the TXT record to set in the domain's DNS; its token is valid for 7 days. " +
-			"--check makes the node check it now; --wait prints the\n" +
-			"record and repeats the check. Keep the record: the node checks it every day, and so do other " +
-			"nodes.\n" +
-			"An issuer has one domain. A new one replaces it, but earlier assertions keep the earlier domain.\n\n" +
-			"Exit code 0: the record was printed, or the domain is verified. 1: it is not verified. 3: the node does " +
-			"not answer.",
+		Long: "Without a flag, prints the TXT record to set in the domain's DNS; its token is valid for 7 days.\n" +
+			"--check makes the node check it now; --wait prints the record and repeats the check. Keep the\n" +
+			"record, because the node checks it every day, and so do other nodes. An issuer has one domain. A new\n" +
+			"one replaces it, but earlier assertions keep the earlier domain.\n\n" +
+			"Exit code 0: the record was printed, or the domain is verified. 1: it is not verified. 3: the node\n" +
+			"does not answer.",
 		Example: "  mir issuer verify-domain news.example.com\n  mir issuer verify-domain news.example.com --wait 10m",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -103,7 +102,7 @@ func (v *domainVerification) start(last bool) error {
 			"keep %[2]s, but its events are refused from then on. To keep both, create another issuer for %[1]s.",
 			v.domain, v.replaced)
 	}
-	cli.Note(v.cmd, "DNS: add this record. In a zone file it is the line below; in a form it is")
+	cli.Note(v.cmd, "DNS: add this record. For a zone file, use the line below. In a web form, enter:")
 	cli.Note(v.cmd, "  type   TXT")
 	cli.Note(v.cmd, "  name   %s", task.Name)
 	cli.Note(v.cmd, "  value  %s", task.Value)
@@ -133,7 +132,7 @@ func (v *domainVerification) look() (found *client.DomainCheck, raw []byte, err 
 			Detail   string   `json:"detail"`
 			Hint     string   `json:"hint"`
 			Found    []string `json:"found"`
-		}{Domain: v.domain, Verified: true, Detail: "it is verified already"})
+		}{Domain: v.domain, Verified: true, Detail: "it is already verified"})
 		return &client.DomainCheck{Verified: true, Domain: v.domain}, raw, err
 	}
 	return &client.DomainCheck{

@@ -21,9 +21,9 @@ func newEventsCommand() *cobra.Command {
 	return cli.Group("events", "Let the issuer's home sign events for the issuer's domain",
 		newEventsStartCommand(),
 		newEventKeysCommand("show", http.MethodGet, "", "Show the keys that sign events, and what to do next",
-			"The home asks the domain which of the keys it publishes."),
+			"The home checks which of the keys the domain publishes."),
 		newEventKeysCommand("rotate", http.MethodPost, "/rotate",
-			"Make a new signing key, which replaces the old one once it is published",
+			"Create a new signing key, which replaces the old one once it is published",
 			"The old key signs until the domain publishes the record of the new one beside it.\n"+
 				"Keep the old record: without it nobody can verify the claims that the old key signed."),
 		newEventsStopCommand(), newExportKeyCommand(), newExportSecretCommand(), newImportSecretCommand())
@@ -31,13 +31,15 @@ func newEventsCommand() *cobra.Command {
 
 func newEventsStartCommand() *cobra.Command {
 	cmd := newEventKeysCommand("start", http.MethodPost, "",
-		"Make a signing key at the issuer's home, and print the TXT record to publish",
-		"The home signs what `mir events send` sends, once the domain publishes the record, and until it removes it.\n"+
-			"It also makes the secret from which your users' subjects are derived: see export-secret.\n\n"+
+		"Create a signing key at the issuer's home, and print the TXT record to publish",
+		"The home signs what `mir events send` sends, once the domain publishes the record, and until it removes "+
+			"it.\n"+
+			"It also creates the secret from which your users' subjects are derived: see export-secret.\n\n"+
 			"Choose --private or --public. Run the command again to change the choice for future events; the key\n"+
 			"stays the same. Events are public until you have chosen.")
 	cmd.Flags().Bool(client.EventsPrivate, false,
-		"keep events at the home node, where only you, the linked person and audited queries reach them (recommended)")
+		"keep events at the home node, where only you, the linked person and audited queries can reach them "+
+			"(recommended)")
 	cmd.Flags().Bool(client.EventsPublic, false, "publish events at every node, where anybody can list them")
 	cmd.MarkFlagsMutuallyExclusive(client.EventsPrivate, client.EventsPublic)
 	return cmd
@@ -108,7 +110,7 @@ func printEventKeys(cmd *cobra.Command, answer *client.EventKeys) error {
 func newEventsStopCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "stop",
-		Short: "Have the issuer's home forget its signing keys",
+		Short: "Delete the signing keys that the issuer's home holds",
 		Long: "The home stops signing events. Keep the TXT record of its key, because others need it to verify\n" +
 			"your users' history. Remove the record only if somebody else may have the key. Once the subject\n" +
 			"secret has been used, the home keeps it, so your users keep their subjects if you start again.",

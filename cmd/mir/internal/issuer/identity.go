@@ -54,8 +54,8 @@ type Identity struct {
 // AddIdentityFlag adds the flag that names issuer.json.
 func AddIdentityFlag(cmd *cobra.Command) {
 	cmd.Flags().String(FlagIdentity, defaultIdentity,
-		"file of the identity, as mir issuer new writes it (env "+cli.EnvIdentity+"); unless it is named,\n"+
-			"it counts only if mir issuer new wrote it on this machine")
+		"file of the identity, as mir issuer new writes it (env "+cli.EnvIdentity+"); unless you name it,\n"+
+			"it is only used if mir issuer new wrote it on this machine")
 }
 
 // APIKeyUsage is the help of the flag for the API key.
@@ -72,7 +72,7 @@ func AddIssuerFlags(cmd *cobra.Command) {
 func AddHomeFlags(cmd *cobra.Command) {
 	AddIdentityFlag(cmd)
 	cmd.Flags().String(cli.FlagNode, "",
-		"URL of the issuer's home node (default: that of the identity, else env "+cli.EnvNode+")")
+		"URL of the issuer's home node (default: the identity's URL, or else env "+cli.EnvNode+")")
 	cmd.Flags().String(cli.FlagAPIKeyFile, "", APIKeyUsage)
 	cli.AddCAFlag(cmd)
 }
@@ -211,7 +211,7 @@ func readAPIKey(cmd *cobra.Command, path string) (string, error) {
 	keyfile.WarnOfReaders(cmd, path)
 	key := string(bytes.TrimSpace(data))
 	if key == "" {
-		return "", fmt.Errorf("%s contains no API key: it is empty", path)
+		return "", fmt.Errorf("%s is empty, so it contains no API key", path)
 	}
 	return checkAPIKey(path, key)
 }
@@ -270,12 +270,13 @@ func (id *Identity) writer(cmd *cobra.Command) (*cli.Client, error) {
 	case err != nil || node.APIKey != "":
 		return node, err
 	case id.home != "" && !sameNode(id.home, node.Base):
-		cli.Note(cmd, "warning: the API key is that of %s, and is not sent to %s; --%s sends one", id.home, id.Node,
+		cli.Note(cmd,
+			"warning: the API key belongs to %s, so it is not sent to %s; use --%s to send one", id.home, id.Node,
 			cli.FlagAPIKeyFile)
 		return node, nil
 	case os.Getenv(cli.EnvAPIKey) != "":
 		return nil, cli.WithHint(
-			fmt.Sprintf("this needs the issuer's API key, and the one of %s is not for %s", cli.EnvAPIKey, id.Node),
+			fmt.Sprintf("this needs the issuer's API key, and the key in %s is not for %s", cli.EnvAPIKey, id.Node),
 			"It is sent to the node that "+cli.EnvNode+" names, or --"+cli.FlagNode+
 				" if that is not set, and to no other. --"+cli.FlagAPIKeyFile+" sends one to any node.")
 	}

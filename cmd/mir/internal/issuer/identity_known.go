@@ -99,7 +99,7 @@ func (id *Identity) write(cmd *cobra.Command) error {
 		return err
 	}
 	if err := markTrusted(id.path, data); err != nil {
-		cli.Note(cmd, "warning: it cannot be recorded that %s is yours (%v): from now on name it with --%s or %s",
+		cli.Note(cmd, "warning: could not record that %s is yours (%v): from now on, name it with --%s or %s",
 			id.path, err,
 			FlagIdentity, cli.EnvIdentity)
 	}

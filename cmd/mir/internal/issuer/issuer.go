@@ -59,8 +59,8 @@ func newNewCommand() *cobra.Command {
 func runNew(cmd *cobra.Command, making *keyFlags) error {
 	path := cli.Setting(cmd, FlagIdentity, cli.EnvIdentity)
 	if cli.Exists(path) {
-		return cli.WithHint(path+" names an issuer already", "Another key for it: mir issuer key new. Another "+
-			"issuer: name another file with --"+FlagIdentity+".")
+		return cli.WithHint(path+" already names an issuer", "To add a key to it, run mir issuer key new. To set up "+
+			"another issuer, name another file with --"+FlagIdentity+".")
 	}
 	if err := keyfile.MakeFolder(filepath.Dir(path)); err != nil {
 		return err
@@ -120,7 +120,7 @@ func (id *Identity) keepAPIKey(home *cli.Client) (err error) {
 		path := filepath.Join(id.Folder(), filepath.Base(defaultAPIKey))
 		if err := keyfile.WriteSecret(path, []byte(home.APIKey+"\n")); errors.Is(err, fs.ErrExist) {
 			return cli.WithHint(path+" exists, and a secret is never overwritten", "Name it with --"+cli.FlagAPIKeyFile+
-				" if it is this key; else move it away.")
+				" if it is this key; otherwise, move it away.")
 		} else if err != nil {
 			return err
 		}

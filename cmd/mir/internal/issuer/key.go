@@ -23,8 +23,9 @@ func newKeyNewCommand() *cobra.Command {
 		Use:   "new",
 		Short: "Create another signing key, register it, and sign with it from now on",
 		Long: "Creates a signing key and registers it with the issuer's home. An issuer may have several: one for\n" +
-			"each machine, or the next before the last is revoked. The identity signs with the new one from now on,\n" +
-			"unless --use=false. If the key that has signed here until now is anchored, it endorses the new one.",
+			"each machine, or a new key before the old one is revoked. The identity signs with the new one from\n" +
+			"now on, unless --use=false. If the key that has signed here until now is anchored, it endorses the\n" +
+			"new one.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			id, home, err := Home(cmd, true)
@@ -127,7 +128,7 @@ func newKeyRevokeCommand() *cobra.Command {
 	AddIssuerFlags(cmd)
 	AddSigningFlags(cmd)
 	cmd.Flags().StringVar(&since, "compromised-at", "",
-		"since when it may have been compromised, like 2026-02-16T15:30:00Z or 2026-02-16")
+		"the earliest time at which it may have been compromised, such as 2026-02-16T15:30:00Z or 2026-02-16")
 	return cmd
 }
 
@@ -158,7 +159,7 @@ func revokeKeyAtHome(cmd *cobra.Command, prefix string, compromisedAt time.Time)
 		cli.Note(cmd, "warning: this is the key that signs here, and nothing that it signs is accepted "+
 			"from now on. To sign with a new one: mir issuer key new")
 	case own == "" && id.KeyFile != "":
-		cli.Note(cmd, "If this is the key that signs here, %s, make a new one: mir issuer key new", id.KeyFile)
+		cli.Note(cmd, "If this is the key that signs here, %s, create a new one: mir issuer key new", id.KeyFile)
 	}
 	return cli.Print(cmd, "%s: %s\n", revoked.Key.Fingerprint, keyState(&revoked.Key))
 }

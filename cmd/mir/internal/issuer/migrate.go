@@ -112,7 +112,7 @@ func (m *migration) signMove(old *client.IssuerRecord) error {
 		return err
 	}
 	if m.move.Domain = cmp.Or(m.move.Domain, record.Domain); m.move.Domain == "" {
-		return cli.Rejected(cli.WithHint("the issuer's record names no domain, and a move is proved by the domain",
+		return cli.Rejected(cli.WithHint("the issuer's record names no domain, but a move needs a domain to prove it",
 			"If the old home has removed your domain from the record, name it with --domain."))
 	}
 	if m.move.Domain, err = cli.DomainArgument(m.move.Domain); err != nil {

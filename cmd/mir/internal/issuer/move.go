@@ -15,9 +15,8 @@ func newMoveCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "move --node URL",
 		Short: "Set the new URL of the issuer's home node",
-		Long: "Asks the node at the new URL for its domain, and writes the URL to the identity if it is the domain " +
-			"of the issuer's home, from which the issuer's ID is\n" +
-			"derived. The home and the keys stay the same.",
+		Long: "Asks the node at the new URL for its domain, and writes the URL to the identity if it is the domain\n" +
+			"of the issuer's home, from which the issuer's ID is derived. The home and the keys stay the same.",
 		Example: "  mir issuer move --node https://mir.example.com",
 		Args:    cobra.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return runMove(cmd) },
@@ -91,9 +90,9 @@ func sameHome(node *cli.Client, issuer string) (string, error) {
 	}
 	if !strings.EqualFold(about.Domain, record.Home) {
 		return "", cli.Rejected(cli.WithHint(fmt.Sprintf(
-			"this is another node: its domain is %s, and the issuer's home is %s", cli.OrDash(about.Domain),
+			"this is a different node: its domain is %s, and the issuer's home is %s", cli.OrDash(about.Domain),
 			record.Home),
-			"Nothing was changed. An issuer's home cannot change; at another node it is another issuer."))
+			"Nothing was changed. To move the issuer to another home, use `mir issuer migrate`."))
 	}
 	return record.Home, nil
 }

@@ -68,7 +68,7 @@ func DomainSigner(cmd *cobra.Command, path string) (crypto.Signer, error) {
 		return nil, err
 	}
 	if signing.Algorithm() != protocol.Ed25519 {
-		return nil, fmt.Errorf("%s holds an %s key, and domains sign with Ed25519", path, signing.Algorithm())
+		return nil, fmt.Errorf("%s holds an %s key, but domains sign with Ed25519", path, signing.Algorithm())
 	}
 	return signing.private, nil
 }
@@ -76,7 +76,7 @@ func DomainSigner(cmd *cobra.Command, path string) (crypto.Signer, error) {
 // WarnOfReaders warns if others can read a file with a secret.
 func WarnOfReaders(cmd *cobra.Command, path string) {
 	if path != cli.StdinName && pemfile.ReadableByOthers(path) {
-		cli.Note(cmd, "warning: %s can be read by others than its owner; fix it with: chmod 600 %s", path,
+		cli.Note(cmd, "warning: %s can be read by other users; fix it with: chmod 600 %s", path,
 			cli.ShellQuote(path))
 	}
 }

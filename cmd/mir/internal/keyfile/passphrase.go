@@ -30,7 +30,7 @@ const (
 // AddPassphraseFileFlag adds the flag that gives a key's passphrase without a terminal.
 func AddPassphraseFileFlag(cmd *cobra.Command) {
 	cmd.Flags().String(flagPassphraseFile, "",
-		"file whose first line is the key's passphrase; - is standard input (default: asked on the terminal)")
+		"file whose first line is the key's passphrase; - is standard input (default: prompt for it)")
 }
 
 // PassphraseOnStdin reports whether the passphrase is to be read from standard input.
@@ -41,7 +41,7 @@ func PassphraseOnStdin(cmd *cobra.Command) bool {
 // AddNewPassphraseFlags adds the flags that encrypt a new key.
 func AddNewPassphraseFlags(cmd *cobra.Command) {
 	cmd.Flags().Bool(FlagPassphrase, false,
-		"encrypt the private key under a passphrase, which is asked on the terminal")
+		"encrypt the private key with a passphrase that you type at the terminal")
 	AddPassphraseFileFlag(cmd)
 }
 
@@ -69,7 +69,7 @@ func ChoosePassphrase(cmd *cobra.Command, flag string) ([]byte, error) {
 	}
 	if n := len([]rune(string(passphrase))); n < minPassphraseChars {
 		return nil, cli.WithHint(
-			fmt.Sprintf("the passphrase has %s, and needs at least %d", cli.Plural(n, "character"), minPassphraseChars),
+			fmt.Sprintf("the passphrase has %s, but needs at least %d", cli.Plural(n, "character"), minPassphraseChars),
 			"Use four or five words that do not form a sentence.")
 	}
 	if file != "" {

@@ -46,15 +46,15 @@ func PublicOf(cmd *cobra.Command, path string) (ed25519.PublicKey, error) {
 	}
 	key, err := ReadSigningKey(cmd, path)
 	if errors.Is(err, errNoTerminal) {
-		return nil, cli.WithHint(path+" is under a passphrase, and there is no terminal to ask for it",
-			"Give a file with --"+flagPassphraseFile+"; or the public key alone: "+
-				"openssl pkey -in "+cli.ShellQuote(path)+" -pubout -out FILE")
+		return nil, cli.WithHint(path+" is encrypted, and there is no terminal to ask for its passphrase",
+			"Give a file with --"+flagPassphraseFile+"; or extract the public key: openssl pkey "+
+				"-in "+cli.ShellQuote(path)+" -pubout -out FILE")
 	} else if err != nil {
 		return nil, err
 	}
 	private, ok := key.private.(ed25519.PrivateKey)
 	if !ok {
-		return nil, fmt.Errorf("%s holds a key for %s, and domains publish %s keys", path, key.Algorithm(),
+		return nil, fmt.Errorf("%s holds a key for %s, but domains publish %s keys", path, key.Algorithm(),
 			protocol.Ed25519)
 	}
 	return private.Public().(ed25519.PublicKey), nil

@@ -30,7 +30,7 @@ func AlgorithmFlag(name string) (protocol.Algorithm, error) {
 			return known, nil
 		}
 	}
-	return "", cli.WithHint(fmt.Sprintf("--algorithm %q: it is %s or %s", name, protocol.Ed25519, protocol.ES256),
+	return "", cli.WithHint(fmt.Sprintf("--algorithm %q: give %s or %s", name, protocol.Ed25519, protocol.ES256),
 		fmt.Sprintf("%s is the default; %s is ECDSA over P-256, which browsers and most hardware support.",
 			protocol.Ed25519, protocol.ES256))
 }
@@ -54,11 +54,11 @@ func signingKeyOf(key any) (SigningKey, error) {
 		if private.Curve == elliptic.P256() {
 			return SigningKey{private}, nil
 		}
-		return SigningKey{}, fmt.Errorf("contains an ECDSA key over %s, and %s is over P-256",
+		return SigningKey{}, fmt.Errorf("contains an ECDSA key over %s, but %s uses P-256",
 			private.Curve.Params().Name,
 			protocol.ES256)
 	}
-	return SigningKey{}, fmt.Errorf("contains a key for %s, and issuers sign with %s or %s", pemfile.Algorithm(key),
+	return SigningKey{}, fmt.Errorf("contains a key for %s, but issuers sign with %s or %s", pemfile.Algorithm(key),
 		protocol.Ed25519, protocol.ES256)
 }
 

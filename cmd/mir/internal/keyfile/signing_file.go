@@ -93,7 +93,7 @@ func ReadPrivateKey(cmd *cobra.Command, path string) (SigningKey, error) {
 		return SigningKey{}, err
 	}
 	if !strings.HasSuffix(block.Type, PlainKeyBlock) {
-		return SigningKey{}, fmt.Errorf("%s holds a %q, and signing needs a %q", path, block.Type, PlainKeyBlock)
+		return SigningKey{}, fmt.Errorf("%s holds a %q, but signing needs a %q", path, block.Type, PlainKeyBlock)
 	}
 	WarnOfReaders(cmd, path)
 	key, err := pemfile.ParseKey(block, nil)

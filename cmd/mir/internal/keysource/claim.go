@@ -32,8 +32,9 @@ func (nothingToClose) Close() error { return nil }
 // AddFlags gives a command the flags that ForClaims reads.
 func AddFlags(cmd *cobra.Command) {
 	cmd.Flags().String("keys", "",
-		"read the keys from this file (a mir.json, a map of names to key entries, or TXT records) and use no network")
-	cmd.Flags().String("key-name", "", "use only the key with this name of the file of --keys")
+		"read the keys from this file (a mir.json, a map of names to key entries, or TXT records) instead of using "+
+			"the network")
+	cmd.Flags().String("key-name", "", "use only the key with this name in the --keys file")
 	cli.AddDiscoveryFlags(cmd)
 }
 
@@ -49,7 +50,7 @@ func ForClaims(cmd *cobra.Command) (closableKeys, error) {
 		return closableKeys{verifier.StaticKeys(keys...), nothingToClose{}, cli.LineWork{PerBlock: 64, Ahead: 8}}, nil
 	}
 	if name != "" {
-		return closableKeys{}, errors.New("--key-name selects a key of a file: name the file with --keys")
+		return closableKeys{}, errors.New("--key-name selects a key from a file: name the file with --keys")
 	}
 	live, err := cli.NewDiscoverer(cmd)
 	if err != nil {
@@ -71,8 +72,8 @@ func readKeys(cmd *cobra.Command, path, name string) ([]protocol.DomainKey, erro
 	}
 	if len(file.Keys) == 0 && !holdsEntries(data) {
 		return nil, cli.WithHint(fmt.Sprintf("--keys %s: the file contains no keys", path),
-			"Give a mir.json, as `mir key publish` prints it, or an object that maps names to such entries. "+
-				"Of the answer to GET /node, give the value of log.key.")
+			"Give a mir.json, as `mir key publish` prints it, or an object that maps names to such entries. From the "+
+				"answer to GET /node, use the value of log.key.")
 	}
 	for _, problem := range file.Problems {
 		cli.Note(cmd, "warning: %s: %s", path, problem)

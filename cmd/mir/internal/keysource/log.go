@@ -39,10 +39,11 @@ const (
 // AddLogKeyFlags gives a command the flags that NewLogKeys reads.
 func AddLogKeyFlags(cmd *cobra.Command) {
 	cmd.Flags().String(cli.FlagLogKey, "",
-		"the node's public key: its verifier key (name+hash+key), its 43 characters, or a file of it (PEM, mir.json "+
-			"or a\n"+"verifier key); no key is looked up then. Default: the keys that the log's domain publishes")
-	cmd.Flags().StringArray(FlagCosigner, nil, "verifier key (name+hash+key) of a cosigner, or a file of it, to "+
-		"check its cosignature with; may be repeated")
+		"the node's public key: its verifier key (name+hash+key), its 43 characters, or a file that contains it\n"+
+			"(PEM, mir.json or a verifier key), so that no key is looked up. Default: the keys that the log's domain "+
+			"publishes")
+	cmd.Flags().StringArray(FlagCosigner, nil, "verifier key (name+hash+key) of a cosigner whose cosignature is to "+
+		"be checked, or a file that contains it; may be repeated")
 	cmd.Flags().Bool(flagFindCosigners, false,
 		"also look up the cosigners' keys, in the domains that their names give")
 	AddVoucherFlag(cmd)
@@ -184,8 +185,8 @@ func logKeyArgument(cmd *cobra.Command, value string) ([]LogKey, error) {
 	}
 	if !cli.Exists(value) {
 		return nil, cli.WithHint(fmt.Sprintf("--%s %q is neither a key nor a file", cli.FlagLogKey, value),
-			"Give the node's verifier key (name+hash+key), the 43 characters of its public key, or a file of either. "+
-				"GET /node has it as log.key.")
+			"Give the node's verifier key (name+hash+key), the 43 characters of its public key, or a file that "+
+				"contains either. GET /node returns it as log.key.")
 	}
 	data, err := textfile.Read(value, protocol.MaxKeyDocumentBytes)
 	if err != nil {
@@ -248,7 +249,7 @@ func (k *LogKeys) Verify(
 	}
 	for _, key := range candidates {
 		if key.Name != "" && key.Name != origin {
-			reason.Message = fmt.Sprintf("the given key is that of %s, and this is signed by %s", key.Name, origin)
+			reason.Message = fmt.Sprintf("the given key belongs to %s, but this is signed by %s", key.Name, origin)
 			continue
 		}
 		v, err := translog.NewVerifier(origin, key.Key.Public)
@@ -342,7 +343,7 @@ func (k *LogKeys) Cosigners(ctx context.Context, c translog.Checkpoint) ([]Repor
 	}
 	if err != nil {
 		err = &cli.Rejection{Fault: "cosignature", Message: err.Error(),
-			Hint: "The checkpoint was altered on its way, or the cosigner signed another one."}
+			Hint: "The checkpoint was altered in transit, or the cosigner signed another one."}
 	}
 	return list, err
 }

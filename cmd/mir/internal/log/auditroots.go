@@ -77,7 +77,7 @@ func (s *source) logsOf(ctx context.Context, domain string) ([]protocol.Origin, 
 	}
 	if len(held) == 0 {
 		return nil, cli.Unreachable(cli.WithHint(fmt.Sprintf("%s holds no log of %q", s.client.Base.Host, domain),
-			"Name the node that wrote the rows with --node, or better one that mirrors it."))
+			"Name the node that wrote the rows with --node, or preferably a node that mirrors it."))
 	}
 	return slices.SortedFunc(maps.Keys(held), func(a, b protocol.Origin) int { return cmp.Compare(a.Epoch, b.Epoch) }), nil
 }

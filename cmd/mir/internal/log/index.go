@@ -29,12 +29,11 @@ func newLogIndexCommand() *cobra.Command {
 	cmd := logCommand(&cobra.Command{
 		Use:   "index [NODE-URL]",
 		Short: "Recompute a log's verifiable index, and check the roots that the log has signed",
-		Long: "Reads a whole log with its assertions, revocations and issuer records, and computes their index. It " +
-			"compares the result with the log's\n" +
-			"latest index head, with any head that the node reports as wrong, and with every index-root entry. The " +
-			"node need not be trusted.\n\n" +
-			"Exit code 0: every root is right. 1: the log has signed a wrong root, or the node's answer is invalid. " +
-			"3: the node, the key or a record\ncannot be reached.",
+		Long: "Reads a whole log with its assertions, revocations and issuer records, and computes their index. It\n" +
+			"compares the result with the log's latest index head, with any head that the node reports as wrong,\n" +
+			"and with every index-root entry. The node need not be trusted.\n\n" +
+			"Exit code 0: every root is right. 1: the log has signed a wrong root, or the node's answer is\n" +
+			"invalid. 3: the node, the key or a record cannot be reached.",
 		Example: `  mir log index https://node2.example.com --mirror node1.example.com/mir
   mir log index https://node1.example.com --head reported.head`,
 	}, runLogIndex)
@@ -192,7 +191,8 @@ func (r *recomputation) compareHeads(ctx context.Context, size uint64) error {
 			continue
 		}
 		if head.LogRoot != r.log.Root() {
-			return &cli.Rejection{Fault: flagHead, Message: "one of the heads is about another history than the node's"}
+			return &cli.Rejection{Fault: flagHead, Message: "one of the heads describes a different history from the " +
+				"node's"}
 		}
 		if err := r.flush(ctx); err != nil {
 			return err
@@ -236,7 +236,7 @@ func (r *recomputation) flush(ctx context.Context) error {
 			item := r.queue[i]
 			if sha256.Sum256([]byte(record.Body)) != item.Record {
 				return cli.Unreachable(cli.WithHint(
-					fmt.Sprintf("the index needs the record of entry %d, which the node does not give", item.Index),
+					fmt.Sprintf("the index needs the record of entry %d, which the node does not provide", item.Index),
 					"It may have withheld, purged or refused the record. Ask another node that holds the log."))
 			}
 			for _, key := range vindex.KeysOf(item.Kind, []byte(record.Body)) {

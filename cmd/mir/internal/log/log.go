@@ -55,8 +55,8 @@ func logCommand(
 }
 
 func addMirrorFlag(cmd *cobra.Command) {
-	cmd.Flags().String(flagMirror, "", "instead of the node's local log, its mirror of this one, such as "+
-		"node2.example.com/mir")
+	cmd.Flags().String(flagMirror, "",
+		"use the node's mirror of this log instead of its own log, such as node2.example.com/mir")
 }
 
 // reportedCheckpoint is a log's checkpoint in a report.
@@ -82,10 +82,10 @@ func newLogCheckpointCommand() *cobra.Command {
 	cmd := logCommand(&cobra.Command{
 		Use:   "checkpoint [NODE-URL]",
 		Short: "Get and verify a log's checkpoint",
-		Long: "Prints a log's checkpoint (C2SP tlog-checkpoint) unchanged if the log's key signed it, and describes " +
-			"it on the error stream.\n" +
-			"Keep it: with it, `mir log verify --checkpoint` detects a log that later shows another history.\n" +
-			"With --policy, it prints the newest checkpoint that independent witnesses have cosigned.",
+		Long: "Prints a log's checkpoint (C2SP tlog-checkpoint) unchanged if the log's key signed it, and describes\n" +
+			"it on standard error. Keep the checkpoint, so that `mir log verify --checkpoint` can detect a log\n" +
+			"that later shows another history. With --policy, it prints the newest checkpoint that independent\n" +
+			"witnesses have cosigned.",
 		Example: "  mir log checkpoint https://node1.example.com > node1.checkpoint",
 	}, runLogCheckpoint)
 	keysource.AddPolicyFlag(cmd)
@@ -149,10 +149,10 @@ func newLogForksCommand() *cobra.Command {
 	return logCommand(&cobra.Command{
 		Use:   "forks [NODE-URL]",
 		Short: "List the forked logs that a node has found, and verify each proof",
-		Long: "Lists a node's fork proofs: two signed checkpoints of one log that contradict each other. Each is " +
-			"verified here with the key of the forked log,\n" + "so the node cannot invent one.\n\n" +
-			"Exit code 0: every proof is valid, or there is none. 1: a proof is invalid. 3: the node or a key cannot " +
-			"be reached.",
+		Long: "Lists a node's fork proofs: two signed checkpoints of one log that contradict each other. Each is\n" +
+			"verified here with the key of the forked log, so the node cannot invent one.\n\n" +
+			"Exit code 0: every proof is valid, or there is none. 1: a proof is invalid. 3: the node or a key\n" +
+			"cannot be reached.",
 	}, runLogForks)
 }
 

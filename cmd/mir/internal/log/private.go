@@ -47,7 +47,7 @@ func NewEventVerifyCommand() *cobra.Command {
 	}
 	keysource.AddLogKeyFlags(cmd)
 	cmd.Flags().String("keys", "", "read the keys of the event's domain from this file: its TXT records or its mir.json")
-	cmd.Flags().String("key-name", "", "use only the key with this name in the file of --keys")
+	cmd.Flags().String("key-name", "", "use only the key with this name in the --keys file")
 	return cmd
 }
 
@@ -119,7 +119,8 @@ func checkAbout(entry protocol.Entry, claim *protocol.Claim, document []byte) er
 		if hash := claim.RecordHash(); entry.Kind != claim.Kind() || entry.Record != hash {
 			return &cli.Rejection{
 				Fault: "claim", Message: other,
-				Hint: "The claim's record is " + hex.EncodeToString(hash[:]) + ", and the entry's another.",
+				Hint: "The claim's record hash " +
+					"is " + hex.EncodeToString(hash[:]) + ", but the entry has a different one.",
 			}
 		}
 		return nil

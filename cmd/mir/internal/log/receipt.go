@@ -32,14 +32,18 @@ func newReceiptVerifyCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "verify [RECEIPT|-]",
 		Short: "Verify a receipt against the node's published key",
-		Long: "A receipt is a node's promise to keep a record: the entry in the node's log, the inclusion proof, and " +
-			"the log's checkpoint (C2SP tlog-proof).\n" +
-			"It is verified here with the node's public key alone: the signature, the proof, the entry; with --claim " +
-			"also that the entry is about that\nclaim. With --" + cli.FlagLogKey +
-			" it works offline; else the key is looked up in the node's domain.\n\n" +
-			"The input is the receipt itself, or the JSON answer of POST /claims or GET /log/proof that contains " +
-			"it.\nOf a list of answers, as `mir claim submit` writes it, all receipts are verified; --claim is then the list " +
-			"of the claims.\n\n" + "Exit code 0: the receipt is valid. 1: it is not. 3: the key cannot be looked up now.",
+		Long: "A receipt is a node's promise to keep a record: the entry in the node's log, the inclusion proof,\n" +
+			"and the log's checkpoint (C2SP tlog-proof). It is verified here with the node's public key alone.\n" +
+			"The command checks the signature, the proof and the entry. With --claim, it also checks that the\n" +
+			"entry is about that claim. With --" + cli.FlagLogKey +
+			" it works offline.\n" +
+			"Otherwise, it looks up the key in the node's domain.\n\n" +
+			"The input is the receipt itself, or the JSON answer of POST /claims or GET /log/proof that " +
+			"contains\n" +
+			"it. For a list of answers, as `mir claim submit` writes it, every receipt is verified. --claim " +
+			"then\n" +
+			"names the list of claims.\n\n" +
+			"Exit code 0: the receipt is valid. 1: it is not. 3: the key cannot be looked up now.",
 		Example: `  mir receipt verify claim.tlog-proof --claim claim.json --key node1.example.com/mir+5f3c1a90+AQkN…
   mir claim submit --json claim.json > answer.json && mir receipt verify answer.json --claim claim.json`,
 		Args: cobra.MaximumNArgs(1),

@@ -82,7 +82,7 @@ func (c *recordCheck) ask(ctx context.Context) (int, error) {
 		}
 	}
 	if len(records) == 0 {
-		return 0, cli.WrongAnswer("no record where %d were asked for", len(c.queue))
+		return 0, cli.WrongAnswer("no records, although %d were requested", len(c.queue))
 	}
 	return len(records), nil
 }
@@ -97,7 +97,7 @@ func (c *recordCheck) verify(q queuedRecord, answer *client.Record) error {
 	case answer.Body != "":
 		record, err := protocol.ParseRecord(q.entry.Kind, []byte(answer.Body))
 		if err == nil && record.RecordHash() != q.entry.Record {
-			err = fmt.Errorf("the body is of another record, %x", record.RecordHash())
+			err = fmt.Errorf("the body belongs to another record, %x", record.RecordHash())
 		}
 		if err != nil {
 			return &translog.Finding{Kind: badRecord, Where: fmt.Sprintf("record of entry %d", q.index), Err: err}
@@ -118,5 +118,5 @@ func (c *recordCheck) verdict() error {
 		return nil
 	}
 	return &translog.Finding{Kind: badRecord, Where: fmt.Sprintf("record of entry %d", c.report.firstMissing),
-		Err: fmt.Errorf("the node does not have it, nor %d others", c.report.Missing-1)}
+		Err: fmt.Errorf("the node lacks this record and %d others", c.report.Missing-1)}
 }

@@ -82,13 +82,13 @@ func (s *source) checkpoint(
 	origin, err := translog.NoteOrigin(signed)
 	switch {
 	case err != nil && s.isNoNode(ctx):
-		return none(cli.Unreachable(cli.WithHint("the node's answer makes no sense: it is no checkpoint",
+		return none(cli.Unreachable(cli.WithHint("the node's answer makes no sense: it is not a checkpoint",
 			s.client.IsNode())))
 	case err != nil:
 		return none(&cli.Rejection{Fault: "checkpoint", Message: err.Error()})
 	case s.mirror != "" && origin != s.mirror:
 		return none(&cli.Rejection{
-			Fault: "checkpoint", Message: fmt.Sprintf("the node gives a checkpoint of %s", origin),
+			Fault: "checkpoint", Message: fmt.Sprintf("the node returned a checkpoint of %s", origin),
 		})
 	}
 	return keys.Verify(ctx, origin, signed)
@@ -122,7 +122,8 @@ func (s *source) noLog(ctx context.Context, gone *missingError) error {
 	if s.mirror == "" {
 		if about, err := s.node.Node(ctx); err == nil && about.Domain == nil {
 			missing.Message = "this node has no domain, so it keeps no log"
-			missing.Hint = "`mir node --domain` gives it one; --" + flagMirror + " reads its mirror of another's log."
+			missing.Hint = "`mir node --domain` gives it one; --" + flagMirror + " reads its mirror of another " +
+				"node's log."
 		}
 		return missing
 	}

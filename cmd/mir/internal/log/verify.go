@@ -35,15 +35,13 @@ func newLogVerifyCommand() *cobra.Command {
 	cmd := logCommand(&cobra.Command{
 		Use:   "verify [NODE-URL]",
 		Short: "Read a whole log and verify it",
-		Long: "Reads every entry of a node's log, or of its mirror of another log, and recomputes the Merkle tree " +
-			"from the entries. Checks that each entry\n" +
-			"has its exact form, that the root is the one that the log's key signed, and that every served tile " +
-			"matches the entries. The node need not be\n" +
-			"trusted. With --records it also checks that each entry's body is there and matches. With --checkpoint " +
-			"it also checks that the log still\n" +
-			"contains the checkpoint of the last run: two runs detect a log that rewrites its history, and have the " +
-			"proof.\n\n" +
-			"Exit code 0: all is right. 1: something is not. 3: the node or the key cannot be reached.",
+		Long: "Reads every entry of a node's log, or of its mirror of another log, and recomputes the Merkle tree\n" +
+			"from the entries. Checks that each entry has its exact form, that the root is the one that the log's\n" +
+			"key signed, and that every served tile matches the entries. The node need not be trusted. With\n" +
+			"--records it also checks that each entry's body is there and matches. With --checkpoint it also\n" +
+			"checks that the log still contains the checkpoint from the last run, so it can detect and prove that\n" +
+			"a log has rewritten its history.\n\n" +
+			"Exit code 0: the log is valid. 1: it is not. 3: the node or the key cannot be reached.",
 		Example: `  mir log verify https://node1.example.com --checkpoint node1.checkpoint
   mir log verify https://node2.example.com --mirror node1.example.com/mir --records`,
 	}, func(cmd *cobra.Command, node *cli.Client, keys *keysource.LogKeys) error {
@@ -62,7 +60,8 @@ func newLogVerifyCommand() *cobra.Command {
 		return o.remember(source.signed)
 	})
 	cmd.Flags().BoolVar(&o.records, "records", false, "also read and check the body of each entry")
-	cmd.Flags().BoolVar(&o.noTiles, "no-tiles", false, "do not read the tiles, only the entries: half the requests")
+	cmd.Flags().BoolVar(&o.noTiles, "no-tiles", false,
+		"read only the entries and not the tiles, which halves the requests")
 	cmd.Flags().StringVar(&o.remembered, "checkpoint", "",
 		"file with the last verified checkpoint, which the log must still contain; updated at the end")
 	keysource.AddPolicyFlag(cmd)
@@ -155,7 +154,7 @@ func (o logVerification) remember(checkpoint []byte) error {
 	err := atomicfile.WriteFile(o.remembered, checkpoint, 0o644)
 	if folder := filepath.Dir(o.remembered); errors.Is(err, fs.ErrNotExist) {
 		return cli.WithHint(fmt.Sprintf("--checkpoint %s was not written: there is no folder %s", o.remembered, folder),
-			"Make it, and run the command again.")
+			"Create the folder, and run the command again.")
 	} else if err != nil {
 		return fmt.Errorf("--checkpoint %s was not written: %w", o.remembered, err)
 	}

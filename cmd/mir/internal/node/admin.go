@@ -14,15 +14,15 @@ import (
 // NewAdminCommands returns `mir admin erase`, `block`, `forget`, `peer` and their like.
 func NewAdminCommands() []*cobra.Command {
 	erase := order("erase CLAIM-ID...", "Erase claims permanently, and notify the peers", "claims/%s/erase", "erased")
-	erase.Flags().String("reason", "", "why; everybody can read it, so name nobody")
+	erase.Flags().String("reason", "", "the reason; it is public, so do not name anybody")
 	cli.RequireFlags(erase, "reason")
 	return []*cobra.Command{
 		erase,
 		newBlockCommand(), newUnblockCommand(), newBlocksCommand(),
 		newAcknowledgeCommand(),
-		order("forget DOMAIN...", "Have the node look a domain's keys up again", "domains/%s/forget", "forgotten"),
-		cli.Group("peer", "Look after peers",
-			order("retry DOMAIN...", "Clear a peer's failures, and ask it now", "peers/%s/retry", "is asked again"),
+		order("forget DOMAIN...", "Make the node look up a domain's keys again", "domains/%s/forget", "forgotten"),
+		cli.Group("peer", "Manage peers",
+			order("retry DOMAIN...", "Clear a peer's failures, and contact it now", "peers/%s/retry", "is asked again"),
 			newPeerBlockCommand(),
 			order("unblock DOMAIN...", "End a block", "peers/%s/unblock", "unblocked")),
 	}

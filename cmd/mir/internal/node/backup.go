@@ -36,7 +36,7 @@ func NewBackupCommand() *cobra.Command {
 			}
 			path, err := folder.Save(time.Now(), write)
 			if errors.Is(err, kv.ErrLocked) {
-				return cli.Unreachable(cli.WithHint("the node runs, and its operator listener does not answer",
+				return cli.Unreachable(cli.WithHint("the node is running, but its operator listener does not answer",
 					"Name it with --operator, or stop the node."))
 			}
 			if err != nil {
@@ -49,7 +49,7 @@ func NewBackupCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().StringArrayVar(&folder.Recipients, "recipient", nil,
-		"a public key of age to encrypt for; may be repeated (default: the node's backup.recipients)")
+		"an age public key to encrypt the backup for; may be repeated (default: the node's backup.recipients)")
 	addConfigFlag(cmd)
 	cli.AddOperatorFlag(cmd)
 	return cmd
@@ -79,7 +79,7 @@ func backupWriter(cmd *cobra.Command, folder *backup.Folder) (func(io.Writer) er
 	}
 	complete(*cmp.Or(status.Node.Domain, new(string)), status.Machine.BackupRecipients)
 	if operator.Base.Port() != "" {
-		cli.Note(cmd, "warning: over TCP the backup lacks the node's key. Keep a copy of node-key.pem.")
+		cli.Note(cmd, "warning: a backup over TCP does not include the node's key. Keep a copy of node-key.pem.")
 	}
 	node, err := operator.Node(0)
 	return func(w io.Writer) error {
@@ -103,8 +103,8 @@ func NewRestoreCommand() *cobra.Command {
 		Args: cobra.ExactArgs(1),
 		RunE: runRestore,
 	}
-	cmd.Flags().String("identity", "", "age's key file, for an encrypted backup")
-	cmd.Flags().Bool("dry-run", false, "only check it, in a temporary folder; the node may run")
+	cmd.Flags().String("identity", "", "the age key file, for an encrypted backup")
+	cmd.Flags().Bool("dry-run", false, "only check the backup, in a temporary folder; the node can keep running")
 	addCheckFlags(cmd)
 	return cmd
 }
@@ -123,7 +123,7 @@ func runRestore(cmd *cobra.Command, args []string) error {
 	}
 	archive, err := backup.Open(file, string(identities))
 	if errors.Is(err, backup.ErrEncrypted) {
-		return cli.WithHint(err.Error(), "Name the file that age-keygen made: --identity FILE")
+		return cli.WithHint(err.Error(), "Name the file that age-keygen created: --identity FILE")
 	}
 	if err != nil {
 		return cli.Rejected(err)
@@ -144,7 +144,7 @@ func runRestore(cmd *cobra.Command, args []string) error {
 	untouched := folder.Untouched()
 	report, replaced, err := backup.Restore(cmd.Context(), archive, dir, want)
 	if err = printReport(cmd, "restored into "+dir, report, err); replaced != "" {
-		cli.Note(cmd, "What was there is in %s: remove it when all is well.", replaced)
+		cli.Note(cmd, "The previous data is in %s. Remove it once you are sure that the node works.", replaced)
 	}
 	if err != nil {
 		return err
@@ -154,7 +154,7 @@ func runRestore(cmd *cobra.Command, args []string) error {
 			cli.Note(cmd, "warning: the revocations in the replaced data could not be kept: %v", err)
 		}
 	}
-	cli.Note(cmd, "Start the node: its peers return what came after the backup. If it has no peers and signed anything "+
-		"after the backup, raise origin.epoch first, or it may sign a second history.")
+	cli.Note(cmd, "Start the node. Its peers will return the records that came after the backup. If it has no peers "+
+		"and signed anything after the backup, raise origin.epoch first, or it may sign a second history.")
 	return noteReview(cmd, folder)
 }

@@ -23,7 +23,7 @@ func newBlockCommand() *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 		RunE:    func(cmd *cobra.Command, args []string) error { return runBlock(cmd, args[0], order) },
 	}
-	cmd.Flags().StringVar(&order.Reason, "reason", "", "why; everybody can read it, so name no person")
+	cmd.Flags().StringVar(&order.Reason, "reason", "", "the reason; it is public, so do not name anybody")
 	cmd.Flags().BoolVar(&order.Purge, "purge", false, "also remove the stored records, permanently")
 	cli.RequireFlags(cmd, "reason")
 	cli.AddOperatorFlag(cmd)
@@ -42,7 +42,8 @@ func runBlock(cmd *cobra.Command, target string, order client.BlockOrder) error 
 		case err != nil:
 			return err
 		case result.Purging:
-			cli.Note(cmd, "Removed %d records so far. The purge goes on even if you stop this command.", result.Removed)
+			cli.Note(cmd,
+				"Removed %d records so far. The purge continues even if you stop this command.", result.Removed)
 		case cli.WantsJSON(cmd):
 			return cli.PrintRaw(cmd, raw)
 		case result.Block.Purged:
@@ -75,7 +76,7 @@ func newUnblockCommand() *cobra.Command {
 				func(result *client.BlockResult) error { return printUnblocked(cmd, result) })
 		},
 	}
-	cmd.Flags().StringVar(&order.Reason, "reason", "", "why; everybody can read it")
+	cmd.Flags().StringVar(&order.Reason, "reason", "", "the reason; it is public")
 	cli.AddOperatorFlag(cmd)
 	return cmd
 }

@@ -19,7 +19,7 @@ import (
 const serverConfig, serviceUser = "/etc/mirnode/node.yaml", "mirnode"
 
 func addConfigFlag(cmd *cobra.Command) {
-	cmd.Flags().String("config", "", "the node's settings (env "+envConfig+"; default: "+serverConfig+", if it is there)")
+	cmd.Flags().String("config", "", "the node's settings (env "+envConfig+"; default: "+serverConfig+", if it exists)")
 }
 
 func configFile(cmd *cobra.Command) string {

@@ -27,19 +27,18 @@ func NewHealthCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "health URL",
 		Short: "Check whether a server is healthy, for supervisors and containers without curl",
-		Long: "Asks one server once. https:// URLs are reached as a node's peers reach it: with the resolvers, " +
-			"authorities and address ranges of the flags and\n" +
-			"MIR_* variables. http:// URLs are requested directly. dns://ADDR:PORT/NAME asks a DNS server for the " +
-			"addresses of a name.\n\n" +
-			"Exit code 0: healthy (status 200, or the name has an address). 1: it answers, but is not healthy. 3: no " +
-			"answer.",
+		Long: "Asks one server once. https:// URLs are reached as a node's peers reach it: with the resolvers,\n" +
+			"authorities and address ranges of the flags and MIR_* variables. http:// URLs are requested\n" +
+			"directly. dns://ADDR:PORT/NAME asks a DNS server for the addresses of a name.\n\n" +
+			"Exit code 0: healthy (status 200, or the name has an address). 1: it answers, but is not healthy.\n" +
+			"3: no answer.",
 		Example: "  mir health http://127.0.0.1:8080/readyz\n  mir health https://node.example/readyz\n  mir " +
 			"health dns://127.0.0.1:5353/node.example",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			target, err := url.Parse(args[0])
 			if err != nil || target.Host == "" {
-				return fmt.Errorf("%q is no URL: write it like http://127.0.0.1:8080/readyz", args[0])
+				return fmt.Errorf("%q is not a URL: write it like http://127.0.0.1:8080/readyz", args[0])
 			}
 			if timeout <= 0 {
 				return errors.New("--timeout must be greater than zero")
@@ -84,7 +83,7 @@ func askHealth(ctx context.Context, cmd *cobra.Command, target *url.URL) (string
 			return client.Do(r, maxHealthBody)
 		})
 	}
-	return "", fmt.Errorf("%s: the URL starts with https, http or dns", target.Scheme)
+	return "", fmt.Errorf("%s: the URL must start with https, http or dns", target.Scheme)
 }
 
 func askHTTP(ctx context.Context, target *url.URL, do func(*http.Request) (*http.Response, error)) (string, error) {

@@ -32,11 +32,11 @@ func NewCommand() *cobra.Command {
 		Use:   "node",
 		Short: "Run a node: it verifies claims, stores them and serves them",
 		Long: "Run a node: it verifies claims, stores them and serves them.\n\n" +
-			"Settings come from the flags, then from the MIR_* variables, then from the YAML file, then from the " +
-			"defaults. Without any of them this is\n" +
-			"a development node on 127.0.0.1:8080 with its data in ./mir-data.\n\n" +
-			"SIGTERM and Ctrl-C shut the node down: running requests are answered. A second signal ends it at once. " +
-			"Answered submissions are never lost.\n" + "SIGHUP reads the certificate again.",
+			"Settings come from the flags, then from the MIR_* variables, then from the YAML file, then from the\n" +
+			"defaults. Without any of them this is a development node on 127.0.0.1:8080 with its data in\n" +
+			"./mir-data.\n\n" +
+			"SIGTERM and Ctrl-C shut the node down after it has answered the running requests. A second signal\n" +
+			"ends it at once. Acknowledged submissions are never lost. SIGHUP reloads the certificate.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			sources := node.Sources{
@@ -57,7 +57,7 @@ func NewCommand() *cobra.Command {
 				return cli.Print(cmd, "the configuration is valid\n")
 			}
 			if cmd.Flags().Changed("user") {
-				return errors.New("--user is for --check: start the node as that user instead")
+				return errors.New("--user only applies to --check: start the node as that user instead")
 			}
 			ctx := cmd.Context()
 			if stopWithStdin {
@@ -68,7 +68,8 @@ func NewCommand() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&file, "config", "", "YAML file with settings (env "+envConfig+")")
 	cmd.Flags().BoolVar(&check, "check", false, "check the configuration and exit")
-	cmd.Flags().String("user", "", "with --check, as root: whose rights count (default: the owner of data_dir)")
+	cmd.Flags().String("user", "",
+		"with --check, as root: the user whose permissions are checked (default: the owner of data_dir)")
 	cmd.Flags().BoolVar(&stopWithStdin, "stop-with-stdin", false, "stop when standard input ends, for programs "+
 		"that start nodes")
 	addSettingFlags(cmd.Flags(), given)

@@ -28,18 +28,18 @@ func NewSetupCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "setup",
 		Short: "Set up a node on this server, and list what is still missing",
-		Long: "Writes " + serverConfig + ", the node's key and its mir.json. It asks for what no flag says. Then it " +
-			"checks each step to a live node. Run it again at any time: it overwrites nothing, and its exit code is then 1 " +
-			"while something is missing.",
+		Long: "Writes " + serverConfig + ", the node's key and its mir.json, and asks for any value that you do not\n" +
+			"give as a flag. It then checks each step towards a live node. You can run it again at any time,\n" +
+			"because it overwrites nothing. Its exit code is then 1 as long as something is missing.",
 		Example: "  mir setup\n  mir setup --domain node.example --proxy --resolver 127.0.0.1",
 		Args:    cobra.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return runSetup(cmd, &server) },
 	}
 	f := cmd.Flags()
 	f.StringVar(&server.Domain, "domain", "", "the node's domain, as in node.example")
-	f.BoolVar(&server.Proxy, "proxy", false, "a reverse proxy on this machine does HTTPS")
-	f.StringVar(&server.Cert, "tls-cert", "", "or the node does, with this certificate chain")
-	f.StringVar(&server.Key, "tls-key", "", "and this key")
+	f.BoolVar(&server.Proxy, "proxy", false, "a reverse proxy on this machine handles HTTPS")
+	f.StringVar(&server.Cert, "tls-cert", "", "file with the certificate chain, if the node handles HTTPS itself")
+	f.StringVar(&server.Key, "tls-key", "", "file with the private key for --tls-cert")
 	f.StringVar(&server.Resolver, "resolver", "", "a validating DNS resolver: an address, or tls://ADDR:853#NAME "+
 		"(default: the system's)")
 	f.StringVar(&server.Network, "network", node.Production, "production, staging or development")
@@ -59,7 +59,8 @@ func runSetup(cmd *cobra.Command, server *configs.Server) error {
 	if fresh {
 		err = writeSettings(cmd, server, file)
 	} else if err == nil && (server.Proxy || server.Domain+server.Cert+server.Resolver != "") {
-		cli.Note(cmd, "warning: %s is there, so the flags do not count. Edit it, or remove it to begin again.", file)
+		cli.Note(cmd,
+			"warning: %s already exists, so the flags are ignored. Edit it, or remove it to start again.", file)
 	}
 	if errors.Is(err, os.ErrPermission) {
 		return cli.WithHint(err.Error(), "Run it as root, or give a folder of your own: --dir DIR")
@@ -100,13 +101,14 @@ func interview(cmd *cobra.Command, s *configs.Server) {
 		return answered
 	}
 	ask(&s.Domain, "The node's domain, as in node.example")
-	if !s.Proxy && ask(&s.Cert, "The file of its certificate chain, or nothing if Caddy or nginx does HTTPS") {
+	if !s.Proxy && ask(&s.Cert, "The file with its certificate chain (leave empty if Caddy or nginx handles HTTPS)") {
 		s.Proxy = s.Cert == ""
 	}
 	if s.Cert != "" {
-		ask(&s.Key, "The file of the certificate's key")
+		ask(&s.Key, "The file with the certificate's key")
 	}
-	ask(&s.Resolver, "The address of a validating resolver (127.0.0.1 for unbound here), or nothing for the system's")
+	ask(&s.Resolver,
+		"The address of a validating resolver (127.0.0.1 for a local unbound; leave empty for the system's)")
 }
 
 // writeSettings writes only settings that are valid.
@@ -171,7 +173,7 @@ func makeFolders(owner string, dirs ...string) error {
 // makeFiles makes the folders, the key and the key's document, as far as they are missing.
 func makeFiles(owner string, c *node.Config) error {
 	if c.Domain == "" {
-		return errors.New("the settings have no domain: enter one, or remove the file to begin again")
+		return errors.New("the settings have no domain: enter one, or remove the file to start again")
 	}
 	err := makeFolders(owner, c.DataDir, c.Backup.Dir, filepath.Dir(c.Origin.SignedFile),
 		filepath.Dir(c.Accounts.KeyFile))

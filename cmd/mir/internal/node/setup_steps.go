@@ -47,25 +47,28 @@ func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.Public
 		start = "mir node --config " + cli.ShellQuote(file)
 	}
 	if silent == nil {
-		start = "It takes no claims. See why, before you go on: mir status"
+		start = "The node is not accepting claims. Before you continue, find out why: mir status"
 	}
 	if c.TLS.Cert == "" {
-		reach += "\nHave the proxy pass on to " + c.Listen + ": see Caddyfile and nginx.conf in /usr/share/mirnode."
+		reach += "\n" +
+			"Configure the proxy to forward requests " +
+			"to " + c.Listen + ": see Caddyfile and nginx.conf in /usr/share/mirnode."
 	}
 	if len(found.WellKnown.Keys) > 0 {
-		reach = "Keep those that it has: `mir key publish --merge` adds one."
+		reach = "Keep the keys that it already lists: `mir key publish --merge` adds a key."
 	}
 	return []step{
 		{"the node can read and write its files", faults == nil, fmt.Sprint(faults)},
 		{"the resolver answers", found.DNS.Status != discovery.StatusUnreachable,
 			found.DNS.Detail + "\nStart it (apt-get install unbound), or correct discovery.resolvers in " + file},
-		{"the node runs", silent == nil && status.Ready, start},
-		{"DNS has its key", has(found.DNS), "Add this record at your DNS provider. It can take some minutes to be seen:\n" +
-			discovery.TXTRecord(c.Domain, protocol.KeyRecord(key))},
+		{"the node is running", silent == nil && status.Ready, start},
+		{"DNS has its key", has(found.DNS),
+			"Add this record at your DNS provider. It can take a few minutes to appear:\n" +
+				discovery.TXTRecord(c.Domain, protocol.KeyRecord(key))},
 		{"https://" + c.Domain + "/.well-known/mir.json has its key", has(found.WellKnown),
 			fmt.Sprintf("Now: %s\n%s\nThe node serves %s there, which needs this key:\n%s",
 				cmp.Or(found.WellKnown.Detail, "it lacks the key"), reach,
-				cmp.Or(strings.Join(c.Publish[c.Domain], ", "), "the file of the setting publish"), documentOf(key))},
+				cmp.Or(strings.Join(c.Publish[c.Domain], ", "), "the file in the publish setting"), documentOf(key))},
 	}
 }
 
@@ -94,8 +97,8 @@ func printSteps(cmd *cobra.Command, file string, c *node.Config) (missing bool, 
 			page.Text("     " + cli.Printable(line))
 		}
 	}
-	page.Text(map[bool]string{true: "\nThen run this again.",
-		false: "\nThe node is live. From now on: mir status"}[missing])
+	page.Text(map[bool]string{true: "\nThen run this command again.",
+		false: "\nThe node is live. From now on, check it with: mir status"}[missing])
 	for _, warning := range c.Warnings() {
 		cli.Note(cmd, "warning: %s", warning)
 	}

@@ -24,16 +24,16 @@ func NewStatusCommand() *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			end := time.Now().Add(patience)
-			_, s, raw, err := askStatus(cmd)
+			operator, s, raw, err := askStatus(cmd)
 			for (err != nil || !s.Ready) && time.Now().Before(end) && wait.For(cmd.Context(), time.Second/4) {
-				_, s, raw, err = askStatus(cmd)
+				operator, s, raw, err = askStatus(cmd)
 			}
 			switch {
 			case err != nil:
 			case cli.WantsJSON(cmd):
 				err = cli.PrintRaw(cmd, raw)
 			default:
-				err = printStatus(cmd, s)
+				err = printStatus(cmd, s, blocksOf(operator, s))
 			}
 			if err == nil && !s.Ready {
 				return cli.Rejected(nil)
@@ -41,7 +41,7 @@ func NewStatusCommand() *cobra.Command {
 			return err
 		},
 	}
-	cmd.Flags().DurationVar(&patience, "wait", 0, "how long to wait for the node to take claims")
+	cmd.Flags().DurationVar(&patience, "wait", 0, "how long to wait for the node to accept claims")
 	addConfigFlag(cmd)
 	cli.AddOperatorFlag(cmd)
 	return cmd
@@ -72,18 +72,19 @@ func askStatus(cmd *cobra.Command) (operator *cli.Client, _ *client.Status, raw 
 type screen struct {
 	*cli.Page
 	*client.Status
-	todo []string
+	blocks []client.Block
+	todo   []string
 }
 
 func (s *screen) needs(problem, format string, args ...any) {
 	s.todo = append(s.todo, fmt.Sprintf("  - %s\n    %s", cli.Printable(problem), fmt.Sprintf(format, args...)))
 }
 
-func printStatus(cmd *cobra.Command, status *client.Status) error {
-	s := &screen{Page: cli.NewPage(cmd.OutOrStdout()), Status: status}
-	state := s.Green("takes claims")
+func printStatus(cmd *cobra.Command, status *client.Status, blocks []client.Block) error {
+	s := &screen{Page: cli.NewPage(cmd.OutOrStdout()), Status: status, blocks: blocks}
+	state := s.Green("accepts claims")
 	if !s.Ready {
-		state = s.Red("takes no claims")
+		state = s.Red("does not accept claims")
 	}
 	s.Text(s.Bold(*cmp.Or(s.Node.Domain, new("A node without a domain"))) + " " + state)
 	s.Addf("version", "%s, running for %s", s.Node.Software.Version,
@@ -154,7 +155,7 @@ func (s *screen) federation() {
 		case !p.Admitted || p.Failures > 0:
 			state, trouble = "no contact: "+p.State, cmp.Or(p.LastError, trouble)
 		case p.LagEntries > 0:
-			state = fmt.Sprintf("our mirror is %d behind, for %.0f s", p.LagEntries, p.LagSeconds)
+			state = fmt.Sprintf("our mirror has been %d behind for %.0f s", p.LagEntries, p.LagSeconds)
 		case p.MissingLogs > 0:
 			state = "in contact, but this node lacks " + cli.Plural(p.MissingLogs, "log") + " that the peer knows of"
 		case p.CosignedUpTo == 0:
@@ -164,8 +165,8 @@ func (s *screen) federation() {
 			s.Addf("peer", "%s: %s", p.Domain, state)
 		}
 		if trouble != "" {
-			s.needs(p.Domain+": "+trouble, "If it has closed for good, remove it from peers.domains. Otherwise ask "+
-				"its operator. Then: mir admin peer retry %s", cli.ShellQuote(p.Domain))
+			s.needs(p.Domain+": "+trouble, "If it has closed permanently, remove it from peers.domains. Otherwise "+
+				"ask its operator. Then: mir admin peer retry %s", cli.ShellQuote(p.Domain))
 		}
 	}
 }
@@ -179,7 +180,7 @@ func (s *screen) witnesses() {
 		case w.Error != "":
 			s.Addf("witness", "%s is not cosigning", w.Name)
 			s.needs("the witness "+w.Name+" did not cosign: "+w.Error,
-				"If this lasts, ask its operator, or replace it in the file of witnesses.policy.")
+				"If this continues, ask its operator, or replace it in the witnesses.policy file.")
 		case w.CosignedSize == 0:
 			s.Addf("witness", "%s has not been asked yet", w.Name)
 		default:
@@ -224,14 +225,14 @@ func (s *screen) machine() {
 		s.Addf("disk", "%s free of %s; the store has %s", inBytes(m.DiskFree), inBytes(m.DiskBytes), stored)
 	}
 	if m.DiskFree < m.DiskBytes/10 {
-		s.needs("less than a tenth of the disk is free", "Make room. See what takes it: du -xsh /var/*/*")
+		s.needs("less than a tenth of the disk is free", "Free some space. To see what uses it, run: du -xsh /var/*/*")
 	}
 	if m.CertificateEnds.IsZero() {
 		s.Add("TLS", "none of its own")
-	} else if s.Addf("TLS", "the certificate ends on %s",
+	} else if s.Addf("TLS", "the certificate expires on %s",
 		m.CertificateEnds.Format(time.DateOnly)); m.CertificateEnds.Sub(now) < 14*day {
-		s.needs("the certificate is near its end, or past it",
-			"Renew it (certbot renew). The node reads it again by itself.")
+		s.needs("the certificate expires soon, or has expired",
+			"Renew it (certbot renew). The node reloads it automatically.")
 	}
 	if !m.Database {
 		s.backups()
@@ -248,11 +249,12 @@ func (s *screen) backups() {
 	}
 	switch {
 	case m.BackupError != "":
-		s.needs("the scheduled backup failed: "+m.BackupError, "Mend backup.dir. Until then: mir backup DIR")
+		s.needs("the scheduled backup failed: "+m.BackupError,
+			"Check the backup.dir setting and its folder. Until it works, run: mir backup DIR")
 	case every == 0 && age > 7*day:
-		s.needs("there is no backup of the last week", "Set backup.dir, or make one: mir backup DIR")
+		s.needs("there has been no backup in the last week", "Set backup.dir, or run: mir backup DIR")
 	case every > 0 && age > 2*every && s.UptimeSeconds > 60:
-		s.needs("the scheduled backup is overdue", "Make one: mir backup DIR")
+		s.needs("the scheduled backup is overdue", "To back up now, run: mir backup DIR")
 	}
 }
 

@@ -2,7 +2,10 @@ package node
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 
+	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 )
 
@@ -20,6 +23,8 @@ func (s *screen) budgets() {
 		switch {
 		case user.Exempt:
 			s.Addf("stored by", "%s: %s (exempt)", user.Domain, usedOf(user.Bytes, 0))
+		case s.isBlocked(user.Domain):
+			s.Addf("stored by", "%s: %s (blocked)", user.Domain, usedOf(user.Bytes, b.DomainLimit))
 		case user.Refused > 0:
 			s.Addf("stored by", "%s: %s, and refused %s", user.Domain, usedOf(user.Bytes, b.DomainLimit),
 				cli.Plural(int(user.Refused), "time"))
@@ -36,13 +41,33 @@ func (s *screen) budgets() {
 	}
 	switch {
 	case b.Full:
-		s.needs("the disk is almost full, so the node stores no new records of strangers",
+		s.needs("the disk is almost full, so the node stores no new records from strangers",
 			"Free some space or enlarge the disk. The manual has more: /manual/budgets")
 	case b.Filling && b.DaysLeft != nil:
 		s.needs(fmt.Sprintf("the store grows by %s a day, so the node will refuse strangers within %s",
 			usedOf(b.GrowthBytes, 0), cli.Plural(int(*b.DaysLeft)+1, "day")),
 			"Enlarge the disk, or lower limits.strangers_mb_per_day. The manual has more: /manual/budgets")
 	}
+}
+
+// blocksOf returns the node's blocks if its status lists domains. It returns nil if the node does not
+// list its blocks, because the status is useful without them.
+func blocksOf(operator *cli.Client, status *client.Status) []client.Block {
+	if b := status.Machine.Budgets; b == nil || len(b.Largest) == 0 {
+		return nil
+	}
+	list, _, err := cli.Get[client.Blocks](operator, "/admin/blocks")
+	if err != nil {
+		return nil
+	}
+	return list.Blocks
+}
+
+// isBlocked reports whether a block covers the domain with all its subdomains.
+func (s *screen) isBlocked(domain string) bool {
+	return slices.ContainsFunc(s.blocks, func(b client.Block) bool {
+		return !b.Lifted && strings.HasSuffix("."+domain, "."+b.Target)
+	})
 }
 
 // usedOf describes a number of bytes, and their limit unless that is 0.

@@ -40,7 +40,7 @@ func NewStoreCommand() *cobra.Command {
 	}
 	addCheckFlags(check)
 	addConfigFlag(compact)
-	return cli.Group("store", "Look after a node's data", check, compact, newCopyCommand())
+	return cli.Group("store", "Maintain a node's data", check, compact, newCopyCommand())
 }
 
 func runCompact(cmd *cobra.Command, _ []string) error {
@@ -55,7 +55,7 @@ func runCompact(cmd *cobra.Command, _ []string) error {
 	if cli.WantsJSON(cmd) {
 		return cli.PrintJSON(cmd, map[string]uint64{"bytesBefore": before, "bytes": sizeOf(dir)})
 	}
-	return cli.Print(cmd, "%s had %s, and has %s\n", dir, inBytes(before), inBytes(sizeOf(dir)))
+	return cli.Print(cmd, "%s used %s, and now uses %s\n", dir, inBytes(before), inBytes(sizeOf(dir)))
 }
 
 // statBlockBytes is the unit in which stat counts a file's blocks, whatever the file system.
@@ -77,7 +77,8 @@ func sizeOf(dir string) (size uint64) {
 }
 
 func addCheckFlags(cmd *cobra.Command) {
-	cmd.Flags().StringArray("receipt", nil, "a receipt, or an answer with one, whose entry must be there; may be repeated")
+	cmd.Flags().StringArray("receipt", nil,
+		"a receipt, or an answer that contains one, whose entry must be in the data; may be repeated")
 	addConfigFlag(cmd)
 }
 
@@ -115,7 +116,7 @@ func asOwner(cmd *cobra.Command) (dataDir string, want backup.Expect, _ error) {
 
 func storeFailure(err error) error {
 	if errors.Is(err, kv.ErrLocked) {
-		return cli.WithHint("the node runs", "Stop it first: systemctl stop mirnode")
+		return cli.WithHint("the node is running", "Stop it first: systemctl stop mirnode")
 	}
 	return cli.Rejected(err)
 }

@@ -26,7 +26,7 @@ func newCopyCommand() *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if from == "" || to == "" || from == to {
-				return cli.WithHint("name two places", "usage: "+cmd.UseLine())
+				return cli.WithHint("name a source and a different target", "usage: "+cmd.UseLine())
 			}
 			sum, err := backup.Copy(cmd.Context(), from, to, options)
 			if err != nil {
@@ -41,11 +41,11 @@ func newCopyCommand() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&from, "from", "", "the node's data_dir, or its store.url")
 	cmd.Flags().StringVar(&to, "to", "", "an empty folder, or the URL of a database")
-	cmd.Flags().BoolVar(&options.Synchronous, "synchronous", false, "as the setting store.synchronous")
+	cmd.Flags().BoolVar(&options.Synchronous, "synchronous", false, "the same as the store.synchronous setting")
 	cmd.Flags().StringVar(&options.NeverPromoted, "never-promoted", "",
-		"the names of the setting store.never_promoted, separated by commas")
+		"the names in the store.never_promoted setting, separated by commas")
 	cmd.Flags().BoolVar(&options.Again, "again", false,
-		"your word that no node has run or will run on an earlier copy of this source")
+		"confirm that no node has run or will run on an earlier copy of this source")
 	return cmd
 }
 
@@ -56,10 +56,11 @@ func copyFailure(err error) error {
 	case errors.Is(err, context.Canceled):
 		return cli.Unreachable(cli.WithHint("interrupted", "Run the same command again to continue."))
 	case errors.Is(err, kv.ErrUnavailable):
-		return cli.Unreachable(cli.WithHint(err.Error(), "Mend that, and run the same command again: it continues."))
+		return cli.Unreachable(cli.WithHint(err.Error(),
+			"Fix the problem, and run the same command again to continue."))
 	case errors.Is(err, backup.ErrMoved):
 		return cli.Rejected(cli.WithHint(err.Error(),
-			"Copy from that copy. If no node has ever run on it, remove it and add --again."))
+			"Use that copy as the source. If no node has ever run on it, remove it and add --again."))
 	}
 	return storeFailure(err)
 }

@@ -25,8 +25,8 @@ func newWithholdCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "withhold ID...",
 		Short: "Stop showing the text of an assertion, or the name of an issuer",
-		Long: "Removes an assertion's free text, or an issuer's name, from everything that this node answers. " +
-			"Readers see that you have withheld it, when and why, and the decision goes into the node's log. " +
+		Long: "Removes an assertion's free text, or an issuer's name, from everything that this node answers.\n" +
+			"Readers see that you have withheld it, when and why, and the decision goes into the node's log.\n" +
 			"Other nodes decide for themselves.\n\n" +
 			"The records stay on disk and in backups, so `mir admin withheld lift` can show them again.",
 		Example: "  mir admin withhold assertion_5d2c… --reason \"It contains a private address\"\n" +
@@ -47,10 +47,12 @@ func newWithholdCommand() *cobra.Command {
 		}
 		return err
 	}
-	cmd.Flags().String("reason", "", "why; it is public and permanent, so do not repeat the text or name anybody")
+	cmd.Flags().String("reason", "",
+		"the reason; it is public and permanent, so do not repeat the text or name anybody")
 	cmd.Flags().BoolVar(&record, "record", false,
 		"withhold the whole record; for an issuer, that includes all its assertions")
-	cmd.Flags().BoolVar(&legal, "legal", false, "you act on a legal demand, so the node answers 451 instead of 410")
+	cmd.Flags().BoolVar(&legal, "legal", false,
+		"you are acting on a legal demand, so the node answers 451 instead of 410")
 	cli.RequireFlags(cmd, "reason")
 	cli.AddOperatorFlag(cmd)
 	return cmd
@@ -95,7 +97,7 @@ func newWithheldListCommand() *cobra.Command {
 
 func newLiftCommand() *cobra.Command {
 	cmd := order("lift ID...", "Show an assertion or an issuer again", "withheld/%s/lift", "no longer withheld")
-	cmd.Flags().String("reason", "", "why; it is public and permanent, so do not name anybody")
+	cmd.Flags().String("reason", "", "the reason; it is public and permanent, so do not name anybody")
 	cli.RequireFlags(cmd, "reason")
 	return cmd
 }
