@@ -175,6 +175,7 @@ func (p *parts) openStore() (err error) {
 	if p.store, err = store.Open(filepath.Join(p.config.DataDir, settings.StoreFolder), options); err != nil {
 		return fmt.Errorf("%s: %w", setting, err)
 	}
+	p.store.PreloadCodes()
 	p.declarations.Store = p.store
 	return nil
 }

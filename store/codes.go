@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
+	"errors"
 	"math/bits"
 	"slices"
 	"strings"
@@ -118,23 +119,57 @@ func (x *codeIndex) add(seq uint64, value []byte) bool {
 	return true
 }
 
+// PreloadCodes begins to read the content codes into memory in the background, which the first
+// search would otherwise have to do. A search that arrives earlier still waits for all codes. Close
+// stops the reading, and must not run at the same time as this call.
+func (s *Store) PreloadCodes() {
+	s.routines.Go(func() {
+		began := time.Now()
+		switch err := s.catchUpCodes(noContext); {
+		case errors.Is(err, ErrClosed):
+		case err != nil:
+			s.logger.Warn("the content codes could not be loaded, so the next search will try again", "error", err)
+		case time.Since(began) >= time.Second:
+			s.logger.Info("content codes loaded", "took", time.Since(began).Round(time.Millisecond))
+		}
+	})
+}
+
+// catchUpCodes adds the codes that the index lacks. It works in steps, so that neither Close nor a
+// search whose context has ended has to wait for all of them.
 func (s *Store) catchUpCodes(ctx context.Context) error {
-	x, last := &s.codes, s.counts.lastSeq.Load()
-	x.RLock()
-	complete := x.upTo >= last
-	x.RUnlock()
-	if complete {
-		return nil
+	for last := s.counts.lastSeq.Load(); !s.codes.reaches(last); {
+		if err := s.addCodes(ctx, last); err != nil {
+			return err
+		}
 	}
+	return nil
+}
+
+func (x *codeIndex) reaches(seq uint64) bool {
+	x.RLock()
+	defer x.RUnlock()
+	return x.upTo >= seq
+}
+
+// addCodes adds the codes of the next Options.ScanKeys records, but none beyond the sequence last.
+func (s *Store) addCodes(ctx context.Context, last uint64) error {
+	x := &s.codes
 	x.Lock()
 	defer x.Unlock()
+	if s.stopping() {
+		return ErrClosed
+	}
 	return s.view(ctx, func(tx kv.Tx) error {
-		cursor := tx.Bucket(logdb.CodesBucket).Cursor()
+		cursor, added := tx.Bucket(logdb.CodesBucket).Cursor(), 0
 		for k, v := cursor.Seek(dbfile.Number(x.upTo + 1)); len(k) == 8 && beUint64(k) <= last; k, v = cursor.Next() {
 			if !x.add(beUint64(k), v) {
 				return &CorruptError{File: s.db.Path, Reason: "what it holds of a content code is invalid"}
 			}
 			x.upTo = beUint64(k)
+			if added++; added == s.options.ScanKeys {
+				return nil
+			}
 		}
 		x.upTo = max(x.upTo, last)
 		return nil

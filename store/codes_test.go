@@ -50,6 +50,63 @@ func TestNobodyCrowdsOutACode(t *testing.T) {
 	}
 }
 
+// mirrorCodes stores codes for the artifacts from first to before end, in a log of their own.
+func mirrorCodes(t *testing.T, s *store.Store, first, end int) {
+	other := newOtherLog(fmt.Sprintf("from%d.example", first))
+	for artifact := first; artifact < end; artifact++ {
+		other.add(contentCode(t, 1, artifact, 0, 0))
+	}
+	other.mirror(t, s)
+	other.process(t, s, store.Held)
+}
+
+func wantSimilar(t *testing.T, s *store.Store, want int) {
+	t.Helper()
+	if found, _, err := s.SimilarCodes(t.Context(), looks, 99); err != nil || len(found) != want {
+		t.Errorf("the search finds %d codes instead of %d: %v", len(found), want, err)
+	}
+}
+
+func TestCodesArePreloaded(t *testing.T) {
+	dir, options := t.TempDir(), withLog(store.Options{ScanKeys: 3})
+	s := open(t, dir, options)
+	mirrorCodes(t, s, 0, 20)
+	s.Close()
+
+	t.Run("without a search", func(t *testing.T) {
+		s := open(t, dir, options)
+		s.PreloadCodes()
+		until(t, "all codes are loaded", func() bool { return s.LoadedCodes() == 20 })
+	})
+	t.Run("beside a search", func(t *testing.T) {
+		s := open(t, dir, options)
+		s.PreloadCodes()
+		wantSimilar(t, s, 20)
+	})
+	t.Run("until the store is closed", func(t *testing.T) {
+		s := open(t, dir, options)
+		s.HoldCodesUntilClose()
+		s.PreloadCodes()
+		if err := s.Close(); err != nil || s.LoadedCodes() != 0 {
+			t.Errorf("%d codes were loaded after Close was called: %v", s.LoadedCodes(), err)
+		}
+	})
+}
+
+func testFollowerPreloadsCodes(t *testing.T, url string) {
+	leader := openProcess(t, url, t.TempDir(), false, withLog(store.Options{}))
+	mirrorCodes(t, leader.Store, 0, 10)
+	follower := openProcess(t, url, t.TempDir(), true, withLog(store.Options{ScanKeys: 3}))
+	mirrorCodes(t, leader.Store, 10, 15) // the follower cannot read these records before it refreshes
+	follower.PreloadCodes()
+	until(t, "the follower has loaded the codes", func() bool { return follower.LoadedCodes() == 10 })
+	wantSimilar(t, follower.Store, 10)
+	if err := follower.Refresh(); err != nil {
+		t.Fatal(err)
+	}
+	wantSimilar(t, follower.Store, 15)
+}
+
 func furtherCodes(t *testing.T, further protocol.FurtherCodes) *protocol.ContentCode {
 	p := contentCode(t, 1, 1, 0, 0).ContentCodePayload
 	p.Code, p.Further = iscc.Code{}, &further

@@ -74,3 +74,19 @@ func (s *Store) Filtered() bool { return s.ids.Filled() }
 
 // KeysFiltered reports whether the filter of index keys is in use.
 func (s *Store) KeysFiltered() bool { return s.keys.Load().Filled() }
+
+// LoadedCodes returns how many codes of whole files and of crops are in memory.
+func (s *Store) LoadedCodes() int {
+	s.codes.RLock()
+	defer s.codes.RUnlock()
+	return len(s.codes.files.owners)
+}
+
+// HoldCodesUntilClose keeps codes from being loaded until Close has been called.
+func (s *Store) HoldCodesUntilClose() {
+	s.codes.Lock()
+	go func() {
+		<-s.quit
+		s.codes.Unlock()
+	}()
+}

@@ -66,6 +66,7 @@ func TestProcessesOnPostgres(t *testing.T) {
 		"missed":  testFollowerMissesTooMuch,
 		"rebuilt": testFollowerNoticesRebuiltIndex,
 		"declare": testFollowerLearnsDeclarations,
+		"preload": testFollowerPreloadsCodes,
 		"witness": testUnconfirmedLogGetsNoWitness,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, pg.URL(name)) })

@@ -324,7 +324,7 @@ type Options struct {
 	// room. Mirrors have as many again. Default 64 MiB.
 	QueueBytes int64
 	// ScanKeys bounds the index keys that one Find reads before it returns what it has, with a
-	// cursor. Default 10,000.
+	// cursor. It also bounds the records whose content codes are loaded in one step. Default 10,000.
 	ScanKeys int
 	// LockTimeout is how long Open waits for another process to close the store. Default 2 s.
 	LockTimeout time.Duration
