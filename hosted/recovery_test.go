@@ -146,7 +146,7 @@ func TestNewEpoch(t *testing.T) {
 		dir := t.TempDir()
 		n := startHome(t, dir, 1)
 		id, _ := create(t, n.hosted, "News")
-		if _, err := n.hosted.Rename(t.Context(), id, "Harbour News"); err != nil {
+		if _, err := n.hosted.SetName(t.Context(), id, "Harbour News"); err != nil {
 			t.Fatal(err)
 		}
 		n.stop()

@@ -101,7 +101,7 @@ func TestInStore(t *testing.T) {
 	if state, err := directory.Issuer(t.Context(), id); err != nil || state.Verified {
 		t.Errorf("the domain is confirmed although the directory's Run never saved it: %+v, %v", state, err)
 	}
-	if _, err := h.Rename(t.Context(), id, "Daily News"); err != nil {
+	if _, err := h.SetName(t.Context(), id, "Daily News"); err != nil {
 		t.Error(err)
 	}
 	if state, err := directory.Issuer(t.Context(), id); err != nil || state.Record.Name != "Daily News" {
