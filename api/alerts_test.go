@@ -76,6 +76,43 @@ func TestKeysAndRevocationsAreAlerts(t *testing.T) {
 	answered(t, "a wrong cursor", f.get(t, alerts+"?cursor=soon"), 400)
 }
 
+// The mail about a key that a colleague has lost must not say that there is nothing to do.
+func TestMailAboutALostKeySaysWhatToDo(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, audited)
+	mails := make(chan string, 10)
+	must(t, f.api.Feed.Close())
+	f.feed.PortalURL = "https://node.example/portal"
+	f.feed.Mail = func(_, subject, text string) error {
+		mails <- subject + "\n" + text
+		return nil
+	}
+	f.reopenFeed(t)
+	mailed := func(wanted ...string) string {
+		t.Helper()
+		until(t, func() bool { return len(mails) > 0 })
+		mail := <-mails
+		for _, want := range wanted {
+			if !strings.Contains(mail, want) {
+				t.Errorf("the mail lacks %q:\n%s", want, mail)
+			}
+		}
+		return mail
+	}
+
+	news := f.publisher(t, "News")
+	mailed("was added", "https://node.example/portal/keys?issuer="+news.id)
+	f.clock.advance(time.Hour)
+	since := f.clock.Now().Add(-time.Minute).UTC()
+	answered(t, "the key is lost", news.post(t, "/issuers/"+news.id+"/keys/"+news.fingerprint+"/revoke",
+		`{"compromisedAt":"`+since.Format(time.RFC3339)+`"}`), 200)
+	mail := mailed("lost or stolen", since.Format("2 January 2006 at 15:04"), "stay active until you revoke them",
+		"https://node.example/portal?issuer="+news.id)
+	if strings.Contains(mail, "nothing to do") {
+		t.Errorf("the mail plays the loss down:\n%s", mail)
+	}
+}
+
 // TestUnanchoredKeyHidesNoCopy has a second key revoke a denial and replace its content code, at a
 // node that finds only the first key anchored.
 func TestUnanchoredKeyHidesNoCopy(t *testing.T) {

@@ -20,7 +20,8 @@ This usually means that the TXT record at _mir-verify.%[1]s was removed, or
 that the domain's name servers did not answer for a week.
 
 If you did not expect this, check who can change your DNS. Then verify the
-domain again, under "Domain" in the portal or with "mir issuer verify-domain".
+domain again, under "Domain and name" in the portal or with
+"mir issuer verify-domain".
 `
 
 // DomainSilent alerts an issuer that the name servers of its verified domain have stopped answering.

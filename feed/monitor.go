@@ -148,7 +148,7 @@ func (c *change) mailStrangeKey(issuer, text string) {
 
 // advice ends each mail about a strange key.
 const advice = `
-If the key is yours, confirm it under "Domain" in the portal, or with
+If the key is yours, confirm it under "Domain and name" in the portal, or with
 "mir watch acknowledge FINGERPRINT". That ends the alerts about it.
 
 If not, somebody else can change your DNS or your web server. Remove the key

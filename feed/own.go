@@ -43,9 +43,16 @@ const (
 	keyAdvice = `
 If you or a colleague did this, there is nothing to do.
 
-If not, somebody else can act for your issuer. Check its keys with
-"mir issuer key list", revoke those that you do not know, and replace
-your API keys.
+If not, somebody else can act for your issuer. Revoke the signing keys that
+you do not recognise, and replace your API keys.
+`
+	lostKeyAdvice = `
+Readers are warned about everything that the key has signed since that time,
+but those assertions stay active until you revoke them. Check them now, and
+revoke any that your team did not make.
+
+If nobody in your team reported the loss, somebody else can act for your
+issuer. Check its signing keys, and replace your API keys.
 `
 	revocationAdvice = `
 If you or a colleague did this, there is nothing to do.
@@ -54,6 +61,15 @@ If not, revoke the key with "mir issuer key revoke" and replace your API keys.
 Then check with "mir assertion get" whether the assertion is still active.
 `
 )
+
+// whereKeysAre ends a mail about a signing key.
+func (f *Feed) whereKeysAre(issuer string) string {
+	if f.o.PortalURL == "" {
+		return "\nRun \"mir issuer key list\" to see your signing keys.\n"
+	}
+	return "\nSee your signing keys in the portal, or with \"mir issuer key list\":\n\n" +
+		f.o.PortalURL + "/keys?issuer=" + issuer + "\n"
+}
 
 // keyChanges reports how the keys in an issuer's record differ from those in the one before it.
 func (c *change) keyChanges(record *protocol.Issuer, held *store.Record) error {
@@ -73,7 +89,7 @@ func (c *change) keyChanges(record *protocol.Issuer, held *store.Record) error {
 		if !listed {
 			c.announce(record.ID, Alert{
 				Type: client.FeedKeyAdded, Data: client.FeedData{Fingerprint: key.Fingerprint},
-				Subject: "A signing key was added to your issuer", Advice: keyAdvice,
+				Subject: "A signing key was added to your issuer", Advice: keyAdvice + c.f.whereKeysAre(record.ID),
 				Text: "This key can now sign assertions in your name:\n" + key.Fingerprint,
 			})
 		}
@@ -94,20 +110,25 @@ func keyItem(kind, fingerprint string) client.AttentionItem {
 func (c *change) keyRevoked(issuer string, key *protocol.IssuerKey) {
 	fingerprint := key.Fingerprint
 	c.withdraw(issuer, keyItem(client.AttentionNewKey, fingerprint).ID)
+	alert := Alert{
+		Type: client.FeedKeyRevoked, Data: client.FeedData{Fingerprint: fingerprint},
+		Subject: "A signing key of your issuer was revoked", Advice: keyAdvice + c.f.whereKeysAre(issuer),
+		Text: "This key can no longer sign assertions:\n" + fingerprint,
+	}
 	if !key.CompromisedAt.IsZero() {
 		c.raise(issuer, keyItem(client.AttentionLostKey, fingerprint))
+		alert.Subject = "A signing key of your issuer was revoked as lost or stolen"
+		alert.Text += "\nSomebody else may have had it since " +
+			key.CompromisedAt.UTC().Format("2 January 2006 at 15:04 UTC") + "."
+		alert.Advice = lostKeyAdvice + c.f.whereToLook(issuer)
 	}
-	c.announce(issuer, Alert{
-		Type: client.FeedKeyRevoked, Data: client.FeedData{Fingerprint: fingerprint},
-		Subject: "A signing key of your issuer was revoked", Advice: keyAdvice,
-		Text: "This key can no longer sign assertions:\n" + fingerprint,
-	})
+	c.announce(issuer, alert)
 }
 
 func (c *change) endorsement(e *protocol.Endorsement) {
 	c.announce(e.IssuerID, Alert{
 		Type: client.FeedKeyEndorsed, Data: client.FeedData{Fingerprint: e.Endorsed, EndorsedBy: e.KeyFingerprint},
-		Subject: "A signing key of your issuer was endorsed", Advice: keyAdvice,
+		Subject: "A signing key of your issuer was endorsed", Advice: keyAdvice + c.f.whereKeysAre(e.IssuerID),
 		Text: fmt.Sprintf("The key\n%s\nhas endorsed the key\n%s", e.KeyFingerprint, e.Endorsed),
 	})
 }
