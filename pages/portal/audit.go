@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/http"
 	"strings"
+	"time"
 
 	"mirnode/client"
 	"mirnode/protocol"
@@ -25,6 +26,48 @@ type Activity struct {
 	Refusal  string // why the request was refused; "" if it was not
 	// Assertion is what the row is about, or nil. It may be another issuer's.
 	Assertion *client.Assertion
+	// Times is how often the same request was sent in a row. The row is the latest of them.
+	Times int
+	// Codes is how many requests published the content codes of a new assertion.
+	Codes int
+}
+
+// foldWithin is how far apart in time the rows of one activity may be.
+const foldWithin = 10 * time.Minute
+
+// These actions of the access log get special treatment.
+const (
+	actionAssert    = "POST /assertions"
+	actionCode      = "POST /assertions/{assertionId}/content-code"
+	actionNewIssuer = "POST /issuers"
+)
+
+// Activities puts v.Rows, which start with the latest, into words. Signing one picture takes three
+// requests and waiting for a DNS record takes many, so neighbouring rows that tell of one step
+// share a line.
+func (v *View) Activities() (lines []Activity) {
+	for _, row := range v.Rows {
+		next := v.activity(row)
+		if len(lines) == 0 || !sameStep(lines[len(lines)-1].AuditRow, row) {
+			lines = append(lines, next)
+			continue
+		}
+		switch last := &lines[len(lines)-1]; {
+		case last.Event.Action == row.Event.Action && last.HTTP.Response.Status == row.HTTP.Response.Status:
+			last.Times++
+		case last.Event.Action == actionCode && row.Event.Action == actionAssert && last.Refusal+next.Refusal == "":
+			next.Codes = last.Times
+			*last = next
+		default:
+			lines = append(lines, next)
+		}
+	}
+	return lines
+}
+
+// sameStep reports whether one sender sent two requests about the same thing at about the same time.
+func sameStep(later, earlier *client.AuditRow) bool {
+	return later.User == earlier.User && later.MIR == earlier.MIR && later.Time.Sub(earlier.Time) <= foldWithin
 }
 
 // auditKey returns the key of the text for an action, and whether the action only reads. The key
@@ -53,9 +96,9 @@ func HasSentence(action string) bool {
 	return key != ""
 }
 
-// Activity puts a row into words. It finds the row's assertion in v.Assertions.
-func (v *View) Activity(row *client.AuditRow) Activity {
-	a := Activity{AuditRow: row}
+// activity puts a row into words. It finds the row's assertion in v.Assertions.
+func (v *View) activity(row *client.AuditRow) Activity {
+	a := Activity{AuditRow: row, Times: 1}
 	for i := range v.Assertions {
 		if v.Assertions[i].ID == row.MIR.Target {
 			a.Assertion = &v.Assertions[i]
@@ -78,6 +121,8 @@ func (v *View) Activity(row *client.AuditRow) Activity {
 		form, what = "audit.read", words.Phrase(key)
 	case refused:
 		form, what = "audit.try", words.Phrase(key+".try")
+	case row.Event.Action == actionNewIssuer && row.MIR.Target == v.Issuer.ID:
+		what = words.Phrase(key+".of", v.firstName())
 	case row.MIR.Target != "" && words.Has(key+".of"):
 		what = words.Phrase(key+".of", v.targetName(row.MIR.Target, a.Assertion))
 	default:
@@ -85,6 +130,17 @@ func (v *View) Activity(row *client.AuditRow) Activity {
 	}
 	a.Sentence = words.Compose(form, v.actor(row), what)
 	return a
+}
+
+// firstName returns the name with which the issuer was created, or its ID if that name is not known.
+func (v *View) firstName() string {
+	switch names := v.Issuer.FormerNames; {
+	case v.Issuer.MoreNames:
+		return v.Issuer.ID
+	case len(names) > 0:
+		return names[len(names)-1].Name
+	}
+	return v.IssuerName(v.Issuer.ID)
 }
 
 func refusalOf(status int) string {
