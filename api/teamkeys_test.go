@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"net/http/httptest"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -204,8 +205,19 @@ func TestALostDevice(t *testing.T) {
 		t.Errorf("the lost key still signs: %s", late.Body)
 	}
 	expect(t, w.get(t, "/assertions?hash="+file("forged")), 200, "had been stolen")
-	expect(t, ben.send("GET", "/portal/audit", ""), 200, lost.fingerprint[:8])
+	audit := regexp.MustCompile(`<[^>]*>`).ReplaceAllString(ben.send("GET", "/portal/audit", "").Body.String(), "")
+	for _, want := range []string{"asked for the signing key ", "reported a lost device, and revoked its signing key "} {
+		if !strings.Contains(audit, want+lost.fingerprint[:8]) {
+			t.Errorf("the audit page lacks %q with the key:\n%s", want, audit)
+		}
+	}
 	news.needs(t, "lost-key 0", "new-key 0", "new-key 0")
+
+	expect(t, ben.send("GET", "/portal/lost?issuer="+news.id, ""), 200, "ask them to log in on another device")
+	listed := ben.send("GET", "/portal/assertions?issuer="+news.id, "").Body.String()
+	if marked := strings.Count(listed, "Signed with a lost key"); marked != 1 {
+		t.Errorf("%d assertions are marked, but only the forged one should be:\n%s", marked, listed)
+	}
 
 	page := func() string { return phone.send("GET", "/portal/lost?issuer="+news.id, "").Body.String() }
 	if shown := page(); !strings.Contains(shown, forged) || strings.Contains(shown, before) || !strings.Contains(shown, hidden) {

@@ -42,8 +42,9 @@ var templates = sync.OnceValue(func() *template.Template {
 		"phrase": words.Phrase, "hasText": words.Has,
 		"nameHistory": words.NameHistory, "namesakeCautions": words.NamesakeCautions,
 		"keyName": keyName, "grouped": grouped, "attentionHeadline": attentionHeadline,
-		"conflictSentence": conflictSentence,
-		"scriptWords":      func() string { return string(scripts) },
+		"conflictSentence": conflictSentence, "signedAfterLoss": signedAfterLoss,
+		"signedBeforeDomain": signedBeforeDomain,
+		"scriptWords":        func() string { return string(scripts) },
 	}).ParseFS(embedded, "html/*.html"))
 })
 

@@ -88,6 +88,17 @@ func (v *View) OtherLosses() (issuers []string) {
 	return issuers
 }
 
+// signedAfterLoss reports whether an active assertion was logged after its key had been lost.
+func signedAfterLoss(a *client.Assertion) bool {
+	return !a.Revoked && !a.KeyCompromisedAt.IsZero() && !a.CreatedAt.Before(a.KeyCompromisedAt)
+}
+
+// signedBeforeDomain reports whether an active assertion would gain its issuer's domain if it were
+// signed again.
+func signedBeforeDomain(a *client.Assertion) bool {
+	return !a.Revoked && a.DomainWhenLogged != nil && a.DomainWhenLogged.Change == client.DomainAdded
+}
+
 // keyName returns a key's label, or else its algorithm and the start of its fingerprint.
 func keyName(key client.TeamKey) string {
 	start := key.Fingerprint[:min(8, len(key.Fingerprint))] // a withheld assertion names no key

@@ -199,7 +199,7 @@ func (v *View) Next() Step {
 		return Step{"events", "events"}
 	case !hasKey || !v.Manages() && !v.ownsKeyIn(client.TeamKeyActive, client.TeamKeyWaiting):
 		return Step{"key", "sign"}
-	case v.Manages() && v.Caller.Domain == "" && len(v.Assertions) > 0:
+	case v.Manages() && v.Caller.Domain == "": // an assertion never gains a domain that is verified later
 		return Step{"domain", "domain"}
 	}
 	return Step{"sign", "sign"}
