@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"mirnode/cluster"
+	"mirnode/internal/patience"
 	"mirnode/node"
 	"mirnode/protocol"
 )
@@ -312,6 +313,16 @@ func TestStopInOrder(t *testing.T) {
 	if data, err := os.ReadFile(network.config.ReadyFile); err != nil || json.Unmarshal(data, &note) != nil ||
 		note.URL != n.URL() || note.Operator != n.Operator() || note.PID != os.Getpid() {
 		t.Errorf("%v %s", err, data)
+	}
+	// A node opens its log in the background, and no longer does so once it is stopping.
+	for deadline := time.Now().Add(patience.Scale(10 * time.Second)); ; {
+		status, _, answer := post(t, n.URL()+"/claims", claim(t, "shop.test", 2).Raw())
+		if status == http.StatusCreated {
+			break
+		}
+		if time.Now().After(deadline) {
+			t.Fatal(status, answer)
+		}
 	}
 	signed := claim(t, "shop.test", 1)
 	connection, err := net.Dial("tcp", strings.TrimPrefix(n.URL(), "http://"))
