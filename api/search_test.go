@@ -2,6 +2,7 @@ package api_test
 
 import (
 	"fmt"
+	"net/http"
 	"net/http/httptest"
 	"net/url"
 	"strings"
@@ -79,7 +80,7 @@ func TestAClaimShowsBothOfItsTimes(t *testing.T) {
 
 func TestASharedFileIsNeverRead(t *testing.T) {
 	body := strings.NewReader("a private picture")
-	r, w := httptest.NewRequest("POST", "/shared", body), httptest.NewRecorder()
+	r, w := httptest.NewRequest(http.MethodPost, "/shared", body), httptest.NewRecorder()
 	r.Header.Set("Accept", "text/html")
 	newFixture(t).api.Handler().ServeHTTP(w, r)
 	if answered(t, "sharing", w, 400, "choose the file there"); int64(body.Len()) != body.Size() {

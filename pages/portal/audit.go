@@ -109,7 +109,8 @@ func (v *View) activity(row *client.AuditRow) Activity {
 		a.Refusal = refusalOf(row.HTTP.Response.Status)
 	}
 
-	form, what := "audit.did", words.Sentence(nil)
+	form := "audit.did"
+	var what words.Sentence
 	switch key, reads := auditKey(row.Event.Action); {
 	case key == "" && strings.HasSuffix(row.Event.Action, " none"):
 		what = words.Phrase("audit.nowhere")

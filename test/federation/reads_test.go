@@ -257,10 +257,10 @@ func (r *readers) askAboutTheNode() {
 }
 
 // fails returns an error unless a process answers a read of r.current in full.
-func (q read) fails(ctx context.Context, base string) error {
-	got, err := q.at(ctx, base)
+func (r read) fails(ctx context.Context, base string) error {
+	got, err := r.at(ctx, base)
 	if err == nil && (got.status != http.StatusOK || strings.Contains(got.body, `"unproved":"`)) {
-		err = fmt.Errorf("%s: %d %.600s", q.path, got.status, got.body)
+		err = fmt.Errorf("%s: %d %.600s", r.path, got.status, got.body)
 	}
 	return err
 }

@@ -36,7 +36,7 @@ var (
 // A request with one of these headers gets an answer that no shared cache keeps. Since Vary names them,
 // a cache cannot answer such a request from what it has kept for others. So a client that must see its
 // own writes gets past any cache that honours Vary, even one that ignores "Cache-Control: no-cache".
-const bypassingHeaders = "Cache-Control, Cookie, X-Api-Key"
+const bypassingHeaders = "Cache-Control, Cookie, X-Api-Key" //nolint:gosec // names of headers
 
 var (
 	briefVary       = []string{"Accept-Encoding, " + bypassingHeaders}

@@ -97,7 +97,7 @@ func runBrowser(ctx context.Context, browser string, videos []*sample) ([][]stri
 		return nil, errors.Join(errors.New("the browser ended without a result"), err)
 	case result := <-results:
 		stop()
-		<-ended
+		<-ended //nolint:errcheck // the browser was stopped on purpose
 		if len(result.Lists) != len(videos) {
 			return nil, fmt.Errorf("it read %d of %d videos: %s", len(result.Lists), len(videos), result.Error)
 		}

@@ -116,7 +116,7 @@ func (o Options) selects(i int) bool { return (i%2 == 0) == o.Tuning }
 // random returns the same numbers for a name, whatever other files are measured.
 func (o Options) random(name string) *rand.Rand {
 	hash := fnv.New64a()
-	hash.Write([]byte(name))
+	_, _ = hash.Write([]byte(name))                    // a hash takes everything
 	return rand.New(rand.NewPCG(o.Seed, hash.Sum64())) //nolint:gosec // a benchmark must be repeatable
 }
 

@@ -135,7 +135,7 @@ func (relay *Relay) Visit(ctx context.Context, address, path string) bool {
 	if err != nil {
 		return false
 	}
-	defer answer.Body.Close()
+	defer answer.Body.Close()               //nolint:errcheck // it is only read
 	_, _ = io.Copy(io.Discard, answer.Body) // so that the connection can be used again
 	return answer.StatusCode != http.StatusServiceUnavailable && answer.StatusCode != http.StatusTooManyRequests
 }
