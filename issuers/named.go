@@ -1,19 +1,26 @@
 package issuers
 
-import "slices"
+import (
+	"slices"
+
+	"mirnode/internal/lookalike"
+)
 
 // Named returns the IDs of the issuers that have verified a domain and use a name, or one that looks
-// the same. It includes those that have used the name for long and given it up, and leaves out those
-// whose name is withheld. It reads only memory.
+// the same, with or without "The". It includes those that have used the name for long and given it
+// up, and leaves out those whose name is withheld. It reads only memory.
 //
 // Whoever first used the name with a verified domain comes first, so that an old domain gains
 // nothing by a rename. But each zone has one turn before any has a second, because subdomains and
 // issuers are free.
 func (d *Directory) Named(name string) []string {
+	var found []candidate
 	d.mu.Lock()
-	found := d.earlierUsers(name, "")
-	for _, m := range d.lookalikes.Find(name, "") {
-		found = append(found, d.candidateOf(m))
+	for _, spelling := range lookalike.Spellings(name) {
+		found = append(found, d.earlierUsers(spelling, "")...)
+		for _, m := range d.lookalikes.Find(spelling, "") {
+			found = append(found, d.candidateOf(m))
+		}
 	}
 	d.mu.Unlock()
 	slices.SortStableFunc(found, func(a, b candidate) int { return a.first.Compare(b.first) })

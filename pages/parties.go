@@ -96,6 +96,7 @@ type Profile struct {
 	Chosen   string       // the name that it chose; "" if that is withheld
 	Earlier  []words.Fact // its earlier names
 	Identity words.Sentence
+	Doubtful bool // a caution concerns who this is
 	Cautions []words.Sentence
 	Keys     []Key
 }
@@ -104,6 +105,7 @@ func newProfile(p *directory.Profile) Profile {
 	profile := Profile{
 		Issuer: p.Issuer, Chosen: words.Name(&p.Issuer), Identity: words.Identity(&p.Issuer),
 		Cautions: words.IssuerCautions(&p.Issuer), Earlier: words.NameHistory(p.FormerNames),
+		Doubtful: words.Doubted(&p.Issuer),
 	}
 	for i, key := range p.Keys {
 		profile.Keys = append(profile.Keys,
@@ -144,7 +146,7 @@ func NewIssuer(site Site, found *directory.Issuer, view directory.View) Issuer {
 	page.Profile.Earlier = words.NameHistory(found.Names)
 	page.Party = Party{
 		Site: site, Path: IssuerPath(found.ID), View: view, Identity: page.Profile.Identity,
-		Doubtful: words.Doubted(&found.Issuer),
+		Doubtful: page.Profile.Doubtful,
 	}
 	page.warn(page.Profile.Cautions...)
 	page.warn(words.GapNotices(found.Coverage, found.Blocks, site.Name, found.Issuer)...)
@@ -178,7 +180,7 @@ func NewDomain(site Site, found *directory.Domain, view directory.View) Domain {
 		if holder.Chosen != "" && !slices.Contains(page.Names, holder.Chosen) {
 			page.Names = append(page.Names, holder.Chosen)
 		}
-		page.Doubtful = page.Doubtful || words.Doubted(&holder.Issuer)
+		page.Doubtful = page.Doubtful || holder.Doubtful
 		page.warn(holder.Cautions...)
 	}
 	for i := range found.WithheldHolders {

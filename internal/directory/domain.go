@@ -7,6 +7,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/keyhistory"
+	"mirnode/internal/lookalike"
 	"mirnode/issuers"
 	"mirnode/store"
 )
@@ -38,6 +39,14 @@ type Domain struct {
 	// there are any at all, and NotKept if the node is a partial one that did not look.
 	Claims             []Claim
 	HasClaims, NotKept bool
+}
+
+// Parent returns the registrable domain of which this is a subdomain, or "".
+func (d *Domain) Parent() string {
+	if parent := lookalike.Registrable(d.Name); parent != d.Name {
+		return parent
+	}
+	return ""
 }
 
 // Domain returns what the node knows about a domain, which is in lower case. A domain of which it

@@ -124,6 +124,10 @@ func (d *Directory) Named(ctx context.Context, name string, from int) (*Namesake
 	found := &Namesakes{Coverage: d.Coverage.Now().Summary()}
 	var ids []string
 	ids, found.Next = pageOf(d.Issuers.Named(name), from)
+	differs := func(former client.FormerName) bool {
+		same := func(spelling string) bool { return lookalike.SameName(former.Name, spelling) }
+		return !slices.ContainsFunc(lookalike.Spellings(name), same)
+	}
 	for _, id := range ids {
 		state, err := d.present(ctx, id)
 		if err != nil {
@@ -133,7 +137,6 @@ func (d *Directory) Named(ctx context.Context, name string, from int) (*Namesake
 			continue
 		}
 		if !slices.ContainsFunc(found.Issuers, func(n Namesake) bool { return n.ID == state.Record.ID }) {
-			differs := func(former client.FormerName) bool { return !lookalike.SameName(former.Name, name) }
 			alike := slices.DeleteFunc(slices.Clone(state.FormerNames()), differs)
 			found.Issuers = append(found.Issuers, Namesake{state.Describe(), alike})
 		}

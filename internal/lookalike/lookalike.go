@@ -35,6 +35,15 @@ func Skeleton(text string) string {
 	return ligatures.Replace(strings.Map(essential, text))
 }
 
+// Spellings returns a name with and without the article "The", which readers add or leave out when
+// they search for it.
+func Spellings(name string) []string {
+	if first, rest, found := strings.Cut(name, " "); found && strings.EqualFold(first, "the") {
+		return []string{name, rest}
+	}
+	return []string{name, "The " + name}
+}
+
 // essential returns the rune that a skeleton has for r, or -1 if it has none.
 func essential(r rune) rune {
 	switch {
