@@ -234,6 +234,45 @@ func TestNoStrangerWritesOnADomainsPage(t *testing.T) {
 	f.browse(t, pages.NamePath("Nobody"), 200).has("knows of no issuer")
 }
 
+// Otherwise an impostor who leaves out the article would be the only result for that spelling.
+func TestTheSearchByNameIgnoresTheArticle(t *testing.T) {
+	f := newFixture(t, unlimited)
+	f.newsroom(t, "The Daily Herald", "herald.example")
+	f.newsroom(t, "Daily Herald", "impostor.example")
+	f.newsroom(t, "The Daily Herald", "namesake.example")
+	for _, name := range []string{"daily herald", "the daily herald"} {
+		list := f.browse(t, pages.NamePath(name), 200).has("herald.example", "impostor.example", "namesake.example")
+		if _, marked, _ := strings.Cut(list.html, `<li class="doubtful">`); !strings.Contains(marked, "/domains/namesake.example") ||
+			strings.Contains(marked, "/domains/herald.example") {
+			t.Errorf("the later namesake is not marked, or the original is:\n%s", list.html)
+		}
+	}
+}
+
+func TestDeadEndsSayWhereToGo(t *testing.T) {
+	f := newFixture(t, unlimited)
+	f.newsroom(t, "News", "news.example")
+	f.browse(t, f.browse(t, "/domains/www.news.example", 200).link("See the page of news.example"), 200).has("verified since")
+	f.browse(t, "/domains/other.example", 200).lacks("See the page of")
+	f.browse(t, "/nothing", 404).has("no page at this address.", "the whole address.").lacks("openapi")
+	f.browse(t, "/proof/"+file("copy"), 404).has("save the proof of that file")
+}
+
+func TestTheTitlesOfAFeedTellFilesApart(t *testing.T) {
+	f := newFixture(t, unlimited)
+	news := f.newsroom(t, "News", "news.example")
+	news.asserts(t, "NOT_ISSUED_BY", file("x"), "displayName", "Flood")
+	f.clock.advance(time.Second)
+	long := news.payload("NOT_ISSUED_BY", file("y"), "context", strings.Repeat("é", 81))
+	expect(t, news.post(t, "/assertions", encoded(news.signed(long, "displayName", "Fire"))), 201, "Fire")
+	feed, _ := f.atom(t, "/domains/news.example/feed.atom")
+	for i, want := range []string{"(“" + strings.Repeat("é", 80) + "…”)", "not theirs (title, not signed: “Flood”)"} {
+		if title := feed.Entries[i].Title; !strings.HasSuffix(title, want) {
+			t.Errorf("the title %q does not end in %q", title, want)
+		}
+	}
+}
+
 func TestSubdomainsDoNotCrowdANameOut(t *testing.T) {
 	f := newFixture(t, unlimited)
 	for i := range 28 {

@@ -10,6 +10,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
+	"mirnode/words"
 )
 
 var (
@@ -108,7 +109,10 @@ func (a *API) logRequest(c *gin.Context, id string, took time.Duration) {
 }
 
 // noRoute answers requests for unknown paths.
-func (a *API) noRoute(*gin.Context) error {
+func (a *API) noRoute(c *gin.Context) error {
+	if wire.WantsPage(c) {
+		return wire.Refuse(http.StatusNotFound, words.Text("refused.address.hint"), "%s", words.Text("refused.address"))
+	}
 	return wire.Refuse(http.StatusNotFound, "the routes are listed at /openapi.json and documented at /docs",
 		"there is no such route")
 }

@@ -72,7 +72,7 @@ func (d Domain) AppendFeed(b []byte) ([]byte, error) {
 }
 
 func (d Domain) entryOf(s *words.Listed, list string) atomEntry {
-	title, link := s.Says.String(), d.URL+"/a/"+s.ID
+	title, link := entryTitle(s), d.URL+"/a/"+s.ID
 	var lines []string
 	if len(s.Ended) > 0 {
 		title, lines = words.Text("directory.feed.ended", title), append(lines, s.Ended.String()+".")
@@ -94,6 +94,25 @@ func (d Domain) entryOf(s *words.Listed, list string) atomEntry {
 		ID: link, Title: title, Published: s.Recorded.UTC(), Updated: s.Changed.UTC(),
 		Link: atomLink{"alternate", link}, Category: atomCategory{list}, Content: strings.Join(lines, "\n\n"),
 	}
+}
+
+// maxExcerpt is how many characters of an issuer's text the title of an entry quotes.
+const maxExcerpt = 80
+
+// entryTitle says which file an entry is about, because a feed reader lists only the titles.
+func entryTitle(s *words.Listed) string {
+	key, text := "directory.feed.context", s.Context
+	if text == "" {
+		key, text = "directory.feed.titled", s.Title
+	}
+	if text == "" {
+		return s.Says.String()
+	}
+	excerpt := []rune(strings.Join(strings.Fields(text), " "))
+	if len(excerpt) > maxExcerpt {
+		excerpt = append(excerpt[:maxExcerpt], '…')
+	}
+	return words.Text(key, s.Says.String(), words.Quoted(string(excerpt)).String())
 }
 
 // latest returns the later of two times, in UTC.

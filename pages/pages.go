@@ -8,6 +8,7 @@ import (
 	"embed"
 	"encoding/json"
 	"html/template"
+	"strings"
 	"sync"
 
 	"mirnode/words"
@@ -61,8 +62,16 @@ func Templates() *template.Template {
 	scripts, _ := json.Marshal(words.With("js.", "type.", "caution.", "speaker.")) // texts
 	return template.Must(template.New("").Funcs(template.FuncMap{
 		"t": words.Text, "time": words.Time, "scriptWords": func() string { return string(scripts) },
-		"list": func(values ...any) []any { return values },
+		"list": func(values ...any) []any { return values }, "fullStop": fullStop,
 	}).Funcs(directoryFuncs).ParseFS(embedded, "html/*.html"))
+}
+
+// fullStop ends an error's message like a sentence. The style sheet capitalises its first letter.
+func fullStop(message string) string {
+	if message == "" || strings.HasSuffix(message, ".") || strings.HasSuffix(message, "?") {
+		return message
+	}
+	return message + "."
 }
 
 // Append appends a page's HTML.

@@ -80,7 +80,8 @@ func (p *Prover) ProveClaim(ctx context.Context, asker netip.Addr, claim *protoc
 	return g.saved, unprovable(err)
 }
 
-var errNothingToProve = refusal.New(refusal.NotFound, "the absence of assertions is not evidence of anything",
+var errNothingToProve = refusal.New(refusal.NotFound,
+	"a proof covers only the exact file, so if a look-up finds a similar one, save the proof of that file",
 	"nobody has said anything about this file, so there is nothing to prove")
 
 // ProveAssertions returns the proof of as many of the assertions as fit into one, and those

@@ -8,6 +8,7 @@ import { codesOfPicture } from "./files.js";
  * @property {string[]} list the codes of a picture's crops or views, or of a video's frames
  * @property {boolean} video
  * @property {string} caution why codes are missing, or "". It is "" for a file of which nobody expects any.
+ * @property {boolean} [unreadable] the browser cannot show or play the file
  */
 
 /** Videos take turns, because a phone can decode only a few at once. @type {Promise<unknown>} */
@@ -38,7 +39,7 @@ async function codesOfVideo(file, role, progress, signal) {
     if (list.length === 0) return none("js.code.video.plain");
     return { code: "", list, video: true, caution: complete ? "" : text("js.code.video.slow") };
   } catch {
-    return none(signal?.aborted ? "js.code.video.skipped" : "js.code.video");
+    return signal?.aborted ? none("js.code.video.skipped") : { ...none("js.code.video"), unreadable: true };
   }
 }
 
@@ -57,5 +58,6 @@ export async function codesOf(file, role, progress, signal) {
   }
   const made = await codesOfPicture(file, role).catch(() => "");
   if (typeof made !== "string" && made.code) return { ...made, video: false, caution: "" };
-  return { code: "", list: [], video: false, caution: file.type.startsWith("image/") ? text("js.code.image") : "" };
+  const unreadable = file.type.startsWith("image/");
+  return { code: "", list: [], video: false, caution: unreadable ? text("js.code.image") : "", unreadable };
 }

@@ -39,13 +39,19 @@ test("a pasted copy of a newsroom's picture leads with the newsroom", async (t) 
   await look(page, "lookup-copy");
 });
 
+test("a reader whose browser cannot read a picture is told what to try", async (t) => {
+  const page = await open(t, "/");
+  await choose(page, { name: "phone.heic", mimeType: "image/heic", buffer: Buffer.from("\0\0\0\x18ftypheic") });
+  await see(page, "take a screenshot, and look that up too");
+});
+
 test("a reader compares copies on the share page", async (t) => {
   const page = await open(t, `/a/${sha256(readFileSync(original))}`);
   await see(page, id);
   await choose(page, original);
   await see(page, "Yes, your copy is exactly the file");
   await choose(page, unknown.path);
-  await see(page, "Your copy is not exactly this file.");
+  await see(page, "Your copy does not match this file.");
   const session = await page.context().newCDPSession(page);
   const data = { items: [], files: [copy], dragOperationsMask: 1 };
   for (const type of ["dragEnter", "dragOver", "drop"]) {
@@ -63,7 +69,7 @@ test("a reader compares copies on the share page", async (t) => {
   await page.goto(`/a/${other}`);
   await choose(page, copy);
   await page.locator(`.result a[href="/a/${other}"]`).waitFor();
-  await see(page, "Your copy is not exactly this file.");
+  await see(page, "Your copy does not match this file.");
 });
 
 /** Does what a phone does when its owner shares to the installed page: it submits the manifest's form. */
