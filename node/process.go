@@ -121,6 +121,9 @@ func (p *process) start(ctx context.Context, address string) error {
 	p.leaseLoop.start(ctx, p.logger, func(context.Context) error { return p.lease.Step() })
 	deadline := time.Now().Add(startPatience)
 	err := p.keepRole(ctx)
+	if errors.Is(err, kv.ErrUnavailable) {
+		p.logger.Info("waiting for the leader or the database", "why", err, "patience", startPatience)
+	}
 	for errors.Is(err, kv.ErrUnavailable) && time.Now().Before(deadline) && wait.For(ctx, beat) {
 		err = p.keepRole(ctx)
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -67,10 +68,44 @@ func TestProcessesOnPostgres(t *testing.T) {
 		"rebuilt": testFollowerNoticesRebuiltIndex,
 		"declare": testFollowerLearnsDeclarations,
 		"preload": testFollowerPreloadsCodes,
+		"upgrade": testFollowerLeavesTheUpgradeToTheLeader,
 		"witness": testUnconfirmedLogGetsNoWitness,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, pg.URL(name)) })
 	}
+}
+
+// A new process that is started beside an earlier release must not change the format under it.
+func testFollowerLeavesTheUpgradeToTheLeader(t *testing.T, url string) {
+	o := withLog(store.Options{})
+	old := openProcess(t, url, t.TempDir(), false, o)
+	mustAppend(t, old.Store, claimsFrom(t, 0, 3)...)
+	err := old.server.DB("log", 0).Update(func(tx kv.Tx) error {
+		return tx.Bucket([]byte("meta")).Put([]byte("version"), []byte{0, 0, 0, 0, 0, 0, 0, 5})
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	following := o
+	following.Shared = &store.SharedOptions{
+		DB: func(name string) kv.Shared { return old.server.DB(name, 0) }, Follower: true,
+	}
+	for range 2 { // the second attempt would succeed if the first had changed the version
+		s, err := store.Open(t.TempDir(), following)
+		if err == nil {
+			_ = s.Close()
+		}
+		if !errors.Is(err, kv.ErrUnavailable) || !strings.Contains(err.Error(), "stop all processes") {
+			t.Fatalf("a follower on an older format: %v", err)
+		}
+	}
+
+	if err := old.Close(); err != nil {
+		t.Fatal(err)
+	}
+	openProcess(t, url, t.TempDir(), false, o)
+	openProcess(t, url, t.TempDir(), true, o)
 }
 
 // Clients of two processes send the same claims, while the index is flushed again and again.

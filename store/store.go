@@ -212,7 +212,7 @@ func (s *Store) start(dir string) error {
 }
 
 func (o *Options) logOptions() logdb.Options {
-	options := logdb.Options{Logger: o.Logger, LockTimeout: o.LockTimeout}
+	options := logdb.Options{Logger: o.Logger, LockTimeout: o.LockTimeout, Follower: o.follower()}
 	if o.Shared != nil {
 		options.Shared = o.Shared.DB("log")
 	}

@@ -23,10 +23,12 @@ type Format struct {
 	Steps []Step
 }
 
+func (f Format) newest() uint64 { return f.First + uint64(len(f.Steps)) - 1 }
+
 // Upgrade runs the steps from the file's version on, each in a transaction of its own, so that a
 // crash leaves a known version. It refuses versions outside of the format's history.
 func (f *File) Upgrade(format Format) error {
-	newest := format.First + uint64(len(format.Steps)) - 1
+	newest := format.newest()
 	for {
 		done := false
 		err := f.Write(func(tx kv.Tx) error {
@@ -59,6 +61,19 @@ func (f *File) Upgrade(format Format) error {
 			return err
 		}
 	}
+}
+
+// Outdated reports whether Upgrade would change a file that an earlier version has written. It
+// writes nothing, and leaves it to Upgrade to report a damaged version.
+func (f *File) Outdated(format Format) (outdated bool, err error) {
+	err = f.View(func(tx kv.Tx) error {
+		if meta := tx.Bucket(MetaBucket); meta != nil {
+			value := meta.Get(versionKey)
+			outdated = len(value) == 8 && binary.BigEndian.Uint64(value) < format.newest()
+		}
+		return nil
+	})
+	return outdated, err
 }
 
 // ErrNothingToDo rolls back a transaction that found nothing to write.

@@ -31,6 +31,8 @@ type Options struct {
 	LockTimeout time.Duration
 	// Shared is the DB to use in place of a file, or nil.
 	Shared kv.DB
+	// Follower means that another process leads, so Open refuses to upgrade an older format.
+	Follower bool
 }
 
 // File is log.db: the records, in order of arrival.
@@ -58,7 +60,7 @@ func Open(path string, options Options) (*File, error) {
 		return nil, err
 	}
 	l := &File{File: opened, Damage: newDamage(options.Logger), shared: options.Shared != nil}
-	if err := l.Upgrade(format); err != nil {
+	if err := l.upgrade(options.Follower); err != nil {
 		return nil, errors.Join(err, l.Close())
 	}
 	err = l.Read(func(tx kv.Tx) error {
@@ -85,6 +87,23 @@ func Open(path string, options Options) (*File, error) {
 		return nil, errors.Join(err, l.Close())
 	}
 	return l, nil
+}
+
+// upgrade brings the file to the newest format. A follower leaves that to the leader. A leader of
+// an earlier release would go on skipping the kinds of records that the upgrade has just marked to
+// be fetched, and none of that release's processes could start again.
+func (l *File) upgrade(follower bool) error {
+	if follower {
+		outdated, err := l.Outdated(format)
+		if err != nil {
+			return err
+		}
+		if outdated {
+			return fmt.Errorf("%w: it still has the format of an earlier release; stop all processes of "+
+				"that release before you start this one", dbfile.ErrNoLeader)
+		}
+	}
+	return l.Upgrade(format)
 }
 
 // Advice for the operator whose log.db lacks records which were answered. Only index.db knows of them.
