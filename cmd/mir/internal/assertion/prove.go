@@ -203,16 +203,17 @@ func askProved(
 	}
 	answer.filter = o.Filter
 	result := proof.VerifyLookup(&client.ProvedLookup{Lookup: answer.Lookup, Index: proved.Index}, q.hash, o)
-	if logs == nil && crowded(proved.Index, result) {
-		for _, log := range result.Logs {
-			logs = append(logs, log.Origin)
-		}
-		return askProved(node, q, o, logs)
-	}
+	// The network comes first: asking again for logs that the node cannot have would return an empty
+	// proof, which looks as if the node were hiding the issuer.
 	if network := otherNetwork(proved.Index, o.Network); network != "" {
 		result.Findings = append(result.Findings, proof.Finding{Verdict: proof.Unproved, Text: fmt.Sprintf(
 			"The node's logs belong to the %[1]s network. If you meant to ask that network, add --%[2]s %[1]s.",
 			network, flagNetwork)})
+	} else if logs == nil && crowded(proved.Index, result) {
+		for _, log := range result.Logs {
+			logs = append(logs, log.Origin)
+		}
+		return askProved(node, q, o, logs)
 	}
 	return answer, result, checkIDs(answer.Assertions...)
 }

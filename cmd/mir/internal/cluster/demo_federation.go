@@ -128,7 +128,9 @@ func (d *demo) awaitSync(ctx context.Context, node cluster.Node) (known []peers.
 		answer, err := getPeers(ctx, d.at(node))
 		known = answer.of(d.state.Nodes).Peers
 		behind := slices.ContainsFunc(known, func(p peers.Status) bool {
-			return !p.Admitted || p.LastContact.IsZero() || p.Failures > 0 || p.LagEntries > 0
+			// The list can be a second old, and would then contradict the steps before.
+			lacksClaim := d.receipt != nil && p.Domain == d.node.Domain && p.MirroredSize <= d.entry
+			return !p.Admitted || p.LastContact.IsZero() || p.Failures > 0 || p.LagEntries > 0 || lacksClaim
 		})
 		if err == nil && len(known) == len(d.others) && !behind {
 			return true, nil

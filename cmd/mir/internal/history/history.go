@@ -3,7 +3,6 @@ package history
 
 import (
 	"errors"
-	"fmt"
 	"net/http"
 	"strconv"
 
@@ -40,24 +39,26 @@ func NewCommand() *cobra.Command {
 	})
 }
 
-// loggedLines says when the events were logged, and how many claims were logged too late to count.
-func loggedLines(h *client.History) (lines string) {
+// printLogged says when the events were logged, and how many claims were logged too late to count.
+func printLogged(cmd *cobra.Command, h *client.History) error {
 	if !h.FirstLogged.IsZero() {
-		lines = fmt.Sprintf("They were logged from %s to %s.\n", cli.FormatDate(h.FirstLogged),
-			cli.FormatDate(h.LastLogged))
+		first, last := cli.FormatDate(h.FirstLogged), cli.FormatDate(h.LastLogged)
+		if err := cli.Print(cmd, "They were logged from %s to %s.\n", first, last); err != nil {
+			return err
+		}
 	}
-	if h.Excluded > 0 {
-		lines += fmt.Sprintf("This leaves out %s logged after the key was withdrawn, revoked or compromised.\n",
-			cli.Plural(int(h.Excluded), "claim"))
+	if h.Excluded == 0 {
+		return nil
 	}
-	return lines
+	return cli.Print(cmd, "This leaves out %s logged after the key was withdrawn, revoked or compromised.\n",
+		cli.Plural(int(h.Excluded), "claim"))
 }
 
 func printHistory(cmd *cobra.Command, h *client.History) error {
 	cli.NoteCoverage(cmd, h.Coverage)
 	cli.NoteBlocks(cmd, h.Blocked)
 	if h.Events == 0 {
-		return cli.Print(cmd, "no events: tier 0\n%s", loggedLines(h))
+		return errors.Join(cli.Print(cmd, "no events: tier 0\n"), printLogged(cmd, h))
 	}
 	var rows [][]string
 	for _, c := range h.Counts {
@@ -68,8 +69,9 @@ func printHistory(cmd *cobra.Command, h *client.History) error {
 		shared = ", at the platforms that the person shares"
 	}
 	return errors.Join(
-		cli.Print(cmd, "%s over %s, from %s to %s%s: tier %d\n%s\n", cli.Plural(int(h.Events), "event"),
-			cli.Plural(h.Days, "day"), cli.FormatDate(h.FirstSeen), cli.FormatDate(h.LastSeen), shared, h.Tier,
-			loggedLines(h)),
+		cli.Print(cmd, "%s over %s, from %s to %s%s: tier %d\n", cli.Plural(int(h.Events), "event"),
+			cli.Plural(h.Days, "day"), cli.FormatDate(h.FirstSeen), cli.FormatDate(h.LastSeen), shared, h.Tier),
+		printLogged(cmd, h),
+		cli.Print(cmd, "\n"),
 		cli.PrintTable(cmd, "DOMAIN\tTYPE\tEVENTS", rows))
 }

@@ -30,6 +30,11 @@ func (v *domainVerification) offerAnchor() {
 		return
 	}
 	cli.Note(v.cmd, "")
+	if len(record.Keys) == 0 { // a shop that only sends events needs no key of its own
+		cli.Note(v.cmd, "If you also want to sign statements about files, create a signing key with `mir issuer new`, "+
+			"and run this command again to anchor the key in your domain.")
+		return
+	}
 	key, ok := keyToPublish(record.Keys, v.signingKey)
 	if !ok {
 		cli.Note(v.cmd, "A domain can only publish Ed25519 keys. To keep the home node from speaking for you, create one "+
