@@ -80,10 +80,9 @@ func runScripts(t *testing.T, pattern string, o cluster.Options) {
 			for _, setting := range state.Environment() {
 				run.Env = append(run.Env, setting[0]+"="+setting[1])
 			}
-			if out, err := run.CombinedOutput(); err != nil {
-				t.Errorf("%v (`make deps` installs what is missing)\n%s", err, out)
-			} else {
-				t.Logf("%s", out)
+			run.Stdout, run.Stderr = t.Output(), t.Output() // with -v, each journey is shown as it ends
+			if err := run.Run(); err != nil {
+				t.Errorf("%v (`make deps` installs what is missing)", err)
 			}
 		})
 	}
