@@ -11,6 +11,8 @@ const (
 	paperPercent = 20
 	// A picture has too little detail if more than mostPaperTiles show paper.
 	mostPaperTiles = 48
+	// A picture is a document if its two commonest shades cover more than mostTwoShadesPercent of it.
+	mostTwoShadesPercent = 50
 )
 
 // detailed reports whether a part of a picture shows enough to get further codes.
@@ -37,4 +39,17 @@ func detailed(picture *image.Gray, box image.Rectangle) bool {
 		}
 	}
 	return tiles <= mostPaperTiles
+}
+
+// photographic reports whether a part of a still picture shows enough to get further codes.
+//
+// A chat has two kinds of paper, the wallpaper and the bubbles, so neither reaches enough tiles for
+// detailed to notice. This stricter rule is for still pictures, where one similar pair of codes is
+// already a match.
+func photographic(picture *image.Gray, box image.Rectangle) bool {
+	if !detailed(picture, box) {
+		return false
+	}
+	_, _, covered := commonestShades(picture, box)
+	return 100*covered <= mostTwoShadesPercent*box.Dx()*box.Dy()
 }

@@ -22,11 +22,7 @@ var plainPercents = []int{97, 60}
 // framings returns up to six guesses at where the picture proper lies, between bars or inside the
 // interface of an app. Each guess assumes another background.
 func framings(picture *image.Gray) (boxes []image.Rectangle) {
-	var counts histogram
-	counts.add(picture, picture.Rect)
-	first, _ := counts.peak()
-	clear(counts[max(first-2*shadeTolerance, 0):min(first+2*shadeTolerance+1, len(counts))])
-	second, _ := counts.peak()
+	first, second, _ := commonestShades(picture, picture.Rect)
 	for _, shade := range []int{first, second, anyShade} {
 		for _, percent := range plainPercents {
 			around := background{shade, percent}
@@ -38,6 +34,17 @@ func framings(picture *image.Gray) (boxes []image.Rectangle) {
 		}
 	}
 	return boxes
+}
+
+// commonestShades returns the two commonest shades in a box that are clearly apart, and how many
+// pixels are near either of them.
+func commonestShades(picture *image.Gray, box image.Rectangle) (first, second, covered int) {
+	var counts histogram
+	counts.add(picture, box)
+	first, nearFirst := counts.peak()
+	clear(counts[max(first-2*shadeTolerance, 0):min(first+2*shadeTolerance+1, len(counts))])
+	second, nearSecond := counts.peak()
+	return first, second, nearFirst + nearSecond
 }
 
 // background describes a plain row, column or tile: at least percent of its pixels have the shade.

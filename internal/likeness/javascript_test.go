@@ -27,7 +27,7 @@ func TestJavaScriptChoosesTheSameCodes(t *testing.T) {
 	var inputs []input
 	var want [][]iscc.Code
 	s := newScene(1)
-	for _, picture := range []*image.Gray{s.picture(entire), s.screenshot(), page(400, 560, 1)} {
+	for _, picture := range []*image.Gray{s.picture(entire), s.screenshot(), s.inChat(), page(400, 560, 1), chat(1)} {
 		inputs = append(inputs, input{Width: picture.Rect.Dx(), Frames: [][]byte{picture.Pix}})
 		want = append(want, likeness.Crops(picture), likeness.Views(picture))
 	}

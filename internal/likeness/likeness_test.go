@@ -45,10 +45,19 @@ func TestAScreenshotAndItsPictureFindEachOther(t *testing.T) {
 	}
 }
 
+func TestAPictureInAChatIsFound(t *testing.T) {
+	t.Parallel()
+	s := newScene(3)
+	if !finds(likeness.Views(s.inChat()), s.code(entire)) {
+		t.Error("a screenshot of a chat does not find the picture that it shows")
+	}
+}
+
 func TestLittleDetailGivesNoCodes(t *testing.T) {
 	t.Parallel()
 	for name, picture := range map[string]*image.Gray{
 		"a page of text": page(400, 560, 1),
+		"a chat of text": chat(1),
 		"a black frame":  plain(300, 200, 0),
 		"an icon":        newScene(1).paint(plain(40, 40, 0), image.Rect(0, 0, 40, 40), entire),
 		"a long line":    newScene(1).paint(plain(5000, 1, 0), image.Rect(0, 0, 5000, 1), entire),

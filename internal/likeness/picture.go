@@ -61,11 +61,11 @@ func Views(picture *image.Gray) (codes []iscc.Code) {
 func subjects(picture *image.Gray) (entire *image.Gray, parts []*image.Gray) {
 	picture = reduce(picture)
 	for _, box := range framings(picture) {
-		if detailed(picture, box) {
+		if photographic(picture, box) {
 			parts = append(parts, thumbnail(picture, box))
 		}
 	}
-	if detailed(picture, picture.Rect) {
+	if photographic(picture, picture.Rect) {
 		entire = thumbnail(picture, picture.Rect)
 	}
 	return entire, parts

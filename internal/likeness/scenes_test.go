@@ -70,6 +70,13 @@ func (s scene) screenshot() *image.Gray {
 	return s.paint(screen, image.Rect(40, 210, 490, 510), entire)
 }
 
+// inChat shows the scene among the messages of a chat.
+func (s scene) inChat() *image.Gray {
+	screen := chat(1)
+	fill(screen, image.Rect(0, 176, 270, 330), 230)
+	return s.paint(screen, image.Rect(10, 184, 220, 324), entire)
+}
+
 func plain(width, height int, shade byte) *image.Gray {
 	picture := image.NewGray(image.Rect(0, 0, width, height))
 	fill(picture, picture.Rect, shade)
@@ -89,6 +96,23 @@ func page(width, height int, seed uint64) *image.Gray {
 			fill(picture, image.Rect(x, y, x+4+random.IntN(16), y+5), 0)
 		}
 	}
+	return picture
+}
+
+// chat has white bubbles with words on a grey wallpaper, between two toolbars.
+func chat(seed uint64) *image.Gray {
+	random := rand.New(rand.NewPCG(seed, 3))
+	picture := plain(270, 580, 230)
+	for y := 60; y < 520; y += 30 {
+		left := 10 + 50*random.IntN(2)
+		bubble := image.Rect(left, y, left+100+random.IntN(100), y+26)
+		fill(picture, bubble, 255)
+		for x := left + 6; x < bubble.Max.X-20; x += 20 {
+			fill(picture, image.Rect(x, y+10, x+4+random.IntN(12), y+15), 0)
+		}
+	}
+	fill(picture, image.Rect(0, 0, 270, 60), 70)
+	fill(picture, image.Rect(0, 520, 270, 580), 70)
 	return picture
 }
 

@@ -24,6 +24,7 @@ const SMALLEST_SIDE = 48;
 const TILES_PER_SIDE = 8;
 const PAPER_PERCENT = 20;
 const MOST_PAPER_TILES = 48;
+const MOST_TWO_SHADES_PERCENT = 50;
 const SIGNER_MARGINS = [
   [0.03, 0.085],
   [0.085, 0.03],
@@ -105,6 +106,16 @@ function peak(counts) {
   return shade;
 }
 
+/** Returns the two commonest shades, and how many pixels are near either of them. @param {Grey} grey */
+function commonestShades(grey) {
+  const counts = histogram(grey);
+  const first = peak(counts);
+  const nearFirst = near(counts, first);
+  counts.fill(0, Math.max(first - 2 * SHADE_TOLERANCE, 0), first + 2 * SHADE_TOLERANCE + 1);
+  const second = peak(counts);
+  return { first, second, covered: nearFirst + near(counts, second) };
+}
+
 const lineCounts = new Uint32Array(256); // reused, because a video has a hundred thousand lines
 
 /**
@@ -135,6 +146,13 @@ function detailed(grey, box) {
   return tiles <= MOST_PAPER_TILES;
 }
 
+/** Applies the stricter rule for still pictures, which also leaves out chats. @param {Grey} grey @param {Box} box */
+function photographic(grey, box) {
+  if (!detailed(grey, box)) return false;
+  const { covered } = commonestShades(partOf(grey, box));
+  return 100 * covered <= MOST_TWO_SHADES_PERCENT * box.width * box.height;
+}
+
 /**
  * Returns the start and the length of the longest range in which inside is always true.
  * @param {number} from @param {number} length @param {(i: number) => boolean} inside
@@ -163,13 +181,11 @@ function content({ left, top, width, height }, shows) {
 
 /** Returns guesses at where the picture proper lies, between bars or in an app. @param {Grey} grey */
 function framings(grey) {
-  const counts = histogram(grey);
-  const first = peak(counts);
-  counts.fill(0, Math.max(first - 2 * SHADE_TOLERANCE, 0), first + 2 * SHADE_TOLERANCE + 1);
+  const { first, second } = commonestShades(grey);
   const area = grey.width * grey.height;
   /** @type {Map<string, Box>} */
   const boxes = new Map();
-  for (const shade of [first, peak(counts), ANY_SHADE]) {
+  for (const shade of [first, second, ANY_SHADE]) {
     for (const percent of PLAIN_PERCENTS) {
       const box = content(boundsOf(grey), (line) => !isPlain(partOf(grey, line), shade, percent));
       const covered = box.width * box.height;
@@ -179,11 +195,11 @@ function framings(grey) {
   return [...boxes.values()];
 }
 
-/** Returns thumbnails of the entire picture and of its framings, if they are detailed. @param {Grey} picture */
+/** Returns thumbnails of the entire picture and of its framings, if they show enough. @param {Grey} picture */
 function subjects(picture) {
   const grey = reduce(picture);
   const thumbnails = (/** @type {Box[]} */ boxes) =>
-    boxes.filter((box) => detailed(grey, box)).map((box) => thumbnail(grey, box));
+    boxes.filter((box) => photographic(grey, box)).map((box) => thumbnail(grey, box));
   return { entire: thumbnails([boundsOf(grey)]), parts: thumbnails(framings(grey)) };
 }
 
