@@ -26,7 +26,7 @@ type Issuer struct {
 
 	// FormerNames has the latest three earlier names, newest first. MoreNames means that there are, or
 	// may be, older ones: see [IssuerRecord].
-	FormerNames []FormerName `json:"formerNames,omitempty"`
+	FormerNames *FormerNames `json:"formerNames,omitempty"`
 	MoreNames   bool         `json:"moreNames,omitzero"`
 	// NamedSince is when the issuer took its present name, or when this node learned of that. It is zero
 	// if the issuer has never had a name that looks different.

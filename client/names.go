@@ -13,6 +13,17 @@ type FormerName struct {
 	Until time.Time `json:"until"`
 }
 
+// FormerNames are earlier names, newest first. An [Issuer] points to them, so that it stays comparable.
+type FormerNames []FormerName
+
+// List returns the names. A nil pointer has none.
+func (n *FormerNames) List() []FormerName {
+	if n == nil {
+		return nil
+	}
+	return *n
+}
+
 // RenamedIssuer is the answer to [Client.RenameIssuer].
 type RenamedIssuer struct {
 	ID   string `json:"id" answer:"required"`

@@ -22,7 +22,7 @@ const (
 	ActionRevokeKey    Action = "revoke keys"
 	ActionManageKeys   Action = "rotate or revoke API keys" // but not make more of them
 	ActionAddKey       Action = "add keys"                  // and ask for challenges
-	ActionNewAPIKey    Action = "create API keys"           //nolint:gosec // G101: no secret, but what an issuer may do
+	ActionNewAPIKey    Action = "make API keys"             //nolint:gosec // G101: no secret, but what an issuer may do
 	ActionVerifyDomain Action = "verify a domain"           // ask for the record to set, and have it checked
 	ActionSendEvents   Action = "send events"               // that this node signs for the issuer's domain
 	ActionSubmitClaims Action = "submit claims"             // to a node that takes them from partners alone

@@ -125,7 +125,10 @@ func (s *State) NameWhenLogged(l Logged) string {
 // describeNames adds the latest earlier names to the issuer object of answers.
 func (s *State) describeNames(issuer *client.Issuer) {
 	former := s.names.former
-	issuer.FormerNames = slices.Clip(former[:min(len(former), maxFormerNames)])
+	issuer.FormerNames = nil
+	if len(former) > 0 {
+		issuer.FormerNames = new(client.FormerNames(slices.Clip(former[:min(len(former), maxFormerNames)])))
+	}
 	issuer.MoreNames = s.names.unread || len(former) > maxFormerNames
 	issuer.NamedSince = s.names.since
 }

@@ -144,7 +144,7 @@ func (s *State) outdated() *State {
 func (s *State) encode() {
 	s.names = s.readNames()
 	o := issuerObject{Issuer: s.Describe(), NamedSince: formatted(s.names.since)}
-	for _, n := range o.Issuer.FormerNames {
+	for _, n := range o.Issuer.FormerNames.List() {
 		o.FormerNames = append(o.FormerNames, formerName{n.Name, formatted(n.Since), formatted(n.Until)})
 	}
 	if v := o.Issuer.Verification; v != nil {

@@ -104,7 +104,7 @@ type Profile struct {
 func newProfile(p *directory.Profile) Profile {
 	profile := Profile{
 		Issuer: p.Issuer, Chosen: words.Name(&p.Issuer), Identity: words.Identity(&p.Issuer),
-		Cautions: words.IssuerCautions(&p.Issuer), Earlier: words.NameHistory(p.FormerNames),
+		Cautions: words.IssuerCautions(&p.Issuer), Earlier: words.NameHistory(p.FormerNames.List()),
 		Doubtful: words.Doubted(&p.Issuer),
 	}
 	for i, key := range p.Keys {

@@ -24,7 +24,8 @@ func renameFacts(a *client.Assertion) []Fact {
 	if a.NameWhenLogged != "" {
 		return []Fact{{Text("fact.name.then"), earlierName(a.NameWhenLogged).String()}}
 	}
-	return NameHistory(a.Issuer.FormerNames[:min(1, len(a.Issuer.FormerNames))])
+	former := a.Issuer.FormerNames.List()
+	return NameHistory(former[:min(1, len(former))])
 }
 
 // afterRename words a namesake for which a rename matters: either issuer took the name after it had

@@ -135,7 +135,7 @@ func (v *View) activity(row *client.AuditRow) Activity {
 
 // firstName returns the name with which the issuer was created, or its ID if that name is not known.
 func (v *View) firstName() string {
-	switch names := v.Issuer.FormerNames; {
+	switch names := v.Issuer.FormerNames.List(); {
 	case v.Issuer.MoreNames:
 		return v.Issuer.ID
 	case len(names) > 0:
@@ -202,3 +202,6 @@ func (v *View) targetName(id string, assertion *client.Assertion) string {
 	}
 	return id
 }
+
+// Who returns who sent the request of a row, as the audit page names them.
+func (v *View) Who(row *client.AuditRow) string { return v.actor(row).String() }

@@ -25,7 +25,7 @@ func TestAuditRowsOfOneStepShareALine(t *testing.T) {
 		Organisation: &accounts.Organisation{Members: []accounts.Member{
 			{Account: "a", Email: "anna"}, {Account: "b", Email: "ben"},
 		}},
-		Issuer: client.Issuer{ID: issuer, Name: "Third", FormerNames: []client.FormerName{{Name: "Second"}, {Name: "First"}}},
+		Issuer: client.Issuer{ID: issuer, Name: "Third", FormerNames: &client.FormerNames{{Name: "Second"}, {Name: "First"}}},
 		Rows: []*client.AuditRow{
 			row(50, "b", actionCode, "photo", 200), // somebody else's code must stay visible
 			row(50, "a", actionCode, "photo", 200),
