@@ -12,6 +12,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"runtime"
 	"sync"
 
 	"github.com/google/renameio/v2"
@@ -89,9 +90,23 @@ func (p *ports) save(dir string) error {
 	return renameio.WriteFile(portsPath(dir), append(data, '\n'), 0o600)
 }
 
-// chosen has the ports that any cluster of this process has chosen. A stopped node's port looks free,
-// so other clusters avoid these for as long as they find others.
+// chosen has the ports that any cluster of this process has chosen, each with its reservation or nil.
 var chosen sync.Map
+
+// reserve reports whether no other cluster has chosen a port. A port looks free until its node starts
+// and while it is stopped, so clusters avoid each other's for as long as they find others. On Linux,
+// an abstract socket tells the clusters of other processes, until this process ends.
+func reserve(at netip.AddrPort) bool {
+	if _, before := chosen.LoadOrStore(at, nil); before {
+		return false
+	}
+	if runtime.GOOS != "linux" {
+		return true
+	}
+	reservation, err := new(net.ListenConfig).ListenPacket(context.Background(), "unixgram", "@mirnode-port-"+at.String())
+	chosen.Store(at, reservation)
+	return err == nil
+}
 
 // freePort finds a port of the address that is free for TCP and UDP, and not among the taken ones.
 func freePort(address netip.Addr, taken map[netip.AddrPort]bool) (netip.AddrPort, error) {
@@ -99,7 +114,7 @@ func freePort(address netip.Addr, taken map[netip.AddrPort]bool) (netip.AddrPort
 	for try := range freeTries {
 		at := netip.AddrPortFrom(address, uint16(firstPort+
 			rand.IntN(lastPort-firstPort))) //nolint:gosec // any free port will do
-		if _, before := chosen.LoadOrStore(at, true); taken[at] || before && try < freeTries/2 {
+		if taken[at] || !reserve(at) && try < freeTries/2 {
 			continue
 		}
 		if failed = tryPort(at); failed == nil {
