@@ -44,7 +44,7 @@ func TestLoadRefuses(t *testing.T) {
 		"a verdict without input":    {"keys/a.json", head + `"kind":"verdict","refused":false}`, "verdict"},
 		"a refusal that is accepted": {"keys/a.json", head + `"kind":"verdict","refused":true,"verdict":{"claim":"{}","keys":{},"expect":{"result":"ACCEPT"}}}`, "refused"},
 		"a refusal without a code":   {"keys/a.json", head + `"kind":"verdict","refused":true,"verdict":{"claim":"{}","keys":{},"expect":{"result":"REJECT"}}}`, "codes"},
-		"live without now":           {"keys/a.json", head + `"kind":"verdict","refused":false,"verdict":{"live":true,"keys":{},"expect":{"result":"ACCEPT"}}}`, "now"},
+		"live without now":           {"keys/a.json", head + `"kind":"verdict","refused":false,"verdict":{"live":true,"keys":{},"expect":{"result":"ACCEPT"}}}`, "current time"},
 		"a signer that may do all":   {"keys/a.json", head + `"kind":"signer","refused":false,"signer":{"draft":"{}","key":{},"expect":{"result":""}}}`, "expect.result"},
 		"trailing data":              {"keys/a.json", scenario + "{}", "byte"},
 	} {

@@ -159,7 +159,7 @@ func TestWhoAskedAboutMe(t *testing.T) {
 	invitation, err := invite(shop, "node1.test")
 	c.Must(err)
 	id := anna.must("POST", "/links/accept", map[string]string{"code": invitation.Code})["id"].(string)
-	if _, err := invite(bank, "node2.test"); err == nil || !strings.Contains(err.Error(), "not one of bank.test") {
+	if _, err := invite(bank, "node2.test"); err == nil || !strings.Contains(err.Error(), "does not belong to bank.test") {
 		t.Errorf("the bank links the shop's subject: %v", err)
 	}
 

@@ -28,7 +28,7 @@ func TestWalkTellsWhichStepFailed(t *testing.T) {
 		{"a node that is broken", func(w http.ResponseWriter, _ *http.Request) {
 			http.Error(w, "out of luck", http.StatusInternalServerError)
 		},
-			"step 4 of the demo (The claim is submitted to node1.test, which finds the key and verifies) failed: the node answered 500 Internal Server Error", 3},
+			"step 4 of the demo (The claim is submitted to node1.test, which finds the key and verifies the claim) failed: the node answered 500 Internal Server Error", 3},
 		{"a node that changes what it keeps", func(w http.ResponseWriter, r *http.Request) {
 			if r.Method == http.MethodPost {
 				kept(w, r)
