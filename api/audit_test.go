@@ -292,13 +292,13 @@ func TestLinkedSubjects(t *testing.T) {
 	expect(t, ben.send("GET", "/audit/queries?cursor=x", ""), 400, "cursor")
 	expect(t, ben.send("DELETE", path, ""), 404, "no such link")
 	expect(t, clinic.send(t, "DELETE", path, ""), 404, "no such link")
-	expect(t, clinic.post(t, "/links", ofBoots), 400, "not one of clinic.example")
+	expect(t, clinic.post(t, "/links", ofBoots), 400, "does not belong to clinic.example")
 	expect(t, clinic.send(t, "GET", "/links/status?subject="+links[boots].Subject, ""), 200, `"linked":false`)
 	program := p.programFor(anna)
 	for _, page := range []string{"/account", "/account/queries"} {
 		w := httptest.NewRecorder()
 		p.api.Handler().ServeHTTP(w, request("GET", page, "", "Authorization", program))
-		expect(t, w, 403, "Programs may not")
+		expect(t, w, 403, "Programs are not allowed")
 	}
 
 	if expect(t, anna.send("DELETE", path, ""), 200, "ended"); status(boots) != never {

@@ -116,7 +116,7 @@ func TestErasedSubjectKeepsItsOwner(t *testing.T) {
 	claim := p.publish(nosy.domain, "nosy").sign(t,
 		`{"mir":1,"type":"mir.account.created","domain":"nosy.example","subject":"`+subject+`","timestamp":"`+at+`"}`)
 	answered(t, "another domain's claim", p.post(t, "/claims", string(claim.Raw())), 201)
-	answered(t, "its link", nosy.post(t, "/links", person), 400, "not one of nosy.example")
+	answered(t, "its link", nosy.post(t, "/links", person), 400, "does not belong to nosy.example")
 	if seen := spy.send("GET", "/audit/queries", "").Body.String(); strings.Contains(seen, bank.domain) {
 		t.Errorf("another domain sees who asked: %s", seen)
 	}
