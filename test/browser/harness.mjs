@@ -179,7 +179,8 @@ export async function look(page, name) {
   mkdirSync(pictureFolder, { recursive: true });
   for (const colorScheme of /** @type {const} */ (["light", "dark"])) {
     await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
-    for (const width of [320, 360, 768, 1280]) {
+    // The colours do not change the layout, so only the pictures need every width twice.
+    for (const width of takesPictures || colorScheme === "light" ? [320, 360, 768, 1280] : [1280]) {
       await page.setViewportSize({ width, height: 800 });
       await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done)))));
       const wide = await page.evaluate(() => document.documentElement.scrollWidth);
