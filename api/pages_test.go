@@ -18,7 +18,7 @@ func TestProgramsKeepTheirJSON(t *testing.T) {
 		w := httptest.NewRecorder()
 		f.api.Handler().ServeHTTP(w, request("GET", "/assertions?hash="+file("x"), "", "Accept", accept))
 		h := w.Header()
-		if w.Code != 200 || !strings.HasPrefix(h.Get("Content-Type"), want) || !strings.HasPrefix(h.Get("Vary"), "Accept,") {
+		if w.Code != 200 || !strings.HasPrefix(h.Get("Content-Type"), want) || !strings.HasPrefix(h.Get("Vary")+",", "Accept,") {
 			t.Errorf("%q: %d %v", accept, w.Code, h)
 		}
 	}

@@ -69,6 +69,8 @@ func TestKeys(t *testing.T) {
 func TestEveryMemberCounts(t *testing.T) {
 	free := map[string]bool{ // what only the answering node knows
 		"/assertion/anchor": true, "/assertion/revocationAnchor": true,
+		// The proof has one record of the issuer, and the verdict gives the name in that record.
+		"/assertion/nameWhenLogged": true, "/assertion/issuer/formerNames": true, "/assertion/issuer/namedSince": true,
 	}
 	var whole map[string]any
 	if err := json.Unmarshal(bundle(t), &whole); err != nil {

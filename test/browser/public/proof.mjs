@@ -26,7 +26,7 @@ test("a saved proof verifies itself without a network", async (t) => {
   await see(offline, "No, this proof is about a different file");
   assert.match(mir("assertion", "verify", path, "--file", photo.path, "--saved-keys"), /ACCEPT.*WHOSE KEYS/s);
   assert.throws(() => mir("assertion", "verify", path, "--file", disputed.path), { status: 1 });
-  assert.throws(() => mir("proof", photo.path, "--out", path), /not overwritten/);
+  assert.throws(() => mir("proof", photo.path, "--out", path), /will not be overwritten/);
 });
 
 /** Changes a proof's data as a forger would, who also makes a new checksum. */
