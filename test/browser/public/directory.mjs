@@ -5,7 +5,14 @@ import { enter, look, see } from "../harness.mjs";
 import { claim, file, hostile, news, open, photo, showsAsText, strange } from "./records.mjs";
 
 const fake = file("evacuation.jpg");
-news("assert", fake.path, "--type", "NOT_ISSUED_BY", "--context", "We never published this evacuation notice.");
+const context = "We never published this evacuation notice.";
+/** @type {string | undefined} */
+let denialID;
+
+/** Makes the newsroom's latest denial. The earlier journeys make others, so it cannot be made on import. */
+function deny() {
+  denialID ??= news("assert", fake.path, "--type", "NOT_ISSUED_BY", "--context", context);
+}
 
 /**
  * Follows a link by the keyboard, and waits for the next page's main heading.
@@ -18,6 +25,7 @@ async function follow(page, name, heading) {
 
 for (const width of [360, 1280]) {
   test(`without JavaScript, a reader browses from a record to its log at ${width} px`, async (t) => {
+    deny();
     const page = await open(t, `/a/${photo.hash}`, { javaScriptEnabled: false, viewport: { width, height: 800 } });
     await follow(page, "About the domain harbour.test", "harbour.test");
     assert.deepEqual((await page.locator("main h2").allTextContents()).slice(0, 2), ["Denials", "Other statements"]);
@@ -42,6 +50,7 @@ for (const width of [360, 1280]) {
 }
 
 test("the directory's pages fit every screen, and have no barriers", async (t) => {
+  deny();
   const page = await open(t, "/domains/harbour.test", { viewport: { width: 360, height: 640 } });
   const denial = await page.getByText("evacuation notice").boundingBox();
   assert(denial && denial.y + denial.height < 640, "the latest denial is not on a phone's first screen");
