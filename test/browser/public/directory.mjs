@@ -6,12 +6,12 @@ import { claim, file, hostile, news, open, photo, showsAsText, strange } from ".
 
 const fake = file("evacuation.jpg");
 const context = "We never published this evacuation notice.";
-/** @type {string | undefined} */
-let denialID;
+let denied = false;
 
 /** Makes the newsroom's latest denial. The earlier journeys make others, so it cannot be made on import. */
 function deny() {
-  denialID ??= news("assert", fake.path, "--type", "NOT_ISSUED_BY", "--context", context);
+  if (!denied) news("assert", fake.path, "--type", "NOT_ISSUED_BY", "--context", context);
+  denied = true;
 }
 
 /**
