@@ -68,7 +68,7 @@ start_peer() {
 	soon says '1 cosigner' mir status
 	systemctl kill -s STOP peer
 	systemctl restart mirnode
-	soon says 'since 20.* waits for peer.example.*start-alone' curl -s "$MIR_NODE/readyz"
+	soon says 'since 20.* is waiting for peer.example.*start-alone' curl -s "$MIR_NODE/readyz"
 	systemctl kill -s CONT peer
 }
 
