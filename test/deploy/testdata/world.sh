@@ -112,7 +112,7 @@ lose_the_key() {
 	systemctl restart mirnode
 	soon says 'signed with another key' mir status
 	soon says "ERROR.*key is missing" journalctl -u mirnode
-	says 'another key' mir backup .
+	says 'not the one that signed its log' mir backup .
 	fails says 'peer.*invalid' journalctl -u mirnode
 }
 
