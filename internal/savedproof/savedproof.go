@@ -81,7 +81,8 @@ func (p *Prover) ProveClaim(ctx context.Context, asker netip.Addr, claim *protoc
 }
 
 var errNothingToProve = refusal.New(refusal.NotFound,
-	"a proof covers only the exact file, so if a look-up finds a similar one, save the proof of that file",
+	"that is not evidence of anything. A proof covers only the exact file, so if a look-up finds a similar one, "+
+		"save the proof of that file",
 	"nobody has said anything about this file, so there is nothing to prove")
 
 // ProveAssertions returns the proof of as many of the assertions as fit into one, and those
