@@ -43,8 +43,8 @@ check: lint ## run the linters and the quick tests (under two minutes with a war
 
 # The mutants keep every processor busy, so they run after the tests that wait for real time.
 test: test-program ## install what the tests need, then run them all, with the race detector where it helps
-	@$(MAKE) --no-print-directory --jobs 2 --keep-going --old-file test-program test-plain test-race
-	@$(MAKE) --no-print-directory --jobs 2 --keep-going --old-file test-program test-mutants test-deploy
+	@$(MAKE) --no-print-directory --jobs 3 --keep-going --old-file test-program test-plain test-race test-deploy
+	@$(MAKE) --no-print-directory --old-file test-program test-mutants
 
 test-program: deps
 	CGO_ENABLED=0 $(GO) build -o bin/test/mir ./cmd/mir
@@ -53,7 +53,7 @@ test-plain: test-program
 	$(WITH_PROGRAM) TEST_PICTURES=$(TEST_PICTURES) $(PLAIN_TEST) -p 3 -skip '$(ONLY_IN_SOAK)' $(BOTH_WAYS) $(PLAIN)
 
 test-race: test-program
-	$(WITH_PROGRAM) $(RACE_TEST) -p 2 $(RACE_FIRST) $(filter-out $(PLAIN) $(BOTH_WAYS) $(APART) $(RACE_FIRST),$(PACKAGES))
+	$(WITH_PROGRAM) $(RACE_TEST) -p 3 $(RACE_FIRST) $(filter-out $(PLAIN) $(BOTH_WAYS) $(APART) $(RACE_FIRST),$(PACKAGES))
 	$(WITH_PROGRAM) $(RACE_TEST) -short $(BOTH_WAYS)
 
 test-mutants: test-program
