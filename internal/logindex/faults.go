@@ -82,7 +82,7 @@ func (s *Service) keepFault(ctx context.Context, l *log, f *fault, right vindex.
 	if s.o.Registry != nil {
 		s.o.Registry.Complain(l.origin.Domain, fmt.Errorf("it has signed a wrong root of the index of %s", l.name))
 	}
-	return s.saveState(ctx, l)
+	return s.saveState(context.WithoutCancel(ctx), l) // a stop must not lose a proof that readers have seen
 }
 
 // noteAccusation remembers a head that a peer reports as wrong, unless this node knows of the fault.
