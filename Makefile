@@ -22,13 +22,14 @@ TEST_PICTURES ?= off
 # Packages start in the order in which they are named, so the lists begin with the slowest.
 PACKAGES       = $(patsubst mirnode%,.%,$(shell $(GO) list ./...))
 APART         := ./conformance/mutants ./test/deploy
-RACE_FIRST    := ./api ./gossip/mirror
+RACE_FIRST    := ./gossip/mirror
 # The race detector makes these packages take minutes, so `make test` uses it only for their quick tests.
 BOTH_WAYS     := ./store ./node
 # These tests repeat a whole suite or a deployment on PostgreSQL, or play random faults. Only `make soak` runs them.
 ONLY_IN_SOAK  := ^Test(OnPostgres|ConformanceOnPostgres|Soak|SoakOnPostgres|ComposeOnPostgres)$$
-# These packages only compute, or drive other programs, so `make test` runs them without the race detector.
-PLAIN_FIRST   := ./test/browser ./cmd/mir ./test/federation ./store/kv ./test/clients ./conformance/javascript
+# Only `make soak` uses the race detector for these packages. Most of them only compute, or drive other programs. It
+# would add minutes to api and assertions, whose parts have tests of their own or are used by those of node.
+PLAIN_FIRST   := ./test/browser ./cmd/mir ./test/federation ./api ./assertions ./store/kv ./test/clients ./conformance/javascript
 PLAIN          = $(PLAIN_FIRST) $(filter-out $(PLAIN_FIRST) $(APART),$(filter . ./test/% ./cmd/% ./conformance% ./bench% \
 	./cluster ./client ./protocol ./translog ./verifier/internal/% ./iscc% ./pages% ./words ./gossip/planner \
 	./gossip/sim ./internal/likeness,$(PACKAGES)))
@@ -53,7 +54,7 @@ test-plain: test-program
 	$(WITH_PROGRAM) TEST_PICTURES=$(TEST_PICTURES) $(PLAIN_TEST) -p 3 -skip '$(ONLY_IN_SOAK)' $(BOTH_WAYS) $(PLAIN)
 
 test-race: test-program
-	$(WITH_PROGRAM) $(RACE_TEST) -p 3 $(RACE_FIRST) $(filter-out $(PLAIN) $(BOTH_WAYS) $(APART) $(RACE_FIRST),$(PACKAGES))
+	$(WITH_PROGRAM) $(RACE_TEST) -p 2 $(RACE_FIRST) $(filter-out $(PLAIN) $(BOTH_WAYS) $(APART) $(RACE_FIRST),$(PACKAGES))
 	$(WITH_PROGRAM) $(RACE_TEST) -short $(BOTH_WAYS)
 
 test-mutants: test-program
