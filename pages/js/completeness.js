@@ -51,7 +51,7 @@ export async function showCompleteness(box, reading, hash, trust) {
     const steps = element(
       "ul",
       "steps",
-      ...findings.map(({ text }) => element("li", "open", text)),
+      ...findings.map(({ text }) => element("li", verdict === "incomplete" ? "omitted" : "open", text)),
       ...logSteps(result),
     );
     if (uncovered.length > 0) steps.append(element("li", "open", ...say("js.whole.uncovered", uncovered.length)));

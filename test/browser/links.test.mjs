@@ -40,7 +40,7 @@ test("who asked about me", async () => {
   await look(page, "delete-linked");
   await press(page, "Keep my account");
   await press(page, "Share boots.test");
-  await see(page, "is now shared with");
+  await see(page, "Sharing is now on");
   await look(page, "account-linked");
 
   mir("history", ...shop);

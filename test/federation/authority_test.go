@@ -233,7 +233,7 @@ func TestAnOldAssertionKeepsItsDomainForReaders(t *testing.T) {
 	id := seller.assert("ISSUED_BY", "photo")
 	seller.verify("new.test")
 	seller.readersSee("photo", "old.test says this file is theirs", "it has since moved to new.test")
-	if out := seller.mir("lookup", hashOfText("photo")); !strings.Contains(out, "today: verified: owns the domain new.test") {
+	if out := seller.mir("lookup", hashOfText("photo")); !strings.Contains(out, "currently verified: owns the domain new.test") {
 		t.Errorf("the command does not tell the present domain from the earlier one:\n%s", out)
 	}
 

@@ -109,7 +109,7 @@ for (const algorithm of ["Ed25519", "ES256"]) {
     await makeKey(page, algorithm);
     const { id, keyFingerprint } = await sign(page, file(`${algorithm}-1.txt`, `${algorithm} stays here`));
     assert.match(mir("assertion", "verify", id), new RegExp(algorithm));
-    await push(page, /^Unlock with a passkey/);
+    await push(page, /^Protect with a passkey/);
     await unlock(page);
     await see(page, "Your passkey now unlocks the key");
     await page.clock.setSystemTime(Date.now() - 3_600_000);

@@ -58,7 +58,7 @@ test("a member is invited, promoted and removed, among hostile names", async (t)
   await showsAsText(owner);
   await look(owner, "portal-team-keys");
   assert.equal(await firstWorks(), true);
-  await push(owner, `End them all: ${email}`);
+  await push(owner, `Revoke all: ${email}`);
   await push(owner, "Yes, continue");
   await see(owner, "The API keys have been revoked");
   assert.equal(await firstWorks(), false);
