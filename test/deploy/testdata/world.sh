@@ -129,7 +129,7 @@ the_peer_catches_up() {
 # The node starts again afterwards, for the steps that follow.
 the_history_stays() {
 	mir claim get "$NEWEST" --node https://peer.example
-	says "$LOG" curl -s https://peer.example/log/list
+	soon says "$LOG" curl -s https://peer.example/log/list
 	systemctl enable --now mirnode
 	mir status --wait 1m
 }
