@@ -44,8 +44,8 @@ check: lint ## run the linters and the quick tests (under two minutes with a war
 
 # The mutants keep every processor busy, so they run after the tests that wait for real time.
 test: test-program ## install what the tests need, then run them all, with the race detector where it helps
-	@$(MAKE) --no-print-directory --jobs 3 --keep-going --old-file test-program test-plain test-race test-deploy
-	@$(MAKE) --no-print-directory --old-file test-program test-mutants
+	@$(MAKE) --no-print-directory --jobs 2 --keep-going --old-file test-program test-plain test-race
+	@$(MAKE) --no-print-directory --jobs 2 --keep-going --old-file test-program test-mutants test-deploy
 
 test-program: deps
 	CGO_ENABLED=0 $(GO) build -o bin/test/mir ./cmd/mir
