@@ -41,6 +41,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"syscall"
 	"time"
 
 	"mirnode/internal/patience"
@@ -112,11 +113,10 @@ func Start(ctx context.Context, o Options) (*Cluster, error) {
 	}
 	for try := 1; ; try++ {
 		c, err := start(ctx, o)
-		if err == nil || try == portTries || !errors.Is(err, errPortTaken) {
+		if taken := errors.Is(err, errPortTaken) || errors.Is(err, syscall.EADDRINUSE); !taken || try == portTries {
 			return c, err
 		}
-		o.Logger.Info(
-			"another program took a port that was meant for a node, so the node is starting again on another port")
+		o.Logger.Info("another program took a port that the cluster had chosen, so it is starting again on another port")
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"sync"
+	"syscall"
 
 	"github.com/google/renameio/v2"
 )
@@ -125,7 +126,14 @@ func freePort(address netip.Addr, taken map[netip.AddrPort]bool) (netip.AddrPort
 	return netip.AddrPort{}, fmt.Errorf("no free port on %s: %w", address, failed)
 }
 
+// tryPort returns nil if a port is free for TCP and UDP, and leaves it free.
 func tryPort(at netip.AddrPort) error {
+	// A process that started meanwhile would keep copies of the sockets until it runs its program.
+	// On other systems, package net takes this lock itself, and taking it twice could deadlock.
+	if runtime.GOOS == "linux" {
+		syscall.ForkLock.RLock()
+		defer syscall.ForkLock.RUnlock()
+	}
 	listener, err := new(net.ListenConfig).Listen(context.Background(), "tcp4", at.String())
 	if err != nil {
 		return err
