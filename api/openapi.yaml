@@ -4,21 +4,26 @@ info:
   version: "1"
   summary: Submit, verify and look up signed MIR claims.
   description: |
-    A MIR node stores claims: JSON documents that a DNS domain has signed with a key that it publishes. A node verifies every claim with the domain's
-    published keys, stores it byte for byte, and returns it to everybody. You need not trust the node: each answer has the whole signed claim, and anybody
-    can verify it again.
+    A MIR node stores claims: JSON documents that a DNS domain has signed with a key that it
+    publishes. A node verifies every claim with the domain's published keys, stores it byte for
+    byte, and serves it to anybody. You do not have to trust the node, because each answer contains
+    the whole signed claim, and anybody can verify it again.
 
-    **Requests.** Bodies are JSON in UTF-8. Unknown members of a claim and unknown query parameters are refused. Reads need no key and no log-in. `HEAD`
-    is answered wherever `GET` is. Any web page may call the API (CORS, without credentials).
+    **Requests.** Bodies are JSON in UTF-8. Unknown members of a claim and unknown query parameters
+    are refused. Reads need no key and no log-in. `HEAD` is answered wherever `GET` is. Any web page
+    may call the API (CORS, without credentials).
 
-    **Errors.** Every error is `{"error","hint"}`: what is wrong, and what to do about it; with `code` if the protocol has a code for it. After a 4xx,
-    correct the request. After a 5xx, the same request can be sent again: a repeated submission is not an error, and its answer is about the first record.
-    With `408`, `429` and `503`, `Retry-After` says how many seconds to wait, if that is known. Every answer has an `X-Request-Id`: include it when you
-    report an error to the operator.
+    **Errors.** Every error has the form `{"error","hint"}`, which says what is wrong and what to do
+    about it. An error also has a `code` if the protocol defines one. After a 4xx, correct the
+    request. After a 5xx, you can send the same request again. A repeated submission is not an
+    error, and its answer describes the first record. With `408`, `429` and `503`, `Retry-After`
+    says how many seconds to wait, if that is known. Every answer has an `X-Request-Id`. Include it
+    when you report an error to the operator.
 
-    **Limits.** Each client (an IPv4 address, or an IPv6 /64) has budgets for reading, submitting, verifying, and for look-ups of keys that the node does
-    not have in its cache. `RateLimit-Policy` names the budget that a request was counted against, and `RateLimit` says what is left of it,
-    and in how many seconds there is more. `GET /node` lists all limits.
+    **Limits.** Each client (an IPv4 address, or an IPv6 /64) has budgets for reading, submitting,
+    verifying, and looking up keys that are not in the node's cache. `RateLimit-Policy` names the
+    budget that a request was counted against. `RateLimit` says how much of that budget is left, and
+    how many seconds remain until more is available. `GET /node` lists all limits.
   contact: {name: The operator of this node, url: /node}
 servers:
   - url: /
@@ -26,37 +31,48 @@ servers:
 tags:
   - {name: claims, description: Submit claims and look them up}
   - {name: events, description: 'Events that the node signs for an issuer''s domain'}
-  - {name: assertions, description: 'Assertions about files: look up, write, revoke'}
-  - {name: issuers, description: 'The issuers of assertions: keys, domain, API keys'}
+  - {name: assertions, description: 'Look up, write and revoke assertions about files'}
+  - {name: issuers, description: 'Issuers of assertions, with their keys, domains and API keys'}
   - {name: pages, description: 'Pages that need no account, the badge, and saved proofs'}
   - name: accounts
     description: |
-      People who log in at this node, and programs that act for them. A node without accounts answers 404 to all of these routes, and its hint says so.
+      These routes are for people who log in at this node, and for programs that act on their
+      behalf. A node without accounts answers 404 to all of these routes, and its hint says so.
 
-      **Browsers** keep the session in a cookie. Cross-site requests that carry the cookie are refused (403), and no other site's page may read their answers: unlike the
-      rest of the API, these routes are for the node's own pages.
+      **Browsers** keep the session in a cookie. Cross-site requests that carry the cookie are
+      refused (403), and no other site's page may read their answers. Unlike the rest of the API,
+      these routes are for the node's own pages.
 
-      **Programs** send `Authorization: Bearer …` with a token that a person has approved (`POST /auth/device`, or `mir login`). A program may see the account with its organisations and log itself
-      out, and nothing else. A program's token works only in the Authorization header.
+      **Programs** send `Authorization: Bearer …` with a token that a person has approved
+      (`POST /auth/device`, or `mir login`). A program may see the account with its organisations
+      and log itself out, and nothing else. A program's token works only in the Authorization
+      header.
 
-      **Confirmations.** Sensitive actions need a log-in or a confirmation within the last ten minutes: by a passkey if the account has one, otherwise by a link. Without it the answer is 403 with
-      `"confirm":true`. Confirm the session (`POST /auth/passkey` or `POST /auth/confirm`), and send the request again. A person who has lost their passkey can confirm by a link once their session is a week old.
+      **Confirmations.** Sensitive actions need a log-in or a confirmation within the last ten
+      minutes. The person confirms with a passkey if the account has one, and otherwise with an
+      emailed link. Without a recent confirmation, the answer is 403 with `"confirm":true`. Confirm
+      the session (`POST /auth/passkey` or `POST /auth/confirm`), and send the request again. A
+      person who has lost their passkey can confirm with a link once their session is a week old.
 
-      Without a valid session, the answer is 401. A session expires after 14 days without use, or 90 days after the log-in.
+      Without a valid session, the answer is 401. A session expires after 14 days without use, or 90
+      days after the log-in.
   - name: organisations
     description: |
-      People who share issuers. Like the account routes, these routes need a browser session, and answer 404 at a node without accounts. Inviting, removing and promoting
-      members, deleting an organisation, and every change to its issuers need a confirmation.
-      A server uses an API key of an issuer instead, which an admin or owner creates.
+      An organisation is a team of people who share issuers. Like the account routes, these routes
+      need a browser session, and answer 404 at a node without accounts. You need a recent
+      confirmation to invite, remove or promote members, to delete an organisation, and to make any
+      change to its issuers. A server uses one of the issuer's API keys instead, which an admin or
+      owner creates.
 
-      If you are not a member of an organisation, the answer is 404, as if it did not exist. If you lack the required role, the answer is 403.
-  - {name: history, description: 'How much a subject did, and links between subjects and accounts'}
-  - {name: audit, description: Who asked what}
-  - {name: feed, description: 'What concerns an issuer, as it happens'}
+      If you are not a member of an organisation, the answer is 404, as if it did not exist. If you
+      lack the required role, the answer is 403.
+  - {name: history, description: 'Summaries of a subject''s activity, and links between subjects and accounts'}
+  - {name: audit, description: 'Access logs, which record who asked for what'}
+  - {name: feed, description: Live events that concern an issuer}
   - {name: verification, description: Verify a document without storing it}
-  - {name: keys, description: What keys a domain publishes}
-  - {name: log, description: 'The transparency logs: the node''s own, and its mirrors of others'}
-  - {name: federation, description: Between nodes}
+  - {name: keys, description: The keys that a domain publishes}
+  - {name: log, description: 'The node''s own transparency log, and its mirrors of other nodes'' logs'}
+  - {name: federation, description: Routes that nodes use to talk to each other}
   - {name: node, description: About this node}
 paths:
   /claims:
@@ -65,16 +81,22 @@ paths:
       tags: [claims]
       summary: Submit one signed claim
       description: |
-        The body is the signed claim. The node parses it, finds the domain's keys (in its cache, at the domain's `/.well-known/mir.json`, and in DNS),
-        verifies the signature, and stores the claim byte for byte. When the answer is 201 or 200, the claim is on disk.
-        A repeated submission is not an error: the answer is 200 with `duplicate: true` and the values of the first record.
-        At a node that takes claims from partners alone (`policy.submission` of `GET /node`), an API key with the scope `claims` is needed, and the claim's
-        domain must be one that its issuer, or its organisation, has verified.
+        The body is the signed claim. The node parses it, finds the domain's keys (in its cache, at
+        the domain's `/.well-known/mir.json`, and in DNS), verifies the signature, and stores the
+        claim byte for byte. When the answer is 201 or 200, the claim is on disk. A repeated
+        submission is not an error: the answer is 200 with `duplicate: true` and the values of the
+        first record.
+
+        If the node accepts claims only from partners (see `policy.submission` in `GET /node`), you
+        need an API key with the scope `claims`. The key's issuer, or its organisation, must have
+        verified the claim's domain.
       security: [{}, {ApiKey: []}]
       parameters:
         - name: receipts
           in: query
-          description: False leaves the receipts out of the answer, which makes it much smaller; `GET /log/proof` returns them later.
+          description: >-
+            Set this to false to leave the receipts out, which makes the answer much smaller. You
+            can get them later from `GET /log/proof`.
           schema: {type: boolean, default: true}
       requestBody: {$ref: '#/components/requestBodies/Claim'}
       responses:
@@ -91,7 +113,7 @@ paths:
               examples:
                 kept: {$ref: '#/components/examples/Kept'}
         '200':
-          description: The node had this claim already.
+          description: The node already had this claim.
           headers:
             Location: {$ref: '#/components/headers/Location'}
             RateLimit: {$ref: '#/components/headers/RateLimit'}
@@ -118,47 +140,52 @@ paths:
       tags: [claims]
       summary: Find claims by subject or domain
       description: |
-        Newest first, by the claims' timestamps. `subject` or `domain` is required. Each further filter narrows the result. For the next page, send the same
-        query with `cursor` set to `nextCursor`, which is null on the last page. Claims that arrive meanwhile do not shift the pages.
+        Lists claims by their timestamps, newest first. Either `subject` or `domain` is required.
+        Each additional filter narrows the result. For the next page, send the same query with
+        `cursor` set to `nextCursor`, which is null on the last page. Claims that arrive in the
+        meantime do not shift the pages.
       parameters:
         - name: subject
           in: query
-          description: 64 hex digits, either case.
+          description: The subject, as 64 hex digits in upper or lower case.
           schema: {type: string, pattern: '^[a-fA-F0-9]{64}$'}
           example: 94f4e50030b6dd20ba9546fd43fb79807395dd5890f4e8ecbc72d954eb85116b
         - name: domain
           in: query
-          description: The issuing domain, either case.
+          description: The issuing domain, in upper or lower case.
           schema: {type: string, minLength: 4, maxLength: 253}
           example: shop.example
         - name: type
           in: query
-          description: A claim type, exactly.
+          description: The claim type, which must match exactly.
           schema: {type: string, maxLength: 512}
           example: mir.transaction.completed
         - name: after
           in: query
-          description: Only claims whose timestamp is later than this, and not at it (RFC 3339, with zone).
+          description: Selects claims whose timestamp is strictly later than this time (RFC 3339, with a time zone).
           schema: {type: string, anyOf: [{type: string, format: date-time}, {type: string, format: date}], description: A date means midnight UTC.}
         - name: before
           in: query
-          description: Only claims whose timestamp is earlier than this, and not at it (RFC 3339, with zone).
+          description: Selects claims whose timestamp is strictly earlier than this time (RFC 3339, with a time zone).
           schema: {type: string, anyOf: [{type: string, format: date-time}, {type: string, format: date}], description: A date means midnight UTC.}
         - name: limit
           in: query
-          description: Claims a page.
+          description: The number of claims per page.
           schema: {type: integer, minimum: 1, maximum: 200, default: 50}
         - name: cursor
           in: query
-          description: The `nextCursor` of the previous page, with the same filters.
+          description: The `nextCursor` of the previous page. Keep the filters the same.
           schema: {type: string, maxLength: 512}
         - name: fresh
           in: query
-          description: 'With `domain`: ask the domain''s home node first whether it has anything newer, and wait for it for some seconds. The member `fresh` has the outcome.'
+          description: >-
+            Use this with `domain`. The node first asks the domain's home node whether it has
+            anything newer, and waits a few seconds for the reply. The member `fresh` reports the
+            outcome.
           schema: {type: boolean, default: false}
       responses:
         '200':
-          description: One page.
+          description: One page of results.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -168,7 +195,7 @@ paths:
               schema: {$ref: '#/components/schemas/Page'}
               examples:
                 last: {$ref: '#/components/examples/LastPage'}
-            text/html: {schema: {type: string, description: 'A page, for a browser.'}}
+            text/html: {schema: {type: string, description: An HTML page for browsers.}}
         '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/BadRequest'}
         '421': {$ref: '#/components/responses/NotHeld'}
@@ -181,15 +208,23 @@ paths:
       tags: [claims]
       summary: Submit up to 1,000 signed claims
       description: |
-        A JSON array of claims, or NDJSON with one claim a line. The first character of the body decides.
-        Every claim has a result of its own, in the order of the request, with the status that it would have had alone. One invalid claim does not stop the
-        others. Accepted claims are on disk when the answer arrives. Those with status 429 or 503 can be sent again.
-        The answer has the format of the request. A batch counts as many submissions as it has claims. Where `POST /claims` needs an API key, this does too.
+        The body is a JSON array of claims, or NDJSON with one claim per line. The node detects the
+        format from the first character, and answers in the same format.
+
+        Each claim gets its own result, in the order of the request, with the status that it would
+        have received if submitted alone. One invalid claim does not stop the others. Accepted
+        claims are on disk when the answer arrives. You can resend claims whose status is 429 or
+        503.
+
+        Each claim in a batch counts as one submission. If `POST /claims` needs an API key, so does
+        this route.
       security: [{}, {ApiKey: []}]
       parameters:
         - name: receipts
           in: query
-          description: False leaves the receipts out of the answer, which makes it much smaller; `GET /log/proof` has them.
+          description: >-
+            Set this to false to leave the receipts out, which makes the answer much smaller. You
+            can get them later from `GET /log/proof`.
           schema: {type: boolean, default: true}
       requestBody:
         required: true
@@ -202,7 +237,7 @@ paths:
             examples:
               one: {$ref: '#/components/examples/ClaimArray'}
           application/x-ndjson:
-            schema: {type: string, description: 'One claim a line; empty lines are skipped'}
+            schema: {type: string, description: One claim per line. Empty lines are skipped}
       responses:
         '200':
           description: A result for every claim.
@@ -217,7 +252,7 @@ paths:
               examples:
                 mixed: {$ref: '#/components/examples/BatchAnswer'}
             application/x-ndjson:
-              schema: {type: string, description: 'One BatchItem a line'}
+              schema: {type: string, description: One BatchItem per line}
         '400': {$ref: '#/components/responses/BadRequest'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '402': {$ref: '#/components/responses/PaymentRequired'}
@@ -234,26 +269,33 @@ paths:
       tags: [claims]
       summary: Get one claim
       description: |
-        The claim byte for byte as it was submitted, and what this node knows of it. The ID of a claim is the same on every node: `claim_` and the hex SHA-256
-        of its `sig` string. A claim never changes, but the operator may have to erase it: then the answer is 410 with the reason.
+        Returns the claim exactly as it was submitted, together with what this node knows about it.
+        A claim has the same ID on every node: `claim_` followed by the hex SHA-256 of its `sig`
+        string. A claim never changes, but the operator may have to erase it. In that case, the
+        answer is 410 and gives the reason.
       parameters:
         - name: claimId
           in: path
           required: true
-          description: "`claim_` and 64 hex digits, either case."
+          description: '`claim_` followed by 64 hex digits in upper or lower case.'
           schema: {type: string, pattern: '^claim_[a-fA-F0-9]{64}$'}
           example: claim_c69da78da2c9ced070460ead0dfc0b8a932c4b11e907320ac66ae567f6b0ace1
         - name: fresh
           in: query
-          description: 'With `domain`: ask that domain''s home node first whether it has anything newer, and wait for it for some seconds. The member `fresh` has the outcome.'
+          description: >-
+            Use this with `domain`. The node first asks that domain's home node whether it has
+            anything newer, and waits a few seconds for the reply. The member `fresh` reports the
+            outcome.
           schema: {type: boolean, default: false}
         - name: domain
           in: query
-          description: The claim's domain, for `fresh`.
+          description: The claim's domain, which `fresh` needs.
           schema: {type: string, minLength: 4, maxLength: 253}
         - name: If-None-Match
           in: header
-          description: The ETag of an earlier answer; if the answer has not changed, it is 304 without a body.
+          description: >-
+            The ETag of an earlier answer. If the answer has not changed, the node returns 304
+            without a body.
           schema: {type: string}
       responses:
         '200':
@@ -283,28 +325,39 @@ paths:
     post: &sendEvents
       operationId: sendEvents
       tags: [events]
-      summary: Send events of your users, which the node signs for your domain
+      summary: Send events about your users, which the node signs for your domain
       description: |
-        Scope `events`. For an issuer that verified a domain and publishes the key of `POST /issuers/{issuerId}/events/key`. Each event becomes a claim of that
-        domain, verified with the keys that the domain publishes, and stored like a submitted one. Its subject is an HMAC of `userExternalId`; the ID itself is
-        neither stored nor logged. A suspended issuer's events are refused, and so are a restricted one's.
-        The body is one event; or up to 1,000 as a JSON array, as NDJSON, or as CSV whose first line names the columns. Each of several events has a result of its own,
-        in the order of the request, and one that is refused does not stop the others.
-        `eventType` is a core type, also without `mir.`, or one of your own (`shop.example:review.submitted`). An event has no place for free text or other data.
-        A repeated event makes no second claim: the answer is 200 with `duplicate: true` and the same claim ID.
+        Needs the scope `events`. The issuer must have verified a domain, and that domain must
+        publish the key from `POST /issuers/{issuerId}/events/key`. A suspended issuer's events are
+        refused, as are a restricted issuer's.
+
+        Each event becomes a claim from that domain. The node verifies it with the keys that the
+        domain publishes, and stores it like a submitted claim. Its subject is an HMAC of
+        `userExternalId`. The ID itself is neither stored nor logged.
+
+        The body is either one event or a list of up to 1,000. A list can be a JSON array, NDJSON,
+        or CSV whose first line names the columns. Each event in a list gets its own result, in the
+        order of the request, and a refused event does not stop the others.
+
+        `eventType` is a core type, with or without the prefix `mir.`, or one of your own types
+        (`shop.example:review.submitted`). An event cannot carry free text or other data. Repeating
+        an event does not create a second claim: the answer is 200 with `duplicate: true` and the
+        same claim ID.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - name: type
           in: query
-          description: 'For CSV only. The type of rows that have none.'
+          description: For CSV only. The event type for rows that do not have one.
           schema: {type: string}
         - name: columns
           in: query
-          description: 'For CSV only. Which column is which, as in `user=Customer,timestamp=Date`. Other columns are then ignored.'
+          description: >-
+            For CSV only. Maps fields to columns, as in `user=Customer,timestamp=Date`. Other
+            columns are then ignored.
           schema: {type: string}
         - name: timeZone
           in: query
-          description: 'For CSV only. The zone of times that have none, such as `Europe/Berlin`.'
+          description: For CSV only. The time zone for times that do not specify one, such as `Europe/Berlin`.
           schema: {type: string}
         - name: dateOrder
           in: query
@@ -312,11 +365,13 @@ paths:
           schema: {type: string}
         - name: status
           in: query
-          description: 'For CSV only. The statuses to take and their types, as in `paid=transaction.completed`.'
+          description: >-
+            For CSV only. The statuses to include and the event type for each, as in
+            `paid=transaction.completed`.
           schema: {type: string}
         - name: where
           in: query
-          description: 'For CSV only. Takes only rows with these values, as in `Type=Payment`.'
+          description: For CSV only. Includes only rows with these values, as in `Type=Payment`.
           schema: {type: string}
         - name: anyStatus
           in: query
@@ -324,7 +379,7 @@ paths:
           schema: {type: boolean}
         - name: realIds
           in: query
-          description: 'For CSV only. Confirms IDs that look like placeholders, such as `NA`.'
+          description: For CSV only. Confirms that IDs that look like placeholders, such as `NA`, are real.
           schema: {type: string}
         - name: formattedIds
           in: query
@@ -332,17 +387,21 @@ paths:
           schema: {type: boolean}
         - name: earlyDates
           in: query
-          description: 'For CSV only. Confirms times from 1901 to 1 January 1970.'
+          description: For CSV only. Confirms that times from 1901 to 1 January 1970 are intended.
           schema: {type: boolean}
         - name: receipts
           in: query
-          description: False leaves the receipts out of the answer, which makes it much smaller; `GET /log/proof` has them.
+          description: >-
+            Set this to false to leave the receipts out, which makes the answer much smaller. You
+            can get them later from `GET /log/proof`.
           schema: {type: boolean, default: true}
         - name: Idempotency-Key
           in: header
           description: |
-            Optional. The same key with another body within 24 hours is refused with 422. Keys survive a restart. The node keeps 65,536 of them, and then
-            forgets the oldest of the issuer that has the most. A repeated event with `occurredAt` is found without a key too.
+            Optional. If you send the same key with a different body within 24 hours, the request is
+            refused with 422. Keys survive a restart. The node keeps 65,536 keys, and then forgets
+            the oldest key of the issuer that has the most. A repeated event with `occurredAt` is
+            recognised even without a key.
           schema: {type: string, maxLength: 255}
       requestBody:
         required: true
@@ -355,12 +414,12 @@ paths:
             examples:
               one: {$ref: '#/components/examples/Event'}
           application/x-ndjson:
-            schema: {type: string, description: 'One event a line; empty lines are skipped'}
+            schema: {type: string, description: One event per line. Empty lines are skipped}
           text/csv:
-            schema: {type: string, description: 'The columns userExternalId, eventType and occurredAt, or those that `columns` names. The manual page "Lists of events" describes the rules'}
+            schema: {type: string, description: 'CSV with the columns userExternalId, eventType and occurredAt, or with the columns that `columns` names. The manual page "Lists of events" describes the rules'}
       responses:
         '201':
-          description: The event is a claim now, which is stored.
+          description: The event is now stored as a claim.
           headers:
             Location: {$ref: '#/components/headers/Location'}
             RateLimit: {$ref: '#/components/headers/RateLimit'}
@@ -372,7 +431,9 @@ paths:
               examples:
                 kept: {$ref: '#/components/examples/Kept'}
         '200':
-          description: The event was sent before; or a result for each of several events.
+          description: >-
+            For a single event, this status means that it was sent before. For a list, the answer
+            has a result for each event.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -388,7 +449,7 @@ paths:
                 duplicate: {$ref: '#/components/examples/Duplicate'}
                 several: {$ref: '#/components/examples/BatchAnswer'}
             application/x-ndjson:
-              schema: {type: string, description: 'One BatchItem a line'}
+              schema: {type: string, description: One BatchItem per line}
         '400': {$ref: '#/components/responses/BadRequest'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '402': {$ref: '#/components/responses/PaymentRequired'}
@@ -404,36 +465,37 @@ paths:
     get:
       operationId: findEvents
       tags: [events]
-      summary: List the claims of your domain
+      summary: List your domain's claims
       description: |
-        Scope `events` or `history`. The claims of the issuer's verified domain, newest first, as `GET /claims?domain=` returns them: also those that you signed
-        yourself. The issuer's private events are among them, and have `private: true`.
+        Needs the scope `events` or `history`. Lists the claims of the issuer's verified domain,
+        newest first, in the same form as `GET /claims?domain=`. The list includes claims that you
+        signed yourself. It also includes the issuer's private events, which have `private: true`.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - name: type
           in: query
-          description: A claim type; `mir.` may be left out.
+          description: The claim type. You can leave out the prefix `mir.`.
           schema: {type: string, maxLength: 512}
           example: transaction.completed
         - name: after
           in: query
-          description: Only events that happened later than this, and not at it (RFC 3339, with zone).
+          description: Selects events that happened strictly later than this time (RFC 3339, with a time zone).
           schema: {type: string, anyOf: [{type: string, format: date-time}, {type: string, format: date}], description: A date means midnight UTC.}
         - name: before
           in: query
-          description: Only events that happened earlier than this, and not at it (RFC 3339, with zone).
+          description: Selects events that happened strictly earlier than this time (RFC 3339, with a time zone).
           schema: {type: string, anyOf: [{type: string, format: date-time}, {type: string, format: date}], description: A date means midnight UTC.}
         - name: limit
           in: query
-          description: Claims a page.
+          description: The number of claims per page.
           schema: {type: integer, minimum: 1, maximum: 200, default: 50}
         - name: cursor
           in: query
-          description: The `nextCursor` of the previous page, with the same filters.
+          description: The `nextCursor` of the previous page. Keep the filters the same.
           schema: {type: string, maxLength: 512}
       responses:
         '200':
-          description: One page.
+          description: One page of results.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -454,11 +516,13 @@ paths:
     post:
       <<: *sendEvents
       operationId: sendEventsToo
-      summary: POST /events for clients of the hosted MIR service
+      summary: Send events from a client of the hosted MIR service
       description: |
-        The same as `POST /events`, with two differences for a body with one event. Without `occurredAt` the event gets the time of its arrival, so a retry
-        is a second event unless both requests have the same `Idempotency-Key`. `weight` is accepted and has no effect, and the answer lists it in `ignored`.
-        Each event of a list needs its `occurredAt`, and has no `weight`.
+        Works like `POST /events`, with two differences when the body is a single event. First, an
+        event without `occurredAt` gets the time of its arrival, so a retry creates a second event
+        unless both requests have the same `Idempotency-Key`. Second, `weight` is accepted but has
+        no effect, and the answer lists it in `ignored`. Each event in a list needs `occurredAt`,
+        and must not have a `weight`.
       requestBody:
         required: true
         content:
@@ -472,14 +536,14 @@ paths:
                     userExternalId: {type: string, minLength: 1, maxLength: 512}
                     eventType: {type: string, minLength: 1, maxLength: 512}
                     occurredAt: {type: string, format: date-time, description: 'By default, the time at which the request first arrived'}
-                    weight: {description: Ignored}
+                    weight: {description: Accepted but ignored}
                 - {type: array, minItems: 1, maxItems: 1000, items: {description: 'An event, as for POST /events'}}
             examples:
               one: {value: {userExternalId: '4711', eventType: transaction.completed}}
           application/x-ndjson:
-            schema: {type: string, description: 'As for POST /events'}
+            schema: {type: string, description: The same format as for POST /events}
           text/csv:
-            schema: {type: string, description: 'As for POST /events'}
+            schema: {type: string, description: The same format as for POST /events}
   /v1/partners/register:
     post: &explainSetUp
       operationId: explainRegistration
@@ -504,34 +568,44 @@ paths:
         The body is one of these:
 
         - a signed claim
-        - an assertion or a revocation, as it is submitted or as its record, or the whole answer of `GET /assertions/{id}`, whose record is verified
-        - the text of a receipt, which is verified with the keys that the domain of its node publishes
-        - a statement of a node: an observation, an erasure notice, a descriptor, an issuer's record, an edit of metadata
+        - an assertion or a revocation, either as it is submitted or as its record
+        - the whole answer of `GET /assertions/{id}`, in which case its record is verified
+        - the text of a receipt, which is verified with the keys that its node's domain publishes
+        - a node's statement: an observation, an erasure notice, a descriptor, an issuer's record or
+          a metadata edit
 
-        An assertion or a revocation is verified by the issuer's record that this node holds, for the time at which the issuer's home took it, or for now if
-        this node does not have it. `checked` and `receipt.checked` list what was verified. The answer is 200 with a verdict: ACCEPT, or REJECT with a code.
-        It is 503 if there is no verdict because the domain does not answer. The options are for claims alone.
+        An assertion or a revocation is verified against this node's copy of the issuer's record, as
+        of the time when the issuer's home node accepted it. If this node does not have the
+        assertion or revocation, it uses the current time. `checked` and `receipt.checked` list what
+        was verified.
+
+        The answer is 200 with a verdict: ACCEPT, or REJECT with a code. It is 503 if there is no
+        verdict because the domain does not answer. The options apply only to claims.
       parameters:
         - name: maxAge
           in: query
-          description: Refuse claims whose timestamp is older than this (a Go duration, as 90s, 15m, 24h) with `CLAIM_EXPIRED`.
+          description: >-
+            Rejects claims that are older than this with `CLAIM_EXPIRED`. The value is a Go
+            duration, such as 90s, 15m or 24h.
           schema: {type: string, maxLength: 32}
           example: 24h
         - name: expectDomain
           in: query
-          description: Refuse claims of any other domain with `DOMAIN_MISMATCH`.
+          description: Rejects claims from any other domain with `DOMAIN_MISMATCH`.
           schema: {type: string, minLength: 4, maxLength: 253}
           example: shop.example
         - name: noExpiredKeys
           in: query
-          description: Refuse keys that have expired by now, even for claims from before that, with `KEY_EXPIRED`.
+          description: >-
+            Rejects a claim with `KEY_EXPIRED` if its key has now expired, even if the claim dates
+            from before the expiry.
           schema: {type: boolean, default: false}
       requestBody:
         required: true
-        description: At most 16 KiB for a claim, 144 KiB for a receipt.
+        description: At most 16 KiB for a claim, or 144 KiB for a receipt.
         content:
           application/json:
-            schema: {description: 'A signed claim (#/components/schemas/Claim), an assertion (#/components/schemas/NewAssertion), or what a node signed', type: object}
+            schema: {description: 'A signed claim (#/components/schemas/Claim), an assertion (#/components/schemas/NewAssertion), or a document that a node signed', type: object}
             examples:
               claim: {$ref: '#/components/examples/Claim'}
               assertion: {$ref: '#/components/examples/NewAssertion'}
@@ -564,12 +638,20 @@ paths:
       tags: [assertions]
       summary: Look up what is asserted about a file
       description: |
-        The assertions about the file with this SHA-256: the active ones first, then revoked ones, newest first within each. If they do not all fit, they are
-        ranked instead: domain-verified issuers first, one turn for each registrable domain, denials before the rest, longer-verified domains first, and suspended
-        issuers last. One answer has at most 200. Its `cursor` leads to the rest, and `more` says how many those are. `conflicts` is about all active
-        assertions, whether or not they are shown or selected by a filter. No key is needed.
-        The answer says who asserted what. It does not say whether that is true, and no assertions mean nothing. This node has verified each assertion itself,
-        wherever it was written. A browser, which names `text/html` first in `Accept`, gets the page of `/a/{id}` instead.
+        Returns the assertions about the file with this SHA-256 hash. Active assertions come before
+        revoked ones, and each group is sorted newest first. No API key is needed.
+
+        An answer holds at most 200 assertions. Its `cursor` leads to the rest, and `more` says how
+        many remain. If they do not all fit, they are ranked instead: domain-verified issuers come
+        first, registrable domains take turns, denials come before other assertions, domains that
+        have been verified for longer come first, and suspended issuers come last. `conflicts`
+        covers all active assertions, whether or not they are shown or match a filter.
+
+        The answer says who asserted what. It does not say whether that is true, and an empty answer
+        does not mean that the file is fake or genuine. This node has verified each assertion
+        itself, wherever it was written.
+
+        A browser, which names `text/html` first in `Accept`, gets the page at `/a/{id}` instead.
       parameters:
         - {$ref: '#/components/parameters/ArtifactHash'}
         - {$ref: '#/components/parameters/LookupCursor'}
@@ -582,7 +664,7 @@ paths:
         '200': {$ref: '#/components/responses/Lookup'}
         '304': {$ref: '#/components/responses/NotModified'}
         '302':
-          description: For a browser whose link has a shortened hash, to the search.
+          description: A browser whose link contains a shortened hash is redirected to the search.
           headers: {X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}}
         '400': {$ref: '#/components/responses/NoHash'}
         '404': {$ref: '#/components/responses/NotFound'}
@@ -594,12 +676,16 @@ paths:
       tags: [assertions]
       summary: Write an assertion
       description: |
-        The payload is the assertion, signed by the issuer with one of its own keys. The private key never leaves the issuer. The signature is over the
-        payload in canonical form (members sorted, no white space) or as it was sent. If `payload` is a string, the signature is over exactly that string in
-        UTF-8. The other members are metadata: unsigned, public except for `note`, and they can be edited later.
+        The payload is the assertion, which the issuer signs with one of its own keys. The private
+        key never leaves the issuer. The signature covers the payload either in canonical form
+        (sorted members, no white space) or as it was sent. If `payload` is a string, the signature
+        covers exactly that string in UTF-8. The other members are unsigned metadata, which you can
+        edit later. They are public, except for `note`.
 
-        Only the issuer's home node accepts an assertion. Any other answers 403 and names the home. An issuer has at most one active assertion of a type about
-        a file: supersede it to change it. A repeated submission is not an error: the answer is 200 with `duplicate: true` and the first assertion.
+        Only the issuer's home node accepts an assertion. Any other node answers 403 and names the
+        home. An issuer can have only one active assertion of each type about a file. To change an
+        assertion, supersede it. A repeated submission is not an error: the answer is 200 with
+        `duplicate: true` and the first assertion.
       security: [{ApiKey: []}, {Session: []}]
       requestBody:
         required: true
@@ -623,7 +709,7 @@ paths:
               examples:
                 created: {$ref: '#/components/examples/CreatedAssertion'}
         '200':
-          description: The node had this assertion already.
+          description: The node already had this assertion.
           headers:
             Location: {$ref: '#/components/headers/AssertionLocation'}
             RateLimit: {$ref: '#/components/headers/RateLimit'}
@@ -649,8 +735,8 @@ paths:
     get:
       operationId: lookUpAssertionsToo
       tags: [assertions]
-      summary: Look up what is asserted about a file, by another path
-      description: Answers like `GET /assertions`.
+      summary: Look up what is asserted about a file (alternative path)
+      description: Returns the same answer as `GET /assertions`.
       parameters:
         - {$ref: '#/components/parameters/ArtifactHash'}
         - {$ref: '#/components/parameters/LookupCursor'}
@@ -663,7 +749,7 @@ paths:
         '200': {$ref: '#/components/responses/Lookup'}
         '304': {$ref: '#/components/responses/NotModified'}
         '302':
-          description: For a browser whose link has a shortened hash, to the search.
+          description: A browser whose link contains a shortened hash is redirected to the search.
           headers: {X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}}
         '400': {$ref: '#/components/responses/NoHash'}
         '404': {$ref: '#/components/responses/NotFound'}
@@ -675,8 +761,9 @@ paths:
       tags: [assertions]
       summary: Look up what is asserted about up to 100 files
       description: |
-        Needs an API key with the scope `lookup`. A repeated hash is looked up once. Each member of `results` is the answer of `GET /assertions` for that
-        hash, with `hasConflicts`, which equals `conflicts`. The limit is 30 requests a minute for an issuer, whichever keys it uses.
+        Needs an API key with the scope `lookup`. A repeated hash is looked up once. Each member of
+        `results` is the answer of `GET /assertions` for that hash, plus `hasConflicts`, which
+        equals `conflicts`. Each issuer can make 30 requests a minute, whichever keys it uses.
       security: [{ApiKey: []}, {Session: []}]
       requestBody:
         required: true
@@ -688,10 +775,10 @@ paths:
               maxProperties: 3
               additionalProperties: false
               properties:
-                domain: {type: string, description: 'As in `GET /assertions`'}
-                issuer: {type: string, description: 'As in `GET /assertions`'}
-                hashes: {type: array, minItems: 1, maxItems: 100, items: {$ref: '#/components/schemas/AnyCaseHash'}, description: 'SHA-256 of the files'}
-                similar: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: 'Or content codes: then `results` is by code, in upper case'}
+                domain: {type: string, description: The same filter as in `GET /assertions`}
+                issuer: {type: string, description: The same filter as in `GET /assertions`}
+                hashes: {type: array, minItems: 1, maxItems: 100, items: {$ref: '#/components/schemas/AnyCaseHash'}, description: The SHA-256 hashes of the files}
+                similar: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: 'Content codes to look up instead of hashes. `results` is then keyed by code, in upper case'}
             examples:
               two: {$ref: '#/components/examples/LookupMany'}
       responses:
@@ -725,9 +812,10 @@ paths:
       tags: [assertions]
       summary: Get one assertion with its proof
       description: |
-        The answer has all that is needed to verify the assertion without trusting this node: the record with the signed bytes and the signature, the issuer's
-        record with its keys, and the receipts of both from the home node's log. With an API key of the issuer that has the scope `write` or `manage`, it has
-        the `note` too.
+        The answer contains everything that you need to verify the assertion without trusting this
+        node: the record with the signed bytes and the signature, the issuer's record with its keys,
+        and receipts for both from the home node's log. If you send one of the issuer's API keys
+        with the scope `write` or `manage`, the answer also includes the `note`.
       security: [{}, {ApiKey: []}]
       parameters:
         - {$ref: '#/components/parameters/AssertionId'}
@@ -760,8 +848,9 @@ paths:
       tags: [assertions]
       summary: Edit an assertion's metadata
       description: |
-        Members that the request does not have stay as they are, and null removes one. What was signed cannot be edited: a `context` is refused if there is a
-        signed one. Each edit is a record in the log, except for `note`, which never leaves the home node.
+        Members that you leave out stay as they are, and null removes a member. Signed members
+        cannot be edited, so a `context` is refused if the assertion has a signed context. Each edit
+        is recorded in the log, except for edits of `note`, which never leaves the home node.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/AssertionId'}
@@ -800,9 +889,10 @@ paths:
       tags: [assertions]
       summary: Revoke an assertion
       description: |
-        The issuer signs a revocation like an assertion, so that no node can forge one. The assertion stays in answers, as revoked. A revocation cannot be
-        undone: write a new assertion instead.
-        An assertion cannot be revoked while the one that superseded it is active. The answer is 400 and names that one.
+        The issuer signs a revocation in the same way as an assertion, so that no node can forge
+        one. The assertion still appears in answers, marked as revoked. A revocation cannot be
+        undone, but you can write a new assertion. You cannot revoke an assertion while its
+        successor is active. In that case, the answer is 400 and names the successor.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/AssertionId'}
@@ -839,10 +929,12 @@ paths:
     post:
       operationId: lookUpAlike
       tags: [assertions]
-      summary: Find files that look like one, also by their crops and frames
+      summary: Find files that look alike, including by their crops and frames
       description: |
-        Send the codes of one picture or one video. The request needs no key and changes nothing. It counts as ten reads, and two more for each view or frame.
-        A picture matches if its code or one of its views is similar to a published picture, crop or frame. A video matches if its code is similar to that of a published video, or if enough frames agree.
+        Send the codes of one picture or one video. The request needs no API key and changes
+        nothing. It counts as ten reads, plus two for each view or frame. A picture matches if its
+        code or one of its views is similar to a published picture, crop or frame. A video matches
+        if its code is similar to that of a published video, or if enough frames agree.
       requestBody:
         required: true
         content:
@@ -853,10 +945,10 @@ paths:
               properties:
                 <<: &askedCodes
                   code: {type: string, description: "The file's own Image-Code or Video-Code"}
-                  views: {type: array, maxItems: 128, items: {type: string}, description: 'Image-Codes of 256 bits of other framings of a picture, such as its mirror image'}
-                  frames: {type: array, maxItems: 128, items: {type: string}, description: "Image-Codes of 256 bits of a video's frames, in its order"}
-                domain: {type: string, description: Only what this verified domain says}
-                issuer: {type: string, description: Only what the issuer with this ID says}
+                  views: {type: array, maxItems: 128, items: {type: string}, description: '256-bit Image-Codes of other framings of a picture, such as its mirror image'}
+                  frames: {type: array, maxItems: 128, items: {type: string}, description: '256-bit Image-Codes of a video''s frames, in order'}
+                domain: {type: string, description: Selects only assertions from this verified domain}
+                issuer: {type: string, description: Selects only assertions from the issuer with this ID}
                 cursor: {type: string, description: 'The `cursor` of the previous answer, for the same codes and the same filters'}
             examples:
               picture: {value: {code: 'ISCC:EED4GQZQTY6J5DTHQ2DWCPDZHQOM6QZQTY6J5DTFZ2DWCPDZHQOMXDI'}}
@@ -882,12 +974,17 @@ paths:
     post:
       operationId: addContentCode
       tags: [assertions]
-      summary: Say what an asserted file looks like
+      summary: Publish the content code of an asserted file
       description: |
-        Scope `write`. The issuer signs the content code of an active assertion's file, so that `GET /assertions?similar=` finds its assertions about that file.
-        A payload with `crops` or `frames` in place of `value` publishes further codes, which `POST /assertions/similar` finds.
-        A later code replaces an earlier one, and later further codes replace earlier further codes.
-        Codes have a rate limit of their own, as high as that of assertions, and count against no quota. Further codes have another such limit, in which every 16 codes count as one request.
+        Needs the scope `write`. The issuer signs the content code of an active assertion's file, so
+        that `GET /assertions?similar=` finds its assertions about that file. A payload with `crops`
+        or `frames` in place of `value` publishes further codes, which `POST /assertions/similar`
+        finds. A new code replaces the previous code, and a new set of further codes replaces the
+        previous set.
+
+        Codes have their own rate limit, which is as high as the limit for assertions, and do not
+        count against any quota. Further codes have a separate limit of the same size, in which
+        every 16 codes count as one request.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/AssertionId'}
@@ -901,7 +998,7 @@ paths:
               additionalProperties: false
               properties:
                 payload:
-                  description: An object, or exactly the signed text, as with an assertion.
+                  description: An object, or the exact text that was signed, as with an assertion.
                   oneOf:
                     - type: string
                     - type: object
@@ -912,17 +1009,19 @@ paths:
                         version: {type: integer, const: 1}
                         artifactHash: {$ref: '#/components/schemas/AnyCaseHash'}
                         algorithm: {type: string, const: io.iscc.v0}
-                        value: {type: string, pattern: '^ISCC:E[EM]D[A-Z2-7]{52}$', description: An Image-Code or Video-Code of 256 bits}
+                        value: {type: string, pattern: '^ISCC:E[EM]D[A-Z2-7]{52}$', description: A 256-bit Image-Code or Video-Code}
                         crops: {type: array, minItems: 1, maxItems: 16, uniqueItems: true, items: {type: string, pattern: '^ISCC:EED[A-Z2-7]{52}$'}, description: Image-Codes of parts of the picture}
-                        frames: {type: array, minItems: 1, maxItems: 64, uniqueItems: true, items: {type: string, pattern: '^ISCC:EED[A-Z2-7]{52}$'}, description: "Image-Codes of the video's frames, in its order"}
+                        frames: {type: array, minItems: 1, maxItems: 64, uniqueItems: true, items: {type: string, pattern: '^ISCC:EED[A-Z2-7]{52}$'}, description: 'Image-Codes of the video''s frames, in order'}
                         issuerId: {type: string}
                         timestamp: {type: string}
                 signature: {type: string}
                 keyFingerprint: {type: string}
-                algorithm: {type: string, description: Of the key}
+                algorithm: {type: string, description: The algorithm of the signing key}
       responses:
         '200':
-          description: The assertion, with the receipt of the code. The same code by the same key again is a `duplicate`.
+          description: >-
+            The assertion, with the receipt for the code. If the same key has already signed the
+            same code, the answer is marked as a `duplicate`.
           headers:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
@@ -947,8 +1046,9 @@ paths:
       tags: [assertions]
       summary: Replace an assertion
       description: |
-        The request has the revocation (action `SUPERSEDE`) and the new assertion, whose payload names the old one in `supersedes`. The issuer signs both.
-        Both are stored in one transaction, or neither.
+        The request contains the revocation (action `SUPERSEDE`) and the new assertion, whose
+        payload names the old assertion in `supersedes`. The issuer signs both. The node stores them
+        in one transaction, so either both are stored or neither is.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/AssertionId'}
@@ -973,7 +1073,7 @@ paths:
               examples:
                 created: {$ref: '#/components/examples/CreatedAssertion'}
         '200':
-          description: The node had this supersession already.
+          description: The node had already recorded this replacement.
           headers:
             Location: {$ref: '#/components/headers/AssertionLocation'}
             RateLimit: {$ref: '#/components/headers/RateLimit'}
@@ -999,10 +1099,10 @@ paths:
     get:
       operationId: namedPage
       tags: [pages]
-      summary: The issuers with a verified domain that use a name, as a page
+      summary: Show a page of the domain-verified issuers that use a name
       parameters:
-        - {name: name, in: query, required: true, description: 'The whole name.', schema: {type: string}}
-        - {name: cursor, in: query, description: 'Leads to the next page.', schema: {type: string}}
+        - {name: name, in: query, required: true, description: The issuer's full name., schema: {type: string}}
+        - {name: cursor, in: query, description: The cursor for the next page., schema: {type: string}}
       responses:
         '200':
           description: The page.
@@ -1018,23 +1118,25 @@ paths:
     post:
       operationId: createIssuer
       tags: [issuers]
-      summary: Make an issuer
+      summary: Create an issuer
       description: |
-        For admins and owners of an organisation, who are logged in in a browser. It is UNVERIFIED until it verifies a domain (`POST /issuers/{issuerId}/domain`).
-        An organisation may make 20 issuers, unless the operator allows another number: one more gets 403.
-        The operator makes issuers too (`mir admin issuer new`), and they can join an organisation: `POST /orgs/{orgId}/issuers`.
-        Needs a confirmation of the last ten minutes (`POST /auth/confirm`, `POST /auth/passkey`).
+        Admins and owners of an organisation can do this from a browser session. The new issuer is
+        UNVERIFIED until it verifies a domain (`POST /issuers/{issuerId}/domain`). An organisation
+        can create 20 issuers, unless the operator sets a different limit. Beyond the limit, the
+        answer is 403. The operator can also create issuers (`mir admin issuer new`), which can then
+        join an organisation through `POST /orgs/{orgId}/issuers`. Needs a confirmation within the
+        last ten minutes (`POST /auth/confirm` or `POST /auth/passkey`).
       security: [{Session: []}]
       requestBody:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [name, organisation], additionalProperties: false, properties: {name: {type: string, minLength: 1, description: 'Public, and shown with each assertion'}, organisation: {$ref: '#/components/schemas/OrgId'}}}
+            schema: {type: object, required: [name, organisation], additionalProperties: false, properties: {name: {type: string, minLength: 1, description: 'The issuer''s public name, which is shown with each assertion'}, organisation: {$ref: '#/components/schemas/OrgId'}}}
             examples:
               one: {value: {name: Harbour News, organisation: org_0123456789abcdef0123456789abcdef}}
       responses:
         '200':
-          description: It is made. Its first API key is shown this once.
+          description: The issuer was created. Its first API key is shown only once.
           headers:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
@@ -1058,9 +1160,10 @@ paths:
       tags: [issuers]
       summary: Get an issuer
       description: |
-        The issuer's name, status and keys, the record that its home node signed, and the receipt of that record from the home node's log. `verified` is what
-        this node has seen itself. If the home node says that a domain was verified, and this node has not found the token in that domain's DNS, the issuer is
-        UNVERIFIED here, and `detail` says why.
+        Returns the issuer's name, status and keys, the record that its home node signed, and the
+        receipt for that record from the home node's log. `verified` reflects what this node has
+        seen for itself. If the home node says that a domain was verified, but this node has not
+        found the token in that domain's DNS, the issuer is UNVERIFIED here, and `detail` says why.
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
       responses:
@@ -1075,7 +1178,7 @@ paths:
               schema: {$ref: '#/components/schemas/Issuer'}
               examples:
                 one: {$ref: '#/components/examples/Issuer'}
-            text/html: {schema: {type: string, description: 'A page, for a browser.'}}
+            text/html: {schema: {type: string, description: An HTML page for browsers.}}
         '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/BadRequest'}
         '404': {$ref: '#/components/responses/NotFound'}
@@ -1089,8 +1192,9 @@ paths:
       tags: [issuers]
       summary: Change an issuer's name
       description: |
-        Scope `manage`. The earlier names stay public at every node, and each assertion shows the name under which it was signed. An issuer can change its
-        name three times in 30 days. Sending the present name changes nothing.
+        Needs the scope `manage`. Earlier names stay public at every node, and each assertion shows
+        the name under which it was signed. An issuer can change its name three times in 30 days.
+        Sending the current name changes nothing.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
@@ -1108,7 +1212,7 @@ paths:
               one: {value: {name: The Daily Herald}}
       responses:
         '200':
-          description: The issuer has the name.
+          description: The issuer now has this name.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -1140,14 +1244,15 @@ paths:
       tags: [issuers]
       summary: List an issuer's assertions
       description: |
-        Newest first, revoked ones included. For the next page, send `cursor` set to `nextCursor`, which is null on the last page. With an API key of the
-        issuer that has the scope `write` or `manage`, each assertion has its `note`.
+        Lists the assertions newest first, including revoked ones. For the next page, set `cursor`
+        to `nextCursor`, which is null on the last page. If you send one of the issuer's API keys
+        with the scope `write` or `manage`, each assertion includes its `note`.
       security: [{}, {ApiKey: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
         - name: limit
           in: query
-          description: Assertions a page.
+          description: The number of assertions per page.
           schema: {type: integer, minimum: 1, maximum: 200, default: 50}
         - name: cursor
           in: query
@@ -1155,7 +1260,7 @@ paths:
           schema: {type: string, maxLength: 512}
       responses:
         '200':
-          description: One page.
+          description: One page of results.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -1178,8 +1283,9 @@ paths:
       tags: [issuers]
       summary: Get a challenge to register a key
       description: |
-        Scope `manage`. Sign `text` with the private key of the key to register, and send the signature to `POST /issuers/{id}/keys` within 10 minutes. A
-        challenge can be used once.
+        Needs the scope `manage`. Sign `text` with the private half of the key that you want to
+        register, and send the signature to `POST /issuers/{id}/keys` within 10 minutes. A challenge
+        can be used only once.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
@@ -1208,8 +1314,9 @@ paths:
       tags: [issuers]
       summary: Register a public key
       description: |
-        Scope `manage`. The signature of the challenge's text proves that you hold the private key, which never leaves you. Keys are Ed25519 or ES256 (ECDSA
-        on P-256). `publicKey` is PEM, base64 of the DER or raw form, or a JWK.
+        Needs the scope `manage`. The signature of the challenge's text proves that you hold the
+        private key, which you never send. Keys are Ed25519 or ES256 (ECDSA on P-256). `publicKey`
+        can be PEM, a JWK, or the DER or raw form in base64.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
@@ -1222,7 +1329,7 @@ paths:
               one: {$ref: '#/components/examples/NewKey'}
       responses:
         '201':
-          description: The key is registered; the issuer's new record is in the log.
+          description: The key is registered, and the issuer's new record is in the log.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -1248,8 +1355,9 @@ paths:
       tags: [issuers]
       summary: Revoke a key
       description: |
-        Scope `manage`. The home node accepts nothing more that this key signed. What it signed before stays. `compromisedAt` says since when others may have
-        had the key, so that readers can judge what was signed since.
+        Needs the scope `manage`. The home node stops accepting anything signed with this key.
+        Records that the key signed earlier remain. `compromisedAt` is the time from which others
+        may have had the key, so that readers can judge what was signed after that.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
@@ -1263,7 +1371,7 @@ paths:
               one: {value: {compromisedAt: '2026-11-20T22:00:00Z'}}
       responses:
         '200':
-          description: The key is revoked; the issuer's new record is in the log.
+          description: The key is revoked, and the issuer's new record is in the log.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -1287,9 +1395,10 @@ paths:
     post:
       operationId: startDomain
       tags: [issuers]
-      summary: Start to verify a domain
+      summary: Start verifying a domain
       description: |
-        Scope `manage`. The answer is the TXT record to set in the domain's DNS. The token is valid for 7 days.
+        Needs the scope `manage`. The answer contains the TXT record to add to the domain's DNS. The
+        token is valid for 7 days.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
@@ -1302,7 +1411,7 @@ paths:
               one: {value: {domain: news.example}}
       responses:
         '200':
-          description: The record to set.
+          description: The TXT record to add.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -1328,13 +1437,14 @@ paths:
       tags: [issuers]
       summary: Check the record that verifies the domain
       description: |
-        Scope `manage`. The node looks the record up in DNS, without a cache. It looks again every day, so leave the record there.
+        Needs the scope `manage`. The node looks up the record in DNS without using a cache. It
+        checks again every day, so leave the record in place.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
       responses:
         '200':
-          description: What was found. A missing record is a result, not an error.
+          description: The result of the check. A missing record is reported as a result, not as an error.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -1357,8 +1467,9 @@ paths:
       tags: [issuers]
       summary: List the issuer's API keys
       description: |
-        Scope `manage`. The keys themselves are not kept and cannot be shown. `RateLimit` shows what is left of the issuer's budget for writing, which
-        this request does not count against.
+        Needs the scope `manage`. The keys themselves are not stored, so they cannot be shown.
+        `RateLimit` shows how much of the issuer's write budget is left. This request does not count
+        against that budget.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
@@ -1384,9 +1495,10 @@ paths:
     post:
       operationId: createApiKey
       tags: [issuers]
-      summary: Make an API key
+      summary: Create an API key
       description: |
-        Scope `manage`. The answer shows the key, this once. An issuer makes 20 keys a day at most; replacing one makes none more.
+        Needs the scope `manage`. The answer shows the key only once. An issuer can create at most
+        20 keys a day. Replacing a key does not count towards that limit.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
@@ -1399,7 +1511,7 @@ paths:
               one: {value: {label: The newsroom's look-ups, scopes: [lookup]}}
       responses:
         '201':
-          description: The key. It is not shown again.
+          description: The key. It will not be shown again.
           headers:
             Cache-Control: {$ref: '#/components/headers/Cache-Control'}
             RateLimit: {$ref: '#/components/headers/RateLimit'}
@@ -1426,7 +1538,7 @@ paths:
       tags: [issuers]
       summary: Revoke an API key
       description: |
-        Scope `manage`. It is refused from now on.
+        Needs the scope `manage`. The key stops working immediately.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
@@ -1454,16 +1566,19 @@ paths:
     get:
       operationId: getUsage
       tags: [issuers]
-      summary: What the issuer has used of its plan
+      summary: Get the issuer's plan and usage
       description: |
-        Scope `manage`. The issuers of an organisation share one plan, its limits and its quotas. Quotas reset at midnight UTC, and on the first day of a
-        month. A request beyond a quota gets 429 with `Retry-After`. `usage` has each use twice, for the day and the month, with a `limit` if the tier has one; `plan` and `planUntil` are missing if there is none.
+        Needs the scope `manage`. The issuers of an organisation share one plan, with its limits and
+        quotas. Daily quotas reset at midnight UTC, and monthly quotas on the first day of the
+        month. A request that exceeds a quota gets 429 with `Retry-After`. `usage` lists each kind
+        of use twice, for the day and for the month, with a `limit` if the tier has one. `plan` and
+        `planUntil` are absent if there is no plan.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
       responses:
         '200':
-          description: The plan and what was used.
+          description: The plan and its usage.
           headers:
             Cache-Control: {$ref: '#/components/headers/Cache-Control'}
             RateLimit: {$ref: '#/components/headers/RateLimit'}
@@ -1487,8 +1602,10 @@ paths:
       tags: [issuers]
       summary: Replace an API key
       description: |
-        Scope `manage`. The new key has the old one's label, scopes and end. The old one is refused from now on, or after `overlapSeconds`: then it ends by
-        itself, and is listed with its end. The answer shows the new key, this once.
+        Needs the scope `manage`. The new key has the same label, scopes and expiry as the old key.
+        The old key stops working immediately, or after `overlapSeconds`. With an overlap, it
+        expires automatically, and the list of keys shows when. The answer shows the new key only
+        once.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
@@ -1501,12 +1618,12 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                overlapSeconds: {type: [integer, 'null'], minimum: 0, maximum: 604800, description: 'How long both keys are good; at most 7 days'}
+                overlapSeconds: {type: [integer, 'null'], minimum: 0, maximum: 604800, description: 'How long both keys remain valid, up to 7 days'}
             examples:
               day: {value: {overlapSeconds: 86400}}
       responses:
         '201':
-          description: The new key. It is not shown again.
+          description: The new key. It will not be shown again.
           headers:
             Cache-Control: {$ref: '#/components/headers/Cache-Control'}
             RateLimit: {$ref: '#/components/headers/RateLimit'}
@@ -1530,7 +1647,8 @@ paths:
       tags: [events]
       summary: Get one of your private events, to show it to somebody
       description: |
-        Scope `events` or `history`. Returns the claim with its salt and a receipt. Anybody can verify the answer offline with `mir events verify`.
+        Needs the scope `events` or `history`. Returns the claim with its salt and a receipt.
+        Anybody can verify the answer offline with `mir events verify`.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {name: claimId, in: path, required: true, description: 'The ID of a claim.', schema: {$ref: '#/components/schemas/ClaimId'}}
@@ -1559,13 +1677,14 @@ paths:
       tags: [events]
       summary: Show the keys that sign your events
       description: |
-        Scope `manage`. Asks the domain which of the keys it publishes, and says what to do next.
+        Needs the scope `manage`. Checks which of the keys the domain publishes, and says what to do
+        next.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
       responses:
         '200':
-          description: The keys; none before the beginning.
+          description: The keys. The list is empty until you create the first key.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -1587,9 +1706,12 @@ paths:
       tags: [events]
       summary: Have the node sign events for your domain
       description: |
-        Scope `manage`. Makes a signing key and a subject secret for the issuer's verified domain, and returns the TXT record to publish. Nothing is signed before
-        the domain publishes it, nor after the domain has removed it. Asked again, it returns the same key.
-        `visibility` chooses whether future events are private (recommended) or public; call this again to switch. Without it, an earlier choice stays. Until you
+        Needs the scope `manage`. Creates a signing key and a subject secret for the issuer's
+        verified domain, and returns the TXT record to publish. The node signs events only while the
+        domain publishes that record. Repeating the request returns the same key.
+
+        `visibility` chooses whether future events are private (recommended) or public. To switch,
+        call this route again. If you leave it out, your earlier choice still applies. Until you
         have chosen, events are public and the answer has a `warning`.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
@@ -1630,16 +1752,17 @@ paths:
     delete:
       operationId: withdrawEventKeys
       tags: [events]
-      summary: Have the node sign nothing more
+      summary: Stop the node from signing events for your domain
       description: |
-        Scope `manage`. Removes the signing keys from the node. Remove the TXT record too. A subject secret that was used stays, so that people keep their subjects
-        if you begin again.
+        Needs the scope `manage`. Removes the signing keys from the node. Remove the TXT record too.
+        If the subject secret has been used, the node keeps it, so that people keep their subjects
+        if you start again.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
       responses:
         '200':
-          description: The node has no key of the issuer any more.
+          description: The node no longer holds any of the issuer's keys.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -1662,8 +1785,10 @@ paths:
       tags: [events]
       summary: Replace the key that signs your events
       description: |
-        Scope `manage`. Makes a second key. Publish its record beside the old one, which signs until then; keep the old record, which verifies older claims. While the new key is not
-        published, another request makes no further one.
+        Needs the scope `manage`. Creates a second key. Publish its record alongside the old record.
+        The node keeps signing with the old key until you do. Keep the old record afterwards,
+        because it verifies older claims. Until the new key is published, repeating the request does
+        not create another key.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
@@ -1695,13 +1820,13 @@ paths:
       tags: [events]
       summary: Get the private keys that sign your events
       description: |
-        Scope `manage`. Whoever has them can sign for your domain.
+        Needs the scope `manage`. Anybody who has these keys can sign for your domain.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
       responses:
         '200':
-          description: The keys as PEM (PKCS #8), oldest first.
+          description: 'The keys as PEM (PKCS #8), oldest first.'
           headers:
             Cache-Control: {$ref: '#/components/headers/Cache-Control'}
             RateLimit: {$ref: '#/components/headers/RateLimit'}
@@ -1728,8 +1853,9 @@ paths:
       tags: [events]
       summary: Set the secret from which subjects are derived
       description: |
-        Scope `manage`. For a domain that derived subjects before: its users keep theirs. Once an event was signed the secret is final, since another one would give
-        every user another subject.
+        Needs the scope `manage`. Use this if your domain has derived subjects before, so that its
+        users keep the same subjects. Once an event has been signed, the secret cannot be changed,
+        because a different secret would give every user a different subject.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
@@ -1742,7 +1868,7 @@ paths:
               one: {value: {secret: 5d41402abc4b2a76b9719d911017c592}}
       responses:
         '200':
-          description: The node uses this secret.
+          description: The node now uses this secret.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -1768,7 +1894,9 @@ paths:
       tags: [events]
       summary: Get the secret from which subjects are derived
       description: |
-        Scope `manage`. Whoever has it can find out which subject is which of your users. Keep a copy: it is lost with the node's master key.
+        Needs the scope `manage`. Anybody who has the secret can work out which subject belongs to
+        which of your users. Keep a copy, because the secret is lost if the node's master key is
+        lost.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
@@ -1780,7 +1908,7 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                domain: {type: [string, 'null'], maxLength: 253, description: 'A former domain of the issuer; without it, the present one'}
+                domain: {type: [string, 'null'], maxLength: 253, description: 'One of the issuer''s former domains. By default, its current domain'}
             examples:
               former: {value: {domain: shop.example}}
       responses:
@@ -1810,12 +1938,18 @@ paths:
     post:
       operationId: eraseEvents
       tags: [events]
-      summary: Ask all nodes to erase a user's claims, or single claims
+      summary: Ask all nodes to erase a user's claims, or individual claims
       description: |
-        Scope `manage`, for an issuer of any status. The node signs an erasure request with the key that signs your events, and logs it. An erasure cannot be undone.
-        Private events are erased at once. If the order names no public claims, no request is logged, and the answer has `unlogged: true`.
-        Send one of the three members. `GET /erasures/{erasureId}?peers=true` then shows which peers have applied the request.
-        If you sign your claims yourself, submit your own request with `POST /declarations/erasure-request`.
+        Needs the scope `manage`, and works whatever the issuer's status. Send one of the three
+        members. The node signs an erasure request with the key that signs your events, and logs it.
+        An erasure cannot be undone. `GET /erasures/{erasureId}?peers=true` then shows which peers
+        have applied the request.
+
+        Private events are erased at once. If your order covers no public claims, no request is
+        logged, and the answer has `unlogged: true`.
+
+        If you sign your claims yourself, submit your own request with
+        `POST /declarations/erasure-request`.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
@@ -1828,13 +1962,13 @@ paths:
               additionalProperties: false
               properties:
                 userExternalId: {type: [string, 'null'], maxLength: 512, description: Your own ID for the user. It is neither stored nor logged.}
-                subject: {type: [string, 'null'], description: The subject in 64 hex digits}
+                subject: {type: [string, 'null'], description: 'The subject, as 64 hex digits'}
                 claimIds: {type: [array, 'null'], maxItems: 100, items: {type: string}}
             examples:
               user: {value: {userExternalId: '4711'}}
       responses:
         '201':
-          description: The request is logged. The answer has its state at this node.
+          description: The request is logged. The answer shows its state at this node.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -1860,10 +1994,11 @@ paths:
       tags: [claims]
       summary: See which nodes have applied an erasure request
       description: |
-        Each entry is what that node says about itself. A request that the node has not received has the state `unknown`, so a 404 means that the node cannot apply requests at all.
+        Each entry is that node's own statement. A request that the node has not received has the
+        state `unknown`, so a 404 means that the node cannot apply requests at all.
       parameters:
         - {name: erasureId, in: path, required: true, schema: {type: string, pattern: '^erasure_[0-9a-fA-F]{64}$'}, example: erasure_e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855}
-        - {name: peers, in: query, schema: {type: boolean}, description: Also ask up to 64 peers. This can take some seconds.}
+        - {name: peers, in: query, schema: {type: boolean}, description: 'Also asks up to 64 peers, which can take a few seconds.'}
       responses:
         '200':
           description: The state of the request.
@@ -1886,11 +2021,11 @@ paths:
     get:
       operationId: organisations
       tags: [organisations]
-      summary: One's organisations and invitations
+      summary: List your organisations and invitations
       security: [{Session: []}, {Program: []}]
       responses:
         '200':
-          description: By name.
+          description: Your organisations and invitations, sorted by name.
           headers:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
@@ -1908,9 +2043,9 @@ paths:
     post:
       operationId: newOrganisation
       tags: [organisations]
-      summary: Make an organisation
+      summary: Create an organisation
       description: |
-        Who makes it is its owner.
+        The person who creates the organisation becomes its owner.
       security: [{Session: []}]
       requestBody:
         required: true
@@ -1921,7 +2056,7 @@ paths:
               one: {value: {name: Example Shop}}
       responses:
         '200':
-          description: It is made.
+          description: The organisation was created.
           headers:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
@@ -1943,7 +2078,7 @@ paths:
     get:
       operationId: organisation
       tags: [organisations]
-      summary: An organisation with its members and issuers
+      summary: Get an organisation with its members and issuers
       security: [{Session: []}, {Program: []}]
       parameters:
         - {$ref: '#/components/parameters/OrgId'}
@@ -1969,7 +2104,7 @@ paths:
       tags: [organisations]
       summary: Rename an organisation
       description: |
-        For owners.
+        Only owners can do this.
       security: [{Session: []}]
       parameters:
         - {$ref: '#/components/parameters/OrgId'}
@@ -1982,7 +2117,7 @@ paths:
               one: {value: {name: Example Shop}}
       responses:
         '200':
-          description: Done.
+          description: The request succeeded.
           headers:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
@@ -2005,14 +2140,15 @@ paths:
       tags: [organisations]
       summary: Delete an organisation
       description: |
-        For owners. Its issuers stay, with their API keys, and no longer belong to an organisation. All owners get an email that names them.
-        Needs a confirmation of the last ten minutes (`POST /auth/confirm`, `POST /auth/passkey`).
+        Only owners can do this. The organisation's issuers and their API keys remain, but no longer
+        belong to an organisation. All owners get an email that names those issuers. Needs a
+        confirmation within the last ten minutes (`POST /auth/confirm` or `POST /auth/passkey`).
       security: [{Session: []}]
       parameters:
         - {$ref: '#/components/parameters/OrgId'}
       responses:
         '200':
-          description: Done.
+          description: The request succeeded.
           headers:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
@@ -2033,9 +2169,11 @@ paths:
       tags: [organisations]
       summary: Invite a person by email
       description: |
-        For owners. The person logs in with this address, and answers with `POST /orgs/{orgId}/invitations/answer` within 14 days. Who has no account can make one for it, unless the node has
-        closed that. Another invitation replaces the first. The role is `member` if it is missing.
-        Needs a confirmation of the last ten minutes (`POST /auth/confirm`, `POST /auth/passkey`).
+        Only owners can do this. The person logs in with this address, and answers through
+        `POST /orgs/{orgId}/invitations/answer` within 14 days. A person who has no account can
+        create one to answer, unless the node does not allow that. A new invitation replaces the
+        previous one. The default role is `member`. Needs a confirmation within the last ten minutes
+        (`POST /auth/confirm` or `POST /auth/passkey`).
       security: [{Session: []}]
       parameters:
         - {$ref: '#/components/parameters/OrgId'}
@@ -2048,7 +2186,7 @@ paths:
               one: {value: {email: name@example.org, role: member}}
       responses:
         '200':
-          description: Done.
+          description: The request succeeded.
           headers:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
@@ -2070,9 +2208,9 @@ paths:
     post:
       operationId: withdrawInvitation
       tags: [organisations]
-      summary: Take an invitation back
+      summary: Withdraw an invitation
       description: |
-        For owners.
+        Only owners can do this.
       security: [{Session: []}]
       parameters:
         - {$ref: '#/components/parameters/OrgId'}
@@ -2085,7 +2223,7 @@ paths:
               one: {value: {email: name@example.org}}
       responses:
         '200':
-          description: Done.
+          description: The request succeeded.
           headers:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
@@ -2107,8 +2245,8 @@ paths:
     post:
       operationId: answerInvitation
       tags: [organisations]
-      summary: Accept or decline one's invitation
-      description: For people in whose `invitations` (`GET /orgs`) the organisation is.
+      summary: Accept or decline your invitation
+      description: You can do this if the organisation is listed in your `invitations` (`GET /orgs`).
       security: [{Session: []}]
       parameters:
         - {$ref: '#/components/parameters/OrgId'}
@@ -2121,7 +2259,7 @@ paths:
               one: {value: {accept: true}}
       responses:
         '200':
-          description: Done.
+          description: The request succeeded.
           headers:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
@@ -2143,10 +2281,11 @@ paths:
     patch:
       operationId: setRole
       tags: [organisations]
-      summary: Give a member another role
+      summary: Change a member's role
       description: |
-        For owners. The last owner stays one: make another one first. Demoting an owner cancels the invitations that they sent.
-        Needs a confirmation of the last ten minutes (`POST /auth/confirm`, `POST /auth/passkey`).
+        Only owners can do this. The last owner cannot be demoted, so make somebody else an owner
+        first. Demoting an owner cancels the invitations that they sent. Needs a confirmation within
+        the last ten minutes (`POST /auth/confirm` or `POST /auth/passkey`).
       security: [{Session: []}]
       parameters:
         - {$ref: '#/components/parameters/OrgId'}
@@ -2160,7 +2299,7 @@ paths:
               one: {value: {role: admin}}
       responses:
         '200':
-          description: Done.
+          description: The request succeeded.
           headers:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
@@ -2181,19 +2320,22 @@ paths:
     delete:
       operationId: removeMember
       tags: [organisations]
-      summary: Remove a member, or leave
+      summary: Remove a member, or leave an organisation
       description: |
-        Owners remove others, and everybody may remove the own account. The last owner stays: make another one first, or delete the organisation.
-        The invitations that the member sent are cancelled. The API keys and webhooks that the member created keep working: the answer to an owner lists
-        them in `credentials`, and `DELETE /orgs/{orgId}/members/{account}/credentials` ends them.
-        Needs a confirmation of the last ten minutes (`POST /auth/confirm`, `POST /auth/passkey`).
+        Owners can remove other members, and anybody can remove themselves. The last owner cannot
+        leave: make somebody else an owner first, or delete the organisation. Needs a confirmation
+        within the last ten minutes (`POST /auth/confirm` or `POST /auth/passkey`).
+
+        The invitations that the member sent are cancelled, but the API keys and webhooks that the
+        member created keep working. If you are an owner, the answer lists them in `credentials`. To
+        revoke them, call `DELETE /orgs/{orgId}/members/{account}/credentials`.
       security: [{Session: []}]
       parameters:
         - {$ref: '#/components/parameters/OrgId'}
         - {name: account, in: path, required: true, description: 'The `account` of a member, from `GET /orgs/{orgId}`', schema: {$ref: '#/components/schemas/AccountId'}}
       responses:
         '200':
-          description: Done.
+          description: The request succeeded.
           headers:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
@@ -2220,15 +2362,16 @@ paths:
       tags: [organisations]
       summary: List the API keys and webhooks that a person created
       description: |
-        For admins and owners. The list covers all issuers of the organisation, and includes what was created with the person's API keys. It leaves out
-        expired keys. Keys and webhooks without a recorded creator are in nobody's list.
+        Only admins and owners can do this. The list covers all issuers of the organisation, and
+        includes anything that was created with the person's API keys. It leaves out expired keys.
+        Keys and webhooks without a recorded creator do not appear in anybody's list.
       security: [{Session: []}]
       parameters:
         - {$ref: '#/components/parameters/OrgId'}
-        - {name: account, in: path, required: true, description: 'The account of a present or former member', schema: {$ref: '#/components/schemas/AccountId'}}
+        - {name: account, in: path, required: true, description: The account of a current or former member, schema: {$ref: '#/components/schemas/AccountId'}}
       responses:
         '200':
-          description: What the person created.
+          description: The API keys and webhooks that the person created.
           headers:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
@@ -2249,18 +2392,19 @@ paths:
     delete:
       operationId: revokeCredentials
       tags: [organisations]
-      summary: End the API keys and webhooks that a person created
+      summary: Revoke the API keys and remove the webhooks that a person created
       description: |
-        For admins and owners. Revokes the keys and removes the webhooks that `GET` lists, also after the person has left or deleted their account.
-        The request is safe to repeat.
-        Needs a confirmation of the last ten minutes (`POST /auth/confirm`, `POST /auth/passkey`).
+        Only admins and owners can do this. Revokes the keys and removes the webhooks that `GET`
+        lists, even after the person has left or deleted their account. The request is safe to
+        repeat. Needs a confirmation within the last ten minutes (`POST /auth/confirm` or
+        `POST /auth/passkey`).
       security: [{Session: []}]
       parameters:
         - {$ref: '#/components/parameters/OrgId'}
-        - {name: account, in: path, required: true, description: 'The account of a present or former member', schema: {$ref: '#/components/schemas/AccountId'}}
+        - {name: account, in: path, required: true, description: The account of a current or former member, schema: {$ref: '#/components/schemas/AccountId'}}
       responses:
         '200':
-          description: What this request ended.
+          description: The API keys and webhooks that this request revoked or removed.
           headers:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
@@ -2282,17 +2426,20 @@ paths:
     post:
       operationId: adoptIssuer
       tags: [organisations]
-      summary: Bring an issuer into an organisation
+      summary: Add an issuer to an organisation
       description: |
-        For owners who have an API key of the issuer with the scope `manage`: one that the operator made, for example. Send it in `x-api-key`, beside the session. An issuer of
-        another organisation gets 403. All owners get an email. The issuer's API keys keep working, but reach none of the organisation's other issuers (`issuerOnly`).
-        Needs a confirmation of the last ten minutes (`POST /auth/confirm`, `POST /auth/passkey`).
+        An owner can use this to add an existing issuer, such as one that the operator created.
+        Along with your session, send one of the issuer's API keys with the scope `manage` in
+        `x-api-key`. If the issuer belongs to another organisation, the answer is 403. All owners
+        get an email. The issuer's API keys keep working, but give no access to the organisation's
+        other issuers (`issuerOnly`). Needs a confirmation within the last ten minutes
+        (`POST /auth/confirm` or `POST /auth/passkey`).
       security: [{Session: [], ApiKey: []}]
       parameters:
         - {$ref: '#/components/parameters/OrgId'}
       responses:
         '200':
-          description: Done.
+          description: The request succeeded.
           headers:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
@@ -2313,15 +2460,16 @@ paths:
       tags: [organisations]
       summary: Release an issuer from an organisation
       description: |
-        For owners, all of whom get an email. The issuer stays, with its API keys, and is managed with them alone.
-        Needs a confirmation of the last ten minutes (`POST /auth/confirm`, `POST /auth/passkey`).
+        Only owners can do this, and all owners get an email. The issuer and its API keys remain,
+        and from then on it can be managed only with those keys. Needs a confirmation within the
+        last ten minutes (`POST /auth/confirm` or `POST /auth/passkey`).
       security: [{Session: []}]
       parameters:
         - {$ref: '#/components/parameters/OrgId'}
         - {$ref: '#/components/parameters/IssuerId'}
       responses:
         '200':
-          description: Done.
+          description: The request succeeded.
           headers:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
@@ -2340,7 +2488,7 @@ paths:
     get:
       operationId: logInPage
       tags: [accounts]
-      summary: The page to log in
+      summary: Show the log-in page
       responses:
         '200':
           description: The page.
@@ -2351,7 +2499,7 @@ paths:
           content:
             text/html: {schema: {type: string}}
         '303':
-          description: 'The browser is logged in already: to `/account`.'
+          description: The browser is already logged in, and is redirected to `/account`.
           headers:
             Location: {$ref: '#/components/headers/PageLocation'}
             RateLimit: {$ref: '#/components/headers/RateLimit'}
@@ -2366,7 +2514,7 @@ paths:
     get:
       operationId: accountPage
       tags: [accounts]
-      summary: The page of one's own account
+      summary: Show your account page
       responses:
         '200':
           description: The page.
@@ -2377,7 +2525,7 @@ paths:
           content:
             text/html: {schema: {type: string}}
         '303':
-          description: 'The browser is not logged in: to `/login`.'
+          description: The browser is not logged in, and is redirected to `/login`.
           headers:
             Location: {$ref: '#/components/headers/PageLocation'}
             RateLimit: {$ref: '#/components/headers/RateLimit'}
@@ -2392,7 +2540,7 @@ paths:
     get:
       operationId: accountFile
       tags: [accounts]
-      summary: A script or a style of these pages
+      summary: Get a script or style sheet for the account pages
       parameters:
         - {name: file, in: path, required: true, schema: {type: string}, example: common.js}
       responses:
@@ -2424,11 +2572,12 @@ paths:
     get:
       operationId: linkPage
       tags: [accounts]
-      summary: The page that a link in an email opens
+      summary: Show the page that an emailed link opens
       description: |
-        Opening the page does not use up the link, because email scanners open every link that they find. Only the page's button uses it.
+        Opening the page does not use up the link, because email scanners open every link that they
+        find. Only the page's button uses it.
       parameters:
-        - {name: token, in: query, description: From the email., schema: {type: string}}
+        - {name: token, in: query, description: The token from the email., schema: {type: string}}
       responses:
         '200':
           description: The page.
@@ -2446,17 +2595,22 @@ paths:
     post:
       operationId: requestLink
       tags: [accounts]
-      summary: Ask for a link by email, to log in or to sign up
+      summary: Request an emailed link to log in or sign up
       description: |
-        The answer is the same whether the address has an account, may make one, or neither. If it may log in, the link goes to the address as it was typed when the account
-        was made. Upper and lower case of A to Z are one in an address.
+        The answer is the same whether the address has an account, is allowed to create one, or
+        neither. If the address can log in, the link is sent to the address as it was typed when the
+        account was created. The letters A to Z in an address are not case-sensitive.
 
-        The link is valid for ten minutes and for one use, in the browser that asked (the answer gives it a cookie with a nonce, for eleven minutes) and on the device where that runs.
+        The link is valid for ten minutes and can be used once. It works only on the same device and
+        in the browser that requested it. The answer gives that browser a cookie with a nonce, which
+        lasts for eleven minutes.
 
-        In 15 minutes, one client can ask for 5 links to an address, and all clients together for 20. Further requests get status 429, whether or not the
-        address has an account. A browser that has logged in with the address before has a separate reserve, which its cookie `__Host-mir-known` unlocks.
+        In 15 minutes, one client can request 5 links for an address, and all clients together can
+        request 20. Further requests get status 429, whether or not the address has an account. A
+        browser that has logged in with the address before has a separate allowance, which its
+        cookie `__Host-mir-known` unlocks.
 
-        A form gets pages as answers, also for errors.
+        If the request comes from a form, the answer is a page, even for an error.
       requestBody:
         required: true
         content:
@@ -2468,7 +2622,7 @@ paths:
             schema: {type: object, required: [email], additionalProperties: false, properties: {email: {type: string, maxLength: 254}}}
       responses:
         '200':
-          description: 'The same as 202, for a form: a page.'
+          description: The same as 202, but as a page, because the request came from a form.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -2485,7 +2639,7 @@ paths:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
             application/json:
-              schema: {type: object, required: [expiresIn], additionalProperties: false, properties: {expiresIn: {type: integer, description: Seconds.}}}
+              schema: {type: object, required: [expiresIn], additionalProperties: false, properties: {expiresIn: {type: integer, description: The duration in seconds.}}}
               examples:
                 one: {value: {expiresIn: 600}}
         '400':
@@ -2500,7 +2654,7 @@ paths:
               examples:
                 address: {value: {error: this is not an email address, hint: write it like name@example.org}}
         '403':
-          description: A page of another site sent this.
+          description: The request came from a page on another site.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -2521,25 +2675,27 @@ paths:
     post:
       operationId: useLink
       tags: [accounts]
-      summary: Use a link
+      summary: Use an emailed link
       description: |
-        Logs in; makes the account if the address has none; or confirms the session for which the link was asked (`POST /auth/confirm`).
+        Logs the person in, and creates an account if the address has none. If the link was
+        requested through `POST /auth/confirm`, it confirms that session instead.
 
-        If the link is opened in a different browser or on a different device, it is refused and stops working. The account records that as an event, and its owner gets an email.
+        If the link is opened in a different browser or on a different device, it is refused and
+        stops working. The account records that as an event, and its owner gets an email.
 
-        A form gets pages as answers, also for errors.
+        If the request comes from a form, the answer is a page, even for an error.
       requestBody:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [token], additionalProperties: false, properties: {token: {type: string, description: From the link in the email.}}}
+            schema: {type: object, required: [token], additionalProperties: false, properties: {token: {type: string, description: The token from the link in the email.}}}
             examples:
               one: {value: {token: mC0yZk1xk6mJbQ3p8o6uJmWcYw0m2X3bqv1n5Ue8T7A}}
           application/x-www-form-urlencoded:
-            schema: {type: object, required: [token], additionalProperties: false, properties: {token: {type: string, description: From the link in the email.}}}
+            schema: {type: object, required: [token], additionalProperties: false, properties: {token: {type: string, description: The token from the link in the email.}}}
       responses:
         '200':
-          description: Logged in. The session is in a cookie.
+          description: The person is logged in. The session is in a cookie.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -2551,7 +2707,7 @@ paths:
               examples:
                 one: {$ref: '#/components/examples/LogIn'}
         '303':
-          description: 'The same, for a form: to `/account`.'
+          description: The same as 200, but a form is redirected to `/account`.
           headers:
             Location: {$ref: '#/components/headers/PageLocation'}
             RateLimit: {$ref: '#/components/headers/RateLimit'}
@@ -2571,7 +2727,9 @@ paths:
                 half: {value: {error: the link is incomplete, hint: copy the whole link from the email}}
         '401': {$ref: '#/components/responses/NoSession'}
         '403':
-          description: The link belongs to another browser or device, and is spent; or a page of another site sent this.
+          description: >-
+            The link belongs to another browser or device and has now stopped working, or the
+            request came from a page on another site.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -2582,7 +2740,9 @@ paths:
               examples:
                 device: {value: {error: this link belongs to another device, hint: 'open it where you asked for it, or ask for a new one here'}}
         '404':
-          description: The link has already been used, is more than ten minutes old, or is not valid; or the node has no accounts.
+          description: >-
+            The link has already been used, is more than ten minutes old, or is not valid. A node
+            without accounts also gives this answer.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -2602,12 +2762,13 @@ paths:
     post:
       operationId: beginPasskey
       tags: [accounts]
-      summary: Begin to log in by a passkey
+      summary: Start logging in with a passkey
       description: |
-        The browser may use any passkey that it has for this node. The answer can be used once, within five minutes.
+        The browser may use any passkey that it has for this node. The answer can be used once,
+        within five minutes.
       responses:
         '200':
-          description: For `navigator.credentials.get`.
+          description: The options for `navigator.credentials.get`.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -2625,19 +2786,19 @@ paths:
     post:
       operationId: usePasskey
       tags: [accounts]
-      summary: Log in by a passkey, or confirm the session with it
+      summary: Log in or confirm the session with a passkey
       description: |
-        Logs in; or, if the browser is logged in already, confirms that session.
+        Logs the person in. If the browser is already logged in, this confirms its session instead.
       requestBody:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [ceremony, credential], additionalProperties: false, properties: {ceremony: {type: string, description: 'From `POST /auth/passkey/options`.'}, credential: {type: object, description: 'What `navigator.credentials` returned, by its `toJSON`.'}}}
+            schema: {type: object, required: [ceremony, credential], additionalProperties: false, properties: {ceremony: {type: string, description: The `ceremony` from `POST /auth/passkey/options`.}, credential: {type: object, description: 'The credential that `navigator.credentials` returned, converted with its `toJSON` method.'}}}
             examples:
               one: {value: {ceremony: KquF-BNUKBy60D8NGxrL1TXf5DjxxsfomymCMEEEKmo, credential: {id: AAECAwQFBgc, rawId: AAECAwQFBgc, type: public-key, response: {clientDataJSON: eyJ0eXBlIjoid2ViYXV0aG4uZ2V0In0, authenticatorData: SZYN5Y, signature: MEUCIQ, userHandle: BnZVDXZcinCtdNvFQe4RKg}}}}
       responses:
         '200':
-          description: Logged in, or confirmed. The session is in a cookie.
+          description: The person is logged in, or the session is confirmed. The session is in a cookie.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -2649,7 +2810,7 @@ paths:
               examples:
                 one: {$ref: '#/components/examples/LogIn'}
         '400':
-          description: The ceremony is over, or the credential cannot be read.
+          description: The ceremony has ended, or the credential cannot be read.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -2682,15 +2843,17 @@ paths:
     post:
       operationId: askAsProgram
       tags: [accounts]
-      summary: Ask to act for an account, as a program (RFC 8628)
+      summary: Request permission for a program to act for an account (RFC 8628)
       description: |
-        The device authorization request. The program shows `user_code` and `verification_uri`, and the person types the code there. There is no address that has the code in it, so that nobody
-        allows a program by a click. Ask for the token every `interval` seconds meanwhile.
+        This is the device authorization request. The program shows `user_code` and
+        `verification_uri`, and the person types the code on that page. No URL contains the code, so
+        nobody can approve a program just by clicking a link. While you wait, request the token
+        every `interval` seconds.
       requestBody:
         required: true
         content:
           application/x-www-form-urlencoded:
-            schema: {type: object, required: [client_id], properties: {client_id: {type: string, minLength: 1, maxLength: 80, description: 'The program''s name, as the person sees it.'}, scope: {type: string, description: 'Separated by spaces. The only one is `account`, which is also the default.'}}}
+            schema: {type: object, required: [client_id], properties: {client_id: {type: string, minLength: 1, maxLength: 80, description: 'The program''s name, as the person sees it.'}, scope: {type: string, description: 'The scopes, separated by spaces. The only scope is `account`, which is also the default.'}}}
             examples:
               one: {value: {client_id: mir on a laptop, scope: account}}
       responses:
@@ -2702,7 +2865,7 @@ paths:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
             application/json:
-              schema: {type: object, required: [device_code, user_code, verification_uri, expires_in, interval], additionalProperties: false, properties: {device_code: {type: string, description: 'Secret: for `POST /auth/token`.'}, user_code: {type: string, pattern: '^[B-Z]{4}-[B-Z]{4}$', description: For the person to type.}, verification_uri: {type: string}, expires_in: {type: integer, description: Seconds.}, interval: {type: integer, description: Seconds.}}}
+              schema: {type: object, required: [device_code, user_code, verification_uri, expires_in, interval], additionalProperties: false, properties: {device_code: {type: string, description: The secret code to send to `POST /auth/token`.}, user_code: {type: string, pattern: '^[B-Z]{4}-[B-Z]{4}$', description: The code that the person types.}, verification_uri: {type: string}, expires_in: {type: integer, description: The duration in seconds.}, interval: {type: integer, description: The duration in seconds.}}}
               examples:
                 one: {value: {device_code: T0I6fqhUnRajjnqE0F8J-6t20XrYoILHgXo1HVKkI2g, expires_in: 600, interval: 5, user_code: DBTP-VRFZ, verification_uri: 'https://node.example/account'}}
         '400':
@@ -2727,37 +2890,40 @@ paths:
     post:
       operationId: programToken
       tags: [accounts]
-      summary: Get a program's token, once the person allowed it (RFC 8628)
+      summary: Get a program's token once the person has approved it (RFC 8628)
       description: |
-        The device access token request. Gives the token out once. The token ends when it was not used for 14 days, and 90 days after it was made.
+        This is the device access token request. The node returns the token only once. The token
+        expires after 14 days without use, or 90 days after it was created.
       requestBody:
         required: true
         content:
           application/x-www-form-urlencoded:
-            schema: {type: object, required: [grant_type, device_code], properties: {grant_type: {type: string, enum: ['urn:ietf:params:oauth:grant-type:device_code']}, device_code: {type: string, description: 'From `POST /auth/device`.'}}}
+            schema: {type: object, required: [grant_type, device_code], properties: {grant_type: {type: string, enum: ['urn:ietf:params:oauth:grant-type:device_code']}, device_code: {type: string, description: The `device_code` from `POST /auth/device`.}}}
             examples:
               one: {value: {grant_type: 'urn:ietf:params:oauth:grant-type:device_code', device_code: T0I6fqhUnRajjnqE0F8J-6t20XrYoILHgXo1HVKkI2g}}
       responses:
         '200':
-          description: 'The token, for `Authorization: Bearer …`.'
+          description: 'The token, to send as `Authorization: Bearer …`.'
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
             application/json:
-              schema: {type: object, required: [access_token, token_type, expires_in], additionalProperties: false, properties: {access_token: {type: string, pattern: '^mir_session_'}, token_type: {type: string, enum: [Bearer]}, expires_in: {type: integer, description: 'Seconds, unless it is used.'}}}
+              schema: {type: object, required: [access_token, token_type, expires_in], additionalProperties: false, properties: {access_token: {type: string, pattern: '^mir_session_'}, token_type: {type: string, enum: [Bearer]}, expires_in: {type: integer, description: The number of seconds until the token expires if it is not used.}}}
               examples:
                 one: {value: {access_token: mir_session_BnZVDXZcinCtdNvFQe4RKuUv6z9_pDdQbjBU2jg4xefcw6u76TPk0HimjX10meMw4MZXIY5Kgik, token_type: Bearer, expires_in: 1209600}}
         '400':
-          description: Not yet, or not at all. After `slow_down` wait 5 seconds longer each time.
+          description: >-
+            The token is not available yet, or will not be issued. After each `slow_down`, wait 5
+            seconds longer between requests.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
             application/json:
-              schema: {type: object, required: [error, hint], additionalProperties: false, properties: {error: {type: string, description: 'RFC 8628, section 3.5, and RFC 6749, section 5.2.', enum: [authorization_pending, slow_down, access_denied, expired_token, unsupported_grant_type]}, hint: {type: string}}}
+              schema: {type: object, required: [error, hint], additionalProperties: false, properties: {error: {type: string, description: 'An error code from RFC 8628, section 3.5, or RFC 6749, section 5.2.', enum: [authorization_pending, slow_down, access_denied, expired_token, unsupported_grant_type]}, hint: {type: string}}}
               examples:
                 pending: {value: {error: authorization_pending, hint: 'the person has not decided yet, so ask again shortly'}}
                 expired: {value: {error: expired_token, hint: 'start again; the codes expire after ten minutes, and can be exchanged for only one token'}}
@@ -2772,11 +2938,11 @@ paths:
     get:
       operationId: session
       tags: [accounts]
-      summary: Who is logged in
+      summary: See who is logged in
       security: [{Session: []}, {Program: []}]
       responses:
         '200':
-          description: The session that asks. Once a day a browser gets a new cookie for it.
+          description: The current session. A browser gets a new cookie for it once a day.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -2803,7 +2969,7 @@ paths:
       security: [{Session: []}, {Program: []}]
       responses:
         '200':
-          description: Logged out.
+          description: You are logged out.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -2815,7 +2981,7 @@ paths:
               examples:
                 one: {value: {ended: e52feb3f7fa43750}}
         '303':
-          description: 'The same, for a form (`Accept: text/html`): to `/login`.'
+          description: 'The same as 200, but a form (`Accept: text/html`) is redirected to `/login`.'
           headers:
             Location: {$ref: '#/components/headers/PageLocation'}
             RateLimit: {$ref: '#/components/headers/RateLimit'}
@@ -2832,11 +2998,11 @@ paths:
     get:
       operationId: sessions
       tags: [accounts]
-      summary: Where the account is logged in
+      summary: List the account's sessions
       security: [{Session: []}]
       responses:
         '200':
-          description: Browsers and programs, those used last first.
+          description: The sessions of browsers and programs, with the most recently used first.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -2857,11 +3023,11 @@ paths:
       tags: [accounts]
       summary: Log out everywhere
       description: |
-        Ends all sessions of the account, also those of programs.
+        Ends all of the account's sessions, including those of programs.
       security: [{Session: []}]
       responses:
         '200':
-          description: Logged out.
+          description: You are logged out.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -2882,12 +3048,12 @@ paths:
     delete:
       operationId: endSession
       tags: [accounts]
-      summary: Log out elsewhere
+      summary: Log out of one session
       description: |
-        Ends one session of the account, which may be that of a program.
+        Ends one session of the account, which can be a program's session.
       security: [{Session: []}]
       parameters:
-        - {name: sessionId, in: path, required: true, description: 'From `GET /auth/sessions`.', schema: {type: string}, example: e52feb3f7fa43750}
+        - {name: sessionId, in: path, required: true, description: A session ID from `GET /auth/sessions`., schema: {type: string}, example: e52feb3f7fa43750}
       responses:
         '200':
           description: The session has ended.
@@ -2920,9 +3086,12 @@ paths:
     post:
       operationId: confirm
       tags: [accounts]
-      summary: Ask for a link by email that confirms the session
+      summary: Request an emailed link to confirm the session
       description: |
-        For actions that need a fresh confirmation, if the person has no passkey at hand. `POST /auth/magic-link/consume` uses the link. A session can ask for 5 of these links in 15 minutes, and an account for 20. Log-in links are counted separately.
+        Use this when an action needs a fresh confirmation and the person has no passkey at hand.
+        The link is redeemed through `POST /auth/magic-link/consume`. In 15 minutes, a session can
+        request 5 of these links, and an account can request 20. Log-in links are counted
+        separately.
       security: [{Session: []}]
       responses:
         '200':
@@ -2934,7 +3103,7 @@ paths:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
             application/json:
-              schema: {type: object, required: [expiresIn], additionalProperties: false, properties: {expiresIn: {type: integer, description: Seconds.}}}
+              schema: {type: object, required: [expiresIn], additionalProperties: false, properties: {expiresIn: {type: integer, description: The duration in seconds.}}}
               examples:
                 one: {value: {expiresIn: 600}}
         '401': {$ref: '#/components/responses/NoSession'}
@@ -2947,11 +3116,11 @@ paths:
     get:
       operationId: passkeys
       tags: [accounts]
-      summary: The account's passkeys
+      summary: List the account's passkeys
       security: [{Session: []}]
       responses:
         '200':
-          description: The passkeys, the oldest first.
+          description: The passkeys, oldest first.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -2970,18 +3139,18 @@ paths:
     post:
       operationId: addPasskey
       tags: [accounts]
-      summary: Add the passkey that the browser made
+      summary: Add the passkey that the browser created
       security: [{Session: []}]
       requestBody:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [ceremony, credential], additionalProperties: false, properties: {ceremony: {type: string, description: 'From `POST /auth/passkeys/options`.'}, name: {type: string, maxLength: 60, description: 'For its owner. Without one it is the device''s.'}, credential: {type: object, description: 'What `navigator.credentials` returned, by its `toJSON`.'}}}
+            schema: {type: object, required: [ceremony, credential], additionalProperties: false, properties: {ceremony: {type: string, description: The `ceremony` from `POST /auth/passkeys/options`.}, name: {type: string, maxLength: 60, description: 'A name that helps the owner recognise the passkey. By default, the name of the device.'}, credential: {type: object, description: 'The credential that `navigator.credentials` returned, converted with its `toJSON` method.'}}}
             examples:
               one: {value: {ceremony: KquF-BNUKBy60D8NGxrL1TXf5DjxxsfomymCMEEEKmo, name: my phone, credential: {id: AAECAwQFBgc, rawId: AAECAwQFBgc, type: public-key, response: {clientDataJSON: eyJ0eXBlIjoid2ViYXV0aG4uY3JlYXRlIn0, attestationObject: o2NmbXRkbm9uZQ, transports: [internal]}}}}
       responses:
         '200':
-          description: The passkey, which logs in from now on. The session is confirmed by it.
+          description: The passkey, which can now be used to log in. Adding it also confirms the session.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -2993,7 +3162,7 @@ paths:
               examples:
                 one: {value: {id: '4e07408562bedb8b', name: my phone, created: '2026-12-24T16:01:19.920Z'}}
         '400':
-          description: The ceremony is over, the name is too long, or the credential is not accepted.
+          description: The ceremony has ended, the name is too long, or the credential is not accepted.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -3016,9 +3185,10 @@ paths:
     post:
       operationId: beginNewPasskey
       tags: [accounts]
-      summary: Begin to make a passkey
+      summary: Start creating a passkey
       description: |
-        Needs a log-in or a confirmation within the last ten minutes. The answer can be used once, within five minutes.
+        Needs a log-in or a confirmation within the last ten minutes. The answer can be used once,
+        within five minutes.
       security: [{Session: []}]
       requestBody:
         required: false
@@ -3029,7 +3199,7 @@ paths:
               one: {value: {name: my phone}}
       responses:
         '200':
-          description: For `navigator.credentials.create`.
+          description: The options for `navigator.credentials.create`.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -3062,13 +3232,14 @@ paths:
       tags: [accounts]
       summary: Remove a passkey
       description: |
-        Needs a log-in or a confirmation within the last ten minutes. You can still log in with email links.
+        Needs a log-in or a confirmation within the last ten minutes. You can still log in with
+        email links.
       security: [{Session: []}]
       parameters:
-        - {name: passkeyId, in: path, required: true, description: 'From `GET /auth/passkeys`.', schema: {type: string}, example: '4e07408562bedb8b'}
+        - {name: passkeyId, in: path, required: true, description: A passkey ID from `GET /auth/passkeys`., schema: {type: string}, example: '4e07408562bedb8b'}
       responses:
         '200':
-          description: The passkey logs in no more.
+          description: The passkey can no longer be used to log in.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -3098,11 +3269,11 @@ paths:
     get:
       operationId: accountEvents
       tags: [accounts]
-      summary: What happened to the account
+      summary: List the account's recent activity
       security: [{Session: []}]
       responses:
         '200':
-          description: The last 500 events, the newest first.
+          description: The last 500 events, newest first.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -3122,13 +3293,13 @@ paths:
     post:
       operationId: exportAccount
       tags: [accounts]
-      summary: Get all that the node holds on the account
+      summary: Export everything that the node holds about the account
       description: |
         Needs a log-in or a confirmation within the last ten minutes.
       security: [{Session: []}]
       responses:
         '200':
-          description: All of it but secrets, which the node does not know itself.
+          description: All of the account's data except secrets, which the node itself does not know.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -3150,11 +3321,13 @@ paths:
       tags: [accounts]
       summary: Delete the account
       description: |
-        Deletes the account and all that the node holds on it. It needs a log-in or a confirmation within the last ten minutes. Claims and assertions are public records, and stay.
+        Deletes the account and everything that the node holds about it. This needs a log-in or a
+        confirmation within the last ten minutes. Claims and assertions are public records, so they
+        remain.
       security: [{Session: []}]
       responses:
         '200':
-          description: Deleted.
+          description: The account was deleted.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -3175,31 +3348,31 @@ paths:
     post:
       operationId: showProgram
       tags: [accounts]
-      summary: Which program shows a code
+      summary: See which program a code belongs to
       description: |
-        After 10 wrong codes the account can try no more for ten minutes (429).
+        After 10 wrong codes, the account must wait ten minutes before it can try again (429).
       security: [{Session: []}]
       requestBody:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [code], additionalProperties: false, properties: {code: {type: string, description: '`user_code`, as the person types it: in any case, with or without the hyphen.'}}}
+            schema: {type: object, required: [code], additionalProperties: false, properties: {code: {type: string, description: 'The `user_code` as the person typed it, in upper or lower case, with or without the hyphen.'}}}
             examples:
               one: {value: {code: DBTP-VRFZ}}
       responses:
         '200':
-          description: The program that asks.
+          description: The program that is asking for access.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
             application/json:
-              schema: {type: object, required: [name, scopes], additionalProperties: false, properties: {name: {type: string, description: As the program calls itself.}, scopes: {type: array, items: {type: string, enum: [account]}}}}
+              schema: {type: object, required: [name, scopes], additionalProperties: false, properties: {name: {type: string, description: The name that the program gave itself.}, scopes: {type: array, items: {type: string, enum: [account]}}}}
               examples:
                 one: {value: {name: mir on a laptop, scopes: [account]}}
         '400':
-          description: The body is wrong.
+          description: The body is invalid.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -3234,18 +3407,18 @@ paths:
       tags: [accounts]
       summary: Allow a program to act for the account, or deny it
       description: |
-        Allowing it needs a log-in or a confirmation within the last ten minutes.
+        Allowing a program needs a log-in or a confirmation within the last ten minutes.
       security: [{Session: []}]
       requestBody:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [code, allow], additionalProperties: false, properties: {code: {type: string, description: '`user_code`, as the person types it: in any case, with or without the hyphen.'}, allow: {type: boolean}}}
+            schema: {type: object, required: [code, allow], additionalProperties: false, properties: {code: {type: string, description: 'The `user_code` as the person typed it, in upper or lower case, with or without the hyphen.'}, allow: {type: boolean}}}
             examples:
               one: {value: {code: DBTP-VRFZ, allow: true}}
       responses:
         '200':
-          description: Decided.
+          description: The decision was recorded.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -3256,7 +3429,7 @@ paths:
               examples:
                 one: {value: {allowed: true}}
         '400':
-          description: The body is wrong.
+          description: The body is invalid.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -3291,9 +3464,11 @@ paths:
       tags: [keys]
       summary: Get the keys that a domain publishes
       description: |
-        What the domain publishes in both channels (the well-known document and DNS TXT records), whether they agree, and what could be improved. The report
-        comes from the node's cache while that is fresh. A channel that does not answer is `unreachable`, which is not the same as `absent`.
-        `history` is what nodes have logged about the domain's keys over time.
+        Reports what the domain publishes in both channels (the well-known document and DNS TXT
+        records), whether the two agree, and what could be improved. The report comes from the
+        node's cache as long as the cached copy is fresh. A channel that does not answer is
+        `unreachable`, which is not the same as `absent`. `history` shows what nodes have logged
+        about the domain's keys over time.
       parameters:
         - name: domain
           in: path
@@ -3302,13 +3477,13 @@ paths:
           example: shop.example
         - name: history
           in: query
-          description: The `historyNext` of an earlier answer, for older observations.
+          description: To get older observations, send the `historyNext` of an earlier answer.
           schema: {type: string, maxLength: 512}
       responses:
         '200':
           description: The report.
           headers:
-            Age: {required: true, description: For how many seconds the report has been in the node's cache, schema: {type: integer, minimum: 0}}
+            Age: {required: true, description: How many seconds the report has been in the node's cache, schema: {type: integer, minimum: 0}}
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
@@ -3327,8 +3502,10 @@ paths:
       tags: [keys]
       summary: Submit a declaration, such as the revocation of a key
       description: |
-        The body is the signed record in its canonical form. Anybody can submit it to any node, without an API key. The node checks it by the rules of
-        its kind, logs it, and passes it on to its peers. The answer is 404 if the node does not accept the kind, or lacks a record that this one depends on.
+        The body is the signed record in its canonical form. Anybody can submit it to any node,
+        without an API key. The node checks it by the rules of its kind, logs it, and passes it on
+        to its peers. The answer is 404 if the node does not accept the kind, or lacks a record that
+        this one depends on.
       parameters:
         - {name: kind, in: path, required: true, schema: {$ref: '#/components/schemas/Kind'}, example: key-revocation}
       requestBody:
@@ -3351,7 +3528,7 @@ paths:
               examples:
                 revocation: {$ref: '#/components/examples/Declaration'}
         '200':
-          description: The node had logged this declaration already.
+          description: The node had already logged this declaration.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -3374,14 +3551,14 @@ paths:
       operationId: declarations
       tags: [keys]
       summary: List the declarations of a kind
-      description: They are listed in the order in which this node received them, 100 to a page.
+      description: Declarations are listed in the order in which this node received them, 100 per page.
       parameters:
         - {name: kind, in: path, required: true, schema: {$ref: '#/components/schemas/Kind'}, example: key-revocation}
-        - {name: term, in: query, description: 'Lists only those that name this domain, fingerprint or ID.', schema: {type: string, maxLength: 253}}
+        - {name: term, in: query, description: 'Lists only declarations that name this domain, fingerprint or ID.', schema: {type: string, maxLength: 253}}
         - {name: cursor, in: query, description: The `next` of the previous page., schema: {type: string, maxLength: 20}}
       responses:
         '200':
-          description: One page.
+          description: One page of results.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -3401,8 +3578,8 @@ paths:
     get:
       operationId: publishedKeys
       tags: [keys]
-      summary: Get the key document of a domain that this node serves it for
-      description: The Host header says which domain is meant.
+      summary: Get a domain's key document, if this node serves it
+      description: The Host header selects the domain.
       responses:
         '200':
           description: The key document.
@@ -3427,19 +3604,25 @@ paths:
       operationId: logCheckpoint
       tags: [log]
       summary: Get the checkpoint of the node's local log
-      description: A signed note (C2SP tlog-checkpoint) with the log's size and root hash, and the cosignatures of the peers that have seen it.
+      description: >-
+        Returns a signed note (C2SP tlog-checkpoint) with the log's size and root hash, and the
+        cosignatures of the peers that have seen it.
       parameters:
         - name: cosigned
           in: query
-          description: Answer with the newest checkpoint that has cosignatures, which may be a little older.
+          description: Returns the newest checkpoint that has cosignatures, which may be a little older.
           schema: {type: boolean, default: false}
         - name: witnessed
           in: query
-          description: Answer with the newest checkpoint that independent witnesses have cosigned, which may be several minutes older.
+          description: >-
+            Returns the newest checkpoint that independent witnesses have cosigned, which may be
+            several minutes older.
           schema: {type: boolean, default: false}
         - name: If-None-Match
           in: header
-          description: The ETag of an earlier answer; if the answer has not changed, it is 304 without a body.
+          description: >-
+            The ETag of an earlier answer. If the answer has not changed, the node returns 304
+            without a body.
           schema: {type: string}
       responses:
         '200':
@@ -3461,22 +3644,27 @@ paths:
     get:
       operationId: logTile
       tags: [log]
-      summary: Get a tile of hashes, or a bundle of entries, of the local log
+      summary: Get a tile of hashes or a bundle of entries from the local log
       description: |
-        C2SP tlog-tiles. A tile is up to 256 hashes of 32 bytes; a bundle up to 256 entries, each after its length in two bytes. Other tools can
-        read and check the log with this prefix. It is the node's present log: ask again with the ETag. The URL that lasts is that below /mirror/.
+        This route follows C2SP tlog-tiles. A tile holds up to 256 hashes of 32 bytes each. A bundle
+        holds up to 256 entries, each preceded by its length in two bytes. Other tools can read and
+        check the log under this prefix. The prefix always refers to the node's current log, so
+        revalidate cached tiles with the ETag. The permanent URL is under /mirror/.
       parameters:
         - name: tile
           in: path
           required: true
           description: |
-            A tile's level and index as C2SP tlog-tiles writes them, `L/N` or `L/N.p/W`, or an entry bundle's, `entries/N` or `entries/N.p/W`, where N is in groups of
-            three digits (`x001/x234/067`). So the parameter has slashes.
+            The path as defined by C2SP tlog-tiles: `L/N` or `L/N.p/W` for a tile's level and index,
+            and `entries/N` or `entries/N.p/W` for an entry bundle. N is written in groups of three
+            digits (`x001/x234/067`). This parameter therefore contains slashes.
           schema: {type: string, maxLength: 64}
           example: 0/x001/x234/067
         - name: If-None-Match
           in: header
-          description: The ETag of an earlier answer; if the answer has not changed, it is 304 without a body.
+          description: >-
+            The ETag of an earlier answer. If the answer has not changed, the node returns 304
+            without a body.
           schema: {type: string}
       responses:
         '200':
@@ -3499,18 +3687,21 @@ paths:
     get:
       operationId: logEntries
       tags: [log]
-      summary: Get a range of entries of the local log
+      summary: Get a range of entries from the local log
       description: |
-        One entry a line, in the exact bytes that the log's tree hashes (#/components/schemas/Entry). An answer has at most 4,096 lines and may have fewer:
-        continue with the first missing index. It is empty past the log's end.
+        Returns one entry per line, in the exact bytes that are hashed into the log's tree
+        (#/components/schemas/Entry). An answer has at most 4,096 lines and may have fewer, so
+        continue from the first missing index. Past the end of the log, the answer is empty.
       parameters:
         - name: start
           in: query
-          description: The first entry's index, from 0.
+          description: The index of the first entry, counting from 0.
           schema: {type: integer, minimum: 0, default: 0}
         - name: end
           in: query
-          description: The index past the last entry that is wanted; left out, as many as one answer holds.
+          description: >-
+            The index after the last entry that you want. If you leave it out, you get as many
+            entries as fit in one answer.
           schema: {type: integer, minimum: 0}
       responses:
         '200':
@@ -3520,7 +3711,7 @@ paths:
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
-            application/x-ndjson: {schema: {type: string, description: One entry a line}}
+            application/x-ndjson: {schema: {type: string, description: One entry per line}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '404': {$ref: '#/components/responses/NotFound'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
@@ -3531,24 +3722,30 @@ paths:
       operationId: mirrorCheckpoint
       tags: [log]
       summary: Get the checkpoint of a mirrored log
-      description: The newest checkpoint whose entries the mirror has, with the origin's signature and the cosignatures that are known here (C2SP tlog-checkpoint, tlog-mirror).
+      description: >-
+        Returns the newest checkpoint whose entries the mirror holds, with the origin's signature
+        and the cosignatures that this node knows (C2SP tlog-checkpoint, tlog-mirror).
       parameters:
         - name: origin
           in: path
           required: true
-          description: The hex SHA-256 of the log's origin line; `GET /log/heads` names the origins.
+          description: The hex SHA-256 of the log's origin line. `GET /log/heads` lists the origins.
           schema: {type: string, pattern: '^[a-f0-9]{64}$'}
         - name: cosigned
           in: query
-          description: Answer with the newest checkpoint that has cosignatures, which may be a little older.
+          description: Returns the newest checkpoint that has cosignatures, which may be a little older.
           schema: {type: boolean, default: false}
         - name: witnessed
           in: query
-          description: Answer with the newest checkpoint that independent witnesses have cosigned, which may be several minutes older.
+          description: >-
+            Returns the newest checkpoint that independent witnesses have cosigned, which may be
+            several minutes older.
           schema: {type: boolean, default: false}
         - name: If-None-Match
           in: header
-          description: The ETag of an earlier answer; if the answer has not changed, it is 304 without a body.
+          description: >-
+            The ETag of an earlier answer. If the answer has not changed, the node returns 304
+            without a body.
           schema: {type: string}
       responses:
         '200':
@@ -3570,27 +3767,31 @@ paths:
     get:
       operationId: mirrorTile
       tags: [log]
-      summary: Get a tile of hashes, or a bundle of entries, of a mirrored log
+      summary: Get a tile of hashes or a bundle of entries from a mirrored log
       description: |
-        C2SP tlog-tiles. A tile is up to 256 hashes of 32 bytes; a bundle up to 256 entries, each after its length in two bytes. What is full never changes. Other tools can
-        read and check the log with this prefix.
+        This route follows C2SP tlog-tiles. A tile holds up to 256 hashes of 32 bytes each. A bundle
+        holds up to 256 entries, each preceded by its length in two bytes. Full tiles and bundles
+        never change. Other tools can read and check the log under this prefix.
       parameters:
         - name: origin
           in: path
           required: true
-          description: The hex SHA-256 of the log's origin line; `GET /log/heads` names the origins.
+          description: The hex SHA-256 of the log's origin line. `GET /log/heads` lists the origins.
           schema: {type: string, pattern: '^[a-f0-9]{64}$'}
         - name: tile
           in: path
           required: true
           description: |
-            A tile's level and index as C2SP tlog-tiles writes them, `L/N` or `L/N.p/W`, or an entry bundle's, `entries/N` or `entries/N.p/W`, where N is in groups of
-            three digits (`x001/x234/067`). So the parameter has slashes.
+            The path as defined by C2SP tlog-tiles: `L/N` or `L/N.p/W` for a tile's level and index,
+            and `entries/N` or `entries/N.p/W` for an entry bundle. N is written in groups of three
+            digits (`x001/x234/067`). This parameter therefore contains slashes.
           schema: {type: string, maxLength: 64}
           example: 0/x001/x234/067
         - name: If-None-Match
           in: header
-          description: The ETag of an earlier answer; if the answer has not changed, it is 304 without a body.
+          description: >-
+            The ETag of an earlier answer. If the answer has not changed, the node returns 304
+            without a body.
           schema: {type: string}
       responses:
         '200':
@@ -3613,23 +3814,26 @@ paths:
     get:
       operationId: mirrorEntries
       tags: [log]
-      summary: Get a range of entries of a mirrored log
+      summary: Get a range of entries from a mirrored log
       description: |
-        One entry a line, in the exact bytes that the log's tree hashes (#/components/schemas/Entry). An answer has at most 4,096 lines and may have fewer:
-        continue with the first missing index. It is empty past the log's end.
+        Returns one entry per line, in the exact bytes that are hashed into the log's tree
+        (#/components/schemas/Entry). An answer has at most 4,096 lines and may have fewer, so
+        continue from the first missing index. Past the end of the log, the answer is empty.
       parameters:
         - name: origin
           in: path
           required: true
-          description: The hex SHA-256 of the log's origin line; `GET /log/heads` names the origins.
+          description: The hex SHA-256 of the log's origin line. `GET /log/heads` lists the origins.
           schema: {type: string, pattern: '^[a-f0-9]{64}$'}
         - name: start
           in: query
-          description: The first entry's index, from 0.
+          description: The index of the first entry, counting from 0.
           schema: {type: integer, minimum: 0, default: 0}
         - name: end
           in: query
-          description: The index past the last entry that is wanted; left out, as many as one answer holds.
+          description: >-
+            The index after the last entry that you want. If you leave it out, you get as many
+            entries as fit in one answer.
           schema: {type: integer, minimum: 0}
       responses:
         '200':
@@ -3639,7 +3843,7 @@ paths:
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
-            application/x-ndjson: {schema: {type: string, description: One entry a line}}
+            application/x-ndjson: {schema: {type: string, description: One entry per line}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '404': {$ref: '#/components/responses/NotFound'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
@@ -3651,12 +3855,13 @@ paths:
       tags: [federation]
       summary: Get a log's checkpoint with its last entries and their records
       description: |
-        One round trip for a mirror that is at most 32 entries behind. One that is further behind gets the checkpoint alone. The log may be the node's own.
+        A mirror that is at most 32 entries behind can catch up in one round trip. A mirror that is
+        further behind gets only the checkpoint. This route also serves the node's own log.
       parameters:
         - name: origin
           in: path
           required: true
-          description: The hex SHA-256 of the log's origin line; `GET /log/heads` names the origins.
+          description: The hex SHA-256 of the log's origin line. `GET /log/heads` lists the origins.
           schema: {type: string, pattern: '^[a-f0-9]{64}$'}
         - name: start
           in: query
@@ -3676,19 +3881,23 @@ paths:
                 required: [checkpoint, entries, records]
                 additionalProperties: false
                 properties:
-                  checkpoint: {type: string, description: The newest signed checkpoint; empty if the node holds none of this log.}
+                  checkpoint: {type: string, description: The newest signed checkpoint. It is empty if the node holds no checkpoint of this log.}
                   entries:
                     type: array
-                    description: The entries from `start` up to the checkpoint, in the exact bytes that the tree hashes; or none.
+                    description: >-
+                      The entries from `start` up to the checkpoint, in the exact bytes that are
+                      hashed into the tree. The list may be empty.
                     maxItems: 32
                     items: {type: string}
                   records:
                     type: array
-                    description: Their records, in order. The list ends early once the answer has 32 KiB.
+                    description: >-
+                      The records of those entries, in order. The list ends early once the answer
+                      reaches 32 KiB.
                     maxItems: 32
                     items: {$ref: '#/components/schemas/FetchedRecord'}
               examples:
-                unknown: {summary: A log that is not held, value: {checkpoint: '', entries: [], records: []}}
+                unknown: {summary: A log that the node does not hold, value: {checkpoint: '', entries: [], records: []}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
@@ -3699,8 +3908,10 @@ paths:
       tags: [log]
       summary: List the logs that the node holds
       description: |
-        The local log and the mirrors, each with its newest signed checkpoint. With `since`, only those that have changed. An answer has at most 256: continue
-        with `next` until it equals `since`. An unknown cursor, as after a restart of the node, returns all logs.
+        Lists the local log and the mirrors, each with its newest signed checkpoint. With `since`,
+        it lists only the logs that have changed. An answer has at most 256 logs, so continue with
+        `next` until it equals `since`. If the node does not recognise the cursor, for example after
+        a restart, it returns all logs.
       parameters:
         - name: since
           in: query
@@ -3727,8 +3938,9 @@ paths:
       tags: [log]
       summary: Get the receipt of a record in the local log
       description: |
-        The record's position in the node's local log, and a proof of that (C2SP tlog-proof) which anybody can verify offline with the node's key, as `mir
-        receipt verify` does. The answer is 404 for records that the node has from other logs alone.
+        Returns the record's position in the node's local log, with a proof (C2SP tlog-proof).
+        Anybody can verify the proof offline with the node's key, as `mir receipt verify` does. The
+        answer is 404 for records that the node has only from other logs.
       parameters:
         - name: id
           in: query
@@ -3758,7 +3970,10 @@ paths:
       operationId: logList
       tags: [log]
       summary: Get the node's signed list of the logs that it holds
-      description: A signed note that names each log with its key and checkpoint, including the node's own earlier logs. Peers use it to fetch logs whose key is no longer published. 404 for a node without a domain.
+      description: >-
+        Returns a signed note that names each log with its key and checkpoint, including the node's
+        own earlier logs. Peers use it to fetch logs whose key is no longer published. A node
+        without a domain answers 404.
       responses:
         '200':
           description: The signed list.
@@ -3777,7 +3992,9 @@ paths:
       operationId: indexHeads
       tags: [log]
       summary: Get the signed heads of the logs' indexes
-      description: For each log, the latest head whose root this node has computed itself, with the checks of mirrors. A log without a head is left out.
+      description: >-
+        For each log, returns the latest head whose root this node has computed itself, together
+        with the checks that mirrors have signed. Logs without a head are left out.
       parameters:
         - {$ref: '#/components/parameters/ProvedLogs'}
       responses:
@@ -3801,7 +4018,9 @@ paths:
       operationId: indexKeys
       tags: [log]
       summary: Get the keys under which entries are indexed
-      description: A mirror asks for these if it cannot get a record's body. Entries that the index does not cover, or has not reached, are left out.
+      description: >-
+        A mirror asks for these keys if it cannot get a record's body. Entries that the index does
+        not cover, or has not reached, are left out.
       parameters:
         - {name: log, in: query, required: true, description: The origin of the log., schema: {$ref: '#/components/schemas/Origin'}}
         - {name: entries, in: query, required: true, description: 'Up to 256 log positions, separated by commas.', schema: {type: string}}
@@ -3825,8 +4044,10 @@ paths:
     get:
       operationId: indexFaults
       tags: [log]
-      summary: Get the proofs that logs signed a wrong root of their index
-      description: Anybody who has the log can verify such a proof by computing the index. The log is still mirrored, but answers from it are not proved.
+      summary: Get proofs that a log signed a wrong index root
+      description: >-
+        Anybody who has the log can verify such a proof by computing the index. The log is still
+        mirrored, but answers from it come without proofs.
       responses:
         '200':
           description: At most one fault for each log.
@@ -3847,10 +4068,11 @@ paths:
     get:
       operationId: logForks
       tags: [log]
-      summary: Get the proofs that logs showed two histories
+      summary: Get proofs that a log showed two histories
       description: |
-        For each log, two signed checkpoints that contradict each other, with the proof of that. Anybody can verify it offline, as `mir log forks` does. A log
-        with such a proof is frozen: the node accepts nothing more from it.
+        For each forked log, returns two signed checkpoints that contradict each other, with a proof
+        of the contradiction. Anybody can verify the proof offline, as `mir log forks` does. A log
+        with such a proof is frozen, which means that the node accepts nothing more from it.
       responses:
         '200':
           description: The proofs.
@@ -3872,8 +4094,10 @@ paths:
       tags: [federation]
       summary: Fetch records by their hashes
       description: |
-        For nodes that mirror a log and need its records. The answer has a line for each record (#/components/schemas/FetchedRecord), in the order of the
-        request. It ends early, after at least one line, once it has more than 8 MiB or the node is busy: ask again for the rest.
+        This route is for nodes that mirror a log and need its records. The answer has one line for
+        each record (#/components/schemas/FetchedRecord), in the order of the request. It ends early
+        if it exceeds 8 MiB or the node is busy, but always has at least one line. Send another
+        request for the rest.
       requestBody:
         required: true
         content:
@@ -3889,7 +4113,7 @@ paths:
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
-            application/x-ndjson: {schema: {type: string, description: One FetchedRecord a line}}
+            application/x-ndjson: {schema: {type: string, description: One FetchedRecord per line}}
         '400': {$ref: '#/components/responses/BadRequest'}
         '408': {$ref: '#/components/responses/SlowBody'}
         '413': {$ref: '#/components/responses/TooLarge'}
@@ -3902,7 +4126,7 @@ paths:
       operationId: hint
       tags: [federation]
       summary: Announce that logs have grown
-      description: A hint makes the node look at a log earlier, and does nothing else. So the sender need not prove who it is.
+      description: A hint only makes the node check a log sooner, so the sender does not have to prove who it is.
       requestBody:
         required: true
         content:
@@ -3933,7 +4157,9 @@ paths:
       operationId: peers
       tags: [federation]
       summary: List the node's peers and their state
-      description: Whose logs this node mirrors, when it last reached each, how far it is behind, and what went wrong last. A node without peers has an empty list.
+      description: >-
+        Shows whose logs this node mirrors, when it last reached each peer, how far behind it is,
+        and the most recent error. A node without peers returns an empty list.
       responses:
         '200':
           description: The peers.
@@ -3953,7 +4179,9 @@ paths:
       operationId: coverage
       tags: [federation]
       summary: List the logs that answers draw on, and how current each is
-      description: The details behind the member `coverage` of look-ups. Named peers read them too. A node without a domain answers 404.
+      description: >-
+        Returns the details behind the member `coverage` in look-ups. Named peers read these details
+        too. A node without a domain answers 404.
       responses:
         '200':
           description: The logs.
@@ -3974,7 +4202,7 @@ paths:
       operationId: peerDescriptors
       tags: [federation]
       summary: List the node descriptors that the node holds
-      description: Each as it was signed, for the reader to verify.
+      description: Each descriptor is returned exactly as it was signed, so that you can verify it.
       responses:
         '200':
           description: The descriptors.
@@ -3994,11 +4222,16 @@ paths:
       operationId: nodeDescriptor
       tags: [federation]
       summary: Get this node's signed descriptor
-      description: Domain, network, URL, the origin and key of its log, signed with the node's key, which its domain publishes. 404 for a node without a domain or without a URL of its own.
+      description: >-
+        The descriptor contains the node's domain, network and URL, and the origin and key of its
+        log. It is signed with the node's key, which its domain publishes. A node without a domain
+        or without its own URL answers 404.
       parameters:
         - name: If-None-Match
           in: header
-          description: The ETag of an earlier answer; if the answer has not changed, it is 304 without a body.
+          description: >-
+            The ETag of an earlier answer. If the answer has not changed, the node returns 304
+            without a body.
           schema: {type: string}
       responses:
         '200':
@@ -4024,8 +4257,9 @@ paths:
       tags: [federation]
       summary: Have a checkpoint cosigned
       description: |
-        C2SP tlog-witness. The body is `old` and a size, a consistency proof with one hash a line, an empty line, and a checkpoint. The node cosigns only logs
-        that it mirrors. Errors are plain text too.
+        This route follows C2SP tlog-witness. The body consists of `old` and a size, a consistency
+        proof with one hash per line, an empty line, and a checkpoint. The node cosigns only logs
+        that it mirrors. Errors are also in plain text.
       requestBody:
         required: true
         content:
@@ -4047,7 +4281,7 @@ paths:
           content:
             text/plain: {schema: {type: string}}
         '403':
-          description: No signature of the checkpoint is by the log's key.
+          description: The checkpoint is not signed with the log's key.
           headers:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
@@ -4060,7 +4294,9 @@ paths:
             text/plain: {schema: {type: string}}
         '408': {$ref: '#/components/responses/SlowBody'}
         '409':
-          description: The old size is not that of the checkpoint that was cosigned last; the body is that size. Or the size is the same and the root hash is another.
+          description: >-
+            Either the old size differs from the size of the last cosigned checkpoint, which the
+            body gives, or the size is the same but the root hash differs.
           headers:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
@@ -4069,7 +4305,7 @@ paths:
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/UnsupportedMediaType'}
         '422':
-          description: The consistency proof does not hold.
+          description: The consistency proof is invalid.
           headers:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
@@ -4084,7 +4320,7 @@ paths:
       summary: Get the node's identity, state and limits
       responses:
         '200':
-          description: The node.
+          description: The node's identity, state and limits.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -4120,11 +4356,13 @@ paths:
     get:
       operationId: readyz
       tags: [node]
-      summary: Check whether the node can take claims
-      description: 503 while the store is read-only (a full disk) or the DNS resolver does not answer. Reads may still work then.
+      summary: Check whether the node can accept claims
+      description: >-
+        The answer is 503 while the store is read-only (because the disk is full) or the DNS
+        resolver does not answer. Reads may still work in that state.
       responses:
         '200':
-          description: The node can take claims.
+          description: The node can accept claims.
           headers:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
@@ -4134,7 +4372,7 @@ paths:
                 ready: {value: {ready: true, checks: [{name: store, ok: true}, {name: resolver, ok: true}]}}
         '500': {$ref: '#/components/responses/ServerFault'}
         '503':
-          description: The node cannot take claims. `checks` says why.
+          description: The node cannot accept claims. `checks` says why.
           headers:
             Retry-After: {$ref: '#/components/headers/Retry-After'}
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
@@ -4191,7 +4429,7 @@ paths:
     get:
       operationId: docsFile
       tags: [node]
-      summary: Get a file of that page
+      summary: Get a file that the documentation page uses
       parameters:
         - name: file
           in: path
@@ -4218,14 +4456,17 @@ paths:
     get: &showHistory
       operationId: showHistory
       tags: [history]
-      summary: Get how many events a subject has
+      summary: Get a summary of a subject's events
       description: |
-        Scope `history`. Counts by domain and type, and a tier by volume alone. It has the person's other subjects only if you linked this one, and the person shares it and them.
-        The request is in the access log, where the person sees it, before it is answered; if it cannot be written, the answer is 503.
+        Needs the scope `history`. Returns counts by domain and type, and a tier that reflects only
+        volume. The history includes the person's other subjects only if you linked this subject,
+        and the person shares both this subject and the others. Before it answers, the node writes
+        the request to the access log, where the person can see it. If that write fails, the answer
+        is 503.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {name: subject, in: query, description: '64 hex digits.', schema: {type: string}}
-        - {name: userExternalId, in: query, description: 'Instead of `subject`, if the node signs your events. A proxy may log queries.', schema: {type: string}}
+        - {name: subject, in: query, description: 'The subject, as 64 hex digits.', schema: {type: string}}
+        - {name: userExternalId, in: query, description: 'Your own ID for the user, which you can send instead of `subject` if the node signs your events. Note that a proxy may log query strings.', schema: {type: string}}
       responses:
         <<: &refusals
           '400': {$ref: '#/components/responses/BadRequest'}
@@ -4248,7 +4489,7 @@ paths:
     post: &resolve
       operationId: resolve
       tags: [history]
-      summary: The same as GET /history, with the person in the body
+      summary: Get a history like GET /history, but name the person in the body
       security: [{ApiKey: []}, {Session: []}]
       requestBody:
         required: true
@@ -4274,14 +4515,15 @@ paths:
     get:
       <<: *showHistory
       operationId: resolveUser
-      summary: GET /history for clients of the hosted MIR service
+      summary: Get a history from a client of the hosted MIR service
       description: |
-        The same as `GET /history`, except that the answer is 404 for a user without events. That request is in the access log too, and counts against the plan.
+        Works like `GET /history`, except that the answer is 404 for a user without events. Such a
+        request still appears in the access log and counts against the plan.
       parameters:
-        - {name: userExternalId, in: query, description: 'Your own ID for the user. A proxy may log queries.', schema: {type: string}}
-        - {name: subject, in: query, description: 'Instead of `userExternalId`: 64 hex digits.', schema: {type: string}}
-        - {name: purpose, in: query, description: 'Accepted, and listed in `ignored`.', schema: {type: string}}
-        - {name: signals, in: query, description: 'Accepted, and listed in `ignored`.', schema: {type: string}}
+        - {name: userExternalId, in: query, description: Your own ID for the user. Note that a proxy may log query strings., schema: {type: string}}
+        - {name: subject, in: query, description: 'The subject as 64 hex digits, which you can send instead of `userExternalId`.', schema: {type: string}}
+        - {name: purpose, in: query, description: This parameter is accepted but has no effect. The answer lists it in `ignored`., schema: {type: string}}
+        - {name: signals, in: query, description: This parameter is accepted but has no effect. The answer lists it in `ignored`., schema: {type: string}}
     post:
       <<: *resolve
       operationId: resolveToo
@@ -4292,8 +4534,9 @@ paths:
       tags: [history]
       summary: Invite a person to link your subject
       description: |
-        Scope `history`. Show the code to that person alone. It works once, for seven days, at this node, and ends an earlier one.
-        The node signs the link with the key of your events. If you sign your claims yourself, send `link`.
+        Needs the scope `history`. Show the code only to that person. The code can be used once,
+        within seven days, and only at this node. It replaces any earlier code. The node signs the
+        link with the key that signs your events. If you sign your claims yourself, send `link`.
       security: [{ApiKey: []}, {Session: []}]
       requestBody:
         required: true
@@ -4311,7 +4554,7 @@ paths:
               schema: {$ref: '#/components/schemas/LinkStatus'}
               examples: {one: {value: {subject: 1c9b26e4f0d84a5b7c3e2f6a8d0b4c7e9f1a3b5c7d9e0f2a4b6c8d0e1f3a5b7c, linked: false, code: 7QW2-M4KD-0XRA-J9TB, url: 'https://node.example/link?code=7QW2-M4KD-0XRA-J9TB', expiresAt: '2026-12-18T15:30:00.000Z'}}}
         '200':
-          description: The subject is linked already. Your signature was renewed.
+          description: The subject is already linked. Your signature was renewed.
           headers: *requestId
           content:
             application/json:
@@ -4324,12 +4567,12 @@ paths:
     get:
       operationId: listLinks
       tags: [history]
-      summary: List one's own links
+      summary: List your links
       security: [{Session: []}]
       responses:
         <<: *refusals
         '200':
-          description: Oldest first.
+          description: The list, oldest first.
           headers: *requestId
           content:
             application/json:
@@ -4341,11 +4584,12 @@ paths:
       tags: [history]
       summary: Ask whether your subject is linked
       description: |
-        Scope `history`. An open invitation, one that was refused and a link that ended look the same.
+        Needs the scope `history`. An open invitation, a refused invitation and a link that has
+        ended all look the same.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {name: subject, in: query, description: '64 hex digits.', schema: {type: string}}
-        - {name: userExternalId, in: query, description: 'Instead of `subject`, if the node signs your events. A proxy may log queries.', schema: {type: string}}
+        - {name: subject, in: query, description: 'The subject, as 64 hex digits.', schema: {type: string}}
+        - {name: userExternalId, in: query, description: 'Your own ID for the user, which you can send instead of `subject` if the node signs your events. Note that a proxy may log query strings.', schema: {type: string}}
       responses:
         <<: *refusals
         '200':
@@ -4374,9 +4618,9 @@ paths:
     post:
       operationId: showOffer
       tags: [history]
-      summary: See whose code it is
+      summary: See who issued a link code
       description: |
-        Changes nothing. To refuse an invitation, do nothing more.
+        This request changes nothing. To refuse an invitation, simply do not accept it.
       security: [{Session: []}]
       requestBody:
         required: true
@@ -4400,9 +4644,9 @@ paths:
     post:
       operationId: acceptLink
       tags: [history]
-      summary: Link the subject of a code to one's account
+      summary: Link a code's subject to your account
       description: |
-        Sharing it needs a confirmation.
+        If you also share the link, you need a recent confirmation.
       security: [{Session: []}]
       requestBody:
         required: true
@@ -4426,9 +4670,9 @@ paths:
     patch:
       operationId: shareLink
       tags: [history]
-      summary: Share a link, or stop that
+      summary: Start or stop sharing a link
       description: |
-        Sharing needs a confirmation.
+        To start sharing, you need a recent confirmation.
       security: [{Session: []}]
       parameters:
         - {name: linkId, in: path, required: true, description: 'The ID of a link.', schema: {type: string}}
@@ -4455,14 +4699,14 @@ paths:
       tags: [history]
       summary: End a link
       description: |
-        For the person, and for the partner with the scope `history`.
+        Either the person or the partner can end a link. The partner needs the scope `history`.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {name: linkId, in: path, required: true, description: 'The ID of a link.', schema: {type: string}}
       responses:
         <<: *refusals
         '200':
-          description: Done.
+          description: The request succeeded.
           headers: *requestId
           content:
             application/json:
@@ -4474,16 +4718,17 @@ paths:
       tags: [history]
       summary: List your private events at a platform that you have linked
       description: |
-        Newest first. Each event has its receipt, so you can show it to somebody.
+        Lists the events newest first. Each event comes with its receipt, so you can show it to
+        somebody.
       security: [{Session: []}]
       parameters:
         - {name: linkId, in: path, required: true, description: 'The ID of a link.', schema: {type: string}}
-        - {name: limit, in: query, description: Events a page., schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
+        - {name: limit, in: query, description: The number of events per page., schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
         - {name: cursor, in: query, description: The `nextCursor` of the previous page., schema: {type: string, maxLength: 512}}
       responses:
         <<: *refusals
         '200':
-          description: One page.
+          description: One page of results.
           headers: *requestId
           content:
             application/json:
@@ -4522,33 +4767,35 @@ paths:
       tags: [audit]
       summary: Read an organisation's access log
       description: |
-        Scope `audit`, or an owner or admin. Rows are in the Elastic Common Schema. `json` has one page; `ndjson` and `csv` have all rows, unless `limit` is set.
+        Needs an API key with the scope `audit`, or the session of an owner or admin. Rows follow
+        the Elastic Common Schema. The format `json` returns one page. The formats `ndjson` and
+        `csv` return all rows, unless `limit` is set.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {name: organisation, in: query, description: 'Its ID, for a session.', schema: {type: string}}
-        - {name: format, in: query, description: '`json` by default.', schema: {type: string, enum: [json, ndjson, csv]}}
-        - {name: proofs, in: query, description: 'Each row with its proof.', schema: {type: boolean}}
-        - {name: follow, in: query, description: 'With `ndjson`: the answer stays open, with an empty line every 20 seconds.', schema: {type: boolean}}
-        - {name: cursor, in: query, description: 'That of the previous page, or a row''s sequence plus one.', schema: {type: string}}
-        - {name: limit, in: query, description: 'How many at most; 50 by default.', schema: {type: integer, minimum: 1, maximum: 200}}
-        - {name: order, in: query, description: '`oldest` first by default.', schema: {type: string, enum: [oldest, newest]}}
-        - {name: after, in: query, description: 'Exclusive.', schema: {type: string, anyOf: [{type: string, format: date-time}, {type: string, format: date}], description: A date means midnight UTC.}}
-        - {name: before, in: query, description: 'Exclusive.', schema: {type: string, anyOf: [{type: string, format: date-time}, {type: string, format: date}], description: A date means midnight UTC.}}
-        - {name: action, in: query, description: 'As in `GET /history`.', schema: {type: string}}
-        - {name: outcome, in: query, description: 'A failure has status 400 or above.', schema: {type: string, enum: [success, failure]}}
-        - {name: category, in: query, description: 'ECS''s `event.category`.', schema: {type: string, enum: [api, authentication, configuration]}}
-        - {name: issuer, in: query, description: 'Its ID.', schema: {type: string}}
+        - {name: organisation, in: query, description: 'The organisation''s ID, if you use a session.', schema: {type: string}}
+        - {name: format, in: query, description: The format of the answer. The default is `json`., schema: {type: string, enum: [json, ndjson, csv]}}
+        - {name: proofs, in: query, description: Includes a proof with each row., schema: {type: boolean}}
+        - {name: follow, in: query, description: 'With `ndjson`, keeps the answer open for new rows. The node sends an empty line every 20 seconds.', schema: {type: boolean}}
+        - {name: cursor, in: query, description: 'The cursor of the previous page, or a row''s sequence number plus one.', schema: {type: string}}
+        - {name: limit, in: query, description: The maximum number of results. The default is 50., schema: {type: integer, minimum: 1, maximum: 200}}
+        - {name: order, in: query, description: 'The sort order. The default is `oldest`, which lists the oldest rows first.', schema: {type: string, enum: [oldest, newest]}}
+        - {name: after, in: query, description: Selects rows that are strictly later than this time., schema: {type: string, anyOf: [{type: string, format: date-time}, {type: string, format: date}], description: A date means midnight UTC.}}
+        - {name: before, in: query, description: Selects rows that are strictly earlier than this time., schema: {type: string, anyOf: [{type: string, format: date-time}, {type: string, format: date}], description: A date means midnight UTC.}}
+        - {name: action, in: query, description: 'Selects rows with this action, such as `GET /history`.', schema: {type: string}}
+        - {name: outcome, in: query, description: Selects rows with this outcome. A failure has status 400 or above., schema: {type: string, enum: [success, failure]}}
+        - {name: category, in: query, description: Selects rows with this ECS `event.category`., schema: {type: string, enum: [api, authentication, configuration]}}
+        - {name: issuer, in: query, description: The ID of an issuer., schema: {type: string}}
         - {name: key, in: query, description: 'The ID of an API key.', schema: {type: string}}
         - {name: account, in: query, description: 'The ID of a member.', schema: {type: string}}
-        - {name: subject, in: query, description: 'That was asked about.', schema: {type: string}}
+        - {name: subject, in: query, description: The subject that was asked about., schema: {type: string}}
       responses:
         <<: *refusals
         '200':
-          description: The rows, byte for byte but in CSV.
+          description: The rows. Except in CSV, they are returned byte for byte.
           headers: *requestId
           content:
             application/json:
-              schema: {type: object, required: [rows, cursor, more], additionalProperties: false, properties: {rows: {type: array, items: {oneOf: [{$ref: '#/components/schemas/AuditRow'}, {$ref: '#/components/schemas/ProvenRow'}]}}, cursor: {type: string, description: 'Of the next page, or of rows to come.'}, more: {type: boolean, description: 'A page may be short although there is more.'}}}
+              schema: {type: object, required: [rows, cursor, more], additionalProperties: false, properties: {rows: {type: array, items: {oneOf: [{$ref: '#/components/schemas/AuditRow'}, {$ref: '#/components/schemas/ProvenRow'}]}}, cursor: {type: string, description: 'The cursor for the next page, or for future rows.'}, more: {type: boolean, description: Whether there are more rows. A page may be short even when there are more.}}}
               examples: {one: {value: {rows: [{'@timestamp': '2026-12-18T15:30:00.000Z', ecs: {version: 8.11.0}, event: {sequence: 7, category: [api], action: GET /history, outcome: success}}], cursor: '8', more: false}}}
             application/x-ndjson: {schema: {type: string}}
             text/csv: {schema: {type: string}}
@@ -4556,17 +4803,18 @@ paths:
     get:
       operationId: listQueries
       tags: [audit]
-      summary: See who asked about one's subjects
+      summary: See who asked about your subjects
       description: |
-        From this node and its named peers, newest first. Look-ups without a key cannot be attributed, and are in no list.
+        Lists the queries at this node and its named peers, newest first. Look-ups without an API
+        key cannot be attributed to anybody, so they are not listed.
       security: [{Session: []}]
       parameters:
-        - {name: limit, in: query, description: 'How many at most; 50 by default.', schema: {type: integer, minimum: 1, maximum: 200}}
+        - {name: limit, in: query, description: The maximum number of results. The default is 50., schema: {type: integer, minimum: 1, maximum: 200}}
         - {name: cursor, in: query, description: 'The `nextCursor` of the previous page.', schema: {type: string}}
       responses:
         <<: *refusals
         '200':
-          description: A page.
+          description: One page of results.
           headers: *requestId
           content:
             application/json:
@@ -4576,9 +4824,9 @@ paths:
     get:
       operationId: queriesPage
       tags: [audit]
-      summary: The same as a page
+      summary: Show a page of who asked about your subjects
       parameters:
-        - {name: cursor, in: query, description: 'As above.', schema: {type: string}}
+        - {name: cursor, in: query, description: The `nextCursor` of the previous page., schema: {type: string}}
       responses:
         <<: *refusals
         '200':
@@ -4587,19 +4835,19 @@ paths:
           content:
             text/html: {schema: {type: string}}
         '303':
-          description: 'The browser is not logged in: to `/login`.'
+          description: The browser is not logged in, and is redirected to `/login`.
           headers: *requestId
   /:
     get:
       operationId: lookupPage
       tags: [pages]
-      summary: The look-up page
+      summary: Show the look-up page
       parameters:
-        - {name: q, in: query, description: 'A hash or at least its first 32 digits, a link, an ID, a domain, a subject, a log or the name of an issuer.', schema: {type: string}}
+        - {name: q, in: query, description: 'What to look up: a hash (or at least its first 32 digits), a link, an ID, a domain, a subject, a log or the name of an issuer.', schema: {type: string}}
       responses:
         <<: &pageRefusals
           '400': &pageRefusal
-            description: The reason why there is none. A browser gets it as a page.
+            description: The reason why the request failed. A browser gets it as a page.
             headers: *requestId
             content:
               text/html: {schema: {type: string}}
@@ -4619,16 +4867,19 @@ paths:
           content:
             text/html: {schema: {type: string}}
         '302':
-          description: 'For a browser, to the page that answers `q`. Without `Accept: text/html`, to `/a/{id}` if `q` has a hash or an ID, and otherwise to `/docs`.'
+          description: >-
+            A browser is redirected to the page that answers `q`. A request without
+            `Accept: text/html` is redirected to `/a/{id}` if `q` contains a hash or an ID, and
+            otherwise to `/docs`.
           headers: *requestId
   /a/{id}:
     get:
       operationId: sharePage
       tags: [pages]
-      summary: What is on record, as a page to pass on
+      summary: Show a shareable page of what is on record
       parameters:
         - {name: id, in: path, required: true, description: 'The SHA-256 of a file, or the ID of an assertion or a claim.', schema: {type: string}}
-        - {name: cursor, in: query, description: 'Leads to more statements.', schema: {type: string}}
+        - {name: cursor, in: query, description: The cursor for more statements., schema: {type: string}}
       responses:
         <<: *pageRefusals
         '200':
@@ -4637,14 +4888,16 @@ paths:
           content:
             text/html: {schema: {type: string}}
         '302':
-          description: For a browser whose link has a shortened hash, to the search.
+          description: A browser whose link contains a shortened hash is redirected to the search.
           headers: *requestId
         '421': {$ref: '#/components/responses/NotHeld'}
     post:
       operationId: alikePage
       tags: [pages]
-      summary: That page, with the files that look like this one
-      description: The look-up page sends the codes of the file, as for `POST /assertions/similar`. The request costs the same, and changes nothing.
+      summary: Show a file's page together with files that look like it
+      description: >-
+        The look-up page sends the codes of the file, as for `POST /assertions/similar`. The request
+        costs the same as that route, and changes nothing.
       parameters:
         - {name: id, in: path, required: true, description: 'The SHA-256 of a file.', schema: {type: string}}
       requestBody:
@@ -4668,7 +4921,7 @@ paths:
     get:
       operationId: qrCode
       tags: [pages]
-      summary: The QR code of that page
+      summary: Get the QR code of a record's page
       parameters:
         - {name: id, in: path, required: true, description: 'The SHA-256 of a file, or the ID of an assertion or a claim.', schema: {type: string}}
       responses:
@@ -4682,8 +4935,8 @@ paths:
     get:
       operationId: preview
       tags: [pages]
-      summary: Its picture for link previews
-      description: '1200 by 630 pixels. It counts as 25 reads.'
+      summary: Get the link preview image of a record's page
+      description: The image is 1200 by 630 pixels. The request counts as 25 reads.
       parameters:
         - {name: id, in: path, required: true, description: 'The SHA-256 of a file, or the ID of an assertion or a claim.', schema: {type: string}}
       responses:
@@ -4697,8 +4950,10 @@ paths:
     get:
       operationId: savedProof
       tags: [pages]
-      summary: Download a proof that verifies itself
-      description: 'One HTML file with up to 50 assertions, or a claim. It counts as 25 reads.'
+      summary: Download a self-verifying proof
+      description: >-
+        The proof is one HTML file that contains a claim or up to 50 assertions. The request counts
+        as 25 reads.
       parameters:
         - {name: id, in: path, required: true, description: 'The SHA-256 of a file, or the ID of an assertion or a claim.', schema: {type: string}}
       responses:
@@ -4712,10 +4967,10 @@ paths:
     get: &portalPage
       operationId: portalPage
       tags: [pages]
-      summary: The portal of an issuer
+      summary: Show an issuer's portal
       security: [{Session: []}]
       parameters:
-        - &portalIssuer {name: issuer, in: query, description: "Its ID. Without it, the person's first.", schema: {type: string}}
+        - &portalIssuer {name: issuer, in: query, description: 'The issuer''s ID. By default, the person''s first issuer.', schema: {type: string}}
       responses:
         <<: *pageRefusals
         '200':
@@ -4724,14 +4979,14 @@ paths:
           content:
             text/html: {schema: {type: string}}
         '303':
-          description: 'The browser is not logged in: to `/login`, which leads back here.'
+          description: The browser is not logged in. It is redirected to `/login`, which leads back here.
           headers: *requestId
         '403': *pageRefusal
   /portal/{tab}:
     get:
       <<: *portalPage
       operationId: portalTab
-      summary: A further page of the portal
+      summary: Show another page of the portal
       parameters:
         - {name: tab, in: path, required: true, schema: {type: string}, example: assertions}
         - *portalIssuer
@@ -4739,13 +4994,13 @@ paths:
     get:
       <<: *portalPage
       operationId: signPage
-      summary: The browser signer
+      summary: Show the browser signer
   /sign/preview:
     get:
       operationId: signPreview
       tags: [pages]
-      summary: The headline that a file's page would have with a new assertion
-      description: Nothing is published. Only the people in the issuer's team may ask.
+      summary: Preview the headline that a file's page would have with a new assertion
+      description: Nothing is published. Only members of the issuer's team can use this route.
       security: [{Session: []}]
       parameters:
         - {name: issuer, in: query, required: true, description: "The issuer's ID.", schema: {type: string}}
@@ -4763,14 +5018,14 @@ paths:
           content:
             text/html: {schema: {type: string}}
         '303':
-          description: 'The browser is not logged in: to `/login`.'
+          description: The browser is not logged in, and is redirected to `/login`.
           headers: *requestId
         '403': *pageRefusal
   /link:
     get:
       operationId: linkingPage
       tags: [pages]
-      summary: The page on which a person enters a platform's link code
+      summary: Show the page on which a person enters a platform's link code
       parameters:
         - {name: code, in: query, description: 'The code. Opening the page does not accept it.', schema: {type: string}}
       responses:
@@ -4786,10 +5041,10 @@ paths:
       tags: [pages]
       summary: Try the badge
       parameters:
-        - {name: hash, in: query, description: 'As the attribute of the badge.', schema: {type: string}}
-        - {name: position, in: query, description: 'As the attribute of the badge.', schema: {type: string}}
-        - {name: size, in: query, description: 'As the attribute of the badge.', schema: {type: string}}
-        - {name: opacity, in: query, description: 'As the attribute of the badge.', schema: {type: string}}
+        - {name: hash, in: query, description: Sets the badge's attribute of the same name., schema: {type: string}}
+        - {name: position, in: query, description: Sets the badge's attribute of the same name., schema: {type: string}}
+        - {name: size, in: query, description: Sets the badge's attribute of the same name., schema: {type: string}}
+        - {name: opacity, in: query, description: Sets the badge's attribute of the same name., schema: {type: string}}
       responses:
         <<: *pageRefusals
         '200':
@@ -4801,11 +5056,11 @@ paths:
     get:
       operationId: domainPage
       tags: [pages]
-      summary: A domain with its denials, its other statements, its claims and its keys
+      summary: Show a domain with its denials, other statements, claims and keys
       parameters:
-        - {name: domain, in: path, required: true, description: 'The domain, in either case.', schema: {type: string}}
-        - {name: show, in: query, description: 'Selects one list in place of the overview.', schema: {type: string, enum: [denials, others]}}
-        - {name: cursor, in: query, description: 'Leads to the next page.', schema: {type: string}}
+        - {name: domain, in: path, required: true, description: 'The domain, in upper or lower case.', schema: {type: string}}
+        - {name: show, in: query, description: Shows one list instead of the overview., schema: {type: string, enum: [denials, others]}}
+        - {name: cursor, in: query, description: The cursor for the next page., schema: {type: string}}
       responses:
         <<: *pageRefusals
         '200':
@@ -4817,10 +5072,10 @@ paths:
     get:
       operationId: domainFeed
       tags: [pages]
-      summary: The latest statements of a domain, as an Atom feed
+      summary: Get a domain's latest statements as an Atom feed
       parameters:
-        - {name: domain, in: path, required: true, description: 'The domain, in either case.', schema: {type: string}}
-        - {name: show, in: query, description: 'Leaves out everything but denials.', schema: {type: string, enum: [denials]}}
+        - {name: domain, in: path, required: true, description: 'The domain, in upper or lower case.', schema: {type: string}}
+        - {name: show, in: query, description: Limits the feed to denials., schema: {type: string, enum: [denials]}}
       responses:
         <<: *pageRefusals
         '200':
@@ -4832,10 +5087,10 @@ paths:
     get:
       operationId: logsPage
       tags: [pages]
-      summary: The logs that the node holds
+      summary: Show the logs that the node holds
       parameters:
-        - {name: cursor, in: query, description: 'Leads to the next page.', schema: {type: string}}
-        - {name: record, in: query, description: 'The ID of an assertion, or the hash of a record, to whose log entry the answer redirects.', schema: {type: string}}
+        - {name: cursor, in: query, description: The cursor for the next page., schema: {type: string}}
+        - {name: record, in: query, description: 'The ID of an assertion, or the hash of a record. The answer redirects to its log entry.', schema: {type: string}}
       responses:
         <<: *pageRefusals
         '200':
@@ -4844,16 +5099,16 @@ paths:
           content:
             text/html: {schema: {type: string}}
         '302':
-          description: Leads to the log entry of `record`.
+          description: Redirects to the log entry of `record`.
           headers: *requestId
   /logs/{log}:
     get:
       operationId: logPage
       tags: [pages]
-      summary: A log with its latest entries
+      summary: Show a log with its latest entries
       parameters:
-        - {name: log, in: path, required: true, description: 'The SHA-256 of the origin of the log, in hex.', schema: {type: string}}
-        - {name: cursor, in: query, description: 'Leads to the next page.', schema: {type: string}}
+        - {name: log, in: path, required: true, description: The hex SHA-256 of the log's origin., schema: {type: string}}
+        - {name: cursor, in: query, description: The cursor for the next page., schema: {type: string}}
       responses:
         <<: *pageRefusals
         '200':
@@ -4865,10 +5120,10 @@ paths:
     get:
       operationId: entryPage
       tags: [pages]
-      summary: An entry of a log with its record
+      summary: Show a log entry with its record
       parameters:
-        - {name: log, in: path, required: true, description: 'The SHA-256 of the origin of the log, in hex.', schema: {type: string}}
-        - {name: index, in: path, required: true, description: 'The index of the entry, from 0.', schema: {type: string}}
+        - {name: log, in: path, required: true, description: The hex SHA-256 of the log's origin., schema: {type: string}}
+        - {name: index, in: path, required: true, description: 'The index of the entry, counting from 0.', schema: {type: string}}
       responses:
         <<: *pageRefusals
         '200':
@@ -4880,7 +5135,7 @@ paths:
     get:
       operationId: statusPage
       tags: [pages]
-      summary: The state of the node and its peers
+      summary: Show the state of the node and its peers
       responses:
         <<: *pageRefusals
         '200':
@@ -4892,7 +5147,7 @@ paths:
     get:
       operationId: manual
       tags: [pages]
-      summary: The index of the manual
+      summary: Show the index of the manual
       responses:
         <<: *pageRefusals
         '200':
@@ -4904,9 +5159,9 @@ paths:
     get:
       operationId: manualPage
       tags: [pages]
-      summary: A page of the manual
+      summary: Show a page of the manual
       parameters:
-        - {name: page, in: path, required: true, description: 'As in `pages`.', schema: {type: string}}
+        - {name: page, in: path, required: true, description: 'The name of the page, such as `pages`.', schema: {type: string}}
       responses:
         <<: *pageRefusals
         '200':
@@ -4918,9 +5173,9 @@ paths:
     get:
       operationId: script
       tags: [pages]
-      summary: A script
+      summary: Get a script
       parameters:
-        - {name: file, in: path, required: true, description: '`mir.js` and `mir-badge-overlay.js` are for other sites. The rest may change.', schema: {type: string}}
+        - {name: file, in: path, required: true, description: Other sites can use `mir.js` and `mir-badge-overlay.js`. The other files may change., schema: {type: string}}
       responses:
         <<: *pageRefusals
         '200':
@@ -4933,9 +5188,9 @@ paths:
     get:
       operationId: staticFile
       tags: [pages]
-      summary: A style or a picture of the pages
+      summary: Get a style sheet or image that the pages use
       parameters:
-        - {name: file, in: path, required: true, description: 'As in `site.css`.', schema: {type: string}}
+        - {name: file, in: path, required: true, description: 'The name of the file, such as `site.css`.', schema: {type: string}}
       responses:
         <<: *pageRefusals
         '200':
@@ -4953,7 +5208,7 @@ paths:
     post:
       operationId: shared
       tags: [pages]
-      summary: Where a phone shares files to the look-up page
+      summary: Receive files that a phone shares with the look-up page
       description: A service worker answers this request on the device. The node refuses it without reading the body.
       responses:
         <<: *pageRefusals
@@ -4961,7 +5216,7 @@ paths:
     get:
       operationId: securityText
       tags: [pages]
-      summary: How to reach the operator (RFC 9116)
+      summary: Find out how to contact the operator (RFC 9116)
       responses:
         <<: *pageRefusals
         '200':
@@ -4973,8 +5228,10 @@ paths:
     post:
       operationId: states
       tags: [pages]
-      summary: Look up many files, in words
-      description: What the badge shows, with up to three statements about each file. It needs no key, and each hash counts as a read.
+      summary: Look up many files and get the results as readable text
+      description: >-
+        Returns what the badge shows, with up to three statements about each file. The request needs
+        no API key, and each hash counts as one read.
       requestBody:
         required: true
         content:
@@ -4984,7 +5241,7 @@ paths:
         <<: *refusals
         '413': *pageRefusal
         '200':
-          description: The results by hash, in lower case. Texts may change; `state` is for programs.
+          description: The results, keyed by hash in lower case. The texts may change, so programs should use `state`.
           headers: *requestId
           content:
             application/json:
@@ -5001,10 +5258,10 @@ paths:
                       properties:
                         state: {type: string, enum: [disagree, not-theirs, shared, theirs, version, described, withdrawn, withheld, none, unknown]}
                         colour: {type: string}
-                        icon: {type: string, description: 'An SVG path, 24 by 24.'}
-                        headline: &sentence {type: array, items: {type: object, required: [text], properties: {text: {type: string}, name: {type: boolean, description: An issuer chose this text.}, domain: {type: string, description: 'The text is a checked domain, and this is its registrable part.'}}}}
-                        bylines: {type: array, items: *sentence, description: 'The name that an issuer chose, only if the request''s `Origin` is that issuer''s own domain.'}
-                        others: {type: string, description: Tells of conflicting statements that the headline leaves out.}
+                        icon: {type: string, description: An SVG path on a grid of 24 by 24.}
+                        headline: &sentence {type: array, items: {type: object, required: [text], properties: {text: {type: string}, name: {type: boolean, description: An issuer chose this text.}, domain: {type: string, description: 'If the text is a checked domain, this is its registrable part.'}}}}
+                        bylines: {type: array, items: *sentence, description: The name that an issuer chose. It is included only if the request's `Origin` is that issuer's own domain.}
+                        others: {type: string, description: Mentions conflicting statements that the headline leaves out.}
                         cautions: {type: array, items: *sentence}
                         caveat: {type: string}
                         statements: {type: array, items: {type: object, properties: {id: {type: string}, says: *sentence, ended: *sentence, context: {type: string}, since: {type: string}, standing: {type: string}, evidence: {type: string}}}}
@@ -5016,18 +5273,20 @@ paths:
       tags: [federation]
       summary: Ask who looked up a linked subject here
       description: |
-        For named peers alone. `request` is the JSON of `from`, `to`, `time`, `link`, `before` (a sequence, or 0) and `limit` (1 to 200). `signature` is by the key of the sender's log,
-        over `mir queries 1`, a line feed and `request`. The link must name the sender. The subject is not logged.
+        Only named peers can use this route. `request` is a JSON object with `from`, `to`, `time`,
+        `link`, `before` (a sequence number, or 0) and `limit` (1 to 200). `signature` is made with
+        the key of the sender's log, and covers `mir queries 1`, a line feed and `request`. The link
+        must name the sender. The subject is not logged.
       requestBody:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [request, signature], additionalProperties: false, properties: {request: {type: string}, signature: {type: string, description: 'base64'}}}
+            schema: {type: object, required: [request, signature], additionalProperties: false, properties: {request: {type: string}, signature: {type: string, description: The signature in base64}}}
             examples: {one: {value: {request: '{"from":"other.example",…}', signature: AAAA}}}
       responses:
         <<: *refusals
         '200':
-          description: Newest first.
+          description: The queries, newest first.
           headers: *requestId
           content:
             application/json:
@@ -5042,18 +5301,20 @@ paths:
       tags: [feed]
       summary: Get an issuer's events as they happen
       description: |
-        Scope `audit` or `manage`. Server-Sent Events: `data` is a FeedEvent, and `id` the cursor. Without a cursor it begins now. A message without data only moves the cursor.
+        Needs the scope `audit` or `manage`. The answer is a stream of Server-Sent Events, in which
+        `data` is a FeedEvent and `id` is the cursor. Without a cursor, the stream starts with the
+        next event. A message without data only moves the cursor.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {name: cursor, in: query, description: 'The ID of the last event that you have; 0 for the oldest that is kept.', schema: {type: string}}
-        - {name: types, in: query, description: 'Types, with commas between them. Tests and gaps pass every filter.', schema: {type: string}}
-        - {name: subject, in: query, description: 'Your own domain''s claims about this subject alone.', schema: {type: string}}
-        - {name: alerts, in: query, description: 'Alerts alone.', schema: {type: boolean}}
-        - {name: Last-Event-ID, in: header, description: 'Goes before `cursor`.', schema: {type: string}}
+        - {name: cursor, in: query, description: 'The ID of the last event that you received, or 0 to start with the oldest event that the node keeps.', schema: {type: string}}
+        - {name: types, in: query, description: 'The event types to include, separated by commas. Test events and gaps pass every filter.', schema: {type: string}}
+        - {name: subject, in: query, description: Includes only your own domain's claims about this subject., schema: {type: string}}
+        - {name: alerts, in: query, description: Includes only alerts., schema: {type: boolean}}
+        - {name: Last-Event-ID, in: header, description: Takes precedence over `cursor`., schema: {type: string}}
       responses:
         <<: *refusals
         '200':
-          description: It stays open, with a comment every 20 seconds.
+          description: The stream, which stays open. The node sends a comment every 20 seconds.
           headers: *requestId
           content:
             text/event-stream: {schema: {type: string}}
@@ -5063,17 +5324,18 @@ paths:
       tags: [feed]
       summary: Get a page of an issuer's events
       description: |
-        Scope `audit` or `manage`. Without a cursor it begins with the oldest.
+        Needs the scope `audit` or `manage`. Without a cursor, the page starts with the oldest
+        event.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {name: cursor, in: query, description: 'The ID of the last event that you have; 0 for the oldest that is kept.', schema: {type: string}}
-        - {name: types, in: query, description: 'Types, with commas between them. Tests and gaps pass every filter.', schema: {type: string}}
-        - {name: subject, in: query, description: 'Your own domain''s claims about this subject alone.', schema: {type: string}}
-        - {name: alerts, in: query, description: 'Alerts alone.', schema: {type: boolean}}
+        - {name: cursor, in: query, description: 'The ID of the last event that you received, or 0 to start with the oldest event that the node keeps.', schema: {type: string}}
+        - {name: types, in: query, description: 'The event types to include, separated by commas. Test events and gaps pass every filter.', schema: {type: string}}
+        - {name: subject, in: query, description: Includes only your own domain's claims about this subject., schema: {type: string}}
+        - {name: alerts, in: query, description: Includes only alerts., schema: {type: boolean}}
       responses:
         <<: *refusals
         '200':
-          description: Oldest first.
+          description: The list, oldest first.
           headers: *requestId
           content:
             application/json:
@@ -5085,16 +5347,17 @@ paths:
       tags: [feed]
       summary: Get a page of an issuer's new keys and revocations
       description: |
-        Any node answers, and no API key is needed, so an issuer can find out what its own home has done. The events are `signing-key.added`,
-        `signing-key.endorsed`, `signing-key.revoked`, `assertion.revoked` and `feed.gap`. An unknown issuer has no events.
+        Any node answers, and no API key is needed, so an issuer can find out what its own home node
+        has done. The events are `signing-key.added`, `signing-key.endorsed`, `signing-key.revoked`,
+        `assertion.revoked` and `feed.gap`. An unknown issuer has no events.
       security: [{}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
-        - {name: cursor, in: query, description: 'The `cursor` of the previous page; 0 for the oldest event that is kept (the default); `now` for the events to come.', schema: {type: string}}
+        - {name: cursor, in: query, description: 'The `cursor` of the previous page. Use 0 (the default) to start with the oldest event that the node keeps, or `now` to get only future events.', schema: {type: string}}
       responses:
         <<: *refusals
         '200':
-          description: Oldest first.
+          description: The list, oldest first.
           headers: *requestId
           content:
             application/json:
@@ -5106,7 +5369,7 @@ paths:
       tags: [feed]
       summary: Ask for a test event
       description: |
-        Scope `audit` or `manage`. Webhooks that failed are tried again at once.
+        Needs the scope `audit` or `manage`. Webhooks that failed are tried again at once.
       security: [{ApiKey: []}, {Session: []}]
       responses:
         <<: *refusals
@@ -5123,15 +5386,16 @@ paths:
       tags: [organisations]
       summary: List what needs attention
       description: |
-        For members of the issuer's organisation, and for API keys with the scope `manage`. Members who are not admins see only lost keys,
-        conflicts and namesakes. Each kind of item has its own limit, so that a flood of one kind hides nothing else.
+        Needs the session of a member of the issuer's organisation, or an API key with the scope
+        `manage`. Members who are not admins see only lost keys, conflicts and namesakes. Each kind
+        of item has its own limit, so that a flood of one kind cannot hide the others.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
       responses:
         <<: *refusals
         '200':
-          description: The items, the most urgent kinds first.
+          description: The items, with the most urgent kinds first.
           headers: *requestId
           content:
             application/json:
@@ -5143,7 +5407,8 @@ paths:
       tags: [organisations]
       summary: Dismiss an item
       description: |
-        Scope `manage`. The item disappears for the whole team. Conflicts that have arrived since `asOf` stay.
+        Needs the scope `manage`. The item disappears for the whole team. Conflicts that have
+        arrived since `asOf` remain.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
@@ -5151,12 +5416,12 @@ paths:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [id, asOf], additionalProperties: false, properties: {id: {type: string}, asOf: {type: string, description: 'From the answer that listed the item.'}}}
+            schema: {type: object, required: [id, asOf], additionalProperties: false, properties: {id: {type: string}, asOf: {type: string, description: The `asOf` of the answer that listed the item.}}}
             examples: {one: {value: {id: conflict-005d2c0f6a5c1f3e1b6d0c4a0f9f0e2b7a, asOf: '1204510'}}}
       responses:
         <<: *refusals
         '200':
-          description: What is left.
+          description: The remaining items.
           headers: *requestId
           content:
             application/json:
@@ -5171,17 +5436,18 @@ paths:
       tags: [organisations]
       summary: List the conflicts about the issuer's files
       description: |
-        For members, and for API keys with the scope `manage`. The files are in the order of their hashes. Dismissed conflicts are included, unless `item` is given.
+        Needs a member's session, or an API key with the scope `manage`. The files are sorted by
+        hash. Dismissed conflicts are included, unless `item` is given.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
-        - {name: item, in: query, description: 'Only the conflicts of the item with this ID.', schema: {type: string}}
-        - {name: limit, in: query, description: 'Files on a page.', schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
+        - {name: item, in: query, description: Lists only the conflicts of the item with this ID., schema: {type: string}}
+        - {name: limit, in: query, description: The number of files per page., schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
         - {name: cursor, in: query, description: 'The `nextCursor` of the previous page.', schema: {type: string}}
       responses:
         <<: *refusals
         '200':
-          description: One page.
+          description: One page of results.
           headers: *requestId
           content:
             application/json:
@@ -5193,7 +5459,8 @@ paths:
       tags: [organisations]
       summary: List the signing keys with their labels, owners and last uses
       description: |
-        For members, and for API keys with the scope `manage`. Labels and owners are private to the issuer's organisation.
+        Needs a member's session, or an API key with the scope `manage`. Labels and owners are
+        private to the issuer's organisation.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
@@ -5212,7 +5479,8 @@ paths:
       tags: [organisations]
       summary: Change a key's label or owner
       description: |
-        Scope `manage`. Members can change the labels of their own keys. A person who changes the owner needs a confirmation of the last ten minutes.
+        Needs the scope `manage`. Members can change the labels of their own keys. To change the
+        owner, a person needs a confirmation within the last ten minutes.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
@@ -5221,7 +5489,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: {type: object, additionalProperties: false, properties: {label: {type: string, maxLength: 60}, owner: {type: string, description: 'The ID of the account of a member, or an empty text for nobody.'}}}
+            schema: {type: object, additionalProperties: false, properties: {label: {type: string, maxLength: 60}, owner: {type: string, description: 'The ID of a member''s account, or an empty string for no owner.'}}}
             examples: {one: {value: {label: Picture desk laptop}}}
       responses:
         <<: *refusals
@@ -5239,10 +5507,11 @@ paths:
     post:
       operationId: requestKey
       tags: [organisations]
-      summary: Ask for the approval of a signing key
+      summary: Request approval for a signing key
       description: |
-        For any member, with a confirmation of the last ten minutes. `signature` is the new key's signature of `mir-key-possession:1:ISSUER-ID:ACCOUNT-ID`.
-        Admins and owners get an email. A member can have three requests waiting, and each expires after 14 days.
+        Any member can do this, but needs a confirmation within the last ten minutes. `signature` is
+        the new key's signature of `mir-key-possession:1:ISSUER-ID:ACCOUNT-ID`. Admins and owners
+        get an email. A member can have three requests waiting, and each expires after 14 days.
       security: [{Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
@@ -5250,7 +5519,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [publicKey, signature], additionalProperties: false, properties: {algorithm: {type: string}, publicKey: {type: string, description: 'PEM, or base64 of the DER or raw form.'}, signature: {type: string}, label: {type: string, maxLength: 60}}}
+            schema: {type: object, required: [publicKey, signature], additionalProperties: false, properties: {algorithm: {type: string}, publicKey: {type: string, description: 'The key as PEM, or its DER or raw form in base64.'}, signature: {type: string}, label: {type: string, maxLength: 60}}}
             examples: {one: {value: {publicKey: 'MCowBQYDK2VwAyEAnDCfp4jp9ApqzOqLkMu4iaNyefVyEJZcJSdD6Ys2P5Y=', signature: 'scBiJypC1J7BU4QSpeB06R315YcPlfEk6o2Ajgq6+lKJ0lOmwsPPqeBT7CJbfnm8i5RL5Xqw94ZQLuJSsivzDw==', label: Picture desk laptop}}}
       responses:
         <<: *refusals
@@ -5270,8 +5539,9 @@ paths:
       tags: [organisations]
       summary: Approve a member's key
       description: |
-        Scope `manage`. A person needs a confirmation of the last ten minutes. The key is added to the issuer's record. It is not anchored until an
-        anchored key endorses it, or the domain publishes `dnsRecord`.
+        Needs the scope `manage`. A person needs a confirmation within the last ten minutes. The key
+        is added to the issuer's record. It is not anchored until an anchored key endorses it, or
+        the domain publishes `dnsRecord`.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
@@ -5294,7 +5564,7 @@ paths:
       tags: [organisations]
       summary: Decline or withdraw a request for a key
       description: |
-        Scope `manage`. Members can withdraw their own requests.
+        Needs the scope `manage`. Members can withdraw their own requests.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
@@ -5302,7 +5572,7 @@ paths:
       responses:
         <<: *refusals
         '200':
-          description: The request has ended.
+          description: The request was declined or withdrawn.
           headers: *requestId
           content:
             application/json:
@@ -5314,20 +5584,22 @@ paths:
       tags: [accounts]
       summary: Report a lost device
       description: |
-        Ends the device's sessions, revokes its keys as compromised from `since` on, cancels its requests for keys, and lists what the keys have signed since.
-        The person must have logged in or confirmed within the last ten minutes. A link is enough for their own keys, even if they have a passkey.
-        Admins can also name keys that have no owner. The request is safe to repeat.
+        Ends the device's sessions, revokes its keys as compromised from `since` on, cancels its
+        requests for keys, and lists what the keys have signed since. The person must have logged in
+        or confirmed within the last ten minutes. An emailed link is enough to confirm a report
+        about their own keys, even if they have a passkey. Admins can also name keys that have no
+        owner. The request is safe to repeat.
       security: [{Session: []}]
       requestBody:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [since], additionalProperties: false, properties: {since: {type: string, format: date-time}, sessions: {type: array, maxItems: 100, items: {type: string}, description: 'IDs from `GET /auth/sessions`.'}, keys: {type: array, maxItems: 100, items: {type: string}, description: 'Fingerprints. By default, the keys that these sessions added.'}}}
+            schema: {type: object, required: [since], additionalProperties: false, properties: {since: {type: string, format: date-time}, sessions: {type: array, maxItems: 100, items: {type: string}, description: Session IDs from `GET /auth/sessions`.}, keys: {type: array, maxItems: 100, items: {type: string}, description: 'The fingerprints of the keys. By default, the keys that these sessions added.'}}}
             examples: {one: {value: {since: '2026-11-20T22:00:00Z', sessions: ['5d2c0f6a5c1f3e1b']}}}
       responses:
         <<: *refusals
         '200':
-          description: What was ended, and what should be reviewed.
+          description: What the request ended or revoked, and what you should review.
           headers: *requestId
           content:
             application/json:
@@ -5340,9 +5612,9 @@ paths:
     get:
       operationId: watchedKeys
       tags: [feed]
-      summary: List the keys that were seen under the issuer's domain
+      summary: List the keys that have been seen at the issuer's domain
       description: |
-        Scope `audit` or `manage`.
+        Needs the scope `audit` or `manage`.
       security: [{ApiKey: []}, {Session: []}]
       responses:
         <<: *refusals
@@ -5357,9 +5629,10 @@ paths:
     post:
       operationId: acknowledge
       tags: [feed]
-      summary: Say that a key is yours
+      summary: Acknowledge that a key is yours
       description: |
-        Scope `manage`. It and its claims are no alerts from now on. It need not be published yet.
+        Needs the scope `manage`. From now on, the key and its claims do not raise alerts. The key
+        does not have to be published yet.
       security: [{ApiKey: []}, {Session: []}]
       requestBody:
         required: true
@@ -5385,12 +5658,12 @@ paths:
       tags: [feed]
       summary: List the issuer's webhooks
       description: |
-        Scope `manage`.
+        Needs the scope `manage`.
       security: [{ApiKey: []}, {Session: []}]
       responses:
         <<: *refusals
         '200':
-          description: Oldest first.
+          description: The list, oldest first.
           headers: *requestId
           content:
             application/json:
@@ -5399,11 +5672,15 @@ paths:
     post:
       operationId: addWebhook
       tags: [feed]
-      summary: Have events sent to an address
+      summary: Create a webhook that sends events to a URL
       description: |
-        Scope `manage`. The address must be public, speak HTTPS, and answer an event of the type `webhook.challenge` with the text of its `data.challenge` now.
-        Events have the headers of Standard Webhooks, come in order, and are repeated until the answer is 2xx.
-        The node honours `Retry-After` up to six hours, and disables the webhook if the answer is 410.
+        Needs the scope `manage`. The URL must be public and use HTTPS. During this request, the
+        node sends it an event of the type `webhook.challenge`, which it must answer with the text
+        of `data.challenge`.
+
+        Events carry the headers of Standard Webhooks, arrive in order, and are retried until the
+        answer is 2xx. The node honours `Retry-After` for up to six hours, and disables the webhook
+        if the answer is 410.
       security: [{ApiKey: []}, {Session: []}]
       requestBody:
         required: true
@@ -5414,7 +5691,7 @@ paths:
       responses:
         <<: *refusals
         '201':
-          description: The webhook, with its secret this once.
+          description: The webhook with its secret, which is shown only once.
           headers: *requestId
           content:
             application/json:
@@ -5429,11 +5706,12 @@ paths:
       tags: [feed]
       summary: Resume a disabled webhook
       description: |
-        Scope `manage`. The address must answer a new challenge. The node then delivers the events that the webhook missed and that are still kept.
-        The secret stays the same. A webhook that is not disabled is returned unchanged.
+        Needs the scope `manage`. The URL must answer a new challenge. The node then delivers the
+        events that the webhook missed and that are still kept. The secret stays the same. A webhook
+        that is not disabled is returned unchanged.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {name: webhookId, in: path, required: true, description: 'Its ID.', schema: {type: string}}
+        - {name: webhookId, in: path, required: true, description: The webhook's ID., schema: {type: string}}
       responses:
         <<: *refusals
         '200':
@@ -5447,16 +5725,16 @@ paths:
     delete:
       operationId: removeWebhook
       tags: [feed]
-      summary: End a webhook
+      summary: Delete a webhook
       description: |
-        Scope `manage`.
+        Needs the scope `manage`.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {name: webhookId, in: path, required: true, description: 'Its ID.', schema: {type: string}}
+        - {name: webhookId, in: path, required: true, description: The webhook's ID., schema: {type: string}}
       responses:
         <<: *refusals
         '200':
-          description: Done.
+          description: The request succeeded.
           headers: *requestId
           content:
             application/json:
@@ -5468,16 +5746,24 @@ components:
       type: apiKey
       in: cookie
       name: __Host-mir-session
-      description: A browser that is logged in. It gets the cookie from `POST /auth/magic-link/consume` or `POST /auth/passkey`; pages cannot read it. Where no path names an issuer, as in `POST /assertions`, the header `x-issuer` names the one that the person acts for.
+      description: >-
+        The session of a logged-in browser. The browser gets the cookie from
+        `POST /auth/magic-link/consume` or `POST /auth/passkey`, and pages cannot read it. If the
+        path does not name an issuer, as in `POST /assertions`, the header `x-issuer` names the
+        issuer that the person acts for.
     Program:
       type: http
       scheme: bearer
-      description: A program that a person allowed to act for the account (`mir_session_…`). `POST /auth/token` returns the token, and `mir login` keeps it.
+      description: >-
+        The token of a program that a person has allowed to act for the account (`mir_session_…`).
+        `POST /auth/token` returns the token, and `mir login` stores it.
     ApiKey:
       type: apiKey
       in: header
       name: x-api-key
-      description: An issuer's API key (`mir_…`, `mir_staging_…`, `mir_dev_…`). Its home node shows it once, when it is made.
+      description: >-
+        An issuer's API key (`mir_…`, `mir_staging_…`, `mir_dev_…`). The issuer's home node shows
+        the key only once, when it is created.
   parameters:
     LookupCursor:
       name: cursor
@@ -5487,7 +5773,9 @@ components:
     LookupDomain:
       name: domain
       in: query
-      description: Selects the issuers that held exactly this domain when the assertion was logged, or that held none then and hold this one now.
+      description: >-
+        Selects issuers that held exactly this domain when the assertion was logged, and issuers
+        that had no domain then but hold this domain now.
       schema: {type: string}
     Prove:
       name: prove
@@ -5497,62 +5785,67 @@ components:
     ProvedLogs:
       name: logs
       in: query
-      description: The origins of up to 32 logs, separated by commas. Without it, all logs that the node holds are included.
+      description: >-
+        The origins of up to 32 logs, separated by commas. By default, all logs that the node holds
+        are included.
       schema: {type: string}
     LookupIssuer:
       name: issuer
       in: query
-      description: Selects the issuer with this ID, also under the IDs that it has at other homes.
+      description: Selects the issuer with this ID, including under its IDs at other home nodes.
       schema: {type: string}
     Similar:
       name: similar
       in: query
-      description: In place of `hash`, an Image-Code or Video-Code of ISO 24138 with 64, 128, 192 or 256 bits. The request counts as ten.
+      description: >-
+        An Image-Code or Video-Code (ISO 24138) with 64, 128, 192 or 256 bits, which you can send
+        instead of `hash`. The request counts as ten reads.
       schema: {type: string}
     ArtifactHash:
       name: hash
       in: query
-      description: The SHA-256 of the file's bytes, 64 hex digits, either case.
+      description: The SHA-256 of the file's bytes, as 64 hex digits in upper or lower case.
       schema: {$ref: '#/components/schemas/AnyCaseHash'}
       example: e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855
     AssertionId:
       name: assertionId
       in: path
       required: true
-      description: "`assertion_` and 64 hex digits, either case."
+      description: '`assertion_` followed by 64 hex digits in upper or lower case.'
       schema: {type: string, pattern: '^assertion_[a-fA-F0-9]{64}$'}
       example: assertion_5d2c0f6a5c1f3e1b6d0c4a0f9f0e2b7a3d4c5b6a79881726354453627180918a
     OrgId:
       name: orgId
       in: path
       required: true
-      description: "`org_` and 32 hex digits."
+      description: '`org_` followed by 32 hex digits.'
       schema: {$ref: '#/components/schemas/OrgId'}
       example: org_0123456789abcdef0123456789abcdef
     IssuerId:
       name: issuerId
       in: path
       required: true
-      description: "`issuer_` and 32 hex digits."
+      description: '`issuer_` followed by 32 hex digits.'
       schema: {$ref: '#/components/schemas/IssuerId'}
       example: issuer_0f5cb7a2d7b7e2b44b7fb2c6a1c6ad4e
     Fingerprint:
       name: fingerprint
       in: path
       required: true
-      description: The key's fingerprint, the hex SHA-256 of its raw bytes.
+      description: The key's fingerprint, which is the hex SHA-256 of its raw bytes.
       schema: {$ref: '#/components/schemas/AnyCaseHash'}
     KeyId:
       name: keyId
       in: path
       required: true
-      description: The API key's ID, as the list has it.
+      description: The API key's ID, as shown in the list of API keys.
       schema: {type: string, minLength: 1, maxLength: 64}
   requestBodies:
     Claim:
       required: true
       description: |
-        A signed claim of at most 16 KiB. The content type that `curl` sets by default (`application/x-www-form-urlencoded`) is accepted too.
+        A signed claim of at most 16 KiB. The content type that `curl` sets by default
+        (`application/x-www-form-urlencoded`) is accepted too.
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Claim'}
@@ -5576,31 +5869,41 @@ components:
       description: The page that the browser opens next.
       schema: {type: string}
     Set-Cookie:
-      description: The browser's cookie, with `Secure`, `HttpOnly` and `SameSite=Lax`. Absent if it has a good one.
+      description: >-
+        The browser's cookie, with `Secure`, `HttpOnly` and `SameSite=Lax`. The header is absent if
+        the browser already has a valid cookie.
       schema: {type: string}
       example: __Host-mir-session=BnZVDXZcinCtdNvFQe4RKuUv6z9_pDdQbjBU2jg4xefcw6u76TPk0HimjX10meMw4MZXIY5Kgik; Path=/; Max-Age=7776000; HttpOnly; Secure; SameSite=Lax
     ETag:
       required: true
-      description: Send it back as If-None-Match.
+      description: Send this value back in If-None-Match.
       schema: {type: string}
     Cache-Control:
       required: true
       description: How long the answer may be cached.
       schema: {type: string}
     RateLimit:
-      description: What is left of the budget (`r`, in the unit of the policy) and in how many seconds there is more (`t`, absent while nothing is missing); draft-ietf-httpapi-ratelimit-headers. Absent where the operator set no limit.
+      description: >-
+        The remaining budget (`r`, in the policy's unit) and the number of seconds until more is
+        available (`t`, absent while the budget is full). The header follows
+        draft-ietf-httpapi-ratelimit-headers, and is absent if the operator has set no limit.
       schema: {type: string}
       example: '"read";r=1999;t=1'
     RateLimit-Policy:
-      description: The budget that the request was counted against (quota `q` in a window of `w` seconds); draft-ietf-httpapi-ratelimit-headers. Absent where the operator set no limit.
+      description: >-
+        The budget that the request was counted against, as a quota `q` in a window of `w` seconds.
+        The header follows draft-ietf-httpapi-ratelimit-headers, and is absent if the operator has
+        set no limit.
       schema: {type: string}
       example: '"read";q=2000;w=10'
     Retry-After:
-      description: Seconds to wait before the request is sent again; with 200, the items of the list that have 429 or 503.
+      description: >-
+        The number of seconds to wait before you send the request again. With status 200, it applies
+        to the items in the list that have status 429 or 503.
       schema: {type: integer, minimum: 1}
     X-Request-Id:
       required: true
-      description: Names this request in the node's log.
+      description: Identifies this request in the node's log.
       schema: {type: string, pattern: '^[0-9a-f]{16}$'}
   responses:
     NotModified:
@@ -5618,7 +5921,7 @@ components:
           examples:
             claim: {value: {error: 'this node keeps only some claims and does not hold this one; none of the peers that it asked could supply that', hint: 'ask a node that keeps all claims; GET /node shows which claims a node keeps'}}
     BadRequest:
-      description: The request itself is wrong.
+      description: The request is invalid.
       headers:
         X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
       content:
@@ -5636,7 +5939,7 @@ components:
           examples:
             noKey: {value: {error: shop.example publishes no key with this fingerprint, hint: publish the key and submit the claim again, code: KEY_NOT_FOUND}}
     NotFound:
-      description: The node does not have it.
+      description: The node does not have what you asked for.
       headers:
         X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
       content:
@@ -5646,7 +5949,7 @@ components:
             claim: {value: {error: no claim with this ID is kept here, hint: check the ID; the claim may be kept by another node}}
             issuer: {value: {error: no issuer issuer_0f5cb7a2d7b7e2b44b7fb2c6a1c6ad4e is known here, hint: check the ID; a new issuer reaches other nodes within about a second}}
     WrongMethod:
-      description: This path, `/claims/batch`, has other methods; `Allow` lists them.
+      description: The path `/claims/batch` does not support this method. `Allow` lists the methods that it supports.
       headers:
         X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
       content:
@@ -5667,7 +5970,7 @@ components:
             one: {$ref: '#/components/examples/Lookup'}
             none: {$ref: '#/components/examples/EmptyLookup'}
     NoHash:
-      description: The hash is missing or invalid, or there are too many.
+      description: The hash is missing or invalid, or there are too many hashes.
       headers:
         X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
       content:
@@ -5677,7 +5980,7 @@ components:
             missing: {value: {"error": "the query parameter hash is missing", "hint": "send ?hash= and the file's SHA-256, 64 hex digits"}}
             tooMany: {value: {"error": "101 hashes, must be 1 to 100", "hint": "send at most 100 hashes at a time"}}
     AssertionRejected:
-      description: The request is wrong, or what was signed is rejected.
+      description: The request is invalid, or the signed payload was rejected.
       headers:
         X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
       content:
@@ -5697,7 +6000,7 @@ components:
           examples:
             missing: {value: {"error": "the API key is missing", "hint": "send it in the header x-api-key"}}
     NoSession:
-      description: There is no session, or it has ended; or the passkey is unknown.
+      description: There is no session, the session has ended, or the passkey is unknown.
       headers:
         RateLimit: {$ref: '#/components/headers/RateLimit'}
         RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -5709,7 +6012,9 @@ components:
           examples:
             ended: {value: {error: 'there is no session, or it has ended', hint: log in}}
     AccountForbidden:
-      description: The session needs a fresh confirmation; or it is that of a program, which may not do this; or a page of another site sent this.
+      description: >-
+        The session needs a fresh confirmation, the session belongs to a program that may not do
+        this, or the request came from a page on another site.
       headers:
         RateLimit: {$ref: '#/components/headers/RateLimit'}
         RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -5724,7 +6029,7 @@ components:
             program: {value: {error: programs are not allowed to do this, hint: 'do it in a browser, at /account'}}
             site: {value: {error: another site sent this request, hint: open /account on this node}}
     NoAccounts:
-      description: The node has no accounts for people.
+      description: This node does not offer accounts.
       headers:
         RateLimit: {$ref: '#/components/headers/RateLimit'}
         RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -5735,7 +6040,7 @@ components:
           examples:
             none: {value: {error: this node does not offer accounts, hint: the node's operator can turn accounts on with accounts.url}}
     NoSignUp:
-      description: Nobody is logged in; or the node has no accounts, and its operator makes issuers.
+      description: Either nobody is logged in, or the node has no accounts and its operator creates the issuers.
       headers:
         WWW-Authenticate: {$ref: '#/components/headers/WWW-Authenticate'}
         X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
@@ -5745,7 +6050,7 @@ components:
           examples:
             operator: {value: {"error": "only the node's operator can create issuers", "hint": "ask the operator to create an issuer with mir admin issuer new"}}
     PaymentRequired:
-      description: The operator asks for a plan, and the issuer has none.
+      description: The operator requires a plan, and the issuer has none.
       headers:
         X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
       content:
@@ -5754,7 +6059,10 @@ components:
           examples:
             plan: {value: {"error": "the issuer has no plan", "hint": "ask the node's operator for one"}}
     Forbidden:
-      description: The API key is another issuer's or lacks the scope, the issuer's status does not allow it, the issuer's home is another node, or this node's operator has blocked the domain or the issuer.
+      description: >-
+        The API key belongs to another issuer or lacks the scope, the issuer's status does not allow
+        the request, the issuer's home is another node, or this node's operator has blocked the
+        domain or the issuer.
       headers:
         X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
       content:
@@ -5763,7 +6071,7 @@ components:
           examples:
             home: {value: {"error": "the issuer's home is another node, news-node.example", "hint": "send the request to https://news-node.example"}}
     OtherBody:
-      description: The `Idempotency-Key` came with another body before.
+      description: The `Idempotency-Key` was already used with a different body.
       headers:
         X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
       content:
@@ -5790,7 +6098,7 @@ components:
           examples:
             slow: {value: {error: the body did not arrive in time, hint: send the whole body at once}}
     Erased:
-      description: The claim was erased by the operator. Its reason stays.
+      description: The operator has erased the claim. The reason is still available.
       headers:
         X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
       content:
@@ -5828,7 +6136,7 @@ components:
           examples:
             claim: {value: {error: the claim is larger than 16384 bytes, hint: put less into metadata, code: INVALID_SCHEMA}}
     UnsupportedMediaType:
-      description: The body is labelled as something that is not JSON, or is compressed.
+      description: The body is compressed, or its content type is not JSON.
       headers:
         X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
       content:
@@ -5849,7 +6157,7 @@ components:
           examples:
             read: {value: {error: the budget for reading is used up, hint: send the request again in 1 s}}
     ServerFault:
-      description: A fault of the node. The same request may be sent again.
+      description: The node had an internal error. You can send the same request again.
       headers:
         X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
       content:
@@ -5875,7 +6183,7 @@ components:
       additionalProperties: false
       properties:
         session: {$ref: '#/components/schemas/Session'}
-        warnings: {type: array, items: {$ref: '#/components/schemas/AccountEvent'}, description: 'Links of the account that were used elsewhere in the last 30 days: somebody may be reading its email.'}
+        warnings: {type: array, items: {$ref: '#/components/schemas/AccountEvent'}, description: The account's emailed links that were used in another browser or on another device in the last 30 days. Somebody else may be reading the account's email.}
     Session:
       type: object
       description: A browser or a program that is logged in.
@@ -5883,16 +6191,16 @@ components:
       additionalProperties: false
       properties:
         id: {type: string, pattern: '^[0-9a-f]{16}$'}
-        account: {type: string, pattern: '^acc_[0-9a-f]{32}$', description: '`acc_` and 32 hex digits.'}
-        email: {type: string, description: 'The account''s address.'}
-        device: {type: string, description: 'The browser and its system, or the program''s name for itself.'}
-        created: {type: string, format: date-time, description: When it logged in.}
-        used: {type: string, format: date-time, description: 'When it was last used, to the hour.'}
-        expires: {type: string, format: date-time, description: 'When it ends, unless it is used.'}
-        confirmed: {type: string, format: date-time, description: When the person last logged in or confirmed with it. Absent for programs.}
-        confirmedBy: {type: string, enum: [link, passkey], description: How. Absent for programs.}
-        scopes: {type: array, items: {type: string, enum: [account]}, description: 'What a program may do. Absent for browsers, which may do all.'}
-        current: {type: boolean, description: It is the session that asks.}
+        account: {type: string, pattern: '^acc_[0-9a-f]{32}$', description: '`acc_` followed by 32 hex digits.'}
+        email: {type: string, description: The account's email address.}
+        device: {type: string, description: 'The browser and its operating system, or the name that the program gave itself.'}
+        created: {type: string, format: date-time, description: When the session was created.}
+        used: {type: string, format: date-time, description: 'When the session was last used, accurate to an hour.'}
+        expires: {type: string, format: date-time, description: When the session expires if it is not used.}
+        confirmed: {type: string, format: date-time, description: When the person last logged in or confirmed this session. Absent for programs.}
+        confirmedBy: {type: string, enum: [link, passkey], description: How the person last logged in or confirmed. Absent for programs.}
+        scopes: {type: array, items: {type: string, enum: [account]}, description: 'What a program may do. Absent for browsers, which may do everything.'}
+        current: {type: boolean, description: Whether this is the session that made the request.}
     Passkey:
       type: object
       required: [id, name, created]
@@ -5901,22 +6209,22 @@ components:
         id: {type: string, pattern: '^[0-9a-f]{16}$'}
         name: {type: string, maxLength: 60}
         created: {type: string, format: date-time}
-        used: {type: string, format: date-time, description: When it last logged in. Absent if it never did.}
+        used: {type: string, format: date-time, description: When the passkey was last used to log in. Absent if it has never been used.}
     AccountEvent:
       type: object
       required: [kind, time]
       additionalProperties: false
       properties:
-        kind: {type: string, example: logged-in, description: '`signed-up`, `logged-in`, `confirmed`, `link-refused` (a link was used where it was not asked for), `session-ended` (by its owner), `passkey-added`, `passkey-removed`, `client-allowed` (a program may act for the account) or `exported`. There may be more.'}
+        kind: {type: string, example: logged-in, description: '`signed-up`, `logged-in`, `confirmed`, `link-refused` (a link was used somewhere other than where it was requested), `session-ended` (by its owner), `passkey-added`, `passkey-removed`, `client-allowed` (a program may act for the account) or `exported`. More kinds may be added.'}
         time: {type: string, format: date-time}
-        device: {type: string, description: Where it happened.}
-        detail: {type: string, description: For people.}
+        device: {type: string, description: The device on which the event happened.}
+        detail: {type: string, description: A human-readable description.}
     AccountExport:
       type: object
       required: [account, email, created, passkeys, sessions, events, organisations]
       additionalProperties: false
       properties:
-        account: {type: string, pattern: '^acc_[0-9a-f]{32}$', description: '`acc_` and 32 hex digits.'}
+        account: {type: string, pattern: '^acc_[0-9a-f]{32}$', description: '`acc_` followed by 32 hex digits.'}
         email: {type: string}
         created: {type: string, format: date-time}
         passkeys: {type: array, items: {$ref: '#/components/schemas/Passkey'}}
@@ -5926,14 +6234,14 @@ components:
         links: {type: array, items: {$ref: '#/components/schemas/Link'}}
         signingKeys: {type: array, items: {$ref: '#/components/schemas/KeyNote'}}
         queries: {$ref: '#/components/schemas/Queries'}
-        rows: {type: array, items: {$ref: '#/components/schemas/ProvenRow'}, description: 'The account''s own rows of the access log, the newest 10,000.'}
+        rows: {type: array, items: {$ref: '#/components/schemas/ProvenRow'}, description: 'The newest 10,000 of the account''s own rows in the access log.'}
     Person:
       type: object
       additionalProperties: false
       properties:
         subject: {$ref: '#/components/schemas/AnyCaseHash'}
-        userExternalId: {type: [string, integer], description: 'Instead of `subject`, if the node signs your events.'}
-        link: {type: string, description: 'Instead of both, for an invitation: a link that your domain signed.'}
+        userExternalId: {type: [string, integer], description: 'Your own ID for the user, which you can send instead of `subject` if the node signs your events.'}
+        link: {type: string, description: 'A link that your domain signed. For an invitation, you can send it instead of `subject` or `userExternalId`.'}
     History:
       type: object
       required: [subject, tier, events, days, linked, counts]
@@ -5941,14 +6249,14 @@ components:
       properties:
         coverage: {$ref: '#/components/schemas/Coverage'}
         subject: {$ref: '#/components/schemas/Hash'}
-        tier: {type: integer, minimum: 0, maximum: 3, description: '1: 10 events over 14 days. 2: 50 over 30, from 2 domains if `linked`. 3: 200 over 90, from 3 domains. It is not a score.'}
+        tier: {type: integer, minimum: 0, maximum: 3, description: 'Tier 1 needs 10 events over 14 days. Tier 2 needs 50 events over 30 days, from 2 domains if the history is `linked`. Tier 3 needs 200 events over 90 days, from 3 domains. A tier is not a score.'}
         events: {type: integer, minimum: 0}
         ignored: {type: array, items: {type: string}, description: 'The parameters that had no effect (`GET /v1/resolve` only).'}
-        days: {type: integer, minimum: 0, description: 'Whole days from the first event to the last.'}
-        linked: {type: boolean, description: 'It has other subjects that the person shares. Then times are whole days.'}
+        days: {type: integer, minimum: 0, description: The number of whole days from the first event to the last.}
+        linked: {type: boolean, description: 'Whether the history includes other subjects that the person shares. If it does, times are given in whole days.'}
         firstSeen: {type: string, format: date-time}
         lastSeen: {type: string, format: date-time}
-        firstLogged: {type: string, format: date-time, description: 'When the first of the events was logged. Unlike `firstSeen`, the signer does not choose it.'}
+        firstLogged: {type: string, format: date-time, description: 'When the first of the events was logged. Unlike `firstSeen`, this time is not chosen by the signer.'}
         lastLogged: {type: string, format: date-time, description: 'When the last of the events was logged.'}
         excluded: {type: integer, minimum: 1, description: 'The number of claims that do not count, because they were logged after their key had ended.'}
         blocked: {$ref: '#/components/schemas/Blocks'}
@@ -5961,10 +6269,10 @@ components:
         subject: {$ref: '#/components/schemas/Hash'}
         linked: {type: boolean}
         id: {type: string}
-        renewBy: {type: string, format: date-time, description: 'When your signature ends. Invite again before.'}
+        renewBy: {type: string, format: date-time, description: When your signature expires. Send a new invitation before then.}
         code: {type: string}
-        url: {type: string, description: 'Where the person enters the code.'}
-        expiresAt: {type: string, format: date-time, description: 'Of the code.'}
+        url: {type: string, description: The URL at which the person enters the code.}
+        expiresAt: {type: string, format: date-time, description: When the code expires.}
     Link:
       type: object
       required: [id, domain, name, subject, shared, renewBy]
@@ -5972,11 +6280,11 @@ components:
       properties:
         id: {type: string}
         domain: {type: string}
-        name: {type: string, description: 'That the partner gave itself.'}
+        name: {type: string, description: The name that the partner gave itself.}
         subject: {$ref: '#/components/schemas/Hash'}
-        shared: {type: boolean, description: 'Partners of shared links get the counts of all shared ones.'}
+        shared: {type: boolean, description: Whether the link is shared. The partner of a shared link gets the counts from all of the person's shared links.}
         since: {type: string, format: date-time}
-        renewBy: {type: string, format: date-time, description: 'Other nodes answer about it until then.'}
+        renewBy: {type: string, format: date-time, description: Other nodes answer queries about the link until this time.}
     AuditRow:
       type: object
       required: ['@timestamp', ecs, event]
@@ -6002,11 +6310,11 @@ components:
       required: [salt, size, hashes, origin, entry]
       additionalProperties: false
       properties:
-        salt: {type: string, description: 'base64. The leaf is SHA-256 of a zero byte, the salt and the row.'}
+        salt: {type: string, description: 'The salt in base64. The leaf is the SHA-256 of a zero byte, the salt and the row.'}
         size: {type: integer, minimum: 0}
         hashes: {type: array, items: {type: string}, description: 'The inclusion proof (RFC 6962), in base64.'}
-        origin: {type: string, description: 'The public log.'}
-        entry: {type: integer, minimum: 0, description: 'The index of the root there.'}
+        origin: {type: string, description: The origin of the public log.}
+        entry: {type: integer, minimum: 0, description: The index of the entry that holds the root in the public log.}
     Query:
       type: object
       required: [time, node, issuer, name, about, subject, answer, row, proof]
@@ -6015,8 +6323,8 @@ components:
         time: {type: string, format: date-time}
         node: {type: string}
         issuer: {type: string}
-        name: {type: string, description: 'That the issuer gave itself.'}
-        domain: {type: string, description: 'That it had verified.'}
+        name: {type: string, description: The name that the issuer gave itself.}
+        domain: {type: string, description: The domain that the issuer had verified.}
         about: {type: string, description: 'The domain of the subject.'}
         subject: {$ref: '#/components/schemas/Hash'}
         answer: {type: string, enum: [claims, history, linked-history, nothing, refused]}
@@ -6028,17 +6336,17 @@ components:
       additionalProperties: false
       properties:
         queries: {type: array, items: {$ref: '#/components/schemas/Query'}}
-        nodes: {type: array, items: {type: string}, description: 'That were asked.'}
+        nodes: {type: array, items: {type: string}, description: The nodes that were asked.}
         unanswered: {type: array, items: {type: object, required: [node, why], additionalProperties: false, properties: {node: {type: string}, about: {type: string}, why: {type: string}}}}
         nextCursor: {type: [string, 'null']}
-        note: {type: string, description: 'What the list cannot show. Show it to the person.'}
+        note: {type: string, description: Explains what the list cannot show. Display this note to the person.}
     FeedEvent:
       type: object
       required: [id, type, timestamp, alert, data]
       additionalProperties: false
       properties:
         id: {type: string}
-        type: {type: string, description: '`claim.logged`, `key.published`, `assertion.logged`, `assertion.disputed`, `assertion.revoked`, `signing-key.added`, `signing-key.endorsed`, `signing-key.revoked`, `issuer.namesake`, `domain.failing`, `domain.lost`, `erasure.requested`, `log.forked`, `webhook.failing`, `webhook.disabled`, `feed.test` or `feed.gap`. There may be more.'}
+        type: {type: string, description: '`claim.logged`, `key.published`, `assertion.logged`, `assertion.disputed`, `assertion.revoked`, `signing-key.added`, `signing-key.endorsed`, `signing-key.revoked`, `issuer.namesake`, `domain.failing`, `domain.lost`, `erasure.requested`, `log.forked`, `webhook.failing`, `webhook.disabled`, `feed.test` or `feed.gap`. More types may be added.'}
         timestamp: {type: string, format: date-time}
         alert: {type: boolean}
         data: {type: object, additionalProperties: false, properties: {domain: {type: string}, keyFingerprint: {type: string}, seenBy: {type: string}, claimId: {type: string}, type: {type: string}, subject: {type: string}, assertionId: {type: string}, issuerId: {type: string}, artifactHash: {type: string}, yourAssertionId: {type: string}, endorsedBy: {type: string}, erasureId: {type: string}, origin: {type: string}, webhookId: {type: string}, error: {type: string}}}
@@ -6049,13 +6357,13 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/AttentionItem'}}
         more: {type: boolean, description: 'Some items were left out. They appear once others are dismissed or resolved.'}
-        asOf: {type: string, description: 'Names the moment of this answer, for dismissing an item.'}
+        asOf: {type: string, description: Identifies the moment of this answer. Send it when you dismiss an item.}
     AttentionItem:
       type: object
       required: [kind, since]
       additionalProperties: false
       properties:
-        kind: {type: string, description: '`lost-key`, `unknown-key`, `domain-lost`, `domain-failing`, `new-key`, `key-request`, `webhook`, `conflict` or `namesake`. There may be more.'}
+        kind: {type: string, description: '`lost-key`, `unknown-key`, `domain-lost`, `domain-failing`, `new-key`, `key-request`, `webhook`, `conflict` or `namesake`. More kinds may be added.'}
         id: {type: string, description: 'Present if the item can be dismissed.'}
         since: {type: string, format: date-time}
         domain: {type: string, description: 'Your domain, or the verified domain of the other issuer.'}
@@ -6065,7 +6373,7 @@ components:
         webhookId: {type: string}
         error: {type: string, description: 'Why the last delivery to the webhook failed.'}
         files: {type: integer, minimum: 1, maximum: 100, description: 'How many files are contested.'}
-        moreFiles: {type: boolean, description: 'There are more than `files`.'}
+        moreFiles: {type: boolean, description: More files are contested than `files` says.}
         conflicts: {type: array, items: {$ref: '#/components/schemas/Conflict'}}
     Conflict:
       type: object
@@ -6113,7 +6421,7 @@ components:
         label: {type: string}
         device: {type: string}
         sessionId: {type: string}
-        requested: {type: string, format: date-time, description: 'Present until the request for the key is decided.'}
+        requested: {type: string, format: date-time, description: Present until the request for the key has been approved or declined.}
     SuspectAssertion:
       type: object
       required: [id, issuerId, artifactHash, type, keyFingerprint, createdAt]
@@ -6124,7 +6432,7 @@ components:
         artifactHash: {$ref: '#/components/schemas/Hash'}
         type: {type: string}
         keyFingerprint: {$ref: '#/components/schemas/Hash'}
-        createdAt: {type: string, format: date-time, description: 'When the home logged it.'}
+        createdAt: {type: string, format: date-time, description: When the home node logged the assertion.}
     LostDevice:
       type: object
       required: [endedSessions, revokedKeys, assertions, revokedAssertions, more]
@@ -6132,7 +6440,7 @@ components:
       properties:
         endedSessions: {type: array, items: {type: string}}
         revokedKeys: {type: array, items: {$ref: '#/components/schemas/TeamKey'}}
-        assertions: {type: array, items: {$ref: '#/components/schemas/SuspectAssertion'}, description: 'What the keys have signed since the loss, as far as it is still active.'}
+        assertions: {type: array, items: {$ref: '#/components/schemas/SuspectAssertion'}, description: The assertions that the keys have signed since the loss and that are still active.}
         revokedAssertions: {type: array, items: {$ref: '#/components/schemas/AssertionId'}, description: 'The assertions for which the keys have signed a revocation since the loss.'}
         more: {type: boolean, description: 'The lists may be incomplete.'}
     WatchedKeys:
@@ -6154,15 +6462,18 @@ components:
         createdAt: {type: string, format: date-time}
         createdBy: {$ref: '#/components/schemas/AccountId'}
         secret: {type: string}
-        cursor: {type: string, description: 'Up to which events were delivered.'}
-        failures: {type: integer, minimum: 0, description: 'Since the last delivery.'}
+        cursor: {type: string, description: The cursor up to which events have been delivered.}
+        failures: {type: integer, minimum: 0, description: The number of failures since the last successful delivery.}
         lastError: {type: string}
         nextTry: {type: string, format: date-time}
         failingSince: {type: string, format: date-time, description: 'The time of the first of these failures.'}
         disabledAt: {type: string, format: date-time, description: 'When the node stopped sending events to the webhook. It is absent while the webhook is enabled.'}
     Role:
       type: string
-      description: 'Owners decide on the organisation and its members, and move issuers into and out of it. Owners and admins make its issuers, and manage their keys, API keys and domains. Members see the organisation, and look up and assert for its issuers'
+      description: >-
+        Owners manage the organisation and its members, and move issuers into and out of it. Owners
+        and admins create its issuers, and manage their keys, API keys and domains. Members can see
+        the organisation, and can make look-ups and assertions for its issuers
       enum: [owner, admin, member]
     OrgId: {type: string, pattern: '^org_[a-f0-9]{32}$'}
     AccountId: {type: string, pattern: '^acc_[a-f0-9]{32}$', description: A person's account}
@@ -6181,7 +6492,7 @@ components:
       additionalProperties: false
       properties:
         organisations: {type: array, items: {$ref: '#/components/schemas/Organisation'}}
-        invitations: {type: array, description: Those that wait for an answer., items: {$ref: '#/components/schemas/Organisation'}}
+        invitations: {type: array, description: The invitations that are waiting for your answer., items: {$ref: '#/components/schemas/Organisation'}}
     OrganisationDetails:
       type: object
       required: [id, name, created, role, members, invitations, issuers]
@@ -6197,7 +6508,7 @@ components:
             type: object
             required: [account, email, role, since, you]
             additionalProperties: false
-            properties: {account: {$ref: '#/components/schemas/AccountId'}, email: {type: string}, role: {$ref: '#/components/schemas/Role'}, since: {type: string, format: date-time}, you: {type: boolean, description: Whether this is who asks}}
+            properties: {account: {$ref: '#/components/schemas/AccountId'}, email: {type: string}, role: {$ref: '#/components/schemas/Role'}, since: {type: string, format: date-time}, you: {type: boolean, description: Whether this member is the person who made the request}}
         invitations:
           type: array
           items:
@@ -6215,14 +6526,14 @@ components:
         name: {type: string}
         status: {$ref: '#/components/schemas/Badge'}
         organisation: {$ref: '#/components/schemas/OrgId'}
-        apiKey: {type: string, description: 'Keep it: it is not shown again. Its scopes are lookup, write and manage'}
+        apiKey: {type: string, description: 'Save this key, because it will not be shown again. Its scopes are lookup, write and manage'}
     Ceremony:
       type: object
       required: [ceremony, options]
       additionalProperties: false
       properties:
-        ceremony: {type: string, description: Send it back with what the browser returns.}
-        options: {type: object, description: 'For `navigator.credentials`, with binary values in base64url.'}
+        ceremony: {type: string, description: Send this value back with the credential that the browser returns.}
+        options: {type: object, description: 'The options for `navigator.credentials`, with binary values in base64url.'}
     Error:
       type: object
       required: [error, hint]
@@ -6231,7 +6542,7 @@ components:
         error: {type: string, minLength: 1, description: What is wrong}
         hint: {type: string, minLength: 1, description: What to do about it}
         code: {$ref: '#/components/schemas/Code'}
-        confirm: {type: boolean, description: 'Set if the same request succeeds once the person has confirmed the session: with a passkey, or by POST /auth/confirm'}
+        confirm: {type: boolean, description: Set if the same request will succeed once the person has confirmed the session with a passkey or through POST /auth/confirm}
     Erased:
       type: object
       required: [error, hint, reason, erasedAt]
@@ -6248,10 +6559,10 @@ components:
       additionalProperties: false
       properties:
         id: {type: string, description: The assertion or the issuer that the decision is about}
-        what: {type: string, enum: [text, record], description: 'Only the free text, or the whole record'}
+        what: {type: string, enum: [text, record], description: Whether only the free text or the whole record is withheld}
         by: {$ref: '#/components/schemas/Domain'}
         at: {type: string, format: date-time}
-        reason: {type: string, description: 'Why, in the operator''s words'}
+        reason: {type: string, description: 'The reason, in the operator''s words'}
         legal: {type: boolean, description: The operator acts on a legal demand}
     Code:
       type: string
@@ -6259,7 +6570,7 @@ components:
       enum: [INVALID_SCHEMA, CANONICALIZATION_ERROR, KEY_NOT_FOUND, INVALID_SIGNATURE, KEY_EXPIRED, CLAIM_EXPIRED, DOMAIN_MISMATCH]
     ClaimId:
       type: string
-      description: "`claim_` and the sigHash."
+      description: '`claim_` followed by the sigHash.'
       pattern: '^claim_[a-f0-9]{64}$'
     Hash:
       type: string
@@ -6271,7 +6582,7 @@ components:
       pattern: '^[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?(\.[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?)+$'
     Claim:
       type: object
-      description: A signed claim. The signature is Ed25519 over the claim's canonical form without `sig`.
+      description: A signed claim. Its Ed25519 signature covers the claim's canonical form without `sig`.
       required: [mir, type, domain, subject, timestamp, keyFingerprint, sig]
       additionalProperties: false
       properties:
@@ -6282,11 +6593,13 @@ components:
         timestamp: {type: string, format: date-time}
         metadata: {type: object, description: At most 4096 bytes in canonical form}
         keyFingerprint: {$ref: '#/components/schemas/Hash'}
-        sig: {type: string, pattern: '^[A-Za-z0-9_-]{86}$', description: 'base64url, 64 bytes'}
+        sig: {type: string, pattern: '^[A-Za-z0-9_-]{86}$', description: The 64-byte signature in base64url}
     Form:
       type: string
       enum: [text, sdk]
-      description: Which canonical form was signed, that of the protocol's text or that of its reference SDK.
+      description: >-
+        Which canonical form was signed: the form in the protocol's text, or the form that its
+        reference SDK produces.
     Flags:
       type: array
       items: {type: string}
@@ -6297,7 +6610,7 @@ components:
       description: Where the key was found.
     Verified:
       type: object
-      description: How this node verified the claim when it took it.
+      description: How this node verified the claim when it accepted it.
       required: [by, channels, dnssec, form, flags]
       additionalProperties: false
       properties:
@@ -6305,9 +6618,10 @@ components:
           type: string
           enum: [discovery, quorum]
           description: |
-            `discovery`: the node found the key at the claim's domain. `quorum`: the domain no longer publishes the key, and several nodes (`observers`) had
-            logged that it still did when the claim was logged.
-        observers: {type: array, maxItems: 8, items: {$ref: '#/components/schemas/Domain'}, description: 'With `quorum`: the nodes that had logged the key'}
+            `discovery`: the node found the key at the claim's domain. `quorum`: the domain no
+            longer publishes the key, and several nodes (`observers`) had logged that it still did
+            when the claim was logged.
+        observers: {type: array, maxItems: 8, items: {$ref: '#/components/schemas/Domain'}, description: 'With `quorum`, the nodes that had logged the key'}
         channels: {$ref: '#/components/schemas/Channels'}
         dnssec: {type: boolean, description: The node's resolver said that it had validated the DNS answer}
         form: {$ref: '#/components/schemas/Form'}
@@ -6320,33 +6634,36 @@ components:
         claimId: {$ref: '#/components/schemas/ClaimId'}
         sigHash: {$ref: '#/components/schemas/Hash'}
         ingestedAt: {type: string, format: date-time, description: When this node first stored the claim}
-        duplicate: {type: boolean, description: The node had the claim already}
+        duplicate: {type: boolean, description: The node already had the claim}
         ignored: {type: array, items: {type: string}, description: 'The members of the event that had no effect (`POST /v1/events` only)'}
-        private: {type: boolean, description: 'The event is private: the log has only a commitment to it'}
+        private: {type: boolean, description: 'The event is private, so the log holds only a commitment to it'}
         salt: {$ref: '#/components/schemas/Salt'}
         claim: {$ref: '#/components/schemas/Claim'}
         verified: {$ref: '#/components/schemas/Verified'}
         key: {$ref: '#/components/schemas/ClaimKey'}
         origin: {$ref: '#/components/schemas/Origin'}
-        index: {type: integer, minimum: 0, description: The claim's index in that log}
+        index: {type: integer, minimum: 0, description: The claim's index in the log}
         receipt: {$ref: '#/components/schemas/Receipt'}
     ClaimKey:
       type: object
-      description: What the node knows now about the key that signed a claim. The answer to a submission has it only for a duplicate.
+      description: >-
+        What the node knows now about the key that signed a claim. The answer to a submission
+        includes this only for a duplicate.
       required: [status]
       additionalProperties: false
       properties:
         status: {type: string, enum: [published, withdrawn, revoked]}
         since: {type: string, format: date-time, description: 'When the key was first found to be gone, or when its revocation was first logged'}
-        compromisedSince: {type: string, format: date-time, description: The domain has declared that somebody else has had the key since then}
+        compromisedSince: {type: string, format: date-time, description: The domain has declared that somebody else has had the key since this time}
         firstSeenAt: {type: string, format: date-time, description: When an observer first saw the domain publish the key}
-        continuesSince: {type: string, format: date-time, description: Earlier keys of the domain have signed this one. The first of them was first seen at this time}
-        loggedAfterEnd: {type: boolean, description: 'The claim was first logged after the key had been withdrawn, revoked or compromised. No history counts it'}
-        predatesKey: {type: boolean, description: "The claim's timestamp lies before the key, and any key that it continues, was first seen"}
+        continuesSince: {type: string, format: date-time, description: 'Earlier keys of the domain have signed this key, and this is when the first of them was first seen'}
+        loggedAfterEnd: {type: boolean, description: 'The claim was first logged after the key had been withdrawn, revoked or compromised. It does not count in any history'}
+        predatesKey: {type: boolean, description: 'The claim''s timestamp is earlier than the first sighting of the key, and of any key that it continues'}
     Salt:
       type: string
       description: |
-        32 random bytes in hex. The entry in a private event's receipt has, as its `record`, the SHA-256 of `mir private claim`, a line feed, these bytes and the claim's record hash.
+        32 random bytes in hex. In a private event's receipt, the entry's `record` is the SHA-256 of
+        `mir private claim`, a line feed, these bytes and the claim's record hash.
       pattern: '^[a-f0-9]{64}$'
     PrivateEvent:
       type: object
@@ -6367,11 +6684,11 @@ components:
         claimId: {$ref: '#/components/schemas/ClaimId'}
         sigHash: {$ref: '#/components/schemas/Hash'}
         ingestedAt: {type: string, format: date-time, description: When this node first stored the claim}
-        ageAtIngestSeconds: {type: integer, description: "ingestedAt less the claim's own timestamp; negative when the issuer's clock runs ahead"}
+        ageAtIngestSeconds: {type: integer, description: ingestedAt minus the claim's own timestamp. It is negative if the issuer's clock runs ahead}
         verified: {$ref: '#/components/schemas/Verified'}
-        loggedAt: {type: string, format: date-time, description: 'When the claim was first logged anywhere: the earliest time of `places`, unless a log is known to have backdated its entry'}
+        loggedAt: {type: string, format: date-time, description: 'When the claim was first logged anywhere. This is the earliest time in `places`, unless a log is known to have backdated its entry'}
         key: {$ref: '#/components/schemas/ClaimKey'}
-        places: {type: array, items: {$ref: '#/components/schemas/Place'}, description: 'The logs that have the claim: one for each node that a client submitted it to'}
+        places: {type: array, items: {$ref: '#/components/schemas/Place'}, description: 'The logs that contain the claim, one for each node to which a client submitted it'}
         fresh: {$ref: '#/components/schemas/Fresh'}
         fetched: {$ref: '#/components/schemas/Fetched'}
         claim: {$ref: '#/components/schemas/Claim'}
@@ -6388,13 +6705,17 @@ components:
         fetched: {$ref: '#/components/schemas/Fetched'}
     Origin:
       type: string
-      description: A log's name, `{domain}/mir`, with `-staging` or `-dev` outside production, and `/2` and so on after the node had to start a new log.
+      description: >-
+        A log's name, in the form `{domain}/mir`. Outside production, `-staging` or `-dev` is added.
+        If the node has had to start a new log, `/2` is added, and so on.
       minLength: 8
       maxLength: 300
     Receipt:
       type: string
       description: |
-        Proof that the record is in the log (C2SP tlog-proof, text): the entry, its index, the inclusion proof, the signed checkpoint. `mir receipt verify` checks it offline.
+        Proof that the record is in the log, as C2SP tlog-proof text. It contains the entry, its
+        index, the inclusion proof and the signed checkpoint. `mir receipt verify` checks it
+        offline.
       pattern: '^c2sp\.org/tlog-proof@v1\n'
       maxLength: 32768
     Place:
@@ -6404,27 +6725,29 @@ components:
       properties:
         log: {$ref: '#/components/schemas/Origin'}
         index: {type: integer, minimum: 0}
-        ingestedAt: {type: string, format: date-time, description: When that log's node took the record}
+        ingestedAt: {type: string, format: date-time, description: When that log's node accepted the record}
     Fetched:
       type: object
-      description: A partial node got this answer from a peer. It has verified every claim itself, but relies on the peer for a list being complete.
+      description: >-
+        A partial node got this answer from a peer. It has verified every claim itself, but relies
+        on the peer for the completeness of a list.
       required: [from, omitted]
       additionalProperties: false
       properties:
         from: {$ref: '#/components/schemas/Domain'}
-        omitted: {type: integer, minimum: 0, description: 'Claims that the peer returned and this node could not accept'}
+        omitted: {type: integer, minimum: 0, description: The number of claims that the peer returned but this node could not accept}
     Fresh:
       type: object
       description: The outcome of asking the domain's home node.
       required: [node, reached, detail]
       additionalProperties: false
       properties:
-        node: {type: string, description: 'The node that was asked; "" where none is known'}
-        reached: {type: boolean, description: 'It answered, and what it had is in this answer'}
+        node: {type: string, description: 'The node that was asked, or "" if no home node is known'}
+        reached: {type: boolean, description: 'The home node answered, and this answer includes what it had'}
         detail: {type: string, minLength: 1}
     Entry:
       type: object
-      description: An entry of a log. It has the hash of the record, by which the record can be fetched.
+      description: An entry in a log. It contains the record's hash, which you can use to fetch the record.
       required: [ingestedAt, kind, record]
       additionalProperties: false
       properties:
@@ -6433,7 +6756,9 @@ components:
         record: {$ref: '#/components/schemas/Hash'}
     Kind:
       type: string
-      description: '`claim`, `key-observation`, `erasure`, `node`, `assertion`, `revocation`, `issuer`, `assertion-metadata`; skip unknown kinds, since others may be added'
+      description: >-
+        `claim`, `key-observation`, `erasure`, `node`, `assertion`, `revocation`, `issuer` or
+        `assertion-metadata`. Skip kinds that you do not know, because more may be added
       pattern: '^[a-z][a-z-]{0,31}$'
     Heads:
       type: object
@@ -6449,10 +6774,10 @@ components:
             additionalProperties: false
             properties:
               origin: {$ref: '#/components/schemas/Origin'}
-              size: {type: integer, minimum: 0, description: "The checkpoint's"}
+              size: {type: integer, minimum: 0, description: The size of the log at the checkpoint}
               root: {$ref: '#/components/schemas/Hash'}
               checkpoint: {type: string, maxLength: 16384, description: The signed note}
-              frozen: {type: boolean, description: 'The node accepts no more entries from this log or, if it is its own log, writes no more'}
+              frozen: {type: boolean, description: 'The node accepts no more entries from this log. If the log is the node''s own, it writes no more entries'}
         next: {type: string}
     Proof:
       type: object
@@ -6475,7 +6800,7 @@ components:
       items: {type: string, maxLength: 512}
     IndexProof:
       type: object
-      description: With `prove=true`, what each log has about the file, its assertions and their issuers.
+      description: With `prove=true`, proves what each log contains about the file, its assertions and their issuers.
       required: [logs, records]
       additionalProperties: false
       properties:
@@ -6494,18 +6819,22 @@ components:
               unproved: {type: string, enum: [no-head, catching-up, fault, not-held, too-large]}
         records:
           type: array
-          description: The record of each item, but of an issuer's records in a log only the last. `missing` admits that the node does not show it.
+          description: >-
+            The record of each item. If a log has several records of an issuer, only the last is
+            included. `missing` means that the node does not show the record.
           items: {$ref: '#/components/schemas/FetchedRecord'}
     IndexKey:
       type: object
-      description: Proves what a log has under a name. Without `items` it proves that the log has nothing.
+      description: >-
+        Proves what a log contains under a name. Without `items`, it proves that the log contains
+        nothing under that name.
       required: [space, name]
       additionalProperties: false
       properties:
         space: {type: string, enum: [artifact, assertion, issuer]}
         name: {type: string, description: 'A SHA-256 in hex, the ID of an assertion or the ID of an issuer'}
-        path: {type: string, description: 'In base64, the steps from the leaf to the root: a bit (1 byte) and a hash (32) each'}
-        other: {type: string, description: 'In base64, the key and the value of the leaf at which the search for an absent key ends'}
+        path: {type: string, description: 'The steps from the leaf to the root, in base64. Each step is a bit (1 byte) and a hash (32 bytes)'}
+        other: {type: string, description: 'The key and value of the leaf at which the search for an absent key ends, in base64'}
         items:
           type: array
           maxItems: 256
@@ -6566,7 +6895,9 @@ components:
           type: array
           items:
             type: object
-            description: A fault has the `head` with the wrong root, or the `receipt` of an `index-root` entry with it.
+            description: >-
+              A fault has either the `head` with the wrong root, or the `receipt` of an `index-root`
+              entry with the wrong root.
             required: [origin, root, foundAt, foundBy]
             additionalProperties: false
             properties:
@@ -6590,8 +6921,8 @@ components:
             properties:
               origin: {$ref: '#/components/schemas/Origin'}
               foundAt: {type: string, format: date-time}
-              foundBy: {type: string, description: 'The node that found it'}
-              proof: {type: object, description: 'The two signed checkpoints, and a consistency proof where their sizes differ; `mir log forks` checks it'}
+              foundBy: {type: string, description: The node that found the fork}
+              proof: {type: object, description: 'The two signed checkpoints, with a consistency proof if their sizes differ. `mir log forks` checks it'}
     Fetch:
       type: object
       required: [records]
@@ -6599,7 +6930,7 @@ components:
       properties:
         records: {type: array, minItems: 1, maxItems: 1000, items: {$ref: '#/components/schemas/Hash'}}
     FetchedRecord:
-      description: Exactly one of `body`, `erased` and `missing`.
+      description: Contains exactly one of `body`, `erased` and `missing`.
       type: object
       required: [record]
       additionalProperties: false
@@ -6615,13 +6946,13 @@ components:
             reason: {type: string}
             at: {type: string, format: date-time}
         missing: {type: boolean, const: true}
-        withheld: {allOf: [{$ref: '#/components/schemas/Withheld'}], description: 'Set together with `missing`: ask another node'}
+        withheld: {allOf: [{$ref: '#/components/schemas/Withheld'}], description: Set together with `missing` if this node withholds the record. Ask another node}
     Hints:
       type: object
       required: [from, hints]
       additionalProperties: false
       properties:
-        from: {type: string, maxLength: 253, description: 'The domain of the sending node; "" for none'}
+        from: {type: string, maxLength: 253, description: 'The domain of the sending node, or "" if it has none'}
         hints:
           type: array
           maxItems: 64
@@ -6638,7 +6969,7 @@ components:
       required: [descriptors]
       additionalProperties: false
       properties:
-        descriptors: {type: array, items: {type: string, maxLength: 8192, description: 'A signed node descriptor, as its node signed it'}}
+        descriptors: {type: array, items: {type: string, maxLength: 8192, description: 'A node descriptor, exactly as its node signed it'}}
     Descriptor:
       type: object
       required: [mirNode, domain, network, url, origin, logKey, sequence, issuedAt, expires, keyFingerprint, sig]
@@ -6647,11 +6978,11 @@ components:
         mirNode: {type: integer, const: 1}
         domain: {$ref: '#/components/schemas/Domain'}
         network: {type: string, enum: [production, staging, development]}
-        url: {type: string, description: Where the node's API is}
-        gossip: {type: string, description: 'Where it receives hints by UDP; absent if it does not'}
+        url: {type: string, description: The URL of the node's API}
+        gossip: {type: string, description: The address at which the node receives hints over UDP. Absent if it does not receive them}
         origin: {$ref: '#/components/schemas/Origin'}
-        logKey: {type: string, pattern: '^[A-Za-z0-9_-]{43}$', description: 'The Ed25519 public key that signs its log, base64url'}
-        sequence: {type: integer, minimum: 0, description: Grows with each new descriptor}
+        logKey: {type: string, pattern: '^[A-Za-z0-9_-]{43}$', description: 'The Ed25519 public key that signs the node''s log, in base64url'}
+        sequence: {type: integer, minimum: 0, description: A number that increases with each new descriptor}
         issuedAt: {type: string, format: date-time}
         expires: {type: string, format: date-time}
         keyFingerprint: {$ref: '#/components/schemas/Hash'}
@@ -6665,16 +6996,16 @@ components:
         state: {type: string, enum: [current, stale, partial]}
         logs: {type: integer, minimum: 0, description: How many logs the answer draws on}
         currentAsOf: {type: string, format: date-time, description: 'The time up to which the node has every entry of the logs that count, apart from missing logs'}
-        stale: {type: integer, minimum: 1, description: How many logs that count are stale}
-        missing: {type: integer, minimum: 1, description: How many logs that count are missing}
+        stale: {type: integer, minimum: 1, description: How many of the logs that count are stale}
+        missing: {type: integer, minimum: 1, description: How many of the logs that count are missing}
         setAside: {type: integer, minimum: 1, description: How many other logs are stale or missing}
-        staleHomes: {type: array, maxItems: 100, items: {type: string}, description: The homes of issuers in this answer whose logs are set aside}
+        staleHomes: {type: array, maxItems: 100, items: {type: string}, description: 'The home nodes of issuers in this answer, if their logs have been set aside'}
     CoverageDetails:
       type: object
       required: [time, staleAfterSeconds, coverage, logs]
       additionalProperties: false
       properties:
-        time: {type: string, format: date-time, description: By the node's clock}
+        time: {type: string, format: date-time, description: The current time by the node's clock}
         staleAfterSeconds: {type: number, minimum: 0}
         coverage: {$ref: '#/components/schemas/Coverage'}
         logs:
@@ -6688,11 +7019,11 @@ components:
               domain: {type: string, description: "The domain of the log's node, or the address of a named peer that was never found"}
               source: {type: string, enum: [own, named, open, relayed, none]}
               state: {type: string, enum: [current, stale, missing, ended]}
-              counts: {type: boolean, description: Whether the log decides the state of answers}
-              size: {type: integer, minimum: 0, description: The entries that the node has processed}
-              currentAsOf: {type: string, format: date-time, description: The latest time at which the log is known to have had no more entries}
+              counts: {type: boolean, description: Whether the log affects the coverage state of answers}
+              size: {type: integer, minimum: 0, description: The number of entries that the node has processed}
+              currentAsOf: {type: string, format: date-time, description: The latest time at which the log is known to have had no further entries}
               namedAt: {type: string, format: date-time, description: When a chain of named peers was last known to lead to the log}
-              waiting: {type: integer, minimum: 1, description: Records that are quarantined or whose body is missing}
+              waiting: {type: integer, minimum: 1, description: The number of records that are quarantined or whose body is missing}
     Peers:
       type: object
       required: [domain, origin, network, peers]
@@ -6707,31 +7038,31 @@ components:
       type: object
       required: [admitted, state, bytesIn, bytesOut, mirroredSize, headSize, lagEntries, lagSeconds, settledSize, quarantined, missing, cosignedUpTo]
       properties:
-        domain: {type: string, description: Absent for an address that has not answered yet}
-        address: {type: string, description: 'The URL by which the operator named it, until its domain is known'}
+        domain: {type: string, description: The peer's domain. Absent for an address that has not answered yet}
+        address: {type: string, description: The URL by which the operator named the peer. Present until its domain is known}
         origin: {$ref: '#/components/schemas/Origin'}
         url: {type: string}
-        admitted: {type: boolean, description: Its log is mirrored here}
-        state: {type: string, description: 'The state of the peer, in words'}
-        lastContact: {type: string, format: date-time, description: When it last answered}
-        nextTry: {type: string, format: date-time, description: 'When it is asked again after failures'}
-        lastError: {type: string, description: In words}
-        failures: {type: integer, minimum: 1, description: Since it last answered}
+        admitted: {type: boolean, description: This node mirrors the peer's log}
+        state: {type: string, description: A human-readable description of the peer's state}
+        lastContact: {type: string, format: date-time, description: When the peer last answered}
+        nextTry: {type: string, format: date-time, description: When the node will try the peer again after failures}
+        lastError: {type: string, description: A human-readable description of the last error}
+        failures: {type: integer, minimum: 1, description: The number of failures since the peer last answered}
         bytesIn: {type: integer, minimum: 0}
         bytesOut: {type: integer, minimum: 0}
         descriptorExpires: {type: string, format: date-time}
-        software: {type: string, description: 'The software that it reports in the header Mir-Software of `GET /log/heads`.'}
+        software: {type: string, description: The software that the peer reports in the header Mir-Software of `GET /log/heads`.}
         descriptorSequence: {type: integer, minimum: 1}
-        hints: {type: string, description: 'What the hint channel reports of it, in words. It has no effect'}
-        mirroredSize: {type: integer, minimum: 0, description: Entries of its log that are held here}
-        headSize: {type: integer, minimum: 0, description: The size of the newest checkpoint that is known}
+        hints: {type: string, description: A human-readable report on the peer from the hint channel. It is for information only}
+        mirroredSize: {type: integer, minimum: 0, description: The number of entries of the peer's log that this node holds}
+        headSize: {type: integer, minimum: 0, description: The size of the newest known checkpoint}
         lagEntries: {type: integer, minimum: 0}
         lagSeconds: {type: number, minimum: 0, description: The time since the mirror was last known to be complete}
-        settledSize: {type: integer, minimum: 0, description: 'Entries whose records were fetched and verified, or given up'}
-        quarantined: {type: integer, minimum: 0, description: Records whose key cannot be found now; they are not served}
-        missing: {type: integer, minimum: 0, description: Records that no node has sent so far}
-        frozen: {type: string, description: 'Why its log is frozen; absent if it is not'}
-        missingLogs: {type: integer, minimum: 1, description: How many logs the peer lists or wrote that this node wants and does not hold}
+        settledSize: {type: integer, minimum: 0, description: 'The number of entries whose records the node has fetched and verified, or has given up on'}
+        quarantined: {type: integer, minimum: 0, description: The number of records whose key cannot currently be found. They are not served}
+        missing: {type: integer, minimum: 0, description: The number of records that no node has sent yet}
+        frozen: {type: string, description: Why the peer's log is frozen. Absent if it is not frozen}
+        missingLogs: {type: integer, minimum: 1, description: 'The number of logs that this node wants but does not hold, among those that the peer lists or wrote'}
         cosignedUpTo: {type: integer, minimum: 0, description: The size of this node's log that the peer has cosigned}
         cosignedAt: {type: string, format: date-time}
     Event:
@@ -6740,8 +7071,8 @@ components:
       additionalProperties: false
       properties:
         userExternalId: {type: string, minLength: 1, maxLength: 512, description: 'Your own ID for the user, always written the same way'}
-        eventType: {type: string, minLength: 1, maxLength: 512, description: 'As in `transaction.completed`, or one of your own: `shop.example:review.submitted`'}
-        occurredAt: {type: string, format: date-time, description: 'When it happened (RFC 3339, with zone). It is signed'}
+        eventType: {type: string, minLength: 1, maxLength: 512, description: 'A core type such as `transaction.completed`, or one of your own, such as `shop.example:review.submitted`'}
+        occurredAt: {type: string, format: date-time, description: 'When the event happened (RFC 3339, with a time zone). This time is signed'}
     EventKeys:
       type: object
       required: [issuerId, domain, keys, next]
@@ -6749,8 +7080,8 @@ components:
       properties:
         issuerId: {type: string}
         domain: {type: string}
-        keys: {type: array, maxItems: 2, items: {$ref: '#/components/schemas/EventKey'}, description: Oldest first; two while one is being replaced}
-        visibility: {type: string, enum: [private, public], description: Of future events}
+        keys: {type: array, maxItems: 2, items: {$ref: '#/components/schemas/EventKey'}, description: 'The keys, oldest first. There are two while a key is being replaced'}
+        visibility: {type: string, enum: [private, public], description: The visibility of future events}
         warning: {type: string, description: Present while events are public only because you have not chosen}
         next: {type: string, description: What to do next}
     EventKey:
@@ -6759,12 +7090,12 @@ components:
       additionalProperties: false
       properties:
         fingerprint: {$ref: '#/components/schemas/Hash'}
-        state: {type: string, enum: [published, missing, unknown], description: Whether the domain publishes the key; unknown if it does not answer}
-        publishedSince: {type: string, format: date-time, description: Since when this node has seen it}
+        state: {type: string, enum: [published, missing, unknown], description: Whether the domain publishes the key. The state is unknown if the domain does not answer}
+        publishedSince: {type: string, format: date-time, description: Since when this node has seen the key published}
         createdAt: {type: string, format: date-time}
         name: {type: string, description: The name of the TXT record}
-        value: {type: string, description: Its value}
-        record: {type: string, description: The same in the form of a zone file}
+        value: {type: string, description: The value of the TXT record}
+        record: {type: string, description: The TXT record as a line of a zone file}
     WithdrawnEvents:
       type: object
       required: [issuerId, withdrawn]
@@ -6784,7 +7115,7 @@ components:
       required: [secret]
       additionalProperties: false
       properties:
-        secret: {type: string, description: 'From 16 bytes to 1,024, as the file that `mir subject --secret-file` reads'}
+        secret: {type: string, description: 'Between 16 and 1,024 bytes, in the same form as the file that `mir subject --secret-file` reads'}
     ImportedSecret:
       type: object
       required: [domain, imported]
@@ -6810,15 +7141,15 @@ components:
       required: [index, status]
       additionalProperties: false
       properties:
-        index: {type: integer, minimum: 0, maximum: 999, description: 'The index of the claim in the request, from 0'}
+        index: {type: integer, minimum: 0, maximum: 999, description: 'The index of the claim in the request, counting from 0'}
         origin: {$ref: '#/components/schemas/Origin'}
-        logIndex: {type: integer, minimum: 0, description: The claim's index in that log}
-        private: {type: boolean, description: 'The event is private: the log has only a commitment to it'}
+        logIndex: {type: integer, minimum: 0, description: The claim's index in the log}
+        private: {type: boolean, description: 'The event is private, so the log holds only a commitment to it'}
         salt: {$ref: '#/components/schemas/Salt'}
         claim: {$ref: '#/components/schemas/Claim'}
         key: {$ref: '#/components/schemas/ClaimKey'}
         receipt: {$ref: '#/components/schemas/Receipt'}
-        status: {type: integer, enum: [200, 201, 400, 403, 410, 429, 500, 503], description: The status that the claim would have had alone}
+        status: {type: integer, enum: [200, 201, 400, 403, 410, 429, 500, 503], description: The status that the claim would have received if submitted alone}
         claimId: {$ref: '#/components/schemas/ClaimId'}
         sigHash: {$ref: '#/components/schemas/Hash'}
         ingestedAt: {type: string, format: date-time}
@@ -6851,14 +7182,14 @@ components:
             fingerprint: {$ref: '#/components/schemas/Hash'}
             channels: {$ref: '#/components/schemas/Channels'}
             fetchedAt: {type: string, format: date-time}
-            cached: {type: boolean, description: From the node's cache}
+            cached: {type: boolean, description: The key came from the node's cache}
             dnssec: {type: boolean}
         kind: {type: string, description: 'What was verified, if it is not a claim: `assertion`, `revocation`, `receipt`, `key-observation`, `erasure`, `node`, `issuer` or `assertion-metadata`'}
         assertionId: {$ref: '#/components/schemas/AssertionId'}
         issuer: {$ref: '#/components/schemas/IssuerStanding'}
         keyFingerprint: {$ref: '#/components/schemas/Hash'}
-        checked: {type: array, items: {type: string}, description: 'Of what an issuer signed: what was checked, in words'}
-        warning: {type: string, description: 'Of what an issuer signed, with the flag `key_compromised`: the signature is valid, and the issuer reports that others may have had the key by then'}
+        checked: {type: array, items: {type: string}, description: 'For a document that an issuer signed, a human-readable account of what was checked'}
+        warning: {type: string, description: 'For a document that an issuer signed, this accompanies the flag `key_compromised`. The signature is valid, but the issuer reports that others may have had the key by then'}
         record: {$ref: '#/components/schemas/Hash'}
         receipt:
           type: object
@@ -6868,10 +7199,10 @@ components:
           properties:
             origin: {$ref: '#/components/schemas/Origin'}
             index: {type: integer, minimum: 0}
-            size: {type: integer, minimum: 1, description: "The checkpoint's"}
+            size: {type: integer, minimum: 1, description: The size of the log at the checkpoint}
             root: {$ref: '#/components/schemas/Hash'}
             entry: {$ref: '#/components/schemas/Entry'}
-            checked: {type: array, items: {type: string}, description: 'What was checked, in words'}
+            checked: {type: array, items: {type: string}, description: A human-readable account of what was checked}
         form: {$ref: '#/components/schemas/Form'}
         flags: {$ref: '#/components/schemas/Flags'}
     Key:
@@ -6879,7 +7210,7 @@ components:
       required: [pub, fingerprint, alg, expires]
       additionalProperties: false
       properties:
-        pub: {type: string, pattern: '^[A-Za-z0-9_-]{43}$', description: 'The Ed25519 public key, base64url'}
+        pub: {type: string, pattern: '^[A-Za-z0-9_-]{43}$', description: 'The Ed25519 public key, in base64url'}
         fingerprint: {$ref: '#/components/schemas/Hash'}
         alg: {type: string, const: Ed25519}
         created: {type: string, format: date-time}
@@ -6905,9 +7236,9 @@ components:
       required: [status, where, detail, keys, ttlSeconds, dnssec]
       additionalProperties: false
       properties:
-        status: {type: string, enum: [ok, absent, unreachable, refused, invalid], description: 'Only `unreachable` is temporary; all others are the domain''s answer'}
+        status: {type: string, enum: [ok, absent, unreachable, refused, invalid], description: Only `unreachable` is temporary. Every other status reflects the domain's own answer}
         where: {type: string, description: 'The URL, or the name of the TXT record'}
-        detail: {type: string, description: Details}
+        detail: {type: string, description: More details about the status}
         keys: {type: array, items: {$ref: '#/components/schemas/Key'}}
         problems: {type: array, items: {type: string}, description: 'Records and entries that are ignored, and why'}
         ttlSeconds: {type: integer, minimum: 0}
@@ -6934,12 +7265,12 @@ components:
               channel: {type: string, enum: [well-known, dns], description: Absent if the finding is about the domain as a whole}
               level: {type: string, enum: [pass, warn, fail]}
               message: {type: string}
-              fix: {type: string, description: The exact record or document to set}
+              fix: {type: string, description: The exact record or document to publish}
         fetchedAt: {type: string, format: date-time}
-        expiresAt: {type: string, format: date-time, description: When the node looks again}
+        expiresAt: {type: string, format: date-time, description: When the node will look up the keys again}
         history: {type: array, maxItems: 100, items: {$ref: '#/components/schemas/KeyObservation'}, description: 'What nodes have logged about keys of this domain, newest first'}
-        historyNext: {type: string, description: 'There is more: ask again with `history` set to this'}
-        keyFacts: {type: array, maxItems: 256, items: {$ref: '#/components/schemas/KeyFacts'}, description: 'The keys that the domain publishes, and then those that declarations name'}
+        historyNext: {type: string, description: 'Present if there is more history. To get it, send the request again with `history` set to this value'}
+        keyFacts: {type: array, maxItems: 256, items: {$ref: '#/components/schemas/KeyFacts'}, description: 'The keys that the domain publishes, followed by the keys that declarations name'}
     KeyFacts:
       type: object
       description: What this node knows about the life of one key of a domain.
@@ -6953,7 +7284,9 @@ components:
         linkedSince: {type: string, format: date-time, description: 'The earliest `firstSeen` of the keys that this one continues, directly or not'}
         compromises:
           type: array
-          description: Notices that somebody else may have had the key. They remove no claim. Unless a notice is linked and its signer is not revoked, it is only a label.
+          description: >-
+            Notices that somebody else may have had the key. They do not remove any claims. A notice
+            is only a label unless it is linked and its signer has not been revoked.
           items:
             type: object
             required: [since, loggedAt, signedBy, linked]
@@ -6973,7 +7306,7 @@ components:
         recordHash: {$ref: '#/components/schemas/Hash'}
         body: {type: string, description: The signed record; empty if it is withheld}
         withheld: {$ref: '#/components/schemas/Withheld'}
-        duplicate: {type: boolean, description: The node had logged it before this submission}
+        duplicate: {type: boolean, description: The node had already logged the declaration before this submission}
         logs: {type: array, items: {$ref: '#/components/schemas/Place'}}
     ErasureProgress:
       type: object
@@ -6981,11 +7314,11 @@ components:
       additionalProperties: false
       properties:
         node: {type: string, description: The node's domain}
-        state: {type: string, description: '`unknown`, `waiting`, `applied` or `cancelled`. A peer can also be `unreachable`, `unsupported` (its version cannot apply requests) or `notice` (the same, but it has erased the first listed claim).'}
+        state: {type: string, description: '`unknown`, `waiting`, `applied` or `cancelled`. A peer can also be `unreachable`, `unsupported` (its version cannot apply requests) or `notice` (its version cannot apply requests, but it has erased the first listed claim).'}
         dueAt: {type: string, format: date-time, description: When the node's delay ends}
         appliedAt: {type: string, format: date-time}
-        erased: {type: integer, minimum: 0, description: The claims that the node held and erased}
-        kept: {type: integer, minimum: 0, description: The claims that the request names but that its key may not erase}
+        erased: {type: integer, minimum: 0, description: The number of claims that the node held and erased}
+        kept: {type: integer, minimum: 0, description: The number of claims that the request names but that its key may not erase}
     ErasureStatus:
       type: object
       required: [erasureId, state, erased, kept]
@@ -6994,14 +7327,14 @@ components:
         erasureId: {type: string}
         domain: {type: string, description: The domain that signed the request}
         node: {type: string, description: The node's domain}
-        state: {type: string, description: '`unknown`, `waiting`, `applied` or `cancelled`. A peer can also be `unreachable`, `unsupported` (its version cannot apply requests) or `notice` (the same, but it has erased the first listed claim).'}
+        state: {type: string, description: '`unknown`, `waiting`, `applied` or `cancelled`. A peer can also be `unreachable`, `unsupported` (its version cannot apply requests) or `notice` (its version cannot apply requests, but it has erased the first listed claim).'}
         dueAt: {type: string, format: date-time, description: When the node's delay ends}
         appliedAt: {type: string, format: date-time}
-        erased: {type: integer, minimum: 0, description: The claims that the node held and erased}
-        kept: {type: integer, minimum: 0, description: The claims that the request names but that its key may not erase}
+        erased: {type: integer, minimum: 0, description: The number of claims that the node held and erased}
+        kept: {type: integer, minimum: 0, description: The number of claims that the request names but that its key may not erase}
         peers: {type: array, items: {$ref: '#/components/schemas/ErasureProgress'}}
-        morePeers: {type: integer, minimum: 0, description: The peers that were not asked}
-        erasedPrivate: {type: integer, minimum: 0, description: The private events that the order erased. Only the answer to the order has this}
+        morePeers: {type: integer, minimum: 0, description: The number of peers that were not asked}
+        erasedPrivate: {type: integer, minimum: 0, description: The number of private events that the order erased. Only the answer to the order includes this}
         unlogged: {type: boolean, description: 'The order named no public claims, so no request was logged and no node knows the ID'}
     DeclarationPage:
       type: object
@@ -7012,7 +7345,7 @@ components:
         next: {type: string, description: 'The cursor of the next page, if there is one'}
     KeyObservation:
       type: object
-      description: A node's signed statement that it saw a key published, from its log.
+      description: A node's signed statement that it saw a key published, taken from that node's log.
       required: [observer, fingerprint, pub, channels, dnssec, firstSeen, lastSeen, gone, log, index, observation]
       additionalProperties: false
       properties:
@@ -7035,7 +7368,7 @@ components:
       additionalProperties: false
       properties:
         name: {type: string}
-        perSecond: {type: number, minimum: 0, description: '0: no limit'}
+        perSecond: {type: number, minimum: 0, description: The rate per second. 0 means that there is no limit}
         burst: {type: integer, minimum: 0}
         per: {type: string, enum: [client, domain, issuer]}
     Node:
@@ -7056,42 +7389,42 @@ components:
             go: {type: string}
         log:
           type: [object, 'null']
-          description: The node's local log; null for a node without one.
+          description: The node's local log, or null if it has none.
           required: [origin, key, size, state]
           additionalProperties: false
           properties:
             origin: {$ref: '#/components/schemas/Origin'}
-            key: {type: string, description: 'The verifier key of its checkpoints and receipts: name+hash+key (C2SP signed-note)'}
-            size: {type: integer, minimum: 0, description: Entries}
-            state: {type: string, enum: [open, unconfirmed, frozen], description: '`unconfirmed`: it is not accepting entries; GET /readyz says why'}
+            key: {type: string, description: 'The verifier key for the log''s checkpoints and receipts, in the form name+hash+key (C2SP signed-note)'}
+            size: {type: integer, minimum: 0, description: The number of entries}
+            state: {type: string, enum: [open, unconfirmed, frozen], description: '`unconfirmed` means that the log is not accepting entries. GET /readyz says why'}
         federation:
           type: object
           required: [mirrors, peers, witness]
           additionalProperties: false
           properties:
-            mirrors: {type: integer, minimum: 0, description: Logs of other nodes that are held here}
+            mirrors: {type: integer, minimum: 0, description: The number of other nodes' logs that this node holds}
             peers: {type: integer, minimum: 0}
-            witness: {type: [string, 'null'], description: 'The verifier key of the cosignatures that it gives at /witness/add-checkpoint; null if it gives none'}
+            witness: {type: [string, 'null'], description: 'The verifier key for the cosignatures that the node gives at /witness/add-checkpoint, or null if it gives none'}
         policy:
           type: object
           required: [submission, protocolVersions, clockSkewSeconds, coreTypes, issuers]
           additionalProperties: false
           properties:
-            submission: {type: string, description: 'Who can submit claims, in words: the first is `open` or `partners`'}
+            submission: {type: string, description: A human-readable description of who can submit claims. Its first word is `open` or `partners`}
             protocolVersions: {type: array, items: {type: integer}}
             clockSkewSeconds: {type: integer}
             coreTypes: {type: array, items: {type: string}}
             issuers:
               type: object
-              description: What the node asks of the issuers whose home it is.
+              description: What the node requires of the issuers that are registered with it.
               required: [requirePlan, activityAssertions, activityDays, domainRecheckSeconds, tokenLifeSeconds, assertionSkewSeconds]
               additionalProperties: false
               properties:
-                requirePlan: {type: boolean, description: Only issuers with a plan make assertions; others are answered with 402}
-                activityAssertions: {type: integer, minimum: 0, description: This many undisputed assertions verify an issuer}
-                activityDays: {type: integer, minimum: 0, description: '… if the first is this many days old; 0: activity verifies nobody'}
+                requirePlan: {type: boolean, description: Only issuers with a plan can make assertions. Other issuers get status 402}
+                activityAssertions: {type: integer, minimum: 0, description: The number of undisputed assertions that an issuer needs to be verified by its activity}
+                activityDays: {type: integer, minimum: 0, description: How many days old the first of those assertions must be. 0 means that nobody is verified by activity}
                 domainRecheckSeconds: {type: integer, minimum: 0}
-                tokenLifeSeconds: {type: integer, minimum: 0, description: How long the token for a domain can be used}
+                tokenLifeSeconds: {type: integer, minimum: 0, description: How long a domain's verification token remains valid}
                 assertionSkewSeconds: {type: integer, minimum: 0, description: How far a payload's timestamp may be from the node's time}
         limits:
           type: object
@@ -7103,15 +7436,15 @@ components:
             depth: {type: integer}
             batchClaims: {type: integer}
             pageClaims: {type: integer}
-            logEntries: {type: integer, description: Entries in one answer of /log/entries}
-            fetchRecords: {type: integer, description: Records in one request to /records/fetch}
-            payloadBytes: {type: integer, description: What an issuer signs}
-            lookupHashes: {type: integer, description: Files in one request to /assertions/lookup}
-            lookupShown: {type: integer, description: Assertions shown of one file}
-            lookupShownOfHome: {type: integer, description: Those of issuers of one home node}
+            logEntries: {type: integer, description: The maximum number of entries in one answer from /log/entries}
+            fetchRecords: {type: integer, description: The maximum number of records in one request to /records/fetch}
+            payloadBytes: {type: integer, description: The maximum size of a payload that an issuer signs}
+            lookupHashes: {type: integer, description: The maximum number of files in one request to /assertions/lookup}
+            lookupShown: {type: integer, description: The maximum number of assertions shown for one file}
+            lookupShownOfHome: {type: integer, description: The maximum number of those assertions that come from the issuers of one home node}
             pageAssertions: {type: integer}
-            issuerKeys: {type: integer, description: 'Keys of an issuer, revoked ones included'}
-            apiKeys: {type: integer, description: API keys of an issuer}
+            issuerKeys: {type: integer, description: 'The maximum number of signing keys per issuer, including revoked keys'}
+            apiKeys: {type: integer, description: The maximum number of API keys per issuer}
             budgets: {type: array, items: {$ref: '#/components/schemas/Budget'}}
         storage:
           type: object
@@ -7123,15 +7456,17 @@ components:
             readOnly: {type: boolean}
             selection:
               type: object
-              description: Which claims of other nodes' logs a partial node keeps. A node that keeps all claims leaves it out.
+              description: >-
+                Which claims from other nodes' logs a partial node keeps. Absent if the node keeps
+                all claims.
               required: [assertionsOnly, widening]
               additionalProperties: false
               properties:
-                assertionsOnly: {type: boolean, description: 'It keeps none of them'}
-                domains: {type: array, items: {$ref: '#/components/schemas/Domain'}, description: 'Only those of these domains and their subdomains'}
-                days: {type: integer, minimum: 1, description: 'Only those that were logged in the last so many days'}
-                widening: {type: boolean, description: 'It is fetching claims that it left out earlier'}
-                entriesLeft: {type: integer, minimum: 1, description: 'Log entries that it still has to visit for that'}
+                assertionsOnly: {type: boolean, description: The node keeps none of those claims}
+                domains: {type: array, items: {$ref: '#/components/schemas/Domain'}, description: The node keeps only claims from these domains and their subdomains}
+                days: {type: integer, minimum: 1, description: The node keeps only claims that were logged within this many days}
+                widening: {type: boolean, description: The node is fetching claims that it left out earlier}
+                entriesLeft: {type: integer, minimum: 1, description: The number of log entries that the node still has to visit to fetch those claims}
         publishes: {type: array, items: {$ref: '#/components/schemas/Domain'}}
         startedAt: {type: string, format: date-time}
         time: {type: string, format: date-time}
@@ -7164,11 +7499,15 @@ components:
       pattern: '^[a-fA-F0-9]{64}$'
     AssertionId:
       type: string
-      description: "`assertion_` and the hex SHA-256 of the payload in canonical form: the same on every node."
+      description: >-
+        `assertion_` followed by the hex SHA-256 of the payload in canonical form. The ID is the
+        same on every node.
       pattern: '^assertion_[a-f0-9]{64}$'
     IssuerId:
       type: string
-      description: "`issuer_` and 32 hex digits, made from the home node's domain and a nonce: no other node can take it over."
+      description: >-
+        `issuer_` followed by 32 hex digits. The ID is derived from the home node's domain and a
+        nonce, so no other node can take it over.
       pattern: '^issuer_[a-f0-9]{32}$'
     AssertionType:
       type: string
@@ -7176,13 +7515,18 @@ components:
     Badge:
       type: string
       enum: [VERIFIED, UNVERIFIED, RESTRICTED, SUSPENDED]
-      description: '`VERIFIED`: by its domain or by its activity. `UNVERIFIED`: registered. `RESTRICTED`: under review. `SUSPENDED`: blocked from publishing.'
+      description: >-
+        A `VERIFIED` issuer has been verified by its domain or its activity. An `UNVERIFIED` issuer
+        has only registered. A `RESTRICTED` issuer is under review. A `SUSPENDED` issuer is blocked
+        from publishing.
     Algorithm:
       type: string
       enum: [Ed25519, ES256]
     Move:
       type: object
-      description: Another ID of an issuer that has moved. `movedTo` names the present ID, whose name, status and verification the old one shows, and `movedFrom` names the previous ID.
+      description: >-
+        Another ID of an issuer that has moved. `movedTo` names the current ID, and `movedFrom`
+        names the previous ID. An old ID shows the name, status and verification of the current ID.
       required: [issuerId, home, at]
       additionalProperties: false
       properties:
@@ -7196,18 +7540,18 @@ components:
       additionalProperties: false
       properties:
         id: {$ref: '#/components/schemas/IssuerId'}
-        name: {type: [string, 'null'], minLength: 1, maxLength: 200, description: null if it is unknown or withheld}
+        name: {type: [string, 'null'], minLength: 1, maxLength: 200, description: 'The issuer''s name, or null if it is unknown or withheld'}
         withheld: {$ref: '#/components/schemas/Withheld'}
         status: {$ref: '#/components/schemas/Badge'}
         verified: {type: boolean}
-        hasAnchoredKey: {type: boolean, description: 'This node has seen a domain of the issuer publish one of its keys; absent if not'}
+        hasAnchoredKey: {type: boolean, description: This node has seen one of the issuer's domains publish one of its keys. Absent otherwise}
         home: {type: [string, 'null'], description: 'The domain of the issuer''s home node, which vouches for its name and keys'}
         movedTo: {$ref: '#/components/schemas/Move'}
         movedFrom: {$ref: '#/components/schemas/Move'}
         afterMove: {type: boolean, description: 'The old home logged the assertion after the issuer had left, so it does not speak for the issuer'}
-        formerNames: {type: array, maxItems: 3, description: 'The latest earlier names, newest first', items: {$ref: '#/components/schemas/FormerName'}}
+        formerNames: {type: array, maxItems: 3, description: 'The issuer''s most recent former names, newest first', items: {$ref: '#/components/schemas/FormerName'}}
         moreNames: {type: boolean, description: 'There are, or may be, older names than those in `formerNames`'}
-        namedSince: {type: string, format: date-time, description: 'When the issuer took its present name, or when this node learned of that. Absent if it has never had a name that looks different'}
+        namedSince: {type: string, format: date-time, description: 'When the issuer took its current name, or when this node learned of the change. Absent if the issuer has never had a name that looks different'}
         namesakes:
           type: object
           description: 'Domain-verified issuers of other registrable domains that have the same name or a similar domain, one for each registrable domain. Absent if there are none.'
@@ -7216,7 +7560,7 @@ components:
           properties:
             issuers:
               type: array
-              description: Those that have had the name or the domain longest come first.
+              description: The issuers that have had the name or the domain longest come first.
               maxItems: 3
               items:
                 type: object
@@ -7226,24 +7570,27 @@ components:
                   issuerId: {$ref: '#/components/schemas/IssuerId'}
                   domain: {type: string}
                   name: {type: string}
-                  since: {type: string, format: date-time, description: Since when its domain has been verified}
+                  since: {type: string, format: date-time, description: Since when the namesake's domain has been verified}
                   sameName: {type: boolean, description: The two names look the same}
                   similarDomain: {type: boolean, description: The two domains look alike}
-                  namedSince: {type: string, format: date-time, description: 'When it took the shared name, if that was after `since`'}
-                  namedUntil: {type: string, format: date-time, description: 'When it gave the shared name up; `name` is its present one'}
-                  formerName: {type: string, description: 'The shared name, if it is an earlier name of the issuer and not its present one'}
-            more: {type: integer, minimum: 1, description: How many further ones the node knows}
+                  namedSince: {type: string, format: date-time, description: 'When the namesake took the shared name, if that was after `since`'}
+                  namedUntil: {type: string, format: date-time, description: When the namesake gave up the shared name. `name` is its current name}
+                  formerName: {type: string, description: 'The shared name, if it is one of the issuer''s former names and not its current name'}
+            more: {type: integer, minimum: 1, description: How many more namesakes the node knows}
         verification:
           type: [object, 'null']
-          description: 'How it was verified. `domain`: this node itself found the issuer''s token in that domain''s DNS. `activity`: the home node states that the issuer was active for long without disputes.'
+          description: >-
+            How the issuer was verified. `domain` means that this node itself found the issuer's
+            token in that domain's DNS. `activity` means that the home node states that the issuer
+            has been active for a long time without disputes.
           required: [by]
           additionalProperties: false
           properties:
             by: {type: string, enum: [domain, activity]}
             domain: {$ref: '#/components/schemas/Domain'}
             vouchedBy: {type: string}
-            since: {type: string, format: date-time, description: 'The time that the home node states, or the time at which this node first saw the domain''s token, if that is more than a day later'}
-        detail: {type: string, description: 'In the answer about one issuer: details of the verification, in words'}
+            since: {type: string, format: date-time, description: 'The time that the home node states. If this node first saw the domain''s token more than a day later, it gives that time instead'}
+        detail: {type: string, description: Human-readable details of the verification. Present only in the answer about one issuer}
     SignedMembers:
       type: object
       description: What the issuer signed, besides the artifact, the type and its own ID.
@@ -7259,7 +7606,7 @@ components:
         artifactByteSize: {type: integer, minimum: 0}
     PublicMetadata:
       type: [object, 'null']
-      description: Unsigned metadata, which the issuer can edit. null if there is none.
+      description: Unsigned metadata, which the issuer can edit, or null if there is none.
       additionalProperties: false
       properties:
         displayName: {type: string, maxLength: 200}
@@ -7279,12 +7626,12 @@ components:
           anyOf: [{$ref: '#/components/schemas/AssertionType'}, {type: string, enum: [WITHHELD]}]
         issuer: {$ref: '#/components/schemas/IssuerStanding'}
         withheld: {$ref: '#/components/schemas/Withheld'}
-        scope: {type: [string, 'null'], description: Signed}
-        context: {type: [string, 'null'], description: The signed context or else the unsigned one}
-        createdAt: {type: string, format: date-time, description: 'When the issuer''s home node took it, by that node''s clock'}
-        seenAt: {type: string, format: date-time, description: 'When this node took it; only if that is more than a day after `createdAt`. A home node can date its entries back, so nothing proves that the assertion existed before this time. Nodes that mirrored the home in time answer without it'}
+        scope: {type: [string, 'null'], description: The scope that the issuer signed}
+        context: {type: [string, 'null'], description: 'The signed context if there is one, and otherwise the unsigned context'}
+        createdAt: {type: string, format: date-time, description: 'When the issuer''s home node accepted the assertion, by that node''s clock'}
+        seenAt: {type: string, format: date-time, description: 'When this node accepted the assertion. Present only if that was more than a day after `createdAt`. A home node can backdate its entries, so nothing proves that the assertion existed before this time. Nodes that mirrored the home node promptly leave this member out'}
         revoked: {type: boolean}
-        contextSigned: {type: [boolean, 'null'], description: Whether `context` was signed; null if there is none}
+        contextSigned: {type: [boolean, 'null'], description: 'Whether `context` was signed, or null if there is no context'}
         signed: {$ref: '#/components/schemas/SignedMembers'}
         metadata: {$ref: '#/components/schemas/PublicMetadata'}
         keyFingerprint: {$ref: '#/components/schemas/Hash'}
@@ -7297,33 +7644,33 @@ components:
           required: [at, revocation, keyFingerprint]
           additionalProperties: false
           properties:
-            at: {type: string, format: date-time, description: When the home logged it}
+            at: {type: string, format: date-time, description: When the home node logged the revocation}
             revocation: {type: string, enum: [REVOKED, SUPERSEDED]}
             reason: {type: string, maxLength: 500}
             keyFingerprint: {$ref: '#/components/schemas/Hash'}
         revokedAt: {type: string, format: date-time}
         keyRevokedAt: {type: string, format: date-time, description: When the key was revoked; absent for a valid key}
-        keyCompromisedAt: {type: string, format: date-time, description: 'Since when others may have had the key, by the issuer''s report. What was signed since may not be the issuer''s'}
-        nameWhenLogged: {type: string, description: 'The name that the issuer had when the assertion was logged. Absent if that is its present name'}
+        keyCompromisedAt: {type: string, format: date-time, description: 'The time from which others may have had the key, according to the issuer. Anything signed since then may not be from the issuer'}
+        nameWhenLogged: {type: string, description: The name that the issuer had when the assertion was logged. Absent if that is its current name}
         domainWhenLogged:
           type: object
           description: 'The domain that the issuer held when the assertion was logged. It is present only if that differs from `issuer.verification`, and then it takes precedence.'
           required: [change]
           additionalProperties: false
           properties:
-            domain: {type: string, description: Absent if the issuer had no verified domain}
+            domain: {type: string, description: The domain. Absent if the issuer had no verified domain}
             since: {type: string, format: date-time, description: Since when the domain had been verified}
             change: {type: string, enum: [lapsed, replaced, succeeded, added], description: 'What has happened since: the token has gone, the issuer has verified another domain, another issuer has verified this domain, or the issuer has verified its domain only later'}
             changedAt: {type: string, format: date-time}
             unconfirmed: {type: boolean, description: 'Only the issuer''s home says that the issuer held the domain at that time'}
         revocation: {type: string, enum: [REVOKED, SUPERSEDED]}
-        revocationReason: {type: string, maxLength: 500, description: 'Signed; absent if the issuer gave none'}
+        revocationReason: {type: string, maxLength: 500, description: The reason that the issuer signed. Absent if the issuer gave none}
         supersededBy: {$ref: '#/components/schemas/AssertionId'}
-        artifactHash: {allOf: [{$ref: '#/components/schemas/Hash'}], description: Absent in answers about one file}
-        note: {type: string, description: To the issuer's own API key alone}
+        artifactHash: {allOf: [{$ref: '#/components/schemas/Hash'}], description: The file's SHA-256. Absent in answers about one file}
+        note: {type: string, description: 'The private note, which is shown only with the issuer''s own API key'}
     Similar:
       type: object
-      description: What is asserted about files that look alike. Nothing in it is about the file itself.
+      description: What is asserted about files that look alike. Nothing in this answer is about the file itself.
       required: [similarTo, bits, threshold, similar, truncated, guidance]
       additionalProperties: false
       properties:
@@ -7331,31 +7678,34 @@ components:
         blocked: {$ref: '#/components/schemas/Blocks'}
         similarTo: {type: string}
         bits: {type: integer}
-        threshold: {type: integer, description: The greatest distance}
+        threshold: {type: integer, description: The greatest distance that counts as a match}
         views: {type: integer, minimum: 1, description: "How many views of a picture were compared, including the picture itself"}
         frames: {type: integer, minimum: 1, description: How many frames of a video were compared}
-        truncated: {type: boolean, description: There may be more}
-        cursor: {type: string, description: 'Send it with the same codes and filters for more'}
-        more: {type: integer, minimum: 1, description: 'How many further matches the cursor leads to. Among thousands of similar codes it also counts some whose assertions were revoked'}
+        truncated: {type: boolean, description: There may be more matches}
+        cursor: {type: string, description: 'To get more matches, send this cursor with the same codes and filters'}
+        more: {type: integer, minimum: 1, description: 'How many more matches the cursor leads to. If there are thousands of similar codes, the number also includes some whose assertions were revoked'}
         guidance: {type: string}
         similar:
           type: array
           maxItems: 10
-          description: Verified issuers first. Homes and issuers take turns, each with its nearest. If the matches do not all fit, they are ranked like assertions.
+          description: >-
+            The matches, with verified issuers first. Home nodes and issuers take turns, each
+            starting with its nearest match. If the matches do not all fit, they are ranked like
+            assertions.
           items:
             type: object
             required: [artifactHash, distance, code, matched, record, receipt, assertions]
             additionalProperties: false
             properties:
               artifactHash: {$ref: '#/components/schemas/Hash'}
-              distance: {type: integer, description: Bits that differ}
-              code: {type: string, description: "The issuer's word"}
-              matched: {type: string, enum: [whole, crop, frame, frames], description: "Which of the issuer's codes are similar: that of the whole file, of a crop of the picture, of one frame of the video, or of frames that agree with the asked frames"}
+              distance: {type: integer, description: The number of bits that differ}
+              code: {type: string, description: 'The content code, as stated by the issuer'}
+              matched: {type: string, enum: [whole, crop, frame, frames], description: 'Which of the issuer''s codes matched: the code of the whole file, of a crop of the picture, of one frame of the video, or of frames that agree with the frames in the request'}
               frames: {type: integer, minimum: 1, description: "How many of the issuer's frames agree"}
-              nearestTo: {type: string, description: 'The asked code that `distance` refers to, unless that is `similarTo`'}
+              nearestTo: {type: string, description: 'The code in the request that `distance` refers to, unless that code is `similarTo`'}
               record: {type: string, description: 'The code as it was signed. Its kind is `content-code` for a whole file, and otherwise `further-codes`'}
               receipt: {type: [string, 'null']}
-              assertions: {type: array, items: {$ref: '#/components/schemas/Assertion'}, description: The active ones of who signed the code}
+              assertions: {type: array, items: {$ref: '#/components/schemas/Assertion'}, description: The active assertions of the issuer that signed the code}
     Lookup:
       type: object
       required: [artifactHash, assertions, conflicts, guidance]
@@ -7365,18 +7715,20 @@ components:
         artifactHash: {$ref: '#/components/schemas/Hash'}
         index: {$ref: '#/components/schemas/IndexProof'}
         blocked: {$ref: '#/components/schemas/Blocks'}
-        assertions: {type: array, maxItems: 200, items: {$ref: '#/components/schemas/Assertion'}, description: 'Active ones first, then revoked ones; newest first within each. A truncated answer and its further pages are ranked instead'}
-        conflicts: {type: boolean, description: 'Active assertions contradict each other: ISSUED_BY against NOT_ISSUED_BY of different issuers, or any DISPUTE'}
-        guidance: {type: string, description: 'How to read the answer, for people'}
-        notice: {type: string, description: 'Only for the hash of an empty file: says so'}
-        truncated: {type: boolean, const: true, description: There are more than are shown}
-        cursor: {type: string, description: 'Together with `truncated`: send it with the same hash to GET /assertions for more. If the ranking changes meanwhile, later pages repeat earlier ones, so that nothing is missed'}
-        more: {type: integer, minimum: 1, description: 'Together with `truncated`: how many further assertions the cursor leads to'}
-        damaged: {type: integer, minimum: 1, description: 'The number of assertions that are left out because this node cannot read them now: ask another node. `conflicts` includes them'}
+        assertions: {type: array, maxItems: 200, items: {$ref: '#/components/schemas/Assertion'}, description: 'Active assertions come before revoked ones, and each group is sorted newest first. A truncated answer and its further pages are ranked instead'}
+        conflicts: {type: boolean, description: 'Whether active assertions contradict each other. This is true if one issuer asserts ISSUED_BY and another asserts NOT_ISSUED_BY, or if there is any DISPUTE'}
+        guidance: {type: string, description: A human-readable explanation of how to read the answer}
+        notice: {type: string, description: 'Present only for the hash of an empty file, to point out that the file is empty'}
+        truncated: {type: boolean, const: true, description: There are more assertions than the answer shows}
+        cursor: {type: string, description: 'Present with `truncated`. To get more assertions, send this cursor with the same hash to GET /assertions. If the ranking changes in the meantime, later pages repeat earlier ones, so that you miss nothing'}
+        more: {type: integer, minimum: 1, description: Present with `truncated`. The number of further assertions that the cursor leads to}
+        damaged: {type: integer, minimum: 1, description: The number of assertions that are left out because this node cannot currently read them. Ask another node for them. `conflicts` takes them into account}
     Blocks:
       type: array
       minItems: 1
-      description: The blocks because of which this node lacks records that might belong in this answer. Other nodes decide for themselves, so ask one of them.
+      description: >-
+        The operator's blocks that may have kept records out of this answer. Other nodes decide for
+        themselves, so ask one of them.
       items:
         type: object
         required: [target, reason]
@@ -7398,11 +7750,11 @@ components:
         conflicts: {type: boolean}
         hasConflicts: {type: boolean}
         guidance: {type: string}
-        notice: {type: string, description: 'As in the answer about one file'}
+        notice: {type: string, description: The same as in the answer about one file}
         truncated: {type: boolean, const: true}
-        cursor: {type: string, description: 'As in the answer about one file: for GET /assertions'}
-        more: {type: integer, minimum: 1, description: 'As in the answer about one file'}
-        damaged: {type: integer, minimum: 1, description: 'As in the answer about one file'}
+        cursor: {type: string, description: The same as in the answer about one file. Send it to GET /assertions}
+        more: {type: integer, minimum: 1, description: The same as in the answer about one file}
+        damaged: {type: integer, minimum: 1, description: The same as in the answer about one file}
     ManyAssertions:
       type: object
       required: [results, meta]
@@ -7412,7 +7764,7 @@ components:
         results:
           type: object
           maxProperties: 100
-          description: By hash, in lower case.
+          description: The results, keyed by hash in lower case.
           additionalProperties: {$ref: '#/components/schemas/LookupEntry'}
         meta:
           type: object
@@ -7420,10 +7772,10 @@ components:
           additionalProperties: false
           properties:
             hashesRequested: {type: integer, minimum: 1, maximum: 100}
-            hashesQueried: {type: integer, minimum: 1, maximum: 100, description: Without repeated ones}
+            hashesQueried: {type: integer, minimum: 1, maximum: 100, description: 'The number of hashes, not counting repeats'}
     AssertionPayload:
       type: object
-      description: What is signed. Other members are refused.
+      description: The content that the issuer signs. Other members are refused.
       required: [version, artifactHash, type, issuerId, timestamp]
       additionalProperties: false
       properties:
@@ -7431,11 +7783,11 @@ components:
         artifactHash: {$ref: '#/components/schemas/AnyCaseHash'}
         type: {$ref: '#/components/schemas/AssertionType'}
         issuerId: {$ref: '#/components/schemas/IssuerId'}
-        timestamp: {type: string, format: date-time, description: Within 5 minutes of the node's time}
+        timestamp: {type: string, format: date-time, description: Must be within 5 minutes of the node's time}
         scope: {type: string, maxLength: 500}
         context: {type: string, maxLength: 500}
         disputes: {type: string, description: The assertion that is disputed}
-        supersedes: {type: string, description: The assertion that this one replaces; see supersede}
+        supersedes: {type: string, description: The assertion that this one replaces. See the supersede route}
         artifactMimeType: {type: string}
         artifactByteSize: {type: integer, minimum: 0}
     Payload:
@@ -7443,13 +7795,15 @@ components:
       type: [object, string]
     Signature:
       type: string
-      description: 'base64 or base64url, padded or not. ES256: the raw 64 bytes (WebCrypto) or DER (OpenSSL).'
+      description: >-
+        The signature in base64 or base64url, with or without padding. An ES256 signature can be the
+        raw 64 bytes (WebCrypto) or DER (OpenSSL).
       minLength: 1
       maxLength: 256
     MaybeFingerprint:
       type: [string, 'null']
       pattern: '^[a-fA-F0-9]{64}$'
-      description: Which of the issuer's keys signed; if it is missing, each is tried.
+      description: The fingerprint of the issuer's key that signed. If you leave it out, the node tries each key.
     NewAssertion:
       type: object
       required: [payload, signature]
@@ -7468,11 +7822,11 @@ components:
         context: {$ref: '#/components/schemas/Context'}
     DisplayName: {type: [string, 'null'], maxLength: 200, description: A friendly label}
     OriginalFilename: {type: [string, 'null'], maxLength: 255, description: The source file's name}
-    ArtifactMimeType: {type: [string, 'null'], maxLength: 255, description: 'As in image/jpeg'}
+    ArtifactMimeType: {type: [string, 'null'], maxLength: 255, description: 'The file''s media type, such as image/jpeg'}
     ArtifactByteSize: {type: [integer, 'null'], minimum: 0, description: The file's size in bytes}
-    Note: {type: [string, 'null'], maxLength: 500, description: For the issuer's team alone; it does not leave the home node}
+    Note: {type: [string, 'null'], maxLength: 500, description: A private note for the issuer's team. It never leaves the home node}
     Tags: {type: [array, 'null'], maxItems: 10, items: {type: string, minLength: 1, maxLength: 50}}
-    Context: {type: [string, 'null'], maxLength: 500, description: For everybody; unsigned}
+    Context: {type: [string, 'null'], maxLength: 500, description: 'Public context, which is not signed'}
     Metadata:
       type: object
       minProperties: 1
@@ -7518,12 +7872,12 @@ components:
       additionalProperties: false
       properties:
         assertion: {$ref: '#/components/schemas/Assertion'}
-        duplicate: {type: boolean, const: true, description: The same was written before; the answer is about that}
+        duplicate: {type: boolean, const: true, description: 'The same record was written before, and the answer describes that earlier record'}
         origin: {$ref: '#/components/schemas/Origin'}
-        index: {type: integer, minimum: 0, description: 'The index in that log of the assertion, the revocation or the edit'}
+        index: {type: integer, minimum: 0, description: 'The index of the assertion, revocation or edit in the log'}
         receipt: {$ref: '#/components/schemas/Receipt'}
         revocationReceipt: {$ref: '#/components/schemas/Receipt'}
-        lookup: {type: string, description: 'A link to everything that is asserted about the file, for everybody'}
+        lookup: {type: string, description: A public link to everything that is asserted about the file}
     ProvenRecord:
       type: object
       required: [record, receipt]
@@ -7532,7 +7886,7 @@ components:
         record: {type: string, maxLength: 16384}
         receipt: {$ref: '#/components/schemas/MaybeReceipt'}
     MaybeReceipt:
-      description: Like Receipt; null while this node does not have the whole log that has the record.
+      description: The same as Receipt, but null until this node has the whole log that contains the record.
       type: [string, 'null']
       pattern: '^c2sp\.org/tlog-proof@v1\n'
       maxLength: 32768
@@ -7546,11 +7900,13 @@ components:
         index: {$ref: '#/components/schemas/IndexProof'}
         proof:
           type: object
-          description: Enough to verify the answer offline with the key of the home node's log (`mir assertion verify`).
+          description: >-
+            Everything that you need to verify the answer offline with the key of the home node's
+            log (`mir assertion verify`).
           required: [record, receipt]
           additionalProperties: false
           properties:
-            record: {type: string, maxLength: 16384, description: 'The assertion''s record: the signed bytes, the signature, the key''s fingerprint'}
+            record: {type: string, maxLength: 16384, description: 'The assertion''s record, which contains the signed bytes, the signature and the key''s fingerprint'}
             receipt: {$ref: '#/components/schemas/MaybeReceipt'}
             issuer: {type: string, maxLength: 16384, description: 'The issuer''s record, signed by the home node'}
             issuerReceipt: {$ref: '#/components/schemas/MaybeReceipt'}
@@ -7563,11 +7919,11 @@ components:
               description: The signed records by which the issuer has moved, or has revoked the key without its home.
               additionalProperties: false
               properties:
-                moves: {type: array, maxItems: 15, items: {type: string}, description: Oldest first}
+                moves: {type: array, maxItems: 15, items: {type: string}, description: 'The moves, oldest first'}
                 issuers: {type: array, maxItems: 15, items: {type: string}, description: The records of the issuer's other IDs}
                 keyRevocations: {type: array, items: {type: string}}
             metadata: {$ref: '#/components/schemas/ProvenRecord'}
-        note: {type: [string, 'null'], description: To the issuer's own API key alone}
+        note: {type: [string, 'null'], description: 'The private note, which is shown only with the issuer''s own API key'}
     AssertionPage:
       type: object
       required: [issuerId, assertions, nextCursor]
@@ -7583,17 +7939,20 @@ components:
       additionalProperties: false
       properties:
         algorithm: {$ref: '#/components/schemas/Algorithm'}
-        created: {type: string, format: date-time, description: When the home node registered it}
+        created: {type: string, format: date-time, description: When the home node registered the key}
         fingerprint: {$ref: '#/components/schemas/Hash'}
-        pub: {type: string, description: 'The public key, base64url: 32 bytes (Ed25519), or the 65 of an uncompressed point on P-256'}
+        pub: {type: string, description: 'The public key in base64url. It has 32 bytes for Ed25519, or 65 bytes for an uncompressed point on P-256'}
         revokedAt: {type: string, format: date-time, description: The home node accepts nothing that the key signed after this time}
-        compromisedAt: {type: string, format: date-time, description: Since when others may have had it by the issuer's report}
+        compromisedAt: {type: string, format: date-time, description: 'The time from which others may have had the key, according to the issuer'}
         anchor: {$ref: '#/components/schemas/Anchor'}
         endorsedBy: {allOf: [{$ref: '#/components/schemas/Hash'}], description: The anchored key that endorsed this key}
     Anchor:
       type: string
       enum: [domain, endorsement, home]
-      description: 'Who vouches for a key, as this node has seen it. `domain`: the issuer''s domain publishes it. `endorsement`: an anchored key has endorsed it. `home`: only the issuer''s home node lists it'
+      description: >-
+        Who vouches for a key, as far as this node has seen. `domain` means that the issuer's domain
+        publishes the key. `endorsement` means that an anchored key has endorsed it. `home` means
+        that only the issuer's home node lists it
     FormerName:
       type: object
       required: [name, since, until]
@@ -7611,9 +7970,9 @@ components:
         issuer: {$ref: '#/components/schemas/IssuerStanding'}
         domainSeenAt: {type: string, format: date-time, description: When this node last saw the issuer's token in its domain's DNS}
         keys: {type: array, maxItems: 32, items: {$ref: '#/components/schemas/RegisteredKey'}}
-        sequence: {type: integer, minimum: 0, description: Grows with each new record of the issuer}
+        sequence: {type: integer, minimum: 0, description: A number that increases with each new record of the issuer}
         issuedAt: {type: string, format: date-time}
-        record: {type: string, maxLength: 16384, description: 'The issuer''s record, signed by the home node; empty if it has a name that is withheld'}
+        record: {type: string, maxLength: 16384, description: 'The issuer''s record, signed by the home node. Empty if the record contains a name that is withheld'}
         receipt: {$ref: '#/components/schemas/Receipt'}
         origin: {$ref: '#/components/schemas/Origin'}
         index: {type: integer, minimum: 0}
@@ -7622,16 +7981,16 @@ components:
       required: [challenge, text, expiresAt]
       additionalProperties: false
       properties:
-        challenge: {type: string, description: Send it back with the signature}
-        text: {type: string, description: 'What is to be signed: these bytes'}
+        challenge: {type: string, description: Send this value back with the signature}
+        text: {type: string, description: The exact bytes to sign}
         expiresAt: {type: string, format: date-time}
     NewKey:
       type: object
       required: [publicKey, challenge, signature]
       additionalProperties: false
       properties:
-        algorithm: {type: [string, 'null'], enum: [Ed25519, ES256, null], description: The key decides if it is missing}
-        publicKey: {type: [string, object], description: 'PEM, base64 of the DER or the raw form, or a JWK'}
+        algorithm: {type: [string, 'null'], enum: [Ed25519, ES256, null], description: 'If you leave this out, the node detects the algorithm from the key'}
+        publicKey: {type: [string, object], description: 'The key as PEM, as a JWK, or in DER or raw form encoded in base64'}
         challenge: {type: string, minLength: 1}
         signature: {$ref: '#/components/schemas/Signature'}
     IssuerKey:
@@ -7667,12 +8026,12 @@ components:
       additionalProperties: false
       properties:
         verified: {type: boolean}
-        answered: {type: boolean, description: 'The domain''s servers answered; if false, nothing has changed'}
+        answered: {type: boolean, description: 'Whether the domain''s servers answered. If they did not, nothing has changed'}
         domain: {$ref: '#/components/schemas/Domain'}
         name: {type: string}
-        value: {type: string, description: What was looked for}
+        value: {type: string, description: The value that the node looked for}
         checkedAt: {type: string, format: date-time}
-        detail: {type: string, description: What was found}
+        detail: {type: string, description: What the node found}
         hint: {type: string, description: What to do about it}
         found: {type: array, items: {type: string}, description: 'The TXT records at the name'}
     Usage:
@@ -7705,12 +8064,15 @@ components:
               use: {$ref: '#/components/schemas/Use'}
               per: {type: string, enum: [day, month]}
               used: {type: integer, minimum: 0}
-              limit: {type: integer, minimum: 1, description: Absent for no limit}
+              limit: {type: integer, minimum: 1, description: The quota. Absent if there is no limit}
               resetsAt: {type: string, format: date-time}
     Use:
       type: string
       enum: [lookups, writes, events, claims, history]
-      description: '`lookups`: requests that look up many files. `writes`: assertions and edits. `events`. `claims`: that a partner submits. `history`: requests for one.'
+      description: >-
+        `lookups` counts requests that look up many files. `writes` counts assertions and edits.
+        `events` counts events. `claims` counts the claims that a partner submits. `history` counts
+        requests for a history.
     ApiKey:
       type: object
       required: [id, label, scopes, createdAt]
@@ -7727,9 +8089,9 @@ components:
         issuerOnly:
           type: boolean
           description: |
-            The key is from before the issuer joined its organisation, or was obtained with such a key.
-            It reads only its own issuer's rows of the access log, and submits claims only for its own
-            issuer's domain.
+            The key was created before the issuer joined its organisation, or was obtained with such
+            a key. It can read only its own issuer's rows of the access log, and can submit claims
+            only for its own issuer's domain.
     Credential:
       type: object
       description: An API key or a webhook that a person created, directly or with one of their API keys.
@@ -7751,8 +8113,11 @@ components:
       type: string
       enum: [lookup, write, manage, claims, events, history, audit]
       description: |
-        `lookup`: look up many. `write`: assert, revoke, supersede, edit. `manage`: keys, domain, API keys. `claims`: submit claims to a node that takes them
-        from partners alone. `events`: send events. `history`: read what was sent, ask for histories, invite people. `audit`: read the access log and the feed.
+        `lookup` lets a key look up many files at once. `write` lets it assert, revoke, supersede
+        and edit. `manage` lets it manage keys, the domain and API keys. `claims` lets it submit
+        claims to a node that accepts them only from partners. `events` lets it send events.
+        `history` lets it read the events that were sent, request histories and invite people.
+        `audit` lets it read the access log and the feed.
     ApiKeys:
       type: object
       required: [apiKeys]
@@ -7765,14 +8130,14 @@ components:
       additionalProperties: false
       properties:
         label: {type: string, minLength: 1, maxLength: 100}
-        scopes: {type: [array, 'null'], maxItems: 8, items: {$ref: '#/components/schemas/Scope'}, description: 'lookup, write and manage if it is missing'}
+        scopes: {type: [array, 'null'], maxItems: 8, items: {$ref: '#/components/schemas/Scope'}, description: 'The default scopes are lookup, write and manage'}
         expires: {type: [string, 'null'], format: date-time}
     FreshApiKey:
       type: object
       required: [apiKey, key]
       additionalProperties: false
       properties:
-        apiKey: {type: string, description: 'Keep it: it is not shown again'}
+        apiKey: {type: string, description: 'Save this key, because it will not be shown again'}
         key: {$ref: '#/components/schemas/ApiKey'}
     RevokedApiKey:
       type: object
