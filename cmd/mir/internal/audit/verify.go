@@ -19,7 +19,7 @@ import (
 // maxNamed is how many rows a report names.
 const maxNamed = 20
 
-const exportHint = "`mir audit export` writes such a file by default, and so does \"Save a copy\" on the account page."
+const exportHint = "`mir audit export` writes such a file by default, as does \"Download a copy\" on the account page."
 
 func newVerifyCommand() *cobra.Command {
 	cmd := &cobra.Command{
