@@ -63,8 +63,8 @@ var guarantees = []guarantee{
 		"A federation on one machine, What goes wrong",
 		"Nodes that do not converge give different answers to the same query."},
 	{noFalseAccusation, "All nodes are asked for their fork proofs and complaints",
-		"A `complaint` about invalid data, a refused record or a log that got shorter stays until the operator " +
-			"retries the peer",
+		"If the peer served invalid data, a record that was refused or a log that had shrunk, the `complaint` " +
+			"stays until the operator retries the peer",
 		"API, Between nodes",
 		"If a network fault or a wrong clock leads to an accusation, an attacker can exclude correct nodes."},
 	{invented, "Peers serve invalid logs and forged records, and nodes are asked for these records",
@@ -72,7 +72,7 @@ var guarantees = []guarantee{
 			"proves itself", "Joining a federation",
 		"One misbehaving peer could forge claims of any domain at every node of the federation."},
 	{recovered, "After the faults, the nodes are asked whether they accept claims again",
-		"`/readyz` says whether it can accept claims now", "API, The node",
+		"`/readyz` reports whether the node can currently accept claims", "API, The node",
 		"A node that does not recover from a short outage needs its operator."},
 }
 
