@@ -1,11 +1,12 @@
-# The program, alone in an image: no shell, no package manager, and a user without rights.
+# This image contains just the program, which runs as an unprivileged user. It has no shell and no
+# package manager.
 #
 #   docker build -t mirnode .
 #   docker run --read-only -v mirdata:/data -p 127.0.0.1:8080:8080 mirnode
 #
-# docs/operators.md ("Start and stop") has the further volumes of a node that people rely on.
+# docs/operators.md ("Start and stop") lists the other volumes that a production node needs.
 #
-# docker-compose.yml runs three nodes and the names that lead to them.
+# docker-compose.yml runs three nodes, together with the DNS and HTTPS servers that they need.
 
 FROM golang:1.26 AS build
 WORKDIR /src
@@ -13,11 +14,11 @@ COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
 RUN CGO_ENABLED=0 go build -trimpath -tags nomsgpack -o /image/mir ./cmd/mir
-# A new volume takes over the owner of the folder that it is mounted on, so the folders must be there.
+# A new volume inherits its owner from the folder that it is mounted on, so the folders must exist.
 RUN mkdir -p /folders/data /folders/signed /folders/keys /folders/identity /folders/names/node1.test /folders/names/node2.test /folders/names/node3.test
 
 FROM scratch
-# The authorities that vouch for other domains' web servers.
+# The node needs these certificate authorities to verify other domains' web servers.
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/ca-certificates.crt
 COPY --from=build --chown=65532:65532 /folders/ /
 COPY --from=build /image/mir /mir

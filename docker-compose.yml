@@ -1,4 +1,5 @@
-# A federation of three nodes on one Docker host, and the names that lead to them: DNS, the domains' HTTPS documents and a certificate authority.
+# This file runs a federation of three nodes on one Docker host. A fourth service, `names`, provides
+# their DNS, the domains' HTTPS documents and a certificate authority.
 #
 #   docker compose up --build --detach --wait
 #   docker compose exec names /mir cluster publish shop.test --dir /names --key PUBLIC-KEY
@@ -6,9 +7,10 @@
 #   curl --cacert ca.pem --connect-to ::127.0.0.1:8441 https://node1.test:8443/peers
 #   docker compose down --volumes
 #
-# The three are reached from this machine at the ports 8441, 8442 and 8443 of 127.0.0.1. docs/cluster.md says more.
+# From this machine, you can reach the nodes on ports 8441, 8442 and 8443 of 127.0.0.1.
+# docs/cluster.md has the details.
 
-# What is common to all: an image without a shell, a user without rights, nothing to write to but the volumes.
+# Every service runs as an unprivileged user, in a read-only image without a shell.
 x-service: &service
   build: .
   image: mirnode
@@ -25,12 +27,16 @@ x-service: &service
     driver: json-file
     options: { max-size: 10m, max-file: "3" }
 
-# What a node is told, but for what is its own. Every one has its own folder of the names' in /identity, and sees no other's key.
+# All nodes share these settings. The `names` service creates a folder for each node, which that
+# node mounts at /identity, so no node can see another node's key.
 x-settings: &settings
   MIR_NETWORK: development
   MIR_DATA_DIR: /data
-  MIR_ORIGIN_SIGNED_FILE: /signed/checkpoints # not on the volume of the data: an older copy of that is noticed by it
-  MIR_ACCOUNTS_KEY_FILE: /keys/accounts # nor on the same as that: whoever has both can read accounts, and sign for those whose events the node signs
+  # This file has its own volume, so that the node notices if its data is replaced by an older copy.
+  MIR_ORIGIN_SIGNED_FILE: /signed/checkpoints
+  # The master key has its own volume too. Anybody who has both the key and the data can read
+  # accounts, and can sign for the domains whose events the node signs.
+  MIR_ACCOUNTS_KEY_FILE: /keys/accounts
   MIR_NODE_KEY: /identity/node-key.pem
   MIR_TLS_CERT: /identity/tls-cert.pem
   MIR_TLS_KEY: /identity/tls-key.pem

@@ -1,4 +1,4 @@
-# A node of a consortium whose domains have private addresses, with its own DNS and certificate authority.
+# A node in a consortium that has private addresses, its own DNS and its own certificate authority.
 
 domain: node.bank-a.test
 network: staging
@@ -10,18 +10,20 @@ tls:
 operator_listen: 127.0.0.1:9090
 
 discovery:
-  resolvers: ["tls://10.20.0.2:853#dns.consortium.test"] # over TLS, so that its DNSSEC results count
-  # Look-ups never connect to private addresses, because any domain can point there. Name the ranges of the members' servers as
-  # narrowly as you can: whoever can submit a claim can make this node connect there.
+  # The node trusts this resolver's DNSSEC validation because it connects over TLS.
+  resolvers: ["tls://10.20.0.2:853#dns.consortium.test"]
+  # By default, look-ups never connect to private addresses, because any domain could point to one.
+  # List the ranges of the members' servers as narrowly as you can, because anybody who can submit a
+  # claim can make this node connect to them.
   allow_ranges: [10.20.0.0/16]
   extra_ca_file: /etc/mirnode/consortium-ca.pem
   well_known_port: 8443 # where the members serve /.well-known/mir.json
-  # A closed network has few domains, and rotated keys should be seen soon.
+  # A closed network has few domains, so the node can afford to look for new keys often.
   default_ttl: 5m
   max_ttl: 1h
 
 limits:
-  # A member sends its claims from one server, so each needs a higher limit.
+  # Each member sends all its claims from one server, so it needs higher limits than the defaults.
   submit_per_second: 5000
   submit_burst: 50000
   domain_per_second: 5000

@@ -1,4 +1,5 @@
-# A node on your own machine. `mir node` without settings is nearly the same; `mir cluster` adds DNS and a demo domain.
+# A node on your own machine. Running `mir node` without any settings gives you nearly the same.
+# If you also want a DNS server and a demo domain, run `mir cluster` instead.
 
 network: development
 data_dir: ./mir-data
@@ -15,12 +16,12 @@ discovery:
   # extra_ca_file: mir-cluster/ca.pem
   # well_known_port: 8443
   allow_ranges: [127.0.0.0/8, "::1/128"]
-  min_ttl: 1s # see a changed key at once
+  min_ttl: 1s # notice a changed key immediately
   default_ttl: 1m
   negative_ttl: 1s
 
 limits:
-  read_per_second: 0 # no limits
+  read_per_second: 0 # 0 turns a limit off
   submit_per_second: 0
   verify_per_second: 0
   lookup_per_second: 0

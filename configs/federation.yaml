@@ -1,9 +1,11 @@
-# A node that shares its log with two partners and mirrors theirs. docs/federation.md explains each step.
+# A node that shares its log with two partners and mirrors theirs.
+# docs/federation.md explains each step.
 
 domain: node.example
 network: production
 data_dir: /var/lib/mirnode
-# The last signed checkpoint, kept outside data_dir so that the node can detect an older copy of its data.
+# The node keeps its last signed checkpoint outside data_dir, so that it can tell when its data has
+# been replaced with an older copy.
 origin:
   signed_file: /var/lib/mirnode-signed/checkpoints
 listen: "[::]:443"
@@ -12,16 +14,20 @@ tls:
   key: /etc/mirnode/privkey.pem
 operator_listen: unix:/run/mirnode/operator.sock
 
-# Where other nodes reach this one, if that is not https://node.example:
+# Set this if other nodes reach this one at an address other than https://node.example.
 # public_url: https://host7.node.example:8443
 
 peers:
-  domains: [node.partner.example, node.third.example] # found by their SRV record, or at the domain itself
-  admission: transitive # also the logs that these peers mirror; allowlist mirrors only their own
+  # The node finds each peer through its SRV record, or at the domain itself.
+  domains: [node.partner.example, node.third.example]
+  # Also mirror the logs that these peers mirror. To mirror only their own logs, use `allowlist`.
+  admission: transitive
   quorum: 2
-  trust_erasures: [] # other nodes' notices only count for claims of their own domain
+  # An erasure notice from a node that is not listed here counts only for that node's own domain.
+  trust_erasures: []
 
-# Hints of new entries, over UDP and TCP. Without gossip, peers are polled, and notify each other over HTTPS.
+# Gossip announces new entries over UDP and TCP. Without it, nodes poll their peers and notify each
+# other over HTTPS.
 gossip:
   listen: 0.0.0.0:7946
   advertise: 192.0.2.7:7946 # the address that other nodes send hints to

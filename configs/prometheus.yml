@@ -1,4 +1,5 @@
-# Prometheus on the node's machine. Its token file is a copy of the node's metrics.token_file.
+# Settings for a Prometheus server that runs on the node's machine. Its credentials_file is a copy
+# of the node's metrics.token_file.
 rule_files: [mirnode-alerts.yml]
 scrape_configs:
   - job_name: mirnode

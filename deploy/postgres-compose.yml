@@ -1,4 +1,4 @@
-# This file runs one node as two processes on PostgreSQL, at the ports 8081 and 8082 of 127.0.0.1.
+# This file runs one node as two processes on PostgreSQL, on ports 8081 and 8082 of 127.0.0.1.
 # docs/postgres.md explains the settings. To start the node, run these commands in this folder:
 #
 #   mkdir keys && mir key new --out keys/node.pem && openssl rand -hex 32 > keys/master && sudo chown -R 65532 keys
@@ -11,7 +11,7 @@ x-node: &node
   image: mirnode
   read_only: true
   cap_drop: [ALL]
-  restart: unless-stopped # also until the database is there
+  restart: unless-stopped # this also retries until the database is ready
   depends_on: [postgres]
   environment:
     MIR_DOMAIN: ${DOMAIN:?the domain of the node}
@@ -25,7 +25,7 @@ x-node: &node
     MIR_STORE_URL: postgres:///postgres?host=/socket&user=postgres
 
 services:
-  postgres: # a single server, which only its socket reaches
+  postgres: # a single server, reachable only through its socket
     image: postgres:17
     network_mode: none
     restart: unless-stopped
