@@ -34,8 +34,8 @@ var guarantees = []guarantee{
 			"for byte. By the time you get the answer, the claim is on disk.", "API, Submit a claim",
 		"A client does not resend a claim that was acknowledged. If the node loses it, nobody ever notices."},
 	{spread, "Claims are acknowledged by one node while others are down or cut off",
-		"Nodes of different domains share what they took in. Each keeps a log of its own, and mirrors the " +
-			"logs of its peers.", "Joining a federation",
+		"In a federation, nodes of different domains share the records that they have accepted. Each node " +
+			"keeps its own log, and mirrors the logs of its peers.", "Joining a federation",
 		"A claim that only one node has is lost with that node, and every other node says that it does not exist."},
 	{taken, "Valid claims are submitted during faults",
 		"After a 4xx, correct the request. After a 5xx, send the same", "API, Errors",
@@ -44,7 +44,8 @@ var guarantees = []guarantee{
 		"`INVALID_SIGNATURE` … The signature does not match the claim and its key.", "API, Errors",
 		"If a node accepts forged claims during a fault, an attacker will cause one."},
 	{future, "Claims dated hours ahead are submitted, and some nodes have wrong clocks",
-		"A claim more than 5 minutes in the future is `CLAIM_EXPIRED`.", "Protocol, Verification",
+		"A claim that is dated more than 5 minutes in the future is rejected with `CLAIM_EXPIRED`.",
+		"Protocol, Verification",
 		"Through one node with a wrong clock, claims from the future would reach every node, and be listed before " +
 			"all later ones."},
 	{receipts, "The receipts of all acknowledged claims are verified against the final logs",
@@ -54,8 +55,9 @@ var guarantees = []guarantee{
 		"A log is a single, ever-growing, append-only Merkle Tree", "RFC 6962, 3",
 		"Entries would disappear, and later readers could not notice."},
 	{singleHistory, "Nodes continue their logs after kills, stops, freezes and wrong clocks",
-		"A node that was restored from an older copy would write a second history, and fork itself. So a node " +
-			"with peers takes no claim after a start until it has asked them how long its local log is.",
+		"A node that was restored from an older backup could fork its own log by writing a second history. " +
+			"So after every start, a node with peers accepts no claims until it has asked them how long its log " +
+			"is.",
 		"Joining a federation, Backups, and the first minutes after a start",
 		"A second history is a fork: correct peers would have to freeze the log for good."},
 	{agree, "After the faults, all nodes' mirrors are compared",
@@ -68,8 +70,8 @@ var guarantees = []guarantee{
 		"API, Between nodes",
 		"If a network fault or a wrong clock leads to an accusation, an attacker can exclude correct nodes."},
 	{invented, "Peers serve invalid logs and forged records, and nodes are asked for these records",
-		"Nobody has to trust anybody: every record is verified again by each node that takes it, and every log " +
-			"proves itself", "Joining a federation",
+		"The nodes do not have to trust each other, because each of them verifies every record that it " +
+			"receives and checks every log against its signed checkpoints.", "Joining a federation",
 		"One misbehaving peer could forge claims of any domain at every node of the federation."},
 	{recovered, "After the faults, the nodes are asked whether they accept claims again",
 		"`/readyz` reports whether the node can currently accept claims", "API, The node",

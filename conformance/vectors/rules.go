@@ -32,9 +32,9 @@ var (
 	ruleVersionEncoding = must(claimPage, "the number 1, also in other JSON forms such as 1.0")
 	ruleClosed          = must(claimPage, "All members except metadata are required. No other member is allowed.")
 	ruleDocument        = must(claimPage,
-		"The document is UTF-8 without a byte order mark. It has at most 16 KiB, not counting white space "+
-			"around it, and at most 32 levels of nesting, where the claim itself is level 1. No object may "+
-			"contain the same name twice.")
+		"The document is UTF-8 without a byte order mark. It is at most 16 KiB long, not counting white "+
+			"space around it, and has at most 32 levels of nesting, where the claim itself is level 1. No "+
+			"object may contain the same name twice.")
 	ruleType = must(typesPage,
 		"The {category}.{action} suffix follows the same format as core types: lowercase alphanumeric, dot-separated.")
 	ruleExtensionHost = must(typesPage, "The domain prefix MUST be a valid DNS hostname.")
@@ -71,11 +71,12 @@ var (
 	ruleDecoding = must("RFC 8032, 5.1.7",
 		"If any of the decodings fail (including S being out of range), the signature is invalid.")
 	ruleEquation = should(orderPage,
-		"The signature is checked by the stricter equation of RFC 8032, section 5.1.7: [S]B = R + [k]A', without "+
-			"the cofactor, comparing the bytes of R, and with S below the order of the group.")
+		"The signature is checked with the stricter equation of RFC 8032, section 5.1.7, which is [S]B = R "+
+			"+ [k]A' without the cofactor. R is compared byte for byte, and S must be below the order of the "+
+			"group.")
 	ruleSmallOrder = must(keysPage,
-		"A key is invalid if its 32 bytes are not a point of the curve, are a non-canonical encoding of one, or are "+
-			"a point of small order. For a key of small order anybody can make signatures.")
+		"A key is invalid if its 32 bytes are not a point of the curve, are a non-canonical encoding of "+
+			"one, or are a point of small order. Anybody can forge signatures for a key of small order.")
 	ruleEntryIgnored = must(keysPage,
 		"An entry is ignored, and reported, if its fingerprint does not match its key, if its alg is not "+
 			"Ed25519, if its key is invalid, or if an earlier entry has the same key.")
@@ -85,11 +86,11 @@ var (
 		"The key must be valid at the claim's timestamp, with a tolerance of 5 minutes.")
 	ruleSorted  = must(canonicalPage, "Names are sorted by code point, at every level. Arrays keep their order.")
 	ruleEscapes = must(canonicalPage,
-		`The text is UTF-8 without white space. Only ", \ and U+0000 to U+001F are escaped: \b \t \n \f `+
-			`\r, the others as \u00xx in lower case.`)
+		`The text is UTF-8 without white space. Only ", \ and U+0000 to U+001F are escaped. Control `+
+			`characters are written as \b \t \n \f \r where possible, and otherwise as \u00xx in lower case.`)
 	ruleIntegers = must(canonicalPage,
-		"Integers are written with all their digits, whatever their form in the document: 1e3 is 1000, 1.0 is 1, -0 "+
-			"is 0.")
+		"Integers are written with all their digits, whatever their form in the document: 1e3 is 1000, 1.0 "+
+			"is 1, and -0 is 0.")
 	ruleFractions = must(canonicalPage,
 		"Other numbers are written as the shortest decimal of their 64-bit float, without an exponent, and only if "+
 			"that decimal equals the number.")
@@ -102,11 +103,11 @@ var (
 		"Both forms preserve every value exactly. Two different claims never have the same signed bytes, in either "+
 			"form or across the two.")
 	ruleWithoutSig = must(canonicalPage,
-		"The signature is over the claim without its top-level sig, written in exactly one way:")
-	ruleBadText    = must(trapsPage, "in metadata CANONICALIZATION_ERROR; elsewhere an invalid format, INVALID_SCHEMA")
+		"The signature covers the claim without its top-level sig, written in exactly one way:")
+	ruleBadText    = must(trapsPage, "CANONICALIZATION_ERROR in metadata, and INVALID_SCHEMA elsewhere")
 	ruleFirstFault = must(orderPage,
-		"A claim with several errors gets the code of the first step that fails: with an unknown member and a lone "+
-			"surrogate it is INVALID_SCHEMA.")
+		"A claim with several errors gets the code of the first step that fails. For example, a claim with "+
+			"both an unknown member and a lone surrogate gets INVALID_SCHEMA.")
 	ruleUnknownIgnored = must(keysPage, "Unknown members are ignored.")
 	ruleProto          = must(trapsPage, "a name like any other")
 )

@@ -103,7 +103,7 @@ func (m *generator) refusedDrafts() []vector {
 	reserved := must(typesPage, "Types starting with mir. are reserved for the MIR "+
 		"protocol. Implementations MUST NOT create "+
 		"mir.-prefixed types outside of protocol versions.")
-	unverifiable := must(signerPage, "Everything that would not verify.")
+	unverifiable := must(signerPage, "Any claim that would not verify.")
 	const twoForms = "Verifiers that use the reference SDK would refuse the record: it would be there for some " +
 		"and gone for others."
 	const public = "What is signed is public for good. The person whom it names can never have it taken back."
@@ -117,7 +117,7 @@ func (m *generator) refusedDrafts() []vector {
 		{name: "two-forms-small-number", title: "1e-7", sent: `{"n":1e-7}`, why: twoForms},
 		{name: "one-form-large-integer", title: "an integer past 2^53, which the SDK rounds",
 			sent: `{"n":9007199254740993}`, why: twoForms,
-			rule: must(signerPage, "Claims whose two canonical forms differ, or that have only one.")},
+			rule: must(signerPage, "Claims whose two canonical forms differ, or that have only one of the two.")},
 	}), under(screen, schema, []vector{
 		{name: "personal-email", title: "an e-mail address in metadata",
 			sent: `{"contact":{"email":"jane.doe@example.com"}}`, why: public},

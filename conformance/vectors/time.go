@@ -99,7 +99,7 @@ func (m *generator) future() []vector {
 
 // policies are options of a verifier beyond the protocol's checks.
 func (m *generator) policies() []vector {
-	rule := should("Protocol, Verification, in order", "times, and the verifier's own policy")
+	rule := should("Protocol, Verification, in order", "check the times and apply the verifier's own policy")
 	hour := &cases.VerdictOptions{MaxAge: "1h"}
 	return under(rule, accept, []vector{
 		{name: "max-age-within", timestamp: m.timeFromNow(-30 * time.Minute), live: true, options: hour,
