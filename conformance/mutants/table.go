@@ -33,7 +33,7 @@ func Table() ([]Row, error) {
 // Markdown writes the table for the documentation.
 func Markdown(patches []Patch, rows []Row) string {
 	var b strings.Builder
-	b.WriteString("| mutant | what it skips | caught by |\n|---|---|---|\n")
+	b.WriteString("| Mutant | What it does wrong | Cases that detect it |\n|---|---|---|\n")
 	for _, p := range patches {
 		at := slices.IndexFunc(rows, func(r Row) bool { return r.Mutant == p.Name })
 		if at < 0 {
