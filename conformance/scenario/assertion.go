@@ -16,12 +16,15 @@ import (
 type assertionStep struct {
 	signedStep
 
-	Type      string `json:"type"`      // "": ISSUED_BY
-	Artifact  string `json:"artifact"`  // the file's hash; "": one of this case and name
-	Timestamp string `json:"timestamp"` // "": now, with milliseconds
+	// The assertion's type. The default is ISSUED_BY.
+	Type string `json:"type"`
+	// The file's hash. The default is derived from the case and the assertion's name.
+	Artifact string `json:"artifact"`
+	// The signed time. The default is the current time, with milliseconds.
+	Timestamp string `json:"timestamp"`
 }
 
-// makeAssertion makes and signs an assertion: the body of POST /assertions, under the name "as".
+// makeAssertion creates and signs an assertion. The result is a body for POST /assertions.
 func makeAssertion(_ context.Context, p *play, s *assertionStep) error {
 	who, err := p.issuer(cmp.Or(s.Issuer, "i1"))
 	if err != nil {
@@ -45,14 +48,18 @@ func makeAssertion(_ context.Context, p *play, s *assertionStep) error {
 type revocationStep struct {
 	signedStep
 
-	Assertion string `json:"assertion"` // the ID of the assertion to revoke
-	Action    string `json:"action"`    // "": REVOKE, or SUPERSEDE if there is a successor
+	// The ID of the assertion to revoke.
+	Assertion string `json:"assertion"`
+	// The default is SUPERSEDE if there is a successor, and REVOKE otherwise.
+	Action string `json:"action"`
+	// The signed time. The default is the current time, with milliseconds.
 	Timestamp string `json:"timestamp"`
-	Successor string `json:"successor"` // the name of an assertion whose payload names the old one
+	// The name of an assertion whose payload supersedes the old one.
+	Successor string `json:"successor"`
 }
 
-// makeRevocation makes and signs a revocation: the body of POST /assertions/{id}/revoke or
-// …/supersede, under the name "as".
+// makeRevocation creates and signs a revocation. The result is a body for POST
+// /assertions/{id}/revoke or POST /assertions/{id}/supersede.
 func makeRevocation(_ context.Context, p *play, s *revocationStep) error {
 	who, err := p.issuer(cmp.Or(s.Issuer, "i1"))
 	if err != nil {

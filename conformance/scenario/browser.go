@@ -61,14 +61,15 @@ type Mail struct{ Subject, Text string }
 
 // mailsArgs are the members of "mails".
 type mailsArgs struct {
-	To string `json:"to"` // the address
+	// The recipient's address.
+	To string `json:"to"`
 }
 
 var mailedLink = regexp.MustCompile(`https?://\S+`)
 
-// readMails reads the mails that the nodes wrote to an address. Its answer has mails, a list, the
-// oldest first. Each has subject, text, and, if there is a link in it, its path (with the query) and
-// the token in that.
+// readMails reads the emails that the nodes have sent to an address. The answer has the list mails,
+// oldest first. Each email has subject and text. If it contains a link, it also has the link's path
+// (including the query) and token.
 func readMails(_ context.Context, p *play, args *mailsArgs) error {
 	if p.world.Mails == nil {
 		return fmt.Errorf("%w: the case lacks \"accounts\" under needs", errSteps)

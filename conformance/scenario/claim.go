@@ -19,26 +19,33 @@ import (
 
 // claimArgs are the members of "claim".
 type claimArgs struct {
+	// The name by which later steps refer to the claim.
 	As string `json:"as"`
-	// one of the case's domains by its short name, or a full name with a dot
+	// The short name of one of the case's domains, or a full domain name.
 	Domain string `json:"domain,omitzero"`
-	// the name of a key; "": the first that the domain published, or alpha. A peer's name: the key
-	// that it publishes
+	// The name of a key. The default is the first key that the domain published, or else alpha. A
+	// peer's name stands for the key that the peer publishes.
 	Key string `json:"key,omitzero"`
-	// the name of another key that signs, under the fingerprint of "key"
-	SignWith string         `json:"signWith,omitzero"`
-	Set      map[string]any `json:"set,omitzero"`    // members to set before signing
-	Remove   []string       `json:"remove,omitzero"` // members to remove before signing
-	Tamper   map[string]any `json:"tamper,omitzero"` // members to set after signing
-	Strip    []string       `json:"strip,omitzero"`  // members to remove after signing
-	// texts to replace in the finished claim, each once; each must occur
+	// The name of a different key to sign with. The claim still has the fingerprint of "key".
+	SignWith string `json:"signWith,omitzero"`
+	// Members to set before signing.
+	Set map[string]any `json:"set,omitzero"`
+	// Members to remove before signing.
+	Remove []string `json:"remove,omitzero"`
+	// Members to set after signing.
+	Tamper map[string]any `json:"tamper,omitzero"`
+	// Members to remove after signing.
+	Strip []string `json:"strip,omitzero"`
+	// Pairs of old and new text. Each old text must occur in the finished claim, and is replaced
+	// once.
 	Replace [][2]string `json:"replace,omitzero"`
-	Pretty  bool        `json:"pretty,omitzero"` // over several lines, with the members reversed
+	// Writes the claim on several lines, with its members in reverse order.
+	Pretty bool `json:"pretty,omitzero"`
 }
 
-// makeClaim makes a claim and signs it in the text form. The object's text is the claim; its parts
-// are id, sigHash, sig, record, domain, subject, timestamp, type, fingerprint, canonical. Invalid
-// claims are signed too, as far as they can be written.
+// makeClaim creates a claim and signs it in the specification's canonical form. The result is the
+// claim's text, with the parts id, sigHash, sig, record, domain, subject, timestamp, type,
+// fingerprint and canonical. Invalid claims are signed too, as long as they can be encoded.
 func makeClaim(_ context.Context, p *play, args *claimArgs) error {
 	members, key := p.claimMembers(args)
 	maps.Copy(members, args.Set)

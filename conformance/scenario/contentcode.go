@@ -17,13 +17,17 @@ import (
 type contentCodeStep struct {
 	signedStep
 
-	Artifact  string `json:"artifact"`  // the file's hash
-	Timestamp string `json:"timestamp"` // "": now, with milliseconds
-	List      string `json:"list"`      // "crops" or "frames", to sign further codes in place of a value
-	Count     int    `json:"count"`     // how many further codes the list has
+	// The file's hash.
+	Artifact string `json:"artifact"`
+	// The signed time. The default is the current time, with milliseconds.
+	Timestamp string `json:"timestamp"`
+	// Either "crops" or "frames", to sign a list of further codes instead of a value.
+	List string `json:"list"`
+	// The number of further codes in the list.
+	Count int `json:"count"`
 }
 
-// makeContentCode makes and signs a content code, under the name "as".
+// makeContentCode creates and signs a content code.
 func makeContentCode(_ context.Context, p *play, s *contentCodeStep) error {
 	who, err := p.issuer(cmp.Or(s.Issuer, "i1"))
 	if err != nil {

@@ -16,11 +16,20 @@ import (
 // lineWidth is where base64 programs break lines, in characters (RFC 2045 and openssl base64).
 const lineWidth = 64
 
-// encodeSignature encodes a signature as a list of words says, in their order. Words that change
-// the numbers: high-s, low-s (ES256), plus-order (Ed25519), flip (the last bit), zero, cut (the
-// last byte is missing), long (one more byte). Words for the form of the bytes: der. Words for the
-// text, of which one is allowed: base64 (the default), base64url, base64-unpadded,
-// base64url-unpadded, lines, hex, trailing-bits (unused bits are not zero).
+// encodeSignature encodes a signature by applying a list of words in order. These words change the
+// signature's bytes:
+//
+//	high-s, low-s  use the high or the low value of s (ES256)
+//	plus-order     add the group's order to S (Ed25519)
+//	flip           flip the last bit
+//	zero           replace the signature with zeros
+//	cut            remove the last byte
+//	long           add one byte
+//	der            encode the signature in DER
+//
+// At most one further word chooses how the bytes are written as text: base64 (the default),
+// base64url, base64-unpadded, base64url-unpadded, lines, hex, or trailing-bits, which leaves the
+// unused bits non-zero.
 func encodeSignature(signature []byte, words []string) (string, error) {
 	signature = slices.Clone(signature)
 	texts := map[string]func([]byte) string{

@@ -13,12 +13,18 @@ import (
 
 // expectation is what an answer must be like.
 type expectation struct {
-	Status   json.RawMessage            `json:"status,omitzero"`   // a matcher; a list means any of its elements
-	Headers  map[string]json.RawMessage `json:"headers,omitzero"`  // name to matcher
-	Body     map[string]json.RawMessage `json:"body,omitzero"`     // path to matcher; "." is the whole body
-	Contains texts                      `json:"contains,omitzero"` // texts that the raw body must contain
-	Lacks    texts                      `json:"lacks,omitzero"`    // texts that the raw body must not contain
-	Absent   []string                   `json:"absent,omitzero"`   // paths at which there must be nothing
+	// A matcher for the status. A list matches any of its elements.
+	Status json.RawMessage `json:"status,omitzero"`
+	// A matcher for each header name.
+	Headers map[string]json.RawMessage `json:"headers,omitzero"`
+	// A matcher for each path in the body. The path "." is the whole body.
+	Body map[string]json.RawMessage `json:"body,omitzero"`
+	// Texts that the raw body must contain.
+	Contains texts `json:"contains,omitzero"`
+	// Texts that the raw body must not contain.
+	Lacks texts `json:"lacks,omitzero"`
+	// Paths that must not exist in the body.
+	Absent []string `json:"absent,omitzero"`
 }
 
 // check returns what is wrong with an answer, or nil.

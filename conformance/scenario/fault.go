@@ -15,18 +15,25 @@ const restoreTimeout = 30 * time.Second
 
 // faultArgs are the members of "fault": exactly one fault.
 type faultArgs struct {
-	Kill   int    `json:"kill,omitzero"` // the number of a node
-	Stop   int    `json:"stop,omitzero"`
-	Start  int    `json:"start,omitzero"`
-	Offset string `json:"offset,omitzero"` // with start: of the node's clock
-	Pause  int    `json:"pause,omitzero"`
-	Resume int    `json:"resume,omitzero"`
-	// nodes of different groups do not reach each other; nodes in no group form one more together
+	// The number of a node to kill.
+	Kill int `json:"kill,omitzero"`
+	// The number of a node to shut down cleanly.
+	Stop int `json:"stop,omitzero"`
+	// The number of a node to start again.
+	Start int `json:"start,omitzero"`
+	// With "start", how far the node's clock is wrong, such as "-2m".
+	Offset string `json:"offset,omitzero"`
+	// The number of a node to suspend.
+	Pause int `json:"pause,omitzero"`
+	// The number of a suspended node to resume.
+	Resume int `json:"resume,omitzero"`
+	// Groups of nodes that cannot reach each other. The remaining nodes form one more group.
 	Partition [][]int `json:"partition,omitzero"`
-	Heal      bool    `json:"heal,omitzero"`
+	// Ends the partition.
+	Heal bool `json:"heal,omitzero"`
 }
 
-// fault injects a fault, or ends one. Faults that remain are undone when the case ends.
+// fault injects or ends one fault. Any faults that remain are undone when the case ends.
 func fault(ctx context.Context, p *play, args *faultArgs) error {
 	if p.world.Faults == nil {
 		return fmt.Errorf("%w: the case lacks \"faults\" under needs", errSteps)

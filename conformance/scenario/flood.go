@@ -26,21 +26,25 @@ const (
 // waiting after a 429. The answer, for "expect", is the one that ends the flood, or else the last
 // one. A request without any answer has the status 0.
 type floodArgs struct {
-	Requests []requestArgs `json:"requests"`        // sent in turn
-	Times    int           `json:"times"`           // the total number of requests
-	AtOnce   int           `json:"atOnce,omitzero"` // requests in parallel; 0: 1
-	// ends with the first answer of this status, which must come
+	// The requests, which are sent in turn.
+	Requests []requestArgs `json:"requests"`
+	// The total number of requests.
+	Times int `json:"times"`
+	// How many requests are sent in parallel. The default is 1.
+	AtOnce int `json:"atOnce,omitzero"`
+	// Stops at the first answer with this status. The step fails if there is no such answer.
 	Until int `json:"until,omitzero"`
-	// ends with the first answer that contains this text; with "until", either is enough
+	// Stops at the first answer that contains this text. With "until", either is enough.
 	Holding string `json:"untilHolds,omitzero"`
-	// the time in which the requests must be sent to reach the node's limit: a machine that takes
-	// longer skips the case instead of failing it
+	// How quickly the requests must be sent to reach the node's limit. On a slower machine, the
+	// case is skipped instead of failing.
 	SentIn *pause `json:"sentIn,omitzero"`
-	// a matcher for the status of every answer; a list means any of its elements
+	// A matcher for the status of every answer. A list matches any of its elements.
 	Only json.RawMessage `json:"only,omitzero"`
-	// by status: a matcher for the number of answers
-	Counts    map[string]json.RawMessage `json:"counts,omitzero"`
-	Meanwhile *meanwhileCheck            `json:"meanwhile,omitzero"` // another client, which must get answers
+	// For each status, a matcher for the number of answers.
+	Counts map[string]json.RawMessage `json:"counts,omitzero"`
+	// A second client, which must keep getting answers during the step.
+	Meanwhile *meanwhileCheck `json:"meanwhile,omitzero"`
 }
 
 // flooding is a flood in progress.
@@ -58,7 +62,7 @@ type flooding struct {
 	fault  error
 }
 
-// flood sends the requests and counts the answers.
+// flood sends many requests and counts the answers.
 func flood(ctx context.Context, p *play, args *floodArgs) error {
 	if len(args.Requests) == 0 || args.Times < 1 || args.Times > maxFlood || args.AtOnce < 0 ||
 		args.AtOnce > maxAtOnce {

@@ -48,9 +48,9 @@ func (p *play) getJSON(ctx context.Context, address string, into any) error {
 	return nil
 }
 
-// readIndex verifies a log's index head, and recomputes its root and every index-root entry from the
-// records. Its answer has size, time (in Unix milliseconds), note, and checked: whether the node has
-// signed a check of that head.
+// readIndex verifies a log's index head, and recomputes its root and every index-root entry from
+// the records. The answer has size, time (in Unix milliseconds), note and checked, which says
+// whether the node has signed a check of that head.
 func readIndex(ctx context.Context, p *play, args *logArgs) error {
 	log, err := p.openLog(ctx, *args)
 	if err != nil {
@@ -180,13 +180,14 @@ func (p *play) statedKeys(ctx context.Context, node NodeAddress, origin string, 
 // provedArgs are the members of "proved".
 type provedArgs struct {
 	logArgs
-	Hash string `json:"hash"` // of the artifact
+	// The artifact's hash.
+	Hash string `json:"hash"`
 }
 
-// lookUpProved looks an artifact up with a proof for one log, and verifies the head and every path.
-// Its answer has either unproved, the node's reason, or size and the objects artifact, assertion and
-// issuer. Those have a list of items for each name, and each item has kind, index and body (null if
-// the answer lacks the record).
+// lookUpProved looks up an artifact with a proof for one log, and verifies the head and every path.
+// If the node gives no proof, the answer has the node's reason in unproved. Otherwise it has size
+// and the objects artifact, assertion and issuer, which map each name to a list of items. Each item
+// has kind, index and body, which is null if the node did not send the record.
 func lookUpProved(ctx context.Context, p *play, args *provedArgs) error {
 	key, _, err := p.logKey(ctx, args.logArgs)
 	if err != nil {

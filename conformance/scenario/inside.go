@@ -19,14 +19,15 @@ var insidePrefix = netip.MustParsePrefix("127.32.0.0/16")
 // insideTries is how many addresses are tried for a listener: another run may use the first.
 const insideTries = 8
 
-// insideArgs are the members of "inside": the suite listens at an address of its machine to which
-// nodes must not connect, and serves there all that the case publishes. ${NAME} is the address, and
-// ${NAME.outside} that of the suite's other server, to which nodes may connect.
+// insideArgs are the members of "inside".
 type insideArgs struct {
+	// The name by which later steps refer to the listener.
 	As string `json:"as"`
 }
 
-// inside listens until the case ends, at an address to which nodes must not connect.
+// inside listens at an address that nodes must not connect to, until the case ends. It serves
+// everything that the case publishes. The result is that address, and its part outside is the
+// address of the suite's other server, which nodes may connect to.
 func inside(_ context.Context, p *play, args *insideArgs) error {
 	if p.world.Names == nil || !p.world.Addresses.IsValid() {
 		return errors.New("there is nowhere to listen: the case lacks \"names\" or \"addresses\" under needs")
@@ -51,11 +52,13 @@ func inside(_ context.Context, p *play, args *insideArgs) error {
 
 // expectInsideArgs are the members of "expectInside".
 type expectInsideArgs struct {
-	At          []string        `json:"at"`          // the names of listeners of "inside"
-	Connections json.RawMessage `json:"connections"` // a matcher for the number of connections to each
+	// The names of listeners that "inside" has started.
+	At []string `json:"at"`
+	// A matcher for the number of connections to each listener.
+	Connections json.RawMessage `json:"connections"`
 }
 
-// expectInside counts the connections to addresses to which nodes must not connect.
+// expectInside checks how many connections were made to addresses that nodes must not connect to.
 func expectInside(_ context.Context, p *play, args *expectInsideArgs) error {
 	if len(args.At) == 0 || args.Connections == nil {
 		return fmt.Errorf("%w: expectInside takes at and connections", errSteps)

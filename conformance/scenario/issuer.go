@@ -15,11 +15,16 @@ import (
 // parts of its key. Without an operator's listener it is the issuer that the suite was given, with
 // one key for all cases; a case then has one issuer at most.
 type issuerStep struct {
-	As        string `json:"as"`
-	Name      string `json:"name"`      // "": one made of the case's ID
-	Algorithm string `json:"algorithm"` // of its key; "": Ed25519
-	Node      int    `json:"node"`      // the number of its home node; 0: the first
-	Keyless   bool   `json:"keyless"`   // registers no key
+	// The name by which later steps refer to the issuer.
+	As string `json:"as"`
+	// The issuer's display name. The default is derived from the case's ID.
+	Name string `json:"name"`
+	// The algorithm of the issuer's key. The default is Ed25519.
+	Algorithm string `json:"algorithm"`
+	// The number of the issuer's home node. The default is the first node.
+	Node int `json:"node"`
+	// Creates the issuer without registering a key.
+	Keyless bool `json:"keyless"`
 }
 
 // issuer is an issuer of a case.
@@ -30,8 +35,8 @@ type issuer struct {
 	peerIssuer *hostedIssuer // its home is a peer of the suite's; nil: a node
 }
 
-// makeIssuer makes an issuer at a node, or uses the one that the suite was given, and registers a
-// key.
+// makeIssuer creates an issuer at a node and registers a key for it. If the suite was given an
+// issuer, it uses that one instead.
 func makeIssuer(ctx context.Context, p *play, s *issuerStep) error {
 	home := max(s.Node, 1)
 	if home > len(p.world.Nodes) {

@@ -9,11 +9,13 @@ import (
 // keypairStep makes a key without registering it: ${k1.pub} and its other parts are the public
 // half.
 type keypairStep struct {
-	As        string `json:"as"`
-	Algorithm string `json:"algorithm"` // "": Ed25519. Nodes must refuse ES384 and RS256
+	// The name by which later steps refer to the key.
+	As string `json:"as"`
+	// The default is Ed25519. ES384 and RS256 create keys that nodes must refuse.
+	Algorithm string `json:"algorithm"`
 }
 
-// makeKeypair makes a key pair without an issuer.
+// makeKeypair creates a key pair that belongs to no issuer.
 func makeKeypair(_ context.Context, p *play, s *keypairStep) error {
 	key, err := newKeypair(cmp.Or(s.Algorithm, algorithmEd25519))
 	if err != nil {
@@ -30,14 +32,19 @@ func keyObject(key *keypair) *object {
 
 // signStep signs a text: ${s1} is the signature.
 type signStep struct {
-	As       string   `json:"as"`
-	With     string   `json:"with"` // a key, or an issuer: its first key
-	Key      string   `json:"key"`  // instead of "with": the name of a key that a domain publishes
-	Text     string   `json:"text"`
-	Encoding []string `json:"spelling"` // see "Encodings of signatures"
+	// The name by which later steps refer to the signature.
+	As string `json:"as"`
+	// The name of a key, or of an issuer whose first key signs.
+	With string `json:"with"`
+	// The name of a key that a domain publishes, as an alternative to "with".
+	Key string `json:"key"`
+	// The text to sign.
+	Text string `json:"text"`
+	// How to encode the signature. See "Encodings of signatures".
+	Encoding []string `json:"spelling"`
 }
 
-// signText signs a text with a key of the case.
+// signText signs a text with one of the case's keys.
 func signText(_ context.Context, p *play, s *signStep) error {
 	key, err := p.keypair(s.With)
 	if s.Key != "" {

@@ -48,9 +48,10 @@ func jsonAnswer(v any) (*answer, error) {
 
 // logArgs say which log is read, and from which node.
 type logArgs struct {
-	Node int `json:"node,omitzero"` // the node to read from; 0 is the first, or that of "each"
-	// whose log it is: a node's number, or the name of a peer of the case; "" is the node's own.
-	// Another's is read from the node's mirror.
+	// The node to read from. The default is the first node, or the current node of "each".
+	Node int `json:"node,omitzero"`
+	// Whose log to read: a node's number, or the name of one of the case's peers. The default is
+	// the node's own log. Other logs are read from the node's mirrors.
 	Of text `json:"of,omitzero"`
 }
 
@@ -134,7 +135,8 @@ func (p *play) peerOf(name string) (*peer.Peer, error) {
 // checkpointArgs are the members of "checkpoint".
 type checkpointArgs struct {
 	logArgs
-	As string `json:"as,omitzero"` // the name for "consistent"
+	// The name by which later steps refer to the checkpoint.
+	As string `json:"as,omitzero"`
 }
 
 // checkpoint reads a log's checkpoint and verifies its signature.
@@ -173,8 +175,8 @@ func tilePaths(size int64) map[string]string {
 	return paths
 }
 
-// readLog reads a whole log in every way in which it is served, and verifies that all have one
-// root.
+// readLog reads a whole log through every route that serves it, and verifies that they all lead to
+// the same root.
 func readLog(ctx context.Context, p *play, args *logArgs) error {
 	log, c, err := p.readCheckpoint(ctx, *args)
 	if err != nil {
@@ -207,13 +209,16 @@ const maxListed = 20
 // includedArgs are the members of "included".
 type includedArgs struct {
 	logArgs
-	Record string `json:"record"`         // hex
-	Index  text   `json:"index,omitzero"` // the expected index; "": any
-	Since  string `json:"since,omitzero"` // the name of a checkpoint: only later entries count
+	// The record's hash in hex.
+	Record string `json:"record"`
+	// The expected log position. By default, any position is accepted.
+	Index text `json:"index,omitzero"`
+	// The name of a checkpoint. Only the entries after it are searched.
+	Since string `json:"since,omitzero"`
 }
 
-// included finds a record in a log's entries, and verifies its inclusion with tiles. If the log
-// does not have it, count is 0.
+// included finds a record among a log's entries, and uses tiles to verify its inclusion. If the log
+// does not have the record, the answer's count is 0.
 func included(ctx context.Context, p *play, args *includedArgs) error {
 	log, c, err := p.readCheckpoint(ctx, args.logArgs)
 	if err != nil {
@@ -265,11 +270,13 @@ func (p *play) checkpointOf(name string) (logread.Checkpoint, error) {
 // consistentArgs are the members of "consistent".
 type consistentArgs struct {
 	logArgs
-	Older string `json:"older"` // names of checkpoints
+	// The name of the older checkpoint.
+	Older string `json:"older"`
+	// The name of the newer checkpoint.
 	Newer string `json:"newer"`
 }
 
-// consistent verifies with tiles that one checkpoint's tree extends another's.
+// consistent uses tiles to verify that one checkpoint's tree extends another's.
 func consistent(ctx context.Context, p *play, args *consistentArgs) error {
 	log, err := p.openLog(ctx, args.logArgs)
 	if err != nil {
@@ -289,7 +296,8 @@ func consistent(ctx context.Context, p *play, args *consistentArgs) error {
 // forkArgs are the members of "forkProven".
 type forkArgs struct {
 	logArgs
-	Any bool `json:"any,omitzero"` // one of the nodes is enough
+	// Passes if any one of the nodes has the proof.
+	Any bool `json:"any,omitzero"`
 }
 
 // forkProven checks that a node has a fork proof for a log, and verifies it with the log's key
@@ -330,7 +338,7 @@ func (p *play) forkProvenAt(ctx context.Context, args logArgs) error {
 	return forks[i].Verify(key)
 }
 
-// checkpointOf finds a log among the statuses that a node returns, and verifies its checkpoint.
+// checkpointOf finds a log in a node's list of heads, and verifies the log's checkpoint.
 func checkpointOf(ctx context.Context, p *play, args *logArgs) error {
 	node, err := p.node(args.Node)
 	if err != nil {

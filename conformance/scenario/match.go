@@ -13,21 +13,23 @@ import (
 	"strings"
 )
 
-// A matcher is a value, which must be equal (numbers by value, objects regardless of order), or an
-// object whose members are all of the following, and must all hold:
+// A matcher is usually a plain value, which the actual value must equal. Numbers are compared by
+// value, and objects regardless of the order of their members. A matcher can also be an object that
+// has only the following members, all of which must then hold:
 //
-//	equals    a value; for objects that look like matchers
-//	matches   a regular expression (RE2) that matches a part of the string
+//	equals    a value to compare with, for objects that would otherwise look like matchers
+//	matches   a regular expression (RE2) that matches part of the string
 //	contains  a text that the string contains, or a value that the list contains
-//	exists    whether there is a value (null is one)
-//	type      string, number, boolean, array, object, null; or integer
-//	length    a matcher for the number of elements or members, or of a string's bytes
-//	min, max  bounds of a number, or of a string in byte order (times of one form)
-//	oneOf     a list of matchers, one of which holds
-//	not       a matcher that does not hold; it is true for a missing value
-//	each, any a matcher that all, or some, of a list's elements match
-//	all       a list of matchers
-//	has       an object of paths to matchers, inside this value
+//	exists    whether the value is present (null counts as present)
+//	type      string, number, integer, boolean, array, object or null
+//	length    a matcher for the number of elements, members or bytes
+//	min, max  bounds for a number, or for a string in byte order (such as times in one format)
+//	oneOf     a list of matchers, at least one of which must hold
+//	all       a list of matchers, all of which must hold
+//	not       a matcher that must not hold; a missing value always passes
+//	each      a matcher for every element of a list
+//	any       a matcher for at least one element of a list
+//	has       a matcher for each path inside the value
 type matcher func(want, got any) error
 
 // matchers maps the names to functions.

@@ -65,12 +65,15 @@ func (p *play) findHostedIssuer(name string) (*issuer, error) {
 type issuerStatement struct {
 	statementOptions
 
-	Of       string `json:"of"`                // the issuer's name
-	Sequence uint64 `json:"sequence,omitzero"` // 0: the one after the last record's
-	// the names of its keys, in order; missing: its first key
-	Keys    []string `json:"keys,omitzero"`
-	Revoked string   `json:"revoked,omitzero"` // since when the first key is revoked; "": it is not
-	// "": UNVERIFIED. VERIFIED means by activity, which is the home's decision
+	// The name of the issuer.
+	Of string `json:"of"`
+	// The default is one more than in the issuer's last record.
+	Sequence uint64 `json:"sequence,omitzero"`
+	// The names of the issuer's keys, in order. The default is its first key alone.
+	Keys []string `json:"keys,omitzero"`
+	// When the first key was revoked. By default, it is not revoked.
+	Revoked string `json:"revoked,omitzero"`
+	// The default is UNVERIFIED. VERIFIED means verified by activity, which the home decides.
 	Status string `json:"status,omitzero"`
 }
 

@@ -16,26 +16,33 @@ import (
 // statementStep is a statement of a node that the suite makes and signs, correctly or not. It has
 // exactly one member.
 type statementStep struct {
-	Issuer      *issuerStatement      `json:"issuer,omitzero"`
+	// An issuer's record, instead of "record".
+	Issuer *issuerStatement `json:"issuer,omitzero"`
+	// A key observation, instead of "record".
 	Observation *observationStatement `json:"observation,omitzero"`
-	Erasure     *erasureStatement     `json:"erasure,omitzero"`
-	Edit        *editStatement        `json:"edit,omitzero"`
+	// An erasure notice, instead of "record".
+	Erasure *erasureStatement `json:"erasure,omitzero"`
+	// An edit of an assertion's metadata, instead of "record".
+	Edit *editStatement `json:"edit,omitzero"`
 }
 
 // statementOptions are common to all statements. By default the peer in whose log the statement is
 // makes and signs it.
 type statementOptions struct {
-	// As is the statement's name: ${s1} is the document, ${s1.record} its hash in hex.
+	// The statement's name. For the name s1, ${s1} is the document and ${s1.record} is its hash in
+	// hex.
 	As string `json:"as,omitzero"`
-	// the name of the peer, or the domain, that the statement names as its author; of an issuer's
-	// record it is the home
+	// The peer or domain that the statement names as its author. In an issuer's record, this is the
+	// home.
 	By string `json:"by,omitzero"`
-	// the name of a key of the case, or of the peer, that signs; "": the peer of By, or else the
-	// one that logs it
-	With    string `json:"with,omitzero"`
-	Network string `json:"network,omitzero"` // "": the peer's
-	Issued  string `json:"issued,omitzero"`  // its time; "": that of the log entry
-	// texts to replace in the document after it was signed
+	// The name of the key or peer that signs. The default is the peer in "by", or else the peer
+	// that logs the statement.
+	With string `json:"with,omitzero"`
+	// The default is the peer's network.
+	Network string `json:"network,omitzero"`
+	// The statement's time. The default is the time of the log entry.
+	Issued string `json:"issued,omitzero"`
+	// Pairs of old and new text to replace in the document after signing.
 	Replace [][2]string `json:"replace,omitzero"`
 }
 
@@ -160,11 +167,14 @@ func (p *play) signingKey(name string) ed25519.PrivateKey {
 type observationStatement struct {
 	statementOptions
 
+	// The domain that publishes the key.
 	Domain string `json:"domain"`
-	Key    string `json:"key"`
-	// "": the statement's time, which is also that of the last observation
+	// The name of the key.
+	Key string `json:"key"`
+	// The default is the statement's time, which is also used for lastSeen.
 	FirstSeen string `json:"firstSeen,omitzero"`
-	Gone      bool   `json:"gone,omitzero"`
+	// States that the domain no longer publishes the key.
+	Gone bool `json:"gone,omitzero"`
 }
 
 func (s *observationStatement) draft(p *play, a author) (signer, error) {
@@ -188,9 +198,12 @@ func (s *observationStatement) draft(p *play, a author) (signer, error) {
 type erasureStatement struct {
 	statementOptions
 
-	Record      string `json:"record"`      // hex
-	ClaimDomain string `json:"claimDomain"` // as in the notice
-	Reason      string `json:"reason,omitzero"`
+	// The hash of the claim's record, in hex.
+	Record string `json:"record"`
+	// The domain that the notice gives for the claim.
+	ClaimDomain string `json:"claimDomain"`
+	// The reason that the notice gives.
+	Reason string `json:"reason,omitzero"`
 }
 
 func (s *erasureStatement) draft(_ *play, a author) (signer, error) {
@@ -208,10 +221,14 @@ func (s *erasureStatement) draft(_ *play, a author) (signer, error) {
 type editStatement struct {
 	statementOptions
 
-	Assertion string          `json:"assertion"` // its ID
-	IssuerID  string          `json:"issuerId"`
-	Metadata  json.RawMessage `json:"metadata"`
-	Sequence  uint64          `json:"sequence,omitzero"` // 0: 1
+	// The assertion's ID.
+	Assertion string `json:"assertion"`
+	// The issuer's ID.
+	IssuerID string `json:"issuerId"`
+	// The new metadata.
+	Metadata json.RawMessage `json:"metadata"`
+	// The default is 1.
+	Sequence uint64 `json:"sequence,omitzero"`
 }
 
 func (s *editStatement) draft(_ *play, a author) (signer, error) {

@@ -209,7 +209,7 @@ func publicOf(key ed25519.PrivateKey) ed25519.PublicKey {
 // noteArgs is a text.
 type noteArgs string
 
-// note does nothing: its text is for readers of the case.
+// note does nothing. Its text is a comment for people who read the case.
 func note(context.Context, *play, *noteArgs) error { return nil }
 
 // make saves what a step made under its name.

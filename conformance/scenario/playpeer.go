@@ -16,55 +16,74 @@ import (
 
 // peerArgs are the members of "peer", which are applied in this order.
 type peerArgs struct {
-	As   string `json:"as"`
-	Name string `json:"name,omitzero"` // one of the case's peers; "": its only one
-	// the name of an invalid descriptor that the peer serves. In the first step
-	// with this peer it applies from the start of the run; later steps change it, "good" to a valid
-	// one.
+	// The name by which later steps refer to the peer.
+	As string `json:"as"`
+	// Which of the case's peers to change. Leave it out if the case has only one.
+	Name string `json:"name,omitzero"`
+	// An invalid descriptor for the peer to serve, or "good" for a valid one. In the peer's first
+	// step, it applies from the start of the run.
 	Descriptor string `json:"descriptor,omitzero"`
-	// the nodes are not configured with it as a peer; in the first step with this peer
-	Stranger bool   `json:"stranger,omitzero"`
-	At       string `json:"at,omitzero"` // the time of the new entries; "": a minute ago
-	// serves the log with so many entries; new entries then form another history
+	// Leaves the peer out of the nodes' settings. Set it in the peer's first step.
+	Stranger bool `json:"stranger,omitzero"`
+	// The time of the new entries. The default is one minute ago.
+	At string `json:"at,omitzero"`
+	// Cuts the log back to this many entries, so that new entries form a second history.
 	Rewind *int64 `json:"rewind,omitzero"`
-	// names of issuers to make, whose home it is. Their records are logged like others
+	// The names of issuers to create with this peer as their home. Their records are logged as
+	// usual.
 	Issuers []string `json:"issuers,omitzero"`
-	// records to append to its log: claims as texts, or objects (see peerRecord)
+	// Records to append to the log. Each is a claim as text, or an object as described under
+	// "Records in a peer's log".
 	Append []json.RawMessage `json:"append,omitzero"`
-	Fork   *peerFork         `json:"fork,omitzero"`
-	// signs a new index head: correct, omits-last or wrong-signer. The head is the part "head". Before
-	// the first one, the peer has no index
-	Index  string  `json:"index,omitzero"`
-	Lie    *string `json:"lie,omitzero"`    // the name of a misbehaviour; "": it ends
-	Quiet  bool    `json:"quiet,omitzero"`  // sends no hints to the nodes
-	Hinted int64   `json:"hinted,omitzero"` // the size in hints; 0: the log's
-	// in the first step with this peer: the number of its earlier logs, whose keys are lost. Each has
-	// a claim and an issuer, whose IDs are the parts claim1, issuer1 and so on. The case is skipped
-	// for nodes that have no log list
+	// Continues the log in two different ways.
+	Fork *peerFork `json:"fork,omitzero"`
+	// Signs a new index head, which becomes the part "head". The value is correct, omits-last or
+	// wrong-signer. The peer has no index until a step sets this.
+	Index string `json:"index,omitzero"`
+	// How the peer misbehaves. An empty text ends the misbehaviour.
+	Lie *string `json:"lie,omitzero"`
+	// Sends no hints to the nodes.
+	Quiet bool `json:"quiet,omitzero"`
+	// The size that the hints announce. The default is the log's real size.
+	Hinted int64 `json:"hinted,omitzero"`
+	// The number of earlier logs, whose keys are lost. Set it in the peer's first step. Each log
+	// has a claim and an issuer, whose IDs are the parts claim1, issuer1 and so on. The case is
+	// skipped for nodes that have no log list.
 	Earlier int `json:"earlier,omitzero"`
-	// in the first step with this peer: its domain does not exist, and only its earlier logs are left
+	// Removes the peer's domain, so that only its earlier logs are left. Set it in the peer's first
+	// step.
 	Gone bool `json:"gone,omitzero"`
-	// in the first step with this peer: the name of a peer of an earlier step, whose earlier logs it
-	// lists and mirrors. Only peers whose names begin with "site" count as independent of each other
+	// A peer from an earlier step, whose earlier logs this peer lists and mirrors. Set it in the
+	// peer's first step. Only peers whose names begin with "site" count as independent of each
+	// other.
 	Keeps string `json:"keeps,omitzero"`
 }
 
 // peerFork are two continuations of the log.
 type peerFork struct {
-	First  []json.RawMessage `json:"first"`
+	// The records for the first address that asks.
+	First []json.RawMessage `json:"first"`
+	// The records for all other addresses.
 	Second []json.RawMessage `json:"second"`
 }
 
-// peerRecord is a record in a peer's log that is not a plain valid one.
+// A peerRecord is an object in the list "append" or in a fork. Use it for anything other than a
+// valid claim that the peer serves unchanged.
 type peerRecord struct {
-	Record string `json:"record,omitzero"` // the document whose hash the log has
-	Kind   string `json:"kind,omitzero"`   // the kind in the entry; "": claim
-	// the kind by which the document is hashed; "": Kind; "bytes": its plain hash
-	ParseAs  string  `json:"parseAs,omitzero"`
-	Body     *string `json:"body,omitzero"`     // what is served for the hash; missing: Record
-	BodyKind string  `json:"bodyKind,omitzero"` // the kind that is served with it; "": Kind
-	Missing  bool    `json:"missing,omitzero"`  // nothing is served
-	// an issuer's signed assertion or revocation, instead of Record
+	// The document whose hash goes into the log.
+	Record string `json:"record,omitzero"`
+	// The kind in the entry. The default is claim.
+	Kind string `json:"kind,omitzero"`
+	// The kind as which the document is hashed, or "bytes" for its plain hash. The default is
+	// "kind".
+	ParseAs string `json:"parseAs,omitzero"`
+	// What the peer serves for the hash. The default is "record".
+	Body *string `json:"body,omitzero"`
+	// The kind that the peer serves with the body. The default is "kind".
+	BodyKind string `json:"bodyKind,omitzero"`
+	// Serves no body for the hash.
+	Missing bool `json:"missing,omitzero"`
+	// An assertion or revocation that an issuer has signed, instead of "record".
 	Signed *peerSigned `json:"signed,omitzero"`
 
 	statementStep // a statement of the peer's, or of another node, instead of Record and Kind
@@ -73,8 +92,11 @@ type peerRecord struct {
 // peerSigned is what an issuer signed: the payload's bytes, the Ed25519 signature in any encoding,
 // and the key that is named.
 type peerSigned struct {
-	Payload     string `json:"payload"`
-	Signature   string `json:"signature"`
+	// The exact text of the payload.
+	Payload string `json:"payload"`
+	// The Ed25519 signature, in any encoding.
+	Signature string `json:"signature"`
+	// The fingerprint of the key that the record names.
 	Fingerprint string `json:"fingerprint"`
 }
 
@@ -107,8 +129,9 @@ func (s *peerSigned) record(kind string) (string, error) {
 	return "", fmt.Errorf("issuers sign assertions, revocations and content codes, and no %q", kind)
 }
 
-// playPeer changes one of the suite's peers, and sends hints to all nodes. The object has the parts
-// domain, origin, hash (of the origin, in hex), size, key, mirror (the path of its mirrors).
+// playPeer changes one of the suite's peers, and sends hints to all nodes. The result has the parts
+// domain, origin, hash (the origin's hash in hex), size, key and mirror (the path at which nodes
+// serve their mirrors of its log).
 func playPeer(ctx context.Context, p *play, args *peerArgs) error {
 	if p.world.Peers == nil {
 		return fmt.Errorf("%w: the case lacks \"peer\" under needs", errSteps)
@@ -230,13 +253,16 @@ func (p *play) changePeer(played *peer.Peer, args *peerArgs, known bool) error {
 
 // askedArgs are the members of "asked".
 type askedArgs struct {
-	Of   string `json:"of"`   // the name of a peer
-	Path string `json:"path"` // as in /log/entries
-	// an earlier count, which is subtracted
+	// The name of the peer.
+	Of string `json:"of"`
+	// The path, such as /log/entries.
+	Path string `json:"path"`
+	// An earlier count to subtract.
 	Since text `json:"since,omitzero"`
 }
 
-// countRequests counts the nodes' requests for a path of a peer. Its answer has count.
+// countRequests counts the nodes' requests for one of a peer's paths. The answer has the member
+// count.
 func countRequests(_ context.Context, p *play, args *askedArgs) error {
 	played, err := p.peerOf(args.Of)
 	if err != nil {

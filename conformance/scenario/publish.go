@@ -18,49 +18,80 @@ import (
 
 // publishArgs are the members of "publish".
 type publishArgs struct {
-	// one of the case's domains by its short name, or a full name; "www.@d1" is below d1
-	Domain      string                `json:"domain"`
-	Keys        []publishKey          `json:"keys,omitzero"`
-	TTL         int                   `json:"ttl,omitzero"` // seconds; 0 means 60, and -1 means 0
-	Records     []string              `json:"records,omitzero"`
-	Document    *publishDoc           `json:"document,omitzero"`
-	Documents   map[string]publishDoc `json:"documents,omitzero"` // by path
-	Rcode       string                `json:"rcode,omitzero"`
-	RcodeOf     map[string]string     `json:"rcodeOf,omitzero"`
-	DNSDelay    string                `json:"dnsDelay,omitzero"`
-	DropDNS     bool                  `json:"dropDns,omitzero"`
-	Truncate    bool                  `json:"truncate,omitzero"`
-	Certificate string                `json:"certificate,omitzero"`
-	Addresses   *[]netip.Addr         `json:"addresses,omitzero"`
+	// The short name of one of the case's domains, or a full domain name. "www.@d1" is a subdomain
+	// of d1.
+	Domain string `json:"domain"`
+	// The keys to publish.
+	Keys []publishKey `json:"keys,omitzero"`
+	// The TTL and max-age in seconds. The default is 60, and -1 stands for 0.
+	TTL int `json:"ttl,omitzero"`
+	// Further DNS records, as lines of a zone file. Names are relative to the domain.
+	Records []string `json:"records,omitzero"`
+	// A response to serve instead of the usual key document.
+	Document *publishDoc `json:"document,omitzero"`
+	// Further responses, by path.
+	Documents map[string]publishDoc `json:"documents,omitzero"`
+	// Answers every DNS query about the domain with this code, such as SERVFAIL.
+	Rcode string `json:"rcode,omitzero"`
+	// A response code for each relative name, such as _mir-key. "@" is the domain itself.
+	RcodeOf map[string]string `json:"rcodeOf,omitzero"`
+	// Delays every DNS answer by this duration, up to 30 seconds.
+	DNSDelay string `json:"dnsDelay,omitzero"`
+	// Leaves DNS queries for _mir-key unanswered.
+	DropDNS bool `json:"dropDns,omitzero"`
+	// Truncates answers over UDP, so that a resolver must ask again over TCP.
+	Truncate bool `json:"truncate,omitzero"`
+	// Serves an invalid certificate: self-signed, other-name or expired.
+	Certificate string `json:"certificate,omitzero"`
+	// The domain's A and AAAA records. The default is the suite's own address.
+	Addresses *[]netip.Addr `json:"addresses,omitzero"`
 }
 
 // publishKey is a key as the domain publishes it. Members replace the key's own values.
 type publishKey struct {
-	Key         string          `json:"key"`
-	Channels    []string        `json:"channels,omitzero"`
-	Public      string          `json:"pub,omitzero"`
-	Fingerprint string          `json:"fingerprint,omitzero"`
-	Algorithm   string          `json:"alg,omitzero"`
-	Created     json.RawMessage `json:"created,omitzero"`
-	Expires     json.RawMessage `json:"expires,omitzero"`
+	// The name of one of the case's keys.
+	Key string `json:"key"`
+	// Where to publish the key: dns, well-known or both. The default is both.
+	Channels []string `json:"channels,omitzero"`
+	// Replaces the public key.
+	Public string `json:"pub,omitzero"`
+	// Replaces the fingerprint.
+	Fingerprint string `json:"fingerprint,omitzero"`
+	// Replaces the algorithm, which is otherwise Ed25519.
+	Algorithm string `json:"alg,omitzero"`
+	// The value of "created" in the key document. By default, it is left out.
+	Created json.RawMessage `json:"created,omitzero"`
+	// The value of "expires" in the key document. By default, it is left out.
+	Expires json.RawMessage `json:"expires,omitzero"`
 }
 
 // publishDoc is an HTTP answer.
 type publishDoc struct {
-	Status      int             `json:"status,omitzero"`
-	ContentType string          `json:"contentType,omitzero"`
-	Headers     map[string]text `json:"headers,omitzero"`
-	Location    string          `json:"location,omitzero"`
-	Body        string          `json:"body,omitzero"`
-	JSON        json.RawMessage `json:"json,omitzero"` // instead of body
-	Gzip        bool            `json:"gzip,omitzero"` // sends the body gzipped, with the matching header
-	Delay       string          `json:"delay,omitzero"`
-	DripEvery   string          `json:"dripEvery,omitzero"`
-	Hang        bool            `json:"hang,omitzero"`
-	Close       bool            `json:"close,omitzero"`
+	// The HTTP status. The default is 200.
+	Status int `json:"status,omitzero"`
+	// The default is application/json, and "none" leaves the header out.
+	ContentType string `json:"contentType,omitzero"`
+	// Further response headers.
+	Headers map[string]text `json:"headers,omitzero"`
+	// The target of a redirect. HTTPS_PORT in it is replaced with the suite's port.
+	Location string `json:"location,omitzero"`
+	// The body as text.
+	Body string `json:"body,omitzero"`
+	// The body as a JSON value, instead of "body".
+	JSON json.RawMessage `json:"json,omitzero"`
+	// Compresses the body with gzip, and sets Content-Encoding.
+	Gzip bool `json:"gzip,omitzero"`
+	// How long to wait before the first byte, up to 30 seconds.
+	Delay string `json:"delay,omitzero"`
+	// How long to pause after each byte of the body.
+	DripEvery string `json:"dripEvery,omitzero"`
+	// Leaves the connection open without answering.
+	Hang bool `json:"hang,omitzero"`
+	// Closes the connection without answering.
+	Close bool `json:"close,omitzero"`
 }
 
-// publish publishes a domain, and replaces what it published before.
+// publish publishes a domain's keys and records, replacing whatever the domain published before.
 func publish(_ context.Context, p *play, args *publishArgs) error {
 	if p.world.Names == nil {
 		return errors.New("the nodes do not see the suite's names: the case lacks \"names\" under needs")
@@ -167,10 +198,11 @@ func (p *play) fullName(name string) string {
 
 // withdrawArgs are the members of "withdraw".
 type withdrawArgs struct {
+	// The short name of one of the case's domains, or a full domain name.
 	Domain string `json:"domain"`
 }
 
-// withdraw withdraws a domain: it does not exist any more.
+// withdraw removes a domain, so that it no longer exists.
 func withdraw(_ context.Context, p *play, args *withdrawArgs) error {
 	if p.world.Names == nil {
 		return errors.New("the nodes do not see the suite's names")
@@ -181,17 +213,21 @@ func withdraw(_ context.Context, p *play, args *withdrawArgs) error {
 
 // namesArgs are the members of "expectNames".
 type namesArgs struct {
+	// The short name of one of the case's domains, or a full domain name.
 	Domain string `json:"domain"`
-	// a matcher for the number of DNS questions for the domain's keys
-	DNS   json.RawMessage `json:"dns,omitzero"`
-	HTTPS json.RawMessage `json:"https,omitzero"` // for the number of HTTPS requests
-	Plain json.RawMessage `json:"plain,omitzero"` // for the number of requests in clear text
-	// the name under which an earlier expectNames saved the counts, which are subtracted
-	Since  string `json:"since,omitzero"`
+	// A matcher for the number of DNS queries for the domain's keys.
+	DNS json.RawMessage `json:"dns,omitzero"`
+	// A matcher for the number of HTTPS requests.
+	HTTPS json.RawMessage `json:"https,omitzero"`
+	// A matcher for the number of plain HTTP requests.
+	Plain json.RawMessage `json:"plain,omitzero"`
+	// The name of earlier counts to subtract.
+	Since string `json:"since,omitzero"`
+	// Saves the counts under this name, for "since" in a later step.
 	SaveAs string `json:"saveAs,omitzero"`
 }
 
-// expectNames counts the queries for a domain.
+// expectNames checks how many queries and requests the nodes have made about a domain.
 func expectNames(_ context.Context, p *play, args *namesArgs) error {
 	if p.world.Names == nil {
 		return errors.New("the nodes do not see the suite's names")

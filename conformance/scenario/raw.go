@@ -35,40 +35,58 @@ var alivePath = "/claims?subject=" + strings.Repeat("0", 64)
 // closed the connection without one. "must" is for all connections. At the end the node must answer
 // a plain request, or the step fails.
 type rawArgs struct {
-	Node        int         `json:"node,omitzero"`
-	From        string      `json:"from,omitzero"`        // the name of the client
-	Connections int         `json:"connections,omitzero"` // identical connections in parallel; 0 is 1
-	Send        []wirePiece `json:"send"`
-	Read        string      `json:"read,omitzero"` // "never": answers stay in the socket's buffer
-	// the time for all of it; missing: 10 s. Connections that do not end are held so long
-	For       *pause          `json:"for,omitzero"`
-	Must      *rawMust        `json:"must,omitzero"`
+	// The number of the node. The default is the first node, or the current node of "each".
+	Node int `json:"node,omitzero"`
+	// The name of the client. Clients with different names connect from different addresses.
+	From string `json:"from,omitzero"`
+	// How many identical connections to open in parallel. The default is 1.
+	Connections int `json:"connections,omitzero"`
+	// What to send on each connection, in order.
+	Send []wirePiece `json:"send"`
+	// With "never", the answers are left unread in the socket's buffer.
+	Read string `json:"read,omitzero"`
+	// The time limit for the whole step, which is 10 seconds by default. Connections that do not
+	// end are held open for this long.
+	For *pause `json:"for,omitzero"`
+	// Matchers for the result of each connection.
+	Must *rawMust `json:"must,omitzero"`
+	// A second client, which must keep getting answers during the step.
 	Meanwhile *meanwhileCheck `json:"meanwhile,omitzero"`
 }
 
 // rawMust is what each connection must show. Members are matchers.
 type rawMust struct {
-	Closed    json.RawMessage `json:"closed,omitzero"`    // the node closed the connection in time
-	Answers   json.RawMessage `json:"answers,omitzero"`   // the number of answers
-	Statuses  json.RawMessage `json:"statuses,omitzero"`  // the list of their statuses
-	Continued json.RawMessage `json:"continued,omitzero"` // the node answered 100 (Continue)
-	Malformed json.RawMessage `json:"malformed,omitzero"` // the answer was not HTTP
-	// bytes that the connection accepted, including those in the system's buffers
+	// Whether the node closed the connection in time.
+	Closed json.RawMessage `json:"closed,omitzero"`
+	// The number of answers.
+	Answers json.RawMessage `json:"answers,omitzero"`
+	// The list of the answers' statuses.
+	Statuses json.RawMessage `json:"statuses,omitzero"`
+	// Whether the node answered 100 (Continue).
+	Continued json.RawMessage `json:"continued,omitzero"`
+	// Whether the answer was not valid HTTP.
+	Malformed json.RawMessage `json:"malformed,omitzero"`
+	// The number of bytes that the connection accepted, including those in the system's buffers.
 	Taken json.RawMessage `json:"taken,omitzero"`
-	// the number of connections with an answer below 400, checked once
+	// The number of connections that got a status below 400. It is checked once for the whole step.
 	Served json.RawMessage `json:"served,omitzero"`
-	Lacks  texts           `json:"lacks,omitzero"` // texts that must not occur, in a header or a body
+	// Texts that must not occur in any header or body.
+	Lacks texts `json:"lacks,omitzero"`
 }
 
 // meanwhileCheck is another client, which must get answers while the connections are open.
 type meanwhileCheck struct {
-	From   string          `json:"from,omitzero"`
-	Path   string          `json:"path,omitzero"`   // "": a look-up of an unknown subject
-	Within *pause          `json:"within,omitzero"` // for each answer; missing: 5 s
-	Status json.RawMessage `json:"status,omitzero"` // a matcher; missing: 200
+	// The name of the client. Clients with different names connect from different addresses.
+	From string `json:"from,omitzero"`
+	// The path to request. The default is a look-up of an unknown subject.
+	Path string `json:"path,omitzero"`
+	// The time limit for each answer. The default is 5 seconds.
+	Within *pause `json:"within,omitzero"`
+	// A matcher for the status. The default is 200.
+	Status json.RawMessage `json:"status,omitzero"`
 }
 
-// raw runs connections as the case says, and checks their results.
+// raw opens connections, sends arbitrary bytes on them, and checks the results.
 func raw(ctx context.Context, p *play, args *rawArgs) error {
 	node, err := p.node(args.Node)
 	if err != nil {

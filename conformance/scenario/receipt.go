@@ -12,15 +12,18 @@ import (
 // receiptArgs are the members of "receipt".
 type receiptArgs struct {
 	logArgs
-	Receipt string `json:"receipt"`         // the text
-	Record  string `json:"record,omitzero"` // the expected record in hex; "": any
-	// makes an invalid receipt from it instead of verifying it: "index", "entry", "proof", "root",
-	// "size", "origin", "signature", "drop"
+	// The text of the receipt.
+	Receipt string `json:"receipt"`
+	// The expected record hash in hex. By default, any record is accepted.
+	Record string `json:"record,omitzero"`
+	// Creates an invalid copy of the receipt instead of verifying it. The value says what to
+	// change: index, entry, proof, root, size, origin, signature or drop.
 	Tamper string `json:"tamper,omitzero"`
-	As     string `json:"as,omitzero"` // the name of the invalid one
+	// The name by which later steps refer to the invalid copy.
+	As string `json:"as,omitzero"`
 }
 
-// receipt verifies a receipt offline, with the log's key alone; or makes an invalid one.
+// receipt verifies a receipt offline with only the log's key, or creates an invalid copy of it.
 func receipt(ctx context.Context, p *play, args *receiptArgs) error {
 	key, _, err := p.logKey(ctx, args.logArgs)
 	if err != nil {

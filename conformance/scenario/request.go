@@ -15,24 +15,36 @@ import (
 
 // requestArgs are the members of "request".
 type requestArgs struct {
-	Node     int             `json:"node,omitzero"`     // 0 is the first, or that of "each"
-	Operator bool            `json:"operator,omitzero"` // to the operator's listener
-	URL      string          `json:"url,omitzero"`      // instead of node and path
-	Method   string          `json:"method,omitzero"`   // "" is GET, or POST if there is a body
-	Path     string          `json:"path,omitzero"`     // may have a query of its own
-	Query    map[string]any  `json:"query,omitzero"`    // will be escaped; a list repeats the parameter
-	Headers  map[string]text `json:"headers,omitzero"`
-	Body     *text           `json:"body,omitzero"`   // exactly this text
-	Base64   string          `json:"base64,omitzero"` // bytes that are not UTF-8
-	JSON     json.RawMessage `json:"json,omitzero"`   // this value, in any encoding
-	Most     int             `json:"most,omitzero"`   // the maximum size of the answer in bytes, if over 1 MiB
-	// the name of the client; clients with other names have other addresses
+	// The number of the node. The default is the first node, or the current node of "each".
+	Node int `json:"node,omitzero"`
+	// Sends the request to the operator's listener.
+	Operator bool `json:"operator,omitzero"`
+	// A complete URL, instead of "node" and "path".
+	URL string `json:"url,omitzero"`
+	// The default is POST if there is a body, and GET otherwise.
+	Method string `json:"method,omitzero"`
+	// The path, which may include a query.
+	Path string `json:"path,omitzero"`
+	// Query parameters, which the suite escapes. A list repeats the parameter.
+	Query map[string]any `json:"query,omitzero"`
+	// The request's headers.
+	Headers map[string]text `json:"headers,omitzero"`
+	// The body as text, which is sent unchanged.
+	Body *text `json:"body,omitzero"`
+	// The body in base64, for bytes that are not UTF-8.
+	Base64 string `json:"base64,omitzero"`
+	// The body as a JSON value, whose exact encoding is not specified.
+	JSON json.RawMessage `json:"json,omitzero"`
+	// The maximum size of the answer in bytes, if it may exceed 1 MiB.
+	Most int `json:"most,omitzero"`
+	// The name of the client. Clients with different names connect from different addresses.
 	From string `json:"from,omitzero"`
-	// the name of a browser, which keeps its cookies and sends what a page of the same site would
+	// The name of a browser, which keeps its cookies and sends the headers that a page on the same
+	// site would send.
 	Browser string `json:"browser,omitzero"`
 }
 
-// request sends an HTTP request. Its answer is the HTTP answer.
+// request sends an HTTP request. The step's answer is the HTTP response.
 func request(ctx context.Context, p *play, args *requestArgs) error {
 	sent, err := p.sending(args)
 	if err != nil {
@@ -138,7 +150,7 @@ func (p *play) target(args *requestArgs) (string, error) {
 	return at + joint + query.Encode(), nil
 }
 
-// expectSame checks that saved values are equal.
+// expectSame checks that saved values are equal. It takes a list of two or more names.
 func expectSame(_ context.Context, p *play, list *[]string) error {
 	if len(*list) < 2 {
 		return fmt.Errorf("%w: names of two values or more", errSteps)
@@ -160,13 +172,16 @@ func expectSame(_ context.Context, p *play, list *[]string) error {
 
 // choiceArgs are the members of "choice".
 type choiceArgs struct {
+	// The expectation with which the last answer is compared.
 	When expectation `json:"when"`
-	Text string      `json:"says"` // the choice if the last answer matches
-	Else string      `json:"else"` // the choice if it does not
+	// The choice to report if the last answer matches.
+	Text string `json:"says"`
+	// The choice to report if it does not match.
+	Else string `json:"else"`
 }
 
-// choose reports which choice the target made, from the last answer. It fails if the node did not
-// process the request.
+// choose reports which option the target chose, judging by the last answer. It fails if the node
+// did not process the request.
 func choose(_ context.Context, p *play, args *choiceArgs) error {
 	if p.answer == nil {
 		return fmt.Errorf("%w: no answer was given before", errSteps)
@@ -194,8 +209,10 @@ func choose(_ context.Context, p *play, args *choiceArgs) error {
 
 // featureArgs are the members of "feature".
 type featureArgs struct {
-	Name string `json:"name"` // for the report, as in "key revocations"
-	Path string `json:"path"` // one that only a node with the feature serves
+	// The feature's name for the report, such as "key revocations".
+	Name string `json:"name"`
+	// A path that only a node with the feature serves.
+	Path string `json:"path"`
 }
 
 // requireFeature skips the case if the first node answers a path with 404.

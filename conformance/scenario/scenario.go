@@ -1,37 +1,55 @@
 // Package scenario plays the steps of scenario cases against nodes.
 //
-// A step is a JSON object with one verb ("request", "claim", "publish", …) whose value holds the
-// verb's own members, and these members beside it, which every step may have:
+// A step is a JSON object with exactly one verb, such as "request", "claim" or "publish". The
+// verb's value holds its own members. Any step may also have these members next to the verb:
 //
-//	"within": "10s"        repeat the step until it succeeds, with growing pauses, up to this time;
-//	                       "forgotten": until nodes have dropped cached keys
-//	"each": "nodes"        run the step on every node, in order; "node" in the verb is left out
-//	"times": 3             run the step so many times; each must succeed
-//	"expect": {…}          what the step's answer must be: see below
-//	"save": {"x": "path"}  save a part of the step's answer: "claims.0.claimId", "header:ETag", "status",
-//	                       "body" (the raw text), "headers" (the names of all), "cookies" (those that
-//	                       it sets, as a header Cookie has them)
-//	"limited": true        the step is about a 429: do not wait and repeat
-//	"note": "text"         for readers of the case
+//	"within": "10s"        Repeat the step with growing pauses until it succeeds, for at most
+//	                       this long. "forgotten" allows time for nodes to drop cached keys.
+//	"each": "nodes"        Run the step on every node in turn. Leave "node" out of the verb.
+//	"times": 3             Run the step this many times. Every run must succeed.
+//	"expect": {…}          Check the step's answer, as described below.
+//	"save": {"x": "path"}  Save part of the answer under a name. The path can be a member such
+//	                       as "claims.0.claimId", or "header:ETag", "status", "body" (the raw
+//	                       text), "headers" (all header names) or "cookies" (the cookies that
+//	                       the answer sets, in the form of a Cookie header).
+//	"limited": true        The step tests a 429, so the suite must not wait and try again.
+//	"note": "text"         Explain the step to people who read the case.
 //
-// In every string of a step ${…} is replaced: ${unique} (hex digits of this run and this case),
-// ${now}, ${now-1h}, ${now+6m} (RFC 3339 in UTC, seconds), ${nowms} (with milliseconds),
-// ${domain:d1} (a domain of this case), ${key:alpha.pub} (or .fingerprint, .txt, .seed; a key of
-// this case), ${hash:TEXT} (the SHA-256 of a text, in hex), ${node:2.url} (or .domain, .operator),
-// ${unix}, ${repeat:500:x} (a repeated text), ${b64:TEXT}, ${urlencode:TEXT}, saved names, and what
-// steps made: ${c1} is the claim's bytes, ${c1.id} a part of it. Templates can be nested:
-// ${hash:${c1.sig}}. $${ is a literal ${. A string that is a single ${…} takes the type of its
-// value: a saved number stays a number.
+// Any string in a step may contain templates, which are replaced when the step runs:
 //
-// "expect" has the members status (a matcher), headers (name to matcher), body (path to matcher;
-// "." is the whole body), contains and lacks (a text or a list of texts that the raw body must, or
-// must not, contain) and absent (a list of paths). A matcher is a value, which must be equal, or an
-// object with the members listed below. A list under "status" means any of its elements.
+//	${unique}          hex digits that are unique to this run and this case
+//	${now}, ${now-1h}  a time in RFC 3339 and UTC, in whole seconds; also ${now+6m} and so on
+//	${nowms}           the current time with milliseconds
+//	${unix}            the current Unix time
+//	${domain:d1}       one of the case's domains
+//	${key:alpha.pub}   part of one of the case's keys: .pub, .fingerprint, .txt or .seed
+//	${node:2.url}      a node's .url, .domain or .operator
+//	${hash:TEXT}       the SHA-256 of a text, in hex
+//	${b64:TEXT}        a text in base64
+//	${b64url:TEXT}     a text in base64url
+//	${upper:TEXT}      a text in upper case
+//	${urlencode:TEXT}  a text that is escaped for use in a URL
+//	${repeat:500:x}    a text that is repeated, here 500 times
+//	${x}               a value that an earlier step has saved
+//	${c1}, ${c1.id}    the result of an earlier step, such as a claim, or one of its parts
+//	$${                a literal ${
 //
-// The value of a template in an expectation is only compared, even if it comes from a node: it is
-// never a matcher, nor a part of a regular expression.
+// Templates can be nested, as in ${hash:${c1.sig}}. A string that consists of a single template
+// takes the type of its value, so a saved number stays a number.
 //
-// Steps are read strictly: [Check] finds unknown verbs and members without running anything.
+// "expect" can have these members:
+//
+//	status    a matcher for the status; a list matches any of its elements
+//	headers   a matcher for each header name
+//	body      a matcher for each path in the body; "." is the whole body
+//	contains  a text, or a list of texts, that the raw body must contain
+//	lacks     a text, or a list of texts, that the raw body must not contain
+//	absent    a list of paths that must not exist in the body
+//
+// In an expectation, a template's value is always compared literally, even if it came from a node.
+// It is never treated as a matcher or as part of a regular expression.
+//
+// Steps are parsed strictly, so unknown verbs and members are reported before anything runs.
 package scenario
 
 import (

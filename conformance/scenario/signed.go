@@ -13,31 +13,44 @@ import (
 // signedStep is common to the steps "assertion" and "revocation": how a payload is changed, encoded
 // and signed.
 type signedStep struct {
-	As     string `json:"as"`     // the object's name
-	Issuer string `json:"issuer"` // the issuer's name; "": i1
-	With   string `json:"with"`   // the name of the key that signs; "": the issuer's first
+	// The name by which later steps refer to the result.
+	As string `json:"as"`
+	// The name of the issuer. The default is i1.
+	Issuer string `json:"issuer"`
+	// The name of the signing key. The default is the issuer's first key.
+	With string `json:"with"`
 
-	Set    map[string]json.RawMessage `json:"set"`    // members of the payload to set
-	Remove []string                   `json:"remove"` // members of the payload to remove
-	// texts to replace everywhere in the payload before it is signed, each pair's first by
-	// its second, for JSON that no library writes.
+	// Members to set in the payload.
+	Set map[string]json.RawMessage `json:"set"`
+	// Members to remove from the payload.
+	Remove []string `json:"remove"`
+	// Pairs of old and new text to replace throughout the payload before signing. Use this for JSON
+	// that no library would write.
 	Rewrite [][2]string `json:"rewrite"`
 
-	// how the body has the payload: "object" (the default), or "text": as a string
+	// How the body contains the payload: as an "object" (the default), or as "text" in a string.
 	Payload string `json:"payload"`
-	// the layout of the payload in the body: canonical (the default), written, spaced
+	// The payload's layout in the body: canonical (the default), written (in insertion order) or
+	// spaced (in insertion order, and indented).
 	Layout string `json:"layout"`
-	// the signed bytes: "canonical" (the default for an object), or "literal": those in the body
+	// Which bytes are signed: the "canonical" form (the default for an object), or the "literal"
+	// bytes in the body.
 	Signs string `json:"signs"`
 
-	Encoding  []string `json:"spelling"`  // encodings of the signature: see "Encodings of signatures"
-	Signature *string  `json:"signature"` // replaces the signature
+	// How to encode the signature. See "Encodings of signatures".
+	Encoding []string `json:"spelling"`
+	// Replaces the signature with this text.
+	Signature *string `json:"signature"`
 
-	Tamper map[string]json.RawMessage `json:"tamper"` // members of the payload to set after signing
-	Beside map[string]json.RawMessage `json:"beside"` // further members of the body
-	Leave  []string                   `json:"leave"`  // members of the body to leave out: payload, signature
+	// Members to set in the payload after signing.
+	Tamper map[string]json.RawMessage `json:"tamper"`
+	// Further members of the body.
+	Beside map[string]json.RawMessage `json:"beside"`
+	// Members to leave out of the body: payload, signature or both.
+	Leave []string `json:"leave"`
 
-	Replace [][2]string `json:"replace"` // texts to replace everywhere in the finished body
+	// Pairs of old and new text to replace throughout the finished body.
+	Replace [][2]string `json:"replace"`
 }
 
 // document is a signed payload, ready to be sent.

@@ -24,14 +24,19 @@ const (
 
 // submissionsArgs are the members of "submissions".
 type submissionsArgs struct {
-	As     string `json:"as"`
-	Count  int    `json:"count"`
-	Node   int    `json:"node,omitzero"`
-	Domain string `json:"domain,omitzero"` // "": d1, with its first key or alpha
-	AtOnce int    `json:"atOnce,omitzero"` // submissions in parallel; 0 is 4
-	// reads checkpoints meanwhile, each of which must extend the one before
+	// The name by which later steps refer to the acknowledged claims.
+	As string `json:"as"`
+	// The number of claims.
+	Count int `json:"count"`
+	// The number of the node. The default is the first node, or the current node of "each".
+	Node int `json:"node,omitzero"`
+	// The domain that signs, with its first key or else alpha. The default is d1.
+	Domain string `json:"domain,omitzero"`
+	// How many claims are submitted in parallel. The default is 4.
+	AtOnce int `json:"atOnce,omitzero"`
+	// Reads checkpoints during the step, and checks that each extends the previous one.
 	Watch bool `json:"watch,omitzero"`
-	// kills the node after so many acknowledgements, while others are in progress; 0: never
+	// Kills the node after this many acknowledgements, while other submissions are in progress.
 	KillAfter int `json:"killAfter,omitzero"`
 }
 
@@ -42,9 +47,9 @@ type submitted struct {
 	receipt string
 }
 
-// submissions makes claims and submits them, several in parallel. The acknowledged ones are saved
-// under a name: see "acknowledged". Its answer has acknowledged (a number), failed (a number) and
-// checkpoints (the number of different ones).
+// submissions creates claims and submits them in parallel. It saves the acknowledged claims for the
+// verb "acknowledged". The answer has three numbers: acknowledged, failed and checkpoints, which
+// counts the distinct checkpoints.
 func submissions(ctx context.Context, p *play, args *submissionsArgs) error {
 	if args.Count < 1 || args.Count > maxSubmissions || args.AtOnce > maxSubmitters {
 		return fmt.Errorf("%w: up to %d claims, %d at once", errSteps, maxSubmissions, maxSubmitters)
@@ -192,15 +197,17 @@ func watch(watching, ctx context.Context, log *logread.Log, seen watchResult) wa
 
 // acknowledgedArgs are the members of "acknowledged".
 type acknowledgedArgs struct {
-	Of   string `json:"of"`            // the name from "submissions"
-	Node int    `json:"node,omitzero"` // the node that must serve them
-	// the number of the node that acknowledged them, whose log must have them at their index; 0:
-	// not checked
+	// The name that a "submissions" step gave to the claims.
+	Of string `json:"of"`
+	// The number of the node that must serve the claims.
+	Node int `json:"node,omitzero"`
+	// The number of the node that acknowledged the claims. If it is given, that node's log must
+	// have each claim at the position in its receipt.
 	By int `json:"by,omitzero"`
 }
 
-// acknowledged checks that a node serves all acknowledged claims, byte for byte, and that the log
-// has them where their receipts say.
+// acknowledged checks that a node serves every acknowledged claim byte for byte, and that each
+// claim is at the log position that its receipt gives.
 func acknowledged(ctx context.Context, p *play, args *acknowledgedArgs) error {
 	list, ok := p.vars[args.Of].([]submitted)
 	if !ok {

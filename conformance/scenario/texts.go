@@ -15,10 +15,11 @@ const lookUpTime = 5 * time.Second
 
 // textsArgs are the members of "texts".
 type textsArgs struct {
-	Name string `json:"name"` // a full name: _mir-key.node1.test
+	// A full DNS name, such as _mir-key.node1.test.
+	Name string `json:"name"`
 }
 
-// lookUpTexts looks up TXT records as the nodes see them. Its answer has texts, a list, which may
+// lookUpTexts looks up TXT records as the nodes see them. The answer has the list texts, which may
 // be empty.
 func lookUpTexts(ctx context.Context, p *play, args *textsArgs) error {
 	if p.world.Names == nil {

@@ -41,13 +41,20 @@ const (
 // wirePiece is one action of a client on a connection. It has exactly one of Lines, Text, Base64,
 // Pause and End.
 type wirePiece struct {
-	Lines  []string `json:"lines,omitempty"`  // each is sent with CR LF
-	Text   string   `json:"text,omitempty"`   // is sent unchanged, in UTF-8
-	Base64 string   `json:"base64,omitempty"` // is sent decoded
-	Times  int      `json:"times,omitempty"`  // how often it is sent; 0 is once
-	Every  pause    `json:"every,omitempty"`  // the pause after each
-	Pause  pause    `json:"pause,omitempty"`  // wait
-	End    string   `json:"end,omitempty"`    // "write": half-close, and continue reading; "both": close
+	// Lines to send, each followed by CR LF.
+	Lines []string `json:"lines,omitempty"`
+	// Text to send unchanged, in UTF-8.
+	Text string `json:"text,omitempty"`
+	// Bytes to send, given in base64.
+	Base64 string `json:"base64,omitempty"`
+	// How many times to send this piece. The default is once.
+	Times int `json:"times,omitempty"`
+	// How long to pause after each repetition.
+	Every pause `json:"every,omitempty"`
+	// How long to wait.
+	Pause pause `json:"pause,omitempty"`
+	// With "write", closes the sending side and keeps reading. With "both", closes the connection.
+	End string `json:"end,omitempty"`
 }
 
 // pause is a duration, such as "200ms".

@@ -40,9 +40,9 @@ func main() {
 
 const head = `# The steps of scenarios
 
-A reference for authors of cases for the conformance suite; begin with [conformance.md](conformance.md). This page
-is made from the comments in [conformance/scenario](../conformance/scenario)
-by ` + "`go run ./conformance/scenario/reference`" + `.
+This reference is for people who write cases for the conformance suite. Read
+[the guide to the suite](conformance.md) first. The page is generated from the comments in
+[conformance/scenario](../conformance/scenario) by ` + "`go run ./conformance/scenario/reference`" + `.
 
 `
 
@@ -58,8 +58,12 @@ func Page(dir string) ([]byte, error) {
 		"scenario cases against nodes.\n\n")))
 	out.WriteString("## Matchers\n\n" + prose(s.comments["matcher"]))
 	out.WriteString("## Encodings of signatures\n\n" + s.function("encodeSignature"))
-	fmt.Fprintf(&out, "## What peers can do wrong\n\nValues of `descriptor`: %s.\n\nValues of `lie`: %s.\n\n",
-		strings.Join(peer.Descriptors(), ", "), strings.Join(peer.Misbehaviours(), ", "))
+	out.WriteString("## What peers can do wrong\n\n")
+	out.WriteString("The member `descriptor` of the verb `peer` takes these values:\n\n" + block(peer.Descriptors()))
+	out.WriteString("The member `lie` takes these values:\n\n" + block(peer.Misbehaviours()))
+	out.WriteString("## Records in a peer's log\n\n" +
+		"In `append` and `fork`, a record is either a claim as text or an object with these members.\n\n")
+	s.members(&out, "peerRecord", nil)
 	out.WriteString("## Verbs\n\n")
 	for _, v := range s.verbs {
 		if err := s.verb(&out, v); err != nil {
@@ -67,6 +71,17 @@ func Page(dir string) ([]byte, error) {
 		}
 	}
 	return []byte(strings.TrimRight(out.String(), "\n") + "\n"), nil
+}
+
+// block writes values as a code block, with five on each line.
+func block(values []string) string {
+	var out strings.Builder
+	out.WriteString("```text\n")
+	for line := range slices.Chunk(values, 5) {
+		out.WriteString(strings.Join(line, "  ") + "\n")
+	}
+	out.WriteString("```\n\n")
+	return out.String()
 }
 
 // source is what the page is made from.
@@ -192,7 +207,7 @@ func (s *source) members(out *strings.Builder, name string, above []string) {
 	if len(above) > 0 {
 		fmt.Fprintf(out, "Members of `%s`:\n\n", name)
 	}
-	out.WriteString("| member | type | meaning |\n|---|---|---|\n")
+	out.WriteString("| Member | Type | Meaning |\n|---|---|---|\n")
 	inner := s.rows(out, structure)
 	out.WriteString("\n")
 	for _, within := range inner {
