@@ -61,7 +61,7 @@ var guarantees = []guarantee{
 		"Joining a federation, Backups, and the first minutes after a start",
 		"A second history is a fork: correct peers would have to freeze the log for good."},
 	{agree, "After the faults, all nodes' mirrors are compared",
-		"After a heal, the two have the same data again as soon as one of them retries",
+		"Once the link has healed, the two nodes have the same data again as soon as one of them retries",
 		"A federation on one machine, What goes wrong",
 		"Nodes that do not converge give different answers to the same query."},
 	{noFalseAccusation, "All nodes are asked for their fork proofs and complaints",
