@@ -16,8 +16,10 @@ const (
 	settingsPage  = "../docs/settings.md"
 	settingsIntro = `# Settings
 
-All settings of ` + "`mir node`" + `. [operators.md](operators.md#settings) tells which matter first, and how the file, variables and flags combine.
-This page is generated from the source: ` + "`go test ./node -run TestSettingsPage -update`" + `.
+This page lists all settings of ` + "`mir node`" + `. [Running a node](operators.md#settings) explains which
+ones to set first, and how the file, environment variables and flags combine.
+
+The page is generated from the source code with ` + "`go test ./node -run TestSettingsPage -update`" + `.
 `
 )
 

@@ -25,17 +25,17 @@ func (c *Config) accountSettings() []Setting {
 	a := &c.Accounts
 	return []Setting{
 		text("accounts.url", "URL", "the URL at which people log in, as in https://node.example; passkeys only work "+
-			"for this host; empty: the node has no accounts", &a.URL),
-		text("accounts.signup", "closed|invited|open", "who can create an account: nobody, people whom the operator "+
-			"or an organisation's owner has invited, or everybody", &a.Signup),
+			"for this host; without it, the node has no accounts", &a.URL),
+		text("accounts.signup", "closed|invited|open", "who can create an account: closed (nobody), invited (people "+
+			"whom the operator or an organisation's owner has invited) or open (everybody)", &a.Signup),
 		path("accounts.key_file", "FILE", "the file with the master key that encrypts accounts and the keys that "+
-			"sign events; it must be outside data_dir; empty: beside data_dir", &a.KeyFile),
+			"sign events; it must be outside data_dir; by default it is beside data_dir", &a.KeyFile),
 		text("accounts.smtp", "URL",
 			"the mail server that sends log-in links: smtps://HOST:465, or smtp://HOST:587 with STARTTLS",
 			&a.SMTP),
 		text("accounts.from", "ADDRESS", "the sender's address for emails", &a.From),
 		text("accounts.smtp_username", "NAME",
-			"the user name for the mail server; empty: the server needs no log-in", &a.Username),
+			"the user name for the mail server; leave it empty if the server needs no log-in", &a.Username),
 		path("accounts.smtp_password_file", "FILE", "a file with the password for the mail server", &a.PasswordFile),
 		text("accounts.smtp_auth", "MECHANISM", "how the node logs in to the mail server: "+
 			strings.Join(accounts.Mechanisms(), ", ")+"; auto tries those that the server offers, in this order",

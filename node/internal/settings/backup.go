@@ -20,7 +20,7 @@ type Backup struct {
 
 func (c *Config) backupSettings() []Setting {
 	return []Setting{
-		path("backup.dir", "DIR", "the folder for scheduled backups; empty: the node makes none", &c.Backup.Dir),
+		path("backup.dir", "DIR", "the folder for scheduled backups; without it, the node makes none", &c.Backup.Dir),
 		duration("backup.every", "the time between scheduled backups", &c.Backup.Every),
 		number("backup.keep", "how many scheduled backups are kept", &c.Backup.Keep),
 		list("backup.recipients", "KEY", "age public keys (age1…) for which backups are encrypted",

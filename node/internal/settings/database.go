@@ -14,8 +14,8 @@ import (
 func (c *Config) databaseSettings() []Setting {
 	return []Setting{
 		text("store.url", "URL", "a PostgreSQL database for all data, which several processes may share", &c.Store.URL),
-		text("store.listen", "ADDR:PORT", "with store.url: where the node's other processes reach this one",
-			&c.Store.Listen),
+		text("store.listen", "ADDR:PORT", "the address at which the node's other processes reach this one, if "+
+			"store.url is set", &c.Store.Listen),
 		toggle("store.synchronous", "confirms that a failover loses no commits, if the database hides its standbys",
 			&c.Store.Synchronous),
 		{

@@ -85,10 +85,10 @@ func (c *Config) issuerSettings() []Setting {
 		{Key: "issuers.tiers", Unit: "NAME=LIMITS,…",
 			Help: "the limits of plans, by the plan's name: lookups, writes, " +
 				"events, claims and history, each for a second, minute, hour, day or month, as in press=lookups=30/minute " +
-				"events=1000/day; the tier \"default\" is for those without a plan",
+				"events=1000/day; the tier \"default\" is for issuers without a plan",
 			set: c.Issuers.Tiers.set, get: c.Issuers.Tiers.String, list: true, mapping: true,
 			example: "press: lookups=30/minute events=1000/day", of: "limits, as in lookups=30/minute events=1000/day"},
-		text("lookup_url", "URL", "the base of public look-up links, as in https://mir.example; empty: public_url",
+		text("lookup_url", "URL", "the base of public look-up links, as in https://mir.example; by default public_url",
 			&c.LookupURL),
 		text("contact", "ADDRESS", "the operator's email address or https:// page, public on the pages and in "+
 			"/.well-known/security.txt", &c.Contact),

@@ -30,7 +30,7 @@ func (c *Config) keepSettings() []Setting {
 		text("keep.kinds", "all|assertions", "what the node keeps of other nodes' logs: all, or assertions, which "+
 			"leaves out their claims", &c.Keep.Kinds),
 		list("keep.domains", "DOMAIN,…", "keep other nodes' claims only if they are from these domains or their "+
-			"subdomains; empty: from all", &c.Keep.Domains),
+			"subdomains; by default, claims from all domains are kept", &c.Keep.Domains),
 		number("keep.days", "how many days other nodes' claims are kept after they were logged; 0 for no limit",
 			&c.Keep.Days),
 		number("keep.cache_mb", "megabytes of memory for claims that a partial node fetches for its readers",

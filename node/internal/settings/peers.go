@@ -61,10 +61,10 @@ const (
 // federationSettings returns the settings of the node's log and its peers.
 func (c *Config) federationSettings() []Setting {
 	return []Setting{
-		path("node_key", "FILE", "the node's private key in PEM; empty: node-key.pem in data_dir, which is created if "+
-			"necessary", &c.NodeKey),
-		text("public_url", "URL", "the URL at which other nodes reach this one, as in https://node.example; empty: "+
-			"https:// and the domain", &c.PublicURL),
+		path("node_key", "FILE", "the node's private key in PEM; by default node-key.pem in data_dir, which is "+
+			"created if necessary", &c.NodeKey),
+		text("public_url", "URL", "the URL at which other nodes reach this one, as in https://node.example; by "+
+			"default https:// followed by the domain", &c.PublicURL),
 		list("peers.domains", "DOMAIN,…", "domains whose nodes are peers: their logs are mirrored here",
 			&c.Peers.Domains),
 		list("peers.addresses", "URL,…", "https:// URLs of nodes that cannot be found through their domain's DNS",
@@ -80,23 +80,23 @@ func (c *Config) federationSettings() []Setting {
 		duration("peers.poll_every", "the time between polls of a peer, in addition to hints", &c.Peers.PollEvery),
 		duration("peers.stale_after", "how long a log may go unconfirmed before answers say that they are stale; "+
 			"the node waits at least three times peers.poll_every", &c.Peers.StaleAfter),
-		text("peers.outgoing_address", "ADDR", "the local address of connections to peers; empty: the system's "+
-			"choice", &c.Peers.OutgoingAddress),
+		text("peers.outgoing_address", "ADDR", "the local address of connections to peers; by default the system "+
+			"chooses one", &c.Peers.OutgoingAddress),
 		list("peers.trust_erasures", "DOMAIN,…", "nodes whose erasure notices count for claims of any domain; those "+
 			"of other nodes only count for claims of the node's own domain", &c.Peers.TrustErasures),
-		text("gossip.listen", "ADDR:PORT", "the address for hints from other nodes, over UDP and TCP; empty: no "+
-			"gossip, and peers are polled", &c.Gossip.Listen),
+		text("gossip.listen", "ADDR:PORT", "the address for hints from other nodes, over UDP and TCP; without it, "+
+			"gossip is off and the node polls its peers", &c.Gossip.Listen),
 		text("gossip.advertise", "ADDR:PORT",
 			"the address at which other nodes reach gossip.listen, if that is different", &c.Gossip.Advertise),
 		path("gossip.keys", "FILE", "the consortium's gossip keys, one per line, each 32 bytes in base64; the first "+
-			"one encrypts; empty: hints are not encrypted", &c.Gossip.Keys),
+			"key encrypts; without keys, hints are not encrypted", &c.Gossip.Keys),
 		duration("gossip.interval", "how often hints are sent", &c.Gossip.Interval),
-		number("origin.epoch", "the number of the node's log: raise it by one when peers report that the log has "+
-			"forked", &c.Origin.Epoch),
+		number("origin.epoch", "the number of the node's current log; raise it by one if the node cannot continue "+
+			"that log", &c.Origin.Epoch),
 		toggle("origin.start_alone", "accept claims even though no peer has confirmed where the node's log ends; use "+
 			"this only if the peers are permanently gone", &c.Origin.StartAlone),
 		path("origin.signed_file", "FILE", "the file with the last signed checkpoint, which lets the node detect an "+
-			"older copy of its data; it must be outside data_dir; empty: the path of data_dir followed by .signed",
+			"older copy of its data; it must be outside data_dir; by default the path of data_dir followed by .signed",
 			&c.Origin.SignedFile),
 	}
 }

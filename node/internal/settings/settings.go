@@ -70,9 +70,9 @@ func (c *Config) ownSettings() []Setting {
 		list("trusted_proxies", "PREFIX,…",
 			"address ranges of reverse proxies whose X-Forwarded-For names the client", &c.TrustedProxies),
 		path("operator_listen", "ADDR:PORT|unix:PATH",
-			"the address for metrics, profiles and administration; empty: none", &c.OperatorListen),
+			"the address for metrics, profiles and administration; off by default", &c.OperatorListen),
 		toggle("operator_allow_remote",
-			"allow operator_listen on an address that other machines can reach; there is no log-in",
+			"allow operator_listen on an address that other machines can reach, although it has no authentication",
 			&c.OperatorAllowRemote),
 		path("ready_file", "FILE",
 			"a file that the node writes as JSON (url, operator, gossip, pid) once it answers, and removes when it "+
@@ -105,8 +105,8 @@ func (c *Config) ownSettings() []Setting {
 func (c *Config) discoverySettings() []Setting {
 	return []Setting{
 		named(list("discovery.resolvers", "URL,…", "DNS resolvers, asked in order: udp://ADDR:53, tcp://ADDR:53 "+
-			"or tls://ADDR:853#NAME; ADDR alone is udp://ADDR:53; empty: the system's", &c.Discovery.Resolvers),
-			"resolver", "MIR_RESOLVERS"),
+			"or tls://ADDR:853#NAME; ADDR alone means udp://ADDR:53; by default the system's resolvers",
+			&c.Discovery.Resolvers), "resolver", "MIR_RESOLVERS"),
 		named(list("discovery.allow_ranges", "PREFIX,…", "address ranges that look-ups may connect to although "+
 			"they are not public", &c.Discovery.AllowRanges), "allow-range", "MIR_ALLOW_RANGES"),
 		named(path("discovery.extra_ca_file", "FILE",
@@ -123,12 +123,13 @@ func (c *Config) discoverySettings() []Setting {
 		duration("discovery.failure_ttl", "how long the node remembers that a domain did not answer",
 			&c.Discovery.FailureTTL),
 		duration("discovery.timeout", "the time limit of a look-up", &c.Discovery.Timeout),
-		duration("discovery.refetch_age", "keys that are older than this in the cache are looked up again before a "+
-			"fingerprint counts as unknown", &c.Discovery.RefetchAge),
+		duration("discovery.refetch_age", "keys that have been cached for longer than this are looked up again "+
+			"before a fingerprint counts as unknown", &c.Discovery.RefetchAge),
 		duration("discovery.refetch_every", "the time between such look-ups of one domain",
 			&c.Discovery.RefetchEvery),
 		number("discovery.refetch_burst", "how many such look-ups are allowed in a burst", &c.Discovery.RefetchBurst),
-		number("discovery.cache_domains", "domains whose keys are cached", &c.Discovery.CacheDomains),
+		number("discovery.cache_domains", "the maximum number of domains whose keys are cached",
+			&c.Discovery.CacheDomains),
 		number("discovery.max_lookups", "how many look-ups can run at the same time", &c.Discovery.MaxLookups),
 		number("discovery.max_waiting", "how many look-ups can wait to run", &c.Discovery.MaxWaiting),
 		decimal("limits.read_per_second", "read requests, per client; 0 for no limit", &c.Limits.ReadPerSecond),
@@ -160,14 +161,15 @@ func (c *Config) discoverySettings() []Setting {
 			&c.Limits.AssertionWritePerSecond),
 		number("limits.assertion_write_burst",
 			"assertions, edits, changes and revocations allowed in a burst", &c.Limits.AssertionWriteBurst),
-		number("limits.clients", "clients and domains whose limits are kept in memory", &c.Limits.Clients),
-		number("limits.connections", "open connections", &c.Limits.Connections),
+		number("limits.clients", "the maximum number of clients and domains whose limits are kept in memory",
+			&c.Limits.Clients),
+		number("limits.connections", "the maximum number of open connections", &c.Limits.Connections),
 		number("limits.connections_per_client",
 			"open connections per client; 0 for no limit; trusted proxies do not count",
 			&c.Limits.ConnectionsPerClient),
-		number("store.merge_claims", "claims whose index entries are collected in memory before they are written; "+
-			"each takes up to about 860 bytes", &c.Store.MergeClaims),
-		number("store.queue_requests", "submissions that may wait to be written", &c.Store.QueueRequests),
+		number("store.merge_claims", "how many claims' index keys collect in memory before the store flushes them; "+
+			"each claim takes up to about 860 bytes", &c.Store.MergeClaims),
+		number("store.queue_requests", "how many submissions can wait to be written", &c.Store.QueueRequests),
 	}
 }
 

@@ -19,7 +19,7 @@ type Witnesses struct {
 func (c *Config) witnessSettings() []Setting {
 	return []Setting{
 		path("witnesses.policy", "FILE", "a C2SP witness policy, whose witnesses are asked to cosign the node's log; "+
-			"empty: only peers cosign", &c.Witnesses.Policy),
+			"without it, only peers cosign", &c.Witnesses.Policy),
 		duration("witnesses.every", "the shortest time between two rounds of requests to the witnesses",
 			&c.Witnesses.Every),
 	}
