@@ -65,9 +65,10 @@ func (m *Mirror) carryOut(ctx context.Context, e effects) {
 	for want := range e.unblocked {
 		m.warn("waiting records could not be verified", want, m.retryBlocked(ctx, want))
 	}
+	quorum := m.newQuorum()
 	for key := range e.keys {
 		if m.isObserver(key[0]) { // else no quorum has changed
-			m.warn("quarantined records could not be verified", key[1], m.Observed(ctx, key[1], key[2]))
+			m.warn("quarantined records could not be verified", key[1], m.releaseKey(ctx, quorum, key[1], key[2]))
 		}
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/gossip/mirror"
 	"mirnode/protocol"
 )
 
@@ -13,7 +12,7 @@ import (
 func TestASlowPeerDelaysNoOtherBodies(t *testing.T) {
 	w := newWorld(t)
 	slow, good := w.node("slow.test"), w.node("node1.test")
-	two := w.node("node2.test", func(o *mirror.Options) { o.Limits.CallTimeout = 400 * time.Millisecond })
+	two := w.node("node2.test", stallsAt(slow))
 	lost, kept := claim(t, 0), claim(t, 1)
 	for n, c := range map[*node]*protocol.Claim{slow: lost, good: kept} {
 		n.takes(c)

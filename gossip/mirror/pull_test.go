@@ -11,7 +11,6 @@ import (
 
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/planner"
-	"mirnode/internal/patience"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
@@ -234,8 +233,7 @@ func TestASlowAnswerIsCutOff(t *testing.T) {
 			w := newWorld(t)
 			one := w.node("node1.test")
 			slow := w.node("slow.test")
-			limit := patience.Scale(300 * time.Millisecond) // the honest peer has to answer within it too
-			two := w.node("node2.test", func(o *mirror.Options) { o.Limits.CallTimeout = limit })
+			two := w.node("node2.test", stallsAt(slow))
 			list := claims(t, 0, 20)
 			one.takes(list...)
 			slow.pull(one, one.origin)

@@ -87,7 +87,11 @@ func byLog[T any](
 // observation of the key arrives, from a peer or this node's own discovery. Records without enough
 // observers stay.
 func (m *Mirror) Observed(ctx context.Context, domain, fingerprint string) error {
-	quorum := m.newQuorum()
+	return m.releaseKey(ctx, m.newQuorum(), domain, fingerprint)
+}
+
+// releaseKey is Observed with the caller's quorum.
+func (m *Mirror) releaseKey(ctx context.Context, quorum *quorum, domain, fingerprint string) error {
 	for after := ([32]byte{}); ; {
 		waiting, err := m.store.QuarantinedBy(ctx, domain, fingerprint, after, observedPage)
 		if err != nil {
@@ -126,6 +130,13 @@ func (m *Mirror) releaseObserved(ctx context.Context, quorum *quorum, waiting []
 			outcomes = append(outcomes, o)
 		}
 	}
+	var notAnswered []*store.Outcome
+	for i := range out {
+		if out[i].Code == "" { // there was no verdict
+			notAnswered = append(notAnswered, &outcomes[i])
+		}
+	}
+	quorum.lookAgain(ctx, notAnswered)
 	return m.processQuarantined(ctx, out, outcomes)
 }
 

@@ -25,6 +25,7 @@ type quorum struct {
 	observers []string          // domains whose observations count
 	domains   map[string]string // the registrable domain of each observer
 	seen      map[signedKey][]*protocol.Observation
+	looked    time.Duration // the time that lookAgain has taken
 }
 
 // signedKey is a domain's key, by fingerprint.
@@ -78,6 +79,32 @@ func (q *quorum) verify(
 		v, err = q.m.observed.VerifyStatement(ctx, r)
 	}
 	return v, observers, err
+}
+
+// lookAgain takes the outcomes of records whose domains did not answer, and looks once more for the
+// keys of the claims that a quorum vouched for. A claim keeps its provenance for good, and that of a
+// quorum tells readers that the key is gone, so one late answer must not decide it. Nothing but the
+// provenance changes. All calls share one VerifyTimeout, since the domains may never answer.
+func (q *quorum) lookAgain(ctx context.Context, outcomes []*store.Outcome) {
+	var vouched []*store.Outcome
+	var claims []protocol.Record
+	for _, o := range outcomes {
+		if _, isClaim := o.Record.(*protocol.Claim); isClaim && o.State == store.Held && o.Provenance.Quorum != nil {
+			vouched, claims = append(vouched, o), append(claims, o.Record)
+		}
+	}
+	left := q.m.limits.VerifyTimeout - q.looked
+	if len(claims) == 0 || left <= 0 {
+		return
+	}
+	began := time.Now()
+	verdicts, _ := q.m.verdicts(ctx, "", left, claims) // if ctx ends, the quorum's word stands
+	q.looked += time.Since(began)
+	for i, v := range verdicts {
+		if v.Err == nil && v.Verdict.Accepted() {
+			vouched[i].Provenance = provenance(v.Verdict)
+		}
+	}
 }
 
 // sightLasts is how long after its last logged sight of a key an observer may still have been

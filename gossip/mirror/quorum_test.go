@@ -9,6 +9,7 @@ import (
 
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/planner"
+	"mirnode/internal/patience"
 	"mirnode/protocol"
 )
 
@@ -146,6 +147,45 @@ func TestOurOwnObservationCountsAsOne(t *testing.T) {
 	two.holds(gone)
 }
 
+// A claim says for good how it was verified, so a quorum counts only if a second look-up fails too.
+func TestOneLateAnswerDoesNotLeaveAClaimToTheQuorum(t *testing.T) {
+	for name, c := range map[string]struct {
+		misses        int
+		observedFirst bool
+		observers     []string
+	}{
+		"a quorum exists":                     {1, true, nil},
+		"a quorum forms later":                {1, false, nil},
+		"no answer, and a quorum exists":      {2, true, []string{"node1.test", "node3.test"}},
+		"no answer, and a quorum forms later": {2, false, []string{"node1.test", "node3.test"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			one, two, three := w.node("node1.test"), w.node("node2.test"), w.node("node3.test")
+			observe := func() {
+				for _, n := range []*node{one, three} {
+					n.observes("shop.test", "shop.test", start.Add(-time.Hour), start)
+					two.pull(n, n.origin)
+				}
+			}
+			if c.observedFirst {
+				observe()
+			}
+			one.takes(claim(t, 0))
+			w.domains.misses = c.misses
+			two.pull(one, one.origin)
+			if !c.observedFirst {
+				two.lacks(claim(t, 0))
+				observe()
+			}
+			record, err := two.store.Claim(t.Context(), claim(t, 0).SigHash())
+			if err != nil || !slices.Equal(record.Provenance.Quorum, c.observers) {
+				t.Errorf("it was verified by %+v (%v), want the observers %q", record.Provenance, err, c.observers)
+			}
+		})
+	}
+}
+
 func TestObserversThatAreNotAdmittedDoNotCount(t *testing.T) {
 	w := newWorld(t)
 	one, two, three, four := w.node("node1.test"), w.node("node2.test"), w.node("node3.test"), w.node("node4.test")
@@ -203,10 +243,12 @@ func TestAnUnreachableDomainIsTriedAgain(t *testing.T) {
 }
 
 func TestAHangingDomainDelaysNoOther(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.domains.hangs = "hangs.test"
 	one := w.node("node1.test")
-	two := w.node("node2.test", func(o *mirror.Options) { o.Limits.VerifyTimeout = 50 * time.Millisecond })
+	limit := patience.Scale(mirror.DefaultVerifyTimeout) // the other claims have to be verified within it
+	two := w.node("node2.test", func(o *mirror.Options) { o.Limits.VerifyTimeout = limit })
 	one.takes(claim(t, 0), claimOf(t, "hangs.test", "hangs.test", 1), claim(t, 2))
 	two.pull(one, one.origin)
 	two.holds(claim(t, 0), claim(t, 2))

@@ -58,6 +58,7 @@ func (m *Mirror) verifyRecords(
 		return nil, err
 	}
 	quorum := m.newQuorum()
+	var notAnswered []*store.Outcome
 	for i, record := range records {
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
@@ -68,7 +69,11 @@ func (m *Mirror) verifyRecords(
 		if outcomes[i], err = m.outcomeOf(ctx, quorum, record, logged[i], verdicts[i]); err != nil {
 			return nil, err
 		}
+		if verdicts[i].Err != nil {
+			notAnswered = append(notAnswered, &outcomes[i])
+		}
 	}
+	quorum.lookAgain(ctx, notAnswered)
 	return outcomes, nil
 }
 

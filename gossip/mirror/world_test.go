@@ -10,6 +10,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -67,6 +68,7 @@ type domains struct {
 	keys    map[string][]ed25519.PublicKey
 	silent  map[string]bool // these do not answer
 	hangs   string          // this domain does not answer before the caller gives up
+	misses  int             // so many of the next look-ups of shop.test get no answer
 	lookups int
 }
 
@@ -100,6 +102,10 @@ func (d *domains) FindKey(ctx context.Context, domain, fingerprint string) (prot
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.lookups++
+	if domain == "shop.test" && d.misses > 0 {
+		d.misses--
+		return protocol.FoundKey{}, context.DeadlineExceeded
+	}
 	if d.silent[domain] {
 		return protocol.FoundKey{}, &protocol.UnreachableError{Domain: domain, Err: errors.New("it does not answer")}
 	}
@@ -222,6 +228,51 @@ func (c client) do(ctx context.Context, p peers.Peer, method, path, contentType 
 	return data, err
 }
 
+// stallingClient holds the requests that a node stalls until the caller gives up, and gives all other
+// requests as long as they take. A test can therefore set a short time limit, which an honest peer on
+// a busy machine would otherwise miss.
+type stallingClient struct {
+	mirror.Client
+	slow *node
+}
+
+// stallsAt gives a mirror a short time limit, which only the requests that slow stalls can exceed.
+func stallsAt(slow *node) setup {
+	return func(o *mirror.Options) {
+		o.Client, o.Limits.CallTimeout = stallingClient{o.Client, slow}, 50*time.Millisecond
+	}
+}
+
+func (c stallingClient) Get(ctx context.Context, p peers.Peer, path string, limit int64) ([]byte, error) {
+	if c.stalls(p, path) {
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
+	return c.Client.Get(c.slow.t.Context(), p, path, limit)
+}
+
+func (c stallingClient) Post(
+	ctx context.Context, p peers.Peer, path, contentType string, body []byte, limit int64,
+) ([]byte, error) {
+	if c.stalls(p, path) {
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
+	return c.Client.Post(c.slow.t.Context(), p, path, contentType, body, limit)
+}
+
+// stalls reports whether a request gets no answer. It counts such a request, as the server would.
+func (c stallingClient) stalls(p peers.Peer, path string) bool {
+	path, _, _ = strings.Cut(path, "?")
+	c.slow.mu.Lock()
+	defer c.slow.mu.Unlock()
+	if p.Domain != c.slow.domain || c.slow.stall == "" || !strings.HasSuffix(path, c.slow.stall) {
+		return false
+	}
+	c.slow.asked[path]++
+	return true
+}
+
 // node is a node with a real store, a small server and a mirror.
 type node struct {
 	t        testing.TB
@@ -301,7 +352,8 @@ func (w *world) nodeAt(origin protocol.Origin, dir string, known bool, setups ..
 	options := mirror.Options{
 		Store: n.store, Verifier: verifier.New(w.domains, verifier.Options{Now: w.clock.Now}), Client: client{n.server.Client()}, Registry: n.registry,
 		Own: mirror.Own{Origin: n.origin, Key: n.key}, Now: w.clock.Now,
-		Limits: mirror.Limits{CallTimeout: 10 * time.Second, VerifyTimeout: time.Minute}, // on a busy machine verifying is slow
+		// These limits are generous, for a busy machine.
+		Limits: mirror.Limits{CallTimeout: time.Minute, VerifyTimeout: time.Minute, FreshTimeout: time.Minute},
 	}
 	for _, change := range setups {
 		change(&options)
