@@ -20,6 +20,10 @@ const (
 	maxStreamBytes = 1 << 20 // a push/pull with maxMembers members
 )
 
+// portTries bounds the attempts to listen on any free port. The system chooses a port that is free
+// for TCP, which may be taken for UDP.
+const portTries = 10
+
 var errForbidden = errors.New("the address may not be reached")
 
 // transport is memberlist's network transport with restrictions. Members' messages name addresses:
@@ -41,9 +45,13 @@ var _ memberlist.NodeAwareTransport = (*transport)(nil)
 func listen(
 	at netip.AddrPort, source netip.Addr, permit func(netip.Addr) error, logger *log.Logger,
 ) (*transport, error) {
-	base, err := memberlist.NewNetTransport(&memberlist.NetTransportConfig{
+	config := &memberlist.NetTransportConfig{
 		BindAddrs: []string{at.Addr().String()}, BindPort: int(at.Port()), Logger: logger,
-	})
+	}
+	base, err := memberlist.NewNetTransport(config)
+	for try := 1; err != nil && at.Port() == 0 && try < portTries; try++ {
+		base, err = memberlist.NewNetTransport(config)
+	}
 	if err != nil {
 		return nil, cause(at, err)
 	}

@@ -58,7 +58,7 @@ func TestTransportRules(t *testing.T) {
 	if packet := <-b.PacketCh(); string(packet.Buf) != "x" {
 		t.Errorf("%q", packet.Buf)
 	}
-	conn, err := a.DialTimeout(at, time.Second)
+	conn, err := a.DialTimeout(at, patience.Scale(10*time.Second))
 	if err != nil {
 		t.Fatal(err)
 	}
