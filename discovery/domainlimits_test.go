@@ -15,13 +15,13 @@ import (
 )
 
 // stalling starts a resolver that delays the answers for TXT records of names below stall.example.
-// next releases one.
+// next releases one. It uses TCP, over which no question is repeated.
 func (w *fixture) stalling(t *testing.T) (cfg discovery.Config, asked chan string, next func()) {
 	gate, end := make(chan struct{}), make(chan struct{})
 	asked = make(chan string, 1024)
 	cfg = w.config()
 	cfg.DNSTryTimeout, cfg.DNSTimeout, cfg.Timeout = time.Minute, time.Minute, time.Minute
-	cfg.Resolvers = []string{dnstest.Serve(t, func(q *dns.Msg, network string) []byte {
+	cfg.Resolvers = []string{"tcp://" + dnstest.Serve(t, func(q *dns.Msg, network string) []byte {
 		if name := q.Question[0].Name; q.Question[0].Qtype == dns.TypeTXT {
 			asked <- name
 			if strings.HasSuffix(name, ".stall.example.") {

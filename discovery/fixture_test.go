@@ -20,6 +20,7 @@ import (
 
 	"mirnode/discovery"
 	"mirnode/internal/dnstest"
+	"mirnode/internal/patience"
 	"mirnode/internal/tlstest"
 	"mirnode/protocol"
 )
@@ -72,7 +73,9 @@ func newFixture(t testing.TB) *fixture {
 
 // config returns a configuration that reaches only the fixture.
 func (w *fixture) config() discovery.Config {
+	limit := patience.Scale(30 * time.Second) // the default limits are too short for a busy machine
 	return discovery.Config{
+		DNSTryTimeout: limit, DNSTimeout: limit, HTTPTimeout: limit, Timeout: limit,
 		Resolvers: []string{w.resolver}, ExtraCAs: []*x509.Certificate{w.ca.Certificate},
 		AllowRanges: []netip.Prefix{loopback4, loopback6}, WellKnownPort: w.web.port, Now: w.clock.Now,
 	}

@@ -14,14 +14,15 @@ import (
 	"mirnode/protocol"
 )
 
-// blocking starts a resolver that delays every answer until release is called.
+// blocking starts a resolver that delays every answer until release is called. It uses TCP,
+// because over UDP a question is repeated while it waits, and would appear in asked again.
 func (w *fixture) blocking(t *testing.T) (cfg discovery.Config, asked chan string, release func()) {
 	gate := make(chan struct{})
 	asked = make(chan string, 64)
 	open := sync.OnceFunc(func() { close(gate) })
 	cfg = w.config()
 	cfg.DNSTryTimeout, cfg.DNSTimeout, cfg.Timeout = time.Minute, time.Minute, time.Minute
-	cfg.Resolvers = []string{dnstest.Serve(t, func(q *dns.Msg, network string) []byte {
+	cfg.Resolvers = []string{"tcp://" + dnstest.Serve(t, func(q *dns.Msg, network string) []byte {
 		if q.Question[0].Qtype == dns.TypeTXT {
 			asked <- q.Question[0].Name
 		}
@@ -55,8 +56,7 @@ func TestOneLookup(t *testing.T) {
 	}
 	release()
 	done.Wait()
-	// A look-up repeats its question if the answer is late, as it can be on a busy machine.
-	if n := w.Queries("TXT _mir-key.shop.example"); n < 1 || n > 3 || d.Stats().Lookups != 1 {
+	if n := w.Queries("TXT _mir-key.shop.example"); n != 1 || d.Stats().Lookups != 1 {
 		t.Errorf("%d queries, %+v", n, d.Stats())
 	}
 }

@@ -161,11 +161,15 @@ func TestWellKnownStatuses(t *testing.T) {
 		{"redirect-to-nobody", redirect("%s", at("no-address.example")), discovery.StatusInvalid, "no address"},
 		{"redirect-to-file", redirect("file:///etc/passwd"), discovery.StatusInvalid, "only https://"},
 	}
-	d := w.discoverer(t, func(c *discovery.Config) { c.HTTPTimeout = 2 * time.Second })
+	patient := w.discoverer(t, nil)
+	hasty := w.discoverer(t, func(c *discovery.Config) { c.HTTPTimeout = 2 * time.Second })
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			domain := c.name + ".example"
+			d, domain := patient, c.name+".example"
+			if strings.HasPrefix(c.name, "slow-") {
+				d = hasty
+			}
 			w.Set(domain, "300 IN A 127.0.0.1")
 			w.web.handle(domain, c.handler)
 			report, err := d.Keys(t.Context(), domain)

@@ -2,6 +2,7 @@ package dnsclient_test
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -22,6 +23,7 @@ import (
 
 	"mirnode/discovery/internal/dnsclient"
 	"mirnode/internal/dnstest"
+	"mirnode/internal/patience"
 )
 
 // dead returns a loopback address without a server.
@@ -35,8 +37,11 @@ func dead(t testing.TB) string {
 	return c.LocalAddr().String()
 }
 
+// client returns a Client. Unless the options set time limits, they are long enough for a busy machine.
 func client(t testing.TB, options dnsclient.Options) *dnsclient.Client {
 	t.Helper()
+	options.TryTimeout = cmp.Or(options.TryTimeout, patience.Scale(30*time.Second))
+	options.Timeout = cmp.Or(options.Timeout, patience.Scale(30*time.Second))
 	c, err := dnsclient.New(options)
 	if err != nil {
 		t.Fatal(err)
@@ -162,7 +167,11 @@ func TestOddServers(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			resolver := "udp://" + dnstest.Serve(t, c.handler)
-			answer, err := client(t, dnsclient.Options{Resolvers: []string{resolver}, TryTimeout: 300 * time.Millisecond}).TXT(t.Context(), "x.example")
+			options := dnsclient.Options{Resolvers: []string{resolver}}
+			if c.says == "no answer in time" {
+				options.TryTimeout = 300 * time.Millisecond
+			}
+			answer, err := client(t, options).TXT(t.Context(), "x.example")
 			var fault *dnsclient.Error
 			switch {
 			case c.want == "" && (!errors.As(err, &fault) || !strings.Contains(err.Error(), c.says)):
@@ -180,7 +189,10 @@ func TestOddServers(t *testing.T) {
 func TestQuestion(t *testing.T) {
 	questions := make(chan *dns.Msg, 1)
 	resolver := dnstest.Serve(t, func(q *dns.Msg, _ string) []byte {
-		questions <- q
+		select {
+		case questions <- q:
+		default: // the question was repeated
+		}
 		return dnstest.Pack(reply(q, good))
 	})
 	if _, err := client(t, dnsclient.Options{Resolvers: []string{resolver}}).TXT(t.Context(), "x.example"); err != nil {
