@@ -12,7 +12,10 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/patience"
+	"mirnode/internal/wait"
 	"mirnode/node"
 	"mirnode/protocol"
 )
@@ -80,8 +83,31 @@ func startNode(dir string) (stop func() error, err error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() { ended <- n.Run(ctx) }()
-	return func() error {
+	stop = func() error {
 		cancel()
 		return errors.Join(<-ended, names.Close())
-	}, nil
+	}
+	if err := awaitReady(ctx); err != nil {
+		return nil, errors.Join(err, stop())
+	}
+	return stop, nil
+}
+
+// awaitReady waits until the node accepts claims, because it opens its log in the background.
+func awaitReady(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, patience.Scale(time.Minute))
+	defer cancel()
+	c, err := client.New(nodeURL, client.Options{})
+	if err != nil {
+		return err
+	}
+	for {
+		ready, err := c.Ready(ctx)
+		if err == nil && ready.Ready {
+			return nil
+		}
+		if !wait.For(ctx, 10*time.Millisecond) {
+			return errors.Join(fmt.Errorf("the node is not ready: %+v", ready), err)
+		}
+	}
 }

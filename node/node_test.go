@@ -15,6 +15,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -110,9 +111,23 @@ type running struct {
 	stop func() error // stops the node and returns the result of Run
 }
 
+// logWatcher receives a node's log, and is called when the node reports that it accepts entries.
+type logWatcher func()
+
+func (opened logWatcher) Write(line []byte) (int, error) {
+	if strings.Contains(string(line), "the local log is complete") {
+		opened()
+	}
+	return len(line), nil
+}
+
+// run starts a node. A node opens its log in the background and answers writes with 503 until then,
+// so run waits for that. It does not wait for a process on PostgreSQL, which may be a follower.
 func (network *testNetwork) run(t *testing.T) running {
 	t.Helper()
-	n, err := node.New(t.Context(), network.config, slog.New(slog.DiscardHandler))
+	opened := make(chan struct{})
+	watcher := logWatcher(sync.OnceFunc(func() { close(opened) }))
+	n, err := node.New(t.Context(), network.config, slog.New(slog.NewTextHandler(watcher, nil)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -134,6 +149,13 @@ func (network *testNetwork) run(t *testing.T) running {
 			t.Error(err)
 		}
 	})
+	if network.config.Store.URL == "" {
+		select {
+		case <-opened:
+		case <-time.After(patience.Scale(time.Minute)):
+			t.Fatal("the node has not opened its log")
+		}
+	}
 	return running{n, stop}
 }
 
@@ -313,16 +335,6 @@ func TestStopInOrder(t *testing.T) {
 	if data, err := os.ReadFile(network.config.ReadyFile); err != nil || json.Unmarshal(data, &note) != nil ||
 		note.URL != n.URL() || note.Operator != n.Operator() || note.PID != os.Getpid() {
 		t.Errorf("%v %s", err, data)
-	}
-	// A node opens its log in the background, and no longer does so once it is stopping.
-	for deadline := time.Now().Add(patience.Scale(10 * time.Second)); ; {
-		status, _, answer := post(t, n.URL()+"/claims", claim(t, "shop.test", 2).Raw())
-		if status == http.StatusCreated {
-			break
-		}
-		if time.Now().After(deadline) {
-			t.Fatal(status, answer)
-		}
 	}
 	signed := claim(t, "shop.test", 1)
 	connection, err := net.Dial("tcp", strings.TrimPrefix(n.URL(), "http://"))
