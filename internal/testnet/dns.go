@@ -7,7 +7,9 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/miekg/dns"
@@ -28,6 +30,8 @@ const (
 	// maxWaiting bounds the answers that are delayed at one time. Further questions get no answer, as
 	// from a server that is overloaded.
 	maxWaiting = 512
+	// maxRemembered bounds the questions that are recognised when they are sent again.
+	maxRemembered = 256
 )
 
 // dnsServer answers with authority for all names.
@@ -37,6 +41,26 @@ type dnsServer struct {
 	servers []*dns.Server
 	running errgroup.Group
 	waiting chan struct{} // holds one for each answer that is delayed
+
+	mu      sync.Mutex
+	counted []datagram // owned by mu; the latest questions for keys, at most maxRemembered
+}
+
+// datagram identifies a question. A resolver sends the same one again if the answer is late.
+type datagram struct {
+	from, name string
+	id         uint16
+}
+
+// repeated reports whether a question was counted already, and remembers it otherwise.
+func (s *dnsServer) repeated(d datagram) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if slices.Contains(s.counted, d) {
+		return true
+	}
+	s.counted = append(s.counted[max(0, len(s.counted)+1-maxRemembered):], d)
+	return false
 }
 
 func startDNS(n *Network, at string) (*dnsServer, error) {
@@ -98,8 +122,7 @@ func (s *dnsServer) Close() error {
 // ServeDNS implements dns.Handler.
 func (s *dnsServer) ServeDNS(w dns.ResponseWriter, question *dns.Msg) {
 	s.network.callRefresh()
-	_, overUDP := w.RemoteAddr().(*net.UDPAddr)
-	answer := s.answer(question, overUDP)
+	answer := s.answer(question, w.RemoteAddr())
 	if answer == nil {
 		return
 	}
@@ -109,7 +132,8 @@ func (s *dnsServer) ServeDNS(w dns.ResponseWriter, question *dns.Msg) {
 }
 
 // answer makes the answer for a name of the network; nil sends none.
-func (s *dnsServer) answer(question *dns.Msg, overUDP bool) *dns.Msg {
+func (s *dnsServer) answer(question *dns.Msg, from net.Addr) *dns.Msg {
+	_, overUDP := from.(*net.UDPAddr)
 	answer := new(dns.Msg).SetReply(question)
 	answer.Authoritative = true
 	size := dns.MinMsgSize
@@ -131,7 +155,7 @@ func (s *dnsServer) answer(question *dns.Msg, overUDP bool) *dns.Msg {
 	case question.Question[0].Qclass != dns.ClassINET, refused[question.Question[0].Qtype]:
 		answer.Rcode = dns.RcodeRefused
 	default:
-		if !s.fill(answer, question.Question[0], overUDP) {
+		if !s.fill(answer, question.Question[0], from) {
 			return nil
 		}
 	}
@@ -145,12 +169,13 @@ var refused = map[uint16]bool{dns.TypeAXFR: true, dns.TypeIXFR: true, dns.TypeAN
 
 // fill answers a question, with the faults of the domain that it is for. It reports whether
 // anything is to be sent.
-func (s *dnsServer) fill(answer *dns.Msg, q dns.Question, overUDP bool) bool {
+func (s *dnsServer) fill(answer *dns.Msg, q dns.Question, from net.Addr) bool {
+	_, overUDP := from.(*net.UDPAddr)
 	name := plainName(q.Name)
 	if found := s.network.covering(name); len(found) > 0 {
 		p := found[0]
 		isKey := strings.HasPrefix(name, "_mir-key.")
-		if isKey && q.Qtype == dns.TypeTXT {
+		if isKey && q.Qtype == dns.TypeTXT && (!overUDP || !s.repeated(datagram{from.String(), name, answer.Id})) {
 			s.network.count(p, func(c *Counts) { c.DNS++ })
 		}
 		if p.domain.DropDNS && isKey {

@@ -147,6 +147,27 @@ func TestDNS(t *testing.T) {
 	}
 }
 
+// A resolver repeats a datagram whose answer is late, which is not another look-up.
+func TestARepeatedQuestionCountsOnce(t *testing.T) {
+	n := start(t, "a.test")
+	publish(t, n, "shop.a.test", testnet.Domain{})
+	client := &dns.Client{Timeout: patience.Scale(10 * time.Second)}
+	connection, err := client.DialContext(t.Context(), n.DNS().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer connection.Close()
+	question := new(dns.Msg).SetQuestion("_mir-key.shop.a.test.", dns.TypeTXT)
+	for _, question.Id = range []uint16{1, 1, 2, 1} {
+		if _, _, err := client.ExchangeWithConnContext(t.Context(), question, connection); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := n.Queries("shop.a.test"); got.DNS != 2 {
+		t.Errorf("counted %+v, want 2 questions", got)
+	}
+}
+
 func TestDNSFaults(t *testing.T) {
 	n := start(t, "a.test")
 	publish(t, n, "cut.a.test", testnet.Domain{Truncate: true, Keys: []testnet.Key{{Public: "AAA"}}})

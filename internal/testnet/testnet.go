@@ -76,7 +76,7 @@ type Document struct {
 
 // Counts are the queries for a domain and the names below it.
 type Counts struct {
-	DNS   int // TXT questions at _mir-key
+	DNS   int // TXT questions at _mir-key; a datagram that is sent again counts once
 	HTTPS int // requests over HTTPS
 	Plain int // requests in clear text at the same port; they are answered too, so that they show
 }
