@@ -14,6 +14,8 @@ import (
 	"mirnode/conformance/cases"
 	"mirnode/conformance/program"
 	"mirnode/conformance/vectors"
+	"mirnode/internal/patience"
+	"mirnode/internal/wait"
 )
 
 // fakeLine is the command line of a fake program, with its arguments quoted.
@@ -221,20 +223,33 @@ func TestCrashesAreNoVerdicts(t *testing.T) {
 // TestChildrenAreKilled: what a program started is killed with it.
 func TestChildrenAreKilled(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "child")
-	v := verifier(t, fakeLine(t, "spawn", file), program.Options{Timeout: 2 * time.Second})
-	check(t, v.Verify(t.Context(), aCase(t, "claim-schema/ordinary")), "did not end")
-	data, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
+	var data []byte
+	// On a busy machine, the time can be over before the program has started its child.
+	for limit := time.Second; len(data) == 0; limit *= 2 {
+		if limit > patience.Scale(time.Minute) {
+			t.Fatal("the program starts no child")
+		}
+		v := verifier(t, fakeLine(t, "spawn", file), program.Options{Timeout: limit})
+		check(t, v.Verify(t.Context(), aCase(t, "claim-schema/ordinary")), "did not end")
+		data, _ = os.ReadFile(file)
 	}
 	child, err := strconv.Atoi(string(data))
 	if err != nil {
 		t.Fatal(err)
 	}
-	// A killed child that nobody has waited for yet is still there, as a zombie: its state says so.
-	if state, err := os.ReadFile(filepath.Join("/proc", string(data), "stat")); err == nil && !strings.Contains(string(state), ") Z ") {
-		t.Errorf("the child %d lives: %s", child, state)
-		_ = syscall.Kill(child, syscall.SIGKILL)
+	// A signal takes effect a moment later. The child would end by itself after a minute.
+	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	defer cancel()
+	for {
+		// A killed child that nobody has waited for yet is still there, as a zombie: its state says so.
+		state, err := os.ReadFile(filepath.Join("/proc", string(data), "stat"))
+		if err != nil || strings.Contains(string(state), ") Z ") {
+			return
+		}
+		if !wait.For(ctx, 10*time.Millisecond) {
+			_ = syscall.Kill(child, syscall.SIGKILL)
+			t.Fatalf("the child %d lives: %s", child, state)
+		}
 	}
 }
 
@@ -286,7 +301,7 @@ func TestCanonicaliser(t *testing.T) {
 		{fakeLine(t, "echo"), "has no canonical form, and must be refused", none},
 		{fakeLine(t, "hang"), "did not end", form},
 	} {
-		k, err := program.NewCanonicaliser(test.line, program.Options{Timeout: 5 * time.Second})
+		k, err := program.NewCanonicaliser(test.line, program.Options{})
 		if strings.Contains(test.line, "hang") {
 			k, err = program.NewCanonicaliser(test.line, program.Options{Timeout: 50 * time.Millisecond})
 		}

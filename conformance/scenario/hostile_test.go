@@ -17,6 +17,7 @@ import (
 
 	"mirnode/conformance/cases"
 	"mirnode/conformance/scenario"
+	"mirnode/internal/patience"
 	"mirnode/protocol"
 )
 
@@ -266,7 +267,8 @@ func TestEndlessHeader(t *testing.T) {
 		}
 	}()
 	w := &scenario.World{Nodes: []scenario.NodeAddress{{URL: "http://" + listener.Addr().String()}}, Suffix: "suite.test", Seed: "1"}
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second) // the look-up afterwards has the same answer
+	// The look-up afterwards has the same answer, and is repeated until this time is over.
+	ctx, cancel := context.WithTimeout(t.Context(), patience.Scale(2*time.Second))
 	defer cancel()
 	c := testCase(`{"raw":{"send":[{"lines":["GET / HTTP/1.1","Host: x",""]}],"must":{"answers":0,"malformed":true}}}`)
 	found := w.Play(ctx, c)

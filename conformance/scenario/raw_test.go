@@ -18,6 +18,7 @@ import (
 
 	"mirnode/conformance/cases"
 	"mirnode/conformance/scenario"
+	"mirnode/internal/patience"
 )
 
 // playAt plays one step against a server.
@@ -36,7 +37,7 @@ func playIn(t *testing.T, w *scenario.World, url, step string) cases.Finding {
 		t.Fatal(err)
 	}
 	// otherwise a server that does not answer at the end holds the step up
-	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), patience.Scale(3*time.Second))
 	defer cancel()
 	return w.Play(ctx, c)
 }

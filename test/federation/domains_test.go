@@ -14,6 +14,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/clustertest"
 	"mirnode/protocol"
 )
 
@@ -133,7 +134,7 @@ func domainFacts(a *client.Assertion) string {
 // feedUntil returns the issuer's events from the first one to the first that is of the type.
 func (h *domainHolder) feedUntil(typ string) (events []*client.FeedEvent) {
 	h.w.t.Helper()
-	ctx, cancel := context.WithTimeout(h.w.t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(h.w.t.Context(), clustertest.Patience)
 	defer cancel()
 	for event, err := range h.home.Watch(ctx, client.FeedQuery{Cursor: "0"}) {
 		h.w.Must(err)
