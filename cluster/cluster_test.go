@@ -144,11 +144,17 @@ func TestNodeThatFailsToStart(t *testing.T) {
 		if err := os.WriteFile(path, []byte("#!/bin/sh\necho thinking; cat > /dev/null\n"), 0o700); err != nil {
 			t.Fatal(err)
 		}
-		ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
-		defer cancel()
-		_, err := cluster.Start(ctx, cluster.Options{Dir: t.TempDir(), Program: path})
-		if !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "thinking") {
-			t.Errorf("%v", err)
+		// On a busy machine, the time can be over before the program has printed anything.
+		for limit := 300 * time.Millisecond; ; limit *= 2 {
+			ctx, cancel := context.WithTimeout(t.Context(), limit)
+			_, err := cluster.Start(ctx, cluster.Options{Dir: t.TempDir(), Program: path})
+			cancel()
+			if !errors.Is(err, context.DeadlineExceeded) || limit > patience.Scale(30*time.Second) {
+				t.Fatalf("after %v: %v", limit, err)
+			}
+			if strings.Contains(err.Error(), "thinking") {
+				return
+			}
 		}
 	})
 }
