@@ -23,7 +23,7 @@ func (a *Accounts) alertDemotion(tx kv.Tx, s *Session, id string, o *organisatio
 	if person == nil || err != nil {
 		return err
 	}
-	details := fmt.Sprintf("Organisation: %s\nPerson: %s\nPrevious role: %s\nNew role: %s\nChanged by: %s",
+	details := fmt.Sprintf("Team: %s\nPerson: %s\nPrevious role: %s\nNew role: %s\nChanged by: %s",
 		mailedName(o.Name, id), asciiDomain(person.Email), m.Role, cmp.Or(role, "none (no longer a member)"),
 		asciiDomain(s.Email))
 	send := func(to []byte, news, advice string) error {
@@ -32,9 +32,9 @@ func (a *Accounts) alertDemotion(tx kv.Tx, s *Session, id string, o *organisatio
 	}
 
 	if !bytes.Equal(m.Account, s.account) {
-		news, advice := "You have been demoted in an organisation", demotedAdvice
+		news, advice := "You have been demoted in a team", demotedAdvice
 		if role == "" {
-			news = "You have been removed from an organisation"
+			news = "You have been removed from a team"
 		}
 		if m.Role == RoleOwner {
 			advice = demotedOwnerAdvice
@@ -45,7 +45,7 @@ func (a *Accounts) alertDemotion(tx kv.Tx, s *Session, id string, o *organisatio
 	}
 	for _, other := range o.Members {
 		if m.Role == RoleOwner && other.Role == RoleOwner && !bytes.Equal(other.Account, m.Account) {
-			if err := send(other.Account, "Your organisation has lost an owner", remainingOwnerAdvice); err != nil {
+			if err := send(other.Account, "Your team has lost an owner", remainingOwnerAdvice); err != nil {
 				return err
 			}
 		}
@@ -54,10 +54,10 @@ func (a *Accounts) alertDemotion(tx kv.Tx, s *Session, id string, o *organisatio
 }
 
 const (
-	demotedAdvice = `If you did not expect this, contact an owner of the organisation.
+	demotedAdvice = `If you did not expect this, contact an owner of the team.
 The portal shows what you can still access:`
-	demotedOwnerAdvice = `If you did not expect this, contact an owner of the organisation. Only owners
+	demotedOwnerAdvice = `If you did not expect this, contact an owner of the team. Only owners
 are told when an issuer is moved, so if you get your role back, check the
-organisation's issuers and members in the portal:`
+team's issuers and members in the portal:`
 	remainingOwnerAdvice = `If you did not expect this, review your members and issuers in the portal:`
 )

@@ -123,9 +123,9 @@ func (a *Accounts) uninvite(tx kv.Tx, email string, organisation []byte) error {
 }
 
 func (a *Accounts) invitationMail(to, name string) *Mail {
-	organisation := "an organisation"
+	team := "a team"
 	if safeToMail(name) {
-		organisation = "the organisation “" + name + "”"
+		team = "the team “" + name + "”"
 	}
 	return &Mail{
 		To:      to,
@@ -138,7 +138,7 @@ You can then accept or decline it:
 %s/account
 
 If you were not expecting an invitation, you can ignore this email.
-`, organisation, a.host(), InvitationLifetime/(24*time.Hour), a.o.URL),
+`, team, a.host(), InvitationLifetime/(24*time.Hour), a.o.URL),
 	}
 }
 

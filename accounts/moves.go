@@ -26,10 +26,10 @@ func (a *Accounts) ReportMove(s *Session, id string, move IssuerMove) error {
 	if move.Joined {
 		moved, done, advice = "joined", "brought an issuer into", joinedAdvice
 	}
-	subject := fmt.Sprintf("An issuer has %s your organisation at %s", moved, a.host())
-	return a.MailOwners(id, subject, fmt.Sprintf(`%s has %s your organisation at %s.
+	subject := fmt.Sprintf("An issuer has %s your team at %s", moved, a.host())
+	return a.MailOwners(id, subject, fmt.Sprintf(`%s has %s your team at %s.
 
-Organisation: %s
+Team: %s
 Issuer's verified domain: %s
 Issuer's chosen name and ID: %s
 API keys: %d
@@ -44,10 +44,10 @@ Webhooks: %d
 
 const (
 	joinedAdvice = `The issuer's API keys and webhooks keep working, for this issuer alone.
-People outside your organisation may hold them, so review them in the portal:`
+People outside your team may hold them, so review them in the portal:`
 	releasedAdvice = `Your members can no longer act for the issuer. Its API keys and webhooks keep
 working, and anybody who has a key with the scope "manage" can bring it into
-another organisation. If you did not expect this, review your team in the portal:`
+another team. If you did not expect this, review your team in the portal:`
 )
 
 // mailedName returns an ID, preceded by its name if that is safe to mail.

@@ -14,7 +14,7 @@ test("an organisation and its second member", async () => {
     method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ email: "editor@example.org" }),
   }), id);
   // A name with a slash could become a link in a mail program, so only the page shows it.
-  assert.match(await nextMail("editor@example.org"), /You are invited to an organisation at/);
+  assert.match(await nextMail("editor@example.org"), /You are invited to a team at/);
 
   const editor = await (await newBrowser()).newPage();
   await logIn(editor, "editor@example.org");
