@@ -48,7 +48,7 @@ func declare(cmd *cobra.Command, sign signing) error {
 		return cli.WithoutCode(err)
 	}
 	if path := cli.Flag(cmd, flagSave); path != "" {
-		return saveDeclaration(cmd, path, d)
+		return saveDeclaration(cmd, path, d, network)
 	}
 	return submitDeclaration(cmd, d)
 }
@@ -75,7 +75,7 @@ func networkOf(cmd *cobra.Command) (protocol.Network, error) {
 }
 
 // saveDeclaration writes a file that only its owner can read, since anybody could submit it.
-func saveDeclaration(cmd *cobra.Command, path string, d protocol.Declaration) error {
+func saveDeclaration(cmd *cobra.Command, path string, d protocol.Declaration, network protocol.Network) error {
 	err := keyfile.WriteSecret(path, fmt.Appendf(nil, "%s\n", d.Raw()))
 	if errors.Is(err, fs.ErrExist) {
 		return cli.WithHint(path+" exists already", "Name another file with --"+flagSave+".")
@@ -86,8 +86,19 @@ func saveDeclaration(cmd *cobra.Command, path string, d protocol.Declaration) er
 		return cli.PrintJSON(cmd, map[string]any{"file": path, "kind": d.Kind()})
 	}
 	cli.Note(cmd, "Nothing was sent. Anybody who has %s can submit it, so keep it private.", path)
-	cli.Note(cmd, "To submit it, run: mir key submit %s", cli.ShellQuote(path))
+	// A record for the wrong network would otherwise be noticed only when its key is already lost.
+	cli.Note(cmd, "Only nodes of the %s network accept it.", network)
+	if !cmd.Flags().Changed(flagNetwork) {
+		cli.Note(cmd, "If your node is in another network, save it again with --%s staging or development.", flagNetwork)
+	}
+	cli.Note(cmd, "To submit it, run: mir key submit %s%s", cli.ShellQuote(path),
+		cli.SameFlags(cmd, cli.FlagNode, cli.FlagCAFile))
 	return nil
+}
+
+// sameTarget returns the flags that send a suggested declaration to the same node and network.
+func sameTarget(cmd *cobra.Command) string {
+	return cli.SameFlags(cmd, cli.FlagNode, cli.FlagCAFile, flagNetwork)
 }
 
 func submitDeclaration(cmd *cobra.Command, d protocol.Declaration) error {
@@ -154,7 +165,8 @@ func newKeyRevokeCommand() *cobra.Command {
 		Long: "Signs a revocation with the key itself and submits it to a node, which passes it on. Nodes then\n" +
 			"refuse new claims with the key, whatever DNS and their caches say. Claims that were logged earlier\n" +
 			"stay valid. A revocation cannot be undone. If the key is yours, run `mir key rotate` first.\n\n" +
-			"With --save nothing is sent. Keep that file apart from the key, for the day when the key is lost.",
+			"With --save nothing is sent. Keep that file apart from the key, for the day when the key is lost.\n" +
+			"The file is for the production network, unless you give --network.",
 		Example: "  mir key revoke shop.example.com --key .mir/key.pem --save revocation.json\n" +
 			"  mir key revoke shop.example.com --key stolen.pem",
 		Args: cobra.ExactArgs(1),

@@ -36,8 +36,8 @@ func noteIdleNotices(cmd *cobra.Command, d protocol.Declaration) {
 				cli.Note(cmd, "This key had reported the key %s as compromised, and that notice no longer flags any "+
 					"claims. If the notice was right, repeat it with a published key that continues this one:",
 					short(f.Fingerprint))
-				cli.Note(cmd, "mir key compromised %s --stolen %s --since %s --key FILE", r.Domain,
-					cli.ShellQuote(f.Fingerprint), n.Since.UTC().Format(time.RFC3339))
+				cli.Note(cmd, "mir key compromised %s --stolen %s --since %s --key FILE%s", r.Domain,
+					cli.ShellQuote(f.Fingerprint), n.Since.UTC().Format(time.RFC3339), sameTarget(cmd))
 			}
 		}
 	}

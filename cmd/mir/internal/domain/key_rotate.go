@@ -61,7 +61,8 @@ func runKeyRotate(cmd *cobra.Command, name string) error {
 	case written && !cli.WantsJSON(cmd):
 		cli.Note(cmd, "The new key is in %s, but it has no link yet. If the old key is revoked, publish the new one "+
 			"without a link. Otherwise, try again:", out)
-		cli.Note(cmd, "mir key link %s --previous %s --key %s", domain, cli.ShellQuote(old), cli.ShellQuote(out))
+		cli.Note(cmd, "mir key link %s --previous %s --key %s%s", domain, cli.ShellQuote(old), cli.ShellQuote(out),
+			sameTarget(cmd))
 	}
 	return err
 }
