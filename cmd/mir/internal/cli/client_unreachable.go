@@ -27,9 +27,8 @@ func (c *Client) Unreachable(err error) error {
 		}
 	}
 	if c.From != "" && !wrongTLS {
-		hint =
-			fmt.Sprintf("It is the issuer's home, as %s says. If its URL has changed, run: mir issuer move --%s "+
-				"URL", c.From, FlagNode)
+		hint = fmt.Sprintf("It is the issuer's home, as %s says. If its URL has changed, run `mir issuer move --%s "+
+			"URL`. If it has closed, `mir issuer migrate` takes the issuer to another home.", c.From, FlagNode)
 	}
 	what, where := "the node", c.Base.Redacted()
 	if c.what != "" {

@@ -80,13 +80,7 @@ func AddHomeFlags(cmd *cobra.Command) {
 // sameFlags returns the flags that make another command act for the same issuer in the same way: "" if
 // the defaults do.
 func sameFlags(cmd *cobra.Command) string {
-	flags := ""
-	for _, name := range []string{FlagIssuer, FlagIdentity, cli.FlagNode, cli.FlagAPIKeyFile, cli.FlagCAFile} {
-		if cmd.Flags().Changed(name) {
-			flags += " --" + name + " " + cli.ShellQuote(cli.Flag(cmd, name))
-		}
-	}
-	return flags
+	return cli.SameFlags(cmd, FlagIssuer, FlagIdentity, cli.FlagNode, cli.FlagAPIKeyFile, cli.FlagCAFile)
 }
 
 // AddSigningFlags adds the flags of the signing key.
@@ -113,8 +107,8 @@ func ReadIdentity(cmd *cobra.Command) (*Identity, error) {
 				FlagIdentity, cli.ShellQuote(id.path), cli.EnvIdentity))
 	}
 	return nil, cli.WithHint(fmt.Sprintf("which issuer? There is no %s, and no --%s", id.path, FlagIssuer),
-		"`mir issuer new` sets up an issuer here: the operator of your node gives you its ID and an API key (mir "+
-			"admin issuer new).")
+		"Give the issuer's ID with --"+FlagIssuer+", or set up the issuer in this folder with `mir issuer new`. The "+
+			"operator of your node gives you the ID and an API key (mir admin issuer new).")
 }
 
 // identityIfAny is ReadIdentity where no issuer is required: its ID may be "".
@@ -183,6 +177,11 @@ func (id *Identity) Key(cmd *cobra.Command) (keyfile.SigningKey, error) {
 	path, err := id.file(id.KeyFile)
 	if err != nil {
 		return keyfile.SigningKey{}, err
+	}
+	if _, err := os.Stat(path); path != "" && errors.Is(err, fs.ErrNotExist) {
+		return keyfile.SigningKey{}, cli.WithHint("there is no key at "+path,
+			"Put your copy back, or name its file with --"+keyfile.FlagIssuerKey+". If the key is lost, create "+
+				"another one: mir issuer key new"+sameFlags(cmd))
 	}
 	return keyfile.ReadSigningKey(cmd, cmp.Or(path, keyfile.DefaultIssuerFile))
 }
