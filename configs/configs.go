@@ -43,6 +43,10 @@ func (s Server) Settings() string {
 		dir := quoted[1 : len(quoted)-1]
 		changes = append(changes, "/var/lib/mirnode", dir+"/data", "/run/mirnode", dir, "/var/backups/mirnode",
 			dir+"/backups")
+		// Such a node is not the package's service.
+		changes = append(changes,
+			"run: mir setup; systemctl restart mirnode", "run `mir setup` with the same --dir, and restart the node.",
+			" # to use another folder, add ReadWritePaths to the service: systemctl edit mirnode", "")
 	}
 	return strings.NewReplacer(changes...).Replace(Unset)
 }

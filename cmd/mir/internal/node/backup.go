@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -70,6 +71,11 @@ func backupWriter(cmd *cobra.Command, folder *backup.Folder) (func(io.Writer) er
 		}
 		if config.Store.URL != "" {
 			return nil, node.ErrInDatabase
+		}
+		_, err = os.Stat(filepath.Join(config.DataDir, backup.LogFile))
+		if wrong == nil && errors.Is(err, os.ErrNotExist) {
+			return nil, cli.WithHint("there is no data to back up in "+config.DataDir,
+				"A node creates its data when it first starts. If this node has run before, check data_dir.")
 		}
 		complete(config.Domain, config.Backup.Recipients)
 		return config.BackupSource().Write, wrong

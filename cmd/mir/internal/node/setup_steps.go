@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/ed25519"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -16,6 +17,9 @@ import (
 	"mirnode/node"
 	"mirnode/protocol"
 )
+
+// packagedExamples is where the Debian package installs the files of package configs.
+const packagedExamples = "/usr/share/mirnode"
 
 // step is one on the way to a live node.
 type step struct {
@@ -50,9 +54,12 @@ func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.Public
 		start = "The node is not accepting claims. Before you continue, find out why: mir status"
 	}
 	if c.TLS.Cert == "" {
-		reach += "\n" +
-			"Configure the proxy to forward requests " +
-			"to " + c.Listen + ": see Caddyfile and nginx.conf in /usr/share/mirnode."
+		examples := "the repository's configs folder"
+		if cli.Exists(packagedExamples) {
+			examples = packagedExamples
+		}
+		reach += "\nConfigure the proxy to forward requests to " + c.Listen + ": see Caddyfile and nginx.conf in " +
+			examples + "."
 	}
 	if len(found.WellKnown.Keys) > 0 {
 		reach = "Keep the keys that it already lists: `mir key publish --merge` adds a key."
@@ -82,8 +89,12 @@ func printSteps(cmd *cobra.Command, file string, c *node.Config) (missing bool, 
 	page.Text(fmt.Sprintf("The node of %s has its settings in %s, and its key in %s.\n", c.Domain, file,
 		c.Expect().KeyPath))
 	if file != serverConfig {
-		page.Text(fmt.Sprintf("For mir status, backup and admin: export %s=%s %s=%s\n", envConfig, cli.ShellQuote(file),
-			cli.EnvOperator, cli.ShellQuote(c.OperatorListen)))
+		absolute, err := filepath.Abs(file) // the variable has to work in any folder
+		if err != nil {
+			return false, err
+		}
+		page.Text(fmt.Sprintf("For mir status, backup and admin: export %s=%s %s=%s\n", envConfig,
+			cli.ShellQuote(absolute), cli.EnvOperator, cli.ShellQuote(c.OperatorListen)))
 	}
 	for i, s := range steps {
 		if s.Done {

@@ -125,7 +125,8 @@ func (s *screen) checks() {
 				map[bool]string{true: "answers", false: "does not answer"}[check.OK])
 		}
 		if check.Detail != "" {
-			s.needs(check.Detail, "%s", cmp.Or(mends[check.Name], "The node's log has more: journalctl -e -u mirnode"))
+			s.needs(check.Detail, "%s", cmp.Or(mends[check.Name],
+				"The node's output has more. If you installed the package, run: journalctl -e -u mirnode"))
 		}
 	}
 }

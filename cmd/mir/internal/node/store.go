@@ -116,7 +116,8 @@ func asOwner(cmd *cobra.Command) (dataDir string, want backup.Expect, _ error) {
 
 func storeFailure(err error) error {
 	if errors.Is(err, kv.ErrLocked) {
-		return cli.WithHint("the node is running", "Stop it first: systemctl stop mirnode")
+		return cli.WithHint("the node is running",
+			"Stop it first. If you installed the package, run: systemctl stop mirnode")
 	}
 	return cli.Rejected(err)
 }
