@@ -65,7 +65,8 @@ func Check(ctx context.Context, dir string, want Expect) (r Report, err error) {
 		origin, _ := translog.NoteOrigin(receipt.Checkpoint)
 		held, _ := s.Entries(ctx, origin, receipt.Index, receipt.Index+1)
 		if len(held) == 0 || !bytes.Equal(held[0].Canonical(), receipt.Entry) {
-			return r, fmt.Errorf("it lacks an entry that a receipt proves: entry %d of %q", receipt.Index, origin)
+			return r, fmt.Errorf("the data lacks an entry that a receipt proves: entry %d of %q",
+				receipt.Index, origin)
 		}
 	}
 	if want.Origin.Domain == "" {
@@ -89,7 +90,7 @@ func latestOf(logs []store.LogStatus, node protocol.Origin) (latest *store.LogSt
 	}
 	if latest == nil {
 		return nil, fmt.Errorf(
-			"it has no log of %s in the %s network, so it belongs to another node", node.Domain, node.Network)
+			"the data has no log of %s in the %s network, so it belongs to another node", node.Domain, node.Network)
 	}
 	return latest, nil
 }
@@ -107,7 +108,7 @@ func checkSigned(log *store.LogStatus, keyPath string) error {
 	if signed, err := translog.ParseCheckpoint(log.Checkpoint.Note, verifier); err != nil ||
 		signed.Root != log.Checkpoint.Root {
 		return fmt.Errorf(
-			"its log %s is not signed by its key: either the data belongs to another node, or the key was replaced",
+			"the node's key did not sign the log %s: either the data belongs to another node, or the key was replaced",
 			log.Origin)
 	}
 	return nil

@@ -48,7 +48,7 @@ func Unpack(ctx context.Context, archive io.Reader, dir string, want Expect) (Re
 	}
 	err := unpack(ctx, archive, dir)
 	if _, ofDisk := errors.AsType[*os.PathError](err); err != nil && !ofDisk && ctx.Err() == nil {
-		err = fmt.Errorf("it is truncated, damaged, or not a backup: %w", err)
+		err = fmt.Errorf("the file is truncated, damaged, or not a backup: %w", err)
 	}
 	if err != nil {
 		return Report{}, err
@@ -76,7 +76,7 @@ func unpack(ctx context.Context, compressed io.Reader, dir string) error {
 			}
 			return nil
 		case header.Name != KeyFile && !slices.Contains(databases, header.Name):
-			return fmt.Errorf("it contains the unknown file %q", header.Name)
+			return fmt.Errorf("the archive contains the unknown file %q", header.Name)
 		}
 		sum := sha256.New()
 		err = atomicfile.Write(filepath.Join(dir, header.Name), 0o600, func(w io.Writer) error { //nolint:gosec // a known name
