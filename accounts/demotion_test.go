@@ -56,7 +56,7 @@ func TestLosingARoleRaisesAlerts(t *testing.T) {
 							t.Errorf("the mail to %s lacks %q:\n%s", m.To, part, m.Text)
 						}
 					}
-					if !strings.Contains(m.Subject, "team") || strings.Contains(strings.ToLower(m.Text), "organisation") {
+					if !strings.Contains(m.Subject, "team") || strings.Contains(m.Text, "rganisation") {
 						t.Errorf("the mail must say \"team\", as the portal does: %s\n%s", m.Subject, m.Text)
 					}
 					if strings.Contains(m.Subject+m.Text, "evil.example") {

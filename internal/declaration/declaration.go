@@ -113,7 +113,8 @@ func (s *Service) Check(ctx context.Context, c Candidate) error {
 		return &protocol.Error{
 			Code:    protocol.InvalidSchema,
 			Message: fmt.Sprintf("the record is for the %s network, and this node is in %s", r.Network(), s.Network),
-			Hint:    "send it to a node of that network, or sign it again for this one",
+			Hint: fmt.Sprintf("send it to a node of that network, or sign it again for this one (with `mir key`, "+
+				"add --network %s)", s.Network),
 		}
 	}
 	if statement, ok := c.Record.(protocol.Statement); ok && !rule.Public {

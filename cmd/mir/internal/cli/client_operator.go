@@ -72,7 +72,8 @@ func operatorClient(cmd *cobra.Command, value string) (_ *Client, err error) {
 	c := &Client{
 		cmd: cmd, what: "the operator listener",
 		hint: "The listener is at the address in the node's operator_listen setting, on the node's own machine. Use " +
-			"--" + flagOperator + " or " + EnvOperator + " to name it, or to name the folder of a running `mir cluster`.",
+			"--" + flagOperator + " or " + EnvOperator + " to name it, or to name the folder " +
+			"of a running `mir cluster`.",
 	}
 	transport := new(http.Transport) // no proxy: it is on this machine
 	c.HTTP = &http.Client{

@@ -89,7 +89,8 @@ func saveDeclaration(cmd *cobra.Command, path string, d protocol.Declaration, ne
 	// A record for the wrong network would otherwise be noticed only when its key is already lost.
 	cli.Note(cmd, "Only nodes of the %s network accept it.", network)
 	if !cmd.Flags().Changed(flagNetwork) {
-		cli.Note(cmd, "If your node is in another network, save it again with --%s staging or development.", flagNetwork)
+		cli.Note(cmd, "If your node is in another network, save it again with --%s staging or development.",
+			flagNetwork)
 	}
 	cli.Note(cmd, "To submit it, run: mir key submit %s%s", cli.ShellQuote(path),
 		cli.SameFlags(cmd, cli.FlagNode, cli.FlagCAFile))
