@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"net/http"
-	"slices"
 	"strings"
 
 	"github.com/gin-gonic/gin"
@@ -58,7 +57,13 @@ func mayCache(h http.Header) bool {
 func BriefCaching(c *gin.Context) []string {
 	h, asked := c.Writer.Header(), c.Request.Header
 	// Vary must be a single line, because nginx before 1.23 reads only the last one.
-	switch others := slices.DeleteFunc(slices.Clone(h["Vary"]), func(v string) bool { return v == acceptEncoding[0] }); {
+	others := make([]string, 0, 2)
+	for _, name := range h["Vary"] {
+		if name != acceptEncoding[0] {
+			others = append(others, name)
+		}
+	}
+	switch {
 	case len(others) == 0:
 		h["Vary"] = briefVary
 	case len(others) == 1 && others[0] == "Accept":

@@ -113,11 +113,13 @@ func BoolParameter(values ParameterValues, name string, fallback bool) (bool, er
 
 // SubjectParameter parses a subject, and returns it in lower case.
 func SubjectParameter(text string) (string, error) {
-	subject := strings.ToLower(text)
-	if _, ok := ParseHash(subject); !ok {
+	if _, ok := ParseArtifact(text); !ok {
 		return "", refusal.ErrNoSubject
 	}
-	return subject, nil
+	if hasUpperHex(text) {
+		return strings.ToLower(text), nil
+	}
+	return text, nil
 }
 
 // IssuerParameter parses the issuer's ID in the path.
@@ -137,5 +139,16 @@ const HashDigits = 64
 // ParseHash parses a hash in lower-case hex.
 func ParseHash(s string) (hash [32]byte, ok bool) {
 	hash, ok = ParseArtifact(s)
-	return hash, ok && s == strings.ToLower(s)
+	return hash, ok && !hasUpperHex(s)
+}
+
+// hasUpperHex reports whether one of the hex digits in s is a capital. It has no branch for each
+// digit, because a processor cannot predict whether a digit or a letter comes next in a hash.
+func hasUpperHex(s string) bool {
+	const lowerCase = 0x20 // the bit that digits and small letters have
+	all := byte(lowerCase)
+	for i := range len(s) {
+		all &= s[i]
+	}
+	return all == 0
 }

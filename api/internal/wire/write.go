@@ -44,6 +44,10 @@ func KeepBuffer(buffer *[]byte) {
 // WriteJSON answers with a body that is JSON.
 func WriteJSON(c *gin.Context, status int, body []byte) { WriteBody(c, status, JSONType, body) }
 
+// bufferedBody is the size, in bytes, below which net/http buffers a whole body and then states its
+// length. That costs less than an entry in the map of headers, which is copied and sorted.
+const bufferedBody = 2048
+
 // WriteBody answers with a whole body.
 func WriteBody(c *gin.Context, status int, contentType []string, body []byte) {
 	h := c.Writer.Header()
@@ -51,7 +55,9 @@ func WriteBody(c *gin.Context, status int, contentType []string, body []byte) {
 		return
 	}
 	h["Content-Type"] = contentType
-	h["Content-Length"] = []string{strconv.Itoa(len(body))}
+	if len(body) >= bufferedBody {
+		h["Content-Length"] = []string{strconv.Itoa(len(body))}
+	}
 	c.Writer.WriteHeader(status)
 	writeAll(c, body)
 }

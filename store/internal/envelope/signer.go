@@ -6,6 +6,13 @@ import (
 	"mirnode/protocol"
 )
 
+// These are the ends of the members' names. A search stops at each occurrence of its first letter, so
+// they begin with letters that hashes do not have.
+const (
+	domainEnd      = `omain"`
+	fingerprintEnd = `Fingerprint"`
+)
+
 // ClaimSigner returns the domain of a claim, as the claim has it, and the fingerprint of its key.
 // They are usually parts of Raw, so that a list of claims costs no parsing. Both are nil for
 // another record.
@@ -14,7 +21,7 @@ func (r *Record) ClaimSigner() (domain, fingerprint []byte) {
 		return nil, nil
 	}
 	if bytes.IndexByte(r.Raw, '\\') < 0 {
-		domain, fingerprint = onlyText(r.Raw, `domain"`), onlyText(r.Raw, `keyFingerprint"`)
+		domain, fingerprint = onlyText(r.Raw, domainEnd), onlyText(r.Raw, fingerprintEnd)
 	}
 	if domain != nil && fingerprint != nil {
 		return domain, fingerprint
@@ -29,7 +36,7 @@ func (r *Record) ClaimSigner() (domain, fingerprint []byte) {
 // ClaimFingerprint is ClaimSigner for the fingerprint alone, and takes less than half the time.
 func (r *Decoded) ClaimFingerprint() []byte {
 	if bytes.IndexByte(r.Raw, '\\') < 0 {
-		if fingerprint := onlyText(r.Raw, `keyFingerprint"`); fingerprint != nil {
+		if fingerprint := onlyText(r.Raw, fingerprintEnd); fingerprint != nil {
 			return fingerprint
 		}
 	}
@@ -37,8 +44,8 @@ func (r *Decoded) ClaimFingerprint() []byte {
 	return fingerprint
 }
 
-// onlyText returns the value of a required member of a valid claim without escapes. name ends with
-// its closing quote. The result is nil if the name occurs twice, since metadata may have it too.
+// onlyText returns the value of a required member of a valid claim without escapes. name is the
+// end of the member's name. The result is nil if it occurs twice, since metadata may have it too.
 func onlyText(claim []byte, name string) []byte {
 	_, rest, _ := bytes.Cut(claim, []byte(name))
 	if bytes.Contains(rest, []byte(name)) {
