@@ -62,10 +62,7 @@ func (f *Filter) AddAll(t *Memtable) {
 	switch {
 	case f == nil || t == nil:
 	case f.ofKeys:
-		t.indexKeys.Scan(func(e indexkey.Entry) bool {
-			f.add(e.IndexKey)
-			return true
-		})
+		t.indexKeys.Each(func(e indexkey.Entry) { f.add(e.IndexKey) })
 	default:
 		for hash := range t.ids {
 			f.add(binary.BigEndian.Uint64(hash[:]))

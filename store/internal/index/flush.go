@@ -123,10 +123,7 @@ func (w *sliceWriter) writeHashes(name []byte, hashes map[shortHash]uint64) erro
 
 func (w *sliceWriter) writeIndexKeys(t *Memtable) error {
 	entries := make([]indexkey.Entry, 0, t.indexKeys.Len())
-	t.indexKeys.Scan(func(e indexkey.Entry) bool {
-		entries = append(entries, e)
-		return true
-	})
+	t.indexKeys.Each(func(e indexkey.Entry) { entries = append(entries, e) })
 	buffer := make([]byte, 0, indexkey.Bytes)
 	return writeSlices(w, KeysBucket, entries, func(bucket kv.Bucket, e indexkey.Entry) error {
 		k := e.AppendTo(buffer) // Put copies keys, but not values

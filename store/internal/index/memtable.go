@@ -3,8 +3,6 @@ package index
 import (
 	"encoding/binary"
 
-	"github.com/tidwall/btree"
-
 	"mirnode/protocol"
 	"mirnode/store/internal/envelope"
 	"mirnode/store/internal/indexkey"
@@ -31,7 +29,7 @@ func short(hash [32]byte) shortHash { return shortHash(hash[:]) }
 type Memtable struct {
 	ids       map[shortHash]uint64 // IDHash to sequence, of claims, assertions and revocations
 	hashes    map[shortHash]uint64 // record hash to sequence
-	indexKeys *btree.BTreeG[indexkey.Entry]
+	indexKeys sortedEntries
 	LastSeq   uint64   // the newest record in it
 	Erased    []uint64 // sequences of erased records, whose entries are marked as removed
 
@@ -47,11 +45,7 @@ const filterBits = 1 << 22
 
 // NewMemtable returns an empty memtable.
 func NewMemtable() *Memtable {
-	less := func(a, b indexkey.Entry) bool { return indexkey.Compare(a.Key, b.Key) < 0 }
-	return &Memtable{
-		ids: make(map[shortHash]uint64), hashes: make(map[shortHash]uint64),
-		indexKeys: btree.NewBTreeGOptions(less, btree.Options{NoLocks: true}),
-	}
+	return &Memtable{ids: make(map[shortHash]uint64), hashes: make(map[shortHash]uint64)}
 }
 
 // Names are the hashes that a record is looked up by.
@@ -141,8 +135,8 @@ func (m *Memtable) Amends(indexKey uint64) (found, inactive bool) {
 		return false, false
 	}
 	left := MaxAmendments
-	m.indexKeys.Ascend(indexkey.Entry{Key: indexkey.Key{IndexKey: indexKey}}, func(e indexkey.Entry) bool {
-		if left--; e.IndexKey != indexKey || left < 0 {
+	m.indexKeys.Ascend(indexkey.Key{IndexKey: indexKey}, func(e indexkey.Entry) bool {
+		if left--; left < 0 {
 			return false
 		}
 		found, inactive = true, inactive || e.Attribute == indexkey.RevocationAttribute
@@ -160,8 +154,8 @@ func (m *Memtable) next(from indexkey.Key, after bool, into []indexkey.Entry) []
 	if !m.mayHave(from.IndexKey) {
 		return into
 	}
-	m.indexKeys.Ascend(indexkey.Entry{Key: from}, func(e indexkey.Entry) bool {
-		if e.IndexKey != from.IndexKey || len(into) == cap(into) {
+	m.indexKeys.Ascend(from, func(e indexkey.Entry) bool {
+		if len(into) == cap(into) {
 			return false
 		}
 		if !after || e.Key != from {
