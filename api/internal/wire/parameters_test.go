@@ -28,3 +28,20 @@ func TestParseArtifact(t *testing.T) {
 		}
 	}
 }
+
+func TestHashesAndTheirCase(t *testing.T) {
+	lower := strings.Repeat("0123456789abcdef", 4)
+	for _, text := range []string{lower, strings.ToUpper(lower), lower[:63] + "F", "0123456789A" + lower[11:]} {
+		if subject, err := wire.SubjectParameter(text); err != nil || subject != lower {
+			t.Errorf("the subject %s became %q, %v", text, subject, err)
+		}
+		if _, ok := wire.ParseHash(text); ok != (text == lower) {
+			t.Errorf("ParseHash(%s) = %v", text, ok)
+		}
+	}
+	for _, text := range []string{"", lower[1:], lower + "0", "g" + lower[1:]} {
+		if _, err := wire.SubjectParameter(text); err == nil {
+			t.Errorf("%q was taken for a subject", text)
+		}
+	}
+}
