@@ -2,6 +2,7 @@
 package configs
 
 import (
+	"crypto/sha256"
 	_ "embed"
 	"fmt"
 	"strconv"
@@ -12,6 +13,14 @@ import (
 //
 //go:embed server.yaml
 var Unset string
+
+// releasedUnset is the SHA-256 of Unset in the release d074ff23. An upgrade leaves that file in place.
+const releasedUnset = "cf99028cd1946d7586e60047aa975a120be8a132fc5edfc61878ec60f143b1d8"
+
+// IsUnset reports whether a file is the one that this or an earlier package installed, without changes.
+func IsUnset(file []byte) bool {
+	return string(file) == Unset || fmt.Sprintf("%x", sha256.Sum256(file)) == releasedUnset
+}
 
 // Server has the answers of `mir setup`. Paths are absolute.
 type Server struct {

@@ -55,7 +55,7 @@ func runSetup(cmd *cobra.Command, server *configs.Server) error {
 		file = filepath.Join(server.Dir, "node.yaml")
 	}
 	before, err := textfile.Read(file, textfile.MaxSmall)
-	fresh := errors.Is(err, os.ErrNotExist) || string(before) == configs.Unset
+	fresh := errors.Is(err, os.ErrNotExist) || configs.IsUnset(before)
 	if fresh {
 		err = writeSettings(cmd, server, file)
 	} else if err == nil && (server.Proxy || server.Domain+server.Cert+server.Resolver != "") {
