@@ -194,8 +194,8 @@ func (c *confirmation) check(copies []*ownCopy, now time.Time) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("%w: of the %d peers that cosigned it, %d have shown their copy",
-		ErrUnconfirmed, len(c.required), count)
+	return fmt.Errorf("%w: not all the peers that cosigned it have shown their copy (%d of %d)",
+		ErrUnconfirmed, count, len(c.required))
 }
 
 func (o *ownCopy) logKey() string { return string(o.remote.peer.LogKey) }
