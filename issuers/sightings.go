@@ -59,6 +59,12 @@ func (s *Sighting) known() time.Time {
 // watched reports whether the sighting has ended, and was more than one look back.
 func (s *Sighting) watched() bool { return s.End.After(s.FirstSeen) }
 
+// isPartOf reports whether another sighting began with the same look, and has lasted at least as long.
+func (s *Sighting) isPartOf(other Sighting) bool {
+	return s.Domain == other.Domain && s.Nonce == other.Nonce && s.FirstSeen.Equal(other.FirstSeen) &&
+		!s.LastSeen.After(other.LastSeen)
+}
+
 // sighting returns what a confirmed check has seen so far.
 func (c *domainCheck) sighting() Sighting {
 	return Sighting{
@@ -122,6 +128,10 @@ func (d *Directory) endSighting(check *domainCheck, now time.Time) {
 		return
 	}
 	s := check.sighting()
+	// A follower can get the ended sighting from its leader before it learns that the check is over.
+	if slices.ContainsFunc(d.past.byIssuer[check.id].Sightings, s.isPartOf) {
+		return
+	}
 	s.End = now
 	if d.past.add(check.id, check.home, s) {
 		d.past.dirty[check.id] = true
