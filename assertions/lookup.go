@@ -54,7 +54,6 @@ func (s *Service) AppendLookupFiltered(
 	if err := s.find(ctx, p, artifact, f, cursor); err != nil {
 		return dst, err
 	}
-	dst = hex.AppendEncode(append(dst, entryStart...), artifact[:])
 	return s.appendEntry(ctx, dst, p, p.entry(), false)
 }
 
@@ -168,9 +167,7 @@ func (s *Service) AppendBatchFiltered(
 		if i > 0 {
 			dst = append(dst, ',')
 		}
-		dst = hex.AppendEncode(append(dst, '"'), e.artifact[:])
-		digits := dst[len(dst)-2*len(e.artifact):]
-		dst = append(append(dst, `":`+entryStart...), digits...)
+		dst = append(hex.AppendEncode(append(dst, '"'), e.artifact[:]), `":`...)
 		if dst, err = s.appendEntry(ctx, dst, p, e, true); err != nil {
 			return dst, err
 		}
@@ -228,10 +225,9 @@ func distinct(artifacts [][32]byte) [][32]byte {
 	return once
 }
 
-const entryStart = `{"artifactHash":"`
-
-// appendEntry finishes the answer about one artifact. b must end with entryStart and the artifact's hash.
+// appendEntry writes the answer about one artifact.
 func (s *Service) appendEntry(ctx context.Context, b []byte, p *page, e *entry, batch bool) ([]byte, error) {
+	b = hex.AppendEncode(append(b, `{"artifactHash":"`...), e.artifact[:])
 	b, err := s.appendPieces(ctx, append(b, `","assertions":[`...), p, p.pieces[e.first:e.last])
 	if err != nil {
 		return b, err
