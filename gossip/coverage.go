@@ -51,8 +51,8 @@ func (f *Federation) openCoverage() error {
 	return nil
 }
 
-// keepJudging judges the coverage. It saves the result for the next run, and for followers of the
-// first release.
+// keepJudging judges the coverage. It saves the result for the next run, and for followers of
+// release d074ff23.
 func (f *Federation) keepJudging(ctx context.Context) {
 	var state string
 	var saved time.Time

@@ -11,7 +11,7 @@ import (
 
 // An API key is a prefix that names the network, 43 random letters and digits, and 6 more that are
 // the checksum of all before them. log2(62^43) is 256 random bits. It has no other characters, so
-// that a double click selects all of it. Keys of the first releases have no checksum.
+// that a double click selects all of it. Keys of release e69e753 have no checksum.
 const (
 	alphabet      = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 	secretChars   = 43

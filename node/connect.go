@@ -90,7 +90,7 @@ func lockFolder(dir string) (*os.File, error) {
 }
 
 // sharedSettings returns the settings in which the processes must not differ. The keys are
-// abbreviated exactly as in the first release, whose processes compare them too.
+// abbreviated exactly as in release d074ff23, whose processes compare them too.
 func sharedSettings(c settings.Effective, nodeKey ed25519.PrivateKey) postgres.Shared {
 	master, _ := textfile.Read(c.Accounts.KeyFile, textfile.MaxSmall) // it was validated
 	return postgres.Shared{

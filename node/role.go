@@ -120,7 +120,7 @@ func (r *role) follow() error {
 		return err
 	}
 	if current.Notes != "" && current.Notes != r.notes {
-		return store.ErrStale // a leader of the first release has changed things without a note
+		return store.ErrStale // a leader of release d074ff23 has changed things without a note
 	}
 	r.unnoted.Store(current.Notes == "")
 	return r.parts.follow(r.ctx)

@@ -31,7 +31,7 @@ import (
 // commit, and for readers in Refresh.
 //
 // One process, the leader, may use all of the store, and flushes the index. Followers append only claims. They can
-// read everything, as long as the leader writes the notes of package changes, which the first release did not. A
+// read everything, as long as the leader writes the notes of package changes, which release d074ff23 did not. A
 // process opens the store again to change its role.
 type SharedOptions struct {
 	// DB returns the DB "log" or "index".

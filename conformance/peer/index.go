@@ -19,7 +19,7 @@ const (
 )
 
 // SignIndex has the peer sign and serve an index head of its log, with the present time. Until it
-// is called, the peer has no index, like a node of the first release. The head is "correct", or it
+// is called, the peer has no index, like a node of release d074ff23. The head is "correct", or it
 // has one of the faults "omits-last" (the index lacks the log's last entry) and "wrong-signer".
 func (p *Peer) SignIndex(how string) error {
 	p.mu.Lock()

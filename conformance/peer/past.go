@@ -112,7 +112,7 @@ func (p *Peer) mirrorOf(r *http.Request) (*log, *http.Request) {
 }
 
 // serveList answers with the peer's log list (docs/federation.md). A peer without earlier logs has
-// none, like a node of the first release.
+// none, like a node of release d074ff23.
 func (p *Peer) serveList(w http.ResponseWriter) {
 	if len(p.kept) == 0 {
 		http.Error(w, "there is no such page", http.StatusNotFound)

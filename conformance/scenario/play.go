@@ -113,9 +113,10 @@ func (p *play) times(ctx context.Context, s step) error {
 // errSteps marks errors in the case itself, which are not retried.
 var errSteps = errors.New("the case is wrong")
 
-// skipError is why a case cannot be tested here, which only a step found out.
+// skipError means that a step has found that its case cannot be tested against this target.
 type skipError string
 
+// Error returns the reason for skipping the case.
 func (why skipError) Error() string { return string(why) }
 
 // once replaces the templates and runs the verb.

@@ -9,7 +9,7 @@ import (
 )
 
 // A holder announces its shared settings twice: as data in Holder.Shared, and as a sentence in
-// Holder.Settings. Processes of the first release know only the sentence, and may run beside newer
+// Holder.Settings. Processes of release d074ff23 know only the sentence, and may run beside newer
 // ones during a rolling upgrade:
 //
 //	the log a.example/mir, node_key 3f…, master key 5c…, submission open, store.merge_claims 1000
@@ -54,7 +54,7 @@ func differences(leader, own postgres.Shared) string {
 	return strings.Join(found, "; ")
 }
 
-// sentence writes the settings for processes of the first release.
+// sentence writes the settings for processes of release d074ff23.
 func sentence(shared postgres.Shared) string {
 	var phrases []string
 	for _, s := range settingsOf(&shared) {

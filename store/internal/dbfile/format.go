@@ -17,7 +17,7 @@ var MetaBucket = []byte("meta")
 var versionKey = []byte("version")
 
 // Format is the history of a file's format. The first step fills an empty file in the version that
-// the first release had; each further one leads to the next version.
+// release e69e753 had; each further one leads to the next version.
 type Format struct {
 	First uint64
 	Steps []Step

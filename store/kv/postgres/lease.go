@@ -23,14 +23,14 @@ var ErrRewound = fmt.Errorf("%w: the database has lost commits, as after a resto
 type Holder struct {
 	Name     string `json:"name"`     // the same after a restart
 	Address  string `json:"address"`  // where they reach it
-	Settings string `json:"settings"` // Shared as a sentence, for processes of the first release
+	Settings string `json:"settings"` // Shared as a sentence, for processes of release d074ff23
 	Closed   string `json:"closed"`   // why the log takes no entries; "": it does
 	// Clock is the holder's time when it wrote this; zero if it did not say.
 	Clock time.Time `json:"clock,omitzero"`
-	// Shared is zero if the holder is a process of the first release, which writes only Settings.
+	// Shared is zero if the holder is a process of release d074ff23, which writes only Settings.
 	Shared Shared `json:"shared,omitzero"`
 	// Notes names an unbroken line of holders that have written all that followers need in order to answer readers. It
-	// is "" if the holder is a process of the first release, which does not write that.
+	// is "" if the holder is a process of release d074ff23, which does not write that.
 	Notes string `json:"notes,omitzero"`
 }
 

@@ -70,7 +70,7 @@ func (s *Server) migrate(config *pgx.ConnConfig, sameLog func(Holder) bool) erro
 }
 
 // refuseStrayLog looks for the caller's log on the default search path, so it must run before
-// configure. The first release put its tables there if a pooler dropped the parameter search_path.
+// configure. Release d074ff23 put its tables there if a pooler dropped the parameter search_path.
 // Starting in another schema would sign a second history.
 func (s *Server) refuseStrayLog(ctx context.Context, conn *pgx.Conn, sameLog func(Holder) bool) error {
 	var others []string
