@@ -48,7 +48,7 @@ linters:
       checks: ["all", "-ST1000", "-QF1008"]
   exclusions:
     rules:
-      - path: _test\.go|^internal/clustertest/
+      - path: _test\.go|^internal/testkit/clustertest/
         linters: [gosec, noctx, bodyclose, unparam, errcheck]
 formatters:
   enable: [gofmt]

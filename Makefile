@@ -8,7 +8,7 @@ VERSION       ?= $(shell scripts/version)
 # gin's MessagePack, which no route uses, is a quarter of a first build. With -trimpath everywhere, the linter, the
 # tests and the program share their compiled packages.
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -tags=nomsgpack -trimpath
-RELEASE       := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "-X mirnode/internal/version.release=$(VERSION)"
+RELEASE       := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "-X mirnode/internal/base/version.release=$(VERSION)"
 # Tests run without any network but loopback. Only those that install packages stay outside.
 ISOLATED      := scripts/loopback-only
 WITH_PROGRAM  := TEST_PROGRAM=$(CURDIR)/bin/test/mir
@@ -32,7 +32,7 @@ ONLY_IN_SOAK  := ^Test(OnPostgres|ConformanceOnPostgres|Soak|SoakOnPostgres|Comp
 PLAIN_FIRST   := ./test/browser ./cmd/mir ./test/federation ./api ./assertions ./store/kv ./test/clients ./conformance/javascript
 PLAIN          = $(PLAIN_FIRST) $(filter-out $(PLAIN_FIRST) $(APART),$(filter . ./test/% ./cmd/% ./conformance% ./bench% \
 	./cluster ./client ./protocol ./translog ./verifier/internal/% ./iscc% ./pages% ./words ./gossip/planner \
-	./gossip/sim ./internal/likeness,$(PACKAGES)))
+	./gossip/sim ./internal/format/likeness,$(PACKAGES)))
 
 .PHONY: help check test test-program test-plain test-race test-mutants test-deploy deps build install deb dist npm lint fuzz bench simulate soak mutants clean
 

@@ -35,7 +35,7 @@ import (
 
 	"github.com/go-webauthn/webauthn/webauthn"
 
-	"mirnode/internal/revocation"
+	"mirnode/internal/moderation/restore"
 	"mirnode/store/kv"
 )
 
@@ -74,7 +74,7 @@ type Options struct {
 	Logger *slog.Logger     // default: none
 	Now    func() time.Time // default time.Now
 	// Revocations records what is revoked or deleted, so that a restore cannot undo it; may be nil.
-	Revocations *revocation.Journal
+	Revocations *restore.Journal
 }
 
 // Accounts are the accounts of a node.

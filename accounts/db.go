@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"mirnode/internal/masterkey"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/base/masterkey"
+	"mirnode/internal/format/strictjson"
 	"mirnode/store/kv"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"mirnode/internal/untrusted"
+	"mirnode/internal/base/untrusted"
 	"mirnode/store/kv"
 )
 

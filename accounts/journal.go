@@ -7,7 +7,7 @@ import (
 	"maps"
 	"time"
 
-	"mirnode/internal/revocation"
+	"mirnode/internal/moderation/restore"
 	"mirnode/store/kv"
 )
 
@@ -18,43 +18,43 @@ import (
 const subjectShared, subjectPrivate = "shared", "private"
 
 // accessReader returns the access that a sealed document gives.
-type accessReader func(k *keys, key, sealed []byte, now time.Time) (revocation.States, error)
+type accessReader func(k *keys, key, sealed []byte, now time.Time) (restore.States, error)
 
 // accessReaders has the tables whose documents give access.
 var accessReaders = map[string]accessReader{
-	string(accountsTable): byExistence(revocation.Account),
-	string(passkeysTable): byExistence(revocation.Passkey),
-	string(sessionsTable): byContent(sessionsTable, func(key []byte, s *session, now time.Time) revocation.States {
+	string(accountsTable): byExistence(restore.Account),
+	string(passkeysTable): byExistence(restore.Passkey),
+	string(sessionsTable): byContent(sessionsTable, func(key []byte, s *session, now time.Time) restore.States {
 		if !now.Before(s.expires()) {
 			return nil
 		}
-		return revocation.States{revocation.Session.Key(string(key)): revocation.Active}
+		return restore.States{restore.Session.Key(string(key)): restore.Active}
 	}),
-	string(subjectsTable): byContent(subjectsTable, func(key []byte, s *Subject, _ time.Time) revocation.States {
+	string(subjectsTable): byContent(subjectsTable, func(key []byte, s *Subject, _ time.Time) restore.States {
 		state := subjectPrivate
 		if s.Shared {
 			state = subjectShared
 		}
-		return revocation.States{revocation.Subject.Key(string(key)): state}
+		return restore.States{restore.Subject.Key(string(key)): state}
 	}),
-	string(invitationsTable): byContent(invitationsTable, func(_ []byte, i *invitation, now time.Time) revocation.States {
+	string(invitationsTable): byContent(invitationsTable, func(_ []byte, i *invitation, now time.Time) restore.States {
 		if !i.Operator || !now.Before(i.Expires) {
 			return nil
 		}
-		return revocation.States{invitationKey(nil, i.Expires): revocation.Active}
+		return restore.States{invitationKey(nil, i.Expires): restore.Active}
 	}),
 	string(organisationsTable): byContent(organisationsTable, organisationAccess),
 	string(keyNotesTable):      byContent(keyNotesTable, keyNoteAccess),
 }
 
-func byExistence(kind revocation.Kind) accessReader {
-	return func(_ *keys, key, _ []byte, _ time.Time) (revocation.States, error) {
-		return revocation.States{kind.Key(string(key)): revocation.Active}, nil
+func byExistence(kind restore.Kind) accessReader {
+	return func(_ *keys, key, _ []byte, _ time.Time) (restore.States, error) {
+		return restore.States{kind.Key(string(key)): restore.Active}, nil
 	}
 }
 
-func byContent[T any](t table[T], access func(key []byte, value *T, now time.Time) revocation.States) accessReader {
-	return func(k *keys, key, sealed []byte, now time.Time) (revocation.States, error) {
+func byContent[T any](t table[T], access func(key []byte, value *T, now time.Time) restore.States) accessReader {
+	return func(k *keys, key, sealed []byte, now time.Time) (restore.States, error) {
 		value, err := t.open(k, key, sealed)
 		if err != nil {
 			return nil, err
@@ -63,27 +63,27 @@ func byContent[T any](t table[T], access func(key []byte, value *T, now time.Tim
 	}
 }
 
-func organisationAccess(id []byte, o *organisation, now time.Time) revocation.States {
-	access := revocation.States{revocation.Organisation.Key(string(id)): revocation.Active}
+func organisationAccess(id []byte, o *organisation, now time.Time) restore.States {
+	access := restore.States{restore.Organisation.Key(string(id)): restore.Active}
 	for _, m := range o.Members {
 		access[memberKey(id, m.Account)] = string(m.Role)
 	}
 	for _, i := range o.Invited {
 		if now.Before(i.Expires) {
-			access[invitationKey(id, i.Expires)] = revocation.Active
+			access[invitationKey(id, i.Expires)] = restore.Active
 		}
 	}
 	return access
 }
 
-func memberKey(organisation, account []byte) revocation.Key {
-	return revocation.Member.Key(string(organisation), string(account))
+func memberKey(organisation, account []byte) restore.Key {
+	return restore.Member.Key(string(organisation), string(account))
 }
 
 // invitationKey names an invitation to an organisation, or to the node for nil. It uses the exact
 // time of expiry, because a hash of the address could be guessed.
-func invitationKey(organisation []byte, expires time.Time) revocation.Key {
-	return revocation.Invitation.Key(string(organisation), expires.UTC().Format(time.RFC3339Nano))
+func invitationKey(organisation []byte, expires time.Time) restore.Key {
+	return restore.Invitation.Key(string(organisation), expires.UTC().Format(time.RFC3339Nano))
 }
 
 // journalledDB records what a transaction revokes just before the transaction is committed.
@@ -107,7 +107,7 @@ func (db journalledDB) Update(write func(kv.Tx) error) error {
 		if err := write(watched); err != nil {
 			return err
 		}
-		before, after, now := revocation.States{}, revocation.States{}, db.a.o.Now()
+		before, after, now := restore.States{}, restore.States{}, db.a.o.Now()
 		for id, was := range watched.originals {
 			is := tx.Bucket([]byte(id.table)).Get([]byte(id.key))
 			if err := errors.Join(db.addAccess(before, id, was, now), db.addAccess(after, id, is, now)); err != nil {
@@ -118,7 +118,7 @@ func (db journalledDB) Update(write func(kv.Tx) error) error {
 	})
 }
 
-func (db journalledDB) addAccess(to revocation.States, id documentID, sealed []byte, now time.Time) error {
+func (db journalledDB) addAccess(to restore.States, id documentID, sealed []byte, now time.Time) error {
 	if sealed == nil {
 		return nil
 	}

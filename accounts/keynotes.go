@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/internal/revocation"
+	"mirnode/internal/moderation/restore"
 	"mirnode/store/kv"
 )
 
@@ -63,11 +63,11 @@ func (n *KeyNote) expired(now time.Time) bool {
 
 // keyNoteAccess makes a request count as access, so that a restore cannot bring back one that was
 // declined or cancelled.
-func keyNoteAccess(key []byte, n *KeyNote, _ time.Time) revocation.States {
+func keyNoteAccess(key []byte, n *KeyNote, _ time.Time) restore.States {
 	if n.Request == nil {
 		return nil
 	}
-	return revocation.States{revocation.KeyRequest.Key(string(key)): revocation.Active}
+	return restore.States{restore.KeyRequest.Key(string(key)): restore.Active}
 }
 
 // notesIn returns all notes of an organisation, including expired requests.
@@ -319,11 +319,11 @@ func (a *Accounts) CloseKeyRequest(by *Session, organisation, issuer, fingerprin
 // keyRequests closes the requests that the journal says have ended. It keeps their notes, because an
 // approved key usually returns with the log.
 func (r *reapplication) keyRequests() error {
-	if !r.journal.Has(revocation.KeyRequest) {
+	if !r.journal.Has(restore.KeyRequest) {
 		return nil
 	}
 	return fix(r, keyNotesTable, func(key []byte, n *KeyNote) bool {
-		return n.Request != nil && r.journal.Ended(revocation.KeyRequest.Key(string(key)))
+		return n.Request != nil && r.journal.Ended(restore.KeyRequest.Key(string(key)))
 	}, func(key []byte, n *KeyNote) error {
 		n.Request = nil
 		return keyNotesTable.put(r.keys, r.tx, key, n)

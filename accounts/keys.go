@@ -5,7 +5,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 
-	"mirnode/internal/masterkey"
+	"mirnode/internal/base/masterkey"
 )
 
 // KeyError means that the master key is not the one under which the accounts are sealed.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"mirnode/internal/untrusted"
+	"mirnode/internal/base/untrusted"
 	"mirnode/store/kv"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/internal/untrusted"
+	"mirnode/internal/base/untrusted"
 	"mirnode/store/kv"
 )
 

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"mirnode/internal/untrusted"
+	"mirnode/internal/base/untrusted"
 	"mirnode/store/kv"
 )
 

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"mirnode/internal/revocation"
+	"mirnode/internal/moderation/restore"
 	"mirnode/store/kv"
 )
 
@@ -50,7 +50,7 @@ func (a *Accounts) ReapplyRevocations(release func(organisation string) error) (
 type reapplication struct {
 	*Accounts
 	tx       kv.Tx
-	journal  *revocation.Journal
+	journal  *restore.Journal
 	release  func(organisation string) error
 	changed  int
 	restored bool
@@ -91,7 +91,7 @@ func fix[T any](r *reapplication, t table[T], outdated func([]byte, *T) bool, me
 }
 
 func (r *reapplication) organisations() error {
-	if !r.journal.Has(revocation.Organisation, revocation.Member, revocation.Invitation, revocation.Account) {
+	if !r.journal.Has(restore.Organisation, restore.Member, restore.Invitation, restore.Account) {
 		return nil
 	}
 	return fix(r, organisationsTable, func(id []byte, o *organisation) bool {
@@ -105,8 +105,8 @@ func (r *reapplication) organisations() error {
 func (r *reapplication) allowedRole(id []byte, m member) Role {
 	recorded := r.journal.State(memberKey(id, m.Account))
 	switch {
-	case recorded == revocation.Ended, r.journal.Ended(revocation.Account.Key(string(m.Account))),
-		r.journal.Ended(revocation.Organisation.Key(string(id))):
+	case recorded == restore.Ended, r.journal.Ended(restore.Account.Key(string(m.Account))),
+		r.journal.Ended(restore.Organisation.Key(string(id))):
 		return ""
 	case slices.Index(roles, Role(recorded)) > slices.Index(roles, m.Role):
 		return Role(recorded)
@@ -161,11 +161,11 @@ func (r *reapplication) findOwner(id []byte, o *organisation) error {
 		return err
 	}
 	heir := o.Members[slices.IndexFunc(o.Members, func(m member) bool { return m.Role == RoleOwner })]
-	return r.journal.Record(context.Background(), revocation.States{memberKey(id, heir.Account): string(RoleOwner)})
+	return r.journal.Record(context.Background(), restore.States{memberKey(id, heir.Account): string(RoleOwner)})
 }
 
 func (r *reapplication) invitations() error {
-	if !r.journal.Has(revocation.Invitation) {
+	if !r.journal.Has(restore.Invitation) {
 		return nil
 	}
 	return fix(r, invitationsTable, func(_ []byte, i *invitation) bool {
@@ -179,14 +179,14 @@ func (r *reapplication) invitations() error {
 }
 
 func (r *reapplication) subjects() error {
-	if !r.journal.Has(revocation.Subject) {
+	if !r.journal.Has(restore.Subject) {
 		return nil
 	}
-	state := func(key []byte) string { return r.journal.State(revocation.Subject.Key(string(key))) }
+	state := func(key []byte) string { return r.journal.State(restore.Subject.Key(string(key))) }
 	return fix(r, subjectsTable, func(key []byte, s *Subject) bool {
-		return state(key) == revocation.Ended || state(key) == subjectPrivate && s.Shared
+		return state(key) == restore.Ended || state(key) == subjectPrivate && s.Shared
 	}, func(key []byte, s *Subject) error {
-		if state(key) == revocation.Ended {
+		if state(key) == restore.Ended {
 			return errors.Join(r.unindexSubject(r.tx, s), subjectsTable.remove(r.tx, key))
 		}
 		s.Shared = false
@@ -197,12 +197,12 @@ func (r *reapplication) subjects() error {
 // documents removes the sessions, passkeys and accounts that have ended.
 func (r *reapplication) documents() error {
 	return errors.Join(
-		r.removeEnded(string(sessionsTable), revocation.Session, sessionsTable.remove),
-		r.removeEnded(string(passkeysTable), revocation.Passkey, passkeysTable.remove),
-		r.removeEnded(string(accountsTable), revocation.Account, r.remove))
+		r.removeEnded(string(sessionsTable), restore.Session, sessionsTable.remove),
+		r.removeEnded(string(passkeysTable), restore.Passkey, passkeysTable.remove),
+		r.removeEnded(string(accountsTable), restore.Account, r.remove))
 }
 
-func (r *reapplication) removeEnded(table string, kind revocation.Kind, remove func(kv.Tx, []byte) error) error {
+func (r *reapplication) removeEnded(table string, kind restore.Kind, remove func(kv.Tx, []byte) error) error {
 	if !r.journal.Has(kind) {
 		return nil
 	}

@@ -12,22 +12,22 @@ import (
 	"time"
 
 	"mirnode/accounts"
-	"mirnode/internal/revocation"
-	"mirnode/internal/revocation/revocationtest"
+	"mirnode/internal/moderation/restore"
+	"mirnode/internal/moderation/restore/restoretest"
 )
 
 // restorable is a node with a journal of revocations.
 type restorable struct {
 	*node
 	file     string
-	journal  *revocation.Journal
+	journal  *restore.Journal
 	released []string // organisations
 }
 
 func openRestorable(t *testing.T) *restorable {
 	t.Parallel()
 	r := &restorable{node: open(t, accounts.SignupOpen), file: filepath.Join(t.TempDir(), "revocations")}
-	r.journal = revocationtest.Open(t, r.file)
+	r.journal = restoretest.Open(t, r.file)
 	r.restart(func(string) {})
 	return r
 }
@@ -63,7 +63,7 @@ func (r *restorable) backUp() (restore func(whole bool)) {
 	r.restart(func(path string) { copied, _ = os.ReadFile(path) })
 	return func(whole bool) {
 		if whole {
-			r.journal = revocationtest.Open(r.t, r.file)
+			r.journal = restoretest.Open(r.t, r.file)
 		}
 		r.restart(func(path string) { r.ok(os.WriteFile(path, copied, 0o600)) })
 		if again := r.restart(func(string) {}); again != 0 {

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"mirnode/accounts"
-	"mirnode/internal/testnet"
+	"mirnode/internal/testkit/testnet"
 )
 
 // Besides replies, a script can have the server do these.

@@ -18,7 +18,7 @@ import (
 	"github.com/emersion/go-smtp"
 
 	"mirnode/accounts"
-	"mirnode/internal/testnet"
+	"mirnode/internal/testkit/testnet"
 )
 
 // post is a mail server that asks for a password, and keeps what it gets.

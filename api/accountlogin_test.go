@@ -13,7 +13,7 @@ import (
 
 	"mirnode/accounts"
 	"mirnode/api"
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/testtier"
 )
 
 // TestABrowserThatLoggedInBeforeGetsItsLink has strangers use up both the links of an address and the

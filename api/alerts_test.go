@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/patience"
+	"mirnode/internal/base/patience"
 	"mirnode/iscc"
 	"mirnode/store"
 )

@@ -2,7 +2,7 @@ package api
 
 import (
 	"mirnode/assertions"
-	"mirnode/internal/directory"
+	"mirnode/internal/rules/directory"
 	"mirnode/issuers"
 )
 

@@ -12,7 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"mirnode/api/internal/wire"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 //go:embed openapi.yaml

@@ -21,7 +21,7 @@ import (
 	"mirnode/api"
 	"mirnode/client"
 	"mirnode/feed"
-	"mirnode/internal/patience"
+	"mirnode/internal/base/patience"
 	"mirnode/translog"
 )
 

@@ -27,7 +27,7 @@ import (
 	"mirnode/discovery"
 	"mirnode/feed"
 	"mirnode/hosted"
-	"mirnode/internal/private"
+	"mirnode/internal/rules/private"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"

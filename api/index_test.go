@@ -8,8 +8,8 @@ import (
 
 	"mirnode/api"
 	"mirnode/client"
-	"mirnode/internal/logindex"
-	"mirnode/internal/vindex"
+	"mirnode/internal/format/vindex"
+	"mirnode/internal/logs/logindex"
 )
 
 // addIndex gives the fixture's node an index, which each proved look-up brings up to date.

@@ -15,7 +15,7 @@ import (
 	"mirnode/accounts"
 	"mirnode/api"
 	"mirnode/hosted"
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/testtier"
 )
 
 var update = flag.Bool("update", false, "write the table of docs/security.md")

@@ -4,14 +4,14 @@ import (
 	"cmp"
 
 	"mirnode/history"
-	"mirnode/internal/erasure"
-	"mirnode/internal/intake"
-	"mirnode/internal/metered"
-	"mirnode/internal/organisation"
-	"mirnode/internal/partner"
-	"mirnode/internal/personal"
-	"mirnode/internal/savedproof"
-	"mirnode/internal/verdict"
+	"mirnode/internal/moderation/erasure"
+	"mirnode/internal/rules/intake"
+	"mirnode/internal/rules/metered"
+	"mirnode/internal/rules/organisation"
+	"mirnode/internal/rules/partner"
+	"mirnode/internal/rules/personal"
+	"mirnode/internal/rules/savedproof"
+	"mirnode/internal/rules/verdict"
 	"mirnode/protocol"
 )
 

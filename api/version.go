@@ -3,7 +3,7 @@ package api
 import (
 	"runtime/debug"
 
-	"mirnode/internal/version"
+	"mirnode/internal/base/version"
 )
 
 // Version is the version of the node's program.

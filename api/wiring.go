@@ -28,8 +28,8 @@ import (
 	"mirnode/api/internal/webportal"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/internal/metered"
-	"mirnode/internal/partner"
+	"mirnode/internal/rules/metered"
+	"mirnode/internal/rules/partner"
 	"mirnode/protocol"
 )
 

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/decision"
-	"mirnode/internal/revocation"
+	"mirnode/internal/moderation/decision"
+	"mirnode/internal/moderation/restore"
 	"mirnode/protocol"
 )
 
@@ -24,7 +24,7 @@ func withholds(s *setup) { s.withholds = true }
 
 func (f *fixture) decisionBook(t testing.TB, s *setup) *decision.Book {
 	t.Helper()
-	journal, err := revocation.Open(t.Context(), revocation.Options{Store: f.store, Path: filepath.Join(t.TempDir(), "journal")})
+	journal, err := restore.Open(t.Context(), restore.Options{Store: f.store, Path: filepath.Join(t.TempDir(), "journal")})
 	must(t, err)
 	book, err := decision.Open(t.Context(), decision.Options{
 		Store: f.store, Journal: journal, Node: "node.example", Network: protocol.Development, Key: nodeKey,

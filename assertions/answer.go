@@ -5,7 +5,7 @@ import (
 	"encoding/hex"
 	"strconv"
 
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 	"mirnode/store"
 	"mirnode/translog"
 )

@@ -28,8 +28,8 @@ import (
 	"time"
 
 	"mirnode/hosted"
-	"mirnode/internal/block"
-	"mirnode/internal/withholding"
+	"mirnode/internal/moderation/block"
+	"mirnode/internal/moderation/withholding"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"mirnode/hosted"
-	"mirnode/internal/untrusted"
+	"mirnode/internal/base/untrusted"
 	"mirnode/protocol"
 	"mirnode/store"
 )

@@ -2,7 +2,7 @@ package assertions
 
 import (
 	"mirnode/client"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 // guidanceBlocked is the guidance of an answer that lacks assertions because of a block.

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"time"
 
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"

@@ -2,7 +2,7 @@ package assertions
 
 import (
 	"mirnode/client"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 	"mirnode/issuers"
 )
 

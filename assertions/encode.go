@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 	"mirnode/protocol"
 	"mirnode/store"
 )

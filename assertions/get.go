@@ -6,8 +6,8 @@ import (
 
 	"mirnode/client"
 	"mirnode/hosted"
-	"mirnode/internal/strictjson"
-	"mirnode/internal/withholding"
+	"mirnode/internal/format/strictjson"
+	"mirnode/internal/moderation/withholding"
 	"mirnode/store"
 )
 

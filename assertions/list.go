@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"mirnode/hosted"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 	"mirnode/store"
 )
 

@@ -17,7 +17,7 @@ import (
 )
 
 // This file treats the IDs of an issuer that has moved as one issuer. Package issuers knows the moves,
-// and package internal/migration decides which are accepted.
+// and package internal/rules/moves decides which are accepted.
 
 // speaker returns the state that goes with one of an issuer's assertions. It is the issuer's own,
 // unless the home logged the assertion after the issuer had moved away. The issuer may be nil.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/withholding"
+	"mirnode/internal/moderation/withholding"
 	"mirnode/store"
 )
 

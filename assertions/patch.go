@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
-	"mirnode/internal/nearest"
-	"mirnode/internal/strictjson"
-	"mirnode/internal/untrusted"
+	"mirnode/internal/base/nearest"
+	"mirnode/internal/base/untrusted"
+	"mirnode/internal/format/strictjson"
 	"mirnode/protocol"
 )
 

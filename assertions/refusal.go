@@ -3,7 +3,7 @@ package assertions
 import (
 	"fmt"
 
-	"mirnode/internal/secret"
+	"mirnode/internal/base/secret"
 	"mirnode/protocol"
 )
 

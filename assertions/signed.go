@@ -9,7 +9,7 @@ import (
 	"time"
 	"unicode/utf16"
 
-	"mirnode/internal/untrusted"
+	"mirnode/internal/base/untrusted"
 	"mirnode/protocol"
 )
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"mirnode/client"
-	"mirnode/internal/likeness"
+	"mirnode/internal/format/likeness"
 	"mirnode/iscc"
 	"mirnode/protocol"
 	"mirnode/store"

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"mirnode/internal/lookalike"
+	"mirnode/internal/format/lookalike"
 	"mirnode/issuers"
 	"mirnode/store"
 )

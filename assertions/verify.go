@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"mirnode/internal/strictjson"
-	"mirnode/internal/untrusted"
+	"mirnode/internal/base/untrusted"
+	"mirnode/internal/format/strictjson"
 	"mirnode/protocol"
 )
 

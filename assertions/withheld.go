@@ -8,7 +8,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/hosted"
-	"mirnode/internal/withholding"
+	"mirnode/internal/moderation/withholding"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"time"
 
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 // Category is ECS's event.category.

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"mirnode/internal/pemfile"
+	"mirnode/internal/base/pemfile"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/store/kv"

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/internal/atomicfile"
+	"mirnode/internal/base/atomicfile"
 	"mirnode/store/kv"
 	"mirnode/store/kv/postgres"
 )

@@ -11,7 +11,7 @@ import (
 
 	"filippo.io/age"
 
-	"mirnode/internal/atomicfile"
+	"mirnode/internal/base/atomicfile"
 )
 
 // Folder is where backups are kept, as NAME-20261225T064300.000Z.tar.zst, and .age if they are encrypted.

@@ -18,7 +18,7 @@ import (
 	"filippo.io/age"
 	"github.com/klauspost/compress/zstd"
 
-	"mirnode/internal/atomicfile"
+	"mirnode/internal/base/atomicfile"
 	"mirnode/store/kv"
 )
 

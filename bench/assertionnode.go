@@ -10,7 +10,7 @@ import (
 	"mirnode/api"
 	"mirnode/assertions"
 	"mirnode/hosted"
-	"mirnode/internal/logindex"
+	"mirnode/internal/logs/logindex"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"

@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"mirnode/bench"
-	"mirnode/internal/benchpeers"
-	"mirnode/internal/clustertest"
-	"mirnode/internal/pgtest"
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/benchpeers"
+	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/pgtest"
+	"mirnode/internal/testkit/testtier"
 )
 
 // TestMain lets the start benchmark run this test program as the process that it kills.

@@ -17,7 +17,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
 	"mirnode/node"
 	"mirnode/protocol"
 )

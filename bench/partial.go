@@ -7,7 +7,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
 )
 
 // partialChunk is how many claims are signed and sent at a time, which bounds the memory.

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/logindex"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
+	"mirnode/internal/logs/logindex"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"

@@ -12,9 +12,9 @@ import (
 
 	"mirnode/backup"
 	"mirnode/client"
-	"mirnode/internal/block"
-	"mirnode/internal/decision"
-	"mirnode/internal/revocation"
+	"mirnode/internal/moderation/block"
+	"mirnode/internal/moderation/decision"
+	"mirnode/internal/moderation/restore"
 	"mirnode/store"
 )
 
@@ -81,7 +81,7 @@ func compactedAfter(dir string, work func(*store.Store) error) (bytes float64, _
 
 // purgeCorpus gives the order as a node does, and checks that it removed all claims with one log entry.
 func purgeCorpus(ctx context.Context, s *store.Store, journalFile string, claims int) (time.Duration, error) {
-	journal, err := revocation.Open(ctx, revocation.Options{Store: s, Path: journalFile})
+	journal, err := restore.Open(ctx, restore.Options{Store: s, Path: journalFile})
 	if err != nil {
 		return 0, err
 	}

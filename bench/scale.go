@@ -13,8 +13,8 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/pemfile"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/pemfile"
+	"mirnode/internal/base/wait"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"

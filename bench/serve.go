@@ -12,7 +12,7 @@ import (
 
 	"mirnode/api"
 	"mirnode/discovery"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
 	"mirnode/protocol"
 	"mirnode/store"
 )

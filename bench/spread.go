@@ -14,7 +14,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
 	"mirnode/protocol"
 )
 

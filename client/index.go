@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/internal/vindex"
+	"mirnode/internal/format/vindex"
 	"mirnode/protocol"
 )
 

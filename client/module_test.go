@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/testtier"
 )
 
 // TestOwnModule builds the program of docs/api.md in a module of its own, with the commands there.

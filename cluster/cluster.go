@@ -44,9 +44,9 @@ import (
 	"syscall"
 	"time"
 
-	"mirnode/internal/patience"
-	"mirnode/internal/testnet"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/base/wait"
+	"mirnode/internal/testkit/testnet"
 )
 
 const (

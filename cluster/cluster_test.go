@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"mirnode/cluster"
-	"mirnode/internal/patience"
+	"mirnode/internal/base/patience"
 )
 
 // standIn is a program that a cluster runs instead of a node: it reports that it is ready, and does

@@ -9,7 +9,7 @@ import (
 	"github.com/miekg/dns"
 
 	"mirnode/cluster"
-	"mirnode/internal/patience"
+	"mirnode/internal/base/patience"
 	"mirnode/protocol"
 )
 

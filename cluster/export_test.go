@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/internal/testnet"
+	"mirnode/internal/testkit/testnet"
 )
 
 // TestProxies are proxies before a test's own listeners, without any node.

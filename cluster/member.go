@@ -18,7 +18,7 @@ import (
 
 	"github.com/google/renameio/v2"
 
-	"mirnode/internal/pemfile"
+	"mirnode/internal/base/pemfile"
 	"mirnode/protocol"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	"github.com/google/renameio/v2"
 
-	"mirnode/internal/testnet"
+	"mirnode/internal/testkit/testnet"
 	"mirnode/protocol"
 )
 

@@ -13,7 +13,7 @@ import (
 	"go.uber.org/goleak"
 
 	"mirnode/cluster"
-	"mirnode/internal/testnet"
+	"mirnode/internal/testkit/testnet"
 	"mirnode/protocol"
 )
 

@@ -10,7 +10,7 @@ import (
 	"net/netip"
 	"sync"
 
-	"mirnode/internal/testnet"
+	"mirnode/internal/testkit/testnet"
 )
 
 // proxy stands between a node and its peers, in the cluster's process: they reach the node through

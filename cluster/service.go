@@ -16,8 +16,8 @@ import (
 
 	"github.com/google/renameio/v2"
 
-	"mirnode/internal/pemfile"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/pemfile"
+	"mirnode/internal/base/wait"
 	"mirnode/protocol"
 )
 

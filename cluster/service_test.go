@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"mirnode/cluster"
-	"mirnode/internal/pemfile"
+	"mirnode/internal/base/pemfile"
 	"mirnode/protocol"
 )
 

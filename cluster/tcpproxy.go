@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
 )
 
 const (

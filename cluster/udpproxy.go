@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
 )
 
 const (

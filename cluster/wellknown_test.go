@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"mirnode/cluster"
-	"mirnode/internal/patience"
+	"mirnode/internal/base/patience"
 	"mirnode/protocol"
 )
 

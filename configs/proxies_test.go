@@ -16,8 +16,8 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/internal/patience"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/base/wait"
 )
 
 // rewritten returns a shipped file with each pattern replaced, so that a proxy can run without root,

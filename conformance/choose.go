@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"mirnode/conformance/cases"
-	"mirnode/internal/nearest"
+	"mirnode/internal/base/nearest"
 )
 
 // PatternError reports a pattern that matches no case. It is probably misspelt, and a run without

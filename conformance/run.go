@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"mirnode/conformance/cases"
-	"mirnode/internal/patience"
+	"mirnode/internal/base/patience"
 )
 
 // The bounds of a run.

@@ -11,7 +11,7 @@ import (
 
 	"mirnode/conformance"
 	"mirnode/conformance/cases"
-	"mirnode/internal/patience"
+	"mirnode/internal/base/patience"
 )
 
 func silent(context.Context) cases.Finding {

@@ -12,7 +12,7 @@ import (
 	"github.com/miekg/dns"
 
 	"mirnode/discovery"
-	"mirnode/internal/dnstest"
+	"mirnode/internal/testkit/dnstest"
 	"mirnode/protocol"
 )
 

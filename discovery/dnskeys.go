@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"mirnode/discovery/internal/dnsclient"
-	"mirnode/internal/untrusted"
+	"mirnode/internal/base/untrusted"
 	"mirnode/protocol"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/miekg/dns"
 
 	"mirnode/discovery"
-	"mirnode/internal/dnstest"
+	"mirnode/internal/testkit/dnstest"
 )
 
 // stalling starts a resolver that delays the answers for TXT records of names below stall.example.

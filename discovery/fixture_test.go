@@ -19,9 +19,9 @@ import (
 	"go.uber.org/goleak"
 
 	"mirnode/discovery"
-	"mirnode/internal/dnstest"
-	"mirnode/internal/patience"
-	"mirnode/internal/tlstest"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/dnstest"
+	"mirnode/internal/testkit/tlstest"
 	"mirnode/protocol"
 )
 

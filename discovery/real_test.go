@@ -10,8 +10,8 @@ import (
 	"github.com/miekg/dns"
 
 	"mirnode/discovery"
-	"mirnode/internal/dnstest"
-	"mirnode/internal/patience"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/dnstest"
 	"mirnode/protocol"
 )
 

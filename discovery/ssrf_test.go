@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"mirnode/discovery"
-	"mirnode/internal/tlstest"
+	"mirnode/internal/testkit/tlstest"
 )
 
 // inward has forbidden addresses to which a domain may point, and the ranges that allow them. Each

@@ -16,8 +16,8 @@ import (
 	"github.com/miekg/dns"
 
 	"mirnode/discovery"
-	"mirnode/internal/dnstest"
-	"mirnode/internal/tlstest"
+	"mirnode/internal/testkit/dnstest"
+	"mirnode/internal/testkit/tlstest"
 	"mirnode/protocol"
 )
 

@@ -35,8 +35,8 @@ import (
 	"sync"
 	"time"
 
-	"mirnode/internal/masterkey"
-	"mirnode/internal/revocation"
+	"mirnode/internal/base/masterkey"
+	"mirnode/internal/moderation/restore"
 	"mirnode/protocol"
 )
 
@@ -56,7 +56,7 @@ type Options struct {
 	Logger    *slog.Logger     // nil: silent
 	Now       func() time.Time // nil: time.Now
 	// Revocations records removed keys, so that a restore cannot bring them back; may be nil.
-	Revocations *revocation.Journal
+	Revocations *restore.Journal
 }
 
 // Kind is the kind of a [Refusal].

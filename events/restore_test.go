@@ -7,14 +7,14 @@ import (
 	"testing"
 
 	"mirnode/events"
-	"mirnode/internal/revocation/revocationtest"
+	"mirnode/internal/moderation/restore/restoretest"
 )
 
 // The copy knows nothing of the new key, so only the restore itself shows that there may have been one.
 func TestAfterARestoreAnEventMayHaveAnotherKeysClaim(t *testing.T) {
 	dir := t.TempDir()
 	start := func(kept state) *events.Service {
-		journal := revocationtest.Open(t, filepath.Join(dir, "file"))
+		journal := restoretest.Open(t, filepath.Join(dir, "file"))
 		s, err := events.Open(events.Options{Store: kept, KeyFile: filepath.Join(dir, "master"), Revocations: journal})
 		if err != nil {
 			t.Fatal(err)

@@ -6,10 +6,10 @@ import (
 	"maps"
 	"slices"
 
-	"mirnode/internal/revocation"
+	"mirnode/internal/moderation/restore"
 )
 
-func (k storedKey) name() revocation.Key { return revocation.EventKey.Key(string(k.Public)) }
+func (k storedKey) name() restore.Key { return restore.EventKey.Key(string(k.Public)) }
 
 // retiredState is the state in the journal of a key that another one replaced.
 const retiredState = "retired"
@@ -19,7 +19,7 @@ func (s *Service) recordRemovedKeys(ctx context.Context, before, after *stored) 
 	if before == nil {
 		return nil
 	}
-	removed, state := revocation.States{}, revocation.Ended
+	removed, state := restore.States{}, restore.Ended
 	if len(after.Keys) > 0 {
 		state = retiredState
 	}
@@ -63,7 +63,7 @@ func (s *Service) removeKeys(kept *stored) error {
 		switch s.options.Revocations.State(k.name()) {
 		case retiredState:
 			kept.Retired = append(kept.Retired, k.Sealed)
-		case revocation.Ended: // as in Withdraw
+		case restore.Ended: // as in Withdraw
 			kept.Retired = nil
 		}
 	}

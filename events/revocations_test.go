@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"mirnode/events"
-	"mirnode/internal/revocation/revocationtest"
+	"mirnode/internal/moderation/restore/restoretest"
 )
 
 func TestARestoreBringsBackNoSigningKey(t *testing.T) {
@@ -19,7 +19,7 @@ func TestARestoreBringsBackNoSigningKey(t *testing.T) {
 	}
 	start := func(kept state) *events.Service {
 		s, err := events.Open(events.Options{
-			Store: kept, KeyFile: filepath.Join(dir, "master"), Revocations: revocationtest.Open(t, filepath.Join(dir, "file")),
+			Store: kept, KeyFile: filepath.Join(dir, "master"), Revocations: restoretest.Open(t, filepath.Join(dir, "file")),
 		})
 		check(err)
 		_, err = s.ReapplyRevocations(t.Context())

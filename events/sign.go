@@ -8,8 +8,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"mirnode/internal/nearest"
-	"mirnode/internal/userid"
+	"mirnode/internal/base/nearest"
+	"mirnode/internal/base/userid"
 	"mirnode/protocol"
 )
 

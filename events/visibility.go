@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"mirnode/internal/revocation"
+	"mirnode/internal/moderation/restore"
 )
 
 // Visibility is an issuer's choice for its future events. Its values are a stored format.
@@ -18,8 +18,8 @@ const (
 	Private  Visibility = "private" // the claims stay at this node, whose log has only commitments
 )
 
-func (p place) visibilityKey() revocation.Key {
-	return revocation.EventVisibility.Key(p.issuer, p.domain)
+func (p place) visibilityKey() restore.Key {
+	return restore.EventVisibility.Key(p.issuer, p.domain)
 }
 
 // Visibility returns what an issuer has chosen for a domain. The journal of revocations comes first,
@@ -48,7 +48,7 @@ func (s *Service) BeginAs(ctx context.Context, issuer, domain string, chosen Vis
 			return err
 		}
 		kept.Visibility = chosen
-		return s.options.Revocations.Record(ctx, revocation.States{at.visibilityKey(): string(chosen)})
+		return s.options.Revocations.Record(ctx, restore.States{at.visibilityKey(): string(chosen)})
 	})
 }
 

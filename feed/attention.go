@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"mirnode/client"
-	"mirnode/internal/lookalike"
+	"mirnode/internal/format/lookalike"
 	"mirnode/store/kv"
 )
 

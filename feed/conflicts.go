@@ -11,7 +11,7 @@ import (
 	"slices"
 
 	"mirnode/client"
-	"mirnode/internal/lookalike"
+	"mirnode/internal/format/lookalike"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/store/kv"

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"mirnode/discovery"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
 )
 
 const (

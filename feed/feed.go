@@ -30,7 +30,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/revocation"
+	"mirnode/internal/moderation/restore"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/store/kv"
@@ -78,7 +78,7 @@ type Options struct {
 	Now        func() time.Time // default time.Now
 
 	// Revocations records removed webhooks, so that a restore cannot bring them back; may be nil.
-	Revocations *revocation.Journal
+	Revocations *restore.Journal
 }
 
 // Refusal is a decision against a call. The caller may read all of it.

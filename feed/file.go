@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 	"mirnode/store/kv"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
 	"mirnode/protocol"
 	"mirnode/store"
 )

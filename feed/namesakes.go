@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/lookalike"
+	"mirnode/internal/format/lookalike"
 )
 
 const (

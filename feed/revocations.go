@@ -4,20 +4,20 @@ import (
 	"context"
 	"errors"
 
-	"mirnode/internal/revocation"
+	"mirnode/internal/moderation/restore"
 	"mirnode/store/kv"
 )
 
 // recordRemoval records in the journal that a webhook is about to be removed.
 func (f *Feed) recordRemoval(issuer, id string) error {
 	return f.o.Revocations.Record(context.Background(),
-		revocation.States{revocation.Webhook.Key(issuer, id): revocation.Ended})
+		restore.States{restore.Webhook.Key(issuer, id): restore.Ended})
 }
 
 // ReapplyRevocations removes the webhooks that Options.Revocations says were removed, and returns how
 // many there were. Open does this before it delivers anything. The errors are those of the file.
 func (f *Feed) ReapplyRevocations() (removed int, _ error) {
-	if !f.o.Revocations.Has(revocation.Webhook) {
+	if !f.o.Revocations.Has(restore.Webhook) {
 		return 0, nil
 	}
 	all, err := f.hooksOf("")
@@ -25,7 +25,7 @@ func (f *Feed) ReapplyRevocations() (removed int, _ error) {
 		return 0, err
 	}
 	for _, h := range all {
-		if !f.o.Revocations.Ended(revocation.Webhook.Key(h.Issuer, h.ID)) {
+		if !f.o.Revocations.Ended(restore.Webhook.Key(h.Issuer, h.ID)) {
 			continue
 		}
 		err := f.RemoveWebhook(h.Issuer, h.ID)

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"mirnode/feed"
-	"mirnode/internal/revocation/revocationtest"
+	"mirnode/internal/moderation/restore/restoretest"
 	"mirnode/store"
 )
 
@@ -39,7 +39,7 @@ func TestARestoreBringsBackNoWebhook(t *testing.T) {
 	start := func() *feed.Feed {
 		f, err := feed.Open(feed.Options{
 			Path: path, Store: records, Node: "node.test", HTTP: challenged{}, KeyFile: filepath.Join(dir, "master"),
-			MayCreate: func() bool { return true }, Revocations: revocationtest.Open(t, filepath.Join(dir, "file")),
+			MayCreate: func() bool { return true }, Revocations: restoretest.Open(t, filepath.Join(dir, "file")),
 		})
 		check(err)
 		return f

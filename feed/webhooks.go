@@ -17,8 +17,8 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/masterkey"
-	"mirnode/internal/untrusted"
+	"mirnode/internal/base/masterkey"
+	"mirnode/internal/base/untrusted"
 	"mirnode/store/kv"
 )
 

@@ -15,7 +15,7 @@ import (
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
-	"mirnode/internal/coverage"
+	"mirnode/internal/logs/coverage"
 	"mirnode/protocol"
 )
 

@@ -33,7 +33,7 @@ type delegate struct {
 	registry members
 	permit   func(netip.Addr) error
 	queue    *memberlist.TransmitLimitedQueue
-	intake   *intake
+	inbox   *inbox
 	log      *slog.Logger
 }
 
@@ -54,7 +54,7 @@ func (d *delegate) NodeMeta(limit int) []byte {
 // NotifyMsg implements memberlist.Delegate: it copies and queues hints. They are not forwarded.
 func (d *delegate) NotifyMsg(message []byte) {
 	if hints, err := parseHints(message); err == nil {
-		d.intake.add("", hints)
+		d.inbox.add("", hints)
 	}
 }
 
@@ -111,7 +111,7 @@ func (d *delegate) AckPayload() []byte { return nil }
 
 // NotifyPingComplete implements memberlist.PingDelegate.
 func (d *delegate) NotifyPingComplete(other *memberlist.Node, roundTrip time.Duration, _ []byte) {
-	d.intake.measured(planner.PeerID(other.Name), roundTrip)
+	d.inbox.measured(planner.PeerID(other.Name), roundTrip)
 }
 
 // NotifyJoin implements memberlist.EventDelegate.

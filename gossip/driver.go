@@ -66,7 +66,7 @@ func (d *driver) run(ctx context.Context) {
 			return
 		case task := <-d.f.tasks:
 			task(d)
-		case <-d.f.intake.wake:
+		case <-d.f.inbox.wake:
 			d.receive()
 		case <-d.f.o.Store.LogsChanged():
 			d.grew()
@@ -96,7 +96,7 @@ func (f *Federation) do(ctx context.Context, task func(*driver)) {
 }
 
 func (d *driver) receive() {
-	hints, times := d.f.intake.take()
+	hints, times := d.f.inbox.take()
 	now := d.now()
 	for from, list := range hints {
 		for len(list) > 0 {

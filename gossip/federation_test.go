@@ -10,7 +10,7 @@ import (
 	"mirnode/gossip"
 	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
-	"mirnode/internal/patience"
+	"mirnode/internal/base/patience"
 )
 
 var three = []string{"node1.test", "node2.test", "node3.test"}

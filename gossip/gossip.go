@@ -6,7 +6,7 @@
 //
 //  1. That node sends hints that its log has grown: POST /hint to a few peers, and a memberlist
 //     message to all.
-//  2. [Federation.Hint] or the memberlist delegate queues the hint (intake.go), and the driver
+//  2. [Federation.Hint] or the memberlist delegate queues the hint (inbox.go), and the driver
 //     passes it to package planner (driver.go).
 //  3. The planner decides when to pull the log and from which peer (planner/pull.go).
 //  4. Package mirror reads the signed checkpoint, the entries and the records from that peer. It
@@ -58,7 +58,7 @@ import (
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
-	"mirnode/internal/coverage"
+	"mirnode/internal/logs/coverage"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -172,7 +172,7 @@ type Federation struct {
 	client   *peers.Client
 	self     *peers.Self
 	mirror   Mirror
-	intake   *intake
+	inbox   *inbox
 	past     *past.Keeper // nil without Options.Past
 	coverage *coverage.Tracker
 	shown    shownSizes
@@ -204,7 +204,7 @@ func New(o Options) (*Federation, error) {
 		return nil, err
 	}
 	f := &Federation{
-		o: o, log: o.Logger, intake: newIntake(), slots: newSlots(),
+		o: o, log: o.Logger, inbox: newInbox(), slots: newSlots(),
 		peersChanged: make(chan struct{}, 1), joinNow: make(chan struct{}, 1), confirmNow: make(chan struct{}, 1),
 		tasks: make(chan func(*driver), taskBuffer), observed: make(chan [2]string, observedBuffer),
 		stopped: make(chan struct{}), confirmed: make(chan struct{}),
@@ -354,7 +354,7 @@ func (f *Federation) Hint(from string, hints []planner.Hint) {
 		f.registry.Wake(from) // it may be a named peer that was not found yet
 		return
 	}
-	f.intake.add(planner.PeerID(from), f.known(hints))
+	f.inbox.add(planner.PeerID(from), f.known(hints))
 }
 
 // known returns the hints about mirrored logs, of the first MaxHints.

@@ -62,10 +62,10 @@ func FuzzParseHints(f *testing.F) {
 	})
 }
 
-// TestIntake: the largest hint of each sender and log is kept, their number is bounded, and nothing
+// TestInbox: the largest hint of each sender and log is kept, their number is bounded, and nothing
 // blocks.
-func TestIntake(t *testing.T) {
-	in := newIntake()
+func TestInbox(t *testing.T) {
+	in := newInbox()
 	one := planner.Hint{Origin: planner.OriginID{1}, Size: 5}
 	less := one
 	less.Size = 3

@@ -86,7 +86,7 @@ func (f *Federation) startChannel(t *transport, advertised netip.AddrPort) (c *c
 	meta := func() [32]byte { return f.self.Descriptor().RecordHash() }
 	d := &delegate{
 		self: f.o.Origin.Domain, meta: meta, registry: f.registry, permit: f.o.Outside.Permit, queue: c.queue,
-		intake: f.intake, log: f.log,
+		inbox: f.inbox, log: f.log,
 	}
 	config := memberlistConfig(f.o, d, t, log.New(&logBridge{f.log}, "", 0))
 	if advertised.Addr().IsValid() {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
-	"mirnode/internal/patience"
+	"mirnode/internal/base/patience"
 )
 
 var loopback = netip.MustParsePrefix("127.0.0.0/16")
@@ -124,7 +124,7 @@ func (b *registry) Wake(domain string) { b.woken = append(b.woken, domain) }
 func TestDelegate(t *testing.T) {
 	known := &registry{domain: "node2.test", hash: [32]byte{1}}
 	d := &delegate{
-		self: "node1.test", meta: func() [32]byte { return [32]byte{9} }, registry: known, permit: permitLoopback, intake: newIntake(), log: slog.New(slog.DiscardHandler),
+		self: "node1.test", meta: func() [32]byte { return [32]byte{9} }, registry: known, permit: permitLoopback, inbox: newInbox(), log: slog.New(slog.DiscardHandler),
 	}
 	member := func(name, addr string, meta ...byte) *memberlist.Node {
 		return &memberlist.Node{Name: name, Addr: net.ParseIP(addr), Meta: meta}
@@ -173,7 +173,7 @@ func TestDelegate(t *testing.T) {
 		t.Error("the exchange of members carries data")
 	}
 	d.NotifyMsg([]byte("nonsense"))
-	if hints, _ := d.intake.take(); len(hints) != 0 {
+	if hints, _ := d.inbox.take(); len(hints) != 0 {
 		t.Errorf("%v", hints)
 	}
 }

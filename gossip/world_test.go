@@ -33,8 +33,8 @@ import (
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
-	"mirnode/internal/patience"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/format/strictjson"
 	"mirnode/protocol"
 	"mirnode/verifier"
 )

@@ -10,7 +10,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/gossip/peers"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 	"mirnode/protocol"
 )
 

@@ -10,8 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirnode/internal/secret"
-	"mirnode/internal/untrusted"
+	"mirnode/internal/base/secret"
+	"mirnode/internal/base/untrusted"
 	"mirnode/protocol"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"mirnode/hosted"
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 )
 

@@ -56,8 +56,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirnode/internal/revocation"
-	"mirnode/internal/withholding"
+	"mirnode/internal/moderation/restore"
+	"mirnode/internal/moderation/withholding"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -148,7 +148,7 @@ type Options struct {
 	Logger  *slog.Logger     // nil: silent
 	Now     func() time.Time // nil: time.Now
 	// Revocations records what is revoked, so that a restore cannot undo it.
-	Revocations *revocation.Journal
+	Revocations *restore.Journal
 	// Withheld has the issuers whose names the operator withholds.
 	Withheld *withholding.List
 	// Blocked returns why the operator has blocked an issuer, or "". It may be nil.

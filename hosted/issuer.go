@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"mirnode/internal/untrusted"
+	"mirnode/internal/base/untrusted"
 	"mirnode/protocol"
 	"mirnode/store"
 )

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"mirnode/internal/untrusted"
+	"mirnode/internal/base/untrusted"
 	"mirnode/protocol"
 )
 

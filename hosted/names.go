@@ -3,7 +3,7 @@ package hosted
 import (
 	"unicode"
 
-	"mirnode/internal/untrusted"
+	"mirnode/internal/base/untrusted"
 )
 
 // checkName applies the home's own rules for a name that an issuer takes. They are stricter than the

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirnode/internal/untrusted"
+	"mirnode/internal/base/untrusted"
 	"mirnode/protocol"
 )
 

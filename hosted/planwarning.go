@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirnode/internal/nearest"
+	"mirnode/internal/base/nearest"
 )
 
 // WarnOfPlan returns a warning for the operator if a plan names no tier, which may be a typo. It

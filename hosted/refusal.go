@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"mirnode/internal/secret"
+	"mirnode/internal/base/secret"
 	"mirnode/protocol"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/internal/revocation"
+	"mirnode/internal/moderation/restore"
 	"mirnode/protocol"
 )
 
@@ -22,45 +22,45 @@ const (
 	revokedState  = "revoked"  // then when the signing key was compromised, if it was
 )
 
-func apiKeyName(k *storedKey) revocation.Key { return revocation.APIKey.Key(string(k.Hash[:])) }
+func apiKeyName(k *storedKey) restore.Key { return restore.APIKey.Key(string(k.Hash[:])) }
 
 // access returns the access that an issuer's document gives.
-func (d *document) access(id string) revocation.States {
-	access := revocation.States{}
+func (d *document) access(id string) restore.States {
+	access := restore.States{}
 	for i := range d.APIKeys {
-		k, state := &d.APIKeys[i], revocation.Active
+		k, state := &d.APIKeys[i], restore.Active
 		if k.ReplacedBy != "" {
 			state = replacedState + " " + k.Expires.UTC().Format(time.RFC3339Nano) + " " + k.ReplacedBy
 		}
 		access[apiKeyName(k)] = state
 	}
 	if d.Organisation != "" {
-		access[revocation.Ownership.Key(id, d.Organisation)] = revocation.Active
+		access[restore.Ownership.Key(id, d.Organisation)] = restore.Active
 	}
 	return access
 }
 
 // recordAccess returns the access that an issuer's record gives.
-func recordAccess(id string, d *protocol.IssuerDraft) revocation.States {
-	access := revocation.States{revocation.Status.Key(id): revocation.Active}
+func recordAccess(id string, d *protocol.IssuerDraft) restore.States {
+	access := restore.States{restore.Status.Key(id): restore.Active}
 	if restriction(d.Status) > 0 {
-		access[revocation.Status.Key(id)] = string(d.Status)
+		access[restore.Status.Key(id)] = string(d.Status)
 	}
 	if d.VerifiedBy != "" {
-		access[verificationName(id, d)] = revocation.Active
+		access[verificationName(id, d)] = restore.Active
 	}
 	for i := range d.Keys {
-		k, state := &d.Keys[i], revocation.Active
+		k, state := &d.Keys[i], restore.Active
 		if !k.RevokedAt.IsZero() {
 			state = revokedState + " " + k.CompromisedAt.UTC().Format(time.RFC3339Nano)
 		}
-		access[revocation.SigningKey.Key(id, k.Fingerprint)] = state
+		access[restore.SigningKey.Key(id, k.Fingerprint)] = state
 	}
 	return access
 }
 
-func verificationName(id string, d *protocol.IssuerDraft) revocation.Key {
-	return revocation.Verification.Key(id, d.VerifiedBy, strings.ToLower(d.Domain))
+func verificationName(id string, d *protocol.IssuerDraft) restore.Key {
+	return restore.Verification.Key(id, d.VerifiedBy, strings.ToLower(d.Domain))
 }
 
 // restriction is 0 for a status that allows everything, and higher the less a status allows.
@@ -70,10 +70,10 @@ func restriction(status protocol.IssuerStatus) int {
 
 // strictestStatus returns the status in the journal if that allows less than the record's.
 func (h *Issuers) strictestStatus(id string, status protocol.IssuerStatus) protocol.IssuerStatus {
-	if !h.options.Revocations.Has(revocation.Status) {
+	if !h.options.Revocations.Has(restore.Status) {
 		return status
 	}
-	recorded := protocol.IssuerStatus(h.options.Revocations.State(revocation.Status.Key(id)))
+	recorded := protocol.IssuerStatus(h.options.Revocations.State(restore.Status.Key(id)))
 	if restriction(recorded) > restriction(status) {
 		return recorded
 	}
@@ -93,7 +93,7 @@ func (h *Issuers) reapplyToDraft(id string, d *protocol.IssuerDraft, now time.Ti
 	}
 	for i := range d.Keys {
 		k := &d.Keys[i]
-		at, revoked := strings.CutPrefix(journal.State(revocation.SigningKey.Key(id, k.Fingerprint)), revokedState+" ")
+		at, revoked := strings.CutPrefix(journal.State(restore.SigningKey.Key(id, k.Fingerprint)), revokedState+" ")
 		if revoked && k.RevokedAt.IsZero() {
 			compromised, _ := time.Parse(time.RFC3339Nano, at)
 			if compromised.After(now) { // the clock was set back
@@ -108,7 +108,7 @@ func (h *Issuers) reapplyToDraft(id string, d *protocol.IssuerDraft, now time.Ti
 // reapplyToRecord appends a corrected record if the issuer's latest one gives access that the journal
 // says was taken away. The caller holds none of the issuer's locks.
 func (h *Issuers) reapplyToRecord(ctx context.Context, issuer *hostedIssuer) (changed bool, _ error) {
-	if !h.options.Revocations.Has(revocation.Status, revocation.Verification, revocation.SigningKey) {
+	if !h.options.Revocations.Has(restore.Status, restore.Verification, restore.SigningKey) {
 		return false, nil
 	}
 	record, err := h.record(ctx, issuer.id)
@@ -145,7 +145,7 @@ func (h *Issuers) reapplyToDocument(ctx context.Context, issuer *hostedIssuer) (
 			k.Expires, k.ReplacedBy = expires, state[2]
 		}
 	}
-	if journal.Ended(revocation.Ownership.Key(issuer.id, next.Organisation)) {
+	if journal.Ended(restore.Ownership.Key(issuer.id, next.Organisation)) {
 		next.Organisation, next.Moves = "", next.Moves+1
 	}
 	if maps.Equal(before.access(issuer.id), next.access(issuer.id)) {
@@ -171,7 +171,7 @@ func (h *Issuers) reapplyToDocument(ctx context.Context, issuer *hostedIssuer) (
 // releases issuers from organisations that they have left. It returns how many issuers it changed.
 // The errors are those of the store.
 func (h *Issuers) ReapplyRevocations(ctx context.Context) (changed int, _ error) {
-	if !h.options.Revocations.Has(revocation.APIKey, revocation.Ownership) {
+	if !h.options.Revocations.Has(restore.APIKey, restore.Ownership) {
 		return 0, nil
 	}
 	return h.forEachIssuer(ctx, h.reapplyToDocument)

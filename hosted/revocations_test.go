@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"mirnode/hosted"
-	"mirnode/internal/revocation/revocationtest"
+	"mirnode/internal/moderation/restore/restoretest"
 	"mirnode/protocol"
 )
 
@@ -18,7 +18,7 @@ import (
 // that starts them from that copy, without peers.
 func restorable(t *testing.T) (f *fakes, h *hosted.Issuers, backUp func() (restore func() *hosted.Issuers)) {
 	file := filepath.Join(t.TempDir(), "revocations")
-	journal := func(o *hosted.Options) { o.Revocations = revocationtest.Open(t, file) }
+	journal := func(o *hosted.Options) { o.Revocations = restoretest.Open(t, file) }
 	f = newFakes(t)
 	return f, f.open(t, journal), func() func() *hosted.Issuers {
 		copied := newFakes(t)

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"mirnode/internal/anchors"
+	"mirnode/internal/trust/anchors"
 	"mirnode/protocol"
 )
 

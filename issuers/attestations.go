@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"mirnode/internal/lookalike"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
+	"mirnode/internal/format/lookalike"
 	"mirnode/protocol"
 	"mirnode/store"
 )

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirnode/internal/lookalike"
+	"mirnode/internal/format/lookalike"
 )
 
 // Bounds of the domain checks that are remembered, about 1 KiB each. Only confirmed ones are

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/issuers"
 	"mirnode/protocol"
 )

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/lookalike"
+	"mirnode/internal/format/lookalike"
 )
 
 // maxNamesakes bounds the namesakes that an answer lists for one issuer, and maxWarned the issuers

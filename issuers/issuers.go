@@ -47,8 +47,8 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"mirnode/client"
-	"mirnode/internal/anchors"
-	"mirnode/internal/withholding"
+	"mirnode/internal/moderation/withholding"
+	"mirnode/internal/trust/anchors"
 	"mirnode/protocol"
 	"mirnode/store"
 )

@@ -3,7 +3,7 @@ package issuers
 import (
 	"slices"
 
-	"mirnode/internal/lookalike"
+	"mirnode/internal/format/lookalike"
 )
 
 // Named returns the IDs of the issuers that have verified a domain and use a name, or one that looks

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/lookalike"
+	"mirnode/internal/format/lookalike"
 	"mirnode/protocol"
 )
 

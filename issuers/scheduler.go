@@ -4,7 +4,7 @@ import (
 	"container/heap"
 	"time"
 
-	"mirnode/internal/lookalike"
+	"mirnode/internal/format/lookalike"
 )
 
 // budgetClass tells apart the checks at one target that have separate budgets.

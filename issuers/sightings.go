@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"mirnode/internal/lookalike"
+	"mirnode/internal/format/lookalike"
 	"mirnode/protocol"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/anchors"
+	"mirnode/internal/trust/anchors"
 	"mirnode/protocol"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"mirnode/backup"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
 	"mirnode/store/kv"
 )
 

@@ -16,7 +16,7 @@ import (
 	"filippo.io/age"
 
 	"mirnode/backup"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
 	"mirnode/node"
 	"mirnode/store/kv"
 )

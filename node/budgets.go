@@ -7,7 +7,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"mirnode/client"
-	"mirnode/internal/budget"
+	"mirnode/internal/moderation/budget"
 	"mirnode/protocol"
 )
 

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/node"
 	"mirnode/protocol"
 )

@@ -14,7 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"mirnode/backup"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/textfile"
 	"mirnode/node/internal/lease"
 	"mirnode/node/internal/server"
 	"mirnode/node/internal/settings"

@@ -1,6 +1,6 @@
 package node
 
-import "mirnode/internal/coverage"
+import "mirnode/internal/logs/coverage"
 
 // coverageView returns the coverage for the API. It is nil for a node without a domain.
 func (p *parts) coverageView() *coverage.View {

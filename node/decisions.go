@@ -3,8 +3,8 @@ package node
 import (
 	"context"
 
-	"mirnode/internal/block"
-	"mirnode/internal/decision"
+	"mirnode/internal/moderation/block"
+	"mirnode/internal/moderation/decision"
 	"mirnode/protocol"
 )
 

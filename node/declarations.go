@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"mirnode/gossip/peers"
-	"mirnode/internal/declaration"
-	"mirnode/internal/keystatus"
+	"mirnode/internal/trust/declaration"
+	"mirnode/internal/trust/keystatus"
 	"mirnode/protocol"
 	"mirnode/store"
 )

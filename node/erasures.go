@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"mirnode/gossip/peers"
-	"mirnode/internal/erasure"
+	"mirnode/internal/moderation/erasure"
 	"mirnode/protocol"
 )
 

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
 	"mirnode/protocol"
 )
 

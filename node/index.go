@@ -3,7 +3,7 @@ package node
 import (
 	"context"
 
-	"mirnode/internal/logindex"
+	"mirnode/internal/logs/logindex"
 	"mirnode/translog"
 )
 

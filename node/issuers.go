@@ -13,10 +13,10 @@ import (
 	"mirnode/client"
 	"mirnode/discovery"
 	"mirnode/hosted"
-	"mirnode/internal/anchors"
-	"mirnode/internal/declaration"
-	"mirnode/internal/migration"
-	"mirnode/internal/withholding"
+	"mirnode/internal/moderation/withholding"
+	"mirnode/internal/rules/moves"
+	"mirnode/internal/trust/anchors"
+	"mirnode/internal/trust/declaration"
 	"mirnode/issuers"
 	"mirnode/node/internal/bulletin"
 	"mirnode/protocol"
@@ -28,7 +28,7 @@ type issuing struct {
 	directory  *issuers.Directory // nil without a domain
 	hosted     *hosted.Issuers    // nil without a domain, and at a follower
 	anchors    *anchors.Registry
-	migration  *migration.Service
+	migration  *moves.Service
 	assertions *assertions.Service
 	withheld   *withholding.List // nil without a domain
 }
@@ -117,7 +117,7 @@ func (p *parts) openIssuers(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	p.issuing.migration, err = migration.Open(ctx, migration.Options{
+	p.issuing.migration, err = moves.Open(ctx, moves.Options{
 		Store: p.store, Declarations: p.declarations, Issuers: p.issuing.directory, Hosted: p.issuing.hosted,
 		Keys: p.discoverer, Home: c.Domain, Quorum: p.observers.mirror.IsQuorum, LoggedAt: p.logTimes.LoggedAt,
 		Withheld: p.issuing.withheld, Now: p.now, Logger: p.logger.With("package", "migration"),

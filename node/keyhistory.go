@@ -10,9 +10,9 @@ import (
 
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
-	"mirnode/internal/declaration"
-	"mirnode/internal/keyhistory"
-	"mirnode/internal/logtime"
+	"mirnode/internal/trust/declaration"
+	"mirnode/internal/trust/keyhistory"
+	"mirnode/internal/trust/logtime"
 	"mirnode/protocol"
 	"mirnode/store"
 )

@@ -5,7 +5,7 @@ import (
 	"log/slog"
 	"time"
 
-	"mirnode/internal/secret"
+	"mirnode/internal/base/secret"
 )
 
 // NewLogger returns a logger that writes to w as the settings say.

@@ -5,7 +5,7 @@ import (
 	"log/slog"
 	"sync"
 
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
 )
 
 // loop repeats one step of a process at each beat.

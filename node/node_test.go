@@ -20,7 +20,7 @@ import (
 	"time"
 
 	"mirnode/cluster"
-	"mirnode/internal/patience"
+	"mirnode/internal/base/patience"
 	"mirnode/node"
 	"mirnode/protocol"
 )

@@ -6,7 +6,7 @@ import (
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
 	"mirnode/history"
-	"mirnode/internal/partial"
+	"mirnode/internal/logs/partial"
 )
 
 // selecting has the parts of a partial node. They are nil at a node that holds all claims.

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"mirnode/history"
-	"mirnode/internal/private"
+	"mirnode/internal/rules/private"
 )
 
 // privateEvents returns the access to private events, or nil in a process that signs no events.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"mirnode/api"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
 	"mirnode/node/internal/lease"
 	"mirnode/node/internal/server"
 	"mirnode/store"

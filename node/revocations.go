@@ -15,8 +15,8 @@ import (
 
 	"mirnode/backup"
 	"mirnode/client"
-	"mirnode/internal/revocation"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
+	"mirnode/internal/moderation/restore"
 	"mirnode/store"
 	"mirnode/store/kv"
 )
@@ -26,7 +26,7 @@ const refreshEvery = time.Second
 
 // revoking has a node's journal of revocations, and what the node knew when it opened it.
 type revoking struct {
-	journal *revocation.Journal
+	journal *restore.Journal
 	// knewEnd is set if the file of origin.signed_file showed that the log lacks entries. That file
 	// is then newer than the data, so it was not put back together with it.
 	knewEnd bool
@@ -47,7 +47,7 @@ func (p *parts) openRevocations(ctx context.Context) error {
 	marker := filepath.Join(p.config.DataDir, backup.UnseenFile)
 	_, missing := os.Stat(marker)
 	p.revoking.knewEnd = p.lacksEntries()
-	p.revoking.journal, err = revocation.Open(ctx, revocation.Options{
+	p.revoking.journal, err = restore.Open(ctx, restore.Options{
 		Store: p.store, Path: path, Follower: p.sharing.follows(),
 		Folder: p.dataFolder(), Untouched: p.revoking.untouched,
 		Led:      p.leader.hasStarted,
@@ -64,11 +64,11 @@ func (p *parts) openRevocations(ctx context.Context) error {
 }
 
 // dataFolder returns the folder with the node's data, or "" if the data is in a database.
-func (p *parts) dataFolder() revocation.Folder {
+func (p *parts) dataFolder() restore.Folder {
 	if p.sharing.onDatabase() {
 		return ""
 	}
-	return revocation.Folder(p.config.DataDir)
+	return restore.Folder(p.config.DataDir)
 }
 
 // closeStore records a clean stop in the journal, and closes the store. All other parts are closed.
@@ -111,7 +111,7 @@ func (p *parts) rolledBack(ctx context.Context) error {
 
 // recordErasure is the store's hook for erased claims.
 func (p *parts) recordErasure(ctx context.Context, record [32]byte, trace store.ErasureTrace) error {
-	key := revocation.Key{Kind: revocation.Erasure, Hash: record}
+	key := restore.Key{Kind: restore.Erasure, Hash: record}
 	if p.revoking.journal.State(key) != "" { // it is being repeated, and the first trace says more
 		return nil
 	}
@@ -119,7 +119,7 @@ func (p *parts) recordErasure(ctx context.Context, record [32]byte, trace store.
 	if err != nil {
 		return err
 	}
-	return p.revoking.journal.Record(ctx, revocation.States{key: string(state)})
+	return p.revoking.journal.Record(ctx, restore.States{key: string(state)})
 }
 
 // reapplyRevocations removes from the data whatever the journal says is gone. It runs before the
@@ -173,7 +173,7 @@ func (p *parts) releaseIssuers(ctx context.Context, organisation string) (err er
 // reapplyErasures erases claims again. A claim that is not held gets a tombstone, so that no peer or
 // client can bring it back.
 func (p *parts) reapplyErasures(ctx context.Context) (erased int, _ error) {
-	traces := p.revoking.journal.All(revocation.Erasure)
+	traces := p.revoking.journal.All(restore.Erasure)
 	for keys := range slices.Chunk(slices.Collect(maps.Keys(traces)), store.MaxEntries) {
 		hashes := make([][32]byte, len(keys))
 		for i, key := range keys {

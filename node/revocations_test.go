@@ -18,9 +18,9 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/clustertest"
-	"mirnode/internal/patience"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/base/wait"
+	"mirnode/internal/testkit/clustertest"
 	"mirnode/protocol"
 )
 

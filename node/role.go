@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"mirnode/backup"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
 	"mirnode/observer"
 	"mirnode/protocol"
 	"mirnode/store"

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/internal/pemfile"
+	"mirnode/internal/base/pemfile"
 	"mirnode/node"
 )
 

@@ -3,7 +3,7 @@ package node
 import (
 	"context"
 
-	"mirnode/internal/withholding"
+	"mirnode/internal/moderation/withholding"
 )
 
 // newWithheldList returns what the operator withholds.

@@ -9,8 +9,8 @@ import (
 	"mirnode/api"
 	"mirnode/client"
 	"mirnode/discovery"
-	"mirnode/internal/wait"
-	"mirnode/internal/witnessing"
+	"mirnode/internal/base/wait"
+	"mirnode/internal/logs/witnessing"
 	"mirnode/translog"
 )
 

@@ -4,7 +4,7 @@ import (
 	"net/url"
 	"time"
 
-	"mirnode/internal/directory"
+	"mirnode/internal/rules/directory"
 	"mirnode/words"
 )
 

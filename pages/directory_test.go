@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/directory"
+	"mirnode/internal/rules/directory"
 	"mirnode/pages"
 	"mirnode/protocol"
 	"mirnode/store"

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"mirnode/client"
-	"mirnode/internal/directory"
+	"mirnode/internal/rules/directory"
 	"mirnode/protocol"
 	"mirnode/words"
 )

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"mirnode/client"
-	"mirnode/internal/directory"
+	"mirnode/internal/rules/directory"
 	"mirnode/words"
 )
 

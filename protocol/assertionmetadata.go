@@ -3,7 +3,7 @@ package protocol
 import (
 	"slices"
 
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 // Bounds of an assertion's metadata, in characters unless noted.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 // Claim is a claim that passed steps 1 to 4 of verification (docs/protocol.md): it is well-formed

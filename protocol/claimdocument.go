@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 // The members of a claim, in canonical order.

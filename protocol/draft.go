@@ -7,7 +7,7 @@ import (
 	"encoding/json"
 	"strings"
 
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 // Draft is an unsigned claim. [Draft.Sign] checks its fields.

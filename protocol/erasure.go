@@ -11,7 +11,7 @@ import (
 	"time"
 	"unicode"
 
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 // MaxErasureReason bounds the reason of an erasure, in bytes.

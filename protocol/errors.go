@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"mirnode/internal/untrusted"
+	"mirnode/internal/base/untrusted"
 )
 
 // Code is the protocol's reason for a rejection. A rejected claim has exactly one.

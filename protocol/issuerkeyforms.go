@@ -8,7 +8,7 @@ import (
 	"encoding/pem"
 	"strings"
 
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 // keyAlgorithm is the only value that a key entry's alg may have.

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/internal/nearest"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/base/nearest"
+	"mirnode/internal/format/strictjson"
 )
 
 // shape is the complete set of members that a kind of object has.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 // ObservationRefresh is the longest interval at which an observer looks up a key that is in use. A

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 // path is the position of a value inside metadata or another part of a document, for messages:

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 // payloadLimits bound a payload, which has up to eleven members, or six and a list of frames. The

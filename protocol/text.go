@@ -5,7 +5,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"mirnode/internal/untrusted"
+	"mirnode/internal/base/untrusted"
 )
 
 // validText reports whether s is 1 to most characters without control characters, except line

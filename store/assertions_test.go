@@ -18,7 +18,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
 )

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"testing"
 
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
 )

@@ -14,7 +14,7 @@ import (
 
 	"go.etcd.io/bbolt"
 
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
 )

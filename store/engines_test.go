@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"mirnode/internal/pgtest"
+	"mirnode/internal/testkit/pgtest"
 	"mirnode/store"
 	"mirnode/store/kv"
 	"mirnode/store/kv/postgres"

@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"testing"
 
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
 )

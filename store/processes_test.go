@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/internal/patience"
-	"mirnode/internal/pgtest"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/base/wait"
+	"mirnode/internal/testkit/pgtest"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/store/kv"

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/store"
 )
 

@@ -3,7 +3,7 @@ package store_test
 import (
 	"testing"
 
-	"mirnode/internal/pgtest"
+	"mirnode/internal/testkit/pgtest"
 	"mirnode/store"
 )
 

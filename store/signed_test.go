@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"

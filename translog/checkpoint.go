@@ -12,7 +12,7 @@ import (
 	"github.com/transparency-dev/formats/log"
 	"golang.org/x/mod/sumdb/note"
 
-	"mirnode/internal/untrusted"
+	"mirnode/internal/base/untrusted"
 )
 
 // MaxCheckpointBytes bounds a checkpoint as it is kept and passed on.

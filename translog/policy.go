@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/mod/sumdb/note"
 
-	"mirnode/internal/untrusted"
+	"mirnode/internal/base/untrusted"
 )
 
 // Bounds of a policy. c2sp.org/tlog-policy recommends support for at least 32 witnesses, and their

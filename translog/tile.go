@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"mirnode/internal/untrusted"
+	"mirnode/internal/base/untrusted"
 )
 
 // Tile identifies a tile (c2sp.org/tlog-tiles): Width consecutive hashes of the tree's level

@@ -1,6 +1,6 @@
 package words
 
-import "mirnode/internal/lookalike"
+import "mirnode/internal/format/lookalike"
 
 // About returns a text whose {0} is a checked domain, set apart as one. Further values follow from {1}
 // on. The domain may be "" for a text without {0}.

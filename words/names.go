@@ -11,7 +11,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"mirnode/client"
-	"mirnode/internal/untrusted"
+	"mirnode/internal/base/untrusted"
 )
 
 // A peer can send any name, so names are checked where they are shown.

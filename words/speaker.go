@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/lookalike"
+	"mirnode/internal/format/lookalike"
 	"mirnode/protocol"
 )
 

@@ -3,7 +3,7 @@ package proof
 import (
 	"fmt"
 
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 	"mirnode/protocol"
 )
 

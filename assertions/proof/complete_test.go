@@ -16,8 +16,8 @@ import (
 
 	"mirnode/assertions/proof"
 	"mirnode/client"
-	"mirnode/internal/testtier"
-	"mirnode/internal/vindex"
+	"mirnode/internal/format/vindex"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

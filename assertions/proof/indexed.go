@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/vindex"
+	"mirnode/internal/format/vindex"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"mirnode/client"
-	"mirnode/internal/vindex"
+	"mirnode/internal/format/vindex"
 	"mirnode/protocol"
 )
 

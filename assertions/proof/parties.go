@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"mirnode/client"
-	"mirnode/internal/vindex"
+	"mirnode/internal/format/vindex"
 	"mirnode/protocol"
 )
 

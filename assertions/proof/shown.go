@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 	"mirnode/protocol"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/testtier"
 )
 
 // atHome has systemctl start and stop a node, and a person sign up there.

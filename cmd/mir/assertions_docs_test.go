@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/internal/patience"
-	"mirnode/internal/testtier"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/testtier"
 )
 
 // TestAssertionsPage runs docs/assertions.md from top to bottom: its shell commands in one shell,

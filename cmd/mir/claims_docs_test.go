@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/internal/patience"
-	"mirnode/internal/testtier"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/testtier"
 )
 
 // claimsPage returns docs/claims.md, and a folder with its programs under the names that the page

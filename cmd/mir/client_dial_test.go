@@ -13,7 +13,7 @@ import (
 
 	"mirnode/cluster"
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/clustertest"
+	"mirnode/internal/testkit/clustertest"
 )
 
 // TestNodeOfAClosedNetwork connects to a node by a name that only the resolvers of MIR_RESOLVERS

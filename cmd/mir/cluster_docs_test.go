@@ -11,7 +11,7 @@ import (
 
 	"mirnode/cluster"
 	"mirnode/cmd/mir/internal/keyfile"
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 )
 

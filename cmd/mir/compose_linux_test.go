@@ -23,7 +23,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 
 	"mirnode/cmd/mir/internal/keyfile"
-	"mirnode/internal/patience"
+	"mirnode/internal/base/patience"
 	"mirnode/protocol"
 )
 

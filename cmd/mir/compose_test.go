@@ -14,7 +14,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/loader"
 	"github.com/compose-spec/compose-go/v2/types"
 
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/testtier"
 )
 
 // root is the top of the source tree.

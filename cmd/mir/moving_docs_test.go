@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/internal/patience"
-	"mirnode/internal/testtier"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/testtier"
 )
 
 // TestRunbookForAHomeThatIsGone runs the commands of docs/moving.md in one shell. Before the first

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/internal/patience"
-	"mirnode/internal/testtier"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/testtier"
 )
 
 // TestPartnersPage runs the commands of docs/partners.md from top to bottom in one shell.

@@ -13,7 +13,7 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
-	"mirnode/internal/pemfile"
+	"mirnode/internal/base/pemfile"
 )
 
 // TestPastedSecrets checks that a secret in place of a name gives a helpful error, and gets into no

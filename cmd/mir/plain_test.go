@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"mirnode/internal/clustertest"
+	"mirnode/internal/testkit/clustertest"
 )
 
 // asUser is the environment of somebody who has the program in the PATH, and this home.

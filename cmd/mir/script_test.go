@@ -20,9 +20,9 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/encodingtest"
 	"mirnode/cmd/mir/internal/keyfile"
-	"mirnode/internal/clustertest"
-	"mirnode/internal/patience"
-	"mirnode/internal/testtier"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 )
 

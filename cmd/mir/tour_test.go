@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/internal/clustertest"
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/testtier"
 )
 
 // TestTour runs the commands of the tour as a newcomer would, in the order of the page, against a

@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/internal/strictjson"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/textfile"
+	"mirnode/internal/format/strictjson"
 )
 
 //go:embed */*.json

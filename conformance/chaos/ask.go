@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"mirnode/conformance/logread"
-	"mirnode/internal/patience"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/base/wait"
 )
 
 const (

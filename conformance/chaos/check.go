@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"mirnode/conformance/logread"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
 )
 
 const (

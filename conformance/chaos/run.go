@@ -10,8 +10,8 @@ import (
 
 	"mirnode/conformance"
 	"mirnode/conformance/logread"
-	"mirnode/internal/patience"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/base/wait"
 )
 
 // DefaultQuiet is how long the federation may take to converge once all is healed. A node retries

@@ -13,7 +13,7 @@ import (
 	"mirnode/conformance"
 	"mirnode/conformance/cases"
 	"mirnode/conformance/chaos"
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/testtier"
 )
 
 // options are those of a run on the simulated federation.

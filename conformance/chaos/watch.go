@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"time"
 
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
 )
 
 const (

@@ -18,8 +18,8 @@ import (
 	"mirnode/conformance/cases"
 	"mirnode/conformance/program"
 	"mirnode/conformance/vectors"
-	"mirnode/internal/patience"
-	"mirnode/internal/testtier"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/testtier"
 )
 
 // traps are the mistakes that verifier.mjs makes on request, with the cases that reveal them.

@@ -9,9 +9,9 @@ import (
 
 	"mirnode/conformance/cases"
 	"mirnode/conformance/program"
-	"mirnode/internal/patience"
-	"mirnode/internal/screen"
-	"mirnode/internal/testtier"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/format/screen"
+	"mirnode/internal/testkit/testtier"
 )
 
 // TestSigner: signClaim passes every case for signers, including those that are only recommended.

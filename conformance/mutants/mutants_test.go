@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"mirnode/conformance/mutants"
-	"mirnode/internal/clustertest"
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/testtier"
 )
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Tests{M: m}.Run()) }

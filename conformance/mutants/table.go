@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 //go:embed table.json

@@ -10,7 +10,7 @@ import (
 
 	"mirnode/conformance/logread"
 	"mirnode/conformance/vectors"
-	"mirnode/internal/reference/index"
+	"mirnode/internal/testkit/reference/index"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 
 	"mirnode/conformance/logread"
 	"mirnode/conformance/vectors"
-	"mirnode/internal/testnet"
+	"mirnode/internal/testkit/testnet"
 	"mirnode/protocol"
 )
 

@@ -34,7 +34,7 @@ import (
 
 	"mirnode/conformance/logread"
 	"mirnode/conformance/vectors"
-	"mirnode/internal/testnet"
+	"mirnode/internal/testkit/testnet"
 	"mirnode/protocol"
 )
 

@@ -19,7 +19,7 @@ import (
 	"mirnode/conformance/logread"
 	"mirnode/conformance/peer"
 	"mirnode/conformance/vectors"
-	"mirnode/internal/testnet"
+	"mirnode/internal/testkit/testnet"
 	"mirnode/protocol"
 )
 

@@ -22,7 +22,7 @@ import (
 
 	"mirnode/conformance/cases"
 	"mirnode/conformance/program"
-	"mirnode/internal/patience"
+	"mirnode/internal/base/patience"
 	"mirnode/protocol"
 )
 

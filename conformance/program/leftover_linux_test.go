@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"mirnode/conformance/program"
-	"mirnode/internal/patience"
+	"mirnode/internal/base/patience"
 )
 
 // aPipe makes and opens a named pipe. Reading from it ends once keep is closed and no other process

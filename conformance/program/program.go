@@ -57,7 +57,7 @@ import (
 	"time"
 
 	"mirnode/conformance/cases"
-	"mirnode/internal/patience"
+	"mirnode/internal/base/patience"
 )
 
 const (

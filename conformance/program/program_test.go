@@ -14,8 +14,8 @@ import (
 	"mirnode/conformance/cases"
 	"mirnode/conformance/program"
 	"mirnode/conformance/vectors"
-	"mirnode/internal/patience"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/base/wait"
 )
 
 // fakeLine is the command line of a fake program, with its arguments quoted.

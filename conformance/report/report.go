@@ -14,7 +14,7 @@ import (
 	"strings"
 
 	"mirnode/conformance"
-	"mirnode/internal/nearest"
+	"mirnode/internal/base/nearest"
 )
 
 // Format is a report's format.

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"time"
 
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 // Bounds of the JSON in an answer, which has some thousand records at most.

@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 // assertionStep makes and signs an assertion: ${a1} is the body of POST /assertions, ${a1.id} its

@@ -17,8 +17,8 @@ import (
 	"time"
 
 	"mirnode/conformance/cases"
-	"mirnode/internal/patience"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/base/wait"
 )
 
 // Bounds of the HTTP client.

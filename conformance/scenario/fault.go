@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"mirnode/internal/patience"
+	"mirnode/internal/base/patience"
 )
 
 // restoreTimeout bounds the time to undo a case's faults.

@@ -9,7 +9,7 @@ import (
 	"net/netip"
 	"slices"
 
-	"mirnode/internal/testnet"
+	"mirnode/internal/testkit/testnet"
 )
 
 // insidePrefix are loopback addresses to which no node may connect, where the suite listens. They

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"testing"
 
-	"mirnode/internal/testnet"
+	"mirnode/internal/testkit/testnet"
 )
 
 // A node that connects to a forbidden address is detected, and others are not accused.

@@ -19,7 +19,7 @@ import (
 
 	"mirnode/conformance/cases"
 	"mirnode/conformance/scenario"
-	"mirnode/internal/patience"
+	"mirnode/internal/base/patience"
 )
 
 // issuerServer is the part of a node that creates issuers, and records other requests. Each challenge is

@@ -13,7 +13,7 @@ import (
 
 	"mirnode/conformance"
 	"mirnode/conformance/cases"
-	"mirnode/internal/testnet"
+	"mirnode/internal/testkit/testnet"
 	"mirnode/protocol"
 )
 

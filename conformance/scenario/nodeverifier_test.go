@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"mirnode/conformance/cases"
-	"mirnode/internal/testnet"
+	"mirnode/internal/testkit/testnet"
 )
 
 // registry is a node with configurable verdicts and mistakes.

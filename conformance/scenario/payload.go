@@ -8,7 +8,7 @@ import (
 	"maps"
 	"slices"
 
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 // member is one member of a payload or of a request's body.

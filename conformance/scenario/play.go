@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"mirnode/conformance/cases"
-	"mirnode/internal/patience"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/base/wait"
 )
 
 // Pauses between the tries of a step with "within".

@@ -17,7 +17,7 @@ import (
 
 	"mirnode/conformance/cases"
 	"mirnode/conformance/scenario"
-	"mirnode/internal/testnet"
+	"mirnode/internal/testkit/testnet"
 	"mirnode/protocol"
 )
 

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/internal/testnet"
+	"mirnode/internal/testkit/testnet"
 	"mirnode/protocol"
 )
 

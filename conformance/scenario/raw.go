@@ -15,8 +15,8 @@ import (
 	"sync"
 	"time"
 
-	"mirnode/internal/patience"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/base/wait"
 )
 
 // Bounds of the verb raw.

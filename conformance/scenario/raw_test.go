@@ -18,7 +18,7 @@ import (
 
 	"mirnode/conformance/cases"
 	"mirnode/conformance/scenario"
-	"mirnode/internal/patience"
+	"mirnode/internal/base/patience"
 )
 
 // playAt plays one step against a server.

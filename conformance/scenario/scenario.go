@@ -67,7 +67,7 @@ import (
 	"mirnode/conformance"
 	"mirnode/conformance/cases"
 	"mirnode/conformance/peer"
-	"mirnode/internal/testnet"
+	"mirnode/internal/testkit/testnet"
 )
 
 // NodeAddress is the address of a node.

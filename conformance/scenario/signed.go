@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 // signedStep is common to the steps "assertion" and "revocation": how a payload is changed, encoded

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"mirnode/conformance/cases"
-	"mirnode/internal/nearest"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/base/nearest"
+	"mirnode/internal/format/strictjson"
 )
 
 // Bounds of a step.

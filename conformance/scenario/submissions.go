@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"mirnode/conformance/logread"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
 	"mirnode/protocol"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"mirnode/internal/untrusted"
+	"mirnode/internal/base/untrusted"
 )
 
 // Bounds of templates.

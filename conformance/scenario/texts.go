@@ -7,7 +7,7 @@ import (
 	"net"
 	"time"
 
-	"mirnode/internal/patience"
+	"mirnode/internal/base/patience"
 )
 
 // lookUpTime bounds one DNS question.

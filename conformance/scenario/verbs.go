@@ -8,7 +8,7 @@ import (
 	"reflect"
 	"strings"
 
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 // verb runs a step.

@@ -16,8 +16,8 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/internal/patience"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/base/wait"
 )
 
 // Bounds of one connection.

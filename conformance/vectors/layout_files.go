@@ -15,7 +15,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/textfile"
 )
 
 const (

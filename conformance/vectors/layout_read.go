@@ -14,7 +14,7 @@ import (
 	"unicode/utf8"
 
 	"mirnode/conformance/cases"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/textfile"
 	"mirnode/protocol"
 )
 

@@ -12,7 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"mirnode/gossip/mirror"
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
 )

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"mirnode/gossip/peers"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 	"mirnode/protocol"
 	"mirnode/store"
 )

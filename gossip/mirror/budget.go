@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"mirnode/internal/budget"
-	"mirnode/internal/refusal"
+	"mirnode/internal/base/refusal"
+	"mirnode/internal/moderation/budget"
 	"mirnode/protocol"
 	"mirnode/store"
 )

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"mirnode/internal/declaration"
+	"mirnode/internal/trust/declaration"
 	"mirnode/protocol"
 	"mirnode/store"
 )

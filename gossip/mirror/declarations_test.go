@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"mirnode/gossip/mirror"
-	"mirnode/internal/declaration"
+	"mirnode/internal/trust/declaration"
 	"mirnode/protocol"
 	"mirnode/store"
 )

@@ -11,9 +11,9 @@ import (
 	"mirnode/discovery"
 	"mirnode/gossip/mirror"
 	"mirnode/history"
-	"mirnode/internal/declaration"
-	"mirnode/internal/keyhistory"
-	"mirnode/internal/logtime"
+	"mirnode/internal/trust/declaration"
+	"mirnode/internal/trust/keyhistory"
+	"mirnode/internal/trust/logtime"
 	"mirnode/protocol"
 	"mirnode/store"
 )

@@ -52,7 +52,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"mirnode/gossip/peers"
-	"mirnode/internal/budget"
+	"mirnode/internal/moderation/budget"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"mirnode/gossip/mirror"
-	"mirnode/internal/budget"
+	"mirnode/internal/moderation/budget"
 	"mirnode/store"
 )
 

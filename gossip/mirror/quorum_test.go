@@ -9,7 +9,7 @@ import (
 
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/planner"
-	"mirnode/internal/patience"
+	"mirnode/internal/base/patience"
 	"mirnode/protocol"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"mirnode/gossip/mirror"
-	"mirnode/internal/partial"
+	"mirnode/internal/logs/partial"
 	"mirnode/protocol"
 	"mirnode/store"
 )

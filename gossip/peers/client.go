@@ -15,7 +15,7 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"mirnode/discovery"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 // Bounds of a request to a peer.

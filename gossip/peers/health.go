@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/internal/untrusted"
+	"mirnode/internal/base/untrusted"
 )
 
 // The backoff after consecutive failures doubles, with jitter, up to a bound.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"mirnode/discovery"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 	"mirnode/protocol"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/mod/sumdb/note"
 
-	"mirnode/internal/loglist"
+	"mirnode/internal/format/loglist"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

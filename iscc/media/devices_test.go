@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/iscc"
 	"mirnode/iscc/media"
 )

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"testing"
 
-	"mirnode/internal/pgtest"
+	"mirnode/internal/testkit/pgtest"
 	"mirnode/store/kv"
 	"mirnode/store/kv/postgres"
 )

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/internal/patience"
-	"mirnode/internal/pgtest"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/base/wait"
+	"mirnode/internal/testkit/pgtest"
 	"mirnode/store/kv"
 	"mirnode/store/kv/postgres"
 )

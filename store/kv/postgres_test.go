@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/internal/pgtest"
+	"mirnode/internal/testkit/pgtest"
 	"mirnode/store/kv"
 	"mirnode/store/kv/postgres"
 )

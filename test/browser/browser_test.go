@@ -19,7 +19,7 @@ import (
 	"testing"
 
 	"mirnode/cluster"
-	"mirnode/internal/clustertest"
+	"mirnode/internal/testkit/clustertest"
 )
 
 func TestMain(m *testing.M) {

@@ -24,9 +24,9 @@ import (
 	"github.com/emersion/go-smtp"
 
 	"mirnode/cluster"
-	"mirnode/internal/clustertest"
-	"mirnode/internal/testnet"
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/testkit/testtier"
 )
 
 const (

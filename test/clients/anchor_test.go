@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"testing"
 
-	"mirnode/internal/clustertest"
+	"mirnode/internal/testkit/clustertest"
 	"mirnode/protocol"
 )
 

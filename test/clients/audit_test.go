@@ -23,8 +23,8 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/clustertest"
-	"mirnode/internal/testnet"
+	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/testnet"
 	"mirnode/protocol"
 	"mirnode/store/kv"
 	"mirnode/translog"

@@ -9,7 +9,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/clustertest"
+	"mirnode/internal/testkit/clustertest"
 )
 
 // issuer is an issuer with one registered key. Its home is the first node.

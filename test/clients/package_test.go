@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/internal/clustertest"
+	"mirnode/internal/testkit/clustertest"
 	"mirnode/protocol"
 )
 

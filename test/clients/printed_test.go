@@ -13,8 +13,8 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/internal/clustertest"
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/testtier"
 )
 
 const (

@@ -17,9 +17,9 @@ import (
 	"testing"
 
 	"mirnode/client"
-	"mirnode/internal/clustertest"
-	"mirnode/internal/dnstest"
-	"mirnode/internal/testnet"
+	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/dnstest"
+	"mirnode/internal/testkit/testnet"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"mirnode/client"
-	"mirnode/internal/clustertest"
+	"mirnode/internal/testkit/clustertest"
 )
 
 // artifactOf is the hash of a file that holds the text.

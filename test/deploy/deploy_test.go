@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/internal/clustertest"
-	"mirnode/internal/patience"
-	"mirnode/internal/testtier"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/testtier"
 )
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Tests{M: m}.Run()) }

@@ -13,7 +13,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/clustertest"
+	"mirnode/internal/testkit/clustertest"
 )
 
 // An issuer can become VERIFIED by activity under a famous name. Readers at another node must still

@@ -18,7 +18,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/clustertest"
+	"mirnode/internal/testkit/clustertest"
 )
 
 // These tests use only commands that the first release has too. With TEST_PROGRAM set to that release,

@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"strings"
 
-	"mirnode/internal/clustertest"
+	"mirnode/internal/testkit/clustertest"
 )
 
 // browserSees waits until a page of a node has all the texts. Those that begin with "!" must be absent.

@@ -14,7 +14,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/clustertest"
+	"mirnode/internal/testkit/clustertest"
 	"mirnode/protocol"
 )
 

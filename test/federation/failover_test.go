@@ -11,8 +11,8 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/clustertest"
-	"mirnode/internal/pgtest"
+	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/pgtest"
 )
 
 // The new leader finds that its peer holds entries that the old one signed.

@@ -20,7 +20,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/clustertest"
+	"mirnode/internal/testkit/clustertest"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

@@ -10,8 +10,8 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/pemfile"
-	"mirnode/internal/vindex"
+	"mirnode/internal/base/pemfile"
+	"mirnode/internal/format/vindex"
 	"mirnode/translog"
 )
 

@@ -11,8 +11,8 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"mirnode/client"
-	"mirnode/internal/clustertest"
-	"mirnode/internal/pemfile"
+	"mirnode/internal/base/pemfile"
+	"mirnode/internal/testkit/clustertest"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

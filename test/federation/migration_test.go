@@ -16,8 +16,8 @@ import (
 	"mirnode/assertions/proof"
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/clustertest"
-	"mirnode/internal/pemfile"
+	"mirnode/internal/base/pemfile"
+	"mirnode/internal/testkit/clustertest"
 	"mirnode/protocol"
 )
 

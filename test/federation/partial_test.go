@@ -13,8 +13,8 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/clustertest"
-	"mirnode/internal/pgtest"
+	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/pgtest"
 )
 
 // TestAPartialNode narrows the selection of a node of two processes on PostgreSQL, and widens it again.

@@ -13,8 +13,8 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/clustertest"
-	"mirnode/internal/pemfile"
+	"mirnode/internal/base/pemfile"
+	"mirnode/internal/testkit/clustertest"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

@@ -13,8 +13,8 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/clustertest"
-	"mirnode/internal/pgtest"
+	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/pgtest"
 	"mirnode/protocol"
 )
 

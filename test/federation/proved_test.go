@@ -8,7 +8,7 @@ import (
 
 	"mirnode/assertions/proof"
 	"mirnode/client"
-	"mirnode/internal/pemfile"
+	"mirnode/internal/base/pemfile"
 	"mirnode/protocol"
 )
 

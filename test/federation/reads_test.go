@@ -20,8 +20,8 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/pgtest"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
+	"mirnode/internal/testkit/pgtest"
 	"mirnode/protocol"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/internal/pgtest"
+	"mirnode/internal/testkit/pgtest"
 	"mirnode/protocol"
 )
 

@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"mirnode/client"
-	"mirnode/internal/pemfile"
+	"mirnode/internal/base/pemfile"
 )
 
 // ownMembers matches the members of answers that describe the answering node itself: when and how it

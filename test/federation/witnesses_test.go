@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"mirnode/cluster"
-	"mirnode/internal/pemfile"
-	"mirnode/internal/witnesstest"
+	"mirnode/internal/base/pemfile"
+	"mirnode/internal/testkit/witnesstest"
 	"mirnode/translog"
 )
 

@@ -24,7 +24,7 @@ import (
 	"golang.org/x/tools/go/packages"
 	"golang.org/x/tools/txtar"
 
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/testtier"
 )
 
 const module = "mirnode"

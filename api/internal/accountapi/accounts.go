@@ -9,7 +9,7 @@ import (
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/internal/personal"
+	"mirnode/internal/rules/personal"
 )
 
 func (a *API) showSession(_ *gin.Context, s *accounts.Session) (any, error) {

@@ -12,8 +12,8 @@ import (
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
-	"mirnode/internal/organisation"
-	"mirnode/internal/personal"
+	"mirnode/internal/rules/organisation"
+	"mirnode/internal/rules/personal"
 )
 
 // API has the handlers for accounts and organisations. It is safe for concurrent use.

@@ -10,8 +10,8 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/assertions"
 	"mirnode/client"
-	"mirnode/internal/refusal"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/base/refusal"
+	"mirnode/internal/format/strictjson"
 	"mirnode/iscc"
 )
 

@@ -12,8 +12,8 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/assertions"
 	"mirnode/hosted"
-	"mirnode/internal/coverage"
-	"mirnode/internal/logindex"
+	"mirnode/internal/logs/coverage"
+	"mirnode/internal/logs/logindex"
 	"mirnode/iscc"
 )
 

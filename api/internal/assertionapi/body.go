@@ -6,7 +6,7 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/assertions"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 const (

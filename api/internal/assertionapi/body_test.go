@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"mirnode/api/internal/wire/wiretest"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 func FuzzDecodeLookup(f *testing.F) {

@@ -6,8 +6,8 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/assertions"
 	"mirnode/client"
-	"mirnode/internal/logindex"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
+	"mirnode/internal/logs/logindex"
 	"mirnode/iscc"
 )
 

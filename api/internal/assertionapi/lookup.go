@@ -11,7 +11,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 	"mirnode/hosted"
-	"mirnode/internal/refusal"
+	"mirnode/internal/base/refusal"
 	"mirnode/iscc"
 	"mirnode/protocol"
 )

@@ -11,7 +11,7 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/internal/logindex"
+	"mirnode/internal/logs/logindex"
 	"mirnode/protocol"
 )
 

@@ -11,7 +11,7 @@ import (
 	"mirnode/assertions"
 	"mirnode/client"
 	"mirnode/hosted"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 	"mirnode/iscc"
 	"mirnode/protocol"
 )

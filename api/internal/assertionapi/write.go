@@ -10,7 +10,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/assertions"
 	"mirnode/hosted"
-	"mirnode/internal/refusal"
+	"mirnode/internal/base/refusal"
 	"mirnode/protocol"
 )
 

@@ -10,7 +10,7 @@ import (
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
 	"mirnode/audit"
-	"mirnode/internal/organisation"
+	"mirnode/internal/rules/organisation"
 )
 
 // API has the handlers for the access log. It is safe for concurrent use.

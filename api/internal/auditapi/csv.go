@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"mirnode/client"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 const rowColumns = "sequence,time,node,category,action,outcome,status,request,organisation,issuer,name,domain,key," +

@@ -13,8 +13,8 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 	"mirnode/hosted"
-	"mirnode/internal/refusal"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/base/refusal"
+	"mirnode/internal/format/strictjson"
 )
 
 // auditEvents is GET /audit/events.

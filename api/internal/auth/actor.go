@@ -5,7 +5,7 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/hosted"
-	"mirnode/internal/organisation"
+	"mirnode/internal/rules/organisation"
 )
 
 // Actor returns who acts for the issuer in the request's path: any member of its organisation, or one

@@ -16,7 +16,7 @@ import (
 	"mirnode/audit"
 	"mirnode/gossip/peers"
 	"mirnode/hosted"
-	"mirnode/internal/organisation"
+	"mirnode/internal/rules/organisation"
 	"mirnode/issuers"
 )
 

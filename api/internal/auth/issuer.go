@@ -9,8 +9,8 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/hosted"
-	"mirnode/internal/organisation"
-	"mirnode/internal/refusal"
+	"mirnode/internal/base/refusal"
+	"mirnode/internal/rules/organisation"
 	"mirnode/store"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"mirnode/accounts"
 	"mirnode/api/internal/wire"
-	"mirnode/internal/refusal"
+	"mirnode/internal/base/refusal"
 )
 
 // PersonHandler answers a request of a person who is logged in: with a value for JSON, or a

@@ -13,7 +13,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
-	"mirnode/internal/intake"
+	"mirnode/internal/rules/intake"
 	"mirnode/protocol"
 )
 

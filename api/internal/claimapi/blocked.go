@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"mirnode/client"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 	"mirnode/store"
 )
 

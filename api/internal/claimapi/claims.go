@@ -19,9 +19,9 @@ import (
 	"mirnode/audit"
 	"mirnode/client"
 	"mirnode/gossip/mirror"
-	"mirnode/internal/keyhistory"
-	"mirnode/internal/partial"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
+	"mirnode/internal/logs/partial"
+	"mirnode/internal/trust/keyhistory"
 	"mirnode/protocol"
 	"mirnode/store"
 )

@@ -10,9 +10,9 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 	"mirnode/gossip/mirror"
-	"mirnode/internal/intake"
-	"mirnode/internal/keyhistory"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
+	"mirnode/internal/rules/intake"
+	"mirnode/internal/trust/keyhistory"
 	"mirnode/store"
 )
 

@@ -11,10 +11,10 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/events"
-	"mirnode/internal/nearest"
-	"mirnode/internal/partner"
-	"mirnode/internal/strictjson"
-	"mirnode/internal/userid"
+	"mirnode/internal/base/nearest"
+	"mirnode/internal/base/userid"
+	"mirnode/internal/format/strictjson"
+	"mirnode/internal/rules/partner"
 )
 
 const (

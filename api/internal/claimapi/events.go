@@ -10,7 +10,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/events"
 	"mirnode/hosted"
-	"mirnode/internal/partner"
+	"mirnode/internal/rules/partner"
 )
 
 // sendEvents is POST /events and POST /v1/events: one event, or up to wire.MaxBatch. Each becomes a

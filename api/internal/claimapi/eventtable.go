@@ -13,8 +13,8 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/events"
-	"mirnode/internal/eventlist"
-	"mirnode/internal/partner"
+	"mirnode/internal/format/eventlist"
+	"mirnode/internal/rules/partner"
 )
 
 // eventQuery is the query of a request with events.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"mirnode/internal/refusal"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/base/refusal"
+	"mirnode/internal/format/strictjson"
 )
 
 // hostedEvents is where the clients of the hosted MIR service send their events.

@@ -6,7 +6,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
-	"mirnode/internal/partial"
+	"mirnode/internal/logs/partial"
 	"mirnode/store"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"mirnode/client"
 	"mirnode/gossip/peers"
-	"mirnode/internal/partial"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
+	"mirnode/internal/logs/partial"
 	"mirnode/store"
 )
 

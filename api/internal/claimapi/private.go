@@ -10,9 +10,9 @@ import (
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
 	"mirnode/hosted"
-	"mirnode/internal/intake"
-	"mirnode/internal/keyhistory"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
+	"mirnode/internal/rules/intake"
+	"mirnode/internal/trust/keyhistory"
 	"mirnode/protocol"
 	"mirnode/store"
 )

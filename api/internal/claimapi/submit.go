@@ -8,7 +8,7 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/hosted"
-	"mirnode/internal/intake"
+	"mirnode/internal/rules/intake"
 )
 
 // submitClaim is POST /claims.

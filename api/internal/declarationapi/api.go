@@ -12,9 +12,9 @@ import (
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/internal/declaration"
-	"mirnode/internal/textfile"
-	"mirnode/internal/withholding"
+	"mirnode/internal/base/textfile"
+	"mirnode/internal/moderation/withholding"
+	"mirnode/internal/trust/declaration"
 	"mirnode/protocol"
 	"mirnode/store"
 )

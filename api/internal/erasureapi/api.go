@@ -14,7 +14,7 @@ import (
 	"mirnode/audit"
 	"mirnode/client"
 	"mirnode/hosted"
-	"mirnode/internal/partner"
+	"mirnode/internal/rules/partner"
 	"mirnode/protocol"
 )
 

@@ -13,7 +13,7 @@ import (
 	"mirnode/client"
 	"mirnode/feed"
 	"mirnode/hosted"
-	"mirnode/internal/refusal"
+	"mirnode/internal/base/refusal"
 )
 
 // feedHandler answers a request about an issuer's feed with a value for JSON.

@@ -9,9 +9,9 @@ import (
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
 	"mirnode/history"
-	"mirnode/internal/coverage"
-	"mirnode/internal/partner"
-	"mirnode/internal/personal"
+	"mirnode/internal/logs/coverage"
+	"mirnode/internal/rules/partner"
+	"mirnode/internal/rules/personal"
 )
 
 // API has the handlers for histories and links. It is safe for concurrent use.

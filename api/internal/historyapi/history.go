@@ -13,9 +13,9 @@ import (
 	"mirnode/audit"
 	"mirnode/client"
 	"mirnode/hosted"
-	"mirnode/internal/partner"
-	"mirnode/internal/refusal"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/base/refusal"
+	"mirnode/internal/format/strictjson"
+	"mirnode/internal/rules/partner"
 )
 
 var errByEmail = wire.BadRequest("send the subject or the userExternalId that you use for the person",

@@ -10,7 +10,7 @@ import (
 	"mirnode/audit"
 	"mirnode/client"
 	"mirnode/hosted"
-	"mirnode/internal/refusal"
+	"mirnode/internal/base/refusal"
 )
 
 var errNoEvents = refusal.New(refusal.NotFound, "GET /history answers with an empty history instead",

@@ -11,7 +11,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 	"mirnode/hosted"
-	"mirnode/internal/personal"
+	"mirnode/internal/rules/personal"
 )
 
 // invite is POST /links.

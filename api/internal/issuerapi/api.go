@@ -11,7 +11,7 @@ import (
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
 	"mirnode/hosted"
-	"mirnode/internal/withholding"
+	"mirnode/internal/moderation/withholding"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/translog"

@@ -13,8 +13,8 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/internal/refusal"
-	"mirnode/internal/withholding"
+	"mirnode/internal/base/refusal"
+	"mirnode/internal/moderation/withholding"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"

@@ -7,7 +7,7 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/internal/refusal"
+	"mirnode/internal/base/refusal"
 )
 
 // Names changes the names of the node's own issuers.

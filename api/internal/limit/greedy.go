@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
 )
 
 // Budgets count requests, which differ a thousandfold in their work, and a refusal costs nearly as much

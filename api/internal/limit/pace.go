@@ -8,7 +8,7 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 	"golang.org/x/time/rate"
 
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 	"mirnode/hosted"
-	"mirnode/internal/refusal"
+	"mirnode/internal/base/refusal"
 )
 
 // withAccounts refuses the request on a node without accounts.

@@ -10,7 +10,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/audit"
 	"mirnode/client"
-	"mirnode/internal/refusal"
+	"mirnode/internal/base/refusal"
 )
 
 // adminAuditEvents is GET /admin/audit/events: everybody's rows.

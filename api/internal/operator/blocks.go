@@ -9,7 +9,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 	"mirnode/gossip/peers"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 // purgePatience is how long a request waits for a purge before it says that the purge goes on.

@@ -13,8 +13,8 @@ import (
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/audit"
-	"mirnode/internal/secret"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/base/secret"
+	"mirnode/internal/format/strictjson"
 )
 
 // orderHandler carries out a request, and returns the answer as a value for JSON.

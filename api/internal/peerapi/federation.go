@@ -13,8 +13,8 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 	"mirnode/gossip/planner"
-	"mirnode/internal/refusal"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/base/refusal"
+	"mirnode/internal/format/strictjson"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

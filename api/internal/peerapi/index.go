@@ -8,7 +8,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
-	"mirnode/internal/logindex"
+	"mirnode/internal/logs/logindex"
 )
 
 // keysPerToken is the number of entries whose keys a token of the budget "peer" pays for.

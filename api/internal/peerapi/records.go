@@ -10,7 +10,7 @@ import (
 
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 	"mirnode/store"
 )
 

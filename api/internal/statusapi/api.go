@@ -11,7 +11,7 @@ import (
 	"mirnode/client"
 	"mirnode/gossip/peers"
 	"mirnode/hosted"
-	"mirnode/internal/coverage"
+	"mirnode/internal/logs/coverage"
 	"mirnode/store"
 )
 

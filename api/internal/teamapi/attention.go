@@ -4,8 +4,8 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
-	"mirnode/internal/organisation"
-	"mirnode/internal/refusal"
+	"mirnode/internal/base/refusal"
+	"mirnode/internal/rules/organisation"
 )
 
 // attention is GET /issuers/{issuerId}/attention.

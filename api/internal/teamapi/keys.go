@@ -9,8 +9,8 @@ import (
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/internal/organisation"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
+	"mirnode/internal/rules/organisation"
 )
 
 // maxLost bounds the sessions, and the keys, of one lost device.

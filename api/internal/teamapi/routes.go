@@ -13,8 +13,8 @@ import (
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
 	"mirnode/audit"
-	"mirnode/internal/organisation"
-	"mirnode/internal/refusal"
+	"mirnode/internal/base/refusal"
+	"mirnode/internal/rules/organisation"
 )
 
 // API has the handlers for teams. It is safe for concurrent use.

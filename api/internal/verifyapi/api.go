@@ -12,8 +12,8 @@ import (
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
 	"mirnode/discovery"
-	"mirnode/internal/keystatus"
-	"mirnode/internal/verdict"
+	"mirnode/internal/rules/verdict"
+	"mirnode/internal/trust/keystatus"
 	"mirnode/protocol"
 	"mirnode/store"
 )

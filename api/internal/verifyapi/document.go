@@ -11,9 +11,9 @@ import (
 	"mirnode/api/internal/assertionapi"
 	"mirnode/api/internal/wire"
 	"mirnode/assertions"
-	"mirnode/internal/strictjson"
-	"mirnode/internal/textfile"
-	"mirnode/internal/verdict"
+	"mirnode/internal/base/textfile"
+	"mirnode/internal/format/strictjson"
+	"mirnode/internal/rules/verdict"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

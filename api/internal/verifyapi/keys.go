@@ -12,7 +12,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 	"mirnode/protocol"
 	"mirnode/store"
 )

@@ -16,9 +16,9 @@ import (
 	"mirnode/client"
 	"mirnode/gossip/peers"
 	"mirnode/hosted"
-	"mirnode/internal/coverage"
-	"mirnode/internal/keyhistory"
-	"mirnode/internal/savedproof"
+	"mirnode/internal/logs/coverage"
+	"mirnode/internal/rules/savedproof"
+	"mirnode/internal/trust/keyhistory"
 	"mirnode/iscc"
 	"mirnode/store"
 )

@@ -11,8 +11,8 @@ import (
 
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
-	"mirnode/internal/directory"
-	"mirnode/internal/partial"
+	"mirnode/internal/logs/partial"
+	"mirnode/internal/rules/directory"
 	"mirnode/pages"
 	"mirnode/store"
 )

@@ -8,7 +8,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
-	"mirnode/internal/directory"
+	"mirnode/internal/rules/directory"
 	"mirnode/pages"
 	"mirnode/protocol"
 	"mirnode/store"

@@ -10,7 +10,7 @@ import (
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/audit"
-	"mirnode/internal/directory"
+	"mirnode/internal/rules/directory"
 	"mirnode/pages"
 	"mirnode/protocol"
 )

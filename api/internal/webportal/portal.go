@@ -10,8 +10,8 @@ import (
 	"mirnode/accounts"
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
-	"mirnode/internal/organisation"
-	"mirnode/internal/refusal"
+	"mirnode/internal/base/refusal"
+	"mirnode/internal/rules/organisation"
 	"mirnode/pages/portal"
 )
 

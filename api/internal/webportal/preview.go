@@ -8,7 +8,7 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/internal/refusal"
+	"mirnode/internal/base/refusal"
 	"mirnode/protocol"
 	"mirnode/words"
 )

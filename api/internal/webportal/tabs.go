@@ -15,7 +15,7 @@ import (
 	"mirnode/audit"
 	"mirnode/client"
 	"mirnode/hosted"
-	"mirnode/internal/refusal"
+	"mirnode/internal/base/refusal"
 	"mirnode/pages/portal"
 	"mirnode/protocol"
 	"mirnode/store"

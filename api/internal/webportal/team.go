@@ -10,7 +10,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/assertions"
 	"mirnode/client"
-	"mirnode/internal/organisation"
+	"mirnode/internal/rules/organisation"
 	"mirnode/pages/portal"
 	"mirnode/protocol"
 )

@@ -11,7 +11,7 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

@@ -10,7 +10,7 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"mirnode/internal/address"
+	"mirnode/internal/base/address"
 )
 
 const (

@@ -19,7 +19,7 @@ import (
 	"mirnode/feed"
 	"mirnode/history"
 	"mirnode/hosted"
-	"mirnode/internal/refusal"
+	"mirnode/internal/base/refusal"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/store/kv"

@@ -12,7 +12,7 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"mirnode/internal/refusal"
+	"mirnode/internal/base/refusal"
 	"mirnode/protocol"
 )
 

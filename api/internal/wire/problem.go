@@ -12,9 +12,9 @@ import (
 
 	"mirnode/api/internal/limit"
 	"mirnode/client"
-	"mirnode/internal/secret"
-	"mirnode/internal/strictjson"
-	"mirnode/internal/withholding"
+	"mirnode/internal/base/secret"
+	"mirnode/internal/format/strictjson"
+	"mirnode/internal/moderation/withholding"
 	"mirnode/protocol"
 )
 

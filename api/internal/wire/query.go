@@ -9,7 +9,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/client"
-	"mirnode/internal/nearest"
+	"mirnode/internal/base/nearest"
 	"mirnode/protocol"
 )
 

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/internal/nearest"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/base/nearest"
+	"mirnode/internal/format/strictjson"
 )
 
 // Shape describes the members of a JSON object in a request. Each occurs once, and unknown ones are

@@ -12,7 +12,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/limit"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 	"mirnode/translog"
 )
 

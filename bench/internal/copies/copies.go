@@ -17,7 +17,7 @@ import (
 	"github.com/gabriel-vasile/mimetype"
 	"golang.org/x/sync/errgroup"
 
-	"mirnode/internal/likeness/scan"
+	"mirnode/internal/format/likeness/scan"
 	"mirnode/iscc"
 	"mirnode/iscc/media"
 )

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/internal/likeness/scan"
-	"mirnode/internal/testtier"
+	"mirnode/internal/format/likeness/scan"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/iscc"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirnode/internal/likeness"
+	"mirnode/internal/format/likeness"
 	"mirnode/iscc"
 )
 

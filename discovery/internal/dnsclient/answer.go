@@ -11,7 +11,7 @@ import (
 
 	"github.com/miekg/dns"
 
-	"mirnode/internal/untrusted"
+	"mirnode/internal/base/untrusted"
 )
 
 const (

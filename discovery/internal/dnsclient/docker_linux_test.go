@@ -6,7 +6,7 @@ import (
 	"github.com/miekg/dns"
 
 	"mirnode/discovery/internal/dnsclient"
-	"mirnode/internal/dnstest"
+	"mirnode/internal/testkit/dnstest"
 )
 
 // TestForwarderIsNotTrusted: an AD bit from a resolver at the address of Docker's is ignored, even

@@ -22,8 +22,8 @@ import (
 	"github.com/miekg/dns"
 
 	"mirnode/discovery/internal/dnsclient"
-	"mirnode/internal/dnstest"
-	"mirnode/internal/patience"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/dnstest"
 )
 
 // dead returns a loopback address without a server.

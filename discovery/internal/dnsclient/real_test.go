@@ -13,9 +13,9 @@ import (
 	"go.uber.org/goleak"
 
 	"mirnode/discovery/internal/dnsclient"
-	"mirnode/internal/dnstest"
-	"mirnode/internal/patience"
-	"mirnode/internal/tlstest"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/dnstest"
+	"mirnode/internal/testkit/tlstest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -9,7 +9,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"mirnode/gossip/peers"
-	"mirnode/internal/loglist"
+	"mirnode/internal/format/loglist"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

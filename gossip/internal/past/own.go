@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"mirnode/internal/loglist"
+	"mirnode/internal/format/loglist"
 	"mirnode/protocol"
 	"mirnode/store"
 )

@@ -26,8 +26,8 @@ import (
 
 	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
-	"mirnode/internal/loglist"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
+	"mirnode/internal/format/loglist"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/verifier"

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"mirnode/gossip/peers"
-	"mirnode/internal/coverage"
-	"mirnode/internal/loglist"
+	"mirnode/internal/format/loglist"
+	"mirnode/internal/logs/coverage"
 	"mirnode/protocol"
 	"mirnode/store"
 )

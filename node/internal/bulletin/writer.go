@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"mirnode/gossip"
-	"mirnode/internal/coverage"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
+	"mirnode/internal/logs/coverage"
 	"mirnode/store"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/internal/pgtest"
+	"mirnode/internal/testkit/pgtest"
 	"mirnode/node/internal/lease"
 	"mirnode/store/kv/postgres"
 )

@@ -5,7 +5,7 @@ import (
 	"net/netip"
 	"sync"
 
-	"mirnode/internal/address"
+	"mirnode/internal/base/address"
 )
 
 // perClientListener limits the open connections of each client. address.Client defines what one

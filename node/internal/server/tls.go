@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/textfile"
 )
 
 // certificateCheck is the time between checks of the certificate files.

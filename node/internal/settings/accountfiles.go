@@ -11,9 +11,9 @@ import (
 	"path/filepath"
 
 	"mirnode/accounts"
-	"mirnode/internal/masterkey"
-	"mirnode/internal/pemfile"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/masterkey"
+	"mirnode/internal/base/pemfile"
+	"mirnode/internal/base/textfile"
 )
 
 // AccountsFile returns the file that holds the accounts of a node without a database.

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"mirnode/backup"
-	"mirnode/internal/block"
+	"mirnode/internal/moderation/block"
 	"mirnode/node/internal/server"
 	"mirnode/store/kv/postgres"
 )

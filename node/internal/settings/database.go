@@ -6,8 +6,8 @@ import (
 	"net"
 	"strings"
 
-	"mirnode/internal/masterkey"
-	"mirnode/internal/secret"
+	"mirnode/internal/base/masterkey"
+	"mirnode/internal/base/secret"
 	"mirnode/store/kv/postgres"
 )
 

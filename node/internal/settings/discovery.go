@@ -7,7 +7,7 @@ import (
 	"log/slog"
 
 	"mirnode/discovery"
-	"mirnode/internal/pemfile"
+	"mirnode/internal/base/pemfile"
 )
 
 // DiscoveryConfig returns the settings of key look-ups, with the authorities of extra_ca_file.

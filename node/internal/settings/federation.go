@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 
 	"mirnode/gossip"
-	"mirnode/internal/secret"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/secret"
+	"mirnode/internal/base/textfile"
 	"mirnode/protocol"
 )
 

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"mirnode/internal/partial"
+	"mirnode/internal/logs/partial"
 	"mirnode/protocol"
 )
 

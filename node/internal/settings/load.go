@@ -11,8 +11,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"mirnode/internal/nearest"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/nearest"
+	"mirnode/internal/base/textfile"
 	"mirnode/store/kv/postgres"
 )
 

@@ -7,8 +7,8 @@ import (
 	"regexp"
 	"strings"
 
-	"mirnode/internal/secret"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/secret"
+	"mirnode/internal/base/textfile"
 )
 
 // Metrics has the settings of the listener for Prometheus.

@@ -10,7 +10,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"mirnode/internal/pemfile"
+	"mirnode/internal/base/pemfile"
 	"mirnode/protocol"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/textfile"
 	"mirnode/protocol"
 )
 

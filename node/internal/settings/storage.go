@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"mirnode/internal/budget"
+	"mirnode/internal/moderation/budget"
 	"mirnode/protocol"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"mirnode/internal/address"
+	"mirnode/internal/base/address"
 	"mirnode/node/internal/server"
 	"mirnode/protocol"
 )

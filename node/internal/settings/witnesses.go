@@ -6,7 +6,7 @@ import (
 	"net/url"
 	"time"
 
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/textfile"
 	"mirnode/translog"
 )
 

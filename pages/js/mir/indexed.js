@@ -1,5 +1,5 @@
 // A log's verifiable index: signed heads, and paths that prove what it has under a name.
-// Package internal/vindex describes the formats.
+// Package internal/format/vindex describes the formats.
 import { base64, hex, latin1 } from "./bytes.js";
 import { readKeys, verifies } from "./keys.js";
 import { readOrigin } from "./receipt.js";

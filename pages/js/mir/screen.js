@@ -1,4 +1,4 @@
-// Recognises personal data in a claim's metadata, by the same rules as package internal/screen.
+// Recognises personal data in a claim's metadata, by the same rules as package internal/format/screen.
 import { need } from "./rejection.js";
 
 const EMAIL =

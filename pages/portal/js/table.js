@@ -1,5 +1,5 @@
 // Splits a shop's export into rows and cells. The file is read in the browser, so that its other
-// columns never leave it. This file and list*.js follow the Go package internal/eventlist, and must
+// columns never leave it. This file and list*.js follow the Go package internal/format/eventlist, and must
 // give the results in that package's testdata/vectors.json.
 import { Fault, looksLikeTime } from "./listtimes.js";
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
 	"mirnode/store/kv"
 )
 

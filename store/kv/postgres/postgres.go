@@ -16,7 +16,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
 	"mirnode/store/kv"
 )
 

@@ -19,8 +19,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"mirnode/internal/secret"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/secret"
+	"mirnode/internal/base/textfile"
 )
 
 // ErrURL is wrapped by the errors of a URL that cannot be used as it is written.

@@ -12,7 +12,7 @@ import (
 
 	"filippo.io/edwards25519"
 
-	"mirnode/internal/testtier"
+	"mirnode/internal/testkit/testtier"
 )
 
 // TestSpecCheck runs the twelve cases of "Taming the many EdDSAs" (Chalkias, Garillot, Nikolaenko

@@ -18,8 +18,8 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/atomicfile"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/base/textfile"
 )
 
 const deviceGrant = "urn:ietf:params:oauth:grant-type:device_code"

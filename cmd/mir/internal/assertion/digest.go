@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/textfile"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/likeness/scan"
+	"mirnode/internal/format/likeness/scan"
 	"mirnode/iscc"
 	"mirnode/protocol"
 )

@@ -10,7 +10,7 @@ import (
 	"github.com/gabriel-vasile/mimetype"
 
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/textfile"
 )
 
 // emptySHA256 is the hash of an empty file, such as a failed download.

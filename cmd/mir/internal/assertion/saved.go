@@ -13,7 +13,7 @@ import (
 
 	"mirnode/assertions/proof"
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/atomicfile"
+	"mirnode/internal/base/atomicfile"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

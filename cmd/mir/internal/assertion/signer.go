@@ -18,8 +18,8 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/cmd/mir/internal/keyfile"
-	"mirnode/internal/atomicfile"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/format/strictjson"
 	"mirnode/protocol"
 	"mirnode/words"
 )

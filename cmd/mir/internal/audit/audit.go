@@ -21,7 +21,7 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
-	"mirnode/internal/atomicfile"
+	"mirnode/internal/base/atomicfile"
 )
 
 // rows is where a command reads rows: an organisation's, or as the operator everybody's.

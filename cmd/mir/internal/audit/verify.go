@@ -13,7 +13,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keysource"
 	"mirnode/cmd/mir/internal/log"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/textfile"
 )
 
 // maxNamed is how many rows a report names.

@@ -4,7 +4,7 @@ package bench
 
 import (
 	"mirnode/bench"
-	"mirnode/internal/benchpeers"
+	"mirnode/internal/testkit/benchpeers"
 )
 
 // peers are the systems that are measured beside the node.

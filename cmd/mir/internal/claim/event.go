@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/eventlist"
+	"mirnode/internal/format/eventlist"
 	"mirnode/protocol"
 )
 

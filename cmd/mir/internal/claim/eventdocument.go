@@ -11,8 +11,8 @@ import (
 	"sync"
 
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/eventlist"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/eventlist"
+	"mirnode/internal/format/strictjson"
 	"mirnode/protocol"
 )
 

@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/eventlist"
+	"mirnode/internal/format/eventlist"
 )
 
 // maxUnchosen bounds the values, such as statuses, whose rows are reported separately.

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 	"mirnode/protocol"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
-	"mirnode/internal/secret"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/secret"
+	"mirnode/internal/base/textfile"
 )
 
 const (

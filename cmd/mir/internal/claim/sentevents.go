@@ -8,7 +8,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/eventlist"
+	"mirnode/internal/format/eventlist"
 )
 
 // SentEvents is a list of events that are sent to a node, which signs them. It is read like one that is

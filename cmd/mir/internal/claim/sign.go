@@ -14,8 +14,8 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
-	"mirnode/internal/eventlist"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/textfile"
+	"mirnode/internal/format/eventlist"
 	"mirnode/protocol"
 )
 

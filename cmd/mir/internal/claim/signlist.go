@@ -16,8 +16,8 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
-	"mirnode/internal/eventlist"
-	"mirnode/internal/nearest"
+	"mirnode/internal/base/nearest"
+	"mirnode/internal/format/eventlist"
 	"mirnode/protocol"
 )
 

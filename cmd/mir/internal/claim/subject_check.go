@@ -4,7 +4,7 @@ import (
 	"regexp"
 
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/eventlist"
+	"mirnode/internal/format/eventlist"
 )
 
 // quotedText matches text that was copied with the quotation marks around it.

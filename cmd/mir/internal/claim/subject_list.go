@@ -14,9 +14,9 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/eventlist"
-	"mirnode/internal/textfile"
-	"mirnode/internal/userid"
+	"mirnode/internal/base/textfile"
+	"mirnode/internal/base/userid"
+	"mirnode/internal/format/eventlist"
 	"mirnode/protocol"
 )
 

@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/eventlist"
-	"mirnode/internal/strictjson"
-	"mirnode/internal/userid"
+	"mirnode/internal/base/userid"
+	"mirnode/internal/format/eventlist"
+	"mirnode/internal/format/strictjson"
 )
 
 // eventTable is a table of events.

@@ -11,8 +11,8 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keysource"
-	"mirnode/internal/strictjson"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/textfile"
+	"mirnode/internal/format/strictjson"
 	"mirnode/protocol"
 	"mirnode/verifier"
 )

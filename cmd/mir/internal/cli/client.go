@@ -18,7 +18,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 	"mirnode/protocol"
 )
 

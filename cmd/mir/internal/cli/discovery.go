@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/discovery"
-	"mirnode/internal/address"
-	"mirnode/internal/pemfile"
+	"mirnode/internal/base/address"
+	"mirnode/internal/base/pemfile"
 )
 
 // The flags of every command that looks up keys, and the environment variables that apply without

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/secret"
+	"mirnode/internal/base/secret"
 	"mirnode/protocol"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/textfile"
 	"mirnode/protocol"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing/iotest"
 
 	"mirnode/cmd/mir/internal/encodingtest"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/textfile"
 )
 
 // TestTextIsReadAsItWasMeant: whatever a text was saved in, the same comes out, also byte by byte.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mirnode/internal/secret"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/base/secret"
+	"mirnode/internal/format/strictjson"
 )
 
 // PrintJSON prints a command's result as one line of JSON.

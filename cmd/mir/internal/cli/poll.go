@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
 )
 
 const (

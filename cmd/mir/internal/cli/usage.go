@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"mirnode/internal/nearest"
-	"mirnode/internal/secret"
+	"mirnode/internal/base/nearest"
+	"mirnode/internal/base/secret"
 )
 
 // GroupAnnotation marks commands that only hold other commands.

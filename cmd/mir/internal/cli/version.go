@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mirnode/internal/version"
+	"mirnode/internal/base/version"
 )
 
 // FlagVersion is the flag of the root command that prints the version.

@@ -21,8 +21,8 @@ import (
 	"mirnode/conformance/cases"
 	"mirnode/conformance/peer"
 	"mirnode/conformance/scenario"
-	"mirnode/internal/patience"
-	"mirnode/internal/testnet"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/testnet"
 	"mirnode/node"
 )
 

@@ -19,7 +19,7 @@ import (
 	"mirnode/conformance/cases"
 	"mirnode/conformance/report"
 	"mirnode/conformance/vectors"
-	"mirnode/internal/reference/index"
+	"mirnode/internal/testkit/reference/index"
 )
 
 // chosenCases are the cases that the flags select.

@@ -19,8 +19,8 @@ import (
 	"mirnode/conformance"
 	"mirnode/conformance/cases"
 	"mirnode/conformance/scenario"
-	"mirnode/internal/testnet"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/textfile"
+	"mirnode/internal/testkit/testnet"
 )
 
 // nodesTarget is a set of running nodes.

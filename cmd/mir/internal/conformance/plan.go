@@ -15,7 +15,7 @@ import (
 	"mirnode/conformance"
 	"mirnode/conformance/cases"
 	"mirnode/conformance/scenario"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/textfile"
 )
 
 // conformancePlan has the cases of a run.

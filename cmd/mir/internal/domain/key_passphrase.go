@@ -10,7 +10,7 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
-	"mirnode/internal/pemfile"
+	"mirnode/internal/base/pemfile"
 )
 
 const flagNewPassphraseFile = "new-passphrase-file"

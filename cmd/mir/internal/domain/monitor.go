@@ -12,7 +12,7 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/discovery"
-	"mirnode/internal/pemfile"
+	"mirnode/internal/base/pemfile"
 	"mirnode/protocol"
 	"mirnode/verifier"
 )

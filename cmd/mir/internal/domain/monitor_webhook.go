@@ -10,7 +10,7 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/discovery"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 const (

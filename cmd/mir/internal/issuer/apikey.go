@@ -16,8 +16,8 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
-	"mirnode/internal/atomicfile"
-	"mirnode/internal/secret"
+	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/base/secret"
 )
 
 // newAPIKeyCommand is `mir issuer api-key`.

@@ -14,7 +14,7 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/textfile"
 )
 
 func newAPIKeyUseCommand() *cobra.Command {

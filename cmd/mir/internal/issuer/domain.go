@@ -8,7 +8,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/strictjson"
+	"mirnode/internal/format/strictjson"
 )
 
 func newVerifyDomainCommand() *cobra.Command {

@@ -14,8 +14,8 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
-	"mirnode/internal/strictjson"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/textfile"
+	"mirnode/internal/format/strictjson"
 )
 
 const (

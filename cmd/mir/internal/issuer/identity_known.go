@@ -15,9 +15,9 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
-	"mirnode/internal/atomicfile"
-	"mirnode/internal/strictjson"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/base/textfile"
+	"mirnode/internal/format/strictjson"
 )
 
 // An issuer.json in somebody else's folder may name their node and the files of the user's own

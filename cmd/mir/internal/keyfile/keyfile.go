@@ -16,8 +16,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/atomicfile"
-	"mirnode/internal/pemfile"
+	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/base/pemfile"
 	"mirnode/protocol"
 )
 

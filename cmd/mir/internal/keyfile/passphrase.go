@@ -11,8 +11,8 @@ import (
 	"golang.org/x/term"
 
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/secret"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/secret"
+	"mirnode/internal/base/textfile"
 )
 
 const (

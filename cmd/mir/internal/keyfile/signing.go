@@ -15,7 +15,7 @@ import (
 	"strings"
 
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/pemfile"
+	"mirnode/internal/base/pemfile"
 	"mirnode/protocol"
 )
 

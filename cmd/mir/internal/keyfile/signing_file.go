@@ -15,7 +15,7 @@ import (
 	"github.com/youmark/pkcs8"
 
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/pemfile"
+	"mirnode/internal/base/pemfile"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/discovery"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/textfile"
 	"mirnode/protocol"
 	"mirnode/verifier"
 )

@@ -18,7 +18,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/discovery"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/textfile"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/textfile"
 	"mirnode/translog"
 )
 

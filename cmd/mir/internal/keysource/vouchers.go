@@ -16,7 +16,7 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/discovery"
-	"mirnode/internal/loglist"
+	"mirnode/internal/format/loglist"
 	"mirnode/protocol"
 	"mirnode/translog"
 	"mirnode/verifier"

@@ -14,8 +14,8 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keysource"
-	"mirnode/internal/textfile"
-	"mirnode/internal/vindex"
+	"mirnode/internal/base/textfile"
+	"mirnode/internal/format/vindex"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

@@ -10,7 +10,7 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keysource"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/textfile"
 	"mirnode/protocol"
 	"mirnode/verifier"
 )

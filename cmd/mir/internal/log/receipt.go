@@ -14,7 +14,7 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keysource"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/textfile"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

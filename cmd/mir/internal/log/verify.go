@@ -17,8 +17,8 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keysource"
-	"mirnode/internal/atomicfile"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/base/textfile"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

@@ -13,7 +13,7 @@ import (
 	"mirnode/backup"
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/revocation"
+	"mirnode/internal/moderation/restore"
 	"mirnode/node"
 	"mirnode/store/kv"
 )
@@ -146,7 +146,7 @@ func runRestore(cmd *cobra.Command, args []string) error {
 		report, err := backup.Unpack(cmd.Context(), archive, dir, want)
 		return printReport(cmd, "the backup is good", report, err)
 	}
-	folder := revocation.Folder(dir)
+	folder := restore.Folder(dir)
 	untouched := folder.Untouched()
 	report, replaced, err := backup.Restore(cmd.Context(), archive, dir, want)
 	if err = printReport(cmd, "restored into "+dir, report, err); replaced != "" {
@@ -156,7 +156,7 @@ func runRestore(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	if replaced != "" {
-		if err := folder.Salvage(revocation.Folder(replaced), untouched); err != nil {
+		if err := folder.Salvage(restore.Folder(replaced), untouched); err != nil {
 			cli.Note(cmd, "warning: the revocations in the replaced data could not be kept: %v", err)
 		}
 	}

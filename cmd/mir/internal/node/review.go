@@ -10,7 +10,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/revocation"
+	"mirnode/internal/moderation/restore"
 )
 
 // notJournalled lists what the node cannot repeat after any restore.
@@ -43,7 +43,7 @@ func reviewList(incomplete bool, indent string) string {
 const acknowledgeHint = "When you have finished, run: mir admin acknowledge-restore"
 
 // noteReview tells the operator after `mir restore` what the node will repeat, and what it will not.
-func noteReview(cmd *cobra.Command, folder revocation.Folder) error {
+func noteReview(cmd *cobra.Command, folder restore.Folder) error {
 	config, err := loadConfig(cmd)
 	if err != nil {
 		return err

@@ -16,9 +16,9 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/configs"
-	"mirnode/internal/atomicfile"
-	"mirnode/internal/pemfile"
-	"mirnode/internal/textfile"
+	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/base/pemfile"
+	"mirnode/internal/base/textfile"
 	"mirnode/node"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/discovery"
-	"mirnode/internal/pemfile"
+	"mirnode/internal/base/pemfile"
 	"mirnode/node"
 	"mirnode/protocol"
 )

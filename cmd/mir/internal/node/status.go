@@ -11,7 +11,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/wait"
+	"mirnode/internal/base/wait"
 )
 
 // NewStatusCommand returns `mir status`.

@@ -1,0 +1,137 @@
+// Package pemfile reads and writes PEM files of keys, and reads those of certificate authorities.
+// It writes keys as `openssl genpkey` does (PKCS #8, RFC 5958 and RFC 8410). It reads the formats
+// of openssl and ssh-keygen, also from a file that contains a certificate too, was saved on
+// Windows, or lost its line breaks in an environment variable.
+//
+// Its errors are for the user who named the file: they say what is wrong and how to fix it. All
+// functions are safe for concurrent use.
+package pemfile
+
+import (
+	"crypto/ed25519"
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"os"
+	"regexp"
+	"runtime"
+	"slices"
+
+	"mirnode/internal/base/textfile"
+
+	"golang.org/x/crypto/ssh"
+)
+
+const (
+	// MaxKeyBytes bounds a key file.
+	MaxKeyBytes = 64 << 10
+	// MaxCertificateBytes bounds a file of certificates, at several times the size of a system's
+	// root store.
+	MaxCertificateBytes = 4 << 20
+
+	privateKeyType = "PRIVATE KEY"
+	publicKeyType  = "PUBLIC KEY"
+)
+
+// WriteKey writes a private key to a new file that only its owner can read (mode 0600), and syncs
+// it. If the file exists, the error wraps fs.ErrExist. After any other error the file is removed.
+func WriteKey(path string, key ed25519.PrivateKey) error {
+	der, err := x509.MarshalPKCS8PrivateKey(key)
+	if err != nil {
+		return err
+	}
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	err = pem.Encode(f, &pem.Block{Type: privateKeyType, Bytes: der})
+	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
+		return errors.Join(err, os.Remove(path)) // an incomplete file would block the next attempt
+	}
+	return nil
+}
+
+// ReadableByOthers reports whether users other than its owner can read the file, which a private
+// key's should not allow.
+func ReadableByOthers(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().Perm()&0o077 != 0 && runtime.GOOS != "windows" // it has no such modes
+}
+
+// ReadCertificates reads all certificates of a PEM file, at least one, and skips other blocks. For
+// an empty path it returns none, and no error.
+func ReadCertificates(path string) ([]*x509.Certificate, error) {
+	if path == "" {
+		return nil, nil
+	}
+	data, err := textfile.Read(path, MaxCertificateBytes)
+	if err != nil {
+		return nil, err
+	}
+	var certificates []*x509.Certificate
+	for _, block := range decode(data) {
+		if block.Type != "CERTIFICATE" {
+			continue
+		}
+		certificate, err := x509.ParseCertificate(block.Bytes)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", path, err)
+		}
+		certificates = append(certificates, certificate)
+	}
+	if len(certificates) == 0 {
+		return nil, fmt.Errorf("%s has no certificate in PEM format", path)
+	}
+	return certificates, nil
+}
+
+// ReadBlocks reads the PEM blocks of a key file, which may be none. It converts a public key in the
+// format of ssh-keygen to a block. The error wraps fs.ErrNotExist if there is no such file.
+func ReadBlocks(path string) ([]*pem.Block, error) {
+	data, err := textfile.Read(path, MaxKeyBytes)
+	if err != nil {
+		return nil, err
+	}
+	blocks := decode(data)
+	if len(blocks) > 0 {
+		return blocks, nil
+	}
+	if line, _, _, _, err := ssh.ParseAuthorizedKey(data); err == nil {
+		if public, ok := line.(ssh.CryptoPublicKey); ok {
+			if der, err := x509.MarshalPKIXPublicKey(public.CryptoPublicKey()); err == nil {
+				blocks = append(blocks, &pem.Block{Type: publicKeyType, Bytes: der})
+			}
+		}
+	}
+	return blocks, nil
+}
+
+// decode returns the PEM blocks of a text. It restores line breaks that are missing or written as
+// the two characters \n.
+func decode(data []byte) []*pem.Block {
+	blocks := decodeAll(data)
+	if len(blocks) == 0 {
+		blocks = decodeAll(blockPattern.ReplaceAllFunc(data, func(block []byte) []byte {
+			parts := blockPattern.FindSubmatch(block)
+			body := lineBreakPattern.ReplaceAll(parts[2], nil)
+			return slices.Concat([]byte("\n"), parts[1], []byte("\n"), body, []byte("\n"), parts[3], []byte("\n"))
+		}))
+	}
+	return blocks
+}
+
+var (
+	blockPattern     = regexp.MustCompile(`(?s)(-----BEGIN [A-Z0-9 ]+-----)(.*?)(-----END [A-Z0-9 ]+-----)`)
+	lineBreakPattern = regexp.MustCompile(`\s+|\\[nrt]`)
+)
+
+func decodeAll(data []byte) (blocks []*pem.Block) {
+	for {
+		block, rest := pem.Decode(data)
+		if block == nil {
+			return blocks
+		}
+		blocks, data = append(blocks, block), rest
+	}
+}

@@ -1,0 +1,222 @@
+package eventlist_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/encoding/unicode"
+
+	"mirnode/internal/format/eventlist"
+)
+
+// vector is a list with the result that every reader must give: an error's reason, or for each row
+// its line and either its event or the reason why it is none.
+type vector struct {
+	Name     string
+	Text     []string
+	Encoding string
+	Options  eventlist.Options
+	Rows     []string
+	Error    eventlist.Reason
+	Proposal []string // the product, and the columns of the user and the time
+}
+
+func vectors(t testing.TB) (all []vector) {
+	t.Helper()
+	data, err := os.ReadFile("testdata/vectors.json")
+	if err == nil {
+		err = json.Unmarshal(data, &all)
+	}
+	if err != nil || len(all) == 0 {
+		t.Fatal("there are no vectors:", err)
+	}
+	return all
+}
+
+func (v vector) bytes() []byte {
+	encodings := map[string]encoding.Encoding{
+		"": encoding.Nop, "latin1": charmap.Windows1252, "utf16le": unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM),
+	}
+	data, _ := encodings[v.Encoding].NewEncoder().Bytes([]byte(strings.Join(v.Text, "")))
+	return data
+}
+
+func open(data []byte, o eventlist.Options, pipe bool) (*eventlist.Table, error) {
+	rules, err := eventlist.NewRules(o)
+	if err != nil {
+		return nil, err
+	}
+	var file *io.SectionReader
+	if !pipe {
+		file = io.NewSectionReader(bytes.NewReader(data), 0, int64(len(data)))
+	}
+	in, err := eventlist.NewInput(bytes.NewReader(data), file)
+	if err != nil {
+		return nil, err
+	}
+	return rules.Open(in)
+}
+
+// read returns the rows of a list in the form of the vectors.
+func read(data []byte, o eventlist.Options, pipe bool) (rows []string, err error) {
+	table, err := open(data, o, pipe)
+	for err == nil {
+		var row *eventlist.Row
+		if row, err = table.Next(); errors.Is(err, io.EOF) {
+			return rows, nil
+		} else if err == nil && row.Fault != nil {
+			rows = append(rows, fmt.Sprint(row.Line, " ", row.Fault.Reason))
+		} else if err == nil {
+			rows = append(rows, fmt.Sprintf("%d %s %s %s", row.Line, row.Event.User, row.Event.Type, row.Event.Time))
+		}
+	}
+	return rows, err
+}
+
+func faultOf(err error) eventlist.Fault {
+	if f, is := errors.AsType[*eventlist.Fault](err); is {
+		return *f
+	}
+	return eventlist.Fault{}
+}
+
+func TestVectors(t *testing.T) {
+	for _, v := range vectors(t) {
+		for _, pipe := range []bool{false, true} {
+			rows, err := read(v.bytes(), v.Options, pipe)
+			if faultOf(err).Reason != v.Error || v.Error == "" && err != nil || !slices.Equal(rows, v.Rows) {
+				t.Errorf("%s (pipe: %v): error %v, want %q\ngot  %q\nwant %q", v.Name, pipe, err, v.Error, rows, v.Rows)
+			}
+			if p, hint := v.Proposal, faultOf(err).Hint; p != nil &&
+				(!strings.Contains(hint, p[0]) || !strings.Contains(hint, "user="+p[1]+",timestamp="+p[2])) {
+				t.Errorf("%s: the hint %q does not propose %q", v.Name, hint, p)
+			}
+		}
+	}
+}
+
+func TestRefusalsNameTheirOption(t *testing.T) {
+	options := map[eventlist.Reason]string{
+		eventlist.ReasonStatus: "--any-status", eventlist.ReasonPlaceholder: "--real-id",
+		eventlist.ReasonFormatted: "--formatted-ids", eventlist.ReasonEarly: "--early-dates",
+		eventlist.ReasonZone: "--time-zone", eventlist.ReasonZones: "--time-zone",
+	}
+	for _, v := range vectors(t) {
+		table, err := open(v.bytes(), v.Options, false)
+		for err == nil {
+			var row *eventlist.Row
+			if row, err = table.Next(); err != nil || row.Fault == nil {
+				continue
+			}
+			if !strings.Contains(row.Fault.Hint, options[row.Fault.Reason]) {
+				t.Errorf("%s, line %d: the hint %q does not name the option", v.Name, row.Line, row.Fault.Hint)
+			}
+			if user := row.Event.User; len(user) > 3 && strings.Contains(row.Fault.Discreet, " "+user+" ") {
+				t.Errorf("%s, line %d: %q quotes the ID", v.Name, row.Line, row.Fault.Discreet)
+			}
+		}
+	}
+}
+
+func TestInvalidOptions(t *testing.T) {
+	for want, o := range map[string]eventlist.Options{
+		"America/New_York":    {TimeZone: "EST"},
+		"America/Denver":      {TimeZone: "MST"},
+		"America/Los_Angeles": {TimeZone: "PST"},
+		"not a time zone":     {TimeZone: "UTC+1"},
+		"month-first":         {DateOrder: "us"},
+		"did you mean user?":  {Columns: map[string]string{"usr": "A"}},
+		"two roles":           {Columns: map[string]string{"type": "A", "status": "A"}},
+		"two types":           {Statuses: []string{"paid=a.b", "Paid=a.c"}},
+		"contradict":          {Statuses: []string{"paid"}, AnyStatus: true},
+		"COLUMN=VALUE":        {Where: []string{"paid"}},
+	} {
+		_, err := eventlist.NewRules(o)
+		if f := faultOf(err); !strings.Contains(f.Message+f.Hint, want) {
+			t.Errorf("%+v: %+v lacks %q", o, f, want)
+		}
+	}
+}
+
+// A file is checked to its end, however long it is. A pipe cannot be, so the reader asks instead.
+func TestStatusFarBelow(t *testing.T) {
+	row := "7,2025-06-02T08:00:00Z,paid," + strings.Repeat("x", 1<<19) + "\n"
+	data := []byte("user,timestamp,status,note\n" + strings.Repeat(row, 70) + "8,2025-06-02T08:00:00Z,odd,\n")
+	for pipe, want := range map[bool]string{false: `"odd" (1), "paid" (70)`, true: "too long to check"} {
+		if _, err := open(data, eventlist.Options{Type: "a.b"}, pipe); !strings.Contains(faultOf(err).Message, want) {
+			t.Errorf("pipe: %v: %v lacks %q", pipe, err, want)
+		}
+	}
+}
+
+func TestRowsAreBounded(t *testing.T) {
+	data := "user,timestamp\n7,2025-06-02T08:00:00Z\n\"8" + strings.Repeat("and so on\n", 1<<17)
+	rows, err := read([]byte(data), eventlist.Options{Type: "a.b"}, true)
+	if len(rows) != 1 || !strings.HasPrefix(faultOf(err).Message, "line 3: the row has more than") {
+		t.Errorf("%d rows, %v", len(rows), err)
+	}
+}
+
+// FuzzTable reads any bytes. A file and a pipe must give the same rows, and no line may belong
+// to two rows.
+func FuzzTable(f *testing.F) {
+	for _, v := range vectors(f) {
+		if data := v.bytes(); len(data) < 1000 {
+			f.Add(data)
+		}
+	}
+	f.Add(workbook(f, "", `<row><c t="s"><v>0</v></c><c t="s"><v>1</v></c></row>`))
+	o := eventlist.Options{Type: "a.b", TimeZone: "Europe/Berlin"}
+	f.Fuzz(func(t *testing.T, data []byte) {
+		fromFile, fileErr := read(data, o, false)
+		fromPipe, pipeErr := read(data, o, true)
+		if !slices.Equal(fromFile, fromPipe) || fmt.Sprint(fileErr) != fmt.Sprint(pipeErr) {
+			t.Fatalf("a file gives %q, %v, and a pipe %q, %v", fromFile, fileErr, fromPipe, pipeErr)
+		}
+		table, err := open(data, o, false)
+		for last := 0; err == nil; {
+			var row *eventlist.Row
+			if row, err = table.Next(); err != nil {
+				break
+			}
+			if row.Line <= last || row.Last < row.Line {
+				t.Fatalf("the row after line %d has the lines %d to %d", last, row.Line, row.Last)
+			}
+			last = row.Last
+			if row.Fault == nil && (row.Event.User == "" || eventlist.CheckID(row.Event.User) != nil) {
+				t.Fatalf("line %d has the user %q", row.Line, row.Event.User)
+			}
+		}
+	})
+}
+
+func Example() {
+	rules, _ := eventlist.NewRules(eventlist.Options{
+		Columns:  map[string]string{"user": "Customer", "timestamp": "Paid at (UTC)"},
+		Statuses: []string{"paid=transaction.completed"},
+	})
+	in, _ := eventlist.NewInput(strings.NewReader(`Order;Customer;Paid at (UTC);Status
+1001;4711;16.02.2026 15:30:12;paid
+1002;4712;16.02.2026 15:31:40;failed
+`), nil)
+	table, _ := rules.Open(in)
+	for row, err := table.Next(); err == nil; row, err = table.Next() {
+		if row.Fault != nil {
+			fmt.Println(row.Line, row.Fault)
+			continue
+		}
+		fmt.Println(row.Line, row.Event.User, row.Event.Type, row.Event.Time)
+	}
+	// Output:
+	// 2 4711 transaction.completed 2026-02-16T15:30:12Z
+	// 3 the value "failed" in "Status" was not chosen
+}

@@ -1,0 +1,66 @@
+package eventlist
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"mirnode/internal/base/userid"
+)
+
+var (
+	// placeholder matches what usually stands for no customer, but could be somebody's user name.
+	placeholder = regexp.MustCompile(
+		`^(NA|N\.A\.|n\.a\.|k\. ?A\.|nan|NaT|none|NONE|-1|(?i:true|false|falsch|faux|deleted))$`)
+	// groupedNumber matches a number with separators between its thousands, or its lakhs.
+	groupedNumber = regexp.MustCompile(`^[1-9][0-9]{0,2}(([,.'’ \x{a0}\x{202f}][0-9]{3})+|(,[0-9]{2})+,[0-9]{3})` +
+		`([.,][0-9]{2})?$`)
+)
+
+// CheckID returns why a text is not a user's ID, whatever the options say, or nil if it may be one.
+func CheckID(id string) *Fault {
+	const exportAsText = "Set its column's format to Text, and export the table again"
+	switch {
+	case userid.Missing(id):
+		return faultIn(ReasonID, id, "{} is a placeholder for a missing value, not a user's ID",
+			"Fill in the ID, or remove its row.")
+	case userid.Guest(id), userid.Deleted(id):
+		return faultIn(ReasonGuest, id, "{} is a placeholder for a guest: all guests would become one person",
+			"Remove the row.")
+	case userid.Shortened(id):
+		return faultIn(ReasonID, id, "the ID {} is a number that a spreadsheet shortened: its last digits are lost",
+			exportAsText+" from where the numbers are whole.")
+	case userid.Decimals(id):
+		return faultIn(ReasonID, id, "the ID {} is a number with decimals, as spreadsheets write it", exportAsText+".")
+	}
+	if damage := userid.Damage(id); damage != "" {
+		return fault(ReasonID, "the ID "+damage, exportAsText+", or correct the ID.")
+	}
+	return nil
+}
+
+// checkUser returns why a cell is not taken as a user's ID, or nil if it is.
+func (r *Rules) checkUser(id string) *Fault {
+	switch {
+	case id == "", id == userid.Nobody && r.options.Purpose != Sign:
+		return fault(ReasonGuest, "the row has no ID, as for a guest: all guests would become one person",
+			"Remove the row.")
+	case id[0] != '0' && strings.Trim(id, "0123456789") == "":
+		return nil // the usual case needs no patterns
+	}
+	if f := CheckID(id); f != nil {
+		return f
+	}
+	switch {
+	case slices.Contains(r.options.RealIDs, id):
+	case placeholder.MatchString(id):
+		return faultIn(ReasonPlaceholder, id,
+			"the ID {} usually stands for no customer: all such rows would become one person",
+			"Empty the cell. If a user really has this ID, confirm it with --real-id ID.")
+	case !r.options.FormattedIDs && groupedNumber.MatchString(id):
+		return faultIn(ReasonFormatted, id,
+			"the ID {} looks like a formatted number, which would become another person",
+			"Export the column without separators. If your IDs really contain them, confirm that with --formatted-ids.")
+	}
+	return nil
+}

@@ -1,0 +1,62 @@
+package likeness_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"image"
+	"os"
+	"os/exec"
+	"slices"
+	"testing"
+
+	"mirnode/internal/format/likeness"
+	"mirnode/internal/testkit/testtier"
+	"mirnode/iscc"
+)
+
+// Given the same grey values, the pages' scripts must choose the same codes. A few bits may differ,
+// because Go fuses multiplications and additions on some processors.
+func TestJavaScriptChoosesTheSameCodes(t *testing.T) {
+	testtier.Long(t)
+	t.Parallel()
+	type input struct {
+		Width  int      `json:"width"`
+		Video  bool     `json:"video"`
+		Frames [][]byte `json:"frames"`
+	}
+	var inputs []input
+	var want [][]iscc.Code
+	s := newScene(1)
+	for _, picture := range []*image.Gray{s.picture(entire), s.screenshot(), s.inChat(), page(400, 560, 1), chat(1)} {
+		inputs = append(inputs, input{Width: picture.Rect.Dx(), Frames: [][]byte{picture.Pix}})
+		want = append(want, likeness.Crops(picture), likeness.Views(picture))
+	}
+	black := slices.Repeat([]*image.Gray{plain(likeness.FrameSide, likeness.FrameSide, 0)}, 5)
+	withBars := slices.Concat(black, s.pan(0, 3, image.Rect(0, 40, 256, 220)))
+	for _, frames := range [][]*image.Gray{withBars, s.pan(0, 17, wholeFrame)} {
+		video := input{Width: likeness.FrameSide, Video: true}
+		for _, frame := range frames {
+			video.Frames = append(video.Frames, frame.Pix)
+		}
+		inputs = append(inputs, video)
+		want = append(want, filmOf(frames).KeyFrames(), filmOf(frames).Frames())
+	}
+
+	data, _ := json.Marshal(inputs)
+	node := exec.CommandContext(t.Context(), "node", "testdata/codes.mjs")
+	node.Stdin, node.Stderr = bytes.NewReader(data), os.Stderr
+	out, err := node.Output()
+	var got [][]string
+	if err != nil || json.Unmarshal(out, &got) != nil || len(got) != len(want) {
+		t.Fatalf("node: %v, and it printed %s", err, out)
+	}
+	for i := range want {
+		same := slices.EqualFunc(got[i], want[i], func(text string, code iscc.Code) bool {
+			parsed, err := iscc.Parse(text)
+			return err == nil && parsed.Distance(code) <= 2
+		})
+		if !same {
+			t.Errorf("list %d differs:\nJavaScript: %v\nGo: %v", i, got[i], want[i])
+		}
+	}
+}

@@ -1,0 +1,22 @@
+// Reads pictures and videos as grey values, and prints the signer's and the reader's codes for each.
+import { json } from "node:stream/consumers";
+import * as likeness from "../../../../pages/js/likeness.js";
+
+const lists = [];
+for (const { width, video, frames } of await json(process.stdin)) {
+  const greys = frames.map((base64) => {
+    const values = new Uint8ClampedArray(Buffer.from(base64, "base64"));
+    return { values, width, height: values.length / width, first: 0, down: width };
+  });
+  if (!video) {
+    lists.push(likeness.crops(greys[0]), likeness.views(greys[0]));
+    continue;
+  }
+  const perSecond = 8;
+  const { count, interval } = likeness.sampling(greys.length / perSecond);
+  const sampled = Array.from({ length: count }, (_, i) => greys[i * interval * perSecond]);
+  const box = likeness.withoutBars(sampled);
+  const codes = sampled.map((frame) => likeness.frameCode(frame, box));
+  lists.push(likeness.keyFrames(codes, interval), likeness.askedFrames(codes));
+}
+console.log(JSON.stringify(lists));

@@ -1,0 +1,110 @@
+package lookalike_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"golang.org/x/net/idna"
+
+	"mirnode/internal/format/lookalike"
+)
+
+func TestNamesThatLookTheSame(t *testing.T) {
+	const name = "The Daily Herald"
+	for other, same := range map[string]bool{
+		"THE DAILY HERALD":                     true,
+		"The Daily HeraId":                     true,
+		"The Dai1y-Herald.":                    true,
+		"\u0422he D\u0430ily \u041d\u0435rald": true, // Cyrillic
+		"The Daily Hérald ✓":                   true,
+		"Ｔｈｅ Daily Her\u200dald":               true,
+		"The Daily Gerald":                     false,
+		"The Herald":                           false,
+	} {
+		if got := lookalike.Skeleton(other) == lookalike.Skeleton(name); got != same {
+			t.Errorf("%q looks like %q: got %v, want %v", other, name, got, same)
+		}
+	}
+	if lookalike.Skeleton("कमल") == lookalike.Skeleton("कोमल") {
+		t.Error("a vowel sign was dropped like an accent")
+	}
+}
+
+func TestDomainsThatLookAlike(t *testing.T) {
+	cyrillic, err := idna.ToASCII("\u0441\u043e\u0440\u0435.test")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		a, b  string
+		alike bool
+	}{
+		{"herald.test", "heraid.test", true},
+		{"herald.test", "news.hera1d.test", true},
+		{"herald.test", "herald.co.uk", true},
+		{"herald.test", "her-ald.test", true},
+		{"herald.test", "herald-test.com", true},
+		{"herald.test", "herald.github.io", true},
+		{"herald.github.io", "herold.github.io", true},
+		{"times.test", "tirnes.test", true},
+		{"cope.test", cyrillic, true},
+		{"herald.test", "news.herald.test", false},
+		{"herald.test", "harold.test", false},
+		{"bbc.test", "abc.test", false},
+		{"news.one.test", "news.two.test", false},
+	} {
+		for _, pair := range [][2]string{{c.a, c.b}, {c.b, c.a}} {
+			var index lookalike.Index
+			index.Put(lookalike.Holder{ID: "1", Domain: pair[0], Name: "One"})
+			found := index.Find("Two", pair[1])
+			if alike := len(found) == 1 && found[0].SimilarDomain && !found[0].SameName; alike != c.alike {
+				t.Errorf("%s looks like %s: got %v, want %v", pair[1], pair[0], found, c.alike)
+			}
+		}
+	}
+}
+
+func TestEveryTypoIsFound(t *testing.T) {
+	for _, label := range []string{"abcdef", "abcdefg", "abcdefgh"} {
+		var index lookalike.Index
+		index.Put(lookalike.Holder{ID: "1", Domain: label + ".test", Name: "One"})
+		typos := []string{label + "x"}
+		for i := range len(label) {
+			typos = append(typos, label[:i]+"x"+label[i:], label[:i]+"x"+label[i+1:], label[:i]+label[i+1:])
+			if i > 0 {
+				typos = append(typos, label[:i-1]+label[i:i+1]+label[i-1:i]+label[i+1:])
+			}
+		}
+		for _, typo := range typos {
+			if len(index.Find("Two", typo+".test")) != 1 {
+				t.Errorf("%s was not found for %s", label, typo)
+			}
+		}
+	}
+}
+
+func TestSubdomainsDoNotFloodASearch(t *testing.T) {
+	var index lookalike.Index
+	start := time.Now()
+	for i := range 2_000 {
+		index.Put(lookalike.Holder{
+			ID: fmt.Sprint(i), Domain: fmt.Sprintf("s%d.cheap.test", i), Name: "Herald",
+			Since: start.Add(time.Duration(i)),
+		})
+	}
+	index.Put(lookalike.Holder{ID: "late", Domain: "late.test", Name: "Herald", Since: start.Add(time.Hour)})
+	found := index.Find("Herald", "")
+	if len(found) != 21 || found[0].ID != "0" || found[20].ID != "late" {
+		t.Fatalf("got %d matches, want the first 20 of cheap.test and then late.test", len(found))
+	}
+	for i := range 1_999 {
+		index.Delete(fmt.Sprint(i))
+	}
+	index.Put(lookalike.Holder{ID: "late", Domain: "late.test", Name: "Renamed"})
+	found = index.Find("Herald", "")
+	if !slices.EqualFunc(found, []string{"1999"}, func(m lookalike.Match, id string) bool { return m.ID == id }) {
+		t.Errorf("after deleting and renaming the others, got %v", found)
+	}
+}

@@ -1,0 +1,299 @@
+// Package budget limits how many bytes strangers can add to a node's disk.
+//
+// Every record has a payer. A claim is paid for by its registrable domain, and any other record by
+// the node whose log has it. A [Ledger] counts what each payer has stored during the current UTC day,
+// whether the records were submitted or mirrored. The node's own domain, its verified partners and
+// the domains that the operator lists are exempt. Every other payer is a stranger, whose record has
+// to pass these checks:
+//
+//  1. The disk has more free space than its reserve.
+//  2. The record fits into the payer's budget.
+//  3. The record fits into the budget of all strangers together. The last fifth of that budget is
+//     kept for payers that have stored little, so that a few floods cannot lock everybody out.
+//
+// # Replays
+//
+// A signature shows who made a claim, but not who sent it. Callers therefore charge only verified
+// records that the node does not hold yet, and the ledger charges a record once even if it arrives
+// several times at once. Anybody can still pad a domain's claims with white space, or collect its old
+// claims elsewhere, so those two classes can each use only a share of the domain's budget.
+package budget
+
+import (
+	"cmp"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/golang-lru/v2/simplelru"
+
+	"mirnode/internal/base/refusal"
+	"mirnode/protocol"
+)
+
+const (
+	day = 24 * time.Hour
+	// maxAccounts bounds the payers that are remembered. At the bound, the smaller half is forgotten.
+	maxAccounts = 65_536
+	// maxCharged is how many of the latest records are remembered, so that none is charged twice.
+	maxCharged = 32_768
+	// A payer has stored little until it has used one in smallShare of its budget.
+	smallShare = 100
+)
+
+// Limits are the budgets, in bytes. A limit of 0 is no limit.
+type Limits struct {
+	Domain    int64 // of one payer, for each day
+	Strangers int64 // of all strangers together, for each day
+	// Reserve is the free space that strangers cannot use, but at most a twentieth of the capacity.
+	Reserve int64
+	// Exempt are the domains that have no budget, together with their subdomains.
+	Exempt []string
+}
+
+// Options configure a Ledger. Only Partners may be nil.
+type Options struct {
+	Limits
+	Own   string // the node's domain; "" if it has none
+	Store Store
+	Disk  func() Disk
+	// Partners returns the domains that the node's own issuers have verified.
+	Partners func() []string
+	// Follower is set in a process that does not lead. It reads what the leader saves.
+	Follower bool
+	Now      func() time.Time
+	Logger   *slog.Logger
+}
+
+// Ledger counts the bytes of each payer. It is safe for concurrent use. A nil Ledger allows everything.
+type Ledger struct {
+	options Options
+
+	mu        sync.Mutex
+	today     time.Time // the midnight at which the accounts began
+	accounts  map[payer]*account
+	strangers int64 // bytes of all strangers
+	refused   uint64
+	warned    bool // the log has said that the budget of all strangers is used up today
+	charged   *simplelru.LRU[[32]byte, int64]
+	partners  map[string]bool
+	disk      Disk
+	samples   []sample // oldest first
+	changed   bool     // since the last save
+
+	syncing       sync.Mutex // held by Sync, and guards the rest
+	partnersSaved string     // see snapshot.Partners
+	diskWarned    time.Time
+	wasFull       bool
+}
+
+// payer names an account: a stranger's registrable domain, or an exempt domain.
+type payer struct {
+	Domain string `json:"domain"`
+	Exempt bool   `json:"exempt,omitzero"`
+}
+
+// account is what one payer has stored today.
+type account struct {
+	bytes   [classes]int64
+	refused uint64
+}
+
+func (a *account) total() int64 { return a.bytes[ordinary] + a.bytes[old] + a.bytes[padded] }
+
+// Open returns a ledger with the accounts that were saved last.
+func Open(o Options) (*Ledger, error) {
+	l := &Ledger{options: o, accounts: make(map[payer]*account), disk: o.Disk()}
+	l.charged, _ = simplelru.NewLRU[[32]byte, int64](maxCharged, nil) // it fails only for a size below 1
+	if err := l.load(); err != nil {
+		return nil, fmt.Errorf("reading the budgets: %w", err)
+	}
+	return l, nil
+}
+
+// Check returns the error that Spend would return now, and counts nothing.
+func (l *Ledger) Check(c Charge) error {
+	if l == nil {
+		return nil
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.isPaid(c) {
+		return nil
+	}
+	return l.check(l.payerOf(c), c)
+}
+
+// Spend counts a verified record that is about to be stored. If the record does not fit, Spend counts
+// nothing and returns a *refusal.Error whose RetryAfter says when it may fit. Otherwise the caller
+// calls refund if the record turns out not to be stored.
+func (l *Ledger) Spend(c Charge) (refund func(), err error) {
+	if l == nil {
+		return func() {}, nil
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.isPaid(c) {
+		return func() {}, nil
+	}
+	who := l.payerOf(c)
+	if err := l.check(who, c); err != nil {
+		return nil, err
+	}
+	l.add(who, c.class, c.bytes)
+	l.charged.Add(c.record, c.bytes)
+	spent := l.today
+	return func() {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.charged.Remove(c.record)
+		if l.today.Equal(spent) {
+			l.add(who, c.class, -c.bytes)
+		}
+	}, nil
+}
+
+// Count counts a claim that another process of the node has stored, whether it fits or not.
+func (l *Ledger) Count(claim *protocol.Claim) {
+	if l == nil {
+		return
+	}
+	c := l.Submitted(claim)
+	c.essential = true
+	_, _ = l.Spend(c) // an essential record always fits
+}
+
+// isPaid reports whether the record was just charged. The caller of this and the following methods
+// holds mu.
+func (l *Ledger) isPaid(c Charge) bool {
+	paid, found := l.charged.Peek(c.record)
+	return found && paid >= c.bytes
+}
+
+func (l *Ledger) payerOf(c Charge) payer {
+	if c.domain == l.options.Own || l.partners[c.domain] {
+		return payer{c.domain, true}
+	}
+	for _, exempt := range l.options.Exempt {
+		if isWithin(c.domain, exempt) {
+			return payer{exempt, true}
+		}
+	}
+	return payer{Domain: c.registrable}
+}
+
+// turnDay empties the accounts if the date has changed, and returns the time.
+func (l *Ledger) turnDay() time.Time {
+	now := l.options.Now()
+	if today := now.UTC().Truncate(day); !today.Equal(l.today) {
+		l.today, l.accounts, l.strangers, l.warned = today, make(map[payer]*account), 0, false
+	}
+	return now
+}
+
+// check makes the checks of the package comment.
+func (l *Ledger) check(who payer, c Charge) error {
+	now := l.turnDay()
+	if who.Exempt || c.essential {
+		return nil
+	}
+	if l.isFull() {
+		l.refused++
+		return errDiskFull
+	}
+	a := cmp.Or(l.accounts[who], &account{})
+	message, hint := l.overDomain(who.Domain, a, c)
+	switch {
+	case message != "":
+		if a.refused++; a.refused == 1 {
+			l.options.Logger.Warn("a domain has used up its daily storage budget, so its new records have to wait",
+				"domain", who.Domain, "bytes", a.total(), "reason", message)
+		}
+	case l.overTotal(a, c):
+		message, hint = "this node has stored as much as it accepts from other domains in one day", askOperator
+		if !l.warned {
+			l.warned = true
+			l.options.Logger.Warn("strangers have used up their daily storage budget; `mir status` shows who "+
+				"uses the most", "bytes", l.strangers)
+		}
+	default:
+		return nil
+	}
+	l.refused++
+	return &refusal.Error{Kind: refusal.TooMany, Message: message, Hint: hint, RetryAfter: l.today.Add(day).Sub(now)}
+}
+
+const askOperator = "send it again after midnight UTC, or ask the node's operator to exempt your domain"
+
+// overDomain explains why a record does not fit into its payer's budget, or returns "".
+func (l *Ledger) overDomain(domain string, a *account, c Charge) (message, hint string) {
+	most := l.options.Domain
+	switch {
+	case most == 0:
+		return "", ""
+	case a.total()+c.bytes > most:
+		return fmt.Sprintf("%s and its subdomains have used up their storage budget of %d MB for today",
+			domain, most/1e6), askOperator
+	case c.class == padded && a.bytes[padded]+c.bytes > most/paddedShare:
+		return fmt.Sprintf("%s has used up today's storage budget for claims that are padded with white space",
+			domain), "send the same claim as compact JSON; its signature stays valid"
+	case c.class == old && a.bytes[old]+c.bytes > most/oldShare:
+		return fmt.Sprintf("%s has used up today's storage budget of %d MB for claims that are more than two "+
+			"days old", domain, most/oldShare/1e6), askOperator
+	}
+	return "", ""
+}
+
+// overTotal reports whether a record does not fit into the budget of all strangers.
+func (l *Ledger) overTotal(a *account, c Charge) bool {
+	most := l.options.Strangers
+	if a.total() > cmp.Or(l.options.Domain, most)/smallShare {
+		most -= most / 5
+	}
+	return most > 0 && l.strangers+c.bytes > most
+}
+
+// add counts bytes, or gives them back if they are negative.
+func (l *Ledger) add(who payer, class class, bytes int64) {
+	a := l.account(who)
+	a.bytes[class] = max(0, a.bytes[class]+bytes)
+	if !who.Exempt {
+		l.strangers = max(0, l.strangers+bytes)
+	}
+	l.disk.Free -= bytes // until the disk is measured again
+	l.changed = true
+}
+
+// account finds or opens a payer's account.
+func (l *Ledger) account(who payer) *account {
+	if a := l.accounts[who]; a != nil {
+		return a
+	}
+	if len(l.accounts) >= maxAccounts {
+		for _, small := range l.largest(maxAccounts)[maxAccounts/2:] {
+			delete(l.accounts, small)
+		}
+	}
+	l.accounts[who] = &account{}
+	return l.accounts[who]
+}
+
+// largest returns up to n payers, beginning with the one that has stored the most.
+func (l *Ledger) largest(n int) []payer {
+	type ranked struct {
+		payer
+		bytes int64
+	}
+	all := make([]ranked, 0, len(l.accounts))
+	for who, a := range l.accounts {
+		all = append(all, ranked{who, a.total()})
+	}
+	slices.SortFunc(all, func(a, b ranked) int { return cmp.Compare(b.bytes, a.bytes) })
+	payers := make([]payer, min(n, len(all)))
+	for i := range payers {
+		payers[i] = all[i].payer
+	}
+	return payers
+}

@@ -1,0 +1,101 @@
+package budget
+
+import (
+	"strings"
+	"time"
+
+	"mirnode/internal/format/lookalike"
+	"mirnode/protocol"
+)
+
+// class tells apart the records that somebody other than their payer may have chosen to send.
+type class int
+
+const (
+	ordinary class = iota
+	old            // a claim that was sent more than oldAfter after its own time
+	padded         // a claim that is much longer than what its domain signed
+	classes
+)
+
+const (
+	// Old claims can use one in oldShare of a budget, and padded claims one in paddedShare.
+	oldShare, paddedShare = 2, 10
+	oldAfter              = 2 * day
+	// unsignedBytes leaves room for the signature and for the usual indentation.
+	unsignedBytes = 320
+)
+
+// The layout of the store, as far as it decides what a record costs. See docs/storage.md.
+const (
+	pageBytes, pageHeader = 4096, 16
+	envelopeBytes         = 176 // the record's header, its key and its slot in the page
+	indexBytes            = 512 // its log entry, its tiles and its index keys, in partly filled pages
+)
+
+// Cost estimates how many bytes a record takes on disk. It counts the document as it was received,
+// the unused rest of its page, its log entry and its index keys.
+func Cost(record protocol.Record) int64 {
+	stored := int64(len(record.Raw())) + envelopeBytes
+	if perPage := (pageBytes - pageHeader) / stored; perPage >= 2 {
+		return pageBytes/perPage + indexBytes
+	}
+	pages := (2*stored + pageHeader + pageBytes - 1) / pageBytes // a leaf has at least two records
+	// Each commit also copies the last leaf, which is large here, and leaves its pages free for a while.
+	return pages*(pageBytes+pageBytes/16)/2 + indexBytes
+}
+
+// Charge is what one record costs, and who pays for it.
+type Charge struct {
+	record              [32]byte
+	domain, registrable string
+	bytes               int64
+	class               class
+	essential           bool // it is counted, but never refused
+}
+
+// Submitted returns the charge for a claim that is submitted now. The Ledger must not be nil.
+func (l *Ledger) Submitted(claim *protocol.Claim) Charge { return ofClaim(claim, l.options.Now()) }
+
+// ofClaim returns the charge for a claim that was submitted, or logged by another node, at a time.
+func ofClaim(claim *protocol.Claim, sent time.Time) Charge {
+	c := newCharge(claim, claim.Host())
+	switch {
+	case len(claim.Raw()) > len(claim.Canonical())+unsignedBytes:
+		c.class = padded
+	case sent.Sub(claim.Time()) > oldAfter:
+		c.class = old
+	}
+	return c
+}
+
+// OfMirrored returns the charge for a record in the log of the node with the domain home. It returns
+// false for a declaration: anybody can bring one to that node, and the rule of its kind bounds them.
+func OfMirrored(record protocol.Record, home string, logged time.Time) (Charge, bool) {
+	if claim, ok := record.(*protocol.Claim); ok {
+		return ofClaim(claim, logged), true
+	}
+	if record.Kind().Declared() {
+		return Charge{}, false
+	}
+	c := newCharge(record, home)
+	switch record.Kind() {
+	// Each of these can say that something must no longer be trusted or shown.
+	case protocol.KindRevocation, protocol.KindIssuer, protocol.KindErasure, protocol.KindObservation,
+		protocol.KindDescriptor:
+		c.essential = true
+	}
+	return c, true
+}
+
+func newCharge(record protocol.Record, domain string) Charge {
+	return Charge{
+		record: record.RecordHash(), domain: domain, registrable: lookalike.Registrable(domain), bytes: Cost(record),
+	}
+}
+
+// isWithin reports whether a domain is the parent or one of its subdomains.
+func isWithin(domain, parent string) bool {
+	rest, found := strings.CutSuffix(domain, parent)
+	return found && (rest == "" || strings.HasSuffix(rest, "."))
+}

@@ -1,0 +1,133 @@
+package budget
+
+import (
+	"slices"
+	"time"
+
+	"mirnode/client"
+	"mirnode/internal/base/refusal"
+)
+
+const (
+	// warnDays is how many days before the reserve is reached the operator is warned.
+	warnDays = 7
+	// warnEvery is the time between two such warnings in the log.
+	warnEvery = 6 * time.Hour
+	// sampleEvery is the time between two samples of the store's size.
+	sampleEvery = time.Hour
+	// listed is how many payers a status names.
+	listed = 10
+)
+
+var errDiskFull = &refusal.Error{
+	Kind: refusal.Unavailable, RetryAfter: time.Hour,
+	Message: "this node is running out of disk space, and accepts new claims only from its partners",
+	Hint:    "send the claim to another node, or try again later",
+}
+
+// Disk describes the space of the store, in bytes.
+type Disk struct {
+	Stored   int64 // what the store takes
+	Free     int64
+	Capacity int64 // 0 if it is not known, in which case Free means nothing
+}
+
+// sample is the size of the store at a time.
+type sample struct {
+	At     time.Time `json:"at"`
+	Stored int64     `json:"stored"`
+}
+
+// reserve returns the free space that strangers cannot use. The caller of this and the next two
+// methods holds mu.
+func (l *Ledger) reserve() int64 { return min(l.options.Reserve, l.disk.Capacity/20) }
+
+func (l *Ledger) isFull() bool { return l.reserve() > 0 && l.disk.Free < l.reserve() }
+
+// growth returns by how many bytes the store has grown during the last day. It never extrapolates from
+// a shorter time, which would turn each import into an alarm.
+func (l *Ledger) growth(now time.Time) int64 {
+	if len(l.samples) == 0 {
+		return 0
+	}
+	first := l.samples[0]
+	days := max(1, float64(now.Sub(first.At))/float64(day))
+	return int64(float64(max(0, l.disk.Stored-first.Stored)) / days)
+}
+
+// measure looks at the disk, and keeps the samples that cover the last day.
+func (l *Ledger) measure() {
+	disk := l.options.Disk()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	now := l.turnDay()
+	l.disk = disk
+	// A compaction, or a clock that was set back, makes samples useless.
+	l.samples = slices.DeleteFunc(l.samples, func(s sample) bool { return s.At.After(now) || s.Stored > disk.Stored })
+	if n := len(l.samples); n == 0 || now.Sub(l.samples[n-1].At) >= sampleEvery {
+		l.samples = append(l.samples, sample{now, disk.Stored})
+	}
+	for len(l.samples) > 1 && now.Sub(l.samples[1].At) >= day {
+		l.samples = l.samples[1:]
+	}
+}
+
+// warnOfDisk logs when the reserve is near, reached, or free again. The caller holds syncing.
+func (l *Ledger) warnOfDisk() {
+	l.mu.Lock()
+	s := l.summary()
+	l.mu.Unlock()
+	log, now := l.options.Logger, l.options.Now()
+	due := now.Sub(l.diskWarned) >= warnEvery
+	switch {
+	case s.Full && (due || !l.wasFull):
+		l.diskWarned = now
+		log.Error("the disk is almost full, so the node stores no new records of strangers: /manual/budgets",
+			"free", s.FreeBytes, "reserve", s.ReserveBytes)
+	case !s.Full && l.wasFull:
+		log.Info("the disk has room for the records of strangers again", "free", s.FreeBytes)
+	case s.Filling && due:
+		l.diskWarned = now
+		log.Warn("the disk is filling up, and the node will soon refuse the records of strangers: /manual/budgets",
+			"days", int(*s.DaysLeft), "free", s.FreeBytes, "growth_per_day", s.GrowthBytes)
+	}
+	l.wasFull = s.Full
+}
+
+// summary is Status without the list of payers. The caller holds mu.
+func (l *Ledger) summary() *client.StorageBudgets {
+	s := &client.StorageBudgets{
+		GrowthBytes: l.growth(l.turnDay()), DomainLimit: l.options.Domain, StrangersLimit: l.options.Strangers,
+		ReserveBytes: l.reserve(), Full: l.isFull(), Refused: l.refused,
+	}
+	s.StrangersBytes = l.strangers
+	if l.disk.Capacity == 0 {
+		return s
+	}
+	s.FreeBytes = max(0, l.disk.Free)
+	switch {
+	case s.Full:
+		s.DaysLeft = new(0.0)
+	case s.GrowthBytes > 0:
+		s.DaysLeft = new(float64(s.FreeBytes-s.ReserveBytes) / float64(s.GrowthBytes))
+		s.Filling = *s.DaysLeft < warnDays
+	}
+	return s
+}
+
+// Status describes today's budgets and the disk. It returns nil for a nil Ledger.
+func (l *Ledger) Status() *client.StorageBudgets {
+	if l == nil {
+		return nil
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	s := l.summary()
+	for _, who := range l.largest(listed) {
+		a := l.accounts[who]
+		s.Largest = append(s.Largest, client.StorageUser{
+			Domain: who.Domain, Exempt: who.Exempt, Bytes: a.total(), Refused: a.refused,
+		})
+	}
+	return s
+}

@@ -1,0 +1,192 @@
+package budget
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"mirnode/internal/base/wait"
+	"mirnode/store"
+)
+
+// The ledger is kept in two spaces of the store's state. See docs/storage.md.
+const (
+	ledgerSpace, ledgerKey = "budgets", "today"
+	partnerSpace           = "budget-partners"
+
+	// savedAccounts is how many of the largest accounts are saved. They fit into one value of the state
+	// even with the longest names, and each of the others has less than 1 % of the total.
+	savedAccounts = 150
+	// syncEvery is the time between two syncs, and therefore what a crash can lose.
+	syncEvery = 2 * time.Second
+)
+
+// Store keeps the ledger across restarts: a *store.Store.
+type Store interface {
+	State(space string) (map[string][]byte, error)
+	PutStates(ctx context.Context, values []store.StateValue) error
+}
+
+// snapshot is the saved form of a ledger.
+type snapshot struct {
+	Day       time.Time      `json:"day"`
+	Strangers int64          `json:"strangers"`
+	Accounts  []savedAccount `json:"accounts"`
+	Samples   []sample       `json:"samples"`
+	// Partners is a hash of the saved partners, so that followers read them only after a change.
+	Partners string `json:"partners,omitzero"`
+}
+
+type savedAccount struct {
+	payer
+	Bytes [classes]int64 `json:"bytes"`
+}
+
+// Run calls Sync until ctx ends.
+func (l *Ledger) Run(ctx context.Context) {
+	for failing := false; wait.For(ctx, syncEvery); {
+		err := l.Sync(ctx)
+		if err != nil && !failing && ctx.Err() == nil {
+			l.options.Logger.Warn("cannot save or read the storage budgets; they still apply", "error", err)
+		}
+		failing = err != nil
+	}
+}
+
+// Sync measures the disk, warns if it is filling up, and saves what has changed. A follower reads what
+// the leader has saved instead. Call it once after Open, when the partners are known, and once before
+// the store closes.
+func (l *Ledger) Sync(ctx context.Context) error {
+	l.syncing.Lock()
+	defer l.syncing.Unlock()
+	l.measure()
+	if l.options.Follower {
+		return l.load()
+	}
+	l.warnOfDisk()
+	if err := l.savePartners(ctx); err != nil {
+		return err
+	}
+	return l.save(ctx)
+}
+
+// load raises the accounts to what was saved. The saved accounts already include what this process
+// has stored, up to a moment ago.
+func (l *Ledger) load() error {
+	values, err := l.options.Store.State(ledgerSpace)
+	if err != nil {
+		return err
+	}
+	var saved snapshot
+	if json.Unmarshal(values[ledgerKey], &saved) != nil {
+		return nil // nothing was saved yet, and a damaged value must not stop the node
+	}
+	if saved.Partners != l.partnersSaved {
+		if values, err = l.options.Store.State(partnerSpace); err != nil {
+			return err
+		}
+		l.setPartners(slices.Collect(maps.Keys(values)))
+		l.partnersSaved = saved.Partners
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.samples = saved.Samples
+	if l.turnDay(); !saved.Day.Equal(l.today) {
+		return nil
+	}
+	l.strangers = max(l.strangers, saved.Strangers)
+	for _, one := range saved.Accounts {
+		a := l.account(one.payer)
+		for class, bytes := range one.Bytes {
+			a.bytes[class] = max(a.bytes[class], bytes)
+		}
+	}
+	return nil
+}
+
+func (l *Ledger) save(ctx context.Context) error {
+	saved, changed := l.takeSnapshot()
+	if !changed {
+		return nil
+	}
+	value, err := json.Marshal(saved)
+	if err == nil {
+		err = l.options.Store.PutStates(ctx, []store.StateValue{{Space: ledgerSpace, Key: ledgerKey, Value: value}})
+	}
+	if err != nil {
+		l.markChanged()
+	}
+	return err
+}
+
+func (l *Ledger) takeSnapshot() (saved snapshot, changed bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !l.changed {
+		return saved, false
+	}
+	l.changed = false
+	saved = snapshot{Day: l.today, Strangers: l.strangers, Samples: slices.Clone(l.samples), Partners: l.partnersSaved}
+	for _, who := range l.largest(savedAccounts) {
+		saved.Accounts = append(saved.Accounts, savedAccount{who, l.accounts[who].bytes})
+	}
+	return saved, true
+}
+
+func (l *Ledger) markChanged() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.changed = true
+}
+
+func (l *Ledger) setPartners(domains []string) map[string]bool {
+	partners := make(map[string]bool, len(domains))
+	for _, domain := range domains {
+		partners[domain] = true
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.partners = partners
+	return partners
+}
+
+// savePartners asks who the partners are, and saves changes for the followers, which know no issuers.
+func (l *Ledger) savePartners(ctx context.Context) error {
+	if l.options.Partners == nil {
+		return nil
+	}
+	domains := l.options.Partners()
+	partners, hash := l.setPartners(domains), ""
+	if slices.Sort(domains); len(domains) > 0 {
+		hash = fmt.Sprintf("%x", sha256.Sum256([]byte(strings.Join(domains, " "))))
+	}
+	if hash == l.partnersSaved {
+		return nil
+	}
+	saved, err := l.options.Store.State(partnerSpace)
+	if err != nil {
+		return err
+	}
+	var changes []store.StateValue
+	for domain := range saved {
+		if !partners[domain] {
+			changes = append(changes, store.StateValue{Space: partnerSpace, Key: domain})
+		}
+	}
+	for domain := range partners {
+		if saved[domain] == nil {
+			changes = append(changes, store.StateValue{Space: partnerSpace, Key: domain, Value: []byte{1}})
+		}
+	}
+	if err := l.options.Store.PutStates(ctx, changes); err != nil {
+		return err
+	}
+	l.partnersSaved = hash
+	l.markChanged()
+	return nil
+}

@@ -1,0 +1,204 @@
+// Package moves decides about the records with which an issuer acts without its home: the direct
+// revocation of an assertion, the revocation of a signing key, and the move to another issuer ID.
+//
+// Each must be signed by an anchored key. Anchors change over the years, but these records must stay
+// in force, so a node decides once, before it stores one. It accepts the record on one of two grounds:
+//
+//   - It finds the key anchored now (rules.go).
+//   - A quorum of its named peers has logged the record. That is how a node that joins after the key
+//     has gone reaches the same answers as the others.
+//
+// Every node appends the records that it has accepted to its own log, so that the second ground comes
+// about. docs/decisions/0032 has the reasons. Packages issuers and store apply the accepted records.
+package moves
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"time"
+
+	"mirnode/hosted"
+	"mirnode/internal/moderation/withholding"
+	"mirnode/internal/trust/declaration"
+	"mirnode/issuers"
+	"mirnode/protocol"
+	"mirnode/store"
+	"mirnode/verifier"
+)
+
+var kinds = []protocol.Kind{protocol.KindMove, protocol.KindIssuerKeyRevocation, protocol.KindDirectRevocation}
+
+// Options are the parts that a Service needs. Only Withheld may be nil. A follower on a shared database,
+// which neither checks records nor calls Run, needs no Hosted and no Quorum.
+type Options struct {
+	Store        *store.Store
+	Declarations *declaration.Service
+	Issuers      *issuers.Directory
+	Hosted       *hosted.Issuers
+	Keys         issuers.Keys
+	Home         string // this node's domain
+	// Quorum reports whether the nodes with these domains are a quorum of this node's named peers.
+	Quorum func(nodes []string) bool
+	// LoggedAt returns when an entry was logged, as far as this node believes its log.
+	LoggedAt func(store.LogPosition) time.Time
+	Logger   *slog.Logger
+	Now      func() time.Time
+	// Withheld has what the operator withholds, and may be nil.
+	Withheld *withholding.List
+}
+
+// Service checks the three kinds of records, and follows up on those that the node holds. It is safe
+// for concurrent use.
+type Service struct {
+	o    Options
+	wake chan struct{}
+}
+
+// Open registers the rules of the three kinds, and passes the records that are held to o.Issuers.
+func Open(ctx context.Context, o Options) (*Service, error) {
+	s := &Service{o: o, wake: make(chan struct{}, 1)}
+	for _, kind := range []protocol.Kind{protocol.KindMove, protocol.KindIssuerKeyRevocation} {
+		err := o.Store.EachDeclaration(ctx, kind, func(held store.LoggedDeclaration) error {
+			o.Issuers.Declared(held.Declaration)
+			return nil
+		})
+		if err != nil {
+			return nil, fmt.Errorf("loading the records of the kind %s: %w", kind, err)
+		}
+	}
+	for _, kind := range kinds {
+		o.Declarations.Register(kind, declaration.Rule{Public: true, Check: s.check, Learned: s.learned})
+	}
+	return s, nil
+}
+
+func (s *Service) learned(d protocol.Declaration) {
+	s.o.Issuers.Declared(d)
+	select {
+	case s.wake <- struct{}{}:
+	default:
+	}
+}
+
+const (
+	// retryPause is the wait after a failure, such as a local log that is not open yet.
+	retryPause = 2 * time.Second
+	pageSize   = 100
+)
+
+// Run follows up on each record that the node holds, until the context ends. It then returns nil. It
+// starts from the first record in each run, so that a crash loses nothing.
+func (s *Service) Run(ctx context.Context) error {
+	done := make(map[protocol.Kind]uint64) // the Seq of the last record that is dealt with
+	for {
+		var err error
+		for _, kind := range kinds {
+			err = errors.Join(err, s.catchUp(ctx, kind, done))
+		}
+		wake, retry := s.wake, (<-chan time.Time)(nil)
+		if err != nil {
+			s.o.Logger.Debug("cannot follow up on a revocation or a move yet", "error", err)
+			wake, retry = nil, time.After(retryPause)
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-wake:
+		case <-retry:
+		}
+	}
+}
+
+func (s *Service) catchUp(ctx context.Context, kind protocol.Kind, done map[protocol.Kind]uint64) error {
+	for {
+		page, err := s.o.Store.Declarations(ctx, kind, "", done[kind], pageSize)
+		if err != nil || len(page) == 0 {
+			return err
+		}
+		for _, held := range page {
+			if err := s.followUp(ctx, held); err != nil {
+				return err
+			}
+			done[kind] = held.Seq
+		}
+	}
+}
+
+// followUp vouches for a record in the local log. The issuer's home also repeats a revocation in the
+// form that nodes of older versions understand.
+func (s *Service) followUp(ctx context.Context, held store.LoggedDeclaration) error {
+	if !slices.Contains(loggersOf(held.Positions), s.o.Home) {
+		if _, err := s.o.Declarations.Submit(ctx, held.Declaration); err != nil {
+			return err
+		}
+	}
+	switch r := held.Declaration.(type) {
+	case *protocol.IssuerKeyRevocation:
+		return s.repeatKeyRevocation(ctx, r)
+	case *protocol.DirectRevocation:
+		return s.repeatRevocation(ctx, r)
+	}
+	return nil
+}
+
+func (s *Service) repeatKeyRevocation(ctx context.Context, r *protocol.IssuerKeyRevocation) error {
+	issuer, err := s.o.Issuers.Issuer(ctx, r.IssuerID)
+	if err != nil || issuer.Present().Record.Home != s.o.Home {
+		return ignoreNotFound(err)
+	}
+	_, err = s.o.Hosted.RevokeKey(ctx, issuer.Party(), r.Fingerprint, r.CompromisedAt)
+	if _, refused := errors.AsType[*hosted.Refusal](err); refused { // the present ID never had that key
+		return nil
+	}
+	return err
+}
+
+// repeatRevocation logs a direct revocation in the usual form too, if its timestamp is still recent
+// enough for mirrors to accept that.
+func (s *Service) repeatRevocation(ctx context.Context, direct *protocol.DirectRevocation) error {
+	if direct.AssertedBy != direct.IssuerID || s.o.Now().Sub(direct.Time).Abs() > protocol.AssertionSkew {
+		return nil
+	}
+	issuer, err := s.o.Issuers.Issuer(ctx, direct.IssuerID)
+	if err != nil || issuer.Record.Home != s.o.Home || issuer.Left() != nil {
+		return ignoreNotFound(err)
+	}
+	release, err := s.o.Hosted.LockRecord(ctx, direct.IssuerID)
+	if err != nil {
+		return err
+	}
+	defer release()
+	record, _, err := s.o.Store.Issuer(ctx, direct.IssuerID)
+	if err != nil {
+		return err
+	}
+	assertion, err := s.o.Store.Assertion(ctx, direct.AssertionHash())
+	if err != nil || len(assertion.Revocations) > 0 { // older mirrors refuse a second one
+		return ignoreNotFound(err)
+	}
+	usual, err := protocol.NewRevocation(direct.Signed, direct.KeyFingerprint, direct.Signature())
+	if err == nil && verifier.Revocation(usual, record, s.o.Now()) == nil {
+		_, err = s.o.Store.AppendRecords(ctx, []store.RecordToAppend{{Record: usual}})
+	}
+	return err
+}
+
+func ignoreNotFound(err error) error {
+	if errors.Is(err, store.ErrNotFound) {
+		return nil
+	}
+	return err
+}
+
+// loggersOf returns the domains of the nodes in whose logs the positions are.
+func loggersOf(positions []store.LogPosition) (nodes []string) {
+	for _, p := range positions {
+		if origin, err := protocol.ParseOrigin(p.Origin); err == nil {
+			nodes = append(nodes, origin.Domain)
+		}
+	}
+	return nodes
+}

@@ -1,0 +1,70 @@
+package organisation
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"mirnode/client"
+	"mirnode/internal/base/refusal"
+)
+
+// attentionOrder lists the kinds of items. Those that mean that somebody else may be able to sign come
+// first, and those that strangers can cause come last.
+var attentionOrder = []string{
+	client.AttentionLostKey, client.AttentionUnknownKey, client.AttentionDomainLost, client.AttentionDomainFailing,
+	client.AttentionNewKey, client.AttentionKeyRequest, client.AttentionWebhook, client.AttentionConflict,
+	client.AttentionNamesake,
+}
+
+// forMembers are the kinds that members see too. The others are about what only admins can open.
+var forMembers = []string{client.AttentionLostKey, client.AttentionConflict, client.AttentionNamesake}
+
+// Attention returns what needs the attention of those who act for an issuer.
+func (r *Rules) Attention(ctx context.Context, a *Actor) (client.Attention, error) {
+	if r.Feed == nil {
+		return client.Attention{Items: []client.AttentionItem{}, AsOf: "0"}, nil
+	}
+	answer, err := r.Feed.Attention(a.Issuer)
+	if err != nil {
+		return answer, err
+	}
+	issuer, err := r.Hosted.Issuer(ctx, a.Issuer)
+	if err != nil {
+		return answer, err
+	}
+	if !issuer.SilentSince.IsZero() {
+		answer.Items = append(answer.Items, client.AttentionItem{
+			Kind: client.AttentionDomainFailing, Since: issuer.SilentSince, Domain: issuer.Record.Domain,
+		})
+	}
+	keys, err := r.SigningKeys(ctx, a)
+	for i := range keys {
+		if key := &keys[i]; key.State == client.TeamKeyWaiting {
+			answer.Items = append(answer.Items, client.AttentionItem{
+				Kind: client.AttentionKeyRequest, Since: key.Created, Fingerprint: key.Fingerprint,
+			})
+		}
+	}
+	answer.Items = slices.DeleteFunc(answer.Items, func(item client.AttentionItem) bool {
+		return !a.manages() && !slices.Contains(forMembers, item.Kind)
+	})
+	slices.SortStableFunc(answer.Items, func(x, y client.AttentionItem) int {
+		return cmp.Compare(slices.Index(attentionOrder, x.Kind), slices.Index(attentionOrder, y.Kind))
+	})
+	return answer, err
+}
+
+// Dismiss marks an item as seen for the whole team, and returns what is left. Members cannot do that.
+func (r *Rules) Dismiss(ctx context.Context, a *Actor, id, asOf string) (client.Attention, error) {
+	switch {
+	case !a.manages():
+		return client.Attention{}, ErrOnlyMember
+	case r.Feed == nil:
+		return client.Attention{}, refusal.ErrNoHome
+	}
+	if err := r.Feed.Dismiss(a.Issuer, id, asOf); err != nil {
+		return client.Attention{}, err
+	}
+	return r.Attention(ctx, a)
+}

@@ -1,0 +1,221 @@
+package organisation
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"mirnode/accounts"
+	"mirnode/client"
+	"mirnode/hosted"
+	"mirnode/internal/base/refusal"
+)
+
+// Assertions lists an issuer's assertions, newest first: an *assertions.Service.
+type Assertions interface {
+	List(ctx context.Context, issuerID string, limit int, cursor string,
+		caller *hosted.Caller) (*client.AssertionPage, error)
+}
+
+const (
+	// maxSuspects bounds the assertions that one call returns, and maxSearched those that it reads.
+	maxSuspects, maxSearched = 200, 10_000
+	searchedAtOnce           = 200
+)
+
+// Loss describes a device that a person has lost.
+type Loss struct {
+	Since    time.Time // from when somebody else may have had it
+	Sessions []string  // the IDs of its sessions; those that have ended already are no error
+	Keys     []string  // the fingerprints of its keys; nil for those that these sessions added
+}
+
+// Revocable is a key that a person can report as lost.
+type Revocable struct {
+	client.TeamKey
+	actor *Actor
+}
+
+// RevocableKeys returns the keys that a person owns in all their organisations, and the keys without an
+// owner of the issuers that they manage. It includes keys that are revoked already.
+func (r *Rules) RevocableKeys(ctx context.Context, s *accounts.Session) (all []Revocable, _ error) {
+	organisations, _, err := r.Accounts.Organisations(s)
+	if err != nil {
+		return nil, err
+	}
+	for i := range organisations {
+		for _, issuer := range r.IssuersOf(organisations[i].ID) {
+			caller, err := r.ActFor(ctx, s, issuer)
+			if err != nil {
+				return nil, err
+			}
+			a := &Actor{Caller: caller, Session: s}
+			keys, err := r.SigningKeys(ctx, a)
+			if err != nil {
+				return nil, err
+			}
+			for j := range keys {
+				if a.owns(&keys[j]) || keys[j].Owner == "" && a.manages() {
+					all = append(all, Revocable{TeamKey: keys[j], actor: a})
+				}
+			}
+		}
+	}
+	return all, nil
+}
+
+// LoseDevice ends a lost device's sessions, revokes its keys as compromised, cancels its requests for
+// keys, and returns what the keys have signed since the loss. Nothing changes if the request is refused.
+//
+// Each step is in the journal of revocations before it takes effect, so a restore undoes none of them.
+// After a fault or a crash, the same call completes the rest.
+func (r *Rules) LoseDevice(ctx context.Context, s *accounts.Session, loss Loss) (*client.LostDevice, error) {
+	if _, err := r.checkLoss(ctx, s, &loss); err != nil {
+		return nil, err
+	}
+	ended, err := r.Accounts.EndLostSessions(s, loss.Sessions)
+	if err != nil {
+		return nil, err
+	}
+	// The keys are listed again now that the device can no longer add any.
+	ctx = context.WithoutCancel(ctx)
+	keys, err := r.checkLoss(ctx, s, &loss)
+	if err != nil {
+		return nil, err
+	}
+	answer := &client.LostDevice{Sessions: ended}
+	actors := map[string]*Actor{}
+	for i := range keys {
+		key, err := r.revokeLost(ctx, &keys[i], loss.Since)
+		if err != nil {
+			return nil, err
+		}
+		if key != nil {
+			answer.Keys, actors[key.Issuer] = append(answer.Keys, *key), keys[i].actor
+		}
+	}
+	for _, issuer := range slices.Sorted(maps.Keys(actors)) {
+		signed, err := r.SignedAfterLoss(ctx, actors[issuer], answer.Keys, "")
+		if err != nil {
+			return nil, err
+		}
+		for i := range signed.Assertions {
+			one := &signed.Assertions[i]
+			answer.Assertions = append(answer.Assertions, client.SuspectAssertion{
+				ID: one.ID, Issuer: issuer, Artifact: one.ArtifactHash, Type: one.Type,
+				Fingerprint: one.KeyFingerprint, CreatedAt: one.CreatedAt,
+			})
+		}
+		answer.Revoked = append(answer.Revoked, signed.Revoked...)
+		answer.More = answer.More || signed.Cursor != "" || signed.MoreRevoked
+	}
+	return answer, nil
+}
+
+// checkLoss returns the keys that a loss is about, or refuses it.
+//
+// A recent log-in is enough for a person's own keys, even by a link, because their passkey may have
+// been on the lost device. Other keys need the same confirmation as any revocation by an admin.
+func (r *Rules) checkLoss(ctx context.Context, s *accounts.Session, loss *Loss) ([]Revocable, error) {
+	switch {
+	case loss.Since.IsZero() || loss.Since.After(r.Now()):
+		return nil, refusal.New(refusal.Invalid, "give the last time at which you are sure that you had the device",
+			"the time of the loss must be in the past")
+	case len(loss.Sessions)+len(loss.Keys) == 0:
+		return nil, refusal.New(refusal.Invalid, "choose the lost device's sessions, its keys, or both",
+			"no session and no key was chosen")
+	case slices.Contains(loss.Sessions, s.ID):
+		return nil, refusal.New(refusal.Invalid, "report the loss from another device",
+			"one of the sessions is the one that you are using")
+	}
+	keys, err := r.RevocableKeys(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	for _, named := range loss.Keys {
+		if !slices.ContainsFunc(keys, func(k Revocable) bool { return k.Fingerprint == named }) {
+			return nil, refusal.New(refusal.Forbidden, "ask an admin to revoke it", "the key %.8q is not yours", named)
+		}
+	}
+	keys = slices.DeleteFunc(keys, func(k Revocable) bool {
+		addedThere := k.Session != "" && slices.Contains(loss.Sessions, k.Session)
+		implied := addedThere && (loss.Keys == nil || k.State == client.TeamKeyWaiting)
+		return !implied && !slices.Contains(loss.Keys, k.Fingerprint)
+	})
+	if !r.Accounts.IsFresh(s) || slices.ContainsFunc(keys, func(k Revocable) bool { return k.Owner == "" }) {
+		return keys, r.Accounts.Confirmed(s)
+	}
+	return keys, nil
+}
+
+// revokeLost revokes a key, or cancels its request and returns nil.
+func (r *Rules) revokeLost(ctx context.Context, lost *Revocable, since time.Time) (*client.TeamKey, error) {
+	r.deciding.Lock()
+	defer r.deciding.Unlock()
+	a := lost.actor
+	keys, err := r.SigningKeys(ctx, a) // an admin may have approved it in the meantime
+	if err != nil {
+		return nil, err
+	}
+	key := findKey(keys, lost.Fingerprint)
+	if key == nil || key.State == client.TeamKeyWaiting {
+		return nil, r.Accounts.CloseKeyRequest(a.Session, a.Organisation, a.Issuer, lost.Fingerprint, false)
+	}
+	revoked, err := r.Keys.RevokeKey(ctx, a.Issuer, key.Fingerprint, since)
+	key.State, key.Record = client.TeamKeyRevoked, nil
+	key.RevokedAt, key.CompromisedAt = revoked.RevokedAt, revoked.CompromisedAt
+	return key, err
+}
+
+// Suspects is what compromised keys have signed since they were compromised.
+type Suspects struct {
+	Assertions  []client.Assertion // those that are still active, newest first
+	Cursor      string             // where the search continues; "" if it is complete
+	Revoked     []string           // the IDs of the assertions for which the keys signed a revocation
+	MoreRevoked bool               // Revoked may be incomplete
+}
+
+// SignedAfterLoss searches the actor's issuer for what some keys have signed since they were
+// compromised. It ignores keys that are not compromised. The times are those of the log, because a
+// thief chooses the time in what they sign. The cursor is "" or that of an earlier result.
+func (r *Rules) SignedAfterLoss(
+	ctx context.Context, a *Actor, keys []client.TeamKey, cursor string,
+) (found Suspects, err error) {
+	since := map[string]time.Time{}
+	for i := range keys {
+		if key := &keys[i]; key.Issuer == a.Issuer && !key.CompromisedAt.IsZero() {
+			since[key.Fingerprint] = key.CompromisedAt
+		}
+	}
+	if len(since) == 0 {
+		return found, nil
+	}
+	if r.Feed != nil {
+		if found.Revoked, found.MoreRevoked, err = r.Feed.RevokedBy(ctx, a.Issuer, since); err != nil {
+			return found, err
+		}
+	}
+	first := slices.MinFunc(slices.Collect(maps.Values(since)), time.Time.Compare)
+	for range maxSearched / searchedAtOnce {
+		page, err := r.Assertions.List(ctx, a.Issuer, searchedAtOnce, cursor, &a.Caller)
+		if err != nil {
+			return found, err
+		}
+		cursor = page.NextCursor
+		for i := range page.Assertions {
+			one := &page.Assertions[i]
+			if at, lost := since[one.KeyFingerprint]; lost && !one.Revoked && !one.CreatedAt.Before(at) {
+				found.Assertions = append(found.Assertions, *one)
+			}
+			if one.CreatedAt.Before(first) {
+				cursor = ""
+			}
+		}
+		if cursor == "" || len(found.Assertions) >= maxSuspects {
+			break
+		}
+	}
+	found.Cursor = cursor
+	return found, nil
+}
