@@ -35,10 +35,6 @@ type Query struct {
 	Cursor string
 }
 
-// ErrCursor means that the cursor is not one of this store's, or belongs to another query. It wraps
-// ErrInvalid.
-var ErrCursor = fmt.Errorf("%w: cursor", ErrInvalid)
-
 // Visit passes a page of records to visit, one after the other, and returns the page's cursor. A
 // record and its Raw are good until visit returns. visit must neither wait nor call the store,
 // whose files are being read meanwhile. After an error the page is not complete.
@@ -229,15 +225,6 @@ func (c *scan) digest() [8]byte {
 		_, _ = h.Write(indexkey.At(t, 0).AppendTo(nil))
 	}
 	return [8]byte(h.Sum(nil))
-}
-
-// openCursor reads a client's cursor. Errors wrap ErrCursor.
-func (s *Store) openCursor(text string, digest [8]byte) (indexkey.Sort, error) {
-	at, err := s.indexKeys.OpenCursor(text, digest)
-	if err != nil {
-		return at, fmt.Errorf("%w: %w", ErrCursor, err)
-	}
-	return at, nil
 }
 
 // expect fetches the records of a page in one round trip.

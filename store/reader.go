@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 	"sync"
 
+	"mirnode/store/internal/dbfile"
 	"mirnode/store/internal/envelope"
 	"mirnode/store/internal/index"
 	"mirnode/store/internal/indexkey"
@@ -278,3 +279,14 @@ func (s *Store) indexed() index.Index {
 
 // index returns the index file that is in use.
 func (s *Store) index() *index.File { return s.indexed().File }
+
+// expect fetches the records that are about to be read with few round trips.
+func (r *reader) expect(seqs []uint64) {
+	keys := make([][]byte, len(seqs))
+	for i, seq := range seqs {
+		keys[i] = dbfile.Number(seq)
+	}
+	if len(keys) > 1 {
+		kv.Expect(r.db.Bucket(logdb.RecordsBucket), keys...)
+	}
+}

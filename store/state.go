@@ -3,7 +3,6 @@ package store
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -11,10 +10,8 @@ import (
 	"slices"
 	"time"
 
-	"mirnode/protocol"
 	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
-	"mirnode/translog"
 )
 
 // Bounds of the state that other parts of the node keep here.
@@ -95,36 +92,6 @@ func (s *Store) State(space string) (map[string][]byte, error) {
 	return values, err
 }
 
-const (
-	// MaxNoteBytes bounds a note.
-	MaxNoteBytes = 2_048
-	// MaxNotes bounds the notes that are kept.
-	MaxNotes = 1_000_000
-)
-
-// PutNote sets the note on the assertion whose ID has this hash, and returns when it is safe on
-// disk; an empty one removes it. A note is this node's own: no record and no log has it, and no
-// peer gets it. The assertion need not be held yet. Errors: ErrInvalid past MaxNoteBytes, ErrFull
-// at MaxNotes, and those of writing.
-func (s *Store) PutNote(ctx context.Context, id [32]byte, note string) error {
-	if len(note) > MaxNoteBytes {
-		return fmt.Errorf("%w: a note of %d bytes, at most %d", ErrInvalid, len(note), MaxNoteBytes)
-	}
-	return s.submit(ctx, &request{weight: 1, bytes: int64(len(note)),
-		work: func(t *transaction) (refused, failed error) {
-			return t.setCounted(t.tx.Bucket(logdb.NotesBucket), id[:], []byte(note), MaxNotes, "notes")
-		}}).err
-}
-
-// Note returns the note on the assertion whose ID has this hash, "" if there is none.
-func (s *Store) Note(ctx context.Context, id [32]byte) (note string, err error) {
-	err = s.view(ctx, func(tx kv.Tx) error {
-		note = string(tx.Bucket(logdb.NotesBucket).Get(id[:]))
-		return nil
-	})
-	return note, err
-}
-
 // ReadState is [Store.State] for the folder of a store that is not open. It changes nothing and
 // reads nothing else, so it may succeed where Open fails. Errors: fs.ErrNotExist if the folder has
 // no store, and those of kv.OpenBolt.
@@ -149,48 +116,4 @@ func ReadState(dir, space string) (map[string][]byte, error) {
 		})
 	})
 	return values, errors.Join(err, db.Close())
-}
-
-// Where the state has the last AuditRoot.
-const auditRootSpace, auditRootKey = "audit", "root"
-
-// AuditRoot is a root of the node's access log, and its entry in the local log.
-type AuditRoot struct {
-	Root translog.Hash
-	LogPosition
-}
-
-// AppendAuditRoot appends an entry of protocol.KindAuditRoot to the local log, and returns when it is
-// safe on disk. The entry has the root in place of a record's hash, and no body. After an error of
-// the context nothing is written. Errors: ErrInvalid without a local log, and those of AppendClaim.
-func (s *Store) AppendAuditRoot(ctx context.Context, root translog.Hash) (logged AuditRoot, err error) {
-	if s.logs.local.Load() == nil {
-		return logged, fmt.Errorf("%w: the node has no log", ErrInvalid)
-	}
-	err = s.submit(ctx, &request{weight: 1, waitForResult: true, work: func(t *transaction) (refused, failed error) {
-		if err := s.localReady(); err != nil {
-			return err, nil
-		}
-		p, err := t.appendEntry(protocol.KindAuditRoot, root)
-		if err != nil {
-			return nil, err
-		}
-		logged = AuditRoot{root, s.logs.exportedPosition(p)}
-		value, err := json.Marshal(logged)
-		if err != nil {
-			return nil, err
-		}
-		return t.putState(auditRootSpace, auditRootKey, value)
-	}}).err
-	return logged, err
-}
-
-// LastAuditRoot returns what AppendAuditRoot wrote last, or the zero value. With it a caller that
-// crashed finds out whether its root was logged.
-func (s *Store) LastAuditRoot() (last AuditRoot, err error) {
-	values, err := s.State(auditRootSpace)
-	if value := values[auditRootKey]; err == nil && value != nil {
-		err = json.Unmarshal(value, &last)
-	}
-	return last, err
 }

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -169,4 +170,24 @@ func lookUp(v any, path string) (any, bool) {
 		}
 	}
 	return v, true
+}
+
+// expectSame checks that saved values are equal. It takes a list of two or more names.
+func expectSame(_ context.Context, p *play, list *[]string) error {
+	if len(*list) < 2 {
+		return fmt.Errorf("%w: names of two values or more", errSteps)
+	}
+	var first any
+	for i, name := range *list {
+		v, err := p.saved(name)
+		if err != nil {
+			return fmt.Errorf("%w: %w", errSteps, err)
+		}
+		if i == 0 {
+			first = v
+		} else if !equal(first, v) {
+			return fmt.Errorf("%s and %s differ: %s and %s", (*list)[0], name, show(first), show(v))
+		}
+	}
+	return nil
 }

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"strings"
 )
 
@@ -148,80 +147,4 @@ func (p *play) target(args *requestArgs) (string, error) {
 		joint = "&"
 	}
 	return at + joint + query.Encode(), nil
-}
-
-// expectSame checks that saved values are equal. It takes a list of two or more names.
-func expectSame(_ context.Context, p *play, list *[]string) error {
-	if len(*list) < 2 {
-		return fmt.Errorf("%w: names of two values or more", errSteps)
-	}
-	var first any
-	for i, name := range *list {
-		v, err := p.saved(name)
-		if err != nil {
-			return fmt.Errorf("%w: %w", errSteps, err)
-		}
-		if i == 0 {
-			first = v
-		} else if !equal(first, v) {
-			return fmt.Errorf("%s and %s differ: %s and %s", (*list)[0], name, show(first), show(v))
-		}
-	}
-	return nil
-}
-
-// choiceArgs are the members of "choice".
-type choiceArgs struct {
-	// The expectation with which the last answer is compared.
-	When expectation `json:"when"`
-	// The choice to report if the last answer matches.
-	Text string `json:"says"`
-	// The choice to report if it does not match.
-	Else string `json:"else"`
-}
-
-// choose reports which option the target chose, judging by the last answer. It fails if the node
-// did not process the request.
-func choose(_ context.Context, p *play, args *choiceArgs) error {
-	if p.answer == nil {
-		return fmt.Errorf("%w: no answer was given before", errSteps)
-	}
-	if p.answer.limited {
-		return errors.New("it is not possible to tell what the target chose" + p.answer.lastOutput())
-	}
-	when, err := p.expandExpectation(&args.When)
-	if err != nil {
-		return fmt.Errorf("%w: %w", errSteps, err)
-	}
-	got := args.Text
-	if when.check(p.answer) != nil {
-		got = args.Else
-	}
-	if got, err = p.expandText(got, 0); err != nil {
-		return fmt.Errorf("%w: %w", errSteps, err)
-	}
-	if got != "" {
-		p.choice = strings.Join(append(slices.DeleteFunc([]string{p.choice}, func(s string) bool { return s == "" }),
-			got), "; ")
-	}
-	return nil
-}
-
-// featureArgs are the members of "feature".
-type featureArgs struct {
-	// The feature's name for the report, such as "key revocations".
-	Name string `json:"name"`
-	// A path that only a node with the feature serves.
-	Path string `json:"path"`
-}
-
-// requireFeature skips the case if the first node answers a path with 404.
-func requireFeature(ctx context.Context, p *play, args *featureArgs) error {
-	if err := request(ctx, p, &requestArgs{Path: args.Path}); err != nil {
-		return err
-	}
-	if p.answer.status == http.StatusNotFound {
-		return skipError("the node does not support " + args.Name)
-	}
-	return nil
 }

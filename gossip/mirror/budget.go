@@ -2,9 +2,7 @@ package mirror
 
 import (
 	"errors"
-	"maps"
 	"math/rand/v2"
-	"slices"
 	"sync"
 	"time"
 
@@ -135,33 +133,6 @@ func (m *Mirror) admitOrPostpone(paid *charges, o *store.Outcome, at store.LogPo
 
 // retryWithin is how long after its time a postponed record is expected to have been tried again.
 const retryWithin = 10 * time.Minute
-
-// postponedLogs has, by origin, until when a log has postponed assertions. It needs no saving, because
-// a node tries all postponed records again after a start. The zero value is empty.
-type postponedLogs struct {
-	mu    sync.Mutex
-	until map[string]time.Time // owned by mu
-}
-
-func (p *postponedLogs) add(origin string, until time.Time) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.until == nil {
-		p.until = make(map[string]time.Time)
-	}
-	if until.After(p.until[origin]) {
-		p.until[origin] = until
-	}
-}
-
-// PostponedAssertions returns the origins of the logs with assertions that wait for a storage budget.
-func (m *Mirror) PostponedAssertions() []string {
-	p, now := &m.postponed, m.now()
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	maps.DeleteFunc(p.until, func(_ string, until time.Time) bool { return now.After(until) })
-	return slices.Collect(maps.Keys(p.until))
-}
 
 // admitQuarantined is admit for records that are about to leave the quarantine, where they cost their
 // payer nothing because anybody may have forged them. Those that do not fit stay there.

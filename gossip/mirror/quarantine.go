@@ -8,8 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -283,45 +281,4 @@ func (m *Mirror) processOne(
 		return nil // released meanwhile
 	}
 	return err
-}
-
-// inParallel calls do for each number below n, many at a time, so that the store can commit their
-// changes together. It returns the first error, after all calls.
-func inParallel(n int, do func(i int) error) error { return inParallelBy(64, n, do) }
-
-// inParallelBy is inParallel with so many workers.
-func inParallelBy(workers, n int, do func(i int) error) error {
-	var group errgroup.Group
-	group.SetLimit(workers)
-	for i := range n {
-		group.Go(func() error { return do(i) })
-	}
-	return group.Wait()
-}
-
-// quarantineWait returns how long a quarantined record waits after so many attempts.
-func (m *Mirror) quarantineWait(attempts int, unanswered bool) time.Duration {
-	first := m.limits.QuarantineBackoff
-	if unanswered {
-		first = min(first, store.QuickRetry)
-	}
-	return backoff(first, 2, attempts, maxQuarantineWait)
-}
-
-// missingWait is the same for a missing body. All store.MissingAttempts take four days.
-func (m *Mirror) missingWait(attempts int) time.Duration {
-	return backoff(m.limits.MissingBackoff, 4, attempts, maxMissingWait)
-}
-
-// backoff returns the wait after so many attempts. It begins with first and grows by factor, up to
-// most.
-func backoff(first time.Duration, factor, attempts int, most time.Duration) time.Duration {
-	wait := first
-	for range attempts {
-		if wait >= most {
-			break
-		}
-		wait *= time.Duration(factor)
-	}
-	return min(wait, most)
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"mirnode/store"
 )
 
 // clockSetBack is how far the clock must go back for the stored waits to be checked.
@@ -32,4 +34,31 @@ func (m *Mirror) correctWaits(ctx context.Context) error {
 		m.clock.at = now
 	}
 	return nil
+}
+
+// quarantineWait returns how long a quarantined record waits after so many attempts.
+func (m *Mirror) quarantineWait(attempts int, unanswered bool) time.Duration {
+	first := m.limits.QuarantineBackoff
+	if unanswered {
+		first = min(first, store.QuickRetry)
+	}
+	return backoff(first, 2, attempts, maxQuarantineWait)
+}
+
+// missingWait is the same for a missing body. All store.MissingAttempts take four days.
+func (m *Mirror) missingWait(attempts int) time.Duration {
+	return backoff(m.limits.MissingBackoff, 4, attempts, maxMissingWait)
+}
+
+// backoff returns the wait after so many attempts. It begins with first and grows by factor, up to
+// most.
+func backoff(first time.Duration, factor, attempts int, most time.Duration) time.Duration {
+	wait := first
+	for range attempts {
+		if wait >= most {
+			break
+		}
+		wait *= time.Duration(factor)
+	}
+	return min(wait, most)
 }
