@@ -8,7 +8,7 @@
 #   docker compose down --volumes
 #
 # From this machine, you can reach the nodes on ports 8441, 8442 and 8443 of 127.0.0.1.
-# docs/cluster.md has the details.
+# docs/guides/run-a-cluster.md has the details.
 
 # Every service runs as an unprivileged user, in a read-only image without a shell.
 x-service: &service

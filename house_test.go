@@ -1,4 +1,4 @@
-// Package mirnode_test checks the layout: which package may import which (docs/ARCHITECTURE.md), and
+// Package mirnode_test checks the layout: which package may import which (docs/design/architecture.md), and
 // which packages may use a library.
 package mirnode_test
 
@@ -70,7 +70,7 @@ func TestImportsRunOneWay(t *testing.T) {
 	for _, p := range listPackages(t) {
 		from := layerOf(p.ImportPath)
 		if from < 0 && p.ImportPath != "mirnode" {
-			t.Errorf("%s is in no layer: put it into a wing of internal/ (docs/ARCHITECTURE.md)", p.ImportPath)
+			t.Errorf("%s is in no layer: put it into a wing of internal/ (docs/design/architecture.md)", p.ImportPath)
 			continue
 		}
 		for _, imported := range p.Imports {

@@ -8,15 +8,15 @@ import (
 	"testing"
 )
 
-var namedTest = regexp.MustCompile(`\[` + "`(Test\\w+)`" + `\]\(\.\./([\w/]+_test\.go)\)`)
+var namedTest = regexp.MustCompile(`\[` + "`(Test\\w+)`" + `\]\(\.\./\.\./([\w/]+_test\.go)\)`)
 
 // promiseStart matches the beginning of a quoted promise, or the heading of a promise of our own.
 var promiseStart = regexp.MustCompile(`\n\n(?:>|####) `)
 
-// TestSecurityPage finds the tests that docs/security.md names. Each row of a table whose last column
+// TestSecurityPage finds the tests that docs/reference/security.md names. Each row of a table whose last column
 // is "shown by" needs one, and each promise ends with a paragraph that begins with "Shown by".
 func TestSecurityPage(t *testing.T) {
-	page, err := os.ReadFile("docs/security.md")
+	page, err := os.ReadFile("docs/reference/security.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,7 +7,7 @@
 // key that is kept outside the data folder. An address is found by a keyed hash of it. Tokens
 // (links, sessions, codes of devices) have 256 random bits and are stored as their SHA-256. So a copy
 // of the data folder reads nothing and lets nobody in. Who loses the key loses the accounts, not what
-// was signed: see docs/accounts.md.
+// was signed: see docs/guides/manage-accounts.md.
 //
 // # Logging in
 //

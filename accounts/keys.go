@@ -16,7 +16,7 @@ type KeyError struct {
 
 func (e *KeyError) Error() string {
 	return fmt.Sprintf("the accounts cannot be read with the master key in %s: %v. Put the right key there, and restart the node. If it is lost, "+
-		"see docs/accounts.md", e.File, e.Err)
+		"see docs/guides/manage-accounts.md", e.File, e.Err)
 }
 
 func (e *KeyError) Unwrap() error { return e.Err }

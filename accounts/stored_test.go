@@ -21,10 +21,10 @@ import (
 	"mirnode/accounts"
 )
 
-// TestWhatIsStored opens every document of accounts.db as docs/storage.md explains it, and compares
+// TestWhatIsStored opens every document of accounts.db as docs/spec/storage.md explains it, and compares
 // their members with that page. No document has more of a person than the e-mail address.
 func TestWhatIsStored(t *testing.T) {
-	page, err := os.ReadFile("../docs/storage.md")
+	page, err := os.ReadFile("../docs/spec/storage.md")
 	if err != nil {
 		t.Fatal(err)
 	}

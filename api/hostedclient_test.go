@@ -24,9 +24,9 @@ func TestTheHostedServicesClient(t *testing.T) {
 
 	// The client shows the error, and not the hint.
 	for path, want := range map[string]string{"/v1/partners/register": "create an issuer", "/v1/partners/promote": "no sandbox"} {
-		answered(t, path, f.post(t, path, `{"url":"https://boots.example"}`), 403, want, "/manual/hosted-clients on this node")
+		answered(t, path, f.post(t, path, `{"url":"https://boots.example"}`), 403, want, "/manual/guides/switch-a-hosted-client on this node")
 	}
-	answered(t, "the manual", f.get(t, "/manual/hosted-clients"), 200)
+	answered(t, "the manual", f.get(t, "/manual/guides/switch-a-hosted-client"), 200)
 	answered(t, "a user without events", call("GET", resolve, ""), 404, "no events")
 	answered(t, "the access log", call("GET", "/audit/events", ""), 200, `"status_code":404`)
 

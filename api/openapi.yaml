@@ -5155,13 +5155,13 @@ paths:
           headers: *requestId
           content:
             text/html: {schema: {type: string}}
-  /manual/{page}:
+  /manual/{section}:
     get:
       operationId: manualPage
       tags: [pages]
-      summary: Show a page of the manual
+      summary: Show a section of the manual, or redirect an earlier address of a page
       parameters:
-        - {name: page, in: path, required: true, description: 'The name of the page, such as `pages`.', schema: {type: string}}
+        - {name: section, in: path, required: true, description: 'A section such as `design`, or the earlier name of a page.', schema: {type: string}}
       responses:
         <<: *pageRefusals
         '200':
@@ -5169,6 +5169,27 @@ paths:
           headers: *requestId
           content:
             text/html: {schema: {type: string}}
+        '301':
+          description: The page has moved.
+          headers: *requestId
+  /manual/{section}/{page}:
+    get:
+      operationId: manualSectionPage
+      tags: [pages]
+      summary: Show a page of the manual
+      parameters:
+        - {name: section, in: path, required: true, description: 'The section, such as `start`.', schema: {type: string}}
+        - {name: page, in: path, required: true, description: 'The name of the page, such as `tour`.', schema: {type: string}}
+      responses:
+        <<: *pageRefusals
+        '200':
+          description: The page.
+          headers: *requestId
+          content:
+            text/html: {schema: {type: string}}
+        '301':
+          description: The page has moved.
+          headers: *requestId
   /js/{file}:
     get:
       operationId: script

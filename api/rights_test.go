@@ -18,10 +18,10 @@ import (
 	"mirnode/internal/testkit/testtier"
 )
 
-var update = flag.Bool("update", false, "write the table of docs/security.md")
+var update = flag.Bool("update", false, "write the table of docs/reference/security.md")
 
 const (
-	rightsPage = "../docs/security.md"
+	rightsPage = "../docs/reference/security.md"
 	rightsHead = "| people | API keys with | but not while the issuer is | requests |\n|---|---|---|---|\n"
 )
 
@@ -42,7 +42,7 @@ type asker struct {
 }
 
 // TestWhoMayDoWhat sends each request that needs somebody as everybody, and compares what was allowed
-// with the table in docs/security.md. All other routes answer without a key or a session.
+// with the table in docs/reference/security.md. All other routes answer without a key or a session.
 func TestWhoMayDoWhat(t *testing.T) {
 	testtier.Long(t)
 	w := newTeam(t, audited, policy(func(p *hosted.Policy) { p.MaxAPIKeys = 1000 }), with(func(o *api.Options) { o.PartnersOnly = true }))

@@ -1,6 +1,6 @@
 // Package assertions accepts what issuers assert about files, and answers who asserts what.
 //
-// An assertion is a payload that its issuer signed (docs/protocol.md, Assertions): a statement
+// An assertion is a payload that its issuer signed (docs/spec/protocol.md, Assertions): a statement
 // about one artifact, which its SHA-256 identifies. Only the issuer's home node accepts it and
 // appends it to its log, which other nodes copy. It is never changed and never deleted. Its issuer
 // can revoke it, supersede it by another, or have the home edit its unsigned metadata. Each of

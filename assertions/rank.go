@@ -11,7 +11,7 @@ import (
 
 // This file decides what comes first when not everything fits into one answer. The rule is that what
 // is cheap never displaces what is costly: accounts, issuers and subdomains are free, and a
-// registrable domain with a history is not. docs/decisions/0035-rank-before-cutting.md has the reasons.
+// registrable domain with a history is not. docs/design/0035-rank-before-cutting.md has the reasons.
 
 // class is the first criterion of the ranking. Lower classes come first.
 type class int

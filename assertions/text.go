@@ -17,7 +17,7 @@ func appendID(b []byte, id [32]byte) []byte {
 	return append(b, '"')
 }
 
-// memberOf returns a member's literal in a canonical object (docs/protocol.md), or nil. It relies
+// memberOf returns a member's literal in a canonical object (docs/spec/protocol.md), or nil. It relies
 // on that form: no white space, sorted names without escapes, and, before the member, only strings
 // and numbers as values.
 func memberOf(object []byte, name string) []byte {

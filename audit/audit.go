@@ -16,7 +16,7 @@
 // [Log.Add] queues a row, and one goroutine writes all that wait in one transaction, four times a
 // second. [Log.Write] has that happen at once, and returns when the row is on disk.
 //
-// A [Log] is safe for concurrent use. docs/storage.md has the format of its file.
+// A [Log] is safe for concurrent use. docs/spec/storage.md has the format of its file.
 package audit
 
 import (

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// AuditRow is a row of a node's access log, in the Elastic Common Schema. docs/audit.md explains the
+// AuditRow is a row of a node's access log, in the Elastic Common Schema. docs/guides/read-histories.md explains the
 // fields.
 type AuditRow struct {
 	Time  time.Time `json:"@timestamp"`

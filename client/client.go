@@ -1,4 +1,4 @@
-// Package client speaks to a node over its HTTP API (docs/api.md): it submits claims and looks them
+// Package client speaks to a node over its HTTP API (docs/reference/api.md): it submits claims and looks them
 // up, writes and reads assertions, and reads a node's logs.
 //
 //	node, err := client.New("https://node.example", client.Options{})

@@ -11,10 +11,10 @@ import (
 	"mirnode/internal/testkit/testtier"
 )
 
-// TestOwnModule builds the program of docs/api.md in a module of its own, with the commands there.
+// TestOwnModule builds the program of docs/reference/api.md in a module of its own, with the commands there.
 func TestOwnModule(t *testing.T) {
 	testtier.Long(t)
-	page, err := os.ReadFile(filepath.Join("..", "docs", "api.md"))
+	page, err := os.ReadFile(filepath.Join("..", "docs", "reference", "api.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -22,7 +22,7 @@ func TestOwnModule(t *testing.T) {
 	program := regexp.MustCompile("(?s)```go\n(.*?)```").FindStringSubmatch(section)
 	commands := regexp.MustCompile("(?s)```text\n(.*?)```").FindStringSubmatch(section)
 	if program == nil || commands == nil {
-		t.Fatal("docs/api.md has no program, or no commands")
+		t.Fatal("docs/reference/api.md has no program, or no commands")
 	}
 	source, err := filepath.Abs("..")
 	if err != nil {

@@ -1,5 +1,5 @@
 # A node that shares its log with two partners and mirrors theirs.
-# docs/federation.md explains each step.
+# docs/guides/join-a-federation.md explains each step.
 
 domain: node.example
 network: production

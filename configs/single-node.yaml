@@ -3,7 +3,7 @@
 #   mir node --config single-node.yaml --check    checks the settings
 #   mir node --config single-node.yaml            runs the node
 #
-# docs/settings.md lists every setting with its default. You can also give any setting as an
+# docs/reference/settings.md lists every setting with its default. You can also give any setting as an
 # environment variable (MIR_DATA_DIR) or a flag (--data-dir).
 
 domain: node.example # the DNS domain that the node belongs to
@@ -34,7 +34,7 @@ operator_listen: unix:/run/mirnode/operator.sock
 # publish:
 #   node.example: /etc/mirnode/mir.json
 
-# Uncomment these settings to let people log in (see docs/accounts.md).
+# Uncomment these settings to let people log in (see docs/guides/manage-accounts.md).
 # accounts:
 #   url: https://node.example
 #   signup: invited
@@ -42,7 +42,7 @@ operator_listen: unix:/run/mirnode/operator.sock
 #   smtp: smtps://mail.example:465
 #   from: node@node.example
 
-# These plans set the limits for issuers (see "Plans" in docs/operators.md). To give an issuer a
+# These plans set the limits for issuers (see "Plans" in docs/reference/operations.md). To give an issuer a
 # plan, run `mir admin issuer plan ISSUER-ID press`. Issuers without a plan get "default".
 issuers:
   tiers:

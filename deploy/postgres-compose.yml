@@ -1,5 +1,5 @@
 # This file runs one node as two processes on PostgreSQL, on ports 8081 and 8082 of 127.0.0.1.
-# docs/postgres.md explains the settings. To start the node, run these commands in this folder:
+# docs/guides/run-on-postgresql.md explains the settings. To start the node, run these commands in this folder:
 #
 #   mkdir keys && mir key new --out keys/node.pem && openssl rand -hex 32 > keys/master && sudo chown -R 65532 keys
 #   DOMAIN=node.example docker compose -f postgres-compose.yml up --build --detach

@@ -1,5 +1,5 @@
 // Package discovery finds the keys that a domain publishes: in TXT records at _mir-key.{domain} and
-// in https://{domain}/.well-known/mir.json (docs/protocol.md, Keys).
+// in https://{domain}/.well-known/mir.json (docs/spec/protocol.md, Keys).
 //
 // # Records and documents
 //

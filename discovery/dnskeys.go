@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// keyLabel precedes the domain in the name of the TXT records with its keys (docs/protocol.md,
+	// keyLabel precedes the domain in the name of the TXT records with its keys (docs/spec/protocol.md,
 	// Keys).
 	keyLabel = "_mir-key."
 	// maxDNSName bounds a name in text form (RFC 1035 section 2.3.4).

@@ -12,7 +12,7 @@ import (
 	"mirnode/protocol"
 )
 
-// Where a domain's node is found (docs/federation.md).
+// Where a domain's node is found (docs/guides/join-a-federation.md).
 const (
 	// NodeService precedes the domain in the name of the SRV records of its nodes.
 	NodeService = "_mir-node._tcp."

@@ -28,7 +28,7 @@ import (
 // noSuchDomain is the detail of both channels for a domain that does not exist.
 const noSuchDomain = "the domain does not exist in DNS"
 
-// wellKnownPath is the path of a domain's key document (docs/protocol.md, Keys).
+// wellKnownPath is the path of a domain's key document (docs/spec/protocol.md, Keys).
 const wellKnownPath = "/.well-known/mir.json"
 
 // wellKnownURL returns the document's URL, without the port if it is 443.
@@ -126,7 +126,7 @@ const publicAccess = "; it must let everybody read this URL, or answer 404 if th
 // headerFault checks a response before its body is read, and returns "" if there is no fault. Only
 // 404, 410 and a successful status say anything about the document. Other responses come from a
 // log-in, a check for robots, a rate limit or a failure, and count as no answer
-// (docs/decisions/0002).
+// (docs/design/0002).
 func headerFault(answer *http.Response) (Status, string) {
 	code := answer.StatusCode
 	detail := fmt.Sprintf("the server answered %d %s", code, http.StatusText(code))

@@ -3,7 +3,8 @@ package docs
 
 import "embed"
 
-// Pages has the manual in Markdown, and its pictures.
+// Pages has the manual in Markdown, with one folder for each section, and its pictures. The file
+// moved.txt lists the earlier addresses of pages.
 //
-//go:embed *.md *.png decisions/*.md
+//go:embed */*.md guides/*.png moved.txt
 var Pages embed.FS

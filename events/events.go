@@ -257,7 +257,7 @@ func (s *Service) warn(what string, err error) {
 		return
 	}
 	s.warned = now
-	s.options.Logger.Error("events are not signed: "+what+"; docs/partners.md says what to do",
+	s.options.Logger.Error("events are not signed: "+what+"; docs/guides/send-events.md says what to do",
 		"file", s.options.KeyFile, "error", err)
 }
 

@@ -247,9 +247,9 @@ func FuzzLoad(f *testing.F) {
 	})
 }
 
-// TestFederationPageSettings loads the examples of docs/federation.md.
+// TestFederationPageSettings loads the examples of docs/guides/join-a-federation.md.
 func TestFederationPageSettings(t *testing.T) {
-	page, err := os.ReadFile("../docs/federation.md")
+	page, err := os.ReadFile("../docs/guides/join-a-federation.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,10 +11,10 @@ import (
 	"testing"
 )
 
-// TestDocumentedRequests runs the examples of docs/api.md. Each `sh` block is followed by an `http`
+// TestDocumentedRequests runs the examples of docs/reference/api.md. Each `sh` block is followed by an `http`
 // block with the status and members of its answer.
 func TestDocumentedRequests(t *testing.T) {
-	page, err := os.ReadFile("../docs/api.md")
+	page, err := os.ReadFile("../docs/reference/api.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -243,7 +243,7 @@ func (p *parts) keyDoubt() string {
 		return "a file in the publish setting is invalid, so requests for its mir.json are answered with 503"
 	}
 	if p.ownKeyRevoked() {
-		return "the node's key has been revoked, so peers no longer accept it: /manual/runbooks#a-stolen-key"
+		return "the node's key has been revoked, so peers no longer accept it: /manual/guides/runbooks#a-stolen-key"
 	}
 	if !p.keyMissing.Load() {
 		return ""

@@ -2,7 +2,7 @@ package node
 
 import "mirnode/node/internal/settings"
 
-// Config has all settings of a node, and docs/settings.md lists them. [Default] and [Load] return
+// Config has all settings of a node, and docs/reference/settings.md lists them. [Default] and [Load] return
 // one. Its method Settings describes each setting, Validate checks the values, and Check also reads
 // the files that they name.
 type Config = settings.Config

@@ -10,20 +10,20 @@ import (
 	"mirnode/node"
 )
 
-var update = flag.Bool("update", false, "write docs/settings.md")
+var update = flag.Bool("update", false, "write docs/reference/settings.md")
 
 const (
-	settingsPage  = "../docs/settings.md"
+	settingsPage  = "../docs/reference/settings.md"
 	settingsIntro = `# Settings
 
-This page lists all settings of ` + "`mir node`" + `. [Running a node](operators.md#settings) explains which
+This page lists all settings of ` + "`mir node`" + `. [Running a node](operations.md#settings) explains which
 ones to set first, and how the file, environment variables and flags combine.
 
 The page is generated from the source code with ` + "`go test ./node -run TestSettingsPage -update`" + `.
 `
 )
 
-// TestSettingsPage checks that docs/settings.md has every setting with its variable, flag and
+// TestSettingsPage checks that docs/reference/settings.md has every setting with its variable, flag and
 // default; go test -update writes the page.
 func TestSettingsPage(t *testing.T) {
 	c := node.Default()

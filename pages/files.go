@@ -2,6 +2,7 @@ package pages
 
 import (
 	"io/fs"
+	"path"
 
 	"mirnode/docs"
 )
@@ -15,9 +16,9 @@ func Files() map[string][]byte {
 			files["/"+name] = []byte(read(name))
 		}
 	}
-	pictures, _ := fs.Glob(docs.Pages, "*.png") // as above
+	pictures, _ := fs.Glob(docs.Pages, "*/*.png") // as above
 	for _, name := range pictures {
-		files["/static/"+name], _ = docs.Pages.ReadFile(name) // it was listed
+		files["/static/"+path.Base(name)], _ = docs.Pages.ReadFile(name) // it was listed
 	}
 	files["/js/mir.js"] = []byte(read("bundles/mir.js"))
 	return files

@@ -22,11 +22,13 @@ type Manual struct {
 	Site
 	Chapter  *Chapter
 	Chapters []Chapter
+	// MovedTo is the chapter's current address if it was requested by an earlier name.
+	MovedTo string
 }
 
 func (Manual) template() string { return "manual.html" }
 
-// Chapter is a file of docs.
+// Chapter is a file of docs. Its name is its address under /manual, such as "start/tour".
 type Chapter struct {
 	Name, Title string
 	Decision    bool
@@ -34,15 +36,20 @@ type Chapter struct {
 }
 
 // NewManual returns the chapter with the given name, which may end in ".md", and reports whether it
-// exists. The empty name is the index.
+// exists. The empty name is the index. An earlier name of a chapter also finds it.
 func NewManual(site Site, name string) (Manual, bool) {
 	name = strings.TrimSuffix(name, ".md")
-	if name == "README" { // the earlier address of the list of decisions
-		name = "decisions"
+	address, moved := movedChapters()[name]
+	if !moved {
+		address = name
 	}
+	current, _, _ := strings.Cut(address, "#")
 	m := Manual{Site: site, Chapters: chapters()}
+	if moved {
+		m.MovedTo = chapterPath(current) + address[len(current):]
+	}
 	for i := range m.Chapters {
-		if m.Chapters[i].Name == name {
+		if m.Chapters[i].Name == current {
 			m.Chapter = &m.Chapters[i]
 		}
 	}
@@ -50,26 +57,38 @@ func NewManual(site Site, name string) (Manual, bool) {
 }
 
 var chapters = sync.OnceValue(func() (all []Chapter) {
-	for _, pattern := range []string{"*.md", "decisions/*.md"} {
-		names, _ := fs.Glob(docs.Pages, pattern) // the patterns are valid
-		for _, name := range names {
-			all = append(all, readChapter(name))
-		}
+	names, _ := fs.Glob(docs.Pages, "*/*.md") // the pattern is valid
+	for _, name := range names {
+		all = append(all, readChapter(name))
 	}
 	return all
 })
 
-// chapterName returns the name under which a file or folder of docs is served. A README.md takes the
-// name of its folder, so the index has the empty name.
-func chapterName(file string) string {
-	if path.Base(file) == "README.md" {
-		file = path.Dir(file)
+// movedChapters maps earlier names to current ones, which may end in the anchor of a heading.
+var movedChapters = sync.OnceValue(func() map[string]string {
+	list, _ := docs.Pages.ReadFile("moved.txt") // it is embedded by name
+	moved := map[string]string{}
+	for line := range strings.Lines(string(list)) {
+		if from, to, _ := strings.Cut(strings.TrimSpace(line), " "); from != "#" {
+			moved[from] = to
+		}
 	}
-	if file == "." {
+	// A section without a page of its own is described in the index.
+	moved["start"], moved["guides"] = "", "#guides"
+	moved["reference"], moved["spec"] = "#reference", "#reference"
+	return moved
+})
+
+// chapterName returns the name under which a file of docs is served. The index has the empty name,
+// and any other README.md takes the name of its folder.
+func chapterName(file string) string {
+	if file == "start/README.md" {
 		return ""
 	}
-	return strings.TrimSuffix(path.Base(file), ".md")
+	return strings.TrimSuffix(strings.TrimSuffix(file, ".md"), "/README")
 }
+
+func chapterPath(name string) string { return path.Join("/manual", name) }
 
 var (
 	notInAnchor = regexp.MustCompile(`[^\pL\pN _-]`)
@@ -80,7 +99,7 @@ var (
 
 func readChapter(file string) Chapter {
 	source, _ := docs.Pages.ReadFile(file) // it was listed
-	c := Chapter{Name: chapterName(file), Decision: path.Dir(file) != "."}
+	c := Chapter{Name: chapterName(file), Decision: strings.HasPrefix(file, "design/0")}
 	markdown := goldmark.New(goldmark.WithExtensions(
 		extension.NewTable(extension.WithTableCellAlignMethod(extension.TableCellAlignAttribute))))
 	tree := markdown.Parser().Parse(text.NewReader(source))
@@ -89,7 +108,7 @@ func readChapter(file string) Chapter {
 			link.Destination = []byte(manualLink(file, string(link.Destination)))
 		}
 		if picture, ok := n.(*ast.Image); ok && entering {
-			picture.Destination = append([]byte("/static/"), picture.Destination...)
+			picture.Destination = []byte("/static/" + path.Base(string(picture.Destination)))
 		}
 		if heading, ok := n.(*ast.Heading); ok && entering {
 			title := strings.ReplaceAll(string(heading.Lines().Value(source)), "`", "")
@@ -117,5 +136,5 @@ func manualLink(from, link string) string {
 	if _, err := fs.Stat(docs.Pages, target); err != nil {
 		return ""
 	}
-	return path.Join("/manual", chapterName(target)) + link[len(file):]
+	return chapterPath(chapterName(target)) + link[len(file):]
 }

@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"net/url"
 	"os"
+	"os/exec"
 	"path"
 	"regexp"
 	"slices"
@@ -50,7 +51,7 @@ func TestIndexListsEveryChapter(t *testing.T) {
 	listed := string(index.Chapter.HTML + decisions.Chapter.HTML)
 	for _, c := range index.Chapters {
 		if c.Name != "" && !strings.Contains(listed, `href="/manual/`+c.Name+`"`) {
-			t.Errorf("neither docs/README.md nor docs/decisions/README.md links to %s", c.Name)
+			t.Errorf("neither docs/start/README.md nor docs/design/README.md links to %s", c.Name)
 		}
 	}
 }
@@ -66,7 +67,7 @@ func TestLinksOfTheManual(t *testing.T) {
 			links++
 			anchor := link[pattern.SubexpIndex("anchor")]
 			to, found := pages.NewManual(pages.Site{}, link[pattern.SubexpIndex("chapter")])
-			if !found || anchor != "" && !strings.Contains(string(to.Chapter.HTML), `id="`+anchor+`"`) {
+			if !found || to.MovedTo != "" || anchor != "" && !strings.Contains(string(to.Chapter.HTML), `id="`+anchor+`"`) {
 				t.Errorf("/manual/%s: %s leads nowhere", c.Name, link[0])
 			}
 		}
@@ -79,9 +80,22 @@ func TestLinksOfTheManual(t *testing.T) {
 // TestLinksInTheRepository follows the links and images of the README and the manual as somebody who
 // browses the repository would. That includes links to source files, which a node leaves out.
 func TestLinksInTheRepository(t *testing.T) {
-	repository := os.DirFS("..")
+	checkLinks(t, os.DirFS(".."))
+}
+
+// TestLinksInThePackage follows the links of the manual that packages and archives contain.
+func TestLinksInThePackage(t *testing.T) {
+	folder := t.TempDir()
+	if output, err := exec.CommandContext(t.Context(), "../deploy/manual", folder).CombinedOutput(); err != nil {
+		t.Fatalf("deploy/manual: %v\n%s", err, output)
+	}
+	checkLinks(t, os.DirFS(folder))
+}
+
+func checkLinks(t *testing.T, repository fs.FS) {
+	t.Helper()
 	documents := map[string]document{}
-	for _, pattern := range []string{"*.md", "docs/*.md", "docs/decisions/*.md"} {
+	for _, pattern := range []string{"*.md", "docs/*/*.md"} {
 		files, err := fs.Glob(repository, pattern)
 		if err != nil {
 			t.Fatal(err)

@@ -11,7 +11,7 @@ import (
 	"mirnode/internal/format/strictjson"
 )
 
-// Claim is a claim that passed steps 1 to 4 of verification (docs/protocol.md): it is well-formed
+// Claim is a claim that passed steps 1 to 4 of verification (docs/spec/protocol.md): it is well-formed
 // and has a canonical form. Its signature is not verified. A claim, and the slices that its methods
 // return, must not be changed and are safe for concurrent use.
 type Claim struct {

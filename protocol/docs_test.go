@@ -11,10 +11,10 @@ import (
 	"mirnode/protocol"
 )
 
-// readPage returns docs/protocol.md, and its fenced blocks by the word after the language.
+// readPage returns docs/spec/protocol.md, and its fenced blocks by the word after the language.
 func readPage(t *testing.T) (page string, blocks map[string]string) {
 	t.Helper()
-	data, err := os.ReadFile(filepath.Join("..", "docs", "protocol.md"))
+	data, err := os.ReadFile(filepath.Join("..", "docs", "spec", "protocol.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

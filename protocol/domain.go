@@ -10,7 +10,7 @@ const (
 const domainHint = "a domain is two or more labels of letters, digits and hyphens, such as shop.example.com, " +
 	"without a port, path, wildcard or trailing dot; write international names in their xn-- form"
 
-// ParseDomain checks a claim's domain by the rule of docs/protocol.md, and returns it in lower
+// ParseDomain checks a claim's domain by the rule of docs/spec/protocol.md, and returns it in lower
 // case, the form in which domains are compared and indexed. The error is an [*Error] with
 // [InvalidSchema].
 func ParseDomain(s string) (string, error) {

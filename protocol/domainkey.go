@@ -19,7 +19,7 @@ const publicKeyChars = 43
 // line breaks, so the length has to be checked too.
 var base64url = base64.RawURLEncoding.Strict()
 
-// keyRecordPrefix starts the TXT records that publish keys (docs/protocol.md, Keys).
+// keyRecordPrefix starts the TXT records that publish keys (docs/spec/protocol.md, Keys).
 const keyRecordPrefix = "mir-key="
 
 // ParsePublicKey parses a public key as published: 43 characters of base64url without padding, the
@@ -97,7 +97,7 @@ func ParseKeyRecord(txt string) (ed25519.PublicKey, bool, error) {
 // Channel is where a domain's key was found.
 type Channel string
 
-// The channels of docs/protocol.md, Keys, and a file that the caller named.
+// The channels of docs/spec/protocol.md, Keys, and a file that the caller named.
 const (
 	WellKnown Channel = "well-known"
 	DNS       Channel = "dns"

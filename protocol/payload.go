@@ -13,7 +13,7 @@ import (
 // depth also lets the error for a nested value name its member.
 var payloadLimits = strictjson.Limits{Depth: 2, Values: 32 + MaxFrames}
 
-// CanonicalPayload returns the canonical form (docs/protocol.md, Canonical form) of an assertion's
+// CanonicalPayload returns the canonical form (docs/spec/protocol.md, Canonical form) of an assertion's
 // or revocation's payload: the bytes to sign if the payload is sent as a JSON object. It does not
 // check the members. The error is an [*Error] with [InvalidSchema] or [CanonicalizationError].
 func CanonicalPayload(b []byte) ([]byte, error) {

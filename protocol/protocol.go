@@ -52,7 +52,7 @@ package protocol
 
 import "time"
 
-// Limits of the format (docs/protocol.md, A claim).
+// Limits of the format (docs/spec/protocol.md, A claim).
 const (
 	// MaxClaimBytes bounds a claim document as received, without the white space around it.
 	MaxClaimBytes = 16 << 10

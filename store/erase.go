@@ -32,7 +32,7 @@ const (
 // The event cannot come back under another key either (see Erasures), and the subject keeps its
 // owner (see Counts).
 //
-// The bytes stay in freed pages of the file until these are used again; docs/storage.md says how to
+// The bytes stay in freed pages of the file until these are used again; docs/spec/storage.md says how to
 // remove them at once.
 func (s *Store) EraseClaim(ctx context.Context, sigHash [32]byte, reason string, notice *protocol.Erasure) error {
 	if err := s.erasable(reason); err != nil {

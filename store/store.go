@@ -24,7 +24,7 @@
 // All writes pass through one goroutine, the committer. It takes all requests that wait into one
 // transaction, syncs it to disk, and only then answers: many callers share one sync, and none waits
 // for a timer. Clients' requests come before those of mirrors. append.go has the path of an append
-// from top to bottom, and docs/storage.md the formats, the bounds and the reasons.
+// from top to bottom, and docs/spec/storage.md the formats, the bounds and the reasons.
 //
 // The formats have packages of their own under internal, each of which explains its bytes: envelope
 // for a record, logdb for log.db, logtree for a log's tree, backlog for quarantined and missing
@@ -315,7 +315,7 @@ type Options struct {
 	// keeps them out. It may call the store. Nil: nothing is called.
 	Relearning func(ctx context.Context) error
 	// FlushClaims is how many claims gather in memory before their index keys are written to disk.
-	// At worst four times as many are there, of about 230 bytes each (docs/storage.md). More is
+	// At worst four times as many are there, of about 230 bytes each (docs/spec/storage.md). More is
 	// faster at many millions of claims. Default 200,000; at least 16.
 	FlushClaims int
 	// QueueRequests bounds the append calls that wait. Default 1,024.

@@ -100,7 +100,7 @@ type Finding struct {
 // revocation and invents none. Only the verdict [Complete] means that it does.
 //
 // It does not verify the assertions' own signatures, as [VerifyProof] does, or the names and badges
-// of their issuers. docs/proofs.md lists the other limits.
+// of their issuers. docs/guides/prove-a-look-up.md lists the other limits.
 func VerifyLookup(answer *client.ProvedLookup, hash string, o LookupOptions) *Completeness {
 	c := newComparison(answer.Index, o)
 	if answer.Index == nil {

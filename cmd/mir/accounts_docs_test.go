@@ -36,12 +36,12 @@ systemctl start mirnode
 
 const invited = "mir admin account invite anna@example.org\nsigns_up anna@example.org\n"
 
-// TestAccountsPage runs the operator's commands of docs/accounts.md with a node that has the page's
+// TestAccountsPage runs the operator's commands of docs/guides/manage-accounts.md with a node that has the page's
 // settings but for the mail server. The master key is replaced as the page says, lost, and put back.
 func TestAccountsPage(t *testing.T) {
 	testtier.Long(t)
 	t.Parallel()
-	data, err := os.ReadFile(filepath.Join("..", "..", "docs", "accounts.md"))
+	data, err := os.ReadFile(filepath.Join("..", "..", "docs", "guides", "manage-accounts.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

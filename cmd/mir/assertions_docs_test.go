@@ -14,12 +14,12 @@ import (
 	"mirnode/internal/testkit/testtier"
 )
 
-// TestAssertionsPage runs docs/assertions.md from top to bottom: its shell commands in one shell,
+// TestAssertionsPage runs docs/guides/sign-assertions.md from top to bottom: its shell commands in one shell,
 // its programs under the names that the page gives them.
 func TestAssertionsPage(t *testing.T) {
 	testtier.Long(t)
 	t.Parallel()
-	data, err := os.ReadFile(filepath.Join("..", "..", "docs", "assertions.md"))
+	data, err := os.ReadFile(filepath.Join("..", "..", "docs", "guides", "sign-assertions.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

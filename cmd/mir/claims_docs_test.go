@@ -14,11 +14,11 @@ import (
 	"mirnode/internal/testkit/testtier"
 )
 
-// claimsPage returns docs/claims.md, and a folder with its programs under the names that the page
+// claimsPage returns docs/guides/sign-claims.md, and a folder with its programs under the names that the page
 // gives them.
 func claimsPage(t *testing.T) (page, dir string) {
 	t.Helper()
-	data, err := os.ReadFile(filepath.Join("..", "..", "docs", "claims.md"))
+	data, err := os.ReadFile(filepath.Join("..", "..", "docs", "guides", "sign-claims.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -41,7 +41,7 @@ func writePrograms(t *testing.T, page, dir string, files map[string]string) {
 	}
 }
 
-// TestClaimsPage runs the shell commands of docs/claims.md from top to bottom, in one shell.
+// TestClaimsPage runs the shell commands of docs/guides/sign-claims.md from top to bottom, in one shell.
 func TestClaimsPage(t *testing.T) {
 	testtier.Long(t)
 	t.Parallel()

@@ -15,13 +15,13 @@ import (
 	"mirnode/protocol"
 )
 
-// TestClusterPage runs the shell commands of docs/cluster.md from top to bottom, and holds what is
+// TestClusterPage runs the shell commands of docs/guides/run-a-cluster.md from top to bottom, and holds what is
 // published after each line of the block on publishing keys to what the line's comment says; of the
 // block on TXT records the end counts.
 func TestClusterPage(t *testing.T) {
 	testtier.Long(t)
 	t.Parallel()
-	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "cluster.md"))
+	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "guides", "run-a-cluster.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,12 +17,12 @@ import (
 	"mirnode/internal/testkit/testtier"
 )
 
-// TestConformancePage runs the shell commands of docs/conformance.md in one shell, from top to
+// TestConformancePage runs the shell commands of docs/guides/test-an-implementation.md in one shell, from top to
 // bottom, and checks the case that it shows.
 func TestConformancePage(t *testing.T) {
 	testtier.Long(t)
 	t.Parallel()
-	data, err := os.ReadFile(filepath.Join("..", "..", "docs", "conformance.md"))
+	data, err := os.ReadFile(filepath.Join("..", "..", "docs", "guides", "test-an-implementation.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

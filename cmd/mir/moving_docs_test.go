@@ -14,12 +14,12 @@ import (
 	"mirnode/internal/testkit/testtier"
 )
 
-// TestRunbookForAHomeThatIsGone runs the commands of docs/moving.md in one shell. Before the first
+// TestRunbookForAHomeThatIsGone runs the commands of docs/guides/move-an-issuer.md in one shell. Before the first
 // revocation, it also checks what the command says when it finds the home gone.
 func TestRunbookForAHomeThatIsGone(t *testing.T) {
 	testtier.Long(t)
 	t.Parallel()
-	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "moving.md"))
+	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "guides", "move-an-issuer.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,11 +14,11 @@ import (
 	"mirnode/internal/testkit/testtier"
 )
 
-// TestPartnersPage runs the commands of docs/partners.md from top to bottom in one shell.
+// TestPartnersPage runs the commands of docs/guides/send-events.md from top to bottom in one shell.
 func TestPartnersPage(t *testing.T) {
 	testtier.Long(t)
 	t.Parallel()
-	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "partners.md"))
+	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "guides", "send-events.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,12 +32,13 @@ func TestPartnersPage(t *testing.T) {
 	)
 }
 
-// TestAuditPages does the same for docs/audit.md, and for docs/feeds.md, which goes on from it.
+// TestAuditPages does the same for docs/guides/read-histories.md, and for
+// docs/guides/watch-a-domain.md, which goes on from it.
 func TestAuditPages(t *testing.T) {
 	testtier.Long(t)
 	t.Parallel()
 	pages := ""
-	for _, name := range []string{"audit.md", "feeds.md"} {
+	for _, name := range []string{"guides/read-histories.md", "guides/watch-a-domain.md"} {
 		page, err := os.ReadFile(filepath.Join("..", "..", "docs", name))
 		if err != nil {
 			t.Fatal(err)

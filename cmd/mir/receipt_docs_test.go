@@ -10,9 +10,9 @@ import (
 	"mirnode/translog"
 )
 
-// TestForkOfThePage: the fork proof of docs/receipts.md is one, under the key that the page gives.
+// TestForkOfThePage: the fork proof of docs/spec/receipts.md is one, under the key that the page gives.
 func TestForkOfThePage(t *testing.T) {
-	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "receipts.md"))
+	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "spec", "receipts.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

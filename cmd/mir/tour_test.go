@@ -19,7 +19,7 @@ import (
 func TestTour(t *testing.T) {
 	testtier.Long(t)
 	t.Parallel()
-	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "tour.md"))
+	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "start", "tour.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -167,7 +167,7 @@ type SignerExpect struct {
 // Profile is a part of the suite to which a target can conform on its own.
 type Profile string
 
-// ProfilePeer tests what a node must do to take part in a federation (docs/peers.md).
+// ProfilePeer tests what a node must do to take part in a federation (docs/spec/peers.md).
 const ProfilePeer Profile = "peer"
 
 // Profiles returns all profiles.

@@ -9,13 +9,13 @@ import (
 	"mirnode/conformance/cases"
 )
 
-// peerRoutes matches the paths that docs/peers.md specifies, and the client routes that it names.
+// peerRoutes matches the paths that docs/spec/peers.md specifies, and the client routes that it names.
 var peerRoutes = regexp.MustCompile(`^(/\.well-known/mir-node\.json|/peers(/descriptors)?|/log/(checkpoint|tile|entries|` +
 	`heads|forks|list|index|\$).*|/mirror/.*|\$\{\w+\.mirror\}.*|/records/fetch|/hint|/witness/add-checkpoint|` +
 	`/node|/claims(/\$\{[\w.]+\})?|/assertions|/issuers/\$\{[\w.]+\})$`)
 
 // TestThePeerProfileTestsOnlyThePage checks that the profile has every case that quotes
-// docs/peers.md, and asks nothing of a node that the page does not mention.
+// docs/spec/peers.md, and asks nothing of a node that the page does not mention.
 func TestThePeerProfileTestsOnlyThePage(t *testing.T) {
 	all, err := cases.Embedded()
 	if err != nil {

@@ -13,10 +13,10 @@ import (
 
 // pages are the project's sources of requirements, by the first word of a section.
 var pages = map[string]string{
-	"Protocol": "protocol.md", "API": "api.md", "Receipts": "receipts.md", "Federation": "federation.md", "Operators": "operators.md", "Partners": "partners.md",
-	"Audit": "audit.md", "Feeds": "feeds.md", "Peers": "peers.md",
+	"Protocol": "spec/protocol.md", "API": "reference/api.md", "Receipts": "spec/receipts.md", "Federation": "guides/join-a-federation.md", "Operators": "reference/operations.md", "Partners": "guides/send-events.md",
+	"Audit": "guides/read-histories.md", "Feeds": "guides/watch-a-domain.md", "Peers": "spec/peers.md",
 	"OpenAPI":              "../api/openapi.yaml",
-	"Joining a federation": "federation.md", "A federation on one machine": "cluster.md",
+	"Joining a federation": "guides/join-a-federation.md", "A federation on one machine": "guides/run-a-cluster.md",
 }
 
 // TestRequirementsAreQuoted checks that the words of each requirement stand on the page that it

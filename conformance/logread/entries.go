@@ -27,7 +27,7 @@ var entryForm = regexp.MustCompile(`^\{` +
 	`"ingestedAt":"([0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}\.[0-9]{3}Z)",` +
 	`"kind":"([a-z][a-z-]{0,31})","record":"([0-9a-f]{64})"\}$`)
 
-// ParseEntry reads a leaf. It accepts the exact form of docs/receipts.md.
+// ParseEntry reads a leaf. It accepts the exact form of docs/spec/receipts.md.
 func ParseEntry(line []byte) (Entry, error) {
 	if len(line) > maxEntryBytes {
 		return Entry{}, fmt.Errorf("%w entry: %d bytes", ErrMalformed, len(line))

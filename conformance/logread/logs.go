@@ -55,7 +55,7 @@ func MirrorURL(node, origin string) string {
 	return fmt.Sprintf("%s/mirror/%x", node, sha256.Sum256([]byte(origin)))
 }
 
-// Fork proves that a log signed two histories (docs/receipts.md, Fork proofs).
+// Fork proves that a log signed two histories (docs/spec/receipts.md, Fork proofs).
 type Fork struct {
 	Origin string   `json:"origin"`
 	First  string   `json:"first"`  // a signed checkpoint

@@ -15,7 +15,7 @@ import (
 // receiptHeader is the first line of a proof (C2SP tlog-proof).
 const receiptHeader = "c2sp.org/tlog-proof@v1"
 
-// Receipt proves that a log includes an entry (docs/receipts.md).
+// Receipt proves that a log includes an entry (docs/spec/receipts.md).
 type Receipt struct {
 	Index int64
 	Line  []byte // the entry's exact bytes

@@ -12,10 +12,10 @@ import (
 
 const documentedKey = "node1.example.com/mir+a2c00981+Ae/t0PkFlQntp8seeye1gh1HzACBPWi7GesiwZlg39Xs"
 
-// documented returns a block of docs/receipts.md.
+// documented returns a block of docs/spec/receipts.md.
 func documented(t testing.TB, language string) string {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/receipts.md")
+	page, err := os.ReadFile("../../docs/spec/receipts.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -25,11 +25,11 @@ func documented(t testing.TB, language string) string {
 			return text + "\n"
 		}
 	}
-	t.Fatalf("docs/receipts.md has no %s", language)
+	t.Fatalf("docs/spec/receipts.md has no %s", language)
 	return ""
 }
 
-// TestReceipt verifies the receipt of docs/receipts.md, and checks that every byte of it matters.
+// TestReceipt verifies the receipt of docs/spec/receipts.md, and checks that every byte of it matters.
 func TestReceipt(t *testing.T) {
 	key, err := logread.ParseKey(documentedKey)
 	if err != nil {
@@ -69,7 +69,7 @@ func TestReceipt(t *testing.T) {
 	}
 }
 
-// TestFork verifies the proof of docs/receipts.md.
+// TestFork verifies the proof of docs/spec/receipts.md.
 func TestFork(t *testing.T) {
 	key, err := logread.ParseKey(documentedKey)
 	if err != nil {

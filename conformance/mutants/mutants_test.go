@@ -70,13 +70,13 @@ func TestTheTableHasEachMutant(t *testing.T) {
 }
 
 func TestThePageHasTheTable(t *testing.T) {
-	page, err := os.ReadFile(filepath.Join(root(t), "docs", "conformance-mutants.md"))
+	page, err := os.ReadFile(filepath.Join(root(t), "docs", "spec", "conformance-mutants.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	patches, rows := load(t)
 	if table := mutants.Markdown(patches, rows); !strings.Contains(string(page), table) {
-		t.Errorf("docs/conformance-mutants.md must have this table:\n%s", table)
+		t.Errorf("docs/spec/conformance-mutants.md must have this table:\n%s", table)
 	}
 }
 

@@ -61,7 +61,7 @@ func (l *log) with(at time.Time, records []Record) *log {
 	return grown
 }
 
-// line is an entry (docs/receipts.md).
+// line is an entry (docs/spec/receipts.md).
 func line(at time.Time, kind string, record [32]byte) []byte {
 	return fmt.Appendf(nil, `{"ingestedAt":"%s","kind":"%s","record":"%s"}`,
 		at.UTC().Format("2006-01-02T15:04:05.000Z"), kind, hex.EncodeToString(record[:]))

@@ -3,7 +3,7 @@ package vectors
 import "mirnode/conformance/cases"
 
 // rule returns a requirement: the source's own words, and where they are. The sources are the pages
-// "Claim format" and "Protocol" (docs/protocol.md), and RFCs.
+// "Claim format" and "Protocol" (docs/spec/protocol.md), and RFCs.
 func rule(level cases.Level, section, words string) cases.Requirement {
 	return cases.Requirement{Words: words, Level: level, Section: section}
 }

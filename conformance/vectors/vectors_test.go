@@ -231,7 +231,7 @@ func TestOwnSignerAgrees(t *testing.T) {
 
 // TestQuotes compares the cases' quotes with the project's documentation.
 func TestQuotes(t *testing.T) {
-	data, err := os.ReadFile(filepath.Join("..", "..", "docs", "protocol.md"))
+	data, err := os.ReadFile(filepath.Join("..", "..", "docs", "spec", "protocol.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

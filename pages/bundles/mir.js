@@ -1,5 +1,5 @@
 // Generated from mirnode's pages/js by `go generate ./pages`. Do not edit.
-// Every node serves the manual for this code at /manual/pages.
+// Every node serves the manual for this code at /manual/guides/look-up-a-file.
 
 // js/mir/bytes.js
 function bytesOf(data) {

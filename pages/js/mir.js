@@ -1,6 +1,6 @@
 // mir.js signs and verifies MIR claims and assertions, verifies receipts and saved proofs, derives subjects, hashes
 // files of any size and calls a node, in browsers and in Node.js 20 or later. A node serves this module and its parts
-// as one file, and `npm pack` makes a package of them. The manual: /manual/javascript.
+// as one file, and `npm pack` makes a package of them. The manual: /manual/reference/javascript.
 export { verifyAssertion } from "./mir/assertion.js";
 export { verifyClaim } from "./mir/claim.js";
 export { verifyLookup } from "./mir/complete.js";

@@ -111,7 +111,7 @@ func TestRewrittenRowIsExposed(t *testing.T) {
 	c.Must(c.Stop(0))
 	db, err := kv.OpenBolt(filepath.Join(c.Node(0).DataDir, "audit.db"), time.Second)
 	c.Must(err)
-	c.Must(db.Update(func(tx kv.Tx) error { // by docs/storage.md
+	c.Must(db.Update(func(tx kv.Tx) error { // by docs/spec/storage.md
 		rows, roots, tile := tx.Bucket([]byte("rows")), tx.Bucket([]byte("roots")), []byte(nil)
 		for i := range byte(rows.Sequence()) {
 			key := []byte{7: i}
@@ -281,12 +281,12 @@ func TestFeedOverReconnects(t *testing.T) {
 	}
 }
 
-// TestPrintedWebhook runs the receiver of docs/feeds.md behind TLS.
+// TestPrintedWebhook runs the receiver of docs/guides/watch-a-domain.md behind TLS.
 func TestPrintedWebhook(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Start(t, cluster.Options{Nodes: 1})
 	shop := newPlatform(t, c, 0, "boots.test")
-	page, err := os.ReadFile("../../docs/feeds.md")
+	page, err := os.ReadFile("../../docs/guides/watch-a-domain.md")
 	c.Must(err)
 	_, source, _ := strings.Cut(string(page), "```js\n")
 	source, _, _ = strings.Cut(source, "```")

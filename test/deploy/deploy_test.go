@@ -65,8 +65,8 @@ func TestEmptyServer(t *testing.T) {
 	run(t, "systemctl", "--root", root, "disable", "nginx", "caddy", "unbound")
 	run(t, "../../deploy/deb", program, "1", runtime.GOARCH, root+"/root")
 	run(t, "../../deploy/deb", program, "2", runtime.GOARCH, root+"/root/new")
-	script := "#!/bin/bash\nexec >/out 2>&1\n" + run(t, "cat", "testdata/world.sh") + commandsOf(t, "../../docs/install.md") + "upgraded\n" +
-		commandsOf(t, "../../docs/runbooks.md") + "proxies\nmetrics_and_firewall\ncd $(mktemp -d)\nenv -i mir cluster --once\necho all is well\n"
+	script := "#!/bin/bash\nexec >/out 2>&1\n" + run(t, "cat", "testdata/world.sh") + commandsOf(t, "../../docs/guides/install-a-node.md") + "upgraded\n" +
+		commandsOf(t, "../../docs/guides/runbooks.md") + "proxies\nmetrics_and_firewall\ncd $(mktemp -d)\nenv -i mir cluster --once\necho all is well\n"
 	if err := os.WriteFile(root+"/pages", []byte(script), 0o700); err != nil {
 		t.Fatal(err)
 	}

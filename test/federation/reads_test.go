@@ -243,7 +243,7 @@ func (r *readers) askAboutTheNode() {
 	mirror := fmt.Sprintf("/mirror/%x", r.origin(1).Hash())
 	for _, path := range []string{
 		"/log/checkpoint", "/log/checkpoint?cosigned=true", "/log/tile/0/000.p/1", "/log/entries?end=2",
-		mirror + "/checkpoint", mirror + "/tile/entries/000.p/1", "/static/site.css", "/js/mir.js", "/manual/postgres",
+		mirror + "/checkpoint", mirror + "/tile/entries/000.p/1", "/static/site.css", "/js/mir.js", "/manual/guides/run-on-postgresql",
 		"/.well-known/mir.json", "/.well-known/mir-node.json", "/peers/descriptors", "/declarations/key-revocation",
 	} {
 		r.same = append(r.same, read{path: path})

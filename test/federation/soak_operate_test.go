@@ -46,7 +46,7 @@ func (s *soak) origin(i int) protocol.Origin {
 }
 
 // operate brings a node back to work that is down or does not take claims, by what it says itself:
-// an operator who knows docs/operators.md.
+// an operator who knows docs/reference/operations.md.
 func (s *soak) operate(i int) {
 	s.t.Helper()
 	for range operatorSteps {

@@ -75,7 +75,7 @@ func TestIndependentWitnesses(t *testing.T) {
 	d.says(0, true, `witness.test cosigned size \d`, "status")
 	d.Must(d.Stop(1), d.Stop(0), os.RemoveAll(d.Node(0).DataDir), os.Remove(d.Node(0).DataDir+".signed"))
 	start(0, "--origin-start-alone")
-	d.says(0, true, `(?s)accepts claims.*witness.test contradicts.*whereas the log has size.*/manual/witnesses`, "status")
+	d.says(0, true, `(?s)accepts claims.*witness.test contradicts.*whereas the log has size.*/manual/guides/add-witnesses`, "status")
 	if metrics, err := d.metrics(t.Context(), 0); err != nil || metrics["mir_witness_alarms"] != 1 {
 		t.Errorf("mir_witness_alarms is %v (%v), want 1", metrics["mir_witness_alarms"], err)
 	}

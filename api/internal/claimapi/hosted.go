@@ -44,16 +44,16 @@ func fromHostedClient(body []byte, arrived time.Time) (event []byte, ignored []s
 // explainRegistration is POST /v1/partners/register. The hosted service's clients show an error
 // without its hint, so the error itself says what to do.
 func explainRegistration(*gin.Context) error {
-	return refusal.New(refusal.Forbidden, "the steps are in /manual/hosted-clients",
+	return refusal.New(refusal.Forbidden, "the steps are in /manual/guides/switch-a-hosted-client",
 		"this node does not register partners through this route. Log in at /portal or ask the node's operator, "+
 			"create an issuer, verify your domain, turn on events, and give your client an API key with the scopes "+
-			"events and history. The steps are in /manual/hosted-clients on this node")
+			"events and history. The steps are in /manual/guides/switch-a-hosted-client on this node")
 }
 
 // explainPromotion is POST /v1/partners/promote.
 func explainPromotion(*gin.Context) error {
-	return refusal.New(refusal.Forbidden, "the steps are in /manual/hosted-clients",
+	return refusal.New(refusal.Forbidden, "the steps are in /manual/guides/switch-a-hosted-client",
 		"this node has no sandbox, so there is nothing to promote. Your API key works as soon as you have "+
 			"verified your domain and published the key for its events, both of which you can do at /portal. "+
-			"The steps are in /manual/hosted-clients on this node")
+			"The steps are in /manual/guides/switch-a-hosted-client on this node")
 }

@@ -179,7 +179,7 @@ type issuerPage struct {
 }
 
 // issuerAnswer is a [client.HostedAnswer] that leaves out what is not known. The issuer comes
-// first, because docs/api.md reads the answer with sed.
+// first, because docs/reference/api.md reads the answer with sed.
 type issuerAnswer struct {
 	Issuer  hostedIssuer  `json:"issuer"`
 	APIKey  string        `json:"apiKey,omitzero"`

@@ -32,11 +32,15 @@ func (a *API) badgePage(c *gin.Context) error {
 	return a.show(c, page)
 }
 
-// manualPage is GET /manual and GET /manual/{page}.
+// manualPage is GET /manual, GET /manual/{section} and GET /manual/{section}/{page}.
 func (a *API) manualPage(c *gin.Context) error {
-	page, ok := pages.NewManual(a.Wire.Site(c), c.Param("page"))
+	page, ok := pages.NewManual(a.Wire.Site(c), path.Join(c.Param("section"), c.Param("page")))
 	if !ok {
 		return wire.Refuse(http.StatusNotFound, words.Text("refused.manual.hint"), "%s", words.Text("refused.manual"))
+	}
+	if page.MovedTo != "" {
+		c.Redirect(http.StatusMovedPermanently, page.MovedTo)
+		return nil
 	}
 	return a.show(c, page)
 }
@@ -76,7 +80,8 @@ var publicFiles = sync.OnceValue(func() map[string]wire.Asset {
 func pageFile(c *gin.Context) error {
 	file, ok := publicFiles()[c.Request.URL.Path]
 	if !ok {
-		return wire.Refuse(http.StatusNotFound, "see /manual/pages for the scripts", "there is no such file")
+		return wire.Refuse(http.StatusNotFound, "see /manual/guides/look-up-a-file for the scripts",
+			"there is no such file")
 	}
 	c.Writer.Header()["Content-Security-Policy"] = wire.PublicCSP // a worker has the policy of its script
 	c.Header("Cross-Origin-Resource-Policy", "cross-origin")

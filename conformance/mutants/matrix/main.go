@@ -2,7 +2,7 @@
 // mutants`. It takes a quarter of an hour and more.
 //
 // With -write it writes up to three cases for each mutant to table.json, preferring those that
-// detect the fewest other mutants, and the table to docs/conformance-mutants.md. Run it in the
+// detect the fewest other mutants, and the table to docs/spec/conformance-mutants.md. Run it in the
 // project's folder.
 package main
 
@@ -27,7 +27,7 @@ import (
 
 const (
 	tablePath = "conformance/mutants/table.json"
-	pagePath  = "docs/conformance-mutants.md"
+	pagePath  = "docs/spec/conformance-mutants.md"
 	// named is the maximum number of cases in a mutant's row.
 	named = 3
 	// wholeCluster is the number of nodes for mutants of a node: the most that a case needs.

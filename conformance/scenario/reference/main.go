@@ -1,4 +1,4 @@
-// Command reference writes docs/conformance-scenarios.md, the reference of the steps of scenarios,
+// Command reference writes docs/spec/conformance-scenarios.md, the reference of the steps of scenarios,
 // from the comments in package scenario:
 //
 //	go run ./conformance/scenario/reference
@@ -31,7 +31,7 @@ func main() {
 	page, err := Page(filepath.Join(*root, "conformance", "scenario"))
 	if err == nil {
 		//nolint:gosec // a public page
-		err = os.WriteFile(filepath.Join(*root, "docs", "conformance-scenarios.md"), page, 0o644)
+		err = os.WriteFile(filepath.Join(*root, "docs", "spec", "conformance-scenarios.md"), page, 0o644)
 	}
 	if err != nil {
 		log.Fatal(err)
@@ -41,8 +41,8 @@ func main() {
 const head = `# The steps of scenarios
 
 This reference is for people who write cases for the conformance suite. Read
-[the guide to the suite](conformance.md) first. The page is generated from the comments in
-[conformance/scenario](../conformance/scenario) by ` + "`go run ./conformance/scenario/reference`" + `.
+[the guide to the suite](../guides/test-an-implementation.md) first. The page is generated from the comments in
+[conformance/scenario](../../conformance/scenario) by ` + "`go run ./conformance/scenario/reference`" + `.
 
 `
 

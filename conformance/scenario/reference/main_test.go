@@ -12,11 +12,11 @@ func TestPageIsCurrent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "conformance-scenarios.md"))
+	got, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "spec", "conformance-scenarios.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !bytes.Equal(got, want) {
-		t.Error("docs/conformance-scenarios.md is not what the source says: run `go run ./conformance/scenario/reference`")
+		t.Error("docs/spec/conformance-scenarios.md is not what the source says: run `go run ./conformance/scenario/reference`")
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"unicode/utf8"
 )
 
-// These rules are part of the protocol ("Misleading characters" in docs/protocol.md). All nodes must
+// These rules are part of the protocol ("Misleading characters" in docs/spec/protocol.md). All nodes must
 // agree on them, because they decide which signed records are valid.
 
 // IsName reports whether a text may be the name of something: it is valid UTF-8, and has no control

@@ -16,7 +16,7 @@
 // with [Rules.Bind] and [Columns.Read].
 //
 // The portal has a reader of its own in pages/portal/js, so that unused columns never leave the
-// browser. Both readers must give the results in testdata/vectors.json. docs/lists.md describes the
+// browser. Both readers must give the results in testdata/vectors.json. docs/reference/event-lists.md describes the
 // rules for users.
 package eventlist
 

@@ -5,7 +5,7 @@
 //	picture    Crops                 Views                one code is similar to another
 //	video      Film.KeyFrames        Film.Frames          Agreeing is not zero
 //
-// docs/copies.md explains the method and has the measurements behind the constants here. The
+// docs/reference/copies.md explains the method and has the measurements behind the constants here. The
 // browser takes the same steps in pages/js/likeness.js, so change both together.
 //
 // Nothing here does I/O: package scan reads files. All functions are safe for concurrent use.

@@ -1,5 +1,5 @@
 // Package screen recognises personal data in text: e-mail addresses, phone numbers and ID numbers
-// (docs/protocol.md, What the signer rejects). A signed claim stays public, so the screen cannot be
+// (docs/spec/protocol.md, What the signer rejects). A signed claim stays public, so the screen cannot be
 // turned off. False positives must therefore be very rare.
 package screen
 

@@ -15,7 +15,7 @@ import (
 	"mirnode/protocol"
 )
 
-// TestPublishedVectors checks this package against the test vectors of docs/peers.md, which the
+// TestPublishedVectors checks this package against the test vectors of docs/spec/peers.md, which the
 // conformance suite's independent implementation has computed.
 func TestPublishedVectors(t *testing.T) {
 	var vectors struct {

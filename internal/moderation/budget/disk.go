@@ -82,13 +82,14 @@ func (l *Ledger) warnOfDisk() {
 	switch {
 	case s.Full && (due || !l.wasFull):
 		l.diskWarned = now
-		log.Error("the disk is almost full, so the node stores no new records of strangers: /manual/budgets",
+		log.Error("the disk is almost full, so the node stores no new records of strangers: /manual/reference/budgets",
 			"free", s.FreeBytes, "reserve", s.ReserveBytes)
 	case !s.Full && l.wasFull:
 		log.Info("the disk has room for the records of strangers again", "free", s.FreeBytes)
 	case s.Filling && due:
 		l.diskWarned = now
-		log.Warn("the disk is filling up, and the node will soon refuse the records of strangers: /manual/budgets",
+		log.Warn("the disk is filling up, and the node will soon refuse the records of strangers: "+
+			"/manual/reference/budgets",
 			"days", int(*s.DaysLeft), "free", s.FreeBytes, "growth_per_day", s.GrowthBytes)
 	}
 	l.wasFull = s.Full

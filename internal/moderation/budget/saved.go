@@ -14,7 +14,7 @@ import (
 	"mirnode/store"
 )
 
-// The ledger is kept in two spaces of the store's state. See docs/storage.md.
+// The ledger is kept in two spaces of the store's state. See docs/spec/storage.md.
 const (
 	ledgerSpace, ledgerKey = "budgets", "today"
 	partnerSpace           = "budget-partners"

@@ -1,7 +1,7 @@
 // Package settings reads and checks the settings of a node.
 //
 // [Config.Settings] describes each setting once. The keys of the YAML file, the MIR_* variables, the
-// flags, the help and docs/settings.md all come from that description. [Load] applies the sources,
+// flags, the help and docs/reference/settings.md all come from that description. [Load] applies the sources,
 // [Config.Validate] checks the values, and [Config.Check] also reads the files that they name.
 // [Effective] turns the result into options for the parts of a node.
 //
@@ -18,7 +18,7 @@ import (
 	"mirnode/feed"
 )
 
-// Config has all settings of a node. Settings describes them; docs/settings.md lists them. Default
+// Config has all settings of a node. Settings describes them; docs/reference/settings.md lists them. Default
 // and Load return one.
 type Config struct {
 	Domain              string

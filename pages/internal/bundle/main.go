@@ -29,7 +29,7 @@ func main() {
 }
 
 const banner = "// Generated from mirnode's pages/js by `go generate ./pages`. Do not edit.\n" +
-	"// Every node serves the manual for this code at /manual/pages."
+	"// Every node serves the manual for this code at /manual/guides/look-up-a-file."
 
 // bundle returns the bundles of the scripts below dir, which is the folder of package pages.
 func bundle(dir string) ([]esbuild.OutputFile, error) {

@@ -1,4 +1,4 @@
-// Claims, by the steps of docs/protocol.md.
+// Claims, by the steps of docs/spec/protocol.md.
 import { base64url, bytesOf, hex } from "./bytes.js";
 import { canonical } from "./canonical.js";
 import { lookup, parse } from "./json.js";

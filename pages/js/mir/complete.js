@@ -1,5 +1,5 @@
 // Checks that an answer leaves nothing out, by comparing it with the proof from the logs' indexes.
-// Package assertions/proof does the same in Go. The manual: /manual/proofs.
+// Package assertions/proof does the same in Go. The manual: /manual/guides/prove-a-look-up.
 import { TYPES } from "./assertion.js";
 import { hex } from "./bytes.js";
 import { Comparison, listOf } from "./comparison.js";

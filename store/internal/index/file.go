@@ -40,7 +40,7 @@ var (
 	logKey = []byte("log")
 )
 
-// format is the history of index.db: docs/storage.md names the commit of each version. A step
+// format is the history of index.db: docs/spec/storage.md names the commit of each version. A step
 // returns errRebuild where keys cannot be carried over.
 func format(db *logdb.File) dbfile.Format {
 	return dbfile.Format{First: 4, Steps: []dbfile.Step{func(tx kv.Tx) error {

@@ -11,7 +11,7 @@ import (
 	"mirnode/store/kv"
 )
 
-// migrations lead from each version of the schema to the next; docs/storage.md describes the tables.
+// migrations lead from each version of the schema to the next; docs/spec/storage.md describes the tables.
 var migrations = []string{`
 	CREATE TABLE keys (b bigint, k bytea, v bytea NOT NULL, PRIMARY KEY (b, k));
 	CREATE TABLE locks (name text PRIMARY KEY, epoch bigint NOT NULL DEFAULT 0, commits bytea NOT NULL DEFAULT '');

@@ -40,7 +40,7 @@ test("an editor passes a record on", async (t) => {
 test("the manual is at every node", async (t) => {
   const page = await open(t, "/manual");
   await look(page, "manual");
-  await enter(page.locator("a[href='/manual/feeds']"));
+  await enter(page.locator("a[href='/manual/guides/watch-a-domain']"));
   await page.getByRole("heading", { name: "The monitor", exact: true }).waitFor();
   await look(page, "manual-page");
 });

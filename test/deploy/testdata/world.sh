@@ -1,4 +1,4 @@
-# The world around the server of docs/install.md, all on its own loopback: a DNS provider, a certificate authority, a peer, and
+# The world around the server of docs/guides/install-a-node.md, all on its own loopback: a DNS provider, a certificate authority, a peer, and
 # accidents. The pages call these functions in comments.
 set -euxo pipefail
 export HOME=/root MIR_ALLOW_RANGES=127.0.0.0/8 DEBIAN_FRONTEND=noninteractive
@@ -134,7 +134,7 @@ the_history_stays() {
 	mir status --wait 1m
 }
 
-# What follows is of docs/operators.md.
+# What follows is of docs/reference/operations.md.
 large_batch_passes() {
 	for _ in $(seq 150); do printf '%10000s%s\n' '' "$ONE"; done >batch
 	soon says '"index":149,"status":200' curl -s --data-binary @batch "$MIR_NODE/claims/batch"

@@ -41,7 +41,8 @@ func newClaimSignCommand() *cobra.Command {
 			"  metadata.NAME     optional: a member of the metadata, in a table always text\n" +
 			"  metadata          instead: all of it as a JSON object\n\n" +
 			"If the rows differ in their status, choose them with --status. Guests, totals and further line items\n" +
-			"are left out. --dry-run shows what would be signed. docs/lists.md describes all the rules.\n\n" +
+			"are left out. --dry-run shows what would be signed.\n" +
+			"docs/reference/event-lists.md describes all the rules.\n\n" +
 			"Events that cannot be signed are reported at the end with their lines, and the exit code is 1; the\n" +
 			"others are signed. Signing the same event again gives the same claim, which a node stores only once.\n\n" +
 			coreTypesHelp(),

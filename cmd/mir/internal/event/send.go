@@ -28,8 +28,8 @@ func newSendCommand() *cobra.Command {
 			"occurredAt, or JSON objects with these members. --columns says what the list calls them, and other\n" +
 			"columns are not sent. For an export from Shopify, WooCommerce, Stripe, PayPal, Square or Magento,\n" +
 			"the command proposes the options. If the rows differ in their status, choose them with --status. A\n" +
-			"claim is permanent, so check a new export with --dry-run first. docs/lists.md describes all the\n" +
-			"rules.\n\n" +
+			"claim is permanent, so check a new export with --dry-run first.\n" +
+			"docs/reference/event-lists.md describes all the rules.\n\n" +
 			"Guests, totals, further line items of an order, and events that the node has erased are left out.\n" +
 			"Refused events are listed at the end. With --json the output has one result per line, in order, with\n" +
 			"the receipt. The exit code is 1 if an event was refused, or the whole request, as with a revoked API\n" +

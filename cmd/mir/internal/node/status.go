@@ -113,7 +113,7 @@ var mends = map[string]string{
 	"resolver":  "Start it (systemctl restart unbound), or correct discovery.resolvers.",
 	"key":       "See what to publish: mir setup",
 	"clock":     "Synchronise it: timedatectl set-ntp true",
-	"witnesses": "Follow the steps at /manual/witnesses#when-a-witness-raises-an-alarm",
+	"witnesses": "Follow the steps at /manual/guides/add-witnesses#when-a-witness-raises-an-alarm",
 	"coverage": "Check the links to the peers. Remove a peer that has closed from peers.domains. For a log that " +
 		"is left out, set peers.admission to transitive, or add its domain to peers.block.",
 }

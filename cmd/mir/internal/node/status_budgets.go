@@ -42,11 +42,11 @@ func (s *screen) budgets() {
 	switch {
 	case b.Full:
 		s.needs("the disk is almost full, so the node stores no new records from strangers",
-			"Free some space or enlarge the disk. The manual has more: /manual/budgets")
+			"Free some space or enlarge the disk. The manual has more: /manual/reference/budgets")
 	case b.Filling && b.DaysLeft != nil:
 		s.needs(fmt.Sprintf("the store grows by %s a day, so the node will refuse strangers within %s",
 			usedOf(b.GrowthBytes, 0), cli.Plural(int(*b.DaysLeft)+1, "day")),
-			"Enlarge the disk, or lower limits.strangers_mb_per_day. The manual has more: /manual/budgets")
+			"Enlarge the disk, or lower limits.strangers_mb_per_day. The manual has more: /manual/reference/budgets")
 	}
 }
 

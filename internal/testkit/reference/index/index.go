@@ -1,6 +1,6 @@
 // Package index is the suite's own implementation of a log's verifiable index.
 //
-// It follows "The index" in docs/peers.md, and shares no code with the node, so that the two check
+// It follows "The index" in docs/spec/peers.md, and shares no code with the node, so that the two check
 // each other and the page. It is meant to be read, and recomputes the whole tree for every root.
 package index
 

@@ -50,7 +50,7 @@ type headNote struct {
 	Check      string `json:"check"`
 }
 
-const about = `Test vectors for "The index" in docs/peers.md. "entries" is one log, from position 0. Each entry's ` +
+const about = `Test vectors for "The index" in docs/spec/peers.md. "entries" is one log, from position 0. Each entry's ` +
 	`record hash is the SHA-256 of its body, "keys" are those that it is filed under, and "root" is the root of the ` +
 	`index after it. The bodies are cut down to the members that the index reads. "head" is the head of that log, ` +
 	`all of whose entries have the time "ingestedAt", with a mirror's check.`
