@@ -44,6 +44,13 @@ type Assertion struct {
 	// NameWhenLogged is the name that the issuer had then. It is "" if that is its present name.
 	NameWhenLogged string `json:"nameWhenLogged,omitzero"`
 
+	// KeyStolen means that the assertion was logged after its domain had revoked the key, or after the
+	// time from which the domain says that the key was stolen. KeyCompromisedAt is the issuer's record's word.
+	KeyStolen bool `json:"keyStolen,omitzero"`
+	// RevocationKeyStolen means that the revocation, or else the reported one, was logged during a theft
+	// that the domain or the issuer's record declares.
+	RevocationKeyStolen bool `json:"revocationKeyStolen,omitzero"`
+
 	// Withheld is set if the node withholds the texts. If it withholds the whole assertion, Type is
 	// [TypeWithheld] and Issuer has only the ID.
 	Withheld *Withheld `json:"withheld,omitzero"`
@@ -86,6 +93,8 @@ type Lookup struct {
 	More         int         `json:"more,omitzero"` // how many further assertions the cursor leads to
 	// Blocked has the blocks because of which this node lacks records that might belong here.
 	Blocked []Block `json:"blocked,omitempty"`
+	// Positions sums up Assertions by domain. Later pages and older nodes have none.
+	Positions []Position `json:"positions,omitempty"`
 
 	Coverage *Coverage `json:"coverage,omitempty"` // which logs the answer draws on; nil if the node does not say
 }

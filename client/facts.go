@@ -46,6 +46,7 @@ type LoggedDomain struct {
 	// Unconfirmed means that the answering node never saw the domain vouch for the issuer, so only the
 	// issuer's home says that it did.
 	Unconfirmed bool `json:"unconfirmed,omitzero"`
+	FirstSight  bool `json:"firstSight,omitzero"` // as in [Verification]
 }
 
 // ReportedRevocation is a revocation that an issuer's home has logged, but that none of the issuer's

@@ -49,6 +49,9 @@ type Verification struct {
 	Domain    string    `json:"domain,omitzero"`    // the issuer's; the answering node saw its DNS record itself
 	VouchedBy string    `json:"vouchedBy,omitzero"` // the home node, for "activity"
 	Since     time.Time `json:"since"`
+	// FirstSight means that Since is only when the answering node first saw the domain's record. The
+	// domain may have been verified earlier.
+	FirstSight bool `json:"firstSight,omitzero"`
 }
 
 // IssuerRecord is an issuer with its keys and the record that its home signed.

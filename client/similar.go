@@ -19,6 +19,8 @@ type Similar struct {
 	// Blocked has up to ten blocks because of which this node lacks content codes. The node cannot
 	// tell whether any of those codes would have matched.
 	Blocked []Block `json:"blocked,omitempty"`
+	// Positions sums up Matches by domain. Later pages and older nodes have none.
+	Positions []Position `json:"positions,omitempty"`
 
 	Coverage *Coverage `json:"coverage,omitempty"` // which logs the answer draws on; nil if the node does not say
 }
@@ -45,6 +47,8 @@ type Match struct {
 	Frames int `json:"frames,omitzero"`
 	// NearestTo is the asked code that Distance refers to, unless that is Similar.Code.
 	NearestTo string `json:"nearestTo,omitzero"`
+	// KeyStolen means that the code was logged while its key is said to have been stolen.
+	KeyStolen bool `json:"keyStolen,omitzero"`
 	// protocol.ParseContentCode reads the record of a whole file, and ParseFurtherCodes the others.
 	ProvenRecord
 	Assertions []Assertion `json:"assertions"` // that issuer's active ones

@@ -267,6 +267,7 @@ type SignedCode struct {
 	Issuer, KeyFingerprint string
 	Time                   time.Time // as signed
 	Further                bool      // the record has further codes
+	LoggedAt               time.Time // the time of its entry in the home's log
 }
 
 // NearCode is a record that has a code similar to an asked one.
@@ -343,8 +344,10 @@ func (s *Store) codeCounts(r *reader, c *SignedCode) (bool, error) {
 	if latest == nil {
 		return false, err
 	}
-	signed := AssertionState{Issuer: []byte(c.Issuer), KeyFingerprint: []byte(c.KeyFingerprint), HomeIngestedAt: c.Time}
-	return !s.options.MayEnd(&signed, Ending{KeyFingerprint: []byte(latest.KeyFingerprint), At: latest.Time}), nil
+	signed := AssertionState{
+		Issuer: []byte(c.Issuer), KeyFingerprint: []byte(c.KeyFingerprint), HomeIngestedAt: c.LoggedAt,
+	}
+	return !s.options.MayEnd(&signed, Ending{KeyFingerprint: []byte(latest.KeyFingerprint), At: latest.LoggedAt}), nil
 }
 
 // ContentCodeOf returns the record of a code that NearCodes has found, or nil if it is gone.
@@ -373,6 +376,7 @@ func (s *Store) signedCode(r *reader, seq uint64) (*SignedCode, error) {
 	signed := &SignedCode{
 		Seq: seq, Artifact: c.Artifact, Issuer: strings.Clone(c.IssuerID),
 		KeyFingerprint: strings.Clone(c.KeyFingerprint), Time: c.Time, Further: c.Further != nil,
+		LoggedAt: r.record.HomeIngestedAt(),
 	}
 	s.codes.signed.Store(seq, signed)
 	return signed, nil

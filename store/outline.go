@@ -20,6 +20,7 @@ type Heading struct {
 	// text that tells the issuer from others.
 	Issuer   string
 	Type     protocol.AssertionType
+	Key      string    // the fingerprint of the signing key; "" if the record is damaged
 	LoggedAt time.Time // see AssertionState.HomeIngestedAt
 	SeenAt   time.Time // see Record.IngestedAt
 	Revoked  bool      // a revocation is held; AssertionState says whether it counts
@@ -80,6 +81,7 @@ func (r *reader) readHeading(h *Heading, artifact *[32]byte) error {
 	}
 	if held && r.state.Artifact == *artifact {
 		h.Issuer, h.SeenAt, h.position = string(r.state.Issuer), r.state.IngestedAt, homePosition(&r.state.Record)
+		h.Key = string(r.state.KeyFingerprint)
 		r.store.headings.remember(h, artifact)
 	}
 	return nil
@@ -104,7 +106,7 @@ func (r *reader) nameDamaged(outline []Heading) {
 	}
 }
 
-// maxRemembered bounds a headingCache, at about 250 bytes for each assertion.
+// maxRemembered bounds a headingCache, at about 330 bytes for each assertion.
 const maxRemembered = 1 << 16
 
 // headingCache has the parts of headings that only records have, by sequence. They never change. The
@@ -117,6 +119,7 @@ type headingCache struct {
 type remembered struct {
 	artifact [32]byte
 	issuer   string
+	key      string
 	seenAt   time.Time
 	position LogPosition
 }
@@ -129,6 +132,7 @@ func (c *headingCache) recall(h *Heading, artifact *[32]byte) bool {
 		return false
 	}
 	h.Issuer, h.SeenAt, h.position = known.issuer, known.seenAt, known.position
+	h.Key = known.key
 	return true
 }
 
@@ -138,7 +142,7 @@ func (c *headingCache) remember(h *Heading, artifact *[32]byte) {
 	if c.bySeq == nil || len(c.bySeq) >= maxRemembered {
 		c.bySeq = map[uint64]remembered{}
 	}
-	c.bySeq[h.Seq] = remembered{*artifact, h.Issuer, h.SeenAt, h.position}
+	c.bySeq[h.Seq] = remembered{*artifact, h.Issuer, h.Key, h.SeenAt, h.position}
 }
 
 // VisitHeadings passes the assertions with these sequences, which are from OutlineArtifact, to visit

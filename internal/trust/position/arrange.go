@@ -1,0 +1,239 @@
+package position
+
+import (
+	"cmp"
+	"slices"
+
+	"mirnode/client"
+	"mirnode/protocol"
+)
+
+// This file has the second rule: one position for each domain, and their order.
+
+// speaker has the statements of a domain, of those who use keys that a domain has not confirmed, or of
+// an issuer without a domain. They are sorted, so that the first one is the position.
+type speaker []*Finding
+
+// Arrange returns the positions that follow from findings, in reading order. asked is the domain that
+// the reader asked about, or "".
+func Arrange(findings []Finding, asked string) []client.Position {
+	speakers := gather(findings)
+	slices.SortFunc(speakers, func(a, b speaker) int { return byPrecedence(a[0], b[0], asked) })
+	leading := chooseLeading(speakers)
+	rest := slices.DeleteFunc(speakers, func(s speaker) bool { return s.among(leading) })
+	all := slices.Concat(leading, rest)
+
+	positions := make([]client.Position, len(all))
+	for i, s := range all {
+		p, lead := s.position(), all[0][0]
+		p.Leading = i < len(leading)
+		p.Contradicts = i > 0 && s.contradicts(all[0])
+		// An order is known if the later domain's time is, because a first sight can only be too late.
+		byAge := i > 0 && !lead.isAsked(asked) && lead.Domain != "" && class(s[0]) == class(lead)
+		p.OrderUnknown = byAge && (s[0].FirstSight || s[0].Since.IsZero())
+		positions[i] = p
+	}
+	return positions
+}
+
+// gather groups the findings by speaker.
+func gather(findings []Finding) (speakers []speaker) {
+	type identity struct {
+		name        string
+		unconfirmed bool
+	}
+	places := map[identity]int{}
+	for i := range findings {
+		f := &findings[i]
+		who := identity{cmp.Or(f.Domain, " "+f.Issuer), f.Unconfirmed}
+		place, known := places[who]
+		if !known {
+			place, places[who] = len(speakers), len(speakers)
+			speakers = append(speakers, nil)
+		}
+		speakers[place] = append(speakers[place], f)
+	}
+	for _, s := range speakers {
+		slices.SortFunc(s, byAuthority)
+	}
+	return speakers
+}
+
+// byAuthority orders the statements of one speaker. Neither a thief nor a home can outdo what the
+// domain has signed, and the domain's newer word replaces its older one.
+func byAuthority(a, b *Finding) int {
+	return cmp.Or(
+		falseFirst(a.Stolen, b.Stolen),
+		falseFirst(a.Withdrawn, b.Withdrawn),
+		falseFirst(a.Anchor == client.AnchorHome, b.Anchor == client.AnchorHome),
+		falseFirst(a.Similar != "", b.Similar != ""),
+		cmp.Compare(weight(a), weight(b)),
+		b.Logged.Compare(a.Logged),
+		falseFirst(!a.denies(), !b.denies()),
+		cmp.Compare(a.ID, b.ID))
+}
+
+// weight is lowest for the types that tell a reader most.
+func weight(f *Finding) int {
+	switch f.Type {
+	case protocol.IssuedBy, protocol.NotIssuedBy:
+		return 0
+	case protocol.Dispute:
+		return 1
+	case protocol.TransformedBy:
+		return 2
+	default:
+		return 3
+	}
+}
+
+// The classes of positions. A domain costs money and time, whereas issuers and keys are free.
+const (
+	ofDomain = iota
+	withdrawnByDomain
+	ofUnconfirmedKey
+	ofActiveIssuer // its home vouches for its activity
+	ofAnybody
+	ofSuspendedIssuer
+)
+
+func class(f *Finding) int {
+	switch {
+	case f.Unconfirmed:
+		return ofUnconfirmedKey
+	case f.Domain != "" && f.Withdrawn:
+		return withdrawnByDomain
+	case f.Domain != "":
+		return ofDomain
+	case f.Status == protocol.IssuerSuspended:
+		return ofSuspendedIssuer
+	case f.Status == protocol.IssuerVerified:
+		return ofActiveIssuer
+	}
+	return ofAnybody
+}
+
+// byPrecedence orders positions. Among equals the earlier statement comes first, so that a latecomer
+// cannot displace it.
+func byPrecedence(a, b *Finding, asked string) int {
+	return cmp.Or(
+		falseFirst(!a.isAsked(asked), !b.isAsked(asked)),
+		falseFirst(a.isHearsay(), b.isHearsay()),
+		cmp.Compare(class(a), class(b)),
+		falseFirst(a.Withdrawn, b.Withdrawn),
+		cmp.Compare(end(a.Since), end(b.Since)),
+		cmp.Compare(weight(a), weight(b)),
+		falseFirst(a.Similar != "", b.Similar != ""),
+		a.Logged.Compare(b.Logged),
+		cmp.Compare(a.ID, b.ID))
+}
+
+// chooseLeading returns the speakers that get a sentence in the first answer. They are the lead, and
+// then the first who contradicts it, the first who speaks about the exact file, the first other who
+// denies the file, and the first other who claims it.
+func chooseLeading(sorted []speaker) (leading []speaker) {
+	if len(sorted) == 0 || sorted[0][0].isHearsay() {
+		return nil
+	}
+	lead, speaking := sorted[0], map[string]bool{}
+	var others []speaker
+	for i, s := range sorted {
+		// What is free adds no sentence to a domain's, and a domain is not heard beside its impersonator.
+		f := s[0]
+		heard := f.Domain != "" && !speaking[f.Domain] || f.Domain == "" && class(f) == class(lead[0])
+		if i > 0 && heard && !f.Withdrawn && !f.isHearsay() {
+			others = append(others, s)
+		}
+		speaking[f.Domain] = true
+	}
+	leading = []speaker{lead}
+	for _, fits := range []func(speaker) bool{
+		func(s speaker) bool { return s.contradicts(lead) },
+		func(s speaker) bool { return s[0].Similar == "" && lead[0].Similar != "" },
+		func(s speaker) bool { return s[0].denies() },
+		// Anybody can copy a publisher's content code, so a second claim counts only for the exact file.
+		func(s speaker) bool { return s[0].claims() && (s[0].Similar == "" || !lead[0].claims()) },
+	} {
+		if i := slices.IndexFunc(others, fits); i >= 0 && !others[i].among(leading) {
+			leading = append(leading, others[i])
+		}
+	}
+	return leading
+}
+
+func (s speaker) among(list []speaker) bool {
+	return slices.ContainsFunc(list, func(other speaker) bool { return other[0] == s[0] })
+}
+
+// standing returns the active statements that have as much authority as the position.
+func (s speaker) standing() speaker {
+	n := slices.IndexFunc(s, func(f *Finding) bool {
+		return f.Withdrawn || f.Stolen != s[0].Stolen || f.Anchor == client.AnchorHome && s[0].Anchor != f.Anchor
+	})
+	if n < 0 {
+		return s
+	}
+	return s[:n]
+}
+
+// contradicts reports whether one of the two claims what the other denies, or disputes what the other
+// says. A dispute that names no assertion is aimed at the lead, unless it is the lead's own.
+func (s speaker) contradicts(lead speaker) bool {
+	if s[0].claims() && lead[0].denies() || s[0].denies() && lead[0].claims() {
+		return true
+	}
+	theirs := lead.standing()
+	return slices.ContainsFunc(s.standing(), func(own *Finding) bool {
+		return slices.ContainsFunc(theirs, func(other *Finding) bool {
+			unaimed := own.Type == protocol.Dispute && own.Disputes == "" && other.Type != protocol.Dispute
+			return own.Similar == other.Similar && (unaimed || own.disputes(other) || other.disputes(own))
+		})
+	})
+}
+
+func (s speaker) position() client.Position {
+	f := s[0]
+	p := client.Position{
+		Domain: f.Domain, Unconfirmed: f.Unconfirmed, Assertion: f.ID, Type: f.Type, Similar: f.Similar,
+		Withdrawn: f.Withdrawn, Caution: f.Caution,
+	}
+	// A fake looks like the original that it was made from, so a domain may well have spoken about both.
+	// The first statement about each file is the one in force.
+	var decided []string
+	for _, other := range s.standing() {
+		if other.Similar == "" || other.Similar == f.Similar || slices.Contains(decided, other.Similar) {
+			continue
+		}
+		if other.denies() && !f.denies() || other.claims() && f.denies() && f.Similar != "" {
+			p.Also = other.ID
+			break
+		}
+		decided = append(decided, other.Similar)
+	}
+	return p
+}
+
+func (f *Finding) claims() bool { return f.Type == protocol.IssuedBy && !f.Withdrawn }
+func (f *Finding) denies() bool { return f.Type == protocol.NotIssuedBy && !f.Withdrawn }
+
+func (f *Finding) disputes(other *Finding) bool {
+	return f.Type == protocol.Dispute && f.Disputes == other.ID
+}
+
+func (f *Finding) isAsked(domain string) bool {
+	return domain != "" && f.Domain == domain && !f.Unconfirmed
+}
+
+// isHearsay reports whether nothing but a content code from an issuer without a domain connects the
+// statement to the file.
+func (f *Finding) isHearsay() bool { return f.Similar != "" && f.Domain == "" }
+
+func falseFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case b:
+		return -1
+	}
+	return 1
+}
