@@ -87,7 +87,7 @@ func (p *parts) follow(ctx context.Context) error {
 
 func (p *parts) followTrust() {
 	if trust := p.board.Trust(); trust != nil {
-		p.observers.current.Store(&trust.Observers)
+		p.observers.set(trust.Observers)
 	}
 }
 

@@ -2,34 +2,31 @@ package node
 
 import (
 	"context"
-	"fmt"
-	"maps"
-	"slices"
-	"sync/atomic"
 	"time"
 
 	"mirnode/gossip/mirror"
-	"mirnode/gossip/peers"
-	"mirnode/internal/trust/declaration"
-	"mirnode/internal/trust/keyhistory"
-	"mirnode/internal/trust/logtime"
+	"mirnode/internal/trust/keyfacts"
+	"mirnode/internal/trust/quorum"
 	"mirnode/protocol"
-	"mirnode/store"
 )
 
 // observersEvery is how often the list of observers is brought up to date.
 const observersEvery = time.Second
 
-// observerList has the nodes whose word about keys and logs counts, each with its registrable
-// domain. It is a copy, so that the store's hooks and readers need no lock of the federation.
+// observerList has the nodes whose word about keys and logs counts. It is a copy, so that the
+// store's hooks and readers need no lock of the federation.
 type observerList struct {
-	current atomic.Pointer[map[string]string]
+	current *quorum.Current
 	mirror  *mirror.Mirror // nil at a follower, which takes the list from the leader's bulletin
 }
 
-func (l *observerList) get() map[string]string { return *l.current.Load() }
+// get returns the observers, each with its registrable domain.
+func (l *observerList) get() map[string]string { return l.current.Get().Owners() }
 
-func (l *observerList) domains() []string { return slices.Sorted(maps.Keys(l.get())) }
+// set replaces the observers.
+func (l *observerList) set(owners map[string]string) {
+	l.current.Set(quorum.FromOwners(l.current.Get().Size(), owners))
+}
 
 // follow keeps the list equal to that of the mirror's quorum, until ctx ends.
 func (l *observerList) follow(ctx context.Context) {
@@ -40,54 +37,25 @@ func (l *observerList) follow(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
-			observers := l.mirror.Observers()
-			l.current.Store(&observers)
+			l.set(l.mirror.Observers())
 		}
 	}
 }
 
-// prepareKeyHistory makes the parts that the store's hook tells about new records. They get the
-// store from openKeyHistory.
-func (p *parts) prepareKeyHistory() {
+// makeKeyFacts makes the parts that know about keys. The observers are at first this node and the
+// peers in its settings.
+func (p *parts) makeKeyFacts() {
 	c := p.config
-	configured := make(map[string]string)
+	var configured []string
 	for _, name := range append([]string{c.Domain}, c.Peers.Domains...) {
 		if domain, err := protocol.ParseDomain(name); err == nil {
-			configured[domain] = peers.RegistrableDomain(domain)
+			configured = append(configured, domain)
 		}
 	}
-	p.observers.current.Store(&configured)
-	node := c.LogOrigin().Domain
-	p.logTimes = logtime.New(logtime.Options{
-		Node: node, Key: p.key, Observers: p.observers.get, Quorum: c.Peers.Quorum,
-		Append: func(ctx context.Context, s protocol.Statement) (store.Appended, error) {
-			return p.store.AppendStatement(ctx, s)
-		},
-		Clock: p.clocks.Ready, Now: p.now, Logger: p.logger.With("package", "logtime"),
+	p.observers.current = quorum.NewCurrent(quorum.New(c.Peers.Quorum, quorum.ByRegistrableDomain, configured...))
+	p.keyFacts = keyfacts.New(keyfacts.Options{
+		Node: c.LogOrigin().Domain, Key: p.key, Network: protocol.Network(c.Network), Observers: p.observers.current,
+		Keys: p.discoverer, LookUp: p.discoverer.Keys, Clock: p.clocks.Ready, Now: p.now, Logger: p.logger,
 	})
-	p.declarations.Register(protocol.KindLateEntries,
-		declaration.Rule{Learned: func(d protocol.Declaration) { p.logTimes.Learned(d) }})
-	p.keyHistory = keyhistory.New(keyhistory.Options{
-		Node: node, Network: protocol.Network(c.Network), Observers: p.observers.get, Quorum: c.Peers.Quorum,
-		Declared: p.declaredOfKey, LoggedAt: p.logTimes.LoggedAt, LookUp: p.discoverer.Keys, Now: p.now,
-	})
-}
-
-// openKeyHistory reads the evidence about late entries from the open store.
-func (p *parts) openKeyHistory(ctx context.Context) error {
-	p.keyHistory.Store = p.store
-	err := p.store.EachDeclaration(ctx, protocol.KindLateEntries, func(d store.LoggedDeclaration) error {
-		p.logTimes.Learned(d.Declaration)
-		return nil
-	})
-	if err != nil {
-		return fmt.Errorf("reading the statements about late entries: %w", err)
-	}
-	return nil
-}
-
-// declaredOfKey returns what has been declared about a domain's key.
-func (p *parts) declaredOfKey(domain, fingerprint string) keyhistory.Declared {
-	s := p.keyStatus.Status(domain, fingerprint)
-	return keyhistory.Declared{RevokedAt: s.RevokedAt, CompromisedSince: s.CompromisedSince, Continues: s.Continues}
+	p.logTimes, p.keyStatus, p.keyHistory = p.keyFacts.Times, p.keyFacts.Status, p.keyFacts.History
 }

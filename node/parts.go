@@ -26,6 +26,7 @@ import (
 	"mirnode/internal/moderation/decision"
 	"mirnode/internal/moderation/erasure"
 	"mirnode/internal/trust/declaration"
+	"mirnode/internal/trust/keyfacts"
 	"mirnode/internal/trust/keyhistory"
 	"mirnode/internal/trust/keystatus"
 	"mirnode/internal/trust/logtime"
@@ -57,8 +58,9 @@ type parts struct {
 	declarations *declaration.Service
 	decisions    *decision.Book
 	blocks       *block.List
-	keyStatus    *keystatus.Index
 	observers    observerList
+	keyFacts     keyfacts.Parts // holds the next three
+	keyStatus    *keystatus.Index
 	logTimes     *logtime.Times
 	keyHistory   *keyhistory.History
 	erasures     *erasure.Requests
@@ -109,10 +111,7 @@ func (p *parts) open(ctx context.Context) (err error) {
 	if err := p.openBudgets(); err != nil {
 		return err
 	}
-	if err := p.loadKeyStatus(ctx); err != nil {
-		return err
-	}
-	if err := p.openKeyHistory(ctx); err != nil {
+	if err := p.keyFacts.Load(ctx, p.store); err != nil {
 		return err
 	}
 	if err := p.openErasures(ctx); err != nil {
@@ -147,17 +146,17 @@ func (p *parts) openStore() (err error) {
 		return err
 	}
 	p.clocks = peers.NewClocks(p.config.Domain, mirror.DefaultAhead, p.now, nil)
-	p.keyStatus = p.newKeyStatus()
-	p.verifier = verifier.New(p.discoverer, verifier.Options{
-		Now: p.now, Clock: p.clockWrong, Accepted: p.keyUsed, Revoked: p.keyStatus.Revoked,
-	})
 	if p.config.Domain != "" {
 		if p.key, err = p.config.OpenNodeKey(p.logger); err != nil {
 			return err
 		}
 	}
+	p.makeKeyFacts()
+	p.verifier = verifier.New(p.discoverer, verifier.Options{
+		Now: p.now, Clock: p.clockWrong, Accepted: p.keyUsed, Revoked: p.keyStatus.Revoked,
+	})
 	p.declarations = p.newDeclarations()
-	p.prepareKeyHistory()
+	p.keyFacts.Register(p.declarations)
 	log, err := p.logOptions()
 	if err != nil {
 		return err

@@ -1,19 +1,17 @@
 package mirror_test
 
 import (
-	"context"
-	"errors"
 	"log/slog"
 	"testing"
 	"time"
 
 	answers "mirnode/client"
-	"mirnode/discovery"
 	"mirnode/gossip/mirror"
 	"mirnode/history"
 	"mirnode/internal/trust/declaration"
+	"mirnode/internal/trust/keyfacts"
 	"mirnode/internal/trust/keyhistory"
-	"mirnode/internal/trust/logtime"
+	"mirnode/internal/trust/quorum"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -21,55 +19,81 @@ import (
 // judgingNode is a node that judges claims by when they were logged.
 type judgingNode struct {
 	*node
-	times    *logtime.Times
-	declared map[string]keyhistory.Declared // by the name of a key
+	observers *quorum.Current
+	keys      keyfacts.Parts // those that the mirror uses
+	declared  []declared
+}
+
+// declared is a declaration about a key of old.test, and when the node learned of it.
+type declared struct {
+	record protocol.Declaration
+	at     time.Time
 }
 
 func (w *world) judgingNode(domain string) *judgingNode {
-	j := &judgingNode{declared: make(map[string]keyhistory.Declared)}
+	j := &judgingNode{observers: quorum.NewCurrent(quorum.New(2, quorum.ByRegistrableDomain, domain))}
 	j.node = w.node(domain, func(o *mirror.Options) {
-		j.times = logtime.New(logtime.Options{
-			Node: domain, Key: o.Own.Key, Observers: j.observers, Append: o.Store.AppendStatement,
-			Now: w.clock.Now, Logger: slog.New(slog.DiscardHandler),
-		})
+		j.keys = j.load(w.t, o.Own, o.Store, w.clock.Now)
 		declarations := &declaration.Service{Network: protocol.Development}
 		declarations.Register(protocol.KindLateEntries, declaration.Rule{})
-		o.Times, o.KeyEnds, o.Declarations = j.times, j.history(domain, o.Store), declarations
+		o.Times, o.KeyEnds, o.Declarations = j.keys.Times, j.keys.History, declarations
 	})
 	return j
 }
 
-func (j *judgingNode) observers() map[string]string { return j.mirror.Observers() }
-
-func (j *judgingNode) history(domain string, s *store.Store) *keyhistory.History {
-	h := keyhistory.New(keyhistory.Options{
-		Network: protocol.Development, Observers: j.observers, LoggedAt: j.times.LoggedAt,
-		Node: domain, Now: func() time.Time { return j.clock.Now() },
-		Declared: func(_, fingerprint string) keyhistory.Declared {
-			for name, declared := range j.declared {
-				if protocol.Fingerprint(public(name)) == fingerprint {
-					return declared
-				}
-			}
-			return keyhistory.Declared{}
-		},
-		LookUp: func(context.Context, string) (*discovery.Report, error) { return nil, errors.ErrUnsupported },
+// load returns what a node knows about keys when it starts on a store.
+func (j *judgingNode) load(t testing.TB, own mirror.Own, s *store.Store, now func() time.Time) keyfacts.Parts {
+	t.Helper()
+	keys := keyfacts.New(keyfacts.Options{
+		Node: own.Origin.Domain, Key: own.Key, Network: protocol.Development, Observers: j.observers, Now: now,
+		Logger: slog.New(slog.DiscardHandler),
 	})
-	h.Store = s
-	return h
+	if err := keys.Load(t.Context(), s); err != nil {
+		t.Fatal(err)
+	}
+	return keys
+}
+
+func (j *judgingNode) updateObservers() { j.observers.Set(quorum.FromOwners(2, j.mirror.Observers())) }
+
+// learns tells the node of a declaration now, without putting it into a log.
+func (j *judgingNode) learns(record protocol.Declaration, err error) {
+	j.t.Helper()
+	if err != nil {
+		j.t.Fatal(err)
+	}
+	j.keys.Status.Rule().Learned(record)
+	j.declared = append(j.declared, declared{record, j.clock.Now()})
+}
+
+// learnsOfRevocation tells the node that a key of old.test was revoked at a time.
+func (j *judgingNode) learnsOfRevocation(key string, at time.Time) {
+	j.t.Helper()
+	back := j.clock.Now().Sub(at)
+	j.clock.move(-back)
+	j.learns(protocol.NewKeyRevocation("old.test", protocol.Development, keyOf(key)))
+	j.clock.move(back)
+}
+
+// learnsOfLink tells the node that one key of old.test continues another.
+func (j *judgingNode) learnsOfLink(earlier, next string) {
+	j.t.Helper()
+	draft := protocol.KeySuccessionDraft{Domain: "old.test", Network: protocol.Development, Issued: j.clock.Now()}
+	j.learns(draft.Sign(keyOf(earlier), keyOf(next)))
 }
 
 // restarted returns the history of keys as the node has it after a start.
 func (j *judgingNode) restarted() *keyhistory.History {
 	j.t.Helper()
-	err := j.store.EachDeclaration(j.t.Context(), protocol.KindLateEntries, func(d store.LoggedDeclaration) error {
-		j.times.Learned(d.Declaration)
-		return nil
-	})
-	if err != nil {
-		j.t.Fatal(err)
+	j.updateObservers()
+	var now time.Time
+	keys := j.load(j.t, mirror.Own{Origin: j.origin, Key: j.key}, j.store, func() time.Time { return now })
+	for _, d := range j.declared {
+		now = d.at
+		keys.Status.Rule().Learned(d.record)
 	}
-	return j.history(j.domain, j.store)
+	now = j.clock.Now()
+	return keys.History
 }
 
 // facts returns what the node says about a claim.
@@ -97,6 +121,7 @@ func (j *judgingNode) summary(subject string) *answers.History {
 
 func (j *judgingNode) pullsAll(from ...*node) {
 	j.t.Helper()
+	j.updateObservers()
 	for _, n := range from {
 		j.pull(n, n.origin)
 	}
@@ -204,7 +229,7 @@ func TestARevocationOverridesTheDomain(t *testing.T) {
 	before, racing, after := datedClaim(t, "old", start), datedClaim(t, "old", start.Add(-time.Hour)),
 		datedClaim(t, "old", start.Add(-2*time.Hour))
 	one.takes(before)
-	two.declared["old"] = keyhistory.Declared{RevokedAt: start.Add(time.Second)}
+	two.learnsOfRevocation("old", start.Add(time.Second))
 	w.clock.move(time.Minute)
 	one.takes(racing)
 	w.clock.move(2 * time.Hour)
@@ -218,7 +243,12 @@ func TestARevocationOverridesTheDomain(t *testing.T) {
 	if got := two.facts(racing).Key; !got.LoggedAfterEnd {
 		t.Errorf("the claim from after the revocation has %+v", got)
 	}
-	two.declared["old"] = keyhistory.Declared{CompromisedSince: start.Add(-time.Second)}
+	two.declared = nil // a link that came after the revocation would not count
+	two.learnsOfLink("old", "new")
+	two.learns(protocol.KeyCompromiseDraft{
+		Domain: "old.test", Network: protocol.Development, Compromised: protocol.Fingerprint(public("old")),
+		Since: start.Add(-time.Second), Issued: w.clock.Now(),
+	}.Sign(keyOf("new")))
 	if h := two.summary(buyer); h.Events != 0 || h.Excluded != 2 || !h.FirstLogged.IsZero() {
 		t.Errorf("after a compromise, the history is %+v", h)
 	}
@@ -252,7 +282,7 @@ func TestALogCannotBackdateItsEntries(t *testing.T) {
 	}
 	late.pullsAll(two.node)
 	for _, n := range []*judgingNode{one, late} {
-		n.declared["old"] = keyhistory.Declared{RevokedAt: start.Add(time.Hour)}
+		n.learnsOfRevocation("old", start.Add(time.Hour))
 		if got := n.facts(forged); !got.LoggedAt.Equal(polled) || !got.Key.LoggedAfterEnd {
 			t.Errorf("%s says of the backdated entry: %+v", n.domain, got)
 		}
@@ -290,7 +320,8 @@ func TestANewOwnersBackdatedClaimIsMarked(t *testing.T) {
 		"made up": {Status: answers.KeyPublished, FirstSeenAt: sold, PredatesKey: true},
 		"old":     {Status: answers.KeyPublished, FirstSeenAt: sold, ContinuesSince: start},
 	} {
-		one.declared["new"] = keyhistory.Declared{Continues: []string{protocol.Fingerprint(public(earlier))}}
+		one.declared = nil
+		one.learnsOfLink(earlier, "new")
 		if got := one.facts(backdated).Key; got != want {
 			t.Errorf("with a link to the key %q: %+v", earlier, got)
 		}

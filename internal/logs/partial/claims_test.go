@@ -20,7 +20,8 @@ import (
 	"mirnode/gossip/peers"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/logs/partial"
-	"mirnode/internal/trust/keyhistory"
+	"mirnode/internal/trust/keyfacts"
+	"mirnode/internal/trust/quorum"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"
@@ -123,14 +124,13 @@ func newPair(t *testing.T, s partial.Selection, cacheBytes int, claims ...*proto
 		Selection: s, Store: p.small, Domain: own.Domain, Now: now, Logger: slog.New(slog.DiscardHandler),
 	})
 	must(t, err)
-	history := keyhistory.New(keyhistory.Options{
+	keys := keyfacts.New(keyfacts.Options{
 		Node: own.Domain, Network: own.Network, Now: now,
-		Observers: func() map[string]string { return nil },
-		Declared:  func(string, string) keyhistory.Declared { return keyhistory.Declared{} },
-		LoggedAt:  func(p store.LogPosition) time.Time { return p.IngestedAt },
+		Observers: quorum.NewCurrent(quorum.New(2, quorum.ByRegistrableDomain)),
+		Logger:    slog.New(slog.DiscardHandler),
 	})
-	history.Store = p.small
-	p.Claims = partial.NewClaims(keeper, history, partial.Peers{
+	must(t, keys.Load(ctx, p.small))
+	p.Claims = partial.NewClaims(keeper, keys.History, partial.Peers{
 		Admitted: func() []peers.Peer { return []peers.Peer{p.peer} }, Get: p.get, Verify: m.VerifyClaims,
 		Blocked: func(domain string) bool { return domain == "blocked-here.test" },
 	}, cacheBytes)

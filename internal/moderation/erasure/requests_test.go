@@ -18,7 +18,9 @@ import (
 	"mirnode/gossip/peers"
 	"mirnode/internal/moderation/erasure"
 	"mirnode/internal/trust/declaration"
+	"mirnode/internal/trust/keyfacts"
 	"mirnode/internal/trust/keystatus"
+	"mirnode/internal/trust/quorum"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"
@@ -57,9 +59,10 @@ type node struct {
 
 func newNode(t *testing.T, delay time.Duration) *node {
 	n := &node{t: t, delay: delay, rows: []string{anna, ben}, links: []string{anna, ben}}
-	n.keys = keystatus.New(keystatus.Options{
-		Keys: n, Observers: func() []string { return []string{home} }, Now: n.now, Owner: strings.ToLower,
-	})
+	n.keys = keyfacts.New(keyfacts.Options{
+		Keys: n, Observers: quorum.NewCurrent(quorum.New(2, quorum.ByRegistrableDomain, home)), Now: n.now,
+		Logger: slog.New(slog.DiscardHandler),
+	}).Status
 	n.service = &declaration.Service{
 		Verifier: verifier.New(n, verifier.Options{Now: n.now, Revoked: n.keys.Revoked}), Node: home, Network: network, Now: n.now,
 	}

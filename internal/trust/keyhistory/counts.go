@@ -25,9 +25,9 @@ func (h *History) Counts(ctx context.Context, subject string) (store.Counts, err
 			return store.Counts{}, err
 		}
 		// A claim of a log that has backdated entries may have a better position in another log.
-		last := h.options.LoggedAt(s.Last)
+		last := h.options.Times.LoggedAt(s.Last)
 		if k.endedBefore(last) || !last.Equal(s.Last.IngestedAt) ||
-			!h.options.LoggedAt(s.First).Equal(s.First.IngestedAt) {
+			!h.options.Times.LoggedAt(s.First).Equal(s.First.IngestedAt) {
 			return h.recount(ctx, subject)
 		}
 	}

@@ -41,7 +41,7 @@ func (h *History) Keys(ctx context.Context, domain string, limit int) (keys []Do
 			continue // anybody can make up an earlier key
 		}
 		keys = append(keys, DomainKey{Fingerprint: fingerprints[i], ClaimKey: k.facts})
-		for _, earlier := range h.options.Declared(domain, fingerprints[i]).Continues {
+		for _, earlier := range h.options.Status.Status(domain, fingerprints[i]).Continues {
 			if !slices.Contains(fingerprints, earlier) {
 				fingerprints = append(fingerprints, earlier)
 			}
@@ -54,7 +54,7 @@ func (h *History) Keys(ctx context.Context, domain string, limit int) (keys []Do
 // first, and reports whether there may be older observations.
 func (h *History) recentKeys(ctx context.Context, domain string) (fingerprints []string, more bool, err error) {
 	lastSeen, read := make(map[string]time.Time), make(map[string]int)
-	err = h.Store.Observed(ctx, domain, "", slices.Collect(maps.Keys(h.currentObservers())),
+	err = h.Store.Observed(ctx, domain, "", h.currentObservers().Observers(),
 		func(o *protocol.Observation) bool {
 			if o.Network() == h.options.Network {
 				lastSeen[o.Key.Fingerprint] = latest(lastSeen[o.Key.Fingerprint], o.LastSeen)

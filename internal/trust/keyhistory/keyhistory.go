@@ -24,13 +24,15 @@ package keyhistory
 
 import (
 	"context"
-	"maps"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"mirnode/discovery"
+	"mirnode/internal/trust/keystatus"
+	"mirnode/internal/trust/logtime"
+	"mirnode/internal/trust/quorum"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -46,25 +48,13 @@ const (
 	maxWaiting, workers = 256, 4
 )
 
-// Declared is what has been declared about a key. The zero value means nothing.
-type Declared struct {
-	RevokedAt        time.Time // when the key's revocation was first logged
-	CompromisedSince time.Time
-	Continues        []string // the fingerprints of the keys that have signed this one
-}
-
-// Options configure a [History]. All fields are required, but a node without a log has no Node. The
-// functions without a context must not wait or read from the store's files.
+// Options configure a [History]. All fields are required, but a node without a log has no Node.
 type Options struct {
-	Node    string // this node's domain
-	Network protocol.Network
-	// Observers returns the nodes whose observations count, each with its registrable domain.
-	Observers func() map[string]string
-	// Quorum is how many observers of different registrable domains outweigh another one; at least
-	// 2.
-	Quorum   int
-	Declared func(domain, fingerprint string) Declared
-	LoggedAt func(store.LogPosition) time.Time
+	Node      string // this node's domain
+	Network   protocol.Network
+	Observers *quorum.Current // the nodes whose observations count
+	Times     *logtime.Times
+	Status    *keystatus.Index
 	// LookUp returns what a domain publishes, from a cache while that is fresh.
 	LookUp func(ctx context.Context, domain string) (*discovery.Report, error)
 	Now    func() time.Time
@@ -83,7 +73,7 @@ type History struct {
 	mu        sync.RWMutex
 	domains   map[string]*domainKeys // owned by mu
 	keys      int                    // owned by mu; of all domains
-	observers map[string]string      // owned by mu; those that the facts were read with
+	observers *quorum.Electorate     // owned by mu; those that the facts were read with
 }
 
 // domainKeys is what is known about one domain. History.mu guards all but asked.
@@ -104,8 +94,10 @@ type knownKey struct {
 
 // New returns a History. Without [History.Run] it learns of withdrawals only from its hooks.
 func New(o Options) *History {
-	o.Quorum = max(o.Quorum, 2)
-	return &History{options: o, waiting: make(chan string, maxWaiting), domains: make(map[string]*domainKeys)}
+	return &History{
+		options: o, waiting: make(chan string, maxWaiting), domains: make(map[string]*domainKeys),
+		observers: o.Observers.Get(),
+	}
 }
 
 // Learned is the store's hook for new records. It does not block.
@@ -120,7 +112,7 @@ func (h *History) Learned(r protocol.Record) {
 	case *protocol.LateEntries: // an observer may have backdated a withdrawal
 		h.mu.Lock()
 		defer h.mu.Unlock()
-		if _, counts := h.observers[r.Log.Domain]; counts {
+		if h.observers.Has(r.Log.Domain) {
 			h.outdateAll()
 		}
 	}
@@ -176,11 +168,11 @@ func (h *History) Run(ctx context.Context) {
 }
 
 // currentObservers returns the observers. If they have changed, all keys are read again.
-func (h *History) currentObservers() map[string]string {
-	observers := h.options.Observers()
+func (h *History) currentObservers() *quorum.Electorate {
+	observers := h.options.Observers.Get()
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if !maps.Equal(observers, h.observers) {
+	if !observers.Equal(h.observers) {
 		h.observers = observers
 		h.outdateAll()
 	}
@@ -267,5 +259,5 @@ func (h *History) WithdrawnAt(ctx context.Context, domain, fingerprint string) (
 
 // RevokedAt returns when a key's revocation was first logged, or zero.
 func (h *History) RevokedAt(domain, fingerprint string) time.Time {
-	return h.options.Declared(domain, fingerprint).RevokedAt
+	return h.options.Status.Status(domain, fingerprint).RevokedAt
 }

@@ -3,12 +3,11 @@ package keyhistory
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
 	"mirnode/discovery"
-	"mirnode/internal/trust/logtime"
+	"mirnode/internal/trust/quorum"
 	"mirnode/protocol"
 )
 
@@ -28,10 +27,10 @@ type observed struct {
 
 // readObserved reads the observations of a key.
 func (h *History) readObserved(
-	ctx context.Context, domain, fingerprint string, observers map[string]string,
+	ctx context.Context, domain, fingerprint string, observers *quorum.Electorate,
 ) (o observed, err error) {
 	newest, first := make(map[string]*protocol.Observation), make(map[string]time.Time)
-	err = h.Store.Observed(ctx, domain, fingerprint, slices.Collect(maps.Keys(observers)),
+	err = h.Store.Observed(ctx, domain, fingerprint, observers.Observers(),
 		func(one *protocol.Observation) bool {
 			if one.Network() != h.options.Network {
 				return true
@@ -47,7 +46,7 @@ func (h *History) readObserved(
 	}
 	lastSeen := make(map[string]time.Time)
 	for observer, one := range newest {
-		lastSeen[observers[observer]] = latest(lastSeen[observers[observer]], one.LastSeen)
+		lastSeen[observer] = one.LastSeen
 		gone, err := h.goneAt(ctx, one)
 		switch {
 		case err != nil:
@@ -58,7 +57,7 @@ func (h *History) readObserved(
 			o.goneElsewhere = append(o.goneElsewhere, gone)
 		}
 	}
-	o.lastSeen = latest(o.lastSeen, logtime.Latest(lastSeen, h.options.Quorum))
+	o.lastSeen = latest(o.lastSeen, observers.Latest(lastSeen))
 	o.firstSeen = h.firstSeen(first, observers)
 	return o, nil
 }
@@ -78,17 +77,9 @@ func (h *History) goneAt(ctx context.Context, o *protocol.Observation) (time.Tim
 
 // firstSeen returns the earliest time at which an observer saw a key. If a quorum has seen the key,
 // one other observer cannot make it look much older than they say.
-func (h *History) firstSeen(first map[string]time.Time, observers map[string]string) time.Time {
-	byDomain := make(map[string]time.Time)
-	for observer, at := range first {
-		byDomain[observers[observer]] = earliest(byDomain[observers[observer]], at)
-	}
-	times := slices.SortedFunc(maps.Values(byDomain), time.Time.Compare)
-	confirmed := first[h.options.Node]
-	if len(times) >= h.options.Quorum {
-		confirmed = earliest(confirmed, times[h.options.Quorum-1])
-	}
-	for _, at := range times {
+func (h *History) firstSeen(first map[string]time.Time, observers *quorum.Electorate) time.Time {
+	confirmed := earliest(first[h.options.Node], observers.Earliest(first))
+	for _, at := range quorum.Ranked(observers, first, time.Time.Compare) {
 		if confirmed.IsZero() || confirmed.Sub(at) <= sameSight {
 			return at
 		}

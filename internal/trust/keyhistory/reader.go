@@ -44,7 +44,7 @@ type source func(domain, fingerprint string) (publication, bool)
 // everything.
 func (h *History) key(name keyName, from source) (k key, complete bool) {
 	p, complete := from(name.domain, name.fingerprint)
-	declared := h.options.Declared(name.domain, name.fingerprint)
+	declared := h.options.Status.Status(name.domain, name.fingerprint)
 	k.facts = client.ClaimKey{
 		Status: client.KeyPublished, CompromisedSince: declared.CompromisedSince, FirstSeenAt: p.firstSeen,
 	}
@@ -62,7 +62,7 @@ func (h *History) key(name keyName, from source) (k key, complete bool) {
 		previous, found := from(name.domain, earlier[i])
 		complete = complete && found
 		k.facts.ContinuesSince = earliest(k.facts.ContinuesSince, previous.firstSeen)
-		for _, fingerprint := range h.options.Declared(name.domain, earlier[i]).Continues {
+		for _, fingerprint := range h.options.Status.Status(name.domain, earlier[i]).Continues {
 			if fingerprint != name.fingerprint && !slices.Contains(earlier, fingerprint) {
 				earlier = append(earlier, fingerprint)
 			}
@@ -93,16 +93,11 @@ func (k *key) beganAfter(claimed time.Time) bool {
 
 // loggedAt returns when a record was first logged. In a store without logs, that is when it
 // arrived.
-func (h *History) loggedAt(r *store.Record) (first time.Time) {
+func (h *History) loggedAt(r *store.Record) time.Time {
 	if len(r.Positions) == 0 {
 		return r.IngestedAt
 	}
-	for i, p := range r.Positions {
-		if at := h.options.LoggedAt(p); i == 0 || at.Before(first) {
-			first = at
-		}
-	}
-	return first
+	return h.options.Times.FirstLogged(r.Positions)
 }
 
 // Reader states the facts about the claims of one answer. It works from memory, so it may be used

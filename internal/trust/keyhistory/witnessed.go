@@ -9,7 +9,7 @@ import (
 // key. It lasts until the key was withdrawn or revoked, or else until it was last seen. Both times are
 // zero without such evidence. The error is the store's.
 func (h *History) Witnessed(ctx context.Context, domain, fingerprint string) (since, until time.Time, err error) {
-	o, err := h.readObserved(ctx, domain, fingerprint, h.options.Observers())
+	o, err := h.readObserved(ctx, domain, fingerprint, h.options.Observers.Get())
 	if err != nil || o.lastSeen.IsZero() {
 		return since, until, err
 	}

@@ -123,7 +123,8 @@ func (x *Index) lineage(k keys, fingerprint string) []string {
 
 // firstSeen returns when an observer first saw the domain publish a key, or the zero time.
 func (x *Index) firstSeen(ctx context.Context, domain, fingerprint string) (first time.Time, _ error) {
-	err := x.store.Observed(ctx, domain, fingerprint, x.options.Observers(), func(o *protocol.Observation) bool {
+	observers := x.options.Observers.Get().Observers()
+	err := x.store.Observed(ctx, domain, fingerprint, observers, func(o *protocol.Observation) bool {
 		first = earliest(first, o.FirstSeen)
 		return true
 	})

@@ -24,6 +24,9 @@ import (
 	"sync"
 	"time"
 
+	"mirnode/internal/format/lookalike"
+	"mirnode/internal/trust/logtime"
+	"mirnode/internal/trust/quorum"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/verifier"
@@ -37,16 +40,12 @@ type Store interface {
 		visit func(o *protocol.Observation) (more bool)) error
 }
 
-// Options are the parts that an Index needs. Only LoggedAt may be nil.
+// Options are the parts that an Index needs. All of them are required.
 type Options struct {
-	Keys verifier.KeySource // finds the keys that domains publish now
-	// Observers returns the domains of the nodes whose observations count.
-	Observers func() []string
-	// Owner returns the registrable domain of a name. Limits apply to all names below it together.
-	Owner func(domain string) string
-	// LoggedAt returns when an entry was logged. It must not block. nil: the entry's own time.
-	LoggedAt func(store.LogPosition) time.Time
-	Now      func() time.Time
+	Keys      verifier.KeySource // finds the keys that domains publish now
+	Observers *quorum.Current    // the nodes whose observations count
+	Times     *logtime.Times
+	Now       func() time.Time
 }
 
 // Status is what has been declared about one key. It is the zero value for most keys.
@@ -93,9 +92,6 @@ type Index struct {
 
 // New returns an empty Index. Call [Index.Load] before anything else that needs the store.
 func New(o Options) *Index {
-	if o.LoggedAt == nil {
-		o.LoggedAt = func(p store.LogPosition) time.Time { return p.IngestedAt }
-	}
 	return &Index{
 		options: o, wake: make(chan struct{}, 1), domains: make(map[string]keys),
 		byHash: make(map[[32]byte]*declared), stale: make(map[[32]byte]bool), brought: make(map[string]int),
@@ -152,7 +148,7 @@ func (x *Index) add(record protocol.Declaration, arrived time.Time) *declared {
 // place sets the positions of a declaration. The caller holds mu.
 func (x *Index) place(d *declared, positions []store.LogPosition) {
 	if len(d.positions) == 0 && len(positions) > 0 {
-		x.brought[x.options.Owner(nodeOf(positions[0]))]++
+		x.brought[lookalike.Registrable(nodeOf(positions[0]))]++
 	}
 	d.positions = positions
 }
@@ -269,14 +265,11 @@ func (x *Index) Status(domain, fingerprint string) Status {
 }
 
 // loggedAt returns when a declaration was first logged. The caller holds mu, as in the next two.
-func (x *Index) loggedAt(d *declared) (first time.Time) {
+func (x *Index) loggedAt(d *declared) time.Time {
 	if len(d.positions) == 0 {
 		return d.arrived
 	}
-	for _, p := range d.positions {
-		first = earliest(first, x.options.LoggedAt(p))
-	}
-	return first
+	return x.options.Times.FirstLogged(d.positions)
 }
 
 // revokedAt returns when the first revocation of a key was logged, or the zero time.

@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 	"testing"
@@ -13,7 +14,9 @@ import (
 
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/trust/declaration"
+	"mirnode/internal/trust/keyfacts"
 	"mirnode/internal/trust/keystatus"
+	"mirnode/internal/trust/quorum"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"
@@ -68,10 +71,11 @@ func newNode(t *testing.T, published ...string) *node {
 }
 
 func (n *node) newIndex() *keystatus.Index {
-	return keystatus.New(keystatus.Options{
-		Keys: n, Observers: func() []string { return []string{home} }, Now: func() time.Time { return n.now },
-		Owner: func(domain string) string { return domain },
-	})
+	return keyfacts.New(keyfacts.Options{
+		Keys: n, Observers: quorum.NewCurrent(quorum.New(2, quorum.ByRegistrableDomain, home)),
+		Now:    func() time.Time { return n.now },
+		Logger: slog.New(slog.DiscardHandler),
+	}).Status
 }
 
 func (n *node) must(err error) {

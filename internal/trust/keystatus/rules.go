@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/format/lookalike"
 	"mirnode/internal/trust/declaration"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -22,6 +23,7 @@ const (
 	// The other limits apply to declarations by keys that no observer has seen. maxPerDay bounds the
 	// submissions about one owner's domains in a UTC day, and maxBrought what one owner's nodes bring
 	// by their logs. From maxHeld declarations on, at about 500 bytes each, mirrors bring no more.
+	// An owner is a registrable domain, with all names below it.
 	maxPerDay  = 64
 	maxBrought = 10_000
 	maxHeld    = 200_000
@@ -66,7 +68,7 @@ func (x *Index) check(ctx context.Context, c declaration.Candidate) error {
 	}
 	x.mu.RLock()
 	defer x.mu.RUnlock()
-	if len(x.byHash) >= maxHeld || x.brought[x.options.Owner(c.Node)] >= maxBrought {
+	if len(x.byHash) >= maxHeld || x.brought[lookalike.Registrable(c.Node)] >= maxBrought {
 		return &declaration.Wait{Reason: "no observer has seen this key, and there is no room for more such keys"}
 	}
 	return nil
@@ -120,7 +122,7 @@ func (x *Index) checkUnobserved(ctx context.Context, domain, signer string) erro
 	if err != nil {
 		return err
 	}
-	now, owner := x.options.Now(), x.options.Owner(domain)
+	now, owner := x.options.Now(), lookalike.Registrable(domain)
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if today := now.Truncate(day); !today.Equal(x.today.day) {

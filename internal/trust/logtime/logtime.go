@@ -21,12 +21,15 @@ package logtime
 
 import (
 	"cmp"
+	"context"
 	"crypto/ed25519"
+	"fmt"
 	"log/slog"
 	"slices"
 	"sync"
 	"time"
 
+	"mirnode/internal/trust/quorum"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -40,17 +43,12 @@ const (
 )
 
 // Options configure [Times]. Observers, Now and Logger are required. A node without a log of its
-// own leaves out Node, Key and Append.
+// own leaves out Node and Key.
 type Options struct {
 	Node string             // this node's domain
 	Key  ed25519.PrivateKey // this node's key, which signs its findings
-	// Observers returns the nodes whose word counts, each with its registrable domain. It must not
-	// wait or read from the store's files.
-	Observers func() map[string]string
-	// Quorum is how many observers of different registrable domains must agree; at least 2.
-	Quorum int
-	// Append adds a finding to the local log.
-	Append AppendFunc
+	// Observers has the nodes whose findings count once a quorum of them agrees.
+	Observers *quorum.Current
 	// Clock, if set, returns an error while this node's clock is known to be wrong.
 	Clock  func() error
 	Now    func() time.Time
@@ -66,6 +64,7 @@ type floor struct {
 // Times has the evidence about all logs, in memory. It is safe for concurrent use.
 type Times struct {
 	options Options
+	store   *store.Store // takes this node's findings; set by Load
 
 	mu     sync.RWMutex
 	floors map[string]map[string][]floor // owned by mu; by log and observer, sorted by index
@@ -74,13 +73,25 @@ type Times struct {
 	polls polls
 }
 
-// New returns Times without any evidence. Pass it the stored findings with [Times.Learned].
+// New returns Times without any evidence. Call [Times.Load] before the first poll.
 func New(o Options) *Times {
-	o.Quorum = max(o.Quorum, 2)
 	return &Times{
 		options: o, floors: make(map[string]map[string][]floor), logs: make(map[string]int),
 		polls: polls{nodes: make(map[string]*followed)},
 	}
+}
+
+// Load reads the findings that a store holds. This node's new findings go to that store's log.
+func (t *Times) Load(ctx context.Context, s *store.Store) error {
+	t.store = s
+	err := s.EachDeclaration(ctx, protocol.KindLateEntries, func(d store.LoggedDeclaration) error {
+		t.Learned(d.Declaration)
+		return nil
+	})
+	if err != nil {
+		return fmt.Errorf("reading the statements about late entries: %w", err)
+	}
+	return nil
 }
 
 // LoggedAt returns when the entry at a position was logged: the time that its log gives it, or a
@@ -93,20 +104,14 @@ func (t *Times) LoggedAt(p store.LogPosition) time.Time {
 	if !suspect {
 		return p.IngestedAt
 	}
-	observers := t.options.Observers()
 	t.mu.RLock()
 	defer t.mu.RUnlock()
-	logged, votes := p.IngestedAt, make(map[string]time.Time)
+	votes := make(map[string]time.Time)
 	for observer, floors := range t.floors[p.Origin] {
-		at := notBefore(floors, p.Index)
-		if observer == t.options.Node {
-			logged = later(logged, at)
-		}
-		if domain, counts := observers[observer]; counts {
-			votes[domain] = later(votes[domain], at)
-		}
+		votes[observer] = notBefore(floors, p.Index)
 	}
-	return later(logged, Latest(votes, t.options.Quorum))
+	believed := later(votes[t.options.Node], t.options.Observers.Get().Latest(votes))
+	return later(p.IngestedAt, believed)
 }
 
 // FirstLogged returns the earliest [Times.LoggedAt] of a record's positions, or zero without any.
@@ -119,19 +124,6 @@ func (t *Times) FirstLogged(positions []store.LogPosition) (first time.Time) {
 	return first
 }
 
-// Latest returns the latest time that so many of the votes reach, or zero if there are fewer votes.
-func Latest(votes map[string]time.Time, quorum int) time.Time {
-	if len(votes) < quorum {
-		return time.Time{}
-	}
-	times := make([]time.Time, 0, len(votes))
-	for _, at := range votes {
-		times = append(times, at)
-	}
-	slices.SortFunc(times, time.Time.Compare)
-	return times[len(times)-quorum]
-}
-
 // Learned takes a verified finding of any node into account, and ignores other records. It does not
 // block.
 func (t *Times) Learned(r protocol.Record) {
@@ -140,7 +132,7 @@ func (t *Times) Learned(r protocol.Record) {
 		return
 	}
 	most := maxStrangersLogs
-	if _, counts := t.options.Observers()[late.Observer]; counts || late.Observer == t.options.Node {
+	if t.options.Observers.Get().Has(late.Observer) || late.Observer == t.options.Node {
 		most = store.MaxMirrors
 	}
 	log := late.Log.String()

@@ -24,9 +24,6 @@ const (
 	maxUnlogged = 256
 )
 
-// AppendFunc adds a statement to the local log: [store.Store.AppendStatement].
-type AppendFunc func(ctx context.Context, s protocol.Statement) (store.Appended, error)
-
 // polls is what peers have shown of their own logs since this process started.
 type polls struct {
 	mu       sync.Mutex
@@ -172,7 +169,7 @@ func (t *Times) logFindings(ctx context.Context) {
 	t.polls.unlogged = nil
 	t.polls.mu.Unlock()
 	for i, finding := range waiting {
-		if _, err := t.options.Append(ctx, finding); err != nil {
+		if _, err := t.store.AppendStatement(ctx, finding); err != nil {
 			t.options.Logger.Debug("cannot log a statement about late entries yet", "error", err)
 			t.polls.postpone(waiting[i:]...)
 			return
