@@ -3,12 +3,11 @@ package issuers
 import (
 	"context"
 	"errors"
-	"maps"
 	"slices"
 	"time"
 
 	"mirnode/internal/base/wait"
-	"mirnode/internal/format/lookalike"
+	"mirnode/internal/trust/quorum"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -39,7 +38,8 @@ type Attestations struct {
 	// Published returns the time during which a quorum of them saw a domain publish a key, or zero
 	// times. If it is nil, only the anchors that this node has seen itself count.
 	Published func(ctx context.Context, domain, fingerprint string) (since, until time.Time, err error)
-	// Quorum is how many observers of different registrable domains must agree. At least 2 must.
+	// Quorum is how many observers must agree. At least 2 must. Observers below one registrable domain
+	// count as one, and so do those below the suffix of one company, such as github.io.
 	Quorum int
 }
 
@@ -116,13 +116,14 @@ func (d *Directory) withAttestations(ctx context.Context, id string, periods []p
 	if d.options.Attestations == nil || !d.missedAny(id, periods) {
 		return periods, nil
 	}
-	votes, err := d.readVotes(ctx, id)
+	observers := quorum.New(d.options.Attestations.Quorum, quorum.ByZone, d.options.Attestations.Observers()...)
+	votes, err := d.readVotes(ctx, id, observers.Observers())
 	if err != nil {
 		return nil, err
 	}
 	periods = slices.Clone(periods)
 	for i := range periods {
-		periods[i].attested = agreed(votes[periods[i].domain], max(d.options.Attestations.Quorum, 2))
+		periods[i].attested = agreed(observers, votes[periods[i].domain])
 	}
 	return periods, nil
 }
@@ -139,11 +140,13 @@ func (d *Directory) missedAny(id string, periods []period) bool {
 }
 
 // readVotes returns what observers have logged about an issuer, by the issuer's domain and then by
-// the observer's zone.
-func (d *Directory) readVotes(ctx context.Context, id string) (map[string]map[string]attestation, error) {
+// observer.
+func (d *Directory) readVotes(
+	ctx context.Context, id string, observers []string,
+) (map[string]map[string]attestation, error) {
 	votes := make(map[string]map[string]attestation)
-	for _, observer := range d.options.Attestations.Observers() {
-		term, zone := protocol.SightingTerm(observer, id), lookalike.Zone(observer)
+	for _, observer := range observers {
+		term := protocol.SightingTerm(observer, id)
 		found, err := d.options.Attestations.Read(ctx, protocol.KindDomainSighting, term, 0, maxAttestations)
 		if err != nil {
 			return nil, err
@@ -156,31 +159,27 @@ func (d *Directory) readVotes(ctx context.Context, id string) (map[string]map[st
 			if votes[s.Domain] == nil {
 				votes[s.Domain] = make(map[string]attestation)
 			}
-			vote, voted := votes[s.Domain][zone]
+			vote, voted := votes[s.Domain][observer]
 			if !voted || s.Since.Before(vote.since) {
 				vote.since = s.Since
 			}
 			if !voted || s.Until.After(vote.until) {
 				vote.until, vote.received = s.Until, logged.IngestedAt
 			}
-			votes[s.Domain][zone] = vote
+			votes[s.Domain][observer] = vote
 		}
 	}
 	return votes, nil
 }
 
 // agreed returns the widest span whose start and end a quorum of the votes supports, or nil.
-func agreed(votes map[string]attestation, quorum int) *attestation {
-	if len(votes) < quorum {
+func agreed(observers *quorum.Electorate, votes map[string]attestation) *attestation {
+	start, reached := quorum.Agreed(observers, votes, func(a, b attestation) int { return a.since.Compare(b.since) })
+	end, _ := quorum.Agreed(observers, votes, func(a, b attestation) int { return b.until.Compare(a.until) })
+	if !reached || end.until.Before(start.since) {
 		return nil
 	}
-	byStart := slices.SortedFunc(maps.Values(votes), func(a, b attestation) int { return a.since.Compare(b.since) })
-	byEnd := slices.SortedFunc(maps.Values(votes), func(a, b attestation) int { return b.until.Compare(a.until) })
-	span := byEnd[quorum-1]
-	if span.since = byStart[quorum-1].since; span.until.Before(span.since) {
-		return nil
-	}
-	return &span
+	return &attestation{since: start.since, until: end.until, received: end.received}
 }
 
 // adoptAttestation dates a confirmed check back to when observers first saw the domain vouch for

@@ -89,7 +89,7 @@ func (m *Mirror) Observed(ctx context.Context, domain, fingerprint string) error
 }
 
 // releaseKey is Observed with the caller's quorum.
-func (m *Mirror) releaseKey(ctx context.Context, quorum *quorum, domain, fingerprint string) error {
+func (m *Mirror) releaseKey(ctx context.Context, quorum *quorumFinder, domain, fingerprint string) error {
 	for after := ([32]byte{}); ; {
 		waiting, err := m.store.QuarantinedBy(ctx, domain, fingerprint, after, observedPage)
 		if err != nil {
@@ -103,7 +103,7 @@ func (m *Mirror) releaseKey(ctx context.Context, quorum *quorum, domain, fingerp
 }
 
 // releaseObserved releases the quarantined records whose keys a quorum vouches for.
-func (m *Mirror) releaseObserved(ctx context.Context, quorum *quorum, waiting []store.QuarantinedRecord) error {
+func (m *Mirror) releaseObserved(ctx context.Context, quorum *quorumFinder, waiting []store.QuarantinedRecord) error {
 	var out []store.QuarantinedRecord
 	var outcomes []store.Outcome
 	for i := range waiting {

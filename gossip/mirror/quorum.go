@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"mirnode/gossip/peers"
+	"mirnode/internal/trust/quorum"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/verifier"
@@ -17,13 +18,12 @@ type signing struct {
 	at                  time.Time
 }
 
-// quorum finds the observers that vouch for keys which are not published now. It caches
+// quorumFinder finds the observers that vouch for keys which are not published now. It caches
 // observations and the list of observers, so that it must not live longer than one batch. It is for
 // one goroutine.
-type quorum struct {
+type quorumFinder struct {
 	m         *Mirror
-	observers []string          // domains whose observations count
-	domains   map[string]string // the registrable domain of each observer
+	observers *quorum.Electorate // nil until observations are read, which most batches never do
 	seen      map[signedKey][]*protocol.Observation
 	looked    time.Duration // the time that lookAgain has taken
 }
@@ -31,19 +31,18 @@ type quorum struct {
 // signedKey is a domain's key, by fingerprint.
 type signedKey struct{ domain, fingerprint string }
 
-// maxSeenKeys bounds the keys whose observations a quorum caches, at some 1 KB for an observation.
-// Most batches need few.
+// maxSeenKeys bounds the keys whose observations a quorumFinder caches, at some 1 KB for an
+// observation. Most batches need few.
 const maxSeenKeys = 16
 
-func (m *Mirror) newQuorum() *quorum {
-	return &quorum{m: m, seen: make(map[signedKey][]*protocol.Observation)}
+func (m *Mirror) newQuorum() *quorumFinder {
+	return &quorumFinder{m: m, seen: make(map[signedKey][]*protocol.Observation)}
 }
 
 // verify verifies a record with the key that a quorum of distinct observers saw its domain publish
-// when the record was logged, or later. Observers below one registrable domain count as one, since
-// its owner has all names below it. Without a quorum observers is nil and there is no verdict. The
-// error is the store's or the context's.
-func (q *quorum) verify(
+// when the record was logged, or later. Without a quorum observers is nil and there is no verdict.
+// The error is the store's or the context's.
+func (q *quorumFinder) verify(
 	ctx context.Context, record protocol.Record, logged time.Time,
 ) (v verifier.Verdict, observers []string, err error) {
 	signer, err := signerOf(record)
@@ -54,16 +53,10 @@ func (q *quorum) verify(
 	if err != nil {
 		return v, nil, err
 	}
-	var key *protocol.DomainKey
-	domains := make(map[string]bool)
-	for _, o := range observations {
-		if domain := q.domains[o.Observer]; !domains[domain] && covers(o, signer.at, logged) {
-			domains[domain] = true
-			observers = append(observers, o.Observer)
-			key = &protocol.DomainKey{Public: o.Key.Public, Fingerprint: o.Key.Fingerprint}
-		}
-	}
-	if len(observers) < q.m.quorum {
+	observers = quorum.Voters(q.observers, observations,
+		func(o *protocol.Observation) string { return o.Observer },
+		func(o *protocol.Observation) bool { return covers(o, signer.at, logged) })
+	if len(observers) < q.observers.Size() {
 		return v, nil, nil
 	}
 	if late, err := q.m.declaredAfterWithdrawal(ctx, record, signer, logged); late || err != nil {
@@ -71,7 +64,9 @@ func (q *quorum) verify(
 	}
 	observers = observers[:min(len(observers), store.MaxQuorum)] // no more are stored with the record
 	slices.Sort(observers)
-	ctx = context.WithValue(ctx, observedKey{}, protocol.FoundKey{Domain: signer.domain, Key: *key, Cached: true})
+	// All observations are of one fingerprint, which commits to the key.
+	key := protocol.DomainKey{Public: observations[0].Key.Public, Fingerprint: observations[0].Key.Fingerprint}
+	ctx = context.WithValue(ctx, observedKey{}, protocol.FoundKey{Domain: signer.domain, Key: key, Cached: true})
 	switch r := record.(type) {
 	case *protocol.Claim:
 		v, err = q.m.observed.VerifyClaim(ctx, r, verifier.Policy{})
@@ -85,7 +80,7 @@ func (q *quorum) verify(
 // keys of the claims that a quorum vouched for. A claim keeps its provenance for good, and that of a
 // quorum tells readers that the key is gone, so one late answer must not decide it. Nothing but the
 // provenance changes. All calls share one VerifyTimeout, since the domains may never answer.
-func (q *quorum) lookAgain(ctx context.Context, outcomes []*store.Outcome) {
+func (q *quorumFinder) lookAgain(ctx context.Context, outcomes []*store.Outcome) {
 	var vouched []*store.Outcome
 	var claims []protocol.Record
 	for _, o := range outcomes {
@@ -123,15 +118,16 @@ func covers(o *protocol.Observation, claimed, logged time.Time) bool {
 // observations returns what the observers saw of a key, by observer and newest first. Each
 // observation was verified when it was processed. Those of other nodes are not read, however many
 // there are.
-func (q *quorum) observations(ctx context.Context, key signedKey) ([]*protocol.Observation, error) {
+func (q *quorumFinder) observations(ctx context.Context, key signedKey) ([]*protocol.Observation, error) {
 	if list, ok := q.seen[key]; ok {
 		return list, nil
 	}
-	if q.domains == nil {
-		q.loadObservers()
+	if q.observers == nil {
+		q.observers = q.m.electorate()
 	}
 	var list []*protocol.Observation
-	err := q.m.store.Observed(ctx, key.domain, key.fingerprint, q.observers, func(o *protocol.Observation) bool {
+	observers := q.observers.Observers()
+	err := q.m.store.Observed(ctx, key.domain, key.fingerprint, observers, func(o *protocol.Observation) bool {
 		if o.Network() == q.m.own.Origin.Network {
 			list = append(list, o)
 		}
@@ -147,25 +143,24 @@ func (q *quorum) observations(ctx context.Context, key signedKey) ([]*protocol.O
 	return list, nil
 }
 
-// loadObservers lists the nodes whose observations count: this one and the peers of peerIsObserver.
-func (q *quorum) loadObservers() {
-	q.observers = []string{q.m.own.Origin.Domain}
-	q.domains = map[string]string{q.m.own.Origin.Domain: peers.RegistrableDomain(q.m.own.Origin.Domain)}
-	for _, p := range q.m.registry.Admitted() {
-		if q.m.peerIsObserver(p) {
-			q.observers = append(q.observers, p.Domain)
-			q.domains[p.Domain] = peers.RegistrableDomain(p.Domain)
+// electorate returns the nodes whose word counts now: this one and the peers of peerIsObserver.
+func (m *Mirror) electorate() *quorum.Electorate {
+	observers := []string{m.own.Origin.Domain}
+	for _, p := range m.registry.Admitted() {
+		if m.peerIsObserver(p) {
+			observers = append(observers, p.Domain)
 		}
 	}
+	return quorum.New(m.quorum, quorum.ByRegistrableDomain, observers...)
 }
 
 // Observers returns the nodes whose observations count, each with its registrable domain: this
 // node, and the named peers whose logs are not frozen. It answers from memory.
-func (m *Mirror) Observers() map[string]string {
-	q := quorum{m: m}
-	q.loadObservers()
-	return q.domains
-}
+func (m *Mirror) Observers() map[string]string { return m.electorate().Owners() }
+
+// IsQuorum reports whether the nodes with these domains are a quorum of the peers that the operator
+// has named. As with observations of keys, nodes below one registrable domain count as one.
+func (m *Mirror) IsQuorum(nodes []string) bool { return m.electorate().Reached(nodes) }
 
 // isObserver reports whether a domain's observations count in a quorum.
 func (m *Mirror) isObserver(domain string) bool {

@@ -115,7 +115,7 @@ func (m *Mirror) verdicts(
 // outcomeOf turns a verdict into an outcome. If the key cannot be found now, a quorum of observers
 // may vouch for it.
 func (m *Mirror) outcomeOf(
-	ctx context.Context, quorum *quorum, record protocol.Record, logged time.Time, v verifier.Outcome,
+	ctx context.Context, quorum *quorumFinder, record protocol.Record, logged time.Time, v verifier.Outcome,
 ) (store.Outcome, error) {
 	switch record.(type) {
 	case *protocol.Assertion, *protocol.Revocation, *protocol.ContentCode: // homeRecords verifies them

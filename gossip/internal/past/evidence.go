@@ -7,7 +7,7 @@ import (
 	"errors"
 	"slices"
 
-	"mirnode/gossip/peers"
+	"mirnode/internal/trust/quorum"
 	"mirnode/protocol"
 )
 
@@ -60,12 +60,12 @@ func (k *Keeper) keyOf(copies []copyOf) (key ed25519.PublicKey, known bool) {
 
 // quorumKey returns the key that the most trusted nodes hold a log under, or nil if they are no quorum.
 func (k *Keeper) quorumKey(copies []copyOf) (key ed25519.PublicKey) {
-	most := k.o.Quorum - 1
+	most := k.observers.Size() - 1
 	for _, c := range copies {
 		if key.Equal(c.Key) {
 			continue
 		}
-		if n := votes(copies, func(other copyOf) bool { return other.Key.Equal(c.Key) }); n > most {
+		if n := k.votes(copies, func(other copyOf) bool { return other.Key.Equal(c.Key) }); n > most {
 			key, most = c.Key, n
 		}
 	}
@@ -75,22 +75,15 @@ func (k *Keeper) quorumKey(copies []copyOf) (key ed25519.PublicKey) {
 // vouched reports whether a quorum holds the history of a copy.
 func (k *Keeper) vouched(ctx context.Context, c copyOf, copies []copyOf) bool {
 	longEnough := func(other copyOf) bool { return other.Key.Equal(c.Key) && other.Checkpoint.Size >= c.Checkpoint.Size }
-	return votes(copies, longEnough) >= k.o.Quorum && // this costs no requests
-		votes(copies, func(other copyOf) bool {
+	return k.votes(copies, longEnough) >= k.observers.Size() && // this costs no requests
+		k.votes(copies, func(other copyOf) bool {
 			return longEnough(other) && k.includes(ctx, other, c.Checkpoint)
-		}) >= k.o.Quorum
+		}) >= k.observers.Size()
 }
 
-// votes counts the trusted holders whose copy agrees. Those below one registrable domain count as
-// one, since its owner has all names below it.
-func votes(copies []copyOf, agrees func(copyOf) bool) int {
-	voted := make(map[string]bool)
-	for _, c := range copies {
-		if voter := peers.RegistrableDomain(c.holder.Domain); c.trusted && !voted[voter] && agrees(c) {
-			voted[voter] = true
-		}
-	}
-	return len(voted)
+// votes counts the observers whose copy agrees, with one vote for each owner.
+func (k *Keeper) votes(copies []copyOf, agrees func(copyOf) bool) int {
+	return len(quorum.Voters(k.observers, copies, func(c copyOf) string { return c.holder.Domain }, agrees))
 }
 
 // succeeded reports whether the key of a copy is its holder's current key, or handed over to that
@@ -144,13 +137,13 @@ func (k *Keeper) gone(ctx context.Context, logs map[protocol.Origin][]copyOf) bo
 			newest = slices.DeleteFunc(slices.Clone(logs[origin]), func(c copyOf) bool { return !c.Key.Equal(key) })
 		}
 	}
-	all := votes(newest, func(copyOf) bool { return true })
-	closed := votes(newest, func(c copyOf) bool { return c.Closed })
-	if closed >= min(k.o.Quorum, all) {
+	all := k.votes(newest, func(copyOf) bool { return true })
+	closed := k.votes(newest, func(c copyOf) bool { return c.Closed })
+	if closed >= min(k.observers.Size(), all) {
 		return true
 	}
 	// Without a quorum, a look-up could not lead to the log, and one peer could cause any number of them.
-	return all >= k.o.Quorum && k.withdrawn(ctx, newest[0])
+	return all >= k.observers.Size() && k.withdrawn(ctx, newest[0])
 }
 
 // inOrder returns the origins of one node's logs, the earliest first.

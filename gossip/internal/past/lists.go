@@ -10,6 +10,7 @@ import (
 
 	"mirnode/gossip/peers"
 	"mirnode/internal/format/loglist"
+	"mirnode/internal/trust/quorum"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
@@ -21,9 +22,6 @@ const listsAtOnce = 8
 type copyOf struct {
 	loglist.Log
 	holder peers.Peer // only its Domain is set if it is this node
-	// trusted is set if the holder counts towards a quorum: it is this node, or a named peer that has
-	// not signed two histories.
-	trusted bool
 }
 
 // readLists updates the peers' lists. A peer that does not answer keeps its last list.
@@ -70,25 +68,36 @@ func (k *Keeper) readList(ctx context.Context, p peers.Peer) ([]loglist.Log, err
 	return slices.Clone(logs), err
 }
 
+// electorate returns the nodes whose copies count towards a quorum: this node, and the named peers
+// that have not signed two histories.
+func (k *Keeper) electorate(admitted []peers.Peer) *quorum.Electorate {
+	observers := []string{k.o.Origin.Domain}
+	for _, p := range admitted {
+		if status, _ := k.o.Store.LogStatus(p.Origin.String()); p.Configured && !status.Frozen {
+			observers = append(observers, p.Domain)
+		}
+	}
+	return quorum.New(k.o.Quorum, quorum.ByRegistrableDomain, observers...)
+}
+
 // copies returns who lists which log, by the log's domain and origin.
 func (k *Keeper) copies(ctx context.Context, admitted []peers.Peer) map[string]map[protocol.Origin][]copyOf {
 	all := make(map[string]map[protocol.Origin][]copyOf)
-	add := func(logs []loglist.Log, holder peers.Peer, trusted bool) {
+	add := func(logs []loglist.Log, holder peers.Peer) {
 		for _, l := range logs {
 			if all[l.Origin.Domain] == nil {
 				all[l.Origin.Domain] = make(map[protocol.Origin][]copyOf)
 			}
-			all[l.Origin.Domain][l.Origin] = append(all[l.Origin.Domain][l.Origin], copyOf{l, holder, trusted})
+			all[l.Origin.Domain][l.Origin] = append(all[l.Origin.Domain][l.Origin], copyOf{l, holder})
 		}
 	}
 	own, _, err := k.held(ctx)
 	if err != nil {
 		k.o.Logger.Warn("this node's log list cannot be made", "error", err)
 	}
-	add(own, peers.Peer{Domain: k.o.Origin.Domain}, true)
+	add(own, peers.Peer{Domain: k.o.Origin.Domain})
 	for _, p := range admitted {
-		status, _ := k.o.Store.LogStatus(p.Origin.String())
-		add(k.lists[p.Domain], p, p.Configured && !status.Frozen)
+		add(k.lists[p.Domain], p)
 	}
 	return all
 }

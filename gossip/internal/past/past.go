@@ -28,6 +28,7 @@ import (
 	"mirnode/gossip/planner"
 	"mirnode/internal/base/wait"
 	"mirnode/internal/format/loglist"
+	"mirnode/internal/trust/quorum"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/verifier"
@@ -88,8 +89,9 @@ type Keeper struct {
 	own ownList
 
 	// Owned by Run.
-	lists map[string][]loglist.Log // the newest list of each peer that has one, by domain
-	taken map[string][]time.Time   // when logs of peers that are not named were retired, by domain
+	observers *quorum.Electorate       // as of the current survey
+	lists     map[string][]loglist.Log // the newest list of each peer that has one, by domain
+	taken     map[string][]time.Time   // when logs of peers that are not named were retired, by domain
 
 	mu      sync.Mutex
 	missing []MissingLog      // owned by mu; replaced, never changed
@@ -100,7 +102,6 @@ type Keeper struct {
 
 // New returns a Keeper. It sends nothing.
 func New(o Options) *Keeper {
-	o.Quorum = max(o.Quorum, 2)
 	return &Keeper{
 		o: o, lists: make(map[string][]loglist.Log), taken: make(map[string][]time.Time),
 		follows: make(map[string]uint64), seed: maphash.MakeSeed(),

@@ -117,7 +117,8 @@ func (r *round) chooseRelayed(
 		}
 		key, agreed := r.keyOf(logs[origin])
 		for _, c := range preferring(logs[origin], before.Via) {
-			if r.isOwn(c) || !c.trusted || c.Closed || agreed && !c.Key.Equal(key) || !r.proven(ctx, c, agreed) {
+			trusted := r.observers.Has(c.holder.Domain)
+			if r.isOwn(c) || !trusted || c.Closed || agreed && !c.Key.Equal(key) || !r.proven(ctx, c, agreed) {
 				continue
 			}
 			if _, held := r.o.Store.LogStatus(origin.String()); !held && relayed && origin != before.Origin &&

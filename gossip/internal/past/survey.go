@@ -53,6 +53,7 @@ func (k *Keeper) survey(ctx context.Context) (grown bool) {
 	k.readLists(ctx, admitted)
 	r := &round{Keeper: k, began: time.Now(), named: k.o.Registry.Named(), missing: make(map[string]MissingLog)}
 	all := k.copies(ctx, admitted)
+	k.observers = k.electorate(admitted)
 	for _, domain := range k.strangersLast(all) {
 		if !k.o.Registry.Blocked(domain) {
 			r.considerNode(ctx, domain, all[domain])
@@ -146,7 +147,7 @@ func (r *round) considerEnded(ctx context.Context, p peers.Peer, copies []copyOf
 		end.Checkpoint = before.Checkpoint
 	case !ok:
 		r.report(origin, copies, true, fmt.Sprintf("Its key is no longer published, and fewer than %d named peers "+
-			"vouch for it. Name more of the peers that hold it.", r.o.Quorum))
+			"vouch for it. Name more of the peers that hold it.", r.observers.Size()))
 		return
 	case !retired && r.followed(ctx, p, end):
 		r.report(origin, copies, true, "It is being fetched.")
