@@ -44,7 +44,10 @@ func (c *chronicle) restart() {
 		Store: c, DNS: c, Keys: c, Home: ownDomain,
 		Attestations: &issuers.Attestations{
 			Log:  func(_ context.Context, d protocol.DomainSightingDraft) error { return c.attest(ownDomain, d) },
-			Read: c.declarations, Observers: func() []string { return []string{"a.test", "www.a.test", "b.test"} },
+			Read: c.declarations,
+			Observers: func() []string {
+				return []string{"a.test", "www.a.test", "b.test", "a.github.io", "b.github.io"}
+			},
 		},
 		Lost: func(id string) { c.set(func() { c.lost = append(c.lost, id) }) },
 		Namesake: func(id string, later client.Namesake) {
@@ -311,6 +314,28 @@ func TestALateNodeBelievesAQuorumOfNamedPeers(t *testing.T) {
 		own, _ := c.declarations(t.Context(), "", protocol.SightingTerm(ownDomain, herald.ID), 0, 0)
 		if len(own) != 2 {
 			t.Errorf("this node logged %d sightings, want one after a day and one at the end", len(own))
+		}
+	})
+}
+
+func TestObserversAtOneCompanyShareAVoteOnSightings(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newChronicle(t)
+		start, lapsed := time.Now(), draft("home.test", 1, "lapsed.test")
+		time.Sleep(400 * aDay) // before this node joined
+		first := c.log(lapsed)
+		genuine := c.assertion(start.Add(aDay))
+		r := c.log(withDomain(first, ""))
+		seen := protocol.DomainSightingDraft{IssuerID: r.ID, Domain: first.Domain, Since: start, Until: start.Add(9 * aDay)}
+		for _, step := range []struct{ observer, want string }{
+			{"a.github.io", "lapsed.test lapsed unconfirmed"},
+			{"b.github.io", "lapsed.test lapsed unconfirmed"},
+			{"b.test", "lapsed.test lapsed"},
+		} {
+			if err := c.attest(step.observer, seen); err != nil {
+				t.Fatal(err)
+			}
+			c.want(r, genuine, step.want)
 		}
 	})
 }
