@@ -5147,7 +5147,14 @@ paths:
     get:
       operationId: manual
       tags: [pages]
-      summary: Show the index of the manual
+      summary: Show the index of the manual, or search it
+      parameters:
+        - name: q
+          in: query
+          description: >-
+            Words to search for. The page then lists up to 20 passages that contain the first eight
+            of them. A search counts as 20 reads.
+          schema: {type: string, maxLength: 200}
       responses:
         <<: *pageRefusals
         '200':

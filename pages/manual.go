@@ -24,6 +24,8 @@ type Manual struct {
 	Chapters []Chapter
 	// MovedTo is the chapter's current address if it was requested by an earlier name.
 	MovedTo string
+	// Query is a search. If it is not empty, the page shows its results instead of the chapter.
+	Query string
 }
 
 func (Manual) template() string { return "manual.html" }

@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"net/http"
 	"path"
+	"strings"
 	"sync"
 	"time"
+	"unicode/utf8"
 
 	"github.com/gin-gonic/gin"
 
@@ -32,6 +34,11 @@ func (a *API) badgePage(c *gin.Context) error {
 	return a.show(c, page)
 }
 
+const (
+	maxManualQuery   = 200 // characters
+	manualSearchCost = 20  // reads, because a search reads the whole manual
+)
+
 // manualPage is GET /manual, GET /manual/{section} and GET /manual/{section}/{page}.
 func (a *API) manualPage(c *gin.Context) error {
 	page, ok := pages.NewManual(a.Wire.Site(c), path.Join(c.Param("section"), c.Param("page")))
@@ -41,6 +48,18 @@ func (a *API) manualPage(c *gin.Context) error {
 	if page.MovedTo != "" {
 		c.Redirect(http.StatusMovedPermanently, page.MovedTo)
 		return nil
+	}
+	if page.Chapter.Name == "" {
+		page.Query = strings.TrimSpace(c.Query("q"))
+	}
+	if page.Query == "" {
+		return a.show(c, page)
+	}
+	if utf8.RuneCountInString(page.Query) > maxManualQuery {
+		return wire.BadRequest(words.Text("refused.manual.query.hint"), "%s", words.Text("refused.manual.query"))
+	}
+	if err := a.Wire.Charge(c, a.Limit.Read, manualSearchCost-1); err != nil {
+		return err
 	}
 	return a.show(c, page)
 }

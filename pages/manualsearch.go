@@ -1,0 +1,52 @@
+package pages
+
+import (
+	"html"
+	"regexp"
+	"strings"
+	"sync"
+
+	"mirnode/pages/internal/search"
+)
+
+// Results returns the passages of the manual that match m.Query, with the best first.
+func (m Manual) Results() []search.Result { return manualIndex().Find(m.Query) }
+
+// These patterns read only the HTML that readChapter has rendered from the embedded manual.
+var (
+	renderedHeading = regexp.MustCompile(`(?s)^(?P<level>[1-6]) id="(?P<anchor>[^"]*)">(?P<text>.*?)</h[1-6]>`)
+	paragraphEnd    = regexp.MustCompile(`</(?:p|li|tr|pre)>`)
+	renderedTag     = regexp.MustCompile(`<[^>]*>`)
+)
+
+var manualIndex = sync.OnceValue(func() *search.Index {
+	index := new(search.Index)
+	for _, c := range chapters() {
+		for part := range strings.SplitSeq(string(c.HTML), "<h") {
+			if heading := renderedHeading.FindStringSubmatch(part); heading != nil {
+				index.Add(passageOf(c, heading, part[len(heading[0]):]))
+			}
+		}
+	}
+	return index
+})
+
+func passageOf(c Chapter, heading []string, body string) search.Passage {
+	p := search.Passage{
+		Link:       chapterPath(c.Name),
+		Page:       c.Title,
+		Background: strings.HasPrefix(c.Name, "spec") || strings.HasPrefix(c.Name, "design"),
+	}
+	if heading[renderedHeading.SubexpIndex("level")] != "1" {
+		p.Link += "#" + heading[renderedHeading.SubexpIndex("anchor")]
+		p.Heading = plainText(heading[renderedHeading.SubexpIndex("text")])
+	}
+	for _, paragraph := range paragraphEnd.Split(strings.ReplaceAll(body, "</td>\n<td", " · <td"), -1) {
+		p.Paragraphs = append(p.Paragraphs, plainText(paragraph))
+	}
+	return p
+}
+
+func plainText(rendered string) string {
+	return html.UnescapeString(renderedTag.ReplaceAllString(rendered, ""))
+}
