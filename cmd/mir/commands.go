@@ -24,17 +24,9 @@ func newRootCommand(s cli.Streams) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "mir",
 		Short: "MIR node and tools: signed claims, anchored in DNS",
-		Long: "MIR node and tools: signed claims, anchored in DNS.\n\n" +
-			"Exit codes: 0 accepted or done, 1 rejected or not found, 2 misuse, 3 not reachable.\n" +
-			"mir conformance also uses 4, which means that only SHOULDs failed.\n\n" +
-			"Commands ask the node that --node or MIR_NODE names, by default " +
-			cli.DefaultNode + ".\n" +
+		Long: "Commands ask the node that --node or MIR_NODE names, by default " + cli.DefaultNode + ".\n" +
 			"A command that acts for an issuer asks the issuer's home node, which it takes from --node, the\n" +
-			"identity (issuer.json) or MIR_NODE, in that order.\n\n" +
-			"Data goes to standard output, and messages and errors go to standard error. With --json, results\n" +
-			"are JSON, and an error is one line of JSON on standard error: {\"error\":…,\"hint\":…}. A verdict " +
-			"of the\n" +
-			"protocol also has a \"code\". The exit codes are the same.",
+			"identity (issuer.json) or MIR_NODE, in that order.\n\n" + conventions,
 		SilenceUsage:  true,
 		SilenceErrors: true,
 		Annotations:   map[string]string{cli.GroupAnnotation: "yes"},
@@ -86,5 +78,6 @@ func newRootCommand(s cli.Streams) *cobra.Command {
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
 	cli.ExplainMisuse(root)
+	showFirstSteps(root)
 	return root
 }

@@ -1,0 +1,73 @@
+//go:build !windows
+
+package main
+
+import (
+	"bytes"
+	"flag"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/cmd/mir/internal/cli"
+)
+
+var updateCommands = flag.Bool("update-commands", false, "write docs/reference/commands.md")
+
+// TestCommandsPage checks that the reference lists every command with its summary.
+func TestCommandsPage(t *testing.T) {
+	const path = "../../docs/reference/commands.md"
+	root := newRootCommand(cli.Streams{})
+	var page strings.Builder
+	page.WriteString("# Commands\n\nThis page is generated from the program's help. `mir --help` shows where to " +
+		"start, and\n`mir help COMMAND` has each command's flags and examples.\n\n" +
+		"```text\n" + root.Long + "\n```\n\n| Command | What it does |\n|---|---|\n")
+	listCommands(&page, root)
+	if *updateCommands {
+		if err := os.WriteFile(path, []byte(page.String()), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got, err := os.ReadFile(path); err != nil || string(got) != page.String() {
+		t.Errorf("%s is out of date (%v): run `go test ./cmd/mir -run TestCommandsPage -update-commands`", path, err)
+	}
+}
+
+// listCommands writes a row for each command below parent, except those that only group others.
+func listCommands(page *strings.Builder, parent *cobra.Command) {
+	for _, cmd := range parent.Commands() {
+		if cmd.Hidden {
+			continue
+		}
+		if cmd.Annotations[cli.GroupAnnotation] == "" {
+			fmt.Fprintf(page, "| `%s` | %s |\n", cmd.CommandPath(), cmd.Short)
+		}
+		if cmd.Name() != "completion" {
+			listCommands(page, cmd)
+		}
+	}
+}
+
+// TestHelpShowsTheFirstSteps also notices a renamed command, which the help would leave out.
+func TestHelpShowsTheFirstSteps(t *testing.T) {
+	var out bytes.Buffer
+	if code := run(t.Context(), []string{"--help"}, cli.Streams{Out: &out, Err: &out}); code != 0 {
+		t.Fatalf("mir --help exited with %d:\n%s", code, &out)
+	}
+	first, all, _ := strings.Cut(out.String(), "All commands:")
+	for _, steps := range firstSteps {
+		for _, path := range steps.commands {
+			if !strings.Contains(first, "\n  "+path+"  ") {
+				t.Errorf("mir --help does not begin with %q:\n%s", path, first)
+			}
+		}
+	}
+	for _, cmd := range newRootCommand(cli.Streams{}).Commands() {
+		if !strings.Contains(all, "  "+cmd.Name()) {
+			t.Errorf("mir --help does not name %q:\n%s", cmd.Name(), all)
+		}
+	}
+}
