@@ -5,6 +5,7 @@ import (
 
 	"mirnode/history"
 	"mirnode/internal/moderation/erasure"
+	"mirnode/internal/rules/directory"
 	"mirnode/internal/rules/intake"
 	"mirnode/internal/rules/metered"
 	"mirnode/internal/rules/organisation"
@@ -24,6 +25,8 @@ type rules struct {
 	prover   *savedproof.Prover
 	eraser   *erasure.Eraser
 
+	directory *directory.Directory
+
 	events    *partner.Events
 	links     *partner.Links
 	histories *partner.Histories
@@ -33,7 +36,7 @@ type rules struct {
 }
 
 // buildRules gives each of the rules what it needs of the options, and of the budgets.
-func (a *API) buildRules() (r rules) {
+func (a *API) buildRules(has optional) (r rules) {
 	o, limit := &a.Options, a.limit
 	hasLog := o.Origin != protocol.Origin{}
 
@@ -42,7 +45,7 @@ func (a *API) buildRules() (r rules) {
 		Algorithm: o.Verifier, Keys: r.keys, Slots: limit.Verifications, Count: a.metrics.Verdict,
 	}
 	r.intake = &intake.Intake{
-		Store: o.Store, Erased: a.eventClaims(), Verifier: r.verifier, Domains: limit.Domain, Pacer: limit.Pacer,
+		Store: o.Store, Erased: has.eventClaims, Verifier: r.verifier, Domains: limit.Domain, Pacer: limit.Pacer,
 		KeyHistory: o.KeyHistory, Storage: o.Storage, HasLog: hasLog, BatchTime: limit.Work.BatchDeadline,
 		Blocks: o.Blocks,
 	}
@@ -55,11 +58,11 @@ func (a *API) buildRules() (r rules) {
 	r.judge = &verdict.Judge{
 		Verifier: r.verifier, Logger: o.Logger, Assertions: o.Assertions, Directory: o.Issuers,
 		Origin: o.Origin, LogKey: o.LogKey, Log: o.Store, Peers: o.Federation, Revoked: o.KeyStatus.Revoked,
-		KeyHistory: o.KeyHistory,
+		KeyHistory: o.KeyHistory, HeldLogs: has.checkpoints,
 	}
 	r.prover = &savedproof.Prover{
-		Logs: o.Store, Assertions: typed(o.Assertions), Keys: r.keys, Peers: o.Federation, LogKey: o.LogKey,
-		Network: cmp.Or(protocol.Network(o.Network), protocol.Production), Index: o.Index,
+		Logs: o.Store, Assertions: has.typed, Keys: r.keys, Peers: o.Federation, LogKey: o.LogKey,
+		Network: cmp.Or(protocol.Network(o.Network), protocol.Production), Index: o.Index, HeldLogs: has.logKeys,
 	}
 	r.eraser = &erasure.Eraser{
 		Store: o.Store, ErasePrivate: o.Private.EraseAny, Node: o.Domain, Network: o.Origin.Network,
@@ -68,9 +71,13 @@ func (a *API) buildRules() (r rules) {
 	if hasLog {
 		r.eraser.Sign = o.SignErasure
 	}
+	r.directory = &directory.Directory{
+		Records: o.Store, Logs: o.Store, Issuers: has.profiles, Assertions: has.statements, Now: o.Now,
+		KeyHistory: o.KeyHistory, Partial: o.Partial, Blocks: o.Blocks, Withheld: o.Withheld, Coverage: o.Coverage,
+	}
 
 	r.events = &partner.Events{
-		Service: o.Events, Directory: o.Issuers, Standing: o.Hosted, Keys: r.keys, Claims: a.eventClaims(),
+		Service: o.Events, Directory: o.Issuers, Standing: o.Hosted, Keys: r.keys, Claims: has.eventClaims,
 		Intake: r.intake, Declarations: o.Declarations, KeyStatus: o.KeyStatus, Private: o.Private,
 	}
 	r.links = &partner.Links{
@@ -94,8 +101,8 @@ func (a *API) buildRules() (r rules) {
 	if o.Feed != nil {
 		r.organisations.Webhooks, r.organisations.Feed = o.Feed, o.Feed
 	}
-	r.organisations.Keys, _ = o.Hosted.(organisation.SigningKeys) // HostedIssuers cannot gain methods
-	r.organisations.Directory, r.organisations.Assertions = o.Issuers, typed(o.Assertions)
+	r.organisations.Keys = has.signingKeys
+	r.organisations.Directory, r.organisations.Assertions = o.Issuers, has.typed
 	r.people = &personal.Data{
 		Accounts: o.Accounts, Counter: counter, Organisations: r.organisations, Audit: o.Audit, Queries: o.Queries,
 		Private: o.Private,

@@ -13,21 +13,10 @@ import (
 	"mirnode/iscc"
 )
 
-// typedAssertions are the look-ups that pages need. *assertions.Service has them, and the interface
-// Assertions, which cannot gain methods, does not ask for them.
+// typedAssertions are the look-ups that pages need.
 type typedAssertions interface {
 	web.Assertions
 	webportal.Assertions
-}
-
-var _ typedAssertions = (*assertions.Service)(nil)
-
-// typed returns the look-ups for pages, or nil for a node that keeps no assertions.
-func typed(a Assertions) typedAssertions {
-	if direct, can := a.(typedAssertions); can || a == nil {
-		return direct
-	}
-	return decoding{a}
 }
 
 // decoding gives another implementation of Assertions the typed look-ups, by decoding its answers.

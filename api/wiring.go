@@ -39,7 +39,8 @@ func (a *API) build() []wire.Route {
 	o := &a.Options
 	peers := &peerapi.PeerList{Federation: o.Federation, Now: o.Now}
 	a.buildFoundations()
-	rules := a.buildRules()
+	has := findOptional(o)
+	rules := a.buildRules(has)
 	a.auth = &auth.Authenticator{
 		Wire: a.wire, Limit: a.limit, Callers: o.Hosted, Issuers: o.Issuers, Peers: peers,
 		Organisations: rules.organisations, Accounts: o.Accounts, AccountsSealed: o.AccountsSealed, Audit: o.Audit,
@@ -62,13 +63,12 @@ func (a *API) build() []wire.Route {
 	}
 	issuers := &issuerapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Issuers: o.Issuers, Proofs: o.Store, Withheld: o.Withheld,
-		SigningKeys: o.Hosted, Domains: o.Hosted, APIKeys: o.Hosted, Plans: o.Hosted,
+		SigningKeys: o.Hosted, Domains: o.Hosted, APIKeys: o.Hosted, Plans: o.Hosted, Names: has.names,
 	}
-	issuers.Names, _ = o.Hosted.(issuerapi.Names) // HostedIssuers is released, so it cannot gain a method
 	assertions := &assertionapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Metrics: a.metrics, IsHome: o.Hosted != nil,
 		Lookups: o.Assertions, Reader: o.Assertions, Homes: o.Assertions, Writer: o.Assertions, Editor: o.Assertions,
-		Index: o.Index,
+		Filtered: has.filtered, Alike: has.alike, Index: o.Index,
 	}
 	feeds := &feedapi.API{Wire: a.wire, Auth: a.auth, Limit: a.limit, Feed: o.Feed, Domains: rules.events}
 	rows := &auditapi.API{
@@ -78,7 +78,7 @@ func (a *API) build() []wire.Route {
 	logs := &peerapi.API{
 		Wire: a.wire, Limit: a.limit, Metrics: a.metrics,
 		Logs: o.Store, Contents: o.Store, Records: o.Store, Federation: o.Federation, Withheld: o.Withheld,
-		LogOrigin: logOrigin, Software: []string{software}, Index: o.Index,
+		LogOrigin: logOrigin, Software: []string{software}, Index: o.Index, Lister: has.logList,
 	}
 	status := &statusapi.API{
 		Wire: a.wire, Limit: a.limit, Now: o.Now, Store: o.Store, Peers: peers, Checks: o.Checks,
@@ -114,20 +114,19 @@ func (a *API) build() []wire.Route {
 
 	// The pages and the operator's listener show what the other parts know.
 	pages := &web.API{
-		Wire: a.wire, Limit: a.limit, Now: o.Now, Store: o.Store, Assertions: typed(o.Assertions),
-		Claims: claims,
-		Codes:  assertions, Prover: rules.prover, LocalLog: status, Peers: peers, KeyHistory: o.KeyHistory,
+		Wire: a.wire, Limit: a.limit, Now: o.Now, Store: o.Store, Assertions: has.typed,
+		Claims: claims, Prefixes: has.prefixes,
+		Codes: assertions, Prover: rules.prover, LocalLog: status, Peers: peers, KeyHistory: o.KeyHistory,
 		LogOrigin: logOrigin, LogKey: o.LogKey, Contact: o.Contact, Software: software, Started: started,
 	}
-	pages.Prefixes, _ = o.Store.(web.Prefixes)
-	browsing := &webdirectory.API{Wire: a.wire, Limit: a.limit, Directory: a.newDirectory(), Claims: claims}
+	browsing := &webdirectory.API{Wire: a.wire, Limit: a.limit, Directory: rules.directory, Claims: claims}
 	claims.Page, issuers.Page = browsing.ClaimsPage, browsing.IssuerPage
 	assertions.SharePage = pages.SharePage
 	claims.Coverage, assertions.Coverage, histories.Coverage = o.Coverage, o.Coverage, o.Coverage
 	status.Coverage, pages.Coverage = o.Coverage, o.Coverage
 	portal := &webportal.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Now: o.Now,
-		People: people, Hosted: o.Hosted, Issuers: issuers, Assertions: typed(o.Assertions), Claims: o.Store,
+		People: people, Hosted: o.Hosted, Issuers: issuers, Assertions: has.typed, Claims: o.Store,
 		Organisations: rules.organisations, Accounts: o.Accounts, Audit: o.Audit, Feed: o.Feed,
 	}
 	if o.Events != nil {
@@ -141,6 +140,7 @@ func (a *API) build() []wire.Route {
 		Accounts: o.Accounts, AccountsSealed: o.AccountsSealed, Audit: o.Audit,
 		Machine: o.Machine, Backup: o.Backup, AcknowledgeRestore: o.AcknowledgeRestore,
 		Withheld: o.Withheld, Policy: o.Policy, Started: started, Blocks: o.Blocks, Coverage: o.Coverage,
+		Suspender: has.suspender, Missing: has.missingLogs,
 	}
 
 	return slices.Concat(claims.Routes(), issuers.Routes(), assertions.Routes(), feeds.Routes(), rows.Routes(),

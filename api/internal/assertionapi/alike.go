@@ -8,7 +8,6 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
-	"mirnode/assertions"
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/format/strictjson"
@@ -31,12 +30,10 @@ var alikeLimits = strictjson.Limits{Depth: 3, Values: iscc.MaxAsked + 16}
 var ErrOnlyWhole = wire.BadRequest("send GET /assertions?similar= with the file's content code",
 	"this node compares only the codes of whole files")
 
-// alikeLookups is not among Lookups, for the same reason as filteredLookups.
-type alikeLookups interface {
+// AlikeLookups appends the answer about the views or frames of a file.
+type AlikeLookups interface {
 	AppendAlike(ctx context.Context, dst []byte, q *iscc.Query, f client.Filter, cursor string) ([]byte, error)
 }
-
-var _ alikeLookups = (*assertions.Service)(nil)
 
 // lookUpAlike is POST /assertions/similar. It changes nothing, and is a POST because the codes do
 // not fit into a URL.
@@ -44,8 +41,7 @@ func (a *API) lookUpAlike(c *gin.Context) error {
 	if a.Lookups == nil {
 		return refusal.ErrNoAssertions
 	}
-	lookups, can := a.Lookups.(alikeLookups)
-	if !can {
+	if a.Alike == nil {
 		return ErrOnlyWhole
 	}
 	if _, err := wire.Parameters(c); err != nil {
@@ -61,7 +57,7 @@ func (a *API) lookUpAlike(c *gin.Context) error {
 		return err
 	}
 	return a.writeCovered(c, nil, func(ctx context.Context, b []byte) ([]byte, error) {
-		return lookups.AppendAlike(ctx, b, q, narrow.filter, narrow.cursor)
+		return a.Alike.AppendAlike(ctx, b, q, narrow.filter, narrow.cursor)
 	})
 }
 

@@ -68,6 +68,10 @@ type API struct {
 	Editor  Editor
 	Index   *logindex.Service // nil for a node without a log, which proves nothing
 
+	// These are also nil if the implementation of api.Assertions lacks their methods.
+	Filtered FilteredLookups
+	Alike    AlikeLookups
+
 	SharePage wire.Handler // answers a browser that opens the link to a look-up
 	IsHome    bool         // the node has issuers of its own
 

@@ -4,16 +4,14 @@ import (
 	"context"
 
 	"mirnode/api/internal/wire"
-	"mirnode/assertions"
 	"mirnode/client"
 	"mirnode/internal/format/strictjson"
 	"mirnode/internal/logs/logindex"
 	"mirnode/iscc"
 )
 
-// filteredLookups are the look-ups with a filter. They are not among Lookups, because the interface
-// api.Assertions, which other programs may implement, cannot gain methods.
-type filteredLookups interface {
+// FilteredLookups are the look-ups with a filter.
+type FilteredLookups interface {
 	AppendLookupFiltered(ctx context.Context, dst []byte, artifact [32]byte, f client.Filter,
 		cursor string) ([]byte, error)
 	AppendBatchFiltered(ctx context.Context, dst []byte, artifacts [][32]byte, f client.Filter) ([]byte, error)
@@ -21,8 +19,6 @@ type filteredLookups interface {
 		cursor string) ([]byte, error)
 	AppendSimilarBatchFiltered(ctx context.Context, dst []byte, codes []iscc.Code, f client.Filter) ([]byte, error)
 }
-
-var _ filteredLookups = (*assertions.Service)(nil)
 
 var errNoFilters = wire.BadRequest("leave out domain and issuer, and the cursor of a search by content code",
 	"this node cannot filter look-ups")
@@ -64,8 +60,8 @@ func (a *API) appendLookup(ctx context.Context, b []byte, artifact [32]byte, n n
 	if n.filter == (client.Filter{}) {
 		return a.Lookups.AppendLookup(ctx, b, artifact, n.cursor)
 	}
-	if lookups, can := a.Lookups.(filteredLookups); can {
-		return lookups.AppendLookupFiltered(ctx, b, artifact, n.filter, n.cursor)
+	if a.Filtered != nil {
+		return a.Filtered.AppendLookupFiltered(ctx, b, artifact, n.filter, n.cursor)
 	}
 	return b, errNoFilters
 }
@@ -74,8 +70,8 @@ func (a *API) appendSimilar(ctx context.Context, b []byte, code iscc.Code, n nar
 	if n == (narrowing{}) {
 		return a.Lookups.AppendSimilar(ctx, b, code)
 	}
-	if lookups, can := a.Lookups.(filteredLookups); can {
-		return lookups.AppendSimilarFiltered(ctx, b, code, n.filter, n.cursor)
+	if a.Filtered != nil {
+		return a.Filtered.AppendSimilarFiltered(ctx, b, code, n.filter, n.cursor)
 	}
 	return b, errNoFilters
 }
@@ -84,16 +80,15 @@ func (a *API) appendSimilar(ctx context.Context, b []byte, code iscc.Code, n nar
 func (a *API) appendMany(
 	ctx context.Context, b []byte, artifacts [][32]byte, codes []iscc.Code, f client.Filter,
 ) ([]byte, error) {
-	lookups, can := a.Lookups.(filteredLookups)
 	switch all := f == (client.Filter{}); {
 	case all && len(codes) > 0:
 		return a.Lookups.AppendSimilarBatch(ctx, b, codes)
 	case all:
 		return a.Lookups.AppendBatch(ctx, b, artifacts)
-	case !can:
+	case a.Filtered == nil:
 		return b, errNoFilters
 	case len(codes) > 0:
-		return lookups.AppendSimilarBatchFiltered(ctx, b, codes, f)
+		return a.Filtered.AppendSimilarBatchFiltered(ctx, b, codes, f)
 	}
-	return lookups.AppendBatchFiltered(ctx, b, artifacts, f)
+	return a.Filtered.AppendBatchFiltered(ctx, b, artifacts, f)
 }

@@ -7,7 +7,6 @@ import (
 	"mirnode/accounts"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/hosted"
 	"mirnode/internal/base/refusal"
 )
 
@@ -108,17 +107,14 @@ func (a *API) adminLogOut(r *http.Request) (any, error) {
 	return client.LoggedOut{Account: name}, a.Accounts.LogOut(name)
 }
 
-// accountSuspender is apart from Standing because the interface api.Hosted cannot gain methods.
-type accountSuspender interface {
+// AccountSuspender suspends the issuers that an account has created, and returns their IDs.
+type AccountSuspender interface {
 	SuspendCreatedBy(ctx context.Context, account, reason string) ([]string, error)
 }
 
-var _ accountSuspender = (*hosted.Issuers)(nil)
-
 // adminSuspend is POST /admin/accounts/{account}/suspend.
 func (a *API) adminSuspend(r *http.Request) (any, error) {
-	issuers, can := a.Standing.(accountSuspender)
-	if !can {
+	if a.Suspender == nil {
 		return nil, refusal.ErrNoHome
 	}
 	var reason string
@@ -132,7 +128,7 @@ func (a *API) adminSuspend(r *http.Request) (any, error) {
 		id = found.ID
 		r.SetPathValue("account", id) // for the access log, which names no address
 	}
-	suspended, err := issuers.SuspendCreatedBy(r.Context(), id, reason)
+	suspended, err := a.Suspender.SuspendCreatedBy(r.Context(), id, reason)
 	if err == nil && len(suspended) == 0 { // a deleted account is known only by its issuers
 		err = unknown
 	}

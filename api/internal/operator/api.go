@@ -20,6 +20,7 @@ import (
 	"mirnode/audit"
 	"mirnode/client"
 	"mirnode/discovery"
+	"mirnode/gossip"
 	"mirnode/gossip/peers"
 	"mirnode/hosted"
 	"mirnode/internal/logs/coverage"
@@ -50,6 +51,11 @@ type Federation interface {
 	Retry(domain string) error
 	Block(ctx context.Context, domain string) error
 	Unblock(ctx context.Context, domain string) error
+}
+
+// MissingLogs lists the logs that the node knows of and does not hold.
+type MissingLogs interface {
+	MissingLogs() []gossip.MissingLog
 }
 
 // Peers lists the node's peers.
@@ -105,7 +111,8 @@ type API struct {
 
 	Store      Store
 	Keys       Keys
-	Federation Federation // nil for a node without peers
+	Federation Federation  // nil for a node without peers
+	Missing    MissingLogs // nil: no logs are known to be missing
 	Peers      Peers
 	Status     Status
 	Rows       Rows
@@ -117,9 +124,10 @@ type API struct {
 	Blocks        *block.List
 
 	// These are nil for a node without issuers of its own.
-	Issuers  Issuers
-	Standing Standing
-	APIKeys  APIKeys
+	Issuers   Issuers
+	Standing  Standing
+	APIKeys   APIKeys
+	Suspender AccountSuspender
 
 	Accounts       *accounts.Accounts
 	AccountsSealed bool

@@ -7,7 +7,6 @@ import (
 
 	"mirnode/api/internal/statusapi"
 	"mirnode/client"
-	"mirnode/gossip"
 	"mirnode/gossip/peers"
 )
 
@@ -45,8 +44,8 @@ func (a *API) status(r *http.Request) (any, error) {
 
 // missingLogs returns the logs that the node knows of and does not hold.
 func (a *API) missingLogs() (list []client.MissingLog) {
-	if federation, ok := a.Federation.(interface{ MissingLogs() []gossip.MissingLog }); ok {
-		for _, m := range federation.MissingLogs() {
+	if a.Missing != nil {
+		for _, m := range a.Missing.MissingLogs() {
 			list = append(list, client.MissingLog(m))
 		}
 	}

@@ -60,6 +60,7 @@ type API struct {
 	Contents   Contents
 	Records    Records
 	Federation Federation        // nil for a node without peers
+	Lister     LogLister         // nil: the node has no log list
 	Withheld   *withholding.List // nil: nothing is withheld
 	Index      *logindex.Service // nil for a node without a log
 

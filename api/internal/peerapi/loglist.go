@@ -9,8 +9,8 @@ import (
 	"mirnode/api/internal/wire"
 )
 
-// logLister is a Federation that signs a list of its logs: a *gossip.Federation.
-type logLister interface {
+// LogLister signs a list of the logs that the node holds. The list is nil if the node keeps none.
+type LogLister interface {
 	LogList(ctx context.Context) ([]byte, error)
 }
 
@@ -18,8 +18,8 @@ type logLister interface {
 func (a *API) logList(c *gin.Context) error {
 	_, err := wire.Parameters(c)
 	var list []byte
-	if lister, ok := a.Federation.(logLister); ok && err == nil {
-		list, err = lister.LogList(c.Request.Context())
+	if a.Lister != nil && err == nil {
+		list, err = a.Lister.LogList(c.Request.Context())
 	}
 	switch {
 	case err != nil:

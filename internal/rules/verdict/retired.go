@@ -9,20 +9,18 @@ import (
 	"mirnode/translog"
 )
 
-// logHolder is a Peers that can compare a checkpoint with the logs that the node holds: a
-// *gossip.Federation.
-type logHolder interface {
+// HeldLogs compares a checkpoint with the logs that the node holds.
+type HeldLogs interface {
 	HoldsCheckpoint(ctx context.Context, signed []byte) (ed25519.PublicKey, bool)
 }
 
 // heldReceipt accepts a receipt whose key is no longer published, if the node holds the history that
 // the receipt's checkpoint commits to.
 func (j *Judge) heldReceipt(ctx context.Context, r *translog.Receipt, origin protocol.Origin) (client.Verdict, bool) {
-	holder, ok := j.Peers.(logHolder)
-	if !ok {
+	if j.HeldLogs == nil {
 		return client.Verdict{}, false
 	}
-	key, ok := holder.HoldsCheckpoint(ctx, r.Checkpoint)
+	key, ok := j.HeldLogs.HoldsCheckpoint(ctx, r.Checkpoint)
 	if !ok {
 		return client.Verdict{}, false
 	}

@@ -61,6 +61,8 @@ type Judge struct {
 	LogKey string
 	Log    Log
 	Peers  Peers // nil: the node has none
+	// HeldLogs vouches for receipts whose key is no longer published. Nil: they are not accepted.
+	HeldLogs HeldLogs
 	// Revoked reports whether a domain's key is revoked.
 	Revoked func(domain, fingerprint string) bool
 	// KeyHistory says what has become of the keys of claims. Nil: verdicts do not say it.
