@@ -5,8 +5,14 @@ package mirnode_test
 import (
 	"encoding/json"
 	"errors"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
 	"io"
+	"maps"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -64,6 +70,7 @@ var libraries = map[string][]string{
 type listed struct {
 	ImportPath string
 	Imports    []string
+	GoFiles    []string
 }
 
 func TestImportsRunOneWay(t *testing.T) {
@@ -139,6 +146,80 @@ func TestPartsOfTheAPIKeepApart(t *testing.T) {
 	}
 }
 
+// mayAssert lists the functions of the API that may contain a type assertion, with the reason.
+var mayAssert = map[string]string{
+	"api.findOptional":    "it resolves the optional methods of the released interfaces",
+	"api.recovered":       "a panic can have any value",
+	"auth.accessOf":       "the values of a gin.Context have no type",
+	"auth.OfPerson":       "it writes a handler's answer, which is JSON or a redirection",
+	"metrics.of":          "the values of a sync.Map have no type",
+	"operator.listenerOf": "the values of a context have no type",
+	"wire.TakeBuffer":     "the values of a sync.Pool have no type",
+}
+
+func TestHandlersAssertNoTypes(t *testing.T) {
+	unused := maps.Clone(mayAssert)
+	inspectAPI(t, func(at token.Position, function string, node ast.Node) {
+		if _, asserts := node.(*ast.TypeAssertExpr); !asserts { // a type switch has one too
+			return
+		}
+		delete(unused, function)
+		if mayAssert[function] == "" {
+			t.Errorf("%s: %s contains a type assertion: resolve optional methods in api/optional.go", at, function)
+		}
+	})
+	for function := range unused {
+		t.Errorf("%s contains no type assertion: remove it from mayAssert", function)
+	}
+}
+
+func TestOneFileKnowsTheReleasedRefusals(t *testing.T) {
+	const table = "api/internal/wire/refusals.go"
+	services := []string{"accounts", "assertions", "events", "feed", "history", "hosted"}
+	inTable := 0
+	inspectAPI(t, func(at token.Position, _ string, node ast.Node) {
+		name, ok := node.(*ast.SelectorExpr)
+		switch {
+		case !ok || name.Sel.Name != "Refusal" || !slices.Contains(services, types.ExprString(name.X)):
+		case filepath.ToSlash(at.Filename) == table:
+			inTable++
+		default:
+			t.Errorf("%s names %s: call wire.RefusalOf instead", at, types.ExprString(name))
+		}
+	})
+	if inTable != len(services) {
+		t.Errorf("%s names %d refusal types, want one for each of %q", table, inTable, services)
+	}
+}
+
+// inspectAPI visits the syntax of the API's code, without its tests. The function around a node has
+// the form "package.name", without a receiver. Outside functions, it is the package's name.
+func inspectAPI(t *testing.T, visit func(at token.Position, function string, node ast.Node)) {
+	t.Helper()
+	positions := token.NewFileSet()
+	for _, p := range listPackages(t) {
+		if !within(p.ImportPath, "api") {
+			continue
+		}
+		for _, name := range p.GoFiles {
+			name = filepath.Join(strings.TrimPrefix(p.ImportPath, "mirnode/"), name)
+			file, err := parser.ParseFile(positions, name, nil, parser.SkipObjectResolution)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, declaration := range file.Decls {
+				function := file.Name.Name
+				if f, ok := declaration.(*ast.FuncDecl); ok {
+					function += "." + f.Name.Name
+				}
+				for node := range ast.Preorder(declaration) {
+					visit(positions.Position(node.Pos()), function, node)
+				}
+			}
+		}
+	}
+}
+
 // within reports whether a package lies in one of these folders of the project.
 func within(importPath string, folders ...string) bool {
 	return slices.ContainsFunc(folders, func(folder string) bool {
@@ -153,7 +234,7 @@ func layerOf(importPath string) int {
 
 func listPackages(t *testing.T) []listed {
 	t.Helper()
-	out, err := exec.CommandContext(t.Context(), "go", "list", "-json=ImportPath,Imports", "./...").Output()
+	out, err := exec.CommandContext(t.Context(), "go", "list", "-json=ImportPath,Imports,GoFiles", "./...").Output()
 	if err != nil {
 		t.Fatalf("go list: %v", err)
 	}

@@ -97,8 +97,8 @@ func findOptional(o *Options) (found optional) {
 	return found
 }
 
-// withoutErasures adapts a Store that lacks the method Erasures, which the interface does not ask for.
-// Such a store refuses an erased claim when the claim is appended.
+// withoutErasures adapts a Store that lacks the method Erasures, which the interface does not ask
+// for. Such a store refuses an erased claim when the claim is appended.
 type withoutErasures struct{ ClaimReader }
 
 // Erasures finds none.

@@ -82,7 +82,7 @@ func (a *API) DescribePerson(s *accounts.Session) (portal.Person, error) {
 
 // LogInFirst answers the request for a page that has no session.
 func (a *API) LogInFirst(c *gin.Context, err error) error {
-	if refused, ok := errors.AsType[*accounts.Refusal](err); ok && refused.Kind == accounts.Unauthenticated {
+	if refused := wire.RefusalOf(err); refused != nil && refused.Status == http.StatusUnauthorized {
 		c.Redirect(http.StatusSeeOther, "/login")
 		return nil
 	}

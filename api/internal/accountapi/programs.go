@@ -2,7 +2,6 @@ package accountapi
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -30,7 +29,7 @@ func (a *API) askAsClient(c *gin.Context) error {
 		}
 	}
 	codes, err := a.Accounts.AskAsClient(form.Get("client_id"), scopes)
-	if refused, ok := errors.AsType[*accounts.Refusal](err); ok && refused.Kind == accounts.Invalid {
+	if refused := wire.RefusalOf(err); refused != nil && refused.Status == http.StatusBadRequest {
 		return oauthError(c, "invalid_request", refused.Message)
 	}
 	if err != nil {

@@ -1,7 +1,6 @@
 package operator
 
 import (
-	"net"
 	"net/http"
 	"time"
 
@@ -11,10 +10,9 @@ import (
 // adminBackup is GET /admin/backup. The node's key goes over a Unix socket alone: every user of a machine can reach
 // its loopback addresses.
 func (a *API) adminBackup(w http.ResponseWriter, r *http.Request) {
-	local, _ := r.Context().Value(http.LocalAddrContextKey).(net.Addr)
 	w.Header().Set("Content-Type", "application/zstd")
 	out := &patientWriter{w: w}
-	err := a.Backup(r.Context(), out, local != nil && local.Network() == "unix")
+	err := a.Backup(r.Context(), out, listenerOf(r) == unixSocket)
 	switch {
 	case err == nil:
 		a.logOperator(r, http.StatusOK)

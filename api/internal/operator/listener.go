@@ -105,8 +105,8 @@ func mustBeJSON(r *http.Request) bool {
 // localhost or a loopback address, or any address where the listener is open to other machines.
 // Pages cannot reach a unix socket.
 func operatorHost(r *http.Request) bool {
-	local, _ := r.Context().Value(http.LocalAddrContextKey).(net.Addr)
-	if local != nil && local.Network() == "unix" {
+	listener := listenerOf(r)
+	if listener == unixSocket {
 		return true
 	}
 	host := r.Host
@@ -120,8 +120,27 @@ func operatorHost(r *http.Request) bool {
 	if err != nil {
 		return false
 	}
-	tcp, ok := local.(*net.TCPAddr)
-	return address.Unmap().IsLoopback() || ok && !tcp.IP.IsLoopback()
+	return address.Unmap().IsLoopback() || listener == openPort
+}
+
+// listenerKind says who can reach the address at which a request arrived.
+type listenerKind int
+
+const (
+	localPort  listenerKind = iota // every user of this machine; also assumed if the address is unknown
+	unixSocket                     // those whom the socket's permissions allow
+	openPort                       // other machines too
+)
+
+func listenerOf(r *http.Request) listenerKind {
+	local, _ := r.Context().Value(http.LocalAddrContextKey).(net.Addr)
+	if local != nil && local.Network() == "unix" {
+		return unixSocket
+	}
+	if tcp, ok := local.(*net.TCPAddr); ok && !tcp.IP.IsLoopback() {
+		return openPort
+	}
+	return localPort
 }
 
 // operatorHandle answers with the value or the error of a handler.

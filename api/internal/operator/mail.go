@@ -1,10 +1,8 @@
 package operator
 
 import (
-	"errors"
 	"net/http"
 
-	"mirnode/accounts"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 )
@@ -24,7 +22,7 @@ func (a *API) adminTestMail(r *http.Request) (any, error) {
 		return nil, err
 	}
 	err = a.Accounts.SendTestMail(r.Context(), email)
-	if _, refused := errors.AsType[*accounts.Refusal](err); err != nil && !refused {
+	if err != nil && wire.RefusalOf(err) == nil {
 		return nil, wire.Refuse(http.StatusBadGateway,
 			"check the address, the mail server, and the settings accounts.smtp, accounts.from and accounts.smtp_*",
 			"the test email was not sent: %v", err)

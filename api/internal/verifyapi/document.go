@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/base64"
 	"errors"
-	"fmt"
 	"strings"
 
 	"mirnode/api/internal/assertionapi"
@@ -75,31 +74,32 @@ func holdsReceipt(document []byte) bool {
 // statementKinds are the kinds of nodes' statements, each with a text that only it contains.
 // Statements are canonical JSON, so that the text is always written like this.
 var statementKinds = []struct {
-	kind   protocol.Kind
+	parse  func([]byte) (protocol.Statement, error)
 	prefix []byte
 }{
-	{protocol.KindObservation, []byte(`"mirObservation":1`)},
-	{protocol.KindErasure, []byte(`"mirErasure":1`)},
-	{protocol.KindDescriptor, []byte(`"mirNode":1`)},
-	{protocol.KindIssuer, []byte(`"mirIssuer":1`)},
-	{protocol.KindMetadata, []byte(`"mirAssertionMetadata":1`)},
+	{statementParser(protocol.ParseObservation), []byte(`"mirObservation":1`)},
+	{statementParser(protocol.ParseErasure), []byte(`"mirErasure":1`)},
+	{statementParser(protocol.ParseDescriptor), []byte(`"mirNode":1`)},
+	{statementParser(protocol.ParseIssuer), []byte(`"mirIssuer":1`)},
+	{statementParser(protocol.ParseMetadataEdit), []byte(`"mirAssertionMetadata":1`)},
+}
+
+func statementParser[S protocol.Statement](parse func([]byte) (S, error)) func([]byte) (protocol.Statement, error) {
+	return func(document []byte) (protocol.Statement, error) {
+		statement, err := parse(document)
+		if err != nil {
+			return nil, err // a nil pointer would make a Statement that is not nil
+		}
+		return statement, nil
+	}
 }
 
 // asStatement parses a node's statement. It returns nil for other documents.
 func asStatement(document []byte) (protocol.Statement, error) {
 	for _, s := range statementKinds {
-		if !bytes.Contains(document, s.prefix) {
-			continue
+		if bytes.Contains(document, s.prefix) {
+			return s.parse(document)
 		}
-		record, err := protocol.ParseRecord(s.kind, document)
-		if err != nil {
-			return nil, err
-		}
-		statement, ok := record.(protocol.Statement)
-		if !ok {
-			return nil, fmt.Errorf("a record of the kind %s is not a statement", s.kind)
-		}
-		return statement, nil
 	}
 	return nil, nil
 }

@@ -1,14 +1,12 @@
 package webportal
 
 import (
-	"errors"
 	"slices"
 
 	"github.com/gin-gonic/gin"
 
 	"mirnode/accounts"
 	"mirnode/api/internal/wire"
-	"mirnode/assertions"
 	"mirnode/client"
 	"mirnode/internal/rules/organisation"
 	"mirnode/pages/portal"
@@ -52,7 +50,7 @@ func (a *API) readAssertions(c *gin.Context, v *portal.View, ids []string) (foun
 			return nil, err
 		}
 		one, err := a.Assertions.Get(c.Request.Context(), id, &v.Caller)
-		if _, gone := errors.AsType[*assertions.Refusal](err); gone {
+		if wire.RefusalOf(err) != nil { // the assertion is gone
 			continue
 		} else if err != nil {
 			return nil, err

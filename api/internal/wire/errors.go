@@ -10,16 +10,11 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/accounts"
 	"mirnode/api/internal/limit"
-	"mirnode/assertions"
 	"mirnode/audit"
 	"mirnode/discovery"
-	"mirnode/events"
 	"mirnode/feed"
 	"mirnode/history"
-	"mirnode/hosted"
-	"mirnode/internal/base/refusal"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/store/kv"
@@ -48,22 +43,10 @@ var problems = []func(err error) *Problem{
 	as(func(e *limit.Exceeded) *Problem {
 		return &Problem{Status: http.StatusTooManyRequests, Message: e.Message, Hint: e.Hint, RetryAfter: e.RetryAfter}
 	}),
-	as(func(e *refusal.Error) *Problem {
-		return &Problem{Status: refusalStatuses[e.Kind], Message: e.Message, Hint: e.Hint, RetryAfter: e.RetryAfter}
-	}),
+	RefusalOf,
 	as(withheldProblem),
-	as(refusedByAssertions),
-	as(refusedByHome),
-	as(refusedByAccounts),
-	as(refusedByEvents),
-	as(func(e *feed.Refusal) *Problem { return Refuse(http.StatusBadRequest, e.Hint, "%s", e.Message) }),
 	is(feed.ErrNoWebhook, Refuse(http.StatusNotFound, "GET /webhooks lists them", "%v", feed.ErrNoWebhook)),
 	is(feed.ErrSealed, Unavailable(time.Minute, "ask the node's operator", "%v", feed.ErrSealed)),
-	as(func(e history.Refusal) *Problem {
-		return Refuse(http.StatusBadRequest,
-			"a link must be for one of the domain's own subjects, and signed with a key that the domain publishes",
-			"%s", e)
-	}),
 	is(history.ErrCursor, Refuse(http.StatusBadRequest, "send the nextCursor of the previous page", "%v",
 		history.ErrCursor)),
 	is(history.ErrNotNamed, Refuse(http.StatusForbidden,
@@ -128,15 +111,6 @@ var problems = []func(err error) *Problem{
 		"the node is stopping, or the client disconnected")),
 }
 
-// refusalStatuses are the statuses for the refusals of the rules under internal/.
-var refusalStatuses = map[refusal.Kind]int{
-	refusal.TooMany: http.StatusTooManyRequests,
-	refusal.Invalid: http.StatusBadRequest, refusal.Forbidden: http.StatusForbidden,
-	refusal.NotFound: http.StatusNotFound, refusal.Unavailable: http.StatusServiceUnavailable,
-	refusal.NotHeld:       http.StatusMisdirectedRequest,
-	refusal.Unprocessable: http.StatusUnprocessableEntity,
-}
-
 // stoppedLog says why the node's local log takes nothing, and what its operator can do.
 func stoppedLog(e *store.StoppedError) *Problem {
 	p := Unavailable(cmp.Or(e.After, 5*time.Minute), "look-ups still work; send the same request to another node", "%s",
@@ -147,69 +121,14 @@ func stoppedLog(e *store.StoppedError) *Problem {
 	return p
 }
 
-// refusedByAssertions returns the answer to a refusal of package assertions.
-func refusedByAssertions(e *assertions.Refusal) *Problem {
-	p := &Problem{Message: e.Message, Hint: cmp.Or(e.Hint, "correct the request, and send it again"), Code: e.Code}
-	switch e.Kind {
-	case assertions.Forbidden:
-		p.Status = http.StatusForbidden
-	case assertions.NotFound:
-		p.Status = http.StatusNotFound
-	default:
-		p.Status = http.StatusBadRequest
+// firstMatch returns the answer of the first rule that matches an error, or nil.
+func firstMatch(rules []func(error) *Problem, err error) *Problem {
+	for _, rule := range rules {
+		if p := rule(err); p != nil {
+			return p
+		}
 	}
-	return p
-}
-
-// policyStatuses are the statuses for the refusals of package hosted.
-var policyStatuses = map[hosted.Kind]int{
-	hosted.Invalid: http.StatusBadRequest, hosted.Unauthenticated: http.StatusUnauthorized,
-	hosted.PaymentRequired: http.StatusPaymentRequired,
-	hosted.Forbidden:       http.StatusForbidden, hosted.NotFound: http.StatusNotFound,
-	hosted.TooMany: http.StatusTooManyRequests,
-}
-
-// refusedByHome returns the answer to a refusal of package hosted: the issuer's status, plan or API
-// key does not allow the request.
-func refusedByHome(e *hosted.Refusal) *Problem {
-	status, ok := policyStatuses[e.Kind]
-	if !ok {
-		status = http.StatusBadRequest
-	}
-	return &Problem{
-		Status: status, Message: e.Message, Hint: cmp.Or(e.Hint, "correct the request, and send it again"),
-		RetryAfter: e.RetryAfter,
-	}
-}
-
-// accountStatuses are the statuses for the refusals of package accounts.
-var accountStatuses = map[accounts.Kind]int{
-	accounts.Invalid: http.StatusBadRequest, accounts.Unauthenticated: http.StatusUnauthorized,
-	accounts.Unconfirmed: http.StatusForbidden, accounts.Forbidden: http.StatusForbidden,
-	accounts.NotFound: http.StatusNotFound, accounts.TooMany: http.StatusTooManyRequests,
-}
-
-func refusedByAccounts(e *accounts.Refusal) *Problem {
-	hint := "correct the request, and send it again"
-	if e.Kind == accounts.TooMany {
-		hint = "try again in " + e.RetryAfter.Round(time.Second).String()
-	}
-	return &Problem{Status: accountStatuses[e.Kind], Message: e.Message, confirm: e.Kind == accounts.Unconfirmed,
-		Hint: cmp.Or(e.Hint, hint), RetryAfter: e.RetryAfter}
-}
-
-// eventStatuses are the statuses for the refusals of package events.
-var eventStatuses = map[events.Kind]int{
-	events.Invalid: http.StatusBadRequest, events.Forbidden: http.StatusForbidden, events.NotFound: http.StatusNotFound,
-	events.Sealed: http.StatusServiceUnavailable,
-}
-
-func refusedByEvents(e *events.Refusal) *Problem {
-	p := &Problem{Status: eventStatuses[e.Kind], Code: e.Code, Message: e.Message, Hint: e.Hint}
-	if e.Kind == events.Sealed {
-		p.RetryAfter = time.Minute
-	}
-	return p
+	return nil
 }
 
 // as matches an error type.
@@ -240,13 +159,11 @@ func (srv *Server) ProblemOf(ctx context.Context, requestID string, err error) *
 	if damaged && !errors.Is(err, store.ErrIndexing) && !errors.Is(err, store.ErrReadOnly) {
 		srv.Damage.note(damage)
 	}
-	for _, rule := range problems {
-		if p := rule(err); p != nil {
-			if p.Status == http.StatusServiceUnavailable {
-				srv.logUnavailable(p, err)
-			}
-			return p
+	if p := firstMatch(problems, err); p != nil {
+		if p.Status == http.StatusServiceUnavailable {
+			srv.logUnavailable(p, err)
 		}
+		return p
 	}
 	srv.Logger.ErrorContext(ctx, "request failed", "request", requestID, "error", err)
 	return ServerFault(requestID)
