@@ -16,7 +16,7 @@ const (
 	settingsPage  = "../docs/reference/settings.md"
 	settingsIntro = `# Settings
 
-This page lists all settings of ` + "`mir node`" + `. [Running a node](operations.md#settings) explains which
+This page lists all settings of ` + "`mir node`" + `. [Operating a node](operations.md#settings) explains which
 ones to set first, and how the file, environment variables and flags combine.
 
 The page is generated from the source code with ` + "`go test ./node -run TestSettingsPage -update`" + `.

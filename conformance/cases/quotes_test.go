@@ -13,8 +13,9 @@ import (
 
 // pages are the project's sources of requirements, by the first word of a section.
 var pages = map[string]string{
-	"Protocol": "spec/protocol.md", "API": "reference/api.md", "Receipts": "spec/receipts.md", "Federation": "guides/join-a-federation.md", "Operators": "reference/operations.md", "Partners": "guides/send-events.md",
+	"Protocol": "spec/protocol.md", "API": "reference/api.md", "Receipts": "spec/receipts.md", "Federation": "reference/federation.md", "Operators": "reference/operations.md", "Partners": "guides/send-events.md",
 	"Audit": "guides/read-histories.md", "Feeds": "guides/watch-a-domain.md", "Peers": "spec/peers.md",
+	"Erasure":              "guides/erase-claims.md",
 	"OpenAPI":              "../api/openapi.yaml",
 	"Joining a federation": "guides/join-a-federation.md", "A federation on one machine": "guides/run-a-cluster.md",
 }

@@ -111,7 +111,7 @@ func (p *Peer) mirrorOf(r *http.Request) (*log, *http.Request) {
 	return nil, r
 }
 
-// serveList answers with the peer's log list (docs/guides/join-a-federation.md). A peer without earlier logs has
+// serveList answers with the peer's log list (docs/spec/peers.md). A peer without earlier logs has
 // none, like a node of release d074ff23.
 func (p *Peer) serveList(w http.ResponseWriter) {
 	if len(p.kept) == 0 {
