@@ -77,7 +77,7 @@ var movedChapters = sync.OnceValue(func() map[string]string {
 	}
 	// A section without a page of its own is described in the index.
 	moved["start"], moved["guides"] = "", "#guides"
-	moved["reference"], moved["spec"] = "#reference", "#reference"
+	moved["reference"], moved["spec"] = "#reference", "#specification"
 	return moved
 })
 

@@ -27,9 +27,9 @@ func TestManualAddresses(t *testing.T) {
 		"concepts":               "Concepts",
 		"runbooks.md":            "Runbooks",
 		"ARCHITECTURE":           "Architecture",
-		"decisions":              "Decisions",
-		"README":                 "Decisions",
-		"README.md":              "Decisions",
+		"decisions":              "Design",
+		"README":                 "Design",
+		"README.md":              "Design",
 		"0028-where-speed-stops": "0028: where speed stops",
 	} {
 		manual, found := pages.NewManual(pages.Site{}, name)
