@@ -15,6 +15,7 @@ import (
 	"mirnode/internal/moderation/block"
 	"mirnode/internal/moderation/decision"
 	"mirnode/internal/moderation/restore"
+	"mirnode/internal/view"
 	"mirnode/store"
 )
 
@@ -101,7 +102,7 @@ func purgeCorpus(ctx context.Context, s *store.Store, journalFile string, claims
 	var running sync.WaitGroup
 	defer running.Wait()
 	defer stop()
-	running.Go(func() { blocks.Run(ctx) })
+	running.Go(func() { view.Run(ctx, quiet, blocks.Part().Jobs...) })
 
 	began := time.Now()
 	result, err := blocks.Block(ctx, "example.com", client.BlockOrder{Reason: "spam", Purge: true}, time.Hour)

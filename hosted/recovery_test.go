@@ -87,6 +87,7 @@ func TestIssuerWithoutDocument(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		dir := t.TempDir()
 		n := startHome(t, dir, 1)
+		synctest.Wait() // otherwise the first search could pass the new records, and no later one would read them
 		var ids []string
 		for _, name := range []string{"News", "Museum", "Archive"} {
 			id, _ := create(t, n.hosted, name)

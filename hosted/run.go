@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"mirnode/internal/view"
 	"mirnode/protocol"
 )
 
@@ -28,29 +29,19 @@ const (
 // activity, and saves the last use of API keys, at most once an hour. First it restores issuers
 // without a document, and appends every issuer's record to the current log. It must be called once.
 func (h *Issuers) Run(ctx context.Context) error {
-	var running sync.WaitGroup
-	defer running.Wait()
-	// One goroutine for each kind of work, so that domains that do not answer delay nothing else.
-	running.Go(func() { each(ctx, h.recheckDue) })
-	running.Go(func() { h.recheckDoubted(ctx) })
-	running.Go(func() { each(ctx, h.checkActivities) })
-	running.Go(func() { each(ctx, h.saveUses) })
-	running.Go(func() { h.saveUsage(ctx) })
-	running.Go(func() { h.syncWithLogs(ctx) })
+	// Each kind of work is a job of its own, so that domains that do not answer delay nothing else.
+	view.Run(ctx, h.options.Logger,
+		view.Job{Step: view.Every(tick, view.Infallible(h.recheckDue))},
+		view.Job{Step: view.Once(view.Infallible(h.recheckDoubted))},
+		view.Job{Step: view.Every(tick, view.Infallible(h.checkActivities))},
+		view.Job{Step: view.Every(tick, view.Infallible(h.saveUses))},
+		view.Job{Step: view.Once(view.Infallible(h.syncWithLogs))},
+		view.Job{
+			Failure: "cannot save the issuers' usage, so a crash would lose it",
+			Step:    view.Every(saveUsageEvery, h.SaveUsage), Delay: saveUsageEvery,
+		},
+	)
 	return nil
-}
-
-func each(ctx context.Context, work func(context.Context)) {
-	ticker := time.NewTicker(tick)
-	defer ticker.Stop()
-	for {
-		work(ctx)
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C:
-		}
-	}
 }
 
 // due returns issuers for which the test holds, at most perTick. The rest follow at later ticks,

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+
 )
 
 const (
@@ -237,20 +238,4 @@ func (h *Issuers) SaveUsage(ctx context.Context) error {
 		return fmt.Errorf("saving what was used: %w", err)
 	}
 	return nil
-}
-
-// saveUsage saves the counts until the context ends.
-func (h *Issuers) saveUsage(ctx context.Context) {
-	ticker := time.NewTicker(saveUsageEvery)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C:
-		}
-		if err := h.SaveUsage(ctx); err != nil && ctx.Err() == nil {
-			h.options.Logger.Warn("cannot save the issuers' usage, so a crash would lose it", "error", err)
-		}
-	}
 }

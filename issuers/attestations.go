@@ -71,6 +71,9 @@ func (d *Directory) attestLasting(check *domainCheck) {
 	}
 }
 
+// maxAttestPause is the longest wait after a sighting could not be logged.
+const maxAttestPause = 30 * time.Second
+
 // attestLoop logs the queued sightings until the context ends.
 func (d *Directory) attestLoop(ctx context.Context) {
 	for {
@@ -85,7 +88,7 @@ func (d *Directory) attestLoop(ctx context.Context) {
 
 // logSighting tries again while the log takes no entries, for example just after a start.
 func (d *Directory) logSighting(ctx context.Context, draft protocol.DomainSightingDraft) {
-	for pause := firstLogRetry; ; pause = min(2*pause, saveRetry) {
+	for pause := firstLogRetry; ; pause = min(2*pause, maxAttestPause) {
 		err := d.options.Attestations.Log(ctx, draft)
 		if err == nil {
 			d.markLogged(draft)
@@ -105,8 +108,8 @@ func (d *Directory) markLogged(draft protocol.DomainSightingDraft) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if check := d.byIssuer[draft.IssuerID]; check != nil && check.queued && check.domain == draft.Domain {
-		check.logged, check.queued, d.dirty[check.id] = true, false, true
-		d.wakeSave()
+		check.logged, check.queued = true, false
+		d.unsaved.Add(check.id)
 	}
 }
 
@@ -192,8 +195,7 @@ func (d *Directory) adoptAttestation(id string, periods []period) {
 	}
 	check.attested = present.attested.since
 	d.list(check)
-	d.dirty[id] = true
-	d.wakeSave()
+	d.unsaved.Add(id)
 }
 
 // refreshAttestation is adoptAttestation for an issuer that nobody has looked up, whose age still

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"mirnode/internal/format/lookalike"
+	"mirnode/internal/view"
 )
 
 // Bounds of the domain checks that are remembered, about 1 KiB each. Only confirmed ones are
@@ -176,18 +177,18 @@ type domainChecks struct {
 	// generation grows with each change that may show in the states of other issuers.
 	generation atomic.Uint64
 
-	dirty map[string]bool // issuers whose state on disk differs from byIssuer
-	// dirtyAttempts is the same for attemptSpace.
-	dirtyAttempts map[string]bool
+	unsaved *view.Pending[string] // issuers whose state on disk differs from byIssuer
+	// unsavedAttempts is the same for attemptSpace.
+	unsavedAttempts *view.Pending[string]
 }
 
 func newDomainChecks(own string) domainChecks {
 	return domainChecks{
-		own: own, byIssuer: make(map[string]*domainCheck), dirty: make(map[string]bool),
+		own: own, byIssuer: make(map[string]*domainCheck),
 		confirmed:   newGroup(MaxConfirmed, MaxConfirmedPerHome),
 		unconfirmed: newGroup(MaxUnconfirmed, MaxUnconfirmedPerHome),
-		scheduler:   newScheduler(), dirtyAttempts: make(map[string]bool),
-		byZone: make(map[string]map[string][]*domainCheck),
+		scheduler:   newScheduler(),
+		byZone:      make(map[string]map[string][]*domainCheck),
 	}
 }
 
@@ -237,10 +238,10 @@ func (d *domainChecks) drop(c *domainCheck) {
 		d.unschedule(c)
 	}
 	if c.isConfirmed() {
-		d.dirty[c.id] = true
+		d.unsaved.Add(c.id)
 	}
 	if c.attempted {
-		d.dirtyAttempts[c.id] = true
+		d.unsavedAttempts.Add(c.id)
 	}
 	d.ungroup(c)
 	delete(d.byIssuer, c.key())

@@ -32,9 +32,7 @@ func (d *Directory) Follow(space, id string, value []byte) {
 		d.takeCheck(id, value, space == stateSpace)
 	}
 	d.cache.Remove(id)
-	clear(d.dirty) // a follower saves nothing
-	clear(d.dirtyAttempts)
-	clear(d.past.dirty)
+	d.tables.Discard()
 }
 
 // takeCheck takes a value of the confirmed checks, or of the others. The caller holds mu.

@@ -49,6 +49,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/moderation/withholding"
 	"mirnode/internal/trust/anchors"
+	"mirnode/internal/view"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -127,9 +128,8 @@ type Options struct {
 type Directory struct {
 	options Options
 	budgets *budgets
-	wake    chan struct{} // signals Run that a check may be due earlier
-	unsaved chan struct{} // signals saveLoop that dirty is not empty
-	saving  chan struct{} // has a token while somebody saves
+	wake    view.Signal // tells Run that a check may be due earlier
+	tables  *view.Tables
 	ledger  ledger
 	parties *lru.Cache[string, *party] // by the issuer's first ID
 
@@ -161,14 +161,12 @@ func New(o Options) (*Directory, error) {
 	}
 	var err error
 	if o.Anchors == nil {
-		if o.Anchors, err = anchors.Open(anchors.Options{Home: o.Home, Now: o.Now}); err != nil {
+		if o.Anchors, err = anchors.New(anchors.Options{Home: o.Home, Now: o.Now}); err != nil {
 			return nil, err
 		}
 	}
 	d := &Directory{
-		options: o, wake: make(chan struct{}, 1), unsaved: make(chan struct{}, 1),
-		saving:       make(chan struct{}, 1),
-		domainChecks: newDomainChecks(o.Home), past: newPastSightings(),
+		options: o, domainChecks: newDomainChecks(o.Home), past: newPastSightings(),
 		unattested: make(chan protocol.DomainSightingDraft, maxUnattested),
 	}
 	if d.cache, err = lru.New[string, *State](o.Cache); err != nil {
@@ -183,7 +181,7 @@ func New(o Options) (*Directory, error) {
 	if d.follows() { // the leader keeps the bounds, and chooses what to evict
 		d.confirmed, d.unconfirmed = newGroup(math.MaxInt, math.MaxInt), newGroup(math.MaxInt, math.MaxInt)
 	}
-	if err := errors.Join(d.load(), d.loadAttempts(), d.loadPast()); err != nil {
+	if err := d.loadTables(); err != nil {
 		return nil, fmt.Errorf("issuers: loading domain checks: %w", err)
 	}
 	return d, nil
@@ -308,7 +306,7 @@ func (d *Directory) Confirmed(id, domain, nonce string, at time.Time) {
 	check.due = at // the published keys are still to be checked
 	d.reorder(check)
 	d.applyChange(check)
-	d.wakeRun()
+	d.wake.Send()
 }
 
 // updateCheck schedules the domain check that a record needs, and drops one that it no longer
@@ -342,21 +340,12 @@ func (d *Directory) updateCheck(record *protocol.Issuer, now time.Time) {
 	}
 	renamed := check.name != record.Name && record.Name != record.ID
 	if check.isConfirmed() && (renamed || !check.verifiedAt.Equal(record.VerifiedAt)) {
-		d.dirty[check.id] = true
-		d.wakeSave()
+		d.unsaved.Add(check.id)
 	}
 	check.latest, check.verifiedAt = record.Sequence, record.VerifiedAt
 	check.takeName(record, now)
 	if check.isConfirmed() {
 		d.list(check)
 	}
-	d.wakeRun()
-}
-
-// wakeRun makes Run look for due checks.
-func (d *Directory) wakeRun() {
-	select {
-	case d.wake <- struct{}{}:
-	default:
-	}
+	d.wake.Send()
 }

@@ -3,10 +3,9 @@ package issuers
 import (
 	"context"
 	"encoding/json"
-	"fmt"
-	"maps"
-	"slices"
 	"time"
+
+	"mirnode/internal/view"
 )
 
 // stateSpace is the space of the store's state that has the confirmed checks, one key an issuer.
@@ -20,9 +19,6 @@ const attemptSpace = "issuer-attempts"
 
 // maxAnchors is the most keys that an issuer record has.
 const maxAnchors = 32
-
-// saveRetry is the wait after a write that failed, for example on a full disk.
-const saveRetry = 30 * time.Second
 
 // savedCheck is the form of a domainCheck on disk. Its names are stored, so "silent" stays.
 type savedCheck struct {
@@ -65,60 +61,60 @@ func (s *savedCheck) copyTo(c *domainCheck) {
 	c.doubted, c.attested, c.logged, c.usedNames = s.Doubted, s.Attested, s.Logged, s.UsedNames
 }
 
-// load reads the checks that were saved. One that cannot be read is left out, so its domain is
-// asked again.
-func (d *Directory) load() error {
-	all, err := d.options.Store.State(stateSpace)
-	if err != nil {
-		return err
+// loadTables declares what is saved, and reads it. Ended sightings are saved first, so that a crash
+// cannot lose one together with the check that it came from.
+func (d *Directory) loadTables() error {
+	attempts := view.Table{Space: attemptSpace, Encode: d.encoder((*domainCheck).isAttempt)}
+	if d.options.Shared {
+		attempts.Load = d.loadAttempt
 	}
-	now := d.options.Now()
-	for id, value := range all {
-		var saved savedCheck
-		if err := json.Unmarshal(value, &saved); err != nil || saved.Since.IsZero() || len(saved.Anchors) > maxAnchors {
-			d.options.Logger.Warn("cannot read a saved domain check", "issuer", id, "error", err)
-			d.dirty[id] = true
-			continue
-		}
-		c := saved.check(id)
-		if c.name == "" {
-			// If the record cannot be read now, the next check or look-up fills these in.
-			if record, _, err := d.options.Store.Issuer(context.Background(), id); err == nil && c.confirms(record) {
-				c.name, c.verifiedAt = record.Name, record.VerifiedAt
-			}
-		}
-		c.due = saved.Asked.Add(d.options.RecheckEvery)
-		if c.failures > 0 || c.misses > 0 || c.doubted || c.due.After(now.Add(2*d.options.RecheckEvery)) {
-			c.due = now
-		}
-		d.add(c)
-		if d.options.Anchors.Of(id) == nil { // an earlier version kept anchors only here
-			d.options.Anchors.Published(id, saved.Home, saved.Domain, saved.Anchors, false)
+	d.tables = view.NewTables(d.options.Store)
+	d.past.unsaved = d.tables.Add(view.Table{Space: pastSpace, Load: d.takePast, Encode: d.encodePast})
+	d.unsaved = d.tables.Add(view.Table{
+		Space: stateSpace, Load: d.loadCheck, Encode: d.encoder((*domainCheck).isConfirmed),
+	})
+	d.unsavedAttempts = d.tables.Add(attempts)
+	return d.tables.Load()
+}
+
+// loadCheck takes a confirmed check. One that cannot be read is left out, so its domain is asked again.
+func (d *Directory) loadCheck(id string, value []byte) {
+	var saved savedCheck
+	if err := json.Unmarshal(value, &saved); err != nil || saved.Since.IsZero() || len(saved.Anchors) > maxAnchors {
+		d.options.Logger.Warn("cannot read a saved domain check", "issuer", id, "error", err)
+		d.unsaved.Add(id)
+		return
+	}
+	c, now := saved.check(id), d.options.Now()
+	if c.name == "" {
+		// If the record cannot be read now, the next check or look-up fills these in.
+		if record, _, err := d.options.Store.Issuer(context.Background(), id); err == nil && c.confirms(record) {
+			c.name, c.verifiedAt = record.Name, record.VerifiedAt
 		}
 	}
-	return nil
+	c.due = saved.Asked.Add(d.options.RecheckEvery)
+	if c.failures > 0 || c.misses > 0 || c.doubted || c.due.After(now.Add(2*d.options.RecheckEvery)) {
+		c.due = now
+	}
+	d.add(c)
+	if d.options.Anchors.Of(id) == nil { // an earlier version kept anchors only here
+		d.options.Anchors.Published(id, saved.Home, saved.Domain, saved.Anchors, false)
+	}
 }
 
 // isAttempt reports whether the issuer's present domain has been asked, and is not confirmed.
 func (c *domainCheck) isAttempt() bool { return !c.former && !c.isConfirmed() && !c.lastAsked.IsZero() }
 
-// loadAttempts reads the checks that found no token. They are due at once.
-func (d *Directory) loadAttempts() error {
-	if !d.options.Shared {
-		return nil
+// loadAttempt takes a check that found no token. It is due at once.
+func (d *Directory) loadAttempt(id string, value []byte) {
+	var saved savedCheck
+	if json.Unmarshal(value, &saved) != nil || !saved.Since.IsZero() || d.byIssuer[id] != nil {
+		d.unsavedAttempts.Add(id)
+		return
 	}
-	all, err := d.options.Store.State(attemptSpace)
-	for id, value := range all {
-		var saved savedCheck
-		if json.Unmarshal(value, &saved) != nil || !saved.Since.IsZero() || d.byIssuer[id] != nil {
-			d.dirtyAttempts[id] = true
-			continue
-		}
-		c := saved.check(id)
-		c.attempted, c.due, c.failures = true, d.options.Now(), 0
-		d.add(c)
-	}
-	return err
+	c := saved.check(id)
+	c.attempted, c.due, c.failures = true, d.options.Now(), 0
+	d.add(c)
 }
 
 // takePast replaces an issuer's ended sightings by the saved ones.
@@ -134,119 +130,32 @@ func (d *Directory) takePast(id string, value []byte) {
 	}
 }
 
-// loadPast reads the sightings that have ended.
-func (d *Directory) loadPast() error {
-	all, err := d.options.Store.State(pastSpace)
-	if err != nil {
-		return err
-	}
-	for id, value := range all {
-		d.takePast(id, value)
-	}
-	return nil
-}
-
-// wakeSave makes saveLoop save what is dirty.
-func (d *Directory) wakeSave() {
-	select {
-	case d.unsaved <- struct{}{}:
-	default:
-	}
-}
-
-// saveLoop saves changed checks until the context ends.
-func (d *Directory) saveLoop(ctx context.Context) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-d.unsaved:
-		}
-		for err := d.Save(ctx); err != nil; err = d.Save(ctx) {
-			if ctx.Err() == nil {
-				d.options.Logger.Warn("cannot save a domain check", "error", err)
-			}
-			select {
-			case <-ctx.Done():
-				return
-			case <-time.After(saveRetry):
-			}
-		}
-	}
-}
-
 // Save writes all results of checks that are not in the store yet. [Directory.Run] does that by
 // itself in a moment; call Save if other processes must see them first. The errors are those of the
 // store and the context.
-func (d *Directory) Save(ctx context.Context) error {
-	select {
-	case d.saving <- struct{}{}:
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-	defer func() { <-d.saving }()
-	// Ended sightings go first, so that a crash cannot lose one together with the check that it came from.
-	err := d.saveSpace(ctx, pastSpace, d.past.dirty, d.past.encode)
-	if err == nil {
-		err = d.saveSpace(ctx, stateSpace, d.dirty, func(id string) []byte {
-			return d.byIssuer[id].encodeIf((*domainCheck).isConfirmed)
-		})
-	}
-	if err == nil {
-		err = d.saveSpace(ctx, attemptSpace, d.dirtyAttempts, func(id string) []byte {
-			return d.byIssuer[id].encodeIf((*domainCheck).isAttempt)
-		})
-	}
-	if err != nil {
-		d.wakeSave()
-	}
-	return err
-}
+func (d *Directory) Save(ctx context.Context) error { return d.tables.Save(ctx) }
 
-// saveSpace writes the values of the dirty issuers. It calls encode while it holds mu.
-func (d *Directory) saveSpace(
-	ctx context.Context, space string, dirty map[string]bool, encode func(id string) []byte,
-) error {
+// encodePast returns the form on disk of an issuer's ended sightings.
+func (d *Directory) encodePast(id string) ([]byte, error) {
 	d.mu.Lock()
-	ids := slices.Collect(maps.Keys(dirty))
-	d.mu.Unlock()
-	for _, id := range ids {
+	defer d.mu.Unlock()
+	return json.Marshal(d.past.byIssuer[id])
+}
+
+// encoder returns the encoding of checks for one table. It is empty for those that do not belong there.
+func (d *Directory) encoder(belongs func(*domainCheck) bool) func(id string) ([]byte, error) {
+	return func(id string) ([]byte, error) {
 		d.mu.Lock()
-		value := encode(id)
-		delete(dirty, id)
-		d.mu.Unlock()
-		if err := d.options.Store.PutState(ctx, space, id, value); err != nil {
-			d.mu.Lock()
-			dirty[id] = true
-			d.mu.Unlock()
-			return fmt.Errorf("the issuer %s: %w", id, err)
+		defer d.mu.Unlock()
+		c := d.byIssuer[id]
+		if c == nil || !belongs(c) {
+			return nil, nil
 		}
+		return json.Marshal(&savedCheck{
+			Home: c.home, Domain: c.domain, Nonce: c.nonce, Since: c.firstSeen, Seen: c.lastSeen, Asked: c.lastAsked,
+			Unreachable: c.unreachable, Failures: c.failures, Misses: c.misses, Anchors: c.anchors, Sequence: c.sequence,
+			Name: c.name, VerifiedAt: c.verifiedAt, Renamed: c.renamed, Absent: c.absent, Doubted: c.doubted,
+			Attested: c.attested, Logged: c.logged, Latest: c.latest, UsedNames: c.usedNames,
+		})
 	}
-	return nil
-}
-
-// encode returns the form on disk of an issuer's sightings.
-func (p *pastSightings) encode(id string) []byte {
-	value, err := json.Marshal(p.byIssuer[id])
-	if err != nil {
-		panic(err) // strings and times
-	}
-	return value
-}
-
-// encodeIf returns the check's form on disk, which is empty unless the check belongs in the space.
-func (c *domainCheck) encodeIf(belongs func(*domainCheck) bool) []byte {
-	if c == nil || !belongs(c) {
-		return nil
-	}
-	value, err := json.Marshal(&savedCheck{
-		Home: c.home, Domain: c.domain, Nonce: c.nonce, Since: c.firstSeen, Seen: c.lastSeen, Asked: c.lastAsked,
-		Unreachable: c.unreachable, Failures: c.failures, Misses: c.misses, Anchors: c.anchors, Sequence: c.sequence,
-		Name: c.name, VerifiedAt: c.verifiedAt, Renamed: c.renamed, Absent: c.absent, Doubted: c.doubted,
-		Attested: c.attested, Logged: c.logged, Latest: c.latest, UsedNames: c.usedNames,
-	})
-	if err != nil {
-		panic(err) // strings, numbers and times
-	}
-	return value
 }

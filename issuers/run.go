@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"mirnode/internal/view"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -37,36 +38,34 @@ const (
 func (d *Directory) Run(ctx context.Context) error {
 	var running sync.WaitGroup
 	defer running.Wait()
-	running.Go(func() { d.saveLoop(ctx) })
-	running.Go(func() { d.attestLoop(ctx) })
 	slots := make(chan struct{}, maxRunning)
-	timer := time.NewTimer(0)
-	defer timer.Stop()
+	startDue := func(ctx context.Context) (time.Duration, error) { return d.startDue(ctx, &running, slots), nil }
+	view.Run(ctx, d.options.Logger,
+		d.tables.Job(),
+		view.Job{Step: view.Once(view.Infallible(d.attestLoop))},
+		view.Job{Step: startDue, Wake: &d.wake},
+	)
+	return nil
+}
+
+// startDue starts the checks that are due, as slots become free. It returns how long no other can start.
+func (d *Directory) startDue(ctx context.Context, running *sync.WaitGroup, slots chan struct{}) time.Duration {
 	for {
 		select {
+		case slots <- struct{}{}:
 		case <-ctx.Done():
-			return nil
-		case <-d.wake:
-		case <-timer.C:
+			return 0
 		}
-		for {
-			select {
-			case slots <- struct{}{}:
-			case <-ctx.Done():
-				return nil
-			}
-			check, done, wait := d.next()
-			if check == nil {
-				<-slots
-				timer.Reset(wait)
-				break
-			}
-			running.Go(func() {
-				defer func() { <-slots }()
-				defer done()
-				d.checkDomain(ctx, check)
-			})
+		check, done, wait := d.next()
+		if check == nil {
+			<-slots
+			return wait
 		}
+		running.Go(func() {
+			defer func() { <-slots }()
+			defer done()
+			d.checkDomain(ctx, check)
+		})
 	}
 }
 
@@ -201,7 +200,7 @@ func (d *Directory) tokenMissing(check *domainCheck, values []string, err error)
 		if !check.unreachable && !d.hasLaterToken(check, values) {
 			if check.misses++; check.misses < maxMisses {
 				check.due, check.failures = now.Add(retryMissing), 0
-				d.dirty[check.id] = true
+				d.unsaved.Add(check.id)
 				return
 			}
 		}
@@ -213,7 +212,7 @@ func (d *Directory) tokenMissing(check *domainCheck, values []string, err error)
 		check.anchors, check.sequence, check.misses = nil, 0, 0
 		check.attested, check.logged, check.queued = time.Time{}, false, false
 		check.due, check.failures = now.Add(d.backoff(0)), 1
-		d.dirty[check.id] = true
+		d.unsaved.Add(check.id)
 	})
 	if lost && check.home == d.own && d.options.Lost != nil {
 		d.options.Lost(check.id)
@@ -277,7 +276,7 @@ func (d *Directory) checkKeys(ctx context.Context, check *domainCheck, record *p
 		if check.doubted { // since the token was found
 			check.due = now
 		}
-		d.dirty[check.id] = true
+		d.unsaved.Add(check.id)
 	})
 }
 
@@ -306,7 +305,7 @@ func (d *Directory) finishCheck(check *domainCheck, change func(now time.Time)) 
 	change(d.options.Now())
 	d.reschedule(check)
 	d.applyChange(check)
-	d.wakeRun()
+	d.wake.Send()
 }
 
 func (d *Directory) forget(check *domainCheck) {
@@ -323,14 +322,12 @@ func (d *Directory) forget(check *domainCheck) {
 func (d *Directory) applyChange(check *domainCheck) {
 	d.regroup(check)
 	if check.isConfirmed() {
-		d.dirty[check.id] = true
+		d.unsaved.Add(check.id)
 	}
 	d.cache.Remove(check.id)
 	if attempted := d.options.Shared && check.isAttempt(); attempted || check.attempted {
-		check.attempted, d.dirtyAttempts[check.id] = attempted, true
-	}
-	if len(d.dirty)+len(d.dirtyAttempts) > 0 {
-		d.wakeSave()
+		check.attempted = attempted
+		d.unsavedAttempts.Add(check.id)
 	}
 }
 

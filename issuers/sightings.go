@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"mirnode/internal/format/lookalike"
+	"mirnode/internal/view"
 	"mirnode/protocol"
 )
 
@@ -78,7 +79,7 @@ type pastSightings struct {
 	byIssuer       map[string]pastOfIssuer
 	byDomain       map[string][]string // the issuers that have one of the domain
 	ofZone, ofHome map[string]int
-	dirty          map[string]bool // issuers whose sightings are not on disk yet
+	unsaved        *view.Pending[string] // issuers whose sightings are not on disk yet
 }
 
 // pastOfIssuer is stored as it is. Sightings is replaced and never changed, since states share it.
@@ -90,7 +91,7 @@ type pastOfIssuer struct {
 func newPastSightings() pastSightings {
 	return pastSightings{
 		byIssuer: make(map[string]pastOfIssuer), byDomain: make(map[string][]string),
-		ofZone: make(map[string]int), ofHome: make(map[string]int), dirty: make(map[string]bool),
+		ofZone: make(map[string]int), ofHome: make(map[string]int),
 	}
 }
 
@@ -134,9 +135,8 @@ func (d *Directory) endSighting(check *domainCheck, now time.Time) {
 	}
 	s.End = now
 	if d.past.add(check.id, check.home, s) {
-		d.past.dirty[check.id] = true
+		d.past.unsaved.Add(check.id)
 		d.generation.Add(1)
-		d.wakeSave()
 		if s.watched() {
 			d.attest(check.id, s, now)
 		}
@@ -169,7 +169,7 @@ func (d *Directory) lookBack(record *protocol.Issuer, p period, now time.Time) {
 		return
 	}
 	d.add(check)
-	d.wakeRun()
+	d.wake.Send()
 }
 
 // Holders returns the IDs of the issuers that this node has seen hold exactly this domain, now or

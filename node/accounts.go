@@ -1,26 +1,25 @@
 package node
 
 import (
+	"context"
 	"errors"
 
 	"mirnode/accounts"
 	"mirnode/events"
+	"mirnode/internal/view"
 )
 
-// openAccounts opens the accounts of people who log in, if the node has any. Without their master key
-// the node does all else.
-func (p *parts) openAccounts() error {
+// openAccounts opens the accounts of people who log in. Without their master key the node does
+// all else.
+func (p *parts) openAccounts(context.Context) (view.Part, error) {
 	c := p.config
-	if c.Accounts.URL == "" {
-		return nil
-	}
 	mailer, err := c.Mailer()
 	if err != nil {
-		return err
+		return view.Part{}, err
 	}
 	key, err := c.MasterKeyFile()
 	if err != nil {
-		return err
+		return view.Part{}, err
 	}
 	p.accounts, err = accounts.Open(accounts.Options{
 		DB: p.sharing.open("accounts"), Path: c.AccountsFile(), KeyFile: key,
@@ -30,27 +29,24 @@ func (p *parts) openAccounts() error {
 	if sealed, ok := errors.AsType[*accounts.KeyError](err); ok {
 		p.logger.Error("nobody can log in", "why", sealed)
 		p.accountsSealed = sealed
-		return nil
+		return view.Part{}, nil
 	}
-	return err
+	return view.Part{Close: p.accounts.Close}, err
 }
 
 // openEvents opens what signs events for hosted issuers. Its master key is that of the accounts, which
 // are opened first: they make a missing one.
-func (p *parts) openEvents() error {
-	if p.issuing.hosted == nil {
-		return nil
-	}
+func (p *parts) openEvents(context.Context) (view.Part, error) {
 	key, err := p.config.MasterKeyFile()
 	if err != nil {
-		return err
+		return view.Part{}, err
 	}
 	p.events, err = events.Open(events.Options{
 		Store: p.store, KeyFile: key, Now: p.now, Logger: p.logger.With("package", "events"),
 		Revocations: p.revoking.journal,
 		MayCreate:   func() bool { return !p.config.HasAccountsFile() && (p.feed == nil || !p.feed.HasSealed()) },
 	})
-	return err
+	return view.Part{}, err
 }
 
 // masterKeyDoubt returns what does not work for want of the master key, or "".

@@ -17,6 +17,7 @@ import (
 	"mirnode/gossip/peers"
 	"mirnode/history"
 	"mirnode/hosted"
+	"mirnode/internal/view"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -24,8 +25,8 @@ import (
 // days returns a duration; more than a hundred years would overflow it.
 func days(n int) time.Duration { return time.Duration(min(n, 36_500)) * 24 * time.Hour }
 
-// openAudit opens the access log and, at a node with issuers, their feed.
-func (p *parts) openAudit(ctx context.Context) (err error) {
+// openAudit opens the access log.
+func (p *parts) openAudit(context.Context) (_ view.Part, err error) {
 	c := p.config
 	options := audit.Options{
 		DB:   p.sharing.open("audit"),
@@ -35,20 +36,30 @@ func (p *parts) openAudit(ctx context.Context) (err error) {
 	if p.key != nil {
 		options.Public = p.store
 	}
-	if p.audit, err = audit.Open(options); err == nil && p.key != nil {
-		err = p.openFeed(ctx)
-	}
+	p.audit, err = audit.Open(options)
+	return view.Part{Close: p.audit.Close}, adviseOnDamage(err)
+}
+
+// adviseOnDamage adds to the error of a damaged file what the operator can do.
+func adviseOnDamage(err error) error {
 	if _, damaged := errors.AsType[*store.CorruptError](err); damaged {
-		err = fmt.Errorf("%w; restore it from a backup, or move it away to start a new one", err)
+		return fmt.Errorf("%w; restore it from a backup, or move it away to start a new one", err)
 	}
 	return err
 }
 
-func (p *parts) openFeed(ctx context.Context) error {
+// openMonitor makes the discoverer of [parts.publishedKeys].
+func (p *parts) openMonitor(context.Context) (_ view.Part, err error) {
+	p.monitor, err = p.config.NewDiscoverer(p.logger, nil)
+	return view.Part{Close: p.monitor.Close}, err
+}
+
+// openFeed opens the feed of the hosted issuers.
+func (p *parts) openFeed(ctx context.Context) (view.Part, error) {
 	c := p.config
 	lookups, err := c.DiscoveryConfig(p.logger)
 	if err != nil {
-		return err
+		return view.Part{}, err
 	}
 	options := feed.Options{
 		Path: filepath.Join(c.DataDir, "feed.db"), Store: p.store, Node: c.Domain, Keys: p.publishedKeys,
@@ -61,15 +72,14 @@ func (p *parts) openFeed(ctx context.Context) error {
 	if c.Accounts.URL != "" {
 		options.PortalURL = c.Accounts.URL + "/portal"
 	}
-	var faults [4]error
+	var faults [3]error
 	options.HTTP, faults[0] = discovery.NewPeerClient(lookups, discovery.PeerOptions{HeaderTimeout: 15 * time.Second})
 	options.KeyFile, faults[1] = c.MasterKeyFile()
 	options.Issuers, faults[2] = p.hostedRecords(ctx)
-	p.monitor, faults[3] = c.NewDiscoverer(p.logger, nil)
 	if err = errors.Join(faults[:]...); err == nil {
 		p.feed, err = feed.Open(options)
 	}
-	return err
+	return view.Part{Close: p.feed.Close}, adviseOnDamage(err)
 }
 
 func (p *parts) hostedRecords(ctx context.Context) (records []*protocol.Issuer, _ error) {
@@ -130,17 +140,4 @@ func (p *parts) addAudit(o *api.Options) {
 		}
 		o.Queries.Counter, o.Queries.Secret = p.privateEvents().Counter(o.Queries.Counter), p.keptFromPeers
 	}
-}
-
-func (p *parts) closeAudit() (err error) {
-	if p.feed != nil {
-		err = p.feed.Close()
-	}
-	if p.monitor != nil {
-		err = errors.Join(err, p.monitor.Close())
-	}
-	if p.audit != nil {
-		err = errors.Join(err, p.audit.Close())
-	}
-	return err
 }

@@ -5,12 +5,13 @@ import (
 	"context"
 	"errors"
 	"io"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"time"
 
 	"mirnode/backup"
-	"mirnode/internal/base/wait"
+	"mirnode/internal/view"
 	"mirnode/store/kv"
 )
 
@@ -56,28 +57,41 @@ func (u untilDone) Write(p []byte) (int, error) {
 	return u.w.Write(p)
 }
 
-// keepBackups writes the scheduled backups until ctx ends. It writes none while the store takes nothing: copies of a
-// damaged or an empty one must not push the good ones out.
-func (p *parts) keepBackups(ctx context.Context) {
+// The pauses between two looks at whether a scheduled backup is due.
+const (
+	backupSoon         = time.Second
+	backupUsually      = time.Minute
+	backupAfterFailure = 15 * time.Minute
+)
+
+// openBackups writes the scheduled backups. It writes none while the store accepts no writes, because
+// copies of a damaged or an empty store must not push the good ones out.
+func (p *parts) openBackups(context.Context) (view.Part, error) {
 	c := p.config.Backup
 	folder := backup.Folder{Dir: c.Dir, Name: cmp.Or(p.config.Domain, "node") + "-scheduled", Recipients: c.Recipients}
-	const soon, usual, afterFailure = time.Second, time.Minute, 15 * time.Minute
-	for pause := soon; c.Dir != "" && wait.For(ctx, min(pause, c.Every)); {
-		if p.store.Ready() != nil {
-			continue
+	pause := min(backupSoon, c.Every)
+	step := func(ctx context.Context) (_ time.Duration, err error) {
+		if p.store.Ready() == nil {
+			pause, err = min(backupUsually, c.Every), p.backUpIfDue(ctx, folder)
 		}
-		pause = usual
-		if _, last := folder.List(p.now()); p.now().Sub(last) < c.Every {
-			continue
-		}
-		path, err := folder.Save(p.now(), func(w io.Writer) error { return p.writeBackup(ctx, w, true) })
-		if err == nil {
-			p.logger.Info("wrote a backup", "file", path)
-			err = folder.Prune(p.now(), c.Keep)
-		}
-		if p.backupFault.Store(&err); err != nil && ctx.Err() == nil {
-			p.logger.Error("the scheduled backup failed", "error", err)
-			pause = afterFailure
-		}
+		return pause, err
 	}
+	return view.Part{Jobs: []view.Job{{
+		Failure: "the scheduled backup failed", Level: slog.LevelError,
+		Step: step, Delay: pause, Retry: min(backupAfterFailure, c.Every),
+	}}}, nil
+}
+
+func (p *parts) backUpIfDue(ctx context.Context, folder backup.Folder) error {
+	c := p.config.Backup
+	if _, last := folder.List(p.now()); p.now().Sub(last) < c.Every {
+		return nil
+	}
+	path, err := folder.Save(p.now(), func(w io.Writer) error { return p.writeBackup(ctx, w, true) })
+	if err == nil {
+		p.logger.Info("wrote a backup", "file", path)
+		err = folder.Prune(p.now(), c.Keep)
+	}
+	p.backupFault.Store(&err)
+	return err
 }

@@ -8,18 +8,27 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/moderation/budget"
-	"mirnode/protocol"
+	"mirnode/internal/view"
 )
 
-// openBudgets reads what domains have stored today. The store must be open.
-func (p *parts) openBudgets() error {
-	ledger, err := budget.Open(budget.Options{
+// openBudgets reads what domains have stored today.
+func (p *parts) openBudgets(context.Context) (_ view.Part, err error) {
+	p.budgets, err = budget.Open(budget.Options{
 		Limits: p.config.StorageLimits(), Own: p.config.Domain, Store: p.store, Disk: p.storeDisk,
 		Partners: p.partnerDomains, Follower: p.sharing.follows(),
 		Now: p.now, Logger: p.logger.With("package", "budget"),
 	})
-	p.budgets.Store(ledger)
-	return err
+	if err != nil {
+		return view.Part{}, err
+	}
+	part := p.budgets.Part()
+	part.Close = func() error {
+		if p.api != nil && !p.sharing.follows() { // after a failed start, the partners may not be known
+			p.syncBudgets(context.Background())
+		}
+		return nil
+	}
+	return part, nil
 }
 
 func (p *parts) partnerDomains() []string {
@@ -29,20 +38,14 @@ func (p *parts) partnerDomains() []string {
 	return p.issuing.hosted.VerifiedDomains()
 }
 
-// syncBudgets brings the ledger up to date once all parts are open, and again before they close. A
+// syncBudgets brings the ledger up to date once all parts are open, and again before the store closes. A
 // store that takes no writes must not keep the node from starting or stopping.
 func (p *parts) syncBudgets(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
 	defer cancel()
-	if err := p.budgets.Load().Sync(ctx); err != nil {
+	if err := p.budgets.Sync(ctx); err != nil {
 		p.logger.Warn("cannot save or read the storage budgets", "error", err)
 	}
-}
-
-// appendedElsewhere is the store's hook for the claims that the node's other processes accept.
-func (p *parts) appendedElsewhere(claim *protocol.Claim) {
-	p.budgets.Load().Count(claim)
-	p.sharing.appended(claim)
 }
 
 // dataDisk returns the free space and the size of the disk of data_dir, or zeros.
@@ -70,7 +73,7 @@ func (p *parts) storeDisk() budget.Disk {
 }
 
 func (p *parts) describeBudgets() *client.StorageBudgets {
-	status := p.budgets.Load().Status()
+	status := p.budgets.Status()
 	if status != nil {
 		status.Postponed = p.store.Stats().Postponed
 	}

@@ -5,11 +5,12 @@ import (
 
 	"mirnode/internal/moderation/block"
 	"mirnode/internal/moderation/decision"
+	"mirnode/internal/view"
 	"mirnode/protocol"
 )
 
 // openDecisions reads what the operator has decided. It needs the journal of revocations.
-func (p *parts) openDecisions(ctx context.Context) (err error) {
+func (p *parts) openDecisions(ctx context.Context) (_ view.Part, err error) {
 	options := decision.Options{
 		Store: p.store, Journal: p.revoking.journal, Node: p.config.LogOrigin().Domain,
 		Network: protocol.Network(p.config.Network), Logger: p.logger.With("package", "decision"), Now: p.now,
@@ -18,13 +19,20 @@ func (p *parts) openDecisions(ctx context.Context) (err error) {
 		options.Key = p.key
 	}
 	if p.decisions, err = decision.Open(ctx, options); err != nil {
-		return err
+		return view.Part{}, err
 	}
 	p.declarations.Register(protocol.KindDecision, p.decisions.Rule())
+	return p.decisions.Part(), nil
+}
+
+func (p *parts) openBlocks(context.Context) (_ view.Part, err error) {
 	p.blocks, err = block.Open(block.Options{
-		Store: p.store, Decisions: p.decisions, Node: options.Node, File: p.config.Blocklist,
-		Follower: p.sharing.follows(), Logger: p.logger.With("package", "block"),
-		BeforePurge: func(ctx context.Context) error { return p.index.Sync(ctx) }, // the index is opened later
+		Store: p.store, Decisions: p.decisions, Node: p.config.LogOrigin().Domain, File: p.config.Blocklist,
+		Logger:      p.logger.With("package", "block"),
+		BeforePurge: func(ctx context.Context) error { return p.index.Sync(ctx) },
 	})
-	return err
+	if err != nil {
+		return view.Part{}, err
+	}
+	return p.blocks.Part(), nil
 }

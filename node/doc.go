@@ -6,8 +6,9 @@
 // until a deadline, and closes the store last.
 //
 // A [Node] is a set of listeners in front of a backend. On files, the backend is one set of parts
-// (parts.go): the store, discovery, the verifier, the services above them, and the API. With
-// store.url, the backend is one of several processes that share a database (process.go).
+// that package view runs: the store, discovery, the verifier, the services above them, and the API.
+// parts.go lists them. With store.url, the backend is one of several processes that share a database
+// (process.go).
 //
 // # The states of a process
 //

@@ -7,16 +7,27 @@ import (
 
 	"mirnode/gossip/peers"
 	"mirnode/internal/moderation/erasure"
+	"mirnode/internal/view"
 	"mirnode/protocol"
 )
 
 // openErasures reads the erasure requests. A follower needs them too, in order to refuse claims.
-func (p *parts) openErasures(ctx context.Context) (err error) {
+func (p *parts) openErasures(ctx context.Context) (_ view.Part, err error) {
 	p.erasures, err = erasure.Open(ctx, erasure.Options{
-		Store: p.store, Declarations: p.declarations, Keys: p.keyStatus, Delay: p.config.Erasure.Delay,
+		Store: p.store, Declarations: p.declarations, Keys: p.keyFacts.Status, Delay: p.config.Erasure.Delay,
 		Owner: peers.RegistrableDomain, Logger: p.logger.With("package", "erasure"), Now: p.now,
 	})
-	return err
+	if err != nil {
+		return view.Part{}, err
+	}
+	worker := erasure.Worker{
+		Requests: p.erasures, Traces: subjectTraces{p}, Alert: p.alertOfErasure,
+		Eraser: erasure.Eraser{Store: p.store, Node: p.config.Domain, Network: p.declarations.Network, Now: p.now},
+	}
+	if p.key != nil {
+		worker.Eraser.Sign = func(draft protocol.ErasureDraft) (*protocol.Erasure, error) { return draft.Sign(p.key) }
+	}
+	return worker.Part(), nil
 }
 
 // erasureReporter returns what tells clients about erasure requests.
@@ -29,21 +40,6 @@ func (p *parts) erasureReporter() *erasure.Reporter {
 		}{p.federation.Registry(), p.peerClient}
 	}
 	return reporter
-}
-
-// applyErasures has the leader apply erasure requests until ctx ends.
-func (p *parts) applyErasures(ctx context.Context) {
-	if p.sharing.follows() {
-		return
-	}
-	worker := erasure.Worker{
-		Requests: p.erasures, Traces: subjectTraces{p}, Alert: p.alertOfErasure,
-		Eraser: erasure.Eraser{Store: p.store, Node: p.config.Domain, Network: p.declarations.Network, Now: p.now},
-	}
-	if p.key != nil {
-		worker.Eraser.Sign = func(draft protocol.ErasureDraft) (*protocol.Erasure, error) { return draft.Sign(p.key) }
-	}
-	worker.Run(ctx)
 }
 
 func (p *parts) alertOfErasure(r *protocol.ErasureRequest, due time.Time) error {

@@ -4,9 +4,9 @@ import (
 	"context"
 	"crypto/ed25519"
 	"errors"
+	"log/slog"
 	"os"
 	"path/filepath"
-	"sync"
 	"time"
 
 	"mirnode/api"
@@ -16,6 +16,7 @@ import (
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
+	"mirnode/internal/view"
 	"mirnode/observer"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -40,38 +41,37 @@ func (p *parts) logOptions() (*store.LogOptions, error) {
 	}, err
 }
 
-// openFederation makes the federation and the observer, which logs the keys that the node sees.
-// Nothing is sent yet.
-func (p *parts) openFederation() (err error) {
+// openFederation exchanges logs with peers.
+func (p *parts) openFederation(context.Context) (view.Part, error) {
 	c := p.config
 	lookups, err := c.DiscoveryConfig(p.logger)
 	if err != nil {
-		return err
+		return view.Part{}, err
 	}
 	source, err := c.PeerSource()
 	if err != nil {
-		return err
+		return view.Part{}, err
 	}
 	outside, err := discovery.NewPeerClient(lookups, discovery.PeerOptions{Source: source})
 	if err != nil {
-		return err
+		return view.Part{}, err
 	}
 	hints, err := c.Hints()
 	if err != nil {
-		return err
+		return view.Part{}, err
 	}
 	logger := p.logger.With("package", "gossip")
 	p.federation, err = gossip.New(gossip.Options{
 		Origin: c.LogOrigin(), Key: p.key, URL: c.OwnURL(), Source: source, Hints: hints,
 		StartAlone: c.Origin.StartAlone,
 		Past: &gossip.Evidence{
-			Store: p.store, Keys: p.discoverer, Revoked: p.keyStatus.Revoked, Quorum: c.Peers.Quorum,
+			Store: p.store, Keys: p.discoverer, Revoked: p.keyFacts.Status.Revoked, Quorum: c.Peers.Quorum,
 		},
 		Peers: gossip.PeerOptions{
 			Domains: c.Peers.Domains, Addresses: c.Peers.Addresses, Admission: peers.Admission(c.Peers.Admission),
 			Block: c.Peers.Block, Max: c.Peers.Max, StaleAfter: c.Peers.StaleLimit(),
 		},
-		Store: p.store, Outside: outside, Verifier: p.verifier, Revoked: p.keyStatus.Revoked, Clocks: p.clocks,
+		Store: p.store, Outside: outside, Verifier: p.verifier, Revoked: p.keyFacts.Status.Revoked, Clocks: p.clocks,
 		Planner: planner.Options{PollEvery: c.Peers.PollEvery}, Now: p.now, Logger: logger,
 		Mirror: func(registry *peers.Registry, client *peers.Client) (gossip.Mirror, error) {
 			p.peerClient = client
@@ -80,9 +80,9 @@ func (p *parts) openFederation() (err error) {
 				Verifier:     p.verifier.IgnoringRevocations(), // a log may have records from before a revocation
 				Own:          mirror.Own{Origin: c.LogOrigin(), Key: p.key},
 				Declarations: p.declarations,
-				Ledger:       p.budgets.Load(),
+				Ledger:       p.budgets,
 				Blocks:       p.blocks,
-				Times:        p.logTimes, KeyEnds: p.keyHistory,
+				Times:        p.keyFacts.Times, KeyEnds: p.keyFacts.History,
 				Selection:       p.mirrorSelection(),
 				Continues:       p.sharing.continues,
 				ErasureRequests: p.erasures, ErasureDelay: c.Erasure.Delay,
@@ -93,21 +93,40 @@ func (p *parts) openFederation() (err error) {
 		},
 	})
 	if err != nil {
-		return err
+		return view.Part{}, err
 	}
 	p.fetchFromPeers(outside)
+	return view.Part{
+		Jobs: []view.Job{
+			{Failure: "the federation has stopped", Step: view.Once(p.federation.Run)},
+			{Step: view.Every(observersEvery, view.Infallible(p.observers.copyMirror)), Delay: observersEvery},
+			{Failure: "the node's key was not found at its domain", Level: slog.LevelDebug, Step: p.watchOwnKey()},
+			{
+				Failure: "cannot append the records of an earlier log yet", Level: slog.LevelDebug,
+				Step: view.Once(p.reenter), After: p.federation.Confirmed(), Retry: reenterPause,
+			},
+		},
+		Close: p.federation.Close,
+	}, nil
+}
+
+// openObserver logs the keys that the node sees.
+func (p *parts) openObserver(context.Context) (_ view.Part, err error) {
+	c := p.config
 	p.observer, err = observer.New(observer.Options{
 		Node: c.Domain, Network: c.LogOrigin().Network, Key: p.key, Log: p.store, Keys: p.discoverer,
 		Domains: []string{c.Domain},
 		Logged:  p.federation.Observed, Now: p.now, Logger: p.logger.With("package", "observer"),
 	})
-	return err
+	return view.Part{Jobs: []view.Job{{
+		Failure: "key observations have stopped", Level: slog.LevelError, Step: view.Once(p.observer.Run),
+	}}}, err
 }
 
 // keysSeen is discovery's hook for the result of each look-up. If there is an observer, it is set
 // before the first look-up.
 func (p *parts) keysSeen(report *discovery.Report) {
-	p.keyHistory.LookedUp(report)
+	p.keyFacts.History.LookedUp(report)
 	if p.observer != nil {
 		p.observer.Observe(report)
 	}
@@ -138,55 +157,18 @@ func (p *parts) addFederation(o *api.Options) error {
 	return nil
 }
 
-// runFederation runs the federation and the observer until ctx ends. The returned function waits
-// for them.
-func (p *parts) runFederation(ctx context.Context) (wait func()) {
-	if p.federation == nil {
-		return func() {}
-	}
-	var running sync.WaitGroup
-	running.Go(func() {
-		if err := p.federation.Run(ctx); err != nil {
-			p.logger.Warn("the federation has stopped", "error", err)
-		}
-	})
-	running.Go(func() {
-		if err := p.observer.Run(ctx); err != nil && ctx.Err() == nil {
-			p.logger.Error("key observations have stopped", "error", err)
-		}
-	})
-	running.Go(func() { p.watchOwnKey(ctx) })
-	running.Go(func() { p.reenter(ctx) })
-	return running.Wait
-}
-
 // reenterPause is the wait after a failed attempt to append records again.
 const reenterPause = 10 * time.Second
 
 // reenter appends records of an earlier log to the current one if peers cannot accept them there
 // yet, because a wrong clock gave them a time in the future.
-func (p *parts) reenter(ctx context.Context) {
-	select {
-	case <-ctx.Done():
-		return
-	case <-p.federation.Confirmed():
-		_ = os.Remove(filepath.Join(p.config.DataDir, backup.RestoredFile)) // there is seldom one
+func (p *parts) reenter(ctx context.Context) error {
+	_ = os.Remove(filepath.Join(p.config.DataDir, backup.RestoredFile)) // the log is confirmed; there is seldom one
+	count, err := p.store.Reenter(ctx)
+	if count > 0 {
+		p.logger.Info("appended records to the current log that an earlier log has at a future time", "records", count)
 	}
-	for {
-		count, err := p.store.Reenter(ctx)
-		if count > 0 {
-			p.logger.Info("appended records to the current log that an earlier log has at a future time",
-				"records", count)
-		}
-		if err == nil {
-			return
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(reenterPause):
-		}
-	}
+	return err
 }
 
 // How often the node checks that its domain publishes its key.
@@ -197,16 +179,10 @@ const (
 
 // watchOwnKey warns while the node's domain does not publish the node's key, because clients and
 // peers then reject what the node signs.
-func (p *parts) watchOwnKey(ctx context.Context) {
+func (p *parts) watchOwnKey() view.Step {
 	public := p.key.Public().(ed25519.PublicKey)
-	wait := time.NewTimer(0)
-	defer wait.Stop()
-	for warned := false; ; {
-		select {
-		case <-ctx.Done():
-			return
-		case <-wait.C:
-		}
+	warned := false
+	return func(ctx context.Context) (time.Duration, error) {
 		_, err := p.discoverer.FindKey(ctx, p.config.Domain, protocol.Fingerprint(public))
 		refusal, missing := errors.AsType[*protocol.Error](err)
 		p.keyMissing.Store(missing)
@@ -222,10 +198,9 @@ func (p *parts) watchOwnKey(ctx context.Context) {
 			p.logger.Info("the node's key is published for its domain", "domain", p.config.Domain)
 		}
 		if err != nil {
-			wait.Reset(ownKeyMissing)
-		} else {
-			wait.Reset(ownKeyFound)
+			return ownKeyMissing, err
 		}
+		return ownKeyFound, nil
 	}
 }
 

@@ -4,18 +4,16 @@ import (
 	"context"
 
 	"mirnode/internal/logs/logindex"
+	"mirnode/internal/view"
 	"mirnode/translog"
 )
 
-// openIndex makes the verifiable index of a node with a log. It needs the federation and the issuers.
-func (p *parts) openIndex() error {
-	if p.key == nil {
-		return nil
-	}
+// openIndex makes the verifiable index.
+func (p *parts) openIndex(context.Context) (view.Part, error) {
 	origin := p.config.LogOrigin()
 	signer, err := translog.NewSigner(origin.String(), p.key)
 	if err != nil {
-		return err
+		return view.Part{}, err
 	}
 	options := logindex.Options{
 		Store: p.store, Origin: origin, Signer: signer,
@@ -26,13 +24,8 @@ func (p *parts) openIndex() error {
 	if p.federation != nil {
 		options.Registry, options.Client = p.federation.Registry(), p.peerClient
 	}
-	p.index, err = logindex.New(options)
-	return err
-}
-
-// keepIndex keeps the index up to date until ctx ends.
-func (p *parts) keepIndex(ctx context.Context) {
-	if p.index != nil {
-		p.index.Run(ctx)
+	if p.index, err = logindex.New(options); err != nil {
+		return view.Part{}, err
 	}
+	return p.index.Part(), nil
 }

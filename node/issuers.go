@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
-	"sync"
 
 	"mirnode/api"
 	"mirnode/assertions"
@@ -17,6 +16,7 @@ import (
 	"mirnode/internal/rules/moves"
 	"mirnode/internal/trust/anchors"
 	"mirnode/internal/trust/declaration"
+	"mirnode/internal/view"
 	"mirnode/issuers"
 	"mirnode/node/internal/bulletin"
 	"mirnode/protocol"
@@ -28,23 +28,8 @@ type issuing struct {
 	directory  *issuers.Directory // nil without a domain
 	hosted     *hosted.Issuers    // nil without a domain, and at a follower
 	anchors    *anchors.Registry
-	migration  *moves.Service
 	assertions *assertions.Service
 	withheld   *withholding.List // nil without a domain
-}
-
-// learned is the store's hook for new records. The store calls it only after it was opened, when
-// the fields are set.
-func (i *issuing) learned(r protocol.Record) {
-	if i.directory != nil {
-		i.directory.Learned(r)
-	}
-	if revocation, ok := r.(*protocol.KeyRevocation); ok && i.anchors != nil {
-		i.anchors.Withdrawn(revocation.Domain, revocation.Fingerprint)
-	}
-	if i.hosted != nil {
-		i.hosted.Learned(r)
-	}
 }
 
 // mayEnd is the store's hook that decides whether a revocation counts. A node without a domain
@@ -61,19 +46,14 @@ func (i *issuing) left(issuer []byte) *protocol.Move {
 	return i.directory.Left(issuer)
 }
 
-// openIssuing makes the services for issuers and their assertions. Nothing is sent yet.
-func (p *parts) openIssuing(ctx context.Context) (err error) {
+func (p *parts) openAssertions(context.Context) (_ view.Part, err error) {
 	c := p.config
-	p.issuing.withheld = p.newWithheldList()
 	options := assertions.Options{
 		Store: p.store, Issuers: noIssuers{}, Home: c.Domain, Network: protocol.Network(c.Network),
 		LookupURL: c.LookupBase(), Withheld: p.issuing.withheld, Blocks: p.blocks,
 		Now: p.now, Clock: p.clockWrong, Logger: p.logger.With("package", "assertions"),
 	}
-	if p.key != nil {
-		if err := p.openIssuers(ctx); err != nil {
-			return err
-		}
+	if p.issuing.directory != nil {
 		options.Issuers = p.issuing.directory
 	}
 	if p.issuing.hosted != nil {
@@ -83,49 +63,60 @@ func (p *parts) openIssuing(ctx context.Context) (err error) {
 		}
 	}
 	p.issuing.assertions, err = assertions.New(options)
-	return err
+	return view.Part{}, err
 }
 
-func (p *parts) openIssuers(ctx context.Context) (err error) {
-	c, texts := p.config, txtResolver{p.discoverer}
-	p.issuing.anchors, err = anchors.Open(anchors.Options{
-		Store: p.store, Keys: anchorKeys{p}, Home: c.Domain, LoggedAt: p.logTimes.LoggedAt, Now: p.now,
-		Logger: p.logger.With("package", "anchors"),
+func (p *parts) openAnchors(context.Context) (_ view.Part, err error) {
+	p.issuing.anchors, err = anchors.New(anchors.Options{
+		Store: p.store, Keys: anchorKeys{p}, Home: p.config.Domain, LoggedAt: p.keyFacts.Times.LoggedAt,
+		AskLeader: p.sharing.askLeader, Now: p.now, Logger: p.logger.With("package", "anchors"),
 	})
 	if err != nil {
-		return err
+		return view.Part{}, err
 	}
 	p.declarations.Register(protocol.KindEndorsement, p.issuing.anchors.Rule())
+	return p.issuing.anchors.Part(), nil
+}
+
+func (p *parts) openIssuers(context.Context) (_ view.Part, err error) {
+	c, texts := p.config, txtResolver{p.discoverer}
 	p.issuing.directory, err = issuers.New(issuers.Options{
 		Store: p.store, DNS: texts, Keys: anchorKeys{p}, Home: c.Domain, Now: p.now,
 		Anchors: p.issuing.anchors, Withheld: p.issuing.withheld, Logger: p.logger.With("package", "issuers"),
 		Shared: p.sharing.onDatabase(), AskLeader: p.sharing.askLeader,
-		// The directory calls these only while it runs, when all parts are open.
 		Lost:     func(id string) { p.issuing.hosted.RecheckSoon(id) },
 		Namesake: p.tellOfNamesake,
 		Attestations: &issuers.Attestations{
 			Log: p.logSighting, Read: p.store.Declarations, Observers: p.namedPeers, Quorum: c.Peers.Quorum,
-			Published: p.keyHistory.Witnessed,
+			Published: p.keyFacts.History.Witnessed,
 		},
 	})
 	if err != nil {
-		return err
+		return view.Part{}, err
 	}
 	p.declarations.Register(protocol.KindDomainSighting, declaration.Rule{})
-	if !p.sharing.follows() {
-		if err := p.openHosted(ctx); err != nil {
-			return err
-		}
-	}
-	p.issuing.migration, err = moves.Open(ctx, moves.Options{
-		Store: p.store, Declarations: p.declarations, Issuers: p.issuing.directory, Hosted: p.issuing.hosted,
-		Keys: p.discoverer, Home: c.Domain, Quorum: p.observers.mirror.IsQuorum, LoggedAt: p.logTimes.LoggedAt,
-		Withheld: p.issuing.withheld, Now: p.now, Logger: p.logger.With("package", "migration"),
-	})
-	return err
+	d := p.issuing.directory
+	return view.Part{
+		Learned: d.Learned, Share: d.Save,
+		Follows: func(space, _ string) bool { return issuers.Follows(space) }, Follow: view.EachValue(d.Follow),
+		Jobs: []view.Job{{Failure: "the checks of issuers' domains have stopped", Role: view.Leader, Step: view.Once(d.Run)}},
+	}, nil
 }
 
-func (p *parts) openHosted(ctx context.Context) (err error) {
+func (p *parts) openMoves(ctx context.Context) (view.Part, error) {
+	c := p.config
+	service, err := moves.Open(ctx, moves.Options{
+		Store: p.store, Declarations: p.declarations, Issuers: p.issuing.directory, Hosted: p.issuing.hosted,
+		Keys: p.discoverer, Home: c.Domain, Quorum: p.observers.mirror.IsQuorum, LoggedAt: p.keyFacts.Times.LoggedAt,
+		Withheld: p.issuing.withheld, Now: p.now, Logger: p.logger.With("package", "moves"),
+	})
+	if err != nil {
+		return view.Part{}, err
+	}
+	return service.Part(), nil
+}
+
+func (p *parts) openHosted(ctx context.Context) (_ view.Part, err error) {
 	c, texts := p.config, txtResolver{p.discoverer}
 	p.issuing.hosted, err = hosted.New(ctx, hosted.Options{
 		Store: p.store, Directory: p.issuing.directory, DNS: texts, Home: c.Domain,
@@ -135,7 +126,17 @@ func (p *parts) openHosted(ctx context.Context) (err error) {
 		Revocations: p.revoking.journal, Withheld: p.issuing.withheld, Blocked: p.blocks.WhyIssuerBlocked,
 		Silent: func(id, domain string) error { return p.feed.DomainSilent(id, domain) },
 	})
-	return err
+	h := p.issuing.hosted
+	return view.Part{
+		Learned: h.Learned,
+		Jobs:    []view.Job{{Failure: "the checks of hosted issuers have stopped", Step: view.Once(h.Run)}},
+		Close: func() error {
+			if err := h.SaveUsage(context.Background()); err != nil {
+				p.logger.Warn("cannot save what issuers used in the last minute", "error", err)
+			}
+			return nil
+		},
+	}, err
 }
 
 // logSighting signs a sighting of an issuer's domain and appends it to the local log.
@@ -187,27 +188,6 @@ func (p *parts) addIssuing(o *api.Options) {
 	}
 }
 
-// watchIssuers runs the periodic checks of issuers until ctx ends. The returned function waits for
-// them.
-func (p *parts) watchIssuers(ctx context.Context) (wait func()) {
-	var running sync.WaitGroup
-	if p.issuing.hosted != nil {
-		for what, run := range map[string]func(context.Context) error{
-			"the checks of issuers' domains": p.issuing.directory.Run,
-			"the checks of anchored keys":    p.issuing.anchors.Run,
-			"the checks of hosted issuers":   p.issuing.hosted.Run,
-			"the follow-ups on moves":        p.issuing.migration.Run,
-		} {
-			running.Go(func() {
-				if err := run(ctx); err != nil && ctx.Err() == nil {
-					p.logger.Error(what+" have stopped", "error", err)
-				}
-			})
-		}
-	}
-	return running.Wait
-}
-
 // peerURL returns the URL of a peer's API, or "" if it is not known.
 func (p *parts) peerURL(domain string) string {
 	peer, known := p.federation.Registry().Peer(domain)
@@ -226,7 +206,7 @@ type anchorKeys struct{ parts *parts }
 
 // FindKey returns a key that the domain publishes and that is not revoked.
 func (k anchorKeys) FindKey(ctx context.Context, domain, fingerprint string) (protocol.FoundKey, error) {
-	found, err := k.parts.keyStatus.FindKey(ctx, domain, fingerprint)
+	found, err := k.parts.keyFacts.Status.FindKey(ctx, domain, fingerprint)
 	if err == nil {
 		k.parts.keyUsed(&found)
 	}

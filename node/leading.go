@@ -2,10 +2,10 @@ package node
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"time"
 
+	"mirnode/internal/view"
 	"mirnode/node/internal/bulletin"
 )
 
@@ -21,21 +21,11 @@ const (
 )
 
 // openBulletin prepares the bulletin of a leader on a database.
-func (p *parts) openBulletin() (err error) {
-	if !p.sharing.onDatabase() {
-		return nil
-	}
-	p.bulletin, err = bulletin.NewWriter(p.store, p.federation, func() bulletin.Trust {
+func (p *parts) openBulletin(context.Context) (view.Part, error) {
+	writer, err := bulletin.NewWriter(p.store, p.federation, func() bulletin.Trust {
 		return bulletin.Trust{Observers: p.observers.get(), Named: p.namedPeers(), Settings: p.readerSettings()}
 	})
-	return err
-}
-
-// keepBulletin keeps a leader's bulletin up to date until ctx ends.
-func (p *parts) keepBulletin(ctx context.Context) {
-	if p.bulletin != nil {
-		p.bulletin.Run(ctx, p.logger)
-	}
+	return writer.Part(), err
 }
 
 // share saves what only the leader's memory has, within a time.
@@ -45,8 +35,7 @@ func (p *parts) share(within time.Duration) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), within)
 	defer cancel()
-	err := errors.Join(p.issuing.directory.Save(ctx), p.issuing.anchors.Save(ctx), p.bulletin.Post(ctx))
-	if err != nil {
+	if err := p.runtime.Share(ctx); err != nil {
 		p.logger.Debug("an answer goes out before the other processes can give it", "error", err)
 	}
 }

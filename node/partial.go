@@ -7,6 +7,7 @@ import (
 	"mirnode/gossip/peers"
 	"mirnode/history"
 	"mirnode/internal/logs/partial"
+	"mirnode/internal/view"
 )
 
 // selecting has the parts of a partial node. They are nil at a node that holds all claims.
@@ -16,13 +17,13 @@ type selecting struct {
 }
 
 // openSelection records which claims the node keeps, before the mirror leaves any out.
-func (p *parts) openSelection(ctx context.Context) (err error) {
+func (p *parts) openSelection(ctx context.Context) (_ view.Part, err error) {
 	p.selecting.keeper, err = partial.Open(ctx, partial.Options{
 		Selection: p.config.Selection(), Store: p.store, Domain: p.config.LogOrigin().Domain,
 		Follower: p.sharing.follows(), Clock: p.clockWrong, Now: p.now, Logger: p.logger.With("package", "partial"),
 	})
 	p.connectSelection(partial.Peers{}) // a node with a federation replaces them
-	return err
+	return view.Part{}, err
 }
 
 // mirrorSelection returns the selection for the mirror, or nil for all claims.
@@ -44,7 +45,7 @@ func (p *parts) fetchFromPeers(outside peers.HTTP) {
 
 func (p *parts) connectSelection(others partial.Peers) {
 	if k := p.selecting.keeper; k != nil {
-		p.selecting.claims = partial.NewClaims(k, p.keyHistory, others, p.config.Keep.CacheMB*1_000_000)
+		p.selecting.claims = partial.NewClaims(k, p.keyFacts.History, others, p.config.Keep.CacheMB*1_000_000)
 	}
 }
 
@@ -63,9 +64,10 @@ type unreported struct{}
 func (unreported) Report(string, error, int64) {}
 func (unreported) Sent(string, int64)          {}
 
-// keepSelection drops and fetches claims until ctx ends.
-func (p *parts) keepSelection(ctx context.Context) {
-	if p.selecting.keeper != nil && p.federation != nil {
-		p.selecting.keeper.Run(ctx, p.observers.mirror)
+// openRefilling has a partial node drop and fetch claims, which takes the mirror.
+func (p *parts) openRefilling(context.Context) (view.Part, error) {
+	if p.selecting.keeper == nil {
+		return view.Part{}, nil
 	}
+	return p.selecting.keeper.Part(p.observers.mirror), nil
 }

@@ -13,7 +13,7 @@ func (p *parts) privateEvents() *private.Events {
 		return nil
 	}
 	return &private.Events{
-		Store: p.store, KeyHistory: p.keyHistory, Revocations: p.revoking.journal, Forget: subjectTraces{p}.Forget,
+		Store: p.store, KeyHistory: p.keyFacts.History, Revocations: p.revoking.journal, Forget: subjectTraces{p}.Forget,
 	}
 }
 

@@ -173,7 +173,7 @@ func (p *process) retireRole(r *role) {
 	r.parts.leader.hear(lease.News{Closed: lease.Starting}, p.config.Now())
 	p.setRetired(r)
 	p.enter(opening, nil)
-	r.parts.retire()
+	r.parts.runtime.Retire()
 	p.remember(r)
 }
 

@@ -10,13 +10,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"sync"
 	"time"
 
 	"mirnode/backup"
 	"mirnode/client"
-	"mirnode/internal/base/wait"
 	"mirnode/internal/moderation/restore"
+	"mirnode/internal/view"
 	"mirnode/store"
 	"mirnode/store/kv"
 )
@@ -32,17 +31,20 @@ type revoking struct {
 	knewEnd bool
 	// untouched is set if nothing wrote to the data while the node was stopped.
 	untouched bool
-	applied   string // the last restore whose revocations were applied
+	applied   string  // the last restore whose revocations were applied
+	corrected *string // the restore after which the issuers' records were last corrected; nil at first
 
-	stop    func() // ends keepRevocations and waits for it; may be called again
-	stopped bool   // the journal has recorded a clean stop
+	stopped bool // the journal has recorded a clean stop
 }
 
 // openRevocations opens the journal, which finds out whether the data is an older copy.
-func (p *parts) openRevocations(ctx context.Context) error {
+func (p *parts) openRevocations(ctx context.Context) (view.Part, error) {
+	if err := p.recallSigned(ctx); err != nil {
+		return view.Part{}, err
+	}
 	path, err := p.config.RevocationsFile()
 	if err != nil {
-		return err
+		return view.Part{}, err
 	}
 	marker := filepath.Join(p.config.DataDir, backup.UnseenFile)
 	_, missing := os.Stat(marker)
@@ -52,15 +54,26 @@ func (p *parts) openRevocations(ctx context.Context) error {
 		Folder: p.dataFolder(), Untouched: p.revoking.untouched,
 		Led:      p.leader.hasStarted,
 		Restored: missing == nil || p.revoking.knewEnd && !p.sharing.follows(),
-		Now:      p.now, Logger: p.logger.With("package", "revocation"),
+		Now:      p.now, Logger: p.logger.With("package", "restore"),
 	})
 	if err != nil {
-		return err
+		return view.Part{}, err
 	}
 	if err := os.Remove(marker); missing == nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
+		return view.Part{}, err
 	}
-	return nil
+	return view.Part{
+		Jobs: []view.Job{{
+			Failure: "the journal of revocations cannot be brought up to date",
+			Step:    view.Every(refreshEvery, p.keepRevocations), Delay: refreshEvery,
+		}},
+		Retire: p.stopJournal,
+	}, nil
+}
+
+// openReapplying repeats the journal's revocations, once the parts that hold the data are open.
+func (p *parts) openReapplying(context.Context) (view.Part, error) {
+	return view.Part{Load: p.reapplyRevocations}, nil
 }
 
 // dataFolder returns the folder with the node's data, or "" if the data is in a database.
@@ -126,7 +139,7 @@ func (p *parts) recordErasure(ctx context.Context, record [32]byte, trace store.
 // first request of every start, so it also covers a single file that was put back, and a crash between
 // the journal's write and the data's.
 func (p *parts) reapplyRevocations(ctx context.Context) error {
-	restore := p.revoking.journal.LastRestore()
+	last := p.revoking.journal.LastRestore()
 	steps := []struct {
 		what    string
 		present bool
@@ -151,7 +164,7 @@ func (p *parts) reapplyRevocations(ctx context.Context) error {
 		}
 		p.logReapplied(step.what, changed)
 	}
-	p.revoking.applied = restore
+	p.revoking.applied = last
 	return nil
 }
 
@@ -205,52 +218,39 @@ func (p *parts) reapplyErasures(ctx context.Context) (erased int, _ error) {
 	return erased, nil
 }
 
-// runRevocations runs keepRevocations until ctx ends or the returned function is called.
-func (p *parts) runRevocations(ctx context.Context) (stop func()) {
-	ctx, cancel := context.WithCancel(ctx)
-	var running sync.WaitGroup
-	running.Go(func() { p.keepRevocations(ctx) })
-	return func() {
-		cancel()
-		running.Wait()
-	}
-}
-
-// keepRevocations runs until ctx ends. It copies entries between the processes of a node, applies a
-// restore that comes to light after the start, and corrects issuers' records once the log is open.
-func (p *parts) keepRevocations(ctx context.Context) {
-	journal, said := p.revoking.journal, ""
-	var corrected *string // the restore after which the issuers' records were last corrected
-	step := func() error {
-		if err := journal.Refresh(ctx); err != nil || p.sharing.follows() {
-			return err
-		}
-		if p.lacksEntries() {
-			if err := p.rolledBack(ctx); err != nil {
-				return err
-			}
-		}
-		if journal.LastRestore() != p.revoking.applied {
-			if err := p.reapplyRevocations(ctx); err != nil {
-				return err
-			}
-		}
-		if p.issuing.hosted == nil || corrected != nil && *corrected == p.revoking.applied || p.store.Ready() != nil {
-			return nil //nolint:nilerr // the next step tries again, once the log is open
-		}
-		changed, err := p.issuing.hosted.ReapplyToRecords(ctx)
-		if p.logReapplied("issuers' records", changed); err == nil {
-			corrected = new(p.revoking.applied)
-		}
+// keepRevocations is the step of the journal's job. The process reports a database that is away.
+func (p *parts) keepRevocations(ctx context.Context) error {
+	if err := p.refreshRevocations(ctx); !errors.Is(err, kv.ErrUnavailable) {
 		return err
 	}
-	for wait.For(ctx, refreshEvery) {
-		err := step()
-		if err != nil && ctx.Err() == nil && err.Error() != said && !errors.Is(err, kv.ErrUnavailable) {
-			said = err.Error()
-			p.logger.Warn("the journal of revocations cannot be brought up to date", "error", err)
+	return nil
+}
+
+// refreshRevocations copies entries between the processes of a node, applies a restore that comes to
+// light after the start, and corrects issuers' records once the log is open.
+func (p *parts) refreshRevocations(ctx context.Context) error {
+	r := &p.revoking
+	if err := r.journal.Refresh(ctx); err != nil || p.sharing.follows() {
+		return err
+	}
+	if p.lacksEntries() {
+		if err := p.rolledBack(ctx); err != nil {
+			return err
 		}
 	}
+	if r.journal.LastRestore() != r.applied {
+		if err := p.reapplyRevocations(ctx); err != nil {
+			return err
+		}
+	}
+	if p.issuing.hosted == nil || r.corrected != nil && *r.corrected == r.applied || p.store.Ready() != nil {
+		return nil //nolint:nilerr // the next step tries again, once the log is open
+	}
+	changed, err := p.issuing.hosted.ReapplyToRecords(ctx)
+	if p.logReapplied("issuers' records", changed); err == nil {
+		r.corrected = new(r.applied)
+	}
+	return err
 }
 
 // describeRevocations adds what the operator has to know about the journal.

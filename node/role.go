@@ -123,7 +123,7 @@ func (r *role) follow() error {
 		return store.ErrStale // a leader of release d074ff23 has changed things without a note
 	}
 	r.unnoted.Store(current.Notes == "")
-	return r.parts.follow(r.ctx)
+	return r.parts.runtime.Follow(r.ctx)
 }
 
 // refresh makes every acknowledged write of the other processes visible.

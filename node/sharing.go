@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"mirnode/internal/view"
 	"mirnode/node/internal/lease"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -36,6 +37,13 @@ func (s sharing) onDatabase() bool { return s.db != nil }
 
 func (s sharing) follows() bool { return s.onDatabase() && s.epoch == 0 }
 
+func (s sharing) role() view.Role {
+	if s.follows() {
+		return view.Follower
+	}
+	return view.Leader
+}
+
 // open returns one of the node's DBs. On files it returns nil, and the caller opens its file.
 func (s sharing) open(name string) kv.Shared {
 	if !s.onDatabase() {
@@ -49,10 +57,14 @@ func (s sharing) open(name string) kv.Shared {
 func (p *parts) shareStore(o *store.Options) {
 	s := p.sharing
 	o.Shared = &store.SharedOptions{
-		DB: s.open, Follower: s.follows(), Refuses: p.refuseRevoked, Followed: followed, Changed: p.inbox.add,
+		DB: s.open, Follower: s.follows(), Refuses: p.refuseRevoked,
+		Followed: p.runtime.Follows, Changed: p.runtime.Changed,
 	}
 	if s.appended != nil {
-		o.Shared.Appended = p.appendedElsewhere
+		o.Shared.Appended = func(claim *protocol.Claim) {
+			p.runtime.Appended(claim)
+			s.appended(claim)
+		}
 	}
 	o.ProbeInterval = beat
 	o.Log.Confirm, o.Log.Ready = !s.follows(), p.mayAppend
@@ -61,7 +73,7 @@ func (p *parts) shareStore(o *store.Options) {
 // refuseRevoked checks a claim's key once more when a follower commits the claim. The follower has
 // verified it without asking the database, so it may not have known of a revocation.
 func (p *parts) refuseRevoked(claim *protocol.Claim) error {
-	if p.keyStatus.Revoked(claim.Host(), claim.KeyFingerprint) {
+	if p.keyFacts.Status.Revoked(claim.Host(), claim.KeyFingerprint) {
 		return verifier.RevokedKey(claim.Host())
 	}
 	return nil

@@ -22,9 +22,6 @@ const announcedSpace = "index-announced"
 
 var errDisagrees = errors.New("this process has computed another root of the index than its leader")
 
-// Follows reports whether [Service.Follow] needs the values in a space of the store's state.
-func Follows(space string) bool { return space == announcedSpace }
-
 // announcement returns what followers need to know of a log. The caller holds mu.
 func (l *log) announcement() savedState {
 	if l.own && len(l.checks) == 0 {
@@ -72,11 +69,10 @@ func (s *Service) readAnnounced() error {
 	return err
 }
 
-// Follow takes what the leader has announced about a log, and ignores the values of other spaces. It
-// does no I/O. A nil Service does nothing.
-func (s *Service) Follow(space, origin string, value []byte) {
+// takeAnnounced takes what the leader has announced about a log.
+func (s *Service) takeAnnounced(_, origin string, value []byte) {
 	var state savedState
-	if s != nil && Follows(space) && json.Unmarshal(value, &state) == nil {
+	if json.Unmarshal(value, &state) == nil {
 		s.take(origin, state)
 	}
 }

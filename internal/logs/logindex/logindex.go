@@ -34,6 +34,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/base/wait"
 	"mirnode/internal/format/vindex"
+	"mirnode/internal/view"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -201,6 +202,14 @@ func find(logs []*log, origin string) *log {
 		return nil
 	}
 	return logs[at]
+}
+
+// Part runs the service, and passes the leader's heads to followers.
+func (s *Service) Part() view.Part {
+	return view.Part{
+		Follows: view.InSpace(announcedSpace), Follow: view.EachValue(s.takeAnnounced),
+		Jobs: []view.Job{{Step: view.Once(view.Infallible(s.Run))}},
+	}
 }
 
 // Run keeps the indexes up to date until ctx ends, and then saves them.

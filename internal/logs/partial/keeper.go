@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/base/wait"
+	"mirnode/internal/view"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -149,29 +149,27 @@ func (k *Keeper) Describe() *client.Selection {
 	}
 }
 
-// Run drops and fetches claims until ctx ends.
-func (k *Keeper) Run(ctx context.Context, mirror Refiller) {
+// Part drops the claims that the selection no longer has, and fetches those that it has gained.
+func (k *Keeper) Part(mirror Refiller) view.Part {
 	var dropped time.Time
-	for pause := time.Duration(0); wait.For(ctx, pause); {
-		var faults error
+	step := func(ctx context.Context) (_ time.Duration, err error) {
 		if now := k.o.Now(); now.Sub(dropped).Abs() >= dropEvery {
-			if faults = k.Drop(ctx); faults == nil {
+			if err = k.Drop(ctx); err == nil {
 				dropped = now
 			}
 		}
-		more, err := k.Widen(ctx, mirror)
-		if faults = errors.Join(faults, err); faults != nil && ctx.Err() == nil {
-			k.o.Logger.Debug("the stored claims do not match the selection yet", "error", faults)
-		}
-		switch {
+		more, widenErr := k.Widen(ctx, mirror)
+		switch err = errors.Join(err, widenErr); {
 		case more:
-			pause = 0
-		case k.widening.Load() || faults != nil:
-			pause = widenAgain
-		default:
-			pause = dropEvery
+			return 0, err
+		case k.widening.Load() || err != nil:
+			return widenAgain, err
 		}
+		return dropEvery, nil
 	}
+	return view.Part{Jobs: []view.Job{{
+		Failure: "the stored claims do not match the selection yet", Level: slog.LevelDebug, Step: step,
+	}}}
 }
 
 // Drop removes the claims that are outside the selection from the store. The error is the store's,

@@ -23,13 +23,13 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"mirnode/client"
-	"mirnode/internal/base/wait"
+	"mirnode/internal/view"
 	"mirnode/store"
 	"mirnode/translog"
 )
 
 const (
-	// tick is how often Run looks whether a round is due.
+	// tick is how often the job looks whether a round is due.
 	tick = time.Second
 	// idleEvery is how often witnesses are asked about a log that has not grown. The answer renews
 	// the time in their cosignatures, and shows whether somebody else has used the node's key.
@@ -57,7 +57,7 @@ type Options struct {
 	Logger *slog.Logger
 }
 
-// Collector asks the witnesses of a policy for cosignatures. One goroutine calls Run or Step, and
+// Collector asks the witnesses of a policy for cosignatures. One goroutine calls Step, and
 // any may call the other methods.
 type Collector struct {
 	o        Options
@@ -108,12 +108,13 @@ func (c *Collector) asked() []translog.Witness {
 	return slices.DeleteFunc(slices.Clone(c.o.Policy.Witnesses), func(w translog.Witness) bool { return w.URL == "" })
 }
 
-// Run calls Step until ctx ends.
-func (c *Collector) Run(ctx context.Context) {
-	for wait.For(ctx, min(tick, c.o.Every)) {
-		if err := c.Step(ctx); err != nil && ctx.Err() == nil {
-			c.o.Logger.Warn("the witnesses' cosignatures could not be stored", "error", err)
-		}
+// Job returns the job that calls Step regularly, once confirmed is closed. Until then, the peers may
+// still return the end of the log.
+func (c *Collector) Job(confirmed <-chan struct{}) view.Job {
+	every := min(tick, c.o.Every)
+	return view.Job{
+		Failure: "the witnesses' cosignatures could not be stored",
+		Step:    view.Every(every, c.Step), After: confirmed, Delay: every,
 	}
 }
 

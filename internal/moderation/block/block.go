@@ -24,8 +24,8 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
-	"mirnode/internal/base/wait"
 	"mirnode/internal/moderation/decision"
+	"mirnode/internal/view"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -47,7 +47,6 @@ type Options struct {
 	Decisions *decision.Book
 	Node      string // this node's domain in lower case, which cannot be blocked; may be ""
 	File      string // the path of a list of further blocks; may be ""
-	Follower  bool   // the process only reads, and leaves the store to the leader
 	Logger    *slog.Logger
 	// BeforePurge is called before records are removed, which its error prevents. It may be nil.
 	BeforePurge func(context.Context) error
@@ -58,7 +57,7 @@ type Options struct {
 type List struct {
 	o       Options
 	current atomic.Pointer[snapshot]
-	changed chan struct{} // wakes the goroutine that purges
+	changed view.Signal // wakes the job that purges
 
 	mu     sync.Mutex // guards the fields below, and is held while a snapshot is made
 	file   file
@@ -79,7 +78,7 @@ var noBlocks = new(snapshot)
 
 // Open reads the blocks. The errors are those of the store and of [ReadFile].
 func Open(o Options) (*List, error) {
-	l := &List{o: o, changed: make(chan struct{}, 1), purged: make(map[string]bool)}
+	l := &List{o: o, purged: make(map[string]bool)}
 	if err := l.loadPurges(); err != nil {
 		return nil, err
 	}
@@ -112,10 +111,7 @@ func (l *List) rebuild() {
 		}
 	}
 	l.current.Store(s)
-	select {
-	case l.changed <- struct{}{}:
-	default:
-	}
+	l.changed.Send()
 }
 
 func (l *List) now() *snapshot {
@@ -265,23 +261,28 @@ func (l *List) Unblock(ctx context.Context, target, reason string) (result clien
 	return result, err
 }
 
-// Run follows the file, carries out purges, and has skipped records fetched once their block is lifted.
-// It returns when ctx ends.
-func (l *List) Run(ctx context.Context) {
-	var running sync.WaitGroup
-	defer running.Wait()
-	if !l.o.Follower {
-		running.Go(func() { l.keepStore(ctx) })
+// Part follows the file, and has the leader apply the blocks to the store.
+func (l *List) Part() view.Part {
+	jobs := []view.Job{{
+		Failure: "the blocks cannot be applied to the store now, so the node will try again", Role: view.Leader,
+		Step: view.Every(sweepEvery, l.applyToStore), Wake: &l.changed,
+	}}
+	if l.o.File != "" {
+		jobs = append(jobs, view.Job{
+			Failure: "the file of blocks cannot be used, so its earlier content stays in force", Level: slog.LevelError,
+			Step: view.Every(fileEvery, l.reloadFile), Delay: fileEvery,
+		})
 	}
-	for l.o.File != "" && wait.For(ctx, fileEvery) {
-		l.mu.Lock()
-		changed, err := l.file.reload(l.o.File, l.o.Node)
-		l.mu.Unlock()
-		if err != nil {
-			l.o.Logger.Error("the file of blocks cannot be used, so its earlier content stays in force", "error", err)
-		} else if changed {
-			l.rebuild()
-			l.o.Logger.Info("read the file of blocks again", "file", l.o.File)
-		}
+	return view.Part{Jobs: jobs}
+}
+
+func (l *List) reloadFile(context.Context) error {
+	l.mu.Lock()
+	changed, err := l.file.reload(l.o.File, l.o.Node)
+	l.mu.Unlock()
+	if err == nil && changed {
+		l.rebuild()
+		l.o.Logger.Info("read the file of blocks again", "file", l.o.File)
 	}
+	return err
 }

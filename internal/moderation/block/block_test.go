@@ -18,6 +18,7 @@ import (
 	"mirnode/internal/moderation/block"
 	"mirnode/internal/moderation/decision"
 	"mirnode/internal/moderation/restore"
+	"mirnode/internal/view"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"
@@ -28,6 +29,8 @@ var (
 	origin = protocol.Origin{Domain: "node.test", Network: protocol.Development, Epoch: 1}
 	purge  = client.BlockOrder{Reason: "spam", Purge: true}
 )
+
+var quiet = slog.New(slog.DiscardHandler)
 
 func must(t *testing.T, errs ...error) {
 	t.Helper()
@@ -48,7 +51,6 @@ func open(t *testing.T, dir string) (*store.Store, *block.List) {
 	t.Cleanup(func() { must(t, s.Close()) })
 	journal, err := restore.Open(t.Context(), restore.Options{Store: s, Path: filepath.Join(dir, "journal")})
 	must(t, err)
-	quiet := slog.New(slog.DiscardHandler)
 	book, err := decision.Open(t.Context(), decision.Options{
 		Store: s, Journal: journal, Node: origin.Domain, Network: origin.Network, Key: key, Logger: quiet, Now: time.Now,
 	})
@@ -84,7 +86,7 @@ func TestAnInterruptedPurgeIsFinishedAtTheNextStart(t *testing.T) {
 	s, list = open(t, dir)
 	working, stop := context.WithCancel(ctx)
 	var running sync.WaitGroup
-	running.Go(func() { list.Run(working) })
+	running.Go(func() { view.Run(working, quiet, list.Part().Jobs...) })
 	result, err := list.Block(ctx, "spam.test", purge, patience.Scale(time.Minute)) // a repetition only waits
 	stop()
 	running.Wait()

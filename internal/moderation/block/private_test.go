@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mirnode/internal/base/patience"
+	"mirnode/internal/view"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -45,7 +46,7 @@ func TestAPurgeErasesPrivateEvents(t *testing.T) {
 
 	working, stop := context.WithCancel(ctx)
 	var running sync.WaitGroup
-	running.Go(func() { list.Run(working) })
+	running.Go(func() { view.Run(working, quiet, list.Part().Jobs...) })
 	defer running.Wait()
 	defer stop()
 	for target, want := range map[string]int{"spam.test": store.MaxBatch, issuer("2"): 3} {

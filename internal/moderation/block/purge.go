@@ -37,7 +37,7 @@ const (
 
 // purges is the progress of the purges.
 type purges struct {
-	// Only the goroutine of keepStore uses these.
+	// Only applyToStore uses these.
 	begun         map[string]time.Time
 	cursor, saved uint64
 	sweptPrivate  map[string]time.Time // the purges that this process has applied to private claims
@@ -66,27 +66,12 @@ func (l *List) loadPurges() error {
 	return err
 }
 
-// keepStore applies the blocks to the store, until ctx ends.
-func (l *List) keepStore(ctx context.Context) {
-	ticker := time.NewTicker(sweepEvery)
-	defer ticker.Stop()
-	said := ""
-	for {
-		err := l.purge(ctx)
-		if err == nil {
-			err = l.fetchSkipped(ctx)
-		}
-		if err != nil && ctx.Err() == nil && err.Error() != said {
-			said = err.Error()
-			l.o.Logger.Warn("the blocks cannot be applied to the store now, so the node will try again", "error", err)
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-l.changed:
-		case <-ticker.C:
-		}
+// applyToStore carries out the purges, and has skipped records fetched once their block is lifted.
+func (l *List) applyToStore(ctx context.Context) error {
+	if err := l.purge(ctx); err != nil {
+		return err
 	}
+	return l.fetchSkipped(ctx)
 }
 
 // purge brings the purges that are in force to the end of the store, and tells those who wait.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/internal/base/wait"
+	"mirnode/internal/view"
 	"mirnode/store"
 )
 
@@ -47,14 +47,14 @@ type savedAccount struct {
 	Bytes [classes]int64 `json:"bytes"`
 }
 
-// Run calls Sync until ctx ends.
-func (l *Ledger) Run(ctx context.Context) {
-	for failing := false; wait.For(ctx, syncEvery); {
-		err := l.Sync(ctx)
-		if err != nil && !failing && ctx.Err() == nil {
-			l.options.Logger.Warn("cannot save or read the storage budgets; they still apply", "error", err)
-		}
-		failing = err != nil
+// Part calls Sync regularly, and counts the claims that the node's other processes accept.
+func (l *Ledger) Part() view.Part {
+	return view.Part{
+		Appended: l.Count,
+		Jobs: []view.Job{{
+			Failure: "cannot save or read the storage budgets; they still apply",
+			Step:    view.Every(syncEvery, l.Sync), Delay: syncEvery,
+		}},
 	}
 }
 

@@ -2,7 +2,7 @@
 //
 // A decision is written twice. The journal of revocations gets it first, and from then on it is in
 // force and survives a restore. Then the node's log gets it as a [protocol.Decision], so that
-// everybody can see it. If the log is closed, or a crash comes in between, [Book.Run] logs it later.
+// everybody can see it. If the log is closed, or a crash comes in between, a job logs it later.
 //
 // The latest decision counts, wherever it is found. A node that has lost its journal together with
 // its data therefore learns its decisions again when it recovers its log from its peers.
@@ -24,9 +24,9 @@ import (
 	"unicode/utf8"
 
 	"mirnode/internal/base/refusal"
-	"mirnode/internal/base/wait"
 	"mirnode/internal/moderation/restore"
 	"mirnode/internal/trust/declaration"
+	"mirnode/internal/view"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -276,24 +276,28 @@ func (b *Book) Refresh(ctx context.Context) error {
 	return b.log(ctx)
 }
 
-// Follows reports whether [Book.Follow] needs a value of the store's state.
-func Follows(space, key string) bool { return restore.Decision.Holds(space, key) }
-
-// Follow puts a decision in force as soon as another process has written it to the journal. It
-// ignores other values of the store's state.
-func (b *Book) Follow(space, key string, value []byte) {
-	var d Decision
-	if !Follows(space, key) || json.Unmarshal([]byte(restore.StateIn(value)), &d) != nil {
-		return
+// Part calls Refresh regularly, and has a follower put a decision in force as soon as another process
+// has written it to the journal.
+func (b *Book) Part() view.Part {
+	return view.Part{
+		Follows: restore.Decision.Holds, Follow: b.follow,
+		Jobs: []view.Job{{
+			Failure: "cannot read or log the operator's decisions yet", Level: slog.LevelDebug, // the store reports its faults
+			Step: view.Every(refreshEvery, b.Refresh), Delay: refreshEvery,
+		}},
 	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.add([]Decision{d})
 }
 
-// Run calls Refresh regularly, until ctx ends.
-func (b *Book) Run(ctx context.Context) {
-	for wait.For(ctx, refreshEvery) {
-		_ = b.Refresh(ctx) // the store reports its own faults, and the next call tries again
+func (b *Book) follow(ctx context.Context, changed []store.StateValue) error {
+	var decisions []Decision
+	for _, v := range changed {
+		var d Decision
+		if json.Unmarshal([]byte(restore.StateIn(v.Value)), &d) == nil {
+			decisions = append(decisions, d)
+		}
 	}
+	b.mu.Lock()
+	b.add(decisions)
+	b.mu.Unlock()
+	return b.Refresh(ctx)
 }

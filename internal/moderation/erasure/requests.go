@@ -13,6 +13,7 @@ import (
 
 	"mirnode/internal/trust/declaration"
 	"mirnode/internal/trust/keystatus"
+	"mirnode/internal/view"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -48,7 +49,7 @@ type Options struct {
 // cover. It is safe for concurrent use. A nil Requests knows none.
 type Requests struct {
 	o    Options
-	wake chan struct{} // tells the Worker that there is a new request
+	wake view.Signal // tells the Worker that there is a new request
 
 	mu      sync.RWMutex
 	byHash  map[[32]byte]*request
@@ -85,7 +86,7 @@ type progress struct {
 // Open reads the requests that the store holds, and registers the rule for new ones.
 func Open(ctx context.Context, o Options) (*Requests, error) {
 	q := &Requests{
-		o: o, wake: make(chan struct{}, 1), byHash: make(map[[32]byte]*request), domains: make(map[string]names),
+		o: o, byHash: make(map[[32]byte]*request), domains: make(map[string]names),
 		idle: make(map[string]int),
 	}
 	saved, err := o.Store.State(stateSpace)
@@ -136,10 +137,7 @@ func (q *Requests) add(d protocol.Declaration, arrived time.Time) *request {
 	}
 	q.idle[""]++
 	q.idle[q.o.Owner(r.Domain)]++
-	select {
-	case q.wake <- struct{}{}:
-	default:
-	}
+	q.wake.Send()
 	return r
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"mirnode/internal/view"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -47,24 +48,12 @@ type Worker struct {
 	Alert func(r *protocol.ErasureRequest, due time.Time) error
 }
 
-// Run applies requests as they become due, until the context ends.
-func (w *Worker) Run(ctx context.Context) {
-	q, said := w.Requests, ""
-	for {
-		pause, err := w.Round(ctx)
-		if err != nil && ctx.Err() == nil {
-			if pause = retryEvery; err.Error() != said {
-				said = err.Error()
-				q.o.Logger.WarnContext(ctx, "an erasure request has not been applied yet", "error", err)
-			}
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-q.wake:
-		case <-time.After(pause):
-		}
-	}
+// Part applies requests as they become due.
+func (w *Worker) Part() view.Part {
+	return view.Part{Jobs: []view.Job{{
+		Failure: "an erasure request has not been applied yet", Role: view.Leader,
+		Step: w.Round, Wake: &w.Requests.wake, Retry: retryEvery,
+	}}}
 }
 
 // Round raises the alerts about new requests, and applies the requests that are due. It returns how

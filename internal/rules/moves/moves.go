@@ -23,6 +23,7 @@ import (
 	"mirnode/hosted"
 	"mirnode/internal/moderation/withholding"
 	"mirnode/internal/trust/declaration"
+	"mirnode/internal/view"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -32,7 +33,7 @@ import (
 var kinds = []protocol.Kind{protocol.KindMove, protocol.KindIssuerKeyRevocation, protocol.KindDirectRevocation}
 
 // Options are the parts that a Service needs. Only Withheld may be nil. A follower on a shared database,
-// which neither checks records nor calls Run, needs no Hosted and no Quorum.
+// which neither checks records nor follows up on them, needs no Hosted and no Quorum.
 type Options struct {
 	Store        *store.Store
 	Declarations *declaration.Service
@@ -54,12 +55,12 @@ type Options struct {
 // for concurrent use.
 type Service struct {
 	o    Options
-	wake chan struct{}
+	wake view.Signal
 }
 
 // Open registers the rules of the three kinds, and passes the records that are held to o.Issuers.
 func Open(ctx context.Context, o Options) (*Service, error) {
-	s := &Service{o: o, wake: make(chan struct{}, 1)}
+	s := &Service{o: o}
 	for _, kind := range []protocol.Kind{protocol.KindMove, protocol.KindIssuerKeyRevocation} {
 		err := o.Store.EachDeclaration(ctx, kind, func(held store.LoggedDeclaration) error {
 			o.Issuers.Declared(held.Declaration)
@@ -77,10 +78,7 @@ func Open(ctx context.Context, o Options) (*Service, error) {
 
 func (s *Service) learned(d protocol.Declaration) {
 	s.o.Issuers.Declared(d)
-	select {
-	case s.wake <- struct{}{}:
-	default:
-	}
+	s.wake.Send()
 }
 
 const (
@@ -89,27 +87,20 @@ const (
 	pageSize   = 100
 )
 
-// Run follows up on each record that the node holds, until the context ends. It then returns nil. It
-// starts from the first record in each run, so that a crash loses nothing.
-func (s *Service) Run(ctx context.Context) error {
+// Part has the leader follow up on each record that the node holds. It starts from the first record in
+// each run, so that a crash loses nothing.
+func (s *Service) Part() view.Part {
 	done := make(map[protocol.Kind]uint64) // the Seq of the last record that is dealt with
-	for {
-		var err error
+	followUp := func(ctx context.Context) (err error) {
 		for _, kind := range kinds {
 			err = errors.Join(err, s.catchUp(ctx, kind, done))
 		}
-		wake, retry := s.wake, (<-chan time.Time)(nil)
-		if err != nil {
-			s.o.Logger.Debug("cannot follow up on a revocation or a move yet", "error", err)
-			wake, retry = nil, time.After(retryPause)
-		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-wake:
-		case <-retry:
-		}
+		return err
 	}
+	return view.Part{Jobs: []view.Job{{
+		Failure: "cannot follow up on a revocation or a move yet", Level: slog.LevelDebug, Role: view.Leader,
+		Step: view.Once(followUp), Wake: &s.wake, Retry: retryPause,
+	}}}
 }
 
 func (s *Service) catchUp(ctx context.Context, kind protocol.Kind, done map[protocol.Kind]uint64) error {

@@ -11,16 +11,13 @@
 //
 // set.go has the rules. This file keeps the facts, endorsements.go accepts endorsements, and
 // inquiry.go asks the domains that an issuer's record no longer names. witnessed.go adds what other
-// nodes saw before this one joined, and follow.go takes the facts from the leader of a shared database.
+// nodes saw before this one joined, and part.go saves the facts and passes them to followers.
 package anchors
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"log/slog"
-	"maps"
 	"reflect"
 	"slices"
 	"sync"
@@ -28,6 +25,7 @@ import (
 
 	"github.com/hashicorp/golang-lru/v2/simplelru"
 
+	"mirnode/internal/view"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -40,9 +38,6 @@ const (
 	maxEndorsements   = 96     // of one issuer; with these, its facts fit into store.MaxStateBytes
 )
 
-// stateSpace is the space of the store's state that has the facts, under each issuer's ID.
-const stateSpace = "anchors"
-
 // Keys finds the keys that domains publish. A *discovery.Discoverer is one.
 type Keys interface {
 	// FindKey returns a *protocol.Error if the domain answers that it has no such key. Any other
@@ -52,36 +47,39 @@ type Keys interface {
 
 // Options are the settings of a Registry.
 type Options struct {
-	Store *store.Store // nil: the facts are kept in memory only, and Run must not be called
+	Store *store.Store // nil: the facts are kept in memory only, and Part must not be used
 	Keys  Keys
 	Home  string // this node's domain
 	// LoggedAt returns when an entry was logged. Nil: when its log says so.
 	LoggedAt func(store.LogPosition) time.Time
-	Logger   *slog.Logger     // nil: silent
-	Now      func() time.Time // nil: time.Now
+	// AskLeader is called at a follower, which asks no domains, with the ID of each assertion or issuer
+	// whose look-up would make the leader ask one. It must not wait.
+	AskLeader func(id string)
+	Logger    *slog.Logger     // nil: silent
+	Now       func() time.Time // nil: time.Now
 }
 
-// Registry has the anchors of all issuers. It is safe for concurrent use. Only [Open],
-// [Registry.Run] and [Registry.Save] use the store or the network.
+// Registry has the anchors of all issuers. It is safe for concurrent use. Only its [Registry.Part]
+// and its [Registry.Rule] use the store or the network.
 type Registry struct {
 	o         Options
-	wake      chan struct{}
 	inquiries chan inquiry
-	saving    chan struct{} // has a token while somebody saves
+	tables    *view.Tables
+	unsaved   *view.Pending[string]
+	unread    *view.Pending[string] // issuers that may have endorsements which their Set lacks; added under mu
+	wake      view.Signal           // of unread
 
 	mu       sync.RWMutex
 	sets     map[string]*Set
 	ofHome   map[string]int
 	checked  map[issuerDomain]time.Time // when each remembered domain last answered
-	unsaved  map[string]bool
-	unread   map[string]bool // issuers that may have endorsements which their Set lacks
 	inquired *simplelru.LRU[inquiryName, time.Time]
 }
 
 type issuerDomain struct{ issuer, domain string }
 
-// Open loads what earlier runs have learned.
-func Open(o Options) (*Registry, error) {
+// New returns an empty Registry. Its [Registry.Part] loads what earlier runs have learned.
+func New(o Options) (*Registry, error) {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -96,28 +94,11 @@ func Open(o Options) (*Registry, error) {
 		return nil, err
 	}
 	r := &Registry{
-		o: o, wake: make(chan struct{}, 1), inquiries: make(chan inquiry, maxInquiries), inquired: inquired,
-		saving: make(chan struct{}, 1),
-		sets:   map[string]*Set{}, ofHome: map[string]int{}, checked: map[issuerDomain]time.Time{},
-		unsaved: map[string]bool{}, unread: map[string]bool{},
+		o: o, inquiries: make(chan inquiry, maxInquiries), inquired: inquired, tables: view.NewTables(o.Store),
+		sets: map[string]*Set{}, ofHome: map[string]int{}, checked: map[issuerDomain]time.Time{},
 	}
-	if o.Store == nil {
-		return r, nil
-	}
-	saved, err := o.Store.State(stateSpace)
-	if err != nil {
-		return nil, fmt.Errorf("loading the anchors of issuers' keys: %w", err)
-	}
-	for id, value := range saved {
-		var f facts
-		if err := json.Unmarshal(value, &f); err != nil {
-			o.Logger.Warn("cannot read an issuer's saved anchors", "issuer", id, "error", err)
-			continue
-		}
-		r.sets[id] = newSet(f)
-		r.ofHome[f.Home]++
-		r.unread[id] = true // a crash may have come between an endorsement and the saving of its effect
-	}
+	r.unsaved = r.tables.Add(view.Table{Space: stateSpace, Load: r.load, Encode: r.encode})
+	r.unread = view.NewPending[string](&r.wake)
 	return r, nil
 }
 
@@ -137,7 +118,7 @@ func (r *Registry) Published(issuer, home, domain string, keys []string, complet
 	if r.sets[issuer] == nil && len(keys) == 0 || !r.makeRoom(issuer, home) {
 		return
 	}
-	r.unread[issuer] = true
+	r.unread.Add(issuer)
 	r.change(issuer, func(f *facts) {
 		i := slices.IndexFunc(f.Domains, func(p publisher) bool { return p.Domain == domain })
 		if i < 0 {
@@ -158,7 +139,6 @@ func (r *Registry) Published(issuer, home, domain string, keys []string, complet
 			f.Domains[i].Keys[key] = 0
 		}
 	})
-	r.wakeRun()
 }
 
 // makeRoom gives an issuer a Set if it has none, and reports whether it has one now. The caller holds mu.
@@ -175,9 +155,9 @@ func (r *Registry) makeRoom(issuer, home string) bool {
 	return true
 }
 
-// Withdrawn records that a domain's key has been revoked, so that it anchors nothing new from now
+// withdrawn records that a domain's key has been revoked, so that it anchors nothing new from now
 // on, and not only from the next check of the domain.
-func (r *Registry) Withdrawn(domain, key string) {
+func (r *Registry) withdrawn(domain, key string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for issuer, set := range r.sets {
@@ -228,84 +208,8 @@ func (r *Registry) change(issuer string, edit func(*facts)) {
 	if reflect.DeepEqual(before.facts, after) {
 		return
 	}
-	r.sets[issuer], r.unsaved[issuer] = newSet(after), true
-	r.wakeRun()
-}
-
-func (r *Registry) wakeRun() {
-	select {
-	case r.wake <- struct{}{}:
-	default:
-	}
-}
-
-// retryPause is the wait after the store has failed.
-const retryPause = 30 * time.Second
-
-// Run saves what is learned, and asks the domains that nobody else asks, until the context ends.
-// It then returns nil. It must be called once.
-func (r *Registry) Run(ctx context.Context) error {
-	var running sync.WaitGroup
-	defer running.Wait()
-	running.Go(func() { r.inquire(ctx) })
-	for {
-		err := r.drain(r.unread, func(issuer string) error { return r.read(ctx, issuer) })
-		err = errors.Join(err, r.Save(ctx))
-		wake, retry := r.wake, (<-chan time.Time)(nil)
-		if err != nil && ctx.Err() == nil {
-			r.o.Logger.Warn("cannot bring the anchors of issuers' keys up to date", "error", err)
-			wake, retry = nil, time.After(retryPause)
-		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-wake:
-		case <-retry:
-		}
-	}
-}
-
-// drain does the work for each issuer in a set that mu guards. An issuer whose work fails stays in
-// the set, and does not hold up the others.
-func (r *Registry) drain(issuers map[string]bool, work func(issuer string) error) (failure error) {
-	r.mu.Lock()
-	taken := slices.Collect(maps.Keys(issuers))
-	clear(issuers)
-	r.mu.Unlock()
-	for _, issuer := range taken {
-		if err := work(issuer); err != nil {
-			failure = err
-			r.mu.Lock()
-			issuers[issuer] = true
-			r.mu.Unlock()
-		}
-	}
-	return failure
-}
-
-// Save writes the facts that are not in the store yet. [Registry.Run] does that by itself in a
-// moment; call Save if other processes must see them first. The errors are those of the store and
-// the context.
-func (r *Registry) Save(ctx context.Context) error {
-	select {
-	case r.saving <- struct{}{}:
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-	defer func() { <-r.saving }()
-	err := r.drain(r.unsaved, func(issuer string) error { return r.save(ctx, issuer) })
-	if err != nil {
-		r.wakeRun()
-	}
-	return err
-}
-
-func (r *Registry) save(ctx context.Context, issuer string) error {
-	value, err := json.Marshal(&r.Of(issuer).facts)
-	if err != nil {
-		return err
-	}
-	return r.o.Store.PutState(ctx, stateSpace, issuer, value)
+	r.sets[issuer] = newSet(after)
+	r.unsaved.Add(issuer)
 }
 
 // read brings an issuer's facts up to date with the records that the store holds.

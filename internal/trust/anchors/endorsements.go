@@ -85,7 +85,7 @@ func (s *Set) anchorsNow(key string) bool {
 }
 
 // learned gives an endorsement its effect at once, so that the endorsed key's next signature is
-// anchored. Run then corrects its time to that of its logging.
+// anchored. A job then corrects its time to that of its logging.
 func (r *Registry) learned(d protocol.Declaration) {
 	e, ok := d.(*protocol.Endorsement)
 	r.mu.Lock()
@@ -96,8 +96,7 @@ func (r *Registry) learned(d protocol.Declaration) {
 	if r.sets[e.IssuerID].anchorsNow(e.KeyFingerprint) {
 		r.change(e.IssuerID, func(f *facts) { f.endorse(e, r.o.Now().UnixMilli()) })
 	}
-	r.unread[e.IssuerID] = true
-	r.wakeRun()
+	r.unread.Add(e.IssuerID)
 }
 
 // endorse adds an endorsement. Of several by the same two keys, the first that was logged counts.
@@ -141,7 +140,7 @@ func (r *Registry) readEndorsements(ctx context.Context, issuer string) error {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !r.unread[issuer] { // otherwise one has arrived meanwhile, and all are read again
+	if !r.unread.Has(issuer) { // otherwise one has arrived meanwhile, and all are read again
 		r.change(issuer, func(f *facts) { f.Endorsements = found.Endorsements })
 	}
 	return nil

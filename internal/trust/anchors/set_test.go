@@ -70,7 +70,7 @@ func TestWhoMayEndAnAssertion(t *testing.T) {
 
 // TestFloodDisplacesNoAnchor has a home fill its share of the registry, and an issuer's domains.
 func TestFloodDisplacesNoAnchor(t *testing.T) {
-	r, err := Open(Options{Home: "own.test"})
+	r, err := New(Options{Home: "own.test"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,7 +95,7 @@ func TestFloodDisplacesNoAnchor(t *testing.T) {
 
 // TestRevokedDomainKeyAnchorsNothingNew revokes a key that the domain still publishes.
 func TestRevokedDomainKeyAnchorsNothingNew(t *testing.T) {
-	r, err := Open(Options{Now: func() time.Time { return at(15) }})
+	r, err := New(Options{Now: func() time.Time { return at(15) }})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,10 +103,10 @@ func TestRevokedDomainKeyAnchorsNothingNew(t *testing.T) {
 	anchored := func(day int) bool {
 		return r.Of("issuer").Anchor("news.test", Signature{Key: "stolen", Logged: at(day)}).Anchored()
 	}
-	if r.Withdrawn("other.test", "stolen"); !anchored(20) {
+	if r.withdrawn("other.test", "stolen"); !anchored(20) {
 		t.Error("a revocation for another domain has ended the anchor")
 	}
-	if r.Withdrawn("news.test", "stolen"); !anchored(10) || anchored(20) {
+	if r.withdrawn("news.test", "stolen"); !anchored(10) || anchored(20) {
 		t.Errorf("anchored before the revocation: %v, and after it: %v", anchored(10), anchored(20))
 	}
 }

@@ -25,7 +25,8 @@ func (r *Registry) Witnessed(issuer, home, domain, key string, until time.Time) 
 		if gone, known := p.Keys[key]; known && (gone == 0 || gone >= until.UnixMilli()) {
 			return
 		}
-		p.Keys[key], r.unread[issuer] = until.UnixMilli(), true
+		p.Keys[key] = until.UnixMilli()
+		r.unread.Add(issuer)
 		if p.Witnessed == 0 {
 			p.Witnessed = r.o.Now().UnixMilli()
 		}

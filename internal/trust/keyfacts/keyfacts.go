@@ -32,6 +32,7 @@ import (
 	"mirnode/internal/trust/keystatus"
 	"mirnode/internal/trust/logtime"
 	"mirnode/internal/trust/quorum"
+	"mirnode/internal/view"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/verifier"
@@ -61,7 +62,7 @@ type Parts struct {
 }
 
 // New returns parts that know nothing yet. It needs no store, because the store and the verifier
-// need the parts for their hooks. Call [Parts.Load] before any other use.
+// need the parts for their hooks. Open [Parts.Part] before any other use.
 func New(o Options) Parts {
 	times := logtime.New(logtime.Options{
 		Node: o.Node, Key: o.Key, Observers: o.Observers, Clock: o.Clock, Now: o.Now,
@@ -75,13 +76,22 @@ func New(o Options) Parts {
 	return Parts{Times: times, Status: status, History: history}
 }
 
-// Register sets the rules for the declarations that the parts learn from. The history learns from
-// other records too, so the store's hook must also call [keyhistory.History.Learned].
+// Register sets the rules for the declarations that the parts learn from.
 func (p Parts) Register(declarations *declaration.Service) {
 	declarations.Register(protocol.KindLateEntries,
 		declaration.Rule{Learned: func(d protocol.Declaration) { p.Times.Learned(d) }})
 	for _, kind := range keystatus.Kinds() {
 		declarations.Register(kind, p.Status.Rule())
+	}
+}
+
+// Part loads the three parts from a store, and keeps them up to date.
+func (p Parts) Part(s *store.Store) view.Part {
+	return view.Part{
+		Load:    func(ctx context.Context) error { return p.Load(ctx, s) },
+		Learned: p.History.Learned,
+		Follow:  func(ctx context.Context, _ []store.StateValue) error { return p.Status.Settle(ctx) },
+		Jobs:    []view.Job{p.Status.Job(), {Step: view.Once(view.Infallible(p.History.Run))}},
 	}
 }
 

@@ -19,7 +19,7 @@ package keystatus
 import (
 	"context"
 	"errors"
-	"maps"
+	"log/slog"
 	"slices"
 	"sync"
 	"time"
@@ -27,6 +27,7 @@ import (
 	"mirnode/internal/format/lookalike"
 	"mirnode/internal/trust/logtime"
 	"mirnode/internal/trust/quorum"
+	"mirnode/internal/view"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/verifier"
@@ -78,24 +79,26 @@ type keys map[string][]*declared
 type Index struct {
 	options Options
 	store   Store
-	wake    chan struct{} // tells Run that positions have to be read
+	wake    view.Signal             // of stale
+	stale   *view.Pending[[32]byte] // declarations whose positions have to be read
 
 	settling sync.Mutex // held while positions are read
 
 	mu      sync.RWMutex
 	domains map[string]keys
 	byHash  map[[32]byte]*declared
-	stale   map[[32]byte]bool // declarations whose positions have to be read
-	brought map[string]int    // how many declarations the logs of each owner brought first
+	brought map[string]int // how many declarations the logs of each owner brought first
 	today   dailyCounts
 }
 
 // New returns an empty Index. Call [Index.Load] before anything else that needs the store.
 func New(o Options) *Index {
-	return &Index{
-		options: o, wake: make(chan struct{}, 1), domains: make(map[string]keys),
-		byHash: make(map[[32]byte]*declared), stale: make(map[[32]byte]bool), brought: make(map[string]int),
+	x := &Index{
+		options: o, domains: make(map[string]keys),
+		byHash: make(map[[32]byte]*declared), brought: make(map[string]int),
 	}
+	x.stale = view.NewPending[[32]byte](&x.wake)
+	return x
 }
 
 // Load reads the declarations that the store holds.
@@ -165,60 +168,38 @@ func (x *Index) learned(record protocol.Declaration) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.add(record, x.options.Now().UTC().Truncate(time.Millisecond))
-	x.stale[record.RecordHash()] = true
-	select {
-	case x.wake <- struct{}{}:
-	default:
-	}
+	x.stale.Add(record.RecordHash())
 }
 
-// retryEvery is how long Run waits after the store could not be read.
+// retryEvery is how long the job waits after the store could not be read.
 const retryEvery = 5 * time.Second
 
-// Run reads the log positions of new declarations until the context ends.
-func (x *Index) Run(ctx context.Context) {
-	var retry <-chan time.Time
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-x.wake:
-		case <-retry:
-		}
-		if retry = nil; x.Settle(ctx) != nil {
-			retry = time.After(retryEvery)
-		}
+// Job returns the job that reads the log positions of new declarations.
+func (x *Index) Job() view.Job {
+	return view.Job{
+		Failure: "cannot read when a declaration about a key was logged", Level: slog.LevelDebug,
+		Step: view.Once(x.Settle), Wake: &x.wake, Retry: retryEvery,
 	}
 }
 
-// Settle reads the positions of the declarations that were learned before the call, which Run does
-// in a moment. The error is the store's.
+// Settle reads the positions of the declarations that were learned before the call, which
+// [Index.Job] does in a moment. The errors are those of the store and the context.
 func (x *Index) Settle(ctx context.Context) error {
 	x.settling.Lock()
 	defer x.settling.Unlock()
-	x.mu.RLock()
-	stale := slices.Collect(maps.Keys(x.stale))
-	x.mu.RUnlock()
-	for _, hash := range stale {
-		x.mu.Lock()
-		delete(x.stale, hash) // first, so that a position which arrives meanwhile is read again
-		x.mu.Unlock()
+	return x.stale.Drain(ctx, func(ctx context.Context, hash [32]byte) error {
 		record, err := x.store.Record(ctx, hash)
 		if errors.Is(err, store.ErrNotFound) || store.RecordDamaged(err) {
-			continue // the store reports the record again when it is mended
+			return nil // the store reports the record again when it is mended
 		}
-		x.mu.Lock()
-		if err == nil {
-			x.place(x.byHash[hash], record.Positions)
-		} else {
-			x.stale[hash] = true
-		}
-		x.mu.Unlock()
 		if err != nil {
 			return err
 		}
-	}
-	return nil
+		x.mu.Lock()
+		defer x.mu.Unlock()
+		x.place(x.byHash[hash], record.Positions)
+		return nil
+	})
 }
 
 // Revoked reports whether a key of a domain (in lower case) is revoked.

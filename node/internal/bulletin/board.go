@@ -12,6 +12,7 @@ import (
 	"mirnode/gossip/peers"
 	"mirnode/internal/format/loglist"
 	"mirnode/internal/logs/coverage"
+	"mirnode/internal/view"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -50,19 +51,35 @@ func OpenBoard(from *store.Store, origin protocol.Origin, key ed25519.PublicKey,
 	for key, value := range stored {
 		values = append(values, store.StateValue{Space: space, Key: key, Value: value})
 	}
-	b.Take(values)
+	b.take(values)
 	return b, err
 }
 
-// Take takes the values that the leader has written, and ignores those of other spaces.
-func (b *Board) Take(values []store.StateValue) {
+// ageEvery is how often a follower checks whether the leader's coverage has turned stale.
+const ageEvery = time.Second
+
+// Part takes each new bulletin and then calls taken. It lets the coverage turn stale if no leader
+// renews it.
+func (b *Board) Part(taken func()) view.Part {
+	return view.Part{
+		Follows: view.InSpace(space),
+		Follow: func(_ context.Context, changed []store.StateValue) error {
+			b.take(changed)
+			taken()
+			return nil
+		},
+		Jobs: []view.Job{{Step: view.Every(ageEvery, view.Infallible(b.age)), Delay: ageEvery}},
+	}
+}
+
+// take takes the values that the leader has written.
+func (b *Board) take(values []store.StateValue) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	changed := make(map[string]bool)
 	for _, v := range values {
-		if section, _, _ := strings.Cut(v.Key, "/"); v.Space == space {
-			b.pieces[v.Key], changed[section] = v.Value, true
-		}
+		section, _, _ := strings.Cut(v.Key, "/")
+		b.pieces[v.Key], changed[section] = v.Value, true
 	}
 	if len(changed) == 0 {
 		return
@@ -103,8 +120,7 @@ func decode[T any](pieces map[string][]byte, section string) (zero T) {
 	return value
 }
 
-// Age lets the coverage turn stale if no leader renews it. Call it regularly.
-func (b *Board) Age() {
+func (b *Board) age(context.Context) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.judge()

@@ -35,9 +35,6 @@ const (
 	logsSection        = "logs"
 )
 
-// Follows reports whether [Board.Take] needs the values in a space of the store's state.
-func Follows(name string) bool { return name == space }
-
 func keyOf(section string, piece int) string { return section + "/" + strconv.Itoa(piece) }
 
 // Trust says whose statements count at the leader.

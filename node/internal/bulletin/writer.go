@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"mirnode/gossip"
-	"mirnode/internal/base/wait"
 	"mirnode/internal/logs/coverage"
+	"mirnode/internal/view"
 	"mirnode/store"
 )
 
@@ -42,9 +42,9 @@ func NewWriter(to *store.Store, of *gossip.Federation, trust func() Trust) (*Wri
 	return &Writer{store: to, federation: of, trust: trust, turn: make(chan struct{}, 1), stored: stored}, err
 }
 
-// Post writes the coverage and the trust if the coverage has been judged since the last time, which
+// post writes the coverage and the trust if the coverage has been judged since the last time, which
 // happens at least once a second. The errors are those of the store and the context.
-func (w *Writer) Post(ctx context.Context) error {
+func (w *Writer) post(ctx context.Context) error {
 	if w.federation.Coverage().Now() == w.posted.Load() {
 		return nil
 	}
@@ -58,11 +58,10 @@ func (w *Writer) Post(ctx context.Context) error {
 	})
 }
 
-// Run keeps all sections up to date until ctx ends.
-func (w *Writer) Run(ctx context.Context, logger *slog.Logger) {
+// Part keeps all sections up to date, and posts the first two before each answer.
+func (w *Writer) Part() view.Part {
 	due := make(map[string]time.Time)
-	for running := true; running; running = wait.For(ctx, lookEvery) {
-		var err error
+	update := func(ctx context.Context) (err error) {
 		for _, section := range []string{descriptorsSection, healthSection, logsSection} {
 			if time.Now().After(due[section]) {
 				size, failed := w.refresh(ctx, section)
@@ -70,9 +69,14 @@ func (w *Writer) Run(ctx context.Context, logger *slog.Logger) {
 				err = errors.Join(err, failed)
 			}
 		}
-		if err = errors.Join(err, w.Post(ctx)); err != nil {
-			logger.Debug("the bulletin for the other processes cannot be written", "error", err)
-		}
+		return errors.Join(err, w.post(ctx))
+	}
+	return view.Part{
+		Follows: view.InSpace(space), Share: w.post,
+		Jobs: []view.Job{{
+			Failure: "the bulletin for the other processes cannot be written", Level: slog.LevelDebug,
+			Step: view.Every(lookEvery, update),
+		}},
 	}
 }
 

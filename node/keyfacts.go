@@ -7,6 +7,7 @@ import (
 	"mirnode/gossip/mirror"
 	"mirnode/internal/trust/keyfacts"
 	"mirnode/internal/trust/quorum"
+	"mirnode/internal/view"
 	"mirnode/protocol"
 )
 
@@ -28,19 +29,8 @@ func (l *observerList) set(owners map[string]string) {
 	l.current.Set(quorum.FromOwners(l.current.Get().Size(), owners))
 }
 
-// follow keeps the list equal to that of the mirror's quorum, until ctx ends.
-func (l *observerList) follow(ctx context.Context) {
-	ticker := time.NewTicker(observersEvery)
-	defer ticker.Stop()
-	for l.mirror != nil {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C:
-			l.set(l.mirror.Observers())
-		}
-	}
-}
+// copyMirror makes the list equal to that of the mirror's quorum.
+func (l *observerList) copyMirror(context.Context) { l.set(l.mirror.Observers()) }
 
 // makeKeyFacts makes the parts that know about keys. The observers are at first this node and the
 // peers in its settings.
@@ -57,5 +47,8 @@ func (p *parts) makeKeyFacts() {
 		Node: c.LogOrigin().Domain, Key: p.key, Network: protocol.Network(c.Network), Observers: p.observers.current,
 		Keys: p.discoverer, LookUp: p.discoverer.Keys, Clock: p.clocks.Ready, Now: p.now, Logger: p.logger,
 	})
-	p.logTimes, p.keyStatus, p.keyHistory = p.keyFacts.Times, p.keyFacts.Status, p.keyFacts.History
+}
+
+func (p *parts) openKeyFacts(context.Context) (view.Part, error) {
+	return p.keyFacts.Part(p.store), nil
 }

@@ -1,0 +1,101 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"mirnode/api"
+	"mirnode/internal/view"
+)
+
+// openAPI puts the API in front of all other parts.
+func (p *parts) openAPI(ctx context.Context) (_ view.Part, err error) {
+	p.syncBudgets(ctx)
+	p.api, err = p.newAPI()
+	return view.Part{}, err
+}
+
+func (p *parts) newAPI() (*api.API, error) {
+	c := p.config
+	published, err := c.PublishedDocuments()
+	if err != nil {
+		return nil, err
+	}
+	for domain, document := range published {
+		if len(document.Keys) == 0 {
+			p.logger.Warn("a domain in publish has no keys: create one with `mir key new`", "domain", domain)
+		}
+	}
+	proxies, err := c.Proxies()
+	if err != nil {
+		return nil, err
+	}
+	options := api.Options{
+		Store:    p.store,
+		State:    p.store,
+		Keys:     p.discoverer,
+		Verifier: p.verifier,
+		Blocks:   p.blocks,
+		Logger:   p.logger.With("package", "api"),
+		Now:      p.now,
+		Checks: []api.Check{
+			{Name: "resolver", Ready: p.resolverAnswers},
+			{Name: "signed_file", Ready: p.revoking.journal.Ready, Doubt: p.signedUnkept},
+			{Name: "clock", Ready: func(context.Context) error { return p.clocks.Ready() }, Doubt: p.clocks.Doubt},
+			{Name: "accounts", Ready: func(context.Context) error { return nil }, Doubt: p.masterKeyDoubt},
+			{Name: "key", Ready: p.recheckKey, Doubt: p.keyDoubt},
+		},
+		Declarations: p.declarations, KeyStatus: p.keyFacts.Status, KeyHistory: p.keyFacts.History,
+		Coverage: p.coverageView(),
+		Erasures: p.erasureReporter(),
+
+		Partial: p.selecting.claims,
+
+		Machine: p.machine, Backup: p.writeBackup, AcknowledgeRestore: p.revoking.journal.Acknowledge,
+		Domain: c.Domain, Network: c.Network, Version: api.BuildVersion(),
+		Published: c.PublishedReaders(p.logger), PublishedMaxAge: c.PublishMaxAge,
+		Limits: c.Budgets(), Storage: p.budgets, TrustedProxies: proxies,
+		Requests: api.RequestLog(c.Log.Requests), LogClients: c.Log.Clients,
+		PartnersOnly: c.PartnersOnly(), // a follower needs it too, in order to forward claims
+	}
+	if p.key != nil {
+		if err := p.addFederation(&options); err != nil {
+			return nil, err
+		}
+	}
+	p.addIssuing(&options)
+	if p.sharing.follows() {
+		options.AccountsAtLeader = c.Accounts.URL != ""
+		options.Checks = append(options.Checks,
+			api.Check{Name: "readers", Ready: func(context.Context) error { return nil }, Doubt: p.readerDoubt})
+		return api.New(options)
+	}
+	p.witnesses.addCheck(&options)
+	p.addAudit(&options)
+	options.Accounts, options.AccountsSealed, options.Events = p.accounts, p.accountsSealed != nil, p.events
+	options.Private = p.privateEvents()
+	return api.New(options)
+}
+
+// probeDomain is looked up if the node has no domain. RFC 6761 requires every resolver to answer
+// that it does not exist.
+const probeDomain = "mir-node.invalid"
+
+// resolverAnswers is a check of /readyz. It asks past discovery's cache.
+func (p *parts) resolverAnswers(ctx context.Context) error {
+	domain := cmp.Or(p.config.Domain, probeDomain)
+	if _, err := p.discoverer.TXT(ctx, domain); err != nil {
+		return fmt.Errorf("the DNS resolver does not answer for %s", domain)
+	}
+	return nil
+}
+
+// signedUnkept returns a warning if the node might not notice an older copy of its data, or "".
+func (p *parts) signedUnkept() string {
+	if !p.store.SignedUnkept() {
+		return ""
+	}
+	return "the last signed checkpoint is not kept outside the node's data, so the node may not notice an older copy " +
+		"of the data: set origin.signed_file"
+}
