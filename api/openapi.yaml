@@ -5289,6 +5289,7 @@ paths:
                         icon: {type: string, description: An SVG path on a grid of 24 by 24.}
                         headline: &sentence {type: array, items: {type: object, required: [text], properties: {text: {type: string}, name: {type: boolean, description: An issuer chose this text.}, domain: {type: string, description: 'If the text is a checked domain, this is its registrable part.'}}}}
                         bylines: {type: array, items: *sentence, description: The name that an issuer chose. It is included only if the request's `Origin` is that issuer's own domain.}
+                        additions: {type: array, items: {type: object, properties: {says: *sentence, cautions: {type: array, items: *sentence}}}, description: "The sentences of the other leading positions. A badge on an issuer's own site has none."}
                         others: {type: string, description: Mentions conflicting statements that the headline leaves out.}
                         cautions: {type: array, items: *sentence}
                         caveat: {type: string}
@@ -7618,6 +7619,7 @@ components:
             domain: {$ref: '#/components/schemas/Domain'}
             vouchedBy: {type: string}
             since: {type: string, format: date-time, description: 'The time that the home node states. If this node first saw the domain''s token more than a day later, it gives that time instead'}
+            firstSight: {type: boolean, const: true, description: '`since` is only when this node first saw the token, so the domain may have been verified earlier'}
         detail: {type: string, description: Human-readable details of the verification. Present only in the answer about one issuer}
     SignedMembers:
       type: object
@@ -7679,6 +7681,8 @@ components:
         revokedAt: {type: string, format: date-time}
         keyRevokedAt: {type: string, format: date-time, description: When the key was revoked; absent for a valid key}
         keyCompromisedAt: {type: string, format: date-time, description: 'The time from which others may have had the key, according to the issuer. Anything signed since then may not be from the issuer'}
+        keyStolen: {type: boolean, const: true, description: 'The assertion was logged after its domain had revoked the key, or after the time from which the domain says that the key was stolen'}
+        revocationKeyStolen: {type: boolean, const: true, description: 'The revocation, or else the reported revocation, was logged while its key was revoked or reported as stolen'}
         nameWhenLogged: {type: string, description: The name that the issuer had when the assertion was logged. Absent if that is its current name}
         domainWhenLogged:
           type: object
@@ -7690,6 +7694,7 @@ components:
             since: {type: string, format: date-time, description: Since when the domain had been verified}
             change: {type: string, enum: [lapsed, replaced, succeeded, added], description: 'What has happened since: the token has gone, the issuer has verified another domain, another issuer has verified this domain, or the issuer has verified its domain only later'}
             changedAt: {type: string, format: date-time}
+            firstSight: {type: boolean, const: true, description: The same as in `issuer.verification`}
             unconfirmed: {type: boolean, description: 'Only the issuer''s home says that the issuer held the domain at that time'}
         revocation: {type: string, enum: [REVOKED, SUPERSEDED]}
         revocationReason: {type: string, maxLength: 500, description: The reason that the issuer signed. Absent if the issuer gave none}
@@ -7704,6 +7709,7 @@ components:
       properties:
         coverage: {$ref: '#/components/schemas/Coverage'}
         blocked: {$ref: '#/components/schemas/Blocks'}
+        positions: {$ref: '#/components/schemas/Positions'}
         similarTo: {type: string}
         bits: {type: integer}
         threshold: {type: integer, description: The greatest distance that counts as a match}
@@ -7730,6 +7736,7 @@ components:
               code: {type: string, description: 'The content code, as stated by the issuer'}
               matched: {type: string, enum: [whole, crop, frame, frames], description: 'Which of the issuer''s codes matched: the code of the whole file, of a crop of the picture, of one frame of the video, or of frames that agree with the frames in the request'}
               frames: {type: integer, minimum: 1, description: "How many of the issuer's frames agree"}
+              keyStolen: {type: boolean, const: true, description: The code was logged while its key is reported to have been stolen}
               nearestTo: {type: string, description: 'The code in the request that `distance` refers to, unless that code is `similarTo`'}
               record: {type: string, description: 'The code as it was signed. Its kind is `content-code` for a whole file, and otherwise `further-codes`'}
               receipt: {type: [string, 'null']}
@@ -7744,6 +7751,7 @@ components:
         index: {$ref: '#/components/schemas/IndexProof'}
         blocked: {$ref: '#/components/schemas/Blocks'}
         assertions: {type: array, maxItems: 200, items: {$ref: '#/components/schemas/Assertion'}, description: 'Active assertions come before revoked ones, and each group is sorted newest first. A truncated answer and its further pages are ranked instead'}
+        positions: {$ref: '#/components/schemas/Positions'}
         conflicts: {type: boolean, description: 'Whether active assertions contradict each other. This is true if one issuer asserts ISSUED_BY and another asserts NOT_ISSUED_BY, or if there is any DISPUTE'}
         guidance: {type: string, description: A human-readable explanation of how to read the answer}
         notice: {type: string, description: 'Present only for the hash of an empty file, to point out that the file is empty'}
@@ -7751,6 +7759,29 @@ components:
         cursor: {type: string, description: 'Present with `truncated`. To get more assertions, send this cursor with the same hash to GET /assertions. If the ranking changes in the meantime, later pages repeat earlier ones, so that you miss nothing'}
         more: {type: integer, minimum: 1, description: Present with `truncated`. The number of further assertions that the cursor leads to}
         damaged: {type: integer, minimum: 1, description: The number of assertions that are left out because this node cannot currently read them. Ask another node for them. `conflicts` takes them into account}
+    Positions:
+      type: array
+      minItems: 1
+      description: >-
+        What each domain in this answer says, in reading order. Each issuer without a domain has a
+        position too. The domain that has been verified longest comes first, and the other leading
+        positions follow it. Later pages do not have this member.
+      items:
+        type: object
+        required: [assertion, type]
+        additionalProperties: false
+        properties:
+          domain: {type: string, description: Absent for an issuer without a verified domain}
+          unconfirmed: {type: boolean, const: true, description: "The domain has confirmed other keys, but not the one that signed, so this is not the domain's own position"}
+          assertion: {allOf: [{$ref: '#/components/schemas/AssertionId'}], description: The assertion that states the position}
+          type: {$ref: '#/components/schemas/AssertionType'}
+          withdrawn: {type: boolean, const: true}
+          similar: {allOf: [{$ref: '#/components/schemas/Hash'}], description: 'The file that the assertion is about, if that is only a similar file'}
+          also: {allOf: [{$ref: '#/components/schemas/AssertionId'}], description: "The domain's denial of a similar file or, if the position is such a denial, its claim to another similar file"}
+          caution: {type: boolean, const: true, description: A record behind the position was logged while its key is said to have been stolen}
+          leading: {type: boolean, const: true, description: 'The position gets a sentence of its own, even in a short answer'}
+          contradicts: {type: boolean, const: true, description: The position contradicts the first one}
+          orderUnknown: {type: boolean, const: true, description: The domain may have been verified longer than that of the first position}
     Blocks:
       type: array
       minItems: 1
@@ -7775,6 +7806,7 @@ components:
         artifactHash: {$ref: '#/components/schemas/Hash'}
         blocked: {$ref: '#/components/schemas/Blocks'}
         assertions: {type: array, maxItems: 200, items: {$ref: '#/components/schemas/Assertion'}}
+        positions: {$ref: '#/components/schemas/Positions'}
         conflicts: {type: boolean}
         hasConflicts: {type: boolean}
         guidance: {type: string}

@@ -24,26 +24,35 @@ func anchorOf(issuer *issuers.State, at *piece, fingerprint []byte, logged time.
 	return issuer.AnchorIn(cmp.Or(held.Domain, issuer.Domain), string(fingerprint), logged)
 }
 
-// appendAnchors writes the anchors of an assertion and of its revocation.
-func (p *page) appendAnchors(b []byte, issuer *issuers.State, at *piece) []byte {
-	anchor := anchorOf(issuer, at, p.fingerprint(at), at.ingestedAt)
-	b = append(append(append(b, `,"anchor":"`...), anchor.By...), '"')
-	if anchor.EndorsedBy != "" {
-		b = strictjson.AppendString(append(b, `,"endorsedBy":`...), anchor.EndorsedBy)
+// appendKeyFacts writes the members that setKeyFacts has set.
+func appendKeyFacts(b []byte, v *client.Assertion) []byte {
+	b = append(append(append(b, `,"anchor":"`...), v.Anchor...), '"')
+	if v.EndorsedBy != "" {
+		b = strictjson.AppendString(append(b, `,"endorsedBy":`...), v.EndorsedBy)
 	}
-	if at.revoker != nil {
-		anchor = anchorOf(issuer, at, at.revoker.key[:], at.revoker.logged)
-		b = strictjson.AppendString(append(b, `,"revocationAnchor":`...), anchor.By)
+	if v.RevocationAnchor != "" {
+		b = strictjson.AppendString(append(b, `,"revocationAnchor":`...), v.RevocationAnchor)
+	}
+	if !v.KeyRevokedAt.IsZero() {
+		b = strictjson.AppendTime(append(b, `,"keyRevokedAt":`...), v.KeyRevokedAt)
+	}
+	if !v.KeyCompromisedAt.IsZero() {
+		b = strictjson.AppendTime(append(b, `,"keyCompromisedAt":`...), v.KeyCompromisedAt)
 	}
 	return b
 }
 
-// setAnchors is appendAnchors for values.
-func (p *page) setAnchors(v *client.Assertion, issuer *issuers.State, at *piece) {
-	anchor := anchorOf(issuer, at, p.fingerprint(at), at.ingestedAt)
+// setKeyFacts sets the members of an assertion that say who vouches for its keys, and what has become
+// of them.
+func setKeyFacts(v *client.Assertion, issuer *issuers.State, at *piece, fingerprint []byte) {
+	anchor := anchorOf(issuer, at, fingerprint, at.ingestedAt)
 	v.Anchor, v.EndorsedBy = anchor.By, anchor.EndorsedBy
 	if at.revoker != nil {
 		v.RevocationAnchor = anchorOf(issuer, at, at.revoker.key[:], at.revoker.logged).By
+	}
+	if key := revokedKey(issuer, fingerprint); key != nil {
+		key = keyAsOf(issuer, key, at.ingestedAt)
+		v.KeyRevokedAt, v.KeyCompromisedAt = asAnswered(key.RevokedAt), asAnswered(key.CompromisedAt)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"time"
 
+	"mirnode/client"
 	"mirnode/internal/format/strictjson"
 	"mirnode/issuers"
 	"mirnode/protocol"
@@ -41,13 +42,9 @@ func revokedKey(issuer *issuers.State, fingerprint []byte) *protocol.IssuerKey {
 	return nil
 }
 
-// appendKey writes when a key was revoked, and since when its owner thinks that others had it.
-func appendKey(b []byte, key *protocol.IssuerKey) []byte {
-	b = strictjson.AppendTime(append(b, `,"keyRevokedAt":`...), key.RevokedAt)
-	if !key.CompromisedAt.IsZero() {
-		b = strictjson.AppendTime(append(b, `,"keyCompromisedAt":`...), key.CompromisedAt)
-	}
-	return b
+// signedDuringTheft reports whether the members that setKeyFacts has set put an assertion in doubt.
+func signedDuringTheft(v *client.Assertion, at *piece) bool {
+	return v.KeyStolen || !v.KeyCompromisedAt.IsZero() && !at.ingestedAt.Before(v.KeyCompromisedAt)
 }
 
 // compromised reports whether others had the key, according to its owner, when the home accepted

@@ -12,12 +12,12 @@ import (
 	"mirnode/protocol"
 )
 
-// position is what a cursor holds. Ranks can change between two pages, when an assertion is revoked
-// or an issuer verifies a domain, so a count alone could skip something. A position therefore has a
+// place is what a cursor holds. Ranks can change between two pages, when an assertion is revoked
+// or an issuer verifies a domain, so a count alone could skip something. A place therefore has a
 // digest of what was shown. If the ranking no longer begins with those, the remaining pages go
 // through everything in the order of arrival. That repeats some assertions, but it misses none, and
 // no further change can disturb it.
-type position struct {
+type place struct {
 	// shown is how many candidates of the ranking were shown, or 0 in the order of arrival.
 	shown int
 	// seq is the last sequence that the ranking includes, or the last one shown in the order of arrival.
@@ -25,14 +25,14 @@ type position struct {
 	digest [4]byte
 }
 
-func (at position) encode() [16]byte {
+func (at place) encode() [16]byte {
 	b := binary.BigEndian.AppendUint64(nil, at.seq)
 	b = binary.BigEndian.AppendUint32(b, uint32(at.shown))
 	return [16]byte(append(b, at.digest[:]...))
 }
 
-func decodePosition(b [16]byte) position {
-	return position{seq: binary.BigEndian.Uint64(b[:]), shown: int(binary.BigEndian.Uint32(b[8:])), digest: [4]byte(b[12:])}
+func decodePlace(b [16]byte) place {
+	return place{seq: binary.BigEndian.Uint64(b[:]), shown: int(binary.BigEndian.Uint32(b[8:])), digest: [4]byte(b[12:])}
 }
 
 // digestOf identifies a set of candidates, whatever their order.
@@ -48,9 +48,9 @@ func digestOf(candidates []*candidate) [4]byte {
 // ranking is one page of a look-up with its filter and its cursor.
 type ranking struct {
 	*survey
-	domain, party string    // of the filter; "" selects all
-	query         string    // what its cursors are valid for
-	from          *position // nil for the first page
+	domain, party string // of the filter; "" selects all
+	query         string // what its cursors are valid for
+	from          *place // nil for the first page
 
 	active map[[32]byte]map[string][]*candidate // see activeOf
 }
@@ -82,7 +82,7 @@ func (s *Service) newRanking(ctx context.Context, asked string, f client.Filter,
 			return nil, invalid("send the cursor of the previous response, with the same hash or code and the same "+
 				"filters, or leave it out to start again", "the cursor does not belong to this look-up")
 		}
-		r.from = new(decodePosition(opened))
+		r.from = new(decodePlace(opened))
 	}
 	return r, nil
 }
@@ -113,7 +113,7 @@ func (r *ranking) resume(ranked []*candidate) []*candidate {
 		if n <= len(ranked) && digestOf(ranked[:n]) == r.from.digest {
 			return ranked[n:]
 		}
-		r.from = new(position)
+		r.from = new(place)
 	}
 	slices.SortFunc(ranked, func(a, b *candidate) int { return cmp.Compare(a.Seq, b.Seq) })
 	for len(ranked) > 0 && ranked[0].Seq <= r.from.seq {
@@ -125,9 +125,9 @@ func (r *ranking) resume(ranked []*candidate) []*candidate {
 // cursorAfter returns the cursor that follows the first n candidates, as resume has left them. n is
 // at least 1.
 func (r *ranking) cursorAfter(ranked []*candidate, n int) string {
-	at := position{seq: ranked[n-1].Seq}
+	at := place{seq: ranked[n-1].Seq}
 	if r.from == nil || r.from.shown > 0 {
-		at = position{shown: n, seq: slices.Max(sequencesOf(ranked)), digest: digestOf(ranked[:n])}
+		at = place{shown: n, seq: slices.Max(sequencesOf(ranked)), digest: digestOf(ranked[:n])}
 	}
 	return r.service.store.SealCursor(at.encode(), r.query)
 }

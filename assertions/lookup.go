@@ -28,8 +28,8 @@ const (
 	maxEntryBytes = 512 << 10
 	maxBatchBytes = 4 << 20
 	// batchOverhead estimates the bytes that an answer has for each assertion and artifact besides
-	// the text of the assertion, mostly for the issuer.
-	batchOverhead = 320
+	// the text of the assertion, mostly for the issuer and its position.
+	batchOverhead = 480
 )
 
 // lookupQuery reads the assertions about an artifact if they are few, which is the usual case.
@@ -125,7 +125,7 @@ func (s *Service) findRanked(ctx context.Context, p *page, i, room int, f client
 	seqs := sequencesOf(rest[:min(size, MaxShown, len(rest))])
 
 	e := &p.entries[i]
-	*e = entry{artifact: artifact}
+	*e = entry{artifact: artifact, continued: cursor != ""}
 	p.begin(i, room)
 	if err := s.store.VisitHeadings(ctx, seqs, p.visit, p.damaged); err != nil {
 		return err
@@ -236,8 +236,12 @@ func (s *Service) appendEntry(ctx context.Context, b []byte, p *page, e *entry, 
 	if err != nil {
 		return b, err
 	}
+	positions, err := s.positionsOf(ctx, p, e)
+	if err != nil {
+		return b, err
+	}
 	conflicts := e.summary.conflicts()
-	b = strconv.AppendBool(append(b, `],"conflicts":`...), conflicts)
+	b = strconv.AppendBool(append(appendPositions(append(b, ']'), positions), `,"conflicts":`...), conflicts)
 	if batch {
 		b = strconv.AppendBool(append(b, `,"hasConflicts":`...), conflicts)
 	}
@@ -281,12 +285,10 @@ func (s *Service) appendPieces(ctx context.Context, b []byte, p *page, pieces []
 		issuer := at.speaker(issuer)
 		b = appendIssuer(b, issuer, id)
 		b = append(b, p.text[at.issuerEnd:at.keyEnd]...)
-		b = p.appendAnchors(b, issuer, at)
-		if key := revokedKey(issuer, p.fingerprint(at)); key != nil {
-			key = keyAsOf(issuer, key, at.ingestedAt)
-			b = appendKey(b, key)
-			p.compromised = p.compromised || at.active && compromised(key, at.ingestedAt)
-		}
+		var facts client.Assertion
+		setKeyFacts(&facts, issuer, at, p.fingerprint(at))
+		b = appendKeyFacts(b, &facts)
+		p.compromised = p.compromised || at.active && signedDuringTheft(&facts, at)
 		b = appendLoggedDomain(b, domainWhenLogged(issuer, at))
 		b = appendLoggedName(b, issuer, at)
 		b = append(b, p.text[at.keyEnd:at.end]...)

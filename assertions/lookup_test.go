@@ -57,6 +57,7 @@ func TestAnswer(t *testing.T) {
 		`"contextSigned":false,"signed":{"timestamp":"2026-11-22T12:00:00.000Z"},"metadata":{"artifactByteSize":12,"artifactMimeType":"image/jpeg","context":"un\nsigned",` +
 		`"displayName":"A \"photo\"","tags":["Q4"]},"keyFingerprint":"` + key +
 		`","anchor":"home","revocationAnchor":"home","revokedAt":"2026-11-22T12:00:02.000Z","revocation":"REVOKED"}` +
+		`],"positions":[{"assertion":"` + protocol.AssertionID(full.State.IDHash) + `","type":"INTENT","leading":true}` +
 		`],"conflicts":false,"guidance":"` + guidancePlain + `"}`
 	got, err := h.service.AppendLookup(context.Background(), []byte("before"), artifact(0), "")
 	must(t, err)
@@ -175,8 +176,8 @@ func TestEmptyFile(t *testing.T) {
 	}
 }
 
-// TestCrowdedArtifact has more assertions of one home than are shown, and a conflict among the
-// rest.
+// TestCrowdedArtifact has more assertions of one home than are shown, of which the oldest two
+// conflict.
 func TestCrowdedArtifact(t *testing.T) {
 	h := newTestHome(t)
 	first, second := h.issuer(), h.issuer()
@@ -190,9 +191,9 @@ func TestCrowdedArtifact(t *testing.T) {
 	if len(a.Assertions) != assertions.MaxShownOfHome || !a.Truncated || !a.Conflicts {
 		t.Errorf("%d shown, truncated %t, conflicts %t", len(a.Assertions), a.Truncated, a.Conflicts)
 	}
-	if a.Assertions[0].Issuer.ID != second.id ||
-		slices.ContainsFunc(a.Assertions[1:], func(s shown) bool { return s.Type != string(protocol.Method) }) {
-		t.Error("the answer does not have the denial and then the newest")
+	if a.Assertions[0].Issuer.ID != second.id || a.Assertions[1].Issuer.ID != first.id ||
+		slices.ContainsFunc(a.Assertions[2:], func(s shown) bool { return s.Type != string(protocol.Method) }) {
+		t.Error("the answer does not have both sides of the conflict and then the newest")
 	}
 	_, err := second.revoke(denial)
 	must(t, err)

@@ -50,6 +50,7 @@ type piece struct {
 	revoker                                    *revoker  // nil while it is active
 	disowned                                   bool      // see store.AssertionState
 	whollyWithheld                             bool
+	disputes                                   string // the ID of the assertion that a DISPUTE names
 	start, issuer, issuerEnd, key, keyEnd, end int
 	typ                                        int // where the type begins
 }
@@ -60,6 +61,7 @@ type entry struct {
 	first, last int // pieces[first:last]
 	summary     summary
 	truncated   bool
+	continued   bool     // it is a later page
 	cursor      string   // where the rest begins, if truncated
 	more        int      // how many the rest is
 	damaged     []uint64 // unreadable records that are left out, by sequence in the store
@@ -123,7 +125,7 @@ func (p *page) add(a *store.AssertionState) {
 		id: a.IDHash, seq: a.Seq, active: a.Revocation == nil, ingestedAt: a.HomeIngestedAt, start: len(p.text),
 		revoker: revokerOf(a), disowned: a.Disowned, whollyWithheld: withheld.Whole(),
 	}
-	written.seenAt, written.loggedAt = a.IngestedAt, a.LoggedAt
+	written.seenAt, written.loggedAt, written.disputes = a.IngestedAt, a.LoggedAt, disputedBy(a)
 	b := appendID(append(p.text, `{"id":`...), a.IDHash)
 	b = append(b, `,"type":"`...)
 	written.typ = len(b)

@@ -11,19 +11,21 @@ import (
 
 // This file decides what comes first when not everything fits into one answer. The rule is that what
 // is cheap never displaces what is costly: accounts, issuers and subdomains are free, and a
-// registrable domain with a history is not. docs/design/0035-rank-before-cutting.md has the reasons.
+// registrable domain with a history is not. Those whom package position gives a sentence come first of
+// all, so that the first answer always has the leading positions.
 
 // class is the first criterion of the ranking. Lower classes come first.
 type class int
 
 const (
 	unreadable    class = iota // takes no room, and the reader must learn that something is missing
+	leading                    // it states a leading position
 	ofDomain                   // active, and its issuer held a domain when it was logged
-	ofLaterDomain              // active, and its issuer has verified a domain since
+	ofLaterDomain              // active, but the domain was verified only later or has not confirmed the key
 	ofAnybody                  // active
 	revokedOfDomain
 	revokedOfAnybody
-	ofSuspended
+	ofSuspended // and without a domain
 	revokedOfSuspended
 )
 
@@ -36,7 +38,13 @@ type candidate struct {
 	later  bool           // the domain was verified only after the assertion was logged
 	turn   int            // see rank
 
+	// These are set by rank.
+	unconfirmed bool // the domain has not confirmed its key
+	decides     bool // it states its domain's position
+	leads       bool // and that position gets a sentence
+
 	code  *store.NearCode // nil for an assertion
+	own   []*candidate    // the assertions that the code speaks for, best first
 	order int             // of the code, among those that the store found
 }
 
@@ -49,10 +57,12 @@ func newCandidate(h store.Heading, issuer *issuers.State) *candidate {
 }
 
 func (c *candidate) class() class {
-	suspended := c.issuer != nil && c.issuer.Status == protocol.IssuerSuspended
+	suspended := c.domain.name == "" && c.issuer != nil && c.issuer.Status == protocol.IssuerSuspended
 	switch {
 	case c.Damaged:
 		return unreadable
+	case c.leads:
+		return leading
 	case suspended && c.Revoked:
 		return revokedOfSuspended
 	case suspended:
@@ -63,7 +73,7 @@ func (c *candidate) class() class {
 		return revokedOfAnybody
 	case c.domain.name == "":
 		return ofAnybody
-	case c.later:
+	case c.later || c.unconfirmed:
 		return ofLaterDomain
 	}
 	return ofDomain
@@ -80,15 +90,16 @@ func (c *candidate) distance() int {
 
 // byMerit orders candidates without regard to turns.
 func byMerit(a, b *candidate) int {
-	if order := cmp.Or(cmp.Compare(a.class(), b.class()), trueFirst(a.denies(), b.denies())); order != 0 {
+	if order := cmp.Compare(a.class(), b.class()); order != 0 {
 		return order
 	}
 	if a.domain.name != "" && b.domain.name != "" {
-		return cmp.Or(a.domain.since.Compare(b.domain.since), cmp.Compare(a.distance(), b.distance()),
+		return cmp.Or(a.domain.since.Compare(b.domain.since), trueFirst(a.decides, b.decides),
+			trueFirst(a.denies(), b.denies()), cmp.Compare(a.distance(), b.distance()),
 			a.LoggedAt.Compare(b.LoggedAt), cmp.Compare(a.Seq, b.Seq))
 	}
 	return cmp.Or(
-		trueFirst(a.domain.name != "", b.domain.name != ""),
+		trueFirst(a.domain.name != "", b.domain.name != ""), trueFirst(a.denies(), b.denies()),
 		trueFirst(a.issuer != nil && a.issuer.Verified, b.issuer != nil && b.issuer.Verified),
 		cmp.Compare(a.distance(), b.distance()), b.LoggedAt.Compare(a.LoggedAt), cmp.Compare(b.Seq, a.Seq))
 }
@@ -112,15 +123,19 @@ func rank(all []*candidate) {
 		name  string
 		home  uint64
 	}
+	markPositions(all)
 	slices.SortFunc(all, byMerit)
-	turns, denied := map[group]int{}, map[group]bool{}
+	turns := map[group]int{}
 	for _, c := range all {
 		g := group{class: c.class(), name: cmp.Or(c.domain.zone, c.party)}
+		if c.leads { // that uses up a turn too
+			g.class = ofDomain
+		}
 		c.turn = turns[g]
 		turns[g]++
-		// A registrable domain's own denial does not wait behind one from a subdomain.
-		if c.denies() && c.domain.name == g.name && !denied[g] {
-			c.turn, denied[g] = 0, true
+		// A registrable domain's own position does not wait behind those of its subdomains.
+		if c.leads || c.decides && c.domain.name == g.name {
+			c.turn = 0
 		}
 	}
 	byTurn := func(a, b *candidate) int {
@@ -143,7 +158,8 @@ func shareAmongHomes(ranked []*candidate) (within int) {
 	var beyond []*candidate
 	ofHome := map[uint64]int{}
 	for _, c := range ranked {
-		if ofHome[c.Home]++; ofHome[c.Home] > MaxShownOfHome && (c.class() != ofDomain || c.turn > 0) {
+		exempt := c.leads || c.class() == ofDomain && c.turn == 0
+		if ofHome[c.Home]++; ofHome[c.Home] > MaxShownOfHome && !exempt {
 			beyond = append(beyond, c)
 			continue
 		}

@@ -160,18 +160,20 @@ func TestAnEarlierDenialStaysInTheFirstAnswer(t *testing.T) {
 func TestTheOrderOfACrowdedAnswer(t *testing.T) {
 	h := newTestHome(t)
 	file := artifact(0)
-	suspended, old := h.issuerWithDomain("suspended.test"), h.issuerWithDomain("old.test")
+	suspended, old := h.issuer(), h.issuerWithDomain("old.test")
 	sub, young := h.issuerWithDomain("www.old.test"), h.issuerWithDomain("young.test")
 	younger, nobody := h.issuerWithDomain("younger.test"), h.issuer()
 	last := suspended.says(protocol.NotIssuedBy, file, "")
 	want := []string{
-		young.says(protocol.NotIssuedBy, file, ""), younger.says(protocol.NotIssuedBy, file, ""),
-		old.says(protocol.IssuedBy, file, ""), sub.says(protocol.IssuedBy, file, ""),
+		old.says(protocol.IssuedBy, file, ""), young.says(protocol.NotIssuedBy, file, ""),
+		younger.says(protocol.NotIssuedBy, file, ""), sub.says(protocol.Method, file, ""),
 		nobody.says(protocol.NotIssuedBy, file, ""),
 	}
 	h.flush()
-	suspended.draft.Status = protocol.IssuerSuspended
-	suspended.publish()
+	for _, i := range []*issuer{suspended, old} { // which does not lower a domain's rank
+		i.draft.Status = protocol.IssuerSuspended
+		i.publish()
+	}
 	newest := slices.Concat([]string{last}, want)
 	slices.Reverse(newest)
 	if got := idsOf(h.filtered(file, client.Filter{}, "").Assertions); !slices.Equal(got, newest) {

@@ -117,7 +117,15 @@ func (s *Service) appendSimilar(
 		}
 		b = append(b, "]},"...)
 	}
-	b = fmt.Appendf(bytes.TrimSuffix(b, []byte(",")), `],"truncated":%t`, found.truncated)
+	b = append(bytes.TrimSuffix(b, []byte(",")), ']')
+	if cursor == "" {
+		positions, err := s.positionsOfSimilar(ctx, p, found.matches)
+		if err != nil {
+			return b, err
+		}
+		b = appendPositions(b, positions)
+	}
+	b = fmt.Appendf(b, `,"truncated":%t`, found.truncated)
 	if found.more > 0 {
 		b = fmt.Appendf(b, `,"cursor":"%s","more":%d`, found.cursor, found.more)
 	}
@@ -245,7 +253,7 @@ func (r *ranking) rankCodes(ctx context.Context, q *iscc.Query) ([]*candidate, e
 		}
 		if len(own) > 0 {
 			*c = *own[0]
-			c.Seq, c.code, c.order = n.Seq, n, order
+			c.Seq, c.code, c.order, c.own = n.Seq, n, order, own
 			ranked = append(ranked, c)
 		}
 	}

@@ -70,7 +70,8 @@ func (s *Service) Alike(ctx context.Context, q *iscc.Query) (*client.Similar, er
 		}
 		similar.Matches = append(similar.Matches, m.Match)
 	}
-	return similar, nil
+	similar.Positions, err = s.positionsOfSimilar(ctx, p, found.matches)
+	return similar, err
 }
 
 // List is [Service.AppendList] with a value as its result.
@@ -154,7 +155,8 @@ func (s *Service) lookupOf(ctx context.Context, p *page, e *entry) (*client.Look
 	if e.artifact == emptyArtifact {
 		lookup.Notice = emptyNotice
 	}
-	return lookup, nil
+	lookup.Positions, err = s.positionsOf(ctx, p, e)
+	return lookup, err
 }
 
 // valuesOf is appendPieces for values: it returns the assertions of an entry with their issuers.
@@ -174,12 +176,8 @@ func (s *Service) valuesOf(ctx context.Context, p *page, e *entry) ([]client.Ass
 			v.Issuer, v.DomainWhenLogged = issuer.Describe(), domainWhenLogged(issuer, at)
 			v.NameWhenLogged = issuer.NameWhenLogged(at.logged())
 		}
-		p.setAnchors(v, issuer, at)
-		if key := revokedKey(issuer, p.fingerprint(at)); key != nil {
-			key = keyAsOf(issuer, key, at.ingestedAt)
-			v.KeyRevokedAt, v.KeyCompromisedAt = asAnswered(key.RevokedAt), asAnswered(key.CompromisedAt)
-			p.compromised = p.compromised || at.active && compromised(key, at.ingestedAt)
-		}
+		setKeyFacts(v, issuer, at, p.fingerprint(at))
+		p.compromised = p.compromised || at.active && signedDuringTheft(v, at)
 	}
 	return values, nil
 }

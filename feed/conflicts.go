@@ -150,7 +150,7 @@ func (f *Feed) rank(all []*position) error {
 		if err != nil && !errors.Is(err, store.ErrNotFound) && !store.RecordDamaged(err) {
 			return err
 		}
-		if v := issuer.Verification; v != nil && v.Domain != "" && issuer.Status != protocol.IssuerSuspended {
+		if v := issuer.Verification; v != nil && v.Domain != "" {
 			p.Domain, p.DomainSince = v.Domain, v.Since
 		}
 		p.party, p.by = cmp.Or(issuer.Party(), p.Issuer), p.challenger()

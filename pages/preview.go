@@ -51,6 +51,12 @@ func (s Share) AppendPreview(b []byte) ([]byte, error) {
 	for _, caution := range s.Cautions {
 		p.write(caution, textStyle{size: 32, gap: 20, caution: true})
 	}
+	for _, added := range s.Additions {
+		p.write(added.Says, textStyle{size: 36, gap: 16})
+		for _, caution := range added.Cautions {
+			p.write(caution, textStyle{size: 28, gap: 16, caution: true})
+		}
+	}
 	for _, note := range append(slices.Clone(s.Bylines), words.Sentence{{Text: s.Caveat}}) {
 		p.write(note, textStyle{size: 28, gap: 12})
 	}

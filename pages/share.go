@@ -53,8 +53,15 @@ func (s Share) OfFile() bool { return s.State != words.Claimed }
 // Empty reports whether that file has no bytes.
 func (s Share) Empty() bool { return s.ID == fmt.Sprintf("%x", sha256.Sum256(nil)) }
 
-// Notes returns what a preview must say with the headline: the cautions, and then the issuers' names.
-func (s Share) Notes() []words.Sentence { return slices.Concat(s.Cautions, s.Bylines) }
+// Notes returns what a preview must say with the headline: its cautions, the sentences of the other
+// leading positions with theirs, and then the issuers' names.
+func (s Share) Notes() []words.Sentence {
+	notes := slices.Clone(s.Cautions)
+	for _, added := range s.Additions {
+		notes = append(append(notes, append(slices.Clone(added.Says), words.Part{Text: "."})), added.Cautions...)
+	}
+	return append(notes, s.Bylines...)
+}
 
 // MoreLabel returns the text of the link to further statements.
 func (s Share) MoreLabel() string {

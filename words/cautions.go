@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"mirnode/client"
+	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
 
@@ -17,9 +18,17 @@ func Cautions(a *client.Assertion) []Sentence {
 	if change := domainChange(a); change != nil {
 		cautions = append(cautions, change)
 	}
-	if reported := a.ReportedRevocation; reported != nil {
+	if objected(&a.Issuer) {
+		cautions = append(cautions, sentence("caution."+string(a.Issuer.Status), shortly(a), a.Issuer.Home))
+	}
+	switch reported := a.ReportedRevocation; {
+	case reported != nil && a.RevocationKeyStolen:
+		cautions = append(cautions, say("caution.reported.stolen", date(reported.At)))
+	case reported != nil:
 		cautions = append(cautions,
 			say("caution.reported."+ending(reported.Revocation), a.Issuer.Home, date(reported.At), shortly(a)))
+	case a.RevocationKeyStolen:
+		cautions = append(cautions, say("caution.withdrawal", shortly(a)))
 	}
 	return cautions
 }
@@ -30,11 +39,10 @@ func doubts(a *client.Assertion) (cautions []Sentence) {
 	if unanchored(a) && domainOf(a) != "" {
 		cautions = append(cautions, sentence("caution.unanchored", who, a.Issuer.Home))
 	}
-	if compromised(a) {
+	if a.KeyStolen {
+		cautions = append(cautions, sentence("caution.stolen", who))
+	} else if compromised(a) {
 		cautions = append(cautions, sentence("caution.compromised", who))
-	}
-	if objected(&a.Issuer) {
-		cautions = append(cautions, sentence("caution."+string(a.Issuer.Status), who))
 	}
 	switch v := a.Issuer.Verification; {
 	case a.Issuer.AfterMove:
@@ -81,6 +89,8 @@ func namesakes(a *client.Assertion) (earlier, later []Sentence) {
 		case other.Domain == domain: // the issuer held that domain itself when it made the assertion
 		case domain == "":
 			earlier = append(earlier, fact)
+		case other.Since.Before(since) && position.FindingOf(a, nil).FirstSight:
+			earlier = append(earlier, say("namesake.unordered", shortly(a), domainPart(other.Domain)))
 		case other.Since.Before(since):
 			earlier = append(earlier, say(key+".earlier", shortly(a), domainPart(other.Domain), date(other.Since)))
 		default:

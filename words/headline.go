@@ -5,10 +5,37 @@ import (
 	"slices"
 
 	"mirnode/client"
+	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
 
-// ordered returns the assertions in the order in which they are shown: active ones first, then by
+// Package position decides who gets a sentence, and in which order. This file only words its result.
+
+// Addition is the sentence of another issuer than the one in the headline.
+type Addition struct {
+	Says     Sentence   `json:"says"`
+	Cautions []Sentence `json:"cautions"`
+	Denial   bool       `json:"-"`
+	Hash     string     `json:"-"` // of the file that it is about, if that is only a similar one
+}
+
+// answer has a node's answers about a file, and the positions that follow from them.
+type answer struct {
+	lookup    *client.Lookup
+	node      string
+	exact     []*client.Assertion // in the order in which they are listed
+	alike     []*alike
+	positions []client.Position
+}
+
+func newAnswer(l *client.Lookup, similar *client.Similar, node, asked string) *answer {
+	return &answer{
+		lookup: l, node: node, exact: ordered(l.Assertions), alike: alikeTo(l.ArtifactHash, similar, node),
+		positions: position.Of(l, similar, asked).Positions,
+	}
+}
+
+// ordered returns the assertions in the order in which they are listed: active ones first, then by
 // Rank, then those of the domain that has been verified longest, then the newest.
 func ordered(assertions []client.Assertion) (all []*client.Assertion) {
 	for i := range assertions {
@@ -32,127 +59,135 @@ func byStanding(a, b *client.Assertion) int {
 	return cmp.Or(Rank(a)-Rank(b), sinceA.Compare(sinceB))
 }
 
-// leading returns the assertions that decide the headline, which are those of the best Rank. If a
-// domain's only statement has a doubtful key, that statement counts too, so that another domain cannot
-// hide it. It never counts against a sound statement of its own domain. Nor does an unanchored statement
-// count against an anchored one whose key is reported as stolen, because a home can write both.
-func leading(all []*client.Assertion) []*client.Assertion {
-	best, sound, anchored := bySuspended, map[string]bool{}, map[string]bool{}
-	for _, a := range all {
-		best = min(best, Rank(a))
-		if Rank(a) == byDomain && !a.Revoked {
-			sound[domainOf(a)] = true
+// read words the leading positions, and lists all statements about the file itself.
+func (w *answer) read() *Reading {
+	leading := slices.DeleteFunc(slices.Clone(w.positions), func(p client.Position) bool { return !p.Leading })
+	r, named := w.withoutPosition()
+	if len(leading) > 0 {
+		r, named = w.ledBy(leading)
+	}
+	r.Named = len(named)
+	for _, a := range slices.Concat(named, only(w.exact, func(a *client.Assertion) bool {
+		return !slices.Contains(named, a)
+	})) {
+		r.Statements = append(r.Statements, StatementOf(a, w.node))
+	}
+	if slices.ContainsFunc(w.positions, func(p client.Position) bool { return p.OrderUnknown }) {
+		r.remark(Text("order.unknown"))
+	}
+	if w.lookup.Conflicts && r.State != Disagree {
+		r.mentionConflict(only(w.exact, isActive), w.lookup.Truncated)
+	}
+	r.mentionWithheld(w.exact)
+	return r.withBlocks(w.lookup.Blocked, w.node)
+}
+
+// withoutPosition returns the reading if nobody gets a sentence, and the assertion that it is about.
+func (w *answer) withoutPosition() (*Reading, []*client.Assertion) {
+	hidden := only(w.exact, isWithheld)
+	if len(hidden) == 0 {
+		return newReading(None, say("state.none")), nil
+	}
+	r := newReading(Withheld, say("state.withheld", hidden[0].Withheld.By))
+	r.introduce(hidden[0])
+	return r, hidden[:1]
+}
+
+// ledBy returns the reading with a sentence for each leading position. It also returns the assertions
+// about the file itself that those sentences repeat.
+func (w *answer) ledBy(leading []client.Position) (r *Reading, named []*client.Assertion) {
+	lead := leading[0]
+	if lead.Similar != "" {
+		r = w.ledByAlike(&lead)
+	} else {
+		named = append(named, w.assertionOf(&lead))
+		r = newReading(stateOf(leading), headline(&lead, named[0], ""))
+		r.introduce(named[0])
+		r.addAlike(w.alikeWith(lead.Also))
+	}
+	for i := range leading[1:] {
+		p := &leading[1+i]
+		if p.Similar != "" {
+			r.addAlike(w.alikeWith(p.Assertion))
+		} else {
+			a, form := w.assertionOf(p), ""
+			if p.Domain == "" { // so has the lead none, and the two would read the same
+				form = ".another"
+			}
+			named, r.Bylines = append(named, a), appendNew(r.Bylines, byline(a))
+			r.Additions = append(r.Additions,
+				Addition{Says: headline(p, a, form), Cautions: Cautions(a), Denial: a.Type == protocol.NotIssuedBy})
 		}
-		if Rank(a) == byDoubtful && !unanchored(a) && !a.Revoked {
-			anchored[domainOf(a)] = true
+		r.addAlike(w.alikeWith(p.Also))
+	}
+	return r, named
+}
+
+// assertionOf returns the assertion that a position about the exact file repeats.
+func (w *answer) assertionOf(p *client.Position) *client.Assertion {
+	a := w.exact[slices.IndexFunc(w.exact, func(a *client.Assertion) bool { return a.ID == p.Assertion })]
+	if stateOfOne(p) == Described {
+		return mostTelling(a, only(w.exact, isActive))
+	}
+	return a
+}
+
+// stateOf returns what the leading positions come to, of which the first is about the exact file.
+func stateOf(leading []client.Position) State {
+	state := stateOfOne(&leading[0])
+	for _, p := range leading[1:] {
+		switch {
+		case p.Similar != "":
+		case p.Contradicts:
+			return Disagree
+		case state == Theirs && p.Type == protocol.IssuedBy:
+			state = Shared
 		}
 	}
-	return only(all, func(a *client.Assertion) bool {
-		if unanchored(a) && anchored[domainOf(a)] {
-			return false
+	return state
+}
+
+func stateOfOne(p *client.Position) State {
+	switch {
+	case p.Withdrawn:
+		return Withdrawn
+	case p.Type == protocol.NotIssuedBy:
+		return NotTheirs
+	case p.Type == protocol.IssuedBy:
+		return Theirs
+	case p.Type == protocol.Dispute:
+		return Disagree
+	case p.Type == protocol.TransformedBy:
+		return Version
+	}
+	return Described
+}
+
+// headline words a position about the exact file. form is as for speaker.
+func headline(p *client.Position, a *client.Assertion, form string) Sentence {
+	state, who := stateOfOne(p), speaker(a, form)
+	switch state {
+	case Withdrawn:
+		return sentence("state.withdrawn."+ending(a.Revocation), who, date(a.RevokedAt))
+	case Described:
+		return description(a, who)
+	default:
+		return sentence("state."+string(state), who)
+	}
+}
+
+// conflicting reports whether active assertions conflict, as the member of a look-up defines that.
+func conflicting(active []*client.Assertion) bool {
+	return slices.ContainsFunc(active, func(a *client.Assertion) bool {
+		deniedBy := func(other *client.Assertion) bool {
+			return other.Type == protocol.NotIssuedBy && party(other) != party(a)
 		}
-		return Rank(a) == best || Rank(a) == byDoubtful && !sound[domainOf(a)]
+		return a.Type == protocol.Dispute || a.Type == protocol.IssuedBy && slices.ContainsFunc(active, deniedBy)
 	})
-}
-
-// stateOf returns the state, and the assertions of those whom its headline names.
-func stateOf(all []*client.Assertion) (State, []*client.Assertion) {
-	shown := only(all, func(a *client.Assertion) bool { return !isWithheld(a) })
-	if len(shown) == 0 && len(all) > 0 {
-		return Withheld, all[:1]
-	}
-	lead := leading(shown)
-	active := only(lead, isActive)
-	if pair := opponents(active); pair != nil {
-		return Disagree, pair
-	}
-	// Without opponents, only one issuer can have both claimed and denied the file. Its newer word counts.
-	owners, versions := ofType(active, protocol.IssuedBy, protocol.NotIssuedBy), ofType(active, protocol.TransformedBy)
-	disputes := ofType(active, protocol.Dispute)
-	if len(owners) > 0 { // disputing a stranger does not take the headline from the file's owner
-		strangers := only(all, func(a *client.Assertion) bool { return !slices.Contains(lead, a) })
-		disputes = only(disputes, func(dispute *client.Assertion) bool {
-			return !slices.ContainsFunc(strangers, func(a *client.Assertion) bool {
-				return a.ID == dispute.Signed.Disputes || party(dispute) == party(owners[0])
-			})
-		})
-	}
-	others := only(owners, func(a *client.Assertion) bool { return party(a) != party(owners[0]) })
-	switch {
-	case len(disputes) > 0 && len(owners) > 0 && party(owners[0]) != party(disputes[0]):
-		return Disagree, []*client.Assertion{owners[0], disputes[0]}
-	case len(disputes) > 0:
-		return Disagree, disputes[:1]
-	case len(owners) > 0 && owners[0].Type == protocol.NotIssuedBy:
-		return NotTheirs, owners[:1]
-	case len(others) > 0:
-		return Shared, []*client.Assertion{owners[0], others[0]}
-	case len(owners) > 0:
-		return Theirs, owners[:1]
-	case len(versions) > 0:
-		return Version, versions[:1]
-	case len(active) > 0:
-		return Described, []*client.Assertion{mostTelling(active)}
-	case len(lead) > 0:
-		return Withdrawn, lead[:1]
-	}
-	return None, nil
-}
-
-// opponents returns an assertion and another issuer's objection to it, or nil.
-func opponents(active []*client.Assertion) []*client.Assertion {
-	for _, objection := range ofType(active, protocol.NotIssuedBy, protocol.Dispute) {
-		for _, a := range active {
-			meant := a.Type == protocol.IssuedBy
-			if objection.Type == protocol.Dispute && objection.Signed.Disputes != "" {
-				meant = a.ID == objection.Signed.Disputes
-			}
-			if meant && party(a) != party(objection) {
-				pair := []*client.Assertion{a, objection}
-				slices.SortStableFunc(pair, byStanding)
-				return pair
-			}
-		}
-	}
-	return nil
-}
-
-// headline words a state. Two issuers that would read the same are told apart.
-func headline(state State, named []*client.Assertion) Sentence {
-	key := "state." + string(state)
-	if len(named) == 0 {
-		return say(key)
-	}
-	first := speaker(named[0], "")
-	switch {
-	case state == Withheld:
-		return say(key, named[0].Withheld.By)
-	case state == Withdrawn:
-		return sentence(key+"."+ending(named[0].Revocation), first, date(named[0].RevokedAt))
-	case state == Described:
-		return description(named[0])
-	case len(named) == 1 && state == Disagree:
-		return sentence(key+".one", first)
-	case len(named) == 1:
-		return sentence(key, first)
-	}
-	second := speaker(named[1], "")
-	both := say("speaker.both", first, second)
-	if slices.Equal(first, second) {
-		second, both = speaker(named[1], ".another"), speaker(named[1], ".two")
-	}
-	if named[0].Type == protocol.NotIssuedBy && named[1].Type == protocol.Dispute {
-		return sentence(key+".denied", first, second)
-	}
-	return sentence(key, both)
 }
 
 func isActive(a *client.Assertion) bool { return !a.Revoked }
 
 func only(all []*client.Assertion, keep func(*client.Assertion) bool) []*client.Assertion {
 	return slices.DeleteFunc(slices.Clone(all), func(a *client.Assertion) bool { return !keep(a) })
-}
-
-func ofType(all []*client.Assertion, types ...protocol.AssertionType) []*client.Assertion {
-	return only(all, func(a *client.Assertion) bool { return slices.Contains(types, a.Type) })
 }

@@ -39,25 +39,25 @@ func termOf(a *client.Assertion) string {
 	return ""
 }
 
-// mostTelling returns the assertion that the headline of the state Described repeats: the first
-// issuer's first one with a known term, or else the first.
-func mostTelling(active []*client.Assertion) *client.Assertion {
+// mostTelling returns the assertion that the sentence of a describing position repeats: the issuer's
+// first equally sound one with a known term, or else the position's own.
+func mostTelling(own *client.Assertion, active []*client.Assertion) *client.Assertion {
 	for _, a := range active {
-		if party(a) == party(active[0]) && Rank(a) == Rank(active[0]) && termOf(a) != "" {
+		if party(a) == party(own) && domainOf(a) == domainOf(own) && Rank(a) == Rank(own) && termOf(a) != "" {
 			return a
 		}
 	}
-	return active[0]
+	return own
 }
 
-// description returns the headline of the state Described.
-func description(a *client.Assertion) Sentence {
+// description returns the sentence of the state Described.
+func description(a *client.Assertion, who Sentence) Sentence {
 	key := "state.described." + string(a.Type)
 	if term := termOf(a); term != "" {
-		return sentence(key+".known", speaker(a, ""), term)
+		return sentence(key+".known", who, term)
 	}
 	if texts()[key] == "" { // a type that is newer than this version
 		key = "state.described"
 	}
-	return sentence(key, speaker(a, ""))
+	return sentence(key, who)
 }

@@ -21,7 +21,7 @@ func readSimilar(exact, alike string) *words.Reading {
 
 func TestHeadlinesOfSimilarFiles(t *testing.T) {
 	const (
-		denied    = " has denied a picture that looks like this one"
+		denied    = " says a picture like this one is not theirs"
 		published = " has published a picture that looks like this one"
 		neutral   = "A similar file is on record, but this exact file is not"
 	)
@@ -29,37 +29,36 @@ func TestHeadlinesOfSimilarFiles(t *testing.T) {
 		{"", "a.test NOT_ISSUED_BY", "a.test" + denied},
 		{"", "a.test ISSUED_BY", "a.test" + published},
 		{"", "a.test METHOD", "a.test has explained how a picture that looks like this one was made"},
-		{"", "a.test METHOD older; b.test NOT_ISSUED_BY", "b.test" + denied},
-		{"", "a.test ISSUED_BY; a.test NOT_ISSUED_BY", "a.test" + denied + ", and has published another"},
+		{"", "a.test METHOD older; b.test NOT_ISSUED_BY", "a.test has explained how a picture that looks like this one was made|b.test" + denied},
+		{"", "a.test ISSUED_BY; a.test NOT_ISSUED_BY", "a.test" + denied + ", and has published another that looks like it"},
 		{"", "a.test ISSUED_BY newer, a.test NOT_ISSUED_BY", "a.test" + published},
 		{"", "a.test ISSUED_BY newer unanchored, a.test NOT_ISSUED_BY", "a.test" + denied},
 
 		// A copied code displaces nobody, and hides no denial.
 		{"", "new.test NOT_ISSUED_BY; a.test ISSUED_BY older", "a.test" + published + "|new.test" + denied},
-		{"", "new.test ISSUED_BY; a.test NOT_ISSUED_BY older", "a.test" + denied},
+		{"", "new.test ISSUED_BY; a.test NOT_ISSUED_BY older", "a.test" + denied + "|new.test" + published},
 		{"", "new.test ISSUED_BY; a.test ISSUED_BY older", "a.test" + published},
-		{"", "b.test ISSUED_BY; a.test NOT_ISSUED_BY", "a.test" + denied + "|b.test" + published},
+		{"", "b.test ISSUED_BY newer; a.test NOT_ISSUED_BY", "a.test" + denied + "|b.test" + published},
 		{"", "x NOT_ISSUED_BY unverified; a.test ISSUED_BY", "a.test" + published},
-		{"", "x NOT_ISSUED_BY active; y ISSUED_BY unverified; z.test ISSUED_BY suspended", neutral},
-		{"", "a.test ISSUED_BY unanchored", neutral},
+		{"", "x NOT_ISSUED_BY active; y ISSUED_BY unverified; z ISSUED_BY unverified suspended", neutral},
+		{"", "a.test ISSUED_BY unanchored", "Someone using a key that a.test has not confirmed" + published},
+		{"", "a.test NOT_ISSUED_BY suspended", "a.test" + denied},
 		{"", "1.x.test NOT_ISSUED_BY, 2.x.test NOT_ISSUED_BY, a.test NOT_ISSUED_BY older",
 			"a.test" + denied + "|1.x.test (a subdomain of x.test)" + denied},
 
-		// Statements about the file itself come first, unless they cost nothing or only describe it.
+		// The domain that has been verified longest leads, and the exact file always gets a sentence.
 		{"x ISSUED_BY unverified", "a.test NOT_ISSUED_BY", "a.test" + denied},
-		{"new.test METHOD", "a.test NOT_ISSUED_BY older", "a.test" + denied},
+		{"new.test METHOD", "a.test NOT_ISSUED_BY older", "a.test" + denied + "|new.test says how this file was made"},
 		{"b.test METHOD older", "new.test NOT_ISSUED_BY", "b.test says how this file was made|new.test" + denied},
-		{"b.test ISSUED_BY", "a.test NOT_ISSUED_BY older", "b.test says this file is theirs|a.test" + denied},
-		{"b.test ISSUED_BY", "a.test ISSUED_BY older", "b.test says this file is theirs|a.test" + published},
+		{"b.test ISSUED_BY", "a.test NOT_ISSUED_BY older", "a.test" + denied + "|b.test says this file is theirs"},
+		{"b.test ISSUED_BY", "a.test ISSUED_BY older", "a.test" + published + "|b.test says this file is theirs"},
+		{"a.test METHOD", "a.test NOT_ISSUED_BY", "a.test says how this file was made|a.test" + denied},
 		{"a.test ISSUED_BY older", "new.test ISSUED_BY", "a.test says this file is theirs"},
 		{"a.test NOT_ISSUED_BY", "a.test NOT_ISSUED_BY", "a.test says this file is not theirs"},
-		{"b.test ISSUED_BY", "x NOT_ISSUED_BY unverified, y.test NOT_ISSUED_BY suspended", "b.test says this file is theirs"},
+		{"b.test ISSUED_BY", "x NOT_ISSUED_BY unverified, y NOT_ISSUED_BY unverified suspended", "b.test says this file is theirs"},
 	} {
 		r := readSimilar(c.exact, c.similar)
-		got := r.Headline.String()
-		for _, like := range r.Beside() {
-			got += "|" + like.Says.String()
-		}
+		got := sentences(r)
 		if got != c.want || len(r.Statements) != len(said(c.exact)) {
 			t.Errorf("%q and %q: got %q with %d statements", c.exact, c.similar, got, len(r.Statements))
 		}

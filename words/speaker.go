@@ -6,6 +6,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/format/lookalike"
+	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
 
@@ -31,14 +32,8 @@ func domainPart(domain string) Part {
 // held returns the domain that the answering node saw the issuer hold when the assertion was logged,
 // and since when it had been verified. The domain is "" if there was none.
 func held(a *client.Assertion) (domain string, since time.Time) {
-	switch then, now := a.DomainWhenLogged, a.Issuer.Verification; {
-	case a.Issuer.AfterMove: // the old home no longer speaks for the issuer
-	case then != nil && !then.Unconfirmed:
-		return then.Domain, then.Since
-	case then == nil && now != nil && now.By == protocol.ByDomain:
-		return now.Domain, now.Since
-	}
-	return "", time.Time{}
+	f := position.FindingOf(a, nil)
+	return f.Domain, f.Since
 }
 
 func domainOf(a *client.Assertion) string {
@@ -53,8 +48,9 @@ func party(a *client.Assertion) string { return a.Issuer.Party() }
 // vouches for other keys. A home that forges a statement leaves this trace.
 func unanchored(a *client.Assertion) bool { return a.Issuer.HasAnchoredKey && a.Anchor == "home" }
 
+// compromised reports whether the domain or the issuer's record says that others had the signing key.
 func compromised(a *client.Assertion) bool {
-	return !a.KeyCompromisedAt.IsZero() && !a.CreatedAt.Before(a.KeyCompromisedAt)
+	return a.KeyStolen || !a.KeyCompromisedAt.IsZero() && !a.CreatedAt.Before(a.KeyCompromisedAt)
 }
 
 // speakerKey returns the key of the text that describes who made an assertion.
@@ -68,7 +64,8 @@ func speakerKey(a *client.Assertion) string {
 	return "speaker.domain"
 }
 
-// speaker returns who made an assertion, for the middle of a sentence. form is "", ".another" or ".two".
+// speaker returns who made an assertion, for the middle of a sentence. form is "", or ".another" for a
+// second issuer without a domain.
 func speaker(a *client.Assertion, form string) Sentence {
 	return say(speakerKey(a)+form, domainPart(domainOf(a)))
 }
@@ -117,18 +114,18 @@ const (
 	bySuspended
 )
 
-// Rank orders assertions by what stands behind them, smallest first: a checked domain, a domain with a
-// key that is in doubt, verification by activity, nothing, and a suspended issuer. It does not
-// consider whether an assertion is still active.
+// Rank orders a list of assertions by what stands behind them, smallest first: a checked domain, a
+// key that the domain has not confirmed or has disowned, verification by activity, nothing, and a
+// suspended issuer without a domain. It does not consider whether an assertion is still active.
 func Rank(a *client.Assertion) int {
-	switch hasDomain := domainOf(a) != ""; {
-	case a.Issuer.Status == protocol.IssuerSuspended:
-		return bySuspended
-	case hasDomain && (unanchored(a) || compromised(a)):
+	switch f := position.FindingOf(a, nil); {
+	case f.Domain != "" && (f.Unconfirmed || f.Stolen):
 		return byDoubtful
-	case hasDomain:
+	case f.Domain != "":
 		return byDomain
-	case a.Issuer.Verified && a.DomainWhenLogged == nil:
+	case f.Status == protocol.IssuerSuspended:
+		return bySuspended
+	case f.Status == protocol.IssuerVerified:
 		return byActivity
 	}
 	return byUnverified

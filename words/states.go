@@ -2,6 +2,7 @@ package words
 
 import (
 	"slices"
+	"strings"
 
 	"mirnode/client"
 	"mirnode/protocol"
@@ -10,7 +11,7 @@ import (
 // State is what all statements about a file come to. None is a verdict on the file.
 type State string
 
-// The states, of which the first that applies counts.
+// The states. Each follows from the leading position, except that others can turn it into Disagree or Shared.
 const (
 	Disagree  State = "disagree"
 	NotTheirs State = "not-theirs"
@@ -49,19 +50,21 @@ var looks = map[State]struct{ colour, icon string }{
 
 // Reading is a look-up in words.
 type Reading struct {
-	State      State       `json:"state"`
-	Colour     string      `json:"colour"` // #rrggbb, on which white is legible
-	Icon       string      `json:"icon"`   // an SVG path to stroke, 24 by 24
-	Headline   Sentence    `json:"headline"`
+	State    State    `json:"state"`
+	Colour   string   `json:"colour"` // #rrggbb, on which white is legible
+	Icon     string   `json:"icon"`   // an SVG path to stroke, 24 by 24
+	Headline Sentence `json:"headline"`
+	// Additions are the sentences of the other leading positions. Show them with the headline.
+	Additions  []Addition  `json:"additions,omitempty"`
 	Bylines    []Sentence  `json:"bylines"`    // the names that those in the headline chose; show them second
-	Cautions   []Sentence  `json:"cautions"`   // about those whom the headline names; show them with it
+	Cautions   []Sentence  `json:"cautions"`   // about the headline; show them with it
 	Caveat     string      `json:"caveat"`     // what it does not mean
-	Statements []Statement `json:"statements"` // first those that the headline names
+	Statements []Statement `json:"statements"` // first those that the headline and the additions repeat
 	Named      int         `json:"-"`          // how many those are
 	// Doubtful means that a caution concerns who the first issuer in the headline is. Colour is then grey.
 	Doubtful bool       `json:"-"`
 	Others   string     `json:"others,omitzero"` // tells of objections that the headline leaves out
-	Denials  []Likeness `json:"-"`               // verified denials of similar files; show them with the headline
+	Denials  []Likeness `json:"-"`               // the denials of similar files among the Additions
 
 	Publications []Likeness `json:"-"` // like Denials, for similar files that a verified domain calls its own
 }
@@ -72,28 +75,9 @@ func newReading(state State, headline Sentence) *Reading {
 }
 
 // Read puts a look-up into words. node is the name of the node that answered.
-func Read(l *client.Lookup, node string) *Reading { return read(l, node).cover(l) }
-
-// read is Read without regard to coverage.
-func read(l *client.Lookup, node string) *Reading {
-	all := ordered(l.Assertions)
-	state, named := stateOf(all)
-	r := newReading(state, headline(state, named))
-	r.Named = len(named)
-	for _, a := range named {
-		r.introduce(a, a == named[0])
-		r.Statements = append(r.Statements, StatementOf(a, node))
-	}
-	for _, a := range all {
-		if !slices.Contains(named, a) {
-			r.Statements = append(r.Statements, StatementOf(a, node))
-		}
-	}
-	if l.Conflicts && state != Disagree {
-		r.mentionConflict(only(all, isActive), l.Truncated)
-	}
-	r.mentionWithheld(all)
-	return r.withBlocks(l.Blocked, node)
+func Read(l *client.Lookup, node string) *Reading {
+	r, _ := ReadAsked(l, &client.Similar{}, node, "")
+	return r
 }
 
 // Continued returns the headline of a look-up's first page with the statements of a later page, so that
@@ -109,16 +93,19 @@ func (r *Reading) Continued(later *Reading) *Reading {
 	return &continued
 }
 
-// introduce adds the name and the cautions of an issuer that the headline names.
-func (r *Reading) introduce(a *client.Assertion, first bool) {
+// introduce adds the name and the cautions of the issuer that the headline names.
+func (r *Reading) introduce(a *client.Assertion) {
 	r.Bylines = appendNew(r.Bylines, byline(a))
 	for _, caution := range Cautions(a) {
 		r.Cautions = appendNew(r.Cautions, caution)
 	}
-	if first && !isWithheld(a) && doubts(a) != nil {
+	if !isWithheld(a) && doubts(a) != nil {
 		r.Doubtful, r.Colour = true, grey
 	}
 }
+
+// remark adds a sentence to Others.
+func (r *Reading) remark(text string) { r.Others = strings.TrimSpace(r.Others + " " + text) }
 
 func appendNew(list []Sentence, s Sentence) []Sentence {
 	if s == nil || slices.ContainsFunc(list, func(old Sentence) bool { return slices.Equal(old, s) }) {
@@ -131,10 +118,10 @@ func appendNew(list []Sentence, s Sentence) []Sentence {
 // cuts them off, so the ones on later pages deserve no caution.
 func (r *Reading) mentionConflict(active []*client.Assertion, truncated bool) {
 	switch {
-	case opponents(active) != nil || len(ofType(active, protocol.Dispute)) > 0:
-		r.Others = Text("conflict.listed")
+	case conflicting(active):
+		r.remark(Text("conflict.listed"))
 	case truncated:
-		r.Others = Text("conflict.unseen")
+		r.remark(Text("conflict.unseen"))
 	default:
 		r.Cautions = append(r.Cautions, say("conflict.unseen"))
 	}

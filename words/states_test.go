@@ -26,6 +26,9 @@ var traits = map[string]func(*client.Assertion){
 	"revoked":     func(a *client.Assertion) { a.Revoked, a.RevokedAt = true, day },
 	"superseded":  func(a *client.Assertion) { a.Revoked, a.RevokedAt, a.Revocation = true, day, "SUPERSEDED" },
 	"compromised": func(a *client.Assertion) { a.KeyCompromisedAt = day },
+	"stolen":      func(a *client.Assertion) { a.KeyStolen = true },
+	"by-thief":    func(a *client.Assertion) { a.RevocationKeyStolen = true },
+	"late":        func(a *client.Assertion) { a.Issuer.Verification.FirstSight = true },
 	"unanchored":  func(a *client.Assertion) { a.Issuer.HasAnchoredKey, a.Anchor = true, "home" },
 	"newer":       func(a *client.Assertion) { a.CreatedAt = day.Add(time.Hour) },
 	"older":       func(a *client.Assertion) { a.Issuer.Verification.Since = day.AddDate(-2, 0, 0) },
@@ -70,6 +73,15 @@ func said(text string) (all []client.Assertion) {
 	return all
 }
 
+// sentences returns the headline and the additions.
+func sentences(r *words.Reading) string {
+	text := r.Headline.String()
+	for _, added := range r.Additions {
+		text += "|" + added.Says.String()
+	}
+	return text
+}
+
 func TestStates(t *testing.T) {
 	const nobody = "An issuer with no verified domain "
 	for _, c := range []struct {
@@ -79,13 +91,15 @@ func TestStates(t *testing.T) {
 	}{
 		{"", words.None, "Nobody has said anything about this file []"},
 		{"a.test METHOD, b.test ISSUED_BY", words.Theirs, "b.test says this file is theirs []"},
-		{"a.test ISSUED_BY, b.test ISSUED_BY older", words.Shared, "b.test and a.test each"},
+		{"a.test ISSUED_BY, b.test ISSUED_BY older", words.Shared, "b.test says this file is theirs|a.test says this file is theirs []"},
 		{"a.test ISSUED_BY, a.test NOT_ISSUED_BY newer", words.NotTheirs, "a.test says this file is not theirs"},
 		{"a.test NOT_ISSUED_BY, a.test ISSUED_BY newer", words.Theirs, "a.test says this file is theirs"},
-		{"a.test NOT_ISSUED_BY older, b.test ISSUED_BY", words.Disagree, "a.test and b.test disagree about this file []"},
-		{"a.test DISPUTE, b.test NOT_ISSUED_BY", words.Disagree, "b.test says this file is not theirs, and a.test disputes"},
+		{"a.test NOT_ISSUED_BY older, b.test ISSUED_BY", words.Disagree, "a.test says this file is not theirs|b.test says this file is theirs []"},
+		{"a.test DISPUTE, b.test NOT_ISSUED_BY", words.Disagree, "b.test says this file is not theirs|a.test disputes"},
 		{"a.test DISPUTE", words.Disagree, "a.test disputes"},
-		{"a.test DISPUTE against-c, b.test ISSUED_BY, c.test METHOD", words.Disagree, "c.test and a.test disagree"},
+		{"a.test DISPUTE against-c, b.test ISSUED_BY, c.test METHOD", words.Theirs, "b.test says this file is theirs []"},
+		{"a.test DISPUTE against-c, c.test METHOD older", words.Disagree, "c.test says how this file was made|a.test disputes"},
+		{"a.test METHOD older, b.test NOT_ISSUED_BY", words.Described, "a.test says how this file was made|b.test says this file is not"},
 		{"a.test ISSUED_BY superseded", words.Withdrawn, "a.test replaced"},
 		{"a.test ISSUED_BY revoked", words.Withdrawn, "a.test withdrew its statement on 4 March 2026"},
 		{"a.test INTENT, b.test ISSUED_BY revoked", words.Described, "a.test says what this file is for"},
@@ -96,19 +110,23 @@ func TestStates(t *testing.T) {
 		{"herald.test." + strings.Repeat("w", 60) + ".evil.co.uk ISSUED_BY", words.Theirs, "….evil.co.uk (a subdomain of evil.co.uk)"},
 		{"xn--hrald-zwe.test ISSUED_BY", words.Theirs, "xn--hrald-zwe.test says"},
 
-		// Two issuers never read the same.
-		{"a.test ISSUED_BY, a.test NOT_ISSUED_BY second", words.Disagree, "Two issuers of a.test disagree"},
-		{"a.test NOT_ISSUED_BY, a.test DISPUTE second", words.Disagree, "a.test says this file is not theirs, and another issuer of a.test"},
-		{"a ISSUED_BY unverified, b DISPUTE unverified", words.Disagree, "Two issuers with no verified domain disagree"},
+		// A domain has one position, and two issuers without one never read the same.
+		{"a.test ISSUED_BY, a.test NOT_ISSUED_BY second newer", words.NotTheirs, "a.test says this file is not theirs []"},
+		{"a ISSUED_BY unverified, b DISPUTE unverified", words.Disagree, nobody + "says this file is theirs|Another issuer with no"},
 
 		// What is cheap does not take the headline.
 		{"x DISPUTE unverified, a.test ISSUED_BY", words.Theirs, "a.test says this file is theirs []"},
 		{"x DISPUTE active, a.test ISSUED_BY", words.Theirs, "a.test says this file is theirs []"},
-		{"x.test DISPUTE suspended, a.test ISSUED_BY", words.Theirs, "a.test says this file is theirs []"},
+		{"x DISPUTE unverified suspended, a.test ISSUED_BY", words.Theirs, "a.test says this file is theirs []"},
 		{"x ISSUED_BY unverified, a.test NOT_ISSUED_BY, a.test DISPUTE", words.NotTheirs, "a.test says this file is not theirs []"},
 		{"x DISPUTE unverified, a.test ISSUED_BY revoked", words.Withdrawn, "a.test withdrew"},
 		{"a.test ISSUED_BY unanchored newer, a.test NOT_ISSUED_BY", words.NotTheirs, "a.test says this file is not theirs []"},
-		{"a.test NOT_ISSUED_BY unanchored, b.test ISSUED_BY", words.Disagree, "b.test and someone using a key that a.test has not"},
+		{"a.test NOT_ISSUED_BY unanchored, b.test ISSUED_BY", words.Disagree, "b.test says this file is theirs|Someone using a key that a.test has not"},
+
+		// What the home says changes no position.
+		{"a.test NOT_ISSUED_BY older suspended, b.test ISSUED_BY", words.Disagree, "a.test says this file is not theirs|b.test says this file is theirs [a.test is suspended by its home node, home.test."},
+		{"a.test NOT_ISSUED_BY older compromised, b.test ISSUED_BY", words.Disagree, "a.test says this file is not theirs|b.test"},
+		{"a.test ISSUED_BY stolen newer, a.test NOT_ISSUED_BY", words.NotTheirs, "a.test says this file is not theirs []"},
 
 		// Cautions stand with the headline.
 		{"a ISSUED_BY unverified", words.Theirs, nobody + "says this file is theirs [This issuer is not verified"},
@@ -120,6 +138,10 @@ func TestStates(t *testing.T) {
 		{"a.test ISSUED_BY unanchored", words.Theirs, "Someone using a key that a.test has not confirmed says this file is theirs [a.test has"},
 		{"a.test ISSUED_BY reported", words.Theirs, "a.test says this file is theirs [The node home.test reports that this statement was withdrawn"},
 		{"a.test ISSUED_BY namesake", words.Theirs, "a.test says this file is theirs [a.test is not other.test, which was verified earlier"},
+		{"a.test ISSUED_BY namesake late", words.Theirs, "a.test says this file is theirs [a.test is not other.test, although the two are easy to confuse. This node cannot tell"},
+		{"a.test ISSUED_BY stolen", words.Theirs, "a.test says this file is theirs [a.test reports that the signing key was stolen"},
+		{"a.test ISSUED_BY revoked by-thief", words.Withdrawn, "a.test withdrew its statement on 4 March 2026 [The key that signed the withdrawal has been reported"},
+		{"a.test ISSUED_BY reported by-thief", words.Theirs, "a.test says this file is theirs [A withdrawal was recorded on 4 March 2026"},
 		{"a.test ISSUED_BY namesake older", words.Theirs, "a.test says this file is theirs []"},
 
 		// The domain that the issuer held at the time counts.
@@ -132,7 +154,7 @@ func TestStates(t *testing.T) {
 	} {
 		l := client.Lookup{Assertions: said(c.said)}
 		r := words.Read(&l, "node.example")
-		got := fmt.Sprint(r.Headline, r.Cautions)
+		got := fmt.Sprint(sentences(r), " ", r.Cautions)
 		if r.State != c.state || !strings.HasPrefix(got, c.want) || r.Icon == "" || len(r.Statements) != len(l.Assertions) {
 			t.Errorf("%s: got %s with %q, want %s with %q", c.said, r.State, got, c.state, c.want)
 		}
@@ -185,10 +207,33 @@ func TestMisleadingNames(t *testing.T) {
 func TestABadgeHasOnlyTheNameOfTheSitesOwnIssuer(t *testing.T) {
 	l := client.Lookup{Assertions: said("a.test ISSUED_BY, b.test DISPUTE, x DISPUTE unverified")}
 	l.Assertions[0].Issuer.Name, l.Assertions[2].Scope, l.Assertions[2].Signed.Context = "Own", "Chosen", "Chosen"
-	for site, own := range map[string]bool{"a.test": true, "www.a.test": true, "nota.test": false, "": false} {
+	for site, own := range map[string]bool{"a.test": true, "www.a.test": true, "news.a.test": true, "nota.test": false, "": false} {
 		badge, _ := json.Marshal(words.ReadBadge(&l, "node.example", site))
 		if got := string(badge); strings.Contains(got, "Chosen") || strings.Contains(got, "Own") != own {
 			t.Errorf("on %q: %s", site, got)
+		}
+	}
+}
+
+func TestABadgeSpeaksForTheSitesOwnDomain(t *testing.T) {
+	l := client.Lookup{Conflicts: true, Assertions: said("a.test ISSUED_BY, b.test NOT_ISSUED_BY older")}
+	own := words.ReadBadge(&l, "node.example", "www.a.test")
+	text, _ := json.Marshal(own)
+	if own.State != words.Theirs || strings.Contains(string(text), "b.test") || !strings.Contains(own.Others, "have objected") {
+		t.Errorf("on its own site: %s", text)
+	}
+	const both = "b.test says this file is not theirs|a.test says this file is theirs"
+	if got := sentences(words.ReadBadge(&l, "node.example", "blog.test")); got != both {
+		t.Errorf("on another site: got %q, want %q", got, both)
+	}
+}
+
+func TestAFirstSightStatesNoOrder(t *testing.T) {
+	for text, unknown := range map[string]bool{
+		"a.test NOT_ISSUED_BY late, b.test ISSUED_BY older": true, "a.test NOT_ISSUED_BY, b.test ISSUED_BY older late": false,
+	} {
+		if r := words.Read(&client.Lookup{Assertions: said(text)}, ""); strings.Contains(r.Others, "cannot tell") != unknown {
+			t.Errorf("%s: the remarks are %q", text, r.Others)
 		}
 	}
 }

@@ -6,7 +6,8 @@
   /** @typedef {{says: Sentence, since: string, standing: string, context: string, ended: Sentence}} Statement */
   /**
    * @typedef {{state: string, colour: string, icon: string, headline: Sentence, cautions: Sentence[], caveat: string,
-   *   bylines: Sentence[], others?: string, statements: Statement[]}} Reading
+   *   bylines: Sentence[], others?: string, statements: Statement[],
+   *   additions?: {says: Sentence, cautions: Sentence[]}[]}} Reading
    */
   /** @typedef {{source: string, host?: HTMLElement}} Badge */
   /** @typedef {{media: HTMLElement, badge: Badge, hash: string, note: string}} Wanted note is the key of how the hash was found */
@@ -71,11 +72,16 @@ small, .said > q[dir] { display: block }
 
   /** @param {Reading} reading @param {string} hash @param {Record<string, string>} words @param {string} note */
   function build(reading, hash, words, note) {
-    const ariaLabel = `MIR: ${[reading.headline, ...reading.cautions].map((s) => s.map((p) => p.text).join("")).join(". ")}`;
+    const additions = reading.additions ?? [];
+    /** @param {Sentence} text */
+    const caution = (text) => element("p", { className: "caution" }, ...sentence(text));
+    const spoken = [reading.headline, ...reading.cautions, ...additions.map((added) => added.says)];
+    const ariaLabel = `MIR: ${spoken.map((s) => s.map((p) => p.text).join("")).join(". ")}`;
     const shared = { ariaLabel, lang: words["language"], dir: "ltr" };
     const dialog = element("dialog", shared,
       element("h2", { tabIndex: -1, autofocus: true }, ...sentence(reading.headline)),
-      ...reading.cautions.map((caution) => element("p", { className: "caution" }, ...sentence(caution))),
+      ...reading.cautions.map(caution),
+      ...additions.flatMap((added) => [element("p", {}, element("b", {}, ...sentence(added.says))), ...added.cautions.map(caution)]),
       ...reading.bylines.map((byline) => element("p", {}, ...sentence(byline))),
       element("p", {}, reading.caveat, " ", reading.others ?? ""),
       ...reading.statements.map((s) => element("p", { className: "said" }, ...sentence(s.ended.length ? s.ended : s.says),

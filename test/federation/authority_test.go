@@ -185,7 +185,7 @@ func TestAClaimedCopyStillLeadsToTheDenial(t *testing.T) {
 				return err
 			}
 			return hasAll("the command", out,
-				[]string{"herald.test has denied a picture that looks like this one", "cheap.test says this file is theirs"})
+				[]string{"herald.test says a picture like this one is not theirs", "cheap.test says this file is theirs"})
 		})
 	}
 }

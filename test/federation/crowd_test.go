@@ -44,9 +44,15 @@ func (w *world) newCrowdIssuer(name, domain string) *crowdIssuer {
 		Challenge: challenge.Challenge, Signature: ed25519.Sign(key, []byte(challenge.Text)),
 	})
 	w.Must(err)
-	if domain == "" {
-		return i
+	if domain != "" {
+		i.verify(domain)
 	}
+	return i
+}
+
+func (i *crowdIssuer) verify(domain string) {
+	w, ctx := i.w, i.w.t.Context()
+	w.t.Helper()
 	task, err := i.home.StartDomain(ctx, i.id, domain)
 	w.Must(err)
 	label, err := cluster.TextName(domain, task.Name)
@@ -57,7 +63,6 @@ func (w *world) newCrowdIssuer(name, domain string) *crowdIssuer {
 	if check, err := i.home.CheckDomain(ctx, i.id); err != nil || !check.Verified {
 		w.t.Fatalf("verifying %s: %+v, %v", domain, check, err)
 	}
-	return i
 }
 
 func (i *crowdIssuer) signed(payload []byte) client.Signed {

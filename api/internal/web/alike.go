@@ -5,7 +5,6 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/pages"
-	"mirnode/words"
 )
 
 var errNoFile = wire.BadRequest("name the file by its SHA-256", "this link points to a claim, which has no copies")
@@ -26,7 +25,7 @@ func (a *API) alikePage(c *gin.Context) error {
 		if err != nil {
 			return b, err
 		}
-		s.Reading, s.Alike = words.ReadSimilar(&s.lookup, found, s.Name)
+		s.read(found)
 		return pages.Append(b, s.Share)
 	})
 }

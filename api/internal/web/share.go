@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"net/url"
+	"strings"
 
 	"github.com/gin-gonic/gin"
 
@@ -34,6 +35,12 @@ type shared struct {
 	lookup client.Lookup
 	only   string           // the ID of the assertion by which the file was named; "" for none
 	named  client.Assertion // that assertion
+	asked  string           // the domain that the reader asked about; "" for none
+}
+
+// read words the look-up together with an answer about similar files.
+func (s *shared) read(similar *client.Similar) {
+	s.Reading, s.Alike = words.ReadAsked(&s.lookup, similar, s.Name, s.asked)
 }
 
 // findNamed finds the claim or the file that a link names, without looking the file up. It ignores
@@ -91,8 +98,9 @@ func (a *API) findShared(c *gin.Context) (*shared, error) {
 	s.lookup = *lookup
 	s.includeNamed(c.Query("cursor") == "")
 	s.lookup.Coverage = covered.Summary(s.lookup.Assertions...)
-	s.Reading, s.Cursor, s.Damaged = words.Read(&s.lookup, s.Name), s.lookup.Cursor, s.lookup.Damaged > 0
-	s.More = s.lookup.More
+	s.asked = strings.ToLower(c.Query("domain"))
+	s.read(&client.Similar{})
+	s.Cursor, s.Damaged, s.More = s.lookup.Cursor, s.lookup.Damaged > 0, s.lookup.More
 	if c.Query("cursor") != "" {
 		first, err := a.Assertions.Lookup(c.Request.Context(), artifact, "")
 		if err != nil {
@@ -136,7 +144,7 @@ func (a *API) SharePage(c *gin.Context) error {
 			if err != nil {
 				return b, err
 			}
-			s.Reading, s.Alike = words.ReadSimilar(&s.lookup, found, s.Name)
+			s.read(found)
 		}
 		return pages.Append(b, s.Share)
 	})

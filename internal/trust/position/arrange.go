@@ -17,6 +17,9 @@ type speaker []*Finding
 // Arrange returns the positions that follow from findings, in reading order. asked is the domain that
 // the reader asked about, or "".
 func Arrange(findings []Finding, asked string) []client.Position {
+	if len(findings) == 0 {
+		return nil
+	}
 	speakers := gather(findings)
 	slices.SortFunc(speakers, func(a, b speaker) int { return byPrecedence(a[0], b[0], asked) })
 	leading := chooseLeading(speakers)
@@ -132,7 +135,7 @@ func byPrecedence(a, b *Finding, asked string) int {
 // then the first who contradicts it, the first who speaks about the exact file, the first other who
 // denies the file, and the first other who claims it.
 func chooseLeading(sorted []speaker) (leading []speaker) {
-	if len(sorted) == 0 || sorted[0][0].isHearsay() {
+	if sorted[0][0].isHearsay() {
 		return nil
 	}
 	lead, speaking := sorted[0], map[string]bool{}

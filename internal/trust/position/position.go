@@ -134,7 +134,7 @@ func Decide(in Input) Result {
 		}
 	}
 	return Result{
-		Findings: findings, Positions: Arrange(findings, in.Asked),
+		Findings: findings, Positions: append([]client.Position{}, Arrange(findings, in.Asked)...),
 		Incomplete: in.Coverage != "" && in.Coverage != client.CoverageCurrent,
 	}
 }

@@ -49,7 +49,7 @@ test("a copy of a picture finds what was said about the original", async (t) => 
   for (const address of ["/badge", "/"]) {
     await page.goto(address);
     await choose(page, "Choose", at("plain.webp"));
-    await see(page, "has denied a picture that looks like this one");
+    await see(page, "says a picture like this one is not theirs");
     assert.equal(await page.locator("mir-badge").count(), 0);
   }
   await look(page, "lookup-similar");

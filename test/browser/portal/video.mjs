@@ -68,8 +68,8 @@ test("a video that is denied at one node is found by its excerpt at another", as
   await see(desk, /The codes of \d+ frames are published too/);
 
   // The command line makes the same codes as the browser.
-  await arrived(still.path, /herald\.test has denied a video with a frame that looks like this one/);
-  await arrived(excerpt.path, /herald\.test has denied a video that looks like this one[\s\S]*compared \d+ frames/);
+  await arrived(still.path, /herald\.test says a video with a frame like this one is not theirs/);
+  await arrived(excerpt.path, /herald\.test says a video like this one is not theirs[\s\S]*compared \d+ frames/);
 
   const context = await newBrowser({ viewport: { width: 360, height: 740 } });
   t.after(() => context.close());
@@ -82,8 +82,8 @@ test("a video that is denied at one node is found by its excerpt at another", as
   await phone.locator(".result").last().getByText("A browser finds only the videos").waitFor();
   assert.deepEqual(await phone.locator(".result .headline h2").allTextContents(), [
     "Nobody has said anything about this file",
-    "herald.test has denied a video with a frame that looks like this one",
-    "herald.test has denied a video that looks like this one",
+    "herald.test says a video with a frame like this one is not theirs",
+    "herald.test says a video like this one is not theirs",
   ]);
   const values = sent.flatMap((body) => Object.values(body).flat());
   assert(sent.length === 3 && values.every((value) => /^ISCC:\w{55}$/.test(value)), "more than codes was sent");

@@ -71,7 +71,7 @@ test("the file, another node's page and the command agree", async (t) => {
   await showsAsText(lookup.locator(".check").first());
   assert.match(mir("assertion", "verify", "strange.html"), /CAUTION.*is\s+not\s+verified/s);
   await choose(lookup, file("one-side.html", saved(disputed.id)).path);
-  await see(lookup, "disagree about this file");
+  await see(lookup, "A disagreement does not make the file fake");
 
   // A forger's own key convinces the file, and nobody else.
   mir("key", "new", "--out", "forger.pem");

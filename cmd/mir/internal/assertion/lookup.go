@@ -286,11 +286,11 @@ func beforeBlocks(guidance string) string {
 
 // describeReading writes the headline, and what must be read with it.
 func describeReading(page *cli.Page, r *words.Reading) {
-	lines := []words.Sentence{r.Headline}
-	for _, like := range r.Beside() {
-		lines = append(append(lines, like.Says), like.Cautions...)
+	lines := append([]words.Sentence{r.Headline}, r.Cautions...)
+	for _, added := range r.Additions {
+		lines = append(append(lines, added.Says), added.Cautions...)
 	}
-	for _, line := range slices.Concat(lines, r.Cautions, r.Bylines) {
+	for _, line := range slices.Concat(lines, r.Bylines) {
 		page.Sentence(issuer.Spans(page, line)...)
 	}
 	page.Text(strings.TrimSpace(r.Caveat + " " + r.Others))

@@ -1,0 +1,130 @@
+package assertions
+
+import (
+	"context"
+	"encoding/hex"
+	"strconv"
+
+	"mirnode/client"
+	"mirnode/internal/format/strictjson"
+	"mirnode/internal/trust/position"
+	"mirnode/issuers"
+	"mirnode/protocol"
+	"mirnode/store"
+)
+
+// This file hands the facts about assertions to package position, both for an answer and for the
+// choice of what goes into it.
+
+// findingOf returns what the node has found about an assertion. It goes through the members that an
+// answer has, so that a reader who repeats the decision from the answer gets the same result. The
+// issuer may be nil.
+func findingOf(issuer *issuers.State, id string, at *piece, fingerprint []byte) position.Finding {
+	a := client.Assertion{
+		Issuer: client.Issuer{ID: id}, CreatedAt: asAnswered(at.ingestedAt), Revoked: !at.active,
+		Signed: client.SignedMembers{Disputes: at.disputes}, DomainWhenLogged: domainWhenLogged(issuer, at),
+	}
+	if issuer != nil {
+		a.Issuer = issuer.Describe()
+	}
+	setKeyFacts(&a, issuer, at, fingerprint)
+	return position.FindingOf(&a, nil)
+}
+
+// disputedBy returns the ID of the assertion that a DISPUTE names, or "".
+func disputedBy(a *store.AssertionState) string {
+	if string(a.Type) != string(protocol.Dispute) {
+		return ""
+	}
+	signed, err := shownPayload(a, nil)
+	if err != nil {
+		return "" // the caller parses the payload too, and reports the error
+	}
+	return signed.Disputes
+}
+
+// findingsOf appends the findings about an entry's assertions, apart from those that are withheld.
+func (s *Service) findingsOf(ctx context.Context, to []position.Finding, p *page, e *entry) ([]position.Finding, error) {
+	for i := e.first; i < e.last; i++ {
+		at := &p.pieces[i]
+		if at.whollyWithheld {
+			continue
+		}
+		id := string(p.issuerID(at))
+		issuer, err := s.knownIssuer(ctx, id)
+		if err != nil {
+			return nil, err
+		}
+		f := findingOf(at.speaker(issuer), id, at, p.fingerprint(at))
+		f.ID, f.Type = protocol.AssertionID(at.id), protocol.AssertionType(p.typeOf(at))
+		to = append(to, f)
+	}
+	return to, nil
+}
+
+// positionsOf returns the positions in the answer about an artifact, or nil for a later page.
+func (s *Service) positionsOf(ctx context.Context, p *page, e *entry) ([]client.Position, error) {
+	if e.continued {
+		return nil, nil
+	}
+	findings, err := s.findingsOf(ctx, nil, p, e)
+	return position.Arrange(findings, ""), err
+}
+
+// positionsOfSimilar returns the positions in an answer about similar files.
+func (s *Service) positionsOfSimilar(ctx context.Context, p *page, matches []match) (_ []client.Position, err error) {
+	var findings []position.Finding
+	for i := range matches {
+		m, first := &matches[i], len(findings)
+		if findings, err = s.findingsOf(ctx, findings, p, &p.entries[m.entry]); err != nil {
+			return nil, err
+		}
+		for j := first; j < len(findings); j++ {
+			findings[j].Similar, findings[j].Caution = m.ArtifactHash, findings[j].Caution || m.KeyStolen
+		}
+	}
+	return position.Arrange(findings, ""), nil
+}
+
+// appendPositions appends the member "positions" with a comma before it, or nothing if there are none.
+func appendPositions(b []byte, positions []client.Position) []byte {
+	if len(positions) == 0 {
+		return b
+	}
+	list, _ := strictjson.MarshalAnswer(positions) // texts and booleans cannot fail
+	return append(append(b, `,"positions":`...), list...)
+}
+
+// markPositions marks the candidates that state a position. A heading does not say which assertion a
+// DISPUTE names, so every dispute counts as one against the lead here.
+func markPositions(all []*candidate) {
+	var findings []position.Finding
+	var owners []*candidate // of each finding, whose ID is its index
+	for _, c := range all {
+		assertions, similar := []*candidate{c}, ""
+		if c.code != nil {
+			assertions, similar = c.own, hex.EncodeToString(c.code.Artifact[:])
+		}
+		for i, a := range assertions {
+			if a.Damaged || a.Type == client.TypeWithheld {
+				continue
+			}
+			f := findingOf(a.issuer, a.Issuer, a.piece(), []byte(a.Key))
+			f.ID, f.Type, f.Similar = strconv.Itoa(len(findings)), a.Type, similar
+			c.unconfirmed = f.Unconfirmed && (i == 0 || c.unconfirmed)
+			findings, owners = append(findings, f), append(owners, c)
+		}
+	}
+	for _, p := range position.Arrange(findings, "") {
+		for _, id := range []string{p.Assertion, p.Also} {
+			if i, err := strconv.Atoi(id); err == nil {
+				owners[i].decides, owners[i].leads = true, owners[i].leads || p.Leading
+			}
+		}
+	}
+}
+
+// piece returns what a page would note about a candidate.
+func (c *candidate) piece() *piece {
+	return &piece{seq: c.Seq, active: !c.Revoked, ingestedAt: c.LoggedAt, seenAt: c.SeenAt, loggedAt: c.NotBefore}
+}
