@@ -5153,7 +5153,7 @@ paths:
           in: query
           description: >-
             Words to search for. The page then lists up to 20 passages that contain the first eight
-            of them. A search counts as 20 reads.
+            of them. A search counts as 100 reads.
           schema: {type: string, maxLength: 200}
       responses:
         <<: *pageRefusals

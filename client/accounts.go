@@ -26,7 +26,7 @@ type Session struct {
 
 // AccountEvent is something that happened to an account.
 type AccountEvent struct {
-	Kind   string    `json:"kind"` // docs/guides/manage-accounts.md lists them
+	Kind   string    `json:"kind"` // docs/reference/accounts.md lists them
 	Time   time.Time `json:"time"`
 	Device string    `json:"device,omitzero"`
 	Detail string    `json:"detail,omitzero"`

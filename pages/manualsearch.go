@@ -41,7 +41,9 @@ func passageOf(c Chapter, heading []string, body string) search.Passage {
 		p.Link += "#" + heading[renderedHeading.SubexpIndex("anchor")]
 		p.Heading = plainText(heading[renderedHeading.SubexpIndex("text")])
 	}
-	for _, paragraph := range paragraphEnd.Split(strings.ReplaceAll(body, "</td>\n<td", " · <td"), -1) {
+	body = strings.ReplaceAll(body, "<td></td>\n", "")
+	body = strings.ReplaceAll(body, "</td>\n<td", " · <td")
+	for _, paragraph := range paragraphEnd.Split(body, -1) {
 		p.Paragraphs = append(p.Paragraphs, plainText(paragraph))
 	}
 	return p

@@ -36,7 +36,7 @@ func (a *API) badgePage(c *gin.Context) error {
 
 const (
 	maxManualQuery   = 200 // characters
-	manualSearchCost = 20  // reads, because a search reads the whole manual
+	manualSearchCost = 100 // reads, because a search reads the whole manual
 )
 
 // manualPage is GET /manual, GET /manual/{section} and GET /manual/{section}/{page}.
