@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"pgregory.net/rapid"
@@ -180,7 +181,7 @@ func (n *node) processesAll(home *node) {
 func TestNodesAnswerTheSame(t *testing.T) {
 	testtier.Long(t)
 	for name, scene := range hostileLogs {
-		t.Run(name, func(t *testing.T) {
+		runInBubble(t, name, func(t *testing.T) {
 			w := newWorld(t)
 			home, prompt := w.node("home.test"), w.node("prompt.test")
 			l := scene(home)
@@ -234,6 +235,10 @@ func TestNodesAnswerTheSame(t *testing.T) {
 // TestNodesAnswerTheSameAcrossEpochs: a revocation that is refused in an earlier log, because it is
 // before its assertion, counts in a later log.
 func TestNodesAnswerTheSameAcrossEpochs(t *testing.T) {
+	synctest.Test(t, testNodesAnswerTheSameAcrossEpochs)
+}
+
+func testNodesAnswerTheSameAcrossEpochs(t *testing.T) {
 	w := newWorld(t)
 	home, prompt, tardy := w.node("home.test"), w.node("prompt.test"), w.node("tardy.test")
 	i := home.issuer("one")
@@ -260,6 +265,10 @@ func TestNodesAnswerTheSameAcrossEpochs(t *testing.T) {
 
 // TestTheFirstLogPositionCounts, even if the body arrived by a later entry and was quarantined.
 func TestTheFirstLogPositionCounts(t *testing.T) {
+	synctest.Test(t, testTheFirstLogPositionCounts)
+}
+
+func testTheFirstLogPositionCounts(t *testing.T) {
 	w := newWorld(t)
 	home, replica := w.node("home.test"), w.node("node1.test")
 	replica.knowsOnly(home)
@@ -282,6 +291,10 @@ func TestTheFirstLogPositionCounts(t *testing.T) {
 // TestAReplacedRecordMayBeLoggedAgain: the body of the first edit arrives late, and further entries
 // name the edit that it replaces.
 func TestAReplacedRecordMayBeLoggedAgain(t *testing.T) {
+	synctest.Test(t, testAReplacedRecordMayBeLoggedAgain)
+}
+
+func testAReplacedRecordMayBeLoggedAgain(t *testing.T) {
 	w := newWorld(t)
 	home, replica := w.node("home.test"), w.node("node1.test")
 	replica.knowsOnly(home)
@@ -307,6 +320,10 @@ func TestAReplacedRecordMayBeLoggedAgain(t *testing.T) {
 // TestARecordReplacedDuringAPullIsFetchedAgain: the record is held when a pull begins, and replaced
 // before its entries are processed.
 func TestARecordReplacedDuringAPullIsFetchedAgain(t *testing.T) {
+	synctest.Test(t, testARecordReplacedDuringAPullIsFetchedAgain)
+}
+
+func testARecordReplacedDuringAPullIsFetchedAgain(t *testing.T) {
 	w := newWorld(t)
 	home, replica := w.node("home.test"), w.node("node1.test")
 	replica.knowsOnly(home)
@@ -335,6 +352,10 @@ func TestARecordReplacedDuringAPullIsFetchedAgain(t *testing.T) {
 
 // TestALateAssertionReplacesTheLastOfAThousand, although the log names the last one again.
 func TestALateAssertionReplacesTheLastOfAThousand(t *testing.T) {
+	synctest.Test(t, testALateAssertionReplacesTheLastOfAThousand)
+}
+
+func testALateAssertionReplacesTheLastOfAThousand(t *testing.T) {
 	const most = 1_000
 	w := newWorld(t)
 	home := w.node("home.test")
@@ -367,7 +388,7 @@ func (n *node) shortens(entries []protocol.Entry) {
 
 // TestNodesAnswerTheSameForRandomLogs of one issuer: names, keys, assertions, revocations and edits
 // in any order. Entries are pulled in random parts, bodies arrive in random order, and the home's
-// domain is unreachable at times.
+// domain is unreachable at times. It runs in real time, because rapid needs the test's deadline.
 func TestNodesAnswerTheSameForRandomLogs(t *testing.T) {
 	w := newWorld(t)
 	prompt, tardy := w.node("prompt.test"), w.node("tardy.test")
@@ -494,6 +515,10 @@ func randomLog(r *rapid.T, home *node) hostileLog {
 
 // A home repeats an issuer's latest record in its next log, which a late node may read first.
 func TestAnIssuerRecordFromALaterLogCountsInTheEarlierOne(t *testing.T) {
+	synctest.Test(t, testAnIssuerRecordFromALaterLogCountsInTheEarlierOne)
+}
+
+func testAnIssuerRecordFromALaterLogCountsInTheEarlierOne(t *testing.T) {
 	w := newWorld(t)
 	home, late := w.node("home.test"), w.node("late.test")
 	i := home.issuer("one")

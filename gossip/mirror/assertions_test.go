@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirnode/protocol"
@@ -85,31 +86,38 @@ func (n *node) holdsStory(home *node, s *story) {
 // TestIssuersRecordsAreMirrored: in one batch, in batches of any size, and from another node's
 // mirror.
 func TestIssuersRecordsAreMirrored(t *testing.T) {
+	synctest.Test(t, testIssuersRecordsAreMirrored)
+}
+
+func testIssuersRecordsAreMirrored(t *testing.T) {
 	w := newWorld(t)
 	home := w.node("home.test")
 	s := home.logsStory()
 	all := home.made.entries
 	for _, size := range []int{1, 2, 3, 5, len(all)} {
-		t.Run(fmt.Sprintf("%d at a time", size), func(t *testing.T) {
-			replica := w.node(fmt.Sprintf("node%d.test", size))
-			for end := size; ; end += size {
-				home.made.entries = all[:min(end, len(all))]
-				replica.pull(home, home.origin)
-				if end >= len(all) {
-					break
-				}
+		t.Logf("case: %d at a time", size)
+		replica := w.node(fmt.Sprintf("node%d.test", size))
+		for end := size; ; end += size {
+			home.made.entries = all[:min(end, len(all))]
+			replica.pull(home, home.origin)
+			if end >= len(all) {
+				break
 			}
-			replica.holdsStory(home, s)
-			second := w.node(fmt.Sprintf("second%d.test", size))
-			second.pull(replica, home.origin)
-			second.holdsStory(home, s)
-		})
+		}
+		replica.holdsStory(home, s)
+		second := w.node(fmt.Sprintf("second%d.test", size))
+		second.pull(replica, home.origin)
+		second.holdsStory(home, s)
 	}
 }
 
 // TestBodiesMayArriveInAnyOrder: what depends on a missing body waits for it, and is processed as
 // soon as it arrives.
 func TestBodiesMayArriveInAnyOrder(t *testing.T) {
+	synctest.Test(t, testBodiesMayArriveInAnyOrder)
+}
+
+func testBodiesMayArriveInAnyOrder(t *testing.T) {
 	w := newWorld(t)
 	home := w.node("home.test")
 	s := home.logsStory()
@@ -145,6 +153,10 @@ func TestBodiesMayArriveInAnyOrder(t *testing.T) {
 // TestIssuersRecordsWaitForTheHomesKey: all records wait while the home's key is not found. Then
 // they are released together, not each after its own backoff.
 func TestIssuersRecordsWaitForTheHomesKey(t *testing.T) {
+	synctest.Test(t, testIssuersRecordsWaitForTheHomesKey)
+}
+
+func testIssuersRecordsWaitForTheHomesKey(t *testing.T) {
 	w := newWorld(t)
 	home, replica := w.node("home.test"), w.node("node1.test")
 	w.domains.silence("home.test")
@@ -181,7 +193,7 @@ func TestIssuersRecordsWaitForTheHomesKey(t *testing.T) {
 // log counts, as on nodes without quarantined records.
 func TestQuarantinedRecordsAreVerifiedInLogOrder(t *testing.T) {
 	for name, apart := range map[string]time.Duration{"due with their issuer": 0, "due after it": 5 * time.Second} {
-		t.Run(name, func(t *testing.T) {
+		runInBubble(t, name, func(t *testing.T) {
 			w := newWorld(t)
 			home, replica := w.node("home.test"), w.node("node1.test")
 			w.domains.silence("home.test")
@@ -216,6 +228,10 @@ func TestQuarantinedRecordsAreVerifiedInLogOrder(t *testing.T) {
 // TestAnEarlyEditFollowsItsAssertion: it waits for the home's key first, and then for its
 // assertion.
 func TestAnEarlyEditFollowsItsAssertion(t *testing.T) {
+	synctest.Test(t, testAnEarlyEditFollowsItsAssertion)
+}
+
+func testAnEarlyEditFollowsItsAssertion(t *testing.T) {
 	w := newWorld(t)
 	home, replica := w.node("home.test"), w.node("node1.test")
 	i := home.issuer("a newspaper")
@@ -250,6 +266,10 @@ func TestAnEarlyEditFollowsItsAssertion(t *testing.T) {
 // TestDependantsOfARefusedRecordAreRefused, also when they were quarantined: none stays there for
 // good.
 func TestDependantsOfARefusedRecordAreRefused(t *testing.T) {
+	synctest.Test(t, testDependantsOfARefusedRecordAreRefused)
+}
+
+func testDependantsOfARefusedRecordAreRefused(t *testing.T) {
 	w := newWorld(t)
 	home, replica := w.node("home.test"), w.node("node1.test")
 	w.domains.silence("home.test")
@@ -279,6 +299,10 @@ func TestDependantsOfARefusedRecordAreRefused(t *testing.T) {
 // TestRecordsWaitOnlyForWhatMayStillArrive: not for refused records, and not for unknown ones once
 // no body is missing.
 func TestRecordsWaitOnlyForWhatMayStillArrive(t *testing.T) {
+	synctest.Test(t, testRecordsWaitOnlyForWhatMayStillArrive)
+}
+
+func testRecordsWaitOnlyForWhatMayStillArrive(t *testing.T) {
 	w := newWorld(t)
 	home, replica := w.node("home.test"), w.node("node1.test")
 	replica.knowsOnly(home)
@@ -313,6 +337,10 @@ func TestRecordsWaitOnlyForWhatMayStillArrive(t *testing.T) {
 // TestAHomeCannotEraseIssuersRecords: if it answers that a body was erased, other peers are asked,
 // and later the home again.
 func TestAHomeCannotEraseIssuersRecords(t *testing.T) {
+	synctest.Test(t, testAHomeCannotEraseIssuersRecords)
+}
+
+func testAHomeCannotEraseIssuersRecords(t *testing.T) {
 	w := newWorld(t)
 	home, replica := w.node("home.test"), w.node("node1.test")
 	i := home.issuer("a newspaper")
@@ -343,6 +371,10 @@ func TestAHomeCannotEraseIssuersRecords(t *testing.T) {
 // TestACopyInAnotherLogHasNoEffect: a log that copies another home's assertion, and is pulled
 // first, adds no position to it and does not block it.
 func TestACopyInAnotherLogHasNoEffect(t *testing.T) {
+	synctest.Test(t, testACopyInAnotherLogHasNoEffect)
+}
+
+func testACopyInAnotherLogHasNoEffect(t *testing.T) {
 	w := newWorld(t)
 	home, replica := w.node("home.test"), w.node("node1.test")
 	thief := w.nodeAt(protocol.Origin{Domain: "thief.test", Network: protocol.Development, Epoch: 2}, t.TempDir(), true)
@@ -380,6 +412,10 @@ func TestACopyInAnotherLogHasNoEffect(t *testing.T) {
 
 // TestARestoredHomeRecoversItsIssuers from its peers, like its claims.
 func TestARestoredHomeRecoversItsIssuers(t *testing.T) {
+	synctest.Test(t, testARestoredHomeRecoversItsIssuers)
+}
+
+func testARestoredHomeRecoversItsIssuers(t *testing.T) {
 	w := newWorld(t)
 	two := w.node("node2.test")
 	before := w.nodeAt(ownOrigin, t.TempDir(), true)

@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"errors"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"mirnode/gossip/mirror"
 )
@@ -14,6 +14,10 @@ import (
 // TestOneBadCheckpointHidesNoFork: a peer lists a checkpoint that this node cannot verify before one
 // that proves a fork of another log.
 func TestOneBadCheckpointHidesNoFork(t *testing.T) {
+	synctest.Test(t, testOneBadCheckpointHidesNoFork)
+}
+
+func testOneBadCheckpointHidesNoFork(t *testing.T) {
 	w := newWorld(t)
 	a, b := w.forkingNodes(claims(t, 0, 10), claims(t, 20, 30))
 	other, victim := w.node("node2.test"), w.node("node1.test")
@@ -33,13 +37,16 @@ func TestOneBadCheckpointHidesNoFork(t *testing.T) {
 // TestALogThatRedirectsIsShownAsHeldUp: a request's own error is cleared by the peer's next answer,
 // such as the one to a hint, so that it cannot explain why the log stays behind.
 func TestALogThatRedirectsIsShownAsHeldUp(t *testing.T) {
+	synctest.Test(t, testALogThatRedirectsIsShownAsHeldUp)
+}
+
+func testALogThatRedirectsIsShownAsHeldUp(t *testing.T) {
 	w := newWorld(t)
 	one, two := w.node("node1.test"), w.node("node2.test")
 	one.takes(claims(t, 0, 3)...)
-	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	proxy := w.network.serve(t, func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(http.StatusMultipleChoices) // a redirect that no client follows
-	}))
-	defer proxy.Close()
+	})
 	moved := one.peer
 	moved.URL = proxy.URL
 	if _, err := two.mirror.Pull(t.Context(), moved, one.origin, 3); err == nil {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirnode/gossip/mirror"
@@ -96,7 +97,7 @@ func TestWhichPeersMustAnswerBeforeWriting(t *testing.T) {
 		{"restored, and nobody returns what this node signed", 3, 1, func(p []*node) { p[0].isBusy("/entries") }, true, never, 6},
 	}
 	for _, c := range cases {
-		t.Run(c.name, func(t *testing.T) {
+		runInBubble(t, c.name, func(t *testing.T) {
 			r := newRestorable(t, c.peers, c.know)
 			c.prepare(r.peers)
 			dir := r.dir
@@ -140,7 +141,7 @@ func TestANewLogNeedsHalfOfThePeers(t *testing.T) {
 		"entries, nobody cosigned":      {2, 3, true, true},
 		"entries, nobody cosigned, few": {3, 3, false, false},
 	} {
-		t.Run(name, func(t *testing.T) {
+		runInBubble(t, name, func(t *testing.T) {
 			w := newWorld(t)
 			var peers []*node
 			for _, domain := range []string{"a.peer.test", "b.peer.test", "c.peer.test", "d.peer.test"} {
@@ -169,6 +170,10 @@ func TestANewLogNeedsHalfOfThePeers(t *testing.T) {
 
 // TestOnlyNamedPeersConfirmALog: under open admission one person may run a hundred peers.
 func TestOnlyNamedPeersConfirmALog(t *testing.T) {
+	synctest.Test(t, testOnlyNamedPeersConfirmALog)
+}
+
+func testOnlyNamedPeersConfirmALog(t *testing.T) {
 	r := newRestorable(t, 3, 3)
 	r.peers[0].server.Close() // named by the operator
 	n := r.nodeAt(ownOrigin, r.old, false)
@@ -187,6 +192,10 @@ func TestOnlyNamedPeersConfirmALog(t *testing.T) {
 
 // TestAClaimedSizeIsNoCosignature: a peer that answers a larger size without a proof is no witness.
 func TestAClaimedSizeIsNoCosignature(t *testing.T) {
+	synctest.Test(t, testAClaimedSizeIsNoCosignature)
+}
+
+func testAClaimedSizeIsNoCosignature(t *testing.T) {
 	w := newWorld(t)
 	two := w.node("node2.test")
 	dir := t.TempDir()
@@ -206,6 +215,10 @@ func TestAClaimedSizeIsNoCosignature(t *testing.T) {
 // TestTheNextEpochHasWitnessesOfItsOwn: cosignatures of the last log say nothing about the next
 // one.
 func TestTheNextEpochHasWitnessesOfItsOwn(t *testing.T) {
+	synctest.Test(t, testTheNextEpochHasWitnessesOfItsOwn)
+}
+
+func testTheNextEpochHasWitnessesOfItsOwn(t *testing.T) {
 	r := newRestorable(t, 2, 2)
 	next := protocol.Origin{Domain: ownOrigin.Domain, Network: ownOrigin.Network, Epoch: 2}
 	n := r.nodeAt(next, r.dir, false)
@@ -226,7 +239,7 @@ func TestTheNextEpochHasWitnessesOfItsOwn(t *testing.T) {
 // are not.
 func TestOneKeyIsOneWitness(t *testing.T) {
 	for name, same := range map[string]bool{"two keys": false, "one key": true} {
-		t.Run(name, func(t *testing.T) {
+		runInBubble(t, name, func(t *testing.T) {
 			r := newRestorable(t, 4, 4)
 			for _, away := range r.peers[2:] {
 				away.server.Close()

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"mirnode/gossip/mirror"
 	"mirnode/protocol"
@@ -44,6 +45,10 @@ func backup(t *testing.T, from string) string {
 var ownOrigin = protocol.Origin{Domain: "node1.test", Network: protocol.Development, Epoch: 1}
 
 func TestARestoredNodeRecoversItsLog(t *testing.T) {
+	synctest.Test(t, testARestoredNodeRecoversItsLog)
+}
+
+func testARestoredNodeRecoversItsLog(t *testing.T) {
 	w := newWorld(t)
 	two := w.node("node2.test")
 	dir := t.TempDir()
@@ -78,6 +83,10 @@ func TestARestoredNodeRecoversItsLog(t *testing.T) {
 }
 
 func TestANodeThatIsAheadIsConfirmed(t *testing.T) {
+	synctest.Test(t, testANodeThatIsAheadIsConfirmed)
+}
+
+func testANodeThatIsAheadIsConfirmed(t *testing.T) {
 	w := newWorld(t)
 	two, three := w.node("node2.test"), w.node("node3.test")
 	dir := t.TempDir()
@@ -97,6 +106,10 @@ func TestANodeThatIsAheadIsConfirmed(t *testing.T) {
 }
 
 func TestANodeNobodyAnswersStaysUnconfirmed(t *testing.T) {
+	synctest.Test(t, testANodeNobodyAnswersStaysUnconfirmed)
+}
+
+func testANodeNobodyAnswersStaysUnconfirmed(t *testing.T) {
 	w := newWorld(t)
 	two := w.node("node2.test")
 	one := w.nodeAt(ownOrigin, t.TempDir(), false)
@@ -114,34 +127,41 @@ func TestANodeNobodyAnswersStaysUnconfirmed(t *testing.T) {
 }
 
 func TestANodeThatForkedItselfStops(t *testing.T) {
+	synctest.Test(t, testANodeThatForkedItselfStops)
+}
+
+func testANodeThatForkedItselfStops(t *testing.T) {
 	w := newWorld(t)
 	two := w.node("node2.test")
 	before := w.nodeAt(ownOrigin, t.TempDir(), true)
 	before.takes(claims(t, 0, 5)...)
 	two.pull(before, ownOrigin)
 	for name, claims := range map[string][]*protocol.Claim{"shorter": claims(t, 10, 13), "longer": claims(t, 10, 20)} {
-		t.Run(name, func(t *testing.T) {
-			dir := t.TempDir()
-			other := w.nodeAt(ownOrigin, dir, true)
-			other.takes(claims...)
-			if err := other.store.Close(); err != nil {
-				t.Fatal(err)
-			}
-			restored := w.nodeAt(ownOrigin, dir, false)
-			var fork *mirror.ForkError
-			if err := restored.mirror.Confirm(t.Context(), ownOrigin, false); !errors.As(err, &fork) {
-				t.Fatalf("another history at a peer gave %v", err)
-			}
-			restored.frozen(ownOrigin)
-			restored.store.StartWriting()
-			if _, err := restored.store.AppendClaim(t.Context(), claim(t, 99), store.Provenance{}); !errors.Is(err, store.ErrFrozen) {
-				t.Errorf("a write to the frozen log gave %v", err)
-			}
-		})
+		t.Log("case:", name)
+		dir := t.TempDir()
+		other := w.nodeAt(ownOrigin, dir, true)
+		other.takes(claims...)
+		if err := other.store.Close(); err != nil {
+			t.Fatal(err)
+		}
+		restored := w.nodeAt(ownOrigin, dir, false)
+		var fork *mirror.ForkError
+		if err := restored.mirror.Confirm(t.Context(), ownOrigin, false); !errors.As(err, &fork) {
+			t.Fatalf("another history at a peer gave %v", err)
+		}
+		restored.frozen(ownOrigin)
+		restored.store.StartWriting()
+		if _, err := restored.store.AppendClaim(t.Context(), claim(t, 99), store.Provenance{}); !errors.Is(err, store.ErrFrozen) {
+			t.Errorf("a write to the frozen log gave %v", err)
+		}
 	}
 }
 
 func TestInvalidAnswersDoNotStopRecovery(t *testing.T) {
+	synctest.Test(t, testInvalidAnswersDoNotStopRecovery)
+}
+
+func testInvalidAnswersDoNotStopRecovery(t *testing.T) {
 	w := newWorld(t)
 	two, three := w.node("node2.test"), w.node("node3.test")
 	before := w.nodeAt(ownOrigin, t.TempDir(), true)
@@ -163,6 +183,10 @@ func TestInvalidAnswersDoNotStopRecovery(t *testing.T) {
 // from a poll, or from a request for a cosignature. It stops writing at once, and recovers the
 // rest.
 func TestAPeerAheadOfTheLocalLogIsNoticed(t *testing.T) {
+	synctest.Test(t, testAPeerAheadOfTheLocalLogIsNoticed)
+}
+
+func testAPeerAheadOfTheLocalLogIsNoticed(t *testing.T) {
 	w := newWorld(t)
 	two := w.node("node2.test")
 	before := w.nodeAt(ownOrigin, t.TempDir(), true)
@@ -190,21 +214,20 @@ func TestAPeerAheadOfTheLocalLogIsNoticed(t *testing.T) {
 			return err
 		}},
 	} {
-		t.Run(test.name, func(t *testing.T) {
-			n := w.nodeAt(ownOrigin, test.dir, true)
-			if err := test.shows(n); err != nil {
-				t.Fatal(err)
-			}
-			if _, err := n.store.AppendClaim(t.Context(), claim(t, 7), store.Provenance{}); !errors.Is(err, store.ErrNotConfirmed) || !strings.Contains(err.Error(), "as node2.test shows") {
-				t.Fatalf("a write to the older copy gave %v", err)
-			}
-			if err := n.mirror.Confirm(t.Context(), ownOrigin, false); err != nil {
-				t.Fatal(err)
-			}
-			if a, err := n.store.AppendClaim(t.Context(), claim(t, 7), store.Provenance{}); err != nil || a.Index != 5 {
-				t.Errorf("after recovery: %d, %v", a.Index, err)
-			}
-		})
+		t.Log("case:", test.name)
+		n := w.nodeAt(ownOrigin, test.dir, true)
+		if err := test.shows(n); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := n.store.AppendClaim(t.Context(), claim(t, 7), store.Provenance{}); !errors.Is(err, store.ErrNotConfirmed) || !strings.Contains(err.Error(), "as node2.test shows") {
+			t.Fatalf("a write to the older copy gave %v", err)
+		}
+		if err := n.mirror.Confirm(t.Context(), ownOrigin, false); err != nil {
+			t.Fatal(err)
+		}
+		if a, err := n.store.AppendClaim(t.Context(), claim(t, 7), store.Provenance{}); err != nil || a.Index != 5 {
+			t.Errorf("after recovery: %d, %v", a.Index, err)
+		}
 	}
 	late := w.nodeAt(ownOrigin, t.TempDir(), true)
 	late.takes(claim(t, 7))
@@ -216,6 +239,10 @@ func TestAPeerAheadOfTheLocalLogIsNoticed(t *testing.T) {
 
 // TestAPeerMustShowWhatItCosigned: a larger size without a signed checkpoint has no effect.
 func TestAPeerMustShowWhatItCosigned(t *testing.T) {
+	synctest.Test(t, testAPeerMustShowWhatItCosigned)
+}
+
+func testAPeerMustShowWhatItCosigned(t *testing.T) {
 	w := newWorld(t)
 	two := w.node("node2.test")
 	one := w.nodeAt(ownOrigin, t.TempDir(), true)
@@ -230,6 +257,10 @@ func TestAPeerMustShowWhatItCosigned(t *testing.T) {
 // TestASignedCheckpointBindsANodeWithoutPeers: the node takes no entries while its log lacks what
 // it signed, even if no peer has it.
 func TestASignedCheckpointBindsANodeWithoutPeers(t *testing.T) {
+	synctest.Test(t, testASignedCheckpointBindsANodeWithoutPeers)
+}
+
+func testASignedCheckpointBindsANodeWithoutPeers(t *testing.T) {
 	w := newWorld(t)
 	whole := w.nodeAt(ownOrigin, t.TempDir(), true)
 	whole.takes(claims(t, 0, 5)...)
@@ -248,6 +279,10 @@ func TestASignedCheckpointBindsANodeWithoutPeers(t *testing.T) {
 // TestANodeRecoversItsEarlierLog: a node that lost its disk and began its next log gets the claims
 // of the earlier one from its mirrors.
 func TestANodeRecoversItsEarlierLog(t *testing.T) {
+	synctest.Test(t, testANodeRecoversItsEarlierLog)
+}
+
+func testANodeRecoversItsEarlierLog(t *testing.T) {
 	w := newWorld(t)
 	two := w.node("node2.test")
 	before := w.nodeAt(ownOrigin, t.TempDir(), true)

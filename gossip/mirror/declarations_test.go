@@ -4,6 +4,7 @@ import (
 	"context"
 	"regexp"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirnode/gossip/mirror"
@@ -33,6 +34,10 @@ func (d *dependent) Check(ctx context.Context, c declaration.Candidate) error {
 var answeredRecord = regexp.MustCompile(`(?m)^.*?("record":"[0-9a-f]{64}").*$`)
 
 func TestDeclarationsPassTheirRuleOnEveryPath(t *testing.T) {
+	synctest.Test(t, testDeclarationsPassTheirRuleOnEveryPath)
+}
+
+func testDeclarationsPassTheirRuleOnEveryPath(t *testing.T) {
 	w := newWorld(t)
 	declare := func(n *node, domains ...string) {
 		t.Helper()

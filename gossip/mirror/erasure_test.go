@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirnode/gossip/mirror"
@@ -47,7 +48,7 @@ func TestErasureNotices(t *testing.T) {
 	}
 	for _, c := range cases {
 		for _, first := range []string{"the claim first", "the notice first"} {
-			t.Run(c.name+", "+first, func(t *testing.T) {
+			runInBubble(t, c.name+", "+first, func(t *testing.T) {
 				w := newWorld(t)
 				one, holder := w.node("node1.test"), w.node("holder.test")
 				two := w.node("node2.test", func(o *mirror.Options) {
@@ -79,6 +80,10 @@ func TestErasureNotices(t *testing.T) {
 }
 
 func TestRecordsErasedAtTheOriginAreNotFetchedAgain(t *testing.T) {
+	synctest.Test(t, testRecordsErasedAtTheOriginAreNotFetchedAgain)
+}
+
+func testRecordsErasedAtTheOriginAreNotFetchedAgain(t *testing.T) {
 	w := newWorld(t)
 	one, two := w.node("node1.test"), w.node("node2.test")
 	gone := claim(t, 1)
@@ -95,6 +100,10 @@ func TestRecordsErasedAtTheOriginAreNotFetchedAgain(t *testing.T) {
 }
 
 func TestAPendingNoticeSurvivesARestart(t *testing.T) {
+	synctest.Test(t, testAPendingNoticeSurvivesARestart)
+}
+
+func testAPendingNoticeSurvivesARestart(t *testing.T) {
 	w := newWorld(t)
 	one, holder := w.node("node1.test"), w.node("holder.test")
 	dir, origin := t.TempDir(), protocol.Origin{Domain: "node2.test", Network: protocol.Development, Epoch: 1}
@@ -121,6 +130,10 @@ func TestAPendingNoticeSurvivesARestart(t *testing.T) {
 // TestNoticesOfOneDomainLeaveRoomForOthers: notices about unknown records are limited for each
 // domain, the operator is told when the limit is reached, and notices expire.
 func TestNoticesOfOneDomainLeaveRoomForOthers(t *testing.T) {
+	synctest.Test(t, testNoticesOfOneDomainLeaveRoomForOthers)
+}
+
+func testNoticesOfOneDomainLeaveRoomForOthers(t *testing.T) {
 	w := newWorld(t)
 	var got bytes.Buffer // read only when nothing runs
 	evil, shop, holder := w.node("evil.test"), w.node("node1.test"), w.node("holder.test")
@@ -166,6 +179,10 @@ func TestNoticesOfOneDomainLeaveRoomForOthers(t *testing.T) {
 }
 
 func TestARestoredNodeHonoursItsOwnNotice(t *testing.T) {
+	synctest.Test(t, testARestoredNodeHonoursItsOwnNotice)
+}
+
+func testARestoredNodeHonoursItsOwnNotice(t *testing.T) {
 	w := newWorld(t)
 	two, dir, gone, kept := w.node("node2.test"), t.TempDir(), claim(t, 1), claim(t, 2)
 	before := w.nodeAt(ownOrigin, dir, true)
@@ -189,6 +206,10 @@ func TestARestoredNodeHonoursItsOwnNotice(t *testing.T) {
 }
 
 func TestADomainsNoticeWaitsForTheDelay(t *testing.T) {
+	synctest.Test(t, testADomainsNoticeWaitsForTheDelay)
+}
+
+func testADomainsNoticeWaitsForTheDelay(t *testing.T) {
 	w := newWorld(t)
 	one := w.node("node1.test")
 	two := w.node("node2.test", func(o *mirror.Options) { o.ErasureDelay = 24 * time.Hour })
@@ -207,7 +228,7 @@ func TestADomainsNoticeWaitsForTheDelay(t *testing.T) {
 
 func TestALaterOwnersNodeErasesNoEarlierClaims(t *testing.T) {
 	for _, first := range []string{"the claims first", "the notices first"} {
-		t.Run(first, func(t *testing.T) {
+		runInBubble(t, first, func(t *testing.T) {
 			w := newWorld(t)
 			holder, reader := w.node("holder.test"), w.node("reader.test")
 			earlier, later := claimOf(t, "node1.test", "node1.test", 1), claimOf(t, "node1.test", "node1.test", 2)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/planner"
@@ -54,7 +55,7 @@ func TestForksAreCaught(t *testing.T) {
 		{"the same size pulled", 10, 10, (*node).pullsFrom},
 	}
 	for _, c := range cases {
-		t.Run(c.name, func(t *testing.T) {
+		runInBubble(t, c.name, func(t *testing.T) {
 			w := newWorld(t)
 			a, b := w.forkingNodes(claims(t, 0, c.first), claims(t, 1_000, 1_000+c.second))
 			victim := w.node("node1.test")
@@ -89,7 +90,7 @@ func (n *node) pullsFrom(other *node) error {
 // and the origin then serves another history. The peer does not show that checkpoint again.
 func TestForksAreCaughtWhileTheLogGrows(t *testing.T) {
 	for name, second := range map[string]int{"as long": 10, "shorter": 7} {
-		t.Run(name, func(t *testing.T) {
+		runInBubble(t, name, func(t *testing.T) {
 			w := newWorld(t)
 			a, b := w.forkingNodes(claims(t, 0, 10), claims(t, 1_000, 1_000+second))
 			other, victim := w.node("node2.test"), w.node("node1.test")
@@ -113,6 +114,10 @@ func TestForksAreCaughtWhileTheLogGrows(t *testing.T) {
 
 // TestACheckpointThatWasAheadIsNoFork if it is on the mirror's history: the log goes on.
 func TestACheckpointThatWasAheadIsNoFork(t *testing.T) {
+	synctest.Test(t, testACheckpointThatWasAheadIsNoFork)
+}
+
+func testACheckpointThatWasAheadIsNoFork(t *testing.T) {
 	w := newWorld(t)
 	one, other, late := w.node("node1.test"), w.node("node2.test"), w.node("node3.test")
 	one.takes(claims(t, 0, 10)...)
@@ -130,7 +135,7 @@ func TestACheckpointThatWasAheadIsNoFork(t *testing.T) {
 // kept for this case.
 func TestForksAreCaughtWhileCatchingUp(t *testing.T) {
 	for name, second := range map[string]int{"longer": 130, "shorter than what proved the prefix": 80, "shorter than the prefix": 30} {
-		t.Run(name, func(t *testing.T) {
+		runInBubble(t, name, func(t *testing.T) {
 			w := newWorld(t)
 			a, b := w.forkingNodes(claims(t, 0, 120), claims(t, 200, 200+second))
 			two, three := w.node("node2.test"), w.node("node3.test")
@@ -152,6 +157,10 @@ func TestForksAreCaughtWhileCatchingUp(t *testing.T) {
 }
 
 func TestForkProofsSpread(t *testing.T) {
+	synctest.Test(t, testForkProofsSpread)
+}
+
+func testForkProofsSpread(t *testing.T) {
 	w := newWorld(t)
 	a, b := w.forkingNodes(claims(t, 0, 10), claims(t, 20, 30))
 	finder, other, late := w.node("node1.test"), w.node("node2.test"), w.node("node3.test")
@@ -174,6 +183,10 @@ func TestForkProofsSpread(t *testing.T) {
 }
 
 func TestInvalidForkProofsAreIgnored(t *testing.T) {
+	synctest.Test(t, testInvalidForkProofsAreIgnored)
+}
+
+func testInvalidForkProofsAreIgnored(t *testing.T) {
 	w := newWorld(t)
 	a, b := w.forkingNodes(claims(t, 0, 10), claims(t, 20, 35))
 	finder, other := w.node("node1.test"), w.node("node2.test")
@@ -190,18 +203,17 @@ func TestInvalidForkProofsAreIgnored(t *testing.T) {
 		"another origin":    func(honest []byte) []byte { return bytes.Replace(honest, []byte(`evil.test`), []byte(`node1.test`), 1) },
 		"twice one history": func(honest []byte) []byte { return bytes.ReplaceAll(honest, []byte(`"second":`), []byte(`"third":`)) },
 	} {
-		t.Run(name, func(t *testing.T) {
-			finder.alters(func(path string, honest []byte) []byte {
-				if path == "/log/forks" {
-					return change(honest)
-				}
-				return honest
-			})
-			n, err := other.mirror.LearnForks(t.Context(), finder.peer)
-			if n != 0 || err != nil || other.logStatus(a.origin).Frozen {
-				t.Errorf("%d proofs were taken (%v)", n, err)
+		t.Log("case:", name)
+		finder.alters(func(path string, honest []byte) []byte {
+			if path == "/log/forks" {
+				return change(honest)
 			}
+			return honest
 		})
+		n, err := other.mirror.LearnForks(t.Context(), finder.peer)
+		if n != 0 || err != nil || other.logStatus(a.origin).Frozen {
+			t.Errorf("%d proofs were taken (%v)", n, err)
+		}
 	}
 	finder.alters(func(string, []byte) []byte { return []byte("[") })
 	if _, err := other.mirror.LearnForks(t.Context(), finder.peer); !errors.As(err, new(*mirror.InvalidDataError)) {
@@ -210,6 +222,10 @@ func TestInvalidForkProofsAreIgnored(t *testing.T) {
 }
 
 func TestAFrozenOriginStartsAgain(t *testing.T) {
+	synctest.Test(t, testAFrozenOriginStartsAgain)
+}
+
+func testAFrozenOriginStartsAgain(t *testing.T) {
 	w := newWorld(t)
 	a, b := w.forkingNodes(claims(t, 0, 10), claims(t, 20, 35))
 	victim := w.node("node1.test")
@@ -231,6 +247,10 @@ func TestAFrozenOriginStartsAgain(t *testing.T) {
 }
 
 func TestPartialTilesAreGone(t *testing.T) {
+	synctest.Test(t, testPartialTilesAreGone)
+}
+
+func testPartialTilesAreGone(t *testing.T) {
 	w := newWorld(t)
 	a, b := w.forkingNodes(claims(t, 0, 10), claims(t, 1_000, 1_050))
 	victim, earlier := w.node("node1.test"), b.logStatus(b.origin).Checkpoint.Note
@@ -250,6 +270,10 @@ func TestPartialTilesAreGone(t *testing.T) {
 }
 
 func TestPostQuantumCosignatures(t *testing.T) {
+	synctest.Test(t, testPostQuantumCosignatures)
+}
+
+func testPostQuantumCosignatures(t *testing.T) {
 	w := newWorld(t)
 	one, two := w.node("node1.test"), w.node("node2.test")
 	one.takes(claims(t, 0, 3)...)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirnode/gossip/mirror"
@@ -16,6 +17,10 @@ type srv map[string][]string
 func (s srv) HomeNodes(_ context.Context, domain string) ([]string, error) { return s[domain], nil }
 
 func TestFreshReadsWhatTheHomeNodeHasNow(t *testing.T) {
+	synctest.Test(t, testFreshReadsWhatTheHomeNodeHasNow)
+}
+
+func testFreshReadsWhatTheHomeNodeHasNow(t *testing.T) {
 	w := newWorld(t)
 	one := w.node("node1.test")
 	two := w.node("node2.test", func(o *mirror.Options) { o.Nodes = srv{"shop.test": {"unknown.test", "NODE1.test."}} })
@@ -37,19 +42,18 @@ func TestFreshReadsWhatTheHomeNodeHasNow(t *testing.T) {
 }
 
 func TestFreshIsBounded(t *testing.T) {
+	synctest.Test(t, testFreshIsBounded)
+}
+
+func testFreshIsBounded(t *testing.T) {
 	w := newWorld(t)
 	slow, gone, hostile := w.node("slow.test"), w.node("gone.test"), w.node("hostile.test")
-	hasty := w.node("node2.test", func(o *mirror.Options) { o.Limits.FreshTimeout = 50 * time.Millisecond })
-	patient := w.node("node3.test") // generous for a busy machine
+	asked := w.node("node2.test", func(o *mirror.Options) { o.Limits.FreshTimeout = 50 * time.Millisecond })
 	slow.takes(claim(t, 0))
 	slow.stall = "/entries"
 	gone.server.Close()
 	hostile.alters(func(string, []byte) []byte { return []byte("x") })
 	for domain, want := range map[string]string{"slow.test": "within", "gone.test": "did not give a valid answer", "hostile.test": "invalid data"} {
-		asked := patient
-		if domain == "slow.test" {
-			asked = hasty
-		}
 		fresh, err := asked.mirror.Fresh(t.Context(), domain)
 		if err != nil || fresh.Reached || fresh.Node != domain || !strings.Contains(fresh.Detail, want) {
 			t.Errorf("%s: %+v (%v)", domain, fresh, err)
@@ -58,6 +62,10 @@ func TestFreshIsBounded(t *testing.T) {
 }
 
 func TestFreshCallersShareAPull(t *testing.T) {
+	synctest.Test(t, testFreshCallersShareAPull)
+}
+
+func testFreshCallersShareAPull(t *testing.T) {
 	w := newWorld(t)
 	one, two := w.node("node1.test"), w.node("node2.test")
 	one.takes(claims(t, 0, 10)...)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirnode/gossip/mirror"
@@ -28,6 +29,10 @@ func claimAt(t *testing.T, at time.Time) *protocol.Claim {
 // TestAClaimAheadOfOurClockWaits: the origin accepted it by its own clock, and this node's may be
 // wrong.
 func TestAClaimAheadOfOurClockWaits(t *testing.T) {
+	synctest.Test(t, testAClaimAheadOfOurClockWaits)
+}
+
+func testAClaimAheadOfOurClockWaits(t *testing.T) {
 	w := newWorld(t)
 	one, two := w.node("node1.test"), w.node("node2.test")
 	soon, later, never := claimAt(t, start.Add(9*time.Minute)), claimAt(t, start.Add(50*time.Hour)), claimAt(t, start.Add(100*time.Hour))
@@ -53,6 +58,10 @@ func TestAClaimAheadOfOurClockWaits(t *testing.T) {
 
 // TestAClaimOfAnOldKeyAheadOfOurClockWaits, also if a quorum of observers vouches for its key.
 func TestAClaimOfAnOldKeyAheadOfOurClockWaits(t *testing.T) {
+	synctest.Test(t, testAClaimOfAnOldKeyAheadOfOurClockWaits)
+}
+
+func testAClaimOfAnOldKeyAheadOfOurClockWaits(t *testing.T) {
 	w := newWorld(t)
 	one, two := w.node("node1.test"), w.node("node2.test")
 	soon := claimAt(t, start.Add(9*time.Minute))
@@ -75,6 +84,10 @@ func TestAClaimOfAnOldKeyAheadOfOurClockWaits(t *testing.T) {
 
 // TestAlteredTimesAreNotBlamedOnTheOrigin: a relay can alter entries.
 func TestAlteredTimesAreNotBlamedOnTheOrigin(t *testing.T) {
+	synctest.Test(t, testAlteredTimesAreNotBlamedOnTheOrigin)
+}
+
+func testAlteredTimesAreNotBlamedOnTheOrigin(t *testing.T) {
 	w := newWorld(t)
 	one, relay, two := w.node("node1.test"), w.node("relay.test"), w.node("node2.test")
 	one.takes(claims(t, 0, 30)...)
@@ -97,6 +110,10 @@ func TestAlteredTimesAreNotBlamedOnTheOrigin(t *testing.T) {
 // TestRecordsDatedAheadReachPeersByTheNextLog: a node's clock was an hour ahead. Its log takes
 // nothing until that hour has passed, or the next epoch begins.
 func TestRecordsDatedAheadReachPeersByTheNextLog(t *testing.T) {
+	synctest.Test(t, testRecordsDatedAheadReachPeersByTheNextLog)
+}
+
+func testRecordsDatedAheadReachPeersByTheNextLog(t *testing.T) {
 	w := newWorld(t)
 	two, dir := w.node("node2.test"), t.TempDir()
 	one := w.nodeAt(ownOrigin, dir, true)
@@ -131,6 +148,10 @@ func TestRecordsDatedAheadReachPeersByTheNextLog(t *testing.T) {
 // TestTheNextLogRepeatsWhatNoTimelyCheckpointProves: peers take the entries before those of the future,
 // but have no checkpoint of them, and so cannot pass them on when the origin has lost them.
 func TestTheNextLogRepeatsWhatNoTimelyCheckpointProves(t *testing.T) {
+	synctest.Test(t, testTheNextLogRepeatsWhatNoTimelyCheckpointProves)
+}
+
+func testTheNextLogRepeatsWhatNoTimelyCheckpointProves(t *testing.T) {
 	w := newWorld(t)
 	two, dir := w.node("node2.test"), t.TempDir()
 	one := w.nodeAt(ownOrigin, dir, true)

@@ -3,6 +3,7 @@ package mirror_test
 import (
 	"log/slog"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	answers "mirnode/client"
@@ -165,6 +166,10 @@ func datedClaim(t *testing.T, key string, at time.Time) *protocol.Claim {
 }
 
 func TestALateNodeAcceptsWhatWasLoggedWhileTheKeyWasPublished(t *testing.T) {
+	synctest.Test(t, testALateNodeAcceptsWhatWasLoggedWhileTheKeyWasPublished)
+}
+
+func testALateNodeAcceptsWhatWasLoggedWhileTheKeyWasPublished(t *testing.T) {
 	w := newWorld(t)
 	one, two := w.node("node1.test"), w.node("node2.test")
 	imported, last, tooLate := datedClaim(t, "old", start.AddDate(-3, 0, 0)), datedClaim(t, "old", start.Add(25*time.Hour)),
@@ -184,6 +189,10 @@ func TestALateNodeAcceptsWhatWasLoggedWhileTheKeyWasPublished(t *testing.T) {
 }
 
 func TestClaimsLoggedAfterAWithdrawalAreFlaggedAndDoNotCount(t *testing.T) {
+	synctest.Test(t, testClaimsLoggedAfterAWithdrawalAreFlaggedAndDoNotCount)
+}
+
+func testClaimsLoggedAfterAWithdrawalAreFlaggedAndDoNotCount(t *testing.T) {
 	w := newWorld(t)
 	one, cached := w.judgingNode("node1.test"), w.node("node2.test")
 	honest, forged := datedClaim(t, "old", start), datedClaim(t, "old", start.Add(-time.Hour))
@@ -223,6 +232,10 @@ func TestClaimsLoggedAfterAWithdrawalAreFlaggedAndDoNotCount(t *testing.T) {
 }
 
 func TestARevocationOverridesTheDomain(t *testing.T) {
+	synctest.Test(t, testARevocationOverridesTheDomain)
+}
+
+func testARevocationOverridesTheDomain(t *testing.T) {
 	w := newWorld(t)
 	w.domains.publish("old.test", public("old"))
 	one, two := w.node("node1.test"), w.judgingNode("node2.test")
@@ -255,6 +268,10 @@ func TestARevocationOverridesTheDomain(t *testing.T) {
 }
 
 func TestALogCannotBackdateItsEntries(t *testing.T) {
+	synctest.Test(t, testALogCannotBackdateItsEntries)
+}
+
+func testALogCannotBackdateItsEntries(t *testing.T) {
 	w := newWorld(t)
 	w.domains.publish("old.test", public("old"))
 	liar, away := w.node("liar.test"), w.node("away.test")
@@ -293,6 +310,10 @@ func TestALogCannotBackdateItsEntries(t *testing.T) {
 }
 
 func TestAStrangersNewLogHasNoPast(t *testing.T) {
+	synctest.Test(t, testAStrangersNewLogHasNoPast)
+}
+
+func testAStrangersNewLogHasNoPast(t *testing.T) {
 	w := newWorld(t)
 	one, two := w.judgingNode("node1.test"), w.node("node2.test")
 	one.polls(two)
@@ -308,6 +329,10 @@ func TestAStrangersNewLogHasNoPast(t *testing.T) {
 }
 
 func TestANewOwnersBackdatedClaimIsMarked(t *testing.T) {
+	synctest.Test(t, testANewOwnersBackdatedClaimIsMarked)
+}
+
+func testANewOwnersBackdatedClaimIsMarked(t *testing.T) {
 	w := newWorld(t)
 	one := w.judgingNode("node1.test")
 	one.observes("old.test", "old", start, start)

@@ -2,6 +2,7 @@ package mirror_test
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirnode/protocol"
@@ -10,9 +11,13 @@ import (
 // TestASlowPeerDelaysNoOtherBodies: if a peer hangs when asked for missing bodies, others still
 // return theirs, and it is avoided for a while.
 func TestASlowPeerDelaysNoOtherBodies(t *testing.T) {
+	synctest.Test(t, testASlowPeerDelaysNoOtherBodies)
+}
+
+func testASlowPeerDelaysNoOtherBodies(t *testing.T) {
 	w := newWorld(t)
 	slow, good := w.node("slow.test"), w.node("node1.test")
-	two := w.node("node2.test", stallsAt(slow))
+	two := w.node("node2.test", impatient)
 	lost, kept := claim(t, 0), claim(t, 1)
 	for n, c := range map[*node]*protocol.Claim{slow: lost, good: kept} {
 		n.takes(c)

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirnode/protocol"
@@ -40,7 +41,7 @@ func TestWhichObserversCount(t *testing.T) {
 		{name: "one and this node", observers: []string{"node1.test"}, own: true, want: []string{"node1.test", "node9.test"}},
 		{name: "one beside this node", observers: []string{"b.node9.test"}, own: true},
 	} {
-		t.Run(c.name, func(t *testing.T) {
+		runInBubble(t, c.name, func(t *testing.T) {
 			w := newWorld(t)
 			holder, nine := w.node("holder.example"), w.node("node9.test")
 			old := claimOf(t, "old.test", "old.test", 1)
@@ -77,6 +78,10 @@ func TestWhichObserversCount(t *testing.T) {
 // TestAFloodOfObservationsHidesNoOthers: one peer's observations, however many, do not displace
 // those of others.
 func TestAFloodOfObservationsHidesNoOthers(t *testing.T) {
+	synctest.Test(t, testAFloodOfObservationsHidesNoOthers)
+}
+
+func testAFloodOfObservationsHidesNoOthers(t *testing.T) {
 	w := newWorld(t)
 	one, two, flood, late := w.node("node1.test"), w.node("node2.test"), w.node("flood.test"), w.node("late.test")
 	for _, n := range []*node{one, two} {

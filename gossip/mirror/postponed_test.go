@@ -3,6 +3,7 @@ package mirror_test
 import (
 	"log/slog"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirnode/gossip/mirror"
@@ -27,6 +28,10 @@ func withBudget(t *testing.T, bytes int64) setup {
 // TestClaimsOverBudgetArePostponed: they arrive day by day, for longer than missing bodies are asked
 // for, and hold up neither the rest of their log nor its checkpoint.
 func TestClaimsOverBudgetArePostponed(t *testing.T) {
+	synctest.Test(t, testClaimsOverBudgetArePostponed)
+}
+
+func testClaimsOverBudgetArePostponed(t *testing.T) {
 	const days = store.MissingAttempts + 2
 	w := newWorld(t)
 	w.domains.publish("honest.test", public("honest.test"))
@@ -50,6 +55,10 @@ func TestClaimsOverBudgetArePostponed(t *testing.T) {
 }
 
 func TestTheQuarantineIsNoWayAroundABudget(t *testing.T) {
+	synctest.Test(t, testTheQuarantineIsNoWayAroundABudget)
+}
+
+func testTheQuarantineIsNoWayAroundABudget(t *testing.T) {
 	w := newWorld(t)
 	first, second := claimOf(t, "late.test", "late.test", 0), claimOf(t, "late.test", "late.test", 1)
 	one, two := w.node("node1.test"), w.node("node2.test", withBudget(t, budget.Cost(first)))
@@ -67,6 +76,10 @@ func TestTheQuarantineIsNoWayAroundABudget(t *testing.T) {
 }
 
 func TestRevocationsPassAUsedUpBudget(t *testing.T) {
+	synctest.Test(t, testRevocationsPassAUsedUpBudget)
+}
+
+func testRevocationsPassAUsedUpBudget(t *testing.T) {
 	w := newWorld(t)
 	home := w.node("home.test")
 	i := home.issuer("a newspaper")

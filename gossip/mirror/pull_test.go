@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirnode/gossip/mirror"
@@ -26,6 +27,10 @@ func (n *node) pull(from *node, origin protocol.Origin) planner.PullResult {
 }
 
 func TestPullBringsAMirrorUp(t *testing.T) {
+	synctest.Test(t, testPullBringsAMirrorUp)
+}
+
+func testPullBringsAMirrorUp(t *testing.T) {
 	w := newWorld(t)
 	one, two, three := w.node("node1.test"), w.node("node2.test"), w.node("node3.test")
 	list := claims(t, 0, 350)
@@ -70,6 +75,10 @@ func signatures(signed []byte) []byte {
 }
 
 func TestPullContinuesInPieces(t *testing.T) {
+	synctest.Test(t, testPullContinuesInPieces)
+}
+
+func testPullContinuesInPieces(t *testing.T) {
 	w := newWorld(t)
 	one, two := w.node("node1.test"), w.node("node2.test")
 	// more than one request returns: the first ranges are proven under the checkpoint
@@ -88,6 +97,10 @@ func TestPullContinuesInPieces(t *testing.T) {
 }
 
 func TestARecordOfTwoLogsIsFetchedOnce(t *testing.T) {
+	synctest.Test(t, testARecordOfTwoLogsIsFetchedOnce)
+}
+
+func testARecordOfTwoLogsIsFetchedOnce(t *testing.T) {
 	w := newWorld(t)
 	one, two, three := w.node("node1.test"), w.node("node2.test"), w.node("node3.test")
 	list := claims(t, 0, 50)
@@ -166,7 +179,7 @@ func swapDigits(b []byte) []byte {
 
 func TestInvalidAnswersAreRejectedAndValidOnesKept(t *testing.T) {
 	for _, c := range invalidAnswers(t) {
-		t.Run(c.name, func(t *testing.T) {
+		runInBubble(t, c.name, func(t *testing.T) {
 			w := newWorld(t)
 			one, hostile, victim := w.node("node1.test"), w.node("hostile.test"), w.node("node2.test")
 			list := claims(t, 0, 30)
@@ -200,6 +213,10 @@ func TestInvalidAnswersAreRejectedAndValidOnesKept(t *testing.T) {
 }
 
 func TestInvalidDataFromTheOnlySourceLeavesTheRestUsable(t *testing.T) {
+	synctest.Test(t, testInvalidDataFromTheOnlySourceLeavesTheRestUsable)
+}
+
+func testInvalidDataFromTheOnlySourceLeavesTheRestUsable(t *testing.T) {
 	w := newWorld(t)
 	one, two := w.node("node1.test"), w.node("node2.test")
 	list := claims(t, 0, 20)
@@ -229,11 +246,11 @@ func TestInvalidDataFromTheOnlySourceLeavesTheRestUsable(t *testing.T) {
 
 func TestASlowAnswerIsCutOff(t *testing.T) {
 	for _, path := range []string{"/checkpoint", "/entries", "/records/fetch"} {
-		t.Run(path[1:], func(t *testing.T) {
+		runInBubble(t, path[1:], func(t *testing.T) {
 			w := newWorld(t)
 			one := w.node("node1.test")
 			slow := w.node("slow.test")
-			two := w.node("node2.test", stallsAt(slow))
+			two := w.node("node2.test", impatient)
 			list := claims(t, 0, 20)
 			one.takes(list...)
 			slow.pull(one, one.origin)
@@ -257,6 +274,10 @@ func TestASlowAnswerIsCutOff(t *testing.T) {
 }
 
 func TestAFloodSlowsItsOriginAlone(t *testing.T) {
+	synctest.Test(t, testAFloodSlowsItsOriginAlone)
+}
+
+func testAFloodSlowsItsOriginAlone(t *testing.T) {
 	w := newWorld(t)
 	flood, calm := w.node("flood.test"), w.node("calm.test")
 	two := w.node("node2.test", func(o *mirror.Options) { o.Limits.EntriesPerSecond, o.Limits.EntriesPerDay = 10, 100 })
@@ -291,6 +312,10 @@ func TestAFloodSlowsItsOriginAlone(t *testing.T) {
 }
 
 func TestEntriesOfTheFutureWait(t *testing.T) {
+	synctest.Test(t, testEntriesOfTheFutureWait)
+}
+
+func testEntriesOfTheFutureWait(t *testing.T) {
 	w := newWorld(t)
 	one, two := w.node("node1.test"), w.node("node2.test")
 	w.clock.move(time.Hour)
@@ -315,6 +340,10 @@ func TestEntriesOfTheFutureWait(t *testing.T) {
 }
 
 func TestOnlyAdmittedOriginsArePulled(t *testing.T) {
+	synctest.Test(t, testOnlyAdmittedOriginsArePulled)
+}
+
+func testOnlyAdmittedOriginsArePulled(t *testing.T) {
 	w := newWorld(t)
 	one, two, three := w.node("node1.test"), w.node("node2.test"), w.node("node3.test")
 	one.takes(claims(t, 0, 3)...)
@@ -331,6 +360,10 @@ func TestOnlyAdmittedOriginsArePulled(t *testing.T) {
 }
 
 func TestAPeerThatIsBehindSaysSo(t *testing.T) {
+	synctest.Test(t, testAPeerThatIsBehindSaysSo)
+}
+
+func testAPeerThatIsBehindSaysSo(t *testing.T) {
 	w := newWorld(t)
 	one, two, three := w.node("node1.test"), w.node("node2.test"), w.node("node3.test")
 	one.takes(claims(t, 0, 3)...)
@@ -351,6 +384,10 @@ func TestAPeerThatIsBehindSaysSo(t *testing.T) {
 }
 
 func TestAnInterruptedPullContinues(t *testing.T) {
+	synctest.Test(t, testAnInterruptedPullContinues)
+}
+
+func testAnInterruptedPullContinues(t *testing.T) {
 	w := newWorld(t)
 	one, two := w.node("node1.test"), w.node("node2.test")
 	list := claims(t, 0, 1_000)
@@ -373,6 +410,10 @@ func TestAnInterruptedPullContinues(t *testing.T) {
 }
 
 func TestLogStatusesReturnWhatIsNew(t *testing.T) {
+	synctest.Test(t, testLogStatusesReturnWhatIsNew)
+}
+
+func testLogStatusesReturnWhatIsNew(t *testing.T) {
 	w := newWorld(t)
 	one, two, three := w.node("node1.test"), w.node("node2.test"), w.node("node3.test")
 	one.takes(claims(t, 0, 3)...)
@@ -395,6 +436,10 @@ func TestLogStatusesReturnWhatIsNew(t *testing.T) {
 }
 
 func TestInvalidLogStatuses(t *testing.T) {
+	synctest.Test(t, testInvalidLogStatuses)
+}
+
+func testInvalidLogStatuses(t *testing.T) {
 	w := newWorld(t)
 	one, two := w.node("node1.test"), w.node("node2.test")
 	one.takes(claims(t, 0, 3)...)
@@ -405,14 +450,13 @@ func TestInvalidLogStatuses(t *testing.T) {
 		"too many at a time": func([]byte) []byte { return []byte(`{"heads":[` + strings.Repeat("{},", 256) + `{}],"next":"1"}`) },
 	}
 	for name, change := range cases {
-		t.Run(name, func(t *testing.T) {
-			one.alters(func(path string, honest []byte) []byte { return change(honest) })
-			_, _, err := two.mirror.LogStatuses(t.Context(), one.peer, "")
-			var invalid *mirror.InvalidDataError
-			if !errors.As(err, &invalid) {
-				t.Errorf("the poll returned %v", err)
-			}
-		})
+		t.Log("case:", name)
+		one.alters(func(path string, honest []byte) []byte { return change(honest) })
+		_, _, err := two.mirror.LogStatuses(t.Context(), one.peer, "")
+		var invalid *mirror.InvalidDataError
+		if !errors.As(err, &invalid) {
+			t.Errorf("the poll returned %v", err)
+		}
 	}
 	one.alters(func(string, []byte) []byte { // unknown origins, and names of no known form
 		return []byte(`{"heads":[{"origin":"evil.test/mir-dev","checkpoint":"x"},{"origin":"?"}],"next":"9"}`)
@@ -426,7 +470,7 @@ func TestInvalidLogStatuses(t *testing.T) {
 // reported, in a pull or a poll. A peer's mirror that is merely behind is not.
 func TestARolledBackLogIsReported(t *testing.T) {
 	for _, way := range []string{"a pull", "a poll"} {
-		t.Run(way, func(t *testing.T) {
+		runInBubble(t, way, func(t *testing.T) {
 			w := newWorld(t)
 			one, two := w.node("node1.test"), w.node("node2.test")
 			one.takes(claims(t, 0, 3)...)

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/planner"
-	"mirnode/internal/base/patience"
 	"mirnode/protocol"
 )
 
@@ -58,6 +58,10 @@ func (n *node) retry() (done int) {
 }
 
 func TestAnUnpublishedKeyNeedsAQuorum(t *testing.T) {
+	synctest.Test(t, testAnUnpublishedKeyNeedsAQuorum)
+}
+
+func testAnUnpublishedKeyNeedsAQuorum(t *testing.T) {
 	w := newWorld(t)
 	one, two, three, late := w.node("node1.test"), w.node("node2.test"), w.node("node3.test"), w.node("late.test")
 	old := claimOf(t, "old.test", "old.test", 1) // an hour before the start
@@ -121,6 +125,10 @@ func forge(t *testing.T, c *protocol.Claim) *protocol.Claim {
 }
 
 func TestOurOwnObservationCountsAsOne(t *testing.T) {
+	synctest.Test(t, testOurOwnObservationCountsAsOne)
+}
+
+func testOurOwnObservationCountsAsOne(t *testing.T) {
 	w := newWorld(t)
 	one, two := w.node("node1.test"), w.node("node2.test")
 	old := claimOf(t, "old.test", "old.test", 1)
@@ -159,7 +167,7 @@ func TestOneLateAnswerDoesNotLeaveAClaimToTheQuorum(t *testing.T) {
 		"no answer, and a quorum exists":      {2, true, []string{"node1.test", "node3.test"}},
 		"no answer, and a quorum forms later": {2, false, []string{"node1.test", "node3.test"}},
 	} {
-		t.Run(name, func(t *testing.T) {
+		runInBubble(t, name, func(t *testing.T) {
 			w := newWorld(t)
 			one, two, three := w.node("node1.test"), w.node("node2.test"), w.node("node3.test")
 			observe := func() {
@@ -187,6 +195,10 @@ func TestOneLateAnswerDoesNotLeaveAClaimToTheQuorum(t *testing.T) {
 }
 
 func TestObserversThatAreNotAdmittedDoNotCount(t *testing.T) {
+	synctest.Test(t, testObserversThatAreNotAdmittedDoNotCount)
+}
+
+func testObserversThatAreNotAdmittedDoNotCount(t *testing.T) {
 	w := newWorld(t)
 	one, two, three, four := w.node("node1.test"), w.node("node2.test"), w.node("node3.test"), w.node("node4.test")
 	two.observes("old.test", "old.test", start.Add(-24*time.Hour), start)
@@ -206,6 +218,10 @@ func TestObserversThatAreNotAdmittedDoNotCount(t *testing.T) {
 }
 
 func TestAnUnreachableDomainIsTriedAgain(t *testing.T) {
+	synctest.Test(t, testAnUnreachableDomainIsTriedAgain)
+}
+
+func testAnUnreachableDomainIsTriedAgain(t *testing.T) {
 	w := newWorld(t)
 	one, two := w.node("node1.test"), w.node("node2.test")
 	list := claims(t, 0, 20)
@@ -243,12 +259,14 @@ func TestAnUnreachableDomainIsTriedAgain(t *testing.T) {
 }
 
 func TestAHangingDomainDelaysNoOther(t *testing.T) {
-	t.Parallel()
+	synctest.Test(t, testAHangingDomainDelaysNoOther)
+}
+
+func testAHangingDomainDelaysNoOther(t *testing.T) {
 	w := newWorld(t)
 	w.domains.hangs = "hangs.test"
 	one := w.node("node1.test")
-	limit := patience.Scale(mirror.DefaultVerifyTimeout) // the other claims have to be verified within it
-	two := w.node("node2.test", func(o *mirror.Options) { o.Limits.VerifyTimeout = limit })
+	two := w.node("node2.test", func(o *mirror.Options) { o.Limits.VerifyTimeout = mirror.DefaultVerifyTimeout })
 	one.takes(claim(t, 0), claimOf(t, "hangs.test", "hangs.test", 1), claim(t, 2))
 	two.pull(one, one.origin)
 	two.holds(claim(t, 0), claim(t, 2))
@@ -258,6 +276,10 @@ func TestAHangingDomainDelaysNoOther(t *testing.T) {
 }
 
 func TestAnObserverWithAForkedLogDoesNotCount(t *testing.T) {
+	synctest.Test(t, testAnObserverWithAForkedLogDoesNotCount)
+}
+
+func testAnObserverWithAForkedLogDoesNotCount(t *testing.T) {
 	w := newWorld(t)
 	one, two := w.node("node1.test"), w.node("node2.test")
 	a, b := w.forkingNodes(nil, claims(t, 0, 3))
@@ -275,6 +297,10 @@ func TestAnObserverWithAForkedLogDoesNotCount(t *testing.T) {
 }
 
 func TestALargerQuorum(t *testing.T) {
+	synctest.Test(t, testALargerQuorum)
+}
+
+func testALargerQuorum(t *testing.T) {
 	w := newWorld(t)
 	one := w.node("node1.test")
 	var observers []*node
@@ -298,6 +324,10 @@ func TestALargerQuorum(t *testing.T) {
 }
 
 func TestRefusedRecordsAreNotFetchedAgain(t *testing.T) {
+	synctest.Test(t, testRefusedRecordsAreNotFetchedAgain)
+}
+
+func testRefusedRecordsAreNotFetchedAgain(t *testing.T) {
 	w := newWorld(t)
 	one, two, three := w.node("node1.test"), w.node("node2.test"), w.node("node3.test")
 	bad := forge(t, claim(t, 1))
@@ -326,6 +356,10 @@ func TestRefusedRecordsAreNotFetchedAgain(t *testing.T) {
 }
 
 func TestMissingBodiesAreGivenUp(t *testing.T) {
+	synctest.Test(t, testMissingBodiesAreGivenUp)
+}
+
+func testMissingBodiesAreGivenUp(t *testing.T) {
 	w := newWorld(t)
 	one, two, three := w.node("node1.test"), w.node("node2.test"), w.node("node3.test")
 	lost, kept := claim(t, 0), claim(t, 1)
@@ -357,6 +391,10 @@ func TestMissingBodiesAreGivenUp(t *testing.T) {
 }
 
 func TestAMissingBodyIsFetchedFromAnotherPeer(t *testing.T) {
+	synctest.Test(t, testAMissingBodyIsFetchedFromAnotherPeer)
+}
+
+func testAMissingBodyIsFetchedFromAnotherPeer(t *testing.T) {
 	w := newWorld(t)
 	one, two, three := w.node("node1.test"), w.node("node2.test"), w.node("node3.test")
 	list := claims(t, 0, 10)
@@ -378,6 +416,10 @@ func TestAMissingBodyIsFetchedFromAnotherPeer(t *testing.T) {
 }
 
 func TestStatementsOfOthersAreRefused(t *testing.T) {
+	synctest.Test(t, testStatementsOfOthersAreRefused)
+}
+
+func testStatementsOfOthersAreRefused(t *testing.T) {
 	w := newWorld(t)
 	one, two := w.node("node1.test"), w.node("node2.test")
 	key := protocol.DomainKey{Public: public("shop.test"), Fingerprint: protocol.Fingerprint(public("shop.test")), Channels: []protocol.Channel{protocol.DNS}}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirnode/gossip/planner"
@@ -51,7 +52,7 @@ func TestARelayDecidesNothingForGood(t *testing.T) {
 		{"missing", func(l map[string]any) { delete(l, "body"); l["missing"] = true }, planner.Pulled},
 	}
 	for _, c := range cases {
-		t.Run(c.name, func(t *testing.T) {
+		runInBubble(t, c.name, func(t *testing.T) {
 			w := newWorld(t)
 			one, relay, two := w.node("node1.test"), w.node("relay.test"), w.node("node2.test")
 			list := claims(t, 0, 5)
@@ -74,7 +75,7 @@ func TestARelayDecidesNothingForGood(t *testing.T) {
 				t.Errorf("the complaint about the relay is: %v", got)
 			}
 		})
-		t.Run(c.name+", the origin away", func(t *testing.T) {
+		runInBubble(t, c.name+", the origin away", func(t *testing.T) {
 			w := newWorld(t)
 			one, relay, two := w.node("node1.test"), w.node("relay.test"), w.node("node2.test")
 			list := claims(t, 0, 5)
@@ -98,6 +99,10 @@ func TestARelayDecidesNothingForGood(t *testing.T) {
 // TestAWrongKindIsBlamedOnTheOrigin: a relay that shows the record under its true kind sends valid
 // data.
 func TestAWrongKindIsBlamedOnTheOrigin(t *testing.T) {
+	synctest.Test(t, testAWrongKindIsBlamedOnTheOrigin)
+}
+
+func testAWrongKindIsBlamedOnTheOrigin(t *testing.T) {
 	w := newWorld(t)
 	one, relay, two := w.node("node1.test"), w.node("relay.test"), w.node("node2.test")
 	spaced, err := protocol.ParseClaim(bytes.Replace(claim(t, 1).Raw(), []byte(`,`), []byte(", "), 1))
@@ -121,6 +126,10 @@ func TestAWrongKindIsBlamedOnTheOrigin(t *testing.T) {
 
 // TestARelayDoesNotChooseTheEncoding: an entry's hash does not cover white space.
 func TestARelayDoesNotChooseTheEncoding(t *testing.T) {
+	synctest.Test(t, testARelayDoesNotChooseTheEncoding)
+}
+
+func testARelayDoesNotChooseTheEncoding(t *testing.T) {
 	w := newWorld(t)
 	one, relay, two := w.node("node1.test"), w.node("relay.test"), w.node("node2.test")
 	spell := func(c *protocol.Claim, old, replacement string) *protocol.Claim {
@@ -167,6 +176,10 @@ func TestARelayDoesNotChooseTheEncoding(t *testing.T) {
 // TestTheOriginalEncodingIsRecovered: after a loss only peers can return the encoding that the
 // local log was given.
 func TestTheOriginalEncodingIsRecovered(t *testing.T) {
+	synctest.Test(t, testTheOriginalEncodingIsRecovered)
+}
+
+func testTheOriginalEncodingIsRecovered(t *testing.T) {
 	w := newWorld(t)
 	two := w.node("node2.test")
 	before := w.nodeAt(ownOrigin, t.TempDir(), true)

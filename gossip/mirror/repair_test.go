@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirnode/gossip/mirror"
@@ -38,6 +39,10 @@ func damage(t *testing.T, dir string, list ...*protocol.Claim) {
 // TestDamagedRecordsAreRepaired: a node fetches its own damaged records from mirrors of its log,
 // and mirrored ones from any peer. While nobody has them, it asks less and less often.
 func TestDamagedRecordsAreRepaired(t *testing.T) {
+	synctest.Test(t, testDamagedRecordsAreRepaired)
+}
+
+func testDamagedRecordsAreRepaired(t *testing.T) {
 	w := newWorld(t)
 	dir := t.TempDir()
 	one := w.nodeAt(protocol.Origin{Domain: "node1.test", Network: protocol.Development, Epoch: 1}, dir, true)
@@ -93,7 +98,7 @@ func TestDamagedCheckpointsAreFetchedAgain(t *testing.T) {
 		"with cosignatures": func(signed []byte) string { return string(signed) },
 		"without":           base64.StdEncoding.EncodeToString,
 	} {
-		t.Run(name, func(t *testing.T) {
+		runInBubble(t, name, func(t *testing.T) {
 			w := newWorld(t)
 			dir := t.TempDir()
 			one, two := w.nodeAt(ownOrigin, dir, true), w.node("node2.test")

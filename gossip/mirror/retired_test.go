@@ -3,6 +3,7 @@ package mirror_test
 import (
 	"crypto/ed25519"
 	"testing"
+	"testing/synctest"
 
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
@@ -22,6 +23,10 @@ func (retiring) RetiredKey(string, string) (ed25519.PublicKey, bool) { return ni
 
 // TestARetiredLogCannotGrow: a thief of the key signs a longer log, and a peer passes it on.
 func TestARetiredLogCannotGrow(t *testing.T) {
+	synctest.Test(t, testARetiredLogCannotGrow)
+}
+
+func testARetiredLogCannotGrow(t *testing.T) {
 	w := newWorld(t)
 	old, relay := w.node("node1.test"), w.node("relay.test")
 	list := claims(t, 0, 30)

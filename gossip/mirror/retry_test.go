@@ -2,6 +2,7 @@ package mirror_test
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirnode/gossip/mirror"
@@ -35,6 +36,10 @@ func (n *node) missesBodies(from *node) {
 }
 
 func TestBodiesArriveSoonAfterTheirNodeIsBack(t *testing.T) {
+	synctest.Test(t, testBodiesArriveSoonAfterTheirNodeIsBack)
+}
+
+func testBodiesArriveSoonAfterTheirNodeIsBack(t *testing.T) {
 	w := newWorld(t)
 	one, two, _ := w.node("node1.test"), w.node("node2.test"), w.node("node3.test")
 	one.takes(claim(t, 0))
@@ -46,6 +51,10 @@ func TestBodiesArriveSoonAfterTheirNodeIsBack(t *testing.T) {
 }
 
 func TestBodiesAreAskedForOverDays(t *testing.T) {
+	synctest.Test(t, testBodiesAreAskedForOverDays)
+}
+
+func testBodiesAreAskedForOverDays(t *testing.T) {
 	w := newWorld(t)
 	one, two, _ := w.node("node1.test"), w.node("node2.test"), w.node("node3.test")
 	one.takes(claim(t, 0))
@@ -61,6 +70,10 @@ func TestBodiesAreAskedForOverDays(t *testing.T) {
 }
 
 func TestOneSlowLookUpDelaysARecordLittle(t *testing.T) {
+	synctest.Test(t, testOneSlowLookUpDelaysARecordLittle)
+}
+
+func testOneSlowLookUpDelaysARecordLittle(t *testing.T) {
 	w := newWorld(t)
 	w.domains.hangs = "shop.test"
 	one := w.node("node1.test")
@@ -84,7 +97,7 @@ func TestRetriesSurviveAClockThatWasAhead(t *testing.T) {
 		"a year, and a restart": {365 * 24 * time.Hour, true},
 		"a restart alone":       {0, true},
 	} {
-		t.Run(name, func(t *testing.T) {
+		runInBubble(t, name, func(t *testing.T) {
 			w := newWorld(t)
 			var options mirror.Options
 			one, three := w.node("node1.test"), w.node("node3.test")

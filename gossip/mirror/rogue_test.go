@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirnode/gossip/mirror"
@@ -232,7 +233,7 @@ func (s *scene) revokes(by *issuer, a *protocol.Assertion) *protocol.RevocationP
 // reported. Valid entries after it count.
 func TestARogueHomeChangesNothing(t *testing.T) {
 	for name, entries := range rogueEntries {
-		t.Run(name, func(t *testing.T) {
+		runInBubble(t, name, func(t *testing.T) {
 			s := newScene(t)
 			list := entries(s)
 			before := s.state()
@@ -268,6 +269,10 @@ func TestARogueHomeChangesNothing(t *testing.T) {
 // TestTimestampsAreComparedWithTheHomesLog, however late a replica reads it. The limit is five and
 // a half minutes.
 func TestTimestampsAreComparedWithTheHomesLog(t *testing.T) {
+	synctest.Test(t, testTimestampsAreComparedWithTheHomesLog)
+}
+
+func testTimestampsAreComparedWithTheHomesLog(t *testing.T) {
 	s := newScene(t)
 	var list []*protocol.Assertion
 	for _, apart := range []time.Duration{5*time.Minute + 30*time.Second, -5*time.Minute - 30*time.Second, 0} {
@@ -284,6 +289,10 @@ func TestTimestampsAreComparedWithTheHomesLog(t *testing.T) {
 // TestAssertionsOfOneHomeAboutAnArtifactAreLimited to the first in its log. Other homes' assertions
 // are not affected.
 func TestAssertionsOfOneHomeAboutAnArtifactAreLimited(t *testing.T) {
+	synctest.Test(t, testAssertionsOfOneHomeAboutAnArtifactAreLimited)
+}
+
+func testAssertionsOfOneHomeAboutAnArtifactAreLimited(t *testing.T) {
 	const most = 1_000
 	s := newScene(t)
 	s.node = s.world.node("limited.test", func(o *mirror.Options) { o.Limits.AssertionsOfHome = most })
@@ -316,6 +325,10 @@ func TestAssertionsOfOneHomeAboutAnArtifactAreLimited(t *testing.T) {
 // TestAFloodOfIssuersUsesItsOwnBudget, as a flood of claims does, and refused records use more of
 // it.
 func TestAFloodOfIssuersUsesItsOwnBudget(t *testing.T) {
+	synctest.Test(t, testAFloodOfIssuersUsesItsOwnBudget)
+}
+
+func testAFloodOfIssuersUsesItsOwnBudget(t *testing.T) {
 	w := newWorld(t)
 	flood, calm := w.node("flood.test"), w.node("calm.test")
 	two := w.node("node2.test", func(o *mirror.Options) { o.Limits.EntriesPerSecond, o.Limits.EntriesPerDay = 10, 1_000 })

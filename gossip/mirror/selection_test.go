@@ -3,6 +3,7 @@ package mirror_test
 import (
 	"log/slog"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirnode/gossip/mirror"
@@ -59,6 +60,10 @@ func (n *node) copies(log, from *node) {
 }
 
 func TestAPartialNodeMirrorsTheLogWithoutItsClaims(t *testing.T) {
+	synctest.Test(t, testAPartialNodeMirrorsTheLogWithoutItsClaims)
+}
+
+func testAPartialNodeMirrorsTheLogWithoutItsClaims(t *testing.T) {
 	w := newWorld(t)
 	one, small, three := w.node("one.test"), w.partialNode("small.test", partial.Selection{AssertionsOnly: true}), w.node("three.test")
 	list := claims(t, 0, 40)
@@ -78,6 +83,10 @@ func TestAPartialNodeMirrorsTheLogWithoutItsClaims(t *testing.T) {
 }
 
 func TestTheSelectionNarrowsAgesAndWidens(t *testing.T) {
+	synctest.Test(t, testTheSelectionNarrowsAgesAndWidens)
+}
+
+func testTheSelectionNarrowsAgesAndWidens(t *testing.T) {
 	w := newWorld(t)
 	for _, domain := range []string{"eu.shop.test", "workshop.test"} {
 		w.domains.publish(domain, public(domain))
@@ -144,6 +153,10 @@ func TestTheSelectionNarrowsAgesAndWidens(t *testing.T) {
 }
 
 func TestWideningWaitsForClaimsThatNoPeerHas(t *testing.T) {
+	synctest.Test(t, testWideningWaitsForClaimsThatNoPeerHas)
+}
+
+func testWideningWaitsForClaimsThatNoPeerHas(t *testing.T) {
 	w := newWorld(t)
 	none := partial.Selection{AssertionsOnly: true}
 	one, small, relay := w.node("one.test"), w.partialNode("small.test", none), w.partialNode("relay.test", none)
@@ -167,6 +180,10 @@ func TestWideningWaitsForClaimsThatNoPeerHas(t *testing.T) {
 }
 
 func TestDroppedClaimsMakeRoom(t *testing.T) {
+	synctest.Test(t, testDroppedClaimsMakeRoom)
+}
+
+func testDroppedClaimsMakeRoom(t *testing.T) {
 	w := newWorld(t)
 	one, small := w.node("one.test"), w.partialNode("small.test", partial.Selection{Days: 1})
 	grown := func(list []*protocol.Claim) int64 {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirnode/gossip/mirror"
@@ -65,7 +66,7 @@ func TestATailIsCheckedLikeAnyAnswer(t *testing.T) {
 		"bodies of no entries":  {func(a *tail) { a.Entries = nil }, planner.Refused, 0},
 		"an altered checkpoint": {func(a *tail) { a.Checkpoint = strings.Replace(a.Checkpoint, "\n5\n", "\n4\n", 1) }, planner.Refused, 0},
 	} {
-		t.Run(name, func(t *testing.T) {
+		runInBubble(t, name, func(t *testing.T) {
 			w := newWorld(t)
 			one, relay, two := w.node("node1.test"), w.node("relay.test"), w.node("node2.test")
 			list := claims(t, 0, 5)
@@ -96,6 +97,10 @@ func TestATailIsCheckedLikeAnyAnswer(t *testing.T) {
 }
 
 func TestAPeerWithoutTailsIsAskedOnceAnHour(t *testing.T) {
+	synctest.Test(t, testAPeerWithoutTailsIsAskedOnceAnHour)
+}
+
+func testAPeerWithoutTailsIsAskedOnceAnHour(t *testing.T) {
 	w := newWorld(t)
 	one, two := w.node("node1.test"), w.node("node2.test")
 	for i, want := range []int{1, 1, 2} {
@@ -109,6 +114,10 @@ func TestAPeerWithoutTailsIsAskedOnceAnHour(t *testing.T) {
 }
 
 func TestASilentPeerIsLate(t *testing.T) {
+	synctest.Test(t, testASilentPeerIsLate)
+}
+
+func testASilentPeerIsLate(t *testing.T) {
 	w := newWorld(t)
 	one, two := w.node("node1.test"), w.node("node2.test")
 	one.stall = "/tail"

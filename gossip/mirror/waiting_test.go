@@ -3,6 +3,7 @@ package mirror_test
 import (
 	"encoding/hex"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirnode/protocol"
@@ -12,6 +13,10 @@ import (
 // if the home's domain does not answer, so that another issuer's new record is quarantined, and the
 // body of an earlier assertion is missing.
 func TestADenialWaitsOnlyForItsIssuer(t *testing.T) {
+	synctest.Test(t, testADenialWaitsOnlyForItsIssuer)
+}
+
+func testADenialWaitsOnlyForItsIssuer(t *testing.T) {
 	w := newWorld(t)
 	home, replica := w.node("home.test"), w.node("node1.test")
 	replica.knowsOnly(home)
@@ -36,6 +41,10 @@ func TestADenialWaitsOnlyForItsIssuer(t *testing.T) {
 // logs another one. When a peer returns the first body, the home and its replicas answer with the
 // revocation that is first in the log.
 func TestARestoredHomeAgreesWithItsPeers(t *testing.T) {
+	synctest.Test(t, testARestoredHomeAgreesWithItsPeers)
+}
+
+func testARestoredHomeAgreesWithItsPeers(t *testing.T) {
 	w := newWorld(t)
 	peer := w.node("node2.test")
 	before := w.nodeAt(ownOrigin, t.TempDir(), true)

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirnode/gossip/mirror"
@@ -24,6 +25,10 @@ func (n *node) request(old uint64) []byte {
 }
 
 func TestAWitnessCosignsWhatItHolds(t *testing.T) {
+	synctest.Test(t, testAWitnessCosignsWhatItHolds)
+}
+
+func testAWitnessCosignsWhatItHolds(t *testing.T) {
 	w := newWorld(t)
 	one, two := w.node("node1.test"), w.node("node2.test")
 	verifier, err := translog.NewCosignatureVerifier(two.origin.String(), public("node2.test"))
@@ -53,6 +58,10 @@ func TestAWitnessCosignsWhatItHolds(t *testing.T) {
 }
 
 func TestWhatAWitnessRefuses(t *testing.T) {
+	synctest.Test(t, testWhatAWitnessRefuses)
+}
+
+func testWhatAWitnessRefuses(t *testing.T) {
 	w := newWorld(t)
 	one, two, unknown := w.node("node1.test"), w.node("node2.test"), w.node("unknown.test")
 	two.knowsOnly(one)
@@ -83,11 +92,10 @@ func TestWhatAWitnessRefuses(t *testing.T) {
 		"no proof":                {string(translog.AddCheckpoint{OldSize: 10, Note: one.logStatus(one.origin).Checkpoint.Note}.Marshal()), http.StatusUnprocessableEntity},
 	}
 	for name, c := range cases {
-		t.Run(name, func(t *testing.T) {
-			if _, status, err := two.mirror.AddCheckpoint(t.Context(), []byte(c.body)); status != c.want || err == nil {
-				t.Errorf("status %d (%v), want %d", status, err, c.want)
-			}
-		})
+		t.Log("case:", name)
+		if _, status, err := two.mirror.AddCheckpoint(t.Context(), []byte(c.body)); status != c.want || err == nil {
+			t.Errorf("status %d (%v), want %d", status, err, c.want)
+		}
 	}
 	one.server.Close() // the mirror cannot be updated
 	if _, status, _ := two.mirror.AddCheckpoint(t.Context(), []byte(good)); status != http.StatusServiceUnavailable {
@@ -97,7 +105,7 @@ func TestWhatAWitnessRefuses(t *testing.T) {
 
 func TestAWitnessCatchesAFork(t *testing.T) {
 	for name, second := range map[string]int{"of the same size": 10, "of another size": 25} {
-		t.Run(name, func(t *testing.T) {
+		runInBubble(t, name, func(t *testing.T) {
 			w := newWorld(t)
 			a, b := w.forkingNodes(claims(t, 0, 10), claims(t, 50, 50+second))
 			two := w.node("node2.test")
@@ -117,6 +125,10 @@ func TestAWitnessCatchesAFork(t *testing.T) {
 }
 
 func TestTheCosignedSizeSurvivesARestart(t *testing.T) {
+	synctest.Test(t, testTheCosignedSizeSurvivesARestart)
+}
+
+func testTheCosignedSizeSurvivesARestart(t *testing.T) {
 	w := newWorld(t)
 	one := w.node("node1.test")
 	dir, origin := t.TempDir(), protocol.Origin{Domain: "node2.test", Network: protocol.Development, Epoch: 1}
@@ -139,7 +151,7 @@ func TestTheCosignedSizeSurvivesARestart(t *testing.T) {
 // the mirrors show what pulls cosigned, as here.
 func TestNoOlderCheckpointIsCosigned(t *testing.T) {
 	for name, asked := range map[string]bool{"pulls alone": false, "a request and then a pull": true} {
-		t.Run(name, func(t *testing.T) {
+		runInBubble(t, name, func(t *testing.T) {
 			w := newWorld(t)
 			one := w.node("node1.test")
 			dir, origin := t.TempDir(), protocol.Origin{Domain: "node2.test", Network: protocol.Development, Epoch: 1}
@@ -180,6 +192,10 @@ func TestNoOlderCheckpointIsCosigned(t *testing.T) {
 // TestABusyLogIsCosigned: the log grows while a witness that is behind is asked. The witness pulls
 // up to the checkpoint in the request, and no further.
 func TestABusyLogIsCosigned(t *testing.T) {
+	synctest.Test(t, testABusyLogIsCosigned)
+}
+
+func testABusyLogIsCosigned(t *testing.T) {
 	w := newWorld(t)
 	one, two := w.node("node1.test"), w.node("node2.test")
 	one.takes(claims(t, 0, 10)...)
@@ -192,6 +208,10 @@ func TestABusyLogIsCosigned(t *testing.T) {
 
 // TestAnInvalidCosignatureIsNotPassedOn: readers would refuse the mirror's checkpoint.
 func TestAnInvalidCosignatureIsNotPassedOn(t *testing.T) {
+	synctest.Test(t, testAnInvalidCosignatureIsNotPassedOn)
+}
+
+func testAnInvalidCosignatureIsNotPassedOn(t *testing.T) {
 	w := newWorld(t)
 	one, witness := w.node("node1.test"), w.node("node2.test")
 	one.takes(claims(t, 0, 10)...)
@@ -224,6 +244,10 @@ func TestAnInvalidCosignatureIsNotPassedOn(t *testing.T) {
 }
 
 func TestCosignaturesAreCollected(t *testing.T) {
+	synctest.Test(t, testCosignaturesAreCollected)
+}
+
+func testCosignaturesAreCollected(t *testing.T) {
 	w := newWorld(t)
 	one, two, three, gone := w.node("node1.test"), w.node("node2.test"), w.node("node3.test"), w.node("gone.test")
 	gone.server.Close()
@@ -263,6 +287,10 @@ func TestCosignaturesAreCollected(t *testing.T) {
 // TestAWitnessThatIsAheadIsAskedAgain: while the local log grows, a peer may pull and cosign more
 // than it is asked to. That is no failure.
 func TestAWitnessThatIsAheadIsAskedAgain(t *testing.T) {
+	synctest.Test(t, testAWitnessThatIsAheadIsAskedAgain)
+}
+
+func testAWitnessThatIsAheadIsAskedAgain(t *testing.T) {
 	w := newWorld(t)
 	one, two, three := w.node("node1.test"), w.node("node2.test"), w.node("node3.test")
 	one.takes(claims(t, 0, 10)...)
@@ -301,6 +329,10 @@ func (n *node) cosignedBy(others ...*node) {
 }
 
 func TestAnInvalidCosignatureIsReported(t *testing.T) {
+	synctest.Test(t, testAnInvalidCosignatureIsReported)
+}
+
+func testAnInvalidCosignatureIsReported(t *testing.T) {
 	w := newWorld(t)
 	one, two := w.node("node1.test"), w.node("node2.test")
 	one.takes(claims(t, 0, 10)...)
@@ -321,6 +353,10 @@ func TestAnInvalidCosignatureIsReported(t *testing.T) {
 // TestAnOlderCheckpointIsNoRollback: the log may grow between a request to cosign a checkpoint and
 // the pull that the request starts.
 func TestAnOlderCheckpointIsNoRollback(t *testing.T) {
+	synctest.Test(t, testAnOlderCheckpointIsNoRollback)
+}
+
+func testAnOlderCheckpointIsNoRollback(t *testing.T) {
 	w := newWorld(t)
 	one, two := w.node("node1.test"), w.node("node2.test")
 	two.takes(claims(t, 0, 3)...)

@@ -10,7 +10,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -228,50 +227,8 @@ func (c client) do(ctx context.Context, p peers.Peer, method, path, contentType 
 	return data, err
 }
 
-// stallingClient holds the requests that a node stalls until the caller gives up, and gives all other
-// requests as long as they take. A test can therefore set a short time limit, which an honest peer on
-// a busy machine would otherwise miss.
-type stallingClient struct {
-	mirror.Client
-	slow *node
-}
-
-// stallsAt gives a mirror a short time limit, which only the requests that slow stalls can exceed.
-func stallsAt(slow *node) setup {
-	return func(o *mirror.Options) {
-		o.Client, o.Limits.CallTimeout = stallingClient{o.Client, slow}, 50*time.Millisecond
-	}
-}
-
-func (c stallingClient) Get(ctx context.Context, p peers.Peer, path string, limit int64) ([]byte, error) {
-	if c.stalls(p, path) {
-		<-ctx.Done()
-		return nil, ctx.Err()
-	}
-	return c.Client.Get(c.slow.t.Context(), p, path, limit)
-}
-
-func (c stallingClient) Post(
-	ctx context.Context, p peers.Peer, path, contentType string, body []byte, limit int64,
-) ([]byte, error) {
-	if c.stalls(p, path) {
-		<-ctx.Done()
-		return nil, ctx.Err()
-	}
-	return c.Client.Post(c.slow.t.Context(), p, path, contentType, body, limit)
-}
-
-// stalls reports whether a request gets no answer. It counts such a request, as the server would.
-func (c stallingClient) stalls(p peers.Peer, path string) bool {
-	path, _, _ = strings.Cut(path, "?")
-	c.slow.mu.Lock()
-	defer c.slow.mu.Unlock()
-	if p.Domain != c.slow.domain || c.slow.stall == "" || !strings.HasSuffix(path, c.slow.stall) {
-		return false
-	}
-	c.slow.asked[path]++
-	return true
-}
+// impatient gives up on a request long before any other limit is reached.
+func impatient(o *mirror.Options) { o.Limits.CallTimeout = 50 * time.Millisecond }
 
 // node is a node with a real store, a small server and a mirror.
 type node struct {
@@ -302,11 +259,12 @@ type node struct {
 	made         *made             // the log that it shows as its own; nil: its store's
 }
 
-// world is a federation with one clock.
+// world is a federation with one network, and one clock for the times that its nodes record.
 type world struct {
 	t       testing.TB
 	clock   *clock
 	domains *domains
+	network network
 	nodes   []*node
 }
 
@@ -342,17 +300,16 @@ func (w *world) nodeAt(origin protocol.Origin, dir string, known bool, setups ..
 		n.store.StartWriting()
 	}
 	w.t.Cleanup(func() { n.store.Close() })
-	n.server = httptest.NewServer(http.HandlerFunc(n.serve))
-	w.t.Cleanup(n.server.Close)
+	n.server = w.network.serve(w.t, n.serve)
 	v, err := translog.NewVerifier(n.origin.String(), public(domain))
 	if err != nil {
 		w.t.Fatal(err)
 	}
 	n.peer = peers.Peer{Domain: domain, Origin: n.origin, URL: n.server.URL, LogKey: public(domain), Verifier: v, Configured: true}
 	options := mirror.Options{
-		Store: n.store, Verifier: verifier.New(w.domains, verifier.Options{Now: w.clock.Now}), Client: client{n.server.Client()}, Registry: n.registry,
+		Store: n.store, Verifier: verifier.New(w.domains, verifier.Options{Now: w.clock.Now}), Client: client{w.network.client(w.t)}, Registry: n.registry,
 		Own: mirror.Own{Origin: n.origin, Key: n.key}, Now: w.clock.Now,
-		// These limits are generous, for a busy machine.
+		// These limits are generous, for the few tests that run in real time.
 		Limits: mirror.Limits{CallTimeout: time.Minute, VerifyTimeout: time.Minute, FreshTimeout: time.Minute},
 	}
 	for _, change := range setups {
