@@ -63,20 +63,6 @@ func (a *attacker) send(to *node, message []byte) {
 	}
 }
 
-// repeat sends a message again every 200 ms until done is closed, at most 100 times.
-func (a *attacker) repeat(to *node, message []byte, done <-chan struct{}) {
-	tick := time.NewTicker(200 * time.Millisecond)
-	defer tick.Stop()
-	for range 100 {
-		select {
-		case <-done:
-			return
-		case <-tick.C:
-			a.send(to, message)
-		}
-	}
-}
-
 // text, binaryText and number encode MessagePack.
 func text(s string) []byte { return append([]byte{0xa0 | byte(len(s))}, s...) }
 
@@ -123,10 +109,9 @@ func TestForgedAccusations(t *testing.T) {
 	}{
 		"dead, hints over HTTP": {quiet, false, deadMessage},
 		"dead, polls alone":     {func(o *gossip.Options) { o.Planner.PollEvery = 50 * time.Millisecond }, true, deadMessage},
-		"suspect": {func(o *gossip.Options) {
-			quiet(o)
-			o.Hints.ProbeEvery = 50 * time.Millisecond // a suspicion lasts six intervals
-		}, false, suspectMessage},
+		// With probes, a busy member could suspect node2 first. It would then only count the
+		// accusation, and node2 could refute the earlier suspicion.
+		"suspect": {func(o *gossip.Options) { quiet(o); gossip.Unprobed(o) }, false, suspectMessage},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, nodes, mallory := federated(t, c.change)
@@ -140,12 +125,8 @@ func TestForgedAccusations(t *testing.T) {
 			mallory.send(one, accusation(c.kind, "node2.test", "node3.test"))
 			mallory.send(three, accusation(c.kind, "node2.test", "node1.test"))
 			mallory.send(two, accusation(c.kind, "node2.test", "node1.test"))
-			// A member that already suspects node2 only counts the accusation, and node2 can still
-			// refute that suspicion. So the accusation is repeated until it takes effect.
-			for accuser, n := range map[string]*node{"node3.test": one, "node1.test": three} {
-				dead := n.there.reached("node1.test", "node3.test")
-				mallory.repeat(n, accusation(c.kind, "node2.test", accuser), dead)
-				await(t, n.domain+" takes node2 for dead", dead)
+			for _, n := range []*node{one, three} {
+				await(t, n.domain+" takes node2 for dead", n.there.reached("node1.test", "node3.test"))
 			}
 			for size := uint64(2); size < 6; size++ {
 				spreads(t, size, nodes...)

@@ -50,6 +50,8 @@ type HintOptions struct {
 	Interval time.Duration
 	// ProbeEvery is how often one member is probed. 0: DefaultProbeEvery.
 	ProbeEvery time.Duration
+
+	unprobed bool // set by tests: no member is probed, and a suspected one is dead at once
 }
 
 // channel runs memberlist, which carries hints and nothing else. The peer registry decides who
@@ -112,6 +114,9 @@ func memberlistConfig(o Options, d *delegate, t memberlist.Transport, logger *lo
 	c.GossipNodes = 4
 	c.GossipToTheDeadTime = time.Minute
 	c.ProbeInterval, c.ProbeTimeout, c.SuspicionMult = o.Hints.ProbeEvery, o.Hints.ProbeEvery/2, 6
+	if o.Hints.unprobed {
+		c.ProbeInterval = 0
+	}
 	c.PushPullInterval, c.TCPTimeout = time.Minute, streamTimeout
 	c.UDPBufferSize, c.HandoffQueueDepth = packetBytes, 1024
 	c.EnableCompression = false // hashes do not compress
