@@ -12,6 +12,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"reflect"
 	"regexp"
 	"strings"
 	"sync"
@@ -301,9 +302,33 @@ func documentRouter(document string) (routers.Router, error) {
 			return
 		}
 		schemas = parsed.Components.Schemas
-		router, routerErr = legacy.NewRouter(parsed)
+		if router, routerErr = legacy.NewRouter(parsed); routerErr == nil {
+			routerErr = useQuickValidator(parsed)
+		}
 	})
 	return router, routerErr
+}
+
+// useQuickValidator makes kin-openapi check values with its validator for OpenAPI 3.0. The one for 3.1
+// compiles the schema again for every value, which takes longer than all else that a test does. The
+// older one ignores the newer keywords, so a const becomes an enum, and the others are an error.
+func useQuickValidator(document *openapi3.T) error {
+	document.OpenAPI = "3.0.3"
+	return document.WalkSchemas(func(at string, ref *openapi3.SchemaRef) error {
+		s := ref.Value
+		if s.Const != nil {
+			s.Enum = []any{s.Const}
+		}
+		for _, keyword := range []any{
+			s.PrefixItems, s.Contains, s.PatternProperties, s.PropertyNames, s.DependentSchemas, s.DependentRequired,
+			s.UnevaluatedItems, s.UnevaluatedProperties, s.If, s.ContentSchema,
+		} {
+			if !reflect.ValueOf(keyword).IsZero() {
+				return fmt.Errorf("%s has a keyword of OpenAPI 3.1 that the tests would not check", at)
+			}
+		}
+		return nil
+	})
 }
 
 var (
