@@ -209,7 +209,7 @@ func awaitReady(ctx context.Context, at string) error {
 }
 
 // nodeFlags returns the flags of each node, which override the cluster's: the suite's addresses,
-// keys cached for as long as their domains allow, and the default limits.
+// keys cached for as long as their domains allow, and the limits of nodeLimits.
 func (up *testCluster) nodeFlags(plans []peer.Plan) [][]string {
 	flags := make([][]string, up.run.cluster)
 	for i := range flags {
@@ -220,7 +220,10 @@ func (up *testCluster) nodeFlags(plans []peer.Plan) [][]string {
 			"--discovery-negative-ttl=1s", "--discovery-failure-ttl=100ms",
 			// a quota that one case can exhaust without affecting others
 			"--discovery-refetch-age=1ms", "--discovery-refetch-every=1s", "--discovery-refetch-burst=60",
-		}, nodeLimits(up.run.nodeFlags)...)
+			// The cases share a registrable domain, which gets a 64th of this once it counts as slow.
+			// The cases whose domains hang must not take all of that.
+			"--discovery-max-lookups=4096",
+		}, up.run.nodeLimits()...)
 		var peers []string
 		for j := range flags {
 			if j != i {
@@ -295,13 +298,23 @@ func (up *testCluster) Close() error {
 	return failed
 }
 
-// nodeLimits are the flags that restore a node's default limits, which a cluster lifts. known is the
-// help of a program that may lack some; "": it has all.
-func nodeLimits(known string) []string {
+// The limit on each client's reads while cases run. A busy machine cannot send faster than the
+// default rate, so the cases about 429 would never reach that limit.
+const (
+	caseReadsPerSecond = 5
+	caseReadBurst      = 500
+)
+
+// nodeLimits returns the flags that restore a node's default limits, which a cluster lifts. It lowers
+// the limit on reads if each case is a client of its own, and leaves out flags that the program lacks.
+func (r *conformanceRun) nodeLimits() []string {
 	var flags []string
 	defaults := node.Default()
+	if !r.chaos.on && clientAddresses().IsValid() {
+		defaults.Limits.ReadPerSecond, defaults.Limits.ReadBurst = caseReadsPerSecond, caseReadBurst
+	}
 	for _, setting := range defaults.Settings() {
-		lacking := known != "" && !strings.Contains(known, "--"+setting.Flag()+" ")
+		lacking := r.nodeFlags != "" && !strings.Contains(r.nodeFlags, "--"+setting.Flag()+" ")
 		if strings.HasPrefix(setting.Key, "limits.") && !lacking {
 			flags = append(flags, "--"+setting.Flag()+"="+setting.Value())
 		}
