@@ -175,7 +175,7 @@ const rules = { light: ["wcag2a", "wcag2aa", "wcag21aa", "wcag22aa", "best-pract
  */
 export async function look(page, name) {
   const before = page.viewportSize();
-  const dialog = await page.getByRole("dialog").isVisible(); // it stands in the middle of the screen
+  const dialog = takesPictures && (await page.getByRole("dialog").isVisible()); // it stands in the middle of the screen
   mkdirSync(pictureFolder, { recursive: true });
   for (const colorScheme of /** @type {const} */ (["light", "dark"])) {
     await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
@@ -189,8 +189,10 @@ export async function look(page, name) {
       if (takesPictures && width !== 320) await page.screenshot({ path, fullPage: !dialog });
     }
     if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(`${axe}; undefined`);
-    const found = await page.evaluate(`axe.run({ runOnly: ${JSON.stringify(rules[colorScheme])} })`);
-    const barriers = /** @type {import("axe-core").AxeResults} */ (found).violations
+    // Describing every element that passes, and sending that here, would take longer than the rules themselves.
+    const options = JSON.stringify({ runOnly: rules[colorScheme], resultTypes: ["violations"] });
+    const found = await page.evaluate(`axe.run(${options}).then((results) => results.violations)`);
+    const barriers = /** @type {import("axe-core").Result[]} */ (found)
       .map((v) => `${v.impact} ${v.id}: ${v.nodes.map((n) => n.html + " " + n.failureSummary).join("; ")}`);
     assert.deepEqual(barriers, [], `${name}, ${colorScheme}`);
   }
