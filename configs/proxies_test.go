@@ -8,16 +8,15 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"mirnode/internal/base/patience"
 	"mirnode/internal/base/wait"
+	"mirnode/internal/testkit/proctest"
 )
 
 // rewritten returns a shipped file with each pattern replaced, so that a proxy can run without root,
@@ -49,10 +48,9 @@ func logOfAnOutage(t *testing.T, dir, settings, program string, args ...string) 
 	defer stop()
 	var output bytes.Buffer
 	t.Setenv("PATH", os.Getenv("PATH")+":/usr/sbin")
-	proxy := exec.CommandContext(ctx, program, args...)
+	proxy := proctest.Command(ctx, t, program, args...)
 	proxy.Env = []string{"HOME=" + dir}
 	proxy.Stdout, proxy.Stderr = &output, &output
-	proxy.Cancel = func() error { return proxy.Process.Signal(syscall.SIGTERM) }
 	if err := proxy.Start(); err != nil {
 		t.Fatal(err, "(`make deps` installs what is missing)")
 	}

@@ -15,6 +15,7 @@ import (
 
 	"mirnode/internal/base/patience"
 	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 )
 
@@ -43,6 +44,7 @@ func (network *testNetwork) start(t *testing.T, limits ...string) *child {
 		"--well-known-port", fmt.Sprint(d.WellKnownPort),
 		"--limits-submit-per-second", "0", "--limits-read-per-second", "0", "--limits-domain-per-second", "0",
 		"--store-merge-claims", "1000")}
+	proctest.NewGroup(t).Add(c.Cmd)
 	c.Stderr = os.Stderr
 	output, err := c.StdoutPipe()
 	if err != nil {

@@ -33,6 +33,7 @@ import (
 	"mirnode/internal/base/wait"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/pgtest"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/node"
 	"mirnode/protocol"
 	"mirnode/store/kv"
@@ -77,7 +78,9 @@ func (s *shared) operator(i int) string { return fmt.Sprintf("unix:%s/%d", s.dir
 
 func (s *shared) command(args ...string) *exec.Cmd {
 	program, _ := clustertest.Program()
-	return exec.CommandContext(s.t.Context(), program, args...)
+	command := proctest.Command(s.t.Context(), s.t, program, args...)
+	command.Env = append(os.Environ(), patience.Setting())
+	return command
 }
 
 func (s *shared) mir(args ...string) string {

@@ -2,13 +2,12 @@ package main
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
+	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 )
 
@@ -73,8 +72,8 @@ curl -sS "$SITE/login"
 mv lost accounts
 systemctl restart mirnode
 `
-	shell := exec.CommandContext(t.Context(), "bash", "-eu", "-c", atHome+invited+blocks[1][1]+invited+steps+"signs_up anna@example.org\n")
-	shell.Dir, shell.WaitDelay = dir, time.Minute
+	shell := proctest.Command(t.Context(), t, "bash", "-eu", "-c", atHome+invited+blocks[1][1]+invited+steps+"signs_up anna@example.org\n")
+	shell.Dir = dir
 	shell.Env = append(asUser(t, dir), "MIR_OPERATOR=unix:operator")
 	out, err := shell.CombinedOutput()
 	if err != nil {

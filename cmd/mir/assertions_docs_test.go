@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"time"
 
 	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 )
 
@@ -40,11 +40,9 @@ func TestAssertionsPage(t *testing.T) {
 	// a look-up that never succeeds is asked for again and again
 	ctx, cancel := context.WithTimeout(t.Context(), patience.Scale(2*time.Minute))
 	defer cancel()
-	shell := exec.CommandContext(ctx, "bash", "-eu", "-c", "trap 'kill %1; wait %1' EXIT\n"+script.String())
+	shell := proctest.Command(ctx, t, "bash", "-eu", "-c", "trap 'kill %1; wait %1' EXIT\n"+script.String())
 	shell.Dir = dir
 	shell.Env = asUser(t, dir)
-	shell.Cancel = func() error { return shell.Process.Signal(os.Interrupt) }
-	shell.WaitDelay = time.Minute
 	out, err := shell.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 )
 
@@ -66,10 +67,8 @@ func runPage(t *testing.T, dir, script string) string {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience.Scale(2*time.Minute))
 	defer cancel()
-	shell := exec.CommandContext(ctx, "bash", "-eu", "-o", "pipefail", "-c", "trap 'kill %1; wait %1' EXIT\n"+script)
+	shell := proctest.Command(ctx, t, "bash", "-eu", "-o", "pipefail", "-c", "trap 'kill %1; wait %1' EXIT\n"+script)
 	shell.Dir, shell.Env = dir, asUser(t, dir)
-	shell.Cancel = func() error { return shell.Process.Signal(os.Interrupt) }
-	shell.WaitDelay = time.Minute
 	out, err := shell.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)

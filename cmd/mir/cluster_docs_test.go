@@ -2,7 +2,6 @@ package main
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -11,6 +10,7 @@ import (
 
 	"mirnode/cluster"
 	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 )
@@ -51,8 +51,8 @@ func TestClusterPage(t *testing.T) {
 	script += "mir key new --out news.pem\n" + strings.Join(texts[:len(texts)-1], "\n") + "\ngrep -q _mir-verify.news.test d/published.json\n" +
 		texts[len(texts)-1] + "\nif grep -q _mir-verify.news.test d/published.json; then exit 1; fi\ngrep -q '\"news.test\"' d/published.json\n"
 	dir := t.TempDir()
-	shell := exec.CommandContext(t.Context(), "bash", "-eu", "-c", "trap 'kill %1; wait %1' EXIT\nn=0\n"+script)
-	shell.Dir, shell.Env, shell.WaitDelay = dir, asUser(t, dir), time.Minute
+	shell := proctest.Command(t.Context(), t, "bash", "-eu", "-c", "trap 'kill %1; wait %1' EXIT\nn=0\n"+script)
+	shell.Dir, shell.Env = dir, asUser(t, dir)
 	if out, err := shell.CombinedOutput(); err != nil || !strings.Contains(string(out), "demo.test: pass") {
 		t.Fatalf("%v\n%s", err, out)
 	}

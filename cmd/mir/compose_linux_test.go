@@ -24,6 +24,7 @@ import (
 
 	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/protocol"
 )
 
@@ -81,7 +82,7 @@ func (c *composed) start(service string) {
 	c.t.Helper()
 	s := c.project.Services[service]
 	c.mount(s.Volumes)
-	command := c.command(service, s.Command...)
+	command := proctest.NewGroup(c.t).Add(c.command(service, s.Command...))
 	var log bytes.Buffer
 	command.Stdout, command.Stderr = &log, &log
 	if err := command.Start(); err != nil {

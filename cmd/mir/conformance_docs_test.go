@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"mirnode/conformance/cases"
 	"mirnode/conformance/scenario"
 	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 )
 
@@ -50,8 +50,8 @@ func TestConformancePage(t *testing.T) {
 	// a node that never comes up is waited for again and again
 	ctx, cancel := context.WithTimeout(t.Context(), patience.Scale(3*time.Minute))
 	defer cancel()
-	shell := exec.CommandContext(ctx, "bash", "-eu", "-o", "pipefail", "-c", script.String())
-	shell.Dir, shell.Env, shell.WaitDelay = dir, asUser(t, dir), time.Minute
+	shell := proctest.Command(ctx, t, "bash", "-eu", "-o", "pipefail", "-c", script.String())
+	shell.Dir, shell.Env = dir, asUser(t, dir)
 	out, err := shell.CombinedOutput()
 	if err != nil {
 		report, _ := os.ReadFile(filepath.Join(dir, "report.txt"))

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"time"
 
 	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 )
 
@@ -60,11 +60,9 @@ func runClusterPage(t *testing.T, dir, page string, printed ...string) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), patience.Scale(3*time.Minute))
 	defer cancel()
-	shell := exec.CommandContext(ctx, "bash", "-eu", "-c", script)
+	shell := proctest.Command(ctx, t, "bash", "-eu", "-c", script)
 	shell.Dir = dir
 	shell.Env = asUser(t, shell.Dir)
-	shell.Cancel = func() error { return shell.Process.Signal(os.Interrupt) }
-	shell.WaitDelay = time.Minute
 	out, err := shell.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"mirnode/internal/base/patience"
 	"mirnode/internal/testkit/clustertest"
 )
 
@@ -16,5 +17,6 @@ func asUser(t *testing.T, home string) []string {
 		t.Fatal(err)
 	}
 	return append(os.Environ(), "PATH="+filepath.Dir(program)+string(os.PathListSeparator)+os.Getenv("PATH"),
+		patience.Setting(),
 		"HOME="+home, "XDG_CONFIG_HOME=") // the program notes there which identities are the user's own
 }

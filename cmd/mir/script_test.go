@@ -28,6 +28,7 @@ import (
 
 // TestMain lets the scripts run this program as `mir`.
 func TestMain(m *testing.M) {
+	becomeShell()
 	testscript.Main(clustertest.Tests{M: m}, map[string]func(){"mir": main})
 }
 
@@ -66,7 +67,7 @@ func TestScripts(t *testing.T) {
 			docs, failed := filepath.Abs(filepath.Join("..", "..", "docs"))
 			err = errors.Join(err, failed)
 			env.Setenv("DOCS", docs)
-			env.Setenv(patience.Variable, os.Getenv(patience.Variable))
+			env.Vars = append(env.Vars, patience.Setting())
 			// the program notes there which identities are the user's own
 			home := filepath.Join(env.WorkDir, ".home")
 			for _, name := range []string{"HOME", "AppData"} {
@@ -78,6 +79,7 @@ func TestScripts(t *testing.T) {
 			env.Setenv("MIR_RESOLVERS", "udp://"+closed)
 			env.Setenv("MIR_NODE", "http://"+closed)
 			env.Setenv("MIR_OPERATOR", "http://"+closed)
+			err = errors.Join(err, containShells(env))
 			env.Setenv("RACE_PATH", env.Getenv("PATH"))
 			env.Setenv("PATH", filepath.Dir(program)+string(os.PathListSeparator)+env.Getenv("PATH"))
 			env.Setenv("PLAIN_PATH", env.Getenv("PATH"))

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 )
 
@@ -41,7 +42,7 @@ func TestTour(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	running := exec.CommandContext(t.Context(), program, "cluster", "--dir", filepath.Join(dir, "demo"))
+	running := proctest.Command(t.Context(), t, program, "cluster", "--dir", filepath.Join(dir, "demo"))
 	running.Stdout, running.Stderr = os.Stderr, os.Stderr
 	if err := running.Start(); err != nil {
 		t.Fatal(err)
@@ -57,7 +58,7 @@ func TestTour(t *testing.T) {
 	}
 
 	commands := strings.NewReplacer("bin/mir", program, "/tmp/mir-demo", filepath.Join(dir, "demo")).Replace(script.String())
-	shell := exec.CommandContext(t.Context(), "sh", "-eu", "-c", commands)
+	shell := proctest.Command(t.Context(), t, "sh", "-eu", "-c", commands)
 	shell.Dir = dir
 	shell.Env = asUser(t, dir)
 	out, err := shell.CombinedOutput()

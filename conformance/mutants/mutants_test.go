@@ -23,7 +23,7 @@ var everyMutant = flag.Bool("all", false, "run every mutant, as make soak does, 
 const fail = "fail"
 
 // atOnce is how many mutants run in parallel on each processor: most of a run is waiting.
-const atOnce = 5
+const atOnce = 3
 
 // root is the project's folder.
 func root(t *testing.T) string {

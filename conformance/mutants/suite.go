@@ -9,6 +9,8 @@ import (
 	"os"
 	"os/exec"
 	"strconv"
+
+	"mirnode/internal/base/patience"
 )
 
 // Suite runs the conformance suite against mutants. It may be used from several goroutines.
@@ -34,6 +36,9 @@ func (s *Suite) Run(
 	}
 	command := exec.CommandContext(ctx, s.Program, args...) //nolint:gosec // the project's own program
 	command.Env = append(os.Environ(), Variable+"="+mutant)
+	if mutant == "" { // a mutant often fails a case by letting a limit run out, so it gets no extra time
+		command.Env = append(command.Env, patience.Setting())
+	}
 	var out, output bytes.Buffer
 	command.Stdout, command.Stderr = &out, &output
 	failed := command.Run()

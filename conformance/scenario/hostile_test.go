@@ -268,7 +268,7 @@ func TestEndlessHeader(t *testing.T) {
 	}()
 	w := &scenario.World{Nodes: []scenario.NodeAddress{{URL: "http://" + listener.Addr().String()}}, Suffix: "suite.test", Seed: "1"}
 	// The look-up afterwards has the same answer, and is repeated until this time is over.
-	ctx, cancel := context.WithTimeout(t.Context(), patience.Scale(2*time.Second))
+	ctx, cancel := context.WithTimeout(t.Context(), patience.Brief(2*time.Second))
 	defer cancel()
 	c := testCase(`{"raw":{"send":[{"lines":["GET / HTTP/1.1","Host: x",""]}],"must":{"answers":0,"malformed":true}}}`)
 	found := w.Play(ctx, c)

@@ -24,11 +24,11 @@ import (
 // playAt plays one step against a server.
 func playAt(t *testing.T, url, step string) cases.Finding {
 	t.Helper()
-	return playIn(t, &scenario.World{}, url, step)
+	return playIn(t.Context(), t, &scenario.World{}, url, step)
 }
 
 // playIn does so in an incomplete World.
-func playIn(t *testing.T, w *scenario.World, url, step string) cases.Finding {
+func playIn(ctx context.Context, t *testing.T, w *scenario.World, url, step string) cases.Finding {
 	t.Helper()
 	w.Nodes, w.Suffix, w.Seed, w.Addresses = []scenario.NodeAddress{{URL: url}}, "conformance.test", "1", netip.MustParsePrefix("127.64.0.0/10")
 	defer w.Close()
@@ -37,7 +37,7 @@ func playIn(t *testing.T, w *scenario.World, url, step string) cases.Finding {
 		t.Fatal(err)
 	}
 	// otherwise a server that does not answer at the end holds the step up
-	ctx, cancel := context.WithTimeout(t.Context(), patience.Scale(3*time.Second))
+	ctx, cancel := context.WithTimeout(ctx, patience.Scale(3*time.Second))
 	defer cancel()
 	return w.Play(ctx, c)
 }
@@ -152,7 +152,7 @@ func TestRawOverTLS(t *testing.T) {
 	const step = `{"raw":{"send":[{"lines":["GET /x HTTP/1.1","Host: ${node:1.host}","Connection: close",""]}],"must":{"closed":true,"answers":1}},"expect":{"status":200,"contains":"/x"}}`
 	roots := x509.NewCertPool()
 	roots.AddCert(server.Certificate())
-	expect(t, playIn(t, &scenario.World{Roots: roots}, server.URL, step), "")
+	expect(t, playIn(t.Context(), t, &scenario.World{Roots: roots}, server.URL, step), "")
 }
 
 func TestRawWatchesOthers(t *testing.T) {
@@ -185,7 +185,10 @@ func TestRawWatchesOthers(t *testing.T) {
 		}
 	}))
 	t.Cleanup(dies.Close)
-	expect(t, playAt(t, dies.URL, `{"raw":{"send":[{"lines":["GET /x HTTP/1.1","Host: x","Connection: close",""]}]}}`), "afterwards")
+	ctx, cancel := context.WithTimeout(t.Context(), patience.Brief(3*time.Second)) // the server never recovers
+	defer cancel()
+	const kills = `{"raw":{"send":[{"lines":["GET /x HTTP/1.1","Host: x","Connection: close",""]}]}}`
+	expect(t, playIn(ctx, t, &scenario.World{}, dies.URL, kills), "afterwards")
 }
 
 func TestFlood(t *testing.T) {

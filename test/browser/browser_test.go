@@ -6,30 +6,20 @@ import (
 	"cmp"
 	"crypto/tls"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"runtime"
-	"strconv"
 	"strings"
 	"testing"
 
 	"mirnode/cluster"
 	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/proctest"
 )
 
-func TestMain(m *testing.M) {
-	// The two long series of journeys take the most time of all tests, so they must not wait for the
-	// short scripts. A -parallel on the command line still wins.
-	if err := flag.Set("test.parallel", strconv.Itoa(runtime.GOMAXPROCS(0)+2)); err != nil {
-		panic(err)
-	}
-	os.Exit(clustertest.Tests{M: m}.Run())
-}
+func TestMain(m *testing.M) { os.Exit(clustertest.Tests{M: m}.Run()) }
 
 func TestPages(t *testing.T) {
 	t.Parallel()
@@ -84,7 +74,7 @@ func runScripts(t *testing.T, pattern string, o cluster.Options) {
 			if len(scripts) > 1 {
 				t.Parallel()
 			}
-			run := exec.CommandContext(t.Context(), "node", "--test", "--test-reporter=spec", script)
+			run := proctest.Command(t.Context(), t, "node", "--test", "--test-reporter=spec", script)
 			run.Env = append(os.Environ(), "SITE="+cmp.Or(c.Node(0).AccountsURL, c.Node(0).URL), "MAILS="+mails, "PICTURES="+pictures,
 				"RECEIVER="+receiver(t, c), "PROGRAM="+program, "CLUSTER="+c.State().Dir, "FILES="+t.TempDir(), "OTHER_NODE="+c.Node(o.Nodes-1).URL)
 			run.Env = append(run.Env, fmt.Sprint("PATIENCE_MS=", clustertest.Patience.Milliseconds()))

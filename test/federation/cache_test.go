@@ -10,11 +10,11 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
-	"syscall"
 	"testing"
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/protocol"
 )
 
@@ -42,8 +42,8 @@ func (w *world) startNginx() string {
 	if err != nil {
 		program = "/usr/sbin/nginx" // `make deps` installs it
 	}
-	nginx := exec.CommandContext(w.t.Context(), program, "-p", dir, "-e", "stderr", "-c", dir+"/settings")
-	nginx.Stderr, nginx.Cancel = w.t.Output(), func() error { return nginx.Process.Signal(syscall.SIGTERM) }
+	nginx := proctest.Command(w.t.Context(), w.t, program, "-p", dir, "-e", "stderr", "-c", dir+"/settings")
+	nginx.Stderr = w.t.Output()
 	w.Must(free.Close(), nginx.Start())
 	w.t.Cleanup(func() { _ = nginx.Wait() })
 	w.Await("nginx listens", func(ctx context.Context) error { return read{path: "/healthz"}.fails(ctx, "http://"+address) })

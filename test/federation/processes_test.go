@@ -15,6 +15,7 @@ import (
 	"mirnode/cluster"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/pgtest"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/protocol"
 )
 
@@ -36,6 +37,7 @@ func (w *world) processUntil(ctx context.Context, flags []string) string {
 		"node", "--config", w.Node(0).ConfigFile, "--data-dir", filepath.Join(dir, "data"), "--ready-file", ready,
 		"--listen", "127.0.0.1:0", "--operator-listen", "127.0.0.1:0",
 	}, longKeys, flags)...)
+	proctest.NewGroup(w.t).Add(process)
 	process.Stderr = w.t.Output()
 	w.Must(err, process.Start())
 	w.t.Cleanup(func() { _ = process.Wait() })

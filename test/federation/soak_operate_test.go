@@ -96,7 +96,7 @@ func (s *soak) readiness(ctx context.Context, i int) (*client.Answer, error) {
 // waiting does not help.
 func (s *soak) awaitReady(i int) (refusal string) {
 	s.t.Helper()
-	ctx, cancel := context.WithTimeout(s.t.Context(), patience.Scale(20*time.Second))
+	ctx, cancel := context.WithTimeout(s.t.Context(), patience.Brief(20*time.Second))
 	defer cancel()
 	tick := time.NewTicker(50 * time.Millisecond)
 	defer tick.Stop()

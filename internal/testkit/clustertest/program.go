@@ -47,10 +47,11 @@ func Program() (string, error) {
 // *testing.M.
 type Tests struct{ M interface{ Run() int } }
 
-// Run runs the tests and removes what Program built. Twice as many tests run in parallel as there are
-// processors, unless -parallel says otherwise: those that use clusters mostly wait.
+// Run runs the tests and removes what Program built. Unless -parallel says otherwise, one more
+// test runs in parallel than there are processors. Tests with clusters often wait, but each of them
+// has several processes, and more of them would only slow each other down.
 func (t Tests) Run() int {
-	_ = flag.Set("test.parallel", strconv.Itoa(2*runtime.GOMAXPROCS(0))) // before the command line is parsed
+	_ = flag.Set("test.parallel", strconv.Itoa(runtime.GOMAXPROCS(0)+1)) // before the command line is parsed
 	code := t.M.Run()
 	if built.dir != "" {
 		_ = os.RemoveAll(built.dir) // a folder of temporary files

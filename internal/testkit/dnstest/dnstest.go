@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/proctest"
 )
 
 const (
@@ -96,7 +97,7 @@ func start(t testing.TB, ready, path string, arguments func() []string) {
 	t.Helper()
 	var last string
 	for range startTries {
-		d, err := launch(ready, path, arguments()...)
+		d, err := launch(proctest.NewGroup(t), ready, path, arguments()...)
 		if err == nil {
 			t.Cleanup(func() { d.stop(t) })
 			return
@@ -106,10 +107,10 @@ func start(t testing.TB, ready, path string, arguments func() []string) {
 	t.Fatal(last)
 }
 
-func launch(ready, path string, arguments ...string) (*daemon, error) {
+func launch(group proctest.Group, ready, path string, arguments ...string) (*daemon, error) {
 	// Not the test's context, whose end would kill the server before SIGTERM.
 	cmd := exec.CommandContext(context.Background(), path, arguments...) //nolint:gosec // the system's DNS servers
-	d := &daemon{cmd: cmd, exited: make(chan struct{})}
+	d := &daemon{cmd: group.Add(cmd), exited: make(chan struct{})}
 	pipe, err := cmd.StderrPipe()
 	if err != nil {
 		return nil, err

@@ -18,6 +18,7 @@ import (
 
 	"mirnode/internal/base/patience"
 	"mirnode/internal/base/wait"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 )
 
@@ -26,6 +27,7 @@ type Pair struct {
 	t       testing.TB
 	dir     string
 	user    *syscall.Credential // PostgreSQL does not run as root
+	group   proctest.Group
 	servers [2]*exec.Cmd
 	primary int
 }
@@ -45,7 +47,7 @@ func StartSingle(t testing.TB, args ...string) *Pair {
 	t.Helper()
 	testtier.Long(t)
 	dir, err := os.MkdirTemp(parentFolder(), "mir-pg-") //nolint:usetesting // a socket's path must be short
-	p := &Pair{t: t, dir: dir}
+	p := &Pair{t: t, dir: dir, group: proctest.NewGroup(t)}
 	p.must(err)
 	if os.Geteuid() == 0 {
 		const nobody = 65534
@@ -196,7 +198,7 @@ func (p *Pair) command(name string, args ...string) *exec.Cmd {
 	}
 	c := exec.CommandContext(context.Background(), name, args...) //nolint:gosec // programs of PostgreSQL
 	c.Dir, c.SysProcAttr = p.dir, &syscall.SysProcAttr{Credential: p.user}
-	return c
+	return p.group.Add(c)
 }
 
 func (p *Pair) run(name string, args ...string) string {

@@ -14,6 +14,7 @@ import (
 
 	"mirnode/internal/base/patience"
 	"mirnode/internal/base/wait"
+	"mirnode/internal/testkit/proctest"
 )
 
 // CrashBackend sends SIGKILL to the one backend of the primary that meets a condition on
@@ -51,11 +52,11 @@ func (p *Pair) target(connection string) string {
 }
 
 func (p *Pair) background(c *exec.Cmd) (stop func()) {
-	c.SysProcAttr.Setpgid = true // pg_basebackup forks
-	if err := c.Start(); err != nil {
+	group := proctest.NewGroup(p.t) // pg_basebackup forks
+	if err := group.Add(c).Start(); err != nil {
 		p.t.Fatalf("%s (`make deps` installs it): %v", c.Path, err)
 	}
-	stop = sync.OnceFunc(func() { _, _ = syscall.Kill(-c.Process.Pid, syscall.SIGKILL), c.Wait() })
+	stop = sync.OnceFunc(func() { _, _ = syscall.Kill(-group.ID, syscall.SIGKILL), c.Wait() })
 	p.t.Cleanup(stop)
 	return stop
 }
