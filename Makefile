@@ -13,28 +13,32 @@ RELEASE       := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "-X mirnode/intern
 ISOLATED      := scripts/loopback-only
 WITH_PROGRAM  := TEST_PROGRAM=$(CURDIR)/bin/test/mir
 IN_MEMORY      = TMPDIR=$(shell scripts/temp-folder)
-PLAIN_TEST     = $(IN_MEMORY) CGO_ENABLED=0 $(ISOLATED) $(GO) test -vet=off -timeout 20m
+PLAIN_TEST     = $(IN_MEMORY) CGO_ENABLED=0 $(ISOLATED) $(GO) test -vet=off -timeout 40m
 # By default, a program with the race detector sleeps for a second before it exits.
-RACE_TEST      = $(IN_MEMORY) GORACE=atexit_sleep_ms=0 $(ISOLATED) $(GO) test -race -vet=off -timeout 20m
+RACE_TEST      = $(IN_MEMORY) GORACE=atexit_sleep_ms=0 $(ISOLATED) $(GO) test -race -vet=off -timeout 40m
 # `make test TEST_PICTURES=on` also takes pictures of every page, in bin/pictures.
 TEST_PICTURES ?= off
+# For `make repeat` and `make times`, which take their packages from PKG.
+ROUNDS        ?= 10
+MINUTES       ?= 30
+CHOSEN_TEST    = $(WITH_PROGRAM) $(IN_MEMORY) TEST_PICTURES=$(TEST_PICTURES) GORACE=atexit_sleep_ms=0 \
+	$(if $(RACE),GOFLAGS='$(GOFLAGS) -race' CGO_ENABLED=1,CGO_ENABLED=0) $(ISOLATED)
 
 # Packages start in the order in which they are named, so the lists begin with the slowest.
 PACKAGES       = $(patsubst mirnode%,.%,$(shell $(GO) list ./...))
 APART         := ./conformance/mutants ./test/deploy
-RACE_FIRST    := ./gossip/mirror
+RACE_FIRST    := ./api ./gossip/mirror ./assertions
 # The race detector makes these packages take minutes, so `make test` uses it only for their quick tests.
 BOTH_WAYS     := ./store ./node
-# These tests repeat a whole suite or a deployment on PostgreSQL, or play random faults. Only `make soak` runs them.
-ONLY_IN_SOAK  := ^Test(OnPostgres|ConformanceOnPostgres|Soak|SoakOnPostgres|ComposeOnPostgres)$$
-# Only `make soak` uses the race detector for these packages. Most of them only compute, or drive other programs. It
-# would add minutes to api and assertions, whose parts have tests of their own or are used by those of node.
-PLAIN_FIRST   := ./test/browser ./cmd/mir ./test/federation ./api ./assertions ./store/kv ./test/clients ./conformance/javascript
+# These tests repeat the store's tests or a deployment on PostgreSQL, or play random faults. Only `make soak` runs them.
+ONLY_IN_SOAK  := ^Test(OnPostgres|Soak|SoakOnPostgres|ComposeOnPostgres)$$
+# Only `make soak` uses the race detector for these packages. Most of them only compute, or drive other programs.
+PLAIN_FIRST   := ./test/browser ./cmd/mir ./test/federation ./store/kv ./test/clients ./conformance/javascript
 PLAIN          = $(PLAIN_FIRST) $(filter-out $(PLAIN_FIRST) $(APART),$(filter . ./test/% ./cmd/% ./conformance% ./bench% \
 	./cluster ./client ./protocol ./translog ./verifier/internal/% ./iscc% ./pages% ./words ./gossip/planner \
 	./gossip/sim ./internal/format/likeness,$(PACKAGES)))
 
-.PHONY: help check test test-program test-plain test-race test-mutants test-deploy deps build install deb dist npm lint fuzz bench simulate soak mutants clean
+.PHONY: help check test test-program test-plain test-race test-mutants test-deploy repeat times deps build install deb dist npm lint fuzz bench simulate soak mutants clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z]+:.*## / { printf "  %-8s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -50,8 +54,10 @@ test: test-program ## install what the tests need, then run them all, with the r
 test-program: deps
 	CGO_ENABLED=0 $(GO) build -o bin/test/mir ./cmd/mir
 
+# The tests that wait for real programs must not starve each other. So only two packages run at a time, and clustertest
+# bounds the tests of each.
 test-plain: test-program
-	$(WITH_PROGRAM) TEST_PICTURES=$(TEST_PICTURES) $(PLAIN_TEST) -p 3 -skip '$(ONLY_IN_SOAK)' $(BOTH_WAYS) $(PLAIN)
+	$(WITH_PROGRAM) TEST_PICTURES=$(TEST_PICTURES) $(PLAIN_TEST) -p 2 -skip '$(ONLY_IN_SOAK)' $(BOTH_WAYS) $(PLAIN)
 
 test-race: test-program
 	$(WITH_PROGRAM) $(RACE_TEST) -p 2 $(RACE_FIRST) $(filter-out $(PLAIN) $(BOTH_WAYS) $(APART) $(RACE_FIRST),$(PACKAGES))
@@ -61,7 +67,13 @@ test-mutants: test-program
 	$(WITH_PROGRAM) $(PLAIN_TEST) ./conformance/mutants
 
 test-deploy: test-program
-	$(WITH_PROGRAM) $(IN_MEMORY) CGO_ENABLED=0 $(GO) test -vet=off -timeout 20m -skip '$(ONLY_IN_SOAK)' ./test/deploy
+	$(WITH_PROGRAM) $(IN_MEMORY) CGO_ENABLED=0 $(GO) test -vet=off -timeout 40m -skip '$(ONLY_IN_SOAK)' ./test/deploy
+
+repeat: test-program ## repeat the tests of PKG that match RUN on a busy machine, for ROUNDS (10) or MINUTES (30), and name those that fail
+	$(CHOSEN_TEST) scripts/repeat-tests $(ROUNDS) $(MINUTES) '$(or $(value RUN),.)' $(PKG)
+
+times: test-program ## print the processor time and the waiting time of each test of PKG, or of those in TESTS
+	$(CHOSEN_TEST) scripts/test-times $(PKG) $(TESTS)
 
 deps: ## install the programs that the tests need: bind9, unbound, Chromium, a C compiler for the race detector
 	@scripts/test-deps
