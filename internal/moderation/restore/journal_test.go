@@ -59,7 +59,7 @@ func (m *machine) stop() {
 }
 
 // backUp copies the data. The returned function puts the copy back while the machine is stopped.
-func (m *machine) backUp() (restore func()) {
+func (m *machine) backUp() (putBack func()) {
 	copied := m.t.TempDir()
 	m.stop()
 	m.must(os.CopyFS(copied, os.DirFS(m.data)))
@@ -72,7 +72,7 @@ func (m *machine) edit(change func([]byte) []byte) {
 	m.must(err, os.WriteFile(m.options.Path, change(text), 0o600))
 }
 
-func (m *machine) end(keys ...revocation.Key) {
+func (m *machine) end(keys ...restore.Key) {
 	m.t.Helper()
 	states := restore.States{}
 	for _, key := range keys {
@@ -122,12 +122,12 @@ func TestWhatAStartConcludes(t *testing.T) {
 			m.must(err)
 			m.end(early)
 			copied := m.now
-			restore := m.backUp()
+			putBack := m.backUp()
 			m.now = m.now.Add(-time.Hour) // the order of entries does not depend on the clock
 			m.end(late)
 			m.stop()
 			if c.restored {
-				restore()
+				putBack()
 			}
 			if c.file != nil {
 				c.file(m, old)
@@ -157,9 +157,9 @@ func TestWhatAStartConcludes(t *testing.T) {
 
 func TestACopyIsNoticedWithoutAnyRevocation(t *testing.T) {
 	m := newMachine(t)
-	restore := m.backUp()
+	putBack := m.backUp()
 	m.stop()
-	restore()
+	putBack()
 	if m.start(); verdict(m.Journal) != "complete" {
 		t.Error(verdict(m.Journal))
 	}
@@ -175,11 +175,11 @@ func TestWhenAFileCannotShowThatItIsComplete(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := newMachine(t)
-			restore := m.backUp()
+			putBack := m.backUp()
 			started := m.now
 			m.end(late)
 			end(m)
-			restore()
+			putBack()
 			if m.start(); verdict(m.Journal) != "incomplete" || !m.Review().Until.Equal(started) || !m.Ended(late) {
 				t.Errorf("%+v; ended: %v", m.Review(), m.Ended(late))
 			}
@@ -226,7 +226,7 @@ func TestAFileThatCannotBeWritten(t *testing.T) {
 func TestAFloodPushesOutOnlyItsOwnKind(t *testing.T) {
 	m := newMachine(t)
 	m.options.Limit = 100
-	restore := m.backUp()
+	putBack := m.backUp()
 	m.end(early)
 	var last restore.Key
 	for batch := range 80 {
@@ -245,7 +245,7 @@ func TestAFloodPushesOutOnlyItsOwnKind(t *testing.T) {
 		t.Errorf("%d entries, %d lines, review %+v", len(stored), lines, m.Review())
 	}
 	m.stop()
-	restore()
+	putBack()
 	if m.start(); !m.Ended(early) || !m.Ended(last) || verdict(m.Journal) != "incomplete" {
 		t.Errorf("%v, %v, %s", m.Ended(early), m.Ended(last), verdict(m.Journal))
 	}
@@ -253,7 +253,7 @@ func TestAFloodPushesOutOnlyItsOwnKind(t *testing.T) {
 
 func TestAFollowerReturnsWhatTheStoreLost(t *testing.T) {
 	m := newMachine(t)
-	restore, file := m.backUp(), filepath.Join(t.TempDir(), "follower")
+	putBack, file := m.backUp(), filepath.Join(t.TempDir(), "follower")
 	follow := func() *restore.Journal {
 		j, err := restore.Open(t.Context(), restore.Options{Store: m.store, Path: file, Follower: true})
 		m.must(err)
@@ -265,7 +265,7 @@ func TestAFollowerReturnsWhatTheStoreLost(t *testing.T) {
 		t.Fatal("a new follower is taken for a restore")
 	}
 	m.stop()
-	restore()
+	putBack()
 	m.must(os.Remove(m.options.Path))
 	m.start()
 	before := m.LastRestore()
