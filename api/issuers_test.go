@@ -153,7 +153,7 @@ func TestDomain(t *testing.T) {
 		t.Fatalf("%d %s", w.Code, w.Body)
 	}
 	news.asserts(t, "ISSUED_BY", file("a picture"))
-	if w := f.get(t, "/assertions?hash="+file("a picture")); !strings.Contains(w.Body.String(), `"status":"VERIFIED","verified":true,"home":"node.example","verification":{"by":"domain","domain":"news.example","since":"2026-11-22T10:00:00.000Z"}`) {
+	if w := f.get(t, "/assertions?hash="+file("a picture")); !strings.Contains(w.Body.String(), `"status":"VERIFIED","verified":true,"home":"node.example","verification":{"by":"domain","domain":"news.example","recent":true,"since":"2026-11-22T10:00:00.000Z"}`) {
 		t.Errorf("%s", w.Body)
 	}
 	for i := range 10 { // checks of domains ask other machines, and are limited

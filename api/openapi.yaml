@@ -7028,7 +7028,12 @@ components:
         stale: {type: integer, minimum: 1, description: How many of the logs that count are stale}
         missing: {type: integer, minimum: 1, description: How many of the logs that count are missing}
         setAside: {type: integer, minimum: 1, description: How many other logs are stale or missing}
+        reasons: {type: array, items: {$ref: '#/components/schemas/CoverageReason'}, description: 'Why the state is `partial`, in alphabetical order'}
         staleHomes: {type: array, maxItems: 100, items: {type: string}, description: 'The home nodes of issuers in this answer, if their logs have been set aside'}
+    CoverageReason:
+      type: string
+      enum: [behind, fork, held-back, missing-log]
+      description: 'Why a log counts as missing: the node has fewer entries than the log has signed for, the log has an unresolved fork, a record of an issuer is held back, or the node has never held all of the log'
     CoverageDetails:
       type: object
       required: [time, staleAfterSeconds, coverage, logs]
@@ -7048,6 +7053,7 @@ components:
               domain: {type: string, description: "The domain of the log's node, or the address of a named peer that was never found"}
               source: {type: string, enum: [own, named, open, relayed, none]}
               state: {type: string, enum: [current, stale, missing, ended]}
+              reason: {$ref: '#/components/schemas/CoverageReason'}
               counts: {type: boolean, description: Whether the log affects the coverage state of answers}
               size: {type: integer, minimum: 0, description: The number of entries that the node has processed}
               currentAsOf: {type: string, format: date-time, description: The latest time at which the log is known to have had no further entries}
@@ -7600,7 +7606,8 @@ components:
                   domain: {type: string}
                   name: {type: string}
                   since: {type: string, format: date-time, description: Since when the namesake's domain has been verified}
-                  sameName: {type: boolean, description: The two names look the same}
+                  sameName: {type: boolean, description: 'The two names look the same, or one of them contains the other'}
+                  partOfName: {type: boolean, description: One name only contains the other}
                   similarDomain: {type: boolean, description: The two domains look alike}
                   namedSince: {type: string, format: date-time, description: 'When the namesake took the shared name, if that was after `since`'}
                   namedUntil: {type: string, format: date-time, description: When the namesake gave up the shared name. `name` is its current name}
@@ -7620,6 +7627,7 @@ components:
             vouchedBy: {type: string}
             since: {type: string, format: date-time, description: 'The time that the home node states. If this node first saw the domain''s token more than a day later, it gives that time instead'}
             firstSight: {type: boolean, const: true, description: '`since` is only when this node first saw the token, so the domain may have been verified earlier'}
+            recent: {type: boolean, const: true, description: The domain has been verified for less than 30 days}
         detail: {type: string, description: Human-readable details of the verification. Present only in the answer about one issuer}
     SignedMembers:
       type: object

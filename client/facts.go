@@ -19,6 +19,9 @@ type Namesake struct {
 	Since         time.Time `json:"since"`                  // since when its domain has been verified
 	SameName      bool      `json:"sameName,omitzero"`      // the two names look the same
 	SimilarDomain bool      `json:"similarDomain,omitzero"` // the two domains look alike
+	// PartOfName is set together with SameName if one name only contains the other, as "Daily Herald
+	// Online" contains "The Daily Herald".
+	PartOfName bool `json:"partOfName,omitzero"`
 
 	// NamedSince is set if the namesake took the shared name after it had verified its domain, and
 	// NamedUntil if it has given that name up. Name is always its present name.

@@ -52,6 +52,8 @@ type Verification struct {
 	// FirstSight means that Since is only when the answering node first saw the domain's record. The
 	// domain may have been verified earlier.
 	FirstSight bool `json:"firstSight,omitzero"`
+	// Recent means that Domain has been verified for less than 30 days, counting from Since.
+	Recent bool `json:"recent,omitzero"`
 }
 
 // IssuerRecord is an issuer with its keys and the record that its home signed.

@@ -34,6 +34,7 @@ type domainCheck struct {
 	latest     uint64
 	name       string
 	verifiedAt time.Time
+	keys       []string   // the fingerprints of all its keys
 	renamed    time.Time  // when this node saw the name change, or zero
 	usedNames  []usedName // earlier names that still count, oldest first
 

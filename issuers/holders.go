@@ -85,7 +85,7 @@ func (d *Directory) namesakes(s *State) *client.Namesakes {
 	zones := make(map[string]bool)
 	for _, c := range d.candidates(s) {
 		other := c.Namesake
-		if zones[c.zone] || d.sameParty(other.IssuerID, s.Record.ID) || !d.shownNamesake(s, &other) {
+		if zones[c.zone] || d.oneOwner(other.IssuerID, s.Record.ID) || !d.shownNamesake(s, &other) {
 			continue
 		}
 		if zones[c.zone] = true; len(found.Issuers) == maxNamesakes {
@@ -103,7 +103,7 @@ func (d *Directory) namesakes(s *State) *client.Namesakes {
 func namesakeOf(m lookalike.Match) client.Namesake {
 	return client.Namesake{
 		IssuerID: m.ID, Domain: m.Domain, Name: m.Name, Since: m.Since,
-		SameName: m.SameName, SimilarDomain: m.SimilarDomain,
+		SameName: m.SameName, PartOfName: m.PartOfName, SimilarDomain: m.SimilarDomain,
 	}
 }
 
@@ -136,7 +136,7 @@ func (d *Directory) warningsAbout(check *domainCheck) (list []warning) {
 		other := d.byIssuer[m.ID]
 		first := m.SimilarDomain && other.firstSeen.Before(check.firstSeen) ||
 			m.SameName && other.namedSince().Before(check.namedSince())
-		if !first || other.home != d.own || d.sameParty(other.id, check.id) {
+		if !first || other.home != d.own || d.oneOwner(other.id, check.id) {
 			continue
 		}
 		m.Holder = lookalike.Holder{ID: check.id, Domain: check.domain, Name: check.name, Since: seen.since()}

@@ -343,6 +343,7 @@ func (d *Directory) updateCheck(record *protocol.Issuer, now time.Time) {
 		d.unsaved.Add(check.id)
 	}
 	check.latest, check.verifiedAt = record.Sequence, record.VerifiedAt
+	check.keys = fingerprintsOf(record)
 	check.takeName(record, now)
 	if check.isConfirmed() {
 		d.list(check)

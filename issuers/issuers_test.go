@@ -22,7 +22,7 @@ func TestState(t *testing.T) {
 			"", ""
 	}
 	byActivity := func(d *protocol.IssuerDraft) { d.VerifiedBy, d.Domain, d.DomainNonce = protocol.ByActivity, "", "" }
-	const domainObject = `{"by":"domain","domain":"news.example","since":"2000-01-01T00:00:00.000Z"}`
+	const domainObject = `{"by":"domain","domain":"news.example","recent":true,"since":"2000-01-01T00:00:00.000Z"}`
 	const activityObject = `{"by":"activity","vouchedBy":"home.test","since":"2000-01-01T00:00:00.000Z"}`
 	cases := []struct {
 		name         string

@@ -1,10 +1,6 @@
 package issuers
 
-import (
-	"slices"
-
-	"mirnode/internal/format/lookalike"
-)
+import "slices"
 
 // Named returns the IDs of the issuers that have verified a domain and use a name, or one that looks
 // the same, with or without "The". It includes those that have used the name for long and given it
@@ -14,13 +10,10 @@ import (
 // nothing by a rename. But each zone has one turn before any has a second, because subdomains and
 // issuers are free.
 func (d *Directory) Named(name string) []string {
-	var found []candidate
 	d.mu.Lock()
-	for _, spelling := range lookalike.Spellings(name) {
-		found = append(found, d.earlierUsers(spelling, "")...)
-		for _, m := range d.lookalikes.Find(spelling, "") {
-			found = append(found, d.candidateOf(m))
-		}
+	found := d.earlierUsers(name, "")
+	for _, m := range d.lookalikes.Find(name, "") {
+		found = append(found, d.candidateOf(m))
 	}
 	d.mu.Unlock()
 	slices.SortStableFunc(found, func(a, b candidate) int { return a.first.Compare(b.first) })
@@ -28,7 +21,7 @@ func (d *Directory) Named(name string) []string {
 	listed, zones := make(map[string]bool), make(map[string]bool)
 	for _, c := range found {
 		switch {
-		case listed[c.IssuerID] || d.options.Withheld.Issuer(c.IssuerID) != nil:
+		case c.PartOfName || listed[c.IssuerID] || d.options.Withheld.Issuer(c.IssuerID) != nil:
 			continue
 		case zones[c.zone]:
 			further = append(further, c.IssuerID)

@@ -16,6 +16,10 @@ import (
 // maxFormerNames bounds the earlier names in the issuer object, which each assertion repeats.
 const maxFormerNames = 3
 
+// recentFor is how long answers point out that a domain is new. No table of look-alikes is complete, but
+// an impostor's domain is nearly always young.
+const recentFor = 30 * 24 * time.Hour
+
 // naming is a run of an issuer's records that have the same name.
 type naming struct {
 	name string
@@ -122,8 +126,12 @@ func (s *State) NameWhenLogged(l Logged) string {
 	return own[i].name
 }
 
-// describeNames adds the latest earlier names to the issuer object of answers.
+// describeNames adds the latest earlier names to the issuer object of answers, and says whether the
+// domain is new.
 func (s *State) describeNames(issuer *client.Issuer) {
+	if v := issuer.Verification; v != nil && v.Domain != "" {
+		v.Recent = !s.readAt.IsZero() && s.readAt.Sub(v.Since) < recentFor
+	}
 	former := s.names.former
 	issuer.FormerNames = nil
 	if len(former) > 0 {

@@ -45,6 +45,9 @@ func (c *chronicle) warns(r *protocol.Issuer, l issuers.Logged, want string) {
 	if err := json.Unmarshal(state.JSON, &a.Issuer); err != nil {
 		c.t.Fatal(err)
 	}
+	if v := a.Issuer.Verification; v != nil {
+		v.Recent = false // see TestANewDomainIsPointedOutForThirtyDays
+	}
 	got := words.Cautions(&a)
 	if want == "" && len(got) > 0 || !strings.Contains(fmt.Sprint(got), want) {
 		c.t.Errorf("the cautions about %s are %q, want %q", r.Domain, got, want)
@@ -109,6 +112,34 @@ func TestAnAbandonedNameStillCounts(t *testing.T) {
 		c.restart()
 		c.warns(c.called("The Herald", 2, "successor.test"), c.now(), "herald.test used the same name until")
 		c.warns(c.called("A Brief Name", 3, "brief.test"), c.now(), "") // a moment reserves nothing
+		c.warns(herald, c.now(), "")
+	})
+}
+
+func TestANewDomainIsPointedOutForThirtyDays(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newChronicle(t)
+		herald := c.called("The Herald", 1, "herald.test")
+		for _, step := range []struct {
+			wait time.Duration
+			want string
+		}{{29 * aDay, "[herald.test has been verified for less than 30 days, since 1 January 2000.]"}, {aDay, "[]"}} {
+			time.Sleep(step.wait)
+			issuer := stateOf(t, c.d, herald.ID).Describe()
+			if got := fmt.Sprint(words.IssuerCautions(&issuer)); got != step.want {
+				t.Errorf("the cautions are %s, want %s", got, step.want)
+			}
+		}
+	})
+}
+
+func TestANameWithAnAddedWordGetsACaution(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newChronicle(t)
+		herald := c.called("The Daily Herald", 1, "herald.test")
+		online := c.called("Daily Herald Online", 2, "evil.test")
+		c.warns(online, c.now(), "evil.test is not herald.test, which was verified earlier, on 1 January 2000. "+
+			"Both use much the same name.")
 		c.warns(herald, c.now(), "")
 	})
 }

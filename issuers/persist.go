@@ -45,6 +45,7 @@ type savedCheck struct {
 	Latest     uint64    `json:"latest,omitempty"`
 
 	UsedNames []usedName `json:"usedNames,omitempty"`
+	Keys      []string   `json:"keys,omitempty"`
 }
 
 func (s *savedCheck) check(id string) *domainCheck {
@@ -56,7 +57,7 @@ func (s *savedCheck) check(id string) *domainCheck {
 func (s *savedCheck) copyTo(c *domainCheck) {
 	c.firstSeen, c.lastSeen, c.lastAsked = s.Since, s.Seen, s.Asked
 	c.unreachable, c.failures, c.misses = s.Unreachable, s.Failures, s.Misses
-	c.anchors, c.sequence, c.latest = s.Anchors, s.Sequence, s.Latest
+	c.anchors, c.sequence, c.latest, c.keys = s.Anchors, s.Sequence, s.Latest, s.Keys
 	c.name, c.verifiedAt, c.renamed, c.absent = s.Name, s.VerifiedAt, s.Renamed, s.Absent
 	c.doubted, c.attested, c.logged, c.usedNames = s.Doubted, s.Attested, s.Logged, s.UsedNames
 }
@@ -155,7 +156,7 @@ func (d *Directory) encoder(belongs func(*domainCheck) bool) func(id string) ([]
 			Home: c.home, Domain: c.domain, Nonce: c.nonce, Since: c.firstSeen, Seen: c.lastSeen, Asked: c.lastAsked,
 			Unreachable: c.unreachable, Failures: c.failures, Misses: c.misses, Anchors: c.anchors, Sequence: c.sequence,
 			Name: c.name, VerifiedAt: c.verifiedAt, Renamed: c.renamed, Absent: c.absent, Doubted: c.doubted,
-			Attested: c.attested, Logged: c.logged, Latest: c.latest, UsedNames: c.usedNames,
+			Attested: c.attested, Logged: c.logged, Latest: c.latest, UsedNames: c.usedNames, Keys: c.keys,
 		})
 	}
 }

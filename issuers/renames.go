@@ -135,7 +135,7 @@ func (d *Directory) earlierUsers(name, domain string) (found []candidate) {
 		seen := other.sighting()
 		namesake := client.Namesake{
 			IssuerID: id, Domain: m.Domain, Name: other.name, Since: seen.since(), SameName: true,
-			NamedUntil: other.usedNames[at].Until,
+			PartOfName: m.PartOfName, NamedUntil: other.usedNames[at].Until,
 		}
 		if m.Since.After(namesake.Since) {
 			namesake.NamedSince = m.Since

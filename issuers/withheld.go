@@ -24,7 +24,18 @@ func (d *Directory) shownNamesake(s *State, other *client.Namesake) bool {
 	}
 	other.SameName = other.SameName && s.Withheld == nil
 	if !other.SameName {
-		other.NamedSince = time.Time{}
+		other.NamedSince, other.PartOfName = time.Time{}, false
 	}
 	return other.SameName || other.SimilarDomain
+}
+
+// DomainOf returns the domain that an issuer's latest record names, as far as this node keeps a check
+// of it, and whether the check has confirmed it. It reads only memory.
+func (d *Directory) DomainOf(id string) (domain string, confirmed bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if check := d.byIssuer[id]; check != nil {
+		return check.domain, check.isConfirmed()
+	}
+	return "", false
 }

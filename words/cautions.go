@@ -30,6 +30,9 @@ func Cautions(a *client.Assertion) []Sentence {
 	case a.RevocationKeyStolen:
 		cautions = append(cautions, say("caution.withdrawal", shortly(a)))
 	}
+	if recent := recentCaution(a); recent != nil {
+		cautions = append(cautions, recent)
+	}
 	return cautions
 }
 
@@ -80,7 +83,8 @@ func namesakes(a *client.Assertion) (earlier, later []Sentence) {
 		} else if other.SimilarDomain {
 			key = "namesake.domain"
 		}
-		fact := say(key, domainPart(other.Domain), date(other.Since))
+		who, name := domainPart(other.Domain), sharedName(&other)
+		fact := say(key, who, date(other.Since), name)
 		switch renamed, isCaution := afterRename(a, &other); {
 		case isCaution:
 			earlier = append(earlier, renamed)
@@ -90,9 +94,9 @@ func namesakes(a *client.Assertion) (earlier, later []Sentence) {
 		case domain == "":
 			earlier = append(earlier, fact)
 		case other.Since.Before(since) && position.FindingOf(a, nil).FirstSight:
-			earlier = append(earlier, say("namesake.unordered", shortly(a), domainPart(other.Domain)))
+			earlier = append(earlier, say("namesake.unordered", shortly(a), who))
 		case other.Since.Before(since):
-			earlier = append(earlier, say(key+".earlier", shortly(a), domainPart(other.Domain), date(other.Since)))
+			earlier = append(earlier, say(key+".earlier", shortly(a), who, date(other.Since), name))
 		default:
 			later = append(later, fact)
 		}

@@ -54,6 +54,23 @@ func nameWarnings(a *client.Assertion) (keys []string) {
 	return keys
 }
 
+// recentCaution says that the domain for which an assertion speaks is new. It is nil for an older one.
+func recentCaution(a *client.Assertion) Sentence {
+	v := a.Issuer.Verification
+	if v == nil || !v.Recent || v.Domain != domainOf(a) {
+		return nil
+	}
+	return say("caution.recent", domainPart(v.Domain), date(v.Since))
+}
+
+// sharedName returns the words for the name that an issuer shares with a namesake.
+func sharedName(other *client.Namesake) Sentence {
+	if other.PartOfName {
+		return say("namesake.part")
+	}
+	return say("namesake.same")
+}
+
 // folded returns a name in lower case, without accents, and with plain letters and dots in place of
 // styled and full-width ones.
 func folded(name string) string {

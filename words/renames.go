@@ -34,6 +34,7 @@ func renameFacts(a *client.Assertion) []Fact {
 func afterRename(a *client.Assertion, other *client.Namesake) (s Sentence, isCaution bool) {
 	domain, since := held(a)
 	who, theirs := domainPart(other.Domain), latest(other.Since, other.NamedSince)
+	name := sharedName(other)
 	cameFirst := domain == "" || theirs.Before(latest(since, a.Issuer.NamedSince))
 	switch {
 	case !other.SameName || other.Domain == domain:
@@ -42,17 +43,17 @@ func afterRename(a *client.Assertion, other *client.Namesake) (s Sentence, isCau
 		// An issuer that has given up a name is not warned of forever, but what it signed under it
 		// is.
 		if a.NameWhenLogged == other.FormerName {
-			return sentence("namesake.signed", shortly(a), who, date(other.Since)), true
+			return sentence("namesake.signed", shortly(a), who, date(other.Since), name), true
 		}
 		return say("namesake.dropped", who, date(other.Since)), false
 	case !other.NamedUntil.IsZero():
-		return say("namesake.until", who, date(other.NamedUntil), date(other.Since)), cameFirst
+		return say("namesake.until", who, date(other.NamedUntil), date(other.Since), name), cameFirst
 	case other.SimilarDomain && other.Since.Before(since):
 		return nil, false
 	case domain != "" && cameFirst && a.Issuer.NamedSince.After(since):
-		return sentence("namesake.taken", shortly(a), who, date(a.Issuer.NamedSince), date(theirs)), true
+		return sentence("namesake.taken", shortly(a), who, date(a.Issuer.NamedSince), date(theirs), name), true
 	case !other.NamedSince.IsZero():
-		return say("namesake.renamed", who, date(other.NamedSince), date(other.Since)), cameFirst
+		return say("namesake.renamed", who, date(other.NamedSince), date(other.Since), name), cameFirst
 	}
 	return nil, false
 }

@@ -26,7 +26,8 @@ type Holder struct {
 type Match struct {
 	Holder
 	Zone          string // see [Zone]
-	SameName      bool
+	SameName      bool   // the names look the same, or one of them contains the other
+	PartOfName    bool   // only the latter
 	SimilarDomain bool
 }
 
@@ -43,6 +44,9 @@ type entry struct {
 	registrable, zone  string
 	name, label, whole string // skeletons
 	letters            []rune // of label
+	// nameRuns and domainRuns are the sorted skeletons of the runs of words in the name and the domain.
+	nameRuns, domainRuns []string
+	phrase               bool // the name has at least two words besides its article
 }
 
 // group has the entries of one registrable domain under one key, earliest first.
@@ -61,16 +65,21 @@ const (
 	byName keyKind = iota
 	byLabel
 	byWhole
+	byPhrase
+	byNameRun
+	byDomainRun
 	byHead
 	byTail
 )
 
 func newEntry(h Holder) *entry {
-	e := &entry{Holder: h, name: cmp.Or(Skeleton(h.Name), h.Name)}
+	words := wordsOf(h.Name)
+	e := &entry{Holder: h, name: nameSkeleton(h.Name), nameRuns: runs(words)}
+	e.phrase = len(words) > 2 || len(words) == 2 && words[0] != "the"
 	if h.Domain != "" {
 		e.registrable, e.zone = Registrable(h.Domain), Zone(h.Domain)
 		e.label, e.whole = skeletons(e.registrable)
-		e.letters = []rune(e.label)
+		e.letters, e.domainRuns = []rune(e.label), runs(wordsOf(decoded(h.Domain)))
 	}
 	return e
 }
@@ -78,7 +87,34 @@ func newEntry(h Holder) *entry {
 // keys returns the keys under which the entry is kept.
 func (e *entry) keys() []key {
 	keys := []key{{kind: byName, text: e.name}, {kind: byLabel, text: e.label}, {kind: byWhole, text: e.whole}}
-	return append(keys, e.ends(len(e.letters))...)
+	if e.phrase {
+		keys = append(keys, key{kind: byPhrase, text: e.name})
+	}
+	return slices.Concat(keys, e.ends(len(e.letters)), keysOf(byNameRun, e.nameRuns), keysOf(byDomainRun, e.domainRuns))
+}
+
+// soughtKeys returns the keys under which the entries that look like this one are kept.
+func (e *entry) soughtKeys() []key {
+	keys := append(keysOf(byPhrase, e.nameRuns), key{kind: byName, text: e.name})
+	if e.phrase {
+		keys = append(keys, key{kind: byNameRun, text: e.name})
+	}
+	if e.label == "" {
+		return keys
+	}
+	keys = append(keys, key{kind: byLabel, text: e.label}, key{kind: byDomainRun, text: e.whole})
+	for length := len(e.letters) - 1; length <= len(e.letters)+1; length++ {
+		keys = append(keys, e.ends(length)...)
+	}
+	return append(keys, keysOf(byWhole, e.domainRuns)...)
+}
+
+func keysOf(kind keyKind, texts []string) []key {
+	keys := make([]key, len(texts))
+	for i, text := range texts {
+		keys[i] = key{kind: kind, text: text}
+	}
+	return keys
 }
 
 // ends returns the keys for the head and the tail that the entry's label would share with a label
@@ -158,27 +194,20 @@ func (x *Index) groupOf(k key, e *entry) (i int, found bool) {
 // few. The domain may be empty, and then only names are compared.
 func (x *Index) Find(name, domain string) []Match {
 	sought := newEntry(Holder{Name: name, Domain: domain})
-	keys := []key{{kind: byName, text: sought.name}}
-	if sought.label != "" {
-		keys = append(keys,
-			key{kind: byLabel, text: sought.label},
-			key{kind: byLabel, text: sought.whole},
-			key{kind: byWhole, text: sought.label})
-		for length := len(sought.letters) - 1; length <= len(sought.letters)+1; length++ {
-			keys = append(keys, sought.ends(length)...)
-		}
-	}
 	var matches []Match
-	for _, k := range keys {
+	for _, k := range sought.soughtKeys() {
 		for _, g := range x.groups[k] {
 			first := g.entries[0]
-			similar := sought.resembles(first)
-			if first.registrable == sought.registrable || k.kind != byName && !similar {
+			// Most labels that share only one end are unrelated, so their groups are passed over at once.
+			if first.registrable == sought.registrable || k.kind >= byHead && !sought.resembles(first) {
 				continue
 			}
 			for _, e := range g.entries[:min(len(g.entries), maxOfDomain)] {
-				matches = append(matches,
-					Match{Holder: e.Holder, Zone: e.zone, SameName: e.name == sought.name, SimilarDomain: similar})
+				part := e.name != sought.name && (e.containsName(sought) || sought.containsName(e))
+				matches = append(matches, Match{
+					Holder: e.Holder, Zone: e.zone, SameName: part || e.name == sought.name, PartOfName: part,
+					SimilarDomain: sought.resembles(e),
+				})
 			}
 		}
 	}
@@ -186,16 +215,23 @@ func (x *Index) Find(name, domain string) []Match {
 	return slices.CompactFunc(matches, func(a, b Match) bool { return a.ID == b.ID })
 }
 
+// containsName reports whether some words of the entry's name spell out that of another.
+func (e *entry) containsName(other *entry) bool {
+	return other.phrase && slices.Contains(e.nameRuns, other.name)
+}
+
 // resembles reports whether the domains of two entries look alike.
 func (e *entry) resembles(other *entry) bool {
 	switch {
 	case e.label == "" || other.label == "":
 		return false
-	case e.label == other.label || e.label == other.whole || e.whole == other.label:
+	case e.label == other.label:
+		return true
+	case slices.Contains(e.domainRuns, other.whole) || slices.Contains(other.domainRuns, e.whole):
 		return true
 	}
 	return min(len(e.letters), len(other.letters)) >= minTypoLabel && oneTypoApart(e.letters, other.letters)
 }
 
-// SameName reports whether a reader could take two names for the same, as [Index.Find] judges it.
-func SameName(a, b string) bool { return a == b || cmp.Or(Skeleton(a), a) == cmp.Or(Skeleton(b), b) }
+// SameName reports whether two whole names look the same.
+func SameName(a, b string) bool { return a == b || nameSkeleton(a) == nameSkeleton(b) }

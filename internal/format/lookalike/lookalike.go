@@ -2,17 +2,22 @@
 //
 // Two names look the same if their skeletons are equal. A skeleton is that of Unicode Technical
 // Standard #39, which maps characters that look alike to one of them, here also without case,
-// accents, spaces and punctuation.
+// accents, spaces and punctuation. The article "The" at the start of a name does not count.
 //
 // Two domains look alike if they have different registrable domains, and the skeletons of their
-// registrable labels ("herald" in news.herald.test) are equal or one typing error apart. A label
-// that spells out the whole other domain, as in herald-test.example, looks like it too. Punycode is
+// registrable labels ("herald" in news.herald.test) are equal or one typing error apart. Punycode is
 // decoded first.
+//
+// Adding words hides nothing. A name or a domain also looks like any other that some of its consecutive
+// words spell out, as in "Daily Herald Online", herald-test.example and herald.test.evil.test. The other
+// must have at least two words, so that nobody can lay claim to a single one such as "News".
 //
 // An [Index] finds both among many domains without comparing each pair.
 package lookalike
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -26,22 +31,57 @@ import (
 // typing errors are counted.
 var ligatures = strings.NewReplacer("rn", "m", "vv", "w")
 
+// unlisted maps the small letters that pass for Latin ones, and that the table lacks or maps only to
+// small capitals.
+var unlisted = strings.NewReplacer(
+	"þ", "p", "ш", "w", "щ", "w", "ω", "w", "п", "n", "π", "n", "η", "n", "ь", "b", "ъ", "b", "χ", "x", "ĸ", "k",
+	"ᴀ", "a", "ʙ", "b", "ᴅ", "d", "ᴇ", "e", "ꜰ", "f", "ɢ", "g", "ʜ", "h", "ᴊ", "j", "ʟ", "l", "ʍ", "m", "ɴ", "n",
+	"ᴎ", "n", "ᴘ", "p", "ʀ", "r", "ᴛ", "t",
+)
+
+// maxWords bounds the words of a name or a domain in which others are sought. A reader does not take a
+// text for another because of its later words.
+const maxWords = 8
+
 // Skeleton returns a form that is equal for texts that look the same. It is only meant to be
 // compared with other skeletons, and is empty for a text without letters and digits.
-func Skeleton(text string) string {
+func Skeleton(text string) string { return ligatures.Replace(plainLetters(text)) }
+
+// plainLetters is Skeleton without the joining of ligatures.
+func plainLetters(text string) string {
+	// The table comes first, because NFKC goes by meaning: it turns the sigma that looks like C into Σ.
+	text = confusables.Skeleton(norm.NFKC.String(confusables.Skeleton(text)))
 	// Capitals have look-alikes of their own, so the table is applied in both cases.
-	text = confusables.Skeleton(norm.NFKC.String(text))
 	text = strings.ToLower(confusables.Skeleton(strings.ToLower(text)))
-	return ligatures.Replace(strings.Map(essential, text))
+	return unlisted.Replace(strings.Map(essential, text))
 }
 
-// Spellings returns a name with and without the article "The", which readers add or leave out when
-// they search for it.
-func Spellings(name string) []string {
-	if first, rest, found := strings.Cut(name, " "); found && strings.EqualFold(first, "the") {
-		return []string{name, rest}
+// nameSkeleton returns the skeleton of a name without its article, or the name itself if that is empty.
+func nameSkeleton(name string) string { return cmp.Or(withoutArticle(Skeleton(name)), name) }
+
+func withoutArticle(skeleton string) string {
+	return cmp.Or(strings.TrimPrefix(skeleton, "the"), skeleton)
+}
+
+// wordsOf returns the plain letters of the first words in a name or a decoded domain.
+func wordsOf(text string) (words []string) {
+	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsPunct(r) }) {
+		if plain := plainLetters(word); plain != "" && len(words) < maxWords {
+			words = append(words, plain)
+		}
 	}
-	return []string{name, "The " + name}
+	return words
+}
+
+// runs returns the distinct skeletons of all runs of consecutive words, each without a leading article.
+func runs(words []string) (all []string) {
+	for from := range words {
+		for to := from + 1; to <= len(words); to++ {
+			all = append(all, withoutArticle(ligatures.Replace(strings.Join(words[from:to], ""))))
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
 }
 
 // essential returns the rune that a skeleton has for r, or -1 if it has none.
@@ -86,11 +126,17 @@ func oneBelow(suffix, domain string) string {
 
 // skeletons returns the skeletons of a registrable domain's first label and of the whole domain.
 func skeletons(registrable string) (label, whole string) {
-	if decoded, err := idna.Punycode.ToUnicode(registrable); err == nil {
-		registrable = decoded
-	}
+	registrable = decoded(registrable)
 	label, _, _ = strings.Cut(registrable, ".")
-	return Skeleton(label), Skeleton(registrable)
+	return Skeleton(label), withoutArticle(Skeleton(registrable))
+}
+
+// decoded returns a domain without punycode, or unchanged if that is malformed.
+func decoded(domain string) string {
+	if text, err := idna.Punycode.ToUnicode(domain); err == nil {
+		return text
+	}
+	return domain
 }
 
 // oneTypoApart reports whether two texts are equal, or differ by one character that was added, left

@@ -32,6 +32,44 @@ func TestNamesThatLookTheSame(t *testing.T) {
 	}
 }
 
+func TestLettersThatPassForLatinOnes(t *testing.T) {
+	for fake, name := range map[string]string{
+		"\u0392\u0392\u03f9": "BBC", "\u03f2nn": "CNN", "The \u00feost": "The Post", "Ne\u0448s": "News", "\u0299\u0299\u1d04": "BBC",
+	} {
+		if !lookalike.SameName(fake, name) {
+			t.Errorf("%q does not look like %q", fake, name)
+		}
+	}
+}
+
+func TestAddedWordsHideNoName(t *testing.T) {
+	for _, c := range []struct{ a, b, want string }{
+		{"The Daily Herald", "Daily Herald", "same"},
+		{"The Daily Herald", "TheDailyHerald", "same"},
+		{"The Daily Herald", "Daily Herald Online", "part"},
+		{"The Daily Herald", "Official: DailyHera1d (UK)", "part"},
+		{"Daily Herald", "News from the Daily Herald", "part"},
+		{"The Daily Herald", "The Herald", ""},
+		{"The Daily Herald", "The Daily Mirror", ""},
+		{"Daily Herald Online", "Daily Herald Archive", ""},
+		{"News", "Example News", ""},
+	} {
+		for _, pair := range [][2]string{{c.a, c.b}, {c.b, c.a}} {
+			var index lookalike.Index
+			index.Put(lookalike.Holder{ID: "1", Domain: "one.test", Name: pair[0]})
+			got := ""
+			for _, m := range index.Find(pair[1], "other.test") {
+				if got = "same"; !m.SameName || m.PartOfName {
+					got = "part"
+				}
+			}
+			if got != c.want {
+				t.Errorf("searching for %q finds %q as %q, want %q", pair[1], pair[0], got, c.want)
+			}
+		}
+	}
+}
+
 func TestDomainsThatLookAlike(t *testing.T) {
 	cyrillic, err := idna.ToASCII("\u0441\u043e\u0440\u0435.test")
 	if err != nil {
@@ -50,6 +88,10 @@ func TestDomainsThatLookAlike(t *testing.T) {
 		{"herald.github.io", "herold.github.io", true},
 		{"times.test", "tirnes.test", true},
 		{"cope.test", cyrillic, true},
+		{"herald.test", "herald.test.evil.test", true},
+		{"herald.test", "www.herald.test-login.example", true},
+		{"theherald.test", "theherald.test.evil.test", true},
+		{"herald.test", "herald.evil.test", false},
 		{"herald.test", "news.herald.test", false},
 		{"herald.test", "harold.test", false},
 		{"bbc.test", "abc.test", false},

@@ -124,10 +124,7 @@ func (d *Directory) Named(ctx context.Context, name string, from int) (*Namesake
 	found := &Namesakes{Coverage: d.Coverage.Now().Summary()}
 	var ids []string
 	ids, found.Next = pageOf(d.Issuers.Named(name), from)
-	differs := func(former client.FormerName) bool {
-		same := func(spelling string) bool { return lookalike.SameName(former.Name, spelling) }
-		return !slices.ContainsFunc(lookalike.Spellings(name), same)
-	}
+	differs := func(former client.FormerName) bool { return !lookalike.SameName(former.Name, name) }
 	for _, id := range ids {
 		state, err := d.present(ctx, id)
 		if err != nil {
