@@ -73,7 +73,7 @@ func revokerOf(a *store.AssertionState) *revoker {
 }
 
 // reportedOf returns the revocation that the home reports of an active assertion, or nil.
-func reportedOf(a *store.AssertionState, withheld *client.Withheld) (*client.ReportedRevocation, error) {
+func reportedOf(a *store.AssertionState, withoutReason bool) (*client.ReportedRevocation, error) {
 	if a.Reported == nil {
 		return nil, nil
 	}
@@ -81,7 +81,7 @@ func reportedOf(a *store.AssertionState, withheld *client.Withheld) (*client.Rep
 	if err != nil {
 		return nil, err
 	}
-	if withheld != nil {
+	if withoutReason {
 		r.Reason = ""
 	}
 	return &client.ReportedRevocation{
@@ -91,8 +91,8 @@ func reportedOf(a *store.AssertionState, withheld *client.Withheld) (*client.Rep
 }
 
 // appendReported writes the revocation that the home reports of an active assertion, if there is one.
-func appendReported(b []byte, a *store.AssertionState, withheld *client.Withheld) ([]byte, error) {
-	r, err := reportedOf(a, withheld)
+func appendReported(b []byte, a *store.AssertionState, withoutReason bool) ([]byte, error) {
+	r, err := reportedOf(a, withoutReason)
 	if r == nil {
 		return b, err
 	}

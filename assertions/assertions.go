@@ -132,6 +132,6 @@ func New(o Options) (*Service, error) {
 		nodeURL: o.NodeURL, lookupURL: o.LookupURL, logger: o.Logger, now: o.Now, clock: o.Clock,
 		withheld: o.Withheld, locks: newLocks(),
 	}
-	s.pages.New = func() any { return newPage(o.Withheld) }
+	s.pages.New = func() any { return newPage(o.Withheld, o.Blocks) }
 	return s, nil
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/moderation/block"
 	"mirnode/internal/moderation/withholding"
 	"mirnode/store"
 )
@@ -32,6 +33,7 @@ type page struct {
 	compromised bool // the key of an active assertion was compromised; see appendPieces
 
 	withheld *withholding.List
+	blocks   *block.List
 
 	visit   func(*store.AssertionState) // add, bound once
 	damaged func(seq uint64)            // addDamaged, bound once
@@ -70,8 +72,8 @@ type entry struct {
 // maxKeptText bounds, in bytes, the text buffer that is kept for reuse.
 const maxKeptText = 1 << 20
 
-func newPage(withheld *withholding.List) *page {
-	p := &page{withheld: withheld}
+func newPage(withheld *withholding.List, blocks *block.List) *page {
+	p := &page{withheld: withheld, blocks: blocks}
 	p.visit, p.damaged = p.add, p.addDamaged
 	return p
 }
@@ -137,11 +139,12 @@ func (p *page) add(a *store.AssertionState) {
 	written.key = len(b)
 	b = append(append(b, a.KeyFingerprint...), '"')
 	written.keyEnd = len(b)
-	if b = appendRevocation(b, a); p.err == nil && withheld == nil {
+	silent := p.hidesReason(a, withheld)
+	if b = appendRevocation(b, a); p.err == nil && !silent {
 		b, p.err = appendReason(b, a)
 	}
 	if p.err == nil {
-		b, p.err = appendReported(b, a, withheld)
+		b, p.err = appendReported(b, a, silent)
 	}
 	b = appendWithheld(b, withheld)
 	if p.withArtifact {
@@ -154,6 +157,11 @@ func (p *page) add(a *store.AssertionState) {
 	if p.typed && p.err == nil {
 		p.err = p.addValue(a, withheld)
 	}
+}
+
+// hidesReason reports whether the reason of an assertion's revocation is left out.
+func (p *page) hidesReason(a *store.AssertionState, withheld *client.Withheld) bool {
+	return withheld != nil || (a.Revocation != nil || a.Reported != nil) && p.blocks.Silences(a.Issuer)
 }
 
 // addOnly fills the page with a single assertion, including its artifact.

@@ -218,7 +218,8 @@ func (p *page) addValue(a *store.AssertionState, withheld *client.Withheld) erro
 	if p.withArtifact {
 		v.ArtifactHash = hex.EncodeToString(a.Artifact[:])
 	}
-	if v.ReportedRevocation, err = reportedOf(a, withheld); err != nil {
+	silent := p.hidesReason(a, withheld)
+	if v.ReportedRevocation, err = reportedOf(a, silent); err != nil {
 		return err
 	}
 	if a.Revocation != nil {
@@ -226,7 +227,7 @@ func (p *page) addValue(a *store.AssertionState, withheld *client.Withheld) erro
 		if a.SupersededBy != nil {
 			v.SupersededBy = protocol.AssertionID(*a.SupersededBy)
 		}
-		if withheld == nil {
+		if !silent {
 			v.RevocationReason, err = reasonOf(a)
 		}
 	}

@@ -118,5 +118,5 @@ func (h *Issuers) may(issuer *hostedIssuer, status protocol.IssuerStatus, action
 // blockable are the actions that a block of the issuer, or of its domain, prevents.
 var blockable = []Action{
 	ActionCreate, ActionDeny, ActionEdit, ActionAddKey, ActionVerifyDomain, ActionSendEvents, ActionSubmitClaims,
-	ActionRename,
+	ActionRename, ActionGiveReason,
 }

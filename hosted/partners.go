@@ -1,16 +1,28 @@
 package hosted
 
-import "mirnode/protocol"
+import (
+	"slices"
+
+	"mirnode/protocol"
+)
 
 // VerifiedDomains returns the domain of each VERIFIED issuer that has one, in no particular order. It
 // reads memory only.
-func (h *Issuers) VerifiedDomains() (domains []string) {
+func (h *Issuers) VerifiedDomains() []string { return slices.Concat(h.PartnerDomains()) }
+
+// PartnerDomains is VerifiedDomains in two lists: for the issuers that the operator created, and for
+// those that people created in their accounts. A domain can be in both.
+func (h *Issuers) PartnerDomains() (created, signedUp []string) {
 	h.mu.RLock()
 	defer h.mu.RUnlock()
 	for _, issuer := range h.byID {
-		if s := issuer.summary.Load(); s != nil && s.domain != "" && s.status == protocol.IssuerVerified {
-			domains = append(domains, s.domain)
+		switch s := issuer.summary.Load(); {
+		case s == nil || s.domain == "" || s.status != protocol.IssuerVerified:
+		case issuer.document.Load().CreatedBy == "":
+			created = append(created, s.domain)
+		default:
+			signedUp = append(signedUp, s.domain)
 		}
 	}
-	return domains
+	return created, signedUp
 }

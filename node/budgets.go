@@ -15,7 +15,7 @@ import (
 func (p *parts) openBudgets(context.Context) (_ view.Part, err error) {
 	p.budgets, err = budget.Open(budget.Options{
 		Limits: p.config.StorageLimits(), Own: p.config.Domain, Store: p.store, Disk: p.storeDisk,
-		Partners: p.partnerDomains, Follower: p.sharing.follows(),
+		Partners: p.partnerDomains, Verified: p.verifiedDomain, Follower: p.sharing.follows(),
 		Now: p.now, Logger: p.logger.With("package", "budget"),
 	})
 	if err != nil {
@@ -31,11 +31,19 @@ func (p *parts) openBudgets(context.Context) (_ view.Part, err error) {
 	return part, nil
 }
 
-func (p *parts) partnerDomains() []string {
+func (p *parts) partnerDomains() (created, signedUp []string) {
 	if p.issuing.hosted == nil {
-		return nil
+		return nil, nil
 	}
-	return p.issuing.hosted.VerifiedDomains()
+	return p.issuing.hosted.PartnerDomains()
+}
+
+// verifiedDomain is asked only about mirrored records, so the directory is open by then.
+func (p *parts) verifiedDomain(issuer string) string {
+	if domain, confirmed := p.issuing.directory.DomainOf(issuer); confirmed {
+		return domain
+	}
+	return ""
 }
 
 // syncBudgets brings the ledger up to date once all parts are open, and again before the store closes. A

@@ -28,7 +28,13 @@ func (p *parts) openDecisions(ctx context.Context) (_ view.Part, err error) {
 func (p *parts) openBlocks(context.Context) (_ view.Part, err error) {
 	p.blocks, err = block.Open(block.Options{
 		Store: p.store, Decisions: p.decisions, Node: p.config.LogOrigin().Domain, File: p.config.Blocklist,
-		Logger:      p.logger.With("package", "block"),
+		Logger: p.logger.With("package", "block"),
+		Issuers: func() block.Issuers {
+			if p.issuing.directory == nil { // it is opened later, and a node without a domain has none
+				return nil
+			}
+			return p.issuing.directory
+		},
 		BeforePurge: func(ctx context.Context) error { return p.index.Sync(ctx) },
 	})
 	if err != nil {

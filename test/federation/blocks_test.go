@@ -52,14 +52,22 @@ func TestABlockIsOneNodesOwnDecision(t *testing.T) {
 			t.Errorf("node %d: history %v, search %v, cautions %v", node, history.Blocked, similar.Blocked, reading.Cautions)
 		}
 	}
-	revoke := func(id string) {
+	revoke := func(id, reason string) error {
 		payload := (&protocol.RevocationPayload{
-			Action: protocol.ActionRevoke, AssertionID: id, IssuerID: issuer.id,
+			Action: protocol.ActionRevoke, AssertionID: id, IssuerID: issuer.id, Reason: reason,
 			Timestamp: time.Now().UTC().Format(time.RFC3339),
 		}).Encode()
 		_, err := issuer.home.RevokeAssertion(ctx, id,
 			client.Signed{Payload: string(payload), Signature: ed25519.Sign(issuer.key, payload)})
+		return err
+	}
+	wantReason := func(node int, hash, want string) {
+		t.Helper()
+		found, err := w.Client(node).LookUp(ctx, hash, "")
 		w.Must(err)
+		if got := found.Assertions[0].RevocationReason; got != want {
+			t.Errorf("node %d gives the reason %q, want %q", node, got, want)
+		}
 	}
 	// caughtUp returns when the second node has processed all that the first has logged.
 	caughtUp := func() {
@@ -92,10 +100,12 @@ func TestABlockIsOneNodesOwnDecision(t *testing.T) {
 	newClaim := w.claimOf(spammer)
 	w.submit(0, newClaim)
 	newFile, newID := assert("new")
-	revoke(oldID)
-	revoke(newID)
+	w.Must(revoke(oldID, "Buy cheap pills"), revoke(newID, ""))
 	caughtUp()
 	shows(1, oldFile, "withdrawn")
+	wantReason(0, oldFile, "Buy cheap pills")
+	wantReason(1, oldFile, "")
+	browserSees(w.Cluster, 1, "/a/"+oldID, "withdrew", "!cheap pills")
 	shows(1, newFile, "blocked")
 	admits(1, newClaim, true)
 	for _, path := range []string{"/domains/news.spam.example", "/issuers/" + issuer.id, "/claims?subject=" + newClaim.Subject} {
@@ -127,7 +137,10 @@ func TestABlockIsOneNodesOwnDecision(t *testing.T) {
 	if status(err) != http.StatusForbidden || !strings.Contains(err.Error(), "blocked") {
 		t.Errorf("a blocked issuer's assertion: %v", err)
 	}
-	revoke(keptID)
+	if err := revoke(keptID, "Buy cheap pills"); status(err) != http.StatusForbidden {
+		t.Errorf("a blocked issuer's revocation with a reason: got %v, want status 403", err)
+	}
+	w.Must(revoke(keptID, ""))
 
 	w.Await("the purge is finished", func(ctx context.Context) error {
 		result, err := w.Operator(0).Block(ctx, "spam.example", client.BlockOrder{Reason: "Spam", Purge: true})

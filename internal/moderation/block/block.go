@@ -2,8 +2,9 @@
 //
 // A block comes from a decision (package decision) or from a file of the operator's (file.go). The
 // block of a domain covers the claims of that domain and its subdomains, and the issuers that name
-// one of them. Submissions are refused, and mirrors skip the records but keep their entries.
-// Revocations are never blocked, since they can only take something back.
+// one of them. A block that covers one ID of an issuer covers all the IDs that it has had, so it
+// follows a move. Submissions are refused, and mirrors skip the records but keep their entries.
+// Revocations are never blocked, since they can only take something back, but their reasons are not shown.
 //
 // A purge (purge.go) also removes what is stored. Whatever was skipped or purged leaves an omission
 // in the store, from which readers learn that the node's answer is incomplete (readers.go).
@@ -50,6 +51,16 @@ type Options struct {
 	Logger    *slog.Logger
 	// BeforePurge is called before records are removed, which its error prevents. It may be nil.
 	BeforePurge func(context.Context) error
+	// Issuers returns what the node knows about issuers, or nil while it knows nothing. It may be nil.
+	Issuers func() Issuers
+}
+
+// Issuers knows issuers from memory. Its methods neither wait nor call the store.
+type Issuers interface {
+	// IDs returns all IDs that an issuer has had at different homes, including the given one.
+	IDs(issuer string) []string
+	// DomainOf returns the domain that the latest record of an ID names, or "".
+	DomainOf(issuer string) (domain string, confirmed bool)
 }
 
 // List has the blocks of a node. It is safe for concurrent use. The methods that only ask also work
@@ -138,10 +149,33 @@ func covering[T any](targets map[string]T, issuer, domain string) string {
 	return ""
 }
 
+// coveringIssuer is covering for all the IDs of an issuer, and for their domains.
+func coveringIssuer[T any](l *List, targets map[string]T, issuer, domain string) string {
+	target := covering(targets, issuer, domain)
+	if target != "" || len(targets) == 0 || !protocol.IsIssuerID(issuer) || l.o.Issuers == nil {
+		return target
+	}
+	known := l.o.Issuers()
+	if known == nil {
+		return ""
+	}
+	for _, id := range known.IDs(issuer) {
+		named, _ := known.DomainOf(id)
+		target = cmp.Or(target, covering(targets, id, named))
+	}
+	return target
+}
+
+// Silences reports whether an issuer is blocked, so that the reasons of its revocations are not shown.
+// The store may call it while it reads.
+func (l *List) Silences(issuer []byte) bool {
+	return len(l.now().inForce) > 0 && l.Blocked(string(issuer), "") != ""
+}
+
 // Blocked returns the target of the block that covers an issuer's ID or a domain in lower case, or "".
 // Either may be empty. It uses only memory.
 func (l *List) Blocked(issuer, domain string) (target string) {
-	return covering(l.now().inForce, issuer, domain)
+	return coveringIssuer(l, l.now().inForce, issuer, domain)
 }
 
 // CheckDomain returns the refusal for the claims of a blocked domain, or nil.
@@ -162,7 +196,7 @@ func (l *List) WhyIssuerBlocked(id string) string {
 	}
 	// If the issuer's record cannot be read, the caller's own reading of it fails too.
 	domain, _ := l.domainOf(context.Background(), id)
-	if b := inForce[covering(inForce, id, domain)]; b != nil {
+	if b := inForce[coveringIssuer(l, inForce, id, domain)]; b != nil {
 		return sentence(b)
 	}
 	return ""

@@ -194,7 +194,7 @@ func (l *List) removalsOf(
 				if err != nil {
 					return nil, err
 				}
-				targets[id] = covering(purging, id, domain)
+				targets[id] = coveringIssuer(l, purging, id, domain)
 			}
 			removal.Cause = targets[id]
 		}

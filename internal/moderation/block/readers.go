@@ -51,7 +51,7 @@ func (l *List) OfSubject(ctx context.Context, subject, domain string) ([]client.
 }
 
 // OfDomain returns the block because of which this node may lack claims of a domain, if there is one.
-func (l *List) OfDomain(domain string) []client.Block { return l.now().of("", domain) }
+func (l *List) OfDomain(domain string) []client.Block { return l.of(l.now(), "", domain) }
 
 // OfIssuer is OfDomain for the assertions of an issuer. The errors are those of the store.
 func (l *List) OfIssuer(ctx context.Context, id string) ([]client.Block, error) {
@@ -60,11 +60,12 @@ func (l *List) OfIssuer(ctx context.Context, id string) ([]client.Block, error) 
 		return nil, nil
 	}
 	domain, err := l.domainOf(ctx, id)
-	return s.of(id, domain), err
+	return l.of(s, id, domain), err
 }
 
-func (s *snapshot) of(issuer, domain string) []client.Block {
-	if b := s.notice(cmp.Or(covering(s.inForce, issuer, domain), covering(s.lifted, issuer, domain))); b != nil {
+func (l *List) of(s *snapshot, issuer, domain string) []client.Block {
+	target := cmp.Or(coveringIssuer(l, s.inForce, issuer, domain), coveringIssuer(l, s.lifted, issuer, domain))
+	if b := s.notice(target); b != nil {
 		return []client.Block{*b}
 	}
 	return nil

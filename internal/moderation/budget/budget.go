@@ -11,6 +11,14 @@
 //  3. The record fits into the budget of all strangers together. The last fifth of that budget is
 //     kept for payers that have stored little, so that a few floods cannot lock everybody out.
 //
+// # Shares and sign-ups
+//
+// Issuers are free, so they must not use up what a verified domain needs at the same home. Each such
+// domain has a share of its own there, and its home pays only for what exceeds that share.
+//
+// Anybody with a domain can sign up where the operator allows it. Such a partner is not exempt. It
+// passes the same checks with larger limits, and is counted apart from the strangers.
+//
 // # Replays
 //
 // A signature shows who made a claim, but not who sent it. Callers therefore charge only verified
@@ -21,6 +29,8 @@ package budget
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"encoding/binary"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -30,6 +40,7 @@ import (
 	"github.com/hashicorp/golang-lru/v2/simplelru"
 
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/format/lookalike"
 	"mirnode/protocol"
 )
 
@@ -41,6 +52,10 @@ const (
 	maxCharged = 32_768
 	// A payer has stored little until it has used one in smallShare of its budget.
 	smallShare = 100
+	// A verified domain's share at a home is one in verifiedShare of a budget.
+	verifiedShare = 10
+	// signedUpFactor multiplies both daily limits for the partners that have signed themselves up.
+	signedUpFactor = 4
 )
 
 // Limits are the budgets, in bytes. A limit of 0 is no limit.
@@ -53,14 +68,17 @@ type Limits struct {
 	Exempt []string
 }
 
-// Options configure a Ledger. Only Partners may be nil.
+// Options configure a Ledger. Only Partners and Verified may be nil.
 type Options struct {
 	Limits
 	Own   string // the node's domain; "" if it has none
 	Store Store
 	Disk  func() Disk
-	// Partners returns the domains that the node's own issuers have verified.
-	Partners func() []string
+	// Partners returns the domains that the node's own issuers have verified: those of the issuers that
+	// the operator created, and those of the issuers that signed themselves up.
+	Partners func() (created, signedUp []string)
+	// Verified returns the domain that this node has confirmed for an issuer, or "". It must not wait.
+	Verified func(issuer string) string
 	// Follower is set in a process that does not lead. It reads what the leader saves.
 	Follower bool
 	Now      func() time.Time
@@ -75,10 +93,11 @@ type Ledger struct {
 	today     time.Time // the midnight at which the accounts began
 	accounts  map[payer]*account
 	strangers int64 // bytes of all strangers
+	signedUp  int64 // bytes of all partners that signed themselves up
 	refused   uint64
 	warned    bool // the log has said that the budget of all strangers is used up today
 	charged   *simplelru.LRU[[32]byte, int64]
-	partners  map[string]bool
+	partners  map[string]bool // true for those that are exempt
 	disk      Disk
 	samples   []sample // oldest first
 	changed   bool     // since the last save
@@ -91,8 +110,12 @@ type Ledger struct {
 
 // payer names an account: a stranger's registrable domain, or an exempt domain.
 type payer struct {
-	Domain string `json:"domain"`
-	Exempt bool   `json:"exempt,omitzero"`
+	Domain   string `json:"domain"`
+	Exempt   bool   `json:"exempt,omitzero"`
+	SignedUp bool   `json:"signedUp,omitzero"`
+	// Home is set for a verified domain's share, so that no home can use up the share at another. It is a
+	// hash of the home's domain, which keeps the saved accounts small.
+	Home uint64 `json:"home,omitzero"`
 }
 
 // account is what one payer has stored today.
@@ -118,12 +141,13 @@ func (l *Ledger) Check(c Charge) error {
 	if l == nil {
 		return nil
 	}
+	share := l.shareOf(c)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.isPaid(c) {
 		return nil
 	}
-	return l.check(l.payerOf(c), c)
+	return l.check(l.choosePayer(c, share), c)
 }
 
 // Spend counts a verified record that is about to be stored. If the record does not fit, Spend counts
@@ -133,12 +157,13 @@ func (l *Ledger) Spend(c Charge) (refund func(), err error) {
 	if l == nil {
 		return func() {}, nil
 	}
+	share := l.shareOf(c)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.isPaid(c) {
 		return func() {}, nil
 	}
-	who := l.payerOf(c)
+	who := l.choosePayer(c, share)
 	if err := l.check(who, c); err != nil {
 		return nil, err
 	}
@@ -165,6 +190,19 @@ func (l *Ledger) Count(claim *protocol.Claim) {
 	_, _ = l.Spend(c) // an essential record always fits
 }
 
+// shareOf returns the share that may pay for a record, or the zero payer if its issuer has none.
+func (l *Ledger) shareOf(c Charge) payer {
+	if c.issuer == "" || l.options.Verified == nil {
+		return payer{}
+	}
+	domain := l.options.Verified(c.issuer)
+	if domain == "" {
+		return payer{}
+	}
+	home := sha256.Sum256([]byte(c.registrable))
+	return payer{Domain: lookalike.Registrable(domain), Home: binary.BigEndian.Uint64(home[:]) | 1}
+}
+
 // isPaid reports whether the record was just charged. The caller of this and the following methods
 // holds mu.
 func (l *Ledger) isPaid(c Charge) bool {
@@ -172,23 +210,47 @@ func (l *Ledger) isPaid(c Charge) bool {
 	return found && paid >= c.bytes
 }
 
-func (l *Ledger) payerOf(c Charge) payer {
-	if c.domain == l.options.Own || l.partners[c.domain] {
-		return payer{c.domain, true}
+// choosePayer returns the share if the record fits into it, and otherwise the record's usual payer.
+func (l *Ledger) choosePayer(c Charge, share payer) payer {
+	who := l.payerOf(c)
+	if who.Exempt || share.Home == 0 || l.options.Domain == 0 {
+		return who
 	}
-	for _, exempt := range l.options.Exempt {
-		if isWithin(c.domain, exempt) {
-			return payer{exempt, true}
+	l.turnDay()
+	a := cmp.Or(l.accounts[share], &account{})
+	if a.total()+c.bytes > l.options.Domain/verifiedShare || l.overTotal(share, a, c) {
+		return who
+	}
+	return share
+}
+
+func (l *Ledger) payerOf(c Charge) payer {
+	exempt, partner := l.partners[c.domain]
+	if c.domain == l.options.Own || exempt {
+		return payer{Domain: c.domain, Exempt: true}
+	}
+	for _, listed := range l.options.Exempt {
+		if isWithin(c.domain, listed) {
+			return payer{Domain: listed, Exempt: true}
 		}
 	}
-	return payer{Domain: c.registrable}
+	return payer{Domain: c.registrable, SignedUp: partner}
+}
+
+// limitsOf returns the limit of a payer that is not exempt, and the limit and the usage of its group.
+func (l *Ledger) limitsOf(who payer) (own, group int64, used *int64) {
+	if who.SignedUp {
+		return signedUpFactor * l.options.Domain, signedUpFactor * l.options.Strangers, &l.signedUp
+	}
+	return l.options.Domain, l.options.Strangers, &l.strangers
 }
 
 // turnDay empties the accounts if the date has changed, and returns the time.
 func (l *Ledger) turnDay() time.Time {
 	now := l.options.Now()
 	if today := now.UTC().Truncate(day); !today.Equal(l.today) {
-		l.today, l.accounts, l.strangers, l.warned = today, make(map[payer]*account), 0, false
+		l.today, l.accounts, l.warned = today, make(map[payer]*account), false
+		l.strangers, l.signedUp = 0, 0
 	}
 	return now
 }
@@ -204,14 +266,14 @@ func (l *Ledger) check(who payer, c Charge) error {
 		return errDiskFull
 	}
 	a := cmp.Or(l.accounts[who], &account{})
-	message, hint := l.overDomain(who.Domain, a, c)
+	message, hint := l.overDomain(who, a, c)
 	switch {
 	case message != "":
 		if a.refused++; a.refused == 1 {
 			l.options.Logger.Warn("a domain has used up its daily storage budget, so its new records have to wait",
 				"domain", who.Domain, "bytes", a.total(), "reason", message)
 		}
-	case l.overTotal(a, c):
+	case l.overTotal(who, a, c):
 		message, hint = "this node has stored as much as it accepts from other domains in one day", askOperator
 		if !l.warned {
 			l.warned = true
@@ -228,8 +290,9 @@ func (l *Ledger) check(who payer, c Charge) error {
 const askOperator = "send it again after midnight UTC, or ask the node's operator to exempt your domain"
 
 // overDomain explains why a record does not fit into its payer's budget, or returns "".
-func (l *Ledger) overDomain(domain string, a *account, c Charge) (message, hint string) {
-	most := l.options.Domain
+func (l *Ledger) overDomain(who payer, a *account, c Charge) (message, hint string) {
+	domain := who.Domain
+	most, _, _ := l.limitsOf(who)
 	switch {
 	case most == 0:
 		return "", ""
@@ -246,13 +309,13 @@ func (l *Ledger) overDomain(domain string, a *account, c Charge) (message, hint 
 	return "", ""
 }
 
-// overTotal reports whether a record does not fit into the budget of all strangers.
-func (l *Ledger) overTotal(a *account, c Charge) bool {
-	most := l.options.Strangers
-	if a.total() > cmp.Or(l.options.Domain, most)/smallShare {
+// overTotal reports whether a record does not fit into the budget of its payer's group.
+func (l *Ledger) overTotal(who payer, a *account, c Charge) bool {
+	own, most, used := l.limitsOf(who)
+	if a.total() > cmp.Or(own, most)/smallShare {
 		most -= most / 5
 	}
-	return most > 0 && l.strangers+c.bytes > most
+	return most > 0 && *used+c.bytes > most
 }
 
 // add counts bytes, or gives them back if they are negative.
@@ -260,7 +323,8 @@ func (l *Ledger) add(who payer, class class, bytes int64) {
 	a := l.account(who)
 	a.bytes[class] = max(0, a.bytes[class]+bytes)
 	if !who.Exempt {
-		l.strangers = max(0, l.strangers+bytes)
+		_, _, used := l.limitsOf(who)
+		*used = max(0, *used+bytes)
 	}
 	l.disk.Free -= bytes // until the disk is measured again
 	l.changed = true

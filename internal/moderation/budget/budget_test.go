@@ -38,7 +38,10 @@ func newWorld(t *testing.T, limits budget.Limits) *world {
 	w := &world{t: t, now: time.Date(2026, 3, 1, 18, 0, 0, 0, time.UTC)}
 	w.options = budget.Options{
 		Limits: limits, Own: "node.test", Store: s, Disk: func() budget.Disk { return w.disk },
-		Partners: func() []string { return []string{"partner.test"} },
+		Partners: func() (created, signedUp []string) {
+			return []string{"partner.test"}, []string{"a.signup.test", "b.signup.test", "second.test", "partner.test"}
+		},
+		Verified: func(issuer string) string { return verified[issuer] },
 		Now:      func() time.Time { return w.now }, Logger: slog.New(slog.NewTextHandler(&w.log, nil)),
 	}
 	w.open()

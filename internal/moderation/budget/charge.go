@@ -49,6 +49,7 @@ func Cost(record protocol.Record) int64 {
 type Charge struct {
 	record              [32]byte
 	domain, registrable string
+	issuer              string // whose verified domain pays first, if it has one
 	bytes               int64
 	class               class
 	essential           bool // it is counted, but never refused
@@ -79,6 +80,14 @@ func OfMirrored(record protocol.Record, home string, logged time.Time) (Charge, 
 		return Charge{}, false
 	}
 	c := newCharge(record, home)
+	switch r := record.(type) {
+	case *protocol.Assertion:
+		c.issuer = r.Payload.IssuerID
+	case *protocol.ContentCode:
+		c.issuer = r.IssuerID
+	case *protocol.MetadataEdit:
+		c.issuer = r.IssuerID
+	}
 	switch record.Kind() {
 	// Each of these can say that something must no longer be trusted or shown.
 	case protocol.KindRevocation, protocol.KindIssuer, protocol.KindErasure, protocol.KindObservation,

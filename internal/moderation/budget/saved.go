@@ -1,13 +1,12 @@
 package budget
 
 import (
+	"bytes"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"mirnode/internal/view"
@@ -26,6 +25,9 @@ const (
 	syncEvery = 2 * time.Second
 )
 
+// The values in partnerSpace.
+var savedExempt, savedSignedUp = []byte{1}, []byte{2}
+
 // Store keeps the ledger across restarts: a *store.Store.
 type Store interface {
 	State(space string) (map[string][]byte, error)
@@ -36,6 +38,7 @@ type Store interface {
 type snapshot struct {
 	Day       time.Time      `json:"day"`
 	Strangers int64          `json:"strangers"`
+	SignedUp  int64          `json:"signedUp,omitzero"`
 	Accounts  []savedAccount `json:"accounts"`
 	Samples   []sample       `json:"samples"`
 	// Partners is a hash of the saved partners, so that followers read them only after a change.
@@ -90,7 +93,7 @@ func (l *Ledger) load() error {
 		if values, err = l.options.Store.State(partnerSpace); err != nil {
 			return err
 		}
-		l.setPartners(slices.Collect(maps.Keys(values)))
+		l.setPartners(values)
 		l.partnersSaved = saved.Partners
 	}
 	l.mu.Lock()
@@ -100,10 +103,11 @@ func (l *Ledger) load() error {
 		return nil
 	}
 	l.strangers = max(l.strangers, saved.Strangers)
+	l.signedUp = max(l.signedUp, saved.SignedUp)
 	for _, one := range saved.Accounts {
 		a := l.account(one.payer)
-		for class, bytes := range one.Bytes {
-			a.bytes[class] = max(a.bytes[class], bytes)
+		for class, stored := range one.Bytes {
+			a.bytes[class] = max(a.bytes[class], stored)
 		}
 	}
 	return nil
@@ -131,7 +135,10 @@ func (l *Ledger) takeSnapshot() (saved snapshot, changed bool) {
 		return saved, false
 	}
 	l.changed = false
-	saved = snapshot{Day: l.today, Strangers: l.strangers, Samples: slices.Clone(l.samples), Partners: l.partnersSaved}
+	saved = snapshot{
+		Day: l.today, Strangers: l.strangers, SignedUp: l.signedUp, Samples: slices.Clone(l.samples),
+		Partners: l.partnersSaved,
+	}
 	for _, who := range l.largest(savedAccounts) {
 		saved.Accounts = append(saved.Accounts, savedAccount{who, l.accounts[who].bytes})
 	}
@@ -144,15 +151,15 @@ func (l *Ledger) markChanged() {
 	l.changed = true
 }
 
-func (l *Ledger) setPartners(domains []string) map[string]bool {
-	partners := make(map[string]bool, len(domains))
-	for _, domain := range domains {
-		partners[domain] = true
+// setPartners takes the partners in their saved form.
+func (l *Ledger) setPartners(values map[string][]byte) {
+	partners := make(map[string]bool, len(values))
+	for domain, value := range values {
+		partners[domain] = bytes.Equal(value, savedExempt)
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.partners = partners
-	return partners
 }
 
 // savePartners asks who the partners are, and saves changes for the followers, which know no issuers.
@@ -160,10 +167,16 @@ func (l *Ledger) savePartners(ctx context.Context) error {
 	if l.options.Partners == nil {
 		return nil
 	}
-	domains := l.options.Partners()
-	partners, hash := l.setPartners(domains), ""
-	if slices.Sort(domains); len(domains) > 0 {
-		hash = fmt.Sprintf("%x", sha256.Sum256([]byte(strings.Join(domains, " "))))
+	created, signedUp := l.options.Partners()
+	partners, hash := make(map[string][]byte), ""
+	for _, domain := range signedUp {
+		partners[domain] = savedSignedUp
+	}
+	for _, domain := range created {
+		partners[domain] = savedExempt
+	}
+	if l.setPartners(partners); len(partners) > 0 {
+		hash = fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, partners))) // fmt sorts the keys
 	}
 	if hash == l.partnersSaved {
 		return nil
@@ -174,13 +187,13 @@ func (l *Ledger) savePartners(ctx context.Context) error {
 	}
 	var changes []store.StateValue
 	for domain := range saved {
-		if !partners[domain] {
+		if partners[domain] == nil {
 			changes = append(changes, store.StateValue{Space: partnerSpace, Key: domain})
 		}
 	}
-	for domain := range partners {
-		if saved[domain] == nil {
-			changes = append(changes, store.StateValue{Space: partnerSpace, Key: domain, Value: []byte{1}})
+	for domain, value := range partners {
+		if !bytes.Equal(saved[domain], value) {
+			changes = append(changes, store.StateValue{Space: partnerSpace, Key: domain, Value: value})
 		}
 	}
 	if err := l.options.Store.PutStates(ctx, changes); err != nil {
