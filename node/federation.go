@@ -37,8 +37,19 @@ func (p *parts) logOptions() (*store.LogOptions, error) {
 	signed, err := p.config.SignedFile()
 	return &store.LogOptions{
 		Origin: origin, Signer: signer, Confirm: true, SignedFile: signed, MaxAhead: mirror.DefaultAhead,
-		Ready: p.clocks.Ready,
+		Ready: p.mayWrite,
 	}, err
+}
+
+// mayWrite returns why peers would not read new entries of the node's log, or nil.
+func (p *parts) mayWrite() error {
+	if p.ownKeyRevoked() {
+		return &store.StoppedError{
+			Why: "this node's key has been revoked, so its peers no longer read its log", Kind: store.ErrNotConfirmed,
+			Do: "Its operator has to replace the key and start the next log: /manual/guides/runbooks#a-stolen-key",
+		}
+	}
+	return p.clocks.Ready()
 }
 
 // openFederation exchanges logs with peers.
