@@ -9,7 +9,15 @@ import (
 const (
 	CoverageCurrent = "current" // all logs that count are held and up to date
 	CoverageStale   = "stale"   // a log that counts has not been known to be up to date for a while
-	CoveragePartial = "partial" // the node lacks a log that counts
+	CoveragePartial = "partial" // the node lacks a log that counts, or a part of one
+)
+
+// The reasons for which a log is [CoverageMissing], and answers are [CoveragePartial].
+const (
+	ReasonMissingLog = "missing-log" // the node has never held all of the log
+	ReasonFork       = "fork"        // the log has signed two histories, and the fork is not resolved
+	ReasonBehind     = "behind"      // the node has fewer entries than the log has signed for
+	ReasonHeldBack   = "held-back"   // a record of an issuer is missing, in quarantine or postponed
 )
 
 // Coverage says which part of the federation an answer draws on. It is the node's own unsigned
@@ -26,6 +34,9 @@ type Coverage struct {
 	Stale       int       `json:"stale,omitzero"`    // how many logs that count are stale
 	Missing     int       `json:"missing,omitzero"`  // how many logs that count are missing
 	SetAside    int       `json:"setAside,omitzero"` // how many other logs are stale or missing
+	// Reasons say why State is [CoveragePartial], with constants such as [ReasonFork], in alphabetical
+	// order. Older nodes give none.
+	Reasons []string `json:"reasons,omitempty"`
 	// StaleHomes are the home nodes of issuers in this answer whose logs are set aside. The node may
 	// not know of these issuers' latest revocations.
 	StaleHomes []string `json:"staleHomes,omitempty"`
@@ -45,7 +56,7 @@ const (
 
 // The values of [CoveredLog.State], besides [CoverageCurrent] and [CoverageStale].
 const (
-	CoverageMissing = "missing" // the node has never held all of the log
+	CoverageMissing = "missing" // the node lacks some or all of the log; see [CoveredLog.Reason]
 	CoverageEnded   = "ended"   // the node holds the log, and does not expect it to grow
 )
 
@@ -55,8 +66,9 @@ type CoveredLog struct {
 	Domain string `json:"domain"`          // of the log's node, or the address at which it is sought
 	Source string `json:"source"`
 	State  string `json:"state"`
-	Counts bool   `json:"counts"` // whether its state decides [Coverage.State]
-	Size   uint64 `json:"size"`   // the entries that the node has processed
+	Reason string `json:"reason,omitzero"` // why State is [CoverageMissing], such as [ReasonFork]
+	Counts bool   `json:"counts"`          // whether its state decides [Coverage.State]
+	Size   uint64 `json:"size"`            // the entries that the node has processed
 	// CurrentAsOf is the latest time at which the log is known to have had no more than Size entries.
 	CurrentAsOf time.Time `json:"currentAsOf,omitzero"`
 	// NamedAt is the latest time at which a chain of named peers is known to have led to the log.

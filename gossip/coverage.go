@@ -47,7 +47,7 @@ func (f *Federation) openCoverage() error {
 			f.log.Warn("the stored coverage is ignored", "error", err)
 		}
 	}
-	f.judge()
+	f.judge(context.Background())
 	return nil
 }
 
@@ -61,7 +61,7 @@ func (f *Federation) keepJudging(ctx context.Context) {
 		if f.isConfirmed() {
 			confirmed = nil
 		}
-		f.judge()
+		f.judge(ctx)
 		summary := f.coverage.Now().Summary()
 		if summary.State != state || time.Since(saved) > f.coverage.StaleAfter()/savesPerLimit {
 			f.saveCoverage(ctx)
@@ -89,7 +89,7 @@ func (f *Federation) isConfirmed() bool {
 }
 
 // judge tells the tracker what the store holds and whom the node follows.
-func (f *Federation) judge() {
+func (f *Federation) judge(ctx context.Context) {
 	facts := coverage.Facts{Now: f.o.Now(), Logs: make(map[protocol.Origin]coverage.Log), Blocked: f.registry.Blocked}
 	change := func(name string, apply func(*coverage.Log)) {
 		if origin, err := protocol.ParseOrigin(name); err == nil {
@@ -99,24 +99,33 @@ func (f *Federation) judge() {
 		}
 	}
 	follow := func(name, source string) { change(name, func(l *coverage.Log) { l.Source = source }) }
+	copies, _ := f.mirror.(*mirror.Mirror) // the interface is released, so it cannot gain methods
+	unheld := f.o.Store.Unheld() != nil
 	statuses, _ := f.o.Store.LogStatuses(0, math.MaxInt)
 	for _, s := range statuses {
 		if s.Own {
-			s.Processed, s.Frozen = s.Size, false
-			if f.isConfirmed() && f.o.Store.Unheld() == nil { // otherwise peers may hold more of it
+			s.Processed = s.Size
+			if f.isConfirmed() && !unheld { // otherwise peers may hold more of it
 				f.coverage.Saw(f.o.Origin, s.Size, facts.Now)
 			}
 		}
+		signed := max(s.Size, s.Checkpoint.Size)
+		if copies != nil && !s.Frozen {
+			signed = max(signed, copies.SignedSize(s.Origin))
+		}
 		change(s.Origin, func(l *coverage.Log) {
-			*l = coverage.Log{Held: true, Processed: s.Processed, Waiting: s.Quarantined + s.Missing, Frozen: s.Frozen}
+			*l = coverage.Log{
+				Held: true, Processed: s.Processed, Waiting: s.Quarantined + s.Missing, Signed: signed,
+				Frozen: s.Frozen, Merged: s.Merged, Unheld: s.Own && unheld,
+			}
 		})
 	}
 	for _, m := range f.MissingLogs() {
 		change(m.Origin, func(l *coverage.Log) { l.Lacking = true })
 	}
-	if m, ok := f.mirror.(*mirror.Mirror); ok { // the interface is released, so it cannot gain this method
-		for _, origin := range m.PostponedAssertions() { // one of them may be a denial
-			change(origin, func(l *coverage.Log) { l.Lacking = true })
+	if copies != nil { // after the statuses, so that it covers all the entries that they count
+		for _, origin := range copies.HeldBack(ctx) {
+			change(origin, func(l *coverage.Log) { l.HeldBack = true })
 		}
 	}
 	for _, l := range f.registry.Relayed() {

@@ -45,7 +45,7 @@ func (f *Federation) Run(ctx context.Context) error {
 	for _, loop := range []func(context.Context){
 		f.keepSelf, f.keepRegistry, f.keepExchange, f.keepRetrying, f.keepMissing, f.keepObserved, f.keepForks,
 		f.keepCosignatures, f.keepFlushing, f.keepConfirming, f.keepChannel, f.keepJoining, f.watchClock, f.keepEarlier,
-		f.keepPast, f.keepJudging, f.keepReports,
+		f.keepPast, f.keepJudging, f.keepReports, f.keepMerging,
 	} {
 		running.Go(func() { loop(ctx) })
 	}
@@ -169,6 +169,16 @@ func (f *Federation) keepForks(ctx context.Context) {
 			if ctx.Err() != nil {
 				return
 			}
+		}
+	}
+}
+
+// keepMerging fetches the records in the other branches of frozen logs.
+func (f *Federation) keepMerging(ctx context.Context) {
+	m, ok := f.mirror.(*mirror.Mirror) // the interface is released, so it cannot gain this method
+	for ok && sleep(ctx, jitter(retryMin), nil) {
+		if err := m.MergeForks(ctx); err != nil && ctx.Err() == nil {
+			f.log.Debug("a branch of a frozen log cannot be read", "error", err)
 		}
 	}
 }

@@ -52,7 +52,8 @@ func (s *Store) checkRoot(ctx context.Context, tx kv.Tx, signed *translog.Checkp
 
 func (s *Store) isLogged(tx kv.Tx, r *envelope.Decoded) bool {
 	entry := protocol.Entry{Record: r.RecordHash} // of a node without a log
-	if log := s.logs.numbered(r.First.Log); log != nil {
+	// A record from another branch of a frozen log has no entry either.
+	if log := s.logs.numbered(r.First.Log); log != nil && !s.logs.snapshot(log).Frozen {
 		entry, _ = logdb.DecodeEntry(log.entries(tx).Get(dbfile.Number(r.First.Index)))
 	}
 	parsed, err := protocol.ParseRecord(r.Kind, r.Raw)

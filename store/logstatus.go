@@ -33,6 +33,11 @@ type LogStatus struct {
 	Version   uint64
 	Frozen    bool
 	FrozenWhy string
+	// Merged is set for a frozen log if the store has the issuers' records from all its known branches.
+	Merged bool
+	// Unindexed is set if the store has adopted records that belong in the log's verifiable index. That
+	// index has only one branch, so it can never prove that an answer is complete.
+	Unindexed bool
 }
 
 // status returns a log's status. The caller holds the lock.
@@ -45,7 +50,7 @@ func (l *logs) status(log *originLog) (status LogStatus, held bool) {
 		Origin: log.name, Hash: log.hash, Own: log == l.local.Load(),
 		Size: s.size, Root: s.root, Checkpoint: s.checkpoint, Cosigned: s.cosigned, Witnessed: s.witnessed,
 		Processed: s.Processed, Quarantined: s.Quarantined, Missing: s.Missing, Refused: s.Refused, GivenUp: s.GivenUp,
-		Version: s.version, Frozen: s.Frozen, FrozenWhy: s.FrozenWhy,
+		Version: s.version, Frozen: s.Frozen, FrozenWhy: s.FrozenWhy, Merged: s.Merged, Unindexed: s.Unindexed,
 	}, true
 }
 

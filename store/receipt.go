@@ -34,7 +34,7 @@ func (s *Store) receiptFrom(ctx context.Context, recordHash [32]byte, mirrors bo
 	var at LogPosition
 	for _, p := range record.Positions {
 		log, held := s.logs.find(p.Origin)
-		if !held || log != local && !mirrors {
+		if !held || log != local && (!mirrors || s.inOtherBranch(log, p.Index, recordHash)) {
 			continue
 		}
 		if s.logs.snapshot(log).checkpoint.Size <= p.Index {

@@ -1,6 +1,7 @@
 package words
 
 import (
+	"cmp"
 	"slices"
 
 	"mirnode/client"
@@ -14,7 +15,21 @@ func Coverage(c *client.Coverage) string {
 	case c.State == client.CoverageStale:
 		return Text("coverage.stale", Time(c.CurrentAsOf))
 	}
-	return Text("coverage.partial")
+	return Text(cmp.Or(reasonKey(c), "coverage.partial"))
+}
+
+// reasonKey returns the key of the sentence that explains a partial answer best, or "" if that is the
+// general one.
+func reasonKey(c *client.Coverage) string {
+	switch {
+	case slices.Contains(c.Reasons, client.ReasonFork):
+		return "coverage.fork"
+	case slices.Contains(c.Reasons, client.ReasonBehind):
+		return "coverage.behind"
+	case slices.Contains(c.Reasons, client.ReasonHeldBack):
+		return "coverage.held-back"
+	}
+	return ""
 }
 
 // cover says in the headline if the node may have missed statements. It also cautions if the node has
@@ -32,9 +47,12 @@ func (r *Reading) cover(l *client.Lookup) *Reading {
 	case !c.Incomplete():
 	case r.State == None:
 		r.Headline, r.Caveat = say(key+".none", asOf), Text("coverage.caveat")+" "+r.Caveat
+		if reason := reasonKey(c); reason != "" {
+			r.Cautions = append(r.Cautions, say(reason))
+		}
 	default:
 		r.Headline = say(key+".found", r.Headline, asOf)
-		r.Cautions = append(r.Cautions, say(key, asOf))
+		r.Cautions = append(r.Cautions, say(cmp.Or(reasonKey(c), key), asOf))
 	}
 	for i := range l.Assertions {
 		a := &l.Assertions[i]

@@ -14,6 +14,8 @@ func TestHeadlinesStateCoverage(t *testing.T) {
 	said := []client.Assertion{{ID: "assertion_1", Type: protocol.IssuedBy, Issuer: client.Issuer{Home: "home.test"}}}
 	stale := client.Coverage{State: client.CoverageStale, CurrentAsOf: time.Date(2027, 3, 1, 9, 30, 0, 0, time.UTC)}
 	partial := client.Coverage{State: client.CoveragePartial}
+	forked := client.Coverage{State: client.CoveragePartial, Reasons: []string{client.ReasonFork, client.ReasonHeldBack}}
+	const fork = "two different histories, so this node may have missed records, such as a denial or a withdrawal."
 	aside := client.Coverage{State: client.CoverageCurrent, SetAside: 1, StaleHomes: []string{"home.test"}}
 	for _, c := range []struct {
 		said              []client.Assertion
@@ -25,6 +27,8 @@ func TestHeadlinesStateCoverage(t *testing.T) {
 		{nil, partial, "lacks some records, so it may have missed statements about this file", ""},
 		{said, stale, "is theirs (as of 1 March 2027, 09:30 UTC)", "such as a denial or a withdrawal."},
 		{said, partial, "is theirs (from incomplete records)", "such as a denial or a withdrawal."},
+		{nil, forked, "may have missed statements about this file", fork},
+		{said, forked, "is theirs (from incomplete records)", fork},
 		{said, aside, "is theirs", "so it may have missed a withdrawal."},
 	} {
 		l := &client.Lookup{Assertions: c.said, Coverage: &c.coverage}

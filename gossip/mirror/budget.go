@@ -8,7 +8,6 @@ import (
 
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/moderation/budget"
-	"mirnode/protocol"
 	"mirnode/store"
 )
 
@@ -124,7 +123,7 @@ func (m *Mirror) admitOrPostpone(paid *charges, o *store.Outcome, at store.LogPo
 	if wait := m.admit(paid, domainOf(at.Origin), o, at); wait > 0 {
 		wait += rand.N(min(wait, postponeSpread)) //nolint:gosec // it only spreads the work
 		until := m.now().Add(wait)
-		if o.Record.Kind() == protocol.KindAssertion {
+		if store.HomeLogOnly(o.Record.Kind()) {
 			m.postponed.add(at.Origin, until.Add(retryWithin))
 		}
 		*o = store.Outcome{Index: o.Index, State: store.Missing, Until: until}

@@ -136,6 +136,9 @@ func (m *Mirror) LearnForks(ctx context.Context, p peers.Peer) (int, error) {
 			break
 		}
 		key, ok := m.key(item.Origin)
+		if origin, err := protocol.ParseOrigin(item.Origin); err == nil && !ok {
+			key, ok = m.originKey(origin) // an earlier log of this node
+		}
 		held, known := m.store.LogStatus(item.Origin)
 		if !ok || known && held.Frozen || m.isRetired(item.Origin) {
 			continue

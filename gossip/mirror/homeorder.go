@@ -40,9 +40,8 @@ func (r *pendingRecord) mayBeInEarlierLog(home string) (bool, error) {
 // blockerOf returns what a record at a position must wait for, because an earlier record of its
 // issuer may still arrive. "" means nothing.
 func (h *homeRecords) blockerOf(ctx context.Context, position store.LogPosition, issuerID string) (string, error) {
-	lacks, err := h.missingBefore(ctx, protocol.KindIssuer, position)
-	if lacks || err != nil {
-		return homeBlocker(h.home), err
+	if blocker, err := h.missingIssuerBlocker(ctx, position, issuerID); blocker != "" || err != nil {
+		return blocker, err
 	}
 	waits, err := h.quarantinedBefore(ctx, issuerID, position)
 	if waits || err != nil {

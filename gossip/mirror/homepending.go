@@ -111,8 +111,8 @@ func unblockedBy(record protocol.Record) (list []string) {
 // none has arrived. It is stored, so "turn" stays.
 func issuerBlocker(issuerID string) string { return "turn " + issuerID }
 
-// homeBlocker is what a record waits for while bodies of issuer records of its home are missing.
-// The store keeps it.
+// homeBlocker is what a record waits for while an issuer record of its home is missing that may be its
+// own issuer's. The store keeps it.
 func homeBlocker(home string) string {
 	sum := sha256.Sum256([]byte(home))
 	return "home " + hex.EncodeToString(sum[:])

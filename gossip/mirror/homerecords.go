@@ -18,8 +18,8 @@ import (
 // arrive, so that all nodes with the same records answer the same:
 //
 //   - An issuer's records are verified in log order. All else that the issuer signs is verified
-//     with the issuer record in force at its position, and waits while an earlier issuer record may
-//     still arrive.
+//     with the issuer record in force at its position, and waits while an earlier record of
+//     that issuer may still arrive.
 //   - Where one record excludes others (assertions with one payload, revocations of one assertion
 //     by one key, edits with one sequence number, and the limited assertions about an artifact) the
 //     first in the log counts. If its body arrives late, it replaces the one that is held.
@@ -37,6 +37,8 @@ type homeRecords struct {
 	// What the store has, without the batch.
 	missing     map[protocol.Kind][]store.LogPosition // missing bodies
 	quarantined map[string][][]store.LogPosition      // records by the ID of an issuer or assertion
+
+	missingIssuers *missingIssuers // of the store and the batch; nil until it is needed
 
 	// What is known of the batch. decide fills it.
 	verified  map[positionName]bool                 // positions of its records

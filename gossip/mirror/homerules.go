@@ -46,8 +46,8 @@ func (h *homeRecords) issuerRecord(ctx context.Context, p *pendingRecord, r *pro
 		}
 	}
 	issuer := h.issuers[r.ID]
-	// the newest is in a log of a later epoch
-	if issuer.newest != nil && inLogOrder(position, issuer.position) < 0 {
+	// the newest is in a log of a later epoch, or in another branch
+	if issuer.newest != nil && inLogOrder(position, issuer.position) <= 0 {
 		if err := issuer.newest.Follows(r); err != nil {
 			p.refuse("the issuer's record of sequence %d, before that of sequence %d: %v",
 				r.Sequence, issuer.newest.Sequence, err)
@@ -79,6 +79,11 @@ func (h *homeRecords) checkIssuer(p *pendingRecord, issuerID, fingerprint string
 		p.wait(p.blocker, "a record of the issuer")
 		return false, nil
 	}
+	// Only a peer's word says that the missing record is another issuer's, which is no ground to refuse.
+	if !listsKey(p.issuer, fingerprint) && h.lacksIssuerRecord(p) {
+		p.wait(homeBlocker(h.home), "a record of the issuer")
+		return false, nil
+	}
 	if p.issuer == nil {
 		early, err := p.mayBeInEarlierLog(h.home)
 		switch {
@@ -94,7 +99,7 @@ func (h *homeRecords) checkIssuer(p *pendingRecord, issuerID, fingerprint string
 	if !h.checkHome(p) {
 		return false, nil
 	}
-	if _, listed := p.issuer.Key(fingerprint); !listed {
+	if !listsKey(p.issuer, fingerprint) {
 		p.refuse("the issuer's record that is in force there does not list its key")
 		p.outcome.Code = protocol.KeyNotFound
 		return false, nil
@@ -104,6 +109,14 @@ func (h *homeRecords) checkIssuer(p *pendingRecord, issuerID, fingerprint string
 		p.outcome.State, p.outcome.Code, p.outcome.Reason = store.Refused, p.fault.Code, p.fault.Message
 	}
 	return good, nil
+}
+
+// listsKey reports whether an issuer record, which may be nil, has a key.
+func listsKey(r *protocol.Issuer, fingerprint string) (listed bool) {
+	if r != nil {
+		_, listed = r.Key(fingerprint)
+	}
+	return listed
 }
 
 // checkHome checks that the record's issuer belongs to this home, whose log must name the record.

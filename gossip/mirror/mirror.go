@@ -32,6 +32,7 @@
 // Everything that a peer sends is bounded in size, rate and time. What contradicts a signature or a
 // hash is an [InvalidDataError], and only the peer that sent it is avoided. Two signed checkpoints
 // that contradict each other are a fork: the proof is kept, and the log is frozen.
+// [Mirror.MergeForks] then fetches the records in its other branches.
 //
 // # Other entry points
 //
@@ -51,6 +52,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"mirnode/gossip/peers"
+	"mirnode/internal/format/vindex"
 	"mirnode/internal/moderation/budget"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -184,11 +186,18 @@ type Mirror struct {
 	witness   witnessState
 	collect   collectState
 	notices   notices
-	slow      slowPeers
+	slow      pauses // the peers that are not asked for missing bodies
 	repairs   repairState
 	clock     latestTime
 	ahead     aheadCheckpoints
-	noTail    *lru.Cache[string, time.Time] // by domain: when the peer lacked that route
+	signed    signedSizes
+	heldBack  heldBackLogs
+	merges    merges
+	// owners has the issuer of each missing issuer record, and unexplained the logs whose peers could not
+	// name one. See homeowners.go.
+	owners      *lru.Cache[positionName, vindex.Key]
+	unexplained pauses
+	noTail      *lru.Cache[string, time.Time] // by domain: when the peer lacked that route
 }
 
 // New makes a Mirror. It returns an error for invalid options, or when the store cannot be read.
@@ -236,6 +245,7 @@ func New(o Options) (*Mirror, error) {
 		return nil, err
 	}
 	m.noTail, _ = lru.New[string, time.Time](store.MaxMirrors) // it fails only for a size below 1
+	m.owners, _ = lru.New[positionName, vindex.Key](store.MaxMissing)
 	m.budgets.init(&m.limits)
 	m.observed = verifier.New(observedSource{}, verifier.Options{ExpandedKeys: 64, Now: o.Now})
 	return m, m.checkCheckpoints(context.Background())

@@ -150,14 +150,13 @@ func (m *Mirror) askMissing(ctx context.Context, p peers.Peer, origin protocol.O
 	}
 }
 
-// slowPeers are the peers that are not asked for missing bodies for a while. The zero value is
-// ready.
-type slowPeers struct {
+// pauses are the peers, or the logs, that are left alone for a while. The zero value is ready.
+type pauses struct {
 	mu    sync.Mutex
-	until map[string]time.Time // owned by mu; by domain of admitted peers
+	until map[string]time.Time // owned by mu; by the name of an admitted peer or a held log
 }
 
-func (s *slowPeers) is(domain string, now time.Time) bool {
+func (s *pauses) is(domain string, now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	until, slow := s.until[domain]
@@ -167,7 +166,7 @@ func (s *slowPeers) is(domain string, now time.Time) bool {
 	return slow && now.Before(until)
 }
 
-func (s *slowPeers) note(domain string, until time.Time) {
+func (s *pauses) note(domain string, until time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.until == nil {

@@ -122,6 +122,9 @@ func (m *Mirror) checkLog(ctx context.Context, p peers.Peer, h *logAnswer) (plan
 	if ok && held.Frozen {
 		return planner.Hint{}, false, nil
 	}
+	if !held.Own {
+		m.signed.note(h.Origin, c.Size)
+	}
 	remote := m.remote(p, origin, key)
 	switch {
 	case held.Own && c.Size > held.Size:

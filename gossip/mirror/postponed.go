@@ -25,7 +25,8 @@ func (p *postponedLogs) add(origin string, until time.Time) {
 	}
 }
 
-// PostponedAssertions returns the origins of the logs with assertions that wait for a storage budget.
+// PostponedAssertions returns the origins of the logs with assertions, or their content codes or edits,
+// that wait for a storage budget.
 func (m *Mirror) PostponedAssertions() []string {
 	p, now := &m.postponed, m.now()
 	p.mu.Lock()

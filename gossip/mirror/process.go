@@ -241,7 +241,12 @@ func (p *activePull) processBatch(ctx context.Context, b *batch, effects *effect
 	if err := m.applyErasures(ctx, b.outcomes); err != nil {
 		return err
 	}
-	if err := m.store.Process(ctx, p.name, b.start, b.outcomes); err != nil {
+	if p.adopts {
+		err = p.adopt(ctx, b)
+	} else {
+		err = m.store.Process(ctx, p.name, b.start, b.outcomes)
+	}
+	if err != nil {
 		return storeFailure("processing records", err)
 	}
 	effects.unblock(unblocked)

@@ -113,6 +113,7 @@ func (m *Mirror) pullLocked(
 		}
 	}
 	c := m.verifiedSignatures(*to.checkpoint, key)
+	m.signed.note(c.Origin, c.Size)
 	if c.Size <= held.Size {
 		if err := m.compare(ctx, remote, held, c); err != nil {
 			return c.Size, err
@@ -222,6 +223,8 @@ type activePull struct {
 	unlimited  bool // no budget applies: it is a log of this node
 	pinned     bool // the checkpoint is kept; used by the appending goroutine
 	bad        badPeers
+	adopts     bool          // the checkpoint is on another branch of a frozen log; see branches.go
+	floor      time.Time     // the earliest time at which an adopted record counts as logged
 	lock       chan struct{} // holds one token while a batch is verified
 }
 
@@ -398,6 +401,14 @@ func (p *activePull) checkTimes(
 // ahead returns the error for an entry in the future. Its time is the origin's if the entry is
 // under the signed checkpoint; else the peer altered it.
 func (p *activePull) ahead(ctx context.Context, entry *protocol.Entry, index uint64) error {
+	if err := p.proveEntry(ctx, entry, index); err != nil {
+		return err
+	}
+	return fmt.Errorf("entry %d of %s: %w", index, p.name, ErrFuture)
+}
+
+// proveEntry checks that an entry is the one that the checkpoint has at an index.
+func (p *activePull) proveEntry(ctx context.Context, entry *protocol.Entry, index uint64) error {
 	proof, err := translog.InclusionProof(ctx, p.tiles, index, p.checkpoint.Size)
 	if err != nil {
 		return err
@@ -407,7 +418,7 @@ func (p *activePull) ahead(ctx context.Context, entry *protocol.Entry, index uin
 		return p.remote.invalid("entry %d of %s is not that under the checkpoint of %d entries",
 			index, p.name, p.checkpoint.Size)
 	}
-	return fmt.Errorf("entry %d of %s: %w", index, p.name, ErrFuture)
+	return nil
 }
 
 // outcome translates a pull's error for the planner.

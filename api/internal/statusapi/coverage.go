@@ -3,6 +3,7 @@ package statusapi
 import (
 	"fmt"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/gin-gonic/gin"
@@ -28,7 +29,8 @@ func (a *API) showCoverage(c *gin.Context) error {
 // coverageCheck warns that answers may be incomplete. It never fails, because a load balancer would
 // otherwise take every node out of service when one of their peers is down.
 func coverageCheck(c *client.Coverage) client.Check {
-	detail := fmt.Sprintf("answers may be incomplete, because the node lacks logs (%d)", c.Missing)
+	detail := fmt.Sprintf("answers may be incomplete, because the node lacks all or part of some logs (%d: %s)",
+		c.Missing, strings.Join(c.Reasons, ", "))
 	if c.State == client.CoverageStale {
 		detail = "answers may be incomplete, because the node has been out of date since " +
 			c.CurrentAsOf.Format(time.RFC3339)

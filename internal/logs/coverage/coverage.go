@@ -7,6 +7,13 @@
 // as of a sight once the node has processed that many entries. So the time only advances through
 // contact, and a node that is cut off grows stale by itself.
 //
+// # When a log is missing
+//
+// To say that nothing is on record, a node needs all of a log. A log is therefore missing while it has
+// an unresolved fork, while the node has fewer entries than it has signed for, and while a record of
+// an issuer is held back. Only a log's own node can bring these about. Claims that wait do not count,
+// because anybody can create one.
+//
 // # Which logs count
 //
 // Domains are cheap, so a silent stranger must not put a warning on every answer. A log counts if it

@@ -65,7 +65,7 @@ func TestALogIsCurrentOnlyAsFarAsItIsProcessed(t *testing.T) {
 	}
 	a.want(t, 20*time.Minute, client.CoverageStale, 0, 0)
 	a.logs[b] = coverage.Log{Source: client.SourceNamed, Processed: 21, Frozen: true}
-	a.want(t, 20*time.Minute, client.CoverageStale, 0, 0)
+	a.want(t, 20*time.Minute, client.CoveragePartial, 20*time.Minute, 0)
 	a.logs[b] = coverage.Log{Source: client.SourceNamed, Processed: 21}
 	a.want(t, 21*time.Minute, client.CoverageCurrent, 20*time.Minute, 0)
 	// A node that is cut off never gets used to it.
@@ -188,5 +188,51 @@ func TestAddingCoverageAllocatesNothing(t *testing.T) {
 	answer := append(make([]byte, 0, 512), `{"assertions":[]}`...)
 	if n := testing.AllocsPerRun(10, func() { a.Now().AddToAssertions(answer) }); n != 0 {
 		t.Errorf("%v allocations", n)
+	}
+}
+
+func TestAGapMakesAnswersPartialWithItsReason(t *testing.T) {
+	current, earlier := origin("b.example"), origin("b.example")
+	current.Epoch = 2
+	named, open := client.SourceNamed, client.SourceOpen
+	for name, c := range map[string]struct {
+		current, earlier coverage.Log
+		want             []string
+	}{
+		"a fork":                     {current: coverage.Log{Source: named, Frozen: true}, want: []string{"fork"}},
+		"a fork without a next log":  {current: coverage.Log{Source: named, Frozen: true, Merged: true}, want: []string{"fork"}},
+		"a fork that is not merged":  {coverage.Log{Source: named}, coverage.Log{Frozen: true}, []string{"fork"}},
+		"a resolved fork":            {coverage.Log{Source: named}, coverage.Log{Frozen: true, Merged: true}, nil},
+		"a stranger's fork":          {current: coverage.Log{Source: open, Frozen: true}},
+		"a record that is held back": {current: coverage.Log{Source: named, HeldBack: true}, want: []string{"held-back"}},
+		"claims that wait":           {current: coverage.Log{Source: named, Waiting: 9}},
+		"lost entries":               {current: coverage.Log{Source: named, Unheld: true}, want: []string{"behind"}},
+		"two reasons": {
+			coverage.Log{Source: named, HeldBack: true}, coverage.Log{Lacking: true}, []string{"held-back", "missing-log"},
+		},
+	} {
+		a := newNode("a.example")
+		a.logs[current], a.logs[earlier] = c.current, c.earlier
+		a.Saw(current, 0, start)
+		if got := a.judge(0); !slices.Equal(got.Reasons, c.want) || got.Incomplete() != (c.want != nil) {
+			t.Errorf("%s: got %+v, want the reasons %q", name, got, c.want)
+		}
+	}
+}
+
+func TestALogThatStaysShorterThanItsCheckpointIsBehind(t *testing.T) {
+	a, b := newNode("a.example"), origin("b.example")
+	a.Saw(b, 0, start)
+	for second, step := range []struct {
+		processed, signed uint64
+		want              []string
+	}{
+		{1, 2, nil}, {2, 3, nil}, {3, 4, nil}, // it keeps up with a log that grows
+		{3, 5, nil}, {3, 6, []string{"behind"}}, {6, 6, nil},
+	} {
+		a.logs[b] = coverage.Log{Source: client.SourceNamed, Processed: step.processed, Signed: step.signed}
+		if got := a.judge(time.Duration(second) * 20 * time.Second); !slices.Equal(got.Reasons, step.want) {
+			t.Errorf("with %d of %d entries, got %+v, want %q", step.processed, step.signed, got, step.want)
+		}
 	}
 }

@@ -16,8 +16,12 @@ type Log struct {
 	Held      bool   // the store has the log, even if it is empty
 	Processed uint64
 	Waiting   uint64 // see [client.CoveredLog]
+	Signed    uint64 // the size of the largest checkpoint that the node knows of
 	Frozen    bool
-	Lacking   bool // following the log does not bring some entries, or some assertions are postponed
+	Merged    bool // the log is frozen, and the node has the issuers' records from all its branches
+	Lacking   bool // following the log does not bring some entries
+	Unheld    bool // it is the node's own log, and the node has lost entries that it had signed for
+	HeldBack  bool // a record of an issuer is missing, in quarantine or postponed
 }
 
 func (l Log) named() bool { return l.Source == client.SourceOwn || l.Source == client.SourceNamed }
@@ -38,6 +42,7 @@ func (t *Tracker) Judge(f Facts) {
 	lines := make([]client.CoveredLog, 0, len(logs)+len(f.Unfound))
 	counting := make(map[string]bool) // by domain
 	t.advance(logs, f.Now)
+	t.noteOwed(logs, f.Now)
 	for origin, log := range logs {
 		line := t.judgeLog(origin, log, f.Now)
 		counting[origin.Domain] = counting[origin.Domain] || line.Counts
@@ -50,6 +55,7 @@ func (t *Tracker) Judge(f Facts) {
 	for _, name := range f.Unfound {
 		lines = append(lines, client.CoveredLog{
 			Domain: name, Source: client.SourceNamed, State: client.CoverageMissing, Counts: true,
+			Reason: client.ReasonMissingLog,
 		})
 	}
 	slices.SortFunc(lines, func(a, b client.CoveredLog) int {
@@ -133,24 +139,57 @@ func (t *Tracker) judgeLog(origin protocol.Origin, log Log, now time.Time) clien
 		State: client.CoverageEnded, Size: log.Processed, Waiting: log.Waiting,
 	}
 	l := t.logs[line.Origin]
-	if l == nil {
-		if log.Lacking {
-			line.State = client.CoverageMissing
-		}
-		return line
+	if l != nil {
+		line.Counts = log.named() || t.counts(l, t.horizon)
+		line.CurrentAsOf, line.NamedAt = millis(l.asOf), millis(l.namedAt)
 	}
-	line.Counts = log.named() || t.counts(l, t.horizon)
-	line.CurrentAsOf, line.NamedAt = millis(l.asOf), millis(l.namedAt)
-	behind := log.Source == "" && len(l.sights) > 0 // and the node will not catch up
+	line.Reason = t.whyMissing(origin, log, now)
 	switch {
-	case l.asOf.IsZero() || log.Lacking || behind:
+	case line.Reason != "":
 		line.State = client.CoverageMissing
+	case l == nil:
 	case now.Sub(l.asOf) > t.staleAfter:
 		line.State = client.CoverageStale
 	default:
 		line.State = client.CoverageCurrent
 	}
 	return line
+}
+
+// whyMissing returns the weightiest reason for which the node lacks records of a log, or "". The caller
+// holds mu.
+func (t *Tracker) whyMissing(origin protocol.Origin, log Log, now time.Time) string {
+	l := t.logs[origin.String()]
+	owed, short := t.owed[origin]
+	unfollowed := l != nil && log.Source == "" && len(l.sights) > 0 // so the node will not catch up
+	switch {
+	// While a frozen log is still its node's current one, nobody can learn what that node accepts.
+	case log.Frozen && (!log.Merged || log.Source != ""):
+		return client.ReasonFork
+	case log.Unheld:
+		return client.ReasonBehind
+	case log.Lacking || unfollowed || l != nil && l.asOf.IsZero():
+		return client.ReasonMissingLog
+	case short && now.Sub(owed.at) > catchUpWithin:
+		return client.ReasonBehind
+	case log.HeldBack:
+		return client.ReasonHeldBack
+	}
+	return ""
+}
+
+// noteOwed remembers since when the node has not reached a signed size of each log. It keeps the oldest
+// such size, so that a mirror which keeps up with a growing log is never behind. The caller holds mu.
+func (t *Tracker) noteOwed(logs map[protocol.Origin]Log, now time.Time) {
+	maps.DeleteFunc(t.owed, func(origin protocol.Origin, s sight) bool {
+		log := logs[origin]
+		return s.size <= log.Processed || s.size > log.Signed || s.at.After(now)
+	})
+	for origin, log := range logs {
+		if _, known := t.owed[origin]; !known && log.Signed > log.Processed {
+			t.owed[origin] = sight{log.Signed, now}
+		}
+	}
 }
 
 // summarise returns the coverage without the number of logs, and the domains that are set aside.
@@ -164,6 +203,7 @@ func summarise(lines []client.CoveredLog) (c client.Coverage, staleHomes map[str
 		case !line.Counts:
 		case line.State == client.CoverageMissing:
 			c.Missing++
+			c.Reasons = append(c.Reasons, line.Reason)
 		default:
 			if gap {
 				c.Stale++
@@ -173,6 +213,8 @@ func summarise(lines []client.CoveredLog) (c client.Coverage, staleHomes map[str
 			}
 		}
 	}
+	slices.Sort(c.Reasons)
+	c.Reasons = slices.Compact(c.Reasons)
 	switch {
 	case c.Missing > 0:
 		c.State = client.CoveragePartial

@@ -16,6 +16,8 @@ const (
 	DefaultStaleAfter = 10 * time.Minute
 	// silenceCounts is how long the silence of a log counts if this node's operator did not name it.
 	silenceCounts = 24 * time.Hour
+	// catchUpWithin is how long a mirror may take to reach a signed checkpoint before it is behind.
+	catchUpWithin = 30 * time.Second
 	// MaxReported bounds the logs that are known only from the details of peers.
 	MaxReported = 2_048
 	// maxSights bounds the sights of one log that wait for its entries.
@@ -51,6 +53,9 @@ type Tracker struct {
 
 	mu   sync.Mutex
 	logs map[string]*tracked // owned by mu; by origin
+	// owed has a signed size of each log that is not processed yet, and when it was first known. It is
+	// owned by mu.
+	owed map[protocol.Origin]sight
 	// horizon is the time up to which the node has news of every chain of named peers. Reports expire by
 	// it and not by the clock, so that the logs behind a break keep counting. It is owned by mu.
 	horizon time.Time
@@ -59,7 +64,10 @@ type Tracker struct {
 // NewTracker returns a Tracker, which has no judgement before the first Judge. A staleAfter of 0 means
 // DefaultStaleAfter.
 func NewTracker(staleAfter time.Duration) *Tracker {
-	return &Tracker{staleAfter: cmp.Or(staleAfter, DefaultStaleAfter), logs: make(map[string]*tracked)}
+	return &Tracker{
+		staleAfter: cmp.Or(staleAfter, DefaultStaleAfter),
+		logs:       make(map[string]*tracked), owed: make(map[protocol.Origin]sight),
+	}
 }
 
 // StaleAfter returns the age at which a log becomes stale.

@@ -294,6 +294,9 @@ func (s *Service) addChecks(l *log, head *vindex.Head, lines []string) {
 func (s *Service) unproved(l *log) string {
 	status, _ := s.o.Store.LogStatus(l.name)
 	switch epoch := l.discredited(&status); {
+	// The head of a forked log has one branch, so it proves nothing while another may have more.
+	case status.Frozen && (!status.Merged || status.Unindexed):
+		return client.UnprovedFault
 	case epoch > 0 && (l.head == nil || l.signer <= epoch):
 		return client.UnprovedFault
 	case l.head != nil:

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/json"
+	"slices"
 	"time"
 
 	"mirnode/protocol"
@@ -218,4 +219,21 @@ func (b Backlog) Offering(id string) (hashes [][32]byte, _ error) {
 		}
 	}
 	return hashes, nil
+}
+
+// OfferingLogs returns the numbers of the logs that name a body with an ID.
+func (b Backlog) OfferingLogs() (logs []uint32, _ error) {
+	cursor := b.tx.Bucket(quarantineIDsBucket).Cursor()
+	for k, _ := cursor.First(); len(k) == 8+32; k, _ = cursor.Next() {
+		positions, err := b.Positions([32]byte(k[8:]))
+		if err != nil {
+			return nil, err
+		}
+		for _, p := range positions {
+			if !slices.Contains(logs, p.Log) {
+				logs = append(logs, p.Log)
+			}
+		}
+	}
+	return logs, nil
 }

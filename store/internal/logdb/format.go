@@ -66,6 +66,8 @@ type Header struct {
 	Refused     uint64 `json:"refused,omitempty"`     // and refused for good
 	Frozen      bool   `json:"frozen,omitempty"`
 	FrozenWhy   string `json:"frozenWhy,omitempty"`
+	Merged      bool   `json:"merged,omitempty"`     // see store.LogStatus
+	Unindexed   bool   `json:"unindexed,omitempty"`  // likewise
 	Checkpoint  []byte `json:"checkpoint,omitempty"` // the signed note
 	// The checkpoint's size and root, which were read when it was verified.
 	CheckpointSize uint64 `json:"checkpointSize,omitempty"`

@@ -10,6 +10,13 @@ import (
 // maxCoverageLines is how many stale or missing logs get a line.
 const maxCoverageLines = 8
 
+// whyLacking continues the name of a log of which the node lacks only a part.
+var whyLacking = map[string]string{
+	client.ReasonFork:     " has a fork that is not resolved",
+	client.ReasonBehind:   " has signed for more entries than this node holds",
+	client.ReasonHeldBack: " has records of issuers that are missing, in quarantine or postponed",
+}
+
 // coverage shows how current the node's answers are, and the logs that make them stale or partial.
 func (s *screen) coverage() {
 	if s.Coverage == nil || len(s.Peers) == 0 {
@@ -30,7 +37,7 @@ func (s *screen) coverage() {
 		if name := cmp.Or(log.Origin, log.Domain); log.State == client.CoverageStale {
 			s.Addf("stale", "%s was last known to be current %s ago", name, roughly(s.Coverage.Time.Sub(log.CurrentAsOf)))
 		} else {
-			s.Addf("lacking", "%s", name)
+			s.Addf("lacking", "%s%s", name, whyLacking[log.Reason])
 		}
 	}
 }
