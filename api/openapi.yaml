@@ -7700,7 +7700,7 @@ components:
           properties:
             domain: {type: string, description: The domain. Absent if the issuer had no verified domain}
             since: {type: string, format: date-time, description: Since when the domain had been verified}
-            change: {type: string, enum: [lapsed, replaced, succeeded, added], description: 'What has happened since: the token has gone, the issuer has verified another domain, another issuer has verified this domain, or the issuer has verified its domain only later'}
+            change: {type: string, enum: [lapsed, replaced, succeeded, added, dropped], description: 'What has happened since: the token has gone, the issuer has verified another domain, another issuer has verified this domain, the issuer has verified its domain only later, or the home has dropped the verification although the token is still there'}
             changedAt: {type: string, format: date-time}
             firstSight: {type: boolean, const: true, description: The same as in `issuer.verification`}
             unconfirmed: {type: boolean, description: 'Only the issuer''s home says that the issuer held the domain at that time'}

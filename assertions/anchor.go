@@ -6,6 +6,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/format/strictjson"
+	"mirnode/internal/trust/position"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -14,14 +15,24 @@ import (
 // This file states who vouches for the keys that signed an assertion and its revocation. Whether a
 // revocation counts is decided when the store reads it (store.Options.MayEnd).
 
-// anchorOf returns the anchor of a signature on an assertion, or on its revocation. Only the domain
-// that the issuer held when the assertion was logged counts, or the present one if it held none.
-func anchorOf(issuer *issuers.State, at *piece, fingerprint []byte, logged time.Time) issuers.Anchor {
-	if issuer == nil || !issuer.HasAnchoredKey() {
-		return issuers.Anchor{By: client.AnchorHome}
+// keyringOf returns the keys that count for an assertion, and the domain's declarations about some
+// signers. Only the domain that the issuer held when the assertion was logged counts, or the present one
+// if it held none. The issuer and the result may be nil.
+func keyringOf(issuer *issuers.State, at *piece, signers ...string) *position.Keyring {
+	if issuer == nil {
+		return nil
 	}
-	held := issuer.HeldAt(at.logged())
-	return issuer.AnchorIn(cmp.Or(held.Domain, issuer.Domain), string(fingerprint), logged)
+	domain := cmp.Or(issuer.HeldAt(at.logged()).Domain, issuer.Domain)
+	if domain == "" {
+		return nil
+	}
+	return issuer.Keyring(domain, signers...)
+}
+
+// reportedStolen reports whether an issuer's record says that others had a key when it signed.
+func reportedStolen(issuer *issuers.State, s position.Signature) bool {
+	key := revokedKey(issuer, []byte(s.Key))
+	return key != nil && compromised(keyAsOf(issuer, key, s.Logged), s.Logged)
 }
 
 // appendKeyFacts writes the members that setKeyFacts has set.
@@ -39,16 +50,28 @@ func appendKeyFacts(b []byte, v *client.Assertion) []byte {
 	if !v.KeyCompromisedAt.IsZero() {
 		b = strictjson.AppendTime(append(b, `,"keyCompromisedAt":`...), v.KeyCompromisedAt)
 	}
+	if v.KeyStolen {
+		b = append(b, `,"keyStolen":true`...)
+	}
+	if v.RevocationKeyStolen {
+		b = append(b, `,"revocationKeyStolen":true`...)
+	}
 	return b
 }
 
 // setKeyFacts sets the members of an assertion that say who vouches for its keys, and what has become
 // of them.
 func setKeyFacts(v *client.Assertion, issuer *issuers.State, at *piece, fingerprint []byte) {
-	anchor := anchorOf(issuer, at, fingerprint, at.ingestedAt)
-	v.Anchor, v.EndorsedBy = anchor.By, anchor.EndorsedBy
-	if at.revoker != nil {
-		v.RevocationAnchor = anchorOf(issuer, at, at.revoker.key[:], at.revoker.logged).By
+	signed := position.Signature{Key: string(fingerprint), Logged: at.ingestedAt}
+	keys := keyringOf(issuer, at, signed.Key)
+	v.Anchor, v.EndorsedBy = keys.Anchor(signed)
+	v.KeyStolen = keys.Stolen(position.Signature{Key: signed.Key, Logged: at.believed()})
+	if ending := at.ending; ending != nil {
+		keys = keyringOf(issuer, at, ending.Key)
+		v.RevocationKeyStolen = keys.Barred(*ending) || reportedStolen(issuer, *ending)
+		if !at.active {
+			v.RevocationAnchor, _ = keys.Anchor(*ending)
+		}
 	}
 	if key := revokedKey(issuer, fingerprint); key != nil {
 		key = keyAsOf(issuer, key, at.ingestedAt)
@@ -56,20 +79,22 @@ func setKeyFacts(v *client.Assertion, issuer *issuers.State, at *piece, fingerpr
 	}
 }
 
-// revoker is the signature on a revocation, copied so that it outlasts the store's visit.
-type revoker struct {
-	key    [64]byte // the fingerprint
-	logged time.Time
+// believed returns when an assertion was logged, even if its home has backdated the entry.
+func (at *piece) believed() time.Time {
+	if at.loggedAt.After(at.ingestedAt) {
+		return at.loggedAt
+	}
+	return at.ingestedAt
 }
 
-// revokerOf returns nil for an active assertion.
-func revokerOf(a *store.AssertionState) *revoker {
-	if a.Revocation == nil {
+// endingSignature returns the signature on the revocation that counts, or else on the one that is reported,
+// or nil.
+func endingSignature(a *store.AssertionState) *position.Signature {
+	r := cmp.Or(a.Revocation, a.Reported)
+	if r == nil {
 		return nil
 	}
-	r := &revoker{logged: a.Revocation.At}
-	copy(r.key[:], a.Revocation.KeyFingerprint)
-	return r
+	return &position.Signature{Key: string(r.KeyFingerprint), Logged: r.At}
 }
 
 // reportedOf returns the revocation that the home reports of an active assertion, or nil.

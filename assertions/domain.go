@@ -39,6 +39,9 @@ func appendLoggedDomain(b []byte, d *client.LoggedDomain) []byte {
 	if d.Unconfirmed {
 		b = append(b, `,"unconfirmed":true`...)
 	}
+	if d.FirstSight {
+		b = append(b, `,"firstSight":true`...)
+	}
 	return append(b, '}')
 }
 

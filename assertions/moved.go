@@ -219,8 +219,8 @@ func appendMigration(b []byte, m *client.MigrationProof) []byte {
 	return append(append(b, `,"migration":`...), text...)
 }
 
-// asKnown returns an issuer's record with the keys revoked that the issuer has revoked at other nodes.
-// It refuses an ID that the issuer has left.
+// asKnown returns an issuer's record with the keys revoked that the issuer has revoked at other nodes,
+// or that its domain has revoked. It refuses an ID that the issuer has left.
 func (s *Service) asKnown(ctx context.Context, record *protocol.Issuer) (*protocol.Issuer, error) {
 	issuer, err := s.issuerState(ctx, record.ID)
 	if err != nil || issuer == nil {
@@ -233,15 +233,27 @@ func (s *Service) asKnown(ctx context.Context, record *protocol.Issuer) (*protoc
 			"the issuer %s has moved to the node %s", record.ID, present.Home)
 	}
 	for i, key := range record.Keys {
-		if signed := issuer.KeyRevocations(key.Fingerprint); signed != nil && key.RevokedAt.IsZero() {
+		if at := s.revokedElsewhere(issuer, key.Fingerprint); !at.IsZero() && key.RevokedAt.IsZero() {
 			revoked := *record
 			revoked.Keys = slices.Clone(record.Keys)
-			revoked.Keys[i].RevokedAt = signed[0].Time
-			if now := s.now(); now.Before(signed[0].Time) { // the signer's clock is ahead
-				revoked.Keys[i].RevokedAt = now
-			}
+			revoked.Keys[i].RevokedAt = at
 			record = &revoked
 		}
 	}
 	return record, nil
+}
+
+// revokedElsewhere returns a time by which the issuer or its domain had revoked a key, or the zero time.
+func (s *Service) revokedElsewhere(issuer *issuers.State, fingerprint string) time.Time {
+	now := s.now()
+	if signed := issuer.KeyRevocations(fingerprint); signed != nil {
+		if now.Before(signed[0].Time) { // the signer's clock is ahead
+			return now
+		}
+		return signed[0].Time
+	}
+	if at := issuer.Keyring(issuer.Domain, fingerprint).RevokedAt(fingerprint); at.Before(now) {
+		return at
+	}
+	return now
 }

@@ -10,6 +10,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/moderation/block"
 	"mirnode/internal/moderation/withholding"
+	"mirnode/internal/trust/position"
 	"mirnode/store"
 )
 
@@ -46,11 +47,11 @@ type piece struct {
 	id                                         [32]byte
 	seq                                        uint64 // in the store
 	active                                     bool
-	ingestedAt                                 time.Time // by the home
-	seenAt                                     time.Time // by this node
-	loggedAt                                   time.Time // see store.AssertionState
-	revoker                                    *revoker  // nil while it is active
-	disowned                                   bool      // see store.AssertionState
+	ingestedAt                                 time.Time           // by the home
+	seenAt                                     time.Time           // by this node
+	loggedAt                                   time.Time           // see store.AssertionState
+	ending                                     *position.Signature // see endingSignature
+	disowned                                   bool                // see store.AssertionState
 	whollyWithheld                             bool
 	disputes                                   string // the ID of the assertion that a DISPUTE names
 	start, issuer, issuerEnd, key, keyEnd, end int
@@ -125,7 +126,7 @@ func (p *page) add(a *store.AssertionState) {
 	}
 	written := piece{
 		id: a.IDHash, seq: a.Seq, active: a.Revocation == nil, ingestedAt: a.HomeIngestedAt, start: len(p.text),
-		revoker: revokerOf(a), disowned: a.Disowned, whollyWithheld: withheld.Whole(),
+		ending: endingSignature(a), disowned: a.Disowned, whollyWithheld: withheld.Whole(),
 	}
 	written.seenAt, written.loggedAt, written.disputes = a.IngestedAt, a.LoggedAt, disputedBy(a)
 	b := appendID(append(p.text, `{"id":`...), a.IDHash)

@@ -9,6 +9,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/format/likeness"
+	"mirnode/internal/trust/position"
 	"mirnode/iscc"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -110,6 +111,9 @@ func (s *Service) appendSimilar(
 		if b = appendCount(b, "frames", m.Frames); m.NearestTo != "" {
 			b = fmt.Appendf(b, `"nearestTo":"%s",`, m.NearestTo)
 		}
+		if m.KeyStolen {
+			b = append(b, `"keyStolen":true,`...)
+		}
 		b = append(appendProved(b, m.Record, m.Receipt), `,"assertions":[`...)
 		e := &p.entries[m.entry]
 		if b, err = s.appendPieces(ctx, b, p, p.pieces[e.first:e.last]); err != nil {
@@ -188,8 +192,9 @@ func (r *ranking) usableCodes(ctx context.Context, q *iscc.Query) ([]*candidate,
 		return nil, err
 	}
 	type file struct {
-		artifact [32]byte
-		issuer   string
+		artifact    [32]byte
+		issuer      string
+		unconfirmed bool // so that a closer code by the home or a thief does not displace the domain's
 	}
 	var usable []*candidate
 	closest := map[file]*store.NearCode{}
@@ -202,24 +207,29 @@ func (r *ranking) usableCodes(ctx context.Context, q *iscc.Query) ([]*candidate,
 		if addedAfterMove(issuer, n.KeyFingerprint) {
 			continue
 		}
-		// A thief can date a code back as far as the home allows.
-		latest := n.Time.Add(protocol.AssertionSkew + protocol.AssertionSlack)
-		if key := revokedKey(issuer, []byte(n.KeyFingerprint)); key != nil && compromised(key, latest) {
+		c := newCandidate(store.Heading{Seq: n.Seq, Issuer: n.Issuer, Key: n.KeyFingerprint, LoggedAt: n.LoggedAt}, issuer)
+		keys, signed := keyringOf(issuer, c.piece(), c.Key), codeSignature(n)
+		// The home's report of a theft cannot take away a code for which the domain vouches.
+		if !keys.Vouched(signed) && reportedStolen(issuer, signed) {
 			continue
 		}
-		c := newCandidate(store.Heading{Seq: n.Seq, Issuer: n.Issuer, LoggedAt: n.Time}, issuer)
+		c.unconfirmed = keys.HasPublished() && !keys.Vouched(signed) || keys.Barred(signed)
 		if !r.reaches(c) || r.party != "" && c.party != r.party {
 			continue
 		}
 		c.code, c.order = n, i
 		usable = append(usable, c)
-		if of := (file{n.Artifact, n.Issuer}); closest[of] == nil || byCloseness(n, closest[of]) < 0 {
+		if of := (file{n.Artifact, n.Issuer, c.unconfirmed}); closest[of] == nil || byCloseness(n, closest[of]) < 0 {
 			closest[of] = n
 		}
 	}
 	return slices.DeleteFunc(usable, func(c *candidate) bool {
-		return c.code.Further != closest[file{c.code.Artifact, c.code.Issuer}].Further
+		return c.code.Further != closest[file{c.code.Artifact, c.code.Issuer, c.unconfirmed}].Further
 	}), nil
+}
+
+func codeSignature(code *store.NearCode) position.Signature {
+	return position.Signature{Key: code.KeyFingerprint, Logged: code.LoggedAt}
 }
 
 // byCloseness puts two whole files that look alike first, however near their parts are.
@@ -240,6 +250,9 @@ func (r *ranking) rankCodes(ctx context.Context, q *iscc.Query) ([]*candidate, e
 	for _, c := range usable {
 		n, order := c.code, c.order
 		share := c.domain.share()
+		if c.unconfirmed {
+			share = ""
+		}
 		if examined[share]++; examined[share] > maxExamined {
 			rest = append(rest, c)
 			continue
@@ -254,6 +267,7 @@ func (r *ranking) rankCodes(ctx context.Context, q *iscc.Query) ([]*candidate, e
 		if len(own) > 0 {
 			*c = *own[0]
 			c.Seq, c.code, c.order, c.own = n.Seq, n, order, own
+			c.decides = false
 			ranked = append(ranked, c)
 		}
 	}
@@ -266,13 +280,18 @@ func (r *ranking) tooFewFrames(q *iscc.Query, n *store.NearCode) bool {
 	return len(q.Frames) > 0 && n.Further && likeness.Agreeing(q.Frames, r.service.store.SimilarFrames(n)) == 0
 }
 
-// activeOf returns the active assertions that the signer of a code has about its file, best first.
+// activeOf returns the active assertions that a code speaks for, best first. They are those that its
+// issuer has about its file, unless the code's key is not as good as theirs.
 func (r *ranking) activeOf(ctx context.Context, code *store.NearCode) ([]*candidate, error) {
 	byIssuer, known := r.active[code.Artifact]
 	if !known {
 		all, err := r.candidatesOf(ctx, code.Artifact)
 		if err != nil {
 			return nil, err
+		}
+		markPositions(all)
+		for _, c := range all {
+			c.leads = false // that is decided among the similar files
 		}
 		slices.SortFunc(all, byMerit)
 		byIssuer = map[string][]*candidate{}
@@ -283,7 +302,10 @@ func (r *ranking) activeOf(ctx context.Context, code *store.NearCode) ([]*candid
 		}
 		r.active[code.Artifact] = byIssuer
 	}
-	own := byIssuer[code.Issuer]
+	own := slices.DeleteFunc(slices.Clone(byIssuer[code.Issuer]), func(c *candidate) bool {
+		signed := position.Signature{Key: c.Key, Logged: c.LoggedAt}
+		return !keyringOf(c.issuer, c.piece(), c.Key, code.KeyFingerprint).MayExtend(signed, codeSignature(code))
+	})
 	return own[:min(len(own), len(protocol.AssertionTypes()))], nil
 }
 
@@ -325,5 +347,7 @@ func (r *ranking) findMatch(ctx context.Context, p *page, q *iscc.Query, c *cand
 		return nil, err
 	}
 	found.ProvenRecord = *proved
+	signed := codeSignature(c.code)
+	found.KeyStolen = reportedStolen(c.issuer, signed) || keyringOf(c.issuer, own[0].piece(), signed.Key).Stolen(signed)
 	return &match{Match: found, entry: p.current, verified: c.issuer != nil && c.issuer.Verified, order: c.order}, nil
 }

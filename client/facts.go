@@ -36,6 +36,7 @@ const (
 	DomainLapsed    = "lapsed"    // the domain no longer publishes the issuer's token
 	DomainReplaced  = "replaced"  // the issuer has verified another domain
 	DomainSucceeded = "succeeded" // another issuer has verified the domain
+	DomainDropped   = "dropped"   // the home has dropped the verification, but the domain still publishes the token
 	DomainAdded     = "added"     // the issuer had no verified domain then, and has one now
 )
 

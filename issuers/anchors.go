@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"mirnode/internal/trust/anchors"
+	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
 
@@ -35,6 +36,12 @@ func (s *State) AnchorAt(fingerprint string, logged time.Time) Anchor {
 // AnchorIn is AnchorAt for any domain, such as one that the issuer held earlier.
 func (s *State) AnchorIn(domain, fingerprint string, logged time.Time) Anchor {
 	return s.anchors.Anchor(domain, anchors.Signature{Key: fingerprint, Logged: logged})
+}
+
+// Keyring returns the issuer's keys that a domain vouches for, with the domain's revocations and
+// compromise notices about them and about the signers. The result may be nil, which is valid.
+func (s *State) Keyring(domain string, signers ...string) *position.Keyring {
+	return s.registry.Keyring(s.anchors, domain, signers...)
 }
 
 // VouchedFor reports whether a domain vouched for a key at a time, even if the home has revoked the

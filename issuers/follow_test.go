@@ -20,6 +20,7 @@ func TestAFollowerEndsASightingOnce(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			c.removeTokens("herald.test")
 			r = c.log(withDomain(r, ""))
 			past, err := c.State("issuer-domains")
 			if err != nil {

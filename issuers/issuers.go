@@ -316,6 +316,10 @@ func (d *Directory) updateCheck(record *protocol.Issuer, now time.Time) {
 	if check != nil && record.Sequence < check.latest {
 		return
 	}
+	if d.outlives(check, record) {
+		d.doubtDropped(check, record, now)
+		return
+	}
 	everSeen := check != nil && check.everSeen && check.domain == record.Domain
 	if check != nil && (check.domain != record.Domain || check.nonce != record.DomainNonce) {
 		d.endSighting(check, now)
@@ -341,6 +345,10 @@ func (d *Directory) updateCheck(record *protocol.Issuer, now time.Time) {
 	renamed := check.name != record.Name && record.Name != record.ID
 	if check.isConfirmed() && (renamed || !check.verifiedAt.Equal(record.VerifiedAt)) {
 		d.unsaved.Add(check.id)
+	}
+	if check.dropped { // the home has restored the verification
+		check.dropped, check.due = false, now
+		d.reorder(check)
 	}
 	check.latest, check.verifiedAt = record.Sequence, record.VerifiedAt
 	check.keys = fingerprintsOf(record)

@@ -80,6 +80,9 @@ func (d *Directory) join(ctx context.Context, p *party) error {
 			})
 		}
 		s.Record = p.withRevocations(s.Record)
+		for _, signed := range p.revocations {
+			d.options.Anchors.Revoked(s.Record.ID, signed)
+		}
 		d.options.Anchors.Revocations(s.Record)
 		if own := d.options.Anchors.Of(s.Record.ID); own != nil {
 			s.anchors = own

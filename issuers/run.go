@@ -115,6 +115,10 @@ func (d *Directory) checkDomain(ctx context.Context, check *domainCheck) {
 	case err != nil:
 		d.options.Logger.Warn("cannot read the issuer's record", "issuer", check.id, "error", err)
 		d.finishCheck(check, func(now time.Time) { check.due = now.Add(firstRetry) })
+	case d.checksDropped(check, record):
+		if d.checkToken(ctx, check) {
+			d.checkKeys(ctx, check, record)
+		}
 	case record.VerifiedBy != protocol.ByDomain || record.Domain != check.domain || record.DomainNonce != check.nonce:
 		d.Learned(record)
 		d.forget(check)
@@ -197,7 +201,7 @@ func (d *Directory) tokenMissing(check *domainCheck, values []string, err error)
 		if !check.isConfirmed() || check.unreachable && now.Sub(check.lastSeen) < keepUnreachable {
 			return
 		}
-		if !check.unreachable && !d.hasLaterToken(check, values) {
+		if !check.unreachable && !check.dropped && !d.hasLaterToken(check, values) {
 			if check.misses++; check.misses < maxMisses {
 				check.due, check.failures = now.Add(retryMissing), 0
 				d.unsaved.Add(check.id)

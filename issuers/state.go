@@ -27,6 +27,9 @@ type State struct {
 	Domain string    // the issuer's domain if this node found its token in DNS, else ""
 	Since  time.Time // since when it is shown as verified, in whole milliseconds; zero where By is ""
 	SeenAt time.Time // when this node last found the token; zero where Domain is ""
+	// Dropped is the domain that still publishes the issuer's token, although the issuer's home has
+	// dropped the verification. Domain is then "", because that follows the record.
+	Dropped Holding
 	// Detail explains who made the statement, and what the last domain check found; it may be
 	// "".
 	Detail string
@@ -38,11 +41,12 @@ type State struct {
 	Namesakes *client.Namesakes // nil if there are none
 	Past      []Sighting        // this node's sightings of the issuer that have ended, oldest first
 
-	anchors    *anchors.Set // nil if no domain has published one of its keys
-	periods    []period     // from the issuer's records
-	tenures    []tenure     // one for each period
-	readAt     time.Time    // when Record and periods were read; zero if they must be read again
-	generation uint64       // the directory's when the state was rendered
+	anchors    *anchors.Set      // nil if no domain has published one of its keys
+	registry   *anchors.Registry // has the domains' declarations about keys
+	periods    []period          // from the issuer's records
+	tenures    []tenure          // one for each period
+	readAt     time.Time         // when Record and periods were read; zero if they must be read again
+	generation uint64            // the directory's when the state was rendered
 
 	names   nameHistory // set by encode
 	renamed time.Time   // when this node saw the name change while the issuer had its domain, or zero
@@ -60,6 +64,7 @@ func (s *State) Describe() client.Issuer {
 	switch s.By {
 	case protocol.ByDomain:
 		issuer.Verification = &client.Verification{By: s.By, Domain: s.Domain, Since: s.Since}
+		issuer.Verification.FirstSight = s.Since.After(s.Present().Record.VerifiedAt)
 	case protocol.ByActivity:
 		issuer.Verification = &client.Verification{By: s.By, VouchedBy: r.Home, Since: s.Since}
 	}
@@ -107,6 +112,7 @@ func (d *Directory) render(record *protocol.Issuer, periods []period, readAt tim
 	s := &State{
 		Record: record, Status: record.Status, Past: d.past.byIssuer[record.ID].Sightings,
 		periods: periods, readAt: readAt, generation: d.generation.Load(), anchors: d.options.Anchors.Of(record.ID),
+		registry: d.options.Anchors,
 	}
 	s.Withheld = d.options.Withheld.Issuer(record.ID) // after the generation was read
 	switch seen := d.byIssuer[record.ID]; {
@@ -128,6 +134,7 @@ func (d *Directory) render(record *protocol.Issuer, periods []period, readAt tim
 	s.Verified = s.Status == protocol.IssuerVerified
 	s.Since = asAnswered(s.Since)
 	s.tenures = d.tenures(record, periods, d.options.Now())
+	d.keepDropped(s)
 	s.Namesakes = d.namesakes(s)
 	s.encode()
 	return s

@@ -286,6 +286,7 @@ func (s *State) DomainWhenLogged(l Logged) *client.LoggedDomain {
 	}
 	return &client.LoggedDomain{
 		Domain: held.Domain, Since: held.Since, Unconfirmed: !held.Confirmed,
-		Change: t.change, ChangedAt: asAnswered(t.changedAt),
+		FirstSight: held.Since.After(t.verifiedAt),
+		Change:     t.change, ChangedAt: asAnswered(t.changedAt),
 	}
 }

@@ -310,6 +310,7 @@ func TestALateNodeBelievesAQuorumOfNamedPeers(t *testing.T) {
 		time.Sleep(3 * aDay)
 		c.restart()
 		time.Sleep(3 * aDay)
+		c.removeTokens(herald.Domain)
 		c.log(withDomain(herald, ""))
 		own, _ := c.declarations(t.Context(), "", protocol.SightingTerm(ownDomain, herald.ID), 0, 0)
 		if len(own) != 2 {

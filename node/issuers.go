@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
+	"time"
 
 	"mirnode/api"
 	"mirnode/assertions"
@@ -70,6 +71,10 @@ func (p *parts) openAnchors(context.Context) (_ view.Part, err error) {
 	p.issuing.anchors, err = anchors.New(anchors.Options{
 		Store: p.store, Keys: anchorKeys{p}, Home: p.config.Domain, LoggedAt: p.keyFacts.Times.LoggedAt,
 		AskLeader: p.sharing.askLeader, Now: p.now, Logger: p.logger.With("package", "anchors"),
+		Declared: func(domain, fingerprint string) (revoked, stolen time.Time) {
+			status := p.keyFacts.Status.Status(domain, fingerprint)
+			return status.RevokedAt, status.CompromisedSince
+		},
 	})
 	if err != nil {
 		return view.Part{}, err

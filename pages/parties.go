@@ -197,7 +197,7 @@ func NewDomain(site Site, found *directory.Domain, view directory.View) Domain {
 		ended := key.Status != client.KeyPublished || !key.CompromisedSince.IsZero()
 		page.Keys = append(page.Keys, Key{key.Fingerprint, ended, words.DomainKeyFacts(&key.ClaimKey)})
 	}
-	if len(found.Holders) > 0 {
+	if len(found.Holders)+len(found.Denials.Assertions)+len(found.Others.Assertions) > 0 {
 		whole := !found.MoreHolders && len(found.WithheldHolders)+len(found.Former) == 0
 		page.list(&found.Statements, whole,
 			func(a *client.Assertion) words.Listed { return words.ListedFor(a, found.Name, site.Name) })

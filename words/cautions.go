@@ -127,6 +127,8 @@ func domainChange(a *client.Assertion) Sentence {
 		return sentence("change.unconfirmed", a.Issuer.Home)
 	case then.Domain == "":
 		return sentence("change.added")
+	case then.Change == client.DomainDropped:
+		return say("change.dropped", a.Issuer.Home, domainPart(then.Domain))
 	}
 	what := say("change.lapsed")
 	switch now := a.Issuer.Verification; {

@@ -212,7 +212,8 @@ func TestTheHomeDoesNotSpeakForTheDomain(t *testing.T) {
 	news.readersSee("fake", denied, "The report may come from news.test or from its home node")
 
 	operator.mir("admin", "issuer", "status", news.issuer, "UNVERIFIED", "--reason", "none")
-	news.readersSee("fake", denied, "that verification has since ended")
+	w.previewShows(1, "/a/"+hashOfText("fake"), "^"+denied+".*but news.test still confirms it")
+	news.readersSee("fake", denied)
 }
 
 func (w *world) awaitAssertions(hash string, want int) {

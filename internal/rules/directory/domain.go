@@ -7,8 +7,11 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/format/lookalike"
+	"mirnode/internal/trust/anchors"
 	"mirnode/internal/trust/keyhistory"
+	"mirnode/internal/trust/position"
 	"mirnode/issuers"
+	"mirnode/protocol"
 	"mirnode/store"
 )
 
@@ -63,6 +66,8 @@ func (d *Directory) Domain(ctx context.Context, name string, view View) (*Domain
 		if found.Statements, err = d.statements(ctx, name, parties, view, covered); err != nil {
 			return nil, err
 		}
+		found.leaveOutLater(&found.Denials)
+		found.leaveOutLater(&found.Others)
 	}
 	found.addBlocks(d.Blocks.OfDomain(name))
 	if !view.Overview() {
@@ -75,7 +80,24 @@ func (d *Directory) Domain(ctx context.Context, name string, view View) (*Domain
 	return found, d.findLatestClaims(ctx, found)
 }
 
-// findHolders fills in the present and the former issuers of a domain, and returns the present ones.
+// stillVouches reports whether a domain still publishes a key of an issuer that no longer holds it. A
+// home can replace an issuer's domain, but it cannot remove the key.
+func stillVouches(domain string, state *issuers.State) bool {
+	return !state.Withheld.Whole() && slices.ContainsFunc(state.Record.Keys, func(key protocol.IssuerKey) bool {
+		return state.VouchedFor(key.Fingerprint, domain, anchors.FromNowOn)
+	})
+}
+
+// leaveOutLater removes what former issuers have said without the domain.
+func (d *Domain) leaveOutLater(list *List) {
+	list.Assertions = slices.DeleteFunc(list.Assertions, func(a client.Assertion) bool {
+		holds := slices.ContainsFunc(d.Holders, func(p Profile) bool { return p.ID == a.Issuer.Party() })
+		return !holds && position.FindingOf(&a, nil).Domain != d.Name
+	})
+}
+
+// findHolders fills in the present and the former issuers of a domain. It returns the present ones, and
+// the former ones for whose keys the domain still vouches.
 func (d *Directory) findHolders(ctx context.Context, domain *Domain) (parties []*issuers.State, _ error) {
 	seen := make(map[string]bool)
 	for _, id := range d.Issuers.Holders(domain.Name) {
@@ -90,8 +112,12 @@ func (d *Directory) findHolders(ctx context.Context, domain *Domain) (parties []
 			continue
 		}
 		seen[state.Record.ID] = true
+		held, since := heldNow(state)
 		switch {
-		case state.Domain != domain.Name:
+		case held != domain.Name:
+			if stillVouches(domain.Name, state) {
+				parties = append(parties, state)
+			}
 			past := pastOf(state)
 			if i := slices.IndexFunc(past, func(t Tenure) bool { return t.Domain == domain.Name }); i >= 0 {
 				domain.Former = append(domain.Former, past[i])
@@ -102,8 +128,8 @@ func (d *Directory) findHolders(ctx context.Context, domain *Domain) (parties []
 		default:
 			parties, domain.Holders = append(parties, state), append(domain.Holders, profileOf(state))
 		}
-		if domain.Since.IsZero() || state.Since.Before(domain.Since) {
-			domain.Since = state.Since
+		if domain.Since.IsZero() || since.Before(domain.Since) {
+			domain.Since = since
 		}
 	}
 	slices.SortFunc(domain.Former, latestFirst)

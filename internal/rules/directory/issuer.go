@@ -10,7 +10,9 @@ import (
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/format/lookalike"
 	"mirnode/internal/moderation/withholding"
+	"mirnode/internal/trust/anchors"
 	"mirnode/issuers"
+	"mirnode/protocol"
 	"mirnode/store"
 )
 
@@ -76,12 +78,25 @@ func (d *Directory) present(ctx context.Context, id string) (*issuers.State, err
 	return state.Present(), nil
 }
 
+// heldNow returns the domain whose DNS confirms an issuer, whatever its home says, and since when.
+func heldNow(state *issuers.State) (domain string, since time.Time) {
+	if state.Dropped.Confirmed {
+		return state.Dropped.Domain, state.Dropped.Since
+	}
+	return state.Domain, state.Since
+}
+
 func profileOf(state *issuers.State) Profile {
 	p := Profile{Issuer: state.Describe(), Record: state.Record.RecordHash()}
+	domain, since := heldNow(state)
+	if domain != state.Domain {
+		p.Verification = &client.Verification{By: protocol.ByDomain, Domain: domain, Since: since}
+	}
 	for _, key := range slices.Backward(state.Record.Keys) {
 		p.Keys = append(p.Keys, client.IssuerKey{
 			Algorithm: key.Algorithm, Fingerprint: key.Fingerprint, Created: key.Created, RevokedAt: key.RevokedAt,
-			CompromisedAt: key.CompromisedAt, Anchor: state.KeyAnchor(key.Fingerprint).By,
+			CompromisedAt: key.CompromisedAt,
+			Anchor:        state.AnchorIn(domain, key.Fingerprint, anchors.FromNowOn).By,
 		})
 	}
 	return p

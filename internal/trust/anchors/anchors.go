@@ -9,14 +9,13 @@
 // the domain, or logs thousands of other issuers. Only the domain ends an anchor, by removing the
 // key, and then only for later signatures. docs/design/0033 has the reasons.
 //
-// set.go has the rules. This file keeps the facts, endorsements.go accepts endorsements, and
+// Package position has the rules, and set.go applies them. This file keeps the facts, endorsements.go accepts endorsements, and
 // inquiry.go asks the domains that an issuer's record no longer names. witnessed.go adds what other
 // nodes saw before this one joined, and part.go saves the facts and passes them to followers.
 package anchors
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"reflect"
 	"slices"
@@ -50,6 +49,8 @@ type Options struct {
 	Store *store.Store // nil: the facts are kept in memory only, and Part must not be used
 	Keys  Keys
 	Home  string // this node's domain
+	// Declared has the domains' revocations and compromise notices. Nil: there are none.
+	Declared Declared
 	// LoggedAt returns when an entry was logged. Nil: when its log says so.
 	LoggedAt func(store.LogPosition) time.Time
 	// AskLeader is called at a follower, which asks no domains, with the ID of each assertion or issuer
@@ -150,7 +151,7 @@ func (r *Registry) makeRoom(issuer, home string) bool {
 		r.o.Logger.Warn("there is no room for another issuer's anchors", "issuer", issuer, "home", home)
 		return false
 	}
-	r.sets[issuer] = newSet(facts{Home: home})
+	r.sets[issuer] = newSet(facts{Home: home}, r.o.Declared)
 	r.ofHome[home]++
 	return true
 }
@@ -169,37 +170,6 @@ func (r *Registry) withdrawn(domain, key string) {
 	}
 }
 
-// Revocations takes note of the revoked keys in an issuer's record. A revocation is never undone.
-func (r *Registry) Revocations(record *protocol.Issuer) {
-	if r.Of(record.ID) == nil {
-		return
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.change(record.ID, func(f *facts) {
-		for i := range record.Keys {
-			key := &record.Keys[i]
-			if key.RevokedAt.IsZero() {
-				continue
-			}
-			revoked := revocation{At: key.RevokedAt.UnixMilli()}
-			if !key.CompromisedAt.IsZero() {
-				revoked.Compromised = key.CompromisedAt.UnixMilli()
-			}
-			if known, ok := f.Revoked[key.Fingerprint]; ok {
-				revoked.At = min(revoked.At, known.At)
-				if known.Compromised != 0 && (revoked.Compromised == 0 || known.Compromised < revoked.Compromised) {
-					revoked.Compromised = known.Compromised
-				}
-			}
-			if f.Revoked == nil {
-				f.Revoked = map[string]revocation{}
-			}
-			f.Revoked[key.Fingerprint] = revoked
-		}
-	})
-}
-
 // change replaces an issuer's Set if edit changes its facts. The caller holds mu.
 func (r *Registry) change(issuer string, edit func(*facts)) {
 	before := r.sets[issuer]
@@ -208,19 +178,14 @@ func (r *Registry) change(issuer string, edit func(*facts)) {
 	if reflect.DeepEqual(before.facts, after) {
 		return
 	}
-	r.sets[issuer] = newSet(after)
+	r.sets[issuer] = newSet(after, r.o.Declared)
 	r.unsaved.Add(issuer)
 }
 
 // read brings an issuer's facts up to date with the records that the store holds.
 func (r *Registry) read(ctx context.Context, issuer string) error {
-	record, _, err := r.o.Store.Issuer(ctx, issuer)
-	if errors.Is(err, store.ErrNotFound) { // after a restore, until the record is mirrored again
-		return nil
-	}
-	if err != nil {
+	if err := r.readRevocations(ctx, issuer); err != nil {
 		return err
 	}
-	r.Revocations(record)
 	return r.readEndorsements(ctx, issuer)
 }

@@ -2,11 +2,11 @@ package anchors
 
 import (
 	"maps"
-	"math"
 	"slices"
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/trust/position"
 )
 
 // Anchor says who vouches for a signing key.
@@ -29,12 +29,6 @@ type Signature struct {
 // seenLate is how long a record may take to reach this node before its log's time is no longer
 // believed. Without it, a home could date a signature back to before its key left the domain.
 const seenLate = 24 * time.Hour
-
-// The ends of time, in Unix milliseconds.
-const (
-	never   int64 = math.MinInt64
-	forever int64 = math.MaxInt64
-)
 
 // FromNowOn is the time to ask about for a signature that is yet to be made. No anchor ends in the
 // future, so any future time gives the present answer.
@@ -83,72 +77,106 @@ func (f *facts) clone() facts {
 }
 
 // countsUntil returns until when an endorsement anchors new signatures, as far as the revocation of
-// the endorsing key decides that. A report of a compromise works from the time of the report and
-// not from the time that it names, because a home can invent one.
-func (f *facts) countsUntil(e endorsement) int64 {
+// the endorsing key decides that, or the zero time. A report of a compromise works from the time of the
+// report and not from the time that it names, because a home can invent one.
+func (f *facts) countsUntil(e endorsement) time.Time {
 	switch r, revoked := f.Revoked[e.By]; {
 	case !revoked:
-		return forever
 	case e.Logged > r.At:
-		return never
+		return time.UnixMilli(0)
 	case r.Compromised != 0 && e.Logged >= r.Compromised:
-		return r.At
+		return time.UnixMilli(r.At)
 	}
-	return forever
+	return time.Time{}
 }
 
-// reach says until when one domain vouches for one key.
-type reach struct {
-	published int64  // the domain publishes the key itself
-	anchored  int64  // it is published, or endorsed through keys that were not revoked
-	vouched   int64  // it is published or endorsed, whatever the issuer's record says
-	endorser  string // of the endorsement that lasts longest
-}
-
-// reachOf follows the endorsements from the keys that a domain has published.
-func (f *facts) reachOf(p publisher) map[string]reach {
-	keys := make(map[string]reach, len(p.Keys))
-	for key, gone := range p.Keys {
-		if gone == 0 {
-			gone = forever
+// keyring applies the rules of package position to the keys that a domain has published, and to its
+// declarations about keys.
+func (f *facts) keyring(p publisher, declared map[string]position.Key) *position.Keyring {
+	var keys []position.Key
+	for fingerprint, gone := range p.Keys {
+		key := declared[fingerprint]
+		key.Fingerprint, key.Unseen = fingerprint, false
+		if gone != 0 {
+			key.Removed = time.UnixMilli(gone)
 		}
-		keys[key] = reach{published: gone, anchored: gone, vouched: gone}
+		keys = append(keys, key)
 	}
-	for grown := true; grown; { // times only grow, so this ends
-		grown = false
-		for _, e := range f.Endorsements {
-			from, reached := keys[e.By]
-			if !reached {
-				continue
-			}
-			to, known := keys[e.Key]
-			if !known {
-				to = reach{published: never, anchored: never, vouched: never}
-			}
-			before := to
-			to.vouched = max(to.vouched, from.vouched)
-			if until := min(from.anchored, f.countsUntil(e)); until > to.anchored {
-				to.anchored, to.endorser = until, e.By
-			}
-			keys[e.Key], grown = to, grown || to != before
+	for fingerprint, key := range declared {
+		if _, published := p.Keys[fingerprint]; !published {
+			keys = append(keys, key)
 		}
 	}
-	return keys
+	var endorsements []position.Endorsement
+	for _, e := range f.Endorsements {
+		endorsements = append(endorsements,
+			position.Endorsement{By: e.By, Key: e.Key, Logged: time.UnixMilli(e.Logged), Until: f.countsUntil(e)})
+	}
+	return position.NewKeyring(keys, endorsements)
 }
 
-// Set has the anchors of one issuer. It never changes. A nil Set is that of an issuer for which no
-// domain has ever published a key.
+// Declared returns when a domain's revocation of a key was logged, and since when the domain says that
+// the key was stolen. Either time may be zero. It must not wait.
+type Declared func(domain, fingerprint string) (revoked, stolen time.Time)
+
+// Set has the anchors of one issuer. Its facts never change, but it always uses the domains' latest
+// declarations. A nil Set is that of an issuer for which no domain has ever published a key.
 type Set struct {
-	facts facts
-	reach []map[string]reach // for each of facts.Domains, by fingerprint
+	facts    facts
+	declared Declared            // may be nil
+	keyrings []*position.Keyring // for each of facts.Domains, as long as it has declared nothing
 }
 
-func newSet(f facts) *Set {
-	s := &Set{facts: f}
+func newSet(f facts, declared Declared) *Set {
+	s := &Set{facts: f, declared: declared}
 	for _, p := range f.Domains {
-		s.reach = append(s.reach, f.reachOf(p))
+		s.keyrings = append(s.keyrings, f.keyring(p, nil))
 	}
 	return s
+}
+
+// keyring returns the keys that a domain vouches for, which may be nil. It also has the domain's
+// declarations about the signers, even if this node never saw them published.
+func (s *Set) keyring(domain string, signers ...string) *position.Keyring {
+	if s == nil {
+		return nil
+	}
+	var p publisher
+	var plain *position.Keyring
+	if i := slices.IndexFunc(s.facts.Domains, func(p publisher) bool { return p.Domain == domain }); i >= 0 {
+		p, plain = s.facts.Domains[i], s.keyrings[i]
+	}
+	if s.declared == nil {
+		return plain
+	}
+	declared := map[string]position.Key{}
+	note := func(fingerprint string) {
+		if revoked, stolen := s.declared(domain, fingerprint); !revoked.IsZero() || !stolen.IsZero() {
+			declared[fingerprint] = position.Key{Fingerprint: fingerprint, Unseen: true, Revoked: revoked, Stolen: stolen}
+		}
+	}
+	for fingerprint := range p.Keys {
+		note(fingerprint)
+	}
+	for _, e := range s.facts.Endorsements {
+		note(e.Key)
+	}
+	for _, fingerprint := range signers {
+		note(fingerprint)
+	}
+	if len(declared) == 0 {
+		return plain
+	}
+	return s.facts.keyring(p, declared)
+}
+
+// Keyring returns the keys that a domain vouches for among an issuer's anchors, which may be nil, with
+// the domain's declarations about them and about the signers.
+func (r *Registry) Keyring(s *Set, domain string, signers ...string) *position.Keyring {
+	if s == nil && r != nil {
+		s = &Set{declared: r.o.Declared}
+	}
+	return s.keyring(domain, signers...)
 }
 
 // Domains returns the domains that have published a key of the issuer, oldest first.
@@ -161,75 +189,46 @@ func (s *Set) Domains() (domains []string) {
 	return domains
 }
 
-func (s *Set) find(domain, key string) (reach, bool) {
-	if s != nil {
-		for i := range s.facts.Domains {
-			if s.facts.Domains[i].Domain == domain {
-				r, ok := s.reach[i][key]
-				return r, ok
-			}
-		}
-	}
-	return reach{}, false
-}
-
-// Anchor returns how a domain vouches for a signature. It does not ask whether the signing key
-// itself was revoked, which the verification of the signature does.
+// Anchor returns how a domain vouches for a signature. It does not ask whether the issuer's record has
+// revoked the signing key, which the verification of the signature does.
 func (s *Set) Anchor(domain string, signature Signature) Anchor {
-	r, ok := s.find(domain, signature.Key)
-	logged := signature.Logged.UnixMilli()
-	latest := s.latest(domain, signature)
-	switch {
-	case ok && latest < r.published:
-		return Anchor{By: client.AnchorDomain, Domain: domain}
-	case ok && logged < r.anchored && latest < r.vouched && r.endorser != "":
-		return Anchor{By: client.AnchorEndorsement, Domain: domain, EndorsedBy: r.endorser}
+	by, endorser := s.keyring(domain).Anchor(s.believed(domain, signature))
+	if by == client.AnchorHome {
+		return Anchor{By: by}
 	}
-	return Anchor{By: client.AnchorHome}
+	return Anchor{By: by, Domain: domain, EndorsedBy: endorser}
 }
 
 // Vouched reports whether a domain vouched for a key at a time, whatever the issuer's record says.
 func (s *Set) Vouched(domain, key string, at time.Time) bool {
-	r, ok := s.find(domain, key)
-	return ok && at.UnixMilli() < r.vouched
+	return s.keyring(domain).Vouched(position.Signature{Key: key, Logged: at})
+}
+
+// believed returns a signature with the time of logging that this node believes.
+func (s *Set) believed(domain string, signature Signature) position.Signature {
+	return position.Signature{Key: signature.Key, Logged: time.UnixMilli(s.latest(domain, signature))}
 }
 
 // MayEnd reports whether a revocation, or a successor, may end an assertion. That is so if no domain
-// vouched for the assertion, or if the domains that did also vouch for the ending.
+// vouched for the assertion, or if [position.Keyring.MayEnd] holds for the domains that did.
 //
 // A home can have a domain of its own publish the issuer's key too. So one domain is not enough,
-// unless the ending comes from the assertion's own key or from a key which that key has endorsed.
-// These keys may also end the assertion once its domain publishes none of the issuer's keys.
+// unless the ending comes from the assertion's own key or from a key which that key has endorsed, and
+// no domain has disowned it.
 func (s *Set) MayEnd(assertion, ending Signature) bool {
-	if s == nil {
-		return true
-	}
-	protecting, agreeing, abandoned := 0, 0, false
-	for _, p := range s.facts.Domains {
-		if !s.Vouched(p.Domain, assertion.Key, assertion.Logged) {
-			continue
-		}
-		protecting++
-		if s.Anchor(p.Domain, ending).Anchored() {
-			agreeing++
-		}
-		abandoned = abandoned || !p.publishesAny(ending.Logged)
-	}
-	return agreeing == protecting || (agreeing > 0 || abandoned) && s.delegates(assertion.Key, ending)
-}
-
-func (p publisher) publishesAny(at time.Time) bool {
-	for _, gone := range p.Keys {
-		if gone == 0 || at.UnixMilli() < gone {
-			return true
+	signed := position.Signature{Key: assertion.Key, Logged: assertion.Logged}
+	refused, delegated := false, false
+	for _, domain := range s.Domains() {
+		keys, ended := s.keyring(domain, ending.Key), s.believed(domain, ending)
+		switch {
+		case !keys.Vouched(signed):
+		case keys.MayEnd(signed, ended):
+			delegated = delegated || keys.Delegates(signed.Key, ended)
+		case keys.Barred(ended):
+			return false
+		default:
+			refused = true
 		}
 	}
-	return false
-}
-
-// delegates reports whether a signature is by a key, or by one that this key has endorsed.
-func (s *Set) delegates(key string, signature Signature) bool {
-	return key == signature.Key || slices.ContainsFunc(s.facts.Endorsements, func(e endorsement) bool {
-		return e.By == key && e.Key == signature.Key && signature.Logged.UnixMilli() < s.facts.countsUntil(e)
-	})
+	return !refused || delegated
 }

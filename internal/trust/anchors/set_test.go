@@ -62,7 +62,7 @@ func TestWhoMayEndAnAssertion(t *testing.T) {
 			revoker: "signer", want: true},
 	} {
 		ending := Signature{Key: c.revoker, Logged: at(20), Seen: at(max(20, c.seen))}
-		if got := newSet(c.facts).MayEnd(Signature{Key: "signer", Logged: at(10)}, ending); got != c.want {
+		if got := newSet(c.facts, nil).MayEnd(Signature{Key: "signer", Logged: at(10)}, ending); got != c.want {
 			t.Errorf("%s: the revocation counts: %v, want %v", c.name, got, c.want)
 		}
 	}

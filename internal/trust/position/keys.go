@@ -149,6 +149,14 @@ func (k *Keyring) Stolen(s Signature) bool {
 	return s.Logged.UnixMilli() >= min(k.reachOf(s.Key).unstolen, end(k.declared[s.Key].Revoked))
 }
 
+// RevokedAt returns when the domain's revocation of a key was logged, or the zero time.
+func (k *Keyring) RevokedAt(fingerprint string) time.Time {
+	if k == nil {
+		return time.Time{}
+	}
+	return k.declared[fingerprint].Revoked
+}
+
 // Barred reports whether the domain has disowned a signature, by a revocation or a compromise notice.
 func (k *Keyring) Barred(s Signature) bool {
 	r := k.reachOf(s.Key)

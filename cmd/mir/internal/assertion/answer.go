@@ -31,7 +31,7 @@ func checkIDs(list ...client.Assertion) error {
 func contextLine(a *client.Assertion) []cli.Span {
 	signed := " (signed)"
 	if a.ContextSigned != nil && !*a.ContextSigned {
-		signed = " (not signed; the issuer can edit it)"
+		signed = " (not signed; the issuer or its home can edit it)"
 	}
 	return []cli.Span{cli.Untrusted(a.Context), cli.Trusted(signed)}
 }

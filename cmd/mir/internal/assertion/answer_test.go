@@ -43,7 +43,7 @@ func TestLookupForAPerson(t *testing.T) {
 			[]string{"the ID is issuer_0123456789abcdef0123456789abcdef", "confirmed by the issuer's home, -"}, nil},
 		{"signed and unsigned", `{"id":"a1","type":"ISSUED_BY","context":"c","contextSigned":false,"signed":{"artifactMimeType":"image/png"},
 			"metadata":{"displayName":"Title","originalFilename":"x.png","artifactMimeType":"text/html","artifactByteSize":7,"tags":["a","b"]},` + issuer + `}`, false,
-			[]string{"“c” (not signed; the issuer can edit it)", "title     “Title”", "image/png (signed); named “x.png”, 7 bytes (not signed)", "“a”, “b”"}, []string{"text/html"}},
+			[]string{"“c” (not signed; the issuer or its home can edit it)", "title     “Title”", "image/png (signed); named “x.png”, 7 bytes (not signed)", "“a”, “b”"}, []string{"text/html"}},
 		{"a key in wrong hands", `{"id":"a1","type":"ISSUED_BY","keyRevokedAt":"2026-11-02T00:00:00Z","keyCompromisedAt":"2026-11-01T00:00:00Z",` + issuer + `}`, false,
 			[]string{"revoked 2026-11-02 00:00:00 UTC; NOT TRUSTED since 2026-11-01 00:00:00 UTC"}, nil},
 		{"made while the key was in wrong hands", `{"id":"a1","type":"ISSUED_BY","createdAt":"2026-11-01T00:00:00.000Z","keyRevokedAt":"2026-11-02T00:00:00Z","keyCompromisedAt":"2026-11-01T00:00:00Z",` + issuer + `}`, false,
