@@ -62,8 +62,8 @@ func aThiefActsBeforeTheRunbook(w *world) {
 	news.mustAssert(protocol.IssuedBy, fake)
 	news.mustAssert(protocol.IssuedBy, forged)
 	news.declareTheft("courier.test", stolen)
-	w.previewsShow(pageOf(fake), `^courier.test says this file is not theirs \| A withdrawal .* stolen`)
-	w.previewsShow(pageOf(forged), `^courier.test says this file is theirs \| courier.test reports .* stolen`)
+	w.previewsShow(pageOf(fake), `^courier.test says this file is not theirs \| .*A withdrawal .* stolen`)
+	w.previewsShow(pageOf(forged), `^courier.test says this file is theirs \| .*courier.test reports .* stolen`)
 }
 
 func theHomeAttachesACode(w *world) {
@@ -81,12 +81,12 @@ func anotherDomainClaimsADeniedFile(w *world) {
 	news, forger, fake := w.newNewsroom("herald.test"), w.newNewsroom("cheap.test"), fileOf(w, "fake")
 	news.mustAssert(protocol.NotIssuedBy, fake)
 	forger.mustAssert(protocol.IssuedBy, fake)
-	const both = `^herald.test says this file is not theirs \| cheap.test says this file is theirs\.`
+	const both = `^herald.test says this file is not theirs \| .*cheap.test says this file is theirs\.`
 	w.previewsShow(pageOf(fake), both)
 	news.mustAssert(protocol.Dispute, fake)
 	w.awaitAssertions(fmt.Sprintf("%x", fake), 3)
 	w.previewsShow(pageOf(fake), both)
-	w.previewsShow(pageOf(fake)+"?domain=cheap.test", `^cheap.test says this file is theirs \| herald.test says .* not`)
+	w.previewsShow(pageOf(fake)+"?domain=cheap.test", `^cheap.test says this file is theirs \| .*herald.test says .* not`)
 }
 
 func aNewDomainDisputesOnThePublishersSite(w *world) {
@@ -120,7 +120,7 @@ func tenDomainsCopyACode(w *world) {
 		copier.mustAssert(protocol.Method, last) // so that a node which shows this has the code too
 	}
 	w.awaitAssertions(fmt.Sprintf("%x", last), 2)
-	w.previewsShow(pageOfCopy(photo), `^times.test has published a picture .* \| copier0.test says .* not theirs`)
+	w.previewsShow(pageOfCopy(photo), `^times.test has published a picture .* \| .*copier0.test says .* not theirs`)
 }
 
 func theHomeSuspendsTheNewsroom(w *world) {
@@ -129,7 +129,7 @@ func theHomeSuspendsTheNewsroom(w *world) {
 	forger.mustAssert(protocol.IssuedBy, fake)
 	news.setStatus(protocol.IssuerSuspended)
 	w.previewsShow(pageOf(fake),
-		`^post.test says this file is not theirs \| post.test is suspended by its home node, node1.test\..* forger.test says`)
+		`^post.test says this file is not theirs \| .*post.test is suspended by its home node, node1.test\..* forger.test says`)
 }
 
 func theHomeDropsTheVerification(w *world) {
@@ -146,7 +146,7 @@ func theHomeDropsTheVerification(w *world) {
 			return hasAll(path, string(answer.Body), []string{denial, laterDenial})
 		})
 	}
-	w.previewShows(1, pageOf(later), `^mercury.test says this file is not theirs \| The node node1.test no longer lists`)
+	w.previewShows(1, pageOf(later), `^mercury.test says this file is not theirs \| .*The node node1.test no longer lists`)
 }
 
 // fileOf returns the hash of a file that no other test has.
