@@ -509,3 +509,15 @@ func (f *fixture) operate(t testing.TB, method, path, body string) *httptest.Res
 	holdType(t, method+" "+anyID.ReplaceAllString(route, "…"), w)
 	return w
 }
+
+// TestTheValidatorChecksConstants: the validator for OpenAPI 3.0 ignores them unless they are converted.
+func TestTheValidatorChecksConstants(t *testing.T) {
+	newFixture(t)
+	missing := schemas["FetchedRecord"].Value.Properties["missing"].Value
+	if err := missing.VisitJSON(true); err != nil {
+		t.Errorf("true is refused, although it is the constant: %v", err)
+	}
+	if missing.VisitJSON(false) == nil {
+		t.Error("false is accepted, although the constant is true")
+	}
+}
