@@ -79,7 +79,7 @@ func newEntry(h Holder) *entry {
 	if h.Domain != "" {
 		e.registrable, e.zone = Registrable(h.Domain), Zone(h.Domain)
 		e.label, e.whole = skeletons(e.registrable)
-		e.letters, e.domainRuns = []rune(e.label), runs(wordsOf(decoded(h.Domain)))
+		e.letters, e.domainRuns = []rune(e.label), domainRuns(h.Domain)
 	}
 	return e
 }

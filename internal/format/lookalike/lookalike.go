@@ -65,7 +65,8 @@ func withoutArticle(skeleton string) string {
 
 // wordsOf returns the plain letters of the first words in a name or a decoded domain.
 func wordsOf(text string) (words []string) {
-	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsPunct(r) }) {
+	separates := func(r rune) bool { return unicode.IsSpace(r) || unicode.IsPunct(r) }
+	for word := range strings.FieldsFuncSeq(text, separates) {
 		if plain := plainLetters(word); plain != "" && len(words) < maxWords {
 			words = append(words, plain)
 		}
@@ -82,6 +83,15 @@ func runs(words []string) (all []string) {
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
+}
+
+// domainRuns returns the runs of words in a domain, except those that its public suffix has too. They
+// spell out no registrable domain, and would put most of an index under one key.
+func domainRuns(domain string) []string {
+	suffix, _ := publicsuffix.PublicSuffix(domain)
+	common := runs(wordsOf(decoded(suffix)))
+	all := runs(wordsOf(decoded(domain)))
+	return slices.DeleteFunc(all, func(run string) bool { return slices.Contains(common, run) })
 }
 
 // essential returns the rune that a skeleton has for r, or -1 if it has none.

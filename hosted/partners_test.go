@@ -1,0 +1,27 @@
+package hosted_test
+
+import (
+	"slices"
+	"testing"
+
+	"mirnode/hosted"
+)
+
+func TestPartnersThatSignedUpAreToldApart(t *testing.T) {
+	f := newFakes(t)
+	h := f.open(t)
+	shop, _ := create(t, h, "Shop")
+	f.verify(t, h, shop, "shop.example")
+	news, _, err := h.CreateFor(hosted.WithCaller(t.Context(), hosted.Caller{Account: "acc_1"}), press, "News")
+	if err != nil {
+		t.Fatal(err)
+	}
+	f.verify(t, h, news.Record.ID, "news.example")
+	if err := h.SetOrganisation(t.Context(), news.Record.ID, ""); err != nil { // leaving it gains nothing
+		t.Fatal(err)
+	}
+	created, signedUp := h.PartnerDomains()
+	if !slices.Equal(created, []string{"shop.example"}) || !slices.Equal(signedUp, []string{"news.example"}) {
+		t.Errorf("got %q from the operator and %q from sign-ups, want one domain of each", created, signedUp)
+	}
+}
