@@ -309,9 +309,10 @@ func documentRouter(document string) (routers.Router, error) {
 	return router, routerErr
 }
 
-// useQuickValidator makes kin-openapi check values with its validator for OpenAPI 3.0. The one for 3.1
-// compiles the schema again for every value, which takes longer than all else that a test does. The
-// older one ignores the newer keywords, so a const becomes an enum, and the others are an error.
+// useQuickValidator makes kin-openapi check values with its validator for OpenAPI 3.0. The one for
+// 3.1 compiles the schema again for every value, which takes longer than all else that a test does.
+// The older one ignores the newer keywords, so a const becomes an enum, and the others are an
+// error.
 func useQuickValidator(document *openapi3.T) error {
 	document.OpenAPI = "3.0.3"
 	return document.WalkSchemas(func(at string, ref *openapi3.SchemaRef) error {
@@ -510,7 +511,8 @@ func (f *fixture) operate(t testing.TB, method, path, body string) *httptest.Res
 	return w
 }
 
-// TestTheValidatorChecksConstants: the validator for OpenAPI 3.0 ignores them unless they are converted.
+// TestTheValidatorChecksConstants: the validator for OpenAPI 3.0 ignores them unless they are
+// converted.
 func TestTheValidatorChecksConstants(t *testing.T) {
 	newFixture(t)
 	missing := schemas["FetchedRecord"].Value.Properties["missing"].Value

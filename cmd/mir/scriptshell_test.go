@@ -13,9 +13,9 @@ import (
 	"mirnode/internal/testkit/proctest"
 )
 
-// testscript only ends its own children, and not a cluster that a failing shell leaves behind. So the
-// scripts' sh is this test binary, which joins a process group that ends with the script, and then
-// becomes the real shell.
+// testscript only ends its own children, and not a cluster that a failing shell leaves behind. So
+// the scripts' sh is this test binary, which joins a process group that ends with the script, and
+// then becomes the real shell.
 
 // groupVariable holds the ID of a script's process group.
 const groupVariable = "SCRIPT_GROUP"

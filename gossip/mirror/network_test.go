@@ -12,9 +12,10 @@ import (
 	"testing/synctest"
 )
 
-// The tests of this package run in bubbles of testing/synctest, whose clock only advances while every
-// goroutine waits. A time limit therefore costs no real time, and a busy machine cannot exceed it. A
-// goroutine that reads from a socket does not count as waiting, so the nodes talk through pipes.
+// The tests of this package run in bubbles of testing/synctest, whose clock only advances while
+// every goroutine waits. A time limit therefore costs no real time, and a busy machine cannot
+// exceed it. A goroutine that reads from a socket does not count as waiting, so the nodes talk
+// through pipes.
 
 // runInBubble is t.Run for a subtest that makes a world. A bubble cannot have subtests of its own.
 func runInBubble(t *testing.T, name string, test func(t *testing.T)) {

@@ -2,8 +2,8 @@
 // that they have started.
 //
 // The programs run in a process group of their own. Its leader is a shell that reads from a pipe
-// whose other end only the test binary holds. If that binary dies without cleaning up, as it does at
-// Ctrl-C or when `go test` times out, the kernel closes the pipe and the shell kills the group.
+// whose other end only the test binary holds. If that binary dies without cleaning up, as it does
+// at Ctrl-C or when `go test` times out, the kernel closes the pipe and the shell kills the group.
 package proctest
 
 import (

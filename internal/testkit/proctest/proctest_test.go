@@ -13,8 +13,8 @@ import (
 	"mirnode/internal/testkit/proctest"
 )
 
-// These scripts leave a program running in the background, which keeps their output open. The second
-// one cannot be stopped gracefully.
+// These scripts leave a program running in the background, which keeps their output open. The
+// second one cannot be stopped gracefully.
 const (
 	leaves   = `sleep 300 & echo started; wait`
 	stubborn = `trap '' TERM; ` + leaves

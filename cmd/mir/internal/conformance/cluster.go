@@ -220,8 +220,8 @@ func (up *testCluster) nodeFlags(plans []peer.Plan) [][]string {
 			"--discovery-negative-ttl=1s", "--discovery-failure-ttl=100ms",
 			// a quota that one case can exhaust without affecting others
 			"--discovery-refetch-age=1ms", "--discovery-refetch-every=1s", "--discovery-refetch-burst=60",
-			// The cases share a registrable domain, which gets a 64th of this once it counts as slow.
-			// The cases whose domains hang must not take all of that.
+			// The cases share a registrable domain, which gets a 64th of this once it counts as
+			// slow. The cases whose domains hang must not take all of that.
 			"--discovery-max-lookups=4096",
 		}, up.run.nodeLimits()...)
 		var peers []string
@@ -305,8 +305,9 @@ const (
 	caseReadBurst      = 500
 )
 
-// nodeLimits returns the flags that restore a node's default limits, which a cluster lifts. It lowers
-// the limit on reads if each case is a client of its own, and leaves out flags that the program lacks.
+// nodeLimits returns the flags that restore a node's default limits, which a cluster lifts. It
+// lowers the limit on reads if each case is a client of its own, and leaves out flags that the
+// program lacks.
 func (r *conformanceRun) nodeLimits() []string {
 	var flags []string
 	defaults := node.Default()
