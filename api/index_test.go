@@ -73,6 +73,10 @@ func TestProvedAnswersCoverRevocationsAndAdmitWhatIsWithheld(t *testing.T) {
 	if want := fmt.Sprintf(`{"entries":[{"index":%d,"keys":["%x"]}]}`, first.Index, key); strings.TrimSpace(keys.Body.String()) != want {
 		t.Errorf("the keys of the withheld assertion are %s, want %s", keys.Body, want)
 	}
+	selection := f.get(t, fmt.Sprintf("/log/index/selection?log=%s&hash=%s&issuer=%s", proof.Logs[0].Origin, hash, p.id))
+	if want := fmt.Sprintf(`%s\n%d %s\n\n`, p.id, first.Index, first.Record); !strings.Contains(selection.Body.String(), want) {
+		t.Errorf("the selection is %s, and must list the withheld assertion as %s", selection.Body, want)
+	}
 	if heads := f.get(t, "/log/index").Body.String(); !strings.Contains(heads, "mir-index-head/v1") {
 		t.Errorf("the heads are %s", heads)
 	}
@@ -90,10 +94,13 @@ func TestRequestsForProofsAreChecked(t *testing.T) {
 		lookup + "&prove=true&logs=a.test/mir" + strings.Repeat(",a.test/mir", client.MaxProvedLogs): 400,
 		"/log/index":        200,
 		"/log/index/faults": 200,
-		"/log/index/keys?log=a.test/mir&entries=1":                                             200,
-		"/log/index/keys?log=a.test/mir&entries=-1":                                            400,
-		"/log/index/keys?entries=1":                                                            400,
-		"/log/index/keys?log=a.test/mir&entries=1" + strings.Repeat(",1", logindex.MaxEntries): 400,
+		"/log/index/selection?log=a.test/mir&hash=" + file("a story") + "&issuer=issuer_" + strings.Repeat("0", 32): 404,
+		"/log/index/selection?log=a.test/mir&hash=" + file("a story") + "&issuer=nobody":                            400,
+		"/log/index/selection?log=a.test/mir&hash=00&issuer=issuer_" + strings.Repeat("0", 32):                      400,
+		"/log/index/keys?log=a.test/mir&entries=1":                                                                  200,
+		"/log/index/keys?log=a.test/mir&entries=-1":                                                                 400,
+		"/log/index/keys?entries=1":                                                                                 400,
+		"/log/index/keys?log=a.test/mir&entries=1" + strings.Repeat(",1", logindex.MaxEntries):                      400,
 	} {
 		if w := f.get(t, target); w.Code != status {
 			t.Errorf("%s: status %d, want %d: %s", target, w.Code, status, w.Body)

@@ -4040,6 +4040,41 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
         '503': {$ref: '#/components/responses/TryLater'}
+  /log/index/selection:
+    get:
+      operationId: indexSelection
+      tags: [log]
+      summary: Get a log's signed list of one issuer's assertions about a file
+      description: >-
+        A mirror asks a log's own node for this list if strangers' records keep it from proving a
+        filtered look-up. The answer is 404 if the log is not this node's, or if the node might lack
+        one of the issuer's assertions.
+      parameters:
+        - {name: log, in: query, required: true, description: The origin of the log., schema: {$ref: '#/components/schemas/Origin'}}
+        - {name: hash, in: query, required: true, description: The SHA-256 of the file., schema: {$ref: '#/components/schemas/Hash'}}
+        - {name: issuer, in: query, required: true, description: The ID of the issuer., schema: {type: string, pattern: '^issuer_[0-9a-f]{32}$'}}
+      responses:
+        '200':
+          description: The signed list.
+          headers:
+            RateLimit: {$ref: '#/components/headers/RateLimit'}
+            RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [selection]
+                additionalProperties: false
+                properties:
+                  selection: {$ref: '#/components/schemas/IndexSelection'}
+              examples:
+                example: {value: {"selection": "mir-index-selection/v1\nnode1.test/mir-dev\n300\n0f4a…\nissuer_0f5c…\n7 9a41…\n\n— node1.test/mir-dev oQ3x…\n"}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
   /log/index/faults:
     get:
       operationId: indexFaults
@@ -6846,11 +6881,18 @@ components:
               checks: {$ref: '#/components/schemas/IndexChecks'}
               keys: {type: array, items: {$ref: '#/components/schemas/IndexKey'}}
               unproved: {type: string, enum: [no-head, catching-up, fault, not-held, too-large]}
+              optional: {type: boolean, description: The log's node does not count for this node's coverage}
+              selections: {type: array, items: {$ref: '#/components/schemas/IndexSelection'}}
+              unfiled:
+                type: array
+                description: The entries of endorsements and of selected assertions, which `keys` need not list.
+                items: {$ref: '#/components/schemas/IndexItem'}
         records:
           type: array
           description: >-
-            The record of each item. If a log has several records of an issuer, only the last is
-            included. `missing` means that the node does not show the record.
+            The record of each item, and the endorsements and notices about the issuers' keys. Of an
+            issuer's records, only the last is included, and the last that names its domain. `missing`
+            means that the node does not show the record.
           items: {$ref: '#/components/schemas/FetchedRecord'}
     IndexKey:
       type: object
@@ -6868,14 +6910,7 @@ components:
           type: array
           maxItems: 256
           description: The latest entries under the name, in log order.
-          items:
-            type: object
-            required: [index, kind, record]
-            additionalProperties: false
-            properties:
-              index: {type: integer, minimum: 0}
-              kind: {$ref: '#/components/schemas/Kind'}
-              record: {$ref: '#/components/schemas/Hash'}
+          items: {$ref: '#/components/schemas/IndexItem'}
         earlier:
           type: object
           description: The number of entries before `items`, and their hash chain in base64.
@@ -6884,6 +6919,26 @@ components:
           properties:
             count: {type: integer, minimum: 1}
             chain: {type: string}
+    IndexItem:
+      type: object
+      required: [index, kind, record]
+      additionalProperties: false
+      properties:
+        index: {type: integer, minimum: 0}
+        kind: {$ref: '#/components/schemas/Kind'}
+        record: {$ref: '#/components/schemas/Hash'}
+        logged:
+          type: object
+          description: When the log took the entry. It is present if a key in the proof has been revoked or stolen.
+          required: [at]
+          additionalProperties: false
+          properties:
+            at: {type: string, format: date-time}
+            path: {type: string, description: 'The hashes of the inclusion proof up to the log''s root in the head, in base64'}
+    IndexSelection:
+      type: string
+      maxLength: 24576
+      description: A signed note in which a log lists all of one issuer's assertions about a file.
     IndexHeads:
       type: object
       required: [heads]

@@ -15,8 +15,9 @@ import (
 // IndexProof shows, for each log, every record that the log has about the subject of an answer.
 type IndexProof struct {
 	Logs []IndexedLog `json:"logs"`
-	// Records has an element for each item, except that only the last of an issuer's records in a
-	// log is included. An element without a Body is the node's admission that it does not show it.
+	// Records has an element for each item, and the issuers' endorsements. Of an issuer's records in a
+	// log, only the last is included, and the last that names its domain. An element without a Body is
+	// the node's admission that it does not show the record.
 	Records []Record `json:"records"`
 }
 
@@ -30,6 +31,13 @@ type IndexedLog struct {
 	Keys   []IndexKey `json:"keys,omitzero"`
 	// Unproved says why there is no proof, with one of the constants such as [UnprovedNoHead].
 	Unproved string `json:"unproved,omitzero"`
+	// Optional means that the log does not count for the node's [Coverage].
+	Optional bool `json:"optional,omitzero"`
+	// Selections are signed notes in which the log lists one issuer's assertions about the file. They
+	// come with a filtered look-up if the proof cannot show all the other assertions.
+	Selections []string `json:"selections,omitzero"`
+	// Unfiled are the entries of endorsements and of selected assertions, which Keys need not list.
+	Unfiled []IndexItem `json:"unfiled,omitzero"`
 }
 
 // The reasons why a node has no proof for a log. Later versions may add others.
@@ -58,6 +66,14 @@ type IndexItem struct {
 	Index  uint64        `json:"index"`
 	Kind   protocol.Kind `json:"kind"`
 	Record string        `json:"record"` // the SHA-256 of the record in lower-case hex
+	// Logged is set if the time matters, because an issuer in the proof has revoked a key.
+	Logged *ItemTime `json:"logged,omitzero"`
+}
+
+// ItemTime proves when a log took an entry.
+type ItemTime struct {
+	At   time.Time `json:"at"`
+	Path []byte    `json:"path,omitempty"` // the hashes of the inclusion proof, up to the log's root in the head
 }
 
 // EarlierItems stands for the items that an [IndexKey] has no room for.
@@ -165,6 +181,11 @@ type IndexedEntry struct {
 // IndexedEntries is the answer of GET /log/index/keys.
 type IndexedEntries struct {
 	Entries []IndexedEntry `json:"entries" answer:"required"`
+}
+
+// IndexSelection is the answer of GET /log/index/selection.
+type IndexSelection struct {
+	Selection string `json:"selection" answer:"required"` // as in [IndexedLog]
 }
 
 // IndexFault shows that a log has signed a wrong root of its index. Anybody who has the log can

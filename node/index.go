@@ -17,7 +17,7 @@ func (p *parts) openIndex(context.Context) (view.Part, error) {
 	}
 	options := logindex.Options{
 		Store: p.store, Origin: origin, Signer: signer,
-		Withheld: p.issuing.withheld.Record, Holders: p.issuing.directory.Holders,
+		Withheld: p.issuing.withheld.Record, Holders: p.issuing.directory.Holders, Blocks: p.blocks.OfIssuer,
 		Shared: p.sharing.onDatabase(), Follower: p.sharing.follows(),
 		Now: p.now, Logger: p.logger.With("package", "logindex"),
 	}

@@ -6,6 +6,8 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"strconv"
+	"strings"
+	"time"
 
 	"github.com/gin-gonic/gin"
 
@@ -53,20 +55,39 @@ func (a *API) proving(c *gin.Context, q *logindex.Query, build builder) builder 
 		return build
 	}
 	return func(ctx context.Context, b []byte) ([]byte, error) {
+		start := len(b)
 		q.Answer = func() (assertions, issuers []string, err error) {
-			b, err = build(ctx, b)
+			b, err = build(ctx, b[:start])
 			return idsIn(b, "assertion_"), idsIn(b, "issuer_"), err
 		}
 		proof, err := a.Index.Prove(ctx, *q)
 		if err != nil {
 			return b, err
 		}
+		markOptional(proof.Logs, a.Coverage.Now().Details(time.Time{}))
 		end := bytes.LastIndexByte(b, '}')
 		b = append(appendIndexProof(append(b[:end], `,"index":`...), proof), '}')
 		if tokens := (len(b) - end) / proofBytesPerToken; tokens > 0 {
 			return b, a.Wire.Charge(c, a.Limit.Read, tokens)
 		}
 		return b, nil
+	}
+}
+
+// markOptional marks the logs of the nodes that do not count for the coverage, which may be nil. The
+// earlier logs of a node that counts stay required, although coverage no longer waits for them.
+func markOptional(logs []client.IndexedLog, coverage *client.CoverageDetails) {
+	if coverage == nil {
+		return
+	}
+	counts := make(map[string]bool, len(coverage.Logs))
+	for _, log := range coverage.Logs {
+		counts[log.Domain] = counts[log.Domain] || log.Counts
+	}
+	for i := range logs {
+		domain, _, _ := strings.Cut(logs[i].Origin, "/")
+		counted, known := counts[domain]
+		logs[i].Optional = known && !counted
 	}
 }
 
@@ -103,12 +124,21 @@ func appendList[T any](b []byte, list []T, appendOne func([]byte, *T) []byte) []
 
 func appendIndexedLog(b []byte, l *client.IndexedLog) []byte {
 	b = wire.AppendDocument(append(b, `{"origin":`...), l.Origin)
+	if l.Optional {
+		b = append(b, `,"optional":true`...)
+	}
 	if l.Unproved != "" {
 		return append(wire.AppendDocument(append(b, `,"unproved":`...), l.Unproved), '}')
 	}
 	b = wire.AppendDocument(append(b, `,"head":`...), l.Head)
 	if len(l.Checks) > 0 {
 		b = append(wire.AppendStrings(append(b, `,"checks":[`...), l.Checks), ']')
+	}
+	if len(l.Selections) > 0 {
+		b = append(wire.AppendStrings(append(b, `,"selections":[`...), l.Selections), ']')
+	}
+	if len(l.Unfiled) > 0 {
+		b = appendList(append(b, `,"unfiled":`...), l.Unfiled, appendItem)
 	}
 	return append(appendList(append(b, `,"keys":`...), l.Keys, appendIndexKey), '}')
 }
@@ -138,7 +168,12 @@ func appendBytes(b []byte, opening string, value []byte) []byte {
 func appendItem(b []byte, item *client.IndexItem) []byte {
 	b = strconv.AppendUint(append(b, `{"index":`...), item.Index, 10)
 	b = append(append(b, `,"kind":"`...), item.Kind...)
-	return append(append(append(b, `","record":"`...), item.Record...), `"}`...)
+	b = append(append(append(b, `","record":"`...), item.Record...), '"')
+	if item.Logged != nil {
+		b = item.Logged.At.UTC().AppendFormat(append(b, `,"logged":{"at":"`...), "2006-01-02T15:04:05.000Z")
+		b = append(appendBytes(append(b, '"'), `,"path":"`, item.Logged.Path), '}')
+	}
+	return append(b, '}')
 }
 
 func appendRecord(b []byte, r *client.Record) []byte {

@@ -1,6 +1,8 @@
 package peerapi
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
 	"net/http"
 	"strconv"
 	"strings"
@@ -8,7 +10,9 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
+	"mirnode/client"
 	"mirnode/internal/logs/logindex"
+	"mirnode/protocol"
 )
 
 // keysPerToken is the number of entries whose keys a token of the budget "peer" pays for.
@@ -56,6 +60,28 @@ func (a *API) indexKeys(c *gin.Context) error {
 		return err
 	}
 	return wire.WriteValue(c, http.StatusOK, entries)
+}
+
+// indexSelection is GET /log/index/selection.
+func (a *API) indexSelection(c *gin.Context) error {
+	values, err := wire.Parameters(c, "log", "hash", "issuer")
+	if err != nil {
+		return err
+	}
+	origins, err := wire.Origins(values, "log")
+	if err != nil {
+		return err
+	}
+	artifact, err := hex.DecodeString(values.Get("hash"))
+	if len(origins) != 1 || err != nil || len(artifact) != sha256.Size || !protocol.IsIssuerID(values.Get("issuer")) {
+		return wire.BadRequest("send ?log= with an origin, hash= with a SHA-256 in hex, and issuer= with an ID",
+			"name one log, one file and one issuer")
+	}
+	selection, err := a.Index.Selection(c.Request.Context(), origins[0], [32]byte(artifact), values.Get("issuer"))
+	if err != nil {
+		return err
+	}
+	return wire.WriteValue(c, http.StatusOK, client.IndexSelection{Selection: selection})
 }
 
 // indexFaults is GET /log/index/faults.

@@ -24,6 +24,7 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "GET /log/forks", Handle: a.forks, Deadline: deadline},
 		{Pattern: "GET /log/index", Handle: a.indexHeads, Deadline: deadline, Compress: wire.Always},
 		{Pattern: "GET /log/index/faults", Handle: a.indexFaults, Deadline: deadline},
+		{Pattern: "GET /log/index/selection", Handle: a.indexSelection, Deadline: deadline},
 		{Pattern: "GET /peers/descriptors", Handle: a.descriptors, Compress: wire.Always},
 		{Pattern: "GET /.well-known/mir-node.json", Handle: a.nodeDescriptor},
 		{Pattern: "POST /records/fetch", Handle: a.fetchRecords, Deadline: fetchTime, Body: maxFetchBody,

@@ -116,10 +116,16 @@ func ParseHead(data []byte, v note.Verifier) (Head, error) {
 	if err != nil {
 		return Head{}, err
 	}
-	if _, err := note.Open(data, note.VerifierList(v)); err != nil {
+	if !Signed(data, v) {
 		return Head{}, fmt.Errorf("index head of %s: %w", h.Origin, ErrSignature)
 	}
 	return h, nil
+}
+
+// Signed reports whether a note, such as that of a [Selection], has a key's valid signature.
+func Signed(data []byte, v note.Verifier) bool {
+	_, err := note.Open(data, note.VerifierList(v))
+	return err == nil
 }
 
 // SignCheck returns a mirror's statement that it has recomputed the head's root from the log's

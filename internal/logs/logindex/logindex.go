@@ -29,6 +29,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	lru "github.com/hashicorp/golang-lru/v2"
 	"golang.org/x/mod/sumdb/note"
 
 	"mirnode/client"
@@ -66,6 +67,8 @@ type Options struct {
 	Withheld func(kind protocol.Kind, body []byte) *client.Withheld
 	// Holders returns the IDs of the issuers that hold a domain. It may be nil.
 	Holders func(domain string) []string
+	// Blocks returns the blocks because of which the store may lack records of an issuer. It may be nil.
+	Blocks func(ctx context.Context, issuer string) ([]client.Block, error)
 
 	// Shared is set if several processes share the store, and Follower in those that do not lead.
 	// A follower has neither Registry nor Client. See follow.go.
@@ -84,6 +87,8 @@ type Service struct {
 	adding sync.Mutex
 	logs   atomic.Pointer[[]*log] // sorted by origin; replaced, never changed
 	saved  map[string]savedState  // as it was at the start
+
+	selections *lru.Cache[question, asked]
 }
 
 // log is the index of one log.
@@ -151,6 +156,7 @@ func New(o Options) (*Service, error) {
 	}
 	s := &Service{o: o}
 	s.logs.Store(new([]*log))
+	s.selections, _ = lru.New[question, asked](maxSelections) // it fails only for a size below 1
 	var err error
 	if s.saved, err = readSaved(o.Store, stateSpace); err != nil {
 		return nil, fmt.Errorf("reading the heads of the index: %w", err)

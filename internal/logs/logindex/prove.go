@@ -3,14 +3,12 @@ package logindex
 import (
 	"context"
 	"encoding/hex"
-	"errors"
 	"slices"
 	"strings"
 
 	"mirnode/client"
 	"mirnode/internal/format/vindex"
 	"mirnode/protocol"
-	"mirnode/store"
 )
 
 // The bounds of one proof. A log that does not fit is listed as too large, and a body that does not fit
@@ -23,7 +21,8 @@ const (
 )
 
 // Query says what to prove. The proof also covers the assertions that any of the logs has about the
-// artifact, their issuers, and the IDs that those issuers have moved to or from.
+// artifact, their issuers, and the IDs that those issuers have moved to or from. If the query names
+// issuers or a domain, it covers only the assertions of those issuers.
 type Query struct {
 	Artifact   string   // a SHA-256 in lower-case hex, or ""
 	Assertions []string // by their IDs
@@ -33,61 +32,87 @@ type Query struct {
 
 	// Answer, unless it is nil, builds the answer that the proof accompanies, and returns the IDs of the
 	// assertions and issuers that it shows. It is called once the heads are fixed, so the answer is never
-	// older than its proof. It must not call the Service.
+	// older than its proof. If it is called a second time, that answer replaces the first. It must not
+	// call the Service.
 	Answer func() (assertions, issuers []string, err error)
 }
+
+func (q *Query) filtered() bool { return q.Domain != "" || len(q.Issuers) > 0 }
 
 // prover collects one proof.
 type prover struct {
 	*Service
+	query        Query
 	proof        *client.IndexProof
-	trees        []*vindex.Tree // in the order of proof.Logs; nil for a log that is not proved
+	logs         []provedLog // in the order of proof.Logs
 	names        []vindex.Name
-	records      map[vindex.Hash]bool
+	next         int                 // the first name that is not proved yet
+	records      map[vindex.Hash]int // the positions in proof.Records
 	items, bytes int
+	// dated is set once an issuer is seen to have revoked a key, so that the times of entries matter.
+	dated bool
+	// wanted are the selections that would improve the proof.
+	wanted []question
 }
 
-// Prove returns, for each log, the proof of all that it has about the subject of a query. The errors
-// are those of the store and of Query.Answer. A nil Service proves nothing.
+// provedLog is a log whose lock the prover holds.
+type provedLog struct {
+	*log
+	proved  bool
+	issuers []string // those in the proof whose home writes this log
+}
+
+// Prove returns, for each log, the proof of all that it has about the subject of a query. It may ask
+// an issuer's home for a selection. The errors are those of the store and of Query.Answer. A nil
+// Service proves nothing.
 func (s *Service) Prove(ctx context.Context, q Query) (*client.IndexProof, error) {
+	q.Domain = strings.ToLower(q.Domain)
+	proof, wanted, err := s.proveOnce(ctx, q)
+	if err == nil && len(wanted) > 0 && s.renew(ctx, wanted) {
+		proof, _, err = s.proveOnce(ctx, q)
+	}
+	return proof, err
+}
+
+func (s *Service) proveOnce(ctx context.Context, q Query) (*client.IndexProof, []question, error) {
 	logs, unknown := s.choose(ctx, q.Logs)
-	p := prover{Service: s, records: map[vindex.Hash]bool{}, proof: &client.IndexProof{
+	p := prover{Service: s, query: q, records: map[vindex.Hash]int{}, proof: &client.IndexProof{
 		Logs: make([]client.IndexedLog, 0, len(logs)+len(unknown)), Records: []client.Record{},
 	}}
 	for _, l := range logs { // always in the order of their names, and a writer holds only one
 		l.mu.RLock()
 		defer l.mu.RUnlock()
-		indexed, tree := client.IndexedLog{Origin: l.name, Unproved: s.unproved(l)}, (*vindex.Tree)(nil)
+		indexed := client.IndexedLog{Origin: l.name, Unproved: s.unproved(l)}
 		if indexed.Unproved == "" {
-			indexed.Head, indexed.Checks, tree = l.note, l.checks, l.tree
+			indexed.Head, indexed.Checks = l.note, l.checks
 			indexed.Keys = make([]client.IndexKey, 0, 3) // as many as a file with one assertion needs
 		}
-		p.proof.Logs, p.trees = append(p.proof.Logs, indexed), append(p.trees, tree)
+		p.proof.Logs = append(p.proof.Logs, indexed)
+		p.logs = append(p.logs, provedLog{log: l, proved: indexed.Unproved == ""})
 	}
 	for _, origin := range unknown {
 		p.proof.Logs = append(p.proof.Logs, client.IndexedLog{Origin: origin, Unproved: client.UnprovedNotHeld})
 	}
-	if err := p.begin(q); err != nil {
-		return nil, err
-	}
-	for next := 0; next < len(p.names); next++ { // the records under one name add further names
-		name := p.names[next]
-		key := name.Key()
-		for i := range p.trees {
-			if err := p.prove(ctx, i, name, key); err != nil {
-				return nil, err
-			}
-		}
-		p.trim()
-	}
-	return p.proof, nil
+	err := p.collect(ctx)
+	return p.proof, p.wanted, err
 }
 
-// begin adds the names that the query and its answer have.
-func (p *prover) begin(q Query) (err error) {
+// collect proves the names that the query and its answer have, and those that they lead to.
+func (p *prover) collect(ctx context.Context) (err error) {
+	q := &p.query
 	var assertions, issuers []string
 	if q.Answer != nil {
 		if assertions, issuers, err = q.Answer(); err != nil {
+			return err
+		}
+	}
+	if q.filtered() { // the issuers come first, because they decide which assertions matter
+		p.add(vindex.Issuer, q.Issuers...)
+		if q.Domain != "" && p.Service != nil && p.o.Holders != nil {
+			p.add(vindex.Issuer, p.o.Holders(q.Domain)...)
+		}
+		p.add(vindex.Issuer, issuers...)
+		if err := p.proveNames(ctx); err != nil {
 			return err
 		}
 	}
@@ -95,13 +120,12 @@ func (p *prover) begin(q Query) (err error) {
 		p.add(vindex.Artifact, q.Artifact)
 	}
 	p.add(vindex.Assertion, q.Assertions...)
-	p.add(vindex.Issuer, q.Issuers...)
-	if q.Domain != "" && p.Service != nil && p.o.Holders != nil {
-		p.add(vindex.Issuer, p.o.Holders(strings.ToLower(q.Domain))...)
-	}
 	p.add(vindex.Assertion, assertions...)
 	p.add(vindex.Issuer, issuers...)
-	return nil
+	if err := p.proveNames(ctx); err != nil || !p.dated {
+		return err
+	}
+	return p.addTimes(ctx)
 }
 
 func (p *prover) add(space vindex.Space, texts ...string) {
@@ -113,11 +137,26 @@ func (p *prover) add(space vindex.Space, texts ...string) {
 	}
 }
 
+// proveNames proves the names that have been added. The records under one name add further names.
+func (p *prover) proveNames(ctx context.Context) error {
+	for ; p.next < len(p.names); p.next++ {
+		name := p.names[p.next]
+		key := name.Key()
+		for i := range p.logs {
+			if err := p.prove(ctx, i, name, key); err != nil {
+				return err
+			}
+		}
+		p.trim()
+	}
+	return nil
+}
+
 // trim gives up on the last logs while the paths of all names would not fit.
 func (p *prover) trim() {
 	paths := 0
-	for i, tree := range p.trees {
-		if tree == nil {
+	for i := range p.logs {
+		if !p.logs[i].proved {
 			continue
 		}
 		if paths += len(p.names); paths > maxPaths {
@@ -127,16 +166,16 @@ func (p *prover) trim() {
 }
 
 func (p *prover) giveUp(i int) {
-	p.trees[i] = nil
+	p.logs[i].proved = false
 	p.proof.Logs[i] = client.IndexedLog{Origin: p.proof.Logs[i].Origin, Unproved: client.UnprovedTooLarge}
 }
 
 // prove adds the path of a name in one log, and the records that are filed under it.
 func (p *prover) prove(ctx context.Context, i int, name vindex.Name, key vindex.Key) error {
-	if p.trees[i] == nil {
+	if !p.logs[i].proved {
 		return nil
 	}
-	found := p.trees[i].Prove(key)
+	found := p.logs[i].tree.Prove(key)
 	if p.items+len(found.Items) > maxItems {
 		p.giveUp(i)
 		return nil
@@ -146,60 +185,111 @@ func (p *prover) prove(ctx context.Context, i int, name vindex.Name, key vindex.
 	if found.Earlier.Count > 0 {
 		path.Earlier = &client.EarlierItems{Count: found.Earlier.Count, Chain: slices.Clone(found.Earlier.Chain[:])}
 	}
-	for n, item := range found.Items {
-		hash := hex.EncodeToString(item.Record[:])
-		path.Items = append(path.Items, client.IndexItem{Index: item.Index, Kind: item.Kind, Record: hash})
-		replaced := item.Kind == protocol.KindIssuer && slices.ContainsFunc(found.Items[n+1:],
-			func(later vindex.Item) bool { return later.Kind == protocol.KindIssuer })
-		if replaced || p.records[item.Record] {
-			continue
-		}
-		p.records[item.Record] = true
-		record, err := p.record(ctx, name.Space, item)
-		if err != nil {
-			return err
-		}
-		record.Hash, record.Kind = hash, item.Kind
-		p.proof.Records = append(p.proof.Records, record)
+	for _, item := range found.Items {
+		path.Items = append(path.Items, itemOf(item))
 	}
 	p.proof.Logs[i].Keys = append(p.proof.Logs[i].Keys, path)
+	switch {
+	case len(found.Items) == 0:
+		return nil
+	case name.Space == vindex.Issuer:
+		return p.addIssuer(ctx, i, name.Text, found.Items)
+	case name.Space == vindex.Artifact:
+		return p.addAssertions(ctx, i, found)
+	}
+	for _, item := range found.Items {
+		if _, err := p.addRecord(ctx, item, maxBodyBytes); err != nil {
+			return err
+		}
+	}
 	return nil
 }
 
-// record returns the body of an item if the node has accepted it and shows it, and adds the names that
-// the body leads to.
-func (p *prover) record(ctx context.Context, under vindex.Space, item vindex.Item) (client.Record, error) {
-	missing := client.Record{Missing: true}
-	if p.bytes >= maxBodyBytes {
-		return missing, nil
+func itemOf(item vindex.Item) client.IndexItem {
+	return client.IndexItem{Index: item.Index, Kind: item.Kind, Record: hex.EncodeToString(item.Record[:])}
+}
+
+// addAssertions adds the assertions that a log has about the file. Under a filter, strangers' assertions
+// only show that they are not the issuers'. If they cannot all be shown, selections take their place.
+func (p *prover) addAssertions(ctx context.Context, i int, found vindex.Proof) error {
+	room := maxBodyBytes
+	if p.query.filtered() {
+		room = maxBodyBytes / 2 // the rest is for revocations
+		if len(p.logs[i].issuers) == 0 {
+			room /= 2 // and the logs of the issuers' homes must not be crowded out
+		}
 	}
-	held, err := p.o.Store.Record(ctx, item.Record)
-	_, erased := errors.AsType[*store.ErasedError](err)
-	if erased || errors.Is(err, store.ErrNotFound) || store.RecordDamaged(err) || err == nil && held.Kind != item.Kind {
-		return missing, nil
-	}
+	selected, err := p.addSelections(ctx, i)
 	if err != nil {
-		return missing, err
+		return err
 	}
-	if p.o.Withheld != nil {
-		if missing.Withheld = p.o.Withheld(held.Kind, held.Raw); missing.Withheld != nil {
-			return missing, nil
+	whole := found.Earlier.Count == 0 || selected > 0 && found.Items[0].Index <= selected
+	for _, item := range found.Items {
+		limit := room
+		if item.Index < selected {
+			limit = 0
+		}
+		shown, err := p.addAssertion(ctx, item, limit)
+		if err != nil {
+			return err
+		}
+		whole = whole && (shown || item.Index < selected)
+	}
+	if !whole && p.query.filtered() {
+		for _, issuer := range p.logs[i].issuers {
+			p.wanted = append(p.wanted, question{p.logs[i].name, p.query.Artifact, issuer})
 		}
 	}
-	p.bytes += len(held.Raw)
-	switch {
-	case item.Kind == protocol.KindMove:
-		for _, name := range vindex.NamesOf(item.Kind, held.Raw) {
-			p.add(name.Space, name.Text)
+	return nil
+}
+
+// addSelections adds the selections that the node has for a log, with their assertions, if it has one
+// for each of the log's issuers. It returns the number of entries that they all cover.
+func (p *prover) addSelections(ctx context.Context, i int) (size uint64, err error) {
+	l, indexed := &p.logs[i], &p.proof.Logs[i]
+	if !p.query.filtered() || len(l.issuers) == 0 {
+		return 0, nil
+	}
+	var selections []*vindex.Selection
+	for _, issuer := range l.issuers {
+		known, _ := p.selections.Get(question{l.name, p.query.Artifact, issuer})
+		if known.selection == nil {
+			return 0, nil
 		}
-	case under == vindex.Artifact:
-		// The answer has usually shown it and named its issuer, which saves parsing the record.
-		before := len(p.names)
-		if p.add(vindex.Assertion, protocol.AssertionID(held.IDHash)); len(p.names) > before {
-			if assertion, err := protocol.ParseAssertion(held.Raw); err == nil {
-				p.add(vindex.Issuer, assertion.Payload.IssuerID)
+		selections = append(selections, known.selection)
+	}
+	size = l.head.Size
+	for _, selection := range selections {
+		size = min(size, selection.Size)
+		indexed.Selections = append(indexed.Selections, string(selection.Note))
+		for _, item := range selection.Items {
+			if _, err := p.addAssertion(ctx, item, maxBodyBytes); err != nil {
+				return 0, err
+			}
+			if item.Index < l.head.Size {
+				indexed.Unfiled = append(indexed.Unfiled, itemOf(item))
 			}
 		}
 	}
-	return client.Record{Body: string(held.Raw)}, nil
+	return size, nil
+}
+
+// addAssertion adds an assertion, and the names that it leads to. It reports whether the proof has its body.
+func (p *prover) addAssertion(ctx context.Context, item vindex.Item, room int) (shown bool, err error) {
+	held, err := p.addRecord(ctx, item, room)
+	if err != nil || held == nil {
+		return p.shows(item.Record), err
+	}
+	id := protocol.AssertionID(held.IDHash)
+	if slices.Contains(p.names, vindex.Name{Space: vindex.Assertion, Text: id}) {
+		return true, nil // the answer has named its issuer, which saves parsing the record
+	}
+	if assertion, err := protocol.ParseAssertion(held.Raw); err == nil {
+		issuer := vindex.Name{Space: vindex.Issuer, Text: assertion.Payload.IssuerID}
+		if !p.query.filtered() || slices.Contains(p.names, issuer) {
+			p.add(vindex.Assertion, id)
+			p.add(issuer.Space, issuer.Text)
+		}
+	}
+	return true, nil
 }

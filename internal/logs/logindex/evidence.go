@@ -1,0 +1,240 @@
+package logindex
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"slices"
+	"strings"
+
+	"mirnode/client"
+	"mirnode/internal/format/vindex"
+	"mirnode/protocol"
+	"mirnode/store"
+	"mirnode/translog"
+)
+
+// This file adds the records to a proof, with all else that a reader needs to tell whose they are.
+
+const (
+	// maxEndorsements bounds the endorsements of one issuer in a proof.
+	maxEndorsements = 128
+	// maxNotices bounds the declarations of one kind about one key.
+	maxNotices = 16
+	// maxEarlierRecords is how many of an issuer's replaced records are searched for its domain.
+	maxEarlierRecords = 16
+)
+
+// addRecord adds an item's record, with its body if the node shows that and the proof's bodies take less
+// than room bytes. It returns the record if this call has added the body, and otherwise nil.
+func (p *prover) addRecord(ctx context.Context, item vindex.Item, room int) (held *store.Record, err error) {
+	at, listed := p.records[item.Record]
+	if !listed {
+		at = len(p.proof.Records)
+		p.records[item.Record] = at
+		p.proof.Records = append(p.proof.Records,
+			client.Record{Hash: hex.EncodeToString(item.Record[:]), Kind: item.Kind, Missing: true})
+	}
+	// A record that had no room in a stranger's log gets another chance in its home's.
+	record := &p.proof.Records[at]
+	if !record.Missing || p.bytes >= room {
+		return nil, nil
+	}
+	if held, record.Withheld, err = p.read(ctx, item); held != nil {
+		record.Kind, record.Body, record.Missing = held.Kind, string(held.Raw), false
+		p.bytes += len(held.Raw)
+	}
+	return held, err
+}
+
+// shows reports whether the proof has the body of a record.
+func (p *prover) shows(record vindex.Hash) bool {
+	at, listed := p.records[record]
+	return listed && !p.proof.Records[at].Missing
+}
+
+// read returns an item's record if the node has accepted it and shows it, and otherwise nil.
+func (p *prover) read(ctx context.Context, item vindex.Item) (*store.Record, *client.Withheld, error) {
+	held, err := p.o.Store.Record(ctx, item.Record)
+	_, erased := errors.AsType[*store.ErasedError](err)
+	if erased || errors.Is(err, store.ErrNotFound) || store.RecordDamaged(err) || err == nil && held.Kind != item.Kind {
+		return nil, nil, nil
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	if p.o.Withheld != nil {
+		if notice := p.o.Withheld(held.Kind, held.Raw); notice != nil {
+			return nil, notice, nil
+		}
+	}
+	return &held, nil, nil
+}
+
+// addIssuer adds what a log has about an issuer: its moves, the revocations of its keys, and its latest record.
+func (p *prover) addIssuer(ctx context.Context, i int, id string, items []vindex.Item) error {
+	var records []vindex.Item
+	for _, item := range items {
+		if item.Kind == protocol.KindIssuer {
+			records = append(records, item)
+			continue
+		}
+		held, err := p.addRecord(ctx, item, maxBodyBytes)
+		if err != nil {
+			return err
+		}
+		p.dated = p.dated || item.Kind == protocol.KindIssuerKeyRevocation
+		if held != nil && item.Kind == protocol.KindMove {
+			for _, name := range vindex.NamesOf(item.Kind, held.Raw) {
+				p.add(name.Space, name.Text)
+			}
+		}
+	}
+	if len(records) == 0 {
+		return nil
+	}
+	held, err := p.addRecord(ctx, records[len(records)-1], maxBodyBytes)
+	if err != nil || held == nil {
+		return err
+	}
+	latest, err := protocol.ParseIssuer(held.Raw)
+	if err != nil {
+		return err
+	}
+	for j := range p.logs {
+		if l := &p.logs[j]; l.origin.Domain == latest.Home && !slices.Contains(l.issuers, id) {
+			l.issuers = append(l.issuers, id)
+		}
+	}
+	for _, key := range latest.Keys {
+		p.dated = p.dated || !key.RevokedAt.IsZero()
+	}
+	if err := p.addEvidence(ctx, latest); err != nil {
+		return err
+	}
+	if p.namesDomain(latest) {
+		return nil
+	}
+	return p.addDomainRecord(ctx, records[:len(records)-1])
+}
+
+// namesDomain reports whether a record has the domain that the query asks about, or any if it asks about none.
+func (p *prover) namesDomain(record *protocol.Issuer) bool {
+	return record.Domain != "" && (p.query.Domain == "" || strings.EqualFold(record.Domain, p.query.Domain))
+}
+
+// addDomainRecord adds the latest of an issuer's replaced records that names its domain. A home can drop
+// the domain from the record, but the reader needs the nonce to recognise the domain's token.
+func (p *prover) addDomainRecord(ctx context.Context, replaced []vindex.Item) error {
+	for _, item := range slices.Backward(replaced[max(0, len(replaced)-maxEarlierRecords):]) {
+		held, _, err := p.read(ctx, item)
+		if err != nil {
+			return err
+		}
+		if held == nil {
+			continue
+		}
+		if record, err := protocol.ParseIssuer(held.Raw); err == nil && p.namesDomain(record) {
+			_, err = p.addRecord(ctx, item, maxBodyBytes)
+			return err
+		}
+	}
+	return nil
+}
+
+// Evidence returns the records about an issuer's keys that the index does not file: the endorsements
+// among them, and the revocations and compromise notices that name them. The errors are those of the
+// store. A nil Service has none.
+func (s *Service) Evidence(ctx context.Context, issuer *protocol.Issuer) (found []store.LoggedDeclaration, err error) {
+	if s == nil {
+		return nil, nil
+	}
+	if len(issuer.Keys) > 1 {
+		found, err = s.o.Store.Declarations(ctx, protocol.KindEndorsement, issuer.ID, 0, maxEndorsements)
+		if err != nil {
+			return nil, err
+		}
+	}
+	for _, key := range issuer.Keys {
+		if key.Algorithm != protocol.Ed25519 { // a domain cannot publish it
+			continue
+		}
+		for _, kind := range []protocol.Kind{protocol.KindKeyRevocation, protocol.KindKeyCompromise} {
+			notices, err := s.o.Store.Declarations(ctx, kind, key.Fingerprint, 0, maxNotices)
+			if err != nil {
+				return nil, err
+			}
+			found = append(found, notices...)
+		}
+	}
+	return found, nil
+}
+
+func (p *prover) addEvidence(ctx context.Context, issuer *protocol.Issuer) error {
+	evidence, err := p.Evidence(ctx, issuer)
+	if err != nil {
+		return err
+	}
+	for _, e := range evidence {
+		item := vindex.Item{Kind: e.Kind(), Record: e.RecordHash()}
+		held, err := p.addRecord(ctx, item, maxBodyBytes)
+		if err != nil {
+			return err
+		}
+		p.dated = p.dated || item.Kind == protocol.KindKeyCompromise
+		if held == nil || item.Kind != protocol.KindEndorsement {
+			continue
+		}
+		for i, l := range p.logs {
+			if at, logged := positionIn(e.Positions, l.name); logged && l.proved && at.Index < l.head.Size {
+				item.Index = at.Index
+				p.proof.Logs[i].Unfiled = append(p.proof.Logs[i].Unfiled, itemOf(item))
+			}
+		}
+	}
+	return nil
+}
+
+// datedKinds are the kinds whose effect depends on when they were logged.
+var datedKinds = []protocol.Kind{
+	protocol.KindAssertion, protocol.KindRevocation, protocol.KindDirectRevocation, protocol.KindEndorsement,
+}
+
+// addTimes proves when the logs took the records that the issuers have signed.
+func (p *prover) addTimes(ctx context.Context) error {
+	for i := range p.logs {
+		indexed := &p.proof.Logs[i]
+		lists := [][]client.IndexItem{indexed.Unfiled}
+		for _, key := range indexed.Keys {
+			lists = append(lists, key.Items)
+		}
+		for _, items := range lists {
+			for n := range items {
+				if err := p.addTime(ctx, p.logs[i].log, &items[n]); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return nil
+}
+
+func (p *prover) addTime(ctx context.Context, l *log, item *client.IndexItem) error {
+	record, _ := hex.DecodeString(item.Record) // itemOf has encoded it
+	if !slices.Contains(datedKinds, item.Kind) || !p.shows(vindex.Hash(record)) {
+		return nil
+	}
+	entries, err := p.o.Store.Entries(ctx, l.name, item.Index, item.Index+1)
+	if err != nil || len(entries) == 0 {
+		return err
+	}
+	path, err := translog.InclusionProof(ctx, p.o.Store.Tiles(l.name), item.Index, l.head.Size)
+	if err != nil {
+		return err
+	}
+	item.Logged = &client.ItemTime{At: entries[0].IngestedAt}
+	for _, hash := range path {
+		item.Logged.Path = append(item.Logged.Path, hash[:]...)
+	}
+	return nil
+}
