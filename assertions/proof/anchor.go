@@ -1,9 +1,14 @@
 package proof
 
-import "mirnode/protocol"
+import (
+	"slices"
+	"time"
 
-// Whether a key is anchored depends on what a domain published, which no record can prove. So this
-// file checks that a reported revocation is genuine, and says what remains the node's finding.
+	"mirnode/protocol"
+)
+
+// Whether a key is anchored depends on what a domain publishes, which no record can prove. This file
+// asks the domain if the options allow that, and otherwise says what remains the node's finding.
 
 // reported checks a revocation that the answer reports although the assertion is still active.
 func (c *check) reported() (err error) {
@@ -34,6 +39,7 @@ func (c *check) reported() (err error) {
 // leaveAnchorsOpen says what the end of the assertion, or its survival, rests on.
 func (c *check) leaveAnchorsOpen() {
 	switch v := &c.verified; {
+	case v.Decided != nil:
 	case v.Reported != nil:
 		c.open("that the revocation does not count: the node found that the issuer's domain vouches for the " +
 			"assertion's key, and not for the revocation's")
@@ -41,4 +47,64 @@ func (c *check) leaveAnchorsOpen() {
 		c.open("that the issuer itself revoked it: a home can list any key, so ask a node other than %s whether "+
 			"the issuer's domain vouches for the revocation's key", v.Issuer.Home)
 	}
+}
+
+// decide sets Verified.Decided, if the options ask for that and the issuer's domain can be confirmed
+// or refuted.
+func (c *check) decide() {
+	v, o := &c.verified, &c.options
+	if o.Evidence == nil {
+		return
+	}
+	d := c.dossier()
+	s := &statement{Assertion: v.Assertion, by: d, at: v.Logged, afterMove: v.AfterMove}
+	if v.Revocation != nil {
+		s.revocations = []revocation{{Revocation: v.Revocation}}
+		if v.Revoked.Origin != "" { // a direct revocation has only its signer's time
+			s.revocations[0].logged = v.Revoked.At
+		}
+	}
+	if v.Reported != nil {
+		s.revocations = []revocation{{v.Reported, v.ReportedAt.At}}
+	}
+	err := d.identify(resolver{o.Domains, o.Keys}, "")
+	if d.issuer.Domain == "" && (err != nil || o.Domains == nil) {
+		return
+	}
+	decide([]*statement{s}, "")
+	decided := s.answer()
+	v.Decided = &decided
+	for _, doubt := range s.doubts() {
+		c.open("whose key this is. %s", doubt)
+	}
+	switch domain := d.issuer.Domain; {
+	case domain == "" || v.AfterMove || s.finding.Unconfirmed || s.predatesDomain():
+	case d.keyring.HasPublished():
+		c.prove("The domain %s vouches for the key that signed it.", domain)
+	default:
+		c.prove("The domain %s names the issuer as its own.", domain)
+		c.open("that the key is the issuer's: %s publishes none of the issuer's keys, so that is its home's word",
+			domain)
+	}
+}
+
+// dossier returns the verified records about the issuer.
+func (c *check) dossier() *dossier {
+	d := &dossier{
+		moves: c.party.moves, keyRevocations: c.party.keyRevocations, evidence: new(evidence),
+		loggedAt: func(protocol.Record) time.Time { return time.Time{} },
+	}
+	for _, body := range c.options.Evidence {
+		d.evidence.read([]byte(body))
+	}
+	d.records = []*protocol.Issuer{c.party.present}
+	for _, move := range slices.Backward(c.party.moves) {
+		for _, id := range []string{move.To, move.IssuerID} {
+			if !d.has(id) {
+				d.records = append(d.records, c.party.records[id])
+			}
+		}
+	}
+	d.claimed = d.records
+	return d
 }

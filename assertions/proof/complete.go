@@ -28,6 +28,9 @@ type LookupOptions struct {
 	// Tokens are the TXT records at [protocol.VerifyLabel] + Filter.Domain. Each token is a hash that
 	// fixes one issuer and its home, so the node must show a record that matches it.
 	Tokens []string
+	// Domains looks up the domains of issuers. If it is nil, Keys is asked, and a domain other than the
+	// filter's is confirmed only if it publishes one of the issuer's keys.
+	Domains Domains
 	// Nodes are the domains of nodes whose logs must be proved. If there are none and there is no
 	// filter, the verdict rests on the logs that the answering node chooses to list.
 	Nodes []string
@@ -59,7 +62,8 @@ func worse(a, b Verdict) Verdict {
 type Completeness struct {
 	// Verdict is the worst verdict of the logs and the findings.
 	Verdict Verdict `json:"verdict"`
-	// AsOf is the time of the oldest verified head, by its log's clock. It is zero if there is none.
+	// AsOf is the time of the oldest verified head, by its log's clock, apart from the logs that are
+	// closed or set aside. It is zero if there is none.
 	AsOf time.Time `json:"asOf,omitzero"`
 	// Logs are the logs that the verdict rests on, sorted by name.
 	Logs []LogVerdict `json:"logs"`
@@ -70,6 +74,11 @@ type Completeness struct {
 	// Uncovered are the IDs of assertions in the answer about which the proof says nothing, because
 	// they are newer than the heads, from other logs or issuers, or invented.
 	Uncovered []string `json:"uncovered,omitzero"`
+	// Positions say what each domain says, in reading order, and Assertions are the statements behind
+	// them. Both follow from the proved records and the reader's own look-ups, and take nothing from the
+	// node's answer. Unless the verdict is Complete, records may be missing from them.
+	Positions  []client.Position  `json:"positions,omitzero"`
+	Assertions []client.Assertion `json:"-"`
 }
 
 // LogVerdict is the part of a [Completeness] that concerns one log.
@@ -81,6 +90,15 @@ type LogVerdict struct {
 	// CheckedBy are the domains of other nodes that have recomputed the root of the index. Without
 	// any, the root is only the word of the log's own node.
 	CheckedBy []string `json:"checkedBy,omitzero"`
+	// Selected means that the log's own node has stated which assertions belong to the selected issuers,
+	// because the proof cannot show all the others. No other node checks that, so CheckedBy is empty.
+	Selected bool `json:"selected,omitzero"`
+	// Closed means that the selected issuers have left this home, and that the proof covers all that it
+	// logged before. Its age then does not matter.
+	Closed bool `json:"closed,omitzero"`
+	// SetAside means that the log is not proved, but does not count for the node's coverage either. The
+	// verdict says nothing about it. This happens only if neither a filter nor nodes are given.
+	SetAside bool `json:"setAside,omitzero"`
 }
 
 // Finding is one reason why an answer is not proved to be complete.
@@ -95,21 +113,68 @@ type Finding struct {
 	Text string `json:"text"`
 }
 
-// VerifyLookup checks that the answer about the file with this SHA-256 (64 hex digits) shows every
-// assertion that the logs have about the file, with its true type and issuer, and that it hides no
-// revocation and invents none. Only the verdict [Complete] means that it does.
-//
-// It does not verify the assertions' own signatures, as [VerifyProof] does, or the names and badges
-// of their issuers. docs/guides/prove-a-look-up.md lists the other limits.
+// accuses reports whether the finding shows that the node is dishonest or broken.
+func (f Finding) accuses() bool {
+	return f.Verdict == Invalid || f.Verdict == Incomplete && !f.Admitted
+}
+
+// VerifyLookup finds out what the logs have about the file with this SHA-256 (64 hex digits), and what
+// each domain therefore says. It also checks that the answer shows every such assertion, with its true
+// type, issuer and domain, and that it hides no revocation and invents nothing. Only the verdict
+// [Complete] means that it does. The manual's page on proofs lists the limits.
 func VerifyLookup(answer *client.ProvedLookup, hash string, o LookupOptions) *Completeness {
-	c := newComparison(answer.Index, o)
+	c, hash := newComparison(answer.Index, o), strings.ToLower(hash)
 	if answer.Index == nil {
 		c.find(Finding{Verdict: Unproved}, "The node gave no proof. It may run an older version.")
 		return c.conclude()
 	}
+	if answer.ArtifactHash != hash {
+		c.find(Finding{Verdict: Invalid}, "The answer is about another file.")
+		return c.conclude()
+	}
 	c.chooseLogs()
-	c.compareArtifact(&answer.Lookup, strings.ToLower(hash))
+	statements := c.gather(hash)
+	decide(statements, "")
+	for _, s := range statements {
+		for _, doubt := range s.doubts() {
+			c.find(Finding{Verdict: Unproved, Origin: s.at.Origin}, "%s", doubt)
+		}
+		c.compareStatement(&answer.Lookup, s)
+	}
+	// Only now is it known which logs are set aside. Nothing about their issuers is proved.
+	statements = slices.DeleteFunc(statements, func(s *statement) bool {
+		return slices.ContainsFunc(c.logs, func(log *indexedLog) bool {
+			return log.SetAside && s.by.livesAt(log.domain)
+		})
+	})
+	if len(statements) > 0 {
+		c.result.Positions = decide(statements, strings.ToLower(o.Filter.Domain))
+	}
+	for _, s := range statements {
+		c.result.Assertions = append(c.result.Assertions, s.answer())
+	}
+	linkSuccessors(c.result.Assertions)
+	c.findUncovered(&answer.Lookup)
+	// The node's word can only count against it.
+	if covered := answer.Coverage; covered != nil && covered.State == client.CoveragePartial && len(statements) == 0 {
+		c.find(Finding{Verdict: Unproved}, "The node says that it lacks some records, so it cannot prove that "+
+			"there are none.")
+	}
 	return c.conclude()
+}
+
+// linkSuccessors names the successor of each assertion that has been superseded.
+func linkSuccessors(assertions []client.Assertion) {
+	for _, successor := range assertions {
+		for i := range assertions {
+			a := &assertions[i]
+			sameSpeaker := a.Issuer.Party() == successor.Issuer.Party() &&
+				(successor.Anchor != client.AnchorHome || a.Anchor == client.AnchorHome)
+			if a.ID == successor.Signed.Supersedes && a.Revoked && sameSpeaker {
+				a.SupersededBy = successor.ID
+			}
+		}
+	}
 }
 
 // comparison compares an answer with its proof, and collects the findings in result.
@@ -140,12 +205,17 @@ const maxFindings = 20
 // find adds a finding, and lowers the verdicts that it concerns.
 func (c *comparison) find(f Finding, format string, args ...any) {
 	f.Text = fmt.Sprintf(format, args...)
-	c.result.Verdict = worse(c.result.Verdict, f.Verdict)
 	for _, log := range c.logs {
-		if log.Origin == f.Origin {
-			log.Verdict = worse(log.Verdict, f.Verdict)
+		if log.Origin != f.Origin {
+			continue
+		}
+		log.Verdict = worse(log.Verdict, f.Verdict)
+		if log.optional && !f.accuses() {
+			log.SetAside = true
+			return
 		}
 	}
+	c.result.Verdict = worse(c.result.Verdict, f.Verdict)
 	alike := 0
 	for _, other := range c.result.Findings {
 		if other.Text == f.Text {
@@ -162,12 +232,13 @@ func (c *comparison) find(f Finding, format string, args ...any) {
 
 func (c *comparison) conclude() *Completeness {
 	r := &c.result
-	if len(c.logs) == 0 && r.Verdict == Complete {
+	counts := func(log *indexedLog) bool { return !log.SetAside && !log.Closed }
+	if !slices.ContainsFunc(c.logs, counts) && r.Verdict == Complete {
 		c.find(Finding{Verdict: Unproved}, "The proof covers no log of the %s network.", c.options.Network)
 	}
 	for _, log := range c.logs {
 		r.Logs = append(r.Logs, log.LogVerdict)
-		if !log.AsOf.IsZero() && (r.AsOf.IsZero() || log.AsOf.Before(r.AsOf)) {
+		if counts(log) && !log.AsOf.IsZero() && (r.AsOf.IsZero() || log.AsOf.Before(r.AsOf)) {
 			r.AsOf = log.AsOf
 		}
 	}
@@ -194,17 +265,25 @@ func (c *check) standing() error {
 		MaxAge: anyAge,
 	})
 	compared.chooseLogs()
-	compared.compareEnd(v.Assertion, shown, v.Logged)
+	disputed := false // by a revocation whose key may not count
+	if d := compared.recordsOf(v.Issuer.ID); d != nil {
+		s := &statement{Assertion: v.Assertion, by: d, afterMove: v.AfterMove}
+		s.revocations = compared.revocationsOf(v.Assertion, d)
+		f := Finding{Verdict: Incomplete, Origin: v.Logged.Origin}
+		compared.compareKey(f, s, shown)
+		compared.compareEnd(f, shown, &client.Assertion{ID: s.ID(), Revoked: len(s.timelyRevocations()) > 0})
+		disputed = len(s.revocations) > 0
+	}
 	result := compared.conclude()
 	for _, f := range result.Findings {
-		if f.Verdict == Invalid || f.Verdict == Incomplete && !f.Admitted {
+		if f.accuses() {
 			return fault(protocol.InvalidSchema, "the answer contradicts the proof from the index: %s", f.Text)
 		}
 	}
 	covered := slices.ContainsFunc(result.Logs, func(log LogVerdict) bool {
 		return log.Origin == v.Logged.Origin && log.Size > v.Logged.Index
 	})
-	if result.Verdict != Complete || !covered || v.Reported != nil {
+	if result.Verdict != Complete || !covered || v.Reported != nil || disputed {
 		return nil
 	}
 	var origins []string

@@ -70,6 +70,12 @@ type scene struct {
 	denial  *protocol.Assertion
 	answer  client.ProvedLookup
 	options proof.LookupOptions
+
+	published []string          // the keys of herald.test
+	tokens    []string          // its TXT records; nil if the reader cannot ask for them
+	evidence  []protocol.Record // that the node adds
+	gone      string            // a node whose domain no longer publishes its key
+	checker   string            // the node that has checked the heads
 }
 
 func newScene() *scene {
@@ -81,11 +87,74 @@ func newScene() *scene {
 	s.denial = must(protocol.NewAssertion(text, fingerprint, signature, nil))
 	s.log(oldHome, s.issuer, s.denial)
 	s.answer.ArtifactHash = fmt.Sprintf("%x", video)
-	s.answer.Assertions = []client.Assertion{{ID: s.denial.ID(), Type: payload.Type, Issuer: client.Issuer{ID: s.issuer.ID}}}
+	s.answer.Assertions = []client.Assertion{{ID: s.denial.ID(), Type: payload.Type, Issuer: client.Issuer{
+		ID: s.issuer.ID, Home: oldHome, Verification: &client.Verification{By: protocol.ByDomain, Domain: herald},
+	}}}
+	s.published, s.checker = []string{"desk"}, liar
 	s.options = proof.LookupOptions{Network: protocol.Development, Now: noon.Add(time.Minute),
-		Keys: func(domain string) ([]ed25519.PublicKey, error) { return []ed25519.PublicKey{publicOf(domain)}, nil }}
+		Keys: proof.DomainKeys(s.keysOf).Public}
 	return s
 }
+
+func (s *scene) keysOf(domain string) (keys []protocol.DomainKey, _ error) {
+	names := []string{domain}
+	switch domain {
+	case herald:
+		names = s.published
+	case s.gone:
+		names = nil
+	}
+	for _, name := range names {
+		keys = append(keys, protocol.DomainKey{Public: publicOf(name), Fingerprint: protocol.Fingerprint(publicOf(name))})
+	}
+	return keys, nil
+}
+
+// askDNS lets the reader look up the tokens of herald.test.
+func (s *scene) askDNS(tokens ...string) {
+	s.tokens = append([]string{"v=spf1"}, tokens...)
+	s.options.Domains = func(domain string) (proof.Published, error) {
+		return proof.Published{Tokens: s.tokens, Keys: must(s.keysOf(domain))}, nil
+	}
+}
+
+// endorseSpare has the published key endorse the other one.
+func (s *scene) endorseSpare() {
+	spare := protocol.Fingerprint(publicOf("spare"))
+	_, desk, signature := signed("desk", protocol.EndorsementText(s.issuer.ID, spare))
+	s.evidence = append(s.evidence, must(protocol.NewEndorsement(s.issuer.ID, spare, desk, signature)))
+}
+
+// revokeKey revokes a key at noon, as stolen.
+func (s *scene) revokeKey(key, by string) protocol.Record {
+	payload := protocol.IssuerKeyRevocationPayload{
+		IssuerID: s.issuer.ID, Fingerprint: protocol.Fingerprint(publicOf(key)), Time: noon, CompromisedAt: noon,
+	}
+	return must(protocol.NewIssuerKeyRevocation(signed(by, payload.Encode())))
+}
+
+// flood has a stranger add n assertions about the video to the home's log.
+func (s *scene) flood(n int) protocol.Record {
+	payload := s.denial.Payload
+	payload.IssuerID = protocol.IssuerID(oldHome, strings.Repeat("3", 32))
+	text, fingerprint, signature := signed("stranger", payload.Encode())
+	spam := must(protocol.NewAssertion(text, fingerprint, signature, nil))
+	s.log(oldHome, slices.Repeat([]protocol.Record{spam}, n)...)
+	return spam
+}
+
+// addSelection adds a note in which a key says that the denial is the issuer's only assertion among size entries.
+func (s *scene) addSelection(key string, size int) {
+	log := s.proofOf(oldHome)
+	selection := must(vindex.SignSelection(must(translog.NewSigner(log.Origin, keyOf(key))), vindex.Selection{
+		Origin: log.Origin, Size: uint64(size), Artifact: s.answer.ArtifactHash, Issuer: s.issuer.ID,
+		Items: []vindex.Item{{Index: 1, Record: s.denial.RecordHash()}},
+	}))
+	log.Selections = append(log.Selections, string(selection.Note))
+}
+
+// later lets a day pass, during which only the new home signs heads.
+func (s *scene) later() { s.options.Now = noon.Add(24 * time.Hour) }
 
 func (s *scene) log(node string, records ...protocol.Record) {
 	s.logs[node+"/mir-dev"] = append(s.logs[node+"/mir-dev"], records...)
@@ -130,6 +199,9 @@ func (s *scene) prove() *client.IndexProof {
 	for _, home := range []string{oldHome, newHome, liar} {
 		names = append(names, vindex.Name{Space: vindex.Issuer, Text: protocol.IssuerID(home, s.issuer.Nonce)})
 	}
+	for _, record := range s.evidence {
+		index.Records = append(index.Records, client.Record{Hash: fmt.Sprintf("%x", record.RecordHash()), Body: string(record.Raw())})
+	}
 	for _, origin := range slices.Sorted(maps.Keys(s.logs)) {
 		var tree vindex.Tree
 		for i, record := range s.logs[origin] {
@@ -140,10 +212,14 @@ func (s *scene) prove() *client.IndexProof {
 				client.Record{Hash: fmt.Sprintf("%x", record.RecordHash()), Kind: record.Kind(), Body: string(record.Raw())})
 		}
 		domain, _, _ := strings.Cut(origin, "/")
+		signedAt := noon
+		if domain == newHome {
+			signedAt = s.options.Now.Add(-time.Minute)
+		}
 		head := must(vindex.SignHead(must(translog.NewSigner(origin, keyOf(domain))),
-			vindex.Head{Origin: origin, Size: uint64(len(s.logs[origin])), Root: tree.Root(), Time: noon}))
+			vindex.Head{Origin: origin, Size: uint64(len(s.logs[origin])), Root: tree.Root(), Time: signedAt}))
 		log := client.IndexedLog{Origin: origin, Head: string(head.Note), Checks: []string{
-			must(head.SignCheck(must(translog.NewSigner(liar+"/mir-dev", keyOf(liar))))),
+			must(head.SignCheck(must(translog.NewSigner(s.checker+"/mir-dev", keyOf(s.checker))))),
 			must(head.SignCheck(must(translog.NewSigner("forged.test/mir-dev", keyOf(liar))))),
 		}}
 		for _, name := range names {
@@ -189,9 +265,48 @@ var answers = []struct {
 	{"a denial", func(*scene) {}, proof.Complete, ""},
 	{"nothing on record", func(s *scene) { s.showNothing(); s.answer.ArtifactHash = strings.Repeat("0", 64) }, proof.Complete, ""},
 	{"a revoked denial", func(s *scene) { s.log(oldHome, s.revocation("desk")); s.shown().Revoked = true }, proof.Complete, ""},
-	{"an assertion that is newer than the heads", func(s *scene) {
+	{"an assertion that is invented, or newer than the heads", func(s *scene) {
 		s.answer.Assertions = append(s.answer.Assertions, client.Assertion{ID: protocol.AssertionID(video)})
+	}, proof.Unproved, "not in the proof"},
+	{"nothing in part of the records", func(s *scene) {
+		s.showNothing()
+		s.answer.ArtifactHash, s.answer.Coverage = strings.Repeat("0", 64), &client.Coverage{State: client.CoveragePartial}
+	}, proof.Unproved, "lacks some records"},
+
+	{"a denial without its domain", func(s *scene) { s.shown().Issuer.Verification = nil }, proof.Unproved, "does not attribute"},
+	{"a denial by a domain that names the issuer", func(s *scene) {
+		s.published = nil
+		s.askDNS(protocol.DomainToken(s.issuer.ID, herald, s.issuer.DomainNonce))
 	}, proof.Complete, ""},
+	{"a denial by a domain that does not", func(s *scene) { s.askDNS() }, proof.Unproved, "does not confirm"},
+	{"a denial by the home's key", func(s *scene) { s.published = []string{"spare"} }, proof.Unproved, "no sign that herald.test vouches"},
+	{"a denial by a key that the domain has revoked", func(s *scene) {
+		s.evidence = append(s.evidence, must(protocol.NewKeyRevocation(herald, protocol.Development, keyOf("desk"))))
+	}, proof.Unproved, "no sign that herald.test vouches"},
+	{"a denial by a stolen key, without its time", func(s *scene) {
+		notice := protocol.KeyCompromiseDraft{
+			Domain: herald, Network: protocol.Development, Compromised: s.denial.KeyFingerprint, Since: noon, Issued: noon,
+		}
+		s.evidence = append(s.evidence, must(notice.Sign(keyOf("desk"))))
+	}, proof.Unproved, "does not show when"},
+	{"a denial with a forged time", func(s *scene) {
+		s.proofOf(oldHome).Keys[0].Items[0].Logged = &client.ItemTime{At: noon}
+	}, proof.Invalid, "The time of an entry"},
+	{"the home's revocation, shown as the domain's", func(s *scene) {
+		s.log(oldHome, s.revocation("spare"))
+		s.shown().Revoked = true
+	}, proof.Unproved, "key which signed a revocation"},
+	{"an endorsed key's revocation", func(s *scene) {
+		s.endorseSpare()
+		s.log(oldHome, s.revocation("spare"))
+		s.shown().Revoked = true
+	}, proof.Complete, ""},
+	{"a thief's revocation in the node's own log", func(s *scene) {
+		s.endorseSpare()
+		s.log(oldHome, s.revokeKey("spare", "desk"))
+		s.log(liar, s.direct("spare"))
+		s.shown().Revoked = true
+	}, proof.Unproved, "does not show that this came later"},
 
 	{"a hidden denial", (*scene).showNothing, proof.Incomplete, "leaves out entry 1 of old.test/mir-dev"},
 	{"a denial on a later page", func(s *scene) { s.showNothing(); s.answer.Truncated = true }, proof.Incomplete, "further pages"},
@@ -215,7 +330,7 @@ var answers = []struct {
 	}, proof.Unproved, "more records"},
 
 	{"a hidden revocation", func(s *scene) { s.log(oldHome, s.revocation("desk")) }, proof.Incomplete, "has revoked it"},
-	{"a hidden revocation in another log", func(s *scene) { s.log(newHome, s.direct("spare")) }, proof.Incomplete, "has revoked it"},
+	{"a hidden revocation in another log", func(s *scene) { s.endorseSpare(); s.log(newHome, s.direct("spare")) }, proof.Incomplete, "has revoked it"},
 	{"a hidden revocation without its record", func(s *scene) {
 		s.log(oldHome, s.revocation("desk"))
 		s.recordOf(s.revocation("desk")).Body = ""
@@ -223,16 +338,13 @@ var answers = []struct {
 	{"a revocation that is only reported", func(s *scene) {
 		s.log(oldHome, s.revocation("spare"))
 		s.shown().ReportedRevocation = new(client.ReportedRevocation)
-	}, proof.Complete, ""},
+	}, proof.Unproved, "leaves out its endorsement"},
 	{"the signing key's revocation, only reported", func(s *scene) {
 		s.log(oldHome, s.revocation("desk"))
 		s.shown().ReportedRevocation = new(client.ReportedRevocation)
-	}, proof.Incomplete, "has revoked it"},
+	}, proof.Unproved, "does not show why"},
 	{"a hidden revocation of the key", func(s *scene) {
-		payload := protocol.IssuerKeyRevocationPayload{
-			IssuerID: s.issuer.ID, Fingerprint: s.denial.KeyFingerprint, Time: noon, CompromisedAt: noon,
-		}
-		s.log(newHome, must(protocol.NewIssuerKeyRevocation(signed("spare", payload.Encode()))))
+		s.log(newHome, s.revokeKey("desk", "spare"))
 	}, proof.Incomplete, "revoked or stolen"},
 	{"a stranger's revocation", func(s *scene) { s.log(liar, s.direct(liar), s.revocation("desk")) }, proof.Complete, ""},
 	{"an invented revocation", func(s *scene) { s.shown().Revoked = true }, proof.Unproved, "no valid revocation"},
@@ -251,6 +363,15 @@ var answers = []struct {
 	{"the log of an older node", func(s *scene) {
 		*s.proofOf(liar) = client.IndexedLog{Origin: liar + "/mir-dev", Unproved: client.UnprovedNoHead}
 	}, proof.Unproved, "older version"},
+	{"a log that is set aside", func(s *scene) {
+		*s.proofOf(liar) = client.IndexedLog{Origin: liar + "/mir-dev", Unproved: client.UnprovedNoHead, Optional: true}
+	}, proof.Complete, ""},
+	{"a named log that is set aside", func(s *scene) {
+		s.options.Nodes = []string{liar}
+		*s.proofOf(liar) = client.IndexedLog{Origin: liar + "/mir-dev", Unproved: client.UnprovedNoHead, Optional: true}
+	}, proof.Unproved, "older version"},
+	{"a hidden denial in an optional log", func(s *scene) { s.showNothing(); s.proofOf(oldHome).Optional = true },
+		proof.Incomplete, "leaves out entry 1"},
 	{"the logs of a test network", func(s *scene) { s.options.Network = protocol.Production }, proof.Unproved, "no log of the production"},
 	{"a later log without the earlier one", func(s *scene) { s.showNothing(); s.logs = map[string][]protocol.Record{oldHome + "/mir-dev/2": nil} },
 		proof.Unproved, "no proof for old.test/mir-dev."},
@@ -274,6 +395,51 @@ var answers = []struct {
 	{"a domain's revocation in another log", func(s *scene) { s.askDomain(s.issuer); s.log(liar, s.direct("desk")) },
 		proof.Incomplete, "has revoked it"},
 	{"an issuer's hidden denial", func(s *scene) { s.options.Filter.Issuer = s.issuer.ID; s.showNothing() }, proof.Incomplete, "leaves out"},
+	{"a domain's denial behind a flood", func(s *scene) {
+		s.askDomain(s.issuer)
+		s.flood(vindex.MaxItems)
+		s.addSelection(oldHome, 2+vindex.MaxItems)
+	}, proof.Complete, ""},
+	{"a domain's hidden denial behind a flood", func(s *scene) {
+		s.askDomain(s.issuer)
+		s.showNothing()
+		s.flood(vindex.MaxItems)
+		s.addSelection(oldHome, 2+vindex.MaxItems)
+	}, proof.Incomplete, "leaves out entry 1"},
+	{"a forged selection", func(s *scene) {
+		s.askDomain(s.issuer)
+		s.flood(vindex.MaxItems)
+		s.addSelection(liar, 2+vindex.MaxItems)
+	}, proof.Unproved, "more records"},
+	{"a selection from before the flood", func(s *scene) {
+		s.askDomain(s.issuer)
+		s.flood(vindex.MaxItems + 1)
+		s.addSelection(oldHome, 2)
+	}, proof.Unproved, "more records"},
+	{"a domain's denial beside a purged record", func(s *scene) {
+		s.askDomain(s.issuer)
+		s.recordOf(s.flood(1)).Body = ""
+		s.addSelection(oldHome, 3)
+	}, proof.Complete, ""},
+	{"a selection from before a missing record", func(s *scene) {
+		s.askDomain(s.issuer)
+		s.recordOf(s.flood(1)).Body = ""
+		s.addSelection(oldHome, 2)
+	}, proof.Incomplete, "Entry 2 of old.test"},
+	{"a former home that has stopped", func(s *scene) { s.move(); s.later() }, proof.Complete, ""},
+	{"a former home whose head ends before the move", func(s *scene) {
+		s.move()
+		s.later()
+		s.showNothing()
+		s.logs[oldHome+"/mir-dev"] = []protocol.Record{s.issuer}
+	}, proof.Stale, "old.test/mir-dev dates from"},
+	{"a former home whose key is gone", func(s *scene) { s.move(); s.gone, s.checker = oldHome, newHome }, proof.Complete, ""},
+	{"a former home that only a stranger vouches for", func(s *scene) { s.move(); s.gone = oldHome }, proof.Unproved, "not signed by a known key"},
+	{"the home's move to a puppet", func(s *scene) {
+		puppet := issuerAt(newHome, "spare")
+		s.log(newHome, puppet, s.moveTo(puppet, "spare"))
+		s.askDomain(s.issuer)
+	}, proof.Unproved, "vouches for the move"},
 	{"a denial before a move", (*scene).move, proof.Complete, ""},
 	{"the old home's revocation after a move", func(s *scene) { s.move(); s.log(oldHome, s.revocation("spare")) }, proof.Complete, ""},
 	{"a hidden denial before a move", func(s *scene) { s.move(); s.showNothing() }, proof.Incomplete, "leaves out entry 1 of old.test"},
@@ -317,13 +483,27 @@ func TestVerifyLookupSaysWhatTheVerdictRestsOn(t *testing.T) {
 	s := played(func(s *scene) {
 		s.askDomain(s.issuer)
 		s.answer.Assertions = append(s.answer.Assertions, client.Assertion{ID: "invented"})
+		s.shown().Revoked = true
 	})
 	want := &proof.Completeness{
-		Verdict: proof.Complete, AsOf: noon, Issuers: []string{s.issuer.ID}, Uncovered: []string{"invented"},
-		Logs: []proof.LogVerdict{{Origin: "old.test/mir-dev", Verdict: proof.Complete, AsOf: noon, Size: 2, CheckedBy: []string{liar}}},
+		Positions: []client.Position{{Domain: herald, Assertion: s.denial.ID(), Type: protocol.NotIssuedBy, Leading: true}},
+		Verdict:   proof.Unproved, AsOf: noon, Issuers: []string{s.issuer.ID}, Uncovered: []string{"invented"},
+		Logs: []proof.LogVerdict{{Origin: "old.test/mir-dev", Verdict: proof.Unproved, AsOf: noon, Size: 2, CheckedBy: []string{liar}}},
 	}
-	if got := s.verify(); !reflect.DeepEqual(got, want) {
+	got := s.verify()
+	if len(got.Assertions) != 1 || got.Assertions[0].Revoked || got.Assertions[0].Anchor != client.AnchorDomain {
+		t.Errorf("the proved assertions are %+v, want the active denial", got.Assertions)
+	}
+	if got.Findings, got.Assertions = nil, nil; !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
+	}
+	aside := played(func(s *scene) {
+		s.log(newHome)
+		s.later()
+		s.proofOf(oldHome).Optional, s.proofOf(liar).Optional = true, true
+	}).verify()
+	if aside.Verdict != proof.Complete || aside.Positions != nil || len(aside.Uncovered) != 1 {
+		t.Errorf("a denial in a stale log that is set aside must be uncovered, and the rest proved: %+v", aside)
 	}
 	if got := proof.VerifyLookup(&s.answer, strings.Repeat("0", 64), s.options); got.Verdict != proof.Invalid {
 		t.Errorf("the answer about another file is %s", got.Verdict)
@@ -336,11 +516,6 @@ func TestVerifyLookupSaysWhatTheVerdictRestsOn(t *testing.T) {
 // TestJavaScriptAgrees gives mir.js the same answers.
 func TestJavaScriptAgrees(t *testing.T) {
 	testtier.Long(t)
-	documents := map[string]json.RawMessage{}
-	for _, domain := range []string{oldHome, newHome, liar} {
-		key := protocol.DomainKey{Public: publicOf(domain), Fingerprint: protocol.Fingerprint(publicOf(domain))}
-		documents[domain] = protocol.KeyDocument{Keys: []protocol.DomainKey{key}}.JSON()
-	}
 	var input []any
 	var want []*proof.Completeness
 	for _, c := range answers {
@@ -351,9 +526,17 @@ func TestJavaScriptAgrees(t *testing.T) {
 		if err := json.Unmarshal(text, &answer); err != nil {
 			t.Fatal(err)
 		}
+		documents := map[string]json.RawMessage{}
+		for _, domain := range []string{oldHome, newHome, liar, herald} {
+			documents[domain] = protocol.KeyDocument{Keys: must(s.keysOf(domain))}.JSON()
+		}
+		var tokens map[string][]string
+		if s.tokens != nil {
+			tokens = map[string][]string{herald: s.tokens}
+		}
 		o := s.options
 		input, want = append(input, map[string]any{
-			"answer": answer, "hash": s.answer.ArtifactHash, "documents": documents, "options": map[string]any{
+			"answer": answer, "hash": s.answer.ArtifactHash, "documents": documents, "tokens": tokens, "options": map[string]any{
 				"network": o.Network, "domain": o.Filter.Domain, "issuer": o.Filter.Issuer, "tokens": o.Tokens,
 				"nodes": o.Nodes, "now": o.Now,
 			},
@@ -366,6 +549,7 @@ func TestJavaScriptAgrees(t *testing.T) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	for i, c := range answers {
+		want[i].Assertions = nil // only Go reports them
 		for j := range want[i].Findings {
 			want[i].Findings[j].Record = "" // only Go reports it
 		}

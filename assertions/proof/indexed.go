@@ -28,8 +28,14 @@ const (
 // indexedLog is a log with what its index is proved to have.
 type indexedLog struct {
 	LogVerdict
-	domain string
-	keys   map[vindex.Key]client.IndexKey // nil unless the head and all paths are valid
+	domain   string
+	optional bool           // it is set aside if it cannot be proved
+	left     *protocol.Move // with which the last of the selected issuers has left this home, or nil
+
+	// The rest is empty unless the head and all paths are valid.
+	keys       map[vindex.Key]client.IndexKey
+	selections []string             // not yet verified
+	times      map[string]time.Time // by record hash: when the log took it
 }
 
 // readRecords accepts the bodies that match their hashes.
@@ -69,13 +75,18 @@ func (c *comparison) chooseLogs() {
 		}
 	}
 	for _, domain := range slices.Sorted(maps.Keys(epochs)) {
-		for epoch := 1; epoch <= epochs[domain]; epoch++ {
+		last, left := epochs[domain], c.leftHome(domain)
+		if left != nil {
+			last = left.Log.Epoch
+		}
+		for epoch := 1; epoch <= last; epoch++ {
 			if len(c.logs) == maxLogs {
 				c.find(Finding{Verdict: Unproved}, "Only the first %d logs were checked.", maxLogs)
 				return
 			}
 			origin := protocol.Origin{Domain: domain, Network: o.Network, Epoch: epoch}.String()
 			log := &indexedLog{LogVerdict: LogVerdict{Origin: origin, Verdict: Complete}, domain: domain}
+			log.optional, log.left = everyLog && listed[origin].Optional, left
 			c.logs = append(c.logs, log)
 			c.verifyLog(log, listed[origin])
 		}
@@ -83,6 +94,47 @@ func (c *comparison) chooseLogs() {
 	for _, id := range c.result.Issuers {
 		c.checkIssuer(id)
 	}
+}
+
+// leftHome returns the move with which the last of the selected issuers has left a home. It is nil if
+// one of them is still there, or if the reader has asked for that node's logs.
+func (c *comparison) leftHome(domain string) (last *protocol.Move) {
+	if slices.ContainsFunc(c.options.Nodes, func(node string) bool { return strings.EqualFold(node, domain) }) {
+		return nil
+	}
+	for _, id := range c.result.Issuers {
+		if issuer := c.issuers[id]; issuer != nil && issuer.Home != domain {
+			continue
+		}
+		at := slices.IndexFunc(c.moves, func(m *protocol.Move) bool {
+			return m.IssuerID == id && m.Log.Domain == domain
+		})
+		if at < 0 {
+			return nil
+		}
+		if move := c.moves[at]; last == nil || move.Covers(last.Log.String(), last.LogSize) {
+			last = move
+		}
+	}
+	return last
+}
+
+// closes reports whether a head covers all that a log had when the selected issuers left its node.
+func (log *indexedLog) closes(head vindex.Head, signer string) bool {
+	if log.left == nil {
+		return false
+	}
+	if log.left.Log.String() == log.Origin {
+		return head.Size >= log.left.LogSize
+	}
+	return signer != log.Origin // a later key signs only the final head of an earlier log
+}
+
+// vouchedByPresentHome reports whether one of the nodes is the present home of a selected issuer.
+func (c *comparison) vouchedByPresentHome(nodes []string) bool {
+	return slices.ContainsFunc(c.result.Issuers, func(id string) bool {
+		return c.issuers[id] != nil && !c.left(id) && slices.Contains(nodes, c.issuers[id].Home)
+	})
 }
 
 // excuses has the reasons that a node can give for having no proof of a log.
@@ -110,12 +162,16 @@ func (c *comparison) verifyLog(log *indexedLog, given client.IndexedLog) {
 		c.find(invalid, "The head of %s is malformed, or belongs to another log.", log.Origin)
 		return
 	}
+	closed, checkedBy := log.closes(head, signer), c.checkedBy(log, head, given.Checks)
+	// A former home's key may be gone with it. The present home has then checked the size and the roots.
+	inherited := closed && log.left.Log.String() == log.Origin && c.vouchedByPresentHome(checkedBy)
 	keys, err := c.options.Keys(log.domain)
-	if err != nil {
+	switch {
+	case inherited:
+	case err != nil:
 		c.find(unproved, "The keys of %s could not be looked up.", log.domain)
 		return
-	}
-	if !slices.ContainsFunc(keys, func(key ed25519.PublicKey) bool { return signedHead(head, signer, key) }) {
+	case !signedNote(head.Note, signer, keys):
 		// The node may have changed its key since, so this is no evidence of a forgery.
 		c.find(unproved, "The head of %s is not signed by a known key of %s.", log.Origin, log.domain)
 		return
@@ -128,8 +184,15 @@ func (c *comparison) verifyLog(log *indexedLog, given client.IndexedLog) {
 		}
 		proved[vindex.KeyOf(vindex.Space(key.Space), key.Name)] = key
 	}
-	log.keys, log.AsOf, log.Size, log.CheckedBy = proved, head.Time, head.Size, c.checkedBy(log, head, given.Checks)
+	times, valid := provedTimes(head, given)
+	if !valid {
+		c.find(invalid, "The time of an entry does not match the log that %s has signed.", log.Origin)
+		return
+	}
+	log.keys, log.selections, log.times = proved, given.Selections, times
+	log.AsOf, log.Size, log.CheckedBy, log.Closed = head.Time, head.Size, checkedBy, closed
 	switch at, age := head.Time.Format(time.RFC3339), c.options.Now.Sub(head.Time); {
+	case closed:
 	case age > c.options.MaxAge:
 		c.find(Finding{Verdict: Stale, Origin: log.Origin},
 			"The proof for %s dates from %s, so it says nothing about newer records.", log.Origin, at)
@@ -138,12 +201,42 @@ func (c *comparison) verifyLog(log *indexedLog, given client.IndexedLog) {
 	}
 }
 
-func signedHead(head vindex.Head, signer string, key ed25519.PublicKey) bool {
-	verifier, err := translog.NewVerifier(signer, key)
-	if err == nil {
-		_, err = vindex.ParseHead(head.Note, verifier)
+// signedNote reports whether one of the keys has signed a note under a log's name.
+func signedNote(note []byte, signer string, keys []ed25519.PublicKey) bool {
+	return slices.ContainsFunc(keys, func(key ed25519.PublicKey) bool {
+		verifier, err := translog.NewVerifier(signer, key)
+		return err == nil && vindex.Signed(note, verifier)
+	})
+}
+
+// provedTimes returns the times that a log's items come with, and reports whether they are all in the log.
+func provedTimes(head vindex.Head, given client.IndexedLog) (map[string]time.Time, bool) {
+	items := slices.Clone(given.Unfiled)
+	for _, key := range given.Keys {
+		items = append(items, key.Items...)
 	}
-	return err == nil
+	times := map[string]time.Time{}
+	for _, item := range items {
+		if item.Logged == nil {
+			continue
+		}
+		record, err := hex.DecodeString(item.Record)
+		if err != nil || len(record) != sha256.Size || len(item.Logged.Path)%sha256.Size != 0 {
+			return nil, false
+		}
+		var path []translog.Hash
+		for hash := range slices.Chunk(item.Logged.Path, sha256.Size) {
+			path = append(path, translog.Hash(hash))
+		}
+		at := item.Logged.At.UTC().Truncate(time.Millisecond)
+		entry := protocol.Entry{IngestedAt: at, Kind: item.Kind, Record: [32]byte(record)}
+		leaf := translog.LeafHash(entry.Canonical())
+		if translog.CheckInclusion(leaf, item.Index, head.Size, head.LogRoot, path) != nil {
+			return nil, false
+		}
+		times[item.Record] = at
+	}
+	return times, true
 }
 
 // checkedBy returns the other nodes whose checks of a head are valid. It passes over the rest,

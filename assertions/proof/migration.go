@@ -22,7 +22,9 @@ type party struct {
 	present *protocol.Issuer            // the record that the answer's name and badge must match
 	since   time.Time                   // the earliest time since which the answer may call it verified
 	// keyRevoked means that a record other than the issuer's own revokes the assertion's key.
-	keyRevoked bool
+	keyRevoked     bool
+	moves          []*protocol.Move
+	keyRevocations []*protocol.IssuerKeyRevocation
 }
 
 // migration checks the member of that name, and fills c.party.
@@ -105,6 +107,7 @@ func (c *check) moves(texts []string) error {
 		}
 		p.since = time.Time{} // the record of an earlier ID may have lost the time at which it was verified
 		left[m.IssuerID], last = true, m
+		p.moves = append(p.moves, m)
 	}
 	if last == nil || v.AfterMove {
 		return nil
@@ -135,6 +138,7 @@ func (c *check) keyRevocation(text string) error {
 		since = r.Time // whoever signed afterwards was not the issuer
 	}
 	c.revokeKey(r.Time, since)
+	c.party.keyRevocations = append(c.party.keyRevocations, r)
 	return nil
 }
 

@@ -30,6 +30,12 @@ type Options struct {
 	// Indexes may have a proof from the index for an assertion, by its ID, as
 	// [client.Client.AssertionIndexProof] returns it and [Saved] keeps it. It sets [Verified.NotRevokedAt].
 	Indexes map[string]*client.IndexProof
+	// Evidence, unless it is nil, has the issuer's domain asked which keys it vouches for, and sets
+	// [Verified.Decided]. It has the endorsements and the domain's notices, as [Saved] keeps them.
+	Evidence []string
+	// Domains looks up the issuer's domain. If it is nil, Keys is asked, and a domain is confirmed only
+	// if it publishes one of the issuer's keys.
+	Domains Domains
 }
 
 // Cosigner finds the cosignatures of one node: see translog.Checkpoint's Cosigners. A node with a

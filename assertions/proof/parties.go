@@ -23,15 +23,19 @@ type parties struct {
 	// out or forged the record of the other ID, to keep its home out of the proof.
 	halfMoves      map[string]*protocol.Move
 	keyRevocations []*protocol.IssuerKeyRevocation
-	revocations    map[string][]*protocol.Revocation // direct ones, by the ID of the assertion
-	checked        map[string]bool                   // the IDs that checkIssuer has seen
+	revocations    map[string][]*protocol.DirectRevocation // direct ones, by the ID of the assertion
+	checked        map[string]bool                         // the IDs that checkIssuer has seen
+	evidence       evidence
+	dossiers       map[string]*dossier // by ID
+	identified     int                 // how many of them have a domain to ask
 }
 
 // readParties sorts the records. What it takes from a log here is verified by checkIssuer before a
 // verdict can rest on it.
 func (c *comparison) readParties(bodies []client.Record) {
 	c.issuers, c.checked = map[string]*protocol.Issuer{}, map[string]bool{}
-	c.revocations, c.halfMoves = map[string][]*protocol.Revocation{}, map[string]*protocol.Move{}
+	c.revocations, c.halfMoves = map[string][]*protocol.DirectRevocation{}, map[string]*protocol.Move{}
+	c.dossiers = map[string]*dossier{}
 	var moves []*protocol.Move
 	byHash := map[string]*protocol.Issuer{}
 	for _, record := range bodies {
@@ -44,7 +48,9 @@ func (c *comparison) readParties(bodies []client.Record) {
 		} else if revocation, err := protocol.ParseIssuerKeyRevocation(body); err == nil {
 			c.keyRevocations = append(c.keyRevocations, revocation)
 		} else if direct, err := protocol.ParseDirectRevocation(body); err == nil {
-			c.revocations[direct.AssertionID] = append(c.revocations[direct.AssertionID], &direct.Revocation)
+			c.revocations[direct.AssertionID] = append(c.revocations[direct.AssertionID], direct)
+		} else {
+			c.evidence.read(body)
 		}
 	}
 	for _, log := range c.index.Logs {
@@ -62,8 +68,7 @@ func (c *comparison) readParties(bodies []client.Record) {
 		}
 	}
 	for _, move := range moves {
-		_, byOld := c.signedFor([]string{move.IssuerID}, move.KeyFingerprint, move.Signed, move.Signature())
-		_, byNew := c.signedFor([]string{move.To}, move.KeyFingerprint, move.Signed, move.Signature())
+		byOld, byNew := c.signedMove(move.IssuerID, move), c.signedMove(move.To, move)
 		switch {
 		case byOld && byNew:
 			c.moves = append(c.moves, move)
@@ -162,8 +167,9 @@ func (c *comparison) checkIssuer(id string) {
 		}
 	}
 	if !logged {
+		c.find(Finding{Verdict: Unproved, Origin: c.homeLog(id)},
+			"The proof does not show the latest record of %s in its home's log.", id)
 		delete(c.issuers, id) // its keys must not make a revocation count
-		c.find(Finding{Verdict: Unproved}, "The proof does not show the latest record of %s in its home's log.", id)
 	}
 	if move := c.halfMoves[id]; move != nil {
 		c.find(Finding{Verdict: Unproved}, "%s may have moved to %s, but the proof lacks the true record of one of them.",
@@ -171,14 +177,25 @@ func (c *comparison) checkIssuer(id string) {
 	}
 }
 
-// signedFor reports whether a key of one of the IDs has signed a message, and returns that key.
-func (c *comparison) signedFor(ids []string, fingerprint string, message, sig []byte) (*protocol.IssuerKey, bool) {
-	for _, id := range ids {
-		if issuer := c.issuers[id]; issuer != nil && signedBy(issuer, fingerprint, message, sig) {
-			return issuer.Key(fingerprint)
+// homeLog returns the name of the first log of an issuer's home, or "" if the verdict rests on none.
+func (c *comparison) homeLog(id string) string {
+	for _, log := range c.logs {
+		if issuer := c.issuers[id]; issuer != nil && issuer.Home == log.domain {
+			return log.Origin
 		}
 	}
-	return nil, false
+	return ""
+}
+
+// left reports whether the issuer has moved away from an ID.
+func (c *comparison) left(id string) bool {
+	return slices.ContainsFunc(c.moves, func(m *protocol.Move) bool { return m.IssuerID == id })
+}
+
+// signedMove reports whether a key of an ID has signed a move.
+func (c *comparison) signedMove(id string, move *protocol.Move) bool {
+	issuer := c.issuers[id]
+	return issuer != nil && signedBy(issuer, move.KeyFingerprint, move.Signed, move.Signature())
 }
 
 // afterMove reports whether a home logged an entry after the issuer with this ID had left it.

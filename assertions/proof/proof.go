@@ -16,6 +16,9 @@
 // or another issuer's dispute. [VerifyLookup] checks the answer that can, up to a stated time. Times
 // are the home's statement, and the log only fixes the order. Cosignatures prove that others saw
 // the log too.
+//
+// Whose statement an assertion is, and whether a revocation counts, is decided as at a node, but from
+// the verified records and from what the issuer's domain tells the reader (dossier.go, statement.go).
 package proof
 
 import (
@@ -23,6 +26,7 @@ import (
 	"fmt"
 	"time"
 
+	"mirnode/client"
 	"mirnode/protocol"
 )
 
@@ -71,6 +75,11 @@ type Verified struct {
 	Metadata *protocol.AssertionMetadata
 	Edited   uint64 // the number of the edit that the metadata are from, or 0
 
+	// Decided is the assertion as it follows from the records and from what the issuer's domain
+	// publishes today. It says whose statement this is, and whether the revocation counts. It is nil
+	// without Options.Evidence, or if nothing could be learned about the domain.
+	Decided *client.Assertion
+
 	// Latest is the issuer's newest record according to the node asked, also signed by the home. It
 	// is nil if no node was asked, or it had no valid one.
 	Latest *protocol.Issuer
@@ -106,6 +115,7 @@ func VerifyProof(bundle []byte, o Options) (*Verified, error) {
 			return nil, err
 		}
 	}
+	c.decide()
 	c.leaveAnchorsOpen()
 	c.leaveOpen(c.compareLatest())
 	return &c.verified, nil
@@ -144,7 +154,8 @@ func (c *check) leaveOpen(newest string) {
 	c.open("%s", newest)
 	c.open("that its unsigned metadata is still current: the home may have edited it since")
 	c.open("that no other issuer disputes it: look the artifact up at a node that you trust")
-	if v.Issuer.Status == protocol.IssuerVerified && v.Issuer.VerifiedBy == protocol.ByDomain {
+	confirmed := v.Decided != nil && v.Decided.Issuer.Verification != nil
+	if v.Issuer.Status == protocol.IssuerVerified && v.Issuer.VerifiedBy == protocol.ByDomain && !confirmed {
 		c.open("that the issuer holds %s: its home says so; the TXT record %s%s shows it",
 			v.Issuer.Domain, protocol.VerifyLabel, v.Issuer.Domain)
 	}

@@ -31,6 +31,8 @@ type Saved struct {
 	Claim      *SavedClaim                `json:"claim,omitempty"`
 	// Indexes are for [Options.Indexes]. Files from older nodes have none.
 	Indexes map[string]*client.IndexProof `json:"indexes,omitempty"`
+	// Evidence is for [Options.Evidence]. Files from older nodes have none.
+	Evidence []string `json:"evidence,omitempty"`
 }
 
 // SavedClaim is a claim as it was signed.

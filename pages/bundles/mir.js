@@ -620,7 +620,7 @@ ${nonce}`)).slice(0, 32)}`, "INVALID_SCHEMA", "the issuer has a different home")
   const signed = await byIssuer(proof, "assertion", issuer, trust);
   const { type, scope } = signed.payload, artifactHash = lower(signed.payload.artifactHash);
   need(TYPES.includes(type) && /^[0-9a-f]{64}$/.test(artifactHash), "INVALID_SCHEMA", "the payload is not an assertion");
-  const { present, afterMove, byParty } = await readParty(proof.migration, issuer.value, signed.logged, trust, readObject);
+  const { present: present2, afterMove, byParty } = await readParty(proof.migration, issuer.value, signed.logged, trust, readObject);
   for (const text of proof.migration?.keyRevocations ?? []) {
     const { payload } = await byParty(text, "mirIssuerKeyRevocation");
     need(payload.action === "REVOKE_KEY" && payload.fingerprint === signed.key.fingerprint, "INVALID_SCHEMA", "another key was revoked");
@@ -646,16 +646,348 @@ ${nonce}`)).slice(0, 32)}`, "INVALID_SCHEMA", "the issuer has a different home")
   for (const [member, value] of Object.entries(proved)) {
     need((shown[member] ?? void 0) === value, "INVALID_SCHEMA", `the answer's ${member} does not match its records`);
   }
-  const sameIssuer = shown.issuer?.id === id && shown.issuer.name === present.name && Boolean(shown.issuer.afterMove) === afterMove;
+  const sameIssuer = shown.issuer?.id === id && shown.issuer.name === present2.name && Boolean(shown.issuer.afterMove) === afterMove;
   need(sameIssuer, "INVALID_SCHEMA", "the answer's issuer does not match its records");
-  return { ...signed, type, artifactHash, issuer: issuer.value, present, afterMove, revocation, successor };
+  return { ...signed, type, artifactHash, issuer: issuer.value, present: present2, afterMove, revocation, successor };
+}
+
+// js/mir/keyring.js
+var millis = (time2) => new Date(time2).getTime();
+var end = (time2) => time2 ? millis(time2) : Infinity;
+var NEVER = -Infinity;
+var UNKNOWN = 0;
+var NONE = { published: NEVER, vouched: NEVER, anchored: NEVER, unrevoked: NEVER, unstolen: NEVER, endorser: "" };
+var Keyring = class {
+  /** @type {Map<string, DomainKey>} */
+  #declared = /* @__PURE__ */ new Map();
+  /** @type {Map<string, Reach>} */
+  #reach = /* @__PURE__ */ new Map();
+  #endorsements;
+  /** @param {DomainKey[]} keys @param {Endorsement[]} endorsements */
+  constructor(keys = [], endorsements = []) {
+    this.#endorsements = endorsements;
+    for (const key of keys) {
+      this.#declared.set(key.fingerprint, key);
+      if (key.unseen) continue;
+      const until = Math.min(end(key.removed), end(key.revoked));
+      const own = { unrevoked: end(key.revoked), unstolen: end(key.stolen) };
+      this.#reach.set(key.fingerprint, { ...NONE, ...own, published: until, vouched: until, anchored: until });
+    }
+    for (let grown = true; grown; ) grown = endorsements.map((e) => this.#follow(e)).includes(true);
+  }
+  /** follow passes an endorser's reach on, and reports whether the endorsed key's has grown. @param {Endorsement} e */
+  #follow(e) {
+    const from = this.#reach.get(e.by);
+    if (!from || e.logged && millis(e.logged) >= from.vouched) return false;
+    const before = this.#reach.get(e.key) ?? NONE;
+    const own = this.#declared.get(e.key);
+    const to = { ...before };
+    to.vouched = Math.max(to.vouched, Math.min(from.vouched, end(own?.revoked)));
+    to.unrevoked = Math.max(to.unrevoked, Math.min(from.unrevoked, end(own?.revoked)));
+    if (from.unstolen === Infinity || end(e.logged) < from.unstolen) to.unstolen = end(own?.stolen);
+    const until = Math.min(from.anchored, end(e.until), end(own?.revoked));
+    if (until > to.anchored) [to.anchored, to.endorser] = [until, e.by];
+    this.#reach.set(e.key, to);
+    return Object.values(to).join() !== Object.values(before).join();
+  }
+  /** reachOf returns the reach of any key. @param {string} fingerprint */
+  #reachOf(fingerprint) {
+    const own = this.#declared.get(fingerprint);
+    return this.#reach.get(fingerprint) ?? { ...NONE, unrevoked: end(own?.revoked), unstolen: end(own?.stolen) };
+  }
+  /** hasPublished reports whether the domain has ever published one of the keys. */
+  hasPublished() {
+    return this.#reach.size > 0;
+  }
+  /** anchor says who vouches for a signature. @param {Signature} signature */
+  anchor({ key, logged }) {
+    const { published, anchored, endorser } = this.#reachOf(key);
+    if (millis(logged) < published) return { anchor: "domain" };
+    return millis(logged) < anchored ? { anchor: "endorsement", endorsedBy: endorser } : { anchor: "home" };
+  }
+  /** vouched reports whether the domain vouched for a signature, whatever the home says. @param {Signature} signature */
+  vouched({ key, logged }) {
+    return millis(logged) < this.#reachOf(key).vouched;
+  }
+  /** stolen reports whether the domain says that others had the key, or its endorser. @param {Signature} signature */
+  stolen({ key, logged }) {
+    return millis(logged) >= Math.min(this.#reachOf(key).unstolen, end(this.#declared.get(key)?.revoked));
+  }
+  /** barred reports whether the domain has disowned a signature. @param {Signature} signature */
+  barred({ key, logged }) {
+    const { unrevoked, unstolen } = this.#reachOf(key);
+    return millis(logged) >= Math.min(unrevoked, unstolen);
+  }
+  /** mayExtend reports whether a content code counts for an assertion. @param {Signature} assertion @param {Signature} code */
+  mayExtend(assertion, code) {
+    if (this.barred(code) && !this.barred(assertion)) return false;
+    return this.anchor(code).anchor !== "home" || !this.vouched(assertion);
+  }
+  /** mayEnd reports whether a revocation ends an assertion. @param {Signature} assertion @param {Signature} ending */
+  mayEnd(assertion, ending) {
+    if (this.mayExtend(assertion, ending)) return true;
+    const publishesAny = [...this.#reach.values()].some(({ published }) => millis(ending.logged) < published);
+    return !this.barred(ending) && !publishesAny && this.#delegates(assertion.key, ending);
+  }
+  /** delegates reports whether a signature is by a key, or one that it endorsed. @param {string} key @param {Signature} s */
+  #delegates(key, s) {
+    const holds = (e) => millis(s.logged) < end(e.until) && !this.barred({ key, logged: e.logged ?? UNKNOWN });
+    return key === s.key || this.#endorsements.some((e) => e.by === key && e.key === s.key && holds(e));
+  }
+};
+
+// js/mir/parties.js
+var isIssuerID = (id) => typeof id === "string" && /^issuer_[0-9a-f]{32}$/.test(id);
+function read(text) {
+  try {
+    return readObject(text, "a record");
+  } catch (error) {
+    if (error instanceof Rejection) return null;
+    throw error;
+  }
+}
+function readSigned(body, ...marks) {
+  const record = read(body)?.value;
+  const payload = marks.some((mark) => record?.[mark] === 1) ? read(record.payload) : null;
+  return payload && isIssuerID(payload.value.issuerId) ? { record, payload: payload.value, form: payload.form } : null;
+}
+function readIssuer(body) {
+  const record = read(body)?.value;
+  if (record?.mirIssuer !== 1 || !Array.isArray(record.keys) || record.keys.includes(null)) return null;
+  const id = `issuer_${hex(sha256(`${record.home}
+${record.nonce}`)).slice(0, 32)}`;
+  return record.id === id && readOrigin(`${record.home}/mir`) ? { ...record, body } : null;
+}
+var Parties = class {
+  /** @type {any[]} all issuers' records, whether or not a log has them */
+  claimed = [];
+  /** @type {Map<string, any>} by ID: the latest record that a log of the home is said to have */
+  issuers = /* @__PURE__ */ new Map();
+  /** @type {any[]} the payloads of the moves that a key of both IDs has signed */
+  moves = [];
+  /** @type {Map<string, any>} by ID: a move that only this ID is seen to have signed */
+  halfMoves = /* @__PURE__ */ new Map();
+  /** @type {Signed[]} */
+  keyRevocations = [];
+  /** @type {(Signed & {hash: string})[]} */
+  directRevocations = [];
+  /**
+   * read sorts the records.
+   * @param {Map<string, {body?: string}>} records @param {Map<string, any>} logs by name @param {string} network
+   */
+  async read(records, logs, network) {
+    const byHash = /* @__PURE__ */ new Map();
+    const moves = [];
+    for (const [hash, { body }] of records) {
+      const issuer = readIssuer(body);
+      if (issuer) byHash.set(hash, issuer);
+      const signed = readSigned(body, "mirIssuerMove", "mirIssuerKeyRevocation", "mirDirectRevocation");
+      if (signed?.payload.action === "MOVE") moves.push(signed);
+      else if (signed?.payload.action === "REVOKE_KEY") this.keyRevocations.push(signed);
+      else if (signed?.record.mirDirectRevocation) this.directRevocations.push({ ...signed, hash });
+    }
+    this.claimed = [...byHash.values()];
+    for (const [name, log] of logs) {
+      const origin = readOrigin(name);
+      for (const item of [log.keys ?? []].flat().flatMap((key) => key?.items ?? [])) {
+        const issuer = byHash.get(item?.record);
+        if (!issuer || issuer.home !== origin?.domain || origin?.network !== network) continue;
+        if (!(this.issuers.get(issuer.id)?.sequence >= issuer.sequence)) this.issuers.set(issuer.id, issuer);
+      }
+    }
+    for (const { record, payload: move } of moves) {
+      if (!isIssuerID(move.to) || !readOrigin(String(move.log))) continue;
+      const byOld = await signedBy(this.issuers.get(move.issuerId), record);
+      const byNew = await signedBy(this.issuers.get(move.to), record);
+      if (byOld && byNew) this.moves.push({ ...move, keyFingerprint: record.keyFingerprint });
+      else if (byOld || byNew) this.halfMoves.set(byOld ? move.issuerId : move.to, move);
+    }
+  }
+  /** partyOf returns an ID with all the IDs that its issuer had before and after moves. @param {string} id */
+  partyOf(id) {
+    const ids = /* @__PURE__ */ new Set([id]);
+    for (const known of ids) {
+      for (const { issuerId, to } of this.moves) {
+        if (issuerId === known || to === known) ids.add(issuerId).add(to);
+      }
+    }
+    return [...ids];
+  }
+  /** left reports whether the issuer has moved away from an ID. @param {string} id */
+  left(id) {
+    return this.moves.some((move) => move.issuerId === id);
+  }
+  /**
+   * afterMove reports whether a home logged an entry after the issuer with this ID had left it.
+   * @param {string} id @param {{origin: string, index: number}} at
+   */
+  afterMove(id, at) {
+    const home = readOrigin(at.origin)?.domain;
+    return this.moves.some(
+      (move) => move.issuerId === id && readOrigin(move.log)?.domain === home && !covers(move, at)
+    );
+  }
+};
+var keyIn = (issuer, fingerprint) => issuer?.keys.find((key) => key.fingerprint === fingerprint);
+
+// js/mir/dossier.js
+var MAX_CANDIDATES = 3;
+var LONG_AGO = 1;
+function readEvidence(bodies) {
+  return bodies.flatMap((body) => {
+    const record = read(body);
+    const marks = ["mirEndorsement", "mirKeyRevocation", "mirKeyCompromise"];
+    return record && marks.some((mark) => record.value[mark] === 1) ? { ...record, hash: hex(sha256(String(body))) } : [];
+  });
+}
+function holdsToken({ id, domainNonce }, domain, tokens) {
+  const token = `mir-verify=${hex(sha256(`mir-verify
+${id}
+${domain}
+${domainNonce}`)).slice(0, 32)}`;
+  return tokens.some((text) => text.includes(token));
+}
+var Dossier = class {
+  /** @type {import("./position.js").Issuer} */
+  issuer;
+  keyring = new Keyring();
+  /** @type {string[]} of the issuer's domain */
+  tokens = [];
+  /** @type {any[]} the payloads of the valid revocations of keys */
+  #keyRevocations = [];
+  /**
+   * @param {object} parts
+   * @param {any[]} parts.records one for each ID, which its home has logged; the present ID's is first
+   * @param {any[]} parts.claimed any records of these IDs, which only say which domains to ask
+   * @param {any[]} parts.moves their payloads, each with the keyFingerprint of its record
+   * @param {Evidence[]} parts.evidence
+   * @param {(hash: string) => number | undefined} parts.loggedAt when a home is proved to have logged a record
+   */
+  constructor({ records, claimed, moves, evidence, loggedAt }) {
+    this.records = records;
+    this.claimed = claimed;
+    this.moves = moves;
+    this.evidence = evidence;
+    this.loggedAt = loggedAt;
+    const [{ id, status, verifiedBy }] = records;
+    this.issuer = { id, status: status === "VERIFIED" && verifiedBy === "domain" ? "UNVERIFIED" : status };
+  }
+  /** verify takes the valid ones among revocations of keys. @param {Signed[]} keyRevocations */
+  async verify(keyRevocations) {
+    for (const { record, payload } of keyRevocations) {
+      if (await this.signed(payload.issuerId, record)) this.#keyRevocations.push(payload);
+    }
+  }
+  /** @param {string} id */
+  has(id) {
+    return this.records.some((record) => record.id === id);
+  }
+  /** signed reports whether one of the issuer's keys has signed a record's payload. @param {string} id @param {any} record */
+  async signed(id, record) {
+    const listing = this.records.find((issuer) => keyIn(issuer, record.keyFingerprint));
+    return this.has(id) && signedBy(listing, record);
+  }
+  /** @param {string} fingerprint */
+  #listed(fingerprint) {
+    return this.records.map((record) => keyIn(record, fingerprint)).find(Boolean);
+  }
+  /** ended returns when a key was revoked, and since when others may have had it; Infinity is never. @param {string} fingerprint */
+  ended(fingerprint) {
+    const key = this.#listed(fingerprint);
+    const own = this.#keyRevocations.filter((payload) => payload.fingerprint === fingerprint);
+    return {
+      revoked: Math.min(end(key?.revokedAt), ...own.map(({ timestamp: timestamp2 }) => end(timestamp2))),
+      compromised: Math.min(end(key?.compromisedAt), ...own.map(({ compromisedAt }) => end(compromisedAt)))
+    };
+  }
+  /** candidates returns the domains that may be the issuer's, the likeliest first. @returns {string[]} */
+  candidates() {
+    return [...new Set([...this.records, ...this.claimed].flatMap(({ domain }) => domain || []))].slice(
+      0,
+      MAX_CANDIDATES
+    );
+  }
+  /**
+   * identify finds the issuer's domain and the keys that it vouches for, and reports whether the domains answered.
+   * @param {Resolver} dns @param {string} asked the domain whose token has selected the issuer, or ""
+   */
+  async identify(dns, asked) {
+    let answered = true;
+    for (const domain of asked ? [asked] : this.candidates()) {
+      const published = await lookUp(dns, domain);
+      answered &&= published.answered;
+      const keys = await this.#publishedKeys(domain, published.keys);
+      const named = this.claimed.some((record) => holdsToken(record, domain, published.tokens));
+      if (asked || named || !dns.tokensOf && keys.length > 0) {
+        Object.assign(this.issuer, { domain, keys });
+        [this.tokens, answered] = [published.tokens, published.answered];
+        break;
+      }
+    }
+    this.issuer.reported = {};
+    for (const { fingerprint } of this.records.flatMap(({ keys }) => keys)) {
+      const { revoked, compromised } = this.ended(fingerprint);
+      if (revoked < Infinity) this.issuer.reported[fingerprint] = Math.min(revoked, compromised);
+    }
+    this.issuer.endorsements = await this.#endorsements();
+    this.keyring = new Keyring(this.issuer.keys, this.issuer.endorsements);
+    return answered;
+  }
+  /**
+   * publishedKeys returns those of the issuer's keys that a domain publishes. One that it has revoked vouches for nothing.
+   * @param {string} domain @param {ReturnType<typeof readKeys>} published
+   */
+  async #publishedKeys(domain, published) {
+    const notices = [];
+    for (const { value, form } of this.evidence) {
+      const signer = value.domain === domain && value.network === this.records[0].network && published.get(value.keyFingerprint);
+      if (signer && await verifies(signer.raw, form, base64url(value.sig, 86))) notices.push(value);
+    }
+    const keys = [];
+    for (const { fingerprint, expires } of published.values()) {
+      if (!this.#listed(fingerprint)) continue;
+      const revoked = notices.some((notice) => notice.mirKeyRevocation && notice.keyFingerprint === fingerprint);
+      const thefts = notices.filter((notice) => notice.mirKeyCompromise && notice.compromised === fingerprint);
+      const expiry = expires ? Number(expires / 1000000n) : void 0;
+      const stolen = thefts.length > 0 ? Math.min(...thefts.map(({ since }) => end(since))) : void 0;
+      keys.push({ fingerprint, removed: revoked ? LONG_AGO : expiry, stolen });
+    }
+    return keys;
+  }
+  /** endorsements returns the valid endorsements. */
+  async #endorsements() {
+    const valid = [];
+    for (const { value, hash } of this.evidence) {
+      const payload = `mir-key-endorsement:1:${value.issuerId}:${value.endorsedKey}`;
+      if (!value.mirEndorsement || !await this.signed(value.issuerId, { ...value, payload })) continue;
+      const logged = this.loggedAt(hash);
+      const { revoked, compromised } = this.ended(value.keyFingerprint);
+      if (logged && logged > revoked) continue;
+      const endsWithKey = revoked < Infinity && (!logged || logged >= compromised);
+      valid.push({
+        by: value.keyFingerprint,
+        key: value.endorsedKey,
+        logged,
+        until: endsWithKey ? revoked : void 0
+      });
+    }
+    return valid;
+  }
+};
+async function lookUp(dns, domain) {
+  try {
+    return { answered: true, tokens: await dns.tokensOf?.(domain) ?? [], keys: readKeys(await dns.keys(domain)) };
+  } catch {
+    return { answered: false, tokens: [], keys: readKeys("{}") };
+  }
 }
 
 // js/mir/indexed.js
 var SPACES = ["artifact", "assertion", "issuer"];
 var MAX_ITEMS = 256;
 var STEP_BYTES = 33;
-var HEAD = /^mir-index-head\/v1\n(?<facts>(?<origin>\S+)\n(?<size>0|[1-9]\d{0,14})\n\S{44}\n(?<root>\S{44})\n)(?<time>0|[1-9]\d{0,14})\n\n(?<line>— (?<signer>\S+) \S+\n)$/;
+var HEAD = /^mir-index-head\/v1\n(?<facts>(?<origin>\S+)\n(?<size>0|[1-9]\d{0,14})\n(?<logRoot>\S{44})\n(?<root>\S{44})\n)(?<time>0|[1-9]\d{0,14})\n\n(?<line>— (?<signer>\S+) \S+\n)$/;
+var SELECTION = /^(?<text>mir-index-selection\/v1\n(?<origin>\S+)\n(?<size>\d{1,15})\n(?<artifact>\S+)\n(?<issuer>\S+)\n(?<items>(?:\d{1,15} [0-9a-f]{64}\n){0,256}))\n(?<line>— (?<signer>\S+) \S+\n)$/;
 var fromHex = (digits) => Uint8Array.from(digits.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
 var bigEndian = (n) => fromHex(n.toString(16).padStart(16, "0"));
 var isCount = (n) => Number.isSafeInteger(n) && Number(n) >= 0;
@@ -702,18 +1034,39 @@ function rootOf2(proof) {
   }
   return btoa(latin1(hash));
 }
+function speaksFor(signer, origin) {
+  const [earlier, later] = [readOrigin(origin), readOrigin(signer)];
+  return earlier && later?.domain === earlier.domain && later.network === earlier.network && later.epoch >= earlier.epoch;
+}
+function readSelection(note) {
+  const groups = typeof note === "string" ? SELECTION.exec(note)?.groups : void 0;
+  if (!groups || !speaksFor(groups.signer, groups.origin)) return null;
+  const { text, origin, artifact, issuer, line } = groups;
+  const items = [...groups.items.matchAll(/(\d+) (\w+)/g)].map(([, index, record]) => ({
+    index: Number(index),
+    kind: "assertion",
+    record
+  }));
+  return { text, origin, artifact, issuer, line, size: Number(groups.size), items };
+}
+function timeOf({ index, kind, record, logged }, { size, logRoot }) {
+  const [at, path] = [new Date(String(logged?.at)), base64(String(logged?.path ?? ""))];
+  if (!isCount(index) || !path || Number.isNaN(at.getTime())) return null;
+  const hashes = [];
+  for (let i = 0; i < path.length; i += 32) hashes.push(btoa(latin1(path.slice(i, i + 32))));
+  const entry = bytesOf(JSON.stringify({ ingestedAt: at.toISOString(), kind, record }));
+  return rootOf(entry, BigInt(index), BigInt(size) - 1n, hashes) === logRoot ? at.getTime() : null;
+}
 function readHead(note) {
   const groups = typeof note === "string" ? HEAD.exec(note)?.groups : void 0;
   if (!groups) return null;
-  const { facts, origin, size, root: root2, time: time2, line, signer } = groups;
-  const [earlier, later] = [readOrigin(origin), readOrigin(signer)];
-  if (!earlier || later?.domain !== earlier.domain || later.network !== earlier.network) return null;
-  if (later.epoch < earlier.epoch) return null;
+  const { facts, origin, size, logRoot, root: root2, time: time2, line, signer } = groups;
+  if (!speaksFor(signer, origin)) return null;
   const [text, checkText] = [`mir-index-head/v1
 ${facts}${time2}
 `, `mir-index-check/v1
 ${facts}`];
-  return { origin, signer, size: Number(size), root: root2, time: new Date(Number(time2)), line, text, checkText };
+  return { origin, signer, size: Number(size), logRoot, root: root2, time: new Date(Number(time2)), line, text, checkText };
 }
 async function signsNote(document, text, line) {
   const [, name, encoded] = /^— (\S+) (\S+)\n$/.exec(line) ?? [];
@@ -723,106 +1076,6 @@ async function signsNote(document, text, line) {
   const key = [...readKeys(document).values()].find(({ raw }) => hex(sha256(name, "\n", raw)).startsWith(id));
   return key ? verifies(key.raw, text, bytes.slice(4)) : false;
 }
-
-// js/mir/parties.js
-var isIssuerID = (id) => typeof id === "string" && /^issuer_[0-9a-f]{32}$/.test(id);
-function read(text) {
-  try {
-    return readObject(text, "a record");
-  } catch (error) {
-    if (error instanceof Rejection) return null;
-    throw error;
-  }
-}
-function readSigned(body, ...marks) {
-  const record = read(body)?.value;
-  const payload = marks.some((mark) => record?.[mark] === 1) ? read(record.payload) : null;
-  return payload && isIssuerID(payload.value.issuerId) ? { record, payload: payload.value, form: payload.form } : null;
-}
-function readIssuer(body) {
-  const record = read(body)?.value;
-  if (record?.mirIssuer !== 1 || !Array.isArray(record.keys) || record.keys.includes(null)) return null;
-  const id = `issuer_${hex(sha256(`${record.home}
-${record.nonce}`)).slice(0, 32)}`;
-  return record.id === id && readOrigin(`${record.home}/mir`) ? { ...record, body } : null;
-}
-var Parties = class {
-  /** @type {any[]} all issuers' records, whether or not a log has them */
-  claimed = [];
-  /** @type {Map<string, any>} by ID: the latest record that a log of the home is said to have */
-  issuers = /* @__PURE__ */ new Map();
-  /** @type {any[]} the payloads of the moves that a key of both IDs has signed */
-  moves = [];
-  /** @type {Map<string, any>} by ID: a move that only this ID is seen to have signed */
-  halfMoves = /* @__PURE__ */ new Map();
-  /** @type {Signed[]} */
-  keyRevocations = [];
-  /** @type {Signed[]} */
-  directRevocations = [];
-  /**
-   * read sorts the records.
-   * @param {Map<string, {body?: string}>} records @param {Map<string, any>} logs by name @param {string} network
-   */
-  async read(records, logs, network) {
-    const byHash = /* @__PURE__ */ new Map();
-    const moves = [];
-    for (const [hash, { body }] of records) {
-      const issuer = readIssuer(body);
-      if (issuer) byHash.set(hash, issuer);
-      const signed = readSigned(body, "mirIssuerMove", "mirIssuerKeyRevocation", "mirDirectRevocation");
-      if (signed?.payload.action === "MOVE") moves.push(signed);
-      else if (signed?.payload.action === "REVOKE_KEY") this.keyRevocations.push(signed);
-      else if (signed?.record.mirDirectRevocation) this.directRevocations.push(signed);
-    }
-    this.claimed = [...byHash.values()];
-    for (const [name, log] of logs) {
-      const origin = readOrigin(name);
-      for (const item of [log.keys ?? []].flat().flatMap((key) => key?.items ?? [])) {
-        const issuer = byHash.get(item?.record);
-        if (!issuer || issuer.home !== origin?.domain || origin?.network !== network) continue;
-        if (!(this.issuers.get(issuer.id)?.sequence >= issuer.sequence)) this.issuers.set(issuer.id, issuer);
-      }
-    }
-    for (const { record, payload: move } of moves) {
-      if (!isIssuerID(move.to) || !readOrigin(String(move.log))) continue;
-      const [byOld, byNew] = [await this.signer([move.issuerId], record), await this.signer([move.to], record)];
-      if (byOld && byNew) this.moves.push(move);
-      else if (byOld || byNew) this.halfMoves.set(byOld ? move.issuerId : move.to, move);
-    }
-  }
-  /** signer returns the key of one of the IDs that has signed a record, or null. @param {string[]} ids @param {any} record */
-  async signer(ids, record) {
-    for (const issuer of ids.map((id) => this.issuers.get(id))) {
-      if (await signedBy(issuer, record)) return keyIn(issuer, record.keyFingerprint);
-    }
-    return null;
-  }
-  /** partyOf returns an ID with all the IDs that its issuer had before and after moves. @param {string} id */
-  partyOf(id) {
-    const ids = /* @__PURE__ */ new Set([id]);
-    for (const known of ids) {
-      for (const { issuerId, to } of this.moves) {
-        if (issuerId === known || to === known) ids.add(issuerId).add(to);
-      }
-    }
-    return [...ids];
-  }
-  /** left reports whether the issuer has moved away from an ID. @param {string} id */
-  left(id) {
-    return this.moves.some((move) => move.issuerId === id);
-  }
-  /**
-   * afterMove reports whether a home logged an entry after the issuer with this ID had left it.
-   * @param {string} id @param {{origin: string, index: number}} at
-   */
-  afterMove(id, at) {
-    const home = readOrigin(at.origin)?.domain;
-    return this.moves.some(
-      (move) => move.issuerId === id && readOrigin(move.log)?.domain === home && !covers(move, at)
-    );
-  }
-};
-var keyIn = (issuer, fingerprint) => issuer?.keys.find((key) => key.fingerprint === fingerprint);
 
 // js/mir/comparison.js
 var VERDICTS = ["complete", "unproved", "stale", "incomplete", "invalid"];
@@ -842,6 +1095,7 @@ var EXCUSES = /* @__PURE__ */ new Map([
   ["too-large", "the answer has no room for it"]
 ]);
 var worse = (a, b) => VERDICTS[Math.max(VERDICTS.indexOf(a), VERDICTS.indexOf(b))];
+var accuses = (f) => f.verdict === "invalid" || f.verdict === "incomplete" && !f.admitted;
 var listOf = (value) => Array.isArray(value) ? value.filter((one) => one && typeof one === "object") : [];
 var Comparison = class {
   /** @type {Verdict} */
@@ -855,6 +1109,12 @@ var Comparison = class {
   /** @type {Map<string, {body?: string, withheld?: unknown}>} by hash */
   records = /* @__PURE__ */ new Map();
   parties = new Parties();
+  /** @type {import("./dossier.js").Evidence[]} */
+  evidence = [];
+  /** @type {Map<string, import("./dossier.js").Dossier>} by ID */
+  dossiers = /* @__PURE__ */ new Map();
+  /** How many of the dossiers have a domain to ask. */
+  identified = 0;
   #checked = /* @__PURE__ */ new Set();
   /** @param {LookupOptions} options */
   constructor(options) {
@@ -864,9 +1124,13 @@ var Comparison = class {
   }
   /** find adds a finding, and lowers the verdicts that it concerns. @param {Omit<Finding, "text">} f @param {string} text */
   find(f, text) {
-    this.verdict = worse(this.verdict, f.verdict);
     const log = this.logs.find(({ origin }) => origin === f.origin);
     if (log) log.verdict = worse(log.verdict, f.verdict);
+    if (log?.optional && !accuses(f)) {
+      log.setAside = true;
+      return;
+    }
+    this.verdict = worse(this.verdict, f.verdict);
     const alike = this.findings.filter((other) => other.verdict === f.verdict && !other.admitted === !f.admitted);
     if (alike.length < MAX_FINDINGS && !alike.some((other) => other.text === text)) this.findings.push({ ...f, text });
   }
@@ -881,6 +1145,7 @@ var Comparison = class {
     }
     const listed = new Map(listOf(index.logs).map((log) => [String(log.origin), log]));
     await this.parties.read(this.records, listed, this.network);
+    this.evidence = readEvidence([...this.records.values()].map(({ body }) => body));
     const homes = this.#selectIssuers();
     const epochs = new Map([...this.options.nodes ?? [], ...homes].map((domain) => [domain.toLowerCase(), 1]));
     const everyLog = !this.filtered && !this.options.nodes?.length;
@@ -891,13 +1156,21 @@ var Comparison = class {
       }
     }
     for (const domain of [...epochs.keys()].sort()) {
-      for (let epoch = 1; epoch <= Number(epochs.get(domain)); epoch++) {
+      const left = this.#leftHome(domain);
+      const last = Number(left ? readOrigin(left.log)?.epoch : epochs.get(domain));
+      for (let epoch = 1; epoch <= last; epoch++) {
         if (this.logs.length === MAX_LOGS) {
           this.find({ verdict: "unproved" }, `Only the first ${MAX_LOGS} logs were checked.`);
           return;
         }
         const origin = `${domain}/${LOG_NAMES.get(this.network)}${epoch > 1 ? `/${epoch}` : ""}`;
-        const log = { origin, domain, verdict: "complete" };
+        const log = {
+          origin,
+          domain,
+          verdict: "complete",
+          left,
+          optional: everyLog && listed.get(origin)?.optional === true
+        };
         this.logs.push(log);
         await this.#verifyLog(log, listed.get(origin) ?? {});
       }
@@ -920,13 +1193,9 @@ var Comparison = class {
       add(record, `The node shows no record of ${issuer}, so its home is unknown.`);
     } else if (domain) {
       const tokens = (this.options.tokens ?? []).flatMap((text) => /mir-verify=[0-9a-f]{32}/.exec(text) ?? []);
-      const tokenOf = ({ id, domainNonce }) => hex(sha256(`mir-verify
-${id}
-${domain}
-${domainNonce}`)).slice(0, 32);
       for (const token of tokens) {
         add(
-          claimed.find((record) => token.endsWith(tokenOf(record))),
+          claimed.find((record) => holdsToken(record, domain, [token])),
           `${domain} publishes ${token}, but the node shows no issuer with that token. Either the node leaves the issuer out, or the domain should remove a token that it no longer uses.`
         );
       }
@@ -935,8 +1204,37 @@ ${domainNonce}`)).slice(0, 32);
     }
     return homes;
   }
+  /** leftHome returns the move with which the last selected issuer has left a home, or null. @param {string} domain */
+  #leftHome(domain) {
+    if (this.options.nodes?.some((node) => node.toLowerCase() === domain)) return null;
+    let last = null;
+    for (const id of this.selected) {
+      if ((this.parties.issuers.get(id)?.home ?? domain) !== domain) continue;
+      const move = this.parties.moves.find((m) => m.issuerId === id && readOrigin(m.log)?.domain === domain);
+      if (!move) return null;
+      if (!last || covers(move, { origin: last.log, index: last.logSize })) last = move;
+    }
+    return last;
+  }
+  /** homeLog returns the name of the first log of an issuer's home, if the verdict rests on one. @param {string} id */
+  homeLog(id) {
+    return this.logs.find(({ domain }) => domain === this.parties.issuers.get(id)?.home)?.origin;
+  }
+  /**
+   * checkedBy returns the other nodes whose checks of a head are valid.
+   * @param {string} domain of the log @param {string} text @param {unknown} checks
+   */
+  async #checkedBy(domain, text, checks) {
+    const mirrors = [];
+    for (const line of (Array.isArray(checks) ? checks : []).slice(0, MAX_CHECKS).map(String)) {
+      const mirror = readOrigin(line.split(" ")[1] ?? "")?.domain;
+      if (!mirror || mirror === domain || mirrors.includes(mirror)) continue;
+      if (await signsNote(await this.keysOf(mirror) ?? "", text, line)) mirrors.push(mirror);
+    }
+    return mirrors;
+  }
   /** keysOf returns a domain's mir.json, or null if it cannot be had. @param {string} domain */
-  async #keysOf(domain) {
+  async keysOf(domain) {
     try {
       return await this.options.keys(domain);
     } catch {
@@ -946,37 +1244,47 @@ ${domainNonce}`)).slice(0, 32);
   /** verifyLog verifies a log's head and paths. @param {Log} log @param {any} given */
   async #verifyLog(log, given) {
     const { origin, domain } = log;
-    const find = (verdict, text) => this.find({ verdict, origin }, text);
+    const find2 = (verdict, text) => this.find({ verdict, origin }, text);
     if (!given.head) {
       const excuse = EXCUSES.get(given.unproved);
-      if (excuse) return find("unproved", `The node has no proof for ${origin}. It says that ${excuse}.`);
-      return find("unproved", `The node gave no proof for ${origin}.`);
+      if (excuse) return find2("unproved", `The node has no proof for ${origin}. It says that ${excuse}.`);
+      return find2("unproved", `The node gave no proof for ${origin}.`);
     }
     const head = readHead(given.head);
     if (head?.origin !== origin)
-      return find("invalid", `The head of ${origin} is malformed, or belongs to another log.`);
-    const keys = await this.#keysOf(domain);
-    if (keys === null) return find("unproved", `The keys of ${domain} could not be looked up.`);
-    if (!await signsNote(keys, head.text, head.line)) {
-      return find("unproved", `The head of ${origin} is not signed by a known key of ${domain}.`);
+      return find2("invalid", `The head of ${origin} is malformed, or belongs to another log.`);
+    const checkedBy = await this.#checkedBy(domain, head.checkText, given.checks);
+    const leftHere = log.left?.log === origin;
+    const closed = leftHere ? head.size >= log.left.logSize : Boolean(log.left) && head.signer !== origin;
+    const present2 = this.selected.filter((id) => !this.parties.left(id)).map((id) => this.parties.issuers.get(id)?.home);
+    if (!(closed && leftHere && checkedBy.some((mirror) => present2.includes(mirror)))) {
+      const keys = await this.keysOf(domain);
+      if (keys === null) return find2("unproved", `The keys of ${domain} could not be looked up.`);
+      if (!await signsNote(keys, head.text, head.line)) {
+        return find2("unproved", `The head of ${origin} is not signed by a known key of ${domain}.`);
+      }
     }
     const proofs = listOf(given.keys);
     if (proofs.some((proof) => rootOf2(proof) !== head.root)) {
-      return find("invalid", `The proof does not match the index that ${origin} has signed.`);
+      return find2("invalid", `The proof does not match the index that ${origin} has signed.`);
+    }
+    const times = /* @__PURE__ */ new Map();
+    for (const item of [...listOf(given.unfiled), ...proofs.flatMap(({ items }) => items ?? [])]) {
+      if (item.logged) times.set(item.record, timeOf(item, head));
+      if (times.get(item.record) === null) {
+        return find2("invalid", `The time of an entry does not match the log that ${origin} has signed.`);
+      }
     }
     log.keys = new Map(proofs.map((proof) => [hex(keyOf(proof.space, proof.name)), proof]));
-    [log.asOf, log.size, log.checkedBy] = [head.time, head.size, []];
-    for (const line of (Array.isArray(given.checks) ? given.checks : []).slice(0, MAX_CHECKS).map(String)) {
-      const mirror = readOrigin(line.split(" ")[1] ?? "")?.domain;
-      if (!mirror || mirror === domain || log.checkedBy.includes(mirror)) continue;
-      if (await signsNote(await this.#keysOf(mirror) ?? "", head.checkText, line)) log.checkedBy.push(mirror);
-    }
+    const selections = Array.isArray(given.selections) ? given.selections : [];
+    Object.assign(log, { asOf: head.time, size: head.size, checkedBy, closed, selections, times });
+    if (closed) return;
     const age = (Number(this.options.now ?? Date.now()) - Number(head.time)) / 1e3;
     const at = head.time.toISOString().replace(/\.\d+/, "");
     if (age > (this.options.maxAge || DEFAULT_MAX_AGE)) {
-      find("stale", `The proof for ${origin} dates from ${at}, so it says nothing about newer records.`);
+      find2("stale", `The proof for ${origin} dates from ${at}, so it says nothing about newer records.`);
     } else if (age < -MAX_CLOCK_SKEW) {
-      find("unproved", `The proof for ${origin} is dated ${at}, which is in the future. Check your clock.`);
+      find2("unproved", `The proof for ${origin} is dated ${at}, which is in the future. Check your clock.`);
     }
   }
   /**
@@ -1022,8 +1330,9 @@ ${domainNonce}`)).slice(0, 32);
       }
     }
     if (!logged) {
+      const text = `The proof does not show the latest record of ${id} in its home's log.`;
+      this.find({ verdict: "unproved", origin: this.homeLog(id) }, text);
       this.parties.issuers.delete(id);
-      this.find({ verdict: "unproved" }, `The proof does not show the latest record of ${id} in its home's log.`);
     }
     const move = this.parties.halfMoves.get(id);
     if (move) {
@@ -1033,16 +1342,20 @@ ${domainNonce}`)).slice(0, 32);
   }
   /** conclude returns the result. */
   conclude() {
-    if (this.logs.length === 0 && this.verdict === "complete") {
+    const counting = this.logs.filter(({ setAside, closed }) => !setAside && !closed);
+    if (counting.length === 0 && this.verdict === "complete") {
       this.find({ verdict: "unproved" }, `The proof covers no log of the ${this.network} network.`);
     }
-    const times = this.logs.flatMap(({ asOf }) => asOf ? [Number(asOf)] : []);
-    const logs = this.logs.map(({ origin, verdict, asOf, size, checkedBy }) => ({
+    const times = counting.flatMap(({ asOf }) => asOf ? [Number(asOf)] : []);
+    const logs = this.logs.map(({ origin, verdict, asOf, size, checkedBy, selected, closed, setAside }) => ({
       origin,
       verdict,
       asOf,
       size,
-      checkedBy
+      checkedBy,
+      selected,
+      closed,
+      setAside
     }));
     return {
       verdict: this.verdict,
@@ -1054,8 +1367,334 @@ ${domainNonce}`)).slice(0, 32);
   }
 };
 
-// js/mir/complete.js
+// js/mir/gather.js
+var MAX_IDENTIFIED = 64;
+async function gather(c, hash) {
+  for (const id of c.selected) {
+    if (c.parties.left(id)) await dossierOf(c, id);
+  }
+  const statements = /* @__PURE__ */ new Map();
+  for (const log of c.logs) {
+    for (const item of await assertionItems(c, log, hash)) {
+      if (log.left && !covers(log.left, { origin: log.origin, index: item.index })) continue;
+      const a = readSigned(c.body(log, item, "an assertion about this file"), "mirAssertion");
+      if (!a || !TYPES.includes(a.payload.type) || String(a.payload.artifactHash).toLowerCase() !== hash) continue;
+      const id = `assertion_${hex(sha256(a.form))}`;
+      const statement = statements.has(id) ? null : await statementOf(c, log, item, { ...a, id });
+      if (statement) statements.set(id, statement);
+    }
+  }
+  return [...statements.values()];
+}
+async function assertionItems(c, log, hash) {
+  if (!c.filtered) return c.items(log, "artifact", hash);
+  const residents = c.selected.filter((id) => (c.parties.issuers.get(id)?.home ?? log.domain) === log.domain);
+  if (residents.length === 0) return [];
+  const { items = [], earlier } = log.keys?.get(hex(keyOf("artifact", hash))) ?? {};
+  const { selected, size } = await selectedItems(c, log, hash, residents);
+  if (size === 0 || items.length === 0 || earlier && items[0].index > size) return c.items(log, "artifact", hash);
+  [log.selected, log.checkedBy] = [true, void 0];
+  const open = items.filter(({ index, record }) => index >= size || c.records.get(record)?.body);
+  return [...selected, ...open.filter(({ record }) => !selected.some((item) => item.record === record))];
+}
+async function selectedItems(c, { origin, domain, selections = [], size = 0 }, hash, issuers) {
+  const valid = /* @__PURE__ */ new Map();
+  for (const s of selections.map(readSelection)) {
+    if (s?.origin !== origin || s.artifact !== hash) continue;
+    if (await signsNote(await c.keysOf(domain) ?? "", s.text, s.line)) valid.set(s.issuer, s);
+  }
+  return {
+    selected: issuers.flatMap((id) => valid.get(id)?.items ?? []).filter(({ index }) => index < size),
+    size: Math.min(size, ...issuers.map((id) => valid.get(id)?.size ?? 0))
+  };
+}
+async function statementOf(c, log, item, { id, record, payload }) {
+  const { issuerId } = payload;
+  const at = { origin: log.origin, index: item.index };
+  const afterMove = c.parties.afterMove(issuerId, at);
+  if (c.filtered && (afterMove || !c.selected.includes(issuerId))) return null;
+  if ((c.parties.issuers.get(issuerId)?.home ?? log.domain) !== log.domain) return null;
+  const by = await dossierOf(c, issuerId);
+  if (!by || !await by.signed(issuerId, record)) {
+    const text = `Entry ${item.index} of ${log.origin} is not signed by a key that the proof shows for ${issuerId}.`;
+    c.find({ verdict: "unproved", origin: log.origin }, text);
+    return null;
+  }
+  const revocations = await revocationsOf(c, id, issuerId, by);
+  return {
+    id,
+    key: record.keyFingerprint,
+    payload,
+    logged: log.times?.get(item.record),
+    by,
+    at,
+    afterMove,
+    revocations
+  };
+}
+async function dossierOf(c, id) {
+  const known = c.dossiers.get(id);
+  const d = known ?? await recordsOf(c, id);
+  if (known || !d) return d;
+  for (const record of d.records) c.dossiers.set(record.id, d);
+  const doubt = (text) => c.find({ verdict: "unproved", origin: c.homeLog(id) }, text);
+  let dns = c.options;
+  if (d.candidates().length > 0) c.identified++;
+  if (c.identified > MAX_IDENTIFIED) {
+    c.find({ verdict: "unproved" }, `Only the domains of the first ${MAX_IDENTIFIED} issuers were checked.`);
+    dns = { keys: () => "{}" };
+  }
+  if (!await d.identify(dns, c.options.domain?.toLowerCase() ?? "")) {
+    doubt(`The domain of ${id} did not answer, so its keys are not known.`);
+  }
+  const { domain = "" } = d.issuer;
+  const tokens = [...d.tokens, ...c.options.tokens ?? []];
+  const arrived = d.claimed.some((record) => record.id === d.issuer.id && holdsToken(record, domain, tokens));
+  for (const move of d.keyring.hasPublished() && !arrived ? d.moves : []) {
+    if (d.keyring.vouched({ key: move.keyFingerprint, logged: move.timestamp })) continue;
+    doubt(`There is no sign that ${domain} vouches for the move of ${move.issuerId}.`);
+  }
+  return d;
+}
+async function recordsOf(c, id) {
+  const { parties } = c;
+  const records = [];
+  for (const member of parties.partyOf(id)) {
+    c.checkIssuer(member);
+    const record = parties.issuers.get(member);
+    if (record && parties.left(member)) records.push(record);
+    else if (record) records.unshift(record);
+  }
+  const ids = new Set(records.map((record) => record.id));
+  if (!ids.has(id)) return null;
+  const homes = c.logs.filter(({ domain }) => records.some(({ home }) => home === domain));
+  const d = new Dossier({
+    records,
+    claimed: parties.claimed.filter((record) => ids.has(record.id)),
+    moves: parties.moves.filter((move) => ids.has(move.issuerId)),
+    evidence: c.evidence,
+    loggedAt: (hash) => homes.flatMap((log) => log.times?.get(hash) ?? []).sort((a, b) => a - b)[0]
+  });
+  await d.verify(parties.keyRevocations);
+  return d;
+}
+async function revocationsOf(c, id, issuerId, by) {
+  const candidates = [];
+  for (const log of c.logs) {
+    const atHome = by.records.some(({ home }) => home === log.domain);
+    for (const item of c.items(log, "assertion", id)) {
+      const counts = item.kind === "direct-revocation" || item.kind === "revocation" && atHome;
+      if (!counts || c.parties.afterMove(issuerId, { origin: log.origin, index: item.index })) continue;
+      const revocation = readSigned(c.body(log, item, `a revocation of ${id}`), "mirRevocation");
+      if (revocation) candidates.push({ ...revocation, hash: item.record });
+    }
+  }
+  const found = [];
+  for (const { record, payload, hash } of [...candidates, ...c.parties.directRevocations]) {
+    if (String(payload.assertionId).toLowerCase() !== id || !await by.signed(payload.issuerId, record)) continue;
+    found.push({ key: record.keyFingerprint, payload, logged: by.loggedAt(hash) });
+  }
+  return found;
+}
+
+// js/mir/position.js
+var present = (members) => (
+  /** @type {T} */
+  Object.fromEntries(Object.entries(members).filter(([, value]) => value))
+);
+function decide({ asked = "", issuers, statements, coverage }) {
+  const holders = new Map(
+    issuers.map((issuer) => [
+      `${issuer.id} ${issuer.domain ?? ""}`,
+      { issuer, keys: new Keyring(issuer.keys, issuer.endorsements) }
+    ])
+  );
+  const findings = [];
+  const found = [];
+  for (const statement of statements) {
+    const { issuer, keys = new Keyring() } = holders.get(`${statement.issuer} ${statement.domain ?? ""}`) ?? {};
+    const finding = find(statement, issuer, keys);
+    const { similar = "", code = { key: "", logged: 0 } } = statement;
+    if (similar && (finding.withdrawn || !keys.mayExtend(statement, code))) continue;
+    findings.push(finding);
+    found.push({ ...finding, statement, issuer, similar });
+  }
+  return { findings, positions: arrange(found, asked), incomplete: Boolean(coverage) && coverage !== "current" };
+}
+function find(statement, issuer, keys) {
+  const { id, revocations = [], similar, code } = statement;
+  const { anchor, endorsedBy } = keys.anchor(statement);
+  const first = revocations.findIndex((revocation) => keys.mayEnd(statement, revocation));
+  const doubted = (s) => s && (keys.stolen(s) || millis(s.logged) >= end(issuer?.reported?.[s.key]));
+  return present({
+    id,
+    domain: issuer?.domain,
+    anchor,
+    endorsedBy,
+    unconfirmed: Boolean(issuer?.domain) && anchor === "home" && keys.hasPublished(),
+    stolen: keys.stolen(statement),
+    caution: [statement, similar ? code : void 0, revocations[first]].some(doubted),
+    withdrawn: first >= 0,
+    ignored: first >= 0 ? first : revocations.length
+  });
+}
+var claims = (f) => f.statement.type === "ISSUED_BY" && !f.withdrawn;
+var denies = (f) => f.statement.type === "NOT_ISSUED_BY" && !f.withdrawn;
+var disputes = (f, other) => f.statement.type === "DISPUTE" && f.statement.disputes === other.id;
+var isAsked = (f, domain) => domain !== "" && f.domain === domain && !f.unconfirmed;
+var isHearsay = (f) => f.similar !== "" && !f.domain;
+var WEIGHTS = new Map(Object.entries({ ISSUED_BY: 0, NOT_ISSUED_BY: 0, DISPUTE: 1, TRANSFORMED_BY: 2 }));
+var weight = (f) => WEIGHTS.get(f.statement.type) ?? 3;
+var [OF_DOMAIN, WITHDRAWN_BY_DOMAIN, OF_UNCONFIRMED_KEY, OF_ACTIVE_ISSUER, OF_ANYBODY, OF_SUSPENDED] = Array(6).keys();
+function classOf(f) {
+  if (f.unconfirmed) return OF_UNCONFIRMED_KEY;
+  if (f.domain) return f.withdrawn ? WITHDRAWN_BY_DOMAIN : OF_DOMAIN;
+  if (f.issuer?.status === "SUSPENDED") return OF_SUSPENDED;
+  return f.issuer?.status === "VERIFIED" ? OF_ACTIVE_ISSUER : OF_ANYBODY;
+}
+var order = (criteria) => (a, b) => {
+  const [ours, theirs] = [criteria(a), criteria(b)];
+  const at = ours.findIndex((value, i) => value !== theirs[i]);
+  if (at < 0) return 0;
+  return ours[at] < theirs[at] ? -1 : 1;
+};
+var byAuthority = order((f) => [
+  Boolean(f.stolen),
+  Boolean(f.withdrawn),
+  f.anchor === "home",
+  f.similar !== "",
+  weight(f),
+  -millis(f.statement.logged),
+  !denies(f),
+  f.id
+]);
+var byPrecedence = (asked) => order((f) => [
+  !isAsked(f, asked),
+  isHearsay(f),
+  classOf(f),
+  Boolean(f.withdrawn),
+  end(f.issuer?.since),
+  weight(f),
+  f.similar !== "",
+  millis(f.statement.logged),
+  f.id
+]);
+function arrange(found, asked) {
+  const byName2 = /* @__PURE__ */ new Map();
+  for (const f of found.toSorted(byAuthority)) {
+    const name = `${Boolean(f.unconfirmed)} ${f.domain ?? ` ${f.statement.issuer}`}`;
+    byName2.set(name, [...byName2.get(name) ?? [], f]);
+  }
+  const precedence = byPrecedence(asked);
+  const speakers = [...byName2.values()].sort((a, b) => precedence(a[0], b[0]));
+  const leading = chooseLeading(speakers);
+  return [.../* @__PURE__ */ new Set([...leading, ...speakers])].map((speaker, i, [first]) => {
+    const [[f], [lead]] = [speaker, first];
+    const byAge = i > 0 && !isAsked(lead, asked) && Boolean(lead.domain) && classOf(f) === classOf(lead);
+    return present({
+      domain: f.domain,
+      unconfirmed: f.unconfirmed,
+      assertion: f.id,
+      type: f.statement.type,
+      withdrawn: f.withdrawn,
+      similar: f.similar,
+      also: alsoOf(speaker),
+      caution: f.caution,
+      leading: i < leading.length,
+      contradicts: i > 0 && contradicts(speaker, first),
+      orderUnknown: byAge && (f.issuer?.firstSight || !f.issuer?.since)
+    });
+  });
+}
+function chooseLeading(sorted) {
+  if (sorted.length === 0 || isHearsay(sorted[0][0])) return [];
+  const [[lead]] = sorted;
+  const others = sorted.filter(([f], i) => {
+    const heard = f.domain ? sorted.findIndex(([other]) => other.domain === f.domain) === i : classOf(f) === classOf(lead);
+    return i > 0 && heard && !f.withdrawn && !isHearsay(f);
+  });
+  const chosen = [
+    sorted[0],
+    others.find((speaker) => contradicts(speaker, sorted[0])),
+    others.find(([f]) => !f.similar && lead.similar),
+    others.find(([f]) => denies(f)),
+    others.find(([f]) => claims(f) && (!f.similar || !claims(lead)))
+  ];
+  return [...new Set(chosen)].filter((speaker) => speaker !== void 0);
+}
+function standing(speaker) {
+  const [first] = speaker;
+  const weaker = (f) => f.withdrawn || f.stolen !== first.stolen || f.anchor === "home" && first.anchor !== "home";
+  const count = speaker.findIndex(weaker);
+  return count < 0 ? speaker : speaker.slice(0, count);
+}
+function contradicts(speaker, lead) {
+  if (claims(speaker[0]) && denies(lead[0]) || denies(speaker[0]) && claims(lead[0])) return true;
+  return standing(speaker).some(
+    (own) => standing(lead).some((other) => {
+      const unaimed = own.statement.type === "DISPUTE" && !own.statement.disputes && other.statement.type !== "DISPUTE";
+      return own.similar === other.similar && (unaimed || disputes(own, other) || disputes(other, own));
+    })
+  );
+}
+function alsoOf(speaker) {
+  const [f] = speaker;
+  const decided2 = /* @__PURE__ */ new Set(["", f.similar]);
+  for (const other of standing(speaker)) {
+    if (decided2.has(other.similar)) continue;
+    if (denies(other) && !denies(f) || claims(other) && denies(f) && f.similar) return other.id;
+    decided2.add(other.similar);
+  }
+  return void 0;
+}
+
+// js/mir/statement.js
 var CLOCKS_DIFFER2 = 3e5;
+var END_OF_TIME = "9999-01-01T00:00:00Z";
+var signatureOf = ({ key, payload, logged }) => ({ key, logged: logged ?? millis(payload.timestamp) });
+function timely(by, { key, logged }) {
+  const { revoked } = by.ended(key);
+  return logged ? logged <= revoked : revoked === Infinity && !by.keyring.stolen({ key, logged: END_OF_TIME });
+}
+function predatesDomain({ by, logged, payload }) {
+  const verifiedLater = Date.parse(by.records[0].verifiedAt) > (logged ?? millis(payload.timestamp) + CLOCKS_DIFFER2);
+  return Boolean(by.issuer.domain) && by.moves.length === 0 && verifiedLater && !by.keyring.hasPublished();
+}
+function decideOn(statements, asked) {
+  return decide({
+    asked,
+    issuers: [...new Set(statements.map(({ by }) => by.issuer))],
+    statements: statements.map((s) => ({
+      ...signatureOf(s),
+      id: s.id,
+      issuer: s.afterMove ? s.payload.issuerId : s.by.issuer.id,
+      domain: s.afterMove || predatesDomain(s) ? void 0 : s.by.issuer.domain,
+      type: s.payload.type,
+      disputes: s.payload.disputes?.toLowerCase(),
+      revocations: s.revocations.filter((r) => timely(s.by, r)).map(signatureOf)
+    }))
+  });
+}
+function doubtsOf(s, finding) {
+  const { id, by } = s;
+  const unvouched = (what) => `There is no sign that ${by.issuer.domain} vouches for the key which signed ${what}. Either the issuer's home added that key, or the domain no longer publishes it, or the node leaves out its endorsement.`;
+  const doubts = finding.unconfirmed ? [unvouched(id)] : [];
+  if (!s.logged && !timely(by, s)) {
+    doubts.push(`The proof does not show when ${id} was logged, although its key has been revoked or stolen.`);
+  }
+  for (const revocation of finding.withdrawn ? [] : s.revocations) {
+    if (!timely(by, revocation)) {
+      doubts.push(
+        `The key that signed a revocation of ${id} has been revoked or stolen, and the proof does not show that this came later.`
+      );
+    } else if (!by.keyring.barred(signatureOf(revocation))) {
+      doubts.push(unvouched(`a revocation of ${id}`));
+    }
+  }
+  return doubts;
+}
+
+// js/mir/complete.js
 async function verifyLookup(answer, hash, options) {
   checkOptions(options);
   if (!/^[0-9a-f]{64}$/i.test(hash)) throw new TypeError("hash must be a SHA-256 in hex");
@@ -1063,115 +1702,101 @@ async function verifyLookup(answer, hash, options) {
     throw new TypeError(answer?.error ?? "this is not the parsed answer of GET /assertions");
   }
   const c = new Comparison(options);
-  let uncovered = [];
-  if (!answer.index) {
-    c.find({ verdict: "unproved" }, "The node gave no proof. It may run an older version.");
-  } else if (answer.artifactHash !== hash.toLowerCase()) {
-    c.find({ verdict: "invalid" }, "The answer is about another file.");
-  } else {
-    await c.read(answer.index);
-    uncovered = await compareArtifact(c, answer);
+  if (!answer.index || answer.artifactHash !== hash.toLowerCase()) {
+    if (answer.index) c.find({ verdict: "invalid" }, "The answer is about another file.");
+    else c.find({ verdict: "unproved" }, "The node gave no proof. It may run an older version.");
+    return { ...c.conclude(), uncovered: [], positions: [] };
   }
-  return { ...c.conclude(), uncovered };
+  await c.read(answer.index);
+  const found = await gather(c, answer.artifactHash);
+  const { findings } = decideOn(found, "");
+  for (const [i, s] of found.entries()) {
+    for (const doubt of doubtsOf(s, findings[i])) c.find({ verdict: "unproved", origin: s.at.origin }, doubt);
+    compareStatement(c, answer, s, findings[i]);
+  }
+  const setAside = c.logs.filter((log) => log.setAside).map(({ domain }) => domain);
+  const statements = found.filter(({ by }) => !by.records.some(({ home }) => setAside.includes(home)));
+  const { positions } = decideOn(statements, options.domain?.toLowerCase() ?? "");
+  const uncovered = listOf(answer.assertions).filter((shown) => !statements.some(({ id }) => id === shown.id));
+  for (const shown of c.logs.length > 0 ? uncovered : []) {
+    const home = c.filtered ? void 0 : c.logs.find(({ domain }) => domain === shown.issuer?.home);
+    if (!c.filtered && !home && options.nodes?.length) continue;
+    const text = "The node shows an assertion that is not in the proof. If it was made just now, ask again in a minute.";
+    c.find({ verdict: "unproved", origin: home?.origin }, text);
+  }
+  if (answer.coverage?.state === "partial" && statements.length === 0) {
+    c.find(
+      { verdict: "unproved" },
+      "The node says that it lacks some records, so it cannot prove that there are none."
+    );
+  }
+  return { ...c.conclude(), uncovered: uncovered.map(({ id }) => String(id)), positions };
 }
-async function notRevokedAt({ id, issuer, key, logged, revocation }, shown, index, trust) {
+async function notRevokedAt({ id, issuer, key, payload, logged, afterMove, revocation }, shown, index, trust) {
   if (!index || revocation) return null;
   const c = new Comparison({ ...trust, issuer: issuer.id, maxAge: Infinity });
   await c.read(index);
-  await compareEnd(c, { id, issuerId: issuer.id, fingerprint: key.fingerprint, at: logged }, shown);
+  const by = await recordsOf(c, issuer.id);
+  const revocations = by ? await revocationsOf(c, id, issuer.id, by) : [];
+  if (by) {
+    const s = { id, key: key.fingerprint, payload, by, at: logged, afterMove, revocations };
+    const withdrawn = revocations.some((r) => timely(by, r));
+    compareKey(c, s, shown);
+    compareEnd(c, s, shown, withdrawn);
+  }
   const { verdict, asOf, logs, findings } = c.conclude();
-  const wrong = findings.find((f) => f.verdict === "invalid" || f.verdict === "incomplete" && !f.admitted);
+  const wrong = findings.find(accuses);
   need(!wrong, "INVALID_SCHEMA", `the answer contradicts the proof from the index: ${wrong?.text.slice(0, -1)}`);
   const covered = logs.some(({ origin, size = 0 }) => origin === logged.origin && size > logged.index);
-  return verdict === "complete" && covered && !shown.reportedRevocation ? asOf : null;
+  return verdict === "complete" && covered && !shown.reportedRevocation && revocations.length === 0 ? asOf : null;
 }
-async function compareArtifact(c, answer) {
-  const covered = /* @__PURE__ */ new Set();
-  for (const log of c.logs) {
-    for (const item of c.items(log, "artifact", answer.artifactHash)) {
-      const a = readSigned(c.body(log, item, "an assertion about this file"), "mirAssertion");
-      if (!a || !TYPES.includes(a.payload.type)) continue;
-      const { issuerId } = a.payload;
-      const home = c.parties.issuers.get(issuerId)?.home ?? log.domain;
-      if (home !== log.domain || c.filtered && !c.selected.includes(issuerId)) continue;
-      const id = `assertion_${hex(sha256(a.form))}`;
-      const at = { origin: log.origin, index: item.index };
-      await compareAssertion(c, answer, { id, issuerId, fingerprint: a.record.keyFingerprint, at }, a.payload);
-      covered.add(id);
-    }
-  }
-  return listOf(answer.assertions).map(({ id }) => String(id)).filter((id) => !covered.has(id));
-}
-async function compareAssertion(c, answer, a, { type, scope, context }) {
-  const { id, issuerId, at } = a;
-  const find = (admitted, text) => c.find({ verdict: "incomplete", origin: at.origin, admitted: Boolean(admitted) }, text);
+function compareStatement(c, answer, s, finding) {
+  const { id, at } = s;
+  const { type, scope, context, issuerId } = s.payload;
+  const find2 = (admitted, text) => c.find({ verdict: "incomplete", origin: at.origin, admitted: Boolean(admitted) }, text);
   const copies = listOf(answer.assertions).filter((shown) => shown.id === id);
   for (const shown of copies) {
     const words = (shown.scope || "") === (scope || "") && (!context || shown.context === context);
     if (shown.type !== type || shown.issuer?.id !== issuerId || !words) {
-      find(shown.withheld, `The answer does not show ${id} as it was signed. It is a ${type} by ${issuerId}.`);
+      find2(shown.withheld, `The answer does not show ${id} as it was signed. It is a ${type} by ${issuerId}.`);
     }
-    await compareEnd(c, a, shown);
+    compareEnd(c, s, shown, Boolean(finding.withdrawn));
+    compareKey(c, s, shown);
+    compareDomain(c, s, shown, finding.domain);
   }
-  if (copies.length > 0 || c.filtered && c.parties.afterMove(issuerId, at)) return;
+  if (copies.length > 0) return;
   const what = `${id}, a ${type} by ${issuerId}`;
-  if (answer.truncated) find(true, `The answer has further pages, and this one does not show ${what}.`);
-  else find(false, `The answer leaves out entry ${at.index} of ${at.origin}: ${what}.`);
+  if (answer.truncated) find2(true, `The answer has further pages, and this one does not show ${what}.`);
+  else find2(false, `The answer leaves out entry ${at.index} of ${at.origin}: ${what}.`);
 }
-async function compareEnd(c, a, shown) {
-  const { origin } = a.at;
-  const party = c.parties.partyOf(a.issuerId);
-  for (const member of party) c.checkIssuer(member);
-  const candidates = [
-    ...loggedRevocations(c, a, party, shown.revoked),
-    ...shown.revoked ? [] : c.parties.directRevocations
-  ];
-  const valid = [];
-  for (const r of candidates) {
-    if (await revokes(c, r, a.id, party)) valid.push(r);
-  }
+function compareEnd(c, { id, at: { origin } }, shown, withdrawn) {
+  if (Boolean(shown.revoked) === withdrawn) return;
   if (shown.revoked) {
-    const text = `The answer shows ${a.id} as revoked, but the proof has no valid revocation. If it was revoked just now, ask again in a minute.`;
-    if (valid.length === 0) c.find({ verdict: "unproved", origin }, text);
-    return;
+    const text = `The answer shows ${id} as revoked, but the proof has no valid revocation. If it was revoked just now, ask again in a minute.`;
+    c.find({ verdict: "unproved", origin }, text);
+  } else if (shown.reportedRevocation) {
+    const text = `The node says that the revocation of ${id} does not count, but the proof does not show why.`;
+    c.find({ verdict: "unproved", origin }, text);
+  } else {
+    c.find({ verdict: "incomplete", origin }, `The answer shows ${id} as active, but its issuer has revoked it.`);
   }
-  if (valid.some((r) => !shown.reportedRevocation || r.record.keyFingerprint === a.fingerprint)) {
-    c.find({ verdict: "incomplete", origin }, `The answer shows ${a.id} as active, but its issuer has revoked it.`);
-  }
-  await compareKey(c, a, shown, party);
 }
-function loggedRevocations(c, a, party, ended) {
-  return c.logs.flatMap((log) => {
-    const atHome = party.some((member) => (c.parties.issuers.get(member)?.home ?? log.domain) === log.domain);
-    return c.items(log, "assertion", a.id).flatMap((item) => {
-      const left = c.parties.afterMove(a.issuerId, { origin: log.origin, index: item.index });
-      const counts = item.kind === "direct-revocation" || item.kind === "revocation" && atHome && !left;
-      if (!counts || ended && !c.records.get(item.record)?.body) return [];
-      return readSigned(c.body(log, item, `a revocation of ${a.id}`), "mirRevocation", "mirDirectRevocation") ?? [];
-    });
-  });
+function compareKey(c, { id, key, by, at, afterMove }, shown) {
+  const find2 = (what) => c.find({ verdict: "incomplete", origin: at.origin }, `The answer does not say that ${what}.`);
+  const { revoked, compromised } = by.ended(key);
+  const silent = revoked < Infinity && !shown.keyRevokedAt || compromised < Infinity && !shown.keyCompromisedAt;
+  if (afterMove && !shown.issuer?.afterMove) find2(`${id} was logged after its issuer had left that home`);
+  if (!afterMove && !shown.revoked && silent) find2(`the key which signed ${id} has been revoked or stolen`);
 }
-async function revokes(c, { record, payload }, id, party) {
-  if (String(payload.assertionId).toLowerCase() !== id || !party.includes(payload.issuerId)) return false;
-  const key = await c.parties.signer(party, record);
-  const late = Date.parse(payload.timestamp) > Date.parse(key?.revokedAt) + CLOCKS_DIFFER2;
-  return Boolean(key) && (!late || c.parties.left(payload.issuerId));
-}
-async function compareKey(c, { id, issuerId, fingerprint, at }, shown, party) {
-  const { parties } = c;
-  const find = (what) => c.find({ verdict: "incomplete", origin: at.origin }, `The answer does not say that ${what}.`);
-  if (parties.afterMove(issuerId, at)) {
-    if (!shown.issuer?.afterMove) find(`${id} was logged after its issuer had left that home`);
-    return;
-  }
-  const present = party.filter((member) => !parties.left(member));
-  const ends = present.map((member) => keyIn(parties.issuers.get(member), fingerprint)).filter((key) => key?.revokedAt);
-  for (const { record, payload } of parties.keyRevocations) {
-    const fits = payload.fingerprint === fingerprint && party.includes(payload.issuerId);
-    if (fits && await parties.signer(party, record)) ends.push(payload);
-  }
-  if (ends.some((end) => !shown.keyRevokedAt || end.compromisedAt && !shown.keyCompromisedAt)) {
-    find(`the key which signed ${id} has been revoked or stolen`);
+function compareDomain(c, s, { issuer, domainWhenLogged }, domain) {
+  const find2 = (text) => c.find({ verdict: "unproved", origin: s.at.origin }, text);
+  const now = issuer?.verification?.by === "domain" && issuer.verification.domain;
+  const then = !domainWhenLogged?.unconfirmed && domainWhenLogged?.domain;
+  if (predatesDomain(s) && domainWhenLogged && then !== s.by.issuer.domain) return;
+  if (domain && ((then || now) !== domain || issuer?.afterMove)) {
+    find2(`The answer does not attribute ${s.id} to ${domain}, although that domain names its issuer.`);
+  } else if (!domain && now && c.options.tokensOf) {
+    find2(`The answer gives the issuer of ${s.id} a domain that the proof does not confirm.`);
   }
 }
 
@@ -1187,15 +1812,57 @@ function keysAt(node) {
   return async (domain) => found.get(domain) ?? found.set(domain, await ask(domain)).get(domain);
 }
 
+// js/mir/decided.js
+async function decided(verified, proof, evidence, trust) {
+  const { id, issuer, present: present2, key, payload, logged, afterMove, revocation } = verified;
+  const { issuers = [], moves = [], keyRevocations = [] } = proof.migration ?? {};
+  const others = [...issuers.map((text) => read(text)?.value).reverse(), issuer];
+  const records = [present2, ...others.filter((record) => record.id !== present2.id)];
+  const by = new Dossier({
+    records,
+    claimed: records,
+    moves,
+    evidence: readEvidence(evidence),
+    loggedAt: () => void 0
+  });
+  await by.verify(keyRevocations.map((text) => readSigned(text, "mirIssuerKeyRevocation")));
+  const answered = await by.identify(trust, "");
+  if (!by.issuer.domain && !(answered && trust.tokensOf)) return null;
+  const revocations = [];
+  const ending = readSigned(
+    (proof.revocation ?? proof.reportedRevocation)?.record,
+    "mirRevocation",
+    "mirDirectRevocation"
+  );
+  if (ending && String(ending.payload.assertionId).toLowerCase() === id && await by.signed(ending.payload.issuerId, ending.record)) {
+    const at = revocation && ending.record.mirRevocation ? Date.parse(revocation.logged.at) : void 0;
+    revocations.push({ key: ending.record.keyFingerprint, payload: ending.payload, logged: at });
+  }
+  const statement = {
+    id,
+    key: key.fingerprint,
+    payload,
+    logged: Date.parse(logged.at),
+    by,
+    at: logged,
+    afterMove,
+    revocations
+  };
+  const [finding] = decideOn([statement], "").findings;
+  const [last] = revocations;
+  const withdrawnAt = finding.withdrawn ? new Date(last.logged ?? last.payload.timestamp) : null;
+  return { ...finding, withdrawnAt, doubts: doubtsOf(statement, finding) };
+}
+
 // js/mir/saved.js
 var MAX_SAVED_BYTES = 8 << 20;
 var MAX_SAVED = 50;
 var LT = "<";
 var ENTITIES = { "&amp;": "&", "&lt;": "<", "&gt;": ">", "&#34;": '"', "&#39;": "'", "&#43;": "+", "&nbsp;": "\xA0" };
-function between(page, mark, end) {
+function between(page, mark, end2) {
   const [, rest, again] = page.split(mark, 3);
-  need(rest?.includes(end) && again === void 0, "INVALID_SCHEMA", "the file is not a saved proof, or is truncated");
-  return rest.slice(0, rest.indexOf(end));
+  need(rest?.includes(end2) && again === void 0, "INVALID_SCHEMA", "the file is not a saved proof, or is truncated");
+  return rest.slice(0, rest.indexOf(end2));
 }
 function readSaved(page) {
   if (typeof page !== "string") throw new TypeError("a saved proof must be given as text");
@@ -1221,8 +1888,9 @@ async function verifySaved(page, trust) {
   const assertions = [];
   for (const answer of answers) {
     const verified = await verifyAssertion(answer, trust);
-    const standing = await notRevokedAt(verified, answer.assertion, saved.indexes?.[verified.id], trust);
-    assertions.push({ ...verified, notRevokedAt: standing, shown: answer.assertion });
+    const standing2 = await notRevokedAt(verified, answer.assertion, saved.indexes?.[verified.id], trust);
+    const finding = await decided(verified, answer.proof, [saved.evidence ?? []].flat(), trust);
+    assertions.push({ ...verified, notRevokedAt: standing2, decided: finding, shown: answer.assertion });
   }
   const claim = saved.claim ? await verifyClaim(String(saved.claim.record), trust) : null;
   const logged = saved.claim?.receipt ? await verifyReceipt(saved.claim.receipt, trust) : null;

@@ -21,7 +21,8 @@ function differs(reading, assertions) {
 
 /** @param {Completeness} result */
 function logSteps({ logs }) {
-  return logs.flatMap(({ origin, verdict, asOf, checkedBy }) => {
+  return logs.flatMap(({ origin, verdict, asOf, checkedBy, setAside }) => {
+    if (setAside) return element("li", "open", ...say("js.whole.aside", origin));
     if (verdict !== "complete" || !asOf) return [];
     const key = checkedBy?.length ? "js.whole.log.checked" : "js.whole.log";
     return element("li", "done", ...say(key, origin, minute(asOf.toISOString()), checkedBy?.join(", ")));

@@ -21,6 +21,12 @@ function logSteps(logged) {
   ];
 }
 
+/** speakerOf is signerOf for an assertion whose domain has been asked. @param {import("./mir/position.js").Finding} finding */
+function speakerOf({ domain = "", unconfirmed }) {
+  if (!domain) return { key: "speaker.none", domain };
+  return { key: unconfirmed ? "speaker.unanchored" : "speaker.domain", domain };
+}
+
 /** @param {Verified["assertions"][0]} a */
 function assertionSteps(a) {
   const { name, home, domain } = a.issuer, { status } = a.present;
@@ -29,17 +35,20 @@ function assertionSteps(a) {
     ...[a.payload.scope, a.payload.context].filter(Boolean).map((text) => step("done", "words", text)),
     step("done", "issuer", home, name),
     ...logSteps(a.logged));
-  if (a.revocation) steps.append(step("done", "revoked", minute(a.revocation.logged.at)));
+  const { decided } = a, endedAt = decided ? decided.withdrawnAt?.toISOString() : a.revocation?.logged.at;
+  if (endedAt) steps.append(step("done", "revoked", minute(endedAt)));
   if (a.notRevokedAt) steps.append(step("done", "standing", minute(a.notRevokedAt.toISOString()), home));
-  const signer = signerOf(a.shown, a.issuer, a.logged.at), [who] = say("speaker.this");
-  if (signer.domain) steps.append(step("open", "domain", home, signer.domain));
+  const signer = decided ? speakerOf(decided) : signerOf(a.shown, a.issuer, a.logged.at), [who] = say("speaker.this");
+  if (signer.key === "speaker.domain") steps.append(step("done", "vouched", signer.domain));
+  else if (signer.domain && !decided) steps.append(step("open", "domain", home, signer.domain));
+  steps.append(...(decided?.doubts ?? []).map((doubt) => element("li", "open", doubt)));
   if (status === "VERIFIED" && !domain) steps.append(step("open", "activity", home));
   const unproved = signer.key === "speaker.unproved"; // the issuer may have been verified when it signed
   const plain = status === "VERIFIED" || (unproved && status === "UNVERIFIED");
-  const cautions = [plain ? "" : status, unproved ? "unproved" : "", a.compromised ? "compromised" : ""].filter(Boolean);
+  const cautions = [plain ? "" : status, unproved ? "unproved" : "", a.compromised || decided?.caution ? "compromised" : ""].filter(Boolean);
   steps.append(...cautions.map((key) => element("li", "open", ...capitalised(say(`caution.${key}`, who)))));
-  const ended = a.revocation ? say("js.ended") : [], speaker = say(signer.key, signer.domain, home);
-  const subject = signer.key === "speaker.listed" ? speaker : capitalised(speaker);
+  const ended = endedAt ? say("js.ended") : [], speaker = say(signer.key, signer.domain, home);
+  const subject = ["speaker.listed", "speaker.domain"].includes(signer.key) ? speaker : capitalised(speaker);
   return [element("p", "says", ...ended, ...subject, " ", ...say(`type.${a.type}`)), steps];
 }
 

@@ -21,6 +21,7 @@ func (m *moving) proveAnswers() {
 		m.Must(err)
 		keys[m.Node(i).Domain] = []ed25519.PublicKey{key}
 	}
+	keys["news.test"] = []ed25519.PublicKey{m.key.public(), m.stolen.public()}
 	o := proof.LookupOptions{
 		Keys:    func(domain string) ([]ed25519.PublicKey, error) { return keys[domain], nil },
 		Network: protocol.Development, Tokens: []string{m.next.token},
@@ -36,9 +37,14 @@ func (m *moving) proveAnswers() {
 				if err != nil {
 					return err
 				}
+				answer.Coverage = nil // it is partial until the latecomer has started
 				result := proof.VerifyLookup(answer, hashOfFile(file), o)
 				bothHomes := len(result.Logs) == 2 && slices.Contains(result.Issuers, m.old.id)
-				if result.Verdict != proof.Complete || result.Uncovered != nil || o.Filter != (client.Filter{}) && !bothHomes {
+				want := proof.Complete
+				if file == "unanchored" { // a reader cannot tell that no endorsement is hidden
+					want = proof.Unproved
+				}
+				if result.Verdict != want || result.Uncovered != nil || o.Filter != (client.Filter{}) && !bothHomes {
 					return fmt.Errorf("the result is %s", asJSON(result))
 				}
 				return nil

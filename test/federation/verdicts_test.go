@@ -14,7 +14,7 @@ func (d desk) explainsVerdicts(i int, story string) {
 		d.says(i, succeeds, pattern, append([]string{"lookup", "--prove"}, args...)...)
 	}
 	prove(false, "PROVED: nothing is on record in the logs that you named as of", "other.txt", "--log", "node2.test")
-	prove(true, `\n +limit +The proof does not cover `+story, "story.txt", "--log", "node2.test")
+	prove(false, `\n +limit +The proof does not cover `+story, "story.txt", "--log", "node2.test")
 	issuer := d.says(i, true, `issuer_[0-9a-f]{32}`, "lookup", "story.txt", "--json")
 	prove(false, "PROVED: nothing is on record from "+issuer+" as of", "other.txt", "--issuer", issuer)
 	prove(false, `(?s)NOT PROVED: .*add --network development`, "other.txt", "--network", "production")

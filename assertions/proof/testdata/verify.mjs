@@ -3,8 +3,9 @@ import { json } from "node:stream/consumers";
 import { verifyLookup } from "../../../pages/js/mir.js";
 
 const results = [];
-for (const { answer, hash, documents, options } of await json(process.stdin)) {
+for (const { answer, hash, documents, tokens, options } of await json(process.stdin)) {
   const keys = (domain) => JSON.stringify(documents[domain] ?? {});
-  results.push(await verifyLookup(answer, hash, { ...options, keys, now: new Date(options.now) }));
+  const tokensOf = tokens ? (domain) => tokens[domain] ?? [] : undefined;
+  results.push(await verifyLookup(answer, hash, { ...options, keys, tokensOf, now: new Date(options.now) }));
 }
 console.log(JSON.stringify(results));

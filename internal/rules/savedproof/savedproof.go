@@ -104,7 +104,7 @@ func (p *Prover) ProveAssertions(
 			firstFault = cmp.Or(firstFault, err)
 			continue
 		}
-		size += g.addIndex(ctx, &assertion, answer)
+		size += g.addIndex(ctx, &assertion, answer) + g.addEvidence(ctx, answer)
 		proved = append(proved, assertion)
 		g.saved.Assertions = append(g.saved.Assertions, answer)
 	}
@@ -131,11 +131,12 @@ type gathering struct {
 	asker   netip.Addr
 	saved   *proof.Saved
 	logKeys map[string]protocol.DomainKey // that the proof does not have yet, by the origin of their log
+	known   map[string]bool               // the issuers whose evidence the proof has, by ID
 }
 
 func (p *Prover) begin(asker netip.Addr) *gathering {
 	g := &gathering{
-		Prover: p, asker: asker, logKeys: map[string]protocol.DomainKey{},
+		Prover: p, asker: asker, logKeys: map[string]protocol.DomainKey{}, known: map[string]bool{},
 		saved: &proof.Saved{Format: 1, Network: p.Network, Keys: map[string]json.RawMessage{}},
 	}
 	if origin, key, err := translog.ParseVerifierKey(p.LogKey); err == nil {

@@ -1,7 +1,9 @@
 // Decides which logs a verdict rests on, verifies them, and collects the findings. Package
 // assertions/proof does the same in Go, and explains the rules.
 import { hex } from "./bytes.js";
-import { keyOf, readHead, rootOf, signsNote } from "./indexed.js";
+import { holdsToken, readEvidence } from "./dossier.js";
+import { keyOf, readHead, rootOf, signsNote, timeOf } from "./indexed.js";
+import { covers } from "./migration.js";
 import { Parties } from "./parties.js";
 import { readOrigin } from "./receipt.js";
 import { sha256 } from "./sha256.js";
@@ -14,6 +16,8 @@ import { sha256 } from "./sha256.js";
  * @property {string} [network] whose logs count; "production" if absent
  * @property {string} [domain] the filter of the look-up; it needs tokens
  * @property {string[]} [tokens] the TXT records at _mir-verify in that domain
+ * @property {import("./dossier.js").Tokens} [tokensOf] looks up those records for the domains of issuers. Without it,
+ *   a domain other than the filter's is confirmed only if it publishes one of the issuer's keys.
  * @property {string} [issuer] the filter of the look-up, instead of domain
  * @property {string[]} [nodes] the domains of nodes whose logs must be proved
  * @property {number} [maxAge] how old a head may be, in seconds; 600 if absent
@@ -26,8 +30,21 @@ import { sha256 } from "./sha256.js";
  * @property {string} [origin] the log that it concerns
  * @property {boolean} [admitted] the node says itself that it does not show the record
  */
-/** @typedef {{origin: string, verdict: Verdict, asOf?: Date, size?: number, checkedBy?: string[]}} LogVerdict */
-/** @typedef {LogVerdict & {domain: string, keys?: Map<string, import("./indexed.js").IndexKey>}} Log */
+/**
+ * @typedef {object} LogVerdict
+ * @property {string} origin
+ * @property {Verdict} verdict
+ * @property {Date} [asOf]
+ * @property {number} [size]
+ * @property {string[]} [checkedBy] the other nodes that have recomputed the root of the index
+ * @property {boolean} [selected] the log's own node has stated which assertions belong to the selected issuers
+ * @property {boolean} [closed] the selected issuers have left this home, so the age of its proof does not matter
+ * @property {boolean} [setAside] it is not proved, and does not count for the node's coverage either
+ */
+/**
+ * @typedef {LogVerdict & {domain: string, optional: boolean, left: any, selections?: unknown[],
+ *   keys?: Map<string, import("./indexed.js").IndexKey>, times?: Map<string, number>}} Log
+ */
 
 /** @type {Verdict[]} */
 const VERDICTS = ["complete", "unproved", "stale", "incomplete", "invalid"];
@@ -50,6 +67,9 @@ const EXCUSES = new Map([
 /** @param {Verdict} a @param {Verdict} b */
 const worse = (a, b) => VERDICTS[Math.max(VERDICTS.indexOf(a), VERDICTS.indexOf(b))];
 
+/** accuses reports whether a finding shows that the node is dishonest or broken. @param {Omit<Finding, "text">} f */
+export const accuses = (f) => f.verdict === "invalid" || (f.verdict === "incomplete" && !f.admitted);
+
 /** listOf returns the objects in what a node sent as a list. @param {unknown} value @returns {any[]} */
 export const listOf = (value) => (Array.isArray(value) ? value.filter((one) => one && typeof one === "object") : []);
 
@@ -66,6 +86,12 @@ export class Comparison {
   /** @type {Map<string, {body?: string, withheld?: unknown}>} by hash */
   records = new Map();
   parties = new Parties();
+  /** @type {import("./dossier.js").Evidence[]} */
+  evidence = [];
+  /** @type {Map<string, import("./dossier.js").Dossier>} by ID */
+  dossiers = new Map();
+  /** How many of the dossiers have a domain to ask. */
+  identified = 0;
   #checked = new Set();
 
   /** @param {LookupOptions} options */
@@ -77,9 +103,13 @@ export class Comparison {
 
   /** find adds a finding, and lowers the verdicts that it concerns. @param {Omit<Finding, "text">} f @param {string} text */
   find(f, text) {
-    this.verdict = worse(this.verdict, f.verdict);
     const log = this.logs.find(({ origin }) => origin === f.origin);
     if (log) log.verdict = worse(log.verdict, f.verdict);
+    if (log?.optional && !accuses(f)) {
+      log.setAside = true;
+      return;
+    }
+    this.verdict = worse(this.verdict, f.verdict);
     const alike = this.findings.filter((other) => other.verdict === f.verdict && !other.admitted === !f.admitted);
     if (alike.length < MAX_FINDINGS && !alike.some((other) => other.text === text)) this.findings.push({ ...f, text });
   }
@@ -95,6 +125,7 @@ export class Comparison {
     }
     const listed = new Map(listOf(index.logs).map((log) => [String(log.origin), log]));
     await this.parties.read(this.records, listed, this.network);
+    this.evidence = readEvidence([...this.records.values()].map(({ body }) => body));
     const homes = this.#selectIssuers();
     const epochs = new Map([...(this.options.nodes ?? []), ...homes].map((domain) => [domain.toLowerCase(), 1]));
     const everyLog = !this.filtered && !this.options.nodes?.length;
@@ -106,14 +137,22 @@ export class Comparison {
       }
     }
     for (const domain of [...epochs.keys()].sort()) {
-      for (let epoch = 1; epoch <= Number(epochs.get(domain)); epoch++) {
+      const left = this.#leftHome(domain);
+      const last = Number(left ? readOrigin(left.log)?.epoch : epochs.get(domain));
+      for (let epoch = 1; epoch <= last; epoch++) {
         if (this.logs.length === MAX_LOGS) {
           this.find({ verdict: "unproved" }, `Only the first ${MAX_LOGS} logs were checked.`);
           return;
         }
         const origin = `${domain}/${LOG_NAMES.get(this.network)}${epoch > 1 ? `/${epoch}` : ""}`;
         /** @type {Log} */
-        const log = { origin, domain, verdict: "complete" };
+        const log = {
+          origin,
+          domain,
+          verdict: "complete",
+          left,
+          optional: everyLog && listed.get(origin)?.optional === true,
+        };
         this.logs.push(log);
         await this.#verifyLog(log, listed.get(origin) ?? {});
       }
@@ -139,11 +178,9 @@ export class Comparison {
       add(record, `The node shows no record of ${issuer}, so its home is unknown.`);
     } else if (domain) {
       const tokens = (this.options.tokens ?? []).flatMap((text) => /mir-verify=[0-9a-f]{32}/.exec(text) ?? []);
-      /** @param {any} record */
-      const tokenOf = ({ id, domainNonce }) => hex(sha256(`mir-verify\n${id}\n${domain}\n${domainNonce}`)).slice(0, 32);
       for (const token of tokens) {
         add(
-          claimed.find((record) => token.endsWith(tokenOf(record))),
+          claimed.find((record) => holdsToken(record, domain, [token])),
           `${domain} publishes ${token}, but the node shows no issuer with that token. Either the node ` +
             "leaves the issuer out, or the domain should remove a token that it no longer uses.",
         );
@@ -154,8 +191,41 @@ export class Comparison {
     return homes;
   }
 
+  /** leftHome returns the move with which the last selected issuer has left a home, or null. @param {string} domain */
+  #leftHome(domain) {
+    if (this.options.nodes?.some((node) => node.toLowerCase() === domain)) return null;
+    let last = null;
+    for (const id of this.selected) {
+      if ((this.parties.issuers.get(id)?.home ?? domain) !== domain) continue;
+      const move = this.parties.moves.find((m) => m.issuerId === id && readOrigin(m.log)?.domain === domain);
+      if (!move) return null;
+      if (!last || covers(move, { origin: last.log, index: last.logSize })) last = move;
+    }
+    return last;
+  }
+
+  /** homeLog returns the name of the first log of an issuer's home, if the verdict rests on one. @param {string} id */
+  homeLog(id) {
+    return this.logs.find(({ domain }) => domain === this.parties.issuers.get(id)?.home)?.origin;
+  }
+
+  /**
+   * checkedBy returns the other nodes whose checks of a head are valid.
+   * @param {string} domain of the log @param {string} text @param {unknown} checks
+   */
+  async #checkedBy(domain, text, checks) {
+    /** @type {string[]} */
+    const mirrors = [];
+    for (const line of (Array.isArray(checks) ? checks : []).slice(0, MAX_CHECKS).map(String)) {
+      const mirror = readOrigin(line.split(" ")[1] ?? "")?.domain;
+      if (!mirror || mirror === domain || mirrors.includes(mirror)) continue;
+      if (await signsNote((await this.keysOf(mirror)) ?? "", text, line)) mirrors.push(mirror);
+    }
+    return mirrors;
+  }
+
   /** keysOf returns a domain's mir.json, or null if it cannot be had. @param {string} domain */
-  async #keysOf(domain) {
+  async keysOf(domain) {
     try {
       return await this.options.keys(domain);
     } catch {
@@ -176,22 +246,35 @@ export class Comparison {
     const head = readHead(given.head);
     if (head?.origin !== origin)
       return find("invalid", `The head of ${origin} is malformed, or belongs to another log.`);
-    const keys = await this.#keysOf(domain);
-    if (keys === null) return find("unproved", `The keys of ${domain} could not be looked up.`);
-    if (!(await signsNote(keys, head.text, head.line))) {
-      return find("unproved", `The head of ${origin} is not signed by a known key of ${domain}.`);
+    const checkedBy = await this.#checkedBy(domain, head.checkText, given.checks);
+    const leftHere = log.left?.log === origin;
+    const closed = leftHere ? head.size >= log.left.logSize : Boolean(log.left) && head.signer !== origin;
+    // A former home's key may be gone with it. The present home has then checked the size and the roots.
+    const present = this.selected
+      .filter((id) => !this.parties.left(id))
+      .map((id) => this.parties.issuers.get(id)?.home);
+    if (!(closed && leftHere && checkedBy.some((mirror) => present.includes(mirror)))) {
+      const keys = await this.keysOf(domain);
+      if (keys === null) return find("unproved", `The keys of ${domain} could not be looked up.`);
+      if (!(await signsNote(keys, head.text, head.line))) {
+        return find("unproved", `The head of ${origin} is not signed by a known key of ${domain}.`);
+      }
     }
     const proofs = listOf(given.keys);
     if (proofs.some((proof) => rootOf(proof) !== head.root)) {
       return find("invalid", `The proof does not match the index that ${origin} has signed.`);
     }
-    log.keys = new Map(proofs.map((proof) => [hex(keyOf(proof.space, proof.name)), proof]));
-    [log.asOf, log.size, log.checkedBy] = [head.time, head.size, []];
-    for (const line of (Array.isArray(given.checks) ? given.checks : []).slice(0, MAX_CHECKS).map(String)) {
-      const mirror = readOrigin(line.split(" ")[1] ?? "")?.domain;
-      if (!mirror || mirror === domain || log.checkedBy.includes(mirror)) continue;
-      if (await signsNote((await this.#keysOf(mirror)) ?? "", head.checkText, line)) log.checkedBy.push(mirror);
+    const times = new Map();
+    for (const item of [...listOf(given.unfiled), ...proofs.flatMap(({ items }) => items ?? [])]) {
+      if (item.logged) times.set(item.record, timeOf(item, head));
+      if (times.get(item.record) === null) {
+        return find("invalid", `The time of an entry does not match the log that ${origin} has signed.`);
+      }
     }
+    log.keys = new Map(proofs.map((proof) => [hex(keyOf(proof.space, proof.name)), proof]));
+    const selections = Array.isArray(given.selections) ? given.selections : [];
+    Object.assign(log, { asOf: head.time, size: head.size, checkedBy, closed, selections, times });
+    if (closed) return;
     const age = (Number(this.options.now ?? Date.now()) - Number(head.time)) / 1000;
     const at = head.time.toISOString().replace(/\.\d+/, "");
     if (age > (this.options.maxAge || DEFAULT_MAX_AGE)) {
@@ -246,8 +329,9 @@ export class Comparison {
       }
     }
     if (!logged) {
+      const text = `The proof does not show the latest record of ${id} in its home's log.`;
+      this.find({ verdict: "unproved", origin: this.homeLog(id) }, text);
       this.parties.issuers.delete(id); // its keys must not make a revocation count
-      this.find({ verdict: "unproved" }, `The proof does not show the latest record of ${id} in its home's log.`);
     }
     const move = this.parties.halfMoves.get(id);
     if (move) {
@@ -258,17 +342,21 @@ export class Comparison {
 
   /** conclude returns the result. */
   conclude() {
-    if (this.logs.length === 0 && this.verdict === "complete") {
+    const counting = this.logs.filter(({ setAside, closed }) => !setAside && !closed);
+    if (counting.length === 0 && this.verdict === "complete") {
       this.find({ verdict: "unproved" }, `The proof covers no log of the ${this.network} network.`);
     }
-    const times = this.logs.flatMap(({ asOf }) => (asOf ? [Number(asOf)] : []));
+    const times = counting.flatMap(({ asOf }) => (asOf ? [Number(asOf)] : []));
     /** @type {LogVerdict[]} */
-    const logs = this.logs.map(({ origin, verdict, asOf, size, checkedBy }) => ({
+    const logs = this.logs.map(({ origin, verdict, asOf, size, checkedBy, selected, closed, setAside }) => ({
       origin,
       verdict,
       asOf,
       size,
       checkedBy,
+      selected,
+      closed,
+      setAside,
     }));
     return {
       verdict: this.verdict,

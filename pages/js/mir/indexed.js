@@ -1,12 +1,12 @@
 // A log's verifiable index: signed heads, and paths that prove what it has under a name.
 // Package internal/format/vindex describes the formats.
-import { base64, hex, latin1 } from "./bytes.js";
+import { base64, bytesOf, hex, latin1 } from "./bytes.js";
 import { readKeys, verifies } from "./keys.js";
-import { readOrigin } from "./receipt.js";
+import { rootOf as logRootOf, readOrigin } from "./receipt.js";
 import { sha256 } from "./sha256.js";
 
 /** @typedef {import("./bytes.js").Bytes} Bytes */
-/** @typedef {{index: number, kind: string, record: string}} Item an entry of a log */
+/** @typedef {{index: number, kind: string, record: string, logged?: {at: string, path?: string}}} Item an entry of a log */
 /**
  * @typedef {object} IndexKey the proof for one name
  * @property {string} space
@@ -21,7 +21,9 @@ const SPACES = ["artifact", "assertion", "issuer"];
 const MAX_ITEMS = 256;
 const STEP_BYTES = 33;
 const HEAD =
-  /^mir-index-head\/v1\n(?<facts>(?<origin>\S+)\n(?<size>0|[1-9]\d{0,14})\n\S{44}\n(?<root>\S{44})\n)(?<time>0|[1-9]\d{0,14})\n\n(?<line>— (?<signer>\S+) \S+\n)$/;
+  /^mir-index-head\/v1\n(?<facts>(?<origin>\S+)\n(?<size>0|[1-9]\d{0,14})\n(?<logRoot>\S{44})\n(?<root>\S{44})\n)(?<time>0|[1-9]\d{0,14})\n\n(?<line>— (?<signer>\S+) \S+\n)$/;
+const SELECTION =
+  /^(?<text>mir-index-selection\/v1\n(?<origin>\S+)\n(?<size>\d{1,15})\n(?<artifact>\S+)\n(?<issuer>\S+)\n(?<items>(?:\d{1,15} [0-9a-f]{64}\n){0,256}))\n(?<line>— (?<signer>\S+) \S+\n)$/;
 
 /** @param {string} digits */
 const fromHex = (digits) => Uint8Array.from(digits.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
@@ -81,17 +83,48 @@ export function rootOf(proof) {
   return btoa(latin1(hash));
 }
 
+/** speaksFor reports whether one log's key may sign for another. A node signs for its earlier logs with its current key. @param {string} signer @param {string} origin */
+function speaksFor(signer, origin) {
+  const [earlier, later] = [readOrigin(origin), readOrigin(signer)];
+  return (
+    earlier && later?.domain === earlier.domain && later.network === earlier.network && later.epoch >= earlier.epoch
+  );
+}
+
+/** readSelection parses a selection without verifying it. It returns null if it is malformed. @param {unknown} note */
+export function readSelection(note) {
+  const groups = typeof note === "string" ? SELECTION.exec(note)?.groups : undefined;
+  if (!groups || !speaksFor(groups.signer, groups.origin)) return null;
+  const { text, origin, artifact, issuer, line } = groups;
+  const items = [...groups.items.matchAll(/(\d+) (\w+)/g)].map(([, index, record]) => ({
+    index: Number(index),
+    kind: "assertion",
+    record,
+  }));
+  return { text, origin, artifact, issuer, line, size: Number(groups.size), items };
+}
+
+/**
+ * timeOf returns when a log took an item, in milliseconds, or null if its proof does not lead to the log's root.
+ * @param {Item} item @param {{size: number, logRoot: string}} head
+ */
+export function timeOf({ index, kind, record, logged }, { size, logRoot }) {
+  const [at, path] = [new Date(String(logged?.at)), base64(String(logged?.path ?? ""))];
+  if (!isCount(index) || !path || Number.isNaN(at.getTime())) return null;
+  const hashes = [];
+  for (let i = 0; i < path.length; i += 32) hashes.push(btoa(latin1(path.slice(i, i + 32))));
+  const entry = bytesOf(JSON.stringify({ ingestedAt: at.toISOString(), kind, record }));
+  return logRootOf(entry, BigInt(index), BigInt(size) - 1n, hashes) === logRoot ? at.getTime() : null;
+}
+
 /** readHead parses a head without verifying it. It returns null if it is malformed. @param {unknown} note */
 export function readHead(note) {
   const groups = typeof note === "string" ? HEAD.exec(note)?.groups : undefined;
   if (!groups) return null;
-  const { facts, origin, size, root, time, line, signer } = groups;
-  // A node signs the heads of its earlier logs with its current key.
-  const [earlier, later] = [readOrigin(origin), readOrigin(signer)];
-  if (!earlier || later?.domain !== earlier.domain || later.network !== earlier.network) return null;
-  if (later.epoch < earlier.epoch) return null;
+  const { facts, origin, size, logRoot, root, time, line, signer } = groups;
+  if (!speaksFor(signer, origin)) return null;
   const [text, checkText] = [`mir-index-head/v1\n${facts}${time}\n`, `mir-index-check/v1\n${facts}`];
-  return { origin, signer, size: Number(size), root, time: new Date(Number(time)), line, text, checkText };
+  return { origin, signer, size: Number(size), logRoot, root, time: new Date(Number(time)), line, text, checkText };
 }
 
 /**

@@ -13,7 +13,7 @@ import { sha256 } from "./sha256.js";
 export const isIssuerID = (id) => typeof id === "string" && /^issuer_[0-9a-f]{32}$/.test(id);
 
 /** read parses a JSON object strictly, and returns null if it is malformed. @param {unknown} text */
-function read(text) {
+export function read(text) {
   try {
     return readObject(text, "a record");
   } catch (error) {
@@ -53,7 +53,7 @@ export class Parties {
   halfMoves = new Map();
   /** @type {Signed[]} */
   keyRevocations = [];
-  /** @type {Signed[]} */
+  /** @type {(Signed & {hash: string})[]} */
   directRevocations = [];
 
   /**
@@ -69,7 +69,7 @@ export class Parties {
       const signed = readSigned(body, "mirIssuerMove", "mirIssuerKeyRevocation", "mirDirectRevocation");
       if (signed?.payload.action === "MOVE") moves.push(signed);
       else if (signed?.payload.action === "REVOKE_KEY") this.keyRevocations.push(signed);
-      else if (signed?.record.mirDirectRevocation) this.directRevocations.push(signed);
+      else if (signed?.record.mirDirectRevocation) this.directRevocations.push({ ...signed, hash });
     }
     this.claimed = [...byHash.values()];
     for (const [name, log] of logs) {
@@ -82,18 +82,11 @@ export class Parties {
     }
     for (const { record, payload: move } of moves) {
       if (!isIssuerID(move.to) || !readOrigin(String(move.log))) continue;
-      const [byOld, byNew] = [await this.signer([move.issuerId], record), await this.signer([move.to], record)];
-      if (byOld && byNew) this.moves.push(move);
+      const byOld = await signedBy(this.issuers.get(move.issuerId), record);
+      const byNew = await signedBy(this.issuers.get(move.to), record);
+      if (byOld && byNew) this.moves.push({ ...move, keyFingerprint: record.keyFingerprint });
       else if (byOld || byNew) this.halfMoves.set(byOld ? move.issuerId : move.to, move);
     }
-  }
-
-  /** signer returns the key of one of the IDs that has signed a record, or null. @param {string[]} ids @param {any} record */
-  async signer(ids, record) {
-    for (const issuer of ids.map((id) => this.issuers.get(id))) {
-      if (await signedBy(issuer, record)) return keyIn(issuer, record.keyFingerprint);
-    }
-    return null;
   }
 
   /** partyOf returns an ID with all the IDs that its issuer had before and after moves. @param {string} id */

@@ -6,7 +6,7 @@ import { checkOptions, need } from "./rejection.js";
 import { sha256 } from "./sha256.js";
 
 /** @typedef {import("./bytes.js").Bytes} Bytes */
-/** @typedef {{keys: import("./keys.js").Keys, network?: string}} Trust network: whose logs count; "production" if absent */
+/** @typedef {{keys: import("./keys.js").Keys, network?: string, tokensOf?: import("./dossier.js").Tokens}} Trust network: whose logs count; "production" if absent */
 
 const MAX_RECEIPT = 144 * 1024;
 const MAX_COSIGNERS = 16; // whose keys are asked for
@@ -21,7 +21,7 @@ export function readOrigin(name) {
 }
 
 /** rootOf follows a path (RFC 9162, 2.1.3.2). @param {Bytes} entry @param {bigint} index @param {bigint} last @param {string[]} path */
-function rootOf(entry, index, last, path) {
+export function rootOf(entry, index, last, path) {
   let hash = sha256("\x00", entry);
   if (index > last) return null;
   for (const sibling of path.map(base64)) {

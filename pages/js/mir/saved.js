@@ -4,6 +4,7 @@ import { verifyAssertion } from "./assertion.js";
 import { hex } from "./bytes.js";
 import { verifyClaim } from "./claim.js";
 import { notRevokedAt } from "./complete.js";
+import { decided } from "./decided.js";
 import { verifyReceipt } from "./receipt.js";
 import { need, Rejection } from "./rejection.js";
 import { sha256 } from "./sha256.js";
@@ -50,7 +51,8 @@ export function savedKeys(page) {
 /**
  * verifySaved gives what the records of a saved proof prove, or throws a Rejection. Each assertion also has
  * `shown`, which is what the saving node said about it. That part is not proved. Its `notRevokedAt` is a
- * Date at which its home's log is proved to have had no revocation of it, or null.
+ * Date at which its home's log is proved to have had no revocation of it, or null. Its `decided` says which domain
+ * it speaks for and whether it is withdrawn, by the keys that the issuer's domain publishes; null if that is not known.
  * @param {string} page @param {import("./receipt.js").Trust} trust
  */
 export async function verifySaved(page, trust) {
@@ -62,7 +64,8 @@ export async function verifySaved(page, trust) {
   for (const answer of answers) {
     const verified = await verifyAssertion(answer, trust);
     const standing = await notRevokedAt(verified, answer.assertion, saved.indexes?.[verified.id], trust);
-    assertions.push({ ...verified, notRevokedAt: standing, shown: answer.assertion });
+    const finding = await decided(verified, answer.proof, [saved.evidence ?? []].flat(), trust);
+    assertions.push({ ...verified, notRevokedAt: standing, decided: finding, shown: answer.assertion });
   }
   const claim = saved.claim ? await verifyClaim(String(saved.claim.record), trust) : null;
   const logged = saved.claim?.receipt ? await verifyReceipt(saved.claim.receipt, trust) : null;

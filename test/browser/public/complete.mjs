@@ -73,6 +73,16 @@ test("a node that leaves something out is caught by the command and in the brows
   await verifyAt(node.url, "This answer leaves something out", "a NOT_ISSUED_BY by");
   await look(page, "proved-incomplete");
 
+  // It invents an assertion.
+  node.rewrite = (answer) => {
+    const invented = { ...answer.assertions[0], id: `assertion_${"0".repeat(64)}`, type: "ISSUED_BY" };
+    return { ...answer, assertions: [invented, ...answer.assertions] };
+  };
+  await both(
+    /^exit 3: (?!.*file is theirs).*harbour.test says this file is not theirs.* NOT PROVED: .* not in the proof/,
+  );
+  await verifyAt(node.url, "The node has not proved that this answer is complete", "that is not in the proof");
+
   // It hides the home's log too, which only a reader who names the domain or the log can notice.
   node.rewrite = ({ index, ...answer }) => {
     const logs = index.logs.filter(({ origin }) => !origin.startsWith("node1."));

@@ -87,10 +87,7 @@ test("an impostor does not look like the newsroom", async (t) => {
     /^heraid\.test says this file is theirs heraid\.test is not herald\.test/,
   );
   const verified = mir("assertion", "verify", "impostor.html").replace(/\s+/g, " ");
-  assert.match(
-    verified,
-    /says heraid\.test \(according to node1\.test\) says.*CAUTION heraid\.test is not herald\.test/,
-  );
+  assert.match(verified, /says heraid\.test says.*CAUTION According to the node, heraid\.test is not herald\.test/);
 
   const below = await shown(t, deep, "subdomain");
   everywhere(below, /^…\.herald\.test\. ?cheap\.test .*contains a domain that it has not verified/);

@@ -11,7 +11,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -32,7 +31,8 @@ const (
 const proveHelp = "\n\n" +
 	"With --prove, the node must prove that it leaves out no assertion and no revocation, and the proof\n" +
 	"is checked here. Add --domain to prove what one domain says: its DNS then decides which logs count,\n" +
-	"and not the node. Exit codes 0 and 1 then mean that the answer is proved, and 3 that it is not."
+	"and not the node. What is shown is worked out here, from the proved records and from what the\n" +
+	"issuers' domains publish. Exit codes 0 and 1 then mean that it is proved, and 3 that it is not."
 
 // addProveFlags gives `mir lookup` the flags that lookUpProved reads.
 func addProveFlags(cmd *cobra.Command) {
@@ -78,11 +78,11 @@ func lookUpProved(cmd *cobra.Command, node *cli.Client, questions []*artifact, f
 		if err != nil {
 			return err
 		}
-		nothing, unproved = nothing || len(answer.Assertions) == 0, unproved || result.Verdict != proof.Complete
+		nothing, unproved = nothing || len(result.Assertions) == 0, unproved || result.Verdict != proof.Complete
 		if cli.WantsJSON(cmd) {
 			err = cli.PrintJSON(cmd, provedAnswer{q.path, result, answer.raw})
 		} else {
-			err = printProved(cmd, node, q, answer, result, i+1 < len(questions))
+			err = printProved(cmd, q, answer, result, i+1 < len(questions))
 		}
 		if err != nil {
 			return err
@@ -111,6 +111,7 @@ func lookupOptions(
 	cmd *cobra.Command, node *cli.Client, live *discovery.Discoverer, filter client.Filter,
 ) (o proof.LookupOptions, err error) {
 	o.Filter, o.Keys = filter, publishedKeys(cmd.Context(), live)
+	o.Domains = publishedBy(cmd.Context(), live)
 	if o.MaxAge, err = cmd.Flags().GetDuration(flagMaxAge); err != nil || o.MaxAge <= 0 {
 		return o, fmt.Errorf("--%s must be a positive duration, such as 10m", flagMaxAge)
 	}
@@ -152,6 +153,24 @@ func publishedKeys(ctx context.Context, live *discovery.Discoverer) proof.Keys {
 			keys = append(keys, key.Public)
 		}
 		return keys, nil
+	}
+}
+
+// publishedBy looks up the tokens and the keys of issuers' domains.
+func publishedBy(ctx context.Context, live *discovery.Discoverer) proof.Domains {
+	return func(domain string) (proof.Published, error) {
+		tokens, err := live.TXT(ctx, protocol.VerifyLabel+domain)
+		if err != nil {
+			return proof.Published{}, err
+		}
+		report, err := live.Keys(ctx, domain)
+		if err == nil && len(report.Keys) == 0 {
+			err = report.Silence()
+		}
+		if err != nil {
+			return proof.Published{}, err
+		}
+		return proof.Published{Tokens: tokens.Values, Keys: report.Keys}, nil
 	}
 }
 
@@ -249,86 +268,4 @@ func noVerdict(err error) error {
 		err = exit.Err
 	}
 	return cli.Unreachable(err)
-}
-
-// whyUncovered says why a proof does not cover one of the answer's assertions.
-func whyUncovered(answer []client.Assertion, id string) string {
-	for i := range answer {
-		if answer[i].ID == id && answer[i].Withheld != nil {
-			return "because the node withholds its signed record"
-		}
-	}
-	return "which is newer than the proof or comes from a log or issuer that was not proved"
-}
-
-// printProved prints the answer, and then the verdict. Similar files are left out, because no proof
-// covers them.
-func printProved(cmd *cobra.Command, node *cli.Client, q *artifact, l *lookup, r *proof.Completeness, more bool) error {
-	sortForDisplay(l.Assertions, l.Conflicts)
-	if r.Verdict == proof.Complete {
-		l.Coverage = nil // the proof takes the place of the node's own word
-	}
-	l.Guidance = "" // the node must not get to write a line that looks like the verdict
-	if err := l.print(cmd.OutOrStdout(), node.Base.Host, q, false); err != nil {
-		return err
-	}
-	page := cli.NewPage(cmd.OutOrStdout())
-	describeVerdict(page, r, len(l.Assertions) == 0, scopeOf(cmd, l.filter))
-	for _, f := range r.Findings {
-		page.Add("because", f.Text)
-	}
-	for _, log := range r.Logs {
-		page.Add("log", describeLog(log))
-	}
-	for _, id := range r.Uncovered {
-		page.Add("limit", "The proof does not cover "+id+", "+whyUncovered(l.Assertions, id)+".")
-	}
-	if l.filter == (client.Filter{}) && !cmd.Flags().Changed(flagLog) {
-		page.Add("limit", "The node chose these logs. To choose them yourself, use --domain or --"+flagLog+".")
-	}
-	if more {
-		page.Line()
-	}
-	return page.Print()
-}
-
-// scopeOf returns the words that limit "nothing is on record" to what the user has selected, since
-// other issuers and logs may well have records about the file.
-func scopeOf(cmd *cobra.Command, filter client.Filter) string {
-	switch {
-	case filter != client.Filter{}:
-		return " from " + cmp.Or(filter.Domain, filter.Issuer)
-	case cmd.Flags().Changed(flagLog):
-		return " in the logs that you named"
-	}
-	return ""
-}
-
-func describeVerdict(page *cli.Page, r *proof.Completeness, nothing bool, scope string) {
-	switch at := r.AsOf.Format(time.RFC3339); {
-	case r.Verdict == proof.Complete && nothing:
-		page.Text(page.Green("PROVED") + ": nothing is on record" + scope + " as of " + at + ".")
-	case r.Verdict == proof.Complete:
-		page.Text(page.Green("PROVED") + ": this answer leaves nothing out as of " + at + ".")
-	case r.Verdict == proof.Incomplete:
-		page.Text(page.Red("INCOMPLETE") + ": the logs have records that the answer above does not show. Ask another node.")
-	case r.Verdict == proof.Invalid:
-		page.Text(page.Red("INVALID") + ": the proof is damaged or forged. Ask another node.")
-	case r.Verdict == proof.Stale:
-		page.Text(page.Red("STALE") + ": the proof is too old, so the answer above may be out of date.")
-	default:
-		page.Text(page.Red("NOT PROVED") + ": the answer above may leave something out.")
-	}
-}
-
-func describeLog(log proof.LogVerdict) string {
-	text := log.Origin + ": " + string(log.Verdict)
-	if log.AsOf.IsZero() {
-		return text
-	}
-	text += ", as of " + log.AsOf.Format(time.RFC3339)
-	if len(log.CheckedBy) == 0 {
-		return text + "; no other node has checked this index yet"
-	}
-	return text + "; index checked by " + strings.Join(log.CheckedBy, ", ")
 }

@@ -107,9 +107,10 @@ func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys pr
 			return own, err
 		}
 		o.Keys, o.Latest, o.Retired = keys.Public, nil, nil
+		o.Domains = nil
 		open = append(open, "WHOSE KEYS THESE ARE: they come from the file, and a forger would put in their own")
 	}
-	o.Indexes = saved.Indexes
+	o.Indexes, o.Evidence = saved.Indexes, append([]string{}, saved.Evidence...) // not nil, even if it is empty
 	var reports []*assertionReport
 	for _, answer := range saved.Assertions {
 		r, end := verifyAssertion(answer, o, hash)

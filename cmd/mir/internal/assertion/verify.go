@@ -30,7 +30,8 @@ func newVerifyCommand() *cobra.Command {
 			"that the issuer belongs to its home node, and that the home's log contains it. It only needs the\n" +
 			"home's key. With --key it makes no requests; otherwise it looks the key up in the home's domain. For\n" +
 			"an ID, the answer is fetched from a node first, which need not be trusted. FILE may also be a saved\n" +
-			"proof (`mir proof`): each record in it is verified, and its script is not run.\n\n" +
+			"proof (`mir proof`): each record in it is verified, and its script is not run. The issuer's domain is\n" +
+			"then asked whether it vouches for the keys that signed the assertion and its revocation.\n\n" +
 			"The log must belong to the expected network. That is the network of a verifier key, of --network, or\n" +
 			"of the node that is asked (through --node or MIR_NODE, or to fetch an ID). The default is\n" +
 			"production. Unless --key is given, that node is also asked for the issuer's newest record: the key\n" +
@@ -149,7 +150,13 @@ func verifyAssertion(answer []byte, o proof.Options, hash string) (*assertionRep
 	v, err := proof.VerifyProof(answer, o)
 	r := new(assertionReport)
 	if err == nil {
-		revoked := v.Revocation != nil
+		revocation, revokedAt := v.Revocation, v.Revoked.At
+		if v.Decided != nil && v.Decided.Revoked {
+			revocation, revokedAt = cmp.Or(v.Revocation, v.Reported), v.Decided.RevokedAt
+		} else if v.Decided != nil {
+			revocation = nil
+		}
+		revoked := revocation != nil
 		payload := &v.Assertion.Payload
 		*r = assertionReport{
 			AssertionID: v.Assertion.ID(), Type: string(payload.Type), Artifact: fmt.Sprintf("%x", payload.Artifact),
@@ -159,10 +166,10 @@ func verifyAssertion(answer []byte, o proof.Options, hash string) (*assertionRep
 		}
 		r.introduce(v, answer)
 		if revoked {
-			r.RevokedAt, r.Reason = v.Revoked.At, v.Revocation.Reason
-			r.Superseded = v.Revocation.Action == protocol.ActionSupersede
+			r.RevokedAt, r.Reason = revokedAt, revocation.Reason
+			r.Superseded = revocation.Action == protocol.ActionSupersede
 		}
-		if v.Successor != nil {
+		if v.Successor != nil && (revoked || v.Decided == nil) {
 			r.Successor = v.Successor.ID()
 		}
 		if hash != "" && hash != r.Artifact {
@@ -180,14 +187,21 @@ func (r *assertionReport) introduce(v *proof.Verified, answer []byte) {
 	if json.Unmarshal(answer, &shown) != nil {
 		shown.Assertion = client.Assertion{Type: v.Assertion.Payload.Type} // it then has no verified domain
 	}
-	a := &shown.Assertion
+	a := cmp.Or(v.Decided, &shown.Assertion)
 	if v.Latest != nil && v.Latest.Sequence > v.Issuer.Sequence {
 		a.Issuer.Status = v.Latest.Status
 	}
 	if v.Compromised {
 		a.CreatedAt, a.KeyCompromisedAt = v.Logged.At, v.Logged.At
 	}
-	r.says, r.cautions = words.Proved(a, v.Issuer, v.Logged.At)
+	if v.Decided != nil {
+		r.says, r.cautions = words.Says(a), words.Cautions(a)
+		for _, warning := range namesakeWarnings([]client.Assertion{*a}, []client.Assertion{shown.Assertion}) {
+			r.cautions = append(r.cautions, words.Sentence{{Text: warning}})
+		}
+	} else {
+		r.says, r.cautions = words.Proved(a, v.Issuer, v.Logged.At)
+	}
 	for _, caution := range r.cautions {
 		r.Cautions = append(r.Cautions, caution.String())
 	}

@@ -30,6 +30,9 @@ func proofOptions(cmd *cobra.Command, keys *keysource.LogKeys, name string) (o p
 		o.Cosigners = append(o.Cosigners, proof.Cosigner{Name: given.Verifiers[0].Name(), Find: find})
 	}
 	o.Keys, o.Policy = domainKeys(cmd, keys).Public, keys.Policy
+	if keys.Live != nil && keys.Given == nil {
+		o.Domains = publishedBy(cmd.Context(), keys.Live)
+	}
 	if keys.Vouchers != nil {
 		o.Retired = retiredKeys{cmd, keys.Vouchers}
 	}

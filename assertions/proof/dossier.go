@@ -1,0 +1,229 @@
+package proof
+
+import (
+	"crypto/ed25519"
+	"slices"
+	"strings"
+	"time"
+
+	"mirnode/internal/trust/position"
+	"mirnode/protocol"
+)
+
+// This file turns an issuer's records, and what its domain publishes today, into the input of
+// package position. pages/js/mir/dossier.js does the same.
+
+// Published is what a domain publishes, as the reader has looked it up.
+type Published struct {
+	Tokens []string // the TXT records at [protocol.VerifyLabel] + the domain
+	Keys   []protocol.DomainKey
+}
+
+// Domains looks up what a domain publishes. The domain is in lower case. An error means that it did
+// not answer.
+type Domains func(domain string) (Published, error)
+
+// resolver answers a reader's questions about domains.
+type resolver struct {
+	domains Domains // may be nil, and the tokens are then unknown
+	keys    Keys
+}
+
+func (r resolver) published(domain string) (p Published, _ error) {
+	if r.domains != nil {
+		return r.domains(domain)
+	}
+	keys, err := r.keys(domain)
+	for _, key := range keys {
+		p.Keys = append(p.Keys, protocol.DomainKey{Public: key, Fingerprint: protocol.Fingerprint(key)})
+	}
+	return p, err
+}
+
+// evidence has the records about keys that the index does not file. Their signatures prove them,
+// but nothing proves that a node has shown them all.
+type evidence struct {
+	endorsements []*protocol.Endorsement
+	revocations  []*protocol.KeyRevocation // their parser has verified them
+	notices      []*protocol.KeyCompromise
+}
+
+// read adds a record if it is of one of those kinds.
+func (e *evidence) read(body []byte) {
+	if endorsement, err := protocol.ParseEndorsement(body); err == nil {
+		e.endorsements = append(e.endorsements, endorsement)
+	} else if revocation, err := protocol.ParseKeyRevocation(body); err == nil {
+		e.revocations = append(e.revocations, revocation)
+	} else if notice, err := protocol.ParseKeyCompromise(body); err == nil {
+		e.notices = append(e.notices, notice)
+	}
+}
+
+// dossier has the records about one issuer, under all its IDs.
+type dossier struct {
+	records        []*protocol.Issuer // one for each ID, which its home has logged; the present ID's is first
+	claimed        []*protocol.Issuer // any records of these IDs, which only say which domains to ask
+	moves          []*protocol.Move
+	keyRevocations []*protocol.IssuerKeyRevocation
+	evidence       *evidence
+	// loggedAt returns when one of the issuer's homes logged a record, or the zero time if that is not proved.
+	loggedAt func(protocol.Record) time.Time
+
+	issuer  position.Issuer // set by identify
+	keyring *position.Keyring
+	tokens  []string // of the issuer's domain
+}
+
+func (d *dossier) has(id string) bool {
+	return slices.ContainsFunc(d.records, func(record *protocol.Issuer) bool { return record.ID == id })
+}
+
+// listed returns a key as the first record that lists it has it, or nil.
+func (d *dossier) listed(fingerprint string) *protocol.IssuerKey {
+	for _, record := range d.records {
+		if key, listed := record.Key(fingerprint); listed {
+			return key
+		}
+	}
+	return nil
+}
+
+// signed reports whether one of the issuer's keys has signed a message in the name of one of its IDs.
+func (d *dossier) signed(id, fingerprint string, message, signature []byte) bool {
+	key := d.listed(fingerprint)
+	return d.has(id) && key != nil && key.Verify(message, signature)
+}
+
+// ended returns when the issuer or its home revoked a key, and since when others may have had it.
+func (d *dossier) ended(fingerprint string) (revoked, compromised time.Time) {
+	if key := d.listed(fingerprint); key != nil {
+		revoked, compromised = key.RevokedAt, key.CompromisedAt
+	}
+	for _, r := range d.keyRevocations {
+		if r.Fingerprint == fingerprint && d.signed(r.IssuerID, r.KeyFingerprint, r.Signed, r.Signature()) {
+			revoked, compromised = earliest(revoked, r.Time), earliest(compromised, r.CompromisedAt)
+		}
+	}
+	return revoked, compromised
+}
+
+// earliest returns the earlier of two times, where the zero time means never.
+func earliest(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
+		return b
+	}
+	return a
+}
+
+// identify finds the issuer's domain and the keys that it vouches for. asked is the domain whose token
+// has selected the issuer, or "". If a domain does not answer, the issuer has none, and that is the error.
+func (d *dossier) identify(dns resolver, asked string) (failure error) {
+	present := d.records[0]
+	d.issuer = position.Issuer{ID: present.ID, Status: present.Status, Reported: map[string]time.Time{}}
+	if present.Status == protocol.IssuerVerified && present.VerifiedBy == protocol.ByDomain {
+		d.issuer.Status = protocol.IssuerUnverified // unless the domain agrees
+	}
+	for _, domain := range d.candidates(asked) {
+		published, err := dns.published(domain)
+		if err != nil {
+			failure = err
+		}
+		keys := d.publishedKeys(domain, published.Keys)
+		// A reader that cannot ask for tokens, such as a browser, relies on the keys alone.
+		holds := func(record *protocol.Issuer) bool { return holdsToken(record, domain, published.Tokens) }
+		if asked != "" || slices.ContainsFunc(d.claimed, holds) || dns.domains == nil && len(keys) > 0 {
+			d.issuer.Domain, d.issuer.Keys, d.tokens, failure = domain, keys, published.Tokens, err
+			break
+		}
+	}
+	for _, record := range d.records {
+		for _, key := range record.Keys {
+			if revoked, compromised := d.ended(key.Fingerprint); !revoked.IsZero() {
+				d.issuer.Reported[key.Fingerprint] = earliest(revoked, compromised)
+			}
+		}
+	}
+	d.issuer.Endorsements = d.endorsements()
+	d.keyring = position.NewKeyring(d.issuer.Keys, d.issuer.Endorsements)
+	return failure
+}
+
+// maxCandidates bounds the domains that are asked about one issuer.
+const maxCandidates = 3
+
+// candidates returns the domains that may be the issuer's, the likeliest first.
+func (d *dossier) candidates(asked string) (domains []string) {
+	if asked != "" {
+		return []string{asked}
+	}
+	for _, record := range slices.Concat(d.records, d.claimed) {
+		if record.Domain != "" && !slices.Contains(domains, record.Domain) && len(domains) < maxCandidates {
+			domains = append(domains, record.Domain)
+		}
+	}
+	return domains
+}
+
+func holdsToken(record *protocol.Issuer, domain string, tokens []string) bool {
+	token := protocol.DomainToken(record.ID, domain, record.DomainNonce)
+	return slices.ContainsFunc(tokens, func(text string) bool { return strings.TrimSpace(text) == token })
+}
+
+// longAgo is before any record was logged.
+var longAgo = time.UnixMilli(1)
+
+// publishedKeys returns those of the issuer's keys that a domain publishes. A reader cannot know when
+// a domain's revocation of a key was first logged, so such a key vouches for nothing.
+func (d *dossier) publishedKeys(domain string, published []protocol.DomainKey) (keys []position.Key) {
+	ours := func(of string, network protocol.Network) bool {
+		return of == domain && network == d.records[0].Network()
+	}
+	revoked := func(fingerprint string) bool {
+		return slices.ContainsFunc(d.evidence.revocations, func(r *protocol.KeyRevocation) bool {
+			return r.Fingerprint == fingerprint && ours(r.Domain, r.Network())
+		})
+	}
+	genuine := func(notice *protocol.KeyCompromise) bool {
+		_, signer := notice.Signer()
+		return ours(notice.Domain, notice.Network()) && slices.ContainsFunc(published, func(k protocol.DomainKey) bool {
+			return k.Fingerprint == signer && ed25519.Verify(k.Public, notice.Canonical(), notice.Signature())
+		})
+	}
+	for _, own := range published {
+		if d.listed(own.Fingerprint) == nil {
+			continue
+		}
+		key := position.Key{Fingerprint: own.Fingerprint, Removed: own.Expires}
+		if revoked(own.Fingerprint) {
+			key.Removed = longAgo
+		}
+		for _, notice := range d.evidence.notices {
+			if notice.Compromised == own.Fingerprint && genuine(notice) {
+				key.Stolen = earliest(key.Stolen, notice.Since)
+			}
+		}
+		keys = append(keys, key)
+	}
+	return keys
+}
+
+// endorsements returns the valid endorsements. One by a key that was revoked later outlasts that key
+// only if it is proved to have been logged while the key was safe.
+func (d *dossier) endorsements() (valid []position.Endorsement) {
+	for _, e := range d.evidence.endorsements {
+		if key := d.listed(e.KeyFingerprint); !d.has(e.IssuerID) || key == nil || !e.SignedBy(key) {
+			continue
+		}
+		found := position.Endorsement{By: e.KeyFingerprint, Key: e.Endorsed, Logged: d.loggedAt(e)}
+		revoked, compromised := d.ended(e.KeyFingerprint)
+		switch {
+		case revoked.IsZero():
+		case found.Logged.After(revoked):
+			continue
+		case found.Logged.IsZero() || !compromised.IsZero() && !found.Logged.Before(compromised):
+			found.Until = revoked
+		}
+		valid = append(valid, found)
+	}
+	return valid
+}

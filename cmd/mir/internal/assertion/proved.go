@@ -1,0 +1,156 @@
+package assertion
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/assertions/proof"
+	"mirnode/client"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/words"
+)
+
+// printProved prints what the proof shows, and then the verdict. Of the node's answer it shows only the
+// IDs that the proof does not cover and the warnings about namesakes, both after the verdict.
+func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Completeness, more bool) error {
+	page := cli.NewPage(cmd.OutOrStdout())
+	if len(r.Assertions) > 0 || r.Verdict == proof.Complete {
+		proved := lookup{filter: answer.filter, Lookup: client.Lookup{
+			ArtifactHash: q.hash, Assertions: r.Assertions,
+			Conflicts: slices.ContainsFunc(r.Positions, func(p client.Position) bool { return p.Contradicts }),
+		}}
+		sortForDisplay(proved.Assertions, proved.Conflicts)
+		if err := proved.print(cmd.OutOrStdout(), "this command", q, false); err != nil {
+			return err
+		}
+	} else { // it must not say that nobody has said anything
+		if q.path != q.hash {
+			page.Text(page.Bold(cli.Printable(q.path)))
+		}
+		page.Text(q.hash)
+		page.Line()
+	}
+	describeVerdict(page, r, scopeOf(cmd, answer.filter, r))
+	for _, f := range r.Findings {
+		page.Add("because", f.Text)
+	}
+	for _, log := range r.Logs {
+		page.Add("log", describeLog(log))
+	}
+	for _, id := range r.Uncovered {
+		page.Add("limit", "The proof does not cover "+id+", "+whyUncovered(answer.Assertions, id)+". It is not shown.")
+	}
+	for _, warning := range namesakeWarnings(r.Assertions, answer.Assertions) {
+		page.Add("unproved", warning)
+	}
+	for _, domain := range unanchoredDomains(r.Assertions) {
+		page.Add("limit", domain+" publishes none of its issuer's keys, so the issuer's home could sign in its name.")
+	}
+	if answer.filter == (client.Filter{}) && !cmd.Flags().Changed(flagLog) {
+		page.Add("limit", "The node chose these logs. To choose them yourself, use --domain or --"+flagLog+".")
+	}
+	if more {
+		page.Line()
+	}
+	return page.Print()
+}
+
+// whyUncovered says why a proof does not cover one of the answer's assertions.
+func whyUncovered(answer []client.Assertion, id string) string {
+	for i := range answer {
+		if answer[i].ID == id && answer[i].Withheld != nil {
+			return "because the node withholds its signed record"
+		}
+	}
+	return "which is newer than the proof, comes from a log or issuer that was not proved, or is invented"
+}
+
+// namesakeWarnings returns what a node adds about the domains that resemble those of proved assertions.
+// No proof covers that, but it may be the only sign of an impostor.
+func namesakeWarnings(proved, answer []client.Assertion) (warnings []string) {
+	for _, a := range proved {
+		at := slices.IndexFunc(answer, func(shown client.Assertion) bool { return shown.ID == a.ID })
+		if at < 0 || a.Issuer.Verification == nil || answer[at].Issuer.Verification == nil {
+			continue
+		}
+		known, shown, verification := words.Cautions(&a), &answer[at].Issuer, *a.Issuer.Verification
+		verification.Since, verification.FirstSight = shown.Verification.Since, shown.Verification.FirstSight
+		a.Issuer.Verification, a.Issuer.Namesakes = &verification, shown.Namesakes
+		for _, caution := range words.Cautions(&a) {
+			same := func(other words.Sentence) bool { return other.String() == caution.String() }
+			warning := "According to the node, " + caution.String()
+			if !slices.ContainsFunc(known, same) && !slices.Contains(warnings, warning) {
+				warnings = append(warnings, warning)
+			}
+		}
+	}
+	return warnings
+}
+
+// unanchoredDomains returns the domains that name an issuer without vouching for any of its keys.
+func unanchoredDomains(assertions []client.Assertion) (domains []string) {
+	for i := range assertions {
+		issuer := &assertions[i].Issuer
+		if v := issuer.Verification; v != nil && v.Domain != "" && !issuer.HasAnchoredKey {
+			domains = append(domains, v.Domain)
+		}
+	}
+	slices.Sort(domains)
+	return slices.Compact(domains)
+}
+
+// scopeOf returns the words that limit "nothing is on record" to what the verdict covers, since other
+// issuers and logs may well have records about the file.
+func scopeOf(cmd *cobra.Command, filter client.Filter, r *proof.Completeness) string {
+	switch {
+	case filter != client.Filter{}:
+		return " from " + cmp.Or(filter.Domain, filter.Issuer)
+	case cmd.Flags().Changed(flagLog):
+		return " in the logs that you named"
+	case slices.ContainsFunc(r.Logs, func(log proof.LogVerdict) bool { return log.SetAside }):
+		return " in the logs that are not set aside"
+	}
+	return ""
+}
+
+func describeVerdict(page *cli.Page, r *proof.Completeness, scope string) {
+	switch at := r.AsOf.Format(time.RFC3339); {
+	case r.Verdict == proof.Complete && len(r.Assertions) == 0:
+		page.Text(page.Green("PROVED") + ": nothing is on record" + scope + " as of " + at + ".")
+	case r.Verdict == proof.Complete:
+		page.Text(page.Green("PROVED") + ": this answer leaves nothing out as of " + at + ".")
+	case r.Verdict == proof.Incomplete:
+		page.Text(page.Red("INCOMPLETE") + ": the node's answer hides or misstates records. Ask another node.")
+	case r.Verdict == proof.Invalid:
+		page.Text(page.Red("INVALID") + ": the proof is damaged or forged. Ask another node.")
+	case r.Verdict == proof.Stale:
+		page.Text(page.Red("STALE") + ": the proof is too old, so it may be missing newer records.")
+	default:
+		page.Text(page.Red("NOT PROVED") + ": the proof may leave something out.")
+	}
+}
+
+func describeLog(log proof.LogVerdict) string {
+	text := log.Origin + ": " + string(log.Verdict)
+	switch {
+	case log.SetAside:
+		return text + "; set aside, because the node does not count it"
+	case log.AsOf.IsZero():
+		return text
+	case log.Closed:
+		text += ", up to the move to another home"
+	default:
+		text += ", as of " + log.AsOf.Format(time.RFC3339)
+	}
+	switch {
+	case log.Selected:
+		return text + "; its own node has picked out the issuer's records, and no other node checks that"
+	case len(log.CheckedBy) == 0:
+		return text + "; no other node has checked this index yet"
+	}
+	return text + "; index checked by " + strings.Join(log.CheckedBy, ", ")
+}

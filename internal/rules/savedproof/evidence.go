@@ -1,0 +1,43 @@
+package savedproof
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+
+	"mirnode/client"
+	"mirnode/protocol"
+)
+
+// addEvidence adds what a reader needs to decide whose statement an assertion is: the keys of the
+// issuer's domain, and the records about the issuer's keys. A reader says so if they are missing, so a
+// failure is no error. It returns the number of bytes that it has added.
+func (g *gathering) addEvidence(ctx context.Context, answer []byte) (added int) {
+	var proven client.ProvenAssertion
+	if json.Unmarshal(answer, &proven) != nil {
+		return 0
+	}
+	records := []string{proven.Proof.Issuer}
+	if moved := proven.Proof.Migration; moved != nil {
+		records = append(records, moved.Issuers...)
+	}
+	for _, text := range records {
+		issuer, err := protocol.ParseIssuer([]byte(text))
+		if err != nil || issuer.Domain == "" || !proven.Assertion.Issuer.HasAnchoredKey || g.known[issuer.ID] {
+			continue
+		}
+		g.known[issuer.ID] = true
+		if report, err := g.Keys.Report(ctx, g.asker, issuer.Domain); err == nil {
+			g.addKeys(issuer.Domain, slices.DeleteFunc(slices.Clone(report.Keys), func(key protocol.DomainKey) bool {
+				_, listed := issuer.Key(key.Fingerprint)
+				return !listed
+			})...)
+		}
+		evidence, _ := g.Index.Evidence(ctx, issuer)
+		for _, record := range evidence {
+			g.saved.Evidence = append(g.saved.Evidence, string(record.Raw()))
+			added += len(record.Raw())
+		}
+	}
+	return added
+}

@@ -1,0 +1,183 @@
+// Turns an issuer's records, and what its domain publishes today, into the input of position.js.
+// assertions/proof/dossier.go does the same in Go, and explains the rules.
+import { base64url, hex } from "./bytes.js";
+import { end, Keyring } from "./keyring.js";
+import { readKeys, verifies } from "./keys.js";
+import { signedBy } from "./migration.js";
+import { keyIn, read } from "./parties.js";
+import { sha256 } from "./sha256.js";
+
+/** @typedef {import("./parties.js").Signed} Signed */
+/** @typedef {(domain: string) => string[] | Promise<string[]>} Tokens gives the TXT records at _mir-verify in a domain */
+/** @typedef {{keys: import("./keys.js").Keys, tokensOf?: Tokens}} Resolver */
+/** @typedef {{value: any, form: string, hash: string}} Evidence a record about keys that the index does not file */
+
+const MAX_CANDIDATES = 3;
+const LONG_AGO = 1; // milliseconds since 1970
+
+/** readEvidence parses those of the bodies that are endorsements or a domain's notices. @param {unknown[]} bodies */
+export function readEvidence(bodies) {
+  return bodies.flatMap((body) => {
+    const record = read(body);
+    const marks = ["mirEndorsement", "mirKeyRevocation", "mirKeyCompromise"];
+    return record && marks.some((mark) => record.value[mark] === 1)
+      ? { ...record, hash: hex(sha256(String(body))) }
+      : [];
+  });
+}
+
+/** holdsToken reports whether a domain's TXT records name an issuer. @param {any} record @param {string} domain @param {string[]} tokens */
+export function holdsToken({ id, domainNonce }, domain, tokens) {
+  const token = `mir-verify=${hex(sha256(`mir-verify\n${id}\n${domain}\n${domainNonce}`)).slice(0, 32)}`;
+  return tokens.some((text) => text.includes(token));
+}
+
+/** Dossier has the records about one issuer, under all its IDs. Call verify, and then identify. */
+export class Dossier {
+  /** @type {import("./position.js").Issuer} */
+  issuer;
+  keyring = new Keyring();
+  /** @type {string[]} of the issuer's domain */
+  tokens = [];
+  /** @type {any[]} the payloads of the valid revocations of keys */
+  #keyRevocations = [];
+
+  /**
+   * @param {object} parts
+   * @param {any[]} parts.records one for each ID, which its home has logged; the present ID's is first
+   * @param {any[]} parts.claimed any records of these IDs, which only say which domains to ask
+   * @param {any[]} parts.moves their payloads, each with the keyFingerprint of its record
+   * @param {Evidence[]} parts.evidence
+   * @param {(hash: string) => number | undefined} parts.loggedAt when a home is proved to have logged a record
+   */
+  constructor({ records, claimed, moves, evidence, loggedAt }) {
+    this.records = records;
+    this.claimed = claimed;
+    this.moves = moves;
+    this.evidence = evidence;
+    this.loggedAt = loggedAt;
+    const [{ id, status, verifiedBy }] = records;
+    this.issuer = { id, status: status === "VERIFIED" && verifiedBy === "domain" ? "UNVERIFIED" : status };
+  }
+
+  /** verify takes the valid ones among revocations of keys. @param {Signed[]} keyRevocations */
+  async verify(keyRevocations) {
+    for (const { record, payload } of keyRevocations) {
+      if (await this.signed(payload.issuerId, record)) this.#keyRevocations.push(payload);
+    }
+  }
+
+  /** @param {string} id */
+  has(id) {
+    return this.records.some((record) => record.id === id);
+  }
+
+  /** signed reports whether one of the issuer's keys has signed a record's payload. @param {string} id @param {any} record */
+  async signed(id, record) {
+    const listing = this.records.find((issuer) => keyIn(issuer, record.keyFingerprint));
+    return this.has(id) && signedBy(listing, record);
+  }
+
+  /** @param {string} fingerprint */
+  #listed(fingerprint) {
+    return this.records.map((record) => keyIn(record, fingerprint)).find(Boolean);
+  }
+
+  /** ended returns when a key was revoked, and since when others may have had it; Infinity is never. @param {string} fingerprint */
+  ended(fingerprint) {
+    const key = this.#listed(fingerprint);
+    const own = this.#keyRevocations.filter((payload) => payload.fingerprint === fingerprint);
+    return {
+      revoked: Math.min(end(key?.revokedAt), ...own.map(({ timestamp }) => end(timestamp))),
+      compromised: Math.min(end(key?.compromisedAt), ...own.map(({ compromisedAt }) => end(compromisedAt))),
+    };
+  }
+
+  /** candidates returns the domains that may be the issuer's, the likeliest first. @returns {string[]} */
+  candidates() {
+    return [...new Set([...this.records, ...this.claimed].flatMap(({ domain }) => domain || []))].slice(
+      0,
+      MAX_CANDIDATES,
+    );
+  }
+
+  /**
+   * identify finds the issuer's domain and the keys that it vouches for, and reports whether the domains answered.
+   * @param {Resolver} dns @param {string} asked the domain whose token has selected the issuer, or ""
+   */
+  async identify(dns, asked) {
+    let answered = true;
+    for (const domain of asked ? [asked] : this.candidates()) {
+      const published = await lookUp(dns, domain);
+      answered &&= published.answered;
+      const keys = await this.#publishedKeys(domain, published.keys);
+      // A reader that cannot ask for tokens, such as a browser, relies on the keys alone.
+      const named = this.claimed.some((record) => holdsToken(record, domain, published.tokens));
+      if (asked || named || (!dns.tokensOf && keys.length > 0)) {
+        Object.assign(this.issuer, { domain, keys });
+        [this.tokens, answered] = [published.tokens, published.answered];
+        break;
+      }
+    }
+    this.issuer.reported = {};
+    for (const { fingerprint } of this.records.flatMap(({ keys }) => keys)) {
+      const { revoked, compromised } = this.ended(fingerprint);
+      if (revoked < Infinity) this.issuer.reported[fingerprint] = Math.min(revoked, compromised);
+    }
+    this.issuer.endorsements = await this.#endorsements();
+    this.keyring = new Keyring(this.issuer.keys, this.issuer.endorsements);
+    return answered;
+  }
+
+  /**
+   * publishedKeys returns those of the issuer's keys that a domain publishes. One that it has revoked vouches for nothing.
+   * @param {string} domain @param {ReturnType<typeof readKeys>} published
+   */
+  async #publishedKeys(domain, published) {
+    const notices = [];
+    for (const { value, form } of this.evidence) {
+      const signer =
+        value.domain === domain && value.network === this.records[0].network && published.get(value.keyFingerprint);
+      if (signer && (await verifies(signer.raw, form, base64url(value.sig, 86)))) notices.push(value);
+    }
+    const keys = [];
+    for (const { fingerprint, expires } of published.values()) {
+      if (!this.#listed(fingerprint)) continue;
+      const revoked = notices.some((notice) => notice.mirKeyRevocation && notice.keyFingerprint === fingerprint);
+      const thefts = notices.filter((notice) => notice.mirKeyCompromise && notice.compromised === fingerprint);
+      const expiry = expires ? Number(expires / 1_000_000n) : undefined;
+      const stolen = thefts.length > 0 ? Math.min(...thefts.map(({ since }) => end(since))) : undefined;
+      keys.push({ fingerprint, removed: revoked ? LONG_AGO : expiry, stolen });
+    }
+    return keys;
+  }
+
+  /** endorsements returns the valid endorsements. */
+  async #endorsements() {
+    const valid = [];
+    for (const { value, hash } of this.evidence) {
+      const payload = `mir-key-endorsement:1:${value.issuerId}:${value.endorsedKey}`;
+      if (!value.mirEndorsement || !(await this.signed(value.issuerId, { ...value, payload }))) continue;
+      const logged = this.loggedAt(hash);
+      const { revoked, compromised } = this.ended(value.keyFingerprint);
+      if (logged && logged > revoked) continue;
+      const endsWithKey = revoked < Infinity && (!logged || logged >= compromised);
+      valid.push({
+        by: value.keyFingerprint,
+        key: value.endorsedKey,
+        logged,
+        until: endsWithKey ? revoked : undefined,
+      });
+    }
+    return valid;
+  }
+}
+
+/** lookUp returns what a domain publishes. @param {Resolver} dns @param {string} domain */
+async function lookUp(dns, domain) {
+  try {
+    return { answered: true, tokens: (await dns.tokensOf?.(domain)) ?? [], keys: readKeys(await dns.keys(domain)) };
+  } catch {
+    return { answered: false, tokens: [], keys: readKeys("{}") };
+  }
+}

@@ -1,0 +1,118 @@
+// Which signatures are a domain's own. internal/trust/position/keys.go does the same in Go, and explains the rules.
+
+/** @typedef {string | number | Date} Time in RFC 3339, or in milliseconds since 1970 */
+/** @typedef {{key: string, logged: Time}} Signature a key's verified signature, and when its record was logged */
+/** @typedef {{fingerprint: string, unseen?: boolean, removed?: Time, revoked?: Time, stolen?: Time}} DomainKey */
+/** @typedef {{by: string, key: string, logged?: Time, until?: Time}} Endorsement */
+/**
+ * @typedef {object} Reach says until when something holds for one key's signatures, in milliseconds
+ * @property {number} published the domain publishes the key itself
+ * @property {number} vouched it is published or endorsed, whatever the issuer's record says
+ * @property {number} anchored it is vouched for, and the issuer's record has not ended the endorsements
+ * @property {number} unrevoked the domain has revoked neither it nor its endorsers
+ * @property {number} unstolen it was not stolen, nor endorsed by a thief
+ * @property {string} endorser of the endorsement that lasts longest
+ */
+
+/** millis returns a time in milliseconds. @param {Time} time */
+export const millis = (time) => new Date(time).getTime();
+
+/** end returns when something ends, which is never if there is no time. @param {Time | undefined} time */
+export const end = (time) => (time ? millis(time) : Infinity);
+
+const NEVER = -Infinity;
+const UNKNOWN = 0; // a time that is before every revocation
+/** @type {Reach} */
+const NONE = { published: NEVER, vouched: NEVER, anchored: NEVER, unrevoked: NEVER, unstolen: NEVER, endorser: "" };
+
+/** Keyring has the keys of one issuer that one domain vouches for. */
+export class Keyring {
+  /** @type {Map<string, DomainKey>} */
+  #declared = new Map();
+  /** @type {Map<string, Reach>} */
+  #reach = new Map();
+  #endorsements;
+
+  /** @param {DomainKey[]} keys @param {Endorsement[]} endorsements */
+  constructor(keys = [], endorsements = []) {
+    this.#endorsements = endorsements;
+    for (const key of keys) {
+      this.#declared.set(key.fingerprint, key);
+      if (key.unseen) continue;
+      const until = Math.min(end(key.removed), end(key.revoked));
+      const own = { unrevoked: end(key.revoked), unstolen: end(key.stolen) };
+      this.#reach.set(key.fingerprint, { ...NONE, ...own, published: until, vouched: until, anchored: until });
+    }
+    for (let grown = true; grown; ) grown = endorsements.map((e) => this.#follow(e)).includes(true);
+  }
+
+  /** follow passes an endorser's reach on, and reports whether the endorsed key's has grown. @param {Endorsement} e */
+  #follow(e) {
+    const from = this.#reach.get(e.by);
+    if (!from || (e.logged && millis(e.logged) >= from.vouched)) return false;
+    const before = this.#reach.get(e.key) ?? NONE;
+    const own = this.#declared.get(e.key);
+    const to = { ...before };
+    to.vouched = Math.max(to.vouched, Math.min(from.vouched, end(own?.revoked)));
+    to.unrevoked = Math.max(to.unrevoked, Math.min(from.unrevoked, end(own?.revoked)));
+    if (from.unstolen === Infinity || end(e.logged) < from.unstolen) to.unstolen = end(own?.stolen);
+    const until = Math.min(from.anchored, end(e.until), end(own?.revoked));
+    if (until > to.anchored) [to.anchored, to.endorser] = [until, e.by];
+    this.#reach.set(e.key, to);
+    return Object.values(to).join() !== Object.values(before).join();
+  }
+
+  /** reachOf returns the reach of any key. @param {string} fingerprint */
+  #reachOf(fingerprint) {
+    const own = this.#declared.get(fingerprint);
+    return this.#reach.get(fingerprint) ?? { ...NONE, unrevoked: end(own?.revoked), unstolen: end(own?.stolen) };
+  }
+
+  /** hasPublished reports whether the domain has ever published one of the keys. */
+  hasPublished() {
+    return this.#reach.size > 0;
+  }
+
+  /** anchor says who vouches for a signature. @param {Signature} signature */
+  anchor({ key, logged }) {
+    const { published, anchored, endorser } = this.#reachOf(key);
+    if (millis(logged) < published) return { anchor: "domain" };
+    return millis(logged) < anchored ? { anchor: "endorsement", endorsedBy: endorser } : { anchor: "home" };
+  }
+
+  /** vouched reports whether the domain vouched for a signature, whatever the home says. @param {Signature} signature */
+  vouched({ key, logged }) {
+    return millis(logged) < this.#reachOf(key).vouched;
+  }
+
+  /** stolen reports whether the domain says that others had the key, or its endorser. @param {Signature} signature */
+  stolen({ key, logged }) {
+    return millis(logged) >= Math.min(this.#reachOf(key).unstolen, end(this.#declared.get(key)?.revoked));
+  }
+
+  /** barred reports whether the domain has disowned a signature. @param {Signature} signature */
+  barred({ key, logged }) {
+    const { unrevoked, unstolen } = this.#reachOf(key);
+    return millis(logged) >= Math.min(unrevoked, unstolen);
+  }
+
+  /** mayExtend reports whether a content code counts for an assertion. @param {Signature} assertion @param {Signature} code */
+  mayExtend(assertion, code) {
+    if (this.barred(code) && !this.barred(assertion)) return false;
+    return this.anchor(code).anchor !== "home" || !this.vouched(assertion);
+  }
+
+  /** mayEnd reports whether a revocation ends an assertion. @param {Signature} assertion @param {Signature} ending */
+  mayEnd(assertion, ending) {
+    if (this.mayExtend(assertion, ending)) return true;
+    const publishesAny = [...this.#reach.values()].some(({ published }) => millis(ending.logged) < published);
+    return !this.barred(ending) && !publishesAny && this.#delegates(assertion.key, ending);
+  }
+
+  /** delegates reports whether a signature is by a key, or one that it endorsed. @param {string} key @param {Signature} s */
+  #delegates(key, s) {
+    /** @param {Endorsement} e */
+    const holds = (e) => millis(s.logged) < end(e.until) && !this.barred({ key, logged: e.logged ?? UNKNOWN });
+    return key === s.key || this.#endorsements.some((e) => e.by === key && e.key === s.key && holds(e));
+  }
+}

@@ -1,0 +1,72 @@
+// Runs position.js on verified records. assertions/proof/statement.go does the same in Go, and explains the rules.
+import { millis } from "./keyring.js";
+import { decide } from "./position.js";
+
+/** @typedef {import("./dossier.js").Dossier} Dossier */
+/** @typedef {{key: string, payload: any, logged?: number}} Act a verified signature; logged is absent unless it is proved */
+/**
+ * @typedef {Act & {id: string, by: Dossier, at: {origin: string, index: number}, afterMove: boolean, revocations: Act[]}}
+ *   Statement an assertion with the revocations that its issuer's keys have signed
+ */
+
+const CLOCKS_DIFFER = 300_000; // milliseconds
+const END_OF_TIME = "9999-01-01T00:00:00Z";
+
+/** signatureOf uses the signer's time if the log's is not proved. @param {Act} act */
+const signatureOf = ({ key, payload, logged }) => ({ key, logged: logged ?? millis(payload.timestamp) });
+
+/** timely reports whether a key is proved to have been in use when a record was logged. @param {Dossier} by @param {Act} act */
+export function timely(by, { key, logged }) {
+  const { revoked } = by.ended(key);
+  return logged ? logged <= revoked : revoked === Infinity && !by.keyring.stolen({ key, logged: END_OF_TIME });
+}
+
+/** predatesDomain reports whether only the home vouches for the key, and the domain came later. @param {Statement} s */
+export function predatesDomain({ by, logged, payload }) {
+  const verifiedLater = Date.parse(by.records[0].verifiedAt) > (logged ?? millis(payload.timestamp) + CLOCKS_DIFFER);
+  return Boolean(by.issuer.domain) && by.moves.length === 0 && verifiedLater && !by.keyring.hasPublished();
+}
+
+/** decideOn returns a finding for each statement, and the positions. @param {Statement[]} statements @param {string} asked */
+export function decideOn(statements, asked) {
+  return decide({
+    asked,
+    issuers: [...new Set(statements.map(({ by }) => by.issuer))],
+    statements: statements.map((s) => ({
+      ...signatureOf(s),
+      id: s.id,
+      issuer: s.afterMove ? s.payload.issuerId : s.by.issuer.id,
+      domain: s.afterMove || predatesDomain(s) ? undefined : s.by.issuer.domain,
+      type: s.payload.type,
+      disputes: s.payload.disputes?.toLowerCase(),
+      revocations: s.revocations.filter((r) => timely(s.by, r)).map(signatureOf),
+    })),
+  });
+}
+
+/**
+ * doubtsOf returns a sentence for each record whose effect depends on something that the proof does not show.
+ * @param {Statement} s @param {import("./position.js").Finding} finding
+ */
+export function doubtsOf(s, finding) {
+  const { id, by } = s;
+  /** @param {string} what */
+  const unvouched = (what) =>
+    `There is no sign that ${by.issuer.domain} vouches for the key which signed ${what}. Either the issuer's home ` +
+    "added that key, or the domain no longer publishes it, or the node leaves out its endorsement.";
+  const doubts = finding.unconfirmed ? [unvouched(id)] : [];
+  if (!s.logged && !timely(by, s)) {
+    doubts.push(`The proof does not show when ${id} was logged, although its key has been revoked or stolen.`);
+  }
+  for (const revocation of finding.withdrawn ? [] : s.revocations) {
+    if (!timely(by, revocation)) {
+      doubts.push(
+        `The key that signed a revocation of ${id} has been revoked or stolen, ` +
+          "and the proof does not show that this came later.",
+      );
+    } else if (!by.keyring.barred(signatureOf(revocation))) {
+      doubts.push(unvouched(`a revocation of ${id}`));
+    }
+  }
+  return doubts;
+}
