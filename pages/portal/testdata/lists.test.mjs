@@ -7,7 +7,8 @@ import { eventReader } from "../js/listrules.js";
 import { Fault } from "../js/listtimes.js";
 import { readTable } from "../js/table.js";
 
-const file = process.env.VECTORS ?? new URL("../../../internal/format/eventlist/testdata/vectors.json", import.meta.url);
+const file =
+  process.env.VECTORS ?? new URL("../../../internal/format/eventlist/testdata/vectors.json", import.meta.url);
 const vectors = JSON.parse(readFileSync(file, "utf8"));
 assert(vectors.length > 0);
 
