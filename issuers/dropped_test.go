@@ -32,6 +32,18 @@ func TestADomainStaysVerifiedWhileItsDNSSaysSo(t *testing.T) {
 	})
 }
 
+func TestADroppedDomainKeepsItsNamesakes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newChronicle(t)
+		c.called("The Daily Herald", 1, "herald.test")
+		time.Sleep(time.Hour)
+		impostor := c.log(withDomain(c.called("Somebody Else", 2, "heraid.test"), ""))
+		if got := stateOf(t, c.d, impostor.ID).Namesakes; got == nil || !got.Issuers[0].SimilarDomain {
+			t.Errorf("the impostor has the namesakes %+v, want herald.test", got)
+		}
+	})
+}
+
 func TestOnlyALateNodeMarksItsFirstSight(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newChronicle(t)

@@ -88,10 +88,11 @@ type candidate struct {
 // mu.
 func (d *Directory) candidates(s *State) []candidate {
 	var found []candidate
-	for _, m := range d.lookalikes.Find(s.Record.Name, s.Domain) {
+	domain := cmp.Or(s.Domain, s.Dropped.Domain) // or an impostor's home could drop it to hide the likeness
+	for _, m := range d.lookalikes.Find(s.Record.Name, domain) {
 		found = append(found, d.candidateOf(m))
 	}
-	found = append(found, d.earlierUsers(s.Record.Name, s.Domain)...)
+	found = append(found, d.earlierUsers(s.Record.Name, domain)...)
 	slices.SortStableFunc(found, func(a, b candidate) int { return a.first.Compare(b.first) })
 
 	former := s.readNames().former

@@ -41,7 +41,7 @@ test("badges stand on a page of another origin", async (t) => {
   const layout = () => page.locator("main > :not(mir-badge)").evaluateAll((all) => JSON.stringify(all.map((e) => e.getBoundingClientRect())));
   const before = await layout();
   release();
-  const [theirs, conflict] = [/is theirs$/, "disputes"].map((name) => page.getByRole("button", { name }));
+  const [theirs, conflict] = [/is theirs(?!.*disputes)/, "disputes"].map((name) => page.getByRole("button", { name }));
   const [picture, video] = [await page.locator("img").first().boundingBox(), await page.locator("video").boundingBox()];
   const near = (box, x, y, width) => assert(Math.hypot(box.x - x, box.y - y, box.width - width) < 1, JSON.stringify(box));
   near(await theirs.boundingBox(), picture.x + 8, picture.y + 8, 36);

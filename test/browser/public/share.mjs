@@ -10,7 +10,7 @@ test("an editor passes a record on", async (t) => {
   const page = await open(t, `/assertions?hash=${disputed.hash}&fbclid=1`, { permissions: ["clipboard-read", "clipboard-write"] });
   await see(page, "harbour.test says this file is theirs");
   await page.locator(".headline").getByText("northlight.test disputes what is said").waitFor();
-  assert.match(mir("lookup", `${site}/a/${disputed.hash}.`), /harbour.test says this file is theirs\nnorthlight.test disputes/);
+  assert.match(mir("lookup", `${site}/a/${disputed.hash}.`), /harbour.test says this file is theirs\n(.*\n)?northlight.test disputes/);
   await look(page, "share");
   await enter(page.getByRole("button", { name: "Copy: For a video" }));
   await see(page, "Copied");
