@@ -14,6 +14,11 @@ type Query struct {
 	// Frames are those of a video, in its order. They are compared with the frames of other videos,
 	// and enough of them must agree.
 	Frames []Code
+	// Timeline says what the video shows at up to MaxAsked evenly spaced moments: a position in Frames,
+	// or -1 for a frame that has no code. Seconds is the video's length. Without them, frames are still
+	// found, but nothing shows how much of the video is shared.
+	Timeline []int
+	Seconds  float64
 }
 
 // First returns the code that stands for the query in an answer.

@@ -1514,15 +1514,15 @@ function decide({ asked = "", issuers, statements, coverage }) {
   for (const statement of statements) {
     const { issuer, keys = new Keyring() } = holders.get(`${statement.issuer} ${statement.domain ?? ""}`) ?? {};
     const finding = find(statement, issuer, keys);
-    const { similar = "", code = { key: "", logged: 0 } } = statement;
-    if (similar && (finding.withdrawn || !keys.mayExtend(statement, code))) continue;
+    const { similar: similar2 = "", code = { key: "", logged: 0 } } = statement;
+    if (similar2 && (finding.withdrawn || !keys.mayExtend(statement, code))) continue;
     findings.push(finding);
-    found.push({ ...finding, statement, issuer, similar });
+    found.push({ ...finding, statement, issuer, similar: similar2 });
   }
   return { findings, positions: arrange(found, asked), incomplete: Boolean(coverage) && coverage !== "current" };
 }
 function find(statement, issuer, keys) {
-  const { id, revocations = [], similar, code } = statement;
+  const { id, revocations = [], similar: similar2, code } = statement;
   const { anchor, endorsedBy } = keys.anchor(statement);
   const first = revocations.findIndex((revocation) => keys.mayEnd(statement, revocation));
   const doubted = (s) => s && (keys.stolen(s) || millis(s.logged) >= end(issuer?.reported?.[s.key]));
@@ -1533,7 +1533,7 @@ function find(statement, issuer, keys) {
     endorsedBy,
     unconfirmed: Boolean(issuer?.domain) && anchor === "home" && keys.hasPublished(),
     stolen: keys.stolen(statement),
-    caution: [statement, similar ? code : void 0, revocations[first]].some(doubted),
+    caution: [statement, similar2 ? code : void 0, revocations[first]].some(doubted),
     withdrawn: first >= 0,
     ignored: first >= 0 ? first : revocations.length
   });
@@ -1798,6 +1798,116 @@ function compareDomain(c, s, { issuer, domainWhenLogged }, domain) {
   } else if (!domain && now && c.options.tokensOf) {
     find2(`The answer gives the issuer of ${s.id} a domain that the proof does not confirm.`);
   }
+}
+
+// js/mir/grade.js
+var MAX_BITS = 256;
+var MAX_FRAMES = 64;
+var SIMILAR_BITS = 32;
+var SIMILAR_FIRST_BITS = 11;
+var KEY_FRAME_BITS = 24;
+var ENOUGH_FRAMES = 3;
+var MOST_DOUBT = 20;
+var ENOUGH_TWISTS = 80;
+var AGREEING_BITS = 24;
+var CONFIRMING_BITS = 64;
+var USUAL_VIEWS = 10;
+var MANY_VIEWS_DOUBT = 4;
+var SHORTEST_EXCERPT = 4;
+var NEAR_VIDEO_BITS = 8;
+var LONGEST_GAP_SECONDS = 2;
+var LONGEST_GAP_MOMENTS = 2;
+var BASE32 = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
+function parse2(given) {
+  const text = given.toUpperCase();
+  const letters = /^ISCC:(?<letters>E[EM][A-Z2-7]+)$/.exec(text)?.groups?.letters ?? "";
+  const binary = Array.from(letters, (letter) => BASE32.indexOf(letter).toString(2).padStart(5, "0")).join("");
+  const length = 32 * (Number.parseInt(binary.slice(8, 16), 2) + 1);
+  if (![64, 128, 192, MAX_BITS].includes(length) || letters.length !== Math.ceil((16 + length) / 5)) {
+    throw new TypeError(`${given} is not the content code of a picture or a video`);
+  }
+  return { text, video: letters[1] === "M", bits: Array.from(binary.slice(16, 16 + length), Number) };
+}
+function distance(a, b, length = Math.min(a.bits.length, b.bits.length)) {
+  let count = 0;
+  for (let i = 0; i < length; i++) count += a.bits[i] ^ b.bits[i];
+  return count;
+}
+var isBlank = ({ bits }) => bits.filter(Boolean).length < bits.length / 4;
+var similar = (asked, published) => distance(asked, published, 64) <= SIMILAR_FIRST_BITS && distance(asked, published) <= SIMILAR_BITS && !isBlank(asked);
+var twists = ({ bits }) => bits.filter((bit, i) => i % 8 > 0 && i % 64 >= 8 && bit ^ bits[i - 1] ^ bits[i - 8] ^ bits[i - 9]).length;
+function nearestPair(asked, published) {
+  let best = { view: 0, distance: MAX_BITS, doubt: MAX_BITS };
+  for (const [i, view] of asked.entries()) {
+    for (const code of published) {
+      const bits = distance(view, code);
+      if (bits >= best.distance) continue;
+      const missing = Math.max(ENOUGH_TWISTS - Math.min(twists(view), twists(code)), 0);
+      best = { view: i, distance: bits, doubt: bits + Math.floor(missing / 2) };
+    }
+  }
+  return best;
+}
+function gradePicture(own, further, published) {
+  const others = further.filter((view) => view.text !== own?.text);
+  const views = own ? [own, ...others] : others;
+  const best = nearestPair(views, published);
+  const rest = views.filter((_, i) => i !== best.view);
+  const second = nearestPair(rest, published).distance;
+  if (views.length === 0 || views[best.view] === own && second > CONFIRMING_BITS) return "layout";
+  const unconfirmed = Math.floor(Math.max(second - AGREEING_BITS, 0) / 4);
+  const tries = others.length > USUAL_VIEWS ? MANY_VIEWS_DOUBT : 0;
+  return best.doubt + unconfirmed + tries <= MOST_DOUBT ? "strong" : "weak";
+}
+function countDistinct(frames) {
+  const list = [];
+  for (const frame of frames) {
+    if (!isBlank(frame) && list.every((other) => distance(frame, other) > KEY_FRAME_BITS)) list.push(frame);
+  }
+  return list.length;
+}
+function agreeing(asked, published) {
+  const found = asked.filter((frame) => published.some((other) => similar(frame, other)));
+  const shown = published.filter((other) => asked.some((frame) => similar(frame, other)));
+  const frames = Math.min(countDistinct(found), countDistinct(shown));
+  return frames < ENOUGH_FRAMES && 2 * found.length < asked.length ? 0 : frames;
+}
+function secondsShared(frames, timeline, seconds, published) {
+  if (timeline.length === 0) return 0;
+  const interval = seconds / timeline.length;
+  const sparse = published.length > MAX_FRAMES / 2;
+  let moments = 0;
+  let last = { moment: -1, frame: -1 };
+  for (const [moment, shown] of timeline.entries()) {
+    const frame = frames[shown] ? published.findIndex((other) => similar(frames[shown], other)) : -1;
+    if (frame < 0) continue;
+    const gap = moment - last.moment - 1;
+    const short = gap <= LONGEST_GAP_MOMENTS || gap * interval <= LONGEST_GAP_SECONDS;
+    if (last.moment >= 0 && (short || sparse && frame === last.frame + 1)) moments += gap;
+    moments++;
+    last = { moment, frame };
+  }
+  return Math.round(10 * moments * interval) / 10;
+}
+function isFootage(asked, published, seconds) {
+  const frames = agreeing(asked, published);
+  const long = seconds >= SHORTEST_EXCERPT || 2 * frames > published.length;
+  return long && (frames >= ENOUGH_FRAMES || nearestPair(asked, published).doubt <= MOST_DOUBT);
+}
+function gradeMatch({ code, views = [], frames = [], timeline = [], seconds = 0 }, signed) {
+  const published = signed.map(parse2);
+  const given = code ? parse2(code) : void 0;
+  const own = given?.bits.length === MAX_BITS ? given : void 0;
+  if (published.length === 0) return { grade: "weak", sharedSeconds: 0 };
+  if (published[0].video) {
+    const near = frames.length > 0 && own?.video && distance(own, published[0]) <= NEAR_VIDEO_BITS;
+    return { grade: near ? "strong" : "weak", sharedSeconds: 0 };
+  }
+  if (frames.length === 0) return { grade: gradePicture(own, views.map(parse2), published), sharedSeconds: 0 };
+  const asked = frames.map(parse2);
+  const sharedSeconds = secondsShared(asked, timeline, seconds, published);
+  const strong = 2 * sharedSeconds > seconds && isFootage(asked, published, sharedSeconds);
+  return { grade: strong ? "strong" : "weak", sharedSeconds };
 }
 
 // js/mir/node.js
@@ -2319,6 +2429,7 @@ export {
   deriveSubject,
   externalKey,
   generateKey,
+  gradeMatch,
   hashFile,
   importKey,
   keysAt,

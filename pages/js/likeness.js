@@ -247,6 +247,19 @@ export function frameCode(frame, box) {
 export const askedFrames = (codes) => distinct(codes);
 
 /**
+ * Returns, for each frame, its position among the codes that a reader asks for, or -1 if it has none.
+ * @param {Bits[]} codes those of all frames, in order
+ */
+export function timelineOf(codes) {
+  /** @type {Bits[]} */
+  const list = [];
+  return codes.map((code) => {
+    if (isNew(list, code, SAME_BITS)) list.push(code);
+    return list.findIndex((frame) => code.length > 0 && distance(code, frame) <= SAME_BITS);
+  });
+}
+
+/**
  * Returns the codes that a signer publishes.
  * @param {Bits[]} codes those of all frames, in order
  * @param {number} interval the seconds between them

@@ -4,6 +4,7 @@
 export { verifyAssertion } from "./mir/assertion.js";
 export { verifyClaim } from "./mir/claim.js";
 export { verifyLookup } from "./mir/complete.js";
+export { gradeMatch } from "./mir/grade.js";
 export { keysAt } from "./mir/node.js";
 export { verifyReceipt } from "./mir/receipt.js";
 export { Rejection } from "./mir/rejection.js";

@@ -48,11 +48,9 @@ func (f *Film) Add(frame *image.Gray) {
 
 // Frames returns the codes that a reader asks for, in the order of the video. It leaves out
 // repeated frames and those with too little detail.
-func (f *Film) Frames() (codes []iscc.Code) {
-	for _, code := range f.codes() {
-		codes = appendDistinct(codes, code, sameBits)
-	}
-	return codes
+func (f *Film) Frames() []iscc.Code {
+	frames, _, _ := f.Timeline()
+	return frames
 }
 
 // KeyFrames returns up to MaxFrames codes that a signer publishes, in the order of the video. From

@@ -51,15 +51,22 @@ func commonestShades(picture *image.Gray, box image.Rectangle) (first, second, c
 type background struct{ shade, percent int }
 
 func (b background) fills(picture *image.Gray, area image.Rectangle) bool {
-	var counts histogram
-	counts.add(picture, area)
-	var plain int
+	needed := b.percent * area.Dx() * area.Dy()
 	if b.shade == anyShade {
-		_, plain = counts.peak()
-	} else {
-		plain = counts.near(b.shade)
+		var counts histogram
+		counts.add(picture, area)
+		_, plain := counts.peak()
+		return 100*plain >= needed
 	}
-	return 100*plain >= b.percent*area.Dx()*area.Dy()
+	possible := area.Dx() * area.Dy() // most lines of a photograph are ruled out after a few pixels
+	for y := area.Min.Y; y < area.Max.Y && 100*possible >= needed; y++ {
+		for _, value := range picture.Pix[picture.PixOffset(area.Min.X, y):][:area.Dx()] {
+			if max(int(value)-b.shade, b.shade-int(value)) > shadeTolerance {
+				possible--
+			}
+		}
+	}
+	return 100*possible >= needed
 }
 
 // content returns the largest block within a box whose rows and columns all show something. A second

@@ -26,6 +26,7 @@ func TestJavaScriptChoosesTheSameCodes(t *testing.T) {
 	}
 	var inputs []input
 	var want [][]iscc.Code
+	var timelines [][]int
 	s := newScene(1)
 	for _, picture := range []*image.Gray{s.picture(entire), s.screenshot(), s.inChat(), page(400, 560, 1), chat(1)} {
 		inputs = append(inputs, input{Width: picture.Rect.Dx(), Frames: [][]byte{picture.Pix}})
@@ -39,17 +40,25 @@ func TestJavaScriptChoosesTheSameCodes(t *testing.T) {
 			video.Frames = append(video.Frames, frame.Pix)
 		}
 		inputs = append(inputs, video)
-		want = append(want, filmOf(frames).KeyFrames(), filmOf(frames).Frames())
+		asked, timeline, _ := filmOf(frames).Timeline()
+		want, timelines = append(want, filmOf(frames).KeyFrames(), asked), append(timelines, timeline)
 	}
 
 	data, _ := json.Marshal(inputs)
 	node := exec.CommandContext(t.Context(), "node", "testdata/codes.mjs")
 	node.Stdin, node.Stderr = bytes.NewReader(data), os.Stderr
 	out, err := node.Output()
-	var got [][]string
-	if err != nil || json.Unmarshal(out, &got) != nil || len(got) != len(want) {
+	var made struct {
+		Lists     [][]string `json:"lists"`
+		Timelines [][]int    `json:"timelines"`
+	}
+	if err != nil || json.Unmarshal(out, &made) != nil || len(made.Lists) != len(want) {
 		t.Fatalf("node: %v, and it printed %s", err, out)
 	}
+	if !slices.EqualFunc(made.Timelines, timelines, slices.Equal) {
+		t.Errorf("the timelines differ:\nJavaScript: %v\nGo: %v", made.Timelines, timelines)
+	}
+	got := made.Lists
 	for i := range want {
 		same := slices.EqualFunc(got[i], want[i], func(text string, code iscc.Code) bool {
 			parsed, err := iscc.Parse(text)

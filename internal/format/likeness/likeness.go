@@ -5,6 +5,8 @@
 //	picture    Crops                 Views                one code is similar to another
 //	video      Film.KeyFrames        Film.Frames          Agreeing is not zero
 //
+// [GradeOf] then says whether a match is strong enough for a headline.
+//
 // docs/reference/copies.md explains the method and has the measurements behind the constants here. The
 // browser takes the same steps in pages/js/likeness.js, so change both together.
 //

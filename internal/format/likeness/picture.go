@@ -16,8 +16,9 @@ var (
 // Crops returns the codes that a signer publishes beside a picture's own: four inner windows, and
 // the picture without its bars or interface if it has any. There are at most MaxCrops, and none if
 // the picture has too little detail.
-func Crops(picture *image.Gray) (codes []iscc.Code) {
-	entire, parts := subjects(picture)
+func Crops(picture *image.Gray) []iscc.Code { return cropsOf(subjects(picture)) }
+
+func cropsOf(entire *image.Gray, parts []*image.Gray) (codes []iscc.Code) {
 	var crops []normalised
 	if entire != nil {
 		crops = windows(entire, signerMargins)
@@ -34,8 +35,9 @@ func Crops(picture *image.Gray) (codes []iscc.Code) {
 // Views returns the codes that a reader tries beside a picture's own: the picture without bars or
 // an interface, its inner windows, and the mirror image of each. There are fewer than MaxAsked, and
 // none if the picture has too little detail.
-func Views(picture *image.Gray) (codes []iscc.Code) {
-	entire, parts := subjects(picture)
+func Views(picture *image.Gray) []iscc.Code { return viewsOf(subjects(picture)) }
+
+func viewsOf(entire *image.Gray, parts []*image.Gray) (codes []iscc.Code) {
 	if entire != nil {
 		parts = append(parts, entire)
 	}
@@ -54,6 +56,13 @@ func Views(picture *image.Gray) (codes []iscc.Code) {
 		codes = appendDistinct(codes, iscc.OfPixels(mirrored(view)), sameBits)
 	}
 	return codes
+}
+
+// AllCodes returns a picture's own code, its Crops and its Views, in about the time that one of
+// those takes.
+func AllCodes(picture *image.Gray) (own iscc.Code, crops, views []iscc.Code) {
+	entire, parts := subjects(picture)
+	return iscc.OfPixels(whole(picture)), cropsOf(entire, parts), viewsOf(entire, parts)
 }
 
 // subjects returns thumbnails of the entire picture and of its framings. It leaves out those with

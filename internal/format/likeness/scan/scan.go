@@ -17,22 +17,38 @@ type Codes struct {
 	Video bool
 	// List has distinct Image-Codes. It is empty if the file shows too little detail.
 	List []iscc.Code
+	// Timeline and Seconds are those of [iscc.Query]. Only a reader's video has them.
+	Timeline []int
+	Seconds  float64
+}
+
+// Query returns the look-up of a file that has these codes of a reader, and its own code.
+func (c Codes) Query(own iscc.Code) *iscc.Query {
+	if c.Video {
+		return &iscc.Query{Whole: own, Frames: c.List, Timeline: c.Timeline, Seconds: c.Seconds}
+	}
+	return &iscc.Query{Whole: own, Views: c.List}
 }
 
 // Publish returns the codes that a signer publishes for a file with a media type like image/jpeg.
 // The error says why the file cannot be read. It is media.ErrOther for other kinds of file.
 func Publish(ctx context.Context, path, mediaType string) (Codes, error) {
-	return read(ctx, path, mediaType, likeness.Crops, (*likeness.Film).KeyFrames)
+	return read(ctx, path, mediaType, likeness.Crops, func(film *likeness.Film) Codes {
+		return Codes{Video: true, List: film.KeyFrames()}
+	})
 }
 
 // Ask returns the codes that a reader looks up for a file. Its errors are those of Publish.
 func Ask(ctx context.Context, path, mediaType string) (Codes, error) {
-	return read(ctx, path, mediaType, likeness.Views, (*likeness.Film).Frames)
+	return read(ctx, path, mediaType, likeness.Views, func(film *likeness.Film) Codes {
+		frames, timeline, seconds := film.Timeline()
+		return Codes{Video: true, List: frames, Timeline: timeline, Seconds: seconds}
+	})
 }
 
 func read(
 	ctx context.Context, path, mediaType string,
-	ofPicture func(*image.Gray) []iscc.Code, ofFilm func(*likeness.Film) []iscc.Code,
+	ofPicture func(*image.Gray) []iscc.Code, ofFilm func(*likeness.Film) Codes,
 ) (Codes, error) {
 	if !media.Has(mediaType) {
 		return Codes{}, media.ErrOther
@@ -43,7 +59,7 @@ func read(
 		if err != nil {
 			return Codes{}, err
 		}
-		return Codes{Video: true, List: ofFilm(&film)}, nil
+		return ofFilm(&film), nil
 	}
 	picture, err := media.Grey(ctx, path)
 	if err != nil {

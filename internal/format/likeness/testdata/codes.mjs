@@ -3,6 +3,7 @@ import { json } from "node:stream/consumers";
 import * as likeness from "../../../../pages/js/likeness.js";
 
 const lists = [];
+const timelines = [];
 for (const { width, video, frames } of await json(process.stdin)) {
   const greys = frames.map((base64) => {
     const values = new Uint8ClampedArray(Buffer.from(base64, "base64"));
@@ -18,5 +19,6 @@ for (const { width, video, frames } of await json(process.stdin)) {
   const box = likeness.withoutBars(sampled);
   const codes = sampled.map((frame) => likeness.frameCode(frame, box));
   lists.push(likeness.keyFrames(codes, interval), likeness.askedFrames(codes));
+  timelines.push(likeness.timelineOf(codes));
 }
-console.log(JSON.stringify(lists));
+console.log(JSON.stringify({ lists, timelines }));

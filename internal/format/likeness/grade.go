@@ -1,0 +1,144 @@
+package likeness
+
+import (
+	"math/bits"
+	"slices"
+
+	"mirnode/iscc"
+)
+
+// Grade says how much a match shows. pages/js/mir/grade.js has the same rule, and
+// testdata/grades.json holds both to the same results.
+type Grade string
+
+// The grades, which answers spell in the same way. Only a strong match may reach a headline.
+const (
+	Strong Grade = "strong"
+	Weak   Grade = "weak"
+	Layout Grade = "layout" // the picture's own code is similar, and no other view confirms it
+)
+
+// MostDoubt is the greatest [Doubt] of a strong match.
+const MostDoubt = 20
+
+const (
+	// A code has enough detail with this many twists. Two missing twists add one to the doubt.
+	enoughTwists = 80
+	// A second view agrees up to this distance. Four further bits add one to the doubt.
+	agreeingBits = 24
+	// Beyond this distance, a second view confirms nothing.
+	confirmingBits = 64
+	// A picture has more than usualViews only if it has a plain edge, such as the sky. Such pictures
+	// resemble each other more often, and have more tries.
+	usualViews, manyViewsDoubt = 10, 4
+
+	// shortestExcerpt is how many seconds a video must share, unless it shows most of the other one.
+	shortestExcerpt = 4
+	// nearVideoBits is the distance up to which two Video-Codes alone are a strong match.
+	nearVideoBits = 8
+)
+
+// GradeOf grades the match between a reader's file and the codes of one record: a file's own code,
+// its crops or its frames. The caller has found that they match. If frames of two videos match and
+// the query has a timeline, it also returns how many seconds of the reader's video are shared.
+func GradeOf(q *iscc.Query, published []iscc.Code) (grade Grade, seconds float64) {
+	var strong bool
+	switch {
+	case len(published) == 0:
+	case published[0].Medium == iscc.Video:
+		// A video without frames has too little detail, like a document.
+		detailed := len(q.Frames) > 0 && q.Whole.Medium == iscc.Video && q.Whole.Bits == iscc.MaxBits
+		strong = detailed && q.Whole.Distance(published[0]) <= nearVideoBits
+	case len(q.Frames) > 0:
+		seconds = sharedSeconds(q, published)
+		strong = 2*seconds > q.Seconds && isFootage(q.Frames, published, seconds)
+	default:
+		views := allViews(q)
+		best := nearestPair(views, published)
+		if len(views) == 0 || views[best.view] == q.Whole && secondView(views, best.view, published) > confirmingBits {
+			return Layout, 0
+		}
+		strong = Doubt(q, published) <= MostDoubt
+	}
+	if strong {
+		return Strong, seconds
+	}
+	return Weak, seconds
+}
+
+// Doubt says how easily two unrelated pictures could be as alike as a reader's picture and a record's
+// codes are. It is the distance of their nearest codes in bits, and more if either of these has little
+// detail, if no second view agrees, or if the reader tries many views.
+func Doubt(q *iscc.Query, published []iscc.Code) int {
+	views := allViews(q)
+	best := nearestPair(views, published)
+	doubt := best.doubt + max(secondView(views, best.view, published)-agreeingBits, 0)/4
+	others := len(views)
+	if q.Whole.Bits == iscc.MaxBits {
+		others--
+	}
+	if others > usualViews {
+		doubt += manyViewsDoubt
+	}
+	return doubt
+}
+
+// isFootage reports whether what two videos share is more than a short clip or a chance likeness.
+func isFootage(asked, published []iscc.Code, seconds float64) bool {
+	agreeing := Agreeing(asked, published)
+	long := seconds >= shortestExcerpt || 2*agreeing > len(published)
+	return long && (agreeing >= enoughFrames || nearestPair(asked, published).doubt <= MostDoubt)
+}
+
+// allViews returns a picture's own code, if it has all bits, and its other views.
+func allViews(q *iscc.Query) []iscc.Code {
+	if q.Whole.Bits < iscc.MaxBits {
+		return q.Views
+	}
+	others := slices.DeleteFunc(slices.Clone(q.Views), func(view iscc.Code) bool { return view == q.Whole })
+	return slices.Insert(others, 0, q.Whole)
+}
+
+// pair is an asked code's position, and how much doubt its distance from a published code and the
+// detail of both leave.
+type pair struct{ view, distance, doubt int }
+
+// nearestPair returns the first of the pairs with the least distance.
+func nearestPair(asked, published []iscc.Code) pair {
+	best := pair{0, iscc.MaxBits, iscc.MaxBits}
+	for i, view := range asked {
+		for _, code := range published {
+			if distance := view.Distance(code); distance < best.distance {
+				best = pair{i, distance, distance + max(enoughTwists-min(twists(view), twists(code)), 0)/2}
+			}
+		}
+	}
+	return best
+}
+
+// secondView returns the least distance between the published codes and all views but one.
+func secondView(views []iscc.Code, except int, published []iscc.Code) int {
+	distance := iscc.MaxBits
+	for i, view := range views {
+		for _, code := range published {
+			if i != except {
+				distance = min(distance, view.Distance(code))
+			}
+		}
+	}
+	return distance
+}
+
+// twists measures a picture's detail by its code alone, so that it works for every existing record.
+//
+// Each word of a code is a square of 8 by 8 signs of frequencies. If a picture is little more than a
+// horizon, or one object on a plain ground, each row of signs repeats or inverts the row above. A twist
+// is a block of 2 by 2 signs that breaks this pattern. A busy photograph has about 98 of the possible 196.
+func twists(code iscc.Code) (count int) {
+	const blocks = 0x007f7f7f7f7f7f7f // those that have a row above and a column to the left
+	for _, word := range code.Body {
+		changed := word ^ word>>8
+		count += bits.OnesCount64((changed ^ changed>>1) & blocks)
+	}
+	return count
+}
