@@ -24,8 +24,9 @@ var browserPage []byte
 
 // browserResult is what browser.html sends: the codes of each video in turn, or what went wrong.
 type browserResult struct {
-	Lists [][]string `json:"lists"`
-	Error string     `json:"error"`
+	Lists     [][]string `json:"lists"`
+	Timelines [][]int    `json:"timelines"`
+	Error     string     `json:"error"`
 }
 
 // readInBrowser has Chromium make the codes of the measured videos, and of one copy of each kind,
@@ -100,6 +101,9 @@ func runBrowser(ctx context.Context, browser string, videos []*sample) ([][]stri
 		<-ended //nolint:errcheck // the browser was stopped on purpose
 		if len(result.Lists) != len(videos) {
 			return nil, fmt.Errorf("it read %d of %d videos: %s", len(result.Lists), len(videos), result.Error)
+		}
+		for i, timeline := range result.Timelines {
+			videos[i].further.Timeline = timeline
 		}
 		return result.Lists, nil
 	}

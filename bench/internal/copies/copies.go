@@ -35,6 +35,12 @@ type Options struct {
 	Browser string
 	// Keep is a folder in which the copies stay. If it is empty, they are deleted.
 	Keep string
+	// Unrelated is a folder with thousands of different photographs, in which wrong matches are counted.
+	Unrelated string
+	// Layouts is a folder with real documents or screenshots that differ in their words.
+	Layouts string
+	// Cache is a file that keeps the codes of the pictures in those two folders, by their paths.
+	Cache string
 }
 
 // sample is an original with the codes that its signer publishes, or a copy with the codes that its
@@ -87,7 +93,10 @@ func Measure(ctx context.Context, out io.Writer, dir string, options Options) er
 		}
 		rows = append(rows, compare(published, asked)...)
 	}
-	return writeTable(out, rows, originals)
+	if err := writeTable(out, rows, originals); err != nil {
+		return err
+	}
+	return writeAims(ctx, out, rows, options)
 }
 
 func findSources(dir string, options Options) (sources []source, _ error) {

@@ -39,7 +39,7 @@ func TestTheTableCountsRightAndWrongMatches(t *testing.T) {
 	ffmpeg(t, clouds("2"), "-frames 1", filepath.Join(dir, "b.jpg"))
 	ffmpeg(t, clouds("2")+",hflip", "-frames 1", filepath.Join(dir, "c.jpg"))
 	var table strings.Builder
-	if err := Measure(t.Context(), &table, dir, Options{Documents: 4}); err != nil {
+	if err := Measure(t.Context(), &table, dir, Options{Documents: 4, Unrelated: dir, Layouts: dir}); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
@@ -48,6 +48,11 @@ func TestTheTableCountsRightAndWrongMatches(t *testing.T) {
 		"| phone screenshot with interface | 1 | 0 % | 100.0 % | 0 | 1 |",
 		"| title card at half size | 1 |",
 		"There are 11 originals.",
+		"| 98 %; 85 % | 100.0 %; ",
+		// The mirror image has the same texture, but it is another file.
+		"too few pairs to extrapolate; counted: 0 of 2 pairs",
+		"1 unrelated pictures were looked up among 3, leaving out 1 related pairs.",
+		"| none | 0 for 4 drawn documents; 1 for 1 real ones |",
 	} {
 		if !strings.Contains(table.String(), want) {
 			t.Errorf("the table lacks %q:\n%s", want, &table)

@@ -11,14 +11,19 @@ import (
 	"slices"
 )
 
+const (
+	halvedRow  = "picture at half size, JPEG quality 30"
+	croppedRow = "picture cropped by up to 10 %, anywhere"
+)
+
 // edits are what people and platforms do to a photograph. Each result is saved as a JPEG.
 var edits = []struct {
 	row     string
 	quality int
 	apply   func(*rand.Rand, canvas) canvas
 }{
-	{"picture at half size, JPEG quality 30", 30, halve},
-	{"picture cropped by up to 10 %, anywhere", 75, func(random *rand.Rand, photo canvas) canvas {
+	{halvedRow, 30, halve},
+	{croppedRow, 75, func(random *rand.Rand, photo canvas) canvas {
 		return crop(photo, 0.1*random.Float64(), 0.1*random.Float64(), random.Float64)
 	}},
 	{"picture cropped by 10 % at a corner", 75, func(random *rand.Rand, photo canvas) canvas {

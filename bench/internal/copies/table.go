@@ -17,6 +17,7 @@ type row struct {
 	copies, codes          int
 	foundOwn, found        int
 	wrongOwn, wrongFurther int
+	strong, wrongStrong    int // copies whose original reaches the headline, and other files that do
 	nearest                int // bits between the codes of a copy and of another file, own pairs apart
 }
 
@@ -39,7 +40,14 @@ func compare(originals, copies []sample) (rows []*row) {
 func (r *row) count(c, original sample) {
 	own := c.own.Bits > 0 && c.own.Similar(original.own)
 	further, distance := matchFurther(c, original)
+	strong := false
+	if own || further {
+		_, strong = judge(c.further.Query(c.own), []iscc.Code{original.own}, original.further.List)
+	}
 	if c.source == original.source {
+		if strong {
+			r.strong++
+		}
 		if own {
 			r.foundOwn++
 		}
@@ -49,6 +57,9 @@ func (r *row) count(c, original sample) {
 		return
 	}
 	r.nearest = min(r.nearest, distance)
+	if strong {
+		r.wrongStrong++
+	}
 	if own {
 		r.wrongOwn++
 	} else if further {
@@ -88,15 +99,17 @@ func matchFurther(c, original sample) (matches bool, nearest int) {
 func writeTable(out io.Writer, rows []*row, originals []sample) error {
 	var text strings.Builder
 	text.WriteString("| copy | copies | found by the ISO code | found by all codes | wrong by the ISO code | " +
-		"wrong by further codes | nearest other file | codes asked |\n|" + strings.Repeat("---|", 8) + "\n")
+		"wrong by further codes | nearest other file | codes asked | reach the headline | wrong headlines |\n|" +
+		strings.Repeat("---|", 10) + "\n")
 	for _, r := range rows {
 		percent := func(n int) float64 { return 100 * float64(n) / float64(r.copies) }
 		nearest := fmt.Sprint(r.nearest)
 		if r.nearest == iscc.MaxBits {
 			nearest = "none"
 		}
-		fmt.Fprintf(&text, "| %s | %d | %.0f %% | %.1f %% | %d | %d | %s | %d |\n", r.name, r.copies,
-			percent(r.foundOwn), percent(r.found), r.wrongOwn, r.wrongFurther, nearest, r.codes/r.copies)
+		fmt.Fprintf(&text, "| %s | %d | %.0f %% | %.1f %% | %d | %d | %s | %d | %.1f %% | %d |\n", r.name, r.copies,
+			percent(r.foundOwn), percent(r.found), r.wrongOwn, r.wrongFurther, nearest, r.codes/r.copies,
+			percent(r.strong), r.wrongStrong)
 	}
 	fmt.Fprintf(&text, "\nThere are %d originals.\n", len(originals))
 	for _, kind := range []struct {

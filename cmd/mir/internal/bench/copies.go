@@ -22,5 +22,8 @@ func newCopiesCommand() *cobra.Command {
 	flags.IntVar(&options.Documents, "documents", 160, "how many pages, slides, title cards and chats to measure")
 	flags.StringVar(&options.Browser, "browser", "", "also read the videos in this Chromium program, such as chromium")
 	flags.StringVar(&options.Keep, "keep", "", "keep the copies in this folder")
+	flags.StringVar(&options.Unrelated, "unrelated", "", "count wrong matches among the photographs in this folder")
+	flags.StringVar(&options.Layouts, "layouts", "", "count wrong matches among the real documents in this folder")
+	flags.StringVar(&options.Cache, "cache", "", "keep the codes of those two folders in this file for the next run")
 	return cmd
 }
