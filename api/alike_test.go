@@ -40,9 +40,23 @@ func TestFramesFindAVideo(t *testing.T) {
 	expect(t, news.post(t, target, body), 200, `"receipt"`)
 	expect(t, news.post(t, target, body), 200, `"duplicate":true`)
 
-	excerpt, still := `{"frames":`+encoded(frames[10:15])+`}`, `{"code":"`+frames[7]+`"}`
+	untimed := `{"frames":` + encoded(frames[10:15])
+	excerpt := untimed + `,"timeline":[0,1,2,3,4],"seconds":5}`
+	intro := untimed + `,"timeline":[0,1,2,3,4,-1,-1,-1,-1,-1,-1,-1],"seconds":6}`
+	still := `{"code":"` + frames[7] + `","views":["` + frames[8] + `"]}`
+	answered(t, "a timeline", f.post(t, "/assertions/similar", excerpt), 200,
+		`"grade":"strong","sharedSeconds":5,`, `"positions"`)
+	answered(t, "no timeline", f.post(t, "/assertions/similar", untimed+`}`), 200, `"grade":"weak"`)
+	weak := f.post(t, "/assertions/similar", intro)
+	answered(t, "an intro", weak, 200, `"grade":"weak","sharedSeconds":2.5,`)
+	if strings.Contains(weak.Body.String(), `"positions"`) {
+		t.Errorf("a shared intro gives a position: %s", weak.Body)
+	}
+	for _, want := range []string{"Nobody has said anything", "Possibly related: ", "share about 3 seconds", "data-weak"} {
+		expect(t, f.post(t, "/a/"+file("copy"), intro), 200, want)
+	}
 	answered(t, "an excerpt", f.post(t, "/assertions/similar", excerpt), 200, `"matched":"frames","frames":5`)
-	answered(t, "a still", f.post(t, "/assertions/similar", still), 200, `"views":1`, `"matched":"frame"`)
+	answered(t, "a still", f.post(t, "/assertions/similar", still), 200, `"views":2`, `"matched":"frame"`)
 	expect(t, f.get(t, "/assertions?similar="+frames[7]), 200, `"similar":[]`)
 	expect(t, f.post(t, "/assertions/similar", `{"domain":"other.example",`+still[1:]), 200, `"similar":[]`)
 	expect(t, f.post(t, "/a/"+file("copy"), excerpt), 200, "says a video like this one is not theirs")
@@ -72,6 +86,12 @@ func TestTheCodesOfALookUpAreChecked(t *testing.T) {
 	for body, want := range map[string]string{
 		`{}`:            "has no code",
 		`{"frames":[]}`: "has no code",
+
+		`{"frames":` + one + `,"seconds":1}`:                   "only one of timeline and seconds",
+		`{"frames":` + one + `,"timeline":[1],"seconds":1}`:    "names a frame that the request does not have",
+		`{"frames":` + one + `,"timeline":[-2],"seconds":1}`:   "timeline[0] is not the position",
+		`{"frames":` + one + `,"timeline":[0],"seconds":1e99}`: "seconds must be above 0",
+
 		`{"views":` + one + `,"frames":` + one + `}`:                         "both a picture and a video",
 		`{"code":"` + imageCode + `","frames":` + one + `}`:                  "both a picture and a video",
 		`{"views":["ISCC:EEA4GQZQTY6J5DTH"]}`:                                "views[0] is not an Image-Code of 256 bits",

@@ -947,6 +947,8 @@ paths:
                   code: {type: string, description: "The file's own Image-Code or Video-Code"}
                   views: {type: array, maxItems: 128, items: {type: string}, description: '256-bit Image-Codes of other framings of a picture, such as its mirror image'}
                   frames: {type: array, maxItems: 128, items: {type: string}, description: '256-bit Image-Codes of a video''s frames, in order'}
+                  timeline: {type: array, maxItems: 128, items: {type: integer, minimum: -1}, description: 'For evenly spaced moments of the video, the position in `frames` of what it shows, or -1 for a frame without a code. Without it, a match by frames is weak'}
+                  seconds: {type: number, exclusiveMinimum: 0, maximum: 604800, description: 'The length of the video, which is required with `timeline`'}
                 domain: {type: string, description: Selects only assertions from this verified domain}
                 issuer: {type: string, description: Selects only assertions from the issuer with this ID}
                 cursor: {type: string, description: 'The `cursor` of the previous answer, for the same codes and the same filters'}
@@ -7800,6 +7802,8 @@ components:
               matched: {type: string, enum: [whole, crop, frame, frames], description: 'Which of the issuer''s codes matched: the code of the whole file, of a crop of the picture, of one frame of the video, or of frames that agree with the frames in the request'}
               frames: {type: integer, minimum: 1, description: "How many of the issuer's frames agree"}
               keyStolen: {type: boolean, const: true, description: The code was logged while its key is reported to have been stolen}
+              grade: {type: string, enum: [strong, weak, layout], description: 'Only a `strong` match gives its issuer a position. `weak` means possibly related, and `layout` that only the layout is known to be alike. Older nodes leave it out'}
+              sharedSeconds: {type: number, description: "For how long the video in the request shows the issuer's frames, if the request has a timeline"}
               nearestTo: {type: string, description: 'The code in the request that `distance` refers to, unless that code is `similarTo`'}
               record: {type: string, description: 'The code as it was signed. Its kind is `content-code` for a whole file, and otherwise `further-codes`'}
               receipt: {type: [string, 'null']}

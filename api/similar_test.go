@@ -31,7 +31,10 @@ func TestSimilar(t *testing.T) {
 	}
 	expect(t, news.post(t, "/assertions/lookup", `{"similar":["`+imageCode+`","`+imageCode+`"]}`), 200, `"distance":0`)
 	stranger.asserts(t, "ISSUED_BY", file("copy")) // which must not hide it
-	expect(t, f.get(t, "/a/"+file("copy")+"?similar="+imageCode), 200, "<b>news.example</b></span> has published a picture that looks like this one")
+	expect(t, f.get(t, "/a/"+file("copy")+"?similar="+imageCode), 200, "only that the layout is alike")
+	photo := `{"code":"` + imageCode + `","views":["` + strings.Replace(imageCode, "QZQTY6", "QZQTY7", 1) + `"]}`
+	expect(t, f.post(t, "/a/"+file("copy"), photo), 200,
+		"<b>news.example</b></span> has published a picture that looks like this one")
 
 	since := encoded(map[string]time.Time{"compromisedAt": f.clock.Now()})
 	expect(t, stranger.post(t, "/issuers/"+stranger.id+"/keys/"+stranger.fingerprint+"/revoke", since), 200, "revokedAt")

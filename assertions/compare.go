@@ -41,6 +41,8 @@ func compare(q *iscc.Query, signed *protocol.ContentCodePayload) (m client.Match
 		}
 	}
 	m.ArtifactHash, m.Code = hex.EncodeToString(signed.Artifact[:]), nearest.String()
+	grade, seconds := likeness.GradeOf(q, signed.Codes())
+	m.Grade, m.SharedSeconds = client.Grade(grade), seconds
 	if nearestTo != q.First() {
 		m.NearestTo = nearestTo.String()
 	}
@@ -52,5 +54,5 @@ func nameOfQuery(q *iscc.Query) string {
 	if len(q.Views)+len(q.Frames) == 0 {
 		return q.Whole.String()
 	}
-	return fmt.Sprintf("%s %x", q.Whole, sha256.Sum256(fmt.Append(nil, q.Views, q.Frames)))
+	return fmt.Sprintf("%s %x", q.Whole, sha256.Sum256(fmt.Append(nil, q.Views, q.Frames, q.Timeline, q.Seconds)))
 }

@@ -111,3 +111,26 @@ func TestNoNumberOfFramesHidesADenial(t *testing.T) {
 		t.Error("the cursor is accepted for other frames")
 	}
 }
+
+func TestWeakMatchesDoNotHideAStrongOne(t *testing.T) {
+	h := newTestHome(t)
+	herald, crop, own := h.issuerWithDomain("herald.test"), partsOf(0, 1)[0], partsOf(1, 1)[0]
+	for file := 1; file <= 20; file++ { // denials that only share the layout of the reader's picture
+		herald.says(protocol.NotIssuedBy, artifact(file), "")
+		herald.codes(artifact(file), own)
+	}
+	published := herald.says(protocol.IssuedBy, artifact(0), "")
+	herald.codes(artifact(0), own) // which is nearer than its crop, but shows less
+	herald.furtherCodes(artifact(0), protocol.FurtherCodes{Crops: []iscc.Code{crop}})
+	h.flush()
+	views := []iscc.Code{own, crop, crop}
+	views[1].Body[1] ^= 0b11
+	views[2].Body[2] ^= 0b1111
+	answer := h.alike(iscc.Query{Whole: own, Views: views}, "")
+	if p := answer.Positions; len(p) != 1 || p[0].Assertion != published || p[0].Also != "" {
+		t.Errorf("the positions are %+v, want only that of %s", p, published)
+	}
+	if m := answer.Matches; m[0].Grade != client.GradeStrong || m[1].Grade != client.GradeLayout {
+		t.Errorf("the first grades are %s and %s, want strong and layout", m[0].Grade, m[1].Grade)
+	}
+}

@@ -11,6 +11,7 @@ import (
 
 	"mirnode/internal/testkit/testtier"
 	"mirnode/internal/trust/position"
+	"mirnode/iscc"
 	"mirnode/protocol"
 	"mirnode/words"
 )
@@ -124,7 +125,9 @@ func (p *play) misuse(as party) {
 func (n *mirror) sentences(file, looksLike [32]byte) (r *words.Reading, all []string) {
 	l, err := n.service.Lookup(n.t.Context(), file, "")
 	must(n.t, err)
-	similar, err := n.service.Similar(n.t.Context(), looksOf(looksLike))
+	own, view := looksOf(looksLike), looksOf(looksLike)
+	view.Body[3] ^= 0xff // a match is strong only if a second view agrees
+	similar, err := n.service.Alike(n.t.Context(), &iscc.Query{Whole: own, Views: []iscc.Code{own, view}})
 	must(n.t, err)
 	if want := position.Of(l, nil, "").Positions; !slices.Equal(l.Positions, want) {
 		n.t.Errorf("the answer has the positions %+v, but its assertions give %+v", l.Positions, want)

@@ -76,6 +76,9 @@ func (s *Service) positionsOfSimilar(ctx context.Context, p *page, matches []mat
 	var findings []position.Finding
 	for i := range matches {
 		m, first := &matches[i], len(findings)
+		if m.Weak() {
+			continue
+		}
 		if findings, err = s.findingsOf(ctx, findings, p, &p.entries[m.entry]); err != nil {
 			return nil, err
 		}

@@ -46,6 +46,9 @@ type candidate struct {
 	code  *store.NearCode // nil for an assertion
 	own   []*candidate    // the assertions that the code speaks for, best first
 	order int             // of the code, among those that the store found
+
+	otherCode *store.NearCode // the issuer's other kind of record about the file, if that is similar too
+	weak      bool            // the match is below likeness.Strong
 }
 
 func newCandidate(h store.Heading, issuer *issuers.State) *candidate {
@@ -123,7 +126,7 @@ func rank(all []*candidate) {
 		name  string
 		home  uint64
 	}
-	markPositions(all)
+	markByGrade(all)
 	slices.SortFunc(all, byMerit)
 	turns := map[group]int{}
 	for _, c := range all {

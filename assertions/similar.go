@@ -114,6 +114,10 @@ func (s *Service) appendSimilar(
 		if m.KeyStolen {
 			b = append(b, `"keyStolen":true,`...)
 		}
+		b = fmt.Appendf(b, `"grade":"%s",`, m.Grade)
+		if m.SharedSeconds > 0 {
+			b = fmt.Appendf(b, `"sharedSeconds":%g,`, m.SharedSeconds)
+		}
 		b = append(appendProved(b, m.Record, m.Receipt), `,"assertions":[`...)
 		e := &p.entries[m.entry]
 		if b, err = s.appendPieces(ctx, b, p, p.pieces[e.first:e.last]); err != nil {
@@ -223,9 +227,18 @@ func (r *ranking) usableCodes(ctx context.Context, q *iscc.Query) ([]*candidate,
 			closest[of] = n
 		}
 	}
-	return slices.DeleteFunc(usable, func(c *candidate) bool {
-		return c.code.Further != closest[file{c.code.Artifact, c.code.Issuer, c.unconfirmed}].Further
-	}), nil
+	fileOf := func(c *candidate) file { return file{c.code.Artifact, c.code.Issuer, c.unconfirmed} }
+	isFarther := func(c *candidate) bool { return c.code.Further != closest[fileOf(c)].Further }
+	farther := map[file]*store.NearCode{}
+	for _, c := range usable {
+		if isFarther(c) {
+			farther[fileOf(c)] = c.code
+		}
+	}
+	for _, c := range usable {
+		c.otherCode = farther[fileOf(c)]
+	}
+	return slices.DeleteFunc(usable, isFarther), nil
 }
 
 func codeSignature(code *store.NearCode) position.Signature {
@@ -248,7 +261,6 @@ func (r *ranking) rankCodes(ctx context.Context, q *iscc.Query) ([]*candidate, e
 	var ranked, rest []*candidate
 	examined := map[string]int{}
 	for _, c := range usable {
-		n, order := c.code, c.order
 		share := c.domain.share()
 		if c.unconfirmed {
 			share = ""
@@ -257,6 +269,10 @@ func (r *ranking) rankCodes(ctx context.Context, q *iscc.Query) ([]*candidate, e
 			rest = append(rest, c)
 			continue
 		}
+		if err := r.grade(ctx, q, c); err != nil {
+			return nil, err
+		}
+		n, order, weak := c.code, c.order, c.weak
 		if r.tooFewFrames(q, n) {
 			continue
 		}
@@ -268,6 +284,7 @@ func (r *ranking) rankCodes(ctx context.Context, q *iscc.Query) ([]*candidate, e
 			*c = *own[0]
 			c.Seq, c.code, c.order, c.own = n.Seq, n, order, own
 			c.decides = false
+			c.weak = weak
 			ranked = append(ranked, c)
 		}
 	}

@@ -36,6 +36,16 @@ const (
 	MatchedFrames Matched = "frames" // frames of the video, which look like frames of the asked video
 )
 
+// Grade says how much a match shows. Only a strong match gives its issuer a position.
+type Grade string
+
+// The values of [Grade]. Treat a value that you do not know as weak.
+const (
+	GradeStrong Grade = "strong" // unrelated files are hardly ever this alike
+	GradeWeak   Grade = "weak"   // the files are possibly related
+	GradeLayout Grade = "layout" // only the layout is known to be alike, as with two letters on one letterhead
+)
+
 // Match is a file for which an issuer signed a similar code.
 type Match struct {
 	ArtifactHash string `json:"artifactHash"`
@@ -45,6 +55,10 @@ type Match struct {
 	Matched Matched `json:"matched,omitzero"`
 	// Frames is how many of the issuer's frames agree, for MatchedFrames.
 	Frames int `json:"frames,omitzero"`
+	// Grade is empty in the answers of older nodes.
+	Grade Grade `json:"grade,omitzero"`
+	// SharedSeconds is for how long the asked video shows the issuer's frames, if it has a timeline.
+	SharedSeconds float64 `json:"sharedSeconds,omitzero"`
 	// NearestTo is the asked code that Distance refers to, unless that is Similar.Code.
 	NearestTo string `json:"nearestTo,omitzero"`
 	// KeyStolen means that the code was logged while its key is said to have been stolen.
@@ -54,11 +68,19 @@ type Match struct {
 	Assertions []Assertion `json:"assertions"` // that issuer's active ones
 }
 
+// Weak reports whether the match has a grade below [GradeStrong].
+func (m *Match) Weak() bool { return m.Grade != "" && m.Grade != GradeStrong }
+
 // Codes are the content codes of one file. Send at most 128 views or frames, but not both.
 type Codes struct {
 	Code   string   `json:"code,omitzero"`    // of the whole file
 	Views  []string `json:"views,omitempty"`  // other framings of a picture
 	Frames []string `json:"frames,omitempty"` // frames of a video, in its order
+	// Timeline has the position in Frames of what the video shows at up to 128 evenly spaced moments, or
+	// -1 for a frame without a code. Seconds is its length. A match by frames is weak without these two,
+	// which older nodes refuse.
+	Timeline []int   `json:"timeline,omitempty"`
+	Seconds  float64 `json:"seconds,omitzero"`
 }
 
 // LookUpAlike is [Client.LookUpSimilarFiltered] for all codes of a file. It also finds cropped

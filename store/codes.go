@@ -182,6 +182,7 @@ type nearCode struct {
 	distance, turn int    // distance is that of its nearest code
 	byWhole        bool   // see NearCode
 	hits           uint64 // has a bit for each of its codes that is similar
+	shelf          *shelf
 }
 
 // codeSearch collects the records on one shelf that have a code similar to an asked one. It keeps
@@ -211,7 +212,7 @@ func (c codeSearch) ask(ctx context.Context, wholeOnly bool, codes ...iscc.Code)
 			}
 			near := c.found[owner]
 			if near == nil {
-				near = &nearCode{indexedCode: c.records[owner], distance: distance}
+				near = &nearCode{indexedCode: c.records[owner], distance: distance, shelf: c.shelf}
 				c.found[owner] = near
 			}
 			near.distance, near.byWhole = min(near.distance, distance), near.byWhole || wholeOnly
@@ -278,6 +279,18 @@ type NearCode struct {
 
 	first uint32 // see indexedCode
 	hits  uint64 // see nearCode
+	shelf *shelf
+}
+
+// CodesOf returns all codes of a record that NearCodes has found. It reads them from memory.
+func (s *Store) CodesOf(c *NearCode) (codes []iscc.Code) {
+	s.codes.RLock()
+	defer s.codes.RUnlock()
+	owners := c.shelf.owners
+	for number := int(c.first); number < len(owners) && owners[number] == owners[c.first]; number++ {
+		codes = append(codes, c.shelf.index.Code(number))
+	}
+	return codes
 }
 
 // SimilarFrames returns the similar frames of a record that NearCodes has found by the frames of a
@@ -323,7 +336,7 @@ func (s *Store) NearCodes(ctx context.Context, q *iscc.Query) (near []NearCode, 
 		if counts, err := s.codeCounts(r, c); err != nil {
 			return nil, err
 		} else if counts {
-			near = append(near, NearCode{c, one.distance, one.byWhole, one.first, one.hits})
+			near = append(near, NearCode{c, one.distance, one.byWhole, one.first, one.hits, one.shelf})
 		}
 	}
 	return near, nil

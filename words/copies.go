@@ -1,6 +1,7 @@
 package words
 
 import (
+	"math"
 	"strings"
 
 	"mirnode/client"
@@ -18,10 +19,20 @@ func mediumOf(similar *client.Similar, m *client.Match) string {
 	return Text("like.picture")
 }
 
+// otherMedium is mediumOf for a weak match, whose words must not suggest the reader's own file.
+func otherMedium(similar *client.Similar, m *client.Match) string {
+	if mediumOf(similar, m) == Text("like.picture") {
+		return Text("like.weak.picture")
+	}
+	return Text("like.weak.film")
+}
+
 // howAlike says which parts of two files are similar, and how close their nearest codes are.
 func howAlike(similar *client.Similar, m *client.Match) string {
 	distance := Text("like.distance", m.Distance, similar.Bits)
 	switch {
+	case m.SharedSeconds > 0:
+		return sharedTime(m) + " " + distance
 	case m.Matched == client.MatchedFrames:
 		return Count("like.matched.frames", m.Frames) + " " + distance
 	case m.Matched == client.MatchedCrop || m.Matched == client.MatchedFrame:
@@ -30,6 +41,22 @@ func howAlike(similar *client.Similar, m *client.Match) string {
 		return Text("like.matched.view") + " " + distance
 	}
 	return distance
+}
+
+// sharedTime says for how many whole seconds two videos show the same.
+func sharedTime(m *client.Match) string {
+	return Count("like.shared", max(int(math.Round(m.SharedSeconds)), 1))
+}
+
+// whyWeak says why a match is only possibly related.
+func whyWeak(m *client.Match) Sentence {
+	switch {
+	case m.Grade == client.GradeLayout:
+		return say("like.weak.layout")
+	case m.SharedSeconds > 0:
+		return say("like.weak.video", sharedTime(m))
+	}
+	return say("like.weak.chance")
 }
 
 // Checked says what a search for similar files has compared. It returns "" if there was no search.

@@ -12,6 +12,7 @@ import (
 type Likeness struct {
 	Statement
 	Hash string // of the other file
+	Weak bool   // the other file is only possibly related
 }
 
 // Unsettled reports whether no issuer with a checked domain has an active assertion about the file.
@@ -42,6 +43,8 @@ func ReadAsked(l *client.Lookup, similar *client.Similar, node, domain string) (
 	w := newAnswer(l, similar, node, domain)
 	r := w.read()
 	switch {
+	case w.alike != nil && w.alike[0].worded.Weak: // the strong ones would come first
+		r.remark(Text("like.weak.listed"))
 	case w.alike != nil && r.State == None:
 		r = newReading(Similar, say("state.similar"))
 	case w.alike != nil && r.State != Similar && r.Beside() == nil:
@@ -64,7 +67,7 @@ func ReadAsked(l *client.Lookup, similar *client.Similar, node, domain string) (
 func (r *Reading) Beside() []Likeness { return slices.Concat(r.Denials, r.Publications) }
 
 // alikeTo returns the assertions about other files than this one, best standing first. Among those of
-// the same standing, denials come first and publications second.
+// the same standing, denials come first and publications second. Weak matches follow all the others.
 func alikeTo(hash string, similar *client.Similar, node string) (all []*alike) {
 	for i := range similar.Matches {
 		m := &similar.Matches[i]
@@ -74,8 +77,12 @@ func alikeTo(hash string, similar *client.Similar, node string) (all []*alike) {
 		for _, a := range m.Assertions {
 			a.ArtifactHash = m.ArtifactHash
 			like := &alike{Assertion: &a, medium: mediumOf(similar, m)}
-			like.worded = Likeness{StatementOf(&a, node), m.ArtifactHash}
+			like.worded = Likeness{StatementOf(&a, node), m.ArtifactHash, m.Weak()}
 			like.worded.Facts = append(like.worded.Facts, Fact{Text("like.how"), howAlike(similar, m)})
+			if m.Weak() {
+				like.medium = otherMedium(similar, m)
+				like.worded.Cautions = append(like.worded.Cautions, whyWeak(m))
+			}
 			if m.KeyStolen {
 				like.worded.Cautions = append(like.worded.Cautions, say("caution.code"))
 			}
@@ -87,6 +94,12 @@ func alikeTo(hash string, similar *client.Similar, node string) (all []*alike) {
 	}
 	urgency := map[protocol.AssertionType]int{protocol.NotIssuedBy: 2, protocol.IssuedBy: 1}
 	slices.SortStableFunc(all, func(a, b *alike) int {
+		if a.worded.Weak != b.worded.Weak {
+			if a.worded.Weak {
+				return 1
+			}
+			return -1
+		}
 		return cmp.Or(byStanding(a.Assertion, b.Assertion), urgency[b.Type]-urgency[a.Type])
 	})
 	return all
@@ -95,6 +108,12 @@ func alikeTo(hash string, similar *client.Similar, node string) (all []*alike) {
 // says words the assertion without any text of its issuer's.
 func (like *alike) says() Sentence {
 	key, who := "like."+string(like.Type), speaker(like.Assertion, "")
+	if like.worded.Weak {
+		if like.Type != protocol.IssuedBy && like.Type != protocol.NotIssuedBy {
+			return sentence("like.weak.other", who, like.medium)
+		}
+		return sentence("like.weak."+string(like.Type), who, like.medium)
+	}
 	if term := termOf(like.Assertion); term != "" {
 		return sentence(key+".known", who, like.medium, term)
 	}

@@ -75,3 +75,27 @@ func TestASimilarFileNeverLooksLikeAnEndorsement(t *testing.T) {
 		t.Errorf("an impostor's picture: %+v", r)
 	}
 }
+
+func TestAWeakMatchIsOnlyListed(t *testing.T) {
+	for grade, why := range map[client.Grade]string{
+		client.GradeLayout: "only that the layout is alike", client.GradeWeak: "resemblance is weak", "new": "is weak",
+	} {
+		weak := client.Match{ArtifactHash: "1", Grade: grade, Assertions: said("a.test NOT_ISSUED_BY older")}
+		similar := &client.Similar{Code: "ISCC:EE", Matches: []client.Match{weak}}
+		r, listed := words.ReadSimilar(&client.Lookup{}, similar, "node.example")
+		if r.State != words.None || len(r.Additions) > 0 || len(listed) != 1 {
+			t.Fatalf("%s: the reading is %+v, and %d files are listed", grade, r, len(listed))
+		}
+		const want = "Possibly related: a.test says another picture is not theirs"
+		if got := listed[0]; got.Says.String() != want || !strings.Contains(fmt.Sprint(got.Cautions), why) {
+			t.Errorf("%s: got %q with %v, want %q with %q", grade, got.Says, got.Cautions, want, why)
+		}
+
+		strong := client.Match{ArtifactHash: "2", Grade: client.GradeStrong, Assertions: said("b.test ISSUED_BY")}
+		similar.Matches = append(similar.Matches, strong)
+		r, listed = words.ReadSimilar(&client.Lookup{}, similar, "node.example")
+		if r.Headline[0].Domain != "b.test" || len(r.Additions) > 0 || listed[0].Weak {
+			t.Errorf("%s: beside a strong match, the reading is %+v", grade, r)
+		}
+	}
+}

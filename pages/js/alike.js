@@ -36,8 +36,9 @@ export async function searchFor(file, status) {
   const codes = await codesOf(file, "ask", progress, skipping.signal);
   status(...say("js.check.running"));
 
-  const { code, list, video, caution, unreadable } = codes;
+  const { code, list, timeline, seconds, video, caution, unreadable } = codes;
   const cautions = caution ? [caution, " ", ...say(unreadable ? "js.code.screenshot" : "js.code.lookup")] : [];
   if (!code && list.length === 0) return { checked: [], cautions };
-  return { body: video ? { frames: list } : { code, views: list }, checked: checked(codes), cautions };
+  const body = video ? { frames: list, timeline, seconds } : { code, views: list };
+  return { body, checked: checked(codes), cautions };
 }

@@ -7,6 +7,8 @@ import { codesOfPicture } from "./files.js";
  * @property {string} code that of the whole file, or "". A browser cannot make one for a video.
  * @property {string[]} list the codes of a picture's crops or views, or of a video's frames
  * @property {boolean} video
+ * @property {number[]} [timeline] which code in the list a reader's video shows at evenly spaced moments
+ * @property {number} [seconds] the video's length
  * @property {string} caution why codes are missing, or "". It is "" for a file of which nobody expects any.
  * @property {boolean} [unreadable] the browser cannot show or play the file
  */
@@ -32,12 +34,12 @@ async function codesOfVideo(file, role, progress, signal) {
   const player = await import("./video.js").catch(() => null);
   if (!player) return none("js.unreachable");
   try {
-    const { list, complete } = await player.videoCodes(file, role, {
+    const { list, timeline, seconds, complete } = await player.videoCodes(file, role, {
       signal,
       onProgress: (value, max) => Object.assign(progress, { max, value }),
     });
     if (list.length === 0) return none("js.code.video.plain");
-    return { code: "", list, video: true, caution: complete ? "" : text("js.code.video.slow") };
+    return { code: "", list, timeline, seconds, video: true, caution: complete ? "" : text("js.code.video.slow") };
   } catch {
     return signal?.aborted ? none("js.code.video.skipped") : { ...none("js.code.video"), unreadable: true };
   }

@@ -6,7 +6,7 @@ import { onPaste } from "./paste.js";
 import { aboutFile } from "./record.js";
 import { showResults } from "./results.js";
 
-/** @param {"same" | "alike" | "other"} outcome */
+/** @param {"same" | "alike" | "possibly" | "other"} outcome */
 function outcomeBox(outcome) {
   const box = element("div", "compared", element("h2", "outcome", ...say(`js.compare.${outcome}`)));
   box.dataset.outcome = outcome;
@@ -22,7 +22,9 @@ function compare(files) {
   showResults(files, async (file, hash, status) => {
     if (hash === original) return outcomeBox("same");
     const own = await aboutFile(file, hash, status);
-    const outcome = own.querySelector(`[data-alike="${leading}"]`) ? "alike" : "other";
+    const match = own.querySelector(`[data-alike="${leading}"]`);
+    const likeness = match?.hasAttribute("data-weak") ? "possibly" : "alike";
+    const outcome = match ? likeness : "other";
     return element("div", "", outcomeBox(outcome), element("p", "eyebrow", ...say("js.compare.own")), own);
   });
 }

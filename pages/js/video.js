@@ -1,7 +1,7 @@
 // The content codes of a video's frames. The browser's own player decodes the file, which stays on
 // the device. Workers have no player, so this module needs a document.
 import { greyAt, newCanvas, pixelsOf, times } from "./iscc.js";
-import { askedFrames, FRAME_SIDE, frameCode, keyFrames, sampling, withoutBars } from "./likeness.js";
+import { askedFrames, FRAME_SIDE, frameCode, keyFrames, sampling, timelineOf, withoutBars } from "./likeness.js";
 
 /** After this many milliseconds, the frames that have been read must do. */
 const TIME_LIMIT = 60_000;
@@ -124,12 +124,13 @@ function pause() {
  * Returns the codes of the frames that a signer publishes or a reader asks for. It looks at up to 128
  * frames, which take 8 MiB. The list is empty if they show too little detail.
  *
- * The result also has the video's length, the number of frames that were read, and whether those
- * were all that were planned. It rejects with the signal's reason, or with an UnplayableError.
+ * The result also has the video's length and timeline, the number of frames that were read, and
+ * whether those were all that were planned. It rejects with the signal's reason, or with an
+ * UnplayableError.
  * @param {Blob} file
  * @param {"publish" | "ask"} role
  * @param {{signal?: AbortSignal, onProgress?: (done: number, total: number) => void, timeLimit?: number}} [options]
- * @returns {Promise<{list: string[], seconds: number, frames: number, complete: boolean}>}
+ * @returns {Promise<{list: string[], seconds: number, timeline: number[], frames: number, complete: boolean}>}
  */
 export async function videoCodes(file, role, { signal, onProgress, timeLimit = TIME_LIMIT } = {}) {
   const video = Object.assign(document.createElement("video"), { muted: true, playsInline: true, preload: "auto" });
@@ -158,7 +159,7 @@ export async function videoCodes(file, role, { signal, onProgress, timeLimit = T
       codes.push(frameCode(frame, box));
     }
     const list = role === "publish" ? keyFrames(codes, (interval * count) / frames.length) : askedFrames(codes);
-    return { list, seconds, frames: frames.length, complete: frames.length === count };
+    return { list, seconds, timeline: timelineOf(codes), frames: frames.length, complete: frames.length === count };
   } finally {
     video.removeAttribute("src");
     video.load(); // releases the decoder

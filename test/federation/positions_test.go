@@ -72,7 +72,7 @@ func theHomeAttachesACode(w *world) {
 	operator := news.withAnotherKey()
 	operator.attach(denial, fake, looksOf(other))
 	operator.mustAssert(protocol.Method, other) // so that a node which shows this has the code too
-	w.previewsShow(pageOf(other)+"?similar="+looksOf(other).String(), `^Someone using a key that observer.test has not`)
+	w.previewsShow(pageOf(other)+codesOf(other), `^Someone using a key that observer.test has not`)
 	w.previewsShow(pageOfCopy(other), `^Nobody has said anything`)
 	w.previewsShow(pageOfCopy(fake), `^observer.test says a picture like this one is not theirs`)
 }
@@ -165,7 +165,14 @@ func pageOf(file [32]byte) string { return fmt.Sprintf("/a/%x", file) }
 
 // pageOfCopy returns the page of a re-encoded copy of a picture.
 func pageOfCopy(file [32]byte) string {
-	return pageOf(sha256.Sum256(file[:])) + "?similar=" + looksOf(file).String()
+	return pageOf(sha256.Sum256(file[:])) + codesOf(file)
+}
+
+// codesOf returns what follows a page's path, after a space, to search by a picture's codes too.
+func codesOf(file [32]byte) string {
+	view := looksOf(file)
+	view.Body[3] ^= 0xff // a match is strong only if a second view agrees
+	return fmt.Sprintf(` {"code":"%s","views":["%s"]}`, looksOf(file), view)
 }
 
 var linkPreview = regexp.MustCompile(`"og:title" content="([^"]*)">\s*<meta property="og:description" content="([^"]*)"`)
@@ -180,10 +187,16 @@ func (w *world) previewsShow(path, pattern string) {
 func (w *world) previewShows(node int, path, pattern string) {
 	w.t.Helper()
 	w.Await(fmt.Sprintf("%s shows %q", w.Node(node).Name, pattern), func(ctx context.Context) error {
-		request, err := http.NewRequestWithContext(ctx, http.MethodGet, w.Node(node).URL+path, nil)
+		target, codes, hasCodes := strings.Cut(path, " ")
+		method := http.MethodGet
+		if hasCodes {
+			method = http.MethodPost
+		}
+		request, err := http.NewRequestWithContext(ctx, method, w.Node(node).URL+target, strings.NewReader(codes))
 		if err != nil {
 			return err
 		}
+		request.Header.Set("Content-Type", "application/json")
 		answer, err := http.DefaultClient.Do(request)
 		if err != nil {
 			return err

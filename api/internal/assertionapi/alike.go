@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strconv"
 
 	"github.com/gin-gonic/gin"
 
@@ -22,9 +23,14 @@ const (
 
 	alikeHint = `send {"code":"ISCC:…","views":["ISCC:…",…]} for a picture, or {"frames":["ISCC:…",…]} ` +
 		`for a video, with at most 128 views or frames`
+	timelineHint = `send the video's length as "seconds", and as "timeline" the position in "frames" of what it ` +
+		`shows at up to 128 evenly spaced moments, with -1 for a frame that has no code`
+
+	// maxSeconds bounds the length of a reader's video to a week.
+	maxSeconds = 7 * 24 * 60 * 60
 )
 
-var alikeLimits = strictjson.Limits{Depth: 3, Values: iscc.MaxAsked + 16}
+var alikeLimits = strictjson.Limits{Depth: 3, Values: 2*iscc.MaxAsked + 16}
 
 // ErrOnlyWhole refuses views and frames at a node whose implementation of api.Assertions lacks them.
 var ErrOnlyWhole = wire.BadRequest("send GET /assertions?similar= with the file's content code",
@@ -83,6 +89,8 @@ func decodeCodes(document []byte, others wire.Shape) (*iscc.Query, error) {
 		{Name: "code", Take: takeCode(&q.Whole)},
 		{Name: "views", Take: takeImageCodes(&q.Views)},
 		{Name: "frames", Take: takeImageCodes(&q.Frames)},
+		{Name: "timeline", Take: takeTimeline(&q.Timeline)},
+		{Name: "seconds", Take: takeSeconds(&q.Seconds)},
 	}, others))
 	switch {
 	case errors.Is(err, strictjson.ErrTooMany):
@@ -93,6 +101,10 @@ func decodeCodes(document []byte, others wire.Shape) (*iscc.Query, error) {
 		return nil, wire.BadRequest(alikeHint, "the request has no code")
 	case (len(q.Views) > 0 || q.Whole.Medium == iscc.Image) && (len(q.Frames) > 0 || q.Whole.Medium == iscc.Video):
 		return nil, wire.BadRequest(alikeHint, "the request has codes of both a picture and a video")
+	case (len(q.Timeline) > 0) != (q.Seconds > 0):
+		return nil, wire.BadRequest(timelineHint, "the request has only one of timeline and seconds")
+	case len(q.Timeline) > 0 && slices.Max(q.Timeline) >= len(q.Frames):
+		return nil, wire.BadRequest(timelineHint, "the timeline names a frame that the request does not have")
 	}
 	// A picture's own code is its first view. A shorter code would meet crops and frames by chance.
 	if q.Whole.Medium == iscc.Image && q.Whole.Bits == iscc.MaxBits {
@@ -108,6 +120,38 @@ func takeCode(to *iscc.Code) func(strictjson.Value, string) error {
 			*to, err = parseCode(v.Text())
 		}
 		return err
+	}
+}
+
+func takeSeconds(to *float64) func(strictjson.Value, string) error {
+	return func(v strictjson.Value, where string) (err error) {
+		if err := wire.Needs(v, strictjson.Number, where); err != nil {
+			return err
+		}
+		*to, err = strconv.ParseFloat(v.Literal(), 64)
+		if err != nil || *to <= 0 || *to > maxSeconds {
+			return wire.BadRequest(timelineHint, "%s must be above 0 and at most %d", where, maxSeconds)
+		}
+		return nil
+	}
+}
+
+func takeTimeline(to *[]int) func(strictjson.Value, string) error {
+	return func(v strictjson.Value, where string) error {
+		if err := wire.Needs(v, strictjson.Array, where); err != nil {
+			return err
+		}
+		if v.Len() > iscc.MaxAsked {
+			return wire.BadRequest(timelineHint, "%s has more than %d moments", where, iscc.MaxAsked)
+		}
+		for i := range v.Len() {
+			frame, err := strconv.Atoi(v.Element(i).Literal())
+			if err != nil || frame < -1 || v.Element(i).Kind() != strictjson.Number {
+				return wire.BadRequest(timelineHint, "%s[%d] is not the position of a frame", where, i)
+			}
+			*to = append(*to, frame)
+		}
+		return nil
 	}
 }
 

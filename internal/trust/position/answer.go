@@ -10,7 +10,7 @@ import (
 
 // Of returns the positions in a node's answers about a file and about similar files. It believes what
 // the node says about keys and domains, and works for nodes that are too old to state positions.
-// similar may be nil, and asked is as in [Input].
+// Weak matches give no position. similar may be nil, and asked is as in [Input].
 func Of(l *client.Lookup, similar *client.Similar, asked string) Result {
 	r := Result{Incomplete: l.Coverage.Incomplete() || l.Damaged > 0 || len(l.Blocked) > 0}
 	add := func(a *client.Assertion, m *client.Match) {
@@ -29,7 +29,7 @@ func Of(l *client.Lookup, similar *client.Similar, asked string) Result {
 		r.Incomplete = r.Incomplete || similar.Coverage.Incomplete() || len(similar.Blocked) > 0
 		for m := range slices.Values(similar.Matches) {
 			for i := range m.Assertions {
-				if m.ArtifactHash != l.ArtifactHash {
+				if m.ArtifactHash != l.ArtifactHash && !m.Weak() {
 					add(&m.Assertions[i], &m)
 				}
 			}

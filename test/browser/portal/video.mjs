@@ -78,14 +78,14 @@ test("a video that is denied at one node is found by its excerpt at another", as
   phone.on("request", (request) => request.postData() && sent.push(request.postDataJSON()));
   await phone.goto(otherNode);
   await choose(phone, "Choose", unrelated, still, excerpt);
-  await phone.getByText(/similar to \d+ different frames of the other video/).waitFor({ state: "attached" });
+  await phone.getByText(/The two videos share about \d+ seconds/).waitFor({ state: "attached" });
   await phone.locator(".result").last().getByText("A browser finds only the videos").waitFor();
   assert.deepEqual(await phone.locator(".result .headline h2").allTextContents(), [
     "Nobody has said anything about this file",
     "herald.test says a video with a frame like this one is not theirs",
     "herald.test says a video like this one is not theirs",
   ]);
-  const values = sent.flatMap((body) => Object.values(body).flat());
+  const values = sent.flatMap(({ timeline, seconds, ...codes }) => Object.values(codes).flat());
   assert(sent.length === 3 && values.every((value) => /^ISCC:\w{55}$/.test(value)), "more than codes was sent");
   await look(phone, "lookup-video");
 });

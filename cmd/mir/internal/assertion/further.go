@@ -9,6 +9,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/format/likeness"
 	"mirnode/internal/format/likeness/scan"
 	"mirnode/iscc"
 	"mirnode/protocol"
@@ -43,7 +44,8 @@ func (a *artifact) furtherCodes(cmd *cobra.Command) furtherCodes {
 		cli.Note(cmd, "warning: %s has no codes of crops or frames, so only whole copies are found: %v.", a.path, err)
 		return furtherCodes{}
 	case len(made.List) == 0 && !cli.WantsJSON(cmd):
-		cli.Note(cmd, "%s has too little detail for further codes, so %s may not be found.", a.path, copies)
+		cli.Note(cmd, "%s has too little detail for further codes, so %s may not be found. Readers who look "+
+			"up a copy will see it only as possibly related.", a.path, copies)
 	}
 	return furtherCodes(made)
 }
@@ -102,27 +104,61 @@ func (m *matching) addFurther(a *artifact, id string) int {
 // queryOf returns further codes as a look-up has them.
 func queryOf(codes scan.Codes) client.Codes {
 	if codes.Video {
-		return client.Codes{Frames: iscc.Strings(codes.List)}
+		return client.Codes{Frames: iscc.Strings(codes.List), Timeline: codes.Timeline, Seconds: codes.Seconds}
 	}
 	return client.Codes{Views: iscc.Strings(codes.List)}
 }
 
-// askedCodes returns the codes by which a reader looks for files like this one.
-func (a *artifact) askedCodes(cmd *cobra.Command, whole iscc.Code) client.Codes {
+// askedCodes returns the further codes by which a reader looks for files like this one.
+func (a *artifact) askedCodes(cmd *cobra.Command) scan.Codes {
 	made, err := scan.Ask(cmd.Context(), a.path, a.mime)
 	if err != nil {
 		cli.Note(cmd, "warning: %s is compared only as a whole: %v.", a.path, err)
-		return client.Codes{Code: whole.String()}
 	}
-	asked := queryOf(made)
-	asked.Code = whole.String()
-	return asked
+	return made
+}
+
+// askAndGrade looks up a file by all its codes. If the node is too old to grade its matches, the same
+// rule is applied here to the records in its answer.
+func askAndGrade(
+	node *cli.Client, whole iscc.Code, further scan.Codes, f client.Filter,
+) (*client.Similar, json.RawMessage, error) {
+	codes := queryOf(further)
+	codes.Code = whole.String()
+	found, raw, err := askAlike(node, codes, f)
+	if err != nil {
+		return nil, nil, err
+	}
+	for i := range found.Matches {
+		if m := &found.Matches[i]; m.Grade == "" {
+			gradeHere(m, further.Query(whole))
+		}
+	}
+	return found, raw, nil
+}
+
+func gradeHere(m *client.Match, q *iscc.Query) {
+	parse := protocol.ParseFurtherCodes
+	if m.Matched == "" || m.Matched == client.MatchedWhole {
+		parse = protocol.ParseContentCode
+	}
+	m.Grade = client.GradeWeak
+	if record, err := parse([]byte(m.Record)); err == nil {
+		grade, seconds := likeness.GradeOf(q, record.Codes())
+		m.Grade, m.SharedSeconds = client.Grade(grade), seconds
+	}
 }
 
 // askAlike looks up the codes of one file. An older node lacks the route, and is asked about the
 // code of the whole file. Its answer then counts no views or frames, which tells the reader so.
 func askAlike(node *cli.Client, codes client.Codes, f client.Filter) (*client.Similar, json.RawMessage, error) {
 	found, raw, err := sendCodes(node, codes, f)
+	if err != nil && codes.Timeline != nil {
+		if refusal := cli.FaultOf(err).Refusal; refusal != nil && refusal.Status == http.StatusBadRequest {
+			codes.Timeline, codes.Seconds = nil, 0 // an older node has the route, but not these members
+			found, raw, err = sendCodes(node, codes, f)
+		}
+	}
 	if err == nil {
 		return found, raw, nil
 	}
