@@ -83,7 +83,8 @@ func (t *texture) correlation(other *texture) (best float64) {
 	for _, mirror := range []float64{1, -1} {
 		for _, scaleX := range scales {
 			for _, scaleY := range scales {
-				if best = max(best, bestShift(t.sample(patchSide, mirror*scaleX, scaleY), field)); best >= duplicateCorrelation {
+				best = max(best, bestShift(t.sample(patchSide, mirror*scaleX, scaleY), field))
+				if best >= duplicateCorrelation {
 					return best
 				}
 			}
