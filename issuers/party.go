@@ -342,7 +342,7 @@ func (s *State) HeldWith(domain, fingerprint string, now time.Time) bool {
 	if !s.VouchedFor(fingerprint, domain, now) {
 		return false
 	}
-	if s.Domain == domain {
+	if s.Domain == domain || s.Dropped.Domain == domain {
 		return true
 	}
 	endorser := s.AnchorIn(domain, fingerprint, now).EndorsedBy

@@ -41,6 +41,7 @@ func TestADomainsProof(t *testing.T) {
 		{"a node lacks records", p.lackRecords},
 		{"strangers flood the file", p.flood},
 		{"a spammer is blocked", p.blockSpammer},
+		{"the home drops the verification", p.dropVerification},
 		{"the former home stops", p.stopFormerHome},
 	} {
 		t.Run(step.name, func(t *testing.T) {
@@ -295,6 +296,13 @@ func (p *proving) blockSpammer() {
 	if p.Must(err); answer.Status != http.StatusNotFound {
 		p.t.Errorf("the selection of a purged issuer has status %d: %s", answer.Status, answer.Body)
 	}
+}
+
+func (p *proving) dropVerification() {
+	p.desk.says(oldHome, true, ".", "admin", "issuer", "status", p.old.id, "UNVERIFIED", "--reason", "None")
+	later := p.assert(p.old, p.key, "a later fake", protocol.NotIssuedBy) // its proof has the new record
+	p.awaitProof("a later fake", 0, denies+`.*`+later+`.*`+isProved)
+	p.awaitProof("fake", 0, denies+`.*`+isProved)
 }
 
 func (p *proving) stopFormerHome() {
