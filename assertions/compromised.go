@@ -12,8 +12,9 @@ import (
 )
 
 // guidanceCompromised warns of a key that was reported as stolen: a valid signature proves little then.
-const guidanceCompromised = "A domain, an issuer or its home node reports that a key had been stolen when it signed one of " +
-	"these assertions. See keyCompromisedAt and keyStolen: somebody else may have made that assertion."
+const guidanceCompromised = "A domain, an issuer or its home node reports that a key had been stolen " +
+	"when it signed one of these assertions. See keyCompromisedAt and keyStolen: somebody else may have made " +
+	"that assertion."
 
 // appendGuidance writes the text for a reader.
 func appendGuidance(b []byte, s *summary, keyCompromised bool) []byte {

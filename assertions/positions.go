@@ -44,7 +44,9 @@ func disputedBy(a *store.AssertionState) string {
 }
 
 // findingsOf appends the findings about an entry's assertions, apart from those that are withheld.
-func (s *Service) findingsOf(ctx context.Context, to []position.Finding, p *page, e *entry) ([]position.Finding, error) {
+func (s *Service) findingsOf(
+	ctx context.Context, to []position.Finding, p *page, e *entry,
+) ([]position.Finding, error) {
 	for i := e.first; i < e.last; i++ {
 		at := &p.pieces[i]
 		if at.whollyWithheld {

@@ -41,7 +41,7 @@ func domainOf(a *client.Assertion) string {
 	return domain
 }
 
-// party identifies the issuer of an assertion, under all the IDs that it has had, even if it has moved to another ID since.
+// party identifies the issuer of an assertion, under all the IDs that it has had.
 func party(a *client.Assertion) string { return a.Issuer.Party() }
 
 // unanchored reports whether only the home vouches for the signing key, although the issuer's domain

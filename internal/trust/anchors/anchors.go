@@ -9,9 +9,10 @@
 // the domain, or logs thousands of other issuers. Only the domain ends an anchor, by removing the
 // key, and then only for later signatures. docs/design/0033 has the reasons.
 //
-// Package position has the rules, and set.go applies them. This file keeps the facts, endorsements.go accepts endorsements, and
-// inquiry.go asks the domains that an issuer's record no longer names. witnessed.go adds what other
-// nodes saw before this one joined, and part.go saves the facts and passes them to followers.
+// Package position has the rules, and set.go applies them. This file keeps the facts,
+// endorsements.go accepts endorsements, and inquiry.go asks the domains that an issuer's record no
+// longer names. witnessed.go adds what other nodes saw before this one joined, and part.go saves
+// the facts and passes them to followers.
 package anchors
 
 import (
