@@ -104,7 +104,7 @@ func (p *parts) openIssuers(context.Context) (_ view.Part, err error) {
 	return view.Part{
 		Learned: d.Learned, Share: d.Save,
 		Follows: func(space, _ string) bool { return issuers.Follows(space) }, Follow: view.EachValue(d.Follow),
-		Jobs: []view.Job{{Failure: "the checks of issuers' domains have stopped", Role: view.Leader, Step: view.Once(d.Run)}},
+		Jobs: []view.Job{{Role: view.Leader, Step: view.Once(d.Run)}},
 	}, nil
 }
 
@@ -134,7 +134,7 @@ func (p *parts) openHosted(ctx context.Context) (_ view.Part, err error) {
 	h := p.issuing.hosted
 	return view.Part{
 		Learned: h.Learned,
-		Jobs:    []view.Job{{Failure: "the checks of hosted issuers have stopped", Step: view.Once(h.Run)}},
+		Jobs:    []view.Job{{Step: view.Once(h.Run)}},
 		Close: func() error {
 			if err := h.SaveUsage(context.Background()); err != nil {
 				p.logger.Warn("cannot save what issuers used in the last minute", "error", err)

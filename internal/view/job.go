@@ -10,10 +10,13 @@ import (
 	"mirnode/internal/base/wait"
 )
 
+// remindEvery is how often a failure that lasts is logged again, so that alerts on the log stay on.
+const remindEvery = 10 * time.Minute
+
 // Job is background work. Its steps never overlap.
 type Job struct {
-	// Failure is the message that is logged when a step fails. The same error is logged only once,
-	// until a step has succeeded.
+	// Failure is the message that is logged when a step fails. While the error stays the same, the
+	// message is repeated at most every ten minutes.
 	Failure string
 	// Level is the level of that message. Nil means a warning.
 	Level slog.Leveler
@@ -76,7 +79,8 @@ func (j *Job) run(ctx context.Context, logger *slog.Logger) {
 	if j.After != nil && !sleep(ctx, Idle, j.After) || !wait.For(ctx, j.Delay) {
 		return
 	}
-	logged := ""
+	var logged string // the last error that was logged
+	var loggedAt time.Time
 	for {
 		pause, err := j.Step(ctx)
 		if ctx.Err() != nil {
@@ -84,8 +88,8 @@ func (j *Job) run(ctx context.Context, logger *slog.Logger) {
 		}
 		if err == nil {
 			logged = ""
-		} else if err.Error() != logged {
-			logged = err.Error()
+		} else if err.Error() != logged || time.Since(loggedAt) >= remindEvery {
+			logged, loggedAt = err.Error(), time.Now()
 			logger.Log(ctx, j.level(), j.Failure, "error", err)
 		}
 		wake := j.Wake.C()

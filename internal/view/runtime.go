@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"mirnode/protocol"
 	"mirnode/store"
@@ -182,9 +183,24 @@ func (r *Runtime) Retire() {
 // Close closes the parts that were opened, last part first, and returns all of their errors.
 func (r *Runtime) Close() (err error) {
 	for _, p := range slices.Backward(r.all()) {
+		if p.Tables != nil && r.role == Leader {
+			r.saveLast(p)
+		}
 		if p.Close != nil {
 			err = errors.Join(err, p.Close())
 		}
 	}
 	return err
+}
+
+// lastSavePatience is how long a store that accepts no writes can delay the closing of a part.
+const lastSavePatience = time.Second
+
+// saveLast saves what was marked after the part's jobs had ended.
+func (r *Runtime) saveLast(p *opened) {
+	ctx, cancel := context.WithTimeout(context.Background(), lastSavePatience)
+	defer cancel()
+	if err := p.Tables.Save(ctx); err != nil {
+		r.logger.Warn("cannot save what the node found out just before it stopped", "package", p.name, "error", err)
+	}
 }

@@ -5,7 +5,7 @@
 //
 //	view.Part{
 //		Tables:  r.tables,  // loaded at the start, and saved whenever a key is marked
-//		Learned: r.learned, // called with each new record
+//		Learned: r.learned, // called with each new issuer record, observation and declaration
 //		Jobs: []view.Job{{
 //			Failure: "cannot check the domains", Role: view.Leader,
 //			Step: view.Every(time.Hour, r.check), Wake: &r.wake, Retry: time.Minute,
@@ -52,14 +52,16 @@ type Row struct {
 
 // Part declares what a part needs from the runtime. Every field is optional.
 type Part struct {
-	// Tables are loaded before Load is called. The leader saves them.
+	// Tables are loaded before Load is called. The leader saves them in the background, and once more
+	// when it closes. A crash can lose the latest changes.
 	Tables *Tables
 	// Load reads whatever else the part derives from the store. Learned is already being called by
 	// then, so no record is missed, but one may arrive both ways.
 	Load func(ctx context.Context) error
 
-	// Learned is called in log order with each record other than a claim that the store newly holds.
-	// It must neither block nor call the store.
+	// Learned is called with each issuer record, observation and declaration that the store newly holds,
+	// in order of arrival. A declaration comes again when a further log names it. Records that the store
+	// held before the start do not come, so read those in Load. It must neither block nor call the store.
 	Learned func(protocol.Record)
 	// Appended is called at the leader with each claim that another process has stored. It must
 	// neither block nor call the store.

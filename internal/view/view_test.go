@@ -119,6 +119,10 @@ func TestAJobIsWokenAndRetried(t *testing.T) {
 		if got := strings.Count(logs.String(), `msg="cannot count" package=counter`); got != 1 {
 			t.Errorf("the same failure was logged %d times, want once:\n%s", got, &logs)
 		}
+		pass(10 * time.Minute)
+		if got := strings.Count(logs.String(), `msg="cannot count"`); got != 2 {
+			t.Errorf("after ten more minutes it was logged %d times, want twice:\n%s", got, &logs)
+		}
 	})
 }
 
@@ -146,6 +150,25 @@ func TestTablesAreSavedInOrder(t *testing.T) {
 		tr.want(t, "the store has recovered", "first/bad=v", "second/b=v")
 		second.Add("c")
 		tr.want(t, "a change", "second/c=v")
+	})
+}
+
+func TestAStopSavesWhatIsStillMarked(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var tr trace
+		tables := view.NewTables(&state{trace: &tr})
+		unsaved := tables.Add(view.Table{Space: "own", Encode: func(string) ([]byte, error) { return []byte("v"), nil }})
+		r := view.New(view.Leader, slog.New(slog.DiscardHandler))
+		if err := r.Open(t.Context(), []view.Row{row("part", view.Part{Tables: tables})}); err != nil {
+			t.Fatal(err)
+		}
+		stop := r.Start(t.Context())
+		stop()
+		unsaved.Add("late")
+		if err := r.Close(); err != nil {
+			t.Fatal(err)
+		}
+		tr.want(t, "closing", "own/late=v")
 	})
 }
 
