@@ -33,7 +33,7 @@ type delegate struct {
 	registry members
 	permit   func(netip.Addr) error
 	queue    *memberlist.TransmitLimitedQueue
-	inbox   *inbox
+	inbox    *inbox
 	log      *slog.Logger
 }
 

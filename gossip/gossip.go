@@ -172,7 +172,7 @@ type Federation struct {
 	client   *peers.Client
 	self     *peers.Self
 	mirror   Mirror
-	inbox   *inbox
+	inbox    *inbox
 	past     *past.Keeper // nil without Options.Past
 	coverage *coverage.Tracker
 	shown    shownSizes

@@ -316,7 +316,7 @@ func (p *proving) stopFormerHome() {
 	p.Await("the proof does not need a new head of the former home", func(context.Context) error {
 		file := fmt.Sprint("news of ", time.Now())
 		p.assert(p.next, p.key, file, protocol.IssuedBy)
-		_, err := p.ask(p.Node(newHome).URL, "fake", 0, denies+`.*`+isProved, "--max-age", time.Now().Sub(stopped).String())
+		_, err := p.ask(p.Node(newHome).URL, "fake", 0, denies+`.*`+isProved, "--max-age", time.Since(stopped).String())
 		return err
 	})
 }

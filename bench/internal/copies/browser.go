@@ -102,8 +102,10 @@ func runBrowser(ctx context.Context, browser string, videos []*sample) ([][]stri
 		if len(result.Lists) != len(videos) {
 			return nil, fmt.Errorf("it read %d of %d videos: %s", len(result.Lists), len(videos), result.Error)
 		}
-		for i, timeline := range result.Timelines {
-			videos[i].further.Timeline = timeline
+		for i := range videos {
+			if i < len(result.Timelines) {
+				videos[i].further.Timeline = result.Timelines[i]
+			}
 		}
 		return result.Lists, nil
 	}

@@ -72,7 +72,7 @@ func (p *prover) read(ctx context.Context, item vindex.Item) (*store.Record, *cl
 }
 
 // addIssuer adds what a log has about an issuer: its moves, the revocations of its keys, and its latest record.
-func (p *prover) addIssuer(ctx context.Context, i int, id string, items []vindex.Item) error {
+func (p *prover) addIssuer(ctx context.Context, id string, items []vindex.Item) error {
 	var records []vindex.Item
 	for _, item := range items {
 		if item.Kind == protocol.KindIssuer {

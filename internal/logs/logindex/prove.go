@@ -193,7 +193,7 @@ func (p *prover) prove(ctx context.Context, i int, name vindex.Name, key vindex.
 	case len(found.Items) == 0:
 		return nil
 	case name.Space == vindex.Issuer:
-		return p.addIssuer(ctx, i, name.Text, found.Items)
+		return p.addIssuer(ctx, name.Text, found.Items)
 	case name.Space == vindex.Artifact:
 		return p.addAssertions(ctx, i, found)
 	}
