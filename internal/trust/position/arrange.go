@@ -180,16 +180,18 @@ func (s speaker) standing() speaker {
 }
 
 // contradicts reports whether one of the two claims what the other denies, or disputes what the other
-// says. A dispute that names no assertion is aimed at the lead, unless it is the lead's own.
+// says. A dispute that names no assertion is aimed at the lead, unless it is the lead's own or
+// both deny the file. Two claims are no such agreement, since each may dispute the other.
 func (s speaker) contradicts(lead speaker) bool {
 	if s[0].claims() && lead[0].denies() || s[0].denies() && lead[0].claims() {
 		return true
 	}
 	theirs := lead.standing()
+	agree := s[0].denies() && lead[0].denies() && s[0].Similar == lead[0].Similar
 	return slices.ContainsFunc(s.standing(), func(own *Finding) bool {
 		return slices.ContainsFunc(theirs, func(other *Finding) bool {
 			unaimed := own.Type == protocol.Dispute && own.Disputes == "" && other.Type != protocol.Dispute
-			return own.Similar == other.Similar && (unaimed || own.disputes(other) || other.disputes(own))
+			return own.Similar == other.Similar && (unaimed && !agree || own.disputes(other) || other.disputes(own))
 		})
 	})
 }

@@ -216,10 +216,11 @@ function standing(speaker) {
 /** contradicts reports whether one of two speakers opposes the other. @param {Speaker} speaker @param {Speaker} lead */
 function contradicts(speaker, lead) {
   if ((claims(speaker[0]) && denies(lead[0])) || (denies(speaker[0]) && claims(lead[0]))) return true;
+  const agree = denies(speaker[0]) && denies(lead[0]) && speaker[0].similar === lead[0].similar;
   return standing(speaker).some((own) =>
     standing(lead).some((other) => {
       const unaimed = own.statement.type === "DISPUTE" && !own.statement.disputes && other.statement.type !== "DISPUTE";
-      return own.similar === other.similar && (unaimed || disputes(own, other) || disputes(other, own));
+      return own.similar === other.similar && ((unaimed && !agree) || disputes(own, other) || disputes(other, own));
     }),
   );
 }
