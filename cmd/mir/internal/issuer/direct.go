@@ -60,7 +60,7 @@ func (r Revoker) Run(cmd *cobra.Command) error {
 		return id.noteIfUnreachable(cmd, err)
 	}
 	if statusOf(err) != http.StatusNotFound { // an older node lacks the route
-		cli.Note(cmd, "The signature alone is not enough: %v", err)
+		noteRefusedSignature(cmd, cli.FaultOf(err))
 	}
 	if refusal == nil {
 		return r.AtHome()
@@ -69,6 +69,18 @@ func (r Revoker) Run(cmd *cobra.Command) error {
 		cli.Note(cmd, "%s", anyNodeHint)
 	}
 	return refusal
+}
+
+// noteRefusedSignature says why a node wants more than a signature. Each line is a note of its own,
+// because a note escapes line breaks.
+func noteRefusedSignature(cmd *cobra.Command, fault *cli.Fault) {
+	cli.Note(cmd, "The signature alone is not enough: %v", &cli.Fault{Code: fault.Code, Message: fault.Message})
+	if fault.Reason != "" {
+		cli.Note(cmd, "     reason: %s", fault.Reason)
+	}
+	if fault.Hint != "" {
+		cli.Note(cmd, "     %s", fault.Hint)
+	}
 }
 
 // noteIfUnreachable says what to do if err means that the home does not answer, and returns err.
