@@ -199,7 +199,7 @@ func (p *play) checkLateNode() {
 	for file := range p.wanted {
 		_, want := p.live.sentences(file, picture)
 		r, got := late.sentences(file, picture)
-		if got[0] != want[0] && !strings.Contains(r.Others, "cannot tell which") && !r.Doubtful {
+		if got[0] != want[0] && !strings.Contains(r.Others, "was verified first") && !r.Doubtful {
 			p.fail("a late node says %q without a warning, and an early one says %q", got, want)
 		}
 	}

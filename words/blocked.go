@@ -1,6 +1,11 @@
 package words
 
-import "mirnode/client"
+import (
+	"slices"
+	"strings"
+
+	"mirnode/client"
+)
 
 // BlockNotice says whose records a node does not keep, and why.
 func BlockNotice(b *client.Block, node string) Sentence {
@@ -8,14 +13,28 @@ func BlockNotice(b *client.Block, node string) Sentence {
 	if b.Lifted {
 		return say("blocked.lifted", node, target)
 	}
-	return say("blocked.notice", node, target, Part{Text: b.Reason, Name: true})
+	return say("blocked.notice", node, target, closingQuote(b.Reason))
+}
+
+// closingQuote returns somebody's words for the end of a sentence, with a full stop unless they end it.
+func closingQuote(text string) Sentence {
+	quote := Sentence{{Text: text, Name: true}}
+	if strings.TrimRight(text, ".!?") == text {
+		quote = append(quote, Part{Text: "."})
+	}
+	return quote
 }
 
 // withBlocks adds the notices of an answer that is incomplete because of blocks. Such an answer must
-// not read as if nobody had said anything.
-func (r *Reading) withBlocks(blocks []client.Block, node string) *Reading {
+// not read as if nobody had said anything. A reader who has asked about a domain hears about that one
+// first, but only what the node holds, since an issuer that is blocked by its ID may be the domain's.
+func (r *Reading) withBlocks(blocks []client.Block, node, asked string) *Reading {
 	if len(blocks) > 0 && r.State == None {
 		r = newReading(Blocked, say("state.blocked", node))
+		covers := func(b client.Block) bool { return strings.HasSuffix("."+asked, "."+b.Target) }
+		if asked != "" && !slices.ContainsFunc(blocks, covers) {
+			r.Headline, r.Caveat = say("state.blocked.asked", node), Text("state.none.caveat")
+		}
 	}
 	for i := range blocks {
 		r.Cautions = append(r.Cautions, BlockNotice(&blocks[i], node))

@@ -23,6 +23,7 @@ type Addition struct {
 type answer struct {
 	lookup    *client.Lookup
 	node      string
+	asked     string              // the domain that the reader asked about, or ""
 	exact     []*client.Assertion // in the order in which they are listed
 	alike     []*alike
 	positions []client.Position
@@ -30,8 +31,8 @@ type answer struct {
 
 func newAnswer(l *client.Lookup, similar *client.Similar, node, asked string) *answer {
 	return &answer{
-		lookup: l, node: node, exact: ordered(l.Assertions), alike: alikeTo(l.ArtifactHash, similar, node),
-		positions: position.Of(l, similar, asked).Positions,
+		lookup: l, node: node, asked: asked, exact: ordered(l.Assertions),
+		alike: alikeTo(l.ArtifactHash, similar, node), positions: position.Of(l, similar, asked).Positions,
 	}
 }
 
@@ -79,7 +80,7 @@ func (w *answer) read() *Reading {
 		r.mentionConflict(only(w.exact, isActive), w.lookup.Truncated)
 	}
 	r.mentionWithheld(w.exact)
-	return r.withBlocks(w.lookup.Blocked, w.node)
+	return r.withBlocks(w.lookup.Blocked, w.node, w.asked)
 }
 
 // withoutPosition returns the reading if nobody gets a sentence, and the assertion that it is about.
@@ -103,6 +104,9 @@ func (w *answer) ledBy(leading []client.Position) (r *Reading, named []*client.A
 		named = append(named, w.assertionOf(&lead))
 		r = newReading(stateOf(leading), headline(&lead, named[0], ""))
 		r.introduce(named[0])
+		if lead.Unconfirmed && slices.Contains([]State{Theirs, NotTheirs, Described}, r.State) {
+			r.Caveat = Text("state.unconfirmed.caveat") // the usual one calls it their own statement
+		}
 		r.addAlike(w.alikeWith(lead.Also))
 	}
 	for i := range leading[1:] {

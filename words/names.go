@@ -1,6 +1,7 @@
 package words
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -56,7 +57,7 @@ func nameWarnings(a *client.Assertion) (keys []string) {
 
 // recentCaution says that the domain for which an assertion speaks is new. It is nil for an older one.
 func recentCaution(a *client.Assertion) Sentence {
-	v := a.Issuer.Verification
+	v := cmp.Or(droppedVerification(a), a.Issuer.Verification)
 	if v == nil || !v.Recent || v.Domain != domainOf(a) {
 		return nil
 	}

@@ -41,6 +41,21 @@ func domainOf(a *client.Assertion) string {
 	return domain
 }
 
+// recentFor is how long a domain counts as new, as in [client.Verification].
+const recentFor = 30 * 24 * time.Hour
+
+// droppedVerification returns the verification that the issuer's home has dropped although the domain
+// still confirms it, or nil. Answers do not say whether such a domain is new, so the clock decides.
+func droppedVerification(a *client.Assertion) *client.Verification {
+	domain, since := held(a)
+	if then := a.DomainWhenLogged; domain == "" || then == nil || then.Change != client.DomainDropped {
+		return nil
+	}
+	return &client.Verification{
+		By: protocol.ByDomain, Domain: domain, Since: since, Recent: time.Since(since) < recentFor,
+	}
+}
+
 // party identifies the issuer of an assertion, under all the IDs that it has had.
 func party(a *client.Assertion) string { return a.Issuer.Party() }
 
@@ -96,10 +111,11 @@ func Identity(i *client.Issuer) Sentence {
 // the issuer chose. It is empty if the node does not know the name.
 func byline(a *client.Assertion) Sentence {
 	_, since := held(a)
+	changed := a.DomainWhenLogged != nil && droppedVerification(a) == nil
 	switch {
 	case a.Issuer.Name == "":
 		return nil
-	case domainOf(a) == "" || since.IsZero() || a.DomainWhenLogged != nil || unanchored(a):
+	case domainOf(a) == "" || since.IsZero() || changed || unanchored(a):
 		return sentence("byline", shortly(a), nameOf(a))
 	}
 	return sentence("byline.since", shortly(a), nameOf(a), date(since))

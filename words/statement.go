@@ -72,7 +72,11 @@ func StatementOf(a *client.Assertion, node string) Statement {
 	if dated := a.Signed.Timestamp; !dated.IsZero() {
 		s.Dated = Time(dated)
 	}
-	if a.DomainWhenLogged != nil {
+	if v := droppedVerification(a); v != nil {
+		issuer := a.Issuer
+		issuer.Verification = v
+		s.Standing = Standing(&issuer, node)
+	} else if a.DomainWhenLogged != nil {
 		s.Standing = Text("standing.today", s.Standing)
 	}
 	if a.Scope != "" {

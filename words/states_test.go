@@ -175,6 +175,59 @@ func TestAConflictThatTheHeadlineLeavesOutIsMentioned(t *testing.T) {
 	}
 }
 
+func TestAHomeChangesNothingByDroppingAVerification(t *testing.T) {
+	for days, recent := range map[int]bool{29: true, 31: false} {
+		l := client.Lookup{Assertions: said("a.test ISSUED_BY unverified")}
+		l.Assertions[0].DomainWhenLogged = &client.LoggedDomain{
+			Domain: "a.test", Since: time.Now().AddDate(0, 0, -days), Change: client.DomainDropped,
+		}
+		r := words.Read(&l, "node.example")
+		if strings.Contains(fmt.Sprint(r.Cautions), "a.test has been verified for less than 30 days") != recent {
+			t.Errorf("after %d days, the cautions are %s", days, r.Cautions)
+		}
+		if got := r.Statements[0].Standing; !strings.HasPrefix(got, "verified: owns the domain a.test") {
+			t.Errorf("the standing is %q", got)
+		}
+		if got := fmt.Sprint(r.Bylines); !strings.Contains(got, "has been verified since") {
+			t.Errorf("the bylines are %s", got)
+		}
+	}
+}
+
+func TestABlockedStrangerDoesNotAnswerForTheAskedDomain(t *testing.T) {
+	l := client.Lookup{Blocked: []client.Block{{Target: "spam.test", Reason: "Spam"}}}
+	for asked, want := range map[string]string{
+		"": "does not keep", "spam.test": "does not keep", "www.spam.test": "does not keep",
+		"times.test": "has no statement", "nospam.test": "has no statement",
+	} {
+		r, _ := words.ReadAsked(&l, &client.Similar{}, "node.example", asked)
+		if !strings.Contains(r.Headline.String(), want) || r.State != words.Blocked || len(r.Cautions) != 1 {
+			t.Errorf("asked about %q: got %s with %s %s, want %q", asked, r.State, r.Headline, r.Cautions, want)
+		}
+	}
+}
+
+func TestAReasonEndsItsSentence(t *testing.T) {
+	for reason, want := range map[string]string{"Spam": "“Spam”.", "It is spam.": "“It is spam.”"} {
+		for _, notice := range []words.Sentence{
+			words.BlockNotice(&client.Block{Reason: reason}, ""), words.WithheldNotice(&client.Withheld{Reason: reason}),
+		} {
+			if !strings.HasSuffix(notice.String(), want) {
+				t.Errorf("%q does not end with %s", notice, want)
+			}
+		}
+	}
+}
+
+func TestAnUnconfirmedKeyDoesNotMakeTheDomainsOwnStatement(t *testing.T) {
+	for _, typ := range []string{"ISSUED_BY", "NOT_ISSUED_BY", "METHOD"} {
+		r := words.Read(&client.Lookup{Assertions: said("a.test " + typ + " unanchored")}, "")
+		if !strings.HasPrefix(r.Caveat, "This may not be") {
+			t.Errorf("%s has the caveat %q", typ, r.Caveat)
+		}
+	}
+}
+
 func TestALaterPageKeepsTheHeadline(t *testing.T) {
 	first := words.Read(&client.Lookup{Assertions: said("a.test NOT_ISSUED_BY, b.test METHOD")}, "")
 	r := first.Continued(words.Read(&client.Lookup{Assertions: said("x ISSUED_BY unverified")}, ""))
@@ -232,7 +285,8 @@ func TestAFirstSightStatesNoOrder(t *testing.T) {
 	for text, unknown := range map[string]bool{
 		"a.test NOT_ISSUED_BY late, b.test ISSUED_BY older": true, "a.test NOT_ISSUED_BY, b.test ISSUED_BY older late": false,
 	} {
-		if r := words.Read(&client.Lookup{Assertions: said(text)}, ""); strings.Contains(r.Others, "cannot tell") != unknown {
+		r := words.Read(&client.Lookup{Assertions: said(text)}, "")
+		if strings.Contains(r.Others, "does not establish") != unknown {
 			t.Errorf("%s: the remarks are %q", text, r.Others)
 		}
 	}

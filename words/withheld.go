@@ -19,7 +19,7 @@ func WithheldNotice(w *client.Withheld) Sentence {
 	if w.Legal {
 		reason += ".legal"
 	}
-	return say(key, w.By, date(w.At), say(reason, Part{Text: w.Reason, Name: true}))
+	return say(key, w.By, date(w.At), say(reason, closingQuote(w.Reason)))
 }
 
 // withheldNotices returns the notices about an assertion and its issuer.

@@ -221,7 +221,7 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 		page.Text(page.Bold(cli.Printable(q.path)))
 	}
 	page.Text(q.hash)
-	reading, alike := words.ReadSimilar(&l.Lookup, &l.similar, node)
+	reading, alike := words.ReadAsked(&l.Lookup, &l.similar, node, strings.ToLower(l.filter.Domain))
 	if reading.State == words.None && l.filter != (client.Filter{}) && !l.Coverage.Incomplete() {
 		reading.Headline = words.Sentence{{Text: words.Text("state.none.filtered")}}
 	}
