@@ -58,6 +58,10 @@ func (c *comparison) compareStatement(answer *client.Lookup, s *statement) {
 		c.compareEnd(f, shown, &proved)
 		c.compareKey(f, s, shown)
 		c.compareDomain(s, shown)
+		if shown.KeyStolen && !proved.KeyStolen { // the node may know when the domain revoked the key
+			c.find(Finding{Verdict: Unproved, Origin: s.at.Origin}, "The node says that the key which signed %s was "+
+				"stolen or revoked by then, but the proof does not show that.", id)
+		}
 	}
 	switch {
 	case found:

@@ -76,6 +76,7 @@ type scene struct {
 	evidence  []protocol.Record // that the node adds
 	gone      string            // a node whose domain no longer publishes its key
 	checker   string            // the node that has checked the heads
+	dated     bool              // the proof has the times of the entries, which are a second apart from noon on
 }
 
 func newScene() *scene {
@@ -131,6 +132,32 @@ func (s *scene) revokeKey(key, by string) protocol.Record {
 		IssuerID: s.issuer.ID, Fingerprint: protocol.Fingerprint(publicOf(key)), Time: noon, CompromisedAt: noon,
 	}
 	return must(protocol.NewIssuerKeyRevocation(signed(by, payload.Encode())))
+}
+
+func timeOfEntry(i int) time.Time { return noon.Add(time.Duration(i) * time.Second) }
+
+// replaceStolenKey has the domain publish only a new key, which declares that the desk's key has been
+// stolen since an entry of the home's log. The denial is entry 1.
+func (s *scene) replaceStolenKey(with string, since int) {
+	notice := protocol.KeyCompromiseDraft{
+		Domain: herald, Network: protocol.Development, Compromised: s.denial.KeyFingerprint,
+		Since: timeOfEntry(since), Issued: timeOfEntry(since),
+	}
+	s.published, s.dated = []string{with}, true
+	s.evidence = append(s.evidence, must(notice.Sign(keyOf(with))),
+		must(protocol.NewKeyRevocation(herald, protocol.Development, keyOf("desk"))))
+}
+
+// withdrawAsThief logs a revocation as entry 2, which the node does not count.
+func (s *scene) withdrawAsThief() {
+	s.log(oldHome, s.revocation("desk"))
+	s.shown().ReportedRevocation = new(client.ReportedRevocation)
+}
+
+// endorseDesk has the spare key endorse the one that signed the denial.
+func (s *scene) endorseDesk() {
+	_, spare, signature := signed("spare", protocol.EndorsementText(s.issuer.ID, s.denial.KeyFingerprint))
+	s.evidence = append(s.evidence, must(protocol.NewEndorsement(s.issuer.ID, s.denial.KeyFingerprint, spare, signature)))
 }
 
 // flood has a stranger add n assertions about the video to the home's log.
@@ -204,7 +231,9 @@ func (s *scene) prove() *client.IndexProof {
 	}
 	for _, origin := range slices.Sorted(maps.Keys(s.logs)) {
 		var tree vindex.Tree
+		var leaves []translog.Hash
 		for i, record := range s.logs[origin] {
+			leaves = append(leaves, translog.LeafHash(protocol.NewEntry(record, timeOfEntry(i)).Canonical()))
 			for _, key := range vindex.KeysOf(record.Kind(), record.Raw()) {
 				tree.Add(key, vindex.Item{Index: uint64(i), Kind: record.Kind(), Record: record.RecordHash()})
 			}
@@ -216,8 +245,20 @@ func (s *scene) prove() *client.IndexProof {
 		if domain == newHome {
 			signedAt = s.options.Now.Add(-time.Minute)
 		}
-		head := must(vindex.SignHead(must(translog.NewSigner(origin, keyOf(domain))),
-			vindex.Head{Origin: origin, Size: uint64(len(s.logs[origin])), Root: tree.Root(), Time: signedAt}))
+		unsigned := vindex.Head{Origin: origin, Size: uint64(len(s.logs[origin])), Root: tree.Root(), Time: signedAt}
+		timeOf := func(int) *client.ItemTime { return nil }
+		if s.dated && leaves != nil {
+			grown := translog.Grow(translog.Frontier{}, translog.PartialTiles{}, leaves)
+			unsigned.LogRoot = grown.Root()
+			timeOf = func(i int) *client.ItemTime {
+				logged := &client.ItemTime{At: timeOfEntry(i)}
+				for _, hash := range grown.Proof(i) {
+					logged.Path = append(logged.Path, hash[:]...)
+				}
+				return logged
+			}
+		}
+		head := must(vindex.SignHead(must(translog.NewSigner(origin, keyOf(domain))), unsigned))
 		log := client.IndexedLog{Origin: origin, Head: string(head.Note), Checks: []string{
 			must(head.SignCheck(must(translog.NewSigner(s.checker+"/mir-dev", keyOf(s.checker))))),
 			must(head.SignCheck(must(translog.NewSigner("forged.test/mir-dev", keyOf(liar))))),
@@ -229,7 +270,9 @@ func (s *scene) prove() *client.IndexProof {
 				key.Earlier = &client.EarlierItems{Count: found.Earlier.Count, Chain: found.Earlier.Chain[:]}
 			}
 			for _, item := range found.Items {
-				key.Items = append(key.Items, client.IndexItem{Index: item.Index, Kind: item.Kind, Record: fmt.Sprintf("%x", item.Record)})
+				key.Items = append(key.Items, client.IndexItem{
+					Index: item.Index, Kind: item.Kind, Record: fmt.Sprintf("%x", item.Record), Logged: timeOf(int(item.Index)),
+				})
 			}
 			log.Keys = append(log.Keys, key)
 		}
@@ -289,6 +332,26 @@ var answers = []struct {
 		}
 		s.evidence = append(s.evidence, must(notice.Sign(keyOf("desk"))))
 	}, proof.Unproved, "does not show when"},
+	{"a thief's withdrawal, after the key has left the domain", func(s *scene) {
+		s.askDomain(s.issuer)
+		s.withdrawAsThief()
+		s.replaceStolenKey("new", 2)
+	}, proof.Complete, ""},
+	{"a thief's withdrawal, for a reader without tokens", func(s *scene) {
+		s.withdrawAsThief()
+		s.replaceStolenKey("new", 2)
+	}, proof.Complete, ""},
+	{"a thief's withdrawal, after the new key has endorsed the old one", func(s *scene) {
+		s.withdrawAsThief()
+		s.replaceStolenKey("spare", 2)
+		s.endorseDesk()
+	}, proof.Complete, ""},
+	{"a thief's statement, after the new key has endorsed the old one", func(s *scene) {
+		s.replaceStolenKey("spare", 1)
+		s.endorseDesk()
+		s.shown().KeyStolen = true
+	}, proof.Complete, ""},
+	{"a theft that only the node knows of", func(s *scene) { s.shown().KeyStolen = true }, proof.Unproved, "revoked by then"},
 	{"a denial with a forged time", func(s *scene) {
 		s.proofOf(oldHome).Keys[0].Items[0].Logged = &client.ItemTime{At: noon}
 	}, proof.Invalid, "The time of an entry"},
@@ -510,6 +573,34 @@ func TestVerifyLookupSaysWhatTheVerdictRestsOn(t *testing.T) {
 	}
 	if s.answer.Index = nil; s.verify().Verdict != proof.Unproved {
 		t.Error("an answer without a proof is not unproved")
+	}
+}
+
+func TestANoticeCountsAfterTheStolenKeyHasLeftTheDomain(t *testing.T) {
+	for _, stage := range []struct {
+		name, newKey string
+		endorsed     bool
+	}{
+		{"the issuer lacks the new key", "new", false},
+		{"the issuer has the new key", "spare", false},
+		{"the new key has endorsed the old one", "spare", true},
+	} {
+		after := func(since int) client.Assertion {
+			return played(func(s *scene) {
+				s.askDomain(s.issuer)
+				s.withdrawAsThief()
+				s.replaceStolenKey(stage.newKey, since)
+				if stage.endorsed {
+					s.endorseDesk()
+				}
+			}).verify().Assertions[0]
+		}
+		if a := after(2); a.Revoked || a.KeyStolen || !a.RevocationKeyStolen {
+			t.Errorf("%s: a denial from before the theft must stand, with a caution about its withdrawal: %+v", stage.name, a)
+		}
+		if a := after(1); !a.KeyStolen {
+			t.Errorf("%s: the thief's statement has no caution: %+v", stage.name, a)
+		}
 	}
 }
 

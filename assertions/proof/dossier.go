@@ -128,12 +128,16 @@ func (d *dossier) identify(dns resolver, asked string) (failure error) {
 		if err != nil {
 			failure = err
 		}
-		keys := d.publishedKeys(domain, published.Keys)
+		keys := d.domainKeys(domain, published.Keys)
 		// A reader that cannot ask for tokens, such as a browser, relies on the keys alone.
 		holds := func(record *protocol.Issuer) bool { return holdsToken(record, domain, published.Tokens) }
-		if asked != "" || slices.ContainsFunc(d.claimed, holds) || dns.domains == nil && len(keys) > 0 {
+		publishes := slices.ContainsFunc(keys, func(key position.Key) bool { return !key.Unseen })
+		if asked != "" || slices.ContainsFunc(d.claimed, holds) || dns.domains == nil && publishes {
 			d.issuer.Domain, d.issuer.Keys, d.tokens, failure = domain, keys, published.Tokens, err
 			break
+		}
+		if dns.domains == nil { // the domain may still be the issuer's, so its warnings count
+			d.issuer.Keys = append(d.issuer.Keys, keys...)
 		}
 	}
 	for _, record := range d.records {
@@ -172,9 +176,9 @@ func holdsToken(record *protocol.Issuer, domain string, tokens []string) bool {
 // longAgo is before any record was logged.
 var longAgo = time.UnixMilli(1)
 
-// publishedKeys returns those of the issuer's keys that a domain publishes. A reader cannot know when
-// a domain's revocation of a key was first logged, so such a key vouches for nothing.
-func (d *dossier) publishedKeys(domain string, published []protocol.DomainKey) (keys []position.Key) {
+// domainKeys returns those of the issuer's keys that a domain publishes, or has declared stolen. A reader
+// cannot know when a domain's revocation of a key was first logged, so such a key vouches for nothing.
+func (d *dossier) domainKeys(domain string, published []protocol.DomainKey) (keys []position.Key) {
 	ours := func(of string, network protocol.Network) bool {
 		return of == domain && network == d.records[0].Network()
 	}
@@ -197,12 +201,17 @@ func (d *dossier) publishedKeys(domain string, published []protocol.DomainKey) (
 		if revoked(own.Fingerprint) {
 			key.Removed = longAgo
 		}
-		for _, notice := range d.evidence.notices {
-			if notice.Compromised == own.Fingerprint && genuine(notice) {
-				key.Stolen = earliest(key.Stolen, notice.Since)
-			}
-		}
 		keys = append(keys, key)
+	}
+	for _, notice := range d.evidence.notices {
+		if d.listed(notice.Compromised) == nil || !genuine(notice) {
+			continue
+		}
+		at := slices.IndexFunc(keys, func(key position.Key) bool { return key.Fingerprint == notice.Compromised })
+		if at < 0 { // a domain usually removes a stolen key
+			at, keys = len(keys), append(keys, position.Key{Fingerprint: notice.Compromised, Unseen: true})
+		}
+		keys[at].Stolen = earliest(keys[at].Stolen, notice.Since)
 	}
 	return keys
 }

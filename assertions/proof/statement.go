@@ -165,6 +165,7 @@ func (s *statement) answer() client.Assertion {
 			At: r.signature().Logged, Revocation: ending(r.Revocation), Reason: r.Reason,
 			KeyFingerprint: r.KeyFingerprint,
 		}
+		a.RevocationKeyStolen = s.by.keyring.Barred(r.signature())
 	}
 	return a
 }

@@ -916,13 +916,14 @@ var Dossier = class {
     for (const domain of asked ? [asked] : this.candidates()) {
       const published = await lookUp(dns, domain);
       answered &&= published.answered;
-      const keys = await this.#publishedKeys(domain, published.keys);
+      const keys = await this.#domainKeys(domain, published.keys);
       const named = this.claimed.some((record) => holdsToken(record, domain, published.tokens));
-      if (asked || named || !dns.tokensOf && keys.length > 0) {
+      if (asked || named || !dns.tokensOf && keys.some(({ unseen }) => !unseen)) {
         Object.assign(this.issuer, { domain, keys });
         [this.tokens, answered] = [published.tokens, published.answered];
         break;
       }
+      if (!dns.tokensOf) this.issuer.keys = [...this.issuer.keys ?? [], ...keys];
     }
     this.issuer.reported = {};
     for (const { fingerprint } of this.records.flatMap(({ keys }) => keys)) {
@@ -934,23 +935,26 @@ var Dossier = class {
     return answered;
   }
   /**
-   * publishedKeys returns those of the issuer's keys that a domain publishes. One that it has revoked vouches for nothing.
+   * domainKeys returns those of the issuer's keys that a domain publishes, or has declared stolen. One that it has
+   * revoked vouches for nothing.
    * @param {string} domain @param {ReturnType<typeof readKeys>} published
    */
-  async #publishedKeys(domain, published) {
+  async #domainKeys(domain, published) {
     const notices = [];
     for (const { value, form } of this.evidence) {
       const signer = value.domain === domain && value.network === this.records[0].network && published.get(value.keyFingerprint);
       if (signer && await verifies(signer.raw, form, base64url(value.sig, 86))) notices.push(value);
     }
     const keys = [];
-    for (const { fingerprint, expires } of published.values()) {
+    const declared = notices.flatMap((notice) => notice.mirKeyCompromise ? notice.compromised : []);
+    for (const fingerprint of /* @__PURE__ */ new Set([...published.keys(), ...declared])) {
       if (!this.#listed(fingerprint)) continue;
+      const expires = published.get(fingerprint)?.expires;
       const revoked = notices.some((notice) => notice.mirKeyRevocation && notice.keyFingerprint === fingerprint);
       const thefts = notices.filter((notice) => notice.mirKeyCompromise && notice.compromised === fingerprint);
       const expiry = expires ? Number(expires / 1000000n) : void 0;
       const stolen = thefts.length > 0 ? Math.min(...thefts.map(({ since }) => end(since))) : void 0;
-      keys.push({ fingerprint, removed: revoked ? LONG_AGO : expiry, stolen });
+      keys.push({ fingerprint, unseen: !published.has(fingerprint), removed: revoked ? LONG_AGO : expiry, stolen });
     }
     return keys;
   }
@@ -1764,6 +1768,12 @@ function compareStatement(c, answer, s, finding) {
     compareEnd(c, s, shown, Boolean(finding.withdrawn));
     compareKey(c, s, shown);
     compareDomain(c, s, shown, finding.domain);
+    if (shown.keyStolen && !finding.stolen) {
+      c.find(
+        { verdict: "unproved", origin: at.origin },
+        `The node says that the key which signed ${id} was stolen or revoked by then, but the proof does not show that.`
+      );
+    }
   }
   if (copies.length > 0) return;
   const what = `${id}, a ${type} by ${issuerId}`;

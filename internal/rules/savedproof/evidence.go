@@ -7,6 +7,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/protocol"
+	"mirnode/store"
 )
 
 // addEvidence adds what a reader needs to decide whose statement an assertion is: the keys of the
@@ -23,21 +24,34 @@ func (g *gathering) addEvidence(ctx context.Context, answer []byte) (added int) 
 	}
 	for _, text := range records {
 		issuer, err := protocol.ParseIssuer([]byte(text))
-		if err != nil || issuer.Domain == "" || !proven.Assertion.Issuer.HasAnchoredKey || g.known[issuer.ID] {
+		if err != nil || issuer.Domain == "" || g.known[issuer.ID] {
 			continue
 		}
 		g.known[issuer.ID] = true
-		if report, err := g.Keys.Report(ctx, g.asker, issuer.Domain); err == nil {
-			g.addKeys(issuer.Domain, slices.DeleteFunc(slices.Clone(report.Keys), func(key protocol.DomainKey) bool {
-				_, listed := issuer.Key(key.Fingerprint)
-				return !listed
-			})...)
-		}
 		evidence, _ := g.Index.Evidence(ctx, issuer)
+		if proven.Assertion.Issuer.HasAnchoredKey {
+			g.addDomainKeys(ctx, issuer, evidence)
+		}
 		for _, record := range evidence {
 			g.saved.Evidence = append(g.saved.Evidence, string(record.Raw()))
 			added += len(record.Raw())
 		}
 	}
 	return added
+}
+
+// addDomainKeys adds the keys that an issuer's domain publishes. Those that are not the issuer's matter
+// only if they may have signed a compromise notice.
+func (g *gathering) addDomainKeys(ctx context.Context, issuer *protocol.Issuer, evidence []store.LoggedDeclaration) {
+	report, err := g.Keys.Report(ctx, g.asker, issuer.Domain)
+	if err != nil {
+		return
+	}
+	theft := slices.ContainsFunc(evidence, func(record store.LoggedDeclaration) bool {
+		return record.Kind() == protocol.KindKeyCompromise
+	})
+	g.addKeys(issuer.Domain, slices.DeleteFunc(slices.Clone(report.Keys), func(key protocol.DomainKey) bool {
+		_, listed := issuer.Key(key.Fingerprint)
+		return !listed && !theft
+	})...)
 }

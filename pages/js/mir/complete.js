@@ -100,6 +100,12 @@ function compareStatement(c, answer, s, finding) {
     compareEnd(c, s, shown, Boolean(finding.withdrawn));
     compareKey(c, s, shown);
     compareDomain(c, s, shown, finding.domain);
+    if (shown.keyStolen && !finding.stolen) {
+      c.find(
+        { verdict: "unproved", origin: at.origin },
+        `The node says that the key which signed ${id} was stolen or revoked by then, but the proof does not show that.`,
+      );
+    }
   }
   if (copies.length > 0) return;
   const what = `${id}, a ${type} by ${issuerId}`;

@@ -110,14 +110,16 @@ export class Dossier {
     for (const domain of asked ? [asked] : this.candidates()) {
       const published = await lookUp(dns, domain);
       answered &&= published.answered;
-      const keys = await this.#publishedKeys(domain, published.keys);
+      const keys = await this.#domainKeys(domain, published.keys);
       // A reader that cannot ask for tokens, such as a browser, relies on the keys alone.
       const named = this.claimed.some((record) => holdsToken(record, domain, published.tokens));
-      if (asked || named || (!dns.tokensOf && keys.length > 0)) {
+      if (asked || named || (!dns.tokensOf && keys.some(({ unseen }) => !unseen))) {
         Object.assign(this.issuer, { domain, keys });
         [this.tokens, answered] = [published.tokens, published.answered];
         break;
       }
+      // The domain may still be the issuer's, so its warnings count.
+      if (!dns.tokensOf) this.issuer.keys = [...(this.issuer.keys ?? []), ...keys];
     }
     this.issuer.reported = {};
     for (const { fingerprint } of this.records.flatMap(({ keys }) => keys)) {
@@ -130,10 +132,11 @@ export class Dossier {
   }
 
   /**
-   * publishedKeys returns those of the issuer's keys that a domain publishes. One that it has revoked vouches for nothing.
+   * domainKeys returns those of the issuer's keys that a domain publishes, or has declared stolen. One that it has
+   * revoked vouches for nothing.
    * @param {string} domain @param {ReturnType<typeof readKeys>} published
    */
-  async #publishedKeys(domain, published) {
+  async #domainKeys(domain, published) {
     const notices = [];
     for (const { value, form } of this.evidence) {
       const signer =
@@ -141,13 +144,15 @@ export class Dossier {
       if (signer && (await verifies(signer.raw, form, base64url(value.sig, 86)))) notices.push(value);
     }
     const keys = [];
-    for (const { fingerprint, expires } of published.values()) {
+    const declared = notices.flatMap((notice) => (notice.mirKeyCompromise ? notice.compromised : []));
+    for (const fingerprint of new Set([...published.keys(), ...declared])) {
       if (!this.#listed(fingerprint)) continue;
+      const expires = published.get(fingerprint)?.expires;
       const revoked = notices.some((notice) => notice.mirKeyRevocation && notice.keyFingerprint === fingerprint);
       const thefts = notices.filter((notice) => notice.mirKeyCompromise && notice.compromised === fingerprint);
       const expiry = expires ? Number(expires / 1_000_000n) : undefined;
       const stolen = thefts.length > 0 ? Math.min(...thefts.map(({ since }) => end(since))) : undefined;
-      keys.push({ fingerprint, removed: revoked ? LONG_AGO : expiry, stolen });
+      keys.push({ fingerprint, unseen: !published.has(fingerprint), removed: revoked ? LONG_AGO : expiry, stolen });
     }
     return keys;
   }
