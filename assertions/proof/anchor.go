@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
 
@@ -56,7 +57,10 @@ func (c *check) decide() {
 	if o.Evidence == nil {
 		return
 	}
-	d := c.dossier()
+	d, dropped := c.dossier(), c.droppedDomain()
+	if dropped != "" {
+		c.addEarlierRecords(d, dropped)
+	}
 	s := &statement{Assertion: v.Assertion, by: d, at: v.Logged, afterMove: v.AfterMove}
 	if v.Revocation != nil {
 		s.revocations = []revocation{{Revocation: v.Revocation}}
@@ -68,7 +72,7 @@ func (c *check) decide() {
 		s.revocations = []revocation{{v.Reported, v.ReportedAt.At}}
 	}
 	err := d.identify(resolver{o.Domains, o.Keys}, "")
-	if d.issuer.Domain == "" && (err != nil || o.Domains == nil) {
+	if d.issuer.Domain == "" && (err != nil || o.Domains == nil || dropped != "") {
 		return
 	}
 	decide([]*statement{s}, "")
@@ -85,6 +89,37 @@ func (c *check) decide() {
 		c.prove("The domain %s names the issuer as its own.", domain)
 		c.open("that the key is the issuer's: %s publishes none of the issuer's keys, so that is its home's word",
 			domain)
+	}
+}
+
+// droppedDomain returns the domain that the answer gives the assertion, if the issuer's record no longer
+// names that domain, and otherwise "". It is only the node's word.
+func (c *check) droppedDomain() string {
+	shown, err := c.bundle.assertion()
+	if err != nil {
+		return ""
+	}
+	if domain := position.FindingOf(shown, nil).Domain; domain != c.party.present.Domain {
+		return domain
+	}
+	return ""
+}
+
+// addEarlierRecords adds the issuer's records that name a domain, and the records about its keys, from
+// the proof from the index. An earlier record needs no proof, because it only helps to recognise the
+// domain's token.
+func (c *check) addEarlierRecords(d *dossier, domain string) {
+	index := c.options.Indexes[c.verified.Assertion.ID()]
+	if index == nil {
+		return
+	}
+	for _, record := range index.Records {
+		body := []byte(record.Body)
+		if issuer, err := protocol.ParseIssuer(body); err != nil {
+			d.evidence.read(body)
+		} else if d.has(issuer.ID) && issuer.Domain == domain {
+			d.claimed = append(d.claimed, issuer)
+		}
 	}
 }
 
@@ -105,6 +140,6 @@ func (c *check) dossier() *dossier {
 			}
 		}
 	}
-	d.claimed = d.records
+	d.claimed = slices.Clone(d.records)
 	return d
 }

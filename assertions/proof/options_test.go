@@ -7,11 +7,13 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
 
 	"mirnode/assertions/proof"
+	"mirnode/client"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
@@ -288,3 +290,33 @@ func TestCosigners(t *testing.T) {
 }
 
 func list[T any](of ...T) []T { return of }
+
+// TestADroppedDomainIsNotCalledUnverified has the home remove the domain from the issuer's record.
+func TestADroppedDomainIsNotCalledUnverified(t *testing.T) {
+	m := newTestAnswer(protocol.Production, 1)
+	earlier := must(m.build(t).issuer.Sign(m.home))
+	m.issuer.Status, m.issuer.VerifiedBy, m.issuer.VerifiedAt = protocol.IssuerUnverified, "", time.Time{}
+	m.issuer.Domain, m.issuer.DomainNonce, m.issuer.Sequence = "", "", 2
+	shown := m.build(t).answer["assertion"].(map[string]any)
+	issuer := shown["issuer"].(map[string]any)
+	issuer["status"], issuer["verified"], issuer["verification"] = "UNVERIFIED", false, nil
+	shown["domainWhenLogged"] = map[string]any{"domain": earlier.Domain, "change": "dropped"}
+
+	token := protocol.DomainToken(earlier.ID, earlier.Domain, earlier.DomainNonce)
+	decided := func(token string, records ...client.Record) *client.Assertion {
+		return must(m.verify(t, proof.Options{
+			Evidence: []string{}, Indexes: map[string]*client.IndexProof{shown["id"].(string): {Records: records}},
+			Domains: func(string) (proof.Published, error) { return proof.Published{Tokens: []string{token}}, nil },
+		})).Decided
+	}
+	record := client.Record{Hash: fmt.Sprintf("%x", earlier.RecordHash()), Body: string(earlier.Raw())}
+	if a := decided(token, record); a == nil || a.Issuer.Verification == nil || a.Issuer.Verification.Domain != earlier.Domain {
+		t.Errorf("the domain still names the issuer, but the result is %+v", a)
+	}
+	if a := decided(token); a != nil {
+		t.Errorf("nothing can be decided without the earlier record, but the result is %+v", a)
+	}
+	if a := decided("v=spf1", record); a != nil {
+		t.Errorf("DNS does not show the past, but the result is %+v", a)
+	}
+}
