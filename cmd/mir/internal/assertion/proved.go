@@ -23,6 +23,7 @@ func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Compl
 			ArtifactHash: q.hash, Assertions: r.Assertions,
 			Conflicts: slices.ContainsFunc(r.Positions, func(p client.Position) bool { return p.Contradicts }),
 		}}
+		hideReasons(proved.Assertions, answer.Assertions)
 		sortForDisplay(proved.Assertions, proved.Conflicts)
 		if err := proved.print(cmd.OutOrStdout(), "this command", q, false); err != nil {
 			return err
@@ -34,7 +35,15 @@ func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Compl
 		page.Text(q.hash)
 		page.Line()
 	}
-	describeVerdict(page, r, scopeOf(cmd, answer.filter, r))
+	overflowing := overflows(answer, r)
+	if overflowing && r.Verdict == proof.Incomplete {
+		page.Text(page.Red("INCOMPLETE") + ": the node says that this file has more records than fit into one answer.")
+	} else {
+		describeVerdict(page, r, scopeOf(cmd, answer.filter, r))
+	}
+	if overflowing && answer.filter == (client.Filter{}) {
+		page.Add("try", "Add --domain to prove what one domain says.")
+	}
 	for _, f := range r.Findings {
 		page.Add("because", f.Text)
 	}
@@ -42,7 +51,8 @@ func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Compl
 		page.Add("log", describeLog(log))
 	}
 	for _, id := range r.Uncovered {
-		page.Add("limit", "The proof does not cover "+id+", "+whyUncovered(answer.Assertions, id)+". It is not shown.")
+		why := whyUncovered(answer.Assertions, id, overflowing)
+		page.Add("limit", "The proof does not cover "+id+", "+why+". It is not shown.")
 	}
 	for _, warning := range namesakeWarnings(r.Assertions, answer.Assertions) {
 		page.Add("unproved", warning)
@@ -53,18 +63,54 @@ func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Compl
 	if answer.filter == (client.Filter{}) && !cmd.Flags().Changed(flagLog) {
 		page.Add("limit", "The node chose these logs. To choose them yourself, use --domain or --"+flagLog+".")
 	}
+	if strings.HasPrefix(q.mime, "image/") || strings.HasPrefix(q.mime, "video/") {
+		page.Add("limit", "A proof covers only this exact file. To search for similar ones, leave out --"+flagProve+".")
+	}
 	if more {
 		page.Line()
 	}
 	return page.Print()
 }
 
+// hideReasons removes the reasons of revocations that the node's answer does not show, such as those of
+// an issuer that the node has blocked.
+func hideReasons(proved, answer []client.Assertion) {
+	for i := range proved {
+		a := &proved[i]
+		isShown := func(reason string) bool {
+			return slices.ContainsFunc(answer, func(shown client.Assertion) bool {
+				reported := shown.ReportedRevocation
+				return shown.ID == a.ID &&
+					(shown.RevocationReason == reason || reported != nil && reported.Reason == reason)
+			})
+		}
+		if !isShown(a.RevocationReason) {
+			a.RevocationReason = ""
+		}
+		if a.ReportedRevocation != nil && !isShown(a.ReportedRevocation.Reason) {
+			a.ReportedRevocation.Reason = ""
+		}
+	}
+}
+
+// overflows reports whether a proof fails on an answer that has further pages, without any evidence
+// against the node.
+func overflows(answer *lookup, r *proof.Completeness) bool {
+	accuses := func(f proof.Finding) bool {
+		return f.Verdict == proof.Invalid || f.Verdict == proof.Incomplete && !f.Admitted
+	}
+	return answer.Truncated && r.Verdict != proof.Complete && !slices.ContainsFunc(r.Findings, accuses)
+}
+
 // whyUncovered says why a proof does not cover one of the answer's assertions.
-func whyUncovered(answer []client.Assertion, id string) string {
+func whyUncovered(answer []client.Assertion, id string, overflowing bool) string {
 	for i := range answer {
 		if answer[i].ID == id && answer[i].Withheld != nil {
 			return "because the node withholds its signed record"
 		}
+	}
+	if overflowing {
+		return "possibly because the file has more records than a proof can hold"
 	}
 	return "which is newer than the proof, comes from a log or issuer that was not proved, or is invented"
 }
