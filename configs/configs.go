@@ -10,6 +10,7 @@ import (
 )
 
 // Unset is the file that the Debian package brings. No node starts with it: it has no domain.
+// If you change even a comment in it, make IsUnset accept the released file too.
 //
 //go:embed server.yaml
 var Unset string

@@ -1,6 +1,6 @@
 # The settings of this server's node, which `mir setup` fills in.
 # After a change, run: mir setup; systemctl restart mirnode
-# To see every setting and its default, run `mir node --help`, or open /manual/reference/settings at any node.
+# To see every setting and its default, run `mir node --help`, or open /manual/settings at any node.
 
 # domain: node.example
 network: production
@@ -12,7 +12,7 @@ origin:
   signed_file: "/var/lib/mirnode-signed/checkpoints" # detects an older copy of the data, so never restore this file
 accounts:
   key_file: "/var/lib/mirnode-keys/accounts" # the master key: keep a copy, separately from the backups
-  # Set url, signup, smtp and from to let people log in and sign files in a browser. See /manual/guides/manage-accounts
+  # Set url, signup, smtp and from to let people log in and sign files in a browser. See /manual/accounts
 
 # Either a reverse proxy on this machine handles HTTPS,
 # listen: 127.0.0.1:8080
