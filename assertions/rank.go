@@ -60,12 +60,18 @@ func newCandidate(h store.Heading, issuer *issuers.State) *candidate {
 }
 
 func (c *candidate) class() class {
+	if c.leads && !c.Damaged {
+		return leading
+	}
+	return c.standing()
+}
+
+// standing returns the class that the candidate has unless it leads.
+func (c *candidate) standing() class {
 	suspended := c.domain.name == "" && c.issuer != nil && c.issuer.Status == protocol.IssuerSuspended
 	switch {
 	case c.Damaged:
 		return unreadable
-	case c.leads:
-		return leading
 	case suspended && c.Revoked:
 		return revokedOfSuspended
 	case suspended:
@@ -91,9 +97,10 @@ func (c *candidate) distance() int {
 	return c.code.Distance
 }
 
-// byMerit orders candidates without regard to turns.
+// byMerit orders candidates without regard to turns, and to who leads. A later subdomain can lead by
+// contradicting somebody, and must not take the first turn of an earlier one by that.
 func byMerit(a, b *candidate) int {
-	if order := cmp.Compare(a.class(), b.class()); order != 0 {
+	if order := cmp.Compare(a.standing(), b.standing()); order != 0 {
 		return order
 	}
 	if a.domain.name != "" && b.domain.name != "" {
@@ -130,10 +137,7 @@ func rank(all []*candidate) {
 	slices.SortFunc(all, byMerit)
 	turns := map[group]int{}
 	for _, c := range all {
-		g := group{class: c.class(), name: cmp.Or(c.domain.zone, c.party)}
-		if c.leads { // that uses up a turn too
-			g.class = ofDomain
-		}
+		g := group{class: c.standing(), name: cmp.Or(c.domain.zone, c.party)}
 		c.turn = turns[g]
 		turns[g]++
 		// A registrable domain's own position does not wait behind those of its subdomains.
