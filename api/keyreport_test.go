@@ -26,7 +26,7 @@ func TestCompromisedKey(t *testing.T) {
 	if w.Code != 200 {
 		t.Fatalf("%d %s", w.Code, w.Body)
 	}
-	want := `"anchor":"home","keyRevokedAt":"2026-11-22T10:01:00.000Z","keyCompromisedAt":"2026-11-22T10:00:00.000Z"}],"conflicts":false,"guidance":"An issuer or its home node reports`
+	want := `"anchor":"home","keyRevokedAt":"2026-11-22T10:01:00.000Z","keyCompromisedAt":"2026-11-22T10:00:00.000Z"}],"conflicts":false,"guidance":"A domain, an issuer or its home node reports`
 	if w := f.get(t, "/assertions?hash="+hash); w.Code != 200 || !strings.Contains(w.Body.String(), want) {
 		t.Errorf("%d %s", w.Code, w.Body)
 	}

@@ -241,7 +241,7 @@ func (s *Service) appendEntry(ctx context.Context, b []byte, p *page, e *entry, 
 		return b, err
 	}
 	conflicts := e.summary.conflicts()
-	b = strconv.AppendBool(append(appendPositions(append(b, ']'), positions), `,"conflicts":`...), conflicts)
+	b = strconv.AppendBool(append(b, `],"conflicts":`...), conflicts)
 	if batch {
 		b = strconv.AppendBool(append(b, `,"hasConflicts":`...), conflicts)
 	}
@@ -257,7 +257,7 @@ func (s *Service) appendEntry(ctx context.Context, b []byte, p *page, e *entry, 
 	if n := len(e.damaged); n > 0 {
 		b = strconv.AppendInt(append(b, `,"damaged":`...), int64(n), 10)
 	}
-	return append(b, '}'), nil
+	return append(appendPositions(b, positions), '}'), nil
 }
 
 // appendPieces writes assertions with their issuers, separated by commas. It records in the page

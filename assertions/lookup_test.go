@@ -57,8 +57,8 @@ func TestAnswer(t *testing.T) {
 		`"contextSigned":false,"signed":{"timestamp":"2026-11-22T12:00:00.000Z"},"metadata":{"artifactByteSize":12,"artifactMimeType":"image/jpeg","context":"un\nsigned",` +
 		`"displayName":"A \"photo\"","tags":["Q4"]},"keyFingerprint":"` + key +
 		`","anchor":"home","revocationAnchor":"home","revokedAt":"2026-11-22T12:00:02.000Z","revocation":"REVOKED"}` +
-		`],"positions":[{"assertion":"` + protocol.AssertionID(full.State.IDHash) + `","type":"INTENT","leading":true}` +
-		`],"conflicts":false,"guidance":"` + guidancePlain + `"}`
+		`],"conflicts":false,"guidance":"` + guidancePlain +
+		`","positions":[{"assertion":"` + protocol.AssertionID(full.State.IDHash) + `","type":"INTENT","leading":true}]}`
 	got, err := h.service.AppendLookup(context.Background(), []byte("before"), artifact(0), "")
 	must(t, err)
 	if string(got) != "before"+want {
@@ -67,8 +67,7 @@ func TestAnswer(t *testing.T) {
 
 	batch, err := h.service.AppendBatch(context.Background(), nil, [][32]byte{artifact(0), artifact(1), artifact(0)})
 	must(t, err)
-	one2 := want[:len(want)-len(`,"guidance":""}`)-len(guidancePlain)] + `,"hasConflicts":false,"guidance":"` +
-		guidancePlain + `"}`
+	one2 := strings.Replace(want, `,"guidance":`, `,"hasConflicts":false,"guidance":`, 1)
 	none := hex.EncodeToString(in0(artifact(1)))
 	wantBatch := `{"results":{"` + digits + `":` + one2 + `,"` + none + `":{"artifactHash":"` + none +
 		`","assertions":[],"conflicts":false,"hasConflicts":false,"guidance":"` + guidanceNone +
