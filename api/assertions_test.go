@@ -27,7 +27,7 @@ func TestLookup(t *testing.T) {
 		{"one", "/assertions?hash=" + hash, 200, `{"artifactHash":"` + hash + `","assertions":[{"id":"assertion_`},
 		{"its members", "/assertions?hash=" + hash, 200, `","type":"ISSUED_BY","issuer":{"id":"` + news.id + `","name":"Harbour News","status":"UNVERIFIED","verified":false,`},
 		{"and their order", "/assertions?hash=" + hash, 200, `},"scope":null,"context":null,"createdAt":"2026-11-22T10:00:00.000Z","revoked":false,`},
-		{"no conflict", "/assertions?hash=" + hash, 200, `],"conflicts":false,"guidance":"MIR records who made each assertion. MIR does not verify content accuracy."}`},
+		{"no conflict", "/assertions?hash=" + hash, 200, `],"conflicts":false,"guidance":"MIR records who made each assertion. MIR does not verify content accuracy.","positions":[`},
 		{"upper case", "/assertions?hash=" + strings.ToUpper(hash), 200, `{"artifactHash":"` + hash + `","assertions":[{"id"`},
 		{"escaped", "/assertions?hash=%" + fmt.Sprintf("%x", hash[0]) + hash[1:], 200, `{"artifactHash":"` + hash + `","assertions":[{"id"`},
 		{"the other path", "/assertions/lookup?hash=" + hash, 200, `{"artifactHash":"` + hash + `","assertions":[{"id"`},

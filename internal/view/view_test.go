@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -55,7 +56,7 @@ func pass(d time.Duration) {
 type state struct {
 	*trace
 	saved   map[string]map[string][]byte
-	failing string
+	failing atomic.Bool // the key "bad" cannot be written
 }
 
 func (s *state) State(space string) (map[string][]byte, error) {
@@ -63,7 +64,7 @@ func (s *state) State(space string) (map[string][]byte, error) {
 }
 
 func (s *state) PutState(_ context.Context, space, key string, value []byte) error {
-	if key == s.failing {
+	if key == "bad" && s.failing.Load() {
 		return errBroken
 	}
 	s.add("%s/%s=%s", space, key, value)
@@ -129,7 +130,8 @@ func TestAJobIsWokenAndRetried(t *testing.T) {
 func TestTablesAreSavedInOrder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var tr trace
-		s := &state{trace: &tr, saved: map[string]map[string][]byte{"second": {"old": []byte("1")}}, failing: "bad"}
+		s := &state{trace: &tr, saved: map[string]map[string][]byte{"second": {"old": []byte("1")}}}
+		s.failing.Store(true)
 		tables := view.NewTables(s)
 		encode := func(string) ([]byte, error) { return []byte("v"), nil }
 		first := tables.Add(view.Table{Space: "first", Encode: encode})
@@ -145,7 +147,7 @@ func TestTablesAreSavedInOrder(t *testing.T) {
 			t.Errorf("Share: got %v, want the store's error", err)
 		}
 
-		s.failing = ""
+		s.failing.Store(false)
 		pass(time.Minute)
 		tr.want(t, "the store has recovered", "first/bad=v", "second/b=v")
 		second.Add("c")
