@@ -1,7 +1,6 @@
 package view_test
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -32,6 +31,18 @@ func (tr *trace) add(format string, args ...any) {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
 	tr.lines = append(tr.lines, fmt.Sprintf(format, args...))
+}
+
+// Write lets a trace collect the lines of a log.
+func (tr *trace) Write(line []byte) (int, error) {
+	tr.add("%s", line)
+	return len(line), nil
+}
+
+func (tr *trace) String() string {
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
+	return strings.Join(tr.lines, "")
 }
 
 // want compares what has happened since the last call, once all jobs are waiting.
@@ -75,7 +86,7 @@ func row(name string, part view.Part) view.Row {
 	return view.Row{Name: name, Open: func(context.Context) (view.Part, error) { return part, nil }}
 }
 
-func run(t *testing.T, role view.Role, logs *bytes.Buffer, rows ...view.Row) *view.Runtime {
+func run(t *testing.T, role view.Role, logs *trace, rows ...view.Row) *view.Runtime {
 	t.Helper()
 	r := view.New(role, slog.New(slog.NewTextHandler(logs, nil)))
 	if err := r.Open(t.Context(), rows); err != nil {
@@ -90,7 +101,7 @@ func TestAJobIsWokenAndRetried(t *testing.T) {
 		var (
 			tr     trace
 			wake   view.Signal
-			logs   bytes.Buffer
+			logs   trace
 			result error
 		)
 		ready := make(chan struct{})
@@ -141,7 +152,7 @@ func TestTablesAreSavedInOrder(t *testing.T) {
 		second.Add("b")
 		first.Add("a")
 		first.Add("bad")
-		r := run(t, view.Leader, new(bytes.Buffer), row("part", view.Part{Tables: tables}))
+		r := run(t, view.Leader, new(trace), row("part", view.Part{Tables: tables}))
 		tr.want(t, "a write that fails", "loaded old=1", "first/a=v")
 		if err := r.Share(t.Context()); !errors.Is(err, errBroken) {
 			t.Errorf("Share: got %v, want the store's error", err)
@@ -198,7 +209,7 @@ func TestAFollowerTakesValuesAndSavesNothing(t *testing.T) {
 		job := func(role view.Role, name string) view.Job {
 			return view.Job{Role: role, Step: view.Once(view.Infallible(func(context.Context) { tr.add("%s", name) }))}
 		}
-		r := run(t, view.Follower, new(bytes.Buffer),
+		r := run(t, view.Follower, new(trace),
 			view.Row{Role: view.Leader}, view.Row{Skip: true}, // they would panic if they were opened
 			row("failing", view.Part{Follow: func(context.Context, []store.StateValue) error { return errBroken }}),
 			row("part", view.Part{
@@ -257,7 +268,7 @@ func TestRetiringEndsOnlyTheJobsOfRetiredParts(t *testing.T) {
 				tr.add("%s stopped", name)
 			}))}}
 		}
-		r := run(t, view.Follower, new(bytes.Buffer),
+		r := run(t, view.Follower, new(trace),
 			row("store", view.Part{Retire: func() { tr.add("store retired") }}),
 			row("journal", view.Part{Jobs: working("journal"), Retire: func() { tr.add("journal retired") }}),
 			row("index", view.Part{Jobs: working("index")}))
