@@ -153,14 +153,14 @@ func TestDenialsComeFirst(t *testing.T) {
 		has("news.example", "News", "Denials", "Denial 38", "Denial 36", "Other statements", "Photo 78", desks[0].fingerprint).
 		lacks("Denial 39")
 	overview := f.browse(t, "/domains/news.example", 200).
-		has("verified since", "Denials", "Denial 39", "Denial 38", "Other statements", "Photo 79", desks[1].fingerprint)
+		has("verified for less than 30 days, since", "Denials", "Denial 39", "Denial 38", "Other statements", "Photo 79", desks[1].fingerprint)
 	got := rowTitle.FindAllString(overview.text, -1)
 	for older, list := range map[string][2][]string{
 		"Show older denials": {got[:10], want[40:]}, "Show older statements": {got[10:], want[:40]},
 	} {
 		all := slices.Clone(list[0])
 		for page := overview; page.link(older) != ""; {
-			page = f.browse(t, page.link(older), 200).has("news.example", "verified since")
+			page = f.browse(t, page.link(older), 200).has("news.example", "verified for less than 30 days, since")
 			all = append(all, rowTitle.FindAllString(page.text, -1)...)
 		}
 		if !slices.Equal(all, list[1]) {
@@ -252,7 +252,7 @@ func TestTheSearchByNameIgnoresTheArticle(t *testing.T) {
 func TestDeadEndsSayWhereToGo(t *testing.T) {
 	f := newFixture(t, unlimited)
 	f.newsroom(t, "News", "news.example")
-	f.browse(t, f.browse(t, "/domains/www.news.example", 200).link("See the page of news.example"), 200).has("verified since")
+	f.browse(t, f.browse(t, "/domains/www.news.example", 200).link("See the page of news.example"), 200).has("verified for less than 30 days, since")
 	f.browse(t, "/domains/other.example", 200).lacks("See the page of")
 	f.browse(t, "/nothing", 404).has("no page at this address.", "the whole address.").lacks("openapi")
 	f.browse(t, "/proof/"+file("copy"), 404).has("save the proof of that file")

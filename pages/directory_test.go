@@ -14,6 +14,29 @@ import (
 	"mirnode/words"
 )
 
+func TestDomainSaysOnceSinceWhenItIsVerified(t *testing.T) {
+	then := time.Date(2026, 3, 4, 5, 6, 0, 0, time.UTC)
+	const plain, caution = "This domain has been verified since", "has been verified for less than 30 days"
+	for name, test := range map[string]struct {
+		holder         client.Verification
+		plain, caution bool
+	}{
+		"an old domain":               {client.Verification{Since: then}, true, false},
+		"a new domain":                {client.Verification{Since: then, Recent: true}, false, true},
+		"a caution with another date": {client.Verification{Since: then.AddDate(1, 0, 0), Recent: true}, true, true},
+	} {
+		test.holder.By, test.holder.Domain = protocol.ByDomain, "news.example"
+		issuer := client.Issuer{Status: protocol.IssuerVerified, Verified: true, Verification: &test.holder}
+		page, err := pages.Append(nil, pages.NewDomain(pages.Site{}, &directory.Domain{
+			Name: "news.example", Since: then, Holders: []directory.Profile{{Issuer: issuer}},
+		}, directory.View{}))
+		_, main, _ := strings.Cut(string(page), "<main")
+		if err != nil || strings.Contains(main, plain) != test.plain || strings.Contains(main, caution) != test.caution {
+			t.Errorf("%s: want the state: %t, and the caution: %t: %v\n%s", name, test.plain, test.caution, err, main)
+		}
+	}
+}
+
 // These are the states that take a failing federation, or a dishonest home, to bring about.
 func TestDirectoryWarnsOfTrouble(t *testing.T) {
 	then := time.Date(2026, 3, 4, 5, 6, 0, 0, time.UTC)

@@ -158,7 +158,7 @@ func NewIssuer(site Site, found *directory.Issuer, view directory.View) Issuer {
 type Domain struct {
 	Party
 	Found   *directory.Domain
-	State   words.Sentence // whether the domain is verified
+	State   words.Sentence // whether the domain is verified; nil if a caution says so
 	Holders []Profile
 	Names   []string // that the holders chose, each once
 	Keys    []Key
@@ -182,6 +182,10 @@ func NewDomain(site Site, found *directory.Domain, view directory.View) Domain {
 		}
 		page.Doubtful = page.Doubtful || holder.Doubtful
 		page.warn(holder.Cautions...)
+	}
+	recent := words.Compose("caution.recent", page.Identity, words.Day(found.Since)).String()
+	if slices.ContainsFunc(page.Cautions, func(s words.Sentence) bool { return s.String() == recent }) {
+		page.State = nil
 	}
 	for i := range found.WithheldHolders {
 		page.warn(words.WithheldNotice(&found.WithheldHolders[i]))

@@ -54,6 +54,8 @@ test("the directory's pages fit every screen, and have no barriers", async (t) =
   const page = await open(t, "/domains/harbour.test", { viewport: { width: 360, height: 640 } });
   const denial = await page.getByText("evacuation notice").boundingBox();
   assert(denial && denial.y + denial.height < 640, "the latest denial is not on a phone's first screen");
+  const caution = await page.getByText("has been verified for less than 30 days").boundingBox();
+  assert(caution && caution.y < denial.y, "the caution about a new domain is not above the denial");
   await look(page, "directory-domain");
   const feed = await (await page.request.get("/domains/harbour.test/feed.atom")).text();
   const titles = await page.evaluate((xml) => {
