@@ -20,7 +20,9 @@ func Files() map[string][]byte {
 	for _, name := range pictures {
 		files["/static/"+path.Base(name)], _ = docs.Pages.ReadFile(name) // it was listed
 	}
-	files["/js/mir.js"] = []byte(read("bundles/mir.js"))
+	for _, name := range []string{"mir.js", "hasher.js"} {
+		files["/js/"+name] = []byte(read("bundles/" + name))
+	}
 	return files
 }
 

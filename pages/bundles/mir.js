@@ -1976,7 +1976,7 @@ async function decided(verified, proof, evidence, trust) {
 }
 
 // js/mir/saved.js
-var MAX_SAVED_BYTES = 8 << 20;
+var MAX_SAVED_BYTES = 8388608;
 var MAX_SAVED = 50;
 var LT = "<";
 var ENTITIES = { "&amp;": "&", "&lt;": "<", "&gt;": ">", "&#34;": '"', "&#39;": "'", "&#43;": "+", "&nbsp;": "\xA0" };

@@ -1693,7 +1693,7 @@ async function decided(verified, proof, evidence, trust) {
 }
 
 // js/mir/saved.js
-var MAX_SAVED_BYTES = 8 << 20;
+var MAX_SAVED_BYTES = 8388608;
 var MAX_SAVED = 50;
 var LT = "<";
 var ENTITIES = { "&amp;": "&", "&lt;": "<", "&gt;": ">", "&#34;": '"', "&#39;": "'", "&#43;": "+", "&nbsp;": "\xA0" };
@@ -1809,7 +1809,7 @@ async function showSteps(box, verify, limits) {
     show("passed", ...parts, element("p", "quiet", ...say(limits)));
     return verified;
   } catch (error) {
-    const outcome = error instanceof Rejection ? "refused" : "unknown";
+    const outcome = error instanceof Error && error.name === "Rejection" ? "refused" : "unknown";
     show(outcome, element("p", "", ...say(`js.check.${outcome}.why`, reason(error))));
     return null;
   }

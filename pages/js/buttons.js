@@ -2,21 +2,23 @@
 import "./copy.js";
 import { showCompleteness } from "./completeness.js";
 import { element, fetchText, find, say } from "./dom.js";
-import { keysAt, Rejection, verifySaved } from "./mir.js";
 import { showSteps } from "./steps.js";
-
-const trust = () => ({ keys: keysAt(location.origin), network: document.body.dataset.network });
+import { loadVerifier } from "./verifier.js";
 
 /** verifyHere verifies a saved proof with the keys that domains publish now. @param {string} page */
-export const verifyHere = (page) => verifySaved(page, trust());
+export async function verifyHere(page) {
+  const { mir, trust } = await loadVerifier();
+  return mir.verifySaved(page, trust);
+}
 
 /** @param {HTMLElement} reading @param {string} id of a claim, or a file's hash */
 async function verify(reading, id) {
   const box = find(".check", reading);
   const verified = await showSteps(box, async () => {
-    const found = await verifyHere(await fetchText(`/proof/${id}`));
+    const [{ mir, trust }, page] = await Promise.all([loadVerifier(), fetchText(`/proof/${id}`)]);
+    const found = await mir.verifySaved(page, trust);
     if (found.claim ? found.claim.id === id : found.assertions.every((a) => a.artifactHash === id)) return found;
-    throw new Rejection("INVALID_SCHEMA", "the node sent the proof of something else");
+    throw new mir.Rejection("INVALID_SCHEMA", "the node sent the proof of something else");
   }, "js.limits.node");
   const checked = new Set([verified?.claim, ...(verified?.assertions ?? [])].map((v) => v?.id));
   const rest = [...reading.querySelectorAll(".statement")].filter((card) => !checked.has(card.getAttribute("data-id") ?? ""));
@@ -29,6 +31,6 @@ document.addEventListener("click", ({ target }) => {
   const id = target.dataset.verify;
   if (!block || !id) return;
   const whole = /** @type {HTMLElement | null} */ (block.querySelector(".completeness"));
-  if (whole) showCompleteness(whole, block, id, trust());
+  if (whole) showCompleteness(whole, block, id);
   if (block.querySelector(".check")) verify(block, id);
 });

@@ -1,9 +1,9 @@
 // Shows whether the node has proved that a page leaves nothing out.
 import { element, fetchText, reason, say } from "./dom.js";
-import { verifyLookup } from "./mir.js";
 import { minute } from "./steps.js";
+import { loadVerifier } from "./verifier.js";
 
-/** @typedef {Awaited<ReturnType<typeof verifyLookup>>} Completeness */
+/** @typedef {Awaited<ReturnType<typeof import("./mir.js").verifyLookup>>} Completeness */
 
 /** @type {Record<string, string>} how the box looks for each verdict */
 const OUTCOMES = { complete: "passed", incomplete: "refused", invalid: "refused" };
@@ -32,9 +32,8 @@ function logSteps({ logs }) {
 /**
  * showCompleteness fills a box with the verdict on what a part of the page says about a file.
  * @param {HTMLElement} box @param {HTMLElement} reading @param {string} hash
- * @param {import("./mir/receipt.js").Trust} trust
  */
-export async function showCompleteness(box, reading, hash, trust) {
+export async function showCompleteness(box, reading, hash) {
   /** @param {string} outcome @param {(Node | string)[]} headline @param {...Node} rest */
   const show = (outcome, headline, ...rest) => {
     box.dataset.outcome = outcome;
@@ -42,8 +41,9 @@ export async function showCompleteness(box, reading, hash, trust) {
   };
   show("running", say("js.check.running"));
   try {
+    const { mir, trust } = await loadVerifier();
     const answer = JSON.parse(await fetchText(`/assertions?hash=${hash}&prove=true`));
-    const result = await verifyLookup(answer, hash, trust);
+    const result = await mir.verifyLookup(answer, hash, trust);
     const { verdict, asOf, findings, uncovered } = result;
     if (verdict === "complete" && differs(reading, answer.assertions)) {
       show("unknown", say("js.whole.differs"), element("p", "", ...say("js.whole.differs.why")));

@@ -1,5 +1,5 @@
 // The worker that hashes files, or makes the content codes of pictures, one for each message.
-import { hashFile } from "./mir.js";
+import { hashFile } from "./mir/sha256.js";
 
 /** @param {{file: File, role?: "publish" | "ask"}} task */
 async function work({ file, role }) {

@@ -2,12 +2,14 @@
 import { verifyHere } from "./buttons.js";
 import { element, say } from "./dom.js";
 import { onFiles, textOf } from "./files.js";
-import { MAX_SAVED_BYTES } from "./mir.js";
 import { onPaste } from "./paste.js";
 import { aboutFile, failed, onRecord } from "./record.js";
 import { showResults } from "./results.js";
 import { onShared } from "./sharetarget.js";
 import { showSteps } from "./steps.js";
+
+/** @type {typeof import("./mir.js").MAX_SAVED_BYTES} needed before mir.js is loaded; the type keeps the two equal */
+const MAX_SAVED_BYTES = 8_388_608;
 
 /** savedProof gives the text of a file that is one, also if an editor saved it as UTF-16. @param {File} file */
 async function savedProof(file) {

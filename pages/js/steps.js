@@ -1,6 +1,5 @@
 // Shows a verification step by step. All that it says is from the verified records.
 import { element, reason, say } from "./dom.js";
-import { Rejection } from "./mir.js";
 import { signerOf } from "./signer.js";
 
 /** @typedef {Awaited<ReturnType<typeof import("./mir.js").verifySaved>>} Verified */
@@ -79,7 +78,7 @@ export async function showSteps(box, verify, limits) {
     show("passed", ...parts, element("p", "quiet", ...say(limits)));
     return verified;
   } catch (error) {
-    const outcome = error instanceof Rejection ? "refused" : "unknown";
+    const outcome = error instanceof Error && error.name === "Rejection" ? "refused" : "unknown";
     show(outcome, element("p", "", ...say(`js.check.${outcome}.why`, reason(error))));
     return null;
   }

@@ -1,6 +1,7 @@
 // Command bundle joins the scripts that must be a single file with everything that they import: the
-// module /js/mir.js, and the script inside a saved proof. The results are committed, so that building
-// the node needs no bundler. After changing a script in pages/js, run:
+// module /js/mir.js, the script inside a saved proof, and the worker /js/hasher.js, which needs only a
+// small part of mir.js. The results are committed, so that building the node needs no bundler. After
+// changing a script in pages/js, run:
 //
 //	go generate ./pages
 package main
@@ -39,7 +40,8 @@ func bundle(dir string) ([]esbuild.OutputFile, error) {
 	}
 	result := esbuild.Build(esbuild.BuildOptions{
 		AbsWorkingDir: dir,
-		EntryPoints:   []string{"js/mir.js", "js/saved.js"},
+		EntryPoints:   []string{"js/mir.js", "js/saved.js", "js/hasher.js"},
+		External:      []string{"./picture.js"}, // the worker loads it on demand
 		Outdir:        "bundles",
 		Bundle:        true,
 		Format:        esbuild.FormatESModule,

@@ -10,7 +10,7 @@ import { need, Rejection } from "./rejection.js";
 import { sha256 } from "./sha256.js";
 
 /** The size of the largest saved proof. */
-export const MAX_SAVED_BYTES = 8 << 20;
+export const MAX_SAVED_BYTES = 8_388_608; // 8 MiB
 const MAX_SAVED = 50; // assertions
 
 const LT = "<";

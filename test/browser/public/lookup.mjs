@@ -25,7 +25,12 @@ test("a reader looks up files, and verifies one", async (t) => {
   t.diagnostic(`the page has ${size} bytes gzipped`);
   assert(size < 60_000);
 
-  await enter(page.getByRole("button", { name: "Verify in my browser" }).first());
+  // The verifier is loaded only now. If the connection fails, the reader can try again.
+  const verify = page.getByRole("button", { name: "Verify in my browser" }).first();
+  await page.route("**/js/mir.js", (route) => route.abort());
+  await enter(verify);
+  await see(page, "The check could not be completed");
+  await enter(verify);
   await see(page, "The signatures are valid");
   assert.match(await page.locator(".check .steps").textContent(), /Ed25519 key signed.*issuer's record.*entry \d+ of the log node1.test/);
   await look(page, "lookup-results");
