@@ -11,10 +11,11 @@ const (
 
 // The types of a feed's events about the issuer's own keys and assertions. All of them are alerts.
 const (
-	FeedKeyAdded         = "signing-key.added"    // the issuer's record lists a new signing key
-	FeedKeyRevoked       = "signing-key.revoked"  // one of its signing keys was revoked
-	FeedKeyEndorsed      = "signing-key.endorsed" // one of its signing keys endorsed another
-	FeedAssertionRevoked = "assertion.revoked"    // one of its assertions was revoked or superseded
+	FeedKeyAdded         = "signing-key.added"      // the issuer's record lists a new signing key
+	FeedKeyRevoked       = "signing-key.revoked"    // one of its signing keys was revoked
+	FeedKeyUnanchored    = "signing-key.unanchored" // its domain no longer vouches for one of its signing keys
+	FeedKeyEndorsed      = "signing-key.endorsed"   // one of its signing keys endorsed another
+	FeedAssertionRevoked = "assertion.revoked"      // one of its assertions was revoked or superseded
 )
 
 // IssuerAlerts returns a page of the events about an issuer's keys and revocations. Any node has

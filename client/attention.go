@@ -19,6 +19,7 @@ const (
 	AttentionDomainLost    = "domain-lost"    // the issuer is no longer verified by its domain
 	AttentionDomainFailing = "domain-failing" // the domain's name servers do not answer
 	AttentionUnknownKey    = "unknown-key"    // the domain publishes a key that nobody has acknowledged
+	AttentionUnanchoredKey = "unanchored-key" // a key in use is not anchored; Since is its last use
 	AttentionNewKey        = "new-key"        // the issuer has a further signing key
 	AttentionKeyRequest    = "key-request"    // a member's key is waiting for approval
 	AttentionWebhook       = "webhook"        // a webhook keeps failing, or is disabled
