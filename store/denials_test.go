@@ -3,6 +3,7 @@ package store_test
 import (
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -74,9 +75,11 @@ func TestDenialsAreListedApartAndTogether(t *testing.T) {
 	if err := errors.Join(s.FlushIndex(t.Context()), s.Close()); err != nil {
 		t.Fatal(err)
 	}
-	asVersionFour(t, filepath.Join(dir, "index.db"))
+	if os.Getenv(databaseEnv) == "" { // asVersionFour edits bbolt's file
+		asVersionFour(t, filepath.Join(dir, "index.db"))
+	}
 	s = open(t, dir, options)
-	check("after the upgrade")
+	check("after the next start")
 }
 
 // asVersionFour marks an index as one of version 4, and leaves it only one key, so that nothing can
