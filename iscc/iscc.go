@@ -14,6 +14,8 @@ import (
 	"errors"
 	"math/bits"
 	"strings"
+
+	"mirnode/internal/format/hamming"
 )
 
 // Algorithm is the name of these codes in C2PA's list of soft bindings.
@@ -123,8 +125,8 @@ func (c Code) Blank() bool { return c.Distance(Code{Bits: MaxBits}) < c.Bits/4 }
 
 // The distances up to which codes are similar. docs/reference/copies.md has the measurement that they follow from.
 const (
-	threshold      = 32 // of MaxBits
-	firstThreshold = 11 // of the first 64 of them, which are indexed
+	threshold      = 32             // of MaxBits
+	firstThreshold = hamming.Radius // of the first 64 of them, which are indexed
 )
 
 // Threshold returns the greatest distance of a similar code. Shorter codes meet by chance more often, and get less.

@@ -6,12 +6,13 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
-	"math/bits"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"mirnode/internal/base/mapped"
 	"mirnode/iscc"
 	"mirnode/protocol"
 	"mirnode/store/internal/dbfile"
@@ -30,29 +31,32 @@ const (
 	ofFrames = 0x81
 )
 
+// maxSignedCodes bounds the memory of codeIndex.signed to about 20 MB.
+const maxSignedCodes = 1 << 16
+
 // codeIndex finds similar codes. Each search first adds those that came since the last.
 type codeIndex struct {
 	sync.RWMutex
 	// Frames have a shelf of their own, because the frames of a copy are compared with nothing else.
 	files, frames shelf
 	upTo          uint64 // the sequence up to which it is complete
-	// signed has a *SignedCode, by sequence, for each record that NearCodes has found.
-	signed sync.Map
+	// signed has a *SignedCode, by sequence, for the records that NearCodes has found. It is emptied
+	// after every maxSignedCodes additions.
+	signed      sync.Map
+	signedAdded atomic.Uint64
 }
 
-// shelf is an index of codes, with the records that they come from.
-type shelf struct {
-	index   iscc.Index
-	owners  []uint32 // positions in records, by the codes' numbers in index
-	records []indexedCode
+// open says where the index keeps its files.
+func (x *codeIndex) open(folder *mapped.Folder) {
+	x.files.index.Folder, x.frames.index.Folder = folder, folder
 }
 
-// indexedCode is a record with one or more codes.
-type indexedCode struct {
-	seq          uint64
-	home, issuer uint32
-	first        uint32 // the number of its first code in the shelf's index
-	further      bool
+// close frees the files. Searches find nothing from then on.
+func (x *codeIndex) close() {
+	x.Lock()
+	defer x.Unlock()
+	x.files.clear()
+	x.frames.clear()
 }
 
 // hasCodes reports whether the records of a kind are a [protocol.ContentCode].
@@ -102,24 +106,16 @@ func (x *codeIndex) add(seq uint64, value []byte) bool {
 	}
 	record := indexedCode{
 		seq: seq, home: binary.BigEndian.Uint32(value), issuer: binary.BigEndian.Uint32(value[4:]),
-		first: uint32(len(to.owners)), further: of == ofCrops || of == ofFrames,
+		medium: iscc.Medium(of), further: of == ofCrops || of == ofFrames,
 	}
-	code := iscc.Code{Medium: iscc.Medium(of), Bits: iscc.MaxBits}
 	if record.further {
-		code.Medium = iscc.Image
+		record.medium = iscc.Image
 	}
-	for body := range slices.Chunk(value[codesHeaderBytes:], codeBodyBytes) {
-		for i := range code.Body {
-			code.Body[i] = beUint64(body[8*i:])
-		}
-		to.index.Add(code)
-		to.owners = append(to.owners, uint32(len(to.records)))
-	}
-	to.records = append(to.records, record)
+	to.add(record, value[codesHeaderBytes:])
 	return true
 }
 
-// PreloadCodes begins to read the content codes into memory in the background, which the first
+// PreloadCodes begins to build the index of content codes in the background, which the first
 // search would otherwise have to do. A search that arrives earlier still waits for all codes. Close
 // stops the reading, and must not run at the same time as this call.
 func (s *Store) PreloadCodes() {
@@ -160,7 +156,7 @@ func (s *Store) addCodes(ctx context.Context, last uint64) error {
 	if s.stopping() {
 		return ErrClosed
 	}
-	return s.view(ctx, func(tx kv.Tx) error {
+	err := s.view(ctx, func(tx kv.Tx) error {
 		cursor, added := tx.Bucket(logdb.CodesBucket).Cursor(), 0
 		for k, v := cursor.Seek(dbfile.Number(x.upTo + 1)); len(k) == 8 && beUint64(k) <= last; k, v = cursor.Next() {
 			if !x.add(beUint64(k), v) {
@@ -174,6 +170,11 @@ func (s *Store) addCodes(ctx context.Context, last uint64) error {
 		x.upTo = max(x.upTo, last)
 		return nil
 	})
+	if x.upTo >= last { // only now, so that a start sorts all codes once
+		x.files.index.Arrange()
+		x.frames.index.Arrange()
+	}
+	return err
 }
 
 // nearCode is a record that a search found.
@@ -204,15 +205,19 @@ func (c codeSearch) ask(ctx context.Context, wholeOnly bool, codes ...iscc.Code)
 		if err := ctx.Err(); err != nil {
 			return err
 		}
+		if code.Blank() {
+			continue
+		}
 		c.lock.RLock()
-		c.index.Search(code, func(number, distance int) {
-			owner := c.owners[number]
-			if wholeOnly && c.records[owner].further {
+		c.index.Search(code.Body[0], func(number int) {
+			other, owner := c.code(number)
+			record := c.records.At(int(owner))
+			if !code.Similar(other) || wholeOnly && record.further {
 				return
 			}
-			near := c.found[owner]
+			near, distance := c.found[owner], code.Distance(other)
 			if near == nil {
-				near = &nearCode{indexedCode: c.records[owner], distance: distance, shelf: c.shelf}
+				near = &nearCode{indexedCode: record, distance: distance, shelf: c.shelf}
 				c.found[owner] = near
 			}
 			near.distance, near.byWhole = min(near.distance, distance), near.byWhole || wholeOnly
@@ -251,6 +256,9 @@ func (s *Store) searchCodes(ctx context.Context, q *iscc.Query) ([]nearCode, err
 	if err == nil && q.Whole.Bits > 0 {
 		err = files.ask(ctx, true, q.Whole)
 	}
+	if s.stopping() { // Close may have emptied the index, and finding nothing would be a wrong answer
+		err = ErrClosed
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -282,25 +290,20 @@ type NearCode struct {
 	shelf *shelf
 }
 
-// CodesOf returns all codes of a record that NearCodes has found. It reads them from memory.
-func (s *Store) CodesOf(c *NearCode) (codes []iscc.Code) {
+// CodesOf returns all codes of a record that NearCodes has found. It reads them from the index.
+func (s *Store) CodesOf(c *NearCode) []iscc.Code {
 	s.codes.RLock()
 	defer s.codes.RUnlock()
-	owners := c.shelf.owners
-	for number := int(c.first); number < len(owners) && owners[number] == owners[c.first]; number++ {
-		codes = append(codes, c.shelf.index.Code(number))
-	}
-	return codes
+	return c.shelf.codesFrom(int(c.first))
 }
 
 // SimilarFrames returns the similar frames of a record that NearCodes has found by the frames of a
-// query. It reads them from memory.
-func (s *Store) SimilarFrames(c *NearCode) []iscc.Code {
-	s.codes.RLock()
-	defer s.codes.RUnlock()
-	frames := make([]iscc.Code, 0, bits.OnesCount64(c.hits))
-	for rest := c.hits; rest != 0; rest &= rest - 1 {
-		frames = append(frames, s.codes.frames.index.Code(int(c.first)+bits.TrailingZeros64(rest)))
+// query. It reads them from the index.
+func (s *Store) SimilarFrames(c *NearCode) (frames []iscc.Code) {
+	for i, frame := range s.CodesOf(c) {
+		if c.hits>>i&1 == 1 {
+			frames = append(frames, frame)
+		}
 	}
 	return frames
 }
@@ -373,7 +376,7 @@ func (s *Store) ContentCodeOf(ctx context.Context, c *SignedCode) (_ *protocol.C
 	return s.codeAt(r, c.Seq)
 }
 
-// signedCode returns nil if the record is damaged or gone. It reads each record once.
+// signedCode returns nil if the record is damaged or gone. It remembers the records that it has read.
 func (s *Store) signedCode(r *reader, seq uint64) (*SignedCode, error) {
 	cached, _ := s.codes.signed.Load(seq)
 	if signed, known := cached.(*SignedCode); known {
@@ -390,6 +393,9 @@ func (s *Store) signedCode(r *reader, seq uint64) (*SignedCode, error) {
 		Seq: seq, Artifact: c.Artifact, Issuer: strings.Clone(c.IssuerID),
 		KeyFingerprint: strings.Clone(c.KeyFingerprint), Time: c.Time, Further: c.Further != nil,
 		LoggedAt: r.record.HomeIngestedAt(),
+	}
+	if s.codes.signedAdded.Add(1)%maxSignedCodes == 0 {
+		s.codes.signed.Clear()
 	}
 	s.codes.signed.Store(seq, signed)
 	return signed, nil

@@ -87,8 +87,8 @@ func TestCodesArePreloaded(t *testing.T) {
 		s := open(t, dir, options)
 		s.HoldCodesUntilClose()
 		s.PreloadCodes()
-		if err := s.Close(); err != nil || s.LoadedCodes() != 0 {
-			t.Errorf("%d codes were loaded after Close was called: %v", s.LoadedCodes(), err)
+		if err := s.Close(); err != nil || s.CodesLoadedUpTo() != 0 {
+			t.Errorf("the codes of %d records were loaded after Close was called: %v", s.CodesLoadedUpTo(), err)
 		}
 	})
 }

@@ -75,11 +75,18 @@ func (s *Store) Filtered() bool { return s.ids.Filled() }
 // KeysFiltered reports whether the filter of index keys is in use.
 func (s *Store) KeysFiltered() bool { return s.keys.Load().Filled() }
 
-// LoadedCodes returns how many codes of whole files and of crops are in memory.
+// LoadedCodes returns how many codes of whole files and of crops are in the index.
 func (s *Store) LoadedCodes() int {
 	s.codes.RLock()
 	defer s.codes.RUnlock()
-	return len(s.codes.files.owners)
+	return s.codes.files.owners.Len()
+}
+
+// CodesLoadedUpTo returns the sequence up to which the codes have been read, also after Close.
+func (s *Store) CodesLoadedUpTo() uint64 {
+	s.codes.RLock()
+	defer s.codes.RUnlock()
+	return s.codes.upTo
 }
 
 // HoldCodesUntilClose keeps codes from being loaded until Close has been called.

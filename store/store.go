@@ -49,6 +49,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 	"golang.org/x/sync/semaphore"
 
+	"mirnode/internal/base/mapped"
 	"mirnode/protocol"
 	"mirnode/store/internal/index"
 	"mirnode/store/internal/indexkey"
@@ -157,6 +158,7 @@ func Open(dir string, options Options) (*Store, error) {
 	}
 	s.fault.changed = make(chan struct{}, 1)
 	s.logs.init(options.Logger)
+	s.codes.open(&mapped.Folder{Path: dir, Logger: options.Logger})
 	if options.Shared != nil {
 		s.readers.Pause() // others write too
 	}
@@ -254,6 +256,7 @@ func (s *Store) Close() error {
 		s.writing.Lock() // for a Refresh
 		defer s.writing.Unlock()
 		s.readers.end()
+		s.codes.close()
 		s.noteReach()
 		s.closeErr = errors.Join(s.signed.Close(), s.index().Close(), s.db.Close())
 	})

@@ -1,0 +1,9 @@
+//go:build !unix
+
+package mapped
+
+import "errors"
+
+func mapFile(string, int) (data []byte, unmap func(), err error) {
+	return nil, nil, errors.ErrUnsupported
+}
