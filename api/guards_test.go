@@ -78,6 +78,8 @@ var guarded = []guardedRoute{
 	{"PATCH /assertions/:assertionId", (*publisher).newEdit},
 	{"POST /assertions/:assertionId/content-code", (*publisher).newContentCode},
 	{"POST /assertions/:assertionId/revoke", (*publisher).newRevocation},
+	{"POST /assertions/batch", (*publisher).newBatch},
+	{"POST /assertions/check", fixed("/assertions/check", `{"type":"ISSUED_BY","files":[{"hash":"`+file("x")+`"}]}`)},
 	{"POST /assertions/lookup", fixed("/assertions/lookup", hashes(file("x")))},
 	{"GET /issuers/:issuerId/api-keys", own("/api-keys", "")},
 	{"GET /issuers/:issuerId/usage", own("/usage", "")},

@@ -806,6 +806,134 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
         '503': {$ref: '#/components/responses/TryLater'}
+  /assertions/check:
+    post:
+      operationId: checkFiles
+      tags: [assertions]
+      summary: Check up to 100 files before signing them
+      description: |
+        Needs the scope `write`, and changes nothing. For each file, the answer says whether the
+        issuer already has an assertion of the type, and which codes that assertion lacks. If it has
+        none, the answer says whether the issuer has revoked one, whether the issuer or its domain
+        says the opposite, and which other verified domains claim the file.
+
+        For the type `ISSUED_BY`, `codes` extends the check to similar files. Any match with a file
+        that you have denied counts, but only a strong match with another domain's file. A request
+        can have 1,000 codes in all.
+      security: [{ApiKey: []}, {Session: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [type, files]
+              additionalProperties: false
+              properties:
+                type: {$ref: '#/components/schemas/AssertionType'}
+                files:
+                  type: array
+                  minItems: 1
+                  maxItems: 100
+                  items:
+                    type: object
+                    required: [hash]
+                    additionalProperties: false
+                    properties:
+                      hash: {$ref: '#/components/schemas/AnyCaseHash'}
+                      codes: {type: object, description: 'The file''s codes, as `POST /assertions/similar` takes them'}
+            examples:
+              one: {value: {type: ISSUED_BY, files: [{hash: 87428fc522803d31065e7bce3cf03fe475096631e5e07bbd7a0fde60c4cf25c7}]}}
+      responses:
+        '200':
+          description: The status of each file, in the order of the request.
+          headers:
+            RateLimit: {$ref: '#/components/headers/RateLimit'}
+            RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [files]
+                additionalProperties: false
+                properties:
+                  files: {type: array, items: {$ref: '#/components/schemas/FileStatus'}}
+              examples:
+                signed: {value: {files: [{hash: 87428fc522803d31065e7bce3cf03fe475096631e5e07bbd7a0fde60c4cf25c7, assertion: assertion_5891b5b522d5df086d0ff0b110fbd9d21bb4fc7163af34d08286a2e846f6be03, lacks: [further-codes]}]}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
+  /assertions/batch:
+    post:
+      operationId: writeAssertions
+      tags: [assertions]
+      summary: Send up to 100 assertions, codes or revocations
+      description: |
+        Needs the scope `write`. Each write contains the body of its own route, follows the rules of
+        that route, and succeeds or fails alone. The node carries the writes out in any order, so
+        send an assertion's codes in a later request. It is safe to send a batch again.
+
+        The writes of an issuer with a verified domain count against the budget `assertion-import`
+        and against the domain's storage budget. Those of other issuers count as if they had been
+        sent one by one.
+      security: [{ApiKey: []}, {Session: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [writes]
+              additionalProperties: false
+              properties:
+                writes:
+                  type: array
+                  minItems: 1
+                  maxItems: 100
+                  items:
+                    type: object
+                    oneOf: [{required: [assertion]}, {required: [assertionId, contentCode]}, {required: [assertionId, revocation]}]
+                    additionalProperties: false
+                    properties:
+                      assertion: {$ref: '#/components/schemas/NewAssertion'}
+                      assertionId: {$ref: '#/components/schemas/AssertionId'}
+                      contentCode: {type: object, description: 'The body of `POST /assertions/{assertionId}/content-code`'}
+                      revocation: {$ref: '#/components/schemas/SignedRevocation'}
+            examples:
+              code: {value: {writes: [{assertionId: assertion_5891b5b522d5df086d0ff0b110fbd9d21bb4fc7163af34d08286a2e846f6be03, contentCode: {payload: '{…}', signature: '…'}}]}}
+      responses:
+        '200':
+          description: The result of each write, in the order of the request. Those that succeeded are on disk.
+          headers:
+            RateLimit: {$ref: '#/components/headers/RateLimit'}
+            RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [results]
+                additionalProperties: false
+                properties:
+                  results: {type: array, items: {$ref: '#/components/schemas/WriteResult'}}
+              examples:
+                code: {value: {results: [{index: 0, status: 201}]}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
   /assertions/{assertionId}:
     get:
       operationId: getAssertion
@@ -8051,6 +8179,37 @@ components:
                 keyRevocations: {type: array, items: {type: string}}
             metadata: {$ref: '#/components/schemas/ProvenRecord'}
         note: {type: [string, 'null'], description: 'The private note, which is shown only with the issuer''s own API key'}
+    WriteResult:
+      type: object
+      required: [index, status]
+      additionalProperties: false
+      properties:
+        index: {type: integer, description: 'The position of the write in the request, from 0'}
+        status: {type: integer, description: '201 for a new write, 200 for a duplicate, or the status of the refusal'}
+        proven: {$ref: '#/components/schemas/ProvenAssertion'}
+        error: {type: string}
+        hint: {type: string}
+        code: {$ref: '#/components/schemas/Code'}
+        retryAfter: {type: integer, description: In how many seconds the same write can succeed}
+    FileStatus:
+      type: object
+      required: [hash]
+      additionalProperties: false
+      properties:
+        hash: {$ref: '#/components/schemas/AnyCaseHash'}
+        assertion: {type: string, description: The ID of the issuer's active assertion of the type}
+        lacks: {type: array, items: {type: string}, description: The kinds of code that the issuer has not published for that assertion}
+        revoked: {type: string, description: The ID of an assertion of the type that the issuer has revoked}
+        opposite: {$ref: '#/components/schemas/RelatedAssertion'}
+        claims: {type: array, items: {$ref: '#/components/schemas/RelatedAssertion'}, description: An active ISSUED_BY of each other verified domain}
+    RelatedAssertion:
+      type: object
+      required: [id]
+      additionalProperties: false
+      properties:
+        id: {$ref: '#/components/schemas/AssertionId'}
+        domain: {type: string, description: The verified domain of its issuer}
+        similar: {type: string, description: 'The hash of its file, if that is only a similar one'}
     AssertionPage:
       type: object
       required: [issuerId, assertions, nextCursor]

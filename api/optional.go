@@ -13,6 +13,7 @@ import (
 	"mirnode/gossip"
 	"mirnode/hosted"
 	"mirnode/internal/rules/directory"
+	"mirnode/internal/rules/imports"
 	"mirnode/internal/rules/organisation"
 	"mirnode/internal/rules/savedproof"
 	"mirnode/internal/rules/verdict"
@@ -30,12 +31,15 @@ type optional struct {
 	// These come from Options.Store.
 	eventClaims events.Claims // or withoutErasures
 	prefixes    web.Prefixes
+	codes       imports.Codes
 
 	// These come from Options.Assertions.
 	typed      typedAssertions // or decoding, if the node keeps assertions
 	filtered   assertionapi.FilteredLookups
 	alike      assertionapi.AlikeLookups
 	statements directory.Assertions
+
+	importLookups imports.Lookups
 
 	// This comes from Options.Issuers.
 	profiles directory.Issuers
@@ -69,6 +73,9 @@ var _ = optional{
 	missingLogs: (*gossip.Federation)(nil),
 	logKeys:     (*gossip.Federation)(nil),
 	checkpoints: (*gossip.Federation)(nil),
+
+	codes:         (*store.Store)(nil),
+	importLookups: (*assertions.Service)(nil),
 }
 
 // findOptional finds out which of the optional methods the given implementations have.
@@ -79,6 +86,8 @@ func findOptional(o *Options) (found optional) {
 	found.filtered, _ = o.Assertions.(assertionapi.FilteredLookups)
 	found.alike, _ = o.Assertions.(assertionapi.AlikeLookups)
 	found.statements, _ = o.Assertions.(directory.Assertions)
+	found.codes, _ = o.Store.(imports.Codes)
+	found.importLookups, _ = o.Assertions.(imports.Lookups)
 	found.profiles, _ = o.Issuers.(directory.Issuers)
 	found.names, _ = o.Hosted.(issuerapi.Names)
 	found.signingKeys, _ = o.Hosted.(organisation.SigningKeys)

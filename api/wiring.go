@@ -28,6 +28,7 @@ import (
 	"mirnode/api/internal/webportal"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
+	"mirnode/internal/rules/imports"
 	"mirnode/internal/rules/metered"
 	"mirnode/internal/rules/partner"
 	"mirnode/protocol"
@@ -68,7 +69,10 @@ func (a *API) build() []wire.Route {
 	assertions := &assertionapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Metrics: a.metrics, IsHome: o.Hosted != nil,
 		Lookups: o.Assertions, Reader: o.Assertions, Homes: o.Assertions, Writer: o.Assertions, Editor: o.Assertions,
-		Filtered: has.filtered, Alike: has.alike, Index: o.Index,
+		Filtered: has.filtered, Alike: has.alike, Index: o.Index, Storage: o.Storage,
+	}
+	if has.importLookups != nil && has.codes != nil {
+		assertions.Checker = &imports.Checker{Lookups: has.importLookups, Codes: has.codes}
 	}
 	feeds := &feedapi.API{Wire: a.wire, Auth: a.auth, Limit: a.limit, Feed: o.Feed, Domains: rules.events}
 	rows := &auditapi.API{

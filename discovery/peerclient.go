@@ -121,6 +121,11 @@ func NewPeerClient(cfg Config, o PeerOptions) (*PeerClient, error) {
 // exceeds the limit, Do returns that error. Reading also fails if no byte arrives for StallTimeout.
 // The caller must close the body.
 func (c *PeerClient) Do(request *http.Request, limit int64) (*http.Response, error) {
+	return c.Download(request, min(limit, MaxPeerBody))
+}
+
+// Download is [PeerClient.Do] for a body that the caller streams, whose limit may exceed MaxPeerBody.
+func (c *PeerClient) Download(request *http.Request, limit int64) (*http.Response, error) {
 	return c.do(c.direct, request, limit)
 }
 
@@ -146,7 +151,7 @@ func (c *PeerClient) Document(ctx context.Context, address string) (body []byte,
 }
 
 func (c *PeerClient) do(client *http.Client, request *http.Request, limit int64) (*http.Response, error) {
-	limit = min(max(limit, 0), MaxPeerBody)
+	limit = max(limit, 0)
 	ctx, cancel := context.WithCancelCause(request.Context())
 	answer, err := client.Do(request.WithContext(ctx)) //nolint:gosec // the dialler checks the socket's address
 	if err != nil {

@@ -1,6 +1,6 @@
 // Package assertionapi has the routes by which everybody looks up what is asserted about files
-// (lookup.go, similar.go), and by which issuers write assertions at their home node (write.go).
-// Package assertions has the rules and encodes the answers.
+// (lookup.go, similar.go), and by which issuers write assertions at their home node (write.go), or a
+// whole archive (check.go, batch.go). Package assertions has the rules and encodes the answers.
 package assertionapi
 
 import (
@@ -14,6 +14,8 @@ import (
 	"mirnode/hosted"
 	"mirnode/internal/logs/coverage"
 	"mirnode/internal/logs/logindex"
+	"mirnode/internal/moderation/budget"
+	"mirnode/internal/rules/imports"
 	"mirnode/iscc"
 )
 
@@ -71,6 +73,9 @@ type API struct {
 	// These are also nil if the implementation of api.Assertions lacks their methods.
 	Filtered FilteredLookups
 	Alike    AlikeLookups
+	Checker  *imports.Checker
+
+	Storage *budget.Ledger // counts the bytes of batches; nil for no limit
 
 	SharePage wire.Handler // answers a browser that opens the link to a look-up
 	IsHome    bool         // the node has issuers of its own

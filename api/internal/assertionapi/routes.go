@@ -22,6 +22,9 @@ func (a *API) Routes() []wire.Route {
 			Compress: wire.Always},
 		{Pattern: "POST /assertions/similar", Handle: a.lookUpAlike, Budget: read, Deadline: deadline,
 			Body: MaxAlikeBody, Compress: wire.Always, Follower: wire.Public},
+		{Pattern: "POST /assertions/check", Handle: a.checkFiles, Budget: read, Deadline: deadline, Body: maxBatchBody},
+		{Pattern: "POST /assertions/batch", Handle: a.writeBatch, Budget: a.Limit.Submit,
+			Deadline: a.Limit.Work.BatchDeadline, Body: maxBatchBody},
 	}, wire.Group(wire.Route{Budget: a.Limit.Submit, Deadline: deadline, Body: maxAssertionBody}, []wire.Route{
 		{Pattern: "POST /assertions", Handle: a.writing(a.createAssertion)},
 		{Pattern: "POST /assertions/:assertionId/revoke", Handle: a.writing(a.revokeAssertion)},

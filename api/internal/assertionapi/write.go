@@ -33,6 +33,9 @@ type assertionWrite struct {
 	do      func(context.Context, hosted.Caller) (*assertions.Written, error)
 }
 
+// decodeWrite parses the body of a write. id is the assertion that the request names, if it names one.
+type decodeWrite func(id [32]byte, document []byte) (assertionWrite, error)
+
 // createAssertion is POST /assertions.
 func (a *API) createAssertion(_ [32]byte, document []byte) (assertionWrite, error) {
 	submission, err := DecodeSubmission(document)
@@ -83,10 +86,9 @@ func (a *API) checkPayload(payload []byte) func(context.Context) error {
 	return func(ctx context.Context) error { return a.Homes.CheckPayload(ctx, payload) }
 }
 
-// writing makes the handler of a request to write assertions. decode gets the assertion in the path,
-// if there is one, and the body. The API key is checked after that, so that mistakes in the body,
-// and requests to the wrong node, get the more helpful error.
-func (a *API) writing(decode func(id [32]byte, document []byte) (assertionWrite, error)) wire.Handler {
+// writing makes the handler of a request to write assertions. The API key is checked after the body
+// is decoded, so that mistakes in the body, and requests to the wrong node, get the more helpful error.
+func (a *API) writing(decode decodeWrite) wire.Handler {
 	return func(c *gin.Context) (err error) {
 		if a.Lookups == nil {
 			return refusal.ErrNoAssertions
@@ -125,15 +127,16 @@ func (a *API) writing(decode func(id [32]byte, document []byte) (assertionWrite,
 	}
 }
 
-// chargedWrite writes within the payer's quotas. A duplicate does not count against them.
+// chargedWrite writes within the payer's quotas, and shows them in the header. A duplicate does not
+// count against them.
 func (a *API) chargedWrite(
-	c *gin.Context, write *assertionWrite, caller hosted.Caller,
+	ctx context.Context, header http.Header, write *assertionWrite, caller hosted.Caller,
 ) (written *assertions.Written, err error) {
 	if write.free {
-		return write.do(c.Request.Context(), caller)
+		return write.do(ctx, caller)
 	}
-	err = a.Limit.NewPlan(c.Writer.Header(), &caller, hosted.UseWrites).WithinQuota(func() (_ bool, err error) {
-		written, err = write.do(c.Request.Context(), caller)
+	err = a.Limit.NewPlan(header, &caller, hosted.UseWrites).WithinQuota(func() (_ bool, err error) {
+		written, err = write.do(ctx, caller)
 		return err == nil && !written.Duplicate, err
 	})
 	return written, err
@@ -146,7 +149,7 @@ func (a *API) carryOut(c *gin.Context, write *assertionWrite, caller hosted.Call
 	if err := a.Limit.Writes.Acquire(ctx); err != nil {
 		return err
 	}
-	written, err := a.chargedWrite(c, write, caller)
+	written, err := a.chargedWrite(ctx, c.Writer.Header(), write, caller)
 	a.Limit.Writes.Release()
 	if err != nil {
 		return err

@@ -39,6 +39,13 @@ type Limits struct {
 	Clients int
 }
 
+// ImportRate returns the rate at which a verified domain can write in batches. A domain costs money
+// and its bytes have a budget too, so it gets a thousand times the rate of an issuer, which is free.
+func ImportRate(l Limits) Rate {
+	const factor = 1000
+	return Rate{PerSecond: factor * l.AssertionWrite.PerSecond, Burst: factor * l.AssertionWrite.Burst}
+}
+
 // DefaultLimits returns the limits of a node whose operator has set none. A platform's servers stay
 // below them, and a flood does not.
 func DefaultLimits() Limits {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mirnode/hosted"
+	"mirnode/internal/format/lookalike"
 )
 
 // budgetOfUse names the budget of each use, in headers and metrics, and says what it is for.
@@ -53,6 +54,16 @@ func (s *Set) BudgetFor(caller *hosted.Caller, use hosted.Use) *Budget[string] {
 		return s.assertionWrite
 	}
 	return nil
+}
+
+// ImportOf returns the budget for a verified domain's requests about many files, and its key there.
+// Subdomains cost nothing, so they share one bucket. The budget is nil if the caller has no verified
+// domain, or if its tier limits the use: the caller's ordinary budgets apply then.
+func (s *Set) ImportOf(caller *hosted.Caller, use hosted.Use) (_ *Budget[string], key string) {
+	if caller.Domain == "" || s.tiers[caller.Tier][use] != nil {
+		return nil, ""
+	}
+	return s.imports, lookalike.Registrable(caller.Domain)
 }
 
 // Plan counts what one request uses against the plan of the partner who sent it, and shows what is

@@ -43,6 +43,7 @@ type Set struct {
 	Pacer                                                  *Pacer // nil: nobody waits
 
 	assertionLookup, assertionWrite *Budget[string] // by the payer of the API key's issuer
+	imports                         *Budget[string] // see ImportOf
 	// tiers has the budgets of the operator's tiers, by payer. They replace the two above.
 	tiers map[string]map[hosted.Use]*Budget[string]
 }
@@ -68,6 +69,7 @@ func NewSet(o Options) *Set {
 	lookups, writes := budgetOfUse[hosted.UseLookups], budgetOfUse[hosted.UseWrites]
 	s.assertionLookup = newBudget[string](s, lookups.name, lookups.does, l.AssertionLookup)
 	s.assertionWrite = newBudget[string](s, writes.name, writes.does, l.AssertionWrite)
+	s.imports = newBudget[string](s, "assertion-import", "importing files of this domain", ImportRate(l))
 	s.tiers = tierBudgets(s)
 
 	s.Verifications = newSemaphore(w.Verifications, w.Waiting, w.Patience)

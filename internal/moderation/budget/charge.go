@@ -1,6 +1,7 @@
 package budget
 
 import (
+	"crypto/sha256"
 	"strings"
 	"time"
 
@@ -35,8 +36,10 @@ const (
 
 // Cost estimates how many bytes a record takes on disk. It counts the document as it was received,
 // the unused rest of its page, its log entry and its index keys.
-func Cost(record protocol.Record) int64 {
-	stored := int64(len(record.Raw())) + envelopeBytes
+func Cost(record protocol.Record) int64 { return costOf(record.Raw()) }
+
+func costOf(document []byte) int64 {
+	stored := int64(len(document)) + envelopeBytes
 	if perPage := (pageBytes - pageHeader) / stored; perPage >= 2 {
 		return pageBytes/perPage + indexBytes
 	}
@@ -95,6 +98,15 @@ func OfMirrored(record protocol.Record, home string, logged time.Time) (Charge, 
 		c.essential = true
 	}
 	return c, true
+}
+
+// OfImported returns the charge for a signed write that an issuer with a verified domain sends to its
+// home in a batch.
+func OfImported(document []byte, domain string) Charge {
+	return Charge{
+		record: sha256.Sum256(document), domain: domain, registrable: lookalike.Registrable(domain),
+		bytes: costOf(document),
+	}
 }
 
 func newCharge(record protocol.Record, domain string) Charge {

@@ -1,0 +1,192 @@
+package assertionapi
+
+import (
+	"context"
+	"math"
+	"net/http"
+
+	"github.com/gin-gonic/gin"
+	"golang.org/x/sync/errgroup"
+
+	"mirnode/api/internal/wire"
+	"mirnode/client"
+	"mirnode/hosted"
+	"mirnode/internal/base/refusal"
+	"mirnode/internal/base/secret"
+	"mirnode/internal/format/strictjson"
+	"mirnode/internal/moderation/budget"
+	"mirnode/protocol"
+)
+
+const (
+	// maxBatchBody bounds a request about many files, in bytes.
+	maxBatchBody = 1 << 20
+	// batchWriters is how many writes of a batch wait for the disk at once. They share one sync.
+	batchWriters = 50
+
+	batchHint = `send {"writes":[…]} with up to 100 of {"assertion":{…}}, {"assertionId":"…","contentCode":{…}} ` +
+		`and {"assertionId":"…","revocation":{…}}`
+)
+
+var batchLimits = strictjson.Limits{Depth: 6, Values: MaxHashes * AssertionLimits.Values}
+
+// batchItem is one write of a batch.
+type batchItem struct {
+	assertionWrite
+	document []byte // the body that its own route would get
+	err      error  // why it is refused
+	result   client.WriteResult
+}
+
+// writeBatch is POST /assertions/batch. Each write has the rules of its own route, and succeeds or
+// fails alone.
+func (a *API) writeBatch(c *gin.Context) error {
+	caller, err := a.importer(c)
+	if err != nil {
+		return err
+	}
+	ctx := c.Request.Context()
+	turn, err := a.Limit.Batches.Acquire(ctx, a.Wire.ClientKey(c), 1)
+	if err != nil {
+		return err
+	}
+	defer turn.Release()
+	document, err := a.Wire.ReadBody(c)
+	if err != nil {
+		return err
+	}
+	items, err := a.decodeBatch(document)
+	if err != nil {
+		return err
+	}
+	var writers errgroup.Group
+	writers.SetLimit(batchWriters)
+	for _, item := range items {
+		if item.err == nil {
+			item.err = a.chargeItem(c, &caller, item)
+		}
+		if item.err == nil {
+			writers.Go(func() error {
+				item.err = a.writeItem(ctx, caller, item)
+				return nil
+			})
+		}
+	}
+	_ = writers.Wait() // each item has its own error
+	return wire.WriteValue(c, http.StatusOK, map[string]any{"results": a.resultsOf(c, items)})
+}
+
+// importer returns the issuer behind a request about many files. Its API key is checked before the
+// large body is read.
+func (a *API) importer(c *gin.Context) (hosted.Caller, error) {
+	switch _, err := wire.Parameters(c); {
+	case a.Lookups == nil:
+		return hosted.Caller{}, refusal.ErrNoAssertions
+	case err != nil:
+		return hosted.Caller{}, err
+	case !a.IsHome:
+		return hosted.Caller{}, refusal.ErrNoHome
+	}
+	return a.Auth.CallerFor(c, hosted.ScopeWrite)
+}
+
+// decodeBatch parses the writes of a batch. A mistake inside a write's own body concerns only that write.
+func (a *API) decodeBatch(document []byte) (items []*batchItem, err error) {
+	takeItem := func(v strictjson.Value, where string) error {
+		item, err := a.decodeItem(v, where)
+		items = append(items, item)
+		return err
+	}
+	err = wire.ReadShape(document, batchLimits, batchHint,
+		wire.Shape{{Name: "writes", Required: true, Take: takeEach(batchHint, takeItem)}})
+	return items, err
+}
+
+func (a *API) decodeItem(v strictjson.Value, where string) (*batchItem, error) {
+	var (
+		item     batchItem
+		named    string
+		decoders []decodeWrite
+	)
+	body := func(name string, decode decodeWrite) wire.Slot {
+		return wire.Slot{Name: name, Take: func(v strictjson.Value, where string) error {
+			item.document, decoders = []byte(v.Literal()), append(decoders, decode)
+			return wire.Needs(v, strictjson.Object, where)
+		}}
+	}
+	err := wire.Shape{
+		{Name: "assertionId", Take: wire.TakeText(&named)}, body("assertion", a.createAssertion),
+		body("contentCode", a.addContentCode), body("revocation", a.revokeAssertion),
+	}.Read(v, where, batchHint)
+	if err != nil {
+		return nil, err
+	}
+	if len(decoders) != 1 {
+		return nil, wire.BadRequest(batchHint, "%s must have exactly one of assertion, contentCode and revocation", where)
+	}
+	id, invalid := protocol.ParseAssertionID(named)
+	item.assertionWrite, item.err = decoders[0](id, item.document)
+	if invalid != nil && item.outcome != writeCreated {
+		return nil, wire.BadRequest(batchHint, "%s needs the ID of an assertion in assertionId", where)
+	}
+	return &item, nil
+}
+
+// chargeItem counts a write against a verified domain's budget for imports, and otherwise against the
+// budget of its own route. Revocations count for the API key, so that no other key can prevent them.
+func (a *API) chargeItem(c *gin.Context, caller *hosted.Caller, item *batchItem) error {
+	imports, key := a.Limit.ImportOf(caller, hosted.UseWrites)
+	if imports == nil {
+		return item.spend(c, caller)
+	}
+	if item.outcome == writeRevoked {
+		key = caller.KeyID
+	}
+	return imports.Charge(c.Writer.Header(), key, 1)
+}
+
+// writeItem carries out one write. What a verified domain adds counts against its storage budget.
+func (a *API) writeItem(ctx context.Context, caller hosted.Caller, item *batchItem) (err error) {
+	if err := item.check(ctx); err != nil {
+		return err
+	}
+	refund := func() {}
+	if caller.Domain != "" && item.outcome != writeRevoked {
+		if refund, err = a.Storage.Spend(budget.OfImported(item.document, caller.Domain)); err != nil {
+			return err
+		}
+	}
+	written, err := a.chargedWrite(ctx, http.Header{}, &item.assertionWrite, caller)
+	if err != nil {
+		refund()
+		return err
+	}
+	outcome := item.outcome
+	item.result.Status = http.StatusCreated
+	if written.Duplicate {
+		refund()
+		outcome, item.result.Status = writeDuplicate, http.StatusOK
+	}
+	a.Metrics.Written.WithLabelValues(outcome).Inc()
+	if item.outcome != writeCoded {
+		item.result.Proven, err = a.Reader.AppendGet(ctx, nil, written.State.IDHash, nil)
+	}
+	return err
+}
+
+// resultsOf returns the result of each write, in the order of the request.
+func (a *API) resultsOf(c *gin.Context, items []*batchItem) []client.WriteResult {
+	results := make([]client.WriteResult, len(items))
+	for i, item := range items {
+		results[i] = item.result
+		if item.err != nil {
+			p := a.Wire.ProblemOf(c.Request.Context(), wire.RequestID(c), item.err)
+			results[i] = client.WriteResult{
+				Status: p.Status, Message: secret.Blank(p.Message), Hint: secret.Blank(p.Hint), Code: p.Code,
+				RetryAfter: int(math.Ceil(p.RetryAfter.Seconds())),
+			}
+		}
+		results[i].Index = i
+	}
+	return results
+}

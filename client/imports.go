@@ -1,0 +1,49 @@
+package client
+
+import (
+	"encoding/json"
+
+	"mirnode/protocol"
+)
+
+// WriteResult is the outcome of one write in the answer to POST /assertions/batch.
+type WriteResult struct {
+	Index int `json:"index"` // of the write in the request, from 0
+	// Status is 201 for a write that is new, 200 for a duplicate, and otherwise that of the refusal.
+	Status int `json:"status" answer:"required"`
+	// Proven is the answer of GET /assertions/{id} after an assertion or a revocation: see [ProvenAssertion].
+	Proven json.RawMessage `json:"proven,omitzero"`
+
+	Message string        `json:"error,omitzero"`
+	Hint    string        `json:"hint,omitzero"`
+	Code    protocol.Code `json:"code,omitzero"`
+	// RetryAfter is in how many seconds the same write can succeed, or 0 if waiting does not help.
+	RetryAfter int `json:"retryAfter,omitzero"`
+}
+
+// FileStatus is what an issuer should know before it makes an assertion of one type about a file. It
+// is part of the answer to POST /assertions/check.
+type FileStatus struct {
+	Hash string `json:"hash" answer:"required"`
+	// Assertion is the ID of the issuer's active assertion of the type, or "".
+	Assertion string `json:"assertion,omitzero"`
+	// Lacks has the kinds of code that the issuer has not published for that assertion. It is empty if
+	// the issuer made the assertion at an earlier home, where the codes would have to go.
+	Lacks []protocol.Kind `json:"lacks,omitempty"`
+
+	// The other members are set only if Assertion is not.
+
+	// Revoked is the ID of an assertion of the type that the issuer has revoked, or "".
+	Revoked string `json:"revoked,omitzero"`
+	// Opposite is an active assertion of the issuer, or of its domain, that the new one would contradict.
+	Opposite *RelatedAssertion `json:"opposite,omitzero"`
+	// Claims has an active ISSUED_BY of each other verified domain, if the type is ISSUED_BY.
+	Claims []RelatedAssertion `json:"claims,omitempty"`
+}
+
+// RelatedAssertion is an assertion about a file, or about one that looks like it.
+type RelatedAssertion struct {
+	ID      string `json:"id"`
+	Domain  string `json:"domain,omitzero"`  // "" for an issuer without a verified domain
+	Similar string `json:"similar,omitzero"` // the hash of its file, if that is only a similar one
+}

@@ -1,0 +1,174 @@
+// Package imports tells an issuer what stands between it and a new assertion about a file, so that a
+// program can sign a whole archive without signing anything twice, contradicting the issuer, or
+// claiming another publisher's work. It states the facts, and the program decides.
+package imports
+
+import (
+	"context"
+	"encoding/hex"
+	"encoding/json"
+	"slices"
+
+	"mirnode/client"
+	"mirnode/hosted"
+	"mirnode/internal/trust/position"
+	"mirnode/iscc"
+	"mirnode/protocol"
+)
+
+// Lookups appends the answer about a file, as package assertions does.
+type Lookups interface {
+	AppendLookupFiltered(ctx context.Context, dst []byte, artifact [32]byte, f client.Filter,
+		cursor string) ([]byte, error)
+	AppendAlike(ctx context.Context, dst []byte, q *iscc.Query, f client.Filter, cursor string) ([]byte, error)
+}
+
+// Codes returns an issuer's latest record of the same kind about a file, or nil.
+type Codes interface {
+	LatestCodes(ctx context.Context, like *protocol.ContentCodePayload) (*protocol.ContentCode, error)
+}
+
+// Checker answers POST /assertions/check. It is safe for concurrent use.
+type Checker struct {
+	Lookups Lookups
+	Codes   Codes
+}
+
+// File is a file that an issuer is about to sign.
+type File struct {
+	Hash  [32]byte
+	Codes *iscc.Query // nil: similar files are not considered
+}
+
+// opposites has the types that contradict each other.
+var opposites = map[protocol.AssertionType]protocol.AssertionType{
+	protocol.IssuedBy: protocol.NotIssuedBy, protocol.NotIssuedBy: protocol.IssuedBy,
+}
+
+// Check returns the status of a file for an assertion of this type. Errors are those of a look-up.
+func (c *Checker) Check(
+	ctx context.Context, caller *hosted.Caller, kind protocol.AssertionType, file File,
+) (client.FileStatus, error) {
+	s := survey{caller: caller, kind: kind}
+	s.Hash = hex.EncodeToString(file.Hash[:])
+	err := s.readPages(func(f client.Filter, cursor string) ([]byte, error) {
+		return c.Lookups.AppendLookupFiltered(ctx, nil, file.Hash, f, cursor)
+	})
+	switch {
+	case err != nil:
+	case s.Assertion != "":
+		s.FileStatus = client.FileStatus{Hash: s.Hash, Assertion: s.Assertion}
+		if !s.signedElsewhere {
+			s.Lacks, err = c.lackingCodes(ctx, caller.Issuer, file.Hash)
+		}
+	case kind == protocol.IssuedBy && file.Codes != nil:
+		err = s.readPages(func(f client.Filter, cursor string) ([]byte, error) {
+			return c.Lookups.AppendAlike(ctx, nil, file.Codes, f, cursor)
+		})
+	}
+	return s.FileStatus, err
+}
+
+// lackingCodes returns the kinds of code that an issuer has not published for a file.
+func (c *Checker) lackingCodes(ctx context.Context, issuer string, hash [32]byte) (lacks []protocol.Kind, err error) {
+	for _, kind := range []protocol.Kind{protocol.KindContentCode, protocol.KindFurtherCodes} {
+		like := &protocol.ContentCodePayload{Artifact: hash, IssuerID: issuer}
+		if kind == protocol.KindFurtherCodes {
+			like.Further = new(protocol.FurtherCodes)
+		}
+		held, err := c.Codes.LatestCodes(ctx, like)
+		if err != nil {
+			return nil, err
+		}
+		if held == nil {
+			lacks = append(lacks, kind)
+		}
+	}
+	return lacks, nil
+}
+
+// survey collects the status of one file.
+type survey struct {
+	client.FileStatus
+	caller          *hosted.Caller
+	kind            protocol.AssertionType
+	signedElsewhere bool // Assertion is from before the issuer moved here
+}
+
+// page has the members that matter of a look-up by hash or by code.
+type page struct {
+	Assertions []client.Assertion `json:"assertions"`
+	Matches    []client.Match     `json:"similar"`
+	Cursor     string             `json:"cursor"`
+}
+
+// readPages reads the first page of a look-up, which has the verified domains that rank highest. If
+// there are more pages, it reads all that the issuer and its domain have said, so that no crowd of
+// others can hide a denial.
+func (s *survey) readPages(ask func(f client.Filter, cursor string) ([]byte, error)) error {
+	next, err := s.readPage(ask(client.Filter{}, ""))
+	if err != nil || next == "" {
+		return err
+	}
+	filters := []client.Filter{{Issuer: s.caller.Issuer}}
+	if s.caller.Domain != "" {
+		filters = append(filters, client.Filter{Domain: s.caller.Domain})
+	}
+	for _, filter := range filters {
+		for cursor, more := "", true; more && s.Opposite == nil; more = cursor != "" {
+			if cursor, err = s.readPage(ask(filter, cursor)); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// readPage notes the assertions of an answer, and returns the cursor of the next page.
+func (s *survey) readPage(answer []byte, err error) (cursor string, _ error) {
+	if err != nil {
+		return "", err
+	}
+	var p page
+	if err := json.Unmarshal(answer, &p); err != nil {
+		return "", err
+	}
+	for i := range p.Assertions {
+		s.note(&p.Assertions[i], nil)
+	}
+	for i := range p.Matches {
+		for j := range p.Matches[i].Assertions {
+			s.note(&p.Matches[i].Assertions[j], &p.Matches[i])
+		}
+	}
+	return p.Cursor, nil
+}
+
+// note considers an assertion about the file itself, or about the similar file of a match. Any likeness
+// to a file that the issuer has denied counts, but only a strong likeness to another domain's file.
+func (s *survey) note(a *client.Assertion, match *client.Match) {
+	related := client.RelatedAssertion{ID: a.ID}
+	if finding := position.FindingOf(a, nil); !finding.Unconfirmed {
+		related.Domain = finding.Domain
+	}
+	if match != nil {
+		related.Similar = match.ArtifactHash
+	}
+	own := a.Issuer.Party() == s.caller.Issuer
+	ours := own || related.Domain != "" && related.Domain == s.caller.Domain
+	same := own && match == nil && a.Type == s.kind
+	claim := a.Type == protocol.IssuedBy && s.kind == protocol.IssuedBy && (match == nil || !match.Weak())
+	switch {
+	case same && a.Revoked:
+		s.Revoked = a.ID
+	case same:
+		s.Assertion, s.signedElsewhere = a.ID, a.Issuer.ID != s.caller.Issuer
+	case a.Revoked:
+	case ours && a.Type == opposites[s.kind] && s.Opposite == nil:
+		s.Opposite = &related
+	case claim && !ours && related.Domain != "":
+		if !slices.ContainsFunc(s.Claims, func(r client.RelatedAssertion) bool { return r.Domain == related.Domain }) {
+			s.Claims = append(s.Claims, related)
+		}
+	}
+}
