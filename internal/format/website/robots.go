@@ -1,0 +1,96 @@
+package website
+
+import (
+	"net/url"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"mirnode/internal/base/textfile"
+)
+
+// maxCrawlDelay bounds the pause that a robots.txt can ask for.
+const maxCrawlDelay = time.Minute
+
+// Robots has the rules of a robots.txt (RFC 9309) for one program. The zero value allows everything.
+type Robots struct {
+	Delay time.Duration // between requests, from Crawl-delay
+	rules []robotRule
+}
+
+type robotRule struct {
+	pattern *regexp.Regexp
+	length  int // the longest matching rule decides
+	allows  bool
+}
+
+// ParseRobots returns the rules for the program with this name in lower case, or else those for all.
+func ParseRobots(document []byte, program string) Robots {
+	groups := map[string]*Robots{}
+	var current []*Robots
+	inRules := false
+	lineBreak := func(r rune) bool { return r == '\n' || r == '\r' }
+	for line := range strings.FieldsFuncSeq(string(textfile.Decode(document)), lineBreak) {
+		line, _, _ = strings.Cut(line, "#")
+		name, value, _ := strings.Cut(line, ":")
+		name, value = strings.ToLower(strings.TrimSpace(name)), strings.TrimSpace(value)
+		switch name {
+		case "user-agent":
+			if inRules {
+				current, inRules = nil, false
+			}
+			agent := strings.ToLower(value)
+			if groups[agent] == nil {
+				groups[agent] = new(Robots)
+			}
+			current = append(current, groups[agent])
+		case "allow", "disallow", "crawl-delay":
+			inRules = true
+			for _, group := range current {
+				group.add(name, value)
+			}
+		}
+	}
+	for _, agent := range []string{program, "*"} {
+		if group := groups[agent]; group != nil {
+			return *group
+		}
+	}
+	return Robots{}
+}
+
+func (r *Robots) add(name, value string) {
+	if name == "crawl-delay" {
+		if seconds, err := strconv.ParseFloat(value, 64); err == nil && seconds > 0 {
+			r.Delay = time.Duration(min(seconds, maxCrawlDelay.Seconds()) * float64(time.Second))
+		}
+		return
+	}
+	text, anchored := strings.CutSuffix(unescaped(value), "$")
+	expression := "^" + strings.ReplaceAll(regexp.QuoteMeta(text), `\*`, ".*")
+	if anchored {
+		expression += "$"
+	}
+	if pattern, err := regexp.Compile(expression); err == nil && value != "" {
+		r.rules = append(r.rules, robotRule{pattern, len(value), name == "allow"})
+	}
+}
+
+// Allows reports whether the program may fetch an address.
+func (r *Robots) Allows(u *url.URL) bool {
+	target, best := unescaped(u.RequestURI()), robotRule{allows: true}
+	for _, rule := range r.rules {
+		if (rule.length > best.length || rule.length == best.length && rule.allows) && rule.pattern.MatchString(target) {
+			best = rule
+		}
+	}
+	return best.allows
+}
+
+func unescaped(text string) string {
+	if plain, err := url.PathUnescape(text); err == nil {
+		return plain
+	}
+	return text
+}

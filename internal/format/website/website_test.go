@@ -1,0 +1,127 @@
+package website_test
+
+import (
+	"errors"
+	"net/url"
+	"strings"
+	"testing"
+	"time"
+
+	"mirnode/internal/format/website"
+)
+
+func address(t *testing.T, text string) *url.URL {
+	t.Helper()
+	u, err := url.Parse(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return u
+}
+
+// short writes media as paths, each with its credits.
+func short(media []website.Media) string {
+	var all []string
+	for _, m := range media {
+		all = append(all, strings.Join(append([]string{strings.TrimPrefix(m.URL, "https://n.test")}, m.Credits...), "©"))
+	}
+	return strings.Join(all, " ")
+}
+
+func TestLists(t *testing.T) {
+	const plain = `<urlset><url><loc>https://n.test/café</loc></url></urlset>`
+	utf16 := "\xff\xfe"
+	for _, r := range `<?xml version="1.0" encoding="UTF-16"?>` + plain {
+		utf16 += string([]byte{byte(r), 0})
+	}
+	for name, c := range map[string]struct{ document, want string }{
+		"an index": {`<sitemapindex><sitemap><loc> /a.xml?page=1&amp;b=2 </loc></sitemap></sitemapindex>`, "sitemap /a.xml?page=1&b=2;"},
+		"images and videos": {`<urlset xmlns:image="i" xmlns:video="v"><url><loc><![CDATA[https://n.test/a]]></loc>
+			<xhtml:link rel="alternate" href="https://n.test/de/a"/><image:image><image:loc>https://n.test/1.jpg</image:loc></image:image>
+			<video:video><video:thumbnail_loc>/2.jpg</video:thumbnail_loc><video:content_loc>/3.mp4</video:content_loc>
+			<video:player_loc>/player</video:player_loc></video:video></url></urlset>`, "/a /1.jpg /2.jpg /3.mp4;"},
+		"Media RSS": {`<rss><channel><image><url>/logo.png</url></image><item><atom:link rel="replies" href="/comments"/><link>/a?x=1&y=2</link>
+			<media:credit>Desk</media:credit><media:group><media:content url="/1.jpg"><media:credit>Wire</media:credit></media:content>
+			<media:content url="/2.mp4" type="video/mp4"/></media:group><media:content url="/talk.mp3" medium="audio"/>
+			<enclosure url="/talk.mp3" type="audio/mpeg"/><description>&lt;img src="/3.jpg"&gt;&nbsp;</description></item></channel></rss>`,
+			"/a?x=1&y=2 /1.jpg©Wire /2.mp4©Desk /3.jpg;"},
+		"a permalink": {`<rss><channel><item><guid>https://n.test/a</guid></item><item><guid isPermaLink="false">7</guid></item></channel></rss>`, "/a ;"},
+		"RSS 1.0":     {`<rdf:RDF><channel><link>/</link></channel><item><link>/a</link></item></rdf:RDF>`, "/a ;"},
+		"Atom": {`<feed><entry><link rel="enclosure" type="image/png" href="/1.png"/><link href="/a"/>
+			<content type="xhtml"><div><img src="2.png"/></div></content></entry></feed>`, "/a /1.png /2.png;"},
+		"text":                    {"https://n.test/a\r\n\r\nhttps://n.test/b\r\n", "/a ;/b ;"},
+		"a mark and a blank line": {"\xef\xbb\xbf\n<?xml version=\"1.0\"?>" + plain, "/caf%C3%A9 ;"},
+		"UTF-16":                  {utf16, "/caf%C3%A9 ;"},
+		"Latin-1":                 {`<?xml version="1.0" encoding="ISO-8859-1"?>` + strings.Replace(plain, "é", "\xe9", 1), "/caf%C3%A9 ;"},
+		"other schemes":           {`<urlset><url><loc>file:///photo.jpg</loc></url></urlset>`, ""},
+	} {
+		list, err := website.ParseList([]byte(c.document), address(t, "https://n.test/list.xml"))
+		if err != nil {
+			t.Errorf("%s: %v", name, err)
+			continue
+		}
+		got := ""
+		for _, e := range list.Sitemaps {
+			got += "sitemap " + e.URL + ";"
+		}
+		for _, e := range list.Pages {
+			got += e.URL + " " + short(e.Media) + ";"
+		}
+		if got = strings.ReplaceAll(got, "https://n.test", ""); got != c.want {
+			t.Errorf("%s gives %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestWhatIsNoList(t *testing.T) {
+	base := address(t, "https://n.test/")
+	for _, document := range []string{"", "Not found", "<!DOCTYPE html><html><body>Hello", `{"items":[]}`} {
+		if _, err := website.ParseList([]byte(document), base); !errors.Is(err, website.ErrNoList) {
+			t.Errorf("%q gives %v, want ErrNoList", document, err)
+		}
+	}
+	if _, err := website.ParseList([]byte(`<urlset><url><loc>/a</loc></url>`), base); err == nil || !strings.Contains(err.Error(), "cut off") {
+		t.Errorf("half a sitemap gives %v, want an error that says so", err)
+	}
+}
+
+func TestAPageGivesOnlyTheMediaOfItsArticle(t *testing.T) {
+	const page = `<meta property="og:type" content="article"><meta property="og:image" content="/og.jpg">
+		<header><img src="/logo.png"></header><main><article><header><h1>Harbour</h1><img src="/lead.jpg"
+		srcset="/w_300,h_200/lead.jpg 300w,/600.jpg 600w, /900.jpg, /1200.jpg 2x"></header>
+		<a href="/full.JPG"><img src="data:image/gif;base64,R0" data-lazy-src="/lazy.jpg"></a><noscript><img src="/plain.jpg"></noscript>
+		<a href="/harbour/crane/"><img src="/attached.jpg"></a><a href="/other/"><img src="/teaser.jpg"></a>
+		<article class="media"><picture><source srcset="/a.webp"><img src="/a.jpg"></picture></article>
+		<video poster="/poster.jpg"><source src="/film.mp4"></video><audio><source src="/talk.mp3"></audio>
+		<img src="/avatar.jpg" width="48"><img src="/chart.svg"></article>
+		<article><img src="/card.jpg"><h2><a href="/other/">Other</a></h2></article><aside><img src="/advert.jpg"></aside></main>`
+	const want = "/lead.jpg /w_300,h_200/lead.jpg /600.jpg /900.jpg /1200.jpg /full.JPG /lazy.jpg /plain.jpg /attached.jpg " +
+		"/a.webp /a.jpg /poster.jpg /film.mp4"
+	at := address(t, "https://n.test/harbour/")
+	if got := short(website.PageMedia([]byte(page), "text/html", at)); got != "/og.jpg "+want {
+		t.Errorf("an article gives\n%s, want\n/og.jpg %s", got, want)
+	}
+	if got := short(website.PageMedia([]byte(strings.Replace(page, `"article"`, `"website"`, 1)), "", at)); got != want {
+		t.Errorf("a page that is no article gives\n%s, want\n%s", got, want)
+	}
+}
+
+func TestRobots(t *testing.T) {
+	const document = "User-agent: other\nDisallow: /\n\nUser-agent: *\r\nCrawl-delay: 1.5\r\nDisallow: /wp-admin/ # private\n" +
+		"Allow: /wp-admin/open\nDisallow: /*.png$\nDisallow: /caf%C3%A9\nDisallow:\n"
+	rules := website.ParseRobots([]byte(document), "mir")
+	for path, want := range map[string]bool{
+		"/": true, "/wp-admin/x": false, "/wp-admin/open.php": true, "/a/b.png": false, "/a/b.png?w=1": true, "/café/a": false,
+	} {
+		if got := rules.Allows(address(t, "https://n.test"+path)); got != want {
+			t.Errorf("%s is allowed: %t, want %t", path, got, want)
+		}
+	}
+	if rules.Delay != 1500*time.Millisecond {
+		t.Errorf("the delay is %v, want 1.5s", rules.Delay)
+	}
+	own := website.ParseRobots([]byte(document+"User-agent: MIR\nAllow: /\n"), "mir")
+	if !own.Allows(address(t, "https://n.test/wp-admin/x")) {
+		t.Error("a group for mir does not replace the group for all")
+	}
+}
