@@ -121,6 +121,8 @@ soak: deps ## run the long versions of the tests, and inject a thousand faults (
 	$(ISOLATED) $(GO) test -count=1 -timeout 0 ./store -thorough -rapid.checks 300
 	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run RandomLogs ./gossip/mirror -rapid.checks 300
 	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run 'UnderFire|OnPostgres' ./node -kills 200 -suite
+	scripts/test-deps soak
+	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run WordPress ./cmd/mir -wordpress
 	CGO_ENABLED=0 $(GO) test -count=1 -timeout 0 -run ComposeOnPostgres ./test/deploy
 	CGO_ENABLED=0 $(ISOLATED) $(GO) test -count=1 -timeout 0 ./conformance/mutants -all
 	$(ISOLATED) $(GO) test -count=1 -timeout 0 -race -p 2 $(PLAIN) $(BOTH_WAYS)

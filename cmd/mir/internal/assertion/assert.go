@@ -12,6 +12,7 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
+	"mirnode/internal/format/sourcelink"
 	"mirnode/protocol"
 	"mirnode/words"
 )
@@ -25,19 +26,28 @@ const flagAsIs = "as-is"
 
 // NewAssertCommand returns `mir assert`.
 func NewAssertCommand() *cobra.Command {
-	var a assertFlags
+	var (
+		a    assertFlags
+		many importFlags
+	)
 	cmd := &cobra.Command{
-		Use:   "assert FILE... --type TYPE",
+		Use:   "assert (FILE | FOLDER | URL)... --type TYPE",
 		Short: "Sign a statement about a file, for example that it is or is not yours",
 		Long: "Hashes each file, signs an assertion, and sends the hash and the signature to the issuer's home\n" +
 			"node. The file stays on this machine. The answer is saved as a receipt in .mir/receipts, with\n" +
 			"everything needed to verify it offline. You can share the printed link with anybody.\n\n" +
 			"The context, the scope, and the file's type and size are signed. The file's name, the display name\n" +
 			"and the tags are public metadata, which you can edit later (mir assertion edit). A note is only for\n" +
-			"your team.\n\n" + assertionTypesHelp(),
+			"your team.\n\n" +
+			"For a folder, or the URL of your website's sitemap or feed, it signs every file that is not signed\n" +
+			"yet, and ends with a summary. It holds back files that you have denied or that another domain has\n" +
+			"claimed, and those that look like them. You can repeat such a run at any time. --dry-run lists what\n" +
+			"it would sign, and `mir assertion revoke --run` undoes it.\n\n" + assertionTypesHelp(),
 		Example: "  mir assert photo.jpg --type ISSUED_BY\n" +
 			"  mir assert fake.mp4 --type NOT_ISSUED_BY --context \"Impersonates our CFO\"\n" +
-			"  mir assert photo.jpg --type METHOD --scope \"AI-generated\" --dry-run",
+			"  mir assert photo.jpg --type METHOD --scope \"AI-generated\" --dry-run\n" +
+			"  mir assert photos --type ISSUED_BY --credit \"Example News\" --exclude agencies\n" +
+			"  mir assert https://news.example/sitemap.xml --type ISSUED_BY --dry-run",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 && a.hash == "" {
 				return cli.WithHint("which file? Name one or more, or give --hash",
@@ -45,7 +55,12 @@ func NewAssertCommand() *cobra.Command {
 			}
 			return nil
 		},
-		RunE: func(cmd *cobra.Command, args []string) error { return runAssert(cmd, &a, args) },
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if many.wanted(args) {
+				return runImport(cmd, &a, many.Options, args)
+			}
+			return runAssert(cmd, &a, args)
+		},
 	}
 	a.addFlags(cmd)
 	cmd.Flags().StringVar(&a.kind, "type", "", "type of the assertion: "+strings.Join(typeNames(), ", "))
@@ -53,6 +68,9 @@ func NewAssertCommand() *cobra.Command {
 	cmd.Flags().BoolVar(&a.asIs, flagAsIs, false, "accept an empty file, or a placeholder for another file")
 	cmd.Flags().Bool(flagNoCode, false,
 		"do not publish a content code; re-encoded copies of pictures and videos will not be found")
+	cmd.Flags().StringVar(&a.link, "link", "",
+		"the address of the original or of your correction, on your verified domain; signed")
+	many.addTo(cmd)
 	cli.RequireFlags(cmd, "type")
 	return cmd
 }
@@ -61,6 +79,7 @@ func NewAssertCommand() *cobra.Command {
 type assertFlags struct {
 	assertionContent
 	kind, hash string
+	link       string
 	asIs       bool
 	dryRun     bool
 	retryFor   time.Duration
@@ -95,7 +114,8 @@ func (a *assertFlags) addFlags(cmd *cobra.Command) {
 func (a *assertFlags) addSendingFlags(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&a.dryRun, "dry-run", false,
 		"send nothing: print what would be signed, and the curl command that would send it")
-	cmd.Flags().DurationVar(&a.retryFor, "retry-for", time.Minute, "how long to wait for a busy node, for each request")
+	cmd.Flags().DurationVar(&a.retryFor, "retry-for", time.Minute,
+		"how long to wait for a node that is busy or restarting, for each request")
 	issuer.AddIssuerFlags(cmd)
 	issuer.AddSigningFlags(cmd)
 }
@@ -110,6 +130,14 @@ func (a *assertFlags) check() error {
 	if a.unsignedContext && a.context == "" {
 		return errors.New("--unsigned-context needs --context")
 	}
+	if a.unsignedContext && a.link != "" {
+		return errors.New("--link is part of the signed context, so it cannot be used with --unsigned-context")
+	}
+	linked, err := sourcelink.Attach(a.context, a.link)
+	if err != nil {
+		return fmt.Errorf("--link: %w", err)
+	}
+	a.context = linked
 	if a.disputes != "" {
 		id, err := assertionArgument(a.disputes)
 		if err != nil {

@@ -1,6 +1,8 @@
 package assertion
 
 import (
+	"errors"
+
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
@@ -13,15 +15,28 @@ import (
 func newRevokeCommand() *cobra.Command {
 	var r revoking
 	cmd := &cobra.Command{
-		Use:   "revoke ASSERTION-ID",
+		Use:   "revoke (ASSERTION-ID | --run RUN)",
 		Short: "Revoke an assertion with a signed statement",
 		Long: "Revokes an assertion with a signed statement, which no node can forge. Nothing is deleted: look-ups\n" +
 			"still show it, as revoked. It cannot be undone, but `mir assert` can make the same assertion again.\n\n" +
 			"If your home node is gone or refuses you, name any other node with --node. It needs no API key, as\n" +
-			"long as your domain vouches for your signing key.",
-		Args: cobra.ExactArgs(1),
+			"long as your domain vouches for your signing key.\n\n" +
+			"With --run, it revokes every assertion that one run of `mir assert` over a folder or a website has\n" +
+			"made, and no others. That needs your home node, and the run's list in .mir/runs.",
+		Args: func(cmd *cobra.Command, args []string) error {
+			if r.run == "" {
+				return cobra.ExactArgs(1)(cmd, args)
+			}
+			if len(args) > 0 {
+				return errors.New("give either ASSERTION-ID or --run, not both")
+			}
+			return nil
+		},
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			r.cmd = cmd
+			if r.run != "" {
+				return r.undoRun()
+			}
 			if r.assertion, err = assertionArgument(args[0]); err != nil {
 				return err
 			}
@@ -32,6 +47,7 @@ func newRevokeCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&r.reason, "reason", "", "the reason, which is public; signed")
+	cmd.Flags().StringVar(&r.run, "run", "", "the name of the run to undo, as its summary gives it, or last")
 	r.flags.addSendingFlags(cmd)
 	return cmd
 }
@@ -41,6 +57,7 @@ type revoking struct {
 	cmd               *cobra.Command
 	flags             assertFlags
 	assertion, reason string
+	run               string
 	signer            *assertionSigner // kept, so that a passphrase is asked for only once
 }
 

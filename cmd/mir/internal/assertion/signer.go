@@ -19,6 +19,7 @@ import (
 	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/format/sourcelink"
 	"mirnode/internal/format/strictjson"
 	"mirnode/protocol"
 	"mirnode/words"
@@ -48,7 +49,7 @@ func newAssertionSigner(cmd *cobra.Command, flags *assertFlags) (*assertionSigne
 	if _, err := cli.IssuerArgument(id.IssuerID); err != nil {
 		return nil, err
 	}
-	home.Patience = flags.retryFor
+	home.Patience, home.WaitForRestart = flags.retryFor, cmd.Flags().Changed("retry-for")
 	key, err := id.Key(cmd)
 	if err != nil {
 		return nil, err
@@ -247,6 +248,7 @@ func (signer *assertionSigner) create(
 	if err != nil {
 		return err
 	}
+	signer.warnOfLink(&created.Assertion)
 	if !cli.WantsJSON(signer.cmd) {
 		if kept != "" {
 			signer.receipts = append(signer.receipts, kept)
@@ -260,6 +262,14 @@ func (signer *assertionSigner) create(
 	return printWith(signer.cmd, answer, members...)
 }
 
+// warnOfLink warns if readers will not be able to click the link of --link.
+func (signer *assertionSigner) warnOfLink(a *client.Assertion) {
+	_, link := sourcelink.Split(signer.flags.context)
+	if v := a.Issuer.Verification; signer.flags.link != "" && (v == nil || !sourcelink.OnDomain(link, v.Domain)) {
+		cli.Note(signer.cmd, "warning: the link is not on your verified domain, so readers see it only as text.")
+	}
+}
+
 // submit sends a signed statement about the assertion with this ID. It keeps the receipt, and
 // returns the answer, also as JSON without the private note, and the receipt's file.
 func (signer *assertionSigner) submit(path string, request any, id string) (*client.Written, []byte, string, error) {
@@ -267,6 +277,7 @@ func (signer *assertionSigner) submit(path string, request any, id string) (*cli
 	if err != nil {
 		return nil, nil, "", withCommands(err)
 	}
+	signer.home.WaitForRestart = true // it was there a moment ago
 	if written.Assertion.ID != id {
 		return nil, nil, "", cli.WrongAnswer("it calls the assertion %q, but its ID is %s", written.Assertion.ID, id)
 	}

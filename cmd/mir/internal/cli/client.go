@@ -34,6 +34,8 @@ const (
 	maxAnswerBytes = 8 << 20
 	// MaxRetryAfter bounds the wait that a node may ask for before another try.
 	MaxRetryAfter = time.Minute
+	// slowestRestartPoll is the longest pause between two tries to reach a node that is restarting.
+	slowestRestartPoll = 4 * time.Second
 )
 
 // AddNodeFlags gives a command the flags that NewClient reads.
@@ -54,6 +56,9 @@ type Client struct {
 	Linked     bool          // Base comes from a look-up link, not from a flag
 	Public     bool          // for public data: if the API key is refused, the request is repeated without it
 	Patience   time.Duration // how long each request may wait for a busy node
+	// WaitForRestart makes a request wait, within Patience, for a node that does not answer at all. Only
+	// for requests that are safe to repeat.
+	WaitForRestart bool
 
 	cmd *cobra.Command
 	// How errors describe a node that does not answer; "" for the node at Base.
@@ -131,7 +136,7 @@ type Answer struct {
 // An error means that there is no answer, and ends the program with exit code 3.
 func (c *Client) Ask(method, path, contentType string, body []byte) (*Answer, error) {
 	patience := Retries{c.Patience}
-	for {
+	for pause := time.Second; ; pause = min(2*pause, slowestRestartPoll) {
 		node, err := c.Node(0)
 		if err != nil {
 			return nil, err
@@ -139,6 +144,9 @@ func (c *Client) Ask(method, path, contentType string, body []byte) (*Answer, er
 		got, err := node.Do(c.cmd.Context(), client.Request{
 			Method: method, Path: path, ContentType: contentType, Body: body, MaxBytes: maxAnswerBytes,
 		})
+		if c.WaitForRestart && c.isDown(got, err) && patience.Wait(c.cmd, pause, "the node does not answer") {
+			continue
+		}
 		if err != nil {
 			return nil, c.Unreachable(err)
 		}
@@ -152,6 +160,16 @@ func (c *Client) Ask(method, path, contentType string, body []byte) (*Answer, er
 			return answer, nil
 		}
 	}
+}
+
+// isDown reports whether the outcome of a request is that of a node that is restarting: there is no answer,
+// or only that of its proxy.
+func (c *Client) isDown(got *client.Answer, err error) bool {
+	if err == nil {
+		return got.Status == http.StatusBadGateway || got.Status == http.StatusGatewayTimeout
+	}
+	wrongTLS, _ := tlsProblem(err)
+	return wrongTLS == "" && !errors.Is(err, client.ErrAnswer) && c.cmd.Context().Err() == nil
 }
 
 // Reason is the node's own error in words; "" if there is none.

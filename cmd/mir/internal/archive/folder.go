@@ -1,0 +1,139 @@
+package archive
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"mirnode/cmd/mir/internal/cli"
+)
+
+// systemNames are the files and folders that Windows, macOS and storage servers hide, in lower case.
+var systemNames = []string{
+	"thumbs.db", "desktop.ini", "$recycle.bin", "system volume information", "__macosx", "@eadir", "#recycle",
+	"lost+found",
+}
+
+// folderSource returns the source for a folder, or for a single file.
+func (r *run) folderSource(name string) (source, error) {
+	info, err := os.Stat(name)
+	if err != nil || !info.IsDir() && !info.Mode().IsRegular() {
+		return nil, cli.WithHint(fmt.Sprintf("there is no such file or folder: %q", name),
+			"To sign a website, give the address of its sitemap or feed, beginning with https://.")
+	}
+	root, err := filepath.EvalSymlinks(name)
+	if err == nil {
+		root, err = filepath.Abs(root)
+	}
+	if err != nil {
+		return nil, err
+	}
+	own, _ := os.Stat(r.Folder) // the cache is open, so the folder exists
+	w := &walker{Selection: &r.Selection, name: name, root: root, own: own}
+	return func(ctx context.Context, found func(*file) error) error {
+		if r.report.showsProgress() {
+			go w.count(ctx, r.report)
+		}
+		return w.walk(ctx, r.report.add, func(name, path string) error {
+			info, err := os.Stat(path)
+			if err != nil {
+				r.report.add(failure(name, err))
+				return nil
+			}
+			f := &file{name: name, path: path, key: path, cached: r.cache.get(path)}
+			if version := versionOf(info); f.cached.Version != version || f.cached.Facts == nil {
+				f.cached, f.bytes = entry{Version: version}, info.Size()
+			}
+			return found(f)
+		})
+	}, nil
+}
+
+// versionOf returns a text that changes when a file does.
+func versionOf(info fs.FileInfo) string {
+	return fmt.Sprintf("%d %d", info.Size(), info.ModTime().UnixNano())
+}
+
+// checkUnchanged returns an error if a local file has been written to since it was found.
+func (f *file) checkUnchanged() error {
+	if f.download != nil {
+		return nil
+	}
+	info, err := os.Stat(f.path)
+	if err == nil && versionOf(info) != f.cached.Version {
+		return errChanged
+	}
+	return err
+}
+
+var errChanged = errors.New("it changed while it was being read, so the next run will try again")
+
+// walker finds the chosen files under one argument.
+type walker struct {
+	*Selection
+	name string      // as it was given
+	root string      // its absolute path
+	own  fs.FileInfo // the issuer's folder, whose keys and lists are never signed
+}
+
+// walk passes each chosen file to visit, and reports what it leaves out, apart from hidden files.
+func (w *walker) walk(ctx context.Context, leave func(outcome), visit func(name, path string) error) error {
+	return filepath.WalkDir(w.root, func(path string, d fs.DirEntry, err error) error {
+		inner := strings.TrimPrefix(path[len(w.root):], string(filepath.Separator))
+		name, relative := filepath.Join(w.name, inner), filepath.ToSlash(inner)
+		switch {
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case err != nil:
+			leave(failure(name, err))
+		case inner != "" && w.isHidden(d):
+			return skip(d)
+		case d.IsDir() && matches(w.exclude, relative) && inner != "":
+			leave(outcome{File: name + string(filepath.Separator), Outcome: unselected, Reason: "is excluded"})
+			return fs.SkipDir
+		case d.IsDir():
+		case !w.choosesPath(cmp.Or(relative, d.Name())):
+			leave(outcome{File: name, Outcome: unselected, Reason: "is not selected by the patterns"})
+		case d.Type()&fs.ModeSymlink != 0:
+			leave(outcome{File: name, Outcome: leftOut, Reason: "is a symbolic link, and links are not followed"})
+		case !d.Type().IsRegular():
+			leave(outcome{File: name, Outcome: leftOut, Reason: "is not a regular file"})
+		default:
+			return visit(name, path)
+		}
+		return nil
+	})
+}
+
+func (w *walker) isHidden(d fs.DirEntry) bool {
+	if strings.HasPrefix(d.Name(), ".") || slices.Contains(systemNames, strings.ToLower(d.Name())) {
+		return true
+	}
+	if !d.IsDir() {
+		return false
+	}
+	info, err := d.Info()
+	return err == nil && os.SameFile(info, w.own)
+}
+
+// skip is the result for an entry that a walk passes over.
+func skip(d fs.DirEntry) error {
+	if d.IsDir() {
+		return fs.SkipDir
+	}
+	return nil
+}
+
+// count tells the progress bar how many files there are.
+func (w *walker) count(ctx context.Context, to *report) {
+	_ = w.walk(ctx, func(outcome) {}, func(string, string) error { // the real walk reports the errors
+		to.total.Add(1)
+		return nil
+	})
+}

@@ -1,0 +1,209 @@
+package archive
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"path"
+	"slices"
+	"strings"
+	"sync"
+
+	"mirnode/client"
+	"mirnode/internal/format/likeness/scan"
+	"mirnode/iscc"
+	"mirnode/iscc/media"
+	"mirnode/protocol"
+)
+
+// codes are the codes of one file.
+type codes struct {
+	Asked   client.Codes `json:"asked"`             // its own code, and those by which similar files are found
+	Further []string     `json:"further,omitempty"` // of its crops or frames
+}
+
+// prepare does everything for a batch that needs the files themselves, and settles those that need no
+// write.
+func (r *run) prepare(ctx context.Context, files []*file) error {
+	defer func() {
+		for _, f := range files {
+			f.discardDownload()
+		}
+	}()
+	r.onAllCores(ctx, files, r.read)
+	first := map[string]*file{}
+	for _, f := range unsettled(files) {
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+		if r.choose(f); f.settled {
+			continue
+		}
+		if same := first[f.cached.Facts.Hash]; same != nil {
+			r.settle(f, repeated, "is the same as "+same.name)
+			continue
+		}
+		first[f.cached.Facts.Hash] = f
+	}
+	if err := r.check(unsettled(files), false); err != nil {
+		return err
+	}
+	r.onAllCores(ctx, files, r.code)
+	return ctx.Err()
+}
+
+// onAllCores does a step for each unsettled file. An error settles only that file.
+func (r *run) onAllCores(ctx context.Context, files []*file, step func(context.Context, *file) error) {
+	var steps sync.WaitGroup
+	defer steps.Wait()
+	for _, f := range unsettled(files) {
+		select {
+		case r.cores <- struct{}{}:
+		case <-ctx.Done():
+			return
+		}
+		steps.Go(func() {
+			defer func() { <-r.cores }()
+			if err := step(ctx, f); err != nil && ctx.Err() == nil {
+				r.fail(f, err)
+			}
+		})
+	}
+}
+
+func unsettled(files []*file) []*file {
+	return slices.DeleteFunc(slices.Clone(files), func(f *file) bool { return f.settled })
+}
+
+// read hashes a file, unless the cache has its facts.
+func (r *run) read(_ context.Context, f *file) error {
+	if f.cached.Facts != nil {
+		return nil
+	}
+	facts, err := r.Signer.Read(f.path, f.baseName())
+	if err != nil {
+		return err
+	}
+	facts.Credits = readCredits(f.path, facts.Type)
+	f.cached.Facts, f.dirty = facts, true
+	return f.checkUnchanged()
+}
+
+// baseName returns the name that a file's assertion shows.
+func (f *file) baseName() string {
+	if u, err := url.Parse(f.name); err == nil && f.download != nil {
+		return path.Base(u.Path)
+	}
+	return f.name
+}
+
+// choose settles a file whose content shows that it is not to be signed.
+func (r *run) choose(f *file) {
+	switch facts := f.cached.Facts; {
+	case facts.Placeholder != "" && !r.AsIs:
+		r.settle(f, leftOut, facts.Placeholder)
+	case f.download != nil && (!media.Has(facts.Type) || facts.Type == "image/svg+xml"):
+		r.settle(f, unselected, "is not a picture or a video")
+	case r.choosesCredits(f.allCredits()):
+	case len(f.allCredits()) == 0:
+		r.settle(f, unselected, "has no credit")
+	default:
+		r.settle(f, unselected, "is credited to "+strings.Join(f.allCredits(), "; "))
+	}
+}
+
+func (f *file) allCredits() []string { return slices.Concat(f.cached.Facts.Credits, f.credits) }
+
+// missingCodes returns the kinds of code that the run should publish for a file.
+func (r *run) missingCodes(f *file) []protocol.Kind {
+	facts := f.cached.Facts
+	return slices.DeleteFunc(slices.Clone(r.Codes), func(kind protocol.Kind) bool {
+		published := f.status.Assertion != "" && !slices.Contains(f.status.Lacks, kind)
+		return published || !media.Has(facts.Type) || slices.Contains(facts.Without, kind)
+	})
+}
+
+// code computes the codes that a file needs, unless the cache has them.
+func (r *run) code(ctx context.Context, f *file) error {
+	if f.download == nil {
+		defer r.report.done.Add(1)
+		f.counted = true
+	}
+	facts := f.cached.Facts
+	if len(r.missingCodes(f)) == 0 || facts.Codes != nil {
+		return nil
+	}
+	if err := r.fetchAgain(ctx, f); err != nil {
+		return err
+	}
+	own, published, asked, err := scan.All(ctx, f.path, facts.Type)
+	switch {
+	case err != nil && f.download != nil && f.status.Assertion == "":
+		// A website also shows the fakes that it corrects, so nothing there is signed unseen.
+		return fmt.Errorf("it cannot be compared with the files that you have denied: %w", err)
+	case err != nil:
+		f.uncoded = err
+		return f.checkUnchanged()
+	case own.Blank():
+		facts.Without = r.Codes
+	default:
+		facts.Codes = &codes{Asked: queryOf(own, asked), Further: iscc.Strings(published.List)}
+		if len(published.List) == 0 {
+			facts.Without = append(facts.Without, protocol.KindFurtherCodes)
+		}
+	}
+	f.dirty = true
+	return f.checkUnchanged()
+}
+
+// fetchAgain downloads a file that an earlier run has read without computing the codes that it needs now.
+func (r *run) fetchAgain(ctx context.Context, f *file) error {
+	if f.path != "" {
+		return nil
+	}
+	known := f.cached.Facts
+	f.cached = entry{}
+	if err := f.download(ctx); err != nil {
+		return err
+	}
+	if err := r.read(ctx, f); err != nil {
+		return err
+	}
+	if f.cached.Facts.Hash != known.Hash {
+		return errChanged
+	}
+	f.cached.Facts = known
+	return nil
+}
+
+// queryOf returns the look-up by which a reader would find files like one with these codes.
+func queryOf(own iscc.Code, asked scan.Codes) client.Codes {
+	if asked.Video {
+		return client.Codes{
+			Code: own.String(), Frames: iscc.Strings(asked.List), Timeline: asked.Timeline, Seconds: asked.Seconds,
+		}
+	}
+	return client.Codes{Code: own.String(), Views: iscc.Strings(asked.List)}
+}
+
+// settle reports what has become of a file.
+func (r *run) settle(f *file, what kind, reason string) {
+	o := outcome{File: f.name, Outcome: what, Reason: reason, Article: f.article, Assertion: f.status.Assertion}
+	if f.cached.Facts != nil {
+		o.Hash, o.Credits = f.cached.Facts.Hash, f.allCredits()
+	}
+	if f.download == nil && !f.counted {
+		r.report.done.Add(1)
+	}
+	f.settled, f.counted = true, true
+	r.report.add(o)
+}
+
+// fail reports a file that the next run should try again.
+func (r *run) fail(f *file, err error) {
+	if errors.Is(err, errChanged) {
+		f.cached, f.dirty = entry{}, true
+	}
+	r.settle(f, failed, failure(f.name, err).Reason)
+}

@@ -1,0 +1,211 @@
+package archive
+
+import (
+	"cmp"
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"time"
+
+	"mirnode/client"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/iscc"
+	"mirnode/iscc/media"
+	"mirnode/protocol"
+)
+
+// sign sends what the unsettled files of a prepared batch need. It asks about them again, with their
+// codes this time, and also because an earlier batch may have signed a copy.
+func (r *run) sign(files []*file) error {
+	if err := r.check(unsettled(files), true); err != nil {
+		return err
+	}
+	var assertions []*write
+	for _, f := range unsettled(files) {
+		if f.uncoded != nil {
+			r.report.note("warning: %s has no content code, so it is not compared with other files, and only "+
+				"exact copies of it are found: %v.", f.name, f.uncoded)
+		}
+		switch hash := f.cached.Facts.Hash; {
+		case f.status.Assertion != "" && len(r.codeWrites(f)) == 0:
+			r.settle(f, signedBefore, "")
+		case !r.DryRun && f.status.Assertion == "":
+			assertions = append(assertions, r.assertionWrite(f))
+		case !r.DryRun:
+		case r.listed[hash]:
+			r.settle(f, repeated, "is the same as another file")
+		case f.status.Assertion == "":
+			r.listed[hash] = true
+			r.settle(f, signed, "")
+		default:
+			r.settle(f, completed, "")
+		}
+	}
+	if err := cmp.Or(r.home.send(assertions, r.noteAssertions), r.journal.flushReceipts()); err != nil {
+		return err
+	}
+	return r.sendCodes(files)
+}
+
+// check asks the home about files, and settles those that need no write or must not get one.
+func (r *run) check(files []*file, withCodes bool) error {
+	questions := make([]question, len(files))
+	for i, f := range files {
+		questions[i].Hash = f.cached.Facts.Hash
+		compared := withCodes && len(r.Codes) > 0 && r.Type == protocol.IssuedBy && f.status.Assertion == ""
+		if compared && f.cached.Facts.Codes != nil {
+			questions[i].Codes = &f.cached.Facts.Codes.Asked
+		}
+	}
+	statuses, err := r.home.check(r.Type, questions)
+	if err != nil {
+		return err
+	}
+	for i, f := range files {
+		f.status = statuses[i]
+		if reason := r.objection(&f.status); reason != "" {
+			r.settle(f, heldBack, reason)
+		} else if f.status.Assertion != "" && len(r.missingCodes(f)) == 0 {
+			r.settle(f, signedBefore, "")
+		}
+	}
+	return nil
+}
+
+// objection says why a file is held back, or returns "".
+func (r *run) objection(s *client.FileStatus) string {
+	subject := func(related *client.RelatedAssertion) string {
+		if related.Similar != "" {
+			return "looks like a file that"
+		}
+		return "is a file that"
+	}
+	claim := slices.IndexFunc(s.Claims, func(c client.RelatedAssertion) bool {
+		return !slices.Contains(r.AlsoClaimedBy, c.Domain)
+	})
+	switch {
+	case s.Opposite != nil && r.Type == protocol.IssuedBy:
+		return fmt.Sprintf("%s you have denied (%s)", subject(s.Opposite), s.Opposite.ID)
+	case s.Opposite != nil:
+		return fmt.Sprintf("is a file that you have claimed (%s)", s.Opposite.ID)
+	case s.Revoked != "" && !r.AlsoRevoked:
+		return "had an assertion that you revoked; --also-revoked signs it again"
+	case claim >= 0:
+		return fmt.Sprintf("%s %s has claimed; --also-claimed-by %[2]s signs it anyway", subject(&s.Claims[claim]),
+			s.Claims[claim].Domain)
+	}
+	return ""
+}
+
+// assertionWrite returns the write of a file's new assertion.
+func (r *run) assertionWrite(f *file) *write {
+	w := &write{file: f}
+	w.sign = func() (request writeRequest, err error) {
+		request.Assertion, w.id, err = r.Signer.Assertion(f.baseName(), f.article, f.cached.Facts)
+		return request, err
+	}
+	w.done = func(result *client.WriteResult, err error) {
+		if err != nil {
+			r.fail(f, err)
+			return
+		}
+		f.status = client.FileStatus{Assertion: w.id, Lacks: r.Codes}
+		f.new = true
+		r.journal.addReceipt(result.Proven)
+		r.settle(f, signed, "")
+	}
+	return w
+}
+
+// noteAssertions adds assertions to the run's list before they are sent.
+func (r *run) noteAssertions(writes []*write) error {
+	begins := r.journal.name == ""
+	if err := r.journal.add(writes); err != nil {
+		return cli.Rejected(fmt.Errorf("the run's list cannot be written, so nothing more is signed: %w", err))
+	}
+	if begins {
+		r.report.note("This run is called %s.", r.journal.name)
+	}
+	return nil
+}
+
+// sendCodes publishes the codes of the files that have just been signed, and of those that lacked them.
+func (r *run) sendCodes(files []*file) error {
+	files = slices.DeleteFunc(slices.Clone(files), func(f *file) bool { return f.settled && !f.new })
+	var writes []*write
+	refused := map[*file]error{}
+	for _, f := range files {
+		for _, w := range r.codeWrites(f) {
+			w.done = func(_ *client.WriteResult, err error) {
+				if err != nil {
+					refused[f] = err
+				}
+			}
+			writes = append(writes, w)
+		}
+	}
+	if err := r.home.send(writes, nil); err != nil {
+		return err
+	}
+	for _, f := range files {
+		if err := refused[f]; err != nil {
+			r.fail(f, fmt.Errorf("it is signed, but its codes are not published: %s", cli.FaultOf(err).Message))
+			continue
+		}
+		if f.cached.Facts.Codes != nil {
+			f.cached.Facts.Codes, f.dirty = nil, true
+		}
+		if !f.new {
+			r.settle(f, completed, "")
+		}
+	}
+	return nil
+}
+
+// codeWrites returns a write for each code that a signed file lacks, and that has been computed.
+func (r *run) codeWrites(f *file) (writes []*write) {
+	if f.cached.Facts.Codes == nil {
+		return nil
+	}
+	for _, kind := range r.missingCodes(f) {
+		writes = append(writes, &write{file: f, sign: func() (request writeRequest, err error) {
+			payload, err := r.codePayload(f, kind)
+			if err != nil {
+				return request, err
+			}
+			request.AssertionID = f.status.Assertion
+			request.ContentCode, err = r.Signer.Sign(payload)
+			return request, err
+		}})
+	}
+	return writes
+}
+
+// codePayload returns what is signed for one kind of code.
+func (r *run) codePayload(f *file, kind protocol.Kind) ([]byte, error) {
+	facts := f.cached.Facts
+	p := protocol.ContentCodePayload{IssuerID: r.Issuer, Timestamp: time.Now().UTC().Format(cli.AnswerTime)}
+	if _, err := hex.Decode(p.Artifact[:], []byte(facts.Hash)); err != nil {
+		return nil, err
+	}
+	texts := facts.Codes.Further
+	if kind == protocol.KindContentCode {
+		texts = []string{facts.Codes.Asked.Code}
+	}
+	parsed := make([]iscc.Code, len(texts))
+	for i, text := range texts {
+		var err error
+		if parsed[i], err = iscc.Parse(text); err != nil {
+			return nil, err
+		}
+	}
+	switch {
+	case kind == protocol.KindContentCode:
+		p.Code = parsed[0]
+	case media.IsVideo(facts.Type):
+		p.Further = &protocol.FurtherCodes{Frames: parsed}
+	default:
+		p.Further = &protocol.FurtherCodes{Crops: parsed}
+	}
+	return p.Encode(), nil
+}

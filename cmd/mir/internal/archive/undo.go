@@ -1,0 +1,110 @@
+package archive
+
+import (
+	"bufio"
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/client"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/protocol"
+)
+
+// lastRun stands for the latest run that signed anything.
+const lastRun = "last"
+
+// Revoker returns the signed revocation of an assertion.
+type Revoker func(id string) (body any, err error)
+
+// Undo revokes the assertions that a run has made, and no others. It prints a summary, and returns the
+// error that ends the command. It can be repeated.
+func Undo(cmd *cobra.Command, account Account, name string, revoke Revoker, dryRun bool) error {
+	list, err := openRun(account.Folder, name)
+	if err != nil {
+		return err
+	}
+	defer list.Close() //nolint:errcheck // it was only read
+	report, node := newReport(cmd, dryRun), newHome(cmd, account.Home)
+	defer report.stop()
+	var writes []*write
+	lines := bufio.NewScanner(list)
+	for err == nil && lines.Scan() {
+		fields := strings.SplitN(lines.Text(), " ", 3)
+		if _, invalid := protocol.ParseAssertionID(fields[0]); invalid != nil || len(fields) < 3 {
+			continue // the run was killed while it wrote this line, and before it sent the assertion
+		}
+		o := outcome{Outcome: revoked, Assertion: fields[0], Hash: fields[1], File: fields[2]}
+		if dryRun {
+			report.add(o)
+			continue
+		}
+		if writes = append(writes, revocationWrite(o, revoke, report)); len(writes) == client.MaxHashes {
+			err, writes = node.send(writes, nil), nil
+		}
+	}
+	if err == nil {
+		err = cmp.Or(node.send(writes, nil), cli.JoinCleanup(nil, lines.Err()))
+	}
+	return report.finish(&journal{}, err)
+}
+
+func revocationWrite(o outcome, revoke Revoker, report *report) *write {
+	return &write{
+		sign: func() (writeRequest, error) {
+			body, err := revoke(o.Assertion)
+			return writeRequest{AssertionID: o.Assertion, Revocation: body}, err
+		},
+		done: func(result *client.WriteResult, err error) {
+			var after client.ProvenAssertion
+			if err == nil {
+				err = client.Decode(result.Proven, &after)
+			}
+			switch {
+			case result != nil && result.Status == http.StatusNotFound:
+				o.Outcome = neverArrived
+			case err != nil:
+				o.Outcome, o.Reason = failed, cli.FaultOf(err).Message
+			case !after.Assertion.Revoked:
+				o.Outcome, o.Reason = failed, "its assertion is still active, because an anchored key signed it and "+
+					"this key is not anchored"
+			case result.Status == http.StatusOK:
+				o.Outcome = revokedBefore
+			}
+			report.add(o)
+		},
+	}
+}
+
+// openRun opens the list of a run. The error for an unknown run names the latest ones.
+func openRun(folder, name string) (*os.File, error) {
+	folder = filepath.Join(folder, runsFolder)
+	entries, err := os.ReadDir(folder)
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return nil, err
+	}
+	var names []string // oldest first
+	for _, e := range entries {
+		if run, isList := strings.CutSuffix(e.Name(), listSuffix); isList {
+			names = append(names, run)
+		}
+	}
+	switch {
+	case len(names) == 0:
+		return nil, cli.WithHint("no run has signed anything with this identity",
+			"Runs are listed in "+folder+" on the machine that made them.")
+	case name == lastRun:
+		name = names[len(names)-1]
+	case !slices.Contains(names, name):
+		return nil, cli.WithHint(fmt.Sprintf("there is no run %q in %s", name, folder),
+			"The latest runs are: "+strings.Join(names[max(0, len(names)-5):], ", "))
+	}
+	return os.Open(filepath.Join(folder, name+listSuffix))
+}

@@ -1,0 +1,175 @@
+package assertion
+
+import (
+	"errors"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"mirnode/cmd/mir/internal/archive"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/format/sourcelink"
+	"mirnode/protocol"
+)
+
+// This file connects `mir assert` and `mir assertion revoke` to package archive, which signs folders and
+// websites.
+
+// importFlags are the flags of `mir assert` for many files.
+type importFlags struct {
+	archive.Options
+	set *pflag.FlagSet // the flags that only a run over many files understands
+}
+
+func (i *importFlags) addTo(cmd *cobra.Command) {
+	f := pflag.NewFlagSet("import", pflag.ContinueOnError)
+	f.Bool("skip-signed", false,
+		"treat named files like those in a folder: a file that is signed already is no error, and gets its missing codes")
+	f.StringArrayVar(&i.Include, "include", nil,
+		"sign only files that match this pattern, such as '*.jpg' or '2024/**'; may be repeated")
+	f.StringArrayVar(&i.Exclude, "exclude", nil,
+		"leave out the files, folders and articles that match this pattern; may be repeated")
+	f.StringArrayVar(&i.Credit, "credit", nil,
+		"sign only pictures whose credit, creator or copyright contains this text; may be repeated")
+	f.StringArrayVar(&i.ExcludeCredit, "exclude-credit", nil,
+		"leave out pictures whose credit, creator or copyright contains this text; may be repeated")
+	f.StringArrayVar(&i.AlsoClaimedBy, "also-claimed-by", nil,
+		"also sign files that this other domain has claimed; may be repeated")
+	f.BoolVar(&i.AlsoRevoked, "also-revoked", false, "also sign files whose assertion you have revoked")
+	f.StringArrayVar(&i.Hosts, "host", nil,
+		"also fetch from this host, besides your verified domain and its subdomains; may be repeated")
+	f.DurationVar(&i.Delay, "delay", 250*time.Millisecond, "the pause between two requests to a website")
+	i.set = f
+	cmd.Flags().AddFlagSet(f)
+	cli.AddDiscoveryFlags(cmd)
+}
+
+// wanted reports whether the command is a run over many files. Any flag of such a run makes it one, since
+// ignoring a flag like --credit would sign too much.
+func (i *importFlags) wanted(args []string) (wanted bool) {
+	i.set.VisitAll(func(f *pflag.Flag) { wanted = wanted || f.Changed && f.Value.String() != "false" })
+	return wanted || slices.ContainsFunc(args, isWebsite) || slices.ContainsFunc(args, func(arg string) bool {
+		_, isHash := hashArgument(arg)
+		info, err := os.Stat(arg)
+		return !isHash && err == nil && info.IsDir()
+	})
+}
+
+// isWebsite reports whether an argument is a web address, but not a look-up link or a damaged one.
+func isWebsite(arg string) bool {
+	if !archive.IsAddress(arg) || strings.Contains(arg, "/assertions") {
+		return false
+	}
+	_, err := linkedArtifact(strings.TrimSpace(arg))
+	return err != nil
+}
+
+// runImport is `mir assert` for folders and websites.
+func runImport(cmd *cobra.Command, a *assertFlags, o archive.Options, args []string) (err error) {
+	if o.Type, err = typeFlag(a.kind); err != nil {
+		return err
+	}
+	isLink := func(arg string) bool { return archive.IsAddress(arg) && !isWebsite(arg) }
+	switch {
+	case a.hash != "" || slices.Contains(args, cli.StdinName) || slices.ContainsFunc(args, isLink):
+		return errors.New("hashes, look-up links and standard input cannot be signed in a run over many files")
+	case a.unsignedContext && slices.ContainsFunc(args, isWebsite):
+		return errors.New("--unsigned-context cannot be used for a website, whose links are part of the signed context")
+	}
+	for _, domains := range [][]string{o.Hosts, o.AlsoClaimedBy} {
+		for i := range domains {
+			if domains[i], err = cli.DomainArgument(domains[i]); err != nil {
+				return err
+			}
+		}
+	}
+	o.AsIs, o.DryRun = a.asIs, a.dryRun
+	if without, _ := cmd.Flags().GetBool(flagNoCode); !without {
+		o.Codes = []protocol.Kind{protocol.KindContentCode, protocol.KindFurtherCodes}
+	}
+	a.dryRun = false // even a dry run asks the home, and needs the API key for that
+	signer, err := newAssertionSigner(cmd, a)
+	if err != nil {
+		return err
+	}
+	// A mistake in a flag is reported once, and not for each file.
+	many := &importSigner{assertionSigner: signer, kind: o.Type}
+	if _, _, err := many.Assertion("file", "", &archive.Facts{Hash: emptySHA256}); err != nil {
+		return err
+	}
+	o.Account = signer.account(many)
+	return archive.Sign(cmd, o, args)
+}
+
+func (signer *assertionSigner) account(files archive.Signer) archive.Account {
+	return archive.Account{Issuer: signer.id.IssuerID, Folder: signer.id.Folder(), Home: signer.home, Signer: files}
+}
+
+// importSigner makes the same assertions for package archive as `mir assert` makes for a named file.
+type importSigner struct {
+	*assertionSigner
+	kind     protocol.AssertionType
+	unlinked sync.Once
+}
+
+// Read implements archive.Signer.
+func (s *importSigner) Read(path, name string) (*archive.Facts, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close() //nolint:errcheck // it was only read
+	info, err := file.Stat()
+	if err != nil {
+		return nil, err
+	}
+	a, err := hashStream(s.cmd, name, file, info.Size())
+	if err != nil {
+		return nil, err
+	}
+	return &archive.Facts{Hash: a.hash, Size: a.size, Type: a.mime, Placeholder: a.placeholder}, nil
+}
+
+// Assertion implements archive.Signer.
+func (s *importSigner) Assertion(name, article string, facts *archive.Facts) (body any, id string, _ error) {
+	a := &artifact{path: name, hash: facts.Hash, size: facts.Size, mime: facts.Type}
+	draft, err := s.draft(s.kind, a)
+	if err != nil {
+		return nil, "", err
+	}
+	if s.flags.link == "" {
+		if linked, err := sourcelink.Attach(draft.Context, article); err == nil {
+			draft.Context = linked
+		} else {
+			s.unlinked.Do(func() {
+				cli.Note(s.cmd, "warning: some statements do not link to their articles, such as %s: %v.", article, err)
+			})
+		}
+	}
+	request, payload, err := s.request(draft, s.metadata(a))
+	if err != nil {
+		return nil, "", err
+	}
+	return request, payload.ID(), nil
+}
+
+// Sign implements archive.Signer.
+func (s *importSigner) Sign(payload []byte) (body any, err error) { return s.sign(payload) }
+
+// undoRun is `mir assertion revoke --run`.
+func (r *revoking) undoRun() error {
+	signer, err := newAssertionSigner(r.cmd, &r.flags)
+	if err != nil {
+		return err
+	}
+	revoke := func(id string) (any, error) { return signer.revocation(protocol.ActionRevoke, id, r.reason) }
+	if _, err := revoke(protocol.AssertionID([32]byte{})); err != nil { // a wrong reason is reported once
+		return err
+	}
+	return archive.Undo(r.cmd, signer.account(nil), r.run, revoke, r.flags.dryRun)
+}
