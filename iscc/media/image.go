@@ -31,6 +31,7 @@ func (g grey) code() iscc.Code {
 type grey struct {
 	values                            []byte
 	width, height, first, right, down int
+	uncropped                         *grey // the view with the border; nil if this is not a picture's view
 }
 
 // greyOf crops the border that has the colour of the upper left corner, as the picture is shown.
@@ -59,8 +60,15 @@ func greyOf(picture image.Image, bounds image.Rectangle, o orientation) grey {
 	if box.Empty() {
 		box = bounds
 	}
-	corner = o.corner(box)
-	g := grey{values, box.Dx(), box.Dy(), corner.Y*width + corner.X, 1, width}
+	g, uncropped := o.view(values, width, box), o.view(values, width, bounds)
+	g.uncropped = &uncropped
+	return g
+}
+
+// view returns a part of a picture's values upright.
+func (o orientation) view(values []byte, width int, box image.Rectangle) grey {
+	corner := o.corner(box)
+	g := grey{values, box.Dx(), box.Dy(), corner.Y*width + corner.X, 1, width, nil}
 	if o.flipX {
 		g.right = -g.right
 	}
@@ -87,7 +95,7 @@ func (o orientation) corner(r image.Rectangle) image.Point {
 // narrow resamples each row to iscc.Side values, bicubically, and makes it a column. Rounding between the two passes
 // is what the standard's reference does, and x/image/draw does not.
 func (g grey) narrow() grey {
-	out := grey{make([]byte, iscc.Side*g.height), g.height, iscc.Side, 0, 1, g.height}
+	out := grey{make([]byte, iscc.Side*g.height), g.height, iscc.Side, 0, 1, g.height, nil}
 	scale := float64(g.width) / iscc.Side
 	for x := range iscc.Side {
 		centre, stretch := (float64(x)+0.5)*scale, max(scale, 1)

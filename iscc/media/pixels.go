@@ -14,13 +14,26 @@ func Grey(ctx context.Context, path string) (*image.Gray, error) {
 	if err != nil {
 		return nil, err
 	}
+	return g.picture(), nil
+}
+
+// Uncropped is [Grey] with the picture's border.
+func Uncropped(ctx context.Context, path string) (*image.Gray, error) {
+	g, err := readGrey(ctx, path)
+	if err != nil {
+		return nil, err
+	}
+	return g.uncropped.picture(), nil
+}
+
+func (g grey) picture() *image.Gray {
 	picture := image.NewGray(image.Rect(0, 0, g.width, g.height))
 	for y := range g.height {
 		for x := range g.width {
 			picture.Pix[y*g.width+x] = g.values[g.first+y*g.down+x*g.right]
 		}
 	}
-	return picture, nil
+	return picture
 }
 
 // Frames has ffmpeg read up to ten hours of a video, and passes perSecond frames of each second to

@@ -6,6 +6,7 @@ import (
 	"context"
 	"image"
 
+	"mirnode/internal/format/detail"
 	"mirnode/internal/format/likeness"
 	"mirnode/iscc"
 	"mirnode/iscc/media"
@@ -44,6 +45,19 @@ func Ask(ctx context.Context, path, mediaType string) (Codes, error) {
 		frames, timeline, seconds := film.Timeline()
 		return Codes{Video: true, List: frames, Timeline: timeline, Seconds: seconds}
 	})
+}
+
+// Detail returns the detail code of a picture. The error says why it has none, and is media.ErrOther
+// for videos and other kinds of file.
+func Detail(ctx context.Context, path, mediaType string) ([]byte, error) {
+	if !media.Has(mediaType) || media.IsVideo(mediaType) {
+		return nil, media.ErrOther
+	}
+	picture, err := media.Uncropped(ctx, path)
+	if err != nil {
+		return nil, err
+	}
+	return detail.Encode(picture)
 }
 
 func read(

@@ -1,0 +1,194 @@
+package detail
+
+import (
+	"image"
+	"math"
+)
+
+// Outcome is what a comparison has found.
+type Outcome string
+
+// The outcomes. None of them says that two pictures are the same, because a small change can be missed.
+const (
+	NoDifference Outcome = "no-difference"
+	Different    Outcome = "different" // in the regions of the result
+	Layout       Outcome = "layout"    // at most the layout is alike
+	Unknown      Outcome = "unknown"   // the copy is too small, or shows too little
+)
+
+// Result is the result of a comparison.
+type Result struct {
+	Outcome Outcome `json:"outcome"`
+	// Frame is the part of the copy that was compared, for NoDifference and Different.
+	Frame Box `json:"frame,omitzero"`
+	// Covered is the share of the signed picture that was compared, for the same outcomes.
+	Covered float64 `json:"covered,omitzero"`
+	// Regions are where the copy differs, from the top down.
+	Regions []Box `json:"regions,omitempty"`
+}
+
+const (
+	// mostSurroundings bounds a copy's area, as a multiple of the largest frame that fits into it.
+	mostSurroundings = 8
+	// The fit is how well the sketch agrees, up to 1. Below leastFit, the pictures are not the same, and
+	// from fullFit on no other guess can be better.
+	leastFit, fullFit = 0.5, 0.98
+	// A value may miss its interval by some grey levels, and by a share of its cell's contrast.
+	toleratedLevels, toleratedShare = 1.0, 0.25
+	// A cell differs if its score exceeds leastPeak and noiseGain times the usual score, up to mostNoise.
+	leastPeak, noiseGain, mostNoise = 12, 4, 10
+)
+
+// aligned is a copy as it is measured in one frame.
+type aligned struct {
+	guess
+	measures
+	seen   []bool
+	fit    float64
+	pixels float64 // along a cell's side in the copy
+}
+
+// Compare looks for the signed picture in a copy, which must have its borders, and reports where the
+// two differ. The copy may be scaled, compressed, mirrored, cropped by 10 % or part of a screenshot.
+func (c *Code) Compare(picture *image.Gray) Result {
+	width, height := picture.Rect.Dx(), picture.Rect.Dy()
+	fitting := c.fitting(width, height)
+	cell := fitting / float64(c.columns)
+	tooLong := float64(width*height) > mostSurroundings*fitting*fitting/c.aspect
+	if cell < leastPixels || tooLong || len(c.probes()) < leastDetail {
+		return Result{Outcome: Unknown}
+	}
+	factor := reduction(smallestScale * cell)
+	grey := planeOf(picture, factor)
+	var best *aligned
+	for _, g := range c.search(grey) {
+		tried := c.try(grey, g)
+		if tried.pixels *= float64(factor); best == nil || tried.fit > best.fit {
+			best = tried
+		}
+		if tried.fit <= leastFit || tried.fit >= fullFit {
+			break
+		}
+	}
+	if best == nil {
+		return Result{Outcome: Layout}
+	}
+	// The reduction has dropped the last few rows and columns.
+	best.frame = best.frame.scaled(float64(grey.width*factor)/float64(width), float64(grey.height*factor)/float64(height))
+	return c.judge(best)
+}
+
+// try aligns and measures a copy. The frame of the result refers to the copy as it is, even if mirrored.
+func (c *Code) try(whole plane, g guess) *aligned {
+	factor := reduction(g.frame.Width * float64(whole.width) / float64(c.columns))
+	grey := whole.reduced(factor)
+	if g.mirrored {
+		grey.mirror()
+	}
+	width, height := float64(whole.width)/float64(factor), float64(whole.height)/float64(factor)
+	frame, gain := c.align(grey, g.frame.scaled(width, height))
+	a := &aligned{guess: g, measures: c.measure(grey, frame), seen: c.visible(grey, frame)}
+	agreeing, marked := 0.0, 1.0
+	for cell, seen := range a.seen {
+		if sign := c.sign(perCell * cell); seen && sign != 0 {
+			agreeing, marked = agreeing+sign*math.Copysign(1, a.values[perCell*cell]), marked+1
+		}
+		a.contrast[cell] *= gain
+	}
+	for i := range a.values {
+		a.values[i] *= gain
+	}
+	if g.mirrored {
+		frame.X = float64(grey.width) - frame.X - frame.Width
+	}
+	a.frame, a.fit = frame.scaled(1/width, 1/height), agreeing/marked
+	a.pixels = frame.Width * float64(factor) / float64(c.columns)
+	return a
+}
+
+func (c *Code) judge(a *aligned) Result {
+	scores := c.scores(a)
+	var usual []float64 // the scores of the cells that show something in either picture
+	seen := 0
+	for cell, score := range scores {
+		if !a.seen[cell] {
+			continue
+		}
+		seen++
+		first := perCell * cell
+		if a.contrast[cell] > 4 || c.sign(first) != 0 || c.sign(first+1) != 0 || c.sign(first+2) != 0 {
+			usual = append(usual, score)
+		}
+	}
+	if a.pixels < leastPixels || len(usual) < leastDetail {
+		return Result{Outcome: Unknown}
+	}
+	noise := median(usual)
+	peak := leastPeak + noiseGain*min(noise, mostNoise)
+	if a.fit < leastFit || noise > peak { // more than half of those cells differ
+		return Result{Outcome: Layout}
+	}
+	changed := make([]bool, len(scores))
+	for cell, score := range scores {
+		changed[cell] = a.seen[cell] && score > peak
+	}
+	r := Result{Outcome: NoDifference, Frame: a.frame.clipped(), Covered: float64(seen) / float64(len(scores))}
+	for _, cells := range c.clusters(changed) {
+		r.Outcome, r.Regions = Different, append(r.Regions, a.place(cells, c.grid))
+	}
+	return r
+}
+
+// scores says for each cell how badly it and its neighbours miss their intervals. A small copy has
+// lost more, so it gets a wider tolerance.
+func (c *Code) scores(a *aligned) []float64 {
+	const worstMiss = 5 // tolerances
+	own := newPlane(c.columns, c.rows)
+	for i, value := range a.values {
+		if cell := i / perCell; a.seen[cell] {
+			tolerance := (toleratedLevels + toleratedShare*a.contrast[cell]) * 8 / min(max(a.pixels, 1), 24)
+			miss := min(math.Abs(c.miss(i, value))/tolerance, worstMiss)
+			own.values[cell] += 9 * miss * miss // blurred divides by nine
+		}
+	}
+	return own.blurred().values
+}
+
+// clusters returns the bounds of each group of changed cells that touch each other. It clears changed.
+func (g grid) clusters(changed []bool) (all []image.Rectangle) {
+	var grow func(x, y int) image.Rectangle
+	grow = func(x, y int) (bounds image.Rectangle) {
+		if x < 0 || y < 0 || x >= g.columns || y >= g.rows || !changed[y*g.columns+x] {
+			return bounds
+		}
+		changed[y*g.columns+x], bounds = false, image.Rect(x, y, x+1, y+1)
+		for i := range 9 {
+			bounds = bounds.Union(grow(x+i%3-1, y+i/3-1))
+		}
+		return bounds
+	}
+	for cell := range changed {
+		if changed[cell] {
+			all = append(all, grow(cell%g.columns, cell/g.columns))
+		}
+	}
+	return all
+}
+
+// place returns where some cells lie in the copy.
+func (a *aligned) place(cells image.Rectangle, g grid) Box {
+	left := cells.Min.X
+	if a.mirrored {
+		left = g.columns - cells.Max.X
+	}
+	box := Box{float64(left), float64(cells.Min.Y), float64(cells.Dx()), float64(cells.Dy())}.
+		scaled(a.frame.Width/float64(g.columns), a.frame.Height/float64(g.rows))
+	box.X, box.Y = box.X+a.frame.X, box.Y+a.frame.Y
+	return box
+}
+
+// clipped returns the part of a box that lies between 0 and 1.
+func (b Box) clipped() Box {
+	x, y := max(b.X, 0), max(b.Y, 0)
+	return Box{x, y, min(b.X+b.Width, 1) - x, min(b.Y+b.Height, 1) - y}
+}

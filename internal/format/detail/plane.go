@@ -1,0 +1,131 @@
+package detail
+
+import (
+	"image"
+	"math"
+	"slices"
+)
+
+// Box is a rectangle. In a [Result], its numbers are shares of the copy's width and height.
+type Box struct {
+	X      float64 `json:"x"`
+	Y      float64 `json:"y"`
+	Width  float64 `json:"width"`
+	Height float64 `json:"height"`
+}
+
+func (b Box) scaled(across, down float64) Box {
+	return Box{b.X * across, b.Y * down, b.Width * across, b.Height * down}
+}
+
+// plane has grey values, row by row.
+type plane struct {
+	values        []float64
+	width, height int
+}
+
+func newPlane(width, height int) plane { return plane{make([]float64, width*height), width, height} }
+
+func (p plane) row(y int) []float64 { return p.values[y*p.width:][:p.width] }
+
+// reduction returns the whole factor that leaves at least nine pixels to a cell's side.
+func reduction(cell float64) int { return max(int(cell/9), 1) }
+
+// planeOf returns a picture that is reduced by a whole factor.
+func planeOf(picture *image.Gray, factor int) plane {
+	return reduce(picture.Pix, picture.Stride, picture.Rect.Dx(), picture.Rect.Dy(), factor)
+}
+
+func (p plane) reduced(factor int) plane { return reduce(p.values, p.width, p.width, p.height, factor) }
+
+// reduce returns the means of squares of factor by factor values.
+func reduce[T byte | float64](values []T, stride, width, height, factor int) plane {
+	out, share := newPlane(width/factor, height/factor), 1/float64(factor*factor)
+	for y := range out.height * factor {
+		from, to := values[y*stride:], out.row(y/factor)
+		for x := range to {
+			sum := 0.0
+			for _, value := range from[x*factor:][:factor] {
+				sum += float64(value)
+			}
+			to[x] += sum * share
+		}
+	}
+	return out
+}
+
+func (p plane) mirror() {
+	for y := range p.height {
+		slices.Reverse(p.row(y))
+	}
+}
+
+// kernel has the weights of the pixels from a first one on.
+type kernel struct {
+	first   int
+	weights []float64
+}
+
+// kernels returns the Gaussian weights of count samples along one axis of size pixels. They allow for
+// the blur that the pixels have already.
+func kernels(count int, start, length float64, size int) []kernel {
+	const sigma = 0.6 // in samples
+	step := length / float64(count)
+	variance := max(sigma*sigma*step*step-0.15, 0.2)
+	reach := 3 * math.Sqrt(variance)
+	all := make([]kernel, count)
+	for i := range all {
+		at := min(max(start+(float64(i)+0.5)*step-0.5, 0), float64(size-1))
+		k, total := kernel{first: max(int(math.Ceil(at-reach)), 0)}, 0.0
+		k.weights = make([]float64, min(int(at+reach), size-1)+1-k.first)
+		for j := range k.weights {
+			distance := float64(k.first+j) - at
+			k.weights[j] = math.Exp(-distance * distance / (2 * variance))
+			total += k.weights[j]
+		}
+		for j := range k.weights {
+			k.weights[j] /= total
+		}
+		all[i] = k
+	}
+	return all
+}
+
+// sample returns a part of the plane with another width and height.
+func (p plane) sample(part Box, width, height int) plane {
+	out, line := newPlane(width, height), make([]float64, p.width)
+	across := kernels(width, part.X, part.Width, p.width)
+	for y, down := range kernels(height, part.Y, part.Height, p.height) {
+		clear(line)
+		for j, weight := range down.weights {
+			for x, value := range p.row(down.first + j) {
+				line[x] += weight * value
+			}
+		}
+		for x, k := range across {
+			sum := 0.0
+			for j, weight := range k.weights {
+				sum += weight * line[k.first+j]
+			}
+			out.values[y*width+x] = sum
+		}
+	}
+	return out
+}
+
+// blurred returns the mean of each 3 by 3 values, with the edges repeated.
+func (p plane) blurred() plane {
+	out := newPlane(p.width, p.height)
+	for y := range p.height {
+		above, row, below, to := p.row(max(y-1, 0)), p.row(y), p.row(min(y+1, p.height-1)), out.row(y)
+		here := above[0] + row[0] + below[0]
+		left := here
+		for x := range to {
+			next := min(x+1, p.width-1)
+			right := above[next] + row[next] + below[next]
+			to[x] = (left + here + right) / 9
+			left, here = here, right
+		}
+	}
+	return out
+}

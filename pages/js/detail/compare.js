@@ -1,0 +1,144 @@
+// Comparing a copy with a detail code.
+import { align } from "./align.js";
+import { LEAST_DETAIL, LEAST_PIXELS, missOf, probesOf, signOf } from "./code.js";
+import { measure, PER_CELL, visible } from "./measure.js";
+import { blurred, clamp, median, mirror, newPlane, reduced, reduction, scaled } from "./plane.js";
+import { fitting, SMALLEST_SCALE, search } from "./search.js";
+
+/** @typedef {import("./code.js").Code} Code */
+/** @typedef {import("./plane.js").Box} Box */
+/** @typedef {ReturnType<typeof tryGuess>} Aligned */
+/**
+ * @typedef {object} Result Its boxes are in shares of the copy's width and height.
+ * @property {"no-difference" | "different" | "layout" | "unknown"} outcome
+ * @property {Box} [frame] the part of the copy that was compared
+ * @property {number} [covered] the share of the signed picture that was compared
+ * @property {Box[]} regions where the copy differs
+ */
+
+const MOST_SURROUNDINGS = 8;
+const LEAST_FIT = 0.5;
+const FULL_FIT = 0.98;
+const TOLERATED_LEVELS = 1;
+const TOLERATED_SHARE = 0.25;
+const LEAST_PEAK = 12;
+const NOISE_GAIN = 4;
+const MOST_NOISE = 10;
+
+/** Aligns and measures a copy. @param {Code} code @param {import("./plane.js").Plane} whole @param {import("./search.js").Guess} guess */
+function tryGuess(code, whole, { frame: guessed, mirrored }) {
+  const factor = reduction((guessed.width * whole.width) / code.columns);
+  const grey = reduced(whole, factor);
+  if (mirrored) mirror(grey);
+  const width = whole.width / factor;
+  const height = whole.height / factor;
+  const { frame, gain } = align(code, grey, scaled(guessed, width, height));
+  const { values, contrast } = measure(code, grey, frame);
+  const seen = visible(code, grey, frame);
+  let agreeing = 0;
+  let marked = 1;
+  for (let cell = 0; cell < seen.length; cell++) {
+    const sign = seen[cell] * signOf(code, PER_CELL * cell);
+    agreeing += values[PER_CELL * cell] < 0 ? -sign : sign;
+    marked += Math.abs(sign);
+  }
+  if (mirrored) frame.x = grey.width - frame.x - frame.width;
+  return {
+    values: values.map((value) => value * gain),
+    contrast: contrast.map((value) => value * gain),
+    seen,
+    mirrored,
+    frame: scaled(frame, 1 / width, 1 / height),
+    fit: agreeing / marked,
+    pixels: (frame.width * factor) / code.columns,
+  };
+}
+
+/** Says for each cell how badly it and its neighbours miss their intervals. @param {Code} code @param {Aligned} aligned */
+function scoresOf(code, { values, contrast, seen, pixels }) {
+  const WORST_MISS = 5;
+  const own = newPlane(code.columns, code.rows);
+  for (let i = 0; i < values.length; i++) {
+    const cell = Math.floor(i / PER_CELL);
+    const tolerance = ((TOLERATED_LEVELS + TOLERATED_SHARE * contrast[cell]) * 8) / clamp(pixels, 1, 24);
+    const miss = Math.min(Math.abs(missOf(code, i, values[i])) / tolerance, WORST_MISS);
+    own.values[cell] += seen[cell] * 9 * miss * miss;
+  }
+  return blurred(own).values;
+}
+
+/** Returns the bounds of each group of changed cells that touch each other. It empties the set. @param {Code} code @param {Set<number>} changed */
+function clustersOf({ columns }, changed) {
+  const all = [];
+  for (const first of changed) {
+    changed.delete(first);
+    const cells = [first];
+    for (const cell of cells) {
+      for (let i = 0; i < 9; i++) {
+        const x = (cell % columns) + (i % 3) - 1;
+        const next = (Math.floor(cell / columns) + Math.floor(i / 3) - 1) * columns + x;
+        if (x >= 0 && x < columns && changed.delete(next)) cells.push(next);
+      }
+    }
+    const xs = cells.map((cell) => cell % columns);
+    const ys = cells.map((cell) => Math.floor(cell / columns));
+    const x = Math.min(...xs);
+    const y = Math.min(...ys);
+    all.push({ x, y, width: Math.max(...xs) + 1 - x, height: Math.max(...ys) + 1 - y });
+  }
+  return all;
+}
+
+/** Returns where some cells lie in the copy. @param {Code} code @param {Aligned} aligned @param {Box} cells */
+function place({ columns, rows }, { frame, mirrored }, cells) {
+  const x = mirrored ? columns - cells.x - cells.width : cells.x;
+  const box = scaled({ ...cells, x }, frame.width / columns, frame.height / rows);
+  return { ...box, x: box.x + frame.x, y: box.y + frame.y };
+}
+
+/** Returns the part of a box that lies between 0 and 1. @param {Box} box */
+function clipped(box) {
+  const x = Math.max(box.x, 0);
+  const y = Math.max(box.y, 0);
+  return { x, y, width: Math.min(box.x + box.width, 1) - x, height: Math.min(box.y + box.height, 1) - y };
+}
+
+/** @param {Code} code @param {Aligned} aligned @returns {Result} */
+function judge(code, aligned) {
+  const scores = scoresOf(code, aligned);
+  const seen = [...scores.keys()].filter((cell) => aligned.seen[cell]);
+  const detailed = seen.filter(
+    (cell) => aligned.contrast[cell] > 4 || [0, 1, 2].some((i) => signOf(code, PER_CELL * cell + i) !== 0),
+  );
+  if (aligned.pixels < LEAST_PIXELS || detailed.length < LEAST_DETAIL) return { outcome: "unknown", regions: [] };
+  const noise = median(detailed.map((cell) => scores[cell]));
+  const peak = LEAST_PEAK + NOISE_GAIN * Math.min(noise, MOST_NOISE);
+  if (aligned.fit < LEAST_FIT || noise > peak) return { outcome: "layout", regions: [] };
+  const changed = new Set(seen.filter((cell) => scores[cell] > peak));
+  const regions = clustersOf(code, changed).map((cells) => place(code, aligned, cells));
+  const outcome = regions.length > 0 ? "different" : "no-difference";
+  return { outcome, frame: clipped(aligned.frame), covered: seen.length / scores.length, regions };
+}
+
+/**
+ * Looks for the signed picture in a copy with its borders, and reports where the two differ.
+ * @param {Code} code @param {import("./plane.js").Picture} picture @returns {Result}
+ */
+export function compare(code, picture) {
+  const { width, height } = picture;
+  const widest = fitting(code, picture);
+  const cell = widest / code.columns;
+  const tooLong = width * height > (MOST_SURROUNDINGS * widest * widest) / code.aspect;
+  if (cell < LEAST_PIXELS || tooLong || probesOf(code).length < LEAST_DETAIL) return { outcome: "unknown", regions: [] };
+  const factor = reduction(SMALLEST_SCALE * cell);
+  const grey = reduced(picture, factor);
+  let best;
+  for (const guess of search(code, grey)) {
+    const tried = tryGuess(code, grey, guess);
+    if (!best || tried.fit > best.fit) best = tried;
+    if (tried.fit <= LEAST_FIT || tried.fit >= FULL_FIT) break;
+  }
+  if (!best) return { outcome: "layout", regions: [] };
+  const frame = scaled(best.frame, (grey.width * factor) / width, (grey.height * factor) / height);
+  return judge(code, { ...best, frame, pixels: best.pixels * factor });
+}
