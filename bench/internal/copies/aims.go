@@ -9,7 +9,7 @@ import (
 
 // writeAims writes the figures by which the grades are judged: how often a wrong file reaches the
 // headline, and how often the right one does.
-func writeAims(ctx context.Context, out io.Writer, rows []*row, options Options) error {
+func writeAims(ctx context.Context, out io.Writer, rows []*row, details *detailTable, options Options) error {
 	unrelated, notes := "not measured without --unrelated", ""
 	if options.Unrelated != "" {
 		t, err := measureTail(ctx, options.Unrelated, options, sameScene(ctx))
@@ -44,6 +44,6 @@ func writeAims(ctx context.Context, out io.Writer, rows []*row, options Options)
 		"| wrong headline among a million pictures | under 1 in 1,000 look-ups | %s |\n"+
 		"| other words in the same layout, reaching the headline | none | %s |\n"+
 		"| honest copies of photographs that reach the headline: re-encoded; cropped by up to 10 %% | "+
-		"98 %%; 85 %% | %s |\n%s", unrelated, layouts, honest, notes)
+		"98 %%; 85 %% | %s |\n%s%s", unrelated, layouts, honest, details.aims(), notes)
 	return err
 }

@@ -96,7 +96,14 @@ func Measure(ctx context.Context, out io.Writer, dir string, options Options) er
 	if err := writeTable(out, rows, originals); err != nil {
 		return err
 	}
-	return writeAims(ctx, out, rows, options)
+	details, err := measureDetails(ctx, sources, options)
+	if err != nil {
+		return err
+	}
+	if _, err := fmt.Fprint(out, details); err != nil {
+		return err
+	}
+	return writeAims(ctx, out, rows, details, options)
 }
 
 func findSources(dir string, options Options) (sources []source, _ error) {

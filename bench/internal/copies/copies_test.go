@@ -47,6 +47,8 @@ func TestTheTableCountsRightAndWrongMatches(t *testing.T) {
 		"| mirrored picture | 1 | 0 % | 100.0 % | 1 | 0 |",
 		"| phone screenshot with interface | 1 | 0 % | 100.0 % | 0 | 1 |",
 		"| title card at half size | 1 |",
+		"| mirrored picture | 1 | 1 | 0 | 0 | 0 | 0 |",
+		"| post with a changed word | 4 | 0 | 4 | 4 | 0 | 0 |",
 		"There are 11 originals.",
 		"| 98 %; 85 % | 100.0 %; ",
 		// The mirror image has the same texture, but it is another file.

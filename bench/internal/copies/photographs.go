@@ -8,7 +8,6 @@ import (
 	"image/jpeg"
 	"math/rand/v2"
 	"os"
-	"slices"
 )
 
 const (
@@ -18,23 +17,24 @@ const (
 
 // edits are what people and platforms do to a photograph. Each result is saved as a JPEG.
 var edits = []struct {
-	row     string
-	quality int
-	apply   func(*rand.Rand, canvas) canvas
+	row      string
+	quality  int
+	compared bool // with a detail code too
+	apply    func(*rand.Rand, canvas) canvas
 }{
-	{halvedRow, 30, halve},
-	{croppedRow, 75, func(random *rand.Rand, photo canvas) canvas {
+	{halvedRow, 30, true, halve},
+	{croppedRow, 75, true, func(random *rand.Rand, photo canvas) canvas {
 		return crop(photo, 0.1*random.Float64(), 0.1*random.Float64(), random.Float64)
 	}},
-	{"picture cropped by 10 % at a corner", 75, func(random *rand.Rand, photo canvas) canvas {
+	{"picture cropped by 10 % at a corner", 75, true, func(random *rand.Rand, photo canvas) canvas {
 		return crop(photo, 0.1, 0.1, func() float64 { return pick(random, 0.0, 1.0) })
 	}},
-	{"picture cropped by 20 %, anywhere", 75, func(random *rand.Rand, photo canvas) canvas {
+	{"picture cropped by 20 %, anywhere", 75, false, func(random *rand.Rand, photo canvas) canvas {
 		return crop(photo, 0.2, 0.2, random.Float64)
 	}},
-	{"mirrored picture", 75, mirror},
-	{"picture with a border", 75, addBorder},
-	{"phone screenshot with interface", 80, screenshot},
+	{"mirrored picture", 75, true, mirror},
+	{"picture with a border", 75, true, addBorder},
+	{"phone screenshot with interface", 80, false, screenshot},
 }
 
 func copyPhotograph(_ context.Context, random *rand.Rand, path, prefix string) (copies []sample, _ error) {
@@ -77,7 +77,7 @@ func crop(photo canvas, ofWidth, ofHeight float64, position func() float64) canv
 }
 
 func mirror(_ *rand.Rand, photo canvas) canvas {
-	mirrored := canvas{&image.RGBA{Pix: slices.Clone(photo.Pix), Stride: photo.Stride, Rect: photo.Rect}}
+	mirrored := photo.clone()
 	for y := range photo.Rect.Dy() {
 		for x := range photo.Rect.Dx() {
 			mirrored.SetRGBA(photo.Rect.Dx()-1-x, y, photo.RGBAAt(x, y))
