@@ -1110,7 +1110,8 @@ paths:
         that `GET /assertions?similar=` finds its assertions about that file. A payload with `crops`
         or `frames` in place of `value` publishes further codes, which `POST /assertions/similar`
         finds. A new code replaces the previous code, and a new set of further codes replaces the
-        previous set.
+        previous set. A payload with `detail` publishes the assertion's detail code, which amounts to
+        a rough thumbnail of the picture. That payload must be signed in canonical form.
 
         Codes have their own rate limit, which is as high as the limit for assertions, and do not
         count against any quota. Further codes have a separate limit of the same size, in which
@@ -1144,6 +1145,15 @@ paths:
                         frames: {type: array, minItems: 1, maxItems: 64, uniqueItems: true, items: {type: string, pattern: '^ISCC:EED[A-Z2-7]{52}$'}, description: 'Image-Codes of the video''s frames, in order'}
                         issuerId: {type: string}
                         timestamp: {type: string}
+                    - type: object
+                      required: [version, assertionId, detail, issuerId, timestamp]
+                      additionalProperties: false
+                      properties:
+                        version: {type: integer, const: 1}
+                        assertionId: {type: string, description: The assertion in the path}
+                        detail: {type: string, maxLength: 2008, description: 'The detail code, in base64url without padding'}
+                        issuerId: {type: string}
+                        timestamp: {type: string, description: 'In UTC, with milliseconds'}
                 signature: {type: string}
                 keyFingerprint: {type: string}
                 algorithm: {type: string, description: The algorithm of the signing key}
@@ -7936,6 +7946,7 @@ components:
               record: {type: string, description: 'The code as it was signed. Its kind is `content-code` for a whole file, and otherwise `further-codes`'}
               receipt: {type: [string, 'null']}
               assertions: {type: array, items: {$ref: '#/components/schemas/Assertion'}, description: The active assertions of the issuer that signed the code}
+              detail: {type: string, description: 'The record of the picture''s detail code, if the issuer has published one. The reader compares its copy with it'}
     Lookup:
       type: object
       required: [artifactHash, assertions, conflicts, guidance]

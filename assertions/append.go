@@ -41,7 +41,9 @@ func (s *Service) append(
 		}
 	}
 	var rules []store.Rule
-	if _, coded := records[0].(*protocol.ContentCode); !coded { // of codes the latest counts, in whatever order
+	switch records[0].(type) {
+	case *protocol.ContentCode, *protocol.DetailCode: // of codes the latest counts, in whatever order
+	default:
 		rules = append(rules, store.CheckPreconditions)
 	}
 	appended, err := s.store.AppendRecords(ctx, batch, rules...)
@@ -82,6 +84,8 @@ func (s *Service) verify(ctx context.Context, issuerID string, record protocol.R
 		refusal = verifier.Assertion(of, issuer, s.now())
 	case *protocol.ContentCode:
 		refusal = verifier.ContentCode(of, issuer, s.now())
+	case *protocol.DetailCode:
+		refusal = verifier.DetailCode(of, issuer, s.now())
 	case *protocol.Revocation:
 		refusal = verifier.Revocation(of, issuer, s.now())
 	case *protocol.DirectRevocation:

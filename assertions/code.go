@@ -7,12 +7,17 @@ import (
 
 	"mirnode/hosted"
 	"mirnode/protocol"
+	"mirnode/store"
 )
 
 // AddCode accepts the content code of an active assertion's artifact, or its further codes. They
 // count for all that the issuer asserts about the artifact, and replace an earlier record of the same
-// kind. The same codes by the same key are a duplicate. Errors are those of Create.
+// kind. The same codes by the same key are a duplicate. It also accepts the assertion's detail code.
+// Errors are those of Create.
 func (s *Service) AddCode(ctx context.Context, caller hosted.Caller, id [32]byte, in Signed) (*Written, error) {
+	if hasDetail(in.Payload) {
+		return s.addDetail(ctx, caller, id, in)
+	}
 	p, err := protocol.ParseContentCodePayload(in.Payload)
 	if err != nil {
 		return nil, err
@@ -22,22 +27,12 @@ func (s *Service) AddCode(ctx context.Context, caller hosted.Caller, id [32]byte
 		return nil, err
 	}
 	defer release()
-	state, err := s.held(ctx, id)
-	switch {
-	case err != nil:
-		return nil, err
-	case state == nil:
-		return nil, unknownAssertion(id)
-	case string(state.Issuer) != p.IssuerID:
-		return nil, forbidden("make an assertion of your own about the file first",
-			"the assertion belongs to another issuer")
-	case state.Artifact != p.Artifact || state.Revocation != nil:
-		return nil, invalid("name an active assertion about the payload's artifactHash",
-			"the assertion is revoked, or about another file")
-	}
-	issuer, err := s.authorize(ctx, caller, p.IssuerID, hosted.CreateAction(protocol.AssertionType(state.Type)))
+	state, issuer, err := s.authorizeCode(ctx, caller, id, p.IssuerID)
 	if err != nil {
 		return nil, err
+	}
+	if state.Artifact != p.Artifact {
+		return nil, errNotActive
 	}
 	record, err := s.codeRecord(in, p, issuer)
 	if err != nil {
@@ -56,6 +51,30 @@ func (s *Service) AddCode(ctx context.Context, caller hosted.Caller, id [32]byte
 			before.Time.Format(time.RFC3339Nano))
 	}
 	return s.append(ctx, issuer.ID, id, "", record)
+}
+
+var errNotActive = invalid("name an active assertion about the file that the code was made of",
+	"the assertion is revoked, or about another file")
+
+// authorizeCode returns an active assertion and its issuer, if the caller may add a code to it in the
+// name of an issuer.
+func (s *Service) authorizeCode(
+	ctx context.Context, caller hosted.Caller, id [32]byte, issuerID string,
+) (*store.AssertionState, *protocol.Issuer, error) {
+	state, err := s.held(ctx, id)
+	switch {
+	case err != nil:
+		return nil, nil, err
+	case state == nil:
+		return nil, nil, unknownAssertion(id)
+	case string(state.Issuer) != issuerID:
+		return nil, nil, forbidden("make an assertion of your own about the file first",
+			"the assertion belongs to another issuer")
+	case state.Revocation != nil:
+		return nil, nil, errNotActive
+	}
+	issuer, err := s.authorize(ctx, caller, issuerID, hosted.CreateAction(protocol.AssertionType(state.Type)))
+	return state, issuer, err
 }
 
 // sameCodes compares two payloads of one kind.

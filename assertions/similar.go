@@ -9,6 +9,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/format/likeness"
+	"mirnode/internal/format/strictjson"
 	"mirnode/internal/trust/position"
 	"mirnode/iscc"
 	"mirnode/protocol"
@@ -123,7 +124,10 @@ func (s *Service) appendSimilar(
 		if b, err = s.appendPieces(ctx, b, p, p.pieces[e.first:e.last]); err != nil {
 			return b, err
 		}
-		b = append(b, "]},"...)
+		if b = append(b, ']'); m.Detail != "" {
+			b = strictjson.AppendString(append(b, `,"detail":`...), m.Detail)
+		}
+		b = append(b, "},"...)
 	}
 	b = append(bytes.TrimSuffix(b, []byte(",")), ']')
 	if cursor == "" {
@@ -175,7 +179,7 @@ func (s *Service) findSimilar(
 			break // the next page has room for all its assertions
 		}
 		found.matches = append(found.matches, *m)
-		room -= len(p.text) - before + len(m.Record) + len(m.Receipt) + batchOverhead*(1+e.last-e.first)
+		room -= len(p.text) - before + len(m.Record) + len(m.Receipt) + len(m.Detail) + batchOverhead*(1+e.last-e.first)
 	}
 	if found.more = len(rest); found.more > 0 {
 		found.truncated, found.cursor = true, r.cursorAfter(all, len(all)-found.more)
@@ -364,6 +368,9 @@ func (r *ranking) findMatch(ctx context.Context, p *page, q *iscc.Query, c *cand
 		return nil, err
 	}
 	found.ProvenRecord = *proved
+	if found.Detail, err = s.detailIn(ctx, p); err != nil {
+		return nil, err
+	}
 	signed := codeSignature(c.code)
 	found.KeyStolen = reportedStolen(c.issuer, signed) || keyringOf(c.issuer, own[0].piece(), signed.Key).Stolen(signed)
 	return &match{Match: found, entry: p.current, verified: c.issuer != nil && c.issuer.Verified, order: c.order}, nil

@@ -66,10 +66,32 @@ type Match struct {
 	// protocol.ParseContentCode reads the record of a whole file, and ParseFurtherCodes the others.
 	ProvenRecord
 	Assertions []Assertion `json:"assertions"` // that issuer's active ones
+	// Detail is the record of the picture's detail code, which protocol.ParseDetailCode reads. It is empty
+	// unless the issuer has chosen to publish one.
+	Detail string `json:"detail,omitzero"`
+	// Compared is what the reader has found by comparing its copy with that code. No node sets it.
+	Compared Comparison `json:"-"`
 }
 
+// Comparison is the outcome of comparing a copy with a detail code.
+type Comparison string
+
+// The values of [Comparison].
+const (
+	ComparedNoDifference Comparison = "no-difference" // a small change can still have been missed
+	ComparedDifferent    Comparison = "different"     // in some regions
+	ComparedLayout       Comparison = "layout"        // at most the layout is alike
+	ComparedUnknown      Comparison = "unknown"       // the copy is too small, or shows too little
+)
+
 // Weak reports whether the match has a grade below [GradeStrong].
-func (m *Match) Weak() bool { return m.Grade != "" && m.Grade != GradeStrong }
+// A comparison with the detail code overrules the grade if it finds no difference, or only the layout.
+func (m *Match) Weak() bool {
+	if m.Compared == ComparedNoDifference || m.Compared == ComparedLayout {
+		return m.Compared == ComparedLayout
+	}
+	return m.Grade != "" && m.Grade != GradeStrong
+}
 
 // Codes are the content codes of one file. Send at most 128 views or frames, but not both.
 type Codes struct {
@@ -106,7 +128,8 @@ func (c *Client) LookUpSimilarFiltered(ctx context.Context, code string, f Filte
 		query("similar", code, "domain", f.Domain, "issuer", f.Issuer, "cursor", cursor))
 }
 
-// AddContentCode adds a protocol.ContentCodePayload to an active assertion. It needs the scope "write".
+// AddContentCode adds a protocol.ContentCodePayload or a protocol.DetailCodePayload to an active
+// assertion. It needs the scope "write".
 func (c *Client) AddContentCode(ctx context.Context, id string, code Signed) (*Written, error) {
 	return post[Written](ctx, c, path("assertions", id, "content-code"), code)
 }

@@ -63,7 +63,9 @@ func (p *parts) openAssertions(context.Context) (_ view.Part, err error) {
 			return draft.Sign(p.key)
 		}
 	}
-	p.issuing.assertions, err = assertions.New(options)
+	if p.issuing.assertions, err = assertions.New(options); err == nil {
+		p.declarations.Register(protocol.KindDetailCode, p.issuing.assertions.DetailRule())
+	}
 	return view.Part{}, err
 }
 

@@ -124,6 +124,8 @@ var declarations = map[Kind]parser{
 	KindDirectRevocation:    parserOf(ParseDirectRevocation),
 	KindIssuerKeyRevocation: parserOf(ParseIssuerKeyRevocation),
 	KindMove:                parserOf(ParseMove),
+
+	KindDetailCode: parserOf(ParseDetailCode),
 }
 
 // ParseRecord parses a record of a kind. The error is an [*Error]: that of the kind's parser, or

@@ -56,7 +56,7 @@ type Removal struct {
 	Reason string
 }
 
-// Removable is a claim, an assertion, a content code or an edit of metadata that Sweep has found.
+// Removable is a claim, an assertion, a content or detail code or an edit of metadata that Sweep has found.
 type Removable struct {
 	*Record
 	Domain string // of a claim, in lower case
@@ -115,6 +115,10 @@ func removable(r *envelope.Decoded) (_ Removable, ok bool) {
 		}
 	case protocol.KindContentCode, protocol.KindFurtherCodes:
 		if code, err := parseCodes(r.Kind, r.Raw); err == nil {
+			found.Issuer = code.IssuerID
+		}
+	case protocol.KindDetailCode:
+		if code, err := protocol.ParseDetailCode(r.Raw); err == nil {
 			found.Issuer = code.IssuerID
 		}
 	}

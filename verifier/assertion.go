@@ -35,6 +35,15 @@ func ContentCode(c *protocol.ContentCode, issuer *protocol.Issuer, ingestedAt ti
 	}, issuer, ingestedAt)
 }
 
+// DetailCode verifies a detail code as [Assertion] does. The caller must check that the assertion is
+// by the same issuer.
+func DetailCode(d *protocol.DetailCode, issuer *protocol.Issuer, ingestedAt time.Time) *protocol.Error {
+	return signedByIssuer(&signedPart{
+		what: "the detail code", issuerID: d.IssuerID, fingerprint: d.KeyFingerprint, timestamp: d.Time,
+		message: d.Signed, signature: d.Signature(),
+	}, issuer, ingestedAt)
+}
+
 // signedPart holds what the records of issuers have in common.
 type signedPart struct {
 	what, issuerID, fingerprint string

@@ -2,6 +2,7 @@ package mirror
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -67,6 +68,28 @@ func (h *homeRecords) skipBlocked(ctx context.Context, p *pendingRecord) error {
 	*p.outcome = skippedFor(target, p.record)
 	p.open, p.outcome.Index = false, index
 	return nil
+}
+
+// skipBlockedDetail skips the detail code of a blocked issuer, as skipBlocked does with its other records.
+func (m *Mirror) skipBlockedDetail(ctx context.Context, o *store.Outcome, at []store.LogPosition) (bool, error) {
+	d, ok := o.Record.(*protocol.DetailCode)
+	if !ok || m.blocks == nil || len(at) == 0 {
+		return false, nil
+	}
+	domain := ""
+	switch issuer, _, err := m.store.Issuer(ctx, d.IssuerID); {
+	case err == nil:
+		domain = strings.ToLower(issuer.Domain)
+	case !errors.Is(err, store.ErrNotFound):
+		return false, storeFailure("reading an issuer's record", err)
+	}
+	target := m.blockOf(domainOf(at[0].Origin), d.IssuerID, domain)
+	if target != "" {
+		index := o.Index
+		*o = skippedFor(target, d)
+		o.Index = index
+	}
+	return target != "", nil
 }
 
 // skipWithAssertion skips a direct revocation that waits for a skipped assertion. In quarantine it

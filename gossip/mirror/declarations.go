@@ -25,6 +25,9 @@ func (m *Mirror) checkDeclaration(
 	if !ok || o.State != store.Held {
 		return "", nil
 	}
+	if skipped, err := m.skipBlockedDetail(ctx, o, positions); skipped || err != nil {
+		return "", err
+	}
 	result := store.Outcome{Index: o.Index, State: store.Refused, Record: d}
 	for _, position := range positions {
 		node := domainOf(position.Origin)

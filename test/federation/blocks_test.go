@@ -101,7 +101,11 @@ func TestABlockIsOneNodesOwnDecision(t *testing.T) {
 	w.submit(0, newClaim)
 	newFile, newID := assert("new")
 	w.Must(revoke(oldID, "Buy cheap pills"), revoke(newID, ""))
+	detail := (&crowdIssuer{w, issuer.home, issuer.id, issuer.key}).attachDetail(keptID, 1)
 	caughtUp()
+	if held := w.detailsHeld(1, keptID); held != 0 {
+		t.Errorf("the node holds %d detail codes of an issuer that it has blocked", held)
+	}
 	shows(1, oldFile, "withdrawn")
 	wantReason(0, oldFile, "Buy cheap pills")
 	wantReason(1, oldFile, "")
@@ -125,6 +129,7 @@ func TestABlockIsOneNodesOwnDecision(t *testing.T) {
 	w.Must(err)
 	w.awaitClaims([]int{1}, newClaim)
 	shows(1, newFile, "withdrawn")
+	w.awaitDetail(1, looks, detail)
 	admits(1, newClaim, false)
 
 	_, err = w.Operator(0).Block(ctx, issuer.id, client.BlockOrder{Reason: "Spam"})
@@ -144,7 +149,7 @@ func TestABlockIsOneNodesOwnDecision(t *testing.T) {
 
 	w.Await("the purge is finished", func(ctx context.Context) error {
 		result, err := w.Operator(0).Block(ctx, "spam.example", client.BlockOrder{Reason: "Spam", Purge: true})
-		if err == nil && (result.Purging || result.Removed != 8) {
+		if err == nil && (result.Purging || result.Removed != 9) {
 			return fmt.Errorf("%+v", *result)
 		}
 		return err
@@ -152,6 +157,9 @@ func TestABlockIsOneNodesOwnDecision(t *testing.T) {
 	w.Must(w.Stop(0))
 	w.restart(0)
 	shows(0, oldFile, "blocked")
+	if held := w.detailsHeld(0, keptID); held != 0 {
+		t.Errorf("the purge has left %d detail codes", held)
+	}
 	admits(0, oldClaim, true)
 	caughtUp()
 	w.awaitClaims([]int{1}, oldClaim, newClaim)

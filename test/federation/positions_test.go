@@ -29,6 +29,7 @@ func TestNobodyPutsWordsInADomainsMouth(t *testing.T) {
 	for name, scene := range map[string]func(*world){
 		"a thief withdraws a denial after the runbook":  aThiefActsAfterTheRunbook,
 		"a thief acts before the theft is declared":     aThiefActsBeforeTheRunbook,
+		"the home attaches a detail code":               theHomeAttachesADetailCode,
 		"the home attaches a content code":              theHomeAttachesACode,
 		"another domain claims a denied file":           anotherDomainClaimsADeniedFile,
 		"a new domain disputes on the publisher's site": aNewDomainDisputesOnThePublishersSite,

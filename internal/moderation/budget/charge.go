@@ -74,12 +74,13 @@ func ofClaim(claim *protocol.Claim, sent time.Time) Charge {
 }
 
 // OfMirrored returns the charge for a record in the log of the node with the domain home. It returns
-// false for a declaration: anybody can bring one to that node, and the rule of its kind bounds them.
+// false for a declaration other than a detail code: anybody can bring one to that node, and the rule
+// of its kind bounds them.
 func OfMirrored(record protocol.Record, home string, logged time.Time) (Charge, bool) {
 	if claim, ok := record.(*protocol.Claim); ok {
 		return ofClaim(claim, logged), true
 	}
-	if record.Kind().Declared() {
+	if kind := record.Kind(); kind.Declared() && kind != protocol.KindDetailCode {
 		return Charge{}, false
 	}
 	c := newCharge(record, home)
@@ -87,6 +88,8 @@ func OfMirrored(record protocol.Record, home string, logged time.Time) (Charge, 
 	case *protocol.Assertion:
 		c.issuer = r.Payload.IssuerID
 	case *protocol.ContentCode:
+		c.issuer = r.IssuerID
+	case *protocol.DetailCode:
 		c.issuer = r.IssuerID
 	case *protocol.MetadataEdit:
 		c.issuer = r.IssuerID

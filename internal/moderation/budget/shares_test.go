@@ -83,3 +83,18 @@ func TestADomainThatSignsUpGetsALargerBudget(t *testing.T) {
 		}
 	}
 }
+
+// Other declarations are free, because their rules bound them. An issuer can sign any number of these.
+func TestADetailCodeCountsAgainstABudget(t *testing.T) {
+	p := protocol.DetailCodePayload{
+		AssertionID: protocol.AssertionID([32]byte{1}), IssuerID: fmt.Sprintf("issuer_%032x", 1), Time: time.Now(),
+		Code: make([]byte, 1506),
+	}
+	record, err := protocol.NewDetailCode(p.Encode(), fmt.Sprintf("%064x", 1), make([]byte, ed25519.SignatureSize))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, counts := budget.OfMirrored(record, "home.example", p.Time); !counts {
+		t.Error("a detail code costs its issuer nothing")
+	}
+}

@@ -135,7 +135,7 @@ func (l *List) Assertion(id [32]byte, issuer []byte) *client.Withheld {
 // Record returns the notice for which a stored record must not be handed out, or nil. It does not
 // call the store, and does not keep raw.
 func (l *List) Record(kind protocol.Kind, raw []byte) *client.Withheld {
-	if len(l.All()) == 0 || !hasFreeText(kind) {
+	if len(l.All()) == 0 || !hasFreeContent(kind) {
 		return nil
 	}
 	switch parsed, _ := protocol.ParseRecord(kind, raw); r := parsed.(type) { // it was parsed before
@@ -147,6 +147,8 @@ func (l *List) Record(kind protocol.Kind, raw []byte) *client.Withheld {
 		return l.Assertion(r.IDHash(), []byte(r.Payload.IssuerID))
 	case *protocol.MetadataEdit:
 		return l.Assertion(r.AssertionHash(), []byte(r.IssuerID))
+	case *protocol.DetailCode:
+		return l.Assertion(r.AssertionHash(), []byte(r.IssuerID))
 	case *protocol.Revocation:
 		return l.revocation(r)
 	case *protocol.DirectRevocation:
@@ -155,10 +157,10 @@ func (l *List) Record(kind protocol.Kind, raw []byte) *client.Withheld {
 	return nil
 }
 
-func hasFreeText(kind protocol.Kind) bool {
+func hasFreeContent(kind protocol.Kind) bool {
 	switch kind {
 	case protocol.KindIssuer, protocol.KindAssertion, protocol.KindMetadata, protocol.KindRevocation,
-		protocol.KindDirectRevocation:
+		protocol.KindDirectRevocation, protocol.KindDetailCode:
 		return true
 	default:
 		return false

@@ -1,0 +1,64 @@
+package federation_test
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"mirnode/client"
+	"mirnode/iscc"
+	"mirnode/protocol"
+)
+
+// attachDetail publishes and returns a detail code whose cells all have one value.
+func (i *crowdIssuer) attachDetail(id string, cell byte) []byte {
+	i.w.t.Helper()
+	p := protocol.DetailCodePayload{
+		AssertionID: id, IssuerID: i.id, Time: time.Now(),
+		Code: append([]byte{40, 30, 0x84, 0x9a, 20, 20}, bytes.Repeat([]byte{cell}, 40*30)...),
+	}
+	_, err := i.home.AddContentCode(i.w.t.Context(), id, i.signed(p.Encode()))
+	i.w.Must(err)
+	return p.Code
+}
+
+// awaitDetail waits until a node's search for a content code gives a match with a detail code.
+func (w *world) awaitDetail(node int, looks iscc.Code, want []byte) {
+	w.t.Helper()
+	w.Await(w.Node(node).Name+" has the detail code", func(ctx context.Context) error {
+		found, err := w.Client(node).LookUpSimilar(ctx, looks.String())
+		if err == nil && !slices.ContainsFunc(found.Matches, func(m client.Match) bool {
+			record, err := protocol.ParseDetailCode([]byte(m.Detail))
+			return err == nil && bytes.Equal(record.Code, want)
+		}) {
+			return fmt.Errorf("none of %d matches has it", len(found.Matches))
+		}
+		return err
+	})
+}
+
+// detailsHeld returns how many detail codes of an assertion a node holds.
+func (w *world) detailsHeld(node int, id string) int {
+	w.t.Helper()
+	page, err := w.Client(node).Declarations(w.t.Context(), protocol.KindDetailCode, id, "")
+	w.Must(err)
+	return len(page.Declarations)
+}
+
+func theHomeAttachesADetailCode(w *world) {
+	news, fake := w.newNewsroom("almanac.test"), fileOf(w, "fake")
+	denial := news.deny(fake, looksOf(fake))
+	genuine := news.attachDetail(denial, 1)
+	news.withAnotherKey().attachDetail(denial, 2)
+	for node := range 2 {
+		w.Await("both detail codes are held", func(context.Context) error {
+			if held := w.detailsHeld(node, denial); held != 2 {
+				return fmt.Errorf("node %d holds %d", node, held)
+			}
+			return nil
+		})
+		w.awaitDetail(node, looksOf(fake), genuine)
+	}
+}
