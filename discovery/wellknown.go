@@ -126,7 +126,7 @@ const publicAccess = "; it must let everybody read this URL, or answer 404 if th
 // headerFault checks a response before its body is read, and returns "" if there is no fault. Only
 // 404, 410 and a successful status say anything about the document. Other responses come from a
 // log-in, a check for robots, a rate limit or a failure, and count as no answer
-// (docs/design/0002).
+// (docs/spec/protocol.md, How keys are read).
 func headerFault(answer *http.Response) (Status, string) {
 	code := answer.StatusCode
 	detail := fmt.Sprintf("the server answered %d %s", code, http.StatusText(code))

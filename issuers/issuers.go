@@ -8,7 +8,7 @@
 // _mir-verify.{domain} itself. Until then the issuer is UNVERIFIED, and the detail reports what the
 // home claims. In the same way, a key is anchored by the issuer's domain only where this node saw
 // that the domain publishes it. Verification by activity cannot be checked by others; it is shown
-// as the home's statement. docs/design/0014 has the reasons.
+// as the home's statement. docs/reference/domains.md has the rules.
 //
 // # The past, and namesakes
 //
@@ -16,7 +16,7 @@
 // sightings say when a domain really published the issuer's token, and they are kept after the
 // token has gone. [State.HeldAt] combines the two. When an issuer verifies a domain, its other
 // holders are checked again at once, because the domain may have been sold. Only confirmed issuers
-// count as namesakes of others, since a name alone is free. docs/design/0034 has the reasons.
+// count as namesakes of others, since a name alone is free.
 //
 // # Protection against floods
 //

@@ -101,7 +101,7 @@ var (
 
 func readChapter(file string) Chapter {
 	source, _ := docs.Pages.ReadFile(file) // it was listed
-	c := Chapter{Name: chapterName(file), Decision: strings.HasPrefix(file, "design/0")}
+	c := Chapter{Name: chapterName(file), Decision: file == "design/README.md"}
 	markdown := goldmark.New(goldmark.WithExtensions(
 		extension.NewTable(extension.WithTableCellAlignMethod(extension.TableCellAlignAttribute))))
 	tree := markdown.Parser().Parse(text.NewReader(source))

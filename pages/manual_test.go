@@ -30,7 +30,7 @@ func TestManualAddresses(t *testing.T) {
 		"decisions":              "Design",
 		"README":                 "Design",
 		"README.md":              "Design",
-		"0028-where-speed-stops": "0028: where speed stops",
+		"0028-where-speed-stops": "Design",
 	} {
 		manual, found := pages.NewManual(pages.Site{}, name)
 		if !found {

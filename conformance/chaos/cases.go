@@ -55,10 +55,10 @@ var guarantees = []guarantee{
 		"A log is a single, ever-growing, append-only Merkle Tree", "RFC 6962, 3",
 		"Entries would disappear, and later readers could not notice."},
 	{singleHistory, "Nodes continue their logs after kills, stops, freezes and wrong clocks",
-		"A node that was restored from an older backup could fork its own log by writing a second history. " +
-			"So after every start, a node with peers accepts no claims until it has asked them how long its log " +
-			"is.",
-		"Joining a federation, Backups, and the first minutes after a start",
+		"A node that was restored from an older copy could fork its own log. After every start, it therefore " +
+			"asks its peers for their copies, and recovers the entries and records that it " +
+			"lacks.",
+		"Federation, When a node opens its log",
 		"A second history is a fork: correct peers would have to freeze the log for good."},
 	{agree, "After the faults, all nodes' mirrors are compared",
 		"Once the link has healed, the two nodes have the same data again as soon as one of them retries",

@@ -9,7 +9,7 @@
 //     has gone reaches the same answers as the others.
 //
 // Every node appends the records that it has accepted to its own log, so that the second ground comes
-// about. docs/design/0032 has the reasons. Packages issuers and store apply the accepted records.
+// about. docs/design has the reasons. Packages issuers and store apply the accepted records.
 package moves
 
 import (

@@ -7,7 +7,7 @@
 // The protection must hold against the home. So a [Registry] keeps what it has seen apart from the
 // issuer's record, and never forgets it: it does not matter if the home later revokes the key, drops
 // the domain, or logs thousands of other issuers. Only the domain ends an anchor, by removing the
-// key, and then only for later signatures. docs/design/0033 has the reasons.
+// key, and then only for later signatures. docs/design has the reasons.
 //
 // Package position has the rules, and set.go applies them. This file keeps the facts,
 // endorsements.go accepts endorsements, and inquiry.go asks the domains that an issuer's record no

@@ -3,7 +3,7 @@
 //
 // Counts are not stored. They are added up from a subject's records ([Sum], [Groups]) when they are
 // first asked for. From then on a [Cache] keeps them in memory, and each commit updates them before it
-// is answered ([Update]). Appends pay nothing for subjects that nobody asks about (docs/design/0024).
+// is answered ([Update]). Appends pay nothing for subjects that nobody asks about (docs/design).
 //
 // # Format
 //

@@ -1,6 +1,6 @@
 // Package postgres is the engine of package kv for PostgreSQL 15 or later. One table has the ordered keys of all of a
 // node's DBs; no rule of the store is written in SQL. It uses row locks, and neither advisory locks nor LISTEN, so that
-// YugabyteDB can run it too. docs/design/0027 has the reasons.
+// YugabyteDB can run it too. docs/design has the reasons.
 package postgres
 
 import (
