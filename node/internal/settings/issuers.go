@@ -78,8 +78,7 @@ func (c *Config) issuerSettings() []Setting {
 		number("issuers.activity_days",
 			"how many days old the first of those assertions must be; 0 never verifies an issuer by its activity",
 			&c.Issuers.ActivityDays),
-		duration("issuers.domain_recheck", "the time between checks of a verified domain; not shorter than "+
-			"issuers.token_life", &c.Issuers.DomainRecheck),
+		duration("issuers.domain_recheck", "the time between checks of a verified domain", &c.Issuers.DomainRecheck),
 		duration("issuers.token_life", "how long the token for verifying a domain is valid", &c.Issuers.TokenLife),
 		number("issuers.per_organisation", "how many issuers an organisation can create", &c.Issuers.PerOrganisation),
 		{Key: "issuers.tiers", Unit: "NAME=LIMITS,…",
@@ -97,7 +96,7 @@ func (c *Config) issuerSettings() []Setting {
 
 func defaultIssuers() Issuers {
 	return Issuers{
-		ActivityAssertions: 50, ActivityDays: 30, DomainRecheck: 90 * 24 * time.Hour, TokenLife: 7 * 24 * time.Hour,
+		ActivityAssertions: 50, ActivityDays: 30, DomainRecheck: hosted.DailyRecheck, TokenLife: 7 * 24 * time.Hour,
 		PerOrganisation: hosted.DefaultPerOrganisation, Tiers: Tiers{},
 	}
 }
@@ -125,10 +124,6 @@ func (c *Config) checkIssuers() error {
 	}
 	if c.Contact != "" && !contactForm.MatchString(c.effective().ContactURL()) {
 		faults = append(faults, fmt.Errorf("contact: %q: write an email address, or https:// and a page", c.Contact))
-	}
-	if i.DomainRecheck < i.TokenLife {
-		faults = append(faults, fmt.Errorf("issuers.domain_recheck (%s) must not be shorter than "+
-			"issuers.token_life (%s)", shortDuration(i.DomainRecheck), shortDuration(i.TokenLife)))
 	}
 	return errors.Join(faults...)
 }
