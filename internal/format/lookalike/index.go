@@ -46,7 +46,9 @@ type entry struct {
 	letters            []rune // of label
 	// nameRuns and domainRuns are the sorted skeletons of the runs of words in the name and the domain.
 	nameRuns, domainRuns []string
-	phrase               bool // the name has at least two words besides its article
+	phrase               bool   // the name has at least two words besides its article
+	brand                bool   // the name is one word, which is also the label of the domain
+	firstWord            string // the skeleton of a phrase's first word after its article
 }
 
 // group has the entries of one registrable domain under one key, earliest first.
@@ -67,6 +69,8 @@ const (
 	byWhole
 	byPhrase
 	byNameRun
+	byBrand
+	byFirstWord
 	byDomainRun
 	byHead
 	byTail
@@ -75,11 +79,17 @@ const (
 func newEntry(h Holder) *entry {
 	words := wordsOf(h.Name)
 	e := &entry{Holder: h, name: nameSkeleton(h.Name), nameRuns: runs(words)}
-	e.phrase = len(words) > 2 || len(words) == 2 && words[0] != "the"
+	if len(words) > 0 && words[0] == "the" {
+		words = words[1:]
+	}
+	if e.phrase = len(words) > 1; e.phrase {
+		e.firstWord = withoutArticle(ligatures.Replace(words[0]))
+	}
 	if h.Domain != "" {
 		e.registrable, e.zone = Registrable(h.Domain), Zone(h.Domain)
 		e.label, e.whole = skeletons(e.registrable)
 		e.letters, e.domainRuns = []rune(e.label), domainRuns(h.Domain)
+		e.brand = !e.phrase && e.name == withoutArticle(e.label)
 	}
 	return e
 }
@@ -88,7 +98,10 @@ func newEntry(h Holder) *entry {
 func (e *entry) keys() []key {
 	keys := []key{{kind: byName, text: e.name}, {kind: byLabel, text: e.label}, {kind: byWhole, text: e.whole}}
 	if e.phrase {
-		keys = append(keys, key{kind: byPhrase, text: e.name})
+		keys = append(keys, key{kind: byPhrase, text: e.name}, key{kind: byFirstWord, text: e.firstWord})
+	}
+	if e.brand {
+		keys = append(keys, key{kind: byBrand, text: e.name})
 	}
 	return slices.Concat(keys, e.ends(len(e.letters)), keysOf(byNameRun, e.nameRuns), keysOf(byDomainRun, e.domainRuns))
 }
@@ -97,7 +110,10 @@ func (e *entry) keys() []key {
 func (e *entry) soughtKeys() []key {
 	keys := append(keysOf(byPhrase, e.nameRuns), key{kind: byName, text: e.name})
 	if e.phrase {
-		keys = append(keys, key{kind: byNameRun, text: e.name})
+		keys = append(keys, key{kind: byNameRun, text: e.name}, key{kind: byBrand, text: e.firstWord})
+	}
+	if e.brand {
+		keys = append(keys, key{kind: byFirstWord, text: e.name})
 	}
 	if e.label == "" {
 		return keys
@@ -217,7 +233,7 @@ func (x *Index) Find(name, domain string) []Match {
 
 // containsName reports whether some words of the entry's name spell out that of another.
 func (e *entry) containsName(other *entry) bool {
-	return other.phrase && slices.Contains(e.nameRuns, other.name)
+	return other.phrase && slices.Contains(e.nameRuns, other.name) || other.brand && e.firstWord == other.name
 }
 
 // resembles reports whether the domains of two entries look alike.

@@ -9,8 +9,9 @@
 // decoded first.
 //
 // Adding words hides nothing. A name or a domain also looks like any other that some of its consecutive
-// words spell out, as in "Daily Herald Online", herald-test.example and herald.test.evil.test. The other
-// must have at least two words, so that nobody can lay claim to a single one such as "News".
+// words spell out, as in "Daily Herald Online", herald-test.example and herald.test.evil.test. Nobody
+// can lay claim to a common word such as "News", so a name of one word is found only at the start of
+// another, and only if it is also the label of its holder's domain, as "Reuters" is at reuters.com.
 //
 // An [Index] finds both among many domains without comparing each pair.
 package lookalike

@@ -70,6 +70,31 @@ func TestAddedWordsHideNoName(t *testing.T) {
 	}
 }
 
+func TestAOneWordNameNeedsItsDomain(t *testing.T) {
+	for _, c := range []struct {
+		word, domain, other string
+		found               bool
+	}{
+		{"Reuters", "reuters.test", "Reuters Online", true},
+		{"The Guardian", "www.theguardian.test", "The Guardlan (UK)", true},
+		{"Reuters", "squatter.test", "Reuters Online", false},
+		{"Reuters", "reuters.squatter.test", "Reuters Online", false},
+		{"News", "news.test", "Example News", false},
+		{"Sun", "sun.test", "Sunday Post", false},
+	} {
+		short := lookalike.Holder{ID: "1", Domain: c.domain, Name: c.word}
+		long := lookalike.Holder{ID: "2", Domain: "other.test", Name: c.other}
+		for _, pair := range [][2]lookalike.Holder{{short, long}, {long, short}} {
+			var index lookalike.Index
+			index.Put(pair[0])
+			got := index.Find(pair[1].Name, pair[1].Domain)
+			if (len(got) > 0) != c.found || c.found && !got[0].PartOfName {
+				t.Errorf("searching for %+v finds %+v, want a part of the name: %v", pair[1], got, c.found)
+			}
+		}
+	}
+}
+
 func TestDomainsThatLookAlike(t *testing.T) {
 	cyrillic, err := idna.ToASCII("\u0441\u043e\u0440\u0435.test")
 	if err != nil {
