@@ -113,10 +113,11 @@ func (f *Federation) judge(ctx context.Context) {
 		if copies != nil && !s.Frozen {
 			signed = max(signed, copies.SignedSize(s.Origin))
 		}
+		_, retired := f.registry.Retired(s.Origin)
 		change(s.Origin, func(l *coverage.Log) {
 			*l = coverage.Log{
 				Held: true, Processed: s.Processed, Waiting: s.Quarantined + s.Missing, Signed: signed,
-				Frozen: s.Frozen, Merged: s.Merged, Unheld: s.Own && unheld,
+				Retired: retired, Frozen: s.Frozen, Merged: s.Merged, Unheld: s.Own && unheld,
 			}
 		})
 	}

@@ -236,3 +236,29 @@ func TestALogThatStaysShorterThanItsCheckpointIsBehind(t *testing.T) {
 		}
 	}
 }
+
+func TestALogIsStillBehindAfterARestart(t *testing.T) {
+	a, b := newNode("a.example"), origin("b.example")
+	a.Saw(b, 1, start)
+	a.logs[b] = coverage.Log{Source: client.SourceNamed, Held: true, Processed: 1, Signed: 5}
+	a.judge(0)
+	a.judge(time.Minute)
+	for name, c := range map[string]struct {
+		log  coverage.Log
+		want []string
+	}{
+		"its node shows the shorter log again": {coverage.Log{Processed: 1, Signed: 1}, []string{"behind"}},
+		"the entries have arrived":             {coverage.Log{Processed: 5, Signed: 5}, nil},
+		"the log has been retired":             {coverage.Log{Processed: 1, Signed: 1, Retired: true}, nil},
+	} {
+		restarted := newNode("a.example")
+		c.log.Source, c.log.Held = client.SourceNamed, true
+		restarted.logs[b] = c.log
+		if err := restarted.Restore(a.Save(), start.Add(2*time.Minute)); err != nil {
+			t.Fatal(err)
+		}
+		if got := restarted.judge(2 * time.Minute); !slices.Equal(got.Reasons, c.want) {
+			t.Errorf("%s: got %+v, want %q", name, got, c.want)
+		}
+	}
+}

@@ -17,6 +17,7 @@ type Log struct {
 	Processed uint64
 	Waiting   uint64 // see [client.CoveredLog]
 	Signed    uint64 // the size of the largest checkpoint that the node knows of
+	Retired   bool   // its key no longer says how long it is
 	Frozen    bool
 	Merged    bool // the log is frozen, and the node has the issuers' records from all its branches
 	Lacking   bool // following the log does not bring some entries
@@ -183,7 +184,8 @@ func (t *Tracker) whyMissing(origin protocol.Origin, log Log, now time.Time) str
 func (t *Tracker) noteOwed(logs map[protocol.Origin]Log, now time.Time) {
 	maps.DeleteFunc(t.owed, func(origin protocol.Origin, s sight) bool {
 		log := logs[origin]
-		return s.size <= log.Processed || s.size > log.Signed || s.at.After(now)
+		void := s.size > log.Signed && (log.Retired || log.Frozen || !log.Held) // Signed starts afresh at each start
+		return s.size <= log.Processed || void || s.at.After(now)
 	})
 	for origin, log := range logs {
 		if _, known := t.owed[origin]; !known && log.Signed > log.Processed {

@@ -153,6 +153,20 @@ func (t *Tracker) Counts(domain string) bool {
 	})
 }
 
+// savedLog is what a restart keeps of a log. Its members are named as in [client.CoveredLog].
+type savedLog struct {
+	Origin      string    `json:"origin"`
+	CurrentAsOf time.Time `json:"currentAsOf"`
+	NamedAt     time.Time `json:"namedAt,omitzero"`
+	Owed        uint64    `json:"owed,omitzero"` // the signed size that the node is behind, if it is
+}
+
+// savedJudgement is the result of [Tracker.Save].
+type savedJudgement struct {
+	client.CoverageDetails
+	Logs []savedLog `json:"logs"`
+}
+
 // Save returns the last judgement for [Tracker.Restore] and [View.Follow], or nil if there is none.
 // It lists only the logs that have a time.
 func (t *Tracker) Save() []byte {
@@ -160,15 +174,7 @@ func (t *Tracker) Save() []byte {
 	if j == nil {
 		return nil
 	}
-	type savedLog struct {
-		Origin      string    `json:"origin"`
-		CurrentAsOf time.Time `json:"currentAsOf"`
-		NamedAt     time.Time `json:"namedAt,omitzero"`
-	}
-	saved := struct {
-		client.CoverageDetails
-		Logs []savedLog `json:"logs"`
-	}{CoverageDetails: j.details}
+	saved := savedJudgement{CoverageDetails: j.details}
 	for _, counts := range []bool{true, false} {
 		for _, l := range j.details.Logs {
 			timed := !l.CurrentAsOf.IsZero() && l.Source != client.SourceNone
@@ -176,7 +182,7 @@ func (t *Tracker) Save() []byte {
 				if l.Source != client.SourceRelayed {
 					l.NamedAt = time.Time{} // the settings of the next run decide about peers
 				}
-				saved.Logs = append(saved.Logs, savedLog{l.Origin, l.CurrentAsOf, l.NamedAt})
+				saved.Logs = append(saved.Logs, savedLog{l.Origin, l.CurrentAsOf, l.NamedAt, t.owedOf(&l)})
 			}
 		}
 	}
@@ -184,13 +190,25 @@ func (t *Tracker) Save() []byte {
 	return encoded
 }
 
+// owedOf returns the signed size that a mirror is behind, or 0.
+func (t *Tracker) owedOf(l *client.CoveredLog) uint64 {
+	origin, err := protocol.ParseOrigin(l.Origin)
+	if err != nil || l.Reason != client.ReasonBehind || l.Source == client.SourceOwn {
+		return 0
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.owed[origin].size
+}
+
 // maxSaved bounds the logs whose times are saved, so that the longest names fit into one value of the
 // store. Those that count come first. The others are missing after a restart, until the next contact.
 const maxSaved = 160
 
-// Restore takes over the times that Save has returned, except for those in the future.
+// Restore takes over the times that Save has returned, except for those in the future. A log that was
+// behind still is, because its node may never show that checkpoint again.
 func (t *Tracker) Restore(saved []byte, now time.Time) error {
-	var details client.CoverageDetails
+	var details savedJudgement
 	if err := json.Unmarshal(saved, &details); err != nil {
 		return err
 	}
@@ -201,6 +219,9 @@ func (t *Tracker) Restore(saved []byte, now time.Time) error {
 		if origin, err := protocol.ParseOrigin(line.Origin); err == nil && !line.CurrentAsOf.After(now) {
 			l := t.track(origin, line.CurrentAsOf)
 			l.asOf, l.namedAt = line.CurrentAsOf, line.NamedAt
+			if line.Owed > 0 {
+				t.owed[origin] = sight{size: line.Owed}
+			}
 		}
 	}
 	return nil
