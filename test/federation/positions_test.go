@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"html"
 	"io"
@@ -52,6 +53,23 @@ func aThiefActsAfterTheRunbook(w *world) {
 		w.t.Errorf("the home answered the thief's withdrawal with %v, want the status 400", err)
 	}
 	w.previewsShow(pageOf(fake), `^gazette.test says this file is not theirs`)
+	w.Await("the second node lists the key as revoked and stolen", func(ctx context.Context) error {
+		found, err := w.Client(1).Issuer(ctx, news.id)
+		if err != nil {
+			return err
+		}
+		if key := found.Keys[0]; key.RevokedAt.IsZero() || key.CompromisedAt.IsZero() {
+			return fmt.Errorf("the key is %+v", key)
+		}
+		page, err := w.Client(1).Do(ctx, client.Request{Path: "/domains/gazette.test"})
+		if err != nil {
+			return err
+		}
+		if strings.Contains(string(page.Body), "In use") {
+			return errors.New("the domain's page says that the key is in use")
+		}
+		return hasAll("the domain's page", string(page.Body), []string{"has been reported as stolen since"})
+	})
 }
 
 func aThiefActsBeforeTheRunbook(w *world) {

@@ -1,6 +1,7 @@
 package issuerapi
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"encoding/json"
@@ -54,8 +55,10 @@ func (a *API) getIssuer(c *gin.Context) error {
 		answer.Issuer = slices.Concat(state.JSON[:len(state.JSON)-1], detail, []byte{'}'})
 	}
 	for i := range answer.Keys {
-		anchor := state.KeyAnchor(answer.Keys[i].Fingerprint)
-		answer.Keys[i].Anchor, answer.Keys[i].EndorsedBy = anchor.By, anchor.EndorsedBy
+		key := &answer.Keys[i]
+		anchor := state.KeyAnchor(key.Fingerprint)
+		key.Anchor, key.EndorsedBy = anchor.By, anchor.EndorsedBy
+		state.Keyring(cmp.Or(state.Dropped.Domain, state.Domain), key.Fingerprint).Describe(key)
 	}
 	if err == nil {
 		answer.Origin, answer.Index, answer.Receipt = wire.OriginOf(&receipt), &receipt.Index, string(receipt.Marshal())

@@ -93,11 +93,13 @@ func profileOf(state *issuers.State) Profile {
 		p.Verification = &client.Verification{By: protocol.ByDomain, Domain: domain, Since: since}
 	}
 	for _, key := range slices.Backward(state.Record.Keys) {
-		p.Keys = append(p.Keys, client.IssuerKey{
+		described := client.IssuerKey{
 			Algorithm: key.Algorithm, Fingerprint: key.Fingerprint, Created: key.Created, RevokedAt: key.RevokedAt,
 			CompromisedAt: key.CompromisedAt,
 			Anchor:        state.AnchorIn(domain, key.Fingerprint, anchors.FromNowOn).By,
-		})
+		}
+		state.Keyring(domain, key.Fingerprint).Describe(&described)
+		p.Keys = append(p.Keys, described)
 	}
 	return p
 }

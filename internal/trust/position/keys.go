@@ -157,6 +157,21 @@ func (k *Keyring) RevokedAt(fingerprint string) time.Time {
 	return k.declared[fingerprint].Revoked
 }
 
+// Describe adds the domain's revocation of a key, and its report of a theft, to what the issuer's record
+// says about that key.
+func (k *Keyring) Describe(key *client.IssuerKey) {
+	if k == nil {
+		return
+	}
+	declared := k.declared[key.Fingerprint]
+	if end(declared.Revoked) < end(key.RevokedAt) {
+		key.RevokedAt = declared.Revoked
+	}
+	if end(declared.Stolen) < end(key.CompromisedAt) {
+		key.CompromisedAt = declared.Stolen
+	}
+}
+
 // Barred reports whether the domain has disowned a signature, by a revocation or a compromise notice.
 func (k *Keyring) Barred(s Signature) bool {
 	r := k.reachOf(s.Key)

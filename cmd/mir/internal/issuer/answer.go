@@ -53,6 +53,8 @@ func AddFacts(page *cli.Page, a *client.Assertion) {
 // keyState describes whether a key is valid.
 func keyState(k *client.IssuerKey) string {
 	switch {
+	case !k.CompromisedAt.IsZero() && k.RevokedAt.IsZero():
+		return "reported as stolen since " + cli.FormatTime(k.CompromisedAt) + ", but not revoked"
 	case !k.CompromisedAt.IsZero():
 		return fmt.Sprintf("revoked %s, not trusted since %s", cli.FormatTime(k.RevokedAt),
 			cli.FormatTime(k.CompromisedAt))
