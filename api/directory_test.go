@@ -266,7 +266,7 @@ func TestTheTitlesOfAFeedTellFilesApart(t *testing.T) {
 	long := news.payload("NOT_ISSUED_BY", file("y"), "context", strings.Repeat("é", 81))
 	expect(t, news.post(t, "/assertions", encoded(news.signed(long, "displayName", "Fire"))), 201, "Fire")
 	feed, _ := f.atom(t, "/domains/news.example/feed.atom")
-	for i, want := range []string{"(“" + strings.Repeat("é", 80) + "…”)", "not theirs (title, not signed: “Flood”)"} {
+	for i, want := range []string{"(“" + strings.Repeat("é", 80) + "…”)", "not theirs (title according to the home node: “Flood”)"} {
 		if title := feed.Entries[i].Title; !strings.HasSuffix(title, want) {
 			t.Errorf("the title %q does not end in %q", title, want)
 		}

@@ -87,7 +87,7 @@ func (d Domain) entryOf(s *words.Listed, list string) atomEntry {
 		lines = append(lines, words.Quoted(s.Context).String())
 	}
 	if s.Title != "" {
-		lines = append(lines, words.Text("fact.title")+": "+words.Quoted(s.Title).String())
+		lines = append(lines, words.Text("directory.title")+": "+words.Quoted(s.Title).String())
 	}
 	lines = append(lines, words.Text("fact.hash")+": "+s.File)
 	return atomEntry{

@@ -102,6 +102,8 @@ func IssuerKeyFacts(k *client.IssuerKey, home string) []Fact {
 	status := Text("directory.key.active")
 	if !k.RevokedAt.IsZero() {
 		status = Text("claimkey.revoked", Time(k.RevokedAt))
+	} else if !k.CompromisedAt.IsZero() {
+		status = Text("directory.key.unrevoked")
 	}
 	facts := []Fact{{Text("claimkey.status"), status}}
 	if !k.CompromisedAt.IsZero() {
