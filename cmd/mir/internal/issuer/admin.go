@@ -164,9 +164,9 @@ func newAdminListCommand() *cobra.Command {
 func printIssuers(cmd *cobra.Command, page *client.HostedIssuerPage) error {
 	var rows [][]string
 	for _, i := range page.Issuers {
-		rows = append(rows, []string{i.ID, hostedBadge(&i), i.Plan, i.Name})
+		rows = append(rows, []string{i.ID, hostedStatus(&i), i.Plan, i.Name})
 	}
-	err := cli.PrintTable(cmd, "ISSUER\tBADGE\tPLAN\tNAME", rows)
+	err := cli.PrintTable(cmd, "ISSUER\tSTATUS\tPLAN\tNAME", rows)
 	more := "."
 	if page.NextAfter != "" {
 		more = ", and there are more: --after " + cli.ShellQuote(page.NextAfter)
@@ -175,8 +175,8 @@ func printIssuers(cmd *cobra.Command, page *client.HostedIssuerPage) error {
 	return err
 }
 
-// hostedBadge describes the status and how it was earned.
-func hostedBadge(i *client.HostedIssuer) string {
+// hostedStatus describes the status and how it was earned.
+func hostedStatus(i *client.HostedIssuer) string {
 	switch i.VerifiedBy {
 	case "":
 		return string(i.Status)
@@ -218,13 +218,13 @@ func adminCommand(
 
 func printIssuer(cmd *cobra.Command, i *client.HostedIssuer) error {
 	page := cli.NewPage(cmd.OutOrStdout())
-	page.Cells = 14
+	page.Cells = 17
 	page.Line(cli.Span{Text: i.Name, Painted: page.Bold})
 	for _, fact := range [][2]string{
-		{"issuer", i.ID}, {"badge", hostedBadge(i)}, {"reason", i.Reason},
+		{"issuer", i.ID}, {"status", hostedStatus(i)}, {"reason", i.Reason},
 		{"organisation", i.Organisation}, {"created by", i.CreatedBy}, {"plan", shownPlan(i)},
-		{"made", cli.FormatTime(i.Created)}, {"domain seen", cli.FormatTime(i.DomainChecked)},
-		{"silent since", cli.FormatTime(i.SilentSince)}, {"next look", cli.FormatTime(i.NextCheck)},
+		{"created", cli.FormatTime(i.Created)}, {"domain checked", cli.FormatTime(i.DomainChecked)},
+		{"no answer since", cli.FormatTime(i.SilentSince)}, {"next check", cli.FormatTime(i.NextCheck)},
 		{"disputed", cli.FormatTime(i.Disputed)},
 	} {
 		page.Add(fact[0], fact[1])
@@ -236,7 +236,7 @@ func printIssuer(cmd *cobra.Command, i *client.HostedIssuer) error {
 func newAdminShowCommand() *cobra.Command {
 	return adminCommand(&cobra.Command{
 		Use:   "show ISSUER-ID",
-		Short: "Show an issuer's badge, plan, domain, keys, API keys and usage",
+		Short: "Show an issuer's status, plan, domain, keys, API keys and usage",
 		Args:  cobra.ExactArgs(1),
 	}, func([]string) (string, string, any, error) { return http.MethodGet, "", nil, nil })
 }
@@ -250,7 +250,7 @@ func newAdminStatusCommand() *cobra.Command {
 			"SUSPENDED   it may only revoke\n" +
 			"VERIFIED    reinstates an issuer that was verified before; no other can be made VERIFIED by hand\n" +
 			"UNVERIFIED  reinstates an issuer, and removes its verification\n\n" +
-			"Earlier assertions stay unchanged. The badge is public. The reason stays on this node, and is shown\n" +
+			"Earlier assertions stay unchanged. The status is public. The reason stays on this node, and is shown\n" +
 			"to the issuer when one of its requests is refused.",
 		Example: "  mir admin issuer status issuer_0f5c… SUSPENDED --reason \"key stolen, says its owner\"",
 		Args:    cobra.ExactArgs(2),
@@ -259,7 +259,7 @@ func newAdminStatusCommand() *cobra.Command {
 		known := cli.Words([]protocol.IssuerStatus{protocol.IssuerVerified, protocol.IssuerUnverified,
 			protocol.IssuerRestricted, protocol.IssuerSuspended})
 		if !slices.Contains(known, status) {
-			return "", "", nil, cli.WithHint(fmt.Sprintf("%q is not a badge", args[0]),
+			return "", "", nil, cli.WithHint(fmt.Sprintf("%q is not a status", args[0]),
 				cli.Suggest(status, known, "It is "+strings.Join(known, ", ")+"."))
 		}
 		return http.MethodPost, "/status", map[string]string{"status": status, "reason": reason}, nil
