@@ -81,6 +81,10 @@ func (c *check) decide() {
 	for _, doubt := range s.doubts() {
 		c.open("whose key this is. %s", doubt)
 	}
+	if d.undated(s.KeyFingerprint) {
+		c.open("that it was signed while its key was in use: the issuer's domain has revoked that key, and no proof " +
+			"shows when")
+	}
 	switch domain := d.issuer.Domain; {
 	case domain == "" || v.AfterMove || s.finding.Unconfirmed || s.predatesDomain():
 	case d.keyring.HasPublished():

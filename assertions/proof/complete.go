@@ -75,8 +75,8 @@ type Completeness struct {
 	// they are newer than the heads, from other logs or issuers, or invented.
 	Uncovered []string `json:"uncovered,omitzero"`
 	// Positions say what each domain says, in reading order, and Assertions are the statements behind
-	// them. Both follow from the proved records and the reader's own look-ups, and take nothing from the
-	// node's answer. Unless the verdict is Complete, records may be missing from them.
+	// them. Both follow from the proved records and the reader's own look-ups. Only the order of several
+	// domains is the node's, and is marked as unknown. Unless the verdict is Complete, records may be missing.
 	Positions  []client.Position  `json:"positions,omitzero"`
 	Assertions []client.Assertion `json:"-"`
 }
@@ -148,6 +148,7 @@ func VerifyLookup(answer *client.ProvedLookup, hash string, o LookupOptions) *Co
 		})
 	})
 	if len(statements) > 0 {
+		borrowOrder(statements, answer.Assertions)
 		c.result.Positions = decide(statements, strings.ToLower(o.Filter.Domain))
 	}
 	for _, s := range statements {

@@ -144,8 +144,34 @@ func (s *scene) replaceStolenKey(with string, since int) {
 		Since: timeOfEntry(since), Issued: timeOfEntry(since),
 	}
 	s.published, s.dated = []string{with}, true
-	s.evidence = append(s.evidence, must(notice.Sign(keyOf(with))),
-		must(protocol.NewKeyRevocation(herald, protocol.Development, keyOf("desk"))))
+	s.evidence = append(s.evidence, must(notice.Sign(keyOf(with))))
+	s.revokeDesk()
+}
+
+// revokeDesk has the domain revoke the key that signed the denial.
+func (s *scene) revokeDesk() {
+	s.evidence = append(s.evidence, must(protocol.NewKeyRevocation(herald, protocol.Development, keyOf("desk"))))
+}
+
+// claimFirst has another domain, which the node says was verified a year later, claim the video a second
+// before herald.test denies it.
+func (s *scene) claimFirst() {
+	draft := protocol.IssuerDraft{
+		Home: liar, Nonce: s.issuer.Nonce, Network: protocol.Development, Name: "Herald", Sequence: 1,
+		Status: protocol.IssuerVerified, VerifiedBy: protocol.ByDomain, VerifiedAt: noon, Issued: noon,
+		Domain: liar, DomainNonce: s.issuer.DomainNonce, Keys: issuerAt(liar, liar).Keys,
+	}
+	forger := must(draft.Sign(keyOf(liar)))
+	payload := protocol.AssertionPayload{
+		Artifact: video, Type: protocol.IssuedBy, IssuerID: forger.ID, Timestamp: "2026-12-01T11:59:59.000Z",
+	}
+	text, fingerprint, signature := signed(liar, payload.Encode())
+	claim := must(protocol.NewAssertion(text, fingerprint, signature, nil))
+	s.log(liar, forger, claim)
+	s.shown().Issuer.Verification.Since = noon.AddDate(-1, 0, 0)
+	s.answer.Assertions = append(s.answer.Assertions, client.Assertion{ID: claim.ID(), Type: payload.Type, Issuer: client.Issuer{
+		ID: forger.ID, Home: liar, Verification: &client.Verification{By: protocol.ByDomain, Domain: liar, Since: noon},
+	}})
 }
 
 // withdrawAsThief logs a revocation as entry 2, which the node does not count.
@@ -223,6 +249,11 @@ func (s *scene) askDomain(holder *protocol.Issuer) {
 func (s *scene) prove() *client.IndexProof {
 	index := new(client.IndexProof)
 	names := []vindex.Name{{Space: vindex.Artifact, Text: s.answer.ArtifactHash}, {Space: vindex.Assertion, Text: s.denial.ID()}}
+	for _, record := range s.logs[liar+"/mir-dev"] {
+		if claim, ok := record.(*protocol.Assertion); ok {
+			names = append(names, vindex.Name{Space: vindex.Assertion, Text: claim.ID()})
+		}
+	}
 	for _, home := range []string{oldHome, newHome, liar} {
 		names = append(names, vindex.Name{Space: vindex.Issuer, Text: protocol.IssuerID(home, s.issuer.Nonce)})
 	}
@@ -323,9 +354,28 @@ var answers = []struct {
 	}, proof.Complete, ""},
 	{"a denial by a domain that does not", func(s *scene) { s.askDNS() }, proof.Unproved, "does not confirm"},
 	{"a denial by the home's key", func(s *scene) { s.published = []string{"spare"} }, proof.Unproved, "no sign that herald.test vouches"},
-	{"a denial by a key that the domain has revoked", func(s *scene) {
-		s.evidence = append(s.evidence, must(protocol.NewKeyRevocation(herald, protocol.Development, keyOf("desk"))))
-	}, proof.Unproved, "no sign that herald.test vouches"},
+	{"a denial by a key that the domain has revoked", (*scene).revokeDesk, proof.Unproved, "no sign that herald.test vouches"},
+	{"a withdrawal by a key that the domain has revoked without a notice", func(s *scene) {
+		s.askDomain(s.issuer)
+		s.published, s.dated = []string{"new"}, true
+		s.revokeDesk()
+		s.log(oldHome, s.revocation("desk"))
+		s.shown().Revoked = true
+	}, proof.Unproved, "does not show that this came later"},
+	{"the home's withdrawal, after the domain has revoked the key", func(s *scene) {
+		s.askDomain(s.issuer)
+		s.published = []string{"new"}
+		s.revokeDesk()
+		s.log(oldHome, s.revocation("spare"))
+		s.shown().Revoked = true
+	}, proof.Unproved, "key which signed a revocation"},
+	{"a denial from before a theft, once the issuer has the new key", func(s *scene) {
+		s.askDomain(s.issuer)
+		s.replaceStolenKey("spare", 2)
+	}, proof.Complete, ""},
+	{"a denial from before a theft, for a reader without tokens", func(s *scene) { s.replaceStolenKey("spare", 2) },
+		proof.Unproved, "no sign that herald.test vouches"},
+	{"a newer domain that spoke first", (*scene).claimFirst, proof.Complete, ""},
 	{"a denial by a stolen key, without its time", func(s *scene) {
 		notice := protocol.KeyCompromiseDraft{
 			Domain: herald, Network: protocol.Development, Compromised: s.denial.KeyFingerprint, Since: noon, Issued: noon,
@@ -601,6 +651,13 @@ func TestANoticeCountsAfterTheStolenKeyHasLeftTheDomain(t *testing.T) {
 		if a := after(1); !a.KeyStolen {
 			t.Errorf("%s: the thief's statement has no caution: %+v", stage.name, a)
 		}
+	}
+}
+
+func TestSpeakingFirstDoesNotGiveANewerDomainTheLead(t *testing.T) {
+	got := played((*scene).claimFirst).verify().Positions
+	if len(got) != 2 || got[0].Domain != herald || !got[1].OrderUnknown {
+		t.Errorf("got %+v, want herald.test first, and a sign that the order is not proved", got)
 	}
 }
 

@@ -128,11 +128,12 @@ func (d *dossier) identify(dns resolver, asked string) (failure error) {
 		if err != nil {
 			failure = err
 		}
-		keys := d.domainKeys(domain, published.Keys)
-		// A reader that cannot ask for tokens, such as a browser, relies on the keys alone.
 		holds := func(record *protocol.Issuer) bool { return holdsToken(record, domain, published.Tokens) }
+		named := asked != "" || slices.ContainsFunc(d.claimed, holds)
+		keys := d.domainKeys(domain, published.Keys, named)
+		// A reader that cannot ask for tokens, such as a browser, relies on the keys alone.
 		publishes := slices.ContainsFunc(keys, func(key position.Key) bool { return !key.Unseen })
-		if asked != "" || slices.ContainsFunc(d.claimed, holds) || dns.domains == nil && publishes {
+		if named || dns.domains == nil && publishes {
 			d.issuer.Domain, d.issuer.Keys, d.tokens, failure = domain, keys, published.Tokens, err
 			break
 		}
@@ -176,20 +177,39 @@ func holdsToken(record *protocol.Issuer, domain string, tokens []string) bool {
 // longAgo is before any record was logged.
 var longAgo = time.UnixMilli(1)
 
-// domainKeys returns those of the issuer's keys that a domain publishes, or has declared stolen. A reader
-// cannot know when a domain's revocation of a key was first logged, so such a key vouches for nothing.
-func (d *dossier) domainKeys(domain string, published []protocol.DomainKey) (keys []position.Key) {
-	ours := func(of string, network protocol.Network) bool {
-		return of == domain && network == d.records[0].Network()
-	}
-	revoked := func(fingerprint string) bool {
-		return slices.ContainsFunc(d.evidence.revocations, func(r *protocol.KeyRevocation) bool {
-			return r.Fingerprint == fingerprint && ours(r.Domain, r.Network())
-		})
-	}
+// revokedIn reports whether a key has been revoked for one of the domains.
+func (d *dossier) revokedIn(fingerprint string, domains ...string) bool {
+	return slices.ContainsFunc(d.evidence.revocations, func(r *protocol.KeyRevocation) bool {
+		return r.Fingerprint == fingerprint && slices.Contains(domains, r.Domain) && r.Network() == d.records[0].Network()
+	})
+}
+
+// disowned reports whether the issuer's domain has revoked a key.
+func (d *dossier) disowned(fingerprint string) bool {
+	return d.revokedIn(fingerprint, d.candidates(d.issuer.Domain)...)
+}
+
+// declaredStolen reports whether the domain says that a key, or its endorser, was stolen at any time.
+func (d *dossier) declaredStolen(fingerprint string) bool {
+	return d.keyring.Stolen(position.Signature{Key: fingerprint, Logged: endOfTime})
+}
+
+// undated reports whether the domain has revoked a key without saying until when it was safe. A
+// revocation has no date, and no proof can show which log had it first.
+func (d *dossier) undated(fingerprint string) bool {
+	return d.disowned(fingerprint) && !d.declaredStolen(fingerprint)
+}
+
+// domainKeys returns those of the issuer's keys that a domain publishes, or has declared stolen. A key
+// that it has revoked vouches for nothing by being published.
+//
+// DNS does not show the past, but a domain that reports the theft of a key says that the key was its own
+// until then. That counts only if the domain names the issuer, because a thief can give the key to any other.
+func (d *dossier) domainKeys(domain string, published []protocol.DomainKey, named bool) (keys []position.Key) {
 	genuine := func(notice *protocol.KeyCompromise) bool {
 		_, signer := notice.Signer()
-		return ours(notice.Domain, notice.Network()) && slices.ContainsFunc(published, func(k protocol.DomainKey) bool {
+		ours := notice.Domain == domain && notice.Network() == d.records[0].Network()
+		return ours && slices.ContainsFunc(published, func(k protocol.DomainKey) bool {
 			return k.Fingerprint == signer && ed25519.Verify(k.Public, notice.Canonical(), notice.Signature())
 		})
 	}
@@ -198,7 +218,7 @@ func (d *dossier) domainKeys(domain string, published []protocol.DomainKey) (key
 			continue
 		}
 		key := position.Key{Fingerprint: own.Fingerprint, Removed: own.Expires}
-		if revoked(own.Fingerprint) {
+		if d.revokedIn(own.Fingerprint, domain) {
 			key.Removed = longAgo
 		}
 		keys = append(keys, key)
@@ -211,7 +231,12 @@ func (d *dossier) domainKeys(domain string, published []protocol.DomainKey) (key
 		if at < 0 { // a domain usually removes a stolen key
 			at, keys = len(keys), append(keys, position.Key{Fingerprint: notice.Compromised, Unseen: true})
 		}
-		keys[at].Stolen = earliest(keys[at].Stolen, notice.Since)
+		key := &keys[at]
+		key.Stolen = earliest(key.Stolen, notice.Since)
+		_, signer := notice.Signer()
+		if gone := key.Unseen || key.Removed.Equal(longAgo); gone && named && !d.revokedIn(signer, domain) {
+			key.Unseen, key.Removed = false, notice.Issued
+		}
 	}
 	return keys
 }

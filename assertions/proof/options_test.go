@@ -320,3 +320,20 @@ func TestADroppedDomainIsNotCalledUnverified(t *testing.T) {
 		t.Errorf("DNS does not show the past, but the result is %+v", a)
 	}
 }
+
+// TestASavedProofCannotDateAKeysRevocation has the domain revoke the signing key without a notice.
+func TestASavedProofCannotDateAKeysRevocation(t *testing.T) {
+	m := newTestAnswer(protocol.Production, 1).build(t)
+	issuer := must(m.issuer.Sign(m.home))
+	revocation := must(protocol.NewKeyRevocation(issuer.Domain, protocol.Production, keyOf("issuer")))
+	token := protocol.DomainToken(issuer.ID, issuer.Domain, issuer.DomainNonce)
+	for want, evidence := range map[bool][]string{true: {string(revocation.Raw())}, false: {}} {
+		open := must(m.verify(t, proof.Options{
+			Evidence: evidence,
+			Domains:  func(string) (proof.Published, error) { return proof.Published{Tokens: []string{token}}, nil },
+		})).Open
+		if got := strings.Contains(strings.Join(open, "\n"), "has revoked that key"); got != want {
+			t.Errorf("with %d revocations of the key, the report leaves open: %q", len(evidence), open)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package proof
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -61,17 +62,24 @@ func (s *statement) predatesDomain() bool {
 func (d *dossier) timely(fingerprint string, logged time.Time) bool {
 	revoked, _ := d.ended(fingerprint)
 	if logged.IsZero() {
-		return revoked.IsZero() && !d.keyring.Stolen(position.Signature{Key: fingerprint, Logged: endOfTime})
+		return revoked.IsZero() && !d.declaredStolen(fingerprint)
 	}
 	return revoked.IsZero() || !logged.After(revoked)
 }
 
 var endOfTime = time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// timelyRevocations returns the revocations whose keys were in use.
+// timely reports whether a revocation is proved to have been logged while its key was in use.
+func (r revocation) timely(by *dossier) bool {
+	return by.timely(r.KeyFingerprint, r.logged) && !by.undated(r.KeyFingerprint)
+}
+
+// timelyRevocations returns the revocations whose keys were in use. A domain does not hand a statement
+// over to the home by revoking its key, so any other key must then be one that the domain vouches for.
 func (s *statement) timelyRevocations() []revocation {
 	return slices.DeleteFunc(slices.Clone(s.revocations), func(r revocation) bool {
-		return !s.by.timely(r.KeyFingerprint, r.logged)
+		foreign := r.KeyFingerprint != s.KeyFingerprint && !s.by.keyring.Vouched(r.signature())
+		return !r.timely(s.by) || foreign && s.by.disowned(s.KeyFingerprint)
 	})
 }
 
@@ -120,18 +128,43 @@ func (s *statement) doubts() (doubts []string) {
 	for _, r := range s.revocations {
 		switch {
 		case s.finding.Withdrawn:
-		case !d.timely(r.KeyFingerprint, r.logged):
+		case !r.timely(d):
 			doubts = append(doubts, fmt.Sprintf("The key that signed a revocation of %s has been revoked or stolen, "+
 				"and the proof does not show that this came later.", s.ID()))
 		case !d.keyring.Barred(r.signature()):
-			doubts = append(doubts, fmt.Sprintf(unvouched, d.issuer.Domain, "a revocation of "+s.ID()))
+			domain := cmp.Or(d.issuer.Domain, "the issuer's domain")
+			doubts = append(doubts, fmt.Sprintf(unvouched, domain, "a revocation of "+s.ID()))
 		}
 	}
 	return doubts
 }
 
+// borrowOrder takes from a node's answer since when each domain has been verified, if several have spoken.
+// No record proves that, so the positions still say that their order is unknown. But without it the
+// earliest statement would lead, and a forger always speaks before the domain that denies the forgery.
+func borrowOrder(statements []*statement, answer []client.Assertion) {
+	domains := map[string]bool{}
+	for _, s := range statements {
+		if domain := s.by.issuer.Domain; domain != "" {
+			domains[domain] = true
+		}
+	}
+	if len(domains) < 2 {
+		return
+	}
+	for _, s := range statements {
+		at := slices.IndexFunc(answer, func(shown client.Assertion) bool { return shown.ID == s.ID() })
+		if at < 0 {
+			continue
+		}
+		if shown := position.FindingOf(&answer[at], nil); shown.Domain != "" && shown.Domain == s.by.issuer.Domain {
+			s.by.issuer.Since, s.by.issuer.FirstSight = shown.Since, true
+		}
+	}
+}
+
 // answer returns the statement as a node would show it. It lacks the unsigned metadata, and all that
-// only a node can know, such as since when a domain has been verified.
+// only a node can know, apart from the time that borrowOrder has set.
 func (s *statement) answer() client.Assertion {
 	p, f := &s.Payload, &s.finding
 	a := client.Assertion{
@@ -184,7 +217,9 @@ func (s *statement) issuer() client.Issuer {
 	}
 	switch {
 	case d.issuer.Domain != "":
-		issuer.Verification = &client.Verification{By: protocol.ByDomain, Domain: d.issuer.Domain}
+		issuer.Verification = &client.Verification{
+			By: protocol.ByDomain, Domain: d.issuer.Domain, Since: d.issuer.Since, FirstSight: d.issuer.FirstSight,
+		}
 		if issuer.Status == protocol.IssuerUnverified {
 			issuer.Status = protocol.IssuerVerified
 		}

@@ -833,6 +833,7 @@ var keyIn = (issuer, fingerprint) => issuer?.keys.find((key) => key.fingerprint 
 // js/mir/dossier.js
 var MAX_CANDIDATES = 3;
 var LONG_AGO = 1;
+var END_OF_TIME = "9999-01-01T00:00:00Z";
 function readEvidence(bodies) {
   return bodies.flatMap((body) => {
     const record = read(body);
@@ -855,6 +856,8 @@ var Dossier = class {
   tokens = [];
   /** @type {any[]} the payloads of the valid revocations of keys */
   #keyRevocations = [];
+  /** @type {{domain: string, keyFingerprint: string}[]} the valid revocations of its keys for a domain */
+  #revokedKeys = [];
   /**
    * @param {object} parts
    * @param {any[]} parts.records one for each ID, which its home has logged; the present ID's is first
@@ -877,6 +880,26 @@ var Dossier = class {
     for (const { record, payload } of keyRevocations) {
       if (await this.signed(payload.issuerId, record)) this.#keyRevocations.push(payload);
     }
+    for (const { value, form } of this.evidence) {
+      const ours = value.mirKeyRevocation && value.network === this.records[0].network;
+      if (ours && await this.signed(this.issuer.id, { ...value, payload: form })) this.#revokedKeys.push(value);
+    }
+  }
+  /** revokedIn reports whether a key has been revoked for one of the domains. @param {string} key @param {string[]} domains */
+  #revokedIn(key, domains) {
+    return this.#revokedKeys.some(({ keyFingerprint, domain }) => keyFingerprint === key && domains.includes(domain));
+  }
+  /** disowned reports whether the issuer's domain has revoked a key. @param {string} key */
+  disowned(key) {
+    return this.#revokedIn(key, this.issuer.domain ? [this.issuer.domain] : this.candidates());
+  }
+  /** declaredStolen reports whether the domain says that a key, or its endorser, was ever stolen. @param {string} key */
+  declaredStolen(key) {
+    return this.keyring.stolen({ key, logged: END_OF_TIME });
+  }
+  /** undated reports whether the domain has revoked a key without saying until when it was safe. @param {string} key */
+  undated(key) {
+    return this.disowned(key) && !this.declaredStolen(key);
   }
   /** @param {string} id */
   has(id) {
@@ -916,9 +939,9 @@ var Dossier = class {
     for (const domain of asked ? [asked] : this.candidates()) {
       const published = await lookUp(dns, domain);
       answered &&= published.answered;
-      const keys = await this.#domainKeys(domain, published.keys);
-      const named = this.claimed.some((record) => holdsToken(record, domain, published.tokens));
-      if (asked || named || !dns.tokensOf && keys.some(({ unseen }) => !unseen)) {
+      const named = Boolean(asked) || this.claimed.some((record) => holdsToken(record, domain, published.tokens));
+      const keys = await this.#domainKeys(domain, published.keys, named);
+      if (named || !dns.tokensOf && keys.some(({ unseen }) => !unseen)) {
         Object.assign(this.issuer, { domain, keys });
         [this.tokens, answered] = [published.tokens, published.answered];
         break;
@@ -936,25 +959,27 @@ var Dossier = class {
   }
   /**
    * domainKeys returns those of the issuer's keys that a domain publishes, or has declared stolen. One that it has
-   * revoked vouches for nothing.
-   * @param {string} domain @param {ReturnType<typeof readKeys>} published
+   * revoked vouches for nothing by being published, and one whose theft it reports was its own until then.
+   * @param {string} domain @param {ReturnType<typeof readKeys>} published @param {boolean} named it names the issuer
    */
-  async #domainKeys(domain, published) {
+  async #domainKeys(domain, published, named) {
     const notices = [];
     for (const { value, form } of this.evidence) {
-      const signer = value.domain === domain && value.network === this.records[0].network && published.get(value.keyFingerprint);
+      const ours = value.mirKeyCompromise && value.domain === domain && value.network === this.records[0].network;
+      const signer = ours && published.get(value.keyFingerprint);
       if (signer && await verifies(signer.raw, form, base64url(value.sig, 86))) notices.push(value);
     }
     const keys = [];
-    const declared = notices.flatMap((notice) => notice.mirKeyCompromise ? notice.compromised : []);
-    for (const fingerprint of /* @__PURE__ */ new Set([...published.keys(), ...declared])) {
+    for (const fingerprint of /* @__PURE__ */ new Set([...published.keys(), ...notices.map(({ compromised }) => compromised)])) {
       if (!this.#listed(fingerprint)) continue;
       const expires = published.get(fingerprint)?.expires;
-      const revoked = notices.some((notice) => notice.mirKeyRevocation && notice.keyFingerprint === fingerprint);
-      const thefts = notices.filter((notice) => notice.mirKeyCompromise && notice.compromised === fingerprint);
+      const [unseen, revoked] = [!published.has(fingerprint), this.#revokedIn(fingerprint, [domain])];
+      const thefts = notices.filter(({ compromised }) => compromised === fingerprint);
       const expiry = expires ? Number(expires / 1000000n) : void 0;
       const stolen = thefts.length > 0 ? Math.min(...thefts.map(({ since }) => end(since))) : void 0;
-      keys.push({ fingerprint, unseen: !published.has(fingerprint), removed: revoked ? LONG_AGO : expiry, stolen });
+      const report = thefts.find(({ keyFingerprint }) => !this.#revokedIn(keyFingerprint, [domain]));
+      if ((unseen || revoked) && named && report) keys.push({ fingerprint, removed: report.issuedAt, stolen });
+      else keys.push({ fingerprint, unseen, removed: revoked ? LONG_AGO : expiry, stolen });
     }
     return keys;
   }
@@ -1655,11 +1680,28 @@ function alsoOf(speaker) {
 
 // js/mir/statement.js
 var CLOCKS_DIFFER2 = 3e5;
-var END_OF_TIME = "9999-01-01T00:00:00Z";
 var signatureOf = ({ key, payload, logged }) => ({ key, logged: logged ?? millis(payload.timestamp) });
 function timely(by, { key, logged }) {
   const { revoked } = by.ended(key);
-  return logged ? logged <= revoked : revoked === Infinity && !by.keyring.stolen({ key, logged: END_OF_TIME });
+  return logged ? logged <= revoked : revoked === Infinity && !by.declaredStolen(key);
+}
+var endsInTime = (by, act) => timely(by, act) && !by.undated(act.key);
+function timelyRevocations({ key, by, revocations }) {
+  return revocations.filter((r) => {
+    const foreign = r.key !== key && !by.keyring.vouched(signatureOf(r));
+    return endsInTime(by, r) && !(foreign && by.disowned(key));
+  });
+}
+function heldDomain({ issuer, domainWhenLogged }) {
+  const held = domainWhenLogged ?? (issuer?.verification?.by === "domain" ? issuer.verification : null);
+  return held && !held.unconfirmed && !issuer?.afterMove ? { domain: held.domain, since: held.since } : {};
+}
+function borrowOrder(statements, answer) {
+  if (new Set(statements.flatMap(({ by }) => by.issuer.domain || [])).size < 2) return;
+  for (const { id, by } of statements) {
+    const { domain, since } = heldDomain(answer.find((shown) => shown.id === id) ?? {});
+    if (domain && domain === by.issuer.domain) Object.assign(by.issuer, { since, firstSight: true });
+  }
 }
 function predatesDomain({ by, logged, payload }) {
   const verifiedLater = Date.parse(by.records[0].verifiedAt) > (logged ?? millis(payload.timestamp) + CLOCKS_DIFFER2);
@@ -1676,19 +1718,19 @@ function decideOn(statements, asked) {
       domain: s.afterMove || predatesDomain(s) ? void 0 : s.by.issuer.domain,
       type: s.payload.type,
       disputes: s.payload.disputes?.toLowerCase(),
-      revocations: s.revocations.filter((r) => timely(s.by, r)).map(signatureOf)
+      revocations: timelyRevocations(s).map(signatureOf)
     }))
   });
 }
 function doubtsOf(s, finding) {
   const { id, by } = s;
-  const unvouched = (what) => `There is no sign that ${by.issuer.domain} vouches for the key which signed ${what}. Either the issuer's home added that key, or the domain no longer publishes it, or the node leaves out its endorsement.`;
+  const unvouched = (what) => `There is no sign that ${by.issuer.domain ?? "the issuer's domain"} vouches for the key which signed ${what}. Either the issuer's home added that key, or the domain no longer publishes it, or the node leaves out its endorsement.`;
   const doubts = finding.unconfirmed ? [unvouched(id)] : [];
   if (!s.logged && !timely(by, s)) {
     doubts.push(`The proof does not show when ${id} was logged, although its key has been revoked or stolen.`);
   }
   for (const revocation of finding.withdrawn ? [] : s.revocations) {
-    if (!timely(by, revocation)) {
+    if (!endsInTime(by, revocation)) {
       doubts.push(
         `The key that signed a revocation of ${id} has been revoked or stolen, and the proof does not show that this came later.`
       );
@@ -1721,6 +1763,7 @@ async function verifyLookup(answer, hash, options) {
   }
   const setAside = c.logs.filter((log) => log.setAside).map(({ domain }) => domain);
   const statements = found.filter(({ by }) => !by.records.some(({ home }) => setAside.includes(home)));
+  borrowOrder(statements, listOf(answer.assertions));
   const { positions } = decideOn(statements, options.domain?.toLowerCase() ?? "");
   const uncovered = listOf(answer.assertions).filter((shown) => !statements.some(({ id }) => id === shown.id));
   for (const shown of c.logs.length > 0 ? uncovered : []) {
@@ -1745,9 +1788,8 @@ async function notRevokedAt({ id, issuer, key, payload, logged, afterMove, revoc
   const revocations = by ? await revocationsOf(c, id, issuer.id, by) : [];
   if (by) {
     const s = { id, key: key.fingerprint, payload, by, at: logged, afterMove, revocations };
-    const withdrawn = revocations.some((r) => timely(by, r));
     compareKey(c, s, shown);
-    compareEnd(c, s, shown, withdrawn);
+    compareEnd(c, s, shown, timelyRevocations(s).length > 0);
   }
   const { verdict, asOf, logs, findings } = c.conclude();
   const wrong = findings.find(accuses);
@@ -1934,21 +1976,25 @@ function keysAt(node) {
 }
 
 // js/mir/decided.js
-async function decided(verified, proof, evidence, trust) {
+async function decided(verified, { assertion, proof }, evidence, index, trust) {
   const { id, issuer, present: present2, key, payload, logged, afterMove, revocation } = verified;
   const { issuers = [], moves = [], keyRevocations = [] } = proof.migration ?? {};
   const others = [...issuers.map((text) => read(text)?.value).reverse(), issuer];
   const records = [present2, ...others.filter((record) => record.id !== present2.id)];
+  const { domain: held } = heldDomain(assertion);
+  const dropped = Boolean(held) && held !== present2.domain;
+  const bodies = dropped ? listOf(index?.records).map(({ body }) => body) : [];
+  const earlier = bodies.map(readIssuer).filter((r) => r?.domain === held && records.some(({ id: id2 }) => id2 === r.id));
   const by = new Dossier({
     records,
-    claimed: records,
+    claimed: [...records, ...earlier],
     moves,
-    evidence: readEvidence(evidence),
+    evidence: readEvidence([...evidence, ...bodies]),
     loggedAt: () => void 0
   });
   await by.verify(keyRevocations.map((text) => readSigned(text, "mirIssuerKeyRevocation")));
   const answered = await by.identify(trust, "");
-  if (!by.issuer.domain && !(answered && trust.tokensOf)) return null;
+  if (!by.issuer.domain && (dropped || !answered || !trust.tokensOf)) return null;
   const revocations = [];
   const ending = readSigned(
     (proof.revocation ?? proof.reportedRevocation)?.record,
@@ -1972,7 +2018,11 @@ async function decided(verified, proof, evidence, trust) {
   const [finding] = decideOn([statement], "").findings;
   const [last] = revocations;
   const withdrawnAt = finding.withdrawn ? new Date(last.logged ?? last.payload.timestamp) : null;
-  return { ...finding, withdrawnAt, doubts: doubtsOf(statement, finding) };
+  const doubts = doubtsOf(statement, finding);
+  if (by.undated(statement.key)) {
+    doubts.push(`The issuer's domain has revoked the key which signed ${id}, and no proof shows when.`);
+  }
+  return { ...finding, withdrawnAt, doubts };
 }
 
 // js/mir/saved.js
@@ -2009,8 +2059,9 @@ async function verifySaved(page, trust) {
   const assertions = [];
   for (const answer of answers) {
     const verified = await verifyAssertion(answer, trust);
-    const standing2 = await notRevokedAt(verified, answer.assertion, saved.indexes?.[verified.id], trust);
-    const finding = await decided(verified, answer.proof, [saved.evidence ?? []].flat(), trust);
+    const index = saved.indexes?.[verified.id];
+    const standing2 = await notRevokedAt(verified, answer.assertion, index, trust);
+    const finding = await decided(verified, answer, [saved.evidence ?? []].flat(), index, trust);
     assertions.push({ ...verified, notRevokedAt: standing2, decided: finding, shown: answer.assertion });
   }
   const claim = saved.claim ? await verifyClaim(String(saved.claim.record), trust) : null;

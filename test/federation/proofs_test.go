@@ -199,20 +199,26 @@ func (p *proving) passOffSavedRevocation() {
 		p.t.Errorf("the command takes the home's revocation for the domain's:\n%s", out)
 	}
 
-	// The script in the file must come to the same result.
-	const script = `import { savedKeys, verifySaved } from "../../pages/js/mir.js";
-		import { text } from "node:stream/consumers";
-		const page = await text(process.stdin);
-		const { domain, withdrawn, ignored } = (await verifySaved(page, savedKeys(page))).assertions[0].decided;
-		console.log(domain, Boolean(withdrawn), ignored + "");`
-	node := exec.CommandContext(p.t.Context(), "node", "--input-type=module", "--eval", script)
-	node.Stdin = strings.NewReader(proof.WithChecksum(strings.Replace(page, records, asJSON(saved), 1)))
-	if got, err := node.CombinedOutput(); err != nil || string(got) != "herald.test false 1\n" {
-		p.t.Errorf("mir.js finds %s (%v), want a denial by herald.test with one ignored revocation", got, err)
-	}
+	p.scriptFinds(proof.WithChecksum(strings.Replace(page, records, asJSON(saved), 1)), "herald.test false 1")
 
 	p.desk.says(bystander, true, ".", "proof", p.ids["endorsed"], "--out", "endorsed.html")
 	p.desk.says(bystander, true, "The domain herald.test vouches for the key", "assertion", "verify", "endorsed.html")
+}
+
+// scriptFinds checks what the script in a saved proof decides: the domain, whether the statement is
+// withdrawn, and how many revocations it ignores.
+func (p *proving) scriptFinds(page, want string) {
+	p.t.Helper()
+	const script = `import { savedKeys, verifySaved } from "../../pages/js/mir.js";
+		import { text } from "node:stream/consumers";
+		const page = await text(process.stdin);
+		const { domain, withdrawn, ignored = 0 } = (await verifySaved(page, savedKeys(page))).assertions[0].decided;
+		console.log(domain, Boolean(withdrawn), ignored + "");`
+	node := exec.CommandContext(p.t.Context(), "node", "--input-type=module", "--eval", script)
+	node.Stdin = strings.NewReader(page)
+	if got, err := node.CombinedOutput(); err != nil || string(got) != want+"\n" {
+		p.t.Errorf("mir.js finds %s (%v), want %s", got, err, want)
+	}
 }
 
 func (p *proving) hideEndorsement() {
@@ -303,6 +309,7 @@ func (p *proving) dropVerification() {
 	later := p.assert(p.old, p.key, "a later fake", protocol.NotIssuedBy) // its proof has the new record
 	p.awaitProof("a later fake", 0, denies+`.*`+later+`.*`+isProved)
 	p.awaitProof("fake", 0, denies+`.*`+isProved)
+	p.scriptFinds(p.desk.says(bystander, true, `(?s).*`, "proof", p.ids["fake"], "--out", "-"), "herald.test false 0")
 }
 
 func (p *proving) stopFormerHome() {

@@ -1,11 +1,13 @@
 package savedproof
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
 
 	"mirnode/client"
+	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -24,13 +26,18 @@ func (g *gathering) addEvidence(ctx context.Context, answer []byte) (added int) 
 	}
 	for _, text := range records {
 		issuer, err := protocol.ParseIssuer([]byte(text))
-		if err != nil || issuer.Domain == "" || g.known[issuer.ID] {
+		if err != nil || g.known[issuer.ID] {
+			continue
+		}
+		// The home may have dropped the domain from the record, while the domain goes on naming the issuer.
+		domain := cmp.Or(issuer.Domain, position.FindingOf(&proven.Assertion, nil).Domain)
+		if domain == "" {
 			continue
 		}
 		g.known[issuer.ID] = true
 		evidence, _ := g.Index.Evidence(ctx, issuer)
 		if proven.Assertion.Issuer.HasAnchoredKey {
-			g.addDomainKeys(ctx, issuer, evidence)
+			g.addDomainKeys(ctx, domain, issuer, evidence)
 		}
 		for _, record := range evidence {
 			g.saved.Evidence = append(g.saved.Evidence, string(record.Raw()))
@@ -42,15 +49,17 @@ func (g *gathering) addEvidence(ctx context.Context, answer []byte) (added int) 
 
 // addDomainKeys adds the keys that an issuer's domain publishes. Those that are not the issuer's matter
 // only if they may have signed a compromise notice.
-func (g *gathering) addDomainKeys(ctx context.Context, issuer *protocol.Issuer, evidence []store.LoggedDeclaration) {
-	report, err := g.Keys.Report(ctx, g.asker, issuer.Domain)
+func (g *gathering) addDomainKeys(
+	ctx context.Context, domain string, issuer *protocol.Issuer, evidence []store.LoggedDeclaration,
+) {
+	report, err := g.Keys.Report(ctx, g.asker, domain)
 	if err != nil {
 		return
 	}
 	theft := slices.ContainsFunc(evidence, func(record store.LoggedDeclaration) bool {
 		return record.Kind() == protocol.KindKeyCompromise
 	})
-	g.addKeys(issuer.Domain, slices.DeleteFunc(slices.Clone(report.Keys), func(key protocol.DomainKey) bool {
+	g.addKeys(domain, slices.DeleteFunc(slices.Clone(report.Keys), func(key protocol.DomainKey) bool {
 		_, listed := issuer.Key(key.Fingerprint)
 		return !listed && !theft
 	})...)

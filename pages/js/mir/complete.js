@@ -3,15 +3,16 @@
 import { accuses, Comparison, listOf } from "./comparison.js";
 import { gather, recordsOf, revocationsOf } from "./gather.js";
 import { checkOptions, need } from "./rejection.js";
-import { decideOn, doubtsOf, predatesDomain, timely } from "./statement.js";
+import { borrowOrder, decideOn, doubtsOf, predatesDomain, timelyRevocations } from "./statement.js";
 
 /** @typedef {import("./statement.js").Statement} Statement */
 
 /**
  * verifyLookup finds out what the logs have about a file, and what each domain therefore says: show `positions`,
- * which take nothing from the node's answer. It also checks that the answer shows every such assertion, with its true
- * type, issuer and domain, and that it hides no revocation and invents nothing. Only the verdict "complete" means
- * that it does. `uncovered` lists the answer's assertions about which the proof says nothing.
+ * which take nothing from the node's answer but the order of several domains. It also checks that the answer shows
+ * every such assertion, with its true type, issuer and domain, and that it hides no revocation and invents nothing.
+ * Only the verdict "complete" means that it does. `uncovered` lists the answer's assertions about which the proof
+ * says nothing.
  * @param {any} answer of GET /assertions?hash=…&prove=true, parsed
  * @param {string} hash the file's SHA-256 in hex, as you have computed it
  * @param {import("./comparison.js").LookupOptions} options
@@ -38,6 +39,7 @@ export async function verifyLookup(answer, hash, options) {
   // Only now is it known which logs are set aside. Nothing about their issuers is proved.
   const setAside = c.logs.filter((log) => log.setAside).map(({ domain }) => domain);
   const statements = found.filter(({ by }) => !by.records.some(({ home }) => setAside.includes(home)));
+  borrowOrder(statements, listOf(answer.assertions));
   const { positions } = decideOn(statements, options.domain?.toLowerCase() ?? "");
   const uncovered = listOf(answer.assertions).filter((shown) => !statements.some(({ id }) => id === shown.id));
   for (const shown of c.logs.length > 0 ? uncovered : []) {
@@ -70,9 +72,8 @@ export async function notRevokedAt({ id, issuer, key, payload, logged, afterMove
   const revocations = by ? await revocationsOf(c, id, issuer.id, by) : [];
   if (by) {
     const s = { id, key: key.fingerprint, payload, by, at: logged, afterMove, revocations };
-    const withdrawn = revocations.some((r) => timely(by, r));
     compareKey(c, s, shown);
-    compareEnd(c, s, shown, withdrawn);
+    compareEnd(c, s, shown, timelyRevocations(s).length > 0);
   }
   const { verdict, asOf, logs, findings } = c.conclude();
   const wrong = findings.find(accuses);

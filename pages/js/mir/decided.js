@@ -1,31 +1,38 @@
 // Decides whose statement a verified assertion is, from its records and from what its issuer's domain publishes.
 // assertions/proof/anchor.go does the same in Go.
+import { listOf } from "./comparison.js";
 import { Dossier, readEvidence } from "./dossier.js";
-import { read, readSigned } from "./parties.js";
-import { decideOn, doubtsOf } from "./statement.js";
+import { read, readIssuer, readSigned } from "./parties.js";
+import { decideOn, doubtsOf, heldDomain } from "./statement.js";
 
 /**
  * decided returns what the domain's keys make of an assertion, with a sentence for each doubt that remains. It returns
  * null if nothing can be learned about the issuer's domain.
  * @param {Awaited<ReturnType<typeof import("./assertion.js").verifyAssertion>>} verified
- * @param {any} proof the member of the answer that has been verified
- * @param {unknown[]} evidence the records about the issuer's keys @param {import("./receipt.js").Trust} trust
+ * @param {{assertion: any, proof: any}} answer the answer that has been verified
+ * @param {unknown[]} evidence the records about the issuer's keys @param {any} index the proof from the index, if any
+ * @param {import("./receipt.js").Trust} trust
  */
-export async function decided(verified, proof, evidence, trust) {
+export async function decided(verified, { assertion, proof }, evidence, index, trust) {
   const { id, issuer, present, key, payload, logged, afterMove, revocation } = verified;
   const { issuers = [], moves = [], keyRevocations = [] } = proof.migration ?? {};
   const others = [...issuers.map((/** @type {string} */ text) => read(text)?.value).reverse(), issuer];
   const records = [present, ...others.filter((record) => record.id !== present.id)];
+  // If the home has dropped the domain, an earlier record says which domain to ask. That needs no proof.
+  const { domain: held } = heldDomain(assertion);
+  const dropped = Boolean(held) && held !== present.domain;
+  const bodies = dropped ? listOf(index?.records).map(({ body }) => body) : [];
+  const earlier = bodies.map(readIssuer).filter((r) => r?.domain === held && records.some(({ id }) => id === r.id));
   const by = new Dossier({
     records,
-    claimed: records,
+    claimed: [...records, ...earlier],
     moves,
-    evidence: readEvidence(evidence),
+    evidence: readEvidence([...evidence, ...bodies]),
     loggedAt: () => undefined,
   });
   await by.verify(keyRevocations.map((/** @type {string} */ text) => readSigned(text, "mirIssuerKeyRevocation")));
   const answered = await by.identify(trust, "");
-  if (!by.issuer.domain && !(answered && trust.tokensOf)) return null;
+  if (!by.issuer.domain && (dropped || !answered || !trust.tokensOf)) return null;
 
   const revocations = [];
   const ending = readSigned(
@@ -54,5 +61,9 @@ export async function decided(verified, proof, evidence, trust) {
   const [finding] = decideOn([statement], "").findings;
   const [last] = revocations;
   const withdrawnAt = finding.withdrawn ? new Date(last.logged ?? last.payload.timestamp) : null;
-  return { ...finding, withdrawnAt, doubts: doubtsOf(statement, finding) };
+  const doubts = doubtsOf(statement, finding);
+  if (by.undated(statement.key)) {
+    doubts.push(`The issuer's domain has revoked the key which signed ${id}, and no proof shows when.`);
+  }
+  return { ...finding, withdrawnAt, doubts };
 }

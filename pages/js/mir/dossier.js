@@ -14,6 +14,7 @@ import { sha256 } from "./sha256.js";
 
 const MAX_CANDIDATES = 3;
 const LONG_AGO = 1; // milliseconds since 1970
+const END_OF_TIME = "9999-01-01T00:00:00Z";
 
 /** readEvidence parses those of the bodies that are endorsements or a domain's notices. @param {unknown[]} bodies */
 export function readEvidence(bodies) {
@@ -41,6 +42,8 @@ export class Dossier {
   tokens = [];
   /** @type {any[]} the payloads of the valid revocations of keys */
   #keyRevocations = [];
+  /** @type {{domain: string, keyFingerprint: string}[]} the valid revocations of its keys for a domain */
+  #revokedKeys = [];
 
   /**
    * @param {object} parts
@@ -65,6 +68,30 @@ export class Dossier {
     for (const { record, payload } of keyRevocations) {
       if (await this.signed(payload.issuerId, record)) this.#keyRevocations.push(payload);
     }
+    for (const { value, form } of this.evidence) {
+      const ours = value.mirKeyRevocation && value.network === this.records[0].network;
+      if (ours && (await this.signed(this.issuer.id, { ...value, payload: form }))) this.#revokedKeys.push(value);
+    }
+  }
+
+  /** revokedIn reports whether a key has been revoked for one of the domains. @param {string} key @param {string[]} domains */
+  #revokedIn(key, domains) {
+    return this.#revokedKeys.some(({ keyFingerprint, domain }) => keyFingerprint === key && domains.includes(domain));
+  }
+
+  /** disowned reports whether the issuer's domain has revoked a key. @param {string} key */
+  disowned(key) {
+    return this.#revokedIn(key, this.issuer.domain ? [this.issuer.domain] : this.candidates());
+  }
+
+  /** declaredStolen reports whether the domain says that a key, or its endorser, was ever stolen. @param {string} key */
+  declaredStolen(key) {
+    return this.keyring.stolen({ key, logged: END_OF_TIME });
+  }
+
+  /** undated reports whether the domain has revoked a key without saying until when it was safe. @param {string} key */
+  undated(key) {
+    return this.disowned(key) && !this.declaredStolen(key);
   }
 
   /** @param {string} id */
@@ -110,10 +137,10 @@ export class Dossier {
     for (const domain of asked ? [asked] : this.candidates()) {
       const published = await lookUp(dns, domain);
       answered &&= published.answered;
-      const keys = await this.#domainKeys(domain, published.keys);
+      const named = Boolean(asked) || this.claimed.some((record) => holdsToken(record, domain, published.tokens));
+      const keys = await this.#domainKeys(domain, published.keys, named);
       // A reader that cannot ask for tokens, such as a browser, relies on the keys alone.
-      const named = this.claimed.some((record) => holdsToken(record, domain, published.tokens));
-      if (asked || named || (!dns.tokensOf && keys.some(({ unseen }) => !unseen))) {
+      if (named || (!dns.tokensOf && keys.some(({ unseen }) => !unseen))) {
         Object.assign(this.issuer, { domain, keys });
         [this.tokens, answered] = [published.tokens, published.answered];
         break;
@@ -133,26 +160,27 @@ export class Dossier {
 
   /**
    * domainKeys returns those of the issuer's keys that a domain publishes, or has declared stolen. One that it has
-   * revoked vouches for nothing.
-   * @param {string} domain @param {ReturnType<typeof readKeys>} published
+   * revoked vouches for nothing by being published, and one whose theft it reports was its own until then.
+   * @param {string} domain @param {ReturnType<typeof readKeys>} published @param {boolean} named it names the issuer
    */
-  async #domainKeys(domain, published) {
+  async #domainKeys(domain, published, named) {
     const notices = [];
     for (const { value, form } of this.evidence) {
-      const signer =
-        value.domain === domain && value.network === this.records[0].network && published.get(value.keyFingerprint);
+      const ours = value.mirKeyCompromise && value.domain === domain && value.network === this.records[0].network;
+      const signer = ours && published.get(value.keyFingerprint);
       if (signer && (await verifies(signer.raw, form, base64url(value.sig, 86)))) notices.push(value);
     }
     const keys = [];
-    const declared = notices.flatMap((notice) => (notice.mirKeyCompromise ? notice.compromised : []));
-    for (const fingerprint of new Set([...published.keys(), ...declared])) {
+    for (const fingerprint of new Set([...published.keys(), ...notices.map(({ compromised }) => compromised)])) {
       if (!this.#listed(fingerprint)) continue;
       const expires = published.get(fingerprint)?.expires;
-      const revoked = notices.some((notice) => notice.mirKeyRevocation && notice.keyFingerprint === fingerprint);
-      const thefts = notices.filter((notice) => notice.mirKeyCompromise && notice.compromised === fingerprint);
+      const [unseen, revoked] = [!published.has(fingerprint), this.#revokedIn(fingerprint, [domain])];
+      const thefts = notices.filter(({ compromised }) => compromised === fingerprint);
       const expiry = expires ? Number(expires / 1_000_000n) : undefined;
       const stolen = thefts.length > 0 ? Math.min(...thefts.map(({ since }) => end(since))) : undefined;
-      keys.push({ fingerprint, unseen: !published.has(fingerprint), removed: revoked ? LONG_AGO : expiry, stolen });
+      const report = thefts.find(({ keyFingerprint }) => !this.#revokedIn(keyFingerprint, [domain]));
+      if ((unseen || revoked) && named && report) keys.push({ fingerprint, removed: report.issuedAt, stolen });
+      else keys.push({ fingerprint, unseen, removed: revoked ? LONG_AGO : expiry, stolen });
     }
     return keys;
   }

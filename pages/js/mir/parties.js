@@ -34,7 +34,7 @@ export function readSigned(body, ...marks) {
 }
 
 /** readIssuer parses an issuer's record whose ID fits its home, or returns null. @param {string | undefined} body */
-function readIssuer(body) {
+export function readIssuer(body) {
   const record = read(body)?.value;
   if (record?.mirIssuer !== 1 || !Array.isArray(record.keys) || record.keys.includes(null)) return null;
   const id = `issuer_${hex(sha256(`${record.home}\n${record.nonce}`)).slice(0, 32)}`;

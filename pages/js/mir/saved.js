@@ -63,8 +63,9 @@ export async function verifySaved(page, trust) {
   const assertions = [];
   for (const answer of answers) {
     const verified = await verifyAssertion(answer, trust);
-    const standing = await notRevokedAt(verified, answer.assertion, saved.indexes?.[verified.id], trust);
-    const finding = await decided(verified, answer.proof, [saved.evidence ?? []].flat(), trust);
+    const index = saved.indexes?.[verified.id];
+    const standing = await notRevokedAt(verified, answer.assertion, index, trust);
+    const finding = await decided(verified, answer, [saved.evidence ?? []].flat(), index, trust);
     assertions.push({ ...verified, notRevokedAt: standing, decided: finding, shown: answer.assertion });
   }
   const claim = saved.claim ? await verifyClaim(String(saved.claim.record), trust) : null;

@@ -10,15 +10,40 @@ import { decide } from "./position.js";
  */
 
 const CLOCKS_DIFFER = 300_000; // milliseconds
-const END_OF_TIME = "9999-01-01T00:00:00Z";
 
 /** signatureOf uses the signer's time if the log's is not proved. @param {Act} act */
 const signatureOf = ({ key, payload, logged }) => ({ key, logged: logged ?? millis(payload.timestamp) });
 
 /** timely reports whether a key is proved to have been in use when a record was logged. @param {Dossier} by @param {Act} act */
-export function timely(by, { key, logged }) {
+function timely(by, { key, logged }) {
   const { revoked } = by.ended(key);
-  return logged ? logged <= revoked : revoked === Infinity && !by.keyring.stolen({ key, logged: END_OF_TIME });
+  return logged ? logged <= revoked : revoked === Infinity && !by.declaredStolen(key);
+}
+
+/** endsInTime is timely for a revocation, which must also be older than the domain's. @param {Dossier} by @param {Act} act */
+const endsInTime = (by, act) => timely(by, act) && !by.undated(act.key);
+
+/** timelyRevocations returns the revocations whose keys were in use, and may speak for the domain. @param {Statement} s */
+export function timelyRevocations({ key, by, revocations }) {
+  return revocations.filter((r) => {
+    const foreign = r.key !== key && !by.keyring.vouched(signatureOf(r));
+    return endsInTime(by, r) && !(foreign && by.disowned(key));
+  });
+}
+
+/** heldDomain returns the domain that a node gives an assertion, and since when it has been verified. @param {any} shown */
+export function heldDomain({ issuer, domainWhenLogged }) {
+  const held = domainWhenLogged ?? (issuer?.verification?.by === "domain" ? issuer.verification : null);
+  return held && !held.unconfirmed && !issuer?.afterMove ? { domain: held.domain, since: held.since } : {};
+}
+
+/** borrowOrder takes the order of several domains from the node's answer. @param {Statement[]} statements @param {any[]} answer */
+export function borrowOrder(statements, answer) {
+  if (new Set(statements.flatMap(({ by }) => by.issuer.domain || [])).size < 2) return;
+  for (const { id, by } of statements) {
+    const { domain, since } = heldDomain(answer.find((shown) => shown.id === id) ?? {});
+    if (domain && domain === by.issuer.domain) Object.assign(by.issuer, { since, firstSight: true });
+  }
 }
 
 /** predatesDomain reports whether only the home vouches for the key, and the domain came later. @param {Statement} s */
@@ -39,7 +64,7 @@ export function decideOn(statements, asked) {
       domain: s.afterMove || predatesDomain(s) ? undefined : s.by.issuer.domain,
       type: s.payload.type,
       disputes: s.payload.disputes?.toLowerCase(),
-      revocations: s.revocations.filter((r) => timely(s.by, r)).map(signatureOf),
+      revocations: timelyRevocations(s).map(signatureOf),
     })),
   });
 }
@@ -52,14 +77,15 @@ export function doubtsOf(s, finding) {
   const { id, by } = s;
   /** @param {string} what */
   const unvouched = (what) =>
-    `There is no sign that ${by.issuer.domain} vouches for the key which signed ${what}. Either the issuer's home ` +
-    "added that key, or the domain no longer publishes it, or the node leaves out its endorsement.";
+    `There is no sign that ${by.issuer.domain ?? "the issuer's domain"} vouches for the key which signed ${what}. ` +
+    "Either the issuer's home added that key, or the domain no longer publishes it, or the node leaves out its " +
+    "endorsement.";
   const doubts = finding.unconfirmed ? [unvouched(id)] : [];
   if (!s.logged && !timely(by, s)) {
     doubts.push(`The proof does not show when ${id} was logged, although its key has been revoked or stolen.`);
   }
   for (const revocation of finding.withdrawn ? [] : s.revocations) {
-    if (!timely(by, revocation)) {
+    if (!endsInTime(by, revocation)) {
       doubts.push(
         `The key that signed a revocation of ${id} has been revoked or stolen, ` +
           "and the proof does not show that this came later.",

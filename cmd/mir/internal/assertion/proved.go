@@ -60,6 +60,10 @@ func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Compl
 	for _, domain := range unanchoredDomains(r.Assertions) {
 		page.Add("limit", domain+" publishes none of its issuer's keys, so the issuer's home could sign in its name.")
 	}
+	if slices.ContainsFunc(r.Positions, func(p client.Position) bool { return p.OrderUnknown }) {
+		page.Add("limit", "The domain that has been verified longest comes first, but those dates are the node's "+
+			"and are not proved. To hear the domain that you know, add --domain.")
+	}
 	if answer.filter == (client.Filter{}) && !cmd.Flags().Changed(flagLog) {
 		page.Add("limit", "The node chose these logs. To choose them yourself, use --domain or --"+flagLog+".")
 	}
