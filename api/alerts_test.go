@@ -106,7 +106,7 @@ func TestMailAboutALostKeySaysWhatToDo(t *testing.T) {
 	since := f.clock.Now().Add(-time.Minute).UTC()
 	answered(t, "the key is lost", news.post(t, "/issuers/"+news.id+"/keys/"+news.fingerprint+"/revoke",
 		`{"compromisedAt":"`+since.Format(time.RFC3339)+`"}`), 200)
-	mail := mailed("lost or stolen", since.Format("2 January 2006 at 15:04"), "stay active until you revoke them",
+	mail := mailed("lost or stolen", since.Format("2 January 2006 at 15:04"), "stay active until you withdraw them",
 		"https://node.example/portal?issuer="+news.id)
 	if strings.Contains(mail, "nothing to do") {
 		t.Errorf("the mail plays the loss down:\n%s", mail)

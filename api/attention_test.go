@@ -96,8 +96,8 @@ func TestConflictsNeedAttention(t *testing.T) {
 	rival.asserts(t, "ISSUED_BY", file("fake"))
 	news.needs(t, "conflict rival.example 4")
 	until(t, func() bool { return len(box.all()) > 0 })
-	if mails := box.all(); len(mails) != 1 || strings.Contains(strings.ToLower(mails[0]), "rival") {
-		t.Errorf("want one mail that quotes nothing of the other issuer: %q", mails)
+	if mails := box.all(); len(mails) != 1 || !strings.Contains(mails[0], "rival.example ") || strings.Contains(mails[0], "Rival") {
+		t.Errorf("want one mail that has the other issuer's domain, but not its name: %q", mails)
 	}
 
 	// A conflict ends when either side revokes.

@@ -41,8 +41,9 @@ type optional struct {
 
 	importLookups imports.Lookups
 
-	// This comes from Options.Issuers.
+	// These come from Options.Issuers.
 	profiles directory.Issuers
+	anchors  issuerapi.Anchors
 
 	// These come from Options.Hosted.
 	names       issuerapi.Names
@@ -66,6 +67,7 @@ var _ = optional{
 	alike:       (*assertions.Service)(nil),
 	statements:  (*assertions.Service)(nil),
 	profiles:    (*issuers.Directory)(nil),
+	anchors:     (*issuers.Directory)(nil),
 	names:       (*hosted.Issuers)(nil),
 	signingKeys: (*hosted.Issuers)(nil),
 	suspender:   (*hosted.Issuers)(nil),
@@ -89,6 +91,7 @@ func findOptional(o *Options) (found optional) {
 	found.codes, _ = o.Store.(imports.Codes)
 	found.importLookups, _ = o.Assertions.(imports.Lookups)
 	found.profiles, _ = o.Issuers.(directory.Issuers)
+	found.anchors, _ = o.Issuers.(issuerapi.Anchors)
 	found.names, _ = o.Hosted.(issuerapi.Names)
 	found.signingKeys, _ = o.Hosted.(organisation.SigningKeys)
 	found.suspender, _ = o.Hosted.(operator.AccountSuspender)

@@ -2,17 +2,23 @@ package feed
 
 import (
 	"bytes"
+	"cmp"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"time"
 
+	"mirnode/client"
+	"mirnode/internal/base/untrusted"
+	"mirnode/internal/format/lookalike"
+	"mirnode/protocol"
 	"mirnode/store/kv"
 )
 
-// Anybody can contest a file, so mails about conflicts are rationed, and quote nothing that a stranger
-// has chosen, not even a domain. Each class of challengers has its own ration: issuers without a
-// domain cannot use up the mails about those with one. What exceeds a ration is owed, and one mail
-// makes up for all of it a day after the last.
+// Anybody can contest a file, so mails about conflicts are rationed. Of what a stranger has chosen,
+// they quote only the registrable domain, which costs money. Each class of challengers has its own
+// ration: issuers without a domain cannot use up the mails about those with one. What exceeds a ration
+// is owed, and one mail makes up for all of it a day after the last.
 
 const mailPeriod = 24 * time.Hour
 
@@ -35,7 +41,8 @@ func (r ration) recent(now time.Time) []conflictMail {
 }
 
 // reportConflict mails an issuer about a new conflict, or notes that a mail is owed.
-func (c *change) reportConflict(issuer string, by challenger) {
+func (c *change) reportConflict(issuer string, about *conflict) {
+	by := about.challenger()
 	class := by[0]
 	r := c.watch(issuer).Conflicts[class]
 	recent := r.recent(c.now)
@@ -43,7 +50,7 @@ func (c *change) reportConflict(issuer string, by challenger) {
 	switch {
 	case !repeated && len(recent) < maxConflictMails[class]:
 		c.edit(issuer).Conflicts[class] = ration{Mailed: append(recent, conflictMail{c.now, by[:]})}
-		c.mailConflict(issuer, class)
+		c.mailConflict(issuer, about)
 	case !r.Owed:
 		c.edit(issuer).Conflicts[class].Owed = true
 	}
@@ -60,9 +67,13 @@ func (c *change) mailOwed() error {
 				}
 				var next ration
 				prefix := append([]byte(issuer), class)
-				if key, _ := tx.Bucket(openBucket).Cursor().Seek(prefix); bytes.HasPrefix(key, prefix) {
+				if key, stored := tx.Bucket(openBucket).Cursor().Seek(prefix); bytes.HasPrefix(key, prefix) {
+					var first conflict
+					if err := json.Unmarshal(stored, &first); err != nil {
+						return err
+					}
 					next.Mailed = []conflictMail{{Time: c.now}}
-					c.mailConflict(issuer, class)
+					c.mailConflict(issuer, &first)
 				}
 				c.edit(issuer).Conflicts[class] = next
 			}
@@ -71,27 +82,53 @@ func (c *change) mailOwed() error {
 	})
 }
 
-const conflictText = `At least one issuer %s has contested a file that
-you have signed. It disputes your assertion, denies a file that you call your
-own, or claims a file that you have claimed or denied. People who look up the
-file see both statements.
-
-Your issuer: %s
-`
-
 const conflictAdvice = `
-You get only a few of these emails a day, however many files are contested.
+People who look up a contested file see both statements. You get only a few of
+these emails a day, however many files are contested.
 `
 
-func (c *change) mailConflict(issuer string, class byte) {
-	who := "with a verified domain"
-	if class == withoutDomain {
-		who = "without a verified domain"
+// maxMailedName bounds the bytes of a file's name in a mail.
+const maxMailedName = 200
+
+// mailConflict tells an issuer who has contested which of its files.
+func (c *change) mailConflict(issuer string, about *conflict) {
+	subject := "An issuer with a verified domain has contested your files"
+	who := lookalike.Zone(about.Domain)
+	switch {
+	case about.Domain == "":
+		subject = "An issuer without a verified domain has contested your files"
+		who = "An issuer without a verified domain"
+	case about.Domain != who:
+		who = "A subdomain of " + who
 	}
-	subject := "An issuer " + who + " has contested your files"
-	if !slices.ContainsFunc(c.mails, func(m mail) bool { return m.issuer == issuer && m.subject == subject }) {
-		c.mail(issuer, subject, fmt.Sprintf(conflictText, who, issuer), conflictAdvice+c.f.whereToLook(issuer))
+	says := "disputes your statement about this file"
+	switch {
+	case about.Type == protocol.NotIssuedBy:
+		says = "says this file is not theirs"
+	case about.Type == protocol.IssuedBy && about.YourType == protocol.IssuedBy:
+		says = "also says this file is theirs"
+	case about.Type == protocol.IssuedBy:
+		says = "says this file is theirs"
 	}
+	text := fmt.Sprintf("%s %s:\n%s\n", who, says, c.f.fileName(about))
+	if c.f.o.PortalURL != "" {
+		text += fmt.Sprintf("%s/assertion?issuer=%s&id=%s\n", c.f.o.PortalURL, issuer, about.Yours)
+	}
+	c.mail(issuer, subject, text, conflictAdvice+"\nYour issuer: "+issuer+"\n"+c.f.whereToLook(issuer))
+}
+
+// fileName returns what the contested issuer itself calls a file, or else the file's hash.
+func (f *Feed) fileName(about *conflict) string {
+	id, err := protocol.ParseAssertionID(about.Yours)
+	if err != nil {
+		return about.Artifact
+	}
+	var names client.Metadata
+	own, err := f.o.Store.Assertion(f.ctx, id)
+	if err != nil || json.Unmarshal(own.Metadata, &names) != nil {
+		return about.Artifact
+	}
+	return untrusted.Printable(cmp.Or(names.DisplayName, names.OriginalFilename, about.Artifact), maxMailedName)
 }
 
 // whereToLook ends a mail whose details are under "Needs attention".

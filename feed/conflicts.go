@@ -224,7 +224,7 @@ func (c *change) replaceConflicts(tx kv.Tx, issuer string, file [32]byte, now []
 			c.set(openBucket, openKey(issuer, now[i].challenger(), file), encodeValue(&now[i]))
 		}
 		if !known && now[i].provoked && now[i].Seq > c.f.history {
-			c.reportConflict(issuer, now[i].challenger())
+			c.reportConflict(issuer, &now[i])
 		}
 	}
 	return nil

@@ -47,3 +47,28 @@ func (c *change) domainChanged(issuer, before, now string) {
 		Subject: "Your issuer is no longer verified by " + before, Text: fmt.Sprintf(lostDomainText, before),
 	})
 }
+
+const unanchoredAdvice = `
+Readers now see a warning on anything that these keys sign, and the keys cannot
+withdraw your earlier statements. This happens when a TXT record at _mir-key is
+removed: its key loses its anchor, and so does every key that it has endorsed.
+
+Endorse each key again with a key that your domain still publishes, or publish
+it. That also anchors what the key has signed in the meantime.
+`
+
+// KeysUnanchored alerts an issuer that its domain no longer vouches for some of its signing keys. The
+// events are on disk when it returns. It does nothing for an issuer whose home is another node.
+func (f *Feed) KeysUnanchored(issuer, domain string, fingerprints []string) error {
+	return f.change(func(c *change) error {
+		for _, fingerprint := range fingerprints {
+			c.alert(issuer, Alert{
+				Type: client.FeedKeyUnanchored, Data: client.FeedData{Domain: domain, Fingerprint: fingerprint},
+				Subject: "A signing key is no longer anchored in " + domain,
+				Text:    domain + " no longer vouches for this key:\n" + fingerprint + "\n",
+				Advice:  unanchoredAdvice + f.whereKeysAre(issuer),
+			})
+		}
+		return nil
+	})
+}

@@ -48,8 +48,8 @@ you do not recognise, and replace your API keys.
 `
 	lostKeyAdvice = `
 Readers are warned about everything that the key has signed since that time,
-but those assertions stay active until you revoke them. Check them now, and
-revoke any that your team did not make.
+but those statements stay active until you withdraw them. Check them now, and
+withdraw any that your team did not make.
 
 If nobody in your team reported the loss, somebody else can act for your
 issuer. Check its signing keys, and replace your API keys.

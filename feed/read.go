@@ -25,7 +25,8 @@ const PageEvents = 100
 var types = []string{
 	client.FeedClaim, client.FeedAssertion, client.FeedDispute, client.FeedKey, client.FeedFork,
 	client.FeedWebhookFailing, client.FeedWebhookDisabled, client.FeedNamesake,
-	client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyEndorsed, client.FeedAssertionRevoked, client.FeedErasure,
+	client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyEndorsed, client.FeedKeyUnanchored,
+	client.FeedAssertionRevoked, client.FeedErasure,
 	client.FeedDomainFailing, client.FeedDomainLost,
 }
 

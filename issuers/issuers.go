@@ -104,6 +104,10 @@ type Options struct {
 	// Lost is called when a domain no longer confirms one of this node's own issuers. It must not
 	// wait, and may be nil.
 	Lost func(id string)
+	// Unanchored is called with one of this node's own issuers, its domain, and the fingerprints of
+	// the keys that have just lost their anchors because the domain has removed a key. It is called
+	// from several goroutines, and may be nil.
+	Unanchored func(id, domain string, fingerprints []string)
 	// Namesake is called with one of this node's own issuers and a domain-verified namesake that came
 	// later. It is called again after each check of the namesake's domain, from several goroutines,
 	// and may be nil.

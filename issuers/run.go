@@ -242,31 +242,11 @@ func (d *Directory) hasLaterToken(check *domainCheck, values []string) bool {
 	})
 }
 
-// checkKeys looks up which of the record's keys the domain publishes. A key that the domain gives
-// no answer about keeps its state.
+// checkKeys looks up which of the record's keys the domain publishes, and schedules the next check.
 func (d *Directory) checkKeys(ctx context.Context, check *domainCheck, record *protocol.Issuer) {
-	d.mu.Lock()
-	before := check.anchors
-	d.mu.Unlock()
-	var anchors []string
-	unreachable := false
-	for i := range record.Keys {
-		key := &record.Keys[i]
-		if key.Algorithm != protocol.Ed25519 {
-			continue
-		}
-		published, known := false, false
-		if !unreachable {
-			published, known = d.publishes(ctx, check.domain, key.Fingerprint)
-			unreachable = !known // the next key would get no answer either
-		}
-		if published || !known && slices.Contains(before, key.Fingerprint) {
-			anchors = append(anchors, key.Fingerprint)
-		}
-	}
+	anchors, unreachable := d.updateKeys(ctx, check, record)
 	d.finishCheck(check, func(now time.Time) {
-		check.anchors, check.sequence = anchors, record.Sequence
-		d.options.Anchors.Published(check.id, check.home, check.domain, anchors, !unreachable)
+		check.sequence = record.Sequence
 		every := d.options.RecheckEvery
 		spread := rand.N(every / 5) //nolint:gosec // G404: it only spreads look-ups
 		check.due = check.lastSeen.Add(every - every/10 + spread)
@@ -282,20 +262,6 @@ func (d *Directory) checkKeys(ctx context.Context, check *domainCheck, record *p
 		}
 		d.unsaved.Add(check.id)
 	})
-}
-
-// publishes reports whether the domain publishes the key. known is false where the domain does not
-// answer.
-func (d *Directory) publishes(ctx context.Context, domain, fingerprint string) (published, known bool) {
-	found, err := d.options.Keys.FindKey(ctx, domain, fingerprint)
-	var verdict *protocol.Error
-	switch {
-	case err == nil:
-		return found.Key.Expires.IsZero() || found.Key.Expires.After(d.options.Now()), true
-	case errors.As(err, &verdict):
-		return false, true
-	}
-	return false, false
 }
 
 // finishCheck applies the result of a check and schedules the next one, unless the check was

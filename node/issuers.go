@@ -92,7 +92,7 @@ func (p *parts) openIssuers(context.Context) (_ view.Part, err error) {
 		Anchors: p.issuing.anchors, Withheld: p.issuing.withheld, Logger: p.logger.With("package", "issuers"),
 		Shared: p.sharing.onDatabase(), AskLeader: p.sharing.askLeader,
 		Lost:     func(id string) { p.issuing.hosted.RecheckSoon(id) },
-		Namesake: p.tellOfNamesake,
+		Namesake: p.tellOfNamesake, Unanchored: p.tellOfUnanchored,
 		Attestations: &issuers.Attestations{
 			Log: p.logSighting, Read: p.store.Declarations, Observers: p.namedPeers, Quorum: c.Peers.Quorum,
 			Published: p.keyFacts.History.Witnessed,
@@ -207,6 +207,13 @@ func (p *parts) peerURL(domain string) string {
 	return peer.URL
 }
 
+// tellOfUnanchored alerts an issuer. After an error, the keys still appear under "Needs attention".
+func (p *parts) tellOfUnanchored(id, domain string, fingerprints []string) {
+	if err := p.feed.KeysUnanchored(id, domain, fingerprints); err != nil {
+		p.logger.Warn("cannot tell an issuer that its keys are no longer anchored", "issuer", id, "error", err)
+	}
+}
+
 // anchorKeys finds the keys that issuers' domains publish. It has the domains observed that publish one,
 // so that nodes which join later can learn of the anchor.
 type anchorKeys struct{ parts *parts }
@@ -218,6 +225,11 @@ func (k anchorKeys) FindKey(ctx context.Context, domain, fingerprint string) (pr
 		k.parts.keyUsed(&found)
 	}
 	return found, err
+}
+
+// Refresh asks the domain again, within its rate limit.
+func (k anchorKeys) Refresh(ctx context.Context, domain string) {
+	_, _ = k.parts.discoverer.Refresh(ctx, domain) // FindKey reports a domain that does not answer
 }
 
 // txtResolver looks up TXT records past discovery's cache.

@@ -40,6 +40,11 @@ type Domains interface {
 	CheckDomain(ctx context.Context, id string) (hosted.DomainCheck, error)
 }
 
+// Anchors looks up which of an issuer's keys its domain publishes.
+type Anchors interface {
+	CheckKeys(ctx context.Context, id string) error
+}
+
 // APIKeys manages an issuer's API keys.
 type APIKeys interface {
 	APIKeys(ctx context.Context, id string) ([]hosted.APIKey, error)
@@ -62,6 +67,7 @@ type API struct {
 	Limit *limit.Set
 
 	Issuers  Issuers // nil for a node that keeps no assertions
+	Anchors  Anchors // nil: published keys are only noticed in the background
 	Proofs   Proofs
 	Withheld *withholding.List // nil: nothing is withheld
 

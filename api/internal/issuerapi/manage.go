@@ -115,7 +115,11 @@ func (a *API) checkDomain(c *gin.Context, id string) (any, error) {
 		return nil, err
 	}
 	defer a.Limit.Lookups.Release()
-	return a.Domains.CheckDomain(ctx, id)
+	check, err := a.Domains.CheckDomain(ctx, id)
+	if err == nil && check.Verified && a.Anchors != nil {
+		err = a.Anchors.CheckKeys(ctx, id)
+	}
+	return check, err
 }
 
 // showUsage is GET /issuers/{issuerId}/usage.

@@ -18,7 +18,8 @@ func addFilterFlags(cmd *cobra.Command, q *client.FeedQuery) {
 	cmd.Flags().StringSliceVar(&q.Types, "type", nil, "events of these types: "+strings.Join([]string{
 		client.FeedClaim, client.FeedKey, client.FeedAssertion, client.FeedDispute, client.FeedFork,
 		client.FeedWebhookFailing, client.FeedWebhookDisabled, client.FeedNamesake,
-		client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyEndorsed, client.FeedAssertionRevoked,
+		client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyEndorsed, client.FeedKeyUnanchored,
+		client.FeedAssertionRevoked,
 		client.FeedErasure, client.FeedDomainFailing, client.FeedDomainLost}, ", "))
 	cmd.Flags().BoolVar(&q.Alerts, "alerts", false,
 		"only alerts: new keys, claims by unknown keys, revocations, erasures, disputes, forks and failing webhooks")
@@ -118,7 +119,7 @@ func printEvent(cmd *cobra.Command, e *client.FeedEvent) error {
 		text = fmt.Sprintf("%s %s, seen by %s", d.Domain, d.Fingerprint, d.SeenBy)
 	case client.FeedAssertion, client.FeedDispute:
 		text = fmt.Sprintf("%s by %s about the file %s", d.Type, d.Issuer, d.Artifact)
-	case client.FeedKeyAdded, client.FeedKeyRevoked:
+	case client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyUnanchored:
 		text = d.Fingerprint
 	case client.FeedKeyEndorsed:
 		text = d.Fingerprint + ", by the key " + d.EndorsedBy
