@@ -33,6 +33,12 @@ const (
 	AnswerLinkedHistory = "linked-history" // the history of all subjects that the person shares
 )
 
+// The values of [Row.Answer] in a row without a subject. They say what the status alone does not.
+const (
+	AnswerConfirm  = "confirm"   // the person was asked to confirm the session first
+	AnswerNoEffect = "no-effect" // a revocation was logged, but does not count
+)
+
 // Row is a request as it is logged. It has no secret, no e-mail address and no user's ID. Empty fields
 // are left out. client.AuditRow reads its JSON.
 type Row struct {

@@ -20,14 +20,16 @@ func (a *API) newIssuer(c *gin.Context) error {
 
 func (a *API) createIssuer(c *gin.Context, s *accounts.Session) (any, error) {
 	var name, organisation string
+	withAPIKey := true
 	err := a.Wire.ReadMembers(c, `{"name":"Harbour News","organisation":"org_…"}`, wire.Shape{
 		{Name: "name", Required: true, Take: wire.TakeText(&name)},
 		{Name: "organisation", Required: true, Take: wire.TakeText(&organisation)},
+		{Name: "apiKey", Take: wire.TakeBool(&withAPIKey)},
 	})
 	if err != nil {
 		return nil, err
 	}
-	created, err := a.Organisations.CreateIssuer(c.Request.Context(), s, organisation, name)
+	created, err := a.Organisations.CreateIssuer(c.Request.Context(), s, organisation, name, withAPIKey)
 	if err != nil {
 		return nil, err
 	}

@@ -9,6 +9,7 @@ import (
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/assertions"
+	"mirnode/audit"
 	"mirnode/hosted"
 	"mirnode/internal/base/refusal"
 	"mirnode/protocol"
@@ -156,6 +157,9 @@ func (a *API) carryOut(c *gin.Context, write *assertionWrite, caller hosted.Call
 	}
 	if write.outcome == writeCreated { // the other writes name their assertion in the path
 		auth.RowOf(c).Target = protocol.AssertionID(written.State.IDHash)
+	}
+	if write.outcome == writeRevoked && written.State.Revocation == nil {
+		auth.RowOf(c).Answer = audit.AnswerNoEffect
 	}
 	status, outcome := http.StatusOK, write.outcome
 	if outcome == writeCreated || outcome == writeSuperseded {

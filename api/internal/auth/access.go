@@ -81,6 +81,9 @@ func (a *Authenticator) FinishRow(c *gin.Context, status int) audit.Row {
 	route := a.Wire.RouteOf(c)
 	row.Method, row.Route = wire.MethodLabel(c.Request.Method), route.Name()
 	row.Category = cmp.Or(route.Category, audit.API)
+	if status == http.StatusForbidden && row.Subject == "" && wire.AskedToConfirm(c) {
+		row.Answer = audit.AnswerConfirm
+	}
 	// What a refused request has in its path may be anything, such as a secret.
 	if n := len(c.Params); n > 0 && status < http.StatusBadRequest && LoggedID.MatchString(c.Params[n-1].Value) {
 		row.Target = cmp.Or(row.Target, c.Params[n-1].Value)

@@ -68,12 +68,20 @@ func (p *Problem) SetRetryAfter(h http.Header) {
 	}
 }
 
+type confirmKey struct{}
+
+// AskedToConfirm reports whether a request was answered by asking the person to confirm the session.
+func AskedToConfirm(c *gin.Context) bool { return c.GetBool(confirmKey{}) }
+
 // Fail answers with an error and ends the chain of handlers.
 func (srv *Server) Fail(c *gin.Context, err error) {
 	p := srv.ProblemOf(c.Request.Context(), RequestID(c), err)
 	c.Abort()
 	if c.Writer.Written() {
 		return // the answer has begun
+	}
+	if p.confirm {
+		c.Set(confirmKey{}, true)
 	}
 	if p.Status == http.StatusTooManyRequests {
 		srv.Limit.Pacer.Refused(srv.ClientKey(c), limit.RefusalCost)

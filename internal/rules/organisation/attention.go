@@ -13,8 +13,8 @@ import (
 // first, and those that strangers can cause come last.
 var attentionOrder = []string{
 	client.AttentionLostKey, client.AttentionUnknownKey, client.AttentionDomainLost, client.AttentionDomainFailing,
-	client.AttentionNewKey, client.AttentionKeyRequest, client.AttentionWebhook, client.AttentionConflict,
-	client.AttentionNamesake,
+	client.AttentionUnanchoredKey, client.AttentionNewKey, client.AttentionKeyRequest, client.AttentionWebhook,
+	client.AttentionConflict, client.AttentionNamesake,
 }
 
 // forMembers are the kinds that members see too. The others are about what only admins can open.
@@ -39,20 +39,43 @@ func (r *Rules) Attention(ctx context.Context, a *Actor) (client.Attention, erro
 		})
 	}
 	keys, err := r.SigningKeys(ctx, a)
-	for i := range keys {
-		if key := &keys[i]; key.State == client.TeamKeyWaiting {
-			answer.Items = append(answer.Items, client.AttentionItem{
-				Kind: client.AttentionKeyRequest, Since: key.Created, Fingerprint: key.Fingerprint,
-			})
-		}
+	if err != nil {
+		return answer, err
 	}
+	state, err := r.Directory.Issuer(ctx, a.Issuer)
+	if err != nil {
+		return answer, err
+	}
+	answer.Items = append(answer.Items, keyItems(keys, state.HasAnchoredKey() && state.Domain != "")...)
 	answer.Items = slices.DeleteFunc(answer.Items, func(item client.AttentionItem) bool {
-		return !a.manages() && !slices.Contains(forMembers, item.Kind)
+		// The same person in another session may be a thief, so only this session's own keys are left out.
+		ownKey := item.Kind == client.AttentionNewKey && a.added(findKey(keys, item.Fingerprint))
+		return ownKey || !a.manages() && !slices.Contains(forMembers, item.Kind)
 	})
 	slices.SortStableFunc(answer.Items, func(x, y client.AttentionItem) int {
 		return cmp.Compare(slices.Index(attentionOrder, x.Kind), slices.Index(attentionOrder, y.Kind))
 	})
-	return answer, err
+	return answer, nil
+}
+
+// keyItems returns an item for each key that is waiting for approval. If the issuer anchors its keys, it
+// also returns one for each key that is in use without an anchor.
+func keyItems(keys []client.TeamKey, anchors bool) (items []client.AttentionItem) {
+	for i := range keys {
+		key := &keys[i]
+		inUse := key.State == client.TeamKeyActive && !key.LastUsed.IsZero()
+		switch {
+		case key.State == client.TeamKeyWaiting:
+			items = append(items, client.AttentionItem{
+				Kind: client.AttentionKeyRequest, Since: key.Created, Fingerprint: key.Fingerprint,
+			})
+		case anchors && inUse && key.Anchor == client.AnchorHome:
+			items = append(items, client.AttentionItem{
+				Kind: client.AttentionUnanchoredKey, Since: key.LastUsed, Fingerprint: key.Fingerprint,
+			})
+		}
+	}
+	return items
 }
 
 // Dismiss marks an item as seen for the whole team, and returns what is left. Members cannot do that.

@@ -12,9 +12,9 @@ import (
 )
 
 // CreateIssuer creates an issuer for an organisation. The answer is the only place where the
-// issuer's first API key is ever shown.
+// issuer's first API key is ever shown. People who work in the portal need none, and can do without.
 func (r *Rules) CreateIssuer(
-	ctx context.Context, s *accounts.Session, organisation, name string,
+	ctx context.Context, s *accounts.Session, organisation, name string, withAPIKey bool,
 ) (client.NewIssuer, error) {
 	if err := r.mayChange(s, organisation, managers); err != nil {
 		return client.NewIssuer{}, err
@@ -23,6 +23,13 @@ func (r *Rules) CreateIssuer(
 	issuer, secret, err := r.Hosted.CreateFor(ctx, organisation, name)
 	if err != nil {
 		return client.NewIssuer{}, err
+	}
+	if !withAPIKey {
+		// If this fails, the issuer is left with a key whose secret nobody has ever seen.
+		secret = ""
+		if err := r.Hosted.RevokeAPIKey(ctx, issuer.Record.ID, issuer.APIKeys[0].ID); err != nil {
+			r.Logger.Warn("cannot revoke a new issuer's unused API key", "issuer", issuer.Record.ID, "error", err)
+		}
 	}
 	return client.NewIssuer{
 		ID: issuer.Record.ID, Name: issuer.Record.Name, Status: string(issuer.Record.Status),

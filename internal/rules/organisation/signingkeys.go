@@ -36,6 +36,11 @@ func (a *Actor) owns(key *client.TeamKey) bool {
 	return a.Session != nil && a.Session.Account == key.Owner
 }
 
+// added reports whether the actor's present session added a key, which may be nil.
+func (a *Actor) added(key *client.TeamKey) bool {
+	return key != nil && a.Session != nil && a.Session.ID == key.Session
+}
+
 // seesNotes is false for an API key from before the issuer joined its organisation, which people
 // outside that organisation may hold.
 func (r *Rules) seesNotes(a *Actor) bool {
