@@ -135,7 +135,7 @@ func (a *Accounts) invitationMail(to, name string) *Mail {
 To see the invitation, log in with this email address within %d days.
 You can then accept or decline it:
 
-%s/account
+%s/portal/invitation
 
 If you were not expecting an invitation, you can ignore this email.
 `, team, a.host(), InvitationLifetime/(24*time.Hour), a.o.URL),

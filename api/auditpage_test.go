@@ -7,9 +7,12 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"mirnode/accounts"
+	"mirnode/client"
 	"mirnode/pages/portal"
+	"mirnode/store"
 )
 
 // Any request that carries an API key is logged for the key's team, so any route can appear on the
@@ -55,23 +58,44 @@ func TestAuditPageNamesTheActionAndTheFile(t *testing.T) {
 	expect(t, news.send(t, "PATCH", created.Header().Get("Location"), `{"displayName":"ferry.jpg"}`), 200, "ferry.jpg")
 	expect(t, news.send(t, "PATCH", "/issuers/"+news.id, `{"name":"Taken"}`), 403, "manage")
 	news.badge(t, "RESTRICTED")
+	w.clock.advance(time.Hour)
+	expect(t, owner.send("POST", "/issuers/"+news.id+"/domain", `{"domain":"news.example"}`), 403, `"confirm":true`)
 
 	page := owner.send("GET", "/portal/audit", "").Body.String()
 	text := html.UnescapeString(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(page, ""))
 	for _, want := range []string{
 		"created the API key “<b>desk</b>”.",
-		"The API key “<b>desk</b>” published an assertion about “ferry.jpg”.",
+		"The API key “<b>desk</b>” published a statement about “ferry.jpg”.",
 		"The API key “<b>desk</b>” edited the details of “ferry.jpg”.",
 		"The API key “<b>desk</b>” tried to change the issuer's name.",
 		"Not allowed (403)",
 		"The operator of this node changed the issuer's status.",
 		"added an issuer to the team.",
+		"was asked to confirm who they are in order to start verifying a domain.",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the page lacks %q:\n%s", want, text)
 		}
 	}
+	if refused := strings.Count(text, "Not allowed"); refused != 1 {
+		t.Errorf("%d requests are shown as refused, but a confirmation is no refusal:\n%s", refused, text)
+	}
 	if strings.Contains(text, "POST /") {
 		t.Errorf("the page shows a route:\n%s", text)
+	}
+}
+
+func TestAuditPageSaysThatAWithdrawalDidNotCount(t *testing.T) {
+	t.Parallel()
+	w := newTeam(t, audited, func(s *setup) {
+		s.store.MayEnd = func(*store.AssertionState, store.Ending) bool { return false }
+	})
+	news, owner := w.publisher(t, "News"), w.members[accounts.RoleOwner]
+	w.adopt(news)
+	id := news.asserts(t, "ISSUED_BY", file("forged"))
+	answer := decoded[client.Written](t, news.post(t, "/assertions/"+id+"/revoke", encoded(news.revocation(id, "REVOKE"))))
+	page := owner.send("GET", "/portal/audit", "").Body.String()
+	if answer.Assertion.Revoked || !strings.Contains(page, "that did not count") || strings.Contains(page, "withdrew") {
+		t.Errorf("revoked is %t, and the page says:\n%s", answer.Assertion.Revoked, page)
 	}
 }

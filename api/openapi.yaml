@@ -1271,7 +1271,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [name, organisation], additionalProperties: false, properties: {name: {type: string, minLength: 1, description: 'The issuer''s public name, which is shown with each assertion'}, organisation: {$ref: '#/components/schemas/OrgId'}}}
+            schema: {type: object, required: [name, organisation], additionalProperties: false, properties: {name: {type: string, minLength: 1, description: 'The issuer''s public name, which is shown with each assertion'}, organisation: {$ref: '#/components/schemas/OrgId'}, apiKey: {type: boolean, default: true, description: 'If false, the issuer starts without an API key, and `apiKey` in the answer is empty'}}}
             examples:
               one: {value: {name: Harbour News, organisation: org_0123456789abcdef0123456789abcdef}}
       responses:
@@ -1578,7 +1578,9 @@ paths:
       summary: Check the record that verifies the domain
       description: |
         Needs the scope `manage`. The node looks up the record in DNS without using a cache. It
-        checks again every day, so leave the record in place.
+        checks again every day, so leave the record in place. If the record is there, the node also
+        looks up which of the issuer's keys the domain publishes, so `GET /issuers/{issuerId}` then
+        shows their current anchors.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
@@ -5165,6 +5167,24 @@ paths:
       parameters:
         - {name: tab, in: path, required: true, schema: {type: string}, example: assertions}
         - *portalIssuer
+  /portal/dns:
+    get:
+      operationId: portalRecords
+      tags: [pages]
+      summary: Show the DNS records that an issuer needs
+      description: The page is for whoever manages the domain's DNS, so it needs no session.
+      parameters:
+        - {name: issuer, in: query, required: true, description: "The issuer's ID.", schema: {type: string}}
+        - {name: domain, in: query, required: true, description: 'The domain that the issuer has verified, or is verifying.', schema: {type: string}}
+        - {name: key, in: query, description: 'The fingerprint of the key to publish.', schema: {type: string}}
+      responses:
+        <<: *pageRefusals
+        '200':
+          description: The page.
+          headers: *requestId
+          content:
+            text/html: {schema: {type: string}}
+        '403': *pageRefusal
   /sign:
     get:
       <<: *portalPage
@@ -6501,7 +6521,7 @@ components:
         observer: {type: object, required: [name], additionalProperties: false, properties: {name: {type: string}}}
         organization: {type: object, required: [id], additionalProperties: false, properties: {id: {type: string}}}
         user: {type: object, additionalProperties: false, properties: {id: {type: string}, name: {type: string}}}
-        mir: {type: object, additionalProperties: false, properties: {issuer: {type: string}, name: {type: string}, domain: {type: string}, key: {type: string}, peer: {type: string}, client: {type: string}, target: {type: string}, subject: {$ref: '#/components/schemas/Hash'}, answer: {type: string, enum: [claims, history, linked-history, nothing, refused]}, omitted: {type: integer, minimum: 0}}}
+        mir: {type: object, additionalProperties: false, properties: {issuer: {type: string}, name: {type: string}, domain: {type: string}, key: {type: string}, peer: {type: string}, client: {type: string}, target: {type: string}, subject: {$ref: '#/components/schemas/Hash'}, answer: {type: string, enum: [claims, history, linked-history, nothing, refused, confirm, no-effect], description: 'What the sender learned about `subject`. Without a subject, `confirm` means that the person was asked for a confirmation, and `no-effect` that a revocation was logged but does not count.'}, omitted: {type: integer, minimum: 0}}}
     ProvenRow:
       type: object
       required: [row, proof]
@@ -6550,7 +6570,7 @@ components:
       additionalProperties: false
       properties:
         id: {type: string}
-        type: {type: string, description: '`claim.logged`, `key.published`, `assertion.logged`, `assertion.disputed`, `assertion.revoked`, `signing-key.added`, `signing-key.endorsed`, `signing-key.revoked`, `issuer.namesake`, `domain.failing`, `domain.lost`, `erasure.requested`, `log.forked`, `webhook.failing`, `webhook.disabled`, `feed.test` or `feed.gap`. More types may be added.'}
+        type: {type: string, description: '`claim.logged`, `key.published`, `assertion.logged`, `assertion.disputed`, `assertion.revoked`, `signing-key.added`, `signing-key.endorsed`, `signing-key.unanchored`, `signing-key.revoked`, `issuer.namesake`, `domain.failing`, `domain.lost`, `erasure.requested`, `log.forked`, `webhook.failing`, `webhook.disabled`, `feed.test` or `feed.gap`. More types may be added.'}
         timestamp: {type: string, format: date-time}
         alert: {type: boolean}
         data: {type: object, additionalProperties: false, properties: {domain: {type: string}, keyFingerprint: {type: string}, seenBy: {type: string}, claimId: {type: string}, type: {type: string}, subject: {type: string}, assertionId: {type: string}, issuerId: {type: string}, artifactHash: {type: string}, yourAssertionId: {type: string}, endorsedBy: {type: string}, erasureId: {type: string}, origin: {type: string}, webhookId: {type: string}, error: {type: string}}}
@@ -6567,7 +6587,7 @@ components:
       required: [kind, since]
       additionalProperties: false
       properties:
-        kind: {type: string, description: '`lost-key`, `unknown-key`, `domain-lost`, `domain-failing`, `new-key`, `key-request`, `webhook`, `conflict` or `namesake`. More kinds may be added.'}
+        kind: {type: string, description: '`lost-key`, `unknown-key`, `domain-lost`, `domain-failing`, `unanchored-key`, `new-key`, `key-request`, `webhook`, `conflict` or `namesake`. More kinds may be added.'}
         id: {type: string, description: 'Present if the item can be dismissed.'}
         since: {type: string, format: date-time}
         domain: {type: string, description: 'Your domain, or the verified domain of the other issuer.'}

@@ -65,6 +65,7 @@ func (a *API) build() []wire.Route {
 	issuers := &issuerapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Issuers: o.Issuers, Proofs: o.Store, Withheld: o.Withheld,
 		SigningKeys: o.Hosted, Domains: o.Hosted, APIKeys: o.Hosted, Plans: o.Hosted, Names: has.names,
+		Anchors: has.anchors,
 	}
 	assertions := &assertionapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Metrics: a.metrics, IsHome: o.Hosted != nil,
@@ -131,7 +132,7 @@ func (a *API) build() []wire.Route {
 	portal := &webportal.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Now: o.Now,
 		People: people, Hosted: o.Hosted, Issuers: issuers, Assertions: has.typed, Claims: o.Store,
-		Organisations: rules.organisations, Accounts: o.Accounts, Audit: o.Audit, Feed: o.Feed,
+		Organisations: rules.organisations, Accounts: o.Accounts, Audit: o.Audit, Feed: o.Feed, Keys: rules.keys,
 	}
 	if o.Events != nil {
 		portal.Events = rules.events

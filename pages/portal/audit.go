@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"mirnode/audit"
 	"mirnode/client"
 	"mirnode/protocol"
 	"mirnode/words"
@@ -40,6 +41,9 @@ const (
 	actionAssert    = "POST /assertions"
 	actionCode      = "POST /assertions/{assertionId}/content-code"
 	actionNewIssuer = "POST /issuers"
+	actionChallenge = "POST /issuers/{issuerId}/keys/challenge"
+	actionAddKey    = "POST /issuers/{issuerId}/keys"
+	actionNoteKey   = "PATCH /issuers/{issuerId}/signing-keys/{fingerprint}"
 )
 
 // Activities puts v.Rows, which start with the latest, into words. Signing one picture takes three
@@ -48,6 +52,12 @@ const (
 func (v *View) Activities() (lines []Activity) {
 	for _, row := range v.Rows {
 		next := v.activity(row)
+		if last := len(lines) - 1; last >= 0 && registersKey(lines[last].AuditRow, row) {
+			if row.Event.Action == actionAddKey {
+				lines[last] = next
+			}
+			continue
+		}
 		if len(lines) == 0 || !sameStep(lines[len(lines)-1].AuditRow, row) {
 			lines = append(lines, next)
 			continue
@@ -68,6 +78,19 @@ func (v *View) Activities() (lines []Activity) {
 // sameStep reports whether one sender sent two requests about the same thing at about the same time.
 func sameStep(later, earlier *client.AuditRow) bool {
 	return later.User == earlier.User && later.MIR == earlier.MIR && later.Time.Sub(earlier.Time) <= foldWithin
+}
+
+// registersKey reports whether two successful requests are parts of one key's registration. The
+// portal asks for a challenge, adds the key, and at once notes its owner and label.
+func registersKey(later, earlier *client.AuditRow) bool {
+	const atOnce = 10 * time.Second
+	sameSender := later.User == earlier.User && later.MIR.Key == earlier.MIR.Key && later.MIR.Issuer == earlier.MIR.Issuer
+	succeeded := later.Event.Outcome != "failure" && earlier.Event.Outcome != "failure"
+	if !sameSender || !succeeded || later.Time.Sub(earlier.Time) > atOnce {
+		return false
+	}
+	return later.Event.Action == actionAddKey && earlier.Event.Action == actionChallenge ||
+		later.Event.Action == actionNoteKey && earlier.Event.Action == actionAddKey
 }
 
 // auditKey returns the key of the text for an action, and whether the action only reads. The key
@@ -104,8 +127,8 @@ func (v *View) activity(row *client.AuditRow) Activity {
 			a.Assertion = &v.Assertions[i]
 		}
 	}
-	refused := row.Event.Outcome == "failure"
-	if refused {
+	refused, confirming := row.Event.Outcome == "failure", row.MIR.Answer == audit.AnswerConfirm
+	if refused && !confirming {
 		a.Refusal = refusalOf(row.HTTP.Response.Status)
 	}
 
@@ -116,6 +139,10 @@ func (v *View) activity(row *client.AuditRow) Activity {
 		what = words.Phrase("audit.nowhere")
 	case key == "": // a route of another version
 		what = words.Phrase("audit.unknown", row.Event.Action)
+	case confirming && !reads:
+		form, what = "audit.confirm", words.Phrase(key+".try")
+	case row.MIR.Answer == audit.AnswerNoEffect:
+		what = words.Phrase("audit.no-effect", v.targetName(row.MIR.Target, a.Assertion))
 	case reads && refused:
 		form, what = "audit.read.try", words.Phrase(key)
 	case reads:

@@ -36,6 +36,10 @@ func TestAuditRowsOfOneStepShareALine(t *testing.T) {
 			row(30, "a", check, "", 200),
 			row(25, "a", check, "", 200),
 			row(15, "a", check, "", 200),
+			row(0, "a", actionNoteKey, "laptop", 200),
+			row(0, "a", actionNoteKey, "laptop", 200),
+			row(0, "a", actionAddKey, issuer, 201),
+			row(0, "a", actionChallenge, issuer, 200),
 			row(0, "a", actionNewIssuer, issuer, 201),
 		},
 	}
@@ -49,11 +53,12 @@ func TestAuditRowsOfOneStepShareALine(t *testing.T) {
 	}
 	want := []string{
 		"1 0 ben published a content code for “photo”.",
-		"1 2 anna published an assertion about “photo”.",
+		"1 2 anna published a statement about “photo”.",
 		"1 0 anna tried to publish a content code.",
-		"1 0 anna published an assertion about “video”.",
-		"2 0 anna checked the domain's DNS record.",
-		"1 0 anna checked the domain's DNS record.",
+		"1 0 anna published a statement about “video”.",
+		"2 0 anna checked the domain's DNS records.",
+		"1 0 anna checked the domain's DNS records.",
+		"1 0 anna registered a signing key.",
 		"1 0 anna created the issuer “First”.",
 	}
 	if !slices.Equal(got, want) {

@@ -43,8 +43,10 @@ var templates = sync.OnceValue(func() *template.Template {
 		"nameHistory": words.NameHistory, "namesakeCautions": words.NamesakeCautions,
 		"keyName": keyName, "grouped": grouped, "attentionHeadline": attentionHeadline,
 		"conflictSentence": conflictSentence, "signedAfterLoss": signedAfterLoss,
-		"signedBeforeDomain": signedBeforeDomain,
-		"scriptWords":        func() string { return string(scripts) },
+		"signedBeforeDomain": signedBeforeDomain, "contextOf": contextOf,
+		"menuOf": menuOf, "otherUse": otherUse, "publicPage": publicPage, "recordsLink": recordsLink,
+		"recoveryOf": recoveryOf, "addedDuringLoss": addedDuringLoss, "ownerOf": ownerOf,
+		"scriptWords": func() string { return string(scripts) },
 	}).ParseFS(embedded, "html/*.html"))
 })
 

@@ -7,6 +7,7 @@ import (
 
 	"mirnode/accounts"
 	"mirnode/client"
+	"mirnode/internal/format/sourcelink"
 	"mirnode/pages"
 	"mirnode/words"
 )
@@ -99,6 +100,14 @@ func signedBeforeDomain(a *client.Assertion) bool {
 	return !a.Revoked && a.DomainWhenLogged != nil && a.DomainWhenLogged.Change == client.DomainAdded
 }
 
+// signedContext is an assertion's context, as the signer's form shows it.
+type signedContext struct{ Words, Link string }
+
+func contextOf(a *client.Assertion) (c signedContext) {
+	c.Words, c.Link = sourcelink.Split(a.Signed.Context)
+	return c
+}
+
 // keyName returns a key's label, or else its algorithm and the start of its fingerprint.
 func keyName(key client.TeamKey) string {
 	start := key.Fingerprint[:min(8, len(key.Fingerprint))] // a withheld assertion names no key
@@ -152,7 +161,9 @@ func (v *View) AttentionLink(item client.AttentionItem) string {
 	case client.AttentionNamesake:
 		return pages.IssuerPath(item.Issuer)
 	case client.AttentionLostKey:
-		return v.Link("lost") + "#signed-since"
+		return v.Link("lost") + "#recovery"
+	case client.AttentionUnanchoredKey:
+		return v.Link("keys") + "#anchored"
 	case client.AttentionNewKey, client.AttentionKeyRequest:
 		return v.Link("keys")
 	case client.AttentionWebhook:

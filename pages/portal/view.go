@@ -10,6 +10,7 @@ import (
 	"mirnode/accounts"
 	"mirnode/client"
 	"mirnode/hosted"
+	"mirnode/internal/rules/checklist"
 	"mirnode/protocol"
 )
 
@@ -41,6 +42,7 @@ type Choice struct{ ID, Name, Organisation string }
 // View is what a page of the portal shows.
 type View struct {
 	Person
+	Origin  string // where people log in, without a final slash
 	Tab     string
 	Query   url.Values
 	Now     time.Time // scripts sign with the node's time: the device's may be wrong
@@ -50,9 +52,13 @@ type View struct {
 	Hosted       hosted.Issuer
 	Organisation *accounts.Organisation
 	Caller       hosted.Caller
+	HasEventKeys bool // the node has keys with which it signs the issuer's events
 
 	// Each tab has those that it shows.
 	Team
+	Checklist   checklist.List
+	Totals      Totals
+	Contesting  []client.Assertion // those of other issuers that contest the one on the page
 	Assertions  []client.Assertion
 	Claims      []*protocol.Claim
 	Private     map[string]bool // the IDs of those Claims that are private events
@@ -66,25 +72,8 @@ type View struct {
 	Cursor      string // of the next page; "" for none
 }
 
-var (
-	membersTabs = []string{"overview", "sign", "assertions", "match", "events", "keys", "team"}
-	adminsTabs  = []string{"domain", "api-keys", "webhooks", "usage", "audit"}
-	lastTabs    = []string{"lost"}
-)
-
 // Manages reports whether the person is an admin or an owner.
 func (v *View) Manages() bool { return v.Caller.Has(hosted.ScopeManage) }
-
-// Allowed reports whether the person may see the tab.
-func (v *View) Allowed() bool { return v.Manages() || !slices.Contains(adminsTabs, v.Tab) }
-
-// Tabs returns those of the menu.
-func (v *View) Tabs() []string {
-	if v.Manages() {
-		return slices.Concat(membersTabs, adminsTabs, lastTabs)
-	}
-	return slices.Concat(membersTabs, lastTabs)
-}
 
 // Link returns the address of a tab. It names the issuer, so that two windows can act for two.
 func (v *View) Link(tab string) string {
@@ -112,26 +101,6 @@ func (v *View) Pending() *hosted.DomainTask {
 // Token returns the value of the record that a verified domain has to keep.
 func (v *View) Token() string {
 	return protocol.DomainToken(v.Issuer.ID, v.Hosted.Record.Domain, v.Hosted.Record.DomainNonce)
-}
-
-// KeyRecord is the DNS record with which a domain anchors a signing key.
-type KeyRecord struct{ Name, Value, Fingerprint string }
-
-// KeyRecord returns the record for the first key that a domain can publish, or nil if there is no
-// such key, no domain, or nothing left to do.
-func (v *View) KeyRecord() *KeyRecord {
-	domain := v.Caller.Domain
-	if task := v.Pending(); task != nil {
-		domain = task.Domain
-	} else if domain == "" || v.Issuer.HasAnchoredKey {
-		return nil
-	}
-	for _, key := range v.Hosted.Record.Keys {
-		if key.Algorithm == protocol.Ed25519 && key.RevokedAt.IsZero() {
-			return &KeyRecord{"_mir-key." + domain, protocol.KeyRecord(key.Public), key.Fingerprint}
-		}
-	}
-	return nil
 }
 
 // SignsEvents reports whether the domain publishes a key with which the node signs.
@@ -180,27 +149,4 @@ func (v *View) IssuerName(id string) string {
 
 func (v *View) ownsKeyIn(states ...string) bool {
 	return slices.ContainsFunc(v.KeysIn(states...), func(k client.TeamKey) bool { return k.Owner == v.Account })
-}
-
-// Step is something to do: the name of its texts, and where.
-type Step struct{ Name, Tab string }
-
-// Next returns the one thing to do now. What was begun comes before what is new.
-func (v *View) Next() Step {
-	hasKey := slices.ContainsFunc(v.Hosted.Record.Keys, func(k protocol.IssuerKey) bool { return k.RevokedAt.IsZero() })
-	switch {
-	case v.Issuer.Status == protocol.IssuerSuspended, v.Issuer.Status == protocol.IssuerRestricted:
-		return Step{string(v.Issuer.Status), "assertions"}
-	case v.Manages() && v.Pending() != nil:
-		return Step{"record", "domain"}
-	case v.Manages() && len(v.EventKeys) > 0 && !v.SignsEvents():
-		return Step{"record", "events"}
-	case v.SignsEvents() && (len(v.Claims) == 0 || !hasKey):
-		return Step{"events", "events"}
-	case !hasKey || !v.Manages() && !v.ownsKeyIn(client.TeamKeyActive, client.TeamKeyWaiting):
-		return Step{"key", "sign"}
-	case v.Manages() && v.Caller.Domain == "": // an assertion never gains a domain that is verified later
-		return Step{"domain", "domain"}
-	}
-	return Step{"sign", "sign"}
 }

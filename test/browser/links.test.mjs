@@ -21,7 +21,7 @@ test("who asked about me", async () => {
   await page.goto(await nextLink("customer@example.org"));
   await press(page, "Continue");
   await see(page, "boots.test invites you to link your account");
-  await see(page, `The platform calls itself “${name}”.`);
+  await see(page, `The platform's name is “${name}”.`);
   await look(page, "link-code");
   await page.getByRole("link", { name: "No, thanks" }).click();
   assert.equal(mir("link", "status", ...shop), "not linked");
@@ -45,7 +45,7 @@ test("who asked about me", async () => {
 
   mir("history", ...shop);
   await page.getByRole("link", { name: "See who asked about you" }).click();
-  await see(page, `boots.test (calls itself “${name}”) asked about you at boots.test, and found nothing`);
+  await see(page, `boots.test (“${name}”) asked about you at boots.test, and found nothing`);
   await see(page, "without a key");
   await look(page, "queries");
 

@@ -18,6 +18,7 @@ import (
 	"mirnode/client"
 	"mirnode/feed"
 	"mirnode/hosted"
+	"mirnode/internal/rules/metered"
 	"mirnode/internal/rules/organisation"
 	"mirnode/internal/rules/partner"
 	"mirnode/issuers"
@@ -68,6 +69,7 @@ type API struct {
 	Issuers    Issuers
 	Assertions Assertions // nil for a node that keeps no assertions
 	Claims     Claims
+	Keys       *metered.Keys
 
 	Organisations *organisation.Rules
 	Events        *partner.Events // nil for a node that signs no events

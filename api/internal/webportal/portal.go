@@ -29,14 +29,17 @@ func (a *API) portalPage(c *gin.Context, tab string) error {
 		auth.SetCookie(c, auth.ReturnCookie, c.Request.URL.RequestURI(), accounts.LinkLifetime)
 		return a.People.LogInFirst(c, err)
 	}
-	v := &portal.View{Tab: tab, Query: c.Request.URL.Query(), Now: a.Now()}
+	v := &portal.View{Origin: a.Accounts.URL(), Tab: tab, Query: c.Request.URL.Query(), Now: a.Now()}
 	if v.Person, err = a.People.DescribePerson(s); err != nil {
 		return err
 	}
 	if err := a.findChoices(c, v); err != nil {
 		return err
 	}
-	if tab == "new" || len(v.Choices) == 0 && (len(v.Invitations) > 0 || !v.Query.Has("issuer")) {
+	switch hasNoIssuer := len(v.Choices) == 0; {
+	case tab == "invitation", tab != "new" && hasNoIssuer && len(v.Invitations) > 0:
+		return a.People.WritePage(c, http.StatusOK, "invitation.html", v)
+	case tab == "new", hasNoIssuer && !v.Query.Has("issuer"):
 		return a.People.WritePage(c, http.StatusOK, "new.html", v)
 	}
 	if err := a.chooseIssuer(c, v); err != nil {
@@ -91,5 +94,6 @@ func (a *API) chooseIssuer(c *gin.Context, v *portal.View) (err error) {
 		return err
 	}
 	v.Issuer = state.Describe()
+	v.HasEventKeys = a.Events != nil && len(a.Events.Service.Keys(id, v.Caller.Domain)) > 0
 	return nil
 }

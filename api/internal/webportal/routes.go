@@ -19,6 +19,7 @@ func (a *API) Routes() []wire.Route {
 	return wire.Group(wire.Route{Budget: a.Limit.LogIn, Deadline: a.Limit.Work.Deadline}, []wire.Route{
 		{Pattern: "GET /portal", Handle: page("overview")},
 		{Pattern: "GET /portal/:tab", Handle: page("overview")},
+		{Pattern: "GET /portal/dns", Handle: a.Wire.ForPeople(a.Auth.WithAccounts(a.recordsPage))},
 		{Pattern: "GET /sign", Handle: page("sign")},
 		{Pattern: "GET /sign/preview", Handle: a.Auth.WithAccounts(a.previewPage), Budget: a.Limit.Read},
 	})

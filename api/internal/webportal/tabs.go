@@ -1,7 +1,6 @@
 package webportal
 
 import (
-	"bytes"
 	"cmp"
 	"net/http"
 	"slices"
@@ -18,7 +17,6 @@ import (
 	"mirnode/internal/base/refusal"
 	"mirnode/pages/portal"
 	"mirnode/protocol"
-	"mirnode/store"
 )
 
 // portalPart reads something that a tab shows.
@@ -26,17 +24,20 @@ type portalPart func(*API, *gin.Context, *portal.View) error
 
 // portalTabs lists what each tab shows besides its issuer and organisation.
 var portalTabs = map[string][]portalPart{
-	"new": nil, "match": nil, "api-keys": nil,
+	"new": nil, "invitation": nil, "match": nil, "api-keys": nil,
 
-	"overview":   {portalKeys, portalAttention, portalAssertions(5), portalConflicts, portalEvents(5)},
-	"sign":       {portalKeys},
+	"overview": {
+		portalKeys, portalChecklist, portalAttention, portalAssertions(5), portalConflicts, portalEvents(1), portalTotals,
+	},
+	"sign":       {portalKeys, portalChecklist},
 	"keys":       {portalKeys},
-	"lost":       {portalKeys, portalLoss},
+	"lost":       {portalKeys, portalChecklist, portalLoss},
 	"assertions": {portalKeys, portalList, portalConflicts},
-	"assertion":  {portalKeys, portalAssertion, portalConflicts},
-	"events":     {portalEvents(100)},
+	"assertion":  {portalKeys, portalAssertion, portalConflicts, portalContesting},
+	"events":     {portalKeys, portalChecklist, portalEvents(100)},
+	"customers":  {portalTotals},
 	"team":       {portalKeys, portalCredentials},
-	"domain":     {portalKeys, portalWatched},
+	"domain":     {portalKeys, portalChecklist, portalWatched},
 	"webhooks":   {portalWebhooks},
 	"usage":      {portalUsage},
 	"audit":      {portalRows, portalTargets},
@@ -77,43 +78,6 @@ func portalAssertion(a *API, c *gin.Context, v *portal.View) error {
 	}
 	v.Assertions = []client.Assertion{one.Assertion}
 	return nil
-}
-
-func portalEvents(limit int) portalPart {
-	return func(a *API, c *gin.Context, v *portal.View) error {
-		if a.Events == nil || v.Caller.Domain == "" {
-			return nil
-		}
-		keys, err := a.Events.CheckKeys(c.Request.Context(), a.Wire.ClientKey(c), v.Issuer.ID, v.Caller.Domain)
-		if err != nil {
-			return err
-		}
-		if v.EventKeys = keys.Keys; keys.Warning == "" {
-			v.Visibility = keys.Visibility
-		}
-		query := store.Query{Domain: v.Caller.Domain, Limit: limit}
-		if a.Events.Private != nil {
-			return portalOwnEvents(a, c, v, query)
-		}
-		_, err = a.Claims.Visit(c.Request.Context(), query, func(r *store.Record) {
-			if claim, err := protocol.ParseClaim(bytes.Clone(r.Raw)); err == nil {
-				v.Claims = append(v.Claims, claim)
-			}
-		})
-		return err
-	}
-}
-
-// portalOwnEvents reads the issuer's private events together with its domain's public claims.
-func portalOwnEvents(a *API, c *gin.Context, v *portal.View, query store.Query) error {
-	page, _, err := a.Events.Private.List(c.Request.Context(), v.Issuer.ID, query)
-	v.Private = make(map[string]bool)
-	for i := range page {
-		if claim, err := protocol.ParseClaim(page[i].Raw); err == nil {
-			v.Claims, v.Private[claim.ID()] = append(v.Claims, claim), page[i].Salt != nil
-		}
-	}
-	return err
 }
 
 func portalWatched(a *API, _ *gin.Context, v *portal.View) error {
@@ -178,7 +142,10 @@ func portalRows(a *API, c *gin.Context, v *portal.View) (err error) {
 		if err != nil {
 			return err
 		}
-		v.Rows = append(v.Rows, parsed)
+		// Being asked for a confirmation is a normal step, although its status is that of a refusal.
+		if v.Query.Get("only") != "failure" || parsed.MIR.Answer != audit.AnswerConfirm {
+			v.Rows = append(v.Rows, parsed)
+		}
 	}
 	if page.More {
 		v.Cursor = strconv.FormatUint(page.Next, 10)

@@ -74,6 +74,16 @@ func portalConflicts(a *API, _ *gin.Context, v *portal.View) (err error) {
 	return err
 }
 
+// portalContesting reads the assertions behind the conflicts that an earlier part has read.
+func portalContesting(a *API, c *gin.Context, v *portal.View) (err error) {
+	var ids []string
+	for _, conflict := range v.ConflictsOf(v.Assertions[0].ID) {
+		ids = append(ids, conflict.Assertion)
+	}
+	v.Contesting, err = a.readAssertions(c, v, ids)
+	return err
+}
+
 // portalList reads the list of assertions. Contested ones come from the feed's index, so they are
 // found at once however many others there are.
 func portalList(a *API, c *gin.Context, v *portal.View) error {

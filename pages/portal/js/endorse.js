@@ -15,7 +15,9 @@ async function listKeys() {
   /** @type {{keys: Listed[]}} */
   const record = await ask("GET", `/issuers/${issuer}`);
   const keys = record.keys.filter((key) => !key.revokedAt);
-  const anchored = keys.find((key) => key.anchor !== "home" && held(key.fingerprint));
+  const usable = keys.filter((key) => key.anchor !== "home" && held(key.fingerprint));
+  // A published key comes first, because an endorsed one may depend on a key that is about to leave DNS.
+  const anchored = usable.find((key) => key.anchor === "domain") ?? usable[0];
   return { keys, endorser: anchored && held(anchored.fingerprint) };
 }
 

@@ -29,7 +29,10 @@ function row(key, state, signs) {
   const locks = make("small", "", text(key.passkey ? "do.key.both" : "do.key.one"));
   const shown = make("li", "", make("div", "", `${labelOf(key)} `, mark ? make("b", "", text(mark)) : "", locks), buttons);
   if (state === "waiting") shown.append(make("p", "caution", text("do.key.compare", key.fingerprint.replace(/.{8}(?!$)/g, "$& "))));
-  if (!key.saved && state === "active") shown.append(make("p", "caution", text("do.key.unsaved")));
+  if (!key.saved && state === "active") {
+    buttons.firstElementChild?.classList.add("main");
+    buttons.before(make("p", "caution", text("do.key.unsaved")));
+  }
   return shown;
 }
 
@@ -38,6 +41,7 @@ async function show() {
   element("#held").replaceChildren(...keys.map(({ key, state }) => row(key, state, key === signs)));
   const waits = keys.some(({ key, state }) => state === "unregistered" && noteOn(key.fingerprint).state === "waiting");
   if (!signs && !waits) element("#keyring details", HTMLDetailsElement).open = true;
+  if (!signs?.saved) element("#keyring").hidden = false;
   await showAnchors();
 }
 

@@ -1,6 +1,6 @@
 // What all pages of the portal do: send their forms, make issuers, and look for DNS records.
 import "../../js/copy.js";
-import { choice, confirming, define, leave, wording } from "./actions.js";
+import { choice, confirming, define, leave, refresh, wording } from "./actions.js";
 import { ask, element, issuer, sentence, text } from "./common.js";
 
 /** Returns a form as the members of a request, without the empty ones. @param {HTMLFormElement} form */
@@ -40,13 +40,8 @@ define({
   },
   async "new-issuer"(_, data, form) {
     const name = String(data.get("name")).trim();
-    const { id } = await ask("POST", "/issuers", { name, organisation: await teamOf(form, name) });
-    try { // nobody has seen its first API key
-      const { apiKeys: [first] } = await ask("GET", `/issuers/${id}/api-keys`);
-      await ask("DELETE", `/issuers/${id}/api-keys/${first.id}`);
-    } finally {
-      await leave(`${data.get("first")}?issuer=${id}`);
-    }
+    const { id } = await ask("POST", "/issuers", { name, organisation: await teamOf(form, name), apiKey: false });
+    await leave(`${data.get("first")}?issuer=${id}`);
   },
   async "adopt-issuer"(_, data, form) {
     const team = await teamOf(form, text("do.team"));
@@ -62,17 +57,26 @@ define({
   },
   async join(id) {
     await ask("POST", `/orgs/${id}/invitations/answer`, { accept: true });
-    await leave("/portal");
+    const { issuers: [first] } = await ask("GET", `/orgs/${id}`);
+    await leave(first ? `/portal?issuer=${first}` : "/account");
+  },
+  async decline(id) {
+    await ask("POST", `/orgs/${id}/invitations/answer`, { accept: false });
+    await leave("/account");
   },
   async "start-domain"(_, data) {
     const typed = String(data.get("domain")).trim(), pasted = /^https?:\/\//i.test(typed);
     const { domain } = await ask("POST", `/issuers/${issuer}/domain`, { domain: pasted ? new URL(typed).hostname.replace(/^www\./, "") : typed });
     history.replaceState(null, "", `?${new URLSearchParams({ issuer, domain })}`);
   },
-  async "check-domain"() {
+  // The button of one key's record names that key. Otherwise all records on the page count.
+  async "check-domain"(key) {
     const { verified, domain, detail, hint } = await ask("POST", `/issuers/${issuer}/domain/check`);
-    if (verified) return text("do.found", domain);
-    return `${text("do.missing")} ${sentence(detail)} ${hint ? sentence(hint) : ""}`;
+    if (!verified) return `${text("do.dns.token")} ${sentence(detail)} ${hint ? sentence(hint) : ""}`;
+    await refresh();
+    const records = key ? `.record[data-key="${key}"]` : ".record:not([data-key])";
+    if (document.querySelector(`${records} .missing`)) return text("do.dns.key");
+    return document.querySelector(`${records} .remove`) ? text("do.dns.lost") : text("do.found", domain);
   },
 });
 

@@ -1,7 +1,8 @@
 // The fields in which people choose what they sign, and the preview of the headline that results.
 import { element as make, parseHTML, reason, say } from "../../js/dom.js";
+import { attach, onDomain, split } from "../../js/sourcelink.js";
 import { assertionsAbout, isOwn } from "./artifact.js";
-import { element, issuer, request, text } from "./common.js";
+import { element, issuer, request, sentence, text } from "./common.js";
 import { heldKeys } from "./keyring.js";
 import { membersOf } from "./portal.js";
 
@@ -51,13 +52,36 @@ export const sayingOf = (form, hash) => readSaying(form)(hash);
  */
 export function readSaying(form) {
   const type = typeOf(form);
-  const { scope, disputes, context } = membersOf(form);
+  const { scope, disputes } = membersOf(form);
+  const context = contextOf(form) || undefined;
   return async (/** @type {string} */ hash) => ({
     type,
     scope,
     disputes: disputes && (await disputedID(String(disputes), hash)),
     context,
   });
+}
+
+/** Returns the context to sign, which ends with the link. Errors are for people. @param {HTMLFormElement} form */
+function contextOf(form) {
+  const { context = "", link = "" } = membersOf(form);
+  try {
+    return attach(String(context), String(link));
+  } catch (error) {
+    throw new Error(sentence(reason(error)));
+  }
+}
+
+/** Says why readers would not be offered a form's link, or returns "". @param {HTMLFormElement} form */
+function linkAdvice(form) {
+  const domain = element("#issuer .name").dataset.domain ?? "";
+  try {
+    const { link } = split(contextOf(form));
+    if (!link || onDomain(link, domain)) return "";
+    return domain ? text("do.link.elsewhere", domain) : text("do.link.unverified");
+  } catch (error) {
+    return reason(error);
+  }
 }
 
 /** @param {unknown} typed tags with commas between them */
@@ -91,6 +115,10 @@ class Saying {
     this.prompt = [...this.box.childNodes];
     this.form.addEventListener("input", ({ target }) => {
       if (target instanceof Element && target.matches("[name=choice], [name=kind], [data-for] input")) this.update();
+    });
+    this.form.addEventListener("change", ({ target }) => {
+      if (!(target instanceof Element && target.matches("[name=context], [name=link]"))) return;
+      element("#link-advice").textContent = linkAdvice(this.form);
     });
     addEventListener("pageshow", () => this.update()); // "Back" can restore what was chosen
     this.update();
@@ -130,7 +158,9 @@ class Saying {
    * @param {Previewed} file
    */
   async preview({ hash, name, replaces }) {
-    const { type, scope, disputes } = await sayingOf(this.form, hash);
+    const { scope, disputes: pasted } = membersOf(this.form);
+    const type = typeOf(this.form);
+    const disputes = pasted && (await disputedID(String(pasted), hash));
     const key = (await heldKeys()).find(({ state }) => state === "active")?.key.fingerprint;
     const given = Object.entries({ issuer, hash, type, scope, disputes, replaces, key }).filter(([, value]) => value);
     const query = new URLSearchParams(given.map(([parameter, value]) => [parameter, String(value)]));
@@ -178,8 +208,9 @@ export function clearSaying() {
   if (!saying) return;
   for (const field of saying.form.querySelectorAll("input")) {
     if (field.name === "choice") field.checked = false;
-    else if (field.closest("[data-for]")) field.value = "";
+    else if (field.closest("[data-for]") || field.name === "link") field.value = "";
   }
+  element("#link-advice").textContent = "";
   saying.kind.value = "";
   saying.update();
 }

@@ -2,12 +2,14 @@
 import "./keys.js";
 import { element as make, reason } from "../../js/dom.js";
 import { nameOf, onFiles, progressOf } from "../../js/files.js";
+import { thumbnail } from "../../js/thumbnail.js";
 import { define } from "./actions.js";
 import { capture, metadataOf, ownAssertions } from "./artifact.js";
 import { publishCodes } from "./codes.js";
 import { ask, element, linkTo, pageOf, Refusal, text } from "./common.js";
 import { signer } from "./keyring.js";
 import { patiently, withProgress } from "./many.js";
+import { ownLookalikes, warningAbout } from "./originals.js";
 import { showOthers } from "./others.js";
 import { clearSaying, previewFor, readSaying, tagsOf } from "./saying.js";
 
@@ -23,6 +25,7 @@ let publishing = false;
 function listChanged() {
   form.hidden = chosen.size === 0;
   if (publishing) return;
+  warnOfOriginals();
   const first = [...chosen].find((one) => one.hash);
   previewFor(first && { hash: first.hash, name: chosen.size > 1 ? first.name : "" });
   if (chosen.size > 0) return;
@@ -42,10 +45,31 @@ async function refuseRepeat(hash, type) {
   if (said) throw new Error(text(said.type === type ? "do.twice" : "do.opposite"), { cause: said.id });
 }
 
+/** Reports whether the form denies files in a way that also reaches their lookalikes. */
+function deniesCopies() {
+  const data = new FormData(form);
+  return data.get("choice") === "NOT_ISSUED_BY" && data.has("codes");
+}
+
+/** Shows the warnings about the issuer's own pictures that apply, and reports whether one of them is new. */
+async function warnOfOriginals() {
+  const box = element("#originals");
+  const shown = new Set(box.children);
+  const warnings = new Map();
+  for (const one of deniesCopies() ? chosen : []) warnings.set(one, await one.warning());
+  const due = deniesCopies() ? [...chosen].map((one) => warnings.get(one)).filter(Boolean) : [];
+  if (due.length !== box.children.length || due.some((warning) => warning.parentNode !== box)) {
+    box.replaceChildren(...due);
+  }
+  return due.some((warning) => !shown.has(warning));
+}
+
 /** A file in the list, with its row. */
 class Chosen {
   /** The file's SHA-256, once it has been read. */
   hash = "";
+  /** @type {Promise<HTMLElement | undefined> | undefined} */
+  #warning;
 
   /** @param {File} file */
   constructor(file) {
@@ -61,18 +85,41 @@ class Chosen {
     const facts = make("small", "", text("do.facts", this.metadata.artifactMimeType, size));
     const progress = progressOf(file);
     const others = make("div", "on-record");
-    this.row = make("li", "", make("div", "", this.title, facts, progress, this.fault), this.removeButton(), others);
+    this.row = make(
+      "li",
+      "",
+      make("div", "about-file", this.title, facts, progress, this.fault),
+      this.removeButton(),
+      others,
+    );
+    thumbnail(file).then((picture) => this.row.firstElementChild?.before(picture));
 
     this.captured = capture(file, progress);
     this.captured.then(
       ({ artifactHash, code }) => {
         this.hash = artifactHash;
-        facts.after(make("small", "", make("code", "", artifactHash)));
+        facts.after(make("small", "fingerprint", make("code", "", artifactHash)));
         showOthers(others, artifactHash, code);
         listChanged();
       },
       (error) => this.fail(error),
     );
+  }
+
+  /** Returns the warning that a denial of this file needs, if any. A file that cannot be read needs none. */
+  warning() {
+    this.#warning ??= this.captured.then(
+      async ({ artifactHash, codes }) => {
+        try {
+          const lookalikes = await ownLookalikes(artifactHash, await codes);
+          return lookalikes.length > 0 ? warningAbout(this.name, lookalikes) : undefined;
+        } catch (error) {
+          return make("p", "caution", text("do.original.unknown", this.name, reason(error)));
+        }
+      },
+      () => undefined,
+    );
+    return this.#warning;
   }
 
   removeButton() {
@@ -146,10 +193,15 @@ onFiles((files) => {
   element("#progress + .message").textContent = "";
 });
 
+form.addEventListener("change", ({ target }) => {
+  if (target instanceof Element && target.matches("[name=choice], [name=codes]")) warnOfOriginals();
+});
+
 define({
   async sign(_, data) {
     const sayingAbout = readSaying(form);
     const all = [...chosen];
+    if (await warnOfOriginals()) throw new Error(text("do.original.read"));
     const sign = await signer();
     let published = 0;
     const summary = () => text("do.published", published, all.length);

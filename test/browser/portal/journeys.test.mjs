@@ -5,6 +5,6 @@ import "./team.mjs";
 import "./copies.mjs";
 import "./video.mjs";
 import "./move.mjs";
-import "./anchor.mjs";
+import "./checklist.mjs";
 import "./meaning.mjs";
 import "./attention.mjs";

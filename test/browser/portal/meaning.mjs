@@ -68,7 +68,7 @@ test("an editor denies a fake, disputes a statement, and renames the issuer", as
   await see(page, "Published: 1 of 1.");
   assert.equal(lookUp(taken).find((a) => a.type === "DISPUTE").signed.disputes, theirs.id);
 
-  await follow(page, "My assertions");
+  await follow(page, "Statements");
   assert(await page.getByRole("searchbox").isVisible(), "a phone has no search field");
 
   await follow(page, "Domain and name");
@@ -93,6 +93,7 @@ test("an editor denies a fake, disputes a statement, and renames the issuer", as
   await page.bringToFront();
   await follow(page, "Audit log");
   await see(page, "night@gazette.example changed the issuer's name.");
-  await page.locator("li", { hasText: /published an assertion about “fake.jpg”.*This is not from us/s }).waitFor();
+  await page.locator("li", { hasText: /published a statement about “fake.jpg”.*This is not from us/s }).waitFor();
+  assert.doesNotMatch(await page.locator("main").textContent(), /revoked the API key|details of the signing key/);
   await look(page, "portal-audit-files");
 });

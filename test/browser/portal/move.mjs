@@ -6,12 +6,12 @@ import { files, look, mir, see } from "../harness.mjs";
 import {
   arrive,
   choose,
+  connectDomain,
   file,
   follow,
   lookUp,
   makeIssuer,
   passphrase,
-  publish,
   push,
   type,
   unfold,
@@ -45,9 +45,7 @@ test("an issuer moves into the portal with its key and its history", async (t) =
   await push(page, "Import");
   await see(page, "The key is ready.");
   await follow(page, "Domain and name");
-  await type(page, "Your domain", "valley.test");
-  await push(page, "Show the record");
-  await publish(page, "valley.test");
+  await connectDomain(page, "valley.test");
   await unfold(page, "Move an issuer here");
   await type(page, "ID of the old issuer", old);
   await look(page, "portal-move");

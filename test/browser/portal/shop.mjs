@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { enter, look, mir, see } from "../harness.mjs";
-import { arrive, choose, copy, file, follow, loading, makeIssuer, pick, publish, push, save, type } from "./steps.mjs";
+import { addRecords, arrive, choose, connectDomain, copy, file, follow, loading, makeIssuer, pick, push, save, type } from "./steps.mjs";
 
 const orders = Array.from({ length: 100 }, (_, i) => `${4700 + i};16.02.2026 ${i % 24}:30:12;"M\xfcller; A.";49,00\r\n`);
 
@@ -11,12 +11,10 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   page.on("request", (request) => sent.push(request.postData()));
   await enter(page.getByLabel("Sign photos"), "ArrowDown");
   await makeIssuer(page, "Boots & Sons");
-  await type(page, "Your domain", "boots.test");
-  await push(page, "Show the record");
-  await publish(page, "boots.test");
+  await connectDomain(page, "boots.test");
   await see(page, "Private (recommended)");
   await push(page, "Show the second record");
-  await publish(page, "boots.test");
+  addRecords("boots.test", [`${await copy(page, "Name")}=${await copy(page, "Value")}`]);
   await see(page, "New events are private");
   await see(page, "You can send events");
   const list = file("orders.csv", Buffer.from(`Bestellungen;;;\r\nKunde;Bezahlt am;Name;Betrag\r\n${orders.join("")}Summe;;;4900,00\r\n`, "latin1"));
@@ -100,8 +98,23 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   assert(!(await page.content()).includes(apiKey));
   await look(page, "portal-api-keys");
 
+  await follow(page, "Customers");
+  assert.equal(await page.getByRole("link", { name: "Sign files" }).count(), 0, "a shop is shown a newsroom's tabs");
+  const cells = (table) => page.locator(`${table} td`).allInnerTexts();
+  assert.deepEqual(await cells("#totals"), ["transaction.completed", "100", "100", "account.verified", "1", "1"]);
+  await type(page, "User ID in your system", "<b>nobody");
+  await push(page, "Look up");
+  await see(page, "There are no events for the customer <b>nobody.");
+  await type(page, "User ID in your system", "4711");
+  await push(page, "Look up");
+  await see(page, "The customer 4711 has 2 events");
+  assert.deepEqual(await cells("#history"), ["account.verified", "boots.test", "1", "transaction.completed", "boots.test", "1"]);
+  await push(page, "Create a link code");
+  const code = await copy(page, "Link code");
+  await look(page, "portal-customers");
+
   const customer = await arrive(t, "/account", "customer@example.org");
-  await type(customer, "Link code", mir("link", "invite", ...shop));
+  await type(customer, "Link code", code);
   await loading(customer, () => push(customer, "Continue"));
   await loading(customer, () => push(customer, "Accept"));
   await see(customer, "1 × account.verified, 1 × transaction.completed");
@@ -109,7 +122,7 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   assert.equal(saltOf(await save(customer, "mine.json", customer.getByRole("link", { name: /^account.verified/ }))), salt);
   mir("history", ...shop);
   await follow(customer, "See who asked about you");
-  await see(customer, "boots.test (calls itself “Boots & Sons”) received the counts of your events");
+  await see(customer, "boots.test (“Boots & Sons”) received the counts of your events");
 
   await follow(page, "Events");
   await type(page, "ID of the user to erase", "4711");

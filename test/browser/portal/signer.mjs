@@ -5,7 +5,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 import { addAuthenticator, enter, files, look, mir, see } from "../harness.mjs";
 import {
-  arrive, choose, copy, file, follow, loading, lookUp, makeIssuer, makeKey, passphrase, pick, publish, push, save, say, signAs, type, unfold, unlock,
+  addRecords, arrive, choose, comeBack, copy, createKey, file, follow, loading, lookUp, makeIssuer, makeKey, passphrase, pick, push, recordsMarked, save, say, signAs, type, unfold, unlock,
 } from "./steps.mjs";
 
 async function sign(page, chosen, unlocking = async () => {}) {
@@ -23,14 +23,13 @@ async function importKey(page, key, typed, outcome) {
   await see(page, outcome);
 }
 
-test("from sign-up to the revocation of a first assertion", async (t) => {
+test("an editor signs first, forgets the key's record, and withdraws a statement", async (t) => {
   const page = await arrive(t, "/portal", "desk@harbour.example");
   await look(page, "portal-new");
   const issuer = await makeIssuer(page, "Harbour News");
   await follow(page, "Overview");
   assert.equal(await copy(page, "Issuer ID"), issuer);
   await follow(page, "Get a key");
-  await look(page, "sign-first");
   await makeKey(page, "Ed");
 
   const ferry = file("ferry terminal.jpg"), storm = file("storm.jpg");
@@ -43,7 +42,6 @@ test("from sign-up to the revocation of a first assertion", async (t) => {
   await type(page, "Note for your team", "embargoed");
   await say(page, "ISSUED_BY");
   await see(page, "says this file is theirs");
-  await look(page, "sign");
   await signAs(page, "ISSUED_BY");
   await see(page, "Published: 2 of 3. The list");
   const [first] = lookUp(ferry);
@@ -59,17 +57,25 @@ test("from sign-up to the revocation of a first assertion", async (t) => {
   await see(page, "You have said the opposite");
 
   await follow(page, "Overview");
-  await look(page, "portal");
   await follow(page, "Verify a domain");
   await type(page, "Your domain", "https://www.harbour.test/news");
-  await push(page, "Show the record");
-  await push(page, "Check now");
-  await see(page, "has not been found yet");
+  await push(page, "Show the records");
+  await see(page, "The record that verifies your domain has not been found yet"); // by the live check
+  const [token, key] = await recordsMarked(page, "Not found yet");
+  addRecords("harbour.test", [token]);
+  await comeBack(page);
+  await see(page, "Your domain is verified, but the record for your key has not been found yet.");
+  await follow(page, "Overview");
+  await see(page, "Anchor your key in your domain");
+  await look(page, "portal-unanchored");
+  await follow(page, "Domain and name");
+  assert.deepEqual([await recordsMarked(page, "Found"), await recordsMarked(page, "Not found yet")], [[token], [key]]);
   await look(page, "portal-domain");
-  await publish(page, "harbour.test");
-  await see(page, "harbour.test is verified"); // by the live check
+  addRecords("harbour.test", [key]);
+  await comeBack(page);
+  await see(page, "The DNS records of harbour.test are in place.");
 
-  await follow(page, "My assertions");
+  await follow(page, "Statements");
   await type(page, "Name, tag", "EMBARGOED ferry");
   await loading(page, () => push(page, "Search"));
   assert.equal(await page.locator("main li").count(), 1);
@@ -78,16 +84,16 @@ test("from sign-up to the revocation of a first assertion", async (t) => {
   await type(page, "Display name", "The terminal");
   await push(page, "Save");
   await page.getByRole("heading", { name: "The terminal" }).waitFor();
-  await unfold(page, "Replace this assertion");
+  await unfold(page, "Replace this statement");
   await say(page, "ROLE_SCOPE");
   await type(page, "Details", "publisher");
   await look(page, "portal-assertion");
   await push(page, /^Sign and replace: /);
   await loading(page, () => unlock(page));
   assert.equal(await page.locator("[name=note]").inputValue(), "embargoed");
-  await unfold(page, "Revoke this assertion");
+  await unfold(page, "Withdraw this statement");
   await type(page, "Reason", "Published too early");
-  await push(page, "Sign and revoke");
+  await push(page, "Sign and withdraw");
   await unlock(page, "wrong");
   await see(page, "That passphrase is incorrect");
   await look(page, "unlock");
@@ -95,10 +101,26 @@ test("from sign-up to the revocation of a first assertion", async (t) => {
   await see(page, "withdrew this statement");
   assert.deepEqual(lookUp(ferry).map((a) => [a.type, a.scope, a.revocation, a.metadata.displayName]).sort(),
     [["ISSUED_BY", null, "SUPERSEDED", "The terminal"], ["ROLE_SCOPE", "publisher", "REVOKED", "The terminal"]]);
-  await follow(page, "My assertions");
+  await follow(page, "Statements");
   await pick(page, "Status", "Active");
   await loading(page, () => push(page, "Search"));
   assert.deepEqual(await page.locator("main li a").allTextContents(), ["storm.jpg"]);
+
+  // The editor declines to unlock the published key, so a second key is not endorsed at first.
+  await follow(page, "Signing keys");
+  await see(page, "Your domain publishes this key.");
+  await unfold(page, "Create a key");
+  await createKey(page, { algorithm: "ES256" });
+  await page.getByRole("dialog", { name: "Unlock your key" }).waitFor();
+  await page.keyboard.press("Escape");
+  await see(page, "This key is not anchored.");
+  await push(page, /^Endorse/);
+  await push(page, "Yes, continue");
+  await unlock(page);
+  await see(page, "The key is endorsed.");
+  await unfold(page, "Create a key");
+  await makeKey(page, "ES256");
+  assert.deepEqual(JSON.parse(mir("issuer", "show", issuer, "--json")).keys.map((one) => one.anchor), ["domain", "endorsement", "endorsement"]);
 });
 
 for (const algorithm of ["Ed25519", "ES256"]) {

@@ -3,9 +3,10 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { enter, files, mir, newBrowser, nextLink, see, tabTo } from "../harness.mjs";
+import { enter, files, look, mir, newBrowser, nextLink, nextMail, see, tabTo } from "../harness.mjs";
 
 export const passphrase = "grüne Fähre im Hafen";
+export const phone = { width: 360, height: 740 };
 export const hostile = `<img src=x onerror=alert(1)>"'&amp;{1}שלום${"W".repeat(120)}`;
 
 export function file(name, content = Buffer.from(`\xff\xd8\xff\xe0\0${name}`, "latin1")) {
@@ -19,7 +20,14 @@ const field = (page, label) => page.getByLabel(label).filter({ visible: true }).
 
 /** Does something that leads to another page. */
 export const loading = (page, step) => Promise.all([page.waitForEvent("load"), step()]);
-export const follow = (page, name) => loading(page, () => enter(page.getByRole("link", { name, exact: true }).first()));
+
+/** Follows a link. On a phone, most of the portal's tabs are behind a button. */
+export async function follow(page, name) {
+  const link = page.getByRole("link", { name, exact: true }).first();
+  const folded = page.locator("#more").getByText(name, { exact: true });
+  if ((await folded.count()) && !(await folded.isVisible())) await push(page, "More");
+  await loading(page, () => enter(link));
+}
 
 export async function type(page, label, text) {
   await tabTo(field(page, label));
@@ -65,11 +73,20 @@ export async function makeIssuer(page, name) {
   return new URL(page.url()).searchParams.get("issuer");
 }
 
-export async function makeKey(page, algorithm) {
+/** Fills in and sends the form for a new key. */
+export async function createKey(page, { algorithm = "Ed", label = "" } = {}) {
   await type(page, "New passphrase", passphrase);
   await type(page, "Repeat passphrase", passphrase);
-  await pick(page, "Algorithm", algorithm);
+  if (algorithm !== "Ed" || label) {
+    if (await page.getByLabel("Algorithm").isHidden()) await unfold(page, "Label and algorithm");
+    await pick(page, "Algorithm", algorithm);
+    if (label) await type(page, /^Label/, label);
+  }
   await push(page, "Create the key");
+}
+
+export async function makeKey(page, algorithm) {
+  await createKey(page, { algorithm });
   await see(page, "The key is ready.");
 }
 
@@ -114,15 +131,46 @@ export async function copy(page, label) {
   return page.evaluate(() => navigator.clipboard.readText());
 }
 
-/** Enters the record that a page shows in the domain's DNS. */
-export async function publish(page, domain) {
-  mir(
-    "cluster",
-    "publish",
-    domain,
-    "--record",
-    `${await copy(page, "Name")}. 300 IN TXT "${await copy(page, "Value")}"`,
-  );
+/** Returns the DNS records on a page whose status has a text, each as NAME=VALUE. */
+export async function recordsMarked(page, status) {
+  const records = page.getByRole("group").filter({ has: page.getByText(status, { exact: true }) });
+  const texts = await Promise.all((await records.all()).map((record) => record.locator("pre").allTextContents()));
+  return texts.map(([name, value]) => `${name}=${value}`);
+}
+
+/** Adds TXT records to a domain, beside those that it has. */
+export function addRecords(domain, records) {
+  const lines = records.map((record) => record.replace(/=(.*)/, '. 300 IN TXT "$1"'));
+  mir("cluster", "publish", domain, ...lines.flatMap((line) => ["--record", line]));
+}
+
+/** Returns from the DNS provider's site to a page, which then looks for its records again. */
+export const comeBack = (page) => page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+
+/** Names a domain, adds the records that the page then lacks, and waits until it has verified the domain. */
+export async function connectDomain(page, domain) {
+  await type(page, "Your domain", domain);
+  await push(page, "Show the records");
+  await see(page, "Not found yet");
+  addRecords(domain, await recordsMarked(page, "Not found yet"));
+  await comeBack(page);
+  await page.locator(`#issuer [data-domain="${domain}"]`).waitFor();
+}
+
+/** Waits for the next mail to an address that contains a text. */
+export async function mailWith(to, text) {
+  for (;;) {
+    const mail = await nextMail(to);
+    if (mail.includes(text)) return mail;
+  }
+}
+
+/** Reloads a page until it shows a text, which the node's feed adds a moment after its cause. */
+export async function reloadUntil(page, text) {
+  for (let tries = 0; !(await page.locator("main").textContent()).includes(text); tries++) {
+    assert(tries < 100, `the page never shows ${text}`);
+    await page.reload();
+  }
 }
 
 export const lookUp = ({ hash }) => JSON.parse(mir("lookup", hash, "--json")).assertions;
@@ -130,4 +178,49 @@ export const lookUp = ({ hash }) => JSON.parse(mir("lookup", hash, "--json")).as
 export async function showsAsText(page) {
   assert((await page.locator("main").textContent()).includes(hostile));
   assert.equal(await page.locator("[onerror], [href^=javascript]").count(), 0);
+}
+
+/** Returns the title of the first step that a checklist asks for. */
+export const currentStep = (page) => page.locator("h2:has(.mark.now)").first().textContent();
+
+/** Logs in on a spare phone, reports the person's only other device as lost, and returns the phone's page. */
+export async function reportLoss(t, email, since, pictureName) {
+  const page = await arrive(t, "/portal", email);
+  await page.setViewportSize(phone);
+  await follow(page, "I lost a device");
+  await enter(page.locator("[name=sessions]"), "Space");
+  assert(await page.locator("[name=keys]").isChecked(), "the device's key is not selected with it");
+  if (pictureName) await look(page, pictureName);
+  // People give the time to the minute, but the whole test may take less than one.
+  await page.getByLabel("When did you last have it?").evaluate((field, time) => {
+    field.step = "any";
+    field.valueAsNumber = time - new Date(time).getTimezoneOffset() * 60_000;
+  }, since.getTime());
+  await push(page, "Log it out and revoke its keys");
+  await push(page, "Yes, continue");
+  await see(page, "Sessions ended: 1. Keys revoked: 1.");
+  return page;
+}
+
+/** Creates a new key after a loss, and makes the changes to DNS that the page asks for, all at once. */
+export async function replaceKey(page, domain, pictureName) {
+  assert.equal(await currentStep(page), "Get a working key");
+  await makeKey(page, "Ed");
+  assert.equal(await currentStep(page), "Update your DNS records");
+  assert(await page.locator("#suspects").isHidden(), "the page offers a withdrawal that would not count");
+  await look(page, pictureName);
+  const [lost] = await recordsMarked(page, "Remove it");
+  addRecords(domain, await recordsMarked(page, "Not found yet"));
+  mir("cluster", "unpublish", domain, "--txt", lost);
+  await comeBack(page);
+  await see(page, `${domain} is verified, and publishes your team's key.`);
+}
+
+/** Withdraws the one statement that a lost key has signed, which finishes the checklist. */
+export async function withdrawAll(page) {
+  await push(page, "Select all");
+  await push(page, "Withdraw the selected statements");
+  await push(page, "Yes, continue");
+  await see(page, "Withdrawn: 1 of 1.");
+  assert.equal(await page.locator(".mark.now, .mark.later").count(), 0, "the checklist is not finished");
 }

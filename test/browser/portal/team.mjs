@@ -8,8 +8,10 @@ test("a member is invited, promoted and removed, among hostile names", async (t)
   await follow(owner, "Team");
   await type(owner, "Email address", email);
   await push(owner, "Invite");
-  assert.match(await nextMail(email), /You are invited/);
-  const editor = await arrive(t, "/portal", email), keys = `/portal/api-keys?issuer=${issuer}`;
+  const [invitation] = (await nextMail(email)).match(/http\S+/);
+  const editor = await arrive(t, invitation, email), keys = `/portal/api-keys?issuer=${issuer}`;
+  assert.equal(await editor.locator("h1").textContent(), "Your invitation");
+  await look(editor, "portal-invitation");
   await loading(editor, () => push(editor, "Join"));
   await follow(editor, "Sign files");
   await see(editor, "An admin has to approve the key");
@@ -74,7 +76,7 @@ test("a member is invited, promoted and removed, among hostile names", async (t)
   await signAs(editor, "ISSUED_BY");
   await see(editor, /Published: 0 of 1. Stopped.*none of your organisations/);
 
-  await follow(owner, "My assertions");
+  await follow(owner, "Statements");
   await look(owner, "portal-assertions");
   const plain = await (await newBrowser({ javaScriptEnabled: false, storageState: await owner.context().storageState() })).newPage();
   await plain.goto(`/portal/assertions?q=${encodeURIComponent(hostile)}`);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { files, look, mir, newBrowser, otherNode, patience, see } from "../harness.mjs";
-import { arrive, choose, follow, makeIssuer, makeKey, publish, push, signAs, type } from "./steps.mjs";
+import { arrive, choose, connectDomain, makeIssuer, makeKey, signAs } from "./steps.mjs";
 
 /** Runs ffmpeg, whose last argument names the file that it writes. @param {...string} args */
 function ffmpeg(...args) {
@@ -55,14 +55,8 @@ test("a video that is denied at one node is found by its excerpt at another", as
 
   const desk = await arrive(t, "/sign", "desk@herald.example");
   await makeIssuer(desk, "The Herald");
-  const signer = desk.url();
-  await follow(desk, "Domain and name");
-  await type(desk, "Your domain", "herald.test");
-  await push(desk, "Show the record");
-  await publish(desk, "herald.test");
-  await see(desk, "herald.test is verified");
-  await desk.goto(signer);
   await makeKey(desk, "Ed");
+  await connectDomain(desk, "herald.test");
   await choose(desk, "Choose files", fake);
   await signAs(desk, "NOT_ISSUED_BY");
   await see(desk, /The codes of \d+ frames are published too/);

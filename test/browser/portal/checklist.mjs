@@ -1,0 +1,128 @@
+// A new editor follows the checklist on a phone, and later recovers from the loss of that phone.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+import { look, newBrowser, nextLink, see } from "../harness.mjs";
+import * as steps from "./steps.mjs";
+
+const { addRecords, choose, file, follow, hostile, loading, lookUp, push, recordsMarked, type } = steps;
+const email = "desk@tribune.example";
+
+/** Returns a photograph from the test data of golang.org/x/image, under another name. */
+function photo(source, name) {
+  const module = execFileSync("go", ["list", "-m", "-f", "{{.Dir}}", "golang.org/x/image"], { encoding: "utf8" });
+  return file(name, readFileSync(`${module.trim()}/testdata/${source}`));
+}
+
+test("an editor who works alone", async (t) => {
+  const context = await newBrowser({ viewport: steps.phone, permissions: ["clipboard-read", "clipboard-write"] });
+  t.after(() => context.close());
+  const page = await context.newPage();
+  const original = photo("blue-purple-pink.png", "Festival.png");
+  const fake = photo("blue-purple-pink.lossy.webp", "Festival on fire.webp");
+
+  await t.test("reaches an anchored denial in ten steps", async () => {
+    // A step is anything that the editor presses, or the visit to DNS.
+    let taken = 0;
+    await context.exposeFunction("pressed", () => taken++);
+    await context.addInitScript(() => addEventListener("click", (event) => event.isTrusted && window.pressed(), true));
+
+    await page.goto("/sign");
+    await type(page, "Email address", email);
+    await loading(page, () => push(page, "Email me a link"));
+    await page.goto(await nextLink(email));
+    await loading(page, () => push(page, "Continue"));
+    await steps.makeIssuer(page, "The Tribune");
+    assert.equal(await steps.currentStep(page), "Create your signing key");
+    assert(await page.getByLabel("Your domain").isHidden(), "the domain is asked for before the key");
+    await look(page, "checklist-key");
+    await steps.makeKey(page, "Ed");
+    await steps.save(page, "tribune.pem", page.getByRole("button", { name: "Save a backup" }));
+
+    assert.equal(await steps.currentStep(page), "Connect your domain");
+    await type(page, "Your domain", "tribune.test");
+    await push(page, "Show the records");
+    await see(page, "Not found yet");
+    await look(page, "checklist-dns");
+
+    // Whoever manages DNS gets a link, and has no account.
+    const administrator = await (await newBrowser()).newPage();
+    await administrator.goto(await page.locator(".copy", { hasText: "Link to send" }).locator("pre").textContent());
+    const records = await recordsMarked(administrator, "Add it");
+    assert.deepEqual(records, await recordsMarked(page, "Not found yet"));
+    assert.equal(records.length, 2);
+    await look(administrator, "checklist-records");
+    await administrator.context().close();
+    addRecords("tribune.test", records);
+    taken++;
+    await steps.comeBack(page);
+    await see(page, "tribune.test is verified, and publishes your team's key.");
+
+    const rumour = file("rumour.jpg");
+    await choose(page, "Choose files", rumour);
+    await page.getByRole("radio", { name: "This is not from us" }).check();
+    await type(page, "Context", "Fake. We never published this.");
+    await type(page, "Link to the original", "tribune.test/corrections");
+    await push(page, /^Sign and publish/);
+    await see(page, "Published: 1 of 1.");
+    const [{ type: kind, anchor, issuer, signed }] = lookUp(rumour);
+    assert.deepEqual([kind, anchor, issuer.verification.domain], ["NOT_ISSUED_BY", "domain", "tribune.test"]);
+    assert.equal(signed.context, "Fake. We never published this. https://tribune.test/corrections");
+    t.diagnostic(`${taken} steps from sign-up to an anchored denial`);
+    assert(taken <= 10, `it took ${taken} steps`);
+  });
+
+  await t.test("is warned when a denial would reach their own picture", async () => {
+    await page.reload();
+    assert.equal(await page.locator(".checklist").count(), 0, "the finished checklist is still shown");
+    await choose(page, "Choose files", original);
+    await steps.signAs(page, "ISSUED_BY");
+    await steps.unlock(page);
+    await see(page, "Published: 1 of 1.");
+    await choose(page, "Choose files", fake);
+    await page.locator("#chosen canvas").waitFor();
+    await type(page, "Link to the original", "https://elsewhere.test/");
+    await steps.say(page, "NOT_ISSUED_BY");
+    await see(page, "They can only follow a link to tribune.test.");
+    await page.locator("#originals").getByRole("link", { name: "Festival.png" }).waitFor();
+    await type(page, "Context", "Fake. There was no fire.");
+    await type(page, "Link to the original", "https://tribune.test/festival");
+    await page.getByLabel("Context").focus();
+    await see(page, "says this file is not theirs");
+    await look(page, "sign");
+    await page.getByLabel("Publish content codes").uncheck();
+    await page.locator("#originals .caution").waitFor({ state: "detached" });
+    await push(page, "Remove Festival on fire.webp");
+
+    await follow(page, "Overview");
+    const { y } = await page.locator("h1").boundingBox();
+    assert(y < steps.phone.height / 4, `the header and the tabs take ${y} pixels`);
+    await follow(page, "Your public page");
+    assert.equal(new URL(page.url()).pathname, "/domains/tribune.test");
+  });
+
+  await t.test("loses the device with the published key", async () => {
+    await page.goto("/sign");
+    const since = new Date();
+    const forged = file(`${hostile}.jpg`, "signed by the thief");
+    await choose(page, "Choose files", forged);
+    await steps.signAs(page, "ISSUED_BY");
+    await steps.unlock(page);
+    await see(page, "Published: 1 of 1.");
+
+    const spare = await steps.reportLoss(t, email, since, "portal-lost");
+    await page.reload();
+    assert.equal(new URL(page.url()).pathname, "/login");
+    await steps.replaceKey(spare, "tribune.test", "portal-lost-dns");
+    assert.equal(await steps.currentStep(spare), "Withdraw what a thief has signed");
+    await steps.showsAsText(spare);
+    await look(spare, "portal-lost-signed");
+    await steps.withdrawAll(spare);
+    assert.deepEqual([lookUp(forged)[0].revocation, lookUp(original)[0].anchor], ["REVOKED", "domain"]);
+
+    await follow(spare, "Overview");
+    await see(spare, "A key has been reported as lost");
+    assert.equal(await spare.getByText("A new key can sign").count(), 0, "the editor is asked to check their own key");
+  });
+});
