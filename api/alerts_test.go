@@ -111,6 +111,10 @@ func TestMailAboutALostKeySaysWhatToDo(t *testing.T) {
 	if strings.Contains(mail, "nothing to do") {
 		t.Errorf("the mail plays the loss down:\n%s", mail)
 	}
+
+	colleague := strings.Repeat("ab", 32)
+	must(t, f.api.Feed.KeysUnanchored(news.id, "news.example", []string{colleague}))
+	mailed("no longer anchored in news.example", colleague, "Endorse each key again")
 }
 
 // TestUnanchoredKeyHidesNoCopy has a second key revoke a denial and replace its content code, at a

@@ -125,7 +125,11 @@ test("a newsroom under attack", async (t) => {
 
     phone = await steps.reportLoss(t, chief, since);
     await steps.replaceKey(phone, "courier.test", "portal-lost-team");
-    await mailWith(chief, "no longer vouches for this key");
+    const alerts = await phone.evaluate(async (id) => {
+      const answer = await fetch("/feed/events?types=signing-key.unanchored", { headers: { "X-Issuer": id } });
+      return (await answer.json()).events.map((event) => event.data.keyFingerprint);
+    }, issuer);
+    assert.deepEqual(alerts, [steps.lookUp(report)[0].keyFingerprint]);
     const overview = await phone.context().newPage();
     await overview.goto("/portal");
     await see(overview, "A key in use is not anchored");
