@@ -224,7 +224,7 @@ func (c *check) successor() error {
 		return err
 	}
 	v.Successor = s
-	c.prove("The issuer replaced it with %s, a %s.", s.ID(), s.Payload.Type)
+	c.prove("The issuer replaced it with %s, %s.", s.ID(), withArticle(s.Payload.Type))
 	return nil
 }
 

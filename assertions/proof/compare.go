@@ -53,7 +53,8 @@ func (c *comparison) compareStatement(answer *client.Lookup, s *statement) {
 		if shown.Type != proved.Type || shown.Issuer.ID != issuer || !sameWords {
 			admitted := f
 			admitted.Admitted = shown.Withheld != nil
-			c.find(admitted, "The answer does not show %s as it was signed. It is a %s by %s.", id, proved.Type, issuer)
+			c.find(admitted, "The answer does not show %s as it was signed. It is %s by %s.",
+				id, withArticle(proved.Type), issuer)
 		}
 		c.compareEnd(f, shown, &proved)
 		c.compareKey(f, s, shown)
@@ -67,10 +68,11 @@ func (c *comparison) compareStatement(answer *client.Lookup, s *statement) {
 	case found:
 	case answer.Truncated:
 		f.Admitted = true
-		c.find(f, "The answer has further pages, and this one does not show %s, a %s by %s.", id, proved.Type, issuer)
+		c.find(f, "The answer has further pages, and this one does not show %s, %s by %s.",
+			id, withArticle(proved.Type), issuer)
 	default:
-		c.find(f, "The answer leaves out entry %d of %s: %s, a %s by %s.",
-			s.at.Index, s.at.Origin, id, proved.Type, issuer)
+		c.find(f, "The answer leaves out entry %d of %s: %s, %s by %s.",
+			s.at.Index, s.at.Origin, id, withArticle(proved.Type), issuer)
 	}
 }
 

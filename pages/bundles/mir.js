@@ -1742,6 +1742,7 @@ function doubtsOf(s, finding) {
 }
 
 // js/mir/complete.js
+var withArticle = (type) => `${/^[AEIOU]/.test(type) ? "an" : "a"} ${type}`;
 async function verifyLookup(answer, hash, options) {
   checkOptions(options);
   if (!/^[0-9a-f]{64}$/i.test(hash)) throw new TypeError("hash must be a SHA-256 in hex");
@@ -1805,7 +1806,10 @@ function compareStatement(c, answer, s, finding) {
   for (const shown of copies) {
     const words = (shown.scope || "") === (scope || "") && (!context || shown.context === context);
     if (shown.type !== type || shown.issuer?.id !== issuerId || !words) {
-      find2(shown.withheld, `The answer does not show ${id} as it was signed. It is a ${type} by ${issuerId}.`);
+      find2(
+        shown.withheld,
+        `The answer does not show ${id} as it was signed. It is ${withArticle(type)} by ${issuerId}.`
+      );
     }
     compareEnd(c, s, shown, Boolean(finding.withdrawn));
     compareKey(c, s, shown);
@@ -1818,7 +1822,7 @@ function compareStatement(c, answer, s, finding) {
     }
   }
   if (copies.length > 0) return;
-  const what = `${id}, a ${type} by ${issuerId}`;
+  const what = `${id}, ${withArticle(type)} by ${issuerId}`;
   if (answer.truncated) find2(true, `The answer has further pages, and this one does not show ${what}.`);
   else find2(false, `The answer leaves out entry ${at.index} of ${at.origin}: ${what}.`);
 }

@@ -7,6 +7,9 @@ import { borrowOrder, decideOn, doubtsOf, predatesDomain, timelyRevocations } fr
 
 /** @typedef {import("./statement.js").Statement} Statement */
 
+/** withArticle gives "a DISPUTE", but "an INTENT". @param {string} type */
+const withArticle = (type) => `${/^[AEIOU]/.test(type) ? "an" : "a"} ${type}`;
+
 /**
  * verifyLookup finds out what the logs have about a file, and what each domain therefore says: show `positions`,
  * which take nothing from the node's answer but the order of several domains. It also checks that the answer shows
@@ -96,7 +99,10 @@ function compareStatement(c, answer, s, finding) {
   for (const shown of copies) {
     const words = (shown.scope || "") === (scope || "") && (!context || shown.context === context);
     if (shown.type !== type || shown.issuer?.id !== issuerId || !words) {
-      find(shown.withheld, `The answer does not show ${id} as it was signed. It is a ${type} by ${issuerId}.`);
+      find(
+        shown.withheld,
+        `The answer does not show ${id} as it was signed. It is ${withArticle(type)} by ${issuerId}.`,
+      );
     }
     compareEnd(c, s, shown, Boolean(finding.withdrawn));
     compareKey(c, s, shown);
@@ -109,7 +115,7 @@ function compareStatement(c, answer, s, finding) {
     }
   }
   if (copies.length > 0) return;
-  const what = `${id}, a ${type} by ${issuerId}`;
+  const what = `${id}, ${withArticle(type)} by ${issuerId}`;
   if (answer.truncated) find(true, `The answer has further pages, and this one does not show ${what}.`);
   else find(false, `The answer leaves out entry ${at.index} of ${at.origin}: ${what}.`);
 }
