@@ -5057,6 +5057,8 @@ paths:
       parameters:
         - {name: id, in: path, required: true, description: 'The SHA-256 of a file, or the ID of an assertion or a claim.', schema: {type: string}}
         - {name: cursor, in: query, description: The cursor for more statements., schema: {type: string}}
+        - {name: domain, in: query, description: 'The domain whose position comes first. The preview, the QR code and the saved proof accept it too.', schema: {type: string}}
+        - {name: like, in: query, description: 'The ID, without `assertion_`, of a statement about a similar file. A shared result about a copy has up to ten. The node does not compare the files.', schema: {type: array, items: {type: string}}}
       responses:
         <<: *pageRefusals
         '200':

@@ -1,11 +1,13 @@
 package api_test
 
 import (
+	"fmt"
 	"net/http/httptest"
 	"strings"
 	"testing"
 
 	"mirnode/api"
+	"mirnode/assertions"
 )
 
 func TestProgramsKeepTheirJSON(t *testing.T) {
@@ -56,6 +58,37 @@ func TestQRCodeNeedsNoLookUp(t *testing.T) {
 	must(t, f.store.Close())
 	answered(t, "the page", f.get(t, "/a/"+file("x")), 503)
 	answered(t, "the code", f.get(t, "/a/"+file("x")+"/qr.svg"), 200, "<svg", byID)
+}
+
+func TestALinkKeepsItsDomainInACrowd(t *testing.T) {
+	f := newFixture(t, unlimited)
+	for i := range assertions.MaxShown {
+		f.newsroom(t, fmt.Sprint("Paper ", i), fmt.Sprintf("paper%d.example", i)).asserts(t, "NOT_ISSUED_BY", file("x"))
+	}
+	id := f.newsroom(t, "Herald", "herald.example").asserts(t, "ISSUED_BY", file("x"))
+	const leads = `<h2><span class="domain" translate="no"><b>herald.example</b></span> says this file is theirs`
+	f.browse(t, "/a/"+file("x"), 200).lacks(leads)
+	for _, path := range []string{"/a/" + file("x") + "?domain=Herald.example", "/a/" + id} {
+		answered(t, path, f.get(t, path), 200, leads,
+			`/a/`+file("x")+`?domain=herald.example">`, `/preview.png?domain=herald.example&`, `/qr.svg?domain=herald.example`)
+		page := f.browse(t, path, 200)
+		answered(t, "its proof", f.get(t, page.link("Save the proof")), 200, leads, id)
+		answered(t, "its next page", f.get(t, page.link("Show ")), 200, leads)
+	}
+}
+
+func TestALinkToACopyNamesRealStatements(t *testing.T) {
+	f := newFixture(t, unlimited)
+	id := f.newsroom(t, "Herald", "herald.example").asserts(t, "NOT_ISSUED_BY", file("x"))
+	link := "/a/" + file("copy") + "?like="
+	f.browse(t, link+strings.TrimPrefix(id, "assertion_")+".", 200).
+		has("herald.example says a file like this one is not theirs", "comes from this link", "has not compared them")
+	f.browse(t, link+file("invented"), 404)
+	f.browse(t, link+id[:40], 400).has("cut off")
+	for i := range 10 {
+		link += file(fmt.Sprint(i)) + "&like="
+	}
+	f.browse(t, link+file("one more"), 400).has("more than 10 similar files")
 }
 
 func TestContact(t *testing.T) {

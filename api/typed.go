@@ -34,6 +34,18 @@ func (d decoding) Lookup(ctx context.Context, artifact [32]byte, cursor string) 
 	return decode[client.Lookup](d.from.AppendLookup(ctx, nil, artifact, cursor))
 }
 
+// LookupFiltered finds nothing if the implementation has no filters. Pages only add its result to
+// what they have found already.
+func (d decoding) LookupFiltered(
+	ctx context.Context, artifact [32]byte, f client.Filter, cursor string,
+) (*client.Lookup, error) {
+	filtered, has := d.from.(assertionapi.FilteredLookups)
+	if !has {
+		return &client.Lookup{}, nil
+	}
+	return decode[client.Lookup](filtered.AppendLookupFiltered(ctx, nil, artifact, f, cursor))
+}
+
 func (d decoding) LookupBatch(ctx context.Context, artifacts [][32]byte) (map[string]*client.Lookup, error) {
 	batch, err := decode[struct{ Results map[string]*client.Lookup }](d.from.AppendBatch(ctx, nil, artifacts))
 	if err != nil {

@@ -19,9 +19,16 @@ import (
 
 // Lookup is [Service.AppendLookup] with a value as its result.
 func (s *Service) Lookup(ctx context.Context, artifact [32]byte, cursor string) (*client.Lookup, error) {
+	return s.LookupFiltered(ctx, artifact, client.Filter{}, cursor)
+}
+
+// LookupFiltered is [Service.Lookup] for the assertions that the filter selects.
+func (s *Service) LookupFiltered(
+	ctx context.Context, artifact [32]byte, f client.Filter, cursor string,
+) (*client.Lookup, error) {
 	p := s.openTypedPage()
 	defer s.closePage(p)
-	if err := s.find(ctx, p, artifact, client.Filter{}, cursor); err != nil {
+	if err := s.find(ctx, p, artifact, f, cursor); err != nil {
 		return nil, err
 	}
 	return s.lookupOf(ctx, p, p.entry())

@@ -23,6 +23,7 @@ import (
 const (
 	previewWidth, previewHeight, previewMargin = 1200, 630, 72
 	previewLine                                = previewWidth - 2*previewMargin
+	sentencesHeight                            = 170 // bounds the letters of the sentences, so that cautions fit below them
 )
 
 // maxPreviewName is how many characters of an issuer's name a preview shows.
@@ -32,7 +33,8 @@ const maxPreviewName = 40
 var cautionPaper, cautionInk = color.RGBA{0xff, 0xe3, 0xa3, 0xff}, color.RGBA{0x2b, 0x1d, 0x00, 0xff}
 
 // AppendPreview appends the picture for link previews, as PNG: white text on the colour of the state.
-// The headline's registrable domains stand on white, and cautions on yellow.
+// Every leading position has a sentence of the same size. The headline's registrable domains stand on
+// white, and cautions on yellow.
 func (s Share) AppendPreview(b []byte) ([]byte, error) {
 	p, err := newPreview(s.Colour)
 	if err != nil {
@@ -43,21 +45,23 @@ func (s Share) AppendPreview(b []byte) ([]byte, error) {
 		top += " · " + s.Network
 	}
 	p.write(words.Sentence{{Text: top}}, textStyle{size: 28, gap: 28})
-	headline := textStyle{size: 68, gap: 28, marked: !s.Doubtful}
-	for headline.size > 36 && len(p.wrap(s.Headline, headline.size))*headline.size > 170 {
+	headline := textStyle{size: 68, marked: !s.Doubtful}
+	sentences := []words.Sentence{s.Headline}
+	for _, added := range s.Additions {
+		sentences = append(sentences, added.Says)
+	}
+	for headline.size > 32 && p.height(sentences, headline.size) > sentencesHeight {
 		headline.size -= 4
 	}
+	headline.gap = headline.size / 3
 	p.write(s.Headline, headline)
-	for _, caution := range s.Cautions {
-		p.write(caution, textStyle{size: 32, gap: 20, caution: true})
+	for _, sentence := range sentences[1:] {
+		p.write(sentence, textStyle{size: headline.size, gap: headline.gap})
 	}
-	for _, added := range s.Additions {
-		p.write(added.Says, textStyle{size: 36, gap: 16})
-		for _, caution := range added.Cautions {
-			p.write(caution, textStyle{size: 28, gap: 16, caution: true})
-		}
+	for _, caution := range s.allCautions() {
+		p.write(caution, textStyle{size: 28, gap: 12, caution: true})
 	}
-	for _, note := range append(slices.Clone(s.Bylines), words.Sentence{{Text: s.Caveat}}) {
+	for _, note := range append([]words.Sentence{{{Text: s.Caveat}}}, s.Bylines...) {
 		p.write(note, textStyle{size: 28, gap: 12})
 	}
 	out := bytes.NewBuffer(b)
@@ -105,6 +109,14 @@ func newPreview(colour string) (*preview, error) {
 
 func (p *preview) fill(area image.Rectangle, with color.Color) {
 	draw.Draw(p.picture, area, image.NewUniform(with), image.Point{}, draw.Src)
+}
+
+// height returns the height of the letters in all lines of the sentences.
+func (p *preview) height(sentences []words.Sentence, size int) (sum int) {
+	for _, sentence := range sentences {
+		sum += len(p.wrap(sentence, size)) * size
+	}
+	return sum
 }
 
 // write draws a paragraph. If there is no room for it, it is left out, and so is all that follows.

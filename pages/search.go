@@ -52,13 +52,14 @@ var (
 	// A file's own address often has 64 hex digits too, so only those in a MIR link count.
 	linkToFile = regexp.MustCompile(
 		`(?:/a/|/proof/|/(?:assertions|badge)\?(?:\S*&)?hash=)(?:sha256:)?([0-9a-f]{8,})(\.[a-z][a-z0-9]{1,3}\b|[g-z_-])?`)
-	linkToSubject = regexp.MustCompile(`/claims\?(?:\S*&)?subject=([0-9a-f]{64})\b`)
-	linkToLog     = regexp.MustCompile(`/logs/[0-9a-f]{64}(?:/[0-9]{1,19})?\b`)
-	linkToDomain  = regexp.MustCompile(`(?:/domains/|/claims\?(?:\S*&)?domain=)([a-z0-9.-]*[a-z0-9])`)
-	recordID      = regexp.MustCompile(`\b(claim|assertion|issuer)_([0-9a-f]*)`)
-	webAddress    = regexp.MustCompile(`\b(?:https?://|data:|blob:)\S*|[\pL\pN.-]+\.\pL{2,}(?::\d+)?/\S*`)
-	fileName      = regexp.MustCompile(`\.(?:jpe?g|png|gif|webp|avif|heic|tiff?|svg|mp[34]|mov|webm|mkv|pdf|docx?)$`)
-	hexDigits     = regexp.MustCompile(`\b[0-9a-f]{8,}\b`)
+	linkToSubject   = regexp.MustCompile(`/claims\?(?:\S*&)?subject=([0-9a-f]{64})\b`)
+	linkToLog       = regexp.MustCompile(`/logs/[0-9a-f]{64}(?:/[0-9]{1,19})?\b`)
+	linkToDomain    = regexp.MustCompile(`(?:/domains/|/claims\?(?:\S*&)?domain=)([a-z0-9.-]*[a-z0-9])`)
+	recordID        = regexp.MustCompile(`\b(claim|assertion|issuer)_([0-9a-f]*)`)
+	webAddress      = regexp.MustCompile(`\b(?:https?://|data:|blob:)\S*|[\pL\pN.-]+\.\pL{2,}(?::\d+)?/\S*`)
+	fileName        = regexp.MustCompile(`\.(?:jpe?g|png|gif|webp|avif|heic|tiff?|svg|mp[34]|mov|webm|mkv|pdf|docx?)$`)
+	sharedParameter = regexp.MustCompile(`[?&](domain=[a-z0-9.-]*[a-z0-9]|like=[0-9a-f]{64})`)
+	hexDigits       = regexp.MustCompile(`\b[0-9a-f]{8,}\b`)
 )
 
 // ParseSearch tells what a text is. It never asks anybody, and never fetches an address.
@@ -104,7 +105,7 @@ func parseID(text string) Search {
 // parseLink finds a link to any node, and returns the same page at this one.
 func parseLink(text string) Search {
 	if digits := linkedDigits(text); len(digits) == 64 {
-		return Search{SearchPage, "/a/" + digits}
+		return Search{SearchPage, "/a/" + digits + sharedQuery(text)}
 	}
 	if found := linkToSubject.FindStringSubmatch(text); found != nil {
 		return Search{SearchPage, SubjectPath(found[1])}
@@ -118,6 +119,18 @@ func parseLink(text string) Search {
 		return Search{SearchPage, found}
 	}
 	return Search{}
+}
+
+// sharedQuery returns the parameters with which a shared link chooses what its page leads with, or "".
+func sharedQuery(link string) string {
+	var kept []string
+	for _, found := range sharedParameter.FindAllStringSubmatch(link, -1) {
+		kept = append(kept, found[1])
+	}
+	if kept == nil {
+		return ""
+	}
+	return "?" + strings.Join(kept, "&")
 }
 
 // linkedDigits returns the whole or shortened hash in a link to a file's page, or "".

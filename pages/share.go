@@ -24,7 +24,8 @@ type Share struct {
 	Cursor  string // leads to more statements; "" for none
 	Damaged bool   // the node cannot read all of them
 	Alike   []words.Likeness
-	More    int // how many statements Cursor leads to; 0 if that is not known
+	More    int  // how many statements Cursor leads to; 0 if that is not known
+	Later   bool // the reader has followed a cursor, so the list of statements is open
 	// Deprecated: Unsettled has no effect, because pages always search by content code too.
 	Unsettled bool
 }
@@ -44,8 +45,18 @@ func FindID(text string) string {
 	return ""
 }
 
-// Link returns the page's address.
-func (s Share) Link() string { return s.URL + "/a/" + s.ID }
+// Link returns the address of a page that leads with the same sentences.
+func (s Share) Link() string { return s.URL + "/a/" + s.ID + s.Query() }
+
+// DescriptionLink returns Link in the form that the protocol gives for a video's description.
+func (s Share) DescriptionLink() string {
+	return s.URL + "/assertions?hash=" + s.ID + strings.Replace(s.Query(), "?", "&", 1)
+}
+
+// MoreLink returns the path of the page with further statements.
+func (s Share) MoreLink() string {
+	return "/a/" + s.ID + "?cursor=" + url.QueryEscape(s.Cursor) + strings.Replace(s.Query(), "?", "&", 1)
+}
 
 // OfFile reports whether the page is about a file.
 func (s Share) OfFile() bool { return s.State != words.Claimed }
@@ -53,14 +64,27 @@ func (s Share) OfFile() bool { return s.State != words.Claimed }
 // Empty reports whether that file has no bytes.
 func (s Share) Empty() bool { return s.ID == fmt.Sprintf("%x", sha256.Sum256(nil)) }
 
-// Notes returns what a preview must say with the headline: its cautions, the sentences of the other
-// leading positions with theirs, and then the issuers' names.
-func (s Share) Notes() []words.Sentence {
-	notes := slices.Clone(s.Cautions)
+// Notes returns what a preview must say with the headline: the sentences of the other leading positions,
+// all cautions, and the words of an issuer that speaks alone and whose identity is not in doubt. Apps
+// cut a preview short, so the sentences come first.
+func (s Share) Notes() (notes []words.Sentence) {
 	for _, added := range s.Additions {
-		notes = append(append(notes, append(slices.Clone(added.Says), words.Part{Text: "."})), added.Cautions...)
+		notes = append(notes, append(slices.Clone(added.Says), words.Part{Text: "."}))
 	}
-	return append(notes, s.Bylines...)
+	notes = append(notes, s.allCautions()...)
+	if len(s.Quotes) > 0 && s.Quotes[0].Text != "" && !s.Doubtful && len(s.Additions) == 0 {
+		notes = append(notes, words.Quoted(s.Quotes[0].Text))
+	}
+	return notes
+}
+
+// allCautions returns the cautions of the headline, and then those of the other sentences.
+func (s Share) allCautions() []words.Sentence {
+	cautions := slices.Clone(s.Cautions)
+	for _, added := range s.Additions {
+		cautions = append(cautions, added.Cautions...)
+	}
+	return cautions
 }
 
 // MoreLabel returns the text of the link to further statements.

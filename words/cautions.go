@@ -10,7 +10,10 @@ import (
 
 // Cautions returns what a reader must know about an assertion's issuer and key. No caution contains a
 // name that an issuer chose.
-func Cautions(a *client.Assertion) []Sentence {
+func Cautions(a *client.Assertion) []Sentence { return cautionsOf(a, "caution.recent.short") }
+
+// cautionsOf is Cautions with the key of the text about a new domain.
+func cautionsOf(a *client.Assertion, recentKey string) []Sentence {
 	if isWithheld(a) {
 		return withheldNotices(a)
 	}
@@ -30,7 +33,7 @@ func Cautions(a *client.Assertion) []Sentence {
 	case a.RevocationKeyStolen:
 		cautions = append(cautions, say("caution.withdrawal", shortly(a)))
 	}
-	if recent := recentCaution(a); recent != nil {
+	if recent := recentCaution(a, recentKey); recent != nil {
 		cautions = append(cautions, recent)
 	}
 	return cautions
@@ -66,7 +69,9 @@ func doubts(a *client.Assertion) (cautions []Sentence) {
 }
 
 // IssuerCautions returns what a reader must know about an issuer, whatever it has signed.
-func IssuerCautions(i *client.Issuer) []Sentence { return Cautions(&client.Assertion{Issuer: *i}) }
+func IssuerCautions(i *client.Issuer) []Sentence {
+	return cautionsOf(&client.Assertion{Issuer: *i}, "caution.recent")
+}
 
 // namesakes states which other domains use the issuer's name or resemble its domain: those that were
 // verified before it, and the rest. Only the former are cautions. Otherwise anybody could put a caution

@@ -15,9 +15,14 @@ func mediumOf(similar *client.Similar, m *client.Match) string {
 		return Text("like.still")
 	case m.Matched == client.MatchedFrames || strings.HasPrefix(similar.Code, "ISCC:EM"):
 		return Text("like.video")
+	case isLinked(similar) && m.Matched == "":
+		return Text("like.file")
 	}
 	return Text("like.picture")
 }
+
+// isLinked reports whether an answer's matches come from a link, and not from a search.
+func isLinked(similar *client.Similar) bool { return similar.Code == "" }
 
 // otherMedium is mediumOf for a weak match, whose words must not suggest the reader's own file.
 func otherMedium(similar *client.Similar, m *client.Match) string {
@@ -31,6 +36,8 @@ func otherMedium(similar *client.Similar, m *client.Match) string {
 func howAlike(similar *client.Similar, m *client.Match) string {
 	distance := Text("like.distance", m.Distance, similar.Bits)
 	switch {
+	case isLinked(similar):
+		return Text("like.linked.how")
 	case m.SharedSeconds > 0:
 		return sharedTime(m) + " " + distance
 	case m.Matched == client.MatchedFrames:

@@ -17,6 +17,7 @@ type Addition struct {
 	Cautions []Sentence `json:"cautions"`
 	Denial   bool       `json:"-"`
 	Hash     string     `json:"-"` // of the file that it is about, if that is only a similar one
+	Quotes   []Quote    `json:"-"` // the issuer's own words, shortened to fit
 }
 
 // answer has a node's answers about a file, and the positions that follow from them.
@@ -76,8 +77,9 @@ func (w *answer) read() *Reading {
 	if slices.ContainsFunc(w.positions, func(p client.Position) bool { return p.OrderUnknown }) {
 		r.remark(Text("order.unknown"))
 	}
-	if w.lookup.Conflicts && r.State != Disagree {
-		r.mentionConflict(only(w.exact, isActive), w.lookup.Truncated)
+	r.Contested = r.State == Disagree
+	if w.lookup.Conflicts && !r.Contested {
+		r.mentionConflict(w)
 	}
 	r.mentionWithheld(w.exact)
 	return r.withBlocks(w.lookup.Blocked, w.node, w.asked)
@@ -104,6 +106,7 @@ func (w *answer) ledBy(leading []client.Position) (r *Reading, named []*client.A
 		named = append(named, w.assertionOf(&lead))
 		r = newReading(stateOf(leading), headline(&lead, named[0], ""))
 		r.introduce(named[0])
+		r.Quotes = quotesOf(named[0])
 		if lead.Unconfirmed && slices.Contains([]State{Theirs, NotTheirs, Described}, r.State) {
 			r.Caveat = Text("state.unconfirmed.caveat") // the usual one calls it their own statement
 		}
@@ -119,8 +122,10 @@ func (w *answer) ledBy(leading []client.Position) (r *Reading, named []*client.A
 				form = ".another"
 			}
 			named, r.Bylines = append(named, a), appendNew(r.Bylines, byline(a))
-			r.Additions = append(r.Additions,
-				Addition{Says: headline(p, a, form), Cautions: Cautions(a), Denial: a.Type == protocol.NotIssuedBy})
+			r.Additions = append(r.Additions, Addition{
+				Says: headline(p, a, form), Cautions: Cautions(a), Quotes: quotesOf(a),
+				Denial: a.Type == protocol.NotIssuedBy,
+			})
 		}
 		r.addAlike(w.alikeWith(p.Also))
 	}
@@ -182,11 +187,18 @@ func headline(p *client.Position, a *client.Assertion, form string) Sentence {
 
 // conflicting reports whether active assertions conflict, as the member of a look-up defines that.
 func conflicting(active []*client.Assertion) bool {
+	disputes := func(a *client.Assertion) bool { return a.Type == protocol.Dispute }
+	return slices.ContainsFunc(active, disputes) || opposed(active)
+}
+
+// opposed reports whether an issuer denies a file that another claims, or disputes another's assertion by its ID.
+func opposed(active []*client.Assertion) bool {
 	return slices.ContainsFunc(active, func(a *client.Assertion) bool {
-		deniedBy := func(other *client.Assertion) bool {
-			return other.Type == protocol.NotIssuedBy && party(other) != party(a)
-		}
-		return a.Type == protocol.Dispute || a.Type == protocol.IssuedBy && slices.ContainsFunc(active, deniedBy)
+		return slices.ContainsFunc(active, func(other *client.Assertion) bool {
+			denied := a.Type == protocol.IssuedBy && other.Type == protocol.NotIssuedBy
+			disputed := other.Type == protocol.Dispute && other.Signed.Disputes != "" && other.Signed.Disputes == a.ID
+			return party(other) != party(a) && (denied || disputed)
+		})
 	})
 }
 

@@ -6,6 +6,7 @@ import (
 	"unicode"
 
 	"mirnode/client"
+	"mirnode/internal/format/sourcelink"
 	"mirnode/protocol"
 )
 
@@ -31,7 +32,8 @@ var terms = map[protocol.AssertionType]map[string]string{
 // term, so that "not AI-generated" and "AI-generated?" do not count. Without a scope, the same goes
 // for its signed context.
 func termOf(a *client.Assertion) string {
-	text := strings.TrimSuffix(strings.ToLower(cmp.Or(a.Scope, a.Signed.Context)), ".")
+	context, _ := sourcelink.Split(a.Signed.Context)
+	text := strings.TrimSuffix(strings.ToLower(cmp.Or(a.Scope, context)), ".")
 	parts := strings.FieldsFunc(text, func(r rune) bool { return r == '-' || r == '_' || unicode.IsSpace(r) })
 	if key, known := terms[a.Type][strings.Join(parts, " ")]; known {
 		return Text("term." + key)

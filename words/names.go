@@ -56,12 +56,12 @@ func nameWarnings(a *client.Assertion) (keys []string) {
 }
 
 // recentCaution says that the domain for which an assertion speaks is new. It is nil for an older one.
-func recentCaution(a *client.Assertion) Sentence {
+func recentCaution(a *client.Assertion, key string) Sentence {
 	v := cmp.Or(droppedVerification(a), a.Issuer.Verification)
 	if v == nil || !v.Recent || v.Domain != domainOf(a) {
 		return nil
 	}
-	return say("caution.recent", domainPart(v.Domain), date(v.Since))
+	return say(key, domainPart(v.Domain), date(v.Since))
 }
 
 // sharedName returns the words for the name that an issuer shares with a namesake.

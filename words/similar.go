@@ -39,10 +39,13 @@ func ReadSimilar(l *client.Lookup, similar *client.Similar, node string) (*Readi
 
 // ReadAsked is ReadSimilar for a reader who has asked about a domain, which gets the headline if it has
 // said anything. The domain is in lower case, or "". similar is empty if there was no such search.
+// If it has matches but no code, they are those that a link names (see [Reading.Query]).
 func ReadAsked(l *client.Lookup, similar *client.Similar, node, domain string) (*Reading, []Likeness) {
 	w := newAnswer(l, similar, node, domain)
 	r := w.read()
 	switch {
+	case w.alike != nil && w.alike[0].worded.Weak && r.State == None && Rank(w.alike[0].Assertion) == byDomain:
+		r.Related = []Addition{w.alike[0].addition()}
 	case w.alike != nil && w.alike[0].worded.Weak: // the strong ones would come first
 		r.remark(Text("like.weak.listed"))
 	case w.alike != nil && r.State == None:
@@ -56,11 +59,21 @@ func ReadAsked(l *client.Lookup, similar *client.Similar, node, domain string) (
 		// Every search has these blocks, so naming them would advertise their targets on every page.
 		r.Cautions = append(r.Cautions, say("blocked.similar", node))
 	}
+	if r.OfCopy() && isLinked(similar) {
+		r.remark(Text("like.linked"))
+	}
+	r.asked = domain
+	r.joinRecent()
+	quoted := r.cover(l).fitQuotes()
+	for i := range r.Statements {
+		r.Statements[i].Quoted = slices.Contains(quoted, r.Statements[i].ID)
+	}
 	var worded []Likeness
 	for _, like := range w.alike {
+		like.worded.Quoted = slices.Contains(quoted, like.ID)
 		worded = append(worded, like.worded)
 	}
-	return r.cover(l), worded
+	return r, worded
 }
 
 // Beside returns the denials and publications of similar files that are among the Additions.
@@ -137,7 +150,8 @@ func (w *answer) alikeWith(id string) *alike {
 func (w *answer) ledByAlike(p *client.Position) *Reading {
 	lead := w.alikeWith(p.Assertion)
 	r := newReading(Similar, lead.says())
-	if len(w.exact) > 0 {
+	r.Quotes, r.resembled = quotesOf(lead.Assertion), []string{lead.ID}
+	if len(w.exact) > 0 && !slices.ContainsFunc(w.positions, isLeadingAndExact) {
 		r.Others = Text("like.outranks")
 	}
 	owns := p.Type == protocol.IssuedBy || p.Type == protocol.NotIssuedBy
@@ -145,6 +159,12 @@ func (w *answer) ledByAlike(p *client.Position) *Reading {
 	case owns && p.Also != "":
 		r.Headline = sentence("like.both", speaker(lead.Assertion, ""), lead.medium)
 		r.Colour, r.Caveat = looks[Disagree].colour, Text("like.both.caveat")
+		denial, published := lead, w.alikeWith(p.Also)
+		if p.Type == protocol.IssuedBy {
+			denial, published = published, denial
+		}
+		r.Quotes = append(quotesOf(denial.Assertion), originalOf(published.Assertion)...)
+		r.resembled = append(r.resembled, p.Also)
 	case p.Type == protocol.NotIssuedBy:
 		r.Colour, r.Caveat = looks[NotTheirs].colour, Text("like.denied.caveat")
 	case owns: // never the blue of a file that is theirs, because this one may have been altered
@@ -160,15 +180,22 @@ func (w *answer) ledByAlike(p *client.Position) *Reading {
 	return r
 }
 
+func isLeadingAndExact(p client.Position) bool { return p.Leading && p.Similar == "" }
+
+func (like *alike) addition() Addition {
+	return Addition{
+		Says: like.says(), Cautions: like.worded.Cautions, Quotes: quotesOf(like.Assertion), Hash: like.worded.Hash,
+		Denial: like.Type == protocol.NotIssuedBy && !like.worded.Weak,
+	}
+}
+
 // addAlike adds the sentence of an assertion about a similar file, which may be nil.
 func (r *Reading) addAlike(like *alike) {
 	if like == nil {
 		return
 	}
-	denial := like.Type == protocol.NotIssuedBy
-	r.Additions = append(r.Additions,
-		Addition{Says: like.says(), Cautions: like.worded.Cautions, Denial: denial, Hash: like.worded.Hash})
-	if denial {
+	r.Additions, r.resembled = append(r.Additions, like.addition()), append(r.resembled, like.ID)
+	if like.Type == protocol.NotIssuedBy {
 		r.Denials = append(r.Denials, like.worded)
 	} else if like.Type == protocol.IssuedBy {
 		r.Publications = append(r.Publications, like.worded)

@@ -91,6 +91,10 @@ func TestAWeakMatchIsOnlyListed(t *testing.T) {
 			t.Errorf("%s: got %q with %v, want %q with %q", grade, got.Says, got.Cautions, want, why)
 		}
 
+		if len(r.Related) != 1 || r.Related[0].Says.String() != want || r.Related[0].Denial || r.Query() != "" {
+			t.Errorf("%s: the answer mentions %+v, and its link has the query %q", grade, r.Related, r.Query())
+		}
+
 		strong := client.Match{ArtifactHash: "2", Grade: client.GradeStrong, Assertions: said("b.test ISSUED_BY")}
 		similar.Matches = append(similar.Matches, strong)
 		r, listed = words.ReadSimilar(&client.Lookup{}, similar, "node.example")

@@ -107,18 +107,35 @@ func Identity(i *client.Issuer) Sentence {
 	return speaker(&client.Assertion{Issuer: *i}, "").capitalised()
 }
 
-// byline returns the line below a headline: how long the domain has been verified, and the name that
-// the issuer chose. It is empty if the node does not know the name.
-func byline(a *client.Assertion) Sentence {
-	_, since := held(a)
-	changed := a.DomainWhenLogged != nil && droppedVerification(a) == nil
-	switch {
-	case a.Issuer.Name == "":
-		return nil
-	case domainOf(a) == "" || since.IsZero() || changed || unanchored(a):
-		return sentence("byline", shortly(a), nameOf(a))
+// domainChanged reports whether the issuer has gained, lost or replaced a domain since an assertion was logged.
+func domainChanged(a *client.Assertion) bool {
+	return a.DomainWhenLogged != nil && droppedVerification(a) == nil
+}
+
+// verifiedSince returns since when the domain for which an assertion speaks has been verified. It is zero
+// if there is no such domain, or if the issuer no longer holds it.
+func verifiedSince(a *client.Assertion) time.Time {
+	if domain, since := held(a); domain != "" && !domainChanged(a) && !unanchored(a) {
+		return since
 	}
-	return sentence("byline.since", shortly(a), nameOf(a), date(since))
+	return time.Time{}
+}
+
+// byline returns the name that the issuer chose, and how long its domain has been verified. It sounds
+// sceptical only if a caution concerns who the issuer is. It is empty if the node does not know the name.
+func byline(a *client.Assertion) Sentence {
+	if a.Issuer.Name == "" {
+		return nil
+	}
+	key := "byline"
+	if doubts(a) != nil {
+		key = "byline.doubted"
+	}
+	line := sentence(key, shortly(a), nameOf(a))
+	if since := verifiedSince(a); !since.IsZero() {
+		line = append(line, Part{Text: " " + Text("byline.since", date(since))})
+	}
+	return line
 }
 
 // The ranks of assertions. Accounts and issuers cost nothing, and a domain does.

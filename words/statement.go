@@ -25,6 +25,8 @@ type Statement struct {
 	Facts    []Fact     `json:"-"`
 	Domain   string     `json:"-"` // the checked domain that the issuer held; "" for none
 	Source   string     `json:"-"` // the SHA-256 of the file that this one was made of; "" if it names none
+	Quote    Quote      `json:"-"` // Context, with its link set apart
+	Quoted   bool       `json:"-"` // the reading shows all of Quote with its sentences already
 
 	// These lead to other pages. An assertion has an IssuerID, and a claim the other two.
 	IssuerID  string     `json:"-"`
@@ -68,6 +70,10 @@ func StatementOf(a *client.Assertion, node string) Statement {
 		ID: a.ID, Says: Says(a), Name: Name(&a.Issuer), Context: a.Signed.Context, Since: Time(a.CreatedAt),
 		Standing: Standing(&a.Issuer, node), Evidence: evidence(a), Cautions: Cautions(a), Domain: domainOf(a),
 		Facts: append(IssuerFacts(a), Fact{Text("fact.reason"), a.RevocationReason}), IssuerID: a.Issuer.ID,
+	}
+	s.Quote = quoteOf(a)
+	if since := verifiedSince(a); !since.IsZero() {
+		s.Facts = slices.Insert(s.Facts, 0, Fact{Text("fact.since"), date(since)})
 	}
 	if dated := a.Signed.Timestamp; !dated.IsZero() {
 		s.Dated = Time(dated)

@@ -56,7 +56,7 @@ type Reading struct {
 	Headline Sentence `json:"headline"`
 	// Additions are the sentences of the other leading positions. Show them with the headline.
 	Additions  []Addition  `json:"additions,omitempty"`
-	Bylines    []Sentence  `json:"bylines"`    // the names that those in the headline chose; show them second
+	Bylines    []Sentence  `json:"bylines"`    // the names that those in the headline chose
 	Cautions   []Sentence  `json:"cautions"`   // about the headline; show them with it
 	Caveat     string      `json:"caveat"`     // what it does not mean
 	Statements []Statement `json:"statements"` // first those that the headline and the additions repeat
@@ -67,6 +67,15 @@ type Reading struct {
 	Denials  []Likeness `json:"-"`               // the denials of similar files among the Additions
 
 	Publications []Likeness `json:"-"` // like Denials, for similar files that a verified domain calls its own
+
+	Quotes []Quote `json:"-"` // the words of the issuer in the headline, shortened to fit; show them under it
+	// Related has the closest of the possibly related files, if nobody has a position. Show it with the headline.
+	Related []Addition `json:"-"`
+	// Contested means that statements contradict each other, or may do so where the answer is cut off.
+	Contested bool `json:"-"`
+
+	asked     string   // the domain that the reader asked about, or ""
+	resembled []string // the IDs of the statements about similar files that have a sentence
 }
 
 func newReading(state State, headline Sentence) *Reading {
@@ -87,6 +96,7 @@ func (r *Reading) Continued(later *Reading) *Reading {
 	continued.Statements = slices.Clone(r.Statements[:r.Named])
 	for _, s := range later.Statements {
 		if !slices.ContainsFunc(r.Statements[:r.Named], func(named Statement) bool { return named.ID == s.ID }) {
+			s.Quoted = false // only the later page's own headline quotes it
 			continued.Statements = append(continued.Statements, s)
 		}
 	}
@@ -116,21 +126,27 @@ func appendNew(list []Sentence, s Sentence) []Sentence {
 
 // mentionConflict tells of a conflict that the headline leaves out. A node ranks assertions before it
 // cuts them off, so the ones on later pages deserve no caution.
-func (r *Reading) mentionConflict(active []*client.Assertion, truncated bool) {
+func (r *Reading) mentionConflict(w *answer) {
+	active := only(w.exact, isActive)
+	contradicts := func(p client.Position) bool { return p.Contradicts && p.Similar == "" }
 	switch {
-	case conflicting(active):
+	case slices.ContainsFunc(w.positions, contradicts) || opposed(active):
 		r.remark(Text("conflict.listed"))
-	case truncated:
+	case w.lookup.Truncated:
 		r.remark(Text("conflict.unseen"))
+	case conflicting(active): // a look-up counts every dispute, even one that is aimed at nobody here
+		return
 	default:
 		r.Cautions = append(r.Cautions, say("conflict.unseen"))
 	}
+	r.Contested = true
 }
 
 // ReadClaim puts a claim into words. AddClaimKey adds when it was recorded.
 func ReadClaim(c *protocol.Claim) *Reading {
 	name := domainPart(c.Host())
 	r := newReading(Claimed, say("state.claim", name))
+	r.Quotes = []Quote{{Text: c.Type}}
 	r.Named, r.Statements = 1, []Statement{{
 		ID: c.ID(), Says: say("type.claim", name, c.Type), Dated: Time(c.Time()),
 		Standing: Text("standing.claim", c.Host()), Domain: c.Host(), Subject: c.Subject,

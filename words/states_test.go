@@ -29,6 +29,7 @@ var traits = map[string]func(*client.Assertion){
 	"stolen":      func(a *client.Assertion) { a.KeyStolen = true },
 	"by-thief":    func(a *client.Assertion) { a.RevocationKeyStolen = true },
 	"late":        func(a *client.Assertion) { a.Issuer.Verification.FirstSight = true },
+	"recent":      func(a *client.Assertion) { a.Issuer.Verification.Recent = true },
 	"unanchored":  func(a *client.Assertion) { a.Issuer.HasAnchoredKey, a.Anchor = true, "home" },
 	"newer":       func(a *client.Assertion) { a.CreatedAt = day.Add(time.Hour) },
 	"older":       func(a *client.Assertion) { a.Issuer.Verification.Since = day.AddDate(-2, 0, 0) },
@@ -124,15 +125,17 @@ func TestStates(t *testing.T) {
 		{"a.test NOT_ISSUED_BY unanchored, b.test ISSUED_BY", words.Disagree, "b.test says this file is theirs|Someone using a key that a.test has not"},
 
 		// What the home says changes no position.
-		{"a.test NOT_ISSUED_BY older suspended, b.test ISSUED_BY", words.Disagree, "a.test says this file is not theirs|b.test says this file is theirs [a.test is suspended by its home node, home.test."},
+		{"a.test NOT_ISSUED_BY older suspended, b.test ISSUED_BY", words.Disagree, "a.test says this file is not theirs|b.test says this file is theirs [The node home.test has suspended the account of a.test."},
 		{"a.test NOT_ISSUED_BY older compromised, b.test ISSUED_BY", words.Disagree, "a.test says this file is not theirs|b.test"},
 		{"a.test ISSUED_BY stolen newer, a.test NOT_ISSUED_BY", words.NotTheirs, "a.test says this file is not theirs []"},
 
 		// Cautions stand with the headline.
+		{"a.test ISSUED_BY older recent, b.test NOT_ISSUED_BY recent", words.Disagree, "a.test says this file is theirs|b.test says this file is not theirs [a.test and b.test have been verified for less than 30 days.]"},
+		{"a.test ISSUED_BY older, b.test NOT_ISSUED_BY recent", words.Disagree, "a.test says this file is theirs|b.test says this file is not theirs []"},
 		{"a ISSUED_BY unverified", words.Theirs, nobody + "says this file is theirs [This issuer is not verified"},
 		{"a ISSUED_BY active", words.Theirs, nobody + "says this file is theirs [This issuer has not proved who it is"},
-		{"a.test ISSUED_BY restricted", words.Theirs, "a.test says this file is theirs [a.test is restricted"},
-		{"a.test ISSUED_BY suspended", words.Theirs, "a.test says this file is theirs [a.test is suspended"},
+		{"a.test ISSUED_BY restricted", words.Theirs, "a.test says this file is theirs [The node home.test has restricted the account of a.test"},
+		{"a.test ISSUED_BY suspended", words.Theirs, "a.test says this file is theirs [The node home.test has suspended the account of a.test"},
 		{"a.test ISSUED_BY compromised", words.Theirs, "a.test says this file is theirs [The signing key has been reported as stolen"},
 		{"a.test ISSUED_BY unanchored newer, a.test NOT_ISSUED_BY compromised", words.NotTheirs, "a.test says this file is not theirs"},
 		{"a.test ISSUED_BY unanchored", words.Theirs, "Someone using a key that a.test has not confirmed says this file is theirs [a.test has"},

@@ -1827,7 +1827,7 @@ function assertionSteps(a) {
   const unproved = signer.key === "speaker.unproved";
   const plain = status === "VERIFIED" || unproved && status === "UNVERIFIED";
   const cautions = [plain ? "" : status, unproved ? "unproved" : "", a.compromised || decided2?.caution ? "compromised" : ""].filter(Boolean);
-  steps.append(...cautions.map((key) => element("li", "open", ...capitalised(say(`caution.${key}`, who)))));
+  steps.append(...cautions.map((key) => element("li", "open", ...capitalised(say(`caution.${key}`, who, home)))));
   const ended = endedAt ? say("js.ended") : [], speaker = say(signer.key, signer.domain, home);
   const subject = ["speaker.listed", "speaker.domain"].includes(signer.key) ? speaker : capitalised(speaker);
   return [element("p", "says", ...ended, ...subject, " ", ...say(`type.${a.type}`)), steps];
@@ -1849,7 +1849,7 @@ async function showSteps(box, verify, limits) {
       const signed = step("done", "claim", claim.domain, claim.type, claim.subject, claim.timestamp);
       parts.push(element("ul", "steps", signed, ...logSteps(claim.logged)));
     }
-    show("passed", ...parts, element("p", "quiet", ...say(limits)));
+    show("passed", element("p", "", ...say("js.check.passed.why")), ...parts, element("p", "quiet", ...say(limits)));
     return verified;
   } catch (error) {
     const outcome = error instanceof Error && error.name === "Rejection" ? "refused" : "unknown";

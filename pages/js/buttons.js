@@ -1,5 +1,6 @@
-// The buttons that copy, and those that verify.
+// The buttons that copy, share and verify.
 import "./copy.js";
+import "./share.js";
 import { showCompleteness } from "./completeness.js";
 import { element, fetchText, find, say } from "./dom.js";
 import { showSteps } from "./steps.js";

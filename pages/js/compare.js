@@ -1,12 +1,13 @@
 // The share page: compares a reader's copy with the file that the page is about. The copy is never sent.
 import "./buttons.js";
 import { element, find, say } from "./dom.js";
+import { sendsOnlyHash } from "./exact.js";
 import { onFiles } from "./files.js";
 import { onPaste } from "./paste.js";
 import { aboutFile } from "./record.js";
 import { showResults } from "./results.js";
 
-/** @param {"same" | "alike" | "possibly" | "other"} outcome */
+/** @param {"same" | "alike" | "possibly" | "unsent" | "other"} outcome */
 function outcomeBox(outcome) {
   const box = element("div", "compared", element("h2", "outcome", ...say(`js.compare.${outcome}`)));
   box.dataset.outcome = outcome;
@@ -22,9 +23,11 @@ function compare(files) {
   showResults(files, async (file, hash, status) => {
     if (hash === original) return outcomeBox("same");
     const own = await aboutFile(file, hash, status);
+    if (!original) return own; // the page is about somebody else's copy
     const match = own.querySelector(`[data-alike="${leading}"]`);
     const likeness = match?.hasAttribute("data-weak") ? "possibly" : "alike";
-    const outcome = match ? likeness : "other";
+    const unlike = sendsOnlyHash() ? "unsent" : "other";
+    const outcome = match ? likeness : unlike;
     return element("div", "", outcomeBox(outcome), element("p", "eyebrow", ...say("js.compare.own")), own);
   });
 }

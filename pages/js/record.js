@@ -1,6 +1,7 @@
 // What is on record about a file, cut out of its share page.
 import { searchFor } from "./alike.js";
 import { element, fetchText, find, parseHTML, reason, say } from "./dom.js";
+import { sendsOnlyHash } from "./exact.js";
 
 /** @typedef {(...progress: (Node | string)[]) => void} Status replaces what a waiting reader sees */
 
@@ -9,26 +10,30 @@ export const failed = (error) => element("p", "caution", ...say("js.file.failed"
 
 /** @param {string} id of a claim, or a file's hash @param {object} [codes] to find similar files too */
 export async function onRecord(id, codes) {
-  const reading = find(".reading", parseHTML(await fetchText(`/a/${id}`, undefined, codes)));
-  const share = element("a", "button", ...say("js.share"));
-  share.href = `/a/${id}`;
-  reading.querySelector(".actions")?.append(share);
-  return reading;
+  const domain = new URLSearchParams(location.search).get("domain");
+  const query = domain ? `?${new URLSearchParams({ domain })}` : "";
+  return find(".reading", parseHTML(await fetchText(`/a/${id}${query}`, undefined, codes)));
 }
 
 /**
- * aboutFile asks by hash, and by appearance too if it can.
+ * aboutFile asks by hash, and by appearance too if it can and may.
  * @param {File} file @param {string} hash @param {Status} [status]
  */
 export async function aboutFile(file, hash, status = () => {}) {
-  let { body, checked, cautions } = await searchFor(file, status);
+  const exact = sendsOnlyHash();
+  /** @type {import("./alike.js").Search} */
+  let { body, checked, cautions } = exact ? { checked: [], cautions: [] } : await searchFor(file, status);
   const reading = await onRecord(hash, body).catch((error) => {
     if (!body) throw error;
     [checked, cautions] = [[], say("js.code.failed", reason(error))];
     return onRecord(hash);
   });
   const headline = find(".headline div", reading);
-  if (checked.length > 0) headline.append(element("p", "quiet", ...checked));
+  if (checked.length > 0) find(".id", reading).after(element("p", "quiet", ...checked));
   if (cautions.length > 0) headline.append(element("p", "caution", ...cautions));
+  if (reading.dataset.state === "none") {
+    const miss = await import("./miss.js").catch(() => null); // the answer stands without its hints
+    headline.append(...((await miss?.hintsFor(file, { exact, searched: Boolean(body) })) ?? []));
+  }
   return reading;
 }

@@ -30,7 +30,7 @@ function resultOf(file, answer) {
     title.prepend(await thumbnail(file));
     const shown = await answerFor(file, waiting, answer).catch(failed);
     waiting.replaceWith(shown);
-    if (document.activeElement === result) result.scrollIntoView({ block: "nearest" });
+    if (document.activeElement === result) result.scrollIntoView();
     find("#spoken").textContent = `${name}: ${(shown.querySelector("h2, .outcome") ?? shown).textContent}`;
   });
   return result;

@@ -196,7 +196,7 @@ func TestAFloodDoesNotBuryADenial(t *testing.T) {
 	w.Must(err)
 	for flag, want := range map[string]string{
 		"--json": denials[after], "--domain=herald.test": denials[after], "--issuer=" + herald.id: denials[after],
-		"--domain=other.test": "The selected issuers have not said", "--domain=": "domain is empty",
+		"--domain=other.test": "no statement about this file from other.test", "--domain=": "domain is empty",
 	} {
 		lookup := exec.CommandContext(ctx, program, "lookup", hash, "--node", w.Node(1).URL, flag)
 		lookup.Dir = t.TempDir()

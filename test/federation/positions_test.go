@@ -148,7 +148,7 @@ func theHomeSuspendsTheNewsroom(w *world) {
 	forger.mustAssert(protocol.IssuedBy, fake)
 	news.setStatus(protocol.IssuerSuspended)
 	w.previewsShow(pageOf(fake),
-		`^post.test says this file is not theirs \| .*post.test is suspended by its home node, node1.test\..* forger.test says`)
+		`^post.test says this file is not theirs \| forger.test says .* The node node1.test has suspended the account of post.test\.`)
 }
 
 func theHomeDropsTheVerification(w *world) {

@@ -1,20 +1,124 @@
 package web
 
 import (
+	"context"
 	"slices"
+	"strings"
 
+	"github.com/gin-gonic/gin"
+
+	"mirnode/api/internal/wire"
 	"mirnode/client"
+	"mirnode/internal/trust/position"
+	"mirnode/pages"
+	"mirnode/protocol"
 )
 
-// includeNamed adds the assertion that the link names, if the look-up was cut before it. No crowd can
-// then hide an assertion from its own page.
-func (s *shared) includeNamed(firstPage bool) {
-	isNamed := func(a client.Assertion) bool { return a.ID == s.only }
-	if s.only == "" || slices.ContainsFunc(s.lookup.Assertions, isNamed) {
-		return
+// This file finds what a link names besides its file: an assertion, a domain, and similar files.
+
+// maxLinked bounds the similar files of one link. Each of five leading positions can name two.
+const maxLinked = 10
+
+var errTooManyLinked = wire.BadRequest("look the file up again, and share the new link",
+	"this link names more than %d similar files", maxLinked)
+
+// askedDomain returns the domain that leads the page: the one in the link's query, or else that of the
+// assertion which the link names. It is "" for none. Text that is not a domain is ignored.
+func (s *shared) askedDomain(query string) string {
+	if domain, err := protocol.ParseDomain(strings.TrimRight(query, ".,)")); err == nil {
+		return domain
 	}
-	s.lookup.Assertions = append(s.lookup.Assertions, s.named)
-	if firstPage && s.lookup.More > 0 {
-		s.lookup.More--
+	if named := position.FindingOf(&s.named, nil); !named.Unconfirmed {
+		return named.Domain
 	}
+	return ""
+}
+
+// firstPage looks a file up. If the answer is cut off, it adds the assertion that the link names and
+// those of the asked domain, so that no crowd can hide them from their own page.
+func (a *API) firstPage(ctx context.Context, s *shared) (client.Lookup, error) {
+	artifact, _ := wire.ParseHash(s.ID)
+	page, err := a.Assertions.Lookup(ctx, artifact, "")
+	if err != nil {
+		return client.Lookup{}, err
+	}
+	var wanted []client.Assertion
+	if page.Truncated && s.asked != "" {
+		own, err := a.Assertions.LookupFiltered(ctx, artifact, client.Filter{Domain: s.asked}, "")
+		if err != nil {
+			return client.Lookup{}, err
+		}
+		wanted = own.Assertions
+	}
+	if s.only != "" {
+		wanted = append(wanted, s.named)
+	}
+	for _, one := range wanted {
+		if !slices.ContainsFunc(page.Assertions, func(shown client.Assertion) bool { return shown.ID == one.ID }) {
+			page.Assertions, page.More = append(page.Assertions, one), max(page.More-1, 0)
+		}
+	}
+	return *page, nil
+}
+
+// linkedMatches returns the similar files that a link names with its parameter like. Each value is an
+// assertion's ID without the prefix, and counts as two reads.
+func (a *API) linkedMatches(c *gin.Context) (*client.Similar, error) {
+	ids, linked := slices.Compact(slices.Sorted(slices.Values(c.QueryArray("like")))), &client.Similar{}
+	if len(ids) == 0 {
+		return linked, nil
+	}
+	if len(ids) > maxLinked {
+		return nil, errTooManyLinked
+	}
+	if err := a.Wire.Charge(c, a.Limit.Read, 2*len(ids)); err != nil {
+		return nil, err
+	}
+	for _, id := range ids {
+		digits := pages.FindID(id) // the link may end a sentence
+		if _, whole := wire.ParseHash(digits); !whole {
+			return nil, errNoFingerprint
+		}
+		match, err := a.linkedMatch(c.Request.Context(), "assertion_"+digits)
+		if err != nil {
+			return nil, err
+		}
+		same := func(other client.Match) bool { return other.Assertions[0].ID == match.Assertions[0].ID }
+		if !slices.ContainsFunc(linked.Matches, same) {
+			linked.Matches = append(linked.Matches, match)
+		}
+	}
+	return linked, nil
+}
+
+// linkedMatch returns what the issuer of an assertion says about that assertion's file today, so that an
+// old link shows a replacement or a withdrawal. The match has at least one assertion.
+func (a *API) linkedMatch(ctx context.Context, id string) (client.Match, error) {
+	named, err := a.assertion(ctx, id)
+	if err != nil {
+		return client.Match{}, err
+	}
+	artifact, _ := wire.ParseHash(named.ArtifactHash)
+	own, err := a.Assertions.LookupFiltered(ctx, artifact, client.Filter{Issuer: named.Issuer.ID}, "")
+	if err != nil {
+		return client.Match{}, err
+	}
+	match := client.Match{
+		ArtifactHash: named.ArtifactHash,
+		Assertions:   slices.DeleteFunc(own.Assertions, func(one client.Assertion) bool { return one.Revoked }),
+	}
+	if len(match.Assertions) == 0 {
+		match.Assertions = []client.Assertion{*named}
+	}
+	mediaType := named.Signed.ArtifactMimeType
+	if mediaType == "" && named.Metadata != nil {
+		mediaType = named.Metadata.ArtifactMimeType
+	}
+	switch kind, _, _ := strings.Cut(mediaType, "/"); kind {
+	case "image":
+		match.Matched = client.MatchedWhole
+	case "video":
+		match.Matched = client.MatchedFrames
+	}
+	return match, nil
 }

@@ -41,7 +41,7 @@ func (a *API) proofPage(c *gin.Context, s *shared) (page pages.Saved, err error)
 	if page.Data, proved.Assertions, err = a.Prover.ProveAssertions(ctx, asker, s.assertionIDs()); err != nil {
 		return page, err
 	}
-	page.Reading = words.Read(&proved, s.Name)
+	page.Reading, _ = words.ReadAsked(&proved, &client.Similar{}, s.Name, s.asked)
 	page.Partly = len(proved.Assertions) < len(s.Statements) || s.lookup.Truncated || s.Damaged
 	return page, nil
 }

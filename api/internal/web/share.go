@@ -4,13 +4,11 @@ import (
 	"cmp"
 	"context"
 	"net/url"
-	"strings"
 
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/assertionapi"
 	"mirnode/api/internal/wire"
-	"mirnode/assertions"
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/format/strictjson"
@@ -71,14 +69,11 @@ func (a *API) findNamed(c *gin.Context) (*shared, error) {
 		return nil, refusal.ErrNoAssertions
 	}
 	if _, isHash := wire.ParseHash(s.ID); !isHash {
-		one, err := a.proven(ctx, s.ID)
+		named, err := a.assertion(ctx, s.ID)
 		if err != nil {
 			return nil, err
 		}
-		if notice := one.Assertion.Withheld; notice.Whole() {
-			return nil, &withholding.Error{Notice: notice}
-		}
-		s.only, s.named, s.ID = s.ID, one.Assertion, one.Assertion.ArtifactHash
+		s.only, s.named, s.ID = s.ID, *named, named.ArtifactHash
 	}
 	return s, nil
 }
@@ -89,35 +84,44 @@ func (a *API) findShared(c *gin.Context) (*shared, error) {
 	if err != nil || s.claim != nil {
 		return s, err
 	}
-	artifact, _ := wire.ParseHash(s.ID)
-	covered := a.Coverage.Now()
-	lookup, err := a.Assertions.Lookup(c.Request.Context(), artifact, c.Query("cursor"))
+	ctx, covered := c.Request.Context(), a.Coverage.Now()
+	s.asked = s.askedDomain(c.Query("domain"))
+	linked, err := a.linkedMatches(c)
 	if err != nil {
 		return nil, err
 	}
-	s.lookup = *lookup
-	s.includeNamed(c.Query("cursor") == "")
+	if s.lookup, err = a.firstPage(ctx, s); err != nil {
+		return nil, err
+	}
 	s.lookup.Coverage = covered.Summary(s.lookup.Assertions...)
-	s.asked = strings.ToLower(c.Query("domain"))
-	s.read(&client.Similar{})
-	s.Cursor, s.Damaged, s.More = s.lookup.Cursor, s.lookup.Damaged > 0, s.lookup.More
-	if c.Query("cursor") != "" {
-		first, err := a.Assertions.Lookup(c.Request.Context(), artifact, "")
+	s.read(linked)
+	if cursor := c.Query("cursor"); cursor != "" {
+		artifact, _ := wire.ParseHash(s.ID)
+		later, err := a.Assertions.Lookup(ctx, artifact, cursor)
 		if err != nil {
 			return nil, err
 		}
-		first.Coverage = covered.Summary(first.Assertions...)
-		s.Reading = words.Read(first, s.Name).Continued(s.Reading)
+		s.lookup, s.Later = *later, true
+		s.Reading = s.Continued(words.Read(later, s.Name))
 	}
+	s.Cursor, s.Damaged, s.More = s.lookup.Cursor, s.lookup.Damaged > 0, s.lookup.More
 	return s, nil
 }
 
-func (a *API) proven(ctx context.Context, id string) (*assertions.Proven, error) {
+// assertion returns the assertion with an ID, unless the node withholds all of it.
+func (a *API) assertion(ctx context.Context, id string) (*client.Assertion, error) {
 	hash, err := protocol.ParseAssertionID(id)
 	if err != nil {
 		return nil, err
 	}
-	return a.Assertions.Get(ctx, hash, nil)
+	one, err := a.Assertions.Get(ctx, hash, nil)
+	if err != nil {
+		return nil, err
+	}
+	if notice := one.Assertion.Withheld; notice.Whole() {
+		return nil, &withholding.Error{Notice: notice}
+	}
+	return &one.Assertion, nil
 }
 
 // writeShared answers with something that is made of what a link names.
@@ -154,7 +158,11 @@ func (a *API) SharePage(c *gin.Context) error {
 func (a *API) qrCode(c *gin.Context) error {
 	return a.Wire.WritePage(c, []string{"image/svg+xml"}, wire.ManyReserve,
 		func(_ context.Context, b []byte) ([]byte, error) {
-			s, err := a.findNamed(c)
+			find := a.findNamed
+			if c.Query("domain") != "" || c.Query("like") != "" { // the code has them too
+				find = a.findShared
+			}
+			s, err := find(c)
 			if err != nil {
 				return b, err
 			}

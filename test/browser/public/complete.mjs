@@ -6,7 +6,7 @@ import { createServer } from "node:http";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { files, look, mir, otherNode, patience, press, see } from "../harness.mjs";
-import { file, news, open } from "./records.mjs";
+import { file, news, open, unfold } from "./records.mjs";
 
 /** Runs `mir lookup --prove` without blocking the proxy, and returns its exit code and output. */
 function prove(node, about, ...flags) {
@@ -48,6 +48,7 @@ test("a node that leaves something out is caught by the command and in the brows
   const [fake, node, page] = [file("fake.jpg"), await dishonestNode(t), await open(t)];
   const verifyAt = async (url, ...texts) => {
     await page.goto(`${url}/a/${fake.hash}`);
+    await unfold(page);
     await press(page, "Verify in my browser");
     for (const text of texts) await see(page, text);
   };
@@ -58,13 +59,13 @@ test("a node that leaves something out is caught by the command and in the brows
 
   const before = await awaitProof(fake, /PROVED: nothing is on record/);
   await both(/^exit 1: .* PROVED: nothing is on record/);
-  await verifyAt(otherNode, "Proved: nothing is on record as of");
+  await verifyAt(otherNode, "The signed index has no statement about this file as of");
   await look(page, "proved-nothing");
 
   const denial = news("assert", fake.path, "--type", "NOT_ISSUED_BY");
   const deniedAt = Date.now();
   const denied = await awaitProof(fake, /^exit 0: .* PROVED: this answer leaves nothing out/);
-  await verifyAt(otherNode, "Proved: nothing is left out as of", "It was not revoked as of");
+  await verifyAt(otherNode, "No statement is left out as of", "It had not been withdrawn as of");
   assert.match(mir("assertion", "verify", mir("proof", denial)), /ACCEPT.*not\s+revoked\s+as\s+of/s);
 
   // It hides the denial.
@@ -101,7 +102,7 @@ test("a node that leaves something out is caught by the command and in the brows
 
   // It hides the revocation.
   news("assertion", "revoke", denial);
-  await awaitProof(fake, /^exit 0: .*No longer active.* PROVED: /);
+  await awaitProof(fake, /^exit 0: .*Withdrawn or replaced.* PROVED: /);
   node.rewrite = (answer) => ({ ...answer, assertions: denied.assertions });
   await both(/^exit 3: .* INCOMPLETE: .* as active, but its issuer has revoked it/);
   await verifyAt(node.url, "This answer leaves something out", "as active, but its issuer has revoked it");

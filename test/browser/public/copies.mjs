@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { enter, files, look, see } from "../harness.mjs";
-import { choose, news, open, sha256, stranger, unknown } from "./records.mjs";
+import { choose, news, open, sha256, stranger, unfold, unknown } from "./records.mjs";
 
 const phone = { viewport: { width: 360, height: 640 } };
 const published = "harbour.test has published a picture that looks like this one";
@@ -25,7 +25,7 @@ test("a pasted copy of a newsroom's picture leads with the newsroom", async (t) 
   }, copyBytes);
   await page.keyboard.press("ControlOrMeta+V");
   await page.getByRole("heading", { name: published, level: 2 }).waitFor();
-  await see(page, "Your copy is not the exact file that they published");
+  await see(page, "This is not their exact file");
   const colours = await page.locator(".thumbnail").evaluate((canvas) => {
     const { data } = canvas.getContext("2d").getImageData(0, 0, canvas.width, canvas.height);
     return new Set(new Uint32Array(data.buffer)).size;
@@ -47,6 +47,7 @@ test("a reader whose browser cannot read a picture is told what to try", async (
 
 test("a reader compares copies on the share page", async (t) => {
   const page = await open(t, `/a/${sha256(readFileSync(original))}`);
+  await unfold(page);
   await see(page, id);
   await choose(page, original);
   await see(page, "Yes, your copy is exactly the file");
@@ -68,7 +69,7 @@ test("a reader compares copies on the share page", async (t) => {
   stranger("assert", uncoded, "--type", "INTENT");
   await page.goto(`/a/${other}`);
   await choose(page, copy);
-  await page.locator(`.result a[href="/a/${other}"]`).waitFor();
+  await page.locator(`.result a[href="/a/${other}"]`).waitFor({ state: "attached" });
   await see(page, "Your copy does not match this file.");
 });
 

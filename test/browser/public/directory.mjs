@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { enter, look, see } from "../harness.mjs";
-import { claim, file, hostile, news, open, photo, showsAsText, strange } from "./records.mjs";
+import { claim, file, hostile, news, open, photo, showsAsText, strange, unfold } from "./records.mjs";
 
 const fake = file("evacuation.jpg");
 const context = "We never published this evacuation notice.";
@@ -27,6 +27,7 @@ for (const width of [360, 1280]) {
   test(`without JavaScript, a reader browses from a record to its log at ${width} px`, async (t) => {
     deny();
     const page = await open(t, `/a/${photo.hash}`, { javaScriptEnabled: false, viewport: { width, height: 800 } });
+    await unfold(page);
     await follow(page, "About the domain harbour.test", "harbour.test");
     assert.deepEqual((await page.locator("main h2").allTextContents()).slice(0, 2), ["Denials", "Other statements"]);
     await page.getByRole("region", { name: "Denials" }).getByText("evacuation notice").waitFor();
@@ -35,6 +36,7 @@ for (const width of [360, 1280]) {
     await follow(page, "Harbour News", "Issuers that use this name");
     await follow(page, "harbour.test", "harbour.test");
     await follow(page, "See everything that is said about this file", "What is on record");
+    await unfold(page);
     await see(page, fake.hash);
     await follow(page, "See the log entry", /^Entry \d+$/);
     await see(page, "Statement about a file");
@@ -42,6 +44,7 @@ for (const width of [360, 1280]) {
     await follow(page, "See all logs", "Logs");
 
     await page.goto(`/a/${claim.id}`);
+    await unfold(page);
     await follow(page, "All claims about this pseudonym", "Claims about a pseudonym");
     await follow(page, /^shop\.test$/, "shop.test");
     await see(page, "Keys that the domain has published");

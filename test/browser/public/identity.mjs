@@ -109,7 +109,10 @@ test("a stranger's dispute does not replace the newsroom's headline or badge", a
   const only = (...filter) => mir("lookup", story.hash, "--node", otherNode, ...filter);
   assert.doesNotMatch(only("--domain", "herald.test"), /Heckler/);
   assert.doesNotMatch(only("--issuer", dispute.issuer.id), /herald/);
-  assert.throws(() => only("--domain", "heraid.test"), { status: 1, stdout: /The selected issuers have not said/ });
+  assert.throws(() => only("--domain", "heraid.test"), {
+    status: 1,
+    stdout: /no statement about this file from heraid/,
+  });
 });
 
 test("a copy leads to the denial, whatever a verified issuer says about the copy", async (t) => {
@@ -124,7 +127,7 @@ test("a copy leads to the denial, whatever a verified issuer says about the copy
 
   const denial = "herald.test says a picture like this one is not theirs";
   const lines = mir("lookup", copy, "--node", otherNode).split("\n");
-  assert.equal(lines[3], denial);
+  assert.equal(lines[2], denial);
   assert.match(lines.join(" "), /spreader\.test says how this file was made/);
   const page = await open(t);
   for (const address of ["/badge", "/"]) {

@@ -4,7 +4,7 @@ import { readFileSync, truncateSync } from "node:fs";
 import { test } from "node:test";
 import { gzipSync } from "node:zlib";
 import { enter, files, look, patience, see } from "../harness.mjs";
-import { choose, file, open, photo, replaced, showsAsText, strange, unknown } from "./records.mjs";
+import { choose, file, open, photo, replaced, showsAsText, strange, unfold, unknown } from "./records.mjs";
 
 test("a reader looks up files, and verifies one", async (t) => {
   const page = await open(t), requests = [];
@@ -26,6 +26,7 @@ test("a reader looks up files, and verifies one", async (t) => {
   assert(size < 60_000);
 
   // The verifier is loaded only now. If the connection fails, the reader can try again.
+  await unfold(page);
   const verify = page.getByRole("button", { name: "Verify in my browser" }).first();
   await page.route("**/js/mir.js", (route) => route.abort());
   await enter(verify);
@@ -33,9 +34,13 @@ test("a reader looks up files, and verifies one", async (t) => {
   await enter(verify);
   await see(page, "The signatures are valid");
   assert.match(await page.locator(".check .steps").textContent(), /Ed25519 key signed.*issuer's record.*entry \d+ of the log node1.test/);
+  const [plain, checked] = await Promise.all([".headline h2", ".check .outcome"].map((selector) =>
+    page.locator(selector).first().evaluate((e) => getComputedStyle(e).color)));
+  assert.equal(checked, plain, "a valid signature has a colour of its own");
   await look(page, "lookup-results");
   await choose(page, strange.path);
   await see(page, "anybody can choose any name");
+  await unfold(page);
   await showsAsText(page.locator(".result").first());
 });
 
@@ -59,7 +64,7 @@ test("a dropped file of 1 GiB does not fill the memory", async (t) => {
   const session = await page.context().newCDPSession(page), data = { items: [], files: [files, large.path], dragOperationsMask: 1 };
   for (const type of ["dragEnter", "dragOver", "drop"]) await session.send("Input.dispatchDragEvent", { type, x: 600, y: 400, data });
   await page.locator("progress:not([value='0'])").waitFor();
-  await page.getByText("49bc20df15e412a64472421e13fe86ff1c5165e18b2afccf160d4dc19fe68a14").waitFor({ timeout: 4 * patience });
+  await page.getByText("49bc20df15e412a64472421e13fe86ff1c5165e18b2afccf160d4dc19fe68a14").waitFor({ state: "attached", timeout: 4 * patience });
   await see(page, "If it is a folder");
   const grown = Math.max(...samples) - samples[0];
   t.diagnostic(`the browser grew by ${Math.round(grown)} MB`);

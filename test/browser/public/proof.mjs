@@ -5,12 +5,13 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { enter, files, look, mir, otherNode, patience, pictureFolder, see } from "../harness.mjs";
-import { choose, claim, disputed, file, open, photo, replaced, sha256, showsAsText, strange } from "./records.mjs";
+import { choose, claim, disputed, file, open, photo, replaced, sha256, showsAsText, strange, unfold } from "./records.mjs";
 
 test("a saved proof verifies itself without a network", async (t) => {
   const page = await open(t, "/status"), path = join(files, "saved.html");
   await page.locator(".tiles li").filter({ hasText: /cosigned\s*(\d+) of \1\b/ }).nth(1).waitFor({ timeout: 2 * patience });
   await page.goto(`/a/${photo.hash}`);
+  await unfold(page);
   const download = page.waitForEvent("download");
   await enter(page.getByRole("link", { name: "Save the proof" }));
   await (await download).saveAs(path);
@@ -64,6 +65,7 @@ test("the file, another node's page and the command agree", async (t) => {
       const check = within.locator(".check[data-outcome]:not([data-outcome=running])");
       assert.equal(await check.getAttribute("data-outcome"), want, `${name}: ${await check.textContent()}`);
     }
+    assert.equal(await offline.locator(".headline").isVisible(), want === "passed", `the headline of ${name}`);
     if (want === "passed") assert.match(mir("assertion", "verify", path), /^ACCEPT/);
     else assert.throws(() => mir("assertion", "verify", path), { status: 1 }, name);
   }

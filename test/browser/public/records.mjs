@@ -12,7 +12,7 @@ export function file(name, content = Buffer.from(`\xff\xd8\xff\xe0\0${name}`, "l
   return { path: join(files, name), hash: sha256(content), content };
 }
 
-function signer(id, flags) {
+export function signer(id, flags) {
   mkdirSync(join(files, id));
   mir("issuer", "new", ...flags, "--identity", `${id}/issuer.json`);
   return (...args) => JSON.parse(mir(...args, "--identity", `${id}/issuer.json`, "--json")).assertion.id;
@@ -25,7 +25,7 @@ export const hostile = {
 };
 
 export const news = signer("news", newIssuer("Harbour News", "harbour.test"));
-const agency = signer("agency", [...newIssuer("Northlight Pictures", "northlight.test"), "--algorithm", "ES256"]);
+export const agency = signer("agency", [...newIssuer("Northlight Pictures", "northlight.test"), "--algorithm", "ES256"]);
 const made = mir("admin", "issuer", "new", hostile.name, "--api-key-file", "stranger.key");
 export const stranger = signer("stranger", ["--issuer", String(made.match(/issuer_\w+/)), "--api-key-file", "stranger.key"]);
 
@@ -61,6 +61,9 @@ export async function choose(page, ...paths) {
   await enter(page.locator("input[type=file]"), "Space");
   await (await chooser).setFiles(paths);
 }
+
+/** Opens "How we know" by the keyboard, in a page or in one of its results. */
+export const unfold = (within) => enter(within.locator(".how > summary").first());
 
 /** Fails unless the stranger's words stand in an element as text, and fit a phone. */
 export async function showsAsText(element) {

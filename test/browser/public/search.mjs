@@ -27,7 +27,7 @@ test("one box finds everything without JavaScript", async (t) => {
     [`https://cdn.harbour.test/${photo.hash}.jpg`, "Save the file first"],
   ]) {
     await search(page, text);
-    assert((await page.locator("main").innerText()).includes(want), `${text} led to ${page.url()}`);
+    assert((await page.locator("main").textContent()).includes(want), `${text} led to ${page.url()}`);
   }
   assert((await page.locator("header").boundingBox()).height < 80, "the header takes too much of a phone's screen");
 });

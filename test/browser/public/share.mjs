@@ -4,13 +4,14 @@ import { join } from "node:path";
 import { test } from "node:test";
 import readQR from "jsqr";
 import { enter, look, mir, pictureFolder, see, site } from "../harness.mjs";
-import { disputed, open, photo, showsAsText, strange } from "./records.mjs";
+import { disputed, open, photo, showsAsText, strange, unfold } from "./records.mjs";
 
 test("an editor passes a record on", async (t) => {
   const page = await open(t, `/assertions?hash=${disputed.hash}&fbclid=1`, { permissions: ["clipboard-read", "clipboard-write"] });
   await see(page, "harbour.test says this file is theirs");
   await page.locator(".headline").getByText("northlight.test disputes what is said").waitFor();
   assert.match(mir("lookup", `${site}/a/${disputed.hash}.`), /harbour.test says this file is theirs\n(.*\n)?northlight.test disputes/);
+  assert.match(await page.locator('meta[property="og:description"]').getAttribute("content"), /^northlight.test disputes/);
   await look(page, "share");
   await enter(page.getByRole("button", { name: "Copy: For a video" }));
   await see(page, "Copied");
@@ -32,6 +33,7 @@ test("an editor passes a record on", async (t) => {
   }
   assert.equal(await preview("title"), "An issuer with no verified domain says this file is not theirs");
   assert.match(await preview("description"), /is not verified/);
+  await unfold(page);
   await showsAsText(page.locator("main"));
   await page.goto("/a/harbour");
   await see(page, "is cut off");

@@ -24,9 +24,12 @@ func TestLookupForAPerson(t *testing.T) {
 			{"id":"a3","type":"NOT_ISSUED_BY","revoked":true,"revocation":"REVOKED","revokedAt":"2026-11-02T03:04:05.678Z",` + issuer + `},
 			{"id":"a4","type":"NOT_ISSUED_BY",` + issuer + `},{"id":"a5","type":"DISPUTE","signed":{"disputes":"assertion_9"},` + issuer + `}`, true,
 			[]string{"CONFLICT", "DISPUTE  An issuer with no verified domain disputes", "“N” (chosen by the issuer)", "disputes  assertion_9", "a5", "NOT_ISSUED_BY", "a4", "ISSUED_BY", "a2", "METHOD", "a1",
-				"No longer active:", "NOT_ISSUED_BY", "revoked 2026-11-02 03:04:05 UTC", "a3", "guidance"}, nil},
+				"Withdrawn or replaced:", "NOT_ISSUED_BY", "revoked 2026-11-02 03:04:05 UTC", "a3", "guidance"}, nil},
 		{"no conflict: the node's order", `{"id":"a1","type":"METHOD",` + issuer + `},{"id":"a2","type":"NOT_ISSUED_BY",` + issuer + `}`, false,
-			[]string{"METHOD", "a1", "NOT_ISSUED_BY", "a2"}, []string{"CONFLICT", "No longer active"}},
+			[]string{"METHOD", "a1", "NOT_ISSUED_BY", "a2"}, []string{"CONFLICT", "Withdrawn or replaced"}},
+		{"the answer comes first", `{"id":"a1","type":"NOT_ISSUED_BY","anchor":"domain","signed":{"context":"Fake. https://n.test/fix"},"issuer":{"id":"i","name":"N",
+			"verification":{"by":"domain","domain":"n.test"}}}`, false,
+			[]string{"file\n\nn.test says this file is not theirs\n  they say  “Fake.”\n  source    https://n.test/fix\n", "How we know\n  sha256    h\n"}, []string{"calls itself"}},
 		{"superseded", `{"id":"a1","type":"METHOD","revoked":true,"revocation":"SUPERSEDED","supersededBy":"a2","revocationReason":"new",` + issuer + `}`, false,
 			[]string{"superseded by a2: “new”"}, nil},
 		{"a domain that the node saw, and publishes the key", `{"id":"a1","type":"ISSUED_BY","anchor":"domain","issuer":{"id":"i","name":"N","status":"VERIFIED","verified":true,"home":"home.test",
@@ -51,7 +54,7 @@ func TestLookupForAPerson(t *testing.T) {
 		{"made before", `{"id":"a1","type":"ISSUED_BY","createdAt":"2026-10-31T23:59:59.999Z","keyRevokedAt":"2026-11-02T00:00:00Z","keyCompromisedAt":"2026-11-01T00:00:00Z",` + issuer + `}`, false,
 			[]string{"NOT TRUSTED since"}, []string{"WARNING"}},
 		{"made then, and revoked", `{"id":"a1","type":"ISSUED_BY","revoked":true,"createdAt":"2026-11-01T00:00:00.000Z","keyCompromisedAt":"2026-11-01T00:00:00Z",` + issuer + `}`, false,
-			[]string{"No longer active"}, []string{"WARNING"}},
+			[]string{"Withdrawn or replaced"}, []string{"WARNING"}},
 		{"a type of tomorrow", `{"id":"a1","type":"FORETOLD",` + issuer + `}`, false, []string{"FORETOLD  An issuer with no verified domain says something about this file"}, nil},
 		{"dangerous words", `{"id":"a\u001b[1","type":"M\nETHOD","scope":"s\u202e","context":"c\r","signed":{"disputes":"\u001b"},"metadata":{"displayName":"\u001b[2J"},
 			"issuer":{"id":"i","name":"\u001b]0;x\u0007","status":"\u001b","home":"\u001b","verified":true,"detail":"\u001b"}}`, false, []string{`M\u000aETHOD`}, nil},
@@ -69,7 +72,7 @@ func TestLookupForAPerson(t *testing.T) {
 				t.Fatal(err)
 			}
 			text := out.String()
-			if !strings.Contains(text, "There are more assertions") {
+			if !strings.Contains(text, "There are more statements") {
 				t.Errorf("nothing is said of what is not shown:\n%s", text)
 			}
 			if line := strings.ReplaceAll(text, "\n", ""); cli.Printable(line) != line {

@@ -154,7 +154,9 @@ func describeLikeness(page *cli.Page, like *words.Likeness) {
 		page.Sentence(issuer.Spans(page, sentence)...)
 	}
 	page.Fact("name", issuer.ChosenName(like.Name)...)
-	page.Fact("context", cli.Untrusted(like.Context))
+	if !like.Quoted {
+		page.Fact("context", cli.Untrusted(like.Context))
+	}
 	page.Add("issuer", like.Standing)
 	page.Add("since", like.Since)
 	page.Add("alike", like.Facts[len(like.Facts)-1].Value)

@@ -3,7 +3,6 @@ package assertion
 import (
 	"bytes"
 	"encoding/json"
-	"io"
 	"net/http"
 	"net/url"
 	"slices"
@@ -15,7 +14,7 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
-	"mirnode/words"
+	"mirnode/internal/format/labels"
 )
 
 // NewLookupCommand returns `mir lookup`.
@@ -25,10 +24,11 @@ func NewLookupCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "lookup (FILE | SHA-256 | LINK | -)...",
 		Short: "Look up who has said what about a file",
-		Long: "Hashes the file on this machine, and asks a node for assertions about it. It shows the issuer, the\n" +
-			"date, how the issuer is verified, and who confirms its key. Issuers with a verified domain come\n" +
-			"first, and revoked assertions last. The file does not leave this machine. Several files are looked\n" +
-			"up in one request if an API key of this node is set up here.\n\n" +
+		Long: "Hashes the file on this machine, and asks a node what has been said about it. The answer comes\n" +
+			"first, with the issuers' own words and a link to share. Every statement follows under \"How we\n" +
+			"know\". If nothing is on record, it reports any Content Credentials or IPTC label in the file, without\n" +
+			"verifying them. The file does not leave this machine. Several files are looked up in one request if\n" +
+			"an API key of this node is set up here.\n\n" +
 			"Instead of a file, you can give its SHA-256: by itself, as sha256:…, or as a tool printed it\n" +
 			"(sha256sum, openssl, certutil, Get-FileHash, …), as an argument or on standard input. You can also\n" +
 			"give a look-up link. Its hash is looked up at the link's node, unless --node or MIR_NODE names a\n" +
@@ -58,6 +58,9 @@ func NewLookupCommand() *cobra.Command {
 				if err != nil {
 					return err
 				}
+				if q.remote && strings.Contains(arg, "like=") {
+					cli.Note(cmd, "This link is about a copy, and a hash finds no similar files. Look up the file itself.")
+				}
 				questions = append(questions, q)
 			}
 			node, err := lookupClient(cmd, questions)
@@ -86,6 +89,8 @@ type lookup struct {
 	raw     json.RawMessage
 	similar client.Similar
 	filter  client.Filter // that the node applied
+	site    string        // the node's URL, for a link to the answer; "" for none
+	labels  labels.Labels // of the file itself, if nothing is on record
 }
 
 // UnmarshalJSON also keeps the answer as it is.
@@ -124,13 +129,14 @@ func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter 
 			}
 			sortForDisplay(answer.Assertions, answer.Conflicts)
 			if len(answer.Assertions) == 0 {
-				nothing = true
+				nothing, answer.labels = true, questions[i].labels(cmd)
 			} else if first == "" && answer.Assertions[0].Withheld == nil {
 				first = answer.Assertions[0].ID
 			}
 			if cli.WantsJSON(cmd) {
 				err = printWith(cmd, answer.raw, [2]string{"file", questions[i].path})
 			} else {
+				answer.site = strings.TrimSuffix(node.Base.String(), "/")
 				err = answer.print(cmd.OutOrStdout(), node.Base.Host, questions[i], i+1 < len(questions))
 			}
 			if err != nil {
@@ -211,87 +217,4 @@ func askFiltered(node *cli.Client, questions []*artifact, filter client.Filter) 
 		}
 	}
 	return answers, nil
-}
-
-// print writes the answer as text. The assertions are sorted for display. A blank line follows if
-// there is more.
-func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error {
-	page := cli.NewPage(out)
-	if q.path != q.hash {
-		page.Text(page.Bold(cli.Printable(q.path)))
-	}
-	page.Text(q.hash)
-	reading, alike := words.ReadAsked(&l.Lookup, &l.similar, node, strings.ToLower(l.filter.Domain))
-	if reading.State == words.None && l.filter != (client.Filter{}) && !l.Coverage.Incomplete() {
-		reading.Headline = words.Sentence{{Text: words.Text("state.none.filtered")}}
-	}
-	page.Line()
-	describeReading(page, reading)
-	if checked := words.Checked(&l.similar); checked != "" {
-		page.Text(checked)
-	}
-	for i := range alike {
-		describeLikeness(page, &alike[i])
-	}
-	switch {
-	case reading.State == words.Disagree:
-		page.Text("\n" +
-			page.Red("CONFLICT: the assertions about this file contradict each other. Read who says what."))
-	case l.Conflicts && len(l.Assertions) == 0:
-		page.Text("\nCONFLICT: other issuers contradict each other. To read what they say, remove the filter.")
-	case l.Conflicts:
-		page.Text("\nCONFLICT: other assertions contradict the headline, but do not replace it.")
-	}
-	ended := false
-	for i := range l.Assertions {
-		a := &l.Assertions[i]
-		if a.Revoked && !ended {
-			ended = true
-			page.Text("\n" + page.Dim("No longer active:"))
-		}
-		page.Line()
-		describe(page, a, node)
-	}
-	if l.Truncated {
-		rest := "There are more assertions."
-		if l.More > 0 {
-			rest = words.Count("lookup.more", l.More)
-		}
-		page.Text("\n" + page.Bold(rest+" The cursor in --json continues the list."))
-	}
-	if reading.State == words.Similar {
-		l.Guidance = l.similar.Guidance
-	}
-	if len(l.Blocked) > 0 {
-		l.Guidance = beforeBlocks(l.Guidance)
-	}
-	if l.Guidance != "" {
-		page.Text("\n" + cli.Printable(l.Guidance))
-	}
-	if more {
-		page.Line()
-	}
-	return page.Print()
-}
-
-// beforeBlocks returns the sentences of a node's guidance before the first one about blocks. That
-// sentence refers to a member of the JSON answer, and the reading has already described the blocks.
-func beforeBlocks(guidance string) string {
-	before, _, found := strings.Cut(guidance, "blocked")
-	if !found {
-		return guidance
-	}
-	return before[:strings.LastIndex(before, ". ")+1]
-}
-
-// describeReading writes the headline, and what must be read with it.
-func describeReading(page *cli.Page, r *words.Reading) {
-	lines := append([]words.Sentence{r.Headline}, r.Cautions...)
-	for _, added := range r.Additions {
-		lines = append(append(lines, added.Says), added.Cautions...)
-	}
-	for _, line := range slices.Concat(lines, r.Bylines) {
-		page.Sentence(issuer.Spans(page, line)...)
-	}
-	page.Text(strings.TrimSpace(r.Caveat + " " + r.Others))
 }

@@ -179,7 +179,7 @@ func (d *demo) lookUpFile(ctx context.Context) error {
 		return err
 	}
 	got := answer.Assertions[0]
-	d.line("who", fmt.Sprintf("%s, which calls itself %q (%s: %s found the domain's token itself)",
+	d.line("who", fmt.Sprintf("%s, which uses the name %q (%s: %s found the domain's token itself)",
 		got.Issuer.Verification.Domain, got.Issuer.Name, got.Issuer.Status, node.Domain))
 	d.line("says what", fmt.Sprintf("%s, %q", got.Type, got.Context))
 	d.line("signed with", fmt.Sprintf("the key that %s publishes, so that not even its home can revoke this", demoDomain))

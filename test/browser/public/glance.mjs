@@ -1,0 +1,196 @@
+// Every kind of result gives its answer on the first screen of a phone.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { files, look, mir, newIssuer, pictureFolder, press, see, site } from "../harness.mjs";
+import { agency, claim, disputed, file, news, open, photo, replaced, sha256, signer, strange } from "./records.mjs";
+
+const phone = { viewport: { width: 360, height: 740 }, permissions: ["clipboard-read", "clipboard-write"] };
+const MOST_WORDS = 85;
+const denial = "Fake. We never published this.";
+const speech = "The picture was altered, and our photographer was not in the city on that day. ".repeat(5);
+
+const ffmpeg = (...args) => execFileSync("ffmpeg", ["-v", "error", ...args], { cwd: files });
+
+/** Draws a picture that no other seed resembles, and returns it with a forwarded copy. */
+function picture(name, seed) {
+  const noise = `color=gray:s=48x32,format=gbrp,noise=alls=100:all_seed=${seed},scale=600:400`;
+  ffmpeg("-f", "lavfi", "-i", noise, "-frames", "1", `${name}.png`);
+  ffmpeg("-i", `${name}.png`, "-vf", "scale=450:-2", `${name}-copy.jpg`);
+  return { path: join(files, `${name}.png`), copy: join(files, `${name}-copy.jpg`) };
+}
+
+const says = (issuer, { path }, type, context, ...flags) =>
+  issuer("assert", path, "--type", type, "--context", context, ...flags);
+
+/** Fails unless the texts and Share are on the screen, in few words. The picture is for people. */
+async function atAGlance(page, name, ...texts) {
+  const card = page.locator(".reading").first();
+  const share = card.getByRole("button", { name: "Share", exact: true });
+  await share.waitFor();
+  mkdirSync(pictureFolder, { recursive: true });
+  await page.screenshot({ path: join(pictureFolder, `glance-${name}.png`) });
+  const shown = await card.innerText();
+  for (const text of texts) assert(shown.includes(text), `${name} lacks "${text}": ${shown}`);
+  for (const part of [card.locator(".headline"), share, ...(await page.locator(".result .file").all()).slice(0, 1)]) {
+    const { y, height } = await part.boundingBox();
+    assert(y >= 0 && y + height <= phone.viewport.height, `${name}: ${part} is from ${y} to ${y + height} px`);
+  }
+  const words = (await card.locator(".headline").innerText()).split(/\s+/).filter((word) => /\w/.test(word)).length;
+  assert(words <= MOST_WORDS, `${name} has ${words} words: ${shown}`);
+  assert.doesNotMatch(shown, /\b(bits?|codes?|index|assertions?|revoked|calls itself|[0-9a-f]{64})\b/i, name);
+  return words;
+}
+
+/** Looks a file up as a reader does, and waits for the answer. */
+async function lookUp(page, path) {
+  await page.goto("/");
+  await page.locator("#files").setInputFiles(path);
+  await page.locator(".result .reading").waitFor();
+}
+
+/** Presses Share, and returns the link. */
+async function sharedLink(page) {
+  await press(page, "Share");
+  await see(page, "The link is copied");
+  return page.evaluate(() => navigator.clipboard.readText());
+}
+
+test("the page of a file answers at a glance", async (t) => {
+  const names = ["denied", "crowded", "both", "made", "cropped", "imitated", "elsewhere", "withheld", "missing"];
+  const made = Object.fromEntries(names.map((name) => [name, file(`${name}.jpg`)]));
+  const impostor = signer("harbor", newIssuer("Harbour News", "harbor.test"));
+  says(news, made.denied, "NOT_ISSUED_BY", `${speech}https://www.harbour.test/corrections/17`);
+  says(news, made.crowded, "NOT_ISSUED_BY", `${denial} https://harbour.test/corrections/18`);
+  says(agency, made.crowded, "ISSUED_BY", speech);
+  says(impostor, made.crowded, "NOT_ISSUED_BY", "Not ours either.");
+  says(news, made.both, "ISSUED_BY", "Our front page.");
+  says(agency, made.both, "ISSUED_BY", "Licensed to Harbour News.");
+  says(news, made.made, "METHOD", "An illustration.", "--scope", "AI-generated");
+  says(news, made.cropped, "TRANSFORMED_BY", "Cropped for print.");
+  says(impostor, made.imitated, "ISSUED_BY", "Breaking news.");
+  says(news, made.elsewhere, "ISSUED_BY", "See https://harbour.test.evil.test/");
+  mir("admin", "withhold", says(news, made.withheld, "ISSUED_BY", "A name."), "--record", "--reason", "A court order");
+
+  const page = await open(t, null, phone);
+  const counts = [];
+  for (const [name, { hash, id }, ...texts] of [
+    ["theirs", photo, "harbour.test says this file is theirs", "The ferry terminal"],
+    ["denied", made.denied, "is not theirs", "The picture was altered", "Read more at www.harbour.test"],
+    ["disputed", disputed, "northlight.test disputes", "This is our picture of 2019"],
+    ["crowded", made.crowded, denial, "northlight.test says this file is theirs", "Not ours either."],
+    ["shared", made.both, "Our front page.", "Licensed to Harbour News."],
+    ["described", made.made, "was generated by AI", "An illustration."],
+    ["version", made.cropped, "another version", "Cropped for print."],
+    ["withdrawn", replaced, "northlight.test withdrew", "Published too early"],
+    ["impostor", made.imitated, "harbor.test is not harbour.test", "Breaking news."],
+    ["hostile", strange, "An issuer with no verified domain", "WWWW"],
+    ["withheld", made.withheld, "withholds what was said", "A court order"],
+    ["none", made.missing, "Nobody has said anything"],
+    ["claim", { id: claim.id }, "shop.test says this event happened", "mir.transaction.completed"],
+    ["elsewhere", made.elsewhere, "See https://harbour.test.evil.test/"],
+  ]) {
+    await page.goto(`/a/${hash ?? id}`);
+    counts.push(`${name} ${await atAGlance(page, name, ...texts)}`);
+  }
+  t.diagnostic(`words: ${counts.join(", ")}`);
+  assert.equal(await page.locator('a[href*="evil.test"]').count(), 0, "a link leaves the issuer's domain");
+
+  // The link that a newsroom shares leads with that newsroom, and so does the link that its readers share.
+  await page.goto(`/a/${made.crowded.hash}?domain=northlight.test`);
+  assert.equal(await page.locator(".headline h2").innerText(), "northlight.test says this file is theirs");
+  assert.equal(await page.locator(".source a").first().getAttribute("href"), "https://harbour.test/corrections/18");
+  assert.equal(await sharedLink(page), page.url());
+  const preview = await fetch(await page.locator('meta[property="og:image"]').getAttribute("content"));
+  writeFileSync(join(pictureFolder, "preview-crowded.png"), Buffer.from(await preview.arrayBuffer()));
+});
+
+test("the result about a copy answers at a glance, and can be shared", async (t) => {
+  const [forged, genuine, doctored, claimed] = ["forgery", "genuine", "doctored", "claimed"].map((name, i) =>
+    picture(name, i + 1),
+  );
+  ffmpeg("-i", doctored.path, "-vf", "drawbox=y=380:w=80:h=10:c=black@0.2:t=fill", "recaptioned.png");
+  const id = says(news, forged, "NOT_ISSUED_BY", `${denial} https://harbour.test/corrections/19`);
+  says(news, genuine, "ISSUED_BY", "The quay at dawn. https://harbour.test/photos/quay");
+  says(news, doctored, "ISSUED_BY", "https://harbour.test/photos/march");
+  says(news, { path: "recaptioned.png" }, "NOT_ISSUED_BY", "The caption was changed.");
+  says(news, claimed, "NOT_ISSUED_BY", denial);
+  says(agency, { path: claimed.copy }, "ISSUED_BY", speech);
+
+  ffmpeg("-f", "lavfi", "-i", "color=gray:s=2x2,noise=alls=100,scale=600:400", "-frames", "1", "plain.png");
+  ffmpeg("-i", "plain.png", "-compression_level", "1", "plain-copy.png");
+  says(news, { path: "plain.png" }, "NOT_ISSUED_BY", "This blur is not ours.");
+
+  const [page, friend] = [await open(t, null, phone), await open(t, null, phone)];
+  const denied = "harbour.test says a picture like this one is not theirs";
+  const counts = [];
+  await lookUp(page, join(files, "plain-copy.png"));
+  counts.push(`copy-weak ${await atAGlance(page, "copy-weak", "Possibly related: harbour.test", "This blur")}`);
+  let link;
+  for (const [name, { copy }, ...texts] of [
+    ["copy-published", genuine, "has published a picture", "The quay at dawn.", "See the original at harbour.test"],
+    ["copy-both", doctored, denied, "has published another", "The caption was changed.", "See the original at"],
+    ["copy-claimed", claimed, denied, denial, "northlight.test says this file is theirs"],
+    ["copy-denied", forged, denied, denial, "Read more at harbour.test"],
+  ]) {
+    await lookUp(page, copy);
+    counts.push(`${name} ${await atAGlance(page, name, ...texts)}`);
+    await page.locator(".result .thumbnail").waitFor();
+    link = await sharedLink(page);
+    await friend.goto(link);
+    await atAGlance(friend, `${name}-shared`, ...texts, "check your own copy");
+  }
+  t.diagnostic(`words: ${counts.join(", ")}`);
+  assert.equal(await friend.locator('meta[property="og:title"]').getAttribute("content"), denied);
+  assert.equal(link, `${site}/a/${sha256(readFileSync(forged.copy))}?like=${id.replace("assertion_", "")}`);
+  await look(friend, "share-copy");
+  const printed = mir("lookup", claimed.copy).replace(/\s+/g, " ");
+  assert.match(printed, /not theirs .*“Fake\. We never.*file is theirs .* share \S+\?like=\w+ How we know sha256/);
+
+  // Anybody can write such a link, so a reader's own file gets its own answer.
+  const unrelated = file("unrelated.jpg");
+  await friend.goto(link.replace(/(?<=\/a\/)\w+/, unrelated.hash));
+  await friend.locator("#files").setInputFiles(unrelated.path);
+  await friend.locator(".result").getByText("Nobody has said anything").waitFor();
+
+  // A reader who sends only the hash is remembered, and finds no copies.
+  await page.getByLabel("Send only the fingerprint").check();
+  const sent = [];
+  page.on("request", (request) => sent.push(`${request.method()} ${request.url()}`));
+  await lookUp(page, forged.copy);
+  await atAGlance(page, "hash-only", "Nobody has said anything", "Only this exact file was looked up");
+  assert.doesNotMatch(sent.join("\n"), /^POST|ISCC/m);
+
+  news("assertion", "revoke", id);
+  await friend.goto(link);
+  assert.doesNotMatch(await friend.locator(".headline").innerText(), /not theirs|Fake/);
+});
+
+test("a miss says what the file claims about itself, and what to try", async (t) => {
+  const drawn = readFileSync(picture("generated", 9).copy);
+  const term = "http://cv.iptc.org/newscodes/digitalsourcetype/trainedAlgorithmicMedia";
+  /** Returns the picture with a segment after its first marker. */
+  const marked = (name, marker, text) => {
+    const head = Buffer.from([0xff, 0xd8, 0xff, marker, 0, text.length + 2]);
+    return file(name, Buffer.concat([head, Buffer.from(text, "latin1"), drawn.subarray(2)])).path;
+  };
+  const labelled = marked("labelled.jpg", 0xe1, `http://ns.adobe.com/xap/1.0/\0<a Ext:DigitalSourceType="${term}"/>`);
+  const signed = marked("credentials.jpg", 0xeb, "JP\0\x01\0\0\0\x01\0\0\0\x26jumb\0\0\0\x1ejumdc2pa\0\x11\0\x10");
+  const noise = "color=gray:s=24x16,noise=alls=100:all_seed=77,scale=120:80,scroll=h=0.02";
+  ffmpeg("-f", "lavfi", "-i", noise, "-t", "1", "-c:v", "libvpx", "unknown.webm");
+
+  const page = await open(t, null, phone);
+  for (const [name, path, ...texts] of [
+    ["miss-video", join(files, "unknown.webm"), "Try a screenshot"],
+    ["miss-label", labelled, "says that it was generated by AI", "not verified", "getpmd.iptc.org"],
+    ["miss-credentials", signed, "Content Credentials (C2PA)", "not verified", "contentcredentials.org/verify"],
+  ]) {
+    await lookUp(page, path);
+    await atAGlance(page, name, "Nobody has said anything", ...texts);
+    const tellsTheSame = ({ status, stdout }) => status === 1 && texts.every((text) => stdout.includes(text));
+    assert.throws(() => mir("lookup", path), tellsTheSame);
+  }
+  await look(page, "lookup-miss");
+});

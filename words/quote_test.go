@@ -1,0 +1,68 @@
+package words_test
+
+import (
+	"strings"
+	"testing"
+
+	"mirnode/client"
+	"mirnode/words"
+)
+
+func TestOnlyADomainsOwnStatementLinksToIt(t *testing.T) {
+	const link = "https://www.a.test/fix"
+	for _, c := range []struct{ said, text, link string }{
+		{"a.test NOT_ISSUED_BY", "Fake.", link},
+		{"a.test NOT_ISSUED_BY suspended compromised", "Fake.", link}, // the home cannot take it away
+		{"b.test NOT_ISSUED_BY", "Fake. " + link, ""},
+		{"a.test NOT_ISSUED_BY unverified", "Fake. " + link, ""},
+		{"a.test NOT_ISSUED_BY unanchored", "Fake. " + link, ""},
+		{"a.test NOT_ISSUED_BY replaced", "Fake. " + link, ""},
+		{"a.test NOT_ISSUED_BY stolen", "", ""},
+		{"a.test NOT_ISSUED_BY revoked", "", ""},
+	} {
+		l := client.Lookup{Assertions: said(c.said)}
+		l.Assertions[0].Signed.Context = "Fake. " + link
+		r := words.Read(&l, "")
+		got := append(r.Quotes, words.Quote{})[0]
+		if got.Text != c.text || got.Link != c.link || r.Statements[0].Quote.Link != c.link {
+			t.Errorf("%s: got %q with the link %q, want %q with %q", c.said, got.Text, got.Link, c.text, c.link)
+		}
+	}
+}
+
+func TestUnsignedWordsAreNotQuoted(t *testing.T) {
+	l := client.Lookup{Assertions: said("a.test ISSUED_BY")}
+	l.Assertions[0].Context, l.Assertions[0].Metadata = "Edited", &client.Metadata{Context: "Edited"}
+	if r := words.Read(&l, ""); r.Quotes != nil {
+		t.Errorf("the quotes are %+v", r.Quotes)
+	}
+}
+
+func TestALongQuoteIsShortenedAndListedInFull(t *testing.T) {
+	for _, context := range []string{strings.Repeat("word ", 100), strings.Repeat("報", 500)} {
+		l := client.Lookup{Assertions: said("a.test NOT_ISSUED_BY older, b.test ISSUED_BY")}
+		l.Assertions[0].Signed.Context, l.Assertions[1].Signed.Context = "Fake.", context
+		r := words.Read(&l, "")
+		if r.Quotes[0].Text != "Fake." || !r.Statements[0].Quoted {
+			t.Errorf("the short quote is %q", r.Quotes[0].Text)
+		}
+		long, listed := r.Additions[0].Quotes[0].Text, r.Statements[1]
+		if !strings.HasSuffix(long, "…") || len(long) > len(context)/2 || listed.Quoted || listed.Quote.Text != context {
+			t.Errorf("the long quote is %q, and it is listed as %+v", long, listed)
+		}
+	}
+}
+
+func TestADisputeThatIsAimedAtNobodyIsNoConflict(t *testing.T) {
+	for text, contested := range map[string]bool{
+		"a.test NOT_ISSUED_BY older, b.test NOT_ISSUED_BY, b.test DISPUTE":                          false,
+		"a.test NOT_ISSUED_BY older, b.test NOT_ISSUED_BY, d.test DISPUTE against-c":                false,
+		"a.test NOT_ISSUED_BY older, b.test NOT_ISSUED_BY, d.test DISPUTE against-c, c.test METHOD": true,
+		"a.test NOT_ISSUED_BY older, b.test NOT_ISSUED_BY, d.test DISPUTE":                          true,
+	} {
+		r := words.Read(&client.Lookup{Conflicts: true, Assertions: said(text)}, "")
+		if r.Contested != contested || !contested && (r.Others != "" || r.Cautions != nil) {
+			t.Errorf("%s: contested is %t, with %q and %v", text, r.Contested, r.Others, r.Cautions)
+		}
+	}
+}
