@@ -1,11 +1,13 @@
 package pemfile
 
 import (
+	"bytes"
 	"crypto/ed25519"
 	"crypto/x509"
 	"encoding/pem"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/youmark/pkcs8"
@@ -71,7 +73,7 @@ func ReadKey(path string) (any, error) {
 	return nil, fmt.Errorf("%s holds an %s key, but domains and nodes sign only with Ed25519", path, Algorithm(key))
 }
 
-// ReadKeyBlock returns the block of a file's first private key or, if there is none, of its first
+// ReadKeyBlock returns the block of a file's first private key or, if there is none, of its only
 // public key. The error wraps fs.ErrNotExist if there is no such file.
 func ReadKeyBlock(path string) (*pem.Block, error) {
 	blocks, err := ReadBlocks(path)
@@ -81,12 +83,22 @@ func ReadKeyBlock(path string) (*pem.Block, error) {
 	if len(blocks) == 0 {
 		return nil, fmt.Errorf("%s is not a PEM file: a key file starts with -----BEGIN %s-----", path, privateKeyType)
 	}
-	for _, kind := range []string{privateKeyType, publicKeyType} {
-		for _, block := range blocks {
-			if strings.HasSuffix(block.Type, kind) {
-				return block, nil
-			}
+	var public []*pem.Block
+	for _, block := range blocks {
+		if strings.HasSuffix(block.Type, privateKeyType) {
+			return block, nil
 		}
+		repeated := slices.ContainsFunc(public, func(b *pem.Block) bool { return bytes.Equal(b.Bytes, block.Bytes) })
+		if strings.HasSuffix(block.Type, publicKeyType) && !repeated {
+			public = append(public, block)
+		}
+	}
+	if len(public) > 1 {
+		return nil, fmt.Errorf("%s has several keys (%d): copy the one that you mean into a file of its own", path,
+			len(public))
+	}
+	if len(public) == 1 {
+		return public[0], nil
 	}
 	return nil, fmt.Errorf("%s holds a %q, not a %q", path, blocks[0].Type, privateKeyType)
 }

@@ -8,6 +8,7 @@
 package pemfile
 
 import (
+	"bytes"
 	"crypto/ed25519"
 	"crypto/x509"
 	"encoding/pem"
@@ -19,8 +20,6 @@ import (
 	"slices"
 
 	"mirnode/internal/base/textfile"
-
-	"golang.org/x/crypto/ssh"
 )
 
 const (
@@ -86,8 +85,8 @@ func ReadCertificates(path string) ([]*x509.Certificate, error) {
 	return certificates, nil
 }
 
-// ReadBlocks reads the PEM blocks of a key file, which may be none. It converts a public key in the
-// format of ssh-keygen to a block. The error wraps fs.ErrNotExist if there is no such file.
+// ReadBlocks reads the PEM blocks of a key file, which may be none. It converts public keys in the
+// formats of SSH to blocks. The error wraps fs.ErrNotExist if there is no such file.
 func ReadBlocks(path string) ([]*pem.Block, error) {
 	data, err := textfile.Read(path, MaxKeyBytes)
 	if err != nil {
@@ -97,14 +96,11 @@ func ReadBlocks(path string) ([]*pem.Block, error) {
 	if len(blocks) > 0 {
 		return blocks, nil
 	}
-	if line, _, _, _, err := ssh.ParseAuthorizedKey(data); err == nil {
-		if public, ok := line.(ssh.CryptoPublicKey); ok {
-			if der, err := x509.MarshalPKIXPublicKey(public.CryptoPublicKey()); err == nil {
-				blocks = append(blocks, &pem.Block{Type: publicKeyType, Bytes: der})
-			}
-		}
+	if bytes.HasPrefix(bytes.TrimSpace(data), []byte(puttyPrivateKey)) {
+		return nil, fmt.Errorf("%s is a private key in PuTTY's format: convert it with `puttygen %[1]s -O "+
+			"private-openssh -o FILE`, or with \"Export OpenSSH key\" in PuTTYgen", path)
 	}
-	return blocks, nil
+	return sshBlocks(data), nil
 }
 
 // decode returns the PEM blocks of a text. It restores line breaks that are missing or written as

@@ -116,14 +116,36 @@ func TestKeyFormats(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, err := pemfile.ReadPublicKey(write(t, string(ssh.MarshalAuthorizedKey(line)))); err != nil || !got.Equal(public) {
-		t.Errorf("the public key of ssh-keygen: %v", err)
+	signer, err := ssh.NewSignerFromKey(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	certified := &ssh.Certificate{Key: line, CertType: ssh.UserCert}
+	if err := certified.SignCert(rand.Reader, signer); err != nil {
+		t.Fatal(err)
+	}
+	own, other := string(ssh.MarshalAuthorizedKey(line)), string(ssh.MarshalAuthorizedKey(signer.PublicKey()))
+	putty := "---- BEGIN SSH2 PUBLIC KEY ----\r\nComment: \"shop \\\r\nkey\"\r\n" + strings.Fields(own)[1] +
+		"\r\n---- END SSH2 PUBLIC KEY ----\r\n"
+	for name, content := range map[string]string{
+		"ssh-keygen": own, "PuTTYgen": putty, "a certificate": string(ssh.MarshalAuthorizedKey(certified)),
+		"a key and its certificate": own + string(ssh.MarshalAuthorizedKey(certified)),
+	} {
+		if got, err := pemfile.ReadPublicKey(write(t, content)); err != nil || !got.Equal(public) {
+			t.Errorf("the public key of %s: %v", name, err)
+		}
+	}
+	for _, content := range []string{other + own, putty + other, published + block("PUBLIC KEY", []byte("other"), nil)} {
+		if _, err := pemfile.ReadPublicKey(write(t, content)); err == nil || !strings.Contains(err.Error(), "several keys") {
+			t.Errorf("%s gives %v, want a refusal", content, err)
+		}
 	}
 }
 
 func TestInvalidKeyFiles(t *testing.T) {
 	for _, test := range []struct{ name, content, want string }{
 		{"text", "hello", "is not a PEM file"},
+		{"PuTTY", "PuTTY-User-Key-File-3: ssh-ed25519\nEncryption: none\n", "PuTTY's format: convert it with `puttygen"},
 		{"encrypted", "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n", "openssl pkey"},
 		{"another block", "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n", `holds a "CERTIFICATE"`},
 		{"broken", "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n", "asn1"},
