@@ -84,6 +84,8 @@ func TestExplain(t *testing.T) {
 		"in upper case":        {name, "%S", false, "or is in upper case", "write exactly mir-verify="},
 		"zone appended": {name + ".news.example", "%s", false, "the record is at " + name +
 			".news.example: the domain was appended twice", "enter only _mir-verify.shop"},
+		"zone appended, beside a wildcard": {name + ".news.example", "%s", false, `"v=spf1 -all"; the record is at ` +
+			name + ".news.example: the domain was appended twice", "enter only _mir-verify.shop"},
 		"domain appended": {name + "." + domain, "%s", false, "the domain was appended twice",
 			"enter only _mir-verify.shop"},
 		"at the domain": {domain, "%s", false, "the record is at shop.news.example itself",
@@ -103,6 +105,9 @@ func TestExplain(t *testing.T) {
 				t.Fatal(err)
 			}
 			f.silent = c.silent
+			if strings.HasSuffix(what, "wildcard") {
+				f.txt[name] = []string{"v=spf1 -all"}
+			}
 			f.txt[c.at] = []string{strings.NewReplacer("%s", task.Value, "%S",
 				strings.ToUpper(task.Value)).Replace(c.value)}
 			check, err := h.CheckDomain(t.Context(), id)

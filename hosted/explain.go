@@ -55,6 +55,7 @@ func (h *Issuers) explain(ctx context.Context, c *DomainCheck) {
 	case len(c.Found) > 0:
 		c.Detail = fmt.Sprintf("%s holds TXT records, but none of them is the token; the first is %s",
 			c.Name, tokenText(c.Found[0]))
+		h.findMisplaced(ctx, c, record) // these records may be those of a wildcard
 	default:
 		c.Detail = fmt.Sprintf("there is no TXT record at %s", c.Name)
 		h.findMisplaced(ctx, c, record)
