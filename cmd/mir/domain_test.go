@@ -189,6 +189,26 @@ func TestDomainCheckOfDocuments(t *testing.T) {
 	}
 }
 
+// The first of these keys is still a valid key in lower case, and the second is not.
+func TestDomainCheckOfChangedCapitals(t *testing.T) {
+	internet := newNames(t)
+	for i, key := range []string{
+		"WmQxTGw2zAkhE7O5gUcT82DhEADybtkIDrxR9-rf9Zk", "Hx9dWgtpyokb901ojYlVyJsBguMpOMHVw_MDKDeiluI",
+	} {
+		domain, lower := fmt.Sprintf("d%d.test", i), strings.ToLower(key)
+		internet.publish(domain, func(d *cluster.Domain) { d.Records = []string{`_mir-key TXT "mir-key=` + lower + `"`} })
+		for fix, args := range map[string][]string{"copy the whole record again": nil, key: {"--key", key}} {
+			code, output := internet.check(append([]string{domain}, args...)...)
+			if code != 1 || !strings.Contains(output, "it has lost its capitals") || !strings.Contains(output, fix) {
+				t.Errorf("exit code %d; want 1, the lost capitals and %q:\n%s", code, fix, output)
+			}
+			if strings.Count(output, lower[:40]) != 1 || strings.Contains(output, "1 key") {
+				t.Errorf("counts or proposes a key that nobody holds:\n%s", output)
+			}
+		}
+	}
+}
+
 func TestDomainCheckOfTimesAndKeys(t *testing.T) {
 	internet := newNames(t)
 	path := filepath.Join(t.TempDir(), "key.pem")

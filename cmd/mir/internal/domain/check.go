@@ -142,6 +142,7 @@ func (c *domainCheck) checkOnce(ctx context.Context) (_ *checkResult, err error)
 	} else if err != nil {
 		return nil, err
 	}
+	dropChangedKeys(report)
 	findings := c.misplacedRecords(ctx, discoverer, report)
 	if len(report.WellKnown.Problems) > 0 || report.WellKnown.Status == discovery.StatusInvalid {
 		findings = append(findings, c.documentMistakes(ctx, report.WellKnown.Where)...)

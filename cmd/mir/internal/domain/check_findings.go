@@ -86,20 +86,23 @@ func (c *domainCheck) recordMistake(value string, known []protocol.DomainKey) []
 		return privateKeyFinding(protocol.DNS, "a TXT record", "it is the private key that you named with --key",
 			replaces)
 	}
-	if ours && err == nil {
-		return nil
-	}
 	meant, named := intendedKey(value)
 	if !named {
 		meant = value
 	}
+	shown := "the TXT record " + displayValue(value)
+	if named && changedCase(meant) != "" {
+		return []finding{{c.caseFinding(shown, meant, known), replaces}}
+	}
+	if ours && err == nil {
+		return nil
+	}
 	public, noKey := protocol.ParsePublicKey(meant)
 	fingerprinted := c.withFingerprint(meant, known)
 	m, found := keyMistake(meant)
-	shown := "the TXT record " + displayValue(value)
 	f := finding{discovery.Finding{Channel: protocol.DNS, Level: discovery.Fail}, replaces}
 	switch {
-	case noKey == nil:
+	case noKey == nil && changedCase(meant) == "":
 		f.Message, f.Fix = shown+" contains a key, but does not start with exactly mir-key=", c.records(public)
 	case fingerprinted != nil:
 		f.Message, f.Fix = shown+" is not a key but the key's fingerprint", c.records(fingerprinted)
@@ -171,7 +174,9 @@ func (c *domainCheck) misplaced(at wrongName, value string, harmless bool) []fin
 	if harmless {
 		f.Level = discovery.Warn
 	}
-	if err == nil && ours {
+	if changedCase(meant) != "" {
+		f.Fix = c.recordOf(mistake{})
+	} else if err == nil && ours {
 		f.Fix = c.records(public)
 	} else if m, _ := keyMistake(meant); m.private {
 		return privateKeyFinding(protocol.DNS, "a TXT record at "+at.name, m.what, "")

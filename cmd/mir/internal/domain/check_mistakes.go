@@ -34,6 +34,9 @@ func keyMistake(value string) (m mistake, found bool) {
 		return mistake{what: "it is a private key in PEM form", private: true}, true
 	}
 	text := strings.Trim(value, " \t\"'")
+	if how := changedCase(strings.TrimRight(text, "=")); how != "" {
+		return mistake{what: how}, true
+	}
 	if keys := severalKeys(text); len(keys) > 1 {
 		return mistake{what: "one record contains several keys: each needs its own record", keys: keys}, true
 	}
