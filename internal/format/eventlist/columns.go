@@ -96,6 +96,7 @@ type Columns struct {
 	rules  *Rules
 	names  []string
 	plain  []string // see plainName
+	words  []string // see words
 	roles  []string // "" for a column that is not part of the event
 	export *export  // nil unless the list was recognised
 
@@ -105,6 +106,10 @@ type Columns struct {
 	filters []filter
 	// undecided are the columns by which rows may have to be chosen, and no option does so.
 	undecided []int
+	markers   []marker // for each column
+	// amounts may say what a row is worth, the best one first. So may unnamedAmounts, although their
+	// names do not show it.
+	amounts, unnamedAmounts []int
 
 	namedZone   string                    // the zone in the name of the time's column
 	zones       map[string]*time.Location // see statedZone
@@ -143,6 +148,11 @@ func (r *Rules) bind(names []string) (*Columns, *Fault) {
 	}
 	c.user, c.subject, c.kind, c.domain = c.at(RoleUser), c.at(RoleSubject), c.at(RoleType), c.at(RoleDomain)
 	c.findTime()
+	for i, name := range c.names {
+		c.words = append(c.words, words(name))
+		c.markers = append(c.markers, c.markerOf(i))
+	}
+	c.findAmounts()
 	for _, name := range slices.Sorted(maps.Keys(r.where)) {
 		column := slices.Index(c.names, name)
 		if column < 0 {
@@ -198,12 +208,9 @@ func (c *Columns) findChoices() {
 	} else if len(main) == 1 && !c.rules.maps(RoleStatus) {
 		c.status = main[0]
 	}
-	decided := func(i int) bool {
-		return i == c.status && len(c.rules.statuses) > 0 || c.rules.where[c.names[i]] != nil
-	}
 	// Of an unknown list, any one status may be the one that matters.
-	if !c.rules.options.AnyStatus && (c.export != nil || !slices.ContainsFunc(candidates, decided)) {
-		c.undecided = slices.DeleteFunc(slices.Clone(candidates), decided)
+	if !c.rules.options.AnyStatus && (c.export != nil || !slices.ContainsFunc(candidates, c.decided)) {
+		c.undecided = slices.DeleteFunc(slices.Clone(candidates), c.decided)
 	}
 }
 
@@ -214,7 +221,9 @@ func (c *Columns) findTime() {
 		return
 	}
 	date := c.plain[c.timestamp]
-	for _, pair := range [][2]string{{"date", "time"}, {"datum", "uhrzeit"}, {"datum", "zeit"}, {"date", "heure"}} {
+	for _, pair := range [][2]string{
+		{"date", "time"}, {"datum", "uhrzeit"}, {"datum", "zeit"}, {"date", "heure"}, {"fecha", "hora"},
+	} {
 		if c.clock < 0 && strings.Contains(date, pair[0]) {
 			c.clock = slices.Index(c.plain, strings.Replace(date, pair[0], pair[1], 1))
 		}
@@ -269,8 +278,7 @@ func (c *Columns) Name(role string) string {
 
 // reads reports whether a column has any influence on the events.
 func (c *Columns) reads(i int) bool {
-	return c.roles[i] != "" || i == c.clock || i == c.zone && !c.rules.noZone ||
-		i == c.status && len(c.rules.statuses) > 0 || c.rules.where[c.names[i]] != nil
+	return c.roles[i] != "" || i == c.clock || i == c.zone && !c.rules.noZone || c.decided(i)
 }
 
 // Unused returns the names of the columns that are neither read nor skipped by an option.

@@ -21,9 +21,17 @@ type Event struct {
 // also matches the kinds of rows that PayPal and Square call completed although nothing was bought.
 var unfinished = regexp.MustCompile(`fail|void|pending|cancel|declin|denied|^(wc-)?refunded|revers|unpaid|expired|` +
 	`hold|draft|fraud|authori[sz]ed|uncaptured|incomplete|storniert|fehlgeschlagen|ausstehend|` +
-	`^requires_|^blocked$|reject|awaiting.payment|(^|payment )refund$|chargeback|withdrawal|^debit$`)
+	`^requires_|^blocked$|reject|awaiting.payment|(^|payment )refund$|chargeback|withdrawal|^d[eé]bit$|^memo$|` +
+	`abgelehnt|^rückzahlung|^erstattet|autorisierung|^soll$|refusé|^rembours|annul|en attente|échou|autorisation|` +
+	`rechazad|denegad|^reembols|pendiente|fallid|autorización`)
 
-const anyStatusHint = " If every row is an event whatever its status, confirm that with --any-status."
+// anyValueHint says how to confirm that a column of statuses does not matter.
+func (c *Columns) anyValueHint(column int) string {
+	if len(c.rules.statuses) > 0 { // which rules out --any-status
+		return " If the column does not matter, use " + c.whereFlag(column, everyValue) + "."
+	}
+	return " If every row is an event whatever its status, confirm that with --any-status."
+}
 
 // Read returns the event in a row's cells, or why there is none.
 func (c *Columns) Read(cells []string) (Event, *Fault) {
@@ -35,9 +43,20 @@ func (c *Columns) Read(cells []string) (Event, *Fault) {
 	if f := c.choose(cells, &e); f != nil {
 		return e, f
 	}
+	purchase := isPurchase(e.Type)
+	if purchase {
+		if f := c.checkPurchase(cells); f != nil {
+			return e, f
+		}
+	}
 	if c.user >= 0 {
 		if f := c.rules.checkUser(e.User); f != nil {
 			return e, f.about(RoleUser)
+		}
+	}
+	if purchase { // after the user, because a guest's row needs no choice
+		if f := c.checkMarks(cells); f != nil {
+			return e, f
 		}
 	}
 	empty := func(role, hint string) *Fault { return fault(ReasonEmpty, "there is no value", hint).about(role) }
@@ -53,6 +72,8 @@ func (c *Columns) Read(cells []string) (Event, *Fault) {
 		return e, empty(RoleUser, "")
 	case c.user < 0 && e.Subject == "":
 		return e, empty(RoleSubject, "")
+	case cellAt(cells, c.timestamp) == "" && purchase && c.isFree(cells):
+		return e, fault(ReasonFree, "the order cost nothing, and has no time of payment", "")
 	case cellAt(cells, c.timestamp) == "":
 		return e, empty(RoleTimestamp, "")
 	}
@@ -71,32 +92,53 @@ func (c *Columns) choose(cells []string, e *Event) *Fault {
 	if len(c.rules.statuses) > 0 {
 		e.Type = cmp.Or(c.rules.statuses[fold(cellAt(cells, c.status))], e.Type)
 	}
-	if kind := strings.TrimPrefix(e.Type, "mir."); kind != "transaction.completed" && kind != "transaction.fulfilled" {
-		return nil
-	}
+	return nil
+}
+
+// isPurchase reports whether a type of event says that something was bought.
+func isPurchase(kind string) bool {
+	kind = strings.TrimPrefix(kind, "mir.")
+	return kind == "transaction.completed" || kind == "transaction.fulfilled"
+}
+
+// checkPurchase returns why a row's status or amount is not that of a purchase, or nil.
+func (c *Columns) checkPurchase(cells []string) *Fault {
 	// A list with only one status raises no question when it is opened, but that status may be "failed".
 	for _, i := range c.undecided {
-		if status := cellAt(cells, i); unfinished.MatchString(fold(status)) {
+		status := cellAt(cells, i)
+		if unfinished.MatchString(fold(status)) || c.export != nil && slices.Contains(c.export.refunded, fold(status)) {
 			hint := "Choose the rows with --status VALUE=TYPE."
 			if i != c.status {
 				hint = c.whereHint(i)
 			}
 			return faultIn(ReasonStatus, status,
-				fmt.Sprintf("the status {} in %q is not that of a completed purchase", c.names[i]), hint+anyStatusHint)
+				fmt.Sprintf("the status {} in %q is not that of a completed purchase", c.names[i]),
+				hint+c.anyValueHint(i))
 		}
+	}
+	if i := c.negativeIn(cells); i >= 0 {
+		return fault(ReasonNegative, fmt.Sprintf("the amount in %q is negative, as for a refund", c.names[i]),
+			"If such rows are purchases, accept them with "+c.whereFlag(i, everyValue)+".")
 	}
 	return nil
 }
 
 // whereHint says how to choose rows by a column that is not the status.
 func (c *Columns) whereHint(column int) string {
-	return "Choose the rows with --where " + shellWord(c.names[column]+"=VALUE") + ", once for each value."
+	return "Choose the rows with " + c.whereFlag(column, "VALUE") + ", once for each value."
+}
+
+// whereFlag returns the option that chooses the rows with a value in a column.
+func (c *Columns) whereFlag(column int, value string) string {
+	return "--where " + shellWord(c.names[column]+"="+value)
 }
 
 // filteredBy returns the column for which a row is not chosen, or -1 if it is chosen.
 func (c *Columns) filteredBy(cells []string) int {
 	for _, f := range c.filters {
-		if !slices.Contains(f.values, fold(cellAt(cells, f.column))) {
+		cell := cellAt(cells, f.column)
+		unmarked := c.markers[f.column] == byPresence && slices.Contains(f.values, "") && !byPresence.marks(cell)
+		if !unmarked && !slices.Contains(f.values, fold(cell)) && !slices.Contains(f.values, everyValue) {
 			return f.column
 		}
 	}

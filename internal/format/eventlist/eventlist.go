@@ -11,13 +11,16 @@
 // A claim is permanent, so the package never guesses. If a value could mean two things, the row is
 // refused with a [Fault] that names the cause and the option that settles it.
 //
+// A row is no purchase if its status, a negative amount or a mark such as "Refunded?" says so. For
+// everything that those rules miss, [Table.Divisions] shows a person the groups among the rows.
+//
 // [NewRules] checks the options, [NewInput] finds the format, [Rules.Open] finds the columns, and
 // [Table.Next] streams the rows. A caller that has parsed JSON objects itself applies the same rules
 // with [Rules.Bind] and [Columns.Read].
 //
 // The portal has a reader of its own in pages/portal/js, so that unused columns never leave the
-// browser. Both readers must give the results in testdata/vectors.json. docs/reference/event-lists.md describes the
-// rules for users.
+// browser. Both readers must give the results in testdata/vectors.json.
+// docs/reference/event-lists.md describes the rules for users.
 package eventlist
 
 import (
@@ -61,16 +64,20 @@ type Options struct {
 	// Statuses chooses rows by their status. Each entry is VALUE or VALUE=TYPE.
 	Statuses []string
 	// Where chooses rows by any column. Each entry is COLUMN=VALUE. A row must have one of the values
-	// given for each of these columns.
+	// given for each of these columns. The value * accepts every row, whatever the column says about
+	// it. In a column such as "Refunded?", the empty value also stands for 0, "no" and the like.
 	Where []string
 	// AnyStatus confirms that every row is an event, whatever its status.
 	AnyStatus bool
-	// RealIDs confirms IDs that look like placeholders, such as NA.
+	// RealIDs confirms IDs that look like placeholders, such as NA, and addresses that occur with
+	// different capitals.
 	RealIDs []string
 	// FormattedIDs confirms that IDs such as 4,711 really contain their separators.
 	FormattedIDs bool
-	// EarlyDates confirms times from 1901 to the first day of 1970.
+	// EarlyDates confirms times from 1901 to February 1970.
 	EarlyDates bool
+	// IDFormat is "shown" or "stored", for a workbook whose cells show 4711 as K-04711.
+	IDFormat string
 	// Sheet names the sheet of a workbook that has several.
 	Sheet string
 }
@@ -95,6 +102,9 @@ func NewRules(o Options) (*Rules, error) {
 	}
 	if r.order = dateOrders[o.DateOrder]; r.order == 0 && o.DateOrder != "" {
 		return nil, fault(ReasonOption, fmt.Sprintf("--date-order %.60q is not an order", o.DateOrder), orderHint)
+	}
+	if o.IDFormat != "" && o.IDFormat != shownIDs && o.IDFormat != storedIDs {
+		return nil, fault(ReasonOption, fmt.Sprintf("--id-format %.60q is not known", o.IDFormat), idFormatHint)
 	}
 	for _, key := range slices.Sorted(maps.Keys(o.Columns)) {
 		if err := r.mapColumn(key, strings.TrimSpace(o.Columns[key])); err != nil {

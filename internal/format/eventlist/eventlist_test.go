@@ -106,11 +106,15 @@ func TestVectors(t *testing.T) {
 
 func TestRefusalsNameTheirOption(t *testing.T) {
 	options := map[eventlist.Reason]string{
-		eventlist.ReasonStatus: "--any-status", eventlist.ReasonPlaceholder: "--real-id",
-		eventlist.ReasonFormatted: "--formatted-ids", eventlist.ReasonEarly: "--early-dates",
+		eventlist.ReasonPlaceholder: "--real-id",
+		eventlist.ReasonFormatted:   "--formatted-ids", eventlist.ReasonEarly: "--early-dates",
 		eventlist.ReasonZone: "--time-zone", eventlist.ReasonZones: "--time-zone",
+		eventlist.ReasonNegative: "--where", eventlist.ReasonMarked: "--where", eventlist.ReasonCapitals: "--real-id",
 	}
 	for _, v := range vectors(t) {
+		if options[eventlist.ReasonStatus] = "--any-status"; v.Options.Statuses != nil {
+			options[eventlist.ReasonStatus] = "=*" // --any-status would contradict --status
+		}
 		table, err := open(v.bytes(), v.Options, false)
 		for err == nil {
 			var row *eventlist.Row
@@ -138,6 +142,7 @@ func TestInvalidOptions(t *testing.T) {
 		"two roles":           {Columns: map[string]string{"type": "A", "status": "A"}},
 		"two types":           {Statuses: []string{"paid=a.b", "Paid=a.c"}},
 		"contradict":          {Statuses: []string{"paid"}, AnyStatus: true},
+		"--id-format stored":  {IDFormat: "raw"},
 		"COLUMN=VALUE":        {Where: []string{"paid"}},
 	} {
 		_, err := eventlist.NewRules(o)
@@ -166,6 +171,40 @@ func TestRowsAreBounded(t *testing.T) {
 	}
 }
 
+func TestMarkupIsNamed(t *testing.T) {
+	for text, want := range map[string]string{
+		`<?xml version="1.0"?><?mso-application progid="Excel.Sheet"?><Workbook/>`: "Excel's XML format",
+		`<?xml version="1.0"?><orders/>`:                                           "an XML document",
+		"<table>\n<tr><td>user</td></tr>":                                          "a web page (HTML)",
+		`<html xmlns:s="urn:schemas-microsoft-com:office:spreadsheet">`:            "a web page (HTML)",
+	} {
+		_, err := open([]byte(text), eventlist.Options{}, false)
+		if f := faultOf(err); !strings.Contains(f.Message, want) || !strings.Contains(f.Hint, ".xlsx") {
+			t.Errorf("%s gives %+v, want %q", text, f, want)
+		}
+	}
+}
+
+// The groups are those of the rows that become events, and looking at them does not use up any row.
+func TestDivisions(t *testing.T) {
+	table, err := open([]byte(`user,timestamp,Status,Tilaus,Laji,Peruttu,Valuutta,Hinta
+1,2025-06-02T08:00:00Z,paid,A1,Myynti,,EUR,5.00
+2,2025-06-02T08:00:00Z,paid,A2,Hyvitys,2025-06-03 10:00,EUR,6.00
+3,2025-06-02T08:00:00Z,paid,A3,Myynti,2025-06-04 10:00,EUR,7.00
+4,2025-06-02T08:00:00Z,open,A4,Muu,,SEK,8.00
+`), eventlist.Options{Statuses: []string{"paid=transaction.completed"}}, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const want = `[{Laji [{"Myynti" 2} {"Hyvitys" 1}]} {Peruttu [{a date 2} {empty 1}]}]`
+	if got, err := table.Divisions(); err != nil || fmt.Sprint(got) != want {
+		t.Errorf("got %v, %v, want %s", got, err, want)
+	}
+	if row, err := table.Next(); err != nil || row.Event.User != "1" {
+		t.Errorf("the first row is %+v, %v", row, err)
+	}
+}
+
 // FuzzTable reads any bytes. A file and a pipe must give the same rows, and no line may belong
 // to two rows.
 func FuzzTable(f *testing.F) {
@@ -175,7 +214,7 @@ func FuzzTable(f *testing.F) {
 		}
 	}
 	f.Add(workbook(f, "", `<row><c t="s"><v>0</v></c><c t="s"><v>1</v></c></row>`))
-	o := eventlist.Options{Type: "a.b", TimeZone: "Europe/Berlin"}
+	o := eventlist.Options{Type: "transaction.completed", TimeZone: "Europe/Berlin"}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		fromFile, fileErr := read(data, o, false)
 		fromPipe, pipeErr := read(data, o, true)
@@ -183,6 +222,9 @@ func FuzzTable(f *testing.F) {
 			t.Fatalf("a file gives %q, %v, and a pipe %q, %v", fromFile, fileErr, fromPipe, pipeErr)
 		}
 		table, err := open(data, o, false)
+		if err == nil {
+			_, err = table.Divisions()
+		}
 		for last := 0; err == nil; {
 			var row *eventlist.Row
 			if row, err = table.Next(); err != nil {

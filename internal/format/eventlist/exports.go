@@ -16,6 +16,8 @@ type export struct {
 	choices [][]string
 	// paid is the usual status of a completed purchase.
 	paid string
+	// refunded are the folded statuses that mean a refund only in this product.
+	refunded []string
 }
 
 var exports = []export{
@@ -53,6 +55,30 @@ var exports = []export{
 		paid:      "Completed",
 	},
 	{
+		product:   "PayPal",
+		signature: [][]string{{"absenderemailadresse"}, {"transaktionscode"}, {"datum"}},
+		user:      []string{"absenderemailadresse"},
+		timestamp: []string{"datum"},
+		choices:   [][]string{{"status"}, {"typ", "beschreibung"}, {"auswirkungaufguthaben"}},
+		paid:      "Abgeschlossen",
+	},
+	{
+		product:   "PayPal",
+		signature: [][]string{{"adresseemaildel'expéditeur", "de"}, {"numérodetransaction"}, {"date"}},
+		user:      []string{"adresseemaildel'expéditeur", "de"},
+		timestamp: []string{"date"},
+		choices:   [][]string{{"état", "etat"}, {"type", "description"}, {"impactsurlesolde"}},
+		paid:      "Terminé",
+	},
+	{
+		product:   "PayPal",
+		signature: [][]string{{"correoelectrónicodelremitente"}, {"id.detransacción"}, {"fecha"}},
+		user:      []string{"correoelectrónicodelremitente"},
+		timestamp: []string{"fecha"},
+		choices:   [][]string{{"estado"}, {"tipo", "descripción"}, {"repercusionesenelsaldo"}},
+		paid:      "Completado",
+	},
+	{
 		product:   "Square",
 		signature: [][]string{{"grosssales"}, {"timezone"}, {"date"}},
 		user:      []string{"customerid", "customerreferenceid"},
@@ -67,6 +93,7 @@ var exports = []export{
 		timestamp: []string{"purchasedate"},
 		choices:   [][]string{{"status"}},
 		paid:      "Complete",
+		refunded:  []string{"closed"},
 	},
 }
 
@@ -110,7 +137,7 @@ func (c *Columns) proposal() string {
 		"all other events, and try: --columns " + argument(columns...) + " " + choice
 }
 
-var nameSeparators = strings.NewReplacer(" ", "", "_", "", "-", "")
+var nameSeparators = strings.NewReplacer(" ", "", "_", "", "-", "", "’", "'")
 
 // plainName returns a column's name in lower case and without separators.
 func plainName(name string) string { return nameSeparators.Replace(strings.ToLower(trimName(name))) }

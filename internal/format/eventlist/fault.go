@@ -2,6 +2,7 @@ package eventlist
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -15,24 +16,33 @@ const (
 	ReasonContinued Reason = "continued" // it is a further line item of the order above
 	ReasonUnchosen  Reason = "unchosen"  // its status, or another column, was not chosen
 	ReasonTotal     Reason = "total"     // it holds a total
+	ReasonNegative  Reason = "negative"  // it would be a purchase, but its amount is negative
+	ReasonFree      Reason = "free"      // it is an order that cost nothing, and has no time of payment
 )
+
+var leftOutReasons = []Reason{ReasonGuest, ReasonContinued, ReasonUnchosen, ReasonTotal, ReasonNegative, ReasonFree}
 
 // The reasons for which a row or a list is refused.
 const (
 	ReasonOption      Reason = "option"      // an option is invalid
 	ReasonFormat      Reason = "format"      // the input is not a table that can be read
+	ReasonMarkup      Reason = "markup"      // the input is XML or a web page
 	ReasonColumns     Reason = "columns"     // columns are missing, unknown or ambiguous
 	ReasonStatus      Reason = "status"      // rows must be chosen by their status
+	ReasonMarked      Reason = "marked"      // a column marks the purchase as undone, or as a test
 	ReasonQuote       Reason = "quote"       // a quotation mark is misplaced
 	ReasonCells       Reason = "cells"       // the cells do not line up with the columns
 	ReasonCut         Reason = "cut"         // the last line may be cut off
 	ReasonHidden      Reason = "hidden"      // the workbook hides the row
+	ReasonMerged      Reason = "merged"      // a cell is merged with the one above it
 	ReasonEncoding    Reason = "encoding"    // a cell is not in UTF-8, or may contain escapes
 	ReasonEmpty       Reason = "empty"       // a value is missing
 	ReasonDomain      Reason = "domain"      // the row names a domain, and the node chooses it
 	ReasonID          Reason = "id"          // the ID is damaged
 	ReasonPlaceholder Reason = "placeholder" // the ID may stand for no customer
 	ReasonFormatted   Reason = "formatted"   // the ID may be a formatted number
+	ReasonMasked      Reason = "masked"      // the cell's format shows another ID than the cell holds
+	ReasonCapitals    Reason = "capitals"    // an earlier row has the address with other capitals
 	ReasonTime        Reason = "time"        // the time cannot be read
 	ReasonOrder       Reason = "order"       // the order of day and month is not known
 	ReasonZone        Reason = "zone"        // the time zone is not known
@@ -59,9 +69,7 @@ func (f *Fault) Error() string { return f.Message }
 
 // LeftOut reports whether the row is an ordinary one that holds no event. It is false for nil.
 func (f *Fault) LeftOut() bool {
-	return f != nil &&
-		(f.Reason == ReasonGuest || f.Reason == ReasonContinued || f.Reason == ReasonUnchosen ||
-			f.Reason == ReasonTotal)
+	return f != nil && slices.Contains(leftOutReasons, f.Reason)
 }
 
 // fault returns a fault whose message quotes no cell.

@@ -1,6 +1,7 @@
 package eventlist
 
 import (
+	"hash/maphash"
 	"regexp"
 	"slices"
 	"strings"
@@ -61,6 +62,64 @@ func (r *Rules) checkUser(id string) *Fault {
 		return faultIn(ReasonFormatted, id,
 			"the ID {} looks like a formatted number, which would become another person",
 			"Export the column without separators. If your IDs really contain them, confirm that with --formatted-ids.")
+	}
+	return nil
+}
+
+// The values of Options.IDFormat.
+const (
+	shownIDs  = "shown"
+	storedIDs = "stored"
+)
+
+const idFormatHint = "Use --id-format shown for IDs as the cells show them, which is how CSV has them, or " +
+	"--id-format stored for the values alone. If you have sent this workbook before without the option, use stored."
+
+// checkMasked returns why an ID is not taken from a cell that shows something else, or nil if it is.
+// Shown is empty if it is not known.
+func (r *Rules) checkMasked(stored, shown string) *Fault {
+	switch {
+	case r.options.IDFormat == storedIDs, r.options.IDFormat == shownIDs && shown != "":
+		return nil
+	case shown == "":
+		return faultIn(ReasonMasked, stored, "the cell's format shows the ID {} in another form",
+			"Use --id-format stored for the values alone, or save the sheet as CSV to use the IDs as they are shown.").
+			about(RoleUser)
+	}
+	return faultIn(ReasonMasked, stored+" as "+shown, "the cell's format shows the ID {}, which would be another person",
+		idFormatHint).about(RoleUser)
+}
+
+// maxSpellings bounds the addresses that Spellings remembers, to about 150 MB.
+const maxSpellings = 1 << 22
+
+// Spellings finds the email addresses of a list that differ only in capitals. They are not converted
+// to lower case, because events that were already sent would then become second claims. The zero
+// value is ready for use, and is not safe for concurrent use.
+type Spellings struct {
+	seed  maphash.Seed
+	first map[uint64]uint64 // hashes of addresses in lower case, to those of their first spelling
+}
+
+// Check returns a fault if an earlier ID was the same address with other capitals, and nil otherwise.
+func (s *Spellings) Check(r *Rules, id string) *Fault {
+	confirms := func(confirmed string) bool { return strings.EqualFold(confirmed, id) }
+	if !strings.Contains(id, "@") || slices.ContainsFunc(r.options.RealIDs, confirms) {
+		return nil
+	}
+	if s.first == nil {
+		s.seed, s.first = maphash.MakeSeed(), map[uint64]uint64{}
+	}
+	address, spelling := maphash.String(s.seed, strings.ToLower(id)), maphash.String(s.seed, id)
+	first, known := s.first[address]
+	if known && first != spelling {
+		return faultIn(ReasonCapitals, id,
+			"the ID {} differs from an earlier one only in capitals, and would become another person",
+			"Spell the address in every row as you first sent it. To keep the spellings as different users, confirm "+
+				"the address with --real-id ID.").about(RoleUser)
+	}
+	if !known && len(s.first) < maxSpellings {
+		s.first[address] = spelling
 	}
 	return nil
 }

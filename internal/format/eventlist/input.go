@@ -40,6 +40,9 @@ func IsWorkbook(start []byte) bool {
 type Input struct {
 	// Text is the whole input in UTF-8. It is nil for a workbook.
 	Text io.Reader
+	// Stopped is called often while a table is read, and its error ends the reading. A caller can
+	// replace it with the Err method of a context.
+	Stopped func() error
 
 	start []byte            // the first lines of Text
 	file  *io.SectionReader // the bytes of the input; nil if they can be read only once
@@ -60,7 +63,7 @@ func NewInput(in io.Reader, file *io.SectionReader) (*Input, error) {
 			}
 			file = io.NewSectionReader(bytes.NewReader(data), 0, int64(len(data)))
 		}
-		return &Input{file: file}, nil
+		return &Input{Stopped: never, file: file}, nil
 	}
 	text := bufio.NewReader(textfile.NewReader(raw))
 	start, _ := text.Peek(startBytes) // as above
@@ -69,7 +72,7 @@ func NewInput(in io.Reader, file *io.SectionReader) (*Input, error) {
 		text = bufio.NewReader(macLines{text})
 		start, _ = text.Peek(startBytes)
 	}
-	input := &Input{Text: text, start: bytes.Clone(start), file: file}
+	input := &Input{Text: text, Stopped: never, start: bytes.Clone(start), file: file}
 	if len(start) == startBytes && !input.IsJSON() { // complete the last line, which may hold the names
 		_, _ = text.Discard(startBytes) // they are in the buffer
 		rest, err := readLine(text)
@@ -81,6 +84,8 @@ func NewInput(in io.Reader, file *io.SectionReader) (*Input, error) {
 	}
 	return input, nil
 }
+
+func never() error { return nil }
 
 // IsJSON reports whether the input begins like a JSON object or array.
 func (in *Input) IsJSON() bool {
@@ -114,6 +119,9 @@ func legible(text string) string {
 var (
 	// commentedJSON matches JSON below comments or a Markdown fence. Its group is the space before them.
 	commentedJSON = regexp.MustCompile(`^(\s*)(?:(?:#|//|/\*|--|~~~|\x60{3}).*\n\s*)+\[?\s*\{\s*"`)
+	// markup matches the beginning of XML, of a web page, or of a web page that was saved as one file.
+	markup = regexp.MustCompile(
+		`(?i)^\s*(<(\?xml|!doctype|!--|html|head|meta|body|style|div|table|(ss:)?workbook)|mime-version:)`)
 	// separatorLine matches the line with which a file tells Excel its separator.
 	separatorLine = regexp.MustCompile(`^"?(?i:sep)=([[:punct:]\t])"?[,;\t]*\r*\n`)
 )
@@ -130,6 +138,10 @@ func (r *Rules) findNames(start string) (separator byte, above int, err error) {
 	if found := commentedJSON.FindStringSubmatch(start); found != nil {
 		return 0, 0, fault(ReasonFormat, fmt.Sprintf("line %d is not JSON", 1+strings.Count(found[1], "\n")),
 			"A list in JSON has neither comments nor Markdown fences: remove them.")
+	}
+	if markup.MatchString(start) {
+		return 0, 0, fault(ReasonMarkup, "this is "+markupName(start)+", which cannot be read as a list",
+			"Open it in a spreadsheet, and save it as CSV in UTF-8 or as .xlsx.")
 	}
 	separators, body := Separators, start
 	if found := separatorLine.FindStringSubmatch(start); found != nil {
@@ -159,6 +171,18 @@ func (r *Rules) findNames(start string) (separator byte, above int, err error) {
 		return 0, 0, ErrNoTable
 	}
 	return 0, 0, r.noKnownName(widest)
+}
+
+// markupName names the format of a text that matches markup. Shops often call such files .xls.
+func markupName(start string) string {
+	switch start = strings.ToLower(start); {
+	case strings.Contains(start, "<html"), strings.Contains(start, "mime-version:"):
+	case strings.Contains(start, "office:spreadsheet"), strings.Contains(start, `"excel.sheet"`):
+		return "a table in Excel's XML format of 2003"
+	case strings.Contains(start, "<?xml"):
+		return "an XML document"
+	}
+	return "a web page (HTML)"
 }
 
 // knownNames counts the cells that name a column. All the names of a recognised export count.

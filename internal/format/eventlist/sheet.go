@@ -8,7 +8,6 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
-	"time"
 )
 
 // maxColumns is the number of columns that a sheet can have.
@@ -20,6 +19,16 @@ type sheetRows struct {
 	part   *part
 	number int // of the last row that was read
 	width  int // rows get at least this many cells, since a sheet does not store empty ones
+
+	merges []merge         // those that have not begun yet
+	above  map[int]covered // by column
+}
+
+// covered is the value of a merged cell, for the rows below its first one.
+type covered struct {
+	text   string
+	mask   *mask
+	bottom int
 }
 
 type sheetCell struct {
@@ -52,11 +61,18 @@ func (r richText) String() string {
 }
 
 func (w *workbook) open(s sheet) (*sheetRows, error) {
+	if w.outlines[s] == nil {
+		o, err := w.check(s.part, maxUnpackedBytes)
+		if err != nil {
+			return nil, unreadable(err)
+		}
+		w.outlines[s] = o
+	}
 	p, err := w.openPart(s.part)
 	if err != nil {
 		return nil, unreadable(err)
 	}
-	return &sheetRows{book: w, part: p}, nil
+	return &sheetRows{book: w, part: p, merges: w.outlines[s].merges, above: map[int]covered{}}, nil
 }
 
 func (s *sheetRows) next() (*Row, error) {
@@ -71,19 +87,23 @@ func (s *sheetRows) next() (*Row, error) {
 		} else if err != nil {
 			return nil, unreadable(err)
 		}
-		s.number = max(stored.Number, s.number+1)
-		cells, err := s.cells(stored.Cells)
-		if err != nil {
-			return nil, unreadable(err).atLine(s.number)
+		if stored.Number > math.MaxInt32 {
+			return nil, damaged(errors.New("a row is out of place"))
 		}
-		if firstFilled(cells) < 0 {
+		s.number = max(stored.Number, s.number+1)
+		row := &Row{Line: s.number, Last: s.number, Number: s.number}
+		if err := s.fill(row, stored.Cells); err != nil {
+			return nil, damaged(err).atLine(s.number)
+		}
+		if row.Cells == nil {
 			continue
 		}
-		fields := make([]string, len(cells))
-		for i, cell := range cells {
+		s.unmerge(row)
+		fields := make([]string, len(row.Cells))
+		for i, cell := range row.Cells {
 			fields[i] = csvField(cell)
 		}
-		row := &Row{Line: s.number, Last: s.number, Number: s.number, Cells: cells, Text: strings.Join(fields, ",")}
+		row.Text = strings.Join(fields, ",")
 		if stored.Hidden {
 			row.Fault = fault(ReasonHidden, "the row is hidden in the workbook, perhaps by a filter",
 				"Show the row if it is an event, and delete it otherwise. --status and --where can choose rows instead.")
@@ -92,30 +112,70 @@ func (s *sheetRows) next() (*Row, error) {
 	}
 }
 
-// cells returns the texts of a row, each in its column.
-func (s *sheetRows) cells(stored []sheetCell) ([]string, error) {
-	cells, size := make([]string, 0, s.width), 0
+// fill gives a row its cells, each in its column. A row without any text gets none.
+func (s *sheetRows) fill(row *Row, stored []sheetCell) error {
+	texts, columns := make([]string, len(stored)), make([]int, len(stored))
+	last, width, size := 0, 0, 0
 	for i := range stored {
-		column := 0
-		for _, letter := range strings.TrimRight(stored[i].Place, "0123456789") {
-			column = min(column*26+int(letter-'A')+1, maxColumns+1)
-		}
+		column, _ := place(stored[i].Place)
 		if stored[i].Place == "" {
-			column = len(cells) + 1
+			column = last + 1
 		}
-		if column <= len(cells) || column > maxColumns {
-			return nil, errors.New("a cell is out of place")
+		if column <= last || column > maxColumns {
+			return errors.New("a cell is out of place")
 		}
 		text, err := s.book.text(&stored[i])
 		if err != nil {
-			return nil, err
+			return err
 		}
 		if size += len(text); size > maxRowBytes {
-			return nil, fmt.Errorf("the row has more than %d bytes", maxRowBytes)
+			return fmt.Errorf("the row has more than %d bytes", maxRowBytes)
 		}
-		cells = append(append(cells, make([]string, column-1-len(cells))...), text)
+		if strings.TrimSpace(text) != "" {
+			width = column
+		}
+		texts[i], columns[i], last = text, column-1, column
 	}
-	return append(cells, make([]string, max(0, s.width-len(cells)))...), nil
+	if width == 0 {
+		return nil
+	}
+	row.Cells = make([]string, max(width, s.width))
+	for i, column := range columns {
+		if column < width && texts[i] != "" {
+			row.Cells[column] = texts[i]
+			row.setMask(column, s.book.maskOf(&stored[i]))
+		}
+	}
+	return nil
+}
+
+// unmerge gives a row the values of the merged cells that reach into it from above.
+func (s *sheetRows) unmerge(row *Row) {
+	for column, from := range s.above {
+		if row.Number > from.bottom {
+			delete(s.above, column)
+		} else if row.Cells[column] == "" {
+			row.Cells[column], row.merged = from.text, append(row.merged, column)
+			row.setMask(column, from.mask)
+		}
+	}
+	for ; len(s.merges) > 0 && s.merges[0].top <= row.Number; s.merges = s.merges[1:] {
+		// The width is 0 down to the names of the columns, which are no values.
+		if m := s.merges[0]; m.top == row.Number && m.column < s.width && row.Cells[m.column] != "" {
+			s.above[m.column] = covered{row.Cells[m.column], row.masks[m.column], m.bottom}
+		}
+	}
+}
+
+// setMask records the format of a cell, if it may show more than the cell's value.
+func (r *Row) setMask(column int, m *mask) {
+	if m == nil || !m.adds {
+		return
+	}
+	if r.masks == nil {
+		r.masks = map[int]*mask{}
+	}
+	r.masks[column] = m
 }
 
 // text returns a cell's value as text.
@@ -128,88 +188,39 @@ func (w *workbook) text(c *sheetCell) (string, error) {
 	case c.Value == "":
 		return "", nil
 	case c.Kind == "s":
-		i, err := strconv.Atoi(c.Value)
-		if err != nil || i < 0 || i >= len(w.sharedEnds) {
+		text, found := w.sharedText(c.Value)
+		if !found {
 			return "", errors.New("a cell refers to a missing text")
 		}
-		var from uint32
-		if i > 0 {
-			from = w.sharedEnds[i-1]
-		}
-		return w.shared.String()[from:w.sharedEnds[i]], nil
+		return text, nil
+	case c.Kind == "d":
+		return exactTime(c.Value), nil
 	case c.Kind == "b":
 		return strings.ToUpper(strconv.FormatBool(c.Value != "0")), nil
-	case c.Kind != "" && c.Kind != "n": // a formula's text, an error, or a time in ISO 8601
+	case c.Kind != "" && c.Kind != "n": // a formula's text, or an error
 		return richText{Text: c.Value}.String(), nil
 	}
 	value, err := strconv.ParseFloat(c.Value, 64)
 	if err != nil {
 		return "", errors.New("a cell has an invalid number")
 	}
-	var format numberFormat
-	if c.Style >= 0 && c.Style < len(w.formats) {
-		format = w.formats[c.Style]
-	}
-	return format.text(value, w.from1904), nil
+	return w.formatOf(c).text(value, w.from1904), nil
 }
 
-// numberFormat is what a cell's format says about the meaning of its number.
-type numberFormat struct {
-	date, clock bool
-	fractions   bool // of seconds
-	digits      int  // a whole number is padded with zeros to this length
+// noFormat is the format of a cell without a style.
+var noFormat numberFormat
+
+func (w *workbook) formatOf(c *sheetCell) *numberFormat {
+	if c.Style < 0 || c.Style >= len(w.formats) {
+		return &noFormat
+	}
+	return w.formats[c.Style]
 }
 
-// builtInFormat returns a format that a workbook names only by its number (ECMA-376, 18.8.30).
-func builtInFormat(id int) numberFormat {
-	return numberFormat{date: id >= 14 && id <= 17 || id == 22, clock: id >= 18 && id <= 22 || id >= 45 && id <= 47}
-}
-
-// formatText matches the parts of a format's code that are literal text, colours or locales.
-var formatText = regexp.MustCompile(`"[^"]*"|\[[^\]]*\]|[\\_*].`)
-
-func parseFormat(code string) numberFormat {
-	if strings.Trim(code, "0") == "" {
-		return numberFormat{digits: min(len(code), 64)}
+// maskOf returns the part of a cell's format that applies to its value.
+func (w *workbook) maskOf(c *sheetCell) *mask {
+	if c.Kind == "" || c.Kind == "n" {
+		return &w.formatOf(c).forNumber
 	}
-	code = strings.ToLower(formatText.ReplaceAllString(code, ""))
-	return numberFormat{
-		date: strings.ContainsAny(code, "dy"), clock: strings.ContainsAny(code, "hs"),
-		fractions: strings.Contains(code, "s.0"),
-	}
-}
-
-// text writes a number in a form that does not depend on the spreadsheet's language.
-func (f numberFormat) text(value float64, from1904 bool) string {
-	const lastDay = 2958466 // the end of the year 9999
-	switch {
-	case (f.date || f.clock) && value >= 0 && value < lastDay:
-		return f.timeText(value, from1904)
-	case math.Abs(value) >= 1e15: // Excel keeps 15 digits, and this form is refused as shortened
-		return strconv.FormatFloat(value, 'E', -1, 64)
-	case value == math.Trunc(value):
-		return fmt.Sprintf("%0*d", f.digits, int64(value))
-	}
-	return strconv.FormatFloat(value, 'g', 15, 64)
-}
-
-// timeText writes a number of days as a date, a time of day, or both.
-func (f numberFormat) timeText(value float64, from1904 bool) string {
-	days, fraction := math.Modf(value)
-	unit := time.Second
-	if f.fractions {
-		unit = time.Millisecond
-	}
-	first := time.Date(1899, time.December, 30, 0, 0, 0, 0, time.UTC)
-	if from1904 {
-		first = time.Date(1904, time.January, 1, 0, 0, 0, 0, time.UTC)
-	}
-	at := first.AddDate(0, 0, int(days)).Add(time.Duration(fraction * float64(24*time.Hour)).Round(unit))
-	switch {
-	case !f.date && days == 0:
-		return at.Format("15:04:05.999")
-	case !f.clock && fraction == 0:
-		return at.Format(time.DateOnly)
-	}
-	return at.Format("2006-01-02 15:04:05.999")
+	return &w.formatOf(c).forText
 }

@@ -25,6 +25,9 @@ type survey struct {
 
 // take returns the next row of the table.
 func (t *Table) take() (*Row, error) {
+	if err := t.stopped(); err != nil {
+		return nil, err
+	}
 	s := &t.survey
 	if len(s.held) > 0 {
 		row := s.held[0]
@@ -58,6 +61,9 @@ func (t *Table) surveyed() *survey {
 		}
 	}
 	for size := 0; size < maxHeldBytes; {
+		if s.err = t.stopped(); s.err != nil {
+			break
+		}
 		row, err := rows.next()
 		if err != nil {
 			// No row after an error is ever read, so the survey has seen all that matter.
@@ -117,12 +123,16 @@ func (t *Table) askForChoice() *Fault {
 		t.survey.values = append(t.survey.values, map[string]int{})
 	}
 	s := t.surveyed()
+	if t.stopped() != nil {
+		return nil // Next says so
+	}
 	for n, column := range t.undecided {
 		hint := t.whereHint(column)
 		if column == t.status {
 			hint = "Give each status that you want its type, as in --status paid=transaction.completed. " +
 				"Rows with other statuses are then left out."
 		}
+		hint += t.anyValueHint(column)
 		if len(s.values[n]) > 1 {
 			var counts []string
 			for _, value := range slices.Sorted(maps.Keys(s.values[n])) {
@@ -130,12 +140,12 @@ func (t *Table) askForChoice() *Fault {
 			}
 			return fault(ReasonStatus,
 				fmt.Sprintf("the rows differ in the column %q, and none were chosen", t.names[column]),
-				hint+anyStatusHint).adding(": " + strings.Join(counts, ", "))
+				hint).adding(": " + strings.Join(counts, ", "))
 		}
 		if !s.complete && s.err == nil {
 			return fault(ReasonStatus,
 				fmt.Sprintf("the list is too long to check its column %q in a pipe", t.names[column]),
-				"Name the list's file instead. "+hint+anyStatusHint)
+				"Name the list's file instead. "+hint)
 		}
 	}
 	return nil

@@ -25,6 +25,9 @@ type Row struct {
 
 	stray []int // the cells that have a stray quotation mark
 	open  bool  // no line break ends it
+
+	merged []int         // the cells whose value is that of a merged cell above
+	masks  map[int]*mask // the formats with which cells show more than their value
 }
 
 // rowSource returns the rows of a text or a sheet, and io.EOF after the last one.
@@ -45,12 +48,14 @@ type Table struct {
 	order     int                       // the column of the order's number, or -1
 	previous  []string                  // the cells of the last row that began an order
 	survey    survey
+	spellings Spellings
+	stopped   func() error // see Input.Stopped
 }
 
 // Open finds the columns of a table. It fails if rows must be chosen by their status and the options
 // do not do so. Its errors are a *Fault, ErrNoTable, ErrEmpty, or those of reading.
 func (r *Rules) Open(in *Input) (*Table, error) {
-	t := new(Table)
+	t := &Table{stopped: in.Stopped}
 	open := t.openText
 	if in.Text == nil {
 		open = t.openWorkbook
@@ -137,10 +142,31 @@ func (t *Table) Next() (*Row, error) {
 		}
 		if row.Fault == nil {
 			t.previous = row.Cells
-			row.Event, row.Fault = t.Read(row.Cells)
+			row.Event, row.Fault = t.event(row)
 		}
 		return row, nil
 	}
+}
+
+// event returns the event in a row whose cells are sound, or why there is none.
+func (t *Table) event(row *Row) (Event, *Fault) {
+	cells, stored := row.Cells, cellAt(row.Cells, t.user)
+	shown := stored
+	if m := row.masks[t.user]; m != nil {
+		shown = m.show(stored)
+	}
+	if t.rules.options.IDFormat == shownIDs && shown != stored && shown != "" {
+		cells = slices.Clone(cells)
+		cells[t.user] = shown
+	}
+	e, f := t.Read(cells)
+	if f == nil && shown != stored {
+		f = t.rules.checkMasked(stored, shown)
+	}
+	if f == nil {
+		f = t.spellings.Check(t.rules, e.User)
+	}
+	return e, f
 }
 
 // firstFilled returns the position of the first cell with text, or -1.
@@ -166,15 +192,22 @@ func (t *Table) check(row *Row) *Fault {
 			fmt.Sprintf("the row has %d cells, but the table has %d columns", len(row.Cells), len(t.names)),
 			"Put text that contains a separator in quotation marks.")
 	}
+	if t.sharesOrder(row) {
+		return furtherItem()
+	}
 	for _, i := range t.read {
 		if f := t.checkCell(row, i); f != nil {
 			return f.about(t.roles[i])
 		}
 	}
 	if t.continues(row.Cells) {
-		return fault(ReasonContinued, "the row is a further line item of the order above", "")
+		return furtherItem()
 	}
 	return nil
+}
+
+func furtherItem() *Fault {
+	return fault(ReasonContinued, "the row is a further line item of the order above", "")
 }
 
 // checkCell returns why a cell of a column that is read cannot be trusted, or nil if it can.
@@ -186,6 +219,10 @@ func (t *Table) checkCell(row *Row, i int) *Fault {
 	case i >= len(row.Cells):
 		return fault(ReasonCells, "the row ends before this column",
 			"Check that the row is complete. Even an empty cell needs a separator before it.")
+	case slices.Contains(row.merged, i) && (i == t.kind || strings.HasPrefix(t.roles[i], RoleMetadata)):
+		// The row is also an event without this value, and may have been signed as one.
+		return fault(ReasonMerged, "the cell is merged with the one above it",
+			"Unmerge the cells, and give each row its own value or none.")
 	case slices.Contains(row.stray, i):
 		return fault(ReasonQuote, "the cell has a stray quotation mark", quoteHint)
 	case strings.ContainsRune(cell, utf8.RuneError): // this also finds invalid bytes
@@ -268,4 +305,11 @@ func (t *Table) continues(cells []string) bool {
 	order, user := cellAt(cells, t.order), cellAt(cells, t.user)
 	return cellAt(cells, t.timestamp) == "" && order != "" && order == cellAt(t.previous, t.order) &&
 		(user == "" || user == cellAt(t.previous, t.user))
+}
+
+// sharesOrder reports whether a workbook's row is a further line item because it has the user of the
+// row above, and one merged cell holds the time of both.
+func (t *Table) sharesOrder(row *Row) bool {
+	same := func(i int) bool { return cellAt(row.Cells, i) == cellAt(t.previous, i) }
+	return slices.Contains(row.merged, t.timestamp) && same(t.clock) && same(t.user) && same(t.subject) && same(t.kind)
 }

@@ -150,12 +150,23 @@ func (c *Columns) readTime(cells []string) (string, *Fault) {
 	switch {
 	case userid.NoDate(at):
 		return "", noDate(text)
-	case at.Unix() < 24*60*60 && !c.rules.options.EarlyDates:
+	case c.rules.options.EarlyDates:
+	case IsInSeconds(at):
+		return "", faultIn(ReasonEarly, text, "the time {} is probably a number of seconds that was taken for milliseconds",
+			"Correct the program that wrote it. If it really happened then, confirm that with --early-dates.")
+	case at.Before(earliest):
 		return "", faultIn(ReasonEarly, text, "the time {} is so early that it probably stands for a missing date",
 			"Fill in when it happened. If it really happened then, confirm that with --early-dates.")
 	}
 	return at.UTC().Format(time.RFC3339Nano), nil
 }
+
+// earliest is the first time that needs no confirmation.
+var earliest = time.Date(1970, time.March, 1, 0, 0, 0, 0, time.UTC)
+
+// IsInSeconds reports whether a time is what a program gets when it takes a Unix time of the years
+// 2001 to 2038 for milliseconds. Such times are between 12 and 25 January 1970.
+func IsInSeconds(at time.Time) bool { return at.UnixMilli() >= 1e9 && at.UnixMilli() < 1<<31 }
 
 func noDate(text string) *Fault {
 	return faultIn(ReasonNoDate, text, "{} is a placeholder for a missing date",

@@ -2,32 +2,34 @@ package eventlist
 
 import (
 	"archive/zip"
+	"cmp"
+	"context"
 	"encoding/xml"
 	"errors"
 	"fmt"
 	"io"
+	"net/url"
 	"path"
-	"slices"
+	"strconv"
 	"strings"
 )
 
-const (
-	// maxPartBytes bounds the parts of a workbook that describe its sheets and styles.
-	maxPartBytes = 16 << 20
-	// maxStringBytes bounds the table of texts that a workbook's cells share, which is held in memory.
-	maxStringBytes = 128 << 20
-	// maxTitleRows is how many rows are searched for the names of the columns.
-	maxTitleRows = 50
-)
+// maxTitleRows is how many rows are searched for the names of the columns.
+const maxTitleRows = 50
 
 const saveAsCSVHint = "Save the table as .xlsx without a password, or as CSV in UTF-8, and use that file."
 
 // workbook is an Excel workbook (ECMA-376).
 type workbook struct {
-	archive  *zip.Reader
+	files    map[string]*zip.File // by partName
+	outlines map[sheet]*outline   // of the sheets that were opened
+	left     uint64               // how many more bytes may be unpacked
+	limit    uint64
+	stopped  func() error
+
 	sheets   []sheet // the visible ones
 	from1904 bool    // days are counted from 1904, as on old Macs
-	formats  []numberFormat
+	formats  []*numberFormat
 
 	shared     strings.Builder // all shared texts, one after the other
 	sharedEnds []uint32
@@ -35,8 +37,16 @@ type workbook struct {
 
 type sheet struct{ name, part string }
 
-// unreadable returns the fault for a workbook that cannot be parsed.
-func unreadable(err error) *Fault {
+// unreadable returns the fault for a workbook that cannot be parsed. It does not hide a limit or an
+// interruption.
+func unreadable(err error) error {
+	if isFault(err) || errors.Is(err, context.Canceled) {
+		return err
+	}
+	return damaged(err)
+}
+
+func damaged(err error) *Fault {
 	return fault(ReasonFormat, "this is a damaged workbook, or a workbook or archive in a format other than .xlsx",
 		saveAsCSVHint).adding(fmt.Sprintf(" (%v)", err))
 }
@@ -46,7 +56,7 @@ func (t *Table) openWorkbook(r *Rules, in *Input) error {
 	if r.options.Purpose == Receive {
 		return ErrNoTable // a small request must not unpack into a large one
 	}
-	book, err := readWorkbook(in.file)
+	book, err := readWorkbook(in.file, t.stopped)
 	if err != nil {
 		return unreadable(err)
 	}
@@ -88,12 +98,14 @@ func (t *Table) openWorkbook(r *Rules, in *Input) error {
 
 // choose returns the sheet with a name, or else the only sheet that is not empty.
 func (w *workbook) choose(name string) (sheet, error) {
-	var filled []sheet
-	var names []string
 	for _, s := range w.sheets {
 		if s.name == name {
 			return s, nil
 		}
+	}
+	var filled []sheet
+	var names []string
+	for _, s := range w.sheets {
 		top, err := w.top(s, 1)
 		if err != nil {
 			return s, err
@@ -132,12 +144,27 @@ func (w *workbook) top(s sheet, most int) ([]*Row, error) {
 }
 
 // readWorkbook reads everything but the sheets.
-func readWorkbook(file *io.SectionReader) (*workbook, error) {
+func readWorkbook(file *io.SectionReader, stopped func() error) (*workbook, error) {
 	archive, err := zip.NewReader(file, file.Size())
-	if err != nil {
+	if err != nil && !errors.Is(err, zip.ErrInsecurePath) { // no part is written to a disk
 		return nil, err
 	}
-	w := &workbook{archive: archive}
+	w := &workbook{files: map[string]*zip.File{}, outlines: map[sheet]*outline{}, stopped: stopped}
+	w.limit = min(max(maxPacking*uint64(max(0, file.Size())), minUnpackedBytes), maxUnpackedBytes)
+	w.left = w.limit
+	for _, f := range archive.File {
+		if name := partName(f.Name); w.files[name] == nil {
+			w.files[name] = f
+		}
+	}
+	main := "xl/workbook.xml"
+	if w.files["_rels/.rels"] != nil {
+		_, byKind, err := w.links("")
+		if err != nil {
+			return nil, err
+		}
+		main = cmp.Or(byKind["officeDocument"], main)
+	}
 	var book struct {
 		Properties struct {
 			From1904 bool `xml:"date1904,attr"`
@@ -148,31 +175,17 @@ func readWorkbook(file *io.SectionReader) (*workbook, error) {
 			ID    string `xml:"id,attr"`
 		} `xml:"sheets>sheet"`
 	}
-	var links struct {
-		All []struct {
-			ID     string `xml:"Id,attr"`
-			Type   string `xml:"Type,attr"`
-			Target string `xml:"Target,attr"`
-		} `xml:"Relationship"`
-	}
-	if err := w.decode("xl/workbook.xml", &book); err != nil {
+	if err := w.decode(main, &book); err != nil {
 		return nil, err
 	}
-	if err := w.decode("xl/_rels/workbook.xml.rels", &links); err != nil {
+	byID, byKind, err := w.links(main)
+	if err != nil {
 		return nil, err
 	}
 	w.from1904 = book.Properties.From1904
-	parts, byKind := map[string]string{}, map[string]string{}
-	for _, link := range links.All {
-		part, absolute := strings.CutPrefix(link.Target, "/")
-		if !absolute {
-			part = path.Join("xl", part)
-		}
-		parts[link.ID], byKind[path.Base(link.Type)] = part, part
-	}
 	for _, s := range book.Sheets {
 		if s.State == "" || s.State == "visible" {
-			w.sheets = append(w.sheets, sheet{s.Name, parts[s.ID]})
+			w.sheets = append(w.sheets, sheet{s.Name, byID[s.ID]})
 		}
 	}
 	if part := byKind["styles"]; part != "" {
@@ -184,27 +197,101 @@ func readWorkbook(file *io.SectionReader) (*workbook, error) {
 	return w, err
 }
 
+// partName returns the form in which the names of parts are compared. Some programs for Windows
+// write them with backslashes.
+func partName(name string) string {
+	if unescaped, err := url.PathUnescape(name); err == nil {
+		name = unescaped
+	}
+	return strings.ToLower(path.Clean("/" + strings.ReplaceAll(name, `\`, "/"))[1:])
+}
+
+// links returns the parts to which a part refers, or to which the archive refers if from is "".
+func (w *workbook) links(from string) (byID, byKind map[string]string, err error) {
+	var links struct {
+		All []struct {
+			ID     string `xml:"Id,attr"`
+			Type   string `xml:"Type,attr"`
+			Target string `xml:"Target,attr"`
+		} `xml:"Relationship"`
+	}
+	folder, file := path.Split(from)
+	if err := w.decode(folder+"_rels/"+file+".rels", &links); err != nil {
+		return nil, nil, err
+	}
+	byID, byKind = map[string]string{}, map[string]string{}
+	for _, link := range links.All {
+		target := link.Target
+		if strings.IndexAny(target, `/\`) != 0 {
+			target = folder + target
+		}
+		byID[link.ID], byKind[path.Base(link.Type)] = partName(target), partName(target)
+	}
+	return byID, byKind, nil
+}
+
+// check returns the outline of a part, unless the part passes a limit. The archive states the size of
+// each part, and package zip refuses to unpack more than that.
+func (w *workbook) check(name string, maxBytes uint64) (*outline, error) {
+	file := w.files[name]
+	switch {
+	case file == nil:
+		return nil, fmt.Errorf("it has no %.80s", name)
+	case file.UncompressedSize64 > w.left:
+		return nil, tooLarge("it unpacks into more than %d MiB", w.limit>>20)
+	case file.UncompressedSize64 > maxBytes:
+		return nil, tooLarge("its part %.80s unpacks into more than %d MiB", name, maxBytes>>20)
+	}
+	w.left -= file.UncompressedSize64
+	content, err := w.unpack(name)
+	if err != nil {
+		return nil, err
+	}
+	return w.readOutline(content)
+}
+
+// unpack opens a file of the archive. It holds no resources, so it need not be closed.
+func (w *workbook) unpack(name string) (io.Reader, error) {
+	content, err := w.files[name].Open()
+	return stoppable{content, w.stopped}, err
+}
+
+// stoppable reads until stopped returns an error.
+type stoppable struct {
+	in      io.Reader
+	stopped func() error
+}
+
+// Read fills p, so that a bufio.Scanner need not search a long token again after every short read.
+func (s stoppable) Read(p []byte) (n int, err error) {
+	for err = s.stopped(); err == nil && n < len(p); {
+		var more int
+		more, err = s.in.Read(p[n:])
+		n += more
+	}
+	return n, err
+}
+
 // part is an XML file in a workbook.
 type part struct {
 	*xml.Decoder
 	left *io.LimitedReader // bounds the element that is being read
 }
 
-// openPart opens a file of the archive. It holds no resources, so it need not be closed.
+// openPart opens a part that has been checked.
 func (w *workbook) openPart(name string) (*part, error) {
-	at := slices.IndexFunc(w.archive.File, func(f *zip.File) bool { return strings.EqualFold(f.Name, name) })
-	if at < 0 {
-		return nil, fmt.Errorf("it has no %.80s", name)
-	}
-	file, err := w.archive.File[at].Open()
+	content, err := w.unpack(name)
 	if err != nil {
 		return nil, err
 	}
-	left := &io.LimitedReader{R: file, N: maxPartBytes}
+	left := &io.LimitedReader{R: content, N: maxPartBytes}
 	return &part{xml.NewDecoder(left), left}, nil
 }
 
 func (w *workbook) decode(name string, into any) error {
+	if _, err := w.check(name, maxPartBytes); err != nil {
+		return err
+	}
 	p, err := w.openPart(name)
 	if err != nil {
 		return err
@@ -215,7 +302,7 @@ func (w *workbook) decode(name string, into any) error {
 // decodeNext decodes the next element with a name, and returns io.EOF after the last one.
 func (p *part) decodeNext(name string, into any) error {
 	for {
-		p.left.N = 4 * maxRowBytes
+		p.left.N = maxTokenBytes
 		token, err := p.Token()
 		if err != nil {
 			return err
@@ -227,11 +314,14 @@ func (p *part) decodeNext(name string, into any) error {
 }
 
 func (w *workbook) readShared(name string) error {
+	if _, err := w.check(name, maxStringBytes); err != nil {
+		return err
+	}
 	p, err := w.openPart(name)
 	if err != nil {
 		return err
 	}
-	for w.shared.Len()+4*len(w.sharedEnds) < maxStringBytes {
+	for {
 		var text richText
 		if err := p.decodeNext("si", &text); errors.Is(err, io.EOF) {
 			return nil
@@ -241,7 +331,19 @@ func (w *workbook) readShared(name string) error {
 		w.shared.WriteString(text.String())
 		w.sharedEnds = append(w.sharedEnds, uint32(w.shared.Len()))
 	}
-	return fmt.Errorf("its texts have more than %d bytes", maxStringBytes)
+}
+
+// sharedText returns the shared text with a number.
+func (w *workbook) sharedText(number string) (text string, found bool) {
+	i, err := strconv.Atoi(number)
+	if err != nil || i < 0 || i >= len(w.sharedEnds) {
+		return "", false
+	}
+	var from uint32
+	if i > 0 {
+		from = w.sharedEnds[i-1]
+	}
+	return w.shared.String()[from:w.sharedEnds[i]], true
 }
 
 func (w *workbook) readStyles(name string) error {
@@ -257,16 +359,15 @@ func (w *workbook) readStyles(name string) error {
 	if err := w.decode(name, &styles); err != nil {
 		return err
 	}
-	custom := map[int]numberFormat{}
+	byID := map[int]*numberFormat{}
 	for _, format := range styles.Formats {
-		custom[format.ID] = parseFormat(format.Code)
+		byID[format.ID] = new(parseFormat(format.Code))
 	}
 	for _, style := range styles.Cells {
-		format, isCustom := custom[style.Format]
-		if !isCustom {
-			format = builtInFormat(style.Format)
+		if byID[style.Format] == nil {
+			byID[style.Format] = new(builtInFormat(style.Format))
 		}
-		w.formats = append(w.formats, format)
+		w.formats = append(w.formats, byID[style.Format])
 	}
 	return nil
 }

@@ -3,7 +3,8 @@ import { element as make, reason } from "../../js/dom.js";
 import { nameOf } from "../../js/files.js";
 import { element, issuer, nodeTime, text } from "./common.js";
 import { clockColumn, proposeColumns } from "./listcolumns.js";
-import { cellAt, eventReader } from "./listrules.js";
+import { groupFilter, groupsArea, showGroups } from "./listgroups.js";
+import { cellAt, eventReader, rowChooser } from "./listrules.js";
 import { Fault, orderOf } from "./listtimes.js";
 import { readTable } from "./table.js";
 
@@ -19,6 +20,7 @@ const EVERY = " ";
 /** The boxes that confirm doubtful values, and the reasons for which each is shown. */
 const confirmations = {
   realIds: ["placeholder"],
+  capitals: ["capitals"],
   formattedIds: ["formatted"],
   earlyDates: ["early"],
   ignoreZone: ["zones", "zone"],
@@ -42,7 +44,8 @@ export function remember() {
 }
 
 /** Returns the text of an error for people. @param {unknown} error */
-const explain = (error) => (error instanceof Fault ? text(`do.fault.${error.message}`) : reason(error));
+const explain = (error) =>
+  error instanceof Fault ? text(`do.fault.${error.message}`, table?.names[error.column]) : reason(error);
 
 /** The lines that are left out, by reason. */
 class Refusals {
@@ -69,6 +72,17 @@ class Refusals {
   }
 }
 
+const acceptBoxes = () => [...element("#accepted").querySelectorAll("input")];
+
+/** Adds a box for each column that keeps rows from being sent as purchases. @param {Set<number>} columns */
+function offerToAccept(columns) {
+  for (const column of columns) {
+    if (acceptBoxes().some(({ value }) => Number(value) === column)) continue;
+    const field = Object.assign(make("input", ""), { type: "checkbox", value: String(column) });
+    element("#accepted").append(make("label", "tick", field, text("do.list.accept", table.names[column])));
+  }
+}
+
 /** Returns what is chosen in the form. @returns {import("./listrules.js").Choices} */
 function choices() {
   const filters = [...element("#filters").querySelectorAll("select")]
@@ -83,6 +97,7 @@ function choices() {
     clock: columnIn("clock"),
     type: /^\d+$/.test(type) ? Number(type) : type,
     filters,
+    accepted: acceptBoxes().flatMap(({ checked, value }) => (checked ? [Number(value)] : [])),
     timeZone: select("zone").value,
     dateOrder: select("order").disabled ? "" : select("order").value,
     whole: true, // the form cannot be sent until a doubtful last line is confirmed
@@ -97,15 +112,15 @@ export function listReader() {
   const refusals = new Refusals();
   const counts = { unchosen: 0 };
   const seen = new Set();
-  const addresses = new Map();
+  const inLeftGroup = groupFilter();
 
   /** Adds the checks that need the whole list or the node. @param {import("./table.js").Row} row */
   function checked(row) {
+    if (inLeftGroup(row.cells)) throw new Fault("unchosen");
     const event = eventOf(row);
     const id = event.userExternalId;
     if (![own, ""].includes(cellAt(row.cells, domain).toLowerCase())) throw new Fault("domain");
-    if (id !== id.normalize() || (addresses.get(id.toLowerCase()) ?? id) !== id) throw new Fault("spelling");
-    if (id.includes("@")) addresses.set(id.toLowerCase(), id);
+    if (id !== id.normalize()) throw new Fault("spelling");
     if (Date.parse(event.occurredAt) > +nodeTime() + SKEW) throw new Fault("future");
     if (!event.eventType.includes(".")) throw new Fault("type");
     if (seen.size === seen.add(JSON.stringify(event)).size) throw new Fault("twice");
@@ -146,12 +161,35 @@ function askQuestions() {
   askFor(box("whole"), table.open && read.includes(table.names.length - 1));
 }
 
-function preview() {
+/** Shows the groups among all the chosen rows, however many the preview checks. */
+function surveyRows() {
+  const chosen = choices();
+  const choose = rowChooser(table.names, chosen);
+  const marking = new Set();
+  const rows = table.rows.flatMap(({ cells }) => {
+    try {
+      choose(cells);
+      return [cells];
+    } catch (error) {
+      if (!(error instanceof Fault)) throw error;
+      if (error.column >= 0) marking.add(error.column);
+      return [];
+    }
+  });
+  const { user, time, clock, type, filters } = chosen;
+  showGroups(table.names, rows, [user, time, clock, Number(type), ...filters.map(({ column }) => column)]);
+  offerToAccept(marking);
+}
+
+/** @param {Event} [change] */
+function preview(change) {
   const shown = element("#preview");
   askQuestions();
   shown.replaceChildren(make("p", "", text("do.list.rows", table.name, table.rows.length)));
   if (table.product) shown.append(make("p", "", text("do.list.product", table.product)));
   if (form.querySelector("select:invalid")) return;
+  // Ticking a group changes no count, and its box must keep the focus.
+  if (!change?.composedPath().includes(groupsArea)) surveyRows();
   const { rows, read, refusals, counts } = listReader();
   const checked = [...new Set([...rows.slice(0, PREVIEWED - 1), ...rows.slice(-1)])];
   const events = checked.flatMap(read);
@@ -195,7 +233,7 @@ function furtherFilter(column) {
 /** Shows the form for a file. Errors are for people. @param {File[]} files */
 export async function open([file, ...more]) {
   form.hidden = true;
-  element("#refused").replaceChildren();
+  for (const area of ["#refused", "#groups", "#accepted"]) element(area).replaceChildren();
   if (!file || more.length > 0 || file.size > MAX_MIB << 20) throw new Error(text("do.list.large", MAX_MIB));
   try {
     table = { ...readTable(new Uint8Array(await file.arrayBuffer())), name: nameOf(file), product: "" };

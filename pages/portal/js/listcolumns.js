@@ -35,6 +35,27 @@ const knownExports = [
     choices: ["status", "type description", "balanceimpact"],
   },
   {
+    product: "PayPal",
+    signature: ["absenderemailadresse", "transaktionscode", "datum"],
+    user: "absenderemailadresse",
+    time: "datum",
+    choices: ["status", "typ beschreibung", "auswirkungaufguthaben"],
+  },
+  {
+    product: "PayPal",
+    signature: ["adresseemaildel'expéditeur de", "numérodetransaction", "date"],
+    user: "adresseemaildel'expéditeur de",
+    time: "date",
+    choices: ["état etat", "type description", "impactsurlesolde"],
+  },
+  {
+    product: "PayPal",
+    signature: ["correoelectrónicodelremitente", "id.detransacción", "fecha"],
+    user: "correoelectrónicodelremitente",
+    time: "fecha",
+    choices: ["estado", "tipo descripción", "repercusionesenelsaldo"],
+  },
+  {
     product: "Square",
     signature: ["grosssales", "timezone", "date"],
     user: "customerid customerreferenceid",
@@ -51,7 +72,26 @@ const knownExports = [
 ];
 
 /** Returns a column's name in lower case and without separators. @param {string} name */
-export const plainName = (name) => name.toLowerCase().replace(/[ _-]/g, "");
+export const plainName = (name) => name.toLowerCase().replace(/[ _-]/g, "").replaceAll("’", "'");
+
+/** Matches the end of names such as "Total incl. tax" and "Order Total (- Refund)". */
+const qualifier =
+  /(\(-|[ _(](in[ck]l|ex[ck]l|including|excluding|with|without|after|before|less|minus|of refund)([ _.]|\b)).*/;
+
+/** Returns the words of a column's name in lower case, without those that only qualify it. @param {string} name */
+export function words(name) {
+  const spaced = name.replace(/(\p{Ll})(\p{Lu})/gu, "$1 $2").toLowerCase();
+  return spaced
+    .replace(qualifier, "")
+    .replace(/\P{L}+/gu, " ")
+    .trim();
+}
+
+/** Matches the stems of the words for cancelling, refunding and disputing. */
+export const undone = new RegExp(
+  String.raw`cancel|refund|disput|chargeback|voided|storn|erstatt|rückzahl|annul|\banul|rembours|litige|reembols|` +
+    "rimbors|terugbeta|zwrot|возврат|отмен|キャンセル|返金|取消|退款|취소|환불",
+);
 
 /**
  * Returns the positions of the columns that a list probably means, with -1 for none. `choices` are
@@ -91,6 +131,7 @@ export function clockColumn(names, date) {
     ["datum", "uhrzeit"],
     ["datum", "zeit"],
     ["date", "heure"],
+    ["fecha", "hora"],
   ]) {
     const column = plain[date]?.includes(day) ? plain.indexOf(plain[date].replace(day, clock)) : -1;
     if (column >= 0) return column;

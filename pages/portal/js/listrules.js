@@ -1,5 +1,7 @@
 // Turns the rows of a table into events, or says why a row is none. See table.js.
+import { amountReader } from "./listamounts.js";
 import { plainName } from "./listcolumns.js";
+import { markReader } from "./listmarks.js";
 import { Fault, looksLikeTime, orderOf, timeReader, zoneOfName } from "./listtimes.js";
 import { splitCells } from "./table.js";
 
@@ -11,12 +13,14 @@ import { splitCells } from "./table.js";
  * @property {number} clock the time of day, if `time` has only the date
  * @property {number | string} type a column, or the type of all events
  * @property {{column: number, values: string[]}[]} filters a row must have one of the values in each column
+ * @property {number[]} [accepted] columns whose marks and negative amounts do not count
  * @property {string} [timeZone]
  * @property {string} [dateOrder] "day-first" or "month-first"
  * @property {boolean} [ignoreZone] the zones that the list states are not those of its times
  * @property {boolean} [realIds] IDs such as NA belong to users
+ * @property {boolean} [capitals] addresses that differ only in capitals belong to different users
  * @property {boolean} [formattedIds] IDs such as 4,711 really contain their separators
- * @property {boolean} [earlyDates] events really happened before 2 January 1970
+ * @property {boolean} [earlyDates] events really happened before March 1970
  * @property {boolean} [whole] the last line is complete although it has no line break
  */
 
@@ -63,6 +67,41 @@ function checkUser(id, choices) {
   if (guest.test(id)) throw new Fault("guest");
   if (!choices.realIds && (placeholder.test(id) || placeholderWord.test(id))) throw new Fault("placeholder");
   if (!choices.formattedIds && groupedNumber.test(id)) throw new Fault("formatted");
+}
+
+const purchase = /^(mir\.)?transaction\.(completed|fulfilled)$/;
+
+/**
+ * Returns a function that chooses a row by its cells. It returns the row's user and type, or throws a
+ * Fault. It is quick, because it does not read the time.
+ * @param {string[]} names
+ * @param {Choices} choices
+ */
+export function rowChooser(names, choices) {
+  const { user, time, clock, type, filters, accepted = [] } = choices;
+  const details = [...names.keys()].filter(
+    (column) => ![user, time, clock].includes(column) && !zoneName.test(plainName(names[column])),
+  );
+  const decided = [...accepted, ...filters.map(({ column }) => column)];
+  const amounts = amountReader(names, details);
+  const markIn = markReader(names, details, decided);
+
+  return (/** @type {string[]} */ cells) => {
+    const at = (/** @type {number} */ column) => cellAt(cells, column);
+    for (const { column, values } of filters) {
+      if (!values.some((value) => value.toLowerCase() === at(column).toLowerCase())) throw new Fault("unchosen");
+    }
+    const eventType = typeof type === "number" ? at(type) : type;
+    const bought = purchase.test(eventType);
+    const negative = bought ? amounts.negativeIn(at) : -1;
+    if (negative >= 0 && !decided.includes(negative)) throw new Fault("negative", negative);
+    checkUser(at(user), choices);
+    const marked = bought ? markIn(at) : -1;
+    if (marked >= 0) throw new Fault("marked", marked);
+    if (!at(time) && bought && amounts.isFree(at)) throw new Fault("free");
+    if (!eventType || !at(time)) throw new Fault("empty");
+    return { userExternalId: at(user), eventType };
+  };
 }
 
 /**
@@ -140,16 +179,19 @@ export function eventReader({ names, rows, separator, legacy, open }, choices) {
     if (furtherItems.has(row)) throw new Fault("continued");
   }
 
+  const choose = rowChooser(names, choices);
+  /** @type {Map<string, string>} addresses in lower case, with their first spelling */
+  const addresses = new Map();
+
   return (/** @type {import("./table.js").Row} */ row) => {
     check(row);
     const at = (/** @type {number} */ column) => cellAt(row.cells, column);
-    for (const { column, values } of filters) {
-      if (!values.some((value) => value.toLowerCase() === at(column).toLowerCase())) throw new Fault("unchosen");
-    }
-    checkUser(at(user), choices);
-    const eventType = typeof type === "number" ? at(type) : type;
-    if (!eventType || !at(time)) throw new Fault("empty");
+    const { userExternalId: id, eventType } = choose(row.cells);
     const occurredAt = timeOf(at(time), at(clock), namedZone || at(zone), !namedZone && clock < 0);
-    return { userExternalId: at(user), eventType, occurredAt };
+    if (id.includes("@") && !choices.capitals) {
+      if ((addresses.get(id.toLowerCase()) ?? id) !== id) throw new Fault("capitals");
+      addresses.set(id.toLowerCase(), id);
+    }
+    return { userExternalId: id, eventType, occurredAt };
   };
 }

@@ -1,10 +1,18 @@
 // Reads the times of a list, and refuses those that may mean several moments. See table.js.
 
 /** Says why a row is not an event. Its message is a reason, as package eventlist names them. */
-export class Fault extends Error {}
+export class Fault extends Error {
+  /** @param {string} reason @param {number} [column] the column that shows that the row is no purchase */
+  constructor(reason, column = -1) {
+    super(reason);
+    this.column = column;
+  }
+}
 
 const MINUTE = 60_000;
 const DAY = 24 * 60 * MINUTE;
+/** The first time that needs no confirmation. Earlier ones may be seconds that were taken for milliseconds. */
+const EARLIEST = Date.UTC(1970, 2);
 const months = "january february march april may june july august september october november december".split(" ");
 const weekday = "(?:(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)[a-z]*,? )?";
 
@@ -187,7 +195,7 @@ export function timeReader({ timeZone, dateOrder, earlyDates, ignoreZone }, prov
       ? { at: Number(text.slice(0, 10)) * 1000, fraction: text.slice(10) }
       : written(text, clockCell, stated, doubtful);
     if (at === 0) throw new Fault("nodate");
-    if (at < DAY && !earlyDates) throw new Fault("early");
+    if (at < EARLIEST && !earlyDates) throw new Fault("early");
     return new Date(at).toISOString().replace(".000", `.${fraction.slice(0, 9)}`.replace(/\.?0*$/, ""));
   };
 }

@@ -24,6 +24,9 @@ import { Fault, looksLikeTime } from "./listtimes.js";
 /** How many lines are searched for the separator and the names of the columns. */
 const TOP_LINES = 20;
 
+/** Matches the beginning of XML or of a web page, which shops often call .xls. */
+const markup = /^\s*(<(\?xml|!doctype|!--|html|head|meta|body|style|div|table|(ss:)?workbook)|mime-version:)/i;
+
 /** @param {Uint8Array} bytes */
 function decode(bytes) {
   if (bytes[0] === 0xff || bytes[1] === 0) return { text: new TextDecoder("utf-16le").decode(bytes), legacy: false };
@@ -128,6 +131,7 @@ function separatorOf(lines) {
  */
 export function readTable(bytes) {
   const { text, legacy } = decode(bytes);
+  if (markup.test(text)) throw new Fault("markup");
   if (text.includes("\0") || /^\s*[[{<]/.test(text)) throw new Fault("format");
   const lines = text.split(/\r*\n|\r/);
   const separator = separatorOf(lines);

@@ -23,7 +23,9 @@ for (const { name, text, encoding, options, rows, error, proposal } of vectors) 
       return assert.deepEqual([proposed.product, names[proposed.user], names[proposed.time]], proposal);
     }
     const column = (role, otherwise) => (options.columns?.[role] ? names.indexOf(options.columns[role]) : otherwise);
-    const filters = (options.where ?? []).map((entry) => entry.split("="));
+    const where = (options.where ?? []).map((entry) => entry.split("="));
+    const columnsWith = (wanted) => where.filter(([, value]) => value === wanted).map(([name]) => names.indexOf(name));
+    const filters = where.filter(([, value]) => value !== "" && value !== "*");
     const statuses = (options.statuses ?? []).map((entry) => entry.split("="));
     const status = column("status", proposed.choices[0]);
     const chosen = filters.map(([name, value]) => ({ column: names.indexOf(name), values: [value] }));
@@ -40,6 +42,8 @@ for (const { name, text, encoding, options, rows, error, proposal } of vectors) 
       clock: column("time-of-day", clockColumn(names, time)),
       type: options.type ?? proposed.type,
       filters: chosen,
+      accepted: options.anyStatus ? [...names.keys()] : columnsWith("*"),
+      capitals: options.realIds,
       ignoreZone: options.columns?.zone === "",
     };
     // The portal sends one status at a time.
@@ -55,7 +59,8 @@ for (const { name, text, encoding, options, rows, error, proposal } of vectors) 
       try {
         return Object.values(read(row)).join(" ");
       } catch (fault) {
-        if (fault instanceof Fault) return fault.message;
+        // The portal leaves marked rows out without being told to.
+        if (fault instanceof Fault) return columnsWith("").includes(fault.column) ? "unchosen" : fault.message;
         throw fault;
       }
     };

@@ -74,6 +74,17 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await enter(page.getByLabel("The last line"), "Space");
   await push(page, "Send the list");
   await see(page, "0 new, 1 already recorded, 0 left out.");
+  await choose(page, "Choose a CSV", file("groups.csv", "User,Time,Laji,Total,Cancelled at\n4700,1771198212,Myynti,5.00,\n" +
+    "4701,1771201812,Myynti,5.00,2026-02-17 10:00\n8,1771198212,Hyvitys,5.00,\n9,1771198212,Myynti,-5.00,\n4702,1771205412,Myynti,5.00,\n"));
+  await pick(page, "Event type column", "All rows: transaction.co");
+  await see(page, "The amount in “Total” is negative");
+  await see(page, "The column “Cancelled at” marks the row");
+  await enter(page.getByLabel("“Hyvitys” (1)"), "Space");
+  await see(page, "Ready to send: 2. Filtered out: 1. Left out: 2.");
+  await look(page, "portal-event-groups");
+  await enter(page.getByLabel("whatever “Cancelled at” says"), "Space");
+  await push(page, "Send the list");
+  await see(page, "0 new, 3 already recorded, 1 left out.");
 
   await type(page, "User ID in your system", "4711");
   await type(page, /^Event type *$/, "account.verified");
