@@ -29,6 +29,13 @@ func TestEventTables(t *testing.T) {
 		{"confirmed IDs", paid + "&timeZone=UTC&formattedIds=true", export, 200, []string{`"index":2,"status":201`}},
 		{"options for JSON", paid, event("kundin-7", "account.created", at), 400, []string{"only for tables"}},
 		{"a workbook", paid, "PK\x03\x04\x14\x00\x06\x00", 400, []string{"neither JSON nor CSV"}},
+		{"a refund", paid, "Customer,Paid,Status,Gross,Refunded\nkundin-7,1748851200,paid,-5.00,0\n" +
+			"kundin-7,1748851201,paid,5.00,1\n", 200, []string{"is negative", "?where='Gross=*'", "?where=Refunded="}},
+		{"two spellings", paid, "Customer,Paid,Status\nkundin@a.test,1748851200,paid\nKundin@a.test,1748851200,paid\n",
+			200, []string{`"index":0,"status":201`, "only in capitals", "?realIds="}},
+		{"a web page", paid, "<table>\n<tr><td>kundin-7</td></tr>\n", 400, []string{"a web page (HTML)"}},
+		{"seconds as milliseconds", "/events", event("81", "account.created", "1970-01-21T12:00:55.812Z"), 400,
+			[]string{"taken for milliseconds"}},
 		{"an apostrophe", "/events", event("'81", "account.created", at), 400, []string{"apostrophe"}},
 		{"a formula", "/events", event("=A2", "account.created", at), 400, []string{"formula"}},
 		{"an invisible character", "/events", event("8\u200b1", "account.created", at), 400, []string{"invisible"}},

@@ -371,7 +371,7 @@ paths:
           schema: {type: string}
         - name: where
           in: query
-          description: For CSV only. Includes only rows with these values, as in `Type=Payment`.
+          description: For CSV only. Includes only rows with these values, as in `Type=Payment`. The value `*` accepts any.
           schema: {type: string}
         - name: anyStatus
           in: query
@@ -379,7 +379,7 @@ paths:
           schema: {type: boolean}
         - name: realIds
           in: query
-          description: For CSV only. Confirms that IDs that look like placeholders, such as `NA`, are real.
+          description: For CSV only. Confirms that IDs that look like placeholders, such as `NA`, or addresses that occur with different capitals, are real.
           schema: {type: string}
         - name: formattedIds
           in: query
@@ -387,7 +387,7 @@ paths:
           schema: {type: boolean}
         - name: earlyDates
           in: query
-          description: For CSV only. Confirms that times from 1901 to 1 January 1970 are intended.
+          description: For CSV only. Confirms that times from 1901 to February 1970 are intended.
           schema: {type: boolean}
         - name: receipts
           in: query

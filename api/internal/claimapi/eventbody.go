@@ -8,11 +8,13 @@ import (
 	"mime"
 	"net/http"
 	"strings"
+	"time"
 
 	"mirnode/api/internal/wire"
 	"mirnode/events"
 	"mirnode/internal/base/nearest"
 	"mirnode/internal/base/userid"
+	"mirnode/internal/format/eventlist"
 	"mirnode/internal/format/strictjson"
 	"mirnode/internal/rules/partner"
 )
@@ -172,6 +174,10 @@ func parseEvent(event *events.Event, document []byte) error {
 			return notText(m.Name.Text, m.Value.Kind())
 		}
 		*to = m.Value.Text()
+	}
+	if at, err := time.Parse(time.RFC3339, event.At); err == nil && eventlist.IsInSeconds(at) {
+		return wire.BadRequest("multiply the Unix time by 1000; in JavaScript: new Date(seconds * 1000)",
+			"%s is in January 1970, so a number of seconds was taken for milliseconds", memberAt)
 	}
 	return complete(event)
 }

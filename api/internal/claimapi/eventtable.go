@@ -93,6 +93,9 @@ func tableProblem(f *eventlist.Fault) error {
 	if f.LeftOut() {
 		hint = "The row holds no event, so there is nothing to correct."
 	}
+	if f.Reason == eventlist.ReasonNegative {
+		hint += " " + f.Hint
+	}
 	return wire.BadRequest(asParameters.Replace(inParameters.Replace(hint)), "%s", asParameters.Replace(f.Discreet))
 }
 

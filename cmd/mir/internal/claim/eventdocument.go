@@ -25,6 +25,8 @@ type eventDocuments struct {
 
 	bound sync.Pool // of *boundNames, because most documents have the same members
 	left  []string  // the members that were not sent
+
+	spellings eventlist.Spellings // of events that are sent, since only those are read in order
 }
 
 // boundNames are the names of a document's members, with their roles.
@@ -86,6 +88,7 @@ func (d *eventDocuments) read(e *listedEvent) (event eventlist.Event, metadata j
 				return event, nil, err
 			}
 			members = append(members, string(literal)+":"+value.Literal())
+			cells[i], _ = valueText("", value) // it may be an amount; without a role, nothing fails
 		case value.Kind() == strictjson.Null:
 		case role == eventlist.RoleMetadata:
 			metadata = json.RawMessage(value.Literal())
@@ -99,6 +102,9 @@ func (d *eventDocuments) read(e *listedEvent) (event eventlist.Event, metadata j
 		metadata = json.RawMessage("{" + strings.Join(members, ",") + "}")
 	}
 	event, f := bound.columns.Read(cells)
+	if f == nil && d.sent {
+		f = d.spellings.Check(d.rules, event.User)
+	}
 	if f != nil {
 		return event, nil, f
 	}

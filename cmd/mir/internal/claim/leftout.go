@@ -18,7 +18,8 @@ type leftOut struct{ groups []*leftGroup }
 // leftGroup holds the rows that were left out for the same reason.
 type leftGroup struct {
 	reason eventlist.Reason
-	why    string // of unchosen rows
+	why    string // of rows that are left out for a column's value
+	hint   string
 	count  int
 	lines  cli.LineSet
 }
@@ -28,13 +29,13 @@ func (l *leftOut) add(f *eventlist.Fault, lines cli.Lines) {
 		return slices.IndexFunc(l.groups, func(g *leftGroup) bool { return g.reason == f.Reason && g.why == why })
 	}
 	why := ""
-	if f.Reason == eventlist.ReasonUnchosen {
+	if f.Reason == eventlist.ReasonUnchosen || f.Reason == eventlist.ReasonNegative {
 		if why = f.Message; find(why) < 0 && len(l.groups) >= maxUnchosen {
 			why = "their values were not chosen"
 		}
 	}
 	if find(why) < 0 {
-		l.groups = append(l.groups, &leftGroup{reason: f.Reason, why: why})
+		l.groups = append(l.groups, &leftGroup{reason: f.Reason, why: why, hint: f.Hint})
 	}
 	group := l.groups[find(why)]
 	group.count++
@@ -47,7 +48,8 @@ func (l *leftOut) checkChoice(events int) error {
 	has := func(reason eventlist.Reason) bool {
 		return slices.ContainsFunc(l.groups, func(g *leftGroup) bool { return g.reason == reason })
 	}
-	if events > 0 || has(eventlist.ReasonGuest) || !has(eventlist.ReasonUnchosen) {
+	chosen := events > 0 || has(eventlist.ReasonGuest) || has(eventlist.ReasonNegative) || has(eventlist.ReasonFree)
+	if chosen || !has(eventlist.ReasonUnchosen) {
 		return nil
 	}
 	return cli.Rejected(cli.WithHint("no row has a value that --status or --where chooses",
@@ -69,6 +71,10 @@ func (l *leftOut) print(cmd *cobra.Command) {
 		case eventlist.ReasonGuest:
 			cli.Note(cmd, "Left out %s of guests, who have no ID of their own and would all become one person: %s.",
 				cli.Plural(g.count, "event"), lines)
+		case eventlist.ReasonFree:
+			cli.Note(cmd, "Left out %s: %s is an order that cost nothing, and has no time of payment.", lines, subject)
+		case eventlist.ReasonNegative:
+			cli.Note(cmd, "Left out %s because %s: %s. %s", cli.Plural(g.count, "row"), g.why, lines, g.hint)
 		default:
 			cli.Note(cmd, "Left out %s because %s: %s.", cli.Plural(g.count, "row"), g.why, lines)
 		}

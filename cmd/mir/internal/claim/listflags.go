@@ -1,6 +1,7 @@
 package claim
 
 import (
+	"context"
 	"errors"
 	"io"
 	"os"
@@ -25,6 +26,8 @@ const (
 	flagRealID       = "real-id"
 	flagFormattedIDs = "formatted-ids"
 	flagEarlyDates   = "early-dates"
+	flagIDFormat     = "id-format"
+	flagYes          = "yes"
 	flagSheet        = "sheet"
 	flagDryRun       = "dry-run"
 )
@@ -38,11 +41,13 @@ func AddListFlags(cmd *cobra.Command) {
 	flags.String(flagTimeZone, "", "time zone for times that have none, such as Europe/Berlin or UTC")
 	flags.String(flagDateOrder, "", "how to read dates such as 03/04/2026: day-first or month-first")
 	flags.StringSlice(flagStatus, nil, "use only rows with these statuses, as in paid=transaction.completed")
-	flags.StringArray(flagWhere, nil, "use only rows with this `COLUMN=VALUE` (repeatable)")
+	flags.StringArray(flagWhere, nil, "use only rows with this `COLUMN=VALUE` (repeatable); * accepts any value")
 	flags.Bool(flagAnyStatus, false, "confirm that every row is an event, whatever its status")
 	flags.StringArray(flagRealID, nil, "confirm that an `ID` such as NA belongs to a user (repeatable)")
 	flags.Bool(flagFormattedIDs, false, "confirm that IDs such as 4,711 really contain their separators")
-	flags.Bool(flagEarlyDates, false, "confirm that events really happened before 2 January 1970")
+	flags.Bool(flagEarlyDates, false, "confirm that events really happened before March 1970")
+	flags.String(flagIDFormat, "", "how to read IDs if a workbook shows 4711 as K-04711: shown or stored")
+	flags.Bool(flagYes, false, "do not show the groups of rows at a terminal, and do not ask about them")
 	flags.String(flagSheet, "", "sheet to read, if the workbook has several")
 	flags.Bool(flagDryRun, false, "only show which events would be signed and which rows would be left out")
 }
@@ -60,6 +65,7 @@ func newListRules(cmd *cobra.Command, purpose eventlist.Purpose, domain string) 
 	o := eventlist.Options{
 		Purpose: purpose, Domain: domain, Type: cli.Flag(cmd, flagType), Sheet: cli.Flag(cmd, flagSheet),
 		TimeZone: cli.Flag(cmd, flagTimeZone), DateOrder: cli.Flag(cmd, flagDateOrder),
+		IDFormat: cli.Flag(cmd, flagIDFormat),
 	}
 	flags := cmd.Flags()
 	var errs [8]error
@@ -79,7 +85,7 @@ func newListRules(cmd *cobra.Command, purpose eventlist.Purpose, domain string) 
 }
 
 // openList finds the format of a list. It reads from in, which may wrap the opened input.
-func openList(in, opened io.Reader) (*eventlist.Input, error) {
+func openList(ctx context.Context, in, opened io.Reader) (*eventlist.Input, error) {
 	var file *io.SectionReader
 	if f, is := opened.(*os.File); is {
 		if info, err := f.Stat(); err == nil && info.Mode().IsRegular() {
@@ -87,11 +93,19 @@ func openList(in, opened io.Reader) (*eventlist.Input, error) {
 		}
 	}
 	input, err := eventlist.NewInput(in, file)
-	return input, explained(err)
+	if err != nil {
+		return nil, explained(err)
+	}
+	input.Stopped = ctx.Err
+	return input, nil
 }
 
-// explained turns a list's fault into an error with a hint. It returns other errors unchanged.
+// explained turns a list's fault into an error with a hint, and a cancelled context into an
+// interruption. It returns other errors unchanged.
 func explained(err error) error {
+	if errors.Is(err, context.Canceled) {
+		return cli.ErrInterrupted
+	}
 	if f, is := errors.AsType[*eventlist.Fault](err); is {
 		return &cli.Fault{Message: f.Message, Hint: f.Hint}
 	}

@@ -35,7 +35,7 @@ func OpenSentEvents(cmd *cobra.Command, in io.Reader) (*SentEvents, error) {
 	if err != nil {
 		return nil, err
 	}
-	input, err := openList(in, in)
+	input, err := openList(cmd.Context(), in, in)
 	if err != nil {
 		return nil, err
 	}

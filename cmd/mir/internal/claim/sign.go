@@ -40,8 +40,8 @@ func newClaimSignCommand() *cobra.Command {
 			"  domain            or --domain for all\n" +
 			"  metadata.NAME     optional: a member of the metadata, in a table always text\n" +
 			"  metadata          instead: all of it as a JSON object\n\n" +
-			"If the rows differ in their status, choose them with --status. Guests, totals and further line items\n" +
-			"are left out. --dry-run shows what would be signed.\n" +
+			"If the rows differ in their status, choose them with --status. Guests, totals, further line items\n" +
+			"and purchases with a negative amount are left out. --dry-run shows what would be signed.\n" +
 			"docs/reference/event-lists.md describes all the rules.\n\n" +
 			"Events that cannot be signed are reported at the end with their lines, and the exit code is 1; the\n" +
 			"others are signed. Signing the same event again gives the same claim, which a node stores only once.\n\n" +
@@ -95,7 +95,7 @@ func signInput(cmd *cobra.Command, key crypto.Signer, input io.Reader, name stri
 		documents := cli.NewDocuments(textfile.NewReader(in))
 		return signList(cmd, key, in, rules, &eventDocuments{rules: rules.Rules, documents: documents})
 	}
-	list, err := openList(in, input)
+	list, err := openList(cmd.Context(), in, input)
 	if err != nil {
 		return cli.Rejected(err)
 	}
@@ -113,6 +113,8 @@ func signInput(cmd *cobra.Command, key crypto.Signer, input io.Reader, name stri
 		return signList(cmd, key, in, rules, table)
 	case errors.Is(err, eventlist.ErrEmpty):
 		what = " is empty"
+	case errors.Is(err, cli.ErrInterrupted):
+		return err
 	case !errors.Is(err, eventlist.ErrNoTable):
 		return cli.Rejected(err)
 	}

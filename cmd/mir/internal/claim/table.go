@@ -18,7 +18,7 @@ import (
 // eventTable is a table of events.
 type eventTable struct{ table *eventlist.Table }
 
-// openTable reads a table up to its first row, and says which title it left out.
+// openTable reads a table up to its first row, says which title it left out, and shows its groups.
 func openTable(cmd *cobra.Command, rules *eventlist.Rules, in *eventlist.Input) (*eventTable, error) {
 	table, err := rules.Open(in)
 	if err != nil {
@@ -28,6 +28,9 @@ func openTable(cmd *cobra.Command, rules *eventlist.Rules, in *eventlist.Input) 
 		cli.Note(cmd, "Left out the text above the column names, which are in line %d: %s",
 			table.Header.Line, table.Title)
 	}
+	if err := showGroups(cmd, table); err != nil {
+		return nil, err
+	}
 	return &eventTable{table}, nil
 }
 
@@ -36,7 +39,7 @@ func (t *eventTable) next() (*listedEvent, error) {
 	if faultOf(err) != nil {
 		return nil, cli.Rejected(explained(err))
 	} else if err != nil {
-		return nil, err
+		return nil, explained(err)
 	}
 	return &listedEvent{line: r.Line, last: r.Last, row: r.Number, table: r}, nil
 }

@@ -50,6 +50,8 @@ func dryRun(cmd *cobra.Command, list *claim.SentEvents) error {
 	reasons.Print(cmd)
 	cli.Note(cmd, "%s would be sent, and %d refused. Nothing was sent.", cli.Plural(good, "event"), refused)
 	switch {
+	case errors.Is(err, cli.ErrInterrupted):
+		return err
 	case !errors.Is(err, io.EOF):
 		return cli.Rejected(err)
 	case refused > 0:

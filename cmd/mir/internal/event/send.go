@@ -28,9 +28,11 @@ func newSendCommand() *cobra.Command {
 			"occurredAt, or JSON objects with these members. --columns says what the list calls them, and other\n" +
 			"columns are not sent. For an export from Shopify, WooCommerce, Stripe, PayPal, Square or Magento,\n" +
 			"the command proposes the options. If the rows differ in their status, choose them with --status. A\n" +
-			"claim is permanent, so check a new export with --dry-run first.\n" +
+			"claim is permanent, so check a new export with --dry-run first. At a terminal, the command\n" +
+			"shows the columns that divide the events into groups, and asks before it sends them.\n" +
 			"docs/reference/event-lists.md describes all the rules.\n\n" +
-			"Guests, totals, further line items of an order, and events that the node has erased are left out.\n" +
+			"Guests, totals, further line items of an order, purchases with a negative amount, and events that\n" +
+			"the node has erased are left out.\n" +
 			"Refused events are listed at the end. With --json the output has one result per line, in order, with\n" +
 			"the receipt. The exit code is 1 if an event was refused, or the whole request, as with a revoked API\n" +
 			"key, a missing scope or an unpublished signing key: correct that first. It is 3 if the node could\n" +
@@ -122,7 +124,9 @@ func (s *sending) run(retryFor time.Duration) error {
 	if err := s.takeFaults(); err != nil {
 		return err
 	}
-	if s.readErr != nil {
+	if errors.Is(s.readErr, cli.ErrInterrupted) {
+		return s.stop(s.readErr)
+	} else if s.readErr != nil {
 		return s.stop(cli.Rejected(s.readErr))
 	}
 	advice := ""
