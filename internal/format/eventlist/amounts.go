@@ -26,7 +26,7 @@ var (
 	nonLetter = regexp.MustCompile(`\PL+`)
 	// qualifier matches the end of names such as "Total incl. tax" and "Order Total (- Refund)".
 	qualifier = regexp.MustCompile(
-		`(\(-|[ _(](in[ck]l|ex[ck]l|including|excluding|with|without|after|before|less|minus|of refund)([ _.]|\b)).*`)
+		`(\(-|[ _(](in[ck]l|ex[ck]l|including|excluding|with|without|after|before|less|minus)([ _.]|\b)).*`)
 )
 
 // words returns the words of a column's name in lower case, without those that only qualify it.

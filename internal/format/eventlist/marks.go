@@ -18,7 +18,7 @@ var (
 		`litige|reembols|rimbors|terugbeta|zwrot|возврат|отмен|キャンセル|返金|取消|退款|취소|환불`)
 	// terms matches the names of columns that only say whether an order could be undone.
 	terms = regexp.MustCompile(`able\b|bar\b|policy|terms|deadline|until|period|window|eligib|allow|frist|\burl\b|` +
-		`^(can|may|no|not|non|free)\b`)
+		`net of|^(can|may|no|not|non|free)\b`)
 	// unset matches the folded values with which a column marks nothing, apart from zero and null.
 	unset = regexp.MustCompile(`^([-–—]*|n|f|false|falsch|faux|fals[oa]|none|na|nan|nat|nein|nee|não|nie|nej|нет|` +
 		`いいえ|なし|否|无|(not?|non|nicht|keine?|sin|sans|aucune?)([ _-].*|refund.*|cancel.*|disput.*)?|` +

@@ -75,8 +75,7 @@ const knownExports = [
 export const plainName = (name) => name.toLowerCase().replace(/[ _-]/g, "").replaceAll("’", "'");
 
 /** Matches the end of names such as "Total incl. tax" and "Order Total (- Refund)". */
-const qualifier =
-  /(\(-|[ _(](in[ck]l|ex[ck]l|including|excluding|with|without|after|before|less|minus|of refund)([ _.]|\b)).*/;
+const qualifier = /(\(-|[ _(](in[ck]l|ex[ck]l|including|excluding|with|without|after|before|less|minus)([ _.]|\b)).*/;
 
 /** Returns the words of a column's name in lower case, without those that only qualify it. @param {string} name */
 export function words(name) {

@@ -4,7 +4,7 @@ import { plainName, proposeColumns, undone, words } from "./listcolumns.js";
 
 /** Matches the names of columns that only say whether an order could be undone. */
 const terms =
-  /able\b|bar\b|policy|terms|deadline|until|period|window|eligib|allow|frist|\burl\b|^(can|may|no|not|non|free)\b/;
+  /able\b|bar\b|policy|terms|deadline|until|period|window|eligib|allow|frist|\burl\b|net of|^(can|may|no|not|non|free)\b/;
 /** Matches the values with which a column marks nothing, apart from zero. */
 const unset = new RegExp(
   String.raw`^([-–—]*|n|f|false|falsch|faux|fals[oa]|none|na|nan|nat|nein|nee|não|nie|nej|нет|いいえ|なし|否|无|\\n|` +
