@@ -64,6 +64,7 @@ func dropChangedKeys(report *discovery.Report) {
 	report.Keys = slices.DeleteFunc(slices.Clone(report.Keys), isChanged)
 	report.Findings = slices.DeleteFunc(slices.Clone(report.Findings), func(f discovery.Finding) bool {
 		counts := f.Level == discovery.Pass && strings.HasPrefix(f.Message, report.DNS.Where)
-		return counts || slices.ContainsFunc(changed, func(text string) bool { return strings.Contains(f.Message+f.Fix, text) })
+		mentions := func(text string) bool { return strings.Contains(f.Message+f.Fix, text) }
+		return counts || slices.ContainsFunc(changed, mentions)
 	})
 }
