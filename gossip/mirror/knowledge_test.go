@@ -14,18 +14,22 @@ import (
 // records. After each random step, a mirror has the denial or knows that it lacks something. Once
 // everything is served, both mirrors have the denial. The name of a subtest is its seed.
 func TestAMirrorHasADenialOrKnowsOfAGap(t *testing.T) {
+	gaps := map[bool]int{} // how often the victim has lacked the denial, by whether the home has forked
 	for seed := range uint64(16) {
 		runInBubble(t, fmt.Sprint(seed), func(t *testing.T) {
-			p := newGapPlay(t, rand.New(rand.NewPCG(seed, 0)), seed%2 == 0)
-			for range 6 {
+			forks := seed%2 == 0
+			p := newGapPlay(t, rand.New(rand.NewPCG(seed, 0)), forks)
+			for range 4 {
 				p.withholdSome(p.home)
 				p.withholdSome(p.peer)
 				p.catchUp([]*node{p.peer, p.victim}[p.random.IntN(2)])
 				p.check(p.peer)
-				p.check(p.victim)
+				if held := p.check(p.victim); !held {
+					gaps[forks]++
+				}
 			}
-			p.home.withhold()
-			p.peer.withhold()
+			p.home.alters(nil)
+			p.peer.alters(nil)
 			for _, n := range []*node{p.peer, p.victim} {
 				p.catchUp(n)
 				n.active(p.denial)
@@ -35,6 +39,9 @@ func TestAMirrorHasADenialOrKnowsOfAGap(t *testing.T) {
 				t.Error("the fork is still open, although both branches are served")
 			}
 		})
+	}
+	if len(gaps) < 2 {
+		t.Errorf("some plays with a fork, and some without, must hide the denial for a while: %v", gaps)
 	}
 }
 
@@ -80,19 +87,29 @@ func newGapPlay(t *testing.T, random *rand.Rand, forks bool) *gapPlay {
 	return p
 }
 
+// withholdSome has a node say that it lacks a third of the records, and serve all others.
 func (p *gapPlay) withholdSome(n *node) {
-	n.withhold(slices.DeleteFunc(slices.Clone(p.records), func(protocol.Record) bool { return p.random.IntN(3) > 0 })...)
+	withheld := map[any]bool{}
+	for _, record := range p.records {
+		withheld[fmt.Sprintf("%x", record.RecordHash())] = p.random.IntN(3) == 0
+	}
+	n.alters(bodyLines(func(line map[string]any) {
+		if withheld[line["record"]] {
+			delete(line, "body")
+			line["missing"] = true
+		}
+	}))
 }
 
 // catchUp lets some hours pass, and has a mirror ask again for all that it lacks.
 func (p *gapPlay) catchUp(n *node) {
-	p.clock.move(7 * time.Hour)
+	p.clock.move(13 * time.Hour)
 	n.retry()
 	_ = n.mirror.MergeForks(p.t.Context()) // a branch that cannot be read stays unmerged, which check sees
 }
 
 // check requires the denial, or one of the two facts from which coverage concludes that it is partial.
-func (p *gapPlay) check(n *node) {
+func (p *gapPlay) check(n *node) (held bool) {
 	p.t.Helper()
 	heldBack, err := n.store.HeldBack(p.t.Context())
 	if err != nil {
@@ -100,7 +117,8 @@ func (p *gapPlay) check(n *node) {
 	}
 	status := n.logStatus(p.home.origin)
 	warns := status.Frozen && !status.Merged || slices.Contains(heldBack, status.Origin)
-	if _, held := n.knows(p.denial); !held && !warns {
+	if _, held = n.knows(p.denial); !held && !warns {
 		p.t.Fatalf("%s lacks the denial, and knows of no gap: %+v", n.domain, status)
 	}
+	return held
 }
