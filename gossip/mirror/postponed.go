@@ -32,5 +32,8 @@ func (m *Mirror) PostponedAssertions() []string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	maps.DeleteFunc(p.until, func(_ string, until time.Time) bool { return now.After(until) })
-	return slices.Collect(maps.Keys(p.until))
+	return slices.DeleteFunc(slices.Collect(maps.Keys(p.until)), func(origin string) bool {
+		status, _ := m.store.LogStatus(origin)
+		return status.Missing == 0 // they have arrived early
+	})
 }

@@ -100,3 +100,43 @@ func testRevocationsPassAUsedUpBudget(t *testing.T) {
 		t.Errorf("the assertion has arrived, but %q still count as incomplete", logs)
 	}
 }
+
+func TestRecordsArriveOnceTheDiskHasRoom(t *testing.T) {
+	synctest.Test(t, testRecordsArriveOnceTheDiskHasRoom)
+}
+
+func testRecordsArriveOnceTheDiskHasRoom(t *testing.T) {
+	w := newWorld(t)
+	home := w.node("home.test")
+	i := home.issuer("a newspaper")
+	record, assertion := i.record(), i.asserts("a photo")
+	disk := budget.Disk{Capacity: 100e9}
+	var ledger *budget.Ledger
+	replica := w.node("node2.test", func(o *mirror.Options) {
+		var err error
+		ledger, err = budget.Open(budget.Options{
+			Limits: budget.Limits{Reserve: 1e9}, Store: o.Store, Disk: func() budget.Disk { return disk },
+			Now: o.Now, Logger: slog.New(slog.DiscardHandler),
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		o.Ledger = ledger
+	})
+	replica.retry() // the first one after a start tries everything anyway
+	home.writesNow(record, assertion)
+	replica.pull(home, home.origin)
+	w.clock.move(time.Minute)
+	replica.retry()
+	replica.ignores(assertion)
+
+	disk.Free = 50e9
+	if err := ledger.Sync(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	w.clock.move(time.Minute)
+	replica.retry()
+	if missing, logs := replica.logStatus(home.origin).Missing, replica.mirror.PostponedAssertions(); missing != 0 || len(logs) != 0 {
+		t.Errorf("a minute after there was room, %d records are missing, and %q count as incomplete", missing, logs)
+	}
+}

@@ -16,20 +16,24 @@ const clockSetBack = 10 * time.Second
 type latestTime struct {
 	mu sync.Mutex
 	at time.Time // owned by mu
+	// shortages is the ledger's count at that check; owned by mu
+	shortages uint64
 }
 
 // correctWaits makes the quarantined and missing records due that were postponed while the clock
-// was ahead. It looks for them after a start, and when the clock has gone back.
+// was ahead or the disk was full. It looks for them after a start, when the clock has gone back, and
+// when the disk has room again.
 func (m *Mirror) correctWaits(ctx context.Context) error {
 	m.clock.mu.Lock()
 	defer m.clock.mu.Unlock()
 	now := m.now().Round(0) // without the monotonic reading, which hides that the clock was set
-	if m.clock.at.IsZero() || m.clock.at.Sub(now) > clockSetBack {
+	shortages := m.ledger.Shortages()
+	if m.clock.at.IsZero() || m.clock.at.Sub(now) > clockSetBack || shortages != m.clock.shortages {
 		longest := func(attempts int) time.Duration { return m.quarantineWait(attempts, false) }
 		if err := m.store.CorrectWaits(ctx, now, longest, m.missingWait); err != nil {
 			return storeFailure("correcting the times of retries", err)
 		}
-		m.clock.at = now
+		m.clock.at, m.clock.shortages = now, shortages
 	} else if now.After(m.clock.at) {
 		m.clock.at = now
 	}

@@ -101,6 +101,8 @@ type Ledger struct {
 	disk      Disk
 	samples   []sample // oldest first
 	changed   bool     // since the last save
+	short     bool     // a record was refused for lack of room, and Shortages has not counted that yet
+	shortages uint64
 
 	syncing       sync.Mutex // held by Sync, and guards the rest
 	partnersSaved string     // see snapshot.Partners
@@ -263,6 +265,7 @@ func (l *Ledger) check(who payer, c Charge) error {
 	}
 	if l.isFull() {
 		l.refused++
+		l.short = true
 		return errDiskFull
 	}
 	a := cmp.Or(l.accounts[who], &account{})

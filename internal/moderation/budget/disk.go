@@ -44,6 +44,21 @@ func (l *Ledger) reserve() int64 { return min(l.options.Reserve, l.disk.Capacity
 
 func (l *Ledger) isFull() bool { return l.reserve() > 0 && l.disk.Free < l.reserve() }
 
+// Shortages returns how many times the disk has had room again after the ledger had refused a record
+// for lack of it. It is 0 for a nil Ledger.
+func (l *Ledger) Shortages() uint64 {
+	if l == nil {
+		return 0
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.short && !l.isFull() {
+		l.short = false
+		l.shortages++
+	}
+	return l.shortages
+}
+
 // growth returns by how many bytes the store has grown during the last day. It never extrapolates from
 // a shorter time, which would turn each import into an alarm.
 func (l *Ledger) growth(now time.Time) int64 {
