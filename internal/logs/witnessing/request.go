@@ -76,6 +76,8 @@ func (c *Collector) exchange(
 			return translog.VerifyCosignature(checkpoint, answer, w.Verifier)
 		case status != http.StatusConflict:
 			return nil, none, refusal(status, old)
+		case len(answer) == 0 && old == checkpoint.Size: // omniwitness has another root for this size
+			return nil, none, otherHistory(old)
 		}
 		if s.Known, err = strconv.ParseUint(strings.TrimSpace(string(answer)), 10, 64); err != nil {
 			s.Known = 0

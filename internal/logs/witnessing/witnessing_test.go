@@ -270,3 +270,18 @@ func TestAWrongCosignatureIsNotKept(t *testing.T) {
 		t.Errorf("the answer of another witness was accepted: %+v", status)
 	}
 }
+
+func TestAForkAtOmniwitnessRaisesAnAlarm(t *testing.T) {
+	f := newFixture(t)
+	f.first.AsOmniwitness.Store(true)
+	f.second.AsOmniwitness.Store(true)
+	f.grow("abc")
+	f.after(0)
+	f.dir = t.TempDir()
+	f.restart()
+	f.grow("xyz")
+	f.after(0)
+	if alarm := f.collector.Alarm(); !strings.Contains(alarm, "another history of this log, at size 3") {
+		t.Errorf("the alarm is %q, and the status %+v", alarm, f.collector.Status())
+	}
+}

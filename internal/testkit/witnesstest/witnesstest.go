@@ -6,14 +6,17 @@
 package witnesstest
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
 	"encoding/pem"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -34,6 +37,10 @@ type Witness struct {
 	Key  string // the verifier key
 	URL  string
 	CA   []byte // the authority of its certificate, in PEM
+
+	// AsOmniwitness makes it report another root at the same size as omniwitness does: with status 409
+	// and an empty body.
+	AsOmniwitness atomic.Bool
 
 	signer crypto.Signer
 	id     checkpoint.KeyId
@@ -59,7 +66,7 @@ func Start(t testing.TB, name string) *Witness {
 	verifier := checkpoint.NewNoteVerifier(name, checkpoint.SigTypeCosignature, &public)
 	w := &Witness{Name: name, Key: verifier.String(), signer: signer, id: verifier.KeyId, logs: map[string]*log{}}
 	ca := tlstest.NewCA(t)
-	s := httptest.NewUnstartedServer(http.StripPrefix("/prefix", server.NewWitness(&server.Config{}, w)))
+	s := httptest.NewUnstartedServer(w.orAsOmniwitness(http.StripPrefix("/prefix", server.NewWitness(&server.Config{}, w))))
 	s.TLS = &tls.Config{
 		MinVersion:   tls.VersionTLS12,
 		Certificates: []tls.Certificate{ca.Issue(t, tlstest.Leaf{IPs: []net.IP{net.IPv4(127, 0, 0, 1)}})},
@@ -68,6 +75,27 @@ func Start(t testing.TB, name string) *Witness {
 	t.Cleanup(s.Close)
 	w.URL, w.CA = s.URL+"/prefix", pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: ca.Certificate.Raw})
 	return w
+}
+
+func (w *Witness) orAsOmniwitness(sigsum http.Handler) http.Handler {
+	return http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body) // a part of a request is refused below
+		var asked requests.AddCheckpoint
+		if w.AsOmniwitness.Load() && asked.FromASCII(bytes.NewReader(body)) == nil && w.hasOtherRoot(&asked) {
+			out.WriteHeader(http.StatusConflict)
+			return
+		}
+		r.Body = io.NopCloser(bytes.NewReader(body))
+		sigsum.ServeHTTP(out, r)
+	})
+}
+
+func (w *Witness) hasOtherRoot(r *requests.AddCheckpoint) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	known := w.logs[r.Checkpoint.Origin]
+	return known != nil && r.OldSize == known.head.Size && r.Checkpoint.Size == known.head.Size &&
+		r.Checkpoint.RootHash != known.head.RootHash
 }
 
 // Line returns the witness's line for a policy, in which its label is its name.
