@@ -86,7 +86,8 @@ func (signer *assertionSigner) addCodes(id string, a *artifact, p protocol.Conte
 	if _, err := hex.Decode(p.Artifact[:], []byte(a.hash)); err != nil {
 		return err
 	}
-	signed, err := signer.sign(p.Encode())
+	fitted := signer.key.FitCodes(p)
+	signed, err := signer.sign(fitted.Encode())
 	if err != nil {
 		return err
 	}

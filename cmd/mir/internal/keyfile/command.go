@@ -10,7 +10,6 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"runtime"
 	"strings"
 	"time"
 
@@ -42,12 +41,8 @@ func (c *signCommand) sign(ctx context.Context, message []byte) ([]string, error
 		return nil, fmt.Errorf("could not be given the message: %w", err)
 	}
 
-	shell, flag := "/bin/sh", "-c"
-	if runtime.GOOS == "windows" {
-		shell, flag = "cmd", "/C"
-	}
 	var output boundedOutput
-	command := exec.CommandContext(ctx, shell, flag, c.line) //nolint:gosec // the user's own command
+	command := shellCommand(ctx, c.line)
 	command.Stdin, command.Stdout, command.Stderr = bytes.NewReader(message), &output, c.stderr
 	command.Env = append(os.Environ(), "MIR_SIGN_MESSAGE="+file.Name(), "MIR_SIGN_KEY="+c.path,
 		"MIR_SIGN_FINGERPRINT="+c.key.Fingerprint, "MIR_SIGN_ALGORITHM="+string(c.key.Algorithm))

@@ -48,6 +48,7 @@ type externalKey struct {
 	public   crypto.PublicKey
 	verifier protocol.IssuerKey
 	vault    vault
+	limit    int // of a message, in bytes; 0 if it is not known
 
 	mu     sync.Mutex
 	failed error
@@ -57,6 +58,9 @@ type externalKey struct {
 func openExternalKey(cmd *cobra.Command, path string, block *pem.Block) (SigningKey, error) {
 	key := &externalKey{cmd: cmd, path: path}
 	var err error
+	if key.limit, err = signLimit(); err != nil {
+		return SigningKey{}, err
+	}
 	if key.verifier, err = protocol.ParseIssuerKey("", string(pem.EncodeToMemory(block))); err != nil {
 		return SigningKey{}, fmt.Errorf("%s: %w", path, cli.WithoutCode(err))
 	}
@@ -89,6 +93,10 @@ func (k *externalKey) Sign(_ io.Reader, message []byte, _ crypto.SignerOpts) ([]
 	if k.failed != nil {
 		return nil, k.failed
 	}
+	if k.limit > 0 && len(message) > k.limit { // the vault was not asked, so it can still sign shorter ones
+		return nil, fmt.Errorf("%w: the message has %d bytes, but %s allows only %d", ErrSigner, len(message),
+			EnvSignLimit, k.limit)
+	}
 	signature, err := k.ask(message)
 	if err != nil {
 		k.failed = fmt.Errorf("%w: %s %w", ErrSigner, k.vault, err)
@@ -106,6 +114,9 @@ func (k *externalKey) ask(message []byte) ([]byte, error) {
 		return nil, fmt.Errorf("was stopped: %w", cli.ErrInterrupted)
 	case ctx.Err() != nil:
 		return nil, fmt.Errorf("did not answer within %v", signTimeout)
+	case err != nil && len(message) > longMessage:
+		return nil, fmt.Errorf("%w; the message has %d bytes, so if the vault signs only shorter ones, set %s to its "+
+			"limit", err, len(message), EnvSignLimit)
 	case err != nil:
 		return nil, err
 	}
