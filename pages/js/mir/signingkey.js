@@ -18,9 +18,13 @@ const ALGORITHMS = {
   ES256: { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" },
 };
 
+/** How many of its latest signatures a key remembers. */
+const REMEMBERED = 10_000;
+
 /**
  * Wraps a private key that is kept elsewhere, such as in a key management service. Every signature that comes back is
- * verified before it is used.
+ * verified before it is used. Safari and some vaults sign differently each time, and a claim's ID comes from its
+ * signature, so the key answers a text that it has just signed with the same signature.
  * @param {string} publicKey in PEM or base64url
  * @param {(message: Bytes) => Uint8Array | ArrayBuffer | Promise<Uint8Array | ArrayBuffer>} sign signs the whole
  * message. For ES256 it may return r and s, or their DER.
@@ -29,17 +33,25 @@ const ALGORITHMS = {
 export async function externalKey(publicKey, sign) {
   const raw = await rawPublicKey(publicKey);
   const algorithm = raw.length === 32 ? "Ed25519" : "ES256";
+  /** @type {Map<string, string>} signatures by the hash of their text, the oldest first */
+  const made = new Map();
   return {
     algorithm,
     publicKey: toBase64url(raw),
     fingerprint: hex(sha256(raw)),
     async sign(text) {
+      const id = hex(sha256(bytesOf(text)));
+      const earlier = made.get(id);
+      if (earlier) return earlier;
       const returned = new Uint8Array(await sign(bytesOf(text)));
       const signature = algorithm === "ES256" ? normalES256(returned) : returned;
       if (!signature || !(await verifies(raw, text, signature))) {
         throw new Error("the signer returned a signature that does not verify with its public key");
       }
-      return toBase64url(signature);
+      const first = made.get(id) ?? toBase64url(signature); // another call may have finished meanwhile
+      made.set(id, first);
+      if (made.size > REMEMBERED) made.delete(made.keys().next().value ?? "");
+      return first;
     },
   };
 }

@@ -60,7 +60,9 @@ const pair = generateKeyPairSync("ec", { namedCurve: "P-256" });
 const inVault = await externalKey(pair.publicKey.export({ type: "spki", format: "pem" }), (message) =>
   sign("sha256", message, pair.privateKey),
 );
-for (let i = 0; i < 32; i++) await inVault.sign("about half of these have the upper value of s");
+for (let i = 0; i < 32; i++) await inVault.sign(`about half of these have the upper value of s: ${i}`);
+// ES256 signatures are random, as Safari's Ed25519 signatures are.
+check((await inVault.sign("a retry")) === (await inVault.sign("a retry")), "a retry gets the same signature");
 
 for (const issuerKey of [await importKey(await generateKey()), await importKey(await generateKey("ES256")), inVault]) {
   await node.registerKey(issuerId, issuerKey);
