@@ -40,6 +40,9 @@ type SMTPOptions struct {
 	// Mechanism is one of [Mechanisms]. The default, [AutoMechanism], prefers PLAIN and LOGIN, and tries
 	// the other mechanisms that the server offers if it refuses those.
 	Mechanism string
+	// TokenCommand is a line for /bin/sh that prints an OAuth 2.0 access token. If it is set, it runs before
+	// each mail, and the log-in uses XOAUTH2 instead of Password and Mechanism.
+	TokenCommand string
 }
 
 // NewSMTP returns a Mailer. It does not connect yet.
@@ -109,6 +112,9 @@ func (s *SMTP) Send(ctx context.Context, m *Mail) error {
 // connect returns a connection that is encrypted and logged in. Each mechanism gets a new connection,
 // because the library ends one whose log-in was refused.
 func (s *SMTP) connect(ctx context.Context, client *mail.Client) (*smtp.Client, error) {
+	if s.o.TokenCommand != "" {
+		return s.connectWithToken(ctx, client)
+	}
 	conn, err := client.DialToSMTPClientWithContext(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("connecting to the mail server: %w", err)

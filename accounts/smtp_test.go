@@ -190,3 +190,66 @@ func TestMailbox(t *testing.T) {
 		t.Errorf("%v, %v", files, err)
 	}
 }
+
+// tokenSession is a mail server's session that accepts only XOAUTH2.
+type tokenSession struct{ postSession }
+
+func (s *tokenSession) NewSession(*smtp.Conn) (smtp.Session, error) {
+	return &tokenSession{postSession{post: s.post}}, nil
+}
+func (s *tokenSession) AuthMechanisms() []string         { return []string{"XOAUTH2"} }
+func (s *tokenSession) Auth(string) (sasl.Server, error) { return s, nil }
+
+// Next refuses a wrong token as Gmail does: with a challenge first, and then with an error.
+func (s *tokenSession) Next(response []byte) (challenge []byte, done bool, _ error) {
+	if len(response) == 0 {
+		return nil, true, smtp.ErrAuthFailed
+	}
+	if s.in = string(response) == "user=node\x01auth=Bearer eyJ0.good-token\x01\x01"; s.in {
+		return nil, true, nil
+	}
+	return []byte(`{"status":"401"}`), false, nil
+}
+
+func TestLoggingInWithAToken(t *testing.T) {
+	ca, err := testnet.NewAuthority("post", time.Now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	certificate, err := ca.Certificate("localhost")
+	if err != nil {
+		t.Fatal(err)
+	}
+	listener, err := tls.Listen("tcp", "127.0.0.1:0", &tls.Config{Certificates: []tls.Certificate{*certificate}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	backend := &tokenSession{postSession{post: post{make(chan string, 1)}}}
+	server, ended := smtp.NewServer(backend), make(chan error, 1)
+	go func() { ended <- server.Serve(listener) }()
+	defer func() { _ = server.Close(); <-ended }()
+	known := x509.NewCertPool()
+	known.AppendCertsFromPEM(ca.PEM())
+	for command, want := range map[string]string{
+		"echo eyJ0.good-token":                       "",
+		"echo eyJ0.expired":                          "with XOAUTH2",
+		`echo '{"access_token": "eyJ0.good-token"}'`: "must print only the access token",
+		"true": "must print only the access token",
+		"echo eyJ0.half; echo log in again >&2; false": "log in again",
+	} {
+		mailer, err := accounts.NewSMTP(accounts.SMTPOptions{
+			Host: "localhost", Port: listener.Addr().(*net.TCPAddr).Port, TLS: true, From: "node@node.test",
+			Username: "node", TokenCommand: command, Config: &tls.Config{RootCAs: known, ServerName: "localhost"},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		err = mailer.Send(t.Context(), &accounts.Mail{To: "anna@example.org", Subject: "Your link", Text: "a link\n"})
+		switch {
+		case want == "" && err == nil:
+			<-backend.got
+		case want == "" || err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "eyJ0"):
+			t.Errorf("%s: the error is %v, want %q and no token", command, err, want)
+		}
+	}
+}

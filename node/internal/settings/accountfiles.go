@@ -80,7 +80,8 @@ func (c Effective) Mailer() (accounts.Mailer, error) {
 	if err != nil {
 		return nil, fmt.Errorf("accounts.smtp: %w", err)
 	}
-	o.From, o.Username, o.Mechanism = a.From, a.Username, a.Mechanism
+	o.From, o.Username = a.From, a.Username
+	o.Mechanism, o.TokenCommand = a.Mechanism, a.TokenCommand
 	if a.PasswordFile != "" {
 		password, err := textfile.Read(a.PasswordFile, textfile.MaxSmall)
 		if err != nil {

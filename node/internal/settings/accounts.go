@@ -18,6 +18,8 @@ type Accounts struct {
 	MailDir                            string
 	// Mechanism is how the node logs in at the mail server. Empty means "auto".
 	Mechanism string
+	// TokenCommand prints an access token with which the node logs in instead of a password.
+	TokenCommand string
 }
 
 // accountSettings returns the settings of accounts.
@@ -37,6 +39,8 @@ func (c *Config) accountSettings() []Setting {
 		text("accounts.smtp_username", "NAME",
 			"the user name for the mail server; leave it empty if the server needs no log-in", &a.Username),
 		path("accounts.smtp_password_file", "FILE", "a file with the password for the mail server", &a.PasswordFile),
+		text("accounts.smtp_token_command", "COMMAND", "a shell command that prints an OAuth 2.0 access token, with "+
+			"which the node logs in to the mail server by XOAUTH2 instead of a password", &a.TokenCommand),
 		text("accounts.smtp_auth", "MECHANISM", "how the node logs in to the mail server: "+
 			strings.Join(accounts.Mechanisms(), ", ")+"; auto tries those that the server offers, in this order",
 			&a.Mechanism),
@@ -67,7 +71,7 @@ func (c *Config) checkAccounts() error {
 		}
 	}
 	if a.URL == "" {
-		if a.SMTP+a.From+a.Username+a.PasswordFile+a.MailDir != "" || a.Signup != string(accounts.SignupClosed) {
+		if a.SMTP+a.From+a.Username+a.PasswordFile+a.TokenCommand+a.MailDir != "" || a.Signup != string(accounts.SignupClosed) {
 			fault("accounts.url: nobody can log in without it: set it, as in https://node.example, or leave the other settings out")
 		}
 		return errors.Join(faults...)
@@ -95,8 +99,13 @@ func (c *Config) checkAccounts() error {
 		if a.Username == "" && a.PasswordFile != "" {
 			fault("accounts.smtp_username: name the user whose password is in accounts.smtp_password_file")
 		}
-		if a.Username != "" && a.PasswordFile == "" {
+		if a.Username != "" && a.PasswordFile+a.TokenCommand == "" {
 			fault("accounts.smtp_password_file: name the file with the password of accounts.smtp_username")
+		}
+		chosen := cmp.Or(a.Mechanism, accounts.AutoMechanism) != accounts.AutoMechanism
+		if a.TokenCommand != "" && (a.Username == "" || a.PasswordFile != "" || chosen) {
+			fault("accounts.smtp_token_command: set accounts.smtp_username with it, and leave out " +
+				"accounts.smtp_password_file and accounts.smtp_auth")
 		}
 	}
 	return errors.Join(faults...)
