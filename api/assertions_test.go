@@ -49,7 +49,7 @@ func TestLookup(t *testing.T) {
 			if w.Code != test.status || !strings.Contains(w.Body.String(), test.want) {
 				t.Errorf("%d, want %d with %s: %s", w.Code, test.status, test.want, w.Body)
 			}
-			if kept := w.Header().Get("Cache-Control") != "no-store"; kept != (w.Code == 200) {
+			if kept := w.Header().Get("Cache-Control") != unkept; kept != (w.Code == 200) {
 				t.Errorf("caches may keep exactly the look-ups that succeed: %v", w.Header())
 			}
 		})

@@ -74,7 +74,7 @@ func TestCreateAssertion(t *testing.T) {
 					t.Errorf("Location %q, %s", w.Header().Get("Location"), w.Body)
 				}
 			}
-			if w.Header().Get("Cache-Control") != "no-store" {
+			if w.Header().Get("Cache-Control") != unkept {
 				t.Errorf("the answer may be kept: %v", w.Header())
 			}
 		})

@@ -2,13 +2,18 @@ package api_test
 
 import (
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
 	"mirnode/api"
 )
 
-const brief = "public, max-age=0, s-maxage=5, must-revalidate"
+// The values of Cache-Control for a public look-up, and for an answer that no cache may keep.
+const (
+	brief  = "public, max-age=0, s-maxage=5, must-revalidate, stale-if-error=0"
+	unkept = "private, no-store, max-age=0"
+)
 
 func TestPublicLookUpsAreCachedBriefly(t *testing.T) {
 	f := newFixture(t, unlimited, with(func(o *api.Options) { o.LookupURL = "https://node.example" }))
@@ -28,7 +33,7 @@ func TestPublicLookUpsAreCachedBriefly(t *testing.T) {
 			t.Errorf("%s with its ETag: %d %v", target, again.Code, again.Header())
 		}
 		for name, want := range map[string]string{
-			"Cookie": "no-store", "Authorization": "no-store", "X-Api-Key": "no-store", "Cache-Control": "private, no-cache",
+			"Cookie": unkept, "Authorization": unkept, "X-Api-Key": unkept, "Cache-Control": "private, no-cache, max-age=0",
 		} {
 			if got := f.get(t, target, name, "any").Header().Get("Cache-Control"); got != want {
 				t.Errorf("%s with %s has %q, want %q", target, name, got, want)
@@ -42,7 +47,7 @@ func TestPublicLookUpsAreCachedBriefly(t *testing.T) {
 		t.Errorf("an answer that has changed: %d", w.Code)
 	}
 	for _, target := range []string{"/assertions?hash=00", "/assertions/assertion_" + hash, "/a/nothing", "/", "/claims/" + claim.ID()} {
-		if w := f.get(t, target); w.Header().Get("Cache-Control") != "no-store" {
+		if w := f.get(t, target); w.Header().Get("Cache-Control") != unkept {
 			t.Errorf("%s is answered with %d and %v", target, w.Code, w.Header())
 		}
 	}
@@ -51,7 +56,31 @@ func TestPublicLookUpsAreCachedBriefly(t *testing.T) {
 // Otherwise a request with another Host could leave its links in a cache.
 func TestPagesThatRepeatTheHostAreNotCached(t *testing.T) {
 	f := newFixture(t)
-	if w := f.get(t, "/a/"+strings.Repeat("ab", 32)); w.Code != http.StatusOK || w.Header().Get("Cache-Control") != "no-store" {
+	if w := f.get(t, "/a/"+strings.Repeat("ab", 32)); w.Code != http.StatusOK || w.Header().Get("Cache-Control") != unkept {
 		t.Errorf("%d %v", w.Code, w.Header())
+	}
+}
+
+func TestOtherOriginsMayBypassCaches(t *testing.T) {
+	w := httptest.NewRecorder()
+	newFixture(t).api.Handler().ServeHTTP(w, request("OPTIONS", "/assertions", ""))
+	if allowed := w.Header().Get("Access-Control-Allow-Headers"); !strings.Contains(allowed, "Cache-Control") {
+		t.Errorf("the preflight allows only %q", allowed)
+	}
+}
+
+func TestBrowsersAreKeptOnHTTPS(t *testing.T) {
+	for _, c := range []struct{ network, target, proxied, want string }{
+		{"production", "https://node.example/healthz", "", "max-age=31536000"},
+		{"production", "/healthz", "https", "max-age=31536000"},
+		{"production", "/healthz", "", ""},
+		{"production", "https://shop.example/.well-known/mir.json", "", ""},
+		{"development", "https://localhost/healthz", "", ""},
+	} {
+		f, w := newFixture(t, with(func(o *api.Options) { o.Network = c.network })), httptest.NewRecorder()
+		f.api.Handler().ServeHTTP(w, request("GET", c.target, "", "X-Forwarded-Proto", c.proxied))
+		if got := w.Header().Get("Strict-Transport-Security"); got != c.want {
+			t.Errorf("%+v: the header is %q", c, got)
+		}
 	}
 }

@@ -189,7 +189,7 @@ func TestAPIKeyRoutes(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			w := news.post(t, path, test.body)
-			if w.Code != test.status || !strings.Contains(w.Body.String(), test.want) || w.Header().Get("Cache-Control") != "no-store" {
+			if w.Code != test.status || !strings.Contains(w.Body.String(), test.want) || w.Header().Get("Cache-Control") != unkept {
 				t.Errorf("%d, want %d with %q: %s", w.Code, test.status, test.want, w.Body)
 			}
 		})
@@ -208,7 +208,7 @@ func TestAPIKeyRoutes(t *testing.T) {
 	}
 	w := news.post(t, path+"/"+id+"/rotate", "")
 	rotated := members(t, w)
-	if w.Code != 201 || w.Header().Get("Cache-Control") != "no-store" || lookUp(secret) != 401 || lookUp(rotated["apiKey"].(string)) != 200 {
+	if w.Code != 201 || w.Header().Get("Cache-Control") != unkept || lookUp(secret) != 401 || lookUp(rotated["apiKey"].(string)) != 200 {
 		t.Errorf("rotated: %d %s", w.Code, w.Body)
 	}
 	id = rotated["key"].(map[string]any)["id"].(string)

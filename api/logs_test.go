@@ -236,7 +236,7 @@ func TestTilesAndCheckpoints(t *testing.T) {
 		caching string
 		bytes   int
 	}{
-		{"/log/checkpoint", 200, "text/plain; charset=utf-8", "public, no-cache", 0},
+		{"/log/checkpoint", 200, "text/plain; charset=utf-8", "public, no-cache, max-age=0, stale-if-error=0", 0},
 		{"/log/checkpoint?cosigned=true", 404, "", "", 0},
 		{"/log/checkpoint?cosigned=1", 400, "", "", 0},
 		{"/log/tile/0/000", 200, "application/octet-stream", "public, max-age=10, must-revalidate", 256 * 32},
@@ -257,13 +257,13 @@ func TestTilesAndCheckpoints(t *testing.T) {
 		{"/log/tile/64/000", 400, "", "", 0},
 		{"/log/tile/0/000?x=1", 400, "", "", 0},
 		{"/log/tile/", 400, "", "", 0},
-		{originPath(nodeOrigin) + "/checkpoint", 200, "text/plain; charset=utf-8", "public, no-cache", 0},
+		{originPath(nodeOrigin) + "/checkpoint", 200, "text/plain; charset=utf-8", "public, no-cache, max-age=0, stale-if-error=0", 0},
 		{originPath(nodeOrigin) + "/tile/0/000", 200, "application/octet-stream", "public, max-age=31536000, immutable", 256 * 32},
 		{originPath(nodeOrigin) + "/tile/entries/000", 200, "application/octet-stream", "public, max-age=31536000, immutable", 0},
 		{originPath(nodeOrigin) + "/tile/0/001.p/1", 200, "application/octet-stream", "public, max-age=10, must-revalidate", 32},
 		{originPath(empty.origin) + "/checkpoint", 404, "", "", 0},
 		{originPath(empty.origin) + "/tile/0/000.p/1", 404, "", "", 0},
-		{originPath(empty.origin) + "/entries", 200, "application/x-ndjson", "no-store", 0},
+		{originPath(empty.origin) + "/entries", 200, "application/x-ndjson", unkept, 0},
 		{unknown + "/checkpoint", 404, "", "", 0},
 		{unknown + "/tile/0/000", 404, "", "", 0},
 		{unknown + "/entries", 404, "", "", 0},

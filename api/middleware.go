@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"net/http"
 	"runtime/debug"
+	"strings"
 	"time"
 
 	"github.com/gin-gonic/gin"
@@ -16,7 +17,9 @@ import (
 var (
 	noReferrer = []string{"no-referrer"}
 	anyOrigin  = []string{"*"}
-	exposed    = []string{"Age, ETag, Link, Location, RateLimit, RateLimit-Policy, Retry-After, X-Request-Id"}
+	// Subdomains are left out, because they may be other people's servers.
+	httpsForAYear = []string{"max-age=31536000"}
+	exposed       = []string{"Age, ETag, Link, Location, RateLimit, RateLimit-Policy, Retry-After, X-Request-Id"}
 )
 
 // middleware surrounds every request with an ID, the common headers, recovery from panics, the log
@@ -41,6 +44,9 @@ func (a *API) middleware(c *gin.Context) {
 	h["Referrer-Policy"] = noReferrer
 	h["Access-Control-Allow-Origin"] = anyOrigin
 	h["Cache-Control"] = wire.NoStore // for answers without caching of their own
+	if a.pinsHTTPS(c.Request) {
+		h["Strict-Transport-Security"] = httpsForAYear
+	}
 	if c.Request.ProtoMajor == 1 && len(c.Request.TransferEncoding) > 0 {
 		// The request may have had a Content-Length too, which net/http removes. Then what follows
 		// on the connection cannot be trusted (RFC 9112 section 6.1).
@@ -66,6 +72,14 @@ func (a *API) middleware(c *gin.Context) {
 		a.wire.Fail(c, refused)
 	}
 	c.Next()
+}
+
+// pinsHTTPS reports whether an answer tells browsers to use only HTTPS for this host (RFC 6797). A
+// development node must not pin localhost, and well-known documents are also served for other hosts. Any
+// client may claim that a proxy has used HTTPS, since browsers ignore the header without it.
+func (a *API) pinsHTTPS(r *http.Request) bool {
+	secure := r.TLS != nil || r.Header.Get("X-Forwarded-Proto") == "https"
+	return secure && a.Network != "development" && !strings.HasPrefix(r.URL.Path, "/.well-known/")
 }
 
 // recovered answers a request whose handler panicked. It passes http.ErrAbortHandler on to

@@ -46,7 +46,7 @@ func TestOperatorsIssuers(t *testing.T) {
 			if w.Code != test.status || !strings.Contains(w.Body.String(), test.want) {
 				t.Errorf("%d, want %d with %q: %s", w.Code, test.status, test.want, w.Body)
 			}
-			if w.Header().Get("Cache-Control") != "no-store" {
+			if w.Header().Get("Cache-Control") != unkept {
 				t.Errorf("the answer may be kept: %v", w.Header())
 			}
 		})

@@ -15,7 +15,11 @@ func TestProgramsKeepTheirJSON(t *testing.T) {
 	for accept, want := range map[string]string{
 		"text/html": "text/html", "text/html,application/xhtml+xml,*/*;q=0.8": "text/html",
 		"": "application/json", "*/*": "application/json", "text/html;q=0.1, application/json": "application/json",
-		"text/html, image/gif, image/jpeg, *; q=.2, */*; q=.2": "application/json", // Java's
+		"text/html, image/gif, image/jpeg, *; q=.2, */*; q=.2":                       "application/json", // Java's
+		"application/xhtml+xml,image/avif,text/html,application/xml;q=0.9,*/*;q=0.8": "text/html",        // a browser's, sorted
+		"image/gif,image/jpeg,text/html,*/*;q=0.2":                                   "application/json", // Java's, sorted
+		"application/json;q=0.5, Text/HTML":                                          "text/html", "text/html;q=0": "application/json",
+		"text/html, application/json": "application/json",
 	} {
 		w := httptest.NewRecorder()
 		f.api.Handler().ServeHTTP(w, request("GET", "/assertions?hash="+file("x"), "", "Accept", accept))

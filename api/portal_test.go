@@ -16,7 +16,7 @@ func TestWhoSeesThePortal(t *testing.T) {
 		for _, tab := range strings.Fields(tabs) {
 			for role, status := range map[accounts.Role]int{"": 403, accounts.RoleMember: member, accounts.RoleAdmin: 200} {
 				page := w.members[role].send("GET", "/portal/"+tab+"?issuer="+news.id, "", "Accept", "text/html")
-				if page.Code != status || page.Header().Get("Access-Control-Allow-Origin") != "" || page.Header().Get("Cache-Control") != "no-store" {
+				if page.Code != status || page.Header().Get("Access-Control-Allow-Origin") != "" || page.Header().Get("Cache-Control") != unkept {
 					t.Errorf("%s as %q: %d %v", tab, role, page.Code, page.Header())
 				}
 			}

@@ -27,7 +27,7 @@ const (
 var (
 	lastingCaching    = []string{"public, max-age=31536000, immutable"}
 	passingCaching    = []string{"public, max-age=10, must-revalidate"}
-	checkpointCaching = []string{"public, no-cache"}
+	checkpointCaching = []string{"public, no-cache, max-age=0, stale-if-error=0"}
 	octets            = []string{"application/octet-stream"}
 )
 

@@ -92,7 +92,7 @@ func matches(header, etag string) bool {
 
 // DocumentCaching has clients revalidate with the entity tag, so that they notice a new version
 // at once.
-var DocumentCaching = []string{"public, no-cache"}
+var DocumentCaching = []string{"public, no-cache, max-age=0"}
 
 // ContentTypes has the content types of embedded files, by their extensions.
 var ContentTypes = map[string]string{".js": "text/javascript; charset=utf-8", ".css": "text/css; charset=utf-8",

@@ -24,12 +24,13 @@ const (
 
 var (
 	// briefCaching has browsers revalidate each time, so that their copy adds nothing to the five seconds.
-	briefCaching = []string{"public, max-age=0, s-maxage=5, must-revalidate"}
+	// Without stale-if-error=0, CloudFront serves an expired copy for as long as the node is down.
+	briefCaching = []string{"public, max-age=0, s-maxage=5, must-revalidate, stale-if-error=0"}
 	// ownCaching lets only the client keep an answer, for revalidation.
-	ownCaching = []string{"private, no-cache"}
+	ownCaching = []string{"private, no-cache, max-age=0"}
 	// undecided is the value of Cache-Control until a handler of a route with Briefly answers. It is
 	// recognised by its address, so any answer that takes another way is kept nowhere.
-	undecided = []string{"no-store"}
+	undecided = []string{NoStore[0]}
 )
 
 // A request with one of these headers gets an answer that no shared cache keeps. Since Vary names them,

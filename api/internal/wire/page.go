@@ -2,7 +2,6 @@ package wire
 
 import (
 	"cmp"
-	"strings"
 
 	"github.com/gin-gonic/gin"
 
@@ -14,14 +13,6 @@ var (
 	PageType  = []string{"text/html; charset=utf-8"}
 	PublicCSP = []string{pages.FilePolicy}
 )
-
-// WantsPage reports whether a browser asks for a page to show. They name text/html first. So does
-// Java's HttpURLConnection, whose callers want JSON.
-func WantsPage(c *gin.Context) bool {
-	accept := c.Request.Header.Get("Accept")
-	return strings.HasPrefix(accept, "text/html") && !strings.HasPrefix(accept, "text/html, image/gif") &&
-		!strings.Contains(accept, "application/json")
-}
 
 // ForPeople answers a browser with a page where a handler fails.
 func (srv *Server) ForPeople(h Handler) Handler {

@@ -16,8 +16,10 @@ func Reads(method string) bool {
 }
 
 var (
-	allowHeaders = []string{"Accept, Content-Type, Idempotency-Key, If-None-Match, Last-Event-ID, X-Api-Key"}
-	maxAge       = []string{"86400"}
+	allowHeaders = []string{
+		"Accept, Cache-Control, Content-Type, Idempotency-Key, If-None-Match, Last-Event-ID, X-Api-Key",
+	}
+	maxAge = []string{"86400"}
 )
 
 // RequestID returns the ID that middleware gave the request.

@@ -24,7 +24,7 @@ var buffers = sync.Pool{New: func() any { b := make([]byte, 0, 4096); return &b 
 // Values of headers. The slices are shared and must not be changed.
 var (
 	JSONType   = []string{"application/json"}
-	NoStore    = []string{"no-store"}
+	NoStore    = []string{"private, no-store, max-age=0"} // Fastly ignores no-store
 	PlainText  = []string{"text/plain; charset=utf-8"}
 	NDJSONType = []string{"application/x-ndjson"}
 	StrictCSP  = []string{"default-src 'none'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"}
