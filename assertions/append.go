@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"mirnode/internal/moderation/lost"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/verifier"
@@ -64,8 +65,27 @@ func (s *Service) append(
 	if len(appended) > 1 {
 		w.Revoked = appended[0].Receipt
 	}
-	w.State, err = s.store.Assertion(ctx, id)
-	return w, err
+	if w.State, err = s.store.Assertion(ctx, id); err != nil {
+		return w, err
+	}
+	s.noteInJournal(ctx, &w.State, records[0])
+	return w, nil
+}
+
+// noteInJournal lets the node notice if a restore loses a revocation or a denial. first is the first
+// record of the write. The write has succeeded by now, so a failure is only logged.
+func (s *Service) noteInJournal(ctx context.Context, written *store.AssertionState, first protocol.Record) {
+	err := lost.Note(ctx, s.journal, written)
+	if ending, ok := first.(interface{ AssertionHash() [32]byte }); ok && ending.AssertionHash() != written.IDHash {
+		superseded, failed := s.store.Assertion(ctx, ending.AssertionHash())
+		if failed == nil {
+			failed = lost.Note(ctx, s.journal, &superseded)
+		}
+		err = errors.Join(err, failed)
+	}
+	if err != nil {
+		s.logger.Warn("a restore could lose a revocation or a denial unnoticed", "error", err)
+	}
 }
 
 // verify checks a record as replicas will, with the issuer's current record. A key may have been

@@ -29,6 +29,7 @@ import (
 
 	"mirnode/hosted"
 	"mirnode/internal/moderation/block"
+	"mirnode/internal/moderation/restore"
 	"mirnode/internal/moderation/withholding"
 	"mirnode/issuers"
 	"mirnode/protocol"
@@ -80,6 +81,9 @@ type Options struct {
 	Clock func() error
 	// Withheld has what the operator withholds. Default: nothing.
 	Withheld *withholding.List
+	// Revocations is the journal that lets the node notice if a restore loses a revocation or a denial.
+	// Default: none.
+	Revocations *restore.Journal
 }
 
 // Service accepts assertions and answers look-ups. It is safe for concurrent use.
@@ -96,6 +100,7 @@ type Service struct {
 	logger    *slog.Logger
 	now       func() time.Time
 	clock     func() error
+	journal   *restore.Journal
 
 	withheld     *withholding.List
 	withheldSeqs sync.Map // ID → Seq in the store, of the assertions that have been withheld as a whole
@@ -130,7 +135,7 @@ func New(o Options) (*Service, error) {
 		store: o.Store, issuers: o.Issuers, blocks: o.Blocks,
 		hosted: o.Hosted, sign: o.Sign, home: o.Home, network: o.Network,
 		nodeURL: o.NodeURL, lookupURL: o.LookupURL, logger: o.Logger, now: o.Now, clock: o.Clock,
-		withheld: o.Withheld, locks: newLocks(),
+		withheld: o.Withheld, journal: o.Revocations, locks: newLocks(),
 	}
 	s.pages.New = func() any { return newPage(o.Withheld, o.Blocks) }
 	return s, nil

@@ -88,6 +88,21 @@ type Machine struct {
 
 	// Witnesses are the independent witnesses that the node asks to cosign its log.
 	Witnesses []WitnessStatus `json:"witnesses,omitempty"`
+
+	// Lost lists the revocations and denials that a restore has lost and no peer has returned. It is set
+	// only together with Restore.
+	Lost []LostRecord `json:"lost,omitempty"`
+}
+
+// LostRecord is a record that a node had accepted before it was restored, and that only its issuer can
+// sign again.
+type LostRecord struct {
+	// Revocation is true for the revocation of the assertion, and false if the assertion itself, a
+	// denial, is lost.
+	Revocation   bool   `json:"revocation"`
+	AssertionID  string `json:"assertionId"`
+	IssuerID     string `json:"issuerId"`
+	ArtifactHash string `json:"artifactHash"`
 }
 
 // WitnessStatus is the result of a node's requests to an independent witness.

@@ -51,7 +51,7 @@ func (p *parts) openAssertions(context.Context) (_ view.Part, err error) {
 	c := p.config
 	options := assertions.Options{
 		Store: p.store, Issuers: noIssuers{}, Home: c.Domain, Network: protocol.Network(c.Network),
-		LookupURL: c.LookupBase(), Withheld: p.issuing.withheld, Blocks: p.blocks,
+		LookupURL: c.LookupBase(), Withheld: p.issuing.withheld, Blocks: p.blocks, Revocations: p.revoking.journal,
 		Now: p.now, Clock: p.clockWrong, Logger: p.logger.With("package", "assertions"),
 	}
 	if p.issuing.directory != nil {

@@ -105,6 +105,7 @@ func (p *parts) rows() []view.Row {
 		{Name: "hosted", Open: p.openHosted, Role: view.Leader, Skip: noDomain},
 		{Name: "moves", Open: p.openMoves, Skip: noDomain},
 		{Name: "assertions", Open: p.openAssertions},
+		{Name: "lost", Open: p.openLost, Skip: noDomain},
 		{Name: "logindex", Open: p.openIndex, Skip: noDomain},
 		{Name: "accounts", Open: p.openAccounts, Role: view.Leader, Skip: p.config.Accounts.URL == ""},
 		{Name: "events", Open: p.openEvents, Role: view.Leader, Skip: noDomain},

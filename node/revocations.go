@@ -14,6 +14,7 @@ import (
 
 	"mirnode/backup"
 	"mirnode/client"
+	"mirnode/internal/moderation/lost"
 	"mirnode/internal/moderation/restore"
 	"mirnode/internal/view"
 	"mirnode/store"
@@ -26,6 +27,7 @@ const refreshEvery = time.Second
 // revoking has a node's journal of revocations, and what the node knew when it opened it.
 type revoking struct {
 	journal *restore.Journal
+	lost    *lost.Finder // nil without a domain
 	// knewEnd is set if the file of origin.signed_file showed that the log lacks entries. That file
 	// is then newer than the data, so it was not put back together with it.
 	knewEnd bool
@@ -74,6 +76,23 @@ func (p *parts) openRevocations(ctx context.Context) (view.Part, error) {
 // openReapplying repeats the journal's revocations, once the parts that hold the data are open.
 func (p *parts) openReapplying(context.Context) (view.Part, error) {
 	return view.Part{Load: p.reapplyRevocations}, nil
+}
+
+// openLost withholds the assertions whose revocations a restore has lost, before the first request.
+func (p *parts) openLost(context.Context) (view.Part, error) {
+	journal := p.revoking.journal
+	finder := &lost.Finder{Journal: journal, Store: p.store, Changed: func(records []client.LostRecord) {
+		since := p.now()
+		if review := journal.Review(); review != nil {
+			since = review.Noticed
+		}
+		p.issuing.withheld.SetLost(records, since)
+	}}
+	p.revoking.lost = finder
+	return view.Part{Load: finder.Check, Jobs: []view.Job{{
+		Failure: "cannot check which revocations the restore has lost",
+		Step:    view.Every(refreshEvery, finder.Check), Delay: refreshEvery,
+	}}}, nil
 }
 
 // dataFolder returns the folder with the node's data, or "" if the data is in a database.
@@ -258,5 +277,7 @@ func (p *parts) describeRevocations(m *client.Machine) {
 	if err := p.revoking.journal.Fault(); err != nil {
 		m.RevocationsError = err.Error()
 	}
-	m.Restore = (*client.Restore)(p.revoking.journal.Review())
+	if m.Restore = (*client.Restore)(p.revoking.journal.Review()); m.Restore != nil {
+		m.Lost = p.revoking.lost.Records()
+	}
 }

@@ -66,6 +66,10 @@ const (
 	PrivateErasure Kind = "private-erasure"
 	// EventVisibility says whether an issuer has chosen private or public events for a domain.
 	EventVisibility Kind = "event-visibility"
+	// AssertionEnd is the revocation of an assertion, and Denial is an issuer's NOT_ISSUED_BY about a file.
+	// Package lost describes their states.
+	AssertionEnd Kind = "assertion-end"
+	Denial       Kind = "denial"
 	// Decision is the operator's latest decision about something, in JSON. Package decision bounds
 	// their number, and the journal never forgets one.
 	Decision Kind = "decision"

@@ -12,9 +12,11 @@ package withholding
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"mirnode/client"
 	"mirnode/internal/moderation/decision"
@@ -49,6 +51,7 @@ type List struct {
 	o       Options
 	reading sync.Mutex // held while inForce is replaced
 	inForce atomic.Pointer[notices]
+	revived []client.Withheld // guarded by reading; see SetLost
 }
 
 // notices are the decisions in force.
@@ -85,7 +88,37 @@ func (l *List) read() {
 			n.issuers[d.Target] = notice
 		}
 	}
+	for i := range l.revived {
+		notice := &l.revived[i]
+		hash, _ := protocol.ParseAssertionID(notice.ID) // package lost has checked it
+		switch decided := n.assertions[hash]; {
+		case decided == nil:
+			n.all, n.assertions[hash] = append(n.all, *notice), notice
+		case !decided.Whole():
+			n.all[slices.Index(n.all, *decided)], n.assertions[hash] = *notice, notice
+		}
+	}
 	l.inForce.Store(n)
+}
+
+// lostReason is the reason that readers get for an assertion whose revocation is lost.
+const lostReason = "Its issuer revoked it, but the signed revocation was lost when this node was restored from a backup."
+
+// SetLost withholds the assertions whose revocations are among the lost records, in place of those of
+// the last call. This is no decision of the operator, so it is neither stored nor logged.
+func (l *List) SetLost(records []client.LostRecord, since time.Time) {
+	var revived []client.Withheld
+	for _, r := range records {
+		if r.Revocation {
+			revived = append(revived, client.Withheld{
+				ID: r.AssertionID, What: client.WithheldRecord, By: l.o.Node, At: since.UTC(), Reason: lostReason,
+			})
+		}
+	}
+	l.reading.Lock()
+	l.revived = revived
+	l.reading.Unlock()
+	l.read()
 }
 
 func (l *List) noticeOf(d decision.Decision) *client.Withheld {

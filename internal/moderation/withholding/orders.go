@@ -48,6 +48,10 @@ func (l *List) Withhold(ctx context.Context, id string, order Order) (*client.Wi
 func (l *List) Lift(ctx context.Context, id, reason string) error {
 	if hash, err := protocol.ParseAssertionID(id); err == nil {
 		id = protocol.AssertionID(hash)
+		if notice := l.inForce.Load().assertions[hash]; notice != nil && notice.Reason == lostReason {
+			return refusal.New(refusal.Invalid, "ask the issuer to revoke it again",
+				"this assertion is withheld because a restore has lost its revocation")
+		}
 	}
 	latest, known := l.o.Book.Latest(topic, id)
 	if !known {

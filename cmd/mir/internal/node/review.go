@@ -19,6 +19,7 @@ var notJournalled = []string{
 	"Peers that you blocked: mir admin peer block DOMAIN",
 	"Organisations whose owners all joined after the backup. The node's log names those with a new owner.",
 	"Accounts, API keys, event keys and webhooks that were created later are gone. Tell their owners.",
+	"Revocations of assertions and denials that no peer returns must be signed again. `mir status` names them.",
 }
 
 // journalled lists what the node repeats by itself if it has its file of revocations.
@@ -29,6 +30,7 @@ var journalled = []string{
 	"Members who were removed or demoted, deleted organisations and moved issuers. Ask the owners.",
 	"Removed passkeys, unlinked subjects, removed webhooks and withdrawn event keys. Ask their owners.",
 	"Unless peers return them: erased claims, suspended issuers and revoked signing keys.",
+	"Unless peers return them: revoked assertions, and denials. Ask the issuers to sign them again.",
 }
 
 // reviewList returns what the operator has to review after a restore, one item on each line.
@@ -106,6 +108,37 @@ func (s *screen) revocations() {
 		since = inUTC(r.Since)
 	}
 	s.needs(problem, "Review what changed after %s:\n%s\n    %s", since, reviewList(r.Incomplete, "      "), acknowledgeHint)
+	s.lost()
+}
+
+// maxLostLines is how many lost records of each kind get a line.
+const maxLostLines = 20
+
+// lost names the records that issuers have to sign again.
+func (s *screen) lost() {
+	var revocations, denials []string
+	for _, r := range s.Machine.Lost {
+		if r.Revocation {
+			revocations = append(revocations, cli.Printable(r.IssuerID+" revoked "+r.AssertionID))
+		} else {
+			denials = append(denials, cli.Printable(r.IssuerID+" denied the file "+r.ArtifactHash))
+		}
+	}
+	list := func(lines []string) string {
+		if len(lines) > maxLostLines {
+			lines = append(lines[:maxLostLines], "`mir status --json` lists all of them.")
+		}
+		return "      * " + strings.Join(lines, "\n      * ")
+	}
+	if len(revocations) > 0 {
+		s.needs("the restore has lost the revocation of "+cli.Plural(len(revocations), "assertion"),
+			"This node withholds those assertions, but other nodes may show them as active. Ask each issuer to run "+
+				"`mir assertion revoke ID` again, without a reason:\n%s", list(revocations))
+	}
+	if len(denials) > 0 {
+		s.needs("the restore has lost "+cli.Plural(len(denials), "denial"),
+			"Ask each issuer to sign its NOT_ISSUED_BY again:\n%s", list(denials))
+	}
 }
 
 func newAcknowledgeCommand() *cobra.Command {
