@@ -4536,7 +4536,8 @@ paths:
       summary: Check whether the node can accept claims
       description: >-
         The answer is 503 while the store is read-only (because the disk is full) or the DNS
-        resolver does not answer. Reads may still work in that state.
+        resolver does not answer. Reads may still work in that state. While a new leader takes over on
+        PostgreSQL, the answer stays 200 for up to 30 seconds, and has a check named `leader`.
       responses:
         '200':
           description: The node can accept claims.

@@ -60,6 +60,9 @@ type Options struct {
 	// AcknowledgeRestore closes the review of a restore, and reports whether one was open; nil leaves
 	// its route out.
 	AcknowledgeRestore func(ctx context.Context) (bool, error)
+	// AddPeer makes a domain a peer of the running node, or says why it cannot be one; nil leaves its
+	// route out.
+	AddPeer func(domain string) error
 
 	Domain  string // the node's own domain; "" for none
 	Network string // production, staging or development

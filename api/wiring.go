@@ -143,7 +143,7 @@ func (a *API) build() []wire.Route {
 		Status: status, Rows: rows, Issuers: o.Hosted, Standing: o.Hosted, APIKeys: o.Hosted,
 		Eraser: rules.eraser, People: rules.people, Organisations: rules.organisations,
 		Accounts: o.Accounts, AccountsSealed: o.AccountsSealed, Audit: o.Audit,
-		Machine: o.Machine, Backup: o.Backup, AcknowledgeRestore: o.AcknowledgeRestore,
+		Machine: o.Machine, Backup: o.Backup, AcknowledgeRestore: o.AcknowledgeRestore, AddPeer: o.AddPeer,
 		Withheld: o.Withheld, Policy: o.Policy, Started: started, Blocks: o.Blocks, Coverage: o.Coverage,
 		Suspender: has.suspender, Missing: has.missingLogs,
 	}

@@ -43,7 +43,8 @@ type PeerOrder struct {
 	Blocked   string `json:"blocked,omitzero"`
 	Unblocked string `json:"unblocked,omitzero"`
 	// Note explains the effect of blocking a domain that is no peer.
-	Note string `json:"note,omitzero"`
+	Note  string `json:"note,omitzero"`
+	Added string `json:"added,omitzero"`
 }
 
 // Renamed is the answer to renaming an organisation.

@@ -164,6 +164,9 @@ func (p *parts) addFederation(o *api.Options) error {
 		return nil
 	}
 	o.Federation = p.federation
+	if !p.sharing.onDatabase() { // the next leader would not know of the peer
+		o.AddPeer = p.federation.Registry().Add
+	}
 	o.SignErasure = func(draft protocol.ErasureDraft) (*protocol.Erasure, error) { return draft.Sign(p.key) }
 	return nil
 }

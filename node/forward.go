@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 
 	"mirnode/api"
+	"mirnode/client"
 	"mirnode/node/internal/server"
 	"mirnode/store"
 	"mirnode/store/kv"
@@ -24,13 +26,13 @@ func (p *process) Handler() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch p.routes().FollowerServes(r) {
 		case api.AtOnce:
-			p.serveAtOnce(w, r)
+			p.serveAtOnce(w, r, (*api.API).Handler)
 		case api.AfterRefresh:
 			if !p.serveReader(w, r) {
 				p.serveAtLeader(w, r, (*api.API).Handler, server.PublicListener)
 			}
 		case api.AsProbe:
-			p.serve(w, r, (*api.API).Handler, p.refreshIfUsable)
+			p.serveProbe(w, r)
 		default:
 			p.serveAtLeader(w, r, (*api.API).Handler, server.PublicListener)
 		}
@@ -39,15 +41,40 @@ func (p *process) Handler() http.Handler {
 
 // serveAtOnce serves a request that needs nothing from the database first. While no role is open, a
 // retired one can answer it if it only reads.
-func (p *process) serveAtOnce(w http.ResponseWriter, r *http.Request) {
+func (p *process) serveAtOnce(w http.ResponseWriter, r *http.Request, handler handlerOf) {
 	if roles := p.readers(); roles[1] == nil && roles[0] != nil && r.Method != http.MethodPost &&
 		roles[0].requests.TryRLock() {
 		defer roles[0].requests.RUnlock()
-		roles[0].parts.api.Handler().ServeHTTP(w, r)
+		handler(roles[0].parts.api).ServeHTTP(w, r)
 		return
 	}
-	p.serve(w, r, (*api.API).Handler, nil)
+	p.serve(w, r, handler, nil)
 }
+
+// serveProbe answers /readyz. A takeover pauses the claims of all processes at once, so a process that
+// still answers readers stays ready meanwhile. Otherwise a load balancer would drop them all.
+func (p *process) serveProbe(w http.ResponseWriter, r *http.Request) {
+	roles := p.readers()
+	if !p.lease.TakingOver() || !p.usable() || !slices.ContainsFunc(roles[:], (*role).answersReaders) {
+		p.serve(w, r, (*api.API).Handler, p.refreshIfUsable)
+		return
+	}
+	server.WriteJSON(w, http.StatusOK, client.Readiness{Ready: true, Checks: []client.Check{{
+		Name: "leader", OK: true, Detail: "a new leader is taking over: reads work, and writes have to wait a moment",
+	}}})
+}
+
+// answersReaders reports whether a role, which may be nil, could answer a reader now.
+func (r *role) answersReaders() bool {
+	if r == nil || !r.requests.TryRLock() {
+		return false
+	}
+	defer r.requests.RUnlock()
+	return r.prepareRead() == nil
+}
+
+// usable is false while the database is known to be at fault.
+func (p *process) usable() bool { return !p.db.Silent() && p.db.Unsafe() == nil }
 
 // serveReader answers a public read. It returns false, and has written nothing, if no role of this
 // process can give the leader's answer now.
@@ -83,7 +110,7 @@ func (p *process) serveReaderBy(reader *role, w http.ResponseWriter, r *http.Req
 // refreshIfUsable does not wait for a database that is known to be at fault, so that a probe can
 // report the fault.
 func (p *process) refreshIfUsable(r *role) error {
-	if usable := !p.db.Silent() && p.db.Unsafe() == nil; usable {
+	if p.usable() {
 		return r.refresh()
 	}
 	return nil
@@ -94,7 +121,7 @@ func (p *process) refreshIfUsable(r *role) error {
 func (p *process) Operator() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if p.routes().FollowerServesOperator(r) {
-			p.serve(w, r, (*api.API).Operator, nil)
+			p.serveAtOnce(w, r, (*api.API).Operator)
 		} else {
 			p.serveAtLeader(w, r, (*api.API).Operator, server.OperatorListener)
 		}
@@ -104,7 +131,7 @@ func (p *process) Operator() http.Handler {
 // Metrics serves the metrics of this process.
 func (p *process) Metrics(token string) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		p.serve(w, r, func(a *api.API) http.Handler { return a.Metrics(token) }, nil)
+		p.serveAtOnce(w, r, func(a *api.API) http.Handler { return a.Metrics(token) })
 	})
 }
 

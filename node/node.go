@@ -17,6 +17,7 @@ type Node struct {
 	environment
 	listeners server.Listeners
 	backend   backend
+	readyLock *os.File // the ready file, once it is written
 }
 
 // environment is what stays the same for as long as a node runs.
@@ -31,6 +32,7 @@ type environment struct {
 type backend interface {
 	// work starts what the backend does by itself while the listeners serve.
 	work(ctx context.Context) (stop func())
+	settled() bool // see AwaitStart
 	gossipAddress() string
 	close() error
 }
@@ -47,6 +49,7 @@ func New(ctx context.Context, c Config, logger *slog.Logger) (*Node, error) {
 
 func (n *Node) open(ctx context.Context) (err error) {
 	c := n.config
+	removeStaleReady(c.ReadyFile)
 	if warning := c.UnexpandedWarning(); warning != "" {
 		n.logger.Warn(warning)
 	}

@@ -1,12 +1,18 @@
 package node
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"io/fs"
 	"os"
+	"syscall"
+	"time"
 
 	"github.com/google/renameio/v2"
+
+	"mirnode/internal/base/wait"
+	"mirnode/store"
 )
 
 // readyInfo is the content of the ready file.
@@ -17,9 +23,40 @@ type readyInfo struct {
 	PID      int    `json:"pid"`
 }
 
+// settleWithin bounds AwaitStart. A node needs that long only if it waits for a peer that is silent.
+const settleWithin = 15 * time.Second
+
+// AwaitStart returns once the node accepts claims, or has found that it must wait for its peers or its
+// operator. It returns after 15 seconds at the latest, or when ctx ends. Run must have been started.
+func (n *Node) AwaitStart(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, settleWithin)
+	defer cancel()
+	for !n.backend.settled() {
+		if !wait.For(ctx, 5*time.Millisecond) {
+			return
+		}
+	}
+}
+
+// settled is false from the start until the node knows whether its log may take entries.
+func (p *parts) settled() bool {
+	if p.sharing.follows() {
+		return p.leader.hasStarted()
+	}
+	err := p.store.Ready()
+	_, explained := errors.AsType[*store.StoppedError](err)
+	return explained || !errors.Is(err, store.ErrNotConfirmed)
+}
+
+func (p *process) settled() bool {
+	s, r := p.current()
+	return s == failed || r != nil && r.parts.settled()
+}
+
 // WriteReady writes the ready file, if one is configured, in one step, so that nobody reads a part
-// of it. It may be called from New's return on: the listeners are bound then, and connections wait
-// for Run.
+// of it. It may be called from New's return on, but only after AwaitStart does the file mean that the
+// node has finished starting. The file stays locked until RemoveReady or the end of the process, so a
+// reader can tell it from one that a killed node has left.
 func (n *Node) WriteReady() error {
 	if n.config.ReadyFile == "" {
 		return nil
@@ -30,7 +67,19 @@ func (n *Node) WriteReady() error {
 	if err != nil {
 		return err
 	}
-	return renameio.WriteFile(n.config.ReadyFile, append(note, '\n'), 0o644)
+	pending, err := renameio.NewPendingFile(n.config.ReadyFile, renameio.WithPermissions(0o644))
+	if err != nil {
+		return err
+	}
+	defer pending.Cleanup() //nolint:errcheck // there is nothing left to remove after a success
+	if _, err := pending.Write(append(note, '\n')); err != nil {
+		return err
+	}
+	if n.readyLock, err = os.Open(pending.Name()); err != nil {
+		return err
+	}
+	_ = syscall.Flock(int(n.readyLock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) // some file systems have no locks
+	return pending.CloseAtomicallyReplace()
 }
 
 // RemoveReady removes the ready file.
@@ -38,8 +87,26 @@ func (n *Node) RemoveReady() error {
 	if n.config.ReadyFile == "" {
 		return nil
 	}
+	if n.readyLock != nil {
+		defer n.readyLock.Close() //nolint:errcheck // it is only locked
+	}
 	if err := os.Remove(n.config.ReadyFile); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	return nil
+}
+
+// removeStaleReady removes a ready file that no running node has locked.
+func removeStaleReady(path string) {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return
+	}
+	defer file.Close() //nolint:errcheck // it is only locked
+	if syscall.Flock(int(file.Fd()), syscall.LOCK_SH|syscall.LOCK_NB) == nil {
+		_ = os.Remove(path) // WriteReady reports a folder that cannot be written
+	}
 }

@@ -115,3 +115,31 @@ func (r *Registry) blocks() (n int) {
 	}
 	return n
 }
+
+// Add makes a domain a peer from now on, as if Options.Domains had named it. It is not stored, so the
+// next registry must get it in its options. The error says why the domain cannot be a peer.
+func (r *Registry) Add(domain string) error {
+	domain, err := protocol.ParseDomain(domain)
+	if err != nil {
+		return err
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if domain == r.o.Domain || r.blocked(domain) {
+		return r.policy(domain)
+	}
+	named := 0
+	for name, s := range r.sources {
+		if s.seed && name != domain {
+			named++
+		}
+	}
+	if named >= r.o.Max {
+		return refuse("this node has reached its limit of peers (%d)", r.o.Max)
+	}
+	r.entry(domain).seed = true
+	r.sources[domain] = &source{name: domain, domain: domain, seed: true}
+	r.updateAdmitted()
+	r.signal()
+	return nil
+}

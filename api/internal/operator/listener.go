@@ -31,6 +31,9 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		a.operatorFail(w, r, err)
 		return
 	}
+	if a.Wire.Domain != "" { // so that a command can say which node it has changed
+		h.Set("Mir-Node", a.Wire.Domain)
+	}
 	a.mux.ServeHTTP(w, r)
 }
 

@@ -82,3 +82,11 @@ func (a *API) blockPeer(r *http.Request, domain string) (client.PeerOrder, error
 func (a *API) unblockPeer(r *http.Request, domain string) (client.PeerOrder, error) {
 	return client.PeerOrder{Unblocked: domain}, a.Federation.Unblock(r.Context(), domain)
 }
+
+func (a *API) addPeer(_ *http.Request, domain string) (client.PeerOrder, error) {
+	if err := a.AddPeer(domain); err != nil {
+		return client.PeerOrder{}, wire.Refuse(http.StatusConflict, "check peers.block and peers.max, and `mir admin "+
+			"peer unblock`", "%s cannot be a peer: %v", domain, err)
+	}
+	return client.PeerOrder{Added: domain}, nil
+}

@@ -65,13 +65,16 @@ func (a *API) table() []route {
 	if a.AcknowledgeRestore != nil {
 		routes = append(routes, route{pattern: "POST /admin/restore/acknowledge", handle: order(a.acknowledgeRestore)})
 	}
+	if a.AddPeer != nil {
+		routes = append(routes, route{pattern: "POST /admin/peers/{domain}/add", handle: order(peer("added", a.addPeer))})
+	}
 	return routes
 }
 
 func noRoute(*http.Request) (any, error) {
 	return nil, wire.Refuse(http.StatusNotFound, "GET /metrics, /debug/pprof/, /admin/status, /admin/backup; POST "+
-		"/admin/claims/{id}/erase, /admin/domains/{domain}/forget, /admin/peers/{domain}/retry, …/block, "+
-		"…/unblock; GET /admin/blocks, POST /admin/blocks/{target}, …/lift; "+
+		"/admin/claims/{id}/erase, /admin/domains/{domain}/forget, /admin/peers/{domain}/retry, …/add, "+
+		"…/block, …/unblock; GET /admin/blocks, POST /admin/blocks/{target}, …/lift; "+
 		"GET and POST /admin/issuers, GET /admin/issuers/{id}, POST …/status, …/plan, …/api-keys, "+
 		"…/domain/recheck, DELETE …/api-keys/{keyId}; GET "+
 		"/admin/accounts, /admin/accounts/{account}, POST /admin/accounts/invite, …/logout, …/suspend, DELETE "+

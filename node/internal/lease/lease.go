@@ -69,6 +69,8 @@ type Keeper struct {
 	leader  Leader
 	endTerm context.CancelFunc // ends leader.Term
 	logOpen time.Time          // when a renewal last showed that the log takes entries; zero if none did
+	// takeover is when a new holder began to open a log that had just been open; zero once it has.
+	takeover time.Time
 }
 
 // Leader is the process that held the lease when it was last read.
@@ -141,7 +143,7 @@ func (k *Keeper) read() (current postgres.Lease, renewed bool, err error) {
 	defer k.mu.Unlock()
 	k.leader.Address = current.Address
 	if current.Epoch != before.Epoch {
-		k.beginTerm()
+		k.beginTerm(current.Closed != "")
 	}
 	return current, !current.Until.Equal(before.Until), nil
 }
@@ -168,12 +170,16 @@ func (k *Keeper) take(current postgres.Lease) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.epoch, k.leader.Address = epoch, k.self.Address
-	k.beginTerm()
+	k.beginTerm(true)
 	return nil
 }
 
-// beginTerm ends the last leader's term. The caller holds mu.
-func (k *Keeper) beginTerm() {
+// beginTerm ends the last leader's term. closed says that the new one has not opened the log yet. The
+// caller holds mu.
+func (k *Keeper) beginTerm(closed bool) {
+	if closed && k.takeover.IsZero() && time.Since(k.logOpen) < takeoverWithin {
+		k.takeover = time.Now()
+	}
 	k.endTerm()
 	k.leader.Term, k.endTerm = context.WithCancel(context.Background())
 }
@@ -235,6 +241,16 @@ func (k *Keeper) SawLogOpen(within time.Duration) bool {
 	return !k.logOpen.IsZero() && time.Since(k.logOpen) < within
 }
 
+// takeoverWithin is how long a takeover may last before it counts as an outage.
+const takeoverWithin = 30 * time.Second
+
+// TakingOver reports whether the log is closed only because a new leader has just begun to open it.
+func (k *Keeper) TakingOver() bool {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return time.Since(k.takeover) < takeoverWithin
+}
+
 // ForgetLog makes SawLogOpen false until the next such renewal. A process calls it when it finds
 // that the database has lost commits.
 func (k *Keeper) ForgetLog() { k.setLogOpen(time.Time{}) }
@@ -242,5 +258,5 @@ func (k *Keeper) ForgetLog() { k.setLogOpen(time.Time{}) }
 func (k *Keeper) setLogOpen(at time.Time) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.logOpen = at
+	k.logOpen, k.takeover = at, time.Time{}
 }

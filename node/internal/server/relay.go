@@ -188,10 +188,16 @@ func (receiver Receiver) serve(w http.ResponseWriter, r *http.Request) {
 
 // TryAgain answers 503, and asks the client to repeat the request in a second.
 func TryAgain(w http.ResponseWriter, why string) {
+	w.Header().Set("Retry-After", "1")
+	WriteJSON(w, http.StatusServiceUnavailable, map[string]string{"error": why, "hint": "send the same request again"})
+}
+
+// WriteJSON writes an answer that a process gives without its API. No cache keeps it.
+func WriteJSON(w http.ResponseWriter, status int, value any) {
 	maps.Copy(w.Header(), http.Header{
-		"Content-Type": {"application/json"}, "Retry-After": {"1"}, "Cache-Control": {"no-store"},
+		"Content-Type": {"application/json"}, "Cache-Control": {"private, no-store, max-age=0"},
 		"Access-Control-Allow-Origin": {"*"},
 	})
-	w.WriteHeader(http.StatusServiceUnavailable)
-	_ = json.NewEncoder(w).Encode(map[string]string{"error": why, "hint": "send the same request again"})
+	w.WriteHeader(status)
+	_ = json.NewEncoder(w).Encode(value) // an error means that the client is gone
 }

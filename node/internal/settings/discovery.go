@@ -5,8 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net/http"
+	"time"
 
 	"mirnode/discovery"
+	"mirnode/internal/base/patience"
 	"mirnode/internal/base/pemfile"
 )
 
@@ -57,4 +60,37 @@ func (c *Config) LookUpOwn(ctx context.Context) (*discovery.Report, error) {
 	}
 	report, err := discoverer.Keys(ctx, c.Domain)
 	return report, errors.Join(err, discoverer.Close())
+}
+
+// reachTimeout bounds ReachOwn.
+const reachTimeout = 5 * time.Second
+
+// ReachOwn asks the node's public address whether it is alive, as a peer would. It returns that address,
+// and an error in words for the operator if the node does not answer there.
+func (c *Config) ReachOwn(ctx context.Context) (address string, _ error) {
+	address = c.effective().OwnURL()
+	outside, err := c.effective().NewOutside(slog.New(slog.DiscardHandler))
+	if err != nil {
+		return address, err
+	}
+	defer outside.CloseIdleConnections()
+	ctx, cancel := context.WithTimeout(ctx, patience.Scale(reachTimeout))
+	defer cancel()
+	_, status, err := outside.Document(ctx, address+"/healthz")
+	switch {
+	case err != nil:
+		return address, errors.New(discovery.Explain(err))
+	case status != http.StatusOK:
+		return address, fmt.Errorf("it answers with status %d", status)
+	}
+	return address, nil
+}
+
+// NewOutside returns a client for other machines that obeys the settings of key look-ups.
+func (c Effective) NewOutside(logger *slog.Logger) (*discovery.PeerClient, error) {
+	config, err := c.DiscoveryConfig(logger)
+	if err != nil {
+		return nil, err
+	}
+	return discovery.NewPeerClient(config, discovery.PeerOptions{})
 }

@@ -75,8 +75,8 @@ func (c *Config) ownSettings() []Setting {
 			"allow operator_listen on an address that other machines can reach, although it has no authentication",
 			&c.OperatorAllowRemote),
 		path("ready_file", "FILE",
-			"a file that the node writes as JSON (url, operator, gossip, pid) once it answers, and removes when it "+
-				"stops",
+			"a file that the node writes as JSON (url, operator, gossip, pid) once it has started, and removes "+
+				"when it stops",
 			&c.ReadyFile),
 		duration("shutdown_timeout", "how long running requests may take when the node stops", &c.ShutdownTimeout),
 		{Key: "publish", Unit: "DOMAIN=FILE,…", Help: "domains whose keys are served at /.well-known/mir.json, " +

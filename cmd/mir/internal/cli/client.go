@@ -99,6 +99,7 @@ func NewClientOf(cmd *cobra.Command, text string) (*Client, error) {
 		}
 	}
 	c := &Client{cmd: cmd, Base: base, HTTP: &http.Client{Transport: transport, Timeout: client.DefaultTimeout}}
+	waitForListener(cmd, c.HTTP, transport)
 	if cmd.Flags().Changed(FlagCAFile) {
 		c.CAFile = Setting(cmd, FlagCAFile, envCAFile)
 	}

@@ -7,6 +7,11 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/spf13/cobra"
 
 	"mirnode/discovery"
 )
@@ -47,4 +52,34 @@ func resolveBy(transport *http.Transport, resolvers []string) error {
 		return nil, err
 	}
 	return nil
+}
+
+// wsaConnectionRefused is the number that Windows has for ECONNREFUSED.
+const wsaConnectionRefused = syscall.Errno(10061)
+
+// waitForListener makes the transport repeat a refused connection for as long as --retry-for allows, as
+// while a node restarts. That needs the flag itself: its default must not delay the news of a wrong URL.
+func waitForListener(cmd *cobra.Command, sender *http.Client, transport *http.Transport) {
+	limit, err := cmd.Flags().GetDuration("retry-for")
+	if err != nil || !cmd.Flags().Changed("retry-for") || limit <= 0 {
+		return
+	}
+	sender.Timeout += limit
+	var waiting sync.Mutex // guards patience, which all connections share until one succeeds
+	dial, patience := transport.DialContext, Retries{limit}
+	transport.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+		for {
+			connection, err := dial(ctx, network, address)
+			refused := errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, wsaConnectionRefused)
+			waiting.Lock()
+			if err == nil {
+				patience.Left = limit
+			}
+			again := refused && patience.Wait(cmd, time.Second, "the node refuses connections")
+			waiting.Unlock()
+			if !again {
+				return connection, err
+			}
+		}
+	}
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -11,6 +12,7 @@ import (
 	"net/url"
 	"os"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 
@@ -30,20 +32,34 @@ const (
 	maxReadyBytes = 64 << 10
 )
 
-// AddOperatorFlag gives a command the flag that NewOperatorClient reads.
+// AddOperatorFlag gives a command the flags that NewOperatorClient reads.
 func AddOperatorFlag(cmd *cobra.Command) {
 	cmd.Flags().String(flagOperator, defaultOperator, "the node's operator listener: its URL, unix:PATH, its ready "+
-		"file, or a cluster's folder, which selects its first node "+
-		"(env "+EnvOperator+"; else "+serviceSocket+", if it "+
-		"exists)")
+		"file, or a cluster's folder, which selects its first node (env "+EnvOperator+"; else the listener in the "+
+		"node's settings)")
+	addSettingsFlag(cmd)
+}
+
+// NamesOperator reports whether the user has chosen a node by its listener rather than by its settings.
+func NamesOperator(cmd *cobra.Command) bool {
+	return cmd.Flags().Changed(flagOperator) || os.Getenv(EnvOperator) != "" && namedSettings(cmd) == ""
 }
 
 // NewOperatorClient returns a client of a node's operator listener. It needs no key: whoever can
-// connect is authorised.
+// connect is authorised. Every command finds its node here, by the first of --operator, --config,
+// MIR_CONFIG, MIR_OPERATOR, the package's settings, the package's socket and the default address.
 func NewOperatorClient(cmd *cobra.Command) (*Client, error) {
 	value := Setting(cmd, flagOperator, EnvOperator)
-	if !cmd.Flags().Changed(flagOperator) && os.Getenv(EnvOperator) == "" && Exists(serviceSocket) {
-		value = serviceSocket
+	if !NamesOperator(cmd) {
+		listen, err := listenerInSettings(cmd)
+		switch {
+		case err != nil:
+			return nil, err
+		case listen != "":
+			return operatorInSettings(cmd, listen)
+		case Exists(serviceSocket):
+			value = serviceSocket
+		}
 	}
 	value, err := operatorAddress(value)
 	if err != nil {
@@ -52,11 +68,8 @@ func NewOperatorClient(cmd *cobra.Command) (*Client, error) {
 	return operatorClient(cmd, value)
 }
 
-// OperatorAt returns a client of the operator_listen in a file of settings.
-func OperatorAt(cmd *cobra.Command, listen, file string) (*Client, error) {
-	if _, err := orNoOperator(listen, file); err != nil {
-		return nil, err
-	}
+// operatorInSettings returns a client of the value of operator_listen.
+func operatorInSettings(cmd *cobra.Command, listen string) (*Client, error) {
 	if !strings.HasPrefix(listen, "unix:") {
 		listen = "http://" + listen
 	}
@@ -68,6 +81,25 @@ func OperatorAt(cmd *cobra.Command, listen, file string) (*Client, error) {
 	return c, err
 }
 
+// namingTransport tells the user which node a command has changed, once.
+type namingTransport struct {
+	http.RoundTripper
+	cmd     *cobra.Command
+	address string
+	once    sync.Once
+}
+
+// RoundTrip implements http.RoundTripper.
+func (t *namingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	answer, err := t.RoundTripper.RoundTrip(r)
+	if err == nil && r.Method != http.MethodGet && answer.StatusCode < http.StatusMultipleChoices && !WantsJSON(t.cmd) {
+		t.once.Do(func() { // older nodes and nodes without a domain send no name
+			Note(t.cmd, "Acting on %s at %s.", cmp.Or(answer.Header.Get("Mir-Node"), "the node"), t.address)
+		})
+	}
+	return answer, err
+}
+
 func operatorClient(cmd *cobra.Command, value string) (_ *Client, err error) {
 	c := &Client{
 		cmd: cmd, what: "the operator listener",
@@ -77,7 +109,7 @@ func operatorClient(cmd *cobra.Command, value string) (_ *Client, err error) {
 	}
 	transport := new(http.Transport) // no proxy: it is on this machine
 	c.HTTP = &http.Client{
-		Timeout: client.DefaultTimeout, Transport: transport,
+		Timeout: client.DefaultTimeout, Transport: &namingTransport{RoundTripper: transport, cmd: cmd, address: value},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
 	if path, ok := strings.CutPrefix(value, "unix:"); ok {

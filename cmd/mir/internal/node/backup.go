@@ -51,7 +51,6 @@ func NewBackupCommand() *cobra.Command {
 	}
 	cmd.Flags().StringArrayVar(&folder.Recipients, "recipient", nil,
 		"an age public key to encrypt the backup for; may be repeated (default: the node's backup.recipients)")
-	addConfigFlag(cmd)
 	cli.AddOperatorFlag(cmd)
 	return cmd
 }
@@ -66,7 +65,7 @@ func backupWriter(cmd *cobra.Command, folder *backup.Folder) (func(io.Writer) er
 	operator, status, _, err := askStatus(cmd)
 	if err != nil {
 		config, wrong := loadConfig(cmd)
-		if namesOperator(cmd) || wrong == nil && !cli.Exists(config.DataDir) {
+		if cli.NamesOperator(cmd) || wrong == nil && !cli.Exists(config.DataDir) {
 			return nil, err
 		}
 		if config.Store.URL != "" {
@@ -80,7 +79,7 @@ func backupWriter(cmd *cobra.Command, folder *backup.Folder) (func(io.Writer) er
 		complete(config.Domain, config.Backup.Recipients)
 		return config.BackupSource().Write, wrong
 	}
-	if config, err := loadConfig(cmd); err == nil && !namesOperator(cmd) && len(config.Backup.Recipients) > 0 {
+	if config, err := loadConfig(cmd); err == nil && !cli.NamesOperator(cmd) && len(config.Backup.Recipients) > 0 {
 		complete("", config.Backup.Recipients) // the node may not have read them yet
 	}
 	complete(*cmp.Or(status.Node.Domain, new(string)), status.Machine.BackupRecipients)

@@ -15,23 +15,11 @@ import (
 	"mirnode/node"
 )
 
-// Where the Debian package has the settings, and who runs its service.
-const serverConfig, serviceUser = "/etc/mirnode/node.yaml", "mirnode"
-
-func addConfigFlag(cmd *cobra.Command) {
-	cmd.Flags().String("config", "", "the node's settings (env "+envConfig+"; default: "+serverConfig+", if it exists)")
-}
-
-func configFile(cmd *cobra.Command) string {
-	file := orEnvironment(cli.Flag(cmd, "config"), envConfig)
-	if _, err := os.Stat(serverConfig); !errors.Is(err, os.ErrNotExist) {
-		return cmp.Or(file, serverConfig)
-	}
-	return file
-}
+// serviceUser runs the Debian package's service.
+const serviceUser = "mirnode"
 
 func loadConfig(cmd *cobra.Command) (node.Config, error) {
-	return node.Load(node.Sources{File: configFile(cmd), Environ: os.Environ(), Foreign: otherVariables})
+	return node.Load(node.Sources{File: cli.ConfigFile(cmd), Environ: os.Environ(), Foreign: otherVariables})
 }
 
 // becomeOwner has root go on as the node's user, so that it sees what the node would, and leaves no file that the node
@@ -81,7 +69,7 @@ func setIDs(uid, gid int, groups []int) error {
 
 // serviceOf returns the package's user for the package's settings, if root asks.
 func serviceOf(file string) string {
-	if _, err := user.Lookup(serviceUser); err == nil && file == serverConfig && os.Geteuid() == 0 {
+	if _, err := user.Lookup(serviceUser); err == nil && file == cli.ServerConfig && os.Geteuid() == 0 {
 		return serviceUser
 	}
 	return ""

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"os"
 	"os/signal"
 	"strings"
@@ -18,10 +19,8 @@ import (
 	"mirnode/node"
 )
 
-const envConfig = "MIR_CONFIG"
-
 // otherVariables are MIR_* variables that are not settings of a node.
-var otherVariables = []string{envConfig, cli.EnvNode, cli.EnvOperator, cli.EnvIdentity, cli.EnvAPIKey, "MIR_VECTORS"}
+var otherVariables = []string{cli.EnvConfig, cli.EnvNode, cli.EnvOperator, cli.EnvIdentity, cli.EnvAPIKey, "MIR_VECTORS"}
 
 // NewCommand returns `mir node`.
 func NewCommand() *cobra.Command {
@@ -40,7 +39,7 @@ func NewCommand() *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			sources := node.Sources{
-				File: orEnvironment(file, envConfig), Environ: os.Environ(), Foreign: otherVariables,
+				File: orEnvironment(file, cli.EnvConfig), Environ: os.Environ(), Foreign: otherVariables,
 				Flags: flagValues(given),
 			}
 			config, err := node.Load(sources)
@@ -66,7 +65,7 @@ func NewCommand() *cobra.Command {
 			return runNode(ctx, cmd, config)
 		},
 	}
-	cmd.Flags().StringVar(&file, "config", "", "YAML file with settings (env "+envConfig+")")
+	cmd.Flags().StringVar(&file, "config", "", "YAML file with settings (env "+cli.EnvConfig+")")
 	cmd.Flags().BoolVar(&check, "check", false, "check the configuration and exit")
 	cmd.Flags().String("user", "",
 		"with --check, as root: the user whose permissions are checked (default: the owner of data_dir)")
@@ -96,13 +95,46 @@ func runNode(ctx context.Context, cmd *cobra.Command, config node.Config) (err e
 		}
 	}()
 	fmt.Fprintln(cmd.OutOrStdout(), announcement(config, n))
-	if err := n.WriteReady(); err != nil {
-		return cli.Misuse(errors.Join(fmt.Errorf("ready_file: %w", err), n.Close()))
+	running, stop := context.WithCancel(ctx)
+	defer stop()
+	announced := make(chan error, 1)
+	go func() { announced <- announceReady(running, n, stop) }()
+	failed := n.Run(running)
+	stop()
+	if err := <-announced; err != nil {
+		return cli.Misuse(errors.Join(fmt.Errorf("ready_file: %w", err), failed))
 	}
-	if err := errors.Join(n.Run(ctx), n.RemoveReady()); err != nil {
+	if err := errors.Join(failed, n.RemoveReady()); err != nil {
 		return cli.Unreachable(err)
 	}
 	return nil
+}
+
+// announceReady tells supervisors when the node has finished starting. It calls stop if it cannot write
+// the ready file.
+func announceReady(ctx context.Context, n *node.Node, stop func()) error {
+	if n.AwaitStart(ctx); ctx.Err() != nil {
+		return nil //nolint:nilerr // the node is stopping already
+	}
+	if err := n.WriteReady(); err != nil {
+		stop()
+		return err
+	}
+	notifySystemd(ctx, "READY=1")
+	return nil
+}
+
+// notifySystemd sends a state as sd_notify(3) does, if systemd has started the node.
+func notifySystemd(ctx context.Context, state string) {
+	socket := os.Getenv("NOTIFY_SOCKET")
+	if socket == "" {
+		return
+	}
+	// After a failure, systemd itself reports that the service has not started.
+	if connection, err := new(net.Dialer).DialContext(ctx, "unixgram", socket); err == nil {
+		_, _ = io.WriteString(connection, state)
+		_ = connection.Close()
+	}
 }
 
 // announcement is the line that says where the node listens.

@@ -28,7 +28,7 @@ func NewSetupCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "setup",
 		Short: "Set up a node on this server, and list what is still missing",
-		Long: "Writes " + serverConfig + ", the node's key and its mir.json, and asks for any value that you do not\n" +
+		Long: "Writes " + cli.ServerConfig + ", the node's key and its mir.json, and asks for any value that you do not\n" +
 			"give as a flag. It then checks each step towards a live node. You can run it again at any time,\n" +
 			"because it overwrites nothing. Its exit code is then 1 as long as something is missing.",
 		Example: "  mir setup\n  mir setup --domain node.example --proxy --resolver 127.0.0.1",
@@ -45,12 +45,12 @@ func NewSetupCommand() *cobra.Command {
 	f.StringVar(&server.Network, "network", node.Production, "production, staging or development")
 	f.StringVar(&server.Dir, "dir", "", "keep everything in this folder, instead of /etc and /var")
 	cmd.MarkFlagsMutuallyExclusive("proxy", "tls-cert")
-	addConfigFlag(cmd)
+	cli.AddConfigFlag(cmd)
 	return cmd
 }
 
 func runSetup(cmd *cobra.Command, server *configs.Server) error {
-	file := cmp.Or(configFile(cmd), serverConfig)
+	file := cmp.Or(cli.ConfigFile(cmd), cli.ServerConfig)
 	if server.Dir != "" {
 		file = filepath.Join(server.Dir, "node.yaml")
 	}

@@ -47,7 +47,7 @@ func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.Public
 	}
 	start, reach := "systemctl enable --now mirnode",
 		"Point the domain's A or AAAA record at this server, and open port 443."
-	if file != serverConfig {
+	if file != cli.ServerConfig {
 		start = "mir node --config " + cli.ShellQuote(file)
 	}
 	if silent == nil {
@@ -88,12 +88,12 @@ func printSteps(cmd *cobra.Command, file string, c *node.Config) (missing bool, 
 	steps, page := stepsOf(cmd, file, c, key), cli.NewPage(cmd.OutOrStdout())
 	page.Text(fmt.Sprintf("The node of %s has its settings in %s, and its key in %s.\n", c.Domain, file,
 		c.Expect().KeyPath))
-	if file != serverConfig {
+	if file != cli.ServerConfig {
 		absolute, err := filepath.Abs(file) // the variable has to work in any folder
 		if err != nil {
 			return false, err
 		}
-		page.Text(fmt.Sprintf("For mir status, backup and admin: export %s=%s %s=%s\n", envConfig,
+		page.Text(fmt.Sprintf("For mir status, backup and admin: export %s=%s %s=%s\n", cli.EnvConfig,
 			cli.ShellQuote(absolute), cli.EnvOperator, cli.ShellQuote(c.OperatorListen)))
 	}
 	for i, s := range steps {

@@ -3,7 +3,6 @@ package node
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"strings"
 	"time"
 
@@ -42,28 +41,20 @@ func NewStatusCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().DurationVar(&patience, "wait", 0, "how long to wait for the node to accept claims")
-	addConfigFlag(cmd)
 	cli.AddOperatorFlag(cmd)
 	return cmd
 }
 
-func namesOperator(cmd *cobra.Command) bool {
-	return cmd.Flags().Changed("operator") || os.Getenv(cli.EnvOperator) != "" &&
-		orEnvironment(cli.Flag(cmd, "config"), envConfig) == ""
-}
+// takeoverPatience is how long a request for the status waits for a new leader on PostgreSQL.
+const takeoverPatience = 15 * time.Second
 
-// askStatus asks the operator listener that a flag names, or else the settings.
-func askStatus(cmd *cobra.Command) (operator *cli.Client, _ *client.Status, raw []byte, err error) {
-	if namesOperator(cmd) || configFile(cmd) == "" {
-		operator, err = cli.NewOperatorClient(cmd)
-	} else if config, wrong := loadConfig(cmd); wrong != nil {
-		err = wrong
-	} else {
-		operator, err = cli.OperatorAt(cmd, config.OperatorListen, configFile(cmd))
-	}
+// askStatus asks the command's node for its status.
+func askStatus(cmd *cobra.Command) (*cli.Client, *client.Status, []byte, error) {
+	operator, err := cli.NewOperatorClient(cmd)
 	if err != nil {
 		return nil, nil, nil, err
 	}
+	operator.Patience = takeoverPatience
 	status, raw, err := cli.Get[client.Status](operator, "/admin/status")
 	return operator, status, raw, err
 }
@@ -100,6 +91,7 @@ func printStatus(cmd *cobra.Command, status *client.Status, blocks []client.Bloc
 	s.machine()
 	s.budgets()
 	s.mail()
+	s.outside(cmd)
 	if len(s.todo) == 0 {
 		s.Text("\nNothing needs attention.")
 	} else {
@@ -125,10 +117,18 @@ func (s *screen) checks() {
 				map[bool]string{true: "answers", false: "does not answer"}[check.OK])
 		}
 		if check.Detail != "" {
-			s.needs(check.Detail, "%s", cmp.Or(mends[check.Name],
-				"The node's output has more. If you installed the package, run: journalctl -e -u mirnode"))
+			s.needs(check.Detail, "%s", s.mend(check.Name))
 		}
 	}
+}
+
+// mend says what to do about a check that fails.
+func (s *screen) mend(check string) string {
+	if b := s.Machine.Budgets; check == "coverage" && b != nil && b.Postponed > 0 {
+		return "The node has postponed records that did not fit on its disk or into its storage budgets, and fetches " +
+			"them once they fit. The manual has more: /manual/reference/budgets"
+	}
+	return cmp.Or(mends[check], "The node's output has more. If you installed the package, run: journalctl -e -u mirnode")
 }
 
 // maxPeerLines is how many peers that are well get a line.
@@ -143,6 +143,7 @@ func (s *screen) federation() {
 		if log.Own {
 			s.Addf("log", "%s, size %d; %s, cosigned size %d", log.Origin, log.Size, cli.Plural(cosigners, "cosigner"),
 				log.CosignedSize)
+			s.unmirrored(cosigners)
 		} else if log.Frozen != "" {
 			s.needs(log.Origin+" is frozen: "+log.Frozen, "Tell its operator. GET /log/forks has the proof.")
 		}
@@ -169,6 +170,17 @@ func (s *screen) federation() {
 			s.needs(p.Domain+": "+trouble, "If it has closed permanently, remove it from peers.domains. Otherwise "+
 				"ask its operator. Then: mir admin peer retry %s", cli.ShellQuote(p.Domain))
 		}
+	}
+}
+
+// unmirrored warns of a log that would be lost with this machine. A peer gets a minute to cosign.
+func (s *screen) unmirrored(cosigners int) {
+	const problem = "no other node mirrors this node's log, so a lost disk would lose everything since the last backup"
+	switch {
+	case len(s.Peers) == 0:
+		s.needs(problem, "Agree with another operator that each of you runs: mir admin peer add DOMAIN")
+	case cosigners == 0 && s.UptimeSeconds > 60:
+		s.needs(problem, "Ask the operators of your peers to add this node to theirs.")
 	}
 }
 
@@ -247,6 +259,10 @@ func (s *screen) backups() {
 		s.Add("backup", "none yet")
 	} else {
 		s.Addf("backup", "%s ago", roughly(age))
+	}
+	if every > 0 && len(m.BackupRecipients) == 0 {
+		s.needs("the scheduled backups are not encrypted, although they contain private keys",
+			"Set backup.recipients, and restart the node.")
 	}
 	switch {
 	case m.BackupError != "":

@@ -39,7 +39,7 @@ func NewStoreCommand() *cobra.Command {
 		RunE:  runCompact,
 	}
 	addCheckFlags(check)
-	addConfigFlag(compact)
+	cli.AddConfigFlag(compact)
 	return cli.Group("store", "Maintain a node's data", check, compact, newCopyCommand())
 }
 
@@ -79,7 +79,7 @@ func sizeOf(dir string) (size uint64) {
 func addCheckFlags(cmd *cobra.Command) {
 	cmd.Flags().StringArray("receipt", nil,
 		"a receipt, or an answer that contains one, whose entry must be in the data; may be repeated")
-	addConfigFlag(cmd)
+	cli.AddConfigFlag(cmd)
 }
 
 // asOwner reads the settings and the receipts, and goes on as the node's user.
@@ -107,7 +107,7 @@ func asOwner(cmd *cobra.Command) (dataDir string, want backup.Expect, _ error) {
 		}
 		want.Receipts = append(want.Receipts, receipt)
 	}
-	if err := makeFolders(serviceOf(configFile(cmd)), config.DataDir); err != nil {
+	if err := makeFolders(serviceOf(cli.ConfigFile(cmd)), config.DataDir); err != nil {
 		return "", want, err
 	}
 	_, err = becomeOwner("", config.DataDir)

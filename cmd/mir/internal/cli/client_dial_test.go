@@ -1,0 +1,56 @@
+package cli
+
+import (
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/spf13/cobra"
+)
+
+// onWrite is an error stream that calls a function.
+type onWrite func()
+
+func (f onWrite) Write(p []byte) (int, error) {
+	f()
+	return len(p), nil
+}
+
+func TestRetryForOutlastsARestart(t *testing.T) {
+	server := httptest.NewUnstartedServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer server.Close()
+	address := server.Listener.Addr().String()
+	_ = server.Listener.Close()
+	cmd := &cobra.Command{}
+	AddNodeFlags(cmd)
+	cmd.Flags().Duration("retry-for", time.Minute, "")
+	cmd.SetContext(t.Context())
+	cmd.SetErr(onWrite(sync.OnceFunc(func() { // the command says that it is waiting
+		listener, err := net.Listen("tcp", address)
+		if err != nil {
+			t.Error(err)
+			return
+		}
+		server.Listener = listener
+		server.Start()
+	})))
+	ask := func() error {
+		node, err := NewClientOf(cmd, "http://"+address)
+		if err == nil {
+			_, err = node.Ask(http.MethodGet, "/healthz", "", nil)
+		}
+		return err
+	}
+	if ask() == nil {
+		t.Fatal("without the flag, the command waited for a node that is not there")
+	}
+	if err := cmd.Flags().Set("retry-for", "30s"); err != nil {
+		t.Fatal(err)
+	}
+	if err := ask(); err != nil {
+		t.Errorf("with the flag: %v", err)
+	}
+}

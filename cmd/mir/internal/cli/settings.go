@@ -1,0 +1,74 @@
+//go:build !windows
+
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/configs"
+	"mirnode/node"
+)
+
+const (
+	// EnvConfig names the file with a node's settings.
+	EnvConfig = "MIR_CONFIG"
+	// ServerConfig is where the Debian package keeps the settings.
+	ServerConfig = "/etc/mirnode/node.yaml"
+)
+
+// AddConfigFlag gives a command the flag that ConfigFile reads. AddOperatorFlag includes it.
+func AddConfigFlag(cmd *cobra.Command) { addSettingsFlag(cmd) }
+
+func addSettingsFlag(cmd *cobra.Command) {
+	cmd.Flags().String("config", "", "the node's settings (env "+EnvConfig+"; default: "+ServerConfig+", if it exists)")
+}
+
+// namedSettings returns the file that --config or MIR_CONFIG names, or "".
+func namedSettings(cmd *cobra.Command) string {
+	return cmp.Or(Flag(cmd, "config"), strings.TrimSpace(os.Getenv(EnvConfig)))
+}
+
+// ConfigFile returns the file with the settings of the node that a command is about, or "" if there is none.
+func ConfigFile(cmd *cobra.Command) string {
+	if _, err := os.Stat(ServerConfig); !errors.Is(err, os.ErrNotExist) {
+		return cmp.Or(namedSettings(cmd), ServerConfig)
+	}
+	return namedSettings(cmd)
+}
+
+// ReadConfig loads the settings in ConfigFile. Unlike a node, it ignores MIR_* variables that are not
+// settings, because an operator's shell may have those of any command. After an error, the result has
+// the settings that could be read.
+func ReadConfig(cmd *cobra.Command) (node.Config, error) {
+	defaults := node.Default()
+	settings := defaults.Settings()
+	environ := slices.DeleteFunc(os.Environ(), func(line string) bool {
+		return !slices.ContainsFunc(settings, func(s node.Setting) bool { return strings.HasPrefix(line, s.Env()+"=") })
+	})
+	return node.Load(node.Sources{File: ConfigFile(cmd), Environ: environ})
+}
+
+// listenerInSettings returns the operator_listen of ConfigFile, or "" if no node has been set up there.
+// A mistake elsewhere in the file does not keep the operator from a node that is running.
+func listenerInSettings(cmd *cobra.Command) (string, error) {
+	file, named := ConfigFile(cmd), namedSettings(cmd) != ""
+	if text, _ := os.ReadFile(file); !named && (file == "" || configs.IsUnset(text)) {
+		return "", nil
+	}
+	config, err := ReadConfig(cmd)
+	switch {
+	case config.OperatorListen != "":
+		return config.OperatorListen, nil
+	case !named && Exists(serviceSocket):
+		return "", nil
+	case err != nil:
+		return "", err
+	}
+	return orNoOperator("", file)
+}

@@ -1,0 +1,114 @@
+package node
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+
+	"go.yaml.in/yaml/v3"
+
+	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/base/textfile"
+)
+
+// addToSetting adds a plain value to a list such as peers.domains in a valid file of settings, unless the
+// list has it. The file keeps its comments, its owner and its permissions.
+func addToSetting(file, group, name, value string) error {
+	file, err := filepath.EvalSymlinks(file)
+	if err != nil {
+		return err
+	}
+	info, err := os.Stat(file)
+	if err != nil {
+		return err
+	}
+	text, err := textfile.Read(file, textfile.MaxSmall)
+	if err != nil {
+		return err
+	}
+	if text, err = withListItem(text, group, name, value); err != nil {
+		return fmt.Errorf("%s: %w", file, err)
+	}
+	if err := atomicfile.WriteFile(file, text, info.Mode().Perm()); err != nil {
+		return err
+	}
+	owner := info.Sys().(*syscall.Stat_t)
+	return errors.Join(os.Chmod(file, info.Mode().Perm()), os.Chown(file, int(owner.Uid), int(owner.Gid)))
+}
+
+// withListItem changes only the line of a list that is written as [a, b]. In any other case the
+// document is written anew, which can change its white space.
+func withListItem(text []byte, group, name, value string) ([]byte, error) {
+	var document yaml.Node
+	if err := yaml.Unmarshal(text, &document); err != nil {
+		return nil, err
+	}
+	if len(document.Content) == 0 || document.Content[0].Kind != yaml.MappingNode {
+		return nil, errors.New("the file has no settings")
+	}
+	list := entryOf(document.Content[0], group+"."+name)
+	if list == nil {
+		list = needEntry(needEntry(document.Content[0], group), name)
+	}
+	if list.Kind != yaml.SequenceNode { // it is empty, or a text with commas
+		items := strings.FieldsFunc(list.Value, func(r rune) bool { return r == ',' || r == ' ' })
+		if list.Tag == "!!null" {
+			items = nil
+		}
+		*list = yaml.Node{Kind: yaml.SequenceNode, LineComment: list.LineComment}
+		for _, item := range items {
+			list.Content = append(list.Content, &yaml.Node{Kind: yaml.ScalarNode, Value: item})
+		}
+	}
+	if slices.ContainsFunc(list.Content, func(n *yaml.Node) bool { return strings.EqualFold(n.Value, value) }) {
+		return text, nil
+	}
+	if list.Style == yaml.FlowStyle {
+		return insertAfterBracket(text, list, value), nil
+	}
+	list.Content = append(list.Content, &yaml.Node{Kind: yaml.ScalarNode, Value: value})
+	var out bytes.Buffer
+	encoder := yaml.NewEncoder(&out)
+	encoder.SetIndent(2)
+	err := errors.Join(encoder.Encode(&document), encoder.Close())
+	return out.Bytes(), err
+}
+
+func insertAfterBracket(text []byte, list *yaml.Node, value string) []byte {
+	if len(list.Content) > 0 {
+		value += ", "
+	}
+	lines := strings.SplitAfter(string(text), "\n")
+	line := []rune(lines[list.Line-1])
+	before, after, _ := strings.Cut(string(line[list.Column-1:]), "[")
+	lines[list.Line-1] = string(line[:list.Column-1]) + before + "[" + value + after
+	return []byte(strings.Join(lines, ""))
+}
+
+// entryOf returns the value of a key in a mapping, or nil.
+func entryOf(mapping *yaml.Node, key string) *yaml.Node {
+	for pair := range slices.Chunk(mapping.Content, 2) {
+		if pair[0].Value == key {
+			return pair[1]
+		}
+	}
+	return nil
+}
+
+// needEntry is entryOf, but adds a key that is missing. An empty node becomes a mapping.
+func needEntry(mapping *yaml.Node, key string) *yaml.Node {
+	if mapping.Kind != yaml.MappingNode {
+		*mapping = yaml.Node{Kind: yaml.MappingNode}
+	}
+	value := entryOf(mapping, key)
+	if value == nil {
+		value = &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!null"}
+		mapping.Content = append(mapping.Content, &yaml.Node{Kind: yaml.ScalarNode, Value: key}, value)
+	}
+	return value
+}
