@@ -28,6 +28,7 @@ type Server struct {
 	Domain, Network string
 	Proxy           bool
 	Cert, Key       string // without Proxy
+	ACME            string // the URL of an authority's directory, instead of Cert and Key
 	Resolver        string // "": the system's
 	Document        string // the domain's mir.json
 	Dir             string // in place of the system's folders; "" for those
@@ -39,12 +40,15 @@ func (s Server) Settings() string {
 		"# domain: node.example", "domain: " + s.Domain, "network: production", "network: " + s.Network,
 		"# publish: {node.example: /etc/mirnode/mir.json}", fmt.Sprintf("publish: {%s: %q}", s.Domain, s.Document),
 	}
-	if s.Proxy {
+	const files = "# tls: {cert: /etc/mirnode/fullchain.pem, key: /etc/mirnode/privkey.pem}"
+	switch {
+	case s.Proxy:
 		changes = append(changes, "# listen: 127", "listen: 127", "# trusted", "trusted")
-	} else {
-		changes = append(changes, `# listen: "`, `listen: "`,
-			"# tls: {cert: /etc/mirnode/fullchain.pem, key: /etc/mirnode/privkey.pem}",
-			fmt.Sprintf("tls: {cert: %q, key: %q}", s.Cert, s.Key))
+	case s.ACME != "":
+		changes = append(changes, `# listen: "`, `listen: "`, files, fmt.Sprintf("tls: {acme: %q}", s.ACME),
+			"It reloads the files when they change.", "It gets and renews its own certificate.")
+	default:
+		changes = append(changes, `# listen: "`, `listen: "`, files, fmt.Sprintf("tls: {cert: %q, key: %q}", s.Cert, s.Key))
 	}
 	if s.Resolver != "" {
 		changes = append(changes, "resolvers: []", fmt.Sprintf("resolvers: [%q]", s.Resolver))

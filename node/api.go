@@ -59,6 +59,10 @@ func (p *parts) newAPI() (*api.API, error) {
 		Requests: api.RequestLog(c.Log.Requests), LogClients: c.Log.Clients,
 		PartnersOnly: c.PartnersOnly(), // a follower needs it too, in order to forward claims
 	}
+	if c.TLS.ACME != "" {
+		options.Checks = append(options.Checks,
+			api.Check{Name: "certificate", Ready: func(context.Context) error { return nil }, Doubt: p.certificates.Doubt})
+	}
 	if p.key != nil {
 		if err := p.addFederation(&options); err != nil {
 			return nil, err

@@ -24,7 +24,7 @@ type Node struct {
 type environment struct {
 	config       settings.Effective
 	logger       *slog.Logger
-	certificates *server.Certificates // nil without tls.cert
+	certificates *server.Certificates // nil for plain HTTP
 }
 
 // backend is what stands behind the listeners: the parts of a node on files, or a process on a
@@ -53,10 +53,8 @@ func (n *Node) open(ctx context.Context) (err error) {
 	if warning := c.UnexpandedWarning(); warning != "" {
 		n.logger.Warn(warning)
 	}
-	if c.TLS.Cert != "" {
-		if n.certificates, err = server.LoadCertificates(c.TLS.Cert, c.TLS.Key, n.logger); err != nil {
-			return err
-		}
+	if n.certificates, err = c.Certificates(n.logger); err != nil {
+		return err
 	}
 	if err := os.MkdirAll(c.DataDir, 0o700); err != nil {
 		return fmt.Errorf("data_dir: %w", err)
@@ -114,7 +112,7 @@ func (n *Node) Operator() string { return n.listeners.Operator() }
 // GossipAddress returns the address for hints from other nodes, or "".
 func (n *Node) GossipAddress() string { return n.backend.gossipAddress() }
 
-// Reload reads the certificate files again. It may be called from any goroutine.
+// Reload reads the certificate files again, or repeats a failed order of a certificate. It may be called from any goroutine.
 func (n *Node) Reload() {
 	if n.certificates != nil {
 		n.certificates.Reload()

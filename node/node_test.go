@@ -111,13 +111,11 @@ type running struct {
 	stop func() error // stops the node and returns the result of Run
 }
 
-// logWatcher receives a node's log, and is called when the node reports that it accepts entries.
-type logWatcher func()
+// logWatcher is called with each line of a node's log.
+type logWatcher func(line string)
 
-func (opened logWatcher) Write(line []byte) (int, error) {
-	if strings.Contains(string(line), "the local log is complete") {
-		opened()
-	}
+func (watch logWatcher) Write(line []byte) (int, error) {
+	watch(string(line))
 	return len(line), nil
 }
 
@@ -125,8 +123,19 @@ func (opened logWatcher) Write(line []byte) (int, error) {
 // so run waits for that. It does not wait for a process on PostgreSQL, which may be a follower.
 func (network *testNetwork) run(t *testing.T) running {
 	t.Helper()
+	return network.runWatched(t, func(string) {})
+}
+
+// runWatched is run for a test that reads the node's log.
+func (network *testNetwork) runWatched(t *testing.T, watch logWatcher) running {
+	t.Helper()
 	opened := make(chan struct{})
-	watcher := logWatcher(sync.OnceFunc(func() { close(opened) }))
+	open := sync.OnceFunc(func() { close(opened) })
+	watcher := logWatcher(func(line string) {
+		if watch(line); strings.Contains(line, "the local log is complete") {
+			open()
+		}
+	})
 	n, err := node.New(t.Context(), network.config, slog.New(slog.NewTextHandler(watcher, nil)))
 	if err != nil {
 		t.Fatal(err)

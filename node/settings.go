@@ -49,7 +49,7 @@ type (
 	Store = settings.Store
 	// Tiers are the limits of plans, by the plan's name.
 	Tiers = settings.Tiers
-	// TLS names the certificate's files.
+	// TLS says where the certificate comes from.
 	TLS = settings.TLS
 )
 

@@ -3,12 +3,16 @@ package server
 import (
 	"context"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"log/slog"
 	"os"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"golang.org/x/crypto/acme"
 
 	"mirnode/internal/base/textfile"
 )
@@ -21,7 +25,8 @@ const certificateCheck = time.Minute
 type Certificates struct {
 	certFile, keyFile string
 	logger            *slog.Logger
-	current           atomic.Pointer[loadedCertificate]
+	current           atomic.Pointer[loadedCertificate] // nil only until the first one has been ordered
+	ordering          *ordering                         // nil if the operator provides the files
 }
 
 type loadedCertificate struct {
@@ -72,8 +77,16 @@ func (c *Certificates) changed() (times [2]time.Time, err error) {
 	return times, nil
 }
 
-// Reload reads the files. If that fails, the current certificate stays.
+// Reload reads the files. If that fails, the current certificate stays. With an authority, it
+// repeats a failed order instead.
 func (c *Certificates) Reload() {
+	if c.ordering != nil {
+		select {
+		case c.ordering.retry <- struct{}{}:
+		default: // an attempt is due already
+		}
+		return
+	}
 	loaded, err := c.load()
 	if err != nil {
 		c.logger.Error("cannot read the certificate, so the previous one stays in use", "error", err)
@@ -83,8 +96,12 @@ func (c *Certificates) Reload() {
 	c.logger.Info("certificate loaded", "names", loaded.pair.Leaf.DNSNames, "until", loaded.pair.Leaf.NotAfter)
 }
 
-// Watch reloads the certificate when its files change, until ctx ends.
+// Watch reloads the certificate when its files change, or renews it at its authority, until ctx ends.
 func (c *Certificates) Watch(ctx context.Context) {
+	if c.ordering != nil {
+		c.keepOrdering(ctx)
+		return
+	}
 	tick := time.NewTicker(certificateCheck)
 	defer tick.Stop()
 	for {
@@ -99,15 +116,31 @@ func (c *Certificates) Watch(ctx context.Context) {
 	}
 }
 
-// Expires returns the end of the current certificate's validity.
-func (c *Certificates) Expires() time.Time { return c.current.Load().pair.Leaf.NotAfter }
+// Expires returns the end of the current certificate's validity, or zero if there is none yet.
+func (c *Certificates) Expires() time.Time {
+	if current := c.current.Load(); current != nil {
+		return current.pair.Leaf.NotAfter
+	}
+	return time.Time{}
+}
 
 func (c *Certificates) config() *tls.Config {
-	return &tls.Config{
-		MinVersion: tls.VersionTLS12,
-		NextProtos: []string{"h2", "http/1.1"},
-		GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
-			return &c.current.Load().pair, nil
-		},
+	config := &tls.Config{MinVersion: tls.VersionTLS12, NextProtos: []string{"h2", "http/1.1"}, GetCertificate: c.choose}
+	if c.ordering != nil {
+		config.NextProtos = append(config.NextProtos, acme.ALPNProto)
 	}
+	return config
+}
+
+// choose returns the certificate for a handshake, which may be the authority's validation.
+func (c *Certificates) choose(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+	if c.ordering != nil && slices.Equal(hello.SupportedProtos, []string{acme.ALPNProto}) {
+		if answer := c.ordering.challenge.Load(); answer != nil {
+			return answer, nil
+		}
+	}
+	if current := c.current.Load(); current != nil {
+		return &current.pair, nil
+	}
+	return nil, errors.New("the node has no certificate yet")
 }

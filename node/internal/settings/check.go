@@ -86,7 +86,7 @@ func (c *Config) Warnings() []string {
 	if c.Network == Development {
 		return warnings
 	}
-	if c.TLS.Cert == "" && (!onLoopback(c.Listen) || c.Metrics.Listen != "" && !onLoopback(c.Metrics.Listen)) {
+	if !c.servesHTTPS() && (!onLoopback(c.Listen) || c.Metrics.Listen != "" && !onLoopback(c.Metrics.Listen)) {
 		warnings = append(warnings, "listen: other machines reach the node over plain HTTP, so API keys and tokens "+
 			"are not encrypted: set tls.cert, or listen on 127.0.0.1 behind a proxy")
 	}

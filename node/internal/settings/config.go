@@ -61,8 +61,11 @@ type Config struct {
 	unexpanded string // data_dir as written, if its ~ or $ is the name of a folder that has a store
 }
 
-// TLS names the certificate's files. Both are set, or none.
-type TLS struct{ Cert, Key string }
+// TLS says where the certificate comes from.
+type TLS struct {
+	Cert, Key string // the certificate's files; both are set, or none
+	ACME      string // instead, the URL of the directory of an authority that issues it
+}
 
 // Log has the settings of the log output.
 type Log struct {

@@ -67,6 +67,8 @@ func (c *Config) ownSettings() []Setting {
 		text("listen", "ADDR:PORT", "the address of the public API; port 0 picks a free port", &c.Listen),
 		path("tls.cert", "FILE", "certificate chain in PEM; with it, the API is served over HTTPS", &c.TLS.Cert),
 		path("tls.key", "FILE", "the certificate's private key in PEM", &c.TLS.Key),
+		text("tls.acme", "URL", "the directory of an ACME certificate authority, from which the node gets and renews "+
+			"its own certificate; by setting it, you accept that authority's terms", &c.TLS.ACME),
 		list("trusted_proxies", "PREFIX,…",
 			"address ranges of reverse proxies whose X-Forwarded-For names the client", &c.TrustedProxies),
 		path("operator_listen", "ADDR:PORT|unix:PATH",

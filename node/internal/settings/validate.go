@@ -28,7 +28,7 @@ const (
 // that is wrong, and what to write instead.
 func (c *Config) Validate() error {
 	return errors.Join(c.checkIdentity(), c.checkListeners(), c.checkLog(), c.checkDiscovery(), c.checkFederation(),
-		c.checkKeep(),
+		c.checkKeep(), c.checkACME(),
 		c.checkIssuers(), c.checkAccounts(), c.checkBackup(), c.checkDatabase(), c.checkNumbers())
 }
 

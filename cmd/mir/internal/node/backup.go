@@ -108,8 +108,10 @@ func NewRestoreCommand() *cobra.Command {
 		Args: cobra.ExactArgs(1),
 		RunE: runRestore,
 	}
-	cmd.Flags().String("identity", "", "the age key file, for an encrypted backup")
+	cmd.Flags().String("identity", "", "the age key file, for an encrypted backup (default: the node's recovery file)")
+	cmd.Flags().String("recovery", "", "on a new machine: a recovery file, whose settings and keys are restored first")
 	cmd.Flags().Bool("dry-run", false, "only check the backup, in a temporary folder; the node can keep running")
+	cmd.MarkFlagsMutuallyExclusive("recovery", "dry-run")
 	addCheckFlags(cmd)
 	return cmd
 }
@@ -120,18 +122,9 @@ func runRestore(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	defer file.Close() //nolint:errcheck // it is only read
-	var identities []byte
-	if path := cli.Flag(cmd, "identity"); path != "" {
-		if identities, err = cli.ReadText(cmd, path, 1<<20); err != nil {
-			return err
-		}
-	}
-	archive, err := backup.Open(file, string(identities))
-	if errors.Is(err, backup.ErrEncrypted) {
-		return cli.WithHint(err.Error(), "Name the file that age-keygen created: --identity FILE")
-	}
+	archive, err := openBackup(cmd, file)
 	if err != nil {
-		return cli.Rejected(err)
+		return err
 	}
 	dir, want, err := asOwner(cmd)
 	if err != nil {
@@ -162,4 +155,37 @@ func runRestore(cmd *cobra.Command, args []string) error {
 	cli.Note(cmd, "Start the node. Its peers will return the records that came after the backup. If it has no peers "+
 		"and signed anything after the backup, raise origin.epoch first, or it may sign a second history.")
 	return noteReview(cmd, folder)
+}
+
+// openBackup decrypts a backup. With --recovery it then restores the files in the recovery file, which
+// has proved by then to belong to an encrypted backup.
+func openBackup(cmd *cobra.Command, file io.Reader) (_ io.Reader, err error) {
+	var given *recovery
+	if path := cli.Flag(cmd, "recovery"); path != "" {
+		if given, err = readRecovery(path); err != nil {
+			return nil, err
+		}
+	}
+	var identities []byte
+	switch path := cli.Flag(cmd, "identity"); {
+	case path != "":
+		if identities, err = cli.ReadText(cmd, path, maxRecoveryBytes); err != nil {
+			return nil, err
+		}
+	case given != nil:
+		identities = []byte(given.key.String())
+	case cli.ConfigFile(cmd) != "":
+		identities, _ = os.ReadFile(recoveryPath(cli.ConfigFile(cmd))) // the backup may need none
+	}
+	archive, err := backup.Open(file, string(identities))
+	switch {
+	case errors.Is(err, backup.ErrEncrypted):
+		return nil, cli.WithHint(err.Error(),
+			"Name your recovery file with --recovery FILE, or the file that age-keygen created with --identity FILE.")
+	case err != nil:
+		return nil, cli.Rejected(err)
+	case given != nil:
+		return archive, given.install(cmd)
+	}
+	return archive, nil
 }

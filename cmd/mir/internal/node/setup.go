@@ -14,13 +14,18 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirnode/backup"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/configs"
 	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/base/masterkey"
 	"mirnode/internal/base/pemfile"
 	"mirnode/internal/base/textfile"
 	"mirnode/node"
 )
+
+// letsEncrypt is the authority of --acme without a URL.
+const letsEncrypt = "https://acme-v02.api.letsencrypt.org/directory"
 
 // NewSetupCommand returns `mir setup`.
 func NewSetupCommand() *cobra.Command {
@@ -28,23 +33,28 @@ func NewSetupCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "setup",
 		Short: "Set up a node on this server, and list what is still missing",
-		Long: "Writes " + cli.ServerConfig + ", the node's key and its mir.json, and asks for any value that you do not\n" +
-			"give as a flag. It then checks each step towards a live node. You can run it again at any time,\n" +
-			"because it overwrites nothing. Its exit code is then 1 as long as something is missing.",
-		Example: "  mir setup\n  mir setup --domain node.example --proxy --resolver 127.0.0.1",
+		Long: "Writes " + cli.ServerConfig + ", the node's keys, its mir.json and its recovery file, and asks for\n" +
+			"any value that you do not give as a flag. It then checks each step towards a live node. You can run\n" +
+			"it again at any time, because it only adds what is missing and updates the recovery file. Its exit\n" +
+			"code is then 1 as long as something is missing.",
+		Example: "  mir setup\n  mir setup --domain node.example --acme --resolver 127.0.0.1",
 		Args:    cobra.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return runSetup(cmd, &server) },
 	}
 	f := cmd.Flags()
 	f.StringVar(&server.Domain, "domain", "", "the node's domain, as in node.example")
+	f.StringVar(&server.ACME, "acme", "", "the node gets its own certificate from Let's Encrypt, or from the "+
+		"authority in --acme=URL; you accept that authority's terms")
+	f.Lookup("acme").NoOptDefVal = letsEncrypt
 	f.BoolVar(&server.Proxy, "proxy", false, "a reverse proxy on this machine handles HTTPS")
-	f.StringVar(&server.Cert, "tls-cert", "", "file with the certificate chain, if the node handles HTTPS itself")
+	f.StringVar(&server.Cert, "tls-cert", "", "file with the certificate chain, if you provide the certificate")
 	f.StringVar(&server.Key, "tls-key", "", "file with the private key for --tls-cert")
 	f.StringVar(&server.Resolver, "resolver", "", "a validating DNS resolver: an address, or tls://ADDR:853#NAME "+
 		"(default: the system's)")
 	f.StringVar(&server.Network, "network", node.Production, "production, staging or development")
 	f.StringVar(&server.Dir, "dir", "", "keep everything in this folder, instead of /etc and /var")
-	cmd.MarkFlagsMutuallyExclusive("proxy", "tls-cert")
+	f.Bool("recovery", false, "give an existing node a recovery file, and encrypt its backups for that file")
+	cmd.MarkFlagsMutuallyExclusive("proxy", "tls-cert", "acme")
 	cli.AddConfigFlag(cmd)
 	return cmd
 }
@@ -58,7 +68,7 @@ func runSetup(cmd *cobra.Command, server *configs.Server) error {
 	fresh := errors.Is(err, os.ErrNotExist) || configs.IsUnset(before)
 	if fresh {
 		err = writeSettings(cmd, server, file)
-	} else if err == nil && (server.Proxy || server.Domain+server.Cert+server.Resolver != "") {
+	} else if err == nil && (server.Proxy || server.Domain+server.ACME+server.Cert+server.Resolver != "") {
 		cli.Note(cmd,
 			"warning: %s already exists, so the flags are ignored. Edit it, or remove it to start again.", file)
 	}
@@ -75,6 +85,9 @@ func runSetup(cmd *cobra.Command, server *configs.Server) error {
 	if err == nil {
 		err = makeFiles(serviceOf(file), &config)
 	}
+	if err == nil {
+		err = prepareRecovery(cmd, file, &config, fresh)
+	}
 	if err != nil {
 		return err
 	}
@@ -85,9 +98,33 @@ func runSetup(cmd *cobra.Command, server *configs.Server) error {
 	return err
 }
 
+// prepareRecovery writes or updates the recovery file. A new node gets its master key now, so that the
+// file has it from the start.
+func prepareRecovery(cmd *cobra.Command, file string, c *node.Config, fresh bool) error {
+	unused := fresh && c.Store.URL == "" && !cli.Exists(filepath.Join(c.DataDir, backup.LogFile))
+	if path := c.Accounts.KeyFile; unused && !cli.Exists(path) {
+		if _, err := masterkey.Read(path, true); err != nil {
+			return err
+		}
+		if err := giveTo(serviceOf(file), path); err != nil {
+			return err
+		}
+	}
+	asked := cli.Flag(cmd, "recovery") == "true"
+	written, err := updateRecovery(file, c, fresh || asked)
+	if written {
+		cli.Note(cmd, "Wrote the recovery file %s. Keep a secret copy of it on another machine: without it, you cannot "+
+			"restore a backup.", recoveryPath(file))
+	}
+	if err == nil && asked && !fresh {
+		cli.Note(cmd, "Restart the node, so that it encrypts its backups for the recovery file.")
+	}
+	return err
+}
+
 // interview asks for what the flags left open, unless they said all that is needed.
 func interview(cmd *cobra.Command, s *configs.Server) {
-	if s.Domain != "" && (s.Proxy || s.Cert != "") {
+	if s.Domain != "" && (s.Proxy || s.Cert+s.ACME != "") {
 		return
 	}
 	answers := bufio.NewScanner(cli.StandardInput(cmd))
@@ -101,8 +138,13 @@ func interview(cmd *cobra.Command, s *configs.Server) {
 		return answered
 	}
 	ask(&s.Domain, "The node's domain, as in node.example")
-	if !s.Proxy && ask(&s.Cert, "The file with its certificate chain (leave empty if Caddy or nginx handles HTTPS)") {
+	const certificate = "The file with its certificate chain (type acme to get one from Let's Encrypt and accept its " +
+		"terms, or leave empty if Caddy or nginx handles HTTPS)"
+	if !s.Proxy && s.ACME == "" && ask(&s.Cert, certificate) {
 		s.Proxy = s.Cert == ""
+		if s.Cert == "acme" {
+			s.Cert, s.ACME = "", letsEncrypt
+		}
 	}
 	if s.Cert != "" {
 		ask(&s.Key, "The file with the certificate's key")
@@ -113,8 +155,8 @@ func interview(cmd *cobra.Command, s *configs.Server) {
 
 // writeSettings writes only settings that are valid.
 func writeSettings(cmd *cobra.Command, s *configs.Server, file string) (err error) {
-	if interview(cmd, s); s.Domain == "" || !s.Proxy && (s.Cert == "" || s.Key == "") {
-		return cli.WithHint("an answer is missing", "Give --domain, and --proxy or --tls-cert with --tls-key.")
+	if interview(cmd, s); s.Domain == "" || !s.Proxy && s.ACME == "" && (s.Cert == "" || s.Key == "") {
+		return cli.WithHint("an answer is missing", "Give --domain, and one of --acme, --proxy, or --tls-cert with --tls-key.")
 	}
 	if s.Domain, err = cli.DomainFlag("domain", s.Domain); err != nil {
 		return err
@@ -133,6 +175,7 @@ func writeSettings(cmd *cobra.Command, s *configs.Server, file string) (err erro
 	}
 	trial := node.Default()
 	trial.Domain, trial.Network, trial.Discovery.Resolvers = s.Domain, s.Network, strings.Fields(s.Resolver)
+	trial.TLS.ACME = s.ACME
 	if err := trial.Validate(); err != nil {
 		return err
 	}

@@ -53,7 +53,9 @@ func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.Public
 	if silent == nil {
 		start = "The node is not accepting claims. Before you continue, find out why: mir status"
 	}
-	if c.TLS.Cert == "" {
+	if c.TLS.ACME != "" {
+		reach += "\nThe running node then gets its certificate. If that fails, `mir status` says why."
+	} else if c.TLS.Cert == "" {
 		examples := "the repository's configs folder"
 		if cli.Exists(packagedExamples) {
 			examples = packagedExamples
@@ -93,8 +95,8 @@ func printSteps(cmd *cobra.Command, file string, c *node.Config) (missing bool, 
 		if err != nil {
 			return false, err
 		}
-		page.Text(fmt.Sprintf("For mir status, backup and admin: export %s=%s %s=%s\n", cli.EnvConfig,
-			cli.ShellQuote(absolute), cli.EnvOperator, cli.ShellQuote(c.OperatorListen)))
+		page.Text(fmt.Sprintf("For mir status, backup and admin: export %s=%s\n", cli.EnvConfig,
+			cli.ShellQuote(absolute)))
 	}
 	for i, s := range steps {
 		if s.Done {

@@ -102,8 +102,10 @@ func printStatus(cmd *cobra.Command, status *client.Status, blocks []client.Bloc
 
 // mends has the command for a check that fails.
 var mends = map[string]string{
-	"resolver":  "Start it (systemctl restart unbound), or correct discovery.resolvers.",
-	"key":       "See what to publish: mir setup",
+	"resolver": "Start it (systemctl restart unbound), or correct discovery.resolvers.",
+	"key":      "See what to publish: mir setup",
+	"certificate": "Point the domain's A and AAAA records at this server, and open port 443. The node keeps trying, " +
+		"and tries at once when you restart it.",
 	"clock":     "Synchronise it: timedatectl set-ntp true",
 	"witnesses": "Follow the steps at /manual/guides/add-witnesses#when-a-witness-raises-an-alarm",
 	"coverage": "Check the links to the peers. Remove a peer that has closed from peers.domains. For a log that " +
@@ -245,7 +247,7 @@ func (s *screen) machine() {
 	} else if s.Addf("TLS", "the certificate expires on %s",
 		m.CertificateEnds.Format(time.DateOnly)); m.CertificateEnds.Sub(now) < 14*day {
 		s.needs("the certificate expires soon, or has expired",
-			"Renew it (certbot renew). The node reloads it automatically.")
+			"Unless tls.acme is set, renew it yourself (certbot renew). The node reloads it automatically.")
 	}
 	if !m.Database {
 		s.backups()
@@ -262,7 +264,7 @@ func (s *screen) backups() {
 	}
 	if every > 0 && len(m.BackupRecipients) == 0 {
 		s.needs("the scheduled backups are not encrypted, although they contain private keys",
-			"Set backup.recipients, and restart the node.")
+			"Run `mir setup --recovery` or set backup.recipients, and restart the node.")
 	}
 	switch {
 	case m.BackupError != "":

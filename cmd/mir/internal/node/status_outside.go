@@ -6,8 +6,9 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 )
 
-// outside adds what the node cannot see from within, such as a proxy that has stopped. That needs the
-// node's settings, so it adds nothing for a node that was named by its listener.
+// outside adds what the node cannot see from within, such as a proxy that has stopped or an old
+// recovery file. That needs the node's settings, so it adds nothing for a node that was named by its
+// listener.
 func (s *screen) outside(cmd *cobra.Command) {
 	if cli.NamesOperator(cmd) || cli.ConfigFile(cmd) == "" {
 		return
@@ -20,6 +21,7 @@ func (s *screen) outside(cmd *cobra.Command) {
 	if s.Node.Domain == nil || *s.Node.Domain != config.Domain {
 		return
 	}
+	s.recovery(cli.ConfigFile(cmd), &config)
 	address, err := config.ReachOwn(cmd.Context())
 	if err == nil {
 		s.Add("address", address+" answers")

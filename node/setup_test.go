@@ -1,0 +1,182 @@
+package node_test
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/pem"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"mirnode/cluster"
+	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/proctest"
+	"mirnode/internal/testkit/tlstest"
+	"mirnode/node"
+)
+
+// freeAddress returns an address on loopback at which nothing has listened a moment ago.
+func freeAddress(t *testing.T) string {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	return listener.Addr().String()
+}
+
+// startPebble runs Let's Encrypt's test authority, which validates names at the node's port. It sets the
+// node's tls.acme, and returns the root of the certificates that it issues.
+func (network *testNetwork) startPebble(t *testing.T, o *operated) *x509.CertPool {
+	ca := tlstest.NewCA(t)
+	certificate, key := ca.PEM(t, tlstest.Leaf{IPs: []net.IP{net.IPv4(127, 0, 0, 1)}})
+	c, listen, management := &network.config, freeAddress(t), freeAddress(t)
+	_, port, _ := net.SplitHostPort(c.Listen)
+	settings := writeFile(t, "pebble.json", fmt.Sprintf(`{"pebble": {"listenAddress": %q, "managementListenAddress": %q,
+		"certificate": %q, "privateKey": %q, "tlsPort": %s}}`, listen, management,
+		writeFile(t, "cert.pem", string(certificate)), writeFile(t, "key.pem", string(key)), port))
+	pebble := proctest.Command(t.Context(), t, "pebble", "-config", settings, "-dnsserver", network.names.DNS().String())
+	pebble.Env, pebble.Stdout = []string{"PEBBLE_VA_NOSLEEP=1", "PEBBLE_WFE_NONCEREJECT=0"}, t.Output()
+	o.must(pebble.Start())
+	t.Cleanup(func() { _ = pebble.Wait() })
+	c.TLS.ACME = "https://" + listen + "/dir"
+	c.Discovery.ExtraCAFile = writeFile(t, "ca.pem",
+		string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: ca.Certificate.Raw})))
+	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: ca.Pool()}}}
+	defer client.CloseIdleConnections()
+	for _, address := range []string{listen, management} {
+		o.until("pebble listens", func() bool {
+			connection, err := net.Dial("tcp", address)
+			return err == nil && connection.Close() == nil
+		})
+	}
+	_, root := get(t, client, "https://"+management+"/roots/0")
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM([]byte(root))
+	return roots
+}
+
+func TestANodeGetsAndRenewsItsCertificate(t *testing.T) {
+	t.Parallel()
+	network, s := newTestNetwork(t), newShell(t)
+	c := &network.config
+	c.Listen = freeAddress(t)
+	roots := network.startPebble(t, s.operated)
+	serial := func(other string) (found string) {
+		s.until("the node has a certificate other than "+other, func() bool {
+			connection, err := tls.Dial("tcp", c.Listen, &tls.Config{RootCAs: roots, ServerName: "node.test"})
+			if err != nil {
+				return false
+			}
+			defer connection.Close()
+			found = connection.ConnectionState().PeerCertificates[0].SerialNumber.String()
+			return found != other
+		})
+		return found
+	}
+
+	network.change(t, func(p *cluster.Published) { p.Domains["node.test"].Rcode = "SERVFAIL" })
+	failed := make(chan string, 1)
+	n := network.runWatched(t, func(line string) {
+		if strings.Contains(line, "cannot get a certificate") {
+			failed <- line
+		}
+	})
+	s.says(<-failed, "node.test")
+	_, status := get(t, http.DefaultClient, n.Operator()+"/admin/status")
+	s.says(status, "the node cannot get a certificate for node.test")
+	network.change(t, func(p *cluster.Published) { p.Domains["node.test"].Rcode = "" })
+	n.Reload()
+	first := serial("")
+	s.must(n.stop())
+
+	n = network.run(t)
+	if again := serial(""); again != first {
+		t.Errorf("after a restart the node has the certificate %s, want %s", again, first)
+	}
+	ends := n.status(t).Machine.CertificateEnds
+	s.must(n.stop())
+
+	c.ClockOffset = time.Until(ends) * 3 / 4
+	network.run(t)
+	serial(first)
+}
+
+// TestARecoveryFileAndABackupAreEnough sets up a node, loses its machine, and restores it.
+func TestARecoveryFileAndABackupAreEnough(t *testing.T) {
+	t.Parallel()
+	network, s := newTestNetwork(t), newShell(t)
+	network.publish(t, "shop.test")
+	machine, err := os.MkdirTemp("", "mir") // a socket's path must be short
+	s.must(err)
+	defer os.RemoveAll(machine)
+	settings, recovery := filepath.Join(machine, "node.yaml"), filepath.Join(machine, "node.recovery")
+	masterKey := filepath.Join(machine, "data-keys", "accounts")
+	read := func(path string) string {
+		text, err := os.ReadFile(path)
+		s.must(err)
+		return string(text)
+	}
+	start := func(epoch int) running {
+		c, err := node.Load(node.Sources{File: settings})
+		s.must(err)
+		c.Listen, c.Discovery, c.Origin.Epoch = "127.0.0.1:0", network.config.Discovery, epoch
+		network.config = c
+		return network.run(t)
+	}
+	s.says(s.run("setup", "--dir", machine, "--domain", "node.test", "--proxy", "--resolver", clustertest.ClosedAddress(t)),
+		"Wrote the recovery file "+recovery)
+	s.env = append(s.env, "MIR_CONFIG="+settings)
+	n := start(1)
+	s.says(s.run("status"), recovery+" is up to date", "!not encrypted")
+	s.run("admin", "peer", "add", "peer.test")
+	s.says(s.run("status"), "the recovery file is out of date")
+	said, _ := s.try("setup") // the node is not live
+	s.says(said, "Wrote the recovery file")
+	s.says(s.run("status"), recovery+" is up to date")
+
+	kept := claim(t, "shop.test", 1)
+	submit(t, &child{url: n.URL()}, kept)
+	archive := strings.TrimSpace(s.run("backup", s.dir))
+	s.says(s.run("restore", archive, "--dry-run"), "the backup is good")
+	key, copied := read(masterKey), read(recovery)
+	s.must(n.stop(), os.RemoveAll(machine))
+	s.env = s.env[:len(s.env)-1]
+
+	said, _ = s.try("restore", archive)
+	s.says(said, "is encrypted", "--recovery")
+	said, _ = s.try("restore", archive, "--recovery", writeFile(t, "half", copied[:len(copied)-200]))
+	s.says(said, "damaged or incomplete")
+	asMailed := writeFile(t, "node.recovery", "\ufeff"+strings.ReplaceAll(copied, "\n", " \r\n"))
+	s.run("restore", archive, "--recovery", asMailed)
+	if info, err := os.Stat(masterKey); err != nil || info.Mode().Perm() != 0o600 || read(masterKey) != key {
+		t.Errorf("the master key was not restored as it was: %v, %v", info, err)
+	}
+	s.says(read(settings), "peer.test")
+	s.must(os.WriteFile(settings, []byte(strings.ReplaceAll(read(settings), "peer.test", "")), 0o600))
+	said, _ = s.try("restore", archive, "--recovery", asMailed)
+	s.says(said, settings+" exists, and differs")
+	if status, body := get(t, http.DefaultClient, start(2).URL()+"/claims/"+kept.ID()); status != http.StatusOK {
+		t.Errorf("the restored node answers %d: %s", status, body)
+	}
+}
+
+func TestSetupLeavesAnExistingNodeAsItIs(t *testing.T) {
+	t.Parallel()
+	s := newShell(t)
+	text := "domain: node.test\ndata_dir: data\nbackup: {dir: backups}\ndiscovery: {resolvers: " + clustertest.ClosedAddress(t) + "}\n"
+	settings := filepath.Join(s.dir, "node.yaml")
+	s.must(os.WriteFile(settings, []byte(text), 0o600))
+	said, _ := s.try("setup", "--config", settings)
+	if now, _ := os.ReadFile(settings); string(now) != text || strings.Contains(said, "recovery") {
+		t.Errorf("the settings are now %q, after:\n%s", now, said)
+	}
+	said, _ = s.try("setup", "--config", settings, "--recovery")
+	now, _ := os.ReadFile(settings)
+	s.says(said+string(now), "Wrote the recovery file", "Restart the node", "age1")
+}
