@@ -2,6 +2,7 @@ package main
 
 import (
 	"debug/elf"
+	"fmt"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -13,18 +14,25 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/loader"
 	"github.com/compose-spec/compose-go/v2/types"
+	"github.com/spf13/cobra"
 
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/testtier"
 )
 
 // root is the top of the source tree.
 var root = filepath.Join("..", "..")
 
-// loadCompose reads docker-compose.yml like Docker: with its schema, and with anchors and merges
-// resolved.
 func loadCompose(t *testing.T) *types.Project {
 	t.Helper()
-	files, err := loader.LoadConfigFiles(t.Context(), []string{filepath.Join(root, "docker-compose.yml")}, root)
+	return loadComposeFile(t, filepath.Join(root, "docker-compose.yml"))
+}
+
+// loadComposeFile reads a file like Docker: with its schema, and with anchors and merges resolved.
+func loadComposeFile(t *testing.T, path string) *types.Project {
+	t.Helper()
+	files, err := loader.LoadConfigFiles(t.Context(), []string{path}, filepath.Dir(path))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,6 +42,32 @@ func loadCompose(t *testing.T) *types.Project {
 		t.Fatal(err)
 	}
 	return project
+}
+
+// TestComposeForOneNode sets a node up with the variables that the image and the file give it.
+func TestComposeForOneNode(t *testing.T) {
+	service := loadComposeFile(t, filepath.Join(root, "deploy", "node-compose.yml")).Services["node"]
+	image, err := os.ReadFile(filepath.Join(root, "Dockerfile"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, variable := range regexp.MustCompile(`(MIR_\w+)=(\S+)`).FindAllStringSubmatch(string(image), -1) {
+		t.Setenv(variable[1], variable[2])
+	}
+	volume := t.TempDir()
+	for name, value := range service.Environment {
+		t.Setenv(name, strings.Replace(*value, service.Volumes[0].Target, volume, 1))
+	}
+	code, _, said := runHere(t, "setup", "--dir", volume, "--domain", "node.test", "--acme", "--resolver",
+		clustertest.ClosedAddress(t))
+	if code != 0 {
+		t.Fatalf("mir setup exits with %d: %s", code, said)
+	}
+	config, err := cli.ReadConfig(&cobra.Command{})
+	if port := fmt.Sprint(":", service.Ports[0].Target); err != nil || !strings.HasSuffix(config.Listen, port) ||
+		config.DataDir != filepath.Join(volume, "data") || config.TLS.ACME == "" {
+		t.Errorf("the node listens on %s, keeps its data in %s and has %+v (%v)", config.Listen, config.DataDir, config.TLS, err)
+	}
 }
 
 func TestComposeIsSafe(t *testing.T) {
