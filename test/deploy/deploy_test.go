@@ -61,7 +61,7 @@ func TestEmptyServer(t *testing.T) {
 	testtier.Long(t)
 	program, root := needs(t, "mmdebstrap", "systemd-nspawn"), t.TempDir()
 	run(t, "mmdebstrap", "--variant=apt", "--dpkgopt=force-unsafe-io",
-		"--include=systemd-sysv,dbus,ca-certificates,curl,unbound,caddy,age,zstd,nginx-light,nftables,iproute2", "bookworm", root)
+		"--include=systemd-sysv,dbus,ca-certificates,curl,unbound,caddy,age,zstd,nginx-light,nftables,iproute2,pebble", "bookworm", root)
 	run(t, "systemctl", "--root", root, "disable", "nginx", "caddy", "unbound")
 	run(t, "../../deploy/deb", program, "1", runtime.GOARCH, root+"/root")
 	run(t, "../../deploy/deb", program, "2", runtime.GOARCH, root+"/root/new")

@@ -3,7 +3,7 @@
 set -euxo pipefail
 export HOME=/root MIR_ALLOW_RANGES=127.0.0.0/8 DEBIAN_FRONTEND=noninteractive
 cd /root
-trap '[ $? = 0 ] || { mir status || true; journalctl -n 25 -o cat -u mirnode -u peer; }' EXIT
+trap '[ $? = 0 ] || { mir status || true; journalctl -n 25 -o cat -u mirnode -u peer -u pebble; }' EXIT
 
 soon() { for _ in $(seq 300); do "$@" >/dev/null 2>&1 && return; sleep 0.2; done; "$@"; }
 says() { grep -- "$1" <<<"$("${@:2}" 2>&1 || true)"; }
@@ -18,7 +18,8 @@ server:
   local-zone: . static
   local-data: ". 1 SOA ns. root. 1 1 1 1 1"
   local-data: "node.example. 1 A 127.0.0.1"
-  local-data: "peer.example. 1 A 127.0.0.1"
+  local-data: "ca.example. 1 A 127.0.0.1"
+  local-data: "peer.example. 1 A 127.0.0.2"
 END
 echo nameserver 127.0.0.1 >/etc/resolv.conf
 certificate() { openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes "$@"; }
@@ -37,18 +38,29 @@ cat >/opt/caddy-options <<END
 		}
 	}
 END
-# Caddy runs the operator's file, with those options added to its global ones, and with the peer's site.
+# Caddy runs the operator's file, with those options added to its global ones.
 cat >/opt/caddy <<'END'
 sed '/^{$/r /opt/caddy-options' /etc/caddy/Caddyfile >/tmp/Caddyfile
-printf 'peer.example {\nreverse_proxy 127.0.0.1:8082\n}\n' >>/tmp/Caddyfile
 exec caddy run --config /tmp/Caddyfile
 END
 dropin caddy 'ExecStart=\nExecStart=/bin/sh /opt/caddy'
 # Nobody types as fast as this script.
-QUICK="MIR_ALLOW_RANGES=$MIR_ALLOW_RANGES MIR_DISCOVERY_REFETCH_AGE=1ms MIR_DISCOVERY_REFETCH_BURST=100"
-dropin mirnode "Environment=$QUICK\n[Unit]\nStartLimitIntervalSec=0"
-systemctl daemon-reload
+QUICK="MIR_ALLOW_RANGES=$MIR_ALLOW_RANGES MIR_DISCOVERY_REFETCH_AGE=1ms MIR_DISCOVERY_REFETCH_BURST=100 MIR_DISCOVERY_FAILURE_TTL=1s"
+environment() { dropin mirnode "Environment=$QUICK $*\n[Unit]\nStartLimitIntervalSec=0" && systemctl daemon-reload; }
+# Pebble stands in for Let's Encrypt, and the peer needs port 443 at another address.
+environment MIR_TLS_ACME=https://ca.example:14000/dir MIR_LISTEN=127.0.0.1:443
 systemctl start unbound
+issue() {
+	certificate -subj "/CN=$1" -addext "subjectAltName=DNS:$1" -CA /usr/local/share/ca-certificates/test.crt -CAkey /opt/ca.key -out "$2" -keyout "$3"
+}
+issue ca.example /opt/pebble.crt /opt/pebble.key
+cat >/opt/pebble.json <<END
+{"pebble": {"listenAddress": "127.0.0.1:14000", "managementListenAddress": "127.0.0.1:15000", "tlsPort": 443,
+	"certificate": "/opt/pebble.crt", "privateKey": "/opt/pebble.key"}}
+END
+systemd-run -u pebble env PEBBLE_VA_NOSLEEP=1 PEBBLE_WFE_NONCEREJECT=0 pebble -config /opt/pebble.json -dnsserver 127.0.0.1:53
+soon curl -fo /usr/local/share/ca-certificates/pebble.crt https://ca.example:15000/roots/0
+cat /usr/local/share/ca-certificates/pebble.crt >>/etc/ssl/certs/ca-certificates.crt
 
 publish_node_key() {
 	fails mir setup
@@ -56,12 +68,16 @@ publish_node_key() {
 	systemctl restart unbound
 	soon mir setup
 	test -L /etc/systemd/system/multi-user.target.wants/mirnode.service
+	says '^strict-transport-security' curl -si https://node.example/healthz
+	soon says '\.age$' ls /var/backups/mirnode
 }
 
 start_peer() {
 	cp /usr/bin/mir /opt/mir
 	printf 'peer.example\n\n127.0.0.1\n' | mir setup --dir /opt/peer
-	systemd-run -u peer env $QUICK /opt/mir node --config /opt/peer/node.yaml --listen 127.0.0.1:8082 --peers-domains node.example
+	issue peer.example /opt/peer.crt /opt/peer.key
+	systemd-run -u peer env $QUICK /opt/mir node --config /opt/peer/node.yaml --listen 127.0.0.2:443 --tls-cert /opt/peer.crt --tls-key /opt/peer.key \
+		--peers-domains node.example
 	mir status --config /opt/peer/node.yaml --wait 1m
 	mir admin forget peer.example
 	mir admin peer retry peer.example
@@ -70,22 +86,29 @@ start_peer() {
 	systemctl restart mirnode
 	soon says 'since 20.* is waiting for peer.example.*start-alone' curl -s "$MIR_NODE/readyz"
 	systemctl kill -s CONT peer
+	mir status --wait 1m
 }
 
 lose_the_machine() {
 	LATER=$(claim 2 shop.pem | mir claim submit --json | tee later.json | grep -o 'claim_[0-9a-f]*')
 	soon mir claim get "$LATER" --node https://peer.example
-	says 'lacks an entry that a receipt proves' mir restore "$BACKUP" --identity backup.key --dry-run --receipt later.json
-	says 'Stop it first' mir restore "$BACKUP" --identity backup.key
+	says 'lacks an entry that a receipt proves' mir restore "$BACKUP" --dry-run --receipt later.json
+	says 'Stop it first' mir restore "$BACKUP"
 	systemctl kill -s KILL mirnode
 	dpkg --purge mirnode
 	userdel mirnode
 	useradd --system another # so that the node's user gets another number
-	cp "$BACKUP" . && unset BACKUP MIR_NODE
-	rm -r /etc/mirnode /etc/caddy/Caddyfile /var/lib/mirnode* /var/backups/mirnode
+	cp "$BACKUP" /etc/mirnode/node.recovery . && unset BACKUP
+	rm -r /etc/mirnode /var/lib/mirnode* /var/backups/mirnode
 }
 
-nothing_is_lost() { mir claim get "$LATER" && says '"forks":\[\]' curl -s https://peer.example/log/forks; }
+nothing_is_lost() {
+	soon mir claim get "$LATER" # the node needs a moment for its new certificate
+	mir admin forget node.example
+	mir log verify "$MIR_NODE"
+	says '"forks":\[\]' curl -s https://peer.example/log/forks
+	says 'node.recovery is up to date' mir status
+}
 a_new_version() { BEFORE=$(systemctl show -P MainPID mirnode); }
 upgraded() { test "$BEFORE" != "$(systemctl show -P MainPID mirnode)"; }
 lose_the_data() { systemctl kill -s KILL mirnode && rm -r /var/lib/mirnode; }
@@ -143,10 +166,18 @@ large_batch_passes() {
 proxies() {
 	ONE=$(claim 5 shop3.pem)
 	large_batch_passes
+	systemctl stop peer # the proxies take port 443 at all addresses
+	sed -i -e '/^tls:/d' -e '/^listen:/d' -e 's/^# listen: 127/listen: 127/' -e 's/^# trusted/trusted/' \
+		-e 's/^origin:/&\n  start_alone: true/' /etc/mirnode/node.yaml
+	environment
+	systemctl restart mirnode
+	says 'https://node.example cannot be reached' mir status
+	cp /usr/share/mirnode/Caddyfile /etc/caddy/Caddyfile
+	systemctl restart caddy
+	large_batch_passes
 	local live=/etc/letsencrypt/live/node.example
 	mkdir -p $live
-	certificate -subj /CN=node -addext subjectAltName=DNS:node.example -CA /usr/local/share/ca-certificates/test.crt -CAkey /opt/ca.key \
-		-keyout $live/privkey.pem -out $live/fullchain.pem
+	issue node.example $live/fullchain.pem $live/privkey.pem
 	says 'as the user mirnode.*permission denied' mir node --config /etc/mirnode/node.yaml --check --tls-cert $live/fullchain.pem --tls-key $live/privkey.pem
 	says 'plain HTTP' mir node --config /etc/mirnode/node.yaml --check --listen 0.0.0.0:80
 	cp /usr/share/mirnode/nginx.conf /etc/nginx/conf.d/mirnode.conf
@@ -154,12 +185,12 @@ proxies() {
 	systemctl start nginx
 	large_batch_passes
 	curl -f "$MIR_NODE/.well-known/mir.json"
+	says '^strict-transport-security' sh -c "curl -si $MIR_NODE/healthz | tr A-Z a-z"
 }
 
 metrics_and_firewall() {
 	openssl rand -hex 32 | install -m 640 -g mirnode /dev/stdin /etc/mirnode/metrics-token
 	echo 'metrics: {listen: "0.0.0.0:9464", token_file: /etc/mirnode/metrics-token}' >>/etc/mirnode/node.yaml
-	sed -i "s/^origin:/&\n  start_alone: true/" /etc/mirnode/node.yaml # nginx does not serve the peer
 	systemctl restart mirnode
 	mir status --wait 1m
 	systemctl stop unbound
