@@ -86,8 +86,7 @@ func (signer *assertionSigner) addCodes(id string, a *artifact, p protocol.Conte
 	if _, err := hex.Decode(p.Artifact[:], []byte(a.hash)); err != nil {
 		return err
 	}
-	fitted := signer.key.FitCodes(p)
-	signed, err := signer.sign(fitted.Encode())
+	signed, err := signer.sign(p.Encode())
 	if err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package assertion
 
 import (
 	"encoding/json"
+	"errors"
 	"net/http"
 	"slices"
 
@@ -9,6 +10,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/format/likeness"
 	"mirnode/internal/format/likeness/scan"
 	"mirnode/iscc"
@@ -71,8 +73,12 @@ func (signer *assertionSigner) publishFurther(id string, a *artifact) {
 }
 
 func warnOfFurther(cmd *cobra.Command, a *artifact, err error) {
-	cli.Note(cmd, "warning: the codes of crops or frames are not published (%s). Older nodes do not accept them. "+
-		"To try again: mir assertion match %s", cli.FaultOf(err).Message, cli.ShellQuote(a.path))
+	cause := " Older nodes do not accept them."
+	if errors.Is(err, keyfile.ErrSigner) {
+		cause = ""
+	}
+	cli.Note(cmd, "warning: the codes of crops or frames are not published (%s).%s To try again: mir assertion match %s",
+		cli.FaultOf(err).Message, cause, cli.ShellQuote(a.path))
 }
 
 // addFurther publishes the file's further codes unless they find the assertion already, and returns
