@@ -2384,20 +2384,28 @@ var ALGORITHMS = {
   Ed25519: { name: "Ed25519" },
   ES256: { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" }
 };
+var REMEMBERED = 1e4;
 async function externalKey(publicKey, sign) {
   const raw = await rawPublicKey(publicKey);
   const algorithm = raw.length === 32 ? "Ed25519" : "ES256";
+  const made = /* @__PURE__ */ new Map();
   return {
     algorithm,
     publicKey: toBase64url(raw),
     fingerprint: hex(sha256(raw)),
     async sign(text) {
+      const id = hex(sha256(bytesOf(text)));
+      const earlier = made.get(id);
+      if (earlier) return earlier;
       const returned = new Uint8Array(await sign(bytesOf(text)));
       const signature = algorithm === "ES256" ? normalES256(returned) : returned;
       if (!signature || !await verifies(raw, text, signature)) {
         throw new Error("the signer returned a signature that does not verify with its public key");
       }
-      return toBase64url(signature);
+      const first = made.get(id) ?? toBase64url(signature);
+      made.set(id, first);
+      if (made.size > REMEMBERED) made.delete(made.keys().next().value ?? "");
+      return first;
     }
   };
 }
