@@ -5205,6 +5205,7 @@ paths:
         - {name: hash, in: query, required: true, description: "The file's SHA-256.", schema: {type: string}}
         - {name: type, in: query, required: true, description: "The assertion's type.", schema: {type: string}}
         - {name: scope, in: query, description: "The assertion's scope.", schema: {type: string}}
+        - {name: context, in: query, description: "The assertion's context.", schema: {type: string}}
         - {name: disputes, in: query, description: 'The ID of the disputed assertion.', schema: {type: string}}
         - {name: replaces, in: query, description: 'The ID of the superseded assertion.', schema: {type: string}}
         - {name: key, in: query, description: 'The fingerprint of the key that would sign.', schema: {type: string}}

@@ -13,8 +13,8 @@ import (
 	"mirnode/words"
 )
 
-// maxPreviewedScope is the longest scope in a preview, in bytes. It has room for 500 characters.
-const maxPreviewedScope = 2000
+// maxPreviewedText is the longest scope or context in a preview, in bytes. It has room for 500 characters.
+const maxPreviewedText = 2000
 
 // previewPage is GET /sign/preview: the headline that a file's public page would have if the issuer
 // published an assertion. Only the issuer's own team can ask, because the page puts words into the
@@ -32,9 +32,11 @@ func (a *API) previewPage(c *gin.Context) error {
 		return err
 	}
 	artifact, isHash := wire.ParseHash(c.Query("hash"))
-	kind, scope := protocol.AssertionType(c.Query("type")), c.Query("scope")
-	if !isHash || !slices.Contains(protocol.AssertionTypes(), kind) || len(scope) > maxPreviewedScope {
-		return wire.BadRequest("give the file's hash, the type of the assertion, and a scope of up to 500 characters",
+	kind := protocol.AssertionType(c.Query("type"))
+	scope, context := c.Query("scope"), c.Query("context")
+	if !isHash || !slices.Contains(protocol.AssertionTypes(), kind) || max(len(scope), len(context)) > maxPreviewedText {
+		return wire.BadRequest(
+			"give the file's hash, the type of the assertion, and a scope and a context of up to 500 characters each",
 			"this assertion cannot be previewed")
 	}
 	state, err := a.Issuers.IssuerState(ctx, c.Query("issuer"))
@@ -48,7 +50,7 @@ func (a *API) previewPage(c *gin.Context) error {
 
 	draft := client.Assertion{
 		Type: kind, Issuer: state.Describe(), Scope: scope, CreatedAt: a.Now(),
-		Signed: client.SignedMembers{Scope: scope, Disputes: c.Query("disputes")},
+		Signed: client.SignedMembers{Scope: scope, Context: context, Disputes: c.Query("disputes")},
 		Anchor: state.KeyAnchor(c.Query("key")).By,
 	}
 	replaced := func(old client.Assertion) bool { return old.ID == c.Query("replaces") }

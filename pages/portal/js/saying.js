@@ -8,6 +8,7 @@ import { membersOf } from "./portal.js";
 
 /** How long typing must pause before the preview is fetched again, in milliseconds. */
 const PREVIEW_DELAY = 250;
+const PREVIEWED_FIELDS = "[name=choice], [name=kind], [data-for] input, [name=context], [name=link]";
 
 /**
  * Returns the type that a form has chosen, or "".
@@ -79,8 +80,8 @@ function linkAdvice(form) {
     const { link } = split(contextOf(form));
     if (!link || onDomain(link, domain)) return "";
     return domain ? text("do.link.elsewhere", domain) : text("do.link.unverified");
-  } catch (error) {
-    return reason(error);
+  } catch {
+    return ""; // the preview and the button say what is wrong with it
   }
 }
 
@@ -114,7 +115,7 @@ class Saying {
     this.box = element("#headline");
     this.prompt = [...this.box.childNodes];
     this.form.addEventListener("input", ({ target }) => {
-      if (target instanceof Element && target.matches("[name=choice], [name=kind], [data-for] input")) this.update();
+      if (target instanceof Element && target.matches(PREVIEWED_FIELDS)) this.update();
     });
     this.form.addEventListener("change", ({ target }) => {
       if (!(target instanceof Element && target.matches("[name=context], [name=link]"))) return;
@@ -158,11 +159,10 @@ class Saying {
    * @param {Previewed} file
    */
   async preview({ hash, name, replaces }) {
-    const { scope, disputes: pasted } = membersOf(this.form);
-    const type = typeOf(this.form);
-    const disputes = pasted && (await disputedID(String(pasted), hash));
+    const { type, scope, disputes, context } = await sayingOf(this.form, hash);
     const key = (await heldKeys()).find(({ state }) => state === "active")?.key.fingerprint;
-    const given = Object.entries({ issuer, hash, type, scope, disputes, replaces, key }).filter(([, value]) => value);
+    const draft = { issuer, hash, type, scope, context, disputes, replaces, key };
+    const given = Object.entries(draft).filter(([, value]) => value);
     const query = new URLSearchParams(given.map(([parameter, value]) => [parameter, String(value)]));
     const answer = await request("GET", `/sign/preview?${query}`);
     if (answer.redirected) throw new Error(text("do.out"));

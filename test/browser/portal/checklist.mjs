@@ -89,7 +89,8 @@ test("an editor who works alone", async (t) => {
     await type(page, "Context", "Fake. There was no fire.");
     await type(page, "Link to the original", "https://tribune.test/festival");
     await page.getByLabel("Context").focus();
-    await see(page, "says this file is not theirs");
+    await page.locator('#headline a[href="https://tribune.test/festival"]').waitFor();
+    await see(page.locator("#headline"), "Fake. There was no fire.");
     await look(page, "sign");
     await page.getByLabel("Publish content codes").uncheck();
     await page.locator("#originals .caution").waitFor({ state: "detached" });
