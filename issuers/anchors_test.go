@@ -6,10 +6,12 @@ import (
 	"crypto/ed25519"
 	"crypto/elliptic"
 	"crypto/rand"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"mirnode/issuers"
 	"mirnode/protocol"
 )
 
@@ -116,6 +118,38 @@ func TestNewKeyIsLookedFor(t *testing.T) {
 		time.Sleep(27 * time.Hour)
 		if s := stateOf(t, d, r.ID); s.Anchored(key.Fingerprint) {
 			t.Error("a lost domain still anchors keys")
+		}
+	})
+}
+
+func TestCheckKeysNoticesAReplacedRecordAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFakes()
+		var reported []string
+		d, err := issuers.New(issuers.Options{
+			Store: f, DNS: f, Keys: f, Home: ownDomain,
+			Unanchored: func(_, _ string, fingerprints []string) { reported = append(reported, fingerprints...) },
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		first, second := newKey(t, 1), newKey(t, 2)
+		draft := draft(ownDomain, 1, "news.example")
+		draft.Keys = []protocol.IssuerKey{first, second}
+		r := f.add(t, draft)
+		d.Confirmed(r.ID, r.Domain, r.DomainNonce, time.Now())
+
+		for _, published := range []protocol.IssuerKey{first, second, second} {
+			f.keys[r.Domain] = map[string]protocol.DomainKey{published.Fingerprint: {}}
+			if err := d.CheckKeys(t.Context(), r.ID); err != nil {
+				t.Fatal(err)
+			}
+			if !stateOf(t, d, r.ID).Anchored(published.Fingerprint) {
+				t.Errorf("the published key %.8s is not anchored", published.Fingerprint)
+			}
+		}
+		if !slices.Equal(reported, []string{first.Fingerprint}) {
+			t.Errorf("the reported keys are %q, want only the first key, once", reported)
 		}
 	})
 }

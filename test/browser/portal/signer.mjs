@@ -5,7 +5,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 import { addAuthenticator, enter, files, look, mir, see } from "../harness.mjs";
 import {
-  addRecords, arrive, choose, comeBack, copy, createKey, file, follow, loading, lookUp, makeIssuer, makeKey, passphrase, pick, push, recordsMarked, save, say, signAs, type, unfold, unlock,
+  addRecords, arrive, choose, comeBack, copy, createKey, currentStep, file, follow, loading, lookUp, makeIssuer, makeKey, passphrase, pick, push, recordsMarked, save, say, signAs, type, unfold, unlock,
 } from "./steps.mjs";
 
 async function sign(page, chosen, unlocking = async () => {}) {
@@ -114,6 +114,11 @@ test("an editor signs first, forgets the key's record, and withdraws a statement
   await page.getByRole("dialog", { name: "Unlock your key" }).waitFor();
   await page.keyboard.press("Escape");
   await see(page, "This key is not anchored.");
+  const signer = await page.context().newPage();
+  await signer.goto("/sign");
+  assert.equal(await currentStep(signer), "Have your key endorsed");
+  await look(signer, "checklist-endorsement");
+  await signer.close();
   await push(page, /^Endorse/);
   await push(page, "Yes, continue");
   await unlock(page);

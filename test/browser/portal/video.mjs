@@ -73,7 +73,7 @@ test("a video that is denied at one node is found by its excerpt at another", as
   await phone.goto(otherNode);
   await choose(phone, "Choose", unrelated, still, excerpt);
   await phone.getByText(/The two videos share about \d+ seconds/).waitFor({ state: "attached" });
-  await phone.locator(".result").last().getByText("A browser finds only the videos").waitFor();
+  await phone.locator(".result").last().getByText("A browser finds only the videos").waitFor({ state: "attached" });
   assert.deepEqual(await phone.locator(".result .headline h2").allTextContents(), [
     "Nobody has said anything about this file",
     "herald.test says a video with a frame like this one is not theirs",
