@@ -84,7 +84,8 @@ func sameStep(later, earlier *client.AuditRow) bool {
 // portal asks for a challenge, adds the key, and at once notes its owner and label.
 func registersKey(later, earlier *client.AuditRow) bool {
 	const atOnce = 10 * time.Second
-	sameSender := later.User == earlier.User && later.MIR.Key == earlier.MIR.Key && later.MIR.Issuer == earlier.MIR.Issuer
+	sameSender := later.User == earlier.User && later.MIR.Key == earlier.MIR.Key &&
+		later.MIR.Issuer == earlier.MIR.Issuer
 	succeeded := later.Event.Outcome != "failure" && earlier.Event.Outcome != "failure"
 	if !sameSender || !succeeded || later.Time.Sub(earlier.Time) > atOnce {
 		return false

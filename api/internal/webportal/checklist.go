@@ -46,14 +46,14 @@ func portalChecklist(a *API, c *gin.Context, v *portal.View) error {
 	if err := a.readChecklist(c, v, ""); err != nil || v.Pending() == nil || !v.Manages() {
 		return err
 	}
+	ctx, asker := c.Request.Context(), a.Wire.ClientKey(c)
 	for i := range v.Checklist.Records {
 		record := &v.Checklist.Records[i]
 		if record.Key == nil {
 			continue
 		}
 		// A domain that does not answer leaves the record missing, and "Check now" says why.
-		found, _ := a.Keys.Publishes(c.Request.Context(), a.Wire.ClientKey(c), v.Checklist.Domain, record.Key.Fingerprint)
-		if found {
+		if found, _ := a.Keys.Publishes(ctx, asker, v.Checklist.Domain, record.Key.Fingerprint); found {
 			record.Status = checklist.Found
 		}
 	}

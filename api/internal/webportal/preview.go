@@ -34,7 +34,8 @@ func (a *API) previewPage(c *gin.Context) error {
 	artifact, isHash := wire.ParseHash(c.Query("hash"))
 	kind := protocol.AssertionType(c.Query("type"))
 	scope, context := c.Query("scope"), c.Query("context")
-	if !isHash || !slices.Contains(protocol.AssertionTypes(), kind) || max(len(scope), len(context)) > maxPreviewedText {
+	tooLong := max(len(scope), len(context)) > maxPreviewedText
+	if !isHash || !slices.Contains(protocol.AssertionTypes(), kind) || tooLong {
 		return wire.BadRequest(
 			"give the file's hash, the type of the assertion, and a scope and a context of up to 500 characters each",
 			"this assertion cannot be previewed")

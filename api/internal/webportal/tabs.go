@@ -27,7 +27,8 @@ var portalTabs = map[string][]portalPart{
 	"new": nil, "invitation": nil, "match": nil, "api-keys": nil,
 
 	"overview": {
-		portalKeys, portalChecklist, portalAttention, portalAssertions(5), portalConflicts, portalEvents(1), portalTotals,
+		portalKeys, portalChecklist, portalAttention, portalAssertions(5), portalConflicts,
+		portalEvents(1), portalTotals,
 	},
 	"sign":       {portalKeys, portalChecklist},
 	"keys":       {portalKeys},

@@ -214,7 +214,8 @@ func (in *Input) toPublish(own *client.TeamKey) *client.TeamKey {
 // AddedDuringLoss reports whether a key was added while somebody else may have had one of the keys.
 func AddedDuringLoss(keys []client.TeamKey, key *client.TeamKey) bool {
 	return slices.ContainsFunc(keys, func(lost client.TeamKey) bool {
-		return !lost.CompromisedAt.IsZero() && key.Created.After(lost.CompromisedAt) && key.Created.Before(lost.RevokedAt)
+		wasLost := !lost.CompromisedAt.IsZero()
+		return wasLost && key.Created.After(lost.CompromisedAt) && key.Created.Before(lost.RevokedAt)
 	})
 }
 

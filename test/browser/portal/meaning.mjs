@@ -32,7 +32,7 @@ test("an editor denies a fake, disputes a statement, and renames the issuer", as
   const fake = file("fake.jpg");
   await choose(page, "Choose files", fake);
   await see(page, "Nobody has said anything about this file yet.");
-  await type(page, "Context", "Fake. This is not from us.");
+  await type(page, "Context", `Fake. ${hostile}`);
   await push(page, "Sign and publish");
   await page.locator("[name=choice]:focus:invalid").waitFor();
   await look(page, "sign-undecided");
