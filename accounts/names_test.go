@@ -61,7 +61,7 @@ func TestInvitationsMailNoLinks(t *testing.T) {
 		o, err := n.NewOrganisation(anna, c.name)
 		n.succeeds(err)
 		m := n.invites(anna, o.ID, fmt.Sprintf("guest%d@example.org", i), accounts.RoleMember)
-		if strings.Contains(m.Subject+m.Text, c.name) != c.mailed || !strings.Contains(m.Text, "https://node.test/account") {
+		if strings.Contains(m.Subject+m.Text, c.name) != c.mailed || !strings.Contains(m.Text, "https://node.test/portal/invitation") {
 			t.Errorf("the invitation to %q:\n%s", c.name, m.Text)
 		}
 	}

@@ -49,7 +49,8 @@ test("a copy of a picture finds what was said about the original", async (t) => 
   for (const address of ["/badge", "/"]) {
     await page.goto(address);
     await choose(page, "Choose", at("plain.webp"));
-    await see(page, "says a picture like this one is not theirs");
+    // The issuer has no domain, so its statement about a similar picture is not in the first answer.
+    await page.getByText("says a picture like this one is not theirs").first().waitFor({ state: "attached" });
     assert.equal(await page.locator("mir-badge").count(), 0);
   }
   await look(page, "lookup-similar");
