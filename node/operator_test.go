@@ -81,9 +81,10 @@ func TestOperatorCommandsAgreeOnTheirNode(t *testing.T) {
 	settings, err := os.ReadFile(file)
 	s.must(err)
 	s.says(string(settings), "domains: [peer.test]\n")
-	if peers := n.status(t).Peers; len(peers) != 1 || peers[0].Domain != "peer.test" {
-		t.Errorf("the running node has the peers %+v", peers)
-	}
+	s.until("the running node lists the peer", func() bool { // it keeps that list for a second
+		peers := n.status(t).Peers
+		return len(peers) == 1 && peers[0].Domain == "peer.test"
+	})
 }
 
 func TestARestoreRevivesNoAssertion(t *testing.T) {
