@@ -48,9 +48,17 @@ func (m *Mirror) noteInvalid(err error) {
 	m.registry.Complain(invalid.Peer, invalid)
 }
 
-// noteRefused records that a node logged a record that is refused.
-func (m *Mirror) noteRefused(domain string, index uint64, o *store.Outcome) {
-	m.registry.Complain(domain, fmt.Errorf("entry %d of its log is refused: %s: %s", index, o.Code, o.Reason))
+// noteRefused records that a node logged a record that is refused. The refusal of an issuer's record
+// is logged too, and stays in the complaint while it causes the refusal of that issuer's other records.
+func (m *Mirror) noteRefused(domain string, index uint64, kind protocol.Kind, o *store.Outcome) {
+	complaint := fmt.Errorf("entry %d of its log is refused: %s: %s", index, o.Code, o.Reason)
+	if kind == protocol.KindIssuer {
+		m.log.Warn("a peer logged an issuer's record that is refused", "peer", domain, "error", complaint)
+		m.refusedIssuers.Store(domain, complaint)
+	} else if cause, ok := m.refusedIssuers.Load(domain); ok && kind != protocol.KindClaim {
+		complaint = fmt.Errorf("%w (an issuer's record); later, %w", cause.(error), complaint)
+	}
+	m.registry.Complain(domain, complaint)
 }
 
 // noteRollback records that an origin shows fewer entries of its log than it signed before. It

@@ -153,7 +153,7 @@ func (h *homeRecords) finish(pending []pendingRecord, effects *effects) {
 		effects.unblock(unblockedBy(p.record))
 		if !complained {
 			first := p.firstPosition(h.home)
-			h.m.noteRefused(domainOf(first.Origin), first.Index, p.outcome)
+			h.m.noteRefused(domainOf(first.Origin), first.Index, p.kind, p.outcome)
 			complained = true
 		}
 	}

@@ -46,6 +46,7 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"log/slog"
+	"sync"
 	"time"
 
 	lru "github.com/hashicorp/golang-lru/v2"
@@ -162,6 +163,8 @@ type Mirror struct {
 	log      *slog.Logger
 
 	selection Selection
+
+	refusedIssuers sync.Map // by domain, the error for the last issuer's record that was refused in its logs
 
 	declarations DeclarationChecker
 	blocks       Blocks

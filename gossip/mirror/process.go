@@ -43,7 +43,7 @@ func (p *activePull) process(ctx context.Context, grown <-chan uint64) error {
 		if failed != nil {
 			break
 		}
-		p.charge(done.outcomes)
+		p.charge(&done)
 		effects.note(done.outcomes)
 	}
 	p.m.carryOut(ctx, effects) // also for what was processed before an error
@@ -182,20 +182,28 @@ func (m *Mirror) lacks(
 	return want, indexes, nil
 }
 
-// charge reduces an origin's budget for refused records.
-func (p *activePull) charge(outcomes []store.Outcome) {
-	refused := 0
-	var last *store.Outcome
-	for i := range outcomes {
-		if outcomes[i].State == store.Refused {
-			refused++
-			last = &outcomes[i]
+// charge complains of a batch's refused records, and reduces their origin's budget.
+func (p *activePull) charge(b *batch) {
+	refused, issuer, last := 0, -1, -1
+	for i := range b.outcomes {
+		if b.outcomes[i].State != store.Refused {
+			continue
+		}
+		refused++
+		if b.entries[i].Kind == protocol.KindIssuer {
+			issuer, last = i, -1
+		} else {
+			last = i
 		}
 	}
-	if last == nil {
+	if refused == 0 {
 		return
 	}
-	p.m.noteRefused(p.origin.Domain, last.Index, last)
+	for _, i := range []int{issuer, last} {
+		if i >= 0 {
+			p.m.noteRefused(p.origin.Domain, b.outcomes[i].Index, b.entries[i].Kind, &b.outcomes[i])
+		}
+	}
 	if !p.unlimited {
 		p.m.budgets.charge(p.name, refusedCost*refused, p.m.now())
 	}

@@ -2,6 +2,7 @@ package peers
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -12,7 +13,6 @@ import (
 	"time"
 
 	"mirnode/discovery"
-	"mirnode/internal/format/strictjson"
 	"mirnode/protocol"
 )
 
@@ -319,7 +319,7 @@ func (r *Registry) exchange(ctx context.Context, c *Client, p Peer) error {
 	var answer struct {
 		Descriptors []string `json:"descriptors"`
 	}
-	if err := strictjson.Unmarshal(body, &answer); err != nil {
+	if err := json.Unmarshal(body, &answer); err != nil {
 		err = fmt.Errorf("its list of descriptors cannot be read: %w", err)
 		r.Report(p.Domain, err, 0)
 		return err

@@ -330,7 +330,7 @@ func TestExchange(t *testing.T) {
 	if w.lookups == 0 || w.lookups > 32 {
 		t.Errorf("%d look-ups for 400 made-up domains of two peers", w.lookups)
 	}
-	answer = `{"descriptors":[],"more":1}`
+	answer = `{"descriptors":1}`
 	b.Exchange(t.Context(), client)
 	if s := status(t, b, "node2.test"); !strings.Contains(s.LastError, "cannot be read") {
 		t.Errorf("status %+v", s)

@@ -1,7 +1,9 @@
 package past
 
 import (
+	"bytes"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -62,10 +64,22 @@ func (k *Keeper) readList(ctx context.Context, p peers.Peer) ([]loglist.Log, err
 		return nil, err
 	}
 	logs, err := loglist.Open(signed, p.Origin, p.LogKey)
+	if err != nil && !namesLaterLog(signed, p.Origin) {
+		k.o.Registry.Complain(p.Domain, fmt.Errorf("its answer to GET %s is refused: %w", loglist.Path, err))
+	}
 	logs = slices.DeleteFunc(logs, func(l loglist.Log) bool {
 		return l.Checkpoint.Size == 0 || !p.Configured && l.Origin.Domain != p.Domain
 	})
 	return slices.Clone(logs), err
+}
+
+// namesLaterLog reports whether a list is signed under a later log of a node than the known one. That
+// is no fault: the node's new descriptor has not arrived yet.
+func namesLaterLog(signed []byte, known protocol.Origin) bool {
+	_, signature, _ := bytes.Cut(signed, []byte("\n\n— "))
+	name, _, _ := bytes.Cut(signature, []byte(" "))
+	origin, err := protocol.ParseOrigin(string(name))
+	return err == nil && origin.Domain == known.Domain && origin.Epoch > known.Epoch
 }
 
 // electorate returns the nodes whose copies count towards a quorum: this node, and the named peers

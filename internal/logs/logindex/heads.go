@@ -243,12 +243,16 @@ func (s *Service) verify(l *log, signed string) (*vindex.Head, bool) {
 	return &head, err == nil && head.Origin == l.name
 }
 
-// receive takes what a peer has of a log's index, and reports whether its head is a new one.
-func (s *Service) receive(l *log, from *client.IndexHead) (isNew bool) {
+// receive takes what a peer has of a log's index, and reports whether its head is a new one. The error
+// says why the head is invalid.
+func (s *Service) receive(l *log, from *client.IndexHead) (isNew bool, _ error) {
 	s.noteAccusation(l, from.Fault)
+	if from.Head == "" {
+		return false, nil
+	}
 	head, _, err := vindex.ReadHead([]byte(from.Head))
 	if err != nil {
-		return false
+		return false, err
 	}
 	s.addChecks(l, &head, from.Checks)
 	status, _ := s.o.Store.LogStatus(l.name)
@@ -260,15 +264,18 @@ func (s *Service) receive(l *log, from *client.IndexHead) (isNew bool) {
 	}
 	if l.own || !newer(&head, latest) || head.Time.After(s.o.Now().Add(clockSlack)) ||
 		signerEpoch(&head) <= l.discredited(&status) {
-		return false
+		return false, nil
 	}
 	if _, ok := s.verify(l, from.Head); !ok {
-		return false
+		if _, known := s.o.Registry.OriginKey(vindex.HeadSigner(head.Note)); !known {
+			return false, nil // the descriptor with that key may not have arrived yet
+		}
+		return false, errors.New("the log's key has not signed it")
 	}
 	// The oldest offer stays, because a log that keeps growing might never reach the latest.
 	checks := slices.Clone(from.Checks[:min(len(from.Checks), maxChecks)])
 	l.offers = append(l.offers[:min(len(l.offers), 1)], offer{head: head, checks: checks, at: time.Now()})
-	return true
+	return true, nil
 }
 
 // addChecks keeps the valid checks of other mirrors, if they are about the head that is served.

@@ -124,7 +124,11 @@ func (s *Service) fetchHeads(ctx context.Context, p peers.Peer, wanted *log, onl
 	for i := range answer.Heads {
 		if l := find(logs, answer.Heads[i].Origin); !seen[l] {
 			seen[l] = true
-			isNew = s.receive(l, &answer.Heads[i]) && l == wanted || isNew
+			taken, invalid := s.receive(l, &answer.Heads[i])
+			if invalid != nil && p.Domain == l.origin.Domain { // a mirror may know the log under another key
+				s.o.Registry.Complain(p.Domain, fmt.Errorf("the index head of %s is refused: %w", l.name, invalid))
+			}
+			isNew = isNew || taken && l == wanted
 		}
 	}
 	return isNew, nil
