@@ -20,6 +20,7 @@ import (
 	"mirnode/conformance/report"
 	"mirnode/conformance/vectors"
 	"mirnode/internal/testkit/reference/index"
+	"mirnode/internal/testkit/reference/peers"
 )
 
 // chosenCases are the cases that the flags select.
@@ -236,7 +237,8 @@ func newExportCommand() *cobra.Command {
 		Short: "Write the case files, and the test vectors in the public draft's layout, into a folder",
 		Long: "Writes all case files of the program to DIR/cases, and the claims of the verdicts to DIR/vectors in\n" +
 			"the layout of the public draft's test vectors, for harnesses in other languages.\n" +
-			"DIR/index-vectors.json has the test vectors of a log's index. DIR must be empty or not exist.",
+			"DIR/index-vectors.json has the test vectors of a log's index, and DIR/peer-vectors.json has those of\n" +
+			"descriptors and log lists. DIR must be empty or not exist.",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			dir := args[0]
@@ -252,8 +254,10 @@ func newExportCommand() *cobra.Command {
 				return err
 			}
 			written, err := vectors.WriteLayout(filepath.Join(dir, "vectors"), all)
-			if err == nil {
-				err = os.WriteFile(filepath.Join(dir, "index-vectors.json"), index.Vectors, 0o644) //nolint:gosec // public
+			for name, data := range map[string][]byte{"index-vectors.json": index.Vectors, "peer-vectors.json": peers.Vectors} {
+				if err == nil {
+					err = os.WriteFile(filepath.Join(dir, name), data, 0o644) //nolint:gosec // public
+				}
 			}
 			if err != nil {
 				return cli.Misuse(err)
