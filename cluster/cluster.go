@@ -14,7 +14,7 @@
 //	control.sock    where the cluster's process takes commands (Send)
 //	gossip.key      the key of the nodes' gossip
 //	ports.json      the ports of all listeners, which are reused
-//	node1/          a node's data, key, configuration and log
+//	node1/          a node's data, key, log and settings: node.yaml, and peer.json for other implementations
 //
 // Nodes reach each other through proxies in the cluster's process, where links can be cut (see
 // proxy). Users talk to the nodes' own listeners.
@@ -69,8 +69,13 @@ type Options struct {
 	Nodes   int    // 0: 1
 	Demo    string // a domain that exists from the start, without keys; "": none
 	Program string // the program that is run as `PROGRAM node …`; "": the running one
-	Logger  *slog.Logger
-	Now     func() time.Time // nil: time.Now
+	// ProgramNodes is how many nodes, from the first on, run Program. The others run the running
+	// program. 0 means all of them.
+	ProgramNodes int
+	// MorePeers are domains outside the cluster that each node's peer.json names as its peers.
+	MorePeers []string
+	Logger    *slog.Logger
+	Now       func() time.Time // nil: time.Now
 	// Network is a running test network that publishes the nodes' domains beside its own, and that the
 	// caller closes after the cluster; nil: the cluster starts one.
 	Network *testnet.Network

@@ -177,8 +177,16 @@ func (c *Cluster) launch(m *member) (*process, error) {
 	if err := renameio.WriteFile(n.ConfigFile, settings, 0o600); err != nil {
 		return nil, err
 	}
-	p, err := startProcess(n.Name, c.options.Program,
-		append([]string{"node", "--config", n.ConfigFile, "--stop-with-stdin"}, m.flags...), n.LogFile)
+	variable, err := m.writePeerSettings(n, c.state, c.options.MorePeers)
+	if err != nil {
+		return nil, err
+	}
+	program, err := c.options.programOf(m.index)
+	if err != nil {
+		return nil, err
+	}
+	p, err := startProcess(n.Name, program,
+		append([]string{"node", "--config", n.ConfigFile, "--stop-with-stdin"}, m.flags...), variable, n.LogFile)
 	if err != nil {
 		return nil, err
 	}
@@ -197,7 +205,7 @@ func (c *Cluster) setStatus(m *member, p *process, status Status, ready *readyIn
 	}
 	n := &c.state.Nodes[m.index]
 	n.Status = status
-	if ready != nil {
+	if ready != nil && ready.URL != "" {
 		n.URL, n.Operator = ready.URL, ready.Operator
 	}
 	if status == Stopped || status == Killed {

@@ -95,13 +95,17 @@ limits:
 // make about n polls a second.
 func pollEvery(n int) time.Duration { return max(time.Second, time.Duration(n)*200*time.Millisecond) }
 
+// neighboursOf returns the domains of the cluster's other nodes.
+func (s State) neighboursOf(n Node) []string {
+	return slices.DeleteFunc(slices.Clone(s.Domains[:len(s.Nodes)]), func(domain string) bool { return domain == n.Domain })
+}
+
 // settings returns the content of the configuration file.
 func (m *member) settings(n Node, s State) ([]byte, error) {
 	values := map[string]any{
 		"Node": n, "ReadyFile": n.readyFile(), "Listen": m.listen, "Operator": m.operator, "GossipListen": m.gossip,
 		"GossipKeys": gossipKeyPath(s.Dir), "MailDir": MailDir(s.Dir),
-		"Peers": slices.DeleteFunc(slices.Clone(s.Domains[:len(s.Nodes)]),
-			func(domain string) bool { return domain == n.Domain }),
+		"Peers":     s.neighboursOf(n),
 		"PollEvery": pollEvery(len(s.Nodes)), "Resolver": "udp://" + s.DNS, "Loopback": loopback.String(),
 		"CAFile":        s.CAFile,
 		"WellKnownPort": s.WellKnownPort, "KeyTTL": keyTTL,
@@ -120,7 +124,7 @@ func quoted(s string) string {
 	return string(text)
 }
 
-// readyInfo is the content of the node's ready file.
+// readyInfo is the content of the node's ready file. Another implementation may leave the file empty.
 type readyInfo struct {
 	URL      string `json:"url"`
 	Operator string `json:"operator"`
@@ -129,7 +133,7 @@ type readyInfo struct {
 
 func (n Node) readReady() (note readyInfo, err error) {
 	data, err := os.ReadFile(n.readyFile())
-	if err != nil {
+	if err != nil || len(data) == 0 {
 		return note, err
 	}
 	if err := json.Unmarshal(data, &note); err != nil {

@@ -40,8 +40,9 @@ type process struct {
 	expected atomic.Bool // it was told to end: that is no failure
 }
 
-// startProcess runs program with args; its output is appended to logFile.
-func startProcess(name, program string, args []string, logFile string) (*process, error) {
+// startProcess runs program with args and one more environment variable, NAME=VALUE. Its output is
+// appended to logFile.
+func startProcess(name, program string, args []string, variable, logFile string) (*process, error) {
 	log, err := os.OpenFile(logFile, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return nil, err
@@ -53,7 +54,7 @@ func startProcess(name, program string, args []string, logFile string) (*process
 	}
 	p.command = exec.Command(program, args...) //nolint:gosec,noctx // the caller chooses it, and it lives until stop
 	p.command.Stdout, p.command.Stderr = log, log
-	p.command.Env = withoutSettings(os.Environ())
+	p.command.Env = append(withoutSettings(os.Environ()), variable)
 	// The process has a group of its own: Ctrl-C in a terminal reaches this process alone, which
 	// then stops its nodes in order.
 	p.command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}

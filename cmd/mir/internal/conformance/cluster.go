@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -53,7 +54,13 @@ func newClusterTarget(r *conformanceRun) (*clusterTarget, error) {
 
 func (t *clusterTarget) findsKeys() {}
 
-func (t *clusterTarget) name() string { return "a cluster of " + cli.Plural(t.run.cluster, "node") }
+func (t *clusterTarget) name() string {
+	name := "a cluster of " + cli.Plural(t.run.cluster, "node")
+	if n := t.run.programNodes; n > 0 && n < t.run.cluster {
+		name += fmt.Sprintf(", with %s as %d of them", filepath.Base(t.run.program), n)
+	}
+	return name
+}
 
 func (t *clusterTarget) kinds() []cases.Kind {
 	return []cases.Kind{cases.KindVerdict, cases.KindScenario}
@@ -180,13 +187,19 @@ func startTestCluster(
 	up.cluster, err = cluster.Start(ctx, cluster.Options{
 		Dir: filepath.Join(up.dir, "cluster"), Nodes: r.cluster, Program: r.program, Logger: log,
 		Flags: func(i int) []string { return flags[i] }, Network: up.names, Accounts: accounts,
+		ProgramNodes: r.programNodes, MorePeers: namedPeers(plans),
 	})
 	if err != nil {
 		return up, err
 	}
 	up.faults = &clusterFaults{cluster: up.cluster, flags: flags}
-	for _, n := range up.cluster.State().Nodes {
-		if err := awaitReady(ctx, n.URL); err != nil {
+	for i, n := range up.cluster.State().Nodes {
+		err := awaitReady(ctx, n.URL)
+		if err != nil && r.programNodes > 0 && i >= r.programNodes {
+			err = fmt.Errorf("%w. It waits for an answer from its peers, so it may be refusing the descriptor of %s",
+				err, r.program)
+		}
+		if err != nil {
 			return up, fmt.Errorf("%s: %w", n.Name, err)
 		}
 	}
@@ -200,10 +213,12 @@ const (
 	readyEvery   = 20 * time.Millisecond
 )
 
+// awaitReady waits until a node says that it accepts claims. For a node without the route /readyz, the
+// ready file has said so.
 func awaitReady(ctx context.Context, at string) error {
-	err := await(ctx, at+"/readyz", patience.Scale(readyTimeout), readyEvery, func(status int) bool { return status == http.StatusOK })
-	if err != nil {
-		return fmt.Errorf("it accepts no claims: %w", errors.Join(context.Cause(ctx), err))
+	ready := func(status int) bool { return status == http.StatusOK || status == http.StatusNotFound }
+	if err := await(ctx, at+"/readyz", patience.Scale(readyTimeout), readyEvery, ready); err != nil {
+		return fmt.Errorf("it accepts no claims, according to GET /readyz: %w", errors.Join(context.Cause(ctx), err))
 	}
 	return nil
 }
@@ -230,10 +245,9 @@ func (up *testCluster) nodeFlags(plans []peer.Plan) [][]string {
 				peers = append(peers, fmt.Sprintf("node%d.test", j+1))
 			}
 		}
-		for _, plan := range plans {
-			if !plan.Stranger {
-				peers = append(peers, plan.Domain)
-			}
+		peers = append(peers, namedPeers(plans)...)
+		if i == 0 && up.run.canRelay() && slices.ContainsFunc(plans, func(p peer.Plan) bool { return p.Relays != "" }) {
+			flags[i] = append(flags[i], "--peers-admission="+relayingPolicy)
 		}
 		if up.partners {
 			flags[i] = append(flags[i], tiersFlag+"=conformance=lookups=2/day")
@@ -250,6 +264,24 @@ func (up *testCluster) nodeFlags(plans []peer.Plan) [][]string {
 		}
 	}
 	return flags
+}
+
+// relayingPolicy makes a node follow the logs that its named peers list. Early releases lack it.
+const relayingPolicy = "transitive"
+
+// canRelay reports whether the first node's program has that policy.
+func (r *conformanceRun) canRelay() bool {
+	return r.program == "" || strings.Contains(r.nodeFlags, relayingPolicy)
+}
+
+// namedPeers returns the domains of the suite's peers that the nodes are configured with.
+func namedPeers(plans []peer.Plan) (domains []string) {
+	for _, plan := range plans {
+		if !plan.Stranger {
+			domains = append(domains, plan.Domain)
+		}
+	}
+	return domains
 }
 
 // world describes the cluster to scenarios.

@@ -42,6 +42,7 @@ type conformanceRun struct {
 	flags                       string // that a run of a single case needs too: see repeatedFlags
 	cluster                     int
 	program                     string
+	programNodes                int    // 0: all
 	nodeFlags                   string // of that program: see nodeFlagsOf
 	nodes                       []string
 	verifier, signer, canonical string
@@ -103,7 +104,10 @@ func (r *conformanceRun) addFlags(cmd *cobra.Command) {
 	f.IntVar(&r.cluster, "cluster", 0, fmt.Sprintf(
 		"start this many nodes and test them (default: %d, if no other target is named)", defaultClusterNodes))
 	f.StringVar(&r.program, "program", "",
-		"run this program as the --cluster's nodes, as PROGRAM node …: another build of mir (default: this one)")
+		"test this program as a node of the --cluster: another build of mir, or a wrapper that reads the settings "+
+			"in the file $CONFORMANCE_SETTINGS (default: this program)")
+	f.IntVar(&r.programNodes, "program-nodes", 0,
+		"how many nodes run the --program, while this program runs the others (default: 1 with --profile, otherwise all)")
 	f.StringSliceVar(&r.nodes, "node", nil, "test the node at this URL; may be repeated for nodes of one federation")
 	f.StringVar(&r.verifier, "verifier", "", "test this verifier: a command line, run once for each case")
 	f.StringVar(&r.signer, "signer", "", "test this signer: a command line, run once for each case")
@@ -163,7 +167,15 @@ func (r *conformanceRun) complete(cmd *cobra.Command) error {
 	if r.program != "" && r.cluster == 0 {
 		return cli.WithHint("--program has no effect without --cluster", cmd.Flags().Lookup("program").Usage)
 	}
+	if r.program != "" && r.profile != "" && !cmd.Flags().Changed("program-nodes") {
+		r.programNodes = 1 // among real nodes, so that it cannot merely agree with copies of itself
+	}
+	if r.programNodes < 0 || r.programNodes > r.cluster {
+		return cli.WithHint(fmt.Sprintf("--program-nodes %d is not possible", r.programNodes),
+			fmt.Sprintf("The cluster has %s.", cli.Plural(r.cluster, "node")))
+	}
 	for _, only := range []struct{ flag, of string }{
+		{"program-nodes", "program"},
 		{"operator", "node"}, {"issuer", "node"}, {"api-key-file", "issuer"}, {"issuer", "api-key-file"},
 		{"dns-listen", "node"}, {"https-listen", "node"},
 		{"ca-out", "https-listen"}, {"dns-listen", "https-listen"}, {"https-listen", "dns-listen"},
