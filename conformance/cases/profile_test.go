@@ -1,6 +1,8 @@
 package cases_test
 
 import (
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -10,9 +12,9 @@ import (
 )
 
 // peerRoutes matches the paths that docs/spec/peers.md specifies, and the client routes that it names.
-var peerRoutes = regexp.MustCompile(`^(/\.well-known/mir-node\.json|/peers(/descriptors)?|/log/(checkpoint|tile|entries|` +
-	`heads|forks|list|index|\$).*|/mirror/.*|\$\{\w+\.mirror\}.*|/records/fetch|/hint|/witness/add-checkpoint|` +
-	`/node|/claims(/\$\{[\w.]+\})?|/assertions|/issuers/\$\{[\w.]+\})$`)
+var peerRoutes = regexp.MustCompile(`^(/\.well-known/mir-node\.json|/peers/descriptors|/log/(checkpoint|tile|entries|` +
+	`heads|forks|list|index|route-of-a-later-version|\$).*|/mirror/.*|\$\{\w+\.mirror\}.*|/records/fetch|/hint|/witness/add-checkpoint|` +
+	`/node|/claims(/.*)?|/assertions|/issuers/\$\{[\w.]+\})$`)
 
 // TestThePeerProfileTestsOnlyThePage checks that the profile has every case that quotes
 // docs/spec/peers.md, and asks nothing of a node that the page does not mention.
@@ -50,5 +52,46 @@ func TestThePeerProfileTestsOnlyThePage(t *testing.T) {
 	}
 	if count < 70 {
 		t.Errorf("the profile has only %d cases", count)
+	}
+}
+
+// TestEveryMustOfThePageHasACase also checks the reverse: a MUST case of the page quotes a "must".
+func TestEveryMustOfThePageHasACase(t *testing.T) {
+	data, err := os.ReadFile(filepath.Join("..", "..", "docs", pages["Peers"]))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, body, _ := strings.Cut(string(data), "\n## Routes\n")
+	body, _, _ = strings.Cut(body, "\n## Testing an implementation\n")
+	page := plainWords(body)
+	all, err := cases.Embedded()
+	if err != nil {
+		t.Fatal(err)
+	}
+	must := regexp.MustCompile(`\bmust\b`)
+	quoted := make([]bool, len(page))
+	for _, c := range all {
+		if !strings.HasPrefix(c.Requirement.Section, "Peers") || c.Requirement.Level != cases.Must ||
+			!slices.Contains(c.Profiles, cases.ProfilePeer) {
+			continue
+		}
+		if !must.MatchString(c.Requirement.Words) {
+			t.Errorf("%s is a MUST, but quotes no such requirement", c.ID)
+		}
+		for part := range strings.SplitSeq(c.Requirement.Words, "…") {
+			part = strings.Trim(plainWords(part), " .")
+			if at := strings.Index(page, part); at >= 0 { // otherwise TestRequirementsAreQuoted fails
+				copy(quoted[at:], slices.Repeat([]bool{true}, len(part)))
+			}
+		}
+	}
+	found := must.FindAllStringIndex(page, -1)
+	if len(found) < 40 {
+		t.Errorf("the page has only %d requirements", len(found))
+	}
+	for _, at := range found {
+		if !quoted[at[0]] {
+			t.Errorf("no case quotes %q", page[max(0, at[0]-40):min(len(page), at[1]+60)])
+		}
 	}
 }

@@ -8,8 +8,10 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"strconv"
 
+	"mirnode/conformance/cases"
 	"mirnode/internal/base/patience"
 )
 
@@ -22,12 +24,22 @@ type Suite struct {
 // Run runs the selected cases (none: all) against a mutant ("": the program without a fault): as a
 // cluster of so many nodes, or as a verifier if nodes is 0. It returns the status of each case. An
 // error means that the run did not finish.
+//
+// If a case of the peer profile is selected by its ID, only the first node is the mutant, as in a test
+// of another implementation.
 func (s *Suite) Run(
 	ctx context.Context, mutant string, nodes int, only []string,
 ) (statuses map[string]string, err error) {
 	args := []string{"conformance", "--format", "json"}
 	if nodes > 0 {
 		args = append(args, "--cluster", strconv.Itoa(nodes), "--program", s.Mutated)
+		ofPeer, err := inPeerProfile(only)
+		if err != nil {
+			return nil, err
+		}
+		if ofPeer {
+			args = append(args, "--program-nodes", "1")
+		}
 	} else {
 		args = append(args, "--verifier", s.Mutated+" claim verify --json --keys {keys} {options}")
 	}
@@ -62,4 +74,12 @@ func (s *Suite) Run(
 		statuses[o.Case.ID] = o.Status
 	}
 	return statuses, nil
+}
+
+// inPeerProfile reports whether one of the IDs is that of a case of the peer profile.
+func inPeerProfile(ids []string) (bool, error) {
+	all, err := cases.Embedded()
+	return slices.ContainsFunc(all, func(c cases.Case) bool {
+		return slices.Contains(ids, c.ID) && slices.Contains(c.Profiles, cases.ProfilePeer)
+	}), err
 }

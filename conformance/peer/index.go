@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+	"time"
 
 	"mirnode/conformance/logread"
 	"mirnode/conformance/vectors"
@@ -19,31 +20,40 @@ const (
 )
 
 // SignIndex has the peer sign and serve an index head of its log, with the present time. Until it
-// is called, the peer has no index, like a node of release d074ff23. The head is "correct", or it
-// has one of the faults "omits-last" (the index lacks the log's last entry) and "wrong-signer".
+// is called, the peer has no index, as a node may. The head is "correct", or "accused" (it is correct,
+// but the peer also reports it as a fault), or it has one of the faults "omits-last" (the index lacks
+// the log's last entry), "other-log-root", "future" and "wrong-signer".
 func (p *Peer) SignIndex(how string) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	indexed, key := p.log.lines, p.key
+	head := index.Head{
+		Origin: p.Origin(), Size: p.log.tree.Size(), LogRoot: p.log.tree.Root(), Millis: p.now().UnixMilli(),
+	}
 	switch how {
-	case "correct":
+	case "correct", "accused":
+	case "other-log-root":
+		head.LogRoot[0]++
+	case "future":
+		head.Millis += time.Hour.Milliseconds()
 	case "omits-last":
 		indexed = indexed[:max(0, len(indexed)-1)]
 	case "wrong-signer":
 		key = vectors.Key("stranger", p.domain)
 	default:
-		return fmt.Errorf("an index head must be correct, omits-last or wrong-signer, not %q", how)
+		return fmt.Errorf("an index head must be correct, accused, omits-last, other-log-root, future or "+
+			"wrong-signer, not %q", how)
 	}
 	x := index.Index{}
 	for i := range indexed {
 		x.Add(p.log.filed(i))
 	}
-	head := index.Head{
-		Origin: p.Origin(), Size: p.log.tree.Size(), LogRoot: p.log.tree.Root(), Root: x.Root(),
-		Millis: p.now().UnixMilli(),
-	}
+	head.Root = x.Root()
 	var err error
 	p.indexHead, err = signNote(p.Origin(), key, head.Text())
+	if p.indexFault = nil; how == "accused" {
+		p.indexFault = p.indexHead
+	}
 	return err
 }
 
@@ -63,14 +73,20 @@ func (l *log) filed(position int) (index.Item, []index.Hash) {
 
 // serveIndex answers the routes of the index.
 func (p *Peer) serveIndex(w http.ResponseWriter, r *http.Request, shown *log) {
-	head := p.IndexHead()
+	p.mu.Lock()
+	head, fault := p.indexHead, p.indexFault
+	p.mu.Unlock()
 	if head == nil {
 		http.NotFound(w, r)
 		return
 	}
 	type object = map[string]any
 	if r.URL.Path == indexPath {
-		_ = json.NewEncoder(w).Encode(object{"heads": []object{{"origin": p.Origin(), "head": string(head)}}})
+		ofLog := object{"origin": p.Origin(), "head": string(head)}
+		if fault != nil {
+			ofLog["fault"] = string(fault)
+		}
+		_ = json.NewEncoder(w).Encode(object{"heads": []object{ofLog}})
 		return
 	}
 	entries := []object{}

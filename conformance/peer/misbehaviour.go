@@ -30,6 +30,8 @@ const (
 type misbehaviour struct {
 	log  *log  // served instead of the peer's; nil: the peer's own
 	size int64 // in hints; 0: the log's
+	// members are added to the answers in JSON.
+	members map[string]any
 	// serve answers a request instead of the peer, or returns false; nil: never.
 	serve func(w http.ResponseWriter, r *http.Request) bool
 }
@@ -45,7 +47,10 @@ var misbehaviours = map[string]func(p *Peer) (*misbehaviour, error){ // never ch
 	"unsigned":         unsigned,
 	"other-size":       otherSize,
 	"withheld-bodies":  serving(fetchPath, missing),
-	"withheld-entries": serving(entriesPath, http.NotFound),
+	"withheld-entries": withheldEntries,
+	"false-fork":       falseFork,
+	"unknown-members":  unknownMembers,
+	"garbage-list":     serving(listPath, garbage),
 	"endless":          serving("", endlessly("x\n")),
 	"endless-line":     serving(entriesPath, endlessly("{")),
 	"endless-entries":  endlessEntries,
@@ -68,17 +73,18 @@ func (p *Peer) altered(change func(l *log)) *misbehaviour {
 	return &misbehaviour{log: l}
 }
 
-// alteredEntry: the first entry has a time that is a second earlier than what the checkpoint
+// alteredEntry: the last entry has a time that is a millisecond later than what the checkpoint
 // commits to.
 func alteredEntry(p *Peer) (*misbehaviour, error) {
 	if len(p.log.lines) == 0 {
 		return nil, fmt.Errorf("the log has no entry to alter")
 	}
-	e, err := logread.ParseEntry(p.log.lines[0])
+	last := len(p.log.lines) - 1
+	e, err := logread.ParseEntry(p.log.lines[last])
 	if err != nil {
 		return nil, err
 	}
-	return p.altered(func(l *log) { l.lines[0] = line(e.IngestedAt.Add(-time.Second), e.Kind, e.Record) }), nil
+	return p.altered(func(l *log) { l.lines[last] = line(e.IngestedAt.Add(time.Millisecond), e.Kind, e.Record) }), nil
 }
 
 // alteredTile: the tiles are of other entries than the checkpoint.
@@ -139,6 +145,52 @@ func unsigned(p *Peer) (*misbehaviour, error) {
 		clear(raw[4:])
 		l.note = fmt.Appendf(nil, "%s\n\n%s %s %s\n", text, words[0], words[1], base64.StdEncoding.EncodeToString(raw))
 	}), nil
+}
+
+// withheldEntries: neither of the routes for entries has any.
+func withheldEntries(*Peer) (*misbehaviour, error) {
+	return &misbehaviour{serve: func(w http.ResponseWriter, r *http.Request) bool {
+		withheld := r.URL.Path == entriesPath || strings.HasPrefix(r.URL.Path, "/log/tile/entries/")
+		if withheld {
+			http.NotFound(w, r)
+		}
+		return withheld
+	}}, nil
+}
+
+// falseFork: the peer says that its own log is frozen, and shows a proof whose second checkpoint a
+// stranger has signed.
+func falseFork(p *Peer) (*misbehaviour, error) {
+	status, root := p.log.status(p.Origin()), p.log.tree.Root()
+	status.Frozen = true
+	otherRoot := sha256.Sum256(root[:])
+	forged, err := checkpointNote(p.Origin(), vectors.Key("1", "stranger "+p.domain), status.Size, otherRoot)
+	if err != nil {
+		return nil, err
+	}
+	type object = map[string]any
+	answers := map[string]object{
+		headsPath: {"next": "frozen", "heads": []logread.LogStatus{status}},
+		forksPath: {"forks": []object{{
+			"origin": p.Origin(), "foundAt": p.now().UTC().Format(time.RFC3339), "foundBy": p.domain,
+			"proof": object{
+				"origin": p.Origin(), "first": status.Checkpoint, "second": string(forged),
+				"prefix": fmt.Sprintf("%x", otherRoot), "proof": []string{},
+			},
+		}}},
+	}
+	return &misbehaviour{serve: func(w http.ResponseWriter, r *http.Request) bool {
+		answer, lied := answers[r.URL.Path]
+		if lied {
+			serveObject(w, object{}, answer)
+		}
+		return lied
+	}}, nil
+}
+
+// unknownMembers: the answers have a member that a later version might add. That is no fault.
+func unknownMembers(*Peer) (*misbehaviour, error) {
+	return &misbehaviour{members: map[string]any{"addedLater": []any{1, map[string]any{"text": "x"}}}}, nil
 }
 
 // endlessEntries: the answer continues after the entries that the checkpoint commits to.

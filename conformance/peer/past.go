@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
-	"strings"
 	"time"
 
 	"mirnode/conformance/logread"
@@ -25,10 +24,13 @@ const (
 // it. The log has an issuer's record, signed with that key, and a claim of another domain.
 type EarlierLog struct {
 	ClaimID, IssuerID string
+	// LateClaimID is a valid claim that a thief of the log's key has appended after the log's end.
+	LateClaimID string
 
 	origin protocol.Origin
 	key    ed25519.PrivateKey
 	log    *log
+	longer *log // with the thief's claim
 }
 
 // Earlier returns the peer's earlier logs, the oldest first.
@@ -54,7 +56,7 @@ func (p *Peer) writePast(seed string, logs int) error {
 		}
 		p.earlier = append(p.earlier, earlier)
 	}
-	p.keep(p.earlier)
+	p.keep(p.earlier, false)
 	return p.names.Publish(shop, testnet.Domain{TTL: 3600, Keys: []testnet.Key{{
 		Public: vectors.Base64URL(public), Fingerprint: vectors.Fingerprint(public), Created: created,
 		Expires: json.RawMessage("null"),
@@ -81,47 +83,77 @@ func (e *EarlierLog) write(at time.Time, shop string, shopKey ed25519.PrivateKey
 		return err
 	}
 	e.ClaimID, e.IssuerID = claim.ID(), issuer.ID
-	var records []Record
-	for _, r := range []protocol.Record{issuer, claim} {
-		records = append(records, Record{Kind: string(r.Kind()), Hash: r.RecordHash(), Body: r.Raw()})
+	records := []Record{recordOf(issuer), recordOf(claim)}
+	if e.log, err = new(log).with(at, records).signedBy(name, e.key); err != nil {
+		return err
 	}
-	e.log, err = new(log).with(at, records).signedBy(name, e.key)
+	draft.Subject = protocol.Subject(shop, "after the end of "+name)
+	late, err := draft.Sign(shopKey)
+	if err != nil {
+		return err
+	}
+	e.LateClaimID = late.ID()
+	e.longer, err = e.log.with(at, []Record{recordOf(late)}).signedBy(name, e.key)
 	return err
 }
 
-// keep makes the peer list and serve earlier logs, its own or another peer's. It is called before the
-// peer serves anything.
-func (p *Peer) keep(logs []EarlierLog) {
-	p.kept = append(p.kept, logs...)
+func recordOf(r protocol.Record) Record {
+	return Record{Kind: string(r.Kind()), Hash: r.RecordHash(), Body: r.Raw()}
+}
+
+// keep makes the peer list and serve earlier logs, its own or another peer's, with or without the
+// thief's claims. It is called before the peer serves anything.
+func (p *Peer) keep(logs []EarlierLog, extended bool) {
+	for _, e := range logs {
+		if extended {
+			e.log = e.longer
+		}
+		p.kept = append(p.kept, e)
+	}
 	p.log = &log{lines: p.log.lines, tree: p.log.tree, note: p.log.note, bodies: make(map[[32]byte]Record)}
 	for _, e := range p.kept {
 		maps.Copy(p.log.bodies, e.log.bodies)
 	}
 }
 
-// mirrorOf returns the kept log that a request is about, and the same request below /log.
+// relay makes the peer list and serve another peer's current log; nil means nobody's. That log gets a
+// first entry, because nodes ignore empty logs in a list. It is called before the peer serves anything.
+func (p *Peer) relay(other *Peer) error {
+	if p.relayed = other; other == nil {
+		return nil
+	}
+	return other.Append(p.now().Add(-pastAge), FormlessRecord("noise", []byte(other.domain)))
+}
+
+// mirrorOf returns the kept or relayed log that a request is about, and the same request below /log.
 func (p *Peer) mirrorOf(r *http.Request) (*log, *http.Request) {
 	for _, e := range p.kept {
-		if rest, ok := strings.CutPrefix(r.URL.Path, fmt.Sprintf("/mirror/%x/", e.origin.Hash())); ok {
-			r = r.Clone(r.Context())
-			r.URL.Path = "/log/" + rest
+		if r, ok := belowLog(r, e.origin); ok {
 			return e.log, r
+		}
+	}
+	if p.relayed != nil {
+		if r, ok := belowLog(r, p.relayed.origin); ok {
+			return p.relayed.shown(), r
 		}
 	}
 	return nil, r
 }
 
-// serveList answers with the peer's log list (docs/spec/peers.md). A peer without earlier logs has
-// none, like a node of release d074ff23.
+// serveList answers with the peer's log list (docs/spec/peers.md). A peer that holds only its current
+// log lacks the route, as a node may.
 func (p *Peer) serveList(w http.ResponseWriter) {
-	if len(p.kept) == 0 {
-		http.Error(w, "there is no such page", http.StatusNotFound)
-		return
-	}
 	var logs []map[string]string
 	for _, e := range p.kept {
 		key := logread.Key{Origin: e.origin.String(), Public: e.key.Public().(ed25519.PublicKey)}
 		logs = append(logs, map[string]string{"key": key.String(), "checkpoint": string(e.log.note)})
+	}
+	if other := p.relayed; other != nil {
+		logs = append(logs, map[string]string{"key": other.LogKey().String(), "checkpoint": string(other.Checkpoint())})
+	}
+	if len(logs) == 0 {
+		http.Error(w, "there is no such page", http.StatusNotFound)
+		return
 	}
 	body, err := json.Marshal(map[string]any{"origin": p.Origin(), "logs": logs})
 	if err == nil {

@@ -2,7 +2,7 @@
 //
 // A peer is a domain below the suite's suffix. It publishes its key and an SRV record through
 // package testnet, and serves over HTTPS what a node serves to its peers: its descriptor, its log's
-// checkpoint, tiles and entries, the records by their hashes, and that it holds no other log. Its
+// checkpoint, tiles and entries, and the records by their hashes. Its
 // log holds what a case appends, valid claims and forged ones; and it misbehaves on command (see
 // Misbehaviours).
 //
@@ -91,7 +91,10 @@ func Start(n Names, plans []Plan, o Options) (*Peers, error) {
 		}
 		all.byDomain[plan.Domain] = p
 		if kept := all.byDomain[plan.Keeps]; kept != nil {
-			p.keep(kept.earlier)
+			p.keep(kept.earlier, plan.Extends)
+		}
+		if err := p.relay(all.byDomain[plan.Relays]); err != nil {
+			return nil, fmt.Errorf("the peer %s: %w", plan.Domain, err)
 		}
 		if plan.Gone {
 			continue
@@ -117,6 +120,9 @@ type Peer struct {
 	logger *slog.Logger
 	// earlier are its own earlier logs, and kept those that it lists and serves; never changed.
 	earlier, kept []EarlierLog
+	relayed       *Peer // whose current log it lists and serves too; nil: nobody's; never changed
+
+	changing sync.RWMutex // held by Change, so that no request sees half of one
 
 	mu    sync.Mutex
 	log   *log // what is served; guarded by mu
@@ -127,13 +133,15 @@ type Peer struct {
 	descriptor   []byte         // guarded by mu
 	sequence     uint64         // of the descriptor; guarded by mu
 	indexHead    []byte         // nil: it has no index; guarded by mu
-	requests     map[string]int // requests by path's first two parts; guarded by mu
+	indexFault   []byte         // the head that it reports as wrong; nil: none; guarded by mu
+	requests     map[string]int // requests by path; guarded by mu
+	callers      map[call]bool  // who has asked for what since the last Change; guarded by mu
 }
 
 func newPeer(n Names, plan Plan, o Options) (*Peer, error) {
 	p := &Peer{
 		names: n, domain: plan.Domain, key: vectors.Key(o.Seed, "peer "+plan.Domain), now: o.Now, logger: o.Logger,
-		requests: make(map[string]int),
+		requests: make(map[string]int), callers: make(map[call]bool),
 		origin:   protocol.Origin{Domain: plan.Domain, Network: o.Network, Epoch: 1 + plan.Earlier},
 		sequence: uint64(o.Now().UnixMilli()),
 	}
@@ -166,12 +174,27 @@ func (p *Peer) Size() int64 {
 	return p.log.tree.Size()
 }
 
-// Requests returns the number of requests for a path: "/log/entries", "/records/fetch",
-// "/log/tile".
-func (p *Peer) Requests(path string) int {
+// LastRecord returns the record hash in the last entry of the peer's log, or zeros if it has none.
+func (p *Peer) LastRecord() [32]byte {
+	lines := p.shown().lines
+	if len(lines) == 0 {
+		return [32]byte{}
+	}
+	entry, _ := logread.ParseEntry(lines[len(lines)-1]) // a malformed one has no hash
+	return entry.Record
+}
+
+// Checkpoint returns the signed checkpoint that the peer shows, which may be a lie.
+func (p *Peer) Checkpoint() []byte { return p.shown().note }
+
+// shown returns the log as the peer shows it, apart from a fork.
+func (p *Peer) shown() *log {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.requests[path]
+	if p.misbehaviour != nil && p.misbehaviour.log != nil {
+		return p.misbehaviour.log
+	}
+	return p.log
 }
 
 // Publish publishes the peer's key and address. Start has called it.

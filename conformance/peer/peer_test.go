@@ -205,8 +205,10 @@ func TestMisbehaviours(t *testing.T) {
 			if name == "slow" {
 				cancel()
 			}
-			if _, _, err := p.read(ctx); err == nil {
-				t.Error("the misbehaviour is not detected")
+			// These leave the log itself readable. The conformance cases show what nodes make of them.
+			readable := slices.Contains([]string{"false-fork", "garbage-list", "unknown-members"}, name)
+			if _, _, err := p.read(ctx); (err == nil) != readable {
+				t.Errorf("reading the log: %v", err)
 			}
 			if err := p.Misbehave(""); err != nil {
 				t.Fatal(err)

@@ -20,6 +20,10 @@ type Plan struct {
 	Gone bool
 	// Keeps is the domain of an earlier peer of the run whose earlier logs it mirrors; "": none.
 	Keeps string
+	// Extends: its copies of those logs have a further entry, as if it had stolen their keys.
+	Extends bool
+	// Relays is the domain of an earlier peer of the run whose current log it mirrors; "": none.
+	Relays string
 }
 
 // planned are the members of a step "peer" that define the peer.
@@ -30,6 +34,8 @@ type planned struct {
 	Earlier    int    `json:"earlier"`
 	Gone       bool   `json:"gone"`
 	Keeps      string `json:"keeps"`
+	Extends    bool   `json:"extends"`
+	Relays     string `json:"relays"`
 }
 
 // Plans returns the peers that the cases need, in the order of the cases. The first step that names
@@ -49,10 +55,13 @@ func Plans(all []cases.Case, suffix string) (list []Plan) {
 				known[domain] = true
 				plan := Plan{
 					Domain: domain, Descriptor: step.Peer.Descriptor, Stranger: step.Peer.Stranger || step.Peer.Gone,
-					Earlier: step.Peer.Earlier, Gone: step.Peer.Gone,
+					Earlier: step.Peer.Earlier, Gone: step.Peer.Gone, Extends: step.Peer.Extends,
 				}
 				if step.Peer.Keeps != "" {
 					plan.Keeps = Domain(all[i].ID, step.Peer.Keeps, suffix)
+				}
+				if step.Peer.Relays != "" {
+					plan.Relays = Domain(all[i].ID, step.Peer.Relays, suffix)
 				}
 				list = append(list, plan)
 			}

@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"net"
+	"maps"
 	"net/http"
 	"strconv"
 	"strings"
@@ -14,20 +14,23 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"mirnode/conformance/logread"
+	"mirnode/protocol"
 )
 
 const (
 	maxRecords  = 1000    // records in one request
 	maxRequest  = 1 << 20 // bytes of a request
 	perAnswer   = 4096    // entries in one answer
-	maxCounted  = 64      // paths whose requests are counted
 	wellKnown   = "/.well-known/mir-node.json"
 	fetchPath   = "/records/fetch"
 	entriesPath = "/log/entries"
+	headsPath   = "/log/heads"
+	forksPath   = "/log/forks"
 )
 
 // ServeHTTP implements http.Handler: what a node serves to its peers, or the misbehaviour instead.
 func (p *Peer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	r, _ = belowLog(r, p.origin)
 	shown, told, descriptor := p.viewOf(r)
 	if told != nil && told.serve != nil && told.serve(w, r) {
 		return
@@ -39,18 +42,22 @@ func (p *Peer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if kept != nil {
 		shown = kept
 	}
+	var extra map[string]any // members that the answers in JSON gain
+	if told != nil {
+		extra = told.members
+	}
 	switch r.URL.Path {
 	case listPath:
 		p.serveList(w)
 	case wellKnown:
 		w.Header().Set("Content-Type", "application/json")
 		_, _ = w.Write(descriptor)
-	case "/log/heads":
-		p.serveLogs(w, shown)
-	case "/log/forks":
-		_, _ = io.WriteString(w, `{"forks":[]}`)
+	case headsPath:
+		p.serveLogs(w, shown, extra)
+	case forksPath:
+		serveObject(w, map[string]any{"forks": []any{}}, extra)
 	case "/peers/descriptors":
-		_, _ = io.WriteString(w, `{"descriptors":[]}`)
+		serveObject(w, map[string]any{"descriptors": []string{string(descriptor)}}, extra)
 	case "/log/checkpoint":
 		_, _ = w.Write(shown.note)
 	case entriesPath:
@@ -61,7 +68,7 @@ func (p *Peer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			_, _ = w.Write(append(line[:len(line):len(line)], '\n')) // the slice is shared between requests
 		}
 	case fetchPath:
-		serveBodies(w, r, shown)
+		p.serveBodies(w, r, shown, extra)
 	case indexPath, indexKeysPath:
 		p.serveIndex(w, r, shown)
 	case "/hint":
@@ -71,31 +78,40 @@ func (p *Peer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// viewOf returns what a client gets, and counts the request.
-func (p *Peer) viewOf(r *http.Request) (shown *log, told *misbehaviour, descriptor []byte) {
-	caller, _, _ := net.SplitHostPort(r.RemoteAddr)
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if _, known := p.requests[r.URL.Path]; known || len(p.requests) < maxCounted {
-		p.requests[r.URL.Path]++
+// belowLog turns a request for a log below /mirror into the same request below /log. It returns any
+// other request unchanged, and false.
+func belowLog(r *http.Request, origin protocol.Origin) (*http.Request, bool) {
+	rest, ok := strings.CutPrefix(r.URL.Path, fmt.Sprintf("/mirror/%x/", origin.Hash()))
+	if ok {
+		r = r.Clone(r.Context())
+		r.URL.Path = "/log/" + rest
 	}
-	shown = p.log
-	if p.other != nil {
-		if p.first == "" && strings.HasPrefix(r.URL.Path, "/log/") {
-			p.first = caller
-		}
-		if p.first != caller {
-			shown = p.other
-		}
-	}
-	return shown, p.misbehaviour, p.descriptor
+	return r, ok
 }
 
-func (p *Peer) serveLogs(w http.ResponseWriter, shown *log) {
-	root := shown.tree.Root()
-	_ = json.NewEncoder(w).Encode(map[string]any{"next": strconv.FormatInt(shown.tree.Size(), 10),
-		"heads": []logread.LogStatus{{Origin: p.Origin(), Size: shown.tree.Size(), Root: fmt.Sprintf("%x", root[:]),
-			Checkpoint: string(shown.note)}}})
+// serveObject writes one line of JSON with the members of both maps.
+func serveObject(w http.ResponseWriter, members, extra map[string]any) {
+	maps.Copy(members, extra)
+	encoder := json.NewEncoder(w)
+	encoder.SetEscapeHTML(false)
+	_ = encoder.Encode(members)
+}
+
+// serveLogs answers a poll. It ignores the cursor, as a node may.
+func (p *Peer) serveLogs(w http.ResponseWriter, shown *log, extra map[string]any) {
+	heads := []logread.LogStatus{shown.status(p.Origin())}
+	if p.relayed != nil {
+		heads = append(heads, p.relayed.shown().status(p.relayed.Origin()))
+	}
+	serveObject(w, map[string]any{"next": strconv.FormatInt(shown.tree.Size(), 10), "heads": heads}, extra)
+}
+
+// status returns the log as the answer to a poll has it.
+func (l *log) status(origin string) logread.LogStatus {
+	root := l.tree.Root()
+	return logread.LogStatus{
+		Origin: origin, Size: l.tree.Size(), Root: fmt.Sprintf("%x", root[:]), Checkpoint: string(l.note),
+	}
 }
 
 // serveTile serves tiles of hashes; all else is not found, as at a node without mirrors.
@@ -134,12 +150,14 @@ func serveBundle(w http.ResponseWriter, path string, shown *log) {
 }
 
 // serveBodies answers POST /records/fetch.
-func serveBodies(w http.ResponseWriter, r *http.Request, shown *log) {
-	encoder := json.NewEncoder(w)
-	encoder.SetEscapeHTML(false)
+func (p *Peer) serveBodies(w http.ResponseWriter, r *http.Request, shown *log, extra map[string]any) {
 	for _, hash := range requestedHashes(r) {
 		line := map[string]any{"record": hex.EncodeToString(hash[:])}
-		switch record, ok := shown.bodies[hash]; {
+		record, ok := shown.bodies[hash]
+		if !ok && p.relayed != nil {
+			record, ok = p.relayed.shown().bodies[hash]
+		}
+		switch {
 		case !ok || record.Body == nil:
 			line["missing"] = true
 		case record.BodyKind != "":
@@ -147,7 +165,7 @@ func serveBodies(w http.ResponseWriter, r *http.Request, shown *log) {
 		default:
 			line["kind"], line["body"] = record.Kind, string(record.Body)
 		}
-		_ = encoder.Encode(line)
+		serveObject(w, line, extra)
 	}
 }
 

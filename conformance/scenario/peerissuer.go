@@ -19,6 +19,9 @@ type hostedIssuer struct {
 	created  time.Time
 }
 
+// issuersSite is the short name of the domain that such issuers can verify.
+const issuersSite = "site"
+
 // keyLead is how long ago the keys of such issuers were registered: long before the entries of the
 // peer's log.
 const keyLead = time.Hour
@@ -44,6 +47,7 @@ func (p *play) hostIssuer(played *peer.Peer, as string) error {
 	o := keyObject(key)
 	o.text, o.held = who.id, who
 	o.parts["id"], o.parts["name"], o.parts["home"] = who.id, p.hostedName(as), who.peerIssuer.home
+	o.parts["token"] = protocol.DomainToken(who.id, p.domain(issuersSite), who.peerIssuer.nonce)
 	return p.make(as, o)
 }
 
@@ -75,6 +79,9 @@ type issuerStatement struct {
 	Revoked string `json:"revoked,omitzero"`
 	// The default is UNVERIFIED. VERIFIED means verified by activity, which the home decides.
 	Status string `json:"status,omitzero"`
+	// States that the issuer has verified the case's domain "site". That domain proves it by
+	// publishing the issuer's part token at _mir-verify.
+	Domain bool `json:"domain,omitzero"`
 }
 
 func (s *issuerStatement) draft(p *play, a author) (signer, error) {
@@ -93,6 +100,10 @@ func (s *issuerStatement) draft(p *play, a author) (signer, error) {
 	}
 	if d.Status == protocol.IssuerVerified {
 		d.VerifiedBy, d.VerifiedAt = protocol.ByActivity, who.peerIssuer.created
+	}
+	if s.Domain {
+		d.Status, d.VerifiedBy, d.VerifiedAt = protocol.IssuerVerified, protocol.ByDomain, a.at
+		d.Domain, d.DomainNonce = p.domain(issuersSite), who.peerIssuer.nonce
 	}
 	names := s.Keys
 	if names == nil {

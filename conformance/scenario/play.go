@@ -93,6 +93,9 @@ func (p *play) within(ctx context.Context, s step) error {
 			return err
 		}
 		if time.Since(started)+pause > limit {
+			if s.common.OrSkip != "" {
+				return skipError(s.common.OrSkip)
+			}
 			return fmt.Errorf("not within %v, %d tries: %w", limit, tries, err)
 		}
 		if !wait.For(ctx, pause) {

@@ -37,8 +37,9 @@ type peerArgs struct {
 	Append []json.RawMessage `json:"append,omitzero"`
 	// Continues the log in two different ways.
 	Fork *peerFork `json:"fork,omitzero"`
-	// Signs a new index head, which becomes the part "head". The value is correct, omits-last or
-	// wrong-signer. The peer has no index until a step sets this.
+	// Signs a new index head, which becomes the part "head". The value is correct, omits-last,
+	// other-log-root, future, wrong-signer, or accused for a correct head that the peer also reports
+	// as a fault. The peer has no index until a step sets this.
 	Index string `json:"index,omitzero"`
 	// How the peer misbehaves. An empty text ends the misbehaviour.
 	Lie *string `json:"lie,omitzero"`
@@ -57,6 +58,12 @@ type peerArgs struct {
 	// peer's first step. Only peers whose names begin with "site" count as independent of each
 	// other.
 	Keeps string `json:"keeps,omitzero"`
+	// With "keeps", adds a claim to each of those logs and signs it with the log's key, as a thief
+	// could. The claims' IDs are the parts late1, late2 and so on of the logs' own peer.
+	Extends bool `json:"extends,omitzero"`
+	// A peer from an earlier step, whose current log this peer lists and mirrors. That log starts
+	// with one entry. Set it in the peer's first step.
+	Relays string `json:"relays,omitzero"`
 }
 
 // peerFork are two continuations of the log.
@@ -130,8 +137,8 @@ func (s *peerSigned) record(kind string) (string, error) {
 }
 
 // playPeer changes one of the suite's peers, and sends hints to all nodes. The result has the parts
-// domain, origin, hash (the origin's hash in hex), size, key and mirror (the path at which nodes
-// serve their mirrors of its log).
+// domain, origin, hash (the origin's hash in hex), size, key, checkpoint (as the peer shows it), last
+// (the record hash of its last entry) and mirror (the path at which nodes serve their mirrors of its log).
 func playPeer(ctx context.Context, p *play, args *peerArgs) error {
 	if p.world.Peers == nil {
 		return fmt.Errorf("%w: the case lacks \"peer\" under needs", errSteps)
@@ -146,17 +153,19 @@ func playPeer(ctx context.Context, p *play, args *peerArgs) error {
 		}
 	}
 	_, known := p.vars[args.As]
-	if err := p.changePeer(played, args, known); err != nil {
+	if err := played.Change(func() error { return p.changePeer(played, args, known) }); err != nil {
 		return fmt.Errorf("%w: the peer %s: %w", errSteps, played.Domain(), err)
 	}
 	hash := hashOf(played.Origin())
 	parts := map[string]string{
 		"domain": played.Domain(), "origin": played.Origin(), "hash": hash, "size": strconv.FormatInt(played.Size(),
 			10), "key": played.LogKey().String(),
-		"mirror": "/mirror/" + hash, "head": string(played.IndexHead()),
+		"mirror": "/mirror/" + hash, "head": string(played.IndexHead()), "checkpoint": string(played.Checkpoint()),
+		"last": fmt.Sprintf("%x", played.LastRecord()),
 	}
 	for i, earlier := range played.Earlier() {
 		parts[fmt.Sprint("claim", i+1)], parts[fmt.Sprint("issuer", i+1)] = earlier.ClaimID, earlier.IssuerID
+		parts[fmt.Sprint("late", i+1)] = earlier.LateClaimID
 	}
 	if err := p.make(args.As, &object{text: played.Domain(), parts: parts}); err != nil {
 		return err
@@ -249,33 +258,6 @@ func (p *play) changePeer(played *peer.Peer, args *peerArgs, known bool) error {
 	}
 	p.cleanups = append(p.cleanups, func() { _ = played.Misbehave("") }) // ends slow answers before the case ends
 	return played.Misbehave(*args.Lie)
-}
-
-// askedArgs are the members of "asked".
-type askedArgs struct {
-	// The name of the peer.
-	Of string `json:"of"`
-	// The path, such as /log/entries.
-	Path string `json:"path"`
-	// An earlier count to subtract.
-	Since text `json:"since,omitzero"`
-}
-
-// countRequests counts the nodes' requests for one of a peer's paths. The answer has the member
-// count.
-func countRequests(_ context.Context, p *play, args *askedArgs) error {
-	played, err := p.peerOf(args.Of)
-	if err != nil {
-		return err
-	}
-	before := 0
-	if args.Since != "" {
-		if before, err = strconv.Atoi(string(args.Since)); err != nil {
-			return fmt.Errorf("%w: since: %w", errSteps, err)
-		}
-	}
-	p.answer, err = jsonAnswer(map[string]any{"count": played.Requests(args.Path) - before})
-	return err
 }
 
 func (p *play) peerRecords(played *peer.Peer, at time.Time, list []json.RawMessage) ([]peer.Record, error) {

@@ -13,6 +13,8 @@
 //	                       text), "headers" (all header names) or "cookies" (the cookies that
 //	                       the answer sets, in the form of a Cookie header).
 //	"limited": true        The step tests a 429, so the suite must not wait and try again.
+//	"orSkip": "reason"     With "within": skip the case for this reason if the time runs out.
+//	                       Use it to wait for something that a node need not do.
 //	"note": "text"         Explain the step to people who read the case.
 //
 // Any string in a step may contain templates, which are replaced when the step runs:

@@ -43,12 +43,13 @@ type common struct {
 	Save    map[string]string `json:"save,omitzero"`
 	Expect  *expectation      `json:"expect,omitzero"`
 	Limited bool              `json:"limited,omitzero"`
+	OrSkip  string            `json:"orSkip,omitzero"`
 	Note    string            `json:"note,omitzero"` // unless note is the verb
 }
 
 // commonMembers are their names.
 func commonMembers() []string {
-	return []string{"within", "each", "times", "save", "expect", "limited", "note"}
+	return []string{"within", "each", "times", "save", "expect", "limited", "orSkip", "note"}
 }
 
 // parseStep reads a step, and finds its verb. In a step with a note alone, "note" is the verb.

@@ -54,6 +54,7 @@ func verbs() map[string]verb {
 		"acknowledged": verbOf(acknowledged),
 		"peer":         verbOf(playPeer),
 		"asked":        answeringVerb(countRequests),
+		"looked":       verbOf(checkLooked),
 		"fault":        verbOf(fault),
 		"texts":        answeringVerb(lookUpTexts),
 		"mails":        answeringVerb(readMails),

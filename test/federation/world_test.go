@@ -19,7 +19,16 @@ import (
 	"mirnode/protocol"
 )
 
-func TestMain(m *testing.M) { os.Exit(clustertest.Tests{M: m}.Run()) }
+func TestMain(m *testing.M) {
+	if os.Getenv(variantVariable) == "" {
+		os.Exit(clustertest.Tests{M: m}.Run())
+	}
+	if err := runVariant(); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+	os.Exit(0)
+}
 
 // world is a cluster, and domains that sign claims.
 type world struct {
