@@ -21,8 +21,8 @@ import (
 
 // Options say what is measured and on how much.
 type Options struct {
-	// Names are the benchmarks to run, of Names(); empty: all but "scale", which needs ten
-	// times the disk.
+	// Names are the benchmarks to run, of Names(); empty: all but "scale" and "archive-scale",
+	// which need ten times the data.
 	Names []string
 	// Held is how many claims the store holds already when the large cases are measured.
 	Held int
@@ -41,6 +41,8 @@ type Options struct {
 	Partial int
 	// Assertions are made for the look-ups of assertions, by so many Issuers.
 	Assertions, Issuers int
+	// Photographs is how many files the folder has that the benchmark archive signs.
+	Photographs int
 	// Subscribers is how many connections read one feed.
 	Subscribers int
 	// Interval is how long each side of the verification benchmark runs in a round.
@@ -72,7 +74,7 @@ func DefaultOptions() Options {
 	return Options{
 		Held: 1_000_000, Batch: 300_000, Requests: 60_000, Spread: 1_000, Nodes: []int{3, 10}, Missed: 100_000,
 		Assertions: 1_000_000, Issuers: 1_000, Subscribers: 10_000, Partial: 1_000_000,
-		Interval: 300 * time.Millisecond,
+		Photographs: 5_000, Interval: 300 * time.Millisecond,
 	}
 }
 
@@ -109,6 +111,8 @@ var benchmarks = []struct {
 	{"assertions", benchAssertions},
 	{"proofs", benchProofs},
 	{"similar", benchSimilar},
+	{"pictures", benchPictures},
+	{"archive", benchArchive},
 	{"directory", benchDirectory},
 	{"spread", benchSpread},
 	{"catchup", benchCatchUp},
@@ -118,6 +122,7 @@ var benchmarks = []struct {
 	{"table", benchTable},
 	{"builds", benchBuilds},
 	{"scale", benchScale},
+	{"archive-scale", benchArchiveScale},
 }
 
 // Names lists the benchmarks.
@@ -150,7 +155,7 @@ func Run(ctx context.Context, o Options) (_ []Measurement, err error) {
 	w := &suite{Options: o, dir: dir, corpus: newCorpus(), size: o.Held}
 	var all []Measurement
 	for _, b := range benchmarks {
-		if !slices.Contains(o.Names, b.name) && (len(o.Names) > 0 || b.name == "scale") {
+		if !slices.Contains(o.Names, b.name) && (len(o.Names) > 0 || strings.HasSuffix(b.name, "scale")) {
 			continue
 		}
 		w.print("%s …", b.name)

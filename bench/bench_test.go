@@ -38,7 +38,7 @@ func TestEveryBenchmark(t *testing.T) {
 		t.Fatal(err)
 	}
 	options := bench.Options{
-		Held: 300, Batch: 300, Requests: 100, Spread: 5, Nodes: []int{3}, Missed: 100, Partial: 100, Assertions: 150, Issuers: 10, Subscribers: 20, Interval: time.Millisecond, Dir: t.TempDir(), Program: program,
+		Held: 300, Batch: 300, Requests: 100, Spread: 5, Nodes: []int{3}, Missed: 100, Partial: 100, Assertions: 150, Issuers: 10, Subscribers: 20, Photographs: 4, Interval: time.Millisecond, Dir: t.TempDir(), Program: program,
 		Kill: func(ctx context.Context, dir string, from, enough int) error {
 			killed = true
 			child := exec.CommandContext(ctx, os.Args[0], "append-forever", dir, strconv.Itoa(from), strconv.Itoa(enough))
@@ -76,7 +76,7 @@ func TestEveryBenchmark(t *testing.T) {
 	if err := bench.Print(&table, measured); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"verify a claim", "ingest in batches", "POST /claims", "POST /events", "beside a greedy one", "during a flood", "GET /claims/{id}", "GET /claims?subject=", "kill -9", "GET /history", "20 subscribers", "an assertions-only node", "assertions made", "proved look-ups", "similar codes among", "GET /assertions?hash=, any", "POST /assertions/lookup of 100, 5 known", "disk for a claim", "first history", "Tessera", "gin with a PostgreSQL table", "a whole node: POST /claims", "3000 claims held: from the start"} {
+	for _, want := range []string{"verify a claim", "ingest in batches", "POST /claims", "POST /events", "beside a greedy one", "during a flood", "GET /claims/{id}", "GET /claims?subject=", "kill -9", "GET /history", "20 subscribers", "an assertions-only node", "assertions made", "proved look-ups", "similar codes among", "GET /assertions?hash=, any", "POST /assertions/lookup of 100, 5 known", "disk for a claim", "first history", "Tessera", "gin with a PostgreSQL table", "a whole node: POST /claims", "3000 claims held: from the start", "first run over 4 photographs", "40 small pictures", "a node with 150 pictures"} {
 		if !strings.Contains(table.String(), want) {
 			t.Errorf("the table has no line for %q:\n%s", want, &table)
 		}

@@ -165,20 +165,25 @@ func processorTime(pid int) time.Duration {
 	return time.Duration(user+system) * tick
 }
 
-// grow appends the claims [from, to) to the store of a node that is stopped.
-func (w *suite) grow(ctx context.Context, node cluster.Node, f filler, from, to int) (err error) {
+// openStoreOf opens the store of a node that is stopped, in order to fill it.
+func openStoreOf(node cluster.Node) (*store.Store, error) {
 	key, err := pemfile.ReadPrivateKey(node.KeyFile)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	origin := protocol.Origin{Domain: node.Domain, Network: protocol.Development, Epoch: 1}
 	signer, err := translog.NewSigner(origin.String(), key)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	s, err := store.Open(filepath.Join(node.DataDir, "store"), store.Options{
+	return store.Open(filepath.Join(node.DataDir, "store"), store.Options{
 		Log: &store.LogOptions{Origin: origin, Signer: signer}, FlushClaims: scaleFlush,
 	})
+}
+
+// grow appends the claims [from, to) to the store of a node that is stopped.
+func (w *suite) grow(ctx context.Context, node cluster.Node, f filler, from, to int) (err error) {
+	s, err := openStoreOf(node)
 	if err != nil {
 		return err
 	}

@@ -45,7 +45,7 @@ func benchSimilar(ctx context.Context, w *suite) (_ []Measurement, err error) {
 	}
 	first := Measurement{Name: "the first look-up, which reads the index", Unit: "ms", Met: true}
 	first.Value = time.Since(began).Seconds() * 1000
-	memory := Measurement{Name: fmt.Sprintf("memory of the index of %d codes", total), Unit: "MB", Met: true}
+	memory := Measurement{Name: fmt.Sprintf("private memory of the index of %d codes", total), Unit: "MB", Met: true}
 	memory.Value = (heapBytes() - before) / 1e6
 
 	rounds, dice := min(w.Requests, 1000), rand.New(rand.NewPCG(1, 0)) //nolint:gosec // the same in every run
@@ -132,7 +132,7 @@ func lookUpWholes(
 		asked, began := reencoded(wholes[dice.IntN(len(wholes))], dice), time.Now()
 		found, _, err := over.SimilarCodes(ctx, asked, 200)
 		indexed, began = append(indexed, time.Since(began)), time.Now()
-		want := scan(wholes, asked)
+		want := scanCodes(wholes, asked)
 		if scanned = append(scanned, time.Since(began)); err != nil || len(found) != want {
 			return Measurement{}, errors.Join(fmt.Errorf("the index finds %d, and a scan %d", len(found), want), err)
 		}
@@ -171,8 +171,8 @@ func p99Millis(times []time.Duration) float64 {
 	return share(0.99, slices.Sorted(slices.Values(times))).Seconds() * 1000
 }
 
-// scan looks at the whole of a code only if its first word is near.
-func scan(codes []iscc.Code, asked iscc.Code) (found int) {
+// scanCodes looks at the whole of a code only if its first word is near.
+func scanCodes(codes []iscc.Code, asked iscc.Code) (found int) {
 	for i := range codes {
 		if bits.OnesCount64(codes[i].Body[0]^asked.Body[0]) <= 16 && asked.Similar(codes[i]) {
 			found++

@@ -29,8 +29,8 @@ func NewCommand() *cobra.Command {
 		Long: "Measures verification, ingestion, submission, look-ups and start-up on this machine, with temporary " +
 			"data.\nBenchmarks: " + strings.Join(bench.Names(), ", ") +
 			".\n" +
-			"If you name none, all except scale are run, which takes about twenty minutes and 7 GB of disk. The " +
-			"benchmarks tessera and table need a program that was built with the tag peers.",
+			"If you name none, all except scale and archive-scale are run, which takes about half an hour and " +
+			"12 GB of disk. The benchmarks tessera and table need a program that was built with the tag peers.",
 		Args: benchNames,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			options.Names, options.Progress = args, cmd.ErrOrStderr()
@@ -56,7 +56,9 @@ func NewCommand() *cobra.Command {
 	cmd.Flags().IntVar(&options.Missed, "missed", options.Missed, "claims that arrive while a node is down")
 	cmd.Flags().IntVar(&options.Partial, "partial", options.Partial, "claims at the peer of an assertions-only node")
 	cmd.Flags().IntVar(&options.Assertions, "assertions", options.Assertions,
-		"assertions for the look-ups")
+		"assertions for the look-ups, and pictures at the node of the benchmark pictures")
+	cmd.Flags().IntVar(&options.Photographs, "photographs", options.Photographs,
+		"files that archive signs; archive-scale signs as many, and then ten times as many")
 	cmd.Flags().IntVar(&options.Issuers, "issuers", options.Issuers, "issuers of these assertions")
 	cmd.Flags().IntVar(&options.Subscribers, "subscribers", options.Subscribers, "connections that read one feed")
 	cmd.Flags().StringVar(&options.Dir, "dir", "", "where the data is built (default: the system's temporary folder)")
