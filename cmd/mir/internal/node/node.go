@@ -79,6 +79,7 @@ func NewCommand() *cobra.Command {
 func runNode(ctx context.Context, cmd *cobra.Command, config node.Config) (err error) {
 	signal.Ignore(syscall.SIGXFSZ) // a file-size limit then causes a write error instead of ending the process
 	logger := node.NewLogger(cmd.ErrOrStderr(), config.Log)
+	go limitGarbage(ctx)
 	n, err := node.New(ctx, config, logger)
 	if err != nil && ctx.Err() != nil && errors.Is(err, context.Canceled) {
 		return nil // stopped before it started
