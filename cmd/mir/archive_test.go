@@ -81,6 +81,7 @@ func testArchiveGuide(t *testing.T, n *newsroom) {
 		rest = after
 	}
 	n.wantLinks(map[string]string{large: "/harbour/", small: "/harbour/", draft: "", wire: "", fake: "", today: ""})
+	n.wantDetail(large)
 	n.run(0, "mir assert https://$DOMAIN/feed/ --type ISSUED_BY", "(held back: 1)", "--also-revoked")
 	n.run(0, "mir assert https://$DOMAIN/feed/ --type ISSUED_BY --also-revoked --delay 0s", "(signed: 1)")
 	n.wantLinks(map[string]string{today: "/today/"})
@@ -123,7 +124,9 @@ func testFolder(t *testing.T, n *newsroom) {
 func testOthersFiles(t *testing.T, n *newsroom) {
 	agency := newNewsroom(t, n.cluster, "agency.test")
 	agency.write("wire.jpg", photo(20, 300, ""))
-	agency.run(0, "mir assert wire.jpg --type ISSUED_BY")
+	agency.run(0, "mir assert wire.jpg --type ISSUED_BY --detail-code --link https://other.test/", "detail code is published",
+		"not on your verified domain")
+	agency.wantDetail(photo(20, 300, ""))
 	n.write("in/fake.jpg", photo(21, 300, ""), "in/fake-small.jpg", photo(21, 180, ""), "in/wire.jpg", photo(20, 300, ""),
 		"in/wire-small.jpg", photo(20, 180, ""), "in/ours.jpg", photo(22, 300, ""))
 	n.run(0, "mir assert in/fake.jpg --type NOT_ISSUED_BY")
@@ -153,8 +156,10 @@ func testGhost(t *testing.T, n *newsroom) {
 	n.run(0, sign+" --no-content-code", "(signed: 3)")
 	n.wantLinks(map[string]string{full: "/storm/", sized: "/storm/", modern: "/storm/"})
 	n.run(0, sign, "(codes added: 3)")
+	n.run(0, sign+" --detail-code", "(codes added: 3)")
+	n.wantDetail(full)
 	n.asked()
-	n.run(0, sign, "(already signed: 3)")
+	n.run(0, sign+" --detail-code", "(already signed: 3)")
 	if got, want := n.asked(), "304 /sitemap.xml, 404 /robots.txt, 304 /sitemap-posts.xml"; got != want {
 		t.Errorf("a run over an unchanged site asks for %s, want %s", got, want)
 	}

@@ -14,6 +14,7 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -165,6 +166,18 @@ func (n *newsroom) wantLinks(links map[string]string) {
 		if claim == nil && path != "" || claim != nil && claim.Signed.Context != "https://"+n.domain+path {
 			n.t.Errorf("a file of %d bytes has the claim %+v, want a link to %q", len(content), claim, path)
 		}
+	}
+}
+
+// wantDetail expects the newsroom's claim to a file to have a detail code.
+func (n *newsroom) wantDetail(content string) {
+	n.t.Helper()
+	answer, err := n.cluster.Client(0).Do(n.t.Context(), client.Request{
+		Path: "/declarations/detail-code", Query: url.Values{"term": {n.claim(content).ID}},
+	})
+	n.cluster.Must(err)
+	if !bytes.Contains(answer.Body, []byte(n.claim(content).ID)) {
+		n.t.Errorf("the claim has no detail code: %s", answer.Body)
 	}
 }
 

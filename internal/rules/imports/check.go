@@ -14,6 +14,7 @@ import (
 	"mirnode/internal/trust/position"
 	"mirnode/iscc"
 	"mirnode/protocol"
+	"mirnode/store"
 )
 
 // Lookups appends the answer about a file, as package assertions does.
@@ -23,9 +24,11 @@ type Lookups interface {
 	AppendAlike(ctx context.Context, dst []byte, q *iscc.Query, f client.Filter, cursor string) ([]byte, error)
 }
 
-// Codes returns an issuer's latest record of the same kind about a file, or nil.
+// Codes finds the codes that an issuer has published, as package store does.
 type Codes interface {
 	LatestCodes(ctx context.Context, like *protocol.ContentCodePayload) (*protocol.ContentCode, error)
+	Declarations(ctx context.Context, kind protocol.Kind, term string, after uint64,
+		limit int) ([]store.LoggedDeclaration, error)
 }
 
 // Checker answers POST /assertions/check. It is safe for concurrent use.
@@ -59,7 +62,7 @@ func (c *Checker) Check(
 	case s.Assertion != "":
 		s.FileStatus = client.FileStatus{Hash: s.Hash, Assertion: s.Assertion}
 		if !s.signedElsewhere {
-			s.Lacks, err = c.lackingCodes(ctx, caller.Issuer, file.Hash)
+			s.Lacks, err = c.lackingCodes(ctx, caller.Issuer, s.Assertion, file.Hash)
 		}
 	case kind == protocol.IssuedBy && file.Codes != nil:
 		err = s.readPages(func(f client.Filter, cursor string) ([]byte, error) {
@@ -69,8 +72,10 @@ func (c *Checker) Check(
 	return s.FileStatus, err
 }
 
-// lackingCodes returns the kinds of code that an issuer has not published for a file.
-func (c *Checker) lackingCodes(ctx context.Context, issuer string, hash [32]byte) (lacks []protocol.Kind, err error) {
+// lackingCodes returns the kinds of code that an issuer has not published for its assertion about a file.
+func (c *Checker) lackingCodes(
+	ctx context.Context, issuer, assertion string, hash [32]byte,
+) (lacks []protocol.Kind, _ error) {
 	for _, kind := range []protocol.Kind{protocol.KindContentCode, protocol.KindFurtherCodes} {
 		like := &protocol.ContentCodePayload{Artifact: hash, IssuerID: issuer}
 		if kind == protocol.KindFurtherCodes {
@@ -84,7 +89,11 @@ func (c *Checker) lackingCodes(ctx context.Context, issuer string, hash [32]byte
 			lacks = append(lacks, kind)
 		}
 	}
-	return lacks, nil
+	details, err := c.Codes.Declarations(ctx, protocol.KindDetailCode, assertion, 0, 1)
+	if len(details) == 0 {
+		lacks = append(lacks, protocol.KindDetailCode)
+	}
+	return lacks, err
 }
 
 // survey collects the status of one file.

@@ -87,6 +87,7 @@ type Facts struct {
 	Credits []string        `json:"credits,omitempty"`
 	Without []protocol.Kind `json:"without,omitempty"` // the kinds of code for which it has too little detail
 	Codes   *codes          `json:"codes,omitzero"`    // kept only until they are published
+	Detail  []byte          `json:"detail,omitempty"`  // its detail code, likewise
 }
 
 // file is one file on its way through a run.
@@ -105,8 +106,7 @@ type file struct {
 
 	status  client.FileStatus
 	uncoded error // why a picture or a video has no codes
-	new     bool  // this run has signed it
-	counted bool  // the progress bar counts it as done
+	created bool  // this run has signed it
 	settled bool  // its outcome has been reported
 }
 

@@ -120,23 +120,48 @@ func (r *run) missingCodes(f *file) []protocol.Kind {
 	facts := f.cached.Facts
 	return slices.DeleteFunc(slices.Clone(r.Codes), func(kind protocol.Kind) bool {
 		published := f.status.Assertion != "" && !slices.Contains(f.status.Lacks, kind)
-		return published || !media.Has(facts.Type) || slices.Contains(facts.Without, kind)
+		impossible := !media.Has(facts.Type) || kind == protocol.KindDetailCode && media.IsVideo(facts.Type)
+		return published || impossible || slices.Contains(facts.Without, kind)
 	})
 }
 
 // code computes the codes that a file needs, unless the cache has them.
 func (r *run) code(ctx context.Context, f *file) error {
-	if f.download == nil {
-		defer r.report.done.Add(1)
-		f.counted = true
-	}
-	facts := f.cached.Facts
-	if len(r.missingCodes(f)) == 0 || facts.Codes != nil {
+	missing := r.missingCodes(f)
+	needsDetail := f.cached.Facts.Detail == nil && slices.Contains(missing, protocol.KindDetailCode)
+	needsContent := f.cached.Facts.Codes == nil &&
+		slices.ContainsFunc(missing, func(kind protocol.Kind) bool { return kind != protocol.KindDetailCode })
+	if !needsDetail && !needsContent {
 		return nil
 	}
 	if err := r.fetchAgain(ctx, f); err != nil {
 		return err
 	}
+	if needsContent {
+		if err := codeContent(ctx, f); err != nil {
+			return err
+		}
+	}
+	if needsDetail && f.uncoded == nil {
+		r.codeDetail(ctx, f)
+	}
+	f.dirty = f.dirty || f.uncoded == nil
+	return f.checkUnchanged()
+}
+
+// codeDetail computes a picture's detail code. A picture that has none is signed without it.
+func (r *run) codeDetail(ctx context.Context, f *file) {
+	facts := f.cached.Facts
+	var err error
+	if facts.Detail, err = scan.Detail(ctx, f.path, facts.Type); err != nil && ctx.Err() == nil {
+		facts.Without = append(facts.Without, protocol.KindDetailCode)
+		r.report.note("warning: %s has no detail code: %v.", f.name, err)
+	}
+}
+
+// codeContent computes a file's own code, its further codes, and those by which similar files are found.
+func codeContent(ctx context.Context, f *file) error {
+	facts := f.cached.Facts
 	own, published, asked, err := scan.All(ctx, f.path, facts.Type)
 	switch {
 	case err != nil && f.download != nil && f.status.Assertion == "":
@@ -144,17 +169,15 @@ func (r *run) code(ctx context.Context, f *file) error {
 		return fmt.Errorf("it cannot be compared with the files that you have denied: %w", err)
 	case err != nil:
 		f.uncoded = err
-		return f.checkUnchanged()
 	case own.Blank():
-		facts.Without = r.Codes
+		facts.Without = []protocol.Kind{protocol.KindContentCode, protocol.KindFurtherCodes, protocol.KindDetailCode}
 	default:
 		facts.Codes = &codes{Asked: queryOf(own, asked), Further: iscc.Strings(published.List)}
 		if len(published.List) == 0 {
 			facts.Without = append(facts.Without, protocol.KindFurtherCodes)
 		}
 	}
-	f.dirty = true
-	return f.checkUnchanged()
+	return nil
 }
 
 // fetchAgain downloads a file that an earlier run has read without computing the codes that it needs now.
@@ -193,10 +216,10 @@ func (r *run) settle(f *file, what kind, reason string) {
 	if f.cached.Facts != nil {
 		o.Hash, o.Credits = f.cached.Facts.Hash, f.allCredits()
 	}
-	if f.download == nil && !f.counted {
+	if f.download == nil && !f.settled {
 		r.report.done.Add(1)
 	}
-	f.settled, f.counted = true, true
+	f.settled = true
 	r.report.add(o)
 }
 

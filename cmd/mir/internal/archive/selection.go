@@ -79,5 +79,6 @@ func (s *Selection) choosesCredits(credits []string) bool {
 	fold := func(text string) string { return strings.ToLower(norm.NFC.String(strings.TrimSpace(text))) }
 	all := fold(strings.Join(credits, "\n"))
 	credited := func(text string) bool { return strings.Contains(all, fold(text)) }
-	return !slices.ContainsFunc(s.ExcludeCredit, credited) && (len(s.Credit) == 0 || slices.ContainsFunc(s.Credit, credited))
+	included := len(s.Credit) == 0 || slices.ContainsFunc(s.Credit, credited)
+	return included && !slices.ContainsFunc(s.ExcludeCredit, credited)
 }

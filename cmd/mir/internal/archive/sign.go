@@ -110,7 +110,7 @@ func (r *run) assertionWrite(f *file) *write {
 			return
 		}
 		f.status = client.FileStatus{Assertion: w.id, Lacks: r.Codes}
-		f.new = true
+		f.created = true
 		r.journal.addReceipt(result.Proven)
 		r.settle(f, signed, "")
 	}
@@ -131,7 +131,7 @@ func (r *run) noteAssertions(writes []*write) error {
 
 // sendCodes publishes the codes of the files that have just been signed, and of those that lacked them.
 func (r *run) sendCodes(files []*file) error {
-	files = slices.DeleteFunc(slices.Clone(files), func(f *file) bool { return f.settled && !f.new })
+	files = slices.DeleteFunc(slices.Clone(files), func(f *file) bool { return f.settled && !f.created })
 	var writes []*write
 	refused := map[*file]error{}
 	for _, f := range files {
@@ -152,10 +152,10 @@ func (r *run) sendCodes(files []*file) error {
 			r.fail(f, fmt.Errorf("it is signed, but its codes are not published: %s", cli.FaultOf(err).Message))
 			continue
 		}
-		if f.cached.Facts.Codes != nil {
-			f.cached.Facts.Codes, f.dirty = nil, true
+		if facts := f.cached.Facts; facts.Codes != nil || facts.Detail != nil {
+			facts.Codes, facts.Detail, f.dirty = nil, nil, true
 		}
-		if !f.new {
+		if !f.created {
 			r.settle(f, completed, "")
 		}
 	}
@@ -164,10 +164,10 @@ func (r *run) sendCodes(files []*file) error {
 
 // codeWrites returns a write for each code that a signed file lacks, and that has been computed.
 func (r *run) codeWrites(f *file) (writes []*write) {
-	if f.cached.Facts.Codes == nil {
-		return nil
-	}
 	for _, kind := range r.missingCodes(f) {
+		if !f.cached.Facts.has(kind) {
+			continue
+		}
 		writes = append(writes, &write{file: f, sign: func() (request writeRequest, err error) {
 			payload, err := r.codePayload(f, kind)
 			if err != nil {
@@ -181,9 +181,23 @@ func (r *run) codeWrites(f *file) (writes []*write) {
 	return writes
 }
 
+// has reports whether the codes of a kind have been computed.
+func (f *Facts) has(kind protocol.Kind) bool {
+	if kind == protocol.KindDetailCode {
+		return f.Detail != nil
+	}
+	return f.Codes != nil
+}
+
 // codePayload returns what is signed for one kind of code.
 func (r *run) codePayload(f *file, kind protocol.Kind) ([]byte, error) {
 	facts := f.cached.Facts
+	if kind == protocol.KindDetailCode {
+		p := protocol.DetailCodePayload{
+			AssertionID: f.status.Assertion, IssuerID: r.Issuer, Time: time.Now(), Code: facts.Detail,
+		}
+		return p.Encode(), nil
+	}
 	p := protocol.ContentCodePayload{IssuerID: r.Issuer, Timestamp: time.Now().UTC().Format(cli.AnswerTime)}
 	if _, err := hex.Decode(p.Artifact[:], []byte(facts.Hash)); err != nil {
 		return nil, err

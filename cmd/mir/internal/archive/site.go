@@ -348,7 +348,8 @@ func (e *entry) addConditions(h http.Header) {
 // hasVersion reports whether a page is known to be unchanged. A version that is only a date proves nothing
 // about a page that was fetched before that day had ended everywhere.
 func (e *entry) hasVersion(version string) bool {
-	if day, err := time.Parse(time.DateOnly, version); err == nil && e.Fetched <= day.AddDate(0, 0, 1).Format(time.DateOnly) {
+	day, err := time.Parse(time.DateOnly, version)
+	if err == nil && e.Fetched <= day.AddDate(0, 0, 1).Format(time.DateOnly) {
 		return false
 	}
 	return version != "" && version == e.Version

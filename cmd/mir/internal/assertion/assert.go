@@ -70,6 +70,10 @@ func NewAssertCommand() *cobra.Command {
 		"do not publish a content code; re-encoded copies of pictures and videos will not be found")
 	cmd.Flags().StringVar(&a.link, "link", "",
 		"the address of the original or of your correction, on your verified domain; signed")
+	cmd.Flags().BoolVar(&a.detail, "detail-code", false,
+		"also publish a detail code for each picture, so that readers see where a copy was changed; it amounts to a "+
+			"rough public thumbnail, so do not use it for private pictures")
+	cmd.MarkFlagsMutuallyExclusive("detail-code", flagNoCode)
 	many.addTo(cmd)
 	cli.RequireFlags(cmd, "type")
 	return cmd
@@ -80,6 +84,7 @@ type assertFlags struct {
 	assertionContent
 	kind, hash string
 	link       string
+	detail     bool
 	asIs       bool
 	dryRun     bool
 	retryFor   time.Duration

@@ -113,6 +113,9 @@ func (signer *assertionSigner) publishCode(id string, a *artifact) {
 			code.String())
 	}
 	signer.publishFurther(id, a)
+	if signer.flags.detail {
+		signer.publishDetail(id, a)
+	}
 }
 
 func warnOfCode(cmd *cobra.Command, a *artifact, err error) {

@@ -92,6 +92,9 @@ func runImport(cmd *cobra.Command, a *assertFlags, o archive.Options, args []str
 	if without, _ := cmd.Flags().GetBool(flagNoCode); !without {
 		o.Codes = []protocol.Kind{protocol.KindContentCode, protocol.KindFurtherCodes}
 	}
+	if a.detail {
+		o.Codes = append(o.Codes, protocol.KindDetailCode)
+	}
 	a.dryRun = false // even a dry run asks the home, and needs the API key for that
 	signer, err := newAssertionSigner(cmd, a)
 	if err != nil {

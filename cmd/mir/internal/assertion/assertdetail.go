@@ -1,0 +1,39 @@
+package assertion
+
+import (
+	"errors"
+	"net/http"
+	"time"
+
+	"mirnode/client"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/format/likeness/scan"
+	"mirnode/iscc/media"
+	"mirnode/protocol"
+)
+
+// publishDetail is --detail-code for a named file. Like the content code, it cannot fail the assertion.
+func (signer *assertionSigner) publishDetail(id string, a *artifact) {
+	code, err := scan.Detail(signer.cmd.Context(), a.path, a.mime)
+	done := "would be published"
+	if err == nil && !signer.flags.dryRun {
+		done, err = "is published", signer.sendDetail(id, code)
+	}
+	switch {
+	case errors.Is(err, media.ErrOther): // only pictures have one
+	case err != nil:
+		cli.Note(signer.cmd, "warning: the detail code of %s is not published: %s.", a.path, cli.FaultOf(err).Message)
+	case !cli.WantsJSON(signer.cmd):
+		cli.Note(signer.cmd, "Its detail code %s, so that readers see where a copy was changed.", done)
+	}
+}
+
+func (signer *assertionSigner) sendDetail(id string, code []byte) error {
+	payload := protocol.DetailCodePayload{AssertionID: id, IssuerID: signer.id.IssuerID, Time: time.Now(), Code: code}
+	signed, err := signer.sign(payload.Encode())
+	if err != nil {
+		return err
+	}
+	_, _, err = cli.Send[client.Written](signer.home, http.MethodPost, "/assertions/"+id+"/content-code", signed)
+	return err
+}
