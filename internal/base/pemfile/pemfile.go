@@ -100,7 +100,10 @@ func ReadBlocks(path string) ([]*pem.Block, error) {
 		return nil, fmt.Errorf("%s is a private key in PuTTY's format: convert it with `puttygen %[1]s -O "+
 			"private-openssh -o FILE`, or with \"Export OpenSSH key\" in PuTTYgen", path)
 	}
-	return sshBlocks(data), nil
+	if blocks = sshBlocks(data); len(blocks) == 0 && bytes.Contains(data, []byte("SSH2 PUBLIC KEY")) {
+		return nil, fmt.Errorf("%s is a public key in the SSH2 format, but it is damaged: export it again", path)
+	}
+	return blocks, nil
 }
 
 // decode returns the PEM blocks of a text. It restores line breaks that are missing or written as

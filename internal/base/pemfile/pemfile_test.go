@@ -129,6 +129,7 @@ func TestKeyFormats(t *testing.T) {
 		"\r\n---- END SSH2 PUBLIC KEY ----\r\n"
 	for name, content := range map[string]string{
 		"ssh-keygen": own, "PuTTYgen": putty, "a certificate": string(ssh.MarshalAuthorizedKey(certified)),
+		"an old Mac":                strings.ReplaceAll(putty, "\r\n", "\r"),
 		"a key and its certificate": own + string(ssh.MarshalAuthorizedKey(certified)),
 	} {
 		if got, err := pemfile.ReadPublicKey(write(t, content)); err != nil || !got.Equal(public) {
@@ -146,6 +147,7 @@ func TestInvalidKeyFiles(t *testing.T) {
 	for _, test := range []struct{ name, content, want string }{
 		{"text", "hello", "is not a PEM file"},
 		{"PuTTY", "PuTTY-User-Key-File-3: ssh-ed25519\nEncryption: none\n", "PuTTY's format: convert it with `puttygen"},
+		{"half an SSH2 key", "---- BEGIN SSH2 PUBLIC KEY ----\nAAAA\n", "SSH2 format, but it is damaged"},
 		{"encrypted", "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n", "openssl pkey"},
 		{"another block", "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n", `holds a "CERTIFICATE"`},
 		{"broken", "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n", "asn1"},

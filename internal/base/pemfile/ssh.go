@@ -14,7 +14,7 @@ var (
 	// ssh2Block matches a public key as PuTTYgen and `ssh-keygen -e` save it (RFC 4716).
 	ssh2Block = regexp.MustCompile(`(?s)---- BEGIN SSH2 PUBLIC KEY ----(.*?)---- END SSH2 PUBLIC KEY ----`)
 	// ssh2Header matches one of its headers, which continues after a backslash at the end of a line.
-	ssh2Header = regexp.MustCompile(`(?m)^.*:(.*\\\r?\n)*.*`)
+	ssh2Header = regexp.MustCompile(`(?m)^.*:(.*\\\n)*.*`)
 )
 
 // puttyPrivateKey begins a file in PuTTY's own format for private keys (.ppk).
@@ -22,6 +22,7 @@ const puttyPrivateKey = "PuTTY-User-Key-File-"
 
 // sshBlocks converts the public keys of SSH in a text to blocks. A certificate stands for its key.
 func sshBlocks(data []byte) (blocks []*pem.Block) {
+	data = []byte(strings.NewReplacer("\r\n", "\n", "\r", "\n", "\u00a0", " ").Replace(string(data)))
 	var keys []ssh.PublicKey
 	for _, found := range ssh2Block.FindAllSubmatch(data, -1) {
 		body := strings.Fields(ssh2Header.ReplaceAllString(string(found[1]), ""))
