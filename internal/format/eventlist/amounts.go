@@ -43,7 +43,7 @@ type amount struct {
 
 var (
 	amountText = regexp.MustCompile(
-		`^(?P<before>\D{0,8})(?P<digits>\d(?:[\d.,'’ \x{a0}\x{202f}]*\d)?)(?P<after>\D{0,8})$`)
+		`^(?P<before>\D{0,8})(?P<digits>\d(?:[\d.,'’ \x{a0}\x{202f}]*\d)?)(?:[Ee][+-]?\d{1,3})?(?P<after>\D{0,8})$`)
 	longWord = regexp.MustCompile(`\pL{4}`)
 	// trailingMinus does not match the dash of a whole amount such as 35,-.
 	trailingMinus = regexp.MustCompile(`^[^.,]*[-−–]`)

@@ -15,7 +15,8 @@ const otherNumberName = new RegExp(
     "quantity|weight|points|latitude|longitude|offset|gebühr|rabatt|gutschein|steuer|versand|guthaben|saldo|" +
     "frais|remise|solde|comisi|tarifa|descuento|desconto|sconto|korting",
 );
-const amountText = /^(?<before>\D{0,8})(?<digits>\d(?:[\d.,'’ \u00a0\u202f]*\d)?)(?<after>\D{0,8})$/;
+const amountText =
+  /^(?<before>\D{0,8})(?<digits>\d(?:[\d.,'’ \u00a0\u202f]*\d)?)(?:[Ee][+-]?\d{1,3})?(?<after>\D{0,8})$/;
 
 /**
  * Reads a number such as -80.00, ($1,200.50) or 35,00- €, and returns nothing for another text.
