@@ -22,6 +22,15 @@ function picture(name, seed) {
   return { path: join(files, `${name}.png`), copy: join(files, `${name}-copy.jpg`) };
 }
 
+/** Draws a letter whose last sentence ends with the word. */
+async function letter(page, word) {
+  const path = join(files, `letter-${word}.png`);
+  const paragraph = `<p>${"We write to all our readers about the harbour and its ferries. ".repeat(3)}</p>`;
+  await page.setContent(`<h1>Harbour News</h1><hr>${paragraph.repeat(3)}<p>It will be ${word}.</p>`);
+  await page.screenshot({ path, clip: { x: 0, y: 0, width: 360, height: 480 } });
+  return { path };
+}
+
 const says = (issuer, { path }, type, context, ...flags) =>
   issuer("assert", path, "--type", type, "--context", context, ...flags);
 
@@ -119,15 +128,12 @@ test("the result about a copy answers at a glance, and can be shared", async (t)
   says(news, claimed, "NOT_ISSUED_BY", denial);
   says(agency, { path: claimed.copy }, "ISSUED_BY", speech);
 
-  ffmpeg("-f", "lavfi", "-i", "color=gray:s=2x2,noise=alls=100,scale=600:400", "-frames", "1", "plain.png");
-  ffmpeg("-i", "plain.png", "-compression_level", "1", "plain-copy.png");
-  says(news, { path: "plain.png" }, "NOT_ISSUED_BY", "This blur is not ours.");
-
   const [page, friend] = [await open(t, null, phone), await open(t, null, phone)];
   const denied = "harbour.test says a picture like this one is not theirs";
   const counts = [];
-  await lookUp(page, join(files, "plain-copy.png"));
-  counts.push(`copy-weak ${await atAGlance(page, "copy-weak", "Possibly related: harbour.test", "This blur")}`);
+  says(news, await letter(page, "closed"), "NOT_ISSUED_BY", "The letter about closures is forged.");
+  await lookUp(page, (await letter(page, "opened")).path);
+  counts.push(`copy-weak ${await atAGlance(page, "copy-weak", "Possibly related: harbour.test", "is forged")}`);
   let link;
   for (const [name, { copy }, ...texts] of [
     ["copy-published", genuine, "has published a picture", "The quay at dawn.", "See the original at harbour.test"],

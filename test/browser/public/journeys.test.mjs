@@ -8,7 +8,7 @@ import "./badge.mjs";
 import "./proof.mjs";
 import "./complete.mjs";
 import "./identity.mjs";
-import "./glance.mjs";
 import "./directory.mjs";
+import "./glance.mjs";
 import "./module.mjs";
 import "./status.mjs";

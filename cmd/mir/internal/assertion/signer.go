@@ -410,6 +410,9 @@ func (signer *assertionSigner) printCreated(
 	page.Add("hash", hex.EncodeToString(p.Artifact[:]))
 	page.Add("id", p.ID())
 	page.Add("link", created.Lookup)
+	if domain := words.StatementOf(&created.Assertion, "").Domain; domain != "" && created.Lookup != "" {
+		page.Add("share", created.Lookup+"&domain="+domain) // its page leads with this domain
+	}
 	page.Add("receipt", kept)
 	if created.Duplicate {
 		cli.Note(signer.cmd, "The node has had it since %s.", created.Assertion.CreatedAt)
