@@ -104,7 +104,7 @@ func findOptional(o *Options) (found optional) {
 		found.eventClaims = withoutErasures{o.Store}
 	}
 	if found.typed == nil && o.Assertions != nil {
-		found.typed = decoding{o.Assertions}
+		found.typed = decoding{o.Assertions, found.filtered}
 	}
 	return found
 }

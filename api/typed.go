@@ -20,7 +20,10 @@ type typedAssertions interface {
 }
 
 // decoding gives another implementation of Assertions the typed look-ups, by decoding its answers.
-type decoding struct{ from Assertions }
+type decoding struct {
+	from     Assertions
+	filtered assertionapi.FilteredLookups // nil if it has no filters
+}
 
 func decode[T any](answer []byte, err error) (*T, error) {
 	if err != nil {
@@ -39,11 +42,10 @@ func (d decoding) Lookup(ctx context.Context, artifact [32]byte, cursor string) 
 func (d decoding) LookupFiltered(
 	ctx context.Context, artifact [32]byte, f client.Filter, cursor string,
 ) (*client.Lookup, error) {
-	filtered, has := d.from.(assertionapi.FilteredLookups)
-	if !has {
+	if d.filtered == nil {
 		return &client.Lookup{}, nil
 	}
-	return decode[client.Lookup](filtered.AppendLookupFiltered(ctx, nil, artifact, f, cursor))
+	return decode[client.Lookup](d.filtered.AppendLookupFiltered(ctx, nil, artifact, f, cursor))
 }
 
 func (d decoding) LookupBatch(ctx context.Context, artifacts [][32]byte) (map[string]*client.Lookup, error) {

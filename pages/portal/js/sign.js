@@ -178,7 +178,7 @@ class Chosen {
       make("b", "", text(`portal.type.${saying.type}`)),
       make("small", "", coded),
     );
-    const share = Object.assign(linkTo(`/a/${artifactHash}`, text("do.share")), { className: "button" });
+    const share = Object.assign(linkTo(`/a/${assertion.id}`, text("do.share")), { className: "button" });
     element("#signed").append(make("li", "", done, share));
     this.remove();
   }
