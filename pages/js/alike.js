@@ -6,6 +6,7 @@ import { progressOf } from "./files.js";
 /**
  * @typedef {object} Search
  * @property {object} [body] the codes to send, if the file has any
+ * @property {object[]} [reframed] the codes to send next, if those have no strong match
  * @property {(Node | string)[]} checked says what those codes compare
  * @property {(Node | string)[]} cautions say what could not be compared
  */
@@ -40,5 +41,6 @@ export async function searchFor(file, status) {
   const cautions = caution ? [caution, " ", ...say(unreadable ? "js.code.screenshot" : "js.code.lookup")] : [];
   if (!code && list.length === 0) return { checked: [], cautions };
   const body = video ? { frames: list, timeline, seconds } : { code, views: list };
-  return { body, checked: checked(codes), cautions };
+  const reframed = codes.reframed?.map((other) => ({ frames: other.list, timeline: other.timeline, seconds }));
+  return { body, reframed, checked: checked(codes), cautions };
 }

@@ -8,6 +8,7 @@ import { codesOfPicture } from "./files.js";
  * @property {string[]} list the codes of a picture's crops or views, or of a video's frames
  * @property {boolean} video
  * @property {number[]} [timeline] which code in the list a reader's video shows at evenly spaced moments
+ * @property {{list: string[], timeline: number[]}[]} [reframed] the same for other guesses at where the video lies
  * @property {number} [seconds] the video's length
  * @property {string} caution why codes are missing, or "". It is "" for a file of which nobody expects any.
  * @property {boolean} [unreadable] the browser cannot show or play the file
@@ -23,6 +24,21 @@ const text = (key) => say(key).join("");
 export const isVideo = (file) =>
   file.type.startsWith("video/") || (!file.type && /\.(3gp|avi|m2ts|m4v|mkv|mov|mp4|mts|mxf|webm)$/i.test(file.name));
 
+/** Some browsers resist fingerprinting by giving scripts noise or a blank in place of what a canvas shows. */
+function canvasIsHidden() {
+  const HARMLESS_NOISE = 3; // grey levels
+  const drawn = new ImageData(16, 16);
+  drawn.data.set(drawn.data.map((_, i) => (i % 4 === 3 ? 255 : i >> 2)));
+  try {
+    const context = new OffscreenCanvas(16, 16).getContext("2d", { willReadFrequently: true });
+    context?.putImageData(drawn, 0, 0);
+    const read = context?.getImageData(0, 0, 16, 16).data;
+    return read?.some((value, i) => Math.abs(value - drawn.data[i]) > HARMLESS_NOISE) ?? true;
+  } catch {
+    return true;
+  }
+}
+
 /**
  * @param {File} file @param {"publish" | "ask"} role @param {HTMLProgressElement} progress
  * @param {AbortSignal} [signal]
@@ -34,12 +50,14 @@ async function codesOfVideo(file, role, progress, signal) {
   const player = await import("./video.js").catch(() => null);
   if (!player) return none("js.unreachable");
   try {
-    const { list, timeline, seconds, complete } = await player.videoCodes(file, role, {
+    const { seconds, complete, blank, ...made } = await player.videoCodes(file, role, {
       signal,
       onProgress: (value, max) => Object.assign(progress, { max, value }),
     });
-    if (list.length === 0) return none("js.code.video.plain");
-    return { code: "", list, timeline, seconds, video: true, caution: complete ? "" : text("js.code.video.slow") };
+    const [first, ...reframed] = [made, ...made.reframed].filter(({ list }) => list.length > 0);
+    if (!first) return none(blank ? "js.code.video.blank" : "js.code.video.plain");
+    const caution = complete ? "" : text("js.code.video.slow");
+    return { code: "", list: first.list, timeline: first.timeline, reframed, seconds, video: true, caution };
   } catch {
     return signal?.aborted ? none("js.code.video.skipped") : { ...none("js.code.video"), unreadable: true };
   }
@@ -53,6 +71,9 @@ async function codesOfVideo(file, role, progress, signal) {
  * @returns {Promise<Codes>}
  */
 export async function codesOf(file, role, progress, signal) {
+  if ((isVideo(file) || file.type.startsWith("image/")) && canvasIsHidden()) {
+    return { code: "", list: [], video: isVideo(file), caution: text("js.code.canvas") };
+  }
   if (isVideo(file)) {
     const turn = queue.then(() => codesOfVideo(file, role, progress, signal));
     queue = turn;

@@ -1,5 +1,6 @@
 // Chooses the further content codes that lead from a forwarded copy to its original. The Go package
 // internal/format/likeness takes the same steps and explains them, so change both together.
+import { nearlySame, withinBackdrop } from "./backdrop.js";
 import { bitsOf, normalised, resample, SIDE, textOf, times } from "./iscc.js";
 
 /** @typedef {import("./iscc.js").Grey} Grey */
@@ -192,7 +193,9 @@ function framings(grey) {
       if (SMALLEST_FRAMING * covered >= area && covered < area) boxes.set(JSON.stringify(box), box);
     }
   }
-  return [...boxes.values()];
+  const plain = [...boxes.values()];
+  const inner = withinBackdrop([grey]);
+  return [boundsOf(grey), ...plain].some((box) => nearlySame(box, inner)) ? plain : [inner, ...plain];
 }
 
 /** Returns thumbnails of the entire picture and of its framings, if they show enough. @param {Grey} picture */
@@ -227,15 +230,38 @@ export function sampling(seconds) {
   return { count: Math.ceil(seconds / interval), interval };
 }
 
-/** Returns the part of a video's frames that lies between its bars. @param {Grey[]} frames at least one */
-export function withoutBars(frames) {
-  const box = content(boundsOf(frames[0]), (line) => {
-    const showing = frames.filter((frame) => !isPlain(partOf(frame, line), ANY_SHADE, PLAIN_PERCENTS[0]));
+/** Returns the largest block whose lines are not plain in a quarter of the frames. @param {Grey[]} frames @param {number} shade @param {number} percent */
+const contentOf = (frames, shade, percent, within = boundsOf(frames[0])) =>
+  content(within, (line) => {
+    const showing = frames.filter((frame) => !isPlain(partOf(frame, line), shade, percent));
     return 4 * showing.length >= frames.length;
   });
-  const left = Math.min(box.left, FRAME_SIDE - box.left - box.width);
-  const top = Math.min(box.top, FRAME_SIDE - box.top - box.height);
-  return { left, top, width: FRAME_SIDE - 2 * left, height: FRAME_SIDE - 2 * top };
+
+/** Returns up to two other guesses than withoutBars at where the video proper lies. @param {Grey[]} frames @param {Box} usual */
+export function reframed(frames, usual) {
+  const SAMPLES = 8;
+  const some = times(SAMPLES, (i) => frames[Math.floor(((2 * i + 1) * frames.length) / (2 * SAMPLES))]);
+  const paper = commonestShades(some[SAMPLES / 2]).first;
+  const known = [usual, boundsOf(some[0])];
+  const guesses = [
+    contentOf(some, ANY_SHADE, PLAIN_PERCENTS[0]),
+    withoutBars(some, withinBackdrop(some)),
+    contentOf(some, paper, PLAIN_PERCENTS[1]),
+  ];
+  for (const box of guesses) {
+    const large = SMALLEST_FRAMING * box.width * box.height >= FRAME_SIDE * FRAME_SIDE;
+    if (large && !known.some((other) => nearlySame(box, other))) known.push(box);
+  }
+  return known.slice(2, 4);
+}
+
+/** Returns the part of a video's frames that lies between its bars. @param {Grey[]} frames at least one */
+export function withoutBars(frames, within = boundsOf(frames[0])) {
+  const box = contentOf(frames, ANY_SHADE, PLAIN_PERCENTS[0], within);
+  const across = Math.min(box.left - within.left, within.left + within.width - box.left - box.width);
+  const down = Math.min(box.top - within.top, within.top + within.height - box.top - box.height);
+  const { left, top, width, height } = within;
+  return { left: left + across, top: top + down, width: width - 2 * across, height: height - 2 * down };
 }
 
 /** @param {Grey} frame @param {Box} box the result of withoutBars @returns {Bits} */

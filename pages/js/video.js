@@ -1,7 +1,7 @@
 // The content codes of a video's frames. The browser's own player decodes the file, which stays on
 // the device. Workers have no player, so this module needs a document.
 import { greyAt, newCanvas, pixelsOf, times } from "./iscc.js";
-import { askedFrames, FRAME_SIDE, frameCode, keyFrames, sampling, timelineOf, withoutBars } from "./likeness.js";
+import { askedFrames, FRAME_SIDE, frameCode, keyFrames, reframed, sampling, timelineOf, withoutBars } from "./likeness.js";
 
 /** After this many milliseconds, the frames that have been read must do. */
 const TIME_LIMIT = 60_000;
@@ -120,17 +120,27 @@ function pause() {
   }).finally(() => port1.close());
 }
 
+/** @param {import("./iscc.js").Grey[]} frames @param {import("./likeness.js").Box} box @param {AbortSignal} [signal] */
+async function codesWithin(frames, box, signal) {
+  const codes = [];
+  for (const frame of frames) {
+    await pause();
+    signal?.throwIfAborted();
+    codes.push(frameCode(frame, box));
+  }
+  return codes;
+}
+
 /**
  * Returns the codes of the frames that a signer publishes or a reader asks for. It looks at up to 128
  * frames, which take 8 MiB. The list is empty if they show too little detail.
  *
  * The result also has the video's length and timeline, the number of frames that were read, and
- * whether those were all that were planned. It rejects with the signal's reason, or with an
- * UnplayableError.
+ * whether those were all that were planned. For a reader, it has the codes of other framings too. It is
+ * blank if each frame had only one shade. It rejects with the signal's reason, or with an UnplayableError.
  * @param {Blob} file
  * @param {"publish" | "ask"} role
  * @param {{signal?: AbortSignal, onProgress?: (done: number, total: number) => void, timeLimit?: number}} [options]
- * @returns {Promise<{list: string[], seconds: number, timeline: number[], frames: number, complete: boolean}>}
  */
 export async function videoCodes(file, role, { signal, onProgress, timeLimit = TIME_LIMIT } = {}) {
   const video = Object.assign(document.createElement("video"), { muted: true, playsInline: true, preload: "auto" });
@@ -152,14 +162,22 @@ export async function videoCodes(file, role, { signal, onProgress, timeLimit = T
     }
     const frames = read.sort((a, b) => a.i - b.i).map(({ frame }) => frame);
     const box = withoutBars(frames);
-    const codes = [];
-    for (const frame of frames) {
-      await pause();
-      signal?.throwIfAborted();
-      codes.push(frameCode(frame, box));
-    }
+    const codes = await codesWithin(frames, box, signal);
     const list = role === "publish" ? keyFrames(codes, (interval * count) / frames.length) : askedFrames(codes);
-    return { list, seconds, timeline: timelineOf(codes), frames: frames.length, complete: frames.length === count };
+    const others = [];
+    for (const other of role === "ask" ? reframed(frames, box) : []) {
+      const within = await codesWithin(frames, other, signal);
+      others.push({ list: askedFrames(within), timeline: timelineOf(within) });
+    }
+    return {
+      list,
+      seconds,
+      timeline: timelineOf(codes),
+      frames: frames.length,
+      complete: frames.length === count,
+      reframed: others.filter((other) => other.list.length > 0),
+      blank: frames.every(({ values }) => values.every((value) => value === values[0])),
+    };
   } finally {
     video.removeAttribute("src");
     video.load(); // releases the decoder

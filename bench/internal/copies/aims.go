@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 )
 
@@ -44,6 +45,26 @@ func writeAims(ctx context.Context, out io.Writer, rows []*row, details *detailT
 		"| wrong headline among a million pictures | under 1 in 1,000 look-ups | %s |\n"+
 		"| other words in the same layout, reaching the headline | none | %s |\n"+
 		"| honest copies of photographs that reach the headline: re-encoded; cropped by up to 10 %% | "+
-		"98 %%; 85 %% | %s |\n%s%s", unrelated, layouts, honest, details.aims(), notes)
+		"98 %%; 85 %% | %s |\n%s"+
+		"| caption bar; blurred background | 90 %%; 80 %% | %s; %s |\n%s", unrelated, layouts, honest, details.aims(),
+		foundIn(rows, captionRow), foundIn(rows, storyRow, backdropRow), notes)
 	return err
+}
+
+// foundIn says how many copies of some rows lead to their original.
+func foundIn(rows []*row, names ...string) string {
+	found, copies := 0, 0
+	for _, r := range rows {
+		if slices.Contains(names, r.name) {
+			found, copies = found+r.found, copies+r.copies
+		}
+	}
+	return shareOf(found, copies)
+}
+
+func shareOf(hits, copies int) string {
+	if copies == 0 {
+		return "not measured"
+	}
+	return fmt.Sprintf("%.1f %% (%d of %d)", 100*float64(hits)/float64(copies), hits, copies)
 }

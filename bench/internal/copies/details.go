@@ -187,10 +187,7 @@ func (t *detailTable) share(group int, count func(*detailRow) int) string {
 			hits, copies = hits+count(r), copies+r.copies
 		}
 	}
-	if copies == 0 {
-		return "not measured"
-	}
-	return fmt.Sprintf("%.1f %% (%d of %d)", 100*float64(hits)/float64(copies), hits, copies)
+	return shareOf(hits, copies)
 }
 
 // aims returns the rows for the table of aims.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"image"
 	"image/jpeg"
+	"math"
 	"math/rand/v2"
 	"os"
 )
@@ -13,6 +14,7 @@ import (
 const (
 	halvedRow  = "picture at half size, JPEG quality 30"
 	croppedRow = "picture cropped by up to 10 %, anywhere"
+	storyRow   = "picture on its own blurred background"
 )
 
 // edits are what people and platforms do to a photograph. Each result is saved as a JPEG.
@@ -35,6 +37,7 @@ var edits = []struct {
 	{"mirrored picture", 75, true, mirror},
 	{"picture with a border", 75, true, addBorder},
 	{"phone screenshot with interface", 80, false, screenshot},
+	{storyRow, 75, true, onBackdrop},
 }
 
 func copyPhotograph(_ context.Context, random *rand.Rand, path, prefix string) (copies []sample, _ error) {
@@ -92,4 +95,22 @@ func addBorder(random *rand.Rand, photo canvas) canvas {
 	framed := newCanvas(size.X+2*border.X, size.Y+2*border.Y, pick(random, black, white, charcoal))
 	framed.place(photo, photo.Rect.Add(border))
 	return framed
+}
+
+// onBackdrop puts a photograph in the middle of its own blurred enlargement, as a story does.
+func onBackdrop(random *rand.Rand, photo canvas) canvas {
+	story := newCanvas(540, 960, black)
+	if photo.Rect.Dy() > photo.Rect.Dx() {
+		story = newCanvas(960, 540, black)
+	}
+	// centred returns the photograph's box at a multiple of the size that fits, or that fills the story.
+	centred := func(choose func(a, b float64) float64, multiple float64) image.Rectangle {
+		width, height := float64(photo.Rect.Dx()), float64(photo.Rect.Dy())
+		scale := multiple * choose(float64(story.Rect.Dx())/width, float64(story.Rect.Dy())/height)
+		size := image.Pt(int(scale*width), int(scale*height))
+		return image.Rectangle{Max: size}.Add(story.Rect.Size().Sub(size).Div(2))
+	}
+	story.place(scaled(photo, 0.04+0.08*random.Float64()), centred(math.Max, 1))
+	story.place(photo, centred(math.Min, pick(random, 1, 1, 0.9)))
+	return story
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mirnode/internal/format/likeness"
+	"mirnode/internal/format/likeness/scan"
 	"mirnode/iscc"
 )
 
@@ -31,10 +32,32 @@ func compare(originals, copies []sample) (rows []*row) {
 		rows[at].copies++
 		rows[at].codes += len(c.further.List)
 		for _, original := range originals {
-			rows[at].count(c, original)
+			rows[at].count(c.framedFor(original), original)
 		}
 	}
 	return rows
+}
+
+// framedFor returns the copy in the first of its framings that matches an original strongly, or else at all.
+func (c sample) framedFor(original sample) sample {
+	if len(c.further.Reframed) == 0 {
+		return c
+	}
+	best, found := c, false
+	for _, codes := range append([]scan.Codes{c.further}, c.further.Reframed...) {
+		framed := c
+		framed.further = codes
+		if matches, _ := matchFurther(framed, original); !matches {
+			continue
+		}
+		if _, strong := judge(codes.Query(c.own), []iscc.Code{original.own}, original.further.List); strong {
+			return framed
+		}
+		if !found {
+			best, found = framed, true
+		}
+	}
+	return best
 }
 
 func (r *row) count(c, original sample) {

@@ -19,6 +19,8 @@ const (
 	keyFramesPerSecond = 2
 )
 
+var wholeFrame = image.Rect(0, 0, FrameSide, FrameSide)
+
 // Film holds up to MaxAsked evenly spaced frames of a video of any length, in at most 8 MiB.
 // Whenever it is full, it drops every second frame and doubles the interval. A video and its copy
 // are therefore sampled at the same moments. The zero value is empty. Add must not run at the same
@@ -27,6 +29,7 @@ type Film struct {
 	frames   []*image.Gray
 	offered  int
 	halvings int
+	box      image.Rectangle // the part of the frames that counts; empty for that between the bars
 }
 
 // Add offers the next frame, which must be a square of FrameSide. The film copies what it keeps.
@@ -81,7 +84,10 @@ func (f *Film) KeyFrames() (keys []iscc.Code) {
 // gets the zero value.
 func (f *Film) codes() []iscc.Code {
 	codes := make([]iscc.Code, len(f.frames))
-	box := f.withoutBars()
+	box := f.box
+	if box.Empty() {
+		box = withoutBars(f.frames, wholeFrame)
+	}
 	for i, frame := range f.frames {
 		if detailed(frame, box) {
 			codes[i] = iscc.OfPixels(whole(thumbnail(frame, box)))
@@ -94,17 +100,48 @@ func (f *Film) codes() []iscc.Code {
 // bar if it is plain in more than three quarters of the frames, because a single dark frame cannot
 // tell its bars from its picture. Opposite bars are equally wide. A plain edge on one side only is a
 // table or the sky, which would be cut off in one excerpt and kept in the next.
-func (f *Film) withoutBars() image.Rectangle {
-	bar := background{anyShade, plainPercents[0]}
-	box := content(image.Rect(0, 0, FrameSide, FrameSide), func(line image.Rectangle) bool {
+func withoutBars(frames []*image.Gray, within image.Rectangle) image.Rectangle {
+	box := contentOf(frames, within, background{anyShade, plainPercents[0]})
+	before, after := box.Min.Sub(within.Min), within.Max.Sub(box.Max)
+	bars := image.Pt(min(before.X, after.X), min(before.Y, after.Y))
+	return image.Rectangle{Min: within.Min.Add(bars), Max: within.Max.Sub(bars)}
+}
+
+// contentOf returns the largest block whose lines differ from a background in a quarter of the frames.
+func contentOf(frames []*image.Gray, within image.Rectangle, around background) image.Rectangle {
+	return content(within, func(line image.Rectangle) bool {
 		showing := 0
-		for _, frame := range f.frames {
-			if !bar.fills(frame, line) {
+		for _, frame := range frames {
+			if !around.fills(frame, line) {
 				showing++
 			}
 		}
-		return 4*showing >= len(f.frames)
+		return 4*showing >= len(frames)
 	})
-	bars := image.Pt(min(box.Min.X, FrameSide-box.Max.X), min(box.Min.Y, FrameSide-box.Max.Y))
-	return image.Rect(bars.X, bars.Y, FrameSide-bars.X, FrameSide-bars.Y)
+}
+
+// Reframed returns the film as it is in up to two other guesses at where the video proper lies: on a
+// blurred backdrop, beside a caption bar, or in the interface of an app. A reader tries them if the
+// film itself finds nothing. They share its frames, and nothing may be added to them.
+func (f *Film) Reframed() (others []*Film) {
+	const mostOthers, samples = 2, 8
+	if len(f.frames) == 0 {
+		return nil
+	}
+	var some []*image.Gray
+	for i := range samples {
+		some = append(some, f.frames[(2*i+1)*len(f.frames)/(2*samples)])
+	}
+	paper, _, _ := commonestShades(some[samples/2], wholeFrame)
+	known := []image.Rectangle{withoutBars(f.frames, wholeFrame), wholeFrame}
+	for _, box := range []image.Rectangle{
+		contentOf(some, wholeFrame, background{anyShade, plainPercents[0]}), withoutBars(some, withinBackdrop(some)),
+		contentOf(some, wholeFrame, background{paper, plainPercents[1]}),
+	} {
+		isKnown := slices.ContainsFunc(known, func(other image.Rectangle) bool { return nearlySame(box, other) })
+		if !isKnown && smallestFraming*box.Dx()*box.Dy() >= FrameSide*FrameSide && len(others) < mostOthers {
+			known, others = append(known, box), append(others, &Film{f.frames, f.offered, f.halvings, box})
+		}
+	}
+	return others
 }

@@ -19,8 +19,8 @@ const (
 // buttons and captions that touch the picture.
 var plainPercents = []int{97, 60}
 
-// framings returns up to six guesses at where the picture proper lies, between bars or inside the
-// interface of an app. Each guess assumes another background.
+// framings returns up to seven guesses at where the picture proper lies: between bars, inside the
+// interface of an app, or on a blurred backdrop. Each guess assumes another background.
 func framings(picture *image.Gray) (boxes []image.Rectangle) {
 	first, second, _ := commonestShades(picture, picture.Rect)
 	for _, shade := range []int{first, second, anyShade} {
@@ -32,6 +32,11 @@ func framings(picture *image.Gray) (boxes []image.Rectangle) {
 				boxes = append(boxes, box)
 			}
 		}
+	}
+	box := withinBackdrop([]*image.Gray{picture})
+	known := func(other image.Rectangle) bool { return nearlySame(box, other) }
+	if box != picture.Rect && !slices.ContainsFunc(boxes, known) {
+		boxes = slices.Insert(boxes, 0, box)
 	}
 	return boxes
 }

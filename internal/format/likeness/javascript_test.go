@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"image"
+	"maps"
 	"os"
 	"os/exec"
 	"slices"
@@ -28,13 +29,13 @@ func TestJavaScriptChoosesTheSameCodes(t *testing.T) {
 	var want [][]iscc.Code
 	var timelines [][]int
 	s := newScene(1)
-	for _, picture := range []*image.Gray{s.picture(entire), s.screenshot(), s.inChat(), page(400, 560, 1), chat(1)} {
+	for _, picture := range []*image.Gray{s.picture(entire), s.screenshot(), s.inChat(), s.story(), page(400, 560, 1), chat(1)} {
 		inputs = append(inputs, input{Width: picture.Rect.Dx(), Frames: [][]byte{picture.Pix}})
 		want = append(want, likeness.Crops(picture), likeness.Views(picture))
 	}
 	black := slices.Repeat([]*image.Gray{plain(likeness.FrameSide, likeness.FrameSide, 0)}, 5)
 	withBars := slices.Concat(black, s.pan(0, 3, image.Rect(0, 40, 256, 220)))
-	for _, frames := range [][]*image.Gray{withBars, s.pan(0, 17, wholeFrame)} {
+	for _, frames := range slices.AppendSeq([][]*image.Gray{withBars, s.pan(0, 17, wholeFrame)}, maps.Values(s.reposts())) {
 		video := input{Width: likeness.FrameSide, Video: true}
 		for _, frame := range frames {
 			video.Frames = append(video.Frames, frame.Pix)
@@ -42,6 +43,9 @@ func TestJavaScriptChoosesTheSameCodes(t *testing.T) {
 		inputs = append(inputs, video)
 		asked, timeline, _ := filmOf(frames).Timeline()
 		want, timelines = append(want, filmOf(frames).KeyFrames(), asked), append(timelines, timeline)
+		for _, other := range filmOf(frames).Reframed() {
+			want = append(want, other.Frames())
+		}
 	}
 
 	data, _ := json.Marshal(inputs)

@@ -53,6 +53,29 @@ func TestAPictureInAChatIsFound(t *testing.T) {
 	}
 }
 
+func TestAPictureOnItsBlurredBackgroundIsFound(t *testing.T) {
+	t.Parallel()
+	if s := newScene(3); !finds(likeness.Views(s.story()), s.code(entire)) {
+		t.Error("a story does not find the picture that it shows")
+	}
+}
+
+func TestRepostsOfAVideoAreFoundInAnotherFraming(t *testing.T) {
+	t.Parallel()
+	s := newScene(5)
+	original := filmOf(s.pan(0, 3, wholeFrame))
+	published := original.KeyFrames()
+	for name, frames := range s.reposts() {
+		agrees := func(film *likeness.Film) bool { return likeness.Agreeing(film.Frames(), published) >= 3 }
+		if others := filmOf(frames).Reframed(); !slices.ContainsFunc(others, agrees) {
+			t.Errorf("%s: none of %d framings finds the video", name, len(others))
+		}
+	}
+	if others := original.Reframed(); len(others) > 0 {
+		t.Errorf("a video without surroundings has %d other framings, each of which costs a search", len(others))
+	}
+}
+
 func TestLittleDetailGivesNoCodes(t *testing.T) {
 	t.Parallel()
 	for name, picture := range map[string]*image.Gray{

@@ -77,6 +77,29 @@ func (s scene) inChat() *image.Gray {
 	return s.paint(screen, image.Rect(10, 184, 220, 324), entire)
 }
 
+// onBackdrop shows the scene in the middle of an enlargement, which is as smooth as a blurred one.
+func (s scene) onBackdrop(width, height int, box image.Rectangle, v view) *image.Gray {
+	story := plain(width, height, 0)
+	return s.paint(s.paint(story, story.Rect, view{0.3, 0, 0.7, 1}), box, v)
+}
+
+func (s scene) story() *image.Gray {
+	return s.onBackdrop(240, 426, image.Rect(0, 133, 240, 293), entire)
+}
+
+// reposts returns three seconds of pan as people frame them, by name.
+func (s scene) reposts() map[string][]*image.Gray {
+	captioned, recorded := s.pan(0, 3, image.Rect(0, 60, 256, 256)), s.pan(0, 3, image.Rect(10, 40, 246, 130))
+	var story []*image.Gray
+	for i := range captioned {
+		fill(captioned[i], image.Rect(30, 20, 220, 40), 255)
+		fill(recorded[i], image.Rect(10, 200, 120, 210), 200)
+		left := 0.08 * float64(i) / likeness.FramesPerSecond
+		story = append(story, s.onBackdrop(256, 256, image.Rect(0, 80, 256, 176), view{left, 0, left + 1, 1}))
+	}
+	return map[string][]*image.Gray{"a caption bar": captioned, "off centre": recorded, "a backdrop": story}
+}
+
 func plain(width, height int, shade byte) *image.Gray {
 	picture := image.NewGray(image.Rect(0, 0, width, height))
 	fill(picture, picture.Rect, shade)

@@ -129,7 +129,7 @@ func (l *lookup) addSimilar(cmd *cobra.Command, node *cli.Client, q *artifact) e
 	if !ok {
 		return nil
 	}
-	found, raw, err := askAndGrade(node, code, q.askedCodes(cmd), l.filter)
+	found, raw, err := askInAllFramings(node, code, q.askedCodes(cmd), l.filter)
 	if err != nil {
 		cli.Note(cmd, "warning: the node did not look for files like %s, as older ones do not: %s", q.path,
 			cli.FaultOf(err).Message)

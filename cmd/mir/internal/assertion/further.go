@@ -124,6 +124,25 @@ func (a *artifact) askedCodes(cmd *cobra.Command) scan.Codes {
 	return made
 }
 
+// askInAllFramings is askAndGrade, which it repeats with a video's other framings until one has a strong
+// match. Without one, the first answer with any match stands.
+func askInAllFramings(
+	node *cli.Client, whole iscc.Code, further scan.Codes, f client.Filter,
+) (*client.Similar, json.RawMessage, error) {
+	isStrong := func(m client.Match) bool { return !m.Weak() }
+	found, raw, err := askAndGrade(node, whole, further, f)
+	for _, other := range further.Reframed {
+		if err != nil || slices.ContainsFunc(found.Matches, isStrong) {
+			break
+		}
+		next, nextRaw, failed := askAndGrade(node, whole, other, f)
+		if failed == nil && (slices.ContainsFunc(next.Matches, isStrong) || len(found.Matches) == 0 && len(next.Matches) > 0) {
+			found, raw = next, nextRaw
+		}
+	}
+	return found, raw, err
+}
+
 // askAndGrade looks up a file by all its codes. If the node is too old to grade its matches, the same
 // rule is applied here to the records in its answer.
 func askAndGrade(

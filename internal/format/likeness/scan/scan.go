@@ -21,6 +21,8 @@ type Codes struct {
 	// Timeline and Seconds are those of [iscc.Query]. Only a reader's video has them.
 	Timeline []int
 	Seconds  float64
+	// Reframed has the codes that a reader of a video tries next, if these find no strong match.
+	Reframed []Codes
 }
 
 // Query returns the look-up of a file that has these codes of a reader, and its own code.
@@ -42,9 +44,19 @@ func Publish(ctx context.Context, path, mediaType string) (Codes, error) {
 // Ask returns the codes that a reader looks up for a file. Its errors are those of Publish.
 func Ask(ctx context.Context, path, mediaType string) (Codes, error) {
 	return read(ctx, path, mediaType, likeness.Views, func(film *likeness.Film) Codes {
-		frames, timeline, seconds := film.Timeline()
-		return Codes{Video: true, List: frames, Timeline: timeline, Seconds: seconds}
+		codes := askedOf(film)
+		for _, other := range film.Reframed() {
+			if next := askedOf(other); len(next.List) > 0 {
+				codes.Reframed = append(codes.Reframed, next)
+			}
+		}
+		return codes
 	})
+}
+
+func askedOf(film *likeness.Film) Codes {
+	frames, timeline, seconds := film.Timeline()
+	return Codes{Video: true, List: frames, Timeline: timeline, Seconds: seconds}
 }
 
 // Detail returns the detail code of a picture. The error says why it has none, and is media.ErrOther

@@ -19,6 +19,9 @@ for (const { width, video, frames } of await json(process.stdin)) {
   const box = likeness.withoutBars(sampled);
   const codes = sampled.map((frame) => likeness.frameCode(frame, box));
   lists.push(likeness.keyFrames(codes, interval), likeness.askedFrames(codes));
+  for (const other of likeness.reframed(sampled, box)) {
+    lists.push(likeness.askedFrames(sampled.map((frame) => likeness.frameCode(frame, other))));
+  }
   timelines.push(likeness.timelineOf(codes));
 }
 console.log(JSON.stringify({ lists, timelines }));
