@@ -5080,6 +5080,7 @@ paths:
         costs the same as that route, and changes nothing.
       parameters:
         - {name: id, in: path, required: true, description: 'The SHA-256 of a file.', schema: {type: string}}
+        - {name: compared, in: query, description: 'What the reader has found with a match''s detail code: the ID of one of its assertions, a colon, and `no-difference`, `different`, `layout` or `unknown`.', schema: {type: array, items: {type: string}}}
       requestBody:
         required: true
         content:

@@ -13,6 +13,8 @@ type Likeness struct {
 	Statement
 	Hash string // of the other file
 	Weak bool   // the other file is only possibly related
+	// Detail is the other file's detail code in base64url, or "".
+	Detail string
 }
 
 // Unsettled reports whether no issuer with a checked domain has an active assertion about the file.
@@ -26,8 +28,9 @@ func Unsettled(l *client.Lookup) bool {
 // alike is an assertion about a similar file.
 type alike struct {
 	*client.Assertion
-	medium string // such as "a picture"
-	worded Likeness
+	medium   string // such as "a picture"
+	worded   Likeness
+	compared client.Comparison
 }
 
 // ReadSimilar is Read with the answer by content code. It also returns all that is said about similar
@@ -89,13 +92,16 @@ func alikeTo(hash string, similar *client.Similar, node string) (all []*alike) {
 		}
 		for _, a := range m.Assertions {
 			a.ArtifactHash = m.ArtifactHash
-			like := &alike{Assertion: &a, medium: mediumOf(similar, m)}
-			like.worded = Likeness{StatementOf(&a, node), m.ArtifactHash, m.Weak()}
+			like := &alike{Assertion: &a, medium: mediumOf(similar, m), compared: m.Compared}
+			like.worded = Likeness{StatementOf(&a, node), m.ArtifactHash, m.Weak(), detailOf(m)}
 			like.worded.Facts = append(like.worded.Facts, Fact{Text("like.how"), howAlike(similar, m)})
 			if m.Weak() {
 				like.medium = otherMedium(similar, m)
+			}
+			if m.Weak() && (m.Compared == "" || m.Compared == client.ComparedUnknown) {
 				like.worded.Cautions = append(like.worded.Cautions, whyWeak(m))
 			}
+			like.worded.Cautions = appendNew(like.worded.Cautions, comparison(m.Compared))
 			if m.KeyStolen {
 				like.worded.Cautions = append(like.worded.Cautions, say("caution.code"))
 			}
@@ -155,11 +161,13 @@ func (w *answer) ledByAlike(p *client.Position) *Reading {
 		r.Others = Text("like.outranks")
 	}
 	owns := p.Type == protocol.IssuedBy || p.Type == protocol.NotIssuedBy
+	also := w.alikeWith(p.Also)
+	both := owns && also != nil && !lead.settles(also)
 	switch {
-	case owns && p.Also != "":
+	case both:
 		r.Headline = sentence("like.both", speaker(lead.Assertion, ""), lead.medium)
 		r.Colour, r.Caveat = looks[Disagree].colour, Text("like.both.caveat")
-		denial, published := lead, w.alikeWith(p.Also)
+		denial, published := lead, also
 		if p.Type == protocol.IssuedBy {
 			denial, published = published, denial
 		}
@@ -169,13 +177,18 @@ func (w *answer) ledByAlike(p *client.Position) *Reading {
 		r.Colour, r.Caveat = looks[NotTheirs].colour, Text("like.denied.caveat")
 	case owns: // never the blue of a file that is theirs, because this one may have been altered
 		r.Colour, r.Caveat = looks[Version].colour, Text("like.published.caveat")
+		if lead.compared == client.ComparedNoDifference || lead.compared == client.ComparedDifferent {
+			r.Caveat = Text("like.compared.caveat")
+		}
 	}
 	r.introduce(lead.Assertion)
-	if !owns {
-		r.addAlike(w.alikeWith(p.Also))
+	if also != nil && !both && (!owns || also.compared != client.ComparedDifferent) {
+		r.addAlike(also)
 	}
 	for _, caution := range lead.worded.Cautions {
-		r.Cautions = appendNew(r.Cautions, caution)
+		if !both || !slices.Equal(caution, comparison(lead.compared)) { // it would not say which file it means
+			r.Cautions = appendNew(r.Cautions, caution)
+		}
 	}
 	return r
 }

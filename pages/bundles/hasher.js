@@ -84,8 +84,12 @@ async function* pieces(file) {
 }
 
 // js/hasher.js
-async function work({ file, role }) {
+async function work({ file, role, codes }) {
   if (!role) return hashFile(file, (bytes) => postMessage({ bytes }));
+  if (role === "detail") {
+    const { compareWith, detailOf } = await import("./detail.js");
+    return codes ? compareWith(file, codes) : detailOf(file);
+  }
   const { pictureCodes } = await import("./picture.js");
   return pictureCodes(file, role);
 }

@@ -53,7 +53,8 @@ function backdropWidths(frames, axis) {
     if (edge > bestEdge) [best, bestEdge] = [distance, edge];
   }
   if (best <= THINNEST * axis.lines) return [0, 0];
-  while (seen.length < Math.min(best + BLOCK_LINES, axis.lines >> 1)) seen.push(measureLines(frames, axis, seen.length));
+  while (seen.length < Math.min(best + BLOCK_LINES, axis.lines >> 1))
+    seen.push(measureLines(frames, axis, seen.length));
   return [0, 1].map((end) => {
     let found = best - EDGE_LINES + 1;
     for (let distance = found; distance < Math.min(best + BLOCK_LINES, seen.length); distance++) {

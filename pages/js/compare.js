@@ -7,7 +7,7 @@ import { onPaste } from "./paste.js";
 import { aboutFile } from "./record.js";
 import { showResults } from "./results.js";
 
-/** @param {"same" | "alike" | "possibly" | "unsent" | "other"} outcome */
+/** @param {"same" | "alike" | "different" | "no-difference" | "possibly" | "unsent" | "other"} outcome */
 function outcomeBox(outcome) {
   const box = element("div", "compared", element("h2", "outcome", ...say(`js.compare.${outcome}`)));
   box.dataset.outcome = outcome;
@@ -25,7 +25,9 @@ function compare(files) {
     const own = await aboutFile(file, hash, status);
     if (!original) return own; // the page is about somebody else's copy
     const match = own.querySelector(`[data-alike="${leading}"]`);
-    const likeness = match?.hasAttribute("data-weak") ? "possibly" : "alike";
+    const compared = match?.getAttribute("data-compared");
+    const strong = compared === "different" || compared === "no-difference" ? compared : "alike";
+    const likeness = match?.hasAttribute("data-weak") ? "possibly" : strong;
     const unlike = sendsOnlyHash() ? "unsent" : "other";
     const outcome = match ? likeness : unlike;
     return element("div", "", outcomeBox(outcome), element("p", "eyebrow", ...say("js.compare.own")), own);

@@ -24,6 +24,15 @@ export const hash = (file, progress) => work({ file }, progress);
  */
 export const codesOfPicture = (file, role) => work({ file, role });
 
+/** detailOfPicture is detailOf of detail.js in the worker. @param {File} file @returns {Promise<import("./detail.js").Detail | null | "">} */
+export const detailOfPicture = (file) => work({ file, role: "detail" });
+
+/**
+ * comparePicture is compareWith of detail.js in the worker. It gives "" if that fails.
+ * @param {File} file @param {string[]} codes @returns {Promise<import("./detail/compare.js").Result[] | "">}
+ */
+export const comparePicture = (file, codes) => work({ file, role: "detail", codes });
+
 /** @param {File} file */
 export const progressOf = (file) =>
   Object.assign(document.createElement("progress"), { max: file.size || 1, value: 0, ariaLabel: file.name });

@@ -8,12 +8,23 @@ import { sendsOnlyHash } from "./exact.js";
 /** @param {unknown} error */
 export const failed = (error) => element("p", "caution", ...say("js.file.failed", reason(error)));
 
-/** @param {string} id of a claim, or a file's hash @param {object} [codes] to find similar files too */
-export async function onRecord(id, codes) {
+/**
+ * @param {string} id of a claim, or a file's hash @param {object} [codes] to find similar files too
+ * @param {string[]} [compared] the outcomes of comparing the file with their detail codes
+ */
+export async function onRecord(id, codes, compared = []) {
   const domain = new URLSearchParams(location.search).get("domain");
-  const query = domain ? `?${new URLSearchParams({ domain })}` : "";
+  const parameters = new URLSearchParams(compared.map((outcome) => ["compared", outcome]));
+  if (domain) parameters.set("domain", domain);
+  const query = String(parameters) && `?${parameters}`;
   return find(".reading", parseHTML(await fetchText(`/a/${id}${query}`, undefined, codes)));
 }
+
+const STRONG = 2;
+
+/** Returns STRONG for an answer with a strong match, 1 for one with weak matches, and 0 otherwise. @param {HTMLElement} reading */
+const likenessIn = (reading) =>
+  reading.querySelector("[data-alike]:not([data-weak])") ? STRONG : Number(reading.matches(":has([data-alike])"));
 
 /**
  * aboutFile asks by hash, and by appearance too if it can and may.
@@ -22,12 +33,31 @@ export async function onRecord(id, codes) {
 export async function aboutFile(file, hash, status = () => {}) {
   const exact = sendsOnlyHash();
   /** @type {import("./alike.js").Search} */
-  let { body, checked, cautions } = exact ? { checked: [], cautions: [] } : await searchFor(file, status);
-  const reading = await onRecord(hash, body).catch((error) => {
+  let {
+    body,
+    reframed = [],
+    checked,
+    cautions,
+  } = exact ? { checked: [], cautions: [] } : await searchFor(file, status);
+  let reading = await onRecord(hash, body).catch((error) => {
     if (!body) throw error;
     [checked, cautions] = [[], say("js.code.failed", reason(error))];
     return onRecord(hash);
   });
+  for (const other of reframed) {
+    if (likenessIn(reading) === STRONG) break;
+    const next = await onRecord(hash, other).catch(() => reading);
+    if (likenessIn(next) > likenessIn(reading)) reading = next;
+  }
+  if (reading.querySelector("[data-detail]")) {
+    status(...say("js.detail.running"));
+    try {
+      const { lookCloser } = await import("./closer.js");
+      reading = await lookCloser(reading, file, (outcomes) => onRecord(hash, body, outcomes));
+    } catch {
+      cautions = say("js.detail.failed");
+    }
+  }
   const headline = find(".headline div", reading);
   if (checked.length > 0) find(".id", reading).after(element("p", "quiet", ...checked));
   if (cautions.length > 0) headline.append(element("p", "caution", ...cautions));

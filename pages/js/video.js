@@ -1,7 +1,16 @@
 // The content codes of a video's frames. The browser's own player decodes the file, which stays on
 // the device. Workers have no player, so this module needs a document.
 import { greyAt, newCanvas, pixelsOf, times } from "./iscc.js";
-import { askedFrames, FRAME_SIDE, frameCode, keyFrames, reframed, sampling, timelineOf, withoutBars } from "./likeness.js";
+import {
+  askedFrames,
+  FRAME_SIDE,
+  frameCode,
+  keyFrames,
+  reframed,
+  sampling,
+  timelineOf,
+  withoutBars,
+} from "./likeness.js";
 
 /** After this many milliseconds, the frames that have been read must do. */
 const TIME_LIMIT = 60_000;

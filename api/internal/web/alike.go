@@ -1,9 +1,13 @@
 package web
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
+	"mirnode/client"
 	"mirnode/pages"
 )
 
@@ -25,7 +29,22 @@ func (a *API) alikePage(c *gin.Context) error {
 		if err != nil {
 			return b, err
 		}
+		noteComparisons(found, c.QueryArray("compared"))
 		s.read(found)
 		return pages.Append(b, s.Share)
 	})
+}
+
+// noteComparisons takes over what the page's script has found with the detail codes of an earlier
+// answer. Each value is the ID of one of a match's assertions, a colon and the outcome.
+func noteComparisons(found *client.Similar, values []string) {
+	for _, value := range values {
+		id, outcome, _ := strings.Cut(value, ":")
+		for i := range found.Matches {
+			m := &found.Matches[i]
+			if m.Detail != "" && slices.ContainsFunc(m.Assertions, func(a client.Assertion) bool { return a.ID == id }) {
+				m.Compared = client.Comparison(outcome)
+			}
+		}
+	}
 }

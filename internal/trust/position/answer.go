@@ -59,6 +59,7 @@ func FindingOf(a *client.Assertion, m *client.Match) Finding {
 	f.Caution = reported || a.KeyStolen || a.Revoked && a.RevocationKeyStolen
 	if m != nil {
 		f.Similar, f.Caution = m.ArtifactHash, f.Caution || m.KeyStolen
+		f.matches = m.Compared == client.ComparedNoDifference
 	}
 	return f
 }

@@ -71,6 +71,7 @@ func byAuthority(a, b *Finding) int {
 		falseFirst(a.Anchor == client.AnchorHome, b.Anchor == client.AnchorHome),
 		falseFirst(a.Similar != "", b.Similar != ""),
 		cmp.Compare(weight(a), weight(b)),
+		falseFirst(!a.matches, !b.matches),
 		b.Logged.Compare(a.Logged),
 		falseFirst(!a.denies(), !b.denies()),
 		cmp.Compare(a.ID, b.ID))

@@ -105,6 +105,10 @@ type Finding struct {
 	// Ignored is how many of the statement's revocations do not count. They are the first ones, so the
 	// next one is the withdrawal.
 	Ignored int `json:"ignored,omitzero"`
+
+	// matches means that the reader has found no difference between its copy and the similar file. That
+	// chooses among one speaker's statements, but gives no precedence, since anybody can sign a copy.
+	matches bool
 }
 
 // Result is the decision about one file.

@@ -1,6 +1,8 @@
 // Command bundle joins the scripts that must be a single file with everything that they import: the
-// module /js/mir.js, the script inside a saved proof, and the worker /js/hasher.js, which needs only a
-// small part of mir.js. The results are committed, so that building the node needs no bundler. After
+// module /js/mir.js, the script inside a saved proof, the worker /js/hasher.js, which needs only a
+// small part of mir.js, and /js/detail.js.
+//
+// The results are committed, so that building the node needs no bundler. After
 // changing a script in pages/js, run:
 //
 //	go generate ./pages
@@ -40,8 +42,8 @@ func bundle(dir string) ([]esbuild.OutputFile, error) {
 	}
 	result := esbuild.Build(esbuild.BuildOptions{
 		AbsWorkingDir: dir,
-		EntryPoints:   []string{"js/mir.js", "js/saved.js", "js/hasher.js"},
-		External:      []string{"./picture.js"}, // the worker loads it on demand
+		EntryPoints:   []string{"js/mir.js", "js/saved.js", "js/hasher.js", "js/detail.js"},
+		External:      []string{"./picture.js", "./detail.js", "./iscc.js"}, // the worker loads them on demand
 		Outdir:        "bundles",
 		Bundle:        true,
 		Format:        esbuild.FormatESModule,

@@ -28,7 +28,8 @@ function isGrid(columns, rows) {
 }
 
 /** Returns the typical size of the values that are not flat, in quarters of a grey level. @param {Float64Array} values */
-const unitOf = (values) => Math.floor(clamp(4 * median([...values].map(Math.abs).filter((size) => size > 1)), LEAST_UNIT, 255));
+const unitOf = (values) =>
+  Math.floor(clamp(4 * median([...values].map(Math.abs).filter((size) => size > 1)), LEAST_UNIT, 255));
 
 /** @param {number} value @param {number[]} steps @param {number} unit */
 const stepOf = (value, steps, unit) => steps.filter((step) => step < (4 * value) / unit).length;

@@ -129,7 +129,8 @@ export function compare(code, picture) {
   const widest = fitting(code, picture);
   const cell = widest / code.columns;
   const tooLong = width * height > (MOST_SURROUNDINGS * widest * widest) / code.aspect;
-  if (cell < LEAST_PIXELS || tooLong || probesOf(code).length < LEAST_DETAIL) return { outcome: "unknown", regions: [] };
+  if (cell < LEAST_PIXELS || tooLong || probesOf(code).length < LEAST_DETAIL)
+    return { outcome: "unknown", regions: [] };
   const factor = reduction(SMALLEST_SCALE * cell);
   const grey = reduced(picture, factor);
   let best;

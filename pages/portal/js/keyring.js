@@ -117,7 +117,8 @@ export async function signer() {
   if (!key) throw new Error(text(waits ? "do.key.waits" : "do.key.needed"));
   const sign = await unlock(key);
   return async (/** @type {object} */ members) => {
-    const payload = JSON.stringify({ version: 1, issuerId: issuer, timestamp: nodeTime().toISOString(), ...members });
+    const all = { version: 1, issuerId: issuer, timestamp: nodeTime().toISOString(), ...members };
+    const payload = JSON.stringify(all, Object.keys(all).sort()); // a detail code must be in canonical form
     return { payload, signature: await sign(payload), keyFingerprint: key.fingerprint };
   };
 }

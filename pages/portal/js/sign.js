@@ -7,6 +7,7 @@ import { define } from "./actions.js";
 import { capture, metadataOf, ownAssertions } from "./artifact.js";
 import { publishCodes } from "./codes.js";
 import { ask, element, linkTo, pageOf, Refusal, text } from "./common.js";
+import { publishDetail, showRevealed } from "./detail.js";
 import { signer } from "./keyring.js";
 import { patiently, withProgress } from "./many.js";
 import { ownLookalikes, warningAbout } from "./originals.js";
@@ -21,10 +22,13 @@ const chosen = new Set();
 /** The preview stands still while a batch is being published. */
 let publishing = false;
 
+const showDetails = () => showRevealed([...chosen].map((one) => one.file));
+
 /** Shows the form while there are files, with a preview for the first one that can be signed. */
 function listChanged() {
   form.hidden = chosen.size === 0;
   if (publishing) return;
+  showDetails();
   warnOfOriginals();
   const first = [...chosen].find((one) => one.hash);
   previewFor(first && { hash: first.hash, name: chosen.size > 1 ? first.name : "" });
@@ -73,6 +77,7 @@ class Chosen {
 
   /** @param {File} file */
   constructor(file) {
+    this.file = file;
     this.name = nameOf(file);
     this.metadata = metadataOf(file);
     this.title = Object.assign(make("input", ""), {
@@ -168,6 +173,7 @@ class Chosen {
       ask("POST", "/assertions", { ...(await sign({ ...saying, artifactHash })), ...this.unsigned(data) }),
     );
     const coded = data.has("codes") ? await publishCodes(sign, assertion.id, artifactHash, await codes) : "";
+    const detailed = data.has("detail") ? await publishDetail(sign, assertion.id, this.file) : "";
 
     const title = linkTo(pageOf(assertion.id), this.title.value.trim() || artifactHash);
     const done = make(
@@ -176,7 +182,7 @@ class Chosen {
       title,
       " ",
       make("b", "", text(`portal.type.${saying.type}`)),
-      make("small", "", coded),
+      make("small", "", `${coded} ${detailed}`.trim()),
     );
     const share = Object.assign(linkTo(`/a/${assertion.id}`, text("do.share")), { className: "button" });
     element("#signed").append(make("li", "", done, share));
@@ -194,6 +200,7 @@ onFiles((files) => {
 });
 
 form.addEventListener("change", ({ target }) => {
+  showDetails();
   if (target instanceof Element && target.matches("[name=choice], [name=codes]")) warnOfOriginals();
 });
 

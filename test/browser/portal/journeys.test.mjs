@@ -7,4 +7,5 @@ import "./video.mjs";
 import "./move.mjs";
 import "./checklist.mjs";
 import "./meaning.mjs";
+import "./detail.mjs";
 import "./attention.mjs";

@@ -21,7 +21,7 @@ test("reading a video reports progress, can be stopped, and says what it cannot 
     const { videoCodes } = await import("/js/video.js");
     const read = (name, options) =>
       videoCodes(new Blob([new Uint8Array(videos[name])]), "ask", options).then(
-        ({ list, frames, complete }) => ({ hasCodes: list.length > 0, frames, complete }),
+        ({ list, frames, complete, blank }) => ({ hasCodes: list.length > 0, frames, complete, blank }),
         (error) => error.name,
       );
     const progress = [];
@@ -37,11 +37,11 @@ test("reading a video reports progress, can be stopped, and says what it cannot 
     };
   }, videos);
   assert.deepEqual(outcomes, {
-    whole: { hasCodes: true, frames: 16, complete: true },
+    whole: { hasCodes: true, frames: 16, complete: true, blank: false },
     progress: ["1 of 16", "16 of 16"],
-    outOfTime: { hasCodes: true, frames: 1, complete: false },
+    outOfTime: { hasCodes: true, frames: 1, complete: false, blank: false },
     stopped: "AbortError",
-    black: { hasCodes: false, frames: 16, complete: true },
+    black: { hasCodes: false, frames: 16, complete: true, blank: true },
     sound: "UnplayableError",
     text: "UnplayableError",
   });

@@ -86,11 +86,12 @@ func NewLookupCommand() *cobra.Command {
 // lookup is a node's answer about one file.
 type lookup struct {
 	client.Lookup
-	raw     json.RawMessage
-	similar client.Similar
-	filter  client.Filter // that the node applied
-	site    string        // the node's URL, for a link to the answer; "" for none
-	labels  labels.Labels // of the file itself, if nothing is on record
+	raw      json.RawMessage
+	similar  client.Similar
+	compared []compared    // the similar files that have a detail code
+	filter   client.Filter // that the node applied
+	site     string        // the node's URL, for a link to the answer; "" for none
+	labels   labels.Labels // of the file itself, if nothing is on record
 }
 
 // UnmarshalJSON also keeps the answer as it is.
@@ -125,6 +126,9 @@ func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter 
 		}
 		for i, answer := range answers {
 			if err := answer.addSimilar(cmd, node, questions[i]); err != nil {
+				return err
+			}
+			if err := answer.compareDetails(cmd, questions[i]); err != nil {
 				return err
 			}
 			sortForDisplay(answer.Assertions, answer.Conflicts)

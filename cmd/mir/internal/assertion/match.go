@@ -44,6 +44,9 @@ func newMatchCommand() *cobra.Command {
 	issuer.AddIssuerFlags(cmd)
 	issuer.AddSigningFlags(cmd)
 	cmd.Flags().Bool(flagNoCode, false, "publish no content codes")
+	cmd.Flags().BoolVar(&m.withDetail, "detail-code", false, "also publish each picture's detail code, which shows "+
+		"readers where a copy was changed; it amounts to a rough thumbnail, so do not use it for private pictures")
+	cmd.MarkFlagsMutuallyExclusive(flagNoCode, "detail-code")
 	cmd.Flags().BoolVar(&m.overwrite, "overwrite", false, "also replace existing names, sizes and types")
 	cmd.Flags().BoolVar(&m.dryRun, "dry-run", false, "only print what would change")
 	cmd.Flags().BoolVar(&m.withoutName, "no-filename", false, "do not publish the files' names")
@@ -57,7 +60,7 @@ type matching struct {
 	home   *cli.Client
 	signer func() (*assertionSigner, error) // only content codes need the key
 
-	overwrite, dryRun, withoutName bool
+	overwrite, dryRun, withoutName, withDetail bool
 }
 
 // matched is the result for one file and one assertion about it.
@@ -70,7 +73,11 @@ type matched struct {
 	Set          metadataPart `json:"set,omitzero"`          // what was set, or would be with --dry-run
 	ContentCode  string       `json:"contentCode,omitzero"`  // the same
 	FurtherCodes int          `json:"furtherCodes,omitzero"` // how many crops or frames were published, or would be
+	DetailCode   bool         `json:"detailCode,omitzero"`   // it was published, or would be
 }
+
+// coded reports whether any code was published, or would be.
+func (r *matched) coded() bool { return r.ContentCode != "" || r.FurtherCodes > 0 || r.DetailCode }
 
 func (m *matching) files(names []string) error {
 	unmatched := false
@@ -120,9 +127,10 @@ func (m *matching) file(a *artifact, got []client.Assertion) (found bool, err er
 		if !found {
 			if code, ok := a.wantedCode(m.cmd); ok {
 				result.ContentCode, result.FurtherCodes = m.addCode(a, own.ID, code), m.addFurther(a, own.ID)
+				result.DetailCode = m.addDetail(a, own.ID)
 			}
 			found = true
-			result.Changed = result.Changed || (result.ContentCode != "" || result.FurtherCodes > 0) && !m.dryRun
+			result.Changed = result.Changed || result.coded() && !m.dryRun
 		}
 		if err := m.print(result); err != nil {
 			return false, err
@@ -192,7 +200,7 @@ func (m *matching) print(r matched) error {
 		return cli.PrintJSON(m.cmd, r)
 	case r.AssertionID == "":
 		return cli.Print(m.cmd, "%s: you have no assertion about it\n", r.File)
-	case r.Set.isZero() && r.ContentCode == "" && r.FurtherCodes == 0:
+	case r.Set.isZero() && !r.coded():
 		return cli.Print(m.cmd, "%s: %s %s is complete\n", r.File, r.Type, r.AssertionID)
 	}
 	done := "filled in"
@@ -205,6 +213,9 @@ func (m *matching) print(r matched) error {
 	}
 	if r.FurtherCodes > 0 {
 		set = strings.TrimPrefix(set+", "+cli.Plural(r.FurtherCodes, "further code"), ", ")
+	}
+	if r.DetailCode {
+		set = strings.TrimPrefix(set+", detail code", ", ")
 	}
 	return cli.Print(m.cmd, "%s: %s %s %s: %s\n", r.File, r.Type, r.AssertionID, done, set)
 }

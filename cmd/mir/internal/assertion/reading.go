@@ -48,6 +48,7 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 	}
 	for i := range alike {
 		describeLikeness(page, &alike[i])
+		l.describeRegions(page, alike[i].ID)
 	}
 	l.describeStatements(page, node)
 	if guidance := l.guidance(reading); guidance != "" {

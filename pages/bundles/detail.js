@@ -1,0 +1,570 @@
+// Generated from mirnode's pages/js by `go generate ./pages`. Do not edit.
+// Every node serves the manual for this code at /manual/guides/look-up-a-file.
+
+// js/detail/plane.js
+var clamp = (value, least, most) => Math.min(Math.max(value, least), most);
+var median = (values) => values.sort((a, b) => a - b)[values.length >> 1] ?? 0;
+var scaled = ({ x, y, width, height }, across, down) => ({
+  x: x * across,
+  y: y * down,
+  width: width * across,
+  height: height * down
+});
+var newPlane = (width, height) => ({ values: new Float64Array(width * height), width, height });
+var reduction = (cell) => Math.max(Math.floor(cell / 9), 1);
+function reduced({ values, width, height }, factor) {
+  const out = newPlane(Math.floor(width / factor), Math.floor(height / factor));
+  if (factor === 1) {
+    out.values.set(values);
+    return out;
+  }
+  const share = 1 / (factor * factor);
+  for (let y = 0; y < out.height * factor; y++) {
+    const row = Math.floor(y / factor) * out.width;
+    for (let x = 0, from = y * width; x < out.width; x++) {
+      let sum = 0;
+      for (const end = from + factor; from < end; from++) sum += values[from];
+      out.values[row + x] += sum * share;
+    }
+  }
+  return out;
+}
+function mirror({ values, width, height }) {
+  for (let y = 0; y < height; y++) values.subarray(y * width, (y + 1) * width).reverse();
+}
+function kernels(count, start, length, size) {
+  const SIGMA = 0.6;
+  const step = length / count;
+  const variance = Math.max(SIGMA * SIGMA * step * step - 0.15, 0.2);
+  const reach = 3 * Math.sqrt(variance);
+  const all = [];
+  for (let i = 0; i < count; i++) {
+    const at = clamp(start + (i + 0.5) * step - 0.5, 0, size - 1);
+    const first = Math.max(Math.ceil(at - reach), 0) | 0;
+    const weights = [];
+    let total = 0;
+    for (let pixel = first; pixel <= Math.min(at + reach, size - 1); pixel++) {
+      const weight = Math.exp(-(pixel - at) * (pixel - at) / (2 * variance));
+      weights.push(weight);
+      total += weight;
+    }
+    for (let j = 0; j < weights.length; j++) weights[j] /= total;
+    all.push({ first, weights });
+  }
+  return all;
+}
+function sample(plane, part, width, height) {
+  const out = newPlane(width, height);
+  const { values } = plane;
+  const line = new Float64Array(plane.width);
+  const across = kernels(width, part.x, part.width, plane.width);
+  const down = kernels(height, part.y, part.height, plane.height);
+  for (let y = 0; y < height; y++) {
+    line.fill(0);
+    for (let j = 0; j < down[y].weights.length; j++) {
+      const weight = down[y].weights[j];
+      const row = (down[y].first + j) * line.length;
+      for (let x = 0; x < line.length; x++) line[x] += weight * values[row + x];
+    }
+    for (let x = 0; x < width; x++) {
+      const { first, weights } = across[x];
+      let sum = 0;
+      for (let j = 0; j < weights.length; j++) sum += weights[j] * line[first + j];
+      out.values[y * width + x] = sum;
+    }
+  }
+  return out;
+}
+function blurred({ values, width, height }) {
+  const out = newPlane(width, height);
+  for (let y = 0; y < height; y++) {
+    const row = y * width;
+    const above = y > 0 ? row - width : row;
+    const below = y < height - 1 ? row + width : row;
+    let here = values[above] + values[row] + values[below];
+    let left = here;
+    for (let x = 0; x < width; x++) {
+      const next = x + 1 < width ? x + 1 : x;
+      const right = values[above + next] + values[row + next] + values[below + next];
+      out.values[row + x] = (left + here + right) / 9;
+      left = here;
+      here = right;
+    }
+  }
+  return out;
+}
+
+// js/detail/measure.js
+var MAX_CELLS = 1500;
+var PER_CELL = 3;
+var FINE = 3;
+var PATTERNS = new Int32Array(MAX_CELLS);
+for (let state = 2654435769 | 0, count = 0; count < MAX_CELLS; ) {
+  state ^= state << 13;
+  state ^= state >>> 17;
+  state ^= state << 5;
+  const differing = ((state ^ state >>> 9) & 511).toString(2).replaceAll("0", "").length;
+  if (differing === 4 || differing === 5) PATTERNS[count++] = state;
+}
+function measure({ columns, rows }, grey, frame) {
+  const samples = sample(grey, frame, FINE * columns, FINE * rows);
+  const smooth = blurred(blurred(blurred(samples)));
+  const means = reduced(samples, FINE);
+  const around = blurred(means);
+  const values = new Float64Array(PER_CELL * columns * rows);
+  const contrast = new Float64Array(columns * rows);
+  for (let cell = 0; cell < contrast.length; cell++) {
+    const corner = FINE * (Math.floor(cell / columns) * samples.width + cell % columns);
+    let signs = PATTERNS[cell];
+    let first = 0;
+    let second = 0;
+    let energy = 0;
+    for (let y = 0; y < FINE; y++) {
+      for (let x = 0, at = corner + y * samples.width; x < FINE; x++, at++, signs >>= 1) {
+        const band = samples.values[at] - smooth.values[at];
+        first += band * ((signs & 1) * 2 - 1);
+        second += band * ((signs >> 9 & 1) * 2 - 1);
+        energy += band * band;
+      }
+    }
+    values[PER_CELL * cell] = means.values[cell] - around.values[cell];
+    values[PER_CELL * cell + 1] = first / FINE;
+    values[PER_CELL * cell + 2] = second / FINE;
+    contrast[cell] = Math.sqrt(energy) / FINE;
+  }
+  return { values, contrast };
+}
+function inside(count, start, length, size) {
+  const MARGIN = 0.8;
+  const cell = length / count;
+  return Array.from({ length: count }, (_, i) => {
+    const first = Math.max(i - 1, 0) + 0.5 - MARGIN;
+    const last = Math.min(i + 1, count - 1) + 0.5 + MARGIN;
+    return start + first * cell > 0 && start + last * cell < size;
+  });
+}
+function visible({ columns, rows }, grey, frame) {
+  const across = inside(columns, frame.x, frame.width, grey.width);
+  const down = inside(rows, frame.y, frame.height, grey.height);
+  const seen = new Uint8Array(columns * rows);
+  for (let y = 0; y < rows; y++) {
+    for (let x = 0; x < columns; x++) {
+      const corner = Math.min(x, columns - 1 - x) + Math.min(y, rows - 1 - y) < 2;
+      seen[y * columns + x] = Number(!corner && across[x] && down[y]);
+    }
+  }
+  return seen;
+}
+
+// js/detail/code.js
+var LEAST_PIXELS = 3;
+var LEAST_DETAIL = 60;
+var HEADER_BYTES = 6;
+var LEAST_UNIT = 8;
+var SKETCH_STEPS = [-0.7, 0.7];
+var CHECK_STEPS = [-2.5, -1.23, -0.61, -0.3, 0.3, 0.61, 1.23, 2.5];
+function isGrid(columns, rows) {
+  const sides = Math.min(columns, rows) >= 12 && Math.max(columns, rows) <= 125;
+  return sides && columns * rows > MAX_CELLS / 2 && columns * rows <= MAX_CELLS;
+}
+var unitOf = (values) => Math.floor(clamp(4 * median([...values].map(Math.abs).filter((size) => size > 1)), LEAST_UNIT, 255));
+var stepOf = (value, steps, unit) => steps.filter((step) => step < 4 * value / unit).length;
+function encode(picture) {
+  const cell = Math.sqrt(picture.width * picture.height / MAX_CELLS);
+  const columns = Math.max(Math.round(picture.width / cell), 1);
+  const rows = Math.floor(MAX_CELLS / columns);
+  if (cell < LEAST_PIXELS || !isGrid(columns, rows)) return null;
+  const grey = reduced(picture, reduction(cell));
+  const width = grey.width * columns / (columns + 1);
+  const height = grey.height * rows / (rows + 1);
+  const frame = { x: (grey.width - width) / 2, y: (grey.height - height) / 2, width, height };
+  const { values } = measure({ columns, rows }, grey, frame);
+  const sketchUnit = unitOf(values.filter((_, i) => i % PER_CELL === 0));
+  const checkUnit = unitOf(values.filter((_, i) => i % PER_CELL !== 0));
+  const aspect = Math.round(32768 + 4096 * Math.log(width / height));
+  const data = [columns, rows, aspect >> 8, aspect & 255, sketchUnit, checkUnit];
+  for (let i = 0; i < values.length; i += PER_CELL) {
+    const checks = 9 * stepOf(values[i + 1], CHECK_STEPS, checkUnit) + stepOf(values[i + 2], CHECK_STEPS, checkUnit);
+    data.push(81 * stepOf(values[i], SKETCH_STEPS, sketchUnit) + checks);
+  }
+  const bytes = Uint8Array.from(data);
+  const code = parse(bytes);
+  return code && probesOf(code).length >= LEAST_DETAIL ? bytes : null;
+}
+function parse(data) {
+  const [columns, rows, upper, lower, sketchUnit, checkUnit] = data;
+  const cells = data.subarray(HEADER_BYTES);
+  const aspect = Math.exp((256 * upper + lower - 32768) / 4096);
+  const shape = aspect * rows / columns;
+  if (!isGrid(columns, rows) || cells.length !== columns * rows || shape < 0.8 || shape > 1.25) return null;
+  if (cells.some((cell) => cell >= 3 * 81) || Math.min(sketchUnit, checkUnit) < LEAST_UNIT) return null;
+  const low = new Float64Array(PER_CELL * cells.length);
+  const high = new Float64Array(low.length);
+  const place2 = (i, step, steps, unit) => {
+    low[i] = (steps[step - 1] ?? -Infinity) * unit / 4;
+    high[i] = (steps[step] ?? Infinity) * unit / 4;
+  };
+  for (const [i, cell] of cells.entries()) {
+    place2(PER_CELL * i, Math.floor(cell / 81), SKETCH_STEPS, sketchUnit);
+    place2(PER_CELL * i + 1, Math.floor(cell / 9) % 9, CHECK_STEPS, checkUnit);
+    place2(PER_CELL * i + 2, cell % 9, CHECK_STEPS, checkUnit);
+  }
+  return { columns, rows, aspect, sketchUnit: sketchUnit / 4, low, high };
+}
+var signOf = ({ low, high }, i) => Number(low[i] > 0) - Number(high[i] < 0);
+var missOf = ({ low, high }, i, value) => clamp(value, low[i], high[i]) - value;
+function probesOf(code) {
+  const PRIME = 1511;
+  const STRIDE = 933;
+  return Array.from({ length: PRIME }, (_, i) => i * STRIDE % PRIME).filter((cell) => {
+    const x = cell % code.columns;
+    const y = Math.floor(cell / code.columns);
+    const inner = x > 0 && y > 0 && x < code.columns - 1 && y < code.rows - 1;
+    return inner && signOf(code, PER_CELL * cell) !== 0;
+  });
+}
+
+// js/detail/align.js
+var UNKNOWNS = 5;
+var MAX_STEPS = 14;
+var COARSE_STEPS = 3;
+var NUDGE = 0.05;
+var LONGEST_MOVE = 0.7;
+var SETTLED = 4e-3;
+function solve(system) {
+  for (const [i, pivot] of system.entries()) {
+    for (const row of system.filter((other) => other !== pivot)) {
+      const factor = row[i] / pivot[i];
+      for (let column = 0; column < row.length; column++) row[column] -= factor * pivot[column];
+    }
+  }
+  return system.map((row, i) => row[UNKNOWNS] / row[i]);
+}
+function bestMove(code, { values, contrast }, { across, down }, seen, gain, coarse) {
+  const BOLDNESS = 1.6;
+  const terms = new Float64Array(UNKNOWNS + 1);
+  const system = Array.from({ length: UNKNOWNS }, (_, row) => terms.map((_2, column) => Number(row === column)));
+  for (let i = 0; i < values.length; i += coarse ? PER_CELL : 1) {
+    const cell = Math.floor(i / PER_CELL);
+    const miss = missOf(code, i, gain * values[i]);
+    if (miss === 0 || !seen[cell]) continue;
+    const noise = 2 + 0.3 * contrast[cell];
+    const weight = 1 / (miss * miss + noise * noise);
+    terms[0] = across[i];
+    terms[1] = down[i];
+    terms[2] = across[i] * (cell % code.columns) / (code.columns - 1);
+    terms[3] = down[i] * Math.floor(cell / code.columns) / (code.rows - 1);
+    terms[4] = values[i];
+    terms[5] = BOLDNESS * miss;
+    for (let row = 0; row < UNKNOWNS; row++) {
+      for (let column = 0; column <= UNKNOWNS; column++) system[row][column] += weight * terms[row] * terms[column];
+    }
+  }
+  return solve(system);
+}
+function slopesAt(code, grey, frame, here) {
+  const nudge = NUDGE * frame.width / code.columns;
+  const towards = (moved) => measure(code, grey, moved).values.map((value, i) => (value - here.values[i]) / NUDGE);
+  return { across: towards({ ...frame, x: frame.x + nudge }), down: towards({ ...frame, y: frame.y + nudge }) };
+}
+function align(code, grey, guess) {
+  let frame = guess;
+  let gain = 1;
+  let slopes;
+  let moved = 0;
+  for (let step = 0; step < MAX_STEPS; step++) {
+    const coarse = step < COARSE_STEPS;
+    const measures = measure(code, grey, frame);
+    if (!slopes || moved > NUDGE) {
+      slopes = slopesAt(code, grey, frame, measures);
+      moved = 0;
+    }
+    const move = bestMove(code, measures, slopes, visible(code, grey, frame), gain, coarse);
+    const cell = frame.width / code.columns;
+    const [x, y, width, height] = move.map((part) => clamp(part, -LONGEST_MOVE, LONGEST_MOVE) * cell);
+    frame = { x: frame.x + x, y: frame.y + y, width: frame.width + width, height: frame.height + height };
+    const longest = Math.max(...move.slice(0, 4).map(Math.abs));
+    moved += longest;
+    if (coarse) continue;
+    gain = clamp(gain + move[4], 0.8, 1.3);
+    if (Math.max(longest, Math.abs(move[4])) < SETTLED) break;
+  }
+  return { frame, gain };
+}
+
+// js/detail/search.js
+var LARGEST_SCALE = 1.15;
+var SMALLEST_SCALE = 0.55;
+var OVERHANG = 0.125;
+var SEARCH_PIXELS = 5.6;
+var LEAST_SCORE = 0.15;
+var NEAR_BEST = 0.8;
+var PROBES_AT_ONCE = 16;
+var MAX_GUESSES = 3;
+var fitting = (code, { width, height }) => Math.min(width, height * code.aspect);
+function summed({ values, width, height }) {
+  const sums = newPlane(width + 1, height + 1);
+  for (let y = 0; y < height; y++) {
+    for (let x = 0, line = 0, at = (y + 1) * sums.width + 1; x < width; x++, at++) {
+      line += values[y * width + x];
+      sums.values[at] = sums.values[at - sums.width] + line;
+    }
+  }
+  return sums;
+}
+function meanOf({ values, width, height }, x, y, side) {
+  const left = Math.max(x, 0);
+  const right = Math.min(x + side, width - 1);
+  const top = Math.max(y, 0);
+  const bottom = Math.min(y + side, height - 1);
+  const sum = values[bottom * width + right] - values[bottom * width + left] - values[top * width + right];
+  return (sum + values[top * width + left]) / ((right - left) * (bottom - top));
+}
+function sketchOf(sums, side, margin, unit) {
+  const sketch = newPlane(sums.width - 1 + 2 * margin, sums.height - 1 + 2 * margin);
+  for (let y = 0; y < sums.height - side; y++) {
+    for (let x = 0, at = (y + margin) * sketch.width + margin; x < sums.width - side; x++, at++) {
+      const lighter = meanOf(sums, x, y, side) - meanOf(sums, x - side, y - side, 3 * side);
+      sketch.values[at] = lighter / (Math.abs(lighter) + unit / 2);
+    }
+  }
+  return sketch;
+}
+function positions(length, cell, size) {
+  const all = [];
+  for (let at = -OVERHANG * length; at <= size - (1 - OVERHANG) * length; at += cell / 2) all.push(Math.round(at));
+  return Int32Array.from(all);
+}
+function scoreAt(sketch, at, offsets, signs, floor) {
+  const CHANCE = 1.3;
+  let sum = 0;
+  for (let i = 0; i < offsets.length; ) {
+    sum += signs[i] * sketch[at + offsets[i]];
+    i++;
+    if (i % PROBES_AT_ONCE === 0 && sum < i * floor - CHANCE * Math.sqrt(i)) return 0;
+  }
+  return sum / offsets.length;
+}
+var Searcher = class {
+  floor = LEAST_SCORE;
+  side = 0;
+  sketch = newPlane(0, 0);
+  /** @param {Code} code @param {Plane} small */
+  constructor(code, small) {
+    this.code = code;
+    this.small = small;
+    this.sums = summed(small);
+    this.cells = Int32Array.from(probesOf(code));
+    this.signs = Float64Array.from(this.cells, (cell) => signOf(code, PER_CELL * cell));
+    const cells = OVERHANG * Math.max(code.columns, code.rows) + 2;
+    this.margin = Math.floor(cells * SEARCH_PIXELS * LARGEST_SCALE * 1.25) + 1;
+  }
+  /** Returns where each probe lies in the sketch. @param {number} cellWidth @param {number} cellHeight @param {boolean} mirrored */
+  offsets(cellWidth, cellHeight, mirrored) {
+    const { columns } = this.code;
+    return this.cells.map((cell) => {
+      const column = mirrored ? columns - 1 - cell % columns : cell % columns;
+      const x = Math.trunc((column + 0.5) * cellWidth - this.side / 2 + 0.5);
+      const y = Math.trunc((Math.floor(cell / columns) + 0.5) * cellHeight - this.side / 2 + 0.5);
+      return (y + this.margin) * this.sketch.width + x + this.margin;
+    });
+  }
+  /** Returns the best position for cells of a width. Its score is 0 if none is good enough. @param {number} cellWidth @returns {Guess} */
+  atScale(cellWidth) {
+    const { code, small } = this;
+    if (Math.round(cellWidth) !== this.side) {
+      this.side = Math.round(cellWidth);
+      this.sketch = sketchOf(this.sums, this.side, this.margin, code.sketchUnit);
+    }
+    const width = cellWidth * code.columns;
+    const height = width / code.aspect;
+    const across = positions(width, cellWidth, small.width);
+    let best = { x: 0, y: 0, mirrored: false, score: 0 };
+    for (const mirrored of [false, true]) {
+      const offsets = this.offsets(cellWidth, height / code.rows, mirrored);
+      for (const y of positions(height, height / code.rows, small.height)) {
+        for (let i = 0; i < across.length; i++) {
+          const score = scoreAt(this.sketch.values, y * this.sketch.width + across[i], offsets, this.signs, this.floor);
+          if (score <= best.score) continue;
+          best = { x: across[i], y, mirrored, score };
+          this.floor = Math.max(this.floor, NEAR_BEST * score);
+        }
+      }
+    }
+    const frame = scaled({ x: best.x, y: best.y, width, height }, 1 / small.width, 1 / small.height);
+    if (best.mirrored) frame.x = 1 - frame.x - frame.width;
+    return { frame, mirrored: best.mirrored, score: best.score };
+  }
+};
+function search(code, grey) {
+  const { width, height } = grey;
+  const zoom = SEARCH_PIXELS * code.columns / fitting(code, grey);
+  const small = sample(grey, { x: 0, y: 0, width, height }, Math.round(width * zoom), Math.round(height * zoom));
+  const searcher = new Searcher(code, small);
+  const step = Math.exp(-1 / Math.max(code.columns, code.rows));
+  const guesses = [];
+  for (let scale = LARGEST_SCALE; scale > SMALLEST_SCALE; scale *= step) {
+    guesses.push(searcher.atScale(scale * SEARCH_PIXELS));
+  }
+  return guesses.filter((guess) => guess.score > 0).sort((a, b) => b.score - a.score).slice(0, MAX_GUESSES);
+}
+
+// js/detail/compare.js
+var MOST_SURROUNDINGS = 8;
+var LEAST_FIT = 0.5;
+var FULL_FIT = 0.98;
+var TOLERATED_LEVELS = 1;
+var TOLERATED_SHARE = 0.25;
+var LEAST_PEAK = 12;
+var NOISE_GAIN = 4;
+var MOST_NOISE = 10;
+function tryGuess(code, whole, { frame: guessed, mirrored }) {
+  const factor = reduction(guessed.width * whole.width / code.columns);
+  const grey = reduced(whole, factor);
+  if (mirrored) mirror(grey);
+  const width = whole.width / factor;
+  const height = whole.height / factor;
+  const { frame, gain } = align(code, grey, scaled(guessed, width, height));
+  const { values, contrast } = measure(code, grey, frame);
+  const seen = visible(code, grey, frame);
+  let agreeing = 0;
+  let marked = 1;
+  for (let cell = 0; cell < seen.length; cell++) {
+    const sign = seen[cell] * signOf(code, PER_CELL * cell);
+    agreeing += values[PER_CELL * cell] < 0 ? -sign : sign;
+    marked += Math.abs(sign);
+  }
+  if (mirrored) frame.x = grey.width - frame.x - frame.width;
+  return {
+    values: values.map((value) => value * gain),
+    contrast: contrast.map((value) => value * gain),
+    seen,
+    mirrored,
+    frame: scaled(frame, 1 / width, 1 / height),
+    fit: agreeing / marked,
+    pixels: frame.width * factor / code.columns
+  };
+}
+function scoresOf(code, { values, contrast, seen, pixels }) {
+  const WORST_MISS = 5;
+  const own = newPlane(code.columns, code.rows);
+  for (let i = 0; i < values.length; i++) {
+    const cell = Math.floor(i / PER_CELL);
+    const tolerance = (TOLERATED_LEVELS + TOLERATED_SHARE * contrast[cell]) * 8 / clamp(pixels, 1, 24);
+    const miss = Math.min(Math.abs(missOf(code, i, values[i])) / tolerance, WORST_MISS);
+    own.values[cell] += seen[cell] * 9 * miss * miss;
+  }
+  return blurred(own).values;
+}
+function clustersOf({ columns }, changed) {
+  const all = [];
+  for (const first of changed) {
+    changed.delete(first);
+    const cells = [first];
+    for (const cell of cells) {
+      for (let i = 0; i < 9; i++) {
+        const x2 = cell % columns + i % 3 - 1;
+        const next = (Math.floor(cell / columns) + Math.floor(i / 3) - 1) * columns + x2;
+        if (x2 >= 0 && x2 < columns && changed.delete(next)) cells.push(next);
+      }
+    }
+    const xs = cells.map((cell) => cell % columns);
+    const ys = cells.map((cell) => Math.floor(cell / columns));
+    const x = Math.min(...xs);
+    const y = Math.min(...ys);
+    all.push({ x, y, width: Math.max(...xs) + 1 - x, height: Math.max(...ys) + 1 - y });
+  }
+  return all;
+}
+function place({ columns, rows }, { frame, mirrored }, cells) {
+  const x = mirrored ? columns - cells.x - cells.width : cells.x;
+  const box = scaled({ ...cells, x }, frame.width / columns, frame.height / rows);
+  return { ...box, x: box.x + frame.x, y: box.y + frame.y };
+}
+function clipped(box) {
+  const x = Math.max(box.x, 0);
+  const y = Math.max(box.y, 0);
+  return { x, y, width: Math.min(box.x + box.width, 1) - x, height: Math.min(box.y + box.height, 1) - y };
+}
+function judge(code, aligned) {
+  const scores = scoresOf(code, aligned);
+  const seen = [...scores.keys()].filter((cell) => aligned.seen[cell]);
+  const detailed = seen.filter(
+    (cell) => aligned.contrast[cell] > 4 || [0, 1, 2].some((i) => signOf(code, PER_CELL * cell + i) !== 0)
+  );
+  if (aligned.pixels < LEAST_PIXELS || detailed.length < LEAST_DETAIL) return { outcome: "unknown", regions: [] };
+  const noise = median(detailed.map((cell) => scores[cell]));
+  const peak = LEAST_PEAK + NOISE_GAIN * Math.min(noise, MOST_NOISE);
+  if (aligned.fit < LEAST_FIT || noise > peak) return { outcome: "layout", regions: [] };
+  const changed = new Set(seen.filter((cell) => scores[cell] > peak));
+  const regions = clustersOf(code, changed).map((cells) => place(code, aligned, cells));
+  const outcome = regions.length > 0 ? "different" : "no-difference";
+  return { outcome, frame: clipped(aligned.frame), covered: seen.length / scores.length, regions };
+}
+function compare(code, picture) {
+  const { width, height } = picture;
+  const widest = fitting(code, picture);
+  const cell = widest / code.columns;
+  const tooLong = width * height > MOST_SURROUNDINGS * widest * widest / code.aspect;
+  if (cell < LEAST_PIXELS || tooLong || probesOf(code).length < LEAST_DETAIL)
+    return { outcome: "unknown", regions: [] };
+  const factor = reduction(SMALLEST_SCALE * cell);
+  const grey = reduced(picture, factor);
+  let best;
+  for (const guess of search(code, grey)) {
+    const tried = tryGuess(code, grey, guess);
+    if (!best || tried.fit > best.fit) best = tried;
+    if (tried.fit <= LEAST_FIT || tried.fit >= FULL_FIT) break;
+  }
+  if (!best) return { outcome: "layout", regions: [] };
+  const frame = scaled(best.frame, grey.width * factor / width, grey.height * factor / height);
+  return judge(code, { ...best, frame, pixels: best.pixels * factor });
+}
+
+// js/detail/reveal.js
+var ROUNDS = 60;
+var SPREAD = 0.96;
+var PIXELS_PER_CELL = 6;
+function revealedBy(code) {
+  const { columns, rows } = code;
+  let means = newPlane(columns, rows);
+  for (let round = 0; round < ROUNDS; round++) {
+    means = blurred(means);
+    means.values = means.values.map((around, cell) => SPREAD * around + signOf(code, PER_CELL * cell));
+  }
+  const deviation = Math.hypot(...means.values) / Math.sqrt(columns * rows);
+  const all = { x: 0, y: 0, width: columns, height: rows };
+  const { values, width, height } = sample(means, all, PIXELS_PER_CELL * columns, PIXELS_PER_CELL * rows);
+  const picture = new ImageData(width, height);
+  picture.data.fill(255);
+  for (const [i, value] of values.entries()) picture.data.fill(128 + 56 * value / deviation, 4 * i, 4 * i + 3);
+  return picture;
+}
+
+// js/detail.js
+import { readGrey } from "./iscc.js";
+async function uncropped(file) {
+  const grey = await readGrey(file);
+  return grey && { values: grey.values, width: grey.down, height: grey.values.length / grey.down };
+}
+async function detailOf(file) {
+  const picture = await uncropped(file);
+  const bytes = picture && encode(picture);
+  const code = bytes && parse(bytes);
+  if (!code) return null;
+  const base64 = btoa(String.fromCharCode(...bytes));
+  return { code: base64.replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", ""), revealed: revealedBy(code) };
+}
+async function compareWith(file, codes) {
+  const picture = await uncropped(file);
+  if (!picture) throw new Error("this browser cannot read the picture");
+  return codes.map((text) => {
+    const binary = atob(text.replaceAll("-", "+").replaceAll("_", "/"));
+    const code = parse(Uint8Array.from(binary, (letter) => letter.charCodeAt(0)));
+    return code ? compare(code, picture) : { outcome: "unknown", regions: [] };
+  });
+}
+export {
+  compareWith,
+  detailOf
+};

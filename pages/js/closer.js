@@ -1,0 +1,96 @@
+// The second check: compares a reader's copy with the detail codes in an answer, and marks where it differs.
+import { element, find, say } from "./dom.js";
+import { comparePicture } from "./files.js";
+import { uprightPicture } from "./upright.js";
+
+/** @typedef {import("./detail/compare.js").Result} Result */
+/** @typedef {import("./detail/plane.js").Box} Box */
+
+const SIDE = 900; // pixels along the longer side of a marked picture
+const MARK = "#e00000";
+
+/** Names the ninths of the picture in which the regions have their centres. @param {Box[]} regions */
+function placesOf(regions) {
+  const third = (/** @type {number} */ share) => Math.min(Math.floor(3 * share), 2);
+  const ninths = new Set(regions.map((r) => 3 * third(r.y + r.height / 2) + third(r.x + r.width / 2)));
+  return [...ninths].map((ninth) => say(`js.detail.place.${ninth}`).join("")).join(", ");
+}
+
+/** Draws the copy, the compared frame and the regions. @param {ImageBitmap} picture @param {Result} result */
+function marked(picture, { frame, regions }) {
+  const scale = SIDE / Math.max(picture.width, picture.height);
+  const canvas = element("canvas", "");
+  const [width, height] = [Math.ceil(picture.width * scale), Math.ceil(picture.height * scale)];
+  Object.assign(canvas, { width, height, ariaHidden: "true" }); // the caption says the same
+  const pen = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d"));
+  Object.assign(pen, { fillStyle: "#fff", imageSmoothingQuality: "high" });
+  pen.fillRect(0, 0, width, height);
+  pen.drawImage(picture, 0, 0, width, height);
+  /** A white edge keeps the line visible on any ground. @param {Box} box @param {string} colour @param {number} line @param {number[]} dashes */
+  const outline = (box, colour, line, dashes) => {
+    for (const [strokeStyle, lineWidth] of [
+      ["#fff", 2 * line],
+      [colour, line],
+    ]) {
+      Object.assign(pen, { strokeStyle, lineWidth }).setLineDash(dashes);
+      pen.strokeRect(box.x * width, box.y * height, box.width * width, box.height * height);
+    }
+  };
+  if (frame) outline(frame, "#1d55c9", 3, [14, 10]);
+  for (const region of regions) outline(region, MARK, 6, []);
+  return canvas;
+}
+
+/** @param {ImageBitmap} picture @param {Result} result @param {Element} [about] the statement, if the figure needs to name it */
+function figureOf(picture, result, about) {
+  const caption = element("figcaption", "", ...say(`js.detail.${result.outcome}`, placesOf(result.regions)));
+  if (about) caption.append(" ", ...say("js.detail.about"), " ", element("q", "", find("h3", about).textContent ?? ""));
+  return element("figure", "marked", marked(picture, result), caption);
+}
+
+/** Returns the IDs of the statements about similar files that an answer shows without being unfolded. @param {HTMLElement} reading */
+function shownIn(reading) {
+  const link = new URL(find("[data-share]", reading).dataset.share ?? "", location.href);
+  const ids = link.searchParams.getAll("like").map((digits) => `assertion_${digits}`);
+  const related = reading.dataset.state === "none" && reading.querySelector(".headline .addition");
+  return related ? [find("[data-alike]", reading).dataset.alike] : ids;
+}
+
+/**
+ * Adds a marked picture for each result that has one. It goes below the headline if its statement is there.
+ * @param {HTMLElement} reading @param {File} file @param {Map<string, Result>} results by code
+ */
+async function addFigures(reading, file, results) {
+  const shown = shownIn(reading);
+  const picture = await uprightPicture(file);
+  for (const statement of statementsIn(reading)) {
+    const result = results.get(statement.dataset.detail ?? "");
+    statement.dataset.compared = result?.outcome ?? "";
+    if (!result?.frame) continue;
+    if (!shown.includes(statement.dataset.alike)) statement.append(figureOf(picture, result));
+    else find(".actions", reading).before(figureOf(picture, result, shown.length > 1 ? statement : undefined));
+  }
+  picture.close();
+}
+
+/** @param {HTMLElement} reading */
+const statementsIn = (reading) => [
+  .../** @type {NodeListOf<HTMLElement>} */ (reading.querySelectorAll("[data-detail]")),
+];
+
+/**
+ * Returns the answer as it is worded after the comparison, with the marked pictures. The node learns the
+ * outcomes, but neither the copy nor the regions.
+ * @param {HTMLElement} reading @param {File} file
+ * @param {(outcomes: string[]) => Promise<HTMLElement>} askAgain
+ */
+export async function lookCloser(reading, file, askAgain) {
+  const statements = statementsIn(reading).map(({ dataset }) => ({ id: dataset.alike, code: dataset.detail ?? "" }));
+  const codes = [...new Set(statements.map(({ code }) => code))];
+  const found = await comparePicture(file, codes);
+  if (!found) throw new Error("the comparison failed");
+  const results = new Map(codes.map((code, i) => [code, found[i]]));
+  const reworded = await askAgain(statements.map(({ id, code }) => `${id}:${results.get(code)?.outcome}`));
+  await addFigures(reworded, file, results);
+  return reworded;
+}
