@@ -17,7 +17,8 @@ func (signer *assertionSigner) publishDetail(id string, a *artifact) {
 	code, err := scan.Detail(signer.cmd.Context(), a.path, a.mime)
 	done := "would be published"
 	if err == nil && !signer.flags.dryRun {
-		done, err = "is published", signer.sendDetail(id, code)
+		done = "is published"
+		_, err = signer.sendDetail(id, code)
 	}
 	switch {
 	case errors.Is(err, media.ErrOther): // only pictures have one
@@ -28,12 +29,12 @@ func (signer *assertionSigner) publishDetail(id string, a *artifact) {
 	}
 }
 
-func (signer *assertionSigner) sendDetail(id string, code []byte) error {
+func (signer *assertionSigner) sendDetail(id string, code []byte) (*client.Written, error) {
 	payload := protocol.DetailCodePayload{AssertionID: id, IssuerID: signer.id.IssuerID, Time: time.Now(), Code: code}
 	signed, err := signer.sign(payload.Encode())
 	if err != nil {
-		return err
+		return nil, err
 	}
-	_, _, err = cli.Send[client.Written](signer.home, http.MethodPost, "/assertions/"+id+"/content-code", signed)
-	return err
+	written, _, err := cli.Send[client.Written](signer.home, http.MethodPost, "/assertions/"+id+"/content-code", signed)
+	return written, err
 }
