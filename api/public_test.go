@@ -19,6 +19,7 @@ var needsTheLeader = map[string][]string{
 	"it asks peers": {"GET /erasures/:erasureId"},
 	"only the leader's memory has the latest rows of the index": {"GET /log/index/keys"},
 	"it needs the access log or the feed":                       {"POST /peers/queries", "GET /issuers/:issuerId/alerts"},
+	"it shows what only the leader knows of a hosted issuer":    {"GET /portal/dns"},
 	"it belongs to logging in": {
 		"GET /login", "GET /link", "GET /auth/link", "GET /auth/ui/:file", "GET /account", "GET /account/queries",
 		"POST /auth/passkey", "POST /auth/passkey/options", "POST /auth/device", "POST /auth/token",
