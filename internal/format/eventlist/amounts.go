@@ -11,7 +11,7 @@ var (
 	// mainAmountName matches the names of what a whole row is worth, and lesserAmountName those of
 	// amounts that count only if the row has no such value.
 	mainAmountName = regexp.MustCompile(`amount|gross|total|betrag|brutto|summe|umsatz|gesamt|montant|\bbrut|` +
-		`import[eo]\b|\bmonto|lordo|bedrag|totaal|\bvalor|kwota|bel[oø][bp]|summa\b|tutar|сумма|金額|金额|合計|금액`)
+		`import[eo]\b|\bmonto|lordo|bedrag|totaal|\bvalor|kwota|bel[oø][bp]|summa\b|tutar|сумма|金額|金额|合計|금액`) //nolint:misspell // Portuguese
 	lesserAmountName = regexp.MustCompile(`\bnet(t?o)?\b|sub ?total|zwischensumme|price|sales|revenue|` +
 		`^(order )?value$|^paid$|preis|prix|precio|prezzo|prijs|preço`)
 	// otherNumberName matches the names of numbers that say nothing about a purchase by their sign.
@@ -87,14 +87,15 @@ func (c *Columns) findAmounts() {
 }
 
 // negativeIn returns the column that shows that a row's amount is negative, or -1. The first amount
-// that is not zero decides. If no column with a known name has one, any that looks like money does.
-func (c *Columns) negativeIn(cells []string) int {
+// that is not zero decides. If no column with a known name has one, any that looks like money does,
+// as do the columns in money, which a workbook shows as such.
+func (c *Columns) negativeIn(cells []string, money []int) int {
 	named := false
 	for n, columns := range [][]int{c.amounts, c.unnamedAmounts} {
 		for _, i := range columns {
 			a, found := readAmount(cellAt(cells, i))
 			switch {
-			case !found, n == 1 && !a.money:
+			case !found, n == 1 && !a.money && !slices.Contains(money, i):
 			case a.sign == 0:
 				named = true
 			case a.sign < 0 && !c.decided(i):

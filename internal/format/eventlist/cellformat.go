@@ -15,6 +15,7 @@ type numberFormat struct {
 	date, clock bool
 	either      bool // the spreadsheet's language decides whether it is a date or a time of day
 	fractions   bool // of seconds
+	money       bool // it shows two decimals or a currency symbol
 	digits      int  // a whole number is padded with zeros to this length
 
 	forNumber, forText mask
@@ -25,11 +26,16 @@ func builtInFormat(id int) numberFormat {
 	return numberFormat{
 		date: id >= 14 && id <= 17 || id == 22, clock: id >= 18 && id <= 22 || id >= 45 && id <= 47,
 		either: id >= 27 && id <= 36 || id >= 50 && id <= 58 || id >= 71 && id <= 81, // East Asia and Thailand
+		money:  slices.Contains([]int{2, 4, 5, 6, 7, 8, 39, 40, 42, 43, 44}, id),
 	}
 }
 
 // formatText matches the parts of a format's code that are literal text, colours or locales.
 var formatText = regexp.MustCompile(`"[^"]*"|\[[^\]]*\]|[\\_*].`)
+
+// moneyFormat matches the code of a format with two decimals or a currency symbol. A dollar sign after a
+// bracket only introduces a currency or a locale.
+var moneyFormat = regexp.MustCompile(`0\.00([^0#%Ee]|$)|(^|[^[])\p{Sc}|\[\$[^-]`)
 
 func parseFormat(code string) numberFormat {
 	if strings.Trim(code, "0") == "" {
@@ -43,6 +49,7 @@ func parseFormat(code string) numberFormat {
 	const longestCode = 1024 // Excel allows 255 characters
 	if !f.date && !f.clock && len(code) <= longestCode {
 		f.forNumber, f.forText = parseMasks(code)
+		f.money = moneyFormat.MatchString(code)
 	}
 	return f
 }
@@ -122,11 +129,11 @@ func parseMasks(code string) (number, text mask) {
 			m.tokens = append(m.tokens, token)
 		case token == "?", strings.EqualFold(token, "general"):
 			m.tokens = append(m.tokens, "#")
-		case strings.Contains(".,%/Ee+", token), strings.IndexAny(token, "<>=") == 1 && token[0] == '[':
+		case strings.Trim(token, ".,%/Ee+") == "", strings.IndexAny(token, "<>=") == 1 && token[0] == '[':
 			m.exotic = true
 		case strings.HasPrefix(token, "[$"): // a currency, a locale, or both
 			literal, _, _ = strings.Cut(token[2:len(token)-1], "-")
-		case strings.Contains("[_*", token[:1]): // a colour, or space
+		case strings.ContainsAny(token[:1], "[_*"): // a colour, or space
 		case token[0] == '"':
 			literal = strings.Trim(token, `"`)
 		default:

@@ -34,7 +34,10 @@ func (c *Columns) anyValueHint(column int) string {
 }
 
 // Read returns the event in a row's cells, or why there is none.
-func (c *Columns) Read(cells []string) (Event, *Fault) {
+func (c *Columns) Read(cells []string) (Event, *Fault) { return c.read(cells, nil) }
+
+// read is Read for a row whose cells in the columns money are formatted as amounts.
+func (c *Columns) read(cells []string, money []int) (Event, *Fault) {
 	o := &c.rules.options
 	e := Event{
 		User: cellAt(cells, c.user), Subject: cellAt(cells, c.subject),
@@ -45,7 +48,7 @@ func (c *Columns) Read(cells []string) (Event, *Fault) {
 	}
 	purchase := isPurchase(e.Type)
 	if purchase {
-		if f := c.checkPurchase(cells); f != nil {
+		if f := c.checkPurchase(cells, money); f != nil {
 			return e, f
 		}
 	}
@@ -102,7 +105,7 @@ func isPurchase(kind string) bool {
 }
 
 // checkPurchase returns why a row's status or amount is not that of a purchase, or nil.
-func (c *Columns) checkPurchase(cells []string) *Fault {
+func (c *Columns) checkPurchase(cells []string, money []int) *Fault {
 	// A list with only one status raises no question when it is opened, but that status may be "failed".
 	for _, i := range c.undecided {
 		status := cellAt(cells, i)
@@ -116,7 +119,7 @@ func (c *Columns) checkPurchase(cells []string) *Fault {
 				hint+c.anyValueHint(i))
 		}
 	}
-	if i := c.negativeIn(cells); i >= 0 {
+	if i := c.negativeIn(cells, money); i >= 0 {
 		return fault(ReasonNegative, fmt.Sprintf("the amount in %q is negative, as for a refund", c.names[i]),
 			"If such rows are purchases, accept them with "+c.whereFlag(i, everyValue)+".")
 	}

@@ -32,11 +32,19 @@ var (
 )
 
 // undoneWords are the folded values that mark a row in whatever column they are.
-var undoneWords = wordSet(`refund, refunded, payment refund, cancelled, canceled, cancellation, voided, dispute,
+var undoneWords = wordSet(`refund, refunded, reversal, cancelled, canceled, cancellation, voided, dispute,
 	disputed, chargeback, declined, storno, storniert, stornierung, rückzahlung, erstattung, rückerstattung,
 	erstattet, rückbuchung, abgelehnt, remboursement, remboursé, remboursée, annulé, annulée, annulation, refusé,
 	refusée, litige, reembolso, reembolsado, cancelado, anulado, rechazado, denegado, estorno, rimborso, rimborsato,
 	annullato, rifiutato, terugbetaling, terugbetaald, geannuleerd, geweigerd`)
+
+// qualifiers matches the words around one of undoneWords that do not change what it says, as in
+// "partially_refunded" and "Refund issued".
+var qualifiers = regexp.MustCompile(
+	`^(partial(ly)?|full|fully|payment|order)[ _-]|[ _-](issued|processed|completed|pending|requested)$`)
+
+// isUndone reports whether a cell marks its row in whatever column it is.
+func isUndone(cell string) bool { return undoneWords[qualifiers.ReplaceAllString(fold(cell), "")] }
 
 func wordSet(list string) map[string]bool {
 	set := map[string]bool{}
@@ -86,11 +94,11 @@ func (m marker) marks(cell string) bool {
 	case byMode:
 		return fold(cell) == "test" || fold(cell) == "sandbox"
 	case byStatus:
-		return unfinished.MatchString(fold(cell)) || undoneWords[fold(cell)]
+		return unfinished.MatchString(fold(cell)) || isUndone(cell)
 	case byWord:
 	}
-	const longest = 20 // most cells are longer or are numbers, and need not be folded
-	return len(cell) <= longest && cell[0] > '9' && undoneWords[fold(cell)]
+	const longest = 24 // most cells are longer or are numbers, and need not be folded
+	return len(cell) <= longest && cell[0] > '9' && isUndone(cell)
 }
 
 // describes reports whether a column says something about a row other than who and when.

@@ -144,6 +144,9 @@ func (s *sheetRows) fill(row *Row, stored []sheetCell) error {
 		if column < width && texts[i] != "" {
 			row.Cells[column] = texts[i]
 			row.setMask(column, s.book.maskOf(&stored[i]))
+			if s.book.formatOf(&stored[i]).money {
+				row.money = append(row.money, column)
+			}
 		}
 	}
 	return nil

@@ -124,7 +124,7 @@ func (t *Table) askForChoice() *Fault {
 	}
 	s := t.surveyed()
 	if t.stopped() != nil {
-		return nil // Next says so
+		return nil //nolint:nilerr // Next returns that error
 	}
 	for n, column := range t.undecided {
 		hint := t.whereHint(column)

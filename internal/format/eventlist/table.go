@@ -27,6 +27,7 @@ type Row struct {
 	open  bool  // no line break ends it
 
 	merged []int         // the cells whose value is that of a merged cell above
+	money  []int         // the cells that are formatted with two decimals or a currency symbol
 	masks  map[int]*mask // the formats with which cells show more than their value
 }
 
@@ -159,7 +160,7 @@ func (t *Table) event(row *Row) (Event, *Fault) {
 		cells = slices.Clone(cells)
 		cells[t.user] = shown
 	}
-	e, f := t.Read(cells)
+	e, f := t.Columns.read(cells, row.money)
 	if f == nil && shown != stored {
 		f = t.rules.checkMasked(stored, shown)
 	}

@@ -206,6 +206,22 @@ func TestFormatsOfIDs(t *testing.T) {
 	}
 }
 
+// A workbook stores -80.00 as -80, so only the format shows that a column with an unknown name has amounts.
+func TestNegativeAmountsByTheirFormat(t *testing.T) {
+	for code, want := range map[string]string{
+		`0.00`: "negative", `#,##0.00_ ;\-#,##0.00`: "negative", `#,##0\ [$€-407]`: "negative", `"$"0`: "negative",
+		`[$-409]0`: "4711", `0.00%`: "4711", `0.000`: "4711", `General`: "4711",
+	} {
+		parts := workbookParts("", strings.TrimSuffix(sheetNames, "</row>")+`<c t="str"><v>Yhteensä</v></c></row>`+
+			strings.TrimSuffix(oneOrder, "</row>")+`<c s="4"><v>-80</v></c></row>`)
+		replace(parts, "xl/styles.xml", "00000", html.EscapeString(code))
+		o := eventlist.Options{Type: "transaction.completed", TimeZone: "UTC", Purpose: eventlist.Send}
+		if rows, err := read(archive(t, parts, zip.Deflate), o, false); len(rows) != 1 || !strings.HasPrefix(rows[0], "4 "+want) {
+			t.Errorf("%s: got %q (%v), want %s", code, rows, err, want)
+		}
+	}
+}
+
 func TestMergedCells(t *testing.T) {
 	const later, item = `<c r="C5" s="1"><v>46083.5</v></c>`, `<c r="B5" t="str"><v>Laces</v></c>`
 	const guest = `<row r="6"><c r="C6" s="1"><v>46084.5</v></c></row>`

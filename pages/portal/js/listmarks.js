@@ -21,12 +21,19 @@ const unfinished = new RegExp(
 );
 /** The values that mark a row in whatever column they are. */
 const undoneWords = new Set(
-  `refund, refunded, payment refund, cancelled, canceled, cancellation, voided, dispute, disputed, chargeback, declined,
+  `refund, refunded, reversal, cancelled, canceled, cancellation, voided, dispute, disputed, chargeback, declined,
   storno, storniert, stornierung, rückzahlung, erstattung, rückerstattung, erstattet, rückbuchung, abgelehnt,
   remboursement, remboursé, remboursée, annulé, annulée, annulation, refusé, refusée, litige, reembolso, reembolsado,
   cancelado, anulado, rechazado, denegado, estorno, rimborso, rimborsato, annullato, rifiutato, terugbetaling,
   terugbetaald, geannuleerd, geweigerd`.split(/,\s+/),
 );
+
+/** The words around one of undoneWords that do not change what it says, as in "Refund issued". */
+const qualifiers =
+  /^(partial(ly)?|full|fully|payment|order)[ _-]|[ _-](issued|processed|completed|pending|requested)$/g;
+
+/** @param {string} value a folded cell */
+const isUndone = (value) => undoneWords.has(value.replace(qualifiers, ""));
 
 /** @param {string} value */
 const isSet = (value) => !unset.test(value) && readAmount(value)?.sign !== 0;
@@ -44,8 +51,8 @@ function markerOf(name, isStatus, product) {
   if (/^(is)?test(mode|order|payment)?\??$/.test(plain)) return isSet;
   if (plain === "livemode") return (value) => value === "false" || value === "0";
   if (/^((payment)?mode|modus|environment)$/.test(plain)) return (value) => value === "test" || value === "sandbox";
-  if (!isStatus && !/^([ée]tat|estado|stato|zustand|state)$/.test(plain)) return (value) => undoneWords.has(value);
-  return (value) => unfinished.test(value) || undoneWords.has(value) || (product === "Magento" && value === "closed");
+  if (!isStatus && !/^([ée]tat|estado|stato|zustand|state)$/.test(plain)) return isUndone;
+  return (value) => unfinished.test(value) || isUndone(value) || (product === "Magento" && value === "closed");
 }
 
 /**
