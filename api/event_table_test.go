@@ -28,9 +28,10 @@ func TestEventTables(t *testing.T) {
 		{"the same event", "/events", event("kundin-7", "transaction.completed", "2025-06-02T08:00:00Z"), 200, nil},
 		{"confirmed IDs", paid + "&timeZone=UTC&formattedIds=true", export, 200, []string{`"index":2,"status":201`}},
 		{"options for JSON", paid, event("kundin-7", "account.created", at), 400, []string{"only for tables"}},
+		{"Excel's XML", paid, `<?xml version="1.0"?>` + "\n" + `<?mso-application progid="Excel.Sheet"?>`, 400, []string{"Excel's XML format"}},
 		{"a workbook", paid, "PK\x03\x04\x14\x00\x06\x00", 400, []string{"neither JSON nor CSV"}},
 		{"a refund", paid, "Customer,Paid,Status,Gross,Refunded\nkundin-7,1748851200,paid,-5.00,0\n" +
-			"kundin-7,1748851201,paid,5.00,1\n", 200, []string{"is negative", "?where='Gross=*'", "?where=Refunded="}},
+			"kundin-7,1748851201,paid,5.00,1\n", 200, []string{"is negative", "?where=Gross%3D%2A", "?where=Refunded="}},
 		{"two spellings", paid, "Customer,Paid,Status\nkundin@a.test,1748851200,paid\nKundin@a.test,1748851200,paid\n",
 			200, []string{`"index":0,"status":201`, "only in capitals", "?realIds="}},
 		{"a web page", paid, "<table>\n<tr><td>kundin-7</td></tr>\n", 400, []string{"a web page (HTML)"}},

@@ -6,6 +6,8 @@ import (
 	"encoding/csv"
 	"errors"
 	"io"
+	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -78,6 +80,9 @@ var inParameters = strings.NewReplacer(
 	"--formatted-ids", "?formattedIds=true", "--early-dates", "?earlyDates=true",
 )
 
+// quotedParameter matches a parameter whose value is still quoted for a shell.
+var quotedParameter = regexp.MustCompile(`\?\w+='(?:[^']|'\\'')*'`)
+
 // asParameters is inParameters for messages, in which no value follows a flag.
 var asParameters = strings.NewReplacer(
 	"--time-zone", "the parameter timeZone", "--columns", "the parameter columns",
@@ -96,7 +101,11 @@ func tableProblem(f *eventlist.Fault) error {
 	if f.Reason == eventlist.ReasonNegative {
 		hint += " " + f.Hint
 	}
-	return wire.BadRequest(asParameters.Replace(inParameters.Replace(hint)), "%s", asParameters.Replace(f.Discreet))
+	hint = quotedParameter.ReplaceAllStringFunc(inParameters.Replace(hint), func(parameter string) string {
+		name, value, _ := strings.Cut(parameter, "'")
+		return name + url.QueryEscape(strings.ReplaceAll(strings.TrimSuffix(value, "'"), `'\''`, "'"))
+	})
+	return wire.BadRequest(asParameters.Replace(hint), "%s", asParameters.Replace(f.Discreet))
 }
 
 const tableHint = "the first line must name the columns: userExternalId,eventType,occurredAt"
@@ -130,7 +139,7 @@ func readTable(body []byte, options eventlist.Options) ([]partner.Row, error) {
 // openTable reads a body up to its first row.
 func openTable(body []byte, options eventlist.Options) (*eventlist.Table, error) {
 	first, _, _ := bytes.Cut(body, []byte("\n"))
-	isForm := bytes.Contains(first, []byte("=")) && !bytes.ContainsAny(first, eventlist.Separators)
+	isForm := bytes.Contains(first, []byte("=")) && !bytes.ContainsAny(first, eventlist.Separators+"<")
 	if isForm || bytes.HasPrefix(first, []byte("--")) {
 		return nil, wire.BadRequest("send JSON instead: "+eventHint, "the body is a form")
 	}
