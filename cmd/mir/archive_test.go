@@ -95,8 +95,11 @@ func testFolder(t *testing.T, n *newsroom) {
 	n.wantLinks(map[string]string{old: "/old"})
 	n.run(0, `mir assert in --type ISSUED_BY --include '*.{png,jpg}' --exclude '/a/tw*' --exclude 'c?t.*' --dry-run`,
 		"in/a/Plain.JPG", "(would sign: 1, would add codes: 1, not selected: 4, left out: 1)")
-	n.run(0, "mir assert in --type ISSUED_BY", "(signed: 3, codes added: 1, duplicate: 1, left out: 2)", "in/empty.jpg is empty",
-		"in/link is a symbolic link", "in/cut.jpg has no content code")
+	n.run(0, `mir assert in --type ISSUED_BY --exclude in/a --exclude ./in/cut.jpg --link https://other.test/ --dry-run`,
+		"(would sign: 1, would add codes: 1, not selected: 2, left out: 2)", "not on your verified domain")
+	n.run(1, "mir assert in --type ISSUED_BY", "(signed: 2, codes added: 1, duplicate: 1, left out: 2, failed: 1)", "in/empty.jpg is empty",
+		"in/link is a symbolic link", "in/cut.jpg: it cannot be compared")
+	n.run(0, "mir assert in --type ISSUED_BY --include cut.jpg --no-content-code", "(signed: 1, ")
 	if output := n.run(1, "mir lookup copy.jpg"); !strings.Contains(output, n.domain) {
 		t.Errorf("a copy does not lead to the picture whose codes were added:\n%s", output)
 	}
@@ -112,8 +115,8 @@ func testFolder(t *testing.T, n *newsroom) {
 
 	n.run(2, "mir assertion revoke --run yesterday", "The latest runs are: 20")
 	const first = `--run "$(ls .mir/runs | sed -n '1s/.txt//p')"`
-	n.run(0, "mir assertion revoke "+first, "(revoked: 3)")
-	n.run(0, "mir assertion revoke "+first, "(already revoked: 3)")
+	n.run(0, "mir assertion revoke "+first, "(revoked: 2)")
+	n.run(0, "mir assertion revoke "+first, "(already revoked: 2)")
 	if n.claim(old) == nil || n.claim("A longer report") == nil || n.claim(plain) != nil {
 		t.Error("undoing a run did not revoke exactly what that run had signed")
 	}
@@ -236,6 +239,7 @@ func testCrashes(t *testing.T, n *newsroom) {
 		t.Fatalf("the run was not killed after its first batch: %v", err)
 	}
 
+	n.run(0, "gzip -t .mir/receipts/*.jsonl.gz")
 	n.cluster.Must(n.cluster.Kill(0))
 	resumed, output := n.command("mir assert in --type ISSUED_BY --retry-for 4m"), new(bytes.Buffer)
 	resumed.Stdout = output

@@ -35,7 +35,11 @@ func (r *run) folderSource(name string) (source, error) {
 		return nil, err
 	}
 	own, _ := os.Stat(r.Folder) // the cache is open, so the folder exists
-	w := &walker{Selection: &r.Selection, name: name, root: root, own: own}
+	selection, err := r.inFolder(name)
+	if err != nil {
+		return nil, err
+	}
+	w := &walker{Selection: selection, name: name, root: root, own: own}
 	return func(ctx context.Context, found func(*file) error) error {
 		if r.report.showsProgress() {
 			go w.count(ctx, r.report)

@@ -51,8 +51,10 @@ func (j *journal) begin() (err error) {
 			return err
 		}
 	}
-	j.receipts, err = create(j.receiptsPath())
-	return err
+	if j.receipts, err = create(j.receiptsPath()); err != nil {
+		return err
+	}
+	return gzip.NewWriter(j.receipts).Close() // an empty member, because gzip stops at an empty file
 }
 
 // add returns when the list on disk names these assertions.

@@ -138,7 +138,7 @@ func (r *run) code(ctx context.Context, f *file) error {
 		return err
 	}
 	if needsContent {
-		if err := codeContent(ctx, f); err != nil {
+		if err := r.codeContent(ctx, f); err != nil {
 			return err
 		}
 	}
@@ -160,13 +160,14 @@ func (r *run) codeDetail(ctx context.Context, f *file) {
 }
 
 // codeContent computes a file's own code, its further codes, and those by which similar files are found.
-func codeContent(ctx context.Context, f *file) error {
+func (r *run) codeContent(ctx context.Context, f *file) error {
 	facts := f.cached.Facts
 	own, published, asked, err := scan.All(ctx, f.path, facts.Type)
 	switch {
-	case err != nil && f.download != nil && f.status.Assertion == "":
-		// A website also shows the fakes that it corrects, so nothing there is signed unseen.
-		return fmt.Errorf("it cannot be compared with the files that you have denied: %w", err)
+	case err != nil && r.Type == protocol.IssuedBy && f.status.Assertion == "":
+		// An archive also holds the fakes that a newsroom has corrected, so nothing is claimed unseen.
+		return fmt.Errorf("it cannot be compared with the files that you have denied (--no-content-code signs it "+
+			"anyway): %w", err)
 	case err != nil:
 		f.uncoded = err
 	case own.Blank():

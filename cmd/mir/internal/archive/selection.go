@@ -2,6 +2,7 @@ package archive
 
 import (
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -33,6 +34,24 @@ func (s *Selection) compile() (err error) {
 	}
 	s.exclude, err = compilePatterns(s.Exclude)
 	return err
+}
+
+// inFolder returns the selection for a folder that was named on the command line. A pattern may then also
+// begin with that name, as the paths in the output do.
+func (s *Selection) inFolder(name string) (*Selection, error) {
+	prefix := filepath.ToSlash(filepath.Clean(name)) + "/"
+	fromTop := func(patterns []string) []string {
+		all := slices.Clone(patterns)
+		for _, pattern := range patterns {
+			if rest, found := strings.CutPrefix(filepath.ToSlash(filepath.Clean(pattern)), prefix); found {
+				all = append(all, "/"+rest)
+			}
+		}
+		return all
+	}
+	inner := *s
+	inner.Include, inner.Exclude = fromTop(s.Include), fromTop(s.Exclude)
+	return &inner, inner.compile()
 }
 
 // wildcards turns the wildcards of a pattern, as regexp.QuoteMeta has escaped them, into expressions.

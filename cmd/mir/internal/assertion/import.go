@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"mirnode/client"
 	"mirnode/cmd/mir/internal/archive"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/internal/format/sourcelink"
@@ -104,6 +105,13 @@ func runImport(cmd *cobra.Command, a *assertFlags, o archive.Options, args []str
 	many := &importSigner{assertionSigner: signer, kind: o.Type}
 	if _, _, err := many.Assertion("file", "", &archive.Facts{Hash: emptySHA256}); err != nil {
 		return err
+	}
+	if a.link != "" { // before anything is signed, and also in a dry run
+		record, _, err := cli.Get[client.IssuerRecord](signer.home, "/issuers/"+signer.id.IssuerID)
+		if err != nil {
+			return err
+		}
+		signer.warnOfLink(record.Issuer.Verification)
 	}
 	o.Account = signer.account(many)
 	return archive.Sign(cmd, o, args)

@@ -252,7 +252,7 @@ func (signer *assertionSigner) create(
 	if err != nil {
 		return err
 	}
-	signer.warnOfLink(&created.Assertion)
+	signer.warnOfLink(created.Assertion.Issuer.Verification)
 	if !cli.WantsJSON(signer.cmd) {
 		if kept != "" {
 			signer.receipts = append(signer.receipts, kept)
@@ -267,9 +267,9 @@ func (signer *assertionSigner) create(
 }
 
 // warnOfLink warns if readers will not be able to click the link of --link.
-func (signer *assertionSigner) warnOfLink(a *client.Assertion) {
+func (signer *assertionSigner) warnOfLink(v *client.Verification) {
 	_, link := sourcelink.Split(signer.flags.context)
-	if v := a.Issuer.Verification; signer.flags.link != "" && (v == nil || !sourcelink.OnDomain(link, v.Domain)) {
+	if signer.flags.link != "" && (v == nil || !sourcelink.OnDomain(link, v.Domain)) {
 		cli.Note(signer.cmd, "warning: the link is not on your verified domain, so readers see it only as text.")
 	}
 }
