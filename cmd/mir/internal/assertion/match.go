@@ -127,7 +127,9 @@ func (m *matching) file(a *artifact, got []client.Assertion) (found bool, err er
 		if !found {
 			if code, ok := a.wantedCode(m.cmd); ok {
 				result.ContentCode, result.FurtherCodes = m.addCode(a, own.ID, code), m.addFurther(a, own.ID)
-				result.DetailCode = m.addDetail(a, own.ID)
+				if result.DetailCode, err = m.addDetail(a, own.ID); err != nil {
+					return false, err
+				}
 			}
 			found = true
 			result.Changed = result.Changed || result.coded() && !m.dryRun

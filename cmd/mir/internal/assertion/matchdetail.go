@@ -2,6 +2,7 @@ package assertion
 
 import (
 	"errors"
+	"fmt"
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
@@ -11,16 +12,16 @@ import (
 
 // addDetail publishes a picture's detail code if the user has asked for that, and reports whether it is
 // new. A dry run reports whether the picture would get one.
-func (m *matching) addDetail(a *artifact, id string) bool {
+func (m *matching) addDetail(a *artifact, id string) (isNew bool, _ error) {
 	if !m.withDetail {
-		return false
+		return false, nil
 	}
 	code, err := scan.Detail(m.cmd.Context(), a.path, a.mime)
 	if err != nil && !errors.Is(err, media.ErrOther) {
 		cli.Note(m.cmd, "%s has no detail code: %v.", a.path, err)
 	}
 	if err != nil || m.dryRun {
-		return err == nil
+		return err == nil, nil
 	}
 	var written *client.Written
 	signer, err := m.signer()
@@ -28,8 +29,7 @@ func (m *matching) addDetail(a *artifact, id string) bool {
 		written, err = signer.sendDetail(id, code)
 	}
 	if err != nil {
-		cli.Note(m.cmd, "warning: the detail code of %s is not published (%s). Older nodes do not accept one.",
-			a.path, cli.FaultOf(err).Message)
+		return false, fmt.Errorf("the detail code of %s is not published: %w", a.path, err)
 	}
-	return err == nil && !written.Duplicate
+	return !written.Duplicate, nil
 }

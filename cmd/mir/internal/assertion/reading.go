@@ -9,6 +9,7 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
+	"mirnode/iscc/media"
 	"mirnode/words"
 )
 
@@ -30,6 +31,9 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 		page.Text(conflict)
 	}
 	if reading.State == words.None {
+		if l.similar.Code == "" && media.Has(q.mime) {
+			page.Sentence(cli.Trusted(words.Text("lookup.miss.exact")))
+		}
 		describeMiss(page, l.labels, q.mime)
 	}
 	if l.site != "" {

@@ -164,8 +164,8 @@ func endorseNewKey(cmd *cobra.Command, id *Identity, home *cli.Client, added str
 	}
 	cause, _, _ := strings.Cut(err.Error(), "\n") // without the hint
 	cli.Note(cmd, "warning: the new key was not endorsed: %s", cause)
-	cli.Note(cmd, "Until it is anchored, readers see a warning on what it signs. To endorse it, run this where an "+
-		"anchored key signs: mir issuer key endorse %s", added)
+	cli.Note(cmd, "That does not matter if your domain publishes it. Otherwise readers see a warning on what it "+
+		"signs. To endorse it, run this where an anchored key signs: mir issuer key endorse %s", added)
 	if record == nil || record.Issuer.Verification == nil || record.Issuer.Verification.Domain == "" {
 		return
 	}

@@ -78,6 +78,8 @@ func printKeys(cmd *cobra.Command, keys []client.IssuerKey, anchors bool) error 
 			row = append(row, "its own domain")
 		case anchors && k.Anchor == client.AnchorEndorsement:
 			row = append(row, fmt.Sprintf("its own domain, through the key %.8s", k.EndorsedBy))
+		case anchors && !k.CompromisedAt.IsZero():
+			row = append(row, "nobody")
 		case anchors:
 			row = append(row, "its home")
 		}
