@@ -28,7 +28,8 @@ type Folder struct {
 // that call. If the disk has no room, the array is in ordinary memory, so that the caller can go on.
 func Make[T any](in *Folder, n int) (array []T, free func()) {
 	if in != nil && n > 0 {
-		data, unmap, err := mapFile(in.Path, n*int(unsafe.Sizeof(array[0])))
+		var element T
+		data, unmap, err := mapFile(in.Path, n*int(unsafe.Sizeof(element)))
 		if err == nil {
 			return unsafe.Slice((*T)(unsafe.Pointer(&data[0])), n), unmap //nolint:gosec // a mapping is aligned to a page
 		}
