@@ -5060,6 +5060,7 @@ paths:
         - {name: cursor, in: query, description: The cursor for more statements., schema: {type: string}}
         - {name: domain, in: query, description: 'The domain whose position comes first. The preview, the QR code and the saved proof accept it too.', schema: {type: string}}
         - {name: like, in: query, description: 'The ID, without `assertion_`, of a statement about a similar file. A shared result about a copy has up to ten. The node does not compare the files.', schema: {type: array, items: {type: string}}}
+        - {name: differs, in: query, description: 'A value of `like` whose file differed from the copy, according to whoever shared the link.', schema: {type: array, items: {type: string}}}
       responses:
         <<: *pageRefusals
         '200':

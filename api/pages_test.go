@@ -87,6 +87,8 @@ func TestALinkToACopyNamesRealStatements(t *testing.T) {
 	link := "/a/" + file("copy") + "?like="
 	f.browse(t, link+strings.TrimPrefix(id, "assertion_")+".", 200).
 		has("herald.example says a file like this one is not theirs", "comes from this link", "has not compared them")
+	digits := strings.TrimPrefix(id, "assertion_")
+	f.browse(t, link+digits+"&differs="+digits, 200).has("The link says that this copy differs from that picture")
 	f.browse(t, link+file("invented"), 404)
 	f.browse(t, link+id[:40], 400).has("cut off")
 	for i := range 10 {

@@ -34,3 +34,28 @@ func comparison(outcome client.Comparison) Sentence {
 func (like *alike) settles(other *alike) bool {
 	return like.compared == client.ComparedNoDifference && other.compared != client.ComparedNoDifference
 }
+
+// wordComparison puts the outcome for the leading file into the headline or the caveat, and reports
+// whether it has. Other outcomes are cautions.
+func (r *Reading) wordComparison(lead *alike) bool {
+	switch {
+	case lead.linked:
+		return false
+	case lead.compared == client.ComparedNoDifference && lead.Type == protocol.IssuedBy:
+		r.Caveat = Text("like.compared.no-difference") + " " + Text("like.compared.caveat")
+	case lead.compared == client.ComparedNoDifference:
+		r.Caveat = Text("like.compared.no-difference")
+	case lead.compared == client.ComparedDifferent && lead.Type == protocol.IssuedBy:
+		r.Headline = sentence("like.ISSUED_BY.different", speaker(lead.Assertion, ""), lead.medium)
+		r.Colour, r.Caveat = looks[Disagree].colour, Text("like.different.caveat")
+	default:
+		return false
+	}
+	return true
+}
+
+// ruledOutBy reports whether the copy differs from this file and matches another of the same domain,
+// which may be nil. This file then needs no sentence.
+func (like *alike) ruledOutBy(other *alike) bool {
+	return like != nil && other != nil && like.compared == client.ComparedDifferent && other.settles(like)
+}

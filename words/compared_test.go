@@ -23,10 +23,14 @@ func TestTheFileThatACopyMatchesLeads(t *testing.T) {
 		"a.test ISSUED_BY/strong/no-difference; a.test NOT_ISSUED_BY/strong/no-difference": "a.test" + both,
 		"a.test ISSUED_BY/strong/different; a.test NOT_ISSUED_BY/strong/different":         "a.test" + both,
 
+		"a.test ISSUED_BY/strong/different":         "a.test has published a picture like this one, but your copy differs from it",
 		"a.test NOT_ISSUED_BY/strong/different":     "a.test" + denied,
 		"a.test NOT_ISSUED_BY/layout/no-difference": "a.test" + denied,
 		"a.test NOT_ISSUED_BY/layout/different":     "Nobody has said anything about this file",
 		"a.test NOT_ISSUED_BY/strong/layout":        "Nobody has said anything about this file",
+
+		// A later domain gets one sentence, about the file that the copy matches.
+		"a.test ISSUED_BY older/strong/no-difference; new.test NOT_ISSUED_BY/strong/no-difference; new.test ISSUED_BY/strong/different": "a.test" + published + "|new.test" + denied,
 
 		// A forger who adds a sticker and signs the result does not displace the denial.
 		"new.test ISSUED_BY/strong/no-difference; a.test NOT_ISSUED_BY older/strong/different": "a.test" + denied + "|new.test" + published,
@@ -43,6 +47,9 @@ func TestTheFileThatACopyMatchesLeads(t *testing.T) {
 		got := r.Headline.String()
 		for _, added := range r.Additions {
 			got += "|" + added.Says.String()
+		}
+		if differs := strings.Contains(r.Query(), "differs="); strings.HasSuffix(want, "differs from it") && !differs {
+			t.Errorf("%s: the link has the query %q, which does not say that the copy differs", files, r.Query())
 		}
 		if got != want || len(listed) != len(similar.Matches) {
 			t.Errorf("%s: got %q with %d listed files, want %q with all", files, got, len(listed), want)

@@ -127,7 +127,9 @@ func (w *answer) ledBy(leading []client.Position) (r *Reading, named []*client.A
 				Denial: a.Type == protocol.NotIssuedBy,
 			})
 		}
-		r.addAlike(w.alikeWith(p.Also))
+		if also := w.alikeWith(p.Also); !also.ruledOutBy(w.alikeWith(p.Assertion)) {
+			r.addAlike(also)
+		}
 	}
 	return r, named
 }

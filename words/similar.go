@@ -31,6 +31,7 @@ type alike struct {
 	medium   string // such as "a picture"
 	worded   Likeness
 	compared client.Comparison
+	linked   bool // a link names it, so compared is only what the link says
 }
 
 // ReadSimilar is Read with the answer by content code. It also returns all that is said about similar
@@ -92,7 +93,7 @@ func alikeTo(hash string, similar *client.Similar, node string) (all []*alike) {
 		}
 		for _, a := range m.Assertions {
 			a.ArtifactHash = m.ArtifactHash
-			like := &alike{Assertion: &a, medium: mediumOf(similar, m), compared: m.Compared}
+			like := &alike{Assertion: &a, medium: mediumOf(similar, m), compared: m.Compared, linked: isLinked(similar)}
 			like.worded = Likeness{StatementOf(&a, node), m.ArtifactHash, m.Weak(), detailOf(m)}
 			like.worded.Facts = append(like.worded.Facts, Fact{Text("like.how"), howAlike(similar, m)})
 			if m.Weak() {
@@ -101,7 +102,11 @@ func alikeTo(hash string, similar *client.Similar, node string) (all []*alike) {
 			if m.Weak() && (m.Compared == "" || m.Compared == client.ComparedUnknown) {
 				like.worded.Cautions = append(like.worded.Cautions, whyWeak(m))
 			}
-			like.worded.Cautions = appendNew(like.worded.Cautions, comparison(m.Compared))
+			if !isLinked(similar) {
+				like.worded.Cautions = appendNew(like.worded.Cautions, comparison(m.Compared))
+			} else if m.Compared == client.ComparedDifferent {
+				like.worded.Cautions = append([]Sentence{say("like.linked.different")}, like.worded.Cautions...)
+			}
 			if m.KeyStolen {
 				like.worded.Cautions = append(like.worded.Cautions, say("caution.code"))
 			}
@@ -156,7 +161,8 @@ func (w *answer) alikeWith(id string) *alike {
 func (w *answer) ledByAlike(p *client.Position) *Reading {
 	lead := w.alikeWith(p.Assertion)
 	r := newReading(Similar, lead.says())
-	r.Quotes, r.resembled = quotesOf(lead.Assertion), []string{lead.ID}
+	r.Quotes = quotesOf(lead.Assertion)
+	r.link(lead)
 	if len(w.exact) > 0 && !slices.ContainsFunc(w.positions, isLeadingAndExact) {
 		r.Others = Text("like.outranks")
 	}
@@ -172,21 +178,19 @@ func (w *answer) ledByAlike(p *client.Position) *Reading {
 			denial, published = published, denial
 		}
 		r.Quotes = append(quotesOf(denial.Assertion), originalOf(published.Assertion)...)
-		r.resembled = append(r.resembled, p.Also)
+		r.link(also)
 	case p.Type == protocol.NotIssuedBy:
 		r.Colour, r.Caveat = looks[NotTheirs].colour, Text("like.denied.caveat")
 	case owns: // never the blue of a file that is theirs, because this one may have been altered
 		r.Colour, r.Caveat = looks[Version].colour, Text("like.published.caveat")
-		if lead.compared == client.ComparedNoDifference || lead.compared == client.ComparedDifferent {
-			r.Caveat = Text("like.compared.caveat")
-		}
 	}
+	worded := both || r.wordComparison(lead) // with both files, a caution would not say which one it means
 	r.introduce(lead.Assertion)
 	if also != nil && !both && (!owns || also.compared != client.ComparedDifferent) {
 		r.addAlike(also)
 	}
 	for _, caution := range lead.worded.Cautions {
-		if !both || !slices.Equal(caution, comparison(lead.compared)) { // it would not say which file it means
+		if !worded || !slices.Equal(caution, comparison(lead.compared)) {
 			r.Cautions = appendNew(r.Cautions, caution)
 		}
 	}
@@ -207,10 +211,23 @@ func (r *Reading) addAlike(like *alike) {
 	if like == nil {
 		return
 	}
-	r.Additions, r.resembled = append(r.Additions, like.addition()), append(r.resembled, like.ID)
-	if like.Type == protocol.NotIssuedBy {
+	added := like.addition()
+	added.Cautions = slices.DeleteFunc(slices.Clone(added.Cautions), func(caution Sentence) bool {
+		return !slices.Equal(caution, comparison(like.compared)) && r.cautions(caution)
+	})
+	r.Additions = append(r.Additions, added)
+	r.link(like)
+	switch like.Type {
+	case protocol.NotIssuedBy:
 		r.Denials = append(r.Denials, like.worded)
-	} else if like.Type == protocol.IssuedBy {
+	case protocol.IssuedBy:
 		r.Publications = append(r.Publications, like.worded)
 	}
+}
+
+// cautions reports whether the answer already has a caution, under any of its sentences.
+func (r *Reading) cautions(caution Sentence) bool {
+	same := func(other Sentence) bool { return slices.Equal(caution, other) }
+	return slices.ContainsFunc(r.Cautions, same) ||
+		slices.ContainsFunc(r.Additions, func(a Addition) bool { return slices.ContainsFunc(a.Cautions, same) })
 }

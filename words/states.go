@@ -76,6 +76,7 @@ type Reading struct {
 
 	asked     string   // the domain that the reader asked about, or ""
 	resembled []string // the IDs of the statements about similar files that have a sentence
+	differing []string // those among them whose files differ from the reader's copy
 }
 
 func newReading(state State, headline Sentence) *Reading {

@@ -83,6 +83,9 @@ func (a *API) linkedMatches(c *gin.Context) (*client.Similar, error) {
 		if err != nil {
 			return nil, err
 		}
+		if slices.ContainsFunc(c.QueryArray("differs"), func(named string) bool { return pages.FindID(named) == digits }) {
+			match.Compared = client.ComparedDifferent
+		}
 		same := func(other client.Match) bool { return other.Assertions[0].ID == match.Assertions[0].ID }
 		if !slices.ContainsFunc(linked.Matches, same) {
 			linked.Matches = append(linked.Matches, match)

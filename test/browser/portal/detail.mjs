@@ -8,6 +8,7 @@ import { enter, files, look, mir, newBrowser, otherNode, patience, see } from ".
 import { arrive, choose, connectDomain, makeIssuer, makeKey, signAs } from "./steps.mjs";
 
 const published = "lantern.test has published a picture that looks like this one";
+const differs = "lantern.test has published a picture like this one, but your copy differs from it";
 const denied = "lantern.test says a picture like this one is not theirs";
 
 /** Draws a photograph with a caption along its bottom, whose second line can be chosen. */
@@ -84,7 +85,7 @@ test("a recaptioned copy has its caption marked at another node", async (t) => {
   await look(desk, "sign-detail");
   await signAs(desk, "ISSUED_BY");
   await see(desk, "The detail code is published too");
-  assert.match(await lookUpWith(1, fakeCopy), /Your copy differs from that picture[\s\S]*differs +bottom/);
+  assert.match(await lookUpWith(1, fakeCopy), /your copy differs from it[\s\S]*differs +bottom/);
 
   const context = await newBrowser({ viewport: { width: 360, height: 740 } });
   t.after(() => context.close());
@@ -94,12 +95,16 @@ test("a recaptioned copy has its caption marked at another node", async (t) => {
     await choose(phone, "Choose", copy);
     return phone.locator(".result .headline h2").textContent();
   };
-  assert.equal(await headlineOf(fakeCopy), published);
+  assert.equal(await headlineOf(fakeCopy), differs);
   await see(phone, "The red boxes show where your copy differs: bottom");
   const red = await redPartOf(phone.locator(".reading > .marked canvas"));
   const aroundTheWord = red.left > 0.4 && red.right > red.left && red.top > 0.75 && red.bottom > 0.88;
   assert(aroundTheWord, `the marks are at ${JSON.stringify(red)}`);
+  const share = await phone.locator("[data-share]").boundingBox();
+  assert(share.y + share.height <= 740, `Share ends at ${share.y + share.height} px`);
   await look(phone, "lookup-recaptioned");
+  await phone.goto(await phone.locator("[data-share]").getAttribute("data-share"));
+  await see(phone, "The link says that this copy differs from that picture");
 
   // Once the newsroom has denied the fake too, each copy leads with the statement that it matches.
   await sign(fake);
@@ -107,7 +112,7 @@ test("a recaptioned copy has its caption marked at another node", async (t) => {
   await desk.getByText("The detail code is published too").nth(1).waitFor();
   assert.match(await lookUpWith(2, photoCopy), new RegExp(`^.*\\n\\n${published}\\n(.+\\n)*No difference was found`));
   assert.equal(await headlineOf(photoCopy), published);
-  await see(phone, "No difference was found inside the dashed line");
+  await see(phone, "The dashed line shows the part that was compared");
   assert.equal(await headlineOf(fakeCopy), denied);
 });
 

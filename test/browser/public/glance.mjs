@@ -136,8 +136,8 @@ test("the result about a copy answers at a glance, and can be shared", async (t)
   counts.push(`copy-weak ${await atAGlance(page, "copy-weak", "Possibly related: harbour.test", "is forged")}`);
   let link;
   for (const [name, { copy }, ...texts] of [
-    ["copy-published", genuine, "has published a picture", "The quay at dawn.", "See the original at harbour.test"],
-    ["copy-both", doctored, denied, "has published another", "The caption was changed.", "See the original at"],
+    ["copy-published", genuine, "has published a picture", "The quay at dawn.", "See their original at harbour.test"],
+    ["copy-both", doctored, denied, "has published another", "The caption was changed.", "See their original at"],
     ["copy-claimed", claimed, denied, denial, "northlight.test says this file is theirs"],
     ["copy-denied", forged, denied, denial, "Read more at harbour.test"],
   ]) {
