@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
+	"strings"
 
 	"mirnode/client"
 	"mirnode/internal/rules/directory"
@@ -41,7 +42,10 @@ type StatementList struct {
 
 // Own returns the cautions about a statement that the top of the page does not have.
 func (p Party) Own(cautions []words.Sentence) []words.Sentence {
-	return slices.DeleteFunc(slices.Clone(cautions), func(s words.Sentence) bool { return hasSentence(p.Cautions, s) })
+	return slices.DeleteFunc(slices.Clone(cautions), func(s words.Sentence) bool {
+		start := strings.TrimSuffix(s.String(), ".") // the top may go on, as with the date of a verification
+		return slices.ContainsFunc(p.Cautions, func(top words.Sentence) bool { return strings.HasPrefix(top.String(), start) })
+	})
 }
 
 func hasSentence(list []words.Sentence, s words.Sentence) bool {

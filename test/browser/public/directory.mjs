@@ -82,11 +82,13 @@ test("the directory's pages fit every screen, and have no barriers", async (t) =
 
 test("the directory shows a stranger's words as text", async (t) => {
   const page = await open(t, `/a/${strange.hash}`);
+  await unfold(page);
   await follow(page, "About the issuer", "An issuer with no verified domain");
   await look(page, "directory-stranger");
   await showsAsText(page.locator("main"));
 
   await page.goto(`/a/${strange.hash}`);
+  await unfold(page);
   await follow(page, "See the log entry", /^Entry/);
   await look(page, "directory-entry");
   assert.equal(await page.locator("main pre *").count(), 0);
