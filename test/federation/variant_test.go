@@ -86,7 +86,7 @@ func runVariant() error {
 		"domain": s.Domain, "network": s.Network, "node_key": s.KeyFile, "data_dir": s.DataDir,
 		"listen": "127.0.0.1:0", "operator_listen": "127.0.0.1:0", "public_url": s.PublicURL,
 		"peers": object{
-			"domains": s.Peers, "max": 2 * len(s.Peers), "poll_every": fmt.Sprint(s.PollMs, "ms"),
+			"domains": s.Peers, "max": 3 * len(s.Peers), "poll_every": fmt.Sprint(s.PollMs, "ms"),
 			"outgoing_address": s.OutgoingAddress, "admission": "transitive",
 		},
 		"discovery": object{

@@ -260,7 +260,7 @@ func (up *testCluster) nodeFlags(plans []peer.Plan) [][]string {
 		}
 		if len(flags) > 1 {
 			flags[i] = append(flags[i], "--peers-domains="+strings.Join(peers, ","),
-				fmt.Sprintf("--peers-max=%d", len(peers)+unnamedPeers))
+				fmt.Sprintf("--peers-max=%d", 2*len(peers)+unnamedPeers)) // strangers' logs get half of the places
 		}
 	}
 	return flags
