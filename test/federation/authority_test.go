@@ -158,7 +158,7 @@ func TestAStrangersDisputeLeavesTheHeadline(t *testing.T) {
 	herald.readersSee("photo", "herald.test says this file is theirs", "disputes what is said about this file")
 
 	out, _ := herald.try("lookup", hashOfText("photo"), "--domain", "other.test") // exits with 1
-	if !strings.Contains(out, "have not said anything") || strings.Contains(out, "contradict the headline") {
+	if !strings.Contains(out, "no statement about this file from other.test") || strings.Contains(out, "contradict the headline") {
 		t.Errorf("a filter that selects nothing prints:\n%s", out)
 	}
 }

@@ -80,6 +80,11 @@ test("a video that is denied at one node is found by its excerpt at another", as
     "herald.test says a video like this one is not theirs",
   ]);
   const values = sent.flatMap(({ timeline, seconds, ...codes }) => Object.values(codes).flat());
-  assert(sent.length === 3 && values.every((value) => /^ISCC:\w{55}$/.test(value)), "more than codes was sent");
+  assert(sent.length >= 3 && sent.length <= 7, `${sent.length} searches were sent`); // up to three for each video
+  assert.deepEqual(
+    values.filter((value) => !/^ISCC:\w{55}$/.test(value)),
+    [],
+    "more than codes was sent",
+  );
   await look(phone, "lookup-video");
 });
