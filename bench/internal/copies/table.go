@@ -39,18 +39,18 @@ func compare(originals, copies []sample) (rows []*row) {
 }
 
 // framedFor returns the copy in the first of its framings that matches an original strongly, or else at all.
-func (c sample) framedFor(original sample) sample {
-	if len(c.further.Reframed) == 0 {
-		return c
+func (s sample) framedFor(original sample) sample {
+	if len(s.further.Reframed) == 0 {
+		return s
 	}
-	best, found := c, false
-	for _, codes := range append([]scan.Codes{c.further}, c.further.Reframed...) {
-		framed := c
+	best, found := s, false
+	for _, codes := range append([]scan.Codes{s.further}, s.further.Reframed...) {
+		framed := s
 		framed.further = codes
 		if matches, _ := matchFurther(framed, original); !matches {
 			continue
 		}
-		if _, strong := judge(codes.Query(c.own), []iscc.Code{original.own}, original.further.List); strong {
+		if _, strong := judge(codes.Query(s.own), []iscc.Code{original.own}, original.further.List); strong {
 			return framed
 		}
 		if !found {

@@ -17,11 +17,14 @@ func (m *matching) addDetail(a *artifact, id string) (isNew bool, _ error) {
 		return false, nil
 	}
 	code, err := scan.Detail(m.cmd.Context(), a.path, a.mime)
-	if err != nil && !errors.Is(err, media.ErrOther) {
+	switch {
+	case errors.Is(err, media.ErrOther):
+		return false, nil
+	case err != nil:
 		cli.Note(m.cmd, "%s has no detail code: %v.", a.path, err)
-	}
-	if err != nil || m.dryRun {
-		return err == nil, nil
+		return false, nil
+	case m.dryRun:
+		return true, nil
 	}
 	var written *client.Written
 	signer, err := m.signer()
