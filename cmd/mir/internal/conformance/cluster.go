@@ -157,6 +157,8 @@ type testCluster struct {
 	peers    *peer.Peers
 	cluster  *cluster.Cluster
 	faults   *clusterFaults
+
+	stopHints func() // nil if all nodes run the same program
 }
 
 // unnamedPeers is the room that a node has for further peers, however many the suite's cases name.
@@ -202,6 +204,9 @@ func startTestCluster(
 		if err != nil {
 			return up, fmt.Errorf("%s: %w", n.Name, err)
 		}
+	}
+	if r.programNodes > 0 && r.programNodes < r.cluster {
+		up.stopHints = passHints(up.cluster.State().Nodes)
 	}
 	return up, nil
 }
@@ -318,6 +323,9 @@ func (up *testCluster) mails(to string) ([]scenario.Mail, error) {
 // Close stops the nodes and the servers, and removes the folder.
 func (up *testCluster) Close() error {
 	var failed error
+	if up.stopHints != nil {
+		up.stopHints()
+	}
 	if up.cluster != nil {
 		failed = up.cluster.Close()
 	}
