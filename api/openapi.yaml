@@ -1896,7 +1896,8 @@ paths:
       tags: [events]
       summary: Stop the node from signing events for your domain
       description: |
-        Needs the scope `manage`. Removes the signing keys from the node. Remove the TXT record too.
+        Needs the scope `manage`. Removes the signing keys from the node. Keep their TXT records,
+        which verify your users' history, unless somebody else may have a key.
         If the subject secret has been used, the node keeps it, so that people keep their subjects
         if you start again.
       security: [{ApiKey: []}, {Session: []}]
@@ -5485,7 +5486,7 @@ paths:
                       type: object
                       required: [state, colour, icon, headline, cautions, caveat, statements]
                       properties:
-                        state: {type: string, enum: [disagree, not-theirs, shared, theirs, version, described, withdrawn, withheld, none, unknown]}
+                        state: {type: string, enum: [disagree, not-theirs, shared, theirs, version, described, withdrawn, withheld, blocked, none, unknown]}
                         colour: {type: string}
                         icon: {type: string, description: An SVG path on a grid of 24 by 24.}
                         headline: &sentence {type: array, items: {type: object, required: [text], properties: {text: {type: string}, name: {type: boolean, description: An issuer chose this text.}, domain: {type: string, description: 'If the text is a checked domain, this is its registrable part.'}}}}
