@@ -69,14 +69,13 @@ func TestTheTableHasEachMutant(t *testing.T) {
 	}
 }
 
-func TestThePageHasTheTable(t *testing.T) {
-	page, err := os.ReadFile(filepath.Join(root(t), "docs", "spec", "conformance-mutants.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
+func TestTheListHasEachMutant(t *testing.T) {
 	patches, rows := load(t)
-	if table := mutants.Markdown(patches, rows); !strings.Contains(string(page), table) {
-		t.Errorf("docs/spec/conformance-mutants.md must have this table:\n%s", table)
+	list := mutants.Markdown(patches, rows)
+	for i, p := range patches {
+		if want := "| `" + p.Name + "` | " + p.Skips + " | `" + rows[i].Cases[0]; !strings.Contains(list, want) {
+			t.Errorf("the list has no row that begins with %q", want)
+		}
 	}
 }
 

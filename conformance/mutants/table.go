@@ -30,7 +30,7 @@ func Table() ([]Row, error) {
 	return rows, nil
 }
 
-// Markdown writes the table for the documentation.
+// Markdown returns a table of the mutants, with what each does wrong and the cases that detect it.
 func Markdown(patches []Patch, rows []Row) string {
 	var b strings.Builder
 	b.WriteString("| Mutant | What it does wrong | Cases that detect it |\n|---|---|---|\n")

@@ -2,8 +2,8 @@
 // mutants`. It takes a quarter of an hour and more.
 //
 // With -write it writes up to three cases for each mutant to table.json, preferring those that
-// detect the fewest other mutants, and the table to docs/spec/conformance-mutants.md. Run it in the
-// project's folder.
+// detect the fewest other mutants. With -list it only prints the mutants and their cases. Run it in
+// the project's folder.
 package main
 
 import (
@@ -27,7 +27,6 @@ import (
 
 const (
 	tablePath = "conformance/mutants/table.json"
-	pagePath  = "docs/spec/conformance-mutants.md"
 	// named is the maximum number of cases in a mutant's row.
 	named = 3
 	// wholeCluster is the number of nodes for mutants of a node: the most that a case needs.
@@ -56,7 +55,8 @@ func run(ctx context.Context) error {
 	only := flag.String("only", "", "patterns of cases, separated by commas (default: all)")
 	which := flag.String("mutants", "*", "a glob of mutants' names")
 	out := flag.String("out", "bin/mutants.json", "where the matrix goes")
-	write := flag.Bool("write", false, "write the table and the page anew, for the mutants that were run")
+	write := flag.Bool("write", false, "update table.json for the mutants that were run")
+	list := flag.Bool("list", false, "print each mutant with the cases that detect it, and run nothing")
 	parallel := flag.Int("parallel", 2, "how many mutants at a time")
 	nodes := flag.Int("nodes", wholeCluster, "how many nodes are run where a mutant is one of a node; no fewer "+
 		"than its row says")
@@ -68,6 +68,10 @@ func run(ctx context.Context) error {
 	rows, err := mutants.Table()
 	if err != nil {
 		return err
+	}
+	if *list {
+		fmt.Print(mutants.Markdown(patches, rows))
+		return nil
 	}
 	dir, err := os.MkdirTemp("", "mir-mutants-")
 	if err != nil {
@@ -95,7 +99,7 @@ func run(ctx context.Context) error {
 		return err
 	}
 	if *write {
-		return m.write(patches, rows)
+		return m.write(rows)
 	}
 	return nil
 }
@@ -166,8 +170,8 @@ func (m *matrix) fill(
 	return errors.Join(failed...)
 }
 
-// write writes the result to the table, and the table to the page.
-func (m *matrix) write(patches []mutants.Patch, rows []mutants.Row) error {
+// write writes the result to the table.
+func (m *matrix) write(rows []mutants.Row) error {
 	catches := make(map[string]int) // the number of mutants that a case detects
 	for _, ids := range m.caught {
 		for _, id := range ids {
@@ -189,14 +193,5 @@ func (m *matrix) write(patches []mutants.Patch, rows []mutants.Row) error {
 	if err != nil {
 		return err
 	}
-	if err := os.WriteFile(tablePath, append(text, '\n'), readable); err != nil {
-		return err
-	}
-	page, err := os.ReadFile(pagePath)
-	if err != nil {
-		return err
-	}
-	above, _, _ := strings.Cut(string(page), "| mutant |")
-	whole := []byte(above + mutants.Markdown(patches, rows))
-	return os.WriteFile(pagePath, whole, readable) //nolint:gosec // a fixed path
+	return os.WriteFile(tablePath, append(text, '\n'), readable)
 }

@@ -1,10 +1,9 @@
-// Command reference writes docs/spec/conformance-scenarios.md, the reference of the steps of scenarios,
-// from the comments in package scenario:
+// Command reference prints the reference of the steps of scenarios, or only that of some verbs:
 //
-//	go run ./conformance/scenario/reference
+//	go run ./conformance/scenario/reference [VERB...]
 //
-// Each verb's members are the fields of the struct that its function takes, so the page is
-// complete; a test compares it with the source.
+// It reads the comments in package scenario. Each verb's members are the fields of the struct that
+// its function takes, so the reference is complete.
 package main
 
 import (
@@ -28,32 +27,44 @@ import (
 func main() {
 	root := flag.String("root", ".", "the project's folder")
 	flag.Parse()
-	page, err := Page(filepath.Join(*root, "conformance", "scenario"))
-	if err == nil {
-		//nolint:gosec // a public page
-		err = os.WriteFile(filepath.Join(*root, "docs", "spec", "conformance-scenarios.md"), page, 0o644)
-	}
+	text, err := reference(filepath.Join(*root, "conformance", "scenario"), flag.Args())
 	if err != nil {
 		log.Fatal(err)
 	}
+	fmt.Print(text)
 }
 
-const head = `# The steps of scenarios
-
-This reference is for people who write cases for the conformance suite. Read
-[the guide to the suite](../guides/test-an-implementation.md) first. The page is generated from the comments in
-[conformance/scenario](../../conformance/scenario) by ` + "`go run ./conformance/scenario/reference`" + `.
-
-`
-
-// Page returns the page for the source in a folder.
-func Page(dir string) ([]byte, error) {
+// reference returns Markdown for the source in a folder: the sections of the named verbs, or the
+// whole reference if there are no names.
+func reference(dir string, names []string) (string, error) {
 	s, err := read(dir)
 	if err != nil {
-		return nil, err
+		return "", err
+	}
+	var all []string
+	for _, v := range s.verbs {
+		all = append(all, v.name)
 	}
 	var out strings.Builder
-	out.WriteString(head)
+	if len(names) == 0 {
+		s.introduction(&out)
+		names = all
+	}
+	for _, name := range names {
+		at := slices.Index(all, name)
+		if at < 0 {
+			return "", fmt.Errorf("there is no verb %q: choose from %s", name, strings.Join(all, ", "))
+		}
+		if err := s.verb(&out, s.verbs[at]); err != nil {
+			return "", err
+		}
+	}
+	return strings.TrimRight(out.String(), "\n") + "\n", nil
+}
+
+// introduction writes everything that comes before the verbs.
+func (s *source) introduction(out *strings.Builder) {
+	out.WriteString("# The steps of scenarios\n\n")
 	out.WriteString("## Steps\n\n" + prose(strings.TrimPrefix(s.overview, "Package scenario plays the steps of "+
 		"scenario cases against nodes.\n\n")))
 	out.WriteString("## Matchers\n\n" + prose(s.comments["matcher"]))
@@ -63,14 +74,8 @@ func Page(dir string) ([]byte, error) {
 	out.WriteString("The member `lie` takes these values:\n\n" + block(peer.Misbehaviours()))
 	out.WriteString("## Records in a peer's log\n\n" +
 		"In `append` and `fork`, a record is either a claim as text or an object with these members.\n\n")
-	s.members(&out, "peerRecord", nil)
+	s.members(out, "peerRecord", nil)
 	out.WriteString("## Verbs\n\n")
-	for _, v := range s.verbs {
-		if err := s.verb(&out, v); err != nil {
-			return nil, err
-		}
-	}
-	return []byte(strings.TrimRight(out.String(), "\n") + "\n"), nil
 }
 
 // block writes values as a code block, with five on each line.
@@ -84,7 +89,7 @@ func block(values []string) string {
 	return out.String()
 }
 
-// source is what the page is made from.
+// source is what the reference is made from.
 type source struct {
 	overview string
 	comments map[string]string          // by the name of a type or a function
