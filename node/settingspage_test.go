@@ -19,12 +19,15 @@ const (
 This page lists all settings of ` + "`mir node`" + `. [Operating a node](operations.md#settings) explains which
 ones to set first, and how the file, environment variables and flags combine.
 
+Unless its row names others, a setting's variable and flag follow from its name. For example,
+` + "`log.level` has the variable `MIR_LOG_LEVEL` and the flag `--log-level`" + `.
+
 The page is generated from the source code with ` + "`go test ./node -run TestSettingsPage -update`" + `.
 `
 )
 
-// TestSettingsPage checks that docs/reference/settings.md has every setting with its variable, flag and
-// default; go test -update writes the page.
+// TestSettingsPage checks that docs/reference/settings.md has every setting with its default and
+// meaning; go test -update writes the page.
 func TestSettingsPage(t *testing.T) {
 	c := node.Default()
 	want := settingsIntro
@@ -60,7 +63,7 @@ func TestSettingsPage(t *testing.T) {
 // settingsTable returns the table of a group's settings, with c's values as the defaults.
 func settingsTable(c *node.Config, group string) string {
 	var b strings.Builder
-	b.WriteString("| setting | default | variable, flag | meaning |\n|---|---|---|---|\n")
+	b.WriteString("| setting | default | meaning |\n|---|---|---|\n")
 	for _, s := range c.Settings() {
 		prefix, _, grouped := strings.Cut(s.Key, ".")
 		if !grouped {
@@ -73,8 +76,13 @@ func settingsTable(c *node.Config, group string) string {
 		if value != "" {
 			value = "`" + value + "`"
 		}
-		fmt.Fprintf(&b, "| `%s` | %s | `%s` `--%s` | %s |\n", s.Key, value, s.Env(), s.Flag(),
-			strings.ReplaceAll(s.Help, "|", "\\|"))
+		meaning := strings.ReplaceAll(s.Help, "|", "\\|")
+		usualVariable := "MIR_" + strings.ToUpper(strings.ReplaceAll(s.Key, ".", "_"))
+		usualFlag := strings.NewReplacer(".", "-", "_", "-").Replace(s.Key)
+		if s.Env() != usualVariable || s.Flag() != usualFlag {
+			meaning += fmt.Sprintf(" (`%s`, `--%s`)", s.Env(), s.Flag())
+		}
+		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", s.Key, value, meaning)
 	}
 	return b.String()
 }

@@ -17,14 +17,14 @@ import (
 
 var updateCommands = flag.Bool("update-commands", false, "write docs/reference/commands.md")
 
-// TestCommandsPage checks that the reference lists every command with its summary.
+// TestCommandsPage checks that the reference names every command.
 func TestCommandsPage(t *testing.T) {
 	const path = "../../docs/reference/commands.md"
 	root := newRootCommand(cli.Streams{})
 	var page strings.Builder
 	page.WriteString("# Commands\n\nThis page is generated from the program's help. `mir --help` shows where to " +
-		"start, and\n`mir help COMMAND` has each command's flags and examples.\n\n" +
-		"```text\n" + root.Long + "\n```\n\n| Command | What it does |\n|---|---|\n")
+		"start, and\n`mir help COMMAND` describes a command with its flags and examples.\n\n" +
+		"```text\n" + root.Long + "\n```\n\n| Command | What it does | Subcommands |\n|---|---|---|\n")
 	listCommands(&page, root)
 	if *updateCommands {
 		if err := os.WriteFile(path, []byte(page.String()), 0o600); err != nil {
@@ -36,18 +36,21 @@ func TestCommandsPage(t *testing.T) {
 	}
 }
 
-// listCommands writes a row for each command below parent, except those that only group others.
+// listCommands writes a row for each command of the program, and for each deeper command that has
+// subcommands. A row names the subcommands that have no row of their own.
 func listCommands(page *strings.Builder, parent *cobra.Command) {
 	for _, cmd := range parent.Commands() {
-		if cmd.Hidden {
+		if cmd.Hidden || parent.HasParent() && !cmd.HasSubCommands() {
 			continue
 		}
-		if cmd.Annotations[cli.GroupAnnotation] == "" {
-			fmt.Fprintf(page, "| `%s` | %s |\n", cmd.CommandPath(), cmd.Short)
+		var names []string
+		for _, child := range cmd.Commands() {
+			if !child.Hidden && !child.HasSubCommands() {
+				names = append(names, "`"+child.Name()+"`")
+			}
 		}
-		if cmd.Name() != "completion" {
-			listCommands(page, cmd)
-		}
+		fmt.Fprintf(page, "| `%s` | %s | %s |\n", cmd.CommandPath(), cmd.Short, strings.Join(names, ", "))
+		listCommands(page, cmd)
 	}
 }
 
