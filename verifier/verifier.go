@@ -140,38 +140,53 @@ func (v *Verifier) Verify(ctx context.Context, document []byte, p Policy) (Verdi
 // VerifyClaim verifies a parsed claim. It returns an error only if there is no verdict: usually a
 // *[protocol.UnreachableError], or the context's error.
 func (v *Verifier) VerifyClaim(ctx context.Context, c *protocol.Claim, p Policy) (Verdict, error) {
-	verdict, err := v.verify(ctx, c, p)
+	verdict, key, err := v.beforeSignature(ctx, c, p)
+	if key != nil {
+		verdict, err = v.bySignature(verdict, c, key)
+	}
 	verdict.Claim = c
 	return verdict, err
 }
 
-func (v *Verifier) verify(ctx context.Context, c *protocol.Claim, p Policy) (Verdict, error) {
+// beforeSignature takes a claim through step 6. It returns the key if only the signature remains to
+// be checked, and otherwise the final verdict or error.
+func (v *Verifier) beforeSignature(ctx context.Context, c *protocol.Claim, p Policy) (Verdict, signatureKey, error) {
 	if refusal := p.checkDomain(c); refusal != nil {
-		return rejectedBy(refusal)
+		return Verdict{}.rejected(refusal), nil, nil
 	}
 	if verdict, revoked := v.revokedVerdict(c.Host(), c.KeyFingerprint); revoked {
-		return verdict, nil
+		return verdict, nil, nil
 	}
 	found, key, err := v.find(ctx, c.Host(), c.KeyFingerprint)
 	if err != nil {
-		return rejectedBy(err)
+		verdict, err := rejectedBy(err)
+		return verdict, nil, err
 	}
 	verdict := Verdict{Key: &found}
-	now := v.now()
-	if refusal := p.checkTimes(stampOf(c), &found.Key, now); refusal != nil {
-		return v.refusedForTime(verdict, refusal, c.Time())
+	if refusal := p.checkTimes(stampOf(c), &found.Key, v.now()); refusal != nil {
+		verdict, err = v.refusedForTime(verdict, refusal, c.Time())
+		return verdict, nil, err
 	}
-	verdict.Form, err = checkSignature(c, key)
+	return verdict, key, nil
+}
+
+// bySignature is step 7, which completes the verdict of beforeSignature.
+func (v *Verifier) bySignature(verdict Verdict, c *protocol.Claim, key signatureKey) (Verdict, error) {
+	form, err := checkSignature(c, key)
+	if refusal, ok := errors.AsType[*protocol.Error](err); ok {
+		return verdict.rejected(refusal), nil
+	}
 	if err != nil {
-		var refusal *protocol.Error
-		if errors.As(err, &refusal) {
-			return verdict.rejected(refusal), nil
-		}
 		return Verdict{}, err
 	}
-	verdict.Flags = flags(c, &found, verdict.Form, now)
-	v.accepted(&found)
-	return verdict, nil
+	return v.accept(verdict, c, form), nil
+}
+
+// accept completes the verdict on a claim whose signature is over that form.
+func (v *Verifier) accept(verdict Verdict, c *protocol.Claim, form Form) Verdict {
+	verdict.Form, verdict.Flags = form, flags(c, verdict.Key, form, v.now())
+	v.accepted(verdict.Key)
+	return verdict
 }
 
 // refusedForTime returns the rejection of something signed at a time that the policy does not

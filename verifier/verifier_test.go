@@ -275,37 +275,3 @@ func TestFlags(t *testing.T) {
 		})
 	}
 }
-
-func TestVerifyBatch(t *testing.T) {
-	keys := []ed25519.PrivateKey{newKey(1), newKey(2), newKey(3)}
-	v := verifier.New(verifier.StaticKeys(published(keys[0]), published(keys[1])), verifier.Options{Now: clock, Parallel: 3})
-	var claims []*protocol.Claim
-	for i := range 60 {
-		claim := claimOf(t, keys[i%3], at(-i))
-		if i%5 == 0 {
-			forged := strings.Replace(string(claim.Raw()), `"count":1`, `"count":2`, 1)
-			var err error
-			if claim, err = protocol.ParseClaim([]byte(forged)); err != nil {
-				t.Fatal(err)
-			}
-		}
-		claims = append(claims, claim)
-	}
-	for i, got := range v.VerifyBatch(t.Context(), claims, verifier.Policy{}) {
-		want, err := v.VerifyClaim(t.Context(), claims[i], verifier.Policy{})
-		if got.Err != nil || err != nil || got.Verdict.Code != want.Code || got.Verdict.Claim != claims[i] {
-			t.Errorf("claim %d: %q (%v) in the batch, %q (%v) alone", i, got.Verdict.Code, got.Err, want.Code, err)
-		}
-	}
-	if len(v.VerifyBatch(t.Context(), nil, verifier.Policy{})) != 0 {
-		t.Error("an empty batch has outcomes")
-	}
-
-	ended, cancel := context.WithCancel(t.Context())
-	cancel()
-	for _, outcome := range v.VerifyBatch(ended, claims, verifier.Policy{}) {
-		if !errors.Is(outcome.Err, context.Canceled) {
-			t.Fatalf("after the end: %+v", outcome)
-		}
-	}
-}

@@ -14,6 +14,8 @@
 //   - the equation has no cofactor and compares encodings, so an unreduced R never matches;
 //   - s >= L is rejected.
 //
+// Encoding the point takes an inversion in the field, which the signatures of a [Batch] share.
+//
 // The package does not run in constant time: never use it with secret data.
 package hotkey
 
@@ -53,11 +55,22 @@ func New(public []byte) (*Key, error) {
 // Verify reports whether sig is a valid signature of message by the key. The result always equals
 // that of ed25519.Verify.
 func (k *Key) Verify(message, sig []byte) bool {
+	var p accumulator
+	if !k.commitment(&p, message, sig) {
+		return false
+	}
+	zInverse := invert(&p.z)
+	return p.encode(&zInverse) == [32]byte(sig[:32])
+}
+
+// commitment sets p to the point that the signature's R must encode. It returns false, and leaves p
+// at the identity, for a signature that is malformed.
+func (k *Key) commitment(p *accumulator, message, sig []byte) bool {
+	p.setIdentity()
 	if len(sig) != ed25519.SignatureSize {
 		return false
 	}
-	s, err := new(edwards25519.Scalar).SetCanonicalBytes(sig[32:])
-	if err != nil {
+	if _, err := new(edwards25519.Scalar).SetCanonicalBytes(sig[32:]); err != nil {
 		return false
 	}
 	h := sha512.New()
@@ -69,9 +82,7 @@ func (k *Key) Verify(message, sig []byte) bool {
 	if err != nil {
 		return false
 	}
-
-	p := newAccumulator()
 	p.addKeyMultiple(&k.minusA, c.Bytes())
-	p.addBaseMultiple(baseMultiples(), s.Bytes())
-	return p.encode() == [32]byte(sig[:32])
+	p.addBaseMultiple(baseMultiples(), sig[32:])
+	return true
 }

@@ -10,13 +10,18 @@ import (
 	"mirnode/verifier/internal/hotkey"
 )
 
-// agree returns the result of the package, and fails the test if that of crypto/ed25519 differs.
+// agree returns the result of the package, and fails the test if that of crypto/ed25519 differs. It
+// verifies the signature both alone and in a batch.
 func agree(t interface{ Fatalf(string, ...any) }, public, message, sig []byte) bool {
 	want := ed25519.Verify(public, message, sig)
 	key, err := hotkey.New(public)
 	got := err == nil && key.Verify(message, sig)
 	if got != want {
 		t.Fatalf("public %x, message %x, signature %x: verified %v (%v), crypto/ed25519 says %v", public, message, sig, got, err, want)
+	}
+	if err == nil {
+		good := goodSignature()
+		batchAgrees(t, new(hotkey.Batch), []signature{good, {key, public, message, sig}, good})
 	}
 	return got
 }
@@ -100,6 +105,19 @@ func BenchmarkVerify(b *testing.B) {
 		}
 		for b.Loop() {
 			if !key.Verify(message, sig) {
+				b.Fatal("refused")
+			}
+		}
+	})
+	b.Run("table, in batches", func(b *testing.B) {
+		key, err := hotkey.New(public)
+		if err != nil {
+			b.Fatal(err)
+		}
+		var batch hotkey.Batch
+		for i := 1; b.Loop(); i++ {
+			batch.Add(key, message, sig)
+			if i%hotkey.BatchSize == 0 && !batch.Verify()[0] {
 				b.Fatal("refused")
 			}
 		}

@@ -41,11 +41,10 @@ type accumulator struct {
 	x, y, z, t field.Element
 }
 
-func newAccumulator() *accumulator {
-	p := new(accumulator)
+func (p *accumulator) setIdentity() {
+	*p = accumulator{}
 	p.y.One()
 	p.z.One()
-	return p
 }
 
 // addKeyMultiple adds [scalar]P, where table is that of P. The table has rows for every
@@ -139,11 +138,10 @@ func (p *accumulator) double() {
 }
 
 // encode returns the point as RFC 8032 writes it: y, reduced, with the sign of x in the top bit.
-func (p *accumulator) encode() [32]byte {
+func (p *accumulator) encode(zInverse *field.Element) [32]byte {
 	var x, y field.Element
-	inverse := invert(&p.z)
-	x.Multiply(&p.x, &inverse)
-	y.Multiply(&p.y, &inverse)
+	x.Multiply(&p.x, zInverse)
+	y.Multiply(&p.y, zInverse)
 	out := [32]byte(y.Bytes())
 	out[31] |= byte(x.IsNegative() << 7)
 	return out
