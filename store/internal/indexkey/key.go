@@ -8,7 +8,7 @@ import (
 
 // Key is the key of an index entry: what it is found by, then the time, newest first, then the
 // record, newest first. It is three words and not 24 bytes, because comparing keys is most of a
-// B-tree's work. The big-endian bytes of the words are the key on disk.
+// search's work. The big-endian bytes of the words are the key on disk.
 type Key struct {
 	IndexKey uint64 // see Hasher
 	At       Sort   // time and sequence
@@ -41,6 +41,28 @@ func Compare(a, b Key) int {
 	}
 	return a.At.Compare(b.At)
 }
+
+// Less reports whether the key comes before another.
+func (k Key) Less(other Key) bool {
+	if k.IndexKey != other.IndexKey {
+		return k.IndexKey < other.IndexKey
+	}
+	return k.At.high < other.At.high || k.At.high == other.At.high && k.At.low < other.At.low
+}
+
+// Fields returns the bits of the seconds (40), the nanoseconds (32) and the sequence (56), as they are
+// stored.
+func (p Sort) Fields() (seconds, nanos, seq uint64) {
+	return p.high >> 24, p.high&0xff_ffff<<8 | p.low>>56, p.low & MaxSequence
+}
+
+// SortOf is the inverse of Fields.
+func SortOf(seconds, nanos, seq uint64) Sort {
+	return Sort{high: seconds<<24 | nanos>>8, low: nanos<<56 | seq}
+}
+
+// Xor returns the bits in which two sort keys differ.
+func (p Sort) Xor(q Sort) Sort { return Sort{high: p.high ^ q.high, low: p.low ^ q.low} }
 
 // Compare orders sort keys, the newest first.
 func (p Sort) Compare(q Sort) int {
