@@ -46,6 +46,29 @@ func TestPostgres(t *testing.T) {
 	})
 }
 
+// A bucket is larger here than what one transaction of Clear deletes.
+func TestClearRemovesLargeBuckets(t *testing.T) {
+	t.Parallel()
+	pg := pgtest.Start(t)
+	server := connect(t, pg, "a")
+	cleared, other := server.DB("index", 0), server.DB("log", 0)
+	mustPut(t, other, "a", "1")
+	before := pg.Exec("SELECT count(*) FROM a.keys")
+	err := cleared.Update(func(tx kv.Tx) error {
+		bucket, err := tx.CreateBucket([]byte("test"))
+		for i := 0; i < 100_010 && err == nil; i++ {
+			err = bucket.Put(fmt.Appendf(nil, "%06d", i), nil)
+		}
+		return err
+	})
+	if err := errors.Join(err, cleared.Clear()); err != nil {
+		t.Fatal(err)
+	}
+	if after := pg.Exec("SELECT count(*) FROM a.keys"); after != before {
+		t.Errorf("%s rows are left, want the %s of the other database", after, before)
+	}
+}
+
 func put(db kv.DB, value string) error {
 	return db.Update(func(tx kv.Tx) error { return tx.Bucket([]byte("test")).Put([]byte("a"), []byte(value)) })
 }

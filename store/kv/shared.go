@@ -21,7 +21,7 @@ type Shared interface {
 	// Glance is Begin without one state: each read sees at least what was committed before Glance. It holds no
 	// connection, needs no End, and shares round trips with other callers.
 	Glance(use func(Tx) error) error
-	// Clear removes all buckets.
+	// Clear removes all buckets. After an error, some of their keys may be gone.
 	Clear() error
 }
 

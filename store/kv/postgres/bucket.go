@@ -20,6 +20,7 @@ type bucket struct {
 	known   map[string][]byte // what it has read or written; nil: the key is not there
 	unsent  []string          // keys of these
 	upserts bool              // some of these may be there already
+	held    map[string]bool   // keys that SeekMany has found in a transaction that writes
 }
 
 func (b *bucket) Bucket(name []byte) kv.Bucket { return b.tx.child(b.path, name) }
@@ -104,6 +105,25 @@ func (b *bucket) LookUp(lookups []kv.Lookup) {
 	for i, l := range lookups {
 		c := cursor{bucket: b, page: *spans[i]}
 		for k, v := c.Next(); k != nil && l.Found(k, v); k, v = c.Next() {
+		}
+	}
+}
+
+// SeekMany finds, for each key, up to most keys that are not less and that share its first n bytes. It
+// passes them to found in ascending order, with the index of the key that was sought. All come from one
+// round trip, and never from an earlier one.
+func (b *bucket) SeekMany(keys [][]byte, n, most int, found func(i int, key, value []byte)) {
+	spans := make([]*span, len(keys))
+	for i, key := range keys {
+		spans[i] = &span{bucket: b.id, from: key, until: past(key[:n]), most: int32(most)}
+	}
+	b.tx.read(spans)
+	for i, s := range spans {
+		for _, p := range s.found {
+			if b.tx.writable {
+				set(&b.held, string(p.key), true)
+			}
+			found(i, p.key, p.value)
 		}
 	}
 }

@@ -20,18 +20,18 @@ const copyHeader = "PGCOPY\n\xff\r\n\x00" + "\x00\x00\x00\x00" + "\x00\x00\x00\x
 func (t *tx) copyBulk() error {
 	rows, size := t.db.bulk[:0], 0
 	rows = append(rows, copyHeader...)
-	deleted := map[*bucket][]string{}
+	left := map[*bucket][]string{} // keys that are deleted, or known to be there
 	for _, b := range t.buckets {
 		if len(b.unsent) < bulkKeys {
 			continue
 		}
 		slices.Sort(b.unsent)
-		b.unsent, deleted[b] = slices.Compact(b.unsent), nil
+		b.unsent, left[b] = slices.Compact(b.unsent), nil
 		for _, key := range b.unsent {
-			if value := b.known[key]; value != nil {
+			if value := b.known[key]; value != nil && !b.held[key] {
 				rows, size = appendRow(rows, b.id, key, value), size+rowBytes+len(key)+len(value)
 			} else {
-				deleted[b] = append(deleted[b], key)
+				left[b] = append(left[b], key)
 			}
 		}
 	}
@@ -47,7 +47,7 @@ func (t *tx) copyBulk() error {
 		_, err = t.conn.Exec(ctx, "ROLLBACK TO bulk; RELEASE bulk")
 		return unavailable(err)
 	}
-	for b, keys := range deleted {
+	for b, keys := range left {
 		b.unsent = keys
 	}
 	t.db.written.Add(int64(size))

@@ -175,17 +175,48 @@ func (d *db) outcome(token, previous []byte, failure error) error {
 	return failure
 }
 
+// clearRows is how many rows one transaction of Clear deletes from a large bucket.
+const clearRows = 100_000
+
+// Clear empties large buckets in several transactions, since one would not end within the timeout.
 func (d *db) Clear() error {
 	defer d.exists.Clear()
-	return d.Update(func(all kv.Tx) error {
-		t := all.(*tx)
-		ids := []int64{t.bucket("").id}
-		_ = kv.Each(t.bucket(""), func(path, _ []byte) error {
-			ids = append(ids, t.bucket(string(path)).id)
-			return nil
+	reached := map[int64][]byte{} // for each bucket, so that no statement reads through the deleted rows
+	for done := false; !done; {
+		err := d.Update(func(all kv.Tx) (err error) {
+			done, err = d.clearSome(all.(*tx), reached)
+			return err
 		})
-		return d.row(t.conn, nil, "DELETE FROM keys WHERE b = ANY($1)", ids)
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// clearSome deletes the first rows of a large bucket, or all buckets if none is large.
+func (d *db) clearSome(t *tx, reached map[int64][]byte) (done bool, _ error) {
+	ids := []int64{t.bucket("").id}
+	_ = kv.Each(t.bucket(""), func(path, _ []byte) error {
+		ids = append(ids, t.bucket(string(path)).id)
+		return nil
 	})
+	var rest pgx.Batch
+	for _, id := range ids {
+		from := append([]byte{}, reached[id]...)
+		var until []byte
+		err := d.row(t.conn, []any{&until},
+			"SELECT (SELECT k FROM keys WHERE b = $1 AND k >= $2 ORDER BY k OFFSET $3 LIMIT 1)", id, from, clearRows)
+		if err != nil {
+			return false, err
+		}
+		if until != nil {
+			reached[id] = until
+			return false, d.row(t.conn, nil, "DELETE FROM keys WHERE b = $1 AND k >= $2 AND k < $3", id, from, until)
+		}
+		rest.Queue("DELETE FROM keys WHERE b = $1 AND k >= $2", id, from)
+	}
+	return true, d.send(t.conn, &rest)
 }
 
 // Size is that of the whole table for the log, and 0 for the others. It does not wait for a database that is in
