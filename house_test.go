@@ -50,7 +50,6 @@ var (
 // libraries lists the packages that may use a library outside tests.
 var libraries = map[string][]string{
 	"github.com/jackc/pgx/v5":            {"store/kv/postgres", "internal/testkit/benchpeers"},
-	"github.com/tidwall/btree":           {"store/internal/index"},
 	"go.etcd.io/bbolt":                   {"store/kv"},
 	"github.com/miekg/dns":               {"discovery", "internal/testkit/testnet", "internal/testkit/dnstest"},
 	"github.com/gin-gonic/gin":           {"api", "bench", "internal/testkit/benchpeers"},

@@ -278,21 +278,22 @@ func (s *Store) deactivateAgain(x *index.Index, t *index.Memtable, parts []part)
 	memtables := [...]*index.Memtable{t, x.Active, x.Flushing}
 	return x.File.Read(func(view kv.Tx) error {
 		return s.db.Read(func(tx kv.Tx) error {
-			ids, indexKeys := view.Bucket(index.ByIDHash.Bucket()).Cursor(), view.Bucket(index.KeysBucket)
+			var onDisk index.View
+			onDisk.Open(x.File, view)
 			records := s.db.Records(tx)
 			for i := range parts {
 				for _, e := range parts[i].deactivations {
 					seqs := []uint64{e.seq}
 					if e.seq == 0 {
-						seqs = index.AppendCandidates(nil, ids, e.target[:8])
 						target := targeting(e.target)
+						seqs = onDisk.AppendCandidates(nil, &target)
 						for _, memtable := range memtables {
 							if memtable != nil {
 								seq, _ := memtable.Sequence(&target)
 								seqs = append(seqs, seq)
 							}
 						}
-					} else if !s.inactiveBefore(&e, memtables[1:], indexKeys) {
+					} else if !s.inactiveBefore(&e, memtables[1:], &onDisk) {
 						continue
 					}
 					if err := s.deactivateIn(t, &e, seqs, records); err != nil {
@@ -307,7 +308,7 @@ func (s *Store) deactivateAgain(x *index.Index, t *index.Memtable, parts []part)
 
 // inactiveBefore reports whether the memtables and the index on disk have a revocation of the
 // assertion.
-func (s *Store) inactiveBefore(e *deactivation, memtables []*index.Memtable, indexKeys kv.Bucket) bool {
+func (s *Store) inactiveBefore(e *deactivation, memtables []*index.Memtable, onDisk *index.View) bool {
 	indexKey := s.indexKeys.AmendedBy(&e.target, []byte(e.issuer))
 	for _, memtable := range memtables {
 		if memtable == nil {
@@ -318,7 +319,7 @@ func (s *Store) inactiveBefore(e *deactivation, memtables []*index.Memtable, ind
 		}
 	}
 	held := index.Amendments{IndexKey: indexKey}
-	kv.LookUp(indexKeys, []kv.Lookup{&held})
+	onDisk.FindAmendments(&held)
 	return held.Inactive
 }
 

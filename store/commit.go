@@ -96,7 +96,8 @@ func (s *Store) write(b *batch) error {
 	if errors.Is(err, dbfile.ErrNothingToDo) {
 		return nil
 	}
-	if _, damaged := logdb.DamagedSeq(err); damaged || errors.Is(err, kv.ErrUnavailable) {
+	_, damaged := logdb.DamagedSeq(err)
+	if damaged || errors.Is(err, kv.ErrUnavailable) || errors.Is(err, ErrIndexing) {
 		return err
 	}
 	if err != nil {

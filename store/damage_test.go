@@ -8,7 +8,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"testing"
 
@@ -65,13 +64,7 @@ func damagedStore(t *testing.T, file string, damage func([]byte) []byte) (dir st
 	}
 	mustAppend(t, s, claims[:300]...)
 	mustAppend(t, s, claims[300:]...)
-	for range 2 { // the second start flushes, if the first run did not come to it
-		if err := s.Close(); err != nil {
-			t.Fatal(err)
-		}
-		s = open(t, dir, crashOptions)
-	}
-	if err := s.Close(); err != nil {
+	if err := errors.Join(s.FlushIndex(t.Context()), s.Close()); err != nil { // so the next start has nothing to do
 		t.Fatal(err)
 	}
 	path := filepath.Join(dir, file)
@@ -206,9 +199,8 @@ func TestLookUpOfAnArtifactNamesTheDamagedFile(t *testing.T) {
 	for i := range 40 {
 		appendRecords(t, s, assertionKey{artifact: i, name: "genuine"}.assertion(t))
 	}
-	// then artifact 3 is on disk, and nothing is left to flush
-	for stats := s.Stats(); stats.ActiveClaims >= 16 || stats.FlushingClaims > 0; stats = s.Stats() {
-		runtime.Gosched()
+	if err := s.FlushIndex(t.Context()); err != nil { // artifact 3 is on disk, and nothing is left to write
+		t.Fatal(err)
 	}
 	log := filepath.Join(dir, "log.db")
 	spoil(t, log, func(data []byte) { copy(data, bytes.ReplaceAll(data, []byte("genuine"), []byte("altered"))) })

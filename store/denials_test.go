@@ -3,13 +3,9 @@ package store_test
 import (
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"testing"
 	"time"
-
-	"go.etcd.io/bbolt"
 
 	"mirnode/protocol"
 	"mirnode/store"
@@ -75,24 +71,6 @@ func TestDenialsAreListedApartAndTogether(t *testing.T) {
 	if err := errors.Join(s.FlushIndex(t.Context()), s.Close()); err != nil {
 		t.Fatal(err)
 	}
-	if os.Getenv(databaseEnv) == "" { // asVersionFour edits bbolt's file
-		asVersionFour(t, filepath.Join(dir, "index.db"))
-	}
 	s = open(t, dir, options)
 	check("after the next start")
-}
-
-// asVersionFour marks an index as one of version 4, and leaves it only one key, so that nothing can
-// be found unless the next start rebuilds it.
-func asVersionFour(t *testing.T, path string) {
-	t.Helper()
-	setVersion(t, path, 4)
-	db, err := bbolt.Open(path, 0o600, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	err = db.Update(func(tx *bbolt.Tx) error { return tx.Bucket([]byte("terms")).Put(make([]byte, 24), nil) })
-	if err := errors.Join(err, db.Close()); err != nil {
-		t.Fatal(err)
-	}
 }

@@ -119,7 +119,7 @@ func TestFolderOfTheFirstReleaseOpensWhole(t *testing.T) {
 		t.Fatal(err)
 	}
 	if strings.Count(log.String(), "level=WARN") != strings.Count(log.String(), "building") ||
-		!strings.Contains(log.String(), "denials separately") {
+		!strings.Contains(log.String(), "the format of an earlier release") {
 		t.Errorf("the start must rebuild the index, and warn of nothing else: %s", log.String())
 	}
 	if err := os.Remove(filepath.Join(dir, "index.db")); err != nil { // all of it follows from the log

@@ -105,7 +105,8 @@ func (s *Store) eachHeld(
 
 // lookUpRecords finds the candidates of records by their hashes, in memory and on disk.
 func (s *Store) lookUpRecords(hashes [][32]byte) ([]index.Lookup, error) {
-	lookups, asked := make([]index.Lookup, len(hashes)), make([]kv.Lookup, 0, len(hashes))
+	lookups := make([]index.Lookup, len(hashes))
+	var asked index.Batch
 	// The index is read after the memtables: what was flushed meanwhile is in it.
 	s.state.RLock()
 	file, memtables := s.state.File, s.state.Memtables()
@@ -121,14 +122,11 @@ func (s *Store) lookUpRecords(hashes [][32]byte) ([]index.Lookup, error) {
 			}
 		}
 		if len(l.Candidates) == 0 {
-			asked = append(asked, l)
+			asked.Ask(l)
 		}
 	}
 	s.state.RUnlock()
-	return lookups, file.Read(func(tx kv.Tx) error {
-		kv.LookUp(tx.Bucket(index.ByRecordHash.Bucket()), asked)
-		return nil
-	})
+	return lookups, asked.Answer(file)
 }
 
 // erasedByNotice returns the erasures of those records that were never held, or only in quarantine.

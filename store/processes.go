@@ -2,7 +2,6 @@ package store
 
 import (
 	"bytes"
-	"cmp"
 	"crypto/rand"
 	"encoding/binary"
 	"encoding/json"
@@ -61,6 +60,8 @@ var (
 	stampKey = []byte("stamp")
 	// clearedKey has a random value, which changes when the index is cleared.
 	clearedKey = []byte("index cleared")
+	// damagedKey is a follower's report of damage in the index. It counts until clearedKey changes.
+	damagedKey = []byte("index damaged")
 )
 
 // minMissed is the least number of records that a follower reads at once rather than open the store again.
@@ -131,13 +132,16 @@ func (s *Store) takeOthers(tx kv.Tx) error {
 		s.sharing.looks.Add(1)
 		return nil
 	}
-	kv.Expect(meta, append(s.sharing.noted.Keys(), logdb.ErasedKey, logdb.StatementsKey, clearedKey)...)
+	kv.Expect(meta, append(s.sharing.noted.Keys(), logdb.ErasedKey, logdb.StatementsKey, clearedKey, damagedKey)...)
 	t := &transaction{store: s, tx: tx, ingested: s.lastIngested.Load()}
 	end, err := s.db.ExtentIn(tx)
 	// What it reads goes into memory at once, and other processes may wait for the lock meanwhile.
 	missed := end.Seq > s.lastSeq+uint64(max(s.options.FlushClaims/2, minMissed))
 	if s.options.follower() && (missed || !bytes.Equal(meta.Get(clearedKey), s.sharing.cleared)) {
 		return ErrStale
+	}
+	if err == nil {
+		err = s.checkSharedIndex(meta)
 	}
 	if err == nil {
 		err = kv.Each(tx.Bucket(logdb.LogsBucket), t.readLog)
@@ -398,37 +402,4 @@ func (s *Store) noteCleared() error {
 		s.sharing.cleared, s.sharing.noted = bytes.Clone(meta.Get(clearedKey)), changes.End(meta)
 		return nil
 	})
-}
-
-// clearIndex empties the index. Followers would take it for whole, so it has them open the store again: before, and
-// afterwards those that opened it in between.
-func (o *SharedOptions) clearIndex() error {
-	announce := func(tx kv.Tx) error {
-		meta, random := tx.Bucket(dbfile.MetaBucket), []byte(rand.Text())
-		if err := meta.Put(clearedKey, random); err != nil {
-			return err
-		}
-		return meta.Put(stampKey, random)
-	}
-	log := o.DB("log")
-	if err := log.Update(announce); err != nil {
-		return err
-	}
-	// Both steps run: a Clear that reports an error may have taken effect all the same.
-	cleared := o.DB("index").Clear()
-	announced := log.Update(announce)
-	return cmp.Or(cleared, announced)
-}
-
-// awaitFlush is a follower's flush: it waits until the leader has written the same keys.
-func (s *Store) awaitFlush(file *index.File, t *index.Memtable) error {
-	for file.HighWater < t.LastSeq {
-		select {
-		case <-s.quit:
-			return index.ErrStopped
-		case <-time.After(50 * time.Millisecond):
-		}
-		_ = file.ReloadHighWater() // after an error it asks again
-	}
-	return nil
 }

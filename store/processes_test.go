@@ -66,6 +66,8 @@ func TestProcessesOnPostgres(t *testing.T) {
 		"filter":  testNewClaimsNeedNoRoundTrip,
 		"missed":  testFollowerMissesTooMuch,
 		"rebuilt": testFollowerNoticesRebuiltIndex,
+		"merged":  testFollowerReadsWhileTheLeaderMerges,
+		"damage":  testFollowerHasTheLeaderRebuild,
 		"declare": testFollowerLearnsDeclarations,
 		"preload": testFollowerPreloadsCodes,
 		"upgrade": testFollowerLeavesTheUpgradeToTheLeader,

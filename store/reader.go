@@ -34,12 +34,11 @@ type reader struct {
 	writes    uint64      // readers.writes before the view was opened
 	index, db kv.Tx       // of index.db and log.db; nil: not open
 	records   *logdb.Cursor
-	names     [2]kv.Cursor // of the buckets of hashes; nil until needed
+	names     index.View
 	indexKeys index.Reader
 	faults    bool // the earlier value of debug.SetPanicOnFault
 
 	record, other envelope.Decoded // the record, and what amends it
-	prefix        [8]byte          // of the hash that is looked up
 	sequences     []uint64         // see candidates
 	facts         envelope.AssertionFacts
 	state         AssertionState
@@ -95,6 +94,7 @@ func (r *reader) open() error {
 	s := r.store
 	return r.file.Noted(r.file.Hold(func(view kv.Tx) error {
 		r.index = view
+		r.names.Open(r.file, view)
 		r.indexKeys.Open(r.file, view)
 		return s.db.Noted(s.db.Hold(func(db kv.Tx) error {
 			r.db, r.records = db, s.db.Records(db)
@@ -130,16 +130,12 @@ func (r *reader) close() {
 	if r.file != nil {
 		r.file.End(r.index)
 	}
-	*r = reader{store: s, indexKeys: r.indexKeys, found: r.found[:0], sequences: r.sequences[:0], shares: r.shares}
-	r.indexKeys.Close()
-}
-
-// cursor returns the cursor of a bucket of hashes.
-func (r *reader) cursor(by index.Naming) kv.Cursor {
-	if r.names[by] == nil {
-		r.names[by] = r.index.Bucket(by.Bucket()).Cursor()
+	*r = reader{
+		store: s, names: r.names, indexKeys: r.indexKeys, found: r.found[:0], sequences: r.sequences[:0],
+		shares: r.shares,
 	}
-	return r.names[by]
+	r.names.Close()
+	r.indexKeys.Close()
 }
 
 // at reads a record. Its document stays in the file's pages.
@@ -160,10 +156,8 @@ func (r *reader) candidates(l *index.Lookup) []uint64 {
 		}
 	}
 	r.store.state.RUnlock()
-	defer kv.Ascribe(r.file.Path)
 	if !r.store.ids.Excludes(l) {
-		copy(r.prefix[:], l.Hash[:])
-		found = index.AppendCandidates(found, r.cursor(l.By), r.prefix[:])
+		found = r.names.AppendCandidates(found, l)
 	}
 	r.sequences = found
 	return found
@@ -263,7 +257,6 @@ func (p *readers) end() {
 
 // newIndexReader returns a reader of the index besides r.indexKeys.
 func (r *reader) newIndexReader() *index.Reader {
-	defer kv.Ascribe(r.file.Path) // log.db is being read too
 	t := new(index.Reader)
 	t.Open(r.file, r.index)
 	t.Choose(&r.store.state.RWMutex, r.memtables, r.upTo)

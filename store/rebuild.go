@@ -27,11 +27,14 @@ const stopEvery = 4_096
 // memory, and puts the index into use. It returns the number of records. Nothing is appended
 // meanwhile. It stops early, with index.ErrStopped, when the store is closed.
 func (s *Store) catchUp(file *index.File) (records uint64, err error) {
-	x := index.Index{File: file, Active: index.NewMemtable()}
+	x := index.Index{File: file, Active: index.NewMemtable(0)}
 	from, most := file.HighWater+1, uint64(2*s.options.FlushClaims)
 	records = s.lastSeq + 1 - from
 	if s.options.follower() && records > 2*most {
 		return 0, dbfile.ErrNoLeader
+	}
+	if records > 2*most && records > s.lastSeq/2 {
+		s.db.ReadAhead(s.stopping)
 	}
 	for next := from; next <= s.lastSeq; {
 		to := min(next+most-1, s.lastSeq)
@@ -66,7 +69,7 @@ func (s *Store) catchUp(file *index.File) (records uint64, err error) {
 // earlier one itself.
 func (s *Store) shift(x *index.Index, t *index.Memtable) error {
 	if x.Flushing != nil {
-		if err := s.flush(x.File, x.Flushing, func(time.Duration) {}); err != nil {
+		if err := s.flush(x.File, x.Flushing, s.pace(nil)); err != nil {
 			return err
 		}
 		x.Flushing = nil
@@ -80,13 +83,19 @@ func (s *Store) shift(x *index.Index, t *index.Memtable) error {
 
 // part is what one goroutine read of log.db.
 type part struct {
-	index.Part
+	records       []indexed
 	deactivations []deactivation
 	damaged       []envelope.Decoded // what is left of them
 }
 
+// indexed is what the index has of a record.
+type indexed struct {
+	names     index.Names
+	indexKeys indexkey.Set
+}
+
 // readMemtable makes a memtable of the records with these sequences. Several goroutines read a part
-// each and sort its keys: a memtable is built much faster from sorted keys.
+// each and derive its keys.
 func (s *Store) readMemtable(x *index.Index, from, to uint64) (*index.Memtable, error) {
 	count := to + 1 - from
 	parts := make([]part, min(runtime.GOMAXPROCS(0), maxReaders))
@@ -95,26 +104,24 @@ func (s *Store) readMemtable(x *index.Index, from, to uint64) (*index.Memtable, 
 		first, end := from+count*uint64(i)/uint64(len(parts)), from+count*uint64(i+1)/uint64(len(parts))
 		group.Go(func() error {
 			p := &parts[i]
-			p.Part = index.NewPart(end - first)
-			err := s.readRecords(first, end-1, func(r *envelope.Decoded) error {
+			p.records = make([]indexed, 0, end-first)
+			return s.readRecords(first, end-1, func(r *envelope.Decoded) error {
 				if r.Seq%stopEvery == 0 && s.stopping() {
 					return index.ErrStopped
 				}
 				return p.add(r, s.indexKeysOf)
 			})
-			p.Sort()
-			return err
 		})
 	}
 	if err := group.Wait(); err != nil {
 		return nil, err
 	}
-	sorted := make([]index.Part, len(parts))
-	for i := range parts {
-		sorted[i] = parts[i].Part
-	}
-	t := index.Build(sorted, count, to)
+	t := index.NewMemtable(int(count))
+	t.LastSeq = to
 	for _, p := range parts {
+		for i := range p.records {
+			t.Add(&p.records[i].names, &p.records[i].indexKeys)
+		}
 		if err := s.nameDamaged(t, p.damaged); err != nil {
 			return nil, err
 		}
@@ -131,7 +138,7 @@ func (p *part) add(r *envelope.Decoded, indexKeysOf func(*envelope.Decoded) (ind
 	if err != nil {
 		return err
 	}
-	p.Add(index.NamesOf(&r.Record), &indexKeys)
+	p.records = append(p.records, indexed{index.NamesOf(&r.Record), indexKeys})
 	p.noteDeactivation(r)
 	return nil
 }
@@ -215,6 +222,11 @@ func (s *Store) rebuildIndex() error {
 	s.ids.AddAll(dropped.Flushing)
 	s.writing.Unlock()
 	began, old := time.Now(), s.index()
+	if s.options.follower() {
+		if err := s.reportDamagedIndex(); err != nil {
+			return err
+		}
+	}
 	file, err := old.Replace(lastSeq)
 	if err != nil {
 		return err

@@ -24,7 +24,7 @@ type Stats struct {
 
 	ActiveClaims, FlushingClaims int // whose index keys are in memory
 	Flushes, FlushedClaims       uint64
-	FlushSlices                  uint64 // transactions that flushes took
+	FlushSlices                  uint64 // transactions that flushes and merges took
 	LastFlush                    time.Duration
 
 	Commits, CommittedClaims uint64

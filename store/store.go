@@ -6,8 +6,8 @@
 // received. It only grows at its end, which a B+tree of whole pages does fast. index.db is derived
 // from it, and may be deleted at any time: it leads from a record's hash, and from a claim's ID,
 // subject, domain and type, to sequence numbers. Its keys are random, which a B+tree of whole pages
-// does slowly. So they gather in a memtable first, and are flushed later, many at once and in key
-// order. Until then memory answers, and after a crash the missing rest is read from log.db.
+// does slowly. So they gather in a memtable first, and are flushed later as a sorted run. Until then
+// memory answers, and after a crash the missing rest is read from log.db.
 //
 // Beside the records log.db has logs: the node's local log, and mirrors of other nodes'. A log is a
 // list of entries, each of which commits to a record by its hash, and the tiles of the Merkle tree
@@ -28,7 +28,8 @@
 //
 // The formats have packages of their own under internal, each of which explains its bytes: envelope
 // for a record, logdb for log.db, logtree for a log's tree, backlog for quarantined and missing
-// bodies, indexkey and index for index.db, and signedfile for the checkpoints outside of the folder.
+// bodies, indexkey, index and runs for index.db, and signedfile for the checkpoints outside of the
+// folder.
 //
 // A [Store] is safe for concurrent use.
 package store
@@ -88,11 +89,12 @@ type Store struct {
 	writing     sync.Mutex
 	flushWanted chan struct{}   // wakes the flush loop, which also rebuilds a damaged index
 	flushEarly  *index.Memtable // is flushed even if it is not full; guarded by state
+	settled     atomic.Uint64   // how often the flush loop has run out of work
 	flushed     chan struct{}   // wakes a committer that waits for room in the active memtable
 
 	// The committer's after Open.
 	lastSeq uint64
-	lookups [amendmentLookups + 1][]kv.Lookup // memory for transaction.lookUp
+	lookups index.Batch // memory for transaction.lookUp
 
 	// time of the local log's last entry, Unix milliseconds: time never steps back in the log
 	lastIngested atomic.Int64
@@ -202,6 +204,7 @@ func (s *Store) start(dir string) error {
 	go s.flushLoop()
 	s.routines.Go(func() { s.signed.SyncLoop(s.quit) })
 	s.routines.Go(s.filterKeys)
+	s.routines.Go(func() { file.ReadAhead(s.stopping) })
 	if s.ids != nil {
 		s.routines.Go(func() { s.ids.Fill(s.index, s.options.ProbeInterval, s.quit) })
 	}
@@ -222,7 +225,9 @@ func (o *Options) logOptions() logdb.Options {
 }
 
 func (s *Store) indexOptions(dir string) index.Options {
-	options := index.Options{Dir: dir, Logger: s.logger, LockTimeout: s.options.LockTimeout}
+	options := index.Options{
+		Dir: dir, Logger: s.logger, LockTimeout: s.options.LockTimeout, FlushRecords: s.options.FlushClaims,
+	}
 	if shared := s.options.Shared; shared != nil {
 		options.Shared = func() kv.DB { return shared.DB("index") }
 		if !shared.Follower {
@@ -247,8 +252,9 @@ func (s *Store) load(file *index.File) (caughtUp uint64, err error) {
 }
 
 // Close closes the store. It finishes and answers requests that are being written, and answers
-// those that wait with ErrClosed. A flush stops after its current slice: log.db has the rest. Close
-// waits for reads in flight. A second call does nothing and returns the same error.
+// those that wait with ErrClosed. It flushes the index keys in memory if there are many, and leaves
+// an unfinished merge to the next start. Close waits for reads in flight. A second call does nothing
+// and returns the same error.
 func (s *Store) Close() error {
 	s.closing.Do(func() {
 		close(s.quit)
@@ -257,6 +263,7 @@ func (s *Store) Close() error {
 		defer s.writing.Unlock()
 		s.readers.end()
 		s.codes.close()
+		s.flushAtClose()
 		s.noteReach()
 		s.closeErr = errors.Join(s.signed.Close(), s.index().Close(), s.db.Close())
 	})
@@ -318,8 +325,8 @@ type Options struct {
 	// keeps them out. It may call the store. Nil: nothing is called.
 	Relearning func(ctx context.Context) error
 	// FlushClaims is how many claims gather in memory before their index keys are written to disk.
-	// At worst four times as many are there, of about 230 bytes each (docs/spec/storage.md). More is
-	// faster at many millions of claims. Default 200,000; at least 16.
+	// At worst four times as many are there, of about 230 bytes each (docs/spec/storage.md).
+	// Default 200,000; at least 16.
 	FlushClaims int
 	// QueueRequests bounds the append calls that wait. Default 1,024.
 	QueueRequests int

@@ -74,17 +74,13 @@ type treeAppend struct {
 	checkpoint translog.Checkpoint
 }
 
-// amendmentLookups is the index in Store.lookups of those of amendments, after those by each
-// naming.
-const amendmentLookups = index.ByRecordHash + 1
-
 // lookUp finds for each look-up what the index on disk has, in one view of it. The memtables were
 // chosen before, so that a record that is flushed meanwhile is found in one of the two.
 func (t *transaction) lookUp(requests []*request) error {
 	asked := &t.store.lookups
 	ask := func(l *index.Lookup) {
 		if !t.store.ids.Excludes(l) {
-			asked[l.By] = append(asked[l.By], l)
+			asked.Ask(l)
 		}
 	}
 	for _, r := range requests {
@@ -97,25 +93,12 @@ func (t *transaction) lookUp(requests []*request) error {
 		for _, relation := range r.relations {
 			for i := range relation.heldAmendments {
 				if a := &relation.heldAmendments[i]; a.IndexKey != 0 {
-					asked[amendmentLookups] = append(asked[amendmentLookups], a)
+					asked.AskAmendments(a)
 				}
 			}
 		}
 	}
-	err := t.index.Read(func(tx kv.Tx) error {
-		buckets := [len(asked)][]byte{index.ByIDHash.Bucket(), index.ByRecordHash.Bucket(), index.KeysBucket}
-		for i, bucket := range buckets {
-			if len(asked[i]) > 0 {
-				kv.LookUp(tx.Bucket(bucket), asked[i])
-			}
-		}
-		return nil
-	})
-	for i := range asked {
-		clear(asked[i])
-		asked[i] = asked[i][:0]
-	}
-	return err
+	return asked.Answer(t.index)
 }
 
 // find looks for a record in this transaction, in the memtables, and among the candidates from the

@@ -15,6 +15,7 @@ import (
 	"mirnode/store/internal/dbfile"
 	"mirnode/store/internal/indexkey"
 	"mirnode/store/internal/logdb"
+	"mirnode/store/internal/runs"
 	"mirnode/store/kv"
 )
 
@@ -23,14 +24,6 @@ import (
 const suspectName = "index.suspect"
 
 var (
-	// ids: first 8 bytes of IDHash, sequence → nothing.
-	idsBucket = []byte("ids")
-	// hashes: first 8 bytes of record hash, sequence → nothing.
-	hashesBucket = []byte("hashes")
-	// KeysBucket maps an index key to its attribute for subjects and artifacts, and to nothing for
-	// others. The name is stored, so it stays.
-	KeysBucket = []byte("terms")
-
 	// mark: the high-water mark, which is the last sequence whose keys, and those of all before it,
 	// are in the file. reach: the last sequence whose keys may be there. The record's hash follows
 	// each: it shows whether log.db is still the one that the index was made from.
@@ -40,30 +33,32 @@ var (
 	logKey = []byte("log")
 )
 
-// format is the history of index.db: docs/spec/storage.md names the commit of each version. A step
-// returns errRebuild where keys cannot be carried over.
-func format(db *logdb.File) dbfile.Format {
-	return dbfile.Format{First: 4, Steps: []dbfile.Step{func(tx kv.Tx) error {
-		for _, name := range [][]byte{dbfile.MetaBucket, idsBucket, hashesBucket, KeysBucket} {
-			if _, err := tx.CreateBucket(name); err != nil {
+// format is that of index.db. It has no history, since a file of an earlier version is rebuilt.
+func (x *File) format() dbfile.Format {
+	return dbfile.Format{First: 6, Steps: []dbfile.Step{func(tx kv.Tx) error {
+		for i := range x.sets {
+			if err := x.sets[i].Create(tx); err != nil {
 				return err
 			}
 		}
-		return tx.Bucket(dbfile.MetaBucket).Put(logKey, db.Fingerprint())
-	}, separateDenials}}
+		meta, err := tx.CreateBucket(dbfile.MetaBucket)
+		if err != nil {
+			return err
+		}
+		return meta.Put(logKey, x.log.Fingerprint())
+	}}}
 }
 
-// separateDenials is the step to version 5, in which denials have an index key of their own. The
-// keys are hashes, so only the records can tell which of them have to move.
-func separateDenials(tx kv.Tx) error {
-	keys := tx.Bucket(KeysBucket)
-	if keys == nil {
-		return nil // File.check reports the damage
+// upgrade fills an empty file, and returns errRebuild for one of an earlier version.
+func (x *File) upgrade() error {
+	outdated, err := x.Outdated(x.format())
+	if err != nil {
+		return err
 	}
-	if first, _ := keys.Cursor().First(); first != nil {
-		return fmt.Errorf("%w: it does not list denials separately", errRebuild)
+	if outdated {
+		return fmt.Errorf("%w: it has the format of an earlier release", errRebuild)
 	}
-	return nil
+	return x.Upgrade(x.format())
 }
 
 // errRebuild means that the file is useless, for the reason in the error that wraps it.
@@ -76,6 +71,8 @@ type Options struct {
 	Logger *slog.Logger
 	// LockTimeout is how long Open waits for another process to close the file.
 	LockTimeout time.Duration
+	// FlushRecords is about how many records one flush brings. It must be positive.
+	FlushRecords int
 	// Shared returns the index in a database. Nil: the index is a file in Dir.
 	Shared func() kv.DB
 	// Clear empties the index in a database. It is nil unless this process may do that.
@@ -87,14 +84,15 @@ type File struct {
 	*dbfile.File
 	log       *logdb.File // that it is made from
 	options   Options
+	sets      [setCount]runs.Set
 	HighWater uint64 // the last sequence whose keys are all in the file; it belongs to the goroutine that flushes
 	// suspect is damage that was found. The file is not read any more, and another replaces it.
 	suspect atomic.Pointer[kv.CorruptError]
 	Found   func() // called once when damage is found; must not wait
 }
 
-// Open opens index.db. It creates it again, empty, if it is missing, damaged, or not of this
-// log.
+// Open opens index.db. It creates it again, empty, if it is missing, damaged, of an earlier version,
+// or not of this log.
 func Open(db *logdb.File, lastSeq uint64, options Options) (*File, error) {
 	x := newFile(db, options)
 	err := x.open(lastSeq)
@@ -105,14 +103,18 @@ func Open(db *logdb.File, lastSeq uint64, options Options) (*File, error) {
 		return x, err
 	}
 	options.Logger.Warn("rebuilding the index from log.db", "why", err, "records", lastSeq)
-	if err := x.discard(); err != nil {
-		return nil, err
-	}
-	return x, x.open(lastSeq)
+	return x.Replace(lastSeq)
 }
 
 func newFile(db *logdb.File, options Options) *File {
-	return &File{File: &dbfile.File{Path: filepath.Join(options.Dir, logdb.IndexName)}, log: db, options: options}
+	x := &File{File: &dbfile.File{Path: filepath.Join(options.Dir, logdb.IndexName)}, log: db, options: options}
+	records := uint64(options.FlushRecords)
+	x.sets = [setCount]runs.Set{
+		ByIDHash:     {Bucket: []byte("ids"), Unit: records, SliceRows: sliceRows},
+		ByRecordHash: {Bucket: []byte("hashes"), Unit: records, SliceRows: sliceRows},
+		terms:        {Bucket: []byte("terms"), Unit: 3 * records, SliceRows: sliceRows},
+	}
+	return x
 }
 
 // Replace removes a damaged file, and returns an empty one in its place. It does not close the old
@@ -122,7 +124,14 @@ func (x *File) Replace(lastSeq uint64) (*File, error) {
 		return nil, err
 	}
 	next := newFile(x.log, x.options)
-	return next, next.open(lastSeq)
+	if err := next.open(lastSeq); err != nil || x.options.Shared != nil {
+		return next, err
+	}
+	// The old file would have shown an older log.db, and so must the new one while it is still empty.
+	if err := next.SetReach(lastSeq); err != nil {
+		return nil, errors.Join(err, next.Close())
+	}
+	return next, nil
 }
 
 func (x *File) open(lastSeq uint64) error {
@@ -132,12 +141,14 @@ func (x *File) open(lastSeq uint64) error {
 	}
 	if options.Shared != nil { // it is restored together with the log, so it proves no loss
 		x.DB, x.Path = options.Shared(), "index"
-		if err := x.Upgrade(format(db)); errors.Is(err, errRebuild) && options.Clear == nil {
-			return dbfile.ErrNoLeader // only the leader rebuilds
-		} else if err != nil {
-			return err
+		err := x.upgrade()
+		if err == nil {
+			err = x.check()
 		}
-		if err := x.check(); err != nil || x.HighWater <= lastSeq {
+		if errors.Is(err, errRebuild) && options.Clear == nil { // only the leader rebuilds
+			return fmt.Errorf("%w: %w", dbfile.ErrNoLeader, err)
+		}
+		if err != nil || x.HighWater <= lastSeq {
 			return err
 		}
 		return dbfile.ErrNoLeader // it has just flushed
@@ -156,7 +167,7 @@ func (x *File) open(lastSeq uint64) error {
 		}
 	}
 	if err == nil {
-		err = x.Upgrade(format(db))
+		err = x.upgrade()
 	}
 	if err == nil {
 		err = x.check()
@@ -176,11 +187,13 @@ func (x *File) check() error {
 			return errors.New("it was built from another log")
 		}
 		highWater = bytes.Clone(meta.Get(highWaterKey))
-		for name, size := range map[string]int{
-			string(idsBucket): 16, string(hashesBucket): 16, string(KeysBucket): indexkey.Bytes,
-		} {
-			if err := checkBucket(tx, name, size, len(highWater) > 0 && name == string(hashesBucket)); err != nil {
-				return err
+		for i := range x.sets {
+			x.sets[i].Load(tx)
+			var c runs.Cursor
+			c.Open(&x.sets[i], tx)
+			for _, indexKey := range []uint64{0, runs.End().IndexKey} { // the first and the last block of each run
+				seekWithin(&c, indexkey.Key{IndexKey: indexKey})
+				c.Next()
 			}
 		}
 		return nil
@@ -190,23 +203,6 @@ func (x *File) check() error {
 	}
 	if err != nil {
 		return fmt.Errorf("%w: %w", errRebuild, err)
-	}
-	return nil
-}
-
-// checkBucket checks the first and the last key of a bucket.
-func checkBucket(tx kv.Tx, name string, keySize int, filled bool) error {
-	bucket := tx.Bucket([]byte(name))
-	if bucket == nil {
-		return fmt.Errorf("its bucket %s is missing", name)
-	}
-	first, _ := bucket.Cursor().First()
-	last, _ := bucket.Cursor().Last()
-	switch {
-	case first == nil && last == nil && !filled:
-		return nil
-	case len(first) != keySize || len(last) != keySize:
-		return fmt.Errorf("its bucket %s is not what it should be", name)
 	}
 	return nil
 }
@@ -223,7 +219,6 @@ func (x *File) discard() error {
 			return fmt.Errorf("removing a damaged index: %w", err)
 		}
 	}
-	x.HighWater = 0
 	return dbfile.SyncDir(x.options.Dir)
 }
 
@@ -336,16 +331,4 @@ func (x *File) lost(db *logdb.File, lacks string) error {
 		written = ", which was last written at " + info.ModTime().UTC().Format(time.RFC3339)
 	}
 	return db.Loss(lacks + written)
-}
-
-// HashesOf is Memtable.HashesOf for the file.
-func (x *File) HashesOf(seqs map[uint64]bool, named map[uint64]uint64) error {
-	return x.Read(func(tx kv.Tx) error {
-		return kv.Each(tx.Bucket(hashesBucket), func(k, _ []byte) error {
-			if len(k) == 16 && seqs[binary.BigEndian.Uint64(k[8:])] {
-				named[binary.BigEndian.Uint64(k)] = binary.BigEndian.Uint64(k[8:])
-			}
-			return nil
-		})
-	})
 }

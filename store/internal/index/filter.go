@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"mirnode/store/internal/indexkey"
-	"mirnode/store/kv"
 )
 
 // Filter is a Bloom filter of either the IDs or the index keys that the file has. The zero value is
@@ -34,7 +33,7 @@ const (
 	// store does not read them all at each start.
 	MaxFiltered = 64_000_000
 	// filterPage is how many keys Fill reads between two pauses.
-	filterPage = 16_384
+	filterPage = 65_536
 )
 
 // place returns the word and the bits of an index key, or of the first 8 bytes of the hash in an ID.
@@ -93,24 +92,20 @@ func (f *Filter) MayHave(memtables [2]*Memtable, keys []uint64, found []bool) {
 // alone for half of the time, and tries again after the retry interval if it fails. file returns the
 // file that is in use. Fill returns when the filter is complete, or quit is closed.
 func (f *Filter) Fill(file func() *File, retry time.Duration, quit <-chan struct{}) {
-	bucket := idsBucket
+	set := int(ByIDHash)
 	if f.ofKeys {
-		bucket = KeysBucket
+		set = terms
 	}
-	for from := []byte{0}; from != nil; {
-		began := time.Now()
-		err := file().Read(func(tx kv.Tx) error {
-			cursor := tx.Bucket(bucket).Cursor()
-			k, _ := kv.SeekWithin(cursor, from, 0)
-			for n := 0; k != nil && n < filterPage; n++ {
-				if len(k) >= 8 {
-					f.add(binary.BigEndian.Uint64(k))
-				}
-				k, _ = cursor.Next()
-			}
-			from = append([]byte(nil), k...)
-			return nil
+	var from indexkey.Key
+	for more := true; more; {
+		began, left := time.Now(), filterPage
+		err := file().scan(set, from, func(key indexkey.Key) bool {
+			f.add(key.IndexKey)
+			from = key
+			left--
+			return left > 0
 		})
+		more = left == 0 || err != nil
 		pause := time.Since(began)
 		if err != nil {
 			pause = retry

@@ -1,30 +1,37 @@
 package index
 
 import (
-	"bytes"
 	"encoding/binary"
+	"slices"
 
 	"mirnode/protocol"
 	"mirnode/store/internal/envelope"
 	"mirnode/store/internal/indexkey"
+	"mirnode/store/internal/runs"
 	"mirnode/store/kv"
 )
 
 // Naming is the kind of hash that a record is looked up by: its own, or the one in its ID.
 type Naming int
 
-// The kinds of hashes.
+// The kinds of hashes. Each is also the number of its set in a File.
 const (
 	ByIDHash Naming = iota
 	ByRecordHash
+
+	terms    = 2 // the set of index keys
+	setCount = 3
 )
 
-// Bucket returns the bucket of index.db that has the hashes of this kind.
-func (n Naming) Bucket() []byte {
-	if n == ByIDHash {
-		return idsBucket
-	}
-	return hashesBucket
+// nameKey returns the key of a record in a set of hashes.
+func nameKey(hash []byte, seq uint64) indexkey.Key {
+	return indexkey.Key{IndexKey: binary.BigEndian.Uint64(hash), At: indexkey.SortOf(0, 0, seq)}
+}
+
+// seqOf returns the sequence in a nameKey.
+func seqOf(key indexkey.Key) uint64 {
+	_, _, seq := key.At.Fields()
+	return seq
 }
 
 // Lookup looks for a record by one of its hashes.
@@ -33,21 +40,6 @@ type Lookup struct {
 	Kind       protocol.Kind // the kind of record that has the ID
 	Hash       [32]byte
 	Candidates []uint64 // records that the index has for the hash's first 8 bytes
-}
-
-// Prefix begins the look-up in the index on disk: see kv.Lookup.
-func (l *Lookup) Prefix() []byte {
-	l.Candidates = l.Candidates[:0]
-	return l.Hash[:8]
-}
-
-// Found takes one of the records that the index has.
-func (l *Lookup) Found(key, _ []byte) (more bool) {
-	if len(key) != 16 {
-		return false
-	}
-	l.Candidates = append(l.Candidates, binary.BigEndian.Uint64(key[8:]))
-	return true
 }
 
 // Matches reports whether the record has the hash. A replaced record has none.
@@ -61,15 +53,6 @@ func (l *Lookup) Matches(r *envelope.Decoded) bool {
 	return r.RecordHash == l.Hash
 }
 
-// AppendCandidates appends the records that a bucket of hashes has for the first 8 bytes of one.
-func AppendCandidates(found []uint64, cursor kv.Cursor, prefix []byte) []uint64 {
-	k, _ := kv.SeekWithin(cursor, prefix, len(prefix))
-	for ; len(k) == 16 && bytes.HasPrefix(k, prefix); k, _ = cursor.Next() {
-		found = append(found, binary.BigEndian.Uint64(k[8:]))
-	}
-	return found
-}
-
 // MaxAmendments bounds what is read of the revocations and successors of one assertion. All of them
 // are its own issuer's. A home accepts one revocation, so there are more only if a home breaks the
 // rules for its own issuers.
@@ -78,23 +61,132 @@ const MaxAmendments = 32
 // Amendments are what the index on disk has for an index key of amendments.
 type Amendments struct {
 	IndexKey uint64 // 0: nothing is looked up
-	prefix   [8]byte
-	read     int
-	Any      bool // there are amendments
-	Inactive bool // a revocation is among them
+	Any      bool   // there are amendments
+	Inactive bool   // a revocation is among them
 }
 
-// Prefix begins the look-up in the index on disk: see kv.Lookup.
-func (a *Amendments) Prefix() []byte {
-	a.read = 0
-	binary.BigEndian.PutUint64(a.prefix[:], a.IndexKey)
-	return a.prefix[:]
+// View answers look-ups from the file alone, in one transaction. It reports damage with a panic, as
+// package kv does, and allocates nothing once it has been used.
+type View struct {
+	path    string
+	cursors [setCount]runs.Cursor
 }
 
-// Found takes one of the amendments.
-func (a *Amendments) Found(_, value []byte) (more bool) {
-	a.read++
-	a.Any = true
-	a.Inactive = a.Inactive || len(value) == 8 && binary.BigEndian.Uint64(value) == indexkey.RevocationAttribute
-	return a.read < MaxAmendments
+// Open sets the transaction to read.
+func (v *View) Open(file *File, tx kv.Tx) {
+	v.path = file.Path
+	for i := range v.cursors {
+		v.cursors[i].Open(&file.sets[i], tx)
+	}
+}
+
+// Close drops all references to the file.
+func (v *View) Close() {
+	for i := range v.cursors {
+		v.cursors[i].Close()
+	}
+}
+
+// seekWithin goes to a key, and leaves out the entries with other index keys.
+func seekWithin(c *runs.Cursor, from indexkey.Key) {
+	c.Seek(from, indexkey.Key{IndexKey: from.IndexKey, At: indexkey.Last()})
+}
+
+// AppendCandidates appends the records that the file has for the first 8 bytes of the look-up's hash.
+func (v *View) AppendCandidates(found []uint64, l *Lookup) []uint64 {
+	defer kv.Ascribe(v.path)
+	c := &v.cursors[l.By]
+	seekWithin(c, nameKey(l.Hash[:], 0))
+	for e, more := c.Next(); more; e, more = c.Next() {
+		found = append(found, seqOf(e.Key))
+	}
+	return found
+}
+
+// FindAmendments fills in what the file has for their index key.
+func (v *View) FindAmendments(a *Amendments) {
+	defer kv.Ascribe(v.path)
+	c := &v.cursors[terms]
+	seekWithin(c, indexkey.Key{IndexKey: a.IndexKey})
+	for range MaxAmendments {
+		e, found := c.Next()
+		if !found {
+			return
+		}
+		a.Any = true
+		a.Inactive = a.Inactive || e.Attribute == indexkey.RevocationAttribute
+	}
+}
+
+// Batch gathers look-ups, so that a database answers many in one round trip. The zero value is empty.
+type Batch struct {
+	lookups    [terms][]*Lookup
+	amendments []*Amendments
+	view       View
+}
+
+// Ask adds a look-up of a record, whose Candidates Answer sets.
+func (b *Batch) Ask(l *Lookup) { b.lookups[l.By] = append(b.lookups[l.By], l) }
+
+// AskAmendments adds a look-up of amendments.
+func (b *Batch) AskAmendments(a *Amendments) { b.amendments = append(b.amendments, a) }
+
+// Answer does the look-ups in one view of the file, and empties the batch.
+func (b *Batch) Answer(file *File) error {
+	defer b.empty()
+	return file.Read(func(tx kv.Tx) error {
+		v := &b.view
+		v.Open(file, tx)
+		for by, lookups := range b.lookups {
+			for some := range slices.Chunk(lookups, runs.MaxExpected) {
+				v.cursors[by].Expect(len(some), func(i int) indexkey.Key { return nameKey(some[i].Hash[:], 0) })
+				for _, l := range some {
+					l.Candidates = v.AppendCandidates(l.Candidates[:0], l)
+				}
+			}
+		}
+		for some := range slices.Chunk(b.amendments, runs.MaxExpected) {
+			v.cursors[terms].Expect(len(some), func(i int) indexkey.Key {
+				return indexkey.Key{IndexKey: some[i].IndexKey}
+			})
+			for _, a := range some {
+				v.FindAmendments(a)
+			}
+		}
+		return nil
+	})
+}
+
+func (b *Batch) empty() {
+	b.view.Close()
+	for by := range b.lookups {
+		clear(b.lookups[by])
+		b.lookups[by] = b.lookups[by][:0]
+	}
+	clear(b.amendments)
+	b.amendments = b.amendments[:0]
+}
+
+// scan passes the entries of a set to visit, from a key on, until visit returns false.
+func (x *File) scan(set int, from indexkey.Key, visit func(indexkey.Key) bool) error {
+	return x.Read(func(tx kv.Tx) error {
+		var c runs.Cursor
+		c.Open(&x.sets[set], tx)
+		c.Seek(from, runs.End())
+		for {
+			if e, found := c.Next(); !found || !visit(e.Key) {
+				return nil
+			}
+		}
+	})
+}
+
+// HashesOf is Memtable.HashesOf for the file.
+func (x *File) HashesOf(seqs map[uint64]bool, named map[uint64]uint64) error {
+	return x.scan(int(ByRecordHash), indexkey.Key{}, func(key indexkey.Key) bool {
+		if seq := seqOf(key); seqs[seq] {
+			named[key.IndexKey] = seq
+		}
+		return true
+	})
 }

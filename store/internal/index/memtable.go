@@ -35,7 +35,7 @@ type Memtable struct {
 
 	// filter has a bit for each index key that the memtable may have, chosen by the index key's own
 	// bits, which are those of a hash. Most look-ups find their records on disk alone, and need not
-	// search the tree.
+	// search a shard.
 	filter [filterBits / 64]uint64
 }
 
@@ -43,9 +43,9 @@ type Memtable struct {
 // index keys, and sets one bit in eight.
 const filterBits = 1 << 22
 
-// NewMemtable returns an empty memtable.
-func NewMemtable() *Memtable {
-	return &Memtable{ids: make(map[shortHash]uint64), hashes: make(map[shortHash]uint64)}
+// NewMemtable returns an empty memtable, with room for the hashes of so many records.
+func NewMemtable(records int) *Memtable {
+	return &Memtable{ids: make(map[shortHash]uint64, records), hashes: make(map[shortHash]uint64, records)}
 }
 
 // Names are the hashes that a record is looked up by.
@@ -77,14 +77,9 @@ func (m *Memtable) Add(n *Names, indexKeys *indexkey.Set) {
 
 // set adds an entry, or changes its attribute.
 func (m *Memtable) set(e indexkey.Entry) {
-	m.addToFilter(e.IndexKey)
-	m.indexKeys.Set(e)
-}
-
-// addToFilter sets the bit of an index key.
-func (m *Memtable) addToFilter(indexKey uint64) {
-	bit := indexKey % filterBits
+	bit := e.IndexKey % filterBits
 	m.filter[bit/64] |= 1 << (bit % 64)
+	m.indexKeys.Set(e)
 }
 
 // mayHave is false if the memtable has no entries with the index key.

@@ -1,11 +1,11 @@
 package index
 
 import (
-	"encoding/binary"
 	"slices"
 	"sync"
 
 	"mirnode/store/internal/indexkey"
+	"mirnode/store/internal/runs"
 	"mirnode/store/kv"
 )
 
@@ -21,7 +21,8 @@ type Reader struct {
 
 // Open sets the view of the file to read.
 func (r *Reader) Open(file *File, view kv.Tx) {
-	r.disk = diskSource{cursor: view.Bucket(KeysBucket).Cursor(), file: file.Path}
+	r.disk.file = file.Path
+	r.disk.cursor.Open(&file.sets[terms], view)
 }
 
 // Choose sets the memtables to read, the newest first, and the lock that guards them. Their entries of
@@ -42,7 +43,7 @@ func (r *Reader) Close() {
 	for i := range r.memory {
 		r.memory[i].lock, r.memory[i].memtable = nil, nil
 	}
-	r.disk.cursor = nil
+	r.disk.cursor.Close()
 }
 
 // Start goes to a key, or, with after, past it.
@@ -85,7 +86,7 @@ type mergedSources struct{ sources []source }
 
 func (m *mergedSources) next() (best indexkey.Entry, found bool) {
 	for _, s := range m.sources {
-		if e, ok := s.peek(); ok && (!found || indexkey.Compare(e.Key, best.Key) < 0) {
+		if e, ok := s.peek(); ok && (!found || e.Less(best.Key)) {
 			best, found = e, true
 		}
 	}
@@ -151,31 +152,17 @@ func (s *memtableSource) next() {
 
 // diskSource reads index.db.
 type diskSource struct {
-	cursor   kv.Cursor
-	file     string
-	indexKey uint64
-	at       indexkey.Entry
-	valid    bool
-	name     [indexkey.Bytes]byte // of the key that it starts at
+	cursor runs.Cursor
+	file   string
+	at     indexkey.Entry
+	valid  bool
 }
 
 func (s *diskSource) start(from indexkey.Key, after bool) {
 	defer kv.Ascribe(s.file)
-	s.indexKey = from.IndexKey
-	s.read(kv.SeekWithin(s.cursor, from.AppendTo(s.name[:0]), 8))
-	if s.valid && after && s.at.Key == from {
+	seekWithin(&s.cursor, from)
+	if s.at, s.valid = s.cursor.Next(); s.valid && after && s.at.Key == from {
 		s.next()
-	}
-}
-
-func (s *diskSource) read(k, v []byte) {
-	if s.valid = len(k) == indexkey.Bytes; !s.valid {
-		return
-	}
-	s.at = indexkey.Entry{Key: indexkey.Parse(k)}
-	s.valid = s.at.IndexKey == s.indexKey
-	if len(v) == 8 {
-		s.at.Attribute = binary.BigEndian.Uint64(v)
 	}
 }
 
@@ -183,5 +170,5 @@ func (s *diskSource) peek() (indexkey.Entry, bool) { return s.at, s.valid }
 
 func (s *diskSource) next() {
 	defer kv.Ascribe(s.file)
-	s.read(s.cursor.Next())
+	s.at, s.valid = s.cursor.Next()
 }
