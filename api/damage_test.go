@@ -9,10 +9,11 @@ import (
 	"strings"
 	"testing"
 
+	"mirnode/internal/testkit/traces"
 	"mirnode/protocol"
 )
 
-// spoil overwrites some bytes in the middle of a document in the store's file.
+// spoil overwrites some bytes in the middle of a document, or of a part of one, in the store's file.
 func (f *fixture) spoil(t testing.TB, document []byte) {
 	t.Helper()
 	path := filepath.Join(f.dir, "log.db")
@@ -56,7 +57,7 @@ func TestADamagedClaim(t *testing.T) {
 		}
 	}
 	all := listed()
-	f.spoil(t, claims[4].Raw())
+	f.spoil(t, traces.Binary(claims[4].Sig))
 	if ids := listed(); len(ids) != 8 || strings.Join(ids, " ") != strings.Replace(strings.Join(all, " "), claims[4].ID()+" ", "", 1) {
 		t.Errorf("%d claims are listed: %v", len(ids), ids)
 	}

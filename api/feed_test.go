@@ -22,6 +22,7 @@ import (
 	"mirnode/client"
 	"mirnode/feed"
 	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/traces"
 	"mirnode/translog"
 )
 
@@ -94,7 +95,7 @@ func TestClaimsAndKeysInTheFeed(t *testing.T) {
 			t.Errorf("%s: %+v", query, page)
 		}
 	}
-	if stored, _ := os.ReadFile(f.feed.Path); strings.Contains(string(stored), own.Subject) {
+	if stored, _ := os.ReadFile(f.feed.Path); traces.In(stored, own.Subject) {
 		t.Error("the feed's file has a subject, which no erasure reaches")
 	}
 	for _, wrong := range []string{"types=claim", "cursor=now", "cursor=9" + first.ID, "x-api-key=" + shop.apiKey} {

@@ -81,7 +81,7 @@ func TestAFloodStaysWithinItsBudget(t *testing.T) {
 			network := floodNetwork(t)
 			network.config.Storage.DomainMBPerDay = c.megabytes
 			n, grown := floodUntilRefused(t, network, c.spaces, c.most)
-			if grown > c.most || grown < c.most/2 {
+			if grown > c.most || grown < c.most/3 { // a budget counts claims as if they could not be packed
 				t.Errorf("the store grew by %d bytes with a budget of %d", grown, c.most)
 			}
 			status, header, answer := post(t, n.URL()+"/claims", pad(claim(t, "host0.spam.test", 1e6), c.spaces))

@@ -1,13 +1,13 @@
 package store_test
 
 import (
-	"bytes"
 	"errors"
 	"os"
 	"path/filepath"
 	"testing"
 	"time"
 
+	"mirnode/internal/testkit/traces"
 	"mirnode/store"
 )
 
@@ -75,12 +75,10 @@ func TestErasedClaimLeavesReasonAndCannotComeBack(t *testing.T) {
 func TestErasedBytesLeaveTheFileOnceItsPagesAreUsedAgain(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir, store.Options{})
-	secret := []byte(`"order":"00000000000000000000000000000000000000000000000000000000000000000000000000000004242"`)
 	claim := made{id: 4242, padding: 82}.claim(t)
-	if !bytes.Contains(claim.Raw(), secret) {
-		t.Fatalf("the claim is %s", claim.Raw())
-	}
+	secrets := []string{string(claim.Metadata()), claim.Sig}
 	mustAppend(t, s, claim)
+	checkTraces(t, filepath.Join(dir, "log.db"), true, secrets...)
 	if err := s.EraseClaim(t.Context(), claim.SigHash(), "asked for", nil); err != nil {
 		t.Fatal(err)
 	}
@@ -91,8 +89,18 @@ func TestErasedBytesLeaveTheFileOnceItsPagesAreUsedAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, name := range []string{"log.db", "index.db"} {
-		if data, err := os.ReadFile(filepath.Join(dir, name)); err != nil || bytes.Contains(data, secret) {
-			t.Errorf("%s still has the claim's bytes (%v)", name, err)
+		checkTraces(t, filepath.Join(dir, name), false, secrets...)
+	}
+}
+
+// checkTraces checks that a file has all of these texts, or none of them, in any form. A test that
+// expects none must first show that the search finds them, or it proves nothing.
+func checkTraces(t *testing.T, path string, want bool, texts ...string) {
+	t.Helper()
+	data := readFile(t, path)
+	for _, text := range texts {
+		if got := traces.In(data, text); got != want {
+			t.Errorf("searching %s for %s gives %t, want %t", filepath.Base(path), text, got, want)
 		}
 	}
 }

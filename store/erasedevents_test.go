@@ -1,10 +1,7 @@
 package store_test
 
 import (
-	"bytes"
-	"encoding/hex"
 	"errors"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -129,8 +126,9 @@ func TestErasureStoresNothingOfTheSubject(t *testing.T) {
 		t.Fatal(err)
 	}
 	person := protocol.Subject("shop.example.com", "4711")
-	gone := resigned(t, made{id: 1}.claim(t), 2, subject(0), person)
+	gone := resigned(t, made{id: 1, typ: "shop.example.com:slipper.bought"}.claim(t), 2, subject(0), person)
 	mustAppend(t, s, gone)
+	checkTraces(t, filepath.Join(dir, "log.db"), true, person, gone.Type, gone.Sig)
 	if err := s.EraseClaim(t.Context(), gone.SigHash(), "asked for", nil); err != nil {
 		t.Fatal(err)
 	}
@@ -140,11 +138,5 @@ func TestErasureStoresNothingOfTheSubject(t *testing.T) {
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
-	stored, err := os.ReadFile(filepath.Join(dir, "log.db"))
-	binary, _ := hex.DecodeString(person)
-	for _, part := range [][]byte{[]byte(person), binary, []byte(gone.Type)} {
-		if err != nil || bytes.Contains(stored, part) {
-			t.Errorf("log.db has %q (%v)", part, err)
-		}
-	}
+	checkTraces(t, filepath.Join(dir, "log.db"), false, person, gone.Type, gone.Sig)
 }

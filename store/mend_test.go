@@ -3,6 +3,7 @@ package store_test
 import (
 	"bytes"
 	"context"
+	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -11,12 +12,13 @@ import (
 	"testing"
 
 	"mirnode/internal/testkit/testtier"
+	"mirnode/internal/testkit/traces"
 	"mirnode/protocol"
 	"mirnode/store"
 )
 
 // spoilings are the ways in which a record in log.db is damaged beyond what a checksum mends. at is
-// the offset of its document's text, found once for each copy.
+// the offset of its signature, found once for each copy.
 var spoilings = map[string]func(data []byte, at int, record [32]byte){
 	"document": func(data []byte, at int, _ [32]byte) { copy(data[at:], "rot in many bytes") },
 	"envelope": func(data []byte, at int, record [32]byte) {
@@ -36,7 +38,7 @@ func spoilRecord(t *testing.T, dir string, claim *protocol.Claim, how func(data 
 	spoil(t, filepath.Join(dir, "log.db"), func(data []byte) {
 		found := 0
 		for at := 0; ; found++ {
-			next := bytes.Index(data[at:], []byte(claim.Sig))
+			next := bytes.Index(data[at:], traces.Binary(claim.Sig))
 			if next < 0 {
 				break
 			}
@@ -154,9 +156,9 @@ func TestAChangedByteIsMended(t *testing.T) {
 			claims[id] = crashClaim(uint64(id)).claim(t)
 		}
 		mustAppend(t, s, claims...)
-		length := 100 + len(claims[5].Raw())
 		spoilRecord(t, dir, claims[5], func(data []byte, at int, record [32]byte) {
 			status := bytes.LastIndex(data[:at], record[:]) - 12
+			length := at + ed25519.SignatureSize + len(`"}`) - status
 			data[status+random.IntN(length)] ^= byte(1 + random.IntN(255))
 		})
 		if damaged := damagedIn(t, s, claims); !slices.Equal(damaged, []int{5}) {

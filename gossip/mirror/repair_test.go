@@ -12,6 +12,7 @@ import (
 
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
+	"mirnode/internal/testkit/traces"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -25,7 +26,11 @@ func damage(t *testing.T, dir string, list ...*protocol.Claim) {
 		t.Fatal(err)
 	}
 	for _, claim := range list {
-		data = bytes.ReplaceAll(data, []byte(claim.Sig), bytes.Repeat([]byte("x"), len(claim.Sig)))
+		sig := traces.Binary(claim.Sig)
+		if !bytes.Contains(data, sig) {
+			t.Fatalf("%s is not in the file", claim.ID())
+		}
+		data = bytes.ReplaceAll(data, sig, bytes.Repeat([]byte("x"), len(sig)))
 	}
 	file, err := os.OpenFile(path, os.O_WRONLY, 0)
 	if err != nil {

@@ -27,6 +27,7 @@ import (
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/testnet"
 	"mirnode/internal/testkit/testtier"
+	"mirnode/internal/testkit/traces"
 )
 
 const (
@@ -294,7 +295,7 @@ func findSecrets(t *testing.T, dir string, secrets []string) {
 		data, err := os.ReadFile(path)
 		files++
 		for _, secret := range secrets {
-			if bytes.Contains(data, []byte(secret)) {
+			if traces.In(data, secret) {
 				t.Errorf("%s has %q in clear", path, secret)
 			}
 		}

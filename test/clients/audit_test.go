@@ -25,6 +25,7 @@ import (
 	"mirnode/cluster"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/testkit/traces"
 	"mirnode/protocol"
 	"mirnode/store/kv"
 	"mirnode/translog"
@@ -202,7 +203,7 @@ func TestWhoAskedAboutMe(t *testing.T) {
 
 	// The third node was asked, and has neither in its access log nor in its own about whom.
 	for _, path := range []string{filepath.Join(c.Node(2).DataDir, "audit.db"), c.Node(2).LogFile} {
-		if data, _ := os.ReadFile(path); !bytes.Contains(data, []byte("/peers/queries")) || bytes.Contains(data, []byte(claim.Subject)) {
+		if data, _ := os.ReadFile(path); !bytes.Contains(data, []byte("/peers/queries")) || traces.In(data, claim.Subject) {
 			t.Errorf("%s lacks the request, or has the subject", path)
 		}
 	}

@@ -20,6 +20,7 @@ import (
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/dnstest"
 	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/testkit/traces"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
@@ -167,7 +168,7 @@ func TestPrivateEventsStayPrivate(t *testing.T) {
 	searchFolder(t, c.Node(1).LogFile, secrets)
 }
 
-// searchFolder fails the test if a file contains one of the secrets, or if there are no files.
+// searchFolder fails the test if a file contains one of the secrets in any form, or if there are no files.
 func searchFolder(t *testing.T, root string, secrets []string) {
 	t.Helper()
 	read := 0
@@ -178,7 +179,7 @@ func searchFolder(t *testing.T, root string, secrets []string) {
 		data, err := os.ReadFile(path)
 		read += len(data)
 		for _, secret := range secrets {
-			if strings.Contains(string(data), secret) {
+			if traces.In(data, secret) {
 				t.Errorf("%s has %q", path, secret)
 			}
 		}

@@ -34,8 +34,9 @@ const (
 	indexBytes            = 512 // its log entry, its tiles and its index keys, in partly filled pages
 )
 
-// Cost estimates how many bytes a record takes on disk. It counts the document as it was received,
-// the unused rest of its page, its log entry and its index keys.
+// Cost estimates how many bytes a record takes on disk at most. It counts the document as it was
+// received, the unused rest of its page, its log entry and its index keys. It ignores what packing
+// saves, because a sender can write a claim so that it cannot be packed.
 func Cost(record protocol.Record) int64 { return costOf(record.Raw()) }
 
 func costOf(document []byte) int64 {

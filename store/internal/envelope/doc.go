@@ -10,7 +10,8 @@
 //	       5 assertion, 6 revocation, 7 issuer record, 8 edit of metadata, 9 content code,
 //	       255 a declaration
 //	 2  1  state: bit 0 erased, bit 1 no locators, bit 2 further log positions; of an assertion
-//	       bit 3 amended, bit 4 its payload has more than the required members
+//	       bit 3 amended, bit 4 its payload has more than the required members; of a claim
+//	       bit 5 packed
 //	 3  1  provenance: bit 0 well-known, 1 dns, 2 file, 3 DNSSEC,
 //	       bits 4-5 form (0 unknown, 1 text, 2 sdk), bit 6 a quorum vouched for the key
 //	 4  8  ingestedAt, Unix milliseconds: when this node took the record in
@@ -44,6 +45,23 @@
 // bytes), and is parsed instead. The checksum finds bit rot. It does not protect against people,
 // who can compute another one.
 //
+// # Packed claims
+//
+// A packed claim has six pieces in place of its locators and its document, and then the rest of the
+// document. Each piece ends with the value of one member, and they follow the document's order:
+//
+//	1  bits 0-2 the member: 0 type, 1 domain, 2 subject, 3 timestamp, 4 keyFingerprint, 5 sig;
+//	   bits 3-6 the lead-in, a usual text before that member's value, such as ","sig":" (0: none);
+//	   bit 7 other text comes before the lead-in
+//	   that other text, if there is any, after its length (a varint)
+//	   the value: a subject or a fingerprint as 32 bytes, a signature as 64, a core type as its
+//	   number (1), another type as 0 and a text, and a domain or a timestamp as a text
+//
+// So white space, the order of the members and metadata are all kept, and a claim of 355 bytes
+// takes 170. pack.go lists the lead-ins and the types. [Encode] unpacks what it has packed, and
+// stores the claim as text unless the result is exactly the document. Claims that were written
+// before version 7 of log.db are text too, until [Repack] converts them.
+//
 // # Facts
 //
 // The facts of a record are what indexes and look-ups need of it without parsing. Those of a claim
@@ -67,4 +85,5 @@
 // [Encode] makes an envelope in the caller's goroutine. The committer completes it with [SetIngested]
 // and [SetPosition]. Any change, also by [MarkAmended], [MarkFurther] or [Stub], must be followed by
 // [Seal]. [Decoded.Decode] checks the checksum, and reads an envelope without copying its document.
+// It unpacks a claim into memory that it uses again.
 package envelope

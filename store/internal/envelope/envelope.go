@@ -28,7 +28,8 @@ const (
 	stateFurther    = 1 << 2
 	stateAmended    = 1 << 3
 	stateTexts      = 1 << 4
-	stateKnown      = 0b1_1111
+	statePacked     = 1 << 5
+	stateKnown      = 0b11_1111
 
 	// namedKind stands for the kind of a declaration, whose name takes the place of the ID's hash.
 	namedKind = 0xff
@@ -73,15 +74,9 @@ func Encode(r Record, of protocol.Record) ([]byte, error) {
 	if kind == 0 || of.Kind() != r.Kind {
 		return nil, fmt.Errorf("records of the kind %q are not kept", r.Kind)
 	}
-	raw := r.Raw
-	var buffer [maxFactBytes]byte
-	facts, state := appendFacts(buffer[:0], of, raw)
-	if len(facts) == 0 {
-		state |= stateNoLocators
-	}
 	b := make([]byte, 0, FixedBytes+2+len(r.Provenance.Flags)*(1+MaxFlagBytes)+
-		len(r.Provenance.Quorum)*(1+maxObserverBytes)+12+len(facts)+len(raw))
-	b = append(b, envelopeVersion, kind, state, bits)
+		len(r.Provenance.Quorum)*(1+maxObserverBytes)+12+maxFactBytes+len(r.Raw))
+	b = append(b, envelopeVersion, kind, 0, bits)
 	b = binary.BigEndian.AppendUint64(b, 0)
 	b = append(b, r.RecordHash[:]...)
 	b = append(b, id[:]...)
@@ -92,7 +87,24 @@ func Encode(r Record, of protocol.Record) ([]byte, error) {
 	}
 	b = binary.BigEndian.AppendUint64(b, uint64(r.ClaimedAt.Unix()))
 	b = binary.BigEndian.AppendUint32(b, uint32(r.ClaimedAt.Nanosecond()))
-	return append(append(b, facts...), raw...), nil
+	b, state := appendBody(b, of, r.Raw)
+	b[stateOffset] = state
+	return b, nil
+}
+
+// appendBody appends a packed claim, or else a record's facts and its document. It returns the bits
+// of the state that describe what it has appended.
+func appendBody(b []byte, of protocol.Record, raw []byte) (_ []byte, state byte) {
+	if claim, ok := of.(*protocol.Claim); ok {
+		if packed, ok := appendPacked(b, raw, claim); ok {
+			return packed, statePacked
+		}
+	}
+	withFacts, state := appendFacts(b, of, raw)
+	if len(withFacts) == len(b) {
+		state |= stateNoLocators
+	}
+	return append(withFacts, raw...), state
 }
 
 // appendTexts appends a number of short texts, each with its length.
@@ -217,6 +229,8 @@ type Decoded struct {
 	Record
 	// of a claim, the texts of its index keys, usually within Raw; the domain as the claim has it
 	Subject, Domain, Type []byte
+	fingerprint           []byte // of a packed claim's key, within Raw
+	buffer                []byte // memory for the documents of packed claims, which Decode uses again
 	// of an assertion, a revocation, an issuer record, an edit: see the package comment; empty if it must be
 	// parsed
 	facts []byte
@@ -248,15 +262,18 @@ var (
 )
 
 // Decode decodes an envelope. With copyRaw the result shares no memory with it; otherwise
-// Raw is a part of it, good until the transaction ends.
+// Raw may be a part of it, good until the transaction ends.
 func Decode(seq uint64, b []byte, copyRaw bool) (r Decoded, err error) {
 	err = r.Decode(seq, b, copyRaw)
 	return r, err
 }
 
-// Decode is Decode in place. After an error the record is invalid.
+// Decode is Decode in place. Without copyRaw, the next call may overwrite Raw. After an error the
+// record is invalid.
 func (r *Decoded) Decode(seq uint64, b []byte, copyRaw bool) error {
+	buffer := r.buffer
 	*r = Decoded{}
+	r.buffer = buffer
 	if len(b) < FixedBytes || b[0] != envelopeVersion || b[stateOffset]&^stateKnown != 0 || !r.decodeKind(b) {
 		return errEnvelope
 	}
@@ -290,6 +307,9 @@ func (r *Decoded) Decode(seq uint64, b []byte, copyRaw bool) error {
 		return errEnvelope
 	}
 	r.ClaimedAt = time.Unix(int64(binary.BigEndian.Uint64(rest)), int64(binary.BigEndian.Uint32(rest[8:]))).UTC()
+	if b[stateOffset]&statePacked != 0 {
+		return r.decodePacked(rest[12:], copyRaw)
+	}
 	return r.decodeBody(rest[12:], b[stateOffset]&stateNoLocators == 0, copyRaw)
 }
 

@@ -57,7 +57,7 @@ func FuzzEnvelope(f *testing.F) {
 		if err != nil || !bytes.Equal(copied.Raw, r.Raw) || !bytes.Equal(copied.Subject, r.Subject) || copied.Erased != r.Erased {
 			t.Errorf("decoding again: %+v, %v", copied, err)
 		}
-		if !r.Erased && len(r.Raw) > len(b)-envelope.FixedBytes {
+		if !r.Erased && len(r.Raw) > len(b)-envelope.FixedBytes+256 { // the most that packing saves
 			t.Errorf("a body of %d bytes in an envelope of %d", len(r.Raw), len(b))
 		}
 	})

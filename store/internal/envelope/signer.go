@@ -35,6 +35,9 @@ func (r *Record) ClaimSigner() (domain, fingerprint []byte) {
 
 // ClaimFingerprint is ClaimSigner for the fingerprint alone, and takes less than half the time.
 func (r *Decoded) ClaimFingerprint() []byte {
+	if r.fingerprint != nil {
+		return r.fingerprint
+	}
 	if bytes.IndexByte(r.Raw, '\\') < 0 {
 		if fingerprint := onlyText(r.Raw, fingerprintEnd); fingerprint != nil {
 			return fingerprint

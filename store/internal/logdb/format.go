@@ -78,7 +78,9 @@ type Header struct {
 func LogKey(number uint32) []byte { return binary.BigEndian.AppendUint32(nil, number) }
 
 // format is the history of log.db: docs/spec/storage.md names the commit of each version.
-var format = dbfile.Format{First: 3, Steps: []dbfile.Step{createBuckets, addCodes, addDeclarations, addFurtherCodes}}
+var format = dbfile.Format{First: 3, Steps: []dbfile.Step{
+	createBuckets, addCodes, addDeclarations, addFurtherCodes, allowPackedClaims,
+}}
 
 func createBuckets(tx kv.Tx) error {
 	for _, name := range slices.Concat(
@@ -108,6 +110,10 @@ func addCodes(tx kv.Tx) error {
 // addFurtherCodes is the step to version 6 of log.db, which has the skipped records of further codes
 // fetched.
 func addFurtherCodes(tx kv.Tx) error { return missSkipped(tx, protocol.KindFurtherCodes) }
+
+// allowPackedClaims is the step to version 7 of log.db. It changes only the version, so that earlier
+// programs refuse the file instead of taking its packed claims for damage.
+func allowPackedClaims(kv.Tx) error { return nil }
 
 // missSkipped makes the bodies of these kinds missing, for all entries that an earlier version has
 // processed without knowing the kinds.

@@ -32,8 +32,8 @@ func (c *Cursor) Record(seq uint64) (r envelope.Decoded, err error) {
 	return r, err
 }
 
-// Read reads a record. Without copyRaw its document lies in the file's pages, and is good until the
-// transaction ends.
+// Read reads a record. Without copyRaw its document lies in the file's pages or in r's own memory,
+// and is good until the transaction ends or r is read into again.
 func (c *Cursor) Read(r *envelope.Decoded, seq uint64, copyRaw bool) (err error) {
 	defer func() {
 		if reason := recover(); reason != nil {
