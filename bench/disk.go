@@ -7,10 +7,8 @@ import (
 	"path/filepath"
 )
 
-const (
-	diskClaimBytes = 353 // a typical claim without metadata
-	diskTarget     = 700 // bytes of disk for each of them
-)
+// diskTarget is the bytes of disk for a typical claim without metadata, which has 355 bytes.
+const diskTarget = 530
 
 // benchDisk measures the bytes that a store uses for each claim, once its whole index is on disk.
 func benchDisk(ctx context.Context, w *suite) (_ []Measurement, err error) {
@@ -20,7 +18,7 @@ func benchDisk(ctx context.Context, w *suite) (_ []Measurement, err error) {
 	}
 	defer func() { err = errors.Join(err, s.Close()) }()
 	count := w.Batch * 3 / 2
-	bytes, err := filler{corpus: w.corpus, subject: fiveEach, bytes: diskClaimBytes}.fill(ctx, s, 0, count)
+	bytes, err := filler{corpus: w.corpus, subject: fiveEach, plain: true}.fill(ctx, s, 0, count)
 	if err == nil {
 		err = s.FlushIndex(ctx)
 	}

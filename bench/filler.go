@@ -2,8 +2,10 @@ package bench
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/base64"
 	"encoding/binary"
+	"encoding/hex"
 	"fmt"
 	"math/rand/v2"
 	"sync/atomic"
@@ -22,8 +24,14 @@ type filler struct {
 	corpus *corpus
 	// subject returns the number of the subject of claim i, given a random number.
 	subject func(i int, random uint64) uint64
-	// bytes is the length of each claim; 0 for a claim with the metadata of the corpus.
-	bytes int
+	// plain gives claims no metadata and a short domain, so that they have 355 bytes on average.
+	plain bool
+}
+
+// fillerSubject returns the subject with this number. It is a hash, as real subjects are.
+func fillerSubject(number uint64) string {
+	sum := sha256.Sum256(binary.BigEndian.AppendUint64(nil, number))
+	return hex.EncodeToString(sum[:])
 }
 
 // fiveEach gives a subject five claims on average, however many there are. They lie scattered over
@@ -41,20 +49,17 @@ func (f filler) claim(i int) (*protocol.Claim, error) {
 	}
 	d, typ := dice.IntN(corpusDomains), c.types[dice.IntN(len(c.types))]
 	domain := c.domain(d)
-	if f.bytes > 0 { // the shortest texts, and spaces for the rest
+	if f.plain {
 		domain = fmt.Sprintf("s%02d.example", d)
 	}
 	document := fmt.Appendf(make([]byte, 0, 512),
-		`{"mir":1,"type":"%s","domain":"%s","subject":"%064x","timestamp":"%s","keyFingerprint":"%s","sig":"%s"`,
-		typ, domain, f.subject(i, dice.Uint64()),
+		`{"mir":1,"type":"%s","domain":"%s","subject":"%s","timestamp":"%s","keyFingerprint":"%s","sig":"%s"`,
+		typ, domain, fillerSubject(f.subject(i, dice.Uint64())),
 		c.start.Add(time.Duration(dice.IntN(365*24*3600))*time.Second).Format(time.RFC3339),
 		c.fingerprints[d], base64.RawURLEncoding.EncodeToString(sig[:]))
-	if f.bytes == 0 {
+	if !f.plain {
 		document = fmt.Appendf(document, `,"metadata":{"count":%d,"currency":"USD","order":"o-%x"}`, i%9+1,
 			dice.Uint64())
-	}
-	for len(document)+1 < f.bytes {
-		document = append(document, ' ')
 	}
 	return protocol.ParseClaim(append(document, '}'))
 }

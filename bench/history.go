@@ -30,7 +30,7 @@ func benchHistory(ctx context.Context, w *suite) ([]Measurement, error) {
 	}
 	var times []float64
 	for range historyRounds {
-		took, err := firstCounts(ctx, dir, fmt.Sprintf("%064x", 0), w.size)
+		took, err := firstCounts(ctx, dir, fillerSubject(0), w.size)
 		if err != nil {
 			return nil, err
 		}
