@@ -43,8 +43,14 @@ func each(dir string, use func(*kv.Bolt) error, more ...string) error {
 	return nil
 }
 
-// Compact rewrites the databases of a stopped node without their free pages, which may hold what was erased.
-func Compact(dir string) error { return each(dir, (*kv.Bolt).Compact, "store/index.db") }
+// Compact rewrites the databases of a stopped node without their free pages, which may hold what was erased. It
+// first upgrades the store and packs its claims: see [store.Tidy].
+func Compact(dir string) error {
+	if err := store.Tidy(filepath.Join(dir, filepath.Dir(LogFile))); err != nil {
+		return err
+	}
+	return each(dir, (*kv.Bolt).Compact, "store/index.db")
+}
 
 // Check reads all of a stopped node's data. Like a start, it upgrades the store and builds a missing index.
 func Check(ctx context.Context, dir string, want Expect) (r Report, err error) {

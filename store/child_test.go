@@ -19,7 +19,9 @@ func runChild() bool {
 	if part == "" {
 		return false
 	}
-	parts := map[string]func(dir string) error{"append": appendForever, "disk full": fillTheDisk, "migrate": migrateSlowly}
+	parts := map[string]func(dir string) error{
+		"append": appendForever, "disk full": fillTheDisk, "migrate": migrateSlowly, "upgrade": upgrade,
+	}
 	if err := parts[part](os.Getenv(childVariable + "_DIR")); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)

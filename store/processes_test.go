@@ -75,6 +75,9 @@ func TestProcessesOnPostgres(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) { test(t, pg.URL(name)) })
 	}
+	for _, release := range releases {
+		t.Run(release, func(t *testing.T) { testDatabaseOfARelease(t, pg.URL("release_"+release), release) })
+	}
 }
 
 // A new process that is started beside an earlier release must not change the format under it.

@@ -29,7 +29,10 @@ import (
 	"mirnode/store/kv"
 )
 
-var claimsBucket, eventsBucket, idsBucket = []byte("private claims"), []byte("private events"), []byte("private ids")
+// ClaimsBucket is the name of the bucket that holds the claims themselves.
+var ClaimsBucket = []byte("private claims")
+
+var eventsBucket, idsBucket = []byte("private events"), []byte("private ids")
 
 const (
 	markBytes  = 16 // of each half of an Event, and of a sigHash in a key
@@ -62,7 +65,7 @@ func Open(tx kv.Tx) (db DB, exists bool) {
 	if db.events = tx.Bucket(eventsBucket); db.events == nil {
 		return db, false
 	}
-	db.claims, db.ids = tx.Bucket(claimsBucket), tx.Bucket(idsBucket)
+	db.claims, db.ids = tx.Bucket(ClaimsBucket), tx.Bucket(idsBucket)
 	return db, true
 }
 
@@ -73,7 +76,7 @@ func Create(tx kv.Tx) (DB, error) {
 	}
 	var db DB
 	var failed [3]error
-	db.claims, failed[0] = tx.CreateBucket(claimsBucket)
+	db.claims, failed[0] = tx.CreateBucket(ClaimsBucket)
 	db.events, failed[1] = tx.CreateBucket(eventsBucket)
 	db.ids, failed[2] = tx.CreateBucket(idsBucket)
 	return db, errors.Join(failed[:]...)
@@ -256,6 +259,18 @@ func Decode(key indexkey.Key, value []byte) (*Claim, error) {
 		return nil, fmt.Errorf("%w: %w", ErrDamaged, err)
 	}
 	return claim, nil
+}
+
+// Repack is [envelope.Repack] for a key and a value of [ClaimsBucket].
+func Repack(key, value []byte) []byte {
+	if len(key) != indexkey.Bytes || len(value) <= protocol.SaltBytes {
+		return nil
+	}
+	packed := envelope.Repack(indexkey.Parse(key).At.Seq(), value[protocol.SaltBytes:])
+	if packed == nil {
+		return nil
+	}
+	return slices.Concat(value[:protocol.SaltBytes], packed)
 }
 
 // Put writes the claim of an event that is neither held nor erased, and returns its sequence. The
