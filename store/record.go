@@ -3,7 +3,6 @@ package store
 import (
 	"errors"
 	"fmt"
-	"slices"
 
 	"mirnode/protocol"
 	"mirnode/store/internal/dbfile"
@@ -129,11 +128,7 @@ func RecordDamaged(err error) bool {
 }
 
 // keep returns a copy that is good for longer than the transaction.
-func keep(r *Record) Record {
-	kept := *r
-	kept.Raw, kept.Positions = slices.Clone(r.Raw), slices.Clone(r.Positions)
-	return kept
-}
+func keep(r *Record) Record { return envelope.Keep(r) }
 
 // The first log position of a record is in its envelope. Further ones are in a bucket of their own.
 // Most records have none there, and their envelopes say so.

@@ -229,7 +229,6 @@ type Decoded struct {
 	Record
 	// of a claim, the texts of its index keys, usually within Raw; the domain as the claim has it
 	Subject, Domain, Type []byte
-	fingerprint           []byte // of a packed claim's key, within Raw
 	buffer                []byte // memory for the documents of packed claims, which Decode uses again
 	// of an assertion, a revocation, an issuer record, an edit: see the package comment; empty if it must be
 	// parsed

@@ -42,8 +42,11 @@ func roundTrip(t failer, c *protocol.Claim, into *envelope.Decoded) []byte {
 		if err := into.Decode(7, encoded, copyRaw); err != nil || !bytes.Equal(into.Raw, c.Raw()) {
 			t.Fatalf("stored %q, and read %q, %v", c.Raw(), into.Raw, err)
 		}
-		got := []string{string(into.Subject), string(into.Domain), string(into.Type), string(into.ClaimFingerprint())}
-		if want := []string{c.Subject, c.Domain, c.Type, c.KeyFingerprint}; !slices.Equal(got, want) {
+		signer, _ := into.ClaimSigner()
+		got := []string{
+			string(into.Subject), string(into.Domain), string(signer), string(into.Type), string(into.ClaimFingerprint()),
+		}
+		if want := []string{c.Subject, c.Domain, c.Domain, c.Type, c.KeyFingerprint}; !slices.Equal(got, want) {
 			t.Fatalf("the values of %s were read as %q", c.Raw(), got)
 		}
 	}

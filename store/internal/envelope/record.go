@@ -2,6 +2,7 @@ package envelope
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"mirnode/protocol"
@@ -65,6 +66,16 @@ type Record struct {
 	Positions []LogPosition
 	// Own: the current local log has the record, and so a receipt for it.
 	Own bool
+
+	signer signerSpans // only while the store lends a packed claim to a caller
+}
+
+// Keep returns a copy of a record that was read, which stays valid after the next read.
+func Keep(r *Record) Record {
+	kept := *r
+	kept.Raw, kept.Positions = slices.Clone(r.Raw), slices.Clone(r.Positions)
+	kept.signer = signerSpans{} // so that a record is equal to itself, however it was stored
+	return kept
 }
 
 // ErasedError means that the claim was erased. Its body is gone; its log positions and its IDHash

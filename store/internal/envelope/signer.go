@@ -13,12 +13,24 @@ const (
 	fingerprintEnd = `Fingerprint"`
 )
 
+// signerSpans are where unpacking has put a claim's domain and fingerprint. Not having to search for
+// them saves a list of claims about as much time as the unpacking takes.
+type signerSpans struct {
+	length              int // of the document; 0 if the spans are unknown
+	domain, fingerprint span
+}
+
+func (s *signerSpans) fit(document []byte) bool { return s.length > 0 && s.length == len(document) }
+
 // ClaimSigner returns the domain of a claim, as the claim has it, and the fingerprint of its key.
 // They are usually parts of Raw, so that a list of claims costs no parsing. Both are nil for
 // another record.
 func (r *Record) ClaimSigner() (domain, fingerprint []byte) {
 	if r.Kind != protocol.KindClaim {
 		return nil, nil
+	}
+	if r.signer.fit(r.Raw) {
+		return r.signer.domain.in(r.Raw), r.signer.fingerprint.in(r.Raw)
 	}
 	if bytes.IndexByte(r.Raw, '\\') < 0 {
 		domain, fingerprint = onlyText(r.Raw, domainEnd), onlyText(r.Raw, fingerprintEnd)
@@ -35,10 +47,7 @@ func (r *Record) ClaimSigner() (domain, fingerprint []byte) {
 
 // ClaimFingerprint is ClaimSigner for the fingerprint alone, and takes less than half the time.
 func (r *Decoded) ClaimFingerprint() []byte {
-	if r.fingerprint != nil {
-		return r.fingerprint
-	}
-	if bytes.IndexByte(r.Raw, '\\') < 0 {
+	if !r.signer.fit(r.Raw) && bytes.IndexByte(r.Raw, '\\') < 0 {
 		if fingerprint := onlyText(r.Raw, fingerprintEnd); fingerprint != nil {
 			return fingerprint
 		}

@@ -26,12 +26,12 @@ func (r *Decoded) decodePacked(packed []byte, copyRaw bool) error {
 	}
 	if !copyRaw {
 		r.buffer = raw
+		r.signer = signerSpans{len(raw), spans[memberDomain], spans[memberFingerprint]}
 	}
 	r.Raw = slices.Clip(raw)
 	r.Subject = spans[memberSubject].in(raw)
 	r.Domain = spans[memberDomain].in(raw)
 	r.Type = spans[memberType].in(raw)
-	r.fingerprint = spans[memberFingerprint].in(raw)
 	return nil
 }
 
