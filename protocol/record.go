@@ -87,7 +87,8 @@ type Record interface {
 type Declaration interface {
 	Record
 	// Terms returns the names by which the declaration is found, such as a domain, a fingerprint or
-	// an issuer's ID: at least one, and at most eight. The first is what it is mainly about.
+	// an issuer's ID. The first is what it is mainly about. There are at most eight, except that a
+	// [Confirmation] has one for each item that it lists.
 	Terms() []string
 }
 
@@ -117,6 +118,7 @@ var declarations = map[Kind]parser{
 	KindKeySuccession: parserOf(ParseKeySuccession),
 
 	KindDecision:       parserOf(ParseDecision),
+	KindConfirmation:   parserOf(ParseConfirmation),
 	KindDomainSighting: parserOf(ParseDomainSighting),
 	KindLateEntries:    parserOf(ParseLateEntries),
 	KindErasureRequest: parserOf(ParseErasureRequest),

@@ -80,7 +80,8 @@ func (s *DomainSighting) Terms() []string {
 }
 
 // SightingTerm returns the term that finds one observer's sightings of an issuer, and that no other
-// node can add to.
+// node can add to. With a domain in place of the ID, it finds the observer's confirmations that list
+// the domain's keys.
 func SightingTerm(observer, issuerID string) string { return issuerID + "@" + observer }
 
 // DomainSightingDraft is an unsigned [DomainSighting]. Its times are truncated to milliseconds.

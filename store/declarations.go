@@ -33,6 +33,9 @@ func (t *transaction) putDeclaration(d protocol.Declaration) error {
 		}
 	}
 	t.learned = append(t.learned, d)
+	if c, ok := d.(*protocol.Confirmation); ok {
+		return t.noteConfirmation(c)
+	}
 	return nil
 }
 

@@ -56,45 +56,69 @@ func (s *Store) Observations(
 
 // Observed passes the observations of one key of a domain, or of all with the fingerprint "", to
 // visit: those of each observer in turn, newest first, at most MaxObservations or MaxObservedKeys,
-// until visit wants no more of that observer. visit must neither wait nor call the store.
-// Observations of others cost nothing.
+// until visit wants no more of that observer. A key that an observer has listed in a
+// [protocol.Confirmation] is passed as a further observation, which has no document. visit must
+// neither wait nor call the store. Observations of others cost nothing.
 func (s *Store) Observed(
 	ctx context.Context, domain, fingerprint string, observers []string,
 	visit func(o *protocol.Observation) (more bool),
 ) (err error) {
-	most, one := MaxObservations, []string{fingerprint}
-	if fingerprint == "" {
-		most, one = MaxObservedKeys, nil
-	}
 	r, err := s.read(ctx)
 	if err != nil {
 		return err
 	}
 	defer r.end(&err)
+	pass := func(o *protocol.Observation) (more bool) {
+		kv.Call(func() { more = visit(o) })
+		return more
+	}
 	for _, observer := range observers {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		r.indexKeys.Start(indexkey.Key{IndexKey: s.indexKeys.ObservedBy(observer, domain, one...)}, false)
-		for range most {
-			e, found := r.indexKeys.Next()
-			if !found {
-				break
-			}
-			o, err := r.observation(e.At.Seq())
-			if err != nil {
-				return err
-			}
-			if o == nil || o.Observer != observer || o.Domain != domain ||
-				fingerprint != "" && o.Key.Fingerprint != fingerprint {
-				continue
-			}
-			var more bool
-			if kv.Call(func() { more = visit(o) }); !more {
-				break
-			}
+		if err := r.observedBy(observer, domain, fingerprint, pass); err != nil {
+			return err
 		}
 	}
+	return nil
+}
+
+// observedBy is Observed for one observer. A logged observation goes before a confirmation of the
+// same time, because it may say that the key is gone.
+func (r *reader) observedBy(observer, domain, fingerprint string, visit func(*protocol.Observation) bool) error {
+	most, one := MaxObservations, []string{fingerprint}
+	if fingerprint == "" {
+		most, one = MaxObservedKeys, nil
+	}
+	confirmed, err := r.store.confirmed(r.db, observer, domain, fingerprint)
+	if err != nil {
+		return err
+	}
+	passConfirmed := func(after time.Time) (more bool) {
+		for more = true; more && len(confirmed) > 0 && confirmed[0].LastSeen.After(after); confirmed = confirmed[1:] {
+			more = visit(confirmed[0])
+		}
+		return more
+	}
+	r.indexKeys.Start(indexkey.Key{IndexKey: r.store.indexKeys.ObservedBy(observer, domain, one...)}, false)
+	for range most {
+		e, found := r.indexKeys.Next()
+		if !found {
+			break
+		}
+		o, err := r.observation(e.At.Seq())
+		if err != nil {
+			return err
+		}
+		if o == nil || o.Observer != observer || o.Domain != domain ||
+			fingerprint != "" && o.Key.Fingerprint != fingerprint {
+			continue
+		}
+		if !passConfirmed(o.LastSeen) || !visit(o) {
+			return nil
+		}
+	}
+	passConfirmed(time.Time{})
 	return nil
 }
 

@@ -91,6 +91,8 @@ func awaitedAs(record protocol.Record) []string {
 	switch r := record.(type) {
 	case *protocol.Issuer:
 		return []string{r.ID}
+	case *protocol.Confirmation: // it has many terms, and nothing waits for them
+		return nil
 	case protocol.Declaration:
 		return r.Terms()
 	}

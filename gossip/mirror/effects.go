@@ -26,6 +26,14 @@ func (e *effects) unblock(wants []string) {
 	}
 }
 
+// observed adds a key that an observer has seen.
+func (e *effects) observed(observer, domain, fingerprint string) {
+	if e.keys == nil {
+		e.keys = make(map[[3]string]bool)
+	}
+	e.keys[[3]string{observer, domain, fingerprint}] = true
+}
+
 // note adds the effects of outcomes.
 func (e *effects) note(outcomes []store.Outcome) {
 	for i := range outcomes {
@@ -41,10 +49,11 @@ func (e *effects) note(outcomes []store.Outcome) {
 		}
 		switch r := o.Record.(type) {
 		case *protocol.Observation:
-			if e.keys == nil {
-				e.keys = make(map[[3]string]bool)
+			e.observed(r.Observer, r.Domain, r.Key.Fingerprint)
+		case *protocol.Confirmation: // records under the keys that it only numbers are left to Retry
+			for k := range r.Keys {
+				e.observed(r.Log.Domain, r.Keys[k].Domain, r.Keys[k].Key.Fingerprint)
 			}
-			e.keys[[3]string{r.Observer, r.Domain, r.Key.Fingerprint}] = true
 		case *protocol.Erasure:
 			e.erasures = append(e.erasures, r)
 		}

@@ -37,6 +37,7 @@ func (w *world) judgingNode(domain string) *judgingNode {
 		j.keys = j.load(w.t, o.Own, o.Store, w.clock.Now)
 		declarations := &declaration.Service{Network: protocol.Development}
 		declarations.Register(protocol.KindLateEntries, declaration.Rule{})
+		declarations.Register(protocol.KindConfirmation, declaration.Rule{})
 		o.Times, o.KeyEnds, o.Declarations = j.keys.Times, j.keys.History, declarations
 	})
 	return j

@@ -103,7 +103,7 @@ func (q *quorumFinder) lookAgain(ctx context.Context, outcomes []*store.Outcome)
 }
 
 // sightLasts is how long after its last logged sight of a key an observer may still have been
-// accepting records under it: it logs the key again only after ObservationRefresh, and keeps it in
+// accepting records under it: it confirms the key only after ObservationRefresh, and keeps it in
 // a cache.
 const sightLasts = 2 * protocol.ObservationRefresh
 

@@ -98,7 +98,7 @@ func (m *Mirror) verifyStatement(ctx context.Context, s protocol.Statement) (ver
 func signedAsNode(s protocol.Statement) bool {
 	switch s.(type) {
 	case *protocol.Descriptor, *protocol.Observation, *protocol.Erasure, *protocol.Issuer, *protocol.MetadataEdit,
-		*protocol.LateEntries, *protocol.DomainSighting:
+		*protocol.LateEntries, *protocol.DomainSighting, *protocol.Confirmation:
 		return true
 	}
 	return false

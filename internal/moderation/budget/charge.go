@@ -75,13 +75,13 @@ func ofClaim(claim *protocol.Claim, sent time.Time) Charge {
 }
 
 // OfMirrored returns the charge for a record in the log of the node with the domain home. It returns
-// false for a declaration other than a detail code: anybody can bring one to that node, and the rule
-// of its kind bounds them.
+// false for a declaration other than a detail code or a confirmation: anybody can bring one to that
+// node, and the rule of its kind bounds them.
 func OfMirrored(record protocol.Record, home string, logged time.Time) (Charge, bool) {
 	if claim, ok := record.(*protocol.Claim); ok {
 		return ofClaim(claim, logged), true
 	}
-	if kind := record.Kind(); kind.Declared() && kind != protocol.KindDetailCode {
+	if kind := record.Kind(); kind.Declared() && kind != protocol.KindDetailCode && kind != protocol.KindConfirmation {
 		return Charge{}, false
 	}
 	c := newCharge(record, home)
@@ -98,7 +98,7 @@ func OfMirrored(record protocol.Record, home string, logged time.Time) (Charge, 
 	switch record.Kind() {
 	// Each of these can say that something must no longer be trusted or shown.
 	case protocol.KindRevocation, protocol.KindIssuer, protocol.KindErasure, protocol.KindObservation,
-		protocol.KindDescriptor:
+		protocol.KindConfirmation, protocol.KindDescriptor:
 		c.essential = true
 	}
 	return c, true

@@ -80,6 +80,7 @@ func New(o Options) Parts {
 func (p Parts) Register(declarations *declaration.Service) {
 	declarations.Register(protocol.KindLateEntries,
 		declaration.Rule{Learned: func(d protocol.Declaration) { p.Times.Learned(d) }})
+	declarations.Register(protocol.KindConfirmation, declaration.Rule{})
 	for _, kind := range keystatus.Kinds() {
 		declarations.Register(kind, p.Status.Rule())
 	}

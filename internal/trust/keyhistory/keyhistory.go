@@ -106,8 +106,12 @@ func (h *History) Learned(r protocol.Record) {
 	case *protocol.Observation:
 		h.mu.Lock()
 		defer h.mu.Unlock()
-		if d := h.domains[r.Domain]; d != nil && d.keys[r.Key.Fingerprint] != nil {
-			d.keys[r.Key.Fingerprint].outdate()
+		h.outdateKey(r.Domain, r.Key.Fingerprint)
+	case *protocol.Confirmation:
+		h.mu.Lock()
+		defer h.mu.Unlock()
+		if h.observers.Has(r.Log.Domain) {
+			h.confirmed(r)
 		}
 	case *protocol.LateEntries: // an observer may have backdated a withdrawal
 		h.mu.Lock()
@@ -121,6 +125,32 @@ func (h *History) Learned(r protocol.Record) {
 func (k *knownKey) outdate() {
 	k.loaded = false
 	k.changes++
+}
+
+// outdateKey has a key read again, if it is in memory. The caller holds mu.
+func (h *History) outdateKey(domain, fingerprint string) {
+	if d := h.domains[domain]; d != nil && d.keys[fingerprint] != nil {
+		d.keys[fingerprint].outdate()
+	}
+}
+
+// confirmed has the keys read again whose facts a confirmation can change: those that it lists, and
+// those that somebody has missed, since a later sight makes that void. The caller holds mu.
+func (h *History) confirmed(c *protocol.Confirmation) {
+	for i := range c.Keys {
+		h.outdateKey(c.Keys[i].Domain, c.Keys[i].Key.Fingerprint)
+	}
+	if len(c.Seen) == 0 {
+		return
+	}
+	for _, d := range h.domains {
+		for _, k := range d.keys {
+			missed := len(k.observed.goneElsewhere) > 0 || !k.observed.goneHere.IsZero() || !k.missedAt.IsZero()
+			if missed || !k.loaded {
+				k.outdate()
+			}
+		}
+	}
 }
 
 // outdateAll has all keys read again. The caller holds mu.

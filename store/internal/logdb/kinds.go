@@ -14,6 +14,7 @@ import (
 
 // DeclarationsBucket has a key for each term of each declaration, and one for the empty term: the
 // [TermPrefix], and then the record's sequence. The values are empty.
+// It also has a key without a sequence for each roster of confirmations.
 var DeclarationsBucket = []byte("declarations")
 
 // kindsKey has the kinds of declarations that the entries were processed with, separated by spaces.
