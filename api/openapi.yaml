@@ -7525,7 +7525,7 @@ components:
               fix: {type: string, description: The exact record or document to publish}
         fetchedAt: {type: string, format: date-time}
         expiresAt: {type: string, format: date-time, description: When the node will look up the keys again}
-        history: {type: array, maxItems: 100, items: {$ref: '#/components/schemas/KeyObservation'}, description: 'What nodes have logged about keys of this domain, newest first'}
+        history: {type: array, maxItems: 100, items: {$ref: '#/components/schemas/KeyObservation'}, description: 'What nodes have logged about keys of this domain, newest first. Daily confirmations of unchanged keys are left out'}
         historyNext: {type: string, description: 'Present if there is more history. To get it, send the request again with `history` set to this value'}
         keyFacts: {type: array, maxItems: 256, items: {$ref: '#/components/schemas/KeyFacts'}, description: 'The keys that the domain publishes, followed by the keys that declarations name'}
     KeyFacts:

@@ -30,6 +30,9 @@ type Attestations struct {
 	// Log signs a sighting, which lacks the observer, the network and the time of issue, and appends it
 	// to this node's log.
 	Log func(ctx context.Context, draft protocol.DomainSightingDraft) error
+	// Defer is offered a sighting that still lasts before Log is, and reports whether it will list
+	// the sighting in a [protocol.Confirmation] instead. It may be nil.
+	Defer func(ctx context.Context, draft protocol.DomainSightingDraft) (bool, error)
 	// Read is (*store.Store).Declarations.
 	Read func(ctx context.Context, kind protocol.Kind, term string, after uint64, limit int) (
 		[]store.LoggedDeclaration, error)
@@ -49,13 +52,20 @@ type attestation struct {
 	received     time.Time // when the latest of their statements reached this node
 }
 
+// queuedSighting waits for this node's log.
+type queuedSighting struct {
+	draft protocol.DomainSightingDraft
+	lasts bool
+}
+
 // attest queues a sighting for this node's log, and reports whether there was room.
-func (d *Directory) attest(id string, s Sighting, until time.Time) bool {
+func (d *Directory) attest(id string, s Sighting, until time.Time, lasts bool) bool {
 	if d.options.Attestations == nil || d.follows() {
 		return false
 	}
+	draft := protocol.DomainSightingDraft{IssuerID: id, Domain: s.Domain, Since: s.known(), Until: until}
 	select {
-	case d.unattested <- protocol.DomainSightingDraft{IssuerID: id, Domain: s.Domain, Since: s.known(), Until: until}:
+	case d.unattested <- queuedSighting{draft, lasts}:
 		return true
 	default:
 		return false
@@ -67,7 +77,7 @@ func (d *Directory) attest(id string, s Sighting, until time.Time) bool {
 func (d *Directory) attestLasting(check *domainCheck) {
 	lasted := check.lastSeen.Sub(check.firstSeen) >= sinceTolerance/2
 	if lasted && !check.logged && !check.queued && len(d.byZone[check.zone]) <= maxPastOfZone {
-		check.queued = d.attest(check.id, check.sighting(), check.lastSeen)
+		check.queued = d.attest(check.id, check.sighting(), check.lastSeen, true)
 	}
 }
 
@@ -80,16 +90,17 @@ func (d *Directory) attestLoop(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case draft := <-d.unattested:
-			d.logSighting(ctx, draft)
+		case queued := <-d.unattested:
+			d.logSighting(ctx, queued)
 		}
 	}
 }
 
 // logSighting tries again while the log takes no entries, for example just after a start.
-func (d *Directory) logSighting(ctx context.Context, draft protocol.DomainSightingDraft) {
+func (d *Directory) logSighting(ctx context.Context, queued queuedSighting) {
+	draft := queued.draft
 	for pause := firstLogRetry; ; pause = min(2*pause, maxAttestPause) {
-		err := d.options.Attestations.Log(ctx, draft)
+		err := d.options.Attestations.logOrDefer(ctx, queued)
 		if err == nil {
 			d.markLogged(draft)
 		}
@@ -101,6 +112,16 @@ func (d *Directory) logSighting(ctx context.Context, draft protocol.DomainSighti
 			return
 		}
 	}
+}
+
+// logOrDefer never defers a sighting that has ended, because older nodes cannot do without it.
+func (a *Attestations) logOrDefer(ctx context.Context, queued queuedSighting) error {
+	if queued.lasts && a.Defer != nil {
+		if deferred, err := a.Defer(ctx, queued.draft); deferred || err != nil {
+			return err
+		}
+	}
+	return a.Log(ctx, queued.draft)
 }
 
 // markLogged remembers that a check's sighting is in the log. Until then, a restart queues it again.
@@ -149,16 +170,11 @@ func (d *Directory) readVotes(
 ) (map[string]map[string]attestation, error) {
 	votes := make(map[string]map[string]attestation)
 	for _, observer := range observers {
-		term := protocol.SightingTerm(observer, id)
-		found, err := d.options.Attestations.Read(ctx, protocol.KindDomainSighting, term, 0, maxAttestations)
+		found, err := d.options.Attestations.readSightings(ctx, observer, id)
 		if err != nil {
 			return nil, err
 		}
-		for _, logged := range found {
-			s, ok := logged.Declaration.(*protocol.DomainSighting)
-			if !ok || s.Observer != observer || s.IssuerID != id {
-				continue
-			}
+		for _, s := range found {
 			if votes[s.Domain] == nil {
 				votes[s.Domain] = make(map[string]attestation)
 			}
@@ -167,12 +183,50 @@ func (d *Directory) readVotes(
 				vote.since = s.Since
 			}
 			if !voted || s.Until.After(vote.until) {
-				vote.until, vote.received = s.Until, logged.IngestedAt
+				vote.until, vote.received = s.Until, s.received
 			}
 			votes[s.Domain][observer] = vote
 		}
 	}
 	return votes, nil
+}
+
+// receivedSighting is an observer's sighting, and when it reached this node.
+type receivedSighting struct {
+	protocol.DomainSightingDraft
+	received time.Time
+}
+
+// readSightings returns an observer's sightings of an issuer, whether logged alone or in a list.
+func (a *Attestations) readSightings(ctx context.Context, observer, id string) (all []receivedSighting, _ error) {
+	for _, kind := range []protocol.Kind{protocol.KindDomainSighting, protocol.KindConfirmation} {
+		found, err := a.Read(ctx, kind, protocol.SightingTerm(observer, id), 0, maxAttestations)
+		if err != nil {
+			return nil, err
+		}
+		for _, logged := range found {
+			signer, sightings := sightingsIn(logged.Declaration)
+			for _, s := range sightings {
+				if signer == observer && s.IssuerID == id {
+					all = append(all, receivedSighting{s, logged.IngestedAt})
+				}
+			}
+		}
+	}
+	return all, nil
+}
+
+// sightingsIn returns the sightings that a record states, and their observer.
+func sightingsIn(record protocol.Record) (observer string, _ []protocol.DomainSightingDraft) {
+	switch r := record.(type) {
+	case *protocol.DomainSighting:
+		return r.Observer, []protocol.DomainSightingDraft{
+			{IssuerID: r.IssuerID, Domain: r.Domain, Since: r.Since, Until: r.Until},
+		}
+	case *protocol.Confirmation:
+		return r.Log.Domain, r.Sightings
+	}
+	return "", nil
 }
 
 // agreed returns the widest span whose start and end a quorum of the votes supports, or nil.

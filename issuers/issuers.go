@@ -137,7 +137,7 @@ type Directory struct {
 	ledger  ledger
 	parties *lru.Cache[string, *party] // by the issuer's first ID
 
-	unattested chan protocol.DomainSightingDraft // for attestLoop
+	unattested chan queuedSighting // for attestLoop
 
 	mu    sync.Mutex // guards all below, except reads of the cache; never held during I/O
 	cache *lru.Cache[string, *State]
@@ -171,7 +171,7 @@ func New(o Options) (*Directory, error) {
 	}
 	d := &Directory{
 		options: o, domainChecks: newDomainChecks(o.Home), past: newPastSightings(),
-		unattested: make(chan protocol.DomainSightingDraft, maxUnattested),
+		unattested: make(chan queuedSighting, maxUnattested),
 	}
 	if d.cache, err = lru.New[string, *State](o.Cache); err != nil {
 		return nil, fmt.Errorf("issuers: making the cache: %w", err)
@@ -261,8 +261,9 @@ func (d *Directory) read(ctx context.Context, id string, cached *State) (*protoc
 // Learned takes a record that the store newly holds, verified and in log order, and ignores all but
 // issuer records and sightings. It is the store's hook, so it does no I/O and does not wait.
 func (d *Directory) Learned(r protocol.Record) {
-	if sighting, ok := r.(*protocol.DomainSighting); ok {
-		d.reread(sighting.IssuerID)
+	_, sightings := sightingsIn(r)
+	for _, s := range sightings {
+		d.reread(s.IssuerID)
 	}
 	record, ok := r.(*protocol.Issuer)
 	if !ok {

@@ -44,7 +44,7 @@ func (c *chronicle) restart() {
 		Store: c, DNS: c, Keys: c, Home: ownDomain,
 		Attestations: &issuers.Attestations{
 			Log:  func(_ context.Context, d protocol.DomainSightingDraft) error { return c.attest(ownDomain, d) },
-			Read: c.declarations,
+			Read: c.declarations, Defer: c.deferSighting,
 			Observers: func() []string {
 				return []string{"a.test", "www.a.test", "b.test", "a.github.io", "b.github.io"}
 			},

@@ -16,6 +16,7 @@ import (
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
+	"mirnode/internal/trust/confirmation"
 	"mirnode/internal/view"
 	"mirnode/observer"
 	"mirnode/protocol"
@@ -124,14 +125,21 @@ func (p *parts) openFederation(context.Context) (view.Part, error) {
 // openObserver logs the keys that the node sees.
 func (p *parts) openObserver(context.Context) (_ view.Part, err error) {
 	c := p.config
+	p.confirmed, err = confirmation.Open(confirmation.Options{
+		Store: p.store, Origin: c.LogOrigin(), Key: p.key, LookUp: p.discoverer.Refresh, Now: p.now,
+	})
+	if err != nil {
+		return view.Part{}, err
+	}
 	p.observer, err = observer.New(observer.Options{
-		Node: c.Domain, Network: c.LogOrigin().Network, Key: p.key, Log: p.store, Keys: p.discoverer,
+		Node: c.Domain, Network: c.LogOrigin().Network, Key: p.key, Log: p.confirmed, Keys: p.discoverer,
 		Domains: []string{c.Domain},
 		Logged:  p.federation.Observed, Now: p.now, Logger: p.logger.With("package", "observer"),
 	})
-	return view.Part{Jobs: []view.Job{{
-		Failure: "key observations have stopped", Level: slog.LevelError, Step: view.Once(p.observer.Run),
-	}}}, err
+	return view.Part{Jobs: []view.Job{
+		{Failure: "key observations have stopped", Level: slog.LevelError, Step: view.Once(p.observer.Run)},
+		p.confirmed.Job(),
+	}}, err
 }
 
 // keysSeen is discovery's hook for the result of each look-up. If there is an observer, it is set

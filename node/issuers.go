@@ -95,7 +95,7 @@ func (p *parts) openIssuers(context.Context) (_ view.Part, err error) {
 		Namesake: p.tellOfNamesake, Unanchored: p.tellOfUnanchored,
 		Attestations: &issuers.Attestations{
 			Log: p.logSighting, Read: p.store.Declarations, Observers: p.namedPeers, Quorum: c.Peers.Quorum,
-			Published: p.keyFacts.History.Witnessed,
+			Published: p.keyFacts.History.Witnessed, Defer: p.confirmed.DeferSighting, // a follower logs none
 		},
 	})
 	if err != nil {

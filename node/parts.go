@@ -20,6 +20,7 @@ import (
 	"mirnode/internal/moderation/budget"
 	"mirnode/internal/moderation/decision"
 	"mirnode/internal/moderation/erasure"
+	"mirnode/internal/trust/confirmation"
 	"mirnode/internal/trust/declaration"
 	"mirnode/internal/trust/keyfacts"
 	"mirnode/internal/view"
@@ -71,6 +72,7 @@ type parts struct {
 	peerClient *peers.Client
 	index      *logindex.Service
 	observer   *observer.Observer
+	confirmed  *confirmation.Log
 	witnesses  witnesses
 	events     *events.Service
 	feed       *feed.Feed

@@ -14,6 +14,7 @@ import (
 type domainKeys struct {
 	keys      map[string]*observation // published keys, by fingerprint
 	fetchedAt time.Time               // of the last processed report
+	neverSeen bool                    // this node has never observed a key of the domain
 	day       budget
 }
 
@@ -58,11 +59,13 @@ func readLogged(ctx context.Context, log Log, domain string, o Options) (*domain
 		}
 		return true
 	})
+	m.neverSeen = len(seen) == 0
 	return m, err
 }
 
-// keep updates the state after an observation was logged.
+// keep updates the state after an observation was logged or deferred.
 func (m *domainKeys) keep(c change) {
+	m.neverSeen = false
 	if c.draft.Gone {
 		delete(m.keys, c.fingerprint)
 		return

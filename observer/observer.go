@@ -12,7 +12,8 @@
 //   - when it is seen again and its last logged observation is a day old.
 //
 // A look-up with the same result as the last one therefore logs nothing. If a channel does not
-// answer, its last answer still counts.
+// answer, its last answer still counts. A node's own [Log] also defers the observations that say
+// nothing new, and confirms them together once a day.
 //
 // # Limits
 //
@@ -87,6 +88,14 @@ type Log interface {
 	// them, until visit returns false. The order is by observer, newest first.
 	Observed(ctx context.Context, domain, fingerprint string, observers []string,
 		visit func(o *protocol.Observation) (more bool)) error
+}
+
+// deferrer is a Log that can confirm many observations in one record, as that of package
+// confirmation does.
+type deferrer interface {
+	// Defer reports whether the observation need not be logged now. It may move LastSeen forward.
+	// changed is false for a repeated observation, and for the first look at a domain.
+	Defer(ctx context.Context, draft *protocol.ObservationDraft, changed bool) (bool, error)
 }
 
 // Options are the settings of an Observer. The first five are required; the zero values of the

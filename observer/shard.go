@@ -55,15 +55,18 @@ func (s *shard) put(t task) bool {
 }
 
 func (s *shard) run(ctx context.Context) {
-	ticker := time.NewTicker(retryEvery)
-	defer ticker.Stop()
+	var due <-chan time.Time // nil while there is nothing to retry
 	for {
+		if due == nil && len(s.retry) > 0 {
+			due = time.After(retryEvery)
+		}
 		select {
 		case <-ctx.Done():
 			return
 		case t := <-s.tasks:
 			s.do(ctx, t)
-		case <-ticker.C:
+		case <-due:
+			due = nil
 			for domain, report := range s.retry {
 				delete(s.retry, domain)
 				s.do(ctx, task{domain: domain, report: report})
@@ -122,8 +125,19 @@ func (s *shard) observe(ctx context.Context, t task) error {
 	if r.FetchedAt.Before(known.fetchedAt) {
 		return nil // a newer report was processed first
 	}
-	now := o.options.Now()
+	now, firstLook := o.options.Now(), known.neverSeen
 	for _, change := range known.compare(r, o.options.Refresh) {
+		change.draft.Observer, change.draft.Network, change.draft.Domain = o.options.Node, o.options.Network, r.Domain
+		if log, ok := o.options.Log.(deferrer); ok {
+			deferred, err := log.Defer(ctx, &change.draft, change.why != isOld && !firstLook)
+			if err != nil {
+				return fmt.Errorf("deferring an observation: %w", err)
+			}
+			if deferred {
+				known.keep(change)
+				continue
+			}
+		}
 		if !known.day.spend(now) || !o.day.spend(now) {
 			o.stats.overBudget.Add(1)
 			continue // the next look-up finds it again
@@ -139,9 +153,7 @@ func (s *shard) observe(ctx context.Context, t task) error {
 
 // log signs an observation and appends it to the log.
 func (o *Observer) log(ctx context.Context, domain string, c change) error {
-	draft := c.draft
-	draft.Observer, draft.Network, draft.Domain = o.options.Node, o.options.Network, domain
-	statement, err := draft.Sign(o.options.Key)
+	statement, err := c.draft.Sign(o.options.Key)
 	if err != nil {
 		return fmt.Errorf("signing an observation: %w", err)
 	}
