@@ -102,7 +102,9 @@ func (c *Config) federationSettings() []Setting {
 }
 
 func defaultPeers() Peers {
-	return Peers{Admission: AdmitListed, Max: 64, Quorum: 2, PollEvery: 10 * time.Second, StaleAfter: 10 * time.Minute}
+	// Strangers get half of the places, which is enough for a federation of a hundred nodes. A proof
+	// of a look-up covers at most 256 logs.
+	return Peers{Admission: AdmitListed, Max: 250, Quorum: 2, PollEvery: 10 * time.Second, StaleAfter: 10 * time.Minute}
 }
 
 // StaleLimit returns the age at which a log is stale. It leaves time for three polls, so that a node
