@@ -2,15 +2,11 @@ package assertion
 
 import (
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
-	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -18,11 +14,8 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/cmd/mir/internal/keyfile"
-	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/format/sourcelink"
-	"mirnode/internal/format/strictjson"
 	"mirnode/protocol"
-	"mirnode/words"
 )
 
 // assertionSigner signs statements for an issuer and sends them to its home.
@@ -92,102 +85,6 @@ func (signer *assertionSigner) artifacts(files []string) ([]*artifact, error) {
 		list = append(list, a)
 	}
 	return list, nil
-}
-
-// signedPart is a signed statement in a request.
-type signedPart struct {
-	Payload        json.RawMessage `json:"payload"`
-	Signature      string          `json:"signature"`
-	KeyFingerprint string          `json:"keyFingerprint"`
-}
-
-// metadataPart is the unsigned metadata of a request. Empty members are absent.
-type metadataPart struct {
-	client.Metadata
-	Note string `json:"note,omitzero"`
-}
-
-// check validates the metadata, with errors that name the flags.
-func (m *metadataPart) check() error {
-	public := protocol.AssertionMetadata{DisplayName: m.DisplayName, OriginalFilename: m.OriginalFilename,
-		ArtifactMimeType: m.ArtifactMimeType,
-		ArtifactByteSize: m.ArtifactByteSize, Context: m.Context, Tags: m.Tags}
-	if err := public.Check(); err != nil {
-		return cli.WithoutCode(err)
-	}
-	return nil
-}
-
-// assertionRequest is the body of POST /assertions.
-type assertionRequest struct {
-	*signedPart
-	metadataPart
-}
-
-// sign signs a payload in its canonical form.
-func (signer *assertionSigner) sign(payload []byte) (*signedPart, error) {
-	if codes, err := protocol.ParseContentCodePayload(payload); err == nil { // a vault may not sign them all
-		fitted := signer.key.FitCodes(*codes)
-		payload = fitted.Encode()
-	}
-	signature, err := signer.key.Sign(payload)
-	return &signedPart{payload, signature, signer.fingerprint}, err
-}
-
-func timestampNow() string { return time.Now().UTC().Format(cli.AnswerTime) }
-
-// draft returns the payload of an assertion about an artifact.
-func (signer *assertionSigner) draft(kind protocol.AssertionType, a *artifact) (*protocol.AssertionPayload, error) {
-	p := &protocol.AssertionPayload{
-		Type: kind, IssuerID: signer.id.IssuerID, Timestamp: timestampNow(), Scope: signer.flags.scope,
-		Disputes: signer.flags.disputes, MimeType: signer.flags.mime,
-	}
-	if _, err := hex.Decode(p.Artifact[:], []byte(a.hash)); err != nil {
-		return nil, err
-	}
-	if !signer.flags.unsignedContext {
-		p.Context = signer.flags.context
-	}
-	if !a.remote {
-		p.ByteSize = &a.size
-		if p.MimeType == "" {
-			p.MimeType = a.mime
-		}
-	}
-	return p, nil
-}
-
-// metadata returns the metadata of an assertion about an artifact.
-func (signer *assertionSigner) metadata(a *artifact) metadataPart {
-	m := metadataPart{Note: signer.flags.note}
-	m.DisplayName, m.Tags = signer.flags.displayName, signer.flags.tags
-	if signer.flags.unsignedContext {
-		m.Context = signer.flags.context
-	}
-	if !signer.flags.withoutName {
-		m.OriginalFilename = a.name(protocol.MaxFilename)
-		if m.DisplayName == "" {
-			m.DisplayName = a.name(protocol.MaxDisplayName)
-		}
-	}
-	return m
-}
-
-// request signs a payload and adds its metadata. Invalid values are misuse, since nothing was sent
-// yet.
-func (signer *assertionSigner) request(
-	p *protocol.AssertionPayload, m metadataPart,
-) (*assertionRequest, *protocol.AssertionPayload, error) {
-	payload := p.Encode()
-	checked, err := protocol.ParsePayload(payload)
-	if err != nil {
-		return nil, nil, cli.WithoutCode(err)
-	}
-	if err := m.check(); err != nil {
-		return nil, nil, err
-	}
-	signed, err := signer.sign(payload)
-	return &assertionRequest{signed, m}, checked, err
 }
 
 // assert makes one assertion about one artifact.
@@ -315,161 +212,4 @@ func withCommands(err error) error {
 		got.Hint = "Replace it: mir assertion supersede " + ids[0] + ", or revoke it: mir assertion revoke " + ids[0]
 	}
 	return err
-}
-
-// keepReceipt writes the proof beside the identity: the document that verifies offline, or without
-// one the node's answer. The file may be passed on, so it is requested without the API key and
-// contains no private note. keepReceipt returns the file; "" if none was written, which does not
-// affect the assertion.
-func (signer *assertionSigner) keepReceipt(id string, answer []byte) string {
-	folder := filepath.Join(signer.id.Folder(), "receipts")
-	file := filepath.Join(folder, id+".json")
-	if _, proven, err := cli.Get[struct{}](signer.anybody(), "/assertions/"+id); err == nil {
-		answer = proven
-	} else {
-		cli.Note(signer.cmd,
-			"warning: the proof cannot be read now (%v); the receipt contains the node's answer instead. Later: mir "+
-				"assertion get %s --json", err, id)
-	}
-	answer, err := withoutNote(answer)
-	if err == nil {
-		err = os.MkdirAll(folder, 0o700)
-	}
-	if err == nil {
-		err = atomicfile.WriteFile(file, answer, 0o600)
-	}
-	if err != nil {
-		cli.Note(signer.cmd, "warning: the receipt could not be saved: %v", err)
-		return ""
-	}
-	return file
-}
-
-// withoutNote removes the issuer's private note from an answer. An answer without one stays
-// unchanged.
-func withoutNote(answer []byte) ([]byte, error) {
-	var members, inner map[string]json.RawMessage
-	if err := json.Unmarshal(answer, &members); err != nil {
-		return nil, cli.WrongAnswer("%w", err)
-	}
-	_, noted := members["note"]
-	delete(members, "note")
-	if json.Unmarshal(members["assertion"], &inner) == nil {
-		if _, ok := inner["note"]; ok {
-			noted = true
-			delete(inner, "note")
-			cut, err := strictjson.Marshal(inner)
-			if err != nil {
-				return nil, err
-			}
-			members["assertion"] = cut
-		}
-	}
-	if !noted {
-		return answer, nil
-	}
-	return strictjson.Marshal(members)
-}
-
-// printWith writes a JSON object with additional members before its own, on its own line.
-func printWith(cmd *cobra.Command, body []byte, members ...[2]string) error {
-	text := strings.TrimSpace(string(body))
-	rest, ok := strings.CutPrefix(text, "{")
-	if !ok || !json.Valid(body) {
-		return cli.WrongAnswer("it is not a JSON object")
-	}
-	b := new(strings.Builder)
-	b.WriteByte('{')
-	for i, m := range members {
-		if i > 0 {
-			b.WriteByte(',')
-		}
-		value, err := strictjson.Marshal(strings.ToValidUTF8(m[1], "\uFFFD"))
-		if err != nil {
-			return err
-		}
-		fmt.Fprintf(b, "%q:%s", m[0], value)
-	}
-	if rest = strings.TrimSpace(rest); rest != "}" {
-		b.WriteByte(',')
-	}
-	b.WriteString(rest)
-	return cli.PrintRaw(cmd, []byte(b.String()))
-}
-
-// printCreated prints the new assertion as text.
-func (signer *assertionSigner) printCreated(
-	created *client.Written, p *protocol.AssertionPayload, file, kept string,
-) error {
-	page := cli.NewPage(signer.cmd.OutOrStdout())
-	page.Headline(cli.Span{Text: string(p.Type), Painted: page.Green}, cli.Trusted(file))
-	page.Fact("said", issuer.Spans(page, words.Says(&created.Assertion))...)
-	issuer.AddCautions(page, words.Cautions(&created.Assertion))
-	page.Fact("scope", cli.Untrusted(p.Scope))
-	page.Fact("context", contextLine(&created.Assertion)...)
-	page.Add("hash", hex.EncodeToString(p.Artifact[:]))
-	page.Add("id", p.ID())
-	page.Add("link", created.Lookup)
-	if domain := words.StatementOf(&created.Assertion, "").Domain; domain != "" && created.Lookup != "" {
-		page.Add("share", created.Lookup+"&domain="+domain) // its page leads with this domain
-	}
-	page.Add("receipt", kept)
-	if created.Duplicate {
-		cli.Note(signer.cmd, "The node has had it since %s.", created.Assertion.CreatedAt)
-	}
-	return page.Print()
-}
-
-// noteReceipts says how to verify the receipts of the assertions that were made.
-func (signer *assertionSigner) noteReceipts() {
-	switch len(signer.receipts) {
-	case 0:
-	case 1:
-		noteProof(signer.cmd, signer.home, cli.ShellQuote(signer.receipts[0]))
-	default:
-		noteProof(signer.cmd, signer.home, "FILE, for each receipt above")
-	}
-}
-
-// noteProof says how to verify a receipt that the home of an issuer answered.
-func noteProof(cmd *cobra.Command, home *cli.Client, file string) {
-	cli.Note(cmd, "To verify the receipt: mir assertion verify%s %s", sameNodeFlags(cmd, home), file)
-}
-
-// printDry prints what would be signed and sent.
-func (signer *assertionSigner) printDry(path, file, id string, payload json.RawMessage, request any) error {
-	body, err := strictjson.Marshal(request)
-	if err != nil {
-		return err
-	}
-	target := signer.home.Base.JoinPath(path).String()
-	if cli.WantsJSON(signer.cmd) {
-		return cli.PrintJSON(signer.cmd, struct {
-			File    string          `json:"file,omitzero"`
-			ID      string          `json:"id,omitzero"`
-			URL     string          `json:"url"`
-			Payload json.RawMessage `json:"payload"`
-			Request json.RawMessage `json:"request"`
-		}{strings.ToValidUTF8(file, "\uFFFD"), id, target, payload, body})
-	}
-	cli.Note(signer.cmd, "Nothing was sent. This is the signed content:")
-	if err := cli.PrintRaw(signer.cmd, payload); err != nil {
-		return err
-	}
-	cli.Note(signer.cmd, "This request would be sent, and is valid for five minutes:")
-	return cli.PrintRaw(signer.cmd, []byte(signer.curl(target, body)))
-}
-
-// curl returns the command that sends a body. It does not contain the API key.
-func (signer *assertionSigner) curl(target string, body []byte) string {
-	key := "YOUR_API_KEY"
-	switch file := signer.home.APIKeyFile; {
-	case signer.home.APIKey == "" || file == cli.StdinName:
-	case file == "":
-		key = "$" + cli.EnvAPIKey
-	default:
-		key = "$(cat " + cli.ShellQuote(file) + ")"
-	}
-	return fmt.Sprintf("curl -X POST %s \\\n  -H \"x-api-key: %s\" \\\n  -H 'Content-Type: application/json' \\\n "+
-		" -d %s\n", cli.ShellQuote(target), key, cli.ShellQuote(string(body)))
 }
