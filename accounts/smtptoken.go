@@ -24,7 +24,8 @@ const (
 // bearerToken matches the form of an access token (RFC 6750, section 2.1).
 var bearerToken = regexp.MustCompile(`^[\w.~+/-]+=*$`)
 
-// connectWithToken is connect for XOAUTH2.
+// connectWithToken connects to the mail server and logs in with XOAUTH2. It runs the token command for
+// every connection, because access tokens expire. No error contains the token.
 func (s *SMTP) connectWithToken(ctx context.Context, client *mail.Client) (*smtp.Client, error) {
 	token, err := runTokenCommand(ctx, s.o.TokenCommand)
 	if err != nil {
@@ -64,9 +65,10 @@ func runTokenCommand(ctx context.Context, line string) (string, error) {
 // firstBytes is a writer that keeps as much as it has room for, and drops the rest.
 type firstBytes struct {
 	kept []byte
-	room int
+	room int // how many more bytes it keeps
 }
 
+// Write implements io.Writer. It never fails, so that the command is not stopped by a broken pipe.
 func (w *firstBytes) Write(p []byte) (int, error) {
 	n := min(len(p), w.room)
 	w.kept, w.room = append(w.kept, p[:n]...), w.room-n
