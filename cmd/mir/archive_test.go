@@ -33,7 +33,7 @@ func TestArchives(t *testing.T) {
 		run  func(*testing.T, *newsroom)
 	}{
 		{"guide", testArchiveGuide}, {"folder", testFolder}, {"others", testOthersFiles}, {"ghost", testGhost},
-		{"drupal", testDrupal}, {"crashes", testCrashes},
+		{"drupal", testDrupal}, {"crashes", testCrashes}, {"vault", testSmallVault},
 	} {
 		t.Run(test.name, func(t *testing.T) { test.run(t, newNewsroom(t, c, test.name+".test")) })
 	}

@@ -7,13 +7,14 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/format/likeness/scan"
 	"mirnode/iscc/media"
 	"mirnode/protocol"
 )
 
-// publishDetail is --detail-code for a named file. Like the content code, it cannot fail the assertion.
-func (signer *assertionSigner) publishDetail(id string, a *artifact) {
+// publishDetail is --detail-code for a named file. The error is that of [unsignedCodes].
+func (signer *assertionSigner) publishDetail(id string, a *artifact) error {
 	code, err := scan.Detail(signer.cmd.Context(), a.path, a.mime)
 	done := "would be published"
 	if err == nil && !signer.flags.dryRun {
@@ -22,11 +23,14 @@ func (signer *assertionSigner) publishDetail(id string, a *artifact) {
 	}
 	switch {
 	case errors.Is(err, media.ErrOther): // only pictures have one
+	case errors.Is(err, keyfile.ErrSigner):
+		return unsignedCodes("detail code is", "--detail-code ", a, err)
 	case err != nil:
 		cli.Note(signer.cmd, "warning: the detail code of %s is not published: %s.", a.path, cli.FaultOf(err).Message)
 	case !cli.WantsJSON(signer.cmd):
 		cli.Note(signer.cmd, "Its detail code %s, so that readers see where a copy was changed.", done)
 	}
+	return nil
 }
 
 func (signer *assertionSigner) sendDetail(id string, code []byte) (*client.Written, error) {

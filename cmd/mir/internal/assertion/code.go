@@ -14,6 +14,7 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
+	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/iscc"
 	"mirnode/iscc/media"
 	"mirnode/protocol"
@@ -80,31 +81,34 @@ func (a *artifact) wantedCode(cmd *cobra.Command) (_ iscc.Code, ok bool) {
 	return code, err == nil
 }
 
-// addCodes signs and sends the code or the further codes of an assertion's file. It completes the payload.
-func (signer *assertionSigner) addCodes(id string, a *artifact, p protocol.ContentCodePayload) error {
+// addCodes signs and sends the code or the further codes of an assertion's file, after completing the
+// payload. It returns how many codes it has sent, which is fewer if the key's vault cannot sign them all.
+func (signer *assertionSigner) addCodes(id string, a *artifact, p protocol.ContentCodePayload) (int, error) {
 	p.IssuerID, p.Timestamp = signer.id.IssuerID, timestampNow()
 	if _, err := hex.Decode(p.Artifact[:], []byte(a.hash)); err != nil {
-		return err
+		return 0, err
 	}
+	p = signer.key.FitCodes(p)
 	signed, err := signer.sign(p.Encode())
 	if err != nil {
-		return err
+		return 0, err
 	}
 	_, _, err = cli.Send[client.Written](signer.home, http.MethodPost, "/assertions/"+id+"/content-code", signed)
-	return err
+	return len(p.Codes()), err
 }
 
-// publishCode follows the assertion, which must neither wait for a long video nor fail with it.
-func (signer *assertionSigner) publishCode(id string, a *artifact) {
+// publishCode publishes a file's codes after its assertion, which must not wait for a long video. The
+// error is that of [unsignedCodes]. Any other failure is only a warning, because the assertion stands
+// and older nodes accept no codes.
+func (signer *assertionSigner) publishCode(id string, a *artifact) error {
 	code, ok := a.wantedCode(signer.cmd)
 	if !ok {
-		return
+		return nil
 	}
 	done := "would be published too"
 	if !signer.flags.dryRun {
-		if err := signer.addCodes(id, a, protocol.ContentCodePayload{Code: code}); err != nil {
-			warnOfCode(signer.cmd, a, err)
-			return
+		if _, err := signer.addCodes(id, a, protocol.ContentCodePayload{Code: code}); err != nil {
+			return reportCode(signer.cmd, a, err)
 		}
 		done = "is published too"
 	}
@@ -112,15 +116,27 @@ func (signer *assertionSigner) publishCode(id string, a *artifact) {
 		cli.Note(signer.cmd, "The content code of %s %s, so that re-encoded copies lead here: %s", a.path, done,
 			code.String())
 	}
-	signer.publishFurther(id, a)
-	if signer.flags.detail {
-		signer.publishDetail(id, a)
+	if err := signer.publishFurther(id, a); err != nil || !signer.flags.detail {
+		return err
 	}
+	return signer.publishDetail(id, a)
 }
 
-func warnOfCode(cmd *cobra.Command, a *artifact, err error) {
+// reportCode returns an error if a vault has not signed the content code, and otherwise prints a warning.
+func reportCode(cmd *cobra.Command, a *artifact, err error) error {
+	if errors.Is(err, keyfile.ErrSigner) {
+		return unsignedCodes("content code is", "", a, err)
+	}
 	cli.Note(cmd, "warning: the content code is not published (%v). Later: mir assertion match %s",
 		cli.FaultOf(err).Message, cli.ShellQuote(a.path))
+	return nil
+}
+
+// unsignedCodes returns the error for codes that a vault has not signed. Like any other failure of a
+// vault, it ends the program with exit code 2. flags are those that `mir assertion match` needs for them.
+func unsignedCodes(codesAre, flags string, a *artifact, err error) error {
+	return cli.WithHint(fmt.Sprintf("the file is signed, but its %s not published: %v", codesAre, err),
+		"Once the vault can sign, add what is missing with: mir assertion match "+flags+cli.ShellQuote(a.path))
 }
 
 // addSimilar asks by content code too, whatever the hash found. Older nodes refuse that.

@@ -52,59 +52,65 @@ func (a *artifact) furtherCodes(cmd *cobra.Command) furtherCodes {
 	return furtherCodes(made)
 }
 
-// publishFurther follows the content code.
-func (signer *assertionSigner) publishFurther(id string, a *artifact) {
+// publishFurther follows the content code. The error is that of [unsignedCodes].
+func (signer *assertionSigner) publishFurther(id string, a *artifact) (err error) {
 	further := a.furtherCodes(signer.cmd)
 	if len(further.List) == 0 {
-		return
+		return nil
 	}
-	done := "would be published"
+	done, count := "would be published", len(further.List)
 	if !signer.flags.dryRun {
-		if err := signer.addCodes(id, a, further.payload()); err != nil {
-			warnOfFurther(signer.cmd, a, err)
-			return
+		if count, err = signer.addCodes(id, a, further.payload()); err != nil {
+			return reportFurther(signer.cmd, a, err)
 		}
 		done = "are published"
 	}
-	if part, copies := further.words(); !cli.WantsJSON(signer.cmd) {
-		cli.Note(signer.cmd, "Further codes %s for %s, so that %s lead here too.", done,
-			cli.Plural(len(further.List), part), copies)
+	if cli.WantsJSON(signer.cmd) {
+		return nil
 	}
+	part, copies := further.words()
+	cli.Note(signer.cmd, "Further codes %s for %s, so that %s lead here too.", done, cli.Plural(count, part), copies)
+	if left := len(further.List) - count; left > 0 {
+		cli.Note(signer.cmd, "The vault's limit (%s) leaves no room for %s.", keyfile.EnvSignLimit,
+			cli.Plural(left, "more "+part))
+	}
+	return nil
 }
 
-func warnOfFurther(cmd *cobra.Command, a *artifact, err error) {
-	cause := " Older nodes do not accept them."
+// reportFurther returns an error if a vault has not signed the codes, and otherwise prints a warning.
+func reportFurther(cmd *cobra.Command, a *artifact, err error) error {
 	if errors.Is(err, keyfile.ErrSigner) {
-		cause = ""
+		return unsignedCodes("codes of crops or frames are", "", a, err)
 	}
-	cli.Note(cmd, "warning: the codes of crops or frames are not published (%s).%s To try again: mir assertion match %s",
-		cli.FaultOf(err).Message, cause, cli.ShellQuote(a.path))
+	cli.Note(cmd, "warning: the codes of crops or frames are not published (%s). Older nodes do not accept them. "+
+		"To try again: mir assertion match %s", cli.FaultOf(err).Message, cli.ShellQuote(a.path))
+	return nil
 }
 
 // addFurther publishes the file's further codes unless they find the assertion already, and returns
-// how many it has published.
-func (m *matching) addFurther(a *artifact, id string) int {
+// how many it has published. The error is that of [unsignedCodes].
+func (m *matching) addFurther(a *artifact, id string) (int, error) {
 	further := a.furtherCodes(m.cmd)
-	if len(further.List) == 0 {
-		return 0
+	count := len(further.List)
+	if count == 0 {
+		return 0, nil
 	}
 	found, _, err := sendCodes(m.home, queryOf(scan.Codes(further)), client.Filter{Issuer: m.issuer})
 	if err == nil && slices.ContainsFunc(found.Matches, func(like client.Match) bool {
 		return like.ArtifactHash == a.hash && like.Matched != client.MatchedWhole
 	}) {
-		return 0
+		return 0, nil
 	}
 	if err == nil && !m.dryRun {
 		var signer *assertionSigner
 		if signer, err = m.signer(); err == nil {
-			err = signer.addCodes(id, a, further.payload())
+			count, err = signer.addCodes(id, a, further.payload())
 		}
 	}
 	if err != nil {
-		warnOfFurther(m.cmd, a, err)
-		return 0
+		return 0, reportFurther(m.cmd, a, err)
 	}
-	return len(further.List)
+	return count, nil
 }
 
 // queryOf returns further codes as a look-up has them.

@@ -169,8 +169,14 @@ func (s *importSigner) Assertion(name, article string, facts *archive.Facts) (bo
 	return request, payload.ID(), nil
 }
 
-// Sign implements archive.Signer.
-func (s *importSigner) Sign(payload []byte) (body any, err error) { return s.sign(payload) }
+// Sign implements archive.Signer. Of a list of codes, it signs as many as the key's vault allows.
+func (s *importSigner) Sign(payload []byte) (body any, err error) {
+	if codes, err := protocol.ParseContentCodePayload(payload); err == nil {
+		fitted := s.key.FitCodes(*codes)
+		payload = fitted.Encode()
+	}
+	return s.sign(payload)
+}
 
 // undoRun is `mir assertion revoke --run`.
 func (r *revoking) undoRun() error {

@@ -125,11 +125,8 @@ func (m *matching) file(a *artifact, got []client.Assertion) (found bool, err er
 			}
 		}
 		if !found {
-			if code, ok := a.wantedCode(m.cmd); ok {
-				result.ContentCode, result.FurtherCodes = m.addCode(a, own.ID, code), m.addFurther(a, own.ID)
-				if result.DetailCode, err = m.addDetail(a, own.ID); err != nil {
-					return false, err
-				}
+			if err := m.addMissingCodes(a, &result); err != nil {
+				return false, err
 			}
 			found = true
 			result.Changed = result.Changed || result.coded() && !m.dryRun
@@ -144,25 +141,41 @@ func (m *matching) file(a *artifact, got []client.Assertion) (found bool, err er
 	return true, nil
 }
 
+// addMissingCodes publishes the codes that an assertion lacks, and notes them in its result.
+func (m *matching) addMissingCodes(a *artifact, result *matched) (err error) {
+	code, ok := a.wantedCode(m.cmd)
+	if !ok {
+		return nil
+	}
+	if result.ContentCode, err = m.addCode(a, result.AssertionID, code); err != nil {
+		return err
+	}
+	if result.FurtherCodes, err = m.addFurther(a, result.AssertionID); err != nil {
+		return err
+	}
+	result.DetailCode, err = m.addDetail(a, result.AssertionID)
+	return err
+}
+
 // addCode publishes the file's content code unless it finds the assertion already, and returns it then.
-func (m *matching) addCode(a *artifact, id string, code iscc.Code) string {
+// The error is that of [unsignedCodes].
+func (m *matching) addCode(a *artifact, id string, code iscc.Code) (string, error) {
 	found, _, err := cli.Get[client.Similar](m.home, "/assertions?similar="+code.String())
 	if err == nil && slices.ContainsFunc(found.Matches, func(like client.Match) bool {
 		return slices.ContainsFunc(like.Assertions, func(own client.Assertion) bool { return own.ID == id })
 	}) {
-		return ""
+		return "", nil
 	}
 	if err == nil && !m.dryRun {
 		var signer *assertionSigner
 		if signer, err = m.signer(); err == nil {
-			err = signer.addCodes(id, a, protocol.ContentCodePayload{Code: code})
+			_, err = signer.addCodes(id, a, protocol.ContentCodePayload{Code: code})
 		}
 	}
 	if err != nil {
-		warnOfCode(m.cmd, a, err)
-		return ""
+		return "", reportCode(m.cmd, a, err)
 	}
-	return code.String()
+	return code.String(), nil
 }
 
 func (m *metadataPart) isZero() bool { return m.words() == "" }

@@ -44,10 +44,6 @@ type assertionRequest struct {
 
 // sign signs a payload in its canonical form.
 func (signer *assertionSigner) sign(payload []byte) (*signedPart, error) {
-	if codes, err := protocol.ParseContentCodePayload(payload); err == nil { // a vault may not sign them all
-		fitted := signer.key.FitCodes(*codes)
-		payload = fitted.Encode()
-	}
 	signature, err := signer.key.Sign(payload)
 	return &signedPart{payload, signature, signer.fingerprint}, err
 }

@@ -103,8 +103,7 @@ func (signer *assertionSigner) assert(kind protocol.AssertionType, a *artifact) 
 	if !signer.flags.dryRun {
 		signer.warnOfContradiction(payload)
 	}
-	signer.publishCode(payload.ID(), a)
-	return nil
+	return signer.publishCode(payload.ID(), a)
 }
 
 // anybody returns a client of the home without the API key, which waits for nothing.

@@ -16,7 +16,7 @@ const (
 	// usualLimit is that of AWS KMS. Lists of codes keep to it unless EnvSignLimit is set.
 	usualLimit = 4096
 	// longMessage is the size from which a vault's failure may be due to its limit.
-	longMessage = 1024
+	longMessage = 512
 )
 
 // signLimit returns the value of EnvSignLimit, or 0 if it is not set.
