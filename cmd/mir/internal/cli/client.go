@@ -169,6 +169,9 @@ func (c *Client) isDown(got *client.Answer, err error) bool {
 	if err == nil {
 		return got.Status == http.StatusBadGateway || got.Status == http.StatusGatewayTimeout
 	}
+	if _, waited := errors.AsType[stillRefusedError](err); waited {
+		return false
+	}
 	wrongTLS, _ := tlsProblem(err)
 	return wrongTLS == "" && !errors.Is(err, client.ErrAnswer) && c.cmd.Context().Err() == nil
 }

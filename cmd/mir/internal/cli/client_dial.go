@@ -57,6 +57,12 @@ func resolveBy(transport *http.Transport, resolvers []string) error {
 // wsaConnectionRefused is the number that Windows has for ECONNREFUSED.
 const wsaConnectionRefused = syscall.Errno(10061)
 
+// stillRefusedError is a refused connection for which --retry-for is used up.
+type stillRefusedError struct{ error }
+
+// Unwrap returns the error of the last attempt.
+func (e stillRefusedError) Unwrap() error { return e.error }
+
 // waitForListener makes the transport repeat a refused connection for as long as --retry-for allows, as
 // while a node restarts. That needs the flag itself: its default must not delay the news of a wrong URL.
 func waitForListener(cmd *cobra.Command, sender *http.Client, transport *http.Transport) {
@@ -77,7 +83,10 @@ func waitForListener(cmd *cobra.Command, sender *http.Client, transport *http.Tr
 			}
 			again := refused && patience.Wait(cmd, time.Second, "the node refuses connections")
 			waiting.Unlock()
-			if !again {
+			switch {
+			case refused && !again:
+				return nil, stillRefusedError{err}
+			case !again:
 				return connection, err
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -52,5 +53,27 @@ func TestRetryForOutlastsARestart(t *testing.T) {
 	}
 	if err := ask(); err != nil {
 		t.Errorf("with the flag: %v", err)
+	}
+}
+
+func TestRetryForIsUsedUpOnlyOnce(t *testing.T) {
+	server := httptest.NewServer(nil)
+	server.Close()
+	cmd, notes := &cobra.Command{}, new(strings.Builder)
+	AddNodeFlags(cmd)
+	cmd.Flags().Duration("retry-for", time.Minute, "")
+	cmd.SetContext(t.Context())
+	cmd.SetErr(notes)
+	if err := cmd.Flags().Set("retry-for", "1s"); err != nil {
+		t.Fatal(err)
+	}
+	node, err := NewClientOf(cmd, server.URL)
+	if err != nil {
+		t.Fatal(err)
+	}
+	node.Patience, node.WaitForRestart = time.Second, true // as `mir assert` does
+	_, err = node.Ask(http.MethodGet, "/healthz", "", nil)
+	if err == nil || !strings.Contains(notes.String(), "refuses connections") || strings.Count(notes.String(), "\n") != 1 {
+		t.Errorf("the command ends with %v, and should have waited once:\n%s", err, notes)
 	}
 }
