@@ -142,6 +142,9 @@ func (f *Federation) judge(ctx context.Context) {
 		}
 	}
 	follow(f.o.Origin.String(), client.SourceOwn)
+	if f.o.MayLackRecords != nil && f.o.MayLackRecords(ctx) {
+		change(f.o.Origin.String(), func(l *coverage.Log) { l.Unheld = true })
+	}
 	f.coverage.Judge(facts)
 }
 

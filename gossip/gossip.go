@@ -143,6 +143,10 @@ type Options struct {
 	// needed if no peers are named.
 	StartAlone bool
 
+	// MayLackRecords reports whether a restore may have cost the node's own logs records that no peer has
+	// returned. Coverage is partial while it does. It is called about once a second, and may be nil.
+	MayLackRecords func(context.Context) bool
+
 	// Clocks compares this node's clock with those of its peers. May be nil.
 	Clocks *peers.Clocks
 

@@ -75,7 +75,7 @@ func (p *parts) openFederation(context.Context) (view.Part, error) {
 	logger := p.logger.With("package", "gossip")
 	p.federation, err = gossip.New(gossip.Options{
 		Origin: c.LogOrigin(), Key: p.key, URL: c.OwnURL(), Source: source, Hints: hints,
-		StartAlone: c.Origin.StartAlone,
+		StartAlone: c.Origin.StartAlone, MayLackRecords: p.restoreEndedLog,
 		Past: &gossip.Evidence{
 			Store: p.store, Keys: p.discoverer, Revoked: p.keyFacts.Status.Revoked, Quorum: c.Peers.Quorum,
 		},
@@ -172,9 +172,7 @@ func (p *parts) addFederation(o *api.Options) error {
 		return nil
 	}
 	o.Federation = p.federation
-	if !p.sharing.onDatabase() { // the next leader would not know of the peer
-		o.AddPeer = p.federation.Registry().Add
-	}
+	o.AddPeer = p.federation.Registry().Add
 	o.SignErasure = func(draft protocol.ErasureDraft) (*protocol.Erasure, error) { return draft.Sign(p.key) }
 	return nil
 }

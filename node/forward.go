@@ -119,7 +119,7 @@ func (p *process) refreshIfUsable(r *role) error {
 // Operator serves the requests that are about this process, such as its metrics, and leaves all
 // others to the leader.
 func (p *process) Operator() http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	return p.added.watch(func(w http.ResponseWriter, r *http.Request) {
 		if p.routes().FollowerServesOperator(r) {
 			p.serveAtOnce(w, r, (*api.API).Operator)
 		} else {
@@ -154,7 +154,7 @@ func (p *process) receiver() server.Receiver {
 	}
 	return server.Receiver{
 		Address: p.config.Store.Listen, Connections: p.config.Limits.Connections,
-		Public: http.HandlerFunc(public), Operator: http.HandlerFunc(operator),
+		Public: http.HandlerFunc(public), Operator: p.added.watch(operator),
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -72,6 +73,7 @@ func TestOperatorCommandsAgreeOnTheirNode(t *testing.T) {
 	s.says(s.run("admin", "block", "spam.test", "--reason", "spam"), "Acting on node.test at "+n.Operator())
 	s.says(s.run("admin", "blocks", "--operator", n.Operator()), "spam.test", "!Acting on")
 	s.says(s.run("admin", "blocks", "--operator", wrong.Operator()), "Nothing is blocked")
+	s.env = slices.DeleteFunc(s.env, func(variable string) bool { return strings.HasPrefix(variable, "MIR_OPERATOR=") })
 	s.says(s.run("status"), "node.test accepts claims", network.config.PublicURL+" cannot be reached",
 		"backups are not encrypted", "no other node mirrors")
 
@@ -121,7 +123,13 @@ func TestARestoreRevivesNoAssertion(t *testing.T) {
 		t.Errorf("another assertion is answered with %d: %s", status, answer)
 	}
 	fake := strings.Fields(strings.TrimPrefix(s.run("hash", "fake.txt"), "sha256:"))[0]
-	s.says(s.run("status"), issuer+" revoked "+wrong, issuer+" denied the file "+fake)
+	s.says(s.run("status"), issuer+" revoked "+wrong, issuer+" denied the file "+fake,
+		"The restore may have lost records", "!Check the links to the peers")
+	lookUp := func() string {
+		_, answer, _ := s.send("GET", "/assertions?hash="+fake, "")
+		return answer
+	}
+	s.says(lookUp(), `"assertions":[]`, `"coverage":{"state":"partial"`, `"reasons":["behind"]`)
 
 	s.run("assertion", "revoke", wrong)
 	assert("fake.txt", "NOT_ISSUED_BY")
@@ -130,6 +138,11 @@ func TestARestoreRevivesNoAssertion(t *testing.T) {
 		status, answer, _ = s.send("GET", "/assertions/"+wrong, "")
 		return status == http.StatusOK && strings.Contains(answer, "REVOKED")
 	})
+	s.must(n.stop())
+	start()
+	s.says(lookUp(), `"coverage":{"state":"partial"`)
+	s.run("admin", "acknowledge-restore")
+	s.until("the coverage is current", func() bool { return strings.Contains(lookUp(), `"coverage":{"state":"current"`) })
 }
 
 func TestTheReadyFileMeansReady(t *testing.T) {
@@ -198,4 +211,23 @@ func TestProcessesStayReadyDuringATakeover(t *testing.T) {
 		return status != http.StatusServiceUnavailable
 	})
 	s.mir("status", "--wait", "1m", "--operator", s.operator(1))
+}
+
+func TestAnAddedPeerOutlastsATakeover(t *testing.T) {
+	s := newShared(t)
+	leader := s.ready(s.process(0))
+	follower := s.ready(s.process(1, "MIR_ORIGIN_START_ALONE=true")) // the peer never answers
+	file := writeFile(t, "node.yaml", "domain: node.test\noperator_listen: "+s.operator(1)+"\nnode_key: "+s.config.NodeKey+
+		"\naccounts: {key_file: "+s.config.Accounts.KeyFile+"}\nstore: {url: '"+s.config.Store.URL+"'}\n")
+	o := &operated{t: t}
+	o.says(s.mir("admin", "peer", "add", "peer.test", "--config", file), "peer.test is now a peer", "each of the other processes")
+	if out, err := s.command("admin", "peer", "add", "node.test", "--config", file).CombinedOutput(); err == nil {
+		t.Errorf("the node became its own peer: %s", out)
+	}
+	s.awaitText(leader.url+"/peers", "peer.test")
+
+	leader.end(t, os.Kill)
+	status, _ := s.command("status", "--operator", s.operator(1)).CombinedOutput() // it waits for the takeover
+	o.says(string(status), "data1, whose status this is", "peer.test")
+	s.awaitText(follower.url+"/peers", "peer.test")
 }

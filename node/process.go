@@ -43,6 +43,7 @@ type process struct {
 	folder *os.File // data_dir, locked
 	lease  *lease.Keeper
 	relay  *server.Relay
+	added  addedPeers
 
 	streams    context.Context // ends the streams that the process forwards
 	endStreams context.CancelFunc

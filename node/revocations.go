@@ -132,6 +132,17 @@ func (p *parts) stopJournal() {
 // lacksEntries reports whether the node is known to have signed entries that its log does not hold.
 func (p *parts) lacksEntries() bool { return p.store.Unheld() != nil && !p.store.OtherKey() }
 
+// restoreEndedLog reports whether a restore awaits its review, and the node has begun its next log since
+// the backup. That is what a node does if nobody can return the end of its log, so it may lack records.
+func (p *parts) restoreEndedLog(ctx context.Context) bool {
+	review, origin := p.revoking.journal.Review(), p.config.LogOrigin()
+	if review == nil || origin.Epoch <= 1 {
+		return false
+	}
+	first, err := p.store.Entries(ctx, origin.String(), 0, 1)
+	return err != nil || len(first) == 0 || !first[0].IngestedAt.Before(review.Since)
+}
+
 // rolledBack is called when others show that the local log was longer. If the node did not know
 // that, its files outside the data folder are as old as the data.
 func (p *parts) rolledBack(ctx context.Context) error {

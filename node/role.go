@@ -53,7 +53,9 @@ func (p *process) newRole(ctx context.Context, epoch int64) (_ *role, err error)
 	} else {
 		s.appended = r.observe
 	}
-	if r.parts, err = openParts(ctx, p.environment, s); err != nil {
+	e := p.environment
+	e.config = p.added.extend(e.config)
+	if r.parts, err = openParts(ctx, e, s); err != nil {
 		return nil, err
 	}
 	r.ctx, r.cancel = context.WithCancel(context.WithoutCancel(ctx))

@@ -14,7 +14,8 @@ func newPeerAddCommand() *cobra.Command {
 		Use:   "add DOMAIN",
 		Short: "Add a peer to the settings and to the running node",
 		Long: "Adds the domain to peers.domains in the node's settings. The node starts to mirror it without a\n" +
-			"restart. The other operator has to add your domain too.",
+			"restart. The other operator has to add your domain too. On PostgreSQL, run the command for\n" +
+			"each process of the node.",
 		Args: cobra.ExactArgs(1),
 		RunE: runPeerAdd,
 	}
@@ -37,10 +38,6 @@ func runPeerAdd(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	if config.Store.URL != "" {
-		return cli.WithHint("all processes of a node on PostgreSQL must have the same peers",
-			"Stop them, add the domain to peers.domains for each, and start them again.")
-	}
 	operator, err := cli.NewOperatorClient(cmd)
 	if err != nil {
 		return err
@@ -52,6 +49,10 @@ func runPeerAdd(cmd *cobra.Command, args []string) error {
 	if err := addToSetting(file, "peers", "domains", domain); err != nil {
 		return cli.WithHint("the node has the peer only until it stops: "+err.Error(),
 			"Run the command again as root, or add the domain to peers.domains yourself.")
+	}
+	if config.Store.URL != "" {
+		cli.Note(cmd, "Run this command for each of the other processes too, so that they keep the peer when they "+
+			"take the lead.")
 	}
 	if cli.WantsJSON(cmd) {
 		return cli.PrintRaw(cmd, raw)

@@ -145,8 +145,9 @@ func newAcknowledgeCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "acknowledge-restore",
 		Short: "Confirm that you have reviewed what a restore may have undone",
-		Long:  "After a restore, `mir status` lists what you have to review. This command removes that list.",
-		Args:  cobra.NoArgs,
+		Long: "After a restore, `mir status` lists what you have to review. This command removes that list.\n" +
+			"If the restore has made answers say that they may be incomplete, it ends that too.",
+		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			operator, err := cli.NewOperatorClient(cmd)
 			if err != nil {

@@ -10,19 +10,20 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/patience"
 	"mirnode/internal/base/wait"
 )
 
 // NewStatusCommand returns `mir status`.
 func NewStatusCommand() *cobra.Command {
-	var patience time.Duration
+	var longest time.Duration
 	cmd := &cobra.Command{
 		Use:   "status",
 		Short: "Show the node's health and anything that needs attention",
 		Long:  "The exit code is 0 if the node accepts claims, 1 if it does not, and 3 if it does not answer.",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			end := time.Now().Add(patience)
+			end := time.Now().Add(longest)
 			operator, s, raw, err := askStatus(cmd)
 			for (err != nil || !s.Ready) && time.Now().Before(end) && wait.For(cmd.Context(), time.Second/4) {
 				operator, s, raw, err = askStatus(cmd)
@@ -40,7 +41,7 @@ func NewStatusCommand() *cobra.Command {
 			return err
 		},
 	}
-	cmd.Flags().DurationVar(&patience, "wait", 0, "how long to wait for the node to accept claims")
+	cmd.Flags().DurationVar(&longest, "wait", 0, "how long to wait for the node to accept claims")
 	cli.AddOperatorFlag(cmd)
 	return cmd
 }
@@ -54,7 +55,7 @@ func askStatus(cmd *cobra.Command) (*cli.Client, *client.Status, []byte, error) 
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	operator.Patience = takeoverPatience
+	operator.Patience = patience.Scale(takeoverPatience)
 	status, raw, err := cli.Get[client.Status](operator, "/admin/status")
 	return operator, status, raw, err
 }
@@ -126,6 +127,10 @@ func (s *screen) checks() {
 
 // mend says what to do about a check that fails.
 func (s *screen) mend(check string) string {
+	if check == "coverage" && s.restoreLostRecords() {
+		return "The restore may have lost records. Ask your issuers to sign again what they signed after the backup. " +
+			acknowledgeHint
+	}
 	if b := s.Machine.Budgets; check == "coverage" && b != nil && b.Postponed > 0 {
 		return "The node has postponed records that did not fit on its disk or into its storage budgets, and fetches " +
 			"them once they fit. The manual has more: /manual/reference/budgets"

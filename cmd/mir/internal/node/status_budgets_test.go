@@ -19,3 +19,13 @@ func TestStatusDoesNotAdviseBlockingTwice(t *testing.T) {
 		t.Errorf("the advice is %q, want it only for the domain that is not blocked", s.todo)
 	}
 }
+
+func TestStatusDoesNotBlamePeersForAFullDisk(t *testing.T) {
+	s := &screen{Page: cli.NewPage(io.Discard), Status: &client.Status{}}
+	s.Checks = []client.Check{{Name: "coverage", OK: true, Detail: "answers may be incomplete"}}
+	s.Machine.Budgets = &client.StorageBudgets{Postponed: 3}
+	s.checks()
+	if len(s.todo) != 1 || !strings.Contains(s.todo[0], "postponed") || strings.Contains(s.todo[0], "peers.domains") {
+		t.Errorf("the advice is %q, want it to be about the postponed records", s.todo)
+	}
+}

@@ -2,6 +2,7 @@ package node
 
 import (
 	"cmp"
+	"slices"
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
@@ -15,6 +16,17 @@ var whyLacking = map[string]string{
 	client.ReasonFork:     " has a fork that is not resolved",
 	client.ReasonBehind:   " has signed for more entries than this node holds",
 	client.ReasonHeldBack: " has records of issuers that are missing, in quarantine or postponed",
+}
+
+// restoreLostRecords reports whether answers are partial until the operator has reviewed a restore. A
+// node whose own log is behind for any other reason accepts no claims.
+func (s *screen) restoreLostRecords() bool {
+	if !s.Ready || s.Machine.Restore == nil || s.Coverage == nil {
+		return false
+	}
+	return slices.ContainsFunc(s.Coverage.Logs, func(log client.CoveredLog) bool {
+		return log.Source == client.SourceOwn && log.Reason == client.ReasonBehind
+	})
 }
 
 // coverage shows how current the node's answers are, and the logs that make them stale or partial.
