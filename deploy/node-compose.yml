@@ -1,17 +1,28 @@
 # This file runs one production node, which gets its own certificate. Point the domain at this host,
-# and run these commands in this folder:
+# and run these commands in this folder. Add the TXT record that the second one prints, and repeat the
+# fourth until it reports that the node is live:
 #
 #   export COMPOSE_FILE=node-compose.yml
 #   docker compose run --rm node setup --dir /data --domain node.example --acme
 #   docker compose up --detach
 #   docker compose exec node /mir setup
-#   docker compose cp node:/data/node.recovery .
+#   docker compose cp node:/data/node.recovery ~
 #
-# The volume is laid out as `mir setup --dir` describes. Keep the recovery file on another machine, and
-# copy /data/backups there every day. The node cannot validate DNSSEC through Docker's resolver, so give
-# `setup` one that you trust: --resolver tls://ADDR:853#NAME
-
-name: mirnode
+# The node cannot validate DNSSEC through Docker's resolver, so give `setup` one that you trust:
+# --resolver tls://ADDR:853#NAME
+#
+# Keep the recovery file on another machine, and copy the backups to a third one every day:
+#
+#   docker compose cp node:/data/backups ~
+#
+# To restore the node on a new host, put node.recovery and the newest backup, named backup.age, into
+# ~/restore. If the node has no peers, it has to start its next log, so also add MIR_ORIGIN_EPOCH with
+# that log's number (2 the first time) to the environment below. Then run:
+#
+#   export COMPOSE_FILE=node-compose.yml
+#   sudo chown -R 65532 ~/restore
+#   docker compose run --rm -v ~/restore:/in:ro node restore /in/backup.age --recovery /in/node.recovery
+#   docker compose up --detach
 
 services:
   node:
@@ -40,3 +51,4 @@ services:
 
 volumes:
   data:
+    name: mirnode-data # whatever this folder is called

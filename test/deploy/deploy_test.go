@@ -74,9 +74,28 @@ func TestEmptyServer(t *testing.T) {
 		`--keep-unit --link-journal=no --console=passive systemd.run=/pages systemd.show_status=no; cat "$0/out"; grep -qx "all is well" "$0/out"`, root)
 }
 
+// TestTheWayToALiveNodeIsShort counts the commands that come before the guide's first claim.
+func TestTheWayToALiveNodeIsShort(t *testing.T) {
+	steps, _, found := strings.Cut(run(t, "cat", "../../docs/guides/install-a-node.md"), "\n## 4. A first claim")
+	var commands []string
+	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)\n```").FindAllStringSubmatch(steps, -1) {
+		commands = append(commands, strings.Split(block[1], "\n")...)
+	}
+	if !found || len(commands) == 0 || len(commands) > 6 {
+		t.Errorf("the guide takes %d commands to a live node, want at most 6: %q", len(commands), commands)
+	}
+}
+
 func TestCompose(t *testing.T) {
 	testtier.Long(t)
 	run(t, "unshare", "--net", "--mount", "bash", "testdata/compose.sh", needs(t, "dockerd", "busybox"), t.TempDir())
+}
+
+// TestComposeForProduction follows the comment in deploy/node-compose.yml, from an empty host to a restore.
+func TestComposeForProduction(t *testing.T) {
+	testtier.Long(t)
+	program := needs(t, "dockerd", "busybox", "pebble", "unbound")
+	run(t, "unshare", "--net", "--mount", "bash", "testdata/node.sh", program, t.TempDir())
 }
 
 func TestComposeOnPostgres(t *testing.T) {

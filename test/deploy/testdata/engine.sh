@@ -9,7 +9,8 @@ export DOCKER_HOST=unix:///run/engine.sock DOCKER_BUILDKIT=0 COMPOSE_PROJECT_NAM
 soon() { for _ in $(seq 300); do "$@" >/dev/null 2>&1 && return; sleep 0.2; done; "$@"; }
 compose() { if command -v docker-compose >/dev/null; then docker-compose "$@"; else docker compose "$@"; fi; }
 dockerd --storage-driver vfs --data-root "$PWD/engine" -H $DOCKER_HOST >engine.log 2>&1 &
-trap '[ $? = 0 ] || { tail "$2/engine.log"; compose logs --tail 10; }; compose down --volumes -t 1; kill %1; wait' EXIT
+engine_log=$PWD/engine.log
+trap '[ $? = 0 ] || { set +e; tail "$engine_log"; compose logs --tail 10; }; compose down --volumes -t 1; kill $(jobs -p); wait' EXIT
 soon docker info
 
 mkdir -p go/bin go/etc/ssl/certs

@@ -68,6 +68,7 @@ publish_node_key() {
 	systemctl restart unbound
 	soon mir setup
 	test -L /etc/systemd/system/multi-user.target.wants/mirnode.service
+	test "$(systemctl show -P Type mirnode)" = notify
 	says '^strict-transport-security' curl -si https://node.example/healthz
 	soon says '\.age$' ls /var/backups/mirnode
 }
