@@ -10,8 +10,10 @@ import (
 	"time"
 
 	"mirnode/api"
+	"mirnode/assertions"
 	"mirnode/client"
 	"mirnode/internal/moderation/budget"
+	"mirnode/iscc"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -175,4 +177,35 @@ func TestACheckFindsWhatStandsInTheWay(t *testing.T) {
 	}
 	many := slices.Repeat([]object{{"hash": file("x"), "codes": object{"views": frameCodes(128)}}}, 8)
 	expect(t, news.post(t, "/assertions/check", encoded(object{"type": "ISSUED_BY", "files": many})), 400, "1000 codes")
+}
+
+func TestACheckDoesNotPageThroughTheIssuersOwnSeries(t *testing.T) {
+	var service *assertions.Service
+	f := newFixture(t)
+	f.rebuild(t, func(o *api.Options) { service, _ = o.Assertions.(*assertions.Service) })
+	news, agency := f.publisher(t, "News"), f.publisher(t, "Agency")
+	publish := func(p *publisher, kind, name string) {
+		id := p.asserts(t, kind, file(name))
+		expect(t, p.post(t, "/assertions/"+id+"/content-code", encoded(p.signedCode(file(name), imageCode))), 200, "receipt")
+	}
+	publish(news, "NOT_ISSUED_BY", "fake")
+	publish(agency, "ISSUED_BY", "wire")
+	for i := range assertions.MaxSimilar + 2 {
+		publish(news, "ISSUED_BY", fmt.Sprint("frame", i))
+	}
+
+	code, err := iscc.Parse(imageCode)
+	must(t, err)
+	answer, err := service.AppendAlikeForClaim(t.Context(), nil, &iscc.Query{Whole: code}, news.id, client.Filter{}, "")
+	must(t, err)
+	var found client.Similar
+	must(t, json.Unmarshal(answer, &found))
+	var got []string
+	for _, match := range found.Matches {
+		got = append(got, match.ArtifactHash)
+	}
+	want := slices.Sorted(slices.Values([]string{file("fake"), file("wire")}))
+	if slices.Sort(got); !slices.Equal(got, want) || found.Truncated {
+		t.Errorf("the first page has %v (truncated: %t), want only the denied file and the agency's", got, found.Truncated)
+	}
 }

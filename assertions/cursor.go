@@ -51,6 +51,7 @@ type ranking struct {
 	domain, party string // of the filter; "" selects all
 	query         string // what its cursors are valid for
 	from          *place // nil for the first page
+	claimant      string // see search
 
 	active map[[32]byte]map[string][]*candidate // see activeOf
 }

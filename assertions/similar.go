@@ -46,6 +46,15 @@ type similarFiles struct {
 	blocks    []client.Block // because of which content codes are missing here
 }
 
+// search is one question about similar files.
+type search struct {
+	query    *iscc.Query
+	filter   client.Filter
+	cursor   string
+	room     int    // for the matches, in bytes
+	claimant string // the party whose ISSUED_BY assertions are left out, or ""
+}
+
 // AppendSimilar appends the files that look like one with this code. An answer that has all of them
 // has those of verified issuers first, each issuer's nearest before its others. Otherwise they are
 // ranked like assertions. A match has only the active assertions of who signed its code; else anybody
@@ -67,7 +76,17 @@ func (s *Service) AppendSimilarFiltered(
 func (s *Service) AppendAlike(
 	ctx context.Context, dst []byte, q *iscc.Query, f client.Filter, cursor string,
 ) ([]byte, error) {
-	return s.appendSimilar(ctx, dst, q, maxEntryBytes, f, cursor)
+	return s.appendSimilar(ctx, dst, search{query: q, filter: f, cursor: cursor, room: maxEntryBytes})
+}
+
+// AppendAlikeForClaim is [Service.AppendAlike] for an issuer that is about to claim the file. It leaves
+// out that issuer's own ISSUED_BY assertions, which cannot stand in its way, and of which a series of
+// photographs has hundreds. claimant is the issuer's [client.Issuer.Party].
+func (s *Service) AppendAlikeForClaim(
+	ctx context.Context, dst []byte, q *iscc.Query, claimant string, f client.Filter, cursor string,
+) ([]byte, error) {
+	asked := search{query: q, filter: f, cursor: cursor, room: maxEntryBytes, claimant: claimant}
+	return s.appendSimilar(ctx, dst, asked)
 }
 
 // AppendSimilarBatch appends the answers about up to MaxBatch codes, by their canonical forms.
@@ -85,8 +104,8 @@ func (s *Service) AppendSimilarBatchFiltered(
 			continue
 		}
 		b = fmt.Appendf(b, `"%s":`, code)
-		b, err = s.appendSimilar(ctx, b, &iscc.Query{Whole: code}, maxBatchBytes/2/len(codes), f, "")
-		if err != nil {
+		asked := search{query: &iscc.Query{Whole: code}, filter: f, room: maxBatchBytes / 2 / len(codes)}
+		if b, err = s.appendSimilar(ctx, b, asked); err != nil {
 			return b, err
 		}
 		b = append(b, ',')
@@ -94,16 +113,14 @@ func (s *Service) AppendSimilarBatchFiltered(
 	return append(bytes.TrimSuffix(b, []byte(",")), "}}"...), nil
 }
 
-func (s *Service) appendSimilar(
-	ctx context.Context, b []byte, q *iscc.Query, room int, f client.Filter, cursor string,
-) ([]byte, error) {
+func (s *Service) appendSimilar(ctx context.Context, b []byte, asked search) ([]byte, error) {
 	p := s.openPage()
 	defer s.closePage(p)
-	found, err := s.findSimilar(ctx, p, q, room, f, cursor)
+	found, err := s.findSimilar(ctx, p, asked)
 	if err != nil {
 		return b, err
 	}
-	code := q.First()
+	q, code := asked.query, asked.query.First()
 	b = fmt.Appendf(b, `{"similarTo":"%s","bits":%d,"threshold":%d,`, code, code.Bits, code.Threshold())
 	b = append(appendCount(appendCount(b, "views", len(q.Views)), "frames", len(q.Frames)), `"similar":[`...)
 	for _, m := range found.matches {
@@ -130,7 +147,7 @@ func (s *Service) appendSimilar(
 		b = append(b, "},"...)
 	}
 	b = append(bytes.TrimSuffix(b, []byte(",")), ']')
-	if cursor == "" {
+	if asked.cursor == "" {
 		positions, err := s.positionsOfSimilar(ctx, p, found.matches)
 		if err != nil {
 			return b, err
@@ -152,14 +169,14 @@ func appendCount(b []byte, name string, count int) []byte {
 	return fmt.Appendf(b, `"%s":%d,`, name, count)
 }
 
-// findSimilar fills a page with an entry for each match, up to about room bytes.
-func (s *Service) findSimilar(
-	ctx context.Context, p *page, q *iscc.Query, room int, f client.Filter, cursor string,
-) (found similarFiles, err error) {
-	r, err := s.newRanking(ctx, nameOfQuery(q), f, cursor)
+// findSimilar fills a page with an entry for each match, as far as there is room.
+func (s *Service) findSimilar(ctx context.Context, p *page, asked search) (found similarFiles, err error) {
+	q, room := asked.query, asked.room
+	r, err := s.newRanking(ctx, nameOfQuery(q), asked.filter, asked.cursor)
 	if err != nil {
 		return found, err
 	}
+	r.claimant = asked.claimant
 	all, err := r.rankCodes(ctx, q)
 	if err != nil {
 		return found, err
@@ -183,7 +200,7 @@ func (s *Service) findSimilar(
 	}
 	if found.more = len(rest); found.more > 0 {
 		found.truncated, found.cursor = true, r.cursorAfter(all, len(all)-found.more)
-	} else if cursor == "" {
+	} else if asked.cursor == "" {
 		slices.SortFunc(found.matches, func(a, b match) int {
 			return cmp.Or(trueFirst(a.verified, b.verified), cmp.Compare(a.order, b.order))
 		})
@@ -317,7 +334,8 @@ func (r *ranking) activeOf(ctx context.Context, code *store.NearCode) ([]*candid
 		slices.SortFunc(all, byMerit)
 		byIssuer = map[string][]*candidate{}
 		for _, c := range all {
-			if !c.Revoked && !c.Damaged && r.selects(c) {
+			ownClaim := c.party == r.claimant && c.Type == protocol.IssuedBy
+			if !c.Revoked && !c.Damaged && !ownClaim && r.selects(c) {
 				byIssuer[c.Issuer] = append(byIssuer[c.Issuer], c)
 			}
 		}

@@ -61,7 +61,7 @@ func (s *Service) Similar(ctx context.Context, code iscc.Code) (*client.Similar,
 func (s *Service) Alike(ctx context.Context, q *iscc.Query) (*client.Similar, error) {
 	p := s.openTypedPage()
 	defer s.closePage(p)
-	found, err := s.findSimilar(ctx, p, q, maxEntryBytes, client.Filter{}, "")
+	found, err := s.findSimilar(ctx, p, search{query: q, room: maxEntryBytes})
 	if err != nil {
 		return nil, err
 	}

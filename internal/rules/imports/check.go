@@ -21,7 +21,8 @@ import (
 type Lookups interface {
 	AppendLookupFiltered(ctx context.Context, dst []byte, artifact [32]byte, f client.Filter,
 		cursor string) ([]byte, error)
-	AppendAlike(ctx context.Context, dst []byte, q *iscc.Query, f client.Filter, cursor string) ([]byte, error)
+	AppendAlikeForClaim(ctx context.Context, dst []byte, q *iscc.Query, claimant string, f client.Filter,
+		cursor string) ([]byte, error)
 }
 
 // Codes finds the codes that an issuer has published, as package store does.
@@ -66,7 +67,7 @@ func (c *Checker) Check(
 		}
 	case kind == protocol.IssuedBy && file.Codes != nil:
 		err = s.readPages(func(f client.Filter, cursor string) ([]byte, error) {
-			return c.Lookups.AppendAlike(ctx, nil, file.Codes, f, cursor)
+			return c.Lookups.AppendAlikeForClaim(ctx, nil, file.Codes, caller.Issuer, f, cursor)
 		})
 	}
 	return s.FileStatus, err
