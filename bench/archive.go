@@ -89,17 +89,15 @@ func benchArchiveScale(ctx context.Context, w *suite) (_ []Measurement, err erro
 			return nil, err
 		}
 	}
-	atMost := func(what, unit string, small, large, ratio float64) Measurement {
+	grows := func(what, unit string, small, large, ratio float64) Measurement {
 		m := Measurement{
 			Name: fmt.Sprintf("first run over %d small pictures: %s", scaleFactor*few, what), Value: large, Unit: unit,
 		}
-		m = against(m, fmt.Sprintf("%d pictures", few), small, fmt.Sprintf("≤ %v ×", ratio), 0, 0)
-		m.Met = m.Ratio <= ratio
-		return m
+		return atMost(m, fmt.Sprintf("%d pictures", few), small, ratio)
 	}
-	all := []Measurement{atMost("time", "s", runs[0].took.Seconds(), runs[1].took.Seconds(), 11)}
+	all := []Measurement{grows("time", "s", runs[0].took.Seconds(), runs[1].took.Seconds(), 11)}
 	if runs[0].memory > 0 {
-		all = append(all, atMost("peak memory", "MB", float64(runs[0].memory)/1e6, float64(runs[1].memory)/1e6, 2))
+		all = append(all, grows("peak memory", "MB", float64(runs[0].memory)/1e6, float64(runs[1].memory)/1e6, 2))
 	}
 	return all, nil
 }

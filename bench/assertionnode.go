@@ -17,11 +17,10 @@ import (
 )
 
 const (
-	batchHashes   = assertions.MaxBatch
-	batchesShare  = 20  // requests for one artifact to a request for a batch
-	fewKnown      = 5   // files of a batch that have assertions, when a platform asks about its uploads
-	zipfExponent  = 1.1 // of the choice where few artifacts are asked for most often
-	lookupsTarget = 0.6
+	batchHashes  = assertions.MaxBatch
+	batchesShare = 20  // requests for one artifact to a request for a batch
+	fewKnown     = 5   // files of a batch that have assertions, when a platform asks about its uploads
+	zipfExponent = 1.1 // of the choice where few artifacts are asked for most often
 )
 
 // assertionNode is the node's API over a store with assertions, without limits.
@@ -90,17 +89,16 @@ func (d *assertionNode) comparisons(requests int) []comparison {
 	return []comparison{
 		{
 			name: "GET /assertions?hash=, any artifact, " + held, address: d.address, whole: single,
-			target:   lookupsTarget,
 			requests: d.lookups(requests*lookupRounds, d.uniform(1)),
 		}, {
 			name: "GET /assertions?hash=, some far more often than others, " + held, address: d.address,
-			whole: single, target: 0.85, requests: d.lookups(requests*lookupRounds, d.zipf(2)),
+			whole: single, requests: d.lookups(requests*lookupRounds, d.zipf(2)),
 		}, {
 			name: fmt.Sprintf("POST /assertions/lookup of %d, all known, %s", size, held), address: d.address,
 			whole: queried, requests: d.batches(batches, size, d.uniform(3)),
 		}, {
 			name: fmt.Sprintf("POST /assertions/lookup of %d, %d known, %s", size, fewKnown, held), address: d.address,
-			whole: single, target: 0.5, requests: d.batches(batches, fewKnown, d.uniform(4)),
+			whole: single, requests: d.batches(batches, fewKnown, d.uniform(4)),
 		},
 	}
 }

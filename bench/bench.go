@@ -231,6 +231,13 @@ func atLeast(m Measurement, limit string, bound, ratio float64) Measurement {
 	return against(m, limit, bound, target, 0, ratio)
 }
 
+// atMost is against for a cost, whose ratio to the bound must not be larger than given.
+func atMost(m Measurement, limit string, bound, ratio float64) Measurement {
+	m = against(m, limit, bound, fmt.Sprintf("≤ %v ×", ratio), 0, 0)
+	m.Met = m.Ratio <= ratio
+	return m
+}
+
 // share returns the time below which that share of the sorted times lies. It panics on none.
 func share(of float64, sorted []time.Duration) time.Duration {
 	return sorted[int(of*float64(len(sorted)-1))]

@@ -18,49 +18,156 @@ import (
 const (
 	// buildRounds is large, since two builds differ by less than the machine's speed varies.
 	buildRounds = 20
-	// buildTarget is the least share of the other build's rates that this one must reach.
-	buildTarget = 0.9
-	// maxBuildRequests keeps the claims within a day's storage budget. Older builds lack the flag
-	// that lifts it.
-	maxBuildRequests = 80_000
+	// catchUpRounds is how often each build catches up with Options.Missed claims.
+	catchUpRounds = 4
+
+	// The rates that this build must reach, as multiples of the latest release's.
+	ingestionTarget = 1.3
+	catchUpTarget   = 1.15
+	noSlowerTarget  = 0.95
 )
+
+// noStorageBudget exempts the corpus, since the benchmarks send more claims than a stranger may in a day.
+const noStorageBudget = "--limits-exempt-domains=example.com"
 
 // benchBuilds compares this build with another one. Each runs as a whole node in a process of its
 // own, so the figures include every feature that a request passes.
-func benchBuilds(ctx context.Context, w *suite) (all []Measurement, err error) {
+func benchBuilds(ctx context.Context, w *suite) ([]Measurement, error) {
 	if w.Against == "" {
 		w.print("  left out: it needs --against")
 		return nil, nil
 	}
-	n := min(w.Requests, maxBuildRequests)
-	claims, err := w.corpus.claims(ctx, 0, spreadFirst+2*n)
+	claims, err := w.corpus.claims(ctx, 0, spreadFirst+max(w.Batch+w.Requests, catchUpRounds*w.Missed))
 	if err != nil {
 		return nil, err
 	}
-	ours, err := w.loneNode(ctx, "this-build", w.Program, claims[:spreadFirst])
+	all, err := w.compareRequests(ctx, claims[:spreadFirst], claims[spreadFirst:][:w.Batch+w.Requests])
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, ours.Close()) }()
-	theirs, err := w.loneNode(ctx, "other-build", w.Against, claims[:spreadFirst])
+	catchingUp, err := w.compareCatchingUp(ctx, claims[:spreadFirst], claims[spreadFirst:])
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, theirs.Close()) }()
+	return append(all, catchingUp), nil
+}
 
-	claims = claims[spreadFirst:]
-	raw := documents(claims)
-	row := func(name string, count int, do step) work {
-		return work{name: "a whole node: " + name, count: count, target: buildTarget, do: do}
+// build is one side of the comparison.
+type build struct{ name, folder, program string }
+
+func (w *suite) builds() [2]build {
+	return [2]build{{"this build", "this-build", w.Program}, {filepath.Base(w.Against), "other-build", w.Against}}
+}
+
+// compareRequests has a lone node of each build take the claims, and then answer every kind of look-up.
+func (w *suite) compareRequests(ctx context.Context, first, claims []*protocol.Claim) (_ []Measurement, err error) {
+	var sides [2]*contender
+	for i, b := range w.builds() {
+		var c *cluster.Cluster
+		c, err = w.loneNode(ctx, b.folder, b.program, first, noStorageBudget,
+			"--limits-assertion-write-per-second=0", "--limits-assertion-lookup-per-second=0")
+		if err != nil {
+			return nil, err
+		}
+		defer func() { err = errors.Join(err, c.Close()) }()
+		// The assertions come first, so that the flushes of the claims take them into the index on disk.
+		sides[i] = contenderOf(c, b.name)
+		if sides[i].issuer, err = newRemoteIssuer(ctx, c.State().Nodes[0], max(w.Requests/4, batchHashes)); err != nil {
+			return nil, fmt.Errorf("writing assertions at %s: %w", b.name, err)
+		}
 	}
-	both := contest{contenderOf(ours, "this build"), contenderOf(theirs, filepath.Base(w.Against)), buildRounds}
-	return both.run(ctx,
-		row("POST /claims/batch", n, submittingBatches(raw[:n])),
-		row("POST /claims", n, submitting(raw[n:])),
-		row("GET /claims/{id}", 2*n, finding(func(i int) string { return "/claims/" + claims[i].ID() })),
-		row("GET /claims?subject=", 2*n, finding(func(i int) string { return "/claims?subject=" + claims[i].Subject })),
-		row("GET /assertions?hash=, unknown files", 2*n, requesting(http.StatusOK, `"assertions":[]`,
-			func(i int) []byte { return get(fmt.Sprintf("/assertions?hash=%x", artifact(i))) })))
+	raw := documents(claims)
+	rows := []work{
+		{name: "ingestion by POST /claims/batch", count: w.Batch, target: ingestionTarget, do: submittingBatches(raw)},
+		{name: "POST /claims", count: w.Requests, do: submitting(raw[w.Batch:])},
+	}
+	rows = append(rows, claimLookUps(claims, w.Requests)...)
+	rows = append(rows, assertionLookUps(w.Requests)...)
+	for i := range rows {
+		rows[i].name, rows[i].target = "a whole node: "+rows[i].name, max(rows[i].target, noSlowerTarget)
+	}
+	return contest{sides[0], sides[1], buildRounds}.run(ctx, rows...)
+}
+
+// claimLookUps returns a row for each way of looking these claims up. Rows whose answers take longer
+// have fewer requests.
+func claimLookUps(claims []*protocol.Claim, requests int) []work {
+	stride := coprime(len(claims))
+	some := func(i int) *protocol.Claim { return claims[i*stride%len(claims)] }
+	return []work{
+		{
+			name: "GET /claims/{id}", count: 2 * requests,
+			do: finding(func(i int) string { return "/claims/" + some(i).ID() }),
+		}, {
+			name: "GET /claims?subject=", count: 2 * requests,
+			do: finding(func(i int) string { return "/claims?subject=" + some(i).Subject }),
+		}, {
+			name: "GET /claims?domain=", count: max(requests/4, 1),
+			do: finding(func(i int) string { return "/claims?domain=" + some(i).Domain }),
+		}, {
+			name: "GET /history", count: max(requests/2, 1),
+			do: asIssuer(`"subject"`, func(issuer *remoteIssuer, i int) []byte {
+				return get("/history?subject="+some(i).Subject, "x-api-key: "+issuer.apiKey)
+			}),
+		},
+	}
+}
+
+// assertionLookUps is claimLookUps for the assertions of each node's issuer.
+func assertionLookUps(requests int) []work {
+	const found = `"id":"assertion_`
+	byHash := func(parameters string) func(*remoteIssuer, int) []byte {
+		return func(issuer *remoteIssuer, i int) []byte {
+			return get(fmt.Sprintf("/assertions?hash=%x%s", artifact(i%len(issuer.assertions)), parameters))
+		}
+	}
+	return []work{
+		{name: "GET /assertions?hash=", count: requests, do: asIssuer(found, byHash(""))},
+		{
+			name: "GET /assertions?hash=, unknown files", count: 2 * requests,
+			do: requesting(http.StatusOK, `"assertions":[]`, func(i int) []byte {
+				return get(fmt.Sprintf("/assertions?hash=%x", artifact(-1-i)))
+			}),
+		},
+		{name: "GET /assertions?hash=, proved", count: max(requests/2, 1), do: asIssuer(found, byHash("&prove=true"))},
+		{
+			name: "GET /assertions/{id}", count: requests,
+			do: asIssuer(found, func(issuer *remoteIssuer, i int) []byte {
+				return get("/assertions/" + issuer.assertions[i%len(issuer.assertions)])
+			}),
+		},
+		{
+			name:  fmt.Sprintf("POST /assertions/lookup of %d, %d known", batchHashes, fewKnown),
+			count: max(requests/4, 1), do: asIssuer(found, (*remoteIssuer).lookUpMany),
+		},
+	}
+}
+
+// compareCatchingUp has a node of each build catch up with its only peer, in turns.
+func (w *suite) compareCatchingUp(ctx context.Context, first, claims []*protocol.Claim) (_ Measurement, err error) {
+	builds := w.builds()
+	var sides [2]*outage
+	for i, b := range builds {
+		if sides[i], err = w.newOutage(ctx, b.folder+"-catch-up", b.program, 2, first); err != nil {
+			return Measurement{}, err
+		}
+		defer func() { err = errors.Join(err, sides[i].close()) }()
+	}
+	var spent [2]cost
+	for round := range catchUpRounds {
+		for _, side := range turnsOf(round) {
+			took, err := sides[side].catchUp(ctx, claims[round*w.Missed:][:w.Missed])
+			if err != nil {
+				return Measurement{}, fmt.Errorf("catching up, at %s: %w", builds[side].name, err)
+			}
+			spent[side].elapsed += took
+		}
+	}
+	row := work{
+		name:  fmt.Sprintf("a whole node: catching up with %d claims", w.Missed),
+		count: catchUpRounds * w.Missed, target: catchUpTarget,
+	}
+	return row.result(spent[0], builds[1].name, spent[1]), nil
 }
 
 // loneNode starts a program as a node without peers, and sends it the first claims so that it

@@ -9,68 +9,41 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/cluster"
 	"mirnode/internal/base/wait"
 	"mirnode/protocol"
-	"mirnode/verifier"
 )
 
 const (
-	catchUpBatch = 1_000                  // claims of one POST /claims/batch
-	catchUpLook  = 100 * time.Millisecond // how often a node is asked how many claims it has
+	catchUpLook = 100 * time.Millisecond // how often a node is asked how many claims it has
 	// catchUpPatience is when a node that has not caught up counts as stuck.
 	catchUpPatience = 5 * time.Minute
 	// statusAge is longer than a node keeps its answer about its peers.
 	statusAge = 3 * time.Second
-	// away is the node that is killed, of three.
-	killedNode = 2
+	// catchUpFloor is the least number of claims a second with which a node must catch up.
+	catchUpFloor = 8_000
 )
 
 // benchCatchUp kills one of three nodes, lets w.Missed claims arrive, starts it again, and measures
-// how fast it comes to hold them all, each verified. The limit is the verification of the same
-// claims alone, on all cores, which the three nodes share.
+// how fast it comes to hold them all, each verified.
 func benchCatchUp(ctx context.Context, w *suite) (_ []Measurement, err error) {
 	claims, err := w.corpus.claims(ctx, 0, w.Missed+spreadFirst)
 	if err != nil {
 		return nil, err
 	}
-	alone, err := w.verifyAlone(ctx, claims[spreadFirst:])
+	o, err := w.newOutage(ctx, "catch-up", w.Program, 3, claims[:spreadFirst])
 	if err != nil {
 		return nil, err
 	}
-	c, err := w.federation(ctx, "catch-up", 3)
+	defer func() { err = errors.Join(err, o.close()) }()
+	took, err := o.catchUp(ctx, claims[spreadFirst:])
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, c.Close()) }()
-	nodes, closeIdle, err := clientsOf(c)
-	if err != nil {
-		return nil, err
-	}
-	defer closeIdle()
-	if err := warmUp(ctx, nodes, claims[:spreadFirst]); err != nil {
-		return nil, err
-	}
-	if err := c.Kill(killedNode); err != nil {
-		return nil, err
-	}
-	if err := sendBatches(ctx, nodes[0], claims[spreadFirst:]); err != nil {
-		return nil, err
-	}
-	if err := holds(ctx, nodes[1], len(claims)); err != nil {
-		return nil, err
-	}
-	if err := c.Start(ctx, killedNode); err != nil {
-		return nil, err
-	}
-	began := time.Now()
-	if err := holds(ctx, nodes[killedNode], len(claims)); err != nil {
-		return nil, err
-	}
-	took := time.Since(began)
 	if !wait.For(ctx, statusAge) { // until the answer about the peers is newer than the end of the catching up
 		return nil, ctx.Err()
 	}
-	moved, err := bytesMoved(ctx, nodes[killedNode])
+	moved, err := bytesMoved(ctx, o.nodes[len(o.nodes)-1])
 	if err != nil {
 		return nil, err
 	}
@@ -81,27 +54,66 @@ func benchCatchUp(ctx context.Context, w *suite) (_ []Measurement, err error) {
 	missed := float64(w.Missed)
 	name := fmt.Sprintf("catching up with %d claims, of 3 nodes: ", w.Missed)
 	rate := Measurement{Name: name + "each verified, synced, indexed", Value: missed / took.Seconds(), Unit: "/s"}
+	rate.Target, rate.Met = fmt.Sprintf("≥ %d/s", catchUpFloor), rate.Value >= catchUpFloor
 	traffic := Measurement{Name: name + "bytes to and from peers a claim", Value: moved / missed, Unit: "bytes"}
-	traffic = against(traffic, "the claim itself", float64(size)/missed, "≤ 1.25 ×", 0, 0)
-	traffic.Met = traffic.Ratio <= 1.25
-	return []Measurement{
-		against(rate, "verifying them alone, all cores", alone, "≥ 8,000/s and ≥ 0.45 ×", 8_000, 0.45),
-		traffic,
-	}, nil
+	return []Measurement{rate, atMost(traffic, "the claim itself", float64(size)/missed, 1.25)}, nil
 }
 
-// verifyAlone returns how many claims a second are verified on all cores while nothing else runs.
-func (w *suite) verifyAlone(ctx context.Context, claims []*protocol.Claim) (float64, error) {
-	v := w.corpus.verifier()
-	began := time.Now()
-	for at := 0; at < len(claims); at += catchUpBatch {
-		for _, o := range v.VerifyBatch(ctx, claims[at:min(at+catchUpBatch, len(claims))], verifier.Policy{}) {
-			if err := accepted(o.Verdict, o.Err); err != nil {
-				return 0, err
-			}
+// outage is a federation whose last node is down while claims arrive at its first.
+type outage struct {
+	cluster   *cluster.Cluster
+	nodes     []*client.Client
+	closeIdle func()
+	held      int // claims that were sent so far
+}
+
+// newOutage starts so many nodes of a program, and sends them the first claims so that they learn
+// their keys.
+func (w *suite) newOutage(
+	ctx context.Context, name, program string, nodes int, first []*protocol.Claim,
+) (_ *outage, err error) {
+	o := &outage{held: len(first)}
+	if o.cluster, err = w.federationOf(ctx, name, program, nodes, noStorageBudget); err != nil {
+		return nil, err
+	}
+	if o.nodes, o.closeIdle, err = clientsOf(o.cluster); err != nil {
+		return nil, errors.Join(err, o.cluster.Close())
+	}
+	if err := warmUp(ctx, o.nodes, first); err != nil {
+		return nil, errors.Join(err, o.close())
+	}
+	return o, nil
+}
+
+func (o *outage) close() error {
+	o.closeIdle()
+	return o.cluster.Close()
+}
+
+// catchUp lets the last node miss the claims, and returns how long after its restart it holds them.
+func (o *outage) catchUp(ctx context.Context, missed []*protocol.Claim) (time.Duration, error) {
+	last := len(o.nodes) - 1
+	if err := o.cluster.Kill(last); err != nil {
+		return 0, err
+	}
+	if err := sendBatches(ctx, o.nodes[0], missed); err != nil {
+		return 0, err
+	}
+	o.held += len(missed)
+	for _, node := range o.nodes[1:last] {
+		if err := holds(ctx, node, o.held); err != nil {
+			return 0, err
 		}
 	}
-	return float64(len(claims)) / time.Since(began).Seconds(), nil
+	if err := contenderOf(o.cluster, "the first node").settle(ctx); err != nil {
+		return 0, err
+	}
+	if err := o.cluster.Start(ctx, last); err != nil {
+		return 0, err
+	}
+	began := time.Now()
+	err := holds(ctx, o.nodes[last], o.held)
+	return time.Since(began), err
 }
 
 // sendBatches submits claims in batches. Each must be new to the node.

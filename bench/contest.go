@@ -19,6 +19,7 @@ type contender struct {
 	ingest func(ctx context.Context, documents [][]byte) error
 	// settle waits for the work that the system has put off, such as a flush. It may be nil.
 	settle func(context.Context) error
+	issuer *remoteIssuer // nil if no work needs it
 }
 
 // step does the items [from, to) of some work.
@@ -45,7 +46,7 @@ func (c contest) run(ctx context.Context, list ...work) (all []Measurement, _ er
 	for _, w := range list {
 		var spent [2]cost
 		for round := range c.rounds {
-			for _, side := range []int{round % 2, 1 - round%2} {
+			for _, side := range turnsOf(round) {
 				who := []*contender{c.ours, c.theirs}[side]
 				turn, err := w.turn(ctx, who, w.count*round/c.rounds, w.count*(round+1)/c.rounds)
 				if err != nil {
@@ -59,6 +60,9 @@ func (c contest) run(ctx context.Context, list ...work) (all []Measurement, _ er
 	}
 	return all, nil
 }
+
+// turnsOf returns the order in which our side (0) and theirs (1) go in a round.
+func turnsOf(round int) [2]int { return [2]int{round % 2, 1 - round%2} }
 
 // cost is the time that passed, and the time for which the processors were busy.
 type cost struct{ elapsed, busy time.Duration }

@@ -109,9 +109,7 @@ func benchFair(ctx context.Context, w *suite) (_ []Measurement, err error) {
 // slowed compares times, in milliseconds, with those without the greedy client.
 func slowed(name string, beside, alone []float64) Measurement {
 	m := Measurement{Name: name, Value: median(beside), Unit: "ms"}
-	m = against(m, "without it", median(alone), "≤ 1.5 ×", 0, 0)
-	m.Met = m.Ratio <= 1.5
-	return m
+	return atMost(m, "without it", median(alone), 1.5)
 }
 
 // defaultLimits returns flags that give a cluster's node the limits that nodes have by default.
@@ -235,7 +233,7 @@ func slowest(times [][]time.Duration) float64 {
 // greedyRequests returns what the greedy client sends: all kinds that anybody can, the dearest of each.
 func greedyRequests(known []*protocol.Claim) func(connection int) []byte {
 	var lines []byte
-	for i := range catchUpBatch {
+	for i := range ingestBatch {
 		lines = append(append(lines, known[i%len(known)].Raw()...), '\n')
 	}
 	requests := [][]byte{

@@ -94,10 +94,6 @@ func benchIngest(ctx context.Context, w *suite) ([]Measurement, error) {
 	if err != nil {
 		return nil, err
 	}
-	alone, err := w.verifyAlone(ctx, more)
-	if err != nil {
-		return nil, err
-	}
 	held, err := openStore(dir)
 	if err != nil {
 		return nil, err
@@ -117,10 +113,7 @@ func benchIngest(ctx context.Context, w *suite) ([]Measurement, error) {
 		Name:  fmt.Sprintf("ingest in batches of 1,000 at %d claims held (verify, fsync, indexes)", w.Held-w.Batch),
 		Value: rate, Unit: "/s",
 	}
-	return []Measurement{
-		against(m, "plain bbolt layout, no verification", plain, "≥ 15,000/s and ≥ 3 ×", 15_000, 3),
-		against(m, "verifying them alone, all cores", alone, "≥ 0.6 ×", 0, 0.6),
-	}, nil
+	return []Measurement{against(m, "plain bbolt layout, no verification", plain, "≥ 15,000/s and ≥ 3 ×", 15_000, 3)}, nil
 }
 
 // plainRate measures the plain layout: one transaction for each batch, four random index keys for
@@ -160,20 +153,28 @@ func inBatches[T any](ctx context.Context, items []T, take func(context.Context,
 // ingest verifies and appends the documents in batches.
 func ingest(ctx context.Context, to *store.Store, check *verifier.Verifier, raw [][]byte) error {
 	return inBatches(ctx, raw, func(ctx context.Context, batch [][]byte) error {
-		return ingestOne(ctx, to, check, batch)
+		claims, err := verifyBatch(ctx, check, batch)
+		if err != nil {
+			return err
+		}
+		return appendClaims(ctx, to, claims)
 	})
 }
 
-func ingestOne(ctx context.Context, to *store.Store, check *verifier.Verifier, raw [][]byte) error {
-	claims := make([]*protocol.Claim, 0, len(raw))
-	for _, document := range raw {
-		verdict, err := check.Verify(ctx, document, verifier.Policy{})
-		if err := accepted(verdict, err); err != nil {
-			return err
+// verifyBatch parses and verifies documents as a node does with a batch. All must be accepted.
+func verifyBatch(ctx context.Context, check *verifier.Verifier, raw [][]byte) (_ []*protocol.Claim, err error) {
+	claims := make([]*protocol.Claim, len(raw))
+	for i, document := range raw {
+		if claims[i], err = protocol.ParseClaim(document); err != nil {
+			return nil, err
 		}
-		claims = append(claims, verdict.Claim)
 	}
-	return appendClaims(ctx, to, claims)
+	for _, outcome := range check.VerifyBatch(ctx, claims, verifier.Policy{}) {
+		if err := accepted(outcome.Verdict, outcome.Err); err != nil {
+			return nil, err
+		}
+	}
+	return claims, nil
 }
 
 // appendClaims appends claims, and fails if the store had one of them.

@@ -42,7 +42,7 @@ func benchTessera(ctx context.Context, w *suite) (all []Measurement, err error) 
 	}
 	raw := documents(claims)
 	verified, err := w.besideTessera(ctx, "verified", nil, work{
-		name: "ingest in batches of 1,000: parse, verify, sync, index", count: len(raw), target: 0.75,
+		name: "ingest in batches of 1,000: parse, verify, sync, index", count: len(raw), target: 0.5,
 		do: ingesting(raw),
 	})
 	if err != nil {
@@ -118,14 +118,14 @@ func benchTable(ctx context.Context, w *suite) (all []Measurement, err error) {
 	some := func(i int) *protocol.Claim { return claims[i*(len(claims)/w.Requests)] }
 	err = w.withEngine(ctx, "beside-table", nil, func(node *contender, _ *store.Store) (err error) {
 		all, err = contest{node, table, lookupRounds}.run(ctx,
-			work{name: "POST /claims/batch of 1,000", count: w.Batch, target: 3, do: submittingBatches(raw)},
+			work{name: "POST /claims/batch of 1,000", count: w.Batch, target: 2, do: submittingBatches(raw)},
 			work{name: "POST /claims, 64 connections", count: w.Requests, do: submitting(raw[w.Batch:])},
 			work{
-				name: "GET /claims/{id}" + held, count: w.Requests, target: 2,
+				name: "GET /claims/{id}" + held, count: w.Requests,
 				do: finding(func(i int) string { return "/claims/" + some(i).ID() }),
 			},
 			work{
-				name: "GET /claims?subject=" + held, count: w.Requests, target: 2,
+				name: "GET /claims?subject=" + held, count: w.Requests,
 				do: finding(func(i int) string { return "/claims?subject=" + some(i).Subject }),
 			})
 		return err

@@ -25,9 +25,10 @@ const (
 	scaleFactor = 10
 	// scaleTarget is how many times larger a cost may be there, and still count as nearly flat.
 	scaleTarget = 1.5
-	// scaleFlush is how many claims gather in memory while the store is filled. With the default,
-	// the flushes would rewrite the index fifty times.
-	scaleFlush = 1_500_000
+	// These replace scaleTarget for a claim in a batch, whose share of the flushes grows with the store.
+	batchTargetInMemory, batchTargetOnDisk = 1.3, 2
+
+	batchRow = "a claim in a batch, with its share of all flushes"
 	// idleLook is for how long a node must do next to nothing to count as idle.
 	idleLook = 400 * time.Millisecond
 )
@@ -35,51 +36,56 @@ const (
 // benchScale measures a whole node that holds w.size claims, and then the same node with ten times
 // as many.
 func benchScale(ctx context.Context, w *suite) (all []Measurement, err error) {
-	each := spreadFirst + w.Requests + w.Batch
+	// The signed claims cause no flush, since the flushes are measured while the store grows.
+	each := spreadFirst + w.Requests + min(w.Batch, defaultFlush/2)
 	claims, err := w.corpus.claims(ctx, 0, spreadFirst+2*each)
 	if err != nil {
 		return nil, err
 	}
-	// So many claims in a day are more than a stranger's storage budget.
-	c, err := w.loneNode(ctx, "scale", w.Program, claims[:spreadFirst], "--limits-exempt-domains", "example.com")
+	c, err := w.loneNode(ctx, "scale", w.Program, claims[:spreadFirst], noStorageBudget)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, c.Close()) }()
 	claims = claims[spreadFirst:]
-	small, err := w.atSize(ctx, c, 0, w.size, claims[:each])
+	grown := &growth{filler: filler{corpus: w.corpus, subject: fiveEach}}
+	small, err := w.atSize(ctx, c, grown, w.size, claims[:each])
 	if err != nil {
 		return nil, err
 	}
-	large, err := w.atSize(ctx, c, w.size, scaleFactor*w.size, claims[each:])
+	large, err := w.atSize(ctx, c, grown, scaleFactor*w.size, claims[each:])
 	if err != nil {
 		return nil, err
 	}
 	for i, m := range large {
+		target := scaleTarget
+		switch {
+		case m.Name == batchRow && strings.HasPrefix(w.dir, "/dev/shm/"):
+			target = batchTargetInMemory
+		case m.Name == batchRow:
+			target = batchTargetOnDisk
+		}
 		m.Name = fmt.Sprintf("%d claims held: %s", scaleFactor*w.size, m.Name)
-		m = against(m, fmt.Sprintf("%d held", w.size), small[i].Value, fmt.Sprintf("≤ %v ×", scaleTarget), 0, 0)
-		m.Met = m.Ratio <= scaleTarget
-		all = append(all, m)
+		all = append(all, atMost(m, fmt.Sprintf("%d held", w.size), small[i].Value, target))
 	}
 	return all, nil
 }
 
-// atSize stops the node, grows its store from so many filler claims to so many, starts it again
-// and measures its costs. It submits the signed claims.
+// atSize stops the node, grows its store to so many filler claims, starts it again and measures its
+// costs. It submits the signed claims.
 func (w *suite) atSize(
-	ctx context.Context, c *cluster.Cluster, from, to int, signed []*protocol.Claim,
+	ctx context.Context, c *cluster.Cluster, grown *growth, size int, signed []*protocol.Claim,
 ) ([]Measurement, error) {
-	f := filler{corpus: w.corpus, subject: fiveEach}
 	if err := c.Stop(0); err != nil {
 		return nil, err
 	}
-	if err := w.grow(ctx, c.State().Nodes[0], f, from, to); err != nil {
+	if err := w.grow(ctx, c.State().Nodes[0], grown, size); err != nil {
 		return nil, err
 	}
 	known := make([]*protocol.Claim, w.Requests)
 	for i := range known {
 		var err error
-		if known[i], err = f.claim(int(spread(i, "known") % uint64(to))); err != nil {
+		if known[i], err = grown.claim(int(spread(i, "known") % uint64(size))); err != nil {
 			return nil, err
 		}
 	}
@@ -111,15 +117,17 @@ func (w *suite) atSize(
 			do: finding(func(i int) string { return "/claims?subject=" + known[i].Subject }),
 		},
 		{name: "POST /claims", count: n, do: submitting(raw)},
-		{name: "a claim in a batch, flushes included", count: w.Batch, do: submittingBatches(raw[n:])},
+		{name: batchRow, count: len(raw) - n, do: submittingBatches(raw[n:])},
 	} {
 		spent, err := row.turn(ctx, node, 0, row.count)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", row.name, err)
 		}
-		all = append(all, Measurement{
-			Name: row.name, Value: 1e6 * spent.elapsed.Seconds() / float64(row.count), Unit: "µs",
-		})
+		m := Measurement{Name: row.name, Value: 1e6 * spent.elapsed.Seconds() / float64(row.count), Unit: "µs"}
+		if row.name == batchRow {
+			m.Value += grown.flushShare()
+		}
+		all = append(all, m)
 	}
 	if used := ownMemory(c.State().Nodes[0].PID); used > 0 {
 		all = append(all, Measurement{Name: "memory, without mapped files", Value: float64(used) / 1e6, Unit: "MB"})
@@ -177,24 +185,47 @@ func openStoreOf(node cluster.Node) (*store.Store, error) {
 		return nil, err
 	}
 	return store.Open(filepath.Join(node.DataDir, "store"), store.Options{
-		Log: &store.LogOptions{Origin: origin, Signer: signer}, FlushClaims: scaleFlush,
+		Log: &store.LogOptions{Origin: origin, Signer: signer},
 	})
 }
 
-// grow appends the claims [from, to) to the store of a node that is stopped.
-func (w *suite) grow(ctx context.Context, node cluster.Node, f filler, from, to int) (err error) {
+// growth is what a filler has added to a store so far.
+type growth struct {
+	filler
+	claims   int
+	flushing time.Duration // for all flushes of these claims
+}
+
+// flushShare returns the microseconds of flushing for each claim. It is the mean of all flushes, since
+// most of them are cheap and a few merge much of the index.
+func (g *growth) flushShare() float64 { return 1e6 * g.flushing.Seconds() / float64(g.claims) }
+
+// grow fills the store of a node that is stopped up to so many filler claims. It flushes as often as a
+// node does, and appends nothing meanwhile, so that it can time the flushes.
+func (w *suite) grow(ctx context.Context, node cluster.Node, g *growth, size int) (err error) {
 	s, err := openStoreOf(node)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, s.Close()) }()
-	for at := from; at < to; at += w.size {
-		if _, err := f.fill(ctx, s, at, at+w.size); err != nil {
+	if err := s.FlushIndex(ctx); err != nil { // of the claims that the node itself took
+		return err
+	}
+	for g.claims < size {
+		next := min(g.claims+defaultFlush, size)
+		if _, err := g.fill(ctx, s, g.claims, next); err != nil {
 			return err
 		}
-		w.print("  %d of %d claims built", at+w.size, to)
+		began := time.Now()
+		if err := s.FlushIndex(ctx); err != nil {
+			return err
+		}
+		g.flushing += time.Since(began)
+		if g.claims = next; next%(5*defaultFlush) == 0 || next == size {
+			w.print("  %d of %d claims built, with %.1f µs of flushes for each", next, size, g.flushShare())
+		}
 	}
-	return s.FlushIndex(ctx)
+	return nil
 }
 
 // ownMemory returns the bytes of memory that a process uses besides mapped files, whose pages the

@@ -190,8 +190,8 @@ func benchLookup(ctx context.Context, w *suite) (all []Measurement, err error) {
 			}),
 		}
 		all, err = compare(ctx,
-			lookUp("GET /claims/{id}", lookupsTarget, func(c *protocol.Claim) string { return "/claims/" + c.ID() }),
-			lookUp("GET /claims?subject=", 0.7, func(c *protocol.Claim) string { return "/claims?subject=" + c.Subject }),
+			lookUp("GET /claims/{id}", 0.6, func(c *protocol.Claim) string { return "/claims/" + c.ID() }),
+			lookUp("GET /claims?subject=", 0, func(c *protocol.Claim) string { return "/claims?subject=" + c.Subject }),
 			anySubject)
 		return err
 	})

@@ -1,0 +1,98 @@
+package bench
+
+import (
+	"context"
+	"crypto/ed25519"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+
+	"mirnode/client"
+	"mirnode/cluster"
+	"mirnode/protocol"
+)
+
+// remoteIssuer is an issuer at a node that runs in another process, and may be of another build.
+type remoteIssuer struct {
+	apiKey     string   // for look-ups and histories
+	assertions []string // their IDs; assertion i is about artifact(i)
+}
+
+// newRemoteIssuer creates an issuer at the node, and writes so many assertions through the API.
+func newRemoteIssuer(ctx context.Context, node cluster.Node, assertions int) (*remoteIssuer, error) {
+	public, private, err := ed25519.GenerateKey(nil)
+	if err != nil {
+		return nil, err
+	}
+	operator, err := client.NewOperator(node.Operator, client.Options{})
+	if err != nil {
+		return nil, err
+	}
+	created, apiKey, err := operator.CreateIssuer(ctx, "Newsroom")
+	if err != nil {
+		return nil, err
+	}
+	home, err := client.New(node.URL, client.Options{})
+	if err != nil {
+		return nil, err
+	}
+	home = home.WithAPIKey(apiKey)
+	challenge, err := home.KeyChallenge(ctx, created.ID)
+	if err != nil {
+		return nil, err
+	}
+	_, err = home.AddKey(ctx, created.ID, client.NewKey{
+		Algorithm: protocol.Ed25519, PublicKey: base64.StdEncoding.EncodeToString(public), Challenge: challenge.Challenge,
+		Signature: ed25519.Sign(private, protocol.PossessionText(created.ID, challenge.Challenge)),
+	})
+	if err != nil {
+		return nil, err
+	}
+	reading, err := home.NewAPIKey(ctx, created.ID, client.NewAPIKey{
+		Label: "reading", Scopes: []string{"lookup", "history"},
+	})
+	if err != nil {
+		return nil, err
+	}
+	issuer := &remoteIssuer{apiKey: reading.Secret, assertions: make([]string, assertions)}
+	_, err = load{
+		address: strings.TrimPrefix(node.URL, "http://"), connections: serveConnections, total: assertions,
+		want: http.StatusCreated,
+		request: func(i int) []byte {
+			payload := protocol.AssertionPayload{
+				Artifact: artifact(i), Type: protocol.IssuedBy, IssuerID: created.ID,
+				Timestamp: time.Now().UTC().Format(time.RFC3339),
+			}
+			signed := payload.Encode()
+			issuer.assertions[i] = protocol.AssertionID(sha256.Sum256(signed))
+			body, _ := json.Marshal(client.Signed{Payload: string(signed), Signature: ed25519.Sign(private, signed)})
+			return post("/assertions", body, "x-api-key: "+apiKey)
+		},
+	}.run(ctx)
+	return issuer, err
+}
+
+// lookUpMany builds the i-th request for batchHashes files, of which fewKnown have assertions.
+func (r *remoteIssuer) lookUpMany(i int) []byte {
+	hashes := make([]string, batchHashes)
+	for n := range hashes {
+		file := -1 - i*batchHashes - n // unknown
+		if n < fewKnown {
+			file = (i*fewKnown + n) % len(r.assertions)
+		}
+		hashes[n] = fmt.Sprintf(`"%x"`, artifact(file))
+	}
+	return post("/assertions/lookup", []byte(`{"hashes":[`+strings.Join(hashes, ",")+`]}`), "x-api-key: "+r.apiKey)
+}
+
+// asIssuer is the step that sends requests which depend on each contender's issuer. Each answer must
+// contain the text.
+func asIssuer(text string, request func(issuer *remoteIssuer, i int) []byte) step {
+	return func(ctx context.Context, c *contender, from, to int) error {
+		return requesting(http.StatusOK, text, func(i int) []byte { return request(c.issuer, i) })(ctx, c, from, to)
+	}
+}
