@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"bytes"
 	"crypto/ed25519"
 	"crypto/sha256"
 	"encoding/hex"
@@ -22,16 +23,17 @@ type Claim struct {
 	KeyFingerprint string // 64 lower-case hex digits
 	Sig            string // 86 characters of base64url
 
-	host      string
-	time      time.Time
-	signature [ed25519.SignatureSize]byte
-	sigHash   [sha256.Size]byte
-	raw       []byte
-	text      []byte // the specification's canonical form
-	sigOffset int    // where in text the sig member belongs
-	metadata  []byte // the part of text that holds the metadata; nil if there is none
-	sdk       []byte // the reference SDK's form; nil if it equals text
-	sdkFault  *Error // why the claim has no SDK form
+	host       string
+	time       time.Time
+	signature  [ed25519.SignatureSize]byte
+	sigHash    [sha256.Size]byte
+	recordHash [sha256.Size]byte
+	raw        []byte
+	text       []byte // the specification's canonical form
+	sigOffset  int    // where in text the sig member belongs
+	metadata   []byte // the part of text that holds the metadata; nil if there is none
+	sdk        []byte // the reference SDK's form; nil if it equals text
+	sdkFault   *Error // why the claim has no SDK form
 }
 
 // claimIDPrefix and the lower-case hex of sigHash make a claim's ID.
@@ -39,8 +41,21 @@ const claimIDPrefix = "claim_"
 
 // ParseClaim parses a claim document and carries out steps 1 to 4 of verification: the JSON, the
 // required members, their formats, the canonical form. The error is an [*Error] with
-// [InvalidSchema] or, if only step 4 fails, [CanonicalizationError].
-func ParseClaim(data []byte) (*Claim, error) {
+// [InvalidSchema] or, if only step 4 fails, [CanonicalizationError]. The claim does not retain data.
+func ParseClaim(data []byte) (c *Claim, err error) {
+	data = bytes.Trim(data, " \t\r\n")
+	if c = parsePlainClaim(data); c == nil {
+		if c, err = parseAnyClaim(data); err != nil {
+			return nil, err
+		}
+	}
+	var usual [768]byte
+	c.recordHash = sha256.Sum256(c.appendWithSig(usual[:0]))
+	return c, nil
+}
+
+// parseAnyClaim is the full parser. It sets all of a claim but its record hash.
+func parseAnyClaim(data []byte) (*Claim, error) {
 	var doc document
 	if err := doc.read(data); err != nil {
 		return nil, err
@@ -111,10 +126,7 @@ func (c *Claim) CanonicalSDK() (form []byte, err error) {
 
 // RecordHash returns the SHA-256 of the claim in canonical form, sig included. It identifies the
 // record: documents that differ only in their JSON encoding share it.
-func (c *Claim) RecordHash() [32]byte {
-	var usual [768]byte
-	return sha256.Sum256(c.appendWithSig(usual[:0]))
-}
+func (c *Claim) RecordHash() [32]byte { return c.recordHash }
 
 // appendWithSig appends the claim in canonical form, sig included.
 func (c *Claim) appendWithSig(b []byte) []byte {

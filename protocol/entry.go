@@ -3,6 +3,8 @@ package protocol
 import (
 	"encoding/hex"
 	"time"
+
+	"mirnode/internal/format/strictjson"
 )
 
 // Entry is a leaf of a node's log. It commits to a record by hash and does not contain it, so that
@@ -41,8 +43,7 @@ func (e Entry) Canonical() []byte { return e.AppendCanonical(make([]byte, 0, Max
 
 // AppendCanonical appends the entry's canonical bytes to dst.
 func (e Entry) AppendCanonical(dst []byte) []byte {
-	dst = append(dst, entryPrefix...)
-	dst = e.IngestedAt.UTC().AppendFormat(dst, millisForm)
+	dst = appendMillis(append(dst, entryPrefix...), e.IngestedAt)
 	dst = append(append(append(dst, entryKind...), e.Kind...), entryRecord...)
 	dst = hex.AppendEncode(dst, e.Record[:])
 	return append(dst, entrySuffix...)
@@ -92,6 +93,17 @@ func entryFault(format string, args ...any) *Error {
 	return refuse(InvalidSchema,
 		`an entry is exactly {"ingestedAt":"2026-11-22T07:00:00.000Z","kind":"claim","record":"<64 hex digits>"}`,
 		"not a log entry: "+format, args...)
+}
+
+// appendMillis writes a time in millisForm. Every entry is written several times, so the usual years
+// avoid the slower time.AppendFormat.
+func appendMillis(dst []byte, t time.Time) []byte {
+	if t = t.UTC(); t.Year() < 0 || t.Year() > 9999 {
+		return t.AppendFormat(dst, millisForm)
+	}
+	var buffer [len(millisForm) + 2]byte
+	quoted := strictjson.AppendTime(buffer[:0], t)
+	return append(dst, quoted[1:len(quoted)-1]...)
 }
 
 // parseMillis reads a time in millisForm from the year 1970 on.
