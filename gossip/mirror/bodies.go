@@ -60,7 +60,7 @@ const maxFetches = 8
 // bodies count even if others are invalid; the error is then an *InvalidDataError all the same. An
 // answer of "missing" is no error.
 func (m *Mirror) fetch(ctx context.Context, p peers.Peer, origin protocol.Origin, want []wanted, all []found) error {
-	var open []int // still to be asked for: indexes in want
+	open := make([]int, 0, len(want)) // still to be asked for: indexes in want
 	for i := range want {
 		if !all[i].done() {
 			open = append(open, i)
@@ -128,6 +128,9 @@ func (m *Mirror) fetchOnce(
 // readBody reads one line of an answer into f. The error is an *InvalidDataError.
 func (m *Mirror) readBody(p peers.Peer, origin protocol.Origin, want wanted, line []byte, f *found) error {
 	f.answered = true
+	if body, ok := plainBody(line, want); ok && len(line) <= maxBodyLine {
+		return m.takeBody(p, origin, want, want.kind, body, f)
+	}
 	var got bodyLine
 	if len(line) > maxBodyLine || strictjson.UnmarshalKnown(line, &got) != nil {
 		return invalidData(p.Domain, "a line of its bodies is malformed")
@@ -146,7 +149,14 @@ func (m *Mirror) readBody(p peers.Peer, origin protocol.Origin, want wanted, lin
 	case got.Body == nil:
 		return invalidData(p.Domain, "a line of its bodies is empty")
 	}
-	record, refusal := readRecord(want, protocol.Kind(got.Kind), []byte(*got.Body))
+	return m.takeBody(p, origin, want, protocol.Kind(got.Kind), []byte(*got.Body), f)
+}
+
+// takeBody is readBody for a line that has a body, of the stated kind.
+func (m *Mirror) takeBody(
+	p peers.Peer, origin protocol.Origin, want wanted, stated protocol.Kind, body []byte, f *found,
+) error {
+	record, refusal := readRecord(want, stated, body)
 	if record == nil && refusal == nil {
 		return invalidData(p.Domain, "the body that it returned for %x has a different hash", want.hash[:8])
 	}
@@ -154,7 +164,7 @@ func (m *Mirror) readBody(p peers.Peer, origin protocol.Origin, want wanted, lin
 		return nil // ask the origin, which may have this encoding
 	}
 	f.record, f.refusal = record, refusal
-	if record != nil && protocol.Kind(got.Kind) != want.kind {
+	if record != nil && stated != want.kind {
 		return invalidData(p.Domain, "it returned the %s %x as a record of another kind", want.kind, want.hash[:8])
 	}
 	return nil

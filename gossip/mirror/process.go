@@ -158,9 +158,8 @@ func (m *Mirror) lacks(
 	if err != nil {
 		return nil, nil, storeFailure("looking for records", err)
 	}
-	var want []wanted
-	var indexes []int
-	asked := make(map[[32]byte]bool) // a log may name a record twice; fetch it once
+	want, indexes := make([]wanted, 0, len(entries)), make([]int, 0, len(entries))
+	asked := make(map[[32]byte]bool, len(entries)) // a log may name a record twice; fetch it once
 	for i, entry := range entries {
 		outcomes[i].Index = start + uint64(i)
 		switch {
