@@ -126,7 +126,12 @@ func (s *Store) write(b *batch) error {
 func (t *transaction) begin(requests []*request) error {
 	s, now := t.store, t.store.indexed()
 	t.seq, t.ingested = s.lastSeq, max(s.options.Now().UnixMilli(), s.lastIngested.Load())
-	t.fresh = [2]map[[32]byte]uint64{make(map[[32]byte]uint64), make(map[[32]byte]uint64)}
+	records := 0 // that may be new; growing these step by step would hold up every caller
+	for _, r := range requests {
+		records += len(r.items) + len(r.mirrored)
+	}
+	t.fresh = [2]map[[32]byte]uint64{make(map[[32]byte]uint64, records), make(map[[32]byte]uint64, records)}
+	t.effects = slices.Grow(t.effects, records)
 	t.index, t.memtables = now.File, now.Memtables()
 	return t.lookUp(requests)
 }

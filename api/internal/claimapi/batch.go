@@ -1,7 +1,6 @@
 package claimapi
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -17,8 +16,12 @@ import (
 	"mirnode/protocol"
 )
 
-// batchAnswerTime is how long a client may take to read the answer to a batch.
-const batchAnswerTime = 30 * time.Second
+const (
+	// batchAnswerTime is how long a client may take to read the answer to a batch.
+	batchAnswerTime = 30 * time.Second
+	// shortestClaim is about the least number of bytes in a claim, by which a batch's size is guessed.
+	shortestClaim = 320
+)
 
 // submitBatch is POST /claims/batch.
 func (a *API) submitBatch(c *gin.Context) error {
@@ -65,6 +68,7 @@ func (a *API) readBatch(c *gin.Context, client netip.Addr) (items []intake.Item,
 		return nil, false, batchError(err)
 	}
 	array = split.array
+	items = make([]intake.Item, 0, min(max(c.Request.ContentLength, 0)/shortestClaim, wire.MaxBatch))
 	budget, allowed := a.Limit.Submit, 1 // the first was counted with the request
 	for {
 		document, tooLong, err := split.next()
@@ -101,13 +105,12 @@ func (a *API) readBatch(c *gin.Context, client netip.Addr) (items []intake.Item,
 	return items, array, nil
 }
 
-// parseItem copies a document out of the splitter's buffer, since a claim keeps the bytes that it
-// was parsed from.
+// parseItem parses what the splitter returned. The claim does not retain the splitter's buffer.
 func parseItem(document []byte, tooLong bool) (*protocol.Claim, error) {
 	if tooLong {
 		return nil, wire.TooLarge(wire.MaxClaimBody)
 	}
-	return protocol.ParseClaim(bytes.Clone(document))
+	return protocol.ParseClaim(document)
 }
 
 func batchError(err error) error {
