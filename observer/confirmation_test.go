@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -29,6 +30,7 @@ type idleNode struct {
 	store    *store.Store
 	observer *observer.Observer
 	stop     func()
+	refuse   atomic.Bool // the log refuses the observer's next record
 
 	mu      sync.Mutex
 	answers map[string]func(*discovery.Report) error // owned by mu; they change a domain's usual answer
@@ -64,7 +66,7 @@ func (n *idleNode) start() {
 	})
 	n.must(err)
 	n.observer, err = observer.New(observer.Options{
-		Node: node, Network: protocol.Development, Key: newKey(1), Log: log, Keys: n,
+		Node: node, Network: protocol.Development, Key: newKey(1), Log: refusingLog{log, &n.refuse}, Keys: n,
 	})
 	n.must(err)
 	ctx, cancel := context.WithCancel(n.t.Context())
@@ -73,6 +75,18 @@ func (n *idleNode) start() {
 		view.Run(ctx, slog.New(slog.DiscardHandler), log.Job(), view.Job{Step: view.Once(n.observer.Run)})
 	})
 	n.stop = func() { cancel(); running.Wait() }
+}
+
+type refusingLog struct {
+	*confirmation.Log
+	refuse *atomic.Bool
+}
+
+func (l refusingLog) AppendStatement(ctx context.Context, s protocol.Statement) (store.Appended, error) {
+	if l.refuse.Swap(false) {
+		return store.Appended{}, store.ErrNotConfirmed
+	}
+	return l.Log.AppendStatement(ctx, s)
 }
 
 func (n *idleNode) restart() {
@@ -239,6 +253,25 @@ func TestAKeyThatWasNotSeenIsNotConfirmed(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestASightAfterALongPauseIsLoggedAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := startIdleNode(t)
+		n.use(shop)
+		n.pass(3 * oneDay)
+		seen := time.Now()
+		n.refuse.Store(true) // as just after a start
+		n.use(shop)
+		n.pass(time.Minute)
+		if _, o := n.latest(shop); !o.LastSeen.Equal(seen) {
+			t.Errorf("the last observation is %+v, want one of %v", o, seen)
+		}
+		n.pass(3 * oneDay)
+		if o, _ := n.latest(shop); time.Since(o.LastSeen) > oneDay {
+			t.Errorf("the key was last confirmed at %v, want it to be confirmed daily from then on", o.LastSeen)
+		}
+	})
 }
 
 func TestOneLostAnswerCostsNothing(t *testing.T) {

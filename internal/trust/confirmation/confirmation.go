@@ -94,9 +94,19 @@ func (l *Log) Job() view.Job {
 	}
 }
 
-// AppendStatement appends a statement to the node's log.
+// AppendStatement appends a statement to the node's log. A key that is observed again after a long
+// pause also joins the next round, or else each of its rare claims would cost an observation.
 func (l *Log) AppendStatement(ctx context.Context, s protocol.Statement) (store.Appended, error) {
-	return l.o.Store.AppendStatement(ctx, s)
+	appended, err := l.o.Store.AppendStatement(ctx, s)
+	o, isObservation := s.(*protocol.Observation)
+	if err != nil || !isObservation || o.Gone {
+		return appended, err
+	}
+	sights, err := l.sights(ctx, o.Domain, o.Key.Fingerprint)
+	if len(sights) > 1 && o.LastSeen.Sub(sights[1].LastSeen) > evidenceLasts {
+		_, err = l.keep(ctx, o)
+	}
+	return appended, err
 }
 
 // Observed is [store.Store.Observed] for this node alone. It includes the deferred observations.
@@ -164,30 +174,27 @@ func (l *Log) Defer(ctx context.Context, draft *protocol.ObservationDraft, chang
 	if err != nil {
 		return false, err
 	}
-	known := len(sights) > 0
 	if changed {
-		if known && draft.Gone && sights[0].LastSeen.After(draft.LastSeen) {
+		if len(sights) > 0 && draft.Gone && sights[0].LastSeen.After(draft.LastSeen) {
 			draft.LastSeen = sights[0].LastSeen
 		}
 		return false, nil
 	}
-	continues := known && !sights[0].Gone && draft.LastSeen.Sub(sights[0].LastSeen) <= evidenceLasts
+	continues := len(sights) > 0 && !sights[0].Gone && draft.LastSeen.Sub(sights[0].LastSeen) <= evidenceLasts
 	if continues && sights[0].source == inConfirmation &&
 		draft.LastSeen.Sub(sights[0].LastSeen) <= protocol.ObservationRefresh+roundSlack {
 		return true, nil // the rounds keep up with this key
 	}
-	atOnce := false
 	if !continues { // this node's vote is missing from the key's quorum
-		if atOnce, err = l.speaksFor(ctx, draft.Domain); err != nil || atOnce && !known {
-			return false, err // a key that is never seen again needs no place in the roster
+		if atOnce, err := l.speaksFor(ctx, draft.Domain); atOnce || err != nil {
+			return false, err
 		}
 	}
 	signed, err := draft.Sign(l.o.Key)
 	if err != nil {
 		return false, err
 	}
-	kept, err := l.keep(ctx, signed)
-	return kept && !atOnce, err
+	return l.keep(ctx, signed)
 }
 
 // DeferSighting takes a sighting that still lasts, and reports whether the next round will list it.
