@@ -31,6 +31,15 @@ type sortedEntries struct {
 
 func shardOf(indexKey uint64) uint64 { return indexKey >> (64 - shardBits) }
 
+// reserve gives each shard of an empty set room for its share of so many evenly spread entries.
+func (s *sortedEntries) reserve(entries int) {
+	each := 3 * entries / 2 >> shardBits // few shards exceed the mean by half
+	room := make([]indexkey.Entry, each<<shardBits)
+	for i := range s.shards {
+		s.shards[i] = room[i*each : i*each : (i+1)*each]
+	}
+}
+
 // Set adds an entry, or replaces the one with the same key.
 func (s *sortedEntries) Set(e indexkey.Entry) {
 	shard := append(s.shards[shardOf(e.IndexKey)], e)

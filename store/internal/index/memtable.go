@@ -43,9 +43,11 @@ type Memtable struct {
 // index keys, and sets one bit in eight.
 const filterBits = 1 << 22
 
-// NewMemtable returns an empty memtable, with room for the hashes of so many records.
+// NewMemtable returns an empty memtable, with room for so many records.
 func NewMemtable(records int) *Memtable {
-	return &Memtable{ids: make(map[shortHash]uint64, records), hashes: make(map[shortHash]uint64, records)}
+	m := &Memtable{ids: make(map[shortHash]uint64, records), hashes: make(map[shortHash]uint64, records)}
+	m.indexKeys.reserve(records) // as a rule, only the first key of each record is spread evenly
+	return m
 }
 
 // Names are the hashes that a record is looked up by.

@@ -64,6 +64,9 @@ func SortOf(seconds, nanos, seq uint64) Sort {
 // Xor returns the bits in which two sort keys differ.
 func (p Sort) Xor(q Sort) Sort { return Sort{high: p.high ^ q.high, low: p.low ^ q.low} }
 
+// Or returns the bits that either sort key has.
+func (p Sort) Or(q Sort) Sort { return Sort{high: p.high | q.high, low: p.low | q.low} }
+
 // Compare orders sort keys, the newest first.
 func (p Sort) Compare(q Sort) int {
 	if c := cmp.Compare(p.high, q.high); c != 0 {

@@ -117,22 +117,27 @@ func (b *block) entries(first int) []indexkey.Entry {
 	return entries
 }
 
-// difference has, for each column, the bits in which rows differ from a base.
-type difference [columns]uint64
+// layout has the width of each column in bytes.
+type layout [columns]int
 
-func (d *difference) add(base, e *indexkey.Entry) {
-	seconds, nanos, seq := base.At.Xor(e.At).Fields()
-	d[0] |= base.IndexKey ^ e.IndexKey
-	d[1] |= seconds
-	d[2] |= nanos
-	d[3] |= seq
-	d[4] |= base.Attribute ^ e.Attribute
+// layoutOf returns the narrowest layout for the bits in which rows differ from their base.
+func layoutOf(differing *indexkey.Entry) (l layout) {
+	seconds, nanos, seq := differing.At.Fields()
+	for c, column := range [columns]uint64{differing.IndexKey, seconds, nanos, seq, differing.Attribute} {
+		l[c] = (bits.Len64(column) + 7) / 8
+	}
+	return l
 }
 
-func widthOf(differing uint64) int { return (bits.Len64(differing) + 7) / 8 }
+func (l layout) stride() int { return l[0] + l[1] + l[2] + l[3] + l[4] }
 
-func (d *difference) stride() int {
-	return widthOf(d[0]) + widthOf(d[1]) + widthOf(d[2]) + widthOf(d[3]) + widthOf(d[4])
+// addDifference sets the bits in which a row differs from the base, and reports whether any was new.
+func addDifference(differing, base, row *indexkey.Entry) bool {
+	before := *differing
+	differing.IndexKey |= base.IndexKey ^ row.IndexKey
+	differing.At = differing.At.Or(base.At.Xor(row.At))
+	differing.Attribute |= base.Attribute ^ row.Attribute
+	return *differing != before
 }
 
 // encode returns the key and the value of a block with at most maxRows rows.
@@ -141,13 +146,14 @@ func encode(run uint32, s span, rows []indexkey.Entry) (key, value []byte) {
 	if len(rows) > 0 {
 		base = rows[0]
 	}
-	var d difference
+	var differing indexkey.Entry
 	for i := range rows {
-		d.add(&base, &rows[i])
+		addDifference(&differing, &base, &rows[i])
 	}
+	widths := layoutOf(&differing)
 	var offsets [columns + 1]int
-	for c := range d {
-		offsets[c+1] = offsets[c] + widthOf(d[c])
+	for c, width := range widths {
+		offsets[c+1] = offsets[c] + width
 	}
 	stride := offsets[columns]
 
@@ -165,8 +171,8 @@ func encode(run uint32, s span, rows []indexkey.Entry) (key, value []byte) {
 		value = value[:len(value)+stride]
 	}
 	value = binary.BigEndian.AppendUint64(base.AppendTo(value), base.Attribute)
-	for c := range d {
-		value = append(value, byte(widthOf(d[c])))
+	for _, width := range widths {
+		value = append(value, byte(width))
 	}
 	value = append(value, byte(len(rows)))
 	key = blockKey(run, s.until)
@@ -177,11 +183,13 @@ func encode(run uint32, s span, rows []indexkey.Entry) (key, value []byte) {
 // block ends.
 func nextBlock(s span, rows []indexkey.Entry) (count int, until indexkey.Key) {
 	room := blockBytes - runBytes - 1 - fenceBytes(s.from) - trailerBytes
-	var d difference
+	var differing indexkey.Entry
 	stride := 0
 	for ; count < min(len(rows), maxRows); count++ {
-		d.add(&rows[0], &rows[count])
-		wider := d.stride()
+		wider := stride
+		if addDifference(&differing, &rows[0], &rows[count]) {
+			wider = layoutOf(&differing).stride()
+		}
 		if (count+1)*wider > room {
 			break
 		}

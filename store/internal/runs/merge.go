@@ -65,7 +65,11 @@ func (s *Set) moveSlice(c *Cursor, sources []run, result *run) error {
 
 	buffer := buffers.Get().(*[]indexkey.Entry)
 	defer buffers.Put(buffer)
-	entries := (*buffer)[:0]
+	total := uint64(0)
+	for _, r := range sources {
+		total += r.rows
+	}
+	entries := slices.Grow((*buffer)[:0], int(min(total, uint64(s.SliceRows)+1)))
 	for len(entries) <= s.SliceRows { // one more, to see where the slice ends
 		e, found := c.Next()
 		if !found {
