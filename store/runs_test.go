@@ -147,6 +147,21 @@ func migrateSlowly(dir string) error {
 	return err
 }
 
+// killMigrationAt opens the store in a child, and kills it when it logs a text.
+func killMigrationAt(t *testing.T, dir, text string) {
+	t.Helper()
+	cmd, lines := child(t, "migrate", dir, "STALL="+text)
+	for lines.Scan() && !strings.Contains(lines.Text(), text) {
+		t.Log(lines.Text())
+	}
+	if err := cmd.Process.Kill(); err != nil || cmd.Wait() == nil || cmd.ProcessState.ExitCode() != -1 {
+		t.Fatalf("the migration did not log %q: %v", text, err)
+	}
+	if os.Getenv(databaseEnv) != "" { // without this file, serverOf would empty the index
+		writeFile(t, filepath.Join(dir, "index.db"), nil)
+	}
+}
+
 // asVersionFive turns an index into one of version 5, with keys that no run has.
 func asVersionFive(tx kv.Tx) error {
 	return errors.Join(
@@ -166,13 +181,7 @@ func TestTheIndexMigrationContinuesAfterAKill(t *testing.T) {
 	editIndex(t, dir, asVersionFive)
 
 	for _, stall := range []string{"the format of an earlier release", "msg=indexing records=640 of=1000"} {
-		cmd, lines := child(t, "migrate", dir, "STALL="+stall)
-		for lines.Scan() && !strings.Contains(lines.Text(), stall) {
-			t.Log(lines.Text())
-		}
-		if err := cmd.Process.Kill(); err != nil || cmd.Wait() == nil || cmd.ProcessState.ExitCode() != -1 {
-			t.Fatalf("the migration did not log %q: %v", stall, err)
-		}
+		killMigrationAt(t, dir, stall)
 	}
 	s, replayed := openCounting(t, dir, withLog(crashOptions))
 	if replayed == 0 || replayed >= len(claims) {
@@ -187,14 +196,7 @@ func TestAnOlderLogIsRefusedDuringTheMigration(t *testing.T) {
 	testtier.Long(t)
 	dir, older := lossy(t)
 	editIndex(t, dir, asVersionFive)
-	const stall = "msg=indexing records=128"
-	cmd, lines := child(t, "migrate", dir, "STALL="+stall)
-	for lines.Scan() && !strings.Contains(lines.Text(), stall) {
-		t.Log(lines.Text())
-	}
-	if err := cmd.Process.Kill(); err != nil || cmd.Wait() == nil {
-		t.Fatalf("the migration did not log %q: %v", stall, err)
-	}
+	killMigrationAt(t, dir, "msg=indexing records=128")
 	writeFile(t, filepath.Join(dir, "log.db"), older)
 	refused(t, dir, "records are missing")
 }
