@@ -217,10 +217,12 @@ func TestAnAddedPeerOutlastsATakeover(t *testing.T) {
 	s := newShared(t)
 	leader := s.ready(s.process(0))
 	follower := s.ready(s.process(1, "MIR_ORIGIN_START_ALONE=true")) // the peer never answers
-	file := writeFile(t, "node.yaml", "domain: node.test\noperator_listen: "+s.operator(1)+"\nnode_key: "+s.config.NodeKey+
-		"\naccounts: {key_file: "+s.config.Accounts.KeyFile+"}\nstore: {url: '"+s.config.Store.URL+"'}\n")
+	file := writeFile(t, "node.yaml", "domain: node.test\noperator_listen: "+s.operator(1)+
+		"\nnode_key: "+s.config.NodeKey+"\naccounts: {key_file: "+s.config.Accounts.KeyFile+
+		"}\nstore: {url: '"+s.config.Store.URL+"'}\n")
 	o := &operated{t: t}
-	o.says(s.mir("admin", "peer", "add", "peer.test", "--config", file), "peer.test is now a peer", "each of the other processes")
+	o.says(s.mir("admin", "peer", "add", "peer.test", "--config", file), "peer.test is now a peer",
+		"each of the other processes")
 	if out, err := s.command("admin", "peer", "add", "node.test", "--config", file).CombinedOutput(); err == nil {
 		t.Errorf("the node became its own peer: %s", out)
 	}

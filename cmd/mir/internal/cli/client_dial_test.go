@@ -73,7 +73,8 @@ func TestRetryForIsUsedUpOnlyOnce(t *testing.T) {
 	}
 	node.Patience, node.WaitForRestart = time.Second, true // as `mir assert` does
 	_, err = node.Ask(http.MethodGet, "/healthz", "", nil)
-	if err == nil || !strings.Contains(notes.String(), "refuses connections") || strings.Count(notes.String(), "\n") != 1 {
+	if err == nil || !strings.Contains(notes.String(), "refuses connections") ||
+		strings.Count(notes.String(), "\n") != 1 {
 		t.Errorf("the command ends with %v, and should have waited once:\n%s", err, notes)
 	}
 }
