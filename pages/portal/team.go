@@ -21,6 +21,8 @@ type Team struct {
 	Attention client.Attention
 	Conflicts []client.Conflict // about the files that the page lists
 	Titles    map[string]string // of the assertions that the page names, by their IDs
+	// LossSettled reports that nothing which a compromised key has signed since its loss is left to check.
+	LossSettled bool
 
 	// These are for the page about a lost device.
 	Sessions  []accounts.Session // the person's other sessions
@@ -108,10 +110,14 @@ func contextOf(a *client.Assertion) (c signedContext) {
 	return c
 }
 
-// keyName returns a key's label, or else its algorithm and the start of its fingerprint.
+// keyName returns a key's label or algorithm, and the start of its fingerprint. A label alone would not
+// do, because the keys from two devices of one kind get the same one.
 func keyName(key client.TeamKey) string {
 	start := key.Fingerprint[:min(8, len(key.Fingerprint))] // a withheld assertion names no key
-	return cmp.Or(key.Label, strings.TrimSpace(string(key.Algorithm)+" "+start))
+	if key.Label != "" {
+		return key.Label + " (" + start + ")"
+	}
+	return strings.TrimSpace(string(key.Algorithm) + " " + start)
 }
 
 // grouped splits a fingerprint into groups that two people can read to each other.

@@ -27,7 +27,7 @@ var portalTabs = map[string][]portalPart{
 	"new": nil, "invitation": nil, "match": nil, "api-keys": nil,
 
 	"overview": {
-		portalKeys, portalChecklist, portalAttention, portalAssertions(5), portalConflicts,
+		portalKeys, portalChecklist, portalAttention, portalSettled, portalAssertions(5), portalConflicts,
 		portalEvents(1), portalTotals,
 	},
 	"sign":       {portalKeys, portalChecklist},

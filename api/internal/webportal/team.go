@@ -41,6 +41,17 @@ func portalAttention(a *API, c *gin.Context, v *portal.View) (err error) {
 	return err
 }
 
+// portalSettled finds out whether the item about a lost key still has anything to lead to.
+func portalSettled(a *API, c *gin.Context, v *portal.View) error {
+	aboutLoss := func(item client.AttentionItem) bool { return item.Kind == client.AttentionLostKey }
+	if !slices.ContainsFunc(v.Attention.Items, aboutLoss) {
+		return nil
+	}
+	signed, err := a.Organisations.SignedAfterLoss(c.Request.Context(), actorOf(v), v.Keys, "")
+	v.LossSettled = len(signed.Assertions) == 0 && signed.Cursor == "" && len(signed.Revoked) == 0
+	return err
+}
+
 // readAssertions returns assertions by their IDs, and has the view remember their titles. It leaves out
 // those that the node no longer holds.
 func (a *API) readAssertions(c *gin.Context, v *portal.View, ids []string) (found []client.Assertion, _ error) {

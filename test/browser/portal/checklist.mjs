@@ -119,11 +119,24 @@ test("an editor who works alone", async (t) => {
     assert.equal(await steps.currentStep(spare), "Withdraw what a thief has signed");
     await steps.showsAsText(spare);
     await look(spare, "portal-lost-signed");
+    const overview = await spare.context().newPage();
+    await overview.goto("/portal");
+    await overview.getByRole("link", { name: "Check what it signed" }).waitFor();
+    await overview.close();
     await steps.withdrawAll(spare);
     assert.deepEqual([lookUp(forged)[0].revocation, lookUp(original)[0].anchor], ["REVOKED", "domain"]);
 
     await follow(spare, "Overview");
-    await see(spare, "A key has been reported as lost");
+    await see(spare, "no statement that it signed after the loss is still active");
+    assert.equal(
+      await spare.getByText("Check what it signed").count(),
+      0,
+      "the editor is sent back to a finished step",
+    );
+    await look(spare, "portal-lost-settled");
     assert.equal(await spare.getByText("A new key can sign").count(), 0, "the editor is asked to check their own key");
+    await follow(spare, "Signing keys");
+    const names = await spare.locator("#keys .key").allTextContents();
+    assert.equal(new Set(names).size, 2, `the lost key and the new one are called ${names}`);
   });
 });
