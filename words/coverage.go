@@ -39,20 +39,21 @@ func (r *Reading) cover(l *client.Lookup) *Reading {
 	if c == nil {
 		return r
 	}
-	key, asOf := "coverage.partial", Time(c.CurrentAsOf)
+	key, caution := "coverage.partial", "coverage.partial"
+	asOf := Time(c.CurrentAsOf)
 	if c.State == client.CoverageStale {
-		key = "coverage.stale"
+		key, caution = "coverage.stale", "coverage.stale.undated" // the headline has the time
 	}
 	switch {
 	case !c.Incomplete():
 	case r.State == None:
-		r.Headline, r.Caveat = say(key+".none", asOf), Text("coverage.caveat")+" "+r.Caveat
+		r.Headline, r.Caveat = say(key+".none", asOf), Text("coverage.caveat")+" "+Text("state.none.caveat")
 		if reason := reasonKey(c); reason != "" {
 			r.Cautions = append(r.Cautions, say(reason))
 		}
 	default:
 		r.Headline = say(key+".found", r.Headline, asOf)
-		r.Cautions = append(r.Cautions, say(cmp.Or(reasonKey(c), key), asOf))
+		r.Cautions = append(r.Cautions, say(cmp.Or(reasonKey(c), caution)))
 	}
 	for i := range l.Assertions {
 		a := &l.Assertions[i]
