@@ -34,7 +34,11 @@ func (s *Service) AddCode(ctx context.Context, caller hosted.Caller, id [32]byte
 	if state.Artifact != p.Artifact {
 		return nil, errNotActive
 	}
-	record, err := s.codeRecord(in, p, issuer)
+	proven, err := s.verifyCurrent(in, issuer, "payload", p.Timestamp, p.Time)
+	if err != nil {
+		return nil, err
+	}
+	record, err := protocol.NewContentCode(proven.signed, proven.key.Fingerprint, proven.signature)
 	if err != nil {
 		return nil, err
 	}
@@ -43,8 +47,7 @@ func (s *Service) AddCode(ctx context.Context, caller hosted.Caller, id [32]byte
 		return nil, err
 	case before == nil:
 	case sameCodes(&before.ContentCodePayload, p) && before.KeyFingerprint == record.KeyFingerprint:
-		receipt, err := s.store.LogReceipt(ctx, before.RecordHash())
-		return &Written{State: *state, Duplicate: true, Receipt: &receipt}, err
+		return s.alreadyLogged(ctx, state, before.RecordHash())
 	case !p.Time.After(before.Time):
 		return nil, invalid("sign it again with a later timestamp",
 			"the issuer's existing code of %s is not older, so it stays in force",
@@ -83,18 +86,4 @@ func sameCodes(a, b *protocol.ContentCodePayload) bool {
 		return a.Code == b.Code
 	}
 	return slices.Equal(a.Further.Crops, b.Further.Crops) && slices.Equal(a.Further.Frames, b.Further.Frames)
-}
-
-// codeRecord returns the content code, if the issuer signed it just now.
-func (s *Service) codeRecord(
-	in Signed, p *protocol.ContentCodePayload, issuer *protocol.Issuer,
-) (*protocol.ContentCode, error) {
-	if err := s.checkTime("payload", p.Timestamp, p.Time); err != nil {
-		return nil, err
-	}
-	proven, err := in.verify(issuer, s.now())
-	if err != nil {
-		return nil, err
-	}
-	return protocol.NewContentCode(proven.signed, proven.key.Fingerprint, proven.signature)
 }

@@ -155,9 +155,14 @@ func (s *Service) duplicate(ctx context.Context, held *store.AssertionState, err
 	if err != nil {
 		return nil, err
 	}
-	receipt, err := s.store.LogReceipt(ctx, held.RecordHash)
+	return s.alreadyLogged(ctx, held, held.RecordHash)
+}
+
+// alreadyLogged answers a write with the receipt of an earlier record that says the same.
+func (s *Service) alreadyLogged(ctx context.Context, state *store.AssertionState, record [32]byte) (*Written, error) {
+	receipt, err := s.store.LogReceipt(ctx, record)
 	if err != nil {
 		return nil, err
 	}
-	return &Written{State: *held, Duplicate: true, Receipt: &receipt}, nil
+	return &Written{State: *state, Duplicate: true, Receipt: &receipt}, nil
 }

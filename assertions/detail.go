@@ -58,10 +58,7 @@ func (s *Service) addDetail(ctx context.Context, caller hosted.Caller, id [32]by
 	if err := s.checkNotWithheld(state, "only the operator can lift this"); err != nil {
 		return nil, err
 	}
-	if err := s.checkTime("payload", p.Time.Format(timeFormat), p.Time); err != nil {
-		return nil, err
-	}
-	proven, err := in.verify(issuer, s.now())
+	proven, err := s.verifyCurrent(in, issuer, "payload", p.Time.Format(timeFormat), p.Time)
 	if err != nil {
 		return nil, err
 	}
@@ -76,8 +73,7 @@ func (s *Service) addDetail(ctx context.Context, caller hosted.Caller, id [32]by
 	if len(held) > 0 {
 		last, _ := held[len(held)-1].Declaration.(*protocol.DetailCode)
 		if last.KeyFingerprint == record.KeyFingerprint && bytes.Equal(last.Code, p.Code) {
-			receipt, err := s.store.LogReceipt(ctx, last.RecordHash())
-			return &Written{State: *state, Duplicate: true, Receipt: &receipt}, err
+			return s.alreadyLogged(ctx, state, last.RecordHash())
 		}
 	}
 	if len(held) == maxDetails {

@@ -39,7 +39,7 @@ func (s *Service) Revoke(ctx context.Context, caller hosted.Caller, id [32]byte,
 		return s.revokedBefore(ctx, state, revocation)
 	}
 	if earlier := state.RevocationBy(revocation.KeyFingerprint); earlier != nil && string(state.Issuer) == issuer.ID {
-		return s.answerWith(ctx, state, earlier)
+		return s.alreadyLogged(ctx, state, earlier.RecordHash)
 	}
 	if err := s.checkReason(revocation, state); err != nil {
 		return nil, err
@@ -104,10 +104,7 @@ func (s *Service) authorizeFor(
 func (s *Service) verifyRevocation(
 	issuer *protocol.Issuer, payload *protocol.RevocationPayload, in Signed,
 ) (*protocol.Revocation, error) {
-	if err := s.checkTime("revocation", payload.Timestamp, payload.Time); err != nil {
-		return nil, err
-	}
-	p, err := in.verify(issuer, s.now())
+	p, err := s.verifyCurrent(in, issuer, "revocation", payload.Timestamp, payload.Time)
 	if err != nil {
 		return nil, err
 	}
@@ -130,18 +127,7 @@ func (s *Service) revokedBefore(
 				"%s was superseded, and %s is active in its place", protocol.AssertionID(state.IDHash), inForce)
 		}
 	}
-	return s.answerWith(ctx, state, state.Revocation)
-}
-
-// answerWith answers a revocation with one that is held.
-func (s *Service) answerWith(
-	ctx context.Context, state *store.AssertionState, held *store.RevocationState,
-) (*Written, error) {
-	receipt, err := s.store.LogReceipt(ctx, held.RecordHash)
-	if err != nil {
-		return nil, err
-	}
-	return &Written{State: *state, Duplicate: true, Receipt: &receipt}, nil
+	return s.alreadyLogged(ctx, state, state.Revocation.RecordHash)
 }
 
 // activeSuccessor returns the ID of the active assertion that replaced an inactive one, directly or

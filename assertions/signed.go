@@ -170,6 +170,14 @@ func (in *Signed) signers(issuer *protocol.Issuer) string {
 	return fmt.Sprintf("any of the issuer's %d keys", len(issuer.Keys))
 }
 
+// verifyCurrent verifies a signature, if the signed timestamp is current.
+func (s *Service) verifyCurrent(in Signed, issuer *protocol.Issuer, what, text string, at time.Time) (*proven, error) {
+	if err := s.checkTime(what, text, at); err != nil {
+		return nil, err
+	}
+	return in.verify(issuer, s.now())
+}
+
 // checkTime checks a signed timestamp against the node's clock.
 func (s *Service) checkTime(what, text string, at time.Time) error {
 	now := s.now().UTC()
