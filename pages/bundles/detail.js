@@ -53,19 +53,27 @@ function kernels(count, start, length, size) {
   }
   return all;
 }
+function blendRows(line, values, { first, weights }) {
+  const width = line.length;
+  line.fill(0);
+  let j = 0;
+  for (; j + 4 <= weights.length; j += 4) {
+    const [a, b, c, d] = [weights[j], weights[j + 1], weights[j + 2], weights[j + 3]];
+    for (let x = 0, at = (first + j) * width; x < width; x++, at++) {
+      line[x] += a * values[at] + b * values[at + width] + c * values[at + 2 * width] + d * values[at + 3 * width];
+    }
+  }
+  for (; j < weights.length; j++) {
+    for (let x = 0, at = (first + j) * width; x < width; x++, at++) line[x] += weights[j] * values[at];
+  }
+}
 function sample(plane, part, width, height) {
   const out = newPlane(width, height);
-  const { values } = plane;
   const line = new Float64Array(plane.width);
   const across = kernels(width, part.x, part.width, plane.width);
   const down = kernels(height, part.y, part.height, plane.height);
   for (let y = 0; y < height; y++) {
-    line.fill(0);
-    for (let j = 0; j < down[y].weights.length; j++) {
-      const weight = down[y].weights[j];
-      const row = (down[y].first + j) * line.length;
-      for (let x = 0; x < line.length; x++) line[x] += weight * values[row + x];
-    }
+    blendRows(line, plane.values, down[y]);
     for (let x = 0; x < width; x++) {
       const { first, weights } = across[x];
       let sum = 0;
@@ -226,7 +234,7 @@ function probesOf(code) {
 
 // js/detail/align.js
 var UNKNOWNS = 5;
-var MAX_STEPS = 14;
+var MAX_STEPS = 10;
 var COARSE_STEPS = 3;
 var NUDGE = 0.05;
 var LONGEST_MOVE = 0.7;
@@ -267,7 +275,17 @@ function slopesAt(code, grey, frame, here) {
   const towards = (moved) => measure(code, grey, moved).values.map((value, i) => (value - here.values[i]) / NUDGE);
   return { across: towards({ ...frame, x: frame.x + nudge }), down: towards({ ...frame, y: frame.y + nudge }) };
 }
-function align(code, grey, guess) {
+function fitOf(code, values, seen) {
+  let agreeing = 0;
+  let marked = 1;
+  for (let cell = 0; cell < seen.length; cell++) {
+    const sign = seen[cell] * signOf(code, PER_CELL * cell);
+    agreeing += values[PER_CELL * cell] < 0 ? -sign : sign;
+    marked += Math.abs(sign);
+  }
+  return agreeing / marked;
+}
+function align(code, grey, guess, goal) {
   let frame = guess;
   let gain = 1;
   let slopes;
@@ -275,11 +293,13 @@ function align(code, grey, guess) {
   for (let step = 0; step < MAX_STEPS; step++) {
     const coarse = step < COARSE_STEPS;
     const measures = measure(code, grey, frame);
+    const seen = visible(code, grey, frame);
+    if (step === COARSE_STEPS && fitOf(code, measures.values, seen) <= goal) break;
     if (!slopes || moved > NUDGE) {
       slopes = slopesAt(code, grey, frame, measures);
       moved = 0;
     }
-    const move = bestMove(code, measures, slopes, visible(code, grey, frame), gain, coarse);
+    const move = bestMove(code, measures, slopes, seen, gain, coarse);
     const cell = frame.width / code.columns;
     const [x, y, width, height] = move.map((part) => clamp(part, -LONGEST_MOVE, LONGEST_MOVE) * cell);
     frame = { x: frame.x + x, y: frame.y + y, width: frame.width + width, height: frame.height + height };
@@ -338,11 +358,12 @@ function positions(length, cell, size) {
 function scoreAt(sketch, at, offsets, signs, floor) {
   const CHANCE = 1.3;
   let sum = 0;
-  for (let i = 0; i < offsets.length; ) {
-    sum += signs[i] * sketch[at + offsets[i]];
-    i++;
-    if (i % PROBES_AT_ONCE === 0 && sum < i * floor - CHANCE * Math.sqrt(i)) return 0;
+  let i = 0;
+  while (i + PROBES_AT_ONCE <= offsets.length) {
+    for (const end = i + PROBES_AT_ONCE; i < end; i++) sum += signs[i] * sketch[at + offsets[i]];
+    if (sum < i * floor - CHANCE * Math.sqrt(i)) return 0;
   }
+  for (; i < offsets.length; i++) sum += signs[i] * sketch[at + offsets[i]];
   return sum / offsets.length;
 }
 var Searcher = class {
@@ -406,34 +427,29 @@ function search(code, grey) {
   for (let scale = LARGEST_SCALE; scale > SMALLEST_SCALE; scale *= step) {
     guesses.push(searcher.atScale(scale * SEARCH_PIXELS));
   }
-  return guesses.filter((guess) => guess.score > 0).sort((a, b) => b.score - a.score).slice(0, MAX_GUESSES);
+  return guesses.filter((guess) => guess.score >= searcher.floor).sort((a, b) => b.score - a.score).slice(0, MAX_GUESSES);
 }
 
 // js/detail/compare.js
 var MOST_SURROUNDINGS = 8;
 var LEAST_FIT = 0.5;
 var FULL_FIT = 0.98;
+var HOPELESS_FIT = 0.4;
+var CLEARLY_BETTER = 0.02;
 var TOLERATED_LEVELS = 1;
 var TOLERATED_SHARE = 0.25;
 var LEAST_PEAK = 12;
 var NOISE_GAIN = 4;
 var MOST_NOISE = 10;
-function tryGuess(code, whole, { frame: guessed, mirrored }) {
+function tryGuess(code, whole, { frame: guessed, mirrored }, goal) {
   const factor = reduction(guessed.width * whole.width / code.columns);
   const grey = reduced(whole, factor);
   if (mirrored) mirror(grey);
   const width = whole.width / factor;
   const height = whole.height / factor;
-  const { frame, gain } = align(code, grey, scaled(guessed, width, height));
+  const { frame, gain } = align(code, grey, scaled(guessed, width, height), goal);
   const { values, contrast } = measure(code, grey, frame);
   const seen = visible(code, grey, frame);
-  let agreeing = 0;
-  let marked = 1;
-  for (let cell = 0; cell < seen.length; cell++) {
-    const sign = seen[cell] * signOf(code, PER_CELL * cell);
-    agreeing += values[PER_CELL * cell] < 0 ? -sign : sign;
-    marked += Math.abs(sign);
-  }
   if (mirrored) frame.x = grey.width - frame.x - frame.width;
   return {
     values: values.map((value) => value * gain),
@@ -441,7 +457,7 @@ function tryGuess(code, whole, { frame: guessed, mirrored }) {
     seen,
     mirrored,
     frame: scaled(frame, 1 / width, 1 / height),
-    fit: agreeing / marked,
+    fit: fitOf(code, values, seen),
     pixels: frame.width * factor / code.columns
   };
 }
@@ -512,7 +528,7 @@ function compare(code, picture) {
   const grey = reduced(picture, factor);
   let best;
   for (const guess of search(code, grey)) {
-    const tried = tryGuess(code, grey, guess);
+    const tried = tryGuess(code, grey, guess, best ? best.fit + CLEARLY_BETTER : HOPELESS_FIT);
     if (!best || tried.fit > best.fit) best = tried;
     if (tried.fit <= LEAST_FIT || tried.fit >= FULL_FIT) break;
   }

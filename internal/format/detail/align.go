@@ -6,7 +6,7 @@ import "math"
 
 const (
 	unknowns    = 5 // the frame's X, Y, Width and Height, and the contrast
-	maxSteps    = 14
+	maxSteps    = 10
 	coarseSteps = 3 // the first steps use only the sketch, which tolerates a larger error
 	// All of these are in cells.
 	nudge       = 0.05  // by which the frame is moved to find the slopes, and after which they are stale
@@ -15,18 +15,22 @@ const (
 )
 
 // align returns the frame in which the copy agrees best with the code, and the factor that restores
-// the original's contrast.
-func (c *Code) align(grey plane, frame Box) (_ Box, gain float64) {
+// the original's contrast. It gives up after the coarse steps unless the fit is above a goal, because
+// the frame of another picture never settles.
+func (c *Code) align(grey plane, frame Box, goal float64) (_ Box, gain float64) {
 	gain = 1
 	var across, down []float64
 	moved := math.Inf(1)
 	for step := range maxSteps {
 		cell, coarse := frame.Width/float64(c.columns), step < coarseSteps
-		m := c.measure(grey, frame)
+		m, seen := c.measure(grey, frame), c.visible(grey, frame)
+		if step == coarseSteps && c.fit(m, seen) <= goal {
+			break
+		}
 		if moved > nudge {
 			across, down, moved = c.slopes(grey, frame, m, nudge*cell, 0), c.slopes(grey, frame, m, 0, nudge*cell), 0
 		}
-		move := c.bestMove(m, across, down, c.visible(grey, frame), gain, coarse)
+		move := c.bestMove(m, across, down, seen, gain, coarse)
 		longest := 0.0
 		for i, part := range []*float64{&frame.X, &frame.Y, &frame.Width, &frame.Height} {
 			*part += min(max(move[i], -longestMove), longestMove) * cell
@@ -41,6 +45,17 @@ func (c *Code) align(grey plane, frame Box) (_ Box, gain float64) {
 		}
 	}
 	return frame, gain
+}
+
+// fit says how well the sketch agrees, up to 1.
+func (c *Code) fit(m measures, seen []bool) float64 {
+	agreeing, marked := 0.0, 1.0
+	for cell := range seen {
+		if sign := c.sign(perCell * cell); seen[cell] && sign != 0 {
+			agreeing, marked = agreeing+sign*math.Copysign(1, m.values[perCell*cell]), marked+1
+		}
+	}
+	return agreeing / marked
 }
 
 // slopes returns how much each value changes for each cell that the frame moves in a direction.

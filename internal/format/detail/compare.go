@@ -33,6 +33,9 @@ const (
 	// The fit is how well the sketch agrees, up to 1. Below leastFit, the pictures are not the same, and
 	// from fullFit on no other guess can be better.
 	leastFit, fullFit = 0.5, 0.98
+	// The first guess is refined if its rough fit is above hopelessFit, and another one if it is clearly
+	// better than the best so far.
+	hopelessFit, clearlyBetter = 0.4, 0.02
 	// A value may miss its interval by some grey levels, and by a share of its cell's contrast.
 	toleratedLevels, toleratedShare = 1.0, 0.25
 	// A cell differs if its score exceeds leastPeak and noiseGain times the usual score, up to mostNoise.
@@ -61,10 +64,11 @@ func (c *Code) Compare(picture *image.Gray) Result {
 	factor := reduction(smallestScale * cell)
 	grey := planeOf(picture, factor)
 	var best *aligned
+	goal := hopelessFit
 	for _, g := range c.search(grey) {
-		tried := c.try(grey, g)
+		tried := c.try(grey, g, goal)
 		if tried.pixels *= float64(factor); best == nil || tried.fit > best.fit {
-			best = tried
+			best, goal = tried, tried.fit+clearlyBetter
 		}
 		if tried.fit <= leastFit || tried.fit >= fullFit {
 			break
@@ -79,20 +83,16 @@ func (c *Code) Compare(picture *image.Gray) Result {
 }
 
 // try aligns and measures a copy. The frame of the result refers to the copy as it is, even if mirrored.
-func (c *Code) try(whole plane, g guess) *aligned {
+func (c *Code) try(whole plane, g guess, goal float64) *aligned {
 	factor := reduction(g.frame.Width * float64(whole.width) / float64(c.columns))
 	grey := whole.reduced(factor)
 	if g.mirrored {
 		grey.mirror()
 	}
 	width, height := float64(whole.width)/float64(factor), float64(whole.height)/float64(factor)
-	frame, gain := c.align(grey, g.frame.scaled(width, height))
+	frame, gain := c.align(grey, g.frame.scaled(width, height), goal)
 	a := &aligned{guess: g, measures: c.measure(grey, frame), seen: c.visible(grey, frame)}
-	agreeing, marked := 0.0, 1.0
-	for cell, seen := range a.seen {
-		if sign := c.sign(perCell * cell); seen && sign != 0 {
-			agreeing, marked = agreeing+sign*math.Copysign(1, a.values[perCell*cell]), marked+1
-		}
+	for cell := range a.contrast {
 		a.contrast[cell] *= gain
 	}
 	for i := range a.values {
@@ -101,7 +101,7 @@ func (c *Code) try(whole plane, g guess) *aligned {
 	if g.mirrored {
 		frame.X = float64(grey.width) - frame.X - frame.Width
 	}
-	a.frame, a.fit = frame.scaled(1/width, 1/height), agreeing/marked
+	a.frame, a.fit = frame.scaled(1/width, 1/height), c.fit(a.measures, a.seen)
 	a.pixels = frame.Width * float64(factor) / float64(c.columns)
 	return a
 }

@@ -63,6 +63,7 @@ func (c *Code) search(grey plane) (guesses []guess) {
 			guesses = append(guesses, best)
 		}
 	}
+	guesses = slices.DeleteFunc(guesses, func(g guess) bool { return g.score < s.floor })
 	slices.SortStableFunc(guesses, func(a, b guess) int { return cmp.Compare(b.score, a.score) })
 	return guesses[:min(len(guesses), maxGuesses)]
 }

@@ -1,5 +1,5 @@
 // Refining a guess to a small fraction of a cell, by the method of Gauss and Newton.
-import { missOf } from "./code.js";
+import { missOf, signOf } from "./code.js";
 import { measure, PER_CELL, visible } from "./measure.js";
 import { clamp } from "./plane.js";
 
@@ -10,7 +10,7 @@ import { clamp } from "./plane.js";
 /** @typedef {{across: Float64Array, down: Float64Array}} Slopes */
 
 const UNKNOWNS = 5;
-const MAX_STEPS = 14;
+const MAX_STEPS = 10;
 const COARSE_STEPS = 3;
 const NUDGE = 0.05;
 const LONGEST_MOVE = 0.7;
@@ -66,11 +66,24 @@ function slopesAt(code, grey, frame, here) {
   return { across: towards({ ...frame, x: frame.x + nudge }), down: towards({ ...frame, y: frame.y + nudge }) };
 }
 
+/** Says how well the sketch agrees, up to 1. @param {Code} code @param {Float64Array} values @param {Uint8Array} seen */
+export function fitOf(code, values, seen) {
+  let agreeing = 0;
+  let marked = 1;
+  for (let cell = 0; cell < seen.length; cell++) {
+    const sign = seen[cell] * signOf(code, PER_CELL * cell);
+    agreeing += values[PER_CELL * cell] < 0 ? -sign : sign;
+    marked += Math.abs(sign);
+  }
+  return agreeing / marked;
+}
+
 /**
  * Returns the frame in which the copy agrees best with the code, and the factor that restores the contrast.
  * @param {Code} code @param {Plane} grey @param {Box} guess
+ * @param {number} goal the fit that the coarse steps must exceed
  */
-export function align(code, grey, guess) {
+export function align(code, grey, guess, goal) {
   let frame = guess;
   let gain = 1;
   let slopes;
@@ -78,11 +91,13 @@ export function align(code, grey, guess) {
   for (let step = 0; step < MAX_STEPS; step++) {
     const coarse = step < COARSE_STEPS;
     const measures = measure(code, grey, frame);
+    const seen = visible(code, grey, frame);
+    if (step === COARSE_STEPS && fitOf(code, measures.values, seen) <= goal) break;
     if (!slopes || moved > NUDGE) {
       slopes = slopesAt(code, grey, frame, measures);
       moved = 0;
     }
-    const move = bestMove(code, measures, slopes, visible(code, grey, frame), gain, coarse);
+    const move = bestMove(code, measures, slopes, seen, gain, coarse);
     const cell = frame.width / code.columns;
     const [x, y, width, height] = move.map((part) => clamp(part, -LONGEST_MOVE, LONGEST_MOVE) * cell);
     frame = { x: frame.x + x, y: frame.y + y, width: frame.width + width, height: frame.height + height };

@@ -1,5 +1,5 @@
 // Comparing a copy with a detail code.
-import { align } from "./align.js";
+import { align, fitOf } from "./align.js";
 import { LEAST_DETAIL, LEAST_PIXELS, missOf, probesOf, signOf } from "./code.js";
 import { measure, PER_CELL, visible } from "./measure.js";
 import { blurred, clamp, median, mirror, newPlane, reduced, reduction, scaled } from "./plane.js";
@@ -19,29 +19,28 @@ import { fitting, SMALLEST_SCALE, search } from "./search.js";
 const MOST_SURROUNDINGS = 8;
 const LEAST_FIT = 0.5;
 const FULL_FIT = 0.98;
+const HOPELESS_FIT = 0.4;
+const CLEARLY_BETTER = 0.02;
 const TOLERATED_LEVELS = 1;
 const TOLERATED_SHARE = 0.25;
 const LEAST_PEAK = 12;
 const NOISE_GAIN = 4;
 const MOST_NOISE = 10;
 
-/** Aligns and measures a copy. @param {Code} code @param {import("./plane.js").Plane} whole @param {import("./search.js").Guess} guess */
-function tryGuess(code, whole, { frame: guessed, mirrored }) {
+/**
+ * Aligns and measures a copy.
+ * @param {Code} code @param {import("./plane.js").Plane} whole @param {import("./search.js").Guess} guess
+ * @param {number} goal
+ */
+function tryGuess(code, whole, { frame: guessed, mirrored }, goal) {
   const factor = reduction((guessed.width * whole.width) / code.columns);
   const grey = reduced(whole, factor);
   if (mirrored) mirror(grey);
   const width = whole.width / factor;
   const height = whole.height / factor;
-  const { frame, gain } = align(code, grey, scaled(guessed, width, height));
+  const { frame, gain } = align(code, grey, scaled(guessed, width, height), goal);
   const { values, contrast } = measure(code, grey, frame);
   const seen = visible(code, grey, frame);
-  let agreeing = 0;
-  let marked = 1;
-  for (let cell = 0; cell < seen.length; cell++) {
-    const sign = seen[cell] * signOf(code, PER_CELL * cell);
-    agreeing += values[PER_CELL * cell] < 0 ? -sign : sign;
-    marked += Math.abs(sign);
-  }
   if (mirrored) frame.x = grey.width - frame.x - frame.width;
   return {
     values: values.map((value) => value * gain),
@@ -49,7 +48,7 @@ function tryGuess(code, whole, { frame: guessed, mirrored }) {
     seen,
     mirrored,
     frame: scaled(frame, 1 / width, 1 / height),
-    fit: agreeing / marked,
+    fit: fitOf(code, values, seen),
     pixels: (frame.width * factor) / code.columns,
   };
 }
@@ -135,7 +134,7 @@ export function compare(code, picture) {
   const grey = reduced(picture, factor);
   let best;
   for (const guess of search(code, grey)) {
-    const tried = tryGuess(code, grey, guess);
+    const tried = tryGuess(code, grey, guess, best ? best.fit + CLEARLY_BETTER : HOPELESS_FIT);
     if (!best || tried.fit > best.fit) best = tried;
     if (tried.fit <= LEAST_FIT || tried.fit >= FULL_FIT) break;
   }

@@ -76,22 +76,35 @@ function kernels(count, start, length, size) {
 }
 
 /**
+ * Sets a line to the weighted sum of some rows. Most of a comparison's time goes here, so it takes four at once.
+ * @param {Float64Array} line @param {Float64Array} values @param {{first: number, weights: number[]}} kernel
+ */
+function blendRows(line, values, { first, weights }) {
+  const width = line.length;
+  line.fill(0);
+  let j = 0;
+  for (; j + 4 <= weights.length; j += 4) {
+    const [a, b, c, d] = [weights[j], weights[j + 1], weights[j + 2], weights[j + 3]];
+    for (let x = 0, at = (first + j) * width; x < width; x++, at++) {
+      line[x] += a * values[at] + b * values[at + width] + c * values[at + 2 * width] + d * values[at + 3 * width];
+    }
+  }
+  for (; j < weights.length; j++) {
+    for (let x = 0, at = (first + j) * width; x < width; x++, at++) line[x] += weights[j] * values[at];
+  }
+}
+
+/**
  * Returns a part of a plane with another width and height.
  * @param {Plane} plane @param {Box} part @param {number} width @param {number} height
  */
 export function sample(plane, part, width, height) {
   const out = newPlane(width, height);
-  const { values } = plane;
   const line = new Float64Array(plane.width);
   const across = kernels(width, part.x, part.width, plane.width);
   const down = kernels(height, part.y, part.height, plane.height);
   for (let y = 0; y < height; y++) {
-    line.fill(0);
-    for (let j = 0; j < down[y].weights.length; j++) {
-      const weight = down[y].weights[j];
-      const row = (down[y].first + j) * line.length;
-      for (let x = 0; x < line.length; x++) line[x] += weight * values[row + x];
-    }
+    blendRows(line, plane.values, down[y]);
     for (let x = 0; x < width; x++) {
       const { first, weights } = across[x];
       let sum = 0;

@@ -70,11 +70,12 @@ function positions(length, cell, size) {
 function scoreAt(sketch, at, offsets, signs, floor) {
   const CHANCE = 1.3;
   let sum = 0;
-  for (let i = 0; i < offsets.length; ) {
-    sum += signs[i] * sketch[at + offsets[i]];
-    i++;
-    if (i % PROBES_AT_ONCE === 0 && sum < i * floor - CHANCE * Math.sqrt(i)) return 0;
+  let i = 0;
+  while (i + PROBES_AT_ONCE <= offsets.length) {
+    for (const end = i + PROBES_AT_ONCE; i < end; i++) sum += signs[i] * sketch[at + offsets[i]];
+    if (sum < i * floor - CHANCE * Math.sqrt(i)) return 0;
   }
+  for (; i < offsets.length; i++) sum += signs[i] * sketch[at + offsets[i]];
   return sum / offsets.length;
 }
 
@@ -146,7 +147,7 @@ export function search(code, grey) {
     guesses.push(searcher.atScale(scale * SEARCH_PIXELS));
   }
   return guesses
-    .filter((guess) => guess.score > 0)
+    .filter((guess) => guess.score >= searcher.floor)
     .sort((a, b) => b.score - a.score)
     .slice(0, MAX_GUESSES);
 }
