@@ -15,6 +15,9 @@ const STRIP = 128;
 /** @template T @param {number} length @param {(i: number) => T} make */
 export const times = (length, make) => Array.from({ length }, (_, i) => make(i));
 
+/** The divisors of each step of the transform, by the number of its values. */
+const DIVISORS = times(SIDE + 1, (n) => times(n >> 1, (i) => 2 * Math.cos(((i + 0.5) * Math.PI) / n)));
+
 /** The DCT-II by Lee's method. @param {number[]} v @returns {number[]} */
 function transform(v) {
   const n = v.length;
@@ -23,7 +26,7 @@ function transform(v) {
   const odd = [];
   for (let i = 0; i < n / 2; i++) {
     even.push(v[i] + v[n - 1 - i]);
-    odd.push((v[i] - v[n - 1 - i]) / (2 * Math.cos(((i + 0.5) * Math.PI) / n)));
+    odd.push((v[i] - v[n - 1 - i]) / DIVISORS[n][i]);
   }
   const evens = transform(even);
   const odds = transform(odd);

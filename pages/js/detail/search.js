@@ -72,7 +72,12 @@ function scoreAt(sketch, at, offsets, signs, floor) {
   let sum = 0;
   let i = 0;
   while (i + PROBES_AT_ONCE <= offsets.length) {
-    for (const end = i + PROBES_AT_ONCE; i < end; i++) sum += signs[i] * sketch[at + offsets[i]];
+    // Most of a search's time goes here, and four independent products are faster than one.
+    for (const end = i + PROBES_AT_ONCE; i < end; i += 4) {
+      const first = signs[i] * sketch[at + offsets[i]] + signs[i + 1] * sketch[at + offsets[i + 1]];
+      const second = signs[i + 2] * sketch[at + offsets[i + 2]] + signs[i + 3] * sketch[at + offsets[i + 3]];
+      sum += first + second;
+    }
     if (sum < i * floor - CHANCE * Math.sqrt(i)) return 0;
   }
   for (; i < offsets.length; i++) sum += signs[i] * sketch[at + offsets[i]];
