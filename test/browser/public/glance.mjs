@@ -1,10 +1,12 @@
 // Every kind of result gives its answer on the first screen of a phone.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { files, look, mir, newIssuer, pictureFolder, press, see, site } from "../harness.mjs";
+import { setTimeout as pause } from "node:timers/promises";
+import { files, look, mir, newIssuer, otherNode, patience, pictureFolder, press, see, site } from "../harness.mjs";
 import { agency, claim, disputed, file, news, open, photo, replaced, sha256, signer, strange } from "./records.mjs";
 
 const phone = { viewport: { width: 360, height: 740 }, permissions: ["clipboard-read", "clipboard-write"] };
@@ -199,4 +201,79 @@ test("a miss says what the file claims about itself, and what to try", async (t)
     assert.throws(() => mir("lookup", path), tellsTheSame);
   }
   await look(page, "lookup-miss");
+});
+
+/** Publishes a denial of a picture, and returns the three kinds of look-up that it allows. */
+function deniedPicture(name, seed) {
+  const fake = picture(name, seed);
+  says(news, fake, "NOT_ISSUED_BY", `${denial} https://harbour.test/corrections/${seed}`);
+  return { exact: fake.path, copy: fake.copy, unknown: picture(`${name}-unknown`, seed + 1).copy };
+}
+
+/** Runs the other node with further flags, and waits until it has a file's statement and a state of coverage. */
+async function withOtherNode(flags, { exact }, state, use) {
+  const { configFile } = JSON.parse(readFileSync(join(process.env.CLUSTER, "cluster.json"), "utf8")).nodes.at(-1);
+  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("MIR_")));
+  const args = ["node", "--config", configFile, "--listen", new URL(otherNode).host, ...flags];
+  const node = spawn(process.env.PROGRAM, args, { env, stdio: "ignore" });
+  const exited = once(node, "exit");
+  try {
+    for (const deadline = Date.now() + patience; ; await pause(200)) {
+      const asked = fetch(`${otherNode}/assertions?hash=${sha256(readFileSync(exact))}`);
+      const answer = await asked.then((response) => response.json()).catch(() => ({}));
+      if (answer.coverage?.state === state && answer.assertions.length > 0) break;
+      assert(Date.now() < deadline, `the node is never ${state}: ${JSON.stringify(answer)}`);
+    }
+    await use();
+  } finally {
+    node.kill();
+    await exited;
+  }
+}
+
+test("a node that may have missed records answers at a glance", async (t) => {
+  const fake = deniedPicture("rumour", 20);
+  const page = await open(t, null, { ...phone, baseURL: otherNode });
+  const counts = [];
+  mir("cluster", "stop", "node2", "node3");
+  t.after(() => mir("cluster", "start", "node2", "node3"));
+  for (const [state, flag, found, missed] of [
+    ["partial", "--peers-domains=node1.test,node2.test,absent.test", "from incomplete records", "lacks some records"],
+    ["stale", "--peers-stale-after=3s", "(as of ", "has been out of date since"],
+  ]) {
+    await withOtherNode([flag], fake, state, async () => {
+      for (const [kind, ...texts] of [
+        ["exact", "this file is not theirs", found, denial],
+        ["copy", "like this one is not theirs", found, denial],
+        ["unknown", missed, "may have missed"],
+      ]) {
+        await lookUp(page, fake[kind]);
+        counts.push(`${state}-${kind} ${await atAGlance(page, `${state}-${kind}`, ...texts)}`);
+      }
+    });
+  }
+  t.diagnostic(`words: ${counts.join(", ")}`);
+});
+
+// This test comes last, because every later search says that something was left out.
+test("a node that has blocked an issuer answers at a glance", async (t) => {
+  const [fake, advert] = [deniedPicture("hoax", 30), picture("advert", 40)];
+  const spammer = signer("spam", newIssuer("Daily Deals", "spam.test"));
+  says(spammer, advert, "ISSUED_BY", "Buy now.");
+  says(spammer, { path: fake.exact }, "ISSUED_BY", "Buy now.");
+  const reason = "Floods the node with adverts";
+  mir("admin", "block", "spam.test", "--reason", reason, "--purge");
+
+  const page = await open(t, null, phone);
+  const counts = [];
+  for (const [name, path, ...texts] of [
+    ["blocked", advert.path, "does not keep what was said", "has blocked spam.test", reason],
+    ["blocked-exact", fake.exact, "this file is not theirs", denial, "has blocked spam.test", reason],
+    ["blocked-copy", fake.copy, "like this one is not theirs", denial, "has blocked some issuers"],
+    ["blocked-unknown", fake.unknown, "Nobody has said anything", "has blocked some issuers"],
+  ]) {
+    await lookUp(page, path);
+    counts.push(`${name} ${await atAGlance(page, name, ...texts)}`);
+  }
+  t.diagnostic(`words: ${counts.join(", ")}`);
 });
