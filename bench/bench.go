@@ -117,6 +117,7 @@ var benchmarks = []struct {
 	{"spread", benchSpread},
 	{"catchup", benchCatchUp},
 	{"partial", benchPartial},
+	{"idle-year", benchIdleYear},
 	{"postgres", benchPostgres},
 	{"tessera", benchTessera},
 	{"table", benchTable},

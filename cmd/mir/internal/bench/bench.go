@@ -59,7 +59,8 @@ func NewCommand() *cobra.Command {
 		"assertions for the look-ups, and pictures at the node of the benchmark pictures")
 	cmd.Flags().IntVar(&options.Photographs, "photographs", options.Photographs,
 		"files that archive signs; archive-scale signs as many, and then ten times as many")
-	cmd.Flags().IntVar(&options.Issuers, "issuers", options.Issuers, "issuers of these assertions")
+	cmd.Flags().IntVar(&options.Issuers, "issuers", options.Issuers,
+		"issuers of these assertions, and domains of a simulated idle federation")
 	cmd.Flags().IntVar(&options.Subscribers, "subscribers", options.Subscribers, "connections that read one feed")
 	cmd.Flags().StringVar(&options.Dir, "dir", "", "where the data is built (default: the system's temporary folder)")
 	cmd.Flags().StringVar(&options.Profiles, "profiles", "",
