@@ -115,7 +115,10 @@ func testFolder(t *testing.T, n *newsroom) {
 
 	n.run(2, "mir assertion revoke --run yesterday", "The latest runs are: 20")
 	const first = `--run "$(ls .mir/runs | sed -n '1s/.txt//p')"`
-	n.run(0, "mir assertion revoke "+first, "(revoked: 2)")
+	runs := strings.Fields(n.run(0, "ls .mir/runs | sed 's/.txt$//'"))
+	n.run(0, "mir assertion revoke --run last --dry-run", "from the run "+runs[len(runs)-1]+".")
+	n.run(0, "mir assertion revoke --run last --dry-run --json", `"run":"`+runs[len(runs)-1]+`"`)
+	n.run(0, "mir assertion revoke "+first, "(revoked: 2)", "from the run "+runs[0]+".")
 	n.run(0, "mir assertion revoke "+first, "(already revoked: 2)")
 	if n.claim(old) == nil || n.claim("A longer report") == nil || n.claim(plain) != nil {
 		t.Error("undoing a run did not revoke exactly what that run had signed")
@@ -138,6 +141,12 @@ func testOthersFiles(t *testing.T, n *newsroom) {
 		"in/wire-small.jpg looks like a file that agency.test has claimed")
 	n.run(0, "mir assert in --type ISSUED_BY --also-claimed-by Agency.test", "(signed: 2, already signed: 1, held back: 2)")
 	n.run(0, "mir assert in --type NOT_ISSUED_BY --dry-run", "in/ours.jpg is a file that you have claimed")
+
+	const named = "mir assert in/fake.jpg in/fake-small.jpg --type ISSUED_BY"
+	n.run(0, named+" --skip-signed", "(held back: 2)")
+	if output := n.run(0, named, "headline shows only one of your two statements"); strings.Count(output, "--skip-signed") != 1 {
+		t.Errorf("signing named files does not mention --skip-signed once:\n%s", output)
+	}
 }
 
 // testGhost has a site in the shape of Ghost, and shows what a later run asks it for.
@@ -254,5 +263,17 @@ func testCrashes(t *testing.T, n *newsroom) {
 	if err := resumed.Wait(); err != nil || !strings.Contains(output.String(), "(signed: 21, codes added: 1, already signed: 99)") {
 		t.Errorf("the resumed run ends with %v, and prints:\n%s", err, output)
 	}
+	const countReceipts = "gzip -t .mir/receipts/*.gz && echo receipts: $(gzip -dc .mir/receipts/*.gz | wc -l), files: $(ls .mir/runs | wc -l)."
+	n.run(0, countReceipts, "receipts: 121, files: 2.")
+	n.run(0, fmt.Sprintf(`gzip -dc .mir/receipts/*.gz | grep "$(mir hash in/000.txt | cut -c1-64)" | MIR_WELL_KNOWN_PORT=%d mir assertion verify -`,
+		n.cluster.State().WellKnownPort), "ACCEPT")
+
+	// The second run now looks as if it was killed while it saved receipts, with an assertion that never arrived.
+	n.run(0, `run=$(ls .mir/runs | sed -n '2s/.txt//p'); file=.mir/receipts/$run.jsonl.gz
+		head -c $(($(wc -c < $file) / 2)) $file > half; mv half $file
+		printf 'assertion_%064d %064d lost.txt\n' 0 0 >> .mir/runs/$run.txt
+		touch .mir/runs/$run.unfinished-`+regexp.MustCompile(`"issuerId": *"([^"]+)"`).FindStringSubmatch(n.run(0, "cat .mir/issuer.json"))[1])
+	n.run(0, "mir assert in --type ISSUED_BY", "missing receipts of the interrupted run", "(already signed: 121)")
+	n.run(0, countReceipts, "receipts: 121, files: 2.")
 	n.run(0, `mir assertion revoke --run "$(ls .mir/runs | sed -n '1s/.txt//p')"`, "(revoked: 100)")
 }

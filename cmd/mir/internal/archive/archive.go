@@ -11,7 +11,7 @@
 //  5. The IDs of the new assertions are synced to the run's list (journal.go). After a crash, that list
 //     may name assertions that never arrived, but it lacks none that did.
 //  6. The assertions are sent, and then their codes (home.go). After a crash, the next run learns
-//     from the home what is missing.
+//     from the home what is missing, and fetches the receipts that were not saved (receipts.go).
 //
 // The home alone says what is signed. The cache only saves work, and can be deleted.
 package archive
@@ -132,7 +132,7 @@ func Sign(cmd *cobra.Command, o Options, args []string) (err error) {
 		return err
 	}
 	r := &run{
-		Options: o, cmd: cmd, journal: &journal{folder: o.Folder}, listed: map[string]bool{},
+		Options: o, cmd: cmd, journal: &journal{folder: o.Folder, issuer: o.Issuer}, listed: map[string]bool{},
 		cores: make(chan struct{}, runtime.GOMAXPROCS(0)),
 	}
 	r.report = newReport(cmd, o.DryRun)
@@ -147,7 +147,10 @@ func Sign(cmd *cobra.Command, o Options, args []string) (err error) {
 		return err
 	}
 	err = r.signAll(sources)
-	return r.report.finish(r.journal, cmp.Or(err, r.journal.close()))
+	if err = cmp.Or(err, r.journal.close(err == nil)); err == nil && !o.DryRun {
+		err = r.recoverReceipts()
+	}
+	return r.report.finish(r.journal, err)
 }
 
 // sourcesOf checks all arguments before the first file is signed, so that a wrong name fails early.

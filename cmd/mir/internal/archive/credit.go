@@ -4,6 +4,8 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/bep/imagemeta"
 )
@@ -37,7 +39,7 @@ func readCredits(path, mediaType string) (credits []string) {
 				texts = []string{text}
 			}
 			for _, text := range texts {
-				if text = strings.TrimSpace(text); text != "" && !slices.Contains(credits, text) {
+				if text = strings.TrimSpace(ungarbled(text)); text != "" && !slices.Contains(credits, text) {
 					credits = append(credits, text)
 				}
 			}
@@ -45,4 +47,20 @@ func readCredits(path, mediaType string) (credits []string) {
 		},
 	})
 	return credits
+}
+
+// ungarbled repairs UTF-8 that has been read as Latin-1, as happens to IPTC data that does not declare its
+// encoding. Real Latin-1 text beyond ASCII is hardly ever valid UTF-8, so it stays as it is.
+func ungarbled(text string) string {
+	var original []byte
+	for _, r := range text {
+		if r > unicode.MaxLatin1 {
+			return text
+		}
+		original = append(original, byte(r&0xff))
+	}
+	if !utf8.Valid(original) {
+		return text
+	}
+	return string(original)
 }

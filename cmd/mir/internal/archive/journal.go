@@ -9,22 +9,28 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/protocol"
 )
 
 const (
 	runsFolder = "runs"
 	listSuffix = ".txt"
+	// unfinishedSuffix is followed by the issuer's ID, because several identities can share a folder.
+	unfinishedSuffix = ".unfinished-"
 )
 
-// journal writes the two files of a run, from its first assertion on:
+// journal writes the files of a run, from its first assertion on:
 //
 //	runs/NAME.txt            a line for each assertion that was about to be sent: ID, hash and file
 //	receipts/NAME.jsonl.gz   a line for each assertion that was accepted: its proof
+//	runs/NAME.unfinished-ID  an empty file, which exists for as long as receipts may be missing
 type journal struct {
 	folder string
+	issuer string
 	name   string // "" until the first assertion
 
 	list, receipts *os.File
@@ -33,6 +39,12 @@ type journal struct {
 
 func (j *journal) receiptsPath() string {
 	return filepath.Join(j.folder, "receipts", j.name+".jsonl.gz")
+}
+
+func (j *journal) listPath() string { return filepath.Join(j.folder, runsFolder, j.name+listSuffix) }
+
+func (j *journal) unfinishedPath() string {
+	return filepath.Join(j.folder, runsFolder, j.name+unfinishedSuffix+j.issuer)
 }
 
 // begin names the run after the time, and creates its files.
@@ -50,6 +62,9 @@ func (j *journal) begin() (err error) {
 		} else if !errors.Is(err, os.ErrExist) {
 			return err
 		}
+	}
+	if err := os.WriteFile(j.unfinishedPath(), nil, 0o600); err != nil {
+		return err
 	}
 	if j.receipts, err = create(j.receiptsPath()); err != nil {
 		return err
@@ -70,6 +85,16 @@ func (j *journal) add(writes []*write) error {
 	}
 	_, err := j.list.Write(lines)
 	return cmp.Or(err, j.list.Sync())
+}
+
+// parseListed reads a line of a run's list. A line is not whole if the run was killed while it wrote the
+// line, and so before it sent the assertion.
+func parseListed(line string) (_ outcome, whole bool) {
+	fields := strings.SplitN(line, " ", 3)
+	if _, invalid := protocol.ParseAssertionID(fields[0]); invalid != nil || len(fields) < 3 {
+		return outcome{}, false
+	}
+	return outcome{Assertion: fields[0], Hash: fields[1], File: fields[2]}, true
 }
 
 func (j *journal) addReceipt(proof json.RawMessage) {
@@ -95,11 +120,15 @@ func (j *journal) flushReceipts() error {
 	return nil
 }
 
-func (j *journal) close() (err error) {
+// close ends the run. finished means that it has had an answer to everything that it sent.
+func (j *journal) close(finished bool) (err error) {
 	for _, file := range []*os.File{j.list, j.receipts} {
 		if file != nil {
 			err = errors.Join(err, file.Sync(), file.Close())
 		}
+	}
+	if finished && err == nil && j.name != "" {
+		err = os.Remove(j.unfinishedPath())
 	}
 	return cli.JoinCleanup(nil, err)
 }

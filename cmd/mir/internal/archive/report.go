@@ -75,6 +75,7 @@ type report struct {
 
 	cmd      *cobra.Command
 	dryRun   bool
+	undoes   string // the name of the run that is being undone, or ""
 	terminal bool
 	stop     func() // ends the progress bar
 
@@ -247,7 +248,7 @@ func (r *report) printJSON(j *journal, complete bool) error {
 		DryRun   bool         `json:"dryRun,omitzero"`
 		Run      string       `json:"run,omitzero"`
 		Receipts string       `json:"receiptFile,omitzero"`
-	}{Counts: r.counts, Complete: complete, DryRun: r.dryRun, Run: j.name}
+	}{Counts: r.counts, Complete: complete, DryRun: r.dryRun, Run: cmp.Or(j.name, r.undoes)}
 	if j.name != "" {
 		summary.Receipts = j.receiptsPath()
 	}
@@ -264,6 +265,9 @@ func (r *report) printText(j *journal, complete bool) error {
 	}
 	took := time.Duration(r.meter.Seconds() * float64(time.Second)).Round(100 * time.Millisecond)
 	text := fmt.Sprintf("%s after %v (%s).\n", heading, took, r.summary())
+	if r.undoes != "" {
+		text += "These assertions are from the run " + cli.Printable(r.undoes) + ".\n"
+	}
 	if hosts := slices.Sorted(maps.Keys(r.hosts)); len(hosts) > 0 {
 		text += "If another host is yours, add --host NAME. The others were: " +
 			cli.Printable(strings.Join(hosts[:min(len(hosts), 10)], ", ")) + "\n"

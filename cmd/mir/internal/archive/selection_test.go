@@ -32,8 +32,9 @@ func TestCreditsComeFromEachKindOfMetadata(t *testing.T) {
 		return string(binary.BigEndian.AppendUint16(nil, uint16(len(content)+extra))) + content
 	}
 	exif := "Exif\x00\x00MM\x00\x2a\x00\x00\x00\x08\x00\x01" + "\x01\x3b\x00\x02\x00\x00\x00\x06\x00\x00\x00\x1a" + "\x00\x00\x00\x00Ada M\x00"
+	// The IPTC data declares no encoding, and has one name in UTF-8 and one in Latin-1.
 	iptc := "Photoshop 3.0\x008BIM\x04\x04\x00\x00\x00\x00" +
-		sized(0, "\x1c\x02\x50"+sized(0, "Ben")+"\x1c\x02\x6e"+sized(0, "Wire")+"\x1c\x02\x74"+sized(0, "(c) Wire")+"\x1c\x02\x78"+sized(0, "A caption"))
+		sized(0, "\x1c\x02\x50"+sized(0, "Zoë")+"\x1c\x02\x6e"+sized(0, "Bj\xf8rn")+"\x1c\x02\x74"+sized(0, "(c) Wire")+"\x1c\x02\x78"+sized(0, "A caption"))
 	xmp := "http://ns.adobe.com/xap/1.0/\x00" + `<x:xmpmeta xmlns:x="adobe:ns:meta/"><rdf:RDF xmlns:rdf="http://www.w3.org/1999/02/22-rdf-syntax-ns#">` +
 		`<rdf:Description xmlns:dc="http://purl.org/dc/elements/1.1/"><dc:creator><rdf:Seq><rdf:li>Cem</rdf:li><rdf:li>Zoë</rdf:li></rdf:Seq></dc:creator>` +
 		`</rdf:Description></rdf:RDF></x:xmpmeta>`
@@ -42,7 +43,7 @@ func TestCreditsComeFromEachKindOfMetadata(t *testing.T) {
 	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	got, want := readCredits(path, "image/jpeg"), []string{"(c) Wire", "Ada M", "Ben", "Cem", "Wire", "Zoë"}
+	got, want := readCredits(path, "image/jpeg"), []string{"(c) Wire", "Ada M", "Bjørn", "Cem", "Zoë"}
 	if slices.Sort(got); !slices.Equal(got, want) {
 		t.Errorf("the credits are %q, want %q", got, want)
 	}

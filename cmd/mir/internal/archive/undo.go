@@ -15,7 +15,6 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/protocol"
 )
 
 // lastRun stands for the latest run that signed anything.
@@ -34,14 +33,15 @@ func Undo(cmd *cobra.Command, account Account, name string, revoke Revoker, dryR
 	defer list.Close() //nolint:errcheck // it was only read
 	report, node := newReport(cmd, dryRun), newHome(cmd, account.Home)
 	defer report.stop()
+	report.undoes = strings.TrimSuffix(filepath.Base(list.Name()), listSuffix)
 	var writes []*write
 	lines := bufio.NewScanner(list)
 	for err == nil && lines.Scan() {
-		fields := strings.SplitN(lines.Text(), " ", 3)
-		if _, invalid := protocol.ParseAssertionID(fields[0]); invalid != nil || len(fields) < 3 {
-			continue // the run was killed while it wrote this line, and before it sent the assertion
+		o, whole := parseListed(lines.Text())
+		if !whole {
+			continue
 		}
-		o := outcome{Outcome: revoked, Assertion: fields[0], Hash: fields[1], File: fields[2]}
+		o.Outcome = revoked
 		if dryRun {
 			report.add(o)
 			continue

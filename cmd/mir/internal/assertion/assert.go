@@ -233,6 +233,10 @@ func runAssert(cmd *cobra.Command, a *assertFlags, files []string) error {
 	if err != nil {
 		return err
 	}
+	if kind == protocol.IssuedBy && len(artifacts) > 1 && !cli.WantsJSON(cmd) {
+		cli.Note(cmd, "Named files are signed even if you have denied them or another domain has claimed them. "+
+			"Add --skip-signed to hold back such files and their copies, as in a folder.")
+	}
 	defer signer.noteReceipts()
 	var worst error
 	for i, artifact := range artifacts {

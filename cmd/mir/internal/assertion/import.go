@@ -30,7 +30,8 @@ type importFlags struct {
 func (i *importFlags) addTo(cmd *cobra.Command) {
 	f := pflag.NewFlagSet("import", pflag.ContinueOnError)
 	f.Bool("skip-signed", false,
-		"treat named files like those in a folder: a file that is signed already is no error, and gets its missing codes")
+		"treat named files like those in a folder: hold back those that may not be yours, skip those that are signed "+
+			"already, and add missing codes")
 	f.StringArrayVar(&i.Include, "include", nil,
 		"sign only files that match this pattern, such as '*.jpg' or '2024/**'; may be repeated")
 	f.StringArrayVar(&i.Exclude, "exclude", nil,

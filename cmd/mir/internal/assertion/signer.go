@@ -129,8 +129,8 @@ func (signer *assertionSigner) warnOfContradiction(p *protocol.AssertionPayload)
 	for _, a := range found[0].Assertions {
 		if a.Type == opposite && a.Issuer.Party() == p.IssuerID && !a.Revoked {
 			cli.Note(signer.cmd,
-				"warning: you also assert the opposite, and readers see both statements: %s is active. To revoke it: "+
-					"mir assertion revoke %s", opposite, a.ID)
+				"warning: you also assert the opposite, but a look-up's headline shows only one of your two "+
+					"statements: %s is active. To revoke it: mir assertion revoke %s", opposite, a.ID)
 			return
 		}
 	}
