@@ -30,10 +30,12 @@ func readItems[T any](
 	}
 	items := make([]T, v.Len())
 	for i := range items {
-		text, valid := v.Element(i).Text(), false
-		if items[i], valid = parse(strings.Split(text, " "), seenAt); !valid {
+		text := v.Element(i).Text()
+		item, valid := parse(strings.Split(text, " "), seenAt)
+		if !valid {
 			r.fail("", "%s has the invalid item %s", name, quote(text))
 		}
+		items[i] = item
 	}
 	return items
 }

@@ -30,7 +30,7 @@ func rosterKey(c *protocol.Confirmation) []byte {
 // noteConfirmation remembers the confirmation that was just appended, if it is its roster's newest.
 func (t *transaction) noteConfirmation(c *protocol.Confirmation) error {
 	bucket, key := t.tx.Bucket(logdb.DeclarationsBucket), rosterKey(c)
-	seenAt := dbfile.Number(uint64(c.SeenAt.UnixMilli())) //nolint:gosec // G115: it is not before 1970
+	seenAt := dbfile.Number(uint64(c.SeenAt.UnixMilli()))
 	if len(c.Seen) == 0 || bytes.Compare(bucket.Get(key), seenAt) > 0 {
 		return nil
 	}

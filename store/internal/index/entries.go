@@ -42,9 +42,10 @@ func (s *sortedEntries) reserve(entries int) {
 
 // Set adds an entry, or replaces the one with the same key.
 func (s *sortedEntries) Set(e indexkey.Entry) {
-	shard := append(s.shards[shardOf(e.IndexKey)], e)
-	s.shards[shardOf(e.IndexKey)] = shard
+	at := shardOf(e.IndexKey)
+	s.shards[at] = append(s.shards[at], e)
 	s.count++
+	shard := s.shards[at]
 	for size := 1; len(shard)%size == 0; size *= pieceGrowth {
 		last := len(shard) - size
 		s.join(shard[last-last%(size*pieceGrowth):], size)
