@@ -1868,8 +1868,8 @@ var MOST_DOUBT = 20;
 var ENOUGH_TWISTS = 80;
 var AGREEING_BITS = 24;
 var CONFIRMING_BITS = 64;
-var USUAL_VIEWS = 10;
-var MANY_VIEWS_DOUBT = 4;
+var SUPPORTING_BITS = 28;
+var UNSUPPORTED_DOUBT = 6;
 var SHORTEST_EXCERPT = 4;
 var NEAR_VIDEO_BITS = 8;
 var LONGEST_GAP_SECONDS = 2;
@@ -1894,13 +1894,13 @@ var isBlank = ({ bits }) => bits.filter(Boolean).length < bits.length / 4;
 var similar = (asked, published) => distance(asked, published, 64) <= SIMILAR_FIRST_BITS && distance(asked, published) <= SIMILAR_BITS && !isBlank(asked);
 var twists = ({ bits }) => bits.filter((bit, i) => i % 8 > 0 && i % 64 >= 8 && bit ^ bits[i - 1] ^ bits[i - 8] ^ bits[i - 9]).length;
 function nearestPair(asked, published) {
-  let best = { view: 0, distance: MAX_BITS, doubt: MAX_BITS };
+  let best = { view: 0, code: 0, distance: MAX_BITS, doubt: MAX_BITS };
   for (const [i, view] of asked.entries()) {
-    for (const code of published) {
+    for (const [j, code] of published.entries()) {
       const bits = distance(view, code);
       if (bits >= best.distance) continue;
       const missing = Math.max(ENOUGH_TWISTS - Math.min(twists(view), twists(code)), 0);
-      best = { view: i, distance: bits, doubt: bits + Math.floor(missing / 2) };
+      best = { view: i, code: j, distance: bits, doubt: bits + Math.floor(missing / 2) };
     }
   }
   return best;
@@ -1913,8 +1913,10 @@ function gradePicture(own, further, published) {
   const second = nearestPair(rest, published).distance;
   if (views.length === 0 || views[best.view] === own && second > CONFIRMING_BITS) return "layout";
   const unconfirmed = Math.floor(Math.max(second - AGREEING_BITS, 0) / 4);
-  const tries = others.length > USUAL_VIEWS ? MANY_VIEWS_DOUBT : 0;
-  return best.doubt + unconfirmed + tries <= MOST_DOUBT ? "strong" : "weak";
+  const otherCodes = published.filter((_, j) => j !== best.code);
+  const beyond = Math.max(nearestPair(views, otherCodes).distance - SUPPORTING_BITS, 0);
+  const unsupported = Math.min(Math.floor(beyond / 2), UNSUPPORTED_DOUBT);
+  return best.doubt + unconfirmed + unsupported <= MOST_DOUBT ? "strong" : "weak";
 }
 function countDistinct(frames) {
   const list = [];

@@ -34,6 +34,7 @@ const READER_MARGINS = [
   [0, 0.03],
   [0.03, 0],
 ];
+const CLOSER_MARGINS = [...READER_MARGINS, [0.02, 0.065], [0.065, 0.02]];
 
 /** @param {Bits} a @param {Bits} b */
 const distance = (a, b) => (a.length && b.length ? a.reduce((sum, bit, i) => sum + (bit ^ b[i]), 0) : 0);
@@ -220,7 +221,8 @@ export function views(picture) {
     ...[...parts, ...entire].map(normalised),
     ...[...parts.slice(0, 1), ...entire].flatMap((small) => windows(small, READER_MARGINS)),
   ];
-  return distinct(all.flatMap((view) => [bitsOf(view), bitsOf(mirrored(view))]));
+  const closer = entire.flatMap((small) => windows(small, CLOSER_MARGINS));
+  return distinct([...all.flatMap((view) => [view, mirrored(view)]), ...closer].map(bitsOf));
 }
 
 /** Returns how many frames of a video to read, and the seconds between them. @param {number} seconds */

@@ -19,7 +19,7 @@ const (
 	// maxCheckedCodes bounds the codes of all files in one request to POST /assertions/check.
 	maxCheckedCodes = 1000
 	// codesPerCheck is how many codes count as one file in a verified domain's budget.
-	codesPerCheck = 4
+	codesPerCheck = 8
 
 	checkHint = `send {"type":"ISSUED_BY","files":[{"hash":"<64 hex digits>","codes":{…}},…]}, with at most ` +
 		`100 files and 1000 codes`

@@ -27,7 +27,7 @@ type tail struct {
 	related           int // pairs that were left out
 	listed, strong    int // pairs that a node would find, and those that it would put in a headline
 	doubts            []int
-	examples          []string // of strong pairs
+	examples          []string // of the pairs within nearDoubt, so that people can look at them
 }
 
 // measureTail looks up the selected half of the pictures below a folder among all of them. For
@@ -83,7 +83,9 @@ func (t *tail) count(reader, signer archived, related func(a, b archived) (bool,
 	}
 	if strong {
 		t.strong++
-		t.examples = append(t.examples, reader.Path+" and "+signer.Path)
+	}
+	if doubt <= nearDoubt {
+		t.examples = append(t.examples, fmt.Sprintf("%s and %s have a doubt of %d.", reader.Path, signer.Path, doubt))
 	}
 	return nil
 }
@@ -168,7 +170,7 @@ func (t *tail) describe(kind string) string {
 		fmt.Fprintf(&text, " %d: %d.", doubt, t.within(doubt))
 	}
 	for _, example := range t.examples {
-		text.WriteString("\nA wrong headline: " + example)
+		text.WriteString("\n" + example)
 	}
 	return text.String() + "\n"
 }

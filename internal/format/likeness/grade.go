@@ -28,9 +28,10 @@ const (
 	agreeingBits = 24
 	// Beyond this distance, a second view confirms nothing.
 	confirmingBits = 64
-	// A picture has more than usualViews only if it has a plain edge, such as the sky. Such pictures
-	// resemble each other more often, and have more tries.
-	usualViews, manyViewsDoubt = 10, 4
+	// A second published code supports a match up to this distance. Two further bits add one to the
+	// doubt, up to unsupportedDoubt, since an honest copy may show only one of the signer's windows.
+	supportingBits   = 28
+	unsupportedDoubt = 6
 
 	// shortestExcerpt is how many seconds a video must share, unless it shows most of the other one.
 	shortestExcerpt = 4
@@ -55,7 +56,8 @@ func GradeOf(q *iscc.Query, published []iscc.Code) (grade Grade, seconds float64
 	default:
 		views := allViews(q)
 		best := nearestPair(views, published)
-		if len(views) == 0 || views[best.view] == q.Whole && secondView(views, best.view, published) > confirmingBits {
+		confirmed := distanceWithout(views, best.view, published) <= confirmingBits
+		if len(views) == 0 || views[best.view] == q.Whole && !confirmed {
 			return Layout, 0
 		}
 		strong = Doubt(q, published) <= MostDoubt
@@ -68,19 +70,13 @@ func GradeOf(q *iscc.Query, published []iscc.Code) (grade Grade, seconds float64
 
 // Doubt says how easily two unrelated pictures could be as alike as a reader's picture and a record's
 // codes are. It is the distance of their nearest codes in bits, and more if either of these has little
-// detail, if no second view agrees, or if the reader tries many views.
+// detail, if no second view agrees, or if no second published code does.
 func Doubt(q *iscc.Query, published []iscc.Code) int {
 	views := allViews(q)
 	best := nearestPair(views, published)
-	doubt := best.doubt + max(secondView(views, best.view, published)-agreeingBits, 0)/4
-	others := len(views)
-	if q.Whole.Bits == iscc.MaxBits {
-		others--
-	}
-	if others > usualViews {
-		doubt += manyViewsDoubt
-	}
-	return doubt
+	secondView := distanceWithout(views, best.view, published)
+	secondCode := distanceWithout(published, best.code, views)
+	return best.doubt + max(secondView-agreeingBits, 0)/4 + min(max(secondCode-supportingBits, 0)/2, unsupportedDoubt)
 }
 
 // isFootage reports whether what two videos share is more than a short clip or a chance likeness.
@@ -99,30 +95,30 @@ func allViews(q *iscc.Query) []iscc.Code {
 	return slices.Insert(others, 0, q.Whole)
 }
 
-// pair is an asked code's position, and how much doubt its distance from a published code and the
+// pair has the positions of an asked and a published code, and how much doubt their distance and the
 // detail of both leave.
-type pair struct{ view, distance, doubt int }
+type pair struct{ view, code, distance, doubt int }
 
 // nearestPair returns the first of the pairs with the least distance.
 func nearestPair(asked, published []iscc.Code) pair {
-	best := pair{0, iscc.MaxBits, iscc.MaxBits}
+	best := pair{distance: iscc.MaxBits, doubt: iscc.MaxBits}
 	for i, view := range asked {
-		for _, code := range published {
+		for j, code := range published {
 			if distance := view.Distance(code); distance < best.distance {
-				best = pair{i, distance, distance + max(enoughTwists-min(twists(view), twists(code)), 0)/2}
+				best = pair{i, j, distance, distance + max(enoughTwists-min(twists(view), twists(code)), 0)/2}
 			}
 		}
 	}
 	return best
 }
 
-// secondView returns the least distance between the published codes and all views but one.
-func secondView(views []iscc.Code, except int, published []iscc.Code) int {
+// distanceWithout returns the least distance between two lists, leaving out one code of the first.
+func distanceWithout(codes []iscc.Code, except int, others []iscc.Code) int {
 	distance := iscc.MaxBits
-	for i, view := range views {
-		for _, code := range published {
+	for i, code := range codes {
+		for _, other := range others {
 			if i != except {
-				distance = min(distance, view.Distance(code))
+				distance = min(distance, code.Distance(other))
 			}
 		}
 	}

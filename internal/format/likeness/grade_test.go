@@ -98,6 +98,19 @@ func TestAPageShowsOnlyItsLayoutAndAPhotographMore(t *testing.T) {
 	}
 }
 
+func TestASlightlyCroppedCopyIsAStrongMatch(t *testing.T) {
+	t.Parallel()
+	original := newScene(1)
+	crops := likeness.Crops(original.picture(entire))
+	for _, v := range []view{{0.01, 0.02, 0.98, 0.99}, {0.02, 0, 0.99, 0.92}, {0.08, 0.01, 1, 0.98}} {
+		own, _, views := likeness.AllCodes(original.picture(v))
+		q := &iscc.Query{Whole: own, Views: views}
+		if got, _ := likeness.GradeOf(q, crops); got != likeness.Strong {
+			t.Errorf("the crop %v has the grade %s with a doubt of %d, want strong", v, got, likeness.Doubt(q, crops))
+		}
+	}
+}
+
 func TestAVideoSaysHowManySecondsAreShared(t *testing.T) {
 	t.Parallel()
 	s := newScene(5)

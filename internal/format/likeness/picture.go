@@ -11,6 +11,9 @@ import (
 var (
 	signerMargins = []margins{{0.03, 0.085}, {0.085, 0.03}}
 	readerMargins = []margins{{0, 0.03}, {0.03, 0}}
+	// Those windows find a cropped copy, and these bring it near enough for a strong match. Each view
+	// costs a search, so they are cut only from the entire picture, and are not mirrored.
+	closerMargins = []margins{{0, 0.03}, {0.03, 0}, {0.02, 0.065}, {0.065, 0.02}}
 )
 
 // Crops returns the codes that a signer publishes beside a picture's own: four inner windows, and
@@ -33,7 +36,7 @@ func cropsOf(entire *image.Gray, parts []*image.Gray) (codes []iscc.Code) {
 }
 
 // Views returns the codes that a reader tries beside a picture's own: the picture without bars or
-// an interface, its inner windows, and the mirror image of each. There are fewer than MaxAsked, and
+// an interface, its inner windows, and mirror images. There are fewer than MaxAsked, and
 // none if the picture has too little detail.
 func Views(picture *image.Gray) []iscc.Code { return viewsOf(subjects(picture)) }
 
@@ -54,6 +57,11 @@ func viewsOf(entire *image.Gray, parts []*image.Gray) (codes []iscc.Code) {
 	for _, view := range views {
 		codes = appendDistinct(codes, iscc.OfPixels(view), sameBits)
 		codes = appendDistinct(codes, iscc.OfPixels(mirrored(view)), sameBits)
+	}
+	if entire != nil {
+		for _, view := range windows(entire, closerMargins) {
+			codes = appendDistinct(codes, iscc.OfPixels(view), sameBits)
+		}
 	}
 	return codes
 }

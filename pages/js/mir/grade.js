@@ -21,8 +21,8 @@ const MOST_DOUBT = 20;
 const ENOUGH_TWISTS = 80;
 const AGREEING_BITS = 24;
 const CONFIRMING_BITS = 64;
-const USUAL_VIEWS = 10;
-const MANY_VIEWS_DOUBT = 4;
+const SUPPORTING_BITS = 28;
+const UNSUPPORTED_DOUBT = 6;
 const SHORTEST_EXCERPT = 4;
 const NEAR_VIDEO_BITS = 8;
 const LONGEST_GAP_SECONDS = 2;
@@ -61,13 +61,13 @@ const twists = ({ bits }) =>
 
 /** Returns the first of the pairs with the least distance. @param {Code[]} asked @param {Code[]} published */
 function nearestPair(asked, published) {
-  let best = { view: 0, distance: MAX_BITS, doubt: MAX_BITS };
+  let best = { view: 0, code: 0, distance: MAX_BITS, doubt: MAX_BITS };
   for (const [i, view] of asked.entries()) {
-    for (const code of published) {
+    for (const [j, code] of published.entries()) {
       const bits = distance(view, code);
       if (bits >= best.distance) continue;
       const missing = Math.max(ENOUGH_TWISTS - Math.min(twists(view), twists(code)), 0);
-      best = { view: i, distance: bits, doubt: bits + Math.floor(missing / 2) };
+      best = { view: i, code: j, distance: bits, doubt: bits + Math.floor(missing / 2) };
     }
   }
   return best;
@@ -82,8 +82,10 @@ function gradePicture(own, further, published) {
   const second = nearestPair(rest, published).distance;
   if (views.length === 0 || (views[best.view] === own && second > CONFIRMING_BITS)) return "layout";
   const unconfirmed = Math.floor(Math.max(second - AGREEING_BITS, 0) / 4);
-  const tries = others.length > USUAL_VIEWS ? MANY_VIEWS_DOUBT : 0;
-  return best.doubt + unconfirmed + tries <= MOST_DOUBT ? "strong" : "weak";
+  const otherCodes = published.filter((_, j) => j !== best.code);
+  const beyond = Math.max(nearestPair(views, otherCodes).distance - SUPPORTING_BITS, 0);
+  const unsupported = Math.min(Math.floor(beyond / 2), UNSUPPORTED_DOUBT);
+  return best.doubt + unconfirmed + unsupported <= MOST_DOUBT ? "strong" : "weak";
 }
 
 /** Counts the frames that are not like an earlier one. @param {Code[]} frames */
