@@ -115,6 +115,9 @@ func (k knowledge) forkTheLog() {
 	}
 	k.Must(k.Stop(0))
 	k.nextLog(0, 2, noWriteLimit)
+	// The home cannot know what else the restore has lost, until its operator has reviewed it.
+	k.awaitAnswer(0, "in one branch", 1, client.ReasonBehind)
+	k.says(0, true, ".", "admin", "acknowledge-restore")
 	for _, node := range []int{2, 1, 0} {
 		k.awaitAnswer(node, "in one branch", 1)
 		k.awaitAnswer(node, "in the other branch", 1)
