@@ -39,7 +39,9 @@ func (r *Decoded) decodePacked(packed []byte, copyRaw bool) error {
 // large enough, and notes in spans where the values are. It reports false for bytes that are not a
 // packed claim.
 func unpack(out, packed []byte, spans *[members]span) (document []byte, ok bool) {
-	out = slices.Grow(out, len(packed)+maxGrowth)
+	if room := len(packed) + maxGrowth; cap(out) < room {
+		out = make([]byte, 0, room)
+	}
 	var seen byte
 	for range members {
 		if len(packed) == 0 {
