@@ -19,7 +19,7 @@ const (
 )
 
 // MostDoubt is the greatest [Doubt] of a strong match.
-const MostDoubt = 20
+const MostDoubt = 19
 
 const (
 	// A code has enough detail with this many twists. Two missing twists add one to the doubt.
