@@ -33,7 +33,7 @@ func TestArchives(t *testing.T) {
 		run  func(*testing.T, *newsroom)
 	}{
 		{"guide", testArchiveGuide}, {"folder", testFolder}, {"others", testOthersFiles}, {"ghost", testGhost},
-		{"drupal", testDrupal}, {"crashes", testCrashes}, {"vault", testSmallVault},
+		{"drupal", testDrupal}, {"crashes", testCrashes}, {"vault", testSmallVault}, {"credits", testCredits},
 	} {
 		t.Run(test.name, func(t *testing.T) { test.run(t, newNewsroom(t, c, test.name+".test")) })
 	}
@@ -99,7 +99,12 @@ func testFolder(t *testing.T, n *newsroom) {
 		"(would sign: 1, would add codes: 1, not selected: 2, left out: 2)", "not on your verified domain")
 	n.run(1, "mir assert in --type ISSUED_BY", "(signed: 2, codes added: 1, duplicate: 1, left out: 2, failed: 1)", "in/empty.jpg is empty",
 		"in/link is a symbolic link", "in/cut.jpg: it cannot be compared")
-	n.run(0, "mir assert in --type ISSUED_BY --include cut.jpg --no-content-code", "(signed: 1, ")
+	n.run(0, "mir assert in --type ISSUED_BY --include cut.jpg --no-content-code", "(signed: 1, ", "cannot recognise copies")
+	output := n.run(0, `mir assert in --type ISSUED_BY --exclude "$PWD/in/a" --exclude draftz --dry-run`,
+		"in/a/ is excluded", "--exclude draftz matches nothing")
+	if strings.Count(output, "matches nothing") != 1 {
+		t.Errorf("a pattern that has excluded a folder is called unused:\n%s", output)
+	}
 	if output := n.run(1, "mir lookup copy.jpg"); !strings.Contains(output, n.domain) {
 		t.Errorf("a copy does not lead to the picture whose codes were added:\n%s", output)
 	}
@@ -147,6 +152,24 @@ func testOthersFiles(t *testing.T, n *newsroom) {
 	if output := n.run(0, named, "headline shows only one of your two statements"); strings.Count(output, "--skip-signed") != 1 {
 		t.Errorf("signing named files does not mention --skip-signed once:\n%s", output)
 	}
+}
+
+// testCredits has an agency's picture that a feed credits only in one size, and a correction behind a redirect.
+func testCredits(_ *testing.T, n *newsroom) {
+	own, wire, small, fake := photo(200, 300, ""), photo(201, 300, ""), photo(201, 150, ""), photo(202, 300, "")
+	n.publish("/rss/", `<rss xmlns:media="http://search.yahoo.com/mrss/"><channel><item><link>SITE/story/</link>
+		<description>&lt;img src="/wire.jpg"&gt;</description>
+		<media:content url="SITE/wire.jpg"><media:credit>Wire</media:credit></media:content></item>
+		<item><link>SITE/old/</link></item></channel></rss>`,
+		"/story/", `<article><h4><a href="/politics/">Politics</a></h4><h1>Story</h1><img src="/own.jpg">
+		<img srcset="/small.jpg 150w" src="/wire.jpg"></article>`,
+		"/old/", "redirect /corrections/1/", "/corrections/1/", `<img src="/fake.jpg">`,
+		"/own.jpg", own, "/wire.jpg", wire, "/small.jpg", small, "/fake.jpg", fake)
+	n.serve(n)
+	const sign = "mir assert https://$DOMAIN/rss/ --type ISSUED_BY --delay 0s"
+	n.run(0, sign+" --dry-run", "(would sign: 4)", "small.jpg, credited to Wire")
+	n.run(0, sign+" --exclude corrections --exclude-credit Wire", "(signed: 1, not selected: 3)")
+	n.wantLinks(map[string]string{own: "/story/", wire: "", small: "", fake: ""})
 }
 
 // testGhost has a site in the shape of Ghost, and shows what a later run asks it for.

@@ -48,6 +48,8 @@ type Entry struct {
 type Media struct {
 	URL     string   `json:"url"`
 	Credits []string `json:"credits,omitempty"` // from Media RSS
+	// Picture is the same for all sizes that one HTML element offers, and is "" outside such an element.
+	Picture string `json:"picture,omitzero"`
 }
 
 // element is an XML element with everything in it.

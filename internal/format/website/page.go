@@ -2,6 +2,7 @@ package website
 
 import (
 	"bytes"
+	"cmp"
 	"io"
 	"net/url"
 	"path"
@@ -43,20 +44,26 @@ type finder struct {
 	page  *url.URL
 	base  *url.URL // of relative addresses
 	media []Media
-	seen  map[string]bool
+	seen  map[string]int // the position of each address in media
 }
 
-func (f *finder) add(address string, credits []string) {
+// add notes a file, which may be known already. It returns the file, or nil if the address is of no use.
+func (f *finder) add(address string, credits []string) *Media {
 	address = resolve(f.base, address)
 	u, err := url.Parse(address)
-	if address == "" || err != nil || f.seen[address] || extension(u) == ".svg" {
-		return
+	if address == "" || err != nil || extension(u) == ".svg" {
+		return nil
 	}
 	if f.seen == nil {
-		f.seen = map[string]bool{}
+		f.seen = map[string]int{}
 	}
-	f.seen[address] = true
-	f.media = append(f.media, Media{URL: address, Credits: credits})
+	if _, known := f.seen[address]; !known {
+		f.seen[address] = len(f.media)
+		f.media = append(f.media, Media{URL: address})
+	}
+	file := &f.media[f.seen[address]]
+	file.Credits = firstCredits(file.Credits, credits)
+	return file
 }
 
 // inHTML finds the media in a page or in a fragment of one.
@@ -116,26 +123,35 @@ func (f *finder) inMediaElement(n *html.Node) {
 	if width, err := strconv.Atoi(attribute(n, "width")); err == nil && width <= iconPixels {
 		return
 	}
+	var addresses []string
 	for _, a := range n.Attr {
 		switch strings.TrimPrefix(strings.TrimPrefix(a.Key, "data-"), "lazy-") {
 		case "src", "poster":
-			f.add(a.Val, nil)
+			addresses = append(addresses, a.Val)
 		case "srcset":
-			for _, address := range candidates(a.Val) {
-				f.add(address, nil)
-			}
+			addresses = append(addresses, candidates(a.Val)...)
+		}
+	}
+	// A file that an earlier element has shown may be a placeholder, so it names no further picture.
+	var picture string
+	for _, address := range addresses {
+		if file := f.add(address, nil); file != nil && file.Picture == "" {
+			picture = cmp.Or(picture, file.URL)
+			file.Picture = picture
 		}
 	}
 }
 
-// isTeaser reports whether the first heading of an article links to another page.
+// isTeaser reports whether the main heading of an article links to another page.
 func (f *finder) isTeaser(article *html.Node) bool {
+	var main *html.Node
 	for n := range article.Descendants() {
-		if n.Type == html.ElementNode && slices.Contains([]string{"h1", "h2", "h3", "h4"}, n.Data) {
-			return slices.ContainsFunc(slices.Collect(n.Descendants()), f.leadsElsewhere)
+		isHeading := n.Type == html.ElementNode && slices.Contains([]string{"h1", "h2", "h3", "h4"}, n.Data)
+		if isHeading && (main == nil || n.Data < main.Data) {
+			main = n
 		}
 	}
-	return false
+	return main != nil && slices.ContainsFunc(slices.Collect(main.Descendants()), f.leadsElsewhere)
 }
 
 // leadsElsewhere reports whether a node is a link to another page. A page below this one, such as the

@@ -146,7 +146,16 @@ func Sign(cmd *cobra.Command, o Options, args []string) (err error) {
 	if err != nil {
 		return err
 	}
+	if len(o.Codes) == 0 && o.Type == protocol.IssuedBy {
+		r.report.note("warning: without content codes, this run cannot recognise copies of the files that you have " +
+			"denied or that others have claimed.")
+	}
 	err = r.signAll(sources)
+	if err == nil && o.DryRun { // a nightly run often has nothing to exclude
+		for _, unused := range r.unusedExclusions() {
+			r.report.note("warning: --exclude %s matches nothing.", cli.ShellQuote(unused))
+		}
+	}
 	if err = cmp.Or(err, r.journal.close(err == nil)); err == nil && !o.DryRun {
 		err = r.recoverReceipts()
 	}

@@ -98,12 +98,12 @@ func (w *walker) walk(ctx context.Context, leave func(outcome), visit func(name,
 			leave(failure(name, err))
 		case inner != "" && w.isHidden(d):
 			return skip(d)
-		case d.IsDir() && matches(w.exclude, relative) && inner != "":
+		case d.IsDir() && inner != "" && w.excludes(relative):
 			leave(outcome{File: name + string(filepath.Separator), Outcome: unselected, Reason: "is excluded"})
 			return fs.SkipDir
 		case d.IsDir():
 		case !w.choosesPath(cmp.Or(relative, d.Name())):
-			leave(outcome{File: name, Outcome: unselected, Reason: "is not selected by the patterns"})
+			leave(outcome{File: name, Outcome: unselected, Reason: "is ruled out by --include or --exclude"})
 		case d.Type()&fs.ModeSymlink != 0:
 			leave(outcome{File: name, Outcome: leftOut, Reason: "is a symbolic link, and links are not followed"})
 		case !d.Type().IsRegular():

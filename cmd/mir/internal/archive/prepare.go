@@ -166,8 +166,8 @@ func (r *run) codeContent(ctx context.Context, f *file) error {
 	switch {
 	case err != nil && r.Type == protocol.IssuedBy && f.status.Assertion == "":
 		// An archive also holds the fakes that a newsroom has corrected, so nothing is claimed unseen.
-		return fmt.Errorf("it cannot be compared with the files that you have denied (--no-content-code signs it "+
-			"anyway): %w", err)
+		return fmt.Errorf("it cannot be compared with the files that you have denied (to sign it anyway, name "+
+			"it alone): %w", err)
 	case err != nil:
 		f.uncoded = err
 	case own.Blank():

@@ -272,7 +272,7 @@ func (r *report) printText(j *journal, complete bool) error {
 		text += "If another host is yours, add --host NAME. The others were: " +
 			cli.Printable(strings.Join(hosts[:min(len(hosts), 10)], ", ")) + "\n"
 	}
-	if !complete {
+	if !complete && (len(r.counts) > 0 || j.name != "") {
 		text += "Run the same command again to continue.\n"
 	}
 	if j.name != "" {

@@ -183,14 +183,13 @@ func (s *site) readPage(ctx context.Context, page website.Entry) error {
 	if website.IsMedia(article) { // a sitemap may list a file itself
 		return s.readFile(ctx, website.Media{URL: page.URL}, &url.URL{}, true)
 	}
-	if matches(s.exclude, article.Path) {
-		s.report.add(outcome{File: page.URL, Outcome: unselected, Reason: "is excluded"})
+	if s.leavesOut(page, article.Path) {
 		return nil
 	}
-	shown, changed, err := fetchDocument(ctx, s, page, maxPageBytes,
-		func(document []byte, contentType string, at *url.URL) ([]website.Media, error) {
-			return website.PageMedia(document, contentType, at), nil
-		})
+	shown, changed, err := fetchDocument(ctx, s, page, maxPageBytes, parsePage)
+	if err == nil && s.leavesOut(page, shown.Path) {
+		return nil
+	}
 	if err != nil {
 		// A page behind a paywall cannot be read, but the files that the list names may still be public.
 		if stop := s.passOver(ctx, page.URL, err); stop != nil || errors.Is(err, errGone) || errors.Is(err, errDisallowed) {
@@ -198,12 +197,33 @@ func (s *site) readPage(ctx context.Context, page website.Entry) error {
 		}
 	}
 	dropTracking(article)
-	for _, media := range slices.Concat(page.Media, shown) {
+	files := slices.Concat(page.Media, shown.Media)
+	website.ShareCredits(files)
+	for _, media := range files {
 		if err := s.readFile(ctx, media, article, changed); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// shownPage is what the cache keeps of an article.
+type shownPage struct {
+	Path  string          `json:"path"` // after any redirects
+	Media []website.Media `json:"media"`
+}
+
+func parsePage(document []byte, contentType string, at *url.URL) (shownPage, error) {
+	return shownPage{at.Path, website.PageMedia(document, contentType, at)}, nil
+}
+
+// leavesOut reports whether a path of a page is excluded, and tells the user if it is.
+func (s *site) leavesOut(page website.Entry, path string) bool {
+	excluded := s.excludes(path)
+	if excluded {
+		s.report.add(outcome{File: page.URL, Outcome: unselected, Reason: "is excluded"})
+	}
+	return excluded
 }
 
 // dropTracking removes the parameters by which a feed counts its readers.
@@ -219,7 +239,7 @@ func (s *site) readFile(ctx context.Context, media website.Media, article *url.U
 	u, err := s.browser.permit(media.URL)
 	switch {
 	case err == nil && !s.choosesPath(u.Path, article.Path):
-		s.report.add(outcome{File: media.URL, Outcome: unselected, Reason: "is not selected by the patterns"})
+		s.report.add(outcome{File: media.URL, Outcome: unselected, Reason: "is ruled out by --include or --exclude"})
 		return nil
 	case !s.isNew(media.URL):
 		return nil

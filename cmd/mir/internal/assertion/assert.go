@@ -118,7 +118,7 @@ func (a *assertFlags) addFlags(cmd *cobra.Command) {
 // addSendingFlags adds the flags of the issuer, and of how to send signed statements.
 func (a *assertFlags) addSendingFlags(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&a.dryRun, "dry-run", false,
-		"send nothing: print what would be signed, and the curl command that would send it")
+		"send nothing: print what would be signed, and for named files the curl command that would send it")
 	cmd.Flags().DurationVar(&a.retryFor, "retry-for", time.Minute,
 		"how long to wait for a node that is busy or restarting, for each request")
 	issuer.AddIssuerFlags(cmd)
