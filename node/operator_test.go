@@ -131,7 +131,10 @@ func TestARestoreRevivesNoAssertion(t *testing.T) {
 	}
 	s.says(lookUp(), `"assertions":[]`, `"coverage":{"state":"partial"`, `"reasons":["behind"]`)
 
-	s.run("assertion", "revoke", wrong)
+	s.run("assertion", "revoke", wrong) // the assertion stays withheld for up to a second longer
+	receipt, err := os.ReadFile(filepath.Join(s.dir, ".mir", "receipts", wrong+".json"))
+	s.must(err)
+	s.says(string(receipt), `"proof":`)
 	assert("fake.txt", "NOT_ISSUED_BY")
 	s.until("nothing is lost any more", func() bool { return len(n.status(t).Machine.Lost) == 0 })
 	s.until("the assertion is shown as revoked", func() bool {

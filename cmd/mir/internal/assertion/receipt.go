@@ -21,14 +21,19 @@ import (
 func (signer *assertionSigner) keepReceipt(id string, answer []byte) string {
 	folder := filepath.Join(signer.id.Folder(), "receipts")
 	file := filepath.Join(folder, id+".json")
-	if _, proven, err := cli.Get[struct{}](signer.anybody(), "/assertions/"+id); err == nil {
+	_, proven, err := cli.Get[struct{}](signer.anybody(), "/assertions/"+id)
+	if err == nil {
 		answer = proven
 	} else {
-		cli.Note(signer.cmd,
-			"warning: the proof cannot be read now (%v); the receipt contains the node's answer instead. Later: mir "+
-				"assertion get %s --json", err, id)
+		const warning = "warning: the proof cannot be read now (%s); %s. Later: mir assertion get %s --json"
+		why := cli.FaultOf(err).Message
+		if cli.Exists(file) {
+			cli.Note(signer.cmd, warning, why, "the earlier receipt stays as it is", id)
+			return ""
+		}
+		cli.Note(signer.cmd, warning, why, "the receipt contains the node's answer instead", id)
 	}
-	answer, err := withoutNote(answer)
+	answer, err = withoutNote(answer)
 	if err == nil {
 		err = os.MkdirAll(folder, 0o700)
 	}
