@@ -67,6 +67,6 @@ func (c Effective) CheckRestored() error {
 		return nil
 	}
 	return fmt.Errorf("it was restored, and no peer can tell what the node signed after the backup. Set origin.epoch "+
-		"to %d. Set origin.start_alone instead only if the node was stopped before the backup and never ran again",
-		c.Origin.Epoch+1)
+		"to %d, or higher if the node has used that number before. Set origin.start_alone instead only if the node "+
+		"was stopped before the backup and never ran again", c.Origin.Epoch+1)
 }

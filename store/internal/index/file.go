@@ -95,6 +95,9 @@ type File struct {
 // or not of this log.
 func Open(db *logdb.File, lastSeq uint64, options Options) (*File, error) {
 	x := newFile(db, options)
+	if _, err := os.Stat(x.Path); errors.Is(err, fs.ErrNotExist) && lastSeq > 0 && options.Shared == nil {
+		options.Logger.Warn("the index is missing: building it from log.db", "records", lastSeq)
+	}
 	err := x.open(lastSeq)
 	corrupt, _ := errors.AsType[*kv.CorruptError](err)
 	if err == nil || errors.Is(err, kv.ErrLocked) || errors.Is(err, dbfile.ErrNewerFormat) ||
@@ -152,9 +155,6 @@ func (x *File) open(lastSeq uint64) error {
 			return err
 		}
 		return dbfile.ErrNoLeader // it has just flushed
-	}
-	if _, err := os.Stat(x.Path); errors.Is(err, fs.ErrNotExist) && lastSeq > 0 {
-		options.Logger.Warn("the index is missing: building it from log.db", "records", lastSeq)
 	}
 	bolt, err := kv.OpenBolt(x.Path, options.LockTimeout)
 	if err != nil {

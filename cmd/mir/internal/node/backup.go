@@ -152,8 +152,8 @@ func runRestore(cmd *cobra.Command, args []string) error {
 			cli.Note(cmd, "warning: the revocations in the replaced data could not be kept: %v", err)
 		}
 	}
-	cli.Note(cmd, "Start the node. Its peers will return the records that came after the backup. If it has no peers "+
-		"and signed anything after the backup, raise origin.epoch first, or it may sign a second history.")
+	cli.Note(cmd, "If the node has no peers, set origin.epoch to a higher number than it has ever used. Then start "+
+		"the node. Any peers will return the records that came after the backup.")
 	return noteReview(cmd, folder)
 }
 
