@@ -6,7 +6,6 @@ import (
 	"strconv"
 
 	"mirnode/client"
-	"mirnode/internal/format/strictjson"
 	"mirnode/internal/trust/position"
 	"mirnode/issuers"
 	"mirnode/protocol"
@@ -66,7 +65,7 @@ func (s *Service) findingsOf(
 
 // positionsOf returns the positions in the answer about an artifact, or nil for a later page.
 func (s *Service) positionsOf(ctx context.Context, p *page, e *entry) ([]client.Position, error) {
-	if e.continued {
+	if e.continued || e.first == e.last {
 		return nil, nil
 	}
 	findings, err := s.findingsOf(ctx, nil, p, e)
@@ -96,8 +95,42 @@ func appendPositions(b []byte, positions []client.Position) []byte {
 	if len(positions) == 0 {
 		return b
 	}
-	list, _ := strictjson.MarshalAnswer(positions) // texts and booleans cannot fail
-	return append(append(b, `,"positions":`...), list...)
+	b = append(b, `,"positions":[`...)
+	for i := range positions {
+		if i > 0 {
+			b = append(b, ',')
+		}
+		b = appendPosition(b, &positions[i])
+	}
+	return append(b, ']')
+}
+
+// appendPosition appends what encoding/json would, without reflection.
+func appendPosition(b []byte, p *client.Position) []byte {
+	text := func(member, value string) {
+		if value != "" {
+			b = appendTextOrNull(append(b, member...), value)
+		}
+	}
+	flag := func(member string, set bool) {
+		if set {
+			b = append(append(b, member...), "true"...)
+		}
+	}
+	start := len(b)
+	text(`,"domain":`, p.Domain)
+	flag(`,"unconfirmed":`, p.Unconfirmed)
+	text(`,"assertion":`, p.Assertion)
+	text(`,"type":`, string(p.Type))
+	flag(`,"withdrawn":`, p.Withdrawn)
+	text(`,"similar":`, p.Similar)
+	text(`,"also":`, p.Also)
+	flag(`,"caution":`, p.Caution)
+	flag(`,"leading":`, p.Leading)
+	flag(`,"contradicts":`, p.Contradicts)
+	flag(`,"orderUnknown":`, p.OrderUnknown)
+	b[start] = '{' // in place of the first comma, since every position has an assertion
+	return append(b, '}')
 }
 
 // markPositions marks the candidates that state a position. A heading does not say which assertion a

@@ -23,6 +23,8 @@ const (
 	maxNotices = 16
 	// maxEarlierRecords is how many of an issuer's replaced records are searched for its domain.
 	maxEarlierRecords = 16
+	// maxParsedIssuers bounds the issuers' records that are kept in parsed form.
+	maxParsedIssuers = 2048
 )
 
 // addRecord adds an item's record, with its body if the node shows that and the proof's bodies take less
@@ -97,7 +99,7 @@ func (p *prover) addIssuer(ctx context.Context, id string, items []vindex.Item) 
 	if err != nil || held == nil {
 		return err
 	}
-	latest, err := protocol.ParseIssuer(held.Raw)
+	latest, err := p.parseIssuer(held)
 	if err != nil {
 		return err
 	}
@@ -118,6 +120,18 @@ func (p *prover) addIssuer(ctx context.Context, id string, items []vindex.Item) 
 	return p.addDomainRecord(ctx, records[:len(records)-1])
 }
 
+// parseIssuer caches its results, because every proof about an issuer needs the same few records.
+func (s *Service) parseIssuer(held *store.Record) (*protocol.Issuer, error) {
+	if record, known := s.issuers.Get(held.RecordHash); known {
+		return record, nil
+	}
+	record, err := protocol.ParseIssuer(held.Raw)
+	if err == nil {
+		s.issuers.Add(held.RecordHash, record)
+	}
+	return record, err
+}
+
 // namesDomain reports whether a record has the domain that the query asks about, or any if it asks about none.
 func (p *prover) namesDomain(record *protocol.Issuer) bool {
 	return record.Domain != "" && (p.query.Domain == "" || strings.EqualFold(record.Domain, p.query.Domain))
@@ -127,6 +141,9 @@ func (p *prover) namesDomain(record *protocol.Issuer) bool {
 // the domain from the record, but the reader needs the nonce to recognise the domain's token.
 func (p *prover) addDomainRecord(ctx context.Context, replaced []vindex.Item) error {
 	for _, item := range slices.Backward(replaced[max(0, len(replaced)-maxEarlierRecords):]) {
+		if record, known := p.issuers.Get(item.Record); known && !p.namesDomain(record) {
+			continue
+		}
 		held, _, err := p.read(ctx, item)
 		if err != nil {
 			return err
@@ -134,7 +151,7 @@ func (p *prover) addDomainRecord(ctx context.Context, replaced []vindex.Item) er
 		if held == nil {
 			continue
 		}
-		if record, err := protocol.ParseIssuer(held.Raw); err == nil && p.namesDomain(record) {
+		if record, err := p.parseIssuer(held); err == nil && p.namesDomain(record) {
 			_, err = p.addRecord(ctx, item, maxBodyBytes)
 			return err
 		}

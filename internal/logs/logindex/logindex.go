@@ -89,6 +89,7 @@ type Service struct {
 	saved  map[string]savedState  // as it was at the start
 
 	selections *lru.Cache[question, asked]
+	issuers    *lru.Cache[vindex.Hash, *protocol.Issuer] // parsed records, by their hashes
 }
 
 // log is the index of one log.
@@ -157,6 +158,7 @@ func New(o Options) (*Service, error) {
 	s := &Service{o: o}
 	s.logs.Store(new([]*log))
 	s.selections, _ = lru.New[question, asked](maxSelections) // it fails only for a size below 1
+	s.issuers, _ = lru.New[vindex.Hash, *protocol.Issuer](maxParsedIssuers)
 	var err error
 	if s.saved, err = readSaved(o.Store, stateSpace); err != nil {
 		return nil, fmt.Errorf("reading the heads of the index: %w", err)
