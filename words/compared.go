@@ -54,8 +54,16 @@ func (r *Reading) wordComparison(lead *alike) bool {
 	return true
 }
 
-// ruledOutBy reports whether the copy differs from this file and matches another of the same domain,
-// which may be nil. This file then needs no sentence.
-func (like *alike) ruledOutBy(other *alike) bool {
-	return like != nil && other != nil && like.compared == client.ComparedDifferent && other.settles(like)
+// addAlso adds the sentence about a position's second file. That file needs none if the reader's differs
+// from it, and either matches the first or is the very file that the domain has published.
+func (w *answer) addAlso(r *Reading, p *client.Position) {
+	first, second := w.alikeWith(p.Assertion), w.alikeWith(p.Also)
+	if second == nil {
+		return
+	}
+	published := p.Similar == "" && p.Type == protocol.IssuedBy
+	settled := published || first != nil && first.settles(second)
+	if !settled || second.compared != client.ComparedDifferent {
+		r.addAlike(second)
+	}
 }

@@ -56,3 +56,19 @@ func TestTheFileThatACopyMatchesLeads(t *testing.T) {
 		}
 	}
 }
+
+func TestAPublishedFileIsNotShownWithTheDenialOfItsDoctoredVersion(t *testing.T) {
+	for compared, want := range map[client.Comparison]int{
+		client.ComparedDifferent: 0, client.ComparedNoDifference: 1, "": 1,
+	} {
+		both := said("a.test ISSUED_BY, a.test NOT_ISSUED_BY")
+		similar := &client.Similar{Code: "ISCC:EE", Matches: []client.Match{
+			{ArtifactHash: "1", Assertions: both[1:], Grade: client.GradeStrong, Compared: compared},
+		}}
+		r, listed := words.ReadSimilar(&client.Lookup{Assertions: both[:1]}, similar, "node.example")
+		if len(r.Additions) != want || len(listed) != 1 {
+			t.Errorf("after the comparison %q, %d sentences are added and %d files are listed, want %d and 1",
+				compared, len(r.Additions), len(listed), want)
+		}
+	}
+}

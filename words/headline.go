@@ -110,7 +110,7 @@ func (w *answer) ledBy(leading []client.Position) (r *Reading, named []*client.A
 		if lead.Unconfirmed && slices.Contains([]State{Theirs, NotTheirs, Described}, r.State) {
 			r.Caveat = Text("state.unconfirmed.caveat") // the usual one calls it their own statement
 		}
-		r.addAlike(w.alikeWith(lead.Also))
+		w.addAlso(r, &lead)
 	}
 	for i := range leading[1:] {
 		p := &leading[1+i]
@@ -127,9 +127,7 @@ func (w *answer) ledBy(leading []client.Position) (r *Reading, named []*client.A
 				Denial: a.Type == protocol.NotIssuedBy,
 			})
 		}
-		if also := w.alikeWith(p.Also); !also.ruledOutBy(w.alikeWith(p.Assertion)) {
-			r.addAlike(also)
-		}
+		w.addAlso(r, p)
 	}
 	return r, named
 }

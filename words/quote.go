@@ -71,13 +71,14 @@ func quotesOf(a *client.Assertion) []Quote {
 	return []Quote{q}
 }
 
-// originalOf returns only the link of an assertion, if it has one.
-func originalOf(a *client.Assertion) []Quote {
-	q := quoteOf(a)
-	if q.Link == "" {
-		return nil
+// linksOf returns only the links of quotes.
+func linksOf(quotes []Quote) (links []Quote) {
+	for _, q := range quotes {
+		if q.Link != "" {
+			links = append(links, Quote{Link: q.Link, Label: q.Label})
+		}
 	}
-	return []Quote{{Link: q.Link, Label: q.Label}}
+	return links
 }
 
 // fitQuotes shortens the quotes until the answer fits. It returns the IDs of the statements that are

@@ -50,6 +50,8 @@ func ReadAsked(l *client.Lookup, similar *client.Similar, node, domain string) (
 	switch {
 	case w.alike != nil && w.alike[0].worded.Weak && r.State == None && Rank(w.alike[0].Assertion) == byDomain:
 		r.Related = []Addition{w.alike[0].addition()}
+		// Words such as "Fake" are probably about another file, but the link lets the reader compare.
+		r.Related[0].Quotes = linksOf(r.Related[0].Quotes)
 	case w.alike != nil && w.alike[0].worded.Weak: // the strong ones would come first
 		r.remark(Text("like.weak.listed"))
 	case w.alike != nil && r.State == None:
@@ -177,7 +179,7 @@ func (w *answer) ledByAlike(p *client.Position) *Reading {
 		if p.Type == protocol.IssuedBy {
 			denial, published = published, denial
 		}
-		r.Quotes = append(quotesOf(denial.Assertion), originalOf(published.Assertion)...)
+		r.Quotes = append(quotesOf(denial.Assertion), linksOf(quotesOf(published.Assertion))...)
 		r.link(also)
 	case p.Type == protocol.NotIssuedBy:
 		r.Colour, r.Caveat = looks[NotTheirs].colour, Text("like.denied.caveat")

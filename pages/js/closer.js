@@ -57,7 +57,8 @@ function shownIn(reading) {
 }
 
 /**
- * Adds a marked picture for each result that has one. It goes below the headline if its statement is there.
+ * Adds a marked picture for each result that has one. If its statement is in the answer, it goes right below
+ * Share, which has to stay on a phone's first screen.
  * @param {HTMLElement} reading @param {File} file @param {Map<string, Result>} results by code
  */
 async function addFigures(reading, file, results) {
@@ -68,7 +69,7 @@ async function addFigures(reading, file, results) {
     statement.dataset.compared = result?.outcome ?? "";
     if (!result?.frame) continue;
     if (!shown.includes(statement.dataset.alike)) statement.append(figureOf(picture, result));
-    else find(".actions", reading).before(figureOf(picture, result, shown.length > 1 ? statement : undefined));
+    else find(".actions", reading).after(figureOf(picture, result, shown.length > 1 ? statement : undefined));
   }
   picture.close();
 }

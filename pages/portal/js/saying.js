@@ -116,9 +116,7 @@ class Saying {
     this.prompt = [...this.box.childNodes];
     this.form.addEventListener("input", ({ target }) => {
       if (target instanceof Element && target.matches(PREVIEWED_FIELDS)) this.update();
-    });
-    this.form.addEventListener("change", ({ target }) => {
-      if (!(target instanceof Element && target.matches("[name=context], [name=link]"))) return;
+      // Advice that came only when the field is left would move the form under the next click.
       element("#link-advice").textContent = linkAdvice(this.form);
     });
     addEventListener("pageshow", () => this.update()); // "Back" can restore what was chosen

@@ -114,6 +114,8 @@ test("a recaptioned copy has its caption marked at another node", async (t) => {
   assert.equal(await headlineOf(photoCopy), published);
   await see(phone, "The dashed line shows the part that was compared");
   assert.equal(await headlineOf(fakeCopy), denied);
+  assert.match(await headlineOf(photo), /says this file is theirs/);
+  assert.equal(await phone.locator(".headline .addition, .reading > .marked").count(), 0, "the original looks denied");
 });
 
 test("a browser that adds noise to a canvas is blamed, and not the file", async (t) => {

@@ -135,7 +135,8 @@ test("the result about a copy answers at a glance, and can be shared", async (t)
   const counts = [];
   says(news, await letter(page, "closed"), "NOT_ISSUED_BY", "The letter about closures is forged.");
   await lookUp(page, (await letter(page, "opened")).path);
-  counts.push(`copy-weak ${await atAGlance(page, "copy-weak", "Possibly related: harbour.test", "is forged")}`);
+  counts.push(`copy-weak ${await atAGlance(page, "copy-weak", "Possibly related: harbour.test")}`);
+  assert.doesNotMatch(await page.locator(".headline").innerText(), /is forged/, "the words are about another file");
   let link;
   for (const [name, { copy }, ...texts] of [
     ["copy-published", genuine, "has published a picture", "The quay at dawn.", "See their original at harbour.test"],

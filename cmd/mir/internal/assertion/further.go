@@ -47,7 +47,7 @@ func (a *artifact) furtherCodes(cmd *cobra.Command) furtherCodes {
 		return furtherCodes{}
 	case len(made.List) == 0 && !cli.WantsJSON(cmd):
 		cli.Note(cmd, "%s has too little detail for further codes, so %s may not be found. Readers who look "+
-			"up a copy will see it only as possibly related.", a.path, copies)
+			"up a copy will see it only as possibly related, unless it has a detail code.", a.path, copies)
 	}
 	return furtherCodes(made)
 }

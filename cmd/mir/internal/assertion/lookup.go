@@ -38,7 +38,7 @@ func NewLookupCommand() *cobra.Command {
 			"A node verifies what it returns, but you need not trust it: `mir assertion verify ASSERTION-ID`\n" +
 			"verifies an assertion here.\n\n" +
 			"Exit code 0: there are assertions about each file. 1: at least one file has none, which is not\n" +
-			"evidence of anything. 3: the node does not answer.",
+			"evidence of anything; similar files do not count. 3: the node does not answer.",
 		Example: "  mir lookup photo.jpg\n  mir lookup " +
 			"2da83c25dd2153bae6876267f091d57e3374a073c6fab84f6fe7bd8622bf61b4 --node https://mir.example.com",
 		Args: cobra.MinimumNArgs(1),
