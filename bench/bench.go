@@ -21,7 +21,7 @@ import (
 
 // Options say what is measured and on how much.
 type Options struct {
-	// Names are the benchmarks to run, of Names(); empty: all but "scale" and "archive-scale",
+	// Names are the benchmarks to run, of Names(); empty: all but those that end in "scale",
 	// which need ten times the data.
 	Names []string
 	// Held is how many claims the store holds already when the large cases are measured.
@@ -124,6 +124,7 @@ var benchmarks = []struct {
 	{"builds", benchBuilds},
 	{"scale", benchScale},
 	{"archive-scale", benchArchiveScale},
+	{"idle-scale", benchIdleScale},
 }
 
 // Names lists the benchmarks.

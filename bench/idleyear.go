@@ -41,6 +41,11 @@ func benchIdleYear(ctx context.Context, w *suite) ([]Measurement, error) {
 	return all, err
 }
 
+// benchIdleScale simulates a federation in which each of w.Issuers domains has a node.
+func benchIdleScale(ctx context.Context, w *suite) ([]Measurement, error) {
+	return w.idleYear(ctx, max(w.Issuers, 3))
+}
+
 // idleFederation is a simulated federation in which nothing changes. One node decides what to log
 // with the real code, and has a real store. The other nodes log the same under their own names, and
 // that store mirrors them. The clock, the domains and the network are simulated.

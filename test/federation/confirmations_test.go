@@ -27,17 +27,15 @@ func TestAQuorumOfConfirmations(t *testing.T) {
 	s.awaitObserved(shop, false, s.now)
 	var claim *protocol.Claim
 	for range 3 {
-		s.together(s.nodes, s.Stop)
-		s.offset += longDay
-		began := s.now()
-		s.startNodes(s.nodes...)
+		began := s.nextDay()
 		claim = s.claimAt(0, shop, s.now())
 		s.awaitHeld(claim)
 		s.awaitConfirmations(began)
 	}
 	report, err := s.Client(0).DomainKeys(t.Context(), shop.domain, "")
 	s.Must(err)
-	if slices.ContainsFunc(report.History, func(o client.KeyObservation) bool { return s.now().Sub(o.LastSeen) < 2*longDay }) {
+	recent := func(o client.KeyObservation) bool { return s.now().Sub(o.LastSeen) < 2*longDay }
+	if slices.ContainsFunc(report.History, recent) {
 		t.Errorf("an unchanged key was observed again: %s", asJSON(report.History))
 	}
 
@@ -49,6 +47,16 @@ func TestAQuorumOfConfirmations(t *testing.T) {
 	s.Await("the new node accepts the latest claim", func(ctx context.Context) error {
 		return s.missingClaims(ctx, late, []*protocol.Claim{claim}, "quorum")
 	})
+}
+
+// nextDay restarts the nodes with their clocks a day ahead, and returns the time at which that day began.
+func (s *story) nextDay() time.Time {
+	s.t.Helper()
+	s.together(s.nodes, s.Stop)
+	s.offset += longDay
+	began := s.now()
+	s.startNodes(s.nodes...)
+	return began
 }
 
 // awaitConfirmations waits until each running node has logged a confirmation since a time.
