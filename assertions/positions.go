@@ -68,7 +68,8 @@ func (s *Service) positionsOf(ctx context.Context, p *page, e *entry) ([]client.
 	if e.continued || e.first == e.last {
 		return nil, nil
 	}
-	findings, err := s.findingsOf(ctx, nil, p, e)
+	findings, err := s.findingsOf(ctx, p.findings[:0], p, e)
+	p.findings = findings
 	return position.Arrange(findings, ""), err
 }
 

@@ -20,6 +20,11 @@ func Arrange(findings []Finding, asked string) []client.Position {
 	if len(findings) == 0 {
 		return nil
 	}
+	if only := &findings[0]; len(findings) == 1 { // as for most files, and there is nothing to order
+		p := speaker{only}.position()
+		p.Leading = !only.isHearsay()
+		return []client.Position{p}
+	}
 	speakers := gather(findings)
 	slices.SortFunc(speakers, func(a, b speaker) int { return byPrecedence(a[0], b[0], asked) })
 	leading := chooseLeading(speakers)
