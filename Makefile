@@ -16,6 +16,9 @@ IN_MEMORY      = TMPDIR=$(shell scripts/temp-folder)
 PLAIN_TEST     = $(IN_MEMORY) CGO_ENABLED=0 $(ISOLATED) $(GO) test -vet=off -timeout 40m
 # By default, a program with the race detector sleeps for a second before it exits.
 RACE_TEST      = $(IN_MEMORY) GORACE=atexit_sleep_ms=0 $(ISOLATED) $(GO) test -race -vet=off -timeout 40m
+# Unlike `make test`, `make soak` keeps its files on a real disk.
+SOAK_FLAGS    := -vet=off -count=1 -timeout 0
+SOAK_TEST      = $(WITH_PROGRAM) CGO_ENABLED=0 $(ISOLATED) $(GO) test $(SOAK_FLAGS)
 # `make test TEST_PICTURES=on` also takes pictures of every page, in bin/pictures.
 TEST_PICTURES ?= off
 # For `make repeat` and `make times`, which take their packages from PKG.
@@ -39,6 +42,7 @@ PLAIN          = $(PLAIN_FIRST) $(filter-out $(PLAIN_FIRST) $(APART),$(filter . 
 	./gossip/sim ./internal/format/likeness,$(PACKAGES)))
 
 .PHONY: help check test test-program test-plain test-race test-mutants test-deploy repeat times deps build install deb dist npm lint fuzz bench simulate soak mutants clean
+.PHONY: soak-others soak-faults soak-postgres soak-storage soak-programs soak-mutants soak-race
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z]+:.*## / { printf "  %-8s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -114,19 +118,35 @@ bench: ## measure the speeds in docs/reference/performance.md (about twenty minu
 simulate: ## simulate gossip among a thousand nodes at 5 and 20 records/s (about a minute)
 	$(GO) run ./cmd/mir bench simulate
 
-# Unlike `make test`, these tests keep their files on a real disk.
-soak: deps ## run the long versions of the tests, and inject a thousand faults (over an hour; an interrupted run resumes)
-	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run '^TestSoak$$' -v ./test/federation -soak-faults 1000 -soak-state "$(CURDIR)/.soak.json"
-	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run SoakOnPostgres -v ./test/federation -soak-faults 200 -soak-state "$(CURDIR)/.soak-postgres.json"
-	$(ISOLATED) $(GO) test -count=1 -timeout 0 ./store -thorough -rapid.checks 300
-	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run RandomLogs ./gossip/mirror -rapid.checks 300
-	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run 'UnderFire|OnPostgres' ./node -kills 200 -suite
-	scripts/test-deps soak
-	$(ISOLATED) $(GO) test -count=1 -timeout 0 -run WordPress ./cmd/mir -wordpress
-	CGO_ENABLED=0 $(GO) test -count=1 -timeout 0 -run ComposeOnPostgres ./test/deploy
-	CGO_ENABLED=0 $(ISOLATED) $(GO) test -count=1 -timeout 0 ./conformance/mutants -all
-	$(ISOLATED) $(GO) test -count=1 -timeout 0 -race -p 2 $(PLAIN) $(BOTH_WAYS)
+# The faults mostly wait, so they run beside the other parts, which keep the processors busy and take turns.
+soak: test-program ## run the long versions of the tests, and inject a thousand faults (over an hour; the faults resume)
+	@$(MAKE) --no-print-directory --jobs 3 --keep-going --old-file test-program soak-faults soak-postgres soak-others
 	@rm -f .soak.json .soak-postgres.json
+
+soak-others:
+	@MAKEFLAGS= $(MAKE) --no-print-directory --keep-going --old-file test-program soak-storage soak-programs soak-mutants soak-race
+
+soak-faults: test-program
+	$(SOAK_TEST) -run '^TestSoak$$' -v ./test/federation -soak-faults 1000 -soak-state "$(CURDIR)/.soak.json"
+
+soak-postgres: test-program
+	$(SOAK_TEST) -run 'UnderFire|OnPostgres' ./node -kills 200 -suite
+	$(SOAK_TEST) -run SoakOnPostgres -v ./test/federation -soak-faults 200 -soak-state "$(CURDIR)/.soak-postgres.json"
+
+soak-storage: test-program
+	$(SOAK_TEST) ./store -thorough -rapid.checks 300
+	$(SOAK_TEST) -run RandomLogs ./gossip/mirror -rapid.checks 300
+
+soak-programs: test-program
+	scripts/test-deps soak
+	$(SOAK_TEST) -run WordPress ./cmd/mir -wordpress
+	$(WITH_PROGRAM) CGO_ENABLED=0 $(GO) test $(SOAK_FLAGS) -run ComposeOnPostgres ./test/deploy
+
+soak-mutants: test-program
+	$(SOAK_TEST) ./conformance/mutants -all
+
+soak-race: test-program
+	$(WITH_PROGRAM) GORACE=atexit_sleep_ms=0 $(ISOLATED) $(GO) test $(SOAK_FLAGS) -race -p 2 $(PLAIN) $(BOTH_WAYS)
 
 mutants: deps ## run the whole conformance suite against every mutant and write the matrix to bin/mutants.json (slow: one full run per mutant)
 	$(ISOLATED) $(GO) run ./conformance/mutants/matrix
