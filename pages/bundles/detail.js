@@ -12,93 +12,98 @@ var scaled = ({ x, y, width, height }, across, down) => ({
 });
 var newPlane = (width, height) => ({ values: new Float64Array(width * height), width, height });
 var reduction = (cell) => Math.max(Math.floor(cell / 9), 1);
-function reduced({ values, width, height }, factor) {
-  const out = newPlane(Math.floor(width / factor), Math.floor(height / factor));
-  if (factor === 1) {
-    out.values.set(values);
-    return out;
-  }
+function reduceRow(line, values, first, factor) {
   const share = 1 / (factor * factor);
-  for (let y = 0; y < out.height * factor; y++) {
-    const row = Math.floor(y / factor) * out.width;
-    for (let x = 0, from = y * width; x < out.width; x++) {
-      let sum = 0;
-      for (const end = from + factor; from < end; from++) sum += values[from];
-      out.values[row + x] += sum * share;
-    }
+  for (let x = 0, from = first; x < line.length; x++) {
+    let sum = 0;
+    for (const end = from + factor; from < end; from++) sum += values[from];
+    line[x] += sum * share;
   }
+}
+var rowOf = ({ values, width }, y) => values.subarray(y * width, (y + 1) * width);
+function reduced({ values, width, height }, factor) {
+  if (factor === 1) return { values: values instanceof Float64Array ? values : new Float64Array(values), width, height };
+  const out = newPlane(Math.floor(width / factor), Math.floor(height / factor));
+  for (let y = 0; y < out.height * factor; y++) reduceRow(rowOf(out, Math.floor(y / factor)), values, y * width, factor);
   return out;
 }
-function mirror({ values, width, height }) {
-  for (let y = 0; y < height; y++) values.subarray(y * width, (y + 1) * width).reverse();
+function mirrorImage({ values, width, height }) {
+  const out = { values: values.slice(), width, height };
+  for (let y = 0; y < height; y++) rowOf(out, y).reverse();
+  return out;
 }
-function kernels(count, start, length, size) {
-  const SIGMA = 0.6;
+function kernels(count, start, length, size, sigma) {
   const step = length / count;
-  const variance = Math.max(SIGMA * SIGMA * step * step - 0.15, 0.2);
+  const variance = Math.max(sigma * sigma * step * step - 0.15, 0.2);
   const reach = 3 * Math.sqrt(variance);
-  const all = [];
-  for (let i = 0; i < count; i++) {
+  const firsts = new Int32Array(count);
+  const starts = new Int32Array(count + 1);
+  const weights = new Float64Array(count * Math.min(Math.ceil(2 * reach + 1), size));
+  for (let i = 0, end = 0; i < count; i++) {
     const at = clamp(start + (i + 0.5) * step - 0.5, 0, size - 1);
-    const first = Math.max(Math.ceil(at - reach), 0) | 0;
-    const weights = [];
+    const last = Math.min(at + reach, size - 1);
+    firsts[i] = Math.max(Math.ceil(at - reach), 0);
     let total = 0;
-    for (let pixel = first; pixel <= Math.min(at + reach, size - 1); pixel++) {
-      const weight = Math.exp(-(pixel - at) * (pixel - at) / (2 * variance));
-      weights.push(weight);
-      total += weight;
+    for (let pixel = firsts[i]; pixel <= last; pixel++, end++) {
+      weights[end] = Math.exp(-(pixel - at) * (pixel - at) / (2 * variance));
+      total += weights[end];
     }
-    for (let j = 0; j < weights.length; j++) weights[j] /= total;
-    all.push({ first, weights });
+    for (let j = starts[i]; j < end; j++) weights[j] /= total;
+    starts[i + 1] = end;
   }
-  return all;
+  return { firsts, starts, weights };
 }
-function blendRows(line, values, { first, weights }) {
+function addFourRows(line, values, row, weights, j) {
   const width = line.length;
-  line.fill(0);
-  let j = 0;
-  for (; j + 4 <= weights.length; j += 4) {
-    const [a, b, c, d] = [weights[j], weights[j + 1], weights[j + 2], weights[j + 3]];
-    for (let x = 0, at = (first + j) * width; x < width; x++, at++) {
-      line[x] += a * values[at] + b * values[at + width] + c * values[at + 2 * width] + d * values[at + 3 * width];
-    }
-  }
-  for (; j < weights.length; j++) {
-    for (let x = 0, at = (first + j) * width; x < width; x++, at++) line[x] += weights[j] * values[at];
+  const a = weights[j];
+  const b = weights[j + 1];
+  const c = weights[j + 2];
+  const d = weights[j + 3];
+  for (let x = 0, at = row * width; x < width; x++, at++) {
+    line[x] += a * values[at] + b * values[at + width] + c * values[at + 2 * width] + d * values[at + 3 * width];
   }
 }
-function sample(plane, part, width, height) {
+function addRow(line, values, row, weight) {
+  for (let x = 0, at = row * line.length; x < line.length; x++, at++) line[x] += weight * values[at];
+}
+function sampleRow(out, line, { firsts, starts, weights }) {
+  for (let x = 0, j = 0; x < out.length; x++) {
+    let sum = 0;
+    for (let at = firsts[x], end = starts[x + 1]; j < end; j++, at++) sum += weights[j] * line[at];
+    out[x] = sum;
+  }
+}
+function sample(plane, part, width, height, sigma = 0.6) {
   const out = newPlane(width, height);
   const line = new Float64Array(plane.width);
-  const across = kernels(width, part.x, part.width, plane.width);
-  const down = kernels(height, part.y, part.height, plane.height);
-  for (let y = 0; y < height; y++) {
-    blendRows(line, plane.values, down[y]);
-    for (let x = 0; x < width; x++) {
-      const { first, weights } = across[x];
-      let sum = 0;
-      for (let j = 0; j < weights.length; j++) sum += weights[j] * line[first + j];
-      out.values[y * width + x] = sum;
-    }
+  const across = kernels(width, part.x, part.width, plane.width, sigma);
+  const { firsts, starts, weights } = kernels(height, part.y, part.height, plane.height, sigma);
+  for (let y = 0, j = 0; y < height; y++) {
+    let row = firsts[y];
+    line.fill(0);
+    for (; j + 4 <= starts[y + 1]; j += 4, row += 4) addFourRows(line, plane.values, row, weights, j);
+    for (; j < starts[y + 1]; j++, row++) addRow(line, plane.values, row, weights[j]);
+    sampleRow(rowOf(out, y), line, across);
   }
   return out;
 }
-function blurred({ values, width, height }) {
-  const out = newPlane(width, height);
-  for (let y = 0; y < height; y++) {
-    const row = y * width;
-    const above = y > 0 ? row - width : row;
-    const below = y < height - 1 ? row + width : row;
-    let here = values[above] + values[row] + values[below];
-    let left = here;
-    for (let x = 0; x < width; x++) {
-      const next = x + 1 < width ? x + 1 : x;
-      const right = values[above + next] + values[row + next] + values[below + next];
-      out.values[row + x] = (left + here + right) / 9;
-      left = here;
-      here = right;
-    }
+function blurRow(out, { values, width, height }, y) {
+  const row = y * width;
+  const above = Math.max(y - 1, 0) * width;
+  const below = Math.min(y + 1, height - 1) * width;
+  let here = values[above] + values[row] + values[below];
+  let left = here;
+  for (let x = 0; x < width; x++) {
+    const next = x + 1 < width ? x + 1 : x;
+    const right = values[above + next] + values[row + next] + values[below + next];
+    out[row + x] = (left + here + right) / 9;
+    left = here;
+    here = right;
   }
+}
+function blurred(plane) {
+  const out = newPlane(plane.width, plane.height);
+  for (let y = 0; y < plane.height; y++) blurRow(out.values, plane, y);
   return out;
 }
 
@@ -142,13 +147,25 @@ function measure({ columns, rows }, grey, frame) {
   }
   return { values, contrast };
 }
+function measureSketch({ columns, rows }, grey, frame) {
+  const SIGMA = 0.33;
+  const means = sample(grey, frame, columns, rows, SIGMA);
+  const around = blurred(means).values;
+  const values = new Float64Array(PER_CELL * around.length);
+  const contrast = new Float64Array(around.length);
+  for (let cell = 0; cell < around.length; cell++) {
+    values[PER_CELL * cell] = means.values[cell] - around[cell];
+    contrast[cell] = Math.abs(values[PER_CELL * cell]);
+  }
+  return { values, contrast };
+}
 function inside(count, start, length, size) {
   const MARGIN = 0.8;
   const cell = length / count;
-  return Array.from({ length: count }, (_, i) => {
+  return Uint8Array.from({ length: count }, (_, i) => {
     const first = Math.max(i - 1, 0) + 0.5 - MARGIN;
     const last = Math.min(i + 1, count - 1) + 0.5 + MARGIN;
-    return start + first * cell > 0 && start + last * cell < size;
+    return Number(start + first * cell > 0 && start + last * cell < size);
   });
 }
 function visible({ columns, rows }, grey, frame) {
@@ -156,10 +173,8 @@ function visible({ columns, rows }, grey, frame) {
   const down = inside(rows, frame.y, frame.height, grey.height);
   const seen = new Uint8Array(columns * rows);
   for (let y = 0; y < rows; y++) {
-    for (let x = 0; x < columns; x++) {
-      const corner = Math.min(x, columns - 1 - x) + Math.min(y, rows - 1 - y) < 2;
-      seen[y * columns + x] = Number(!corner && across[x] && down[y]);
-    }
+    const corner = Math.max(2 - Math.min(y, rows - 1 - y), 0);
+    if (down[y]) seen.set(across.subarray(corner, columns - corner), y * columns + corner);
   }
   return seen;
 }
@@ -234,9 +249,10 @@ function probesOf(code) {
 
 // js/detail/align.js
 var UNKNOWNS = 5;
-var MAX_STEPS = 10;
 var COARSE_STEPS = 3;
+var FINE_STEPS = 7;
 var NUDGE = 0.05;
+var STALE = 0.15;
 var LONGEST_MOVE = 0.7;
 var SETTLED = 4e-3;
 function solve(system) {
@@ -248,7 +264,7 @@ function solve(system) {
   }
   return system.map((row, i) => row[UNKNOWNS] / row[i]);
 }
-function bestMove(code, { values, contrast }, { across, down }, seen, gain, coarse) {
+function bestMove(code, { values, contrast, seen, gain }, { across, down }, coarse) {
   const BOLDNESS = 1.6;
   const terms = new Float64Array(UNKNOWNS + 1);
   const system = Array.from({ length: UNKNOWNS }, (_, row) => terms.map((_2, column) => Number(row === column)));
@@ -270,12 +286,11 @@ function bestMove(code, { values, contrast }, { across, down }, seen, gain, coar
   }
   return solve(system);
 }
-function slopesAt(code, grey, frame, here) {
-  const nudge = NUDGE * frame.width / code.columns;
-  const towards = (moved) => measure(code, grey, moved).values.map((value, i) => (value - here.values[i]) / NUDGE);
-  return { across: towards({ ...frame, x: frame.x + nudge }), down: towards({ ...frame, y: frame.y + nudge }) };
+function slopesOf(here, nudged) {
+  for (let i = 0; i < here.length; i++) nudged[i] = (nudged[i] - here[i]) / NUDGE;
+  return nudged;
 }
-function fitOf(code, values, seen) {
+function fitOf(code, { values, seen }) {
   let agreeing = 0;
   let marked = 1;
   for (let cell = 0; cell < seen.length; cell++) {
@@ -285,31 +300,31 @@ function fitOf(code, values, seen) {
   }
   return agreeing / marked;
 }
-function align(code, grey, guess, goal) {
-  let frame = guess;
-  let gain = 1;
+function align(code, grey, guess, coarse) {
+  const measureIn = (frame) => (coarse ? measureSketch : measure)(code, grey, frame);
+  const alignedIn = (frame, gain) => ({ ...measureIn(frame), frame, seen: visible(code, grey, frame), gain });
+  let here = alignedIn(guess, 1);
   let slopes;
   let moved = 0;
-  for (let step = 0; step < MAX_STEPS; step++) {
-    const coarse = step < COARSE_STEPS;
-    const measures = measure(code, grey, frame);
-    const seen = visible(code, grey, frame);
-    if (step === COARSE_STEPS && fitOf(code, measures.values, seen) <= goal) break;
-    if (!slopes || moved > NUDGE) {
-      slopes = slopesAt(code, grey, frame, measures);
+  for (let left = coarse ? COARSE_STEPS : FINE_STEPS; left > 0; left--) {
+    const { frame, values, gain } = here;
+    const cell = frame.width / code.columns;
+    if (!slopes || moved > STALE) {
+      slopes = {
+        across: slopesOf(values, measureIn({ ...frame, x: frame.x + NUDGE * cell }).values),
+        down: slopesOf(values, measureIn({ ...frame, y: frame.y + NUDGE * cell }).values)
+      };
       moved = 0;
     }
-    const move = bestMove(code, measures, slopes, seen, gain, coarse);
-    const cell = frame.width / code.columns;
-    const [x, y, width, height] = move.map((part) => clamp(part, -LONGEST_MOVE, LONGEST_MOVE) * cell);
-    frame = { x: frame.x + x, y: frame.y + y, width: frame.width + width, height: frame.height + height };
+    const move = bestMove(code, here, slopes, coarse);
     const longest = Math.max(...move.slice(0, 4).map(Math.abs));
-    moved += longest;
-    if (coarse) continue;
-    gain = clamp(gain + move[4], 0.8, 1.3);
     if (Math.max(longest, Math.abs(move[4])) < SETTLED) break;
+    moved += longest;
+    const [x, y, width, height] = move.map((part) => clamp(part, -LONGEST_MOVE, LONGEST_MOVE) * cell);
+    const next = { x: frame.x + x, y: frame.y + y, width: frame.width + width, height: frame.height + height };
+    here = alignedIn(next, coarse ? gain : clamp(gain + move[4], 0.8, 1.3));
   }
-  return { frame, gain };
+  return here;
 }
 
 // js/detail/search.js
@@ -321,98 +336,126 @@ var LEAST_SCORE = 0.15;
 var NEAR_BEST = 0.8;
 var PROBES_AT_ONCE = 16;
 var MAX_GUESSES = 3;
+var LEVELS = 127;
+var { imul } = Math;
 var fitting = (code, { width, height }) => Math.min(width, height * code.aspect);
-function summed({ values, width, height }) {
-  const sums = newPlane(width + 1, height + 1);
-  for (let y = 0; y < height; y++) {
-    for (let x = 0, line = 0, at = (y + 1) * sums.width + 1; x < width; x++, at++) {
-      line += values[y * width + x];
-      sums.values[at] = sums.values[at - sums.width] + line;
-    }
+function sumRow(sums, above, values) {
+  for (let x = 0, line = 0; x < values.length; x++) {
+    line += values[x];
+    sums[x + 1] = above[x + 1] + line;
   }
+}
+function summed(plane) {
+  const sums = newPlane(plane.width + 1, plane.height + 1);
+  for (let y = 0; y < plane.height; y++) sumRow(rowOf(sums, y + 1), rowOf(sums, y), rowOf(plane, y));
   return sums;
 }
-function meanOf({ values, width, height }, x, y, side) {
-  const left = Math.max(x, 0);
-  const right = Math.min(x + side, width - 1);
-  const top = Math.max(y, 0);
-  const bottom = Math.min(y + side, height - 1);
-  const sum = values[bottom * width + right] - values[bottom * width + left] - values[top * width + right];
-  return (sum + values[top * width + left]) / ((right - left) * (bottom - top));
-}
-function sketchOf(sums, side, margin, unit) {
-  const sketch = newPlane(sums.width - 1 + 2 * margin, sums.height - 1 + 2 * margin);
-  for (let y = 0; y < sums.height - side; y++) {
-    for (let x = 0, at = (y + margin) * sketch.width + margin; x < sums.width - side; x++, at++) {
-      const lighter = meanOf(sums, x, y, side) - meanOf(sums, x - side, y - side, 3 * side);
-      sketch.values[at] = lighter / (Math.abs(lighter) + unit / 2);
-    }
+function sketchRow(out, { values, width, height }, y, side, unit) {
+  const top = y * width;
+  const bottom = top + side * width;
+  const above = Math.max(y - side, 0) * width;
+  const below = Math.min(y + 2 * side, height - 1) * width;
+  const rows = (below - above) / width;
+  for (let x = 0; x < width - side; x++) {
+    const left = x > side ? x - side : 0;
+    const right = x + 2 * side < width ? x + 2 * side : width - 1;
+    const cell = values[bottom + x + side] - values[bottom + x] - values[top + x + side] + values[top + x];
+    const around = values[below + right] - values[below + left] - values[above + right] + values[above + left];
+    const lighter = cell / (side * side) - around / ((right - left) * rows);
+    out[x] = LEVELS * lighter / (Math.abs(lighter) + unit / 2);
   }
-  return sketch;
 }
 function positions(length, cell, size) {
   const all = [];
   for (let at = -OVERHANG * length; at <= size - (1 - OVERHANG) * length; at += cell / 2) all.push(Math.round(at));
   return Int32Array.from(all);
 }
-function scoreAt(sketch, at, offsets, signs, floor) {
-  const CHANCE = 1.3;
+function sumAt(sketch, at, offsets, signs, limits) {
   let sum = 0;
-  let i = 0;
-  while (i + PROBES_AT_ONCE <= offsets.length) {
+  for (let i = 0, batch = 0; batch < limits.length; batch++) {
     for (const end = i + PROBES_AT_ONCE; i < end; i += 4) {
-      const first = signs[i] * sketch[at + offsets[i]] + signs[i + 1] * sketch[at + offsets[i + 1]];
-      const second = signs[i + 2] * sketch[at + offsets[i + 2]] + signs[i + 3] * sketch[at + offsets[i + 3]];
-      sum += first + second;
+      const first = imul(signs[i], sketch[at + offsets[i]]) + imul(signs[i + 1], sketch[at + offsets[i + 1]]);
+      const second = imul(signs[i + 2], sketch[at + offsets[i + 2]]) + imul(signs[i + 3], sketch[at + offsets[i + 3]]);
+      sum = sum + first + second | 0;
     }
-    if (sum < i * floor - CHANCE * Math.sqrt(i)) return 0;
+    if (sum < limits[batch]) return 0;
   }
-  for (; i < offsets.length; i++) sum += signs[i] * sketch[at + offsets[i]];
-  return sum / offsets.length;
+  return sum;
 }
 var Searcher = class {
   floor = LEAST_SCORE;
   side = 0;
-  sketch = newPlane(0, 0);
   /** @param {Code} code @param {Plane} small */
   constructor(code, small) {
     this.code = code;
     this.small = small;
     this.sums = summed(small);
     this.cells = Int32Array.from(probesOf(code));
-    this.signs = Float64Array.from(this.cells, (cell) => signOf(code, PER_CELL * cell));
+    this.limits = new Int32Array(Math.ceil(this.cells.length / PROBES_AT_ONCE));
+    this.offsets = new Int32Array(this.limits.length * PROBES_AT_ONCE);
+    this.signs = new Int8Array(this.offsets.length);
+    this.signs.set(this.cells.map((cell) => signOf(code, PER_CELL * cell)));
     const cells = OVERHANG * Math.max(code.columns, code.rows) + 2;
     this.margin = Math.floor(cells * SEARCH_PIXELS * LARGEST_SCALE * 1.25) + 1;
+    this.stride = small.width + 2 * this.margin;
+    this.sketch = new Int8Array(this.stride * (small.height + 2 * this.margin));
+    this.setFloor(LEAST_SCORE);
   }
-  /** Returns where each probe lies in the sketch. @param {number} cellWidth @param {number} cellHeight @param {boolean} mirrored */
-  offsets(cellWidth, cellHeight, mirrored) {
+  /** Sets the score that a position must reach, and with it the limit after each full batch. @param {number} floor */
+  setFloor(floor) {
+    const CHANCE = 1.3;
+    this.floor = floor;
+    for (let batch = 0, n = PROBES_AT_ONCE; n <= this.cells.length; batch++, n += PROBES_AT_ONCE) {
+      this.limits[batch] = Math.ceil(LEVELS * (n * floor - CHANCE * Math.sqrt(n)));
+    }
+  }
+  /** Draws the copy's sketch inside a margin of zeros. @param {number} side */
+  drawSketch(side) {
+    const { sketch, sums, margin, stride } = this;
+    this.side = side;
+    sketch.fill(0);
+    for (let y = 0; y < sums.height - side; y++) {
+      sketchRow(sketch.subarray((y + margin) * stride + margin), sums, y, side, this.code.sketchUnit);
+    }
+  }
+  /** Notes where each probe lies in the sketch. @param {number} cellWidth @param {number} cellHeight @param {boolean} mirrored */
+  placeProbes(cellWidth, cellHeight, mirrored) {
+    const { cells, offsets, side, margin, stride } = this;
     const { columns } = this.code;
-    return this.cells.map((cell) => {
-      const column = mirrored ? columns - 1 - cell % columns : cell % columns;
-      const x = Math.trunc((column + 0.5) * cellWidth - this.side / 2 + 0.5);
-      const y = Math.trunc((Math.floor(cell / columns) + 0.5) * cellHeight - this.side / 2 + 0.5);
-      return (y + this.margin) * this.sketch.width + x + this.margin;
-    });
+    const last = columns - 1;
+    for (let i = 0; i < cells.length; i++) {
+      const column = Math.abs((mirrored ? last : 0) - cells[i] % columns);
+      const x = Math.trunc((column + 0.5) * cellWidth - side / 2 + 0.5);
+      const y = Math.trunc((Math.floor(cells[i] / columns) + 0.5) * cellHeight - side / 2 + 0.5);
+      offsets[i] = (y + margin) * stride + x + margin;
+    }
+    offsets.fill(offsets[0], cells.length);
+  }
+  /** Returns the index of the next position in a row whose sum exceeds another, or -1. @param {Int32Array} across @param {number} from @param {number} y @param {number} sum */
+  nextBetter(across, from, y, sum) {
+    const { sketch, offsets, signs, limits, stride } = this;
+    for (let i = from; i < across.length; i++) {
+      if (sumAt(sketch, y * stride + across[i], offsets, signs, limits) > sum) return i;
+    }
+    return -1;
   }
   /** Returns the best position for cells of a width. Its score is 0 if none is good enough. @param {number} cellWidth @returns {Guess} */
   atScale(cellWidth) {
     const { code, small } = this;
-    if (Math.round(cellWidth) !== this.side) {
-      this.side = Math.round(cellWidth);
-      this.sketch = sketchOf(this.sums, this.side, this.margin, code.sketchUnit);
-    }
+    if (Math.round(cellWidth) !== this.side) this.drawSketch(Math.round(cellWidth));
     const width = cellWidth * code.columns;
     const height = width / code.aspect;
     const across = positions(width, cellWidth, small.width);
+    const down = positions(height, height / code.rows, small.height);
     let best = { x: 0, y: 0, mirrored: false, score: 0 };
+    let sum = 0;
     for (const mirrored of [false, true]) {
-      const offsets = this.offsets(cellWidth, height / code.rows, mirrored);
-      for (const y of positions(height, height / code.rows, small.height)) {
-        for (let i = 0; i < across.length; i++) {
-          const score = scoreAt(this.sketch.values, y * this.sketch.width + across[i], offsets, this.signs, this.floor);
-          if (score <= best.score) continue;
-          best = { x: across[i], y, mirrored, score };
-          this.floor = Math.max(this.floor, NEAR_BEST * score);
+      this.placeProbes(cellWidth, height / code.rows, mirrored);
+      for (const y of down) {
+        for (let i = this.nextBetter(across, 0, y, sum); i >= 0; i = this.nextBetter(across, i + 1, y, sum)) {
+          sum = sumAt(this.sketch, y * this.stride + across[i], this.offsets, this.signs, this.limits);
+          best = { x: across[i], y, mirrored, score: sum / (LEVELS * this.cells.length) };
+          this.setFloor(Math.max(this.floor, NEAR_BEST * best.score));
         }
       }
     }
@@ -421,10 +464,12 @@ var Searcher = class {
     return { frame, mirrored: best.mirrored, score: best.score };
   }
 };
-function search(code, grey) {
+function shrunk(code, grey) {
   const { width, height } = grey;
   const zoom = SEARCH_PIXELS * code.columns / fitting(code, grey);
-  const small = sample(grey, { x: 0, y: 0, width, height }, Math.round(width * zoom), Math.round(height * zoom));
+  return sample(grey, { x: 0, y: 0, width, height }, Math.round(width * zoom), Math.round(height * zoom));
+}
+function search(code, small) {
   const searcher = new Searcher(code, small);
   const step = Math.exp(-1 / Math.max(code.columns, code.rows));
   const guesses = [];
@@ -437,7 +482,6 @@ function search(code, grey) {
 // js/detail/compare.js
 var MOST_SURROUNDINGS = 8;
 var LEAST_FIT = 0.5;
-var FULL_FIT = 0.98;
 var HOPELESS_FIT = 0.4;
 var CLEARLY_BETTER = 0.02;
 var TOLERATED_LEVELS = 1;
@@ -445,15 +489,28 @@ var TOLERATED_SHARE = 0.25;
 var LEAST_PEAK = 12;
 var NOISE_GAIN = 4;
 var MOST_NOISE = 10;
-function tryGuess(code, whole, { frame: guessed, mirrored }, goal) {
+function bestGuess(code, small) {
+  const { width, height } = small;
+  let goal = HOPELESS_FIT;
+  let best;
+  for (const guess of search(code, small)) {
+    const alignment = align(code, guess.mirrored ? mirrorImage(small) : small, scaled(guess.frame, width, height), true);
+    const fit = fitOf(code, alignment);
+    if (fit > goal) {
+      best = { ...guess, frame: scaled(alignment.frame, 1 / width, 1 / height) };
+      goal = fit + CLEARLY_BETTER;
+    }
+    if (fit <= HOPELESS_FIT || goal >= 1) break;
+  }
+  return best;
+}
+function refine(code, whole, { frame: guessed, mirrored }) {
   const factor = reduction(guessed.width * whole.width / code.columns);
   const grey = reduced(whole, factor);
-  if (mirrored) mirror(grey);
   const width = whole.width / factor;
   const height = whole.height / factor;
-  const { frame, gain } = align(code, grey, scaled(guessed, width, height), goal);
-  const { values, contrast } = measure(code, grey, frame);
-  const seen = visible(code, grey, frame);
+  const alignment = align(code, mirrored ? mirrorImage(grey) : grey, scaled(guessed, width, height), false);
+  const { values, contrast, seen, frame, gain } = alignment;
   if (mirrored) frame.x = grey.width - frame.x - frame.width;
   return {
     values: values.map((value) => value * gain),
@@ -461,7 +518,7 @@ function tryGuess(code, whole, { frame: guessed, mirrored }, goal) {
     seen,
     mirrored,
     frame: scaled(frame, 1 / width, 1 / height),
-    fit: fitOf(code, values, seen),
+    fit: fitOf(code, alignment),
     pixels: frame.width * factor / code.columns
   };
 }
@@ -530,13 +587,9 @@ function compare(code, picture) {
     return { outcome: "unknown", regions: [] };
   const factor = reduction(SMALLEST_SCALE * cell);
   const grey = reduced(picture, factor);
-  let best;
-  for (const guess of search(code, grey)) {
-    const tried = tryGuess(code, grey, guess, best ? best.fit + CLEARLY_BETTER : HOPELESS_FIT);
-    if (!best || tried.fit > best.fit) best = tried;
-    if (tried.fit <= LEAST_FIT || tried.fit >= FULL_FIT) break;
-  }
-  if (!best) return { outcome: "layout", regions: [] };
+  const guess = bestGuess(code, shrunk(code, grey));
+  if (!guess) return { outcome: "layout", regions: [] };
+  const best = refine(code, grey, guess);
   const frame = scaled(best.frame, grey.width * factor / width, grey.height * factor / height);
   return judge(code, { ...best, frame, pixels: best.pixels * factor });
 }

@@ -89,6 +89,20 @@ export function newCanvas(width, rows) {
   return context;
 }
 
+/** Fills a row with the grey values of the pixels from a first one on. @param {Uint8ClampedArray} row @param {Uint8ClampedArray} data @param {number} first */
+function greyRow(row, data, first) {
+  for (let x = 0; x < row.length; x++) row[x] = greyAt(data, first + x);
+}
+
+/** Returns the range of a row's pixels without the border at its ends. @param {Int32Array} row @param {number} border */
+function insideBorder(row, border) {
+  let start = 0;
+  let end = row.length;
+  while (end > 0 && row[end - 1] === border) end--;
+  while (start < end && row[start] === border) start++;
+  return { start, end };
+}
+
 /**
  * Puts a picture on white and cuts off its plain border. It draws strips, because phones have small
  * canvases. The result is null if the picture has only one colour.
@@ -105,17 +119,16 @@ function greyOf(picture) {
     context.fillRect(0, 0, width, STRIP + 1);
     context.drawImage(picture, 0, from, width, STRIP, 0, 0, width, STRIP);
     const data = pixelsOf(context);
-    const pixels = new Uint32Array(data.buffer);
+    const pixels = new Int32Array(data.buffer);
     border ??= pixels[0];
-    for (let y = from, i = 0; y < Math.min(from + STRIP, height); y++) {
-      for (let x = 0; x < width; x++, i++) {
-        values[y * width + x] = greyAt(data, i);
-        if (pixels[i] === border) continue;
-        left = Math.min(left, x);
-        right = Math.max(right, x + 1);
-        top = Math.min(top, y);
-        bottom = y + 1;
-      }
+    for (let y = from, i = 0; y < Math.min(from + STRIP, height); y++, i += width) {
+      greyRow(values.subarray(y * width, (y + 1) * width), data, i);
+      const { start, end } = insideBorder(pixels.subarray(i, i + width), border);
+      if (end === 0) continue;
+      left = Math.min(left, start);
+      right = Math.max(right, end);
+      top = Math.min(top, y);
+      bottom = y + 1;
     }
   }
   return right ? { values, width: right - left, height: bottom - top, first: top * width + left, down: width } : null;

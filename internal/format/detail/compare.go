@@ -30,10 +30,9 @@ type Result struct {
 const (
 	// mostSurroundings bounds a copy's area, as a multiple of the largest frame that fits into it.
 	mostSurroundings = 8
-	// The fit is how well the sketch agrees, up to 1. Below leastFit, the pictures are not the same, and
-	// from fullFit on no other guess can be better.
-	leastFit, fullFit = 0.5, 0.98
-	// The first guess is refined if its rough fit is above hopelessFit, and another one if it is clearly
+	// The fit is how well the sketch agrees, up to 1. Below leastFit, the pictures are not the same.
+	leastFit = 0.5
+	// The first guess counts if its coarse fit is above hopelessFit, and another one if it is clearly
 	// better than the best so far.
 	hopelessFit, clearlyBetter = 0.4, 0.02
 	// A value may miss its interval by some grey levels, and by a share of its cell's contrast.
@@ -44,11 +43,9 @@ const (
 
 // aligned is a copy as it is measured in one frame.
 type aligned struct {
-	guess
-	measures
-	seen   []bool
-	fit    float64
-	pixels float64 // along a cell's side in the copy
+	alignment
+	mirrored bool
+	pixels   float64 // along a cell's side in the copy
 }
 
 // Compare looks for the signed picture in a copy, which must have its borders, and reports where the
@@ -63,46 +60,58 @@ func (c *Code) Compare(picture *image.Gray) Result {
 	}
 	factor := reduction(smallestScale * cell)
 	grey := planeOf(picture, factor)
-	var best *aligned
-	goal := hopelessFit
-	for _, g := range c.search(grey) {
-		tried := c.try(grey, g, goal)
-		if tried.pixels *= float64(factor); best == nil || tried.fit > best.fit {
-			best, goal = tried, tried.fit+clearlyBetter
-		}
-		if tried.fit <= leastFit || tried.fit >= fullFit {
-			break
-		}
-	}
-	if best == nil {
+	g, found := c.bestGuess(c.shrunk(grey))
+	if !found {
 		return Result{Outcome: Layout}
 	}
+	best := c.refine(grey, g)
+	best.pixels *= float64(factor)
 	// The reduction has dropped the last few rows and columns.
 	best.frame = best.frame.scaled(float64(grey.width*factor)/float64(width), float64(grey.height*factor)/float64(height))
 	return c.judge(best)
 }
 
-// try aligns and measures a copy. The frame of the result refers to the copy as it is, even if mirrored.
-func (c *Code) try(whole plane, g guess, goal float64) *aligned {
+// bestGuess searches a shrunk copy, aligns the guesses coarsely, and returns the one that fits best.
+func (c *Code) bestGuess(small plane) (best guess, found bool) {
+	width, height, goal := float64(small.width), float64(small.height), hopelessFit
+	for _, g := range c.search(small) {
+		grey := small
+		if g.mirrored {
+			grey = small.mirrored()
+		}
+		a := c.align(grey, g.frame.scaled(width, height), true)
+		fit := c.fit(a)
+		if fit > goal {
+			g.frame = a.frame.scaled(1/width, 1/height)
+			best, found, goal = g, true, fit+clearlyBetter
+		}
+		if fit <= hopelessFit || goal >= 1 {
+			break
+		}
+	}
+	return best, found
+}
+
+// refine aligns and measures a copy. The frame of the result refers to the copy as it is, even if mirrored.
+func (c *Code) refine(whole plane, g guess) *aligned {
 	factor := reduction(g.frame.Width * float64(whole.width) / float64(c.columns))
 	grey := whole.reduced(factor)
 	if g.mirrored {
-		grey.mirror()
+		grey = grey.mirrored()
 	}
 	width, height := float64(whole.width)/float64(factor), float64(whole.height)/float64(factor)
-	frame, gain := c.align(grey, g.frame.scaled(width, height), goal)
-	a := &aligned{guess: g, measures: c.measure(grey, frame), seen: c.visible(grey, frame)}
+	a := &aligned{alignment: c.align(grey, g.frame.scaled(width, height), false), mirrored: g.mirrored}
 	for cell := range a.contrast {
-		a.contrast[cell] *= gain
+		a.contrast[cell] *= a.gain
 	}
 	for i := range a.values {
-		a.values[i] *= gain
+		a.values[i] *= a.gain
 	}
 	if g.mirrored {
-		frame.X = float64(grey.width) - frame.X - frame.Width
+		a.frame.X = float64(grey.width) - a.frame.X - a.frame.Width
 	}
-	a.frame, a.fit = frame.scaled(1/width, 1/height), c.fit(a.measures, a.seen)
-	a.pixels = frame.Width * float64(factor) / float64(c.columns)
+	a.pixels = a.frame.Width * float64(factor) / float64(c.columns)
+	a.frame = a.frame.scaled(1/width, 1/height)
 	return a
 }
 
@@ -125,7 +134,7 @@ func (c *Code) judge(a *aligned) Result {
 	}
 	noise := median(usual)
 	peak := leastPeak + noiseGain*min(noise, mostNoise)
-	if a.fit < leastFit || noise > peak { // more than half of those cells differ
+	if c.fit(a.alignment) < leastFit || noise > peak { // more than half of those cells differ
 		return Result{Outcome: Layout}
 	}
 	changed := make([]bool, len(scores))

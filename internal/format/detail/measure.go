@@ -43,7 +43,7 @@ type measures struct {
 
 // measure lays the grid over a frame, which may reach beyond the picture.
 func (g grid) measure(grey plane, frame Box) measures {
-	samples := grey.sample(frame, fine*g.columns, fine*g.rows)
+	samples := grey.sample(frame, fine*g.columns, fine*g.rows, usualSigma)
 	smooth, means := samples.blurred().blurred().blurred(), samples.reduced(fine)
 	around := means.blurred()
 	m := measures{make([]float64, perCell*g.cells()), make([]float64, g.cells())}
@@ -59,6 +59,19 @@ func (g grid) measure(grey plane, frame Box) measures {
 		}
 		copy(m.values[perCell*cell:], []float64{means.values[cell] - around.values[cell], first / fine, second / fine})
 		m.contrast[cell] = math.Sqrt(energy) / fine
+	}
+	return m
+}
+
+// measureSketch estimates only the sketch, from one sample for each cell, which takes a fraction of the
+// time. The checks stay zero, and the sketch's size stands in for the contrast.
+func (g grid) measureSketch(grey plane, frame Box) measures {
+	const sigma = 0.33 // as wide as a cell's fine samples are together
+	means := grey.sample(frame, g.columns, g.rows, sigma)
+	m := measures{make([]float64, perCell*g.cells()), make([]float64, g.cells())}
+	for cell, around := range means.blurred().values {
+		m.values[perCell*cell] = means.values[cell] - around
+		m.contrast[cell] = math.Abs(m.values[perCell*cell])
 	}
 	return m
 }

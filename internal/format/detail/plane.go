@@ -54,10 +54,12 @@ func reduce[T byte | float64](values []T, stride, width, height, factor int) pla
 	return out
 }
 
-func (p plane) mirror() {
+func (p plane) mirrored() plane {
+	p.values = slices.Clone(p.values)
 	for y := range p.height {
 		slices.Reverse(p.row(y))
 	}
+	return p
 }
 
 // kernel has the weights of the pixels from a first one on.
@@ -68,8 +70,7 @@ type kernel struct {
 
 // kernels returns the Gaussian weights of count samples along one axis of size pixels. They allow for
 // the blur that the pixels have already.
-func kernels(count int, start, length float64, size int) []kernel {
-	const sigma = 0.6 // in samples
+func kernels(count int, start, length float64, size int, sigma float64) []kernel {
 	step := length / float64(count)
 	variance := max(sigma*sigma*step*step-0.15, 0.2)
 	reach := 3 * math.Sqrt(variance)
@@ -91,11 +92,14 @@ func kernels(count int, start, length float64, size int) []kernel {
 	return all
 }
 
-// sample returns a part of the plane with another width and height.
-func (p plane) sample(part Box, width, height int) plane {
+// usualSigma is the standard deviation of the Gaussian with which a code's samples are taken, in samples.
+const usualSigma = 0.6
+
+// sample returns a part of the plane with another width and height, blurred by sigma samples.
+func (p plane) sample(part Box, width, height int, sigma float64) plane {
 	out, line := newPlane(width, height), make([]float64, p.width)
-	across := kernels(width, part.X, part.Width, p.width)
-	for y, down := range kernels(height, part.Y, part.Height, p.height) {
+	across := kernels(width, part.X, part.Width, p.width, sigma)
+	for y, down := range kernels(height, part.Y, part.Height, p.height, sigma) {
 		clear(line)
 		for j, weight := range down.weights {
 			for x, value := range p.row(down.first + j) {

@@ -21,6 +21,8 @@ const (
 	// probesAtOnce is how many cells are added up before that is checked.
 	probesAtOnce = 16
 	maxGuesses   = 3
+	// levels bounds the values of the copy's sketch. They are whole numbers, so that a browser can keep them in bytes.
+	levels = 127
 )
 
 // guess is where the signed picture may lie, in shares of the copy. If it is mirrored, the frame
@@ -50,11 +52,16 @@ func (c *Code) fitting(width, height int) float64 {
 	return min(float64(width), float64(height)*c.aspect)
 }
 
-// search correlates the sketch with the copy at every scale and half cell, and returns the best guesses.
-func (c *Code) search(grey plane) (guesses []guess) {
+// shrunk returns a copy at the size at which it is searched.
+func (c *Code) shrunk(grey plane) plane {
 	zoom := searchPixels * float64(c.columns) / c.fitting(grey.width, grey.height)
 	width, height := int(float64(grey.width)*zoom+0.5), int(float64(grey.height)*zoom+0.5)
-	small := grey.sample(Box{0, 0, float64(grey.width), float64(grey.height)}, width, height)
+	return grey.sample(Box{0, 0, float64(grey.width), float64(grey.height)}, width, height, usualSigma)
+}
+
+// search correlates the sketch with a shrunk copy at every scale and half cell, and returns the best guesses.
+func (c *Code) search(small plane) (guesses []guess) {
+	width, height := small.width, small.height
 	s := searcher{Code: c, cells: c.probes(), width: width, height: height, sums: summed(small), floor: leastScore}
 	s.margin = int((overhang*float64(max(c.columns, c.rows))+2)*searchPixels*largestScale*1.25) + 1
 	step := math.Exp(-1 / float64(max(c.columns, c.rows))) // the frame's edges move by half a cell
@@ -76,7 +83,7 @@ type searcher struct {
 	sums          plane
 	floor         float64 // the score that a position must reach
 
-	// sketch has the small picture's own sketch for a cell of side pixels at every pixel, from -1 to 1.
+	// sketch has the small picture's own sketch for a cell of side pixels at every pixel.
 	// It is surrounded by a margin of zeros.
 	sketch       plane
 	side, margin int
@@ -108,7 +115,7 @@ func (s *searcher) drawSketch(side int) {
 		row := s.sketch.row(y + s.margin)[s.margin:]
 		for x := range s.width - side + 1 {
 			lighter := s.mean(x, y, side) - s.mean(x-side, y-side, 3*side)
-			row[x] = lighter / (math.Abs(lighter) + s.sketchUnit/2)
+			row[x] = math.Trunc(levels * lighter / (math.Abs(lighter) + s.sketchUnit/2))
 		}
 	}
 }
@@ -163,9 +170,9 @@ func (s *searcher) score(at int, offsets []int, signs []float64) float64 {
 	sum := 0.0
 	for i, offset := range offsets {
 		sum += signs[i] * s.sketch.values[at+offset]
-		if n := float64(i + 1); (i+1)%probesAtOnce == 0 && sum < n*s.floor-chance*math.Sqrt(n) {
+		if n := float64(i + 1); (i+1)%probesAtOnce == 0 && sum < levels*(n*s.floor-chance*math.Sqrt(n)) {
 			return 0
 		}
 	}
-	return sum / float64(len(offsets))
+	return sum / float64(levels*len(offsets))
 }

@@ -1,6 +1,6 @@
 // Refining a guess to a small fraction of a cell, by the method of Gauss and Newton.
 import { missOf, signOf } from "./code.js";
-import { measure, PER_CELL, visible } from "./measure.js";
+import { measure, measureSketch, PER_CELL, visible } from "./measure.js";
 import { clamp } from "./plane.js";
 
 /** @typedef {import("./code.js").Code} Code */
@@ -8,11 +8,13 @@ import { clamp } from "./plane.js";
 /** @typedef {import("./plane.js").Box} Box */
 /** @typedef {import("./plane.js").Plane} Plane */
 /** @typedef {{across: Float64Array, down: Float64Array}} Slopes */
+/** @typedef {Measures & {frame: Box, seen: Uint8Array, gain: number}} Alignment */
 
 const UNKNOWNS = 5;
-const MAX_STEPS = 10;
 const COARSE_STEPS = 3;
+const FINE_STEPS = 7;
 const NUDGE = 0.05;
+const STALE = 0.15;
 const LONGEST_MOVE = 0.7;
 const SETTLED = 0.004;
 
@@ -29,10 +31,9 @@ function solve(system) {
 
 /**
  * Returns the change of the frame and the contrast that removes most of the misses.
- * @param {Code} code @param {Measures} measures @param {Slopes} slopes @param {Uint8Array} seen
- * @param {number} gain @param {boolean} coarse
+ * @param {Code} code @param {Alignment} alignment @param {Slopes} slopes @param {boolean} coarse
  */
-function bestMove(code, { values, contrast }, { across, down }, seen, gain, coarse) {
+function bestMove(code, { values, contrast, seen, gain }, { across, down }, coarse) {
   const BOLDNESS = 1.6;
   const terms = new Float64Array(UNKNOWNS + 1);
   const system = Array.from({ length: UNKNOWNS }, (_, row) => terms.map((_, column) => Number(row === column)));
@@ -56,18 +57,16 @@ function bestMove(code, { values, contrast }, { across, down }, seen, gain, coar
 }
 
 /**
- * Returns how much each value changes for each cell that the frame moves.
- * @param {Code} code @param {Plane} grey @param {Box} frame @param {Measures} here @returns {Slopes}
+ * Returns how much each value changes for each cell that the frame moves. It overwrites the nudged values.
+ * @param {Float64Array} here @param {Float64Array} nudged
  */
-function slopesAt(code, grey, frame, here) {
-  const nudge = (NUDGE * frame.width) / code.columns;
-  /** @param {Box} moved */
-  const towards = (moved) => measure(code, grey, moved).values.map((value, i) => (value - here.values[i]) / NUDGE);
-  return { across: towards({ ...frame, x: frame.x + nudge }), down: towards({ ...frame, y: frame.y + nudge }) };
+function slopesOf(here, nudged) {
+  for (let i = 0; i < here.length; i++) nudged[i] = (nudged[i] - here[i]) / NUDGE;
+  return nudged;
 }
 
-/** Says how well the sketch agrees, up to 1. @param {Code} code @param {Float64Array} values @param {Uint8Array} seen */
-export function fitOf(code, values, seen) {
+/** Says how well the sketch agrees, up to 1. @param {Code} code @param {Alignment} alignment */
+export function fitOf(code, { values, seen }) {
   let agreeing = 0;
   let marked = 1;
   for (let cell = 0; cell < seen.length; cell++) {
@@ -79,33 +78,34 @@ export function fitOf(code, values, seen) {
 }
 
 /**
- * Returns the frame in which the copy agrees best with the code, and the factor that restores the contrast.
- * @param {Code} code @param {Plane} grey @param {Box} guess
- * @param {number} goal the fit that the coarse steps must exceed
+ * Returns the frame in which the copy agrees best with the code, and what the copy shows there.
+ * @param {Code} code @param {Plane} grey @param {Box} guess @param {boolean} coarse whether only the sketch is used
  */
-export function align(code, grey, guess, goal) {
-  let frame = guess;
-  let gain = 1;
+export function align(code, grey, guess, coarse) {
+  /** @param {Box} frame */
+  const measureIn = (frame) => (coarse ? measureSketch : measure)(code, grey, frame);
+  /** @param {Box} frame @param {number} gain @returns {Alignment} */
+  const alignedIn = (frame, gain) => ({ ...measureIn(frame), frame, seen: visible(code, grey, frame), gain });
+  let here = alignedIn(guess, 1);
   let slopes;
   let moved = 0;
-  for (let step = 0; step < MAX_STEPS; step++) {
-    const coarse = step < COARSE_STEPS;
-    const measures = measure(code, grey, frame);
-    const seen = visible(code, grey, frame);
-    if (step === COARSE_STEPS && fitOf(code, measures.values, seen) <= goal) break;
-    if (!slopes || moved > NUDGE) {
-      slopes = slopesAt(code, grey, frame, measures);
+  for (let left = coarse ? COARSE_STEPS : FINE_STEPS; left > 0; left--) {
+    const { frame, values, gain } = here;
+    const cell = frame.width / code.columns;
+    if (!slopes || moved > STALE) {
+      slopes = {
+        across: slopesOf(values, measureIn({ ...frame, x: frame.x + NUDGE * cell }).values),
+        down: slopesOf(values, measureIn({ ...frame, y: frame.y + NUDGE * cell }).values),
+      };
       moved = 0;
     }
-    const move = bestMove(code, measures, slopes, seen, gain, coarse);
-    const cell = frame.width / code.columns;
-    const [x, y, width, height] = move.map((part) => clamp(part, -LONGEST_MOVE, LONGEST_MOVE) * cell);
-    frame = { x: frame.x + x, y: frame.y + y, width: frame.width + width, height: frame.height + height };
+    const move = bestMove(code, here, slopes, coarse);
     const longest = Math.max(...move.slice(0, 4).map(Math.abs));
-    moved += longest;
-    if (coarse) continue;
-    gain = clamp(gain + move[4], 0.8, 1.3);
     if (Math.max(longest, Math.abs(move[4])) < SETTLED) break;
+    moved += longest;
+    const [x, y, width, height] = move.map((part) => clamp(part, -LONGEST_MOVE, LONGEST_MOVE) * cell);
+    const next = { x: frame.x + x, y: frame.y + y, width: frame.width + width, height: frame.height + height };
+    here = alignedIn(next, coarse ? gain : clamp(gain + move[4], 0.8, 1.3));
   }
-  return { frame, gain };
+  return here;
 }

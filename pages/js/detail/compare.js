@@ -1,13 +1,14 @@
 // Comparing a copy with a detail code.
 import { align, fitOf } from "./align.js";
 import { LEAST_DETAIL, LEAST_PIXELS, missOf, probesOf, signOf } from "./code.js";
-import { measure, PER_CELL, visible } from "./measure.js";
-import { blurred, clamp, median, mirror, newPlane, reduced, reduction, scaled } from "./plane.js";
-import { fitting, SMALLEST_SCALE, search } from "./search.js";
+import { PER_CELL } from "./measure.js";
+import { blurred, clamp, median, mirrorImage, newPlane, reduced, reduction, scaled } from "./plane.js";
+import { fitting, SMALLEST_SCALE, search, shrunk } from "./search.js";
 
 /** @typedef {import("./code.js").Code} Code */
 /** @typedef {import("./plane.js").Box} Box */
-/** @typedef {ReturnType<typeof tryGuess>} Aligned */
+/** @typedef {import("./plane.js").Plane} Plane */
+/** @typedef {ReturnType<typeof refine>} Aligned */
 /**
  * @typedef {object} Result Its boxes are in shares of the copy's width and height.
  * @property {"no-difference" | "different" | "layout" | "unknown"} outcome
@@ -18,7 +19,6 @@ import { fitting, SMALLEST_SCALE, search } from "./search.js";
 
 const MOST_SURROUNDINGS = 8;
 const LEAST_FIT = 0.5;
-const FULL_FIT = 0.98;
 const HOPELESS_FIT = 0.4;
 const CLEARLY_BETTER = 0.02;
 const TOLERATED_LEVELS = 1;
@@ -27,20 +27,36 @@ const LEAST_PEAK = 12;
 const NOISE_GAIN = 4;
 const MOST_NOISE = 10;
 
-/**
- * Aligns and measures a copy.
- * @param {Code} code @param {import("./plane.js").Plane} whole @param {import("./search.js").Guess} guess
- * @param {number} goal
- */
-function tryGuess(code, whole, { frame: guessed, mirrored }, goal) {
+/** Searches a shrunk copy, aligns the guesses coarsely, and returns the one that fits best. @param {Code} code @param {Plane} small */
+function bestGuess(code, small) {
+  const { width, height } = small;
+  let goal = HOPELESS_FIT;
+  let best;
+  for (const guess of search(code, small)) {
+    const alignment = align(
+      code,
+      guess.mirrored ? mirrorImage(small) : small,
+      scaled(guess.frame, width, height),
+      true,
+    );
+    const fit = fitOf(code, alignment);
+    if (fit > goal) {
+      best = { ...guess, frame: scaled(alignment.frame, 1 / width, 1 / height) };
+      goal = fit + CLEARLY_BETTER;
+    }
+    if (fit <= HOPELESS_FIT || goal >= 1) break;
+  }
+  return best;
+}
+
+/** Aligns and measures a copy. @param {Code} code @param {Plane} whole @param {import("./search.js").Guess} guess */
+function refine(code, whole, { frame: guessed, mirrored }) {
   const factor = reduction((guessed.width * whole.width) / code.columns);
   const grey = reduced(whole, factor);
-  if (mirrored) mirror(grey);
   const width = whole.width / factor;
   const height = whole.height / factor;
-  const { frame, gain } = align(code, grey, scaled(guessed, width, height), goal);
-  const { values, contrast } = measure(code, grey, frame);
-  const seen = visible(code, grey, frame);
+  const alignment = align(code, mirrored ? mirrorImage(grey) : grey, scaled(guessed, width, height), false);
+  const { values, contrast, seen, frame, gain } = alignment;
   if (mirrored) frame.x = grey.width - frame.x - frame.width;
   return {
     values: values.map((value) => value * gain),
@@ -48,7 +64,7 @@ function tryGuess(code, whole, { frame: guessed, mirrored }, goal) {
     seen,
     mirrored,
     frame: scaled(frame, 1 / width, 1 / height),
-    fit: fitOf(code, values, seen),
+    fit: fitOf(code, alignment),
     pixels: (frame.width * factor) / code.columns,
   };
 }
@@ -132,13 +148,9 @@ export function compare(code, picture) {
     return { outcome: "unknown", regions: [] };
   const factor = reduction(SMALLEST_SCALE * cell);
   const grey = reduced(picture, factor);
-  let best;
-  for (const guess of search(code, grey)) {
-    const tried = tryGuess(code, grey, guess, best ? best.fit + CLEARLY_BETTER : HOPELESS_FIT);
-    if (!best || tried.fit > best.fit) best = tried;
-    if (tried.fit <= LEAST_FIT || tried.fit >= FULL_FIT) break;
-  }
-  if (!best) return { outcome: "layout", regions: [] };
+  const guess = bestGuess(code, shrunk(code, grey));
+  if (!guess) return { outcome: "layout", regions: [] };
+  const best = refine(code, grey, guess);
   const frame = scaled(best.frame, (grey.width * factor) / width, (grey.height * factor) / height);
   return judge(code, { ...best, frame, pixels: best.pixels * factor });
 }

@@ -55,14 +55,28 @@ export function measure({ columns, rows }, grey, frame) {
   return { values, contrast };
 }
 
+/** Estimates only the sketch, from one sample for each cell. @type {typeof measure} */
+export function measureSketch({ columns, rows }, grey, frame) {
+  const SIGMA = 0.33;
+  const means = sample(grey, frame, columns, rows, SIGMA);
+  const around = blurred(means).values;
+  const values = new Float64Array(PER_CELL * around.length);
+  const contrast = new Float64Array(around.length);
+  for (let cell = 0; cell < around.length; cell++) {
+    values[PER_CELL * cell] = means.values[cell] - around[cell];
+    contrast[cell] = Math.abs(values[PER_CELL * cell]);
+  }
+  return { values, contrast };
+}
+
 /** @param {number} count @param {number} start @param {number} length @param {number} size */
 function inside(count, start, length, size) {
   const MARGIN = 0.8; // of a cell
   const cell = length / count;
-  return Array.from({ length: count }, (_, i) => {
+  return Uint8Array.from({ length: count }, (_, i) => {
     const first = Math.max(i - 1, 0) + 0.5 - MARGIN;
     const last = Math.min(i + 1, count - 1) + 0.5 + MARGIN;
-    return start + first * cell > 0 && start + last * cell < size;
+    return Number(start + first * cell > 0 && start + last * cell < size);
   });
 }
 
@@ -76,10 +90,8 @@ export function visible({ columns, rows }, grey, frame) {
   const down = inside(rows, frame.y, frame.height, grey.height);
   const seen = new Uint8Array(columns * rows);
   for (let y = 0; y < rows; y++) {
-    for (let x = 0; x < columns; x++) {
-      const corner = Math.min(x, columns - 1 - x) + Math.min(y, rows - 1 - y) < 2;
-      seen[y * columns + x] = Number(!corner && across[x] && down[y]);
-    }
+    const corner = Math.max(2 - Math.min(y, rows - 1 - y), 0);
+    if (down[y]) seen.set(across.subarray(corner, columns - corner), y * columns + corner);
   }
   return seen;
 }

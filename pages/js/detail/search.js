@@ -1,7 +1,7 @@
 // Finding the signed picture in a copy to within half a cell.
 import { probesOf, signOf } from "./code.js";
 import { PER_CELL } from "./measure.js";
-import { newPlane, sample, scaled } from "./plane.js";
+import { newPlane, rowOf, sample, scaled } from "./plane.js";
 
 /** @typedef {import("./code.js").Code} Code */
 /** @typedef {import("./plane.js").Plane} Plane */
@@ -15,45 +15,45 @@ const LEAST_SCORE = 0.15;
 const NEAR_BEST = 0.8;
 const PROBES_AT_ONCE = 16;
 const MAX_GUESSES = 3;
+const LEVELS = 127;
+const { imul } = Math;
 
 /** Returns the width of the largest frame that fits into a picture. @param {Code} code @param {{width: number, height: number}} size */
 export const fitting = (code, { width, height }) => Math.min(width, height * code.aspect);
 
-/** Returns the sum of all values above and to the left of each corner between pixels. @param {Plane} plane */
-function summed({ values, width, height }) {
-  const sums = newPlane(width + 1, height + 1);
-  for (let y = 0; y < height; y++) {
-    for (let x = 0, line = 0, at = (y + 1) * sums.width + 1; x < width; x++, at++) {
-      line += values[y * width + x];
-      sums.values[at] = sums.values[at - sums.width] + line;
-    }
+/** @param {Float64Array} sums @param {Float64Array} above @param {Float64Array} values */
+function sumRow(sums, above, values) {
+  for (let x = 0, line = 0; x < values.length; x++) {
+    line += values[x];
+    sums[x + 1] = above[x + 1] + line;
   }
+}
+
+/** Returns the sum of all values above and to the left of each corner between pixels. @param {Plane} plane */
+function summed(plane) {
+  const sums = newPlane(plane.width + 1, plane.height + 1);
+  for (let y = 0; y < plane.height; y++) sumRow(rowOf(sums, y + 1), rowOf(sums, y), rowOf(plane, y));
   return sums;
 }
 
-/** Returns the mean of the part of a square that lies inside the picture. @param {Plane} sums @param {number} x @param {number} y @param {number} side */
-function meanOf({ values, width, height }, x, y, side) {
-  const left = Math.max(x, 0);
-  const right = Math.min(x + side, width - 1);
-  const top = Math.max(y, 0);
-  const bottom = Math.min(y + side, height - 1);
-  const sum = values[bottom * width + right] - values[bottom * width + left] - values[top * width + right];
-  return (sum + values[top * width + left]) / ((right - left) * (bottom - top));
-}
-
 /**
- * Returns a picture's own sketch for a cell of side pixels at every pixel, inside a margin of zeros.
- * @param {Plane} sums @param {number} side @param {number} margin @param {number} unit
+ * Draws one row of a picture's own sketch, for a cell of side pixels at every pixel.
+ * @param {Int8Array} out @param {Plane} sums @param {number} y @param {number} side @param {number} unit
  */
-function sketchOf(sums, side, margin, unit) {
-  const sketch = newPlane(sums.width - 1 + 2 * margin, sums.height - 1 + 2 * margin);
-  for (let y = 0; y < sums.height - side; y++) {
-    for (let x = 0, at = (y + margin) * sketch.width + margin; x < sums.width - side; x++, at++) {
-      const lighter = meanOf(sums, x, y, side) - meanOf(sums, x - side, y - side, 3 * side);
-      sketch.values[at] = lighter / (Math.abs(lighter) + unit / 2);
-    }
+function sketchRow(out, { values, width, height }, y, side, unit) {
+  const top = y * width;
+  const bottom = top + side * width;
+  const above = Math.max(y - side, 0) * width;
+  const below = Math.min(y + 2 * side, height - 1) * width;
+  const rows = (below - above) / width;
+  for (let x = 0; x < width - side; x++) {
+    const left = x > side ? x - side : 0;
+    const right = x + 2 * side < width ? x + 2 * side : width - 1;
+    const cell = values[bottom + x + side] - values[bottom + x] - values[top + x + side] + values[top + x];
+    const around = values[below + right] - values[below + left] - values[above + right] + values[above + left];
+    const lighter = cell / (side * side) - around / ((right - left) * rows);
+    out[x] = (LEVELS * lighter) / (Math.abs(lighter) + unit / 2);
   }
-  return sketch;
 }
 
 /** Returns the pixels, half a cell apart, at which a frame may begin. @param {number} length @param {number} cell @param {number} size */
@@ -64,31 +64,27 @@ function positions(length, cell, size) {
 }
 
 /**
- * Returns how well the probes agree with the copy at a position, or 0 as soon as they cannot reach the floor.
- * @param {Float64Array} sketch @param {number} at @param {Int32Array} offsets @param {Float64Array} signs @param {number} floor
+ * Returns the sum of the probes at a position, or 0 as soon as a batch of them stays below its limit.
+ * @param {Int8Array} sketch @param {number} at @param {Int32Array} offsets @param {Int8Array} signs @param {Int32Array} limits
  */
-function scoreAt(sketch, at, offsets, signs, floor) {
-  const CHANCE = 1.3;
+function sumAt(sketch, at, offsets, signs, limits) {
   let sum = 0;
-  let i = 0;
-  while (i + PROBES_AT_ONCE <= offsets.length) {
+  for (let i = 0, batch = 0; batch < limits.length; batch++) {
     // Most of a search's time goes here, and four independent products are faster than one.
     for (const end = i + PROBES_AT_ONCE; i < end; i += 4) {
-      const first = signs[i] * sketch[at + offsets[i]] + signs[i + 1] * sketch[at + offsets[i + 1]];
-      const second = signs[i + 2] * sketch[at + offsets[i + 2]] + signs[i + 3] * sketch[at + offsets[i + 3]];
-      sum += first + second;
+      const first = imul(signs[i], sketch[at + offsets[i]]) + imul(signs[i + 1], sketch[at + offsets[i + 1]]);
+      const second = imul(signs[i + 2], sketch[at + offsets[i + 2]]) + imul(signs[i + 3], sketch[at + offsets[i + 3]]);
+      sum = (sum + first + second) | 0;
     }
-    if (sum < i * floor - CHANCE * Math.sqrt(i)) return 0;
+    if (sum < limits[batch]) return 0;
   }
-  for (; i < offsets.length; i++) sum += signs[i] * sketch[at + offsets[i]];
-  return sum / offsets.length;
+  return sum;
 }
 
 /** The state of one search. */
 class Searcher {
   floor = LEAST_SCORE;
   side = 0;
-  sketch = newPlane(0, 0);
 
   /** @param {Code} code @param {Plane} small */
   constructor(code, small) {
@@ -96,41 +92,77 @@ class Searcher {
     this.small = small;
     this.sums = summed(small);
     this.cells = Int32Array.from(probesOf(code));
-    this.signs = Float64Array.from(this.cells, (cell) => signOf(code, PER_CELL * cell));
+    // The last batch is filled up with probes whose sign is zero.
+    this.limits = new Int32Array(Math.ceil(this.cells.length / PROBES_AT_ONCE));
+    this.offsets = new Int32Array(this.limits.length * PROBES_AT_ONCE);
+    this.signs = new Int8Array(this.offsets.length);
+    this.signs.set(this.cells.map((cell) => signOf(code, PER_CELL * cell)));
     const cells = OVERHANG * Math.max(code.columns, code.rows) + 2;
     this.margin = Math.floor(cells * SEARCH_PIXELS * LARGEST_SCALE * 1.25) + 1;
+    this.stride = small.width + 2 * this.margin;
+    this.sketch = new Int8Array(this.stride * (small.height + 2 * this.margin));
+    this.setFloor(LEAST_SCORE);
   }
 
-  /** Returns where each probe lies in the sketch. @param {number} cellWidth @param {number} cellHeight @param {boolean} mirrored */
-  offsets(cellWidth, cellHeight, mirrored) {
+  /** Sets the score that a position must reach, and with it the limit after each full batch. @param {number} floor */
+  setFloor(floor) {
+    const CHANCE = 1.3;
+    this.floor = floor;
+    for (let batch = 0, n = PROBES_AT_ONCE; n <= this.cells.length; batch++, n += PROBES_AT_ONCE) {
+      this.limits[batch] = Math.ceil(LEVELS * (n * floor - CHANCE * Math.sqrt(n)));
+    }
+  }
+
+  /** Draws the copy's sketch inside a margin of zeros. @param {number} side */
+  drawSketch(side) {
+    const { sketch, sums, margin, stride } = this;
+    this.side = side;
+    sketch.fill(0);
+    for (let y = 0; y < sums.height - side; y++) {
+      sketchRow(sketch.subarray((y + margin) * stride + margin), sums, y, side, this.code.sketchUnit);
+    }
+  }
+
+  /** Notes where each probe lies in the sketch. @param {number} cellWidth @param {number} cellHeight @param {boolean} mirrored */
+  placeProbes(cellWidth, cellHeight, mirrored) {
+    const { cells, offsets, side, margin, stride } = this;
     const { columns } = this.code;
-    return this.cells.map((cell) => {
-      const column = mirrored ? columns - 1 - (cell % columns) : cell % columns;
-      const x = Math.trunc((column + 0.5) * cellWidth - this.side / 2 + 0.5);
-      const y = Math.trunc((Math.floor(cell / columns) + 0.5) * cellHeight - this.side / 2 + 0.5);
-      return (y + this.margin) * this.sketch.width + x + this.margin;
-    });
+    const last = columns - 1;
+    for (let i = 0; i < cells.length; i++) {
+      const column = Math.abs((mirrored ? last : 0) - (cells[i] % columns));
+      const x = Math.trunc((column + 0.5) * cellWidth - side / 2 + 0.5);
+      const y = Math.trunc((Math.floor(cells[i] / columns) + 0.5) * cellHeight - side / 2 + 0.5);
+      offsets[i] = (y + margin) * stride + x + margin;
+    }
+    offsets.fill(offsets[0], cells.length);
+  }
+
+  /** Returns the index of the next position in a row whose sum exceeds another, or -1. @param {Int32Array} across @param {number} from @param {number} y @param {number} sum */
+  nextBetter(across, from, y, sum) {
+    const { sketch, offsets, signs, limits, stride } = this;
+    for (let i = from; i < across.length; i++) {
+      if (sumAt(sketch, y * stride + across[i], offsets, signs, limits) > sum) return i;
+    }
+    return -1;
   }
 
   /** Returns the best position for cells of a width. Its score is 0 if none is good enough. @param {number} cellWidth @returns {Guess} */
   atScale(cellWidth) {
     const { code, small } = this;
-    if (Math.round(cellWidth) !== this.side) {
-      this.side = Math.round(cellWidth);
-      this.sketch = sketchOf(this.sums, this.side, this.margin, code.sketchUnit);
-    }
+    if (Math.round(cellWidth) !== this.side) this.drawSketch(Math.round(cellWidth));
     const width = cellWidth * code.columns;
     const height = width / code.aspect;
     const across = positions(width, cellWidth, small.width);
+    const down = positions(height, height / code.rows, small.height);
     let best = { x: 0, y: 0, mirrored: false, score: 0 };
+    let sum = 0;
     for (const mirrored of [false, true]) {
-      const offsets = this.offsets(cellWidth, height / code.rows, mirrored);
-      for (const y of positions(height, height / code.rows, small.height)) {
-        for (let i = 0; i < across.length; i++) {
-          const score = scoreAt(this.sketch.values, y * this.sketch.width + across[i], offsets, this.signs, this.floor);
-          if (score <= best.score) continue;
-          best = { x: across[i], y, mirrored, score };
-          this.floor = Math.max(this.floor, NEAR_BEST * score);
+      this.placeProbes(cellWidth, height / code.rows, mirrored);
+      for (const y of down) {
+        for (let i = this.nextBetter(across, 0, y, sum); i >= 0; i = this.nextBetter(across, i + 1, y, sum)) {
+          sum = sumAt(this.sketch, y * this.stride + across[i], this.offsets, this.signs, this.limits);
+          best = { x: across[i], y, mirrored, score: sum / (LEVELS * this.cells.length) };
+          this.setFloor(Math.max(this.floor, NEAR_BEST * best.score));
         }
       }
     }
@@ -140,11 +172,15 @@ class Searcher {
   }
 }
 
-/** Correlates the sketch with the copy at every scale and half cell, and returns the best guesses. @param {Code} code @param {Plane} grey */
-export function search(code, grey) {
+/** Returns a copy at the size at which it is searched. @param {Code} code @param {Plane} grey */
+export function shrunk(code, grey) {
   const { width, height } = grey;
   const zoom = (SEARCH_PIXELS * code.columns) / fitting(code, grey);
-  const small = sample(grey, { x: 0, y: 0, width, height }, Math.round(width * zoom), Math.round(height * zoom));
+  return sample(grey, { x: 0, y: 0, width, height }, Math.round(width * zoom), Math.round(height * zoom));
+}
+
+/** Correlates the sketch with a shrunk copy at every scale and half cell, and returns the best guesses. @param {Code} code @param {Plane} small */
+export function search(code, small) {
   const searcher = new Searcher(code, small);
   const step = Math.exp(-1 / Math.max(code.columns, code.rows));
   const guesses = [];
