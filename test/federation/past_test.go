@@ -1,8 +1,11 @@
 package federation_test
 
 import (
+	"bytes"
 	"context"
 	"crypto/ed25519"
+	"encoding/base64"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -10,6 +13,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"mirnode/client"
 	"mirnode/cluster"
@@ -192,6 +196,7 @@ func TestHistorySurvivesAPlannedKeyChange(t *testing.T) {
 	w := startWorld(t, cluster.Options{Nodes: 2, Idle: []int{1}, Flags: func(int) []string { return []string{alone} }})
 	d, claims := desk{w, t.TempDir()}, w.claims(3)
 	d.submit(0, claims...)
+	d.awaitObservedAt(0, d.nodeSigner(0), false, time.Now)
 	d.Must(pemfile.WriteKey(filepath.Join(d.dir, "old.pem"), d.loseKey(0)))
 	d.nextLog(0, 2, alone)
 	d.restart(1)
@@ -200,6 +205,45 @@ func TestHistorySurvivesAPlannedKeyChange(t *testing.T) {
 	d.says(0, true, ".", "key", "link", d.Node(0).Domain, "--previous", "old.pem", "--key", d.Node(0).KeyFile)
 	d.awaitClaims([]int{1}, claims...)
 	d.wantNoComplaints(1)
+}
+
+// TestTheDamagedCheckpointOfAnEndedLogIsFetchedAgain matters because a node cannot vouch for a log
+// without its checkpoint, and no newer one will ever arrive.
+func TestTheDamagedCheckpointOfAnEndedLogIsFetchedAgain(t *testing.T) {
+	t.Parallel()
+	d := startPast(t)
+	claims := d.claims(3)
+	d.submit(0, claims...)
+	d.awaitClaims([]int{1, 2}, claims...)
+	d.loseKey(0)
+	d.nextLog(0, 2)
+	d.Await("node2 knows where the log ends", func(context.Context) error {
+		log, err := os.ReadFile(d.Node(1).LogFile)
+		if err == nil && !bytes.Contains(log, []byte("a log has ended")) {
+			err = errors.New("it has not said so")
+		}
+		return err
+	})
+	d.Must(d.Stop(1))
+	ended, file := d.origin(0).String(), filepath.Join(d.Node(1).DataDir, "store", "log.db")
+	data, err := os.ReadFile(file)
+	d.Must(err)
+	// The checkpoint is stored in base64. Its first line becomes zeros.
+	start := base64.StdEncoding.AppendEncode(nil, []byte(ended+"\n"))[:(len(ended)+1)*4/3]
+	damaged := bytes.ReplaceAll(data, start, bytes.Repeat([]byte("A"), len(start)))
+	if bytes.Equal(damaged, data) {
+		t.Fatal("log.db holds no checkpoint to damage")
+	}
+	d.Must(os.WriteFile(file, damaged, 0o600))
+
+	d.restart(1)
+	d.Await("node2 has the checkpoint again", func(ctx context.Context) error {
+		logs, err := d.logs(ctx, 1)
+		if err == nil && !strings.HasPrefix(logs[ended].Checkpoint, ended) {
+			err = fmt.Errorf("it has %s", asJSON(logs[ended]))
+		}
+		return err
+	})
 }
 
 // TestAllEarlierLogsAreFetched gives a node more logs than its descriptors can lead a peer to.

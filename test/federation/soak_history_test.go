@@ -97,6 +97,8 @@ func (s *soak) replaceKey(i int, meanwhile func(old signer)) signer {
 }
 
 func (s *soak) changeKey(i int) *regexp.Regexp {
+	// The old key is withdrawn before it is linked, and it may be only seconds old.
+	s.awaitObservedAt(i, s.nodeSigner(i), false, time.Now)
 	old := s.replaceKey(i, func(signer) {})
 	s.link(i, old, s.nodeSigner(i), time.Now())
 	return nil

@@ -219,17 +219,23 @@ func (w *world) awaitHeld(claims ...*protocol.Claim) {
 func (w *world) awaitObserved(by signer, gone bool, now func() time.Time) {
 	w.t.Helper()
 	for _, i := range w.Running() {
-		w.Await(w.Node(i).Name+" logs what it sees of a key of "+by.domain, func(ctx context.Context) error {
-			report, err := w.Client(i).DomainKeys(ctx, by.domain, "")
-			if err == nil && !slices.ContainsFunc(report.History, func(o client.KeyObservation) bool {
-				return o.Observer == w.Node(i).Domain && o.Fingerprint == (issuerKey{by.key}).fingerprint() &&
-					o.Gone == gone && (gone || now().Sub(o.LastSeen) < time.Hour)
-			}) {
-				err = fmt.Errorf("it has %s", asJSON(report.History))
-			}
-			return err
-		})
+		w.awaitObservedAt(i, by, gone, now)
 	}
+}
+
+// awaitObservedAt is awaitObserved for the i-th node alone.
+func (w *world) awaitObservedAt(i int, by signer, gone bool, now func() time.Time) {
+	w.t.Helper()
+	w.Await(w.Node(i).Name+" logs what it sees of a key of "+by.domain, func(ctx context.Context) error {
+		report, err := w.Client(i).DomainKeys(ctx, by.domain, "")
+		if err == nil && !slices.ContainsFunc(report.History, func(o client.KeyObservation) bool {
+			return o.Observer == w.Node(i).Domain && o.Fingerprint == (issuerKey{by.key}).fingerprint() &&
+				o.Gone == gone && (gone || now().Sub(o.LastSeen) < time.Hour)
+		}) {
+			err = fmt.Errorf("it has %s", asJSON(report.History))
+		}
+		return err
+	})
 }
 
 func (s *story) assert(p *publisher, file string, typ protocol.AssertionType) string {

@@ -12,6 +12,7 @@ import (
 
 	"mirnode/gossip/peers"
 	"mirnode/protocol"
+	"mirnode/store"
 	"mirnode/translog"
 )
 
@@ -164,10 +165,16 @@ func (r *round) considerEnded(ctx context.Context, p peers.Peer, copies []copyOf
 		r.o.Logger.Info("a log has ended", "origin", name, "size", end.Checkpoint.Size, "key",
 			protocol.Fingerprint(end.Key))
 	}
-	if status, _ := r.o.Store.LogStatus(name); status.Processed < end.Checkpoint.Size && !status.Frozen {
+	if status, _ := r.o.Store.LogStatus(name); !holdsAll(status, end.Checkpoint.Size) && !status.Frozen {
 		r.jobs = append(r.jobs, job{origin, end.Checkpoint.Size, copies})
 		r.report(origin, copies, true, "It is being fetched.")
 	}
+}
+
+// holdsAll reports whether so many entries of a log are processed, and under a checkpoint. A damaged
+// checkpoint is forgotten, and without one this node cannot vouch for the log.
+func holdsAll(status store.LogStatus, size uint64) bool {
+	return min(status.Processed, status.Checkpoint.Size) >= size
 }
 
 // followed reports whether an earlier log is pulled like a current one, because its key still speaks
@@ -236,8 +243,8 @@ func (r *round) fetch(ctx context.Context, j job) (grown bool) {
 		cancel()
 		progress := result.Size > before.Processed
 		grown = grown || progress
-		switch {
-		case result.Size >= j.size:
+		switch after, _ := r.o.Store.LogStatus(name); {
+		case holdsAll(after, j.size):
 			delete(r.missing, name)
 			return grown
 		case progress && time.Since(began) > fetchFor:
