@@ -83,17 +83,39 @@ func (s *soak) verifier(origin string) (note.Verifier, error) {
 func (s *soak) replaceKey(i int, meanwhile func(old signer)) signer {
 	s.t.Helper()
 	s.awaitMirrors() // peers vouch only for what they hold
-	old := signer{s.Node(i).Domain, s.loseKey(i)}
+	old := s.nodeSigner(i)
 	for origin := s.origin(i); origin.Epoch > 0; origin.Epoch-- {
 		if s.retiredKeys[origin.String()] == nil {
 			s.retiredKeys[origin.String()] = old.key.Public().(ed25519.PublicKey)
 		}
 	}
+	s.awaitVouchers()
+	s.loseKey(i)
 	s.backups[i] = backup{} // it has the old key
 	meanwhile(old)
 	s.epochs[i]++
 	s.nextLog(i, s.epochs[i], s.flags(i)...)
 	return old
+}
+
+// awaitVouchers waits until each node holds the claims of the logs whose key is gone. One copy of such a
+// log is no quorum, so it does not survive if two of the three nodes lose their data at the same time.
+func (s *soak) awaitVouchers() {
+	s.t.Helper()
+	if len(s.epochs) == 1 {
+		return
+	}
+	var claims []*protocol.Claim
+	for _, p := range s.promises {
+		if p.gone == "" && s.retiredKeys[p.origin] != nil {
+			claims = append(claims, p.claim)
+		}
+	}
+	for i := range s.epochs {
+		s.Await(s.Node(i).Name+" holds the logs whose key is gone", func(ctx context.Context) error {
+			return s.missingClaims(ctx, i, claims, "discovery", "quorum")
+		})
+	}
 }
 
 func (s *soak) changeKey(i int) *regexp.Regexp {

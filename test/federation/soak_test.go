@@ -183,6 +183,7 @@ func soakRound(t *testing.T, random *rand.Rand, nodes int, start func(*soak, *te
 		for n := range nodes { // a flipped bit may matter only some faults later
 			s.operate(n)
 		}
+		s.awaitVouchers()
 		s.happened("  over after %v", time.Since(began).Round(time.Millisecond))
 		faults++
 	}
