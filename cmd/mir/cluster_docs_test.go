@@ -42,13 +42,12 @@ func TestClusterPage(t *testing.T) {
 	if len(lines) != len(published) {
 		t.Fatalf("%d lines, and %d are expected", len(lines), len(published))
 	}
-	// The page stops its cluster in the second block, and goes on with one that runs.
-	script := strings.Replace(blocks[1][1], "kill %1\n", "", 1) + blocks[2][1] + blocks[3][1]
+	script := blocks[1][1] + blocks[2][1] + blocks[3][1]
 	for _, line := range lines {
 		script += line + "\ncp d/published.json after.$((n += 1))\n"
 	}
 	texts := strings.Split(strings.TrimSpace(blocks[5][1]), "\n")
-	script += "mir key new --out news.pem\n" + strings.Join(texts[:len(texts)-1], "\n") + "\ngrep -q _mir-verify.news.test d/published.json\n" +
+	script += strings.Join(texts[:len(texts)-1], "\n") + "\ngrep -q _mir-verify.news.test d/published.json\n" +
 		texts[len(texts)-1] + "\nif grep -q _mir-verify.news.test d/published.json; then exit 1; fi\ngrep -q '\"news.test\"' d/published.json\n"
 	dir := t.TempDir()
 	shell := proctest.Command(t.Context(), t, "bash", "-eu", "-c", "trap 'kill %1; wait %1' EXIT\nn=0\n"+script)

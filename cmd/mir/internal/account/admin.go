@@ -100,7 +100,7 @@ func newInviteCommand() *cobra.Command {
 	return orderEmail("invite EMAIL",
 		"Allow an email address to sign up within 14 days; you must tell the person yourself", "/invite",
 		func(cmd *cobra.Command, done *client.Invited) error {
-			cli.Note(cmd, "Tell them to sign up at %s until %s.", done.URL, done.Expires.Local().Format(time.DateOnly))
+			cli.Note(cmd, "Tell them to sign up at %s by %s.", done.URL, done.Expires.Local().Format(time.DateOnly))
 			return cli.Print(cmd, "invited: %s\n", done.Email)
 		})
 }
