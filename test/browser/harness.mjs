@@ -43,9 +43,12 @@ export function newIssuer(name, domain) {
   return flags;
 }
 
+// The full browser draws its own interface for each context, which costs ten times as much as opening a page.
+const FIND_CHROMIUM = "command -v chromium-headless-shell || command -v chromium";
+
 const browser = await chromium.launch({
   executablePath: process.env.CHROMIUM ??
-    execFileSync("sh", ["-c", "command -v chromium"], { encoding: "utf8" }).trim(),
+    execFileSync("sh", ["-c", FIND_CHROMIUM], { encoding: "utf8" }).trim(),
   args: [
     "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update",
     "--disable-sync",
