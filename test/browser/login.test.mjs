@@ -156,3 +156,15 @@ test("another name of the node leads to its own address", async () => {
   await page.goto(site.replace("node1.localhost", "localhost") + "/login");
   await page.waitForURL(`${site}/login`);
 });
+
+test("the wanted page is remembered across the node's names", async () => {
+  const page = await (await newBrowser()).newPage();
+  await page.goto(`${site.replace("node1.localhost", "localhost")}/sign`, { waitUntil: "commit" });
+  await page.waitForURL(`${site}/login`);
+  await page.getByLabel("Email address").fill("elsewhere@example.org");
+  await press(page, "Email me a link");
+  await see(page, "a link is on its way");
+  await page.goto(await nextLink("elsewhere@example.org"));
+  await press(page, "Continue");
+  await page.waitForURL(`${site}/sign`);
+});

@@ -50,6 +50,7 @@ func (a *API) failPage(c *gin.Context, err error) error {
 // logInView is what the page to log in shows.
 type logInView struct {
 	Signup  accounts.Signup
+	Wanted  string // the page that has sent the person here, if any
 	Email   string // as it was typed
 	Refused *refusedPage
 }
@@ -61,13 +62,13 @@ func (a *API) logInPage(c *gin.Context) error {
 		return nil
 	}
 	auth.Nonce(c) // two tabs that ask at once have the same then
-	return a.WritePage(c, http.StatusOK, pageLogIn, logInView{Signup: a.Accounts.Signup()})
+	return a.WritePage(c, http.StatusOK, pageLogIn, logInView{Signup: a.Accounts.Signup(), Wanted: auth.WantedPage(c)})
 }
 
 // logInAgain shows what is wrong beside the address that was typed.
 func (a *API) logInAgain(c *gin.Context, email string, err error) error {
 	status, refused := a.refusal(c, err)
-	return a.WritePage(c, status, pageLogIn, logInView{a.Accounts.Signup(), email, refused})
+	return a.WritePage(c, status, pageLogIn, logInView{a.Accounts.Signup(), auth.WantedPage(c), email, refused})
 }
 
 // DescribePerson returns what every page shows of the person who is logged in.

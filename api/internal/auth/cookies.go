@@ -53,10 +53,13 @@ func cookieName(c *gin.Context, name string) string {
 
 var portalAddress = regexp.MustCompile(`^/(sign|link|portal(/[a-z-]+)?)(\?[\w=&%+.-]*)?$`)
 
+// WantedPage returns the page that has sent a person to the log-in, or "".
+func WantedPage(c *gin.Context) string { return portalAddress.FindString(ReadCookie(c, ReturnCookie)) }
+
 // ReturnPage returns where a person goes after the log-in.
 func ReturnPage(c *gin.Context) string {
-	page := ReadCookie(c, ReturnCookie)
-	if !portalAddress.MatchString(page) {
+	page := WantedPage(c)
+	if page == "" {
 		return "/account"
 	}
 	DropCookie(c, ReturnCookie)

@@ -1,13 +1,14 @@
 // What the pages share: requests to this node, passkeys, and messages beside what they concern.
 import { element as make, say } from "../../js/dom.js";
 
+const page = element("main").dataset;
+
 // Links and passkeys work at the node's own address alone, whatever other names lead here.
 const home = document.querySelector("link[rel=canonical]");
 if (home instanceof HTMLLinkElement && new URL(home.href).origin !== location.origin) {
-  location.replace(new URL(location.pathname + location.search, home.href));
+  location.replace(new URL(page.wanted ?? location.pathname + location.search, home.href));
 }
 
-const page = element("main").dataset;
 /** The ID of the issuer that the page acts for, or "". */
 export const issuer = page.issuer ?? "";
 
