@@ -113,6 +113,7 @@ test("a recaptioned copy has its caption marked at another node", async (t) => {
   assert.match(await lookUpWith(2, photoCopy), new RegExp(`^.*\\n\\n${published}\\n(.+\\n)*No difference was found`));
   assert.equal(await headlineOf(photoCopy), published);
   await see(phone, "The dashed line shows the part that was compared");
+  await see(phone, "and so can a caption outside the picture");
   assert.equal(await headlineOf(fakeCopy), denied);
   assert.match(await headlineOf(photo), /says this file is theirs/);
   assert.equal(await phone.locator(".headline .addition, .reading > .marked").count(), 0, "the original looks denied");
