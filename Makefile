@@ -124,7 +124,7 @@ soak: test-program ## run the long versions of the tests, and inject a thousand 
 	@rm -f .soak.json .soak-postgres.json
 
 soak-others:
-	@MAKEFLAGS= $(MAKE) --no-print-directory --keep-going --old-file test-program soak-storage soak-programs soak-mutants soak-race
+	@MAKEFLAGS= $(MAKE) --no-print-directory --keep-going --old-file test-program soak-mutants soak-programs soak-race soak-storage
 
 soak-faults: test-program
 	$(SOAK_TEST) -run '^TestSoak$$' -v ./test/federation -soak-faults 1000 -soak-state "$(CURDIR)/.soak.json"
