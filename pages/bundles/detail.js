@@ -22,9 +22,11 @@ function reduceRow(line, values, first, factor) {
 }
 var rowOf = ({ values, width }, y) => values.subarray(y * width, (y + 1) * width);
 function reduced({ values, width, height }, factor) {
-  if (factor === 1) return { values: values instanceof Float64Array ? values : new Float64Array(values), width, height };
+  if (factor === 1)
+    return { values: values instanceof Float64Array ? values : new Float64Array(values), width, height };
   const out = newPlane(Math.floor(width / factor), Math.floor(height / factor));
-  for (let y = 0; y < out.height * factor; y++) reduceRow(rowOf(out, Math.floor(y / factor)), values, y * width, factor);
+  for (let y = 0; y < out.height * factor; y++)
+    reduceRow(rowOf(out, Math.floor(y / factor)), values, y * width, factor);
   return out;
 }
 function mirrorImage({ values, width, height }) {
@@ -494,7 +496,12 @@ function bestGuess(code, small) {
   let goal = HOPELESS_FIT;
   let best;
   for (const guess of search(code, small)) {
-    const alignment = align(code, guess.mirrored ? mirrorImage(small) : small, scaled(guess.frame, width, height), true);
+    const alignment = align(
+      code,
+      guess.mirrored ? mirrorImage(small) : small,
+      scaled(guess.frame, width, height),
+      true
+    );
     const fit = fitOf(code, alignment);
     if (fit > goal) {
       best = { ...guess, frame: scaled(alignment.frame, 1 / width, 1 / height) };
