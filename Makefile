@@ -119,7 +119,7 @@ simulate: ## simulate gossip among a thousand nodes at 5 and 20 records/s (about
 	$(GO) run ./cmd/mir bench simulate
 
 # The faults mostly wait, so they run beside the other parts, which keep the processors busy and take turns.
-soak: test-program ## run the long versions of the tests, and inject a thousand faults (over an hour; the faults resume)
+soak: test-program ## run the long versions of the tests, and inject a thousand faults (over an hour)
 	@$(MAKE) --no-print-directory --jobs 3 --keep-going --old-file test-program soak-faults soak-postgres soak-others
 	@rm -f .soak.json .soak-postgres.json
 
@@ -130,12 +130,12 @@ soak-faults: test-program
 	$(SOAK_TEST) -run '^TestSoak$$' -v ./test/federation -soak-faults 1000 -soak-state "$(CURDIR)/.soak.json"
 
 soak-postgres: test-program
-	$(SOAK_TEST) -run 'UnderFire|OnPostgres' ./node -kills 200 -suite
 	$(SOAK_TEST) -run SoakOnPostgres -v ./test/federation -soak-faults 200 -soak-state "$(CURDIR)/.soak-postgres.json"
 
 soak-storage: test-program
 	$(SOAK_TEST) ./store -thorough -rapid.checks 300
 	$(SOAK_TEST) -run RandomLogs ./gossip/mirror -rapid.checks 300
+	$(SOAK_TEST) -run 'UnderFire|OnPostgres' ./node -kills 200 -suite
 
 soak-programs: test-program
 	scripts/test-deps soak
