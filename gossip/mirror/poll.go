@@ -95,6 +95,10 @@ func (m *Mirror) invalid(domain, format string, args ...any) error {
 
 // checkLog checks one log's checkpoint. It returns false if the planner learns nothing from it.
 func (m *Mirror) checkLog(ctx context.Context, p peers.Peer, h *logAnswer) (planner.Hint, bool, error) {
+	if m.noteNextLog(p, h.Origin) {
+		// A successful poll is evidence that the peer's next log has not begun, so its entries would look backdated.
+		return planner.Hint{}, false, fmt.Errorf("the descriptor for the log %s has not arrived yet", h.Origin)
+	}
 	origin, err := protocol.ParseOrigin(h.Origin)
 	key, ok := m.key(h.Origin)
 	if err != nil || !ok {
