@@ -238,8 +238,9 @@ func (up *testCluster) nodeFlags(plans []peer.Plan) [][]string {
 			"--allow-range=" + up.names.HTTPS().Addr().String() + "/32",
 			"--discovery-min-ttl=" + clusterKeysKept.String(), "--discovery-max-ttl=1h", "--discovery-default-ttl=1h",
 			"--discovery-negative-ttl=1s", "--discovery-failure-ttl=100ms",
-			// a quota that one case can exhaust without affecting others
-			"--discovery-refetch-age=1ms", "--discovery-refetch-every=1s", "--discovery-refetch-burst=60",
+			// One case can exhaust this quota without affecting others. It refills too slowly to
+			// matter to a case that counts look-ups, even on a busy machine.
+			"--discovery-refetch-age=1ms", "--discovery-refetch-every=10s", "--discovery-refetch-burst=60",
 			// The cases share a registrable domain, which gets a 64th of this once it counts as
 			// slow. The cases whose domains hang must not take all of that.
 			"--discovery-max-lookups=4096",
