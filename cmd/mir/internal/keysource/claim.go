@@ -42,7 +42,7 @@ func AddFlags(cmd *cobra.Command) {
 func ForClaims(cmd *cobra.Command) (closableKeys, error) {
 	path, name := cli.Flag(cmd, "keys"), cli.Flag(cmd, "key-name")
 	if path != "" {
-		keys, err := readKeys(cmd, path, name)
+		keys, err := readKeys(cmd, "keys", path, name)
 		if err != nil {
 			return closableKeys{}, err
 		}
@@ -60,18 +60,19 @@ func ForClaims(cmd *cobra.Command) (closableKeys, error) {
 	return closableKeys{live, live, cli.LineWork{PerBlock: 1, Ahead: discovery.DefaultMaxLookups}}, nil
 }
 
-// readKeys reads a file of keys. If name is set, it returns only the key of that name.
-func readKeys(cmd *cobra.Command, path, name string) ([]protocol.DomainKey, error) {
+// readKeys reads the file of keys that a flag names. If name is set, it returns only the key of that
+// name.
+func readKeys(cmd *cobra.Command, flag, path, name string) ([]protocol.DomainKey, error) {
 	data, err := textfile.Read(path, protocol.MaxKeyDocumentBytes)
 	if err != nil {
-		return nil, fmt.Errorf("--keys: %w", err)
+		return nil, fmt.Errorf("--%s: %w", flag, err)
 	}
 	file, err := parseKeyFile(data)
 	if err != nil {
-		return nil, cli.AboutFlag("keys", path, err)
+		return nil, cli.AboutFlag(flag, path, err)
 	}
 	if len(file.Keys) == 0 && !holdsEntries(data) {
-		return nil, cli.WithHint(fmt.Sprintf("--keys %s: the file contains no keys", path),
+		return nil, cli.WithHint(fmt.Sprintf("--%s %s: the file contains no keys", flag, path),
 			"Give a mir.json, as `mir key publish` prints it, or an object that maps names to such entries. From the "+
 				"answer to GET /node, use the value of log.key.")
 	}

@@ -194,7 +194,7 @@ func logKeyArgument(cmd *cobra.Command, value string) ([]LogKey, error) {
 	}
 	switch text := bytes.TrimSpace(data); {
 	case bytes.HasPrefix(text, []byte("{")):
-		entries, err := readKeys(cmd, value, "")
+		entries, err := readKeys(cmd, cli.FlagLogKey, value, "")
 		var keys []LogKey
 		for _, key := range entries {
 			keys = append(keys, LogKey{Key: key})
