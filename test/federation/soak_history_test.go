@@ -133,6 +133,8 @@ func (s *soak) loseKeyAndDisk(i int) *regexp.Regexp {
 
 // stealNodeKey revokes a node's key at a peer. All peers must drop the node until it has a new key.
 func (s *soak) stealNodeKey(i int) *regexp.Regexp {
+	// Peers refuse to revoke a key that is neither published nor in any log, and this one may be only seconds old.
+	s.awaitObservedAt(i, s.nodeSigner(i), false, time.Now)
 	s.replaceKey(i, func(stolen signer) {
 		if len(s.epochs) == 1 {
 			return
