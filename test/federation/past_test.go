@@ -154,6 +154,26 @@ func TestHistorySurvivesALostKey(t *testing.T) {
 	}
 }
 
+// A node caches its list of logs, which must not make it reject a receipt of a log that it has just fetched.
+func TestAnOldReceiptIsAcceptedAsSoonAsItsLogIsHeld(t *testing.T) {
+	t.Parallel()
+	d := startPast(t)
+	claims := d.claims(1)
+	receipt := []byte(d.submit(0, claims...)[0].receipt)
+	d.awaitClaims([]int{1, 2}, claims...)
+	d.loseKey(0)
+	d.nextLog(0, 2)
+	d.Must(d.Start(t.Context(), 3))
+	d.Await("the new node holds the old log", func(ctx context.Context) error {
+		missing := d.missingClaims(ctx, 3, claims, "discovery")
+		verdict, err := d.Client(3).Verify(ctx, receipt, client.VerifyOptions{})
+		if missing == nil && (err != nil || verdict.Result != "ACCEPT") {
+			t.Errorf("the node has the claim, but answers its receipt with %+v, %v", verdict, err)
+		}
+		return missing
+	})
+}
+
 // TestHistorySurvivesAClosedNode removes a node and its domain. A new node that has never heard of
 // it gets its log once two named peers vouch for it, and says what it lacks until then.
 func TestHistorySurvivesAClosedNode(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"mirnode/internal/format/loglist"
 	"mirnode/protocol"
 	"mirnode/store"
+	"mirnode/translog"
 )
 
 const (
@@ -41,9 +42,17 @@ func (k *Keeper) Keys(ctx context.Context, domain string) []ed25519.PublicKey {
 }
 
 // Holds returns the key of a signed checkpoint if the checkpoint is part of a log that this node holds.
+// It does not use the cached list, which may lack a log that has just been fetched.
 func (k *Keeper) Holds(ctx context.Context, signed []byte) (ed25519.PublicKey, bool) {
-	logs, _, _ := k.held(ctx) // the error is about the signature only
-	return loglist.Holds(ctx, logs, k.o.Store.Tiles, signed)
+	name, _ := translog.NoteOrigin(signed) // a malformed one names no log
+	status, _ := k.o.Store.LogStatus(name) // describe refuses the empty status of an unknown log
+	k.own.mu.Lock()
+	l, ok := k.describe(ctx, status)
+	k.own.mu.Unlock()
+	if !ok || k.o.Registry.Blocked(l.Origin.Domain) {
+		return nil, false
+	}
+	return loglist.Holds(ctx, []loglist.Log{l}, k.o.Store.Tiles, signed)
 }
 
 // held returns the logs that this node vouches for, and their signed list.
