@@ -128,6 +128,9 @@ func TestAClaimThatWouldChangeStaysText(t *testing.T) {
 }
 
 func TestEveryClaimReadsExactlyAsItWasWritten(t *testing.T) {
+	// The binary values save 86 bytes. Without lead-ins, the six pieces add 16. Three lengths may need a second
+	// byte: those of the domain, of the metadata, and of a member that stays text because the metadata repeats it.
+	const leastSaved = 86 - 16 - 3
 	var r envelope.Decoded // shared, so that nothing of one claim may show in the next
 	rapid.Check(t, func(t *rapid.T) {
 		binary := func(n int) []byte { return rapid.SliceOfN(rapid.Byte(), n, n).Draw(t, "bytes") }
@@ -160,7 +163,7 @@ func TestEveryClaimReadsExactlyAsItWasWritten(t *testing.T) {
 			t.Fatalf("%s: %v", document, err)
 		}
 		encoded := roundTrip(t, claim, &r)
-		if escaped >= len(values) && (!isPacked(encoded) || len(encoded)-headerBytes > len(document)-70) {
+		if escaped >= len(values) && (!isPacked(encoded) || len(encoded)-headerBytes > len(document)-leastSaved) {
 			t.Fatalf("%s takes %d bytes", document, len(encoded)-headerBytes)
 		}
 	})
