@@ -27,6 +27,7 @@ type closableKeys struct {
 
 type nothingToClose struct{}
 
+// Close does nothing, because keys from a file hold no resources.
 func (nothingToClose) Close() error { return nil }
 
 // AddFlags gives a command the flags that ForClaims reads.

@@ -371,6 +371,7 @@ func (k *LogKeys) foundCosigners(ctx context.Context, c translog.Checkpoint) []s
 	return verifiers
 }
 
+// String returns the cosigner's name and time, and says how to check an unverified cosignature.
 func (c ReportedCosigner) String() string {
 	text := fmt.Sprintf("%s at %s", c.Name, c.Time.Format(time.RFC3339))
 	if !c.Verified {
