@@ -181,6 +181,9 @@ func (c *confirmation) check(copies []*ownCopy, now time.Time) error {
 	if c.enough(copies) {
 		return nil
 	}
+	if len(c.required) == 0 {
+		return fmt.Errorf("%w: no peer has been admitted yet", ErrUnconfirmed)
+	}
 	count, late := c.answered(copies), !now.Before(c.patience)
 	if !c.witness {
 		if late && c.size == 0 && count > 0 {

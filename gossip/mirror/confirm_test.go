@@ -304,3 +304,13 @@ func testANodeRecoversItsEarlierLog(t *testing.T) {
 		t.Errorf("a pull of its present log gives %v", err)
 	}
 }
+
+func TestANodeThatHasAdmittedNobodySaysSo(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newWorld(t).nodeAt(ownOrigin, t.TempDir(), false)
+		err := n.mirror.Confirm(t.Context(), ownOrigin, false)
+		if !errors.Is(err, mirror.ErrUnconfirmed) || !strings.HasSuffix(err.Error(), "no peer has been admitted yet") {
+			t.Errorf("Confirm returned %v", err)
+		}
+	})
+}
