@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/index"
 	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
 )
@@ -96,4 +97,15 @@ func (s *Store) HoldCodesUntilClose() {
 		<-s.quit
 		s.codes.Unlock()
 	}()
+}
+
+// PausedLookUp reports whether the index has a claim. It calls pause after the look-up has begun.
+func (s *Store) PausedLookUp(ctx context.Context, sigHash [32]byte, pause func()) (found bool, err error) {
+	r, err := s.read(ctx)
+	if err != nil {
+		return false, err
+	}
+	defer r.end(&err)
+	pause()
+	return len(r.candidates(&index.Lookup{By: index.ByIDHash, Kind: protocol.KindClaim, Hash: sigHash})) > 0, nil
 }

@@ -68,6 +68,7 @@ func TestProcessesOnPostgres(t *testing.T) {
 		"rebuilt": testFollowerNoticesRebuiltIndex,
 		"merged":  testFollowerReadsWhileTheLeaderMerges,
 		"damage":  testFollowerHasTheLeaderRebuild,
+		"overlap": testLookUpOverlapsARebuild,
 		"declare": testFollowerLearnsDeclarations,
 		"preload": testFollowerPreloadsCodes,
 		"upgrade": testFollowerLeavesTheUpgradeToTheLeader,

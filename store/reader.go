@@ -120,6 +120,9 @@ func (r *reader) end(err *error) {
 			return
 		}
 	}
+	if rebuilding := file.Healthy(); rebuilding != nil { // the look-up may have read an emptied index
+		*err = rebuilding
+	}
 	s.readers.give(r)
 }
 

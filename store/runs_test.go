@@ -243,3 +243,21 @@ func testFollowerHasTheLeaderRebuild(t *testing.T, url string) {
 	}
 	mustHold(t, openProcess(t, url, t.TempDir(), true, o).Store, claims)
 }
+
+// In a database, a rebuild empties the tables that earlier look-ups are still reading.
+func testLookUpOverlapsARebuild(t *testing.T, url string) {
+	seen, claims := make(events, 100), crashClaims(t, 600)
+	leader := openProcess(t, url, t.TempDir(), false, withLog(store.Options{Logger: slog.New(seen)}))
+	mustAppend(t, leader.Store, claims...)
+	until(t, "the filter is filled", leader.Filtered) // or the rebuild could begin too early
+	if err := errors.Join(leader.FlushIndex(t.Context()), leader.server.DB("index", 0).Update(flipABit)); err != nil {
+		t.Fatal(err)
+	}
+	found, err := leader.PausedLookUp(t.Context(), claims[0].SigHash(), func() {
+		meetDamage(t, leader.Store, claims)
+		seen.await("the index has been rebuilt")
+	})
+	if !found && !errors.Is(err, store.ErrIndexing) {
+		t.Errorf("the look-up finds nothing and gives %v, want the claim or ErrIndexing", err)
+	}
+}

@@ -222,9 +222,13 @@ func (x *File) discard() error {
 	return dbfile.SyncDir(x.options.Dir)
 }
 
-// Read reads the index. After damage the index stays suspect.
+// Read reads the index. After damage the index stays suspect. Read also fails if somebody else finds
+// damage meanwhile, because in a database the rebuild empties the tables that fn is reading.
 func (x *File) Read(fn func(tx kv.Tx) error) error {
-	return x.use(x.Glance, fn)
+	if err := x.use(x.Glance, fn); err != nil {
+		return err
+	}
+	return x.Healthy()
 }
 
 // Write writes the index in a transaction. After damage the index stays suspect.

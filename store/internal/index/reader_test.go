@@ -1,6 +1,7 @@
 package index_test
 
 import (
+	"errors"
 	"log/slog"
 	"path/filepath"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/store/internal/dbfile"
 	"mirnode/store/internal/index"
 	"mirnode/store/internal/indexkey"
 	"mirnode/store/internal/logdb"
@@ -66,5 +68,16 @@ func TestReaderMergesMemtablesAndFile(t *testing.T) {
 	})
 	if want := []uint64{5, 4, 3, 1}; err != nil || !slices.Equal(found, want) {
 		t.Errorf("found %v (%v), want %v", found, err, want)
+	}
+}
+
+func TestAReadFailsIfDamageIsFoundMeanwhile(t *testing.T) {
+	file, _ := openFile(t)
+	err := file.Read(func(kv.Tx) error {
+		_ = file.Noted(&kv.CorruptError{File: file.Path, Reason: "another reader has found damage"})
+		return nil
+	})
+	if !errors.Is(err, dbfile.ErrIndexing) {
+		t.Errorf("Read returned %v, want ErrIndexing", err)
 	}
 }
