@@ -104,7 +104,7 @@ func (r *Registry) acceptable(d *protocol.Descriptor, seed bool) error {
 				r.updateAdmitted()
 			}
 			return errKnown
-		case d.Sequence == old.Sequence:
+		case d.Sequence == old.Sequence && !newer(d, old, r.o.Now()) && !newer(old, d, r.o.Now()):
 			return refuse("it published two different descriptors with the sequence number %d", d.Sequence)
 		case !newer(d, old, r.o.Now()):
 			return ErrStale
@@ -139,12 +139,15 @@ func inFuture(sequence uint64, now time.Time) bool {
 
 // newer reports whether a descriptor follows another one of its domain: by its sequence number,
 // which nodes take from their clock (see Self). A node whose clock once ran ahead, and which lost
-// its disk since, starts below the number that its peers know. So where one of the two numbers
-// lies in the future, the time of issue decides; but not against a higher number and a later log,
-// since that time may be wrong too.
+// data since, continues at or below the number that its peers know. So where one of the two numbers
+// lies in the future, the time of issue decides. That time may be wrong too, so the descriptor of a
+// later log needs only a higher number or a later time.
 func newer(d, old *protocol.Descriptor, now time.Time) bool {
-	if d.Sequence > old.Sequence && d.Origin.Epoch > old.Origin.Epoch {
-		return true
+	if d.Origin.Epoch > old.Origin.Epoch {
+		return d.Sequence > old.Sequence || d.Issued.After(old.Issued)
+	}
+	if d.Origin.Epoch < old.Origin.Epoch {
+		return !newer(old, d, now)
 	}
 	if inFuture(max(d.Sequence, old.Sequence), now) && !d.Issued.Equal(old.Issued) {
 		return d.Issued.After(old.Issued)
