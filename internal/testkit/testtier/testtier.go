@@ -1,14 +1,44 @@
-// Package testtier divides the tests into two tiers: `make check` runs the quick ones, and
-// `make test` runs them all.
+// Package testtier divides the tests by what they need.
+//
+// The first tier needs only Go, and `make test` or a plain `go test` runs it. The second tier has the
+// system tests, which run other programs or take long. `make test-system` installs those programs,
+// and turns the tier on with TEST_SYSTEM=1.
 package testtier
 
-import "testing"
+import (
+	"os"
+	"testing"
+)
 
-// Long skips the test under `go test -short`. Call it first in a test that starts processes or takes
-// more than about a second.
+// Variable is the environment variable that turns the system tests on when it is not empty.
+const Variable = "TEST_SYSTEM"
+
+// SystemEnabled reports whether this run includes the system tests.
+func SystemEnabled() bool {
+	return os.Getenv(Variable) != "" && !testing.Short()
+}
+
+// System skips the test unless this run includes the system tests. The reason completes the sentence
+// "This test …", as in "needs root".
+func System(t testing.TB, reason string) {
+	t.Helper()
+	if !SystemEnabled() {
+		t.Skipf("This test %s, so `make test-system` or %s=1 runs it.", reason, Variable)
+	}
+}
+
+// Scenario makes the test a system test because of its length. Call it first in a test that takes
+// more than a few seconds.
+func Scenario(t testing.TB) {
+	t.Helper()
+	System(t, "is a long scenario")
+}
+
+// Long skips the test under `go test -short`, which `make check` uses. Call it first in a test that
+// starts processes or takes more than about a second.
 func Long(t testing.TB) {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("this test is too long for -short; `make test` or `make soak` runs it")
+		t.Skip("This test is too long for -short, so run it without that flag.")
 	}
 }
