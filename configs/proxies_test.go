@@ -17,6 +17,7 @@ import (
 	"mirnode/internal/base/patience"
 	"mirnode/internal/base/wait"
 	"mirnode/internal/testkit/proctest"
+	"mirnode/internal/testkit/testtier"
 )
 
 // rewritten returns a shipped file with each pattern replaced, so that a proxy can run without root,
@@ -47,8 +48,7 @@ func logOfAnOutage(t *testing.T, dir, settings, program string, args ...string) 
 	ctx, stop := context.WithTimeout(t.Context(), patience.Scale(time.Minute))
 	defer stop()
 	var output bytes.Buffer
-	t.Setenv("PATH", os.Getenv("PATH")+":/usr/sbin")
-	proxy := proctest.Command(ctx, t, program, args...)
+	proxy := proctest.Command(ctx, t, testtier.Program(t, program), args...)
 	proxy.Env = []string{"HOME=" + dir}
 	proxy.Stdout, proxy.Stderr = &output, &output
 	if err := proxy.Start(); err != nil {

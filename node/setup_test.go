@@ -16,6 +16,7 @@ import (
 	"mirnode/cluster"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/proctest"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/internal/testkit/tlstest"
 	"mirnode/node"
 )
@@ -40,7 +41,7 @@ func (network *testNetwork) startPebble(t *testing.T, o *operated) *x509.CertPoo
 	settings := writeFile(t, "pebble.json", fmt.Sprintf(`{"pebble": {"listenAddress": %q, "managementListenAddress": %q,
 		"certificate": %q, "privateKey": %q, "tlsPort": %s}}`, listen, management,
 		writeFile(t, "cert.pem", string(certificate)), writeFile(t, "key.pem", string(key)), port))
-	pebble := proctest.Command(t.Context(), t, "pebble", "-config", settings, "-dnsserver", network.names.DNS().String())
+	pebble := proctest.Command(t.Context(), t, testtier.Program(t, "pebble"), "-config", settings, "-dnsserver", network.names.DNS().String())
 	pebble.Env, pebble.Stdout = []string{"PEBBLE_VA_NOSLEEP=1", "PEBBLE_WFE_NONCEREJECT=0"}, t.Output()
 	o.must(pebble.Start())
 	t.Cleanup(func() { _ = pebble.Wait() })

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"os/exec"
 	"reflect"
 	"slices"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"mirnode/assertions/proof"
 	"mirnode/client"
 	"mirnode/internal/format/vindex"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 	"mirnode/translog"
@@ -690,7 +690,7 @@ func TestJavaScriptAgrees(t *testing.T) {
 			},
 		}), append(want, s.verify())
 	}
-	node := exec.CommandContext(t.Context(), "node", "testdata/verify.mjs")
+	node := proctest.NodeJS(t.Context(), t, "testdata/verify.mjs")
 	node.Stdin, node.Stderr = bytes.NewReader(must(json.Marshal(input))), t.Output()
 	var got []*proof.Completeness
 	if out, err := node.Output(); err != nil || json.Unmarshal(out, &got) != nil || len(got) != len(want) {

@@ -35,6 +35,9 @@ func TestMain(m *testing.M) {
 // TestScripts runs the built program as the scripts of testdata/script say. Beside the usual
 // commands they have:
 //
+//	needs PROGRAM…               from here on, this is a system test that runs these programs
+//	scenario                     from here on, this is a system test, because it takes long
+//	loopback                     the script needs all addresses of 127.0.0.0/8
 //	race                         from here on run the program with the race detector, if the tests have it
 //	exits CODE mir …             run the program and check its exit code
 //	filemode MODE FILE           check a file's permissions, in octal
@@ -67,6 +70,7 @@ func TestScripts(t *testing.T) {
 			docs, failed := filepath.Abs(filepath.Join("..", "..", "docs"))
 			err = errors.Join(err, failed)
 			env.Setenv("DOCS", docs)
+			env.Values[scriptTest{}] = env.T()
 			env.Vars = append(env.Vars, patience.Setting())
 			// the program notes there which identities are the user's own
 			home := filepath.Join(env.WorkDir, ".home")
@@ -88,6 +92,9 @@ func TestScripts(t *testing.T) {
 			return err
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
+			"needs":    needsPrograms,
+			"scenario": declares(testtier.Scenario),
+			"loopback": declares(testtier.WholeLoopback),
 			"race":     useRaceDetector,
 			"exits":    exits,
 			"filemode": fileMode,

@@ -7,7 +7,6 @@ import (
 	"bytes"
 	"context"
 	"maps"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -19,6 +18,7 @@ import (
 	"mirnode/conformance/program"
 	"mirnode/conformance/vectors"
 	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 )
 
@@ -78,7 +78,7 @@ func TestVerifiers(t *testing.T) {
 func serve(t *testing.T, options ...string) string {
 	t.Helper()
 	socket := filepath.Join(t.TempDir(), "s")
-	server := exec.CommandContext(context.Background(), "node", append([]string{"serve.mjs", socket}, options...)...)
+	server := proctest.NodeJS(context.Background(), t, append([]string{"serve.mjs", socket}, options...)...)
 	in, err := server.StdinPipe()
 	if err != nil {
 		t.Fatal(err)

@@ -3,7 +3,6 @@ package javascript_test
 import (
 	"bytes"
 	"encoding/json"
-	"os/exec"
 	"testing"
 	"time"
 
@@ -11,6 +10,7 @@ import (
 	"mirnode/conformance/program"
 	"mirnode/internal/base/patience"
 	"mirnode/internal/format/screen"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 )
 
@@ -63,7 +63,7 @@ func TestScreensAgree(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	node := exec.CommandContext(t.Context(), "node", "--input-type=module", "-e", `
+	node := proctest.NodeJS(t.Context(), t, "--input-type=module", "-e", `
 		import { readFileSync } from "node:fs";
 		import { screen } from "../../pages/js/mir/screen.js";
 		console.log(JSON.stringify(JSON.parse(readFileSync(0)).map(([name, text]) => {

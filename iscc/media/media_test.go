@@ -9,13 +9,14 @@ import (
 	"strings"
 	"testing"
 
+	"mirnode/internal/testkit/testtier"
 	"mirnode/iscc"
 	"mirnode/iscc/media"
 )
 
 func run(t *testing.T, program string, args ...string) string {
 	t.Helper()
-	out, err := exec.CommandContext(t.Context(), program, args...).Output()
+	out, err := exec.CommandContext(t.Context(), testtier.Program(t, program), args...).Output()
 	if err != nil {
 		t.Fatal(program, err, "(`make deps` installs what is missing)")
 	}

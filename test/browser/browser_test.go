@@ -17,6 +17,7 @@ import (
 	"mirnode/cluster"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/proctest"
+	"mirnode/internal/testkit/testtier"
 )
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Tests{M: m}.Run()) }
@@ -53,6 +54,7 @@ func receiver(t *testing.T, c *clustertest.Cluster) string {
 }
 
 func runScripts(t *testing.T, pattern string, o cluster.Options) {
+	testtier.System(t, "needs a browser")
 	scripts, err := filepath.Glob(pattern)
 	if err != nil || len(scripts) == 0 {
 		t.Fatal("there are no scripts", err)
@@ -74,7 +76,7 @@ func runScripts(t *testing.T, pattern string, o cluster.Options) {
 			if len(scripts) > 1 {
 				t.Parallel()
 			}
-			run := proctest.Command(t.Context(), t, "node", "--test", "--test-reporter=spec", script)
+			run := proctest.NodeJS(t.Context(), t, "--test", "--test-reporter=spec", script)
 			run.Env = append(os.Environ(), "SITE="+cmp.Or(c.Node(0).AccountsURL, c.Node(0).URL), "MAILS="+mails, "PICTURES="+pictures,
 				"RECEIVER="+receiver(t, c), "PROGRAM="+program, "CLUSTER="+c.State().Dir, "FILES="+t.TempDir(), "OTHER_NODE="+c.Node(o.Nodes-1).URL)
 			run.Env = append(run.Env, fmt.Sprint("PATIENCE_MS=", clustertest.Patience.Milliseconds()))

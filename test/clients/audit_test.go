@@ -24,6 +24,7 @@ import (
 	"mirnode/client"
 	"mirnode/cluster"
 	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testnet"
 	"mirnode/internal/testkit/traces"
 	"mirnode/protocol"
@@ -292,7 +293,7 @@ func TestPrintedWebhook(t *testing.T) {
 	_, source, _ := strings.Cut(string(page), "```js\n")
 	source, _, _ = strings.Cut(source, "```")
 	ctx, cancel := context.WithTimeout(t.Context(), clustertest.Patience)
-	receiver := exec.CommandContext(ctx, tool(t, "node"), "--input-type=module", "-e", source)
+	receiver := proctest.NodeJS(ctx, t, "--input-type=module", "-e", source)
 	receiver.Dir, receiver.Env = t.TempDir(), []string{"PORT=0"}
 	printed, err := receiver.StdoutPipe()
 	c.Must(err, receiver.Start())

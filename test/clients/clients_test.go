@@ -9,6 +9,8 @@ import (
 
 	"mirnode/cluster"
 	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/proctest"
+	"mirnode/internal/testkit/testtier"
 )
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Tests{M: m}.Run()) }
@@ -29,21 +31,15 @@ func TestClients(t *testing.T) {
 	}
 }
 
-// tool finds a program that the tests run, and fails where it is missing: a test that is left out
-// shows nothing.
-func tool(t *testing.T, name string) string {
-	t.Helper()
-	path, err := exec.LookPath(name)
-	if err != nil {
-		t.Fatalf("%s is missing: install what the tests need with scripts/test-deps", name)
-	}
-	return path
-}
-
 // run runs a program in a folder, and gives what it printed on its standard output.
 func run(t *testing.T, dir string, input []byte, name string, args ...string) string {
 	t.Helper()
-	command := exec.CommandContext(t.Context(), tool(t, name), args...)
+	var command *exec.Cmd
+	if name == "node" {
+		command = proctest.NodeJS(t.Context(), t, args...)
+	} else {
+		command = exec.CommandContext(t.Context(), testtier.Program(t, name), args...)
+	}
 	command.Dir, command.Stdin = dir, bytes.NewReader(input)
 	command.Env = append(os.Environ(), "CURL_HOME="+dir)
 	var faults strings.Builder

@@ -66,7 +66,7 @@ func TestPrintedHashing(t *testing.T) {
 		"Python":  {"hash.py", "python3", nil, "HASH"},
 		"browser": {"hash.browser.js", "node", []string{browser}, "HASH"},
 	}
-	tool(t, "shasum") // which the shell runs
+	testtier.Program(t, "shasum") // which the shell runs
 	files := map[string][]byte{"empty": {}, "text": []byte("a picture\r\n"), "bytes": {0, 255, 254, 0, 10, 13, 26},
 		"large": make([]byte, 3<<20+1)}
 	for way, c := range ways {
@@ -117,7 +117,7 @@ func printedName(t *testing.T) string {
 // that host: its address, and the authority of its certificate.
 func publicHost(t *testing.T, nodes *clustertest.Cluster) (dir, host string) {
 	t.Helper()
-	tool(t, "curl") // which the shell runs
+	testtier.Program(t, "curl") // which the shell runs
 	at, err := url.Parse(nodes.Node(0).PublicURL)
 	if err != nil {
 		t.Fatal(err)

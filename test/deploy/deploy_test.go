@@ -35,11 +35,12 @@ func run(t *testing.T, program string, args ...string) string {
 
 // needs returns the program. DEPLOY_TESTS=required turns a skip into a failure.
 func needs(t *testing.T, programs ...string) string {
+	testtier.System(t, "needs root")
 	t.Parallel()
 	root := exec.CommandContext(t.Context(), "unshare", "--mount", "--net", "true").Run() == nil
 	for _, name := range programs {
-		if _, err := exec.LookPath(name); (err != nil || !root) && os.Getenv("DEPLOY_TESTS") != "required" {
-			t.Skip("this needs root, and ", programs, "; `DEPLOY_TESTS=required make test` installs them")
+		if _, err := testtier.Find(name); (err != nil || !root) && os.Getenv("DEPLOY_TESTS") != "required" {
+			t.Skip("this needs root, and ", programs, "; `DEPLOY_TESTS=required make test-system` installs them")
 		}
 	}
 	program, err := clustertest.Program()
@@ -58,7 +59,6 @@ func commandsOf(t *testing.T, page string) (script string) {
 
 // TestEmptyServer boots a new Debian without a network, and follows the pages word for word.
 func TestEmptyServer(t *testing.T) {
-	testtier.Long(t)
 	program, root := needs(t, "mmdebstrap", "systemd-nspawn"), t.TempDir()
 	run(t, "mmdebstrap", "--variant=apt", "--dpkgopt=force-unsafe-io",
 		"--include=systemd-sysv,dbus,ca-certificates,curl,unbound,caddy,age,zstd,nginx-light,nftables,iproute2,pebble", "bookworm", root)
@@ -87,24 +87,21 @@ func TestTheWayToALiveNodeIsShort(t *testing.T) {
 }
 
 func TestCompose(t *testing.T) {
-	testtier.Long(t)
 	run(t, "unshare", "--net", "--mount", "bash", "testdata/compose.sh", needs(t, "dockerd", "busybox"), t.TempDir())
 }
 
 // TestComposeForProduction follows the comment in deploy/node-compose.yml, from an empty host to a restore.
 func TestComposeForProduction(t *testing.T) {
-	testtier.Long(t)
 	program := needs(t, "dockerd", "busybox", "pebble", "unbound")
 	run(t, "unshare", "--net", "--mount", "bash", "testdata/node.sh", program, t.TempDir())
 }
 
 func TestComposeOnPostgres(t *testing.T) {
-	testtier.Long(t)
 	run(t, "unshare", "--net", "--mount", "bash", "testdata/postgres.sh", needs(t, "dockerd", "busybox"), t.TempDir())
 }
 
 func TestInstall(t *testing.T) {
-	testtier.Long(t)
+	testtier.Program(t, "make")
 	t.Parallel()
 	dir := t.TempDir()
 	run(t, "make", "-C", "../..", "install", "PREFIX="+dir, "VERSION=7.8.9")

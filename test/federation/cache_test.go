@@ -6,7 +6,6 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"mirnode/client"
 	"mirnode/cluster"
 	"mirnode/internal/testkit/proctest"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 )
 
@@ -38,10 +38,7 @@ func (w *world) startNginx() string {
 		location / { proxy_pass ` + w.Node(0).URL + `; add_header X-Cache $upstream_cache_status always;
 		` + regexp.MustCompile(`proxy_cache_bypass .*`).ReplaceAllString(blocks[1][1], "") + "}}}"
 	w.Must(os.WriteFile(filepath.Join(dir, "settings"), []byte(settings), 0o600))
-	program, err := exec.LookPath("nginx")
-	if err != nil {
-		program = "/usr/sbin/nginx" // `make deps` installs it
-	}
+	program := testtier.Program(w.t, "nginx")
 	nginx := proctest.Command(w.t.Context(), w.t, program, "-p", dir, "-e", "stderr", "-c", dir+"/settings")
 	nginx.Stderr = w.t.Output()
 	w.Must(free.Close(), nginx.Start())

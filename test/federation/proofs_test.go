@@ -18,6 +18,7 @@ import (
 	"mirnode/client"
 	"mirnode/cluster"
 	"mirnode/internal/format/vindex"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/protocol"
 )
 
@@ -214,7 +215,7 @@ func (p *proving) scriptFinds(page, want string) {
 		const page = await text(process.stdin);
 		const { domain, withdrawn, ignored = 0 } = (await verifySaved(page, savedKeys(page))).assertions[0].decided;
 		console.log(domain, Boolean(withdrawn), ignored + "");`
-	node := exec.CommandContext(p.t.Context(), "node", "--input-type=module", "--eval", script)
+	node := proctest.NodeJS(p.t.Context(), p.t, "--input-type=module", "--eval", script)
 	node.Stdin = strings.NewReader(page)
 	if got, err := node.CombinedOutput(); err != nil || string(got) != want+"\n" {
 		p.t.Errorf("mir.js finds %s (%v), want %s", got, err, want)

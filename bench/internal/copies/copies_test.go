@@ -17,7 +17,7 @@ import (
 func ffmpeg(t *testing.T, source, flags, path string) {
 	t.Helper()
 	args := slices.Concat([]string{"-v", "error", "-f", "lavfi", "-i", source}, strings.Fields(flags), []string{path})
-	if said, err := exec.CommandContext(t.Context(), "ffmpeg", args...).CombinedOutput(); err != nil {
+	if said, err := exec.CommandContext(t.Context(), testtier.Program(t, "ffmpeg"), args...).CombinedOutput(); err != nil {
 		t.Fatalf("ffmpeg: %v: %s", err, said)
 	}
 }
@@ -70,7 +70,7 @@ func TestChromiumSeesTheFramesThatFFmpegSees(t *testing.T) {
 	// The picture moves so fast that the next frame has another code. It is stored on its side.
 	stored, video := filepath.Join(dir, "stored.mp4"), sample{row: "copy", path: filepath.Join(dir, "turned.mp4")}
 	ffmpeg(t, clouds("1")+",scroll=h=0.019", "-t 2 -preset ultrafast", stored)
-	turn := exec.CommandContext(t.Context(), "ffmpeg", "-i", stored,
+	turn := exec.CommandContext(t.Context(), testtier.Program(t, "ffmpeg"), "-i", stored,
 		"-c", "copy", "-metadata:s:v", "rotate=90", video.path)
 	if said, err := turn.CombinedOutput(); err != nil {
 		t.Fatalf("ffmpeg: %v: %s", err, said)

@@ -7,12 +7,12 @@ import (
 	"image"
 	"math"
 	"os"
-	"os/exec"
 	"slices"
 	"sync"
 	"testing"
 
 	"mirnode/internal/format/detail"
+	"mirnode/internal/testkit/proctest"
 )
 
 var update = flag.Bool("update", false, "write testdata/vectors.json again")
@@ -179,7 +179,7 @@ func inJavaScript(t *testing.T, code []byte) (v vectors) {
 		pictures = append(pictures, c.picture)
 	}
 	input, _ := json.Marshal(map[string]any{"code": code, "pictures": pictures})
-	node := exec.CommandContext(t.Context(), "node", "testdata/vectors.mjs")
+	node := proctest.NodeJS(t.Context(), t, "testdata/vectors.mjs")
 	node.Stdin, node.Stderr = bytes.NewReader(input), os.Stderr
 	if out, err := node.Output(); err != nil || json.Unmarshal(out, &v) != nil {
 		t.Fatalf("node: %v, and it printed %s", err, out)

@@ -4,11 +4,11 @@ import (
 	"bytes"
 	"encoding/json"
 	"os"
-	"os/exec"
 	"slices"
 	"testing"
 
 	"mirnode/internal/format/labels"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 )
 
@@ -42,7 +42,7 @@ func TestVectors(t *testing.T) {
 
 func TestJavaScriptPassesTheVectors(t *testing.T) {
 	testtier.Long(t)
-	if out, err := exec.CommandContext(t.Context(), "node", "testdata/vectors.mjs").CombinedOutput(); err != nil {
+	if out, err := proctest.NodeJS(t.Context(), t, "testdata/vectors.mjs").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 }

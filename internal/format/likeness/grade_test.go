@@ -5,11 +5,11 @@ import (
 	"encoding/json"
 	"image"
 	"os"
-	"os/exec"
 	"slices"
 	"testing"
 
 	"mirnode/internal/format/likeness"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/iscc"
 )
@@ -72,7 +72,7 @@ func TestJavaScriptGivesTheSameGrades(t *testing.T) {
 	testtier.Long(t)
 	t.Parallel()
 	data, vectors := readVectors(t)
-	node := exec.CommandContext(t.Context(), "node", "testdata/grades.mjs")
+	node := proctest.NodeJS(t.Context(), t, "testdata/grades.mjs")
 	node.Stdin, node.Stderr = bytes.NewReader(data), os.Stderr
 	out, err := node.Output()
 	var got []graded

@@ -6,11 +6,11 @@ import (
 	"image"
 	"maps"
 	"os"
-	"os/exec"
 	"slices"
 	"testing"
 
 	"mirnode/internal/format/likeness"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/iscc"
 )
@@ -49,7 +49,7 @@ func TestJavaScriptChoosesTheSameCodes(t *testing.T) {
 	}
 
 	data, _ := json.Marshal(inputs)
-	node := exec.CommandContext(t.Context(), "node", "testdata/codes.mjs")
+	node := proctest.NodeJS(t.Context(), t, "testdata/codes.mjs")
 	node.Stdin, node.Stderr = bytes.NewReader(data), os.Stderr
 	out, err := node.Output()
 	var made struct {

@@ -3,11 +3,11 @@ package sourcelink_test
 import (
 	"encoding/json"
 	"os"
-	"os/exec"
 	"strings"
 	"testing"
 
 	"mirnode/internal/format/sourcelink"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 )
 
@@ -57,7 +57,7 @@ func TestAmbiguousAddressesStayText(t *testing.T) {
 
 func TestJavaScriptPassesTheVectors(t *testing.T) {
 	testtier.Long(t)
-	if out, err := exec.CommandContext(t.Context(), "node", "testdata/vectors.mjs").CombinedOutput(); err != nil {
+	if out, err := proctest.NodeJS(t.Context(), t, "testdata/vectors.mjs").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"runtime"
 	"strconv"
 	"sync"
+
+	"mirnode/internal/testkit/testtier"
 )
 
 // programVariable names the variable with the path of a program that is built already: `make test`
@@ -27,6 +29,9 @@ var built struct {
 // build a program share the compiled packages.
 func Program() (string, error) {
 	built.once.Do(func() {
+		if built.err = testtier.RegisterSources(); built.err != nil {
+			return
+		}
 		if built.path = os.Getenv(programVariable); built.path != "" {
 			return
 		}

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/miekg/dns"
+
+	"mirnode/internal/testkit/testtier"
 )
 
 // NegativeTTL is the negative TTL in the zones' SOA records, in seconds.
@@ -62,7 +64,7 @@ func (b *Bind) AddTXT(t testing.TB, zone, name, value string) {
 
 func startBind(t testing.TB, options string, zones []Zone) *Bind {
 	t.Helper()
-	named := binary(t, "named", "bind9")
+	named := serverProgram(t, "named")
 	dir := t.TempDir()
 	b := &Bind{Zones: zones}
 	var conf strings.Builder
@@ -95,9 +97,9 @@ controls { };
 func sign(t testing.TB, file string, z Zone) (anchor string) {
 	t.Helper()
 	keys := t.TempDir()
-	name := run(t, binary(t, "dnssec-keygen", "bind9-dnsutils"), "-q", "-K", keys, "-a", "ECDSAP256SHA256", "-f",
+	name := run(t, testtier.Program(t, "dnssec-keygen"), "-q", "-K", keys, "-a", "ECDSAP256SHA256", "-f",
 		"KSK", z.Name)
-	run(t, binary(t, "dnssec-signzone", "bind9-utils"), "-q", "-S", "-z", "-O", "full", "-K", keys, "-d", keys,
+	run(t, testtier.Program(t, "dnssec-signzone"), "-q", "-S", "-z", "-O", "full", "-K", keys, "-d", keys,
 		"-o", z.Name, "-f", file, file)
 	if z.Spoil != nil {
 		text, err := os.ReadFile(file)

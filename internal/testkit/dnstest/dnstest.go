@@ -10,7 +10,9 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"sync"
 	"syscall"
@@ -19,6 +21,7 @@ import (
 
 	"mirnode/internal/base/patience"
 	"mirnode/internal/testkit/proctest"
+	"mirnode/internal/testkit/testtier"
 )
 
 const (
@@ -30,17 +33,19 @@ const (
 	startTries = 3
 )
 
-// binary returns the path of a program, and fails the test if it is not installed.
-func binary(t testing.TB, name, debianPackage string) string {
+// serverProgram returns the path of a DNS server that can work in a temporary folder. An AppArmor
+// profile confines the system's service to its own folders, and applies to the installed path. Where
+// there is one, the test runs a private copy of the program, and the profile stays as it is.
+func serverProgram(t testing.TB, name string) string {
 	t.Helper()
-	for _, path := range []string{name, "/usr/sbin/" + name, "/usr/local/sbin/" + name} {
-		if found, err := exec.LookPath(path); err == nil {
-			return found
-		}
+	installed := testtier.Program(t, name)
+	if _, err := os.Stat("/etc/apparmor.d/" + strings.ReplaceAll(installed[1:], "/", ".")); err != nil {
+		return installed
 	}
-	t.Fatalf("%s is not installed; these tests need it (Debian: apt-get install %s; `make test` does that)",
-		name, debianPackage)
-	return ""
+	// If this process wrote the copy, a concurrent fork could keep it open and prevent its start.
+	private := filepath.Join(t.TempDir(), name)
+	run(t, "cp", installed, private)
+	return private
 }
 
 // run runs a program, and fails the test with its output if the program fails.

@@ -38,7 +38,7 @@ func StartSilentUnbound(t testing.TB, behind *Bind, ca *tlstest.CA, lame ...stri
 
 func startUnbound(t testing.TB, behind *Bind, ca *tlstest.CA, options string, lame []string) *Unbound {
 	t.Helper()
-	unbound := binary(t, "unbound", "unbound")
+	unbound := serverProgram(t, "unbound")
 	dir := t.TempDir()
 	u := &Unbound{ServerName: "resolver.example"}
 	cert, key := ca.PEM(t, tlstest.Leaf{Names: []string{u.ServerName}})

@@ -15,6 +15,7 @@ import (
 	"mirnode/internal/base/patience"
 	"mirnode/internal/base/wait"
 	"mirnode/internal/testkit/proctest"
+	"mirnode/internal/testkit/testtier"
 )
 
 // CrashBackend sends SIGKILL to the one backend of the primary that meets a condition on
@@ -76,11 +77,7 @@ default_pool_size = 60
 %s
 `, p.dir, 5430+p.primary, dir, settings)
 	p.must(os.WriteFile(file, []byte(text), 0o644)) //nolint:gosec // PgBouncer may run as another user
-	program, err := exec.LookPath("pgbouncer")
-	if err != nil {
-		program = "/usr/sbin/pgbouncer" // not in the PATH of Debian's ordinary users
-	}
-	p.background(p.command(program, file))
+	p.background(p.command(testtier.Program(p.t, "pgbouncer"), file))
 	for end := time.Now().Add(patience.Scale(time.Minute)); ; {
 		conn, err := new(net.Dialer).DialContext(p.t.Context(), "unix", filepath.Join(dir, ".s.PGSQL.6432"))
 		if err == nil {
