@@ -117,11 +117,12 @@ function greyOf(picture) {
   let border;
   for (let from = 0; from < height; from += STRIP) {
     context.fillRect(0, 0, width, STRIP + 1);
-    context.drawImage(picture, 0, from, width, STRIP, 0, 0, width, STRIP);
+    const rows = Math.min(STRIP, height - from); // WebKit loses a strip that overhangs the picture
+    context.drawImage(picture, 0, from, width, rows, 0, 0, width, rows);
     const data = pixelsOf(context);
     const pixels = new Int32Array(data.buffer);
     border ??= pixels[0];
-    for (let y = from, i = 0; y < Math.min(from + STRIP, height); y++, i += width) {
+    for (let y = from, i = 0; y < from + rows; y++, i += width) {
       greyRow(values.subarray(y * width, (y + 1) * width), data, i);
       const { start, end } = insideBorder(pixels.subarray(i, i + width), border);
       if (end === 0) continue;
