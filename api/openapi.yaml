@@ -5429,6 +5429,8 @@ paths:
           content:
             text/css: {schema: {type: string}}
             image/svg+xml: {schema: {type: string}}
+            image/jpeg: {}
+            image/png: {}
             application/json:
               schema: {type: object}
               examples:

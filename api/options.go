@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"io"
+	"io/fs"
 	"log/slog"
 	"net/netip"
 	"time"
@@ -70,6 +71,9 @@ type Options struct {
 	// LookupURL is the base of the links that pages pass on; "": where the request went. Contact is the operator's
 	// mailto: or https: address; "" for none.
 	LookupURL, Contact string
+	// Examples is a folder of pictures that the front page offers for a look-up, or nil for none. The
+	// page shows the first six JPEG and PNG files of at most 1 MiB.
+	Examples fs.FS
 
 	// Origin names the node's local log, which the store keeps; zero for a node without one. LogKey
 	// is the verifier key of its checkpoints, and Witness that of the node's cosignatures, both as

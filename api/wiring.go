@@ -120,7 +120,7 @@ func (a *API) build() []wire.Route {
 	// The pages and the operator's listener show what the other parts know.
 	pages := &web.API{
 		Wire: a.wire, Limit: a.limit, Now: o.Now, Store: o.Store, Assertions: has.typed,
-		Claims: claims, Prefixes: has.prefixes,
+		Claims: claims, Prefixes: has.prefixes, Examples: o.Examples,
 		Codes: assertions, Prover: rules.prover, LocalLog: status, Peers: peers, KeyHistory: o.KeyHistory,
 		LogOrigin: logOrigin, LogKey: o.LogKey, Contact: o.Contact, Software: software, Started: started,
 	}

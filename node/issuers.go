@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"os"
 	"slices"
 	"time"
 
@@ -183,6 +184,9 @@ func (p *parts) tellOfNamesake(id string, later client.Namesake) {
 func (p *parts) addIssuing(o *api.Options) {
 	o.Assertions, o.Withheld = p.issuing.assertions, p.issuing.withheld
 	o.Contact = p.config.ContactURL()
+	if p.config.ExamplesDir != "" {
+		o.Examples = os.DirFS(p.config.ExamplesDir)
+	}
 	if p.config.LookupURL != "" || o.Network != "development" { // no browser finds the domains of a local cluster
 		o.LookupURL = p.config.LookupBase()
 	}

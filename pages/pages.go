@@ -44,6 +44,8 @@ type Lookup struct {
 	Site
 	Wrong  string  // what was searched for, if it did not lead to one page
 	Answer *Answer // what there is to say about that; nil for nothing
+	// Examples has the file names of the pictures that the page offers, each at /static/example-NAME.
+	Examples []string
 }
 
 // Refusal says why there is no page.
@@ -62,7 +64,7 @@ func Templates() *template.Template {
 	scripts, _ := json.Marshal(words.With("js.", "type.", "caution.", "speaker.")) // texts
 	return template.Must(template.New("").Funcs(template.FuncMap{
 		"t": words.Text, "time": words.Time, "scriptWords": func() string { return string(scripts) },
-		"list": func(values ...any) []any { return values }, "fullStop": fullStop,
+		"list": func(values ...any) []any { return values }, "fullStop": fullStop, "example": exampleOf,
 	}).Funcs(directoryFuncs).ParseFS(embedded, "html/*.html"))
 }
 

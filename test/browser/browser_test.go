@@ -59,10 +59,6 @@ func runScripts(t *testing.T, pattern string, o cluster.Options) {
 	if err != nil || len(scripts) == 0 {
 		t.Fatal("there are no scripts", err)
 	}
-	pictures, err := filepath.Abs("../../bin/pictures")
-	if err != nil {
-		t.Fatal(err)
-	}
 	c := clustertest.Start(t, o)
 	c.Must(c.Announce()) // for `mir cluster kill`
 	program, err := clustertest.Program()
@@ -76,18 +72,31 @@ func runScripts(t *testing.T, pattern string, o cluster.Options) {
 			if len(scripts) > 1 {
 				t.Parallel()
 			}
-			run := proctest.NodeJS(t.Context(), t, "--test", "--test-reporter=spec", script)
-			run.Env = append(os.Environ(), "SITE="+cmp.Or(c.Node(0).AccountsURL, c.Node(0).URL), "MAILS="+mails, "PICTURES="+pictures,
-				"RECEIVER="+receiver(t, c), "PROGRAM="+program, "CLUSTER="+c.State().Dir, "FILES="+t.TempDir(), "OTHER_NODE="+c.Node(o.Nodes-1).URL)
-			run.Env = append(run.Env, fmt.Sprint("PATIENCE_MS=", clustertest.Patience.Milliseconds()))
+			settings := []string{
+				"SITE=" + cmp.Or(c.Node(0).AccountsURL, c.Node(0).URL), "OTHER_NODE=" + c.Node(o.Nodes-1).URL,
+				"MAILS=" + mails, "RECEIVER=" + receiver(t, c), "PROGRAM=" + program, "CLUSTER=" + c.State().Dir,
+			}
 			state := c.State()
 			for _, setting := range state.Environment() {
-				run.Env = append(run.Env, setting[0]+"="+setting[1])
+				settings = append(settings, setting[0]+"="+setting[1])
 			}
-			run.Stdout, run.Stderr = t.Output(), t.Output() // with -v, each journey is shown as it ends
-			if err := run.Run(); err != nil {
-				t.Errorf("%v (`make deps` installs what is missing)", err)
-			}
+			runScript(t, script, settings...)
 		})
+	}
+}
+
+// runScript runs a script with the variables that harness.mjs reads, each given as NAME=VALUE.
+func runScript(t *testing.T, script string, settings ...string) {
+	pictures, err := filepath.Abs("../../bin/pictures")
+	if err != nil {
+		t.Fatal(err)
+	}
+	run := proctest.NodeJS(t.Context(), t, "--test", "--test-reporter=spec", script)
+	run.Env = append(os.Environ(), settings...)
+	run.Env = append(run.Env, "PICTURES="+pictures, "FILES="+t.TempDir(),
+		fmt.Sprint("PATIENCE_MS=", clustertest.Patience.Milliseconds()))
+	run.Stdout, run.Stderr = t.Output(), t.Output() // with -v, each journey is shown as it ends
+	if err := run.Run(); err != nil {
+		t.Errorf("%v (`make deps` installs what is missing)", err)
 	}
 }

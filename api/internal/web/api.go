@@ -6,6 +6,7 @@ package web
 
 import (
 	"context"
+	"io/fs"
 	"time"
 
 	"github.com/gin-gonic/gin"
@@ -86,6 +87,8 @@ type API struct {
 	Contact           string // the operator's address; "" for none
 	Software          string // the node's name and version
 	Started           time.Time
+
+	Examples fs.FS // the folder of pictures that the front page offers; nil for none
 
 	Coverage *coverage.View // nil: answers do not say what they cover
 }

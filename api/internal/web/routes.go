@@ -25,7 +25,7 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "GET /manual/:section/:page", Handle: page(a.manualPage), Compress: wire.Always},
 		{Pattern: "POST /shared", Handle: page(unreceived)},
 		{Pattern: "GET /js/:file", Handle: page(pageFile)},
-		{Pattern: "GET /static/:file", Handle: page(pageFile)},
+		{Pattern: "GET /static/:file", Handle: page(a.staticFile)},
 		{Pattern: "GET /.well-known/security.txt", Handle: page(a.securityText)},
 		{Pattern: "POST /assertions/states", Handle: a.states, Body: assertionapi.MaxLookupBody, Compress: wire.Always},
 	})

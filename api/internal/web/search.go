@@ -45,7 +45,7 @@ func (a *API) lookupPage(c *gin.Context) error {
 		c.Redirect(http.StatusFound, next)
 		return nil
 	}
-	return a.show(c, pages.Lookup{Site: a.Wire.Site(c), Wrong: text, Answer: answer})
+	return a.show(c, pages.Lookup{Site: a.Wire.Site(c), Wrong: text, Answer: answer, Examples: a.examples()})
 }
 
 // search returns the one page that answers a text, or else what the front page says about it.

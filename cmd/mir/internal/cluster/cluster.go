@@ -76,8 +76,13 @@ func runCluster(cmd *cobra.Command, run clusterOptions) (err error) {
 		run.temporary = true
 		defer func() { err = cli.JoinCleanup(err, os.RemoveAll(run.dir)) }()
 	}
+	examples, err := filepath.Abs(filepath.Join(run.dir, examplesFolder))
+	if err != nil {
+		return cli.Misuse(err)
+	}
 	c, err := cluster.Start(ctx, cluster.Options{
 		Dir: run.dir, Nodes: run.nodes, Demo: demoDomain, Accounts: true,
+		Flags:  func(int) []string { return []string{"--examples-dir", examples} },
 		Logger: cli.NewLogger(cmd.ErrOrStderr(), slog.LevelWarn),
 	})
 	if err != nil {

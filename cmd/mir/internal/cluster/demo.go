@@ -53,9 +53,9 @@ type demo struct {
 	entry    uint64 // its index in the node's log
 	returned []byte // the claim as a node returned it
 
-	artifact  [32]byte // the SHA-256 of a file
-	assertion string   // the ID of the assertion about it
-	result    demoResult
+	fake   signedPicture // which the issuer denies
+	photo  signedPicture // which the issuer has published
+	result demoResult
 
 	// What an earlier cluster left in the folder.
 	hadKey    bool
@@ -103,6 +103,9 @@ func newDemo(out io.Writer, state cluster.State, run clusterOptions) (*demo, err
 
 // at returns a client of the node.
 func (d *demo) at(node cluster.Node) *client.Client { return d.clients[node.Domain] }
+
+// readerNode returns the node that readers ask. If there are several, it is not the issuer's home.
+func (d *demo) readerNode() cluster.Node { return d.state.Nodes[len(d.state.Nodes)-1] }
 
 // Close closes the connections.
 func (d *demo) Close() error {
@@ -169,13 +172,13 @@ func (d *demo) steps(first, second string) []step {
 			step{"The nodes check on each other", d.showPeers},
 			step{"The whole log of " + d.node.Domain + " is read from another node's mirror", d.verifyLog})
 	}
-	last := d.state.Nodes[len(d.state.Nodes)-1].Domain
+	last := d.readerNode().Domain
 	return append(steps,
 		step{"The nodes need not be trusted: the claim is verified here, with the key from step 2", d.verifyOffline},
-		step{"A news organisation, whose home node is " + d.node.Domain + ", denies a video: \"this is not ours\"",
-			d.deny},
-		step{"Anyone with the file asks any node, here " + last + ", with its SHA-256 alone", d.lookUpFile},
-		step{"For another video, " + last + " proves that nothing is on record", d.proveAbsence})
+		step{"A news organisation, whose home node is " + d.node.Domain + ", denies a fake and signs a photo",
+			d.signPictures},
+		step{"Anyone with the fake asks any node, here " + last + ", with its SHA-256 alone", d.lookUpFile},
+		step{"For another file, " + last + " proves that nothing is on record", d.proveAbsence})
 }
 
 // keyPath is the file of the demo domain's private key.

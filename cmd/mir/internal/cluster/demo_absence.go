@@ -15,11 +15,11 @@ import (
 )
 
 // proveAbsence has a node prove that nothing is on record about a file, and then shows that the
-// same answer about the denied video would be caught.
+// same answer about the denied picture would be caught.
 func (d *demo) proveAbsence(ctx context.Context) error {
-	node := d.state.Nodes[len(d.state.Nodes)-1]
-	other := sha256.Sum256([]byte("a video that nobody has said anything about, of " + d.claim.ID()))
-	hash, denied := hex.EncodeToString(other[:]), hex.EncodeToString(d.artifact[:])
+	node := d.readerNode()
+	other := sha256.Sum256([]byte("a file that nobody has said anything about, of " + d.claim.ID()))
+	hash, denied := hex.EncodeToString(other[:]), hex.EncodeToString(d.fake.hash[:])
 	options := proof.LookupOptions{Keys: d.nodeKeys(ctx), Network: protocol.Development}
 	for _, member := range d.state.Nodes {
 		options.Nodes = append(options.Nodes, member.Domain)

@@ -3,7 +3,6 @@ package cluster
 import (
 	"context"
 	"crypto/ed25519"
-	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -12,14 +11,12 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"time"
 
 	"github.com/google/renameio/v2"
 
 	"mirnode/assertions/proof"
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/cmd/mir/internal/cli"
 	"mirnode/protocol"
 )
 
@@ -37,9 +34,9 @@ type demoPublisher struct {
 // issuerPath is the file of the folder's issuer, which later clusters use again.
 func (d *demo) issuerPath() string { return filepath.Join(d.state.Dir, "demo-news.json") }
 
-// deny makes an organisation deny a file: the operator creates the issuer, the issuer proves its
-// domain and its key, and its home accepts the assertion.
-func (d *demo) deny(ctx context.Context) error {
+// signPictures makes an organisation deny one picture and publish another: the operator creates the
+// issuer, the issuer proves its domain and its key, and its home accepts the assertions.
+func (d *demo) signPictures(ctx context.Context) error {
 	issuer, err := d.issuer(ctx)
 	if err != nil {
 		return err
@@ -52,22 +49,14 @@ func (d *demo) deny(ctx context.Context) error {
 			return err
 		}
 	}
-	d.artifact = sha256.Sum256([]byte("a video that is not ours, of " + d.claim.ID()))
-	payload := protocol.AssertionPayload{
-		Artifact: d.artifact, Type: protocol.NotIssuedBy, IssuerID: issuer.ID,
-		Timestamp: time.Now().UTC().Format("2006-01-02T15:04:05.000Z"),
-		Context:   "Impersonates our CFO",
-	}
-	signed := payload.Encode()
-	written, err := d.home(issuer).Assert(ctx, client.NewAssertion{
-		Signed: client.Signed{Payload: string(signed), Signature: ed25519.Sign(d.key, signed)},
-	})
-	if err != nil {
+	if err := d.drawPictures(); err != nil {
 		return err
 	}
-	d.assertion, d.accepted = written.Assertion.ID, time.Now()
-	d.line(cli.StatusText(http.StatusCreated), d.assertion)
-	return nil
+	if d.fake, err = d.signPicture(ctx, issuer, fakeFile, protocol.NotIssuedBy, "Impersonates our CFO"); err != nil {
+		return err
+	}
+	d.photo, err = d.signPicture(ctx, issuer, originalFile, protocol.IssuedBy, "The harbour reopens on Saturday")
+	return err
 }
 
 // issuer returns the folder's issuer. It creates one if the node knows none.
@@ -171,20 +160,19 @@ func (d *demo) proveKey(ctx context.Context, issuer demoPublisher) error {
 
 // lookUpFile looks up the file's assertions by its hash alone, and checks the proof.
 func (d *demo) lookUpFile(ctx context.Context) error {
-	node := d.state.Nodes[len(d.state.Nodes)-1]
-	hash := hex.EncodeToString(d.artifact[:])
+	node := d.readerNode()
+	hash := hex.EncodeToString(d.fake.hash[:])
 	d.line("GET", node.URL+"/assertions?hash="+hash)
-	answer, err := d.awaitAssertion(ctx, node, hash)
+	answer, got, err := d.awaitAssertion(ctx, node, hash)
 	if err != nil {
 		return err
 	}
-	got := answer.Assertions[0]
 	d.line("who", fmt.Sprintf("%s, which uses the name %q (%s: %s found the domain's token itself)",
 		got.Issuer.Verification.Domain, got.Issuer.Name, got.Issuer.Status, node.Domain))
 	d.line("says what", fmt.Sprintf("%s, %q", got.Type, got.Context))
 	d.line("signed with", fmt.Sprintf("the key that %s publishes, so that not even its home can revoke this", demoDomain))
 	d.line("guidance", answer.Guidance)
-	proven, err := d.at(node).Assertion(ctx, d.assertion)
+	proven, err := d.at(node).Assertion(ctx, d.fake.assertion)
 	if err != nil {
 		return err
 	}
@@ -192,21 +180,29 @@ func (d *demo) lookUpFile(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if verified.Assertion.ID() != d.assertion {
+	if verified.Assertion.ID() != d.fake.assertion {
 		return errors.New("the proof is of another assertion")
 	}
 	d.line("verdict", d.paint.Green("the proof holds")+fmt.Sprintf(
 		": signed by the issuer, entry %d of %s; verified here", verified.Logged.Index, verified.Logged.Origin))
-	return nil
+	return errors.Join(d.awaitCodes(ctx, d.fake), d.awaitCodes(ctx, d.photo))
 }
 
-// awaitAssertion asks a node until it has the assertion and has checked the issuer's domain and key.
-func (d *demo) awaitAssertion(ctx context.Context, node cluster.Node, hash string) (found *client.Lookup, err error) {
+// awaitAssertion asks a node until it has the denial and has checked the issuer's domain and key.
+func (d *demo) awaitAssertion(
+	ctx context.Context, node cluster.Node, hash string,
+) (found *client.Lookup, denial client.Assertion, err error) {
 	err = d.await(ctx, node.Domain+" does not answer for the file", func(ctx context.Context) (bool, error) {
-		found, err = d.at(node).LookUp(ctx, hash, "")
-		_, refused := errors.AsType[*client.Error](err)
-		return refused || err == nil && len(found.Assertions) == 1 && found.Assertions[0].ID == d.assertion &&
-			found.Assertions[0].Issuer.Verification != nil && found.Assertions[0].Anchor == client.AnchorDomain, err
+		if found, err = d.at(node).LookUp(ctx, hash, ""); err != nil {
+			_, refused := errors.AsType[*client.Error](err)
+			return refused, err
+		}
+		for _, denial = range found.Assertions {
+			if denial.ID == d.fake.assertion {
+				return denial.Issuer.Verification != nil && denial.Anchor == client.AnchorDomain, nil
+			}
+		}
+		return false, nil
 	})
-	return found, err
+	return found, denial, err
 }

@@ -182,7 +182,7 @@ func (d *demo) findBySubject(ctx context.Context, node cluster.Node) error {
 
 func (d *demo) tamper(ctx context.Context) error {
 	forged := bytes.Replace(d.claim.Raw(), []byte(`"book"`), []byte(`"boot"`), 1)
-	node := d.state.Nodes[len(d.state.Nodes)-1]
+	node := d.readerNode()
 	d.line("POST", node.URL+"/claims")
 	_, err := d.at(node).SubmitClaim(ctx, forged)
 	refusal, ok := errors.AsType[*client.Error](err)

@@ -35,32 +35,28 @@ func (d *demo) stayUp() {
 	if d.run.json {
 		return
 	}
-	d.print("\n" + d.paint.Bold("Everything keeps running until you press Ctrl-C. In another terminal, try:"))
-	for _, command := range []string{
-		fmt.Sprintf(`eval "$(%s cluster env --dir %s)"`, mir, cli.ShellQuote(d.state.Dir)),
-		fmt.Sprintf("%s domain check %s", mir, demoDomain),
-		fmt.Sprintf("%s claim list --domain %s", mir, demoDomain),
-		fmt.Sprintf("curl '%s/claims?domain=%s'", d.state.Nodes[len(d.state.Nodes)-1].URL, demoDomain),
-		fmt.Sprintf("%s cluster status --dir %s", mir, cli.ShellQuote(d.state.Dir)),
-		fmt.Sprintf("%s cluster unpublish %s --dir %s --channel dns", mir, demoDomain, cli.ShellQuote(d.state.Dir)),
-	} {
-		d.print("   " + command)
-	}
+	dir := cli.ShellQuote(d.state.Dir)
 	d.print("\n" + d.paint.Bold("In a browser:"))
 	d.line("look up", d.node.URL+"/")
 	if d.result.Passed {
-		d.line("the video", fmt.Sprintf("%s/a/%x", d.node.URL, d.artifact))
-		d.line("its badge", fmt.Sprintf("%s/badge?hash=%x", d.node.URL, d.artifact))
+		d.line("the denial", fmt.Sprintf("%s/a/%x", d.node.URL, d.fake.hash))
+		d.line("its badge", fmt.Sprintf("%s/badge?hash=%x", d.node.URL, d.fake.hash))
 		d.line("the claim", d.node.URL+"/a/"+d.claim.ID())
 	}
 	d.line("status", d.node.URL+"/status")
 	d.line("the API", d.node.URL+"/docs")
 	d.line("sign", d.node.AccountsURL+"/portal")
-	d.line("log in", fmt.Sprintf("%s/login; `%s cluster mail --dir %s` prints the emails", d.node.AccountsURL, mir,
-		cli.ShellQuote(d.state.Dir)))
+	d.line("log in", fmt.Sprintf("%s/login; `%s cluster mail --dir %s` prints the emails", d.node.AccountsURL, mir, dir))
+
+	d.print("\nEverything keeps running until you press Ctrl-C.")
 	if d.run.temporary {
-		d.print("   " + d.paint.Dim("The folder is removed at the end. Use --dir DIR to keep it."))
+		d.print(d.paint.Dim("The folder is removed at the end. To keep it, run `" + mir + " cluster --dir DIR`."))
 	}
+	d.print("\n" + d.paint.Bold("Open this address, and click one of the pictures:"))
+	d.print("   " + d.readerNode().URL + "/")
+	d.print("\n" + d.paint.Bold("Or try these two commands in another terminal:"))
+	d.print(fmt.Sprintf(`   eval "$(%s cluster env --dir %s)"`, mir, dir))
+	d.print(fmt.Sprintf("   %s lookup %s --node %s", mir, cli.ShellQuote(d.picturePath(forwardedFile)), d.readerNode().URL))
 }
 
 // reportJSON prints the one document of --json: the cluster's state and the demo's result.

@@ -1,0 +1,25 @@
+package pages
+
+import (
+	"net/url"
+	"path"
+	"strings"
+	"unicode"
+)
+
+// example is a picture that the front page offers for a look-up.
+type example struct{ Name, Path, Caption string }
+
+// exampleOf describes the example with a file name. "1-original-photo.jpg" gets the caption
+// "Original photo", since a leading number only gives the order.
+func exampleOf(name string) example {
+	parts := strings.Split(strings.TrimSuffix(name, path.Ext(name)), "-")
+	if len(parts) > 1 && strings.TrimFunc(parts[0], unicode.IsDigit) == "" {
+		parts = parts[1:]
+	}
+	caption := []rune(strings.Join(parts, " "))
+	if len(caption) > 0 {
+		caption[0] = unicode.ToUpper(caption[0])
+	}
+	return example{Name: name, Path: "/static/example-" + url.PathEscape(name), Caption: string(caption)}
+}

@@ -1,0 +1,27 @@
+// A newcomer opens the address that the demo prints, and clicks each picture.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { look, newBrowser, press, see } from "../harness.mjs";
+
+const headlines = {
+  "Original photo": "demo.test says this file is theirs",
+  "Forwarded fake": "demo.test says a picture like this one is not theirs",
+  "Recaptioned photo": "demo.test has published a picture like this one, but your copy differs from it",
+};
+
+test("each example gets its answer, at another node than the signer's", async (t) => {
+  const context = await newBrowser({ viewport: { width: 360, height: 740 } });
+  t.after(() => context.close());
+  const page = await context.newPage();
+  await page.goto("/");
+  assert.match(await page.title(), /node3\.test/);
+  const widths = await page.locator(".samples img").evaluateAll((all) => all.map((image) => image.naturalWidth));
+  assert.deepEqual(widths, [960, 720, 720]);
+  await look(page, "demo");
+  for (const [example, headline] of Object.entries(headlines)) {
+    await press(page, example);
+    const result = page.locator(".result", { hasText: `${example.toLowerCase().replace(" ", "-")}.jpg` });
+    assert.equal(await result.locator(".headline h2").textContent(), headline);
+  }
+  await see(page, "The red boxes show where your copy differs: bottom");
+});
