@@ -24,6 +24,9 @@ import (
 // maxDetails bounds the detail codes of one assertion. One is enough, but its key may cease to count.
 const maxDetails = 4
 
+// maxPredecessors bounds how many superseded assertions a look-up searches for a detail code.
+const maxPredecessors = 16
+
 // hasDetail reports whether a payload is meant as that of a detail code.
 func hasDetail(payload []byte) bool {
 	var members map[string]json.RawMessage
@@ -126,23 +129,62 @@ func (s *Service) checkDetail(ctx context.Context, c declaration.Candidate) erro
 }
 
 // detailIn returns the record of the detail code that counts for the current entry of a page, or "".
-// That is the last one whose key is as good as its assertion's, unless the assertion is withheld.
 func (s *Service) detailIn(ctx context.Context, p *page) (string, error) {
 	e := p.entry()
 	for i := e.first; i < e.last; i++ {
 		at := &p.pieces[i]
-		held, err := s.detailsOf(ctx, protocol.AssertionID(at.id))
+		if record, err := s.detailFor(ctx, at, string(p.fingerprint(at))); record != "" || err != nil {
+			return record, err
+		}
+	}
+	return "", nil
+}
+
+// detailFor returns the last detail code of an assertion whose key is as good as the assertion's own,
+// or "". An assertion without one inherits that of its predecessor, under the same rule.
+func (s *Service) detailFor(ctx context.Context, at *piece, key string) (string, error) {
+	id := &at.id
+	for step := 0; id != nil && step <= maxPredecessors; step++ {
+		held, err := s.detailsOf(ctx, protocol.AssertionID(*id))
 		if err != nil {
 			return "", err
 		}
 		for _, d := range slices.Backward(held) {
-			counts, err := s.detailCounts(ctx, &d, at, string(p.fingerprint(at)))
-			if counts || err != nil {
+			if counts, err := s.detailCounts(ctx, &d, at, key); counts || err != nil {
 				return string(d.Raw()), err
 			}
 		}
+		if id, err = s.predecessor(ctx, *id); err != nil {
+			return "", err
+		}
 	}
 	return "", nil
+}
+
+// predecessor returns the hash of the assertion that another one has superseded. It returns nil if
+// there is none, or if it is withheld or was signed under another issuer ID.
+func (s *Service) predecessor(ctx context.Context, id [32]byte) (*[32]byte, error) {
+	state, err := s.held(ctx, id)
+	if state == nil || !bytes.Contains(state.Raw, []byte("supersedes")) { // most records need no parsing
+		return nil, err
+	}
+	record, err := protocol.ParseAssertion(state.Raw)
+	if err != nil || record.Payload.Supersedes == "" {
+		return nil, err
+	}
+	named, err := protocol.ParseAssertionID(record.Payload.Supersedes)
+	if err != nil {
+		return nil, err
+	}
+	former, err := s.held(ctx, named)
+	if former == nil {
+		return nil, err
+	}
+	sameSubject := former.Artifact == state.Artifact && bytes.Equal(former.Issuer, state.Issuer)
+	if !sameSubject || s.withheld.Assertion(named, former.Issuer) != nil {
+		return nil, nil
+	}
+	return &named, nil
 }
 
 // detailCounts applies the rules for content codes to a detail code of an assertion that has a key.

@@ -62,3 +62,33 @@ func theHomeAttachesADetailCode(w *world) {
 		w.awaitDetail(node, looksOf(fake), genuine)
 	}
 }
+
+// reword supersedes a denial by one with another context, and returns the successor's ID.
+func (i *crowdIssuer) reword(id string, file [32]byte, text string) string {
+	i.w.t.Helper()
+	now := time.Now().UTC().Format("2006-01-02T15:04:05.000Z")
+	ending := protocol.RevocationPayload{Action: protocol.ActionSupersede, AssertionID: id, IssuerID: i.id, Timestamp: now}
+	successor := protocol.AssertionPayload{
+		Artifact: file, Type: protocol.NotIssuedBy, IssuerID: i.id, Timestamp: now, Context: text, Supersedes: id,
+	}
+	written, err := i.home.SupersedeAssertion(i.w.t.Context(), id, i.signed(ending.Encode()),
+		client.NewAssertion{Signed: i.signed(successor.Encode())})
+	i.w.Must(err)
+	i.w.Await("the second node has the successor", func(ctx context.Context) error {
+		_, err := i.w.Client(1).Assertion(ctx, written.Assertion.ID)
+		return err
+	})
+	return written.Assertion.ID
+}
+
+func aSuccessorInheritsTheDetailCode(w *world) {
+	news, fake := w.newNewsroom("bulletin.test"), fileOf(w, "fake")
+	denial := news.deny(fake, looksOf(fake))
+	genuine := news.attachDetail(denial, 1)
+	news.withAnotherKey().attachDetail(denial, 2) // the home's code does not count for a successor either
+	for _, text := range []string{"This is a fake.", "This is a fake, and the police know."} {
+		denial = news.reword(denial, fake, text)
+		w.awaitDetail(1, looksOf(fake), genuine)
+	}
+	w.awaitDetail(1, looksOf(fake), news.attachDetail(denial, 3))
+}

@@ -31,6 +31,7 @@ func TestNobodyPutsWordsInADomainsMouth(t *testing.T) {
 		"a thief withdraws a denial after the runbook":  aThiefActsAfterTheRunbook,
 		"a thief acts before the theft is declared":     aThiefActsBeforeTheRunbook,
 		"the home attaches a detail code":               theHomeAttachesADetailCode,
+		"a successor inherits the detail code":          aSuccessorInheritsTheDetailCode,
 		"the home attaches a content code":              theHomeAttachesACode,
 		"another domain claims a denied file":           anotherDomainClaimsADeniedFile,
 		"a new domain disputes on the publisher's site": aNewDomainDisputesOnThePublishersSite,
