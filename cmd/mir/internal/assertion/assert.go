@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 	"unicode/utf8"
 
 	"github.com/spf13/cobra"
@@ -127,7 +128,7 @@ func (a *assertFlags) addSendingFlags(cmd *cobra.Command) {
 
 // check validates the flags before any file is read.
 func (a *assertFlags) check() error {
-	cli.FlagTexts(a.tags, &a.context, &a.scope, &a.displayName, &a.note, &a.mime)
+	cleanTexts(a.tags, &a.context, &a.scope, &a.displayName, &a.note, &a.mime, &a.link)
 	if a.retryFor < 0 || a.retryFor > maxRetryFor {
 		return fmt.Errorf("--retry-for %v: the maximum is %v, because the signed time must be recent", a.retryFor,
 			maxRetryFor)
@@ -153,6 +154,18 @@ func (a *assertFlags) check() error {
 	return checkLengths(a.tags, flagText{"context", a.context, protocol.MaxContext},
 		flagText{"scope", a.scope, protocol.MaxContext},
 		flagText{"display-name", a.displayName, protocol.MaxDisplayName})
+}
+
+// cleanTexts prepares pasted texts for signing, in place. Editors for Arabic and Hebrew add invisible
+// direction marks, which the protocol refuses and a person cannot find, so they are removed.
+func cleanTexts(tags []string, texts ...*string) {
+	for i := range tags {
+		texts = append(texts, &tags[i])
+	}
+	isMark := func(r rune) bool { return unicode.Is(unicode.Bidi_Control, r) }
+	for _, text := range texts {
+		*text = strings.Join(strings.FieldsFunc(cli.FlagText(*text), isMark), "")
+	}
 }
 
 // flagText is the text of a flag, which may have up to most characters.

@@ -3,11 +3,9 @@
 package assertion
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"net/url"
-	"reflect"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -173,7 +171,7 @@ func shortened(name string) string {
 
 // revocation returns the signed statement that ends an assertion.
 func (signer *assertionSigner) revocation(action protocol.RevocationAction, id, reason string) (*signedPart, error) {
-	reason = cli.FlagText(reason)
+	cleanTexts(nil, &reason)
 	if err := checkLengths(nil, flagText{"reason", reason, protocol.MaxContext}); err != nil {
 		return nil, err
 	}
@@ -191,154 +189,4 @@ func stillActive(id string) error {
 	return cli.Rejected(cli.WithHint(
 		"the revocation was logged, but "+id+" is still active: an anchored key signed it, and this key is not anchored",
 		"Revoke it with an anchored key, or have one endorse this key: mir issuer key endorse FINGERPRINT"))
-}
-
-// supersession is the body of POST /assertions/{id}/supersede.
-type supersession struct {
-	Revocation *signedPart `json:"revocation"`
-	assertionRequest
-}
-
-func newSupersedeCommand() *cobra.Command {
-	var a assertFlags
-	var reason string
-	cmd := &cobra.Command{
-		Use:   "supersede ASSERTION-ID [FILE]",
-		Short: "Replace an assertion with another one about the same file",
-		Long: "Creates a new assertion and ends the old one in a single step, so exactly one of them is active\n" +
-			"at any time. Values for which you give no flag stay the same. If you give FILE, the command\n" +
-			"reads its name, type and size again, and it must be the same file. An edited version is a\n" +
-			"different file, so sign a new assertion about it and revoke the old one if necessary.",
-		Example: "  mir assertion supersede assertion_5d2c… --context \"Fabricated; we have informed the police\"",
-		Args:    cobra.RangeArgs(1, 2),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			id, err := assertionArgument(args[0])
-			if err != nil {
-				return err
-			}
-			signer, err := newAssertionSigner(cmd, &a)
-			if err != nil {
-				return err
-			}
-			return signer.supersede(id, args[1:], reason)
-		},
-	}
-	a.addFlags(cmd)
-	cmd.Flags().StringVar(&a.kind, "type", "", "type of the assertion (default: unchanged)")
-	cmd.Flags().StringVar(&reason, "reason", "", "why the old assertion is being replaced; public and signed")
-	return cmd
-}
-
-func (signer *assertionSigner) supersede(id string, files []string, reason string) error {
-	before, record, err := askAssertion(signer.home, id)
-	if err != nil {
-		return err
-	}
-	if record.Payload.IssuerID != signer.id.IssuerID && before.Assertion.Issuer.Party() != signer.id.IssuerID {
-		return cli.Rejected(cli.WithHint("the assertion belongs to another issuer: "+record.Payload.IssuerID,
-			"Only its issuer can replace it. To contradict it: mir assert FILE --type DISPUTE --disputes "+id))
-	}
-	draft, beside, file, err := signer.successor(record, before, files)
-	if err != nil {
-		return err
-	}
-	if record.KeyFingerprint == signer.fingerprint && sameContent(record, before, draft, &beside) {
-		return cli.WithHint("say what to change: the new assertion would be the same as the old one",
-			"For example: mir assertion supersede "+id+" --context TEXT. To end it without a new one: mir assertion "+
-				"revoke "+id)
-	}
-	draft.IssuerID, draft.Supersedes = signer.id.IssuerID, id
-	request, payload, err := signer.request(draft, beside)
-	if err != nil {
-		return err
-	}
-	revocation, err := signer.revocation(protocol.ActionSupersede, id, reason)
-	if err != nil {
-		return err
-	}
-	defer signer.noteReceipts()
-	return signer.create("/assertions/"+id+"/supersede", supersession{revocation, *request}, request, payload, file)
-}
-
-// sameContent reports whether a successor has the same content as the assertion that it replaces,
-// metadata included.
-func sameContent(
-	record *protocol.Assertion, before *client.ProvenAssertion, next *protocol.AssertionPayload, beside *metadataPart,
-) bool {
-	same := *next
-	same.Timestamp, same.Supersedes = record.Payload.Timestamp, record.Payload.Supersedes
-	old := metadataPart{Note: before.Note}
-	if before.Assertion.Metadata != nil {
-		old.Metadata = *before.Assertion.Metadata
-	}
-	return bytes.Equal(same.Encode(), record.Payload.Encode()) && reflect.DeepEqual(&old, beside)
-}
-
-// successor returns the flags and the artifact of the assertion that replaces an old one: the old
-// values, unless flags or the file change them.
-func (signer *assertionSigner) successor(
-	record *protocol.Assertion, before *client.ProvenAssertion, files []string,
-) (*protocol.AssertionPayload, metadataPart, string, error) {
-	old := record.Payload
-	draft := &protocol.AssertionPayload{Artifact: old.Artifact, Type: old.Type, IssuerID: old.IssuerID,
-		Timestamp: timestampNow(), Context: old.Context, Scope: old.Scope,
-		Disputes: old.Disputes, MimeType: old.MimeType, ByteSize: old.ByteSize}
-	var beside metadataPart
-	if m := before.Assertion.Metadata; m != nil { // the current values, edits included
-		beside.Metadata = *m
-	}
-	beside.Note = before.Note
-	file := fmt.Sprintf("%x", old.Artifact)
-	if len(files) > 0 {
-		file = files[0]
-		a, err := readArtifact(signer.cmd, file)
-		if err != nil {
-			return nil, beside, "", err
-		}
-		if a.hash != fmt.Sprintf("%x", old.Artifact) {
-			return nil, beside, "", cli.Rejected(cli.WithHint(fmt.Sprintf("%s is not the file that the "+
-				"assertion is about: its SHA-256 is %s", file, a.hash),
-				"An edited version is a different file. Use `mir assert` for it, and revoke the old assertion if "+
-					"needed."))
-		}
-		draft.MimeType, draft.ByteSize = a.mime, &a.size
-		beside.ArtifactMimeType, beside.ArtifactByteSize = "", nil
-		if !signer.flags.withoutName {
-			beside.OriginalFilename = a.name(protocol.MaxFilename)
-		}
-	}
-	return draft, beside, file, signer.overlay(draft, &beside)
-}
-
-// overlay replaces the old values with those of the flags.
-func (signer *assertionSigner) overlay(p *protocol.AssertionPayload, m *metadataPart) error {
-	f, given := signer.flags, signer.cmd.Flags().Changed
-	if given("type") {
-		kind, err := typeFlag(f.kind)
-		if err != nil {
-			return err
-		}
-		p.Type = kind
-	}
-	if given("context") {
-		p.Context, m.Context = f.context, ""
-		if f.unsignedContext {
-			p.Context, m.Context = "", f.context
-		}
-	}
-	for flag, to := range map[string][2]*string{
-		"scope": {&f.scope, &p.Scope}, "disputes": {&f.disputes, &p.Disputes}, "mime-type": {&f.mime, &p.MimeType},
-		"display-name": {&f.displayName, &m.DisplayName}, "note": {&f.note, &m.Note},
-	} {
-		if given(flag) {
-			*to[1] = *to[0]
-		}
-	}
-	if given("tag") {
-		m.Tags = f.tags
-	}
-	if f.withoutName {
-		m.OriginalFilename = ""
-	}
-	return nil
 }

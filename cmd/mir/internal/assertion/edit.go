@@ -64,7 +64,7 @@ func editableNames() []string {
 
 // patch returns the request body. null removes a member.
 func (e *edit) patch(cmd *cobra.Command) (map[string]any, error) {
-	cli.FlagTexts(e.m.Tags, &e.m.DisplayName, &e.m.OriginalFilename, &e.m.Context, &e.m.Note)
+	cleanTexts(e.m.Tags, &e.m.DisplayName, &e.m.OriginalFilename, &e.m.Context, &e.m.Note)
 	values := map[string]any{"displayName": e.m.DisplayName, "originalFilename": e.m.OriginalFilename,
 		"context": e.m.Context, "tags": e.m.Tags, "note": e.m.Note}
 	patch := map[string]any{}
