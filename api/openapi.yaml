@@ -5212,6 +5212,12 @@ paths:
         - {name: disputes, in: query, description: 'The ID of the disputed assertion.', schema: {type: string}}
         - {name: replaces, in: query, description: 'The ID of the superseded assertion.', schema: {type: string}}
         - {name: key, in: query, description: 'The fingerprint of the key that would sign.', schema: {type: string}}
+        - name: copies
+          in: query
+          description: >-
+            Preview the headline for a forwarded copy instead. The value says what would be published: a detail
+            code, a picture's content codes, only those of a plain picture, a video's frames, or no codes.
+          schema: {type: string, enum: [detail, codes, layout, frames, none]}
       responses:
         <<: *refusals
         '200':

@@ -57,5 +57,39 @@ func (a *API) previewPage(c *gin.Context) error {
 	replaced := func(old client.Assertion) bool { return old.ID == c.Query("replaces") }
 	after := *lookup
 	after.Assertions = append(slices.DeleteFunc(slices.Clone(lookup.Assertions), replaced), draft)
+	if copies := c.Query("copies"); copies != "" {
+		return a.previewCopy(c, &after, copies)
+	}
 	return a.People.WritePage(c, http.StatusOK, "preview.html", words.ReadDraft(&after, a.Wire.Site(c).Name))
+}
+
+// copyMatches says how a faithful copy matches, for each kind of code that a signer can publish.
+var copyMatches = map[string]client.Match{
+	"detail": {Compared: client.ComparedNoDifference},
+	"codes":  {},
+	"layout": {Grade: client.GradeLayout},
+	"frames": {Matched: client.MatchedFrames},
+}
+
+// previewCopy writes the headline for a reader with a forwarded copy of the file. The draft is the
+// last assertion of the look-up.
+func (a *API) previewCopy(c *gin.Context, lookup *client.Lookup, copies string) error {
+	if copies == "none" {
+		return a.People.WritePage(c, http.StatusOK, "preview-copy.html", nil)
+	}
+	match, known := copyMatches[copies]
+	if !known {
+		return wire.BadRequest("give detail, codes, layout, frames or none", "copies is not a kind of code")
+	}
+	draft := &lookup.Assertions[len(lookup.Assertions)-1]
+	draft.ID = protocol.AssertionID([32]byte{})
+	match.ArtifactHash = lookup.ArtifactHash
+	for _, assertion := range lookup.Assertions {
+		if assertion.Issuer.ID == draft.Issuer.ID && !assertion.Revoked {
+			match.Assertions = append(match.Assertions, assertion)
+		}
+	}
+	similar := client.Similar{Code: "ISCC:EE", Matches: []client.Match{match}} // the prefix of a picture's code
+	reading, _ := words.ReadSimilar(new(client.Lookup), &similar, a.Wire.Site(c).Name)
+	return a.People.WritePage(c, http.StatusOK, "preview-copy.html", reading)
 }

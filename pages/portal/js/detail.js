@@ -1,12 +1,14 @@
-// The signer's choice to publish detail codes, with a view of what they reveal.
+// The question whether pictures are already public. If they are, their detail codes are published,
+// and the signer first sees what those reveal.
 import { element as make, reason } from "../../js/dom.js";
 import { detailOfPicture, nameOf } from "../../js/files.js";
-import { ask, element, text } from "./common.js";
+import { ask, element, issuer, run, text } from "./common.js";
+import { signer } from "./keyring.js";
 import { patiently } from "./many.js";
 
 /** Each file's code, and the figure that shows it. @type {WeakMap<File, Promise<{code: string, figure: HTMLElement}>>} */
 const made = new WeakMap();
-/** Counts the calls of showRevealed, so that a slow one does not undo a later one. */
+/** Counts the calls of askWhetherPublic, so that a slow one does not undo a later one. */
 let turns = 0;
 
 /** @param {File} file */
@@ -20,26 +22,35 @@ async function describe(file) {
   return { code: detail.code, figure: make("figure", "marked", canvas, caption) };
 }
 
-/** @param {File} file */
-function detailOf(file) {
+/** Returns a file's detail code, which is "" if it gets none, and a view of what it reveals. @param {File} file */
+export function detailOf(file) {
   const detail = made.get(file) ?? describe(file);
   made.set(file, detail);
   return detail;
 }
 
 /**
- * Shows what the codes of the chosen files would reveal, if the signer has asked for them. The choice
- * ends with its files, because the next ones may be private.
- * @param {File[]} files
+ * Shows the question while there are pictures, and after a "yes" what their codes would reveal. The
+ * answer ends with its pictures, because the next ones may be private.
+ * @param {File[]} pictures
  */
-export async function showRevealed(files) {
-  const choice = element("[name=detail]", HTMLInputElement);
-  choice.disabled = !element("[name=codes]", HTMLInputElement).checked; // nobody would find the picture
-  if (choice.disabled || files.length === 0) choice.checked = false;
+export async function askWhetherPublic(pictures) {
+  const question = element("#public", HTMLFieldSetElement);
+  question.hidden = pictures.length === 0;
+  question.disabled = question.hidden;
+  element("#public legend").textContent = text(pictures.length > 1 ? "do.public.many" : "do.public");
+  if (question.hidden) {
+    for (const answer of question.querySelectorAll("input")) answer.checked = false;
+  }
   const turn = ++turns;
-  const details = choice.checked ? await Promise.all(files.map(detailOf)) : [];
+  const isPublic = element("#public [value=yes]", HTMLInputElement).checked;
+  const details = isPublic ? await Promise.all(pictures.map(detailOf)) : [];
   if (turn === turns) element("#revealed").replaceChildren(...details.map(({ figure }) => figure));
 }
+
+/** @param {import("./codes.js").Sign} sign @param {string} assertionId @param {string} detail */
+const send = (sign, assertionId, detail) =>
+  patiently(async () => ask("POST", `/assertions/${assertionId}/content-code`, await sign({ assertionId, detail })));
 
 /**
  * Publishes a picture's detail code, and returns a sentence about the outcome, or "" if the file gets none.
@@ -49,10 +60,36 @@ export async function publishDetail(sign, assertionId, file) {
   const { code } = await detailOf(file);
   if (!code) return "";
   try {
-    const path = `/assertions/${assertionId}/content-code`;
-    await patiently(async () => ask("POST", path, await sign({ assertionId, detail: code })));
+    await send(sign, assertionId, code);
     return text("do.detail.done");
   } catch (error) {
     return text("do.detail.failed", reason(error));
   }
+}
+
+/**
+ * Offers to add the detail code of a picture that is already signed, unless readers get one already.
+ * @param {HTMLElement} place where the offer is appended
+ * @param {{file: File, hash: string, code: string, assertionId: string}} picture with its content code
+ * @param {() => Promise<void>} publishCodes publishes any missing content codes, without which nobody finds it
+ */
+export async function offerDetail(place, { file, hash, code, assertionId }, publishCodes) {
+  /** @type {{similar: {artifactHash: string, detail?: string}[]}} */
+  const { similar } = await patiently(() => ask("POST", "/assertions/similar", { code, issuer }));
+  if (similar.some((match) => match.artifactHash === hash && match.detail)) return;
+  const detail = await detailOf(file);
+  if (!detail.code) return;
+  const button = make("button", "", text("do.public.add"));
+  const effect = make("p", "hint", text("do.public.effect"));
+  const offer = make("details", "", make("summary", "", text("do.public")), effect, detail.figure, button);
+  button.addEventListener("click", () =>
+    run(button, async () => {
+      await publishCodes();
+      await send(await signer(), assertionId, detail.code);
+      place.querySelector("a")?.focus();
+      offer.remove();
+      return text("do.detail.added");
+    }),
+  );
+  place.append(offer);
 }

@@ -4,6 +4,7 @@ import { nameOf, onFiles, progressOf } from "../../js/files.js";
 import { capture, metadataOf, ownAssertions } from "./artifact.js";
 import { lacking, missingParts, publishPart } from "./codes.js";
 import { ask, element, linkTo, pageOf, run, text } from "./common.js";
+import { offerDetail } from "./detail.js";
 import { signer } from "./keyring.js";
 import { patiently } from "./many.js";
 
@@ -22,7 +23,13 @@ async function match(file, found, progress) {
   const active = own.find((a) => !a.revoked);
   const uncoded = active ? await missingParts(artifactHash, made) : [];
   found.append(make("small", "", uncoded.length > 0 ? text("do.code.missing") : lacking(made)));
-  for (const part of uncoded) mends.push(async () => publishPart(await signer(), active.id, artifactHash, part));
+  const publishCodes = async () => {
+    for (const part of uncoded) await publishPart(await signer(), active.id, artifactHash, part);
+  };
+  if (uncoded.length > 0) mends.push(publishCodes);
+  if (active && made.code && !made.video) {
+    await offerDetail(found, { file, hash: artifactHash, code: made.code, assertionId: active.id }, publishCodes);
+  }
   if (mends.length === 0) return;
   const button = make("button", "", text("do.match.fill"));
   button.addEventListener("click", () => run(button, async () => {

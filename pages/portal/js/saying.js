@@ -8,7 +8,9 @@ import { membersOf } from "./portal.js";
 
 /** How long typing must pause before the preview is fetched again, in milliseconds. */
 const PREVIEW_DELAY = 250;
-const PREVIEWED_FIELDS = "[name=choice], [name=kind], [data-for] input, [name=context], [name=link]";
+const STATEMENT_FORMS = "[data-do=sign], [data-do=supersede], [data-do=edit], [data-do=revoke]";
+const PREVIEWED_FIELDS =
+  "[name=choice], [name=kind], [data-for] input, [name=context], [name=link], [name=public], [name=exact]";
 
 /**
  * Returns the type that a form has chosen, or "".
@@ -93,8 +95,8 @@ export function tagsOf(typed) {
 
 /**
  * The file that a preview is about. `name` is set if other files will be signed with it, and `replaces` is the ID
- * of an assertion that is being superseded.
- * @typedef {{hash: string, name?: string, replaces?: string}} Previewed
+ * of an assertion that is being superseded. `copies` says how readers will find copies of the file.
+ * @typedef {{hash: string, name?: string, replaces?: string, copies?: () => Promise<string>}} Previewed
  */
 
 /** The form of a page, with the fields, the button and the preview that depend on its choice. */
@@ -113,6 +115,7 @@ class Saying {
     this.button = element("button.main", HTMLButtonElement, this.form);
     this.action = this.button.textContent;
     this.box = element("#headline");
+    this.copyBox = element("#copy-headline");
     this.prompt = [...this.box.childNodes];
     this.form.addEventListener("input", ({ target }) => {
       if (target instanceof Element && target.matches(PREVIEWED_FIELDS)) this.update();
@@ -143,32 +146,68 @@ class Saying {
     const asked = ++this.asked;
     const file = this.file;
     this.box.replaceChildren(...(type ? [] : this.prompt));
+    this.copyBox.replaceChildren();
     if (!type || !file) return;
-    this.timer = window.setTimeout(async () => {
-      const shown = await this.preview(file).catch((error) => [
-        make("p", "bad", text("do.preview.failed", reason(error))),
-      ]);
-      if (asked === this.asked) this.box.replaceChildren(...shown);
-    }, PREVIEW_DELAY);
+    this.timer = window.setTimeout(() => this.showPreview(file, asked), PREVIEW_DELAY);
   }
 
   /**
-   * Asks the node for the headline that the file's public page would have.
-   * @param {Previewed} file
+   * Shows what readers of the file will see, and then what readers of a copy will see. The second part
+   * needs the file's codes, which can take a minute for a video.
+   * @param {Previewed} file @param {number} asked the number of this request
    */
-  async preview({ hash, name, replaces }) {
+  async showPreview(file, asked) {
+    const append = (/** @type {Node[]} */ ...shown) => {
+      if (asked === this.asked) this.box.append(...shown);
+    };
+    try {
+      const page = await this.preview(file);
+      append(headlineOf(page), ...page.querySelectorAll("#outranked"));
+      if (file.name) append(make("p", "hint", ...say("do.preview.first", file.name)));
+      const copies = await file.copies?.();
+      if (!copies || asked !== this.asked) return;
+      const ofCopy = await this.preview(file, copies);
+      if (asked === this.asked) this.copyBox.replaceChildren(...copyPreviewOf(ofCopy));
+    } catch (error) {
+      append(make("p", "bad", text("do.preview.failed", reason(error))));
+    }
+  }
+
+  /**
+   * Asks the node for the headline that the file's public page would have, or with `copies` that of a copy.
+   * @param {Previewed} file @param {string} [copies]
+   */
+  async preview({ hash, replaces }, copies) {
     const { type, scope, disputes, context } = await sayingOf(this.form, hash);
     const key = (await heldKeys()).find(({ state }) => state === "active")?.key.fingerprint;
-    const draft = { issuer, hash, type, scope, context, disputes, replaces, key };
+    const draft = { issuer, hash, type, scope, context, disputes, replaces, key, copies };
     const given = Object.entries(draft).filter(([, value]) => value);
     const query = new URLSearchParams(given.map(([parameter, value]) => [parameter, String(value)]));
     const answer = await request("GET", `/sign/preview?${query}`);
     if (answer.redirected) throw new Error(text("do.out"));
-    const page = parseHTML(await answer.text());
-    const first = name ? [make("p", "hint", ...say("do.preview.first", name))] : [];
-    return [headlineOf(page), ...page.querySelectorAll("#outranked"), ...first];
+    return parseHTML(await answer.text());
   }
 }
+
+/** Returns the title and the headline of a copy's preview, or the sentence that none is found. @param {Document} page */
+function copyPreviewOf(page) {
+  const title = make("p", "eyebrow", element("h1", undefined, page).textContent ?? "");
+  return [title, page.querySelector("#exact-only") ?? headlineOf(page)];
+}
+
+// Editors for Arabic and Hebrew add invisible direction marks, which cannot be signed and which nobody
+// can find. They go before any other listener reads the field, so the preview shows what will be signed.
+addEventListener(
+  "input",
+  ({ target: field }) => {
+    const isText = field instanceof HTMLTextAreaElement || (field instanceof HTMLInputElement && field.type === "text");
+    if (!isText || !field.form?.matches(STATEMENT_FORMS)) return;
+    for (const { index } of [...field.value.matchAll(/\p{Bidi_Control}/gu)].reverse()) {
+      field.setRangeText("", index, index + 1);
+    }
+  },
+  { capture: true },
+);
 
 /** @param {HTMLInputElement | HTMLSelectElement} field @param {boolean} needed */
 function show(field, needed) {

@@ -7,7 +7,7 @@ import { define } from "./actions.js";
 import { capture, metadataOf, ownAssertions } from "./artifact.js";
 import { publishCodes } from "./codes.js";
 import { ask, element, linkTo, pageOf, Refusal, text } from "./common.js";
-import { publishDetail, showRevealed } from "./detail.js";
+import { askWhetherPublic, detailOf, publishDetail } from "./detail.js";
 import { signer } from "./keyring.js";
 import { patiently, withProgress } from "./many.js";
 import { ownLookalikes, warningAbout } from "./originals.js";
@@ -22,7 +22,11 @@ const chosen = new Set();
 /** The preview stands still while a batch is being published. */
 let publishing = false;
 
-const showDetails = () => showRevealed([...chosen].map((one) => one.file));
+/** Asks about the chosen pictures. Without content codes nobody would find them, so there is nothing to ask. */
+function showDetails() {
+  const pictures = [...chosen].filter((one) => one.isPicture).map((one) => one.file);
+  askWhetherPublic(new FormData(form).has("exact") ? [] : pictures);
+}
 
 /** Shows the form while there are files, with a preview for the first one that can be signed. */
 function listChanged() {
@@ -31,7 +35,7 @@ function listChanged() {
   showDetails();
   warnOfOriginals();
   const first = [...chosen].find((one) => one.hash);
-  previewFor(first && { hash: first.hash, name: chosen.size > 1 ? first.name : "" });
+  previewFor(first && { hash: first.hash, name: chosen.size > 1 ? first.name : "", copies: () => first.copies() });
   if (chosen.size > 0) return;
   // The statement, its context and the note were about the files that have gone.
   clearSaying();
@@ -52,7 +56,7 @@ async function refuseRepeat(hash, type) {
 /** Reports whether the form denies files in a way that also reaches their lookalikes. */
 function deniesCopies() {
   const data = new FormData(form);
-  return data.get("choice") === "NOT_ISSUED_BY" && data.has("codes");
+  return data.get("choice") === "NOT_ISSUED_BY" && !data.has("exact");
 }
 
 /** Shows the warnings about the issuer's own pictures that apply, and reports whether one of them is new. */
@@ -79,6 +83,7 @@ class Chosen {
   constructor(file) {
     this.file = file;
     this.name = nameOf(file);
+    this.isPicture = file.type.startsWith("image/");
     this.metadata = metadataOf(file);
     this.title = Object.assign(make("input", ""), {
       value: this.metadata.displayName,
@@ -103,6 +108,7 @@ class Chosen {
     this.captured.then(
       ({ artifactHash, code }) => {
         this.hash = artifactHash;
+        this.isPicture = Boolean(code); // the type only went by the file's name
         facts.after(make("small", "fingerprint", make("code", "", artifactHash)));
         showOthers(others, artifactHash, code);
         listChanged();
@@ -125,6 +131,17 @@ class Chosen {
       () => undefined,
     );
     return this.#warning;
+  }
+
+  /** Returns how readers will find this file's copies, as the parameter `copies` of the preview. */
+  async copies() {
+    const data = new FormData(form);
+    if (data.has("exact")) return "none";
+    const { code, list, video } = await (await this.captured).codes;
+    if (video) return list.length > 0 ? "frames" : "none";
+    if (!code) return "none";
+    if (data.get("public") === "yes" && (await detailOf(this.file)).code) return "detail";
+    return list.length > 0 ? "codes" : "layout";
   }
 
   removeButton() {
@@ -172,8 +189,8 @@ class Chosen {
     const { assertion } = await patiently(async () =>
       ask("POST", "/assertions", { ...(await sign({ ...saying, artifactHash })), ...this.unsigned(data) }),
     );
-    const coded = data.has("codes") ? await publishCodes(sign, assertion.id, artifactHash, await codes) : "";
-    const detailed = data.has("detail") ? await publishDetail(sign, assertion.id, this.file) : "";
+    const coded = data.has("exact") ? "" : await publishCodes(sign, assertion.id, artifactHash, await codes);
+    const detailed = data.get("public") === "yes" ? await publishDetail(sign, assertion.id, this.file) : "";
 
     const title = linkTo(pageOf(assertion.id), this.title.value.trim() || artifactHash);
     const done = make(
@@ -201,7 +218,7 @@ onFiles((files) => {
 
 form.addEventListener("change", ({ target }) => {
   showDetails();
-  if (target instanceof Element && target.matches("[name=choice], [name=codes]")) warnOfOriginals();
+  if (target instanceof Element && target.matches("[name=choice], [name=exact]")) warnOfOriginals();
 });
 
 define({

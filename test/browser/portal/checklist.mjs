@@ -92,7 +92,9 @@ test("an editor who works alone", async (t) => {
     await page.locator('#headline a[href="https://tribune.test/festival"]').waitFor();
     await see(page.locator("#headline"), "Fake. There was no fire.");
     await look(page, "sign");
-    await page.getByLabel("Publish content codes").uncheck();
+    await steps.unfold(page, "Tags, note and privacy");
+    await page.getByLabel("Publish only the fingerprint").check();
+    await see(page.locator("#copy-headline"), "Only this exact file can be looked up.");
     await page.locator("#originals .caution").waitFor({ state: "detached" });
     await push(page, "Remove Festival on fire.webp");
 

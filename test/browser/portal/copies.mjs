@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { resolve } from "node:path";
 import { test } from "node:test";
 import { enter, files, look, mir, see } from "../harness.mjs";
-import { arrive, choose, file, follow, makeIssuer, makeKey, push, signAs, unlock } from "./steps.mjs";
+import { arrive, choose, file, follow, makeIssuer, makeKey, push, signAs, unfold, unlock } from "./steps.mjs";
 
 test("a copy of a picture finds what was said about the original", async (t) => {
   const photos = `${execFileSync("go", ["list", "-m", "-f", "{{.Dir}}", "golang.org/x/image"], { encoding: "utf8" }).trim()}/testdata`;
@@ -31,7 +31,8 @@ test("a copy of a picture finds what was said about the original", async (t) => 
   await see(page, "could not play this video");
   const later = { path: `${photos}/video-001.png` }, copy = () => mir("lookup", `${photos}/video-001.lossy.webp`);
   await choose(page, "Choose files", later);
-  await enter(page.getByLabel("Publish content codes"), "Space");
+  await unfold(page, "Tags, note and privacy");
+  await enter(page.getByLabel("Publish only the fingerprint"), "Space");
   await signAs(page, "NOT_ISSUED_BY");
   await see(page, "Published: 1 of 1.");
   assert.throws(copy, ({ stdout }) => !stdout.includes("Garden News"));

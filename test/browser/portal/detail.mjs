@@ -73,7 +73,7 @@ test("a recaptioned copy has its caption marked at another node", async (t) => {
   await makeIssuer(desk, "The Lantern");
   await makeKey(desk, "Ed");
   await connectDomain(desk, "lantern.test");
-  const choice = desk.getByLabel("Publish a detail code");
+  const choice = desk.getByLabel("Yes, already public");
   const sign = async (file) => {
     await choose(desk, "Choose files", file);
     await choice.waitFor();

@@ -8,4 +8,5 @@ import "./move.mjs";
 import "./checklist.mjs";
 import "./meaning.mjs";
 import "./detail.mjs";
+import "./forwarded.mjs";
 import "./attention.mjs";

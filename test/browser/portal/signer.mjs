@@ -37,7 +37,7 @@ test("an editor signs first, forgets the key's record, and withdraws a statement
   await see(page, "the error page of a download");
   await type(page, "Display name: ferry", "The ferry terminal");
   await type(page, "Context", "The morning after the storm.");
-  await unfold(page, "Tags and note");
+  await unfold(page, "Tags, note and privacy");
   await type(page, "Tags", "weather, Q4");
   await type(page, "Note for your team", "embargoed");
   await say(page, "ISSUED_BY");
