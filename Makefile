@@ -8,70 +8,91 @@ VERSION       ?= $(shell scripts/version)
 # gin's MessagePack, which no route uses, is a quarter of a first build. With -trimpath everywhere, the linter, the
 # tests and the program share their compiled packages.
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -tags=nomsgpack -trimpath
+# scripts/test-deps puts Node.js here if the system's is too old.
+export PATH   := $(CURDIR)/.tools/node/bin:$(PATH)
 RELEASE       := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "-X mirnode/internal/base/version.release=$(VERSION)"
 # Tests run without any network but loopback. Only those that install packages stay outside.
 ISOLATED      := scripts/loopback-only
-WITH_PROGRAM  := TEST_PROGRAM=$(CURDIR)/bin/test/mir
+FIRST_TIER    := TEST_PROGRAM=$(CURDIR)/bin/test/mir TEST_SYSTEM=
+BOTH_TIERS    := TEST_PROGRAM=$(CURDIR)/bin/test/mir TEST_SYSTEM=1
+TEST_BUILD    := $(GO) mod download && CGO_ENABLED=0 $(GO) build -o bin/test/mir ./cmd/mir
 IN_MEMORY      = TMPDIR=$(shell scripts/temp-folder)
 PLAIN_TEST     = $(IN_MEMORY) CGO_ENABLED=0 $(ISOLATED) $(GO) test -vet=off -timeout 40m
 # By default, a program with the race detector sleeps for a second before it exits.
 RACE_TEST      = $(IN_MEMORY) GORACE=atexit_sleep_ms=0 $(ISOLATED) $(GO) test -race -vet=off -timeout 40m
-# Unlike `make test`, `make soak` keeps its files on a real disk.
+# Unlike the other targets, `make soak` keeps its files on a real disk.
 SOAK_FLAGS    := -vet=off -count=1 -timeout 0
-SOAK_TEST      = $(WITH_PROGRAM) CGO_ENABLED=0 $(ISOLATED) $(GO) test $(SOAK_FLAGS)
-# `make test TEST_PICTURES=on` also takes pictures of every page, in bin/pictures.
+SOAK_TEST      = $(BOTH_TIERS) CGO_ENABLED=0 $(ISOLATED) $(GO) test $(SOAK_FLAGS)
+# `make test-system TEST_PICTURES=on` also takes pictures of every page, in bin/pictures.
 TEST_PICTURES ?= off
 # For `make repeat` and `make times`, which take their packages from PKG.
 ROUNDS        ?= 10
 MINUTES       ?= 30
-CHOSEN_TEST    = $(WITH_PROGRAM) $(IN_MEMORY) TEST_PICTURES=$(TEST_PICTURES) GORACE=atexit_sleep_ms=0 \
+CHOSEN_TEST    = $(BOTH_TIERS) $(IN_MEMORY) TEST_PICTURES=$(TEST_PICTURES) GORACE=atexit_sleep_ms=0 \
 	$(if $(RACE),GOFLAGS='$(GOFLAGS) -race' CGO_ENABLED=1,CGO_ENABLED=0) $(ISOLATED)
 
 # Packages start in the order in which they are named, so the lists begin with the slowest.
-PACKAGES       = $(patsubst mirnode%,.%,$(shell $(GO) list ./...))
+PACKAGES       = $(patsubst mirnode%,.%,$(shell $(GO) list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...))
 APART         := ./conformance/mutants ./test/deploy
+SLOWEST       := ./cmd/mir ./api ./node ./store ./test/federation ./gossip/mirror
 RACE_FIRST    := ./api ./gossip/mirror ./assertions
-# The race detector makes these packages take minutes, so `make test` uses it only for their quick tests.
+# The race detector makes these packages take minutes, so `make test-system` uses it only for their quick tests.
 BOTH_WAYS     := ./store ./node
 # These tests repeat the store's tests or a deployment on PostgreSQL, or play random faults. Only `make soak` runs them.
 ONLY_IN_SOAK  := ^Test(OnPostgres|Soak|SoakOnPostgres|ComposeOnPostgres)$$
+# These tests fill a store from a single goroutine. `make test` runs them, and only `make soak` adds the race detector.
+BULK          := ^Test(NobodyChangesANewsroomsSentence|AnEarlierDenialStaysInTheFirstAnswer|NoNumberOfCodesHidesADenial)$$
 # Only `make soak` uses the race detector for these packages. Most of them only compute, or drive other programs.
 PLAIN_FIRST   := ./test/browser ./cmd/mir ./test/federation ./store/kv ./test/clients ./conformance/javascript
 PLAIN          = $(PLAIN_FIRST) $(filter-out $(PLAIN_FIRST) $(APART),$(filter . ./test/% ./cmd/% ./conformance% ./bench% \
 	./cluster ./client ./protocol ./translog ./verifier/internal/% ./iscc% ./pages% ./words ./gossip/planner \
 	./gossip/sim ./internal/format/likeness,$(PACKAGES)))
 
-.PHONY: help check test test-program test-plain test-race test-mutants test-deploy repeat times deps build install deb dist npm lint fuzz bench simulate soak mutants clean
+.PHONY: help demo check test test-system test-program test-plain test-race test-mutants test-deploy repeat times
+.PHONY: deps build install deb dist npm lint fuzz bench simulate soak mutants clean
 .PHONY: soak-others soak-faults soak-postgres soak-storage soak-programs soak-mutants soak-race
 
 help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z]+:.*## / { printf "  %-8s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-11s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+
+demo: build ## start three nodes on this machine, and show them at work
+	@bin/mir cluster
 
 check: lint ## run the linters and the quick tests (under two minutes with a warm cache)
 	$(PLAIN_TEST) -short ./...
 
+# The flags are those of test-plain, which can then reuse the results of packages that have no system tests.
+test: ## run the tests that need only Go (about five minutes)
+	$(TEST_BUILD)
+	@$(FIRST_TIER) $(PLAIN_TEST) -p 4 -skip '$(ONLY_IN_SOAK)' $(SLOWEST) $(filter-out $(SLOWEST),$(PACKAGES))
+	@echo
+	@echo 'All tests that need only Go have passed. `make test-system` installs what the others need, and runs them:'
+	@echo 'browsers, BIND, PostgreSQL, proxies, clients in other languages, the race detector, mutants, deployment'
+	@echo 'and the long scenarios. `go test -v` gives the reason for each test that it skips.'
+
 # The mutants keep every processor busy, so they run after the tests that wait for real time.
-test: test-program ## install what the tests need, then run them all, with the race detector where it helps
+test-system: test-program ## install other programs, and run the tests that need them, the race detector and the long scenarios
 	@$(MAKE) --no-print-directory --jobs 2 --keep-going --old-file test-program test-plain test-race
 	@$(MAKE) --no-print-directory --jobs 2 --keep-going --old-file test-program test-mutants test-deploy
 
 test-program: deps
-	CGO_ENABLED=0 $(GO) build -o bin/test/mir ./cmd/mir
+	$(TEST_BUILD)
 
 # The tests that wait for real programs must not starve each other. So only two packages run at a time, and clustertest
 # bounds the tests of each.
 test-plain: test-program
-	$(WITH_PROGRAM) TEST_PICTURES=$(TEST_PICTURES) $(PLAIN_TEST) -p 2 -skip '$(ONLY_IN_SOAK)' $(BOTH_WAYS) $(PLAIN)
+	$(BOTH_TIERS) TEST_PICTURES=$(TEST_PICTURES) $(PLAIN_TEST) -p 2 -skip '$(ONLY_IN_SOAK)' $(BOTH_WAYS) $(PLAIN)
 
 test-race: test-program
-	$(WITH_PROGRAM) $(RACE_TEST) -p 2 $(RACE_FIRST) $(filter-out $(PLAIN) $(BOTH_WAYS) $(APART) $(RACE_FIRST),$(PACKAGES))
-	$(WITH_PROGRAM) $(RACE_TEST) -short $(BOTH_WAYS)
+	$(BOTH_TIERS) $(RACE_TEST) -p 2 -skip '$(BULK)' $(RACE_FIRST) \
+		$(filter-out $(PLAIN) $(BOTH_WAYS) $(APART) $(RACE_FIRST),$(PACKAGES))
+	$(BOTH_TIERS) $(RACE_TEST) -short $(BOTH_WAYS)
 
 test-mutants: test-program
-	$(WITH_PROGRAM) $(PLAIN_TEST) ./conformance/mutants
+	$(BOTH_TIERS) $(PLAIN_TEST) ./conformance/mutants
 
 test-deploy: test-program
-	$(WITH_PROGRAM) $(IN_MEMORY) CGO_ENABLED=0 $(GO) test -vet=off -timeout 40m -skip '$(ONLY_IN_SOAK)' ./test/deploy
+	$(BOTH_TIERS) $(IN_MEMORY) CGO_ENABLED=0 $(GO) test -vet=off -timeout 40m -skip '$(ONLY_IN_SOAK)' ./test/deploy
 
 repeat: test-program ## repeat the tests of PKG that match RUN on a busy machine, for ROUNDS (10) or MINUTES (30), and name those that fail
 	$(CHOSEN_TEST) scripts/repeat-tests $(ROUNDS) $(MINUTES) '$(or $(value RUN),.)' $(PKG)
@@ -79,11 +100,12 @@ repeat: test-program ## repeat the tests of PKG that match RUN on a busy machine
 times: test-program ## print the processor time and the waiting time of each test of PKG, or of those in TESTS
 	$(CHOSEN_TEST) scripts/test-times $(PKG) $(TESTS)
 
-deps: ## install the programs that the tests need: bind9, unbound, Chromium, a C compiler for the race detector
+deps: ## install the programs that the system tests need: bind9, unbound, Chromium, a C compiler for the race detector
 	@scripts/test-deps
 
 build: ## build the program into bin/mir
-	$(RELEASE) -v -o bin/mir ./cmd/mir
+	@echo 'Building bin/mir. The first build takes a minute or two.'
+	@$(RELEASE) -o bin/mir ./cmd/mir
 
 install: ## install the program into PREFIX/bin (/usr/local)
 	$(RELEASE) -v -o $(DESTDIR)$(PREFIX)/bin/mir ./cmd/mir
@@ -140,13 +162,13 @@ soak-storage: test-program
 soak-programs: test-program
 	scripts/test-deps soak
 	$(SOAK_TEST) -run WordPress ./cmd/mir -wordpress
-	$(WITH_PROGRAM) CGO_ENABLED=0 $(GO) test $(SOAK_FLAGS) -run ComposeOnPostgres ./test/deploy
+	$(BOTH_TIERS) CGO_ENABLED=0 $(GO) test $(SOAK_FLAGS) -run ComposeOnPostgres ./test/deploy
 
 soak-mutants: test-program
 	$(SOAK_TEST) ./conformance/mutants -all
 
 soak-race: test-program
-	$(WITH_PROGRAM) GORACE=atexit_sleep_ms=0 $(ISOLATED) $(GO) test $(SOAK_FLAGS) -race -p 2 $(PLAIN) $(BOTH_WAYS)
+	$(BOTH_TIERS) GORACE=atexit_sleep_ms=0 $(ISOLATED) $(GO) test $(SOAK_FLAGS) -race -p 2 $(PLAIN) $(BOTH_WAYS) ./assertions
 
 mutants: deps ## run the whole conformance suite against every mutant and write the matrix to bin/mutants.json (slow: one full run per mutant)
 	$(ISOLATED) $(GO) run ./conformance/mutants/matrix

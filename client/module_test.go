@@ -13,7 +13,7 @@ import (
 
 // TestOwnModule builds the program of docs/reference/api.md in a module of its own, with the commands there.
 func TestOwnModule(t *testing.T) {
-	testtier.Long(t)
+	testtier.Scenario(t)
 	page, err := os.ReadFile(filepath.Join("..", "docs", "reference", "api.md"))
 	if err != nil {
 		t.Fatal(err)

@@ -9,11 +9,14 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"mirnode/internal/testkit/testtier"
 )
 
 // TestDocumentedRequests runs the examples of docs/reference/api.md. Each `sh` block is followed by an `http`
 // block with the status and members of its answer.
 func TestDocumentedRequests(t *testing.T) {
+	testtier.Program(t, "curl")
 	page, err := os.ReadFile("../docs/reference/api.md")
 	if err != nil {
 		t.Fatal(err)

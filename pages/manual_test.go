@@ -16,6 +16,7 @@ import (
 	"github.com/yuin/goldmark/extension"
 	"github.com/yuin/goldmark/text"
 
+	"mirnode/internal/testkit/testtier"
 	"mirnode/pages"
 )
 
@@ -85,6 +86,7 @@ func TestLinksInTheRepository(t *testing.T) {
 
 // TestLinksInThePackage follows the links of the manual that packages and archives contain.
 func TestLinksInThePackage(t *testing.T) {
+	testtier.Program(t, "perl")
 	folder := t.TempDir()
 	if output, err := exec.CommandContext(t.Context(), "../deploy/manual", folder).CombinedOutput(); err != nil {
 		t.Fatalf("deploy/manual: %v\n%s", err, output)

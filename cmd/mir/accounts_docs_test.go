@@ -38,7 +38,7 @@ const invited = "mir admin account invite anna@example.org\nsigns_up anna@exampl
 // TestAccountsPage runs the operator's commands of docs/guides/manage-accounts.md with a node that has the page's
 // settings but for the mail server. The master key is replaced as the page says, lost, and put back.
 func TestAccountsPage(t *testing.T) {
-	testtier.Long(t)
+	testtier.Program(t, "curl")
 	t.Parallel()
 	data, err := os.ReadFile(filepath.Join("..", "..", "docs", "guides", "manage-accounts.md"))
 	if err != nil {

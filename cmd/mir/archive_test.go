@@ -21,10 +21,12 @@ import (
 
 	"mirnode/cluster"
 	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/testtier"
 )
 
 // TestArchives signs folders and websites at one node. Each subtest has a newsroom and scenes of its own.
 func TestArchives(t *testing.T) {
+	testtier.Scenario(t)
 	t.Parallel()
 	c := clustertest.Start(t, cluster.Options{Nodes: 1})
 	c.Must(c.Announce())

@@ -17,7 +17,7 @@ import (
 // TestAssertionsPage runs docs/guides/sign-assertions.md from top to bottom: its shell commands in one shell,
 // its programs under the names that the page gives them.
 func TestAssertionsPage(t *testing.T) {
-	testtier.Long(t)
+	testtier.Program(t, "openssl")
 	t.Parallel()
 	data, err := os.ReadFile(filepath.Join("..", "..", "docs", "guides", "sign-assertions.md"))
 	if err != nil {

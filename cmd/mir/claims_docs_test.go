@@ -44,7 +44,7 @@ func writePrograms(t *testing.T, page, dir string, files map[string]string) {
 
 // TestClaimsPage runs the shell commands of docs/guides/sign-claims.md from top to bottom, in one shell.
 func TestClaimsPage(t *testing.T) {
-	testtier.Long(t)
+	testtier.Program(t, "openssl")
 	t.Parallel()
 	page, dir := claimsPage(t)
 	var script strings.Builder
@@ -78,7 +78,7 @@ func runPage(t *testing.T, dir, script string) string {
 
 // TestClaimPrograms signs events with the page's programs, and expects what `mir` signs.
 func TestClaimPrograms(t *testing.T) {
-	testtier.Long(t)
+	testtier.Program(t, "python3")
 	t.Parallel()
 	_, dir := claimsPage(t)
 	run := func(program string, args ...string) string {

@@ -19,7 +19,7 @@ import (
 // published after each line of the block on publishing keys to what the line's comment says; of the
 // block on TXT records the end counts.
 func TestClusterPage(t *testing.T) {
-	testtier.Long(t)
+	testtier.Program(t, "curl")
 	t.Parallel()
 	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "guides", "run-a-cluster.md"))
 	if err != nil {

@@ -162,7 +162,7 @@ func TestDockerfile(t *testing.T) {
 
 // TestImage builds the program like the Dockerfile, and runs it like docker-compose.yml.
 func TestImage(t *testing.T) {
-	testtier.Long(t)
+	testtier.Scenario(t)
 	program := buildImage(t)
 	t.Run("is static", func(t *testing.T) { // an image from scratch has no dynamic loader
 		file, err := elf.Open(program)

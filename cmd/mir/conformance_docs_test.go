@@ -20,7 +20,7 @@ import (
 // TestConformancePage runs the shell commands of docs/guides/test-an-implementation.md in one shell, from top to
 // bottom, and checks the case that it shows.
 func TestConformancePage(t *testing.T) {
-	testtier.Long(t)
+	testtier.Scenario(t)
 	t.Parallel()
 	data, err := os.ReadFile(filepath.Join("..", "..", "docs", "guides", "test-an-implementation.md"))
 	if err != nil {

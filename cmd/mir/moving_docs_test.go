@@ -17,7 +17,7 @@ import (
 // TestRunbookForAHomeThatIsGone runs the commands of docs/guides/move-an-issuer.md in one shell. Before the first
 // revocation, it also checks what the command says when it finds the home gone.
 func TestRunbookForAHomeThatIsGone(t *testing.T) {
-	testtier.Long(t)
+	testtier.Scenario(t)
 	t.Parallel()
 	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "guides", "move-an-issuer.md"))
 	if err != nil {

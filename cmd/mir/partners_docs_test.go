@@ -16,7 +16,7 @@ import (
 
 // TestPartnersPage runs the commands of docs/guides/send-events.md from top to bottom in one shell.
 func TestPartnersPage(t *testing.T) {
-	testtier.Long(t)
+	testtier.Program(t, "curl")
 	t.Parallel()
 	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "guides", "send-events.md"))
 	if err != nil {
@@ -35,7 +35,7 @@ func TestPartnersPage(t *testing.T) {
 // TestAuditPages does the same for docs/guides/read-histories.md, and for
 // docs/guides/watch-a-domain.md, which goes on from it.
 func TestAuditPages(t *testing.T) {
-	testtier.Long(t)
+	testtier.Program(t, "curl")
 	t.Parallel()
 	pages := ""
 	for _, name := range []string{"guides/read-histories.md", "guides/watch-a-domain.md"} {

@@ -18,7 +18,7 @@ import (
 // cluster in a folder of the test's own. The commands that need the source (go run, make) and those
 // that run until they are interrupted are run elsewhere: CI and the scripts.
 func TestTour(t *testing.T) {
-	testtier.Long(t)
+	testtier.Program(t, "openssl")
 	t.Parallel()
 	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "start", "tour.md"))
 	if err != nil {

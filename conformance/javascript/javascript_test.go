@@ -67,7 +67,7 @@ func TestVerifiers(t *testing.T) {
 	})
 	t.Run("a process a case", func(t *testing.T) { // as in the documentation
 		policies := func(c *cases.Case) bool { return c.Verdict.Options != nil }
-		if failed := run(t, "node verifier.mjs {options} {keys}", policies); len(failed) > 0 {
+		if failed := run(t, proctest.NodeProgram(t)+" verifier.mjs {options} {keys}", policies); len(failed) > 0 {
 			t.Errorf("the right verifier fails %q", failed)
 		}
 	})

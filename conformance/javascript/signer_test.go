@@ -21,7 +21,7 @@ func TestSigner(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	signer, err := program.NewSigner("node signer.mjs {key}", program.Options{Timeout: patience.Scale(time.Minute)})
+	signer, err := program.NewSigner(proctest.NodeProgram(t)+" signer.mjs {key}", program.Options{Timeout: patience.Scale(time.Minute)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,8 +18,8 @@
 // which is read once when the program starts, and selects the mutant; without it the program has no
 // fault. So one build makes all mutants, and edits of different patches may not overlap.
 //
-// table.json lists the cases that detect each mutant. `make test` checks that for a sample of the
-// mutants, and `make soak` for all. `make mutants` runs the whole suite against each mutant and
+// table.json lists the cases that detect each mutant. `make test-system` checks that for a sample of
+// the mutants, and `make soak` for all. `make mutants` runs the whole suite against each mutant and
 // writes the table.
 package mutants
 

@@ -83,7 +83,7 @@ func TestTheListHasEachMutant(t *testing.T) {
 // all of them. The same program without a mutant must pass them. Without -all, only a sample of the
 // mutants runs, but every patch must still apply and compile, and every case must pass without one.
 func TestEachMutantIsCaught(t *testing.T) {
-	testtier.Long(t)
+	testtier.Scenario(t)
 	patches, table := load(t)
 	suite := build(t, patches)
 	rows := table

@@ -18,6 +18,7 @@ import (
 	"mirnode/conformance/cases"
 	"mirnode/conformance/scenario"
 	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 )
 
@@ -242,6 +243,7 @@ func TestDuplicatesAreChecked(t *testing.T) {
 
 // An answer with an endless header is invalid, and not kept.
 func TestEndlessHeader(t *testing.T) {
+	testtier.Scenario(t)
 	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

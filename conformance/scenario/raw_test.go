@@ -19,6 +19,7 @@ import (
 	"mirnode/conformance/cases"
 	"mirnode/conformance/scenario"
 	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/testtier"
 )
 
 // playAt plays one step against a server.
@@ -156,6 +157,7 @@ func TestRawOverTLS(t *testing.T) {
 }
 
 func TestRawWatchesOthers(t *testing.T) {
+	testtier.Scenario(t)
 	var open atomic.Int64
 	narrow := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/slow" {

@@ -26,6 +26,7 @@ import (
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/internal/testkit/traces"
 	"mirnode/protocol"
 	"mirnode/store/kv"
@@ -244,6 +245,7 @@ func TestMonitorByDefault(t *testing.T) {
 // TestFeedOverReconnects has two readers while claims arrive and the node is killed. One hangs up after each
 // event; the other stays, and connects again by itself.
 func TestFeedOverReconnects(t *testing.T) {
+	testtier.Scenario(t)
 	t.Parallel()
 	const claims = 1_000
 	c := clustertest.Start(t, cluster.Options{Nodes: 1})

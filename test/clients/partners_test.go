@@ -15,6 +15,7 @@ import (
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/dnstest"
 	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 )
 
@@ -22,6 +23,7 @@ import (
 // zone. At the end it looks for secrets in all that the nodes wrote, and runs a node with a copy of the
 // data but without the master key.
 func TestPartners(t *testing.T) {
+	testtier.Scenario(t)
 	const domain, events = "boots.test", 1000
 	var bind *dnstest.Bind
 	c, mails := startWithPeople(t, 2, func(names *testnet.Network) []string {

@@ -20,6 +20,7 @@ import (
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/dnstest"
 	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/internal/testkit/traces"
 	"mirnode/protocol"
 	"mirnode/translog"
@@ -30,6 +31,7 @@ const privateDomain = "boots.test"
 // TestPrivateEventsStayPrivate has a shop send private events, and a stranger who knows everything about one
 // of them try every route of the home and of a peer. It then erases a user and restores an older backup.
 func TestPrivateEventsStayPrivate(t *testing.T) {
+	testtier.Scenario(t)
 	var bind *dnstest.Bind
 	c, mails := startWithPeople(t, 2, func(names *testnet.Network) []string {
 		bind = dnstest.StartResolver(t, names.DNS().Port(), dnstest.Zone{Name: privateDomain})

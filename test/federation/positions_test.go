@@ -26,7 +26,7 @@ import (
 // earlier releases have too, so with TEST_PROGRAM set to one they fail on what a reader is shown.
 func TestNobodyPutsWordsInADomainsMouth(t *testing.T) {
 	t.Parallel()
-	shared := startWorld(t, cluster.Options{Nodes: 2})
+	shared := startQuickWorld(t, cluster.Options{Nodes: 2})
 	for name, scene := range map[string]func(*world){
 		"a thief withdraws a denial after the runbook":  aThiefActsAfterTheRunbook,
 		"a thief acts before the theft is declared":     aThiefActsBeforeTheRunbook,

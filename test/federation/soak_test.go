@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 )
 
@@ -48,6 +49,7 @@ type soakProgress struct {
 //
 // `make soak` runs it at length. A failed round is run again by its seed and number.
 func TestSoak(t *testing.T) {
+	testtier.Scenario(t)
 	t.Parallel()
 	soakRounds(t, 0, onFiles)
 }

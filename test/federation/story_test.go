@@ -13,6 +13,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 )
 
@@ -31,6 +32,7 @@ const year = 365 * 24 * time.Hour
 // throughout with those of a new one. The nodes' clocks start ten years ago. To let a year pass, the
 // test stops all nodes and starts them with a smaller clock_offset.
 func TestTenYears(t *testing.T) {
+	testtier.Scenario(t)
 	t.Parallel()
 	s := &story{offset: -10 * year, epochs: []int{1, 1, 1, 1, 1}, nodes: []int{veteran, careful, unlucky, closing}}
 	s.world = startWorld(t, cluster.Options{Nodes: newcomer + 1, Idle: []int{newcomer}, Flags: s.flags})

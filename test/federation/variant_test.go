@@ -28,7 +28,7 @@ import (
 // TestThePeerProfilePassesAVariant runs the profile against a node that differs from this one wherever
 // docs/spec/peers.md allows it to, and that knows nothing but the documented contract of --program.
 func TestThePeerProfilePassesAVariant(t *testing.T) {
-	testtier.Long(t)
+	testtier.Scenario(t)
 	program, err := clustertest.Program()
 	if err != nil {
 		t.Fatal(err)

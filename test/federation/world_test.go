@@ -16,6 +16,7 @@ import (
 	"mirnode/client"
 	"mirnode/cluster"
 	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 )
 
@@ -50,6 +51,13 @@ var longKeys = []string{"--discovery-max-ttl", "1h", "--discovery-default-ttl", 
 
 // startWorld starts a cluster. o.Flags win over longKeys.
 func startWorld(t *testing.T, o cluster.Options) *world {
+	t.Helper()
+	testtier.Scenario(t)
+	return startQuickWorld(t, o)
+}
+
+// startQuickWorld starts a federation for one of the few tests here that are short enough for the first tier.
+func startQuickWorld(t *testing.T, o cluster.Options) *world {
 	t.Helper()
 	flags := o.Flags
 	o.Flags = func(i int) []string {

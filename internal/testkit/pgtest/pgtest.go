@@ -45,6 +45,7 @@ func Start(t testing.TB) *Pair {
 // StartSingle starts only the primary, with further arguments for the program postgres.
 func StartSingle(t testing.TB, args ...string) *Pair {
 	t.Helper()
+	testtier.Long(t)
 	testtier.Program(t, "postgres")
 	dir, err := os.MkdirTemp(parentFolder(), "mir-pg-") //nolint:usetesting // a socket's path must be short
 	p := &Pair{t: t, dir: dir, group: proctest.NewGroup(t)}

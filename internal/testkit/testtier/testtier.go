@@ -15,7 +15,7 @@ const Variable = "TEST_SYSTEM"
 
 // SystemEnabled reports whether this run includes the system tests.
 func SystemEnabled() bool {
-	return os.Getenv(Variable) != "" && !testing.Short()
+	return os.Getenv(Variable) != ""
 }
 
 // System skips the test unless this run includes the system tests. The reason completes the sentence
@@ -31,6 +31,7 @@ func System(t testing.TB, reason string) {
 // more than a few seconds.
 func Scenario(t testing.TB) {
 	t.Helper()
+	Long(t)
 	System(t, "is a long scenario")
 }
 

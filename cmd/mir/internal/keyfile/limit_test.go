@@ -11,11 +11,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirnode/internal/testkit/testtier"
 	"mirnode/iscc"
 	"mirnode/protocol"
 )
 
 func TestAVideosFramesFitIntoTheVault(t *testing.T) {
+	testtier.Program(t, "openssl")
 	dir := t.TempDir()
 	held, err := NewSigningKey(protocol.Ed25519)
 	if err != nil {
