@@ -20,8 +20,12 @@ const (
 	ReasonHeldBack   = "held-back"   // a record of an issuer is missing, in quarantine or postponed
 )
 
+// ReasonDamaged means that an answer is [CoveragePartial] because a record that it may depend on is
+// damaged on the node's disk. No log counts as missing for this reason.
+const ReasonDamaged = "damaged"
+
 // Coverage says which part of the federation an answer draws on. It is the node's own unsigned
-// statement. Older nodes, and nodes without a domain, send none.
+// statement. Older nodes send none, and a node without a domain sends it only for [ReasonDamaged].
 //
 // A log counts if it is the node's own, or if a chain of operators who name each other as peers
 // leads to it. The logs of other nodes are searched too, but their silence does not change State.

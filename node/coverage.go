@@ -2,13 +2,15 @@ package node
 
 import "mirnode/internal/logs/coverage"
 
-// coverageView returns the coverage for the API. It is nil for a node without a domain.
+// coverageView returns the coverage for the API, which includes the store's damage.
 func (p *parts) coverageView() *coverage.View {
+	view := coverage.WithoutLogs()
 	switch {
 	case p.federation != nil:
-		return p.federation.Coverage()
-	case p.board != nil:
-		return p.board.Coverage()
+		view = p.federation.Coverage()
+	case p.board != nil && p.config.Domain != "":
+		view = p.board.Coverage()
 	}
-	return nil
+	view.Watch(p.store.DamageMark)
+	return view
 }

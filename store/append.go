@@ -147,6 +147,9 @@ func (s *Store) appendRequest(ctx context.Context, r *request) ([]Appended, erro
 	if err := s.Ready(); err != nil {
 		return nil, err
 	}
+	if err := s.damageRefusesItems(ctx, r.items); err != nil {
+		return nil, err
+	}
 	r.weight = len(r.items)
 	for i := range r.items {
 		r.bytes += int64(len(r.items[i].envelope))

@@ -67,7 +67,7 @@ func parseCodes(kind protocol.Kind, raw []byte) (*protocol.ContentCode, error) {
 	return protocol.ParseContentCode(raw)
 }
 
-func (t *transaction) putCode(c *protocol.ContentCode, log uint32) error {
+func (t *transaction) putCode(c *protocol.ContentCode, seq uint64, log uint32) error {
 	codes := c.Codes()
 	value := binary.BigEndian.AppendUint32(make([]byte, 0, codesHeaderBytes+len(codes)*codeBodyBytes), log)
 	value = binary.BigEndian.AppendUint32(value, uint32(t.store.indexKeys.Issuer(c.IssuerID)))
@@ -86,7 +86,7 @@ func (t *transaction) putCode(c *protocol.ContentCode, log uint32) error {
 	}
 	bucket := t.tx.Bucket(logdb.CodesBucket)
 	kv.Ascending(bucket)
-	return bucket.Put(dbfile.Number(t.seq), value)
+	return bucket.Put(dbfile.Number(seq), value)
 }
 
 // add adds a value that putCode has written, and reports whether it is valid.

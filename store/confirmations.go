@@ -28,13 +28,13 @@ func rosterKey(c *protocol.Confirmation) []byte {
 }
 
 // noteConfirmation remembers the confirmation that was just appended, if it is its roster's newest.
-func (t *transaction) noteConfirmation(c *protocol.Confirmation) error {
+func (t *transaction) noteConfirmation(c *protocol.Confirmation, seq uint64) error {
 	bucket, key := t.tx.Bucket(logdb.DeclarationsBucket), rosterKey(c)
 	seenAt := dbfile.Number(uint64(c.SeenAt.UnixMilli()))
 	if len(c.Seen) == 0 || bytes.Compare(bucket.Get(key), seenAt) > 0 {
 		return nil
 	}
-	return bucket.Put(key, append(seenAt, dbfile.Number(t.seq)...))
+	return bucket.Put(key, append(seenAt, dbfile.Number(seq)...))
 }
 
 // confirmed returns what an observer's confirmations say about one key of a domain, or about all
@@ -80,7 +80,7 @@ func listings(declarations kv.Bucket, observer, domain string) (seqs []uint64) {
 // confirmationAt reads a confirmation. It returns nil for one that is erased or damaged.
 func (s *Store) confirmationAt(tx kv.Tx, seq uint64) (*protocol.Confirmation, error) {
 	r, err := s.db.Records(tx).Record(seq)
-	if err != nil || r.Erased {
+	if err != nil || r.Erased || r.Kind != protocol.KindConfirmation {
 		return nil, s.db.PassOver(err)
 	}
 	c, err := protocol.ParseConfirmation(r.Raw)

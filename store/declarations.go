@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"mirnode/protocol"
@@ -24,17 +25,17 @@ type LoggedDeclaration struct {
 	Positions  []LogPosition
 }
 
-// putDeclaration writes the terms of the declaration that was just appended.
-func (t *transaction) putDeclaration(d protocol.Declaration) error {
+// putDeclaration writes the terms of a declaration that was just appended or mended.
+func (t *transaction) putDeclaration(d protocol.Declaration, seq uint64) error {
 	bucket := t.tx.Bucket(logdb.DeclarationsBucket)
 	for _, term := range append([]string{""}, d.Terms()...) {
-		if err := bucket.Put(append(logdb.TermPrefix(d.Kind(), term), dbfile.Number(t.seq)...), nil); err != nil {
+		if err := bucket.Put(append(logdb.TermPrefix(d.Kind(), term), dbfile.Number(seq)...), nil); err != nil {
 			return err
 		}
 	}
 	t.learned = append(t.learned, d)
 	if c, ok := d.(*protocol.Confirmation); ok {
-		return t.noteConfirmation(c)
+		return t.noteConfirmation(c, seq)
 	}
 	return nil
 }
@@ -62,7 +63,8 @@ func (s *Store) Declarations(
 		k, _ := cursor.Seek(append(prefix, dbfile.Number(after+1)...))
 		for ; len(found) < limit && len(k) == len(prefix)+8 && bytes.HasPrefix(k, prefix); k, _ = cursor.Next() {
 			d, err := s.declarationAt(tx, records, beUint64(k[len(prefix):]))
-			if d != nil {
+			// Records of which nothing was left may have changed places when they were mended.
+			if d != nil && d.Kind() == kind && (term == "" || slices.Contains(d.Terms(), term)) {
 				found = append(found, *d)
 			} else if err != nil && s.db.PassOver(err) != nil {
 				return err
@@ -76,7 +78,7 @@ func (s *Store) Declarations(
 // declarationAt reads a declaration. It returns nil for one that was erased.
 func (s *Store) declarationAt(tx kv.Tx, records *logdb.Cursor, seq uint64) (*LoggedDeclaration, error) {
 	r, err := records.Record(seq)
-	if err != nil || r.Erased {
+	if err != nil || r.Erased || !r.Kind.Declared() {
 		return nil, err
 	}
 	d, err := protocol.ParseDeclaration(r.Kind, r.Raw)

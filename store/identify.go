@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -61,12 +62,19 @@ func (s *Store) identify(ctx context.Context) (map[uint64]*logdb.Identity, error
 		return known, err
 	}
 	if len(lost) > 0 {
-		if err := s.search(lost, known); err != nil {
+		if err := s.search(maps.Clone(lost), known); err != nil {
 			return known, err
 		}
 	}
 	d.Identified(known)
-	return known, nil
+	return known, s.db.Read(func(tx kv.Tx) error {
+		for seq := range lost {
+			if known[seq] == nil {
+				d.Classify(seq, logdb.Class{Kind: logdb.DeclaredKind(tx, seq)})
+			}
+		}
+		return nil
+	})
 }
 
 // identified identifies a record by what is left of its envelope; nil if no entry proves it.
@@ -128,6 +136,9 @@ func (s *Store) search(lost map[uint64]bool, known map[uint64]*logdb.Identity) e
 		// is not known which of the orphans are the lost ones.
 		if len(own)+len(mirrored) <= len(nameless) {
 			own = append(own, mirrored...)
+			slices.SortStableFunc(own, func(a, b *logdb.Identity) int { // as they have probably arrived
+				return cmp.Compare(a.Position.Ingested, b.Position.Ingested)
+			})
 		}
 		for i, one := range own[:min(len(own), len(nameless))] {
 			one.Seq, known[nameless[i]] = nameless[i], one
@@ -191,8 +202,7 @@ func (s *Store) searchLog(
 
 // accountedFor reports whether it is known why the index lacks an entry's record.
 func (s *Store) accountedFor(tx kv.Tx, log *originLog, one *logdb.Identity) bool {
-	_, identified := s.db.Damage.LostAs(one.Hash)
-	return identified || !one.Kind.Known() ||
+	return s.db.Damage.Is(one.Hash) || !one.Kind.Known() ||
 		s.db.Backlog(tx).Holds(&one.Hash) || tx.Bucket(logdb.TombstonesBucket).Get(one.Hash[:]) != nil ||
 		s.db.Backlog(tx).Misses(log.number, one.Position.Index)
 }

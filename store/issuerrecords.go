@@ -62,6 +62,9 @@ func (s *Store) IssuerBefore(ctx context.Context, id string, before LogPosition)
 	if err := ctx.Err(); err != nil || !known || len(id) > maxIssuerID {
 		return nil, errors.Join(err, ErrNotFound)
 	}
+	if err := s.damagedIssuerRecord(log.origin.Domain); err != nil {
+		return nil, err
+	}
 	limit := envelope.Position{Log: log.number, Index: before.Index}
 	r, err := s.read(ctx)
 	if err != nil {

@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"mirnode/protocol"
 	"mirnode/store/internal/dbfile"
@@ -20,31 +21,59 @@ import (
 // maxMendable bounds the envelopes of which each byte is tried: some 100 ms of work.
 const maxMendable = 4 << 10
 
-// mendLoop tries to mend damaged records as soon as they are found, each of them once.
+// mendLoop deals with damaged records as soon as they are found. While some stay damaged, it looks
+// again now and then, because another process may mend them.
 func (s *Store) mendLoop() {
 	defer s.routines.Done()
-	ctx, cancel := context.WithCancel(context.Background())
-	defer cancel()
-	tried := make(map[uint64]bool)
+	var again <-chan time.Time
 	for {
 		select {
 		case <-s.quit:
 			return
 		case <-s.db.Damage.Found():
+		case <-again:
 		}
-		for _, seq := range s.db.Damage.List() {
-			switch {
-			case s.stopping():
-				return
-			case s.readable(seq):
-				s.db.Damage.Whole(seq)
-			case !tried[seq]:
-				tried[seq] = true
-				if err := s.mendByte(ctx, seq); err != nil {
-					s.logger.Warn("a damaged record could not be repaired", "record", seq, "error", err)
-				}
+		s.mendFound()
+		again = nil
+		if damaged, _ := s.db.Damage.Count(); damaged > 0 {
+			again = time.After(s.options.ProbeInterval)
+		}
+	}
+}
+
+// mendFound tries once to mend each damaged record by itself. It finds out what the others were, and
+// saves their list.
+func (s *Store) mendFound() {
+	s.mending.Lock()
+	defer s.mending.Unlock()
+	tried := make(map[uint64]bool)
+	for _, seq := range s.db.Damage.List() {
+		if s.stopping() {
+			return
+		}
+		if !s.mending.tried[seq] && !s.readable(seq) {
+			if err := s.mendByte(noContext, seq); err != nil {
+				s.logger.Warn("a damaged record could not be repaired", "record", seq, "error", err)
 			}
 		}
+		if tried[seq] = !s.readable(seq); !tried[seq] {
+			s.db.Damage.Whole(seq)
+		}
+	}
+	s.mending.tried = tried
+	if _, err := s.damagedClasses(noContext); err != nil {
+		s.logger.Debug("damaged records cannot be identified yet", "error", err)
+	}
+	s.saveDamaged()
+}
+
+// saveDamaged keeps the list of damaged records for the next start, if the file accepts writes.
+func (s *Store) saveDamaged() {
+	if s.db.Healthy() != nil {
+		return
+	}
+	if err := s.db.SaveDamaged(); err != nil {
+		s.logger.Debug("the list of damaged records cannot be saved yet", "error", err)
 	}
 }
 
@@ -230,9 +259,6 @@ func (s *Store) restore(ctx context.Context, was *logdb.Identity, record protoco
 				effect{Names: names, indexKeys: made.indexKeys, erase: true})
 			return nil, t.rewrite(was.Seq, envelope.Stub(made.envelope, erased.At, erased.Reason))
 		}
-		if record.Kind().Declared() {
-			t.learned = append(t.learned, record)
-		}
 		inactive := false
 		if made.relation != nil {
 			t.completeItem(&made, was.Position)
@@ -242,7 +268,10 @@ func (s *Store) restore(ctx context.Context, was *logdb.Identity, record protoco
 		if inactive { // while it was damaged, its entry may have been among the active ones
 			t.effects = append(t.effects, effect{Names: names, indexKeys: made.indexKeys, end: true})
 		}
-		return nil, t.rewrite(was.Seq, made.envelope)
+		if err := t.rewrite(was.Seq, made.envelope); err != nil {
+			return nil, err
+		}
+		return nil, t.takeEffect(&made, was.Position) // again, because a start may have missed it
 	}
 	return s.mend(ctx, was.Seq, r)
 }

@@ -71,6 +71,9 @@ func (s *Store) AppendPrivate(ctx context.Context, issuer string, claims []Claim
 	if err := s.Ready(); err != nil {
 		return nil, err
 	}
+	if err := s.DamageRefuses(ctx, protocol.KindClaim); err != nil {
+		return nil, err
+	}
 	r := &request{weight: len(claims), waitForResult: true}
 	items, results := make([]item, len(claims)), make([]PrivateResult, len(claims))
 	for i, c := range claims {

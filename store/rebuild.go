@@ -42,6 +42,7 @@ func (s *Store) catchUp(file *index.File) (records uint64, err error) {
 		if err != nil {
 			return 0, err
 		}
+		s.saveDamaged() // before a flush moves the index past them
 		if err := s.shift(&x, t); err != nil {
 			return 0, err
 		}
@@ -59,7 +60,7 @@ func (s *Store) catchUp(file *index.File) (records uint64, err error) {
 	s.state.Lock()
 	s.state.Index = x
 	s.state.Unlock()
-	if _, lost := s.db.Damage.Count(); lost > 0 { // before one of them can be appended again
+	if damaged, _ := s.db.Damage.Count(); damaged > 0 { // before one of them can be appended again
 		_, err = s.identify(context.Background())
 	}
 	return records, err

@@ -17,13 +17,13 @@ const maxDescriptors = 10_000
 func (t *transaction) takeEffect(i *item, first envelope.Position) error {
 	switch of := i.parsed.(type) {
 	case *protocol.Descriptor:
-		return t.noteDescriptor(of, t.seq)
+		return t.noteDescriptor(of, i.record.Seq)
 	case *protocol.ContentCode:
-		return t.putCode(of, first.Log)
+		return t.putCode(of, i.record.Seq, first.Log)
 	case *protocol.Issuer, *protocol.Observation:
 		t.learned = append(t.learned, of)
 	case protocol.Declaration:
-		if err := t.putDeclaration(of); err != nil {
+		if err := t.putDeclaration(of, i.record.Seq); err != nil {
 			return err
 		}
 	}

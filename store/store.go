@@ -101,6 +101,10 @@ type Store struct {
 	signed       *signedfile.File // the committer's after Open
 
 	identifying sync.Mutex // held while damaged records are identified
+	mending     struct {
+		sync.Mutex
+		tried map[uint64]bool // the damaged records that cannot be mended without their documents
+	}
 
 	readers   readers
 	kept      *tally.Cache
@@ -192,6 +196,13 @@ func (s *Store) start(dir string) error {
 		return err
 	}
 	caughtUp, err := s.load(file)
+	if errors.Is(err, ErrIndexing) && !s.options.follower() { // catching up has met a damaged block
+		_ = file.Close() // it is discarded
+		if file, err = file.Replace(end.Seq); err != nil {
+			return err
+		}
+		caughtUp, err = s.catchUp(file)
+	}
 	if err != nil {
 		return errors.Join(err, file.Close())
 	}
@@ -304,8 +315,8 @@ type Options struct {
 	Now func() time.Time
 	// Learned is called with each issuer record that is newly held, from this node or a mirror, in
 	// order of arrival, when it is safe on disk and readable. It is called with observations and
-	// declarations too, also with those of other processes, and again when a declaration is mended or
-	// a further log names it. It must neither block nor call the store. Nil: nothing is
+	// declarations too, also with those of other processes, and again when one of them is mended or
+	// a further log names a declaration. It must neither block nor call the store. Nil: nothing is
 	// called.
 	Learned func(protocol.Record)
 	// MayEnd decides whether a revocation or a successor ends an assertion. It is called while the

@@ -22,6 +22,8 @@ func Coverage(c *client.Coverage) string {
 // general one.
 func reasonKey(c *client.Coverage) string {
 	switch {
+	case slices.Contains(c.Reasons, client.ReasonDamaged):
+		return "coverage.damaged"
 	case slices.Contains(c.Reasons, client.ReasonFork):
 		return "coverage.fork"
 	case slices.Contains(c.Reasons, client.ReasonBehind):

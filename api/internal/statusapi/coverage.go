@@ -3,6 +3,7 @@ package statusapi
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -31,6 +32,9 @@ func (a *API) showCoverage(c *gin.Context) error {
 func coverageCheck(c *client.Coverage) client.Check {
 	detail := fmt.Sprintf("answers may be incomplete, because the node lacks all or part of some logs (%d: %s)",
 		c.Missing, strings.Join(c.Reasons, ", "))
+	if c.Missing == 0 && slices.Contains(c.Reasons, client.ReasonDamaged) {
+		detail = "answers may be incomplete, because some of the node's data is damaged"
+	}
 	if c.State == client.CoverageStale {
 		detail = "answers may be incomplete, because the node has been out of date since " +
 			c.CurrentAsOf.Format(time.RFC3339)

@@ -24,7 +24,7 @@
 // but they do not change the state.
 //
 // A [Tracker] collects the sights (tracker.go) and judges the logs (judge.go). Answers read the result
-// from a [View] without a lock.
+// from a [View] without a lock. The view also makes them partial while the store is damaged (damage.go).
 package coverage
 
 import (
@@ -35,6 +35,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/format/damage"
 )
 
 // Path is where a node serves the details.
@@ -44,14 +45,22 @@ const Path = "/coverage"
 const maxStaleHomes = 100
 
 // View has the latest judgement. It is safe for concurrent use. The zero value and nil have none.
-type View struct{ latest atomic.Pointer[Judgement] }
+type View struct {
+	latest atomic.Pointer[Judgement]
+	mark   atomic.Pointer[func() damage.Mark] // see Watch
+}
 
-// Judgement is the coverage at one moment. It never changes. A nil Judgement adds nothing to answers.
+// Judgement is the coverage at one moment. It changes only if the store finds damage afterwards. A nil
+// Judgement adds nothing to answers.
 type Judgement struct {
 	details    client.CoverageDetails
 	summary    client.Coverage // as answers have it
 	member     []byte          // the summary as the last member of an answer, with the closing brace
 	staleHomes map[string]bool // the domains of the logs that are set aside
+
+	view        *View
+	mark        damage.Mark // the store's, when View.Now returned the judgement
+	withoutLogs bool
 }
 
 // Now returns the latest judgement, or nil. Call it before reading the store, so that the answer has
@@ -60,7 +69,7 @@ func (v *View) Now() *Judgement {
 	if v == nil {
 		return nil
 	}
-	return v.latest.Load()
+	return v.marked(v.latest.Load())
 }
 
 func (v *View) publish(details client.CoverageDetails, staleHomes map[string]bool) {
@@ -70,7 +79,9 @@ func (v *View) publish(details client.CoverageDetails, staleHomes map[string]boo
 		staleAfter := time.Duration(details.StaleAfterSeconds * float64(time.Second))
 		summary.CurrentAsOf = millis(summary.CurrentAsOf.Truncate(min(time.Minute, staleAfter/10)))
 	}
-	v.latest.Store(&Judgement{details, summary, appendMember(nil, summary), staleHomes})
+	v.latest.Store(&Judgement{
+		details: details, summary: summary, member: appendMember(nil, summary), staleHomes: staleHomes, view: v,
+	})
 }
 
 func appendMember(b []byte, c client.Coverage) []byte {
@@ -79,11 +90,14 @@ func appendMember(b []byte, c client.Coverage) []byte {
 }
 
 // Incomplete reports whether answers may lack records.
-func (j *Judgement) Incomplete() bool { return j != nil && j.details.Coverage.Incomplete() }
+func (j *Judgement) Incomplete() bool {
+	j = j.shown()
+	return j != nil && j.details.Coverage.Incomplete()
+}
 
 // Summary returns the coverage of an answer with these assertions, or nil.
 func (j *Judgement) Summary(assertions ...client.Assertion) *client.Coverage {
-	if j == nil {
+	if j = j.shown(); j == nil {
 		return nil
 	}
 	summary := j.summary
@@ -101,7 +115,7 @@ func (j *Judgement) noteHome(summary *client.Coverage, home string) {
 
 // Details returns the logs behind the summary, or nil. The caller must not change the list.
 func (j *Judgement) Details(now time.Time) *client.CoverageDetails {
-	if j == nil {
+	if j = j.shown(); j == nil || j.withoutLogs {
 		return nil
 	}
 	details := j.details
@@ -109,8 +123,11 @@ func (j *Judgement) Details(now time.Time) *client.CoverageDetails {
 	return &details
 }
 
-// Add adds the member "coverage" to an answer, which must be a JSON object with at least one member.
-func (j *Judgement) Add(answer []byte) []byte {
+// Add adds the member "coverage" to an answer about claims, which must be a JSON object with at least
+// one member.
+func (j *Judgement) Add(answer []byte) []byte { return j.OfClaims().shown().add(answer) }
+
+func (j *Judgement) add(answer []byte) []byte {
 	if j == nil {
 		return answer
 	}
@@ -122,8 +139,8 @@ var homeMember = []byte(`"home":"`)
 
 // AddToAssertions is Add for an answer about assertions. It also names the stale homes of the issuers.
 func (j *Judgement) AddToAssertions(answer []byte) []byte {
-	if j == nil || len(j.staleHomes) == 0 {
-		return j.Add(answer)
+	if j = j.shown(); j == nil || len(j.staleHomes) == 0 {
+		return j.add(answer)
 	}
 	summary := j.summary
 	for _, rest, found := bytes.Cut(answer, homeMember); found; _, rest, found = bytes.Cut(rest, homeMember) {
@@ -132,7 +149,7 @@ func (j *Judgement) AddToAssertions(answer []byte) []byte {
 		}
 	}
 	if summary.StaleHomes == nil {
-		return j.Add(answer)
+		return j.add(answer)
 	}
 	return appendMember(answer[:len(answer)-1], summary)
 }
@@ -146,7 +163,9 @@ type Brief struct {
 }
 
 // Brief returns the part of the judgement that answers show. The caller must not change it.
-func (j *Judgement) Brief() Brief { return Brief{j.summary, j.details.StaleAfterSeconds, j.staleHomes} }
+func (j *Judgement) Brief() Brief {
+	return Brief{j.shown().summary, j.details.StaleAfterSeconds, j.staleHomes}
+}
 
 // Follow takes over the judgement of another process of the node. It turns stale if that process has
 // stopped renewing it, so call Follow regularly.

@@ -47,11 +47,18 @@ type Damage struct {
 	records map[uint64]*Identity // the damaged ones, by sequence; nil: not identified yet
 	mended  map[uint64]bool      // those in mendedBucket; true: the one among the records is damaged
 	// lost are damaged records that the index lacks too, so that a look-up by ID does not find
-	// them. hashes has those of them that a log identifies.
+	// them. hashes has all damaged records that a log identifies.
 	lost   map[uint64]bool
 	hashes map[[32]byte]uint64
 	logged int
 	any    atomic.Bool // there are mended records
+
+	classes  map[uint64]Class        // of the damaged records that have been examined
+	findings uint64                  // see damage.Mark
+	summary  atomic.Pointer[summary] // nil after a change
+
+	saving sync.Mutex
+	saved  map[uint64]byte // what damagedBucket has; guarded by saving
 }
 
 func newDamage(logger *slog.Logger) Damage {
@@ -59,6 +66,7 @@ func newDamage(logger *slog.Logger) Damage {
 		logger: logger, found: make(chan struct{}, 1),
 		records: make(map[uint64]*Identity), mended: make(map[uint64]bool),
 		lost: make(map[uint64]bool), hashes: make(map[[32]byte]uint64),
+		classes: make(map[uint64]Class), saved: make(map[uint64]byte),
 	}
 }
 
@@ -85,6 +93,9 @@ func (l *File) Noted(err error) error {
 	if corrupt.Record != 0 {
 		l.Damage.meet(corrupt)
 	} else if l.Damage.first.CompareAndSwap(nil, corrupt) {
+		l.Damage.mu.Lock()
+		l.Damage.noteFinding()
+		l.Damage.mu.Unlock()
 		l.Damage.logger.Error("read-only: log.db is damaged; restore it from a backup", "why", corrupt.Reason)
 	}
 	return err
@@ -108,10 +119,20 @@ func (l *File) Healthy() error {
 	return nil
 }
 
+// noteFinding counts new damage. The caller holds mu.
+func (d *Damage) noteFinding() {
+	d.findings++
+	d.summary.Store(nil)
+}
+
 func (d *Damage) meet(e *kv.CorruptError) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if _, known := d.records[e.Record]; known || len(d.records) >= maxDamaged {
+	if _, known := d.records[e.Record]; known {
+		return
+	}
+	d.noteFinding()
+	if len(d.records) >= maxDamaged {
 		return
 	}
 	d.records[e.Record] = nil
@@ -149,6 +170,8 @@ func (d *Damage) Whole(seq uint64) {
 	}
 	delete(d.records, seq)
 	delete(d.lost, seq)
+	delete(d.classes, seq)
+	d.summary.Store(nil)
 }
 
 // ErrLost is the reason for a record of which nothing is left.
@@ -166,7 +189,15 @@ func (d *Damage) LostAs(hash [32]byte) (seq uint64, lost bool) {
 	d.mu.RLock()
 	defer d.mu.RUnlock()
 	seq, lost = d.hashes[hash]
-	return seq, lost
+	return seq, lost && d.lost[seq]
+}
+
+// Is reports whether the record with this hash is known to be damaged.
+func (d *Damage) Is(hash [32]byte) bool {
+	d.mu.RLock()
+	defer d.mu.RUnlock()
+	_, damaged := d.hashes[hash]
+	return damaged
 }
 
 // Identified keeps what damaged records were.
@@ -178,9 +209,9 @@ func (d *Damage) Identified(known map[uint64]*Identity) {
 			continue
 		}
 		d.records[seq] = one
-		if d.lost[seq] {
-			d.hashes[one.Hash] = seq
-		}
+		d.hashes[one.Hash] = seq
+		d.classes[seq] = Class{one.Kind, one.Origin.Domain}
+		d.summary.Store(nil)
 	}
 }
 

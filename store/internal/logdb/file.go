@@ -83,6 +83,9 @@ func Open(path string, options Options) (*File, error) {
 	if err == nil {
 		err = l.loadMended()
 	}
+	if err == nil {
+		err = l.loadDamaged()
+	}
 	if err != nil {
 		return nil, errors.Join(err, l.Close())
 	}

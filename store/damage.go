@@ -1,0 +1,96 @@
+package store
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"mirnode/internal/format/damage"
+	"mirnode/protocol"
+	"mirnode/store/internal/logdb"
+)
+
+// A damaged record is a missing record. Readers only note it and go on (logdb.File.PassOver), and this
+// file decides what follows: answers say that they are incomplete, and a write that the record might
+// have forbidden is refused. Both end when the record is mended, or when the operator accepts its loss.
+
+// DamageMark returns what the store knows about its damage now. It is cheap enough for every answer.
+func (s *Store) DamageMark() damage.Mark { return s.db.Damage.Mark() }
+
+// dependsOn reports whether a damaged record might have forbidden a new record of a kind. own says
+// that the damaged record may be in one of this node's logs. Revocations depend on nothing, because
+// damage must never keep anybody from withdrawing a statement or a key.
+func dependsOn(written, damaged protocol.Kind, own bool) bool {
+	byDomain := written == protocol.KindClaim || written == protocol.KindErasureRequest ||
+		written == protocol.KindKeySuccession || written == protocol.KindEndorsement
+	byIssuer := written == protocol.KindAssertion || written == protocol.KindMetadata ||
+		written == protocol.KindDetailCode || hasCodes(written)
+	switch damaged {
+	case protocol.KindKeyRevocation, protocol.KindKeyCompromise:
+		return byDomain || byIssuer || written == protocol.KindKeyCompromise
+	case protocol.KindErasureRequest:
+		return written == protocol.KindClaim
+	case protocol.KindDecision:
+		return own && (byDomain || byIssuer)
+	case protocol.KindIssuerKeyRevocation, protocol.KindMove:
+		return byIssuer || written == protocol.KindMove
+	case protocol.KindAssertion, protocol.KindRevocation, protocol.KindMetadata:
+		return own && byIssuer
+	case protocol.KindIssuer, "":
+		return own && (byIssuer || written == protocol.KindIssuer)
+	}
+	return false
+}
+
+// DamageRefuses returns a *StoppedError while the store refuses new records of a kind, because a
+// damaged record might have forbidden them. Its other errors are those of reading.
+func (s *Store) DamageRefuses(ctx context.Context, kind protocol.Kind) error {
+	classes, err := s.damagedClasses(ctx)
+	local := s.logs.local.Load()
+	for class := range classes {
+		own := local == nil || class.Home == "" || class.Home == local.origin.Domain
+		if dependsOn(kind, class.Kind, own) {
+			return &StoppedError{
+				Why: fmt.Sprintf("a record on this node's disk is damaged, and a new %s may depend on it", kind),
+				Do: "The node resumes when a peer has returned the record. If no peer has it, see " +
+					"/manual/guides/runbooks#damaged-data",
+				After: time.Minute, Kind: ErrNotConfirmed,
+			}
+		}
+	}
+	return err
+}
+
+// damagedClasses returns the classes of the damaged records, each with the sequence of one of them.
+func (s *Store) damagedClasses(ctx context.Context) (map[logdb.Class]uint64, error) {
+	for {
+		if classes, all := s.db.Damage.Classes(); all {
+			return classes, nil
+		}
+		if _, err := s.identify(ctx); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// damageRefusesItems is DamageRefuses for the items of a request. It lets an item pass that is itself
+// one of the damaged records, because appending it mends that record.
+func (s *Store) damageRefusesItems(ctx context.Context, items []item) error {
+	for i := range items {
+		r := &items[i].record
+		if err := s.DamageRefuses(ctx, r.Kind); err != nil && !s.db.Damage.Is(r.RecordHash) {
+			return err
+		}
+	}
+	return nil
+}
+
+// damagedIssuerRecord returns the error of a damaged issuer record of a home, or nil. The index may
+// lack that record, and a mirror must not judge later records by the one before it.
+func (s *Store) damagedIssuerRecord(home string) error {
+	classes, _ := s.db.Damage.Classes() // a record that the index lacks was classified when the index was built
+	if seq, damaged := classes[logdb.Class{Kind: protocol.KindIssuer, Home: home}]; damaged {
+		return s.db.Corrupt(seq, logdb.ErrLost)
+	}
+	return nil
+}
