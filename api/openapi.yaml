@@ -7838,6 +7838,7 @@ components:
                   since: {type: string, format: date-time, description: Since when the namesake's domain has been verified}
                   sameName: {type: boolean, description: 'The two names look the same, or one of them contains the other'}
                   partOfName: {type: boolean, description: One name only contains the other}
+                  orderUnknown: {type: boolean, const: true, description: This node came too late to tell which of the two domains was verified first}
                   similarDomain: {type: boolean, description: The two domains look alike}
                   namedSince: {type: string, format: date-time, description: 'When the namesake took the shared name, if that was after `since`'}
                   namedUntil: {type: string, format: date-time, description: When the namesake gave up the shared name. `name` is its current name}
@@ -7857,7 +7858,7 @@ components:
             vouchedBy: {type: string}
             since: {type: string, format: date-time, description: 'The time that the home node states. If this node first saw the domain''s token more than a day later, it gives that time instead'}
             firstSight: {type: boolean, const: true, description: '`since` is only when this node first saw the token, so the domain may have been verified earlier'}
-            recent: {type: boolean, const: true, description: The domain has been verified for less than 30 days}
+            recent: {type: boolean, const: true, description: This node knows that the domain has been verified for less than 30 days. A first sight alone does not show that}
         detail: {type: string, description: Human-readable details of the verification. Present only in the answer about one issuer}
     SignedMembers:
       type: object

@@ -22,6 +22,9 @@ type Namesake struct {
 	// PartOfName is set together with SameName if one name only contains the other, as "Daily Herald
 	// Online" contains "The Daily Herald".
 	PartOfName bool `json:"partOfName,omitzero"`
+	// OrderUnknown means that the answering node came too late to tell which of the two domains was
+	// verified first. Since may then be only its first sight of the namesake.
+	OrderUnknown bool `json:"orderUnknown,omitzero"`
 
 	// NamedSince is set if the namesake took the shared name after it had verified its domain, and
 	// NamedUntil if it has given that name up. Name is always its present name.

@@ -52,7 +52,8 @@ type Verification struct {
 	// FirstSight means that Since is only when the answering node first saw the domain's record. The
 	// domain may have been verified earlier.
 	FirstSight bool `json:"firstSight,omitzero"`
-	// Recent means that Domain has been verified for less than 30 days, counting from Since.
+	// Recent means that the node knows that Domain has been verified for less than 30 days. A first
+	// sight alone does not show that.
 	Recent bool `json:"recent,omitzero"`
 }
 

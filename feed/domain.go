@@ -10,7 +10,7 @@ import (
 
 const failingDomainText = `The name servers of %s did not answer when %s checked
 that the domain still publishes your verification record. The node tries again
-every day. If they stay silent for a week, your issuer loses its verification.
+every day. If they stay silent for a week, your verification is paused.
 
 Check the domain's registration and its name servers.
 `
@@ -19,9 +19,12 @@ const lostDomainText = `Readers no longer see %[1]s as the verified domain of yo
 This usually means that the TXT record at _mir-verify.%[1]s was removed, or
 that the domain's name servers did not answer for a week.
 
-If you did not expect this, check who can change your DNS. Then verify the
-domain again, under "Domain and name" in the portal or with
-"mir issuer verify-domain".
+If you did not expect this, check who can change your DNS. Then put the same
+record back. You can find it under "Domain and name" in the portal, or with
+"mir issuer verify-domain %[1]s".
+
+If the record returns within 30 days, the verification resumes by itself. Your
+domain keeps its age, and whatever you sign in the meantime counts as its own.
 `
 
 // DomainSilent alerts an issuer that the name servers of its verified domain have stopped answering.

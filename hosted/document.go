@@ -73,6 +73,8 @@ type domainState struct {
 	Checked     time.Time `json:"checked,omitzero"`     // when the token was last found
 	Asked       time.Time `json:"asked,omitzero"`       // when the domain was last asked, whatever the result
 	SilentSince time.Time `json:"silentSince,omitzero"` // when the domain stopped answering
+	// Paused is the verification that ended because its token went missing, while the token may return.
+	Paused verification `json:"paused,omitzero"`
 }
 
 // activity is what the counts of the issuer's assertions found.

@@ -1,7 +1,9 @@
 package hosted
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -54,10 +56,10 @@ func taskOf(id string, p pending) DomainTask {
 	return t
 }
 
-// StartDomain returns the record that proves that the issuer controls the domain. It is valid for
-// the policy's TokenLife, and returned again if the issuer asks again in that time. Errors are a
-// Refusal (Invalid if it is not a domain; those of [Issuers.May] for ActionVerifyDomain) and those
-// of the store.
+// StartDomain returns the record that proves that the issuer controls the domain. An issuer always
+// gets the same record for a domain, and CheckDomain looks for it during the policy's TokenLife.
+// Errors are a Refusal (Invalid if it is not a domain; those of [Issuers.May] for
+// ActionVerifyDomain) and those of the store.
 func (h *Issuers) StartDomain(ctx context.Context, id, domain string) (DomainTask, error) {
 	if err := h.May(id, ActionVerifyDomain); err != nil {
 		return DomainTask{}, err
@@ -77,12 +79,29 @@ func (h *Issuers) StartDomain(ctx context.Context, id, domain string) (DomainTas
 	}
 	defer issuer.release()
 	now := h.options.Now().UTC().Truncate(time.Millisecond)
-	for _, p := range issuer.document.Load().Pending {
-		if p.Domain == domain && now.Before(p.Expires) {
+	record, err := h.record(ctx, id)
+	if err != nil {
+		return DomainTask{}, err
+	}
+	last, err := h.lastVerification(ctx, issuer, record, domain)
+	if err != nil {
+		return DomainTask{}, err
+	}
+	// A token is bound to its issuer and domain, so the issuer's own nonce serves for every domain, and
+	// survives any restore. Earlier versions chose random nonces, which stay in use.
+	fresh := pending{Domain: domain, Nonce: cmp.Or(last.Nonce, record.Nonce), Expires: now.Add(h.options.Policy.TokenLife)}
+	if record.Domain == domain {
+		return taskOf(id, fresh), nil
+	}
+	for _, p := range issuer.openTokens() {
+		if p.Domain != domain {
+			continue
+		}
+		if now.Before(p.Expires) {
 			return taskOf(id, p), nil
 		}
+		fresh.Nonce = cmp.Or(last.Nonce, p.Nonce)
 	}
-	fresh := pending{Domain: domain, Nonce: randomHex(16), Expires: now.Add(h.options.Policy.TokenLife)}
 	err = h.rewrite(ctx, issuer, func(d *document) {
 		d.Pending = slices.DeleteFunc(d.Pending, func(p pending) bool { return p.Domain == domain })
 		if len(d.Pending) >= MaxPendingDomains {
@@ -115,7 +134,7 @@ func (h *Issuers) CheckDomain(ctx context.Context, id string) (DomainCheck, erro
 	}
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
-	awaited := slices.Clone(issuer.document.Load().Pending)
+	awaited := issuer.openTokens()
 	slices.Reverse(awaited)
 	var first *DomainCheck
 	var expired *pending
@@ -124,11 +143,12 @@ func (h *Issuers) CheckDomain(ctx context.Context, id string) (DomainCheck, erro
 			expired = &awaited[i]
 			continue
 		}
-		check, found := h.lookUp(ctx, taskOf(id, p))
-		if found {
+		check, result := h.lookUp(ctx, taskOf(id, p))
+		if result == tokenFound {
 			return h.saveVerified(ctx, issuer, p, check)
 		}
-		if first == nil {
+		// An earlier version may have handed out a second token for the verified domain. Nobody needs it.
+		if first == nil && p.Domain != issuer.summary.Load().domain {
 			first = &check
 		}
 	}
@@ -141,18 +161,36 @@ func (h *Issuers) CheckDomain(ctx context.Context, id string) (DomainCheck, erro
 	return *first, nil
 }
 
+// lookResult is the result of one look for a token.
+type lookResult int
+
+const (
+	tokenFound   lookResult = iota
+	tokenMissing            // the domain answered without the token
+	domainSilent
+	resolverDown // which says nothing about the domain
+)
+
 // lookUp asks the domain for the token. The check has the other records that were found.
-func (h *Issuers) lookUp(ctx context.Context, t DomainTask) (DomainCheck, bool) {
+func (h *Issuers) lookUp(ctx context.Context, t DomainTask) (DomainCheck, lookResult) {
 	check := DomainCheck{Domain: t.Domain, Name: t.Name, Value: t.Value, At: h.options.Now().UTC()}
 	values, err := h.options.DNS.TXT(ctx, t.Name)
+	if errors.Is(err, issuers.ErrResolverDown) {
+		check.Detail = "this node's own DNS resolver did not answer; nothing was decided"
+		check.Hint = "try again later; if the problem persists, tell the node's operator"
+		return check, resolverDown
+	}
 	if err != nil {
 		check.Detail = fmt.Sprintf("the DNS servers of %s did not answer; nothing was decided", t.Domain)
 		check.Hint = "try again in a few minutes; if the problem persists, check the domain's name servers"
-		return check, false
+		return check, domainSilent
 	}
 	check.Answered = true
 	check.Found = printable(values)
-	return check, issuers.Published(values, t.Value)
+	if !issuers.Published(values, t.Value) {
+		return check, tokenMissing
+	}
+	return check, tokenFound
 }
 
 // saveVerified updates the issuer's record with the domain that it verified.
@@ -160,6 +198,12 @@ func (h *Issuers) saveVerified(
 	ctx context.Context, issuer *hostedIssuer, p pending, check DomainCheck,
 ) (DomainCheck, error) {
 	if err := take(issuer.verifying, h.options.Now(), "verified domains"); err != nil {
+		return DomainCheck{}, err
+	}
+	asking, cancel := context.WithTimeout(ctx, checkTimeout/2)
+	defer cancel()
+	since, err := h.keptSince(asking, issuer, p.Domain)
+	if err != nil {
 		return DomainCheck{}, err
 	}
 	if err := issuer.acquire(ctx); err != nil {
@@ -173,7 +217,7 @@ func (h *Issuers) saveVerified(
 		if d.VerifiedBy == protocol.ByDomain && d.Domain == p.Domain && d.DomainNonce == p.Nonce {
 			return errUnchanged
 		}
-		d.VerifiedBy, d.VerifiedAt, d.Domain, d.DomainNonce = protocol.ByDomain, now, p.Domain, p.Nonce
+		d.VerifiedBy, d.VerifiedAt, d.Domain, d.DomainNonce = protocol.ByDomain, cmp.Or(since, now), p.Domain, p.Nonce
 		if d.Status == protocol.IssuerUnverified {
 			d.Status = protocol.IssuerVerified
 		}
@@ -210,8 +254,10 @@ func (h *Issuers) checkVerified(ctx context.Context, issuer *hostedIssuer, expir
 		}
 		return DomainCheck{}, refuse(Invalid, startHint, "no domain is being verified")
 	}
-	check, found := h.lookUp(ctx, verifiedTask(record))
-	if check.Verified = found; found {
+	check, result := h.lookUp(ctx, verifiedTask(record))
+	if result == tokenFound {
+		h.options.Directory.Confirmed(issuer.id, record.Domain, record.DomainNonce, check.At)
+		check.Verified = true
 		check.Detail = check.Domain + " has the record"
 	} else if check.Answered {
 		h.explain(ctx, &check)
@@ -227,7 +273,8 @@ func verifiedTask(r *protocol.Issuer) DomainTask {
 }
 
 // RecheckDomain checks the verified domain, as Run does when the check is due. If the domain
-// answers without the token, or has not answered for seven days, the issuer becomes UNVERIFIED.
+// answers without the token, or has not answered for seven days, the issuer becomes UNVERIFIED. For
+// [issuers.MaxGap] after that, a check restores the verification if the token has returned.
 // Errors are a Refusal (NotFound, Forbidden, or Invalid if no domain is verified) and those of the
 // store.
 func (h *Issuers) RecheckDomain(ctx context.Context, id string) (DomainCheck, error) {
@@ -245,16 +292,22 @@ func (h *Issuers) recheck(ctx context.Context, id string, lenient bool) (DomainC
 	if err != nil {
 		return DomainCheck{}, err
 	}
+	if paused, ok := issuer.awaited(); ok {
+		return h.lookAgain(ctx, issuer, paused)
+	}
 	if record.VerifiedBy != protocol.ByDomain {
 		return DomainCheck{}, refuse(Invalid, "", "the issuer has no verified domain")
 	}
 	looking, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
-	check, found := h.lookUp(looking, verifiedTask(record))
+	check, result := h.lookUp(looking, verifiedTask(record))
 	if ctx.Err() != nil {
 		return DomainCheck{}, ctx.Err() // the node is stopping, and the domain may well answer
 	}
-	missing := check.Answered && !found
+	if result == resolverDown {
+		return check, nil // the check stays due
+	}
+	missing := result == tokenMissing
 	if again := issuer.tokenMissed.Swap(missing); missing && lenient && !again {
 		return check, nil
 	}
@@ -265,7 +318,7 @@ func (h *Issuers) recheck(ctx context.Context, id string, lenient bool) (DomainC
 		return DomainCheck{}, err
 	}
 	defer issuer.release()
-	return h.applyRecheck(ctx, issuer, record, check, found)
+	return h.applyRecheck(ctx, issuer, record, check, result == tokenFound)
 }
 
 // applyRecheck applies the result of a recheck of the record's domain. The caller holds the
@@ -277,7 +330,7 @@ func (h *Issuers) applyRecheck(
 	state.Asked = check.At
 	switch {
 	case found:
-		state.Checked, state.SilentSince = check.At, time.Time{}
+		state = domainState{Checked: check.At, Asked: check.At}
 		check.Verified, check.Detail = true, check.Domain+" has the record"
 	case !check.Answered && state.SilentSince.IsZero():
 		state.SilentSince = check.At
@@ -289,7 +342,11 @@ func (h *Issuers) applyRecheck(
 	}
 	lost := !found && (check.Answered || check.At.Sub(state.SilentSince) >= maxUnreachable)
 	if lost {
-		state = domainState{}
+		// The document comes first here, so that the node keeps looking even if it crashes in between.
+		state = domainState{Paused: verificationIn(record, check.At)}
+		if err := h.rewrite(ctx, issuer, func(d *document) { d.Domain = state }); err != nil {
+			return DomainCheck{}, err
+		}
 		_, err := h.change(ctx, issuer, func(d *protocol.IssuerDraft, _ time.Time) error {
 			if d.VerifiedBy != protocol.ByDomain || d.Domain != record.Domain || d.DomainNonce != record.DomainNonce {
 				return errUnchanged // another domain was verified in the meantime
@@ -300,10 +357,12 @@ func (h *Issuers) applyRecheck(
 		if err != nil {
 			return DomainCheck{}, err
 		}
-		check.Detail += "; the issuer is no longer verified by this domain"
+		check.Detail += "; the issuer is no longer verified by this domain until the record returns"
 		h.options.Logger.Warn("an issuer is no longer verified by its domain", "issuer", issuer.id,
 			"domain", check.Domain, "answered", check.Answered)
-	} else if found {
+		return check, nil
+	}
+	if found {
 		h.options.Directory.Confirmed(issuer.id, record.Domain, record.DomainNonce, check.At)
 	}
 	return check, h.rewrite(ctx, issuer, func(d *document) { d.Domain = state })

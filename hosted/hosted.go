@@ -27,7 +27,10 @@
 // By domain: the issuer sets a TXT record at _mir-verify.{domain} and asks this node to check it,
 // past all caches. The node checks it again every day. If the domain then answers twice without the
 // record, the issuer becomes UNVERIFIED. If the domain does not answer, it is asked for seven days
-// first. Several issuers may verify one domain, for example the departments of a publisher: each
+// first. The node then keeps looking for 30 days, and restores the verification with its age if the
+// record returns. An issuer's token for a domain never changes.
+//
+// Several issuers may verify one domain, for example the departments of a publisher: each
 // has a token of its own, and who controls the DNS decides. An issuer has one domain; a new one
 // replaces it.
 //

@@ -32,7 +32,8 @@ type hostedIssuer struct {
 
 	logged atomic.Bool // the current log has the issuer's record
 
-	tokenMissed atomic.Bool // the last periodic check found no token, so the next one decides
+	tokenMissed atomic.Bool  // the last periodic check found no token, so the next one decides
+	looked      atomic.Int64 // Unix seconds of the last look for an awaited token; not kept over a restart
 
 	counted atomic.Int64 // Unix seconds of Run's last count of its assertions; not kept over a restart
 

@@ -151,7 +151,7 @@ func (h *Issuers) describe(issuer *hostedIssuer, record *protocol.Issuer) Issuer
 		Disputed:  d.Active.Disputed,
 	}
 	now := h.options.Now()
-	for _, p := range d.Pending {
+	for _, p := range issuer.openTokens() {
 		if now.Before(p.Expires) {
 			view.Pending = append(view.Pending, taskOf(issuer.id, p))
 		}
@@ -200,7 +200,12 @@ func (h *Issuers) SetStatus(
 		return nil, err
 	}
 	h.options.Logger.Info("the operator set an issuer's status", "issuer", id, "status", status)
-	return record, h.rewrite(ctx, issuer, func(d *document) { d.Reason = reason })
+	return record, h.rewrite(ctx, issuer, func(d *document) {
+		d.Reason = reason
+		if status == protocol.IssuerUnverified {
+			d.Domain.Paused = verification{} // the node must not undo the operator's decision
+		}
+	})
 }
 
 // unverify removes the verification.

@@ -64,7 +64,10 @@ func (h *Issuers) due(test func(issuer *hostedIssuer, b *summary) bool) []*hoste
 func (h *Issuers) recheckDue(ctx context.Context) {
 	now := h.options.Now()
 	list := h.due(func(issuer *hostedIssuer, b *summary) bool {
-		return b.verifiedBy == protocol.ByDomain && !now.Before(h.nextCheck(issuer.document.Load(), b.verifiedAt))
+		if b.verifiedBy != protocol.ByDomain {
+			return issuer.lookIsDue(now)
+		}
+		return !now.Before(h.nextCheck(issuer.document.Load(), b.verifiedAt))
 	})
 	slots := make(chan struct{}, maxRechecks)
 	var running sync.WaitGroup

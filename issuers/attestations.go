@@ -16,8 +16,8 @@ const (
 	// maxUnattested bounds this node's sightings that wait for its log.
 	maxUnattested = 1_024
 	// maxAttestations bounds the logged sightings of one issuer by one observer that are read. An
-	// honest observer logs two for each sighting that it keeps.
-	maxAttestations = 2 * (maxPastOfIssuer + 1)
+	// honest observer logs two for each sighting that it keeps, and one for each gap that has closed.
+	maxAttestations = 200
 	// firstLogRetry is the first wait after the log has refused a sighting.
 	firstLogRetry = 250 * time.Millisecond
 )
@@ -246,6 +246,9 @@ func (d *Directory) adoptAttestation(id string, periods []period) {
 	if check == nil || !check.isConfirmed() || check.domain != present.domain || present.attested == nil ||
 		check.attested.Equal(present.attested.since) {
 		return
+	}
+	if before, ended := d.lastEnded(id, check.domain); ended && !check.resumes(before) {
+		return // this node has seen for itself that the earlier years do not count
 	}
 	check.attested = present.attested.since
 	d.list(check)

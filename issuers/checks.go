@@ -53,6 +53,9 @@ type domainCheck struct {
 	missingSince        time.Time // the first answer without the token while the domain is not confirmed
 	absent              time.Time // see Sighting.Absent
 	attested            time.Time // see Sighting.Attested
+	claimLogged         time.Time // see Sighting.ClaimLogged
+	returned            time.Time // when the token returned after a gap, until Directory.followKeys has decided
+	inherited           age       // see Directory.inherit
 	logged              bool      // this node has logged the sighting, or is about to
 	queued              bool      // its sighting waits for the log; not saved
 	attempted           bool      // attemptSpace has the check, or is about to

@@ -15,11 +15,11 @@ import (
 // This node's own issuers are exempt: their records are its own decision.
 
 // outlives reports whether a check goes on although a record from another home names no domain. It does
-// until the domain has been asked and no longer confirms the issuer. The check may be nil, and the caller
-// holds mu.
+// until the domain has been asked and no longer confirms the issuer, and then for as long as the token
+// may return. The check may be nil, and the caller holds mu.
 func (d *Directory) outlives(check *domainCheck, record *protocol.Issuer) bool {
 	dropped := record.Domain == "" && record.Home != d.own
-	return dropped && check != nil && (check.isConfirmed() || check.lastAsked.IsZero())
+	return dropped && check != nil && (check.isConfirmed() || check.lastAsked.IsZero() || d.awaits(check))
 }
 
 // checksDropped is outlives for a check that is about to run.
@@ -52,6 +52,7 @@ func (d *Directory) keepDropped(s *State) {
 		return
 	}
 	seen, last := check.sighting(), len(s.tenures)-1
+	s.age = seen.age()
 	s.Dropped = Holding{
 		Domain: check.domain, Confirmed: true, Since: seen.since(),
 		Registrable: lookalike.Registrable(check.domain), Zone: lookalike.Zone(check.domain),

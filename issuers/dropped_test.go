@@ -24,6 +24,7 @@ func TestADomainStaysVerifiedWhileItsDNSSaysSo(t *testing.T) {
 		c.removeTokens("herald.test")
 		time.Sleep(2 * aDay)
 		c.want(r, before, "herald.test lapsed")
+		time.Sleep(30 * aDay) // in which the token could have returned
 		asked := c.count("_mir-verify.herald.test")
 		time.Sleep(2 * aDay)
 		if s := stateOf(t, c.d, r.ID); s.Dropped.Confirmed || c.count("_mir-verify.herald.test") != asked {

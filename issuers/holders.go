@@ -28,8 +28,7 @@ func (d *domainChecks) list(c *domainCheck) {
 	if d.indexUsedNames(c, c.usedNames) {
 		d.generation.Add(1)
 	}
-	seen := c.sighting()
-	if d.lookalikes.Put(lookalike.Holder{ID: c.id, Domain: c.domain, Name: c.name, Since: seen.since()}) {
+	if d.lookalikes.Put(lookalike.Holder{ID: c.id, Domain: c.domain, Name: c.name, Since: c.age().since}) {
 		d.generation.Add(1)
 	}
 }
@@ -59,6 +58,9 @@ func (d *domainChecks) unlist(c *domainCheck) {
 func (d *Directory) tokenFound(check *domainCheck, at time.Time) {
 	isNew := !check.isConfirmed()
 	check.tokenFound(at)
+	if isNew {
+		d.returned(check, at)
+	}
 	d.regroup(check)
 	if !isNew {
 		return
@@ -92,6 +94,7 @@ func (d *Directory) namesakes(s *State) *client.Namesakes {
 			found.More++
 			continue
 		}
+		other.OrderUnknown = d.orderUnknown(s.Record.ID, other.IssuerID)
 		found.Issuers = append(found.Issuers, other)
 	}
 	if len(found.Issuers) == 0 {
@@ -131,7 +134,6 @@ func (d *Directory) warningsAbout(check *domainCheck) (list []warning) {
 	if d.byIssuer[check.id] != check || !check.isConfirmed() {
 		return nil
 	}
-	seen := check.sighting()
 	for _, m := range d.lookalikes.Find(check.name, check.domain) {
 		other := d.byIssuer[m.ID]
 		first := m.SimilarDomain && other.firstSeen.Before(check.firstSeen) ||
@@ -139,7 +141,7 @@ func (d *Directory) warningsAbout(check *domainCheck) (list []warning) {
 		if !first || other.home != d.own || d.oneOwner(other.id, check.id) {
 			continue
 		}
-		m.Holder = lookalike.Holder{ID: check.id, Domain: check.domain, Name: check.name, Since: seen.since()}
+		m.Holder = lookalike.Holder{ID: check.id, Domain: check.domain, Name: check.name, Since: check.age().since}
 		if list = append(list, warning{other.id, namesakeOf(m)}); len(list) == maxWarned {
 			break
 		}

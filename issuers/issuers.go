@@ -16,7 +16,8 @@
 // sightings say when a domain really published the issuer's token, and they are kept after the
 // token has gone. [State.HeldAt] combines the two. When an issuer verifies a domain, its other
 // holders are checked again at once, because the domain may have been sold. Only confirmed issuers
-// count as namesakes of others, since a name alone is free.
+// count as namesakes of others, since a name alone is free. A sighting resumes if its token returns
+// soon (gaps.go), and a node that came late knows only bounds for a domain's age (age.go).
 //
 // # Protection against floods
 //
@@ -114,6 +115,9 @@ type Options struct {
 	Namesake func(id string, later client.Namesake)
 	// Attestations may be nil. The node then relies on its own sightings alone.
 	Attestations *Attestations
+	// LoggedAt returns when a record that the store holds was logged, as far as this node believes its
+	// log. If it is nil, the record's own time counts.
+	LoggedAt func(ctx context.Context, record *protocol.Issuer) (time.Time, error)
 	// Withheld has the issuers whose names are not shown, and may be nil. See [Directory.Refresh].
 	Withheld *withholding.List
 
@@ -187,6 +191,9 @@ func New(o Options) (*Directory, error) {
 	}
 	if err := d.loadTables(); err != nil {
 		return nil, fmt.Errorf("issuers: loading domain checks: %w", err)
+	}
+	if !d.follows() {
+		d.awaitAgain()
 	}
 	return d, nil
 }
@@ -325,9 +332,11 @@ func (d *Directory) updateCheck(record *protocol.Issuer, now time.Time) {
 		d.doubtDropped(check, record, now)
 		return
 	}
-	everSeen := check != nil && check.everSeen && check.domain == record.Domain
+	everSeen := len(d.sightings(record.ID, record.Domain)) > 0 ||
+		check != nil && check.everSeen && check.domain == record.Domain
 	if check != nil && (check.domain != record.Domain || check.nonce != record.DomainNonce) {
 		d.endSighting(check, now)
+		d.setAwaited(check, false)
 		d.drop(check)
 		if record.Domain != "" {
 			d.lookBack(record, period{domain: check.domain, nonce: check.nonce, verifiedAt: check.verifiedAt}, now)
@@ -353,6 +362,7 @@ func (d *Directory) updateCheck(record *protocol.Issuer, now time.Time) {
 	}
 	if check.dropped { // the home has restored the verification
 		check.dropped, check.due = false, now
+		check.failures = 0
 		d.reorder(check)
 	}
 	check.latest, check.verifiedAt = record.Sequence, record.VerifiedAt

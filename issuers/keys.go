@@ -50,6 +50,19 @@ func (d *Directory) updateKeys(
 	d.mu.Lock()
 	before := check.anchors
 	d.mu.Unlock()
+	found, unreachable = d.publishedKeys(ctx, check.domain, record, before)
+	lost := d.recordKeys(check, record, found, !unreachable)
+	if len(lost) > 0 && check.home == d.own && d.options.Unanchored != nil {
+		d.options.Unanchored(check.id, check.domain, lost)
+	}
+	return found, unreachable
+}
+
+// publishedKeys returns those of the record's keys that a domain publishes. If the domain does not
+// answer, the keys that it published before still count.
+func (d *Directory) publishedKeys(
+	ctx context.Context, domain string, record *protocol.Issuer, before []string,
+) (found []string, unreachable bool) {
 	for i := range record.Keys {
 		key := &record.Keys[i]
 		if key.Algorithm != protocol.Ed25519 {
@@ -57,16 +70,12 @@ func (d *Directory) updateKeys(
 		}
 		published, known := false, false
 		if !unreachable {
-			published, known = d.publishes(ctx, check.domain, key.Fingerprint)
+			published, known = d.publishes(ctx, domain, key.Fingerprint)
 			unreachable = !known // the next key would get no answer either
 		}
 		if published || !known && slices.Contains(before, key.Fingerprint) {
 			found = append(found, key.Fingerprint)
 		}
-	}
-	lost := d.recordKeys(check, record, found, !unreachable)
-	if len(lost) > 0 && check.home == d.own && d.options.Unanchored != nil {
-		d.options.Unanchored(check.id, check.domain, lost)
 	}
 	return found, unreachable
 }
@@ -84,6 +93,7 @@ func (d *Directory) recordKeys(
 	before := d.options.Anchors.Of(check.id)
 	d.options.Anchors.Published(check.id, check.home, check.domain, published, complete)
 	check.anchors = published
+	d.followKeys(check, d.options.Now())
 	d.unsaved.Add(check.id)
 	d.cache.Remove(check.id)
 

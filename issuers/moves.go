@@ -105,6 +105,20 @@ func (d *Directory) Declared(record protocol.Record) {
 			d.generation.Add(1)
 		}
 	}
+	if move, ok := record.(*protocol.Move); ok {
+		d.awaitInheritance(move.To)
+	}
+}
+
+// awaitInheritance makes the check of an issuer's new ID due, unless it has the issuer's age already.
+func (d *Directory) awaitInheritance(id string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if check := d.byIssuer[id]; check != nil && check.isConfirmed() && check.inherited.since.IsZero() {
+		check.due = d.options.Now()
+		d.reorder(check)
+		d.wake.Send()
+	}
 }
 
 // Left returns the move by which an issuer has left an ID, or nil. It does no I/O, so the store may

@@ -89,12 +89,18 @@ func (d *Directory) join(ctx context.Context, p *party) error {
 		}
 		p.joined = append(p.joined, &s)
 	}
-	since := p.since()
+	ages, err := d.ages(ctx, p)
+	if err != nil {
+		return err
+	}
+	if last > 0 {
+		d.inherit(present.Record.ID, present.Domain, ages[present.Domain])
+	}
 	for i, s := range p.joined {
 		if s.Domain != "" {
-			s.Since = since[s.Domain]
+			s.setAge(ages[s.Domain])
 		}
-		s.tenures = p.confirmedTenures(i, since)
+		s.tenures = p.confirmedTenures(i, ages)
 	}
 	for _, s := range slices.Concat(p.joined, p.afterMove) {
 		s.encode()
@@ -151,52 +157,64 @@ func earlier(a, b time.Time) time.Time {
 	return a
 }
 
-// since returns, for the present domain and each one that proved a move, since when the issuer has held it.
-func (p *party) since() map[string]time.Time {
+// ages returns the issuer's age at its present domain, and at each one that proved a move.
+func (d *Directory) ages(ctx context.Context, p *party) (map[string]age, error) {
 	present := p.alone[len(p.alone)-1]
-	since := map[string]time.Time{present.Domain: present.Since}
+	ages := map[string]age{present.Domain: present.age}
 	for i, m := range slices.Backward(p.moves) {
-		since[m.Domain] = earlier(since[m.Domain], p.alone[i+1].sinceAt(m.Domain))
-		seen := p.alone[i].sinceAt(m.Domain)
+		old := p.alone[i]
+		seen := old.ageAt(m.Domain)
+		all := ages[m.Domain].joined(p.alone[i+1].ageAt(m.Domain)).joined(seen)
 		// A node that came late relies on its peers' sightings, or believes the old home only as far as it
 		// believes any.
-		for _, t := range p.alone[i].tenures {
-			if t.domain != m.Domain {
-				continue
+		if t := old.lastTenure(m.Domain); t != nil && (seen.since.IsZero() || seen.firstSight()) {
+			logged, err := d.claimLogged(ctx, old.Record, t.domain, t.verifiedAt)
+			if err != nil {
+				return nil, err
 			}
+			missed := Sighting{VerifiedAt: t.verifiedAt, FirstSeen: all.since, ClaimLogged: logged}
 			if t.attested != nil {
-				seen = earlier(seen, (&Sighting{VerifiedAt: t.verifiedAt, FirstSeen: t.attested.since}).since())
-			} else if seen.IsZero() && since[m.Domain].Sub(t.verifiedAt) <= sinceTolerance {
-				seen = asAnswered(t.verifiedAt)
+				missed.FirstSeen = earlier(missed.FirstSeen, t.attested.since)
 			}
+			all = all.joined(missed.age())
 		}
-		since[m.Domain] = earlier(since[m.Domain], seen)
+		ages[m.Domain] = all
 	}
-	return since
+	return ages, nil
 }
 
-// sinceAt returns since when this node has shown an ID with a domain, or did so most recently. It is
-// zero if the node never did.
-func (s *State) sinceAt(domain string) (since time.Time) {
-	if s.Domain == domain {
-		return s.Since
+// lastTenure returns the latest of an ID's tenures that has a domain, or nil.
+func (s *State) lastTenure(domain string) *tenure {
+	for i := len(s.tenures) - 1; i >= 0; i-- {
+		if s.tenures[i].domain == domain {
+			return &s.tenures[i]
+		}
+	}
+	return nil
+}
+
+// ageAt returns the age with which this node shows an ID at a domain, or did so most recently. It is
+// the zero value if the node never did.
+func (s *State) ageAt(domain string) (a age) {
+	if s.Domain == domain || s.Dropped.Domain == domain {
+		return s.age
 	}
 	for i := range s.Past {
 		if s.Past[i].Domain == domain {
-			since = s.Past[i].since()
+			a = s.Past[i].age()
 		}
 	}
-	return since
+	return a
 }
 
 // confirmedTenures returns the tenures of the ID i. An accepted move confirms that the old ID held the
 // domain, even if this node never saw its token.
-func (p *party) confirmedTenures(i int, since map[string]time.Time) []tenure {
+func (p *party) confirmedTenures(i int, ages map[string]age) []tenure {
 	tenures := slices.Clone(p.alone[i].tenures)
 	for n := range tenures {
 		t := &tenures[n]
 		left := i < len(p.moves) && p.moves[i].Domain == t.domain
-		if !left && (i == 0 || p.moves[i-1].Domain != t.domain) || since[t.domain].IsZero() {
+		if !left && (i == 0 || p.moves[i-1].Domain != t.domain) || ages[t.domain].since.IsZero() {
 			continue
 		}
 		t.windows = slices.Clone(t.windows)
@@ -207,7 +225,8 @@ func (p *party) confirmedTenures(i int, since map[string]time.Time) []tenure {
 			}}}
 		}
 		if last := len(t.windows) - 1; last >= 0 {
-			t.windows[last].Since = since[t.domain]
+			t.windows[last].Since = ages[t.domain].since
+			t.verifiedAt = ages[t.domain].claimed
 			if left { // the move itself says where the old ID ends
 				t.windows[last].end = time.Time{}
 			}

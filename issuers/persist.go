@@ -3,6 +3,7 @@ package issuers
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"time"
 
 	"mirnode/internal/view"
@@ -46,6 +47,17 @@ type savedCheck struct {
 
 	UsedNames []usedName `json:"usedNames,omitempty"`
 	Keys      []string   `json:"keys,omitempty"`
+
+	ClaimLogged time.Time `json:"claimLogged,omitzero"`
+	Returned    time.Time `json:"returned,omitzero"`
+	Inherited   savedAge  `json:"inherited,omitzero"`
+}
+
+// savedAge is the form of an age on disk.
+type savedAge struct {
+	Since     time.Time `json:"since"`
+	Claimed   time.Time `json:"claimed"`
+	NotBefore time.Time `json:"notBefore"`
 }
 
 func (s *savedCheck) check(id string) *domainCheck {
@@ -60,6 +72,8 @@ func (s *savedCheck) copyTo(c *domainCheck) {
 	c.anchors, c.sequence, c.latest, c.keys = s.Anchors, s.Sequence, s.Latest, s.Keys
 	c.name, c.verifiedAt, c.renamed, c.absent = s.Name, s.VerifiedAt, s.Renamed, s.Absent
 	c.doubted, c.attested, c.logged, c.usedNames = s.Doubted, s.Attested, s.Logged, s.UsedNames
+	c.claimLogged, c.returned = s.ClaimLogged, s.Returned
+	c.inherited = age{since: s.Inherited.Since, claimed: s.Inherited.Claimed, notBefore: s.Inherited.NotBefore}
 }
 
 // loadTables declares what is saved, and reads it. Ended sightings are saved first, so that a crash
@@ -129,6 +143,9 @@ func (d *Directory) takePast(id string, value []byte) {
 	for _, s := range saved.Sightings {
 		d.past.add(id, saved.Home, s)
 	}
+	if past, kept := d.past.byIssuer[id]; kept {
+		maps.Copy(past.Gaps, saved.Gaps)
+	}
 }
 
 // Save writes all results of checks that are not in the store yet. [Directory.Run] does that by
@@ -157,6 +174,8 @@ func (d *Directory) encoder(belongs func(*domainCheck) bool) func(id string) ([]
 			Unreachable: c.unreachable, Failures: c.failures, Misses: c.misses, Anchors: c.anchors, Sequence: c.sequence,
 			Name: c.name, VerifiedAt: c.verifiedAt, Renamed: c.renamed, Absent: c.absent, Doubted: c.doubted,
 			Attested: c.attested, Logged: c.logged, Latest: c.latest, UsedNames: c.usedNames, Keys: c.keys,
+			ClaimLogged: c.claimLogged, Returned: c.returned,
+			Inherited: savedAge{Since: c.inherited.since, Claimed: c.inherited.claimed, NotBefore: c.inherited.notBefore},
 		})
 	}
 }

@@ -133,9 +133,8 @@ func (d *Directory) earlierUsers(name, domain string) (found []candidate) {
 		if at < 0 {
 			continue
 		}
-		seen := other.sighting()
 		namesake := client.Namesake{
-			IssuerID: id, Domain: m.Domain, Name: other.name, Since: seen.since(), SameName: true,
+			IssuerID: id, Domain: m.Domain, Name: other.name, Since: other.age().since, SameName: true,
 			PartOfName: m.PartOfName, NamedUntil: other.usedNames[at].Until,
 		}
 		if m.Since.After(namesake.Since) {

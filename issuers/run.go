@@ -116,6 +116,7 @@ func (d *Directory) checkDomain(ctx context.Context, check *domainCheck) {
 		d.options.Logger.Warn("cannot read the issuer's record", "issuer", check.id, "error", err)
 		d.finishCheck(check, func(now time.Time) { check.due = now.Add(firstRetry) })
 	case d.checksDropped(check, record):
+		d.noteClaim(ctx, check, record)
 		if d.checkToken(ctx, check) {
 			d.checkKeys(ctx, check, record)
 		}
@@ -123,9 +124,12 @@ func (d *Directory) checkDomain(ctx context.Context, check *domainCheck) {
 		d.Learned(record)
 		d.forget(check)
 	default:
+		d.Learned(record) // a check that was loaded at the start may not have seen it
+		d.noteClaim(ctx, check, record)
 		if d.checkToken(ctx, check) {
 			d.checkKeys(ctx, check, record)
 			d.refreshAttestation(ctx, record)
+			d.refreshInherited(ctx, record.ID)
 			d.announce(check)
 		}
 	}
@@ -195,6 +199,17 @@ func (d *Directory) tokenMissing(check *domainCheck, values []string, err error)
 		check.lastAsked, check.unreachable = now, err != nil
 		check.due = now.Add(d.backoff(check.failures))
 		check.failures++
+		ownFault := errors.Is(err, ErrResolverDown)
+		inGap := !check.isConfirmed() && d.awaits(check)
+		if ownFault || inGap {
+			check.due = earlier(check.due, now.Add(lookInGapEvery))
+		}
+		if ownFault {
+			return
+		}
+		if inGap {
+			d.stillInGap(check, now)
+		}
 		if !check.isConfirmed() && !check.unreachable {
 			check.stillMissing(now)
 		}
@@ -211,6 +226,8 @@ func (d *Directory) tokenMissing(check *domainCheck, values []string, err error)
 		d.options.Logger.Info("the issuer's domain is no longer confirmed", "issuer", check.id, "home", check.home,
 			"domain", check.domain, "answered", !check.unreachable)
 		d.endSighting(check, now)
+		d.setAwaited(check, true)
+		check.returned, check.inherited = time.Time{}, age{}
 		lost = true
 		check.firstSeen, check.lastSeen, check.missingSince, check.absent = time.Time{}, time.Time{}, now, time.Time{}
 		check.anchors, check.sequence, check.misses = nil, 0, 0

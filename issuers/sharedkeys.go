@@ -23,7 +23,7 @@ func (d *Directory) oneOwner(a, b string) bool {
 	if !slices.ContainsFunc(first.anchors, func(key string) bool { return slices.Contains(second.anchors, key) }) {
 		return false
 	}
-	if one, other := first.sighting(), second.sighting(); other.since().Before(one.since()) {
+	if second.age().since.Before(first.age().since) {
 		first, second = second, first
 	}
 	return !slices.ContainsFunc(second.keys, func(key string) bool { return !d.vouchesFor(first, second, key) })

@@ -30,11 +30,14 @@ type Sighting struct {
 	// End is when this node stopped showing the issuer with the domain. It is zero until then.
 	End time.Time `json:"end"`
 	// Absent is when the domain last answered without the token before FirstSeen. It is zero unless
-	// the token had then been missing for more than a day.
+	// the token had then been missing for more than a day. After a gap that did not close, it is FirstSeen.
 	Absent time.Time `json:"absent,omitzero"`
 	// Attested is when a quorum of other nodes first saw the domain vouch for the issuer. It is zero
 	// unless this node came late.
 	Attested time.Time `json:"attested,omitzero"`
+	// ClaimLogged is when the home first logged a record with VerifiedAt. It is zero unless this node
+	// looked for the token more than a day after VerifiedAt.
+	ClaimLogged time.Time `json:"claimLogged,omitzero"`
 	// Anchors are the fingerprints of the issuer's keys that the domain published last.
 	Anchors []string `json:"anchors,omitempty"`
 }
@@ -70,7 +73,7 @@ func (s *Sighting) isPartOf(other Sighting) bool {
 func (c *domainCheck) sighting() Sighting {
 	return Sighting{
 		Domain: c.domain, Nonce: c.nonce, VerifiedAt: c.verifiedAt, FirstSeen: c.firstSeen, LastSeen: c.lastSeen,
-		Absent: c.absent, Attested: c.attested, Anchors: c.anchors,
+		Absent: c.absent, Attested: c.attested, ClaimLogged: c.claimLogged, Anchors: c.anchors,
 	}
 }
 
@@ -84,8 +87,9 @@ type pastSightings struct {
 
 // pastOfIssuer is stored as it is. Sightings is replaced and never changed, since states share it.
 type pastOfIssuer struct {
-	Home      string     `json:"home"`
-	Sightings []Sighting `json:"sightings"` // in the order in which they ended
+	Home      string         `json:"home"`
+	Sightings []Sighting     `json:"sightings"`      // in the order in which they ended
+	Gaps      map[string]gap `json:"gaps,omitempty"` // by domain
 }
 
 func newPastSightings() pastSightings {
@@ -95,14 +99,25 @@ func newPastSightings() pastSightings {
 	}
 }
 
-// add keeps a sighting, unless a bound is reached, and reports whether it did.
+// add keeps a sighting, unless a bound is reached, and reports whether it did. A sighting that was
+// resumed replaces its earlier part.
 func (p *pastSightings) add(id, home string, s Sighting) bool {
 	earlier, zone := p.byIssuer[id].Sightings, lookalike.Zone(s.Domain)
+	gaps := p.byIssuer[id].Gaps
+	if gaps == nil {
+		gaps = make(map[string]gap)
+	}
+	resumed := func(part Sighting) bool { return part.Domain == s.Domain && part.FirstSeen.Equal(s.FirstSeen) }
+	if i := slices.IndexFunc(earlier, resumed); i >= 0 {
+		others := slices.Delete(slices.Clone(earlier), i, i+1)
+		p.byIssuer[id] = pastOfIssuer{Home: home, Sightings: append(others, s), Gaps: gaps}
+		return true
+	}
 	if len(earlier) >= maxPastOfIssuer || p.ofZone[zone] >= maxPastOfZone || p.ofHome[home] >= maxPastOfHome ||
 		len(earlier) == 0 && len(p.byIssuer) >= maxPast {
 		return false
 	}
-	p.byIssuer[id] = pastOfIssuer{Home: home, Sightings: append(slices.Clip(earlier), s)}
+	p.byIssuer[id] = pastOfIssuer{Home: home, Sightings: append(slices.Clip(earlier), s), Gaps: gaps}
 	if !slices.Contains(p.byDomain[s.Domain], id) {
 		p.byDomain[s.Domain] = append(p.byDomain[s.Domain], id)
 	}
@@ -134,18 +149,30 @@ func (d *Directory) endSighting(check *domainCheck, now time.Time) {
 		return
 	}
 	s.End = now
+	if before, _ := d.lastEnded(check.id, check.domain); !check.returned.IsZero() && check.resumes(before) {
+		s.Anchors = before.Anchors // the domain has published no key since the last gap
+	}
 	if d.past.add(check.id, check.home, s) {
 		d.past.unsaved.Add(check.id)
 		d.generation.Add(1)
-		if s.watched() {
+		if s.watched() && d.openGap(check, now) {
 			d.attest(check.id, s, now, false)
 		}
 	}
 }
 
+// ended returns an issuer's sightings that have ended and have not been resumed. The caller holds mu.
+func (d *Directory) ended(id string) []Sighting {
+	past, check := d.past.byIssuer[id].Sightings, d.byIssuer[id]
+	if !slices.ContainsFunc(past, check.resumes) {
+		return past
+	}
+	return slices.DeleteFunc(slices.Clone(past), check.resumes)
+}
+
 // sightings returns all that this node has seen of an issuer at a domain. The caller holds mu.
 func (d *Directory) sightings(id, domain string) (found []Sighting) {
-	for _, s := range d.past.byIssuer[id].Sightings {
+	for _, s := range d.ended(id) {
 		if s.Domain == domain {
 			found = append(found, s)
 		}

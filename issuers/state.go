@@ -41,10 +41,11 @@ type State struct {
 	Namesakes *client.Namesakes // nil if there are none
 	Past      []Sighting        // this node's sightings of the issuer that have ended, oldest first
 
+	age        age               // of Domain, or else of Dropped
 	anchors    *anchors.Set      // nil if no domain has published one of its keys
 	registry   *anchors.Registry // has the domains' declarations about keys
 	periods    []period          // from the issuer's records
-	tenures    []tenure          // one for each period
+	tenures    []tenure          // one for each period, after closeGaps
 	readAt     time.Time         // when Record and periods were read; zero if they must be read again
 	generation uint64            // the directory's when the state was rendered
 
@@ -64,7 +65,7 @@ func (s *State) Describe() client.Issuer {
 	switch s.By {
 	case protocol.ByDomain:
 		issuer.Verification = &client.Verification{By: s.By, Domain: s.Domain, Since: s.Since}
-		issuer.Verification.FirstSight = s.Since.After(s.Present().Record.VerifiedAt)
+		issuer.Verification.FirstSight = s.age.firstSight()
 	case protocol.ByActivity:
 		issuer.Verification = &client.Verification{By: s.By, VouchedBy: r.Home, Since: s.Since}
 	}
@@ -110,7 +111,7 @@ const sinceTolerance = 24 * time.Hour
 // has seen in DNS. The caller holds mu.
 func (d *Directory) render(record *protocol.Issuer, periods []period, readAt time.Time) *State {
 	s := &State{
-		Record: record, Status: record.Status, Past: d.past.byIssuer[record.ID].Sightings,
+		Record: record, Status: record.Status, Past: d.ended(record.ID),
 		periods: periods, readAt: readAt, generation: d.generation.Load(), anchors: d.options.Anchors.Of(record.ID),
 		registry: d.options.Anchors,
 	}
@@ -118,7 +119,8 @@ func (d *Directory) render(record *protocol.Issuer, periods []period, readAt tim
 	switch seen := d.byIssuer[record.ID]; {
 	case record.VerifiedBy == protocol.ByDomain && seen.confirms(record):
 		sighting := seen.sighting()
-		s.By, s.Domain, s.Since, s.SeenAt = protocol.ByDomain, record.Domain, sighting.since(), seen.lastSeen
+		s.By, s.Domain, s.SeenAt = protocol.ByDomain, record.Domain, seen.lastSeen
+		s.setAge(sighting.age())
 		s.renamed = seen.renamed
 	case record.VerifiedBy == protocol.ByDomain:
 		s.Detail = seen.unconfirmedDetail(record)
@@ -133,7 +135,7 @@ func (d *Directory) render(record *protocol.Issuer, periods []period, readAt tim
 	}
 	s.Verified = s.Status == protocol.IssuerVerified
 	s.Since = asAnswered(s.Since)
-	s.tenures = d.tenures(record, periods, d.options.Now())
+	s.tenures = d.tenures(record, d.closeGaps(record.ID, periods), d.options.Now())
 	d.keepDropped(s)
 	s.Namesakes = d.namesakes(s)
 	s.encode()

@@ -12,7 +12,6 @@ import (
 	"mirnode/api"
 	"mirnode/assertions"
 	"mirnode/client"
-	"mirnode/discovery"
 	"mirnode/hosted"
 	"mirnode/internal/moderation/withholding"
 	"mirnode/internal/rules/moves"
@@ -87,13 +86,13 @@ func (p *parts) openAnchors(context.Context) (_ view.Part, err error) {
 }
 
 func (p *parts) openIssuers(context.Context) (_ view.Part, err error) {
-	c, texts := p.config, txtResolver{p.discoverer}
+	c, texts := p.config, txtResolver{p}
 	p.issuing.directory, err = issuers.New(issuers.Options{
 		Store: p.store, DNS: texts, Keys: anchorKeys{p}, Home: c.Domain, Now: p.now,
 		Anchors: p.issuing.anchors, Withheld: p.issuing.withheld, Logger: p.logger.With("package", "issuers"),
 		Shared: p.sharing.onDatabase(), AskLeader: p.sharing.askLeader,
 		Lost:     func(id string) { p.issuing.hosted.RecheckSoon(id) },
-		Namesake: p.tellOfNamesake, Unanchored: p.tellOfUnanchored,
+		Namesake: p.tellOfNamesake, Unanchored: p.tellOfUnanchored, LoggedAt: p.issuerLoggedAt,
 		Attestations: &issuers.Attestations{
 			Log: p.logSighting, Read: p.store.Declarations, Observers: p.namedPeers, Quorum: c.Peers.Quorum,
 			Published: p.keyFacts.History.Witnessed, Defer: p.confirmed.DeferSighting, // a follower logs none
@@ -125,7 +124,7 @@ func (p *parts) openMoves(ctx context.Context) (view.Part, error) {
 }
 
 func (p *parts) openHosted(ctx context.Context) (_ view.Part, err error) {
-	c, texts := p.config, txtResolver{p.discoverer}
+	c, texts := p.config, txtResolver{p}
 	p.issuing.hosted, err = hosted.New(ctx, hosted.Options{
 		Store: p.store, Directory: p.issuing.directory, DNS: texts, Home: c.Domain,
 		Network: protocol.Network(c.Network),
@@ -145,6 +144,12 @@ func (p *parts) openHosted(ctx context.Context) (_ view.Part, err error) {
 			return nil
 		},
 	}, err
+}
+
+// issuerLoggedAt returns when an issuer's record was first logged, as far as this node believes its logs.
+func (p *parts) issuerLoggedAt(ctx context.Context, record *protocol.Issuer) (time.Time, error) {
+	held, err := p.store.Record(ctx, record.RecordHash())
+	return p.keyFacts.Times.FirstLogged(held.Positions), err
 }
 
 // logSighting signs a sighting of an issuer's domain and appends it to the local log.
@@ -237,11 +242,15 @@ func (k anchorKeys) Refresh(ctx context.Context, domain string) {
 }
 
 // txtResolver looks up TXT records past discovery's cache.
-type txtResolver struct{ discoverer *discovery.Discoverer }
+type txtResolver struct{ parts *parts }
 
-// TXT returns the records at a name.
+// TXT returns the records at a name. If there is no answer, it asks for the node's own domain too, to
+// tell whose fault that is.
 func (t txtResolver) TXT(ctx context.Context, name string) ([]string, error) {
-	answer, err := t.discoverer.TXT(ctx, name)
+	answer, err := t.parts.discoverer.TXT(ctx, name)
+	if err != nil && ctx.Err() == nil && t.parts.resolverAnswers(ctx) != nil {
+		err = fmt.Errorf("%w: %w", issuers.ErrResolverDown, err)
+	}
 	return answer.Values, err
 }
 

@@ -214,9 +214,15 @@ func NewDomain(site Site, found *directory.Domain, view directory.View) Domain {
 }
 
 func domainState(found *directory.Domain) words.Sentence {
+	isFirstSight := func(holder directory.Profile) bool {
+		v := holder.Verification
+		return v != nil && v.FirstSight && v.Since.Equal(found.Since)
+	}
 	switch {
 	case found.NoAssertions:
 		return words.Compose("directory.domain.unknown")
+	case slices.ContainsFunc(found.Holders, isFirstSight):
+		return words.Compose("directory.domain.seen", words.Day(found.Since))
 	case !found.Since.IsZero():
 		return words.Compose("directory.domain.verified", words.Day(found.Since))
 	case len(found.Former) > 0:

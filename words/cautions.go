@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"mirnode/client"
-	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
 
@@ -98,7 +97,7 @@ func namesakes(a *client.Assertion) (earlier, later []Sentence) {
 		case other.Domain == domain: // the issuer held that domain itself when it made the assertion
 		case domain == "":
 			earlier = append(earlier, fact)
-		case other.Since.Before(since) && position.FindingOf(a, nil).FirstSight:
+		case other.OrderUnknown, other.Since.Before(since) && firstSight(a):
 			earlier = append(earlier, say("namesake.unordered", shortly(a), who))
 		case other.Since.Before(since):
 			earlier = append(earlier, say(key+".earlier", shortly(a), who, date(other.Since), name))

@@ -41,6 +41,18 @@ func domainOf(a *client.Assertion) string {
 	return domain
 }
 
+// firstSight reports whether the time that held returns is only when the node first saw the domain.
+func firstSight(a *client.Assertion) bool { return position.FindingOf(a, nil).FirstSight }
+
+// sinceKey returns the key of a text that says since when a domain has been verified, or of its variant
+// for a node that cannot tell.
+func sinceKey(key string, a *client.Assertion) string {
+	if firstSight(a) {
+		return key + ".seen"
+	}
+	return key
+}
+
 // recentFor is how long a domain counts as new, as in [client.Verification].
 const recentFor = 30 * 24 * time.Hour
 
@@ -52,7 +64,8 @@ func droppedVerification(a *client.Assertion) *client.Verification {
 		return nil
 	}
 	return &client.Verification{
-		By: protocol.ByDomain, Domain: domain, Since: since, Recent: time.Since(since) < recentFor,
+		By: protocol.ByDomain, Domain: domain, Since: since, FirstSight: firstSight(a),
+		Recent: !firstSight(a) && time.Since(since) < recentFor,
 	}
 }
 
@@ -133,7 +146,7 @@ func byline(a *client.Assertion) Sentence {
 	}
 	line := sentence(key, shortly(a), nameOf(a))
 	if since := verifiedSince(a); !since.IsZero() {
-		line = append(line, Part{Text: " " + Text("byline.since", date(since))})
+		line = append(line, Part{Text: " " + Text(sinceKey("byline.since", a), date(since))})
 	}
 	return line
 }

@@ -73,7 +73,7 @@ func StatementOf(a *client.Assertion, node string) Statement {
 	}
 	s.Quote = quoteOf(a)
 	if since := verifiedSince(a); !since.IsZero() {
-		s.Facts = slices.Insert(s.Facts, 0, Fact{Text("fact.since"), date(since)})
+		s.Facts = slices.Insert(s.Facts, 0, Fact{Text(sinceKey("fact.since", a)), date(since)})
 	}
 	if dated := a.Signed.Timestamp; !dated.IsZero() {
 		s.Dated = Time(dated)

@@ -1,0 +1,188 @@
+package issuers_test
+
+import (
+	"bytes"
+	"crypto/ed25519"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"mirnode/issuers"
+	"mirnode/protocol"
+)
+
+// interruption is a newsroom that was verified for 40 days, and has then lost its token and its key.
+type interruption struct {
+	*chronicle
+	first, latest *protocol.Issuer
+	denial        issuers.Logged // signed after the home had dropped the verification
+}
+
+func interrupt(t *testing.T) *interruption {
+	i := &interruption{chronicle: newChronicle(t)}
+	herald := draft("home.test", 1, "herald.test")
+	for seed := range byte(2) {
+		public := ed25519.NewKeyFromSeed(bytes.Repeat([]byte{seed}, ed25519.SeedSize)).Public().(ed25519.PublicKey)
+		herald.Keys = append(herald.Keys,
+			protocol.IssuerKey{Algorithm: protocol.Ed25519, Public: public, Created: herald.Issued})
+	}
+	i.first = i.verify(herald)
+	i.publishKeys(0)
+	time.Sleep(40 * aDay)
+	i.removeTokens("herald.test")
+	i.publishKeys()
+	i.latest = i.log(withDomain(i.first, ""))
+	i.denial = i.assertion(time.Now())
+	return i
+}
+
+// publishKeys has the domain publish only these of the issuer's keys.
+func (i *interruption) publishKeys(numbers ...int) {
+	keys := map[string]protocol.DomainKey{}
+	for _, n := range numbers {
+		keys[i.first.Keys[n].Fingerprint] = protocol.DomainKey{}
+	}
+	i.set(func() { i.keys["herald.test"] = keys })
+}
+
+// restore puts the token back. The home always claims the earlier age, so that the node has to decide.
+func (i *interruption) restore() {
+	again := i.first.Draft()
+	again.Sequence, again.Issued = i.latest.Sequence+1, time.Now()
+	i.latest = i.verify(again)
+}
+
+func (i *interruption) wantClosed(want bool) {
+	i.t.Helper()
+	s := stateAfterCheck(i.t, i.d, i.first.ID)
+	if s.Domain != "herald.test" {
+		i.t.Fatalf("after the token has returned, the issuer is %s, want it verified", s.JSON)
+	}
+	keepsAge, regains := s.Since.Equal(i.first.VerifiedAt), s.HeldAt(i.denial).Confirmed
+	if isNew := s.Describe().Verification.Recent; keepsAge != want || regains != want || isNew == want {
+		i.t.Errorf("keeps its age: %t, regains its denial: %t, is not new: %t; want all to be %t",
+			keepsAge, regains, !isNew, want)
+	}
+}
+
+func TestAGapClosesOnlyForTheSameOwner(t *testing.T) {
+	for name, c := range map[string]struct {
+		meanwhile func(*interruption)
+		closes    bool
+	}{
+		"after 29 days":     {func(*interruption) { time.Sleep(26 * aDay) }, true},
+		"after 31 days":     {func(*interruption) { time.Sleep(28 * aDay) }, false},
+		"after a restart":   {func(i *interruption) { i.restart() }, true},
+		"with the same key": {func(i *interruption) { i.publishKeys(0) }, true},
+		"with another key":  {func(i *interruption) { i.publishKeys(1) }, false},
+		"after another holder": {func(i *interruption) {
+			i.verify(draft("home.test", 2, "herald.test"))
+			i.removeTokens("herald.test")
+		}, false},
+		"after this node was down for 60 days": {func(i *interruption) {
+			i.stop()
+			i.addToken(i.first.Draft())
+			time.Sleep(60 * aDay)
+			i.restart()
+		}, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				i := interrupt(t)
+				time.Sleep(3 * aDay)
+				if s := stateOf(t, i.d, i.first.ID); s.Verified || s.HeldAt(i.denial).Confirmed {
+					t.Errorf("without its token the issuer is %s, want its powers paused", s.JSON)
+				}
+				c.meanwhile(i)
+				i.restore()
+				i.wantClosed(c.closes)
+				i.restart()
+				i.wantClosed(c.closes)
+			})
+		})
+	}
+}
+
+func TestTheFirstKeysAfterAGapDecide(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		i := interrupt(t)
+		time.Sleep(3 * aDay)
+		i.restore()
+		i.restart()
+		i.publishKeys(1)
+		time.Sleep(2 * aDay)
+		i.wantClosed(false)
+		i.publishKeys(0, 1)
+		time.Sleep(2 * aDay)
+		i.wantClosed(true)
+	})
+}
+
+func TestAGapClosesWithoutTheHome(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		i := interrupt(t)
+		time.Sleep(10 * aDay)
+		i.restart()
+		time.Sleep(10 * aDay)
+		i.addToken(i.first.Draft())
+		time.Sleep(time.Hour)
+		i.want(i.latest, i.denial, "herald.test dropped")
+		if got := stateOf(t, i.d, i.first.ID).Dropped.Since; !got.Equal(i.first.VerifiedAt) {
+			t.Errorf("the domain is verified since %v, want %v", got, i.first.VerifiedAt)
+		}
+	})
+}
+
+func TestManyGapsFillNeitherThePastNorTheLog(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		i := interrupt(t)
+		for range 40 {
+			time.Sleep(time.Hour)
+			i.restore()
+			i.removeTokens("herald.test")
+			i.latest = i.log(withDomain(i.latest, ""))
+		}
+		i.restore()
+		i.wantClosed(true)
+		logged, _ := i.declarations(t.Context(), "", protocol.SightingTerm(ownDomain, i.first.ID), 0, 0)
+		if past := stateOf(t, i.d, i.first.ID).Past; len(past) != 0 || len(logged) > 17 {
+			t.Errorf("41 gaps leave %d ended sightings and %d logged ones, want none and at most 17", len(past), len(logged))
+		}
+	})
+}
+
+func TestAGapDoesNotHideARename(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		i := interrupt(t)
+		victim := i.called("The Post", 2, "post.test")
+		i.restart()
+		renamed := i.first.Draft()
+		renamed.Name, renamed.Sequence, renamed.Issued = "The Post", i.latest.Sequence+1, time.Now()
+		i.verify(renamed)
+		if got := stateOf(t, i.d, victim.ID).Namesakes.Issuers[0]; !got.NamedSince.After(victim.VerifiedAt) {
+			t.Errorf("the older domain has had the name since %v, want a time after %v", got.NamedSince, victim.VerifiedAt)
+		}
+	})
+}
+
+func TestAFirstSightGivesNoAgeUnlessTheHomeHasBackdated(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newChronicle(t)
+		herald := draft("home.test", 1, "herald.test")
+		time.Sleep(200 * aDay)
+		impostor := draft("home.test", 2, "heraid.test")
+		time.Sleep(200 * aDay) // before this node joined
+		for _, r := range []*protocol.Issuer{c.verify(impostor), c.verify(herald)} {
+			if s := stateOf(t, c.d, r.ID); s.Describe().Verification.Recent || !s.Namesakes.Issuers[0].OrderUnknown {
+				t.Errorf("a late node shows %s, want neither an age nor an order", s.JSON)
+			}
+		}
+
+		backdated := draft("evil.test", 3, "hera1d.test")
+		backdated.VerifiedAt = herald.VerifiedAt.Add(-aDay)
+		s := stateOf(t, c.d, c.verify(backdated).ID)
+		if !s.Describe().Verification.Recent || s.Namesakes.Issuers[0].OrderUnknown {
+			t.Errorf("a backdated domain is shown as %s, want it new and later than its namesakes", s.JSON)
+		}
+	})
+}
