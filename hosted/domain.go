@@ -145,6 +145,9 @@ func (h *Issuers) CheckDomain(ctx context.Context, id string) (DomainCheck, erro
 		}
 		check, result := h.lookUp(ctx, taskOf(id, p))
 		if result == tokenFound {
+			if err := take(issuer.verifying, now, "verified domains"); err != nil {
+				return DomainCheck{}, err
+			}
 			return h.saveVerified(ctx, issuer, p, check)
 		}
 		// An earlier version may have handed out a second token for the verified domain. Nobody needs it.
@@ -197,9 +200,6 @@ func (h *Issuers) lookUp(ctx context.Context, t DomainTask) (DomainCheck, lookRe
 func (h *Issuers) saveVerified(
 	ctx context.Context, issuer *hostedIssuer, p pending, check DomainCheck,
 ) (DomainCheck, error) {
-	if err := take(issuer.verifying, h.options.Now(), "verified domains"); err != nil {
-		return DomainCheck{}, err
-	}
 	asking, cancel := context.WithTimeout(ctx, checkTimeout/2)
 	defer cancel()
 	since, err := h.keptSince(asking, issuer, p.Domain)

@@ -100,10 +100,10 @@ func (h *Issuers) lookAgain(ctx context.Context, issuer *hostedIssuer, paused ve
 	defer cancel()
 	token := paused.pending()
 	check, result := h.lookUp(looking, taskOf(issuer.id, token))
-	issuer.looked.Store(check.At.Unix())
 	if result == tokenFound {
 		return h.saveVerified(ctx, issuer, token, check)
 	}
+	issuer.looked.Store(check.At.Unix())
 	if result == tokenMissing {
 		check.Detail = check.Name + " still lacks the record"
 	}

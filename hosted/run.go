@@ -4,15 +4,19 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"mirnode/internal/view"
 	"mirnode/protocol"
+	"mirnode/store"
 )
 
 const (
 	// tick is the time between Run's searches for due work.
 	tick = 10 * time.Minute
+	// firstClosedRetry is the first wait after the log was not open for the result of a check.
+	firstClosedRetry = 500 * time.Millisecond
 	// perTick bounds the issuers that one tick checks, and those whose last use of API keys it
 	// saves.
 	perTick = 5_000
@@ -31,7 +35,7 @@ const (
 func (h *Issuers) Run(ctx context.Context) error {
 	// Each kind of work is a job of its own, so that domains that do not answer delay nothing else.
 	view.Run(ctx, h.options.Logger,
-		view.Job{Step: view.Every(tick, view.Infallible(h.recheckDue))},
+		view.Job{Step: h.recheckStep()},
 		view.Job{Step: view.Once(view.Infallible(h.recheckDoubted))},
 		view.Job{Step: view.Every(tick, view.Infallible(h.checkActivities))},
 		view.Job{Step: view.Every(tick, view.Infallible(h.saveUses))},
@@ -60,8 +64,22 @@ func (h *Issuers) due(test func(issuer *hostedIssuer, b *summary) bool) []*hoste
 	return list
 }
 
-// recheckDue checks the domains that are due.
-func (h *Issuers) recheckDue(ctx context.Context) {
+// recheckStep returns the step that checks the domains that are due. Just after a start the log may
+// not take a result yet, and the step then tries again soon.
+func (h *Issuers) recheckStep() view.Step {
+	pause := firstClosedRetry
+	return func(ctx context.Context) (time.Duration, error) {
+		if logClosed := h.recheckDue(ctx); !logClosed {
+			return tick, nil
+		}
+		wait := pause
+		pause = min(2*pause, tick)
+		return wait, nil
+	}
+}
+
+// recheckDue checks the domains that are due, and reports whether a result has to wait for the log.
+func (h *Issuers) recheckDue(ctx context.Context) (logClosed bool) {
 	now := h.options.Now()
 	list := h.due(func(issuer *hostedIssuer, b *summary) bool {
 		if b.verifiedBy != protocol.ByDomain {
@@ -72,19 +90,25 @@ func (h *Issuers) recheckDue(ctx context.Context) {
 	slots := make(chan struct{}, maxRechecks)
 	var running sync.WaitGroup
 	defer running.Wait()
+	var closed atomic.Bool
 	for _, issuer := range list {
 		select {
 		case slots <- struct{}{}:
 		case <-ctx.Done():
-			return
+			return false
 		}
 		running.Go(func() {
 			defer func() { <-slots }()
-			if _, err := h.recheck(ctx, issuer.id, true); err != nil && ctx.Err() == nil {
+			_, err := h.recheck(ctx, issuer.id, true)
+			if errors.Is(err, store.ErrNotConfirmed) {
+				closed.Store(true)
+			} else if err != nil && ctx.Err() == nil {
 				h.warn("cannot check an issuer's domain", issuer, err)
 			}
 		})
 	}
+	running.Wait()
+	return closed.Load()
 }
 
 // RecheckSoon has Run check an issuer's domain at once, as [Issuers.RecheckDomain] does. It is for
