@@ -45,7 +45,8 @@ type Lookup struct {
 	Wrong  string  // what was searched for, if it did not lead to one page
 	Answer *Answer // what there is to say about that; nil for nothing
 	// Examples has the file names of the pictures that the page offers, each at /static/example-NAME.
-	Examples []string
+	// It is nil for none, and a pointer so that a Lookup stays comparable.
+	Examples *[]string
 }
 
 // Refusal says why there is no page.

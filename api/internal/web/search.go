@@ -45,7 +45,11 @@ func (a *API) lookupPage(c *gin.Context) error {
 		c.Redirect(http.StatusFound, next)
 		return nil
 	}
-	return a.show(c, pages.Lookup{Site: a.Wire.Site(c), Wrong: text, Answer: answer, Examples: a.examples()})
+	page := pages.Lookup{Site: a.Wire.Site(c), Wrong: text, Answer: answer}
+	if examples := a.examples(); len(examples) > 0 {
+		page.Examples = &examples
+	}
+	return a.show(c, page)
 }
 
 // search returns the one page that answers a text, or else what the front page says about it.
