@@ -22,6 +22,7 @@ import (
 	"mirnode/client"
 	"mirnode/feed"
 	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/internal/testkit/traces"
 	"mirnode/translog"
 )
@@ -238,6 +239,7 @@ func newReceiver(t testing.TB) *receiver {
 }
 
 func TestWebhooks(t *testing.T) {
+	testtier.WholeLoopback(t)
 	t.Parallel()
 	f := newFixture(t, audited)
 	news, to := f.publisher(t, "News"), f.receiver

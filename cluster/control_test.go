@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"mirnode/cluster"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/node"
 	"mirnode/protocol"
 )
@@ -132,6 +133,7 @@ func TestFlagsReachTheNode(t *testing.T) {
 // TestConfigurationIsValid checks the configuration file of a node against what a node accepts, and
 // what is published against what its peers look for.
 func TestConfigurationIsValid(t *testing.T) {
+	testtier.WholeLoopback(t)
 	for _, nodes := range []int{1, 3} {
 		c := up(t, cluster.Options{Nodes: nodes})
 		state := c.State()
@@ -196,6 +198,7 @@ func TestRestartKeepsKeysAndUpdatesAddresses(t *testing.T) {
 }
 
 func TestLinks(t *testing.T) {
+	testtier.WholeLoopback(t)
 	c := up(t, cluster.Options{Nodes: 4})
 	cut := func() string {
 		var words []string
@@ -233,6 +236,7 @@ func TestLinks(t *testing.T) {
 }
 
 func TestCommands(t *testing.T) {
+	testtier.WholeLoopback(t)
 	c := up(t, cluster.Options{Nodes: 2, Dir: filepath.Join(t.TempDir(), strings.Repeat("long", 30))})
 	dir := c.State().Dir
 	state, err := cluster.Send(t.Context(), dir, cluster.Command{Do: "kill", Nodes: []string{"node1", "node2"}})

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"mirnode/cluster"
+	"mirnode/internal/testkit/testtier"
 )
 
 // network is some nodes, each an HTTP server and a UDP socket, with proxies before them.
@@ -95,6 +96,7 @@ func (w *network) get(ctx context.Context, client *http.Client, url string) (*ht
 }
 
 func TestProxyKeepsTheCallersAddress(t *testing.T) {
+	testtier.WholeLoopback(t)
 	w := newNetwork(t, 2, nil)
 	client := w.as(t, 0)
 	for _, resumed := range []bool{false, true} {
@@ -129,6 +131,7 @@ func TestProxyKeepsTheCallersAddress(t *testing.T) {
 }
 
 func TestSilentCutDelaysPendingData(t *testing.T) {
+	testtier.WholeLoopback(t)
 	lines := make(chan string)
 	w := newNetwork(t, 3, lines)
 	client := w.as(t, 0)
@@ -186,6 +189,7 @@ func TestSilentCutDelaysPendingData(t *testing.T) {
 }
 
 func TestResetCutResetsConnections(t *testing.T) {
+	testtier.WholeLoopback(t)
 	lines := make(chan string)
 	defer close(lines)
 	w := newNetwork(t, 2, lines)
@@ -210,6 +214,7 @@ func TestResetCutResetsConnections(t *testing.T) {
 }
 
 func TestDelayedLink(t *testing.T) {
+	testtier.WholeLoopback(t)
 	w := newNetwork(t, 2, nil)
 	client := w.as(t, 1)
 	const delay = 50 * time.Millisecond
@@ -239,6 +244,7 @@ func receive(t *testing.T, at *net.UDPConn, within time.Duration) string {
 }
 
 func TestGossipProxies(t *testing.T) {
+	testtier.WholeLoopback(t)
 	w := newNetwork(t, 3, nil)
 	send := func(from, to int, text string) {
 		t.Helper()

@@ -14,6 +14,7 @@ import (
 
 	"mirnode/cluster"
 	"mirnode/internal/base/pemfile"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 )
 
@@ -40,6 +41,7 @@ func read(t *testing.T, path ...string) string {
 }
 
 func TestServiceMakesWhatNodesNeed(t *testing.T) {
+	testtier.WholeLoopback(t)
 	dir := filepath.Join(t.TempDir(), "names")
 	s := service(t, dir, nil)
 	for question, want := range map[string]string{
@@ -107,6 +109,7 @@ func verifyBy(t *testing.T, caFile, name string, at time.Time) x509.VerifyOption
 }
 
 func TestServiceKeepsKeysAndRenewsCertificates(t *testing.T) {
+	testtier.WholeLoopback(t)
 	dir, clock := t.TempDir(), time.Now()
 	now := func() time.Time { return clock }
 	certificate := func() *tls.Certificate {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"mirnode/discovery"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 )
 
@@ -108,6 +109,7 @@ func TestPeerClient(t *testing.T) {
 
 // TestPeerClientSource checks the source address of connections.
 func TestPeerClientSource(t *testing.T) {
+	testtier.WholeLoopback(t)
 	w := newFixture(t)
 	w.Set("node.example", "60 IN A 127.0.0.1")
 	w.Set("six.example", "60 IN AAAA ::1")

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"mirnode/discovery"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/internal/testkit/tlstest"
 )
 
@@ -59,6 +60,7 @@ func (s *inside) reached(t *testing.T) int64 {
 // TestInwardDomains points domains to private addresses. No connection must be made unless the
 // range is allowed. The connections with an allowed range show that the test can fail.
 func TestInwardDomains(t *testing.T) {
+	testtier.WholeLoopback(t)
 	w := newFixture(t)
 	inside := newInside(t, w)
 	for _, c := range inward {
@@ -89,6 +91,7 @@ func TestInwardDomains(t *testing.T) {
 // TestInwardRedirects does the same for a public host that redirects to private addresses. The
 // public host is 127.7.7.7, the only allowed address.
 func TestInwardRedirects(t *testing.T) {
+	testtier.WholeLoopback(t)
 	w := newFixture(t)
 	inside := newInside(t, w)
 	public := prefixes([]string{"127.7.7.7/32"})
@@ -127,6 +130,7 @@ func TestInwardRedirects(t *testing.T) {
 // TestMixedAddresses: if a host has both permitted and forbidden addresses, only the permitted ones
 // are used.
 func TestMixedAddresses(t *testing.T) {
+	testtier.WholeLoopback(t)
 	w := newFixture(t)
 	inside := newInside(t, w)
 	w.Set("mixed.example", "60 IN A 127.10.0.1", "60 IN A 127.0.0.1", "60 IN A 127.7.7.7", "60 IN AAAA ::1")

@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/testtier"
 )
 
 var loopback = netip.MustParsePrefix("127.0.0.0/16")
@@ -42,6 +43,7 @@ func listenLoopback(t *testing.T, source netip.Addr) *transport {
 // TestTransportRules: nothing is sent to addresses that are not permitted, and connections leave
 // from the given address.
 func TestTransportRules(t *testing.T) {
+	testtier.WholeLoopback(t)
 	a, b := listenLoopback(t, netip.MustParseAddr("127.0.3.3")), listenLoopback(t, netip.Addr{})
 	for _, to := range []string{"127.9.0.1:1", "127.200.0.1:1", "[::1]:1", "localhost:1", "nonsense"} {
 		if _, err := a.WriteToAddress([]byte("x"), memberlist.Address{Addr: to}); !errors.Is(err, errForbidden) {

@@ -18,6 +18,7 @@ import (
 	"mirnode/conformance/cases"
 	"mirnode/conformance/scenario"
 	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 )
 
@@ -36,6 +37,7 @@ func mirror(w http.ResponseWriter, r *http.Request) {
 // testWorld is a World of servers with one handler.
 func testWorld(t *testing.T, nodes int, h http.HandlerFunc) *scenario.World {
 	t.Helper()
+	testtier.WholeLoopback(t)
 	w := &scenario.World{Suffix: "suite.test", Seed: "1", Addresses: netip.MustParsePrefix("127.0.0.0/8")}
 	for range nodes {
 		server := httptest.NewServer(h)

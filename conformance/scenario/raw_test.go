@@ -31,6 +31,7 @@ func playAt(t *testing.T, url, step string) cases.Finding {
 // playIn does so in an incomplete World.
 func playIn(ctx context.Context, t *testing.T, w *scenario.World, url, step string) cases.Finding {
 	t.Helper()
+	testtier.WholeLoopback(t)
 	w.Nodes, w.Suffix, w.Seed, w.Addresses = []scenario.NodeAddress{{URL: url}}, "conformance.test", "1", netip.MustParsePrefix("127.64.0.0/10")
 	defer w.Close()
 	c := &cases.Case{ID: "hostile/test", Kind: cases.KindScenario, Steps: []json.RawMessage{json.RawMessage(step)}}

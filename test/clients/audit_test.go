@@ -95,6 +95,7 @@ func publishRoot(t *testing.T, c *clustertest.Cluster, node, mirror int) {
 // TestRewrittenRowIsExposed plays an operator who changes a row, recomputes the tree, and has the node sign
 // and log the new root. The auditor has the new export and a peer's mirror, and nothing from before.
 func TestRewrittenRowIsExposed(t *testing.T) {
+	testtier.Scenario(t)
 	t.Parallel()
 	c := clustertest.Start(t, cluster.Options{Nodes: 2})
 	shop, asked, innocent := newPlatform(t, c, 0, "boots.test"), artifactOf("a minister"), artifactOf("nobody")

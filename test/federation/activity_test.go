@@ -14,11 +14,13 @@ import (
 	"mirnode/client"
 	"mirnode/cluster"
 	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/testtier"
 )
 
 // An issuer can become VERIFIED by activity under a famous name. Readers at another node must still
 // see that it has no verified domain.
 func TestAnIssuerVerifiedByActivityIsShownWithoutADomain(t *testing.T) {
+	testtier.Scenario(t)
 	t.Parallel()
 	c := clustertest.Start(t, cluster.Options{Nodes: 2})
 	program, err := clustertest.Program()

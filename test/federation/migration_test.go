@@ -18,6 +18,7 @@ import (
 	"mirnode/cluster"
 	"mirnode/internal/base/pemfile"
 	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 )
 
@@ -28,6 +29,7 @@ const oldHome, newHome, bystander, latecomer = 0, 1, 2, 3
 // the home, a thief and a buyer of a domain try to speak for it. Each step builds on the ones before.
 // With an API key, a test can do everything that a dishonest home can write into an issuer's record.
 func TestAnIssuerOutlivesItsHome(t *testing.T) {
+	testtier.Scenario(t)
 	t.Parallel()
 	m := &moving{Cluster: clustertest.Start(t, cluster.Options{Nodes: 4, Idle: []int{latecomer}}), t: t}
 	for _, step := range []struct {

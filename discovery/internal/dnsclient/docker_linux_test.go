@@ -7,11 +7,13 @@ import (
 
 	"mirnode/discovery/internal/dnsclient"
 	"mirnode/internal/testkit/dnstest"
+	"mirnode/internal/testkit/testtier"
 )
 
 // TestForwarderIsNotTrusted: an AD bit from a resolver at the address of Docker's is ignored, even
 // if the resolver is configured.
 func TestForwarderIsNotTrusted(t *testing.T) {
+	testtier.WholeLoopback(t)
 	handler := func(q *dns.Msg, _ string) []byte {
 		m := reply(q, good)
 		m.AuthenticatedData = true

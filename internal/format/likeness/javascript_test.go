@@ -18,7 +18,7 @@ import (
 // Given the same grey values, the pages' scripts must choose the same codes. A few bits may differ,
 // because Go fuses multiplications and additions on some processors.
 func TestJavaScriptChoosesTheSameCodes(t *testing.T) {
-	testtier.Long(t)
+	testtier.Program(t, "node")
 	t.Parallel()
 	type input struct {
 		Width  int      `json:"width"`
