@@ -52,7 +52,7 @@ func TestFramesFindAVideo(t *testing.T) {
 	if strings.Contains(weak.Body.String(), `"positions"`) {
 		t.Errorf("a shared intro gives a position: %s", weak.Body)
 	}
-	for _, want := range []string{"Nobody has said", "Possibly related: ", "share about 3 seconds", "data-weak"} {
+	for _, want := range []string{"Only a possible match", "is possibly related to a video", "share about 3 seconds", "data-weak"} {
 		expect(t, f.post(t, "/a/"+file("copy"), intro), 200, want)
 	}
 	answered(t, "an excerpt", f.post(t, "/assertions/similar", excerpt), 200, `"matched":"frames","frames":5`)

@@ -5060,8 +5060,9 @@ paths:
         - {name: id, in: path, required: true, description: 'The SHA-256 of a file, or the ID of an assertion or a claim.', schema: {type: string}}
         - {name: cursor, in: query, description: The cursor for more statements., schema: {type: string}}
         - {name: domain, in: query, description: 'The domain whose position comes first. The preview, the QR code and the saved proof accept it too.', schema: {type: string}}
-        - {name: like, in: query, description: 'The ID, without `assertion_`, of a statement about a similar file. A shared result about a copy has up to ten. The node does not compare the files.', schema: {type: array, items: {type: string}}}
+        - {name: like, in: query, description: 'The ID, without `assertion_`, of a statement about a similar file. A shared result about a copy has up to ten. A suffix says what the reader found: `-copy`, `-related`, `-layout`, or `-part` with a percentage. The node does not compare the files.', schema: {type: array, items: {type: string}}}
         - {name: differs, in: query, description: 'A value of `like` whose file differed from the copy, according to whoever shared the link.', schema: {type: array, items: {type: string}}}
+        - {name: search, in: query, description: 'Why the look-up page has not searched for copies: `failed` or `unsupported`.', schema: {type: string}}
       responses:
         <<: *pageRefusals
         '200':
@@ -5082,7 +5083,7 @@ paths:
         costs the same as that route, and changes nothing.
       parameters:
         - {name: id, in: path, required: true, description: 'The SHA-256 of a file.', schema: {type: string}}
-        - {name: compared, in: query, description: 'What the reader has found with a match''s detail code: the ID of one of its assertions, a colon, and `no-difference`, `different`, `layout` or `unknown`.', schema: {type: array, items: {type: string}}}
+        - {name: compared, in: query, description: 'What the reader has found with a match''s detail code: the ID of one of its assertions, a colon, and `no-difference`, `different`, `layout` or `unknown`. Another colon and the share of the copy that was compared, up to 1, may follow.', schema: {type: array, items: {type: string}}}
       requestBody:
         required: true
         content:
@@ -5499,8 +5500,8 @@ paths:
                         icon: {type: string, description: An SVG path on a grid of 24 by 24.}
                         headline: &sentence {type: array, items: {type: object, required: [text], properties: {text: {type: string}, name: {type: boolean, description: An issuer chose this text.}, domain: {type: string, description: 'If the text is a checked domain, this is its registrable part.'}}}}
                         bylines: {type: array, items: *sentence, description: The name that an issuer chose. It is included only if the request's `Origin` is that issuer's own domain.}
-                        additions: {type: array, items: {type: object, properties: {says: *sentence, cautions: {type: array, items: *sentence}}}, description: "The sentences of the other leading positions. A badge on an issuer's own site has none."}
-                        others: {type: string, description: Mentions conflicting statements that the headline leaves out.}
+                        additions: {type: array, items: {type: object, properties: {says: *sentence, cautions: {type: array, items: *sentence}}}, description: "Further sentences, such as labels and other domains' positions. A badge on an issuer's own site has only that domain's."}
+                        others: {type: string, description: 'Plain remarks, such as what the sentences leave out, or that a domain is new.'}
                         cautions: {type: array, items: *sentence}
                         caveat: {type: string}
                         statements: {type: array, items: {type: object, properties: {id: {type: string}, says: *sentence, ended: *sentence, context: {type: string}, since: {type: string}, standing: {type: string}, evidence: {type: string}}}}
@@ -7965,7 +7966,7 @@ components:
             The matches, with verified issuers first. Home nodes and issuers take turns, each
             starting with its nearest match. If the matches do not all fit, they are ranked like
             assertions.
-          items:
+          items: &similarFile
             type: object
             required: [artifactHash, distance, code, matched, record, receipt, assertions]
             additionalProperties: false
@@ -7981,8 +7982,15 @@ components:
               nearestTo: {type: string, description: 'The code in the request that `distance` refers to, unless that code is `similarTo`'}
               record: {type: string, description: 'The code as it was signed. Its kind is `content-code` for a whole file, and otherwise `further-codes`'}
               receipt: {type: [string, 'null']}
-              assertions: {type: array, items: {$ref: '#/components/schemas/Assertion'}, description: The active assertions of the issuer that signed the code}
+              assertions: {type: array, items: {$ref: '#/components/schemas/Assertion'}, description: 'The active assertions of the issuer that signed the code, or under `withdrawn` its revoked ones'}
               detail: {type: string, description: 'The record of the picture''s detail code, if the issuer has published one. The reader compares its copy with it'}
+        withdrawn:
+          type: array
+          maxItems: 10
+          description: >-
+            Similar files with the assertions that a verified domain has revoked without a successor.
+            Only the first page has this member, and only if there are any.
+          items: *similarFile
     Lookup:
       type: object
       required: [artifactHash, assertions, conflicts, guidance]

@@ -86,9 +86,16 @@ func TestALinkToACopyNamesRealStatements(t *testing.T) {
 	id := f.newsroom(t, "Herald", "herald.example").asserts(t, "NOT_ISSUED_BY", file("x"))
 	link := "/a/" + file("copy") + "?like="
 	f.browse(t, link+strings.TrimPrefix(id, "assertion_")+".", 200).
-		has("herald.example says a file like this one is not theirs", "comes from this link", "has not compared them")
+		has("comes from this link", "herald.example says a file like this one is not theirs", "has not compared them")
 	digits := strings.TrimPrefix(id, "assertion_")
-	f.browse(t, link+digits+"&differs="+digits, 200).has("The link says that this copy differs from that picture")
+	f.browse(t, link+digits+"&differs="+digits, 200).has("This picture differs from a similar one")
+	for suffix, want := range map[string]string{
+		"": "like this one is not theirs", "-copy": "no difference was found", "-part42": "covers about 40 %",
+		"-related": "is possibly related", "-layout": "shares only its layout",
+	} {
+		answered(t, "a link that ends with "+suffix, f.get(t, link+digits+suffix), 200, want, digits+suffix+`">Share`,
+			`"og:title" content="Check whether your copy matches a file that herald.example says is not theirs"`)
+	}
 	f.browse(t, link+file("invented"), 404)
 	f.browse(t, link+id[:40], 400).has("cut off")
 	for i := range 10 {

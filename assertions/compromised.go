@@ -22,7 +22,7 @@ func appendGuidance(b []byte, s *summary, keyCompromised bool) []byte {
 		return append(b, s.guidance()...)
 	}
 	b = append(b, guidanceCompromised...)
-	if s.conflicts() {
+	if s.Conflicts() {
 		b = append(append(b, ' '), s.guidance()...)
 	}
 	return b

@@ -53,12 +53,13 @@ type ranking struct {
 	from          *place // nil for the first page
 	claimant      string // see search
 
-	active map[[32]byte]map[string][]*candidate // see activeOf
+	ofFile    map[[32]byte]map[string][]*candidate // see spokenFor
+	withdrawn []*candidate                         // see noteWithdrawn
 }
 
 // newRanking checks the filter and the cursor of a look-up of a hash or a content code.
 func (s *Service) newRanking(ctx context.Context, asked string, f client.Filter, cursor string) (*ranking, error) {
-	r := &ranking{survey: s.newSurvey(), active: map[[32]byte]map[string][]*candidate{}}
+	r := &ranking{survey: s.newSurvey(), ofFile: map[[32]byte]map[string][]*candidate{}}
 	if f.Domain != "" {
 		if _, err := protocol.ParseDomain(f.Domain); err != nil {
 			return nil, invalid("send a domain name such as example.org, without https:// and in its ASCII form",

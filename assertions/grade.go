@@ -21,8 +21,12 @@ func (r *ranking) grade(ctx context.Context, q *iscc.Query, c *candidate) error 
 	if !stronger && !saysHowLong {
 		return nil
 	}
-	own, err := r.activeOf(ctx, c.otherCode)
-	if len(own) > 0 {
+	active, err := r.activeOf(ctx, c.code)
+	if err != nil {
+		return err
+	}
+	own, err := r.spokenFor(ctx, c.otherCode)
+	if slices.ContainsFunc(own, func(a *candidate) bool { return !a.Revoked || len(active) == 0 }) {
 		c.code, c.weak = c.otherCode, other != likeness.Strong
 	}
 	return err
@@ -41,7 +45,7 @@ func markByGrade(all []*candidate) {
 	markPositions(weak)
 	if slices.ContainsFunc(strong, func(c *candidate) bool { return c.leads }) {
 		for _, c := range weak {
-			c.leads = false
+			c.leads, c.heard = false, c.leads
 		}
 	}
 }

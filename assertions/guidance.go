@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 
 	"mirnode/client"
+	"mirnode/internal/trust/position"
 )
 
 // The texts of guidance explain an answer to readers.
@@ -28,39 +29,8 @@ const emptyNotice = "This is the SHA-256 of an empty file, which a failed downlo
 // summary has what the assertions about one artifact are together. Revoked ones only count as seen.
 type summary struct {
 	seen, active int
-	disputed     bool
-	withheld     bool      // some are withheld as a whole, and count for nothing else
-	issued       issuerSet // issuers of ISSUED_BY
-	denied       issuerSet // issuers of NOT_ISSUED_BY
-}
-
-// issuerSet is a set of issuers, reduced to what conflicts need: one of them, and whether there are
-// others.
-type issuerSet struct {
-	first [maxIssuerID]byte
-	bytes int // of first; 0 if the set is empty
-	more  bool
-}
-
-// maxIssuerID is the length of an issuer's ID: "issuer_" and 32 hex digits. Parsers accept no
-// longer one.
-const maxIssuerID = 39
-
-func (p *issuerSet) add(issuer []byte) {
-	if p.bytes == 0 {
-		p.bytes = copy(p.first[:], issuer)
-		return
-	}
-	p.more = p.more || string(p.first[:p.bytes]) != string(issuer)
-}
-
-// contradicts reports whether two different issuers are in p and o. An issuer that is in both
-// corrects itself and contradicts nobody.
-func (p *issuerSet) contradicts(o *issuerSet) bool {
-	if p.bytes == 0 || o.bytes == 0 {
-		return false
-	}
-	return p.more || o.more || p.first != o.first
+	withheld     bool // some are withheld as a whole, and count for nothing else
+	position.Tally
 }
 
 // add counts an assertion.
@@ -74,18 +44,8 @@ func (s *summary) add(issuer, typ []byte, revoked bool) {
 		return
 	}
 	s.active++
-	switch string(typ) {
-	case "ISSUED_BY":
-		s.issued.add(issuer)
-	case "NOT_ISSUED_BY":
-		s.denied.add(issuer)
-	case "DISPUTE":
-		s.disputed = true
-	}
+	s.Add(issuer, typ)
 }
-
-// conflicts reports whether active assertions contradict each other.
-func (s *summary) conflicts() bool { return s.disputed || s.issued.contradicts(&s.denied) }
 
 // guidance returns the text for a reader.
 func (s *summary) guidance() string {
@@ -104,9 +64,9 @@ func (s *summary) guidanceOfShown() string {
 		return guidanceNone
 	case s.active == 0:
 		return guidanceRevoked
-	case s.issued.contradicts(&s.denied):
+	case s.Opposed():
 		return guidanceConflicts
-	case s.disputed:
+	case s.Conflicts():
 		return guidanceDisputed
 	}
 	return guidancePlain

@@ -83,7 +83,7 @@ func (s *Service) settle(ctx context.Context, p *page, i, room int) error {
 		return s.findRanked(ctx, p, i, room, client.Filter{}, "")
 	}
 	p.sortNewestFirst(e)
-	if !e.summary.issued.contradicts(&e.summary.denied) {
+	if !e.summary.Opposed() {
 		return nil
 	}
 	// Two IDs may be one issuer that has moved, and an issuer does not contradict itself.
@@ -240,7 +240,7 @@ func (s *Service) appendEntry(ctx context.Context, b []byte, p *page, e *entry, 
 	if err != nil {
 		return b, err
 	}
-	conflicts := e.summary.conflicts()
+	conflicts := e.summary.Conflicts()
 	b = strconv.AppendBool(append(b, `],"conflicts":`...), conflicts)
 	if batch {
 		b = strconv.AppendBool(append(b, `,"hasConflicts":`...), conflicts)

@@ -129,7 +129,11 @@ func (n *mirror) sentences(file, looksLike [32]byte) (r *words.Reading, all []st
 	view.Body[3] ^= 0xff // a match is strong only if a second view agrees
 	similar, err := n.service.Alike(n.t.Context(), &iscc.Query{Whole: own, Views: []iscc.Code{own, view}})
 	must(n.t, err)
-	if want := position.Of(l, nil, "").Positions; !slices.Equal(l.Positions, want) {
+	var findings []position.Finding
+	for i := range l.Assertions {
+		findings = append(findings, position.FindingOf(&l.Assertions[i], nil))
+	}
+	if want := position.Arrange(findings, ""); !slices.Equal(l.Positions, want) {
 		n.t.Errorf("the answer has the positions %+v, but its assertions give %+v", l.Positions, want)
 	}
 	r, _ = words.ReadSimilar(l, similar, "mirror.test")

@@ -3,6 +3,7 @@ package assertions
 import (
 	"context"
 	"encoding/hex"
+	"slices"
 	"strconv"
 
 	"mirnode/client"
@@ -160,6 +161,15 @@ func markPositions(all []*candidate) {
 				owners[i].decides, owners[i].leads = true, owners[i].leads || p.Leading
 			}
 		}
+	}
+	if len(findings) < 2 {
+		return
+	}
+	// A heading does not tell a withdrawal from a rewording either, so neither may take a warning's place.
+	active := slices.DeleteFunc(slices.Clone(findings), func(f position.Finding) bool { return f.Withdrawn })
+	for _, f := range slices.Concat(position.Heard(findings), position.Heard(active)) {
+		i, _ := strconv.Atoi(f.ID) // it was set above
+		owners[i].heard = true
 	}
 }
 

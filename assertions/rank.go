@@ -20,6 +20,7 @@ type class int
 const (
 	unreadable    class = iota // takes no room, and the reader must learn that something is missing
 	leading                    // it states a leading position
+	alsoHeard                  // it may get another sentence
 	ofDomain                   // active, and its issuer held a domain when it was logged
 	ofLaterDomain              // active, but the domain was verified only later or has not confirmed the key
 	ofAnybody                  // active
@@ -42,6 +43,7 @@ type candidate struct {
 	unconfirmed bool // the domain has not confirmed its key
 	decides     bool // it states its domain's position
 	leads       bool // and that position gets a sentence
+	heard       bool // it may get a sentence without leading, as a label does
 
 	code  *store.NearCode // nil for an assertion
 	own   []*candidate    // the assertions that the code speaks for, best first
@@ -62,6 +64,9 @@ func newCandidate(h store.Heading, issuer *issuers.State) *candidate {
 func (c *candidate) class() class {
 	if c.leads && !c.Damaged {
 		return leading
+	}
+	if c.heard && !c.Damaged && c.domain.name != "" {
+		return alsoHeard
 	}
 	return c.standing()
 }
@@ -165,7 +170,7 @@ func shareAmongHomes(ranked []*candidate) (within int) {
 	var beyond []*candidate
 	ofHome := map[uint64]int{}
 	for _, c := range ranked {
-		exempt := c.leads || c.class() == ofDomain && c.turn == 0
+		exempt := c.leads || c.class() == alsoHeard || c.class() == ofDomain && c.turn == 0
 		if ofHome[c.Home]++; ofHome[c.Home] > MaxShownOfHome && !exempt {
 			beyond = append(beyond, c)
 			continue

@@ -166,7 +166,7 @@ func TestTheOrderOfACrowdedAnswer(t *testing.T) {
 	last := suspended.says(protocol.NotIssuedBy, file, "")
 	want := []string{
 		old.says(protocol.IssuedBy, file, ""), young.says(protocol.NotIssuedBy, file, ""),
-		younger.says(protocol.NotIssuedBy, file, ""), sub.says(protocol.Method, file, ""),
+		younger.says(protocol.NotIssuedBy, file, ""), sub.says(protocol.LicensedTo, file, ""),
 		nobody.says(protocol.NotIssuedBy, file, ""),
 	}
 	h.flush()

@@ -77,6 +77,12 @@ func (s *Service) Alike(ctx context.Context, q *iscc.Query) (*client.Similar, er
 		}
 		similar.Matches = append(similar.Matches, m.Match)
 	}
+	for _, m := range found.withdrawn {
+		if m.Assertions, err = s.valuesOf(ctx, p, &p.entries[m.entry]); err != nil {
+			return nil, err
+		}
+		similar.Withdrawn = append(similar.Withdrawn, m.Match)
+	}
 	similar.Positions, err = s.positionsOfSimilar(ctx, p, found.matches)
 	return similar, err
 }
@@ -155,7 +161,7 @@ func (s *Service) lookupOf(ctx context.Context, p *page, e *entry) (*client.Look
 		return nil, err
 	}
 	lookup := &client.Lookup{
-		ArtifactHash: hex.EncodeToString(e.artifact[:]), Assertions: assertions, Conflicts: e.summary.conflicts(),
+		ArtifactHash: hex.EncodeToString(e.artifact[:]), Assertions: assertions, Conflicts: e.summary.Conflicts(),
 		Guidance: string(appendGuidanceOf(nil, p, e, blocks)), Blocked: blocks,
 		Truncated: e.truncated, Cursor: e.cursor, More: e.more, Damaged: len(e.damaged),
 	}

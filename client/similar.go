@@ -21,8 +21,21 @@ type Similar struct {
 	Blocked []Block `json:"blocked,omitempty"`
 	// Positions sums up Matches by domain. Later pages and older nodes have none.
 	Positions []Position `json:"positions,omitempty"`
+	// Withdrawn has up to ten similar files with the assertions that a verified domain has withdrawn.
+	// Later pages and older nodes have none.
+	Withdrawn []Match `json:"withdrawn,omitempty"`
 
 	Coverage *Coverage `json:"coverage,omitempty"` // which logs the answer draws on; nil if the node does not say
+}
+
+// All returns pointers to the elements of Matches, and then to those of Withdrawn.
+func (s *Similar) All() (all []*Match) {
+	for _, list := range [][]Match{s.Matches, s.Withdrawn} {
+		for i := range list {
+			all = append(all, &list[i])
+		}
+	}
+	return all
 }
 
 // Matched says which of an issuer's codes were similar.
@@ -65,12 +78,14 @@ type Match struct {
 	KeyStolen bool `json:"keyStolen,omitzero"`
 	// protocol.ParseContentCode reads the record of a whole file, and ParseFurtherCodes the others.
 	ProvenRecord
-	Assertions []Assertion `json:"assertions"` // that issuer's active ones
+	Assertions []Assertion `json:"assertions"` // that issuer's active ones, except in Similar.Withdrawn
 	// Detail is the record of the picture's detail code, which protocol.ParseDetailCode reads. It is empty
 	// unless the issuer has chosen to publish one.
 	Detail string `json:"detail,omitzero"`
 	// Compared is what the reader has found by comparing its copy with that code. No node sets it.
 	Compared Comparison `json:"-"`
+	// ComparedShare is how much of the copy's area that comparison has covered, up to 1. Zero counts as 1.
+	ComparedShare float64 `json:"-"`
 }
 
 // Comparison is the outcome of comparing a copy with a detail code.

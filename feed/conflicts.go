@@ -12,6 +12,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/format/lookalike"
+	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/store/kv"
@@ -59,26 +60,16 @@ func (c *conflict) challenger() challenger {
 	return challenger(append([]byte{class}, sum[:challengerBytes-1]...))
 }
 
-// position is an active assertion about the file that is being assessed.
-type position struct {
+// stance is an active assertion about the file that is being assessed.
+type stance struct {
 	conflict // without the members about the contested assertion
 	by       challenger
 	party    string // the same for all IDs of an issuer that has moved
 	disputes string // the assertion that a dispute names, or ""
 }
 
-// contests reports whether p takes issue with an assertion of another party.
-func (p *position) contests(own *position) bool {
-	switch p.Type {
-	case protocol.Dispute:
-		return p.disputes == own.Assertion || p.disputes == "" && own.Type != protocol.Dispute
-	case protocol.IssuedBy:
-		return own.Type == protocol.IssuedBy || own.Type == protocol.NotIssuedBy
-	case protocol.NotIssuedBy:
-		return own.Type == protocol.IssuedBy
-	default:
-		return false
-	}
+func (p *stance) finding() *position.Finding {
+	return &position.Finding{ID: p.Assertion, Type: p.Type, Disputes: p.disputes}
 }
 
 // assessTouched assesses the files that the change has touched.
@@ -94,15 +85,15 @@ func (c *change) assessTouched() error {
 // assess brings the conflicts about a file up to date, for each issuer of this node that has ever
 // asserted something about it.
 func (c *change) assess(file [32]byte) error {
-	var active []*position
-	own := map[string][]*position{}
+	var active []*stance
+	own := map[string][]*stance{}
 	q := store.ArtifactQuery{
 		Limit: store.MaxKeptOfHome, PerHome: store.MaxKeptOfHome, Scan: math.MaxInt, Damaged: func(uint64) {},
 	}
 	_, err := c.f.o.Store.VisitArtifact(c.f.ctx, file, q, func(a *store.AssertionState) {
-		var found []*position
+		var found []*stance
 		if a.Revocation == nil && !a.Disowned && a.Seq <= c.read {
-			found = append(found, positionOf(a))
+			found = append(found, stanceOf(a))
 		}
 		active = append(active, found...)
 		if issuer := string(a.Issuer); c.watch(issuer).Sequence > 0 {
@@ -125,8 +116,8 @@ func (c *change) assess(file [32]byte) error {
 	})
 }
 
-func positionOf(a *store.AssertionState) *position {
-	p := &position{conflict: conflict{Seq: a.Seq, Conflict: client.Conflict{
+func stanceOf(a *store.AssertionState) *stance {
+	p := &stance{conflict: conflict{Seq: a.Seq, Conflict: client.Conflict{
 		Artifact: hex.EncodeToString(a.Artifact[:]), Assertion: protocol.AssertionID(a.IDHash),
 		Type: protocol.AssertionType(a.Type), Issuer: string(a.Issuer), SeenAt: a.IngestedAt.UTC(),
 	}}}
@@ -141,7 +132,7 @@ func positionOf(a *store.AssertionState) *position {
 // rank finds out who stands behind each position, and sorts them so that what is cheap comes last:
 // domains by how long they have been verified, and then issuers without one. Among equals the earlier
 // assertion comes first, so that a latecomer cannot displace it.
-func (f *Feed) rank(all []*position) error {
+func (f *Feed) rank(all []*stance) error {
 	if len(all) < 2 {
 		return nil
 	}
@@ -155,21 +146,23 @@ func (f *Feed) rank(all []*position) error {
 		}
 		p.party, p.by = cmp.Or(issuer.Party(), p.Issuer), p.challenger()
 	}
-	slices.SortFunc(all, func(a, b *position) int {
+	slices.SortFunc(all, func(a, b *stance) int {
 		return cmp.Or(cmp.Compare(a.by[0], b.by[0]), a.DomainSince.Compare(b.DomainSince), cmp.Compare(a.Seq, b.Seq))
 	})
 	return nil
 }
 
 // conflictsWith returns one conflict for each of the first challengers of an issuer's positions.
-func conflictsWith(own, ranked []*position) (found []conflict) {
+func conflictsWith(own, ranked []*stance) (found []conflict) {
 	var kept [len(maxOfFile)]int
 	places := map[challenger]int{}
 	for _, other := range ranked {
 		if len(own) == 0 || kept[withoutDomain] == maxOfFile[withoutDomain] {
 			break
 		}
-		at := slices.IndexFunc(own, func(p *position) bool { return p.party != other.party && other.contests(p) })
+		at := slices.IndexFunc(own, func(p *stance) bool {
+			return p.party != other.party && other.finding().Contests(p.finding())
+		})
 		if at < 0 {
 			continue
 		}

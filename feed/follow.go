@@ -11,6 +11,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/base/wait"
+	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -141,7 +142,7 @@ func (c *change) assertion(a *protocol.Assertion, seq uint64) error {
 	note := func(s *store.AssertionState) {
 		if issuer := string(s.Issuer); s.Seq < seq && issuer != p.IssuerID && c.watch(issuer).Sequence > 0 {
 			concerned[issuer] = "assertion_" + hex.EncodeToString(s.IDHash[:])
-			if s.Revocation == nil && contradicts(p.Type, protocol.AssertionType(s.Type)) {
+			if s.Revocation == nil && position.Opposite(p.Type, protocol.AssertionType(s.Type)) {
 				contradicted[issuer] = true
 			}
 			c.touched[p.Artifact] = true
@@ -172,11 +173,6 @@ func (c *change) assertion(a *protocol.Assertion, seq uint64) error {
 		})
 	}
 	return nil
-}
-
-// contradicts reports whether one of two types claims a file and the other denies it.
-func contradicts(a, b protocol.AssertionType) bool {
-	return a == protocol.IssuedBy && b == protocol.NotIssuedBy || a == protocol.NotIssuedBy && b == protocol.IssuedBy
 }
 
 // newForks tells all issuers of each log that forked, once.

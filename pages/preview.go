@@ -2,6 +2,7 @@ package pages
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/hex"
 	"image"
 	"image/color"
@@ -36,6 +37,7 @@ var cautionPaper, cautionInk = color.RGBA{0xff, 0xe3, 0xa3, 0xff}, color.RGBA{0x
 // Every leading position has a sentence of the same size. The headline's registrable domains stand on
 // white, and cautions on yellow.
 func (s Share) AppendPreview(b []byte) ([]byte, error) {
+	s.Reading = cmp.Or(s.Preview(), s.Reading)
 	p, err := newPreview(s.Colour)
 	if err != nil {
 		return b, err
@@ -61,7 +63,11 @@ func (s Share) AppendPreview(b []byte) ([]byte, error) {
 	for _, caution := range s.allCautions() {
 		p.write(caution, textStyle{size: 28, gap: 12, caution: true})
 	}
-	for _, note := range append([]words.Sentence{{{Text: s.Caveat}}}, s.Bylines...) {
+	notes := []words.Sentence{{{Text: s.Caveat}}}
+	if s.Others != "" {
+		notes = append(notes, words.Sentence{{Text: s.Others}})
+	}
+	for _, note := range append(notes, s.Bylines...) {
 		p.write(note, textStyle{size: 28, gap: 12})
 	}
 	out := bytes.NewBuffer(b)

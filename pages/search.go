@@ -58,7 +58,7 @@ var (
 	recordID        = regexp.MustCompile(`\b(claim|assertion|issuer)_([0-9a-f]*)`)
 	webAddress      = regexp.MustCompile(`\b(?:https?://|data:|blob:)\S*|[\pL\pN.-]+\.\pL{2,}(?::\d+)?/\S*`)
 	fileName        = regexp.MustCompile(`\.(?:jpe?g|png|gif|webp|avif|heic|tiff?|svg|mp[34]|mov|webm|mkv|pdf|docx?)$`)
-	sharedParameter = regexp.MustCompile(`[?&](domain=[a-z0-9.-]*[a-z0-9]|(?:like|differs)=[0-9a-f]{64})`)
+	sharedParameter = regexp.MustCompile(`[?&](domain=[a-z0-9.-]*[a-z0-9]|(?:like|differs)=[0-9a-f]{64}(?:-\w+)?)`)
 	hexDigits       = regexp.MustCompile(`\b[0-9a-f]{8,}\b`)
 )
 

@@ -1,6 +1,7 @@
 package pages
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"html"
@@ -10,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/boombuler/barcode/qr"
 
@@ -64,16 +66,23 @@ func (s Share) OfFile() bool { return s.State != words.Claimed }
 // Empty reports whether that file has no bytes.
 func (s Share) Empty() bool { return s.ID == fmt.Sprintf("%x", sha256.Sum256(nil)) }
 
-// Notes returns what a preview must say with the headline: the sentences of the other leading positions,
-// all cautions, and the words of an issuer that speaks alone and whose identity is not in doubt. Apps
-// cut a preview short, so the sentences come first.
+// previewed is about how many characters of a preview's description the apps show.
+const previewed = 160
+
+// Notes returns what a preview must say with the headline: the further sentences, all cautions, and the
+// words of an issuer that speaks alone and whose identity is not in doubt. Apps cut a preview short, so
+// the sentences come first, and words that would be cut are left out.
 func (s Share) Notes() (notes []words.Sentence) {
+	s.Reading = cmp.Or(s.Preview(), s.Reading)
 	for _, added := range s.Additions {
 		notes = append(notes, append(slices.Clone(added.Says), words.Part{Text: "."}))
 	}
 	notes = append(notes, s.allCautions()...)
 	if len(s.Quotes) > 0 && s.Quotes[0].Text != "" && !s.Doubtful && len(s.Additions) == 0 {
-		notes = append(notes, words.Quoted(s.Quotes[0].Text))
+		quoted := append(slices.Clone(notes), words.Quoted(s.Quotes[0].Text))
+		if utf8.RuneCountInString(slices.Concat(quoted...).String()) <= previewed {
+			return quoted
+		}
 	}
 	return notes
 }

@@ -18,7 +18,7 @@ const maxOnBadge = 3
 // the badge speaks for that domain alone, and only mentions that others have objected. Otherwise it
 // has no issuer's name, and quotes only issuers with a checked domain that are not suspended.
 func ReadBadge(l *client.Lookup, node, site string) *Reading {
-	own, objected := ownPosition(l, site)
+	own, others := ownPosition(l, site)
 	if own != "" {
 		narrowed := *l
 		narrowed.Conflicts = false
@@ -34,9 +34,7 @@ func ReadBadge(l *client.Lookup, node, site string) *Reading {
 	if own == "" {
 		r.Bylines = nil
 	}
-	if objected {
-		r.remark(Text("conflict.objected"))
-	}
+	r.remark(others)
 	r.Statements = r.Statements[:min(len(r.Statements), maxOnBadge)]
 	for i := range r.Statements {
 		s := &r.Statements[i]
@@ -51,16 +49,24 @@ func ReadBadge(l *client.Lookup, node, site string) *Reading {
 	return r
 }
 
-// ownPosition returns the nearest domain with a position that a site belongs to, or "". It also reports
-// whether anybody contradicts that position.
-func ownPosition(l *client.Lookup, site string) (domain string, objected bool) {
-	findings, registrable := position.Of(l, nil, "").Findings, lookalike.Registrable(site)
+// ownPosition returns the nearest domain with a position that a site belongs to, or "". It also returns
+// the remark that stands for what others say, or "".
+func ownPosition(l *client.Lookup, site string) (domain, others string) {
+	registrable := lookalike.Registrable(site)
 	for domain = site; domain != "" && len(domain) >= len(registrable); _, domain, _ = strings.Cut(domain, ".") {
-		speaks := func(f position.Finding) bool { return f.Domain == domain && !f.Unconfirmed }
-		if slices.ContainsFunc(findings, speaks) {
-			contradicts := func(p client.Position) bool { return p.Contradicts }
-			return domain, slices.ContainsFunc(position.Arrange(findings, domain), contradicts)
+		speaks := func(a client.Assertion) bool { return !isWithheld(&a) && domainOf(&a) == domain && !unanchored(&a) }
+		if !slices.ContainsFunc(l.Assertions, speaks) {
+			continue
 		}
+		answer := position.Weigh(position.Evidence{Lookup: l, Asked: domain})
+		warns := func(s *position.Said) bool { return !s.Own && s.Topic == position.TopicElse }
+		switch {
+		case answer.Objected:
+			return domain, Text("conflict.objected")
+		case answer.Opposite != "" || slices.ContainsFunc(answer.Shown, warns):
+			return domain, Text("rest.others")
+		}
+		return domain, ""
 	}
-	return "", false
+	return "", ""
 }

@@ -25,19 +25,14 @@ func closingQuote(text string) Sentence {
 	return quote
 }
 
-// withBlocks adds the notices of an answer that is incomplete because of blocks. Such an answer must
-// not read as if nobody had said anything. A reader who has asked about a domain hears about that one
-// first, but only what the node holds, since an issuer that is blocked by its ID may be the domain's.
-func (r *Reading) withBlocks(blocks []client.Block, node, asked string) *Reading {
-	if len(blocks) > 0 && r.State == None {
-		r = newReading(Blocked, say("state.blocked", node))
-		covers := func(b client.Block) bool { return strings.HasSuffix("."+asked, "."+b.Target) }
-		if asked != "" && !slices.ContainsFunc(blocks, covers) {
-			r.Headline, r.Caveat = say("state.blocked.asked", node), Text("state.none.caveat")
-		}
-	}
-	for i := range blocks {
-		r.Cautions = append(r.Cautions, BlockNotice(&blocks[i], node))
+// blockedReading returns the reading of an answer that is empty because of blocks. It must not read as
+// if nobody had said anything. A reader who has asked about a domain hears about that one first, but
+// only what the node holds, since an issuer that is blocked by its ID may be the domain's.
+func blockedReading(blocks []client.Block, node, asked string) *Reading {
+	r := newReading(Blocked, say("state.blocked", node))
+	covers := func(b client.Block) bool { return strings.HasSuffix("."+asked, "."+b.Target) }
+	if asked != "" && !slices.ContainsFunc(blocks, covers) {
+		r.Headline, r.Caveat = say("state.blocked.asked", node), Text("state.none.caveat")
 	}
 	return r
 }

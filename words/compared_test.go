@@ -11,29 +11,31 @@ import (
 
 func TestTheFileThatACopyMatchesLeads(t *testing.T) {
 	const (
-		denied    = " says a picture like this one is not theirs"
-		published = " has published a picture that looks like this one"
-		both      = denied + ", and has published another that looks like it"
+		uncompared = " says a picture like this one is not theirs"
+		denied     = uncompared + " (no difference was found)"
+		published  = " has published a picture that looks like this one (no difference was found)"
+		notDenied  = "This picture differs from a similar one that a.test says is not theirs"
+		altered    = "a.test has published a picture like this one, but your copy differs from it"
 	)
 	// Each file has its statement, its grade and the outcome of its comparison.
 	for files, want := range map[string]string{
 		"a.test ISSUED_BY/strong/no-difference; a.test NOT_ISSUED_BY/strong/different":     "a.test" + published,
 		"a.test ISSUED_BY/strong/different; a.test NOT_ISSUED_BY/strong/no-difference":     "a.test" + denied,
-		"a.test ISSUED_BY/strong/no-difference; a.test NOT_ISSUED_BY/strong/":              "a.test" + published + "|a.test" + denied,
-		"a.test ISSUED_BY/strong/no-difference; a.test NOT_ISSUED_BY/strong/no-difference": "a.test" + both,
-		"a.test ISSUED_BY/strong/different; a.test NOT_ISSUED_BY/strong/different":         "a.test" + both,
+		"a.test ISSUED_BY/strong/no-difference; a.test NOT_ISSUED_BY/strong/":              "a.test" + published + "|a.test" + uncompared,
+		"a.test ISSUED_BY/strong/no-difference; a.test NOT_ISSUED_BY/strong/no-difference": "a.test" + denied + "|a.test" + published,
+		"a.test ISSUED_BY/strong/different; a.test NOT_ISSUED_BY/strong/different":         notDenied + "|" + altered,
 
-		"a.test ISSUED_BY/strong/different":         "a.test has published a picture like this one, but your copy differs from it",
-		"a.test NOT_ISSUED_BY/strong/different":     "a.test" + denied,
+		"a.test ISSUED_BY/strong/different":         altered,
+		"a.test NOT_ISSUED_BY/strong/different":     notDenied,
 		"a.test NOT_ISSUED_BY/layout/no-difference": "a.test" + denied,
-		"a.test NOT_ISSUED_BY/layout/different":     "Nobody has said anything about this file",
-		"a.test NOT_ISSUED_BY/strong/layout":        "Nobody has said anything about this file",
+		"a.test NOT_ISSUED_BY/layout/different":     notDenied,
+		"a.test NOT_ISSUED_BY/strong/layout":        "Only a possible match was found",
 
 		// A later domain gets one sentence, about the file that the copy matches.
 		"a.test ISSUED_BY older/strong/no-difference; new.test NOT_ISSUED_BY/strong/no-difference; new.test ISSUED_BY/strong/different": "a.test" + published + "|new.test" + denied,
 
 		// A forger who adds a sticker and signs the result does not displace the denial.
-		"new.test ISSUED_BY/strong/no-difference; a.test NOT_ISSUED_BY older/strong/different": "a.test" + denied + "|new.test" + published,
+		"new.test ISSUED_BY/strong/no-difference; a.test NOT_ISSUED_BY older/strong/different": notDenied + "|new.test" + published,
 	} {
 		similar := client.Similar{Code: "ISCC:EE"}
 		for i, file := range strings.Split(files, ";") {

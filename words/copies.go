@@ -24,12 +24,13 @@ func mediumOf(similar *client.Similar, m *client.Match) string {
 // isLinked reports whether an answer's matches come from a link, and not from a search.
 func isLinked(similar *client.Similar) bool { return similar.Code == "" }
 
-// otherMedium is mediumOf for a weak match, whose words must not suggest the reader's own file.
-func otherMedium(similar *client.Similar, m *client.Match) string {
-	if mediumOf(similar, m) == Text("like.picture") {
-		return Text("like.weak.picture")
+// wholeMediumOf is mediumOf for a sentence that is about the other file as a whole, even if only one of
+// its frames has matched.
+func wholeMediumOf(similar *client.Similar, m *client.Match) string {
+	if m.Matched == client.MatchedFrame {
+		return Text("like.video")
 	}
-	return Text("like.weak.film")
+	return mediumOf(similar, m)
 }
 
 // howAlike says which parts of two files are similar, and how close their nearest codes are.

@@ -1,209 +1,238 @@
 package words
 
 import (
-	"cmp"
 	"slices"
 
-	"mirnode/client"
 	"mirnode/internal/trust/position"
-	"mirnode/protocol"
 )
 
-// Package position decides who gets a sentence, and in which order. This file only words its result.
+// Package position decides what a reader is told. This file only puts its answer into words.
 
-// Addition is the sentence of another issuer than the one in the headline.
+// Addition is a sentence that follows the headline.
 type Addition struct {
 	Says     Sentence   `json:"says"`
 	Cautions []Sentence `json:"cautions"`
 	Denial   bool       `json:"-"`
 	Hash     string     `json:"-"` // of the file that it is about, if that is only a similar one
-	Quotes   []Quote    `json:"-"` // the issuer's own words, shortened to fit
+	Quotes   []Quote    `json:"-"` // the issuer's own words
 }
 
-// answer has a node's answers about a file, and the positions that follow from them.
-type answer struct {
-	lookup    *client.Lookup
-	node      string
-	asked     string              // the domain that the reader asked about, or ""
-	exact     []*client.Assertion // in the order in which they are listed
-	alike     []*alike
-	positions []client.Position
+// wording is an answer, with the name of the node that it came from.
+type wording struct {
+	*position.Answer
+	node string
 }
 
-func newAnswer(l *client.Lookup, similar *client.Similar, node, asked string) *answer {
-	return &answer{
-		lookup: l, node: node, asked: asked, exact: ordered(l.Assertions),
-		alike: alikeTo(l.ArtifactHash, similar, node), positions: position.Of(l, similar, asked).Positions,
-	}
-}
-
-// ordered returns the assertions in the order in which they are listed: active ones first, then by
-// Rank, then those of the domain that has been verified longest, then the newest.
-func ordered(assertions []client.Assertion) (all []*client.Assertion) {
-	for i := range assertions {
-		all = append(all, &assertions[i])
-	}
-	ended := func(a *client.Assertion) int {
-		if a.Revoked {
-			return 1
+// ReadAnswer puts an answer into words. node is the name of the node that answered. It also returns all
+// that is said about similar files, which is never among the Statements.
+func ReadAnswer(a *position.Answer, node string) (*Reading, []Likeness) {
+	w, l := wording{a, node}, a.Evidence.Lookup
+	var r *Reading
+	if len(a.Shown) == 0 {
+		r = w.withoutSentence()
+	} else {
+		r = w.headline(a.Shown[0])
+		for i := 1; i < len(a.Shown); i++ {
+			w.add(r, a.Shown[i], a.Shown[:i])
 		}
-		return 0
 	}
-	slices.SortStableFunc(all, func(a, b *client.Assertion) int {
-		return cmp.Or(ended(a)-ended(b), byStanding(a, b), b.CreatedAt.Compare(a.CreatedAt))
-	})
-	return all
+	r.from = w
+	r.Contested = a.Dispute != "" || a.Unseen
+	w.addRelated(r)
+	w.addRest(r)
+	w.addGaps(r)
+	w.addRecent(r)
+	w.listStatements(r)
+	return r.cover(l), w.listAlike(r)
 }
 
-func byStanding(a, b *client.Assertion) int {
-	_, sinceA := held(a)
-	_, sinceB := held(b)
-	return cmp.Or(Rank(a)-Rank(b), sinceA.Compare(sinceB))
+// withoutSentence returns the reading if nobody gets the headline.
+func (w wording) withoutSentence() *Reading {
+	switch State(w.State) {
+	case Withheld:
+		hidden := w.firstWithheld()
+		r := newReading(Withheld, say("state.withheld", hidden.Withheld.By))
+		r.Cautions = Cautions(hidden)
+		return r
+	case Blocked:
+		return blockedReading(w.Evidence.Lookup.Blocked, w.node, w.Asked)
+	case Similar:
+		return newReading(Similar, say("state.similar"))
+	default:
+		return w.miss()
+	}
 }
 
-// read words the leading positions, and lists all statements about the file itself.
-func (w *answer) read() *Reading {
-	leading := slices.DeleteFunc(slices.Clone(w.positions), func(p client.Position) bool { return !p.Leading })
-	r, named := w.withoutPosition()
-	if len(leading) > 0 {
-		r, named = w.ledBy(leading)
+// miss says what was not found. Only a complete search without any result says "nobody" of the file.
+func (w wording) miss() *Reading {
+	r := newReading(None, say("state.none"))
+	switch {
+	case len(w.Listed) > 0:
+		r.Headline, r.Caveat = say("none.related"), Text("none.related.caveat")
+	case w.Incomplete:
+		r.Headline = say("none.partial")
+	case w.Only != "":
+		r.Headline = say("state.none.filtered", w.Only)
+	case w.Search == position.SearchComplete:
+		r.Caveat = Text("like.none")
+	default:
+		r.Headline = say("none." + string(w.Search))
 	}
-	r.Named = len(named)
-	for _, a := range slices.Concat(named, only(w.exact, func(a *client.Assertion) bool {
-		return !slices.Contains(named, a)
-	})) {
-		r.Statements = append(r.Statements, StatementOf(a, w.node))
+	return r
+}
+
+// headline returns the reading with its first sentence, its colour and its caveat.
+func (w wording) headline(lead *position.Said) *Reading {
+	r := newReading(State(w.State), w.sentenceOf(lead, ""))
+	switch {
+	case w.Undecided:
+		r.Caveat = Text("like.both.caveat")
+	case r.State == Similar:
+		r.Colour, r.Caveat = colourOfMatch(lead), caveatOfMatch(lead)
+	case r.State == Disagree && w.Dispute != position.InShown:
+		look := looks[Described]
+		if lead.Denies() {
+			look = looks[NotTheirs]
+		}
+		r.Colour, r.Icon, r.Caveat = look.colour, look.icon, Text("caveat.opposite")
+	case lead.Unconfirmed && slices.Contains([]State{Theirs, NotTheirs, Described}, r.State):
+		r.Caveat = Text("state.unconfirmed.caveat") // the usual one calls it their own statement
 	}
-	if slices.ContainsFunc(w.positions, func(p client.Position) bool { return p.OrderUnknown }) {
+	r.introduce(lead.Assertion)
+	r.Cautions, r.Quotes = cautionsAbout(lead), quotesOf(lead)
+	return r
+}
+
+// colourOfMatch never returns the blue of a file that is theirs, because a copy may have been altered.
+func colourOfMatch(s *position.Said) string {
+	switch {
+	case s.Denies() && s.Match != position.MatchDiffers:
+		return looks[NotTheirs].colour
+	case s.Claims() && (s.Match == position.MatchDiffers || s.Match == position.MatchPart):
+		return looks[Disagree].colour
+	case s.Claims():
+		return looks[Version].colour
+	}
+	return grey
+}
+
+// cautionsAbout returns the cautions about a statement's issuer and keys. A domain's youth is no
+// caution here, since addRecent mentions it.
+func cautionsAbout(s *position.Said) (cautions []Sentence) {
+	for _, caution := range Cautions(s.Assertion) {
+		if !caution.Calm() {
+			cautions = appendNew(cautions, caution)
+		}
+	}
+	if s.Found != nil && s.Found.KeyStolen {
+		cautions = append(cautions, say("caution.code"))
+	}
+	return cautions
+}
+
+// add adds the sentence of a statement after those of earlier ones.
+func (w wording) add(r *Reading, s *position.Said, earlier []*position.Said) {
+	a, form := s.Assertion, ""
+	if s.Domain == "" && !s.Own { // the lead has no domain either, and the two would read the same
+		form = ".another"
+	}
+	added := Addition{
+		Says: w.sentenceOf(s, form), Cautions: slices.DeleteFunc(cautionsAbout(s), r.cautions), Quotes: quotesOf(s),
+		Denial: s.Denies() && s.Match != position.MatchDiffers,
+	}
+	if isOfCopy(s) {
+		added.Hash = s.File
+	} else {
+		r.Bylines = appendNew(r.Bylines, byline(a))
+	}
+	// A withdrawal or a dispute must not seem to be about the sentence above it, unless it is.
+	sameFile := func(other *position.Said) bool { return other.Domain == s.Domain && other.File == s.File }
+	isTarget := func(other *position.Said) bool { return other.Assertion.ID == a.Signed.Disputes }
+	switch {
+	case isOfCopy(s):
+	case a.Revoked && slices.ContainsFunc(earlier, sameFile):
+		added.Says = sentence("state.withdrawn.another", speaker(a, form), date(a.RevokedAt))
+	case s.State() == position.StateDisagree && a.Signed.Disputes != "" && !slices.ContainsFunc(earlier, isTarget):
+		added.Says = sentence("state.disagree.another", speaker(a, form))
+	}
+	r.Additions = append(r.Additions, added)
+}
+
+// cautions reports whether the answer already has a caution, under any of its sentences.
+func (r *Reading) cautions(caution Sentence) bool {
+	same := func(other Sentence) bool { return slices.Equal(caution, other) }
+	return slices.ContainsFunc(r.Cautions, same) ||
+		slices.ContainsFunc(r.Additions, func(a Addition) bool { return slices.ContainsFunc(a.Cautions, same) })
+}
+
+// addRelated adds the possibly related statement. Words such as "Fake" may well be about another file,
+// so it gets only its link, which lets the reader compare.
+func (w wording) addRelated(r *Reading) {
+	s := w.Related
+	if s == nil {
+		return
+	}
+	r.Related = []Addition{{
+		Says: w.sentenceOf(s, ""), Cautions: cautionsAbout(s), Quotes: linksOf(quotesOf(s)), Hash: s.File,
+	}}
+	if s.Match == position.MatchRelated && !w.Linked {
+		r.remark(caveatOfMatch(s))
+	}
+}
+
+// addRest points to the most important of the things that have no sentence.
+func (w wording) addRest(r *Reading) {
+	unshown := func(is func(position.Match) bool) bool {
+		fits := func(s *position.Said) bool { return is(s.Match) }
+		return slices.ContainsFunc(w.Listed, fits) && !slices.ContainsFunc(w.withSentence(), fits)
+	}
+	exact := func(m position.Match) bool { return m == position.MatchExact }
+	good := func(m position.Match) bool { return !exact(m) && !m.Weak() }
+	switch {
+	case len(w.Counted) > 0:
+		r.remark(Count("rest.counted", len(w.Counted)))
+	case w.Dispute == position.InListed:
+		r.remark(Text("conflict.listed"))
+	case w.Opposite == position.InListed:
+		r.remark(Text("rest.opposite"))
+	case w.Unseen:
+		r.remark(Text("rest.unseen"))
+	case r.State == Similar && unshown(exact):
+		r.remark(Text("like.outranks"))
+	case r.State == Similar:
+	case unshown(good):
+		r.remark(Text("like.too"))
+	case unshown(position.Match.Weak):
+		r.remark(Text("like.weak.listed"))
+	}
+	if w.OrderUnknown {
 		r.remark(Text("order.unknown"))
 	}
-	r.Contested = r.State == Disagree
-	if w.lookup.Conflicts && !r.Contested {
-		r.mentionConflict(w)
-	}
-	r.mentionWithheld(w.exact)
-	return r.withBlocks(w.lookup.Blocked, w.node, w.asked)
 }
 
-// withoutPosition returns the reading if nobody gets a sentence, and the assertion that it is about.
-func (w *answer) withoutPosition() (*Reading, []*client.Assertion) {
-	hidden := only(w.exact, isWithheld)
-	if len(hidden) == 0 {
-		return newReading(None, say("state.none")), nil
+// addGaps says what the look-up could not see, unless the headline has said so.
+func (w wording) addGaps(r *Reading) {
+	l := w.Evidence.Lookup
+	matters := w.Search == position.SearchFailed || w.Search == position.SearchUnsupported && r.State == None
+	if matters && !slices.Equal(r.Headline, say("none."+string(w.Search))) {
+		r.remark(Text("search.was." + string(w.Search)))
 	}
-	r := newReading(Withheld, say("state.withheld", hidden[0].Withheld.By))
-	r.introduce(hidden[0])
-	return r, hidden[:1]
-}
-
-// ledBy returns the reading with a sentence for each leading position. It also returns the assertions
-// about the file itself that those sentences repeat.
-func (w *answer) ledBy(leading []client.Position) (r *Reading, named []*client.Assertion) {
-	lead := leading[0]
-	if lead.Similar != "" {
-		r = w.ledByAlike(&lead)
-	} else {
-		named = append(named, w.assertionOf(&lead))
-		r = newReading(stateOf(leading), headline(&lead, named[0], ""))
-		r.introduce(named[0])
-		r.Quotes = quotesOf(named[0])
-		if lead.Unconfirmed && slices.Contains([]State{Theirs, NotTheirs, Described}, r.State) {
-			r.Caveat = Text("state.unconfirmed.caveat") // the usual one calls it their own statement
-		}
-		w.addAlso(r, &lead)
+	if hidden := w.firstWithheld(); hidden != nil && r.State != Withheld {
+		r.Cautions = append(r.Cautions, say("withheld.others", hidden.Withheld.By))
 	}
-	for i := range leading[1:] {
-		p := &leading[1+i]
-		if p.Similar != "" {
-			r.addAlike(w.alikeWith(p.Assertion))
-		} else {
-			a, form := w.assertionOf(p), ""
-			if p.Domain == "" { // so has the lead none, and the two would read the same
-				form = ".another"
-			}
-			named, r.Bylines = append(named, a), appendNew(r.Bylines, byline(a))
-			r.Additions = append(r.Additions, Addition{
-				Says: headline(p, a, form), Cautions: Cautions(a), Quotes: quotesOf(a),
-				Denial: a.Type == protocol.NotIssuedBy,
-			})
-		}
-		w.addAlso(r, p)
+	for i := range l.Blocked {
+		r.Cautions = append(r.Cautions, BlockNotice(&l.Blocked[i], w.node))
 	}
-	return r, named
-}
-
-// assertionOf returns the assertion that a position about the exact file repeats.
-func (w *answer) assertionOf(p *client.Position) *client.Assertion {
-	a := w.exact[slices.IndexFunc(w.exact, func(a *client.Assertion) bool { return a.ID == p.Assertion })]
-	if stateOfOne(p) == Described {
-		return mostTelling(a, only(w.exact, isActive))
-	}
-	return a
-}
-
-// stateOf returns what the leading positions come to, of which the first is about the exact file.
-func stateOf(leading []client.Position) State {
-	state := stateOfOne(&leading[0])
-	for _, p := range leading[1:] {
-		switch {
-		case p.Similar != "":
-		case p.Contradicts:
-			return Disagree
-		case state == Theirs && p.Type == protocol.IssuedBy:
-			state = Shared
-		}
-	}
-	return state
-}
-
-func stateOfOne(p *client.Position) State {
-	switch {
-	case p.Withdrawn:
-		return Withdrawn
-	case p.Type == protocol.NotIssuedBy:
-		return NotTheirs
-	case p.Type == protocol.IssuedBy:
-		return Theirs
-	case p.Type == protocol.Dispute:
-		return Disagree
-	case p.Type == protocol.TransformedBy:
-		return Version
-	}
-	return Described
-}
-
-// headline words a position about the exact file. form is as for speaker.
-func headline(p *client.Position, a *client.Assertion, form string) Sentence {
-	state, who := stateOfOne(p), speaker(a, form)
-	switch state {
-	case Withdrawn:
-		return sentence("state.withdrawn."+ending(a.Revocation), who, date(a.RevokedAt))
-	case Described:
-		return description(a, who)
-	default:
-		return sentence("state."+string(state), who)
+	if len(w.Evidence.Similar.Blocked) > 0 && len(l.Blocked) == 0 {
+		// Every search has these blocks, so naming them would advertise their targets on every page.
+		r.Cautions = append(r.Cautions, say("blocked.similar", w.node))
 	}
 }
 
-// conflicting reports whether active assertions conflict, as the member of a look-up defines that.
-func conflicting(active []*client.Assertion) bool {
-	disputes := func(a *client.Assertion) bool { return a.Type == protocol.Dispute }
-	return slices.ContainsFunc(active, disputes) || opposed(active)
-}
-
-// opposed reports whether an issuer denies a file that another claims, or disputes another's assertion by its ID.
-func opposed(active []*client.Assertion) bool {
-	return slices.ContainsFunc(active, func(a *client.Assertion) bool {
-		return slices.ContainsFunc(active, func(other *client.Assertion) bool {
-			denied := a.Type == protocol.IssuedBy && other.Type == protocol.NotIssuedBy
-			disputed := other.Type == protocol.Dispute && other.Signed.Disputes != "" && other.Signed.Disputes == a.ID
-			return party(other) != party(a) && (denied || disputed)
-		})
-	})
-}
-
-func isActive(a *client.Assertion) bool { return !a.Revoked }
-
-func only(all []*client.Assertion, keep func(*client.Assertion) bool) []*client.Assertion {
-	return slices.DeleteFunc(slices.Clone(all), func(a *client.Assertion) bool { return !keep(a) })
+// withSentence returns the statements that have a sentence, including the possibly related one.
+func (w wording) withSentence() []*position.Said {
+	if w.Related == nil {
+		return w.Shown
+	}
+	return append(slices.Clone(w.Shown), w.Related)
 }

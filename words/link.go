@@ -1,42 +1,59 @@
 package words
 
 import (
-	"net/url"
-	"strings"
+	"slices"
 
-	"mirnode/client"
+	"mirnode/internal/trust/position"
 )
 
 // Query returns the query, with its "?", that makes the page of the file show this reading again. It is
 // "" if the file's hash is enough, or if the reading is nil.
 //
-// The parameter domain names the domain that the reader asked about. The parameter like names each
-// statement about a similar file that has a sentence, so a link reveals no content code. The parameter
-// differs names those whose files differ from the copy, so that a shared warning does not read as support.
+// The parameter domain names the domain that the reader asked about. The parameters like and differs
+// name statements about similar files and say how well those matched, so a link reveals no content code.
 func (r *Reading) Query() string {
-	if r == nil || r.asked == "" && len(r.resembled) == 0 {
+	if r == nil || r.from.Answer == nil {
 		return ""
 	}
-	query := url.Values{}
-	if r.asked != "" {
-		query.Set("domain", r.asked)
+	if query := r.from.Link().Encode(); query != "" {
+		return "?" + query
 	}
-	for _, id := range r.resembled {
-		query.Add("like", strings.TrimPrefix(id, "assertion_"))
-	}
-	for _, id := range r.differing {
-		query.Add("differs", strings.TrimPrefix(id, "assertion_"))
-	}
-	return "?" + query.Encode()
+	return ""
 }
 
 // OfCopy reports whether any of the reading's sentences is about a similar file.
-func (r *Reading) OfCopy() bool { return len(r.resembled) > 0 }
+func (r *Reading) OfCopy() bool {
+	return r.from.Answer != nil && slices.ContainsFunc(r.from.Grounds(), isOfCopy)
+}
 
-// link makes the reading's link name a statement about a similar file.
-func (r *Reading) link(like *alike) {
-	r.resembled = append(r.resembled, like.ID)
-	if like.compared == client.ComparedDifferent {
-		r.differing = append(r.differing, like.ID)
+func isOfCopy(s *position.Said) bool { return s.Match != position.MatchExact }
+
+// Preview returns the reading for a link's preview, or nil if this one will do. Anybody can write a link
+// that names any statement, and a preview appears under the node's name. So where only the link says
+// that a file matches, the preview asks the reader to check, and has neither a colour nor a quote.
+func (r *Reading) Preview() *Reading {
+	w := r.from
+	if !r.OfCopy() || !w.Linked {
+		return nil
 	}
+	preview := *r
+	preview.Caveat, preview.Related, preview.Quotes = Text("caveat.unchecked"), nil, nil
+	all := slices.Concat([]Addition{{Says: r.Headline, Cautions: r.Cautions}}, r.Additions, r.Related)
+	if len(w.Shown) == 0 { // the headline only says that something was found
+		all = []Addition{{Cautions: slices.Concat(cautionsAbout(w.Grounds()[0]), r.Cautions)}}
+	}
+	for i, s := range w.Grounds() {
+		if isOfCopy(s) {
+			all[i].Says = w.withClause("match.unchecked", s)
+		}
+	}
+	preview.Headline, preview.Cautions, preview.Additions = all[0].Says, all[0].Cautions, all[1:]
+	lead := w.Grounds()[0]
+	if isOfCopy(lead) {
+		preview.Colour = grey
+	}
+	if lead.Match == position.MatchDiffers || lead.Match == position.MatchPart || lead.Match == position.MatchLayout {
+		preview.Caveat += " " + Text("caveat.unchecked.differs")
+	}
+	return &preview
 }

@@ -38,17 +38,16 @@ func TestUnsignedWordsAreNotQuoted(t *testing.T) {
 	}
 }
 
-func TestALongQuoteIsShortenedAndListedInFull(t *testing.T) {
-	for _, context := range []string{strings.Repeat("word ", 100), strings.Repeat("報", 500)} {
+func TestNoQuoteIsCut(t *testing.T) {
+	for _, context := range []string{strings.Repeat("rumour ", 68) + "This is false.", strings.Repeat("報", 500)} {
 		l := client.Lookup{Assertions: said("a.test NOT_ISSUED_BY older, b.test ISSUED_BY")}
-		l.Assertions[0].Signed.Context, l.Assertions[1].Signed.Context = "Fake.", context
+		l.Assertions[0].Signed.Context, l.Assertions[1].Signed.Context = context, context
 		r := words.Read(&l, "")
-		if r.Quotes[0].Text != "Fake." || !r.Statements[0].Quoted {
-			t.Errorf("the short quote is %q", r.Quotes[0].Text)
+		if got := r.Quotes[0]; got.Text != context || got.Folded || !r.Statements[0].Quoted {
+			t.Errorf("the lead's quote is %+v, want all of it, unfolded and only once", got)
 		}
-		long, listed := r.Additions[0].Quotes[0].Text, r.Statements[1]
-		if !strings.HasSuffix(long, "…") || len(long) > len(context)/2 || listed.Quoted || listed.Quote.Text != context {
-			t.Errorf("the long quote is %q, and it is listed as %+v", long, listed)
+		if got := r.Additions[0].Quotes[0]; got.Text != context || !got.Folded {
+			t.Errorf("the other domain's quote is %+v, want all of it, folded", got)
 		}
 	}
 }

@@ -1,39 +1,36 @@
 package words
 
-import "slices"
+import (
+	"slices"
 
-// joinRecent says once that several of the leading domains are new, in place of the first such caution.
-func (r *Reading) joinRecent() {
-	lists := []*[]Sentence{&r.Cautions}
-	for i := range r.Additions {
-		lists = append(lists, &r.Additions[i].Cautions)
-	}
-	var domains []Part
-	var first *[]Sentence
-	for _, list := range lists {
-		at := slices.IndexFunc(*list, isRecentCaution)
-		if at < 0 {
-			continue
-		}
-		if domain := (*list)[at][0]; !slices.Contains(domains, domain) {
-			domains = append(domains, domain)
-		}
-		if first == nil {
-			first = list
-		} else {
-			*list = slices.Delete(slices.Clone(*list), at, at+1)
-		}
-	}
-	if len(domains) < 2 {
-		return
-	}
-	last := len(domains) - 1
-	named := Sentence{domains[0]}
-	for _, domain := range domains[1:last] {
-		named = append(named, Part{Text: ", "}, domain)
-	}
-	*first = slices.Clone(*first) // the list of statements has the same cautions
-	(*first)[slices.IndexFunc(*first, isRecentCaution)] = say("caution.recent.several", named, domains[last])
+	"mirnode/internal/trust/position"
+)
+
+// recentNote says that the domain behind a statement is new. It is nil for an older one.
+func recentNote(s *position.Said) Sentence { return recentCaution(s.Assertion, "caution.recent.short") }
+
+// Calm reports whether a caution only says that a domain is new, so that it needs no warning colour.
+func (s Sentence) Calm() bool {
+	return len(s) > 1 && (s[1] == say("caution.recent.short", s[0])[1] || s[1] == say("caution.recent", s[0], "")[1])
 }
 
-func isRecentCaution(s Sentence) bool { return slices.Equal(s, say("caution.recent.short", s[0])) }
+// addRecent says once which of the domains in the sentences are new. Every honest domain starts that way,
+// so this is a plain remark.
+func (w wording) addRecent(r *Reading) {
+	var domains []Part
+	for _, s := range w.withSentence() {
+		if domain := domainPart(s.Domain); recentNote(s) != nil && !slices.Contains(domains, domain) {
+			domains = append(domains, domain)
+		}
+	}
+	switch last := len(domains) - 1; {
+	case last == 0:
+		r.remark(Text("caution.recent.short", domains[0]))
+	case last > 0:
+		named := Sentence{domains[0]}
+		for _, domain := range domains[1:last] {
+			named = append(named, Part{Text: ", "}, domain)
+		}
+		r.remark(Text("caution.recent.several", named, domains[last]))
+	}
+}

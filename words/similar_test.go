@@ -30,7 +30,7 @@ func TestHeadlinesOfSimilarFiles(t *testing.T) {
 		{"", "a.test ISSUED_BY", "a.test" + published},
 		{"", "a.test METHOD", "a.test has explained how a picture that looks like this one was made"},
 		{"", "a.test METHOD older; b.test NOT_ISSUED_BY", "a.test has explained how a picture that looks like this one was made|b.test" + denied},
-		{"", "a.test ISSUED_BY; a.test NOT_ISSUED_BY", "a.test" + denied + ", and has published another that looks like it"},
+		{"", "a.test ISSUED_BY; a.test NOT_ISSUED_BY", "a.test" + denied + "|a.test" + published},
 		{"", "a.test ISSUED_BY newer, a.test NOT_ISSUED_BY", "a.test" + published},
 		{"", "a.test ISSUED_BY newer unanchored, a.test NOT_ISSUED_BY", "a.test" + denied},
 
@@ -86,12 +86,12 @@ func TestAWeakMatchIsOnlyListed(t *testing.T) {
 		if r.State != words.None || len(r.Additions) > 0 || len(listed) != 1 {
 			t.Fatalf("%s: the reading is %+v, and %d files are listed", grade, r, len(listed))
 		}
-		const want = "Possibly related: a.test says another picture is not theirs"
-		if got := listed[0]; got.Says.String() != want || !strings.Contains(fmt.Sprint(got.Cautions), why) {
-			t.Errorf("%s: got %q with %v, want %q with %q", grade, got.Says, got.Cautions, want, why)
+		const want = "This file is possibly related to a picture that a.test says is not theirs"
+		if got := listed[0]; got.Says.String() != want || !strings.Contains(r.Others, why) {
+			t.Errorf("%s: got %q with %v, want %q with %q", grade, got.Says, r.Others, want, why)
 		}
 
-		if len(r.Related) != 1 || r.Related[0].Says.String() != want || r.Related[0].Denial || r.Query() != "" {
+		if len(r.Related) != 1 || r.Related[0].Says.String() != want || r.Related[0].Denial || !strings.HasSuffix(r.Query(), "-related") {
 			t.Errorf("%s: the answer mentions %+v, and its link has the query %q", grade, r.Related, r.Query())
 		}
 

@@ -54,7 +54,7 @@ type Reading struct {
 	Colour   string   `json:"colour"` // #rrggbb, on which white is legible
 	Icon     string   `json:"icon"`   // an SVG path to stroke, 24 by 24
 	Headline Sentence `json:"headline"`
-	// Additions are the sentences of the other leading positions. Show them with the headline.
+	// Additions are the further sentences, such as labels and other domains' positions.
 	Additions  []Addition  `json:"additions,omitempty"`
 	Bylines    []Sentence  `json:"bylines"`    // the names that those in the headline chose
 	Cautions   []Sentence  `json:"cautions"`   // about the headline; show them with it
@@ -63,20 +63,18 @@ type Reading struct {
 	Named      int         `json:"-"`          // how many those are
 	// Doubtful means that a caution concerns who the first issuer in the headline is. Colour is then grey.
 	Doubtful bool       `json:"-"`
-	Others   string     `json:"others,omitzero"` // tells of objections that the headline leaves out
+	Others   string     `json:"others,omitzero"` // plain remarks, such as what the sentences leave out
 	Denials  []Likeness `json:"-"`               // the denials of similar files among the Additions
 
 	Publications []Likeness `json:"-"` // like Denials, for similar files that a verified domain calls its own
 
-	Quotes []Quote `json:"-"` // the words of the issuer in the headline, shortened to fit; show them under it
-	// Related has the closest of the possibly related files, if nobody has a position. Show it with the headline.
+	Quotes []Quote `json:"-"` // the words of the issuer in the headline; show them under it
+	// Related has the closest of the possibly related files, unless an older domain has a sentence.
 	Related []Addition `json:"-"`
-	// Contested means that statements contradict each other, or may do so where the answer is cut off.
+	// Contested means that one speaker disputes another, or may do so where the answer is cut off.
 	Contested bool `json:"-"`
 
-	asked     string   // the domain that the reader asked about, or ""
-	resembled []string // the IDs of the statements about similar files that have a sentence
-	differing []string // those among them whose files differ from the reader's copy
+	from wording // its Answer is nil for a claim
 }
 
 func newReading(state State, headline Sentence) *Reading {
@@ -104,12 +102,9 @@ func (r *Reading) Continued(later *Reading) *Reading {
 	return &continued
 }
 
-// introduce adds the name and the cautions of the issuer that the headline names.
+// introduce adds the name of the issuer in the headline, and greys the reading if its identity is in doubt.
 func (r *Reading) introduce(a *client.Assertion) {
 	r.Bylines = appendNew(r.Bylines, byline(a))
-	for _, caution := range Cautions(a) {
-		r.Cautions = appendNew(r.Cautions, caution)
-	}
 	if !isWithheld(a) && doubts(a) != nil {
 		r.Doubtful, r.Colour = true, grey
 	}
@@ -123,24 +118,6 @@ func appendNew(list []Sentence, s Sentence) []Sentence {
 		return list
 	}
 	return append(list, s)
-}
-
-// mentionConflict tells of a conflict that the headline leaves out. A node ranks assertions before it
-// cuts them off, so the ones on later pages deserve no caution.
-func (r *Reading) mentionConflict(w *answer) {
-	active := only(w.exact, isActive)
-	contradicts := func(p client.Position) bool { return p.Contradicts && p.Similar == "" }
-	switch {
-	case slices.ContainsFunc(w.positions, contradicts) || opposed(active):
-		r.remark(Text("conflict.listed"))
-	case w.lookup.Truncated:
-		r.remark(Text("conflict.unseen"))
-	case conflicting(active): // a look-up counts every dispute, even one that is aimed at nobody here
-		return
-	default:
-		r.Cautions = append(r.Cautions, say("conflict.unseen"))
-	}
-	r.Contested = true
 }
 
 // ReadClaim puts a claim into words. AddClaimKey adds when it was recorded.

@@ -20,22 +20,26 @@ var traits = map[string]func(*client.Assertion){
 	"unverified": func(a *client.Assertion) {
 		a.Issuer.Status, a.Issuer.Verified, a.Issuer.Verification = protocol.IssuerUnverified, false, nil
 	},
-	"active":      func(a *client.Assertion) { a.Issuer.Verification = &client.Verification{By: protocol.ByActivity} },
-	"restricted":  func(a *client.Assertion) { a.Issuer.Status, a.Issuer.Verified = protocol.IssuerRestricted, false },
-	"suspended":   func(a *client.Assertion) { a.Issuer.Status, a.Issuer.Verified = protocol.IssuerSuspended, false },
-	"revoked":     func(a *client.Assertion) { a.Revoked, a.RevokedAt = true, day },
-	"superseded":  func(a *client.Assertion) { a.Revoked, a.RevokedAt, a.Revocation = true, day, "SUPERSEDED" },
-	"compromised": func(a *client.Assertion) { a.KeyCompromisedAt = day },
-	"stolen":      func(a *client.Assertion) { a.KeyStolen = true },
-	"by-thief":    func(a *client.Assertion) { a.RevocationKeyStolen = true },
-	"late":        func(a *client.Assertion) { a.Issuer.Verification.FirstSight = true },
-	"recent":      func(a *client.Assertion) { a.Issuer.Verification.Recent = true },
-	"unanchored":  func(a *client.Assertion) { a.Issuer.HasAnchoredKey, a.Anchor = true, "home" },
-	"newer":       func(a *client.Assertion) { a.CreatedAt = day.Add(time.Hour) },
-	"older":       func(a *client.Assertion) { a.Issuer.Verification.Since = day.AddDate(-2, 0, 0) },
-	"second":      func(a *client.Assertion) { a.Issuer.ID += "2" },
-	"against-c":   func(a *client.Assertion) { a.Signed.Disputes = "c.test METHOD" },
-	"reported":    func(a *client.Assertion) { a.ReportedRevocation = &client.ReportedRevocation{At: day} },
+	"active":       func(a *client.Assertion) { a.Issuer.Verification = &client.Verification{By: protocol.ByActivity} },
+	"restricted":   func(a *client.Assertion) { a.Issuer.Status, a.Issuer.Verified = protocol.IssuerRestricted, false },
+	"suspended":    func(a *client.Assertion) { a.Issuer.Status, a.Issuer.Verified = protocol.IssuerSuspended, false },
+	"revoked":      func(a *client.Assertion) { a.Revoked, a.RevokedAt = true, day },
+	"superseded":   func(a *client.Assertion) { a.Revoked, a.RevokedAt, a.Revocation = true, day, "SUPERSEDED" },
+	"compromised":  func(a *client.Assertion) { a.KeyCompromisedAt = day },
+	"stolen":       func(a *client.Assertion) { a.KeyStolen = true },
+	"by-thief":     func(a *client.Assertion) { a.RevocationKeyStolen = true },
+	"late":         func(a *client.Assertion) { a.Issuer.Verification.FirstSight = true },
+	"recent":       func(a *client.Assertion) { a.Issuer.Verification.Recent = true },
+	"unanchored":   func(a *client.Assertion) { a.Issuer.HasAnchoredKey, a.Anchor = true, "home" },
+	"newer":        func(a *client.Assertion) { a.CreatedAt = day.Add(time.Hour) },
+	"older":        func(a *client.Assertion) { a.Issuer.Verification.Since = day.AddDate(-2, 0, 0) },
+	"ai":           func(a *client.Assertion) { a.Scope = "AI-generated" },
+	"satire":       func(a *client.Assertion) { a.Scope = "satire" },
+	"photographer": func(a *client.Assertion) { a.Scope = "photographer" },
+	"explained":    func(a *client.Assertion) { a.RevocationReason = "It was manipulated." },
+	"second":       func(a *client.Assertion) { a.Issuer.ID += "2" },
+	"against-c":    func(a *client.Assertion) { a.Signed.Disputes = "c.test METHOD" },
+	"reported":     func(a *client.Assertion) { a.ReportedRevocation = &client.ReportedRevocation{At: day} },
 	"replaced": func(a *client.Assertion) {
 		a.DomainWhenLogged = &client.LoggedDomain{Domain: "old.test", Change: client.DomainReplaced, ChangedAt: day}
 	},
@@ -90,7 +94,7 @@ func TestStates(t *testing.T) {
 		state words.State
 		want  string // the start of the headline and the cautions
 	}{
-		{"", words.None, "Nobody has said anything about this file []"},
+		{"", words.None, "Nobody has said anything about this exact file []"},
 		{"a.test METHOD, b.test ISSUED_BY", words.Theirs, "b.test says this file is theirs []"},
 		{"a.test ISSUED_BY, b.test ISSUED_BY older", words.Shared, "b.test says this file is theirs|a.test says this file is theirs []"},
 		{"a.test ISSUED_BY, a.test NOT_ISSUED_BY newer", words.NotTheirs, "a.test says this file is not theirs"},
@@ -98,7 +102,7 @@ func TestStates(t *testing.T) {
 		{"a.test NOT_ISSUED_BY older, b.test ISSUED_BY", words.Disagree, "a.test says this file is not theirs|b.test says this file is theirs []"},
 		{"a.test DISPUTE, b.test NOT_ISSUED_BY", words.Disagree, "b.test says this file is not theirs|a.test disputes"},
 		{"a.test DISPUTE", words.Disagree, "a.test disputes"},
-		{"a.test DISPUTE against-c, b.test ISSUED_BY, c.test METHOD", words.Theirs, "b.test says this file is theirs []"},
+		{"a.test DISPUTE against-c, b.test ISSUED_BY, c.test METHOD", words.Theirs, "b.test says this file is theirs|a.test disputes another statement"},
 		{"a.test DISPUTE against-c, c.test METHOD older", words.Disagree, "c.test says how this file was made|a.test disputes"},
 		{"a.test METHOD older, b.test NOT_ISSUED_BY", words.Described, "a.test says how this file was made|b.test says this file is not"},
 		{"a.test ISSUED_BY superseded", words.Withdrawn, "a.test replaced"},
@@ -119,7 +123,7 @@ func TestStates(t *testing.T) {
 		{"x DISPUTE unverified, a.test ISSUED_BY", words.Theirs, "a.test says this file is theirs []"},
 		{"x DISPUTE active, a.test ISSUED_BY", words.Theirs, "a.test says this file is theirs []"},
 		{"x DISPUTE unverified suspended, a.test ISSUED_BY", words.Theirs, "a.test says this file is theirs []"},
-		{"x ISSUED_BY unverified, a.test NOT_ISSUED_BY, a.test DISPUTE", words.NotTheirs, "a.test says this file is not theirs []"},
+		{"x ISSUED_BY unverified, a.test NOT_ISSUED_BY, a.test DISPUTE", words.NotTheirs, "a.test says this file is not theirs|a.test disputes what is said about this file []"},
 		{"x DISPUTE unverified, a.test ISSUED_BY revoked", words.Withdrawn, "a.test withdrew"},
 		{"a.test ISSUED_BY unanchored newer, a.test NOT_ISSUED_BY", words.NotTheirs, "a.test says this file is not theirs []"},
 		{"a.test NOT_ISSUED_BY unanchored, b.test ISSUED_BY", words.Disagree, "b.test says this file is theirs|Someone using a key that a.test has not"},
@@ -130,7 +134,7 @@ func TestStates(t *testing.T) {
 		{"a.test ISSUED_BY stolen newer, a.test NOT_ISSUED_BY", words.NotTheirs, "a.test says this file is not theirs []"},
 
 		// Cautions stand with the headline.
-		{"a.test ISSUED_BY older recent, b.test NOT_ISSUED_BY recent", words.Disagree, "a.test says this file is theirs|b.test says this file is not theirs [a.test and b.test have been verified for less than 30 days.]"},
+		{"a.test ISSUED_BY older recent, b.test NOT_ISSUED_BY recent", words.Disagree, "a.test says this file is theirs|b.test says this file is not theirs []"},
 		{"a.test ISSUED_BY older, b.test NOT_ISSUED_BY recent", words.Disagree, "a.test says this file is theirs|b.test says this file is not theirs []"},
 		{"a ISSUED_BY unverified", words.Theirs, nobody + "says this file is theirs [This issuer is not verified"},
 		{"a ISSUED_BY active", words.Theirs, nobody + "says this file is theirs [This issuer has not proved who it is"},
@@ -173,7 +177,7 @@ func TestAConflictThatTheHeadlineLeavesOutIsMentioned(t *testing.T) {
 		t.Errorf("a stranger's objection: %+v", listed)
 	}
 	unseen := words.Read(&client.Lookup{Conflicts: true, Assertions: said("a.test ISSUED_BY")}, "")
-	if !strings.Contains(fmt.Sprint(unseen.Cautions), "not shown here") {
+	if !strings.Contains(unseen.Others, "not shown here") {
 		t.Errorf("one side of a conflict: %+v", unseen)
 	}
 }
@@ -185,8 +189,8 @@ func TestAHomeChangesNothingByDroppingAVerification(t *testing.T) {
 			Domain: "a.test", Since: time.Now().AddDate(0, 0, -days), Change: client.DomainDropped,
 		}
 		r := words.Read(&l, "node.example")
-		if strings.Contains(fmt.Sprint(r.Cautions), "a.test has been verified for less than 30 days") != recent {
-			t.Errorf("after %d days, the cautions are %s", days, r.Cautions)
+		if strings.Contains(r.Others, "a.test has been verified for less than 30 days") != recent {
+			t.Errorf("after %d days, the remarks are %q", days, r.Others)
 		}
 		if got := r.Statements[0].Standing; !strings.HasPrefix(got, "verified: owns the domain a.test") {
 			t.Errorf("the standing is %q", got)
@@ -275,7 +279,7 @@ func TestABadgeSpeaksForTheSitesOwnDomain(t *testing.T) {
 	l := client.Lookup{Conflicts: true, Assertions: said("a.test ISSUED_BY, b.test NOT_ISSUED_BY older")}
 	own := words.ReadBadge(&l, "node.example", "www.a.test")
 	text, _ := json.Marshal(own)
-	if own.State != words.Theirs || strings.Contains(string(text), "b.test") || !strings.Contains(own.Others, "have objected") {
+	if own.State != words.Theirs || strings.Contains(string(text), "b.test") || !strings.Contains(own.Others, "have also made statements") {
 		t.Errorf("on its own site: %s", text)
 	}
 	const both = "b.test says this file is not theirs|a.test says this file is theirs"

@@ -42,9 +42,12 @@ func withheldStatement(a *client.Assertion) Statement {
 	}
 }
 
-// mentionWithheld tells with the headline that a statement is withheld which the headline leaves out.
-func (r *Reading) mentionWithheld(all []*client.Assertion) {
-	if hidden := only(all, isWithheld); len(hidden) > 0 && r.State != Withheld {
-		r.Cautions = appendNew(r.Cautions, say("withheld.others", hidden[0].Withheld.By))
+// firstWithheld returns the first statement about the exact file that is withheld as a whole, or nil.
+func (w wording) firstWithheld() *client.Assertion {
+	for _, s := range w.Listed {
+		if !isOfCopy(s) && isWithheld(s.Assertion) {
+			return s.Assertion
+		}
 	}
+	return nil
 }

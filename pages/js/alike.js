@@ -7,6 +7,7 @@ import { progressOf } from "./files.js";
  * @typedef {object} Search
  * @property {object} [body] the codes to send, if the file has any
  * @property {object[]} [reframed] the codes to send next, if those have no strong match
+ * @property {boolean} [skipped] the reader has stopped the search
  * @property {(Node | string)[]} checked says what those codes compare
  * @property {(Node | string)[]} cautions say what could not be compared
  */
@@ -39,7 +40,7 @@ export async function searchFor(file, status) {
 
   const { code, list, timeline, seconds, video, caution, unreadable } = codes;
   const cautions = caution ? [caution, " ", ...say(unreadable ? "js.code.screenshot" : "js.code.lookup")] : [];
-  if (!code && list.length === 0) return { checked: [], cautions };
+  if (!code && list.length === 0) return { checked: [], cautions, skipped: skipping.signal.aborted };
   const body = video ? { frames: list, timeline, seconds } : { code, views: list };
   const reframed = codes.reframed?.map((other) => ({ frames: other.list, timeline: other.timeline, seconds }));
   return { body, reframed, checked: checked(codes), cautions };

@@ -51,9 +51,7 @@ function figureOf(picture, result, about) {
 /** Returns the IDs of the statements about similar files that an answer shows without being unfolded. @param {HTMLElement} reading */
 function shownIn(reading) {
   const link = new URL(find("[data-share]", reading).dataset.share ?? "", location.href);
-  const ids = link.searchParams.getAll("like").map((digits) => `assertion_${digits}`);
-  const related = reading.dataset.state === "none" && reading.querySelector(".headline .addition");
-  return related ? [find("[data-alike]", reading).dataset.alike] : ids;
+  return link.searchParams.getAll("like").map((like) => `assertion_${like.split("-")[0]}`);
 }
 
 /**
@@ -66,10 +64,9 @@ async function addFigures(reading, file, results) {
   const picture = await uprightPicture(file);
   for (const statement of statementsIn(reading)) {
     const result = results.get(statement.dataset.detail ?? "");
-    statement.dataset.compared = result?.outcome ?? "";
     if (!result?.frame) continue;
-    if (!shown.includes(statement.dataset.alike)) statement.append(figureOf(picture, result));
-    else find(".actions", reading).after(figureOf(picture, result, shown.length > 1 ? statement : undefined));
+    if (!shown.includes(statement.dataset.alike ?? "")) statement.append(figureOf(picture, result));
+    else find(".how", reading).before(figureOf(picture, result, shown.length > 1 ? statement : undefined));
   }
   picture.close();
 }
@@ -79,9 +76,15 @@ const statementsIn = (reading) => [
   .../** @type {NodeListOf<HTMLElement>} */ (reading.querySelectorAll("[data-detail]")),
 ];
 
+/** Returns an outcome, with the share of the copy that was compared. @param {Result} [result] */
+function outcomeOf(result) {
+  const share = result?.frame ? result.frame.width * result.frame.height : 0;
+  return `${result?.outcome}:${share.toFixed(3)}`;
+}
+
 /**
  * Returns the answer as it is worded after the comparison, with the marked pictures. The node learns the
- * outcomes, but neither the copy nor the regions.
+ * outcomes and how much was compared, but neither the copy nor the regions.
  * @param {HTMLElement} reading @param {File} file
  * @param {(outcomes: string[]) => Promise<HTMLElement>} askAgain
  */
@@ -91,7 +94,7 @@ export async function lookCloser(reading, file, askAgain) {
   const found = await comparePicture(file, codes);
   if (!found) throw new Error("the comparison failed");
   const results = new Map(codes.map((code, i) => [code, found[i]]));
-  const reworded = await askAgain(statements.map(({ id, code }) => `${id}:${results.get(code)?.outcome}`));
+  const reworded = await askAgain(statements.map(({ id, code }) => `${id}:${outcomeOf(results.get(code))}`));
   await addFigures(reworded, file, results);
   return reworded;
 }

@@ -7,7 +7,12 @@ import { onPaste } from "./paste.js";
 import { aboutFile } from "./record.js";
 import { showResults } from "./results.js";
 
-/** @param {"same" | "alike" | "different" | "no-difference" | "possibly" | "unsent" | "other"} outcome */
+/** @typedef {"same" | "alike" | "different" | "no-difference" | "part" | "possibly" | "unsent" | "other"} Outcome */
+
+/** @type {Record<string, Outcome>} the outcome for each kind of good match in the node's answer */
+const OUTCOMES = { copy: "no-difference", differs: "different", part: "part", alike: "alike" };
+
+/** @param {Outcome} outcome */
 function outcomeBox(outcome) {
   const box = element("div", "compared", element("h2", "outcome", ...say(`js.compare.${outcome}`)));
   box.dataset.outcome = outcome;
@@ -25,9 +30,7 @@ function compare(files) {
     const own = await aboutFile(file, hash, status);
     if (!original) return own; // the page is about somebody else's copy
     const match = own.querySelector(`[data-alike="${leading}"]`);
-    const compared = match?.getAttribute("data-compared");
-    const strong = compared === "different" || compared === "no-difference" ? compared : "alike";
-    const likeness = match?.hasAttribute("data-weak") ? "possibly" : strong;
+    const likeness = OUTCOMES[match?.getAttribute("data-match") ?? ""] ?? "possibly";
     const unlike = sendsOnlyHash() ? "unsent" : "other";
     const outcome = match ? likeness : unlike;
     return element("div", "", outcomeBox(outcome), element("p", "eyebrow", ...say("js.compare.own")), own);

@@ -11,11 +11,13 @@ export const failed = (error) => element("p", "caution", ...say("js.file.failed"
 /**
  * @param {string} id of a claim, or a file's hash @param {object} [codes] to find similar files too
  * @param {string[]} [compared] the outcomes of comparing the file with their detail codes
+ * @param {"" | "failed" | "unsupported"} [search] why there are no codes, unless the reader chose to send none
  */
-export async function onRecord(id, codes, compared = []) {
+export async function onRecord(id, codes, compared = [], search = "") {
   const domain = new URLSearchParams(location.search).get("domain");
   const parameters = new URLSearchParams(compared.map((outcome) => ["compared", outcome]));
   if (domain) parameters.set("domain", domain);
+  if (search) parameters.set("search", search);
   const query = String(parameters) && `?${parameters}`;
   return find(".reading", parseHTML(await fetchText(`/a/${id}${query}`, undefined, codes)));
 }
@@ -36,13 +38,15 @@ export async function aboutFile(file, hash, status = () => {}) {
   let {
     body,
     reframed = [],
+    skipped,
     checked,
     cautions,
   } = exact ? { checked: [], cautions: [] } : await searchFor(file, status);
-  let reading = await onRecord(hash, body).catch((error) => {
+  const withoutCodes = cautions.length > 0 ? "failed" : "unsupported";
+  let reading = await onRecord(hash, body, [], body || exact || skipped ? "" : withoutCodes).catch((error) => {
     if (!body) throw error;
     [checked, cautions] = [[], say("js.code.failed", reason(error))];
-    return onRecord(hash);
+    return onRecord(hash, undefined, [], "failed");
   });
   for (const other of reframed) {
     if (likenessIn(reading) === STRONG) break;

@@ -33,6 +33,11 @@ func TestPublicPages(t *testing.T) {
 	runScripts(t, "public/*.test.mjs", cluster.Options{Nodes: 3})
 }
 
+func TestAnswers(t *testing.T) {
+	t.Parallel()
+	runScripts(t, "answers/*.test.mjs", cluster.Options{Nodes: 2})
+}
+
 func TestPortal(t *testing.T) {
 	t.Parallel()
 	runScripts(t, "portal/*.test.mjs", cluster.Options{Nodes: 2, Accounts: true})

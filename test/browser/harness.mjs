@@ -35,9 +35,9 @@ export function mir(...args) {
 }
 
 /** Makes an issuer that verified a domain, and returns the flags that name it. @param {string} name @param {string} domain */
-export function newIssuer(name, domain) {
-  const made = mir("admin", "issuer", "new", name, "--api-key-file", `${domain}.key`);
-  const flags = ["--issuer", String(made.match(/issuer_\w+/)), "--api-key-file", `${domain}.key`];
+export function newIssuer(name, domain, keyFile = `${domain}.key`) {
+  const made = mir("admin", "issuer", "new", name, "--api-key-file", keyFile);
+  const flags = ["--issuer", String(made.match(/issuer_\w+/)), "--api-key-file", keyFile];
   mir("cluster", "publish", domain, "--record", mir("issuer", "verify-domain", domain, ...flags));
   mir("issuer", "verify-domain", domain, "--check", ...flags);
   return flags;

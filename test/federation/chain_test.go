@@ -72,7 +72,7 @@ func TestChainOfFive(t *testing.T) {
 	d.says(last, true, "says this file is not theirs", "lookup", "fake.txt")
 	d.awaitClaims([]int{first}, claim)
 	d.awaitCoverage(last, client.CoverageCurrent, chainLength)
-	d.says(last, false, "Nobody has said anything", "lookup", "other.txt")
+	d.says(last, false, "This exact file is not on record", "lookup", "other.txt")
 	d.says(last, true, `(?s)says this file is not theirs.*\nPROVED: .*node1.test/mir-dev: complete.*node5.test/mir-dev: complete[^\n]*\n +limit`,
 		"lookup", "fake.txt", "--prove")
 	d.says(last, false, "PROVED: nothing is on record", "lookup", "other.txt", "--prove", "--log", "node1.test")
@@ -127,7 +127,7 @@ func TestChainOfFive(t *testing.T) {
 	d.Must(d.Stop(first))
 	d.says(last, true, `file is theirs\n(?s:.*)has lost touch with the home node`, "lookup", "story.txt")
 	d.awaitCoverage(last, client.CoverageCurrent, chainLength+1)
-	d.says(last, false, "Nobody has said anything", "lookup", "other.txt")
+	d.says(last, false, "This exact file is not on record", "lookup", "other.txt")
 
 	// With an allowlist, the last node stops following the other logs, and says that it lacks their records.
 	d.Must(d.Stop(last), d.SetFlags(last, chainFlags(last, "allowlist")...))

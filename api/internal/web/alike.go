@@ -2,6 +2,7 @@ package web
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/gin-gonic/gin"
@@ -36,14 +37,16 @@ func (a *API) alikePage(c *gin.Context) error {
 }
 
 // noteComparisons takes over what the page's script has found with the detail codes of an earlier
-// answer. Each value is the ID of one of a match's assertions, a colon and the outcome.
+// answer. Each value is the ID of one of a match's assertions, a colon and the outcome. Another
+// colon and the share of the copy that was compared may follow.
 func noteComparisons(found *client.Similar, values []string) {
 	for _, value := range values {
 		id, outcome, _ := strings.Cut(value, ":")
-		for i := range found.Matches {
-			m := &found.Matches[i]
+		outcome, share, _ := strings.Cut(outcome, ":")
+		for _, m := range found.All() {
 			if m.Detail != "" && slices.ContainsFunc(m.Assertions, func(a client.Assertion) bool { return a.ID == id }) {
 				m.Compared = client.Comparison(outcome)
+				m.ComparedShare, _ = strconv.ParseFloat(share, 64) // without a share, all of it counts
 			}
 		}
 	}

@@ -16,11 +16,8 @@ import (
 
 // This file finds what a link names besides its file: an assertion, a domain, and similar files.
 
-// maxLinked bounds the similar files of one link. Each of five leading positions can name two.
-const maxLinked = 10
-
 var errTooManyLinked = wire.BadRequest("look the file up again, and share the new link",
-	"this link names more than %d similar files", maxLinked)
+	"this link names more than %d similar files", position.MaxLinked)
 
 // askedDomain returns the domain that leads the page: the one in the link's query, or else that of the
 // assertion which the link names. It is "" for none. Text that is not a domain is ignored.
@@ -68,7 +65,7 @@ func (a *API) linkedMatches(c *gin.Context) (*client.Similar, error) {
 	if len(ids) == 0 {
 		return linked, nil
 	}
-	if len(ids) > maxLinked {
+	if len(ids) > position.MaxLinked {
 		return nil, errTooManyLinked
 	}
 	if err := a.Wire.Charge(c, a.Limit.Read, 2*len(ids)); err != nil {
@@ -83,9 +80,8 @@ func (a *API) linkedMatches(c *gin.Context) (*client.Similar, error) {
 		if err != nil {
 			return nil, err
 		}
-		if slices.ContainsFunc(c.QueryArray("differs"), func(named string) bool { return pages.FindID(named) == digits }) {
-			match.Compared = client.ComparedDifferent
-		}
+		isThis := func(named string) bool { return pages.FindID(named) == digits }
+		position.NoteLinked(&match, id, slices.ContainsFunc(c.QueryArray("differs"), isThis))
 		same := func(other client.Match) bool { return other.Assertions[0].ID == match.Assertions[0].ID }
 		if !slices.ContainsFunc(linked.Matches, same) {
 			linked.Matches = append(linked.Matches, match)
@@ -106,10 +102,7 @@ func (a *API) linkedMatch(ctx context.Context, id string) (client.Match, error) 
 	if err != nil {
 		return client.Match{}, err
 	}
-	match := client.Match{
-		ArtifactHash: named.ArtifactHash,
-		Assertions:   slices.DeleteFunc(own.Assertions, func(one client.Assertion) bool { return one.Revoked }),
-	}
+	match := client.Match{ArtifactHash: named.ArtifactHash, Assertions: own.Assertions}
 	if len(match.Assertions) == 0 {
 		match.Assertions = []client.Assertion{*named}
 	}

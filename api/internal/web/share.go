@@ -13,6 +13,7 @@ import (
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/format/strictjson"
 	"mirnode/internal/moderation/withholding"
+	"mirnode/internal/trust/position"
 	"mirnode/pages"
 	"mirnode/protocol"
 	"mirnode/words"
@@ -34,11 +35,14 @@ type shared struct {
 	only   string           // the ID of the assertion by which the file was named; "" for none
 	named  client.Assertion // that assertion
 	asked  string           // the domain that the reader asked about; "" for none
+	search position.Search  // why the page's script has sent no codes
 }
 
 // read words the look-up together with an answer about similar files.
 func (s *shared) read(similar *client.Similar) {
-	s.Reading, s.Alike = words.ReadAsked(&s.lookup, similar, s.Name, s.asked)
+	lookup := s.lookup // a later page replaces it
+	answer := position.Weigh(position.Evidence{Lookup: &lookup, Similar: similar, Search: s.search, Asked: s.asked})
+	s.Reading, s.Alike = words.ReadAnswer(answer, s.Name)
 }
 
 // findNamed finds the claim or the file that a link names, without looking the file up. It ignores
@@ -86,6 +90,7 @@ func (a *API) findShared(c *gin.Context) (*shared, error) {
 	}
 	ctx, covered := c.Request.Context(), a.Coverage.Now()
 	s.asked = s.askedDomain(c.Query("domain"))
+	s.search = position.Search(c.Query("search"))
 	linked, err := a.linkedMatches(c)
 	if err != nil {
 		return nil, err

@@ -44,11 +44,6 @@ type File struct {
 	Codes *iscc.Query // nil: similar files are not considered
 }
 
-// opposites has the types that contradict each other.
-var opposites = map[protocol.AssertionType]protocol.AssertionType{
-	protocol.IssuedBy: protocol.NotIssuedBy, protocol.NotIssuedBy: protocol.IssuedBy,
-}
-
 // Check returns the status of a file for an assertion of this type. Errors are those of a look-up.
 func (c *Checker) Check(
 	ctx context.Context, caller *hosted.Caller, kind protocol.AssertionType, file File,
@@ -174,7 +169,7 @@ func (s *survey) note(a *client.Assertion, match *client.Match) {
 	case same:
 		s.Assertion, s.signedElsewhere = a.ID, a.Issuer.ID != s.caller.Issuer
 	case a.Revoked:
-	case ours && a.Type == opposites[s.kind] && s.Opposite == nil:
+	case ours && position.Opposite(a.Type, s.kind) && s.Opposite == nil:
 		s.Opposite = &related
 	case claim && !ours && related.Domain != "":
 		if !slices.ContainsFunc(s.Claims, func(r client.RelatedAssertion) bool { return r.Domain == related.Domain }) {

@@ -1,77 +1,151 @@
 package position
 
 import (
-	"slices"
-	"time"
-
 	"mirnode/client"
 	"mirnode/protocol"
 )
 
-// Of returns the positions in a node's answers about a file and about similar files. It believes what
-// the node says about keys and domains, and works for nodes that are too old to state positions.
-// Weak matches give no position. similar may be nil, and asked is as in [Input].
-func Of(l *client.Lookup, similar *client.Similar, asked string) Result {
-	r := Result{Incomplete: l.Coverage.Incomplete() || l.Damaged > 0 || len(l.Blocked) > 0}
-	add := func(a *client.Assertion, m *client.Match) {
-		if a.Withheld.Whole() {
-			r.Incomplete = true
-			return
-		}
-		if f := FindingOf(a, m); m == nil || !f.Withdrawn {
-			r.Findings = append(r.Findings, f)
-		}
-	}
-	for i := range l.Assertions {
-		add(&l.Assertions[i], nil)
-	}
-	if similar != nil {
-		r.Incomplete = r.Incomplete || similar.Coverage.Incomplete() || len(similar.Blocked) > 0
-		for m := range slices.Values(similar.Matches) {
-			for i := range m.Assertions {
-				if m.ArtifactHash != l.ArtifactHash && !m.Weak() {
-					add(&m.Assertions[i], &m)
-				}
-			}
-		}
-	}
-	r.Positions = Arrange(r.Findings, asked)
-	return r
+// Evidence is everything that a look-up has gathered about a reader's file.
+type Evidence struct {
+	Lookup *client.Lookup // the statements about the exact file
+	// Similar has the statements about similar files, with the reader's comparisons. It may be nil. If it
+	// has matches but no code, they are only those that a shared link names.
+	Similar *client.Similar
+	// Search says why there is no result of a search for copies: SearchFailed or SearchUnsupported. Any
+	// other value means that nobody tried.
+	Search Search
+	Asked  string // the domain that the reader asked about, in lower case, or ""
+	Only   string // the domain or the issuer to which the node was told to limit its answers, or ""
 }
 
-// FindingOf returns what a node has found about an assertion. The match is the one that has the
-// assertion, or nil for the exact file.
-func FindingOf(a *client.Assertion, m *client.Match) Finding {
-	f := Finding{
-		ID: a.ID, Issuer: a.Issuer.Party(), Type: a.Type, Disputes: a.Signed.Disputes, Logged: a.CreatedAt,
-		Status: a.Issuer.Status, Anchor: client.AnchorHome, EndorsedBy: a.EndorsedBy, Stolen: a.KeyStolen,
-		Withdrawn: a.Revoked,
-	}
-	f.Domain, f.Since, f.FirstSight = held(a)
-	if a.Anchor == client.AnchorDomain || a.Anchor == client.AnchorEndorsement {
-		f.Anchor = a.Anchor
-	}
-	f.Unconfirmed = f.Domain != "" && a.Issuer.HasAnchoredKey && a.Anchor == client.AnchorHome
-	if f.Status == protocol.IssuerVerified && a.DomainWhenLogged != nil { // it was verified only later
-		f.Status = protocol.IssuerUnverified
-	}
-	reported := !a.KeyCompromisedAt.IsZero() && !a.CreatedAt.Before(a.KeyCompromisedAt)
-	f.Caution = reported || a.KeyStolen || a.Revoked && a.RevocationKeyStolen
-	if m != nil {
-		f.Similar, f.Caution = m.ArtifactHash, f.Caution || m.KeyStolen
-		f.matches = m.Compared == client.ComparedNoDifference
-	}
-	return f
+// Search says how far copies of a file were looked for.
+type Search string
+
+// The values of [Search].
+const (
+	SearchComplete    Search = "complete"
+	SearchPartial     Search = "partial"     // the node lacks some of the codes that it should have searched
+	SearchFailed      Search = "failed"      // the file could not be decoded, or the node did not answer
+	SearchUnsupported Search = "unsupported" // copies of this kind of file cannot be found
+	SearchSkipped     Search = "skipped"     // only the hash was looked up
+)
+
+// Answer is what a reader is told about a file. Pages, previews, badges and commands only put it into
+// words. It points into its evidence, which must not change afterwards.
+type Answer struct {
+	Hash  string `json:"artifactHash"`
+	Asked string `json:"asked,omitzero"` // as in [Evidence]
+	Only  string `json:"only,omitzero"`  // as in [Evidence]
+	State State  `json:"state"`
+
+	// Shown has the statements that get a sentence, in reading order. The first one is the headline.
+	Shown []*Said `json:"shown,omitempty"`
+	// Related is the closest possibly related statement, unless an older domain has a better match.
+	Related *Said `json:"related,omitzero"`
+	// Counted has the further disputes, labels and withdrawals of domains, which get no sentence.
+	Counted []*Said `json:"counted,omitempty"`
+	// Listed has every statement in the evidence, including the ones above.
+	Listed []*Said `json:"-"`
+
+	// Dispute says where to find a dispute between two speakers about the exact file. Nothing else is
+	// called a conflict.
+	Dispute Place `json:"dispute,omitzero"`
+	// Objected means that such a dispute is aimed at the speaker in the headline.
+	Objected bool `json:"objected,omitzero"`
+	// Opposite says where to find a claim to the exact file beside another speaker's denial.
+	Opposite Place `json:"opposite,omitzero"`
+	// Unseen means that the node knows of a claim, a denial or a dispute that the evidence may lack.
+	Unseen bool `json:"unseen,omitzero"`
+	// Undecided means that the leading domain has denied one file and published another, and that the
+	// reader's file matches both equally well.
+	Undecided bool `json:"undecided,omitzero"`
+	// OrderUnknown means that another domain may have been verified for longer than the leading one.
+	OrderUnknown bool `json:"orderUnknown,omitzero"`
+
+	Search Search `json:"search"`
+	// Linked means that only a shared link says that the similar files match.
+	Linked bool `json:"linked,omitzero"`
+	// Incomplete means that statements about the exact file may be missing.
+	Incomplete bool `json:"incomplete,omitzero"`
+
+	Evidence Evidence `json:"-"` // its Similar is never nil
 }
 
-// held returns the domain that the node saw the issuer hold when the assertion was logged, or "".
-func held(a *client.Assertion) (domain string, since time.Time, firstSight bool) {
-	switch then, now := a.DomainWhenLogged, a.Issuer.Verification; {
-	case a.Issuer.AfterMove: // the old home no longer speaks for the issuer
-	case then != nil && !then.Unconfirmed:
-		return then.Domain, then.Since, then.FirstSight
-	case then == nil && now != nil && now.By == protocol.ByDomain:
-		return now.Domain, now.Since, now.FirstSight
+// State sums an answer up in one word, for a badge's colour or a program. It is no verdict on the file.
+type State string
+
+// The values of [State].
+const (
+	StateTheirs    State = "theirs"
+	StateNotTheirs State = "not-theirs"
+	StateShared    State = "shared"   // several claim the file
+	StateDisagree  State = "disagree" // a dispute is shown, or a claim beside a denial
+	StateVersion   State = "version"
+	StateDescribed State = "described"
+	StateWithdrawn State = "withdrawn"
+	StateSimilar   State = "similar"  // the headline is about another file
+	StateWithheld  State = "withheld" // the node withholds all that is said
+	StateBlocked   State = "blocked"  // the node keeps nothing, because of a block
+	StateNone      State = "none"     // at most a possibly related file was found
+)
+
+// Place says where in an answer something is. It is "" if it does not occur.
+type Place string
+
+// The values of [Place].
+const (
+	InShown  Place = "shown"
+	InListed Place = "listed"
+)
+
+// Topic is the part of an answer to which a statement belongs. Neither part displaces the other.
+type Topic string
+
+// The values of [Topic].
+const (
+	TopicWhose Topic = "whose" // an active claim or denial
+	TopicElse  Topic = "else"  // anything else, such as a dispute, a label or a withdrawal
+)
+
+// Said is one statement, and how well its file matches the reader's.
+type Said struct {
+	Topic Topic `json:"topic"`
+	// Domain is the one for which the statement speaks, or "". Unconfirmed is as in [Finding].
+	Domain      string `json:"domain,omitzero"`
+	Unconfirmed bool   `json:"unconfirmed,omitzero"`
+	// Own means that the statement is by the speaker in the headline.
+	Own   bool   `json:"own,omitzero"`
+	Label string `json:"label,omitzero"` // see [LabelOf]
+
+	File  string `json:"file"` // the hash of the file that the statement is about
+	Match Match  `json:"match"`
+	// Share is how much of the reader's picture was compared with that file, up to 1. It is 0 if there
+	// was no comparison.
+	Share float64 `json:"share,omitzero"`
+
+	Assertion *client.Assertion `json:"assertion"`
+	Found     *client.Match     `json:"-"` // the result of the search that led to it; nil for the exact file
+}
+
+// Claims reports whether the statement is an active claim.
+func (s *Said) Claims() bool { return s.Topic == TopicWhose && s.Assertion.Type == protocol.IssuedBy }
+
+// Denies reports whether the statement is an active denial.
+func (s *Said) Denies() bool { return s.Topic == TopicWhose && !s.Claims() }
+
+// State returns the state of an answer that has only this statement, about the exact file.
+func (s *Said) State() State {
+	switch a := s.Assertion; {
+	case a.Revoked:
+		return StateWithdrawn
+	case s.Denies():
+		return StateNotTheirs
+	case s.Claims():
+		return StateTheirs
+	case a.Type == protocol.Dispute:
+		return StateDisagree
+	case a.Type == protocol.TransformedBy:
+		return StateVersion
 	}
-	return "", time.Time{}, false
+	return StateDescribed
 }

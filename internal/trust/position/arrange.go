@@ -25,8 +25,7 @@ func Arrange(findings []Finding, asked string) []client.Position {
 		p.Leading = !only.isHearsay()
 		return []client.Position{p}
 	}
-	speakers := gather(findings)
-	slices.SortFunc(speakers, func(a, b speaker) int { return byPrecedence(a[0], b[0], asked) })
+	speakers := gather(findings, asked)
 	leading := chooseLeading(speakers)
 	rest := slices.DeleteFunc(speakers, func(s speaker) bool { return s.among(leading) })
 	all := slices.Concat(leading, rest)
@@ -36,24 +35,38 @@ func Arrange(findings []Finding, asked string) []client.Position {
 		p, lead := s.position(), all[0][0]
 		p.Leading = i < len(leading)
 		p.Contradicts = i > 0 && s.contradicts(all[0])
-		// An order is known if the later domain's time is, because a first sight can only be too late.
-		byAge := i > 0 && !lead.isAsked(asked) && lead.Domain != "" && class(s[0]) == class(lead)
-		p.OrderUnknown = byAge && (s[0].FirstSight || s[0].Since.IsZero())
+		p.OrderUnknown = i > 0 && s[0].mayPrecede(lead, asked)
 		positions[i] = p
 	}
 	return positions
 }
 
-// gather groups the findings by speaker.
-func gather(findings []Finding) (speakers []speaker) {
-	type identity struct {
-		name        string
-		unconfirmed bool
+// mayPrecede reports whether a later domain may in truth have been verified before the lead. An order
+// is known if the later domain's time is, because a first sight can only be too late.
+func (f *Finding) mayPrecede(lead *Finding, asked string) bool {
+	byAge := !lead.isAsked(asked) && lead.Domain != "" && class(f) == class(lead)
+	return byAge && (f.FirstSight || f.Since.IsZero())
+}
+
+// identity is the same for all statements of one speaker.
+type identity struct {
+	name        string
+	unconfirmed bool
+}
+
+func (f *Finding) identity() identity {
+	if f.Domain == "" {
+		return identity{name: " " + f.Issuer}
 	}
+	return identity{f.Domain, f.Unconfirmed}
+}
+
+// gather groups the findings by speaker, and returns the speakers in order of precedence.
+func gather(findings []Finding, asked string) (speakers []speaker) {
 	places := map[identity]int{}
 	for i := range findings {
 		f := &findings[i]
-		who := identity{cmp.Or(f.Domain, " "+f.Issuer), f.Unconfirmed}
+		who := f.identity()
 		place, known := places[who]
 		if !known {
 			place, places[who] = len(speakers), len(speakers)
@@ -64,6 +77,7 @@ func gather(findings []Finding) (speakers []speaker) {
 	for _, s := range speakers {
 		slices.SortFunc(s, byAuthority)
 	}
+	slices.SortFunc(speakers, func(a, b speaker) int { return byPrecedence(a[0], b[0], asked) })
 	return speakers
 }
 
@@ -76,7 +90,7 @@ func byAuthority(a, b *Finding) int {
 		falseFirst(a.Anchor == client.AnchorHome, b.Anchor == client.AnchorHome),
 		falseFirst(a.Similar != "", b.Similar != ""),
 		cmp.Compare(weight(a), weight(b)),
-		falseFirst(!a.matches, !b.matches),
+		byExplained(a, b),
 		b.Logged.Compare(a.Logged),
 		falseFirst(!a.denies(), !b.denies()),
 		cmp.Compare(a.ID, b.ID))
@@ -141,20 +155,12 @@ func byPrecedence(a, b *Finding, asked string) int {
 // then the first who contradicts it, the first who speaks about the exact file, the first other who
 // denies the file, and the first other who claims it.
 func chooseLeading(sorted []speaker) (leading []speaker) {
-	if sorted[0][0].isHearsay() {
+	heard := audible(sorted)
+	if len(heard) == 0 {
 		return nil
 	}
-	lead, speaking := sorted[0], map[string]bool{}
-	var others []speaker
-	for i, s := range sorted {
-		// What is free adds no sentence to a domain's, and a domain is not heard beside its impersonator.
-		f := s[0]
-		heard := f.Domain != "" && !speaking[f.Domain] || f.Domain == "" && class(f) == class(lead[0])
-		if i > 0 && heard && !f.Withdrawn && !f.isHearsay() {
-			others = append(others, s)
-		}
-		speaking[f.Domain] = true
-	}
+	lead := heard[0]
+	others := slices.DeleteFunc(heard[1:], func(s speaker) bool { return s[0].Withdrawn })
 	leading = []speaker{lead}
 	for _, fits := range []func(speaker) bool{
 		func(s speaker) bool { return s.contradicts(lead) },
@@ -170,36 +176,36 @@ func chooseLeading(sorted []speaker) (leading []speaker) {
 	return leading
 }
 
+// audible returns the speakers that may get a sentence. What is free adds no sentence to a domain's,
+// and an impersonator is not heard beside the domain itself.
+func audible(sorted []speaker) (heard []speaker) {
+	speaking := map[string]bool{}
+	for _, s := range sorted {
+		f := s[0]
+		counts := f.Domain != "" && !speaking[f.Domain] || f.Domain == "" && class(f) == class(sorted[0][0])
+		if counts && !f.isHearsay() {
+			heard = append(heard, s)
+		}
+		speaking[f.Domain] = true
+	}
+	return heard
+}
+
 func (s speaker) among(list []speaker) bool {
 	return slices.ContainsFunc(list, func(other speaker) bool { return other[0] == s[0] })
 }
 
 // standing returns the active statements that have as much authority as the position.
 func (s speaker) standing() speaker {
-	n := slices.IndexFunc(s, func(f *Finding) bool {
-		return f.Withdrawn || f.Stolen != s[0].Stolen || f.Anchor == client.AnchorHome && s[0].Anchor != f.Anchor
-	})
+	n := slices.IndexFunc(s, func(f *Finding) bool { return f.Withdrawn || f.hasWeakerKey(s[0]) })
 	if n < 0 {
 		return s
 	}
 	return s[:n]
 }
 
-// contradicts reports whether one of the two claims what the other denies, or disputes what the other
-// says. A dispute that names no assertion is aimed at the lead, unless it is the lead's own or
-// both deny the file. Two claims are no such agreement, since each may dispute the other.
-func (s speaker) contradicts(lead speaker) bool {
-	if s[0].claims() && lead[0].denies() || s[0].denies() && lead[0].claims() {
-		return true
-	}
-	theirs := lead.standing()
-	agree := s[0].denies() && lead[0].denies() && s[0].Similar == lead[0].Similar
-	return slices.ContainsFunc(s.standing(), func(own *Finding) bool {
-		return slices.ContainsFunc(theirs, func(other *Finding) bool {
-			unaimed := own.Type == protocol.Dispute && own.Disputes == "" && other.Type != protocol.Dispute
-			return own.Similar == other.Similar && (unaimed && !agree || own.disputes(other) || other.disputes(own))
-		})
-	})
+func (f *Finding) hasWeakerKey(than *Finding) bool {
+	return f.Stolen && !than.Stolen || f.Anchor == client.AnchorHome && than.Anchor != f.Anchor
 }
 
 func (s speaker) position() client.Position {
@@ -208,28 +214,32 @@ func (s speaker) position() client.Position {
 		Domain: f.Domain, Unconfirmed: f.Unconfirmed, Assertion: f.ID, Type: f.Type, Similar: f.Similar,
 		Withdrawn: f.Withdrawn, Caution: f.Caution,
 	}
-	// A fake looks like the original that it was made from, so a domain may well have spoken about both.
-	// The first statement about each file is the one in force.
+	if other := s.also(); other != nil {
+		p.Also = other.ID
+	}
+	return p
+}
+
+// also returns the speaker's opposite statement about a similar file, or nil. A fake looks like the
+// original that it was made from, so a domain may well have spoken about both. The first statement
+// about each file is the one in force.
+func (s speaker) also() *Finding {
+	f := s[0]
 	var decided []string
 	for _, other := range s.standing() {
 		if other.Similar == "" || other.Similar == f.Similar || slices.Contains(decided, other.Similar) {
 			continue
 		}
 		if other.denies() && !f.denies() || other.claims() && f.denies() && f.Similar != "" {
-			p.Also = other.ID
-			break
+			return other
 		}
 		decided = append(decided, other.Similar)
 	}
-	return p
+	return nil
 }
 
 func (f *Finding) claims() bool { return f.Type == protocol.IssuedBy && !f.Withdrawn }
 func (f *Finding) denies() bool { return f.Type == protocol.NotIssuedBy && !f.Withdrawn }
-
-func (f *Finding) disputes(other *Finding) bool {
-	return f.Type == protocol.Dispute && f.Disputes == other.ID
-}
 
 func (f *Finding) isAsked(domain string) bool {
 	return domain != "" && f.Domain == domain && !f.Unconfirmed

@@ -11,9 +11,15 @@
 //     otherwise the one that has been verified longest (arrange.go).
 //  3. "Nothing" needs full knowledge, so the result says if records may be missing.
 //
-// [Decide] applies all three. [Arrange] is its second half, for a caller that has applied the first
-// rule already, and [Of] does that for a node's answers. The caller verifies all signatures.
-// testdata/vectors.json holds other implementations to the same results.
+// # From records to an answer
+//
+// [Decide] applies the first rule to signed records, whose signatures the caller has verified.
+// [Arrange] is its second half, and gives the member "positions" of the API. testdata/vectors.json
+// holds other implementations to the same results.
+//
+// [Weigh] turns the [Evidence] of a look-up, whether proved or not, into the one [Answer] that every
+// reader gets: whose the file is, what else is said about it, and how well each statement's file
+// matches. To tell readers a new fact, add it to Answer here, and give it a text in package words.
 package position
 
 import (
@@ -106,9 +112,8 @@ type Finding struct {
 	// next one is the withdrawal.
 	Ignored int `json:"ignored,omitzero"`
 
-	// matches means that the reader has found no difference between its copy and the similar file. That
-	// chooses among one speaker's statements, but gives no precedence, since anybody can sign a copy.
-	matches bool
+	// said has the statement's words and its match. Only Weigh knows them, so it is nil otherwise.
+	said *Said
 }
 
 // Result is the decision about one file.

@@ -5,7 +5,7 @@ import { look, newBrowser, press, see } from "../harness.mjs";
 
 const headlines = {
   "Original photo": "demo.test says this file is theirs",
-  "Forwarded fake": "demo.test says a picture like this one is not theirs",
+  "Forwarded fake": "demo.test says a picture like this one is not theirs (no difference was found)",
   "Recaptioned photo": "demo.test has published a picture like this one, but your copy differs from it",
 };
 

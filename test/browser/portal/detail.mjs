@@ -7,9 +7,9 @@ import { setTimeout as pause } from "node:timers/promises";
 import { enter, files, look, mir, newBrowser, otherNode, patience, see } from "../harness.mjs";
 import { arrive, choose, connectDomain, makeIssuer, makeKey, signAs } from "./steps.mjs";
 
-const published = "lantern.test has published a picture that looks like this one";
+const published = "lantern.test has published a picture that looks like this one (no difference was found)";
 const differs = "lantern.test has published a picture like this one, but your copy differs from it";
-const denied = "lantern.test says a picture like this one is not theirs";
+const denied = "lantern.test says a picture like this one is not theirs (no difference was found)";
 
 /** Draws a photograph with a caption along its bottom, whose second line can be chosen. */
 function captioned(name, words, width = 640) {
@@ -104,16 +104,17 @@ test("a recaptioned copy has its caption marked at another node", async (t) => {
   assert(share.y + share.height <= 740, `Share ends at ${share.y + share.height} px`);
   await look(phone, "lookup-recaptioned");
   await phone.goto(await phone.locator("[data-share]").getAttribute("data-share"));
-  await see(phone, "The link says that this copy differs from that picture");
+  await see(phone, differs);
+  await see(phone, "The match comes from this link");
 
   // Once the newsroom has denied the fake too, each copy leads with the statement that it matches.
   await sign(fake);
   await signAs(desk, "NOT_ISSUED_BY");
   await desk.getByText("The detail code is published too").nth(1).waitFor();
-  assert.match(await lookUpWith(2, photoCopy), new RegExp(`^.*\\n\\n${published}\\n(.+\\n)*No difference was found`));
+  assert((await lookUpWith(2, photoCopy)).replace(/\s+/g, " ").includes(`.jpg ${published}`));
   assert.equal(await headlineOf(photoCopy), published);
   await see(phone, "The dashed line shows the part that was compared");
-  await see(phone, "and so can a caption outside the picture");
+  await see(phone, "and so can a small caption");
   assert.equal(await headlineOf(fakeCopy), denied);
   assert.match(await headlineOf(photo), /says this file is theirs/);
   assert.equal(await phone.locator(".headline .addition, .reading > .marked").count(), 0, "the original looks denied");

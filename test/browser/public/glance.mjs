@@ -49,7 +49,9 @@ async function atAGlance(page, name, ...texts) {
     const { y, height } = await part.boundingBox();
     assert(y >= 0 && y + height <= phone.viewport.height, `${name}: ${part} is from ${y} to ${y + height} px`);
   }
-  const words = (await card.locator(".headline").innerText()).split(/\s+/).filter((word) => /\w/.test(word)).length;
+  const count = (texts) => texts.flatMap((text) => text.split(/\s+/)).filter((word) => /\w/.test(word)).length;
+  const quoted = await card.locator(".headline blockquote:visible").allInnerTexts();
+  const words = count(await card.locator(".headline").allInnerTexts()) - count(quoted); // the budget is for ours
   assert(words <= MOST_WORDS, `${name} has ${words} words: ${shown}`);
   assert.doesNotMatch(shown, /\b(bits?|codes?|index|assertions?|revoked|calls itself|[0-9a-f]{64})\b/i, name);
   return words;
@@ -97,7 +99,6 @@ test("the page of a file answers at a glance", async (t) => {
     ["version", made.cropped, "another version", "Cropped for print."],
     ["withdrawn", replaced, "northlight.test withdrew", "Published too early"],
     ["impostor", made.imitated, "harbor.test is not harbour.test", "Breaking news."],
-    ["hostile", strange, "An issuer with no verified domain", "WWWW"],
     ["withheld", made.withheld, "withholds what was said", "A court order"],
     ["none", made.missing, "Nobody has said anything"],
     ["claim", { id: claim.id }, "shop.test says this event happened", "mir.transaction.completed"],
@@ -108,6 +109,11 @@ test("the page of a file answers at a glance", async (t) => {
   }
   t.diagnostic(`words: ${counts.join(", ")}`);
   assert.equal(await page.locator('a[href*="evil.test"]').count(), 0, "a link leaves the issuer's domain");
+
+  // The leading issuer's words are never cut, so a thousand wide letters do not fit. The caution comes before them.
+  await page.goto(`/a/${strange.hash}`);
+  const caution = await page.locator(".headline .caution").last().boundingBox();
+  assert(caution.y + caution.height <= phone.viewport.height, `the caution ends at ${caution.y + caution.height} px`);
 
   // The link that a newsroom shares leads with that newsroom, and so does the link that its readers share.
   await page.goto(`/a/${made.crowded.hash}?domain=northlight.test`);
@@ -135,12 +141,12 @@ test("the result about a copy answers at a glance, and can be shared", async (t)
   const counts = [];
   says(news, await letter(page, "closed"), "NOT_ISSUED_BY", "The letter about closures is forged.");
   await lookUp(page, (await letter(page, "opened")).path);
-  counts.push(`copy-weak ${await atAGlance(page, "copy-weak", "Possibly related: harbour.test")}`);
+  counts.push(`copy-weak ${await atAGlance(page, "copy-weak", "possibly related to a picture that harbour.test")}`);
   assert.doesNotMatch(await page.locator(".headline").innerText(), /is forged/, "the words are about another file");
   let link;
   for (const [name, { copy }, ...texts] of [
     ["copy-published", genuine, "has published a picture", "The quay at dawn.", "See their original at harbour.test"],
-    ["copy-both", doctored, denied, "has published another", "The caption was changed.", "See their original at"],
+    ["copy-both", doctored, denied, "has published a picture", "The caption was changed.", "See their original at"],
     ["copy-claimed", claimed, denied, denial, "northlight.test says this file is theirs"],
     ["copy-denied", forged, denied, denial, "Read more at harbour.test"],
   ]) {
@@ -152,7 +158,8 @@ test("the result about a copy answers at a glance, and can be shared", async (t)
     await atAGlance(friend, `${name}-shared`, ...texts, "check your own copy");
   }
   t.diagnostic(`words: ${counts.join(", ")}`);
-  assert.equal(await friend.locator('meta[property="og:title"]').getAttribute("content"), denied);
+  const title = await friend.locator('meta[property="og:title"]').getAttribute("content");
+  assert.equal(title, "Check whether your copy matches a picture that harbour.test says is not theirs");
   assert.equal(link, `${site}/a/${sha256(readFileSync(forged.copy))}?like=${id.replace("assertion_", "")}`);
   await look(friend, "share-copy");
   const printed = mir("lookup", claimed.copy).replace(/\s+/g, " ");
@@ -162,7 +169,7 @@ test("the result about a copy answers at a glance, and can be shared", async (t)
   const unrelated = file("unrelated.jpg");
   await friend.goto(link.replace(/(?<=\/a\/)\w+/, unrelated.hash));
   await friend.locator("#files").setInputFiles(unrelated.path);
-  await friend.locator(".result").getByText("Nobody has said anything").waitFor();
+  await friend.locator(".result").getByText("This exact file is not on record").waitFor();
 
   // A reader who sends only the hash is remembered, and finds no copies.
   await page.getByLabel("Send only the fingerprint").check();
@@ -271,7 +278,7 @@ test("a node that has blocked an issuer answers at a glance", async (t) => {
     ["blocked", advert.path, "does not keep what was said", "has blocked spam.test", reason],
     ["blocked-exact", fake.exact, "this file is not theirs", denial, "has blocked spam.test", reason],
     ["blocked-copy", fake.copy, "like this one is not theirs", denial, "has blocked some issuers"],
-    ["blocked-unknown", fake.unknown, "Nobody has said anything", "has blocked some issuers"],
+    ["blocked-unknown", fake.unknown, "the search was incomplete", "has blocked some issuers"],
   ]) {
     await lookUp(page, path);
     counts.push(`${name} ${await atAGlance(page, name, ...texts)}`);

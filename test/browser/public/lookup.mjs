@@ -15,7 +15,7 @@ test("a reader looks up files, and verifies one", async (t) => {
   await see(page, "This file is empty");
   await see(page, "empty\ufffdgpj.exe");
   const headlines = await page.locator(".result h2").allTextContents();
-  assert.match(headlines.join("|"), /^harbour.test says this file is theirs\|Nobody has said.*\|northlight.test withdrew .* on \d+ \w+ \d{4}$/);
+  assert.match(headlines.join("|"), /^harbour.test says this file is theirs\|This exact file is not on record.*\|northlight.test withdrew .* on \d+ \w+ \d{4}$/);
   assert(requests.every((r) => r.method() === "GET" && !r.url().includes("harbour")), "a file or its name was sent");
 
   let size = 0;

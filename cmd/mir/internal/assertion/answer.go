@@ -143,6 +143,11 @@ func shortTime(t time.Time) string {
 
 // describe writes an assertion to a page. node is the host of the answering node.
 func describe(page *cli.Page, a *client.Assertion, node string) {
+	describeWith(page, a, node, words.Cautions(a))
+}
+
+// describeWith is describe for a look-up, whose answer has chosen the cautions.
+func describeWith(page *cli.Page, a *client.Assertion, node string, cautions []words.Sentence) {
 	painted := page.Bold
 	switch {
 	case a.Revoked:
@@ -152,7 +157,7 @@ func describe(page *cli.Page, a *client.Assertion, node string) {
 	}
 	page.Headline(cli.Span{Text: string(a.Type), Painted: painted}, issuer.Spans(page, words.Says(a))...)
 	page.Fact("WARNING", cli.Span{Text: warnLine(a), Painted: page.Red})
-	issuer.AddCautions(page, words.Cautions(a))
+	issuer.AddCautions(page, cautions)
 	if a.Withheld.Whole() {
 		page.Add("since", shortTime(a.CreatedAt))
 		page.Add("id", a.ID)

@@ -22,8 +22,8 @@ func TestLookupForAPerson(t *testing.T) {
 	}{
 		{"conflict", `{"id":"a1","type":"METHOD",` + issuer + `},{"id":"a2","type":"ISSUED_BY",` + issuer + `},
 			{"id":"a3","type":"NOT_ISSUED_BY","revoked":true,"revocation":"REVOKED","revokedAt":"2026-11-02T03:04:05.678Z",` + issuer + `},
-			{"id":"a4","type":"NOT_ISSUED_BY",` + issuer + `},{"id":"a5","type":"DISPUTE","signed":{"disputes":"assertion_9"},` + issuer + `}`, true,
-			[]string{"CONFLICT", "DISPUTE  An issuer with no verified domain disputes", "“N” (chosen by the issuer)", "disputes  assertion_9", "a5", "NOT_ISSUED_BY", "a4", "ISSUED_BY", "a2", "METHOD", "a1",
+			{"id":"a4","type":"NOT_ISSUED_BY",` + issuer + `},{"id":"a5","type":"DISPUTE","signed":{"disputes":"a2"},` + strings.Replace(issuer, "_0", "_1", 1) + `}`, true,
+			[]string{"CONFLICT", "DISPUTE  An issuer with no verified domain disputes", "“N” (chosen by the issuer)", "disputes  a2", "a5", "NOT_ISSUED_BY", "a4", "ISSUED_BY", "a2", "METHOD", "a1",
 				"Withdrawn or replaced:", "NOT_ISSUED_BY", "revoked 2026-11-02 03:04:05 UTC", "a3", "guidance"}, nil},
 		{"no conflict: the node's order", `{"id":"a1","type":"METHOD",` + issuer + `},{"id":"a2","type":"NOT_ISSUED_BY",` + issuer + `}`, false,
 			[]string{"METHOD", "a1", "NOT_ISSUED_BY", "a2"}, []string{"CONFLICT", "Withdrawn or replaced"}},

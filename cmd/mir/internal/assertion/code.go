@@ -15,6 +15,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/internal/trust/position"
 	"mirnode/iscc"
 	"mirnode/iscc/media"
 	"mirnode/protocol"
@@ -143,15 +144,16 @@ func unsignedCodes(codesAre, flags string, a *artifact, err error) error {
 func (l *lookup) addSimilar(cmd *cobra.Command, node *cli.Client, q *artifact) error {
 	code, ok := q.wantedCode(cmd)
 	if !ok {
+		l.search = q.whyUnsearched(cmd)
 		return nil
 	}
 	found, raw, err := askInAllFramings(node, code, q.askedCodes(cmd), l.filter)
 	if err != nil {
-		cli.Note(cmd, "warning: the node did not look for files like %s, as older ones do not: %s", q.path,
-			cli.FaultOf(err).Message)
+		l.search = position.SearchFailed
+		cli.Note(cmd, "warning: the node did not look for files like %s: %s", q.path, cli.FaultOf(err).Message)
 		return nil
 	}
-	for _, m := range found.Matches {
+	for _, m := range found.All() {
 		if _, ok := hashArgument(m.ArtifactHash); !ok {
 			return cli.WrongAnswer("a similar file has no hash")
 		}
@@ -159,12 +161,26 @@ func (l *lookup) addSimilar(cmd *cobra.Command, node *cli.Client, q *artifact) e
 			return err
 		}
 	}
-	var members struct{ Similar json.RawMessage }
+	var members struct{ Similar, Withdrawn json.RawMessage }
 	err = json.Unmarshal(raw, &members)
 	l.similar = *found
 	l.raw = slices.Concat(l.raw[:len(l.raw)-1], fmt.Appendf(nil,
 		`,"similarTo":"%s","views":%d,"frames":%d,"similar":%s}`, code, found.Views, found.Frames, members.Similar))
+	if members.Withdrawn != nil {
+		l.raw = fmt.Appendf(l.raw[:len(l.raw)-1], `,"withdrawn":%s}`, members.Withdrawn)
+	}
 	return err
+}
+
+// whyUnsearched says why a file has no code with which to search for copies.
+func (a *artifact) whyUnsearched(cmd *cobra.Command) position.Search {
+	switch {
+	case a.remote || cli.Flag(cmd, flagNoCode) == "true":
+		return position.SearchSkipped
+	case media.Has(a.mime):
+		return position.SearchFailed
+	}
+	return position.SearchUnsupported
 }
 
 func describeLikeness(page *cli.Page, like *words.Likeness) {
@@ -178,6 +194,7 @@ func describeLikeness(page *cli.Page, like *words.Likeness) {
 	}
 	page.Add("issuer", like.Standing)
 	page.Add("since", like.Since)
+	page.Add("ended", like.Ended.String())
 	page.Add("alike", like.Facts[len(like.Facts)-1].Value)
 	page.Add("that file", like.Hash)
 	page.Add("id", like.ID)

@@ -22,13 +22,15 @@ type compared struct {
 	ArtifactHash string `json:"artifactHash"`
 	AssertionID  string `json:"assertionId"`
 	detail.Result
+
+	match *client.Match // a successor inherits a detail code, so its assertions may not include AssertionID
 }
 
 // compareDetails compares a picture with the detail codes of its matches, and adds the results to the
 // answer. The node learns nothing of them.
 func (l *lookup) compareDetails(cmd *cobra.Command, q *artifact) error {
-	hasCode := func(m client.Match) bool { return m.Detail != "" && m.ArtifactHash != q.hash && len(m.Assertions) > 0 }
-	if media.IsVideo(q.mime) || !slices.ContainsFunc(l.similar.Matches, hasCode) {
+	hasCode := func(m *client.Match) bool { return m.Detail != "" && m.ArtifactHash != q.hash && len(m.Assertions) > 0 }
+	if media.IsVideo(q.mime) || !slices.ContainsFunc(l.similar.All(), hasCode) {
 		return nil
 	}
 	picture, err := media.Uncropped(cmd.Context(), q.path)
@@ -36,9 +38,8 @@ func (l *lookup) compareDetails(cmd *cobra.Command, q *artifact) error {
 		cli.Note(cmd, "warning: %s is not compared in detail: %v.", q.path, err)
 		return nil
 	}
-	for i := range l.similar.Matches {
-		m := &l.similar.Matches[i]
-		if !hasCode(*m) {
+	for _, m := range l.similar.All() {
+		if !hasCode(m) {
 			continue
 		}
 		record, err := protocol.ParseDetailCode([]byte(m.Detail))
@@ -50,7 +51,8 @@ func (l *lookup) compareDetails(cmd *cobra.Command, q *artifact) error {
 			result = code.Compare(picture)
 		}
 		m.Compared = client.Comparison(result.Outcome)
-		l.compared = append(l.compared, compared{m.ArtifactHash, record.AssertionID, result})
+		m.ComparedShare = result.Frame.Width * result.Frame.Height
+		l.compared = append(l.compared, compared{m.ArtifactHash, record.AssertionID, result, m})
 	}
 	list, err := json.Marshal(l.compared)
 	l.raw = fmt.Appendf(l.raw[:len(l.raw)-1], `,"compared":%s}`, list)
@@ -61,7 +63,7 @@ func (l *lookup) compareDetails(cmd *cobra.Command, q *artifact) error {
 func (l *lookup) describeRegions(page *cli.Page, assertionID string) {
 	const mostRegions = 8
 	for _, c := range l.compared {
-		if c.AssertionID != assertionID {
+		if !slices.ContainsFunc(c.match.Assertions, func(a client.Assertion) bool { return a.ID == assertionID }) {
 			continue
 		}
 		for _, r := range c.Regions[:min(len(c.Regions), mostRegions)] {

@@ -135,14 +135,14 @@ func (a *artifact) askedCodes(cmd *cobra.Command) scan.Codes {
 func askInAllFramings(
 	node *cli.Client, whole iscc.Code, further scan.Codes, f client.Filter,
 ) (*client.Similar, json.RawMessage, error) {
-	isStrong := func(m client.Match) bool { return !m.Weak() }
+	isStrong := func(m *client.Match) bool { return !m.Weak() }
 	found, raw, err := askAndGrade(node, whole, further, f)
 	for _, other := range further.Reframed {
-		if err != nil || slices.ContainsFunc(found.Matches, isStrong) {
+		if err != nil || slices.ContainsFunc(found.All(), isStrong) {
 			break
 		}
 		next, nextRaw, failed := askAndGrade(node, whole, other, f)
-		if failed == nil && (slices.ContainsFunc(next.Matches, isStrong) || len(found.Matches) == 0 && len(next.Matches) > 0) {
+		if failed == nil && (slices.ContainsFunc(next.All(), isStrong) || len(found.All()) == 0 && len(next.All()) > 0) {
 			found, raw = next, nextRaw
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/internal/format/labels"
+	"mirnode/internal/trust/position"
 )
 
 // NewLookupCommand returns `mir lookup`.
@@ -88,10 +89,11 @@ type lookup struct {
 	client.Lookup
 	raw      json.RawMessage
 	similar  client.Similar
-	compared []compared    // the similar files that have a detail code
-	filter   client.Filter // that the node applied
-	site     string        // the node's URL, for a link to the answer; "" for none
-	labels   labels.Labels // of the file itself, if nothing is on record
+	search   position.Search // why similar is empty, if there was no search
+	compared []compared      // the similar files that have a detail code
+	filter   client.Filter   // that the node applied
+	site     string          // the node's URL, for a link to the answer; "" for none
+	labels   labels.Labels   // of the file itself, if nothing is on record
 }
 
 // UnmarshalJSON also keeps the answer as it is.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
+	"mirnode/internal/trust/position"
 	"mirnode/iscc/media"
 	"mirnode/words"
 )
@@ -18,20 +18,20 @@ import (
 // print writes the answer as text. The assertions are sorted for display. A blank line follows if
 // there is more.
 func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error {
-	reading, alike := words.ReadAsked(&l.Lookup, &l.similar, node, strings.ToLower(l.filter.Domain))
-	if reading.State == words.None && l.filter != (client.Filter{}) && !l.Coverage.Incomplete() {
-		asked := cmp.Or(l.filter.Issuer, l.filter.Domain)
-		reading.Headline = words.Sentence{{Text: words.Text("state.none.filtered", asked)}}
-	}
+	answer := position.Weigh(position.Evidence{
+		Lookup: &l.Lookup, Similar: &l.similar, Search: l.search,
+		Asked: strings.ToLower(l.filter.Domain), Only: cmp.Or(l.filter.Issuer, l.filter.Domain),
+	})
+	reading, alike := words.ReadAnswer(answer, node)
 	page := cli.NewPage(out)
 	page.Text(page.Bold(cli.Printable(q.path)))
 	page.Line()
 	describeReading(page, reading)
-	if conflict := l.conflictLine(page, reading); conflict != "" {
+	if conflict := conflictLine(page, answer); conflict != "" {
 		page.Text(conflict)
 	}
 	if reading.State == words.None {
-		if l.similar.Code == "" && media.Has(q.mime) {
+		if answer.Search == position.SearchSkipped && media.Has(q.mime) {
 			page.Sentence(cli.Trusted(words.Text("lookup.miss.exact")))
 		}
 		describeMiss(page, l.labels, q.mime)
@@ -54,8 +54,8 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 		describeLikeness(page, &alike[i])
 		l.describeRegions(page, alike[i].ID)
 	}
-	l.describeStatements(page, node)
-	if guidance := l.guidance(reading); guidance != "" {
+	l.describeStatements(page, node, reading)
+	if guidance := l.guidance(answer); guidance != "" {
 		page.Text("\n" + cli.Printable(guidance))
 	}
 	if more {
@@ -79,23 +79,21 @@ func describeReading(page *cli.Page, r *words.Reading) {
 	page.Sentence(cli.Trusted(strings.TrimSpace(r.Caveat + " " + r.Others)))
 }
 
-// conflictLine returns the line that scripts look for if statements contradict each other, or "".
-func (l *lookup) conflictLine(page *cli.Page, r *words.Reading) string {
+// conflictLine returns the line that scripts look for if the file is disputed, or "".
+func conflictLine(page *cli.Page, a *position.Answer) string {
 	switch {
-	case r.State == words.Disagree:
-		return page.Red("CONFLICT: the statements about this file contradict each other. Read who says what.")
-	case r.Contested && len(l.Assertions) == 0:
-		return "CONFLICT: other issuers contradict each other. To read what they say, remove the filter."
-	case r.Contested:
-		return "CONFLICT: other statements contradict the headline, but do not replace it."
-	case l.Conflicts && l.filter != (client.Filter{}):
-		return "To see whether other issuers disagree, remove the filter."
+	case a.Dispute == position.InShown:
+		return page.Red("CONFLICT: what is said about this file is disputed. Read who says what.")
+	case a.Dispute == position.InListed:
+		return "CONFLICT: there is a dispute among the statements below."
+	case a.Unseen && a.Only != "":
+		return "To read what other issuers say, remove the filter."
 	}
 	return ""
 }
 
 // describeStatements lists the assertions about the file itself.
-func (l *lookup) describeStatements(page *cli.Page, node string) {
+func (l *lookup) describeStatements(page *cli.Page, node string, r *words.Reading) {
 	ended := false
 	for i := range l.Assertions {
 		a := &l.Assertions[i]
@@ -104,7 +102,8 @@ func (l *lookup) describeStatements(page *cli.Page, node string) {
 			page.Text("\n" + page.Dim("Withdrawn or replaced:"))
 		}
 		page.Line()
-		describe(page, a, node)
+		listed := slices.IndexFunc(r.Statements, func(s words.Statement) bool { return s.ID == a.ID })
+		describeWith(page, a, node, r.Statements[listed].Cautions)
 	}
 	if l.Truncated {
 		rest := "There are more statements."
@@ -117,10 +116,13 @@ func (l *lookup) describeStatements(page *cli.Page, node string) {
 
 // guidance returns the node's own advice, without its sentences about blocks. Those refer to a member
 // of the JSON answer, and the reading has already described the blocks.
-func (l *lookup) guidance(r *words.Reading) string {
+func (l *lookup) guidance(a *position.Answer) string {
 	guidance := l.Guidance
-	if r.State == words.Similar {
+	switch {
+	case a.State == position.StateSimilar || a.State == position.StateNone && len(a.Listed) > 0:
 		guidance = l.similar.Guidance
+	case l.Conflicts && a.Dispute == "": // the node would call a correction, or two true statements, a disagreement
+		return ""
 	}
 	before, _, found := strings.Cut(guidance, "blocked")
 	if len(l.Blocked) == 0 || !found {

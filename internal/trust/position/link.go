@@ -1,0 +1,93 @@
+package position
+
+import (
+	"fmt"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"mirnode/client"
+)
+
+// A shared link names each similar file by one statement about it, as like=ID. A suffix says how well
+// the file matched, as in like=ID-part42, and a file with differences is also named as differs=ID.
+
+// MaxLinked bounds the similar files that one link names.
+const MaxLinked = 10
+
+// Grounds returns the statements on which the first screen rests: those with a sentence, or else the
+// similar one because of which it does not say "nothing".
+func (a *Answer) Grounds() []*Said {
+	switch {
+	case a.Related != nil:
+		return append(slices.Clone(a.Shown), a.Related)
+	case len(a.Shown) > 0:
+		return a.Shown
+	}
+	for _, s := range a.Listed {
+		if s.Match != MatchExact && !s.Assertion.Withheld.Whole() && s.Match.Weak() == (a.State == StateNone) {
+			return []*Said{s}
+		}
+	}
+	return nil
+}
+
+// Link returns the parameters with which the page of the file gives this answer again.
+func (a *Answer) Link() url.Values {
+	query := url.Values{}
+	if a.Asked != "" {
+		query.Set("domain", a.Asked)
+	}
+	named := map[[2]string]bool{}
+	for _, s := range slices.Concat(a.Grounds(), a.Counted) {
+		if s.Match == MatchExact {
+			continue
+		}
+		file := [2]string{s.File, s.Assertion.Issuer.Party()}
+		if named[file] || len(named) == MaxLinked {
+			continue
+		}
+		named[file] = true
+		id := strings.TrimPrefix(s.Assertion.ID, "assertion_")
+		query.Add("like", id+s.linkSuffix())
+		if s.Match == MatchDiffers {
+			query.Add("differs", id)
+		}
+	}
+	return query
+}
+
+func (s *Said) linkSuffix() string {
+	switch {
+	case s.Partial():
+		return fmt.Sprintf("-part%d", max(int(100*s.Share), 1))
+	case s.Match == MatchAlike || s.Match == MatchDiffers:
+		return ""
+	}
+	return "-" + string(s.Match)
+}
+
+var linkSuffix = regexp.MustCompile(`-(?P<match>copy|related|layout|part)(?P<percent>\d{0,2})`)
+
+// NoteLinked gives a match the outcome that a link states. like is the value of that parameter, and
+// differs says whether the link also names the statement under differs.
+func NoteLinked(m *client.Match, like string, differs bool) {
+	if found := linkSuffix.FindStringSubmatch(like); found != nil {
+		switch Match(found[linkSuffix.SubexpIndex("match")]) {
+		case MatchRelated:
+			m.Grade = client.GradeWeak
+		case MatchLayout:
+			m.Compared = client.ComparedLayout
+		case MatchPart:
+			percent, _ := strconv.Atoi(found[linkSuffix.SubexpIndex("percent")]) // 0 if the link was cut off
+			m.Compared, m.ComparedShare = client.ComparedNoDifference, float64(max(percent, 1))/100
+		default:
+			m.Compared = client.ComparedNoDifference
+		}
+	}
+	if differs {
+		m.Compared = client.ComparedDifferent
+	}
+}

@@ -1,0 +1,99 @@
+package words
+
+import (
+	"cmp"
+	"encoding/base64"
+	"slices"
+
+	"mirnode/client"
+	"mirnode/internal/trust/position"
+	"mirnode/protocol"
+)
+
+// This file lists every statement of an answer, for the part of a page that says how we know.
+
+// inListOrder returns the statements about the exact file, or else those about similar files. Those with
+// a sentence come first. The rest follow by their match, their standing and their age.
+func (w wording) inListOrder(exact bool) []*position.Said {
+	first := w.withSentence()
+	rest := slices.DeleteFunc(slices.Clone(w.Listed), func(s *position.Said) bool { return slices.Contains(first, s) })
+	group := func(s *position.Said) int {
+		switch {
+		case s.Match.Weak():
+			return 2
+		case s.Assertion.Revoked:
+			return 1
+		}
+		return 0
+	}
+	slices.SortStableFunc(rest, func(x, y *position.Said) int {
+		a, b := x.Assertion, y.Assertion
+		_, sinceA := held(a)
+		_, sinceB := held(b)
+		return cmp.Or(group(x)-group(y), Rank(a)-Rank(b), sinceA.Compare(sinceB), b.CreatedAt.Compare(a.CreatedAt))
+	})
+	return slices.DeleteFunc(slices.Concat(first, rest), func(s *position.Said) bool {
+		return exact != (s.Match == position.MatchExact)
+	})
+}
+
+func (w wording) listStatements(r *Reading) {
+	for _, s := range w.inListOrder(true) {
+		r.Statements = append(r.Statements, w.statementOf(s))
+		if slices.Contains(w.Shown, s) || r.State == Withheld && r.Named == 0 {
+			r.Named++
+		}
+	}
+}
+
+// statementOf is StatementOf without what the answer's sentences have said already.
+func (w wording) statementOf(s *position.Said) Statement {
+	listed := StatementOf(s.Assertion, w.node)
+	listed.Cautions = cautionsAbout(s)
+	listed.Quoted = slices.Contains(w.Shown, s) && !s.Assertion.Revoked && quotesOf(s) != nil
+	sameDomain := func(other *position.Said) bool { return other.Domain == s.Domain }
+	if note := recentNote(s); note != nil && !slices.ContainsFunc(w.withSentence(), sameDomain) {
+		listed.Facts = append(listed.Facts, Fact{Text("fact.recent"), note.String()})
+	}
+	return listed
+}
+
+func (w wording) listAlike(r *Reading) (all []Likeness) {
+	for _, s := range w.inListOrder(false) {
+		like := Likeness{
+			Statement: w.statementOf(s), Hash: s.File, Weak: s.Match.Weak(), Detail: detailOf(s.Found),
+			Match: string(s.Match),
+		}
+		how := howAlike(w.Evidence.Similar, s.Found)
+		switch {
+		case s.Found.Compared == client.ComparedUnknown:
+			how = Text("like.compared.unknown") + " " + how
+		case s.Match == position.MatchRelated && !w.Linked:
+			how = caveatOfMatch(s) + " " + how
+		}
+		like.Facts = append(like.Facts, Fact{Text("like.how"), how})
+		if !isWithheld(s.Assertion) {
+			like.Says = append(w.sentenceOf(s, ""), like.Says[len(Says(s.Assertion)):]...) // the scope stays
+		}
+		all = append(all, like)
+		switch added := slices.Index(w.Shown, s) > 0; {
+		case added && s.Denies():
+			r.Denials = append(r.Denials, like)
+		case added && s.Claims():
+			r.Publications = append(r.Publications, like)
+		}
+	}
+	return all
+}
+
+// detailOf returns a match's detail code in base64url, or "".
+func detailOf(m *client.Match) string {
+	if m.Detail == "" {
+		return ""
+	}
+	record, err := protocol.ParseDetailCode([]byte(m.Detail))
+	if err != nil {
+		return ""
+	}
+	return base64.RawURLEncoding.EncodeToString(record.Code)
+}

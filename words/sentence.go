@@ -1,0 +1,93 @@
+package words
+
+import (
+	"math"
+	"slices"
+
+	"mirnode/internal/trust/position"
+	"mirnode/protocol"
+)
+
+// This file has the sentence and the caveat for each type of statement and each kind of match.
+// testdata/sentences.txt shows them all.
+
+// sentenceOf words a statement without any text of its issuer's. form is as for speaker.
+func (w wording) sentenceOf(s *position.Said, form string) Sentence {
+	who := speaker(s.Assertion, form)
+	if s.Match == position.MatchExact {
+		return aboutExactFile(s, who)
+	}
+	medium := mediumOf(w.Evidence.Similar, s.Found)
+	alike := sentence(keyOf("like", s), who, medium, termOf(s))
+	switch {
+	case s.Match == position.MatchAlike:
+		return alike
+	case s.Match == position.MatchCopy:
+		return say("match.copy", alike)
+	case s.Match == position.MatchDiffers && s.Claims():
+		return sentence("match.differs.published", who, medium)
+	}
+	// The limit comes first, so that a reader in a hurry does not apply the statement to their own file.
+	return w.withClause("match."+string(s.Match), s)
+}
+
+// withClause returns a text about a similar file whose {0} is a clause such as "herald.test has published".
+func (w wording) withClause(key string, s *position.Said) Sentence {
+	clause := say(keyOf("clause", s), speaker(s.Assertion, ""), termOf(s))
+	return say(key, clause, wholeMediumOf(w.Evidence.Similar, s.Found))
+}
+
+// keyOf returns the key of a statement's text in one of the tables "like" and "clause".
+func keyOf(table string, s *position.Said) string {
+	typ := "." + string(s.Assertion.Type)
+	switch {
+	case s.Assertion.Revoked && Has(table+".withdrawn"+typ):
+		return table + ".withdrawn" + typ
+	case s.Assertion.Revoked:
+		return table + ".withdrawn"
+	case s.Label != "":
+		return table + typ + ".known"
+	case isKnown(s.Assertion.Type):
+		return table + typ
+	}
+	return table + ".other"
+}
+
+// isKnown is false for a type that is newer than this version.
+func isKnown(t protocol.AssertionType) bool { return slices.Contains(protocol.AssertionTypes(), t) }
+
+// termOf returns our words for a statement's label, or "".
+func termOf(s *position.Said) string {
+	if s.Label == "" {
+		return ""
+	}
+	return Text("term." + s.Label)
+}
+
+func aboutExactFile(s *position.Said, who Sentence) Sentence {
+	switch a := s.Assertion; {
+	case a.Revoked:
+		return sentence("state.withdrawn."+ending(a.Revocation), who, date(a.RevokedAt))
+	case s.Label != "":
+		return sentence("state.described."+string(a.Type)+".known", who, termOf(s))
+	case s.State() == position.StateDescribed && isKnown(a.Type):
+		return sentence("state.described."+string(a.Type), who)
+	}
+	return sentence("state."+string(s.State()), who)
+}
+
+// caveatOfMatch says what the match of a similar file does not show. The sentence about a mere
+// layout needs no caveat, and must not be passed.
+func caveatOfMatch(s *position.Said) string {
+	switch {
+	case s.Partial():
+		return Text("caveat.part", max(5*math.Round(20*s.Share), 5)) // to the nearest five per cent
+	case s.Match == position.MatchRelated:
+		return whyWeak(s.Found).String()
+	case s.Match == position.MatchAlike && s.Claims():
+		return Text("caveat.alike.published")
+	case s.Match == position.MatchAlike && s.Denies():
+		return Text("caveat.alike.denied")
+	}
+	return Text("caveat." + string(s.Match))
+}

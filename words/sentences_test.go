@@ -1,0 +1,133 @@
+package words_test
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"mirnode/client"
+	"mirnode/internal/trust/position"
+	"mirnode/protocol"
+	"mirnode/words"
+)
+
+var update = flag.Bool("update", false, "rewrite testdata/sentences.txt")
+
+// matches has a result of a search for each kind of match but the exact file.
+var matches = map[string]client.Match{
+	"copy":    {Compared: client.ComparedNoDifference, ComparedShare: 0.95},
+	"differs": {Compared: client.ComparedDifferent, ComparedShare: 0.95, Grade: client.GradeWeak},
+	"part":    {Compared: client.ComparedNoDifference, ComparedShare: 0.42},
+	"alike":   {Grade: client.GradeStrong},
+	"related": {Grade: client.GradeWeak},
+	"layout":  {Compared: client.ComparedLayout},
+}
+
+var kindsOfMatch = []string{"exact", "copy", "differs", "part", "alike", "related", "layout"}
+
+// evidence reads files that are separated by semicolons. Each has its kind of match, a colon, and
+// statements as for said.
+func evidence(files string) position.Evidence {
+	e := position.Evidence{Lookup: &client.Lookup{}, Similar: &client.Similar{Code: "ISCC:EE"}}
+	for i, file := range strings.Split(files, "; ") {
+		kind, statements, _ := strings.Cut(file, ": ")
+		m, isSimilar := matches[kind]
+		if !isSimilar {
+			e.Lookup.Assertions = said(statements)
+			continue
+		}
+		m.ArtifactHash, m.Assertions, m.Matched = fmt.Sprint(i), said(statements), client.MatchedWhole
+		e.Similar.Matches = append(e.Similar.Matches, m)
+	}
+	return e
+}
+
+func readEvidence(e position.Evidence) *words.Reading {
+	r, _ := words.ReadAnswer(position.Weigh(e), "node.test")
+	return r
+}
+
+// firstScreen returns a reading as a reader sees it, with a label before its first line.
+func firstScreen(label string, r *words.Reading) string {
+	var lines []string
+	lead := words.Addition{Says: r.Headline, Cautions: r.Cautions, Quotes: r.Quotes}
+	for _, one := range slices.Concat([]words.Addition{lead}, r.Additions, r.Related) {
+		lines = append(lines, one.Says.String())
+		for _, caution := range one.Cautions {
+			lines = append(lines, "  ! "+caution.String())
+		}
+		for _, quote := range one.Quotes {
+			lines = append(lines, "  “"+quote.Text+"”")
+		}
+	}
+	lines = append(lines, "  ("+strings.TrimSpace(r.Caveat+" "+r.Others)+")")
+	return fmt.Sprintf("  %-12s%s\n", label, strings.Join(lines, "\n"+strings.Repeat(" ", 14)))
+}
+
+// together has the situations in which one statement could hide another.
+var together = []string{
+	"exact: herald.test METHOD ai, herald.test INTENT satire, herald.test ISSUED_BY newer",
+	"differs: wire.test ISSUED_BY older; copy: check.test DISPUTE, check.test METHOD ai",
+	"exact: wire.test ISSUED_BY older, check.test DISPUTE, second.test METHOD ai newer, third.test DISPUTE newer",
+	"exact: cheap.test ISSUED_BY recent; copy: wire.test ISSUED_BY older revoked explained",
+	"exact: wire.test ISSUED_BY revoked explained, wire.test ISSUED_BY second newer",
+	"exact: wire.test ISSUED_BY revoked, wire.test ISSUED_BY newer",
+	"part: herald.test ISSUED_BY newer; copy: herald.test NOT_ISSUED_BY",
+	"copy: herald.test ISSUED_BY; differs: herald.test NOT_ISSUED_BY newer",
+	"alike: herald.test ISSUED_BY newer; alike: herald.test NOT_ISSUED_BY",
+	"exact: cheap.test ISSUED_BY; related: herald.test NOT_ISSUED_BY older",
+	"exact: herald.test NOT_ISSUED_BY older recent, wire.test ISSUED_BY recent",
+	"exact: herald.test ISSUED_BY, herald.test NOT_ISSUED_BY second newer",
+}
+
+// Read testdata/sentences.txt as a reader would whenever you change it with -update.
+func TestEverySentence(t *testing.T) {
+	statements := []string{
+		"METHOD ai", "INTENT satire", "ROLE_SCOPE photographer", "ISSUED_BY revoked", "NOT_ISSUED_BY revoked",
+		"METHOD ai revoked", "OF_A_LATER_VERSION",
+	}
+	for i, typ := range protocol.AssertionTypes() {
+		statements = slices.Insert(statements, i, string(typ))
+	}
+	var got strings.Builder
+	for _, statement := range statements {
+		got.WriteString(statement + "\n")
+		for _, kind := range kindsOfMatch {
+			got.WriteString(firstScreen(kind, readEvidence(evidence(kind+": herald.test "+statement))))
+		}
+		linked := evidence("copy: herald.test " + statement)
+		linked.Similar.Code = ""
+		got.WriteString(firstScreen("preview", readEvidence(linked).Preview()) + "\n")
+	}
+
+	got.WriteString("Nothing is found\n" + firstScreen("complete", readEvidence(evidence(""))))
+	blocked := evidence("")
+	blocked.Similar.Blocked = []client.Block{{}}
+	got.WriteString(firstScreen("partial", readEvidence(blocked)))
+	for _, why := range []position.Search{position.SearchSkipped, position.SearchFailed, position.SearchUnsupported} {
+		got.WriteString(firstScreen(string(why), readEvidence(position.Evidence{Lookup: &client.Lookup{}, Search: why})))
+	}
+	for _, files := range together {
+		got.WriteString("\n" + files + "\n" + firstScreen("", readEvidence(evidence(files))))
+	}
+
+	const golden = "testdata/sentences.txt"
+	if *update {
+		if err := os.WriteFile(golden, []byte(got.String()), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	want, err := os.ReadFile(golden)
+	if err != nil {
+		t.Fatal(err)
+	}
+	gotLines, wantLines := strings.Split(got.String()+"(end)", "\n"), strings.Split(string(want)+"(end)", "\n")
+	for i := range min(len(gotLines), len(wantLines)) {
+		if gotLines[i] != wantLines[i] {
+			t.Fatalf("%s:%d: got %q, want %q; -update rewrites the file", golden, i+1, gotLines[i], wantLines[i])
+		}
+	}
+}
