@@ -1,0 +1,122 @@
+package federation_test
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"testing"
+	"time"
+
+	"mirnode/cluster"
+	"mirnode/internal/testkit/testtier"
+	"mirnode/protocol"
+)
+
+// These tests are the twins of TestNobodyChangesANewsroomsSentence in package assertions. They play
+// ten years on real nodes, whose clocks start in the past, as in TestTenYears. decadeacts_test.go has
+// the acts, and decadechecks_test.go says what must hold after each of them.
+
+var (
+	decadeSeeds = flag.Uint64("decade-seeds", 1, "how many orders the tests of ten ordinary years play")
+	decadeActs  = flag.String("decade-acts", "", "a regular expression that selects their acts by name")
+)
+
+// act is something that happens to the newsroom or to its federation. It must work after any other
+// acts, and leave the newsroom verified and able to sign.
+type act struct {
+	name string
+	play func(*decade)
+}
+
+// honestActs are those in which everybody does only what the product tells them.
+func honestActs() []act { return slices.Concat(domainActs, nodeActs) }
+
+// The name of a subtest is its seed.
+func TestTenOrdinaryYears(t *testing.T) { playDecades(t, honestActs()) }
+
+func TestTenOrdinaryYearsWithVillains(t *testing.T) {
+	playDecades(t, slices.Concat(honestActs(), villainActs))
+}
+
+func playDecades(t *testing.T, acts []act) {
+	testtier.Scenario(t)
+	t.Parallel()
+	selected := regexp.MustCompile(*decadeActs)
+	acts = slices.DeleteFunc(acts, func(a act) bool { return !selected.MatchString(a.name) })
+	for seed := range *decadeSeeds {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			d := newDecade(t, seed)
+			for done, n := range d.random.Perm(len(acts)) {
+				d.play(acts[n])
+				d.pass(max(day, (-year-d.offset)/time.Duration(len(acts)-done)))
+			}
+			d.check(d.nodes...)
+			aNodeWithOnePeerStarts(d)
+			d.wantNoForks()
+			for _, i := range d.nodes {
+				d.checkProofs(i)
+				d.wantNoComplaints(i)
+			}
+		})
+	}
+}
+
+// The nodes of a decade, besides the first two, which run throughout.
+const (
+	firstHome  = 2        // the newsroom's home at the start, which may close
+	lateMember = 3        // joins later, and names all the others
+	loneNode   = newcomer // runs only now and then, and names one peer
+)
+
+const day = 24 * time.Hour
+
+// decade is one run. The newsroom is story.herald, with its present ID, domain and key.
+type decade struct {
+	*story
+	desk   *moving // acts for issuers
+	random *rand.Rand
+
+	home     int        // the newsroom's
+	since    time.Time  // when it first verified its domain
+	denials  []denial   // all that it has signed
+	impostor *publisher // uses the same name, and claims every file that the newsroom denies
+	misused  []string   // the files about which somebody else has signed in the newsroom's name
+}
+
+// denial is a statement that must keep its sentence and its place.
+type denial struct{ id, file, domain string }
+
+// newDecade starts when herald.test has been verified for 400 days, and its impostor for 200.
+func newDecade(t *testing.T, seed uint64) *decade {
+	s := &story{offset: -12 * year, epochs: []int{1, 1, 1, 1, 1}, nodes: []int{0, 1, firstHome}}
+	s.world = startWorld(t, cluster.Options{Nodes: loneNode + 1, Idle: []int{lateMember, loneNode}, Flags: s.flags})
+	d := &decade{story: s, desk: &moving{Cluster: s.Cluster, t: t}, random: rand.New(rand.NewPCG(seed, 0)), home: firstHome}
+	d.herald = d.newPublisher(firstHome, "The Daily Herald", "herald.test", newIssuerKey("herald"))
+	record, err := d.herald.home.Issuer(t.Context(), d.herald.id)
+	d.Must(err)
+	d.since = record.Issuer.Verification.Since
+	d.pass(200 * day)
+	d.impostor = d.newPublisher(1, "The Daily Herald", "heraid.test", newIssuerKey("impostor"))
+	d.pass(200 * day)
+	d.deny()
+	return d
+}
+
+// play plays an act, has the newsroom sign once more, and checks all nodes.
+func (d *decade) play(a act) {
+	d.t.Logf("%s: %s", d.now().Format(time.DateOnly), a.name)
+	a.play(d)
+	d.deny()
+	d.check(d.nodes...)
+	d.checkProofs(0)
+}
+
+// deny has the impostor claim a new file, which the newsroom then denies.
+func (d *decade) deny() {
+	d.t.Helper()
+	file := fmt.Sprint("fake ", len(d.denials))
+	d.assert(d.impostor, file, protocol.IssuedBy)
+	d.denials = append(d.denials, denial{d.assert(d.herald, file, protocol.NotIssuedBy), file, d.herald.domain})
+}

@@ -1,0 +1,150 @@
+package federation_test
+
+import (
+	"context"
+	"crypto/ed25519"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"mirnode/assertions/proof"
+	"mirnode/client"
+	"mirnode/cluster"
+	"mirnode/internal/trust/position"
+	"mirnode/protocol"
+	"mirnode/words"
+)
+
+// check waits until the nodes give the newsroom's sentences, age and order as at the start.
+// Only the node with one peer may say instead that it cannot know.
+func (d *decade) check(nodes ...int) {
+	d.t.Helper()
+	for _, node := range nodes {
+		for _, signed := range d.denials {
+			d.Await(fmt.Sprintf("%s keeps the denial of %q", d.Node(node).Name, signed.file), func(ctx context.Context) error {
+				found, err := d.Client(node).LookUp(ctx, hashOfFile(signed.file), "")
+				if err != nil {
+					return err
+				}
+				if node == loneNode {
+					return d.admitsItsLimits(found, signed)
+				}
+				return d.asBefore(found, signed)
+			})
+		}
+	}
+}
+
+// statementsIn returns the newsroom's denial and the impostor's claim. Either may be nil.
+func (d *decade) statementsIn(found *client.Lookup, signed denial) (own, forged *client.Assertion) {
+	for i := range found.Assertions {
+		if a := &found.Assertions[i]; a.ID == signed.id {
+			own = a
+		} else if a.Issuer.ID == d.impostor.id {
+			forged = a
+		}
+	}
+	return own, forged
+}
+
+func cautionsAbout(a *client.Assertion) string { return fmt.Sprint(words.Cautions(a)) }
+
+func (d *decade) asBefore(found *client.Lookup, signed denial) error {
+	own, forged := d.statementsIn(found, signed)
+	if own == nil || forged == nil {
+		return fmt.Errorf("it has %d statements, want both the denial and the claim", len(found.Assertions))
+	}
+	want := signed.domain + " says this file is not theirs"
+	if got := words.Read(found, "").Headline.String(); !strings.HasPrefix(got, want) {
+		return fmt.Errorf("the headline is %q, want %q; the denial is %s", got, want, asJSON(own))
+	}
+	if got := position.FindingOf(own, nil); !got.Since.Equal(d.since) || got.FirstSight {
+		return fmt.Errorf("the denial is %s, want a domain that is verified since %v", asJSON(own), d.since)
+	}
+	if got := cautionsAbout(own); strings.Contains(got, " is not ") || strings.Contains(got, "30 days") {
+		return fmt.Errorf("the newsroom has the cautions %s, want none about its age", got)
+	}
+	if got := cautionsAbout(forged); !strings.Contains(got, "which was verified earlier") {
+		return fmt.Errorf("the impostor has the cautions %s, want one about the older newsroom", got)
+	}
+	return nil
+}
+
+// admitsItsLimits checks a node that has no quorum for the past.
+func (d *decade) admitsItsLimits(found *client.Lookup, signed denial) error {
+	own, forged := d.statementsIn(found, signed)
+	homeClosed := !slices.Contains(d.nodes, firstHome)
+	switch {
+	case homeClosed && found.Coverage.Incomplete():
+		return nil
+	case own == nil || forged == nil:
+		return fmt.Errorf("it has %d statements and the coverage %s, want both or a warning",
+			len(found.Assertions), asJSON(found.Coverage))
+	}
+	for _, a := range []*client.Assertion{own, forged} {
+		got := cautionsAbout(a)
+		cannotTell := strings.Contains(got, "cannot tell which") || a.DomainWhenLogged != nil && a.DomainWhenLogged.Unconfirmed
+		if !cannotTell || strings.Contains(got, "30 days") || strings.Contains(got, "verified earlier") {
+			return fmt.Errorf("the cautions are %s, want neither an age nor an order; the statement is %s", got, asJSON(a))
+		}
+	}
+	return nil
+}
+
+// checkProofs waits until a reader who trusts only DNS finds what a node's plain look-ups say.
+func (d *decade) checkProofs(node int) {
+	d.t.Helper()
+	for _, signed := range d.denials {
+		for _, filter := range []client.Filter{{}, {Domain: d.herald.domain}} {
+			what := fmt.Sprintf("%s proves the denial of %q with %+v", d.Node(node).Name, signed.file, filter)
+			d.Await(what, func(ctx context.Context) error { return d.proves(ctx, node, signed, filter) })
+		}
+	}
+}
+
+func (d *decade) proves(ctx context.Context, node int, signed denial, filter client.Filter) error {
+	answer, err := d.Client(node).LookUpProved(ctx, hashOfFile(signed.file), filter)
+	if err != nil {
+		return err
+	}
+	result := proof.VerifyLookup(answer, hashOfFile(signed.file), proof.LookupOptions{
+		Network: protocol.Development, Now: d.now(), Filter: filter, Tokens: []string{d.herald.token},
+		MaxAge:  20 * year, // after a jump of the clocks, a quiet log takes half a minute to show a new head
+		Domains: d.published, Keys: func(domain string) (keys []ed25519.PublicKey, _ error) {
+			published, err := d.published(domain)
+			for _, key := range published.Keys {
+				keys = append(keys, key.Public)
+			}
+			return keys, err
+		},
+	})
+	// No reader can check a closed home's key, or rule out that a forged statement has an endorsement.
+	unprovable := !slices.Contains(d.nodes, firstHome) || slices.Contains(d.misused, signed.file)
+	if result.Verdict == proof.Unproved && unprovable {
+		return nil
+	}
+	if result.Verdict != proof.Complete || len(result.Positions) == 0 {
+		return fmt.Errorf("the result is %s, want a complete proof of the denial", asJSON(result))
+	}
+	if lead := result.Positions[0]; lead.Assertion != signed.id || lead.Domain == "" || lead.Unconfirmed {
+		return fmt.Errorf("the proof leads with %+v, want the denial by %s", lead, signed.domain)
+	}
+	return nil
+}
+
+// published returns what a reader finds in a domain's DNS.
+func (d *decade) published(domain string) (found proof.Published, _ error) {
+	all, err := cluster.ReadPublished(d.State().Dir)
+	if err != nil {
+		return found, err
+	}
+	found.Tokens = all.Domain(domain).Texts[protocol.VerifyLabel+domain]
+	for _, key := range all.Domain(domain).Keys {
+		public, invalid := base64.RawURLEncoding.DecodeString(key.Public)
+		err = errors.Join(err, invalid)
+		found.Keys = append(found.Keys, protocol.DomainKey{Public: public, Fingerprint: protocol.Fingerprint(public)})
+	}
+	return found, err
+}
