@@ -45,6 +45,8 @@ type DomainCheck struct {
 	Detail   string    `json:"detail"`        // what was found, for people
 	Hint     string    `json:"hint,omitzero"` // what to do about it, or ""
 	Found    []string  `json:"found"`
+
+	cachedFor time.Duration // how long the resolver will repeat its answer; zero if that is not known
 }
 
 func taskOf(id string, p pending) DomainTask {
@@ -177,7 +179,8 @@ const (
 // lookUp asks the domain for the token. The check has the other records that were found.
 func (h *Issuers) lookUp(ctx context.Context, t DomainTask) (DomainCheck, lookResult) {
 	check := DomainCheck{Domain: t.Domain, Name: t.Name, Value: t.Value, At: h.options.Now().UTC()}
-	values, err := h.options.DNS.TXT(ctx, t.Name)
+	values, ttl, err := h.askDNS(ctx, t.Name)
+	check.cachedFor = ttl
 	if errors.Is(err, issuers.ErrResolverDown) {
 		check.Detail = "this node's own DNS resolver did not answer; nothing was decided"
 		check.Hint = "try again later; if the problem persists, tell the node's operator"

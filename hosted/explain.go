@@ -11,6 +11,7 @@ import (
 	"golang.org/x/net/publicsuffix"
 	"golang.org/x/time/rate"
 
+	"mirnode/internal/base/dnswait"
 	"mirnode/protocol"
 )
 
@@ -38,7 +39,7 @@ func printable(values []string) []string {
 // explain describes what a domain has instead of the token, and what to do.
 func (h *Issuers) explain(ctx context.Context, c *DomainCheck) {
 	record := fmt.Sprintf("set the TXT record %s to %s", c.Name, c.Value)
-	c.Hint = record + "; DNS may take a few minutes to show it everywhere"
+	c.Hint = record
 	near := slices.IndexFunc(c.Found, func(v string) bool { return strings.Contains(strings.ToLower(v), c.Value) })
 	other := slices.IndexFunc(c.Found, isToken)
 	switch {
@@ -60,6 +61,21 @@ func (h *Issuers) explain(ctx context.Context, c *DomainCheck) {
 		c.Detail = fmt.Sprintf("there is no TXT record at %s", c.Name)
 		h.findMisplaced(ctx, c, record)
 	}
+	c.Hint += "; " + dnswait.Advice(c.cachedFor)
+}
+
+// timedDNS is implemented by a DNS that knows for how long its resolver keeps an answer.
+type timedDNS interface {
+	TXTWithTTL(ctx context.Context, name string) ([]string, time.Duration, error)
+}
+
+// askDNS returns the TXT records at a name, and the answer's remaining lifetime if that is known.
+func (h *Issuers) askDNS(ctx context.Context, name string) ([]string, time.Duration, error) {
+	if timed, ok := h.options.DNS.(timedDNS); ok {
+		return timed.TXTWithTTL(ctx, name)
+	}
+	values, err := h.options.DNS.TXT(ctx, name)
+	return values, 0, err
 }
 
 // tokenText quotes a record that printable returned.

@@ -244,14 +244,20 @@ func (k anchorKeys) Refresh(ctx context.Context, domain string) {
 // txtResolver looks up TXT records past discovery's cache.
 type txtResolver struct{ parts *parts }
 
-// TXT returns the records at a name. If there is no answer, it asks for the node's own domain too, to
-// tell whose fault that is.
+// TXT returns the records at a name.
 func (t txtResolver) TXT(ctx context.Context, name string) ([]string, error) {
+	values, _, err := t.TXTWithTTL(ctx, name)
+	return values, err
+}
+
+// TXTWithTTL returns the records at a name, and how long the resolver keeps its answer. If there is no
+// answer, it asks for the node's own domain too, to tell whose fault that is.
+func (t txtResolver) TXTWithTTL(ctx context.Context, name string) ([]string, time.Duration, error) {
 	answer, err := t.parts.discoverer.TXT(ctx, name)
 	if err != nil && ctx.Err() == nil && t.parts.resolverAnswers(ctx) != nil {
 		err = fmt.Errorf("%w: %w", issuers.ErrResolverDown, err)
 	}
-	return answer.Values, err
+	return answer.Values, answer.TTL, err
 }
 
 // noIssuers stands in for the directory on a node without a domain.

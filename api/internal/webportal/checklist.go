@@ -46,6 +46,9 @@ func portalChecklist(a *API, c *gin.Context, v *portal.View) error {
 	if err := a.readChecklist(c, v, ""); err != nil || v.Pending() == nil || !v.Manages() {
 		return err
 	}
+	if v.Query.Has("unchecked") { // the records are new, and the resolver would remember their absence
+		return nil
+	}
 	ctx, asker := c.Request.Context(), a.Wire.ClientKey(c)
 	for i := range v.Checklist.Records {
 		record := &v.Checklist.Records[i]

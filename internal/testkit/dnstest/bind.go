@@ -1,6 +1,7 @@
 package dnstest
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -20,6 +21,8 @@ type Zone struct {
 	Name    string // without trailing dot
 	Records string // lines of a zone file; SOA and NS are added
 	Sign    bool   // with ECDSAP256SHA256
+	// NegativeTTL is in seconds. Zero means the constant [NegativeTTL].
+	NegativeTTL int
 	// Spoil changes the signed zone's text, so that signatures are not valid.
 	Spoil func(string) string
 }
@@ -70,8 +73,9 @@ func startBind(t testing.TB, options string, zones []Zone) *Bind {
 	var conf strings.Builder
 	for _, z := range zones {
 		file := filepath.Join(dir, z.Name+".zone")
+		negative := cmp.Or(z.NegativeTTL, NegativeTTL)
 		text := fmt.Sprintf("$TTL 300\n@ %d IN SOA ns hostmaster 1 3600 600 86400 %d\n@ IN NS ns\nns IN A "+
-			"127.0.0.1\n%s\n", NegativeTTL, NegativeTTL, z.Records)
+			"127.0.0.1\n%s\n", negative, negative, z.Records)
 		write(t, file, text)
 		if z.Sign {
 			b.Anchors = append(b.Anchors, sign(t, file, z))

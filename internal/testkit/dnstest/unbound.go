@@ -36,6 +36,12 @@ func StartSilentUnbound(t testing.TB, behind *Bind, ca *tlstest.CA, lame ...stri
 	return startUnbound(t, behind, ca, "", lame)
 }
 
+// StartUnboundWith is StartSilentUnbound with further settings, which must end in a server clause.
+func StartUnboundWith(t testing.TB, behind *Bind, ca *tlstest.CA, settings string) *Unbound {
+	t.Helper()
+	return startUnbound(t, behind, ca, settings, nil)
+}
+
 func startUnbound(t testing.TB, behind *Bind, ca *tlstest.CA, options string, lame []string) *Unbound {
 	t.Helper()
 	unbound := serverProgram(t, "unbound")

@@ -67,10 +67,11 @@ define({
   async "start-domain"(_, data) {
     const typed = String(data.get("domain")).trim(), pasted = /^https?:\/\//i.test(typed);
     const { domain } = await ask("POST", `/issuers/${issuer}/domain`, { domain: pasted ? new URL(typed).hostname.replace(/^www\./, "") : typed });
-    history.replaceState(null, "", `?${new URLSearchParams({ issuer, domain })}`);
+    history.replaceState(null, "", `?${new URLSearchParams({ issuer, domain, unchecked: "1" })}`);
   },
   // The button of one key's record names that key. Otherwise all records on the page count.
   async "check-domain"(key) {
+    allowChecks();
     const { verified, domain, detail, hint } = await ask("POST", `/issuers/${issuer}/domain/check`);
     if (!verified) return `${text("do.dns.token")} ${sentence(detail)} ${hint ? sentence(hint) : ""}`;
     await refresh();
@@ -80,11 +81,25 @@ define({
   },
 });
 
+// A resolver remembers that a record was missing. While the address has "unchecked", neither the
+// page nor the node looks for new records. That ends when the person asks for a check, or comes
+// back from another tab.
+const unchecked = () => new URLSearchParams(location.search).has("unchecked");
+function allowChecks() {
+  if (!unchecked()) return;
+  const address = new URL(location.href);
+  address.searchParams.delete("unchecked");
+  history.replaceState(null, "", address);
+}
+
 // Live checks get rarer, since each is a row of the access log: after 2, 8, 18, … seconds, and anew when the person comes back.
 const awaited = () => /** @type {HTMLElement | null} */ (document.querySelector("[data-repeat]"));
 let ticks = 0, button = awaited();
-document.addEventListener("visibilitychange", () => (ticks = 0));
+document.addEventListener("visibilitychange", () => {
+  ticks = 0;
+  if (!document.hidden) allowChecks();
+});
 setInterval(() => {
   if (button !== awaited()) [ticks, button] = [0, awaited()];
-  if (!document.hidden && Number.isInteger(Math.sqrt(++ticks))) button?.click();
+  if (!document.hidden && !unchecked() && Number.isInteger(Math.sqrt(++ticks))) button?.click();
 }, 2000);

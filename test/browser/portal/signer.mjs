@@ -60,6 +60,8 @@ test("an editor signs first, forgets the key's record, and withdraws a statement
   await follow(page, "Verify a domain");
   await type(page, "Your domain", "https://www.harbour.test/news");
   await push(page, "Show the records");
+  await page.waitForURL(/unchecked/);
+  await comeBack(page);
   await see(page, "The record that verifies your domain has not been found yet"); // by the live check
   const [token, key] = await recordsMarked(page, "Not found yet");
   addRecords("harbour.test", [token]);

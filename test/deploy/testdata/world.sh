@@ -11,15 +11,25 @@ fails() { ! "$@"; }
 claim() { mir claim new --type mir.account.created --domain node.example --user "$1" --secret-file secret.txt | mir claim sign --key "$2"; }
 dropin() { mkdir -p "/etc/systemd/system/$1.service.d" && printf '[Service]\n%b\n' "$2" >"/etc/systemd/system/$1.service.d/test.conf"; }
 
-# The root zone is static, so unbound asks nobody.
+# A second unbound is the DNS provider of all names, and lets resolvers remember a missing record for half an hour.
 rm -f /etc/unbound/unbound.conf.d/root-auto*
-cat >/etc/unbound/unbound.conf.d/zone.conf <<END
+cat >/etc/unbound/provider.conf <<END
 server:
+  interface: 127.0.0.1@5353
+  pidfile: ""
   local-zone: . static
-  local-data: ". 1 SOA ns. root. 1 1 1 1 1"
+  local-data: ". 1800 SOA ns. root. 1 1 1 1 1800"
   local-data: "node.example. 1 A 127.0.0.1"
   local-data: "ca.example. 1 A 127.0.0.1"
   local-data: "peer.example. 1 A 127.0.0.2"
+END
+systemd-run -u provider unbound -d -c /etc/unbound/provider.conf
+cat >/etc/unbound/unbound.conf.d/zone.conf <<END
+server:
+  do-not-query-localhost: no
+forward-zone:
+  name: .
+  forward-addr: 127.0.0.1@5353
 END
 echo nameserver 127.0.0.1 >/etc/resolv.conf
 certificate() { openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes "$@"; }
@@ -64,8 +74,8 @@ cat /usr/local/share/ca-certificates/pebble.crt >>/etc/ssl/certs/ca-certificates
 
 publish_node_key() {
 	fails mir setup
-	echo "  local-data: '$(says 'IN TXT' mir setup | sed 's/^ *//')'" >>/etc/unbound/unbound.conf.d/zone.conf
-	systemctl restart unbound
+	echo "  local-data: '$(says 'IN TXT' mir setup | sed 's/^ *//')'" >>/etc/unbound/provider.conf
+	systemctl restart provider
 	soon mir setup
 	test -L /etc/systemd/system/multi-user.target.wants/mirnode.service
 	test "$(systemctl show -P Type mirnode)" = notify

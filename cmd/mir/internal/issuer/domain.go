@@ -17,8 +17,8 @@ func newVerifyDomainCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "verify-domain DOMAIN [--check | --wait DURATION]",
 		Short: "Prove with a TXT record that a domain belongs to the issuer",
-		Long: "Without a flag, prints the TXT record to set in the domain's DNS; its token is valid for 7 days.\n" +
-			"--check makes the node check it now; --wait prints the record and repeats the check. Keep the\n" +
+		Long: "Without a flag, prints the TXT record to set in the domain's DNS. The record never changes.\n" +
+			"Once you have added it, --check makes the node look for it, and --wait repeats the check. Keep the\n" +
 			"record, because the node checks it every day, and so do other nodes. An issuer has one domain. A new\n" +
 			"one replaces it, but earlier assertions keep the earlier domain.\n\n" +
 			"Exit code 0: the record was printed, or the domain is verified. 1: it is not verified. 3: the node\n" +
@@ -41,10 +41,14 @@ func newVerifyDomainCommand() *cobra.Command {
 			if id, err := ReadIdentity(cmd); err == nil {
 				v.signingKey = id.fingerprint()
 			}
-			v.replaced = v.otherDomain()
+			present := v.presentDomain()
+			v.verified = present == domain
+			if !v.verified {
+				v.replaced = present
+			}
 			if wait > 0 && !check {
 				found, _, err := v.look()
-				check = err == nil && found.Verified // a new token would need a new record
+				check = err == nil && found.Verified // an older home would hand out a new token
 			}
 			if !check {
 				if err := v.start(wait == 0); err != nil || wait == 0 {
@@ -69,17 +73,18 @@ type domainVerification struct {
 	issuer string // its path
 
 	domain   string
+	verified bool   // the issuer is verified by this domain already
 	replaced string // the domain that is verified until now; "" for none, and for the same
 
 	anchor     bool   // the record for the signing key is shown too
 	signingKey string // the fingerprint of the key that signs here; "" if it is not known
 }
 
-// otherDomain returns another domain by which the issuer is verified now; "" if there is none, or
+// presentDomain returns the domain by which the issuer is verified now; "" if there is none, or
 // if the node does not answer.
-func (v *domainVerification) otherDomain() string {
+func (v *domainVerification) presentDomain() string {
 	record, _, err := cli.Get[client.IssuerRecord](v.home, v.issuer)
-	if err != nil || record.Issuer.Verification == nil || record.Issuer.Verification.Domain == v.domain {
+	if err != nil || record.Issuer.Verification == nil {
 		return ""
 	}
 	return record.Issuer.Verification.Domain
@@ -102,11 +107,17 @@ func (v *domainVerification) start(last bool) error {
 			"keep %[2]s, but its events are refused from then on. To keep both, create another issuer for %[1]s.",
 			v.domain, v.replaced)
 	}
-	cli.Note(v.cmd, "DNS: add this record. For a zone file, use the line below. In a web form, enter:")
+	if v.verified {
+		cli.Note(v.cmd, "DNS: %s is already verified, so keep its record as it is:", v.domain)
+	} else {
+		cli.Note(v.cmd, "DNS: add this record. For a zone file, use the line below. In a web form, enter:")
+	}
 	cli.Note(v.cmd, "  type   TXT")
 	cli.Note(v.cmd, "  name   %s", task.Name)
 	cli.Note(v.cmd, "  value  %s", task.Value)
-	cli.Note(v.cmd, "The node must see it by %s.", cli.FormatTime(task.ExpiresAt))
+	if !v.verified {
+		cli.Note(v.cmd, "The node must see it by %s.", cli.FormatTime(task.ExpiresAt))
+	}
 	err = cli.Print(v.cmd, "%s\n", task.Record)
 	if v.anchor {
 		v.offerAnchor()
@@ -156,6 +167,9 @@ func (v *domainVerification) check(wait time.Duration) error {
 			pause = max(pause, busy.RetryAfter)
 		case !found.Verified && left > 0:
 			cli.Note(v.cmd, "not yet: %s", found.Detail)
+			if pause == cli.FirstPoll && found.Hint != "" { // the hint says how long to wait
+				cli.Note(v.cmd, "  %s", found.Hint)
+			}
 		case !cli.WantsJSON(v.cmd):
 			if found.Verified && v.replaced != "" {
 				cli.Note(v.cmd, "%s replaces %s for new assertions.", v.domain, v.replaced)

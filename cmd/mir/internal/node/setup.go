@@ -82,6 +82,7 @@ func runSetup(cmd *cobra.Command, server *configs.Server) error {
 		return err
 	}
 	config, err := loadConfig(cmd)
+	newKey := err == nil && !cli.Exists(config.Expect().KeyPath)
 	if err == nil {
 		err = makeFiles(serviceOf(file), &config)
 	}
@@ -91,7 +92,7 @@ func runSetup(cmd *cobra.Command, server *configs.Server) error {
 	if err != nil {
 		return err
 	}
-	missing, err := printSteps(cmd, file, &config)
+	missing, err := printSteps(cmd, file, &config, newKey)
 	if err == nil && missing && !fresh {
 		return cli.Rejected(nil)
 	}

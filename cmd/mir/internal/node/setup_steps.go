@@ -2,6 +2,7 @@ package node
 
 import (
 	"cmp"
+	"context"
 	"crypto/ed25519"
 	"fmt"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/discovery"
+	"mirnode/internal/base/dnswait"
 	"mirnode/internal/base/pemfile"
 	"mirnode/node"
 	"mirnode/protocol"
@@ -34,14 +36,38 @@ func documentOf(key ed25519.PublicKey) []byte {
 		Created: created}}}.JSON()
 }
 
-func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.PublicKey) []step {
+// probeDomain does not exist, and every resolver can say so (RFC 6761).
+const probeDomain = "mir-node.invalid"
+
+// lookUpKeys returns what the node's domain publishes. A key that was created just now cannot be there
+// yet, and the resolver would remember that (RFC 2308). For such a key it only tests the resolver.
+func lookUpKeys(ctx context.Context, c *node.Config, newKey bool) *discovery.Report {
+	if newKey {
+		probe := *c
+		probe.Domain = probeDomain
+		if found, err := probe.LookUpOwn(ctx); err == nil && found.DNS.Status != discovery.StatusUnreachable {
+			return &discovery.Report{}
+		}
+	}
+	found, err := c.LookUpOwn(ctx)
+	if err != nil {
+		return &discovery.Report{DNS: discovery.ChannelReport{Status: discovery.StatusUnreachable, Detail: err.Error()}}
+	}
+	return found
+}
+
+// whenToExpect says when the node will see a record that DNS lacks so far.
+func whenToExpect(dns *discovery.ChannelReport) string {
+	if dns.Status == "" || dns.Status == discovery.StatusUnreachable {
+		return "do so before you check again, because a resolver can remember that the record was missing"
+	}
+	return dnswait.Advice(dns.TTL)
+}
+
+func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.PublicKey, newKey bool) []step {
 	faults := checkAsOwner("", file, c)
 	_, status, _, silent := askStatus(cmd)
-	found, err := c.LookUpOwn(cmd.Context())
-	if err != nil {
-		found = &discovery.Report{DNS: discovery.ChannelReport{Status: discovery.StatusUnreachable,
-			Detail: err.Error()}}
-	}
+	found := lookUpKeys(cmd.Context(), c, newKey)
 	has := func(channel discovery.ChannelReport) bool {
 		return slices.ContainsFunc(channel.Keys, func(k protocol.DomainKey) bool { return key.Equal(k.Public) })
 	}
@@ -70,10 +96,10 @@ func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.Public
 		{"the node can read and write its files", faults == nil, fmt.Sprint(faults)},
 		{"the resolver answers", found.DNS.Status != discovery.StatusUnreachable,
 			found.DNS.Detail + "\nStart it (apt-get install unbound), or correct discovery.resolvers in " + file},
-		{"the node is running", silent == nil && status.Ready, start},
 		{"DNS has its key", has(found.DNS),
-			"Add this record at your DNS provider. It can take a few minutes to appear:\n" +
+			"Add this record at your DNS provider;\n" + whenToExpect(&found.DNS) + ":\n" +
 				discovery.TXTRecord(c.Domain, protocol.KeyRecord(key))},
+		{"the node is running", silent == nil && status.Ready, start},
 		{"https://" + c.Domain + "/.well-known/mir.json has its key", has(found.WellKnown),
 			fmt.Sprintf("Now: %s\n%s\nThe node serves %s there, which needs this key:\n%s",
 				cmp.Or(found.WellKnown.Detail, "it lacks the key"), reach,
@@ -82,12 +108,12 @@ func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.Public
 }
 
 // printSteps checks them live, and reports whether any is not done.
-func printSteps(cmd *cobra.Command, file string, c *node.Config) (missing bool, _ error) {
+func printSteps(cmd *cobra.Command, file string, c *node.Config, newKey bool) (missing bool, _ error) {
 	key, err := pemfile.ReadPublicKey(c.Expect().KeyPath)
 	if err != nil {
 		return false, err
 	}
-	steps, page := stepsOf(cmd, file, c, key), cli.NewPage(cmd.OutOrStdout())
+	steps, page := stepsOf(cmd, file, c, key, newKey), cli.NewPage(cmd.OutOrStdout())
 	page.Text(fmt.Sprintf("The node of %s has its settings in %s, and its key in %s.\n", c.Domain, file,
 		c.Expect().KeyPath))
 	if file != cli.ServerConfig {

@@ -1,0 +1,18 @@
+// Package dnswait tells people how long a resolver's cache can hide a record that they have just added.
+package dnswait
+
+import (
+	"fmt"
+	"math"
+	"time"
+)
+
+// Advice returns a clause about an answer that lacked a record. ttl is the answer's remaining lifetime,
+// or zero if that is not known. For an empty answer, it comes from the zone's SOA record (RFC 2308).
+func Advice(ttl time.Duration) string {
+	if ttl <= time.Minute {
+		return "once your DNS provider has published it, the node should see it within a minute"
+	}
+	return fmt.Sprintf("the node's resolver remembers its last answer, so it may not see the record for another "+
+		"%.0f minutes", math.Ceil(ttl.Minutes()))
+}

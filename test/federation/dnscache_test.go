@@ -1,0 +1,80 @@
+package federation_test
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"regexp"
+	"strings"
+	"testing"
+
+	"mirnode/cluster"
+	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/dnstest"
+	"mirnode/internal/testkit/testtier"
+	"mirnode/internal/testkit/tlstest"
+)
+
+// startBehindUnbound starts a node that asks a real unbound about two zones whose negative TTL is
+// half an hour, as at many DNS providers.
+func startBehindUnbound(t *testing.T, settings string) (_ desk, provider *dnstest.Bind, resolver string) {
+	testtier.Scenario(t)
+	t.Parallel()
+	provider = dnstest.StartBind(t,
+		dnstest.Zone{Name: "news.example", NegativeTTL: 1800}, dnstest.Zone{Name: "node.example", NegativeTTL: 1800})
+	resolver = "udp://" + dnstest.StartUnboundWith(t, provider, tlstest.NewCA(t), settings).Address()
+	w := startWorld(t, cluster.Options{Idle: []int{0}})
+	w.Must(w.SetFlags(0, "--resolver="+resolver))
+	w.restart(0)
+	return desk{w, t.TempDir()}, provider, resolver
+}
+
+var keyRecord = regexp.MustCompile(`mir-key=[\w-]+`)
+
+// setUp runs `mir setup` for node.example, and returns what it prints. The node never becomes live.
+func (d desk) setUp(resolver string) string {
+	program, err := clustertest.Program()
+	d.Must(err)
+	command := exec.CommandContext(d.t.Context(), program,
+		"setup", "--dir", "server", "--domain", "node.example", "--proxy", "--resolver", resolver)
+	command.Dir, command.Env = d.dir, []string{"HOME=" + d.dir} // the cluster's variables name its own resolver
+	output, _ := command.CombinedOutput()
+	return string(output)
+}
+
+func TestThePackagedResolverForgetsAMissingRecord(t *testing.T) {
+	settings, err := os.ReadFile("../../configs/unbound.conf")
+	if err != nil {
+		t.Fatal(err)
+	}
+	d, provider, resolver := startBehindUnbound(t, string(settings))
+	d.setUp(resolver)
+	early := d.setUp(resolver)
+	d.assert(0)
+	token := d.says(0, true, `mir-verify=\w+`, "issuer", "verify-domain", "news.example")
+	d.says(0, false, "within a minute", "issuer", "verify-domain", "news.example", "--check")
+
+	provider.AddTXT(t, "node.example", "_mir-key.node.example", keyRecord.FindString(early))
+	provider.AddTXT(t, "news.example", "_mir-verify.news.example", token)
+	d.says(0, true, "news.example: verified", "issuer", "verify-domain", "news.example", "--wait", "1m")
+	d.says(0, true, "(?s)already verified.*"+token, "issuer", "verify-domain", "news.example")
+	d.Await("mir setup finds the key", func(context.Context) error {
+		if output := d.setUp(resolver); !strings.Contains(output, "done: DNS has its key") {
+			return fmt.Errorf("it prints:\n%s", output)
+		}
+		return nil
+	})
+}
+
+func TestAnotherResolverIsNotAskedEarly(t *testing.T) {
+	d, provider, resolver := startBehindUnbound(t, "")
+	provider.AddTXT(t, "node.example", "_mir-key.node.example", keyRecord.FindString(d.setUp(resolver)))
+	if output := d.setUp(resolver); !strings.Contains(output, "done: DNS has its key") {
+		t.Fatalf("after the record was added, mir setup prints:\n%s\nwant it to find the key", output)
+	}
+
+	d.assert(0)
+	d.says(0, true, "mir-verify=", "issuer", "verify-domain", "news.example")
+	d.says(0, false, "for another 30 minutes", "issuer", "verify-domain", "news.example", "--check")
+}
