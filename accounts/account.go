@@ -23,6 +23,8 @@ type account struct {
 	Created time.Time `json:"created"`
 	// IDs of the organisations that it is in, which have its role
 	Organisations [][]byte `json:"organisations,omitempty"`
+	// Customer is set if only a shop's code has admitted the person.
+	Customer bool `json:"customer,omitzero"`
 }
 
 // invitation lets an address sign up.
@@ -67,14 +69,21 @@ func (a *Accounts) mayJoin(tx kv.Tx, email string) (bool, error) {
 }
 
 // join makes an account for an address that has proved to be its owner's.
-func (a *Accounts) join(tx kv.Tx, email string) (id []byte, _ *account, _ error) {
-	if may, err := a.mayJoin(tx, email); err != nil || !may { // it could when its link was mailed
+func (a *Accounts) join(tx kv.Tx, l *link) (id []byte, _ *account, _ error) {
+	may, offer, err := a.admit(tx, l)
+	if err != nil || !may { // it could when its link was mailed
 		return nil, nil, cmp.Or[error](err, refuse(Forbidden, "ask the node's operator",
 			"this address is no longer allowed to sign up"))
 	}
+	if offer != nil {
+		offer.Admitted = true
+		if err := offersTable.put(a.keys, tx, l.Offer, offer); err != nil {
+			return nil, nil, err
+		}
+	}
 	id = random(accountBytes)
-	owner := &account{Email: email, Created: a.o.Now().UTC()}
-	key := a.keys.addressKey(email)
+	owner := &account{Email: l.Email, Created: a.o.Now().UTC(), Customer: offer != nil}
+	key := a.keys.addressKey(l.Email)
 	if err := accountsTable.put(a.keys, tx, id, owner); err != nil {
 		return nil, nil, err
 	}
@@ -88,7 +97,8 @@ func (a *Accounts) join(tx kv.Tx, email string) (id []byte, _ *account, _ error)
 	return id, owner, invitationsTable.remove(tx, key)
 }
 
-// Invite lets an address sign up, also again, and returns until when. It sends no mail.
+// Invite lets an address sign up, also again, and returns until when. It sends no mail. If a shop's
+// code has admitted the address, its account becomes a full one.
 func (a *Accounts) Invite(email string) (until time.Time, _ error) {
 	email, err := parseAddress(email)
 	if err != nil {
@@ -98,7 +108,12 @@ func (a *Accounts) Invite(email string) (until time.Time, _ error) {
 		return until, refuse(Forbidden, "set accounts.signup to invited", "this node does not allow new accounts")
 	}
 	err = a.db.Update(func(tx kv.Tx) error {
-		if id, _, err := a.find(tx, email); err != nil || id != nil {
+		id, owner, err := a.find(tx, email)
+		if err == nil && owner != nil && owner.Customer {
+			owner.Customer = false
+			return accountsTable.put(a.keys, tx, id, owner)
+		}
+		if err != nil || id != nil {
 			return cmp.Or[error](err, refuse(Invalid, "its owner can log in", "this address already has an account"))
 		}
 		return a.invite(tx, email, nil)

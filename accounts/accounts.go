@@ -1,5 +1,5 @@
-// Package accounts keeps the accounts of people who log in at this node, and nothing of it leaves
-// the node: an account lives on its home node alone.
+// Package accounts keeps the accounts of people who log in at this node. An account exists at one
+// node only, although it can link shops at other nodes.
 //
 // # What is stored
 //
@@ -75,6 +75,10 @@ type Options struct {
 	Now    func() time.Time // default time.Now
 	// Revocations records what is revoked or deleted, so that a restore cannot undo it; may be nil.
 	Revocations *restore.Journal
+	// Node is this node's domain, which link codes name; may be empty.
+	Node string
+	// LinksChanged is called when there may be new [Accounts.LinkNotices]. It must not block; may be nil.
+	LinksChanged func()
 }
 
 // Accounts are the accounts of a node.

@@ -14,8 +14,8 @@ import (
 
 const (
 	lockTimeout = 5 * time.Second
-	// format is the version of accounts.db.
-	format = "1"
+	// format is the version of accounts.db. Version 2 only adds buckets and members to firstFormat.
+	format, firstFormat = "2", "1"
 )
 
 // table is a bucket of sealed JSON documents.
@@ -39,16 +39,21 @@ const (
 	outboxTable        table[storedAlert]  = "outbox"        // account ID, number
 	keyNotesTable      table[KeyNote]      = "key notes"     // organisation ID, 8 random bytes
 	ownedKeysTable     table[struct{}]     = "owned keys"    // account ID, key in key notes
+	endedTable         table[Subject]      = "ended"         // account ID, number
+	noticesTable       table[LinkNotice]   = "notices"       // number
 )
 
 // ofAccounts are the tables with what belongs to an account.
 var ofAccounts = []string{
 	string(accountsTable), string(sessionsTable), string(passkeysTable), string(eventsTable), string(subjectsTable),
-	string(outboxTable), string(ownedKeysTable),
+	string(outboxTable), string(ownedKeysTable), string(endedTable),
 }
 
 // ofOrganisations are the tables with what belongs to an organisation.
 var ofOrganisations = []string{string(organisationsTable), string(keyNotesTable)}
+
+// resealed are the tables whose documents keep their keys under a new master key.
+var resealed = slices.Concat(ofOrganisations, ofAccounts, []string{string(noticesTable)})
 
 // byHash are the tables that do not outlast their master key as they are.
 var byHash = []string{
@@ -79,7 +84,7 @@ func (a *Accounts) readKey() (sealedUnder *keys, _ error) {
 	err := a.db.View(func(tx kv.Tx) error {
 		if meta := tx.Bucket(metaBucket); meta != nil {
 			known = bytes.Clone(meta.Get([]byte("check")))
-			if version := string(meta.Get([]byte("format"))); version != format {
+			if version := string(meta.Get([]byte("format"))); version != format && version != firstFormat {
 				return fmt.Errorf("%s has format %q, and this version reads %q: use a newer version of mir", a.o.Path,
 					version, format)
 			}
@@ -115,16 +120,10 @@ func (a *Accounts) prepare() error {
 		return err
 	}
 	return a.db.Update(func(tx kv.Tx) error {
-		for _, name := range slices.Concat(byHash, ofAccounts, ofOrganisations) {
+		for _, name := range slices.Concat(byHash, resealed) {
 			if _, err := tx.CreateBucket([]byte(name)); err != nil {
 				return err
 			}
-		}
-		if former != nil {
-			if former == a.keys {
-				return a.migrateAddresses(tx)
-			}
-			return a.reseal(tx, former)
 		}
 		meta, err := tx.CreateBucket(metaBucket)
 		if err != nil {
@@ -132,6 +131,12 @@ func (a *Accounts) prepare() error {
 		}
 		if err := meta.Put([]byte("format"), []byte(format)); err != nil {
 			return err
+		}
+		if former != nil {
+			if former == a.keys {
+				return a.migrateAddresses(tx)
+			}
+			return a.reseal(tx, former)
 		}
 		return meta.Put([]byte("check"), a.keys.Seal(nil, metaBucket))
 	})

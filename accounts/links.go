@@ -21,6 +21,8 @@ type link struct {
 	Used    bool      `json:"used,omitempty"`
 	// Refused: it was used elsewhere, and its owner knows.
 	Refused bool `json:"refused,omitempty"`
+	// Offer is the key of the offer whose code came with the request, and may admit a customer.
+	Offer []byte `json:"offer,omitempty"`
 }
 
 // LinkRequest asks for a link.
@@ -32,6 +34,8 @@ type LinkRequest struct {
 	Requester netip.Addr
 	// Mark is what [Accounts.MarkBrowser] gave the browser when it last logged in. It may be empty.
 	Mark string
+	// Code is a shop's link code, which admits one customer under SignupInvited. It may be empty.
+	Code string
 }
 
 // RequestLink has a link mailed to an address, if it may log in or sign up here. The answer is the
@@ -68,12 +72,16 @@ func (a *Accounts) makeLink(email string, r LinkRequest) (*Mail, error) {
 		if err != nil {
 			return err
 		}
+		l := &link{Email: email, Account: id}
+		if r.Code != "" {
+			l.Offer = a.keys.offerKey(r.Code)
+		}
 		if owner != nil {
-			email = owner.Email // never to what was typed, which may only look like it
-		} else if may, err := a.mayJoin(tx, email); err != nil || !may {
+			l.Email = owner.Email // never to what was typed, which may only look like it
+		} else if may, _, err := a.admit(tx, l); err != nil || !may {
 			return err
 		}
-		made, err = a.newLink(tx, &link{Email: email, Account: id}, r.Nonce, r.Device)
+		made, err = a.newLink(tx, l, r.Nonce, r.Device)
 		return err
 	})
 	return made, err
@@ -205,7 +213,7 @@ func (a *Accounts) useLink(tx kv.Tx, l *link, d Device) (*Session, error) {
 	// Another link may have made the account meanwhile.
 	id, owner, err := a.find(tx, l.Email)
 	if err == nil && owner == nil {
-		id, owner, err = a.join(tx, l.Email)
+		id, owner, err = a.join(tx, l)
 		if err == nil {
 			err = a.record(tx, id, Event{Kind: EventSignUp, Device: d.String()})
 		}

@@ -89,7 +89,7 @@ func readAccountID(name string) ([]byte, error) {
 // of an organisation, the first admin, or else the first member, becomes owner. Organisations without
 // another member end: the caller releases their issuers.
 func (a *Accounts) Remove(name string) (removed string, ended []string, _ error) {
-	err := a.db.Update(func(tx kv.Tx) error {
+	err := a.updateLinks(func(tx kv.Tx) error {
 		id, owner, err := a.named(tx, name)
 		if err != nil {
 			return err

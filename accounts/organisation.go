@@ -120,6 +120,9 @@ func (a *Accounts) NewOrganisation(s *Session, name string) (made *Organisation,
 		return nil, err
 	}
 	err = a.db.Update(func(tx kv.Tx) error {
+		if err := a.refuseCustomer(tx, s.account); err != nil {
+			return err
+		}
 		id, now := random(organisationBytes), a.o.Now().UTC()
 		o := &organisation{Name: name, Created: now, Members: []member{{s.account, RoleOwner, now}}}
 		if err := a.enter(tx, s.account, id); err != nil {
@@ -144,6 +147,7 @@ func (a *Accounts) enter(tx kv.Tx, account, id []byte) error {
 		return refuse(Invalid, "leave one first", "a person can be in at most %d organisations", MaxOrganisations)
 	}
 	owner.Organisations = append(owner.Organisations, id)
+	owner.Customer = false // an organisation's invitation would have admitted them in full
 	return accountsTable.put(a.keys, tx, account, owner)
 }
 

@@ -2,7 +2,6 @@ package accounts
 
 import (
 	"bytes"
-	"slices"
 
 	"mirnode/store/kv"
 )
@@ -10,7 +9,7 @@ import (
 // reseal seals everything under the present keys, after the master key was replaced. Addresses are
 // found by keyed hashes, so they move. Links and codes that wait are forgotten: people ask for new ones.
 func (a *Accounts) reseal(tx kv.Tx, former *keys) error {
-	for _, name := range slices.Concat(ofOrganisations, ofAccounts) {
+	for _, name := range resealed {
 		b := tx.Bucket([]byte(name))
 		for _, key := range keysOf(b, nil) {
 			document, err := former.Open(b.Get(key), boundTo(name, key))

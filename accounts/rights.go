@@ -51,7 +51,7 @@ func (a *Accounts) Delete(s *Session) error {
 	if err := a.Confirmed(s); err != nil {
 		return err
 	}
-	return a.db.Update(func(tx kv.Tx) error { return a.remove(tx, s.account) })
+	return a.updateLinks(func(tx kv.Tx) error { return a.remove(tx, s.account) })
 }
 
 func (a *Accounts) remove(tx kv.Tx, id []byte) error {
@@ -74,7 +74,12 @@ func (a *Accounts) remove(tx kv.Tx, id []byte) error {
 	if err != nil {
 		return err
 	}
-	err = subjectsTable.each(a.keys, tx, id, func(_ []byte, s *Subject) error { return a.unindexSubject(tx, s) })
+	err = subjectsTable.each(a.keys, tx, id, func(_ []byte, s *Subject) error {
+		if err := a.announceEnd(tx, s, ending{}); err != nil {
+			return err
+		}
+		return a.unindexSubject(tx, s)
+	})
 	if err != nil {
 		return err
 	}

@@ -41,6 +41,7 @@ func TestWhatIsStored(t *testing.T) {
 
 	n := open(t, accounts.SignupOpen)
 	useAll(n)
+	useSharing(n)
 	if err := n.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -88,6 +89,33 @@ func findPersonal(t *testing.T, name string, value any) {
 			t.Errorf("%s is %q", name, v)
 		}
 	}
+}
+
+// useSharing stores a customer's account, and links whose other end is at another node.
+func useSharing(n *node) {
+	must := func(err error) {
+		n.t.Helper()
+		if err != nil {
+			n.t.Fatal(err)
+		}
+	}
+	must(n.Close())
+	n.start(accounts.SignupInvited)
+	code, err := n.OfferSubject(accounts.Subject{Issuer: "shop", Subject: "admits", ReturnURL: "https://shop.test/"})
+	must(err)
+	r := accounts.LinkRequest{Email: "eve@example.org", Nonce: accounts.NewNonce(), Code: code}
+	must(n.RequestLink(r))
+	s, err := n.UseLink(linkIn.FindStringSubmatch((<-n.mail).Text)[1], r.Nonce, r.Device)
+	must(err)
+	for _, id := range []string{"replaced", "current"} {
+		_, err = n.AdoptSubject(s, accounts.Subject{ID: id, Issuer: "far shop", Subject: "far", Home: "peer.test"}, true)
+		must(err)
+	}
+	_, err = n.ShareSubject(s, "current", false)
+	must(err)
+	code, err = n.OfferSubject(accounts.Subject{Issuer: "shop", Subject: "held elsewhere"})
+	must(err)
+	must(n.RedeemOffer(code, "peer.test"))
 }
 
 // useAll has everything stored that can be.

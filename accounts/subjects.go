@@ -1,8 +1,8 @@
 package accounts
 
 import (
-	"bytes"
 	"cmp"
+	"crypto/sha256"
 	"encoding/base32"
 	"encoding/hex"
 	"slices"
@@ -19,7 +19,10 @@ const (
 	OfferLifetime = 7 * 24 * time.Hour
 
 	subjectPrefix = "link_"
-	offerBytes    = 10 // of a code: 80 bits, which nobody guesses
+	// A code has 16 characters. The first four name its node, and the others are 60 random bits, which
+	// can only be guessed by asking that node.
+	offerBytes                    = 10
+	offerLength, codePrefixLength = 16, 4
 )
 
 // Subject is a partner's pseudonym of a person, which the person linked to their account. It is the only
@@ -34,7 +37,18 @@ type Subject struct {
 	Expires time.Time `json:"expires"` // of that document
 	Shared  bool      `json:"shared"`  // its partner, and those of other shared ones, get the counts of all
 	Since   time.Time `json:"since"`   // when it was accepted; of an offer, when it was made
+
+	Home      string `json:"home,omitempty"`     // the partner's home, if that is another node
+	Node      string `json:"node,omitempty"`     // the person's node, if that is another node
+	WasShared bool   `json:"wasShared,omitzero"` // the person has turned sharing off
+
+	// Only an offer has the following.
+	ReturnURL string `json:"returnUrl,omitempty"` // where the person goes afterwards
+	Admitted  bool   `json:"admitted,omitzero"`   // somebody has created an account with its code
 }
+
+// peer returns the node at the other end of a link, or "" if both ends are here.
+func (s *Subject) peer() string { return cmp.Or(s.Home, s.Node) }
 
 // subjectKeys returns the keyed hashes by which a partner finds a subject: by its text, and by its ID.
 // They are the issuer's own, so that a domain's next owner inherits no link.
@@ -49,8 +63,21 @@ var crockford = base32.NewEncoding("0123456789ABCDEFGHJKMNPQRSTVWXYZ")
 
 var typedCode = strings.NewReplacer("-", "", "–", "", "—", "", "‑", "", "O", "0", "I", "1", "L", "1")
 
-func (k *keys) offerKey(code string) []byte {
-	return keyedHash(k.subject, typedCode.Replace(strings.ToUpper(strings.Join(strings.Fields(code), ""))))
+func normalCode(typed string) string {
+	return typedCode.Replace(strings.ToUpper(strings.Join(strings.Fields(typed), "")))
+}
+
+func (k *keys) offerKey(code string) []byte { return keyedHash(k.subject, normalCode(code)) }
+
+func codePrefix(node string) string {
+	hash := sha256.Sum256([]byte(node))
+	return crockford.EncodeToString(hash[:])[:codePrefixLength]
+}
+
+// CodeNames reports whether a code, as it was typed, has the form of those that a node hands out.
+func CodeNames(code, node string) bool {
+	code = normalCode(code)
+	return len(code) == offerLength && strings.HasPrefix(code, codePrefix(node))
 }
 
 // OfferSubject returns a code with which a person links the subject, and ends an earlier code for it. If
@@ -68,9 +95,10 @@ func (a *Accounts) OfferSubject(s Subject) (code string, _ error) {
 			linked.Name, linked.Signed, linked.Expires = s.Name, s.Signed, s.Expires
 			return subjectsTable.put(a.keys, tx, key, linked)
 		}
-		s.ID, s.Since = subjectPrefix+hex.EncodeToString(random(16)), a.o.Now().UTC()
 		code = crockford.EncodeToString(random(offerBytes))
-		code = code[:4] + "-" + code[4:8] + "-" + code[8:12] + "-" + code[12:]
+		code = codePrefix(a.o.Node) + "-" + code[4:8] + "-" + code[8:12] + "-" + code[12:]
+		s.ID = a.LinkID(code)
+		s.Since = a.o.Now().UTC()
 		key = a.keys.offerKey(code)
 		if err := a.forgetOffers(tx); err != nil {
 			return err
@@ -84,6 +112,11 @@ func (a *Accounts) OfferSubject(s Subject) (code string, _ error) {
 		return offeredTable.put(a.keys, tx, a.keys.subjectKey(s.Issuer, s.Subject), &key)
 	})
 	return code, err
+}
+
+// LinkID returns the ID that [Accounts.OfferSubject] has given to the link of a code.
+func (a *Accounts) LinkID(code string) string {
+	return subjectPrefix + hex.EncodeToString(keyedHash(a.keys.subject, "id "+normalCode(code))[:16])
 }
 
 func (a *Accounts) removeOffer(tx kv.Tx, s *Subject) error {
@@ -137,7 +170,8 @@ func (a *Accounts) offer(tx kv.Tx, code string) (*Subject, error) {
 	s, err := offersTable.get(a.keys, tx, a.keys.offerKey(code))
 	if err == nil && (s == nil || a.o.Now().Sub(s.Since) >= OfferLifetime) {
 		return nil, refuse(NotFound, "check the code, or ask the platform for a new one; a code works only once, "+
-			"only at the platform's node, and expires after a week", "this node does not know this code")
+			"only at the platform's node and its named peers, and expires after a week",
+			"this node does not know this code")
 	}
 	return s, err
 }
@@ -147,31 +181,51 @@ func (a *Accounts) AcceptSubject(s *Session, code string, shared bool) (linked *
 	if err := a.mayShare(s, shared); err != nil {
 		return nil, err
 	}
-	err := a.db.Update(func(tx kv.Tx) (err error) {
-		if linked, err = a.offer(tx, code); err != nil {
+	err := a.updateLinks(func(tx kv.Tx) (err error) {
+		if linked, err = a.takeOffer(tx, code); err != nil {
 			return err
 		}
-		if tx.Bucket([]byte(accountsTable)).Get(s.account) == nil {
-			return refuse(Unauthenticated, "log in", "the account was deleted")
-		}
-		if len(keysOf(tx.Bucket([]byte(subjectsTable)), s.account)) >= MaxSubjects {
-			return refuse(Forbidden, "end one of them", "you have %d links, which is the limit for an account",
-				MaxSubjects)
-		}
-		linked.Shared, linked.Since = shared, a.o.Now().UTC()
-		key := slices.Concat(s.account, random(sessionBytes))
-		if err := a.removeOffer(tx, linked); err != nil {
-			return err
-		}
-		if err := subjectsTable.put(a.keys, tx, key, linked); err != nil {
-			return err
-		}
-		if err := a.indexSubject(tx, key, linked); err != nil {
-			return err
-		}
-		return a.record(tx, s.account, Event{Kind: EventLinked, Device: s.Device, Detail: linked.Domain})
+		return a.addSubject(tx, s, linked, shared)
 	})
 	return linked, err
+}
+
+// takeOffer uses a code up, and has its partner told.
+func (a *Accounts) takeOffer(tx kv.Tx, code string) (*Subject, error) {
+	offered, err := a.offer(tx, code)
+	if err != nil {
+		return nil, err
+	}
+	if err := a.removeOffer(tx, offered); err != nil {
+		return nil, err
+	}
+	return offered, a.addNotice(tx, offered, LinkNotice{})
+}
+
+// addSubject links an offered subject to a session's account.
+func (a *Accounts) addSubject(tx kv.Tx, s *Session, offered *Subject, shared bool) error {
+	if tx.Bucket([]byte(accountsTable)).Get(s.account) == nil {
+		return refuse(Unauthenticated, "log in", "the account was deleted")
+	}
+	if len(keysOf(tx.Bucket([]byte(subjectsTable)), s.account)) >= MaxSubjects {
+		return refuse(Forbidden, "end one of them", "you have %d links, which is the limit for an account", MaxSubjects)
+	}
+	offered.Shared = shared
+	if err := a.storeSubject(tx, s.account, offered); err != nil {
+		return err
+	}
+	return a.record(tx, s.account, Event{Kind: EventLinked, Device: s.Device, Detail: offered.Domain})
+}
+
+// storeSubject turns an offer into a link.
+func (a *Accounts) storeSubject(tx kv.Tx, account []byte, s *Subject) error {
+	s.Since = a.o.Now().UTC()
+	s.ReturnURL, s.Admitted = "", false
+	key := slices.Concat(account, random(sessionBytes))
+	if err := subjectsTable.put(a.keys, tx, key, s); err != nil {
+		return err
+	}
+	return a.indexSubject(tx, key, s)
 }
 
 func (a *Accounts) mayShare(s *Session, shared bool) error {
@@ -243,7 +297,7 @@ var errNoSubject = refuse(NotFound, "it may have been ended", "you have no such 
 
 // changeSubject passes one of a session's subjects to change.
 func (a *Accounts) changeSubject(s *Session, id string, change func(tx kv.Tx, key []byte, linked *Subject) error) error {
-	return a.db.Update(func(tx kv.Tx) error {
+	return a.updateLinks(func(tx kv.Tx) error {
 		for _, key := range keysOf(tx.Bucket([]byte(subjectsTable)), s.account) {
 			linked, err := subjectsTable.get(a.keys, tx, key)
 			if err != nil {
@@ -263,6 +317,7 @@ func (a *Accounts) ShareSubject(s *Session, id string, shared bool) (changed *Su
 		return nil, err
 	}
 	err := a.changeSubject(s, id, func(tx kv.Tx, key []byte, linked *Subject) error {
+		linked.WasShared = !shared && (linked.Shared || linked.WasShared)
 		changed, linked.Shared = linked, shared
 		return subjectsTable.put(a.keys, tx, key, linked)
 	})
@@ -272,13 +327,13 @@ func (a *Accounts) ShareSubject(s *Session, id string, shared bool) (changed *Su
 // UnlinkSubject ends a link at the person's request.
 func (a *Accounts) UnlinkSubject(s *Session, id string) error {
 	return a.changeSubject(s, id, func(tx kv.Tx, key []byte, linked *Subject) error {
-		return a.unlink(tx, key, linked, s.Device)
+		return a.unlink(tx, key, linked, ending{by: s.Device})
 	})
 }
 
 // WithdrawSubject ends a link at its partner's request.
 func (a *Accounts) WithdrawSubject(issuer, id string) error {
-	return a.db.Update(func(tx kv.Tx) error {
+	return a.updateLinks(func(tx kv.Tx) error {
 		key, linked, err := a.findSubject(tx, issuer, id)
 		if err != nil {
 			return err
@@ -286,16 +341,6 @@ func (a *Accounts) WithdrawSubject(issuer, id string) error {
 		if linked == nil || linked.ID != id {
 			return errNoSubject
 		}
-		return a.unlink(tx, key, linked, "the platform")
+		return a.unlink(tx, key, linked, ending{by: byPlatform})
 	})
-}
-
-func (a *Accounts) unlink(tx kv.Tx, key []byte, s *Subject, by string) error {
-	if err := a.unindexSubject(tx, s); err != nil {
-		return err
-	}
-	if err := subjectsTable.remove(tx, key); err != nil {
-		return err
-	}
-	return a.record(tx, bytes.Clone(key[:accountBytes]), Event{Kind: EventUnlinked, Device: by, Detail: s.Domain})
 }

@@ -2758,11 +2758,11 @@ paths:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [email], additionalProperties: false, properties: {email: {type: string, maxLength: 254}}}
+            schema: {type: object, required: [email], additionalProperties: false, properties: {email: {type: string, maxLength: 254}, code: {type: string, description: 'A link code of one of this node''s partners. It admits one customer where sign-up needs an invitation.'}}}
             examples:
               one: {value: {email: name@example.org}}
           application/x-www-form-urlencoded:
-            schema: {type: object, required: [email], additionalProperties: false, properties: {email: {type: string, maxLength: 254}}}
+            schema: {type: object, required: [email], additionalProperties: false, properties: {email: {type: string, maxLength: 254}, code: {type: string, description: 'A link code of one of this node''s partners. It admits one customer where sign-up needs an invitation.'}}}
       responses:
         '200':
           description: The same as 202, but as a page, because the request came from a form.
@@ -4714,7 +4714,8 @@ paths:
       summary: Invite a person to link your subject
       description: |
         Needs the scope `history`. Show the code only to that person. The code can be used once,
-        within seven days, and only at this node. It replaces any earlier code. The node signs the
+        within seven days, at this node or one of its named peers.
+        It replaces any earlier code. The node signs the
         link with the key that signs your events. If you sign your claims yourself, send `link`.
       security: [{ApiKey: []}, {Session: []}]
       requestBody:
@@ -5237,8 +5238,14 @@ paths:
       summary: Show the page on which a person enters a platform's link code
       parameters:
         - {name: code, in: query, description: 'The code. Opening the page does not accept it.', schema: {type: string}}
+        - {name: node, in: query, description: 'The named peer at which the person has their account.', schema: {type: string}}
       responses:
         <<: *pageRefusals
+        '303':
+          description: The browser is redirected to the same page at `node`.
+          headers:
+            Location: {description: The page at that node., schema: {type: string}}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
         '200':
           description: The page.
           headers: *requestId
@@ -5516,7 +5523,8 @@ paths:
         Only named peers can use this route. `request` is a JSON object with `from`, `to`, `time`,
         `link`, `before` (a sequence number, or 0) and `limit` (1 to 200). `signature` is made with
         the key of the sender's log, and covers `mir queries 1`, a line feed and `request`. The link
-        must name the sender. The subject is not logged.
+        must name the sender, or a home whose `grant` the request also has.
+        The subject is not logged.
       requestBody:
         required: true
         content:
@@ -5532,6 +5540,32 @@ paths:
             application/json:
               schema: {type: object, required: [rows, more], additionalProperties: false, properties: {rows: {type: array, items: {$ref: '#/components/schemas/ProvenRow'}}, more: {type: boolean}}}
               examples: {one: {value: {rows: [], more: false}}}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+  /peers/links:
+    post:
+      operationId: peerLinks
+      tags: [federation]
+      summary: Ask about a link or a shared history
+      description: |
+        Only named peers can use this route. The manual's page "Shared histories" specifies its
+        actions, their signatures and their answers.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [request, signature], additionalProperties: false, properties: {request: {type: string}, signature: {type: string, description: The signature in base64}}}
+            examples: {one: {value: {request: '{"from":"other.example",…}', signature: AAAA}}}
+      responses:
+        <<: *refusals
+        '200':
+          description: The answer. Its further members depend on the action.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {type: object, required: [state], properties: {state: {type: string, enum: [ok, unknown, lapsed]}}}
+              examples: {one: {value: {state: ok}}}
         '408': {$ref: '#/components/responses/SlowBody'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/UnsupportedMediaType'}
@@ -6481,6 +6515,7 @@ components:
       properties:
         subject: {$ref: '#/components/schemas/AnyCaseHash'}
         userExternalId: {type: [string, integer], description: 'Your own ID for the user, which you can send instead of `subject` if the node signs your events.'}
+        returnUrl: {type: string, description: 'For an invitation, where the person goes after accepting or declining. It must be an HTTPS address of at most 2,000 bytes, at your verified domain or a subdomain.'}
         link: {type: string, description: 'A link that your domain signed. For an invitation, you can send it instead of `subject` or `userExternalId`.'}
     History:
       type: object
@@ -6489,7 +6524,7 @@ components:
       properties:
         coverage: {$ref: '#/components/schemas/Coverage'}
         subject: {$ref: '#/components/schemas/Hash'}
-        tier: {type: integer, minimum: 0, maximum: 3, description: 'Tier 1 needs 10 events over 14 days. Tier 2 needs 50 events over 30 days, from 2 domains if the history is `linked`. Tier 3 needs 200 events over 90 days, from 3 domains. A tier is not a score.'}
+        tier: {type: integer, minimum: 0, maximum: 3, description: 'Tier 1 needs 10 events over 14 days. Tier 2 needs 50 events over 30 days. Tier 3 needs 200 events over 90 days, from 3 domains. Sharing never lowers a tier. A tier is not a score.'}
         events: {type: integer, minimum: 0}
         ignored: {type: array, items: {type: string}, description: 'The parameters that had no effect (`GET /v1/resolve` only).'}
         days: {type: integer, minimum: 0, description: The number of whole days from the first event to the last.}
@@ -6500,6 +6535,9 @@ components:
         lastLogged: {type: string, format: date-time, description: 'When the last of the events was logged.'}
         excluded: {type: integer, minimum: 1, description: 'The number of claims that do not count, because they were logged after their key had ended.'}
         blocked: {$ref: '#/components/schemas/Blocks'}
+        sources: {type: array, description: The domains whose counts another node has signed., items: {type: object, required: [domain, home], additionalProperties: false, properties: {domain: {type: string}, home: {type: string}, vouchedOnly: {type: boolean, description: 'Whether `home` is also `vouchedBy`, so that no second node backs the counts.'}}}}
+        vouchedBy: {type: string, description: The node which says that the subjects of a linked history are one person.}
+        unanswered: {type: array, description: 'The nodes whose part is missing. The counts and the tier may then be too low.', items: {type: object, required: [node, why], additionalProperties: false, properties: {node: {type: string}, why: {type: string}}}}
         counts: {type: array, items: {type: object, required: [domain, type, events], additionalProperties: false, properties: {domain: {type: string}, type: {type: string}, events: {type: integer, minimum: 0}}}}
     LinkStatus:
       type: object
@@ -6511,6 +6549,8 @@ components:
         id: {type: string}
         renewBy: {type: string, format: date-time, description: When your signature expires. Send a new invitation before then.}
         code: {type: string}
+        reference: {type: string, description: 'The name of the invitation and its link in the events `link.accepted` and `link.ended`.'}
+        warning: {type: string, description: Why some people will not be able to use the code.}
         url: {type: string, description: The URL at which the person enters the code.}
         expiresAt: {type: string, format: date-time, description: When the code expires.}
     Link:
@@ -6525,6 +6565,7 @@ components:
         shared: {type: boolean, description: Whether the link is shared. The partner of a shared link gets the counts from all of the person's shared links.}
         since: {type: string, format: date-time}
         renewBy: {type: string, format: date-time, description: Other nodes answer queries about the link until this time.}
+        home: {type: string, description: 'The partner''s home, if that is another node. `renewBy` then does not show renewals.'}
     AuditRow:
       type: object
       required: ['@timestamp', ecs, event]
@@ -6566,6 +6607,7 @@ components:
         name: {type: string, description: The name that the issuer gave itself.}
         domain: {type: string, description: The domain that the issuer had verified.}
         about: {type: string, description: 'The domain of the subject.'}
+        via: {type: string, description: 'The partner''s home, if it passed the question on to `node`. `subject` is then the link''s reference.'}
         subject: {$ref: '#/components/schemas/Hash'}
         answer: {type: string, enum: [claims, history, linked-history, nothing, refused]}
         row: {type: string, description: 'The JSON of an AuditRow, byte for byte.'}
@@ -6586,10 +6628,10 @@ components:
       additionalProperties: false
       properties:
         id: {type: string}
-        type: {type: string, description: '`claim.logged`, `key.published`, `assertion.logged`, `assertion.disputed`, `assertion.revoked`, `signing-key.added`, `signing-key.endorsed`, `signing-key.unanchored`, `signing-key.revoked`, `issuer.namesake`, `domain.failing`, `domain.lost`, `erasure.requested`, `log.forked`, `webhook.failing`, `webhook.disabled`, `feed.test` or `feed.gap`. More types may be added.'}
+        type: {type: string, description: '`claim.logged`, `key.published`, `assertion.logged`, `assertion.disputed`, `assertion.revoked`, `signing-key.added`, `signing-key.endorsed`, `signing-key.unanchored`, `signing-key.revoked`, `issuer.namesake`, `domain.failing`, `domain.lost`, `erasure.requested`, `link.accepted`, `link.ended`, `log.forked`, `webhook.failing`, `webhook.disabled`, `feed.test` or `feed.gap`. More types may be added.'}
         timestamp: {type: string, format: date-time}
         alert: {type: boolean}
-        data: {type: object, additionalProperties: false, properties: {domain: {type: string}, keyFingerprint: {type: string}, seenBy: {type: string}, claimId: {type: string}, type: {type: string}, subject: {type: string}, assertionId: {type: string}, issuerId: {type: string}, artifactHash: {type: string}, yourAssertionId: {type: string}, endorsedBy: {type: string}, erasureId: {type: string}, origin: {type: string}, webhookId: {type: string}, error: {type: string}}}
+        data: {type: object, additionalProperties: false, properties: {domain: {type: string}, keyFingerprint: {type: string}, seenBy: {type: string}, claimId: {type: string}, type: {type: string}, subject: {type: string}, assertionId: {type: string}, issuerId: {type: string}, artifactHash: {type: string}, yourAssertionId: {type: string}, endorsedBy: {type: string}, erasureId: {type: string}, reference: {type: string}, origin: {type: string}, webhookId: {type: string}, error: {type: string}}}
     Attention:
       type: object
       required: [items, more, asOf]
@@ -7263,8 +7305,8 @@ components:
         staleHomes: {type: array, maxItems: 100, items: {type: string}, description: 'The home nodes of issuers in this answer, if their logs have been set aside'}
     CoverageReason:
       type: string
-      enum: [behind, fork, held-back, missing-log]
-      description: 'Why a log counts as missing: the node has fewer entries than the log has signed for, the log has an unresolved fork, a record of an issuer is held back, or the node has never held all of the log'
+      enum: [behind, damaged, fork, held-back, missing-log, unanswered]
+      description: 'Why a log counts as missing: the node has fewer entries than the log has signed for, the log has an unresolved fork, a record of an issuer is held back, or the node has never held all of the log. `damaged` belongs to no log, and means that a record on the disk of the node cannot be read. `unanswered` means that a shared history lacks the counts of another node.'
     CoverageDetails:
       type: object
       required: [time, staleAfterSeconds, coverage, logs]

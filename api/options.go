@@ -26,6 +26,7 @@ import (
 	"mirnode/internal/moderation/withholding"
 	"mirnode/internal/rules/partner"
 	"mirnode/internal/rules/private"
+	"mirnode/internal/rules/sharing"
 	"mirnode/internal/trust/declaration"
 	"mirnode/internal/trust/keyhistory"
 	"mirnode/internal/trust/keystatus"
@@ -110,6 +111,8 @@ type Options struct {
 	// node without a domain.
 	Queries *history.Queries
 	Feed    *feed.Feed
+	// Sharing exchanges histories with other nodes; nil: people share only among this node's partners.
+	Sharing *sharing.Exchange
 	// Blocks has the domains and issuers that the operator has blocked; nil: there are none.
 	Blocks *block.List
 	// Declarations checks and keeps declarations; nil: the node accepts and lists none.

@@ -18,7 +18,7 @@ var needsTheLeader = map[string][]string{
 	"it writes":     {"POST /declarations/:kind", "POST /hint", "POST /witness/add-checkpoint"},
 	"it asks peers": {"GET /erasures/:erasureId"},
 	"only the leader's memory has the latest rows of the index": {"GET /log/index/keys"},
-	"it needs the access log or the feed":                       {"POST /peers/queries", "GET /issuers/:issuerId/alerts"},
+	"it needs the access log or the feed":                       {"POST /peers/queries", "POST /peers/links", "GET /issuers/:issuerId/alerts"},
 	"it shows what only the leader knows of a hosted issuer":    {"GET /portal/dns"},
 	"it belongs to logging in": {
 		"GET /login", "GET /link", "GET /auth/link", "GET /auth/ui/:file", "GET /account", "GET /account/queries",

@@ -12,6 +12,7 @@ import (
 	"mirnode/internal/rules/partner"
 	"mirnode/internal/rules/personal"
 	"mirnode/internal/rules/savedproof"
+	"mirnode/internal/rules/sharing"
 	"mirnode/internal/rules/verdict"
 	"mirnode/protocol"
 )
@@ -30,6 +31,7 @@ type rules struct {
 	events    *partner.Events
 	links     *partner.Links
 	histories *partner.Histories
+	sharing   *sharing.Exchange
 
 	organisations *organisation.Rules
 	people        *personal.Data
@@ -84,17 +86,9 @@ func (a *API) buildRules(has optional) (r rules) {
 		Node: o.Domain, Network: o.Origin.Network, Accounts: o.Accounts, Queries: o.Queries, Events: r.events,
 		Now: o.Now,
 	}
-	var counter history.Counter = o.Store
-	if o.KeyHistory != nil {
-		counter = o.KeyHistory
-	}
-	if o.Partial != nil {
-		counter = o.Partial
-	}
-	counter = o.Private.Counter(counter)
+	r.sharing = cmp.Or(o.Sharing, localSharing(o))
 	r.histories = &partner.Histories{
-		Counter: counter, Standing: o.Hosted, Events: r.events, Audit: o.Audit,
-		Accounts: o.Accounts, AccountsSealed: o.AccountsSealed, Blocks: o.Blocks,
+		Sharing: r.sharing, Standing: o.Hosted, Events: r.events, Audit: o.Audit, AccountsSealed: o.AccountsSealed,
 	}
 
 	r.organisations = &organisation.Rules{Accounts: o.Accounts, Hosted: o.Hosted, Logger: o.Logger, Now: o.Now}
@@ -104,8 +98,22 @@ func (a *API) buildRules(has optional) (r rules) {
 	r.organisations.Keys = has.signingKeys
 	r.organisations.Directory, r.organisations.Assertions = o.Issuers, has.typed
 	r.people = &personal.Data{
-		Accounts: o.Accounts, Counter: counter, Organisations: r.organisations, Audit: o.Audit, Queries: o.Queries,
-		Private: o.Private,
+		Accounts: o.Accounts, Sharing: r.sharing, Organisations: r.organisations, Audit: o.Audit, Private: o.Private,
 	}
 	return r
+}
+
+// localSharing returns the exchange for a program that has not set Options.Sharing.
+func localSharing(o *Options) *sharing.Exchange {
+	var counter history.Counter = o.Store
+	if o.KeyHistory != nil {
+		counter = o.KeyHistory
+	}
+	if o.Partial != nil {
+		counter = o.Partial
+	}
+	return &sharing.Exchange{
+		Accounts: o.Accounts, Queries: o.Queries, Counter: o.Private.Counter(counter), Issuers: o.Issuers,
+		Blocks: o.Blocks,
+	}
 }

@@ -110,10 +110,11 @@ func (a *API) build() []wire.Route {
 	histories := &historyapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit,
 		Histories: rules.histories, Links: rules.links, People: rules.people, Accounts: o.Accounts, Queries: o.Queries,
+		Sharing: rules.sharing,
 	}
 	people := &accountapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit,
-		Accounts: o.Accounts, People: rules.people, Organisations: rules.organisations,
+		Accounts: o.Accounts, People: rules.people, Organisations: rules.organisations, Sharing: rules.sharing,
 	}
 	teams := &teamapi.API{Wire: a.wire, Auth: a.auth, Limit: a.limit, Organisations: rules.organisations}
 

@@ -55,6 +55,8 @@ type FeedData struct {
 	EndorsedBy string `json:"endorsedBy,omitempty"` // the key that endorsed the one in Fingerprint
 	ErasureID  string `json:"erasureId,omitempty"`  // the request that the key in Fingerprint signed
 
+	Reference string `json:"reference,omitempty"` // of a link, as in [LinkStatus]
+
 	Origin string `json:"origin,omitempty"` // the log that forked
 
 	Webhook string `json:"webhookId,omitempty"` // that is failing, or was disabled

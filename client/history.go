@@ -6,11 +6,23 @@ import (
 	"time"
 )
 
+// The types of a feed's events about links. They have [FeedData.Reference].
+const (
+	FeedLinkAccepted = "link.accepted"
+	FeedLinkEnded    = "link.ended"
+)
+
+// ReasonUnanswered is among the [Coverage.Reasons] of a history that has [History.Unanswered].
+const ReasonUnanswered = "unanswered"
+
 // Person names one of a partner's users, by one of the fields.
 type Person struct {
 	Subject string `json:"subject,omitempty"`
 	User    string `json:"userExternalId,omitempty"` // for a partner whose events the node signs
 	Link    string `json:"link,omitempty"`           // for Invite alone: a protocol.Link that the domain signed
+	// ReturnURL is only for Invite. The person goes there after accepting or declining. It must be an
+	// HTTPS address at the partner's verified domain, or at a subdomain.
+	ReturnURL string `json:"returnUrl,omitempty"`
 }
 
 // History is how much a subject did. It is no score.
@@ -33,6 +45,13 @@ type History struct {
 	Excluded uint64 `json:"excluded,omitzero"`
 	// Blocked has the blocks because of which this node lacks claims that might have counted.
 	Blocked []Block `json:"blocked,omitempty"`
+	// VouchedBy is the node which says that the subjects of a linked history are one person.
+	VouchedBy string `json:"vouchedBy,omitempty"`
+	// Sources has the domains that the answering node did not count itself, sorted by domain and home.
+	Sources []HistorySource `json:"sources,omitempty"`
+	// Unanswered has the nodes because of which shared counts may be missing. The counts and the tier
+	// are then lower bounds.
+	Unanswered []Unanswered `json:"unanswered,omitempty"`
 
 	Coverage *Coverage `json:"coverage,omitempty"` // which logs the answer draws on; nil if the node does not say
 }
@@ -42,6 +61,14 @@ type HistoryCount struct {
 	Domain string `json:"domain"`
 	Type   string `json:"type"`
 	Events uint64 `json:"events"`
+}
+
+// HistorySource says which other node has signed the counts of a domain.
+type HistorySource struct {
+	Domain string `json:"domain"`
+	Home   string `json:"home"`
+	// VouchedOnly is set if Home is also [History.VouchedBy], so that no second node backs the counts.
+	VouchedOnly bool `json:"vouchedOnly,omitzero"`
 }
 
 // History returns a person's history. It needs the scope history, and the person can see that it
@@ -57,11 +84,15 @@ type LinkStatus struct {
 	Linked  bool      `json:"linked"`
 	ID      string    `json:"id,omitempty"`
 	RenewBy time.Time `json:"renewBy,omitzero"` // when the partner's signature ends
+	// Reference names a new invitation, and the link that it becomes, in the partner's feed.
+	Reference string `json:"reference,omitempty"`
 
 	// Of a new invitation: the person enters Code at URL.
 	Code    string    `json:"code,omitempty"`
 	URL     string    `json:"url,omitempty"`
 	Expires time.Time `json:"expiresAt,omitzero"`
+	// Warning says why some people will not be able to use the code.
+	Warning string `json:"warning,omitempty"`
 }
 
 // Invite returns a code with which a person links a subject to their account. If the subject is
@@ -90,6 +121,8 @@ type Link struct {
 	Shared  bool      `json:"shared"` // partners of shared links get the counts of all shared ones
 	Since   time.Time `json:"since,omitzero"`
 	RenewBy time.Time `json:"renewBy"` // other nodes answer about it until then
+	// Home is the partner's home, if that is another node. RenewBy then does not show renewals.
+	Home string `json:"home,omitempty"`
 }
 
 // Queries is a page of who asked about a person's subjects, newest first.
@@ -111,10 +144,12 @@ type Query struct {
 	About   string    `json:"about"`            // the domain of the subject
 	Subject string    `json:"subject"`
 	Answer  string    `json:"answer"` // claims, history, linked-history, nothing or refused
+	// Via is the partner's home, if it passed the question on to Node. Subject is then the link's reference.
+	Via string `json:"via,omitempty"`
 	ProvenRow
 }
 
-// Unanswered is a node that did not say who asked there.
+// Unanswered is a node that did not supply its part of a history, or of a list of queries.
 type Unanswered struct {
 	Node  string `json:"node"`
 	About string `json:"about,omitempty"` // the domain of one link; "": all links

@@ -26,7 +26,7 @@ var types = []string{
 	client.FeedClaim, client.FeedAssertion, client.FeedDispute, client.FeedKey, client.FeedFork,
 	client.FeedWebhookFailing, client.FeedWebhookDisabled, client.FeedNamesake,
 	client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyEndorsed, client.FeedKeyUnanchored,
-	client.FeedAssertionRevoked, client.FeedErasure,
+	client.FeedAssertionRevoked, client.FeedErasure, client.FeedLinkAccepted, client.FeedLinkEnded,
 	client.FeedDomainFailing, client.FeedDomainLost,
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/trust/peercall"
 	"mirnode/store"
 )
 
@@ -24,18 +25,30 @@ type Counter interface {
 type Link struct {
 	Domain, Subject string
 	Signed          string // the domain's protocol.Link
+
+	// The remaining fields tell [Queries.About] where to look.
+
+	// Grant lets this node use a link that was signed for the shop's home; nil if that is this node.
+	Grant *peercall.Statement
+	// OnlyAt is the only node that may be asked about the subject; "" if all may be.
+	OnlyAt string
+	// SharedOnly selects only this node's rows in which Domain received a shared history.
+	SharedOnly bool
+	// After and Before bound the times of this node's rows, unless they are zero.
+	After, Before time.Time
 }
 
 // Summarise returns the history of a subject. shared has the links that the person shares with who
 // asks, that of the subject among them. If they are several, the history is of all of them, each
 // with the claims of its own domain alone: else a domain could link a stranger's subject, and lend
-// its history.
+// its history. Sharing never lowers the tier that the subject has by itself.
 func Summarise(ctx context.Context, counter Counter, subject string, shared []Link) (*client.History, error) {
 	h := &client.History{Subject: subject, Linked: len(shared) > 1}
 	if !h.Linked {
 		shared = []Link{{Subject: subject}}
 	}
 	var all []store.Count
+	var alone client.History
 	for i, link := range shared {
 		if slices.ContainsFunc(shared[:i], func(l Link) bool { return l.Domain == link.Domain && l.Subject == link.Subject }) {
 			continue // two issuers of one domain
@@ -43,6 +56,10 @@ func Summarise(ctx context.Context, counter Counter, subject string, shared []Li
 		counts, err := counter.Counts(ctx, link.Subject)
 		if err != nil {
 			return nil, err
+		}
+		if h.Linked && link.Subject == subject {
+			alone = client.History{}
+			measure(&alone, counts.Counts)
 		}
 		all = append(all, slices.DeleteFunc(counts.Counts, func(c store.Count) bool {
 			return h.Linked && c.Domain != link.Domain
@@ -53,14 +70,20 @@ func Summarise(ctx context.Context, counter Counter, subject string, shared []Li
 			}
 		}
 	}
-	domains := sum(h, all)
-	h.Days = int((h.LastSeen.Unix() - h.FirstSeen.Unix()) / int64(day.Seconds())) // a Duration ends at 292 years
-	h.Tier = tier(h, domains)
+	measure(h, all)
+	h.Tier = max(h.Tier, alone.Tier)
 	if h.Linked { // an exact time would lead to the public claim, and so to the other subject
 		h.FirstSeen, h.LastSeen = h.FirstSeen.Truncate(day), h.LastSeen.Truncate(day)
 		h.FirstLogged, h.LastLogged = h.FirstLogged.Truncate(day), h.LastLogged.Truncate(day)
 	}
 	return h, nil
+}
+
+// measure fills in the counts, the span and the tier of an empty history.
+func measure(h *client.History, all []store.Count) {
+	domains := sum(h, all)
+	h.Days = int((h.LastSeen.Unix() - h.FirstSeen.Unix()) / int64(day.Seconds())) // a Duration ends at 292 years
+	h.Tier = tier(h, domains)
 }
 
 // addLogged adds the times at which a signer's claims were logged to a history.
@@ -104,7 +127,7 @@ func tier(h *client.History, domains int) int {
 	switch {
 	case h.Events >= 200 && h.Days >= 90 && domains >= 3:
 		return 3
-	case h.Events >= 50 && h.Days >= 30 && (domains >= 2 || !h.Linked):
+	case h.Events >= 50 && h.Days >= 30:
 		return 2
 	case h.Events >= 10 && h.Days >= 14:
 		return 1

@@ -15,6 +15,7 @@ import (
 	"mirnode/audit"
 	"mirnode/gossip/peers"
 	"mirnode/history"
+	"mirnode/internal/trust/peercall"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/verifier"
@@ -39,7 +40,7 @@ func TestTiers(t *testing.T) {
 		tier   int
 	}{
 		{[]uint64{0}, 0, 0}, {[]uint64{9}, 400 * day, 0}, {[]uint64{999}, 14*day - time.Second, 0}, {[]uint64{10}, 14 * day, 1},
-		{[]uint64{49}, 30 * day, 1}, {[]uint64{50}, 29 * day, 1}, {[]uint64{50}, 30 * day, 2}, {[]uint64{50, 0}, 30 * day, 1},
+		{[]uint64{49}, 30 * day, 1}, {[]uint64{50}, 29 * day, 1}, {[]uint64{50}, 30 * day, 2}, {[]uint64{50, 0}, 30 * day, 2},
 		{[]uint64{49, 1}, 30 * day, 2}, {[]uint64{999}, 400 * day, 2}, {[]uint64{199, 1, 0}, 90 * day, 2},
 		{[]uint64{197, 1, 1}, 90 * day, 2}, {[]uint64{198, 1, 1}, 89 * day, 2}, {[]uint64{198, 1, 1}, 90 * day, 3},
 	} {
@@ -170,6 +171,50 @@ func TestWhomPeersAnswer(t *testing.T) {
 			if rows != c.rows || len(seen) != c.rows {
 				t.Errorf("%s, %d a page: %d rows, %d different ones, want %d", c.name, limit, rows, len(seen), c.rows)
 			}
+		}
+	}
+}
+
+// A linked history leaves out what other domains say about the subject, which its own tier includes.
+func TestSharingNeverLowersATier(t *testing.T) {
+	first := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	held := counter{}
+	for _, domain := range []string{"shop", "courier", "bank"} {
+		held["mine"] = append(held["mine"], store.Count{Domain: domain, Claims: 70, First: first, Last: first.Add(90 * day)})
+	}
+	links := []history.Link{{Domain: "shop", Subject: "mine"}, {Domain: "new shop", Subject: "new"}}
+	if h, err := history.Summarise(t.Context(), held, "mine", links); err != nil || h.Tier != 3 {
+		t.Errorf("Summarise with a new shop = %+v, %v, want tier 3 as without it", h, err)
+	}
+}
+
+func TestAGrantPassesALinkOn(t *testing.T) {
+	const shopsHome = "shops-home.example"
+	for name, c := range map[string]struct {
+		home, key, to, user string
+		rows                int
+	}{
+		"from the shop's home":    {shopsHome, "shop", "home.example", "4711", 6},
+		"from another node":       {"home.example", "shop", "home.example", "4711", 3},
+		"with an unpublished key": {shopsHome, "x", "home.example", "4711", 3},
+		"to another node":         {shopsHome, "shop", "other.example", "4711", 3},
+		"for another subject":     {shopsHome, "shop", "home.example", "4712", 3},
+	} {
+		p := newPair(t) // in which every domain publishes the key "shop"
+		p.link.Node = shopsHome
+		signed, err := p.link.Sign(keyOf(p.signer))
+		if err != nil {
+			t.Fatal(err)
+		}
+		signer := peercall.Channel{Node: c.home, Network: protocol.Production, Key: keyOf(c.key), Now: time.Now}
+		grant, err := signer.Sign(peercall.GrantPrefix,
+			&peercall.Grant{Node: c.to, Domain: p.link.Domain, Subject: protocol.Subject(p.link.Domain, c.user)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		link := history.Link{Domain: p.link.Domain, Subject: p.link.Subject, Signed: string(signed.Raw()), Grant: &grant}
+		if page, err := p.home.About(t.Context(), []history.Link{link}, "", 50); err != nil || len(page.Queries) != c.rows {
+			t.Errorf("About with a grant %s = %+v, %v, want %d rows", name, page, err, c.rows)
 		}
 	}
 }

@@ -2,15 +2,13 @@ package history
 
 import (
 	"context"
-	"crypto/ed25519"
-	"encoding/json"
 	"errors"
 	"net/http"
 	"time"
 
 	"mirnode/client"
 	"mirnode/gossip/peers"
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/trust/peercall"
 	"mirnode/protocol"
 )
 
@@ -22,11 +20,9 @@ const (
 
 	peerTime    = 5 * time.Second // for all answers about one page
 	maxRowBytes = 8 << 10         // of a row with its proof
-	// maxSkew bounds the age of a request, and how far the two clocks may differ.
-	maxSkew = 5 * time.Minute
-	// signedPrefix begins what is signed. No checkpoint and no statement begins like this.
-	signedPrefix = "mir queries 1\n"
 )
+
+var route = peercall.Route{Path: PeerPath, Prefix: "mir queries 1\n"}
 
 // Peers are the other nodes. Its methods are safe for concurrent use.
 type Peers interface {
@@ -36,25 +32,20 @@ type Peers interface {
 	Post(ctx context.Context, p peers.Peer, path, contentType string, body []byte, limit int64) ([]byte, error)
 }
 
-// signedRequest is the body of a request to a peer.
-type signedRequest struct {
-	Request   string `json:"request"`   // the JSON of a request
-	Signature []byte `json:"signature"` // by the key of the sender's log, over signedPrefix and Request
-}
-
 type request struct {
-	From   string    `json:"from"`
-	To     string    `json:"to"`
-	Time   time.Time `json:"time"`
-	Link   string    `json:"link"`
-	Before uint64    `json:"before"`
-	Limit  int       `json:"limit"`
+	peercall.Header
+	Link   string              `json:"link"`
+	Grant  *peercall.Statement `json:"grant,omitempty"`
+	Before uint64              `json:"before"`
+	Limit  int                 `json:"limit"`
 }
 
 // ErrNotNamed means that a request is not one that a named peer sent to this node just now.
-var ErrNotNamed = errors.New("this node answers only its named peers")
+var ErrNotNamed = peercall.ErrNotNamed
 
-var errNotFound = errors.New("the peer is not admitted")
+func (q *Queries) channel() peercall.Channel {
+	return peercall.Channel{Node: q.Node, Network: q.Network, Key: q.Key, Peers: q.Peers, Verifier: q.Verifier, Now: q.Now}
+}
 
 func (q *Queries) namedPeers() (sources []*source) {
 	if q.Peers == nil {
@@ -62,37 +53,25 @@ func (q *Queries) namedPeers() (sources []*source) {
 	}
 	for _, node := range q.Peers.Named() {
 		ask := func(ctx context.Context, link Link, before uint64, limit int) (rows, error) {
-			if q.Secret != nil {
+			if link.SharedOnly {
+				return rows{}, nil
+			}
+			if q.Secret != nil && link.Grant == nil {
 				if secret, err := q.Secret(ctx, link); secret || err != nil {
 					return rows{}, err
 				}
 			}
-			return q.askPeer(ctx, request{q.Node, node, q.Now().UTC(), link.Signed, before, limit})
+			return q.askPeer(ctx, node, &request{Link: link.Signed, Grant: link.Grant, Before: before, Limit: limit})
 		}
 		sources = append(sources, &source{node: node, ask: ask})
 	}
 	return sources
 }
 
-func (q *Queries) askPeer(ctx context.Context, r request) (found rows, err error) {
-	peer, admitted := q.Peers.Peer(r.To)
-	if !admitted {
-		return found, errNotFound
-	}
-	text, err := json.Marshal(r)
-	if err != nil {
-		return found, err
-	}
-	body, err := json.Marshal(signedRequest{string(text), ed25519.Sign(q.Key, append([]byte(signedPrefix), text...))})
-	if err != nil {
-		return found, err
-	}
-	answer, err := q.Peers.Post(ctx, peer, PeerPath, "application/json", body, int64(r.Limit)*maxRowBytes)
+func (q *Queries) askPeer(ctx context.Context, node string, r *request) (found rows, err error) {
+	err = q.channel().Call(ctx, route, node, r, &found, int64(r.Limit)*maxRowBytes)
 	if status, ok := errors.AsType[*peers.StatusError](err); ok && status.Code == http.StatusBadRequest {
 		return found, Refusal(status.Message)
-	}
-	if err == nil && client.Decode(answer, &found) != nil {
-		err = client.ErrAnswer
 	}
 	return found, err
 }
@@ -114,30 +93,44 @@ func explain(err error) string {
 // Answer returns the answer to a peer's request, for JSON. peer is the sender, once that is certain.
 // Errors: ErrNotNamed, a Refusal, a *protocol.Error, and those that mean "not now".
 func (q *Queries) Answer(ctx context.Context, body []byte) (peer string, answer any, err error) {
-	var signed signedRequest
 	var r request
-	if strictjson.Unmarshal(body, &signed) != nil || json.Unmarshal([]byte(signed.Request), &r) != nil ||
-		r.Limit < 1 || r.Limit > MaxQueries {
-		return "", nil, Refusal("this is not a signed request from a node")
+	err = q.channel().Receive(route, body, &r)
+	if errors.Is(err, peercall.ErrMalformed) || r.Limit < 1 || r.Limit > MaxQueries {
+		return "", nil, Refusal(peercall.ErrMalformed.Error())
 	}
-	if q.Peers == nil {
-		return "", nil, ErrNotNamed
-	}
-	sender, admitted := q.Peers.Peer(r.From)
-	if !admitted || !sender.Configured || r.To != q.Node || q.Now().Sub(r.Time).Abs() > maxSkew ||
-		!ed25519.Verify(sender.LogKey, []byte(signedPrefix+signed.Request), signed.Signature) {
-		return "", nil, ErrNotNamed
+	if err != nil {
+		return "", nil, err
 	}
 	link, err := protocol.ParseLink([]byte(r.Link))
 	if err == nil {
-		err = q.CheckLink(ctx, link, sender.Domain)
+		err = q.checkSender(ctx, link, &r)
 	}
 	if _, silent := errors.AsType[*protocol.UnreachableError](err); silent { // the person's other links go on
 		err = Refusal("the keys of " + link.Domain + " cannot be looked up now")
 	}
 	if err != nil {
-		return sender.Domain, nil, err
+		return r.From, nil, err
 	}
-	answer, err = q.local(ctx, Link{Domain: link.Domain, Subject: link.Subject}, r.Before, r.Limit)
-	return sender.Domain, answer, err
+	answer, err = q.rowsFor(ctx, r.From, Link{Domain: link.Domain, Subject: link.Subject}, r.Before, r.Limit)
+	return r.From, answer, err
+}
+
+// checkSender verifies that a link is for the sender of a request, or for a home that has granted
+// it to the sender.
+func (q *Queries) checkSender(ctx context.Context, link *protocol.Link, r *request) error {
+	if r.Grant == nil {
+		return q.CheckLink(ctx, link, r.From)
+	}
+	if err := q.CheckLink(ctx, link, link.Node); err != nil {
+		return err
+	}
+	var grant peercall.Grant
+	ofLink := r.Grant.Decode(&grant) == nil && grant.Domain == link.Domain && grant.Subject == link.Subject
+	if !ofLink || grant.Home != link.Node || grant.Node != r.From {
+		return Refusal(link.Node + " has not granted this link to " + r.From)
+	}
+	if q.channel().Verify(ctx, peercall.GrantPrefix, *r.Grant, &grant) != nil {
+		return Refusal("the grant of " + link.Node + " cannot be verified")
+	}
+	return nil
 }

@@ -24,7 +24,8 @@ const MaxQueries = 200
 // note is in every page, since people would take an empty one for "nobody looked".
 const note = "This lists look-ups with an API key. Claims are public: whoever knows a subject can look it up " +
 	"without a key, or at a node that is not named here, and nobody can tell who that was. Private events are " +
-	"the exception: other partners can count them only with an API key at this node."
+	"the exception: other partners can count them only with an API key at their platform's node, or if you " +
+	"share them."
 
 // ErrCursor means that a cursor is not one of Queries.About.
 var ErrCursor = errors.New("the cursor does not belong to this list")
@@ -57,6 +58,16 @@ type Queries struct {
 // CheckLink verifies a link that is to be for a node. The error is a Refusal, or means that there is no
 // verdict now.
 func (q *Queries) CheckLink(ctx context.Context, link *protocol.Link, node string) error {
+	if err := q.VerifyLink(ctx, link, node); err != nil {
+		return err
+	}
+	_, err := q.owns(ctx, link.Domain, link.Subject)
+	return err
+}
+
+// VerifyLink checks a link's node, expiry and signature, but not whether its domain owns the subject.
+// The errors are those of [Queries.CheckLink].
+func (q *Queries) VerifyLink(ctx context.Context, link *protocol.Link, node string) error {
 	switch {
 	case link.Node != node || link.Network() != q.Network:
 		return Refusal(fmt.Sprintf("the link is for %s of the network %s, not for %s of %s",
@@ -67,9 +78,6 @@ func (q *Queries) CheckLink(ctx context.Context, link *protocol.Link, node strin
 	verdict, err := q.Verifier.VerifyStatement(ctx, link)
 	if err == nil && !verdict.Accepted() {
 		return Refusal("the link is not valid: " + verdict.Reason)
-	}
-	if err == nil {
-		_, err = q.owns(ctx, link.Domain, link.Subject)
 	}
 	return err
 }
@@ -90,19 +98,34 @@ type rows struct {
 	More bool               `json:"more"`
 }
 
-// local returns this node's rows about a subject before a sequence, or 0 for the newest. While no claim
-// shows whose the subject is, it returns those of the link's own domain alone.
-func (q *Queries) local(ctx context.Context, link Link, before uint64, limit int) (found rows, err error) {
-	owned, err := q.owns(ctx, link.Domain, link.Subject)
-	if err != nil {
-		return found, err
-	}
-	query := audit.Query{Of: []string{link.Subject}, Newest: true, From: before, Proofs: true}
-	if !owned {
-		query.Match = func(text []byte) bool {
-			var row client.AuditRow
-			return json.Unmarshal(text, &row) == nil && row.MIR.Domain == link.Domain
+func (q *Queries) local(ctx context.Context, link Link, before uint64, limit int) (rows, error) {
+	return q.rowsFor(ctx, q.Node, link, before, limit)
+}
+
+// rowsFor returns this node's rows about a subject before a sequence, or 0 for the newest. While no
+// claim shows whose the subject is, it returns only those of the link's own domain. It leaves out the
+// questions that the reading node has logged itself.
+func (q *Queries) rowsFor(
+	ctx context.Context, reader string, link Link, before uint64, limit int,
+) (found rows, err error) {
+	owned := false
+	if !link.SharedOnly {
+		if owned, err = q.owns(ctx, link.Domain, link.Subject); err != nil {
+			return found, err
 		}
+	}
+	query := audit.Query{
+		Of: []string{link.Subject}, Newest: true, From: before, After: link.After, Before: link.Before, Proofs: true,
+	}
+	query.Match = func(text []byte) bool {
+		var row client.AuditRow
+		if json.Unmarshal(text, &row) != nil || row.MIR.Peer == reader {
+			return false
+		}
+		if link.SharedOnly && row.MIR.Answer != audit.AnswerLinkedHistory {
+			return false
+		}
+		return owned || row.MIR.Domain == link.Domain
 	}
 	_ = q.Log.Sync(ctx) // while the disk is full, what it has is still shown
 	for found.More = true; found.More && len(found.Rows) < limit; {
@@ -177,6 +200,9 @@ func newest(sources []*source) (best *source) {
 // read asks for each link in a request of its own, so that no message names two subjects of a person.
 func (s *source) read(ctx context.Context, links []Link, before uint64, limit int) {
 	for _, link := range links {
+		if link.OnlyAt != "" && link.OnlyAt != s.node {
+			continue
+		}
 		found, err := s.ask(ctx, link, before, limit)
 		if err == nil {
 			err = s.add(link, found, limit)
@@ -198,9 +224,13 @@ func (s *source) add(link Link, found rows, limit int) error {
 		if err != nil || row.MIR.Subject != link.Subject || row.Observer.Name != s.node {
 			return client.ErrAnswer
 		}
+		via := ""
+		if link.SharedOnly {
+			via = row.MIR.Peer
+		}
 		queries = append(queries, sequenced{client.Query{
 			Time: row.Time, Node: s.node, Issuer: row.MIR.Issuer, Name: row.MIR.Name, Domain: row.MIR.Domain,
-			About: link.Domain, Subject: link.Subject, Answer: row.MIR.Answer, ProvenRow: proven,
+			About: link.Domain, Subject: link.Subject, Answer: row.MIR.Answer, Via: via, ProvenRow: proven,
 		}, row.Event.Sequence})
 	}
 	slices.SortFunc(queries, func(a, b sequenced) int { return cmp.Compare(b.sequence, a.sequence) })

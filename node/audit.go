@@ -14,8 +14,6 @@ import (
 	"mirnode/discovery"
 	"mirnode/events"
 	"mirnode/feed"
-	"mirnode/gossip/peers"
-	"mirnode/history"
 	"mirnode/hosted"
 	"mirnode/internal/view"
 	"mirnode/protocol"
@@ -129,15 +127,7 @@ func (p *parts) addAudit(o *api.Options) {
 			}
 			return "the access log cannot be written, so /history is refused; the node's log has the cause"
 		}})
-	if p.key != nil {
-		o.Queries = &history.Queries{
-			Node: c.Domain, Network: c.LogOrigin().Network, Key: p.key, Counter: p.subjectCounter(), Log: p.audit,
-			Verifier: p.verifier,
-			Now:      p.now, Peers: struct {
-				*peers.Registry
-				*peers.Client
-			}{p.federation.Registry(), p.peerClient},
-		}
-		o.Queries.Counter, o.Queries.Secret = p.privateEvents().Counter(o.Queries.Counter), p.keptFromPeers
+	if exchange := p.histories.exchange; exchange != nil {
+		o.Sharing, o.Queries = exchange, exchange.Queries
 	}
 }

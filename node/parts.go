@@ -76,6 +76,7 @@ type parts struct {
 	witnesses  witnesses
 	events     *events.Service
 	feed       *feed.Feed
+	histories  sharedHistories
 	monitor    *discovery.Discoverer // see publishedKeys
 
 	backupFault atomic.Pointer[error] // of the last scheduled backup
@@ -114,6 +115,7 @@ func (p *parts) rows() []view.Row {
 		{Name: "audit", Open: p.openAudit, Role: view.Leader},
 		{Name: "feed", Open: p.openMonitor, Role: view.Leader, Skip: noDomain},
 		{Name: "feed", Open: p.openFeed, Role: view.Leader, Skip: noDomain},
+		{Name: "sharing", Open: p.openHistories, Role: view.Leader, Skip: noDomain},
 		{Name: "bulletin", Open: p.openBulletin, Role: view.Leader, Skip: !p.sharing.onDatabase()},
 		{Name: "backup", Open: p.openBackups, Skip: p.config.Backup.Dir == ""},
 		{Name: "restore", Open: p.openReapplying, Role: view.Leader},

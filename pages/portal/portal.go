@@ -39,7 +39,7 @@ var templates = sync.OnceValue(func() *template.Template {
 		"sentence": sentence, "standing": words.Standing, "statement": words.StatementOf, "title": title,
 		"types": protocol.AssertionTypes, "eventTypes": protocol.CoreTypes, "scopes": hosted.Scopes,
 		"trimPrefix": strings.TrimPrefix, "join": strings.Join, "addressForms": accounts.FormsOf,
-		"phrase": words.Phrase, "hasText": words.Has,
+		"phrase": words.Phrase, "hasText": words.Has, "recordedAt": recordedAt,
 		"nameHistory": words.NameHistory, "namesakeCautions": words.NamesakeCautions,
 		"keyName": keyName, "grouped": grouped, "attentionHeadline": attentionHeadline,
 		"conflictSentence": conflictSentence, "signedAfterLoss": signedAfterLoss,

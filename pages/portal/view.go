@@ -11,6 +11,7 @@ import (
 	"mirnode/client"
 	"mirnode/hosted"
 	"mirnode/internal/rules/checklist"
+	"mirnode/internal/rules/sharing"
 	"mirnode/protocol"
 )
 
@@ -34,6 +35,17 @@ type Account struct {
 	Histories map[string][]client.HistoryCount // by the ID of a link
 	Private   map[string][]*protocol.Claim     // the newest private events, by the ID of a link
 	Events    []accounts.Event
+	// Recorded says more than Histories, and takes its place for the links that it has.
+	Recorded map[string]sharing.Recorded
+	Asked    *client.Queries // the latest questions; may be nil
+}
+
+// recordedAt returns what the platform of a link has recorded.
+func recordedAt(a Account, link string) sharing.Recorded {
+	if recorded, ok := a.Recorded[link]; ok {
+		return recorded
+	}
+	return sharing.Recorded{Counts: a.Histories[link]}
 }
 
 // Choice is an issuer that the person can act for.

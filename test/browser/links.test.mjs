@@ -14,8 +14,7 @@ test("who asked about me", async () => {
   const page = await (await newBrowser()).newPage();
   await page.goto(`/link?code=${code}`);
   await look(page, "link-code-stranger");
-  assert(!(await page.content()).includes("boots.test"), "a stranger learns whose code it is");
-  await page.getByRole("link", { name: "Log in or create an account" }).click();
+  await see(page, "boots.test invites you to link your account");
   await page.getByLabel("Email address").fill("customer@example.org");
   await press(page, "Email me a link");
   await page.goto(await nextLink("customer@example.org"));

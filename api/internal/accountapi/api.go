@@ -14,6 +14,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/internal/rules/organisation"
 	"mirnode/internal/rules/personal"
+	"mirnode/internal/rules/sharing"
 )
 
 // API has the handlers for accounts and organisations. It is safe for concurrent use.
@@ -24,5 +25,6 @@ type API struct {
 
 	Accounts      *accounts.Accounts // nil for a node without accounts
 	People        *personal.Data
+	Sharing       *sharing.Exchange
 	Organisations *organisation.Rules
 }

@@ -18,7 +18,8 @@ import (
 // requestLink is POST /auth/magic-link. The answer is the same whether the address has an account or
 // not.
 func (a *API) requestLink(c *gin.Context) error {
-	email, form, err := a.readField(c, "email")
+	var code string
+	email, form, err := a.readField(c, "email", &code)
 	r := accounts.LinkRequest{Email: email, Device: auth.Device(c), Requester: a.Wire.ClientKey(c),
 		Mark: auth.ReadCookie(c, auth.MarkCookie)}
 	if err == nil && !a.Accounts.KnowsBrowser(r) { // whose network address a stranger may share
@@ -26,6 +27,7 @@ func (a *API) requestLink(c *gin.Context) error {
 	}
 	if err == nil {
 		r.Nonce = auth.Nonce(c)
+		r.Code = codeOfLogIn(c, code)
 		err = a.Accounts.RequestLink(r)
 	}
 	switch {
@@ -42,7 +44,7 @@ func (a *API) requestLink(c *gin.Context) error {
 
 // useLink is POST /auth/magic-link/consume.
 func (a *API) useLink(c *gin.Context) error {
-	token, form, err := a.readField(c, "token")
+	token, form, err := a.readField(c, "token", nil)
 	var s *accounts.Session
 	if err == nil {
 		s, err = a.Accounts.UseLink(token, auth.ReadCookie(c, auth.BrowserCookie), auth.Device(c))
@@ -68,9 +70,10 @@ func (a *API) useLink(c *gin.Context) error {
 	return a.loggedIn(c, s)
 }
 
-// readField reads the only member of a request: JSON, or the form of a page, which wants a page as the
+// readField reads the required member of a request: JSON, or the form of a page, which wants a page as the
 // answer. curl labels JSON as a form. Requests that other sites have a browser send are refused.
-func (a *API) readField(c *gin.Context, name string) (value string, form bool, err error) {
+// Unless code is nil, the request may also have a link code.
+func (a *API) readField(c *gin.Context, name string, code *string) (value string, form bool, err error) {
 	if err := a.Auth.CrossOrigin.Check(c.Request); err != nil {
 		return "", false, wire.Refuse(http.StatusForbidden, "open /login on this node",
 			"another site sent this request")
@@ -86,10 +89,16 @@ func (a *API) readField(c *gin.Context, name string) (value string, form bool, e
 		!bytes.HasPrefix(bytes.TrimSpace(body), []byte("{"))
 	if form {
 		values, err := readForm(body)
+		if code != nil {
+			*code = values.Get("code")
+		}
 		return values.Get(name), true, err
 	}
-	err = wire.ReadShape(body, wire.AccountLimits, `{"`+name+`":"…"}`,
-		wire.Shape{{Name: name, Required: true, Take: wire.TakeText(&value)}})
+	members := wire.Shape{{Name: name, Required: true, Take: wire.TakeText(&value)}}
+	if code != nil {
+		members = append(members, wire.Slot{Name: "code", Take: wire.TakeText(code)})
+	}
+	err = wire.ReadShape(body, wire.AccountLimits, `{"`+name+`":"…"}`, members)
 	return value, false, err
 }
 

@@ -90,18 +90,21 @@ func (a *API) LogInFirst(c *gin.Context, err error) error {
 	return a.failPage(c, err)
 }
 
-// queriesPage is GET /account/queries. It waits for other nodes, which the page of the account must not.
+// queriesPage is GET /account/queries. Unlike the account's page, it asks all named peers.
 func (a *API) queriesPage(c *gin.Context) error {
 	s, err := a.Auth.Person(c, false)
 	if err != nil {
 		return a.LogInFirst(c, err)
 	}
-	page, err := a.People.WhoAsked(c.Request.Context(), s, c.Query("cursor"), wire.DefaultPage)
+	page, err := a.Sharing.WhoAsked(c.Request.Context(), s, c.Query("cursor"), wire.DefaultPage)
 	if err != nil {
 		return a.failPage(c, err)
 	}
 	return a.WritePage(c, http.StatusOK, pageQueries, page)
 }
+
+// latestQueries is how many questions the account's page shows.
+const latestQueries = 3
 
 // accountPage is GET /account. Its script fetches it again after each change.
 func (a *API) accountPage(c *gin.Context) error {
@@ -118,7 +121,10 @@ func (a *API) accountPage(c *gin.Context) error {
 	if err := errors.Join(failed[:]...); err != nil {
 		return a.failPage(c, err)
 	}
-	if view.Histories, err = a.People.Recorded(c.Request.Context(), view.Links); err != nil {
+	if view.Asked, err = a.Sharing.AskedHere(c.Request.Context(), s, latestQueries); err != nil {
+		return a.failPage(c, err)
+	}
+	if view.Recorded, err = a.Sharing.Recorded(c.Request.Context(), view.Links); err != nil {
 		return a.failPage(c, err)
 	}
 	if view.Private, err = a.People.LatestPrivate(c.Request.Context(), view.Links); err != nil {

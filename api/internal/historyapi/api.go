@@ -12,6 +12,7 @@ import (
 	"mirnode/internal/logs/coverage"
 	"mirnode/internal/rules/partner"
 	"mirnode/internal/rules/personal"
+	"mirnode/internal/rules/sharing"
 )
 
 // API has the handlers for histories and links. It is safe for concurrent use.
@@ -23,6 +24,7 @@ type API struct {
 	Histories *partner.Histories
 	Links     *partner.Links
 	People    *personal.Data
+	Sharing   *sharing.Exchange
 
 	// Each of these is nil for a node that lacks it.
 	Accounts *accounts.Accounts

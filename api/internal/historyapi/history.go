@@ -1,8 +1,11 @@
 package historyapi
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -21,7 +24,8 @@ import (
 var errByEmail = wire.BadRequest("send the subject or the userExternalId that you use for the person",
 	"people cannot be looked up by email address")
 
-// readPerson reads whom a partner asks about, from the query or the body. signed allows the member link.
+// readPerson reads whom a partner asks about, from the query or the body. signed allows the members
+// of an invitation.
 func (a *API) readPerson(c *gin.Context, signed bool) (p client.Person, err error) {
 	if wire.Reads(c.Request.Method) {
 		values, err := wire.Parameters(c, "subject", "userExternalId")
@@ -35,7 +39,8 @@ func (a *API) readPerson(c *gin.Context, signed bool) (p client.Person, err erro
 		{Name: "userExternalId", Take: takeUser(&p.User)},
 	}
 	if signed {
-		members = append(members, wire.Slot{Name: "link", Take: wire.TakeText(&p.Link)})
+		members = append(members, wire.Slot{Name: "link", Take: wire.TakeText(&p.Link)},
+			wire.Slot{Name: "returnUrl", Take: wire.TakeText(&p.ReturnURL)})
 	}
 	if _, err = wire.Parameters(c); err != nil {
 		return p, err
@@ -95,8 +100,28 @@ func (a *API) tellHistory(c *gin.Context, caller *hosted.Caller, person client.P
 		return err
 	}
 	return wire.WriteBuilt(c, http.StatusOK, func(b []byte) ([]byte, error) {
-		return how.finish(covered.Add(appendSummary(b, h)))
+		b = appendSummary(b, h)
+		if len(h.Unanswered) == 0 {
+			return how.finish(covered.Add(b))
+		}
+		b = appendMember(b[:len(b)-1], "unanswered", h.Unanswered)
+		return how.finish(append(appendMember(b, "coverage", unanswered(covered.Summary())), '}'))
 	})
+}
+
+// unanswered returns the coverage of a history that lacks another node's part.
+func unanswered(ofLogs *client.Coverage) client.Coverage {
+	c := *cmp.Or(ofLogs, &client.Coverage{})
+	c.State = client.CoveragePartial
+	c.Reasons = append(slices.Clone(c.Reasons), client.ReasonUnanswered)
+	slices.Sort(c.Reasons)
+	return c
+}
+
+// appendMember appends a comma and a member whose value has only texts, numbers and times.
+func appendMember(b []byte, name string, value any) []byte {
+	encoded, _ := strictjson.MarshalAnswer(value) // such values cannot fail
+	return fmt.Appendf(b, `,"%s":%s`, name, encoded)
 }
 
 // access is a request's row of the access log, as a [partner.Access].
@@ -129,8 +154,13 @@ func appendSummary(b []byte, h *client.History) []byte {
 		b = strconv.AppendUint(append(b, `,"excluded":`...), h.Excluded, 10)
 	}
 	if len(h.Blocked) > 0 {
-		list, _ := strictjson.MarshalAnswer(h.Blocked) // texts and times cannot fail
-		b = append(append(b, `,"blocked":`...), list...)
+		b = appendMember(b, "blocked", h.Blocked)
+	}
+	if len(h.Sources) > 0 {
+		b = appendMember(b, "sources", h.Sources)
+	}
+	if h.VouchedBy != "" {
+		b = strictjson.AppendString(append(b, `,"vouchedBy":`...), h.VouchedBy)
 	}
 	b = append(b, `,"counts":[`...)
 	for i, count := range h.Counts {
@@ -158,23 +188,31 @@ func (a *API) listQueries(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	page, err := a.People.WhoAsked(c.Request.Context(), s, values.Get("cursor"), limit)
+	page, err := a.Sharing.WhoAsked(c.Request.Context(), s, values.Get("cursor"), limit)
 	if err != nil {
 		return err
 	}
 	return wire.WriteValue(c, http.StatusOK, page)
 }
 
-// peerQueries is POST /peers/queries. Its row names the peer, and not the subject.
+// peerQueries is POST /peers/queries.
 func (a *API) peerQueries(c *gin.Context) error {
 	if a.Queries == nil {
 		return refusal.ErrNoAccessLog
 	}
+	return a.answerPeer(c, a.Queries.Answer)
+}
+
+// peerLinks is POST /peers/links.
+func (a *API) peerLinks(c *gin.Context) error { return a.answerPeer(c, a.Sharing.Answer) }
+
+// answerPeer serves a signed request. Its row names the peer, and not the subject.
+func (a *API) answerPeer(c *gin.Context, serve func(context.Context, []byte) (string, any, error)) error {
 	body, err := a.Wire.ReadBody(c)
 	if err != nil {
 		return err
 	}
-	peer, answer, err := a.Queries.Answer(c.Request.Context(), body)
+	peer, answer, err := serve(c.Request.Context(), body)
 	if auth.RowOf(c).Peer = peer; err != nil {
 		return err
 	}

@@ -72,7 +72,7 @@ func (a *API) showOffer(c *gin.Context, _ *accounts.Session) (any, error) {
 		wire.Shape{{Name: "code", Required: true, Take: wire.TakeText(&code)}}); err != nil {
 		return nil, err
 	}
-	link, err := describeLink(a.Accounts.Offer(code))
+	link, err := describeLink(a.Sharing.Offer(c.Request.Context(), code))
 	link.Since = time.Time{}
 	return link, err
 }
@@ -87,7 +87,7 @@ func (a *API) acceptLink(c *gin.Context, s *accounts.Session) (any, error) {
 	if err := a.Wire.ReadMembers(c, codeHint, members); err != nil {
 		return nil, err
 	}
-	return describeLink(a.Accounts.AcceptSubject(s, code, shared))
+	return describeLink(a.Sharing.Accept(c.Request.Context(), s, code, shared))
 }
 
 // shareLink is PATCH /links/{linkId}.

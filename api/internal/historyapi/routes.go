@@ -7,6 +7,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/audit"
 	"mirnode/history"
+	"mirnode/internal/rules/sharing"
 )
 
 // Routes returns the routes for histories, for links, and for who asked what.
@@ -22,6 +23,8 @@ func (a *API) Routes() []wire.Route {
 			Body: wire.MaxIssuerBody},
 		{Pattern: "GET /audit/queries", Handle: with(a.listQueries), Budget: logIn, Deadline: deadline},
 		{Pattern: "POST " + history.PeerPath, Handle: a.peerQueries, Budget: read, Deadline: deadline,
+			Body: history.MaxRequestBytes},
+		{Pattern: "POST " + sharing.Path, Handle: with(a.peerLinks), Budget: read, Deadline: deadline,
 			Body: history.MaxRequestBytes},
 		{Pattern: "GET /links", Handle: person(a.listLinks), Budget: logIn, Deadline: deadline, NoHead: true},
 		{Pattern: "GET /links/:linkId/events", Handle: with(a.listLinkedEvents), Budget: logIn, Deadline: deadline,

@@ -10,6 +10,7 @@ import (
 	"mirnode/history"
 	"mirnode/hosted"
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/rules/sharing"
 	"mirnode/protocol"
 )
 
@@ -33,12 +34,15 @@ func (l *Links) Invite(
 	if err != nil {
 		return client.LinkStatus{}, err
 	}
+	if err := sharing.CheckReturnURL(p.ReturnURL, link.Domain); err != nil {
+		return client.LinkStatus{}, err
+	}
 	if err := l.Queries.CheckLink(ctx, link, l.Node); err != nil {
 		return client.LinkStatus{}, err
 	}
 	code, err := l.Accounts.OfferSubject(accounts.Subject{
 		Domain: link.Domain, Subject: link.Subject, Issuer: caller.Issuer, Name: caller.Name,
-		Signed: string(link.Raw()), Expires: link.Expires,
+		Signed: string(link.Raw()), Expires: link.Expires, ReturnURL: p.ReturnURL,
 	})
 	if err != nil {
 		return client.LinkStatus{}, err
@@ -48,8 +52,21 @@ func (l *Links) Invite(
 	}
 	return client.LinkStatus{
 		Subject: link.Subject, Code: code, URL: l.Accounts.URL() + "/link?code=" + code,
-		Expires: l.Now().Add(accounts.OfferLifetime),
+		Expires: l.Now().Add(accounts.OfferLifetime), Reference: sharing.Reference(l.Accounts.LinkID(code)),
+		Warning: l.warning(),
 	}, nil
+}
+
+// warning says why a new customer could not use a code at this node, or returns "".
+func (l *Links) warning() string {
+	switch {
+	case l.Accounts.Signup() == accounts.SignupClosed:
+		return "This node does not accept new accounts, so the code works only for people who have an account " +
+			"here or at one of its named peers."
+	case !l.Accounts.MailStatus().FailingSince.IsZero():
+		return "This node cannot send email at the moment, so people may not be able to log in and use the code."
+	}
+	return ""
 }
 
 // signedLink returns the link that the partner signed itself, or else one that the node signs for
@@ -115,6 +132,7 @@ func (l *Links) status(caller *hosted.Caller, subject string) (client.LinkStatus
 	status := client.LinkStatus{Subject: subject, Linked: len(linked) > 0}
 	if status.Linked {
 		status.ID, status.RenewBy = linked[0].ID, linked[0].Expires
+		status.Reference = sharing.Reference(status.ID)
 	}
 	return status, err
 }

@@ -1,20 +1,20 @@
 // Package personal gives people what the node holds about them, and deletes it.
 //
 // Package accounts knows who a person is, and nothing about claims or the access log. This package
-// joins the three for the person alone: who asked about their subjects, what each partner has
-// recorded, the export of everything, and the deletion of an account with all that names it.
+// joins the three for the person alone: their private events, the export of everything,
+// and the deletion of an account with all that names it.
 package personal
 
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"mirnode/accounts"
 	"mirnode/audit"
 	"mirnode/client"
 	"mirnode/history"
 	"mirnode/internal/rules/private"
+	"mirnode/internal/rules/sharing"
 )
 
 // maxExported bounds the queries in an export, and its rows.
@@ -28,19 +28,10 @@ type Organisations interface {
 // Data is what the node holds about people. It is safe for concurrent use.
 type Data struct {
 	Accounts      *accounts.Accounts
-	Counter       history.Counter
+	Sharing       *sharing.Exchange
 	Organisations Organisations
-	Audit         *audit.Log       // nil: the node keeps no access log
-	Queries       *history.Queries // nil: the node cannot tell who asked
-	Private       *private.Events  // nil: the node keeps no private events
-}
-
-// LinksOf returns linked subjects as package history takes them.
-func LinksOf(subjects []accounts.Subject) (links []history.Link) {
-	for _, s := range subjects {
-		links = append(links, history.Link{Domain: s.Domain, Subject: s.Subject, Signed: s.Signed})
-	}
-	return links
+	Audit         *audit.Log      // nil: the node keeps no access log
+	Private       *private.Events // nil: the node keeps no private events
 }
 
 // DescribeLinks returns linked subjects as their person sees them.
@@ -48,35 +39,10 @@ func DescribeLinks(subjects []accounts.Subject) (links []client.Link) {
 	for _, s := range subjects {
 		links = append(links, client.Link{
 			ID: s.ID, Domain: s.Domain, Name: s.Name, Subject: s.Subject, Shared: s.Shared, Since: s.Since,
-			RenewBy: s.Expires,
+			RenewBy: s.Expires, Home: s.Home,
 		})
 	}
 	return links
-}
-
-// WhoAsked returns a page of the queries about a person's subjects. The cursor and the limit are
-// those of [history.Queries.About].
-func (d *Data) WhoAsked(ctx context.Context, s *accounts.Session, cursor string, limit int) (*client.Queries, error) {
-	subjects, err := d.Accounts.Subjects(s)
-	if err != nil || d.Queries == nil {
-		return &client.Queries{}, err
-	}
-	return d.Queries.About(ctx, LinksOf(subjects), cursor, limit)
-}
-
-// Recorded returns, by the ID of each link, how many claims the link's own domain has made about the
-// subject. Claims of other domains are left out, because any domain can name any subject.
-func (d *Data) Recorded(ctx context.Context, links []accounts.Subject) (map[string][]client.HistoryCount, error) {
-	recorded := make(map[string][]client.HistoryCount)
-	for _, link := range links {
-		h, err := history.Summarise(ctx, d.Counter, link.Subject, nil)
-		if err != nil {
-			return nil, err
-		}
-		recorded[link.ID] = slices.DeleteFunc(h.Counts,
-			func(c client.HistoryCount) bool { return c.Domain != link.Domain })
-	}
-	return recorded, nil
 }
 
 // Export is everything that the node holds about a person.
@@ -111,7 +77,7 @@ func (d *Data) Export(ctx context.Context, s *accounts.Session) (export Export, 
 func (d *Data) allQueries(ctx context.Context, s *accounts.Session) (*client.Queries, error) {
 	var earlier []client.Query
 	for cursor := ""; ; {
-		page, err := d.WhoAsked(ctx, s, cursor, history.MaxQueries)
+		page, err := d.Sharing.WhoAsked(ctx, s, cursor, history.MaxQueries)
 		if err != nil {
 			return nil, err
 		}

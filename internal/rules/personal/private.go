@@ -28,6 +28,10 @@ func (d *Data) scope(s *accounts.Session, linkID string) (private.Scope, error) 
 	if i < 0 {
 		return private.Scope{}, refusal.New(refusal.NotFound, "GET /links lists your links", "you have no such link")
 	}
+	if home := links[i].Home; home != "" {
+		return private.Scope{}, refusal.New(refusal.NotFound, "ask "+links[i].Domain+" for a copy of your events",
+			"this platform's private events stay at its home, %s", home)
+	}
 	return scopeOf(&links[i]), nil
 }
 
@@ -57,6 +61,9 @@ func (d *Data) PrivateEvent(
 func (d *Data) LatestPrivate(ctx context.Context, links []accounts.Subject) (map[string][]*protocol.Claim, error) {
 	latest := make(map[string][]*protocol.Claim)
 	for i := range links {
+		if links[i].Home != "" {
+			continue
+		}
 		claims, err := d.Private.Latest(ctx, scopeOf(&links[i]), latestShown)
 		if err != nil {
 			return nil, err

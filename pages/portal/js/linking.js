@@ -3,8 +3,8 @@ import { define, leave } from "./actions.js";
 import { ask } from "./common.js";
 
 define({
-  async "accept-link"(code) {
-    await ask("POST", "/links/accept", { code });
-    await leave("/account#linked");
+  async "accept-link"(code, data, form) {
+    await ask("POST", "/links/accept", { code, shared: data.has("shared") });
+    await leave(form.dataset.next || "/account#linked");
   },
 });

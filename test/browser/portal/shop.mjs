@@ -128,7 +128,8 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await type(customer, "Link code", code);
   await loading(customer, () => push(customer, "Continue"));
   await loading(customer, () => push(customer, "Accept"));
-  await see(customer, "1 × account.verified, 1 × transaction.completed");
+  await see(customer, "1 account verification");
+  await see(customer, "1 completed transaction");
   await enter(customer.getByText("Your latest private events"));
   assert.equal(saltOf(await save(customer, "mine.json", customer.getByRole("link", { name: /^account.verified/ }))), salt);
   mir("history", ...shop);

@@ -165,7 +165,7 @@ func (v *verification) row(q *client.Query) error {
 func describes(q *client.Query, row *client.AuditRow) bool {
 	m := &row.MIR
 	return q.Time.Equal(row.Time) && q.Node == row.Observer.Name && q.Issuer == m.Issuer && q.Name == m.Name &&
-		q.Domain == m.Domain && q.Subject == m.Subject && q.Answer == m.Answer
+		q.Domain == m.Domain && q.Subject == m.Subject && q.Answer == m.Answer && (q.Via == "" || q.Via == m.Peer)
 }
 
 func (v *verification) rootsOf(domain string) (roots *log.AuditRoots, err error) {

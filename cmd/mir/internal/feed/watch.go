@@ -19,7 +19,7 @@ func addFilterFlags(cmd *cobra.Command, q *client.FeedQuery) {
 		client.FeedClaim, client.FeedKey, client.FeedAssertion, client.FeedDispute, client.FeedFork,
 		client.FeedWebhookFailing, client.FeedWebhookDisabled, client.FeedNamesake,
 		client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyEndorsed, client.FeedKeyUnanchored,
-		client.FeedAssertionRevoked,
+		client.FeedAssertionRevoked, client.FeedLinkAccepted, client.FeedLinkEnded,
 		client.FeedErasure, client.FeedDomainFailing, client.FeedDomainLost}, ", "))
 	cmd.Flags().BoolVar(&q.Alerts, "alerts", false,
 		"only alerts: new keys, claims by unknown keys, revocations, erasures, disputes, forks and failing webhooks")
@@ -127,6 +127,8 @@ func printEvent(cmd *cobra.Command, e *client.FeedEvent) error {
 		text = d.AssertionID + ", by the key " + d.Fingerprint
 	case client.FeedErasure:
 		text = fmt.Sprintf("%s %s, by the key %s", d.Domain, d.ErasureID, d.Fingerprint)
+	case client.FeedLinkAccepted, client.FeedLinkEnded:
+		text = d.Domain + " " + d.Reference
 	case client.FeedNamesake:
 		text = d.Domain + ", verified by " + d.Issuer
 	case client.FeedDomainFailing, client.FeedDomainLost:

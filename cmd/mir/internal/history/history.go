@@ -4,7 +4,9 @@ package history
 import (
 	"errors"
 	"net/http"
+	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -55,7 +57,7 @@ func printLogged(cmd *cobra.Command, h *client.History) error {
 }
 
 func printHistory(cmd *cobra.Command, h *client.History) error {
-	cli.NoteCoverage(cmd, h.Coverage)
+	noteMissing(cmd, h)
 	cli.NoteBlocks(cmd, h.Blocked)
 	if h.Events == 0 {
 		return errors.Join(cli.Print(cmd, "no events: tier 0\n"), printLogged(cmd, h))
@@ -72,6 +74,36 @@ func printHistory(cmd *cobra.Command, h *client.History) error {
 		cli.Print(cmd, "%s over %s, from %s to %s%s: tier %d\n", cli.Plural(int(h.Events), "event"),
 			cli.Plural(h.Days, "day"), cli.FormatDate(h.FirstSeen), cli.FormatDate(h.LastSeen), shared, h.Tier),
 		printLogged(cmd, h),
+		printVoucher(cmd, h),
 		cli.Print(cmd, "\n"),
 		cli.PrintTable(cmd, "DOMAIN\tTYPE\tEVENTS", rows))
+}
+
+// noteMissing warns of the nodes and logs that the history lacks.
+func noteMissing(cmd *cobra.Command, h *client.History) {
+	for _, missing := range h.Unanswered {
+		cli.Note(cmd, "warning: this history may be incomplete because of %s: %s",
+			cli.Printable(missing.Node), cli.Printable(missing.Why))
+	}
+	if h.Coverage != nil && !slices.Equal(h.Coverage.Reasons, []string{client.ReasonUnanswered}) {
+		cli.NoteCoverage(cmd, h.Coverage)
+	}
+}
+
+// printVoucher says on whose word a linked history rests.
+func printVoucher(cmd *cobra.Command, h *client.History) error {
+	if h.VouchedBy == "" {
+		return nil
+	}
+	var domains []string
+	for _, source := range h.Sources {
+		if source.VouchedOnly {
+			domains = append(domains, source.Domain)
+		}
+	}
+	text := h.VouchedBy + " vouches that this is one person."
+	if len(domains) > 0 {
+		text += " The counts of " + strings.Join(domains, ", ") + " rest only on its word."
+	}
+	return cli.Print(cmd, "%s\n", cli.Printable(text))
 }

@@ -26,6 +26,7 @@ func NewLinkCommand() *cobra.Command {
 	}, invite)
 	invite.Flags().String("key", "", "PEM file of your domain's private key, if you sign your claims yourself")
 	invite.Flags().String("domain", "", "the domain of --key")
+	invite.Flags().String("return-url", "", "the page on your verified domain to which the user returns afterwards")
 	keyfile.AddPassphraseFileFlag(invite)
 	return cli.Group("link", "Let your users see who asks about them, and share their history", invite,
 		aboutPerson(&cobra.Command{Use: "status", Short: "Show whether a user has linked their subject"}, status),
@@ -38,11 +39,15 @@ func invite(cmd *cobra.Command, home *cli.Client, p client.Person) (err error) {
 			return err
 		}
 	}
+	p.ReturnURL = cli.Flag(cmd, "return-url")
 	return cli.Show(home, http.MethodPost, "/links", p, func(s *client.LinkStatus) error {
 		if s.Linked {
 			return printStatus(cmd, s)
 		}
-		cli.Note(cmd, "The user opens %s, or enters this code at that node. It works until %s:",
+		if s.Warning != "" {
+			cli.Note(cmd, "warning: %s", cli.Printable(s.Warning))
+		}
+		cli.Note(cmd, "The user opens %s, or enters this code at their own node. It works until %s:",
 			cli.Printable(s.URL), cli.FormatDate(s.Expires))
 		return cli.Print(cmd, "%s\n", s.Code)
 	})

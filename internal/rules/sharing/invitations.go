@@ -1,0 +1,159 @@
+package sharing
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"mirnode/accounts"
+	"mirnode/client"
+	"mirnode/internal/base/refusal"
+	"mirnode/protocol"
+)
+
+// maxReturnURL bounds a return address, in bytes.
+const maxReturnURL = 2000
+
+var linkID = regexp.MustCompile(`^link_[0-9a-f]{32}$`)
+
+// Reference returns the name of a link in feeds and access logs, which are not sealed. It reveals
+// neither the link's ID nor its subject.
+func Reference(id string) string {
+	hash := sha256.Sum256([]byte("mir link reference 1\n" + id))
+	return hex.EncodeToString(hash[:])
+}
+
+// CheckReturnURL returns a refusal unless an address is empty, or an HTTPS address at a domain or
+// one of its subdomains.
+func CheckReturnURL(address, domain string) error {
+	if address == "" {
+		return nil
+	}
+	if u, err := url.Parse(address); err == nil && u.Scheme == "https" && u.User == nil && len(address) <= maxReturnURL {
+		if host, err := protocol.ParseDomain(u.Hostname()); err == nil && strings.HasSuffix("."+host, "."+domain) {
+			return nil
+		}
+	}
+	return refusal.New(refusal.Invalid, "use an address such as https://"+domain+"/checkout",
+		"returnUrl must be an https address at %s or one of its subdomains, of at most %d bytes", domain, maxReturnURL)
+}
+
+// Nodes returns the other nodes at which a person may have their account: the named peers.
+func (e *Exchange) Nodes() []string {
+	if e.Queries == nil || e.Queries.Peers == nil {
+		return nil
+	}
+	return slices.DeleteFunc(e.Queries.Peers.Named(), func(node string) bool {
+		_, admitted := e.Queries.Peers.Peer(node)
+		return !admitted
+	})
+}
+
+// PageAt returns the address at which a person accepts a code at one of [Exchange.Nodes]. The error
+// is a refusal.
+func (e *Exchange) PageAt(ctx context.Context, node, code string) (string, error) {
+	if !slices.Contains(e.Nodes(), node) {
+		return "", refusal.New(refusal.NotFound, "choose a node from the list",
+			"this node does not share histories with that node")
+	}
+	a, err := e.call(ctx, node, request{Action: actionPages})
+	if err != nil {
+		return "", unavailable(node, err)
+	}
+	u, err := url.Parse(a.URL)
+	if err != nil || u.Host == "" || u.Scheme != "https" && (u.Scheme != "http" || !isLocalhost(u.Hostname())) {
+		return "", unavailable(node, client.ErrAnswer)
+	}
+	return u.Scheme + "://" + u.Host + "/link?code=" + url.QueryEscape(code), nil
+}
+
+func isLocalhost(host string) bool { return strings.HasSuffix("."+host, ".localhost") }
+
+func unavailable(node string, err error) error {
+	return tryLater("%s cannot be used now, because %s", node, explain(err))
+}
+
+func tryLater(format string, args ...any) error {
+	return &refusal.Error{
+		Kind: refusal.Unavailable, RetryAfter: 10 * time.Second, Hint: "try again later",
+		Message: fmt.Sprintf(format, args...),
+	}
+}
+
+// Offer returns the subject that a code would link, whether its shop is at this node or at a named
+// peer. It changes nothing. A code is a secret, so only a peer that it names is asked.
+func (e *Exchange) Offer(ctx context.Context, code string) (*accounts.Subject, error) {
+	offer, failure := e.Accounts.Offer(code)
+	if !isUnknown(failure) {
+		return offer, failure
+	}
+	for _, home := range e.Nodes() {
+		if !accounts.CodeNames(code, home) {
+			continue
+		}
+		a, err := e.call(ctx, home, request{Action: actionOffer, Code: code})
+		if err != nil {
+			failure = unavailable(home, err)
+		} else if a.State == stateOK {
+			return e.checkOffer(ctx, home, &a)
+		}
+	}
+	return nil, failure
+}
+
+// checkOffer makes sure that the domain which the person is going to read has made the offer.
+func (e *Exchange) checkOffer(ctx context.Context, home string, a *answer) (*accounts.Subject, error) {
+	link, err := protocol.ParseLink([]byte(a.Link))
+	if err != nil || !linkID.MatchString(a.ID) || CheckReturnURL(a.URL, link.Domain) != nil {
+		return nil, unavailable(home, client.ErrAnswer)
+	}
+	if e.Blocks.Blocked(a.Issuer, link.Domain) != "" {
+		return nil, refusal.New(refusal.Forbidden, "ask this node's operator", "this node has blocked %s", link.Domain)
+	}
+	shop := e.hostedShop(ctx, home, a.Issuer, link.Domain)
+	if shop == nil {
+		return nil, tryLater("this node has not yet confirmed that %s is the home of %s", home, link.Domain)
+	}
+	if err := e.Queries.VerifyLink(ctx, link, home); err != nil {
+		return nil, err
+	}
+	return &accounts.Subject{
+		ID: a.ID, Domain: link.Domain, Subject: link.Subject, Issuer: a.Issuer, Name: shop.Describe().Name,
+		Expires: link.Expires, Home: home, ReturnURL: a.URL,
+	}, nil
+}
+
+// Accept links the subject of a code to a session's account. Sharing needs a confirmed session.
+func (e *Exchange) Accept(ctx context.Context, s *accounts.Session, code string, shared bool) (*accounts.Subject, error) {
+	offer, err := e.Offer(ctx, code)
+	if err != nil {
+		return nil, err
+	}
+	if offer.Home == "" {
+		return e.Accounts.AcceptSubject(s, code, shared)
+	}
+	// This end is stored first, because the shop may ask as soon as its home has the other end. A crash
+	// in between leaves a link that counts nowhere, and that the account's page shows as inactive.
+	linked, err := e.Accounts.AdoptSubject(s, *offer, shared)
+	if err != nil {
+		return nil, err
+	}
+	a, err := e.call(context.WithoutCancel(ctx), offer.Home, request{Action: actionRedeem, Code: code})
+	switch {
+	case err != nil:
+		err = unavailable(offer.Home, err)
+	case a.State != stateOK:
+		err = refusal.New(refusal.NotFound, "ask the platform for a new code", "this code has already been used")
+	default:
+		return linked, nil
+	}
+	// If only the home's answer was lost, the notice of this step ends the link there too.
+	return nil, errors.Join(err, e.Accounts.UnlinkSubject(s, linked.ID))
+}

@@ -1,0 +1,232 @@
+package clients_test
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"mirnode/client"
+	"mirnode/cluster"
+	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/market"
+	"mirnode/internal/testkit/pgtest"
+	"mirnode/internal/testkit/testtier"
+)
+
+// street has a shop at each of three nodes. The second shop's events are private.
+type street struct {
+	*clustertest.Cluster
+	t     *testing.T
+	shops [3]*market.Shop
+}
+
+func (s *street) context() context.Context {
+	ctx, cancel := context.WithTimeout(s.t.Context(), clustertest.Patience)
+	s.t.Cleanup(cancel)
+	return ctx
+}
+
+// regular is a customer with an account at the first node, who shares 1, 2 and 4 events at the shops.
+type regular struct {
+	*street
+	*market.Customer
+	user  string
+	links [3]client.Link
+}
+
+func (s *street) newRegular(t *testing.T) *regular {
+	r := &regular{street: &street{s.In(t), t, s.shops}, user: strings.ToLower(filepath.Base(t.Name()))}
+	var err error
+	r.Customer, err = market.SignUp(r.context(), s.State().Dir, s.Node(0), r.user+"@example.org")
+	r.Must(err)
+	for i, shop := range s.shops {
+		r.Must(shop.Sell(r.context(), r.user, 1<<i))
+		r.links[i], err = r.Share(r.context(), shop, r.user)
+		r.Must(err)
+	}
+	return r
+}
+
+// counts checks the history that a shop gets, and which nodes it names as missing.
+func (r *regular) counts(shop int, want uint64, missing ...string) *client.History {
+	r.t.Helper()
+	h, err := r.shops[shop].Home.History(r.context(), client.Person{User: r.user})
+	r.Must(err)
+	var got []string
+	for _, unanswered := range h.Unanswered {
+		got = append(got, unanswered.Node)
+	}
+	partial := h.Coverage.State == client.CoveragePartial && slices.Contains(h.Coverage.Reasons, client.ReasonUnanswered)
+	if h.Events != want || !slices.Equal(got, missing) || partial != (missing != nil) {
+		r.t.Errorf("shop %d got %d events, lacking %v, with coverage %+v; want %d, lacking %v",
+			shop, h.Events, h.Unanswered, h.Coverage, want, missing)
+	}
+	return h
+}
+
+func (r *regular) seesQuestions(want ...string) {
+	r.t.Helper()
+	var page client.Queries
+	r.Must(r.Send(r.context(), "GET", "/audit/queries", nil, &page))
+	var got []string
+	for _, q := range page.Queries {
+		got = append(got, q.Domain+" "+q.Answer)
+	}
+	slices.Sort(got)
+	if !slices.Equal(got, want) || len(page.Unanswered) > 0 {
+		r.t.Errorf("who asked = %q, lacking %v; want %q", got, page.Unanswered, want)
+	}
+}
+
+func (r *regular) status(shop int) *client.LinkStatus {
+	status, err := r.shops[shop].Home.LinkStatus(r.context(), client.Person{User: r.user})
+	r.Must(err)
+	return status
+}
+
+func (r *regular) awaitEvent(shop int, typ, reference string) {
+	r.t.Helper()
+	for e, err := range r.shops[shop].Home.Watch(r.context(), client.FeedQuery{Cursor: "0", Types: []string{typ}}) {
+		if err == nil && e.Data.Reference == reference {
+			return
+		}
+	}
+	r.t.Fatalf("the feed of shop %d has no %s for %s", shop, typ, reference)
+}
+
+func (r *regular) awaitLinks(want int) {
+	r.t.Helper()
+	r.Await("the customer's node hears that the link has ended", func(ctx context.Context) error {
+		var list client.Links
+		if err := r.Send(ctx, "GET", "/links", nil, &list); err != nil || len(list.Links) == want {
+			return err
+		}
+		return fmt.Errorf("the account has %d links, want %d", len(list.Links), want)
+	})
+}
+
+func TestSharedHistory(t *testing.T) {
+	t.Parallel()
+	testtier.Scenario(t)
+	s := testSharing(t, nil)
+	t.Run("outages", func(t *testing.T) {
+		r := s.newRegular(t)
+		r.Must(r.Pause(1))
+		r.counts(2, 5, "node2.test")
+		reference := r.status(2).Reference
+		r.Must(r.Resume(1), r.Stop(2))
+		r.counts(0, 3, "node3.test")
+
+		// The link ends while its home is down, and the customer's node crashes before it can say so.
+		r.Must(r.Send(r.context(), "DELETE", "/links/"+r.links[2].ID, nil, nil))
+		r.counts(0, 3)
+		r.Must(r.Kill(0))
+		r.counts(1, 2, "node1.test")
+		r.Must(r.Start(t.Context(), 2), r.Start(t.Context(), 0))
+		r.awaitEvent(2, client.FeedLinkEnded, reference)
+	})
+}
+
+// Both the customer's node and a shop's home are on a database.
+func TestSharedHistoryOnPostgreSQL(t *testing.T) {
+	t.Parallel()
+	testtier.Scenario(t)
+	masterKey := filepath.Join(t.TempDir(), "master-key")
+	if err := os.WriteFile(masterKey, []byte(strings.Repeat("5a", 32)), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	server := pgtest.StartSingle(t)
+	var flags [3][]string
+	for i, name := range []string{"first", "second"} {
+		flags[i] = []string{"--store-url=" + server.URL(name), "--accounts-key-file=" + masterKey}
+	}
+	testSharing(t, func(i int) []string { return flags[i] })
+}
+
+func testSharing(t *testing.T, flags func(int) []string) *street {
+	s := &street{Cluster: clustertest.Start(t, cluster.Options{Nodes: 3, Accounts: true, Flags: flags}), t: t}
+	for i, visibility := range []string{client.EventsPublic, client.EventsPrivate, client.EventsPublic} {
+		s.shops[i] = &market.Shop{Domain: fmt.Sprintf("shop%d.test", i)}
+		s.Must(s.shops[i].Open(s.context(), s.State().Dir, s.Node(i), visibility))
+	}
+	first := s.newRegular(t)
+	for _, shop := range s.shops {
+		_, err := shop.AwaitHistory(s.context(), first.user)
+		s.Must(err)
+	}
+	for name, test := range map[string]func(*regular){
+		"whole": everyShopSeesAll, "unshared": sharingIsTurnedOff, "withdrawn": aShopEndsItsLink,
+		"erased": aShopErases, "deleted": theAccountIsDeleted,
+	} {
+		t.Run(name, func(t *testing.T) { test(s.newRegular(t)) })
+	}
+	return s
+}
+
+func everyShopSeesAll(r *regular) {
+	r.counts(0, 7)
+	r.counts(1, 7)
+	h := r.counts(2, 7)
+	want := []client.HistorySource{
+		{Domain: "shop0.test", Home: "node1.test", VouchedOnly: true},
+		{Domain: "shop1.test", Home: "node2.test"},
+	}
+	if h.VouchedBy != "node1.test" || !slices.Equal(h.Sources, want) {
+		r.t.Errorf("%s vouches for %+v, want node1.test and %+v", h.VouchedBy, h.Sources, want)
+	}
+	// This question goes to a node that is neither the customer's nor the subject's home.
+	_, err := r.shops[1].Home.Claims(r.context(), client.ClaimQuery{Subject: r.links[2].Subject})
+	r.Must(err)
+	r.seesQuestions("shop0.test linked-history", "shop1.test claims", "shop1.test linked-history",
+		"shop2.test linked-history")
+	r.awaitEvent(1, client.FeedLinkAccepted, r.status(1).Reference)
+	for _, node := range []int{0, 2} {
+		searchFolder(r.t, filepath.Dir(r.Node(node).LogFile), []string{r.links[1].Subject, r.user + "@example.org"})
+	}
+}
+
+func sharingIsTurnedOff(r *regular) {
+	r.Must(r.Send(r.context(), "PATCH", "/links/"+r.links[1].ID, map[string]bool{"shared": false}, nil))
+	r.counts(1, 2)
+	r.counts(2, 5)
+	r.seesQuestions("shop1.test history", "shop2.test linked-history")
+}
+
+func aShopEndsItsLink(r *regular) {
+	r.counts(2, 7)
+	r.Must(r.shops[2].Home.EndLink(r.context(), r.links[2].ID))
+	r.counts(0, 3)
+	r.counts(2, 4)
+	r.Must(r.shops[0].Home.EndLink(r.context(), r.links[0].ID))
+	r.awaitLinks(1)
+	r.seesQuestions("shop0.test linked-history", "shop2.test linked-history")
+
+	_, err := r.Share(r.context(), r.shops[2], r.user)
+	r.Must(err)
+	r.counts(2, 6)
+}
+
+func aShopErases(r *regular) {
+	r.counts(1, 7)
+	shop := r.shops[1]
+	r.Must(shop.Send(r.context(), "POST", "/issuers/"+shop.ID+"/events/erase", client.Person{User: r.user}, nil))
+	r.counts(2, 5)
+	r.awaitLinks(2)
+	r.seesQuestions("shop2.test linked-history")
+}
+
+func theAccountIsDeleted(r *regular) {
+	references := []string{r.status(0).Reference, r.status(1).Reference, r.status(2).Reference}
+	r.Must(r.Send(r.context(), "DELETE", "/auth/account", nil, nil))
+	r.counts(2, 4)
+	for shop, reference := range references {
+		r.awaitEvent(shop, client.FeedLinkEnded, reference)
+		if r.status(shop).Linked {
+			r.t.Errorf("shop %d is still linked after the account was deleted", shop)
+		}
+	}
+}
