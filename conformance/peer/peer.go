@@ -118,6 +118,7 @@ type Peer struct {
 	key    ed25519.PrivateKey
 	now    func() time.Time
 	logger *slog.Logger
+	routes sync.Map // the handlers of [Peer.Handle], by path
 	// earlier are its own earlier logs, and kept those that it lists and serves; never changed.
 	earlier, kept []EarlierLog
 	relayed       *Peer // whose current log it lists and serves too; nil: nobody's; never changed

@@ -35,6 +35,10 @@ func (p *Peer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if told != nil && told.serve != nil && told.serve(w, r) {
 		return
 	}
+	if handler, ok := p.routes.Load(r.URL.Path); ok {
+		handler.(http.HandlerFunc)(w, r)
+		return
+	}
 	if told != nil && told.log != nil {
 		shown = told.log
 	}
@@ -77,6 +81,9 @@ func (p *Peer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		serveTile(w, r, shown)
 	}
 }
+
+// Handle has the peer answer a path with a handler, in place of any earlier one.
+func (p *Peer) Handle(path string, handler http.HandlerFunc) { p.routes.Store(path, handler) }
 
 // belowLog turns a request for a log below /mirror into the same request below /log. It returns any
 // other request unchanged, and false.

@@ -55,6 +55,8 @@ func verbs() map[string]verb {
 		"peer":         verbOf(playPeer),
 		"asked":        answeringVerb(countRequests),
 		"looked":       verbOf(checkLooked),
+		"linkRequest":  verbOf(makeLinkRequest),
+		"vouch":        verbOf(vouch),
 		"fault":        verbOf(fault),
 		"texts":        answeringVerb(lookUpTexts),
 		"mails":        answeringVerb(readMails),
