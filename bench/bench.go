@@ -115,6 +115,7 @@ var benchmarks = []struct {
 	{"archive", benchArchive},
 	{"directory", benchDirectory},
 	{"spread", benchSpread},
+	{"sharing", benchSharing},
 	{"catchup", benchCatchUp},
 	{"partial", benchPartial},
 	{"idle-year", benchIdleYear},
