@@ -173,12 +173,16 @@ func (d *demo) steps(first, second string) []step {
 			step{"The whole log of " + d.node.Domain + " is read from another node's mirror", d.verifyLog})
 	}
 	last := d.readerNode().Domain
-	return append(steps,
+	steps = append(steps,
 		step{"The nodes need not be trusted: the claim is verified here, with the key from step 2", d.verifyOffline},
 		step{"A news organisation, whose home node is " + d.node.Domain + ", denies a fake and signs a photo",
 			d.signPictures},
 		step{"Anyone with the fake asks any node, here " + last + ", with its SHA-256 alone", d.lookUpFile},
 		step{"For another file, " + last + " proves that nothing is on record", d.proveAbsence})
+	if len(d.others) > 0 {
+		steps = append(steps, step{"A customer shares their history between two shops at different nodes", d.shareHistory})
+	}
+	return steps
 }
 
 // keyPath is the file of the demo domain's private key.

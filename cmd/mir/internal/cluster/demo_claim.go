@@ -111,11 +111,9 @@ func (d *demo) signClaim(context.Context) error {
 		return err
 	}
 	d.claim = claim
-	var shown bytes.Buffer
-	if err := json.Indent(&shown, claim.Raw(), "   ", "  "); err != nil {
-		return err
-	}
-	d.print("   " + shown.String())
+	d.line("the claim", fmt.Sprintf("%s at %s, %s", draft.Type, draft.Domain, draft.Metadata))
+	d.line("subject", draft.Subject)
+	d.line("signed at", draft.Timestamp)
 	return nil
 }
 
