@@ -113,6 +113,8 @@ var parsers = map[Kind]parser{
 // declarations has the kinds of declarations. CONTRIBUTING.md explains how to add one.
 var declarations = map[Kind]parser{
 	KindEndorsement:   parserOf(ParseEndorsement),
+	KindPredecessor:   parserOf(ParsePredecessor),
+	KindDomainChange:  parserOf(ParseDomainChange),
 	KindKeyRevocation: parserOf(ParseKeyRevocation),
 	KindKeyCompromise: parserOf(ParseKeyCompromise),
 	KindKeySuccession: parserOf(ParseKeySuccession),
